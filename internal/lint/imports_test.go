@@ -41,7 +41,7 @@ var may = []struct {
 	{"internal/textfile", []string{"plugins", "internal/fileformat"}},
 	{"internal/hivetype", []string{"plugins"}},
 	{"internal/orcfile", []string{"plugins", "plugins/orc", "internal/fileformat", "internal/hivetype"}},
-	{"internal/parquetfile", []string{"plugins", "internal/fileformat", "internal/hivetype"}},
+	{"internal/parquetfile", []string{"plugins", "plugins/orc", "internal/fileformat", "internal/hivetype"}},
 	{"internal/avrofile", []string{"plugins", "internal/fileformat", "internal/hivetype"}},
 	{"internal/serde", []string{"plugins", "internal/hivetype", "internal/textfile"}},
 	{"internal/typedfile", []string{"plugins", "internal/avrofile", "internal/fileformat", "internal/filesource", "internal/hivetype", "internal/orcfile", "internal/parquetfile", "internal/textfile"}},
