@@ -26,7 +26,7 @@ func fileOf(t testing.TB, fieldType string, values ...any) []byte {
 	return file.Bytes()
 }
 
-// readFirstColumn returns the start of each value, or why it is refused.
+// readFirstColumn returns the start of each value.
 func readFirstColumn(data []byte) (values []string, err error) {
 	f, err := open(bytes.NewReader(data), int64(len(data)), fileformat.TypedOptions{})
 	if err != nil {
@@ -35,11 +35,7 @@ func readFirstColumn(data []byte) (values []string, err error) {
 	for group := range f.Groups() {
 		for err = f.Seek([]int{0}, group, 0); err == nil && len(values) < 1000; {
 			b := plugins.NewBatch(f.Columns()[:1])
-			var refused plugins.Refusals
-			refused.Reset(1)
-			if _, _, err = f.Read(b.Columns, 1, 1, &refused); refused.Len() > 0 {
-				values = append(values, refused.Rows()[0].Cause)
-			} else if err == nil && !b.Columns[0].IsNull(0) {
+			if _, _, err = f.Read(b.Columns, 1, 1); err == nil && !b.Columns[0].IsNull(0) {
 				text := plugins.AppendText(nil, &b.Columns[0], 0, plugins.AnyScale)
 				values = append(values, string(text[:min(40, len(text))]))
 			}
@@ -63,9 +59,10 @@ var samples = []struct {
 	{`{"type":"fixed","name":"f","size":4,"logicalType":"decimal","precision":5,"scale":2}`, "-1.5", "-1.50"},
 	{`{"type":"int","logicalType":"time-millis"}`, 1500, "00:00:01.500"},
 	{`{"type":"long","logicalType":"local-timestamp-micros"}`, -1, "1969-12-31 23:59:59.999999"},
-	{`{"type":"long","logicalType":"timestamp-nanos"}`, 1, "more digits than microseconds"},
+	{`{"type":"long","logicalType":"timestamp-nanos"}`, 1, "1970-01-01 00:00:00.000000001"},
+	{`{"type":"long","logicalType":"timestamp-millis"}`, 1 << 60, "1152921504606846976 milliseconds"},
 	{`{"type":"map","values":["int","null"]}`, map[string]any{"b": 1, "a": nil}, `{"a":null,"b":1}`},
-	{`"string"`, "\xff", "not valid UTF-8"},
+	{`"string"`, "\xff", "\xff"},
 	{`["int","string"]`, 1, `column "v" cannot be read: it is a union`},
 	{`["null","r"]`, nil, "contains itself"},
 }

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/twmb/avro"
 
+	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -110,22 +110,22 @@ func (r *columnReader) setLeaf(t *hivetype.Type, n *avro.SchemaNode) (err error)
 	return err
 }
 
-// append appends a value, or nothing if it returns why the row is refused.
-func (r *columnReader) append(dst *plugins.Vector, value any) *plugins.RowError {
+// append appends a value as the library decoded it.
+func (r *columnReader) append(dst *plugins.Vector, value any) error {
 	if value == nil || r.values.Type.Nesting == hivetype.Primitive {
 		return r.appendLeaf(dst, r.values.Type, value)
 	}
 	r.values.Reset()
 	r.text.Reset()
-	if e := r.appendNested(r.values, value); e != nil {
-		return e
+	if err := r.appendNested(r.values, value); err != nil {
+		return err
 	}
 	dst.Data = r.text.Append(dst.Data)
 	dst.EndValue()
 	return nil
 }
 
-func (r *columnReader) appendNested(dst *hivetype.Values, value any) *plugins.RowError {
+func (r *columnReader) appendNested(dst *hivetype.Values, value any) error {
 	if dst.Type.Nesting == hivetype.Primitive {
 		return r.appendLeaf(&dst.Leaf, dst.Type, value)
 	}
@@ -136,8 +136,8 @@ func (r *columnReader) appendNested(dst *hivetype.Values, value any) *plugins.Ro
 	parts := partsOf(dst.Type, value)
 	dst.Lengths = append(dst.Lengths, int32(len(parts)/len(dst.Parts)))
 	for i, part := range parts {
-		if e := r.appendNested(dst.Parts[i%len(dst.Parts)], part); e != nil {
-			return e
+		if err := r.appendNested(dst.Parts[i%len(dst.Parts)], part); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -164,7 +164,7 @@ func partsOf(t *hivetype.Type, value any) (parts []any) {
 	return parts
 }
 
-func (r *columnReader) appendLeaf(dst *plugins.Vector, t *hivetype.Type, value any) *plugins.RowError {
+func (r *columnReader) appendLeaf(dst *plugins.Vector, t *hivetype.Type, value any) error {
 	switch v := value.(type) {
 	case nil:
 		dst.AppendNull()
@@ -185,12 +185,10 @@ func (r *columnReader) appendLeaf(dst *plugins.Vector, t *hivetype.Type, value a
 	case []byte:
 		dst.AppendBytes(v)
 	case string:
-		if !utf8.ValidString(v) {
-			return &plugins.RowError{Code: plugins.RowEncoding, Cause: "the text is not valid UTF-8"}
-		}
 		dst.AppendString(v)
 	case *big.Rat:
 		dst.AppendString(v.FloatString(t.Value.Scale))
+		fileformat.ToTextForm(dst) // writers do not check the precision
 	case [16]byte:
 		dst.AppendString(fmt.Sprintf("%x-%x-%x-%x-%x", v[:4], v[4:6], v[6:8], v[8:10], v[10:]))
 	case avro.Duration:
@@ -198,24 +196,23 @@ func (r *columnReader) appendLeaf(dst *plugins.Vector, t *hivetype.Type, value a
 	case time.Duration:
 		dst.AppendInt(v.Microseconds())
 	case time.Time:
-		return r.appendTime(dst, t, v)
+		r.appendTime(dst, t, v)
 	default:
-		return &plugins.RowError{Code: plugins.RowConversion, Cause: fmt.Sprintf("%.60v is no %s", v, t)}
+		return fmt.Errorf("%.60v is not of the type %s", v, t)
 	}
 	return nil
 }
 
-func (r *columnReader) appendTime(dst *plugins.Vector, t *hivetype.Type, v time.Time) *plugins.RowError {
+func (r *columnReader) appendTime(dst *plugins.Vector, t *hivetype.Type, v time.Time) {
 	const secondsPerDay = 86_400
-	switch micros := v.UnixMicro(); {
+	switch micros, nanos := v.UnixMicro(), v.Nanosecond()%1000; {
 	case dst.Kind == plugins.KindDate:
 		dst.AppendInt(r.clock.Date(v.Unix() / secondsPerDay))
-	case !time.UnixMicro(micros).Equal(v):
-		return &plugins.RowError{Code: plugins.RowPrecision, Cause: "the time has more digits than microseconds"}
+	case time.UnixMicro(micros).Unix() != v.Unix():
+		fileformat.AppendOutOfRange(dst, v.UnixMilli(), "milliseconds")
 	case r.isLocal[t]:
-		dst.AppendInt(micros)
+		fileformat.AppendTime(dst, micros, nanos)
 	default:
-		dst.AppendInt(r.clock.Time(micros))
+		fileformat.AppendTime(dst, r.clock.Time(micros), nanos)
 	}
-	return nil
 }

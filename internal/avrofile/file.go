@@ -128,7 +128,7 @@ func (f *file) nextRecord() (size int, err error) {
 }
 
 // Read implements fileformat.TypedFile.
-func (f *file) Read(dst []plugins.Vector, mostRows, mostBytes int, refused *plugins.Refusals) (rows, bytes int, err error) {
+func (f *file) Read(dst []plugins.Vector, mostRows, mostBytes int) (rows, bytes int, err error) {
 	for ; rows < mostRows && bytes < mostBytes; rows++ {
 		size, err := f.nextRecord()
 		if err == io.EOF && rows > 0 {
@@ -140,10 +140,8 @@ func (f *file) Read(dst []plugins.Vector, mostRows, mostBytes int, refused *plug
 		appended := 0
 		for i, at := range f.selected {
 			appended -= len(dst[i].Data)
-			if e := f.readers[at].append(&dst[i], f.record[at]); e != nil {
-				e.Index, e.Column = rows, f.columns[at].Name
-				refused.Add(*e)
-				dst[i].AppendNull()
+			if err := f.readers[at].append(&dst[i], f.record[at]); err != nil {
+				return 0, 0, unsupported(fmt.Errorf("column %q: %w", f.columns[at].Name, err))
 			}
 			appended += len(dst[i].Data)
 		}

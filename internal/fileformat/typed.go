@@ -64,9 +64,12 @@ type TypedFile interface {
 	Seek(columns []int, group int, row int64) error
 	// Read appends up to mostRows rows to dst, and fewer if they have mostBytes or more. It
 	// may return fewer rows for its own reasons, but at least one. io.EOF says that the group
-	// has no more rows. A value that its kind cannot hold is appended as NULL, and its row is
-	// added to refused by its place in this call.
-	Read(dst []plugins.Vector, mostRows, mostBytes int, refused *plugins.Refusals) (rows, bytes int, err error)
+	// has no more rows.
+	//
+	// Read changes no value, and the caller checks them. A string may be invalid UTF-8. A vector is
+	// in text form if it has a value that its column cannot hold: a time with nanoseconds or out
+	// of range, or a decimal with too many digits.
+	Read(dst []plugins.Vector, mostRows, mostBytes int) (rows, bytes int, err error)
 	// Close frees memory. It leaves the file open.
 	Close() error
 }

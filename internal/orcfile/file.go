@@ -16,6 +16,7 @@ type file struct {
 	*orc.File
 	columns []plugins.Column
 	types   []*hivetype.Type
+	groups  []fileformat.RowGroup
 
 	rows   *orc.Rows
 	places []int // the columns of rows
@@ -25,7 +26,7 @@ type file struct {
 	vectors  []orc.Vector
 }
 
-// classed gives an error the class that it has for the engine: a damaged file stays as it is.
+// classed makes damage a fatal error, because another attempt would read the same bytes.
 func classed(err error) error {
 	var damage *orc.DamagedError
 	if errors.As(err, &damage) {
@@ -35,11 +36,14 @@ func classed(err error) error {
 }
 
 func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.TypedFile, error) {
-	inner, err := orc.Open(r, size, orc.ReaderOptions{Zone: o.Zone, ProlepticDefault: o.Settings["prolepticDefault"] == true})
+	inner, err := orc.Open(r, size, orc.ReaderOptions{Zone: o.Zone, KeepLongDecimals: true, ProlepticDefault: o.Settings["prolepticDefault"] == true})
 	if err != nil {
 		return nil, classed(err)
 	}
 	f := &file{File: inner}
+	for _, s := range inner.Stripes() {
+		f.groups = append(f.groups, fileformat.RowGroup{Offset: s.Offset, Rows: s.Rows})
+	}
 	rows := inner.Type()
 	for i, t := range rows.Children {
 		typ, err := fromORC(t)
@@ -57,13 +61,7 @@ func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.Type
 func (f *file) Columns() []plugins.Column { return f.columns }
 
 // Groups implements fileformat.TypedFile. They are the stripes.
-func (f *file) Groups() []fileformat.RowGroup {
-	var groups []fileformat.RowGroup
-	for _, s := range f.Stripes() {
-		groups = append(groups, fileformat.RowGroup{Offset: s.Offset, Rows: s.Rows})
-	}
-	return groups
-}
+func (f *file) Groups() []fileformat.RowGroup { return f.groups }
 
 // Seek implements fileformat.TypedFile.
 func (f *file) Seek(columns []int, group int, row int64) error {
@@ -75,7 +73,7 @@ func (f *file) Seek(columns []int, group int, row int64) error {
 	if err := f.rows.Seek(group, row); err != nil {
 		return classed(err)
 	}
-	f.left = f.Stripes()[group].Rows - row
+	f.left = f.groups[group].Rows - row
 	return nil
 }
 
@@ -88,7 +86,7 @@ func (f *file) choose(columns []int) error {
 	f.rows, f.places = rows, slices.Clone(columns)
 	f.selected, f.vectors = nil, make([]orc.Vector, len(columns))
 	for _, i := range columns {
-		r := reader{column: f.columns[i], typ: f.Type().Children[i]}
+		r := reader{typ: f.Type().Children[i]}
 		if f.types[i].Nesting != hivetype.Primitive {
 			if r.nested, err = hivetype.NewValues(f.types[i]); err != nil {
 				return err
@@ -101,7 +99,7 @@ func (f *file) choose(columns []int) error {
 }
 
 // Read implements fileformat.TypedFile.
-func (f *file) Read(dst []plugins.Vector, mostRows, mostBytes int, refused *plugins.Refusals) (rows, bytes int, err error) {
+func (f *file) Read(dst []plugins.Vector, mostRows, mostBytes int) (rows, bytes int, err error) {
 	if f.left == 0 {
 		return 0, 0, io.EOF
 	}
@@ -116,7 +114,7 @@ func (f *file) Read(dst []plugins.Vector, mostRows, mostBytes int, refused *plug
 	for i := range f.selected {
 		v := &dst[i]
 		before := len(v.Data)
-		f.selected[i].read(v, &f.vectors[i], rows, refused)
+		f.selected[i].read(v, &f.vectors[i], rows)
 		if bytes += len(v.Data) - before; !v.InData() {
 			bytes += 8 * rows
 		}

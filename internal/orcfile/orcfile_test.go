@@ -10,7 +10,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/orc"
 )
 
 // columnsOfAllTypes are a type and its values, as text; null is NULL.
@@ -94,15 +93,13 @@ func openBytes(t *testing.T, data []byte) fileformat.TypedFile {
 	return f
 }
 
-// readFrom returns some columns from a row of the file on, and the causes of refused rows.
-func readFrom(t *testing.T, f fileformat.TypedFile, columns []int, row int64) ([]plugins.Vector, []string) {
+// readFrom returns some columns from a row of the file on.
+func readFrom(t *testing.T, f fileformat.TypedFile, columns []int, row int64) []plugins.Vector {
 	t.Helper()
 	vectors := make([]plugins.Vector, len(columns))
 	for i, c := range columns {
 		vectors[i].Reset(f.Columns()[c].Kind)
 	}
-	var causes []string
-	var refused plugins.Refusals
 	for group, g := range f.Groups() {
 		if row >= g.Rows {
 			row -= g.Rows
@@ -112,8 +109,7 @@ func readFrom(t *testing.T, f fileformat.TypedFile, columns []int, row int64) ([
 			t.Fatal(err)
 		}
 		for row = 0; ; {
-			refused.Reset(1000)
-			_, n, err := f.Read(vectors, 1000, 100_000, &refused)
+			_, n, err := f.Read(vectors, 1000, 100_000)
 			if err == io.EOF {
 				break
 			}
@@ -123,12 +119,9 @@ func readFrom(t *testing.T, f fileformat.TypedFile, columns []int, row int64) ([
 			if n > 200_000 {
 				t.Errorf("a call returns %d bytes", n)
 			}
-			for _, e := range refused.Rows() {
-				causes = append(causes, fmt.Sprintf("row %d, column %s: %s", e.Index, e.Column, e.Cause))
-			}
 		}
 	}
-	return vectors, causes
+	return vectors
 }
 
 func text(v *plugins.Vector, i int) string {
@@ -151,10 +144,7 @@ func TestAllTypesComeBack(t *testing.T) {
 			}
 		}
 		for _, first := range []int{0, 12_345} {
-			got, refused := readFrom(t, f, all, int64(first))
-			if len(refused) > 0 {
-				t.Errorf("refused: %q", refused[:1])
-			}
+			got := readFrom(t, f, all, int64(first))
 			for c := range got {
 				if n := got[c].Len(); n != rows-first {
 					t.Fatalf("%s: %d rows, want %d", columns[c].SourceType, n, rows-first)
@@ -166,33 +156,6 @@ func TestAllTypesComeBack(t *testing.T) {
 				}
 			}
 		}
-	}
-}
-
-// Values of other programs that weft cannot hold make a row dirty; columns that it cannot read are refused by name.
-func TestValuesThatWeftCannotHold(t *testing.T) {
-	typ, err := orc.ParseType("struct<t:timestamp,s:string,a:array<string>>")
-	if err != nil {
-		t.Fatal(err)
-	}
-	times := orc.Vector{Len: 3, Ints: []int64{1, 2, 3}, Nanos: []int32{0, 7, 0}}
-	texts := orc.Vector{Len: 3, Offsets: []int32{0, 1, 2, 3}, Data: []byte("a\xe6\x97")}
-	lists := orc.Vector{Len: 3, Offsets: []int32{0, 1, 2, 3}, Children: []orc.Vector{{Len: 3, Offsets: []int32{0, 1, 2, 3}, Data: []byte("\xffbc")}}}
-	var out bytes.Buffer
-	w, err := orc.NewWriter(&out, typ, orc.WriterOptions{})
-	if err == nil {
-		err = w.Write([]orc.Vector{times, texts, lists}, 0, 3)
-	}
-	if err == nil {
-		err = w.Close()
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, refused := readFrom(t, openBytes(t, out.Bytes()), []int{0, 1, 2}, 0)
-	want := `row 0, column a: the text is not valid UTF-8; row 1, column t: the time has more digits than microseconds; row 2, column s: the text is not valid UTF-8`
-	if got := strings.Join(refused, "; "); got != want {
-		t.Errorf("refused:\n%s, want\n%s", got, want)
 	}
 }
 

@@ -14,8 +14,6 @@ type assembler struct {
 	values *hivetype.Values
 	text   *hivetype.Appender
 	chunks []*chunk
-	// refusal tells of a value of the row that its kind cannot hold.
-	refusal *plugins.RowError
 }
 
 var errTooLarge = errors.New("a nested value is too large")
@@ -28,7 +26,6 @@ type assembly struct {
 	chunk  *chunk // of a leaf
 	// first is the first leaf below: its levels tell what is there.
 	first *chunk
-	owner *assembler
 }
 
 func newAssembler(b *branch, chunks []*chunk) (*assembler, error) {
@@ -38,17 +35,17 @@ func newAssembler(b *branch, chunks []*chunk) (*assembler, error) {
 	}
 	a := &assembler{values: values, text: hivetype.NewAppender(values), chunks: chunks}
 	rest := chunks
-	a.root = a.assembly(b, values, &rest)
+	a.root = newAssembly(b, values, &rest)
 	return a, nil
 }
 
-func (a *assembler) assembly(b *branch, v *hivetype.Values, chunks *[]*chunk) *assembly {
-	s := &assembly{branch: b, values: v, first: (*chunks)[0], owner: a}
+func newAssembly(b *branch, v *hivetype.Values, chunks *[]*chunk) *assembly {
+	s := &assembly{branch: b, values: v, first: (*chunks)[0]}
 	if b.Nesting == hivetype.Primitive {
 		s.chunk, *chunks = s.first, (*chunks)[1:]
 	}
 	for i, part := range b.parts {
-		s.parts = append(s.parts, a.assembly(part, v.Parts[i], chunks))
+		s.parts = append(s.parts, newAssembly(part, v.Parts[i], chunks))
 	}
 	return s
 }
@@ -72,33 +69,23 @@ func (a *assembler) skip(rows int64) error {
 	return nil
 }
 
-// read appends up to rows values as JSON, fewer if they have more than mostBytes.
-func (a *assembler) read(dst *plugins.Vector, rows, mostBytes int, refused *plugins.Refusals) (int, error) {
-	before := len(dst.Data)
-	for row := range rows {
-		if row > 0 && len(dst.Data)-before >= mostBytes {
-			return row, nil
-		}
-		a.values.Reset()
-		a.text.Reset()
-		a.refusal = nil
-		if err := a.root.read(); err != nil {
-			return 0, err
-		}
-		if a.refusal != nil {
-			a.refusal.Index, a.refusal.Column = row, a.root.name
-			refused.Add(*a.refusal)
-		}
-		if a.values.Lengths[0] == hivetype.Null {
-			dst.AppendNull()
-			continue
-		}
-		if dst.Data = a.text.Append(dst.Data); len(dst.Data) > math.MaxInt32 {
-			return 0, a.root.first.where(a.root.first.at, errTooLarge)
-		}
-		dst.EndValue()
+// read appends the next row as JSON and returns its bytes.
+func (a *assembler) read(dst *plugins.Vector) (int, error) {
+	a.values.Reset()
+	a.text.Reset()
+	if err := a.root.read(); err != nil {
+		return 0, err
 	}
-	return rows, nil
+	if a.values.IsNull() {
+		dst.AppendNull()
+		return 0, nil
+	}
+	before := len(dst.Data)
+	if dst.Data = a.text.Append(dst.Data); len(dst.Data) > math.MaxInt32 {
+		return 0, a.root.first.where(a.root.first.at, errTooLarge)
+	}
+	dst.EndValue()
+	return len(dst.Data) - before, nil
 }
 
 // read reads one value.
@@ -113,9 +100,8 @@ func (s *assembly) read() error {
 	if s.chunk != nil {
 		if definition < s.definition {
 			s.values.Leaf.AppendNull()
-		} else if !s.chunk.take(&s.values.Leaf) {
-			e := s.chunk.refusal(0)
-			s.owner.refusal = &e
+		} else {
+			s.chunk.append(&s.values.Leaf, 1)
 		}
 		if len(s.values.Leaf.Data) > maxPartBytes {
 			return s.chunk.where(s.chunk.at, errTooLarge)
@@ -207,14 +193,4 @@ func (c *chunk) pass() {
 		c.next++
 	}
 	c.level++
-}
-
-// take appends the next value, which is not NULL. It returns false if the kind cannot hold it.
-func (c *chunk) take(dst *plugins.Vector) bool {
-	source, i := &c.page.values, c.next
-	if c.page.isIndexed {
-		source, i = c.dictionary, int(c.page.indexes[i])
-	}
-	dst.Append(source, i)
-	return !source.IsNull(i)
 }

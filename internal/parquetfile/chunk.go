@@ -9,6 +9,7 @@ import (
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
 
+	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -283,7 +284,7 @@ func (c *chunk) isNull(level int) bool {
 }
 
 // read appends rows of the open page, as many as fit has allowed, and returns their bytes.
-func (c *chunk) read(dst *plugins.Vector, rows int, refused *plugins.Refusals) int {
+func (c *chunk) read(dst *plugins.Vector, rows int) int {
 	before := len(dst.Data)
 	for row := 0; row < rows; {
 		if c.isNull(c.level + row) {
@@ -298,7 +299,8 @@ func (c *chunk) read(dst *plugins.Vector, rows int, refused *plugins.Refusals) i
 		for end < rows && !c.isNull(c.level+end) {
 			end++
 		}
-		c.append(dst, row, end-row, refused)
+		c.append(dst, end-row)
+		c.next += end - row
 		row = end
 	}
 	c.level += rows
@@ -308,40 +310,19 @@ func (c *chunk) read(dst *plugins.Vector, rows int, refused *plugins.Refusals) i
 	return 8 * rows
 }
 
-// append appends the next count values, which are those of row and the rows behind it.
-func (c *chunk) append(dst *plugins.Vector, row, count int, refused *plugins.Refusals) {
-	p, from := &c.page, c.next
-	c.next += count
-	source := &p.values
-	if p.isIndexed {
-		source = c.dictionary
-		for _, i := range p.indexes[from:c.next] {
-			dst.Append(source, int(i))
-		}
-	} else {
-		dst.AppendRange(source, from, c.next)
-	}
-	if source.Nulls == 0 {
+// append appends the next count values that are not NULL, without stepping over them.
+func (c *chunk) append(dst *plugins.Vector, count int) {
+	if !c.page.isIndexed {
+		fileformat.AppendRange(dst, &c.page.values, c.next, c.next+count)
 		return
 	}
-	for i := range count {
-		at := from + i
-		if p.isIndexed {
-			at = int(p.indexes[at])
-		}
-		if source.IsNull(at) {
-			refused.Add(c.refusal(row + i))
+	for _, i := range c.page.indexes[c.next : c.next+count] {
+		if dst.Text == c.dictionary.Text {
+			dst.Append(c.dictionary, int(i))
+		} else {
+			fileformat.AppendRange(dst, c.dictionary, int(i), int(i)+1)
 		}
 	}
-}
-
-// refusal says that the value of a row has no place in its kind.
-func (c *chunk) refusal(row int) plugins.RowError {
-	e := plugins.RowError{Index: row, Column: c.name, Code: plugins.RowPrecision, Cause: "the time has more digits than microseconds, or is out of range"}
-	if c.value.column.Kind == plugins.KindString {
-		e.Code, e.Cause = plugins.RowEncoding, "the text is not valid UTF-8"
-	}
-	return e
 }
 
 // skip leaves out rows of a column that is not nested.

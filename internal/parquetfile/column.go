@@ -3,6 +3,7 @@ package parquetfile
 import (
 	"bytes"
 	"encoding/binary"
+	"fmt"
 	"hash/crc32"
 	"io"
 	"math"
@@ -31,7 +32,8 @@ type column struct {
 	// are bytes until the page ends.
 	definitions, repetitions []byte
 	values                   []byte
-	present                  int // number of values that are not NULL
+	present                  int   // number of values that are not NULL
+	err                      error // about one of the values
 
 	dictionary dictionary
 	// chunk are the finished pages of the row group.
@@ -149,28 +151,14 @@ func (c *column) append(v *plugins.Vector, from, to int) {
 		}
 	case format.FixedLenByteArray:
 		for i := from; i < to; i++ {
-			high, low := unscaled(v.Bytes(i))
-			dst = appendUnscaled(dst, high, low, c.size)
+			var ok bool
+			if dst, ok = appendUnscaled(dst, v.Bytes(i), c.Scale, c.size); !ok {
+				c.err = fmt.Errorf("column %q: %q is not a decimal of the scale %d", c.path[0], v.Bytes(i), c.Scale)
+			}
 		}
 	}
 	c.values = dst
 	c.present += to - from
-}
-
-const (
-	microsPerDay = 86_400_000_000
-	// julianEpoch is the Julian day number of 1970-01-01.
-	julianEpoch = 2_440_588
-)
-
-// appendInt96 appends microseconds since 1970 as nanoseconds of a Julian day.
-func appendInt96(dst []byte, micros int64) []byte {
-	day := micros / microsPerDay
-	if micros%microsPerDay < 0 {
-		day--
-	}
-	dst = binary.LittleEndian.AppendUint64(dst, uint64(micros-day*microsPerDay)*1000)
-	return binary.LittleEndian.AppendUint32(dst, uint32(day+julianEpoch))
 }
 
 // pageBytes is the memory of the open page.
@@ -178,8 +166,8 @@ func (c *column) pageBytes() int { return len(c.values) + len(c.definitions) }
 
 // endPage adds the open page to the chunk.
 func (c *column) endPage() error {
-	if len(c.definitions) == 0 {
-		return nil
+	if len(c.definitions) == 0 || c.err != nil {
+		return c.err
 	}
 	body, err := c.body[:0], error(nil)
 	if c.repetition > 0 {

@@ -1,126 +1,68 @@
 package parquetfile
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math/big"
-	"math/bits"
+
+	"github.com/weft-hadoop/weft/internal/fileformat"
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/orc"
 )
 
+// Parquet stores a decimal as an integer without its point, as ORC does. Package orc converts such
+// integers of up to 128 bits from and to text.
+
 // maxPrecision is the most digits that Hive, Spark and Impala read.
-const maxPrecision = 38
+const maxPrecision = orc.MaxPrecision
 
-// decimalBytes returns how many bytes hold every number of so many digits.
-func decimalBytes(precision int) int {
-	limit := new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(precision)), nil)
-	return limit.BitLen()/8 + 1 // with the sign
+func powerOfTen(n int) *big.Int { return new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil) }
+
+// decimalBytes returns how many bytes hold every number of so many digits, with its sign.
+func decimalBytes(precision int) int { return powerOfTen(precision).BitLen()/8 + 1 }
+
+// appendUnscaled appends a decimal as a big-endian integer of size bytes. It returns false if the
+// text is not a decimal of that scale.
+func appendUnscaled(dst, text []byte, scale, size int) ([]byte, bool) {
+	low, high, ok := orc.ParseDecimal(text, scale)
+	if size <= 8 {
+		return binary.BigEndian.AppendUint64(dst, uint64(low)<<(64-8*size))[:len(dst)+size], ok
+	}
+	dst = binary.BigEndian.AppendUint64(dst, uint64(high)<<(128-8*size))[:len(dst)+size-8]
+	return binary.BigEndian.AppendUint64(dst, uint64(low)), ok
 }
 
-// unscaled returns the number that the digits of a decimal's text make, without its point.
-func unscaled(text []byte) (high, low uint64) {
-	negative := text[0] == '-'
-	if negative {
-		text = text[1:]
-	}
-	for _, c := range text {
-		if c == '.' {
-			continue
+// decimalDecoder returns the decoder of decimals that are stored as INT32 or INT64, or else as bytes.
+func decimalDecoder(isInteger bool, precision, scale int) valueDecoder {
+	longest := precision + min(scale, 1) // digits and point
+	return func(v *plugins.Vector, b []byte) {
+		start := len(v.Data)
+		if isInteger {
+			x := integerOf(b)
+			v.Data = orc.AppendDecimal(v.Data, x, x>>63, scale)
+		} else {
+			v.Data = appendDecimal(v.Data, b, scale)
 		}
-		carry, product := bits.Mul64(low, 10)
-		var more uint64
-		low, more = bits.Add64(product, uint64(c-'0'), 0)
-		high = high*10 + carry + more
-	}
-	if negative {
-		low = -low
-		high = ^high
-		if low == 0 {
-			high++
+		v.EndValue()
+		if text := v.Data[start:]; len(text) > longest && len(bytes.TrimLeft(text, "-0")) > longest {
+			fileformat.ToTextForm(v)
 		}
 	}
-	return high, low
 }
 
-// appendUnscaled appends the lowest size bytes of a number, the highest first.
-func appendUnscaled(dst []byte, high, low uint64, size int) []byte {
-	var all [16]byte
-	binary.BigEndian.PutUint64(all[:], high)
-	binary.BigEndian.PutUint64(all[8:], low)
-	return append(dst, all[len(all)-size:]...)
-}
-
-// appendDecimal appends the text of a number with scale digits behind the point. value has its
-// highest byte first. Numbers of more than 128 bits take a slower way.
+// appendDecimal appends the text of a big-endian integer with scale digits after the point.
 func appendDecimal(dst, value []byte, scale int) []byte {
-	if len(value) == 0 {
-		value = []byte{0}
+	var high, low int64
+	if len(value) > 0 && value[0] >= 0x80 {
+		high, low = -1, -1
 	}
-	for len(value) > 16 && (value[0] == 0 && value[1] < 0x80 || value[0] == 0xff && value[1] >= 0x80) {
-		value = value[1:]
-	}
-	negative := value[0] >= 0x80
 	if len(value) > 16 {
-		n := new(big.Int).SetBytes(value)
-		if negative {
-			n.Sub(n, new(big.Int).Lsh(big.NewInt(1), uint(8*len(value))))
-			n.Neg(n)
-		}
-		return pointed(dst, n.Append(nil, 10), negative, scale)
-	}
-	var high, low uint64
-	if negative {
-		high, low = ^uint64(0), ^uint64(0)
+		n := new(big.Int).Lsh(big.NewInt(high), uint(8*len(value)))
+		n.Add(n, new(big.Int).SetBytes(value))
+		return append(dst, new(big.Rat).SetFrac(n, powerOfTen(scale)).FloatString(scale)...)
 	}
 	for _, b := range value {
-		high = high<<8 | low>>56
-		low = low<<8 | uint64(b)
+		high, low = high<<8|low>>56&0xff, low<<8|int64(b)
 	}
-	return appendUnits(dst, high, low, scale)
-}
-
-// appendUnits appends the text of an unscaled number.
-func appendUnits(dst []byte, high, low uint64, scale int) []byte {
-	negative := int64(high) < 0
-	if negative {
-		low = -low
-		high = ^high
-		if low == 0 {
-			high++
-		}
-	}
-	var room [40]byte
-	i := len(room)
-	for high > 0 {
-		var digit uint64
-		next := high / 10
-		low, digit = bits.Div64(high%10, low, 10)
-		high = next
-		i--
-		room[i] = byte('0' + digit)
-	}
-	for ; low > 0; low /= 10 {
-		i--
-		room[i] = byte('0' + low%10)
-	}
-	return pointed(dst, room[i:], negative, scale)
-}
-
-// pointed appends digits with the point at its place.
-func pointed(dst, digits []byte, negative bool, scale int) []byte {
-	if negative {
-		dst = append(dst, '-')
-	}
-	whole := len(digits) - scale
-	if whole <= 0 {
-		dst = append(dst, '0')
-	} else {
-		dst = append(dst, digits[:whole]...)
-	}
-	if scale <= 0 {
-		return dst
-	}
-	dst = append(dst, '.')
-	for ; whole < 0; whole++ {
-		dst = append(dst, '0')
-	}
-	return append(dst, digits[max(0, len(digits)-scale):]...)
+	return orc.AppendDecimal(dst, low, high, scale)
 }

@@ -11,7 +11,7 @@
 // # Reading
 //
 // A file tells its columns, and each row group can be read by itself. Only the chunks of
-// the columns that are wanted are read, page by page. All encodings but ALP are read, and all compressions
+// the columns that are wanted are read, page by page. All encodings are read, and all compressions
 // but LZO. Whatever a file says about sizes is compared with what is there before memory is
 // taken for it. A damaged file is a Fatal error with the position of the page.
 //

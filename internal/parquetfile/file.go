@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
@@ -28,6 +27,8 @@ type file struct {
 	// left is the number of rows of the group that were not read.
 	left     int64
 	selected []*reader
+	// nested are the places in selected of the nested columns.
+	nested   []int
 	unpacker decompressor
 }
 
@@ -190,6 +191,7 @@ func (f *file) Seek(columns []int, group int, row int64) error {
 		return fmt.Errorf("the file has no row %d in group %d", row, group)
 	}
 	f.group, f.left, f.selected = group, f.meta.RowGroups[group].NumRows-row, nil
+	f.nested = f.nested[:0]
 	leaves := 0
 	for _, i := range columns {
 		r := &reader{branch: f.branches[i]}
@@ -200,11 +202,12 @@ func (f *file) Seek(columns []int, group int, row int64) error {
 	if row == f.meta.RowGroups[group].NumRows {
 		return nil
 	}
-	for _, r := range f.selected {
+	for i, r := range f.selected {
 		for _, c := range r.chunks {
 			c.aheadBytes = min(max(readBytes/leaves, minReadBytes), maxReadBytes)
 		}
 		if r.Nesting != hivetype.Primitive {
+			f.nested = append(f.nested, i)
 			var err error
 			if r.nested, err = newAssembler(r.branch, r.chunks); err != nil {
 				return err
@@ -235,37 +238,60 @@ func (r *reader) skip(rows int64) error {
 
 // Read implements fileformat.TypedFile. It ends where the first of the pages does, so that it can tell
 // how many bytes the rows have before it appends them.
-func (f *file) Read(dst []plugins.Vector, mostRows, mostBytes int, refused *plugins.Refusals) (rows, bytes int, err error) {
+func (f *file) Read(dst []plugins.Vector, mostRows, mostBytes int) (rows, bytes int, err error) {
 	if f.left <= 0 {
 		return 0, 0, io.EOF
 	}
 	rows = int(min(int64(mostRows), f.left))
-	mostBytes = fileformat.ColumnBytes(dst, mostBytes)
+	columnBytes := fileformat.ColumnBytes(dst, mostBytes)
 	for _, r := range f.selected {
 		if r.nested == nil {
-			if rows, err = r.chunks[0].fit(rows, mostBytes); err != nil {
+			if rows, err = r.chunks[0].fit(rows, columnBytes); err != nil {
 				return 0, 0, err
 			}
 		}
 	}
-	for i, r := range f.selected {
-		if r.nested == nil {
-			continue
-		}
-		before := len(dst[i].Data)
-		if rows, err = r.nested.read(&dst[i], rows, mostBytes, refused); err != nil {
+	if len(f.nested) > 0 {
+		if rows, bytes, err = f.readNested(dst, rows, columnBytes*len(f.nested)); err != nil {
 			return 0, 0, err
 		}
-		bytes += len(dst[i].Data) - before
-		mostBytes = math.MaxInt // the first one has decided
 	}
 	for i, r := range f.selected {
 		if r.nested == nil {
-			bytes += r.chunks[0].read(&dst[i], rows, refused)
+			bytes += r.chunks[0].read(&dst[i], rows)
 		}
 	}
-	f.left -= int64(rows)
+	if f.left -= int64(rows); f.left == 0 {
+		err = f.checkGroupEnd()
+	}
+	return rows, bytes, err
+}
+
+// readNested reads the nested columns row by row, because their size is not known in advance.
+func (f *file) readNested(dst []plugins.Vector, mostRows, mostBytes int) (rows, bytes int, err error) {
+	for ; rows < mostRows && bytes < mostBytes; rows++ {
+		for _, i := range f.nested {
+			n, err := f.selected[i].nested.read(&dst[i])
+			if err != nil {
+				return 0, 0, err
+			}
+			bytes += n
+		}
+	}
 	return rows, bytes, nil
+}
+
+// checkGroupEnd returns an error if a nested column has values after the last row. The footer tells
+// that only for other columns.
+func (f *file) checkGroupEnd() error {
+	for _, i := range f.nested {
+		for _, c := range f.selected[i].chunks {
+			if c.left > 0 || c.level < c.page.count {
+				return c.where(c.at, errors.New("the column has more rows than the row group"))
+			}
+		}
+	}
+	return nil
 }
 
 // Close implements fileformat.TypedFile.

@@ -8,7 +8,6 @@ import (
 	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/weft-hadoop/weft/internal/hivetype"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // origin is the program that wrote a file, as far as it matters.
@@ -45,27 +44,4 @@ func originOf(meta *format.FileMetaData) origin {
 func (o origin) nested(zone *time.Location) origin {
 	o.int96.Zone = cmp.Or(o.int96.Zone, zone, time.UTC)
 	return o
-}
-
-// applyClock makes t undo what the writer did to dates and times.
-func (o origin) applyClock(t *valueType, physical format.Type) {
-	var meant func(int64) int64
-	switch kind := t.column.Kind; {
-	case physical == format.Int96 && o.int96 != hivetype.Clock{Zone: time.UTC}:
-		t.column.Kind, meant = o.int96.Kind(), o.int96.Time
-	case kind == plugins.KindDate && o.dates.IsJulian:
-		meant = o.dates.Date
-	case kind == plugins.KindTimestamp && o.instants.IsJulian:
-		meant = o.instants.Time
-	default:
-		return
-	}
-	stored := t.append
-	t.append = func(v *plugins.Vector, value []byte) bool {
-		ok := stored(v, value)
-		if ok {
-			v.Ints[v.Len()-1] = meant(v.Ints[v.Len()-1])
-		}
-		return ok
-	}
 }

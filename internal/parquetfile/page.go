@@ -22,8 +22,7 @@ const plainDictionary = format.PlainDictionary
 type page struct {
 	definitions, repetitions []uint8 // empty if the column has no such levels, or if no value is NULL
 	count                    int     // levels
-	// values are those that are not NULL. A NULL among them is a value that the kind cannot hold. If
-	// isIndexed, indexes say which of the dictionary they are instead.
+	// values are those that are not NULL. If isIndexed, indexes into the dictionary take their place.
 	values    plugins.Vector
 	indexes   []int32
 	isIndexed bool
@@ -169,7 +168,7 @@ func (p *page) decodePlain(v *plugins.Vector, b *branch, encoding format.Encodin
 			v.AppendInt(int64(x))
 		}
 		return err
-	case encoding == format.ByteStreamSplit && size > 0:
+	case encoding == format.ByteStreamSplit && size > 0 && physical != format.Boolean:
 		return p.joinStreams(v, b, data, count)
 	case encoding == format.DeltaBinaryPacked && (physical == format.Int32 || physical == format.Int64):
 		var room [8]byte
@@ -210,7 +209,7 @@ func (p *page) joinStreams(v *plugins.Vector, b *branch, data []byte, count int)
 	return nil
 }
 
-func deltaLengths(v *plugins.Vector, add func(*plugins.Vector, []byte) bool, data []byte, count int) error {
+func deltaLengths(v *plugins.Vector, add valueDecoder, data []byte, count int) error {
 	lengths := make([]int64, 0, min(count, len(data)*8))
 	data, n, err := decodeDeltas(func(x int64) { lengths = append(lengths, x) }, data, count)
 	if err != nil {
@@ -230,7 +229,7 @@ func deltaLengths(v *plugins.Vector, add func(*plugins.Vector, []byte) bool, dat
 }
 
 // deltaStrings reads values of which each begins with a part of the one before.
-func (p *page) deltaStrings(v *plugins.Vector, add func(*plugins.Vector, []byte) bool, size int, data []byte, count int) error {
+func (p *page) deltaStrings(v *plugins.Vector, add valueDecoder, size int, data []byte, count int) error {
 	var prefixes, lengths []int64
 	data, n, err := decodeDeltas(func(x int64) { prefixes = append(prefixes, x) }, data, count)
 	if err != nil {

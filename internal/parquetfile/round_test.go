@@ -189,23 +189,21 @@ func readAll(f fileformat.TypedFile, columns []int, group int, row int64, mostRo
 	for i, c := range columns {
 		vectors[i].Reset(f.Columns()[c].Kind)
 	}
-	var refused plugins.Refusals
 	for ; group < len(f.Groups()); group++ {
 		if err := f.Seek(columns, group, row); err != nil {
 			return nil, err
 		}
 		row = 0
 		for {
-			refused.Reset(mostRows)
-			n, _, err := f.Read(vectors, mostRows, mostBytes, &refused)
+			n, _, err := f.Read(vectors, mostRows, mostBytes)
 			if err == io.EOF {
 				break
 			}
 			if err != nil {
 				return nil, err
 			}
-			if n < 1 || n > mostRows || refused.Len() > 0 {
-				return nil, fmt.Errorf("%d rows of %d, refused: %v", n, mostRows, refused.Err())
+			if n < 1 || n > mostRows {
+				return nil, fmt.Errorf("%d rows of %d", n, mostRows)
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package parquetfile
 
 import (
 	"encoding/binary"
-	"encoding/hex"
 	"fmt"
 	"math"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/parquet-go/parquet-go/deprecated"
 	"github.com/parquet-go/parquet-go/format"
 
+	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,16 +17,172 @@ import (
 type valueType struct {
 	column plugins.Column
 	// size of a value in PLAIN encoding; 0 for byte arrays.
-	size int
-	// append appends a value in PLAIN encoding, without its length. It returns false for a value
-	// that the kind cannot hold; NULL is appended then.
-	append func(v *plugins.Vector, value []byte) bool
+	size   int
+	append valueDecoder
 }
 
-func fixed(f func(value []byte) int64) func(*plugins.Vector, []byte) bool {
-	return func(v *plugins.Vector, value []byte) bool {
-		v.AppendInt(f(value))
-		return true
+// valueDecoder appends a value in PLAIN encoding, which comes without its length.
+type valueDecoder func(v *plugins.Vector, value []byte)
+
+func (t *valueType) set(kind plugins.Kind, hiveType string, decoder valueDecoder) {
+	t.column, t.append = plugins.Column{Kind: kind, SourceType: hiveType, Nullable: true}, decoder
+}
+
+// valueOf returns how the values of a leaf are read.
+func (o origin) valueOf(e format.SchemaElement) (t valueType, err error) {
+	switch e.Type.V {
+	case format.Boolean: // the page decodes its bits itself
+		t.size = 1
+		t.set(plugins.KindBool, "BOOLEAN", nil)
+	case format.Int32:
+		t.size = 4
+		t.setInteger(32, true)
+	case format.Int64:
+		t.size = 8
+		t.setInteger(64, true)
+	case format.Int96:
+		t.set(o.int96.Kind(), "TIMESTAMP", int96Decoder(o.int96))
+		t.size, t.column.Scale = 12, 6
+	case format.Float:
+		t.size = 4
+		t.set(plugins.KindFloat32, "FLOAT", appendFloat)
+	case format.Double:
+		t.size = 8
+		t.set(plugins.KindFloat64, "DOUBLE", appendDouble)
+	case format.ByteArray:
+		if t.set(plugins.KindBytes, "BINARY", appendData); o.isImpala {
+			t.set(plugins.KindString, "STRING", appendData)
+		}
+	case format.FixedLenByteArray:
+		if t.size = int(e.TypeLength.V); t.size < 1 {
+			return t, fmt.Errorf("%w: a fixed length of %d", errSchema, t.size)
+		}
+		t.set(plugins.KindBytes, "BINARY", appendData)
+	default:
+		return t, fmt.Errorf("%w: type %d", errSchema, e.Type.V)
+	}
+	// A logical type that is unknown, or that does not fit the physical type, is ignored.
+	switch e.Type.V {
+	case format.Int32, format.Int64:
+		t.annotateInteger(logicalType(e), o)
+	case format.ByteArray, format.FixedLenByteArray:
+		t.annotateBytes(logicalType(e))
+	}
+	return t, nil
+}
+
+// intervalType stands for the converted type INTERVAL, which has no logical type.
+type intervalType struct{}
+
+// logicalType returns the logical type of a leaf. For older files it translates the converted type.
+func logicalType(e format.SchemaElement) any {
+	if e.LogicalType.Value != nil || !e.ConvertedType.Valid {
+		return e.LogicalType.Value
+	}
+	millis := format.TimeUnit{Value: &format.MilliSeconds{}}
+	switch converted := e.ConvertedType.V; converted {
+	case deprecated.UTF8, deprecated.Enum, deprecated.Json:
+		return &format.StringType{}
+	case deprecated.Date:
+		return &format.DateType{}
+	case deprecated.Decimal:
+		return &format.DecimalType{Precision: e.Precision.V, Scale: e.Scale.V}
+	case deprecated.Uint8, deprecated.Uint16, deprecated.Uint32, deprecated.Uint64:
+		return &format.IntType{BitWidth: 8 << (converted - deprecated.Uint8)}
+	case deprecated.Int8, deprecated.Int16, deprecated.Int32, deprecated.Int64:
+		return &format.IntType{BitWidth: 8 << (converted - deprecated.Int8), IsSigned: true}
+	case deprecated.TimeMillis:
+		return &format.TimeType{Unit: millis}
+	case deprecated.TimeMicros:
+		return &format.TimeType{}
+	case deprecated.TimestampMillis:
+		return &format.TimestampType{IsAdjustedToUTC: true, Unit: millis}
+	case deprecated.TimestampMicros:
+		return &format.TimestampType{IsAdjustedToUTC: true}
+	case deprecated.Interval:
+		return intervalType{}
+	}
+	return nil
+}
+
+func (t *valueType) annotateInteger(logical any, o origin) {
+	switch l := logical.(type) {
+	case *format.IntType:
+		t.setInteger(int(l.BitWidth), l.IsSigned)
+	case *format.DecimalType:
+		t.setDecimal(true, int(l.Precision), int(l.Scale))
+	case *format.DateType:
+		if t.size == 4 {
+			t.set(plugins.KindDate, "DATE", func(v *plugins.Vector, b []byte) { v.AppendInt(o.dates.Date(int32Of(b))) })
+		}
+	case *format.TimeType:
+		t.setTime(plugins.KindTime, "STRING", l.Unit, hivetype.Clock{})
+	case *format.TimestampType:
+		if t.size == 8 && l.IsAdjustedToUTC {
+			t.setTime(plugins.KindTimestamp, "TIMESTAMP", l.Unit, o.instants)
+		} else if t.size == 8 {
+			t.setTime(plugins.KindDatetime, "TIMESTAMP", l.Unit, hivetype.Clock{})
+		}
+	}
+}
+
+func (t *valueType) annotateBytes(logical any) {
+	switch l := logical.(type) {
+	case *format.StringType, *format.EnumType, *format.JsonType:
+		t.set(plugins.KindString, "STRING", appendData)
+	case *format.DecimalType:
+		t.setDecimal(false, int(l.Precision), int(l.Scale))
+	case *format.UUIDType:
+		if t.size == 16 {
+			t.set(plugins.KindString, "STRING", appendUUID)
+			t.column.Length = 36
+		}
+	case *format.Float16Type:
+		if t.size == 2 {
+			t.set(plugins.KindFloat32, "FLOAT", appendHalfFloat)
+		}
+	case intervalType:
+		if t.size == 12 {
+			t.set(plugins.KindString, "STRING", appendInterval)
+		}
+	}
+}
+
+// integerNames are the types of Hive by their bits. An unsigned integer needs the next larger one.
+var integerNames = map[int]string{8: "TINYINT", 16: "SMALLINT", 32: "INT", 64: "BIGINT", 128: "DECIMAL(20,0)"}
+
+func (t *valueType) setInteger(bits int, isSigned bool) {
+	switch {
+	case integerNames[bits] == "":
+		return
+	case isSigned:
+		t.set(plugins.KindInt64, integerNames[bits], appendInteger)
+	case t.size == 4:
+		t.set(plugins.KindUint64, integerNames[2*bits], appendUint32)
+	default:
+		t.set(plugins.KindUint64, integerNames[2*bits], appendInteger)
+	}
+	t.column.Length = bits / 8
+}
+
+func (t *valueType) setDecimal(isInteger bool, precision, scale int) {
+	const mostDigits = 1000 // PostgreSQL's limit
+	if precision < 1 || precision > mostDigits || scale < 0 || scale > precision {
+		return
+	}
+	t.set(plugins.KindDecimal, fmt.Sprintf("DECIMAL(%d,%d)", precision, scale), decimalDecoder(isInteger, precision, scale))
+	t.column.Precision, t.column.Scale = precision, scale
+}
+
+// setTime takes a missing unit for microseconds.
+func (t *valueType) setTime(kind plugins.Kind, hiveType string, unit format.TimeUnit, clock hivetype.Clock) {
+	step := time.Microsecond
+	if unit.Value != nil {
+		step = unit.Value.Duration()
+	}
+	t.set(kind, hiveType, timeDecoder(step, clock))
+	if t.column.Scale = 6; step == time.Millisecond {
+		t.column.Scale = 3
 	}
 }
 
@@ -34,280 +190,39 @@ func int32Of(b []byte) int64  { return int64(int32(binary.LittleEndian.Uint32(b)
 func uint32Of(b []byte) int64 { return int64(binary.LittleEndian.Uint32(b)) }
 func int64Of(b []byte) int64  { return int64(binary.LittleEndian.Uint64(b)) }
 
-func appendData(v *plugins.Vector, value []byte) bool {
-	v.AppendBytes(value)
-	return true
+// integerOf reads an INT32 or an INT64.
+func integerOf(b []byte) int64 {
+	if len(b) == 4 {
+		return int32Of(b)
+	}
+	return int64Of(b)
 }
 
-// appendString refuses bytes that are no text.
-func appendString(v *plugins.Vector, value []byte) bool {
-	if !plugins.ValidUTF8(value) {
-		v.AppendNull()
-		return false
-	}
-	v.AppendBytes(value)
-	return true
+func appendData(v *plugins.Vector, b []byte)    { v.AppendBytes(b) }
+func appendInteger(v *plugins.Vector, b []byte) { v.AppendInt(integerOf(b)) }
+func appendUint32(v *plugins.Vector, b []byte)  { v.AppendInt(uint32Of(b)) }
+
+func appendFloat(v *plugins.Vector, b []byte) {
+	v.AppendFloat(float64(math.Float32frombits(binary.LittleEndian.Uint32(b))))
 }
 
-// valueOf returns how the values of a leaf are read.
-func (o origin) valueOf(e format.SchemaElement) (valueType, error) {
-	t := valueType{column: plugins.Column{Nullable: true}}
-	kind := func(k plugins.Kind, sourceType string, length int) {
-		t.column.Kind, t.column.SourceType, t.column.Length = k, sourceType, length
-	}
-	switch e.Type.V {
-	case format.Boolean:
-		kind(plugins.KindBool, "BOOLEAN", 0)
-		t.size, t.append = 1, fixed(func(b []byte) int64 { return int64(b[0]) })
-	case format.Int32:
-		kind(plugins.KindInt64, "INT", 4)
-		t.size, t.append = 4, fixed(int32Of)
-	case format.Int64:
-		kind(plugins.KindInt64, "BIGINT", 8)
-		t.size, t.append = 8, fixed(int64Of)
-	case format.Int96:
-		kind(plugins.KindDatetime, "TIMESTAMP", 0)
-		t.column.Scale = 6
-		t.size, t.append = 12, appendJulian
-	case format.Float:
-		kind(plugins.KindFloat32, "FLOAT", 0)
-		t.size, t.append = 4, func(v *plugins.Vector, b []byte) bool {
-			v.AppendFloat(float64(math.Float32frombits(binary.LittleEndian.Uint32(b))))
-			return true
-		}
-	case format.Double:
-		kind(plugins.KindFloat64, "DOUBLE", 0)
-		t.size, t.append = 8, func(v *plugins.Vector, b []byte) bool {
-			v.AppendFloat(math.Float64frombits(binary.LittleEndian.Uint64(b)))
-			return true
-		}
-	case format.ByteArray:
-		kind(plugins.KindBytes, "BINARY", 0)
-		t.append = appendData
-		if o.isImpala {
-			kind(plugins.KindString, "STRING", 0)
-			t.append = appendString
-		}
-	case format.FixedLenByteArray:
-		if t.size = int(e.TypeLength.V); t.size < 1 {
-			return t, fmt.Errorf("%w: a fixed length of %d", errSchema, t.size)
-		}
-		kind(plugins.KindBytes, "BINARY", 0)
-		t.append = appendData
-	default:
-		return t, fmt.Errorf("%w: type %d", errSchema, e.Type.V)
-	}
-	t.annotate(e)
-	o.applyClock(&t, e.Type.V)
-	return t, nil
+func appendDouble(v *plugins.Vector, b []byte) {
+	v.AppendFloat(math.Float64frombits(binary.LittleEndian.Uint64(b)))
 }
 
-// annotate applies the logical type of the column, or the older converted type. One that does not
-// fit the physical type, or that is not known, is ignored.
-func (t *valueType) annotate(e format.SchemaElement) {
-	is := func(physical ...format.Type) bool {
-		for _, p := range physical {
-			if e.Type.V == p {
-				return true
-			}
-		}
-		return false
-	}
-	kind := func(k plugins.Kind, sourceType string, length int) {
-		t.column.Kind, t.column.SourceType, t.column.Length = k, sourceType, length
-	}
-	converted := e.ConvertedType.V
-	if !e.ConvertedType.Valid {
-		converted = -1
-	}
-	isText := converted == deprecated.UTF8 || converted == deprecated.Enum
-	switch l := e.LogicalType.Value.(type) {
-	case *format.StringType, *format.EnumType:
-		isText = true
-	case *format.JsonType:
-		isText = true
-	case *format.DecimalType:
-		t.decimal(e, int(l.Precision), int(l.Scale))
-		return
-	case *format.DateType:
-		converted = deprecated.Date
-	case *format.IntType:
-		if is(format.Int32, format.Int64) {
-			t.integer(e.Type.V, int(l.BitWidth), l.IsSigned)
-		}
-		return
-	case *format.TimeType:
-		if is(format.Int32, format.Int64) {
-			t.timed(e.Type.V, plugins.KindTime, l.Unit)
-		}
-		return
-	case *format.TimestampType:
-		k := plugins.KindDatetime
-		if l.IsAdjustedToUTC {
-			k = plugins.KindTimestamp
-		}
-		if is(format.Int64) {
-			t.timed(e.Type.V, k, l.Unit)
-		}
-		return
-	case *format.UUIDType:
-		if t.size == 16 {
-			kind(plugins.KindString, "STRING", 36)
-			t.append = appendUUID
-		}
-		return
-	case *format.Float16Type:
-		if t.size == 2 {
-			kind(plugins.KindFloat32, "FLOAT", 0)
-			t.append = func(v *plugins.Vector, b []byte) bool {
-				v.AppendFloat(halfFloat(binary.LittleEndian.Uint16(b)))
-				return true
-			}
-		}
-		return
-	}
-	switch {
-	case (isText || converted == deprecated.Json) && is(format.ByteArray, format.FixedLenByteArray):
-		kind(plugins.KindString, "STRING", 0)
-		t.append = appendString
-	case converted == deprecated.Date && is(format.Int32):
-		kind(plugins.KindDate, "DATE", 0)
-	case converted == deprecated.Decimal:
-		t.decimal(e, int(e.Precision.V), int(e.Scale.V))
-	case converted >= deprecated.Uint8 && converted <= deprecated.Uint64 && is(format.Int32, format.Int64):
-		t.integer(e.Type.V, 8<<(converted-deprecated.Uint8), false)
-	case converted >= deprecated.Int8 && converted <= deprecated.Int64 && is(format.Int32, format.Int64):
-		t.integer(e.Type.V, 8<<(converted-deprecated.Int8), true)
-	case converted == deprecated.TimeMillis && is(format.Int32):
-		t.timed(e.Type.V, plugins.KindTime, format.TimeUnit{Value: &format.MilliSeconds{}})
-	case converted == deprecated.TimeMicros && is(format.Int64):
-		t.timed(e.Type.V, plugins.KindTime, format.TimeUnit{Value: &format.MicroSeconds{}})
-	case converted == deprecated.TimestampMillis && is(format.Int64):
-		t.timed(e.Type.V, plugins.KindTimestamp, format.TimeUnit{Value: &format.MilliSeconds{}})
-	case converted == deprecated.TimestampMicros && is(format.Int64):
-		t.timed(e.Type.V, plugins.KindTimestamp, format.TimeUnit{Value: &format.MicroSeconds{}})
-	case converted == deprecated.Interval && t.size == 12:
-		kind(plugins.KindString, "STRING", 0)
-		t.append = appendInterval
-	}
-}
-
-func (t *valueType) integer(physical format.Type, bits int, isSigned bool) {
-	names := map[int]string{8: "TINYINT", 16: "SMALLINT", 32: "INT", 64: "BIGINT"}
-	if names[bits] == "" {
-		return
-	}
-	t.column.Length = bits / 8
-	if isSigned {
-		t.column.SourceType = names[bits]
-		return
-	}
-	t.column.Kind, t.column.SourceType = plugins.KindUint64, names[min(2*bits, 64)]
-	if bits == 64 {
-		t.column.SourceType = "DECIMAL(20,0)"
-	}
-	if physical == format.Int32 {
-		t.append = fixed(uint32Of)
-	}
-}
-
-func (t *valueType) decimal(e format.SchemaElement, precision, scale int) {
-	const mostDigits = 1000 // PostgreSQL's limit
-	if precision < 1 || precision > mostDigits || scale < 0 || scale > precision {
-		return
-	}
-	switch e.Type.V {
-	case format.Int32, format.Int64:
-		read := int64Of
-		if e.Type.V == format.Int32 {
-			read = int32Of
-		}
-		t.append = func(v *plugins.Vector, b []byte) bool {
-			x := read(b)
-			v.Data = appendUnits(v.Data, uint64(x>>63), uint64(x), scale)
-			v.EndValue()
-			return true
-		}
-	case format.ByteArray, format.FixedLenByteArray:
-		t.append = func(v *plugins.Vector, b []byte) bool {
-			v.Data = appendDecimal(v.Data, b, scale)
-			v.EndValue()
-			return true
-		}
-	default:
-		return
-	}
-	t.column.Kind, t.column.Length, t.column.Precision, t.column.Scale = plugins.KindDecimal, 0, precision, scale
-	t.column.SourceType = fmt.Sprintf("DECIMAL(%d,%d)", precision, scale)
-}
-
-// timed reads a time of day, or a date and time.
-func (t *valueType) timed(physical format.Type, kind plugins.Kind, unit format.TimeUnit) {
-	read := int64Of
-	if physical == format.Int32 {
-		read = int32Of
-	}
-	step := time.Microsecond
-	if unit.Value != nil {
-		step = unit.Value.Duration()
-	}
-	t.column.Kind, t.column.Length, t.column.Scale, t.column.SourceType = kind, 0, 6, "TIMESTAMP"
-	if kind == plugins.KindTime {
-		t.column.SourceType = "STRING"
-	}
-	switch step {
-	case time.Nanosecond:
-		t.append = func(v *plugins.Vector, b []byte) bool {
-			x := read(b)
-			if x%1000 != 0 {
-				v.AppendNull()
-				return false
-			}
-			v.AppendInt(x / 1000)
-			return true
-		}
-	case time.Millisecond:
-		t.column.Scale = 3
-		t.append = func(v *plugins.Vector, b []byte) bool {
-			x := read(b)
-			if x > math.MaxInt64/1000 || x < math.MinInt64/1000 {
-				v.AppendNull()
-				return false
-			}
-			v.AppendInt(x * 1000)
-			return true
-		}
-	default:
-		t.append = fixed(read)
-	}
-}
-
-// appendJulian appends an INT96: nanoseconds of a Julian day.
-func appendJulian(v *plugins.Vector, b []byte) bool {
-	nanos, day := int64Of(b), int32Of(b[8:])-julianEpoch
-	if nanos%1000 != 0 || day > math.MaxInt64/microsPerDay-1 || day < math.MinInt64/microsPerDay+1 {
-		v.AppendNull()
-		return false
-	}
-	v.AppendInt(day*microsPerDay + nanos/1000)
-	return true
-}
-
-func appendUUID(v *plugins.Vector, b []byte) bool {
-	text := hex.AppendEncode(nil, b)
-	v.AppendString(fmt.Sprintf("%s-%s-%s-%s-%s", text[:8], text[8:12], text[12:16], text[16:20], text[20:]))
-	return true
+func appendUUID(v *plugins.Vector, b []byte) {
+	v.AppendString(fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:]))
 }
 
 // appendInterval appends months, days and milliseconds as an ISO 8601 duration.
-func appendInterval(v *plugins.Vector, b []byte) bool {
+func appendInterval(v *plugins.Vector, b []byte) {
 	millis := uint32Of(b[8:])
 	v.AppendString(fmt.Sprintf("P%dM%dDT%d.%03dS", uint32Of(b), uint32Of(b[4:]), millis/1000, millis%1000))
-	return true
 }
 
-// halfFloat returns an IEEE 754 binary16.
-func halfFloat(h uint16) float64 {
+// appendHalfFloat appends an IEEE 754 binary16.
+func appendHalfFloat(v *plugins.Vector, b []byte) {
+	h := binary.LittleEndian.Uint16(b)
 	exponent, fraction := int(h>>10&31), float64(h&1023)
 	var x float64
 	switch exponent {
@@ -323,5 +238,5 @@ func halfFloat(h uint16) float64 {
 	if h>>15 != 0 {
 		x = -x
 	}
-	return x
+	v.AppendFloat(x)
 }

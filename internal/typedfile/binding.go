@@ -4,32 +4,25 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
-	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// binding is how the fields of a job lie in one file.
+// binding says where the fields of a job are in one file.
 type binding struct {
-	fields []Field
-	// places are the columns of the file that are read, from what they are. target says which field
-	// each of them is.
-	places []int
-	from   []plugins.Column
-	target []int
-	// fixed are the values of the other fields, one in each vector; those of the others are empty.
+	// places are the columns of the file that are read. target says which field each of them is.
+	places, target []int
+	// fixed has one value for each field that is not read from the file. The other vectors are empty.
 	fixed []plugins.Vector
-
-	// converts says that values are converted. converter does it with those of chunk.
-	converts  bool
-	converter *plugins.BatchConverter
-	chunk     plugins.Batch
-	dates     []dateTexts
+	// chunk has the rows of one call of TypedFile.Read.
+	chunk plugins.Batch
+	*conversion
 }
 
 // bind finds the fields in a file with the columns given.
 func (s *Source) bind(fields []Field, columns []plugins.Column, path string) (*binding, error) {
-	b := &binding{fields: fields, fixed: make([]plugins.Vector, len(fields))}
-	var to []plugins.Column
+	b := &binding{fixed: make([]plugins.Vector, len(fields))}
+	var from []plugins.Column
+	var to []*Field
 	for i := range fields {
 		f := &fields[i]
 		at := -1
@@ -48,24 +41,12 @@ func (s *Source) bind(fields []Field, columns []plugins.Column, path string) (*b
 			}
 			continue
 		}
-		if f.DateFormat != "" && columns[at].Kind == plugins.KindString && (f.Kind == plugins.KindDate || f.Kind == plugins.KindDatetime) {
-			pattern, err := textfile.NewDatePattern(f.DateFormat)
-			if err != nil {
-				return nil, err
-			}
-			b.dates = append(b.dates, dateTexts{name: f.Name, column: len(b.places), pattern: pattern})
-		}
-		b.places, b.from, b.target = append(b.places, at), append(b.from, columns[at]), append(b.target, i)
-		to = append(to, f.Column)
+		b.places, b.target = append(b.places, at), append(b.target, i)
+		from, to = append(from, columns[at]), append(to, f)
 	}
 	var err error
-	if b.converter, err = plugins.NewBatchConverter(b.from, to, s.Zone); err != nil {
-		return nil, err
-	}
-	for _, c := range b.converter.Columns() {
-		b.converts = b.converts || !c.Identity()
-	}
-	return b, nil
+	b.conversion, err = s.newConversion(from, to)
+	return b, err
 }
 
 // fix sets the value of a field that is no column of the file.
@@ -95,34 +76,14 @@ func (s *Source) fix(v *plugins.Vector, f *Field, path string) error {
 	return nil
 }
 
-// swap exchanges the vectors of the chunk with those of the batch.
-func (b *binding) swap(batch *plugins.Batch) {
-	for i, at := range b.target {
-		b.chunk.Columns[i], batch.Columns[at] = batch.Columns[at], b.chunk.Columns[i]
-	}
-}
-
-// add adds the rows of the chunk to batch. If isDirect, their values are there already.
-func (b *binding) add(batch *plugins.Batch, rows int, isDirect bool, refused *plugins.Refusals) {
-	if isDirect && refused.Len() > 0 {
-		b.swap(batch)
-		for _, at := range b.target {
-			batch.Columns[at].Reset(b.fields[at].Kind)
-		}
-		isDirect = false
-	}
-	for i := range b.dates {
-		b.dates[i].rewrite(&b.chunk.Columns[b.dates[i].column], refused)
-	}
-	for i, list := 0, refused.Rows(); i < len(list); i++ { // the converter does it for its own refusals
-		list[i].Raw = plugins.RawOf(b.from, b.chunk.Columns, list[i].Index)
-	}
-	if b.converts {
-		b.converter.Convert(&b.chunk, refused)
-	}
-	if refused.Len() == 0 {
+// add converts the rows of the chunk and adds them to batch.
+func (b *binding) add(batch *plugins.Batch, refused *plugins.Refusals) {
+	rows := b.chunk.Rows
+	if b.apply(&b.chunk, refused); refused.Len() == 0 {
 		for i, at := range b.target {
-			if !isDirect {
+			if batch.Rows == 0 { // the usual case, which copies no value
+				b.chunk.Columns[i], batch.Columns[at] = batch.Columns[at], b.chunk.Columns[i]
+			} else {
 				batch.Columns[at].AppendRange(&b.chunk.Columns[i], 0, rows)
 			}
 		}

@@ -118,20 +118,13 @@ func (d *decoder) read(b *plugins.Batch) error {
 	d.refused.Reset(most)
 	chunk := &d.bound.chunk
 	chunk.Reset(d.bound.from)
-	isDirect := b.Rows == 0 && !d.bound.converts
-	if isDirect { // the usual case: no value is copied again
-		d.bound.swap(b)
-	}
-	rows, bytes, err := d.file.Read(chunk.Columns, most, max(1, b.MaxBytes/4, b.MaxBytes-int(b.BytesRead)), &d.refused)
-	chunk.Rows = rows
-	if isDirect {
-		d.bound.swap(b)
-	}
+	rows, bytes, err := d.file.Read(chunk.Columns, most, max(1, b.MaxBytes/4, b.MaxBytes-int(b.BytesRead)))
 	if err != nil {
 		return err
 	}
+	chunk.Rows = rows
 	d.row += int64(rows)
-	d.bound.add(b, rows, isDirect, &d.refused)
+	d.bound.add(b, &d.refused)
 	b.BytesRead += int64(bytes)
 	return nil
 }

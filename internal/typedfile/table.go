@@ -20,13 +20,14 @@ var formats = []*fileformat.TypedFormat{
 
 // Settings are the job's settings of the formats, by the name of the format.
 type Settings struct {
-	ORC     map[string]any `json:"orc" doc:"of ORC files that are written: bloomFilters (names of columns)"`
-	Parquet map[string]any `json:"parquet" doc:"of Parquet files that are written: timestamps (int96 or int64), dictionary (true or false)"`
+	ORC     map[string]any `json:"orc" doc:"of ORC files. Writers: bloomFilters (names of columns). Readers: truncateNanos, prolepticDefault (true or false)"`
+	Parquet map[string]any `json:"parquet" doc:"of Parquet files. Writers: timestamps (int96 or int64), dictionary (true or false). Readers: truncateNanos (true or false)"`
+	Avro    map[string]any `json:"avro" doc:"of Avro files. Readers: truncateNanos (true or false)"`
 }
 
 // Options returns the options of a format. compress is the job's setting.
 func (s Settings) Options(f *fileformat.TypedFormat, compress string, zone *time.Location) fileformat.TypedOptions {
-	own := map[string]map[string]any{"orc": s.ORC, "parquet": s.Parquet}
+	own := map[string]map[string]any{"orc": s.ORC, "parquet": s.Parquet, "avro": s.Avro}
 	return fileformat.TypedOptions{Compress: strings.ToLower(strings.TrimSpace(compress)), Settings: own[f.Name], Zone: zone}
 }
 

@@ -18,6 +18,9 @@ type ReaderOptions struct {
 	// OldScale is the number of digits behind the point for decimals of files that do not name one,
 	// as those of Hive 0.11 and 0.12. The default is 18.
 	OldScale int
+	// KeepLongDecimals returns decimals with more digits than their type in Vector.LongDecimals.
+	// Without it such a decimal is an error.
+	KeepLongDecimals bool
 	// ProlepticDefault says that files which name no calendar have the Gregorian one also before 1582,
 	// as those of Hive 3.1.
 	ProlepticDefault bool

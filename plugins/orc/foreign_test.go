@@ -45,3 +45,28 @@ func TestJavaHasNoLocalMeanTime(t *testing.T) {
 		t.Errorf("%v, %v", got[0].Ints, err)
 	}
 }
+
+// In files of Hive 0.11 each decimal has a scale of its own.
+func TestDecimalsThatDoNotFitTheirType(t *testing.T) {
+	typ := &Type{Kind: Struct, Names: []string{"d"}, Children: []*Type{{Kind: Decimal, Precision: 9, Scale: 2}}}
+	f := open(t, encode(t, newRandom(t), typ, []Vector{{Len: 3, Ints: []int64{150, -125, 1000}}}, WriterOptions{}))
+	f.typ.Children[0].Precision, f.typ.Children[0].Scale = 2, 1
+	if _, err := firstRows(t, f); err == nil || !strings.Contains(err.Error(), "-1.25 does not fit") {
+		t.Errorf("by default: %v", err)
+	}
+	f.options.KeepLongDecimals = true
+	if got, err := firstRows(t, f); err != nil || got.Ints[0] != 15 || got.LongDecimals[1] != "-1.25" || got.LongDecimals[2] != "10.00" {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+// firstRows reads the start of the first column.
+func firstRows(t *testing.T, f *File) (Vector, error) {
+	rows, err := f.Rows(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := make([]Vector, 1)
+	_, err = rows.Next(got, 100)
+	return got[0], err
+}

@@ -1,6 +1,7 @@
 package orc
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -472,22 +473,35 @@ func (r *decimalReader) read(v *Vector, n, count int, mask []uint64) error {
 		if err != nil {
 			return r.data.damaged(err)
 		}
-		scale := scales[at]
+		if scales[at] == int64(r.scale) && fitsDigits(low, high, r.precision) {
+			v.addDecimal(int64(low), high)
+		} else if err := r.addRescaled(v, low, high, int(scales[at])); err != nil {
+			return r.data.damaged(err)
+		}
 		at++
-		if scale != int64(r.scale) {
-			ok := scale > -1000 && scale < 1000
-			if ok {
-				low, high, ok = rescale(low, high, int(scale), r.scale)
-			}
-			if !ok {
-				return r.data.damaged(fmt.Errorf("a decimal with %d digits behind the point does not fit into decimal(%d,%d)", scale, r.precision, r.scale))
-			}
-		}
-		if !fitsDigits(low, high, r.precision) {
-			return r.data.damaged(fmt.Errorf("a decimal has more than %d digits", r.precision))
-		}
-		v.addDecimal(int64(low), high)
 	}
+	return nil
+}
+
+// addRescaled adds a decimal that has another scale than its type, or too many digits.
+func (r *decimalReader) addRescaled(v *Vector, low uint64, high int64, scale int) error {
+	const maxScale = 1000
+	if scale < -maxScale || scale > maxScale {
+		return fmt.Errorf("a decimal has the scale %d", scale)
+	}
+	if low, high, ok := rescale(low, high, scale, r.scale); ok && fitsDigits(low, high, r.precision) {
+		v.addDecimal(int64(low), high)
+		return nil
+	}
+	text := append(AppendDecimal(nil, int64(low), high, max(scale, 0)), bytes.Repeat([]byte{'0'}, max(-scale, 0))...)
+	if !r.data.rows.file.options.KeepLongDecimals {
+		return fmt.Errorf("%s does not fit into decimal(%d,%d)", text, r.precision, r.scale)
+	}
+	if v.LongDecimals == nil {
+		v.LongDecimals = map[int]string{}
+	}
+	v.LongDecimals[len(v.Ints)] = string(text)
+	v.addDecimal(0, 0)
 	return nil
 }
 

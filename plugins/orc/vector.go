@@ -29,6 +29,9 @@ type Vector struct {
 	Data    []byte
 	// High is empty if all decimals are within 64 bits.
 	High []int64
+	// LongDecimals has the texts of decimals that do not fit their type, by their index. Ints has 0 for
+	// them. Only a reader with ReaderOptions.KeepLongDecimals sets it.
+	LongDecimals map[int]string
 	// Nanos are 0 to 999. It is empty if all are 0.
 	Nanos []int32
 	// Children are the values below a list, map or struct.
@@ -37,7 +40,7 @@ type Vector struct {
 
 // Reset empties the vector and keeps its memory.
 func (v *Vector) Reset() {
-	v.Len, v.Nulls = 0, 0
+	v.Len, v.Nulls, v.LongDecimals = 0, 0, nil
 	v.Valid, v.Ints, v.Floats = v.Valid[:0], v.Ints[:0], v.Floats[:0]
 	v.Offsets, v.Data, v.High, v.Nanos = v.Offsets[:0], v.Data[:0], v.High[:0], v.Nanos[:0]
 	for i := range v.Children {
@@ -52,6 +55,14 @@ func (v *Vector) IsNull(i int) bool {
 
 // Bytes returns value i of a string, varchar, char or binary.
 func (v *Vector) Bytes(i int) []byte { return v.Data[v.Offsets[i]:v.Offsets[i+1]] }
+
+// Decimal returns the lower and the upper 64 bits of value i of a decimal.
+func (v *Vector) Decimal(i int) (low, high int64) {
+	if len(v.High) > 0 {
+		return v.Ints[i], v.High[i]
+	}
+	return v.Ints[i], v.Ints[i] >> 63
+}
 
 // nullsIn counts the NULLs of the values from to to-1.
 func (v *Vector) nullsIn(from, to int) int {

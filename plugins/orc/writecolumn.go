@@ -407,11 +407,7 @@ func (w *decimalWriter) write(v *Vector, from, to int) {
 			continue
 		}
 		count++
-		low := v.Ints[i]
-		high := low >> 63
-		if len(v.High) > 0 {
-			high = v.High[i]
-		}
+		low, high := v.Decimal(i)
 		w.column.group.decimal(uint64(low), high)
 		w.data.raw = appendWide(w.data.raw, uint64(low), high)
 		if count&1023 == 0 {

@@ -410,11 +410,7 @@ func checkInts(v *Vector, t *Type, from, to int) error {
 
 func checkDecimals(v *Vector, t *Type, from, to int) error {
 	for i := from; i < to; i++ {
-		high := v.Ints[i] >> 63
-		if len(v.High) > 0 {
-			high = v.High[i]
-		}
-		if !fitsDigits(uint64(v.Ints[i]), high, t.Precision) && !v.IsNull(i) {
+		if low, high := v.Decimal(i); !fitsDigits(uint64(low), high, t.Precision) && !v.IsNull(i) {
 			return fmt.Errorf("row %d: %s does not fit into %s", i, AppendDecimal(nil, v.Ints[i], high, t.Scale), t)
 		}
 	}

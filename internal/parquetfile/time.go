@@ -1,0 +1,66 @@
+package parquetfile
+
+import (
+	"encoding/binary"
+	"math"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/fileformat"
+	"github.com/weft-hadoop/weft/internal/hivetype"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+const (
+	microsPerDay = 86_400_000_000
+	// julianEpoch is the Julian day number of 1970-01-01.
+	julianEpoch = 2_440_588
+	// maxDays is how many days 64 bits of microseconds hold.
+	maxDays = math.MaxInt64 / microsPerDay
+)
+
+// divide returns the quotient rounded down, and a remainder that is not negative.
+func divide(a, b int64) (quotient, remainder int64) {
+	if a%b < 0 {
+		return a/b - 1, a%b + b
+	}
+	return a / b, a % b
+}
+
+// appendInt96 appends microseconds since 1970 as nanoseconds of a Julian day.
+func appendInt96(dst []byte, micros int64) []byte {
+	day, rest := divide(micros, microsPerDay)
+	dst = binary.LittleEndian.AppendUint64(dst, uint64(rest)*1000)
+	return binary.LittleEndian.AppendUint32(dst, uint32(day+julianEpoch))
+}
+
+// int96Decoder returns the decoder of INT96. Spark's writer overflows after the year 287,000 and
+// stores a negative day. The sum here overflows in the same way, which restores the time.
+func int96Decoder(clock hivetype.Clock) valueDecoder {
+	return func(v *plugins.Vector, b []byte) {
+		day := int32Of(b[8:]) - julianEpoch
+		if day >= maxDays || day < -maxDays-julianEpoch {
+			fileformat.AppendOutOfRange(v, day, "days")
+			return
+		}
+		micros, nanos := divide(int64Of(b), 1000)
+		fileformat.AppendTime(v, clock.Time(day*microsPerDay+micros), int(nanos))
+	}
+}
+
+// timeDecoder returns the decoder of integers that count a unit of time.
+func timeDecoder(unit time.Duration, clock hivetype.Clock) valueDecoder {
+	return func(v *plugins.Vector, b []byte) {
+		micros, nanos := integerOf(b), int64(0)
+		switch unit {
+		case time.Nanosecond:
+			micros, nanos = divide(micros, 1000)
+		case time.Millisecond:
+			if micros > math.MaxInt64/1000 || micros < math.MinInt64/1000 {
+				fileformat.AppendOutOfRange(v, micros, "milliseconds")
+				return
+			}
+			micros *= 1000
+		}
+		fileformat.AppendTime(v, clock.Time(micros), int(nanos))
+	}
+}

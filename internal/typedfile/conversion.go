@@ -1,0 +1,87 @@
+package typedfile
+
+import (
+	"slices"
+	"unicode/utf8"
+
+	"github.com/weft-hadoop/weft/internal/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// conversion checks the values that a file returns, and converts them to the types of the job.
+type conversion struct {
+	from, to []plugins.Column
+	// declared trusts the types of the file. anyDigits is for chunks with a decimal that is longer
+	// than its type says.
+	declared, anyDigits *plugins.BatchConverter
+	dates               []dateTexts
+	times               []timeColumn
+	// original are the vectors of the chunk as the file returned them, for dirty rows.
+	original []plugins.Vector
+}
+
+// newConversion returns the conversion of columns of a file to as many fields.
+func (s *Source) newConversion(from []plugins.Column, fields []*Field) (c *conversion, err error) {
+	c = &conversion{from: from}
+	unlimited := slices.Clone(from)
+	truncates := s.Options.Settings[truncateNanos] == true || plugins.RulesOf(s.Dialect, "") != ""
+	for i, f := range fields {
+		c.to = append(c.to, f.Column)
+		switch kind := from[i].Kind; {
+		case kind == plugins.KindDecimal:
+			unlimited[i].Precision, unlimited[i].Scale = 0, 0
+		case kind == plugins.KindTime || kind == plugins.KindDatetime || kind == plugins.KindTimestamp:
+			c.times = append(c.times, timeColumn{field: f, column: i, truncates: truncates || f.Rules != ""})
+		case kind == plugins.KindString && f.DateFormat != "" && (f.Kind == plugins.KindDate || f.Kind == plugins.KindDatetime):
+			pattern, err := textfile.NewDatePattern(f.DateFormat)
+			if err != nil {
+				return nil, err
+			}
+			c.dates = append(c.dates, dateTexts{name: f.Name, column: i, pattern: pattern})
+		}
+	}
+	if c.declared, err = plugins.NewBatchConverter(from, c.to, s.Zone); err == nil {
+		c.anyDigits, err = plugins.NewBatchConverter(unlimited, c.to, s.Zone)
+	}
+	return c, err
+}
+
+// apply converts the chunk in place.
+func (c *conversion) apply(chunk *plugins.Batch, refused *plugins.Refusals) {
+	c.original = append(c.original[:0], chunk.Columns...)
+	converter := c.declared
+	for i := range chunk.Columns {
+		switch v := &chunk.Columns[i]; {
+		case v.Kind == plugins.KindDecimal && v.Text:
+			v.Text, converter = false, c.anyDigits
+		case (v.Kind == plugins.KindString || v.Kind == plugins.KindJSON) && c.to[i].Kind != plugins.KindBytes:
+			refuseInvalidUTF8(v, c.to[i].Name, refused)
+		}
+	}
+	for i := range c.dates {
+		c.dates[i].rewrite(&chunk.Columns[c.dates[i].column], refused)
+	}
+	for i := range c.times {
+		c.times[i].parse(&chunk.Columns[c.times[i].column], &chunk.Adjusted, refused)
+	}
+	converter.Convert(chunk, refused)
+	for i := range c.times {
+		c.times[i].restore(&chunk.Columns[c.times[i].column])
+	}
+	for i, rows := 0, refused.Rows(); i < len(rows); i++ {
+		rows[i].Raw = plugins.RawOf(c.from, c.original, rows[i].Index)
+	}
+}
+
+// refuseInvalidUTF8 checks all texts at once, and single ones only if that fails.
+func refuseInvalidUTF8(v *plugins.Vector, column string, refused *plugins.Refusals) {
+	splitsRune := func(at int32) bool { return int(at) < len(v.Data) && !utf8.RuneStart(v.Data[at]) }
+	if utf8.Valid(v.Data) && !slices.ContainsFunc(v.Offsets, splitsRune) {
+		return
+	}
+	for i := range v.Len() {
+		if !plugins.ValidUTF8(v.Bytes(i)) {
+			refused.Add(plugins.RowError{Index: i, Column: column, Code: plugins.RowEncoding, Cause: "the text is not valid UTF-8: read the column as binary"})
+		}
+	}
+}
