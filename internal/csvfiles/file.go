@@ -147,6 +147,24 @@ func (l *layout) IsBlank(row textfile.Row) bool {
 	return len(row.Fields) == 1 && (len(l.fields) > 1 || l.width > 1) && len(trim(row.Raw)) == 0
 }
 
+// Plain implements textfile.Layout.
+func (l *layout) Plain() *textfile.PlainLayout {
+	plain := &textfile.PlainLayout{MinFields: l.width, MaxFields: l.width}
+	for _, f := range l.fields {
+		column := textfile.PlainColumn{Field: f.index, IsText: !f.trim}
+		switch {
+		case f.index < 0:
+			column.Constant = new(plugins.Vector)
+			column.Constant.Reset(plugins.KindString)
+			column.Constant.AppendString(*f.Constant)
+		case f.fallback != nil || f.pattern != nil || f.Kind == plugins.KindBytes:
+			return nil
+		}
+		plain.Columns, plain.MinFields = append(plain.Columns, column), max(plain.MinFields, f.index+1)
+	}
+	return plain
+}
+
 // Append implements textfile.Layout.
 func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 	if l.width > 0 && len(row.Fields) != l.width {

@@ -132,6 +132,28 @@ func (l *layout) IsBlank(row textfile.Row) bool {
 	return len(row.Fields) == 1 && (l.needed > 1 && !l.shortIsNull || l.place.RowFormat == rowsJSON) && len(bytes.TrimSpace(row.Raw)) == 0
 }
 
+// Plain implements textfile.Layout.
+func (l *layout) Plain() *textfile.PlainLayout {
+	plain := &textfile.PlainLayout{MinFields: l.needed, MaxFields: l.most}
+	for _, f := range l.fields {
+		if l.rows != nil || f.pattern != nil || f.Kind == plugins.KindBytes {
+			return nil
+		}
+		column := textfile.PlainColumn{Field: f.index, IsText: f.Kind == plugins.KindString}
+		if f.fixed {
+			column.Constant = new(plugins.Vector)
+			column.Constant.Reset(plugins.KindString)
+			if f.value == nil {
+				column.Constant.AppendNull()
+			} else if f.append(column.Constant, f.value) != nil {
+				return nil
+			}
+		}
+		plain.Columns = append(plain.Columns, column)
+	}
+	return plain
+}
+
 // Append implements textfile.Layout.
 func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 	var broken *plugins.RowError

@@ -24,6 +24,9 @@ type Layout interface {
 	// Append appends the values of a row to the columns of b, as texts, or says why the row is
 	// refused.
 	Append(b *plugins.Batch, row Row) *plugins.RowError
+	// Plain says what Append does with the usual rows of the open file, so that many of them can be
+	// decoded at once. It returns nil if a column needs Append.
+	Plain() *PlainLayout
 }
 
 // BatchDecoder reads text files into batches:
@@ -43,6 +46,7 @@ type BatchDecoder struct {
 	rows  *Decoder
 	// offset is where the next row begins; a row that begins behind end is another piece's.
 	offset, end int64
+	block       lineBlock
 }
 
 var _ fileformat.Decoder = (*BatchDecoder)(nil)
@@ -112,6 +116,7 @@ func (d *BatchDecoder) Open(ctx context.Context, file io.Reader, p fileformat.Pi
 	if d.rows, err = d.Layout.Begin(d.text, p); err != nil {
 		return err
 	}
+	d.block.open(d.Plain(), d.text, d.rows.format)
 	switch {
 	case offset > bufferBytes && !d.text.Lines && d.text.canSeek(): // the first buffer is read anyway
 		err = d.seek(offset)
@@ -192,6 +197,9 @@ func (d *BatchDecoder) Next(b *plugins.Batch) error {
 		start := d.offset
 		if start > d.end {
 			return io.EOF
+		}
+		if d.nextBlock(b) {
+			continue
 		}
 		row, err := d.rows.Next()
 		d.offset = d.text.SourceOf(d.rows.Offset())

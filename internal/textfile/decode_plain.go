@@ -2,8 +2,6 @@ package textfile
 
 import (
 	"bytes"
-	"encoding/binary"
-	"math/bits"
 	"strings"
 )
 
@@ -16,9 +14,6 @@ func (d *Decoder) split(line []byte) [][]byte {
 		return d.fields
 	}
 	delimiter, null, fields := d.format.Delimiter, d.format.Null, d.fields
-	if len(delimiter) == 1 {
-		fields, line = splitAtByte(fields, line, delimiter[0], null)
-	}
 	for first := delimiter[0]; ; {
 		at := bytes.IndexByte(line, first)
 		if at >= 0 && len(delimiter) > 1 {
@@ -44,31 +39,6 @@ func (d *Decoder) split(line []byte) [][]byte {
 		}
 	}
 	return d.fields
-}
-
-// splitAtByte appends the fields that end in the whole words of line, and returns the rest. It
-// finds all delimiters of 64 bytes at once, which is faster than a search for each short field.
-func splitAtByte(fields [][]byte, line []byte, delimiter byte, null string) ([][]byte, []byte) {
-	const low7 = 0x7f7f7f7f_7f7f7f7f
-	pattern, start := uint64(delimiter)*0x01010101_01010101, 0
-	for base := 0; base+8 <= len(line); base += 64 {
-		var found uint64 // one bit for each byte
-		part := line[base:min(base+64, len(line))]
-		for at := 0; at+8 <= len(part); at += 8 {
-			x := binary.LittleEndian.Uint64(part[at:at+8]) ^ pattern
-			equal := ^((x&low7 + low7) | x | low7) // the high bit of each byte that is 0
-			found |= equal * 0x00020408_10204081 >> 56 << (at & 63)
-		}
-		for ; found != 0; found &= found - 1 {
-			end := base + bits.TrailingZeros64(found)
-			field := line[start:end]
-			if string(field) == null {
-				field = nil
-			}
-			fields, start = append(fields, field), end+1
-		}
-	}
-	return fields, line[start:]
 }
 
 // loosen takes the blanks off an unquoted field, which may be the NULL marker then.

@@ -3,6 +3,7 @@ package mysql
 import (
 	"encoding/binary"
 
+	"github.com/weft-hadoop/weft/internal/rowblock"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -108,11 +109,11 @@ func (d *decoder) decodeInts(column int, width int32, unsigned bool, v *plugins.
 // findFields sets the fields of the block to a column of length-encoded strings.
 func (d *decoder) findFields(column int) bool {
 	k := &d.block
-	data, rows, fields := k.Data, k.Rows[:len(d.starts)], k.BeginColumn()[:len(d.starts)]
+	data, rows, fields := k.Data, k.Rows[:len(d.starts)], k.BeginColumn(len(d.starts))
 	offset, mask := nullBit(column)
 	for i, start := range d.starts {
 		if data[start+offset]&mask != 0 {
-			fields[i], k.Nulls = sqlread.Span{}, append(k.Nulls, int32(i))
+			fields[i], k.Nulls = rowblock.Span{}, append(k.Nulls, int32(i))
 			continue
 		}
 		at, limit := int(rows[i].From), int(rows[i].To)
@@ -125,7 +126,7 @@ func (d *decoder) findFields(column int) bool {
 				return false
 			}
 		}
-		fields[i], rows[i].From = sqlread.Span{From: int32(from), To: int32(to)}, int32(to)
+		fields[i], rows[i].From = rowblock.Span{From: int32(from), To: int32(to)}, int32(to)
 	}
 	return true
 }

@@ -3,6 +3,7 @@ package postgresql
 import (
 	"encoding/binary"
 
+	"github.com/weft-hadoop/weft/internal/rowblock"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -48,7 +49,7 @@ func (d *decoder) decodeBlock(c *copyOut, b *plugins.Batch, constants []sqlread.
 
 // findFields sets the fields of the block to the next column. A NULL is the zero Span.
 func findFields(k *sqlread.Block) bool {
-	data, rows, fields := k.Data, k.Rows, k.BeginColumn()[:len(k.Rows)]
+	data, rows, fields := k.Data, k.Rows, k.BeginColumn(len(k.Rows))
 	for i, row := range rows {
 		from := row.From + 4
 		if from > row.To {
@@ -56,9 +57,9 @@ func findFields(k *sqlread.Block) bool {
 		}
 		switch size := int32(binary.BigEndian.Uint32(data[row.From:][:4])); {
 		case uint32(size) <= uint32(row.To-from):
-			fields[i], rows[i].From = sqlread.Span{From: from, To: from + size}, from+size
+			fields[i], rows[i].From = rowblock.Span{From: from, To: from + size}, from+size
 		case size == -1:
-			fields[i], rows[i].From, k.Nulls = sqlread.Span{}, from, append(k.Nulls, int32(i))
+			fields[i], rows[i].From, k.Nulls = rowblock.Span{}, from, append(k.Nulls, int32(i))
 		default:
 			return false
 		}

@@ -1,0 +1,227 @@
+package textfile
+
+import (
+	"bytes"
+	"encoding/binary"
+	"math/bits"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/rowblock"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// PlainLayout describes columns that are fields of a line, or constants.
+type PlainLayout struct {
+	Columns []PlainColumn
+	// MinFields and MaxFields limit the number of fields of a line. MaxFields 0 is no limit.
+	MinFields, MaxFields int
+}
+
+// PlainColumn is one column of a PlainLayout.
+type PlainColumn struct {
+	// Constant, if not nil, holds the value of every row.
+	Constant *plugins.Vector
+	// Field is the number of the field, from 0.
+	Field int
+	// IsText says that the field is a text, which must be UTF-8. Any other field is NULL if it is empty.
+	IsText bool
+}
+
+const (
+	// A block has at most lineBlockBytes and at least minBlockLines.
+	lineBlockBytes = 64 << 10
+	minBlockLines  = 4
+	// maxBlockPause is the largest number of rows between two tries to decode a block.
+	maxBlockPause = 4096
+)
+
+// lineBlock is lines that have the same number of fields, and no quotes or escapes. They are decoded
+// column by column. If any value needs a decision, the lines are read one by one instead.
+type lineBlock struct {
+	rowblock.Column
+	layout *PlainLayout // nil if the open file has no blocks
+	format Format
+
+	lines      []rowblock.Span // without line ends
+	delimiters []int32         // of all lines
+	perLine    int             // delimiters
+	// singly rows are read one by one. pause grows with each failed try, so that a file without
+	// blocks costs little more.
+	singly, pause int
+}
+
+func (k *lineBlock) open(layout *PlainLayout, text *Text, format Format) {
+	if len(format.Delimiter) > 1 || text.Lines && !text.Charset.IsUTF8() {
+		layout = nil
+	}
+	k.layout, k.format, k.singly, k.pause = layout, format, 0, 0
+}
+
+// nextBlock decodes lines that are complete in the buffer. It returns false, and has changed
+// nothing, if the next row must be read alone.
+func (d *BatchDecoder) nextBlock(b *plugins.Batch) bool {
+	k := &d.block
+	if k.layout == nil || !d.rows.crKnown {
+		return false
+	}
+	if k.singly > 0 {
+		k.singly--
+		return false
+	}
+	k.findLines(d.rows, b.MaxRows-b.Rows-len(b.Refused), min(d.end-d.offset, int64(b.MaxBytes)-b.BytesRead-1))
+	if len(k.lines) < minBlockLines || !k.findDelimiters() || !k.appendColumns(b) {
+		k.singly, k.pause = len(k.lines)+k.pause, min(2*k.pause+1, maxBlockPause)
+		return false
+	}
+	for i, line := range k.lines {
+		next := len(k.Data)
+		if i+1 < len(k.lines) {
+			next = int(k.lines[i+1].From)
+		}
+		d.typing.EndRow(b, k.Data[line.From:line.To], next-int(line.From))
+	}
+	d.rows.start += len(k.Data)
+	d.offset, k.pause = d.rows.Offset(), 0
+	return true
+}
+
+// findLines takes the lines before the next quote or escape. None of them begins more than
+// lastStart bytes behind the first.
+func (k *lineBlock) findLines(d *Decoder, maxRows int, lastStart int64) {
+	data := d.buf[d.start:min(d.end, d.start+min(lineBlockBytes, d.limit))]
+	for _, special := range [...]byte{k.format.Quote, k.format.LineQuote, k.format.Escape, k.format.Backslash} {
+		if special != 0 {
+			data, _, _ = bytes.Cut(data, []byte{special})
+		}
+	}
+	lines, from := k.lines[:0], 0
+	for len(lines) < min(maxRows, rowblock.MaxRows) && int64(from) <= lastStart {
+		end, size := d.lineEnd(d.start + from)
+		if end -= d.start; size == 0 || end+size > len(data) {
+			break
+		}
+		lines, from = append(lines, rowblock.Span{From: int32(from), To: int32(end)}), end+size
+	}
+	k.lines, k.Data = lines, data[:from]
+}
+
+// findDelimiters says whether all lines have the same number of fields, and the layout allows it.
+// Lines with one field may be blank lines, about which the layout decides.
+func (k *lineBlock) findDelimiters() bool {
+	k.delimiters = indexAll(k.delimiters, k.Data, k.format.Delimiter[0])
+	k.perLine = len(k.delimiters) / len(k.lines)
+	if fields := k.perLine + 1; k.perLine*len(k.lines) != len(k.delimiters) ||
+		fields < max(2, k.layout.MinFields) || fields > k.layout.MaxFields && k.layout.MaxFields > 0 {
+		return false
+	}
+	for i, line := range k.lines {
+		if k.delimiters[i*k.perLine] < line.From || k.delimiters[(i+1)*k.perLine-1] >= line.To {
+			return false
+		}
+	}
+	return true
+}
+
+// indexAll returns the index of every b in data, in the memory of dst. It compares 64 bytes at once,
+// which is faster than a search for each short field.
+func indexAll(dst []int32, data []byte, b byte) []int32 {
+	const low7 = 0x7f7f7f7f_7f7f7f7f
+	pattern := uint64(b) * 0x01010101_01010101
+	equal := func(word []byte) uint64 { // one bit for each of eight bytes
+		x := binary.LittleEndian.Uint64(word) ^ pattern
+		return ^((x&low7 + low7) | x | low7) * 0x00020408_10204081 >> 56
+	}
+	dst = slices.Grow(dst[:0], len(data))[:len(data)]
+	n, at := 0, 0
+	for ; at+64 <= len(data); at += 64 {
+		p := (*[64]byte)(data[at:])
+		found := equal(p[0:]) | equal(p[8:])<<8 | equal(p[16:])<<16 | equal(p[24:])<<24 |
+			equal(p[32:])<<32 | equal(p[40:])<<40 | equal(p[48:])<<48 | equal(p[56:])<<56
+		for ; found != 0; found &= found - 1 {
+			dst[n] = int32(at + bits.TrailingZeros64(found))
+			n++
+		}
+	}
+	for ; at < len(data); at++ {
+		if data[at] == b {
+			dst[n] = int32(at)
+			n++
+		}
+	}
+	return dst[:n]
+}
+
+// appendColumns appends all values of the block to the batch, or none.
+func (k *lineBlock) appendColumns(b *plugins.Batch) bool {
+	for i, c := range k.layout.Columns {
+		if !k.appendColumn(c, &b.Columns[i]) {
+			for ; i >= 0; i-- {
+				b.Columns[i].Truncate(b.Rows)
+			}
+			return false
+		}
+	}
+	return true
+}
+
+func (k *lineBlock) appendColumn(c PlainColumn, v *plugins.Vector) bool {
+	if c.Constant != nil {
+		for range k.lines {
+			v.Append(c.Constant, 0)
+		}
+		return true
+	}
+	k.findFields(c.Field)
+	if (!c.IsText || k.format.Loose) && k.hasPadding(c.IsText) {
+		return false
+	}
+	k.findNulls(c.IsText)
+	if c.IsText {
+		return k.AppendTexts(v)
+	}
+	k.AppendBytes(v)
+	return true
+}
+
+// findFields sets the fields of the block to the field with a number.
+func (k *lineBlock) findFields(number int) {
+	fields, delimiters, perLine := k.BeginColumn(len(k.lines)), k.delimiters, k.perLine
+	for i, field := range k.lines {
+		if number > 0 {
+			field.From = delimiters[i*perLine+number-1] + 1
+		}
+		if number < perLine {
+			field.To = delimiters[i*perLine+number]
+		}
+		fields[i] = field
+	}
+}
+
+// hasPadding says that a field may begin or end with a space. Around numbers and times the spaces
+// of Unicode count, too.
+func (k *lineBlock) hasPadding(isText bool) bool {
+	data, highest := k.Data, byte('~')
+	if isText {
+		highest = 0xff
+	}
+	for _, f := range k.Fields {
+		if f.From < f.To && (data[f.From]-'!' > highest-'!' || data[f.To-1]-'!' > highest-'!') {
+			return true
+		}
+	}
+	return false
+}
+
+// findNulls empties and lists the fields that are NULL.
+func (k *lineBlock) findNulls(isText bool) {
+	data, null := k.Data, k.format.Null
+	for i, f := range k.Fields {
+		switch size := int(f.To - f.From); {
+		case size == 0 && (!isText || null == ""):
+		case null != "" && data[f.From] == null[0] && string(data[f.From:f.To]) == null:
+		default:
+			continue
+		}
+		k.Fields[i], k.Nulls = rowblock.Span{}, append(k.Nulls, int32(i))
+	}
+}
