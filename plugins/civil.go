@@ -20,11 +20,8 @@ func DaysOf(year, month, day int) int64 {
 	// added to stay above 0. 979/32 days a month gives the days before each of
 	// them exactly (Neri and Schneider, "Euclidean affine functions and their
 	// application to calendar algorithms").
-	y, m := uint32(year)+400, uint32(month)
-	if m <= 2 {
-		y--
-		m += 12
-	}
+	early := (uint32(month) - 3) >> 31 // 1 in January and February; a branch would be mispredicted
+	y, m := uint32(year)+400-early, uint32(month)+12*early
 	century := y / 100
 	days := 1461*y/4 - century + century/4 + (979*m-2919)>>5
 	return int64(days) + int64(day) - (719_469 + 146_097)
@@ -72,7 +69,7 @@ func DaysIn(year, month int) int {
 		return 31
 	}
 	days := int(monthDays[month])
-	if month == 2 && year%4 == 0 && (year%100 != 0 || year%400 == 0) {
+	if (month^2)|(year&3) == 0 && (year%100 != 0 || year%400 == 0) { // February of every fourth year
 		days++
 	}
 	return days

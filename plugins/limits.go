@@ -85,11 +85,12 @@ func (l *limits) check(c *Converter, v *Vector, refused *Refusals) {
 // and both are within every limit.
 func (l *limits) checkLengths(c *Converter, v *Vector, refused *Refusals, characters bool) {
 	spaces := false // texts are too long by nothing but spaces at their end
+	offsets, length := v.Offsets, l.length
 	for i := range v.Len() {
-		value := v.Bytes(i)
-		if len(value) <= l.length {
+		if int(offsets[i+1]-offsets[i]) <= length {
 			continue
 		}
+		value := v.Bytes(i)
 		if characters && utf8.RuneCount(value) <= l.length {
 			continue
 		}

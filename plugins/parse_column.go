@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"encoding/binary"
+	"math/bits"
 	"slices"
 )
 
@@ -14,7 +15,7 @@ func (c *Converter) parseColumn(v *Vector) bool {
 	}
 	switch c.to.Kind {
 	case KindDecimal:
-		if unbounded(c.to) || !canonicalDecimals(v, c.to.Precision-c.to.Scale, c.to.Scale) {
+		if unbounded(c.to) || !CanonicalDecimals(v, 0, c.to.Precision-c.to.Scale, c.to.Scale) {
 			return false
 		}
 		v.Kind = KindDecimal
@@ -105,36 +106,52 @@ func parseDatetimes(dst []int64, v *Vector) bool {
 	return true
 }
 
-// canonicalDecimals says that all texts are canonical decimals with at most whole digits before
-// the point and exactly scale digits behind it.
-func canonicalDecimals(v *Vector, whole, scale int) bool {
-	for i := range v.rows {
-		if v.IsNull(i) {
-			continue
-		}
-		p := v.Bytes(i)
-		negative := len(p) > 0 && p[0] == '-'
-		if negative {
-			p = p[1:]
-		}
-		point := len(p)
-		if scale > 0 {
-			point -= scale + 1
-		}
-		if point < 1 || point > whole || point > 1 && p[0] == '0' || scale > 0 && p[point] != '.' {
+// CanonicalDecimals says that the texts of v, from value first on, are NULL or canonical decimals
+// with at most whole digits before the point and exactly scale digits behind it.
+func CanonicalDecimals(v *Vector, first, whole, scale int) bool {
+	data, offsets := v.Data, v.Offsets[first:v.rows+1]
+	others := 0 // signs and points that are in their places
+	for i, end := range offsets[1:] {
+		from, point := int(offsets[i]), int(end)
+		if from == point {
+			if v.IsNull(first + i) {
+				continue
+			}
 			return false
 		}
-		var anyDigit byte
-		for at, c := range p {
-			if c -= '0'; c <= 9 {
-				anyDigit |= c
-			} else if at != point {
+		if data[from] == '-' {
+			if from++; isZeroDecimal(data[from:end]) {
 				return false
 			}
+			others++
 		}
-		if negative && anyDigit == 0 {
+		if scale > 0 {
+			if point -= scale + 1; point < from || data[point] != '.' {
+				return false
+			}
+			others++
+		}
+		if digits := point - from; digits < 1 || digits > whole || data[from] == '0' && digits > 1 {
 			return false
 		}
 	}
-	return true
+	return countNonDigits(data[offsets[0]:v.Offsets[v.rows]]) == others
+}
+
+func isZeroDecimal(text []byte) bool {
+	return !slices.ContainsFunc(text, func(c byte) bool { return c > '0' })
+}
+
+func countNonDigits(p []byte) (n int) {
+	const high = 0x80808080_80808080
+	for ; len(p) >= 8; p = p[8:] {
+		x := binary.LittleEndian.Uint64(p) ^ eightZeros
+		n += bits.OnesCount64(aboveNine(x&^high) | x&high)
+	}
+	for _, c := range p {
+		if c-'0' > 9 {
+			n++
+		}
+	}
+	return n
 }

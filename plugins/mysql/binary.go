@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math"
 
@@ -178,51 +179,24 @@ func lengthBit(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	return end
 }
 
-// lengthDecimal takes the server's text of a decimal if it is the canonical
-// one, which it is unless the column is ZEROFILL or the result of an
-// expression.
+// lengthDecimal decodes the server's text of a decimal. That is the canonical one, unless the
+// column is ZEROFILL or the result of an expression.
 func lengthDecimal(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	from, end := field(p, i)
 	if end < 0 {
 		return malformed
 	}
-	text := p[from:end]
-	if !canonicalDecimal(text, c.column.Scale) {
-		return decimalOf(c, v, text, end)
-	}
-	v.AppendBytes(text)
-	return end
-}
-
-// canonicalDecimal says that text is [-]digits[.digits] with scale digits
-// behind the point and no needless zero before it.
-func canonicalDecimal(text []byte, scale int) bool {
-	whole := len(text)
-	if scale > 0 {
-		whole -= scale + 1
-	}
-	start := 0
-	if len(text) > 0 && text[0] == '-' {
-		start = 1
-	}
-	if whole <= start || text[start] == '0' && whole-start > 1 {
-		return false
-	}
-	for i := start; i < len(text); i++ {
-		if c := text[i]; i == whole && c != '.' || i != whole && c-'0' > 9 {
-			return false
-		}
-	}
-	return true
+	return decimalOf(c, v, p[from:end], end)
 }
 
 // decimalOf brings a decimal to its canonical form: leading zeros off, missing
 // digits of the scale added, surplus ones only taken off if they are zero.
 func decimalOf(c *resultColumn, v *plugins.Vector, text []byte, end int) verdict {
-	start, scale := len(v.Data), c.column.Scale
+	row, scale := v.Len(), c.column.Scale
 	if len(text) > 0 && text[0] == '-' {
-		v.Data = append(v.Data, '-')
-		text = text[1:]
+		if text = text[1:]; len(bytes.Trim(text, "0.")) > 0 {
+			v.Data = append(v.Data, '-')
+		}
 	}
 	whole, fraction := text, []byte(nil)
 	for i, b := range text {
@@ -247,10 +221,9 @@ func decimalOf(c *resultColumn, v *plugins.Vector, text []byte, end int) verdict
 			v.Data = append(v.Data, '0')
 		}
 	}
-	if len(fraction) > scale || len(text) == 0 || !canonicalDecimal(v.Data[start:], scale) {
-		v.Data = v.Data[:start]
+	if v.EndValue(); len(fraction) > scale || len(text) == 0 || !plugins.CanonicalDecimals(v, row, math.MaxInt, scale) {
+		v.Truncate(row)
 		return noNumber
 	}
-	v.EndValue()
 	return end
 }

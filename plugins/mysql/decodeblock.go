@@ -2,6 +2,7 @@ package mysql
 
 import (
 	"encoding/binary"
+	"math"
 
 	"github.com/weft-hadoop/weft/internal/rowblock"
 	"github.com/weft-hadoop/weft/internal/sqlread"
@@ -54,6 +55,10 @@ func (d *decoder) decodeColumn(column int, v *plugins.Vector) bool {
 		return d.decodeInts(column, 8, false, v)
 	case c.typ == typeLong || c.typ == typeInt24:
 		return d.decodeInts(column, 4, c.unsigned(), v)
+	case (c.typ == typeDatetime || c.typ == typeTimestamp) && !v.InData() && v.Kind != plugins.KindDate:
+		return d.findFields(column) && c.appendDatetimes(k, v)
+	case v.Kind == plugins.KindDecimal && c.typ == typeNewDecimal:
+		return d.findFields(column) && c.appendDecimals(k, v)
 	case c.typ == typeDate || c.typ == typeDatetime || c.typ == typeTimestamp || c.typ == typeTime: // zeroKeep makes texts of them
 	case v.Kind == plugins.KindString || v.Kind == plugins.KindJSON:
 		return d.findFields(column) && k.AppendTexts(v)
@@ -70,6 +75,58 @@ func (d *decoder) decodeColumn(column int, v *plugins.Vector) bool {
 			return false
 		}
 		rows[i].From = int32(next)
+	}
+	return true
+}
+
+// appendDecimals appends the fields of the block, which are decimals.
+func (c *resultColumn) appendDecimals(k *sqlread.Block, v *plugins.Vector) bool {
+	first := v.Len()
+	k.AppendBytes(v)
+	return plugins.CanonicalDecimals(v, first, math.MaxInt, c.column.Scale) || c.appendAgain(k, v, first)
+}
+
+// appendDatetimes appends the fields of the block, which are as binaryDatetime draws them.
+func (c *resultColumn) appendDatetimes(k *sqlread.Block, v *plugins.Vector) bool {
+	first, data := v.Len(), k.Data
+	ints := k.AppendInts(v)[:len(k.Fields)]
+	for i, f := range k.Fields {
+		p := data[f.From:f.To]
+		var micros int64
+		switch {
+		case len(p) == 7 || len(p) == 11:
+			if len(p) == 11 {
+				micros = int64(binary.LittleEndian.Uint32(p[7:]))
+			}
+			if p[4] > 23 || p[5] > 59 || p[6] > 59 || micros >= microsPerSecond {
+				return false
+			}
+			micros += (int64(p[4])*3600 + int64(p[5])*60 + int64(p[6])) * microsPerSecond
+		case f.To == 0:
+			ints[i] = 0
+			continue
+		case len(p) != 4:
+			return c.appendAgain(k, v, first)
+		}
+		year, month, day := int(binary.LittleEndian.Uint16(p)), int(p[2]), int(p[3])
+		if month == 0 || month > 12 || day == 0 || day > plugins.DaysIn(year, month) {
+			return c.appendAgain(k, v, first)
+		}
+		ints[i] = plugins.DaysOf(year, month, day)*microsPerDay + micros
+	}
+	return true
+}
+
+// appendAgain replaces the values from first on by decoding the fields one by one. Their lengths
+// take one byte each.
+func (c *resultColumn) appendAgain(k *sqlread.Block, v *plugins.Vector, first int) bool {
+	v.Truncate(first)
+	for _, f := range k.Fields {
+		if f.To == 0 {
+			v.AppendNull()
+		} else if c.decode(c, v, k.Data[:f.To], int(f.From)-1) != int(f.To) {
+			return false
+		}
 	}
 	return true
 }

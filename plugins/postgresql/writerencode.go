@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"math"
+	"slices"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -159,18 +160,42 @@ func trimNumeric(d []byte, from, weight int) ([]byte, int) {
 	return append(d[:from], d[from+zeros:]...), weight - zeros/2
 }
 
-// appendTuple appends row i in the binary format of COPY.
+// appendTuple appends row i in the binary format of COPY. The most frequent types need no call.
 func (w *sender) appendTuple(dst []byte, b *plugins.Batch, i int) []byte {
+	const short = 32 // moving a fixed number of bytes is faster than a call of copy
 	dst = binary.BigEndian.AppendUint16(dst, w.fields)
-	for c := range w.columns {
-		v := &b.Columns[w.columns[c].at]
-		if v.IsNull(i) {
+	columns, vectors := w.columns, b.Columns
+	for n := range columns {
+		c, at := &columns[n], len(dst)
+		if at+4+short > cap(dst) {
+			dst = slices.Grow(dst, 4+short)
+		}
+		v, free, size := &vectors[c.at], (*[4 + short]byte)(dst[at:at+4+short]), 0
+		switch {
+		case v.IsNull(i):
 			dst = append(dst, 0xff, 0xff, 0xff, 0xff)
 			continue
+		case c.oid == oidInt4:
+			binary.BigEndian.PutUint32(free[4:], uint32(v.Ints[i]))
+			size = 4
+		case c.oid == oidInt8:
+			binary.BigEndian.PutUint64(free[4:], uint64(v.Ints[i]))
+			size = 8
+		case c.oid == oidVarchar || c.oid == oidText:
+			from := int(v.Offsets[i])
+			if size = int(v.Offsets[i+1]) - from; size <= short && from+short <= len(v.Data) {
+				piece := [short]byte(v.Data[from : from+short])
+				*(*[short]byte)(free[4:]) = piece
+				break
+			}
+			fallthrough
+		default:
+			dst = c.encode(dst[:at+4], v, i)
+			binary.BigEndian.PutUint32(dst[at:], uint32(len(dst)-at-4))
+			continue
 		}
-		at := len(dst)
-		dst = w.columns[c].encode(append(dst, 0, 0, 0, 0), v, i)
-		binary.BigEndian.PutUint32(dst[at:], uint32(len(dst)-at-4))
+		binary.BigEndian.PutUint32(free[:], uint32(size))
+		dst = dst[:at+4+size]
 	}
 	return dst
 }
