@@ -22,6 +22,9 @@ func main() {
 	stopProfile := startProfile()
 	stderr := newStderrWriter(os.Stderr)
 	e := &env{stdin: os.Stdin, stdout: stdoutWriter{os.Stdout, stderr}, stderr: stderr, environ: os.Environ()}
+	if dir, err := os.Getwd(); err == nil && os.Getenv("PWD") == "" {
+		e.environ = append(e.environ, "PWD="+dir) // only a shell sets it, and the quickstart job uses it
+	}
 	ctx, stop := untilSignal(context.Background(), func(s signalError) { os.Exit(e.reportSignal(s, stderr)) })
 	code := e.main(ctx, os.Args[1:])
 	_ = os.Stdout.Close() // who reads it to its end before turning to standard error finds one
