@@ -1,65 +1,51 @@
 package rig
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 )
 
-// wrongClock replaces time.Now: the clock of a container is an hour slow, that of an ApplicationMaster, whose container has
-// the number 1, and of a client an hour fast. Spans of time are right, as on machines whose clocks were never set.
-const wrongClock = `package time
+// rightClock is the beginning of time.Now, and wrongClock is added to it. The clock of a container is an hour slow. That of
+// a client and of an ApplicationMaster, whose container has the number 1, is an hour fast. Spans of time are right.
+const (
+	rightClock = "func Now() Time {\n\tsec, nsec, mono := runtimeNow()"
+	wrongClock = `; sec += 3600; if id, _ := syscall.Getenv("CONTAINER_ID"); id != "" && id[len(id)-1] != '1' { sec -= 7200 }`
+)
 
-import "syscall"
-
-func Now() Time {
-	t := trueNow()
-	if t.wall&hasMonotonic != 0 {
-		t.wall += wrong << nsecShift
-	}
-	return t
-}
-
-var wrong = func() uint64 {
-	hour := int64(60 * 60)
-	if id, _ := syscall.Getenv("CONTAINER_ID"); id != "" && id[len(id)-1] != '1' {
-		hour = -hour
-	}
-	return uint64(hour)
-}()
-`
-
-// wrongClocks writes what makes the go command build with wrongClock into a folder, and returns the file for -overlay.
-func wrongClocks(dir string) (string, error) {
-	root, err := exec.Command("go", "env", "GOROOT").Output()
-	if err != nil {
-		return "", fmt.Errorf("find the standard library: %w", err)
-	}
-	source := filepath.Join(strings.TrimSpace(string(root)), "src", "time")
-	text, err := os.ReadFile(filepath.Join(source, "time.go"))
+// wrongClocks compiles package time with wrongClock. It returns a file for the linker's flag -importcfg, which names that
+// package and the usual other ones. An overlay for the whole build would compile all libraries again. The linker accepts the
+// exchange because no declaration of the package changes or moves.
+func wrongClocks(ctx context.Context, dir, tags string) (string, error) {
+	folder, err := goCommand(ctx, "list", "-f", "{{.Dir}}", "time")
 	if err != nil {
 		return "", err
 	}
-	const now = "\nfunc Now() Time {\n"
-	if !strings.Contains(string(text), now) {
-		return "", errors.New("time.Now is not where it was")
-	}
-	files := map[string]string{"time.go": strings.Replace(string(text), now, "\nfunc trueNow() Time {\n", 1), "wrong.go": wrongClock}
-	replace := make(map[string]string)
-	for name, content := range files {
-		replace[filepath.Join(source, name)] = filepath.Join(dir, name)
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
-			return "", err
-		}
-	}
-	overlay, err := json.Marshal(map[string]any{"Replace": replace})
+	source, changed := filepath.Join(strings.TrimSpace(folder), "time.go"), filepath.Join(dir, "time.go")
+	text, err := os.ReadFile(source)
 	if err != nil {
 		return "", err
 	}
-	name := filepath.Join(dir, "overlay.json")
-	return name, os.WriteFile(name, overlay, 0o600)
+	if !strings.Contains(string(text), rightClock) {
+		return "", errors.New("time.Now is not as it was")
+	}
+	wrong := strings.NewReplacer(rightClock, rightClock+wrongClock, "\npackage time\n", "\npackage time; import \"syscall\"\n").Replace(string(text))
+	overlay, config := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "importcfg")
+	replace, err := json.Marshal(map[string]map[string]string{"Replace": {source: changed}})
+	if err := errors.Join(err, os.WriteFile(changed, []byte(wrong), 0o600), os.WriteFile(overlay, replace, 0o600)); err != nil {
+		return "", err
+	}
+	const line = "{{if .Export}}packagefile {{.ImportPath}}={{.Export}}{{end}}"
+	usual, err := goCommand(ctx, "list", "-tags", tags, "-export", "-deps", "-f", `{{if ne .ImportPath "time"}}`+line+"{{end}}", mainPackage)
+	if err != nil {
+		return "", err
+	}
+	own, err := goCommand(ctx, "list", "-overlay", overlay, "-export", "-f", line, "time")
+	if err != nil {
+		return "", err
+	}
+	return config, os.WriteFile(config, []byte(usual+own), 0o600)
 }

@@ -6,10 +6,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 )
+
+const mainPackage = "github.com/weft-hadoop/weft/cmd/weft"
 
 // buildLimit bounds the build of the program on a machine that has nothing of it cached.
 const buildLimit = 40 * time.Minute
@@ -52,20 +55,29 @@ func (p *Program) build() (string, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), buildLimit)
 	defer cancel()
-	flags, tags, overlay := "-s -w", "", ""
+	flags, tags := "-s -w", ""
 	if p.Points {
 		flags, tags = flags+" -X github.com/weft-hadoop/weft/internal/faultpoint.folder="+dir, "faultpoints"
 	}
 	if p.WrongClocks {
-		if overlay, err = wrongClocks(dir); err != nil {
+		packages, err := wrongClocks(ctx, dir, tags)
+		if err != nil {
 			return dir, fmt.Errorf("build weft: %w", err)
 		}
+		flags += " -importcfg " + packages
 	}
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-tags", tags, "-overlay", overlay, "-ldflags", flags,
-		"-o", filepath.Join(dir, "weft"), "github.com/weft-hadoop/weft/cmd/weft")
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return dir, fmt.Errorf("build weft: %w\n%s", err, out)
+	_, err = goCommand(ctx, "build", "-tags", tags, "-ldflags", flags, "-o", filepath.Join(dir, "weft"), mainPackage)
+	return dir, err
+}
+
+// goCommand runs the go command with the settings of a release, and returns its output.
+func goCommand(ctx context.Context, verb string, args ...string) (string, error) {
+	var problems strings.Builder
+	cmd := exec.CommandContext(ctx, "go", append([]string{verb, "-trimpath"}, args...)...)
+	cmd.Env, cmd.Stderr = append(os.Environ(), "CGO_ENABLED=0"), &problems
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("go %s: %w\n%s", verb, err, &problems)
 	}
-	return dir, nil
+	return string(out), nil
 }
