@@ -25,6 +25,7 @@ func main() {
 // options of the command line.
 type options struct {
 	weft    string
+	old     string
 	rows    int64
 	rounds  int
 	only    string
@@ -36,6 +37,7 @@ func run(ctx context.Context, args []string) (err error) {
 	names := slices.Sorted(maps.Keys(suites))
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	flags.StringVar(&o.weft, "weft", "bin/weft", "the binary to measure")
+	flags.StringVar(&o.old, "old", "", "another binary of weft; each job is compared with it instead of other programs")
 	flags.Int64Var(&o.rows, "rows", 5_000_000, "rows of the table")
 	flags.IntVar(&o.rounds, "rounds", 3, "runs of each case")
 	flags.StringVar(&o.only, "only", strings.Join(names, ","), "SUITE or SUITE/CASE, separated by commas")

@@ -10,14 +10,10 @@ import (
 
 var _ = register("slots", slotCases)
 
-// slotCases move a tenth of the benchmark table from MariaDB to PostgreSQL. Relays limit each
-// connection to 4 MB/s, so that the rate depends on the number of slots and not on the processors.
+// slotCases move rows from MariaDB to PostgreSQL, the same number for each slot. Relays limit each
+// connection to 1 MB/s, so that the rate depends on the number of slots and not on the processors.
 func slotCases(ctx context.Context, p *place) ([]testCase, error) {
-	rows := p.rows / 10
 	if err := p.startMySQL(ctx); err != nil {
-		return nil, err
-	}
-	if err := p.loadMySQL(ctx, "tenth", dataset.Bench(), rows); err != nil {
 		return nil, err
 	}
 	postgres, err := p.startPostgres(ctx, 0)
@@ -31,13 +27,17 @@ func slotCases(ctx context.Context, p *place) ([]testCase, error) {
 			return nil, err
 		}
 		p.closeAfterSuite(relay)
-		relay.LimitRate(4_000_000)
+		relay.LimitRate(1_000_000)
 		relays = append(relays, relay.Addr())
 	}
 	var cases []testCase
 	for _, slots := range []int{1, 4, 8, 16} {
+		source, rows := fmt.Sprint("slots", slots), p.rows/100*int64(slots)
+		if err := p.loadMySQL(ctx, source, dataset.Bench(), rows); err != nil {
+			return nil, err
+		}
 		c := testCase{name: fmt.Sprint(slots), title: fmt.Sprint("channel ", slots), rows: rows, channel: slots, before: emptyPostgres(postgres),
-			reader: table("mysql", mysqlURL(relays[0]), "tenth", ""), writer: postgresTable(relays[1], "loaded")}
+			reader: table("mysql", mysqlURL(relays[0]), source, ""), writer: postgresTable(relays[1], "loaded")}
 		if slots > 1 {
 			c.against = []string{"1"}
 		}

@@ -48,6 +48,8 @@ type testCase struct {
 	flags []string
 	// channel is the number of slots, by default 1.
 	channel int
+	// binary runs the job, by default the one that is measured.
+	binary string
 
 	// args is the command of another program. output is the file for its standard output.
 	args   []string
@@ -62,6 +64,9 @@ func (p *place) runSuite(ctx context.Context, name string, asked []string) (err 
 	cases, err := suites[name](ctx, p)
 	if err != nil {
 		return err
+	}
+	if p.old != "" {
+		cases = p.againstOld(cases)
 	}
 	if cases, err = selectCases(cases, asked); err != nil {
 		return err
@@ -82,6 +87,20 @@ func (p *place) runSuite(ctx context.Context, name string, asked []string) (err 
 	}
 	printSuite(os.Stdout, name, cases, samples)
 	return nil
+}
+
+// againstOld lets the old binary run each job first, and compares the job with that run alone.
+func (p *place) againstOld(cases []testCase) (pairs []testCase) {
+	for _, c := range cases {
+		if c.args == nil {
+			old := c
+			old.name, old.title, old.binary, old.against = c.name+"-old", c.title+", old binary", p.old, nil
+			old.writer = strings.ReplaceAll(c.writer, p.out(c.name), p.out(old.name))
+			pairs, c.against = append(pairs, old), []string{old.name}
+		}
+		pairs = append(pairs, c)
+	}
+	return pairs
 }
 
 // selectCases returns the named cases, those that they are compared with, and those that they need.
@@ -128,7 +147,7 @@ func (p *place) measure(ctx context.Context, c testCase) (sample, error) {
 	if err := os.WriteFile(path, []byte(job), 0o600); err != nil {
 		return sample{}, err
 	}
-	args := append([]string{p.weft, cmp.Or(c.verb, "run"), path, "-o", "json"}, c.flags...)
+	args := append([]string{cmp.Or(c.binary, p.weft), cmp.Or(c.verb, "run"), path, "-o", "json"}, c.flags...)
 	s, err := command{Args: args, Env: env, Output: result}.run(ctx)
 	if err != nil || c.verb == "plan" {
 		return s, err
