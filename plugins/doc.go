@@ -33,7 +33,7 @@
 //
 // Some interfaces are optional; the engine finds them by type assertion. Those of a
 // Reader are Describer, Splitter, Snapshotter, Pauser, Incrementer, Explainer, Keyed,
-// SourceNamer, FileReader, Local and Checker. Those of a Writer are Sizer, Mapper, Committer,
+// SourceNamer, FileReader, Local and Checker. Those of a Writer are Sizer, BulkWriter, Mapper, Committer,
 // Cleaner, Checker, Guarantor, Surveyor, Restorer, FileWriter and Local. Package plugintest has
 // one named test for each sentence of the contract. Every plugin must pass it.
 //

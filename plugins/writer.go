@@ -36,6 +36,12 @@ type Sizer interface {
 	UnitBytes() int64
 }
 
+// BulkWriter is a writer that waits for its server at the end of each batch. The engine gives it
+// larger batches in long splits, if it wants them.
+type BulkWriter interface {
+	WantsLargeBatches() bool
+}
+
 // Mapper fixes the target's columns for the source's: one for each, in their
 // order. A writer without it takes the source's columns as they are.
 // Findings tell what is lossy or impossible.

@@ -152,6 +152,9 @@ func (p *pump) readAndWrite(ctx context.Context, f *readLoop) error {
 		return p.awaitAccepted(ctx)
 	}
 	f.from, f.careful = p.from, p.redo.until
+	if w, ok := p.writer.(plugins.BulkWriter); ok {
+		f.isBulk = w.WantsLargeBatches()
+	}
 	reading, stop := context.WithCancel(ctx)
 	var reader sync.WaitGroup
 	reader.Go(func() { f.run(reading) })

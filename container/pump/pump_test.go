@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"strings"
 	"sync"
@@ -369,5 +370,33 @@ func TestWaitsShowTheSlowerSide(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// bulkWriter counts its batches by their number of rows.
+type bulkWriter struct {
+	plugins.Writer
+	wants bool
+	sizes map[int]int
+}
+
+func (w *bulkWriter) WantsLargeBatches() bool { return w.wants }
+
+func (w *bulkWriter) Write(ctx context.Context, b *plugins.Batch) error {
+	w.sizes[b.Rows]++
+	return w.Writer.Write(ctx, b)
+}
+
+func TestBatchesOfABulkWriterGrow(t *testing.T) {
+	for wants, sizes := range map[bool]map[int]int{false: {10: 100}, true: {10: 16, 40: 21}} {
+		m := newMoving(t, &enginetest.Fixture{})
+		w, newWriter := &bulkWriter{wants: wants, sizes: map[int]int{}}, m.o.Plugins.NewWriter
+		m.o.Plugins.NewWriter = func() (_ plugins.Writer, err error) {
+			w.Writer, err = newWriter()
+			return w, err
+		}
+		if m.run(t); !maps.Equal(w.sizes, sizes) {
+			t.Errorf("large batches wanted: %t; their sizes are %v, want %v", wants, w.sizes, sizes)
+		}
 	}
 }

@@ -22,6 +22,7 @@ type readLoop struct {
 	watchdog *watchdog
 	from     plugins.Position // where the cycle starts
 	careful  int64            // batches of one row up to this many rows
+	isBulk   bool             // the writer wants large batches
 
 	free chan *plugins.Batch
 	full chan *plugins.Batch
@@ -151,10 +152,22 @@ func (f *readLoop) send(b *plugins.Batch) {
 	f.full <- b // never blocks: it has room for all batches
 }
 
+// The batches of a plugins.BulkWriter grow by these factors, after so many of the usual size.
+// They do not grow if a unit is smaller than that.
+const (
+	usualBatches = 16
+	bulkRows     = 4
+	bulkBytes    = 2
+)
+
 // prepare empties a batch and sets its limits.
 func (f *readLoop) prepare(b *plugins.Batch) {
 	b.Reset(f.o.Task.Columns)
-	b.MaxRows, b.MaxBytes = f.o.Limiter.Batch(f.o.BatchRows, f.o.BatchBytes)
+	rows, bytes := f.o.BatchRows, f.o.BatchBytes
+	if f.isBulk && f.rows >= usualBatches*int64(rows) && f.o.UnitBytes >= usualBatches*int64(bytes) {
+		rows, bytes = bulkRows*rows, bulkBytes*bytes
+	}
+	b.MaxRows, b.MaxBytes = f.o.Limiter.Batch(rows, bytes)
 	if f.rows < f.careful {
 		b.MaxRows = 1
 	}

@@ -98,7 +98,7 @@ func indexOf(columns []TargetColumn, name string) int {
 	return i
 }
 
-// Sender sends the rows of an attempt over one session.
+// Sender sends the rows of an attempt over one session. It may be a plugins.BulkWriter.
 type Sender interface {
 	// Examine refuses rows of a batch that the database would not keep as they are, or
 	// could not take. It comes before Send.

@@ -190,6 +190,12 @@ func (w *Writer) UnitBytes() int64 {
 	return w.load.UnitBytes
 }
 
+// WantsLargeBatches implements plugins.BulkWriter. Statements that change existing rows stay short.
+func (w *Writer) WantsLargeBatches() bool {
+	s, ok := w.sender.(plugins.BulkWriter)
+	return ok && s.WantsLargeBatches() && w.Config.Writes() == Insert
+}
+
 // Seal implements plugins.Writer.
 func (w *Writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, error) {
 	if ctx.Err() != nil {

@@ -50,6 +50,9 @@ func (s *session) sender(g *goal, l *sqlwrite.Load) *sender {
 	return w
 }
 
+// WantsLargeBatches implements plugins.BulkWriter: a batch is one LOAD DATA.
+func (w *sender) WantsLargeBatches() bool { return w.canLoad && w.goal.safe }
+
 // Examine implements sqlwrite.Sender.
 func (w *sender) Examine(_ context.Context, b *plugins.Batch) error {
 	w.findLarge(b)

@@ -51,3 +51,6 @@ func (s *writeSession) sender(ctx context.Context, g *goal, l *sqlwrite.Load) (*
 	}
 	return w, w.prepareCopy(ctx)
 }
+
+// WantsLargeBatches implements plugins.BulkWriter: a batch is one COPY, if batchSize allows.
+func (w *sender) WantsLargeBatches() bool { return w.Config.BatchSize > plugins.DefaultBatchRows }

@@ -21,7 +21,7 @@ type WriterConfig struct {
 	sqlwrite.Ignored
 }
 
-func newWriterConfig() plugins.Config { return &WriterConfig{Config: sqlwrite.NewConfig(8192)} }
+func newWriterConfig() plugins.Config { return &WriterConfig{Config: sqlwrite.NewConfig(16384)} }
 
 // server returns the part of the settings that names and reaches the server,
 // in the form the reader has.
