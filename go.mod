@@ -2,6 +2,9 @@ module github.com/weft-hadoop/weft
 
 go 1.26.0
 
+// The certificate that SQL Server makes for itself may have a negative serial number.
+godebug x509negativeserial=1
+
 require (
 	github.com/andybalholm/brotli v1.3.0
 	github.com/bufbuild/protocompile v0.14.1
