@@ -61,7 +61,7 @@ func (d *decoder) Row(rows *sql.Rows, b *plugins.Batch, maxRowBytes int) (size i
 	}
 	if size > maxRowBytes {
 		b.Refuse(plugins.RowError{Code: plugins.RowTooLarge, Raw: d.raw(),
-			Cause: fmt.Sprintf("the row has %d bytes, the limit is %d (maxRowBytes)", size, maxRowBytes)}, size)
+			Cause: fmt.Sprintf("the row has at least %d bytes, the limit is %d (maxRowBytes)", size, maxRowBytes)}, size)
 		return size, false, nil
 	}
 	for i := range d.columns {

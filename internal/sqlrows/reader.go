@@ -97,7 +97,12 @@ func (r *Reader) Columns(ctx context.Context, end int, query string) ([]plugins.
 	if err != nil {
 		return nil, err
 	}
-	return r.system.Columns(ctx, c.Conn, query)
+	var columns []plugins.Column
+	err = within(ctx, r.login.QueryTimeout, func(ctx context.Context) (err error) {
+		columns, err = r.system.Columns(ctx, c.Conn, query)
+		return err
+	})
+	return columns, err
 }
 
 // Result implements sqlread.Catalogue.

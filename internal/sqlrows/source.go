@@ -89,12 +89,41 @@ func (s *source) dial(ctx context.Context, t sqlconn.Target, login sqlconn.Login
 	if err != nil {
 		return nil, errors.Join(err, pool.Close())
 	}
+	opened := &conn{c, pool}
+	if err := s.prepare(ctx, opened); err != nil {
+		opened.close()
+		return nil, err
+	}
+	return opened, nil
+}
+
+// RowLimiter is a driver's connection that can keep huge rows out of memory.
+type RowLimiter interface {
+	// LimitRows is called after the job's session statements. A larger row may be shortened, but
+	// it must stay above the limit.
+	LimitRows(ctx context.Context, maxRowBytes int) error
+}
+
+func (s *source) prepare(ctx context.Context, c *conn) error {
 	for _, statement := range s.config.Session {
 		if _, err := c.ExecContext(ctx, statement); err != nil {
-			return nil, errors.Join(fmt.Errorf("prepare the session with %q: %w", statement, err), c.Close(), pool.Close())
+			return fmt.Errorf("prepare the session with %q: %w", statement, err)
 		}
 	}
-	return &conn{c, pool}, nil
+	return c.Raw(func(own any) error {
+		if limiter, ok := own.(RowLimiter); ok {
+			return limiter.LimitRows(ctx, s.reader.Setup.MaxRowBytes)
+		}
+		return nil
+	})
+}
+
+// exec runs a statement on the connection of the split.
+func (s *source) exec(ctx context.Context, statement string) error {
+	return within(ctx, s.login.QueryTimeout, func(ctx context.Context) error {
+		_, err := s.open.ExecContext(ctx, statement)
+		return err
+	})
 }
 
 // Ask returns the Ask of a server.
@@ -144,7 +173,7 @@ func (s *source) begin(ctx context.Context, split sqlread.Split) error {
 	}
 	s.open = c
 	if s.system.BeginView != "" && s.reader.Setup.Consistency != plugins.ConsistencyNone {
-		if _, err := c.ExecContext(ctx, s.system.BeginView); err != nil {
+		if err := s.exec(ctx, s.system.BeginView); err != nil {
 			return err
 		}
 		s.inView = true
@@ -212,8 +241,7 @@ func (s *source) End(ctx context.Context) error {
 		return nil
 	}
 	s.inView = false
-	_, err := s.open.ExecContext(ctx, s.system.EndView)
-	return err
+	return s.exec(ctx, s.system.EndView)
 }
 
 // Suspend implements sqlread.Suspender. The view of the split ends, too.

@@ -5,8 +5,6 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
-	"io"
-	"net"
 	"strings"
 	"time"
 
@@ -27,35 +25,13 @@ type conn struct {
 	// life ends with cut, and the socket with it.
 	life context.Context
 	cut  context.CancelFunc
+	intake
 }
 
 func newConn() *conn {
 	life, cut := context.WithCancel(context.Background())
 	return &conn{life: life, cut: cut}
 }
-
-func (c *conn) dial(_ context.Context, network, address string) (net.Conn, error) {
-	n, err := new(net.Dialer).DialContext(c.life, network, address)
-	if err != nil {
-		return nil, err
-	}
-	context.AfterFunc(c.life, func() { n.Close() })
-	return socket{n}, nil
-}
-
-// socket never returns io.EOF, which the driver could pass on as the end of a result.
-type socket struct{ net.Conn }
-
-// Read implements net.Conn.
-func (s socket) Read(p []byte) (int, error) {
-	n, err := s.Conn.Read(p)
-	if err == io.EOF {
-		err = errLost
-	}
-	return n, err
-}
-
-var errLost = &net.OpError{Op: "read", Net: "tcp", Err: errors.New("the connection to the server was lost")}
 
 // recovered turns a panic into an error. The driver trusts the lengths in answers and wallets.
 func recovered(f func() error) (err error) {
@@ -69,6 +45,9 @@ func recovered(f func() error) (err error) {
 
 // call runs f, which uses the driver, until ctx ends.
 func (c *conn) call(ctx context.Context, f func() error) error {
+	if c.beforeRead != nil { // the driver is in the middle of a fetch
+		c.cut()
+	}
 	if c.life.Err() != nil {
 		return errLost
 	}
@@ -89,6 +68,8 @@ func (c *conn) failure(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
+	case c.readErr != nil:
+		return c.readErr
 	case errors.Is(err, driver.ErrBadConn):
 		return errLost
 	case code != 0:

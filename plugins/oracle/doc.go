@@ -1,8 +1,8 @@
 // Package oracle reads tables and queries of Oracle 11.2 and later, and writes tables.
 //
 // The driver is github.com/sijms/go-ora. Package sqlrows makes a reader and a writer of it.
-// conn.go and rows.go wrap the driver, because it cannot cancel a fetch and fetches a fixed
-// number of rows whatever their size.
+// conn.go and fetch.go wrap the driver, because it cannot cancel a fetch and holds a whole fetch
+// in memory.
 //
 // # Guarantees
 //

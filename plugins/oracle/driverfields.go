@@ -8,9 +8,9 @@ import (
 	"github.com/sijms/go-ora/v2/network"
 )
 
-// go-ora has no API for the fetch size of one query, the whole description of a column, encryption,
-// or the logins in a wallet. This file reaches the fields by name. Tests fail if a new version of
-// the driver changes one of them.
+// go-ora has no API for the size and the progress of a fetch, the whole description of a column,
+// encryption, or the logins in a wallet. This file reaches the fields by name. Tests fail if a new
+// version of the driver changes one of them.
 
 func field[T any](of any, name string) *T {
 	f := reflect.ValueOf(of).Elem().FieldByName(name)
@@ -21,8 +21,10 @@ func optionsOf(c *ora.Connection) *configurations.ConnectionConfig {
 	return *field[*configurations.ConnectionConfig](c, "connOption")
 }
 
+func sessionOf(c *ora.Connection) *network.Session { return *field[*network.Session](c, "session") }
+
 func isEncrypted(c *ora.Connection) bool {
-	return (*field[*network.Session](c, "session")).Context.AdvancedService.CryptAlgo != nil
+	return sessionOf(c).Context.AdvancedService.CryptAlgo != nil
 }
 
 // credentialsOf returns connect string, user and password of each login in a wallet.
@@ -40,3 +42,25 @@ func fetchSizeOf(s *ora.Stmt) *int { return field[int](s, "_noOfRowsToFetch") }
 func hasMoreRows(s *ora.Stmt) bool { return *field[bool](s, "_hasMoreRows") }
 
 func isQuery(s *ora.Stmt) bool { return *field[ora.StmtType](s, "stmtType") == ora.SELECT }
+
+// parsedRowsOf returns the complete rows of the current fetch.
+func parsedRowsOf(d *ora.DataSet) *[]ora.Row {
+	return field[[]ora.Row](&(*field[[]ora.ResultSet](d, "resultSets"))[0], "rows")
+}
+
+// input is the driver's buffer for the current answer. The driver parses at the offset next. It
+// jumps to afterBreak when the server interrupts the answer with an error.
+type input struct {
+	data             *[]byte
+	next, afterBreak *int
+}
+
+func inputOf(c *ora.Connection) input {
+	s := sessionOf(c)
+	return input{field[[]byte](s, "inBuffer"), field[int](s, "index"), field[int](s, "breakIndex")}
+}
+
+func (in input) dropParsed() {
+	n := *in.next
+	*in.data, *in.next, *in.afterBreak = (*in.data)[n:], 0, max(*in.afterBreak-n, 0)
+}

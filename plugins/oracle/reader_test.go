@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig"
 )
 
 func wantError(t *testing.T, err error, class plugins.Class, reason plugins.Reason) {
@@ -153,9 +156,9 @@ func TestDateBeforeYearOneIsDirty(t *testing.T) {
 	wantRows(t, s.read(`{}`), "dirty: conversion")
 }
 
-func TestFetchSizeFollowsRowSize(t *testing.T) {
-	s := newSchema(t, append(numbers("", 10_000), "CREATE TABLE large (c CLOB)", "INSERT INTO large SELECT RPAD(v, 1100000, 'x') FROM t WHERE id <= 10")...)
-	for table, want := range map[string][2]int64{"t": {5, 8}, "large": {9, 11}} {
+func TestFetchesHaveManyRows(t *testing.T) {
+	s := newSchema(t, append(numbers("", 5000), "CREATE TABLE lobs (c CLOB)", "INSERT INTO lobs SELECT v FROM t")...)
+	for _, table := range []string{"T", "LOBS"} {
 		var fetches atomic.Int64
 		server.Intercept(func(statement string) int {
 			if statement == "FETCH" {
@@ -163,10 +166,42 @@ func TestFetchSizeFollowsRowSize(t *testing.T) {
 			}
 			return 0
 		})
-		if s.read(`{"customSql": "SELECT * FROM ` + table + `"}`); fetches.Load() < want[0] || fetches.Load() > want[1] {
-			t.Errorf("table %s took %d fetches, want %d to %d", table, fetches.Load(), want[0], want[1])
+		wantRows(t, s.read(`{"customSql": "SELECT * FROM `+table+`"}`), s.stored("*", table)...)
+		if fetches.Load() != 3 {
+			t.Errorf("table %s took %d fetches, want 3", table, fetches.Load())
 		}
 	}
+}
+
+func TestRowsAboveMaxRowBytes(t *testing.T) {
+	s := newSchema(t, "CREATE TABLE t (id NUMBER PRIMARY KEY, c CLOB)", "INSERT INTO t VALUES (1, RPAD('x', 2000, 'x'))",
+		"INSERT INTO t VALUES (2, 'small')", fmt.Sprintf("INSERT INTO t VALUES (3, RPAD('x', %d, 'x'))", minRowLimit+1<<20))
+	s.setup.MaxRowBytes = 1024
+	wantRows(t, s.read(`{"where": "id < 3"}`), "dirty: too_large", "2|small")
+	for _, settings := range []string{`{}`, `{"where": "id = 3"}`} { // the first row comes without a fetch
+		_, err := read(t.Context(), s.reader(settings), plugins.Split{})
+		wantError(t, err, plugins.Fatal, plugins.ReasonConfig)
+	}
+}
+
+// The first fetch never ends, so a reader that holds whole fetches would deliver no row.
+func TestRowsArriveBeforeTheirFetchEnds(t *testing.T) {
+	s := newSchema(t, append(numbers("", 1000), "CREATE TABLE wide (v VARCHAR2(500))", "INSERT INTO wide SELECT RPAD(v, 500, 'x') FROM t")...)
+	r := s.reader(`{"table": "wide"}`)
+	must(t, r.Open(t.Context(), plugins.Split{}, ""))
+	server.CutAfter(30_000)
+	b := plugins.NewBatch(r.Setup.Columns)
+	b.MaxRows = 10
+	must(t, r.Read(t.Context(), b))
+	must(t, cluster.Await(t.Context(), rig.Patience, "the cut", func(context.Context) error {
+		if server.CutPending() {
+			return errors.New("the server is still sending")
+		}
+		return nil
+	}))
+	rows, err := read(t.Context(), r, plugins.Split{}) // leaves the split in the middle of the fetch
+	must(t, err)
+	wantRows(t, rows, s.stored("*", "WIDE")...)
 }
 
 // A connection may end before an answer, in its header, between packets or within a row.
@@ -177,8 +212,8 @@ func TestReadsOnAfterFaults(t *testing.T) {
 	must(t, err)
 	r.Setup.Columns, err = r.Describe(t.Context())
 	must(t, err)
-	for _, c := range []struct{ bytes, code int }{{bytes: 0}, {bytes: 3}, {bytes: 8138}, {bytes: 9001}, {code: oraTooOld}, {code: 28}, {code: 2396}} {
-		at(t, "FETCH", 3, func() int {
+	for _, c := range []struct{ bytes, code int }{{bytes: 0}, {bytes: 3}, {bytes: 8138}, {bytes: 9001}, {bytes: 20_001}, {code: oraTooOld}, {code: 28}, {code: 2396}} {
+		at(t, "FETCH", 1, func() int {
 			if c.code == 0 {
 				server.CutAfter(c.bytes)
 			}

@@ -5,6 +5,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"io"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,17 +17,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Sizes of a fetch. The first has one row. Each later one has about fetchBytes, judged by the
-// rows before it. The most rows bound the memory if rows suddenly become larger.
-const (
-	fetchBytes   = 2 << 20
-	mostRows     = 2000
-	mostLOBRows  = 64
-	mostBytes    = 32 << 20 // if each value has the declared length
-	valueBytes   = 40       // what the driver needs for a value beside its content
-	driverChoice = 25       // the driver replaces this fetch size by one of its own
-)
-
 // rows is the result of a query.
 type rows struct {
 	driver.Rows
@@ -35,12 +25,10 @@ type rows struct {
 	statement *ora.Stmt
 	release   func() bool // from ctx
 	isInteger []bool
-	options   *configurations.ConnectionConfig
 	lobs      configurations.LobFetch
-
-	fetchSize  *int
-	most, read int
-	rowBytes   int // of the largest recent row
+	// next and stop pull the rows of fetch.
+	next func() ([]driver.Value, error, bool)
+	stop func()
 }
 
 // QueryContext implements driver.QueryerContext. The connection is cut if ctx ends before the result.
@@ -63,11 +51,12 @@ func isLocator(c ora.ParameterInfo) bool {
 }
 
 func (c *conn) query(ctx context.Context, query string, args []driver.NamedValue, prefetch int, lobs configurations.LobFetch) (*rows, error) {
-	r := &rows{ctx: ctx, conn: c, statement: ora.NewStmt(query, c.driver), most: mostRows, options: optionsOf(c.driver), lobs: lobs}
+	r := &rows{ctx: ctx, conn: c, statement: ora.NewStmt(query, c.driver), lobs: lobs}
 	if !isQuery(r.statement) {
 		return nil, misconfigured("a query begins with SELECT or WITH", "the statement is no query")
 	}
-	r.options.PrefetchRows, r.options.Lob = prefetch, lobs
+	options := optionsOf(c.driver)
+	options.PrefetchRows, options.Lob = prefetch, lobs
 	err := c.call(ctx, func() (err error) {
 		r.Rows, err = r.statement.QueryContext(context.Background(), args)
 		return err
@@ -76,24 +65,20 @@ func (c *conn) query(ctx context.Context, query string, args []driver.NamedValue
 		_ = c.closing(r.statement.Close) // the first error counts
 		return nil, err
 	}
-	r.release, r.fetchSize = context.AfterFunc(ctx, c.cut), fetchSizeOf(r.statement)
-	declared := 1
+	r.release = context.AfterFunc(ctx, c.cut)
 	for _, info := range columnsOf(r.statement) {
-		column := columnOf(info)
-		r.isInteger, declared = append(r.isInteger, column.Kind == plugins.KindInt64), declared+min(info.MaxLen, 1<<15)
-		if isUnbounded(column) {
-			r.most = mostLOBRows
-		}
+		r.isInteger = append(r.isInteger, columnOf(info).Kind == plugins.KindInt64)
 	}
-	r.most = min(r.most, mostBytes/declared)
+	r.next, r.stop = iter.Pull2(r.fetch)
 	return r, nil
 }
 
 // Next implements driver.Rows.
 func (r *rows) Next(values []driver.Value) error {
-	r.options.Lob = r.lobs // another query may have changed it
-	err := recovered(func() error { return r.Rows.Next(values) })
+	row, err, ok := r.next()
 	switch {
+	case !ok:
+		return errors.New("the result has ended")
 	case err == io.EOF && hasMoreRows(r.statement):
 		return r.conn.failure(r.ctx, errors.New("the driver ended a result of which the server has more rows"))
 	case err == io.EOF:
@@ -101,18 +86,18 @@ func (r *rows) Next(values []driver.Value) error {
 	case err != nil:
 		return r.conn.failure(r.ctx, err)
 	}
-	size := valueBytes * len(values)
+	copy(values, row)
 	for i, value := range values {
 		switch x := value.(type) {
 		case string:
-			if size += len(x); !r.isInteger[i] {
+			if !r.isInteger[i] {
 				continue
 			}
 			if n, err := strconv.ParseInt(x, 10, 64); err == nil {
 				values[i] = n
 			}
 		case []byte:
-			if size += len(x); len(x) == 0 {
+			if len(x) == 0 {
 				values[i] = nil
 			}
 		case float32:
@@ -123,22 +108,13 @@ func (r *rows) Next(values []driver.Value) error {
 			}
 		}
 	}
-	r.resize(size)
 	return nil
-}
-
-// resize sets the size of the next fetch after a row of so many bytes.
-func (r *rows) resize(size int) {
-	r.read++
-	r.rowBytes = max(size, r.rowBytes-r.rowBytes/256)
-	if *r.fetchSize = max(min(fetchBytes/r.rowBytes, r.most, 16*r.read), 1); *r.fetchSize == driverChoice {
-		*r.fetchSize--
-	}
 }
 
 // Close implements driver.Rows.
 func (r *rows) Close() error {
-	if !r.release() {
+	r.stop()
+	if !r.release() || r.conn.readErr != nil {
 		r.conn.cut()
 	}
 	return r.conn.closing(r.statement.Close)

@@ -3,8 +3,12 @@ package sqlserver
 import (
 	"context"
 	"database/sql/driver"
+	"fmt"
+	"math"
 
 	mssql "github.com/microsoft/go-mssqldb"
+
+	"github.com/weft-hadoop/weft/internal/sqlrows"
 )
 
 // beginTransaction begins the transaction of a writer.
@@ -22,6 +26,15 @@ type conn struct {
 func (c *conn) Close() error {
 	c.socket.close()
 	return nil
+}
+
+var _ sqlrows.RowLimiter = (*conn)(nil)
+
+// LimitRows implements sqlrows.RowLimiter. The server cuts long values. A cut text in UTF-16 still
+// has more than maxRowBytes in UTF-8, even without its last surrogate pair.
+func (c *conn) LimitRows(ctx context.Context, maxRowBytes int) error {
+	_, err := c.ExecContext(ctx, fmt.Sprint("SET TEXTSIZE ", min(2*int64(maxRowBytes)+8, math.MaxInt32)), nil)
+	return err
 }
 
 // CheckNamedValue implements driver.NamedValueChecker.

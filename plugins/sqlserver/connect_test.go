@@ -2,18 +2,22 @@ package sqlserver
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"net"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/cluster/tds"
+	"github.com/weft-hadoop/weft/test/rig"
 )
 
 // expect compares the first failure of a check with a pattern; "" expects none.
@@ -128,17 +132,30 @@ func TestNamedInstance(t *testing.T) {
 }
 
 func TestSilentServerEndsInATimeout(t *testing.T) {
-	s := newSchema(t, "CREATE TABLE ~.t (id int)")
-	r, w := s.reader(`"queryTimeOut": 1`), s.writer(`"queryTimeOut": 1`)
-	_, err := r.Columns(t.Context(), 0, "SELECT 1") // connects
+	s, ctx := newSchema(t, "CREATE TABLE ~.t (id int)"), t.Context()
+	w := s.writer(`"queryTimeOut": 1`)
+	_, err := w.Connect(ctx)
 	s.must(err)
-	_, err = w.Connect(t.Context())
-	s.must(err)
+	var calls []func()
+	for name, call := range map[string]func(*reader) error{
+		"greet":    func(r *reader) error { _, err := r.Greet(ctx, 0); return err },
+		"describe": func(r *reader) error { return r.Parse(ctx, 0, "SELECT 1") },
+		"begin":    func(r *reader) error { return r.Begin(ctx, sqlread.Split{}) },
+	} {
+		r := s.reader(`"queryTimeOut": 1`)
+		s.must(cluster.Await(ctx, rig.Patience, "a login", func(ctx context.Context) error { _, err := r.Greet(ctx, 0); return err }))
+		calls = append(calls, func() {
+			if err := r.Fault(name, call(r)); plugins.ReasonOf(err) != plugins.ReasonTimeout {
+				t.Errorf("%s: got %v", name, err)
+			}
+		})
+	}
+	unconnected := s.reader(`"connectTimeout": 1`)
 	server.Pause()
 	defer server.Resume()
-	s.expect(w, "timeout: ")
-	s.expect(s.reader(`"connectTimeout": 1`), "timeout: ")
-	if _, err := r.Greet(t.Context(), 0); plugins.ReasonOf(err) != plugins.ReasonTimeout {
-		t.Errorf("got %v", err)
+	var waiting sync.WaitGroup
+	for _, call := range append(calls, func() { s.expect(w, "timeout: ") }, func() { s.expect(unconnected, "timeout: ") }) {
+		waiting.Go(call)
 	}
+	waiting.Wait()
 }

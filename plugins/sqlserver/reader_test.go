@@ -123,3 +123,15 @@ func TestConnectionCutDuringAnAnswer(t *testing.T) {
 		}
 	}
 }
+
+// The server cuts huge values. No cut value may pass as a whole one.
+func TestRowsAboveMaxRowBytesAreDirty(t *testing.T) {
+	s := newSchema(t, "CREATE TABLE ~.t (v nvarchar(max))", "INSERT INTO ~.t VALUES (REPLICATE(N'x', 1024)), (REPLICATE(N'x', 1025)), (REPLICATE(N'x', 900000))")
+	s.setup.MaxRowBytes = 1024
+	r := s.reader(`"session": "SET TEXTSIZE 100"`)
+	s.equal(s.read(r), strings.Repeat("x", 1024), "too_large", "too_large")
+	row, err := r.Row(t.Context(), 0, s.expand("SELECT v FROM ~.t ORDER BY v DESC"))
+	if s.must(err); len(*row[0]) > 2048 {
+		t.Errorf("%d bytes of the huge value have arrived", len(*row[0]))
+	}
+}

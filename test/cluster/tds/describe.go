@@ -79,7 +79,7 @@ func (s *session) describe(ctx context.Context, batch string) error {
 		for _, value := range []any{0, i + 1, c.label, strconv.FormatBool(!c.NotNull)[:1], c.typeName(), c.Bytes, c.Precision, c.Scale} {
 			row = append(row, fmt.Append(nil, value)) // an empty name becomes NULL
 		}
-		err = cmp.Or(err, s.out.row(result, row))
+		err = cmp.Or(err, s.out.row(result, row, 0))
 	}
 	return err
 }

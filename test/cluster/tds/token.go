@@ -76,13 +76,17 @@ func (r *reply) columns(list []column) {
 	}
 }
 
-// row sends values, which are texts of PostgreSQL.
-func (r *reply) row(list []column, values [][]byte) error {
+// row sends values, which are texts of PostgreSQL. It cuts those of the large types at textSize
+// bytes, unless that is 0.
+func (r *reply) row(list []column, values [][]byte, textSize int) error {
 	row := append(r.data, tokenRow)
 	for i := range list {
 		data, err := list[i].encode(values[i])
 		if err != nil {
 			return &refusal{8114, fmt.Sprintf("Error converting %q to %s: %v", values[i], list[i].Name, err)}
+		}
+		if c := &list[i]; textSize > 0 && len(data) > textSize && (c.Bytes < 0 && c.is("varchar", "nvarchar", "varbinary") || c.is("text", "ntext", "image")) {
+			data = data[:textSize]
 		}
 		row = list[i].appendValue(row, data)
 	}

@@ -1,6 +1,9 @@
 package tns
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Options of the call execute.
 const (
@@ -240,10 +243,11 @@ func (s *session) fetch() error {
 	if c == nil {
 		return errCursor
 	}
-	if err := s.server.intercepted("FETCH"); err != nil {
-		return err
-	}
+	injected := s.server.intercepted("FETCH")
 	end, err := s.sendRows(c, n)
+	if injected != nil { // Oracle may find an error when a part of the answer is sent
+		return cmp.Or(s.in.from.sendData(s.out[:len(s.out)/2]), injected)
+	}
 	s.summary(c, end, nil)
 	return err
 }
