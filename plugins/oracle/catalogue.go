@@ -19,6 +19,9 @@ const rowid = "ROWID"
 // ownerSQL is the schema in parameter 1, or that of the session.
 const ownerSQL = "COALESCE(:b1, SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'))"
 
+// isRelationSQL selects tables, their partitions and views in all_objects.
+const isRelationSQL = "object_type IN ('TABLE', 'TABLE PARTITION', 'TABLE SUBPARTITION', 'VIEW')"
+
 func text(cell *string) string {
 	if cell == nil {
 		return ""
@@ -48,7 +51,7 @@ type object struct {
 	sqlconn.Table
 	ask sqlrows.Ask
 	// identity changes when the table or one of its partitions is truncated, moved or made anew.
-	// The rows have new ROWIDs then. A new partition does not change it.
+	// A new partition does not change it.
 	identity string
 }
 
@@ -57,7 +60,7 @@ func resolve(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (object, err
 	const longestChain = 8
 	for range longestChain {
 		rows, err := ask(ctx, "SELECT owner, MIN(object_id), SUM(data_object_id - object_id) FROM all_objects WHERE owner = "+ownerSQL+
-			" AND object_name = :b2 AND object_type IN ('TABLE', 'TABLE PARTITION', 'TABLE SUBPARTITION', 'VIEW') GROUP BY owner", t.Schema, t.Name)
+			" AND object_name = :b2 AND "+isRelationSQL+" GROUP BY owner", t.Schema, t.Name)
 		if len(rows) > 0 && err == nil {
 			return object{sqlconn.Table{Schema: text(rows[0][0]), Name: t.Name}, ask, text(rows[0][1]) + "+" + strconv.Itoa(number(rows[0][2], 0))}, nil
 		}
@@ -80,6 +83,21 @@ func resolve(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (object, err
 // rows runs a query whose parameters are the owner and the name of the object.
 func (o object) rows(ctx context.Context, query string) ([][]*string, error) {
 	return o.ask(ctx, query, o.Schema, o.Name)
+}
+
+// segments returns a text that changes when rows get new ROWIDs: when the table or a partition is
+// moved, truncated, split, merged or exchanged. If earlier is such a text, partitions that were
+// added since then are left out.
+func (o object) segments(ctx context.Context, earlier string) (string, error) {
+	query := "SELECT MAX(object_id), COUNT(*), SUM(data_object_id) FROM all_objects WHERE owner = :b1 AND object_name = :b2 AND " + isRelationSQL
+	if newest, _, found := strings.Cut(earlier, " "); found {
+		query += " AND object_id <= " + strconv.Itoa(number(&newest, 0))
+	}
+	rows, err := o.rows(ctx, query)
+	if err != nil {
+		return "", err
+	}
+	return text(rows[0][0]) + " " + text(rows[0][1]) + " " + text(rows[0][2]), nil
 }
 
 // storage is how a table keeps its rows.

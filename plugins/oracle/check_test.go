@@ -73,6 +73,8 @@ func TestCheckPrivileges(t *testing.T) {
 	wantFailure(t, s.writer(settings).Check(t.Context()), "", "")
 	wantRows(t, s.write(settings, textColumns("id v"), "2|new"))
 	wantRows(t, owner.stored("*", "T"), "1|row 1", "2|new")
+	at(t, "ALTER SESSION SET COMMIT_WAIT", 1, func() int { return oraPrivileges })
+	wantFailure(t, s.writer(settings).Check(t.Context()), "", "")
 	at(t, "INSERT", 1, func() int { return 16000 })
 	wantFailure(t, s.writer(settings).Check(t.Context()), plugins.ReasonPermission, "read-only")
 	at(t, `INSERT INTO "T" ("V", "ID")`, 1, func() int { return oraIdentity })

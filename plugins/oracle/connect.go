@@ -30,11 +30,7 @@ func open(t sqlconn.Target, l sqlconn.Login, writes bool) (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := connector{config, []string{sessionSettings}}
-	if writes {
-		c.statements = append(c.statements, "ALTER SESSION SET COMMIT_WAIT = 'WAIT'")
-	}
-	return sql.OpenDB(c), nil
+	return sql.OpenDB(connector{config, writes}), nil
 }
 
 // configOf returns the driver's settings for one address.
@@ -79,10 +75,10 @@ func configOf(t sqlconn.Target, l sqlconn.Login) (config *configurations.Connect
 	return config, nil
 }
 
-// connector logs in and runs the statements.
+// connector logs in and sets up the session.
 type connector struct {
-	config     *configurations.ConnectionConfig
-	statements []string
+	config *configurations.ConnectionConfig
+	writes bool
 }
 
 // Driver implements driver.Connector.
@@ -110,8 +106,11 @@ func (n connector) Connect(ctx context.Context) (_ driver.Conn, err error) {
 	if config.EncServiceLevel == required && !isEncrypted(c.driver) { // the driver goes on if the server offers none
 		return nil, misconfigured("set SQLNET.ENCRYPTION_SERVER, or use tcps", "the URL requires native encryption, but the server does not encrypt")
 	}
-	for _, statement := range n.statements {
-		if _, err := c.ExecContext(ctx, statement, nil); err != nil {
+	if _, err := c.ExecContext(ctx, sessionSettings, nil); err != nil {
+		return nil, err
+	}
+	if n.writes { // a lockdown profile, as in Oracle's cloud, may forbid the parameter; its default waits
+		if _, err := c.ExecContext(ctx, "ALTER SESSION SET COMMIT_WAIT = 'WAIT'", nil); err != nil && !hasCode(err, oraPrivileges) {
 			return nil, err
 		}
 	}

@@ -83,7 +83,9 @@ func (r *reader) Stamp(ctx context.Context, whole *sqlread.Split) error {
 		return nil
 	}
 	o, err := resolve(ctx, r.Ask(whole.Endpoint), e.Tables[whole.Table])
-	whole.Shape = o.identity
+	if err == nil {
+		whole.Shape, err = o.segments(ctx, whole.Shape)
+	}
 	return err
 }
 
@@ -100,6 +102,7 @@ func (r *reader) Begin(ctx context.Context, s sqlread.Split) error {
 // Send implements sqlread.Rows. It checks that a range of ROWIDs still means the same rows. It
 // does so after the cursor is open: Oracle itself reports a later move.
 func (r *reader) Send(ctx context.Context, s sqlread.Split, behind sqlread.Tuple, rows int) error {
+	r.Selection().Where = r.condition(s, behind)
 	if err := r.Reader.Send(ctx, s, behind, rows); err != nil || len(s.Key) == 0 || s.Key[0].Name != rowid {
 		return err
 	}
@@ -108,5 +111,25 @@ func (r *reader) Send(ctx context.Context, s sqlread.Split, behind sqlread.Tuple
 		return err
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start a new run; a table with a primary key has no such limit",
-		Err: errors.New("the table was moved or truncated after it was split by ROWID")}
+		Err: errors.New("the table or a partition was moved, truncated or dropped after the table was split by ROWID")}
+}
+
+// condition returns that of the job. For a key of several columns it adds the range of the first
+// one. The exact bounds have ORs, for which Oracle may scan the whole index in every split.
+func (r *reader) condition(s sqlread.Split, behind sqlread.Tuple) string {
+	own, low := r.Job.Selection(s, nil).Where, s.Low
+	if len(behind) > 0 {
+		low = behind
+	}
+	var parts []string
+	if len(low) > 1 {
+		parts = append(parts, r.Job.From(s.Key, low[:1]))
+	}
+	if len(s.High) > 1 {
+		parts = append(parts, r.Job.UpTo(s.Key, s.High[:1]))
+	}
+	if own != "" {
+		parts = append(parts, sqlread.Enclosed(own))
+	}
+	return strings.Join(parts, " AND ")
 }

@@ -68,6 +68,34 @@ func TestMovedTableEndsROWIDSplits(t *testing.T) {
 	wantError(t, r.Open(t.Context(), splits[1], ""), plugins.Fatal, plugins.ReasonChanged)
 }
 
+// SPLIT PARTITION moves rows into new partitions, whose ROWIDs belong to the last split.
+func TestSplitPartitionEndsROWIDSplits(t *testing.T) {
+	s := newSchema(t, numbers("", 100)...)
+	partitions := func(ids string) {
+		must(t, server.Postgres.Exec(t.Context(), "", `DELETE FROM "SYS".partitions`,
+			`INSERT INTO "SYS".partitions SELECT '`+s.user+`', 'T', 1e9 + id, 1e9 + id FROM unnest(ARRAY[`+ids+`]) id`))
+	}
+	partitions("1, 2")
+	r := s.reader(`{}`)
+	splits := s.splits(r)
+	partitions("1, 2, 3")
+	must(t, r.Open(t.Context(), splits[0], ""))
+	partitions("2, 3, 4, 5")
+	wantError(t, r.Open(t.Context(), splits[1], ""), plugins.Fatal, plugins.ReasonChanged)
+}
+
+func TestKeyOfTwoColumnsHasARangeOfTheFirst(t *testing.T) {
+	s := newSchema(t, "CREATE TABLE t (a NUMBER, b NUMBER, PRIMARY KEY (a, b))", "INSERT INTO t SELECT MOD(LEVEL, 3), LEVEL FROM dual CONNECT BY LEVEL <= 120")
+	var seen atomic.Bool
+	server.Intercept(func(statement string) int {
+		seen.CompareAndSwap(false, strings.Contains(statement, `AND ("A" >= 1 AND "A" <= 2 AND (b < 9 OR b >= 9))`))
+		return 0
+	})
+	if wantRows(t, s.read(`{"where": "b < 9 OR b >= 9"}`), s.stored("*", "T")...); !seen.Load() {
+		t.Error("no query had the range")
+	}
+}
+
 func TestSnapshot(t *testing.T) {
 	for _, settings := range []string{`{}`, `{"customSql": "SELECT id, v FROM t"}`} {
 		s := newSchema(t, append(numbers("", 100), "ALTER TABLE t ENABLE ROW MOVEMENT")...)

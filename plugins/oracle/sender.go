@@ -19,18 +19,29 @@ type sender struct {
 	columns []sqlwrite.Sent
 	longest []int
 	usual   string // the statement of rows without long values
+	// defaults are those of the table's columns; only replace needs them.
+	defaults map[string]string
 
 	data []byte
 	ends []int
 }
 
-func newSender(_ context.Context, _ *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+func newSender(ctx context.Context, _ *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
 	s := &sender{Load: l}
 	for _, unbounded := range []bool{false, true} {
 		for _, c := range l.Columns {
 			if isUnbounded(c.Column) == unbounded {
 				s.columns, s.longest = append(s.columns, c), append(s.longest, typeOf(c.Column).longestBind())
 			}
+		}
+	}
+	if l.Config.Writes() == sqlwrite.Replace {
+		o, err := resolve(ctx, l.Session.Query, l.Into)
+		if err == nil {
+			s.defaults, err = o.defaults(ctx)
+		}
+		if err != nil {
+			return nil, fault("look up the defaults of "+l.Into.String(), err)
 		}
 	}
 	s.usual = s.statement(func(int) bool { return false })

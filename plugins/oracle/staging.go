@@ -19,6 +19,9 @@ func (o object) defaults(ctx context.Context) (map[string]string, error) {
 	return found, err
 }
 
+// isIdentity says that a default is the sequence of an identity column.
+func isIdentity(sql string) bool { return strings.Contains(sql, "ISEQ$$") }
+
 // like makes the staging table in one statement. CREATE TABLE AS SELECT would lose defaults, keys
 // and checks, so that a bad row would fail the commit instead of becoming dirty.
 func like(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
@@ -89,7 +92,7 @@ func (o object) refuseStaging(ctx context.Context) error {
 	}
 	rows, err = o.rows(ctx, "SELECT column_name, data_type, data_default FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2")
 	if at := slices.IndexFunc(rows, func(row []*string) bool {
-		return strings.HasPrefix(text(row[1]), "LONG") || strings.Contains(text(row[2]), "ISEQ$$")
+		return strings.HasPrefix(text(row[1]), "LONG") || isIdentity(text(row[2]))
 	}); at >= 0 {
 		return misconfigured(hint, "column %s is a LONG or an identity column, which Oracle cannot copy between tables", text(rows[at][0]))
 	}

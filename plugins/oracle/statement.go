@@ -44,7 +44,8 @@ func (s *sender) merge(names, values []string) string {
 		}
 	}
 	for _, c := range s.Table.Columns {
-		if name := quotes.Quote(c.Name); s.Config.Writes() == sqlwrite.Replace && !c.Generated && !slices.Contains(names, name) {
+		keeps := c.Generated || isIdentity(s.defaults[c.Name]) // ORA-32796
+		if name := quotes.Quote(c.Name); s.Config.Writes() == sqlwrite.Replace && !keeps && !slices.Contains(names, name) {
 			set = append(set, "t."+name+" = DEFAULT")
 		}
 	}

@@ -32,6 +32,12 @@ func TestWriteModes(t *testing.T) {
 	}
 }
 
+func TestReplaceKeepsIdentities(t *testing.T) {
+	s := newSchema(t, "CREATE TABLE t (k NUMBER PRIMARY KEY, v VARCHAR2(9), n NUMBER GENERATED ALWAYS AS IDENTITY)", "INSERT INTO t (k, v) VALUES (5, 'old')")
+	wantRows(t, s.write(`{"writeMode": "replace"}`, textColumns("k v"), "5|new"))
+	wantRows(t, s.stored("*", "T"), "5|new|1")
+}
+
 // opened returns a writer that has written one row in attempt n, and not sealed it.
 func (s *schema) opened(n int) *sqlrows.Writer {
 	s.t.Helper()

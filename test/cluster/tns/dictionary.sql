@@ -14,10 +14,14 @@ FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 WHERE relkind IN ('r', 'v') AND (nspname, relname) NOT IN (SELECT "OWNER", "SYNONYM_NAME" FROM "ALL_SYNONYMS")
   AND has_table_privilege(c.oid, 'SELECT, INSERT, UPDATE, DELETE');
 
+-- Tests list partitions here. They have no rows of their own.
+CREATE TABLE partitions (owner text, name text, object_id bigint, data_object_id bigint);
+
 CREATE VIEW "ALL_OBJECTS" AS
 SELECT "OWNER", "TABLE_NAME" AS "OBJECT_NAME", CASE relkind WHEN 'r' THEN 'TABLE' ELSE 'VIEW' END AS "OBJECT_TYPE",
   oid::bigint AS "OBJECT_ID", nullif(relfilenode::bigint, 0) AS "DATA_OBJECT_ID"
-FROM visible;
+FROM visible
+UNION ALL SELECT owner, name, 'TABLE PARTITION', object_id, data_object_id FROM partitions;
 
 CREATE VIEW "ALL_TABLES" AS
 SELECT "OWNER", "TABLE_NAME", nullif(reltuples::bigint, -1) AS "NUM_ROWS", NULL::text AS "IOT_TYPE", 'N'::text AS "TEMPORARY",

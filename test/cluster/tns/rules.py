@@ -208,6 +208,8 @@ def create_table(source: Source, table: str, body: str) -> str:
         stored, facts = declare(column[2])
         if computed := re.match(r" (?:GENERATED ALWAYS )?AS \((.*)\)", column[3]):
             rest = f" GENERATED ALWAYS AS ({source.translated(computed[1])}) STORED"
+        elif column[3] == " GENERATED ALWAYS AS IDENTITY":
+            stored, rest, facts["default"] = "bigint", column[3], '"ISEQ$$_1".nextval'
         else:
             rest = definition("C INT" + column[3]).removeprefix('"C" INT')
         if default := computed or re.match(r" DEFAULT (.*?)( NOT NULL.*| CHECK.*)?$", column[3]):
