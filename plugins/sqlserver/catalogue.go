@@ -72,9 +72,13 @@ type index struct {
 	primary                                        bool
 	descending                                     int // the number of such columns
 	filter                                         string
+	// scattered says that it is partitioned by another column than its first. Every query for its
+	// next rows would then scan and sort all partitions.
+	scattered bool
 }
 
-const indexesQuery = `SELECT i.index_id, c.name, i.type, i.is_unique, i.has_filter, i.ignore_dup_key, i.is_primary_key, i.filter_definition, k.is_descending_key
+const indexesQuery = `SELECT i.index_id, c.name, i.type, i.is_unique, i.has_filter, i.ignore_dup_key, i.is_primary_key, i.filter_definition, k.is_descending_key,
+	(SELECT COUNT(*) FROM sys.index_columns p WHERE p.object_id = i.object_id AND p.index_id = i.index_id AND p.partition_ordinal > 0 AND p.key_ordinal <> 1)
 FROM sys.indexes i
 JOIN sys.index_columns k ON k.object_id = i.object_id AND k.index_id = i.index_id
 JOIN sys.columns c ON c.object_id = k.object_id AND c.column_id = k.column_id
@@ -88,7 +92,8 @@ func indexesOf(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]index, 
 	for i, row := range found {
 		r := record(row)
 		if i == 0 || r.text(0) != record(found[i-1]).text(0) {
-			list = append(list, index{clustered: r.number(2) == 1, unique: r.is(3), filtered: r.is(4), ignoresDuplicates: r.is(5), primary: r.is(6), filter: r.text(7)})
+			list = append(list, index{clustered: r.number(2) == 1, unique: r.is(3), filtered: r.is(4), ignoresDuplicates: r.is(5), primary: r.is(6), filter: r.text(7),
+				scattered: r.number(9) > 0})
 		}
 		x := &list[len(list)-1]
 		x.columns = append(x.columns, r.text(1))
@@ -126,7 +131,9 @@ func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Tab
 		if x.filtered {
 			continue
 		}
-		f.Read.Indexes = append(f.Read.Indexes, x.source(columns))
+		if !x.scattered {
+			f.Read.Indexes = append(f.Read.Indexes, x.source(columns))
+		}
 		if x.primary {
 			f.Keys = slices.Insert(f.Keys, 0, x.columns)
 		} else if x.unique {

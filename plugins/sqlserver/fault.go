@@ -44,6 +44,7 @@ var meanings = []struct {
 	{[]int32{601, 701, 1204, errorDeadlock, errorLockTimeout, 3960, 8645}, plugins.Transient, plugins.ReasonTimeout, ""},
 	{[]int32{3961, 4891}, plugins.Transient, plugins.ReasonChanged, "the definition of the table was changed meanwhile"},
 	{[]int32{3952}, plugins.Fatal, plugins.ReasonConfig, "allow SNAPSHOT isolation in that database, too, or set consistency to none"},
+	{[]int32{7420, 41332}, plugins.Fatal, plugins.ReasonConfig, "linked servers and memory-optimized tables have no SNAPSHOT isolation: set consistency to none"},
 	{[]int32{1033, 8155, 8156}, plugins.Fatal, plugins.ReasonConfig, "weft uses the query as a subquery: remove ORDER BY, and give each column a name of its own"},
 	{[]int32{102, 105, 137, 156, 195, 206, 209, 402, 4145, 8120, 11501, 11509, 11514, 11525, 11526}, plugins.Fatal, plugins.ReasonConfig, ""},
 }

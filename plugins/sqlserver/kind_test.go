@@ -128,6 +128,14 @@ func TestMapAnnouncesWhatTypesRefuse(t *testing.T) {
 	s.equal(texts, `column "a": float refuses NaN and infinities`, `column "b": varchar(max) refuses characters outside code page 1252`)
 }
 
+func TestMapRefusesAColumnThatCannotHoldTheKind(t *testing.T) {
+	s := newSchema(t, "CREATE TABLE ~.t (id int)")
+	_, _, err := s.writer(``).Map(t.Context(), []plugins.Column{{Name: "id", Kind: plugins.KindDate}})
+	if plugins.ClassOf(err) != plugins.Fatal || plugins.ReasonOf(err) != plugins.ReasonSchema {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestCodePages(t *testing.T) {
 	for _, c := range []struct {
 		page       int

@@ -17,8 +17,9 @@ import (
 
 const (
 	allowsSnapshot = "SELECT 1 FROM sys.databases WHERE name = DB_NAME() AND snapshot_isolation_state = 1"
-	// beginView begins the transaction of a split.
-	beginView = "IF EXISTS (" + allowsSnapshot + ") SET TRANSACTION ISOLATION LEVEL SNAPSHOT; BEGIN TRANSACTION"
+	// beginView begins the transaction of a split. Without a snapshot it would be of no use, and
+	// memory-optimized tables refuse it.
+	beginView = "IF EXISTS (" + allowsSnapshot + ") SET TRANSACTION ISOLATION LEVEL SNAPSHOT; IF EXISTS (" + allowsSnapshot + ") BEGIN TRANSACTION"
 )
 
 // reader adds what is special about SQL Server to the shared reader.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/sqlread"
@@ -19,6 +20,7 @@ func TestEveryRowComesOnceWithEachTypeOfKey(t *testing.T) {
 		"datetime": "datetime(" + moment + "'3333 us')", "smalldatetime": moment + "'1 min'", "datetime2(6)": moment + "'1 us'",
 		"datetime2(7)": moment + "'1 us'", "datetimeoffset(3)": moment + "'1 ms'", "uniqueidentifier": "md5(i::text)::uuid",
 		"varbinary(16)": "decode(md5(i::text), 'hex')", "nvarchar(30)": `E'it''s\\\n' || i`, "varchar(9) COLLATE Chinese_PRC_BIN2": "'中-' || i",
+		"varchar(9) COLLATE Latin1_General_CI_AI": "(ARRAY['a', 'B', 'é', 'E', 'e', '_', 'Z'])[i % 7 + 1] || i / 30",
 	} {
 		t.Run(declared, func(t *testing.T) {
 			s := newSchema(t, "CREATE TABLE ~.t (k "+declared+", n int, PRIMARY KEY (k, n))")
@@ -40,6 +42,22 @@ func TestBoundsHaveTheTypeOfTheirColumn(t *testing.T) {
 	(&schema{t: t}).equal([]string{dialect.After(text, sqlread.Tuple{"a-é"}), dialect.After(exact, at), dialect.UpTo(exact, at), dialect.Before(exact, at)},
 		"[k] > CAST(N'a-é' COLLATE SQL_Latin1_General_CP1_CI_AS AS varchar(8000))", "[k] > CAST(N'2024-01-02 03:04:05.5000009' AS datetime2(7))",
 		"[k] <= CAST(N'2024-01-02 03:04:05.5000009' AS datetime2(7))", "[k] < CAST(N'2024-01-02 03:04:05.5' AS datetime2(7))")
+}
+
+func TestOrderOfPartitionedIndexes(t *testing.T) {
+	for by, want := range map[string]bool{"id": true, "region": false} {
+		s := newSchema(t, "CREATE TABLE ~.t (id int, region int, PRIMARY KEY (id, region)) ON scheme ("+by+")", "INSERT INTO ~.t SELECT i, i % 3"+numbers(40))
+		var ordered atomic.Bool
+		s.behave(tds.Behaviour{Before: func(request string) {
+			ordered.CompareAndSwap(false, strings.Contains(request, "ORDER BY ["))
+		}})
+		r := s.reader(`"splitPk": "id"`)
+		splits, err := r.Splits(t.Context(), 12)
+		s.must(err)
+		if s.equal(s.read(r), s.stored("TABLE ~.t")...); len(splits) < 2 || ordered.Load() != want {
+			t.Errorf("partitioned by %s: %d splits, read in order: %t", by, len(splits), ordered.Load())
+		}
+	}
 }
 
 func TestKeyWithABrokenCharacterIsNoPosition(t *testing.T) {

@@ -190,7 +190,7 @@ def change(sql: str) -> Step:
     return step | {"name": Generator().sql(tree.this.find(exp.Table).this)}
 
 
-def create_table(sql: str) -> Step:
+def create_table(sql: str, partitioned_by: str) -> Step:
     """Translate CREATE TABLE. Comments keep what sys.sql has to know beyond PostgreSQL's catalogue."""
     tree = parse(re.sub(r" (NON)?CLUSTERED\b", "", sql))
     name, more = Generator().generate(tree.this.this), ""
@@ -204,7 +204,7 @@ def create_table(sql: str) -> Step:
         if note["name"] == "timestamp":
             more += f"; ALTER TABLE {name} ALTER {own} SET DEFAULT int8send(nextval('sys.rowversion'))"
     checks = [c.this.sql(TSQL) for c in tree.find_all(exp.CheckColumnConstraint)]
-    note = {"checks": checks, "heap": "KEY NONCLUSTERED" in sql}
+    note = {"checks": checks, "heap": "KEY NONCLUSTERED" in sql, "partitioned_by": partitioned_by}
     return script(f"{run(tree)['sql']}{more}; COMMENT ON TABLE {name} IS {quote(json.dumps(note))}")
 
 
@@ -220,7 +220,7 @@ def create_index(unique: str, on: str, columns: str, where: str, ignore: str) ->
 
 def conditional(sql: str) -> Step:
     """Translate IF with one statement."""
-    verbs = {"SET", "CREATE", "DROP", "EXEC", "KILL", "COMMIT", "ROLLBACK"}
+    verbs = {"SET", "CREATE", "DROP", "EXEC", "KILL", "BEGIN", "COMMIT", "ROLLBACK"}
     at = next(word.start() for word in WORD.finditer(sql) if word[0].upper() in verbs)
     return select("SELECT 1 WHERE " + sql[:at]) | {"do": "if", "then": statement(sql[at:])}
 
@@ -245,7 +245,7 @@ STATEMENTS: dict[str, Callable[..., Step]] = {
     r"EXEC sys\.sp_describe_first_result_set (@\w+)": lambda name: {"do": "describe", "name": name},
     r"EXEC (sys\.\w+) (.*)": lambda name, arguments: select(f"SELECT {name[4:]}({arguments})") | {"do": "call"},
     r"KILL (\d+)": lambda session: script(f"SELECT pg_terminate_backend({session}, 5000)"),
-    r"(CREATE TABLE .*)": create_table,
+    r"(CREATE TABLE .*?)(?: ON \w+ \((\w+)\))?": create_table,
     rf"CREATE (UNIQUE )?(?:\w*CLUSTERED )?INDEX \S+ ON {NAME} \((.*?)\)"
     r"(?: WHERE (.*))?( WITH \(IGNORE_DUP_KEY = ON\))?": create_index,
     r"CREATE SCHEMA (\w+)": lambda name: script(f'CREATE SCHEMA "{name}"; GRANT USAGE ON SCHEMA "{name}" TO PUBLIC'),

@@ -52,6 +52,8 @@ CREATE VIEW indexes AS SELECT indrelid AS object_id, indexrelid AS index_id, ind
   indpred IS NOT NULL AS has_filter, pg_get_expr(indpred, indrelid) AS filter_definition, 0 AS is_disabled, 0 AS is_hypothetical,
   EXISTS (SELECT FROM pg_trigger WHERE tgrelid = indrelid AND tgname = 'ignore_dup_key') AS ignore_dup_key FROM pg_index;
 CREATE VIEW index_columns AS SELECT indrelid AS object_id, indexrelid AS index_id, column_id, key_ordinal,
+  (SELECT count(*) FROM pg_attribute WHERE attrelid = indrelid AND attnum = column_id
+    AND attname = obj_description(indrelid, 'pg_class')::json->>'partitioned_by') AS partition_ordinal,
   indoption[key_ordinal - 1] & 1 = 1 AS is_descending_key FROM pg_index, unnest(indkey) WITH ORDINALITY k (column_id, key_ordinal);
 
 CREATE FUNCTION count_rows(t regclass, OUT n int) STABLE SECURITY DEFINER LANGUAGE plpgsql AS $$
