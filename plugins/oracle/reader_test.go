@@ -107,7 +107,7 @@ func TestSnapshot(t *testing.T) {
 		must(t, master.Close())
 		s.exec("UPDATE t SET v = 'changed'", "DELETE FROM t WHERE id < 9", "INSERT INTO t VALUES (0, 'new')")
 		must(t, slot.Attach(t.Context(), snapshot))
-		at(t, "FETCH", 2, func() int { server.CutAfter(20); return 0 })
+		at(t, "FETCH", 1, func() int { server.CutAfter(20); return 0 })
 		_, err = read(t.Context(), slot, splits...)
 		wantError(t, err, plugins.Transient, plugins.ReasonUnreachable)
 		rows, err := read(t.Context(), slot, splits...) // the engine opens the same reader again
