@@ -15,13 +15,21 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/remote"
 )
 
+// unknownSize marks a file whose size MLSD leaves out. It must not count as empty.
+const unknownSize = -1
+
 // List gives files the times that Stat gives. LIST has only minutes or days, so without MLSD
 // that takes one more command for each file.
 func (c *conn) List(dir string) ([]remote.Entry, error) {
 	entries, err := c.list(dir)
 	isExact := c.client.IsTimePreciseInList() && c.client.IsGetTimeSupported()
 	for i := 0; i < len(entries) && err == nil; i++ {
-		if e := &entries[i]; !e.Dir && (!isExact || e.ModTime.IsZero()) {
+		e := &entries[i]
+		if e.Size == unknownSize {
+			e.Size, err = c.client.FileSize(path.Join(dir, e.Name))
+			err = refusal(err)
+		}
+		if err == nil && !e.Dir && (!isExact || e.ModTime.IsZero()) {
 			e.ModTime, err = c.modTime(path.Join(dir, e.Name))
 		}
 	}
@@ -65,6 +73,8 @@ func (c *conn) listCurrent(option string) ([]remote.Entry, error) {
 		return nil, refusal(err)
 	case mentions(last, "failed to open directory"): // vsftpd says so with the code of success
 		return nil, remote.Refuse(fs.ErrPermission, "the server says %q", last)
+	case mentions(last, "output truncated"): // Pure-FTPd, also with the code of success
+		return nil, remote.Refuse(fsys.ErrUnsupported, "the listing is not complete, the server says %q: raise its LimitRecursion, or use folders with fewer files", last)
 	}
 	return entriesOf(text.String(), parsed)
 }
@@ -92,6 +102,9 @@ func entriesOf(listing string, parsed []*ftp.Entry) ([]remote.Entry, error) {
 		}
 		if !e.Dir {
 			e.Size, e.ModTime = int64(p.Size), p.Time.Truncate(time.Second)
+		}
+		if !e.Dir && !e.IsLink && strings.HasSuffix(first, ";") && !mentions(first, "size=") {
+			e.Size = unknownSize
 		}
 		entries = append(entries, e)
 	}
