@@ -77,6 +77,11 @@ func (c *Config) HasQueries() bool {
 // is not whole in itself, "" if it is.
 func (c *Config) Validate(unbalanced func(condition string) string) []plugins.Finding {
 	found := append(c.Column.Validate("column"), c.Column.formats()...)
+	if c.Dialect() == plugins.DialectFlinkX && strings.Contains(c.SplitPk, "(") { // ROW_NUMBER(id)
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "splitPk",
+			Text: fmt.Sprintf("%q is ignored: weft splits by the table's own key, not by row numbers", c.SplitPk)})
+		c.SplitPk = ""
+	}
 	if strings.ContainsAny(c.SplitPk, "(), ") {
 		found = append(found, plugins.Misconfigured("splitPk", fmt.Sprintf("%q is no single column", c.SplitPk),
 			"leave splitPk out: a composite primary key is found and used by itself"))
