@@ -76,7 +76,7 @@ func refuseDeletedSource(ctx context.Context, reader plugins.Reader, writer plug
 	for _, s := range splits {
 		if source.Store(s) == store {
 			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "compare source and target",
-				Hint: "write to another target", Err: fmt.Errorf("the job would delete %s before it reads it", s.Label)}
+				Hint: "write to another target", Err: fmt.Errorf("the job would delete its own source (%s) before reading it", s.Label)}
 		}
 	}
 	return nil

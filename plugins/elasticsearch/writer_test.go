@@ -102,7 +102,7 @@ func TestCopyKeepsWholeDocuments(t *testing.T) {
 	s := firstServer(t)
 	from, to, document := s.create(1, `{}`), s.name(), `{"tags":["a","b"], "x":0.12345678901234567890123}`
 	s.put(from, document)
-	copying(t, s.side(from+"*", nil), s.side(from, rig.Params{"cleanup": true}), nil).run().Want(t, 2, "would delete shard 0 of "+from)
+	copying(t, s.side(from+"*", nil), s.side(from, rig.Params{"cleanup": true}), nil).run().Want(t, 2, "would delete its own source (shard 0 of "+from)
 	copying(t, s.side(from, rig.Params{"column": []string{"_id", "_routing", "_source"}}), s.side(to, nil), nil).moves(1, 0)
 	s.has(to, "0 "+document)
 }

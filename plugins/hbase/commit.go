@@ -21,6 +21,14 @@ func (w *writer) Prepare(ctx context.Context) error {
 	return client.Truncate(ctx, w.config.table)
 }
 
+// Deletes implements plugins.StoreDeleter.
+func (w *writer) Deletes(ctx context.Context) (string, error) {
+	if !w.config.Truncate {
+		return "", nil
+	}
+	return w.storeOf(ctx, w.config.table)
+}
+
 // Fence implements plugins.Committer. An earlier attempt writes the same cells as its successor, so it may go on.
 func (w *writer) Fence(context.Context, int64, []plugins.Attempt) error { return nil }
 

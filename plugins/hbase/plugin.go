@@ -1,6 +1,7 @@
 package hbase
 
 import (
+	"context"
 	_ "embed"
 	"errors"
 	"time"
@@ -57,6 +58,19 @@ func (c *connection) connect() (*hbaseclient.Client, error) {
 	}
 	c.client = hbaseclient.New(o)
 	return c.client, nil
+}
+
+// storeOf identifies a table by the id of its cluster, because a job can spell the address of one cluster in many ways.
+func (c *connection) storeOf(ctx context.Context, table hbaseclient.Table) (string, error) {
+	client, err := c.connect()
+	if err != nil {
+		return "", err
+	}
+	id, err := client.ClusterID(ctx)
+	if err != nil {
+		return "", err
+	}
+	return id + "/" + table.String(), nil
 }
 
 // Close implements plugins.Reader and plugins.Writer.

@@ -2,6 +2,7 @@ package hbase
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,6 +40,23 @@ func TestKilledCopyOfHBase(t *testing.T) {
 	weft("verify", "copy").Want(t, 0)
 	must(t, target.Put(t.Context(), cell("0007", "a:v", time.Now().UnixMilli(), "changed")))
 	weft("verify", "copy").Want(t, errcode.ExitOf(errcode.Mismatch), `"rowkey":"0007"`)
+}
+
+// Reader and writer spell the cluster and the table differently.
+func TestTruncateOfTheSourceIsRefused(t *testing.T) {
+	table, err := server(t).CreateTable(t.Context(), "own")
+	must(t, err)
+	must(t, table.Put(t.Context(), cell("k", "a:v", 1, "v")))
+	side := func(quorum string, more rig.Params) rig.Side {
+		return rig.Side{Name: "hbase", Parameter: more.And(rig.Params{"hbaseConfig": rig.Params{"hbase.zookeeper.quorum": quorum}})}
+	}
+	file := rig.Job{Name: "own",
+		Reader: side(started.Quorum, rig.Params{"table": "own", "column": []rig.Params{{"name": "rowkey"}, {"name": "a:v"}}}),
+		Writer: side(strings.Replace(started.Quorum, "127.0.0.1", "localhost", 1), rig.Params{"table": "default:own", "truncate": true})}.File(t)
+	for _, args := range [][]string{{"check", "--connect", file}, {"run", file}} {
+		rig.New(t, nil, nil, &program).Weft(t, args...).Want(t, 2, "would delete its own source")
+	}
+	equal(t, fixture{HBaseTable: table}.cells(t, ""), []string{"k a:v=v"})
 }
 
 // The names of the plugins say whose defaults hold. DataX reads the binary numbers that FlinkX has written.

@@ -37,6 +37,7 @@ var _ interface {
 	plugins.Checker
 	plugins.Keyed
 	plugins.SourceNamer
+	plugins.StoreReader
 } = (*reader)(nil)
 
 func newReader(c *ReaderConfig, s plugins.Setup, find hbaseclient.Find) (r *reader, err error) {
@@ -102,10 +103,12 @@ func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 	if err != nil {
 		return err
 	}
-	scan := r.scan
-	if scan.Range, err = keysOf(split); err != nil {
+	data, err := dataOf(split)
+	if err != nil {
 		return err
 	}
+	scan := r.scan
+	scan.Range = data.Range
 	keyText, cellText, inRow := strings.Cut(string(from), "\t")
 	key, err := unescape(keyText)
 	if err == nil && r.versions != nil {

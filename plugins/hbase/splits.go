@@ -10,6 +10,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// splitData is the data of a split.
+type splitData struct {
+	hbaseclient.Range
+	Store string `json:"store"` // see storeOf
+}
+
+// Store implements plugins.StoreReader.
+func (r *reader) Store(split plugins.Split) string {
+	data, _ := dataOf(split) // Open reports a damaged split
+	return data.Store
+}
+
 // Splits implements plugins.Splitter.
 func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) {
 	client, err := r.connect()
@@ -20,21 +32,25 @@ func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 	if err != nil {
 		return nil, err
 	}
+	store, err := r.storeOf(ctx, r.config.table)
+	if err != nil {
+		return nil, err
+	}
 	splits := make([]plugins.Split, len(ranges))
 	for i, keys := range ranges {
 		splits[i] = plugins.Split{ID: i, Label: labelOf(keys), Rows: -1}
-		if splits[i].Data, err = json.Marshal(keys); err != nil {
+		if splits[i].Data, err = json.Marshal(splitData{keys, store}); err != nil {
 			return nil, err
 		}
 	}
 	return splits, nil
 }
 
-func keysOf(split plugins.Split) (keys hbaseclient.Range, err error) {
-	if err := json.Unmarshal(split.Data, &keys); err != nil {
-		return keys, fmt.Errorf("read the row keys of %s: %w", split, err)
+func dataOf(split plugins.Split) (data splitData, err error) {
+	if err := json.Unmarshal(split.Data, &data); err != nil {
+		return data, fmt.Errorf("read the row keys of %s: %w", split, err)
 	}
-	return keys, nil
+	return data, nil
 }
 
 func labelOf(keys hbaseclient.Range) string {

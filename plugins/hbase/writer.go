@@ -34,6 +34,7 @@ var _ interface {
 	plugins.Guarantor
 	plugins.Targeter
 	plugins.RunRereader
+	plugins.StoreDeleter
 } = (*writer)(nil)
 
 func newWriter(c *WriterConfig, s plugins.Setup, find hbaseclient.Find) *writer {
