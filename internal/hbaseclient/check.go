@@ -3,7 +3,9 @@ package hbaseclient
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/tsuna/gohbase/pb"
 )
@@ -13,8 +15,7 @@ import (
 // probeKey is the smallest row key.
 var probeKey = []byte{0}
 
-// CheckRead returns an error unless the table is online, has the families, and the user may read the columns. A scan
-// would silently leave out the columns that the user may not read.
+// CheckRead returns an error unless the table is online, has the families, and the user may read the columns.
 func (c *Client) CheckRead(ctx context.Context, table Table, columns []Column) error {
 	return c.askRegion(ctx, "read", table, probeKey, func(r *Region) error {
 		if err := c.checkFamilies(ctx, r, columns); err != nil {
@@ -47,8 +48,8 @@ func (c *Client) CheckWrite(ctx context.Context, table Table, columns []Column) 
 // CheckTruncate returns an error unless the user may truncate the table.
 func (c *Client) CheckTruncate(ctx context.Context, table Table) error {
 	return c.askRegion(ctx, "truncate", table, probeKey, func(r *Region) error {
-		if c.checkPermission(ctx, r, actionAdmin, nil) == nil {
-			return nil
+		if err := c.checkPermission(ctx, r, actionAdmin, nil); !isException(err, accessDenied) {
+			return err
 		}
 		return c.checkPermission(ctx, r, actionCreate, nil)
 	})
@@ -83,6 +84,9 @@ const (
 
 // checkPermission asks HBase's AccessController about columns, or without any about the whole table.
 func (c *Client) checkPermission(ctx context.Context, r *Region, action uint64, columns []Column) error {
+	if c.noAccessControl {
+		return nil
+	}
 	var request []byte
 	add := func(scope []byte) {
 		const ofTable = 3
@@ -95,9 +99,12 @@ func (c *Client) checkPermission(ctx context.Context, r *Region, action uint64, 
 	if len(columns) == 0 {
 		add(nil)
 	}
-	if _, err := c.callCoprocessor(ctx, r, "AccessControlService", "CheckPermissions", request); isException(err, accessDenied) {
+	_, err := c.callCoprocessor(ctx, r, "AccessControlService", "CheckPermissions", request)
+	thrown, answered := errors.AsType[*exception](err)
+	if !answered || slices.Contains([]string{accessDenied, notServing, regionMoved}, thrown.class) {
 		return err
 	}
+	c.noAccessControl = thrown.class == noService
 	return nil // many clusters have no such service, or another one that does not answer this question
 }
 

@@ -41,6 +41,8 @@ type Client struct {
 	meta      *Region             // nil: ask ZooKeeper
 	regions   map[Table][]*Region // those that were looked up, ordered by their first key
 
+	noAccessControl bool // the servers have no service that knows permissions
+
 	mu    sync.Mutex // Put calls several servers at the same time
 	conns map[endpoint]*conn
 }

@@ -56,6 +56,7 @@ func (e *exception) Error() string { return e.class + ": " + e.message }
 // Exceptions that the client treats specially.
 const (
 	notServing   = "NotServingRegionException"
+	regionMoved  = "RegionMovedException"
 	accessDenied = "AccessDeniedException"
 	noFamily     = "NoSuchColumnFamilyException"
 	noService    = "UnknownProtocolException"

@@ -156,6 +156,10 @@ func (s *Scanner) fetch(ctx context.Context) (err error) {
 	case response.MoreResultsInRegion == nil: // the empty answer must not be taken for the end of the region
 		return errors.New("the server has closed the scanner")
 	}
+	// A server may silently leave out the cells that the user may not read, and a permission can be revoked at any time.
+	if err := s.client.checkPermission(ctx, s.region, actionRead, s.scan.Columns); err != nil {
+		return err
+	}
 	if s.page, err = pageOf(&response, cells); err != nil {
 		return err
 	}

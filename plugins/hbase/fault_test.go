@@ -163,3 +163,17 @@ func TestF39TableRefusesWrites(t *testing.T) {
 		})
 	}
 }
+
+// The server answers such a scan with no rows and no error.
+func TestF39PermissionToReadIsRevoked(t *testing.T) {
+	f := newFixture(t).asBob(t, "RW")
+	equal(t, write(t, f.openKeyAndValue(t), "k|v"), nil)
+	r := f.reader(t, keyAndValue)
+	equal(t, readSplit(t, r, wholeTable), []string{"k|v"})
+	must(t, f.Revoke(t.Context(), "bob", "RW"))
+	must(t, cluster.Await(t.Context(), rig.Patience, "the end of the permission", func(ctx context.Context) error {
+		return failsWith(r.check(ctx), plugins.Fatal, plugins.ReasonPermission, "Insufficient permissions")
+	}))
+	must(t, r.Open(t.Context(), wholeTable, ""))
+	must(t, failsWith(r.Read(t.Context(), plugins.NewBatch(r.columns)), plugins.Fatal, plugins.ReasonPermission, "Insufficient permissions"))
+}

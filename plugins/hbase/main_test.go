@@ -31,6 +31,7 @@ var (
 	started *cluster.HBase
 	start   = sync.OnceValue(func() (err error) {
 		started, err = cluster.StartHBase(context.Background(), cluster.HBaseOptions{Site: map[string]string{
+			"hbase.security.access.early_out":                 "false", // a scan without the permission finds no rows
 			"hbase.quota.enabled":                             "true",
 			"hbase.hregion.keyvalue.timestamp.slop.millisecs": "86400000", // timestamps after tomorrow are refused
 		}})
