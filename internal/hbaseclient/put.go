@@ -3,6 +3,7 @@ package hbaseclient
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"sync"
@@ -19,6 +20,8 @@ type Puts struct {
 	Table Table
 	// SkipWAL lets the servers answer without writing their log. Otherwise they write it, whatever the table says.
 	SkipWAL bool
+	// TTL is the number of milliseconds after its timestamp at which a cell expires; 0 leaves that to its family.
+	TTL int64
 
 	rows  []put
 	cells []byte
@@ -170,22 +173,16 @@ func (c *Client) sendAll(ctx context.Context, p *Puts, requests map[string]*mult
 
 // encode returns a request and its cells. It writes the message Action itself, which saves several allocations for each row.
 func (p *Puts) encode(m *multi) (*pb.MultiRequest, []byte) {
-	durability := pb.MutationProto_SYNC_WAL
-	if p.SkipWAL {
-		durability = pb.MutationProto_SKIP_WAL
-	}
 	const (
-		actionField, indexField, mutationField               protowire.Number = 3, 1, 2
-		rowField, typeField, durabilityField, cellCountField protowire.Number = 1, 2, 6, 8
+		actionField, indexField, mutationField protowire.Number = 3, 1, 2
+		rowField, cellCountField               protowire.Number = 1, 8
 	)
-	request, firstCell := &pb.MultiRequest{}, len(p.grouped)
+	request, firstCell, common := &pb.MultiRequest{}, len(p.grouped), p.commonFields()
 	var mutation, action []byte
 	for _, r := range m.regions {
 		firstAction := len(p.encoded)
 		for i, row := range r.rows {
-			mutation = appendField(mutation[:0], rowField, p.key(row))
-			mutation = appendNumber(mutation, typeField, uint64(pb.MutationProto_PUT))
-			mutation = appendNumber(mutation, durabilityField, uint64(durability))
+			mutation = append(appendField(mutation[:0], rowField, p.key(row)), common...)
 			mutation = appendNumber(mutation, cellCountField, uint64(row.count))
 			action = appendField(appendNumber(action[:0], indexField, uint64(i)), mutationField, mutation)
 			p.encoded = appendField(p.encoded, actionField, action)
@@ -196,6 +193,24 @@ func (p *Puts) encode(m *multi) (*pb.MultiRequest, []byte) {
 		request.RegionAction = append(request.RegionAction, actions)
 	}
 	return request, p.grouped[firstCell:]
+}
+
+// commonFields returns the fields of the message MutationProto that are the same for all rows.
+func (p *Puts) commonFields() []byte {
+	const (
+		typeField, attributeField, durabilityField protowire.Number = 2, 5, 6
+		nameField, valueField                      protowire.Number = 1, 2
+	)
+	encoded := appendNumber(nil, typeField, uint64(pb.MutationProto_PUT))
+	if p.TTL > 0 {
+		attribute := appendField(nil, nameField, []byte("_ttl"))
+		attribute = appendField(attribute, valueField, binary.BigEndian.AppendUint64(nil, uint64(p.TTL)))
+		encoded = appendField(encoded, attributeField, attribute)
+	}
+	if p.SkipWAL {
+		return appendNumber(encoded, durabilityField, uint64(pb.MutationProto_SKIP_WAL))
+	}
+	return appendNumber(encoded, durabilityField, uint64(pb.MutationProto_SYNC_WAL))
 }
 
 var errNoResult = fmt.Errorf("%w: a row has no result", errMalformed)

@@ -50,7 +50,7 @@ func (w *writer) Audit(ctx context.Context, units []plugins.Manifest) error {
 		written += u.Counters.RowsWritten
 	}
 	client, err := w.connect()
-	if err != nil || written == 0 {
+	if err != nil || written == 0 || w.config.TTL > 0 { // the cells may have expired
 		return err
 	}
 	scanner := client.Scan(hbaseclient.Scan{Table: w.config.table})

@@ -58,6 +58,7 @@ func TestBadWriterSettings(t *testing.T) {
 		`"rowkey": 5`:                          "an expression such as",
 		`"rowkey": [{"value": "x"}]`:           "has no column",
 		`"rowkey": [{"index": 2}]`:             "columns 0 to 1",
+		key + `"ttl": -1`:                      "ttl is -1",
 		key + `"nullMode": "drop"`:             "skip or empty",
 		key + `"column": [{"name": "a:v"}]`:    "delivers 2 columns",
 		key + `"versionColumn": {"index": 1}`:  "not a number",
@@ -72,4 +73,11 @@ func TestBadWriterSettings(t *testing.T) {
 		_, err := layoutOf(plugins.DialectNative, settings, columnsOf(t, "id long; photo bytes"))
 		wantError(t, settings, err, want)
 	}
+}
+
+// Rows that ChunJun writes to different cells would overwrite each other.
+func TestQualifierFromAColumnIsRefused(t *testing.T) {
+	const settings = `"column": [{"name": "rowkey"}, {"name": "a:day"}, {"name": "a:sum_$(day)"}]`
+	_, err := layoutOf(plugins.DialectFlinkX, settings, columnsOf(t, "k string; day string; sum long"))
+	wantError(t, settings, err, "qualifier from another column")
 }

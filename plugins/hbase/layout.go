@@ -208,8 +208,6 @@ func (l *layout) findVersion() (err error) {
 }
 
 func (l *layout) findCells() error {
-	// FlinkX stores the columns of an expression only in the row key.
-	dropsKey := l.config.dialect == plugins.DialectFlinkX && len(l.config.RowKey) > 0 && l.config.RowKey[0].expression != ""
 	seen := map[hbaseclient.Column]bool{}
 	for _, spec := range l.specs {
 		f, err := l.fieldOf(spec)
@@ -220,7 +218,7 @@ func (l *layout) findCells() error {
 		switch f.cell, err = l.config.cellOf(spec.Name); {
 		case err != nil:
 			return err
-		case inKey && (dropsKey || isRowKeyColumn(spec)), f.cell == "" && (inKey || l.version != nil && l.version.source == f.source):
+		case inKey && (l.config.keyHasNoCells || isRowKeyColumn(spec)), f.cell == "" && (inKey || l.version != nil && l.version.source == f.source):
 		case f.cell == "":
 			return fmt.Errorf("column %q has no family: name it family:qualifier in the writer's column, or set family", spec.Name)
 		case seen[f.cell]:

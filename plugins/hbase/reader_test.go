@@ -21,12 +21,13 @@ func TestReaderSettings(t *testing.T) {
 		settings string
 		want     []string
 	}{
-		"keys only":       {"", key + `]`, []string{"a1", "a2", "b", `c\xFF`, "d"}},
-		"range":           {"", key + `], "range": {"startRowkey": "a2", "endRowkey": "d"}`, []string{"a2", "b", `c\xFF`}},
-		"binary prefix":   {"", key + `], "range": {"prefix": "c\\xff", "isBinaryRowkey": true}`, []string{`c\xFF`}},
-		"empty and NULL":  {"", key + `, {"name": "a:v"}], "range": {"endRowkey": "c"}`, []string{"a1|3", "a2|", `b|\N`}},
-		"skip empty rows": {"", key + `, {"name": "b:other"}], "skipEmptyRows": true`, []string{"b|x"}},
-		"time range":      {"", key + `, {"name": "a:v"}], "timeRange": {"start": 2000, "end": "1970-01-01 00:00:03"}`, []string{"a1|2"}},
+		"keys only":        {"", key + `]`, []string{"a1", "a2", "b", `c\xFF`, "d"}},
+		"range":            {"", key + `], "range": {"startRowkey": "a2", "endRowkey": "d"}`, []string{"a2", "b", `c\xFF`}},
+		"range of ChunJun": {plugins.DialectFlinkX, key + `], "startRowkey": "a2", "endRowkey": "\\x63", "isBinaryRowkey": true`, []string{"a2", "b"}},
+		"binary prefix":    {"", key + `], "range": {"prefix": "c\\xff", "isBinaryRowkey": true}`, []string{`c\xFF`}},
+		"empty and NULL":   {"", key + `, {"name": "a:v"}], "range": {"endRowkey": "c"}`, []string{"a1|3", "a2|", `b|\N`}},
+		"skip empty rows":  {"", key + `, {"name": "b:other"}], "skipEmptyRows": true`, []string{"b|x"}},
+		"time range":       {"", key + `, {"name": "a:v"}], "timeRange": {"start": 2000, "end": "1970-01-01 00:00:03"}`, []string{"a1|2"}},
 		"two versions": {"", key + `, {"name": "a:v", "type": "int"}], "mode": "multiVersionFixedColumn", "maxVersion": 2, "range": {"prefix": "a1"}`,
 			[]string{"a1|a:v|3000|3", "a1|a:v|2000|2"}},
 		"not UTF-8":  {"", key + `, {"name": "a:v"}], "range": {"prefix": "d"}`, []string{"row key d: encoding"}},

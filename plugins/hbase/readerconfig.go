@@ -18,6 +18,9 @@ type ReaderConfig struct {
 	Config
 	Column        []ReaderColumn `json:"column" doc:"the columns to read"`
 	Range         KeyRange       `json:"range" doc:"the row keys to read"`
+	Start         string         `json:"startRowkey" doc:"ChunJun's name for range.startRowkey"`
+	End           string         `json:"endRowkey" doc:"ChunJun's name for range.endRowkey"`
+	IsBinaryKey   bool           `json:"isBinaryRowkey" doc:"ChunJun's name for range.isBinaryRowkey"`
 	TimeRange     TimeRange      `json:"timeRange" doc:"the timestamps of the cells to read"`
 	Mode          string         `json:"mode" doc:"normal, or multiVersionFixedColumn: one row for each version of a cell"`
 	MaxVersion    int            `json:"maxVersion" doc:"the most versions of a cell in mode multiVersionFixedColumn; all if not set or -1"`
@@ -75,6 +78,8 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 		c.fields[i], err = c.fieldOf(column, i)
 		f.check(columnKey(i), err)
 	}
+	c.Range.Start, c.Range.End = cmp.Or(c.Range.Start, c.Start), cmp.Or(c.Range.End, c.End)
+	c.Range.IsBinary = c.Range.IsBinary || c.IsBinaryKey
 	c.keys, err = c.Range.keys()
 	f.check("range", err)
 	if _, _, err := c.TimeRange.millis(time.UTC); !errors.Is(err, errEmptyTimeRange) { // that depends on the zone

@@ -31,6 +31,9 @@ func (c *Config) isBinary(column plugins.Column, own *bool) (bool, error) {
 			return c.Binary, nil
 		}
 	case plugins.KindTimestamp:
+		if own == nil { // ChunJun stores milliseconds
+			return c.Binary && c.dialect == plugins.DialectFlinkX, nil
+		}
 	default:
 		if own != nil && *own {
 			return false, fmt.Errorf("a %s has no binary form: only numbers, boolean and timestamp have one", column.Kind)

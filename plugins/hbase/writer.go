@@ -39,7 +39,7 @@ var _ interface {
 
 func newWriter(c *WriterConfig, s plugins.Setup, find hbaseclient.Find) *writer {
 	return &writer{connection: connection{find: find, settings: c.HBaseConfig, setup: s}, config: c,
-		puts: hbaseclient.Puts{Table: c.table, SkipWAL: !c.WAL}}
+		puts: hbaseclient.Puts{Table: c.table, SkipWAL: !c.WAL, TTL: c.TTL}}
 }
 
 // Guarantee implements plugins.Guarantor.

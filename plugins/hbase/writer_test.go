@@ -30,6 +30,10 @@ func TestWriterSettings(t *testing.T) {
 			"column": [{"name": "a:id", "type": "int"}, {"name": "a:n", "type": "string"}, {"name": "a:s", "type": "string"}]`,
 			[]string{"flinkx_c4ca4238a0b923820dcc509a6f75849b a:n=中", "flinkx_c4ca4238a0b923820dcc509a6f75849b a:s=100.0"},
 			map[int]plugins.RowCode{1: plugins.RowNull, 2: plugins.RowNull}},
+		"chunjun": {plugins.DialectFlinkX, `"rowkeyExpress": "chunjun_$(a:id)", "ttl": 10000000000000,
+			"column": [{"name": "a:id", "type": "smallint"}, {"name": "a:n", "type": "varchar"}, {"name": "a:s", "type": "tinyint"}]`,
+			[]string{"chunjun_1 a:id=\x00\x01", "chunjun_1 a:n=中", "chunjun_1 a:s=d", "chunjun_2 a:id=\x00\x02"}, map[int]plugins.RowCode{2: plugins.RowNull}},
+		"expired": {"", `"family": "b", "rowkey": "expired$(id)", "ttl": 1000`, nil, map[int]plugins.RowCode{2: plugins.RowNull}}, // the run began in 2023
 		"datax": {plugins.DialectDataX, `"mode": "normal", "versionColumn": {"index": -1, "value": "123456789"},
 			"rowkeyColumn": [{"index": -1, "type": "string", "value": "datax"}, {"index": "0", "type": "string"}, {"index": -1, "type": "short", "value": 7}],
 			"column": [{"index": 2, "name": "a:s", "type": "float"}, {"index": 0, "name": "a:id", "type": "int"}]`,
@@ -52,6 +56,10 @@ func TestTimestamps(t *testing.T) {
 	equal(t, write(t, earlier, "run|old"), nil)
 	equal(t, write(t, earlier, "run|old"), nil)
 	equal(t, f.cells(t, "run"), []string{"run a:v=new", "run a:v=old"})
+
+	chunjun := f.in(plugins.DialectFlinkX).open(t, `"column": [{"name": "rowkey"}, {"name": "a:v", "type": "timestamp"}]`, columnsOf(t, "k string; v timestamp(3)"))
+	equal(t, write(t, chunjun, "millis|1970-01-01 00:00:00.258"), nil)
+	equal(t, f.cells(t, "millis"), []string{"millis a:v=\x00\x00\x00\x00\x00\x00\x01\x02"})
 
 	w := f.open(t, `"versionColumn": {"name": "at"}`, columnsOf(t, "rowkey string; a:v string; at string"))
 	equal(t, write(t, w, "col|1|1500", "col|2|1970-01-01 01:00:02 500", "col|3|-1", `col|4|\N`, "col|5|2999-01-01", "col|6|3500"),

@@ -19,18 +19,22 @@ type WriterConfig struct {
 	Config
 	Column          []WriterColumn `json:"column" doc:"the columns to write; those of the reader if not set"`
 	Family          string         `json:"family" doc:"the family of columns whose names have none"`
-	RowKey          RowKey         `json:"rowkeyColumn" weft:"alias=rowkey,rowkeyExpress" doc:"an expression such as md5($(id))_$(day), or a list of parts; the column named rowkey if not set"`
+	RowKey          RowKey         `json:"rowkeyColumn" weft:"alias=rowkey" doc:"an expression such as md5($(id))_$(day), or a list of parts; the column named rowkey if not set"`
+	RowKeyExpress   RowKey         `json:"rowkeyExpress" doc:"ChunJun's name for rowkeyColumn"`
 	Version         Version        `json:"versionColumn" doc:"the timestamp of cells; the start of the run if not set"`
 	VersionIndex    *int           `json:"versionColumnIndex" doc:"ChunJun's name for versionColumn.index"`
 	VersionName     string         `json:"versionColumnName" doc:"ChunJun's name for versionColumn.name"`
 	VersionValue    Scalar         `json:"versionColumnValue" doc:"ChunJun's name for versionColumn.value"`
 	NullMode        string         `json:"nullMode" doc:"skip writes no cell for NULL, empty writes an empty one"`
 	WAL             bool           `json:"walFlag" doc:"servers write their log before they answer"`
+	TTL             int64          `json:"ttl" doc:"milliseconds after which the written cells expire; the TTL of their family if not set"`
 	Truncate        bool           `json:"truncate" doc:"delete all rows of the table before the load"`
 	Mode            string         `json:"mode" doc:"only normal"`
 	WriteBufferSize int64          `json:"writeBufferSize" weft:"ignored" doc:"weft sends each batch and waits for the result of each row"`
 
 	key []keyTerm
+	// keyHasNoCells says that the columns of the row key are not written as cells, too.
+	keyHasNoCells bool
 }
 
 // WriterColumn is one column of a writer.
@@ -80,6 +84,9 @@ const (
 	versionNow = "now"
 )
 
+// maxTTL keeps the sum of a timestamp and a TTL from overflowing in the server, which would hide the cell.
+const maxTTL = 1e15
+
 // DefaultsOf implements plugins.DialectConfig.
 func (c *WriterConfig) DefaultsOf(d plugins.Dialect) {
 	c.dialect = d
@@ -98,6 +105,9 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	}
 	if c.Mode != "" && !strings.EqualFold(c.Mode, modeNormal) {
 		f.fail("mode", "mode %q is not supported for a writer: use normal, with versionColumn for timestamps", c.Mode)
+	}
+	if c.TTL < 0 || c.TTL > maxTTL {
+		f.fail("ttl", "ttl is %d: write from 1 to %d milliseconds", c.TTL, int64(maxTTL))
 	}
 	if !c.WAL {
 		f.warn("walFlag", "without the write-ahead log a region server that dies loses rows, also after the run has succeeded")
@@ -128,6 +138,9 @@ func (c *WriterConfig) validateColumns(f *findings) {
 		if spec.Name == "" {
 			f.fail(columnKey(i), "the column has no name: write family:qualifier")
 		}
+		if strings.Contains(spec.Name, "$(") && c.dialect == plugins.DialectFlinkX {
+			f.fail(columnKey(i), "%q takes its qualifier from another column, which is not supported", spec.Name)
+		}
 		if (spec.Index == nil) != (c.Column[0].Index == nil) {
 			f.fail(columnKey(i), "either all columns have an index, or none")
 		}
@@ -149,25 +162,30 @@ func (c *WriterConfig) checkType(name string, binary *bool) error {
 
 func (c *WriterConfig) validateKey(f *findings) {
 	const setting = "rowkeyColumn"
+	parts := c.RowKey
+	if len(parts) == 0 {
+		parts = c.RowKeyExpress
+	}
 	var err error
 	switch c.key = nil; {
-	case len(c.RowKey) == 0:
+	case len(parts) == 0:
 		if len(c.Column) > 0 && !slices.ContainsFunc(c.Column, isRowKeyColumn) {
 			f.check(setting, errNoRowKey)
 		}
 		return
-	case c.RowKey[0].expression != "":
-		c.key, err = parseKeyExpression(c.RowKey[0].expression, c.dialect == plugins.DialectFlinkX)
+	case parts[0].expression != "":
+		c.keyHasNoCells = c.dialect == plugins.DialectFlinkX && len(c.RowKey) > 0 // ChunJun writes them
+		c.key, err = parseKeyExpression(parts[0].expression, c.dialect == plugins.DialectFlinkX)
 		f.check(setting, err)
 		return
 	}
-	for i, part := range c.RowKey {
+	for i, part := range parts {
 		index, err := strconv.Atoi(cmp.Or(string(part.Index), "-1"))
 		if err != nil || index < -1 || index == -1 && part.Value == nil {
 			err = errors.New("a part of the row key needs the index of a column, from 0, or a value")
 		}
 		f.check(fmt.Sprintf("%s[%d]", setting, i), cmp.Or(err, c.checkType(part.Type, part.Binary)))
-		c.key = append(c.key, keyTerm{part: &c.RowKey[i], index: index})
+		c.key = append(c.key, keyTerm{part: &parts[i], index: index})
 	}
 	if !slices.ContainsFunc(c.key, func(t keyTerm) bool { return t.index >= 0 }) {
 		f.fail(setting, "the row key has no column, so each row would replace the one before")
@@ -181,7 +199,7 @@ func isRowKeyColumn(c WriterColumn) bool { return strings.EqualFold(c.Name, rowK
 func (c *WriterConfig) validateVersion(f *findings) {
 	v := &c.Version
 	*v = Version{cmp.Or(v.Index, c.VersionIndex), cmp.Or(v.Name, c.VersionName), cmp.Or(v.Value, c.VersionValue)}
-	if v.Index != nil && *v.Index == -1 { // DataX says so that value counts
+	if v.Index != nil && *v.Index == -1 { // in DataX this means that value is used
 		v.Index = nil
 	}
 	switch fromColumn := v.Index != nil || v.Name != ""; {
