@@ -57,6 +57,7 @@ func TestCheck(t *testing.T) {
 		{false, rig.Params{"index": "_all", "cleanup": true}, "E2", "must not begin"},
 		{false, rig.Params{"index": "<a-{now/d}>"}, "E2", "date math"},
 		{false, rig.Params{"address": "http://etl:s3cr3t@" + s.Addr}, "E2", "contains a login"},
+		{false, rig.Params{"sslConfig": rig.Params{"fileName": "ca.p12"}}, "E2", "sent unencrypted"},
 		{true, rig.Params{"index": "missing"}, "E3004", "no such index"},
 		{true, rig.Params{"index": "missing*"}, "E3004", "no index matches"},
 		{true, rig.Params{"column": []string{"idd"}}, "E3004", `has no field "idd"`},

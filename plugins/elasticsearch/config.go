@@ -26,7 +26,8 @@ type Connection struct {
 	Timeout    int            `json:"timeout" doc:"seconds that one request may take; milliseconds in DataX jobs"`
 	RetryFor   int            `json:"retryFor" doc:"seconds for which a request is repeated while the cluster is unavailable"`
 
-	OldTimeouts any `json:"connectTimeout" weft:"ignored,alias=socketTimeout,requestTimeout,keepAliveTime,maxConnPerRoute" doc:"timeout limits the whole request"`
+	SSLConfig   map[string]any `json:"sslConfig" doc:"not supported: use https:// and tls"`
+	OldTimeouts any            `json:"connectTimeout" weft:"ignored,alias=socketTimeout,requestTimeout,keepAliveTime,maxConnPerRoute" doc:"timeout limits the whole request"`
 
 	dialect plugins.Dialect
 	nodes   []*url.URL
@@ -77,6 +78,8 @@ func (c *Connection) validate() findings {
 		}
 		c.nodes = append(c.nodes, node)
 	}
+	f.refuse(len(c.SSLConfig) > 0, "sslConfig", "sslConfig is not supported, and without it the login would be sent unencrypted",
+		`begin the addresses with https://, and name the PEM file of the certificate authority in "tls": {"ca": ...}`)
 	f.refuse(c.Username != "" && !c.APIKey.Empty(), "apiKey", "the job has both username and apiKey", "remove one of them")
 	f.refuse(c.Timeout < 1 || c.Timeout > 1e9, "timeout", fmt.Sprintf("timeout is %d; it must be from 1 to 1000000000", c.Timeout), "")
 	f.refuse(c.RetryFor < 0 || c.RetryFor > 86400, "retryFor", fmt.Sprintf("retryFor is %d; it must be from 0 to 86400", c.RetryFor), "")

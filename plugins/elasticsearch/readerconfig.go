@@ -44,6 +44,9 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	}
 	for i, spec := range c.Column {
 		key := fmt.Sprintf("column[%d]", i)
+		if c.dialect != plugins.DialectNative && spec.Name != "" && spec.Value != nil && *spec.Value == "" {
+			c.Column[i].Value = nil // user interfaces of FlinkX write "value": "" for a field
+		}
 		f.refuse(spec.Name == "" && spec.Value == nil, key, "the column has neither name nor value", "")
 		if _, err := readColumn(spec, field{}, c.dialect); err != nil {
 			f.refuse(true, key, err.Error(), "")

@@ -125,11 +125,31 @@ func TestOldJobs(t *testing.T) {
 		s.has(alias, `k {"n":7,"tags":["a","b"],"day":"2024-02-29T00:00:00+08:00","at":"41.1,-71.3","o":{"x":1}}`)
 		newUser(t, fmt.Sprintf(`{"job":{"setting":{"speed":{"channel":2,"bytes":0}},"content":[{
 			"reader":{"name":"esreader","parameter":{"address":%q,"index":%q,"type":"default","query":{"match_all":{}},"batchSize":10,"timeout":300,
-				"column":[{"name":"n","type":"integer"},{"name":"o.x","type":"long"},{"name":"c","type":"text","value":"fixed"}]}},
+				"column":[{"name":"n","type":"integer"},{"name":"o.x","type":"long","value":""},{"name":"c","type":"text","value":"fixed"}]}},
 			"writer":{"name":"eswriter","parameter":{"address":%[1]q,"index":%[3]q,"type":"t","bulkAction":100,
 				"idColumn":[{"value":"id-","type":"string"},{"index":0,"type":"integer"}],
 				"column":[{"name":"a.n","type":"integer"},{"name":"x","type":"bigint"},{"name":"a.c","type":"varchar"}]}}}]}}`,
 			s.Addr, index, other)).moves(1, 0)
 		s.has(other, `id-7 {"a":{"n":7,"c":"fixed"},"x":1}`)
 	})
+}
+
+func TestIDsOfOldJobs(t *testing.T) {
+	s := firstServer(t)
+	for _, c := range []struct{ plugin, settings, id string }{
+		{"elasticsearchwriter", `"fieldDelimiter":"#","primaryKeyInfo":{"column":["a","b"]}`, "1#2"},
+		{"elasticsearchwriter", `"fieldDelimiter":"#","primaryKeyInfo":{"column":["a","b"],"fieldDelimiter":""}`, "12"},
+		{"elasticsearch7writer", `"ids":["a","b"],"writeMode":"APPEND"`, "1_2"},
+		{"elasticsearch7writer", `"ids":["a"],"writeMode":"update"`, "1"},
+	} {
+		index := s.name()
+		newUser(t, fmt.Sprintf(`{"job":{"setting":{"speed":{"channel":1}},"content":[{
+			"reader":{"name":"streamreader","parameter":{"sliceRecordCount":1,"column":[{"type":"string","value":"1"},{"type":"string","value":"2"}]}},
+			"writer":{"name":%q,"parameter":{"address":%q,"index":%q,%s,"column":[{"name":"a","type":"keyword","ignore_above":9},{"name":"b","type":"text"}]}}}]}}`,
+			c.plugin, s.Addr, index, c.settings)).moves(1, 0)
+		s.has(index, c.id+` {"a":"1","b":"2"}`)
+		if mapping := s.call("GET", "/"+index+"/_mapping", "").Raw; c.plugin == "elasticsearchwriter" && !strings.Contains(mapping, `"ignore_above":9`) {
+			t.Errorf("the mapping is %s", mapping)
+		}
+	}
 }

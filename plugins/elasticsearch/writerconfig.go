@@ -1,11 +1,9 @@
 package elasticsearch
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -47,6 +45,7 @@ type WriterConfig struct {
 
 	IDs            []textfile.ColumnSpec `json:"ids" doc:"ChunJun's form of idColumn"`
 	PrimaryKeyInfo Object                `json:"primaryKeyInfo" doc:"DataX's form of idColumn and idDelimiter"`
+	FieldDelimiter string                `json:"fieldDelimiter" doc:"DataX's default for primaryKeyInfo.fieldDelimiter"`
 	URLParams      map[string]string     `json:"urlParams" doc:"further parameters of bulk requests"`
 	DeleteBy       any                   `json:"deleteBy" doc:"not supported: use a second job with writeMode delete"`
 
@@ -117,7 +116,10 @@ func (c *WriterConfig) translateOldKeys() {
 	info := gjson.ParseBytes(c.PrimaryKeyInfo)
 	switch columns := info.Get("column").Array(); {
 	case len(columns) > 0:
-		c.IDColumn, c.IDDelimiter = nil, info.Get("fieldDelimiter").Str
+		c.IDColumn, c.IDDelimiter = nil, c.FieldDelimiter
+		if own := info.Get("fieldDelimiter"); own.Type == gjson.String {
+			c.IDDelimiter = own.Str
+		}
 		for _, name := range columns {
 			c.IDColumn = append(c.IDColumn, textfile.ColumnSpec{Name: name.Str, Index: -1})
 		}
@@ -126,10 +128,13 @@ func (c *WriterConfig) translateOldKeys() {
 	case c.dialect != plugins.DialectNative && c.IDDelimiter == "_":
 		c.IDDelimiter = ""
 	}
-	switch c.WriteMode = strings.ToLower(c.WriteMode); {
+	if c.WriteMode = strings.ToLower(c.WriteMode); c.dialect == plugins.DialectFlinkX && (c.WriteMode == "append" || c.WriteMode == "insert") {
+		c.WriteMode = "" // ChunJun decides by ids
+	}
+	switch {
 	case c.WriteMode == "" && c.DataStream:
 		c.WriteMode = modeCreate
-	case c.WriteMode == "" && len(c.IDs) > 0, c.WriteMode == modeUpdate && c.dialect == plugins.DialectDataX:
+	case c.WriteMode == "" && len(c.IDs) > 0, c.WriteMode == modeUpdate && (len(c.IDs) > 0 || c.dialect == plugins.DialectDataX):
 		c.WriteMode = modeUpsert
 	case c.WriteMode == "":
 		c.WriteMode = modeIndex
@@ -141,92 +146,3 @@ func (c *WriterConfig) replaces() bool { return c.WriteMode == modeIndex || c.Wr
 
 // creates says that the job can add documents, and so needs no existing index.
 func (c *WriterConfig) creates() bool { return c.replaces() || c.WriteMode == modeUpsert }
-
-// Column is one element of the writer's setting column: a name, or an object.
-type Column struct {
-	Name string `json:"name"`
-	// Type is a field type of the server, or id, routing or version.
-	Type string `json:"type"`
-	// Format and Timezone say how to read a text as a date. With Origin the text is sent
-	// unchanged, and Format becomes part of the mapping.
-	Format   string `json:"format"`
-	Timezone string `json:"timezone"`
-	Origin   bool   `json:"origin"`
-	// Array splits a text into a list. With DstArray numbers in it are not quoted.
-	Array    bool `json:"array"`
-	DstArray bool `json:"dstArray"`
-	// JSONArray says that the text is JSON.
-	JSONArray bool `json:"json_array"`
-	// Mapping has further parameters of the field. DataX has some of them beside the name.
-	Mapping map[string]any `json:"mapping" weft:"alias=other_params,analyzer,norms,index_options,doc_values,eager_global_ordinals"`
-}
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (c *Column) UnmarshalJSON(data []byte) error {
-	v := gjson.ParseBytes(data)
-	switch {
-	case v.Type == gjson.String:
-		c.Name = v.Str
-		return nil
-	case !v.IsObject():
-		return errors.New("a column is a name, or an object with name and type")
-	case v.Get("combineFields").Exists():
-		return errors.New("combineFields is not supported; use primaryKeyInfo")
-	}
-	*c = Column{Name: v.Get("name").String(), Type: strings.ToLower(v.Get("type").Str), Format: v.Get("format").Str,
-		Timezone: v.Get("timezone").Str, Origin: v.Get("origin").Bool(), Array: v.Get("array").Bool(),
-		DstArray: v.Get("dstArray").Bool(), JSONArray: v.Get("json_array").Bool(), Mapping: object{}}
-	for key, value := range v.Map() {
-		switch key {
-		case "mapping", "other_params":
-			for name, parameter := range value.Map() {
-				c.Mapping[name] = parameter.Value()
-			}
-		case "analyzer", "norms", "index_options", "doc_values", "eager_global_ordinals":
-			c.Mapping[key] = value.Value()
-		case "index": // a number is the place of the column
-			if value.IsBool() {
-				c.Mapping[key] = value.Value()
-			}
-		}
-	}
-	return nil
-}
-
-func (c Column) validate() error {
-	if c.Name == "" {
-		return errors.New("the column has no name")
-	}
-	if _, err := fieldTypeNamed(c.Type); err != nil && c.role() == "" {
-		return err
-	}
-	_, _, err := c.dateInput(time.UTC)
-	return err
-}
-
-// role returns the metadata field that the column fills; "" for a field of the document.
-func (c Column) role() string {
-	for _, role := range []string{metaID, metaRouting, metaVersion, metaSource} {
-		if c.Name == role || "_"+c.Type == role {
-			return role
-		}
-	}
-	return ""
-}
-
-// dateInput returns how texts of the column are read as dates; no pattern if they are not.
-func (c Column) dateInput(zone *time.Location) (*textfile.DatePattern, *time.Location, error) {
-	if c.Type != "date" || c.Format == "" || c.Origin || c.Array {
-		return nil, nil, nil
-	}
-	if offset, err := time.Parse("-07:00", c.Timezone); err == nil {
-		_, seconds := offset.Zone()
-		zone = time.FixedZone(c.Timezone, seconds)
-	} else if c.Timezone != "" {
-		if zone, err = time.LoadLocation(c.Timezone); err != nil {
-			return nil, nil, err
-		}
-	}
-	pattern, err := textfile.NewDatePattern(c.Format)
-	return pattern, zone, err
-}
