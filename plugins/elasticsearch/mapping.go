@@ -21,6 +21,9 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err == nil {
 		err = w.checkNames(ctx)
 	}
+	if err == nil {
+		err = w.simulateCreation(ctx, l, x)
+	}
 	if err != nil {
 		return nil, nil, err
 	}

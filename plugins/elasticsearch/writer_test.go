@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
@@ -152,4 +153,24 @@ func TestIDsOfOldJobs(t *testing.T) {
 			t.Errorf("the mapping is %s", mapping)
 		}
 	}
+}
+
+func TestWrongMappingIsFoundBeforeCleanup(t *testing.T) {
+	onEachServer(t, func(t *testing.T, s server) {
+		index := s.create(1, `{}`)
+		s.put(index, `{"old":1}`)
+		load := func(more rig.Params) user {
+			column := rig.Params{"name": "a", "type": "text", "mapping": rig.Params{"analyzer": "own"}}
+			return copying(t, csvRows(t, "id a", "1|x"), s.side(index, more.And(rig.Params{"cleanup": true, "column": []any{"_id", column}})), nil)
+		}
+		if s.Version != cluster.Elasticsearch6 { // it cannot simulate
+			load(rig.Params{}).run().Want(t, 2, "E3007", "analyzer [own]")
+			load(rig.Params{"settings": rig.Params{"shards": 2}}).run().Want(t, 2, "unknown setting [index.shards]")
+			s.has(index, `0 {"old":1}`)
+		}
+		load(rig.Params{"settings": rig.Params{"analysis.analyzer.own.type": "standard"}}).moves(1, 0)
+		s.call("PUT", "/_template/"+index, `{"index_patterns":["`+index+`"],"settings":{"analysis.analyzer.own.type":"standard"}}`)
+		load(rig.Params{}).moves(1, 0)
+		s.has(index, `1 {"a":"x"}`)
+	})
 }

@@ -1,0 +1,32 @@
+package elasticsearch
+
+import (
+	"context"
+	"math"
+	"net/http"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// simulateCreation lets the server judge the settings and fields of an index that weft will
+// create. Otherwise a wrong analyzer is only found after cleanup has deleted the old index.
+// The server can only simulate a template.
+func (w *writer) simulateCreation(ctx context.Context, l *layout, x *index) error {
+	if x.uuid() != "" || w.config.DataStream || !w.client.version.hasComposableTemplates() {
+		return nil
+	}
+	op, path := "try the settings and fields of index "+w.config.Index, "/_index_template/_simulate"
+	body := object{"index_patterns": []string{x.name}, "priority": math.MaxInt32}
+	answer, err := w.client.call(ctx, op, "POST", path, body)
+	if statusOf(err)/100 == 4 || answer.Get("overlapping.0").Exists() {
+		return nil // the user may not simulate, or another template may define what the job refers to
+	}
+	if err != nil {
+		return err
+	}
+	body["template"] = object{"settings": w.config.Settings, "mappings": object{"properties": w.missingFields(l, x)}}
+	if _, err = w.client.call(ctx, op, "POST", path, body); statusOf(err) == http.StatusBadRequest {
+		return fatal(plugins.ReasonSchema, `correct "settings", or the type and mapping of the column`, "%w", err)
+	}
+	return err
+}
