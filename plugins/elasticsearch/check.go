@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -40,6 +41,12 @@ func (r *reader) Check(ctx context.Context) []plugins.Finding {
 				found.add(plugins.Warn, "index", "index %s leaves some fields out of _source; they are read as NULL", x.name)
 				break
 			}
+		}
+		storesUnmapped := func(x *index) bool {
+			return slices.Contains([]string{"false", "runtime"}, x.mapping.Get("dynamic").String())
+		}
+		if i := slices.IndexFunc(list, storesUnmapped); i >= 0 && len(r.config.Column) == 0 {
+			found.add(plugins.Warn, "column", "documents of index %s can have fields that its mapping lacks; to read them, name them or _source in column", list[i].name)
 		}
 		return "", nil
 	})

@@ -29,7 +29,7 @@ func TestCheck(t *testing.T) {
 	https := rig.Params{"address": secure.URL, "pathPrefix": "es", "tls": rig.Params{"ca": ca}}
 	hangUp := func(http.ResponseWriter, *http.Request, http.Handler) { panic(http.ErrAbortHandler) }
 
-	index, blocked := s.create(1, `{"dynamic":"strict","properties":{"id":{"type":"long"},"o":{"type":"object"},"b":{"type":"binary"}}}`), s.create(1, `{}`)
+	index, blocked := s.create(1, `{"dynamic":"strict","properties":{"id":{"type":"long"},"o":{"type":"object"},"b":{"type":"binary"}}}`), s.create(1, `{"dynamic":false}`)
 	s.call("PUT", "/"+blocked+"/_settings", `{"index.blocks.write":true}`)
 	for _, c := range []struct {
 		reads      bool
@@ -58,6 +58,7 @@ func TestCheck(t *testing.T) {
 		{false, rig.Params{"index": "<a-{now/d}>"}, "E2", "date math"},
 		{false, rig.Params{"address": "http://etl:s3cr3t@" + s.Addr}, "E2", "contains a login"},
 		{false, rig.Params{"sslConfig": rig.Params{"fileName": "ca.p12"}}, "E2", "sent unencrypted"},
+		{true, rig.Params{"index": blocked}, "", "fields that its mapping lacks"},
 		{true, rig.Params{"index": "missing"}, "E3004", "no such index"},
 		{true, rig.Params{"index": "missing*"}, "E3004", "no index matches"},
 		{true, rig.Params{"column": []string{"idd"}}, "E3004", `has no field "idd"`},

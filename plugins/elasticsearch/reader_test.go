@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -129,5 +131,14 @@ func TestResumeOfAChangedIndex(t *testing.T) {
 	s.call("PUT", "/"+index, "")
 	if err := r.Open(t.Context(), splits[0], ""); plugins.ReasonOf(err) != plugins.ReasonChanged {
 		t.Errorf("the index was replaced: %v", err)
+	}
+}
+
+func TestOnlyAliasesOfTheJobMakeASplitIndirect(t *testing.T) {
+	x := &index{name: "logs-1", aliases: map[string]gjson.Result{"logs": {}, "eu[1]": {}}}
+	for name, want := range map[string]bool{"logs-1": false, "logs-*": false, "logs": true, "log*": true, "eu[1]": true} {
+		if got := (&reader{config: &ReaderConfig{Index: Names{name}}}).isIndirect(x); got != want {
+			t.Errorf("%s: %t", name, got)
+		}
 	}
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -26,6 +28,23 @@ type shardSlice struct {
 // Store implements plugins.StoreReader.
 func (r *reader) Store(s plugins.Split) string { return gjson.GetBytes(s.Data, "uuid").Str }
 
+// isIndirect says that the job may reach an index through an alias or data stream. Each split
+// of such an index searches all indices of the job, so this is avoided where it is safe.
+func (r *reader) isIndirect(x *index) bool {
+	if slices.Contains(r.config.Index, x.name) {
+		return false
+	}
+	for alias := range x.aliases {
+		for _, name := range r.config.Index {
+			// Only * is special for the server. Validate has refused ? and the backslash.
+			if matches, _ := path.Match(strings.ReplaceAll(name, "[", `\[`), alias); matches {
+				return true
+			}
+		}
+	}
+	return x.dataStream != ""
+}
+
 // Splits implements plugins.Splitter. Each slice costs the server a pass over all ids of
 // its shard, so shards are only sliced if there are more slots than shards.
 func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) {
@@ -35,7 +54,7 @@ func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 	}
 	var shards []shardSlice
 	for _, x := range list {
-		indirect := (len(x.aliases) > 0 || x.dataStream != "") && !slices.Contains(r.config.Index, x.name)
+		indirect := r.isIndirect(x)
 		count := int(x.settings.Get("number_of_shards").Int())
 		if count < 1 {
 			return nil, fatal(plugins.ReasonConfig, "", "index %s cannot be read: the server does not tell its number of shards", x.name)
