@@ -142,3 +142,8 @@ func TestOnlyAliasesOfTheJobMakeASplitIndirect(t *testing.T) {
 		}
 	}
 }
+
+func TestFlinkXReadsAllIndicesByDefault(t *testing.T) {
+	u := newUser(t, `{"job":{"content":[{"reader":{"name":"esreader","parameter":{"address":"127.0.0.1:1"}},"writer":{"name":"streamwriter"}}]}}`)
+	u.Weft(t, "check", u.file).Want(t, 0, "reads all indices")
+}

@@ -24,6 +24,10 @@ type ReaderConfig struct {
 // Validate implements plugins.Config.
 func (c *ReaderConfig) Validate() []plugins.Finding {
 	f := c.validate()
+	if len(c.Index) == 0 && c.dialect == plugins.DialectFlinkX {
+		c.Index = Names{"*"}
+		f.add(plugins.Warn, "index", "index is missing, so the job reads all indices, as FlinkX does")
+	}
 	f.refuse(len(c.Index) == 0, "index", "index is missing", "")
 	for _, name := range c.Index {
 		if err := checkIndexName(strings.ReplaceAll(strings.TrimPrefix(name, "-"), "*", "x")); err != nil {
