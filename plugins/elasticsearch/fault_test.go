@@ -94,6 +94,18 @@ func TestSilentNodeIsLeftForTheNext(t *testing.T) {
 	}
 }
 
+// The node stores the documents of a request whose answer comes too late.
+func TestF40SlowNode(t *testing.T) {
+	s := firstServer(t)
+	index := s.create(1, `{"properties":{"id":{"type":"long"}}}`)
+	address := s.faulty("_bulk", map[int]fault{2: func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+		node.ServeHTTP(httptest.NewRecorder(), r)
+		neverAnswer(w, r, node)
+	}})
+	copying(t, numbers(30), s.side(index, inSteps.And(address).And(rig.Params{"timeout": 4, "retryFor": 600})), nil).moves(30, 0)
+	s.hasNumbers(index, 30)
+}
+
 // One node is source and target, so reader and writer both meet its death.
 func TestF40NodeIsKilled(t *testing.T) {
 	s := firstServer(t)
@@ -150,8 +162,12 @@ func TestReaderSurvivesBrokenAnswers(t *testing.T) {
 	index, ids := s.numbered(1, 200)
 	partial := answerWith(200, `{"_shards":{"total":1,"successful":0,"failed":1},"hits":{"hits":[]}}`)
 	for _, scroll := range []bool{false, true} {
-		address, dir := s.faulty("_search", map[int]fault{5: cutAnswer, 12: partial}), t.TempDir()
-		copying(t, s.side(index, address.And(rig.Params{"column": []string{"n"}, "batchSize": 10, "scroll": scroll})), rig.Text("file://"+dir, nil), nil).moves(200, 0)
+		address, dir := s.faulty("_search", map[int]fault{5: cutAnswer, 12: partial, 16: forbid}), t.TempDir()
+		u := copying(t, s.side(index, address.And(rig.Params{"column": []string{"n"}, "batchSize": 10, "scroll": scroll})), rig.Text("file://"+dir, nil), nil)
+		if ran := u.run(); ran.Code == 0 || !strings.Contains(ran.Stdout+ran.Stderr, "E3003") {
+			t.Fatalf("with a revoked privilege: %+v", ran)
+		}
+		u.moves(200, 0)
 		files, _ := filepath.Glob(dir + "/[^._]*")
 		var got []string
 		for _, file := range files {
