@@ -1,4 +1,4 @@
-package sqlread
+package rowblock
 
 import (
 	"testing"
@@ -8,7 +8,7 @@ import (
 
 func TestHalvesOfACharacterAreNoTexts(t *testing.T) {
 	for cut, want := range []bool{true, true, false, true, true} {
-		k := Block{Data: []byte("aéb"), Fields: []Span{{0, int32(cut)}, {}, {int32(cut), 4}}}
+		k := Column{Data: []byte("aéb"), Fields: []Span{{0, int32(cut)}, {}, {int32(cut), 4}}}
 		var v plugins.Vector
 		v.Reset(plugins.KindString)
 		if got := k.AppendTexts(&v); got != want {
