@@ -23,7 +23,8 @@ type Surveyor interface {
 // Abort change them back.
 type Restorer interface {
 	// Restore changes the settings back. The ApplicationMaster calls it when the run ends
-	// without success. It may be repeated, and may be called when nothing was changed.
+	// without success; the client does if the ApplicationMaster has died. It may be repeated,
+	// and may be called when nothing was changed.
 	Restore(ctx context.Context) error
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/errcode"
 	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
@@ -126,12 +127,33 @@ func (s *session) finalResult(ctx context.Context, f *clusterRun) (*job.Result, 
 	if err != nil || told || result.State == job.StateSucceeded {
 		return result, err
 	}
+	if err := s.restoreTarget(ctx, f); err != nil {
+		result.Cause += "; the target may keep its settings for the load until the run is resumed: " + err.Error()
+	}
 	// Without a folder, or without the right to it, YARN alone keeps the result.
 	err = f.folder.PutResult(ctx, result)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
 		return nil, err
 	}
 	return result, nil
+}
+
+// restoreTarget undoes the target's settings for the load, in place of an ApplicationMaster that
+// has died. YARN gives a killed one only 250 ms.
+func (s *session) restoreTarget(ctx context.Context, f *clusterRun) (failed error) {
+	open, err := s.env.storedSpec(ctx, f.folder, f.run)
+	if err == nil {
+		err = s.env.withTarget(ctx, open, f.run, time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
+			if target, ok := writer.(plugins.Restorer); ok {
+				failed = target.Restore(ctx)
+			}
+			return nil
+		})
+	}
+	if err != nil { // such as the run of another user; most targets have nothing to restore
+		s.env.log.Debug("the target of the run is not known", "run", f.run, "err", err)
+	}
+	return failed
 }
 
 // awaitMasterGone returns when no ApplicationMaster of the run answers any more.
