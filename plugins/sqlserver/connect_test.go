@@ -1,10 +1,15 @@
 package sqlserver
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"io"
+	"math/big"
 	"net"
 	"path/filepath"
 	"regexp"
@@ -84,6 +89,19 @@ func TestEncryption(t *testing.T) {
 	s.expect(s.reader(``), "")
 	s.expect(s.reader(withProperties("encrypt=true;trustServerCertificate=true")), "config: .*does not support encryption")
 	s.expect(s.reader(withProperties("encrypt=false")+`, "tls": {"mode": "required"}`), "config: .*does not support encryption")
+}
+
+// The certificate that SQL Server makes for itself may have one. Go refuses it by default, even
+// if nothing is verified; go.mod allows it.
+func TestCertificateWithANegativeSerialNumber(t *testing.T) {
+	s, own := newSchema(t, "CREATE TABLE ~.t (id int)"), server.TLS.Certificates[0]
+	serial, template := []byte("\x7fserial number"), &x509.Certificate{}
+	template.SerialNumber = new(big.Int).SetBytes(serial)
+	der, err := x509.CreateCertificate(rand.Reader, template, template, own.Leaf.PublicKey, own.PrivateKey)
+	s.must(err)
+	der[bytes.Index(der, serial)] = 0x80
+	s.behave(tds.Behaviour{Certificate: &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: own.PrivateKey}})
+	s.expect(s.reader(withProperties("encrypt=true;trustServerCertificate=true")), "")
 }
 
 func TestKerberos(t *testing.T) {

@@ -33,6 +33,9 @@ func (s *Server) prelogin(client net.Conn) (login, later net.Conn, err error) {
 		return nil, nil, err
 	}
 	config, strict := s.TLS.Clone(), first[0] == tlsHandshake
+	if own := s.behaviour.Load().Certificate; own != nil {
+		config.Certificates = []tls.Certificate{*own}
+	}
 	config.DynamicRecordSizingDisabled, config.SessionTicketsDisabled = true, true
 	if client = buffered; strict {
 		config.NextProtos = []string{"tds/8.0"}

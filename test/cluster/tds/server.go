@@ -2,6 +2,7 @@ package tds
 
 import (
 	"context"
+	"crypto/tls"
 	"database/sql"
 	_ "embed"
 	"errors"
@@ -44,6 +45,8 @@ type Behaviour struct {
 	Version string
 	// NoTLS makes it a server that cannot encrypt.
 	NoTLS bool
+	// Certificate replaces the one that CAFile has signed.
+	Certificate *tls.Certificate
 	// ReadOnly refuses all changes with error 3906, and Full with error 9002.
 	ReadOnly, Full bool
 	// Keytab has the server's key for Kerberos logins.
