@@ -130,7 +130,7 @@ func (d *dialer) open(ctx context.Context, config *ssh.ClientConfig) (_ *conn, e
 	if err != nil {
 		return nil, err
 	}
-	c := &conn{socket: &socket{Conn: raw, timeout: d.Timeout}, packetBytes: usualPacketBytes}
+	c := &conn{socket: newSocket(raw, d.Timeout), packetBytes: usualPacketBytes}
 	defer context.AfterFunc(ctx, c.Close)()
 	defer c.socket.await()()
 	defer func() {

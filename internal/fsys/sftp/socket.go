@@ -1,6 +1,7 @@
 package sftp
 
 import (
+	"bufio"
 	"bytes"
 	"net"
 	"sync"
@@ -14,11 +15,19 @@ import (
 // the time, so a timeout for every read would end idle connections.
 type socket struct {
 	net.Conn
+	in      *bufio.Reader
 	timeout time.Duration
 	greeted bool // the server has sent something
 
 	mu      sync.Mutex
 	waiting int
+}
+
+// socketBufferBytes lets one system call read many packets. SSH itself needs two for each.
+const socketBufferBytes = 256 << 10
+
+func newSocket(raw net.Conn, timeout time.Duration) *socket {
+	return &socket{Conn: raw, in: bufio.NewReaderSize(raw, socketBufferBytes), timeout: timeout}
 }
 
 // await starts the timeout, and returns what stops it.
@@ -39,8 +48,10 @@ func (s *socket) addWaiting(n int) {
 }
 
 func (s *socket) Read(p []byte) (int, error) {
-	s.addWaiting(0)
-	n, err := s.Conn.Read(p)
+	if s.in.Buffered() == 0 {
+		s.addWaiting(0)
+	}
+	n, err := s.in.Read(p)
 	if !s.greeted && bytes.HasPrefix(p[:n], []byte("2")) { // of "220"; SSH reads the greeting byte by byte
 		return 0, remote.Refuse(fsys.ErrUnsupported, "%s greets like an FTP server: check protocol and port", s.RemoteAddr())
 	}
