@@ -133,7 +133,7 @@ func (c *conn) Stat(name string) (info fsys.Info, err error) {
 	return info, err
 }
 
-// leaveFolder goes to the root unless err is an error. Windows cannot remove a folder while a
+// leaveFolder returns err, or else goes to the root. Windows cannot remove a folder while a
 // session is in it.
 func (c *conn) leaveFolder(err error) error {
 	if err != nil {
@@ -202,7 +202,7 @@ func refusalOr(kind, err error) error {
 		kind = fsys.ErrNoSpace
 	case mentions(reason, "permission denied", "access is denied", "not permitted"):
 		kind = fs.ErrPermission
-	case code < 500, code == ftp.StatusNotLoggedIn, strings.HasPrefix(reply.Msg, "OOPS"): // vsftpd's last words
+	case code < 500, code == ftp.StatusNotLoggedIn, strings.HasPrefix(reply.Msg, "OOPS"): // vsftpd closes the session after it
 		return err
 	case code < ftp.StatusFileUnavailable:
 		kind = fsys.ErrUnsupported

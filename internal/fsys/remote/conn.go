@@ -25,7 +25,7 @@ type Conn interface {
 	Ping() error
 	// Stat follows links. It need not set the name.
 	Stat(name string) (fsys.Info, error)
-	// Exists is asked when Stat has found nothing. It may be expensive.
+	// Exists finds names that Stat reports as missing because they are forbidden. It may be slow.
 	Exists(name string) (bool, error)
 	// List returns the entries of a folder in any order.
 	List(dir string) ([]Entry, error)
@@ -34,7 +34,7 @@ type Conn interface {
 	// Store writes a file. It reads content only after the server has accepted the name.
 	Store(name string, exclusive bool, content io.Reader) error
 	Mkdir(name string) error
-	// Rename renames. replace is a wish that not all servers follow.
+	// Rename asks the server to replace an existing file, or not to. Some servers ignore that.
 	Rename(from, to string, replace bool) error
 	// Remove removes a file, a link or an empty folder.
 	Remove(name string) error
@@ -43,10 +43,10 @@ type Conn interface {
 	Close()
 }
 
-// Dial connects and logs in. An error that is not a *Refusal may pass.
+// Dial connects and logs in. An error that is not a *Refusal may be temporary.
 type Dial func(context.Context) (Conn, error)
 
-// Entry is an entry of a folder. Of a link only the name counts.
+// Entry is an entry of a folder. A link has only its name.
 type Entry struct {
 	fsys.Info
 	IsLink bool

@@ -19,7 +19,7 @@ func isVague(err error) bool {
 	return errors.As(err, &r) && (r.Kind == nil || r.Kind == fs.ErrNotExist || r.Kind == fs.ErrExist || r.Kind == fs.ErrPermission)
 }
 
-// denied is the cause that remains when the names are as they should be.
+// denied turns a vague refusal into fs.ErrPermission, after the other causes are ruled out.
 func denied(err error) error {
 	var r *Refusal
 	if isVague(err) && errors.As(err, &r) {
