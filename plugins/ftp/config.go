@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -208,6 +209,9 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	files.Path, files.WriteMode, files.MaxFileSize = c.location(&f, c.Path), c.WriteMode, c.MaxFileSize
 	files.FileType, files.Compress, files.Encoding, files.Settings = c.FileType, c.Compress, c.Encoding, c.Settings
 	files.FieldDelimiter, files.NullFormat, files.Column = c.FieldDelimiter, c.NullFormat, c.Column
+	if c.dialect == plugins.DialectFlinkX && c.FileType == "text" && !c.Header.ofColumns {
+		files.Column = withDistinctNames(c.Column)
+	}
 	files.OnDelimiter, files.Replacement = c.OnDelimiter, c.Replacement
 	switch c.FileType {
 	case "json":
@@ -222,6 +226,20 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	return append(f, slices.DeleteFunc(files.Validate(), func(found plugins.Finding) bool {
 		return c.dialect == plugins.DialectFlinkX && found.Key == "nullFormat" // FlinkX too writes NULL as an empty text
 	})...)
+}
+
+// withDistinctNames adds its place to a repeated name. FlinkX ignores the names, and one of its
+// samples gives all columns the same.
+func withDistinctNames(columns []textfile.ColumnSpec) []textfile.ColumnSpec {
+	columns, seen := slices.Clone(columns), make(map[string]bool)
+	for i, c := range columns {
+		name := strings.ToLower(c.Name)
+		if seen[name] {
+			columns[i].Name = fmt.Sprintf("%s#%d", c.Name, i+1)
+		}
+		seen[name] = name != ""
+	}
+	return columns
 }
 
 func (c *WriterConfig) naming(f *findings, markers filesource.Markers) tablefiles.Naming {

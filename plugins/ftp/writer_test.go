@@ -199,3 +199,17 @@ func TestRootFolderIsATarget(t *testing.T) {
 	s.write(params{"path": "/", "writeMode": "overwrite"}, "new")
 	s.wantRows(params{"path": "/"}, "new")
 }
+
+func TestColumnsOfWriters(t *testing.T) {
+	s := newSite(t, cluster.Vsftpd)
+	source := []plugins.Column{{Name: "day", Kind: plugins.KindDate}, {Name: "name", Kind: plugins.KindString}}
+	name := params{"name": "name", "type": "string"}
+	_, _, err := s.writer(params{"column": []params{{"name": "day", "type": "boolean"}, name}}).Map(t.Context(), source)
+	if plugins.ReasonOf(err) != plugins.ReasonSchema {
+		t.Errorf("a date into a boolean: %v", err)
+	}
+	s.dialect = plugins.DialectFlinkX
+	if target, _, err := s.writer(params{"column": []params{name, name}}).Map(t.Context(), source); err != nil || len(target) != 2 {
+		t.Errorf("FlinkX with one name twice: %v, %v", target, err)
+	}
+}
