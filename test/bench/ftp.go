@@ -25,17 +25,22 @@ func fileServerCases(ctx context.Context, p *place) (cases []testCase, _ error) 
 		name, title string
 		kind        cluster.FileServerKind
 		options     cluster.FileServerOptions
+		isDistant   bool
 	}{
 		{name: "sftp", title: "SFTP", kind: cluster.OpenSSH},
 		{name: "ftp", title: "FTP", kind: cluster.Vsftpd},
-		{"gbit", "FTP at 1 Gbit/s", cluster.Vsftpd, cluster.FileServerOptions{Lines: "anon_max_rate=125000000"}},
+		{"gbit", "FTP at 1 Gbit/s", cluster.Vsftpd, cluster.FileServerOptions{Lines: "anon_max_rate=125000000"}, true},
 	} {
 		s, err := cluster.StartFileServer(ctx, way.kind)
 		if err != nil {
 			return nil, err
 		}
 		p.closeAfterSuite(s)
-		dir, err := s.NewFolder()
+		newFolder := s.NewFolder
+		if way.isDistant {
+			newFolder = p.newMemoryFolder
+		}
+		dir, err := newFolder()
 		if err = errors.Join(err, s.Restart(way.options)); err != nil {
 			return nil, err
 		}
@@ -62,6 +67,22 @@ func fileServerCases(ctx context.Context, p *place) (cases []testCase, _ error) 
 				against: []string{get}})
 	}
 	return cases, nil
+}
+
+// memoryFolder stands for the disk of another machine. On a shared disk each fsync of weft's
+// journal would wait for the file that the server has just received.
+type memoryFolder string
+
+// Close implements io.Closer.
+func (f memoryFolder) Close() error { return os.RemoveAll(string(f)) }
+
+func (p *place) newMemoryFolder() (string, error) {
+	dir, err := os.MkdirTemp("/dev/shm", "weft-bench-")
+	if err != nil {
+		return "", err
+	}
+	p.closeAfterSuite(memoryFolder(dir))
+	return dir, os.Chmod(dir, 0o777|os.ModeSticky) // the server may run as another user
 }
 
 // fileServerEnd is a reader or a writer of text with tabs.
