@@ -109,7 +109,7 @@ func TestKilledDuringCommit(t *testing.T) {
 
 func TestJobsOfFlinkXAndDataX(t *testing.T) {
 	for name, parts := range map[string][2]string{
-		"flinkx": {`"column": [{"name": "ID", "type": "NUMBER"}, {"name": "V", "type": "VARCHAR2"}], "splitPk": "ID", "customSql": "", "fetchSize": 1024,
+		"flinkx": {`"column": [{"name": "ID", "type": "NUMBER"}, {"name": "V", "type": "VARCHAR2"}], "splitPk": "ROW_NUMBER()", "customSql": "", "fetchSize": 1024,
 			"queryTimeOut": 1000, "requestAccumulatorInterval": 2, "connection": [{"jdbcUrl": ["$URL"], "schema": "$USER", "table": ["T"]}]`,
 			`"column": [{"name": "ID", "type": "NUMBER"}, {"name": "V", "type": "VARCHAR2"}], "writeMode": "update", "updateKey": {"key": ["ID"]},
 			"connection": [{"jdbcUrl": "$URL", "table": ["COPY"]}]`},
