@@ -29,6 +29,15 @@ func (q Quotes) Quote(name string) string {
 	return string(rune(q)) + strings.ReplaceAll(name, end, end+end) + end
 }
 
+// QuoteAll returns the names as a list for SQL.
+func (q Quotes) QuoteAll(names []string) string {
+	list := make([]string, len(names))
+	for i, name := range names {
+		list[i] = q.Quote(name)
+	}
+	return strings.Join(list, ", ")
+}
+
 // Leading reads the quoted name at the start of a text. length is the number of bytes that
 // it takes there; 0 if there is no such name, or if it has no end.
 func (q Quotes) Leading(text string) (name string, length int) {

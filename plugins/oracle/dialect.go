@@ -98,14 +98,6 @@ func equals(c sqlwrite.TargetColumn, text string) string {
 	return quotes.Quote(c.Name) + " = " + literal(c.Kind, text)
 }
 
-func quoteAll(names []string) string {
-	list := make([]string, len(names))
-	for i := range names {
-		list[i] = quotes.Quote(names[i])
-	}
-	return strings.Join(list, ", ")
-}
-
 func createCheckpoints(table string) string {
 	return "CREATE TABLE " + table + ` ("run" VARCHAR2(64) NOT NULL, "split" NUMBER(10) NOT NULL, "generation" NUMBER(19) NOT NULL, ` +
 		`"attempt" NUMBER(10) NOT NULL, "sequence" NUMBER(10) NOT NULL, "manifest" CLOB NOT NULL, ` +

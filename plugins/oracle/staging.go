@@ -62,7 +62,7 @@ func (o object) definitions(ctx context.Context) (parts []string, err error) {
 		parts = append(parts, part)
 	}
 	for _, key := range f.Keys {
-		parts = append(parts, "UNIQUE ("+quoteAll(key)+")")
+		parts = append(parts, "UNIQUE ("+quotes.QuoteAll(key)+")")
 	}
 	checks, err := o.rows(ctx, "SELECT search_condition FROM all_constraints WHERE owner = :b1 AND table_name = :b2 AND constraint_type = 'C' AND status = 'ENABLED'")
 	for _, row := range checks {

@@ -74,7 +74,7 @@ func try(ctx context.Context, c sqlwrite.Conn, key, table string, columns []stri
 	for _, privilege := range privileges {
 		_, err := c.Exec(ctx, begin)
 		if err == nil {
-			_, err = c.Exec(ctx, fmt.Sprintf(trials[privilege], table, quoteAll(columns), "NULL"+strings.Repeat(", NULL", len(columns)-1), quotes.Quote(columns[len(columns)-1])))
+			_, err = c.Exec(ctx, fmt.Sprintf(trials[privilege], table, quotes.QuoteAll(columns), "NULL"+strings.Repeat(", NULL", len(columns)-1), quotes.Quote(columns[len(columns)-1])))
 			_, _ = c.Exec(ctx, "ROLLBACK") // a session that is lost rolls back, too
 		}
 		if err == nil || meaningOf(err).Reason != plugins.ReasonPermission && !hasCode(err, oraIdentity) {

@@ -102,12 +102,3 @@ func equals(c sqlwrite.TargetColumn, text string) string {
 	}
 	return quotes.Quote(c.Name) + " = " + value
 }
-
-// quoteAll returns a list of names for SQL.
-func quoteAll(names []string) string {
-	list := make([]string, len(names))
-	for i := range names {
-		list[i] = quotes.Quote(names[i])
-	}
-	return strings.Join(list, ", ")
-}

@@ -96,7 +96,7 @@ func withIdentity(table string, columns []column, statement string) string {
 func moveStatement(l *sqlwrite.Load, written, all []column) string {
 	into, names, values := l.Into.Quoted(quotes), namesOf(written), carriedValues(written)
 	if l.Config.Writes() == sqlwrite.Insert {
-		return withIdentity(into, written, "INSERT INTO "+into+" ("+quoteAll(names)+") SELECT "+strings.Join(values, ", ")+" FROM "+rowsTable+" AS s;")
+		return withIdentity(into, written, "INSERT INTO "+into+" ("+quotes.QuoteAll(names)+") SELECT "+strings.Join(values, ", ")+" FROM "+rowsTable+" AS s;")
 	}
 	var on, set []string
 	for i, c := range written {
@@ -122,7 +122,7 @@ func moveStatement(l *sqlwrite.Load, written, all []column) string {
 	if len(set) > 0 {
 		merge += " WHEN MATCHED THEN UPDATE SET " + strings.Join(set, ", ")
 	}
-	return withIdentity(into, written, merge+" WHEN NOT MATCHED THEN INSERT ("+quoteAll(names)+") VALUES ("+strings.Join(values, ", ")+") OPTION (LOOP JOIN);")
+	return withIdentity(into, written, merge+" WHEN NOT MATCHED THEN INSERT ("+quotes.QuoteAll(names)+") VALUES ("+strings.Join(values, ", ")+") OPTION (LOOP JOIN);")
 }
 
 // rounds divides rows so that no key occurs twice in one MERGE. Later rows of a key come in later

@@ -51,10 +51,10 @@ func (stager) Create(ctx context.Context, c sqlwrite.Conn, target, staging sqlco
 		if x.clustered {
 			layout = "CLUSTERED"
 		}
-		statement := fmt.Sprintf("CREATE UNIQUE %s INDEX [key%d] ON %s (%s)", layout, i, table, quoteAll(x.columns))
+		statement := fmt.Sprintf("CREATE UNIQUE %s INDEX [key%d] ON %s (%s)", layout, i, table, quotes.QuoteAll(x.columns))
 		switch {
 		case x.primary:
-			statements = append(statements, fmt.Sprintf("ALTER TABLE %s ADD PRIMARY KEY %s (%s)", table, layout, quoteAll(x.columns)))
+			statements = append(statements, fmt.Sprintf("ALTER TABLE %s ADD PRIMARY KEY %s (%s)", table, layout, quotes.QuoteAll(x.columns)))
 		case x.unique && x.filtered:
 			statements = append(statements, statement+" WHERE "+x.filter)
 		case x.unique:
@@ -126,7 +126,7 @@ func (stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sqlc
 			return err
 		}
 		columns = slices.DeleteFunc(columns, func(c column) bool { return c.generated })
-		into, from, list := target.Quoted(quotes), staging.Quoted(quotes), quoteAll(namesOf(columns))
+		into, from, list := target.Quoted(quotes), staging.Quoted(quotes), quotes.QuoteAll(namesOf(columns))
 		return execAll(ctx, c, "DELETE FROM "+into+" WITH (TABLOCKX)",
 			withIdentity(into, columns, "INSERT INTO "+into+" WITH (TABLOCK) ("+list+") SELECT "+list+" FROM "+from+";"), "DROP TABLE "+from)
 	})
