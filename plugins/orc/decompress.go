@@ -7,7 +7,6 @@ import (
 	"io"
 
 	"github.com/andybalholm/brotli"
-	"github.com/klauspost/compress/flate"
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
@@ -15,12 +14,12 @@ import (
 
 // decompressor decompresses chunks. All streams of a reader share it.
 type decompressor struct {
-	kind    Compression
-	limit   int // bytes that a chunk may have
-	source  bytes.Reader
-	inflate io.ReadCloser
-	brotli  *brotli.Reader
-	zstd    *zstd.Decoder
+	kind     Compression
+	limit    int // bytes that a chunk may have
+	source   bytes.Reader
+	inflater inflater
+	brotli   *brotli.Reader
+	zstd     *zstd.Decoder
 }
 
 var errTooLong = errors.New("a chunk is longer than the file says")
@@ -29,13 +28,7 @@ var errTooLong = errors.New("a chunk is longer than the file says")
 func (d *decompressor) chunk(dst, src []byte) ([]byte, error) {
 	switch d.kind {
 	case Zlib:
-		d.source.Reset(src)
-		if d.inflate == nil {
-			d.inflate = flate.NewReader(&d.source)
-		} else if err := d.inflate.(flate.Resetter).Reset(&d.source, nil); err != nil {
-			return nil, err
-		}
-		return d.readAll(dst, d.inflate)
+		return d.inflater.inflate(room(dst, min(d.limit, 4*len(src))+2*maxMatch), src, d.limit)
 	case Brotli:
 		d.source.Reset(src)
 		if d.brotli == nil {
@@ -109,4 +102,9 @@ func room(b []byte, n int) []byte {
 		return b[:0]
 	}
 	return make([]byte, 0, n)
+}
+
+// parseChunkHeader returns the size of the chunk that p begins with, without its header.
+func parseChunkHeader(p []byte) (size int, isCompressed bool) {
+	return (int(p[0]) | int(p[1])<<8 | int(p[2])<<16) >> 1, p[0]&1 == 0
 }

@@ -162,14 +162,14 @@ func (f *File) message(d *decompressor, at, length int64, want wanted) ([]byte, 
 		if len(raw) < chunkHeader {
 			return nil, f.damaged(place, "a chunk ends too early")
 		}
-		header := int(raw[0]) | int(raw[1])<<8 | int(raw[2])<<16
+		size, isCompressed := parseChunkHeader(raw)
 		raw = raw[chunkHeader:]
-		if header>>1 > len(raw) {
+		if size > len(raw) {
 			return nil, f.damaged(place, "a chunk ends too early")
 		}
-		src := raw[:header>>1]
-		raw = raw[header>>1:]
-		if header&1 == 0 {
+		src := raw[:size]
+		raw = raw[size:]
+		if isCompressed {
 			var err error
 			if chunk, err = d.chunk(chunk[:0], src); err != nil {
 				return nil, f.damaged(place, "a chunk cannot be decompressed: %v", err)

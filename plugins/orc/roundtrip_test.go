@@ -5,6 +5,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -167,3 +168,32 @@ func TestRowsComeBack(t *testing.T) {
 		}
 	}
 }
+
+// Large chunks are decompressed ahead. A seek may come at any time, with a large or a small buffer.
+func TestSeekAmongLargeChunks(t *testing.T) {
+	const n = 100_000
+	r := newRandom(t)
+	typ, want := oneColumn(Type{Kind: Long}), Vector{Len: n}
+	for range n {
+		want.Ints = append(want.Ints, r.Int64()&0x3f3f3f3f3f3f3f3f)
+	}
+	for _, compression := range []Compression{Zlib, Zstd} {
+		f := open(t, encode(t, r, typ, []Vector{want}, WriterOptions{Compression: compression, ChunkBytes: 2 * minAheadBytes}))
+		rows, err := f.Rows(0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for range 20 {
+			f.options.BufferBytes = 1 << (14 + r.IntN(10))
+			first, got := r.IntN(n), make([]Vector, 1)
+			if err := rows.Seek(0, int64(first)); err != nil {
+				t.Fatal(err)
+			}
+			if read, err := rows.Next(got, n/3); err != nil || !slices.Equal(got[0].Ints, want.Ints[first:first+read]) {
+				t.Fatalf("%s: wrong values from row %d on: %v", compression, first, err)
+			}
+		}
+	}
+}
+
+func oneColumn(t Type) *Type { return &Type{Kind: Struct, Names: []string{"c"}, Children: []*Type{&t}} }

@@ -27,6 +27,7 @@ type Rows struct {
 	failed  error
 
 	decompressor decompressor
+	background   background
 	window       int // bytes that a stream reads at once
 	regions      []region
 	buffer       *[]byte // for the regions of the open stripe
@@ -49,6 +50,7 @@ type region struct {
 // the first row of the file.
 func (f *File) Rows(columns ...int) (*Rows, error) {
 	r := &Rows{BatchBytes: 4 << 20, file: f, decompressor: decompressor{kind: f.compression, limit: int(f.chunk)}}
+	r.background.decompressor = r.decompressor
 	typ := f.Type()
 	for _, column := range columns {
 		if column < 0 || column >= len(typ.Children) {
@@ -312,7 +314,8 @@ const gapBytes = 64 << 10
 // fetchAll reads the streams of the columns with as few calls as possible if they fit into memory
 // together. Otherwise each stream reads a window at a time.
 func (r *Rows) fetchAll() error {
-	r.regions = r.regions[:0]
+	r.background.running.Wait() // they may still read the buffer
+	r.regions, r.background.bytes = r.regions[:0], 0
 	needed := make([]bool, len(r.file.footer.types))
 	var mark func(t *Type)
 	mark = func(t *Type) {

@@ -24,6 +24,7 @@ type streamReader struct {
 	shared bool   // window is a part of what was fetched for all streams
 	sum    checksum
 	want   wanted
+	ahead  aheadChunk
 }
 
 var errEnd = errors.New("the stream ends too early")
@@ -98,23 +99,20 @@ func (s *streamReader) next() error {
 	if err := s.fetch(chunkHeader); err != nil {
 		return err
 	}
-	header := int(s.window[0]) | int(s.window[1])<<8 | int(s.window[2])<<16
-	size := header >> 1
+	size, isCompressed := parseChunkHeader(s.window)
 	if err := s.fetch(chunkHeader + size); err != nil {
 		return err
 	}
 	src := s.window[chunkHeader : chunkHeader+size]
 	s.window = s.window[chunkHeader+size:]
-	if header&1 == 1 {
-		s.raw = src
-		return nil
+	if isCompressed {
+		if err := s.decompress(src); err != nil {
+			return err
+		}
+		src = s.chunk
 	}
-	var err error
-	s.chunk, err = s.rows.decompressor.chunk(s.chunk[:0], src)
-	if err != nil {
-		return err
-	}
-	s.raw = s.chunk
+	s.raw = src
+	s.startAhead()
 	return nil
 }
 
@@ -224,6 +222,7 @@ func (s *streamReader) seek(positions []uint64) ([]uint64, error) {
 
 // to continues at a place of the stream where a chunk begins.
 func (s *streamReader) to(place int64) {
+	s.ahead.wait()
 	if s.shared {
 		s.window = s.rows.fetched(s.start+place, s.length-place)
 		return
