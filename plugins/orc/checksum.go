@@ -26,13 +26,13 @@ func (c *checksum) add(p []byte) { *c = checksum(crc32.Update(uint32(*c), castag
 
 func (c checksum) append(to []byte) []byte { return binary.LittleEndian.AppendUint32(to, uint32(c)) }
 
-// wanted is a checksum from a file, if it has one.
-type wanted struct {
-	sum  checksum
-	here bool
+// storedChecksum is a checksum from a file, if it has one.
+type storedChecksum struct {
+	sum       checksum
+	isPresent bool
 }
 
-func (w *wanted) read(f *field) { w.sum, w.here = checksum(f.value), true }
+func (w *storedChecksum) read(f *field) { w.sum, w.isPresent = checksum(f.value), true }
 
 // differs says that bytes do not have the checksum.
-func (w wanted) differs(sum checksum) bool { return w.here && w.sum != sum }
+func (w storedChecksum) differs(sum checksum) bool { return w.isPresent && w.sum != sum }

@@ -105,3 +105,13 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestStripeLargerThanTheBufferIsVerifiedFirst(t *testing.T) {
+	data := encode(t, newRandom(t), oneColumn(Type{Kind: Double}), []Vector{{Len: 10_000, Floats: make([]float64, 10_000)}}, WriterOptions{RowIndexStride: -1})
+	data[100]++
+	f := open(t, data)
+	f.options.BufferBytes = 1
+	if got, err := firstRows(t, f); err == nil || !strings.Contains(err.Error(), "checksum") {
+		t.Errorf("%d rows, %v", got.Len, err)
+	}
+}

@@ -139,7 +139,7 @@ func (f *File) readTail() error {
 const maxMessage = 256 << 20
 
 // message reads and decompresses a message.
-func (f *File) message(d *decompressor, at, length int64, want wanted) ([]byte, error) {
+func (f *File) message(d *decompressor, at, length int64, want storedChecksum) ([]byte, error) {
 	raw := make([]byte, 0, min(length, 1<<20))
 	for int64(len(raw)) < length { // memory grows with what is there
 		n := min(length-int64(len(raw)), 1<<20)

@@ -117,7 +117,7 @@ type postscript struct {
 	writerVersion    uint64
 	magic            string
 
-	footerSum, metadataSum wanted
+	footerSum, metadataSum storedChecksum
 }
 
 func (m *postscript) append(to []byte) []byte {
@@ -165,7 +165,7 @@ func (m *postscript) read(p []byte) error {
 // stripe says where a stripe is.
 type stripe struct {
 	offset, index, data, footer, rows int64
-	footerSum                         wanted
+	footerSum                         storedChecksum
 }
 
 func (m *stripe) append(to []byte) []byte {

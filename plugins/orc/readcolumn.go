@@ -87,16 +87,13 @@ func (r *Rows) newColumnReader(t *Type, name string) (*columnReader, error) {
 		c.values = &decimalReader{data: need(streamData), scales: ints(streamSecondary, true), scale: t.Scale, precision: t.Precision}
 	case List, Map:
 		c.values = &listReader{lengths: ints(streamLength, false), column: c}
-	case Union:
-		return nil, fmt.Errorf("column %s has the type uniontype, which cannot be read: leave the column out", name)
 	}
-	if dictionary && (t.Kind < String || t.Kind == Binary || t.Kind != String && t.Kind != Varchar && t.Kind != Char) || encoding.kind > encodingDictionaryV2 {
+	if dictionary && t.Kind != String && t.Kind != Varchar && t.Kind != Char || encoding.kind > encodingDictionaryV2 {
 		return nil, r.damaged(name, "the encoding %d does not suit the type %s", encoding.kind, t)
 	}
 	for _, s := range streams {
-		// What was read as a whole is checked before a row comes from it.
-		if s.shared && s.want.differs(s.sum) {
-			return nil, s.damaged(errChecksum)
+		if err := s.verify(r.streams[streamPlace{kind: s.kind, column: uint64(t.id)}].sum); err != nil {
+			return nil, err
 		}
 	}
 	for i, child := range t.Children {

@@ -37,7 +37,7 @@ type Rows struct {
 // streamSpan is the place of a stream in the file.
 type streamSpan struct {
 	start, length int64
-	sum           wanted
+	sum           storedChecksum
 }
 
 // region is a part of the stripe that was read at once, for several streams.
@@ -275,7 +275,7 @@ func (r *Rows) openStripe() error {
 		}
 		span := streamSpan{start: at, length: s.length}
 		if len(sums) > 0 {
-			span.sum = wanted{checksum(binary.LittleEndian.Uint32(sums[i*checksumBytes:])), true}
+			span.sum = storedChecksum{checksum(binary.LittleEndian.Uint32(sums[i*checksumBytes:])), true}
 		}
 		r.streams[streamPlace{kind: s.kind, column: s.column}] = span
 		at += s.length
@@ -300,10 +300,9 @@ func (r *Rows) stream(c *columnReader, kind uint64) *streamReader {
 	if !ok {
 		return nil
 	}
-	s := &streamReader{rows: r, column: c.name, kind: kind, start: span.start, length: span.length, want: span.sum}
+	s := &streamReader{rows: r, column: c.name, kind: kind, start: span.start, length: span.length}
 	if s.window = r.fetched(span.start, span.length); s.window != nil {
 		s.shared, s.at = true, span.length
-		s.sum.add(s.window)
 	}
 	return s
 }

@@ -22,8 +22,6 @@ type streamReader struct {
 	begin  int64  // where the chunk begins in the stream
 	joined []byte // for values that lie in two chunks
 	shared bool   // window is a part of what was fetched for all streams
-	sum    checksum
-	want   wanted
 	ahead  aheadChunk
 }
 
@@ -74,9 +72,28 @@ func (s *streamReader) fetch(n int) error {
 	if err := s.rows.file.readAt(s.buffer[have:], s.start+s.at); err != nil {
 		return err
 	}
-	s.sum.add(s.buffer[have:])
 	s.at += int64(size)
 	s.window = s.buffer
+	return nil
+}
+
+// verify compares the checksum before any row comes from the stream. A stream that is not in memory
+// is read twice for that.
+func (s *streamReader) verify(want storedChecksum) error {
+	if !want.isPresent {
+		return nil
+	}
+	var sum checksum
+	for sum.add(s.window); s.at < s.length; sum.add(s.window) {
+		s.window = nil
+		if err := s.fetch(1); err != nil {
+			return err
+		}
+	}
+	if want.differs(sum) {
+		return s.damaged(errChecksum)
+	}
+	s.to(0)
 	return nil
 }
 
@@ -228,7 +245,6 @@ func (s *streamReader) to(place int64) {
 		return
 	}
 	s.at, s.window = place, nil
-	s.want.here = false // what is left has another sum
 }
 
 // end returns an error if anything is left of the stream.
@@ -237,9 +253,6 @@ func (s *streamReader) end() error {
 		switch err := s.next(); err {
 		case nil:
 		case io.EOF:
-			if s.want.differs(s.sum) {
-				return s.damaged(errChecksum)
-			}
 			return nil
 		default:
 			return s.damaged(err)
