@@ -1,6 +1,7 @@
 package orcfile
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"slices"
@@ -151,13 +152,34 @@ func (c *column) decimal(source *plugins.Vector, i int) (low, high int64, err er
 
 // refuse implements TypedFormat.Refuse.
 func refuse(c plugins.Column, v *plugins.Vector, refused *plugins.Refusals) {
-	if c.Kind != plugins.KindTimestamp {
+	const lastSecond = `"1969-12-31 23:59:59.`
+	var isBad func(row int) bool
+	switch {
+	case c.Kind == plugins.KindTimestamp:
+		isBad = func(row int) bool { return !orc.HoldsInstant(v.Ints[row]) }
+	case c.Nested != "" && bytes.Contains(v.Data, []byte(lastSecond)):
+		values, err := hivetype.ValuesOf(c)
+		if err != nil {
+			return // create reports it
+		}
+		isBad = func(row int) bool {
+			values.Reset()
+			return values.Parse(v.Bytes(row)) == nil && hasBadInstant(values)
+		}
+	default:
 		return
 	}
-	for i, micros := range v.Ints {
-		if !orc.HoldsInstant(micros) && !v.IsNull(i) {
-			refused.Add(plugins.RowError{Index: i, Column: c.Name, Code: plugins.RowOverflow,
+	for row := range v.Len() {
+		if !v.IsNull(row) && isBad(row) {
+			refused.Add(plugins.RowError{Index: row, Column: c.Name, Code: plugins.RowOverflow,
 				Cause: "ORC cannot hold an instant inside the last second before 1970"})
 		}
 	}
+}
+
+func hasBadInstant(v *hivetype.Values) bool {
+	if v.Leaf.Kind == plugins.KindTimestamp {
+		return slices.ContainsFunc(v.Leaf.Ints, func(micros int64) bool { return !orc.HoldsInstant(micros) })
+	}
+	return slices.ContainsFunc(v.Parts, hasBadInstant)
 }

@@ -111,9 +111,6 @@ func (e *encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 		if v.Text {
 			e.parse(v, i, refused)
 		}
-		if e.format.Refuse != nil && slices.Contains(e.from, i) {
-			e.format.Refuse(e.target[i], v, refused)
-		}
 	}
 	e.nested.Normalize(b, refused)
 	hivetype.CheckYears(e.target, b, refused)
@@ -121,6 +118,9 @@ func (e *encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 	e.vectors = e.vectors[:0]
 	for i, from := range e.from {
 		if from >= 0 {
+			if e.format.Refuse != nil {
+				e.format.Refuse(e.target[from], &b.Columns[from], refused)
+			}
 			e.vectors = append(e.vectors, b.Columns[from])
 			continue
 		}

@@ -2,7 +2,9 @@ package orc
 
 import (
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -227,7 +229,7 @@ func (m *footer) append(to []byte) []byte {
 	for _, t := range m.types {
 		to = appendBytes(to, 4, appendType(nil, t))
 	}
-	for _, name := range sortedNames(m.metadata) {
+	for _, name := range slices.Sorted(maps.Keys(m.metadata)) {
 		to = appendBytes(to, 5, appendBytes(appendString(nil, 1, name), 2, m.metadata[name]))
 	}
 	to = appendVarint(to, 6, uint64(m.rows))

@@ -143,6 +143,7 @@ func headOf(p []byte) uint64 {
 
 // text takes the smallest and largest text; it does not count bytes.
 func (c *collector) text(p []byte) {
+	p = p[:min(len(p), maxStatisticsText+1)] // one more byte tells that it is too long
 	head := headOf(p)
 	if !c.some {
 		c.minText, c.maxText = append(c.minText[:0], p...), append(c.maxText[:0], p...)
@@ -300,7 +301,7 @@ func (c *collector) appendFloats(part []byte) []byte {
 			low = math.Copysign(0, -1) // Java sorts -0 before 0
 		}
 		if high == 0 {
-			high = 0
+			high = 0 // not -0
 		}
 		part = appendDouble(part, fieldMin, low)
 		part = appendDouble(part, fieldMax, high)

@@ -7,9 +7,7 @@ import (
 	"io"
 	"math"
 	"math/bits"
-	"slices"
 	"time"
-	"unicode/utf8"
 )
 
 // WriterOptions are the settings of a file. The zero value writes uncompressed files that every
@@ -67,6 +65,9 @@ func (o *WriterOptions) setDefaults(columns int) error {
 	if o.Zone == nil || o.Zone.String() == "UTC" {
 		o.Zone = time.UTC
 	}
+	if _, err := zoneOf(o.Zone.String()); err != nil {
+		return fmt.Errorf("readers do not know the time zone %q: use one from time.LoadLocation", o.Zone)
+	}
 	o.bloom = make(map[int]bool)
 	for _, column := range o.BloomFilters {
 		if column < 1 || column >= columns {
@@ -82,13 +83,16 @@ func (o *WriterOptions) setDefaults(columns int) error {
 type Writer struct {
 	to      *bufio.Writer
 	offset  int64
-	sum     checksum // of what was written since somebody set it to 0
+	sum     checksum // of the stream or message that is being written
 	typ     *Type
 	options WriterOptions
 	out     output
 	root    *columnWriter
 
 	groupRows, stripeRows, rows int64
+	// keptBytes is the memory of the columns in an empty stripe. With thousands of columns it is more
+	// than StripeBytes, and must not end each stripe after its first rows.
+	keptBytes int64
 
 	stripes    []stripe
 	statistics [][]byte // messages StripeStatistics
@@ -171,7 +175,7 @@ func (w *Writer) writeRows(rows *Vector, from, to int) error {
 		if w.out.err != nil {
 			return w.out.err
 		}
-		if w.out.bytes+w.root.held() > w.options.StripeBytes {
+		if w.out.bytes+w.root.held() > max(w.options.StripeBytes, w.keptBytes+w.options.StripeBytes/2) {
 			if err := w.endStripe(); err != nil {
 				return err
 			}
@@ -240,6 +244,7 @@ func (w *Writer) endStripe() error {
 	w.statistics = append(w.statistics, statistics)
 	w.root.reset()
 	w.out.reset()
+	w.keptBytes = w.root.held()
 	clear(w.finished)
 	if w.out.err != nil {
 		return w.out.err
@@ -329,99 +334,4 @@ func (w *Writer) end() error {
 		return err
 	}
 	return w.to.Flush()
-}
-
-// sortedNames returns the keys of the metadata, so that equal rows make equal files.
-func sortedNames(m map[string][]byte) []string {
-	names := make([]string, 0, len(m))
-	for name := range m {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
-}
-
-// checkValues finds values that the type cannot hold, and vectors that are too short.
-func checkValues(v *Vector, t *Type, from, to int) error {
-	if from == to {
-		return nil
-	}
-	if v.Len < to || v.Nulls > 0 && len(v.Valid)*64 < to {
-		return fmt.Errorf("the vector has %d values and should have %d", v.Len, to)
-	}
-	short := false
-	switch t.Kind {
-	case Float, Double:
-		short = len(v.Floats) < to
-	case String, Varchar, Char, Binary, List, Map:
-		short = len(v.Offsets) <= to
-	case Struct:
-	default:
-		short = len(v.Ints) < to || len(v.High) > 0 && len(v.High) < to || len(v.Nanos) > 0 && len(v.Nanos) < to
-	}
-	if short || len(v.Children) < len(t.Children) {
-		return fmt.Errorf("the vector does not have %d values of the type %s", to, t)
-	}
-	switch t.Kind {
-	case Boolean, Byte, Short, Int:
-		return checkInts(v, t, from, to)
-	case Decimal:
-		return checkDecimals(v, t, from, to)
-	case Timestamp, TimestampInstant:
-		return nil
-	case Varchar, Char:
-		return checkLengths(v, t, from, to)
-	case List, Map:
-		start, end := int(v.Offsets[from]), int(v.Offsets[to])
-		for i, child := range t.Children {
-			if err := checkValues(&v.Children[i], child, start, end); err != nil {
-				return err
-			}
-		}
-	case Struct:
-		for i, child := range t.Children {
-			if err := checkValues(&v.Children[i], child, from, to); err != nil {
-				return fmt.Errorf("%s: %w", t.Names[i], err)
-			}
-		}
-	}
-	return nil
-}
-
-// intBits are how many bits the values have, besides the sign.
-var intBits = map[Kind]int{Boolean: 1, Byte: 7, Short: 15, Int: 31}
-
-func checkInts(v *Vector, t *Type, from, to int) error {
-	n := intBits[t.Kind]
-	var all int64
-	for _, x := range v.Ints[from:to] {
-		all |= x ^ x>>63
-	}
-	if all>>n == 0 {
-		return nil
-	}
-	for i, x := range v.Ints[from:to] {
-		if (x^x>>63)>>n != 0 && !v.IsNull(from+i) {
-			return fmt.Errorf("row %d: %d does not fit into %s", from+i, x, t)
-		}
-	}
-	return nil
-}
-
-func checkDecimals(v *Vector, t *Type, from, to int) error {
-	for i := from; i < to; i++ {
-		if low, high := v.Decimal(i); !fitsDigits(uint64(low), high, t.Precision) && !v.IsNull(i) {
-			return fmt.Errorf("row %d: %s does not fit into %s", i, AppendDecimal(nil, v.Ints[i], high, t.Scale), t)
-		}
-	}
-	return nil
-}
-
-func checkLengths(v *Vector, t *Type, from, to int) error {
-	for i := from; i < to; i++ {
-		if int(v.Offsets[i+1]-v.Offsets[i]) > t.Length && !v.IsNull(i) && utf8.RuneCount(v.Bytes(i)) > t.Length {
-			return fmt.Errorf("row %d: a text of %d characters does not fit into %s", i, utf8.RuneCount(v.Bytes(i)), t)
-		}
-	}
-	return nil
 }

@@ -33,26 +33,27 @@ not JSON
 {"c0":"5","c1":"a\nb"}
 {"c0":"6","c3":"1970-01-01 07:59:59.5"}
 {"c0":"7","c1":"","c4":"1969-12-31 23:59:59.5"}
+{"c0":"8","c5":["1969-12-31 23:59:59.5"]}
 `)
-	reader := files(source, jsonLines, structOf("string", "string", "string", "timestamp", "string").columns())
-	target := structOf("tinyint", "char(3)", "array<char(3)>", instant, "timestamp")
+	reader := files(source, jsonLines, structOf("string", "string", "string", "timestamp", "string", "string").columns())
+	target := structOf("tinyint", "char(3)", "array<char(3)>", instant, "timestamp", "array<"+instant+">")
 	job := settings{"errorLimit": settings{"record": 10}, "timezone": "Asia/Shanghai"}
 	for name, test := range map[string]struct {
 		format, writer settings
 		want           string
 	}{
 		"orc":      {settings{"fileType": "orc"}, nil, "157"},
-		"parquet":  {settings{"fileType": "parquet"}, nil, "1567"},
-		"json":     {jsonLines, compress("zstd"), "1567"},
-		"opencsv":  {settings{"rowFormat": "opencsv"}, compress("lz4"), "167"},
-		"replaced": {settings{"rowFormat": "opencsv"}, settings{"onDelimiter": "replace"}, "1567"},
-		"nested":   {nestedText, compress("snappy"), "167"},
+		"parquet":  {settings{"fileType": "parquet"}, nil, "15678"},
+		"json":     {jsonLines, compress("zstd"), "15678"},
+		"opencsv":  {settings{"rowFormat": "opencsv"}, compress("lz4"), "1678"},
+		"replaced": {settings{"rowFormat": "opencsv"}, settings{"onDelimiter": "replace"}, "15678"},
+		"nested":   {nestedText, compress("snappy"), "1678"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out := filepath.Join(t.TempDir(), "out")
 			r := run(t, reader, files(out, test.format, test.writer, target.columns()), job).verified(t)
 			got := readAsJSON(t, files(out, test.format, structOf("int").columns()), nil)
-			if ids := strings.NewReplacer(`{"c0":`, "", "}\n", "").Replace(string(got)); ids != test.want || r.Dirty != 7-len(ids) {
+			if ids := strings.NewReplacer(`{"c0":`, "", "}\n", "").Replace(string(got)); ids != test.want || r.Dirty != 8-len(ids) {
 				t.Errorf("rows %s and %d dirty ones, want rows %s", ids, r.Dirty, test.want)
 			}
 		})
