@@ -19,7 +19,9 @@ type TypedFormat struct {
 	// FlinkXDecimal are the precision and scale that DECIMAL without arguments has in jobs of FlinkX; nil for
 	// those that it has in Hive.
 	FlinkXDecimal []int
-	// Check returns what is wrong with the options. It does no I/O.
+	// ReaderSwitches are the settings that Open looks at. They are true or false.
+	ReaderSwitches []string
+	// Check returns what is wrong with the options of a writer. It does no I/O.
 	Check func(TypedOptions) error
 	// Refuse refuses the rows with values that fit their column, but not the format. It may be nil.
 	Refuse func(c plugins.Column, v *plugins.Vector, refused *plugins.Refusals)

@@ -13,7 +13,8 @@ var Format = fileformat.TypedFormat{
 	Name:   "orc",
 	Ending: ".orc",
 
-	FlinkXDecimal: []int{38, 18},
+	FlinkXDecimal:  []int{38, 18},
+	ReaderSwitches: []string{"prolepticDefault"},
 	Check: func(o fileformat.TypedOptions) error {
 		_, err := parseOptions(o)
 		return err
@@ -44,7 +45,7 @@ func parseOptions(o fileformat.TypedOptions) (options, error) {
 	}
 	for key, value := range o.Settings {
 		if key != "bloomFilters" {
-			return result, fmt.Errorf("orc has no setting %q: it has bloomFilters", key)
+			return result, fmt.Errorf("a writer of orc has no setting %q: it has bloomFilters", key)
 		}
 		switch names := value.(type) {
 		case string:

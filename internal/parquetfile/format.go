@@ -45,7 +45,7 @@ func parseOptions(o fileformat.TypedOptions) (options, error) {
 		case "dictionary":
 			result.isPlain = text == "false"
 		default:
-			return result, fmt.Errorf("parquet has no setting %q: it has timestamps and dictionary", key)
+			return result, fmt.Errorf("a writer of parquet has no setting %q: it has timestamps and dictionary", key)
 		}
 		if !slices.Contains(allowed, text) {
 			return result, fmt.Errorf("parquet.%s is %q: use %s", key, text, strings.Join(allowed, " or "))

@@ -2,6 +2,7 @@ package typedfile
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/plugins"
@@ -18,8 +19,8 @@ type binding struct {
 	*conversion
 }
 
-// bind finds the fields in a file with the columns given.
-func (s *Source) bind(fields []Field, columns []plugins.Column, path string) (*binding, error) {
+// bind finds the fields in a file with the columns given. isStar says that the job wants all columns.
+func (s *Source) bind(fields []Field, columns []plugins.Column, path string, isStar bool) (*binding, error) {
 	b := &binding{fixed: make([]plugins.Vector, len(fields))}
 	var from []plugins.Column
 	var to []*Field
@@ -43,6 +44,11 @@ func (s *Source) bind(fields []Field, columns []plugins.Column, path string) (*b
 		}
 		b.places, b.target = append(b.places, at), append(b.target, i)
 		from, to = append(from, columns[at]), append(to, f)
+	}
+	for i := 0; isStar && len(b.places) < len(columns) && i < len(columns); i++ {
+		if !slices.Contains(b.places, i) {
+			return nil, fmt.Errorf("the file has the column %q, and the first file does not: list the columns that you want", columns[i].Name)
+		}
 	}
 	var err error
 	b.conversion, err = s.newConversion(from, to)

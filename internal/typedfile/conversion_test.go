@@ -143,3 +143,16 @@ func TestLargeNestedValuesMakeShortBatches(t *testing.T) {
 		}))
 	}
 }
+
+func TestColumnsByPosition(t *testing.T) {
+	file := orcFile(t, "id:int,id:int", orc.Vector{Len: 1, Ints: []int64{1}}, orc.Vector{Len: 1, Ints: []int64{2}})
+	for want, s := range map[string]Source{
+		"1|2":    {},
+		"2|NULL": {MissingIsNull: true, Columns: []textfile.ColumnSpec{{Index: 1, Type: "int"}, {Index: 2, Type: "int"}}},
+	} {
+		s.TypedFormat = &orcfile.Format
+		if got := readSmallFile(t, s, file); got != want {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}

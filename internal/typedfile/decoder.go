@@ -15,6 +15,8 @@ import (
 type decoder struct {
 	source *Source
 	fields []Field
+	// isStar says that the job wants all columns.
+	isStar bool
 
 	path   string
 	file   fileformat.TypedFile
@@ -59,7 +61,7 @@ func (d *decoder) Open(_ context.Context, file io.Reader, p fileformat.Piece, of
 		return named("open "+p.Path, err)
 	}
 	d.groups = d.file.Groups()
-	if d.bound, err = d.source.bind(d.fields, d.file.Columns(), p.Path); err != nil && len(d.groups) > 0 {
+	if d.bound, err = d.source.bind(d.fields, d.file.Columns(), p.Path, d.isStar); err != nil && len(d.groups) > 0 {
 		return filesource.Fatal(plugins.ReasonSchema, "open "+p.Path, "", err)
 	}
 	d.row, d.group = 0, 0

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -22,7 +24,8 @@ type Source struct {
 	// Files opens files.
 	Files *filesource.Source
 	// Columns is the job's list of columns. A column is found by its name, in any case, or else
-	// by its index; with MissingIsNull or "*" by its index only in files whose columns have no names.
+	// by its index; with MissingIsNull or "*" a column with a name is found by its index only in
+	// files whose columns have no names.
 	Columns []textfile.ColumnSpec
 	// ParseType reads a type of the job.
 	ParseType func(string) (plugins.Column, error)
@@ -100,7 +103,7 @@ func (s *Source) PlannedDecoder(columns []plugins.Column) (fileformat.Decoder, e
 	if err != nil {
 		return nil, filesource.Fatal(plugins.ReasonConfig, "open source", "", err)
 	}
-	return s.NewDecoder(fields), nil
+	return &decoder{source: s, fields: fields, isStar: s.everything()}, nil
 }
 
 // typeOf returns the type of a column: that of the job, or that of the file.
@@ -129,6 +132,10 @@ func (s *Source) typeOf(spec textfile.ColumnSpec, f *Field, known []plugins.Colu
 
 // place returns where a field is among the columns of a file; -1 if it is not there.
 func (s *Source) place(f *Field, columns []plugins.Column) int {
+	hasIndex := f.Index >= 0 && f.Index < len(columns)
+	if hasIndex && (f.In == "" || columns[f.Index].Name == f.In) { // two columns may have one name
+		return f.Index
+	}
 	found := -1
 	for i, c := range columns {
 		if c.Name == f.In && f.In != "" {
@@ -139,7 +146,7 @@ func (s *Source) place(f *Field, columns []plugins.Column) int {
 		}
 	}
 	byNameAlone := s.MissingIsNull || s.everything() && !nameless([]plugins.Column{f.Column})
-	if found < 0 && f.Index >= 0 && f.Index < len(columns) && (!byNameAlone || nameless(columns)) {
+	if found < 0 && hasIndex && (!byNameAlone || nameless(columns)) {
 		return f.Index
 	}
 	return found
@@ -202,13 +209,18 @@ func (s *Source) openTyped(file io.Reader) (fileformat.TypedFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.Open(at, size, s.Options)
+	options := s.Options
+	options.Zone = s.Zone
+	return s.Open(at, size, options)
 }
 
 // Describe returns the columns that the reader delivers.
 func (s *Source) Describe(ctx context.Context, files *filesource.FileList) ([]plugins.Column, error) {
+	if err := s.checkSettings(); err != nil {
+		return nil, filesource.Fatal(plugins.ReasonConfig, "open source", "", err)
+	}
 	for f := range files.All() {
-		if fields, err := s.inspect(ctx, f); err != nil || fields != nil {
+		if fields, err := s.inspect(ctx, f, nil); err != nil || fields != nil {
 			return columnsOf(fields), err
 		}
 	}
@@ -216,6 +228,24 @@ func (s *Source) Describe(ctx context.Context, files *filesource.FileList) ([]pl
 		return columnsOf(fields), nil
 	}
 	return nil, filesource.Fatal(plugins.ReasonNotFound, "describe columns", "list the columns with their types", errors.New("there is no file with columns"))
+}
+
+// checkSettings finds settings of the format that a reader does not have.
+func (s *Source) checkSettings() error {
+	known := append([]string{truncateNanos}, s.ReaderSwitches...)
+	others := map[string]any{}
+	for key, value := range s.Options.Settings {
+		if _, isBool := value.(bool); !slices.Contains(known, key) {
+			others[key] = value
+		} else if !isBool {
+			return fmt.Errorf("%s.%s is %#v: use true or false, without quotes", s.Name, key, value)
+		}
+	}
+	// Settings of the writer are ignored, so that both sides of a job can have the same ones.
+	if len(others) > 0 && (s.Check == nil || s.Check(fileformat.TypedOptions{Settings: others}) != nil) {
+		return fmt.Errorf("a reader of %s has no settings %q: it has %s", s.Name, slices.Sorted(maps.Keys(others)), strings.Join(known, " and "))
+	}
+	return nil
 }
 
 func columnsOf(fields []Field) (columns []plugins.Column) {
@@ -227,32 +257,37 @@ func columnsOf(fields []Field) (columns []plugins.Column) {
 
 // Inspect opens some of the files, so that a job that cannot read them is refused before any row
 // moves.
-func (s *Source) Inspect(ctx context.Context, files *filesource.FileList) error {
+func (s *Source) Inspect(ctx context.Context, files *filesource.FileList) (err error) {
+	var fields []Field
 	for f := range files.Sample() {
-		if _, err := s.inspect(ctx, f); err != nil {
+		if fields, err = s.inspect(ctx, f, fields); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// inspect returns the fields of the job if they can be read from a file. It returns nil for the files
-// without bytes or columns that Hive leaves for empty buckets.
-func (s *Source) inspect(ctx context.Context, f filesource.File) (fields []Field, err error) {
+// inspect checks that the fields can be read from a file, and returns them. If they are nil it takes
+// them from the job and the file. It skips the files without bytes or columns that Hive leaves for
+// empty buckets.
+func (s *Source) inspect(ctx context.Context, f filesource.File, fields []Field) (_ []Field, err error) {
 	if f.Size == 0 {
-		return nil, nil
+		return fields, nil
 	}
 	typed, raw, err := s.open(ctx, f)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, typed.Close(), raw.Close()) }()
-	if len(typed.Columns()) == 0 {
-		return nil, nil
+	if len(typed.Columns()) == 0 || fields != nil && len(typed.Groups()) == 0 {
+		return fields, nil
+	}
+	if fields == nil {
+		fields, err = s.Fields(typed.Columns(), false)
 	}
 	var bound *binding
-	if fields, err = s.Fields(typed.Columns(), false); err == nil {
-		bound, err = s.bind(fields, typed.Columns(), f.Path())
+	if err == nil {
+		bound, err = s.bind(fields, typed.Columns(), f.Path(), s.everything())
 	}
 	if err != nil {
 		return nil, filesource.Fatal(plugins.ReasonSchema, "read "+f.Path(), "", err)

@@ -109,6 +109,7 @@ func TestWrongSettingsChangeNothing(t *testing.T) {
 		{nil, settings{"rowFormat": "xml"}, "use delimited, opencsv or json"},
 		{nil, settings{"rowFormat": "opencsv", "quoteChar": ","}, "must differ"},
 		{nil, settings{"rowFormat": "json", "fileType": "orc"}, "have no row format"},
+		{settings{"fileType": "orc", "orc": settings{"proleptic": true}}, nil, "it has truncateNanos and prolepticDefault"},
 		{jsonLines, nil, "give each column its name"},
 		{settings{"fileType": "sequence"}, nil, "not a SequenceFile"},
 		{settings{"fileType": "avro"}, nil, "does not begin like an Avro file"},
@@ -137,5 +138,16 @@ func TestFoldersOfTypedFiles(t *testing.T) {
 	run(t, source, files(dir, orc, settings{"column": []string{"other"}}), nil).verified(t)
 	if r := run(t, files(dir, orc, settings{"column": []string{"*"}}), files(t.TempDir()), nil); !strings.Contains(r.output, "has no column") {
 		t.Errorf("files with different columns: %s", r.output)
+	}
+}
+
+// "*" must not drop a column that was added after the first file.
+func TestStarRefusesFurtherColumns(t *testing.T) {
+	dir, parquet := t.TempDir(), settings{"fileType": "parquet"}
+	for name, row := range map[string]*Type{"a": structOf("int"), "b": structOf("int", "int")} {
+		run(t, files(fileWith(t, "{}\n"), jsonLines, row.columns()), files(filepath.Join(dir, name), parquet), nil).verified(t)
+	}
+	if r := run(t, files(dir, parquet, settings{"column": []string{"*"}}), files(t.TempDir()), nil); !strings.Contains(r.output, `has the column "c1"`) {
+		t.Error(r.output)
 	}
 }
