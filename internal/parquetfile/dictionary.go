@@ -3,18 +3,18 @@ package parquetfile
 import (
 	"encoding/binary"
 	"hash/maphash"
+	"math/bits"
+	"slices"
 )
 
-// dictionary are the different values of a column chunk, in PLAIN encoding. A chunk has one as
+// dictionary has the different values of a column chunk, in PLAIN encoding. A chunk has one as
 // long as it makes the pages smaller; pages after that are PLAIN.
 type dictionary struct {
 	// allowed says that the column may have a dictionary.
 	allowed bool
 	// ended says that the chunk gets no more pages with it.
-	ended bool
-	// barren counts chunks for which it was useless. The next ones are not tried.
-	barren, wait int
-	maxBytes     int
+	ended    bool
+	maxBytes int
 
 	values []byte
 	starts []uint32
@@ -23,11 +23,11 @@ type dictionary struct {
 	indexes []int32
 }
 
+// A column gets no dictionary if its first sampleValues values have fewer than minRepeats repeated
+// ones. It then has more than about 200,000 different values.
 const (
-	// sampleValues is how many values are looked at before a column is judged.
-	sampleValues = 1024
-	// maxWait is the most chunks that go without a try.
-	maxWait = 16
+	sampleValues = 4096
+	minRepeats   = 40
 )
 
 var seed = maphash.MakeSeed()
@@ -40,7 +40,7 @@ func (d *dictionary) encode(values []byte, size, count int) (indexes []int32, ok
 	if count == 0 && d.len() == 0 { // a page of NULLs must not refer to a dictionary that may stay empty
 		d.ended = true
 	}
-	if !d.allowed || d.ended || d.wait > 0 {
+	if !d.allowed || d.ended {
 		return nil, false
 	}
 	known, knownBytes := len(d.starts), len(d.values)
@@ -52,23 +52,22 @@ func (d *dictionary) encode(values []byte, size, count int) (indexes []int32, ok
 		}
 		d.indexes = append(d.indexes, d.find(values[at:at+n]))
 		at += n
-		seen := len(d.indexes)
-		added := len(d.values) - knownBytes
-		if len(d.values) > d.maxBytes || seen == sampleValues && added > at/2 || seen == count && added > at-at/4 && seen > 64 {
+		if len(d.values) > d.maxBytes || known == 0 && len(d.indexes) == sampleValues && d.len() > sampleValues-minRepeats {
 			d.end(known, knownBytes)
 			return nil, false
 		}
 	}
+	if known == 0 && len(d.values)+count*bits.Len(uint(d.len()))/8 >= len(values) { // the first page is no smaller
+		d.end(0, 0)
+		return nil, false
+	}
 	return d.indexes, true
 }
 
-// end takes back the values of the page, and gives up.
+// end removes the values of the current page. The chunk gets no more pages with the dictionary.
 func (d *dictionary) end(known, knownBytes int) {
-	d.starts, d.values, d.ended = d.starts[:known], d.values[:knownBytes], true
-	if known == 0 {
-		d.barren = min(d.barren+1, 5)
-		d.wait = min(1<<d.barren, maxWait)
-	}
+	d.starts, d.values = slices.Clone(d.starts[:known]), slices.Clone(d.values[:knownBytes])
+	d.table, d.indexes, d.ended = nil, nil, true
 }
 
 // find returns the place of a value, which is added if it is new.
@@ -100,8 +99,7 @@ func (d *dictionary) value(i int) []byte {
 
 func (d *dictionary) grow() {
 	size := max(256, 2*len(d.table))
-	d.table = append(d.table[:0], make([]uint32, size)...)
-	clear(d.table)
+	d.table = make([]uint32, size)
 	mask := uint64(size - 1)
 	for i := range d.starts {
 		slot := maphash.Bytes(seed, d.value(i)) & mask
@@ -114,12 +112,6 @@ func (d *dictionary) grow() {
 
 // reset begins a new chunk.
 func (d *dictionary) reset() {
-	if !d.ended && len(d.starts) > 0 {
-		d.barren = 0
-	}
-	if d.wait > 0 {
-		d.wait--
-	}
 	d.values, d.starts, d.ended = d.values[:0], d.starts[:0], false
 	if len(d.table) > 4096 {
 		d.table = nil
