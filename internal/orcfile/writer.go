@@ -13,8 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins/orc"
 )
 
-// stripeBytes is how much memory a stripe may take.
-const stripeBytes = 32 << 20
+// stripeBytes is how much memory a stripe may take. A job that copies ORC files holds two stripes.
+const stripeBytes = 24 << 20
 
 // writer writes one file.
 type writer struct {

@@ -33,35 +33,41 @@ type chunk struct {
 	// longest is the length of the longest value of the dictionary.
 	longest int
 	page    page
-	raw     []byte
 	// level and next are the places of the next level and the next value of the page.
 	level, next int
 }
 
-func newChunk(f *file, b *branch, group int) *chunk {
+// open goes to the start of a row group. The buffers of the last group are kept.
+func (c *chunk) open(f *file, b *branch, group int) {
 	m := &f.meta.RowGroups[group].Columns[b.leaf].MetaData
 	start := chunkStart(m)
 	const slack = 100 // parquet-mr before 1.2.9 did not count the header of the dictionary
-	return &chunk{branch: b, file: f, group: group, codec: m.Codec, at: start, end: min(f.size, start+m.TotalCompressedSize+slack), left: m.NumValues}
+	*c = chunk{branch: b, file: f, group: group, codec: m.Codec, at: start, end: min(f.size, start+m.TotalCompressedSize+slack), left: m.NumValues,
+		ahead: c.ahead[:0], page: c.page}
+	c.page.count = 0
 }
 
-// bytes returns n bytes of the file from at on, or all that the chunk has.
+// bytes returns the next n bytes, or all that the chunk has. They are valid until any chunk reads again.
 func (c *chunk) bytes(n int) ([]byte, error) {
 	n = int(min(int64(n), c.end-c.at))
-	from := c.at - c.aheadAt
-	if from < 0 || from+int64(n) > int64(len(c.ahead)) {
-		size := int(min(int64(max(n, c.aheadBytes)), c.end-c.at))
-		if cap(c.ahead) < size {
-			c.ahead = make([]byte, size)
-		}
-		c.ahead, c.aheadAt = c.ahead[:size], c.at
-		if err := c.file.readAt(c.ahead, c.at); err != nil {
-			c.ahead = c.ahead[:0]
-			return nil, err
-		}
-		from = 0
+	known := c.ahead[min(c.at-c.aheadAt, int64(len(c.ahead))):]
+	if n <= len(known) {
+		return known[:n], nil
 	}
-	return c.ahead[from : from+int64(n)], nil
+	buffer, size := &c.file.largePage, n
+	if n <= c.aheadBytes {
+		buffer, size, c.aheadAt = &c.ahead, int(min(int64(c.aheadBytes), c.end-c.at)), c.at
+	}
+	if cap(*buffer) < size {
+		*buffer = make([]byte, size)
+	}
+	*buffer = (*buffer)[:size]
+	kept := copy(*buffer, known)
+	if err := c.file.readAt((*buffer)[kept:], c.at+int64(kept)); err != nil {
+		c.ahead = c.ahead[:0]
+		return nil, err
+	}
+	return (*buffer)[:n], nil
 }
 
 // where adds the place of the page to an error.
@@ -241,11 +247,11 @@ func (c *chunk) unpack(data []byte, size int) ([]byte, error) {
 		return data, nil
 	}
 	var err error
-	c.raw, err = c.file.unpacker.decompress(c.codec, c.raw[:0], data, size)
+	c.file.unpacked, err = c.file.unpacker.decompress(c.codec, c.file.unpacked[:0], data, size)
 	if err != nil {
 		err = fmt.Errorf("%s: %w", c.codec, err)
 	}
-	return c.raw, err
+	return c.file.unpacked, err
 }
 
 // fit returns how many of the next rows can be read at once: they are in one page, and have no more than mostBytes,

@@ -28,8 +28,14 @@ type file struct {
 	left     int64
 	selected []*reader
 	// nested are the places in selected of the nested columns.
-	nested   []int
-	unpacker decompressor
+	nested []int
+	// chunks has one for each leaf that is read.
+	chunks []*chunk
+
+	// A page is decoded at once, so all chunks share these. largePage is for pages that are larger than
+	// what a chunk reads ahead.
+	unpacker            decompressor
+	largePage, unpacked []byte
 }
 
 // damaged is an error in the content of a file.
@@ -180,7 +186,7 @@ type reader struct {
 
 const (
 	// readBytes is what all columns have together to read ahead.
-	readBytes    = 16 << 20
+	readBytes    = 8 << 20
 	minReadBytes = 16 << 10
 	maxReadBytes = 1 << 20
 )
@@ -195,7 +201,7 @@ func (f *file) Seek(columns []int, group int, row int64) error {
 	leaves := 0
 	for _, i := range columns {
 		r := &reader{branch: f.branches[i]}
-		f.addChunks(r, r.branch)
+		f.addChunks(r, r.branch, leaves)
 		leaves += len(r.chunks)
 		f.selected = append(f.selected, r)
 	}
@@ -220,12 +226,18 @@ func (f *file) Seek(columns []int, group int, row int64) error {
 	return nil
 }
 
-func (f *file) addChunks(r *reader, b *branch) {
+// addChunks opens the leaves of a column, with f.chunks from first on.
+func (f *file) addChunks(r *reader, b *branch, first int) {
 	if b.Nesting == hivetype.Primitive {
-		r.chunks = append(r.chunks, newChunk(f, b, f.group))
+		i := first + len(r.chunks)
+		if i == len(f.chunks) {
+			f.chunks = append(f.chunks, new(chunk))
+		}
+		f.chunks[i].open(f, b, f.group)
+		r.chunks = append(r.chunks, f.chunks[i])
 	}
 	for _, part := range b.parts {
-		f.addChunks(r, part)
+		f.addChunks(r, part, first)
 	}
 }
 
@@ -296,6 +308,6 @@ func (f *file) checkGroupEnd() error {
 
 // Close implements fileformat.TypedFile.
 func (f *file) Close() error {
-	f.selected = nil
+	f.selected, f.chunks, f.largePage, f.unpacked = nil, nil, nil, nil
 	return nil
 }

@@ -91,6 +91,7 @@ func (d *decoder) seek(row int64) error {
 
 // Next implements fileformat.Decoder.
 func (d *decoder) Next(b *plugins.Batch) error {
+	limitGarbage()
 	for !b.Full() {
 		if d.group == d.last {
 			if err := d.file.Close(); err != nil {

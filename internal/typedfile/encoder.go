@@ -3,6 +3,8 @@ package typedfile
 import (
 	"fmt"
 	"io"
+	"io/fs"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -105,6 +107,7 @@ type encoder struct {
 
 // Begin implements fileformat.Encoder.
 func (e *encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
+	limitGarbage()
 	e.converter.Convert(b, refused)
 	for i := range b.Columns {
 		v := &b.Columns[i]
@@ -181,6 +184,8 @@ func (e *encoder) File(w io.Writer) (io.WriteCloser, error) {
 type file struct {
 	fileformat.TypedWriter
 	err error
+	// isLarge says that the writer has had enough rows in memory to be worth a collection.
+	isLarge bool
 }
 
 var _ fileformat.Holder = (*file)(nil)
@@ -188,16 +193,30 @@ var _ fileformat.Holder = (*file)(nil)
 func (f *file) write(columns []plugins.Vector, from, to int) {
 	if f.err == nil {
 		f.err = f.TypedWriter.Write(columns, from, to)
+		f.isLarge = f.isLarge || f.HeldBytes() > minGarbageBytes
 	}
 }
 
 // Write implements io.Writer. There is nothing to write: Append has done it.
 func (f *file) Write(p []byte) (int, error) { return len(p), f.err }
 
-// Close implements io.Closer.
-func (f *file) Close() error {
-	if f.err != nil {
-		return f.err
+// HeldBytes implements fileformat.Holder.
+func (f *file) HeldBytes() int64 {
+	if f.TypedWriter == nil {
+		return 0
 	}
-	return f.TypedWriter.Close()
+	return f.TypedWriter.HeldBytes()
+}
+
+// Close implements io.Closer. It frees the buffers before the next file takes its own.
+func (f *file) Close() error {
+	err := f.err
+	if err == nil {
+		err = f.TypedWriter.Close()
+	}
+	f.TypedWriter, f.err = nil, fs.ErrClosed
+	if f.isLarge {
+		runtime.GC()
+	}
+	return err
 }

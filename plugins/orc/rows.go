@@ -162,7 +162,10 @@ func (r *Rows) takeBuffer(size int64) {
 		case free := <-freeBuffers:
 			r.buffer = free.Value()
 		default:
-			r.buffer = new(make([]byte, size+size/16)) // the next stripe may be a little larger
+			if most := int64(r.file.options.BufferBytes); size > most/8 {
+				size = most // a second buffer for a larger stripe would cost more than unused pages
+			}
+			r.buffer = new(make([]byte, size))
 		}
 	}
 }
