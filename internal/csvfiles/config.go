@@ -29,6 +29,7 @@ type Config struct {
 	DefaultFS      string                `json:"defaultFS" doc:"file system of hdfs:/// paths; the site's fs.defaultFS if empty"`
 	HadoopConfig   map[string]any        `json:"hadoopConfig" doc:"Hadoop settings laid over those of the site"`
 	CSVReader      map[string]any        `json:"csvReaderConfig" doc:"DataX's: useTextQualifier false is an empty quote, textQualifier is quote"`
+	typedfile.Settings
 
 	// SkipsHidden leaves out files whose names begin with a dot, whatever the dialect.
 	SkipsHidden bool `json:"-"`

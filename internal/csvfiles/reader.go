@@ -36,7 +36,7 @@ func NewReader(config *Config, setup plugins.Setup, find fsys.Find) *Reader {
 	r.Reader = filesource.NewReader(filesource.Source{Find: find, Run: setup.Run,
 		Settings: fsys.Settings{DefaultFS: config.DefaultFS, Hadoop: hadoopconfig.Flatten(config.HadoopConfig)}}, r.newDecoder)
 	if config.typed != nil {
-		r.typed = &typedfile.Source{TypedFormat: config.typed, Files: &r.Source, Columns: config.Column,
+		r.typed = &typedfile.Source{TypedFormat: config.typed, Options: config.Options(config.typed, "", setup.Zone), Files: &r.Source, Columns: config.Column,
 			ParseType: plugins.ParseType, Dialect: setup.Dialect, Zone: setup.Zone}
 	}
 	return r

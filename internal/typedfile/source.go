@@ -209,9 +209,7 @@ func (s *Source) openTyped(file io.Reader) (fileformat.TypedFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	options := s.Options
-	options.Zone = s.Zone
-	return s.Open(at, size, options)
+	return s.Open(at, size, s.Options)
 }
 
 // Describe returns the columns that the reader delivers.
