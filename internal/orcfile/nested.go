@@ -8,14 +8,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins/orc"
 )
 
-// parse fills v with the values from from to to-1 of a nested column, which are JSON.
+// parse fills v with the values [from, to) of a nested column, which are JSON.
 func (c *column) parse(v *orc.Vector, source *plugins.Vector, from, to int) error {
 	c.nested.Reset()
 	for i := from; i < to; i++ {
 		if source.IsNull(i) {
 			c.nested.AppendNull()
 		} else if err := c.nested.Parse(source.Bytes(i)); err != nil {
-			return fmt.Errorf("%.100q is no %s: %w", source.Bytes(i), c.typ, err)
+			return fmt.Errorf("%.100q is not of the type %s: %w", source.Bytes(i), c.typ, err)
 		}
 	}
 	v.Reset()

@@ -34,7 +34,7 @@ func (r *reader) read(dst *plugins.Vector, source *orc.Vector, n int) {
 	}
 }
 
-// appendNested appends the values from from to to-1 to dst.
+// appendNested appends the values [from, to) to dst.
 func appendNested(dst *hivetype.Values, t *orc.Type, source *orc.Vector, from, to int) {
 	if dst.Type.Nesting == hivetype.Primitive {
 		appendLeaf(&dst.Leaf, t, source, from, to)
@@ -56,7 +56,7 @@ func appendNested(dst *hivetype.Values, t *orc.Type, source *orc.Vector, from, t
 	}
 }
 
-// appendLeaf appends the values from from to to-1 of a primitive type.
+// appendLeaf appends the values [from, to) of a primitive type.
 func appendLeaf(dst *plugins.Vector, t *orc.Type, source *orc.Vector, from, to int) {
 	if from == to { // the elements of empty lists have no offsets
 		return

@@ -81,7 +81,7 @@ func (w *writer) Write(columns []plugins.Vector, from, to int) error {
 	return w.Writer.Write(w.vectors, 0, to-from)
 }
 
-// take makes v have the values from from to to-1 of source, from 0 on.
+// take makes v have the values [from, to) of source, from 0 on.
 func (c *column) take(v *orc.Vector, source *plugins.Vector, from, to int) error {
 	if c.nested != nil {
 		return c.parse(v, source, from, to)
@@ -103,7 +103,7 @@ func (c *column) take(v *orc.Vector, source *plugins.Vector, from, to int) error
 	return nil
 }
 
-// validOf returns the bits of source from from on.
+// validOf returns the bits of source that begin at the index from.
 func (c *column) validOf(source *plugins.Vector, from, to int) []uint64 {
 	words := source.Valid[from/64:]
 	shift := from % 64
@@ -145,7 +145,7 @@ func (c *column) decimal(source *plugins.Vector, i int) (low, high int64, err er
 	}
 	low, high, ok := orc.ParseDecimal(source.Bytes(i), c.typ.Scale)
 	if !ok {
-		return 0, 0, fmt.Errorf("%q is no %s", source.Bytes(i), c.typ)
+		return 0, 0, fmt.Errorf("%q is not of the type %s", source.Bytes(i), c.typ)
 	}
 	return low, high, nil
 }

@@ -85,7 +85,7 @@ func (w *writer) newColumn(e format.SchemaElement, c plugins.Column, l levels, p
 	return result
 }
 
-// add appends the values from to to-1 of a column that is not nested.
+// add appends the values [from, to) of a column that is not nested.
 func (c *column) add(v *plugins.Vector, from, to int) {
 	if v.Nulls == 0 {
 		c.definitions = appendBytes(c.definitions, c.definition, to-from)

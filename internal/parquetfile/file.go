@@ -43,6 +43,10 @@ func damaged(err error) error {
 	return &plugins.Error{Class: plugins.Fatal, Err: err, Hint: "copy or make the file again"}
 }
 
+func encrypted(what string) error {
+	return &plugins.Error{Class: plugins.Fatal, Err: fmt.Errorf("%s is encrypted", what), Hint: "write a copy without encryption, for example with Spark"}
+}
+
 func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.TypedFile, error) {
 	f := &file{r: r, size: size}
 	footer, err := f.footer()
@@ -79,7 +83,7 @@ func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.Type
 func (f *file) footer() ([]byte, error) {
 	var end [8]byte
 	if f.size < 12 {
-		return nil, damaged(fmt.Errorf("%d bytes are no Parquet file", f.size))
+		return nil, damaged(fmt.Errorf("it is not a Parquet file: it has only %d bytes", f.size))
 	}
 	if err := f.readAt(end[:], f.size-8); err != nil {
 		return nil, err
@@ -87,9 +91,9 @@ func (f *file) footer() ([]byte, error) {
 	length := int64(binary.LittleEndian.Uint32(end[:]))
 	switch {
 	case string(end[4:]) == "PARE":
-		return nil, damaged(errors.New("the file is encrypted, which weft does not read"))
+		return nil, encrypted("the file")
 	case string(end[4:]) != magic:
-		return nil, damaged(fmt.Errorf("it is no Parquet file, or its end is missing: the last bytes are %q", end[4:]))
+		return nil, damaged(fmt.Errorf("it is not a Parquet file, or its end is missing: the last bytes are %q", end[4:]))
 	case length > min(f.size-12, maxPartBytes):
 		return nil, damaged(fmt.Errorf("a footer of %d bytes is larger than the file or than %d", length, maxPartBytes))
 	}
@@ -132,7 +136,7 @@ func (f *file) checkGroups() error {
 		for j := range g.Columns {
 			c := &g.Columns[j]
 			if c.CryptoMetadata.Value != nil || len(c.EncryptedColumnMetadata) > 0 {
-				return damaged(fmt.Errorf("column %q is encrypted, which weft does not read", f.leaves[j].name))
+				return encrypted(fmt.Sprintf("column %q", f.leaves[j].name))
 			}
 			if c.FilePath != "" {
 				return damaged(fmt.Errorf("column %q is in another file, %s", f.leaves[j].name, c.FilePath))

@@ -14,7 +14,7 @@ func (n *node) addNested(v *plugins.Vector, from, to int) error {
 		if v.IsNull(i) {
 			n.values.AppendNull()
 		} else if err := n.values.Parse(v.Bytes(i)); err != nil {
-			return fmt.Errorf("%.100q is no %s: %w", v.Bytes(i), n.Type, err)
+			return fmt.Errorf("%.100q is not of the type %s: %w", v.Bytes(i), n.Type, err)
 		}
 	}
 	s := newShredder(n, n.values)

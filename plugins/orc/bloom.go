@@ -7,7 +7,7 @@ import (
 )
 
 // bloomWriter makes the Bloom filters of a column, one for each row group. Readers skip a row group
-// whose filter does not have the value that they look for. All methods may be called on nil.
+// whose filter does not have the value that they look for. ints, floats and text may be called on nil.
 type bloomWriter struct {
 	bits    []uint64
 	hashes  int
@@ -97,7 +97,7 @@ func (w *bloomWriter) end() {
 func (w *bloomWriter) memory() int64 { return int64(cap(w.message) + len(w.bits)*8) }
 func (w *bloomWriter) reset()        { w.message = w.message[:0] }
 
-// murmur3 is the first half of the 128 bits of MurmurHash3 for 64-bit machines, with the seed of Hive.
+// murmur3 is Hive's 64-bit variant of MurmurHash3.
 func murmur3(p []byte) uint64 {
 	const (
 		c1   = 0x87c37b91114253d5

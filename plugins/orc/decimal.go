@@ -38,7 +38,7 @@ func fitsDigits(low uint64, high int64, digits int) bool {
 	return upper < limit[0] || upper == limit[0] && lower < limit[1]
 }
 
-// AppendDecimal appends the number as text, with exactly scale digits behind the point.
+// AppendDecimal appends the number as text, with exactly scale digits after the point.
 func AppendDecimal(to []byte, low, high int64, scale int) []byte {
 	if high < 0 {
 		to = append(to, '-')
@@ -171,7 +171,7 @@ func timesPower(upper, lower uint64, n int) (uint64, uint64, bool) {
 	return upper, lower, true
 }
 
-// rescale brings a number with from digits behind the point to one with to digits. It is not ok if
+// rescale brings a number with from digits after the point to one with to digits. It is not ok if
 // digits other than 0 would be lost, or if the number gets more than 38 digits.
 func rescale(low uint64, high int64, from, to int) (uint64, int64, bool) {
 	upper, lower := magnitude(low, high)

@@ -9,7 +9,7 @@ import (
 // dictionary collects the different texts of a column in a stripe.
 type dictionary struct {
 	seed maphash.Seed
-	data []byte   // the texts behind each other
+	data []byte   // the texts one after the other
 	ends []int    // where text i ends
 	hash []uint32 // of text i
 	// slots has the number of a text plus 1 where its hash leads to, or behind that place.

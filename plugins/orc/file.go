@@ -15,7 +15,7 @@ type ReaderOptions struct {
 	Zone *time.Location
 	// BufferBytes is about how much memory the compressed data of a stripe may take; the default is 32 MiB.
 	BufferBytes int
-	// OldScale is the number of digits behind the point for decimals of files that do not name one,
+	// OldScale is the number of digits after the point for decimals of files that do not name one,
 	// as those of Hive 0.11 and 0.12. The default is 18.
 	OldScale int
 	// KeepLongDecimals returns decimals with more digits than their type in Vector.LongDecimals.
@@ -94,22 +94,22 @@ func (f *File) readTail() error {
 	}
 	length := int64(tail[len(tail)-1])
 	if length+1 > int64(len(tail)) {
-		return f.damaged(f.size-1, "the postscript is longer than the file")
+		return f.damaged(f.size-1, "it is not an ORC file, or its end is missing: the postscript is longer than the file")
 	}
 	begin := f.size - 1 - length
 	script := postscript{chunk: defaultChunk}
 	raw := tail[int64(len(tail))-1-length : len(tail)-1]
 	if err := script.read(raw); err != nil {
-		return f.damaged(begin, "no ORC file: its postscript cannot be read: %v", err)
+		return f.damaged(begin, "it is not an ORC file, or its end is missing: %v", err)
 	}
 	if script.magic != magic {
 		head := make([]byte, len(magic))
-		// The first writers put the name of the format only at the begin of the file.
+		// The first writers put the name of the format only at the start of the file.
 		if err := f.readAt(head, 0); err != nil {
 			return err
 		}
 		if string(head) != magic {
-			return f.damaged(begin, "no ORC file: neither its begin nor its end says so")
+			return f.damaged(begin, "it is not an ORC file: it does not begin or end with \"ORC\"")
 		}
 	}
 	if len(script.version) > 0 && script.version[0] > 0 {
@@ -130,7 +130,7 @@ func (f *File) readTail() error {
 	if err := f.footer.read(message); err != nil {
 		return f.damaged(begin-script.footer, "the footer cannot be read: %v", err)
 	}
-	// Java wrote the Julian calendar for early dates until it began to say which one it is.
+	// Java writers that name no calendar use the Julian one before 1582.
 	f.hybrid = f.footer.calendar == calendarHybrid || f.footer.calendar == calendarUnknown && f.footer.writer == 0 && !f.options.ProlepticDefault
 	return f.check(begin - script.footer - script.metadata)
 }
@@ -225,11 +225,10 @@ func (f *File) link() error {
 		if t.Kind == Decimal && t.Precision == 0 {
 			t.Precision, t.Scale = MaxPrecision, f.options.OldScale
 		}
-		want, fixed := map[Kind]int{List: 1, Map: 2}[t.Kind]
+		want := map[Kind]int{List: 1, Map: 2}[t.Kind]
 		switch {
 		case t.Kind == Struct && len(t.Names) != len(t.Children),
-			t.Kind != Struct && t.Kind != Union && len(t.Children) != want,
-			fixed && len(t.Children) != want:
+			t.Kind != Struct && t.Kind != Union && len(t.Children) != want:
 			return fmt.Errorf("column %d is of type %s and has %d parts with %d names", id, t.Kind, len(t.Children), len(t.Names))
 		case t.Kind == Decimal && (t.Precision > MaxPrecision || t.Scale > t.Precision):
 			return fmt.Errorf("column %d is decimal(%d,%d)", id, t.Precision, t.Scale)
@@ -240,12 +239,12 @@ func (f *File) link() error {
 	for id, t := range types {
 		for _, child := range t.Children {
 			if depth[child.id] = depth[id] + 1; depth[child.id] > maxDepth {
-				return fmt.Errorf("more than %d types lie in each other", maxDepth)
+				return fmt.Errorf("types are nested more than %d levels deep", maxDepth)
 			}
 		}
 	}
 	if f.typ.number(0) != len(types) {
-		return errors.New("there are columns that belong to none")
+		return errors.New("some columns have no parent")
 	}
 	for id, t := range types {
 		if t.id != id {
@@ -299,8 +298,7 @@ func (f *File) Type() *Type {
 	return &Type{Kind: Struct, Names: []string{"_col0"}, Children: []*Type{f.typ}}
 }
 
-// Column returns the number of a column, from 0, or -1. A name in other letters, small or capital, is
-// found if no name is exactly the same.
+// Column returns the number of a column, from 0, or -1. It ignores case if no name matches exactly.
 func (f *File) Column(name string) int {
 	found := -1
 	for i, have := range f.Type().Names {

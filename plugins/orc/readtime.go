@@ -12,7 +12,7 @@ type timestampReader struct {
 	zone           *time.Location // nil for UTC
 	start          int64
 	hybrid, byJava bool
-	// offset is that of the zone from from until until.
+	// offset is that of the zone in the range of seconds [from, until).
 	from, until, offset int64
 }
 
@@ -58,11 +58,11 @@ func (r *timestampReader) read(v *Vector, n, count int, mask []uint64) error {
 		if nano < 0 { // the C++ writer, before 1970
 			second, nano = second-1, nano+1_000_000_000
 		} else if second < 0 && nano >= 1_000_000 {
-			second-- // writers leave it out
+			second-- // writers round towards 1970
 		}
 		if r.zone != nil {
 			if second < r.from || second >= r.until {
-				r.look(second)
+				r.findOffset(second)
 			}
 			second += r.offset
 		}
@@ -81,8 +81,8 @@ const (
 	maxSecond = math.MaxInt64/microsPerSecond - 2*secondsPerDay*366
 )
 
-// look finds the offset of the zone at a second, and how long it was valid.
-func (r *timestampReader) look(second int64) {
+// findOffset finds the offset of the zone at a second, and how long it was valid.
+func (r *timestampReader) findOffset(second int64) {
 	if r.byJava && second < javaZonesBegin {
 		r.offset, r.from, r.until = standardOffset(r.zone), math.MinInt64, javaZonesBegin
 		return

@@ -10,7 +10,7 @@ import (
 type intReader struct {
 	*streamReader
 	signed bool
-	first  bool // version 1, of Hive 0.11
+	isV1   bool // the run lengths of Hive 0.11
 	values []int64
 	at     int // what was taken of values
 	failed error
@@ -26,7 +26,7 @@ func (r *intReader) next(n int) ([]int64, error) {
 	return v, nil
 }
 
-// peek returns up to n of the next values without going over them. An error comes with next.
+// peek returns up to n of the next values without consuming them. An error comes with next.
 func (r *intReader) peek(n int) []int64 {
 	r.need(n)
 	return r.values[r.at:min(r.at+n, len(r.values))]
@@ -41,8 +41,8 @@ func (r *intReader) need(n int) {
 	r.at = 0
 	for len(r.values) < n && r.failed == nil {
 		whole := len(r.values)
-		if r.first {
-			r.failed = r.runFirst()
+		if r.isV1 {
+			r.failed = r.runV1()
 		} else {
 			r.failed = r.run()
 		}
@@ -52,7 +52,7 @@ func (r *intReader) need(n int) {
 	}
 }
 
-// skip goes over n values.
+// skip skips n values.
 func (r *intReader) skip(n int64) error {
 	for n > 0 {
 		k := min(n, 4*maxRun)
@@ -93,8 +93,8 @@ func (r *intReader) number() (int64, error) {
 	return int64(u), err
 }
 
-// runFirst reads a run of version 1.
-func (r *intReader) runFirst() error {
+// runV1 reads a run of version 1.
+func (r *intReader) runV1() error {
 	head, err := r.byte()
 	if err != nil {
 		return err

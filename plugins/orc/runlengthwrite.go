@@ -290,7 +290,7 @@ func (w *intWriter) patched(v []int64, s *shape, direct int) bool {
 		if narrow == 64 || upper == 0 {
 			continue
 		}
-		for i-last > 255 { // a patch without bits leads on
+		for i-last > 255 { // an empty patch bridges a long gap
 			if len(patches) == maxPatches {
 				return false
 			}
@@ -305,7 +305,7 @@ func (w *intWriter) patched(v []int64, s *shape, direct int) bool {
 		last = i
 		patches = append(patches, upper)
 	}
-	if len(patches) == 0 { // readers want one
+	if len(patches) == 0 { // readers need at least one
 		patches = append(patches, 0)
 	}
 	patchCode := widthCode(max(1, full-narrow))

@@ -183,7 +183,7 @@ func (s *streamReader) appendTo(dst []byte, n int) ([]byte, error) {
 	return dst, nil
 }
 
-// skip goes over n bytes.
+// skip skips n bytes.
 func (s *streamReader) skip(n int64) error {
 	for n > 0 {
 		if err := s.fill(); err != nil {
@@ -224,7 +224,7 @@ func (s *streamReader) seek(positions []uint64) ([]uint64, error) {
 		return nil, errors.New("the row index has too few positions")
 	}
 	if positions[0] > uint64(s.length) {
-		return nil, errors.New("the row index leads behind the end")
+		return nil, errors.New("the row index points beyond the end")
 	}
 	s.raw = nil
 	s.to(int64(positions[0]))
@@ -232,7 +232,7 @@ func (s *streamReader) seek(positions []uint64) ([]uint64, error) {
 		return positions[1:], nil
 	}
 	if positions[1] > uint64(s.rows.file.chunk) {
-		return nil, errors.New("the row index leads behind the end of a chunk")
+		return nil, errors.New("the row index points beyond the end of a chunk")
 	}
 	return positions[2:], s.skip(int64(positions[1]))
 }

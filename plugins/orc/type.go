@@ -57,8 +57,8 @@ type Type struct {
 	Children []*Type
 	// Length is the number of characters of a varchar or char.
 	Length int
-	// Precision and Scale are those of a decimal. Files of Hive 0.11 and 0.12 may not say them; then
-	// Precision is 0.
+	// Precision and Scale are those of a decimal. Files of Hive 0.11 and 0.12 do not store them; see
+	// ReaderOptions.OldScale.
 	Precision, Scale int
 
 	id int // number of the column in the file: the types are counted in the order of String
@@ -77,9 +77,7 @@ func (t *Type) write(b *strings.Builder) {
 	case Varchar, Char:
 		fmt.Fprintf(b, "(%d)", t.Length)
 	case Decimal:
-		if t.Precision > 0 {
-			fmt.Fprintf(b, "(%d,%d)", t.Precision, t.Scale)
-		}
+		fmt.Fprintf(b, "(%d,%d)", t.Precision, t.Scale)
 	case List, Map, Struct, Union:
 		b.WriteByte('<')
 		for i, child := range t.Children {
@@ -149,7 +147,7 @@ func (t *Type) check() error {
 	case t.Kind != Struct && len(t.Children) != want:
 		return fmt.Errorf("%s needs %d types in it and has %d", t.Kind, want, len(t.Children))
 	case t.Kind == Decimal && (t.Precision < 1 || t.Precision > MaxPrecision || t.Scale < 0 || t.Scale > t.Precision):
-		return fmt.Errorf("decimal(%d,%d): it can have 1 to %d digits, 0 to all of them behind the point", t.Precision, t.Scale, MaxPrecision)
+		return fmt.Errorf("decimal(%d,%d): it can have 1 to %d digits, 0 to all of them after the point", t.Precision, t.Scale, MaxPrecision)
 	case (t.Kind == Varchar || t.Kind == Char) && t.Length < 1:
 		return fmt.Errorf("%s(%d): the length must be at least 1", t.Kind, t.Length)
 	}
@@ -161,7 +159,7 @@ func (t *Type) check() error {
 	return nil
 }
 
-// maxDepth bounds how deep types lie in each other, because they are walked by recursion.
+// maxDepth bounds the nesting of types, because they are walked by recursion.
 const maxDepth = 100
 
 type typeParser struct {
@@ -171,7 +169,7 @@ type typeParser struct {
 
 func (p *typeParser) parse(depth int) (*Type, error) {
 	if depth > maxDepth {
-		return nil, fmt.Errorf("more than %d types in each other", maxDepth)
+		return nil, fmt.Errorf("types are nested more than %d levels deep", maxDepth)
 	}
 	kind, err := p.kind()
 	if err != nil {
@@ -227,7 +225,7 @@ func (p *typeParser) blanks() {
 	}
 }
 
-// next goes over a character if it is the next one.
+// next skips a character if it is the next one.
 func (p *typeParser) next(c byte) bool {
 	p.blanks()
 	if p.at < len(p.text) && p.text[p.at] == c {

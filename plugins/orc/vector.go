@@ -64,7 +64,7 @@ func (v *Vector) Decimal(i int) (low, high int64) {
 	return v.Ints[i], v.Ints[i] >> 63
 }
 
-// nullsIn counts the NULLs of the values from to to-1.
+// nullsIn counts the NULLs of the values [from, to).
 func (v *Vector) nullsIn(from, to int) int {
 	if v.Nulls == 0 {
 		return 0

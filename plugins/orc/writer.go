@@ -132,7 +132,7 @@ func (w *Writer) write(p []byte) error {
 // checkRows is after how many rows the writer looks at its memory.
 const checkRows = 2048
 
-// Write writes the rows from to to-1. There is a vector for each column. Values that the types
+// Write writes the rows [from, to). There is a vector for each column. Values that the types
 // cannot hold are an error, and then no row is written.
 func (w *Writer) Write(columns []Vector, from, to int) error {
 	if w.failed != nil {

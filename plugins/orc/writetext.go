@@ -2,7 +2,7 @@ package orc
 
 import "unicode/utf8"
 
-// dictionaryLimit is the part of different texts from which on a dictionary does not pay.
+// dictionaryLimit is the largest share of different texts for which a column has a dictionary.
 const dictionaryLimit = 0.8
 
 // textWriter writes texts and binaries: either directly, their bytes and lengths, or as numbers in a

@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// Timestamps are stored as seconds, rounded towards 1970, and as the nanoseconds of their second. So a file
-// cannot hold the last second before 1970, unless its milliseconds are 0: readers would show it a second later. For
-// the wall clock of timestamps without a zone, that second depends on the time zone of the writer, which each stripe
-// names. A stripe with such a timestamp therefore gets another zone. So does a stripe with a time that the clocks of its
-// zone skip, when daylight saving time begins.
+// ORC stores the seconds of a timestamp rounded towards 1970. A time inside the last second before 1970
+// is therefore read back one second late, unless its milliseconds are 0. That second is called the gap here.
+//
+// Each stripe names a time zone, and the zone decides which wall-clock time the gap is. A stripe gets
+// another zone if it has a time in the gap, or a time that daylight saving time skips.
 
 // gapEnd returns the microsecond at which the gap ends on the clocks of a zone.
 func gapEnd(zone *time.Location) int64 {
@@ -28,7 +28,7 @@ func isSkipped(micros int64, zone *time.Location) bool {
 	return instant+int64(offset) != second
 }
 
-// hasGap says that one of the values from to to-1 lies in the gap of its type.
+// hasGap says that one of the values [from, to) lies in the gap of its type.
 func hasGap(v *Vector, t *Type, kind Kind, from, to int, zone *time.Location) bool {
 	if from == to {
 		return false
