@@ -13,6 +13,9 @@ type Stream struct {
 	Name string `json:"name,omitempty"`
 	// Servers has the addresses, host:port, of each server that is read.
 	Servers [][]string `json:"servers,omitempty"`
+	// Scope names the account and the session, as far as they decide which rows a query
+	// means. It is empty if that is not known.
+	Scope string `json:"scope,omitempty"`
 	// Column is the one that grows, Tables those that a location speaks of, in its order;
 	// none for a query.
 	Column string   `json:"column,omitempty"`
@@ -56,6 +59,8 @@ type Target struct {
 	Servers []string `json:"servers,omitempty"`
 	// Name is the table or folder.
 	Name string `json:"name"`
+	// Scope is that of Stream, for the table.
+	Scope string `json:"scope,omitempty"`
 }
 
 // Targeter is a writer that says where it writes, without I/O: an incremental job has a

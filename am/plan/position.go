@@ -259,6 +259,9 @@ func (s *search) named(ctx context.Context) error {
 			return nil
 		}
 	}
+	if found, err := s.tableByTable(ctx); found || err != nil {
+		return err
+	}
 	s.startAnew()
 	if shared != nil {
 		s.Why += fmt.Sprintf("; an earlier version of weft had moved rows up to %s, perhaps some of these rows", shared.Stream.Shared)
@@ -359,6 +362,10 @@ func (s *search) relate(ctx context.Context, p checkpoint.Position) (plugins.Rel
 		len(was.Target.Servers) > 0 && len(is.Target.Servers) > 0 && !sqlconn.SameServer(ctx, was.Target.Servers, is.Target.Servers) {
 		return plugins.Unclear, nil
 	}
+	if otherScope(was.Source.Scope, is.Source.Scope) || otherScope(was.Target.Scope, is.Target.Scope) ||
+		!slices.Equal(namedPartitions(was.Target.Name), namedPartitions(is.Target.Name)) {
+		return plugins.Unclear, nil
+	}
 	if relation != plugins.Unclear || p.Location == "" {
 		return relation, nil
 	}
@@ -391,6 +398,9 @@ func (s *search) retrace(ctx context.Context, p checkpoint.Position) (plugins.Re
 	return plugins.Within, nil
 }
 
+// otherScope says that a stored scope is known and differs.
+func otherScope(was, is string) bool { return was != "" && was != is }
+
 func sameServers(ctx context.Context, a, b [][]string) bool {
 	if len(a) != len(b) {
 		return false
@@ -414,6 +424,12 @@ var (
 // folder, table or partition for each day.
 func table(target string) string {
 	return day.ReplaceAllString(partition.ReplaceAllString(strings.TrimRight(target, "/"), "="), "$1*$8")
+}
+
+// namedPartitions returns the values of partitions that are neither times nor numbers. env=test and
+// env=prod may each need all rows.
+func namedPartitions(target string) []string {
+	return slices.DeleteFunc(partition.FindAllString(target, -1), func(value string) bool { return strings.ContainsAny(value, "0123456789") })
 }
 
 // undecided returns the error for a run whose position is not clear.
@@ -442,6 +458,8 @@ func about(s, other *job.Stream) string {
 	add("condition", s.Source.Condition, other.Source.Condition)
 	add("query", s.Source.Query, other.Source.Query)
 	add("server", fmt.Sprint(s.Source.Servers), fmt.Sprint(other.Source.Servers))
+	add("source with", s.Source.Scope, other.Source.Scope)
+	add("target with", s.Target.Scope, other.Target.Scope)
 	add("target", s.Target.Name, other.Target.Name)
 	add("target server", fmt.Sprint(s.Target.Servers), fmt.Sprint(other.Target.Servers))
 	if len(parts) == 0 {

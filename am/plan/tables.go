@@ -7,6 +7,8 @@ import (
 	"math/big"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/checkpoint"
+	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -23,16 +25,20 @@ func (s *search) tableByTable(ctx context.Context) (found bool, err error) {
 		return false, err
 	}
 	ends := make([]string, len(tables))
+	var unclear *checkpoint.Position
 	for _, p := range list {
 		was := p.Stream.Source
-		if was.Name != s.Stream.Source.Name || was.Column != s.Stream.Source.Column || !slices.ContainsFunc(was.Tables, func(t string) bool { return slices.Contains(tables, t) }) {
+		if was.Column != s.Stream.Source.Column || !slices.ContainsFunc(was.Tables, func(t string) bool { return slices.Contains(tables, t) }) {
 			continue
 		}
-		relation, err := s.relate(ctx, p)
+		relation, err := s.relateTables(ctx, p)
 		if err != nil {
 			return false, err
 		}
-		if relation != plugins.Same {
+		if relation == plugins.Unclear && p.Location != "" {
+			unclear = &p
+		}
+		if relation != plugins.Same && relation != plugins.Within {
 			continue
 		}
 		for i, end := range endsOf(p.Location, len(was.Tables)) {
@@ -40,6 +46,9 @@ func (s *search) tableByTable(ctx context.Context) (found bool, err error) {
 				ends[at], found = end, true
 			}
 		}
+	}
+	if !found && unclear != nil {
+		return false, s.refuse(*unclear)
 	}
 	if !found {
 		return false, nil
@@ -54,6 +63,18 @@ func (s *search) tableByTable(ctx context.Context) (found bool, err error) {
 	}
 	s.Why = fmt.Sprintf("position %s: the list of tables has changed; each table continues from its own position: %s", s.Stream.ID, s.Location)
 	return true, nil
+}
+
+// relateTables is relate for the position of another list of tables.
+func (s *search) relateTables(ctx context.Context, p checkpoint.Position) (plugins.Relation, error) {
+	switch {
+	case s.Stream.Source.Name == "":
+		p.Location = "" // the reader knows only locations of its own list
+		return s.relate(ctx, p)
+	case job.ID(p.Stream.ID) == job.ID(s.Stream.ID):
+		return plugins.Same, nil
+	}
+	return plugins.Apart, nil
 }
 
 // endsOf splits the location of several tables into one for each table.

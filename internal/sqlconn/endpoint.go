@@ -32,6 +32,8 @@ type System struct {
 	TimeoutUnit string
 	// Local says that an address is a file, which nobody logs in to.
 	Local bool
+	// SharedNames says that a name without a schema means the same table for every account.
+	SharedNames bool
 }
 
 // Endpoint is one server of the job with what is read or written there.
@@ -45,6 +47,8 @@ type Endpoint struct {
 	// Tables are those of the endpoint; none if there are Queries.
 	Tables  []Table
 	Queries []string
+
+	sharedNames bool // of the System
 }
 
 // Len returns how many tables, or queries, the endpoint has.
@@ -122,7 +126,7 @@ func (r resolver) shortForm() Connection {
 }
 
 func (r resolver) endpoint(key string, n Connection) (Endpoint, []plugins.Finding) {
-	e := Endpoint{Key: key, User: n.Username, Secret: n.Password}
+	e := Endpoint{Key: key, User: n.Username, Secret: n.Password, sharedNames: r.system.SharedNames}
 	var found []plugins.Finding
 	if len(n.JdbcURL) == 0 {
 		found = append(found, plugins.Misconfigured(e.urlKey(), "no server is named", r.system.Example))

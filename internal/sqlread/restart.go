@@ -3,6 +3,7 @@ package sqlread
 import (
 	"context"
 	"math/big"
+	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -12,7 +13,7 @@ import (
 // table that was emptied has no rows to lose, and one whose newest rows alone were
 // deleted continues after them.
 func (j Job) countsOn(ctx context.Context, a Asker, s Split, n Increment) error {
-	table := j.tableOf(s)
+	table, isTable := j.allRows(s, n.Column.Name)
 	if table == "" || n.Column.Kind != plugins.KindInt64 && n.Column.Kind != plugins.KindUint64 && n.Column.Kind != plugins.KindDecimal {
 		return nil // a clock does not begin again
 	}
@@ -27,7 +28,7 @@ func (j Job) countsOn(ctx context.Context, a Asker, s Split, n Increment) error 
 		return err
 	}
 	next := ""
-	if counter, ok := a.(Counter); ok {
+	if counter, ok := a.(Counter); ok && isTable {
 		if next, err = counter.Next(ctx, s.Endpoint, table, n.Column.Name); err != nil {
 			next = "" // not everybody may look at it
 		}
@@ -39,17 +40,39 @@ func (j Job) countsOn(ctx context.Context, a Asker, s Split, n Increment) error 
 		"the last run ended at %[1]s %[2]s, and the newest row has %[3]s now: the table was emptied and counts from a lower number again", n.Column.Name, n.From, newest)
 }
 
-// tableOf returns the table of a split as SQL has it; of a query the one that it names,
-// "" if there are several.
-func (j Job) tableOf(s Split) string {
+// allRows returns what stands behind FROM to read a column of a split without the job's condition.
+// That is a table, or the job's query if it computes the column. It is "" for a query of several tables.
+func (j Job) allRows(s Split, column string) (relation string, isTable bool) {
 	if len(j.Ends[s.Endpoint].Queries) == 0 {
-		return j.Relation(s)
+		return j.Relation(s), true
 	}
-	named := readFrom.FindAllStringSubmatch(j.RawQuery(s), -1)
-	if len(named) != 1 {
-		return ""
+	query := j.RawQuery(s)
+	named := readFrom.FindAllStringSubmatch(query, -1)
+	tokens, _ := lex(query, byte(j.Quotes))
+	from := restOf(tokens)
+	for _, clause := range []string{"where", "group", "order", "limit"} {
+		from = cut(from, clause)[0]
 	}
-	return named[0][1]
+	if len(named) != 1 || len(cut(from, ",")) > 1 {
+		return "", false
+	}
+	if !hasAlias(tokens, column) {
+		return named[0][1], true
+	}
+	if p, ok := partQuery(query, byte(j.Quotes)); ok && !strings.Contains(p.from, "(") && !overRows.MatchString(p.head) {
+		return Enclosed(p.head) + " weft_query", false
+	}
+	return "", false
+}
+
+// hasAlias says that a query gives a name to an expression or to another column.
+func hasAlias(query []token, name string) bool {
+	for i := 1; i+1 < len(query); i++ {
+		if strings.EqualFold(query[i].text, name) && query[i+1].is(",", "from") && !query[i-1].is("select", "distinct", "by", ",", ".", "(") {
+			return true
+		}
+	}
+	return false
 }
 
 // restarted says whether a table whose newest number is below position counts again,

@@ -16,9 +16,11 @@ func (j Job) Stream() plugins.Stream {
 			s.Tables = append(s.Tables, j.grown(t))
 		}
 	}
+	var scopes []string
 	for _, e := range j.Ends {
-		s.Servers = append(s.Servers, e.Addresses())
+		s.Servers, scopes = append(s.Servers, e.Addresses()), append(scopes, e.Scope(j.Session))
 	}
+	s.Scope = strings.Join(scopes, ", ")
 	return s
 }
 

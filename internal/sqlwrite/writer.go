@@ -74,7 +74,7 @@ func Make[C Settings](name string, system System, config plugins.Config, setup p
 
 // WritesTo implements plugins.Targeter.
 func (w *Writer) WritesTo() plugins.Target {
-	return plugins.Target{Servers: w.end.Addresses(), Name: w.Database.Name()}
+	return plugins.Target{Servers: w.end.Addresses(), Name: w.Database.Name(), Scope: w.end.Scope(w.Config.Session)}
 }
 
 // Open implements plugins.Writer. held is what the checkpoint row says.

@@ -18,7 +18,7 @@ const quotes = sqlconn.Quotes('`')
 // system is how jobs name servers and tables of MySQL.
 var system = sqlconn.System{
 	Name: "mysql", Port: 3306, Example: "jdbc:mysql://host:3306/database", ParseURL: parseURL,
-	Quotes: quotes, TableForm: "table or database.table, in backticks", TimeoutUnit: "ms",
+	Quotes: quotes, TableForm: "table or database.table, in backticks", TimeoutUnit: "ms", SharedNames: true,
 }
 
 // schemes that are accepted before host, database and parameters. The kinds
