@@ -107,16 +107,27 @@ func (l *FileList) All() iter.Seq[File] {
 	}
 }
 
-// sampled is how many files Sample returns, or a few more.
-const sampled = 16
+// Sample returns sampled files, or up to twice as many. Local files cost less to open.
+const (
+	sampled      = 16
+	sampledLocal = 256
+)
 
-// Sample returns some of the files, from all parts of the list. A reader looks at them before
-// a run begins, so that a source that it cannot read is refused before any row moves.
+// Sample returns files from all parts of the list, and one for each ending of names. A reader looks at
+// them before a run begins, so that a source that it cannot read is refused before any row moves.
 func (l *FileList) Sample() iter.Seq[File] {
 	return func(yield func(File) bool) {
-		i, every := 0, max(1, l.Count/sampled)
+		i, endings := 0, map[string]bool{}
 		for f := range l.All() {
-			if i%every == 0 && !yield(f) {
+			every := l.Count / sampled
+			if strings.HasPrefix(f.Folder, "file:") {
+				every = l.Count / sampledLocal
+			}
+			isNew := len(endings) < sampled && !endings[path.Ext(f.Name)]
+			if isNew {
+				endings[path.Ext(f.Name)] = true
+			}
+			if (isNew || i%max(1, every) == 0) && !yield(f) {
 				return
 			}
 			i++

@@ -41,6 +41,12 @@ func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 				return nil, r.db.Fault("describe "+r.Job.Subject(whole), err)
 			}
 		}
+		if whole.Endpoint > 0 || whole.Table > 0 { // Describe has seen only the first one
+			all := Split{Endpoint: whole.Endpoint, Table: whole.Table}
+			if err := r.db.Parse(ctx, all.Endpoint, r.Job.Statement(all, r.Setup.Columns, nil)); err != nil {
+				return nil, r.explainMissing(ctx, all, r.db.Fault("describe "+r.Job.Subject(all), err))
+			}
+		}
 		list, err := r.cut(ctx, whole, pieces)
 		return list, r.db.Fault("split "+r.Job.Subject(whole), err)
 	})

@@ -25,7 +25,28 @@ func (w *Writer) Check(ctx context.Context) []plugins.Finding {
 		found = append(found, plugins.FindingOf("mode", err))
 	}
 	found = append(found, t.Check(ctx, w, key)...)
-	return append(found, w.Unfinished(ctx)...)
+	for _, f := range w.Unfinished(ctx) {
+		if f.Reason == plugins.ReasonUnfinished && w.deletesFirst() { // Prepare looks again after preSql
+			f.Severity, f.Text = plugins.Warn, f.Text+", unless preSql deletes those rows"
+		}
+		found = append(found, f)
+	}
+	return found
+}
+
+// refuseDenied keeps preSql from emptying a table that the account may not fill again. weft run does
+// not call Check. Without preSql the first row fails, and nothing has changed.
+func (w *Writer) refuseDenied(ctx context.Context, t *Table) error {
+	if len(w.Config.PreSQL) == 0 || w.Config.Staging() {
+		return nil
+	}
+	const key = "table"
+	for _, f := range t.Check(ctx, w, key) {
+		if f.Severity == plugins.Fail && f.Reason == plugins.ReasonPermission && f.Key == key {
+			return errorOf(f)
+		}
+	}
+	return nil
 }
 
 func (w *Writer) checkServer(ctx context.Context) plugins.Finding {

@@ -71,6 +71,9 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	if err := w.RefuseStaging(ctx); err != nil {
 		return err
 	}
+	if err := w.refuseDenied(ctx, t); err != nil {
+		return err
+	}
 	c := w.Checkpoints()
 	if w.Config.ExactlyOnce {
 		w.lead(ctx, s)

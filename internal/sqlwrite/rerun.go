@@ -13,12 +13,15 @@ var _ plugins.Repeater = (*Writer)(nil)
 // deletes finds a preSql that deletes rows, which is how jobs make room for the same day once more.
 var deletes = regexp.MustCompile(`(?i)\b(delete|truncate)\b`)
 
+func (w *Writer) deletesFirst() bool {
+	return slices.ContainsFunc(w.Config.PreSQL.For(w.quoted(w.Target)), deletes.MatchString)
+}
+
 // Doubled implements plugins.Repeater: rows that were inserted look like all others. An empty table
 // holds none of them, and preSql may delete them.
 func (w *Writer) Doubled(ctx context.Context, ops []plugins.Op) (string, error) {
 	same := func(op plugins.Op) bool { return op.Output == w.Target.String() }
-	cleared := slices.ContainsFunc(w.Config.PreSQL.For(w.quoted(w.Target)), deletes.MatchString)
-	if w.Keeps() == "" || cleared || !slices.ContainsFunc(ops, same) && len(ops) > 0 {
+	if w.Keeps() == "" || w.deletesFirst() || !slices.ContainsFunc(ops, same) && len(ops) > 0 {
 		return "", nil
 	}
 	s, err := w.Connect(ctx)

@@ -109,3 +109,23 @@ func TestTablePattern(t *testing.T) {
 		t.Errorf("%+v", found)
 	}
 }
+
+// A missing permission stops a run before preSql, also if nobody calls Check. Permissions for the
+// job's columns are enough.
+func TestPermissionsAreCheckedBeforePreSQL(t *testing.T) {
+	onServers(t, func(t *testing.T, s *schema, _ bool) {
+		user := "pre_" + s.name
+		s.exec("CREATE TABLE t (other int, id int PRIMARY KEY)", "CREATE USER "+user+" IDENTIFIED BY 'plain'", "GRANT SELECT, DELETE ON t TO "+user)
+		prepare := func() error {
+			return s.reading("pre", "", `{"table": "t", "column": ["id"], "username": "`+user+`", "password": "plain",
+				"exactlyOnce": false, "writeMode": "update", "preSql": "DELETE FROM t"}`).Prepare(t.Context())
+		}
+		if err := prepare(); plugins.ReasonOf(err) != plugins.ReasonPermission {
+			t.Errorf("without INSERT: %v", err)
+		}
+		s.exec("GRANT INSERT (id), UPDATE (id) ON t TO " + user)
+		if err := prepare(); err != nil {
+			t.Errorf("with permissions for the column: %v", err)
+		}
+	})
+}

@@ -43,7 +43,8 @@ func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key strin
 		name := quote(g.columns[0].Name)
 		statement += " ON DUPLICATE KEY UPDATE " + name + " = VALUES(" + name + ")"
 	}
-	if _, err := s.Query(ctx, "EXPLAIN "+statement); isServerError(err, 1044, 1142, 1143, 1227) {
+	// Error 1143 is about one column, which the job may not write at all.
+	if _, err := s.Query(ctx, "EXPLAIN "+statement); isServerError(err, 1044, 1142, 1227) {
 		return []plugins.Finding{plugins.FindingOf(key, writeFault("write to "+g.table.String(), err))}
 	}
 	ok := plugins.Finding{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s: %d columns, engine %s, can be written", g.table, len(g.columns), g.engine)}

@@ -74,8 +74,15 @@ func lsn(text string) uint64 {
 
 // Stamp implements sqlread.Stamper.
 func (r *Reader) Stamp(ctx context.Context, whole *sqlread.Split) (err error) {
-	whole.Since, err = r.since(ctx, whole.Endpoint)
-	return err
+	if whole.Since, err = r.since(ctx, whole.Endpoint); err != nil || whole.Endpoint > 0 || whole.Table > 0 {
+		return err
+	}
+	// The server describes a query without a look at permissions. Splits parses all but the first one.
+	err = r.Parse(ctx, 0, r.Job.Statement(sqlread.Split{}, r.Setup.Columns, nil))
+	if plugins.ReasonOf(r.Fault("", err)) == plugins.ReasonPermission {
+		return err
+	}
+	return nil
 }
 
 // since returns what the plan counts on. Empty if the server does not tell.

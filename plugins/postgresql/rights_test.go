@@ -59,3 +59,24 @@ func TestSearchPath(t *testing.T) {
 		}
 	}
 }
+
+// Missing permissions stop a run before preSql, also if nobody calls Check. Permissions for single
+// columns are enough.
+func TestPermissionsAreCheckedBeforePreSQL(t *testing.T) {
+	s := newSchema(t)
+	user := "loader_" + s.name
+	s.exec("CREATE TABLE t (id int PRIMARY KEY, v int)", "CREATE ROLE "+user+" LOGIN PASSWORD 'test'")
+	login := fmt.Sprintf(`{"username": %q, `, user)
+	if _, err := s.reader(login+`"customSql": "SELECT id FROM t"}`).Splits(t.Context(), 1); plugins.ReasonOf(err) != plugins.ReasonPermission {
+		t.Errorf("Splits without SELECT: %v", err)
+	}
+	s.exec("GRANT DELETE ON t TO " + user)
+	w := s.newWriter("denied", login+`"table": "t", "exactlyOnce": false, "writeMode": "update", "preSql": "DELETE FROM t"}`)
+	if err := w.Prepare(t.Context()); plugins.ReasonOf(err) != plugins.ReasonPermission {
+		t.Errorf("Prepare without INSERT: %v", err)
+	}
+	s.exec("GRANT SELECT (id, v), INSERT (id, v), UPDATE (v) ON t TO " + user)
+	if err := w.Prepare(t.Context()); err != nil {
+		t.Errorf("Prepare with permissions for columns: %v", err)
+	}
+}

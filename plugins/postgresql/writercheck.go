@@ -66,8 +66,8 @@ func (s *writeSession) lacking(ctx context.Context, key, name, regclass string, 
 		if err != nil {
 			return []plugins.Finding{plugins.FindingOf(key, writeFault("look up rights on "+name, err))}
 		}
-		if right == "INSERT" && text(rows[0][0]) != "t" { // it may be granted for single columns
-			rows, err = s.Query(ctx, "SELECT has_any_column_privilege("+regclass+"::oid, 'INSERT')")
+		if right != "DELETE" && text(rows[0][0]) != "t" { // it may be granted for single columns
+			rows, err = s.Query(ctx, "SELECT has_any_column_privilege("+regclass+"::oid, "+quoteText(right)+")")
 		}
 		if err != nil || text(rows[0][0]) != "t" {
 			missing = append(missing, right)

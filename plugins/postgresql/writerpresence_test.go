@@ -121,6 +121,12 @@ func TestUnfinishedRun(t *testing.T) {
 	if err := prepare("second2", "a"); plugins.ReasonOf(err) != plugins.ReasonUnfinished || !strings.Contains(errorOf(t, err).Hint, "weft resume first") {
 		t.Errorf("a run that reads the same rows: %v, want an error: unfinished", err)
 	}
+	emptying := s.newWriter("emptying", `{"table": "twice", "preSql": "TRUNCATE twice"}`)
+	emptying.Setup.Reads = "a"
+	found := emptying.Check(t.Context())
+	if last := found[len(found)-1]; last.Reason != plugins.ReasonUnfinished || last.Severity != plugins.Warn {
+		t.Errorf("a job that empties the table first: %+v, want a warning", last)
+	}
 	s.exec("TRUNCATE twice")
 	if err := prepare("second3", "a"); err != nil {
 		t.Errorf("after the rows were taken out: %v", err)
