@@ -52,6 +52,25 @@ func TestRowsThatDisappear(t *testing.T) {
 	})
 }
 
+// An ordinary account cannot read InnoDB's number of a table.
+func TestTruncateIsNoticedWithoutProcessPermission(t *testing.T) {
+	onServers(t, func(t *testing.T, s *schema, _ bool) {
+		user := "own_" + s.name
+		s.exec("CREATE TABLE own"+pair, "CREATE TABLE other"+pair, "CREATE USER "+user+" IDENTIFIED BY 'plain'", "GRANT ALL ON "+s.name+".* TO "+user)
+		l := s.start("own", pairColumns(), `{"table": "own", "username": "`+user+`", "password": "plain"}`)
+		l.must(l.write(t.Context(), 0, 50, pairRow))
+		unit, err := l.seal(t.Context())
+		l.must(err)
+		s.exec("TRUNCATE TABLE other")
+		_, err = l.w.Plan(t.Context(), []plugins.Manifest{unit})
+		l.must(err)
+		s.exec("TRUNCATE TABLE own")
+		if _, err := l.w.Plan(t.Context(), []plugins.Manifest{unit}); plugins.ReasonOf(err) != plugins.ReasonGone {
+			t.Errorf("plan: %v, want an error: gone", err)
+		}
+	})
+}
+
 // A TRUNCATE between two units of a run is noticed at its end, in every mode.
 func TestTruncatedWhileLoading(t *testing.T) {
 	s := newSchema(t)

@@ -122,7 +122,7 @@ func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, rep
 
 // Identity implements sqlwrite.Watcher: the numbers that InnoDB gave the table and its
 // partitions, which an account with the right PROCESS may read. For others it is when the
-// table was created; MariaDB does not change that by TRUNCATE.
+// table was created. TRUNCATE does not change that, so the server's count of such statements is added.
 func (writerSQL) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
 	for _, catalogue := range []struct{ table, name string }{
 		{"innodb_sys_tables", "CONVERT(CONVERT(%s USING filename) USING binary)"}, // MariaDB
@@ -139,7 +139,11 @@ func (writerSQL) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table)
 	if err != nil || len(rows) != 1 || rows[0][0] == nil {
 		return ""
 	}
-	return "created " + text(rows[0][0])
+	identity := "created " + text(rows[0][0])
+	if rows, err := c.Query(ctx, "SHOW GLOBAL STATUS LIKE 'Com_truncate'"); err == nil && len(rows) == 1 {
+		identity += ", truncations " + text(rows[0][1])
+	}
+	return identity
 }
 
 // Limit implements sqlwrite.Watcher.
