@@ -61,8 +61,11 @@ func (c *normalizedColumn) normalize(v *plugins.Vector, refused *plugins.Refusal
 		if err != nil {
 			refused.Add(plugins.RowError{Index: i, Column: c.Name, Code: plugins.RowConversion,
 				Cause: fmt.Sprintf("%.60q is no %s: %v", v.Bytes(i), c.Nested, err)})
+		} else if c.values.hasFarYear() {
+			refused.Add(plugins.RowError{Index: i, Column: c.Name, Code: plugins.RowOverflow,
+				Cause: fmt.Sprintf("%.60q has a value outside the years 0001 to 9999 that Hive holds", v.Bytes(i))})
 		}
-		if err != nil || c.values.IsNull() {
+		if refused.Has(i) || c.values.IsNull() {
 			c.spare.AppendNull()
 			continue
 		}

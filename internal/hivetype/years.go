@@ -2,6 +2,7 @@ package hivetype
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -19,12 +20,8 @@ const microsPerDay = 86_400_000_000
 func CheckYears(target []plugins.Column, b *plugins.Batch, refused *plugins.Refusals) {
 	for c := range b.Columns {
 		v := &b.Columns[c]
-		first, last := firstDay, lastDay
-		switch v.Kind {
-		case plugins.KindDate:
-		case plugins.KindDatetime, plugins.KindTimestamp:
-			first, last = first*microsPerDay, (last+1)*microsPerDay-1
-		default:
+		first, last, isTime := rangeOf(v.Kind)
+		if !isTime {
 			continue
 		}
 		if v.Text {
@@ -42,6 +39,26 @@ func CheckYears(target []plugins.Column, b *plugins.Batch, refused *plugins.Refu
 			}
 		}
 	}
+}
+
+// rangeOf returns the first and the last value that Hive holds of a kind with a year.
+func rangeOf(kind plugins.Kind) (first, last int64, ok bool) {
+	if kind == plugins.KindDate {
+		return firstDay, lastDay, true
+	}
+	return firstDay * microsPerDay, (lastDay+1)*microsPerDay - 1, kind == plugins.KindDatetime || kind == plugins.KindTimestamp
+}
+
+// hasFarYear says that a value at any depth is of a year outside 1 to 9999.
+func (v *Values) hasFarYear() bool {
+	if first, last, isTime := rangeOf(v.Leaf.Kind); isTime {
+		for i, x := range v.Leaf.Ints {
+			if (x < first || x > last) && !v.Leaf.IsNull(i) {
+				return true
+			}
+		}
+	}
+	return slices.ContainsFunc(v.Parts, (*Values).hasFarYear)
 }
 
 // farYear says that a canonical text is of a year outside 1 to 9999.

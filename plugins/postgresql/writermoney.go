@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -108,6 +109,29 @@ func (m money) keeps(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		return "", ""
 	}
 	return plugins.RowPrecision, fmt.Sprintf("%s has more digits than money keeps", sqlwrite.Shown(v, i))
+}
+
+// arrayElement finds the elements in the text of an array of amounts.
+var arrayElement = regexp.MustCompile(`\s*"[^"]*"|[^{},]+`)
+
+// keepsElements is keeps for an array, whose text is sent as it is.
+func (m money) keepsElements(v *plugins.Vector, i int) (plugins.RowCode, string) {
+	var one plugins.Vector
+	for _, element := range arrayElement.FindAll(v.Bytes(i), -1) {
+		element = bytes.Trim(element, `" `)
+		if len(element) == 0 || bytes.EqualFold(element, []byte("NULL")) {
+			continue
+		}
+		if m.point != "." && isFraction(element) {
+			return plugins.RowConversion, sqlwrite.Shown(v, i) + " has a point that is none in the lc_monetary of the server"
+		}
+		one.Reset(plugins.KindString)
+		one.AppendBytes(element)
+		if code, cause := m.keeps(&one, 0); code != "" {
+			return code, cause
+		}
+	}
+	return "", ""
 }
 
 // endsInThousands says that three digits stand behind the last comma or point, if there is one.

@@ -145,11 +145,13 @@ func (s *writeSession) goalColumns(ctx context.Context, t sqlconn.Table) ([]goal
 		c := goalColumn{TargetColumn: sqlwrite.TargetColumn{Column: columnOf(f, specialError)}, oid: f.oid, modifier: f.modifier, element: uint32(element), plain: text(r[9])}
 		c.Generated, c.always = text(r[6]) != "", text(r[7]) == "a"
 		c.Optional = nullable || text(r[5]) == "t" || text(r[7]) != ""
-		switch {
-		case c.oid == oidMoney:
+		if c.element == oidMoney {
 			if c.money, err = s.moneyForm(ctx); err != nil {
 				return nil, err
 			}
+		}
+		switch {
+		case c.oid == oidMoney:
 			c.Precision, c.Scale = moneyDigits, c.money.scale
 		case encoders[c.oid] == nil: // written as text, whatever the reader makes of it
 			c.Kind, c.Precision, c.Scale = plugins.KindString, 0, 0
@@ -204,6 +206,9 @@ func checksOf(c goalColumn) []sqlwrite.Check {
 		case oidMoney:
 			return []sqlwrite.Check{noNUL, c.money.keeps}
 		}
+		if c.element == oidMoney {
+			return []sqlwrite.Check{noNUL, c.money.keepsElements}
+		}
 		if timeTypes.MatchString(c.plain) {
 			return []sqlwrite.Check{noNUL, steadyTime}
 		}
@@ -241,7 +246,7 @@ func checksOf(c goalColumn) []sqlwrite.Check {
 // fineOf returns what says of a vector that its column's checks would refuse nothing:
 // most texts hold no character 0 at all.
 func fineOf(c goalColumn) func(*plugins.Vector) bool {
-	if c.oid == oidUUID || c.oid == oidName || c.oid == oidMoney || timeTypes.MatchString(c.plain) || c.Kind != plugins.KindString && c.Kind != plugins.KindJSON {
+	if c.oid == oidUUID || c.oid == oidName || c.element == oidMoney || timeTypes.MatchString(c.plain) || c.Kind != plugins.KindString && c.Kind != plugins.KindJSON {
 		return nil
 	}
 	return func(v *plugins.Vector) bool { return bytes.IndexByte(v.Data, 0) < 0 }

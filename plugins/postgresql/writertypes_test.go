@@ -82,6 +82,7 @@ func TestTextsThatTheServerWouldChange(t *testing.T) {
 	runs := 0
 	for typ, texts := range map[string]struct{ kept, refused []string }{
 		"real[]":        {[]string{"{0.1,0.12345679,1.6777216e+07,NULL}"}, []string{"{0.12345678901234}", "{16777217}"}},
+		"money[]":       {[]string{`{1.5,NULL,"$1,234.56"}`, "{}"}, []string{"{1,1.005}", `{"1,5"}`}},
 		"date[]":        {[]string{"{2024-01-02}", `{"2024-01-02 00:00:00"}`}, []string{`{"2024-01-02 10:00:00"}`, "{today}"}},
 		"daterange":     {[]string{"[2024-01-02,2024-01-05)", `["2024-01-02 00:00:00","2024-01-05 00:00:00")`}, []string{`["2024-01-02 10:00:00","2024-01-05 00:00:00")`}},
 		"name[]":        {[]string{"{a," + strings.Repeat("b", 63) + "}"}, []string{"{" + strings.Repeat("b", 64) + "}"}},
