@@ -39,6 +39,10 @@ func TestFilesAsTheyAreSaved(t *testing.T) {
 		{"CR", "id,name\r1,\"Anna\rB\"\r2,Bob\r", all, result{Rows: []string{"1|Anna\rB", "2|Bob"}}},
 		{"CR, LF inside quotes", "id,name\r1,\"Anna\nB\"\r2,Bob", all, result{Rows: []string{"1|Anna\nB", "2|Bob"}}},
 		{"CR in a file of LF is text", "id,name\n1,An\rna\n", all, result{Rows: []string{"1|An\rna"}}},
+		{"CR, and LF at the end", "id,name\r1,a\r2,b\n", all, result{Rows: []string{"1|a", "2|b"}}},
+		{"mixed line ends", "1,a\n2,b\r3,c\r\n", `{"path":["DIR/f"],"column":["a","b"]}`, result{Rows: []string{"1|a", "2|b", "3|c"}}},
+		{"CR CR LF of Python on Windows", "id,name\r\r\n1,a\r\r\n", all, result{Rows: []string{"1|a"}}},
+		{"CR in the middle column is text", "a,b,c\n1,x\ry,2\n", all, result{Rows: []string{"1|x\ry|2"}}},
 		{"mark before the job's encoding", "\ufeffid\nZoë\n", `{"path":["DIR/f"],"header":true,"encoding":"GBK"}`, result{Rows: []string{"Zoë"}}},
 		{"Windows-1252", "id\nZo\xeb \x80\n", `{"path":["DIR/f"],"header":true,"encoding":"cp1252"}`, result{Rows: []string{"Zoë €"}}},
 		{"quoted empty fields", "id,day,note\n\"\",\"\",\"\"\n\" \",,\n", typed, result{Rows: []string{`\N|\N|`, `\N|\N|\N`}}},
@@ -62,7 +66,7 @@ func TestFilesAsTheyAreSaved(t *testing.T) {
 // nullFormat too.
 func TestFieldsOfDataX(t *testing.T) {
 	c := NewConfig(false)
-	c.Path = []string{write(t, map[string]string{"a": "1, \"a, b\" ,x \n2 , \\N,\"\\N\"\n3,\" c \",\"\"\n"})}
+	c.Path = []string{write(t, map[string]string{"a": "1, \"a, b\" ,x \n2 , \\N,\"\\N\"\r3,\" c \",\"\"\n"})}
 	if found := c.Validate(); len(found) > 0 {
 		t.Fatal(found)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -51,6 +52,9 @@ func NewOpenCSV(columns []plugins.Column, o CSVOptions) (RowFormat, error) {
 func (f *openCSV) Split(line []byte) ([][]byte, *plugins.RowError) {
 	f.fields, f.text = f.fields[:0], slices.Grow(f.text[:0], len(line))
 	for start := 0; start <= len(line) && len(line) > 0; {
+		if len(f.fields) == textfile.MaxFields {
+			return nil, &plugins.RowError{Code: plugins.RowFormat, Cause: textfile.TooManyFields}
+		}
 		field, end, isClosed := f.field(line, start)
 		if !isClosed {
 			return nil, &plugins.RowError{Code: plugins.RowFormat, Cause: fmt.Sprintf("the quote in field %d is not closed on its line", len(f.fields)+1)}

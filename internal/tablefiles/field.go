@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/hivetype"
@@ -140,8 +139,7 @@ func (r *Reader) width(ctx context.Context) (int, error) {
 		errors.New("no file has a line"))
 }
 
-// widthOf returns the number of fields of the first line that is not broken, 0 if there
-// is none.
+// widthOf returns the number of fields that the lines of a file have, 0 if it has none.
 func (r *Reader) widthOf(ctx context.Context, f filesource.File) (width int, err error) {
 	d, file, err := r.openRows(ctx, f)
 	if err != nil {
@@ -152,19 +150,14 @@ func (r *Reader) widthOf(ctx context.Context, f filesource.File) (width int, err
 	if err := l.bindRows(); err != nil {
 		return 0, err
 	}
-	for {
-		row, err := d.Next()
-		var broken *textfile.LineError
-		switch {
-		case errors.As(err, &broken): // a dirty row like any other
-			continue
-		case err == io.EOF:
-			return 0, nil
-		case err != nil:
-			return 0, err
+	first, usual, err := textfile.Widths(d.Next, func(row textfile.Row) int {
+		if fields, broken := l.fieldsOf(row); broken == nil {
+			return len(fields)
 		}
-		if fields, broken := l.fieldsOf(row); broken == nil && len(fields) > 0 {
-			return len(fields), nil
-		}
+		return 0
+	})
+	if l.shortIsNull {
+		return max(first, usual), err
 	}
+	return usual, err
 }

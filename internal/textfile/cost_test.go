@@ -106,6 +106,41 @@ func TestMemoryOfALongRow(t *testing.T) {
 	}
 }
 
+// Each line closes the quote of the line before and opens another one. To follow all of them to the
+// end of the file would take ten billion steps.
+func TestQuotesThatNeverClose(t *testing.T) {
+	const lines = 150_000
+	for _, last := range []string{"1,2\n", "\"x\ny\",2\n"} {
+		d := NewDecoder(strings.NewReader(strings.Repeat("a\",\"b\n", lines)+last), CSV(), 0, 1<<20)
+		for i := range lines {
+			var broken *LineError
+			if _, err := d.Next(); !errors.As(err, &broken) {
+				t.Fatalf("line %d: %v", i, err)
+			}
+		}
+		if row, err := d.Next(); err != nil || string(row.Raw)+"\n" != last {
+			t.Errorf("last row: %q, %v; want %q", row.Raw, err, last)
+		}
+	}
+}
+
+func TestRowOfTooManyFields(t *testing.T) {
+	commas := strings.Repeat(",", MaxFields)
+	plain := Format{Delimiter: ",", LineQuote: '"'}
+	for _, f := range []Format{plain, CSV()} {
+		d := NewDecoder(strings.NewReader(commas+"\n\"a\""+commas+"\n\""+commas+"\"\n"), f, 0, 4*MaxFields)
+		for range 2 {
+			var broken *LineError
+			if _, err := d.Next(); !errors.As(err, &broken) || !strings.Contains(broken.Cause, strconv.Itoa(MaxFields)) {
+				t.Errorf("a row of too many fields: %v", err)
+			}
+		}
+		if row, err := d.Next(); err != nil || len(row.Fields) != 1 {
+			t.Errorf("delimiters in quotes: %d fields, %v", len(row.Fields), err)
+		}
+	}
+}
+
 // repeated is one byte without end.
 type repeated byte
 

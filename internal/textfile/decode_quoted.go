@@ -2,7 +2,9 @@ package textfile
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -30,11 +32,15 @@ func (d *Decoder) nextQuoted() (Row, error) {
 			return Row{}, err
 		}
 		if !d.isSpecial(d.start + len(line)) {
-			row := Row{Raw: line, Fields: d.split(line)}
+			row, err := d.rowOf(line, false)
 			d.start = next
-			return row, nil
+			return row, err
 		}
-		end, problem := d.splitQuoted()
+		lineEnd := math.MaxInt
+		if d.base+int64(next) <= d.brokenUntil {
+			lineEnd = d.start + len(line)
+		}
+		end, problem := d.splitQuoted(lineEnd)
 		within := d.limit + len("\r\n")
 		switch {
 		case problem == "" && end >= 0 && end-d.start <= within:
@@ -50,6 +56,10 @@ func (d *Decoder) nextQuoted() (Row, error) {
 		default:
 			if problem == "" {
 				problem = fmt.Sprintf("a quote is not closed within %d bytes", d.limit)
+				end = min(d.end, d.start+within)
+			}
+			if until := d.base + int64(end); until > d.brokenUntil {
+				d.brokenUntil, d.brokenBy = until, problem
 			}
 			e := &LineError{Code: plugins.RowFormat, Cause: problem, Raw: append([]byte(nil), line...), Offset: d.Offset()}
 			d.start = next
@@ -70,7 +80,8 @@ func (d *Decoder) isSpecial(end int) bool {
 }
 
 // findRowEnd decides whether a CR alone ends a row. It does in files without any LF
-// outside quotes, as old spreadsheets save them; elsewhere it is part of a value.
+// outside quotes, as old spreadsheets save them, and in files with mixed line ends. Elsewhere
+// it is part of a value.
 func (d *Decoder) findRowEnd() error {
 	most := d.limit + len("\r\n")
 	for size := min(bufferBytes, most); ; size = min(2*size, most) {
@@ -83,10 +94,39 @@ func (d *Decoder) findRowEnd() error {
 		all := d.eof && len(head) == d.end-d.start
 		feed, back := lineEndsOutside(head, d.format.Quote, all)
 		if feed || back || all || size == most {
-			d.cr, d.crKnown = back && !feed, true
+			d.cr, d.crKnown = back && !feed || d.hasMixedLineEnds(head), true
 			return nil
 		}
 	}
+}
+
+// hasMixedLineEnds says that head has a CR without LF outside quotes, and that all its rows have the
+// same number of fields if that CR ends a row. One field proves nothing.
+func (d *Decoder) hasMixedLineEnds(head []byte) bool {
+	head = head[:bytes.LastIndexByte(head, '\n')+1]
+	if d.format.Backslash != 0 || bytes.Count(head, []byte("\r")) == bytes.Count(head, []byte("\r\n")) {
+		return false
+	}
+	var inside, found bool
+	var start, delimiters, perRow int
+	for i, b := range head {
+		switch {
+		case b == d.format.Quote:
+			inside = !inside
+		case inside:
+		case b == '\r' || b == '\n':
+			if i > start {
+				if perRow = cmp.Or(perRow, delimiters); delimiters == 0 || delimiters != perRow {
+					return false
+				}
+			}
+			found = found || b == '\r' && head[i+1] != '\n'
+			start, delimiters = i+1, 0
+		case bytes.HasPrefix(head[i:], []byte(d.format.Delimiter)):
+			delimiters++
+		}
+	}
+	return found && perRow > 0
 }
 
 // lineEndsOutside says whether LF, and CR without LF, stand outside the quotes of p;
@@ -135,10 +175,14 @@ const notClosed = -1 // the row continues after the buffer
 // splitQuoted cuts the row at start into fields and returns where the next one begins;
 // notClosed if the buffer ends before the row does. problem says what is wrong with it.
 // It looks at each byte a fixed number of times, however many fields there are.
-func (d *Decoder) splitQuoted() (end int, problem string) {
+// With a problem, end is its place. A quote that is open at lineEnd has the problem brokenBy.
+func (d *Decoder) splitQuoted(lineEnd int) (end int, problem string) {
 	d.fields = d.fields[:0]
 	d.scratch = d.scratch[:0]
 	for at := d.start; ; {
+		if len(d.fields) == MaxFields {
+			return at, TooManyFields
+		}
 		var field []byte
 		quoted := at
 		if d.format.Loose {
@@ -147,6 +191,9 @@ func (d *Decoder) splitQuoted() (end int, problem string) {
 		if quoted < d.end && d.buf[quoted] == d.format.Quote && d.format.Quote != 0 {
 			if field, end = d.quotedField(quoted + 1); end >= 0 && d.format.Loose {
 				end = d.skipSpaces(end)
+			}
+			if quoted < lineEnd && end > lineEnd {
+				return lineEnd, d.brokenBy
 			}
 			if d.format.Loose && field != nil && string(field) == d.format.Null {
 				field = nil
@@ -171,7 +218,7 @@ func (d *Decoder) splitQuoted() (end int, problem string) {
 		case !d.eof && len(rest) < len(d.format.Delimiter):
 			return notClosed, ""
 		default:
-			return 0, "something other than a delimiter follows a closing quote"
+			return end, "something other than a delimiter follows a closing quote"
 		}
 	}
 }

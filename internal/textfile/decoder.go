@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -56,6 +57,11 @@ type Decoder struct {
 	eof  bool
 	// cr says that a CR alone ends a row; crKnown that this has been decided.
 	cr, crKnown bool
+	// A row was inside quotes at every line end before the offset brokenUntil, and failed there
+	// with brokenBy. So would any other row that is inside quotes at one of them. To follow each of
+	// them would take quadratic time.
+	brokenUntil int64
+	brokenBy    string
 
 	// They find LF, CR, the quote and the backslash in buf[:end].
 	feed, back, quote, escape finder
@@ -71,13 +77,20 @@ const (
 	keepRaw     = 4 << 10
 )
 
+// MaxFields limits the fields of a row, because even an empty one takes 24 bytes. TooManyFields is the
+// cause for which a longer row is dirty.
+const (
+	MaxFields     = 1 << 20
+	TooManyFields = "the row has more than 1048576 fields"
+)
+
 // NewDecoder returns a Decoder of r, which stands at the given offset of its
 // stream; offsets are counted from there. A row longer than limitBytes is a
 // LineError. The format must be valid.
 func NewDecoder(r io.Reader, format Format, offset int64, limitBytes int) *Decoder {
-	plain := format.Quote == 0 && format.Backslash == 0
+	cr := format.Quote == 0 && format.Backslash == 0 || format.Loose // as in Hive and DataX
 	return &Decoder{r: r, format: format, limit: limitBytes, base: offset, buf: make([]byte, min(bufferBytes, limitBytes+2)),
-		cr: plain, crKnown: plain, feed: finder{b: '\n'}, back: finder{b: '\r'}, quote: finder{b: format.Quote},
+		cr: cr, crKnown: cr, feed: finder{b: '\n'}, back: finder{b: '\r'}, quote: finder{b: format.Quote},
 		escape: finder{b: format.Backslash}}
 }
 
@@ -95,17 +108,34 @@ func (d *Decoder) Next() (Row, error) {
 	if err != nil {
 		return Row{}, err
 	}
-	row := Row{Raw: line}
-	if d.format.LineQuote != 0 && bytes.IndexByte(line, d.format.LineQuote) >= 0 {
-		row.Fields = d.splitLine(line)
-	} else {
-		row.Fields = d.split(line)
-	}
+	row, err := d.rowOf(line, d.format.LineQuote != 0 && bytes.IndexByte(line, d.format.LineQuote) >= 0)
 	d.start = next
-	return row, nil
+	return row, err
 }
 
-// splitLine cuts a line with quotes into fields.
+// rowOf cuts a line into fields. Quotes that do not enclose fields are ordinary characters.
+func (d *Decoder) rowOf(line []byte, hasQuotes bool) (Row, error) {
+	if hasQuotes {
+		if fields := d.splitLine(line); fields != nil {
+			return Row{Raw: line, Fields: fields}, nil
+		}
+	}
+	if len(line) >= MaxFields && d.delimiters(line) >= MaxFields {
+		return Row{}, &LineError{Code: plugins.RowFormat, Cause: TooManyFields, Raw: bytes.Clone(line[:keepRaw]), Offset: d.Offset()}
+	}
+	return Row{Raw: line, Fields: d.split(line)}, nil
+}
+
+// delimiters counts those of a line that do not follow the escape character.
+func (d *Decoder) delimiters(line []byte) int {
+	n := bytes.Count(line, []byte(d.format.Delimiter))
+	if d.format.Escape != 0 {
+		n -= bytes.Count(line, []byte{d.format.Escape, d.format.Delimiter[0]})
+	}
+	return n
+}
+
+// splitLine cuts a line with quotes into fields; nil if it is broken.
 func (d *Decoder) splitLine(line []byte) [][]byte {
 	one := &d.oneLine
 	if *one == nil {
@@ -114,8 +144,8 @@ func (d *Decoder) splitLine(line []byte) [][]byte {
 		*one = NewDecoder(nil, format, 0, d.limit)
 	}
 	(*one).reset(line)
-	if end, problem := (*one).splitQuoted(); end < 0 || problem != "" {
-		return d.split(line)
+	if end, problem := (*one).splitQuoted(math.MaxInt); end < 0 || problem != "" {
+		return nil
 	}
 	return (*one).fields
 }

@@ -14,6 +14,8 @@ import (
 // headBytes is how much of a file is looked at to tell what it holds.
 const headBytes = 4 << 10
 
+const gzipMagic = "\x1f\x8b\x08"
+
 // signature tells a kind of file by its first bytes. The ones that a text could
 // begin with too need a second sign.
 type signature struct {
@@ -39,6 +41,7 @@ var signatures = []signature{
 	{"Obj\x01", hasEntry("avro."), "an Avro file", `set "fileType" to "avro"`},
 	{"SEQ", hasVersion, "a Hadoop SequenceFile", `read it with the hdfs plugin and "fileType": "sequence"`},
 	{"RCF", hasVersion, "an RCFile", convert},
+	{gzipMagic, nil, "compressed with gzip", unpack},
 	{zstdMagic, nil, "compressed with zstd", unpack},
 	{"\xfd7zXZ\x00", nil, "compressed with xz", unpack},
 	{"7z\xbc\xaf\x27\x1c", nil, "a 7z archive", unpack},
@@ -47,7 +50,7 @@ var signatures = []signature{
 	{"\x89LZO\x00", nil, "compressed with lzop", unpack},
 	{snappyFrameMagic, nil, "compressed with snappy", unpack},
 	{"%PDF-1", nil, "a PDF document", "export the table as CSV"},
-	{"SQLite format 3\x00", nil, "an SQLite database", "export the table as CSV"},
+	{"SQLite format 3\x00", nil, "an SQLite database", "read it with the sqlite plugin"},
 }
 
 func hasNUL(head []byte) bool { return bytes.IndexByte(head, 0) >= 0 }
@@ -55,7 +58,7 @@ func hasNUL(head []byte) bool { return bytes.IndexByte(head, 0) >= 0 }
 // hasVersion says that the magic of three letters is followed by a version, and that
 // by the name of a class.
 func hasVersion(head []byte) bool {
-	return len(head) > 3 && head[3] < ' ' && (bytes.Contains(head, []byte("org.apache.")) || hasNUL(head))
+	return len(head) > 3 && head[3] < '\t' && (bytes.Contains(head, []byte("org.apache.")) || hasNUL(head))
 }
 
 func hasEntry(name string) func([]byte) bool {
@@ -73,7 +76,7 @@ func refuseForeign(file string, head []byte) error {
 		}
 	}
 	const tarMagic = 257
-	if len(head) > tarMagic+5 && string(head[tarMagic:tarMagic+5]) == "ustar" {
+	if len(head) > tarMagic+5 && string(head[tarMagic:tarMagic+5]) == "ustar" && hasNUL(head[:tarMagic]) {
 		name, hint = "a tar archive", unpack
 	}
 	if name == "" {
@@ -86,7 +89,7 @@ func refuseForeign(file string, head []byte) error {
 // codecOfContent returns the compression that a file begins with.
 func codecOfContent(head []byte) Codec {
 	switch {
-	case bytes.HasPrefix(head, []byte("\x1f\x8b\x08")):
+	case bytes.HasPrefix(head, []byte(gzipMagic)):
 		return Gzip
 	case len(head) >= 10 && bytes.HasPrefix(head, []byte("BZh")) && (string(head[4:10]) == "1AY&SY" || string(head[4:10]) == "\x17rE8P\x90"):
 		return Bzip2
@@ -125,7 +128,42 @@ func charsetOfContent(head []byte, said Charset) (found Charset, mark int64) {
 	if wide, ok := unmarkedUTF16(head, said); ok {
 		return wide, 0
 	}
+	if (said.IsUTF8() || said.open) && said.width() <= 2 && hasNUL(head) && looksBinary(head) {
+		switch little, big := hasLines(head, binary.LittleEndian), hasLines(head, binary.BigEndian); {
+		case little && !big:
+			return utf16LE, 0
+		case big && !little:
+			return utf16BE, 0
+		}
+	}
 	return said, 0
+}
+
+// looksBinary says that a tenth of head is invalid UTF-8, or control characters that are neither
+// delimiters nor line ends. UTF-16 of other scripts than Latin looks so.
+func looksBinary(head []byte) bool {
+	n := 0
+	for _, r := range string(head) {
+		if r == utf8.RuneError || r < ' ' && !strings.ContainsRune("\x00\x01\t\r\n", r) {
+			n++
+		}
+	}
+	return n*10 >= len(head)
+}
+
+// hasLines says that head is valid UTF-16 with line ends in a byte order, however little of it is ASCII.
+func hasLines(head []byte, order binary.ByteOrder) bool {
+	found := false
+	for i := 0; i+1 < len(head); i += 2 {
+		switch order.Uint16(head[i:]) {
+		case '\r', '\n':
+			found = true
+		case 0, '\r' << 8, '\n' << 8:
+			return false
+		}
+	}
+	// Some letters contain the byte of LF. In 8-bit text with a stray zero there are many more of them.
+	return found && validUTF16(head, order) && asciiUnits(head, order) >= max(2, bytes.Count(head, []byte("\n"))/2)
 }
 
 // unmarkedUTF16 says whether head is UTF-16 without a byte order mark, and in which

@@ -96,6 +96,9 @@ func readText(t testing.TB, file string, o Options) string {
 // A file is read as what it shows to be, whatever the job says.
 func TestOpenReadsWhatTheFileShows(t *testing.T) {
 	const table = "id,name\r\n1,Zoë\r\n2,中文\r\n"
+	const russian, thai = "Иванов,Петербург\nСидоров,Новосибирск\n", "สมชาย,กรุงเทพมหานคร\r"
+	addresses := strings.Repeat("北京市朝阳区建国门外大街一号国贸大厦写字楼三座,上海市浦东新区陆家嘴环路一千号恒生银行大厦十层\n", 3)
+	mustard := strings.Repeat(",", 256) + "mustard\n"
 	chinese := strings.Repeat("1,中文数据一二三,没有多少字母\n", 9)
 	for _, tt := range []struct{ name, file, said, want string }{
 		{"plain", table, "", table},
@@ -110,6 +113,12 @@ func TestOpenReadsWhatTheFileShows(t *testing.T) {
 		{"UTF-16 of the other order", in(t, "UTF-16LE", table), "UTF-16", table},
 		{"UTF-16 of Chinese", in(t, "UTF-16LE", chinese), "", chinese},
 		{"UTF-16 of Chinese, big", in(t, "UTF-16BE", chinese), "", chinese},
+		{"UTF-16 of Russian", in(t, "UTF-16LE", russian), "", russian},
+		{"UTF-16 of Russian, big", in(t, "UTF-16BE", russian), "", russian},
+		{"UTF-16 of Thai", in(t, "UTF-16LE", thai), "", thai},
+		{"UTF-16 of long Chinese fields", in(t, "UTF-16LE", addresses), "", addresses},
+		{"the letters of tar at their place", mustard, "", mustard},
+		{"a column named SEQ", "SEQ\tCLASS\n1\torg.apache.X\n", "", "SEQ\tCLASS\n1\torg.apache.X\n"},
 		{"UTF-32", in(t, "UTF-32BE", table), "UTF-32", table},
 		{"a stray zero is text", "a,\x00\nb,c\n", "", "a,\x00\nb,c\n"},
 		{"zeros in Latin-1", strings.Repeat("caf\xe9,\x00\n", 50), "ISO-8859-1", strings.Repeat("café,\x00\n", 50)},
@@ -162,6 +171,12 @@ func TestOpenRefusesWhatIsNotText(t *testing.T) {
 				t.Errorf("%.20q: %v; want a fatal error with %q", file, err, want)
 			}
 		}
+	}
+}
+
+func TestOpenRefusesGzipInGzip(t *testing.T) {
+	if _, err := Open(strings.NewReader(gzipped(t, gzipped(t, "a\n"))), Options{}); err == nil || !strings.Contains(err.Error(), "gzip") {
+		t.Errorf("Open: %v", err)
 	}
 }
 

@@ -34,10 +34,8 @@ func (s *SequenceRows) Next() (Row, error) {
 	if err != nil {
 		return Row{}, err
 	}
-	if quote := s.fields.format.LineQuote; quote != 0 && bytes.IndexByte(value, quote) >= 0 && !bytes.ContainsAny(value, "\r\n") {
-		return Row{Raw: value, Fields: s.fields.splitLine(value)}, nil
-	}
-	return Row{Raw: value, Fields: s.fields.split(value)}, nil
+	quote := s.fields.format.LineQuote
+	return s.fields.rowOf(value, quote != 0 && bytes.IndexByte(value, quote) >= 0 && !bytes.ContainsAny(value, "\r\n"))
 }
 
 // sequenceDecoder is a BatchDecoder that takes its rows from SequenceFiles.

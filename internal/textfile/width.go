@@ -1,0 +1,45 @@
+package textfile
+
+import (
+	"errors"
+	"io"
+)
+
+// Widths looks at no more rows and bytes than these.
+const (
+	widthRows  = 20
+	widthBytes = 64 << 10
+)
+
+// Widths returns the number of fields of the first row, and the number that most of the first rows
+// have: the first one may be a title, or cut off. Both are 0 without rows. next returns the rows, and
+// count their numbers of fields, 0 for a broken one.
+func Widths(next func() (Row, error), count func(Row) int) (first, usual int, err error) {
+	seen := map[int]int{}
+	for rows, size := 0, 0; rows < widthRows && size < widthBytes; {
+		row, err := next()
+		var broken *LineError
+		switch {
+		case errors.As(err, &broken):
+			continue
+		case err == io.EOF:
+			return first, usual, nil
+		case err != nil:
+			return 0, 0, err
+		}
+		n := count(row)
+		if n == 0 {
+			continue
+		}
+		if rows, size = rows+1, size+len(row.Raw); first == 0 {
+			first, usual = n, n
+		}
+		if len(row.Raw) > 0 {
+			seen[n]++
+		}
+		if seen[n] > seen[usual] {
+			usual = n
+		}
+	}
+	return first, usual, nil
+}
