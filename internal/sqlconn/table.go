@@ -65,7 +65,7 @@ func (s System) ParseTables(text, schema string) ([]Table, error) {
 
 // patterns finds what only a regular expression has: something that is repeated, or a
 // class of characters.
-var patterns = regexp.MustCompile(`[\])][+*?{]|\.[+*]|\\[dw]`)
+var patterns = regexp.MustCompile(`[\])][+*?{]|\.[+*]|\\[dw]|\(\w+(\|\w+)+\)`)
 
 // Matches says whether the name of a table is one of a pattern's.
 func (t Table) Matches(name string) bool {
