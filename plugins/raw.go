@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"bytes"
 	"encoding/json"
 	"strings"
 )
@@ -38,11 +39,13 @@ func rawText(v *Vector, i, scale int) []byte {
 }
 
 func appendJSONText(dst []byte, s string) []byte {
-	text, err := json.Marshal(s)
-	if err != nil { // cannot be: a string always has a JSON form
+	text := bytes.NewBuffer(dst)
+	encoder := json.NewEncoder(text)
+	encoder.SetEscapeHTML(false)              // people read it
+	if err := encoder.Encode(s); err != nil { // cannot be: a string always has a JSON form
 		return append(dst, `""`...)
 	}
-	return append(dst, text...)
+	return bytes.TrimSuffix(text.Bytes(), []byte("\n"))
 }
 
 // CutRaw shortens a text to MaxRawValueBytes and says so.

@@ -77,6 +77,15 @@ type checkResult struct {
 	Hint     string           `json:"hint,omitempty"`
 }
 
+// shownText indents further lines of a problem, so that a name with a line end cannot look like another
+// result. Notes contain statements to copy.
+func (l checkResult) shownText() string {
+	if l.Severity == plugins.Note {
+		return l.Text
+	}
+	return strings.ReplaceAll(l.Text, "\n", "\n      ")
+}
+
 // jobCheck collects what `check` finds.
 type jobCheck struct {
 	env         *env
@@ -253,7 +262,7 @@ func (c *jobCheck) show(exit int) error {
 		if l.Code != "" {
 			code = l.Code + " "
 		}
-		fmt.Fprintf(&b, "%-4s  %-8s %s%s\n", l.Grade, l.Subject, code, l.Text)
+		fmt.Fprintf(&b, "%-4s  %-8s %s%s\n", l.Grade, l.Subject, code, l.shownText())
 		if l.Hint != "" {
 			fmt.Fprintf(&b, "%-15s = %s\n", "", l.Hint)
 		}
@@ -531,7 +540,7 @@ func (l checkResult) problem() string {
 	if l.Code != "" {
 		word += "[" + l.Code + "]"
 	}
-	text := fmt.Sprintf("%s: %s: %s\n", word, l.Subject, l.Text)
+	text := fmt.Sprintf("%s: %s: %s\n", word, l.Subject, l.shownText())
 	if l.Hint != "" {
 		text += "   = help: " + l.Hint + "\n"
 	}

@@ -113,7 +113,7 @@ func writeSummary(w io.Writer, r *job.Result) error {
 			fmt.Fprintf(&b, "           ... and %d more\n", len(r.Outputs)-maxOutputs)
 			break
 		}
-		fmt.Fprintf(&b, "output     %s\n", output)
+		fmt.Fprintf(&b, "output     %s\n", escapeLineFeeds(output))
 	}
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("print summary: %w", err)
@@ -156,7 +156,7 @@ func writeAdjusted(b *strings.Builder, r *job.Result) {
 			fmt.Fprintf(b, "           ... and %d more changes (-o json names them)\n", len(r.Adjusted)-i)
 			break
 		}
-		fmt.Fprintf(b, "adjusted   %s: %s\n", number(int(a.Values), "value"), a)
+		fmt.Fprintf(b, "adjusted   %s: %s\n", number(int(a.Values), "value"), escapeLineFeeds(a.String()))
 	}
 }
 
@@ -175,7 +175,7 @@ func writeDirty(b *strings.Builder, r *job.Result) {
 		return cmp.Or(cmp.Compare(r.DirtyReasons[b], r.DirtyReasons[a]), cmp.Compare(a, b))
 	})
 	for _, code := range codes {
-		fmt.Fprintf(b, "dirty      %s: %s\n", number(int(r.DirtyReasons[code]), "row"), r.DirtyExamples[code])
+		fmt.Fprintf(b, "dirty      %s: %s\n", number(int(r.DirtyReasons[code]), "row"), escapeLineFeeds(r.DirtyExamples[code]))
 		if advice := dirtyAdvice(code); advice != "" {
 			fmt.Fprintf(b, "           = %s\n", advice)
 		}

@@ -128,6 +128,9 @@ func oneLine(text string) string {
 	return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)
 }
 
+// escapeLineFeeds keeps a name or a value from looking like a further line of a report.
+func escapeLineFeeds(text string) string { return strings.ReplaceAll(text, "\n", `\n`) }
+
 // shorten makes a text fit into a column.
 func shorten(text string, most int) string {
 	if runes := []rune(text); len(runes) > most {

@@ -1,0 +1,135 @@
+package main
+
+import (
+	"cmp"
+	"database/sql"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/internal/errcode"
+)
+
+// localJobs runs jobs of one name on an SQLite database and files in one folder.
+type localJobs struct {
+	t   *testing.T
+	dir string
+}
+
+// newLocalJobs makes the tables a with two rows and b with three.
+func newLocalJobs(t *testing.T) localJobs {
+	l := localJobs{t, t.TempDir()}
+	l.exec("CREATE TABLE a (id INTEGER PRIMARY KEY, day INT); INSERT INTO a VALUES (1, 5), (2, 5);" +
+		"CREATE TABLE b (id INTEGER PRIMARY KEY, day INT); INSERT INTO b VALUES (7, 5), (8, 5), (9, 5)")
+	return l
+}
+
+func (l localJobs) exec(statements string) {
+	l.t.Helper()
+	db, err := sql.Open("sqlite", filepath.Join(l.dir, "db"))
+	if err != nil {
+		l.t.Fatal(err)
+	}
+	defer db.Close()
+	if _, err := db.Exec(statements); err != nil {
+		l.t.Fatal(err)
+	}
+}
+
+func (l localJobs) run(reader, writer string) ran {
+	l.t.Helper()
+	file := jobFile(l.t, `{"weft": 1, "name": "local", "job": {"setting": {"errorLimit": {"record": 9}},
+		"content": [{"reader": `+reader+`, "writer": `+writer+`}]}}`)
+	return weft(l.t, nil, "run", file, "--state-dir", filepath.Join(l.dir, "state"), "-p", "dir="+l.dir)
+}
+
+func side(plugin, settings string) string {
+	return `{"name": "` + plugin + `", "parameter": {` + settings + `}}`
+}
+
+func sqliteSide(settings string) string {
+	return side("sqlite", `"url": "sqlite:${dir}/db", `+settings)
+}
+
+func TestPositionOfAChangedJob(t *testing.T) {
+	const refused = errcode.ExitUsage
+	for name, tt := range map[string]struct {
+		first, second, partition string
+		code                     int
+		text                     string
+	}{
+		"next hour":                   {`"table": "a"`, `"table": "a"`, "env=test/hour=2", 0, " 0 read"},
+		"another environment":         {`"table": "a"`, `"table": "a"`, "env=prod/hour=1", refused, "positionName"},
+		"another session":             {`"table": "a"`, `"table": "a", "session": ["ATTACH ':memory:' AS x"]`, "", refused, "positionName"},
+		"more tables on the next day": {`"table": "a", "where": "day >= 1"`, `"table": ["a", "b"], "where": "day >= 2"`, "", 0, " 3 read"},
+		"more tables and more days":   {`"table": "a", "where": "day >= 2"`, `"table": ["a", "b"], "where": "day >= 1"`, "", refused, "positionName"},
+		"more tables under one name":  {`"table": "a", "positionName": "p"`, `"table": ["a", "b"], "positionName": "p"`, "", 0, " 3 read"},
+		"more tables, another name":   {`"table": "a", "positionName": "p"`, `"table": ["a", "b"], "positionName": "q"`, "", 0, " 5 read"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLocalJobs(t)
+			run := func(settings, partition string) ran {
+				return l.run(sqliteSide(`"increColumn": "id", `+settings), side("hdfs", `"path": "file://${dir}/`+cmp.Or(partition, "env=test/hour=1")+`"`))
+			}
+			run(tt.first, "").want(t, 0, " 2 read")
+			run(tt.second, tt.partition).want(t, tt.code, tt.text)
+		})
+	}
+}
+
+// increColumn is a column of the result. The first table of the query may have another one of that name.
+func TestIncrementOfAQueryWithoutNewRows(t *testing.T) {
+	for query, noticesRestart := range map[string]bool{"SELECT day AS id FROM a WHERE day > 0": true, "SELECT b.id FROM a, b WHERE a.id = 1": false} {
+		l := newLocalJobs(t)
+		reader := sqliteSide(`"increColumn": "id", "customSql": "` + query + `"`)
+		l.run(reader, side("null", "")).want(t, 0)
+		l.run(reader, side("null", "")).want(t, 0, " 0 read")
+		if noticesRestart {
+			l.exec("UPDATE a SET day = 1")
+			l.run(reader, side("null", "")).want(t, errcode.ExitUsage, "counts from a lower number")
+		}
+	}
+}
+
+func TestBadSourceIsRefusedBeforePreSQL(t *testing.T) {
+	l := newLocalJobs(t)
+	l.exec("CREATE TABLE narrow (id INT)")
+	for i := range 600 {
+		write(t, filepath.Join(l.dir, fmt.Sprintf("f%03d.csv", i)), "1,1\n")
+	}
+	write(t, filepath.Join(l.dir, "f100.zip"), "PK\x03\x04")
+	write(t, filepath.Join(l.dir, "f202.csv"), "PK\x03\x04")
+	for reader, cause := range map[string]string{
+		sqliteSide(`"table": ["a", "narrow"]`):                         "narrow",
+		side("csv", `"column": ["id", "day"], "path": ["${dir}/f*"]`):  "f100.zip",
+		side("csv", `"column": ["id", "day"], "path": ["${dir}/f2*"]`): "f202.csv",
+	} {
+		l.run(reader, sqliteSide(`"table": "b", "preSql": "DELETE FROM b"`)).want(t, errcode.ExitUsage, cause)
+		l.run(sqliteSide(`"table": "b"`), side("null", "")).want(t, 0, " 3 read")
+	}
+}
+
+func TestTablePatternWithAlternatives(t *testing.T) {
+	newLocalJobs(t).run(sqliteSide(`"table": "(a|b)"`), side("null", "")).want(t, 0, " 5 read")
+}
+
+func TestYearsInNestedValues(t *testing.T) {
+	l := newLocalJobs(t)
+	write(t, filepath.Join(l.dir, "in"), `{"k":["0000-12-31"]}`+"\n"+`{"k":["+10000-01-01"]}`+"\n"+`{"k":["0001-01-01",null,"9999-12-31"]}`)
+	for _, format := range []string{`"fileType": "orc"`, `"fileType": "parquet"`, `"rowFormat": "json"`} {
+		l.run(side("hdfs", `"path": "file://${dir}/in", "column": ["v"]`),
+			side("hdfs", format+`, "path": "file://${dir}/out", "column": [{"name": "v", "type": "map<string,array<date>>"}]`),
+		).want(t, 0, "1 written, 2 dirty", "outside the years")
+	}
+}
+
+func TestSummaryShowsDataAsText(t *testing.T) {
+	l := newLocalJobs(t)
+	write(t, filepath.Join(l.dir, "in"), "\"firm\nFAILED\"\nAT&T<\x01\n")
+	r := l.run(side("csv", `"path": ["${dir}/in"], "header": true`), side("hdfs", `"path": "file://${dir}/out"`))
+	r.want(t, 0, `:"AT&T<\u0001"}`)
+	if strings.Contains(r.stdout, "\nFAILED") {
+		t.Errorf("the name of a column begins a line:\n%s", r.stdout)
+	}
+}
