@@ -187,7 +187,15 @@ func TestDataXQuotes(t *testing.T) {
 	}
 	r = w.reader("/t/in", func(c *ReaderConfig) { c.CSVReaderConfig = map[string]any{"useTextQualifier": false} })
 	r.setup.Dialect = plugins.DialectDataX
-	if got := w.readAll(r, 1); len(got) != 4 || got[0] != `1/"a/""b"""/x` {
+	// Now the first line has one field more than the others.
+	want = []string{`!format  1, "a, ""b""" , x `, `2/"\N"/{"k": 1}`, `3/"5 inch/x`, `4/"a" b/c`}
+	if diff := cmp.Diff(want, slices.Sorted(slices.Values(w.readAll(r, 1)))); diff != "" {
+		t.Errorf("without quotes (-want +got):\n%s", diff)
+	}
+	w.put("/t/one/f", "1, \"a, \"\"b\"\"\" , x \n")
+	r = w.reader("/t/one", func(c *ReaderConfig) { c.CSVReaderConfig = map[string]any{"useTextQualifier": false} })
+	r.setup.Dialect = plugins.DialectDataX
+	if got := w.readAll(r, 1); len(got) != 1 || got[0] != `1/"a/""b"""/x` {
 		t.Errorf("without quotes: %q", got)
 	}
 }
