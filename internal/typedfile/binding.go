@@ -24,15 +24,16 @@ func (s *Source) bind(fields []Field, columns []plugins.Column, path string, isS
 	b := &binding{fixed: make([]plugins.Vector, len(fields))}
 	var from []plugins.Column
 	var to []*Field
+	indexed := indexColumns(columns)
 	for i := range fields {
 		f := &fields[i]
 		at := -1
 		if f.Constant == nil && f.Part == "" {
-			switch at = s.place(f, columns); {
+			switch at = s.place(f, indexed); {
 			case at >= 0:
 			case !s.MissingIsNull:
 				return nil, missing(f, columns)
-			case nameless(columns) && f.Index < 0:
+			case indexed.isNameless && f.Index < 0:
 				return nil, fmt.Errorf("%w: give it an index", missing(f, columns))
 			}
 		}

@@ -66,6 +66,7 @@ func (s *Source) Fields(known []plugins.Column, isPlan bool) ([]Field, error) {
 		return fields, nil
 	}
 	fields := make([]Field, len(s.Columns))
+	indexed := indexColumns(known)
 	byPosition := true
 	for _, spec := range s.Columns {
 		byPosition = byPosition && spec.Index < 0 && spec.Name == ""
@@ -84,7 +85,7 @@ func (s *Source) Fields(known []plugins.Column, isPlan bool) ([]Field, error) {
 			continue
 		}
 		var err error
-		f.Column, err = s.typeOf(spec, &f, known)
+		f.Column, err = s.typeOf(spec, &f, indexed)
 		if err != nil {
 			return nil, fmt.Errorf("column %d: %w", i, err)
 		}
@@ -107,7 +108,7 @@ func (s *Source) PlannedDecoder(columns []plugins.Column) (fileformat.Decoder, e
 }
 
 // typeOf returns the type of a column: that of the job, or that of the file.
-func (s *Source) typeOf(spec textfile.ColumnSpec, f *Field, known []plugins.Column) (plugins.Column, error) {
+func (s *Source) typeOf(spec textfile.ColumnSpec, f *Field, known *fileColumns) (plugins.Column, error) {
 	text := spec.Type
 	if text == "" && (f.Constant != nil || f.Part != "") {
 		text = "string"
@@ -121,35 +122,48 @@ func (s *Source) typeOf(spec textfile.ColumnSpec, f *Field, known []plugins.Colu
 	}
 	at := s.place(f, known)
 	if at < 0 {
-		err := missing(f, known)
+		err := missing(f, known.list)
 		if s.MissingIsNull {
 			err = fmt.Errorf("%w: give it a type", err)
 		}
 		return plugins.Column{}, err
 	}
-	return known[at], nil
+	return known.list[at], nil
+}
+
+// fileColumns are the columns of a file, with an index of their names.
+type fileColumns struct {
+	list         []plugins.Column
+	exact, lower map[string]int
+	isNameless   bool
+}
+
+func indexColumns(list []plugins.Column) *fileColumns {
+	x := &fileColumns{list: list, exact: map[string]int{}, lower: map[string]int{}, isNameless: nameless(list)}
+	for i, c := range slices.Backward(list) { // the first of equal names counts
+		x.exact[c.Name], x.lower[strings.ToLower(c.Name)] = i, i
+	}
+	return x
 }
 
 // place returns where a field is among the columns of a file; -1 if it is not there.
-func (s *Source) place(f *Field, columns []plugins.Column) int {
-	hasIndex := f.Index >= 0 && f.Index < len(columns)
-	if hasIndex && (f.In == "" || columns[f.Index].Name == f.In) { // two columns may have one name
+func (s *Source) place(f *Field, columns *fileColumns) int {
+	hasIndex := f.Index >= 0 && f.Index < len(columns.list)
+	if hasIndex && (f.In == "" || columns.list[f.Index].Name == f.In) { // two columns may have one name
 		return f.Index
 	}
-	found := -1
-	for i, c := range columns {
-		if c.Name == f.In && f.In != "" {
-			return i
-		}
-		if found < 0 && f.In != "" && strings.EqualFold(c.Name, f.In) {
-			found = i
-		}
+	at, found := columns.exact[f.In]
+	if !found {
+		at, found = columns.lower[strings.ToLower(f.In)]
+	}
+	if found && f.In != "" {
+		return at
 	}
 	byNameAlone := s.MissingIsNull || s.everything() && !nameless([]plugins.Column{f.Column})
-	if found < 0 && hasIndex && (!byNameAlone || nameless(columns)) {
+	if hasIndex && (!byNameAlone || columns.isNameless) {
 		return f.Index
 	}
-	return found
+	return -1
 }
 
 // nameless says that the columns of a file are called _col0, _col1 ..., as early versions of Hive wrote
