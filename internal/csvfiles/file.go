@@ -169,7 +169,7 @@ func (l *layout) Plain() *textfile.PlainLayout {
 func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 	if l.width > 0 && len(row.Fields) != l.width {
 		return &plugins.RowError{Code: plugins.RowFormat,
-			Cause: fmt.Sprintf("the row has %d fields, the first line %d", len(row.Fields), l.width)}
+			Cause: fmt.Sprintf("the row has %d fields instead of %d", len(row.Fields), l.width)}
 	}
 	for i := range l.fields {
 		if e := l.fields[i].append(&b.Columns[i], row.Fields); e != nil {

@@ -3,7 +3,6 @@ package csvfiles
 import (
 	"context"
 	"errors"
-	"io"
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
@@ -43,7 +42,7 @@ func NewReader(config *Config, setup plugins.Setup, find fsys.Find) *Reader {
 }
 
 // Describe implements plugins.Describer. Where the job lists no columns, the
-// header or the first row of the first file that is not empty tells them.
+// header or the first rows of the first file that is not empty tell them.
 func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 	if r.typed != nil {
 		files, err := r.files(ctx)
@@ -101,22 +100,11 @@ func (r *Reader) namesOf(ctx context.Context, s filesource.File) (names []string
 	if f.header != nil {
 		return f.header, nil
 	}
-	for {
-		row, err := f.rows.Next()
-		var broken *textfile.LineError
-		switch {
-		case errors.As(err, &broken): // a dirty row like any other
-			continue
-		case err == io.EOF:
-			return nil, nil
-		case err != nil:
-			return nil, filesource.Classed("read "+s.Path(), err)
-		}
-		for i := range row.Fields {
-			names = append(names, "c"+strconv.Itoa(i))
-		}
-		return names, nil
+	_, width, err := textfile.Widths(f.rows.Next, func(row textfile.Row) int { return len(row.Fields) })
+	for i := range width {
+		names = append(names, "c"+strconv.Itoa(i))
 	}
+	return names, filesource.Classed("read "+s.Path(), err)
 }
 
 // Local implements plugins.Local.

@@ -43,6 +43,8 @@ func TestFilesAsTheyAreSaved(t *testing.T) {
 		{"mixed line ends", "1,a\n2,b\r3,c\r\n", `{"path":["DIR/f"],"column":["a","b"]}`, result{Rows: []string{"1|a", "2|b", "3|c"}}},
 		{"CR CR LF of Python on Windows", "id,name\r\r\n1,a\r\r\n", all, result{Rows: []string{"1|a"}}},
 		{"CR in the middle column is text", "a,b,c\n1,x\ry,2\n", all, result{Rows: []string{"1|x\ry|2"}}},
+		{"title", "Orders\n1,a\n2,b\n", `{"path":["DIR/f"]}`, result{Rows: []string{"1|a", "2|b"}, Refused: []string{"format Orders"}}},
+		{"empty first line", "\n1,a\n", `{"path":["DIR/f"]}`, result{Rows: []string{"1|a"}}},
 		{"mark before the job's encoding", "\ufeffid\nZoë\n", `{"path":["DIR/f"],"header":true,"encoding":"GBK"}`, result{Rows: []string{"Zoë"}}},
 		{"Windows-1252", "id\nZo\xeb \x80\n", `{"path":["DIR/f"],"header":true,"encoding":"cp1252"}`, result{Rows: []string{"Zoë €"}}},
 		{"quoted empty fields", "id,day,note\n\"\",\"\",\"\"\n\" \",,\n", typed, result{Rows: []string{`\N|\N|`, `\N|\N|\N`}}},

@@ -162,7 +162,7 @@ func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 	}
 	if l.most > 0 && len(row.Fields) > l.most {
 		return &plugins.RowError{Code: plugins.RowFormat,
-			Cause: fmt.Sprintf("the line has %d fields, the first line %d", len(row.Fields), l.most)}
+			Cause: fmt.Sprintf("the line has %d fields instead of %d", len(row.Fields), l.most)}
 	}
 	for i := range l.fields {
 		f := &l.fields[i]
