@@ -13,7 +13,7 @@ import "strings"
 // Sources: FlinkX 1.10 HdfsTextOutputFormat, JdbcOutputFormat, PostgresqlTypeConverter,
 // DateUtil; DataX HdfsHelper, UnstructuredStorageWriterUtil, CommonRdbmsWriter and the
 // classes Column; Connector/J 5.1 and what MySQL, MariaDB and PostgreSQL make of its
-// parameters. What of this loses or shifts data is not done; docs/old-jobs.md lists it.
+// parameters. What of this loses or shifts data is not done; docs/values.md lists it.
 
 // lenient converts value i of src, which the strict rule refused with p, appends it to
 // dst and says what was changed; "" says that the row is refused, and nothing was
