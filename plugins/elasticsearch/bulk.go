@@ -16,7 +16,7 @@ type bulk struct {
 	client  *client
 	config  *WriterConfig
 	path    string
-	refused *plugins.Refusals
+	refused []plugins.RowError
 	// window is the most documents in one request. It is halved when the server is
 	// overloaded, and grows slowly after each success.
 	window int
@@ -40,12 +40,10 @@ func (w *writer) bulkPath(x *index) string {
 	return pathOf(w.config.name.example()) + w.typePath(x) + "/_bulk?" + query.Encode()
 }
 
-// add takes b.lines with the lines of one more row, or unchanged if the row was refused.
+// add copies the lines of a row.
 func (b *bulk) add(row int, lines []byte) {
-	if len(lines) > len(b.lines) {
-		b.items = append(b.items, item{row, len(b.lines), len(lines)})
-	}
-	b.lines = lines
+	b.items = append(b.items, item{row, len(b.lines), len(b.lines) + len(lines)})
+	b.lines = append(b.lines, lines...)
 }
 
 func (b *bulk) op() string { return "write to index " + b.config.Index }
@@ -67,7 +65,7 @@ func (b *bulk) flush(ctx context.Context) error {
 		reuse = false // net/http may still be reading the body
 		if code, ok := b.unsendable(err); ok {
 			if b.window = max(1, n/2); n == 1 {
-				b.refused.Add(plugins.RowError{Index: pending[0].row, Code: code, Cause: err.Error()})
+				b.refused = append(b.refused, plugins.RowError{Index: pending[0].row, Code: code, Cause: err.Error()})
 				pending = pending[1:]
 			}
 			continue
@@ -122,7 +120,7 @@ func (b *bulk) send(ctx context.Context, items []item) (again []item, err error)
 		case refusal.status == http.StatusConflict && b.config.WriteMode == modeCreate:
 			conflicts = append(conflicts, conflict{items[i], cause.Get("index").Str, row.Cause})
 		case dirty, noIndex, refusal.status == http.StatusConflict && b.config.WriteMode == modeIndex:
-			b.refused.Add(row)
+			b.refused = append(b.refused, row)
 		default:
 			again = append(again, items[i])
 			if err = classify(b.op(), refusal); plugins.ClassOf(err) != plugins.Transient {

@@ -51,7 +51,7 @@ func (b *bulk) refuseDuplicates(ctx context.Context, conflicts []conflict) error
 			case cause.Exists():
 				return classify(op, newServerError(http.StatusServiceUnavailable, cause))
 			case stored[i].Get(metaSource).Raw != string(sent[i]):
-				b.refused.Add(plugins.RowError{Index: c.row, Code: plugins.RowDuplicate, Cause: c.cause})
+				b.refused = append(b.refused, plugins.RowError{Index: c.row, Code: plugins.RowDuplicate, Cause: c.cause})
 			}
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"time"
 
@@ -28,6 +29,9 @@ type encoder struct {
 
 	// indices are the names with a date that rows have had; true once the index exists.
 	indices map[string]bool
+
+	// idHash is equal for rows with the same id. appendRow sets it.
+	idHash uint32
 
 	batch     *plugins.Batch
 	row       int
@@ -81,7 +85,7 @@ func (e *encoder) refuse(column int, code plugins.RowCode, format string, args .
 
 // appendRow appends the lines of a row. If it refuses the row, it appends nothing.
 func (e *encoder) appendRow(dst []byte, b *plugins.Batch, row int) []byte {
-	e.batch, e.row = b, row
+	e.batch, e.row, e.idHash = b, row, uint32(row)
 	start := len(dst)
 	dst = e.appendAction(dst)
 	switch e.config.WriteMode {
@@ -107,6 +111,7 @@ func (e *encoder) appendAction(dst []byte) []byte {
 		case len(e.key) == 0 || len(e.key) > maxIDBytes:
 			e.refuse(column, plugins.RowConstraint, "the document id has %d bytes; it must have 1 to %d", len(e.key), maxIDBytes)
 		}
+		e.idHash = crc32.ChecksumIEEE(e.key)
 		dst = append(appendString(append(dst, `"_id":`...), e.key), ',')
 	}
 	if e.joinKey(e.routing, ""); len(e.key) > 0 {

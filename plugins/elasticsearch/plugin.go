@@ -23,7 +23,7 @@ func Plugin() plugins.Plugin {
 		},
 		NewWriter: func(c plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
 			config := c.(*WriterConfig)
-			return &writer{config: config, setup: setup, client: newClient(&config.Connection, setup)}, nil
+			return &writer{config: config, setup: setup, client: newClient(&config.Connection, setup), secondClient: newClient(&config.Connection, setup)}, nil
 		},
 	}
 }

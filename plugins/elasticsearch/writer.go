@@ -15,12 +15,14 @@ type writer struct {
 	config *WriterConfig
 	setup  plugins.Setup
 	client *client
+	// secondClient is for the second request of a batch.
+	secondClient *client
 
 	attempt   plugins.Attempt
 	index     *index // as Open found it
 	converter *plugins.BatchConverter
 	encoder   *encoder
-	bulk      bulk
+	sender    sender
 	refused   plugins.Refusals
 	spare     []plugins.Vector // take the settled JSON columns
 	unitBytes int64
@@ -56,7 +58,9 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manife
 	if w.config.dialect != plugins.DialectNative {
 		w.converter.BlankIsNull()
 	}
-	w.bulk = bulk{client: w.client, config: w.config, path: w.bulkPath(w.index), refused: &w.refused, window: w.config.BatchSize}
+	path := w.bulkPath(w.index)
+	w.sender = sender{first: bulk{client: w.client, config: w.config, path: path, window: w.config.BatchSize},
+		second: bulk{client: w.secondClient, config: w.config, path: path}}
 	w.encoder, err = newEncoder(w, a, w.index)
 	return nil, err
 }
@@ -71,11 +75,15 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 			b.Columns[i], w.spare[i] = w.spare[i], b.Columns[i]
 		}
 	}
+	w.sender.begin(b.Rows)
+	var lines []byte
 	for row := range b.Rows {
 		if !w.refused.Has(row) {
-			w.bulk.add(row, w.encoder.appendRow(w.bulk.lines, b, row))
+			if lines = w.encoder.appendRow(lines[:0], b, row); len(lines) > 0 {
+				w.sender.add(row, w.encoder.idHash, lines)
+			}
 		}
-		if len(w.bulk.lines) >= requestBytes || row == b.Rows-1 {
+		if w.sender.bytes() >= requestBytes || row == b.Rows-1 {
 			if err := w.flush(ctx); err != nil {
 				return err
 			}
@@ -93,8 +101,8 @@ func (w *writer) flush(ctx context.Context) error {
 			w.encoder.indices[name] = true
 		}
 	}
-	w.unitBytes += int64(len(w.bulk.lines))
-	return w.bulk.flush(ctx)
+	w.unitBytes += int64(w.sender.bytes())
+	return w.sender.flush(ctx, &w.refused)
 }
 
 // Seal implements plugins.Writer. The server has confirmed all documents already.
@@ -110,6 +118,7 @@ func (w *writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 // Close implements plugins.Writer.
 func (w *writer) Close() error {
 	w.client.close()
+	w.secondClient.close()
 	return nil
 }
 

@@ -174,3 +174,28 @@ func TestWrongMappingIsFoundBeforeCleanup(t *testing.T) {
 		s.has(index, `1 {"a":"x"}`)
 	})
 }
+
+// Each id has three rows, and the last one must win although one of the two requests is repeated.
+func TestLargeBatchIsSentAsTwoRequests(t *testing.T) {
+	s := firstServer(t)
+	const ids, bad = 501, 8
+	var lines, want []string
+	for i := range 3 * ids {
+		lines = append(lines, fmt.Sprintf("%d|::%d", i/3, i%3))
+	}
+	for i := range ids {
+		want = append(want, fmt.Sprintf(`%d {"ip":"::2"}`, i))
+	}
+	for i := range bad {
+		lines = append(lines, fmt.Sprintf("bad%d|no address", i))
+	}
+	index := s.create(1, `{"properties":{"ip":{"type":"ip"}}}`)
+	// The first request only ends because the second one fails.
+	address := s.faulty("_bulk", map[int]fault{1: neverAnswer, 2: forbid, 3: answerWith(429, "")})
+	u := copying(t, csvRows(t, "_id ip", lines...), s.side(index, address), allowDirty.And(rig.Params{"verify": "count", "speed": rig.Params{"channel": 1}}))
+	if ran := u.run(); ran.Code == 0 || !strings.Contains(ran.Stdout+ran.Stderr, "E3003") {
+		t.Fatalf("with a revoked privilege: %+v", ran)
+	}
+	u.moves(3*ids, bad)
+	s.has(index, want...)
+}
