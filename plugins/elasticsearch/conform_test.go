@@ -30,9 +30,12 @@ func TestReaderConforms(t *testing.T) {
 			Columns: r.setup.Columns, Rows: len(want), Refused: 1, Want: want,
 			Resumes: s.Version != cluster.Elasticsearch6 && s.Version != cluster.OpenSearch1,
 		}})
-		if open := s.call("GET", "/"+index+"/_stats/search", "").Get("_all.total.search.open_contexts"); open.Raw != "0" {
-			t.Errorf("%s searches are still open on the server", open.Raw)
-		}
+		must(t, cluster.Await(t.Context(), rig.Patience, "the end of all searches", func(context.Context) error {
+			if open := s.call("GET", "/"+index+"/_stats/search", "").Get("_all.total.search.open_contexts"); open.Raw != "0" {
+				return fmt.Errorf("%s are still open on the server", open.Raw)
+			}
+			return nil
+		}))
 	})
 }
 

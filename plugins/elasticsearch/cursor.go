@@ -22,7 +22,9 @@ const (
 	pageBytes    = 2 << 20
 	maxPageBytes = 24 << 20
 	// firstPageSize is the number of documents that show how large documents are.
-	firstPageSize  = 50
+	firstPageSize = 50
+	// scrollSize is the default limit of a scroll, whose pages cannot shrink when documents get larger.
+	scrollSize     = 1000
 	releaseTimeout = 5 * time.Second
 )
 
@@ -49,6 +51,9 @@ func (r *reader) newCursor(s shardSlice, x *index, names []string, query object)
 	c := &cursor{client: r.client, op: "read index " + s.Index, path: pathOf(names...), shard: fmt.Sprintf("preference=_shards:%d", s.Shard),
 		search: object{"query": query, "_source": r.decoder.source}, scroll: r.scrolls() || s.Slices > 1,
 		maxSize: min(cmp.Or(r.config.BatchSize, window), window), maxRowBytes: r.setup.MaxRowBytes}
+	if c.scroll && r.config.BatchSize == 0 {
+		c.maxSize = min(c.maxSize, scrollSize)
+	}
 	if s.Slices > 1 {
 		c.search["slice"] = object{"field": metaID, "id": s.Slice, "max": s.Slices}
 	}

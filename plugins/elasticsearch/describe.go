@@ -98,10 +98,10 @@ func (r *reader) describeColumn(spec textfile.ColumnSpec, list []*index) (column
 }
 
 // readColumn returns the column for a field. In native jobs the job's type wins. FlinkX
-// delivers what the document has, so there the mapping wins.
+// delivers what the document has, so there the mapping wins, unless it would round a decimal.
 func readColumn(spec textfile.ColumnSpec, f field, dialect plugins.Dialect) (plugins.Column, error) {
 	c, typ := f.column(), strings.ToLower(spec.Type)
-	if typ != "" && (dialect == plugins.DialectNative || f.typ == "") {
+	if typ != "" && (dialect == plugins.DialectNative || f.typ == "" || f.isFloat() && typ == "decimal") {
 		var err error
 		if c, err = plugins.ParseType(typ); err != nil && !isFieldType(typ) {
 			return c, err

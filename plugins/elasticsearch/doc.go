@@ -1,8 +1,8 @@
 // Package elasticsearch reads and writes indices of Elasticsearch 6 to 9 and OpenSearch 1
 // to 3 over HTTP. README.md describes settings and types.
 //
-//	read    split.go -> cursor.go (pages of hits) -> decoder.go -> Batch
-//	write   Batch -> encoder.go (bulk lines) -> bulk.go (one answer for each row)
+//	read    split.go -> cursor.go (pages of hits) -> readahead.go -> decoder.go -> Batch
+//	write   Batch -> encoder.go (bulk lines) -> sender.go -> bulk.go (one answer for each row)
 //	once    mapping.go (columns), prepare.go (index, template), commit.go, fastload.go
 //
 // # Guarantees

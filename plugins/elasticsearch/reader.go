@@ -19,6 +19,7 @@ type reader struct {
 	cursor  *cursor
 	decoder *decoder
 	hits    []string // the rest of the current page
+	pending *pendingPage
 	at      position
 }
 
@@ -59,7 +60,7 @@ func allOf(filters ...any) object {
 
 // Open implements plugins.Reader.
 func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Position) error {
-	r.cursor.release()
+	r.closeCursor()
 	r.cursor, r.hits, r.at = nil, nil, position{sequence: -1}
 	var s shardSlice
 	err := json.Unmarshal(split.Data, &s)
@@ -111,7 +112,7 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) (err error) {
 		return err
 	}
 	if len(r.hits) == 0 {
-		if r.hits, err = r.cursor.next(ctx, r.at.sequence); err != nil {
+		if r.hits, err = r.nextPage(ctx); err != nil {
 			return err
 		}
 		if len(r.hits) == 0 {
@@ -133,7 +134,7 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) (err error) {
 
 // Close implements plugins.Reader.
 func (r *reader) Close() error {
-	r.cursor.release()
+	r.closeCursor()
 	r.client.close()
 	return nil
 }

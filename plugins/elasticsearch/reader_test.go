@@ -3,6 +3,7 @@ package elasticsearch
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -146,4 +147,29 @@ func TestOnlyAliasesOfTheJobMakeASplitIndirect(t *testing.T) {
 func TestFlinkXReadsAllIndicesByDefault(t *testing.T) {
 	u := newUser(t, `{"job":{"content":[{"reader":{"name":"esreader","parameter":{"address":"127.0.0.1:1"}},"writer":{"name":"streamwriter"}}]}}`)
 	u.Weft(t, "check", u.file).Want(t, 0, "reads all indices")
+}
+
+// The first documents suggest pages of 10,000, and all documents together exceed maxPageBytes.
+func TestDocumentsGrowWithinAShard(t *testing.T) {
+	s := firstServer(t)
+	index := s.create(1, `{"dynamic":false}`)
+	s.put(index, slices.Repeat([]string{`{}`}, firstPageSize)...)
+	large := strings.Repeat(`{"index":{}}`+"\n"+`{"v":"`+strings.Repeat("x", 19_000)+`"}`+"\n", 100)
+	for range 14 {
+		s.call("POST", s.bulkPath(index), large)
+	}
+	s.call("POST", "/"+index+"/_refresh", "")
+	for _, scroll := range []bool{false, true} {
+		source := s.side(index, rig.Params{"column": []string{"_source"}, "scroll": scroll})
+		copying(t, source, rig.Side{Name: "null"}, rig.Params{"speed": rig.Params{"channel": 1}}).moves(firstPageSize+1400, 0)
+	}
+}
+
+func TestDecimalOfAnOldJobKeepsItsDigits(t *testing.T) {
+	s := firstServer(t)
+	index := s.create(1, `{}`)
+	s.put(index, `{"v":12345678901234567890.12}`)
+	u := newUser(t, fmt.Sprintf(`{"job":{"content":[{"writer":{"name":"streamwriter","parameter":{"print":true}},
+		"reader":{"name":"essource","parameter":{"hosts":[%q],"index":%q,"column":[{"name":"v","type":"decimal"}]}}}]}}`, s.Addr, index))
+	u.Weft(t, "run", u.file).Want(t, 0, "12345678901234567890.12")
 }

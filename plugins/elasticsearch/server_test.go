@@ -107,10 +107,14 @@ func (s server) put(index string, documents ...string) {
 	for i, d := range documents {
 		fmt.Fprintf(&body, "{\"index\":{\"_id\":\"%d\"}}\n%s\n", i, d)
 	}
+	s.call("POST", s.bulkPath(index)+"?refresh=true", body.String())
+}
+
+func (s server) bulkPath(index string) string {
 	if s.Version == cluster.Elasticsearch6 {
 		index += "/_doc"
 	}
-	s.call("POST", "/"+index+"/_bulk?refresh=true", body.String())
+	return "/" + index + "/_bulk"
 }
 
 func (s server) hits(index string) []gjson.Result {
