@@ -19,7 +19,7 @@ const benchIndex = `{"mappings":{"properties":{"id":{"type":"long"},"user_id":{"
 // elasticsearchCases move the benchmark table into an index and out of it.
 func elasticsearchCases(ctx context.Context, p *place) ([]testCase, error) {
 	rows := min(p.rows, 300_000)
-	server, err := cluster.StartSearch(ctx, cluster.Elasticsearch8)
+	server, err := cluster.StartSearchForBenchmark(ctx, cluster.Elasticsearch8)
 	if err != nil {
 		return nil, err
 	}
@@ -52,13 +52,16 @@ func elasticsearchCases(ctx context.Context, p *place) ([]testCase, error) {
 		return fmt.Sprintf(`{"name":"elasticsearch","parameter":{"address":%q,"index":"bench",%s}}`, server.Addr, more)
 	}
 	bulk := testCase{name: "bulk", title: "prepared bulk requests by `curl`", rows: rows, before: empty, args: args}
-	if _, err := p.measure(ctx, bulk); err != nil { // warms up the JVM
-		return nil, err
+	for range 2 { // warms up the JVM
+		if _, err := p.measure(ctx, bulk); err != nil {
+			return nil, err
+		}
 	}
+	// weft runs first, so it does not profit from a server that still gets faster.
 	return []testCase{
-		bulk,
 		{name: "load", title: "text to Elasticsearch", rows: rows, before: empty,
 			reader: textReader("file://" + file), writer: index(`"idColumn":["id"]`), against: []string{"bulk"}},
+		bulk,
 		{name: "scroll", title: "Elasticsearch, scroll", rows: rows, needs: []string{"load"}, reader: index(`"scroll":true`), writer: nullWriter},
 		{name: "read", title: "Elasticsearch, point in time", rows: rows, reader: index(`"scroll":false`), writer: nullWriter, against: []string{"scroll"}},
 	}, nil
