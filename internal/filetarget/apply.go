@@ -54,7 +54,7 @@ func (t *Target) Apply(ctx context.Context, op plugins.Op) error {
 
 func (t *Target) applyMkdir(ctx context.Context, s step) error {
 	// out becomes the target, so it gets the target's permissions.
-	err := t.fs.Mkdir(ctx, s.To, dirPerm)
+	err := t.fs.Mkdir(ctx, s.To, dirPerm&^s.Withheld)
 	if errors.Is(err, errNotExist) && s.Unless != "" {
 		if there, lookErr := t.exists(ctx, s.Unless); there || lookErr != nil {
 			return lookErr // the commit came to its end before

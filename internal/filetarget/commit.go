@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path"
 	"slices"
 
@@ -47,6 +48,8 @@ type step struct {
 	Bytes int64 `json:"bytes"`
 	// Unless names what makes mkdir needless where the run's folder is gone: the published one.
 	Unless string `json:"unless,omitempty"`
+	// Withheld are the permission bits that a new folder does not get, because the folder that it replaces lacks them.
+	Withheld fs.FileMode `json:"withheld,omitempty"`
 	// Text is what _SUCCESS says.
 	Text string `json:"text,omitempty"`
 }
@@ -222,24 +225,43 @@ func (p *planner) oldFolder(units []plugins.Manifest, old []fsys.Info) error {
 }
 
 func (p *planner) moves(units []plugins.Manifest, folder string) error {
+	files, err := p.sealedFiles(units, p.staging)
+	p.moveAll(files, folder, p.at.Name)
+	return err
+}
+
+// moveAll moves files into dir. finalDir is the name of that folder after the commit.
+func (p *planner) moveAll(files []sealedFile, dir, finalDir string) {
+	for _, f := range files {
+		s := step{From: f.from, To: path.Join(dir, f.name), Final: path.Join(finalDir, f.name), Bytes: f.Bytes}
+		p.add(doMove, fmt.Sprintf("rename %s to %s", s.From, s.To), s)
+	}
+}
+
+// sealedFile is a file of a unit with its final name.
+type sealedFile struct {
+	plugins.File
+	from, name string
+}
+
+// sealedFiles returns the files of sorted units. They must be in staging, the folder of the run.
+func (t *Target) sealedFiles(units []plugins.Manifest, staging string) (files []sealedFile, _ error) {
 	for i, unit := range units {
 		if i > 0 && unit.Split == units[i-1].Split && unit.Sequence == units[i-1].Sequence {
-			return fmt.Errorf("unit %d of split %d is there twice", unit.Sequence, unit.Split)
+			return nil, fmt.Errorf("unit %d of split %d is there twice", unit.Sequence, unit.Split)
 		}
 		for roll, f := range unit.Files {
 			from, err := fsys.Parse(f.Path)
 			if err != nil {
-				return err
+				return nil, err
 			}
-			if !fsys.Within(from.Name, p.staging) {
-				return fmt.Errorf("file %s is not below %s", f.Path, p.staging)
+			if !fsys.Within(from.Name, staging) {
+				return nil, fmt.Errorf("file %s is not below %s", f.Path, staging)
 			}
-			name := p.finalName(unit, roll)
-			s := step{From: from.Name, To: path.Join(folder, name), Final: path.Join(p.at.Name, name), Bytes: f.Bytes}
-			p.add(doMove, fmt.Sprintf("rename %s to %s", s.From, s.To), s)
+			files = append(files, sealedFile{f, from.Name, t.finalName(unit, roll)})
 		}
 	}
-	return nil
+	return files, nil
 }
 
 // markers come after all moves, because a receiver may take a file away when it sees its marker.

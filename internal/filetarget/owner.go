@@ -45,9 +45,9 @@ func (t *Target) ownerDir(ctx context.Context) (string, error) {
 	return path.Join(path.Dir(t.at.Name), ownerName+"-"+path.Base(t.at.Name)), nil
 }
 
-// own makes the run the only one that commits to the target, unless it appends.
+// own makes the run the only one that commits to the target, unless it appends in place.
 func (t *Target) own(ctx context.Context) error {
-	if t.Mode == Append || t.owned.hold != nil {
+	if t.Mode == Append && !t.Versioned || t.owned.hold != nil {
 		return nil
 	}
 	told := false

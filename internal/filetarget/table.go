@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
@@ -20,8 +19,10 @@ import (
 //
 //   - A new partition appears by one rename.
 //   - An overwrite renames the old folder away and the new one into its place.
-//   - All other files are moved one by one, as in a Target. That includes an overwrite of the
+//   - All other files are moved one by one, the old ones first. That includes an overwrite of the
 //     table's own folder or of one outside it, whose rights and quota must stay.
+//
+// With Settings.Versioned each partition gets a new folder instead, and the old one stays as it is.
 type Table struct{ *Target }
 
 // Partition is a folder that a commit may change.
@@ -42,29 +43,7 @@ type Content struct {
 	Bytes int64 `json:"bytes"`
 }
 
-// Change is what a commit does to a partition.
-type Change struct {
-	Partition
-	// Kept are the old files that stay. Added are the new ones, with Rows rows.
-	Kept, Added Content
-	Rows        int64
-	// Replaces says that old files are moved away.
-	Replaces bool
-}
-
-// TablePlan is a commit plan in three parts, between which a plugin puts its own operations.
-type TablePlan struct {
-	// Gather changes nothing that is visible. Publish makes the files visible. Clean removes the
-	// folder of the run.
-	Gather, Publish, Clean []plugins.Op
-	Changes                []Change
-}
-
-// The operations that only a Table has.
-const (
-	doMkdirAll = "mkdirs" // To, with its parents
-	doSwap     = "swap"   // the old folder To to Final, then From to To
-)
+func (c *Content) add(fileBytes int64) { c.Files, c.Bytes = c.Files+1, c.Bytes+fileBytes }
 
 // Prepare makes the folders of the table and of the run.
 func (t Table) Prepare(ctx context.Context) error {
@@ -97,7 +76,7 @@ func (t Table) Check(ctx context.Context) []plugins.Finding {
 // Repeats says that the commit removes the files of earlier runs with this id.
 func (t Table) Repeats() bool { return t.repeats() }
 
-// Own waits until no other run replaces files of the table, unless this one appends. The last
+// Own waits until no other run replaces files of the table, unless this one appends in place. The last
 // operation of the commit, or Close, ends the ownership.
 func (t Table) Own(ctx context.Context) error {
 	if err := t.reach(ctx); err != nil {
@@ -111,13 +90,21 @@ func (t Table) Own(ctx context.Context) error {
 	return t.own(ctx)
 }
 
+// CheckOwner returns an error if another run has taken the table over.
+func (t Table) CheckOwner(ctx context.Context) error { return filesource.Classed("", t.owns(ctx)) }
+
+// SameServer compares the authorities of two locations. A metastore may add the default port to a NameNode.
+func SameServer(a, b string) bool {
+	return strings.EqualFold(strings.TrimSuffix(a, ":8020"), strings.TrimSuffix(b, ":8020"))
+}
+
 // nameOf returns the name of a location on the file system of the table.
 func (t Table) nameOf(ctx context.Context, location string) (string, error) {
 	if err := t.reach(ctx); err != nil {
 		return "", err
 	}
 	at, err := fsys.Parse(location)
-	if err == nil && (at.Scheme != "" && at.Scheme != t.at.Scheme || at.Authority != "" && at.Authority != t.at.Authority) {
+	if err == nil && (at.Scheme != "" && at.Scheme != t.at.Scheme || at.Authority != "" && !SameServer(at.Authority, t.at.Authority)) {
 		err = fmt.Errorf("it is on another file system than its table, %s", t.at)
 	}
 	if err != nil {
@@ -132,222 +119,45 @@ func (t Table) visible(ctx context.Context, dir string) ([]fsys.Info, error) {
 	return slices.DeleteFunc(entries, func(e fsys.Info) bool { return filesource.Hidden(e.Name) }), err
 }
 
-// Measure returns what a folder holds now.
-func (t Table) Measure(ctx context.Context, location string) (Content, error) {
-	var c Content
-	dir, err := t.nameOf(ctx, location)
-	if err == nil {
-		err = t.count(ctx, &c, path.Dir(dir), fsys.Info{Name: path.Base(dir), Dir: true})
-	}
-	return c, filesource.Classed("list "+location, err)
+// tree has the files that a query reads in a folder, by their paths below it.
+type tree struct {
+	dir   string
+	files map[string]fsys.Info
 }
 
-// count adds an entry of dir to c.
-func (t Table) count(ctx context.Context, c *Content, dir string, e fsys.Info) error {
+// readTree lists a location. A missing folder has no files.
+func (t Table) readTree(ctx context.Context, location string) (found tree, err error) {
+	if found.dir, err = t.nameOf(ctx, location); err != nil {
+		return found, err
+	}
+	found.files = map[string]fsys.Info{}
+	err = t.walk(ctx, found.dir, fsys.Info{Dir: true}, func(f fsys.Info) { found.files[f.Name] = f })
+	return found, filesource.Classed("list "+location, err)
+}
+
+// walk visits an entry of dir if it is a file, or else the visible files below it. Their names are paths below dir.
+func (t Table) walk(ctx context.Context, dir string, e fsys.Info, visit func(fsys.Info)) error {
 	if !e.Dir {
-		c.Files, c.Bytes = c.Files+1, c.Bytes+e.Size
+		visit(e)
 		return nil
 	}
-	dir = path.Join(dir, e.Name)
-	entries, err := t.visible(ctx, dir)
-	for _, e := range entries {
-		if err := t.count(ctx, c, dir, e); err != nil {
+	entries, err := t.visible(ctx, path.Join(dir, e.Name))
+	for _, child := range entries {
+		child.Name = path.Join(e.Name, child.Name)
+		if err := t.walk(ctx, dir, child, visit); err != nil {
 			return err
 		}
 	}
 	return ignoreMissing(err)
 }
 
-// survey is the folder of a partition before the commit.
-type survey struct {
-	Change
-	dir      string
-	exists   bool
-	replaced []fsys.Info
-	// isWhole: the partition gets a whole new folder.
-	isWhole bool
-}
-
-// Foretell returns what a commit would do to the old files of a partition, or why it would refuse.
-func (t Table) Foretell(ctx context.Context, p Partition) (Change, error) {
-	s, err := t.survey(ctx, p, true)
-	return s.Change, filesource.Classed("write to "+p.Location, err)
-}
-
-func (t Table) survey(ctx context.Context, p Partition, getsFiles bool) (s survey, err error) {
-	s.Partition = p
-	if s.dir, err = t.nameOf(ctx, p.Location); err != nil {
-		return s, err
+// Measure returns what a folder holds now.
+func (t Table) Measure(ctx context.Context, location string) (c Content, _ error) {
+	found, err := t.readTree(ctx, location)
+	for _, f := range found.files {
+		c.add(f.Size)
 	}
-	entries, err := t.visible(ctx, s.dir)
-	if s.exists = err == nil; ignoreMissing(err) != nil {
-		return s, err
-	}
-	overwrites := p.IsLoaded && t.Mode == Overwrite
-	for _, e := range entries {
-		switch {
-		case overwrites && e.Dir && strings.Contains(e.Name, "="):
-			return s, filesource.Fatal(plugins.ReasonExists, "overwrite "+p.Location, "move that folder away",
-				fmt.Errorf("it holds %s, which looks like another partition", e.Name))
-		case overwrites, t.repeats() && t.earlier(e.Name):
-			s.replaced, s.Replaces = append(s.replaced, e), true
-		case p.IsLoaded && t.Mode == NonConflict && !t.ours(e.Name):
-			return s, filesource.Fatal(plugins.ReasonExists, "write to "+p.Location, `set writeMode to "append" or "overwrite"`,
-				fmt.Errorf("it holds %s, and writeMode is nonConflict", e.Name))
-		default:
-			if err := t.count(ctx, &s.Kept, s.dir, e); err != nil {
-				return s, err
-			}
-		}
-	}
-	s.isWhole = getsFiles && p.Name != "" && s.dir == path.Join(t.at.Name, p.Name) && (overwrites || !s.exists)
-	switch {
-	case s.isWhole && s.Replaces:
-		err = t.mayWrite(ctx, path.Dir(s.dir))
-	case p.IsLoaded || s.Replaces:
-		err = t.mayWrite(ctx, s.dir)
-	}
-	return s, err
-}
-
-// mayWrite asks for the right to write into a folder, or into its nearest parent that exists.
-func (t Table) mayWrite(ctx context.Context, dir string) error {
-	const writeAndEnter = 3
-	err := fsys.Access(ctx, t.fs, dir, writeAndEnter)
-	switch {
-	case errors.Is(err, fsys.ErrUnsupported):
-		return nil
-	case errors.Is(err, errNotExist) && dir != "/":
-		return t.mayWrite(ctx, path.Dir(dir))
-	}
-	return err
-}
-
-// sealedFile is a file of a unit with its final name.
-type sealedFile struct {
-	plugins.File
-	from, name string
-}
-
-// PlanPartitions plans the commit. Unless it appends, the run must own the table. partitions must
-// have those of all files of the units.
-func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, partitions []Partition) (TablePlan, error) {
-	var plan TablePlan
-	if err := t.Audit(ctx, units); err != nil {
-		return plan, err
-	}
-	files := map[string][]sealedFile{}
-	for _, unit := range units {
-		for roll, f := range unit.Files {
-			from, err := fsys.Parse(f.Path)
-			if err != nil || !fsys.Within(from.Name, t.inside()) {
-				return plan, errors.Join(err, fmt.Errorf("file %s is not below %s", f.Path, t.inside()))
-			}
-			files[f.Partition] = append(files[f.Partition], sealedFile{f, from.Name, t.finalName(unit, roll)})
-		}
-	}
-	gather, publish, clean := &planner{Target: t.Target}, &planner{Target: t.Target}, &planner{Target: t.Target}
-	for i, p := range partitions {
-		s, err := t.survey(ctx, p, len(files[p.Name]) > 0)
-		if err != nil {
-			return plan, filesource.Classed("write to "+p.Location, err)
-		}
-		if !p.IsLoaded && !s.Replaces {
-			continue
-		}
-		for _, f := range files[p.Name] {
-			s.Added.Files, s.Added.Bytes, s.Rows = s.Added.Files+1, s.Added.Bytes+f.Bytes, s.Rows+f.Rows
-		}
-		t.planPartition(gather, publish, s, files[p.Name], path.Join(t.inside(), outName+strconv.Itoa(i)))
-		plan.Changes = append(plan.Changes, s.Change)
-		delete(files, p.Name)
-	}
-	if len(files) > 0 {
-		return plan, &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("the files of %d partitions have no folder", len(files))}
-	}
-	if slices.ContainsFunc(plan.Changes, func(c Change) bool { return c.Replaces }) {
-		away := path.Join(t.inside(), replacedName) // Leftovers looks for this operation
-		gather.add(doMkdir, "make "+away, step{To: away})
-	}
-	clean.add(doClean, "remove the folder of the run", step{From: t.inside(), To: t.inside()})
-	plan.Gather, plan.Publish, plan.Clean = gather.ops, publish.ops, clean.ops
-	return plan, errors.Join(gather.err, publish.err, clean.err)
-}
-
-// planPartition adds the operations of one partition. A whole new folder is filled in out.
-func (t Table) planPartition(gather, publish *planner, s survey, files []sealedFile, out string) {
-	move := func(p *planner, dir string) {
-		for _, f := range files {
-			to := path.Join(dir, f.name)
-			p.add(doMove, fmt.Sprintf("rename %s to %s", f.from, to), step{From: f.from, To: to, Final: path.Join(s.dir, f.name), Bytes: f.Bytes})
-		}
-	}
-	away := path.Join(t.inside(), replacedName, t.hash(), s.Name)
-	if s.isWhole {
-		gather.add(doMkdir, "make "+out, step{To: out, Unless: s.dir})
-		move(gather, out)
-		publish.add(doSwap, fmt.Sprintf("rename %s to %s", out, s.dir), step{From: out, To: s.dir, Final: away})
-		return
-	}
-	if !s.exists {
-		gather.add(doMkdirAll, "make "+s.dir, step{To: s.dir})
-	}
-	if s.Replaces {
-		gather.add(doMkdirAll, "make "+away, step{To: away})
-	}
-	move(publish, s.dir)
-	for _, e := range s.replaced {
-		from := path.Join(s.dir, e.Name)
-		publish.add(doReplace, "move away "+from, step{From: from, To: path.Join(away, e.Name), Bytes: e.Size})
-	}
-}
-
-// Apply does one operation of a TablePlan.
-func (t Table) Apply(ctx context.Context, op plugins.Op) error {
-	if op.Do != doMkdirAll && op.Do != doSwap {
-		return t.Target.Apply(ctx, op)
-	}
-	if err := t.reach(ctx); err != nil {
-		return err
-	}
-	var s step
-	if err := json.Unmarshal(op.Data, &s); err != nil {
-		return &plugins.Error{Class: plugins.Bug, Err: err}
-	}
-	if err := t.owns(ctx); err != nil {
-		return filesource.Classed("", err)
-	}
-	if op.Do == doMkdirAll {
-		return filesource.Classed("", fsys.MkdirAll(ctx, t.fs, s.To, dirPerm))
-	}
-	return filesource.Classed("", t.applySwap(ctx, s))
-}
-
-// applySwap makes a filled folder that of its partition. If that was done before, the filled
-// folder is gone, or a repeated mkdir has made an empty one.
-func (t Table) applySwap(ctx context.Context, s step) error {
-	filled, err := t.fs.List(ctx, s.From)
-	if len(filled) == 0 {
-		return ignoreMissing(err)
-	}
-	old, err := t.visible(ctx, s.To)
-	isOurs := func(e fsys.Info) bool { return t.ours(e.Name) }
-	switch {
-	case errors.Is(err, errNotExist):
-		err = fsys.MkdirAll(ctx, t.fs, path.Dir(s.To), dirPerm)
-	case err == nil && t.Mode == Overwrite && len(old) > 0 && !slices.ContainsFunc(old, isOurs):
-		if err = fsys.MkdirAll(ctx, t.fs, path.Dir(s.Final), dirPerm); err == nil {
-			err = t.fs.RenameNoReplace(ctx, s.To, s.Final)
-		}
-		if errors.Is(err, errExist) {
-			return filesource.Fatal(plugins.ReasonChanged, "", "move that folder away and resume the run",
-				fmt.Errorf("somebody else has written into %s while this run was replacing it", s.To))
-		}
-	}
-	if err != nil {
-		return err
-	}
-	return t.applyPublish(ctx, s)
+	return c, err
 }
 
 // Doubled implements plugins.Repeater, for each folder as Target does.

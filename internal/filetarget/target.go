@@ -31,6 +31,8 @@ type Settings struct {
 	Ending string
 	// Mode says what becomes of the files that are there.
 	Mode Mode
+	// Versioned makes a Table put the files of each partition into a new folder.
+	Versioned bool
 	// SuccessFile asks for the file _SUCCESS when all files are visible.
 	SuccessFile bool
 	// Markers are written, empty, when all files are visible.

@@ -24,7 +24,8 @@ type Options struct {
 	// (hive.metastore.execute.setugi), and folders that it creates belong to this user. If
 	// it is empty, they belong to the user of the server.
 	User string
-	// CallTimeout limits one call to one server; default 30 s.
+	// CallTimeout limits one call to one server; default 30 s. A call that changes many partitions gets
+	// this time again for each PartitionsPerCall.
 	CallTimeout time.Duration
 	// Secure authenticates new connections, see thrift.SASL; nil for none.
 	Secure thrift.Secure
@@ -84,6 +85,11 @@ type method struct {
 // call calls a method and returns its result. If a server does not answer, it tries the next
 // one. A declared exception becomes an error. op describes the call in error messages.
 func (c *Client) call(ctx context.Context, op string, m method, args thrift.Struct) (thrift.Struct, error) {
+	return c.callWithin(ctx, c.o.CallTimeout, op, m, args)
+}
+
+// callWithin is call with another time limit for each server.
+func (c *Client) callWithin(ctx context.Context, timeout time.Duration, op string, m method, args thrift.Struct) (thrift.Struct, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var failures []error
@@ -92,7 +98,7 @@ func (c *Client) call(ctx context.Context, op string, m method, args thrift.Stru
 		tries++ // the server may have closed an idle connection
 	}
 	for range tries {
-		result, err := c.callOnce(ctx, m.name, args)
+		result, err := c.callOnce(ctx, timeout, m.name, args)
 		if err == nil {
 			return result, m.thrown(op, result)
 		}
@@ -119,10 +125,10 @@ func (m method) thrown(op string, result thrift.Struct) error {
 }
 
 // callOnce calls the method at one server.
-func (c *Client) callOnce(ctx context.Context, name string, args thrift.Struct) (thrift.Struct, error) {
+func (c *Client) callOnce(ctx context.Context, timeout time.Duration, name string, args thrift.Struct) (thrift.Struct, error) {
 	address := c.addresses[c.next%len(c.addresses)]
-	bounded, cancel := context.WithTimeoutCause(ctx, c.o.CallTimeout,
-		fmt.Errorf("no answer from metastore %s for %s: %w", address, c.o.CallTimeout, context.DeadlineExceeded))
+	bounded, cancel := context.WithTimeoutCause(ctx, timeout,
+		fmt.Errorf("no answer from metastore %s for %s: %w", address, timeout, context.DeadlineExceeded))
 	defer cancel()
 	fresh := c.conn == nil
 	if fresh {

@@ -65,7 +65,7 @@ func (c *Client) AddPartitions(ctx context.Context, t *Table, partitions ...*Par
 	request := thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: list},
 		{ID: 4, Value: true}, {ID: 5, Value: false}}
 	m := method{"add_partitions_req", []string{invalidObject, alreadyExists, metaException}}
-	_, err := c.call(ctx, fmt.Sprintf("add %d partitions to %s", len(partitions), t), m, thrift.Struct{{ID: 1, Value: request}})
+	_, err := c.callWithin(ctx, c.timeFor(partitions), fmt.Sprintf("add %d partitions to %s", len(partitions), t), m, thrift.Struct{{ID: 1, Value: request}})
 	return err
 }
 
@@ -89,13 +89,20 @@ func (c *Client) PartitionNames(ctx context.Context, t *Table) ([]string, error)
 	return r.Strings(0), err
 }
 
-// PartitionsPerCall is how many partitions one call should carry at most, so that it ends in time.
+// PartitionsPerCall is how many partitions a server handles within the time limit of one call.
 const PartitionsPerCall = 100
 
-// Partitions returns those of the named partitions that exist, by their Directory.
+// timeFor returns the time limit of a call that changes partitions.
+func (c *Client) timeFor(partitions []*Partition) time.Duration {
+	return c.o.CallTimeout * time.Duration(1+len(partitions)/PartitionsPerCall)
+}
+
+// Partitions returns those of the named partitions that exist, by their Directory. Partitions share
+// equal lists of columns: replace such a list instead of changing it.
 func (c *Client) Partitions(ctx context.Context, t *Table, names []string) (map[string]*Partition, error) {
 	m := method{"get_partitions_by_names", []string{metaException, noSuchObject, invalidObject}}
 	found := make(map[string]*Partition, len(names))
+	previous := t.Storage
 	for some := range slices.Chunk(names, PartitionsPerCall) {
 		r, err := c.call(ctx, fmt.Sprintf("get %d partitions of %s", len(some), t), m,
 			thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: thrift.Strings(some...)}})
@@ -107,6 +114,10 @@ func (c *Client) Partitions(ctx context.Context, t *Table, names []string) (map[
 			if len(p.Values) != len(t.PartitionKeys) {
 				return nil, fmt.Errorf("partition %q of %s: the table has %d partition keys", p.Values, t, len(t.PartitionKeys))
 			}
+			if p.Storage.shareColumns(previous) {
+				p.raw = p.raw.With(partStorage, p.Storage.raw)
+			}
+			previous = p.Storage
 			found[Directory(t.PartitionKeys, p.Values)] = p
 		}
 	}
@@ -121,7 +132,7 @@ func (c *Client) AlterPartitions(ctx context.Context, t *Table, partitions ...*P
 		list.Items = append(list.Items, p.encode(t))
 	}
 	m := method{"alter_partitions_with_environment_context", []string{invalidOperation, metaException}}
-	_, err := c.call(ctx, fmt.Sprintf("alter %d partitions of %s", len(partitions), t), m,
+	_, err := c.callWithin(ctx, c.timeFor(partitions), fmt.Sprintf("alter %d partitions of %s", len(partitions), t), m,
 		thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: list}, {ID: 4, Value: keepStatistics()}})
 	return err
 }

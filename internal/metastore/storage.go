@@ -1,6 +1,11 @@
 package metastore
 
-import "github.com/weft-hadoop/weft/internal/metastore/thrift"
+import (
+	"maps"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+)
 
 // Column is a column of a table. Type is the type in the notation of Hive.
 type Column struct {
@@ -56,13 +61,25 @@ func (s Storage) encode() thrift.Struct {
 	if raw == nil { // the server requires these fields
 		raw = thrift.Struct{{ID: sdCompressed, Value: false}, {ID: sdBucketColumns, Value: thrift.Strings()},
 			{ID: sdSortColumns, Value: thrift.Structs()}, {ID: sdParameters, Value: thrift.StringMap(nil)}}
-		s.Buckets = max(s.Buckets, -1)
-		if s.Buckets == 0 {
+		if s.Buckets <= 0 {
 			s.Buckets = -1
 		}
 	}
-	return raw.With(sdColumns, encodeColumns(s.Columns)).With(sdLocation, s.Location).With(sdInput, s.InputFormat).
+	if s.raw == nil || !slices.Equal(s.Columns, columnsOf(raw.Structs(sdColumns))) { // else partitions keep sharing one list
+		raw = raw.With(sdColumns, encodeColumns(s.Columns))
+	}
+	return raw.With(sdLocation, s.Location).With(sdInput, s.InputFormat).
 		With(sdOutput, s.OutputFormat).With(sdBuckets, int32(s.Buckets)).With(sdSerDe, serde)
+}
+
+// shareColumns lets s use the list of columns of other, and reports whether they are equal. The columns
+// are most of the memory of a partition.
+func (s *Storage) shareColumns(other Storage) bool {
+	if !other.raw.Has(sdColumns) || !slices.Equal(s.Columns, other.Columns) {
+		return false
+	}
+	s.Columns, s.raw = other.Columns, s.raw.With(sdColumns, other.raw.Get(sdColumns))
+	return true
 }
 
 func columnsOf(list []thrift.Struct) []Column {
@@ -89,9 +106,7 @@ func encodeColumns(columns []Column) *thrift.List {
 // parameters are further settings of LazySimpleSerDe.
 func Text(location, delimiter string, columns []Column, parameters map[string]string) Storage {
 	all := map[string]string{"field.delim": delimiter, "serialization.format": delimiter}
-	for key, value := range parameters {
-		all[key] = value
-	}
+	maps.Copy(all, parameters)
 	return Storage{Location: location, Columns: columns, Parameters: all,
 		InputFormat:  "org.apache.hadoop.mapred.TextInputFormat",
 		OutputFormat: "org.apache.hadoop.hive.ql.io.HiveIgnoreKeyTextOutputFormat",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -119,9 +120,7 @@ func (c *Client) EnsureTable(ctx context.Context, want *Table) (*Table, error) {
 	if want.Kind == Managed {
 		made.Kind, made.Parameters = Managed, map[string]string{}
 	}
-	for key, value := range want.Parameters {
-		made.Parameters[key] = value
-	}
+	maps.Copy(made.Parameters, want.Parameters)
 	m := method{"create_table", []string{alreadyExists, invalidObject, metaException, noSuchObject}}
 	_, err = c.call(ctx, "create table "+want.String(), m, thrift.Struct{{ID: 1, Value: made.encode()}})
 	if err != nil && !errors.Is(err, ErrExists) {

@@ -27,7 +27,11 @@ func alterPartitions(ctx context.Context, client *metastore.Client, t *metastore
 	case len(partitions) == 0:
 		return nil
 	case len(t.PartitionKeys) == 0:
-		t.Parameters = partitions[0].Parameters
+		p := partitions[0]
+		if p.Storage.Location != t.Storage.Location && t.Storage.Parameters["path"] != "" {
+			t.Storage.Parameters["path"] = p.Storage.Location // Spark reads its own tables from there
+		}
+		t.Parameters, t.Storage.Location = p.Parameters, p.Storage.Location
 		return client.AlterTable(ctx, t)
 	}
 	return client.AlterPartitions(ctx, t, partitions...)

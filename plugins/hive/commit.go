@@ -19,7 +19,6 @@ var (
 	_ plugins.Auditor   = (*writer)(nil)
 	_ plugins.Foreseer  = (*writer)(nil)
 	_ plugins.Repeater  = (*writer)(nil)
-	_ plugins.Cleaner   = (*writer)(nil)
 )
 
 // Prepare implements plugins.Committer. It creates the table, so that a refusal comes before any row moves.
@@ -87,6 +86,9 @@ func (w *writer) locationOf(name string, stored map[string]*metastore.Partition)
 	if p := stored[name]; p != nil {
 		return p.Storage.Location
 	}
+	if w.folder.Versioned && name != "" {
+		return w.folder.Placeholder(name)
+	}
 	return strings.TrimSuffix(w.planned.Location+"/"+name, "/")
 }
 
@@ -99,7 +101,7 @@ func (w *writer) loadable(ctx context.Context, loaded map[string]bool, withOther
 		}
 		for name, p := range stored {
 			if loaded[name] {
-				if err := w.takesFiles(t, name, p); err != nil {
+				if err := w.checkAppend(t, name, p); err != nil {
 					return err
 				}
 			}
@@ -109,8 +111,8 @@ func (w *writer) loadable(ctx context.Context, loaded map[string]bool, withOther
 	return stored, err
 }
 
-// takesFiles refuses to add files to a partition whose old files the table's definition does not describe.
-func (w *writer) takesFiles(t *metastore.Table, name string, p *metastore.Partition) error {
+// checkAppend refuses to add files to a partition whose old files the table's definition does not describe.
+func (w *writer) checkAppend(t *metastore.Table, name string, p *metastore.Partition) error {
 	f, err := w.formatOf(t, p.Storage, "")
 	if w.config.mode != filetarget.Append || err == nil && f == w.planned.Format && beginsWith(t.Storage.Columns, p.Storage.Columns) {
 		return nil
@@ -176,7 +178,7 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 		return nil, err
 	}
 	var uncount, register []plugins.Op
-	for changes := range slices.Chunk(plan.Changes, metastore.PartitionsPerCall) {
+	for changes := range slices.Chunk(plan.Changes, partitionsPerOp) {
 		data, err := json.Marshal(w.entriesOf(changes, stored))
 		if err != nil {
 			return nil, err
@@ -184,6 +186,10 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 		what := strings.TrimSpace(w.fullName() + " " + changes[0].Name)
 		if len(changes) > 1 {
 			what += fmt.Sprintf(" and %d more", len(changes)-1)
+		}
+		if w.folder.Versioned {
+			register = append(register, plugins.Op{Do: doSwitch, Label: "switch the location of " + what, Output: w.fullName(), Data: data})
+			continue
 		}
 		uncount = append(uncount, plugins.Op{Do: doUncount, Label: "remove the row counts of " + what, Data: data})
 		register = append(register, plugins.Op{Do: doRegister, Label: "register the files of " + what, Output: w.fullName(), Data: data})
@@ -196,16 +202,19 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	if err := w.load(ctx); err != nil {
 		return err
 	}
-	if op.Do != doUncount && op.Do != doRegister {
+	if op.Do != doUncount && op.Do != doRegister && op.Do != doSwitch {
 		return w.folder.Apply(ctx, op)
 	}
-	var entries []entry
-	if err := json.Unmarshal(op.Data, &entries); err != nil {
-		return &plugins.Error{Class: plugins.Bug, Err: err}
+	entries, err := entriesIn(op)
+	if err != nil {
+		return err
 	}
 	return w.askUnaltered(ctx, func(client *metastore.Client, t *metastore.Table) error {
-		if op.Do == doUncount {
+		switch op.Do {
+		case doUncount:
 			return w.uncount(ctx, client, t, entries)
+		case doSwitch:
+			return w.switchLocations(ctx, client, t, entries)
 		}
 		return w.register(ctx, client, t, entries)
 	})
@@ -257,20 +266,4 @@ func (w *writer) Doubled(ctx context.Context, ops []plugins.Op) (string, error) 
 		return "", err
 	}
 	return w.folder.Doubled(ctx, ops)
-}
-
-// Leftovers implements plugins.Cleaner.
-func (w *writer) Leftovers(ctx context.Context, ops []plugins.Op) ([]plugins.Leftover, error) {
-	if err := w.load(ctx); err != nil {
-		return nil, err
-	}
-	return w.folder.Leftovers(ctx, ops)
-}
-
-// Clean implements plugins.Cleaner.
-func (w *writer) Clean(ctx context.Context, ops []plugins.Op) error {
-	if err := w.load(ctx); err != nil {
-		return err
-	}
-	return w.folder.Clean(ctx, ops)
 }

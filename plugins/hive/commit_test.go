@@ -2,6 +2,7 @@ package hive
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -96,4 +97,39 @@ func TestMetastoreFails(t *testing.T) {
 	second.Lead(w.hive.MetastoreAddr)
 	w.Run(t, call).Want(t, 0)
 	w.want(w.query("SELECT * FROM t"), "2|a", "3|b")
+}
+
+// Switched partitions can be verified, read and loaded again. weft clean removes only files that the table does not use.
+func TestCleanAfterSwitches(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	w.oldTable("t", true)
+	w.move(w.lines(idAndP, "3|c"), w.side("t", nil))
+	old := w.partitions("t")
+	w.move(w.lines(idAndP, "4|a", "5|b", "6|c", "7|d"), w.side("t", params{"commit": "switch", "writeMode": "overwrite"}))
+	first := w.partitions("t")
+	source, to := w.lines(idAndP, "8|a"), w.side("t", params{"commit": "switch"})
+	w.move(source, to, "--run-id", "day")
+	w.move(source, to, "--run-id", "day", "--again", "2")
+	w.Weft(t, "verify", "day", "--state-dir", w.state).Want(t, 0)
+	w.query("ALTER TABLE t PARTITION (p='c') SET LOCATION '" + old["p=c"].Storage.Location + "'")
+	must(t, os.WriteFile(w.folder("t")+"/p=a/foreign", []byte("9\n"), 0o644))
+
+	w.Weft(t, "clean", "--state-dir", w.state, "-D", "clean.runs=1ms", "--yes").Want(t, 0, "/p=a")
+	w.want(w.read("t", nil), "4|a", "8|a", "5|b", "3|c", "7|d")
+	w.want([]string{w.idsIn(old)}, "239")
+	w.want(linesIn(t, first["p=a"].Storage.Location))
+}
+
+// A folder that takes the place of another one is not open to more users.
+func TestNewFolderStaysPrivate(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	w.move(w.lines(idAndP, "1|a"), w.side("t", params{"partition": "p"}))
+	must(t, os.Chmod(w.folder("t")+"/p=a", 0o700))
+	for _, commit := range []string{commitRename, commitSwitch} {
+		w.move(w.lines(idAndP, "2|a"), w.side("t", params{"commit": commit, "writeMode": "overwrite"}))
+		info, err := os.Stat(pathOf(w.partitions("t")["p=a"].Storage.Location))
+		if must(t, err); info.Mode().Perm() != 0o700 {
+			t.Errorf("%s: the folder has the mode %s", commit, info.Mode())
+		}
+	}
 }

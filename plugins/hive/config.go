@@ -138,12 +138,19 @@ const (
 	createNever    = "never"
 )
 
+// The values of WriterConfig.Commit.
+const (
+	commitRename = "rename"
+	commitSwitch = "switch"
+)
+
 // WriterConfig is the writer's side of a job.
 type WriterConfig struct {
 	Address
 	Column        []Column      `json:"column" doc:"the table's column for each column of the reader; the reader's names if left out"`
 	Partition     PartitionList `json:"partition" doc:"partition keys: key=value is static, key alone takes the values of that column"`
 	WriteMode     string        `json:"writeMode" doc:"append, overwrite or nonConflict, for each partition that is loaded"`
+	Commit        string        `json:"commit" doc:"rename keeps the folders; switch sets new locations in the metastore, so that a query sees the old or the new rows"`
 	Compress      string        `json:"compress" doc:"the codec; that of the table's properties or of the format if empty"`
 	MaxFileSize   int64         `json:"maxFileSize" doc:"bytes after which the next file is begun"`
 	MaxPartitions int           `json:"maxPartitions" doc:"a run that would load more partitions fails"`
@@ -168,7 +175,7 @@ type WriterConfig struct {
 }
 
 func newWriterConfig() *WriterConfig {
-	return &WriterConfig{MaxFileSize: 1 << 30, MaxPartitions: 1000, MaxOpenFiles: 4, Replacement: " "}
+	return &WriterConfig{Commit: commitRename, MaxFileSize: 1 << 30, MaxPartitions: 1000, MaxOpenFiles: 4, Replacement: " "}
 }
 
 // The limits of settings. The manifest of a unit names a file of each partition, and has at most 8 MiB.
@@ -193,6 +200,11 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	}
 	if c.MaxPartitions < 1 || c.MaxPartitions > mostPartitions {
 		f.fail("maxPartitions", "", "maxPartitions is %d; it must be 1 to %d", c.MaxPartitions, mostPartitions)
+	}
+	if c.Commit = strings.ToLower(c.Commit); c.Commit != commitRename && c.Commit != commitSwitch {
+		f.fail("commit", "", "commit %q is unknown: rename or switch", c.Commit)
+	} else if c.Commit == commitSwitch && c.MaxPartitions > partitionsPerOp {
+		f.fail("maxPartitions", "load fewer partitions in one run", "maxPartitions is %d; a commit can switch %d partitions at once", c.MaxPartitions, partitionsPerOp)
 	}
 	if c.MaxOpenFiles < 1 || c.MaxOpenFiles > mostOpenFiles {
 		f.fail("maxOpenFiles", "", "maxOpenFiles is %d; it must be 1 to %d", c.MaxOpenFiles, mostOpenFiles)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/filetarget"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/internal/spelling"
@@ -65,7 +66,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 	if d.Format, err = w.writableFormat(t); err != nil {
 		return nil, err
 	}
-	d.Location, d.Columns, d.Keys = t.Storage.Location, t.Storage.Columns, t.PartitionKeys
+	d.Location, d.Columns, d.Keys = filetarget.TableFolder(t.Storage.Location), t.Storage.Columns, t.PartitionKeys
 	switch d.Format.FileType {
 	case orc:
 		d.Compress, d.BloomFilters = t.Parameters["orc.compress"], t.Parameters["orc.bloom.filter.columns"]
@@ -180,10 +181,10 @@ func (w *writer) unaltered(t *metastore.Table) error {
 	switch {
 	case err != nil:
 		return err
-	case !sameLocation(t.Storage.Location, d.Location):
+	case !sameLocation(filetarget.TableFolder(t.Storage.Location), d.Location):
 		change = "its location is " + t.Storage.Location + ", and was " + d.Location
 	case f != d.Format:
-		change = "its file format or delimiters are others"
+		change = "its file format or delimiters have changed"
 	case !beginsWith(t.Storage.Columns, d.Columns):
 		change = "its columns were " + columnList(d.Columns, ", ")
 	case len(t.PartitionKeys) != len(d.Keys) || !beginsWith(t.PartitionKeys, d.Keys):
@@ -199,10 +200,9 @@ func (w *writer) altered(change string) error {
 		"it was altered during the run: %.1000s", change)
 }
 
-// sameLocation compares two folders. The metastore may add the default port to a NameNode.
+// sameLocation compares two folders.
 func sameLocation(a, b string) bool {
 	p, errP := fsys.Parse(a)
 	q, errQ := fsys.Parse(b)
-	p.Authority, q.Authority = strings.TrimSuffix(p.Authority, ":8020"), strings.TrimSuffix(q.Authority, ":8020")
-	return errP == nil && errQ == nil && p == q
+	return errP == nil && errQ == nil && p.Scheme == q.Scheme && p.Name == q.Name && filetarget.SameServer(p.Authority, q.Authority)
 }

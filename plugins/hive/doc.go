@@ -12,4 +12,7 @@
 //	publish   rename folders and files into their places
 //	register  add the new partitions and set the statistics
 //	clean     remove the hidden folder, except for the replaced files
+//
+// With "commit": "switch", gather fills a new folder for each partition. One change of the locations
+// in the metastore then takes the place of uncount, publish and register.
 package hive

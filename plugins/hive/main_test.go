@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -185,7 +186,7 @@ func linesIn(t *testing.T, location string) (lines []string) {
 		must(t, err)
 	}
 	for _, f := range files {
-		if strings.HasPrefix(f.Name(), ".") {
+		if filesource.Hidden(f.Name()) {
 			continue
 		}
 		data, err := os.ReadFile(dir + "/" + f.Name())

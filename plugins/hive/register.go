@@ -2,6 +2,7 @@ package hive
 
 import (
 	"context"
+	"encoding/json"
 	"maps"
 	"slices"
 
@@ -14,7 +15,11 @@ import (
 const (
 	doUncount  = "uncount"
 	doRegister = "register"
+	doSwitch   = "switch"
 )
+
+// partitionsPerOp is how many partitions the metastore changes in one transaction.
+const partitionsPerOp = 1000
 
 // entry is a partition as it should be after the commit.
 type entry struct {
@@ -23,6 +28,32 @@ type entry struct {
 	Location   string               `json:"location"`
 	IsLoaded   bool                 `json:"loaded"`
 	Statistics metastore.Statistics `json:"statistics"`
+	// Version is the folder that a switch puts in the place of Location. OldFiles stay behind at Location.
+	Version  string               `json:"version,omitempty"`
+	OldFiles filetarget.FileTimes `json:"oldFiles,omitempty"`
+}
+
+// describe gives a partition its location and statistics. New files have the table's columns and format.
+func (e entry) describe(p *metastore.Partition, t *metastore.Table, location string) {
+	if e.IsLoaded {
+		p.Storage = t.Storage
+	}
+	p.Storage.Location, p.Parameters = location, e.Statistics.In(p.Parameters)
+}
+
+func entriesIn(op plugins.Op) (entries []entry, _ error) {
+	if err := json.Unmarshal(op.Data, &entries); err != nil {
+		return nil, &plugins.Error{Class: plugins.Bug, Err: err}
+	}
+	return entries, nil
+}
+
+func entryNames(entries []entry) []string {
+	names := make([]string, len(entries))
+	for i, e := range entries {
+		names[i] = e.Name
+	}
+	return names
 }
 
 // entriesOf computes the statistics. An old row count is believed only if it was made for as many files
@@ -30,7 +61,7 @@ type entry struct {
 func (w *writer) entriesOf(changes []filetarget.Change, stored map[string]*metastore.Partition) []entry {
 	entries := make([]entry, len(changes))
 	for i, c := range changes {
-		e := entry{Name: c.Name, Location: c.Location, IsLoaded: c.IsLoaded,
+		e := entry{Name: c.Name, Location: c.Location, IsLoaded: c.IsLoaded, Version: c.Version, OldFiles: c.OldFiles,
 			Statistics: metastore.Statistics{Rows: -1, Files: c.Kept.Files + c.Added.Files, Bytes: c.Kept.Bytes + c.Added.Bytes}}
 		old := metastore.Statistics{Rows: -1}
 		if p := stored[c.Name]; p != nil {
@@ -46,33 +77,28 @@ func (w *writer) entriesOf(changes []filetarget.Change, stored map[string]*metas
 	return entries
 }
 
-// current returns those partitions of the entries that exist.
-func (w *writer) current(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry) (map[string]*metastore.Partition, error) {
-	names := make([]string, len(entries))
-	for i, e := range entries {
-		names[i] = e.Name
-	}
-	stored, err := partitionsOf(ctx, client, t, names)
+// unmoved returns an error if a partition is no longer where the plan puts its files.
+func (w *writer) unmoved(entries []entry, stored map[string]*metastore.Partition) error {
 	for _, e := range entries {
 		if p := stored[e.Name]; p != nil && !sameLocation(p.Storage.Location, e.Location) {
-			return nil, w.altered("partition " + e.Name + " is at " + p.Storage.Location + ", and was at " + e.Location)
+			return w.altered("the location " + e.Location + " has become " + p.Storage.Location)
 		}
 	}
-	return stored, err
+	return nil
 }
 
 // uncount removes row counts before files change, so that no query is answered from them meanwhile, or
 // after a crash. It alters also what has no count: a missing right then stops the commit in time.
 func (w *writer) uncount(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry) error {
-	stored, err := w.current(ctx, client, t, entries)
+	stored, err := partitionsOf(ctx, client, t, entryNames(entries))
 	if err != nil {
 		return err
 	}
-	if left := metastore.WithoutRows(t.Parameters); len(t.PartitionKeys) > 0 && len(left) < len(t.Parameters) {
-		t.Parameters = left // Impala and Spark count the rows of all partitions here
-		if err := client.AlterTable(ctx, t); err != nil {
-			return err
-		}
+	if err := w.unmoved(entries, stored); err != nil {
+		return err
+	}
+	if err := uncountTable(ctx, client, t); err != nil {
+		return err
 	}
 	for _, p := range stored {
 		p.Parameters = metastore.WithoutRows(p.Parameters)
@@ -80,45 +106,86 @@ func (w *writer) uncount(ctx context.Context, client *metastore.Client, t *metas
 	return alterPartitions(ctx, client, t, slices.Collect(maps.Values(stored)))
 }
 
+// uncountTable removes the row count of all partitions together, which Impala and Spark store in the table.
+func uncountTable(ctx context.Context, client *metastore.Client, t *metastore.Table) error {
+	left := metastore.WithoutRows(t.Parameters)
+	if len(t.PartitionKeys) == 0 || len(left) == len(t.Parameters) {
+		return nil
+	}
+	t.Parameters = left
+	return client.AlterTable(ctx, t)
+}
+
 // register adds the partitions and sets their statistics.
 func (w *writer) register(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry) error {
-	if len(t.PartitionKeys) > 0 {
-		var added []*metastore.Partition
-		for _, e := range entries {
-			added = append(added, metastore.PartitionAt(e.Location, metastore.ValuesOf(e.Name)...))
-		}
-		if err := client.AddPartitions(ctx, t, added...); err != nil {
-			return err
-		}
-	}
-	stored, err := w.current(ctx, client, t, entries)
+	stored, err := partitionsOf(ctx, client, t, entryNames(entries))
 	if err != nil {
 		return err
 	}
+	if err := w.addMissing(ctx, client, t, entries, stored, func(e entry) string { return e.Location }); err != nil {
+		return err
+	}
+	if err := w.unmoved(entries, stored); err != nil {
+		return err
+	}
+	partitions := make([]*metastore.Partition, len(entries))
+	for i, e := range entries {
+		partitions[i] = stored[e.Name]
+		e.describe(partitions[i], t, partitions[i].Storage.Location)
+	}
+	if err := w.store(ctx, client, t, partitions); err != nil {
+		return err
+	}
+	return w.storeCorrections(ctx, client, t, partitions)
+}
+
+// addMissing adds the partitions that stored lacks to the table, in one call, and then to stored.
+func (w *writer) addMissing(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry,
+	stored map[string]*metastore.Partition, locationOf func(entry) string) error {
+	var names []string
+	var missing []*metastore.Partition
 	for _, e := range entries {
-		p := stored[e.Name]
-		if p == nil {
-			return w.fatal(plugins.ReasonChanged, "check the character set and the collation of the metastore's database, then resume the run",
-				"the metastore has accepted partition %s, but does not return it", e.Name)
-		}
-		if p.Parameters = e.Statistics.In(p.Parameters); e.IsLoaded { // the new files have the table's columns and format
-			location := p.Storage.Location
-			p.Storage = t.Storage
-			p.Storage.Location = location
+		if stored[e.Name] == nil {
+			names, missing = append(names, e.Name), append(missing, metastore.PartitionAt(locationOf(e), metastore.ValuesOf(e.Name)...))
 		}
 	}
-	partitions := slices.Collect(maps.Values(stored))
+	if missing == nil {
+		return nil
+	}
+	if err := client.AddPartitions(ctx, t, missing...); err != nil {
+		return err
+	}
+	added, err := client.Partitions(ctx, t, names)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		if stored[name] = added[name]; added[name] == nil {
+			return w.fatal(plugins.ReasonChanged, "check the character set and the collation of the metastore's database, then resume the run",
+				"the metastore has accepted partition %s, but does not return it", name)
+		}
+	}
+	return nil
+}
+
+// store writes partitions to the metastore, in one call.
+func (w *writer) store(ctx context.Context, client *metastore.Client, t *metastore.Table, partitions []*metastore.Partition) error {
 	if _, err := w.correct(ctx, partitions); err != nil {
 		return err
 	}
-	if err := alterPartitions(ctx, client, t, partitions); err != nil {
-		return err
-	}
-	// Another run may have appended and registered its files between the last two steps.
-	if partitions, err = w.correct(ctx, partitions); err != nil {
+	if err := w.folder.CheckOwner(ctx); err != nil {
 		return err
 	}
 	return alterPartitions(ctx, client, t, partitions)
+}
+
+// storeCorrections follows store. Another run may have appended and registered its files while store was at work.
+func (w *writer) storeCorrections(ctx context.Context, client *metastore.Client, t *metastore.Table, partitions []*metastore.Partition) error {
+	changed, err := w.correct(ctx, partitions)
+	if err != nil {
+		return err
+	}
+	return alterPartitions(ctx, client, t, changed)
 }
 
 // correct compares the statistics of partitions with their folders, and returns those that differ. Somebody

@@ -69,6 +69,7 @@ func (w *writer) adopt(d *definition) error {
 		return err
 	}
 	w.planned, w.folder, w.rows = d, filetarget.Table{Target: w.files.Target}, w.files
+	w.folder.Versioned = w.config.Commit == commitSwitch
 	if d.isDynamic() {
 		w.rows = filetarget.NewRouter(w.folder, w.files.Format, w.newPartitioner(), w.config.MaxOpenFiles)
 	}
@@ -193,10 +194,15 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 		found = append(found, plugins.FindingOf("writeMode", err))
 	case d.isDynamic():
 		say(plugins.Note, "partition", "the rows decide the partitions, at most %d; writeMode %s applies to those that get rows", w.config.MaxPartitions, w.config.mode)
+	case w.folder.Versioned:
+		say(plugins.Note, "writeMode", "the commit copies %d old files of %d bytes", change.Kept.Files, change.Kept.Bytes)
 	case change.Replaces:
 		say(plugins.Note, "writeMode", "old files in %s will be moved to %s/.weft-<run id>/replaced", change.Location, d.Location)
 	default:
 		say(plugins.Note, "writeMode", "the new files go to %s, which holds %d files", change.Location, change.Kept.Files)
+	}
+	if !d.IsNew || w.folder.Versioned {
+		say(plugins.Note, "commit", "%s", w.commitNote())
 	}
 	return append(found, w.folder.Check(ctx)...)
 }
