@@ -42,7 +42,7 @@ func (t *Target) Apply(ctx context.Context, op plugins.Op) error {
 		if err = fsys.WriteFileExclusive(ctx, t.fs, s.To, nil, filePerm); errors.Is(err, errExist) {
 			err = nil
 		}
-	case doSuccess:
+	case doWrite:
 		err = t.writeWhole(ctx, s.To, []byte(s.Text))
 	case doClean:
 		err = errors.Join(t.disown(ctx), t.clean(ctx, s.From), t.clean(ctx, s.To))

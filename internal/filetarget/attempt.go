@@ -69,11 +69,11 @@ func (a *Attempt) CheckFence(ctx context.Context) error {
 }
 
 // Create opens the next file that is not there yet. A folder may hold files of the same
-// attempt already: a unit that was redone after a panic.
-func (a *Attempt) Create(ctx context.Context) (*File, error) {
+// attempt already: a unit that was redone after a panic. prefix is that of a Group, or empty.
+func (a *Attempt) Create(ctx context.Context, prefix string) (*File, error) {
 	const most = 1_000_000
 	for a.next < most {
-		name := path.Join(a.dir, fmt.Sprintf("%06d%s", a.next, a.target.Ending))
+		name := path.Join(a.dir, fmt.Sprintf("%s%06d%s", prefix, a.next, a.target.Ending))
 		a.next++
 		file, err := a.target.fs.CreateExclusive(ctx, name, filePerm)
 		if errors.Is(err, errExist) {

@@ -23,7 +23,7 @@ import (
 //	publish   the folder out to the target that did not exist; its files, if it does by now
 //	replace   a listed old file into replaced (overwrite)
 //	mark      the marker of a file, or of the folder
-//	success   the file _SUCCESS, if the job asks for it
+//	success   a small file, such as _SUCCESS if the job asks for it
 //	clean     the folder of the run away, but for replaced
 //
 // No operation touches a path that this run did not make and Plan did not list.
@@ -32,7 +32,7 @@ const (
 	doMove    = "move"
 	doPublish = "publish"
 	doReplace = "replace"
-	doSuccess = "success"
+	doWrite   = "success"
 	doUnmark  = "unmark"
 	doMark    = "mark"
 	doClean   = "clean"
@@ -50,7 +50,7 @@ type step struct {
 	Unless string `json:"unless,omitempty"`
 	// Withheld are the permission bits that a new folder does not get, because the folder that it replaces lacks them.
 	Withheld fs.FileMode `json:"withheld,omitempty"`
-	// Text is what _SUCCESS says.
+	// Text is the content of a small file.
 	Text string `json:"text,omitempty"`
 }
 
@@ -288,5 +288,5 @@ func (p *planner) success(units []plugins.Manifest) {
 	}
 	text := fmt.Sprintf("{\"run\":%q,\"rows\":%d,\"bytes\":%d,\"files\":%d}\n", p.Run, total.RowsWritten, total.BytesWritten, files)
 	to := path.Join(p.at.Name, "_SUCCESS")
-	p.add(doSuccess, "write "+to, step{To: to, Text: text})
+	p.add(doWrite, "write "+to, step{To: to, Text: text})
 }

@@ -23,7 +23,7 @@
 //
 //	target := filetarget.New(settings) // a plugins.Committer
 //	attempt, err := target.OpenAttempt(ctx, a)
-//	file, err := attempt.Create(ctx)
+//	file, err := attempt.Create(ctx, "")
 //	_, err = file.Write(text)
 //	sealed, err := file.Seal(ctx) // for the manifest
 package filetarget

@@ -9,23 +9,29 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Partitioner names the partition of each row.
+// Group is the rows that share files: a partition, or one of its buckets.
+type Group struct {
+	Partition string
+	// Prefix begins the names of the files. It is empty, or has digits and _ and ends with _.
+	Prefix string
+}
+
+// Partitioner finds the group of each row.
 type Partitioner interface {
 	// Begin looks at a batch that has the types of the target. It may change values to those
 	// that are read back.
 	Begin(b *plugins.Batch)
-	// Name returns the partition of a row, or refuses the row. An
-	// error ends the attempt.
-	Name(b *plugins.Batch, row int, refused *plugins.Refusals) (string, error)
+	// Group returns the group of a row, or refuses the row. An error ends the attempt.
+	Group(b *plugins.Batch, row int, refused *plugins.Refusals) (Group, error)
 }
 
-// Router writes the rows of an attempt into separate files for each partition:
+// Router writes the rows of an attempt into separate files for each group:
 //
-//	batch -> convert, refuse -> rows of a partition -> its open file, if it has one
-//	                                                -> else the spill file -> its file, at Seal
+//	batch -> convert, refuse -> rows of a group -> its open file, if it has one
+//	                                            -> else the spill file -> its file, at Seal
 //
-// A partition therefore gets one file in each unit, in whatever order the rows come, and
-// neither memory nor the number of open files grows with the number of partitions.
+// A group therefore gets one file in each unit, in whatever order the rows come, and
+// neither memory nor the number of open files grows with the number of groups.
 type Router struct {
 	table       Table
 	newFormat   func() fileformat.Format
@@ -38,28 +44,30 @@ type Router struct {
 	gate    fileformat.Encoder
 	refused plugins.Refusals
 
-	// writers are reused. The first open of them belong to a partition of this unit.
+	// writers are reused. The first open of them belong to a group of this unit.
 	writers []*Writer
 	open    int
-	routes  map[string]*route
+	routes  map[Group]*route
 	order   []*route
 	touched []*route // those with rows of the current batch
 	// heldBytes is the size of all rows in memory.
 	heldBytes int64
-	spill     spill
-	sealed    []plugins.File
+	// batches counts the routes that have a batch.
+	batches int
+	spill   spill
+	sealed  []plugins.File
 }
 
-// route has the rows of one partition in the current unit.
+// route has the rows of one group in the current unit.
 type route struct {
-	name    string
+	group   Group
 	picked  []int          // its rows of the current batch
 	held    *plugins.Batch // BytesRead is their size in memory
 	writer  *Writer        // nil if the rows are spilled
 	spilled []extent
 }
 
-// maxHeldBytes is the size at which the rows of all partitions leave the memory.
+// maxHeldBytes is the size at which the rows of all groups leave the memory.
 const maxHeldBytes = 8 << 20
 
 // NewRouter returns a plugins.Writer with at most maxOpen open files. It does no I/O.
@@ -91,16 +99,18 @@ func (r *Router) Write(ctx context.Context, b *plugins.Batch) error {
 	if err := r.pick(b); err != nil {
 		return err
 	}
+	wasFull := false
 	for _, to := range r.touched {
 		err := r.hold(to, b)
-		if err == nil && to.held.Full() {
+		wasFull = wasFull || r.isFull()
+		if err == nil && (to.held.Full() || wasFull) {
 			err = r.release(ctx, to)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	if r.heldBytes > maxHeldBytes {
+	if wasFull {
 		for _, to := range r.order {
 			if err := r.release(ctx, to); err != nil {
 				return err
@@ -108,6 +118,12 @@ func (r *Router) Write(ctx context.Context, b *plugins.Batch) error {
 		}
 	}
 	return r.refused.Err()
+}
+
+// isFull says that rows must leave the memory. With many groups and columns, the batches are larger than their rows.
+func (r *Router) isFull() bool {
+	const vectorBytes = 160
+	return r.heldBytes > maxHeldBytes || (r.batches-r.open)*len(r.attempt.Target)*vectorBytes > 2*maxHeldBytes
 }
 
 // pick gives each row that is not refused to its route.
@@ -119,17 +135,17 @@ func (r *Router) pick(b *plugins.Batch) error {
 		if r.refused.Has(row) {
 			continue
 		}
-		name, err := r.partitioner.Name(b, row, &r.refused)
+		group, err := r.partitioner.Group(b, row, &r.refused)
 		if err != nil {
 			return err
 		}
 		if r.refused.Has(row) {
 			continue
 		}
-		if to == nil || to.name != name {
-			if to = r.routes[name]; to == nil {
-				to = &route{name: name}
-				r.routes[name], r.order = to, append(r.order, to)
+		if to == nil || to.group != group {
+			if to = r.routes[group]; to == nil {
+				to = &route{group: group}
+				r.routes[group], r.order = to, append(r.order, to)
 			}
 		}
 		if len(to.picked) == 0 {
@@ -144,6 +160,7 @@ func (r *Router) pick(b *plugins.Batch) error {
 func (r *Router) hold(to *route, b *plugins.Batch) error {
 	if to.held == nil {
 		to.held = plugins.NewBatch(r.attempt.Target)
+		r.batches++
 	}
 	const valueBytes = 8
 	size := valueBytes * len(to.picked) * len(b.Columns)
@@ -172,7 +189,7 @@ func (r *Router) release(ctx context.Context, to *route) (err error) {
 		return nil
 	}
 	if to.writer == nil && r.open < r.maxOpen {
-		if to.writer, err = r.takeWriter(); err != nil {
+		if to.writer, err = r.takeWriter(to.group); err != nil {
 			return err
 		}
 	}
@@ -182,11 +199,12 @@ func (r *Router) release(ctx context.Context, to *route) (err error) {
 	}
 	at, err := r.spill.put(to.held)
 	to.spilled, to.held, to.picked = append(to.spilled, at), nil, nil
+	r.batches--
 	return err
 }
 
 // takeWriter returns a writer without an open file.
-func (r *Router) takeWriter() (_ *Writer, err error) {
+func (r *Router) takeWriter(group Group) (_ *Writer, err error) {
 	if r.open == len(r.writers) {
 		w := &Writer{Target: r.table.Target, format: r.newFormat(), files: r.files}
 		if w.encoder, err = w.format.NewEncoder(r.attempt); err != nil {
@@ -194,6 +212,7 @@ func (r *Router) takeWriter() (_ *Writer, err error) {
 		}
 		r.writers = append(r.writers, w)
 	}
+	r.writers[r.open].groupPrefix = group.Prefix
 	r.open++
 	return r.writers[r.open-1], nil
 }
@@ -209,7 +228,7 @@ func (r *Router) write(ctx context.Context, w *Writer, b *plugins.Batch) error {
 }
 
 // Seal implements plugins.Writer. It closes the open files first, and then writes those of the
-// other partitions one after the other.
+// other groups one after the other.
 func (r *Router) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, error) {
 	m := plugins.ManifestOf(r.attempt, u)
 	if err := r.files.CheckFence(ctx); err != nil {
@@ -226,7 +245,7 @@ func (r *Router) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 	for _, to := range waiting {
 		var err error
 		r.open = 0
-		if to.writer, err = r.takeWriter(); err != nil {
+		if to.writer, err = r.takeWriter(to.group); err != nil {
 			return m, err
 		}
 		if err := r.finish(ctx, to); err != nil {
@@ -260,7 +279,7 @@ func (r *Router) finish(ctx context.Context, to *route) error {
 		err = w.closeFile(ctx)
 	}
 	for _, f := range w.sealed {
-		f.Partition = to.name
+		f.Partition = to.group.Partition
 		r.sealed = append(r.sealed, f)
 	}
 	w.sealed = nil
@@ -268,8 +287,8 @@ func (r *Router) finish(ctx context.Context, to *route) error {
 }
 
 func (r *Router) endUnit() error {
-	r.routes = map[string]*route{}
-	r.order, r.touched, r.sealed, r.open, r.heldBytes = nil, nil, nil, 0, 0
+	r.routes = map[Group]*route{}
+	r.order, r.touched, r.sealed, r.open, r.heldBytes, r.batches = nil, nil, nil, 0, 0, 0
 	return r.spill.close()
 }
 

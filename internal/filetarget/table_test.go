@@ -2,11 +2,13 @@ package filetarget_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -19,17 +21,19 @@ import (
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 )
 
-// partitioned writes text files into three partitions, by the first column.
+// partitioned writes text files into partitions with two buckets, by the first column.
 type partitioned struct {
 	*filetarget.Router
 	plugins.Committer
 	table filetarget.Table
+	count uint64
 }
 
 func (partitioned) Begin(*plugins.Batch) {}
 
-func (partitioned) Name(b *plugins.Batch, row int, _ *plugins.Refusals) (string, error) {
-	return fmt.Sprint("dt=1/p=", uint64(b.Columns[0].Ints[row])%3), nil
+func (p partitioned) Group(b *plugins.Batch, row int, _ *plugins.Refusals) (filetarget.Group, error) {
+	id := uint64(b.Columns[0].Ints[row])
+	return filetarget.Group{Partition: fmt.Sprint("dt=1/p=", id%p.count), Prefix: fmt.Sprint(id%2, "_")}, nil
 }
 
 func (p partitioned) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.Op, error) {
@@ -47,25 +51,62 @@ func (p partitioned) Plan(ctx context.Context, units []plugins.Manifest) ([]plug
 	return slices.Concat(plan.Gather, plan.Publish, plan.Clean), err
 }
 
-func TestTableConformance(t *testing.T) {
-	find := func(fsys.Settings) (*fsys.Opener, error) {
+func newPartitioned(dir string, count uint64) (partitioned, error) {
+	config := tablefiles.NewWriterConfig()
+	config.Path, config.WriteMode = dir, "overwrite"
+	config.Validate()
+	files, err := tablefiles.NewWriter(config, plugins.Setup{Run: "run", Log: slog.New(slog.DiscardHandler)}, func(fsys.Settings) (*fsys.Opener, error) {
 		return fsys.NewOpener("file:///", map[string]fsys.Connect{"file": local.Connect}), nil
+	})
+	if err != nil {
+		return partitioned{}, err
 	}
+	table := filetarget.Table{Target: files.Target}
+	return partitioned{Router: filetarget.NewRouter(table, files.Format, partitioned{count: count}, 1), Committer: table, table: table}, nil
+}
+
+// One row in each of 1,000 partitions, with 1,000 columns.
+func TestRouterMemory(t *testing.T) {
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	heap := func() int64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return int64(m.HeapAlloc)
+	}
+	ctx, columns := t.Context(), slices.Repeat([]plugins.Column{{Name: "n", Kind: plugins.KindInt64}}, 1000)
+	w, err := newPartitioned(t.TempDir(), 1000)
+	check(err)
+	defer w.Close()
+	check(errors.Join(w.Prepare(ctx), w.Fence(ctx, 1, nil)))
+	_, err = w.Open(ctx, plugins.Attempt{Generation: 1, Number: 1, Columns: columns, Target: columns})
+	check(err)
+	b := plugins.NewBatch(columns)
+	for row := range int64(1000) {
+		for i := range b.Columns {
+			b.Columns[i].AppendInt(row)
+		}
+		b.EndRow(0)
+	}
+	before := heap()
+	check(w.Write(ctx, b))
+	if grown := heap() - before; grown > 32<<20 {
+		t.Errorf("the router holds %d MiB", grown>>20)
+	}
+}
+
+func TestTableConformance(t *testing.T) {
 	newTarget := func() (*plugintest.Target, error) {
-		config := tablefiles.NewWriterConfig()
-		config.Path, config.WriteMode = t.TempDir(), "overwrite"
-		config.Validate()
+		dir := t.TempDir()
 		return &plugintest.Target{
-			New: func() (plugins.Writer, error) {
-				files, err := tablefiles.NewWriter(config, plugins.Setup{Run: "run", Log: slog.New(slog.DiscardHandler)}, find)
-				if err != nil {
-					return nil, err
-				}
-				table := filetarget.Table{Target: files.Target}
-				return partitioned{filetarget.NewRouter(table, files.Format, partitioned{}, 1), table, table}, nil
-			},
+			New: func() (plugins.Writer, error) { return newPartitioned(dir, 3) },
 			Visible: func(context.Context) (rows []string, _ error) {
-				names, err := filepath.Glob(config.Path + "/dt=1/*/*")
+				names, err := filepath.Glob(dir + "/dt=1/*/*")
 				for _, name := range names {
 					data, err := os.ReadFile(name)
 					if err != nil {

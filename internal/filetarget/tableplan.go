@@ -23,9 +23,8 @@ type Change struct {
 	Rows        int64
 	// Replaces says that old files leave the partition.
 	Replaces bool
-	// Version is the new location, and OldFiles are the files at the old one. Only a versioned Table sets them.
-	Version  string
-	OldFiles FileTimes
+	// Version is the new location in a versioned Table.
+	Version string
 }
 
 // TablePlan is a commit plan in three parts, between which a plugin puts its own operations.
@@ -50,6 +49,8 @@ type survey struct {
 	replaced []fsys.Info
 	// isWhole: the partition gets a whole new folder.
 	isWhole bool
+	// oldFiles are all its files, in a versioned Table.
+	oldFiles fileTimes
 	// withheld are the permission bits of group and others that the old folder lacks.
 	withheld fs.FileMode
 }
@@ -96,8 +97,8 @@ func (t Table) survey(ctx context.Context, p Partition, getsFiles bool) (s surve
 	}
 	switch {
 	case t.Versioned:
-		s.OldFiles = FileTimes{}
-		err = t.walk(ctx, s.dir, fsys.Info{Dir: true}, func(f fsys.Info) { s.OldFiles[f.Name] = f.ModTime.UnixMilli() })
+		s.oldFiles = fileTimes{}
+		err = t.walk(ctx, s.dir, fsys.Info{Dir: true}, func(f fsys.Info) { s.oldFiles[f.Name] = f.ModTime.UnixMilli() })
 	case s.isWhole && s.Replaces:
 		err = t.mayWrite(ctx, path.Dir(s.dir))
 	case p.IsLoaded || s.Replaces:
@@ -135,6 +136,7 @@ func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, par
 		files[f.Partition] = append(files[f.Partition], f)
 	}
 	gather, publish, clean := &planner{Target: t.Target}, &planner{Target: t.Target}, &planner{Target: t.Target}
+	superseded := map[string]fileTimes{}
 	for i, p := range partitions {
 		s, err := t.survey(ctx, p, len(files[p.Name]) > 0)
 		if err != nil {
@@ -151,7 +153,7 @@ func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, par
 			dir := t.versionDir(p.Name)
 			gather.add(doMkdirAll, "make "+dir, step{To: dir, Withheld: s.withheld})
 			gather.moveAll(files[p.Name], dir, dir)
-			s.Version = t.location(dir)
+			s.Version, superseded[s.dir] = t.location(dir), s.oldFiles
 		} else {
 			t.planPartition(gather, publish, s, files[p.Name], path.Join(t.inside(), outName+strconv.Itoa(i)))
 		}
@@ -161,9 +163,12 @@ func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, par
 	if len(files) > 0 {
 		return plan, &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("the files of %d partitions have no folder", len(files))}
 	}
-	if !t.Versioned && slices.ContainsFunc(plan.Changes, func(c Change) bool { return c.Replaces }) {
+	if t.Versioned || slices.ContainsFunc(plan.Changes, func(c Change) bool { return c.Replaces }) {
 		away := path.Join(t.inside(), replacedName) // Leftovers looks for this operation
 		gather.add(doMkdir, "make "+away, step{To: away})
+	}
+	if t.Versioned {
+		gather.listSuperseded(superseded)
 	}
 	clean.add(doClean, "remove the folder of the run", step{From: t.inside(), To: t.inside()})
 	plan.Gather, plan.Publish, plan.Clean = gather.ops, publish.ops, clean.ops

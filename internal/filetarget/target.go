@@ -181,7 +181,14 @@ func attemptName(a plugins.Attempt) string { return fmt.Sprintf("%d-%d", a.Split
 // finalName is where a sealed file ends up: a function of run, split, unit and
 // its place in the unit, so that whoever repeats a commit means the same name.
 func (t *Target) finalName(unit plugins.Manifest, roll int) string {
-	return fmt.Sprintf("%spart-%05d-%04d-%02d-%s%s", t.Prefix, unit.Split, unit.Sequence, roll, t.hash(), t.Ending)
+	group := groupPrefixOf(path.Base(unit.Files[roll].Path))
+	return fmt.Sprintf("%s%spart-%05d-%04d-%02d-%s%s", t.Prefix, group, unit.Split, unit.Sequence, roll, t.hash(), t.Ending)
+}
+
+// groupPrefixOf returns the Group.Prefix with which the name of a file begins.
+func groupPrefixOf(name string) string {
+	lead := strings.TrimSuffix(name, strings.TrimLeft(name, "0123456789_"))
+	return lead[:strings.LastIndexByte(lead, '_')+1]
 }
 
 // hash tells the files of this run from those of all others, also of an earlier one
@@ -196,8 +203,8 @@ func hashOf(run string, planned time.Time) string {
 // ours says that a visible file is one of this run: its commit has begun, and a
 // successor looks at the target again.
 func (t *Target) ours(name string) bool {
-	name = strings.TrimSuffix(name, t.Markers.Suffix)
-	return strings.HasPrefix(name, t.Prefix+"part-") && strings.HasSuffix(name, "-"+t.hash()+t.Ending)
+	name, hasPrefix := strings.CutPrefix(strings.TrimSuffix(name, t.Markers.Suffix), t.Prefix)
+	return hasPrefix && strings.HasPrefix(name, groupPrefixOf(name)+"part-") && strings.HasSuffix(name, "-"+t.hash()+t.Ending)
 }
 
 // content lists what the target holds that anybody can see and that a mode is

@@ -11,7 +11,6 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // With Settings.Versioned, a commit changes no folder that a query reads. Each partition gets a new
@@ -47,9 +46,6 @@ func (t Table) versionDir(partition string) string {
 func (t Table) Placeholder(partition string) string {
 	return t.Location + "/" + path.Join(versionPrefix+t.hash(), placeholderName, partition)
 }
-
-// FileTimes has the modification time of files in milliseconds, by their paths below a folder.
-type FileTimes map[string]int64
 
 // CopyKept copies the files that the commit keeps from the old location of a partition into its version.
 // It skips files that it has copied before.
@@ -129,48 +125,4 @@ func (t Table) HasFilesOfRun(ctx context.Context, location string) (bool, error)
 		}
 	}
 	return false, err
-}
-
-// superseded returns those of the old files that are still at a location, unchanged. It returns none
-// outside the table's folder, because such files may serve others.
-func (t Table) superseded(ctx context.Context, location string, old FileTimes) (tree, error) {
-	found, err := t.readTree(ctx, location)
-	for name, f := range found.files {
-		if changed, isOld := old[name]; !isOld || changed != f.ModTime.UnixMilli() || !fsys.Within(found.dir, t.at.Name) {
-			delete(found.files, name)
-		}
-	}
-	return found, err
-}
-
-// MeasureSuperseded returns the size of what RemoveSuperseded removes.
-func (t Table) MeasureSuperseded(ctx context.Context, location string, old FileTimes) (plugins.Leftover, error) {
-	found, err := t.superseded(ctx, location, old)
-	left := plugins.Leftover{Path: found.dir, Files: len(found.files)}
-	for _, f := range found.files {
-		if left.Bytes += f.Size; f.ModTime.After(left.Changed) {
-			left.Changed = f.ModTime
-		}
-	}
-	return left, err
-}
-
-// RemoveSuperseded removes the old files of a location that the table no longer uses, and the folders that become empty.
-func (t Table) RemoveSuperseded(ctx context.Context, location string, old FileTimes) error {
-	found, err := t.superseded(ctx, location, old)
-	if err != nil {
-		return err
-	}
-	for name := range found.files {
-		if err := t.fs.Remove(ctx, path.Join(found.dir, name)); ignoreMissing(err) != nil {
-			return filesource.Classed("remove replaced files", err)
-		}
-	}
-	for dir := found.dir; err == nil && dir != t.at.Name && fsys.Within(dir, t.at.Name); dir = path.Dir(dir) {
-		err = ignoreMissing(t.fs.Remove(ctx, dir))
-	}
-	if errors.Is(err, fsys.ErrNotEmpty) {
-		return nil
-	}
-	return filesource.Classed("remove an empty folder", err)
 }

@@ -25,6 +25,8 @@ type Writer struct {
 	files   *Attempt // nil while no attempt is open
 	encoder fileformat.Encoder
 	refused plugins.Refusals
+	// groupPrefix is set by a Router.
+	groupPrefix string
 
 	buf     []byte
 	bufRows int64 // rows given to the encoder since buf was written
@@ -157,7 +159,7 @@ func (w *Writer) flush(ctx context.Context) error {
 
 // create begins the next file.
 func (w *Writer) create(ctx context.Context) error {
-	file, err := w.files.Create(ctx)
+	file, err := w.files.Create(ctx, w.groupPrefix)
 	if err != nil {
 		return err
 	}

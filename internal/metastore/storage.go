@@ -50,6 +50,12 @@ func storageOf(s thrift.Struct) Storage {
 		Columns: columnsOf(s.Structs(sdColumns)), Buckets: s.Int(sdBuckets), IsSkewed: s.Get(sdSubdirectories) == true, raw: s}
 }
 
+// BucketColumns returns the columns of CLUSTERED BY.
+func (s Storage) BucketColumns() []string { return s.raw.Strings(sdBucketColumns) }
+
+// IsSorted says that each bucket is sorted (SORTED BY).
+func (s Storage) IsSorted() bool { return len(s.raw.Structs(sdSortColumns)) > 0 }
+
 // encode returns the object that the server sent, with the fields of this struct replaced.
 func (s Storage) encode() thrift.Struct {
 	serde := s.raw.Struct(sdSerDe)

@@ -126,6 +126,9 @@ func (c *WriterConfig) headOf(names []string) ([]byte, error) {
 	return head, nil
 }
 
+// BeginWithNames makes each text file begin with a line that names the columns.
+func (c *WriterConfig) BeginWithNames() { c.form.headOfNames = true }
+
 // head returns what stands at the beginning of each file with these columns.
 func (c *WriterConfig) head(columns []plugins.Column) ([]byte, error) {
 	if !c.form.headOfNames {

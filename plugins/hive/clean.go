@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/weft-hadoop/weft/internal/filetarget"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
@@ -13,18 +14,14 @@ var _ plugins.Cleaner = (*writer)(nil)
 
 // Leftovers implements plugins.Cleaner.
 func (w *writer) Leftovers(ctx context.Context, ops []plugins.Op) ([]plugins.Leftover, error) {
-	entries, err := w.switchedAway(ctx, ops)
+	superseded, err := w.superseded(ctx)
 	if err != nil {
 		return nil, err
 	}
 	found, err := w.folder.Leftovers(ctx, ops)
-	for _, e := range entries {
-		left, err := w.folder.MeasureSuperseded(ctx, e.Location, e.OldFiles)
-		if err != nil {
-			return nil, err
-		}
-		if left.Files > 0 {
-			found = append(found, left)
+	for _, s := range superseded {
+		if s.Files > 0 {
+			found = append(found, s.Leftover)
 		}
 	}
 	return found, err
@@ -32,21 +29,21 @@ func (w *writer) Leftovers(ctx context.Context, ops []plugins.Op) ([]plugins.Lef
 
 // Clean implements plugins.Cleaner.
 func (w *writer) Clean(ctx context.Context, ops []plugins.Op) error {
-	entries, err := w.switchedAway(ctx, ops)
+	superseded, err := w.superseded(ctx)
 	if err != nil {
 		return err
 	}
-	for _, e := range entries {
-		if err := w.folder.RemoveSuperseded(ctx, e.Location, e.OldFiles); err != nil {
+	for _, s := range superseded {
+		if err := w.folder.RemoveSuperseded(ctx, s); err != nil {
 			return err
 		}
 	}
 	return w.folder.Clean(ctx, ops)
 }
 
-// switchedAway returns the entries of a commit whose old locations no partition uses. A user may have
+// superseded returns the old files of switched partitions, unless a partition uses their folder: a user may have
 // switched back. A table that is not found may only be renamed, so it keeps its files.
-func (w *writer) switchedAway(ctx context.Context, ops []plugins.Op) (unused []entry, _ error) {
+func (w *writer) superseded(ctx context.Context) ([]filetarget.Superseded, error) {
 	if err := w.load(ctx); err != nil || !w.folder.Versioned {
 		return nil, err
 	}
@@ -68,21 +65,7 @@ func (w *writer) switchedAway(ctx context.Context, ops []plugins.Op) (unused []e
 	if err != nil {
 		return nil, err
 	}
-	for _, op := range ops {
-		if op.Do != doSwitch {
-			continue
-		}
-		entries, err := entriesIn(op)
-		if err != nil {
-			return nil, err
-		}
-		for _, e := range entries {
-			if !isUsed[pathOf(e.Location)] {
-				unused = append(unused, e)
-			}
-		}
-	}
-	return unused, nil
+	return w.folder.FindSuperseded(ctx, isUsed)
 }
 
 // pathOf returns a location without its file system.

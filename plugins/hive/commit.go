@@ -113,12 +113,21 @@ func (w *writer) loadable(ctx context.Context, loaded map[string]bool, withOther
 
 // checkAppend refuses to add files to a partition whose old files the table's definition does not describe.
 func (w *writer) checkAppend(t *metastore.Table, name string, p *metastore.Partition) error {
-	f, err := w.formatOf(t, p.Storage, "")
-	if w.config.mode != filetarget.Append || err == nil && f == w.planned.Format && beginsWith(t.Storage.Columns, p.Storage.Columns) {
+	var difference string
+	switch f, err := w.formatOf(t, p.Storage, ""); {
+	case w.config.mode != filetarget.Append:
+		return nil
+	case err != nil, f != w.planned.Format, !beginsWith(t.Storage.Columns, p.Storage.Columns):
+		difference = "other columns or another format"
+	case w.planned.Buckets.Count > 0 && bucketingOf(t, p.Storage) != w.planned.Buckets:
+		difference = "other buckets"
+	case p.Storage.IsSkewed:
+		difference = "other folders"
+	default:
 		return nil
 	}
 	return w.fatal(plugins.ReasonSchema, "overwrite the partition, or alter it to match the table",
-		"partition %s has other columns or another format than the table, so rows cannot be appended", name)
+		"partition %s has %s than the table, so rows cannot be appended", name, difference)
 }
 
 // findPartitions returns the wanted partitions by their canonical names: the rows of month=3 belong
@@ -205,9 +214,9 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	if op.Do != doUncount && op.Do != doRegister && op.Do != doSwitch {
 		return w.folder.Apply(ctx, op)
 	}
-	entries, err := entriesIn(op)
-	if err != nil {
-		return err
+	var entries []entry
+	if err := json.Unmarshal(op.Data, &entries); err != nil {
+		return &plugins.Error{Class: plugins.Bug, Err: err}
 	}
 	return w.askUnaltered(ctx, func(client *metastore.Client, t *metastore.Table) error {
 		switch op.Do {

@@ -1,6 +1,7 @@
 package hive
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 // Address names a table and says how to reach it.
 type Address struct {
 	Table        string         `json:"table" doc:"database.table, or a table of the database default"`
+	Database     string         `json:"database" doc:"the database, if table does not name it"`
 	Metastore    string         `json:"metastore" doc:"thrift://host:9083, several with commas; hive.metastore.uris of the site if empty"`
 	DefaultFS    string         `json:"defaultFS" doc:"the HDFS of the table, if it is not the site's: with Kerberos the run needs its token"`
 	HadoopConfig map[string]any `json:"hadoopConfig" doc:"Hadoop and Hive settings laid over those of the site"`
@@ -37,12 +39,14 @@ func (f *findings) fail(key, hint, format string, args ...any) {
 func (a *Address) validate(f *findings) {
 	var qualified bool
 	if a.database, a.name, qualified = strings.Cut(strings.ToLower(strings.ReplaceAll(a.Table, "`", "")), "."); !qualified {
-		a.database, a.name = "default", a.database
+		a.database, a.name = strings.ToLower(cmp.Or(a.Database, "default")), a.database
+	} else if a.Database != "" && !strings.EqualFold(a.Database, a.database) {
+		f.fail("database", "leave out one of them", "database is %.300q, but the table is in %.300q", a.Database, a.database)
 	}
 	if a.Table == "" {
 		f.fail("table", `name it: "table": "sales.orders"`, "no table")
 	} else if !isPlainName(a.database) || !isPlainName(a.name) {
-		f.fail("table", "write database.table, with letters, digits and _", "%.300q is no name of a Hive table", a.Table)
+		f.fail("table", "write database.table, with letters, digits and _", "%.300q is no name of a Hive table", a.fullName())
 	}
 	if _, err := metastore.ParseURIs(a.Metastore); err != nil {
 		f.fail("metastore", "", "%v", err)
@@ -75,8 +79,8 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	return f
 }
 
-// Column is an entry of a column list: a name, or an object. Type and comment are for a table
-// that is created.
+// Column is an entry of a column list: a name, or an object. The reader converts values to the type.
+// The writer uses type and comment for a table that it creates.
 type Column struct {
 	Name    string `json:"name"`
 	Type    string `json:"type"`
@@ -178,10 +182,10 @@ func newWriterConfig() *WriterConfig {
 	return &WriterConfig{Commit: commitRename, MaxFileSize: 1 << 30, MaxPartitions: 1000, MaxOpenFiles: 4, Replacement: " "}
 }
 
-// The limits of settings. The manifest of a unit names a file of each partition, and has at most 8 MiB.
+// The limits of settings. The manifest of a unit names a file of each partition and bucket, and has at most 8 MiB.
 const (
-	mostPartitions = 10_000
-	mostOpenFiles  = 256
+	mostGroups    = 10_000
+	mostOpenFiles = 256
 )
 
 // Validate implements plugins.Config.
@@ -198,8 +202,8 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	if c.mode, err = filetarget.ParseMode(c.WriteMode); err != nil {
 		f.fail("writeMode", "", "%v", err)
 	}
-	if c.MaxPartitions < 1 || c.MaxPartitions > mostPartitions {
-		f.fail("maxPartitions", "", "maxPartitions is %d; it must be 1 to %d", c.MaxPartitions, mostPartitions)
+	if c.MaxPartitions < 1 || c.MaxPartitions > mostGroups {
+		f.fail("maxPartitions", "", "maxPartitions is %d; it must be 1 to %d", c.MaxPartitions, mostGroups)
 	}
 	if c.Commit = strings.ToLower(c.Commit); c.Commit != commitRename && c.Commit != commitSwitch {
 		f.fail("commit", "", "commit %q is unknown: rename or switch", c.Commit)

@@ -18,9 +18,10 @@ import (
 // definition is the table as it was when the run was planned. It is stored in the plan.
 type definition struct {
 	// IsNew says that the run creates the table.
-	IsNew    bool   `json:"new,omitempty"`
-	Location string `json:"location"`
-	Format   format `json:"format"`
+	IsNew    bool      `json:"new,omitempty"`
+	Location string    `json:"location"`
+	Format   format    `json:"format"`
+	Buckets  bucketing `json:"buckets,omitzero"`
 	// Compress and BloomFilters are what the table's properties ask for.
 	Compress     string `json:"compress,omitempty"`
 	BloomFilters string `json:"bloomFilters,omitempty"`
@@ -67,6 +68,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 		return nil, err
 	}
 	d.Location, d.Columns, d.Keys = filetarget.TableFolder(t.Storage.Location), t.Storage.Columns, t.PartitionKeys
+	d.Buckets = bucketingOf(t, t.Storage)
 	switch d.Format.FileType {
 	case orc:
 		d.Compress, d.BloomFilters = t.Parameters["orc.compress"], t.Parameters["orc.bloom.filter.columns"]
@@ -89,16 +91,18 @@ func (w *writer) writableFormat(t *metastore.Table) (format, error) {
 	}
 	f, err := w.formatOf(t, t.Storage, loadDetour(t))
 	var why string
-	switch {
+	switch bucketErr := w.checkBuckets(t, f); {
 	case err != nil:
 		return f, err
 	case t.Kind != metastore.External && t.Kind != metastore.Managed:
 		why = "it is a " + t.Kind
-	case t.Storage.Buckets > 0 || t.Storage.IsSkewed || t.Parameters["spark.sql.sources.schema.numBuckets"] != "":
-		why = "it is bucketed or skewed, and queries would miss rows in files of weft"
+	case bucketErr != nil:
+		why = bucketErr.Error()
+	case t.Storage.IsSkewed:
+		why = "it keeps skewed values in their own folders"
 	case f.FileType == avro || f.FileType == sequence:
 		why = "weft does not write " + f.FileType + " files"
-	case f.HeaderLines > 0:
+	case f.HeaderLines > 1, f.HeaderLines == 1 && f.Rows == jsonRows:
 		why = "Hive would skip the first rows of each file (skip.header.line.count)"
 	default:
 		return f, nil
@@ -185,6 +189,8 @@ func (w *writer) unaltered(t *metastore.Table) error {
 		change = "its location is " + t.Storage.Location + ", and was " + d.Location
 	case f != d.Format:
 		change = "its file format or delimiters have changed"
+	case bucketingOf(t, t.Storage) != d.Buckets:
+		change = "its buckets have changed"
 	case !beginsWith(t.Storage.Columns, d.Columns):
 		change = "its columns were " + columnList(d.Columns, ", ")
 	case len(t.PartitionKeys) != len(d.Keys) || !beginsWith(t.PartitionKeys, d.Keys):

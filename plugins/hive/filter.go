@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -221,6 +222,8 @@ func (p *filterParser) comparison(at int, key plugins.Column, accepted string) f
 	case plugins.KindString:
 		if isNumber {
 			number = numberOf(value)
+		} else if hivetype.IsChar(key) {
+			value = strings.TrimRight(value, " ")
 		}
 	default:
 		var err error

@@ -58,7 +58,7 @@ func (c *WriterConfig) translateFlinkX(f *findings) {
 	}
 	for name, columns := range tables {
 		if c.Table, c.Column = name, nil; !strings.Contains(name, ".") {
-			c.Table = databaseOf(c.JDBCURL) + "." + name
+			c.Table, c.Database = databaseOf(c.JDBCURL)+"."+name, "" // FlinkX has no setting database
 		}
 		for _, column := range columns {
 			c.Column = append(c.Column, Column{Name: column.Key, Type: flinkxType(column.Type), Comment: column.Comment})

@@ -136,7 +136,7 @@ func (w *world) lines(columns string, rows ...string) rig.Side {
 		name, kind, _ := strings.Cut(column, " ")
 		list = append(list, params{"name": name, "type": kind})
 	}
-	file := rig.File(w.t, "rows", strings.Join(append(rows, ""), "\n"))
+	file := rig.File(w.t, "rows", strings.Join(append(slices.Clip(rows), ""), "\n"))
 	return rig.Side{Name: "hdfs", Parameter: params{"path": "file://" + file, "fieldDelimiter": "|", "nullFormat": "NULL", "column": list}}
 }
 

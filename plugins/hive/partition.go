@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/weft-hadoop/weft/internal/filetarget"
+	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -19,6 +21,9 @@ func parseValue(key plugins.Column, value string) (*plugins.Vector, error) {
 		v.Reset(key.Kind)
 		v.AppendNull()
 		return v, nil
+	}
+	if strings.HasPrefix(key.SourceType, "CHAR(") { // Hive pads some of these values, and others not
+		value = strings.TrimRight(value, " ")
 	}
 	key.Rules = ""
 	converter, err := plugins.NewConverter(plugins.Column{Name: key.Name, Kind: plugins.KindString}, key, nil)
@@ -62,7 +67,7 @@ func canonicalValues(keys []metastore.Column, name string) []string {
 	values = append(values, make([]string, max(0, len(keys)-len(values)))...)[:len(keys)]
 	for i := range keys {
 		key, err := columnOf(keys[i])
-		if err != nil || key.Kind == plugins.KindString {
+		if err != nil || key.Kind == plugins.KindString && !hivetype.IsChar(key) {
 			continue
 		}
 		if value, err := canonical(key, values[i]); err == nil {
@@ -101,7 +106,7 @@ func partitionName(keys []metastore.Column, values []string) (string, *plugins.R
 	return name, nil
 }
 
-// partitioner finds the partition of each row from its values.
+// partitioner finds the partition and the bucket of each row from its values.
 type partitioner struct {
 	*writer
 	// columns has the place of each partition key in a batch; -1 for a static one.
@@ -110,14 +115,18 @@ type partitioner struct {
 	names    map[string]string
 	distinct map[string]bool
 	key      []byte
+	buckets  *bucketer // nil in a table without buckets
 }
 
-func (w *writer) newPartitioner() *partitioner {
+func (w *writer) newPartitioner() (_ *partitioner, err error) {
 	p := &partitioner{writer: w, names: map[string]string{}, distinct: map[string]bool{}}
 	for _, key := range w.planned.Keys {
 		p.columns = append(p.columns, indexOf(w.planned.Written, key.Name))
 	}
-	return p
+	if d := w.planned; d.Buckets.Count > 0 {
+		p.buckets, err = newBucketer(d.Buckets, d.Columns, d.Written)
+	}
+	return p, err
 }
 
 // Begin implements filetarget.Partitioner. Hive has one partition for NULL and the empty text, which
@@ -151,8 +160,16 @@ func (p *partitioner) Begin(b *plugins.Batch) {
 	}
 }
 
-// Name implements filetarget.Partitioner.
-func (p *partitioner) Name(b *plugins.Batch, row int, refused *plugins.Refusals) (string, error) {
+// Group implements filetarget.Partitioner.
+func (p *partitioner) Group(b *plugins.Batch, row int, refused *plugins.Refusals) (g filetarget.Group, err error) {
+	if g.Partition, err = p.partition(b, row, refused); err == nil && p.buckets != nil {
+		g.Prefix, err = p.buckets.prefix(b, row)
+	}
+	return g, err
+}
+
+// partition returns the name of a row's partition, or refuses the row.
+func (p *partitioner) partition(b *plugins.Batch, row int, refused *plugins.Refusals) (string, error) {
 	p.key = p.key[:0]
 	for _, at := range p.columns {
 		if at < 0 {
@@ -187,6 +204,10 @@ func (p *partitioner) Name(b *plugins.Batch, row int, refused *plugins.Refusals)
 }
 
 func (w *writer) limitPartitions(count int, example string) error {
+	if buckets := w.planned.Buckets.Count; count*buckets > mostGroups {
+		return w.fatal(plugins.ReasonConfig, "no row is visible; load fewer partitions in one run",
+			"the rows belong to at least %d partitions of %d buckets; a run can load %d buckets", count, buckets, mostGroups)
+	}
 	if count <= w.config.MaxPartitions {
 		return nil
 	}

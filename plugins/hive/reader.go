@@ -1,6 +1,7 @@
 package hive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -82,7 +83,11 @@ func (r *reader) columnsOf(t *metastore.Table) ([]plugins.Column, error) {
 		if at < 0 {
 			return nil, r.noColumn(name, all, "")
 		}
-		c, err := columnOf(all[at])
+		declared := all[at]
+		if r.config.Column != nil {
+			declared.Type = cmp.Or(r.config.Column[i].Type, declared.Type)
+		}
+		c, err := columnOf(declared)
 		if err != nil {
 			return nil, r.fatal(plugins.ReasonSchema, "leave it out of the column list", "%w", err)
 		}

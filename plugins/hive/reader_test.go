@@ -77,4 +77,5 @@ func TestReaderDirtyRows(t *testing.T) {
 	job.Setting["errorLimit"] = params{"record": 1}
 	w.Run(t, w.call(job)).Want(t, 0, "partition p=1")
 	w.want(w.query("SELECT * FROM copy"), "1|a|1", "3|NULL|1")
+	w.want(w.read("t", params{"column": []params{{"name": "id", "type": "string"}}}), "1", "x", "3")
 }

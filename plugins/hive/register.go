@@ -2,7 +2,6 @@ package hive
 
 import (
 	"context"
-	"encoding/json"
 	"maps"
 	"slices"
 
@@ -28,9 +27,8 @@ type entry struct {
 	Location   string               `json:"location"`
 	IsLoaded   bool                 `json:"loaded"`
 	Statistics metastore.Statistics `json:"statistics"`
-	// Version is the folder that a switch puts in the place of Location. OldFiles stay behind at Location.
-	Version  string               `json:"version,omitempty"`
-	OldFiles filetarget.FileTimes `json:"oldFiles,omitempty"`
+	// Version is the folder that a switch puts in the place of Location.
+	Version string `json:"version,omitempty"`
 }
 
 // describe gives a partition its location and statistics. New files have the table's columns and format.
@@ -39,13 +37,6 @@ func (e entry) describe(p *metastore.Partition, t *metastore.Table, location str
 		p.Storage = t.Storage
 	}
 	p.Storage.Location, p.Parameters = location, e.Statistics.In(p.Parameters)
-}
-
-func entriesIn(op plugins.Op) (entries []entry, _ error) {
-	if err := json.Unmarshal(op.Data, &entries); err != nil {
-		return nil, &plugins.Error{Class: plugins.Bug, Err: err}
-	}
-	return entries, nil
 }
 
 func entryNames(entries []entry) []string {
@@ -61,7 +52,7 @@ func entryNames(entries []entry) []string {
 func (w *writer) entriesOf(changes []filetarget.Change, stored map[string]*metastore.Partition) []entry {
 	entries := make([]entry, len(changes))
 	for i, c := range changes {
-		e := entry{Name: c.Name, Location: c.Location, IsLoaded: c.IsLoaded, Version: c.Version, OldFiles: c.OldFiles,
+		e := entry{Name: c.Name, Location: c.Location, IsLoaded: c.IsLoaded, Version: c.Version,
 			Statistics: metastore.Statistics{Rows: -1, Files: c.Kept.Files + c.Added.Files, Bytes: c.Kept.Bytes + c.Added.Bytes}}
 		old := metastore.Statistics{Rows: -1}
 		if p := stored[c.Name]; p != nil {

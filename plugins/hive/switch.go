@@ -99,9 +99,9 @@ func (w *writer) commitNote() string {
 	if !w.folder.Versioned {
 		return `a query during the commit may miss rows; with "commit": "switch" it sees the old or the new rows`
 	}
-	note := fmt.Sprintf("the location of what is loaded becomes a new folder in %s/_weft-<hash>; old files stay until weft clean", w.planned.Location)
+	note := fmt.Sprintf("the commit sets new locations in %s/_weft-<hash>; old files stay until weft clean", w.planned.Location)
 	if w.config.mode == filetarget.Append {
-		note += ", and are copied into the new folder"
+		note += ", and are copied to the new locations"
 	}
 	return note
 }

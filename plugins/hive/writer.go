@@ -26,7 +26,7 @@ type writer struct {
 	planned *definition
 	files   *tablefiles.Writer
 	folder  filetarget.Table
-	// rows is files, or a Router for dynamic partitions.
+	// rows is files, or a Router for dynamic partitions and buckets.
 	rows interface {
 		plugins.Writer
 		plugins.Sizer
@@ -70,8 +70,12 @@ func (w *writer) adopt(d *definition) error {
 	}
 	w.planned, w.folder, w.rows = d, filetarget.Table{Target: w.files.Target}, w.files
 	w.folder.Versioned = w.config.Commit == commitSwitch
-	if d.isDynamic() {
-		w.rows = filetarget.NewRouter(w.folder, w.files.Format, w.newPartitioner(), w.config.MaxOpenFiles)
+	if d.isDynamic() || d.Buckets.Count > 0 {
+		partitioner, err := w.newPartitioner()
+		if err != nil {
+			return err
+		}
+		w.rows = filetarget.NewRouter(w.folder, w.files.Format, partitioner, w.config.MaxOpenFiles)
 	}
 	return nil
 }
@@ -103,6 +107,9 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 	}
 	if err := w.valid(c); err != nil {
 		return nil, err
+	}
+	if d.Format.HeaderLines > 0 {
+		c.BeginWithNames()
 	}
 	// Partition columns are only in Column, so they are converted but not written to files.
 	types := map[string]string{}
@@ -194,6 +201,7 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 		found = append(found, plugins.FindingOf("writeMode", err))
 	case d.isDynamic():
 		say(plugins.Note, "partition", "the rows decide the partitions, at most %d; writeMode %s applies to those that get rows", w.config.MaxPartitions, w.config.mode)
+	case w.folder.Versioned && change.Kept.Files == 0:
 	case w.folder.Versioned:
 		say(plugins.Note, "writeMode", "the commit copies %d old files of %d bytes", change.Kept.Files, change.Kept.Bytes)
 	case change.Replaces:

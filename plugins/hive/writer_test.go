@@ -85,6 +85,13 @@ func TestPartitionValues(t *testing.T) {
 		must(t, w.client.AddPartitions(t.Context(), w.table("months"), metastore.PartitionAt("file://"+w.folder("months")+"/m=03", "03")))
 		w.move(w.lines("id int, m int", "1|3"), w.side("months", nil))
 		w.want(w.counts("months"), "m=03:1")
+
+		w.query("CREATE TABLE padded (id int) PARTITIONED BY (c char(4))", "ALTER TABLE padded ADD PARTITION (c='ab')")
+		w.move(w.lines("id int, c string", "1|ab"), w.side("padded", params{"writeMode": "overwrite"}))
+		if counts := w.counts("padded"); len(counts) != 1 {
+			t.Errorf("the partitions are %q, want the one that Hive has made", counts)
+		}
+		w.want(w.read("", params{"database": w.database, "table": "padded", "partitionFilter": "c = 'ab' and c = 'ab '"}), "1|ab")
 	})
 }
 
@@ -148,7 +155,8 @@ func TestPlanPrintsDDL(t *testing.T) {
 
 func TestWriterRefuses(t *testing.T) {
 	w := newWorld(t, cluster.Hive3)
-	w.query("CREATE TABLE t (id int) PARTITIONED BY (dt date)", "CREATE TABLE buckets (id int) CLUSTERED BY (id) INTO 2 BUCKETS")
+	w.query("CREATE TABLE t (id int) PARTITIONED BY (dt date)", "CREATE TABLE buckets (id int) CLUSTERED BY (id) SORTED BY (id) INTO 2 BUCKETS",
+		"CREATE TABLE doubles (id double) CLUSTERED BY (id) INTO 2 BUCKETS")
 	for _, tt := range []struct {
 		columns string
 		more    params
@@ -163,7 +171,11 @@ func TestWriterRefuses(t *testing.T) {
 		{"id int, dt boolean", nil, "cannot become"},
 		{"id int, dt date", params{"column": []string{"id"}}, "the writer lists 1"},
 		{"id int, dt date", params{"compress": "rar"}, "rar"},
-		{"id int", params{"table": w.database + ".buckets"}, "bucketed"},
+		{"id int", params{"table": w.database + ".buckets"}, "buckets are sorted"},
+		{"id int", params{"table": w.database + ".doubles"}, "has the type double"},
+		{"id int", params{"database": "other"}, "but the table is in"},
+		{"id int", params{"commit": "atomic"}, "rename or switch"},
+		{"id int", params{"commit": "switch", "maxPartitions": 1001}, "1000 partitions at once"},
 		{"id int", params{"table": w.database + ".missing", "create": "never"}, "not found"},
 		{"id int", params{"table": "nowhere.t"}, "CREATE DATABASE"},
 		{"id int", params{"table": "a.b/../c"}, "no name of a Hive table"},
@@ -197,4 +209,16 @@ func TestJobsOfFlinkXAndDataX(t *testing.T) {
 	run("1", `{"name": "hdfswriter", "parameter": {"defaultFS": "file:///", "path": "`+w.folder("datax")+`", "fileName": "x", "fileType": "orc", "compress": "SNAPPY",
 		"writeMode": "truncate", "fieldDelimiter": "\t", "column": [{"name": "id", "type": "BIGINT"}, {"name": "name", "type": "STRING"}]}}`)
 	w.want(w.query("SELECT * FROM datax"), "7|a")
+}
+
+// Hive skips the first line of each file of such a table.
+func TestTableWithHeader(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	for table, rowFormat := range map[string]string{"plain": "DELIMITED FIELDS TERMINATED BY ','", "csv": "SERDE 'org.apache.hadoop.hive.serde2.OpenCSVSerde'"} {
+		w.query("CREATE TABLE " + table + " (id string, p string) ROW FORMAT " + rowFormat + " TBLPROPERTIES ('skip.header.line.count'='1')")
+		w.move(w.lines(idAndP, "1|a", "2|b"), w.side(table, params{"maxFileSize": 1}))
+		w.want(w.query("SELECT * FROM "+table), "1|a", "2|b")
+		w.want(w.read(table, nil), "1|a", "2|b")
+	}
+	w.want(linesIn(t, w.folder("plain")), "id,p", "1,a", "id,p", "2,b")
 }
