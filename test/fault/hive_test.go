@@ -28,16 +28,32 @@ func newHiveLoad(t *testing.T) *hiveLoad {
 	return &hiveLoad{p, rig.Params{"table": "orders", "metastore": h.MetastoreURI()}}
 }
 
-// call changes the source, so that the rows of an earlier load would not pass as those of this one.
-func (l *hiveLoad) call(t *testing.T, verb, id string) rig.Call {
-	t.Helper()
-	l.table.Exec(t, "UPDATE orders SET title = '"+id+"'")
+func (l *hiveLoad) writer(more rig.Params) rig.Side {
 	writer := l.hive.And(rig.Params{"partition": "state", "writeMode": "overwrite", "maxOpenFiles": 2})
 	if !*withKerberos { // this metastore cannot log in to HDFS, and keeps the table on the local disk then
 		writer["location"] = l.target
 	}
+	return rig.Side{Name: "hive", Parameter: writer.And(more)}
+}
+
+// changeSource makes sure that the rows of an earlier load do not pass as those of the next one.
+func (l *hiveLoad) changeSource(t *testing.T, id string) {
+	t.Helper()
+	l.table.Exec(t, "UPDATE orders SET title = '"+id+"'")
+}
+
+// start submits a slow load.
+func (l *hiveLoad) start(t *testing.T, id, commit string, rowsPerSecond int) *slow {
+	t.Helper()
+	l.changeSource(t, id)
+	return begin(t, l.Rig, l.table, setting{channels: 2, slots: 1, rowsPerSecond: rowsPerSecond, run: l.table.Schema + id, hive: l, writer: rig.Params{"commit": commit}})
+}
+
+func (l *hiveLoad) call(t *testing.T, verb, id string) rig.Call {
+	t.Helper()
+	l.changeSource(t, id)
 	job := l.table.Job("", 2, nil)
-	job.Writer, job.Setting["unitBytes"] = rig.Side{Name: "hive", Parameter: writer}, 300_000
+	job.Writer, job.Setting["unitBytes"] = l.writer(nil), 300_000
 	args := []string{verb, job.File(t), "--run-id", l.table.Schema + id, "-o", "json"}
 	if verb == "run" {
 		args = append(args, "--state-dir", t.TempDir())
@@ -45,10 +61,9 @@ func (l *hiveLoad) call(t *testing.T, verb, id string) rig.Call {
 	return rig.Call{Args: args}
 }
 
-// succeeds runs the call and compares the Hive table with the source.
-func (l *hiveLoad) succeeds(t *testing.T, call rig.Call) {
+// succeeded compares the Hive table with the source.
+func (l *hiveLoad) succeeded(t *testing.T, got rig.Ran) rig.Result {
 	t.Helper()
-	got := l.Run(t, call)
 	got.Want(t, 0)
 	result := got.Result(t)
 	if result.RowsWritten != l.table.Rows {
@@ -66,12 +81,22 @@ func (l *hiveLoad) succeeds(t *testing.T, call rig.Call) {
 		Writer: rig.Text("file://"+out, rig.Params{"column": columns})}
 	l.Weft(t, "run", export.File(t)).Want(t, 0)
 	l.table.Equal(t, compare.Local(out))
+	return result
 }
 
-// Containers die around a seal, ApplicationMasters in the commit, `weft run` at random operations, and a quota is used up.
+// The faults share one metastore and one table.
 func TestORCInDynamicPartitions(t *testing.T) {
-	random := newRandom(t)
 	l := newHiveLoad(t)
+	t.Run("processes", l.survivesKills)
+	t.Run("NameNode", l.survivesNameNode)
+	l.table = l.Table(t, dataset.Wide(), slowRows) // enough for two containers
+	t.Run("node", func(t *testing.T) { l.start(t, "node", "rename", 800).survivesLostNode(t) })
+	t.Run("node of the master", func(t *testing.T) { l.start(t, "master", "switch", 1500).survivesLostNodeOfMaster(t) })
+}
+
+// survivesKills kills containers around a seal, ApplicationMasters in the commit and `weft run` at random operations, and uses up a quota.
+func (l *hiveLoad) survivesKills(t *testing.T) {
+	random := newRandom(t)
 	for i, points := range [][]string{
 		{"container.close.staged.after", "am.rename.data.after"},
 		{"container.offer.unit.before", "am.rename.replaced.after"},
@@ -79,7 +104,7 @@ func TestORCInDynamicPartitions(t *testing.T) {
 	} {
 		l.points.Kill(t, points[0], 0)
 		l.points.Kill(t, points[1], random.IntN(4))
-		l.succeeds(t, l.call(t, "submit", fmt.Sprint("yarn", i)))
+		l.succeeded(t, l.Run(t, l.call(t, "submit", fmt.Sprint("yarn", i))))
 		if !l.points.Hit(points[0]) || !l.points.Hit(points[1]) {
 			t.Errorf("nobody died at one of %v", points)
 		}
@@ -88,15 +113,35 @@ func TestORCInDynamicPartitions(t *testing.T) {
 		call := l.call(t, "run", fmt.Sprint("here", i))
 		l.points.Kill(t, []string{"run.*.staged.*", "run.rename.staged.*"}[i%2], random.IntN([]int{25, 5}[i%2])) // a run has at least five files
 		l.Run(t, call).Want(t, -1)
-		l.succeeds(t, call)
+		l.succeeded(t, l.Run(t, call))
 	}
 	if !*withKerberos {
 		call := l.call(t, "run", "quota")
 		l.NameQuota(t, l.target, l.countNames(t, l.target)+20)
 		l.Run(t, call).Want(t, 1, "raise the quota")
 		l.NameQuota(t, l.target, 1<<30)
-		l.succeeds(t, call)
+		l.succeeded(t, l.Run(t, call))
 	}
+}
+
+// survivesNameNode kills the NameNode while rows move, and again between the two renames that replace a partition.
+func (l *hiveLoad) survivesNameNode(t *testing.T) {
+	const rename = "am.rename.dat?.before" // an earlier run has hit the point by its plain name
+	l.points.Stop(t, rename, 1)
+	d := l.start(t, "namenode", "rename", 1000)
+	d.journalled(t, 2)
+	restart(t, d.Hadoop, cluster.NameNode)
+	l.points.AwaitHit(t, d.weft, rename)
+	_, masters, err := d.Containers(d.app)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := d.Hadoop.Kill(cluster.NameNode); err != nil {
+		t.Fatal(err)
+	}
+	resume(t, masters)
+	revive(t, d.Hadoop, cluster.NameNode)
+	d.undisturbed(t)
 }
 
 // countNames counts a folder and all that is below it.

@@ -57,6 +57,7 @@ type slow struct {
 	weft   *rig.Running
 	app    string
 	file   string
+	hive   *hiveLoad
 }
 
 // setting is what a slow run differs in.
@@ -66,6 +67,7 @@ type setting struct {
 	writer          rig.Params
 	run             string     // the run id; "" for one made of the schema
 	more            rig.Params // of job.setting, over what is said here
+	hive            *hiveLoad  // the target, if it is a Hive table
 }
 
 const slowRows = 12_000
@@ -80,11 +82,14 @@ func (s *stage) start(t *testing.T, set setting) *slow {
 // begin is start with a table that is there.
 func begin(t *testing.T, r *rig.Rig, table *rig.Table, s setting) *slow {
 	t.Helper()
-	d := &slow{Rig: r, table: table, target: r.Target(t), run: "run-" + table.Schema}
+	d := &slow{Rig: r, table: table, target: r.Target(t), run: "run-" + table.Schema, hive: s.hive}
 	if s.run != "" {
 		d.run = s.run
 	}
 	job := table.Job(d.target, s.channels, s.writer)
+	if s.hive != nil {
+		job.Writer = s.hive.writer(s.writer)
+	}
 	job.Setting["speed"] = rig.Params{"channel": s.channels, "record": s.rowsPerSecond}
 	job.Setting["unitBytes"] = 300_000
 	job.Setting["yarn"] = rig.Params{"slots": s.slots}
@@ -102,6 +107,9 @@ func (d *slow) call() rig.Call {
 // succeeded is the oracle.
 func (d *slow) succeeded(t *testing.T) rig.Result {
 	t.Helper()
+	if d.hive != nil {
+		return d.hive.succeeded(t, d.weft.Wait(t))
+	}
 	result := d.Succeeded(t, d.weft.Wait(t), d.target, d.table.Rows)
 	d.table.Equal(t, d.Folder(d.target))
 	return result

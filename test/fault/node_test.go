@@ -14,6 +14,10 @@ import (
 // still do is not seen.
 func TestF08LostNode(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 800})
+	d.survivesLostNode(t)
+}
+
+func (d *slow) survivesLostNode(t *testing.T) {
 	living := d.weft.Containers(t, d.Rig, d.app, 2)
 	lost := otherNode(t, d.Hadoop, d.master(t).Node)
 	if !slices.ContainsFunc(living, func(c cluster.Container) bool { return c.Node == lost }) {
@@ -55,6 +59,10 @@ func TestF08NodeManagerRestarts(t *testing.T) {
 // The node of the ApplicationMaster is lost with all that runs on it: the next ApplicationMaster starts on another node.
 func TestF09NodeOfTheMasterIsLost(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 800})
+	d.survivesLostNodeOfMaster(t)
+}
+
+func (d *slow) survivesLostNodeOfMaster(t *testing.T) {
 	d.journalled(t, 2)
 	lost := d.master(t).Node
 	if err := d.Hadoop.Kill(lost); err != nil {
