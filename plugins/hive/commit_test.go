@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/proxy"
+	"github.com/weft-hadoop/weft/test/rig"
 )
 
 // The process is killed between the renames of a commit, and when it is done. No partition then shows old and new rows of an
@@ -92,7 +93,9 @@ func TestMetastoreFails(t *testing.T) {
 	program.PointsFor(t).Kill(t, "run.rename.commit.after", 0)
 	w.Run(t, call).Want(t, -1)
 	second.Lead(first.Addr())
-	w.refused(w.Weft(t, "resume", "down", "--state-dir", w.state), "weft resume down")
+	resumed := w.Start(t, rig.Call{Args: []string{"resume", "down", "--state-dir", w.state}, Beside: true})
+	t.Parallel() // the other tests run while it tries for 30 s; they kill only `weft run`
+	w.refused(resumed.Wait(t), "weft resume down")
 	w.want(w.query("SELECT * FROM t"), "1|a")
 	second.Lead(w.hive.MetastoreAddr)
 	w.Run(t, call).Want(t, 0)
