@@ -192,6 +192,14 @@ func TestWrongSettings(t *testing.T) {
 	}
 }
 
+func TestReaderPassesOnTheSettingsOfFormats(t *testing.T) {
+	c := newReaderConfig("ftp")
+	found := job.Decode([]byte(`{"host": "h", "username": "u", "path": "/d", "fileType": "orc", "orc": {"truncateNanos": true}}`), c, plugins.DialectNative)
+	if len(found) > 0 || c.files.ORC["truncateNanos"] != true {
+		t.Errorf("found %v, settings %+v", found, c.files)
+	}
+}
+
 func TestDialectOfOldJobs(t *testing.T) {
 	registry, err := plugins.NewRegistry(Plugins(nil)...)
 	must(t, err)

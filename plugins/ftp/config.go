@@ -62,6 +62,7 @@ type ReaderConfig struct {
 	Escape     string                `json:"escapeChar" doc:"takes the meaning from the character behind it"`
 	CSVReader  map[string]any        `json:"csvReaderConfig" doc:"DataX's: useTextQualifier, textQualifier, escapeMode"`
 	ListHidden bool                  `json:"listHiddenFiles" doc:"in FlinkX and DataX jobs: false leaves out files whose names begin with a dot"`
+	typedfile.Settings
 
 	MaxTraversalLevel any `json:"maxTraversalLevel" weft:"ignored" doc:"folders are read to any depth"`
 
@@ -105,7 +106,7 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	files.FileType, files.Compress, files.Encoding = c.FileType, c.Compress, c.Encoding
 	files.FieldDelimiter, files.NullFormat, files.Quote, files.Escape = delimiter, c.NullFormat, c.Quote, c.Escape
 	files.Column, files.Header, files.CSVReader = c.Column, c.Header, c.CSVReader
-	files.SkipsHidden = !c.ListHidden
+	files.SkipsHidden, files.Settings = !c.ListHidden, c.Settings
 	if c.FileType == "text" && c.dialect != plugins.DialectDataX { // DataX reads quotes in both
 		files.Quote = ""
 	}
