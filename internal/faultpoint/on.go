@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"runtime"
 	"strings"
 	"sync"
 	"syscall"
@@ -195,7 +196,10 @@ func claim(entry string) *action {
 type action struct{ signal syscall.Signal }
 
 func (a *action) send() {
-	if err := syscall.Kill(os.Getpid(), a.signal); err != nil {
+	// If another thread got the signal, this one would pass the point before the process stops.
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	if err := syscall.Tgkill(os.Getpid(), syscall.Gettid(), a.signal); err != nil {
 		panic("faultpoint: " + err.Error()) // otherwise the test could not fail
 	}
 	if a.signal == syscall.SIGKILL {
