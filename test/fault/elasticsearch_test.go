@@ -1,0 +1,95 @@
+package fault
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig"
+)
+
+// One run with fastLoad loses all its ApplicationMasters, is resumed and killed, and is resumed
+// again and loses its ApplicationMaster in the commit. After each end the index has its settings back.
+func TestF40MasterDiesDuringFastLoad(t *testing.T) {
+	single.take(t)
+	r, points := rig.New(t, single.Hadoop(t), nil, &single.withPoints), single.withPoints.PointsFor(t)
+	node, err := cluster.StartSearch(t.Context(), cluster.OpenSearch2)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { node.Close() })
+	call := func(method, path, body string) gjson.Result {
+		answer, err := node.Call(t.Context(), method, "/orders"+path, body)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return gjson.Parse(answer)
+	}
+	wantSettings := func(when, want string) {
+		if got := call("GET", "", "").Get("orders.settings.index.[refresh_interval,number_of_replicas]").Raw; got != want {
+			t.Fatalf("%s the settings are %s, want %s", when, got, want)
+		}
+	}
+	const run, rows, own, fast = "fast-load", 2000, `["7s","2"]`, `["-1","0"]`
+	call("PUT", "", `{"settings":{"refresh_interval":"7s","number_of_replicas":2}}`)
+	job := rig.Job{Name: "orders",
+		Reader:  rig.Side{Name: "stream", Parameter: rig.Params{"rows": rows, "column": []rig.Params{{"name": "id", "type": "id"}}}},
+		Writer:  rig.Side{Name: "elasticsearch", Parameter: rig.Params{"address": node.Addr, "index": "orders", "idColumn": []string{"id"}, "fastLoad": true}},
+		Setting: rig.Params{"speed": rig.Params{"channel": 2}, "verify": "checksum"}}.File(t)
+
+	t.Cleanup(func() {
+		apps, _ := r.Apps(context.Background(), run)
+		for i := 0; t.Failed() && i < len(apps); i++ {
+			t.Log((&slow{Rig: r, app: apps[i].ID}).logs(t))
+		}
+	})
+
+	const beforeCommit = "am.create.commit.before"
+	points.Stop(t, beforeCommit, 0)
+	weft := r.Start(t, rig.Call{Args: []string{"submit", job, "--run-id", run}})
+	app := weft.Application(t, r, run)
+	points.AwaitHit(t, weft, beforeCommit)
+	wantSettings("during the load", fast)
+	points.Kill(t, beforeCommit, 0) // its successor
+	weft.Until(t, rig.Patience, "the death of the ApplicationMaster", func(context.Context) error {
+		_, masters, err := r.Containers(app)
+		if masters = slices.DeleteFunc(masters, shell); len(masters) == 0 {
+			return fmt.Errorf("%w: %v", errNoMaster, err)
+		}
+		return masters[0].Kill()
+	})
+	weft.Wait(t).Want(t, 1, "weft resume "+run)
+	wantSettings("after the death of the last ApplicationMaster", own)
+
+	points = single.withPoints.PointsFor(t)
+	points.Stop(t, beforeCommit, 0)
+	weft = r.Start(t, rig.Call{Args: []string{"resume", run}})
+	points.AwaitHit(t, weft, beforeCommit)
+	wantSettings("after weft resume", fast)
+	weft.Kill(t)
+	r.Weft(t, "kill", run).Want(t, 7)
+	wantSettings("after weft kill", own)
+
+	points.Kill(t, "am.rename.commit.after", 0)
+	got := r.Weft(t, "resume", run, "-o", "json")
+	got.Want(t, 0)
+	wantSettings("after a death in the commit", own)
+	result := got.Result(t)
+	if result.RowsWritten != rows || result.AMAttempts != 5 || result.Verify != "checksum" {
+		t.Errorf("want %d verified rows and 5 ApplicationMasters: %+v", rows, result)
+	}
+	hits := call("GET", "/_search?size=10000&sort=id", "").Get("hits.hits.#._source.id").Array()
+	for i, id := range hits {
+		if id.Int() != int64(i+1) {
+			t.Fatalf("document %d has the id %s", i+1, id)
+		}
+	}
+	if len(hits) != rows {
+		t.Errorf("%d documents, want %d", len(hits), rows)
+	}
+	r.Gone(t, result.ApplicationID)
+}
