@@ -66,6 +66,7 @@ type ReaderConfig struct {
 	Address
 	Column          []Column `json:"column" doc:"names of columns, partition columns too; all if left out"`
 	PartitionFilter string   `json:"partitionFilter" weft:"alias=where" doc:"a condition on partition columns: dt >= '2026-03-01' and region in ('cn','us')"`
+	TruncateNanos   bool     `json:"truncateNanos" doc:"cut times in ORC, Parquet and Avro files to microseconds; else rows with nanoseconds are dirty"`
 }
 
 // Validate implements plugins.Config.

@@ -91,8 +91,9 @@ func (r *reader) typedDecoder(l layout, columns []plugins.Column) (fileformat.De
 		fields[i] = typedfile.Field{Column: c, In: c.Name, Index: 1 << 30} // never found by position
 	}
 	source := &typedfile.Source{TypedFormat: &renaming, Options: fileformat.TypedOptions{Zone: r.setup.Zone}, Zone: r.setup.Zone, MissingIsNull: true}
+	source.Options.Settings = map[string]any{"truncateNanos": r.config.TruncateNanos}
 	if l.Format.IsProleptic {
-		source.Options.Settings = map[string]any{"prolepticDefault": true}
+		source.Options.Settings["prolepticDefault"] = true
 	}
 	return source.NewDecoder(fields), nil
 }

@@ -79,3 +79,11 @@ func TestReaderDirtyRows(t *testing.T) {
 	w.want(w.query("SELECT * FROM copy"), "1|a|1", "3|NULL|1")
 	w.want(w.read("t", params{"column": []params{{"name": "id", "type": "string"}}}), "1", "x", "3")
 }
+
+func TestReaderNanoseconds(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	w.query("SET hive.merge.mapfiles=false", "CREATE TABLE t STORED AS ORC AS SELECT TIMESTAMP '2026-03-01 10:00:00.123456789' AS ts")
+	w.refused(w.try(w.side("t", nil), rig.Text("file://"+t.TempDir(), nil)), "set truncateNanos")
+	w.want(w.read("t", params{"truncateNanos": true}), "2026-03-01 10:00:00.123456")
+	w.want(w.read("t", params{"column": []params{{"name": "ts", "type": "string"}}}), "2026-03-01 10:00:00.123456789")
+}
