@@ -12,31 +12,29 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Bounds of what the target is asked for before the work: generous, since a
-// preSql may delete a table, yet an end.
+// Timeouts of the steps before rows move. They are long, because a preSql may empty a table.
 const (
 	planDeadline    = time.Hour
 	prepareDeadline = time.Hour
 	fenceDeadline   = 10 * time.Minute
 )
 
-// adopt journals who goes on, fences the targets for everybody else, and says
-// so; only then is work given out. A successor of this generation that finds the
-// record adopts nobody whom the targets refuse.
+// adopt journals the adopted attempts, fences the targets for all others, and sends Fenced.
+// Work is assigned only after that. The record keeps a successor from adopting a fenced
+// attempt.
 func (m *Master) adopt(ctx context.Context, adopted []job.AttemptID) {
 	err := m.journalAdopted(ctx, adopted)
 	if err == nil {
 		err = m.fenceTarget(ctx, adopted)
 	}
 	if err != nil {
-		m.events.put(sched.CannotContinue{Why: whyOf(err)})
+		m.events.put(sched.CannotContinue{Failure: failureOf(err)})
 		return
 	}
 	m.events.put(sched.Fenced{})
 }
 
-// journalAdopted leaves the first generation's journal alone: nobody comes
-// before it.
+// journalAdopted journals the adopted attempts. The first generation has none.
 func (m *Master) journalAdopted(ctx context.Context, adopted []job.AttemptID) error {
 	generation := m.journal.Generation()
 	if generation == 1 {
@@ -69,7 +67,7 @@ func (m *Master) attempt(id job.AttemptID) plugins.Attempt {
 		Columns: m.plan.Columns, Target: m.plan.Target}
 }
 
-// resumePoint says in one line from where this generation goes on, and why.
+// resumePoint describes in one line where this generation starts, and why.
 func (m *Master) resumePoint(adopted []job.AttemptID) string {
 	generation := m.journal.Generation()
 	units, open, text := 0, -1, ""
@@ -89,7 +87,7 @@ func (m *Master) resumePoint(adopted []job.AttemptID) string {
 	case open < 0:
 		text = fmt.Sprintf("generation %d resumes after the last of %d accepted units: all splits are done", generation, units)
 	default:
-		text = fmt.Sprintf("generation %d resumes after %d accepted units, split %d %s", generation, units, open, behind(m.units[open]))
+		text = fmt.Sprintf("generation %d resumes after %d accepted units, split %d %s", generation, units, open, describePosition(m.units[open]))
 	}
 	if containers := m.machine.Status().Containers; containers > 0 {
 		text += fmt.Sprintf("; %d containers with %d attempts adopted", containers, len(adopted))
@@ -97,8 +95,8 @@ func (m *Master) resumePoint(adopted []job.AttemptID) string {
 	return text
 }
 
-// behind names the place at which a split goes on.
-func behind(units []plugins.Manifest) string {
+// describePosition describes the position at which a split continues.
+func describePosition(units []plugins.Manifest) string {
 	const most = 100 // bytes of a key that is shown
 	if len(units) == 0 {
 		return "at its start"

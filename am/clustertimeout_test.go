@@ -18,12 +18,12 @@ func TestCommitWaitsForTheResourceManager(t *testing.T) {
 	newMaster := func(patience time.Duration) *Master {
 		m := New(Options{Spec: &job.Spec{}, Log: slog.New(slog.NewTextHandler(said, nil))})
 		m.o.Spec.Setting.Timeout.Cluster = job.Duration(patience)
-		m.heartbeat.heard = time.Now().Add(-2 * sched.CommitWindow)
+		m.heartbeat.lastAnswer = time.Now().Add(-2 * sched.CommitWindow)
 		return m
 	}
 	m := newMaster(time.Minute)
 	waited := make(chan error, 1)
-	go func() { waited <- m.awaitWindow(t.Context()) }()
+	go func() { waited <- m.confirmCurrent(t.Context()) }()
 	select {
 	case err := <-waited:
 		t.Fatalf("it did not wait: %v", err)
@@ -33,19 +33,19 @@ func TestCommitWaitsForTheResourceManager(t *testing.T) {
 		}
 	}
 	m.heartbeat.mu.Lock()
-	m.heartbeat.heard = time.Now()
+	m.heartbeat.lastAnswer = time.Now()
 	m.heartbeat.mu.Unlock()
 	if err := <-waited; err != nil {
 		t.Error(err)
 	}
 
-	m = newMaster(2 * windowPause)
-	if err := m.awaitWindow(t.Context()); err == nil || !strings.Contains(err.Error(), "timeout.cluster") || !strings.Contains(err.Error(), "not answered for 20s") {
+	m = newMaster(2 * confirmInterval)
+	if err := m.confirmCurrent(t.Context()); err == nil || !strings.Contains(err.Error(), "timeout.cluster") || !strings.Contains(err.Error(), "not answered for 20s") {
 		t.Errorf("beyond the deadline: %v", err)
 	}
 	m = newMaster(time.Minute)
-	m.heartbeat.over = ErrNotCurrent
-	if err := m.awaitWindow(t.Context()); !errors.Is(err, ErrNotCurrent) {
+	m.heartbeat.notCurrent = ErrNotCurrent
+	if err := m.confirmCurrent(t.Context()); !errors.Is(err, ErrNotCurrent) {
 		t.Errorf("not current: %v", err)
 	}
 }

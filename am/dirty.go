@@ -14,8 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Dirty says how the dirty rows of a run get to where its setting.dirty wants
-// them.
+// Dirty provides access to the destinations of setting.dirty.
 type Dirty struct {
 	// Open finds file systems.
 	Open dirtytable.Open
@@ -25,13 +24,13 @@ type Dirty struct {
 	Mask func(string) string
 }
 
-// writeDirty lays out the dirty rows of accepted units. It may be repeated.
+// writeDirty exports the dirty rows of accepted units. It may be repeated.
 func (m *Master) writeDirty(ctx context.Context, units []plugins.Manifest) error {
 	to := m.o.Spec.Setting.Dirty
 	if !to.Wanted() {
 		return nil
 	}
-	if err := m.awaitWindow(ctx); err != nil { // not on the time of dirty.deadline
+	if err := m.confirmCurrent(ctx); err != nil { // does not count against dirty.deadline
 		return err
 	}
 	began, err := m.folder.Began(ctx)
@@ -44,7 +43,7 @@ func (m *Master) writeDirty(ctx context.Context, units []plugins.Manifest) error
 	}
 	o := dirtytable.Options{Run: m.o.Run, Application: m.o.Application, Job: m.o.Spec.Name, Generation: m.journal.Generation(),
 		Began: began.In(zone), To: to, From: m.folder.FS, FromDir: m.folder.DirtyDir(), Units: units,
-		Open: m.o.Dirty.Open, Metastore: m.o.Dirty.Metastore, Mask: m.o.Dirty.Mask, Current: func() error { return m.awaitWindow(ctx) }, Log: m.o.Log}
+		Open: m.o.Dirty.Open, Metastore: m.o.Dirty.Metastore, Mask: m.o.Dirty.Mask, Current: func() error { return m.confirmCurrent(ctx) }, Log: m.o.Log}
 	if o.Open == nil {
 		return &plugins.Error{Class: plugins.Bug, Err: errors.New("setting.dirty is set, but no file system can be opened for it")}
 	}
@@ -62,8 +61,8 @@ func (m *Master) writeDirty(ctx context.Context, units []plugins.Manifest) error
 	return nil
 }
 
-// dirtyNotWritten says that everything is safe, and what to do. What may pass has one
-// code, whoever it was that did not answer.
+// dirtyNotWritten adds a hint to an error of the export. All temporary errors get the same
+// reason, whichever server failed.
 func (m *Master) dirtyNotWritten(err error) error {
 	if errors.Is(err, ErrNotCurrent) {
 		return err
@@ -72,14 +71,14 @@ func (m *Master) dirtyNotWritten(err error) error {
 	if class == plugins.Transient || class == plugins.Lost || reason == plugins.ReasonUnknown {
 		reason = job.ReasonDirtyRows
 	}
-	return &plugins.Error{Class: class, Reason: reason, Op: "lay out dirty rows", Err: err,
+	return &plugins.Error{Class: class, Reason: reason, Op: "export dirty rows", Err: err,
 		Hint: "nothing is lost, and the dirty rows are in the run folder; correct the cause, then `weft resume " + m.o.Run + "` continues here"}
 }
 
-// atEnd says of a run that did not succeed what there is to say of its dirty
-// rows. It comes before the last heartbeat.
-func (m *Master) atEnd(ctx context.Context) {
-	why := &m.final.Why
+// reportDirtyOfFailedRun exports and describes the dirty rows of a run that did not succeed. It runs before
+// the last heartbeat.
+func (m *Master) reportDirtyOfFailedRun(ctx context.Context) {
+	why := &m.final.Failure
 	if m.final.State == job.StateSucceeded || why.Reason == plugins.ReasonFenced || m.plan == nil || ctx.Err() != nil {
 		return
 	}
@@ -89,9 +88,9 @@ func (m *Master) atEnd(ctx context.Context) {
 	}
 }
 
-// explainLimit names the query that shows the rows, and the causes as the
-// accepted units have them: what this generation has seen may be the least.
-func (m *Master) explainLimit(ctx context.Context, why *sched.Why) {
+// explainLimit adds the query that shows the dirty rows, and their causes. It reads all
+// accepted units, because this generation may have seen only a few.
+func (m *Master) explainLimit(ctx context.Context, why *sched.Failure) {
 	if why.Hint == "" {
 		why.Hint = m.dirtyHint()
 	}
@@ -108,16 +107,16 @@ func (m *Master) explainLimit(ctx context.Context, why *sched.Why) {
 	}
 }
 
-// writeDirtyAtEnd lays out the dirty rows of a run that did not succeed: theirs are the
-// ones that people look for. Only what the journal itself says was accepted
-// counts. Its failure changes nothing about why the run ended, it is added.
-func (m *Master) writeDirtyAtEnd(ctx context.Context, why *sched.Why) {
+// writeDirtyAtEnd exports the dirty rows of a run that did not succeed, because users need
+// those most. It uses only units in the journal. An error is appended to the run's cause and
+// does not replace it.
+func (m *Master) writeDirtyAtEnd(ctx context.Context, why *sched.Failure) {
 	if why.Reason == job.ReasonDirtyRows || !m.o.Spec.Setting.Dirty.Wanted() {
 		return
 	}
-	if why.Reason == job.ReasonKilled { // somebody waits for the end
+	if why.Reason == job.ReasonKilled { // a user is waiting
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, killedPatience, fmt.Errorf("a killed run tries it for %s only", killedPatience))
+		ctx, cancel = context.WithTimeoutCause(ctx, killedExportTimeout, fmt.Errorf("a killed run waits only %s for this", killedExportTimeout))
 		defer cancel()
 	}
 	state, err := checkpoint.ReadState(ctx, m.folder)
@@ -134,8 +133,8 @@ func (m *Master) writeDirtyAtEnd(ctx context.Context, why *sched.Why) {
 	}
 }
 
-// killedPatience is how long a killed run tries to lay out its dirty rows.
-const killedPatience = 20 * time.Second
+// killedExportTimeout limits the export of dirty rows in a killed run.
+const killedExportTimeout = 20 * time.Second
 
 // dirtyHint says how to see the dirty rows.
 func (m *Master) dirtyHint() string {
@@ -147,8 +146,7 @@ func (m *Master) dirtyHint() string {
 	return "weft dirty " + m.o.Run + " shows them"
 }
 
-// sources names the splits, and the columns that tell the rows of each apart as
-// far as the reader knows them.
+// sources returns the name of each split, and its key columns if the reader knows them.
 func (m *Master) sources() (names []string, keys [][]string) {
 	reader, err := m.newReader()
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// carryOut carries one effect out. Nothing here blocks.
+// carryOut executes one effect. It does not block.
 func (m *Master) carryOut(ctx context.Context, e sched.Effect) {
 	switch e := e.(type) {
 	case sched.RequestContainers, sched.Launch, sched.Release, sched.Stop, sched.GiveBack, sched.ExcludeNode:
@@ -20,7 +20,7 @@ func (m *Master) carryOut(ctx context.Context, e sched.Effect) {
 		m.begins = m.resumePoint(e.Attempts)
 		m.o.Log.Info(m.begins)
 		m.adoptSnapshot(ctx)
-		m.started.Go(func() { m.adopt(ctx, e.Attempts) })
+		m.goroutines.Go(func() { m.adopt(ctx, e.Attempts) })
 	case sched.Assign:
 		m.o.Inbox.AnswerNext(e.ID, umbilical.Assignment{Directive: umbilical.GoOn, Task: m.task(e), Limits: m.share(e.Sharers),
 			Snapshot: m.snap.coordinator.Snapshot()})
@@ -33,17 +33,17 @@ func (m *Master) carryOut(ctx context.Context, e sched.Effect) {
 	case sched.AnswerOffer:
 		m.o.Inbox.AnswerSealed(e.ID, e.Verdict)
 	case sched.JournalUnit:
-		m.records.put(entry{record: checkpoint.Record{Unit: &e.Manifest},
+		m.records.put(journalEntry{record: checkpoint.Record{Unit: &e.Manifest},
 			then: sched.Journalled{Split: e.Manifest.Split, Sequence: e.Manifest.Sequence}})
 		m.units[e.Manifest.Split] = append(m.units[e.Manifest.Split], e.Manifest)
 	case sched.JournalFailure:
 		m.o.Log.Warn("attempt failed", "split", e.Split, "attempt", e.Attempt, "err", e.Cause)
-		m.records.put(entry{record: checkpoint.Record{
+		m.records.put(journalEntry{record: checkpoint.Record{
 			Failure: &checkpoint.Failed{Split: e.Split, Number: e.Attempt, Cause: e.Cause}}})
 	case sched.VerifyTarget:
-		m.started.Go(func() { m.verifyTarget(ctx) })
+		m.goroutines.Go(func() { m.verifyTarget(ctx) })
 	case sched.Commit:
-		m.started.Go(func() { m.commit(ctx) })
+		m.goroutines.Go(func() { m.commit(ctx) })
 	case sched.Finish:
 		m.final = &e
 	}
@@ -64,13 +64,13 @@ func (m *Master) carryOutResource(ctx context.Context, e sched.Effect) {
 	case sched.Launch:
 		grant := m.heartbeat.grant(e.Container)
 		m.o.Log.Info("container granted", "container", e.Container, "node", e.Node)
-		m.started.Go(func() {
+		m.goroutines.Go(func() {
 			if err := m.o.Launcher.Start(ctx, grant); err != nil {
 				m.events.put(sched.StartFailed{Container: e.Container, Cause: err.Error()})
 			}
 		})
 	case sched.Stop:
-		m.started.Go(func() {
+		m.goroutines.Go(func() {
 			if err := m.o.Launcher.Stop(ctx, e.Container); err != nil {
 				m.o.Log.Warn("stop container", "container", e.Container, "err", err)
 			}
@@ -84,44 +84,41 @@ func (m *Master) share(slots int) umbilical.Limits {
 	return umbilical.Limits{BytesPerSecond: s.BytesPerSecond, RowsPerSecond: s.RowsPerSecond}.Share(slots)
 }
 
-// task is what a slot is handed. The plan is read-only by now.
+// task returns the task for a slot. The plan is read-only by now.
 func (m *Master) task(a sched.Assign) *job.Task {
 	return &job.Task{From: a.From, Sequence: a.Sequence,
 		Attempt: m.attempt(job.AttemptID{Generation: m.journal.Generation(), Split: a.Split, Number: a.Attempt})}
 }
 
-// commit runs the commit and tells how it went. The units are complete: nothing
-// is accepted any more in this phase.
+// commit commits and sends the outcome as an event. No more units are accepted in this phase.
 func (m *Master) commit(ctx context.Context) {
 	var units []plugins.Manifest
 	for id := range m.plan.Splits {
 		units = append(units, m.units[id]...)
 	}
 	if err := m.writeDirty(ctx, units); err != nil {
-		m.events.put(sched.CommitFailed{Why: whyOf(err)})
+		m.events.put(sched.CommitFailed{Failure: failureOf(err)})
 		return
 	}
 	target, _ := m.committer.(plugins.Committer)
 	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Root: m.o.Root, Folder: m.folder,
-		Journal: m.journal, Job: m.o.Spec.Name, Plan: m.plan, Units: units, Unreadable: m.unreadable, Window: func() error { return m.awaitWindow(ctx) }, Log: m.o.Log})
+		Journal: m.journal, Job: m.o.Spec.Name, Plan: m.plan, Units: units, Unreadable: m.unreadable, Window: func() error { return m.confirmCurrent(ctx) }, Log: m.o.Log})
 	if err != nil {
-		m.events.put(sched.CommitFailed{Why: whyOf(err)})
+		m.events.put(sched.CommitFailed{Failure: failureOf(err)})
 		return
 	}
-	m.outputs = outputs // read after all that was started has ended
+	m.outputs = outputs // read after all goroutines have ended
 	m.events.put(sched.Committed{})
 }
 
-// entry is a record on its way into the journal, and the event to send when it
-// is durable.
-type entry struct {
-	record checkpoint.Record
-	then   sched.Event // nil for none
-	noted  func()      // called when it is durable; nil for nothing
+// journalEntry is a queued journal record, and the event to send when it is durable.
+type journalEntry struct {
+	record    checkpoint.Record
+	then      sched.Event // nil for none
+	onDurable func()      // called when it is durable; may be nil
 }
 
-// writeJournal appends what is queued, all that has gathered in one file. When
-// it cannot, the run is broken.
+// writeJournal appends all queued records as one file, in a loop. An error ends the run.
 func (m *Master) writeJournal(ctx context.Context) {
 	for {
 		select {
@@ -138,15 +135,15 @@ func (m *Master) writeJournal(ctx context.Context) {
 			records[i] = e.record
 		}
 		if err := m.journal.Append(ctx, records...); err != nil {
-			m.events.put(sched.CannotContinue{Why: whyOf(err)})
+			m.events.put(sched.CannotContinue{Failure: failureOf(err)})
 			return
 		}
 		for _, e := range entries {
 			if e.then != nil {
 				m.events.put(e.then)
 			}
-			if e.noted != nil {
-				e.noted()
+			if e.onDurable != nil {
+				e.onDurable()
 			}
 		}
 	}

@@ -12,23 +12,23 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// end stores the result and tells it to Resources, unless this master has lost
-// its right to act. It has its own deadline: ctx may have ended. It is as patient
-// as the run: what is committed shall be told, not found out by a successor.
+// end stores the result and reports it to Resources, unless this master was replaced. ctx
+// may have ended, so end has its own deadline. It waits up to timeout.cluster, so that no
+// successor is needed just to report a commit.
 func (m *Master) end(ctx context.Context) (*job.Result, error) {
-	if m.final.Why.Reason == plugins.ReasonFenced {
-		return nil, fmt.Errorf("run %s: %s: %w", m.o.Run, m.final.Why.Cause, ErrNotCurrent)
+	if m.final.Failure.Reason == plugins.ReasonFenced {
+		return nil, fmt.Errorf("run %s: %s: %w", m.o.Run, m.final.Failure.Cause, ErrNotCurrent)
 	}
 	ctx = context.WithoutCancel(ctx)
 	r := m.result()
-	if err := m.keep(ctx, r); err != nil {
+	if err := m.storeResult(ctx, r); err != nil {
 		m.o.Log.Error("result not stored", "err", err)
 	}
 	diagnostics := r.Cause
 	if r.Hint != "" {
 		diagnostics += "\n" + r.Hint
 	}
-	ctx, cancel := m.lastWords(ctx)
+	ctx, cancel := m.shutdownContext(ctx)
 	defer cancel()
 	err := m.o.Resources.Finish(ctx, Final{State: r.State, Diagnostics: diagnostics, TrackingURL: r.TrackingURL})
 	if err != nil {
@@ -37,22 +37,22 @@ func (m *Master) end(ctx context.Context) (*job.Result, error) {
 	return r, nil
 }
 
-// keep stores the result. That HDFS takes no calls must not use up the time for
-// telling the ResourceManager.
-func (m *Master) keep(ctx context.Context, r *job.Result) error {
-	ctx, cancel := m.lastWords(ctx)
+// storeResult stores the result. It has its own timeout, so that an HDFS outage leaves time to
+// report to the ResourceManager.
+func (m *Master) storeResult(ctx context.Context, r *job.Result) error {
+	ctx, cancel := m.shutdownContext(ctx)
 	defer cancel()
 	return m.folder.PutResult(ctx, r)
 }
 
-// lastWords is a context for one thing that an ending master has to tell.
-func (m *Master) lastWords(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(ctx, m.patience(),
-		fmt.Errorf("the end of the run could not be reported within %s (timeout.cluster)", m.patience()))
+// shutdownContext returns the context for one step of the shutdown.
+func (m *Master) shutdownContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, m.clusterTimeout(),
+		fmt.Errorf("the end of the run could not be reported within %s (timeout.cluster)", m.clusterTimeout()))
 }
 
 func (m *Master) result() *job.Result {
-	status, why := m.machine.Status(), m.final.Why
+	status, why := m.machine.Status(), m.final.Failure
 	state := m.final.State
 	if why.Reason == job.ReasonKilled {
 		state = job.StateKilled
@@ -60,11 +60,11 @@ func (m *Master) result() *job.Result {
 	r := &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: state, ExitCode: job.ExitCode(state, why.Reason),
 		Cause: why.Cause, Reason: why.Reason, Hint: why.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
 		Counters: status.Accepted, Splits: len(status.Splits), MasterAttempts: m.journal.Generation(),
-		Guarantee: m.made.level, Outputs: m.outputs, ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}
+		Guarantee: m.guarantee, Outputs: m.outputs, ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}
 	for _, s := range status.Splits {
 		r.Attempts += s.Attempt
 	}
-	if r.ExitCode == job.ExitUsage && r.RowsRead > 0 { // that code says that nothing was touched
+	if r.ExitCode == job.ExitUsage && r.RowsRead > 0 { // ExitUsage promises that nothing was changed
 		r.ExitCode = job.ExitFailed
 	}
 	if r.Outputs == nil {
@@ -76,13 +76,13 @@ func (m *Master) result() *job.Result {
 	r.Dirty = m.dirty
 	m.mu.Unlock()
 	r.Verify, r.VerifyNote, r.Hash = m.verified(state)
-	m.kept(r)
+	m.addConsistency(r)
 	return r
 }
 
-// addNotes adds what the accepted units tell beside their counters, in their order, so
-// that the examples do not depend on chance. Their counts are exact, where the machine
-// knows only what this generation has seen, redone units included.
+// addNotes adds the notes of the accepted units, in order, so that the examples are
+// deterministic. Their counts are exact. The state machine counts only this generation, and
+// includes repeated units.
 func (m *Master) addNotes(r *job.Result) {
 	var all plugins.Notes
 	for _, id := range slices.Sorted(maps.Keys(m.units)) {
@@ -104,15 +104,15 @@ func (m *Master) addNotes(r *job.Result) {
 		reasons[code] = d.Rows
 		noted += d.Rows
 	}
-	if noted > 0 && noted == r.RowsDirty { // not if a unit has no notes: an older weft sealed it
+	if noted > 0 && noted == r.RowsDirty { // units of an older weft have no notes
 		r.DirtyReasons = reasons
 	}
 }
 
-// verified says what was proved, and why no more. "conserved": no row vanished or
-// appeared on its way. "checksum": beside that, the target was read back before
-// anything was committed, unit by unit or as a whole, and held what was written. The
-// hash is that of all rows written.
+// verified returns the level of verification, the reason if it is lower than requested, and
+// the hash of all written rows. "conserved" means that the row counts add up. "checksum"
+// means that the target was also read back before the commit, by unit or as a whole, and
+// matched.
 func (m *Master) verified(state job.State) (text, note, hash string) {
 	verify := m.o.Spec.Setting.Verify
 	if state != job.StateSucceeded || verify == job.VerifyOff {
@@ -126,15 +126,15 @@ func (m *Master) verified(state job.State) (text, note, hash string) {
 	}
 	text = "conserved"
 	if verify == job.VerifyChecksum {
-		if note = m.unread(); note == "" {
+		if note = m.unreadableReason(); note == "" {
 			text = "checksum"
 		}
 	}
 	return text, note, fmt.Sprintf("%016x", sum)
 }
 
-// unread says why the target could not be read back; "" if it was.
-func (m *Master) unread() string {
+// unreadableReason says why the target could not be read back; "" if it was.
+func (m *Master) unreadableReason() string {
 	target, ok := m.committer.(plugins.Rereader)
 	switch {
 	case m.verifiesTarget():
@@ -150,7 +150,7 @@ func (m *Master) unread() string {
 			}
 		}
 	}
-	for _, u := range asked { // units without files: nothing is asked of anybody
+	for _, u := range asked { // the units have no files, so this does no I/O
 		reader, _, err := target.Reread(context.Background(), u, m.plan.Target)
 		if err == nil {
 			err = reader.Close()
@@ -162,17 +162,17 @@ func (m *Master) unread() string {
 	return ""
 }
 
-// refused ends a run whose folder cannot be gone on with: no later app attempt
-// could either, so it says so and how the run failed. Any other error leaves the
-// run to the next app attempt.
-func (m *Master) refused(ctx context.Context, err error) (*job.Result, error) {
+// handleOpenError handles an error of opening the run folder. A fatal error fails the run, because
+// later app attempts would get it too. Any other error leaves the run to the next app
+// attempt.
+func (m *Master) handleOpenError(ctx context.Context, err error) (*job.Result, error) {
 	if plugins.ClassOf(err) != plugins.Fatal {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), m.patience(),
-		fmt.Errorf("the failure of the run could not be reported within %s (timeout.cluster)", m.patience()))
+	ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), m.clusterTimeout(),
+		fmt.Errorf("the failure of the run could not be reported within %s (timeout.cluster)", m.clusterTimeout()))
 	defer cancel()
-	why := whyOf(err)
+	why := failureOf(err)
 	r := &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: job.StateFailed, ExitCode: job.ExitCode(job.StateFailed, why.Reason),
 		Cause: why.Cause, Reason: why.Reason, Hint: why.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
 		Outputs: []string{}, Verify: "off", ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}

@@ -4,8 +4,8 @@ import (
 	"sync"
 )
 
-// queue is an unbounded queue between goroutines: put never blocks, so that two
-// that feed each other cannot stop each other.
+// queue is an unbounded queue. put never blocks, so goroutines that send to each other
+// cannot deadlock.
 type queue[T any] struct {
 	mu    sync.Mutex
 	items []T

@@ -12,28 +12,26 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 
-// Pauses between heartbeats: while containers are missing, and otherwise. A
-// grant comes with the first heartbeat after the scheduler has decided, so a
-// short run is as fast as it is asked about.
+// Pauses between heartbeats, with and without missing containers. Grants arrive only with a
+// heartbeat, so frequent heartbeats speed up short runs.
 const (
-	wantingPause   = 100 * time.Millisecond
-	heartbeatPause = time.Second
+	requestingPause = 100 * time.Millisecond
+	heartbeatPause  = time.Second
 )
 
-// heartbeat holds what the loop wishes from the ResourceManager and what the
-// heartbeat has heard of it.
+// heartbeat holds the next request to the ResourceManager, and the state from its answers.
 type heartbeat struct {
 	kick chan struct{} // asks for a heartbeat now; room for one
 
-	mu     sync.Mutex
-	wish   Wish
-	grants map[string]Grant
-	heard  time.Time // of the newest answer
-	over   error     // why this master is not the current one
+	mu         sync.Mutex
+	request    Wish
+	grants     map[string]Grant
+	lastAnswer time.Time // of the newest answer
+	notCurrent error     // why this master is not the current one
 
-	// Why containers cannot be given: the ResourceManager refuses to note them, or no
-	// node is large enough. Empty if that is not so.
-	refused, small string
+	// Why no container can be granted: the ResourceManager refuses the request, or no node is
+	// large enough. Otherwise empty.
+	refused, nodesTooSmall string
 }
 
 func (h *heartbeat) change(f func()) {
@@ -46,29 +44,29 @@ func (h *heartbeat) change(f func()) {
 	}
 }
 
-func (h *heartbeat) ask(n int) { h.change(func() { h.wish.Containers = n }) }
+func (h *heartbeat) ask(n int) { h.change(func() { h.request.Containers = n }) }
 
-// release gives a grant back; like grant it takes one off what is missing.
+// release returns a grant. Like grant, it lowers the number of missing containers.
 func (h *heartbeat) release(id string) {
 	h.change(func() {
-		h.wish.Release = append(h.wish.Release, id)
-		h.wish.Containers = max(h.wish.Containers-1, 0)
+		h.request.Release = append(h.request.Release, id)
+		h.request.Containers = max(h.request.Containers-1, 0)
 		delete(h.grants, id)
 	})
 }
 
-// giveBack releases a container that was never asked for here.
+// giveBack releases a container that this master did not request.
 func (h *heartbeat) giveBack(id string) {
-	h.change(func() { h.wish.Release = append(h.wish.Release, id) })
+	h.change(func() { h.request.Release = append(h.request.Release, id) })
 }
 
 func (h *heartbeat) exclude(node string) {
-	h.change(func() { h.wish.Exclude = append(h.wish.Exclude, node) })
+	h.change(func() { h.request.Exclude = append(h.request.Exclude, node) })
 }
 
 func (h *heartbeat) setProgress(p float64) {
 	h.mu.Lock()
-	h.wish.Progress = p
+	h.request.Progress = p
 	h.mu.Unlock()
 }
 
@@ -76,39 +74,37 @@ func (h *heartbeat) setProgress(p float64) {
 func (h *heartbeat) pause() time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.wish.Containers > 0 {
-		return wantingPause
+	if h.request.Containers > 0 {
+		return requestingPause
 	}
 	return heartbeatPause
 }
 
-// grant returns a grant and forgets it. The machine counts a grant off what it
-// has asked for without another Ask, so the wish is lowered here; else it would
-// be asked for again.
+// grant removes a grant and returns it. It also lowers the number of missing containers,
+// because the state machine sends no RequestContainers for that.
 func (h *heartbeat) grant(id string) Grant {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.wish.Containers = max(h.wish.Containers-1, 0)
+	h.request.Containers = max(h.request.Containers-1, 0)
 	g := h.grants[id]
 	delete(h.grants, id)
 	return g
 }
 
-// current returns an error while nobody can tell whether this master is still
-// the current one.
+// current returns an error unless this master is certain to be the current one.
 func (h *heartbeat) current() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.over != nil {
-		return h.over
+	if h.notCurrent != nil {
+		return h.notCurrent
 	}
-	if silent := time.Since(h.heard); silent > sched.CommitWindow {
+	if silent := time.Since(h.lastAnswer); silent > sched.CommitWindow {
 		return fmt.Errorf("the ResourceManager has not answered for %s, more than %s", silent.Round(time.Second), sched.CommitWindow)
 	}
 	return nil
 }
 
-// sendHeartbeats sends heartbeats until ctx ends, and turns what they bring into events.
+// sendHeartbeats sends heartbeats until ctx ends, and turns the answers into events.
 func (m *Master) sendHeartbeats(ctx context.Context) {
 	timer := time.NewTimer(heartbeatPause)
 	defer timer.Stop()
@@ -116,7 +112,7 @@ func (m *Master) sendHeartbeats(ctx context.Context) {
 		err := m.sendHeartbeat(ctx)
 		switch {
 		case errors.Is(err, ErrNotCurrent):
-			m.events.put(sched.CannotContinue{Why: whyOf(err)})
+			m.events.put(sched.CannotContinue{Failure: failureOf(err)})
 			return
 		case err != nil && ctx.Err() == nil:
 			m.o.Log.Warn("heartbeat", "err", err)
@@ -134,22 +130,22 @@ func (m *Master) sendHeartbeats(ctx context.Context) {
 func (m *Master) sendHeartbeat(ctx context.Context) error {
 	h := &m.heartbeat
 	h.mu.Lock()
-	wish := h.wish
-	h.wish.Release, h.wish.Exclude = nil, nil
+	wish := h.request
+	h.request.Release, h.request.Exclude = nil, nil
 	h.mu.Unlock()
 	sent := time.Now()
 	news, err := m.o.Resources.Heartbeat(ctx, wish)
 	h.mu.Lock()
-	if err != nil { // not said: say it again
-		h.wish.Release = append(wish.Release, h.wish.Release...)
-		h.wish.Exclude = append(wish.Exclude, h.wish.Exclude...)
+	if err != nil { // repeat these in the next heartbeat
+		h.request.Release = append(wish.Release, h.request.Release...)
+		h.request.Exclude = append(wish.Exclude, h.request.Exclude...)
 		if errors.Is(err, ErrNotCurrent) {
-			h.over = err
+			h.notCurrent = err
 		}
 		h.mu.Unlock()
 		return err
 	}
-	h.heard = sent // the answer is true as of then
+	h.lastAnswer = sent // the answer is at least this recent
 	h.refused = news.Refused
 	if h.grants == nil {
 		h.grants = map[string]Grant{}
@@ -158,7 +154,7 @@ func (m *Master) sendHeartbeat(ctx context.Context) error {
 		h.grants[g.ID] = g
 	}
 	h.mu.Unlock()
-	for _, g := range news.Kept { // before the first Contact: who was kept is known by then
+	for _, g := range news.Kept { // must precede the first ResourceManagerAnswered
 		m.events.put(sched.ContainerKept{Container: g.ID, Node: g.Node})
 	}
 	m.events.put(sched.ResourceManagerAnswered{})
@@ -178,11 +174,10 @@ func (m *Master) sendHeartbeat(ctx context.Context) error {
 	return nil
 }
 
-// roomPause is the pause between two looks at whether any node could hold a container,
-// while containers are missing.
+// roomPause is the polling interval of watchRoom.
 const roomPause = 10 * time.Second
 
-// watchRoom looks whether the missing containers can be given at all.
+// watchRoom checks, while containers are missing, whether any node can hold one.
 func (m *Master) watchRoom(ctx context.Context) {
 	ticker := time.NewTicker(roomPause)
 	defer ticker.Stop()
@@ -192,7 +187,7 @@ func (m *Master) watchRoom(ctx context.Context) {
 			return
 		case <-ticker.C:
 		}
-		if !m.heartbeat.wanting() {
+		if !m.heartbeat.needsContainers() {
 			continue
 		}
 		look, cancel := context.WithTimeout(ctx, roomPause)
@@ -202,47 +197,46 @@ func (m *Master) watchRoom(ctx context.Context) {
 			m.o.Log.Debug("look for nodes with room", "err", err)
 			continue
 		}
-		m.heartbeat.setSmall(problem)
+		m.heartbeat.setNodesTooSmall(problem)
 	}
 }
 
-func (h *heartbeat) wanting() bool {
+func (h *heartbeat) needsContainers() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.wish.Containers > 0
+	return h.request.Containers > 0
 }
 
-func (h *heartbeat) setSmall(problem string) {
+func (h *heartbeat) setNodesTooSmall(problem string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.small = problem
+	h.nodesTooSmall = problem
 }
 
-// noRoom says why the missing containers cannot be given now, however long the run
-// waits; empty if they can.
+// noRoom returns why even an idle cluster could not grant the missing containers, or "".
 func (h *heartbeat) noRoom() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
-	case h.wish.Containers == 0:
+	case h.request.Containers == 0:
 		return ""
 	case h.refused != "":
 		return h.refused
 	}
-	return h.small
+	return h.nodesTooSmall
 }
 
-// tick tells the machine that time has passed, and whether containers can be had.
+// tick returns the Tick event, with the reason if no container can be granted.
 func (m *Master) tick() sched.Tick {
 	problem := m.heartbeat.noRoom()
 	if problem != "" && m.waiting == "" {
-		m.o.Log.Warn("no container can be given", "limit", m.patience(), "err", problem)
+		m.o.Log.Warn("no container can be given", "limit", m.clusterTimeout(), "err", problem)
 	}
 	m.waiting = problem
 	if problem == "" {
 		return sched.Tick{}
 	}
-	return sched.Tick{NoRoom: &sched.Why{Reason: job.ReasonNoRoom, Cause: problem,
+	return sched.Tick{NoRoom: &sched.Failure{Reason: job.ReasonNoRoom, Cause: problem,
 		Hint: "weft resume " + m.o.Run + " --memory N continues with smaller containers, and so does a smaller yarn.slots; the limits of the cluster are " +
 			"yarn.nodemanager.resource.memory-mb and the maximum-allocation-mb of scheduler and queue"}}
 }

@@ -7,19 +7,19 @@ import "testing"
 func TestGrantLowersTheWish(t *testing.T) {
 	h := heartbeat{kick: make(chan struct{}, 1), grants: map[string]Grant{"c1": {ID: "c1"}, "c2": {ID: "c2"}}}
 	h.ask(3)
-	if h.pause() != wantingPause {
+	if h.pause() != requestingPause {
 		t.Error("no hurry although containers are missing")
 	}
-	if g := h.grant("c1"); g.ID != "c1" || h.wish.Containers != 2 {
-		t.Errorf("grant %q, wish %d; want c1 and 2", g.ID, h.wish.Containers)
+	if g := h.grant("c1"); g.ID != "c1" || h.request.Containers != 2 {
+		t.Errorf("grant %q, wish %d; want c1 and 2", g.ID, h.request.Containers)
 	}
 	h.release("c2")
-	if h.wish.Containers != 1 || len(h.wish.Release) != 1 {
-		t.Errorf("wish %+v; want 1 container and 1 release", h.wish)
+	if h.request.Containers != 1 || len(h.request.Release) != 1 {
+		t.Errorf("wish %+v; want 1 container and 1 release", h.request)
 	}
 	h.ask(0)
 	h.release("c3")
-	if h.wish.Containers != 0 || h.pause() != heartbeatPause {
-		t.Errorf("wish %+v, pause %s", h.wish, h.pause())
+	if h.request.Containers != 0 || h.pause() != heartbeatPause {
+		t.Errorf("wish %+v, pause %s", h.request, h.pause())
 	}
 }

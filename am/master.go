@@ -18,8 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Options are what a Master is made of. Fields without a stated default are
-// needed.
+// Options configure a Master. Fields without a default are required.
 type Options struct {
 	// Run is the run id, Spec the job.
 	Run  string
@@ -30,48 +29,45 @@ type Options struct {
 	Root checkpoint.Root
 	// Inbox takes the containers' calls.
 	Inbox *umbilical.Inbox
-	// Resources and Launcher give and start containers.
+	// Resources grants containers, and Launcher starts them.
 	Resources Resources
 	Launcher  Launcher
-	// Registration is what Resources.Register is told.
+	// Registration is passed to Resources.Register.
 	Registration Registration
-	// Owner is written into the claim of the generation, for people.
+	// Owner is stored in the generation's claim, for diagnosis.
 	Owner string
-	// Slots is the job's channel over all containers, SlotsPerContainer how
-	// many one has; default: from the spec, all in containers of Spec's size.
+	// SlotsPerContainer is the number of slots of one container; default yarn.slots.
 	SlotsPerContainer int
 	// Application and TrackingURL go into the result.
 	Application, TrackingURL string
-	// Room says why no node that is up can hold a container of this run; empty if
-	// one can. Default: nobody is asked.
+	// Room returns why no running node can hold a container of this run, or "". Default: no check.
 	Room func(context.Context) (string, error)
-	// Dirty lays dirty rows out; needed by jobs that say where to.
+	// Dirty is required for jobs with setting.dirty.
 	Dirty Dirty
-	// Gather is how long is waited for all slots before a snapshot of the
-	// source is taken; default 60 s.
+	// Gather limits the wait for all slots before a snapshot of the source is taken; default 60 s.
 	Gather time.Duration
 	// Sched overrides timers, for tests; its Run, Generation, Slots and Limit
 	// are set here.
 	Sched sched.Config
-	// Tick is the pause between looks at the clock; default 250 ms.
+	// Tick is the interval at which timeouts are checked; default 250 ms.
 	Tick time.Duration
-	// Log takes life events; default none.
+	// Log receives lifecycle events; default none.
 	Log *slog.Logger
 }
 
-// Master runs one incarnation of a run. Run may be called once; Kill and
-// Snapshot at any time by anybody.
+// Master runs one generation of a run. Run may be called once. Kill and Snapshot are safe
+// for concurrent use.
 type Master struct {
-	o       Options
-	start   time.Time
-	folder  checkpoint.Folder
-	events  *queue[sched.Event]
-	started sync.WaitGroup // everything that Run started
+	o          Options
+	start      time.Time
+	folder     checkpoint.Folder
+	events     *queue[sched.Event]
+	goroutines sync.WaitGroup // all goroutines of Run
 
 	// Set by prepare, before the loop.
 	journal   *checkpoint.Journal
 	plan      *job.Plan
-	made      guarantee
+	guarantee string // the delivery guarantee of the writer
 	committer plugins.Writer
 	held      *hold.Hold // the position of an incremental run; nil for any other
 
@@ -81,27 +77,24 @@ type Master struct {
 	// Owned by the loop.
 	machine *sched.Machine
 	tracker *tracker.Tracker
-	records *queue[entry]
+	records *queue[journalEntry]
 	units   map[int][]plugins.Manifest // accepted, by split, in their order
 	final   *sched.Finish
 	outputs []string
-	dirty   *job.DirtyPlace // nil until they are laid out
-	begins  string          // where this generation began, in one line; empty until that is settled
+	dirty   *job.DirtyPlace // nil until they are exported
+	begins  string          // where this generation began; empty until known
 	waiting string          // why no container can be given; empty if one can
 
 	heartbeat heartbeat
-	snap      snapshotting
+	snap      snapshotState
 
 	mu       sync.Mutex
 	snapshot tracker.Snapshot
 }
 
-// guarantee is what the plan said of the level of delivery.
-type guarantee struct{ level, why string }
-
-// doubt is how long it takes YARN to tell that a container has died: a heartbeat of
-// its node, which comes each second, and one of this master, on a busy cluster.
-const doubt = 5 * time.Second
+// containerExitDelay is how long a busy YARN takes to report a dead container. That needs one heartbeat
+// of its node and one of this master, each sent once a second.
+const containerExitDelay = 5 * time.Second
 
 // New returns a Master that has not begun.
 func New(o Options) *Master {
@@ -112,16 +105,16 @@ func New(o Options) *Master {
 		o.Log = slog.New(slog.DiscardHandler)
 	}
 	m := &Master{o: o, start: time.Now(), folder: o.Root.Run(o.Run), events: newQueue[sched.Event](),
-		records: newQueue[entry](), units: map[int][]plugins.Manifest{}}
-	m.snap = snapshotting{coordinator: &snapshot.Coordinator{}, news: newQueue[func() []snapshot.Action]()}
+		records: newQueue[journalEntry](), units: map[int][]plugins.Manifest{}}
+	m.snap = snapshotState{coordinator: &snapshot.Coordinator{}, calls: newQueue[func() []snapshot.Action]()}
 	m.heartbeat.kick = make(chan struct{}, 1)
 	m.snapshot = tracker.Snapshot{RunID: o.Run, Job: o.Spec.Name, State: string(job.StateAccepted), Percent: -1, ETASeconds: -1}
 	return m
 }
 
-// Kill asks the run to end: attempts get grace to seal what they have. reason is
-// job.ReasonKilled or job.ReasonRunTimeout. It returns at once. A second call may
-// shorten the grace. Once the commit has begun it comes too late.
+// Kill asks the run to end and returns at once. Attempts have the grace period to seal their
+// units; a second call may shorten it. reason is job.ReasonKilled or job.ReasonRunTimeout.
+// Kill has no effect after the commit has begun.
 func (m *Master) Kill(reason plugins.Reason, cause string, grace time.Duration) {
 	m.events.put(sched.Kill{Grace: grace, Reason: reason, Cause: cause})
 }
@@ -133,26 +126,25 @@ func (m *Master) Snapshot() tracker.Snapshot {
 	return m.snapshot
 }
 
-// Run runs the job to its end and returns how it ended, which it has stored as
-// result.json and told to Resources. An error means that this master lost its
-// right to act, or never got it (checkpoint.ErrFenced, fsys.ErrLocked,
-// ErrNotCurrent), and has stored and told nothing. Ending ctx ends the run
-// without draining it.
+// Run runs the job, stores the result as result.json, reports it to Resources, and returns
+// it. If this master is not the current one (checkpoint.ErrFenced, fsys.ErrLocked,
+// ErrNotCurrent), it stores and reports nothing. Cancelling ctx ends the run without
+// draining it.
 func (m *Master) Run(ctx context.Context) (*job.Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	m.heartbeat.heard = time.Now()
+	m.heartbeat.lastAnswer = time.Now()
 	if err := m.o.Resources.Register(ctx, m.o.Registration); err != nil {
 		return nil, fmt.Errorf("register: %w", err)
 	}
-	// HDFS may let this master wait for longer than the ResourceManager would.
+	// Heartbeats start first: HDFS may block for longer than the ResourceManager waits.
 	working, stop := context.WithCancel(ctx)
-	m.started.Go(func() { m.sendHeartbeats(working) })
-	end := func() { stop(); m.started.Wait() }
+	m.goroutines.Go(func() { m.sendHeartbeats(working) })
+	end := func() { stop(); m.goroutines.Wait() }
 	store, state, err := checkpoint.Open(ctx, m.folder, m.o.Owner)
 	if err != nil {
 		end()
-		return m.refused(ctx, err)
+		return m.handleOpenError(ctx, err)
 	}
 	m.journal = store
 	where := checkpoint.Master{Generation: store.Generation(), Address: m.o.Registration.Address}
@@ -164,24 +156,24 @@ func (m *Master) Run(ctx context.Context) (*job.Result, error) {
 	}
 	m.tracker = tracker.New(tracker.Snapshot{RunID: m.o.Run, Job: m.o.Spec.Name, Attempt: store.Generation(),
 		DirtyLimit: m.o.Spec.Setting.ErrorLimit.Record}, m.start)
-	m.machine = sched.New(m.schedule())
+	m.machine = sched.New(m.schedConfig())
 
 	if where.Address != "" {
-		m.started.Go(func() { m.keepAddress(working, where) })
+		m.goroutines.Go(func() { m.keepAddress(working, where) })
 	}
 	if m.o.Room != nil {
-		m.started.Go(func() { m.watchRoom(working) })
+		m.goroutines.Go(func() { m.watchRoom(working) })
 	}
-	m.started.Go(func() { m.prepare(working, state) })
-	m.started.Go(func() { m.writeJournal(working) })
+	m.goroutines.Go(func() { m.prepare(working, state) })
+	m.goroutines.Go(func() { m.writeJournal(working) })
 	m.loop(ctx, working)
-	m.makeSure(ctx)
-	if m.final.Why.Reason == plugins.ReasonFenced {
+	m.detectReplacement(ctx)
+	if m.final.Failure.Reason == plugins.ReasonFenced {
 		m.o.Inbox.Abandon() // the containers are the successor's now
 	} else {
 		m.o.Inbox.Close()
 	}
-	m.atEnd(ctx)
+	m.reportDirtyOfFailedRun(ctx)
 	end()
 	m.endSnapshot(ctx)
 	m.restoreTarget(ctx)
@@ -190,8 +182,8 @@ func (m *Master) Run(ctx context.Context) (*job.Result, error) {
 	return result, errors.Join(err, m.closeCommitter(), store.Close())
 }
 
-// schedule is what the machine goes by.
-func (m *Master) schedule() sched.Config {
+// schedConfig returns the configuration of the state machine.
+func (m *Master) schedConfig() sched.Config {
 	c, s := m.o.Sched, m.o.Spec.Setting
 	c.Run, c.Generation = m.o.Run, m.journal.Generation()
 	c.Slots, c.SlotsPerContainer = max(s.Channel, 1), m.o.SlotsPerContainer
@@ -200,16 +192,16 @@ func (m *Master) schedule() sched.Config {
 	}
 	c.MaxAttempts, c.Limit = s.MaxAttempts, s.ErrorLimit
 	if c.NoRoomTimeout <= 0 {
-		c.NoRoomTimeout = m.patience()
+		c.NoRoomTimeout = m.clusterTimeout()
 	}
-	if c.FatalErrorDelay <= 0 && m.o.Registration.Address != "" { // containers are processes of their own
-		c.FatalErrorDelay = doubt
+	if c.FatalErrorDelay <= 0 && m.o.Registration.Address != "" { // containers are separate processes
+		c.FatalErrorDelay = containerExitDelay
 	}
 	return c
 }
 
-// loop feeds the machine until it says Finish, or ctx ends. What it starts on
-// the way ends with working.
+// loop passes events to the state machine until it returns Finish, or ctx ends. Its
+// goroutines use the context working.
 func (m *Master) loop(ctx, working context.Context) {
 	ticker := time.NewTicker(m.o.Tick)
 	defer ticker.Stop()
@@ -218,23 +210,23 @@ func (m *Master) loop(ctx, working context.Context) {
 		select {
 		case r := <-m.o.Inbox.Requests():
 			if r.TaskRequest != nil {
-				m.wants(working, r.ID, *r.TaskRequest)
+				m.handleTaskRequest(working, r.ID, *r.TaskRequest)
 			} else {
 				m.step(working, m.eventOf(r))
 			}
 		case <-m.events.ready:
-			m.hearSource(working) // before what was said after it
+			m.runCoordinatorCalls(working) // these may be older than the events
 			for _, ev := range m.events.take() {
 				m.step(working, ev)
 			}
-		case <-m.snap.news.ready:
-			m.hearSource(working)
+		case <-m.snap.calls.ready:
+			m.runCoordinatorCalls(working)
 		case <-ticker.C:
 			m.step(working, m.tick())
 			m.publish()
 		case <-done:
 			done = nil
-			m.step(working, sched.CannotContinue{Why: sched.Why{Reason: job.ReasonKilled, Cause: "interrupted"}})
+			m.step(working, sched.CannotContinue{Failure: sched.Failure{Reason: job.ReasonKilled, Cause: "interrupted"}})
 		}
 	}
 	m.publish()
@@ -261,7 +253,7 @@ func (m *Master) eventOf(r umbilical.Request) sched.Event {
 	return sched.Tick{}
 }
 
-// publish makes the snapshot of this moment.
+// publish updates the value that Snapshot returns.
 func (m *Master) publish() {
 	status := m.machine.Status()
 	snap := m.tracker.Observe(time.Now(), string(m.state(status)), status)
@@ -294,12 +286,11 @@ func (m *Master) closeCommitter() error {
 	return nil
 }
 
-// publishEvery is the pause between two looks at what am.json says.
+// publishEvery is the interval at which am.json is checked.
 const publishEvery = 10 * time.Second
 
-// keepAddress keeps am.json naming this master: a predecessor that was frozen
-// while it wrote its own address may put that in place afterwards, and containers
-// would look for it there in vain.
+// keepAddress restores this master's address in am.json. A predecessor that was frozen while
+// writing the file may overwrite it later, and containers would then call the wrong address.
 func (m *Master) keepAddress(ctx context.Context, here checkpoint.Master) {
 	ticker := time.NewTicker(publishEvery)
 	defer ticker.Stop()
@@ -315,7 +306,7 @@ func (m *Master) keepAddress(ctx context.Context, here checkpoint.Master) {
 			err = m.folder.PutMaster(ctx, here)
 		}
 		if err != nil && ctx.Err() == nil {
-			m.o.Log.Warn("look at am.json", "err", err)
+			m.o.Log.Warn("check am.json", "err", err)
 		}
 	}
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// position finds where an incremental run starts, and makes this run the only one that
-// goes on from there. For any other job it is the zero one.
+// position finds and locks the start position of an incremental run. For other jobs it
+// returns the zero value.
 func (m *Master) position(ctx context.Context) (*plan.StartPoint, error) {
 	for {
 		found, err := m.findStart(ctx)
@@ -31,7 +31,7 @@ func (m *Master) position(ctx context.Context) (*plan.StartPoint, error) {
 		if err != nil {
 			return nil, err
 		}
-		if now != found.Seen { // the run that held it may have moved it on
+		if now != found.Seen { // the previous holder has advanced it
 			m.releasePosition(ctx)
 			continue
 		}
@@ -52,8 +52,8 @@ func (m *Master) findStart(ctx context.Context) (b *plan.StartPoint, err error) 
 	return b, err
 }
 
-// claimRows refuses to move what another run of the job moves now, or has moved since this
-// one was planned. A commit that has begun goes forward all the same.
+// claimRows fails if another run of the job is moving the same rows, or has moved them since
+// this run was planned. A commit that has begun is still completed.
 func (m *Master) claimRows(ctx context.Context) error {
 	if _, err := m.folder.Commit(ctx); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -73,11 +73,11 @@ func (m *Master) holdPosition(ctx context.Context, grows string, stream *job.Str
 		return err
 	}
 	m.held = h
-	m.started.Go(func() {
+	m.goroutines.Go(func() {
 		select {
 		case <-ctx.Done():
 		case <-h.Lost():
-			m.events.put(sched.CannotContinue{Why: sched.Why{Reason: job.ReasonRunning,
+			m.events.put(sched.CannotContinue{Failure: sched.Failure{Reason: job.ReasonRunning,
 				Cause: fmt.Sprintf("another run of job %s has taken over the position, because this one had not renewed it for a minute", m.o.Spec.Name)}})
 		}
 	})
@@ -90,10 +90,10 @@ func (m *Master) releasePosition(ctx context.Context) {
 	if m.held == nil {
 		return
 	}
-	ctx, cancel := m.lastWords(context.WithoutCancel(ctx))
+	ctx, cancel := m.shutdownContext(context.WithoutCancel(ctx))
 	defer cancel()
 	end := m.held.Release
-	if m.final != nil && m.final.Why.Reason == plugins.ReasonFenced {
+	if m.final != nil && m.final.Failure.Reason == plugins.ReasonFenced {
 		end = m.held.Abandon
 	}
 	if err := end(ctx); err != nil {

@@ -16,16 +16,15 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// prepare does what comes before any work but the fence: the plan and the
-// target. It ends with Planned or Broken.
+// prepare loads or makes the plan and prepares the target. It sends Planned or CannotContinue.
 func (m *Master) prepare(ctx context.Context, state *checkpoint.State) {
 	if err := m.prepareAll(ctx, state); err != nil {
-		m.events.put(sched.CannotContinue{Why: whyOf(err)})
+		m.events.put(sched.CannotContinue{Failure: failureOf(err)})
 		return
 	}
 	m.beginSnapshot(state)
-	planned := sched.Planned{Splits: m.starts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts, VerifyTarget: m.verifiesTarget()}
-	if m.viewsAnew(state) { // who reads in an earlier view may not go on
+	planned := sched.Planned{Splits: m.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts, VerifyTarget: m.verifiesTarget()}
+	if m.takesFirstSnapshot(state) { // attempts that read an earlier snapshot must stop
 		planned.Fenced, planned.Spared = m.journal.Generation(), nil
 	}
 	m.events.put(planned)
@@ -53,16 +52,15 @@ func (m *Master) prepareAll(ctx context.Context, state *checkpoint.State) error 
 	return m.prepareTarget(ctx, target, state)
 }
 
-// prepareTarget prepares the target once per run: what a job's preSql deletes
-// must not be deleted again when units have been accepted.
+// prepareTarget prepares the target once per run. A second preSql could delete accepted units.
 func (m *Master) prepareTarget(ctx context.Context, target plugins.Committer, state *checkpoint.State) error {
 	if state.Prepared {
 		return m.audit(ctx, target, state)
 	}
 	err := retry.Insist(ctx, m.o.Log, prepareDeadline, "prepare target", func(ctx context.Context) error {
-		// A target that could not be reached may have got all its rows from a successor
-		// meanwhile, and forgotten the run: preSql would delete them.
-		if err := m.awaitWindow(ctx); err != nil {
+		// While the target was unreachable, a successor may have completed the run and removed its
+		// state there. preSql would delete its rows.
+		if err := m.confirmCurrent(ctx); err != nil {
 			return err
 		}
 		return target.Prepare(ctx)
@@ -73,14 +71,13 @@ func (m *Master) prepareTarget(ctx context.Context, target plugins.Committer, st
 	return m.journal.Append(ctx, checkpoint.Record{Prepared: true})
 }
 
-// loadPlan loads the run's plan, or makes and stores it. A journal knows of
-// nothing that its plan does not: when it does, one of the two is lost, and going
-// on with a new plan could move rows twice, or not at all.
+// loadPlan loads the run's plan, or makes and stores it. It fails if the journal does not
+// match the plan, because a new plan could duplicate or lose rows.
 func (m *Master) loadPlan(ctx context.Context, state *checkpoint.State) error {
 	stored, err := m.folder.Plan(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
 		if state.Prepared || state.Committing || len(state.Splits) > 0 {
-			return fmt.Errorf("load plan: %w: there is none, and a journal of work that was done by it", checkpoint.ErrCorrupt)
+			return fmt.Errorf("load plan: %w: the plan is missing, but the journal has records", checkpoint.ErrCorrupt)
 		}
 		stored, err = m.makePlan(ctx)
 	}
@@ -137,13 +134,13 @@ func (m *Master) newWriter() (plugins.Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	level, why := plan.GuaranteeOf(writer)
-	m.made = guarantee{level: string(level), why: why}
+	level, _ := plan.GuaranteeOf(writer)
+	m.guarantee = string(level)
 	return writer, nil
 }
 
-// starts says where each split stands.
-func (m *Master) starts(state *checkpoint.State) []sched.SplitStart {
+// splitStarts returns the initial state of each split.
+func (m *Master) splitStarts(state *checkpoint.State) []sched.SplitStart {
 	starts := make([]sched.SplitStart, len(m.plan.Splits))
 	for i, s := range m.plan.Splits {
 		start := sched.SplitStart{ID: s.ID, Weight: s.Rows}
@@ -160,9 +157,9 @@ func (m *Master) starts(state *checkpoint.State) []sched.SplitStart {
 	return starts
 }
 
-// whyOf says why an error ends the run.
-func whyOf(err error) sched.Why {
-	why := sched.Why{Reason: plugins.ReasonOf(err), Cause: err.Error()}
+// failureOf converts an error into the failure of the run.
+func failureOf(err error) sched.Failure {
+	why := sched.Failure{Reason: plugins.ReasonOf(err), Cause: err.Error()}
 	if errors.Is(err, checkpoint.ErrFenced) || errors.Is(err, ErrNotCurrent) {
 		why.Reason = plugins.ReasonFenced
 	}
@@ -179,11 +176,11 @@ func whyOf(err error) sched.Why {
 	return why
 }
 
-// auditDeadline bounds the look at what was accepted in the target.
+// auditDeadline is the timeout of audit.
 const auditDeadline = 5 * time.Minute
 
-// audit asks the target whether what was accepted in it is still there. A commit
-// that has begun moves it by itself, and notices by itself.
+// audit checks that the target still has the accepted units. It is skipped once a commit has
+// begun, which moves and checks them itself.
 func (m *Master) audit(ctx context.Context, target plugins.Committer, state *checkpoint.State) error {
 	auditor, ok := target.(plugins.Auditor)
 	if !ok {

@@ -7,12 +7,11 @@ import (
 	"github.com/weft-hadoop/weft/internal/job"
 )
 
-// ErrNotCurrent is what Resources returns, wrapped, when the ResourceManager
-// says that this app attempt is over. The master then stops without changing
-// anything: no result, no Finish.
+// ErrNotCurrent means that the ResourceManager has ended this app attempt. Resources returns
+// it wrapped. The master then stops without storing a result or calling Finish.
 var ErrNotCurrent = errors.New("this app attempt is not the current one")
 
-// Registration is what the ApplicationMaster tells about itself.
+// Registration holds the addresses of the ApplicationMaster.
 type Registration struct {
 	// Address is host:port of the umbilical; empty in one process.
 	Address string
@@ -20,23 +19,21 @@ type Registration struct {
 	TrackingURL string
 }
 
-// Wish is what a heartbeat asks for.
+// Wish is the request of a heartbeat.
 type Wish struct {
-	// Containers is how many are missing, absolutely.
+	// Containers is the total number of missing containers.
 	Containers int
-	// Release are granted containers that are not wanted, Exclude are nodes
-	// to avoid, each told once.
+	// Release lists containers to return, and Exclude nodes to avoid. Each is sent once.
 	Release, Exclude []string
 	// Progress is 0 to 1.
 	Progress float64
 }
 
-// Grant is a container given.
+// Grant is a granted container.
 type Grant struct {
-	// ID is the container's id, Node where it lies.
+	// ID is the container's id, Node its host.
 	ID, Node string
-	// Opaque is what the Launcher needs beside that, such as YARN's container
-	// and its token.
+	// Opaque is data for the Launcher, such as YARN's container and its token.
 	Opaque any
 }
 
@@ -48,22 +45,21 @@ type Gone struct {
 	Cause, Hint string
 }
 
-// News is what a heartbeat brought.
+// News is the response to a heartbeat.
 type News struct {
 	Granted []Grant
 	Gone    []Gone
-	// Kept are containers of earlier app attempts that live on. The first
-	// answer has all that are known by then.
+	// Kept lists running containers of earlier app attempts. The first response has all that are
+	// known by then.
 	Kept []Grant
-	// Refused says why the ResourceManager does not note the containers that are
-	// missing, such as their size; empty if it does.
+	// Refused is why the ResourceManager rejects the request for containers, such as their size;
+	// otherwise empty.
 	Refused string
-	// Strict are containers that will be taken away, Negotiable ones that
-	// will be unless as many others end.
+	// Strict containers will be preempted. Negotiable ones will be too, unless as many others end.
 	Strict, Negotiable []string
 }
 
-// Final is how the application ends for the ResourceManager.
+// Final is the final status that the ResourceManager receives.
 type Final struct {
 	State job.State
 	// Diagnostics has the cause in its first line.
@@ -71,24 +67,22 @@ type Final struct {
 	TrackingURL string
 }
 
-// Resources is the ResourceManager as the master sees it. The calls come one
-// after the other. An answer, even an empty one, means that the
-// ResourceManager takes this master for the current one; an error that wraps
-// ErrNotCurrent, that it does not; any other, that nobody answered.
+// Resources is the master's interface to the ResourceManager. Calls are sequential. Any
+// answer confirms that this master is the current one. An error that wraps ErrNotCurrent
+// means that it is not. Any other error means that no answer arrived.
 type Resources interface {
 	// Register is called once, before anything else.
 	Register(ctx context.Context, r Registration) error
-	// Heartbeat is called about once a second, and soon after a wish changed.
+	// Heartbeat is called about once a second, and soon after the request changes.
 	Heartbeat(ctx context.Context, w Wish) (News, error)
 	// Finish ends the application; it returns when that is acknowledged.
 	Finish(ctx context.Context, f Final) error
 }
 
-// Launcher starts and stops containers. Both calls may be made by many
-// goroutines at once. The end of a container is told by Resources, not here.
+// Launcher starts and stops containers. It is safe for concurrent use. Resources reports
+// when a container ends.
 type Launcher interface {
-	// Start starts a granted container and returns before it has done
-	// anything.
+	// Start starts a granted container and does not wait for it.
 	Start(ctx context.Context, g Grant) error
 	// Stop ends a container; one that has ended already is fine.
 	Stop(ctx context.Context, id string) error

@@ -16,11 +16,11 @@ const restoreDeadline = 30 * time.Second
 // success and has no successor. A failure is added to the cause of the end.
 func (m *Master) restoreTarget(ctx context.Context) {
 	target, ok := m.committer.(plugins.Restorer)
-	if !ok || m.final.State == job.StateSucceeded || m.final.Why.Reason == plugins.ReasonFenced {
+	if !ok || m.final.State == job.StateSucceeded || m.final.Failure.Reason == plugins.ReasonFenced {
 		return
 	}
 	err := retry.Call(context.WithoutCancel(ctx), restoreDeadline, "restore the settings of the target", target.Restore)
 	if err != nil {
-		m.final.Why.Cause += "; the target keeps its settings for the load until the run is resumed: " + err.Error()
+		m.final.Failure.Cause += "; the target keeps its settings for the load until the run is resumed: " + err.Error()
 	}
 }

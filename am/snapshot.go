@@ -14,29 +14,26 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Bounds of what the source is asked for. Taking a lock has a shorter one of the
-// plugin's own.
+// Timeouts of calls to the source. The plugin has a shorter one for taking a lock.
 const (
 	acquireDeadline = 30 * time.Second
 	releaseDeadline = 5 * time.Second
 )
 
-// snapshotting is the master's part in reading the source as of one moment: the
-// coordinator decides, this carries out.
-type snapshotting struct {
-	coordinator *snapshot.Coordinator            // used by the loop alone, once it has begun
-	news        *queue[func() []snapshot.Action] // what the loop has to tell the coordinator
+// snapshotState is the state with which the master executes the actions of the snapshot coordinator.
+type snapshotState struct {
+	coordinator *snapshot.Coordinator            // only the loop uses it
+	calls       *queue[func() []snapshot.Action] // calls of the coordinator, queued for the loop
 	holder      plugins.Reader                   // that took the snapshot; nil for none
 	held        *job.HeldSnapshot                // of an earlier generation
 }
 
-// beginSnapshot starts the coordinator before there is any work, if the job asks for
-// one view of the source.
+// beginSnapshot starts the coordinator before any work, if the job asks for a snapshot.
 func (m *Master) beginSnapshot(state *checkpoint.State) {
 	setting := m.o.Spec.Setting
 	held := state.Snapshot
 	if setting.Consistency != plugins.ConsistencySnapshot {
-		m.doWithout(held)
+		m.abandonSnapshot(held)
 		return
 	}
 	if held != nil && held.Degraded != "" {
@@ -53,36 +50,36 @@ func (m *Master) beginSnapshot(state *checkpoint.State) {
 		held = &job.HeldSnapshot{Degraded: "units were accepted before consistency: snapshot was set"}
 	}
 	o := snapshot.Options{Slots: max(min(setting.Channel, open), 1), Loss: setting.OnSnapshotLoss, Gather: m.o.Gather}
-	if !m.viewsAnew(state) {
+	if !m.takesFirstSnapshot(state) {
 		o.Earlier, o.Anew = held, len(state.Units(len(m.plan.Splits))) == 0
 		m.snap.held = held
 	}
 	if open == 0 {
 		return
 	}
-	m.snap.news.put(func() []snapshot.Action {
+	m.snap.calls.put(func() []snapshot.Action {
 		m.snap.coordinator.Begin(o)
 		return nil
 	})
 }
 
-// viewsAnew says that this generation takes a snapshot of its own: one is asked for,
-// no other one was taken, and no unit was accepted that was read in none.
-func (m *Master) viewsAnew(state *checkpoint.State) bool {
+// takesFirstSnapshot reports whether this generation takes the first snapshot: the job asks for one,
+// none was taken, and no unit was accepted.
+func (m *Master) takesFirstSnapshot(state *checkpoint.State) bool {
 	return m.o.Spec.Setting.Consistency == plugins.ConsistencySnapshot && state.Snapshot == nil && len(state.Units(len(m.plan.Splits))) == 0
 }
 
-// doWithout notes that a run which had one view goes on without, as whoever
-// resumed it has asked: later generations and the result have to say so.
-func (m *Master) doWithout(held *job.HeldSnapshot) {
+// abandonSnapshot journals that the user has resumed the run without its snapshot. Later
+// generations and the result need to know.
+func (m *Master) abandonSnapshot(held *job.HeldSnapshot) {
 	if held != nil && held.Degraded == "" {
 		held = &job.HeldSnapshot{Snapshot: held.Snapshot, Degraded: "resumed with consistency " + string(m.o.Spec.Setting.Consistency)}
-		m.records.put(entry{record: checkpoint.Record{Snapshot: held}})
+		m.records.put(journalEntry{record: checkpoint.Record{Snapshot: held}})
 	}
 	m.snap.held = held
 }
 
-// tellCoordinator passes on what else the coordinator has to know of an event.
+// tellCoordinator forwards the events that concern the coordinator.
 func (m *Master) tellCoordinator(ctx context.Context, ev sched.Event) {
 	if m.machine.AllRead() {
 		m.snap.coordinator.Done()
@@ -91,36 +88,36 @@ func (m *Master) tellCoordinator(ctx context.Context, ev sched.Event) {
 	case sched.Journalled:
 		m.snap.coordinator.Accepted()
 	case sched.ContainerEnded:
-		m.act(ctx, m.snap.coordinator.Ended(time.Now(), ev.Container))
+		m.runSnapshotActions(ctx, m.snap.coordinator.Ended(time.Now(), ev.Container))
 	case sched.StartFailed:
-		m.act(ctx, m.snap.coordinator.Ended(time.Now(), ev.Container))
+		m.runSnapshotActions(ctx, m.snap.coordinator.Ended(time.Now(), ev.Container))
 	case sched.Tick:
-		m.act(ctx, m.snap.coordinator.Tick(time.Now()))
+		m.runSnapshotActions(ctx, m.snap.coordinator.Tick(time.Now()))
 	}
 }
 
-// hearSource tells the coordinator what the source has said.
-func (m *Master) hearSource(ctx context.Context) {
-	for _, tell := range m.snap.news.take() {
-		m.act(ctx, tell())
+// runCoordinatorCalls runs the queued calls of the coordinator.
+func (m *Master) runCoordinatorCalls(ctx context.Context) {
+	for _, tell := range m.snap.calls.take() {
+		m.runSnapshotActions(ctx, tell())
 	}
 }
 
-// wants takes in a container's call for work.
-func (m *Master) wants(ctx context.Context, id uint64, w umbilical.TaskRequest) {
-	m.act(ctx, m.snap.coordinator.Request(time.Now(), id, w))
+// handleTaskRequest handles a container's request for a task.
+func (m *Master) handleTaskRequest(ctx context.Context, id uint64, w umbilical.TaskRequest) {
+	m.runSnapshotActions(ctx, m.snap.coordinator.Request(time.Now(), id, w))
 }
 
-// adoptSnapshot tells the coordinator who outlived the generation that took the
+// adoptSnapshot tells the coordinator which containers survived the generation that took the
 // snapshot.
 func (m *Master) adoptSnapshot(ctx context.Context) {
 	if held := m.snap.held; held != nil && held.Degraded == "" {
-		m.act(ctx, m.snap.coordinator.Adopt(time.Now(), m.machine.Containers()))
+		m.runSnapshotActions(ctx, m.snap.coordinator.Adopt(time.Now(), m.machine.Containers()))
 	}
 }
 
-// act carries out what the coordinator says. Nothing here blocks.
-func (m *Master) act(ctx context.Context, actions []snapshot.Action) {
+// runSnapshotActions executes the coordinator's actions. It does not block.
+func (m *Master) runSnapshotActions(ctx context.Context, actions []snapshot.Action) {
 	for _, a := range actions {
 		switch a := a.(type) {
 		case snapshot.Admit:
@@ -130,32 +127,32 @@ func (m *Master) act(ctx context.Context, actions []snapshot.Action) {
 		case snapshot.Ask:
 			m.heartbeat.ask(a.Containers)
 		case snapshot.Acquire:
-			m.started.Go(func() { m.acquire(ctx) })
+			m.goroutines.Go(func() { m.acquire(ctx) })
 		case snapshot.Release:
-			m.started.Go(func() { m.release(ctx) })
+			m.goroutines.Go(func() { m.release(ctx) })
 		case snapshot.Taken:
 			m.o.Log.Info("snapshot of the source taken", "point", a.Held.Point, "slots", len(a.Held.Slots))
-			m.snap.held = nil // one of an earlier generation is replaced by it
-			m.records.put(entry{record: checkpoint.Record{Snapshot: &a.Held}, noted: func() {
-				m.snap.news.put(func() []snapshot.Action { return m.snap.coordinator.Journalled(time.Now()) })
+			m.snap.held = nil // the new snapshot replaces an earlier one
+			m.records.put(journalEntry{record: checkpoint.Record{Snapshot: &a.Held}, onDurable: func() {
+				m.snap.calls.put(func() []snapshot.Action { return m.snap.coordinator.Journalled(time.Now()) })
 			}})
 		case snapshot.Degraded:
 			m.o.Log.Warn("snapshot of the source lost; the rest is read as it is now", "cause", a.Cause)
-			m.records.put(entry{record: checkpoint.Record{Snapshot: &job.HeldSnapshot{Degraded: a.Cause}}})
+			m.records.put(journalEntry{record: checkpoint.Record{Snapshot: &job.HeldSnapshot{Degraded: a.Cause}}})
 		case snapshot.Fail:
-			m.step(ctx, sched.CannotContinue{Why: whyOf(a.Err)})
+			m.step(ctx, sched.CannotContinue{Failure: failureOf(a.Err)})
 		}
 	}
 }
 
-// acquire takes the snapshot and tells the coordinator how that went.
+// acquire takes the snapshot and passes the result to the coordinator.
 func (m *Master) acquire(ctx context.Context) {
 	var taken plugins.Snapshot
 	err := retry.Call(ctx, acquireDeadline, "take a snapshot of the source", func(ctx context.Context) (err error) {
 		taken, err = m.acquireFrom(ctx)
 		return err
 	})
-	m.snap.news.put(func() []snapshot.Action { return m.snap.coordinator.Acquired(time.Now(), taken, err) })
+	m.snap.calls.put(func() []snapshot.Action { return m.snap.coordinator.Acquired(time.Now(), taken, err) })
 }
 
 func (m *Master) acquireFrom(ctx context.Context) (plugins.Snapshot, error) {
@@ -171,14 +168,14 @@ func (m *Master) acquireFrom(ctx context.Context) (plugins.Snapshot, error) {
 	if err != nil {
 		return snapshot, errors.Join(err, reader.Close())
 	}
-	m.snap.holder = reader // only one acquire or release is ever under way
+	m.snap.holder = reader // acquire and release never run concurrently
 	return snapshot, nil
 }
 
-// release ends a barrier and tells the coordinator whether it held.
+// release unlocks the source and passes the result to the coordinator.
 func (m *Master) release(ctx context.Context) {
 	err := m.dropHolder(ctx)
-	m.snap.news.put(func() []snapshot.Action { return m.snap.coordinator.Released(time.Now(), err) })
+	m.snap.calls.put(func() []snapshot.Action { return m.snap.coordinator.Released(time.Now(), err) })
 }
 
 // dropHolder releases the snapshot, if one is held.
@@ -199,12 +196,12 @@ func (m *Master) dropHolder(ctx context.Context) error {
 // endSnapshot releases what is still held when the run has ended.
 func (m *Master) endSnapshot(ctx context.Context) {
 	if err := m.dropHolder(context.WithoutCancel(ctx)); err != nil {
-		m.o.Log.Warn("release the snapshot", "err", err) // its connection is closed all the same
+		m.o.Log.Warn("release the snapshot", "err", err) // its connection is closed anyway
 	}
 }
 
-// kept fills in which state of the source was read.
-func (m *Master) kept(r *job.Result) {
+// addConsistency adds the achieved consistency to the result.
+func (m *Master) addConsistency(r *job.Result) {
 	r.Consistency = string(m.o.Spec.Setting.Consistency)
 	if r.Consistency == "" {
 		r.Consistency = string(plugins.ConsistencySplit)

@@ -17,25 +17,25 @@ import (
 // verifyDeadline is for reading a whole table back.
 const verifyDeadline = 24 * time.Hour
 
-// verifiesTarget says that the target is read back by this master: as a whole, since its
-// units cannot be told apart. Units that can are read back where they were written.
+// verifiesTarget reports whether the master reads the whole target back. If single units can
+// be read back, the containers do that instead.
 func (m *Master) verifiesTarget() bool {
 	_, units := m.committer.(plugins.Rereader)
 	_, whole := m.committer.(plugins.RunRereader)
 	return whole && !units && m.o.Spec.Setting.Verify != job.VerifyOff
 }
 
-// verifyTarget compares the target with what was written, and tells how that went.
+// verifyTarget compares the target with the written rows and sends the outcome.
 func (m *Master) verifyTarget(ctx context.Context) {
 	if err := retry.Insist(ctx, m.o.Log, verifyDeadline, "read the target back", m.compare); err != nil {
-		m.events.put(sched.VerifyFailed{Why: whyOf(err)})
+		m.events.put(sched.VerifyFailed{Failure: failureOf(err)})
 		return
 	}
 	m.events.put(sched.TargetVerified{})
 }
 
-// compare reads the target back as a whole, if the job asks for that and it proves
-// anything; why not is remembered. Once there is a commit plan, that has been done.
+// compare reads the whole target back if the job asks for it. If that would prove nothing,
+// it stores the reason. An existing commit plan means that the comparison is done.
 func (m *Master) compare(ctx context.Context) error {
 	c, err := m.folder.Commit(ctx)
 	if err == nil {
@@ -79,7 +79,7 @@ func (m *Master) compare(ctx context.Context) error {
 			written.RowsWritten, sum, rows, hash)}
 }
 
-// notReadable remembers why reading back would prove nothing, which is no error.
+// notReadable stores an ErrNotReadable as a note, and returns any other error.
 func (m *Master) notReadable(err error) error {
 	if !errors.Is(err, plugins.ErrNotReadable) {
 		return err

@@ -31,7 +31,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Bounds of what the target is asked: an operation may move a large table.
+// Timeouts of calls to the target. An operation may move a large table.
 const (
 	planDeadline  = 30 * time.Minute
 	applyDeadline = time.Hour
@@ -48,10 +48,10 @@ type Journal interface {
 type Options struct {
 	// Committer is the target's side; nil if the target has none.
 	Committer plugins.Committer
-	// Root and Folder are where positions and the commit plan lie.
+	// Root stores the positions, and Folder the commit plan.
 	Root   checkpoint.Root
 	Folder checkpoint.Folder
-	// Journal is the living generation's.
+	// Journal belongs to the current generation.
 	Journal Journal
 	// Job is the job's name, Plan the run's plan.
 	Job  string
@@ -60,9 +60,9 @@ type Options struct {
 	Units []plugins.Manifest
 	// Unreadable is kept in the commit plan.
 	Unreadable string
-	// Window returns an error while this master may not be the current one.
+	// Window returns an error unless this master is certain to be the current one.
 	Window func() error
-	// Log takes each operation.
+	// Log receives each operation.
 	Log *slog.Logger
 }
 
@@ -73,13 +73,13 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := foresee(ctx, o, c); err != nil {
+	if err := checkResumable(ctx, o, c); err != nil {
 		return nil, err
 	}
 	if err := o.Window(); err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
 	}
-	if err := moveOn(ctx, o, c); err != nil {
+	if err := advancePosition(ctx, o, c); err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
 	}
 	var outputs []string
@@ -94,10 +94,10 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 	return outputs, nil
 }
 
-// moveOn sets the position at which the next incremental run starts. It comes before
-// the operations: what they make visible one by one must not be read again by a run
-// that begins before a failed commit is resumed. A later run's position stays.
-func moveOn(ctx context.Context, o Options, c *checkpoint.Commit) error {
+// advancePosition sets the start position of the next incremental run, unless a later run has set it.
+// This precedes the operations: if the commit fails halfway, a new run must not read the
+// rows again that are already visible.
+func advancePosition(ctx context.Context, o Options, c *checkpoint.Commit) error {
 	if c.Location == "" {
 		return nil
 	}
@@ -112,16 +112,16 @@ func moveOn(ctx context.Context, o Options, c *checkpoint.Commit) error {
 	return o.Root.SetPosition(ctx, o.Job, o.Plan.Grows, checkpoint.Position{Location: c.Location, Run: o.Plan.Run, Stream: o.Plan.Stream})
 }
 
-// foresee looks whether a plan that another process may have begun can come to its end.
-func foresee(ctx context.Context, o Options, c *checkpoint.Commit) error {
+// checkResumable checks that the commit plan of an earlier generation can be completed.
+func checkResumable(ctx context.Context, o Options, c *checkpoint.Commit) error {
 	target, ok := o.Committer.(plugins.Foreseer)
 	if !ok || c.Generation == o.Journal.Generation() {
 		return nil
 	}
-	return retry.Insist(ctx, o.Log, planDeadline, "look over the commit", func(ctx context.Context) error { return target.Foresee(ctx, c.Ops) })
+	return retry.Insist(ctx, o.Log, planDeadline, "check the commit plan", func(ctx context.Context) error { return target.Foresee(ctx, c.Ops) })
 }
 
-// plan returns the run's commit plan: the one that stands, or a new one.
+// plan returns the stored commit plan, or stores a new one.
 func plan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 	c, err := o.Folder.Commit(ctx)
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -130,12 +130,12 @@ func plan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 	if err := o.Root.Overtaken(ctx, o.Job, o.Plan); err != nil {
 		return nil, err
 	}
-	c, err = draw(ctx, o)
+	c, err = newPlan(ctx, o)
 	if err != nil {
 		return nil, err
 	}
 	if len(c.Ops) == 0 && c.Location == "" {
-		return c, nil // nothing becomes visible: nothing to roll forward either
+		return c, nil // nothing to commit or to roll forward
 	}
 	if err := o.Window(); err != nil {
 		return nil, fmt.Errorf("commit: %w", err)
@@ -147,15 +147,15 @@ func plan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 	if err == nil {
 		return c, nil
 	}
-	// Somebody else was faster, or the answer was lost: what stands counts.
+	// Another master was faster, or the answer was lost. Use the stored plan.
 	if standing, rerr := o.Folder.Commit(ctx); rerr == nil {
 		return standing, nil
 	}
 	return nil, fmt.Errorf("commit: %w", err)
 }
 
-// draw makes a new plan of the accepted units.
-func draw(ctx context.Context, o Options) (*checkpoint.Commit, error) {
+// newPlan creates a commit plan for the accepted units.
+func newPlan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 	c := &checkpoint.Commit{Generation: o.Journal.Generation(), Location: o.Plan.Until, Unreadable: o.Unreadable}
 	for _, u := range o.Units {
 		c.Counters.Add(u.Counters)

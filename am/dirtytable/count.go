@@ -14,15 +14,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// mostCounted bounds how many rows Causes reads: a message is not worth more.
-const mostCounted = 100_000
+// maxCounted limits the rows that Causes reads for its message.
+const maxCounted = 100_000
 
-// Causes names the five most frequent causes, by code and column, of the dirty
-// rows of the units: "too_long in name 12, null in id 3". It reads the files in
-// dir, the first 100,000 rows of them.
+// Causes returns the five most frequent causes of the units' dirty rows, by code and column:
+// "too_long in name 12, null in id 3". It opens no more files in dir after 100,000 rows.
 func Causes(ctx context.Context, from fsys.Reader, dir string, units []plugins.Manifest) (string, error) {
 	counts := make(map[string]int)
-	left := mostCounted
+	left := maxCounted
 	for _, u := range units {
 		if u.DirtyFile == "" || left <= 0 {
 			continue

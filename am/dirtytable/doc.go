@@ -7,9 +7,9 @@
 //
 //	<location>/dt=2026-03-01/job=orders/<run>@000012-000003-g000001-a02   the table's partition
 //	<path>/<run>@000012-000003-g000001-a02                                FlinkX's setting.dirty
-//	<location>/.weft-<run>/...                                            files on their way, gone afterwards
+//	<location>/.weft-<run>/...                                            temporary files
 //
-// Then it makes table and partition in the metastore. No HiveServer2 is needed.
+// Then it creates the table and the partition in the metastore, without HiveServer2.
 //
 // Guarantees:
 //   - A file appears complete, by one rename. Its name depends only on run and accepted

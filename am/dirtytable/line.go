@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Columns are those of the table, PartitionKeys those that name its folders.
+// Columns returns the table's columns, without the partition keys.
 func Columns() []metastore.Column {
 	return []metastore.Column{
 		{Name: "run_id", Type: "string", Comment: "the run"},
@@ -36,16 +36,15 @@ func PartitionKeys() []metastore.Column {
 	}
 }
 
-// The text format: fields parted by \001, NULL as \N, and a backslash before
-// what would mean something else, with n and r for line ends
-// (LazyUtils.writeEscaped, serialization.escape.crlf).
+// The text format: \001 separates fields, \N is NULL, and a backslash escapes special
+// characters. Line ends are \n and \r (LazyUtils.writeEscaped, serialization.escape.crlf).
 const (
 	delimiter  = '\x01'
 	escape     = '\\'
 	nullMarker = `\N`
 )
 
-// maxMessageBytes bounds what a row's cause takes in the table.
+// maxMessageBytes limits the column message.
 const maxMessageBytes = 4096
 
 // rowFormat renders dirty rows.
@@ -121,9 +120,9 @@ func (f *rowFormat) message(r *dirty.Row) string {
 	return text
 }
 
-// appendOld appends a row as a line of FlinkX's file (DirtyDataManager): the row
+// appendFlinkX appends a row as a line of FlinkX's file (DirtyDataManager): the row
 // as JSON, its kind, the cause as a JSON string, the time.
-func (f *rowFormat) appendOld(dst []byte, r *dirty.Row) []byte {
+func (f *rowFormat) appendFlinkX(dst []byte, r *dirty.Row) []byte {
 	row := f.mask(string(r.Original()))
 	if row == "" {
 		row = "{}"
@@ -132,8 +131,8 @@ func (f *rowFormat) appendOld(dst []byte, r *dirty.Row) []byte {
 	if r.Column != "" {
 		cause = "column " + r.Column + ": " + cause
 	}
-	// JSON has escapes for line ends and control characters, so that nothing here needs others.
-	for i, value := range []string{row, oldKind(r.Code), string(dirty.JSON(cause)), r.Time.In(f.zone).Format("2006-01-02 15:04:05")} {
+	// JSON already escapes line ends and control characters.
+	for i, value := range []string{row, flinkxKind(r.Code), string(dirty.JSON(cause)), r.Time.In(f.zone).Format("2006-01-02 15:04:05")} {
 		if i > 0 {
 			dst = append(dst, delimiter)
 		}
@@ -142,8 +141,8 @@ func (f *rowFormat) appendOld(dst []byte, r *dirty.Row) []byte {
 	return append(dst, '\n')
 }
 
-// oldKind is FlinkX's name for a code. FlinkX knows "other" and never writes it.
-func oldKind(code plugins.RowCode) string {
+// flinkxKind is FlinkX's name for a code. FlinkX knows "other" and never writes it.
+func flinkxKind(code plugins.RowCode) string {
 	switch code {
 	case plugins.RowNull:
 		return "npe"

@@ -15,46 +15,41 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Open returns the FS that serves a location and the location's name there.
-// settings are Hadoop's, laid over the site's; nil for none.
+// Open returns the file system of a location and its path there. settings override the
+// site's Hadoop settings and may be nil.
 type Open func(ctx context.Context, location string, settings map[string]string) (fsys.FS, string, error)
 
-// Options say what to lay out and where. All fields are needed but those that
-// say otherwise.
+// Options configure Run. Fields are required unless stated otherwise.
 type Options struct {
 	// Run, Application and Job are names; Application is empty outside YARN.
 	Run, Application, Job string
 	// Generation is that of this master.
 	Generation int64
-	// Began is when the run began, in the job's time zone: its first
-	// generation.
+	// Began is the start of the run's first generation, in the job's time zone.
 	Began time.Time
-	// To says where; see job.Dirty.
+	// To is the destination.
 	To job.Dirty
-	// From and FromDir are where the units' dirty files lie.
+	// From and FromDir hold the units' dirty files.
 	From    fsys.Reader
 	FromDir string
 	// Units are the accepted ones.
 	Units []plugins.Manifest
-	// Sources name the splits, Keys the columns of their keys, both by the
-	// split's id.
+	// Sources are the names of the splits, and Keys their key columns, by split id.
 	Sources []string
 	Keys    [][]string
-	// Open finds file systems. Metastore returns a client for addresses as
-	// hive.metastore.uris has them.
+	// Open finds file systems. Metastore returns a client for a value of hive.metastore.uris.
 	Open      Open
 	Metastore func(uris string) (*metastore.Client, error)
 	// Mask replaces secrets in a text.
 	Mask func(string) string
-	// Current returns an error while this master may not be the current one.
+	// Current returns an error unless this master is certain to be the current one.
 	Current func() error
-	// Log takes what is retried.
+	// Log receives retries.
 	Log *slog.Logger
 }
 
-// Run lays the rows out and returns where they are; nil if there is nothing to
-// show. It may be repeated by anybody at any time. What may pass is tried again
-// for the length of To.Deadline; the error then says that nothing is lost.
+// Run exports the dirty rows and returns their location, or nil if there are none. Any
+// process may repeat it at any time. It retries temporary errors for To.Deadline.
 func Run(ctx context.Context, o Options) (*job.DirtyPlace, error) {
 	if !o.To.Wanted() {
 		return nil, nil
@@ -74,7 +69,7 @@ func Run(ctx context.Context, o Options) (*job.DirtyPlace, error) {
 	place := &job.DirtyPlace{}
 	steps := []func(context.Context, []plugins.Manifest, *job.DirtyPlace) error{o.toTable, o.toFiles}
 	for _, step := range steps {
-		if err := o.insist(ctx, func(ctx context.Context) error { return step(ctx, units, place) }); err != nil {
+		if err := o.withRetries(ctx, func(ctx context.Context) error { return step(ctx, units, place) }); err != nil {
 			return nil, err
 		}
 	}
@@ -84,9 +79,9 @@ func Run(ctx context.Context, o Options) (*job.DirtyPlace, error) {
 	return place, nil
 }
 
-// insist repeats what fails for a reason that may pass, until ctx ends.
-func (o *Options) insist(ctx context.Context, do func(context.Context) error) error {
-	b := retry.Backoff{First: 250 * time.Millisecond, Most: 10 * time.Second, Log: o.Log, Step: "lay out dirty rows"}
+// withRetries retries temporary errors until ctx ends.
+func (o *Options) withRetries(ctx context.Context, do func(context.Context) error) error {
+	b := retry.Backoff{First: 250 * time.Millisecond, Most: 10 * time.Second, Log: o.Log, Step: "export dirty rows"}
 	mayPass := func(err error) bool {
 		return retry.MayPass(err) || errors.Is(err, fsys.ErrUnavailable) || errors.Is(err, fsys.ErrOutcomeUnknown)
 	}
@@ -98,7 +93,7 @@ func (o *Options) format() *rowFormat {
 	return &rowFormat{run: o.Run, application: o.Application, zone: o.Began.Location(), sources: o.Sources, keys: o.Keys, mask: o.Mask}
 }
 
-// toTable fills the partition and makes it known.
+// toTable writes the partition and registers it.
 func (o *Options) toTable(ctx context.Context, units []plugins.Manifest, place *job.DirtyPlace) error {
 	if o.To.Location == "" {
 		return nil
@@ -113,11 +108,11 @@ func (o *Options) toTable(ctx context.Context, units []plugins.Manifest, place *
 	}
 	day := o.Began.Format(time.DateOnly)
 	part := metastore.Directory(PartitionKeys(), []string{day, o.Job})
-	f := folder{fs: fs, dir: path.Join(root, part), hidden: path.Join(root, ".weft-"+o.Run), append: o.format().append}
+	f := folder{fs: fs, dir: path.Join(root, part), tempDir: path.Join(root, ".weft-"+o.Run), append: o.format().append}
 	if len(units) == 0 {
-		return o.sweep(ctx, f, nil)
+		return o.removeStale(ctx, f, nil)
 	}
-	if err := o.fill(ctx, f, units); err != nil {
+	if err := o.export(ctx, f, units); err != nil {
 		return err
 	}
 	// The metastore gets full URIs: its default file system may be another.
@@ -138,7 +133,7 @@ func joinURI(location, name string) string {
 	return location + "/" + name
 }
 
-// register makes table and partition in the metastore.
+// register creates the table and the partition in the metastore.
 func (o *Options) register(ctx context.Context, database, name, folder, day string) (err error) {
 	client, err := o.Metastore(o.To.Metastore)
 	if err != nil {
@@ -149,7 +144,7 @@ func (o *Options) register(ctx context.Context, database, name, folder, day stri
 	if err != nil {
 		return err
 	}
-	if err := fits(made); err != nil {
+	if err := checkTable(made); err != nil {
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Hint: "name another table in dirty.table", Err: err}
 	}
 	return client.AddPartitions(ctx, made, metastore.PartitionAt(folder, day, o.Job))
@@ -164,10 +159,10 @@ func (o *Options) toFiles(ctx context.Context, units []plugins.Manifest, place *
 	if err != nil {
 		return err
 	}
-	f := folder{fs: fs, dir: dir, hidden: path.Join(dir, ".weft-"+o.Run), append: o.format().appendOld}
+	f := folder{fs: fs, dir: dir, tempDir: path.Join(dir, ".weft-"+o.Run), append: o.format().appendFlinkX}
 	if len(units) == 0 {
-		return o.sweep(ctx, f, nil)
+		return o.removeStale(ctx, f, nil)
 	}
 	place.Files = o.To.Path
-	return o.fill(ctx, f, units)
+	return o.export(ctx, f, units)
 }

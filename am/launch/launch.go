@@ -26,8 +26,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// startDeadline bounds one start or stop: a node that does not answer for so
-// long is treated as bad, and its container is asked for elsewhere.
+// startDeadline limits one start or stop. A node that takes longer counts as failed, and
+// another container is requested.
 const startDeadline = 30 * time.Second
 
 // Nodes is what the launcher needs of *nm.Client.
@@ -40,7 +40,7 @@ type Nodes interface {
 
 // Options say what is started.
 type Options struct {
-	// Launch describes every container but for its size and key.
+	// Launch describes every container, except for its size and key.
 	Launch hadoop.Launch
 	// Key returns the container's key.
 	Key func(container string) []byte
@@ -56,7 +56,7 @@ type Launcher struct {
 	opts  Options
 
 	mu      sync.Mutex
-	started map[string]record.Container // where each one lies, by id
+	started map[string]record.Container // by container id
 }
 
 var _ am.Launcher = (*Launcher)(nil)

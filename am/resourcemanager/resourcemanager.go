@@ -38,31 +38,30 @@ type Options struct {
 	Priority int32
 	// Label is the node label expression; empty for the queue's default.
 	Label string
-	// Run is the run id, which hints name.
+	// Run is the run id, for hints.
 	Run string
 	// Host is shown in YARN's reports.
 	Host string
-	// OnToken takes the token that opens a node, before any grant on that
-	// node is returned.
+	// OnToken receives a node's NMToken before any grant on that node is returned.
 	OnToken func(node yarnid.Node, t token.Token)
 }
 
-// Driver is one app attempt's heartbeat.
+// Driver sends the heartbeats of one app attempt.
 type Driver struct {
-	client Protocol
-	opts   Options
-	table  table
-	told   amrm.Registration // what a restarted ResourceManager is told again
-	open   *change           // said in a heartbeat without an answer; nil for none
-	news   am.News           // heard, not told yet
+	client       Protocol
+	opts         Options
+	remote       remoteState
+	registration amrm.Registration // sent again after a restart of the ResourceManager
+	unanswered   *change           // the heartbeat that got no answer; nil for none
+	pending      am.News           // received, but not yet returned to the master
 
-	away bool // the ResourceManager has restarted, and has not answered a registration since
+	mustRegister bool // the ResourceManager has restarted and needs a new registration
 
-	refusal string    // why containers of this size are refused; empty if they are not
-	refused time.Time // when they were
+	refusal   string    // why containers of this size are refused; empty if they are not
+	refusedAt time.Time // time of that refusal
 }
 
-// refusalPause is how long after a refusal no container is asked for. The largest size
+// refusalPause is the wait before refused containers are requested again. The maximum size
 // changes with the nodes of the cluster.
 const refusalPause = 5 * time.Second
 
@@ -70,107 +69,107 @@ var _ am.Resources = (*Driver)(nil)
 
 // New returns a driver over the client.
 func New(client Protocol, o Options) *Driver {
-	return &Driver{client: client, opts: o, table: table{size: o.Resource, priority: o.Priority, label: o.Label}}
+	return &Driver{client: client, opts: o, remote: remoteState{size: o.Resource, priority: o.Priority, label: o.Label}}
 }
 
 // Register implements am.Resources.
 func (d *Driver) Register(ctx context.Context, r am.Registration) error {
-	d.told = amrm.Registration{Host: d.opts.Host, RPCPort: -1, TrackingURL: r.TrackingURL}
+	d.registration = amrm.Registration{Host: d.opts.Host, RPCPort: -1, TrackingURL: r.TrackingURL}
 	return d.register(ctx)
 }
 
 func (d *Driver) register(ctx context.Context) error {
-	registered, err := d.client.Register(ctx, d.told)
+	registered, err := d.client.Register(ctx, d.registration)
 	if err != nil {
-		return fmt.Errorf("register with the resource manager: %w", over(err))
+		return fmt.Errorf("register with the resource manager: %w", markNotCurrent(err))
 	}
 	d.tokens(registered.NMTokens)
-	d.keep(registered.Previous)
+	d.addKept(registered.Previous)
 	return nil
 }
 
 // Heartbeat implements am.Resources.
 //
-// The ResourceManager does not read a heartbeat that follows one whose answer was
-// lost: it takes it for a repetition and gives that answer again. So the unanswered
-// one is repeated as it was, and only then the new one is sent.
+// After a lost answer the ResourceManager treats the next heartbeat as a retry: it ignores
+// the content and repeats the answer. So the unanswered heartbeat is sent again unchanged
+// before the new one.
 func (d *Driver) Heartbeat(ctx context.Context, w am.Wish) (am.News, error) {
 	c, err := changeOf(w)
 	if err != nil {
 		return am.News{}, err
 	}
-	if d.open != nil {
-		if err := d.say(ctx, *d.open); err != nil {
+	if d.unanswered != nil {
+		if err := d.send(ctx, *d.unanswered); err != nil {
 			return am.News{}, err
 		}
 	}
-	c = d.table.unsaid(c, len(d.news.Granted))
+	c = d.remote.unsent(c, len(d.pending.Granted))
 	if d.refusal != "" {
-		c.quiet = time.Since(d.refused) < refusalPause
-		c.again = !c.quiet
+		c.skipAsk = time.Since(d.refusedAt) < refusalPause
+		c.repeatAsk = !c.skipAsk
 	}
-	if err := d.say(ctx, c); err != nil {
+	if err := d.send(ctx, c); err != nil {
 		return am.News{}, err
 	}
-	news := d.news
+	news := d.pending
 	news.Refused = d.refusal
-	d.news = am.News{}
+	d.pending = am.News{}
 	return news, nil
 }
 
-// say sends one heartbeat and takes its answer in. The table has not changed since an
-// unanswered one, so the same change gives the same request.
-func (d *Driver) say(ctx context.Context, c change) error {
-	d.open = &c
-	request := d.table.request(c)
+// send sends one heartbeat and processes the answer. The state changes only with an answer,
+// so a retry produces the same request.
+func (d *Driver) send(ctx context.Context, c change) error {
+	d.unanswered = &c
+	request := d.remote.request(c)
 	var resp *amrm.Response
 	err := yarnrpc.ErrResync
-	if !d.away {
+	if !d.mustRegister {
 		resp, err = d.client.Allocate(ctx, request)
 	}
-	if errors.Is(err, yarnrpc.ErrResync) { // it has restarted: it has to hear everything again
+	if errors.Is(err, yarnrpc.ErrResync) { // it has restarted: send everything again
 		if err = d.registerAgain(ctx); err == nil {
-			request = d.table.request(c)
+			request = d.remote.request(c)
 			resp, err = d.client.Allocate(ctx, request)
 		}
 	}
 	if errors.Is(err, yarnrpc.ErrBadRequest) && len(request.Asks) > 0 {
-		// It refuses the whole heartbeat for the containers that are asked for.
-		d.refusal, d.refused = fmt.Sprintf("the ResourceManager refuses containers of %v: %v", d.opts.Resource, err), time.Now()
-		c.quiet = true
-		return d.say(ctx, c)
+		// An invalid ask makes it reject the whole heartbeat.
+		d.refusal, d.refusedAt = fmt.Sprintf("the ResourceManager refuses containers of %v: %v", d.opts.Resource, err), time.Now()
+		c.skipAsk = true
+		return d.send(ctx, c)
 	}
 	if err != nil {
 		if refused(err) {
-			d.open = nil
+			d.unanswered = nil
 		}
-		return fmt.Errorf("heartbeat to the resource manager: %w", over(err))
+		return fmt.Errorf("heartbeat to the resource manager: %w", markNotCurrent(err))
 	}
 	if len(request.Asks) > 0 {
 		d.refusal = ""
 	}
-	d.open = nil
+	d.unanswered = nil
 	d.tokens(resp.NMTokens)
-	d.table.answered(c, resp)
-	d.keep(resp.Previous)
-	d.hear(resp)
+	d.remote.answered(c, resp)
+	d.addKept(resp.Previous)
+	d.addResponse(resp)
 	return nil
 }
 
-// registerAgain introduces this ApplicationMaster to a ResourceManager that has restarted.
-// One that dies again amid that is asked again with the next call.
+// registerAgain registers with a restarted ResourceManager. If that fails, the next call
+// tries again.
 func (d *Driver) registerAgain(ctx context.Context) error {
-	d.away = true
+	d.mustRegister = true
 	if err := d.register(ctx); err != nil {
 		return err
 	}
-	d.away = false
-	d.table.forget()
+	d.mustRegister = false
+	d.remote.reset()
 	return nil
 }
 
-// refused says that the ResourceManager has answered a heartbeat by refusing it: then
-// it has changed nothing, and awaits another one.
+// refused reports whether the ResourceManager rejected a heartbeat. It has then changed
+// nothing and expects a new one.
 func refused(err error) bool {
 	var remote *yarnrpc.RemoteError
 	return errors.As(err, &remote) && !yarnrpc.SafeToRetry(err)
@@ -181,24 +180,24 @@ func refused(err error) bool {
 func (d *Driver) Finish(ctx context.Context, f am.Final) error {
 	end := amrm.Finish{Status: statusOf(f.State), Diagnostics: f.Diagnostics, TrackingURL: f.TrackingURL}
 	err := yarnrpc.ErrResync
-	if !d.away {
+	if !d.mustRegister {
 		err = d.client.Finish(ctx, end)
 	}
-	for errors.Is(err, yarnrpc.ErrResync) || d.away && yarnrpc.ClassOf(err) == yarnrpc.ClassLost {
+	for errors.Is(err, yarnrpc.ErrResync) || d.mustRegister && yarnrpc.ClassOf(err) == yarnrpc.ClassLost {
 		if err = d.registerAgain(ctx); err == nil {
 			err = d.client.Finish(ctx, end)
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("unregister from the resource manager: %w", over(err))
+		return fmt.Errorf("unregister from the resource manager: %w", markNotCurrent(err))
 	}
 	return nil
 }
 
-// keep remembers containers of earlier app attempts for the next news.
-func (d *Driver) keep(list []record.Container) {
+// addKept adds containers of earlier app attempts to the next response.
+func (d *Driver) addKept(list []record.Container) {
 	for _, c := range list {
-		d.news.Kept = append(d.news.Kept, am.Grant{ID: c.ID.String(), Node: c.Node.Host, Opaque: c})
+		d.pending.Kept = append(d.pending.Kept, am.Grant{ID: c.ID.String(), Node: c.Node.Host, Opaque: c})
 	}
 }
 
@@ -211,8 +210,8 @@ func (d *Driver) tokens(list []amrm.NMToken) {
 	}
 }
 
-// over marks the errors after which this app attempt must stop.
-func over(err error) error {
+// markNotCurrent adds am.ErrNotCurrent to errors that end this app attempt.
+func markNotCurrent(err error) error {
 	for _, end := range []error{yarnrpc.ErrAttemptOver, yarnrpc.ErrInvalidToken, yarnrpc.ErrOutOfStep} {
 		if errors.Is(err, end) {
 			return fmt.Errorf("%w: %w", am.ErrNotCurrent, err)
@@ -233,17 +232,17 @@ func changeOf(w am.Wish) (change, error) {
 	return c, nil
 }
 
-// hear adds an answer to what the master is told next.
-func (d *Driver) hear(resp *amrm.Response) {
+// addResponse adds an answer to the next response for the master.
+func (d *Driver) addResponse(resp *amrm.Response) {
 	for _, grant := range resp.Granted {
-		d.news.Granted = append(d.news.Granted, am.Grant{ID: grant.ID.String(), Node: grant.Node.Host, Opaque: grant})
+		d.pending.Granted = append(d.pending.Granted, am.Grant{ID: grant.ID.String(), Node: grant.Node.Host, Opaque: grant})
 	}
 	for _, ended := range resp.Completed {
 		why := hadoop.DiagnoseContainer(ended.Diagnostics, d.opts.Run)
-		d.news.Gone = append(d.news.Gone, am.Gone{ID: ended.ID.String(), Exit: int(ended.Exit), Cause: why.Cause, Hint: why.Hint})
+		d.pending.Gone = append(d.pending.Gone, am.Gone{ID: ended.ID.String(), Exit: int(ended.Exit), Cause: why.Cause, Hint: why.Hint})
 	}
 	if p := resp.Preempt; p != nil {
-		d.news.Strict, d.news.Negotiable = append(d.news.Strict, names(p.Strict)...), append(d.news.Negotiable, names(p.Negotiable)...)
+		d.pending.Strict, d.pending.Negotiable = append(d.pending.Strict, names(p.Strict)...), append(d.pending.Negotiable, names(p.Negotiable)...)
 	}
 }
 
@@ -265,51 +264,49 @@ func statusOf(s job.State) record.FinalStatus {
 	return record.FinalFailed
 }
 
-// table mirrors what the ResourceManager believes, so that only differences are
-// sent. It is pure: no I/O, no clock.
-type table struct {
+// remoteState mirrors the ResourceManager's state, so that only differences are sent. It uses no
+// I/O and no clock.
+type remoteState struct {
 	size     record.Resource
 	priority int32
 	label    string
 
-	known    int                       // containers it thinks are still asked for
-	fresh    bool                      // it has restarted and knows nothing
-	released map[yarnid.Container]bool // given back, their end not seen yet
-	excluded []string                  // hosts that the master wants to avoid
-	avoided  []string                  // hosts it was told to avoid
-	nodes    int                       // of the cluster; 0 while unknown
+	outstanding int                       // its count of outstanding containers
+	restarted   bool                      // it has restarted and knows nothing
+	released    map[yarnid.Container]bool // released, but not yet reported as ended
+	excluded    []string                  // hosts that the master wants to avoid
+	avoided     []string                  // hosts it was told to avoid
+	nodes       int                       // of the cluster; 0 while unknown
 }
 
-// change is one heartbeat's wish in YARN's terms.
+// change is the request of one heartbeat in YARN's terms.
 type change struct {
 	containers int
 	release    []yarnid.Container
 	exclude    []string
 	progress   float32
-	quiet      bool // asks for no containers: they were refused a moment ago
-	again      bool // asks for them although the count is the same: they were refused
+	skipAsk    bool // send no ask, because one was just refused
+	repeatAsk  bool // repeat a refused ask, although the count is the same
 }
 
-// unsaid returns what of a change is still to be said. The master repeats what it said
-// in heartbeats that failed, part of which may have arrived, and it does not know yet of
-// so many grants.
-func (t *table) unsaid(c change, grants int) change {
+// unsent removes the parts of a change that are done. The master repeats failed heartbeats,
+// which may have arrived. grants is the number of grants that it has not seen yet.
+func (t *remoteState) unsent(c change, grants int) change {
 	c.containers = max(c.containers-grants, 0)
 	c.release = slices.DeleteFunc(slices.Clone(c.release), func(id yarnid.Container) bool { return t.released[id] })
 	c.exclude = without(c.exclude, t.excluded)
 	return c
 }
 
-// suspicious is the share of a cluster's nodes, one of so many, from which on
-// exclusions are believed to be the job's fault and no longer asked for:
-// otherwise no node might be left, and the run would wait for ever. MapReduce's
-// job.node-blacklisting.ignore-threshold-node-percent is 33, too.
-const suspicious = 3
+// exclusionDivisor makes the driver drop all exclusions when they reach a third of the nodes. The
+// job is then the likely cause, and it could wait forever for a node. MapReduce's
+// job.node-blacklisting.ignore-threshold-node-percent is also 33.
+const exclusionDivisor = 3
 
 // avoid returns the hosts that the ResourceManager shall avoid.
-func (t *table) avoid(c change) []string {
+func (t *remoteState) avoid(c change) []string {
 	all := slices.Concat(t.excluded, c.exclude)
-	if t.nodes > 0 && suspicious*len(all) >= t.nodes {
+	if t.nodes > 0 && exclusionDivisor*len(all) >= t.nodes {
 		return nil
 	}
 	return all
@@ -326,29 +323,28 @@ func without(list, others []string) []string {
 	return left
 }
 
-// request says what differs from what the ResourceManager knows.
-func (t *table) request(c change) amrm.Request {
+// request returns the difference to the ResourceManager's state.
+func (t *remoteState) request(c change) amrm.Request {
 	avoid := t.avoid(c)
 	r := amrm.Request{Release: c.release, BlacklistAdd: without(avoid, t.avoided),
 		BlacklistRemove: without(t.avoided, avoid), Progress: c.progress}
-	if !c.quiet && (c.containers != t.known || t.fresh || c.again) {
+	if !c.skipAsk && (c.containers != t.outstanding || t.restarted || c.repeatAsk) {
 		r.Asks = []amrm.Ask{{Priority: t.priority, Name: amrm.Anywhere, Resource: t.size,
 			Count: int32(c.containers), Label: t.label}}
 	}
-	if t.fresh {
+	if t.restarted {
 		again := slices.SortedFunc(maps.Keys(t.released), yarnid.Compare)
 		r.Release = append(again, c.release...)
 	}
 	return r
 }
 
-// answered takes over what the answered request made the ResourceManager
-// believe: a grant lowers its count.
-func (t *table) answered(c change, resp *amrm.Response) {
-	if !c.quiet {
-		t.known = c.containers
+// answered updates the state after an answer. Each grant lowers the outstanding count.
+func (t *remoteState) answered(c change, resp *amrm.Response) {
+	if !c.skipAsk {
+		t.outstanding = c.containers
 	}
-	t.known, t.fresh = max(t.known-len(resp.Granted), 0), false
+	t.outstanding, t.restarted = max(t.outstanding-len(resp.Granted), 0), false
 	if t.released == nil {
 		t.released = map[yarnid.Container]bool{}
 	}
@@ -363,5 +359,5 @@ func (t *table) answered(c change, resp *amrm.Response) {
 	}
 }
 
-// forget is for a ResourceManager that restarted.
-func (t *table) forget() { t.fresh, t.known, t.avoided = true, 0, nil }
+// reset resets the state after a restart of the ResourceManager.
+func (t *remoteState) reset() { t.restarted, t.outstanding, t.avoided = true, 0, nil }

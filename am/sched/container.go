@@ -84,7 +84,7 @@ func (m *Machine) requestContainers() {
 }
 
 func (m *Machine) startFailed(ev StartFailed) {
-	m.end(ev.Container, failedContainer, Why{Cause: "start: " + ev.Cause})
+	m.end(ev.Container, failedContainer, Failure{Cause: "start: " + ev.Cause})
 }
 
 func (m *Machine) containerEnded(ev ContainerEnded) {
@@ -92,11 +92,11 @@ func (m *Machine) containerEnded(ev ContainerEnded) {
 	if ev.Cause != "" {
 		cause += ": " + ev.Cause
 	}
-	m.end(ev.Container, resultOf(ev.Exit), Why{Cause: cause, Hint: ev.Hint})
+	m.end(ev.Container, resultOf(ev.Exit), Failure{Cause: cause, Hint: ev.Hint})
 }
 
 // end removes a container and ends its attempts.
-func (m *Machine) end(id string, kind endKind, why Why) {
+func (m *Machine) end(id string, kind endKind, why Failure) {
 	c := m.containers[id]
 	if c == nil {
 		return
@@ -141,7 +141,7 @@ func (m *Machine) stop(c *container) {
 // If other containers work, the job is not the cause. The next container is requested after a
 // pause that grows, because on a small cluster it may start on the same node. If no other
 // container works, the run ends after maxFailedInARow failures.
-func (m *Machine) countFailureOn(node string, why Why) {
+func (m *Machine) countFailureOn(node string, why Failure) {
 	m.nodes[node]++
 	if m.nodes[node] == nodeFailures && len(m.excluded) < maxExcluded {
 		m.excluded[node] = true
@@ -164,17 +164,17 @@ func (m *Machine) watchContainers() {
 		switch {
 		case c.heard.IsZero() && !c.kept && m.now.Sub(c.granted) > m.config.StartDeadline:
 			m.stop(c)
-			m.end(id, failedContainer, Why{Cause: fmt.Sprintf("no call within %s", m.config.StartDeadline)})
+			m.end(id, failedContainer, Failure{Cause: fmt.Sprintf("no call within %s", m.config.StartDeadline)})
 		case !c.heard.IsZero() && m.now.Sub(c.heard) > 2*m.config.Lease:
 			m.stop(c)
-			m.end(id, lostContainer, Why{Cause: fmt.Sprintf("no call for %s", 2*m.config.Lease)})
+			m.end(id, lostContainer, Failure{Cause: fmt.Sprintf("no call for %s", 2*m.config.Lease)})
 		}
 	}
 }
 
 // watchForRoom ends a run without containers if no node or queue can hold one. It waits for
 // Config.NoRoomTimeout, because larger nodes may come back.
-func (m *Machine) watchForRoom(problem *Why) {
+func (m *Machine) watchForRoom(problem *Failure) {
 	if problem == nil || m.phase != running || m.alive() > 0 {
 		m.noRoomSince = time.Time{}
 		return

@@ -82,12 +82,12 @@ type Commit struct{}
 
 // Finish ends the run. Only answers to calls can follow.
 type Finish struct {
-	State job.State
-	Why   Why
+	State   job.State
+	Failure Failure
 }
 
-// Why is the reason why a run did not succeed.
-type Why struct {
+// Failure describes why a run did not succeed.
+type Failure struct {
 	// Reason is the class of the reason, Cause the text, and Hint what to do.
 	Reason plugins.Reason
 	Cause  string
@@ -96,9 +96,9 @@ type Why struct {
 
 // after adds how many rows of the split had been read. This helps to find the row that caused
 // the failure. The number is not exact, because reports come once a second.
-func (w Why) after(rows int64) Why {
-	w.Cause += fmt.Sprintf("; about %d rows of the split had been read", rows)
-	return w
+func (f Failure) after(rows int64) Failure {
+	f.Cause += fmt.Sprintf("; about %d rows of the split had been read", rows)
+	return f
 }
 
 func (RequestContainers) effect() {}

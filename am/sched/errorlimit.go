@@ -32,7 +32,7 @@ func (m *Machine) checkLimit() {
 	sum.Add(m.live())
 	if text := exceeded(m.config.Limit, sum, m.allDone()); text != "" {
 		// finish adds the reasons, because attempts still report some while they drain.
-		m.stopRun(job.StateFailed, Why{Reason: job.ReasonErrorLimit, Cause: text}, m.config.DrainDeadline)
+		m.stopRun(job.StateFailed, Failure{Reason: job.ReasonErrorLimit, Cause: text}, m.config.DrainDeadline)
 	}
 }
 

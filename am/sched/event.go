@@ -96,7 +96,7 @@ type ResourceManagerAnswered struct{}
 type Tick struct {
 	// NoRoom says why even an idle cluster could not grant the missing containers; nil if it
 	// could, or if this is not known.
-	NoRoom *Why
+	NoRoom *Failure
 }
 
 // Kill ends the run. Attempts have the time Grace to seal their units. With the reason
@@ -109,20 +109,20 @@ type Kill struct {
 
 // CannotContinue ends the run at once. Examples of reasons are that planning failed, that the
 // journal cannot be written, or that the ResourceManager is lost.
-type CannotContinue struct{ Why Why }
+type CannotContinue struct{ Failure Failure }
 
 // TargetVerified says that the target has the rows that were written. It is also sent if the
 // commit plan exists already.
 type TargetVerified struct{}
 
 // VerifyFailed says that the target differs or cannot be read.
-type VerifyFailed struct{ Why Why }
+type VerifyFailed struct{ Failure Failure }
 
 // Committed says that the commit is complete.
 type Committed struct{}
 
 // CommitFailed says that the commit has failed.
-type CommitFailed struct{ Why Why }
+type CommitFailed struct{ Failure Failure }
 
 func (Planned) event()                 {}
 func (ContainerGranted) event()        {}

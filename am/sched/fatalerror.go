@@ -20,7 +20,7 @@ import (
 // fatal stores the fatal error of an attempt.
 func (m *Machine) fatal(s *split, e umbilical.AttemptEnd) {
 	a := s.attempt
-	a.fatal = &Why{Reason: e.Reason, Cause: fmt.Sprintf("split %d: %s", s.ID, e.Cause), Hint: e.Hint}
+	a.fatal = &Failure{Reason: e.Reason, Cause: fmt.Sprintf("split %d: %s", s.ID, e.Cause), Hint: e.Hint}
 	a.endsRunAt = m.now.Add(m.config.FatalErrorDelay)
 	a.dirty, a.sample = nil, "" // endedDirty has them already
 	s.cause = e.Cause

@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -153,22 +154,12 @@ func (m *Machine) planned(ev Planned) {
 		m.byID[s.ID] = s
 		m.accepted.Add(s.Counters)
 	}
-	slices.SortStableFunc(m.splits, func(a, b *split) int { return int(sign(b.Weight - a.Weight)) })
+	slices.SortStableFunc(m.splits, func(a, b *split) int { return cmp.Compare(b.Weight, a.Weight) })
 	for _, s := range m.splits {
 		if s.Failures >= m.config.MaxAttempts && !s.Done {
 			s.Failures = m.config.MaxAttempts - 1 // a resumed run has one more attempt
 		}
 	}
-}
-
-func sign(n int64) int64 {
-	switch {
-	case n < 0:
-		return -1
-	case n > 0:
-		return 1
-	}
-	return 0
 }
 
 func (m *Machine) tick() {
@@ -185,7 +176,7 @@ func (m *Machine) kill(ev Kill) {
 	if ev.Reason == job.ReasonKilled {
 		state = job.StateKilled
 	}
-	m.stopRun(state, Why{Reason: ev.Reason, Cause: ev.Cause}, ev.Grace)
+	m.stopRun(state, Failure{Reason: ev.Reason, Cause: ev.Cause}, ev.Grace)
 	if m.phase == draining { // a second Kill can shorten the time
 		if until := m.now.Add(ev.Grace); until.Before(m.drainUntil) {
 			m.drainUntil = until
@@ -195,14 +186,14 @@ func (m *Machine) kill(ev Kill) {
 
 // stopRun drains the attempts and then ends the run. The first reason counts. It has no effect
 // after a commit has begun.
-func (m *Machine) stopRun(state job.State, why Why, grace time.Duration) {
+func (m *Machine) stopRun(state job.State, why Failure, grace time.Duration) {
 	switch m.phase {
 	case planning, attaching, fencing, running, verifying:
 	default:
 		return
 	}
 	m.phase = draining
-	m.ending = Finish{State: state, Why: why}
+	m.ending = Finish{State: state, Failure: why}
 	m.drainUntil = m.now.Add(grace)
 }
 
@@ -215,10 +206,10 @@ func (m *Machine) cannotContinue(ev CannotContinue) {
 		s.journalling = false
 	}
 	state := job.StateFailed
-	if m.phase == draining && ev.Why.Reason != plugins.ReasonFenced { // a replaced ApplicationMaster must not decide how the run ends
-		state, ev.Why = m.ending.State, m.ending.Why
+	if m.phase == draining && ev.Failure.Reason != plugins.ReasonFenced { // a replaced ApplicationMaster must not decide how the run ends
+		state, ev.Failure = m.ending.State, m.ending.Failure
 	}
-	m.finish(Finish{State: state, Why: ev.Why})
+	m.finish(Finish{State: state, Failure: ev.Failure})
 }
 
 func (m *Machine) targetVerified() {
@@ -230,7 +221,7 @@ func (m *Machine) targetVerified() {
 
 func (m *Machine) verifyFailed(ev VerifyFailed) {
 	if m.phase == verifying {
-		m.stopRun(job.StateFailed, ev.Why, 0)
+		m.stopRun(job.StateFailed, ev.Failure, 0)
 	}
 }
 
@@ -242,14 +233,14 @@ func (m *Machine) committed() {
 
 func (m *Machine) commitFailed(ev CommitFailed) {
 	if m.phase == committing {
-		m.finish(Finish{State: job.StateFailed, Why: ev.Why})
+		m.finish(Finish{State: job.StateFailed, Failure: ev.Failure})
 	}
 }
 
 func (m *Machine) finish(f Finish) {
 	m.phase, m.ending = finished, f
-	if f.Why.Reason == job.ReasonErrorLimit {
-		f.Why.Cause += m.reasons().String()
+	if f.Failure.Reason == job.ReasonErrorLimit {
+		f.Failure.Cause += m.reasons().String()
 	}
 	for _, s := range m.splits {
 		s.attempt = nil

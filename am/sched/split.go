@@ -43,7 +43,7 @@ func (m *Machine) answerTaskRequests() {
 	for _, p := range waiting {
 		c := m.containers[p.want.Container]
 		switch s := m.nextSplit(); {
-		case m.phase == finished && m.ending.Why.Reason == plugins.ReasonFenced:
+		case m.phase == finished && m.ending.Failure.Reason == plugins.ReasonFenced:
 			m.waitingCalls = append(m.waitingCalls, p) // the next ApplicationMaster will answer
 		case c == nil && !m.collectingClaims() || c != nil && c.leaving || m.directive("") != umbilical.GoOn:
 			m.emit(NoMoreWork{ID: p.id})
@@ -201,7 +201,7 @@ func (m *Machine) attemptEnded(ev AttemptEnded) {
 		m.lost(s, ev.Cause)
 	case ev.Outcome == umbilical.OutcomeFailed:
 		s.attempt = a
-		m.failedFor(s, Why{Reason: ev.Reason, Cause: ev.Cause, Hint: ev.Hint})
+		m.failedFor(s, Failure{Reason: ev.Reason, Cause: ev.Cause, Hint: ev.Hint})
 	case ev.Outcome == umbilical.OutcomeDone && !s.Done:
 		s.attempt = a
 		m.failed(s, "the attempt reported its end, but its last unit was not accepted")
@@ -211,10 +211,10 @@ func (m *Machine) attemptEnded(ev AttemptEnded) {
 
 // failed ends an attempt and counts a failure.
 func (m *Machine) failed(s *split, cause string) {
-	m.failedFor(s, Why{Reason: job.ReasonAttempts, Cause: cause})
+	m.failedFor(s, Failure{Reason: job.ReasonAttempts, Cause: cause})
 }
 
-func (m *Machine) failedFor(s *split, why Why) {
+func (m *Machine) failedFor(s *split, why Failure) {
 	number := s.attempt.number
 	s.attempt = nil
 	if s.Done {

@@ -46,7 +46,7 @@ type attempt struct {
 	live        plugins.Counters // of the unit in progress
 	dirty       map[plugins.RowCode]int64
 	sample      string
-	fatal       *Why      // it has ended with this fatal error; see fatalerror.go
+	fatal       *Failure  // it has ended with this fatal error; see fatalerror.go
 	endsRunAt   time.Time // when the fatal error ends the run
 }
 

@@ -178,7 +178,7 @@ func (s *stage) play(text string) string {
 		}
 		tick := Tick{}
 		if cause := l.text("no-room", ""); cause != "" {
-			tick.NoRoom = &Why{Reason: job.ReasonNoRoom, Cause: cause}
+			tick.NoRoom = &Failure{Reason: job.ReasonNoRoom, Cause: cause}
 		}
 		return s.step(ResourceManagerAnswered{}) + s.step(tick)
 	case "status":
@@ -206,7 +206,7 @@ func (s *stage) event(l *line) Event {
 		s.t.Fatalf("transcript: %s wants %d words", l.verb, i+1)
 		return ""
 	}
-	why := Why{Reason: plugins.Reason(strings.ReplaceAll(l.text("reason", ""), "-", " ")), Cause: l.text("cause", l.verb)}
+	why := Failure{Reason: plugins.Reason(strings.ReplaceAll(l.text("reason", ""), "-", " ")), Cause: l.text("cause", l.verb)}
 	switch l.verb {
 	case "granted":
 		return ContainerGranted{Container: word(0), Node: l.text("node", "n1")}
@@ -225,17 +225,17 @@ func (s *stage) event(l *line) Event {
 	case "tick":
 		return Tick{}
 	case "no-room":
-		return Tick{NoRoom: &Why{Reason: job.ReasonNoRoom, Cause: why.Cause}}
+		return Tick{NoRoom: &Failure{Reason: job.ReasonNoRoom, Cause: why.Cause}}
 	case "broken":
-		return CannotContinue{Why: why}
+		return CannotContinue{Failure: why}
 	case "verified":
 		return TargetVerified{}
 	case "verify-failed":
-		return VerifyFailed{Why: why}
+		return VerifyFailed{Failure: why}
 	case "committed":
 		return Committed{}
 	case "commit-failed":
-		return CommitFailed{Why: why}
+		return CommitFailed{Failure: why}
 	case "kill":
 		return Kill{Grace: l.duration("grace", time.Minute), Reason: job.ReasonKilled, Cause: "killed by a test"}
 	case "journalled":
@@ -331,10 +331,10 @@ func render(e Effect) string {
 		return "commit"
 	case Finish:
 		text := "finish " + string(e.State)
-		if e.Why.Reason != "" {
-			text += " [" + string(e.Why.Reason) + "]"
+		if e.Failure.Reason != "" {
+			text += " [" + string(e.Failure.Reason) + "]"
 		}
-		return strings.TrimRight(text+" "+e.Why.Cause, " ")
+		return strings.TrimRight(text+" "+e.Failure.Cause, " ")
 	}
 	return fmt.Sprintf("%T", e)
 }

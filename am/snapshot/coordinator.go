@@ -99,7 +99,7 @@ func (g *Coordinator) Begin(o Options) {
 	g.parked, g.told, g.attached, g.adopted = map[job.SlotID]call{}, map[job.SlotID]bool{}, map[job.SlotID]bool{}, map[string]bool{}
 	if o.Earlier != nil {
 		g.snapshot, g.phase = o.Earlier.Snapshot, opened
-		for _, s := range o.Earlier.Slots { // until Adopt says who is still there
+		for _, s := range o.Earlier.Slots { // Adopt removes those that have ended
 			g.attached[s] = true
 		}
 	}

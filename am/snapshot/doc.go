@@ -10,8 +10,8 @@
 //	acquiring --Acquired, a Late snapshot--> journalling
 //	journalling --Journalled--> open: slots with the snapshot get work, others
 //	                                    leave, or attach if it is a Late one
-//	open --nobody has it any more--> lost: the run fails, or goes on without;
-//	     one of an earlier generation, in which nothing was accepted, is taken anew
+//	open --nobody has it any more--> lost: the run fails, or continues without it;
+//	     an earlier generation's snapshot is replaced if no unit was accepted
 //
 // A run without a snapshot has the zero Coordinator, which lets every slot pass.
 //

@@ -21,7 +21,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// window is how far back rates look.
+// window is the period over which rates are measured.
 const window = 10 * time.Second
 
 // Snapshot is the state of a run at one moment.
@@ -36,32 +36,31 @@ type Snapshot struct {
 	SplitsDone    int `json:"splits_done"`
 	SplitsRunning int `json:"splits_running"`
 	Containers    int `json:"containers"`
-	// The counters are of accepted units and of those being moved.
+	// The counters include accepted units and units in progress.
 	plugins.Counters
 	// DirtyLimit is the largest tolerated number of dirty rows; -1 for none.
 	DirtyLimit int64 `json:"dirty_limit"`
 	// The rates are rows and source bytes a second.
 	RowsPerSecond  float64 `json:"rows_per_second"`
 	BytesPerSecond float64 `json:"bytes_per_second"`
-	// The waits are the share of time that readers waited for writers, and
-	// writers for readers, in percent; Bottleneck is "reader" or "writer",
-	// the one that is waited for, or empty.
+	// ReaderWait is the percentage of time that readers waited for writers, and WriterWait the
+	// reverse. Bottleneck is the slower side: "reader", "writer" or empty.
 	ReaderWait float64 `json:"reader_wait_percent"`
 	WriterWait float64 `json:"writer_wait_percent"`
 	Bottleneck string  `json:"bottleneck"`
-	// ETASeconds is the estimated rest; -1 if unknown.
+	// ETASeconds is the estimated remaining time; -1 if unknown.
 	ETASeconds int64 `json:"eta_seconds"`
 	// Attempt is the generation.
 	Attempt int64 `json:"attempt"`
 	// Beginning says where this generation began, and why; empty until it is
 	// known.
 	Beginning string `json:"beginning"`
-	// Waiting says why the run has no containers: in YARN's words, filled in by
-	// clients, while it has no ApplicationMaster, and later why none can be given.
+	// Waiting says why the run has no containers. Until the ApplicationMaster starts, the client
+	// fills in YARN's diagnostics.
 	Waiting string `json:"waiting,omitempty"`
-	// Elapsed is the time since this generation began, in seconds.
+	// ElapsedSeconds is the time since this generation began.
 	ElapsedSeconds float64 `json:"elapsed_seconds"`
-	// Detail is each split; left out of progress lines.
+	// Detail lists the splits. Progress lines omit it.
 	Detail []Split `json:"splits_detail,omitempty"`
 }
 
@@ -85,7 +84,7 @@ type Tracker struct {
 	done    wait         // of ended ones
 }
 
-// sample is one point of the curve of progress.
+// sample is the progress at one time.
 type sample struct {
 	at      time.Time
 	c       plugins.Counters
@@ -104,7 +103,7 @@ func New(fixed Snapshot, now time.Time) *Tracker {
 	return &Tracker{begin: fixed, start: now, waits: map[int]wait{}}
 }
 
-// Report takes in how long the sides of an attempt have waited.
+// Report records the waiting times of an attempt.
 func (t *Tracker) Report(p umbilical.Progress) {
 	old := t.waits[p.Split]
 	if old.attempt != p.Attempt {
@@ -114,8 +113,8 @@ func (t *Tracker) Report(p umbilical.Progress) {
 	t.waits[p.Split] = wait{attempt: p.Attempt, reader: p.ReaderWait, writer: p.WriterWait}
 }
 
-// Observe returns the snapshot of this moment. state is the run's state in
-// words; now must not go back.
+// Observe returns the current snapshot. state is the name of the run's state. now must not
+// decrease.
 func (t *Tracker) Observe(now time.Time, state string, s sched.Status) Snapshot {
 	snap := t.begin
 	snap.State, snap.Containers = state, s.Containers
@@ -138,8 +137,7 @@ func (t *Tracker) Observe(now time.Time, state string, s sched.Status) Snapshot 
 	return snap
 }
 
-// percent estimates how much is moved. Splits without an estimate weigh what
-// the others weigh on the average.
+// percent estimates the progress. A split without an estimate gets the average weight.
 func percent(splits []sched.SplitStatus) float64 {
 	if len(splits) == 0 {
 		return -1
@@ -182,8 +180,8 @@ func percent(splits []sched.SplitStatus) float64 {
 	return 100
 }
 
-// rates fills in what needs two moments. The first one is that in which the plan is
-// known: a run that goes on has moved rows already, which are no speed of its own.
+// rates sets the rates and the remaining time. Sampling starts when the plan is known, so
+// that rows moved before a resume do not count as speed.
 func (t *Tracker) rates(snap *Snapshot, now time.Time) {
 	snap.ETASeconds = -1
 	if snap.Splits == 0 {
@@ -203,7 +201,7 @@ func (t *Tracker) rates(snap *Snapshot, now time.Time) {
 	if seconds <= 0 {
 		return
 	}
-	// A redone unit takes its live rows back: no negative rates.
+	// A repeated unit lowers the counters. Avoid negative rates.
 	snap.RowsPerSecond = max(float64(here.c.RowsRead-from.c.RowsRead)/seconds, 0)
 	snap.BytesPerSecond = max(float64(here.c.BytesRead-from.c.BytesRead)/seconds, 0)
 	slots := float64(max(snap.SplitsRunning, 1))

@@ -11,19 +11,17 @@ import (
 	"time"
 )
 
-// Times of the guard: how long a host's addresses are taken for true, and how
-// long a look-up and a try of a proxy may take.
+// How long resolved addresses are cached, and the timeouts for resolving and probing a proxy.
 const (
 	resolveEvery    = 5 * time.Minute
 	resolveDeadline = 5 * time.Second
 	probeDeadline   = time.Second
 )
 
-// Proxy is YARN's web proxy, through which alone the page is shown to people:
-// it knows who may look at the application, and this page does not. Somebody who
-// comes past it is sent there, as Hadoop's own filter does
-// (org.apache.hadoop.yarn.server.webproxy.amfilter.AmIpFilter). With the zero
-// value everybody is let in.
+// Proxy is YARN's web proxy, which checks who may view the application. This page does not,
+// so direct requests are redirected to the proxy, as in
+// org.apache.hadoop.yarn.server.webproxy.amfilter.AmIpFilter. The zero value allows all
+// requests.
 type Proxy struct {
 	// Addresses are host:port of the proxies: of yarn.web-proxy.address, or of
 	// each ResourceManager's pages.
@@ -35,9 +33,9 @@ type Proxy struct {
 	Path string
 }
 
-// guard lets requests from a proxy host through to next and redirects all
+// proxyFilter lets requests from a proxy host through to next and redirects all
 // others.
-type guard struct {
+type proxyFilter struct {
 	proxy   Proxy
 	next    http.Handler
 	resolve func(ctx context.Context, host string) ([]string, error)
@@ -46,14 +44,14 @@ type guard struct {
 
 	mu    sync.Mutex
 	known []netip.Addr
-	until time.Time // known is true so long
+	until time.Time // when known expires
 }
 
-func newGuard(p Proxy, next http.Handler) *guard {
-	return &guard{proxy: p, next: next, resolve: net.DefaultResolver.LookupHost, alive: connects, now: time.Now}
+func newProxyFilter(p Proxy, next http.Handler) *proxyFilter {
+	return &proxyFilter{proxy: p, next: next, resolve: net.DefaultResolver.LookupHost, alive: connects, now: time.Now}
 }
 
-// connects says that somebody listens at an address.
+// connects reports whether an address accepts connections.
 func connects(ctx context.Context, address string) bool {
 	ctx, cancel := context.WithTimeout(ctx, probeDeadline)
 	defer cancel()
@@ -66,7 +64,7 @@ func connects(ctx context.Context, address string) bool {
 }
 
 // ServeHTTP implements http.Handler.
-func (g *guard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (g *proxyFilter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	header := w.Header()
 	header.Set("Cache-Control", "no-store")
 	header.Set("X-Content-Type-Options", "nosniff")
@@ -78,16 +76,15 @@ func (g *guard) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusFound)
 }
 
-// trusted says that the peer is a proxy host. Nothing that a request says of
-// itself counts.
-func (g *guard) trusted(r *http.Request) bool {
+// trusted reports whether the peer is a proxy host. It ignores request headers.
+func (g *proxyFilter) trusted(r *http.Request) bool {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	return err == nil && slices.Contains(g.hosts(r.Context()), peer.Addr().Unmap().WithZone(""))
 }
 
-// hosts are the addresses of the proxy hosts, looked up anew from time to time.
-// What cannot be looked up now is what it was.
-func (g *guard) hosts(ctx context.Context) []netip.Addr {
+// hosts returns the cached addresses of the proxy hosts. If a refresh fails, the old ones
+// stay valid.
+func (g *proxyFilter) hosts(ctx context.Context) []netip.Addr {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.now().Before(g.until) {
@@ -115,10 +112,9 @@ func (g *guard) hosts(ctx context.Context) []netip.Addr {
 	return found
 }
 
-// location is the same page behind the proxy: the first that answers, or the
-// first. /redirect behind /proxy makes the proxy go where it is itself
-// redirected to, instead of showing that.
-func (g *guard) location(r *http.Request) string {
+// location returns the page's URL at the first proxy that answers, or else at the first one.
+// /proxy/redirect marks the request as redirected for the proxy.
+func (g *proxyFilter) location(r *http.Request) string {
 	address := g.proxy.Addresses[0]
 	if len(g.proxy.Addresses) > 1 {
 		for _, a := range g.proxy.Addresses {

@@ -20,14 +20,14 @@ func (n names) lookup(_ context.Context, host string) ([]string, error) {
 	return nil, errors.New("no such host")
 }
 
-func guarded(p Proxy, n names, alive ...string) *guard {
-	g := newGuard(p, Handler(snapshot))
+func guarded(p Proxy, n names, alive ...string) *proxyFilter {
+	g := newProxyFilter(p, Handler(snapshot))
 	g.resolve = n.lookup
 	g.alive = func(_ context.Context, address string) bool { return slices.Contains(alive, address) }
 	return g
 }
 
-func ask(g *guard, peer, target string) *http.Response {
+func ask(g *proxyFilter, peer, target string) *http.Response {
 	r := httptest.NewRequest(http.MethodGet, target, nil)
 	r.RemoteAddr = peer
 	r.Header.Set("X-Forwarded-For", "10.0.0.1") // what a request says of itself counts nothing

@@ -24,10 +24,10 @@ import (
 // readDeadline bounds how long a request may take to arrive.
 const readDeadline = 10 * time.Second
 
-// Serve answers on the listener until ctx ends, and closes it. Who does not come
-// from a host of the proxy is sent there.
+// Serve serves the page until ctx ends, and closes the listener. It redirects direct
+// requests to the proxy.
 func Serve(ctx context.Context, listener net.Listener, proxy Proxy, snapshot func() tracker.Snapshot) error {
-	server := &http.Server{Handler: newGuard(proxy, Handler(snapshot)), ReadHeaderTimeout: readDeadline, MaxHeaderBytes: 16 << 10}
+	server := &http.Server{Handler: newProxyFilter(proxy, Handler(snapshot)), ReadHeaderTimeout: readDeadline, MaxHeaderBytes: 16 << 10}
 	ended := make(chan error, 1) // one value, when Serve below returns
 	go func() { ended <- server.Serve(listener) }()
 	select {
@@ -46,13 +46,13 @@ func Serve(ctx context.Context, listener net.Listener, proxy Proxy, snapshot fun
 func Handler(snapshot func() tracker.Snapshot) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = w.Write([]byte("ok\n")) // the asker is gone
+		_, _ = w.Write([]byte("ok\n")) // fails only if the client is gone
 	})
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'self'")
 		if err := page.Execute(w, snapshot()); err != nil {
-			return // half a page went out: nothing can be added to it
+			return // part of the page is sent, so no error can follow
 		}
 	})
 	return mux

@@ -7,7 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/metastore"
 )
 
-// SplitName takes "database.table" apart; without a database it is default.
+// SplitName splits "database.table". The default database is "default".
 func SplitName(name string) (database, table string, err error) {
 	database, table, found := strings.Cut(name, ".")
 	if !found {
@@ -21,13 +21,13 @@ func SplitName(name string) (database, table string, err error) {
 	return strings.ToLower(database), strings.ToLower(table), nil
 }
 
-// query shows the rows of one run.
+// query returns the query for the rows of one run.
 func query(table, day, job, run string) string {
 	return fmt.Sprintf("SELECT * FROM %s WHERE `dt` = %s AND `job` = %s AND `run_id` = %s", quoted(table), literal(day), literal(job), literal(run))
 }
 
-// quoted is the name of a table, "database.table", for HiveQL: either part may be a
-// reserved word or begin with a digit.
+// quoted quotes "database.table" for HiveQL. Either part may be a reserved word or begin
+// with a digit.
 func quoted(table string) string { return "`" + strings.ReplaceAll(table, ".", "`.`") + "`" }
 
 // literal is a text literal of HiveQL.
@@ -35,7 +35,7 @@ func literal(text string) string {
 	return "'" + strings.NewReplacer(`\`, `\\`, "'", `\'`, "\n", `\n`, "\r", `\r`).Replace(text) + "'"
 }
 
-// statements are what makes table and partition by hand.
+// statements returns the DDL that creates the table and the partition.
 func statements(table, location, day, job, folder string) []string {
 	var columns, keys []string
 	for _, c := range Columns() {
@@ -51,7 +51,7 @@ func statements(table, location, day, job, folder string) []string {
 	}
 }
 
-// table is the table as the metastore is asked to make it.
+// table returns the table's definition for the metastore.
 func table(database, name, owner, location string) *metastore.Table {
 	return &metastore.Table{Database: database, Name: name, Owner: owner,
 		Parameters: map[string]string{"comment": "rows that weft runs refused for their own content", "external.table.purge": "false"},
@@ -60,9 +60,9 @@ func table(database, name, owner, location string) *metastore.Table {
 		PartitionKeys: PartitionKeys()}
 }
 
-// fits says whether a table that stands already takes our rows: the same columns
-// by name in the same order, ours first, and the same partition keys.
-func fits(t *metastore.Table) error {
+// checkTable checks that an existing table has the expected format and partition keys, and begins
+// with the expected columns in order.
+func checkTable(t *metastore.Table) error {
 	compare := func(what string, want, got []metastore.Column, exact bool) error {
 		if len(got) < len(want) || exact && len(got) != len(want) {
 			return fmt.Errorf("table %s has %d %s, the rows have %d", t, len(got), what, len(want))
@@ -76,7 +76,7 @@ func fits(t *metastore.Table) error {
 	}
 	if t.Storage.Parameters["field.delim"] != string(rune(delimiter)) || t.Storage.Parameters["escape.delim"] != string(rune(escape)) ||
 		!strings.HasSuffix(t.Storage.Serializer, ".LazySimpleSerDe") {
-		return fmt.Errorf("table %s is not text with fields parted by \\001 and escaped by a backslash", t)
+		return fmt.Errorf("table %s is not text with fields separated by \\001 and escaped by a backslash", t)
 	}
 	if err := compare("columns", Columns(), t.Storage.Columns, false); err != nil {
 		return err

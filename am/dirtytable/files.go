@@ -14,31 +14,31 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Permissions of what is laid out: rows of any table, for the group that the
-// folder above belongs to and nobody else.
+// The files may hold rows of any table, so only the owner and the group of the parent folder
+// may read them.
 const (
 	dirPerm  fs.FileMode = 0o750
 	filePerm fs.FileMode = 0o640
 )
 
-// mark parts the run id from the rest of a file's name; no run id holds it.
-const mark = "@"
+// runSeparator separates the run id from the rest of a file name. No run id contains it.
+const runSeparator = "@"
 
 // folder is a place that gets one file for each unit with dirty rows.
 type folder struct {
-	fs     fsys.FS
-	dir    string // receives the files
-	hidden string // holds files on their way
-	append func(dst []byte, r *dirty.Row) []byte
+	fs      fsys.FS
+	dir     string // receives the files
+	tempDir string // holds temporary files
+	append  func(dst []byte, r *dirty.Row) []byte
 }
 
-// fileName is the name of a unit's rows: a function of run and accepted unit.
+// fileName returns the name of a unit's file. It depends only on run and unit.
 func fileName(run, dirtyFile string) string {
-	return run + mark + strings.TrimSuffix(dirtyFile, path.Ext(dirtyFile))
+	return run + runSeparator + strings.TrimSuffix(dirtyFile, path.Ext(dirtyFile))
 }
 
-// fill lays out the rows of the units.
-func (o *Options) fill(ctx context.Context, f folder, units []plugins.Manifest) error {
+// export exports the dirty rows of the units.
+func (o *Options) export(ctx context.Context, f folder, units []plugins.Manifest) error {
 	if err := fsys.MkdirAll(ctx, f.fs, f.dir, dirPerm); err != nil {
 		return fmt.Errorf("make folder of dirty rows: %w", err)
 	}
@@ -47,23 +47,23 @@ func (o *Options) fill(ctx context.Context, f folder, units []plugins.Manifest) 
 		name := fileName(o.Run, u.DirtyFile)
 		wanted[name] = true
 		if err := o.put(ctx, f, name, u); err != nil {
-			return fmt.Errorf("lay out dirty rows of split %d, unit %d: %w", u.Split, u.Sequence, err)
+			return fmt.Errorf("export dirty rows of split %d, unit %d: %w", u.Split, u.Sequence, err)
 		}
 	}
-	if err := o.sweep(ctx, f, wanted); err != nil {
-		return fmt.Errorf("tidy up folder of dirty rows: %w", err)
+	if err := o.removeStale(ctx, f, wanted); err != nil {
+		return fmt.Errorf("clean up folder of dirty rows: %w", err)
 	}
 	return nil
 }
 
-// put makes one file, unless it is there: under a name of this generation first,
-// then by a rename that replaces nothing.
+// put creates one file unless it exists. It writes a temporary file of this generation and
+// renames it without overwriting.
 func (o *Options) put(ctx context.Context, f folder, name string, u plugins.Manifest) error {
 	final := path.Join(f.dir, name)
 	if there, err := exists(ctx, f.fs, final); there || err != nil {
 		return err
 	}
-	own := path.Join(f.hidden, generationName(o.Generation))
+	own := path.Join(f.tempDir, generationName(o.Generation))
 	if err := fsys.MkdirAll(ctx, f.fs, own, dirPerm); err != nil {
 		return err
 	}
@@ -105,10 +105,10 @@ func (o *Options) write(ctx context.Context, f folder, name string, u plugins.Ma
 	return errors.Join(err, file.Close())
 }
 
-// sweep takes away what this run laid out for units that count no more, and the
-// files on their way. What to remove is known before Current is asked, so a
-// master that was frozen in between takes nothing of its successor.
-func (o *Options) sweep(ctx context.Context, f folder, wanted map[string]bool) error {
+// removeStale removes this run's files of discarded units, and its temporary files. It lists them
+// before it calls Current, so a master that freezes in between cannot remove its successor's
+// files.
+func (o *Options) removeStale(ctx context.Context, f folder, wanted map[string]bool) error {
 	entries, err := f.fs.List(ctx, f.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -118,7 +118,7 @@ func (o *Options) sweep(ctx context.Context, f folder, wanted map[string]bool) e
 	}
 	var stale []string
 	for _, e := range entries {
-		if strings.HasPrefix(e.Name, o.Run+mark) && !e.Dir && !wanted[e.Name] {
+		if strings.HasPrefix(e.Name, o.Run+runSeparator) && !e.Dir && !wanted[e.Name] {
 			stale = append(stale, path.Join(f.dir, e.Name))
 		}
 	}
@@ -126,30 +126,30 @@ func (o *Options) sweep(ctx context.Context, f folder, wanted map[string]bool) e
 		return err
 	}
 	for _, name := range stale {
-		o.Log.Info("dirty rows of an earlier beginning of the run removed", "file", name)
+		o.Log.Info("removed dirty rows from before the run was restarted", "file", name)
 		if err := f.fs.Remove(ctx, name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
-	return o.tidy(ctx, f)
+	return o.removeTemporary(ctx, f)
 }
 
-// tidy removes the files on their way, those of this generation and of earlier
-// ones: a successor's are its own affair.
-func (o *Options) tidy(ctx context.Context, f folder) error {
-	entries, err := f.fs.List(ctx, f.hidden)
+// removeTemporary removes the temporary files of this generation and earlier ones, but not those of a
+// successor.
+func (o *Options) removeTemporary(ctx context.Context, f folder) error {
+	entries, err := f.fs.List(ctx, f.tempDir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	for _, e := range entries {
 		if e.Name <= generationName(o.Generation) {
-			err = errors.Join(err, f.fs.RemoveAll(ctx, path.Join(f.hidden, e.Name)))
+			err = errors.Join(err, f.fs.RemoveAll(ctx, path.Join(f.tempDir, e.Name)))
 		}
 	}
 	if err != nil {
 		return err
 	}
-	err = f.fs.Remove(ctx, f.hidden)
+	err = f.fs.Remove(ctx, f.tempDir)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fsys.ErrNotEmpty) {
 		return nil
 	}
