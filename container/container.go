@@ -36,49 +36,46 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Options say what a container is made of. Fields without a stated default are
-// needed.
+// Options configure a container. Fields without a default are required.
 type Options struct {
 	// ID is the container's id, Run the run id.
 	ID, Run string
 	// Slots is the number of splits moved at the same time.
 	Slots int
-	// Link leads to the master.
+	// Link is the connection to the master.
 	Link umbilical.Link
 	// Spec is the job, Registry finds its plugins.
 	Spec     *job.Spec
 	Registry *plugins.Registry
 	// Folder is the run folder, for dirty rows and the plan.
 	Folder checkpoint.Folder
-	// Missing says what this process had at its start and has lost, such as files of
-	// its working folder; default nothing. See [slot.blameless].
+	// Missing returns an error if the process has lost something since its start, such as files
+	// in its working folder. It may be nil. See [slot.attributeToRemoval].
 	Missing func() error
 	// MemoryBytes is the container's size; 0 sets no limit.
 	MemoryBytes int64
 	// Lease and ReportEvery override the pump's defaults, for tests.
 	Lease, ReportEvery time.Duration
-	// Log takes life events; default none.
+	// Log receives lifecycle events; default none.
 	Log *slog.Logger
 }
 
-// memoryShare is the part of a container that Go may use: stacks, the binary
-// and what the kernel holds for it take the rest.
+// memoryShare is the part of a container that Go may use. The rest is for stacks, the binary
+// and kernel memory.
 const memoryShare = 0.8
 
-// LimitMemory keeps this process inside a container of so many bytes, and
-// returns the limit in bytes that held before. The ApplicationMaster's process
-// calls it too.
+// LimitMemory sets Go's memory limit for a container of this size, and returns the previous
+// limit. The ApplicationMaster calls it too.
 func LimitMemory(containerBytes int64) (before int64) {
 	return debug.SetMemoryLimit(int64(memoryShare * float64(containerBytes)))
 }
 
-// garbagePercent is how much garbage there may be for what is alive. The heap of a
-// container is small, so that libraries which allocate for each row would start a collection
-// very often at Go's own 100.
+// garbagePercent is the default of GOGC. The heap of a container is small, so with Go's 100,
+// libraries that allocate for each row would cause very frequent collections.
 const garbagePercent = 200
 
-// Run works until there is no more work. Whatever happened to single tasks has
-// been told to the master; an error is about the container as a whole.
+// Run runs tasks until there are no more. Errors of tasks go to the master. The returned
+// error concerns the whole container.
 func Run(ctx context.Context, o Options) error {
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
@@ -138,17 +135,16 @@ func (s *slot) run(ctx context.Context) (err error) {
 	}
 }
 
-// next asks for work; while nobody answers it asks again for the length of the
-// lease.
+// next asks for a task, with retries.
 func (s *slot) next(ctx context.Context) (umbilical.Assignment, error) {
-	want := s.want()
+	want := s.taskRequest()
 	var a umbilical.Assignment
-	err := s.insist(ctx, func() (err error) { a, err = s.o.Link.Next(ctx, want); return err })
+	err := s.withRetries(ctx, func() (err error) { a, err = s.o.Link.Next(ctx, want); return err })
 	return a, err
 }
 
-// insist calls until there is an answer, at most for the length of the lease.
-func (s *slot) insist(ctx context.Context, call func() error) error {
+// withRetries retries a call until it is answered or the lease expires.
+func (s *slot) withRetries(ctx context.Context, call func() error) error {
 	lease := s.o.Lease
 	if lease <= 0 {
 		lease = umbilical.DefaultLease
@@ -159,7 +155,7 @@ func (s *slot) insist(ctx context.Context, call func() error) error {
 	return retry.Backoff{First: lease / 30, Most: lease / 30}.Do(waiting, mayPass, call)
 }
 
-// move moves one split and says how that ended.
+// move moves one split and reports the outcome.
 func (s *slot) move(ctx context.Context, a umbilical.Assignment) error {
 	if s.plugins == nil {
 		if err := s.open(ctx); err != nil {
@@ -179,24 +175,23 @@ func (s *slot) move(ctx context.Context, a umbilical.Assignment) error {
 		Checksum: setting.Verify != job.VerifyOff, Reread: setting.Verify == job.VerifyChecksum, MaxDirty: setting.ErrorLimit.Record,
 		StallAfter: time.Duration(setting.StallAfter), Lease: s.o.Lease, ReportEvery: s.o.ReportEvery, Log: log,
 	})
-	ending = s.blameless(ending)
+	ending = s.attributeToRemoval(ending)
 	level := slog.LevelDebug
 	if ending.Outcome != umbilical.OutcomeDone {
 		level = slog.LevelInfo
 	}
 	log.Log(ctx, level, "attempt ended", "outcome", ending.Outcome, "cause", ending.Cause)
-	err := s.insist(ctx, func() error { _, err := s.o.Link.Done(ctx, ending); return err })
+	err := s.withRetries(ctx, func() error { _, err := s.o.Link.Done(ctx, ending); return err })
 	if errors.Is(err, umbilical.ErrClosed) {
-		return nil // next finds out
+		return nil // the next call gets ErrClosed too
 	}
 	return err
 }
 
-// blameless keeps an attempt's failure from being blamed on the job when this process
-// has lost what it lives on. YARN removes the working folder of a container that it
-// ends while the process may still work, and whatever then fails says nothing about
-// the job: it costs this attempt.
-func (s *slot) blameless(e umbilical.AttemptEnd) umbilical.AttemptEnd {
+// attributeToRemoval makes an error fail only the attempt, not the job, if the container is being
+// removed. YARN may delete the working folder while the process still runs. The errors that
+// follow are not the job's fault.
+func (s *slot) attributeToRemoval(e umbilical.AttemptEnd) umbilical.AttemptEnd {
 	if e.Outcome != umbilical.OutcomeFailed || s.o.Missing == nil {
 		return e
 	}
@@ -207,7 +202,7 @@ func (s *slot) blameless(e umbilical.AttemptEnd) umbilical.AttemptEnd {
 	return e
 }
 
-// open makes the slot's reader and writer with what the plan says.
+// open sets up the slot's reader and writer from the plan.
 func (s *slot) open(ctx context.Context) error {
 	plan, err := s.o.Folder.Plan(ctx)
 	if err != nil {
@@ -220,7 +215,7 @@ func (s *slot) open(ctx context.Context) error {
 	return nil
 }
 
-// orMax makes 0 the largest size: no seal for size.
+// orMax maps 0, which means no limit, to the largest size.
 func orMax(bytes int64) int64 {
 	if bytes <= 0 {
 		return math.MaxInt64
@@ -228,7 +223,7 @@ func orMax(bytes int64) int64 {
 	return bytes
 }
 
-// interval is the age at which a unit is sealed; 0 in the spec is no such age.
+// interval returns the age at which a unit is sealed. 0 in the spec means never.
 func interval(s job.Setting) time.Duration {
 	if s.UnitInterval <= 0 {
 		return math.MaxInt64
@@ -240,8 +235,7 @@ func interval(s job.Setting) time.Duration {
 // be locked for as long.
 const attachDeadline = 5 * time.Second
 
-// attach joins the snapshot that the master holds. A refusal is told with the
-// next call for work.
+// attach joins the master's snapshot. A failure is reported with the next task request.
 func (s *slot) attach(ctx context.Context, snapshot *plugins.Snapshot) error {
 	if s.plugins == nil {
 		if err := s.open(ctx); err != nil {
@@ -258,8 +252,8 @@ func (s *slot) attach(ctx context.Context, snapshot *plugins.Snapshot) error {
 	return nil
 }
 
-// want is what the slot asks for.
-func (s *slot) want() umbilical.TaskRequest {
+// taskRequest returns the slot's task request.
+func (s *slot) taskRequest() umbilical.TaskRequest {
 	w := umbilical.TaskRequest{Run: s.o.Run, Container: s.o.ID, Slot: s.number, Refused: s.refused}
 	if s.plugins != nil {
 		w.Snapshot = s.plugins.Attached()

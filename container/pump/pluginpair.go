@@ -22,7 +22,7 @@ type PluginPair struct {
 
 	reader   plugins.Reader
 	writer   plugins.Writer
-	view     *plugins.Snapshot // the snapshot that readers must be attached to; nil for none
+	snapshot *plugins.Snapshot // the snapshot that readers must be attached to; nil for none
 	attached string            // the token that reader is attached to
 }
 
@@ -31,12 +31,13 @@ func (e *PluginPair) Reader(ctx context.Context) (plugins.Reader, error) {
 	switch {
 	case e.reader != nil:
 		return e.reader, nil
-	case e.view == nil:
+	case e.snapshot == nil:
 		return e.makeReader()
-	case !e.view.Late:
-		return nil, lost(e.view, errors.New("the connection of this slot is lost"))
+	case !e.snapshot.Late:
+		return nil, lost(e.snapshot, errors.New("the connection of this slot is lost"))
 	}
-	return e.reader, e.join(ctx, *e.view)
+	err := e.join(ctx, *e.snapshot)
+	return e.reader, err
 }
 
 func (e *PluginPair) makeReader() (plugins.Reader, error) {
@@ -52,11 +53,11 @@ func (e *PluginPair) makeReader() (plugins.Reader, error) {
 // to no snapshot.
 func (e *PluginPair) Attach(ctx context.Context, s plugins.Snapshot) error {
 	dropped := e.DropReader()
-	e.view = nil
+	e.snapshot = nil
 	if err := e.join(ctx, s); err != nil {
 		return errors.Join(err, dropped)
 	}
-	e.view = &s
+	e.snapshot = &s
 	return nil
 }
 
@@ -68,7 +69,7 @@ func (e *PluginPair) join(ctx context.Context, s plugins.Snapshot) error {
 	}
 	joiner, ok := r.(plugins.Snapshotter)
 	if !ok {
-		return errors.Join(broken("attach to a snapshot: the reader knows none"), e.DropReader())
+		return errors.Join(bugf("attach to a snapshot: the reader does not support snapshots"), e.DropReader())
 	}
 	if err := guard(func() error { return joiner.Attach(ctx, s) }); err != nil {
 		return errors.Join(fmt.Errorf("attach to the snapshot: %w", err), e.DropReader())
@@ -81,17 +82,17 @@ func (e *PluginPair) join(ctx context.Context, s plugins.Snapshot) error {
 // one is closed.
 func (e *PluginPair) Expect(s *plugins.Snapshot) error {
 	if e.attached != tokenOf(s) {
-		e.view = s
+		e.snapshot = s
 		return e.DropReader()
 	}
-	e.view = s
+	e.snapshot = s
 	return nil
 }
 
 // Attached returns the token of the snapshot that the slot can read; empty for none.
 func (e *PluginPair) Attached() string {
-	if e.view != nil && (e.view.Late || e.reader != nil) {
-		return e.view.Token
+	if e.snapshot != nil && (e.snapshot.Late || e.reader != nil) {
+		return e.snapshot.Token
 	}
 	return ""
 }
@@ -113,7 +114,7 @@ func lost(s *plugins.Snapshot, err error) error {
 func (e *PluginPair) GiveUpReader(err error) error {
 	gone := plugins.ReasonOf(err) == plugins.ReasonSnapshotLost
 	if gone {
-		e.view = nil
+		e.snapshot = nil
 	}
 	if e.attached != "" && !gone && !isPanic(err) {
 		return nil

@@ -16,11 +16,11 @@ import (
 // maxRedos limits how often a unit is moved again after panics.
 const maxRedos = 64
 
-// pump is one attempt. Other goroutines than that of Run use only progress, waits, orders and
-// lastHeard.
+// pump runs one attempt. Helper goroutines share only progress, waits, orders, watchdog,
+// lastHeard and channels with Run.
 type pump struct {
 	o      Options
-	stamp  umbilical.Sender
+	sender umbilical.Sender
 	start  time.Time
 	cancel context.CancelCauseFunc // ends the attempt from outside, with a cause
 
@@ -30,12 +30,12 @@ type pump struct {
 	lastHeard atomic.Int64  // since start, in ns
 	nudge     chan struct{} // asks the reporter to report at once; room for one
 
-	view      string // token of the snapshot that the task is read in; empty for none
+	snapshot  string // token of the snapshot that the task is read in; empty for none
 	writer    plugins.Writer
 	from      plugins.Position // after the newest sealed unit
 	sequence  int              // of the unit being moved
 	unit      unit
-	verdict   chan error   // of the unit offered last; nil if settled
+	verdict   chan error   // answer to the last offer; nil once received
 	asking    chan offered // units to be offered; room for one
 	watchdog  *watchdog
 	leftDirty string // closed dirty file of a unit that Seal did not seal
@@ -69,10 +69,10 @@ type unitRedo struct {
 // task of the slot, unless they have failed.
 func Run(ctx context.Context, o Options) umbilical.AttemptEnd {
 	p := &pump{o: o.withDefaults(), start: time.Now(), nudge: make(chan struct{}, 1),
-		view: tokenOf(o.Plugins.view), from: o.Task.From, sequence: o.Task.Sequence, asking: make(chan offered, 1)}
+		snapshot: tokenOf(o.Plugins.snapshot), from: o.Task.From, sequence: o.Task.Sequence, asking: make(chan offered, 1)}
 	p.watchdog = newWatchdog(p.o.StallAfter)
 	p.orders.changed = make(chan struct{}, 1)
-	p.stamp = umbilical.Sender{Run: o.Task.Run, Generation: o.Task.Generation, Container: o.Container,
+	p.sender = umbilical.Sender{Run: o.Task.Run, Generation: o.Task.Generation, Container: o.Container,
 		Split: o.Task.Split.ID, Attempt: o.Task.Number}
 	p.backoff = p.o.failures()
 	p.age = time.NewTimer(p.o.UnitInterval)
@@ -87,7 +87,7 @@ func Run(ctx context.Context, o Options) umbilical.AttemptEnd {
 	ending := endingOf(ctx, p.move(ctx))
 	p.cancel(nil)
 	talking.Wait()
-	ending.Sender = p.stamp
+	ending.Sender = p.sender
 	ending.Dirty, ending.Sample = p.progress.reasons()
 	return ending
 }
@@ -110,7 +110,7 @@ func (p *pump) move(ctx context.Context) error {
 		case isPanic(err):
 			err = p.planRedo(err)
 		case plugins.ClassOf(err) == plugins.Transient:
-			p.o.Log.Warn("unit redone", "split", p.stamp.Split, "unit", p.sequence, "err", err)
+			p.o.Log.Warn("unit redone", "split", p.sender.Split, "unit", p.sequence, "err", err)
 			err = p.backoff.Wait(ctx, err)
 		}
 		if err != nil {
@@ -151,7 +151,7 @@ func (p *pump) readAndWrite(ctx context.Context, f *readLoop) error {
 	if last {
 		return p.awaitAccepted(ctx)
 	}
-	f.from, f.careful = p.from, p.redo.until
+	f.from, f.singleRowsUntil = p.from, p.redo.until
 	if w, ok := p.writer.(plugins.BulkWriter); ok {
 		f.isBulk = w.WantsLargeBatches()
 	}
@@ -174,7 +174,7 @@ func (p *pump) open(ctx context.Context) (last bool, err error) {
 	if p.writer, err = p.o.Plugins.Writer(); err != nil {
 		return false, err
 	}
-	p.watchdog.writer.closing(p.writer.Close)
+	p.watchdog.writer.setCloser(p.writer.Close)
 	p.watchdog.enter(&p.watchdog.writer, opening)
 	var held *plugins.Manifest
 	err = guard(func() (err error) { held, err = p.writer.Open(ctx, p.o.Task.Attempt); return err })
@@ -183,11 +183,11 @@ func (p *pump) open(ctx context.Context) (last bool, err error) {
 	}
 	p.watchdog.progress(&p.watchdog.writer)
 	if held != nil && held.Sequence > p.sequence {
-		return false, broken("open writer for %s: the target holds unit %d, the journal awaits %d",
+		return false, bugf("open writer for %s: the target holds unit %d, the journal awaits %d",
 			p.o.Task.Split, held.Sequence, p.sequence)
 	}
-	if held != nil && held.Sequence == p.sequence && p.view != "" && held.Snapshot != p.view {
-		return false, otherView(held.Unit, p.o.Task.Split)
+	if held != nil && held.Sequence == p.sequence && p.snapshot != "" && held.Snapshot != p.snapshot {
+		return false, otherSnapshot(held.Unit, p.o.Task.Split)
 	}
 	if held != nil && held.Sequence == p.sequence {
 		if err := p.awaitAccepted(ctx); err != nil {
@@ -222,7 +222,7 @@ func (p *pump) giveUp(err error) {
 	ctx := context.Background() // the attempt's own may have ended
 	closing := errors.Join(p.o.Plugins.GiveUp(err), p.o.Dirty.Abort(ctx))
 	if closing != nil {
-		p.o.Log.Debug("close after an error", "split", p.stamp.Split, "err", err, "closing", closing)
+		p.o.Log.Debug("close after an error", "split", p.sender.Split, "err", err, "closing", closing)
 	}
 	p.writer = nil
 }
@@ -233,7 +233,7 @@ func (p *pump) giveUp(err error) {
 func (p *pump) planRedo(err error) error {
 	c := &p.redo
 	c.redos++
-	p.o.Log.Error("panic in a plugin", "split", p.stamp.Split, "unit", p.sequence, "err", err, "stack", stackOf(err))
+	p.o.Log.Error("panic in a plugin", "split", p.sender.Split, "unit", p.sequence, "err", err, "stack", stackOf(err))
 	var inWrite *writePanic
 	switch {
 	case c.redos > maxRedos:
@@ -265,14 +265,14 @@ var (
 	errDrained = errors.New("drained")
 )
 
-// broken returns the error for a defect of weft or of a plugin.
-func broken(format string, args ...any) error {
+// bugf returns the error for a defect of weft or of a plugin.
+func bugf(format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf(format, args...)}
 }
 
-// otherView returns the error for a unit that is already in the target, but was read before the
+// otherSnapshot returns the error for a unit that is already in the target, but was read before the
 // present snapshot. It cannot be removed.
-func otherView(u plugins.Unit, s plugins.Split) error {
+func otherSnapshot(u plugins.Unit, s plugins.Split) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSnapshotLost, Op: "read in one snapshot",
 		Hint: "weft resume RUN --consistency split reads the remaining rows as they are now; --from-scratch starts again if the target allows it",
 		Err:  fmt.Errorf("the target holds unit %d of %s, which was read in an earlier one", u.Sequence, s)}

@@ -17,12 +17,12 @@ import (
 // The batches circulate: free -> Read -> full -> Write -> free. run sets err and then closes
 // full. free is never closed.
 type readLoop struct {
-	o        *Options
-	waits    *waits
-	watchdog *watchdog
-	from     plugins.Position // where the cycle starts
-	careful  int64            // batches of one row up to this many rows
-	isBulk   bool             // the writer wants large batches
+	o               *Options
+	waits           *waits
+	watchdog        *watchdog
+	from            plugins.Position // where the cycle starts
+	singleRowsUntil int64            // batches of one row up to this many rows
+	isBulk          bool             // the writer wants large batches
 
 	free chan *plugins.Batch
 	full chan *plugins.Batch
@@ -37,7 +37,7 @@ type readLoop struct {
 	began    bool             // a batch was delivered
 	failures retry.Failures
 	pauser   plugins.Pauser // the open reader, if it can pause
-	patience time.Duration  // how long it can wait between two reads; 0 for any time
+	patience time.Duration  // how long it can wait between two reads; 0 for no limit
 }
 
 func newReadLoop(o *Options, w *waits, watch *watchdog) *readLoop {
@@ -80,7 +80,7 @@ func (f *readLoop) run(ctx context.Context) {
 	}
 }
 
-// canReopen returns whether the reader can continue at a position without repeating rows.
+// canReopen reports whether the reader can continue at a position without repeating rows.
 func (f *readLoop) canReopen(at plugins.Position) bool { return !f.began || at != "" }
 
 // readFrom opens the reader and reads. It keeps the position after the last delivered row in
@@ -91,7 +91,7 @@ func (f *readLoop) readFrom(ctx context.Context, at *plugins.Position) error {
 		return err
 	}
 	split := f.o.Task.Split
-	f.watchdog.reader.closing(reader.Close)
+	f.watchdog.reader.setCloser(reader.Close)
 	f.watchdog.enter(&f.watchdog.reader, opening)
 	if err := guard(func() error { return reader.Open(ctx, split, *at) }); err != nil {
 		return err // it names the split
@@ -121,7 +121,7 @@ func (f *readLoop) fill(ctx context.Context, reader plugins.Reader, b *plugins.B
 	case err == io.EOF && b.RowsRead() == 0:
 		return f.finish(ctx)
 	case err == io.EOF:
-		return broken("read %s: io.EOF together with %d rows", split, b.RowsRead())
+		return bugf("read %s: io.EOF together with %d rows", split, b.RowsRead())
 	case err != nil:
 		return fmt.Errorf("read %s: %w", split, err)
 	}
@@ -152,8 +152,8 @@ func (f *readLoop) send(b *plugins.Batch) {
 	f.full <- b // never blocks: it has room for all batches
 }
 
-// The batches of a plugins.BulkWriter grow by these factors, after so many of the usual size.
-// They do not grow if a unit is smaller than that.
+// The batches of a plugins.BulkWriter grow by these factors after usualBatches of normal
+// size. They do not grow if a unit is smaller than that.
 const (
 	usualBatches = 16
 	bulkRows     = 4
@@ -168,7 +168,7 @@ func (f *readLoop) prepare(b *plugins.Batch) {
 		rows, bytes = bulkRows*rows, bulkBytes*bytes
 	}
 	b.MaxRows, b.MaxBytes = f.o.Limiter.Batch(rows, bytes)
-	if f.rows < f.careful {
+	if f.rows < f.singleRowsUntil {
 		b.MaxRows = 1
 	}
 }
@@ -212,7 +212,7 @@ func (f *readLoop) received(b *plugins.Batch, ok bool) *plugins.Batch {
 	return b
 }
 
-// ended returns whether no more batches will come. err has the reason. Only the writing side
+// ended reports whether no more batches will come. err has the reason. Only the writing side
 // calls it.
 func (f *readLoop) ended() bool { return f.over }
 
@@ -229,7 +229,7 @@ func (f *readLoop) awaitRoom(ctx context.Context) error {
 	f.watchdog.enter(&f.watchdog.reader, awaitingRoom)
 	start := time.Now()
 	defer func() { f.waits.reader.Add(int64(time.Since(start))) }()
-	over, stop := f.untilImpatient()
+	over, stop := f.pauseTimer()
 	defer stop()
 	for {
 		select {
@@ -254,7 +254,7 @@ func (f *readLoop) waitForLimit(ctx context.Context, pause time.Duration) error 
 	f.watchdog.enter(&f.watchdog.reader, limited)
 	timer := time.NewTimer(pause)
 	defer timer.Stop()
-	over, stop := f.untilImpatient()
+	over, stop := f.pauseTimer()
 	defer stop()
 	for {
 		select {
@@ -271,9 +271,9 @@ func (f *readLoop) waitForLimit(ctx context.Context, pause time.Duration) error 
 	}
 }
 
-// untilImpatient returns a channel that receives one value when the reader must be paused. It
+// pauseTimer returns a channel that receives one value when the reader must be paused. It
 // is nil if the reader can wait for any time.
-func (f *readLoop) untilImpatient() (over <-chan time.Time, stop func() bool) {
+func (f *readLoop) pauseTimer() (over <-chan time.Time, stop func() bool) {
 	if f.patience <= 0 {
 		return nil, func() bool { return true }
 	}

@@ -142,7 +142,7 @@ func (p *pump) makeReport() umbilical.Progress {
 	codes, sample := p.progress.reasons()
 	p.progress.mu.Lock()
 	defer p.progress.mu.Unlock()
-	return umbilical.Progress{Sender: p.stamp, UnitStart: p.progress.place, Accepted: p.progress.accepted, Counters: p.progress.counters,
+	return umbilical.Progress{Sender: p.sender, UnitStart: p.progress.place, Accepted: p.progress.accepted, Counters: p.progress.counters,
 		ReaderWait: time.Duration(p.waits.reader.Load()), WriterWait: time.Duration(p.waits.writer.Load()),
 		Dirty: codes, Sample: sample}
 }

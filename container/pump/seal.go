@@ -24,10 +24,10 @@ func (p *pump) seal(ctx context.Context, last bool) error {
 	}
 	p.leftDirty = name
 	u := plugins.Unit{Sequence: p.sequence, Position: p.unit.position, Last: last,
-		Counters: p.unit.counters, Hash: p.unit.hash, DirtyFile: name, Snapshot: p.view,
+		Counters: p.unit.counters, Hash: p.unit.hash, DirtyFile: name, Snapshot: p.snapshot,
 		Notes: p.unit.notes}
 	if !u.Counters.Conserved() {
-		return broken("seal unit %d of %s: %+v: the numbers of rows do not add up", u.Sequence, p.o.Task.Split, u.Counters)
+		return bugf("seal unit %d of %s: %+v: the numbers of rows do not add up", u.Sequence, p.o.Task.Split, u.Counters)
 	}
 	p.watchdog.enter(&p.watchdog.writer, sealing)
 	var m plugins.Manifest
@@ -58,9 +58,9 @@ func checkManifest(a plugins.Attempt, u plugins.Unit, m plugins.Manifest) error 
 	case m.Split != a.Split.ID || m.Number != a.Number || m.Generation != a.Generation,
 		m.Sequence != u.Sequence || m.Position != u.Position || m.Last != u.Last,
 		m.Hash != u.Hash || m.DirtyFile != u.DirtyFile:
-		return broken("seal unit %d of %s: the writer describes another unit: %+v", u.Sequence, a.Split, m)
+		return bugf("seal unit %d of %s: the writer describes another unit: %+v", u.Sequence, a.Split, m)
 	case m.Counters.RowsRead != u.Counters.RowsRead || !m.Counters.Conserved():
-		return broken("seal unit %d of %s: the numbers of rows do not add up: %+v, not %+v",
+		return bugf("seal unit %d of %s: the numbers of rows do not add up: %+v, not %+v",
 			u.Sequence, a.Split, m.Counters, u.Counters)
 	}
 	return nil
@@ -123,7 +123,7 @@ func (p *pump) awaitAccepted(ctx context.Context) error {
 func (p *pump) ask(ctx context.Context, m plugins.Manifest) error {
 	faultpoint.At("offer.unit.before")
 	for {
-		verdict, err := p.o.Link.Sealed(ctx, umbilical.SealedUnit{Sender: p.stamp, Manifest: m})
+		verdict, err := p.o.Link.Sealed(ctx, umbilical.SealedUnit{Sender: p.sender, Manifest: m})
 		switch {
 		case errors.Is(err, umbilical.ErrClosed):
 			p.cancel(errStopped)

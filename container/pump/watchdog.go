@@ -26,7 +26,7 @@ const (
 	writing
 	sealing
 	rereading
-	settingAside
+	writingDirty
 	awaitingRoom
 	awaitingRows
 	awaitingAnswer
@@ -46,11 +46,11 @@ func (a activity) String() string {
 	return fmt.Sprintf("activity(%d)", int32(a))
 }
 
-// excused returns whether this wait is no stall. It has a time limit of its own.
-func (a activity) excused() bool { return a >= awaitingAnswer }
+// exempt reports whether the watchdog ignores this wait, which has its own time limit.
+func (a activity) exempt() bool { return a >= awaitingAnswer }
 
-// half is the reading or the writing side.
-type half struct {
+// side is the reading or the writing side.
+type side struct {
 	now   atomic.Int32 // activity
 	since atomic.Int64 // ns since the watch began
 	end   atomic.Pointer[func() error]
@@ -66,16 +66,16 @@ type watchdog struct {
 	limit          time.Duration
 	start          time.Time
 	moved          atomic.Int64 // time of the last progress, ns since start
-	reader, writer half
+	reader, writer side
 }
 
 func newWatchdog(limit time.Duration) *watchdog { return &watchdog{limit: limit, start: time.Now()} }
 
 // enter records what a side does from now on. After an excused wait the time without progress
 // starts again at zero.
-func (w *watchdog) enter(h *half, a activity) {
+func (w *watchdog) enter(h *side, a activity) {
 	now := int64(time.Since(w.start))
-	if activity(h.now.Load()).excused() {
+	if activity(h.now.Load()).exempt() {
 		w.moved.Store(now)
 	}
 	h.since.Store(now)
@@ -83,14 +83,14 @@ func (w *watchdog) enter(h *half, a activity) {
 }
 
 // progress records that a side has moved rows.
-func (w *watchdog) progress(h *half) {
+func (w *watchdog) progress(h *side) {
 	w.moved.Store(int64(time.Since(w.start)))
 	w.enter(h, working)
 }
 
 // stalled returns the time since the last progress, and whether it is too long.
 func (w *watchdog) stalled() (time.Duration, bool) {
-	if activity(w.reader.now.Load()).excused() || activity(w.writer.now.Load()).excused() {
+	if activity(w.reader.now.Load()).exempt() || activity(w.writer.now.Load()).exempt() {
 		return 0, false
 	}
 	still := time.Since(w.start) - time.Duration(w.moved.Load())
@@ -98,16 +98,16 @@ func (w *watchdog) stalled() (time.Duration, bool) {
 }
 
 // describe returns what a side does, and since when.
-func (w *watchdog) describe(h *half) string {
+func (w *watchdog) describe(h *side) string {
 	since := time.Since(w.start) - time.Duration(h.since.Load())
 	return fmt.Sprintf("%s since %s", activity(h.now.Load()), since.Round(time.Millisecond))
 }
 
-// closing sets the function that closes the plugin of a side.
-func (h *half) closing(end func() error) { h.end.Store(&end) }
+// setCloser sets the function that closes the plugin of a side.
+func (h *side) setCloser(end func() error) { h.end.Store(&end) }
 
-// hangs returns whether a call of the plugin has not returned.
-func (h *half) hangs() bool {
+// hangs reports whether a call of the plugin has not returned.
+func (h *side) hangs() bool {
 	a := activity(h.now.Load())
 	return a >= opening && a <= rereading
 }
@@ -130,7 +130,7 @@ func (p *pump) stopStalled(ctx context.Context, f *readLoop, breakOff context.Ca
 			continue
 		}
 		reader, writer := p.watchdog.describe(&p.watchdog.reader), p.watchdog.describe(&p.watchdog.writer)
-		p.o.Log.Error("nothing moves", "split", p.stamp.Split, "for", still.Round(time.Millisecond),
+		p.o.Log.Error("nothing moves", "split", p.sender.Split, "for", still.Round(time.Millisecond),
 			"reader", reader, "writer", writer, "batches_full", len(f.full), "batches_free", len(f.free))
 		breakOff(&plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: "move " + p.o.Task.Split.String(),
 			Hint: "stallAfter sets this time",
@@ -149,9 +149,9 @@ func (p *pump) closeWhatHangs(over <-chan struct{}) {
 		return
 	case <-timer.C:
 	}
-	for _, h := range []*half{&p.watchdog.reader, &p.watchdog.writer} {
+	for _, h := range []*side{&p.watchdog.reader, &p.watchdog.writer} {
 		if end := h.end.Load(); end != nil && h.hangs() {
-			p.o.Log.Error("closed under a call that did not end", "split", p.stamp.Split, "doing", p.watchdog.describe(h), "err", guard(*end))
+			p.o.Log.Error("closed a plugin whose call did not return", "split", p.sender.Split, "doing", p.watchdog.describe(h), "err", guard(*end))
 		}
 	}
 }

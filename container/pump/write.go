@@ -114,7 +114,7 @@ func (p *pump) next(ctx context.Context, f *readLoop) (*plugins.Batch, error) {
 	}
 }
 
-// due returns whether the unit is old or large enough to be sealed. A unit without a position
+// due reports whether the unit is old or large enough to be sealed. A unit without a position
 // cannot be sealed, because reading cannot continue after it.
 func (p *pump) due() bool {
 	if p.unit.position == "" || p.unit.counters.RowsRead == 0 {
@@ -142,7 +142,7 @@ func (p *pump) writeBatch(ctx context.Context, b *plugins.Batch) error {
 	if err != nil {
 		return err
 	}
-	if err := p.setAside(ctx, b, refused); err != nil {
+	if err := p.writeDirty(ctx, b, refused); err != nil {
 		return err
 	}
 	if p.o.Checksum {
@@ -193,24 +193,24 @@ func (p *pump) offerRows(ctx context.Context, b *plugins.Batch) ([]plugins.RowEr
 	before := -1
 	for _, r := range rows.Rows {
 		if r.Index <= before || r.Index >= b.Rows {
-			return nil, broken("write: refused row %d after %d of %d: out of order", r.Index, before, b.Rows)
+			return nil, bugf("write: refused row %d after %d of %d: out of order", r.Index, before, b.Rows)
 		}
 		before = r.Index
 	}
 	return rows.Rows, nil
 }
 
-// setAside writes the dirty rows of a batch to the dirty file of the unit, in the order of the
+// writeDirty writes the dirty rows of a batch to the dirty file of the unit, in the order of the
 // source.
-func (p *pump) setAside(ctx context.Context, b *plugins.Batch, onWrite []plugins.RowError) error {
+func (p *pump) writeDirty(ctx context.Context, b *plugins.Batch, onWrite []plugins.RowError) error {
 	if len(onWrite)+len(b.Refused) == 0 {
 		return nil
 	}
-	p.watchdog.enter(&p.watchdog.writer, settingAside)
+	p.watchdog.enter(&p.watchdog.writer, writingDirty)
 	now, first := time.Now().UTC(), p.unit.counters.RowsRead
 	onRead := b.Refused
 	for len(onRead)+len(onWrite) > 0 {
-		row := dirty.Row{Split: p.stamp.Split, Unit: p.sequence, Time: now}
+		row := dirty.Row{Split: p.sender.Split, Unit: p.sequence, Time: now}
 		var r plugins.RowError
 		if len(onWrite) == 0 || len(onRead) > 0 && onRead[0].Index < b.RowNumber(onWrite[0].Index) {
 			r, onRead = onRead[0], onRead[1:]

@@ -93,7 +93,7 @@ func (l *Limiter) Owed() time.Duration {
 func (l *Limiter) add(now time.Time, bytes, rows int64) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	cost := max(worth(bytes, l.rate.BytesPerSecond), worth(rows, l.rate.RowsPerSecond))
+	cost := max(durationOf(bytes, l.rate.BytesPerSecond), durationOf(rows, l.rate.RowsPerSecond))
 	if cost == 0 {
 		return 0
 	}
@@ -105,8 +105,8 @@ func (l *Limiter) add(now time.Time, bytes, rows int64) time.Duration {
 	return pause
 }
 
-// worth returns the time that n bytes or rows need at this speed.
-func worth(n, perSecond int64) time.Duration {
+// durationOf returns the time that n bytes or rows need at this speed.
+func durationOf(n, perSecond int64) time.Duration {
 	if perSecond <= 0 || n <= 0 {
 		return 0
 	}
