@@ -4,20 +4,20 @@
 //
 //	<run folder>/
 //	   format.json               which layout the folder has
-//	   spec.json                 the job; replaced only when the run begins anew
-//	   plan.json                 put in place whole, never changed
-//	   binary.json               which uploaded program its processes are
+//	   spec.json                 the job; replaced only when the run starts again
+//	   plan.json                 written atomically, never changed
+//	   binary.json               which uploaded program the run uses
 //	   submit-000001             an application of the run, announced before it is submitted
 //	   gen-000002                a generation, claimed by create-without-overwrite
-//	   live-000002/000001.j ...  the journal of the living generation
-//	   live-000002/image-000007  all that is known up to 000007.j, in one file
+//	   live-000002/000001.j ...  the journal of the current generation
+//	   live-000002/image-000007  the whole state up to 000007.j, in one file
 //	   fenced-000001/            a predecessor's journal, renamed away
-//	   am.json                   where the living ApplicationMaster listens
+//	   am.json                   where the current ApplicationMaster listens
 //	   dirty/                    files of dirty rows
 //	   commit.json               the write-ahead commit plan
 //	   result.json               how the run ended last
 //	   scratch.json              a start from scratch is under way
-//	   before-000003/            what was set aside when the run began anew
+//	   before-000003/            backup of the state before a restart
 //
 // Folder names these files. Open claims a generation, fences the others and loads
 // State. Journal appends to the journal. ReadState loads State without claiming a generation.

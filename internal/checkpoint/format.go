@@ -11,13 +11,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Format is the layout of run folders that this program writes, and the only
-// one that it reads. It grows with every change that an older or a younger
-// program would misunderstand.
+// Format is the version of the run folder layout. This program reads and writes no other.
+// Increase it with every incompatible change.
 const Format = 1
 
-// formatName says which layout a run folder has; folders of programs that did
-// not write it are older than 1.
+// formatName is the file that holds the version. A folder without it is older than 1.
 const formatName = "format.json"
 
 // format is the content of formatName.
@@ -25,7 +23,7 @@ type format struct {
 	Format int `json:"format"`
 }
 
-// Errors of the gate between versions; test with errors.Is.
+// Errors of CheckFormat; test with errors.Is.
 var (
 	// ErrNewer: a newer weft made the run folder.
 	ErrNewer error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonVersion, Err: errors.New("made by a newer weft"),
@@ -35,8 +33,8 @@ var (
 		Hint: "nothing was changed; continue with the version of weft that made it, or submit the job with a new --run-id"}
 )
 
-// CheckFormat returns ErrNewer or ErrOlder if another version of weft made the
-// run folder. A folder without a spec is nobody's yet.
+// CheckFormat returns ErrNewer or ErrOlder if the run folder has another format. A new
+// folder without a spec is accepted.
 func (f Folder) CheckFormat(ctx context.Context) error {
 	found, err := get[format](ctx, f, formatName)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -56,7 +54,7 @@ func (f Folder) CheckFormat(ctx context.Context) error {
 	return nil
 }
 
-// putFormat marks a new run folder; one with a spec keeps what it says.
+// putFormat writes the format file, unless the folder already has a spec.
 func (f Folder) putFormat(ctx context.Context) error {
 	if _, err := f.FS.Stat(ctx, path.Join(f.Dir, specName)); err == nil {
 		return nil

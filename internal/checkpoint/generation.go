@@ -18,20 +18,19 @@ import (
 // closeDeadline is how long the files of a predecessor may take to be closed.
 const closeDeadline = 5 * time.Minute
 
-// Open makes the caller the living generation of a run and returns what its
-// predecessors made durable. The order of its steps is what keeps two masters
-// apart:
+// Open makes the caller the current generation of a run and returns the stored state. The
+// order of the steps ensures that only one master can write:
 //
-//	lock the folder (local disk)      a living process holds it: fsys.ErrLocked
-//	look at its format                another version's: ErrNewer, ErrOlder
+//	lock the folder (local disk)      a running process holds it: fsys.ErrLocked
+//	check its format                  another version's: ErrNewer, ErrOlder
 //	create gen-<n>                    one winner; the loser gets ErrFenced
 //	rename live-<m>, m < n            the predecessor cannot create files any more
 //	recover the leases in it          nor write into the one it has open
-//	read fenced-*                     now, and only now, nothing can be added
+//	read fenced-*                     the journals can no longer change
 //	mkdir live-<n>
 //	look for gen-<n+1>                a successor that did not see live-<n>
 //
-// owner is written into the claim, for people. The Journal must be closed.
+// owner is stored in the claim, for diagnosis. The Journal must be closed.
 func Open(ctx context.Context, f Folder, owner string) (*Journal, *State, error) {
 	held, _, err := fsys.Lock(ctx, f.FS, f.Dir)
 	if err != nil {
@@ -49,7 +48,7 @@ func Open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 }
 
 func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error) {
-	if err := f.usable(ctx); err != nil {
+	if err := f.checkUsable(ctx); err != nil {
 		return nil, nil, err
 	}
 	generation, err := claim(ctx, f, owner)
@@ -80,7 +79,7 @@ func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 
 func numbered(prefix string, n int64) string { return fmt.Sprintf("%s%06d", prefix, n) }
 
-// number returns the number behind prefix in a name that numbered made.
+// number parses a name that numbered returned.
 func number(name, prefix string) (int64, bool) {
 	digits, ok := strings.CutPrefix(name, prefix)
 	if !ok || len(digits) < 6 {
@@ -90,8 +89,7 @@ func number(name, prefix string) (int64, bool) {
 	return n, err == nil && n > 0
 }
 
-// claim takes the next generation. Losing the race for it means that somebody
-// else is the master now.
+// claim claims the next generation. It returns ErrFenced if another master was faster.
 func claim(ctx context.Context, f Folder, owner string) (int64, error) {
 	newest, err := newestGeneration(ctx, f)
 	if err != nil {
@@ -123,7 +121,7 @@ func newestGeneration(ctx context.Context, f Folder) (int64, error) {
 	return newest, nil
 }
 
-// fence takes the journals of all earlier generations away from them.
+// fence stops all earlier generations from writing to their journals.
 func fence(ctx context.Context, f Folder, generation int64) error {
 	entries, err := f.FS.List(ctx, f.Dir)
 	if err != nil {

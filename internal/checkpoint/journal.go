@@ -15,33 +15,30 @@ import (
 // compactAfter is the number of journal files after which Append compacts.
 const compactAfter = 64
 
-// maxWriteTries is how often Append writes a file again that could not be
-// finished, each time under the next number.
+// maxWriteTries is how often Append tries to write a file, each time under the next number.
 const maxWriteTries = 3
 
-// Journal is the journal of the living generation. Append and Compact may be
-// called by many goroutines; they take turns.
+// Journal is the journal of the current generation. Append and Compact are safe for concurrent use.
 type Journal struct {
 	folder     Folder
 	generation int64
 	dir        string
-	lock       io.Closer // of the run folder; nil where there are leases
+	lock       io.Closer // of the run folder; nil on file systems with leases
 
 	mu      sync.Mutex
 	number  int64    // of the newest file
 	first   int64    // number of the next record
 	since   int      // files since the newest image
 	image   int64    // number of the newest image; 0 without
-	records []Record // all that is known, predecessors' included, for the image
+	records []Record // of all generations, for the next image
 }
 
-// Generation is the one this store writes for; from 1.
+// Generation returns the journal's generation, counted from 1.
 func (s *Journal) Generation() int64 { return s.generation }
 
-// Append makes records durable, all in one file: who has many gives them in one
-// call. ErrFenced when another generation has taken over. After any error
-// nothing is known of these records, and the caller must give up the run's
-// living generation.
+// Append stores records durably in one file, so pass as many as possible in one call. It
+// returns ErrFenced if another generation has taken over. After any error the records may or
+// may not be stored, and the caller must end its generation.
 func (s *Journal) Append(ctx context.Context, records ...Record) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -63,10 +60,9 @@ func (s *Journal) Append(ctx context.Context, records ...Record) error {
 	return nil
 }
 
-// PutCommit stores the commit plan ahead of its application. fs.ErrExist if there is
-// one: that one is rolled forward. ErrFenced when another generation has taken over:
-// the plan comes out of the journal's folder, which a successor takes away, and so
-// does a start from scratch.
+// PutCommit stores the commit plan before it is applied. It returns fs.ErrExist if there is
+// one, which must be applied instead. It returns ErrFenced after a takeover or a start from
+// scratch: both rename the journal's folder, where the temporary file is written.
 func (s *Journal) PutCommit(ctx context.Context, c *Commit) error {
 	err := s.folder.PutCommit(ctx, s.dir, c)
 	if err == nil || errors.Is(err, fs.ErrExist) {
@@ -78,8 +74,8 @@ func (s *Journal) PutCommit(ctx context.Context, c *Commit) error {
 	return err
 }
 
-// write puts data into the next file. A file that could not be finished stays,
-// torn, and the same records are written again under the next number.
+// write writes data to the next file. After a failure it leaves the incomplete file and
+// retries under the next number.
 func (s *Journal) write(ctx context.Context, data []byte) error {
 	var last error
 	for range maxWriteTries {
@@ -108,9 +104,9 @@ func (s *Journal) write(ctx context.Context, data []byte) error {
 	return fmt.Errorf("append to journal (tried %d times): %w", maxWriteTries, last)
 }
 
-// Compact writes an image of all that is known and removes what it covers. It
-// must be called once after Open, with the State that Open returned, before the
-// first Append: then the journals of the predecessors are covered.
+// Compact writes an image of the whole state and removes the files that it replaces,
+// including the predecessors' journals. Call it once with the State from Open, before the
+// first Append.
 func (s *Journal) Compact(ctx context.Context, state *State) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -123,7 +119,7 @@ func (s *Journal) Compact(ctx context.Context, state *State) error {
 	}
 	return eachFenced(ctx, s.folder, func(generation int64, dir string, _ []fsys.Info) error {
 		if generation >= s.generation {
-			return nil // fenced meanwhile: the image just written is among what successors need
+			return nil // this generation was fenced meanwhile; successors need its image
 		}
 		return s.folder.FS.RemoveAll(ctx, dir)
 	})
@@ -137,8 +133,7 @@ func (s *Journal) compact(ctx context.Context) error {
 			return err
 		}
 	}
-	// An image takes a number of its own, so that files after it have higher
-	// ones. A torn file below it is covered like any other.
+	// An image has its own number. It replaces all files with lower numbers, including incomplete ones.
 	s.number++
 	name := numbered("image-", s.number)
 	err := s.putImage(ctx, name, data)
@@ -166,8 +161,8 @@ func (s *Journal) putImage(ctx context.Context, name string, data []byte) error 
 	return s.folder.FS.RenameNoReplace(ctx, temporary, path.Join(s.dir, name))
 }
 
-// removeCovered removes the files and the image that the newest image covers.
-// What it cannot remove does no harm.
+// removeCovered removes the files and the image that the newest image replaces. Readers
+// ignore any that remain.
 func (s *Journal) removeCovered(ctx context.Context, oldImage int64) error {
 	for n := oldImage + 1; n < s.image; n++ {
 		if err := ignoreAbsent(s.folder.FS.Remove(ctx, path.Join(s.dir, fileName(n)))); err != nil {
@@ -184,8 +179,7 @@ func (s *Journal) removeCovered(ctx context.Context, oldImage int64) error {
 	return nil
 }
 
-// Close gives the lock of the run folder back. What Append confirmed needs no
-// Close. It may be called twice.
+// Close unlocks the run folder. Appended records are durable without it. It may be called twice.
 func (s *Journal) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

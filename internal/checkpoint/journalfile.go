@@ -7,7 +7,7 @@ import (
 	"hash/crc32"
 )
 
-// A journal file and an image are laid out alike; numbers are little-endian:
+// Journal files and images have the same layout. Numbers are little-endian:
 //
 //	+----------------+----------------+----------------+------------+
 //	| "weft-j1\n" 8B | generation  8B | first       8B | crc32c  4B |   header: crc of the 24 bytes before it
@@ -16,17 +16,16 @@ import (
 //	+----------------+----------------+-----------------------------+
 //	| ...
 //
-// first is the number of the first record in this file, counted from 0 over the
-// generation's files. A file that could not be finished is written again under
-// the next number with the same first; what is before it then wins nothing. In
-// an image it is the number of the first record that the image does not hold.
+// first is the number of the file's first record, counted from 0 within the generation. A
+// failed write is retried in the next file with the same first, and the later file replaces
+// the earlier one. In an image, first is the number of the first record after the image.
 const (
 	magic       = "weft-j1\n"
 	headerBytes = 28
 	frameBytes  = 8
 )
 
-// maxRecordBytes bounds a record: a unit of very many files.
+// maxRecordBytes limits a record. A unit may list very many files.
 const maxRecordBytes = 64 << 20
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -55,9 +54,9 @@ func appendRecord(dst []byte, r Record) ([]byte, error) {
 	return append(dst, payload...), nil
 }
 
-// parseFile returns the records of a file up to the first bad one. whole says
-// that there was none. A file shorter than a header has none, and is not whole;
-// a header that was written in full and is wrong is ErrCorrupt.
+// parseFile returns the records before the first invalid one. whole reports whether all are
+// valid. A file shorter than a header has no records and is not whole. A complete but
+// invalid header is ErrCorrupt.
 func parseFile(data []byte) (h header, records []Record, whole bool, err error) {
 	if len(data) < headerBytes {
 		return header{}, nil, false, nil

@@ -11,11 +11,9 @@ import (
 
 // Errors of this package; test with errors.Is.
 var (
-	// ErrFenced: another generation has taken over. Whoever sees it stops
-	// without changing anything.
+	// ErrFenced: another generation has taken over. The caller must stop and change nothing.
 	ErrFenced = errors.New("fenced: another generation has taken over")
-	// ErrCorrupt: a file holds what no process of weft writes there, dead or
-	// alive. Somebody has to look at it.
+	// ErrCorrupt: a file has damage that a crash cannot explain. A person must inspect it.
 	ErrCorrupt error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("corrupt"),
 		Hint: "nothing was changed; weft resume RUN --from-scratch moves it aside and starts again; a new --run-id leaves it unchanged"}
 )
@@ -30,52 +28,49 @@ type Record struct {
 	Prepared bool `json:"prepared,omitempty"`
 	// Committing says that the run has begun to commit.
 	Committing bool `json:"committing,omitempty"`
-	// Snapshot is the one view of the source that the run reads, when it is
-	// taken and when it is given up.
+	// Snapshot is the snapshot of the source. It is journalled when it is taken and when it is
+	// abandoned.
 	Snapshot *job.HeldSnapshot `json:"snapshot,omitempty"`
 	// Adopted are the attempts that a generation took over.
 	Adopted *Adopted `json:"adopted,omitempty"`
 }
 
-// Failed is an attempt that spent one of its split's tries.
+// Failed is a failed attempt that counts towards maxAttempts.
 type Failed struct {
 	Split  int    `json:"split"`
 	Number int    `json:"attempt"`
 	Cause  string `json:"cause"`
 }
 
-// State is what the journal says of a run.
+// State is the journalled state of a run.
 type State struct {
-	// Generations counts the incarnations of the ApplicationMaster, this one
-	// included.
+	// Generations counts the ApplicationMasters of the run, including this one.
 	Generations int64
-	// Splits holds what is known of each split that was ever given out, by
-	// id.
+	// Splits holds the splits that appear in the journal, by id.
 	Splits map[int]*SplitState
 	// Prepared says that the target was prepared, Committing that a generation
 	// had begun to commit.
 	Prepared, Committing bool
 	// Snapshot is the newest that was taken or given up; nil for none.
 	Snapshot *job.HeldSnapshot
-	// Adopted is what the newest generation adopted that may have fenced the
-	// targets; its Generation is 0 if none has.
+	// Adopted is the record of the newest generation that may have fenced the targets. Its
+	// Generation is 0 if there is none.
 	Adopted Adopted
 }
 
-// SplitState is what the journal says of one split.
+// SplitState is the journalled state of a split.
 type SplitState struct {
 	// Units are the accepted ones; element i has sequence i.
 	Units []plugins.Manifest
-	// Attempts is the highest number known of, Failures counts the ones that
-	// failed. A number may be given out again by a later generation; the two
-	// together are unique.
+	// Attempts is the highest known attempt number, and Failures counts failed attempts. A later
+	// generation may reuse a number; only generation and number together are unique.
 	Attempts int
 	Failures int
-	// Cause is the newest failure in words.
+	// Cause describes the last failure.
 	Cause string
 }
 
-// Done says that the split's last unit is accepted.
+// Done reports whether the split's last unit is accepted.
 func (s *SplitState) Done() bool { return len(s.Units) > 0 && s.Units[len(s.Units)-1].Last }
 
 // Units returns all accepted units in the order of splits 0 to splits-1.
@@ -89,7 +84,7 @@ func (s *State) Units(splits int) []plugins.Manifest {
 	return all
 }
 
-// records returns the state as records, from which apply makes it again.
+// records returns records from which apply rebuilds the state.
 func (s *State) records() []Record {
 	var all []Record
 	for _, id := range slices.Sorted(maps.Keys(s.Splits)) {
@@ -123,8 +118,7 @@ func (s *State) split(id int) *SplitState {
 	return s.Splits[id]
 }
 
-// apply takes one record in. A unit that does not follow its predecessor means
-// that a record is missing.
+// apply adds a record to the state. A unit out of sequence means that a record is missing.
 func (s *State) apply(r Record) error {
 	switch {
 	case r.Unit != nil:
@@ -151,16 +145,15 @@ func (s *State) apply(r Record) error {
 	return nil
 }
 
-// Adopted says which attempts of earlier generations a generation let go on.
-// It is journalled before that generation fences the targets, so that a
-// successor never takes over an attempt that the targets refuse: of those given
-// out before Generation only the ones listed may still go on.
+// Adopted lists the only attempts from before Generation that may continue. It is journalled
+// before that generation fences the targets, so that a successor never adopts an attempt
+// that the targets refuse.
 type Adopted struct {
 	Generation int64           `json:"generation"`
 	Attempts   []job.AttemptID `json:"attempts,omitempty"`
 }
 
-// adopt takes the record in: the newest one counts.
+// adopt applies the record unless a newer one is known.
 func (s *State) adopt(a Adopted) {
 	if a.Generation < s.Adopted.Generation {
 		return

@@ -36,13 +36,13 @@ const (
 	ownerName    = "owner"
 )
 
-// positions is the folder of a job's positions in what grows (plugins.Incrementer).
+// positions returns the folder of a job's positions. For grows, see plugins.Incrementer.
 func (r Root) positions(name, grows string) Folder {
 	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "jobs", job.ID(name), job.ID(grows))}
 }
 
-// of is the folder of the position of one stream; nil is that of weft 9dbf081.
-func (r Root) of(name, grows string, s *job.Stream) Folder {
+// streamFolder returns the folder of a stream's position. For nil it returns the one that weft 9dbf081 uses.
+func (r Root) streamFolder(name, grows string, s *job.Stream) Folder {
 	f := r.positions(name, grows)
 	if s != nil {
 		f.Dir = path.Join(f.Dir, streamsName, job.ID(s.ID))
@@ -50,8 +50,7 @@ func (r Root) of(name, grows string, s *job.Stream) Folder {
 	return f
 }
 
-// Position returns the position that was set last in what grows; the zero one if no run
-// has set any.
+// Position returns the position that was set last for any stream, or the zero value.
 func (r Root) Position(ctx context.Context, name, grows string) (Position, error) {
 	return r.position(ctx, name, r.positions(name, grows))
 }
@@ -67,8 +66,8 @@ func (r Root) position(ctx context.Context, name string, f Folder) (Position, er
 	return *p, nil
 }
 
-// Positions returns those of all streams, and that of weft 9dbf081 if no later weft has
-// set one.
+// Positions returns the positions of all streams, and that of weft 9dbf081 if no later
+// version has replaced it.
 func (r Root) Positions(ctx context.Context, name, grows string) ([]Position, error) {
 	newest, err := r.Position(ctx, name, grows)
 	if err != nil {
@@ -101,8 +100,7 @@ func (r Root) streams(ctx context.Context, name, dir string) ([]Position, error)
 	return list, nil
 }
 
-// AllPositions returns the positions of a job in all that its runs have read, but for those
-// of weft 9dbf081.
+// AllPositions returns a job's positions for all sources, except those of weft 9dbf081.
 func (r Root) AllPositions(ctx context.Context, name string) ([]Position, error) {
 	dir := path.Join(r.Dir, "jobs", job.ID(name))
 	entries, err := r.FS.List(ctx, dir)
@@ -121,28 +119,28 @@ func (r Root) AllPositions(ctx context.Context, name string) ([]Position, error)
 }
 
 // ErrOvertaken: another run of an incremental job has moved the rows of this one.
-var ErrOvertaken error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("those of this run among them"),
+var ErrOvertaken error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("they include the rows of this run"),
 	Hint: "nothing more was written; do not resume this run, the next run of the job continues from there"}
 
-// Overtaken returns ErrOvertaken if another run has read what an incremental run is
-// about: it has brought the position on from where this run began. A position that is
-// this run's own, or was taken away, is no reason.
+// Overtaken returns ErrOvertaken if another run has advanced the position since this
+// incremental run was planned. It ignores a position that this run has set, or that was
+// deleted.
 func (r Root) Overtaken(ctx context.Context, name string, p *job.Plan) error {
 	if p.Until == "" {
 		return nil
 	}
-	now, err := r.position(ctx, name, r.of(name, p.Grows, p.Stream))
+	now, err := r.position(ctx, name, r.streamFolder(name, p.Grows, p.Stream))
 	if err != nil || now.Run == p.Run || now.Run == "" || now.Location == p.StartLocation {
 		return err
 	}
 	return fmt.Errorf("resume run %s: run %s has moved the rows of job %s up to %s: %w", p.Run, now.Run, name, now.Location, ErrOvertaken)
 }
 
-// SetPosition replaces the position of a stream, and the one that weft 9dbf081 would go
-// on behind. It may be repeated.
+// SetPosition replaces the position of a stream, and the one that weft 9dbf081 reads. It may
+// be repeated.
 func (r Root) SetPosition(ctx context.Context, name, grows string, p Position) error {
 	if p.Stream != nil {
-		if err := r.setPosition(ctx, name, r.of(name, grows, p.Stream), p); err != nil {
+		if err := r.setPosition(ctx, name, r.streamFolder(name, grows, p.Stream), p); err != nil {
 			return err
 		}
 	}
@@ -156,10 +154,10 @@ func (r Root) setPosition(ctx context.Context, name string, f Folder, p Position
 	return f.put(ctx, positionName, &p, r.FS.Rename)
 }
 
-// BeginStream stores where a run starts that holds its stream, unless that is known: the
-// stream may be new, or weft 9dbf081 may have read it last.
+// BeginStream stores the start position of a run that holds its stream. This is needed if
+// the stream is new, or if weft 9dbf081 read it last.
 func (r Root) BeginStream(ctx context.Context, name, grows string, p Position) error {
-	f := r.of(name, grows, p.Stream)
+	f := r.streamFolder(name, grows, p.Stream)
 	known, err := r.position(ctx, name, f)
 	if err != nil || known.Stream != nil && known.Location == p.Location {
 		return err
@@ -170,7 +168,7 @@ func (r Root) BeginStream(ctx context.Context, name, grows string, p Position) e
 // Hold makes a run the only one that reads a stream. The error has the reason
 // job.ReasonRunning while another one does.
 func (r Root) Hold(ctx context.Context, name, grows string, s *job.Stream, o hold.Owner) (*hold.Hold, error) {
-	dir := r.of(name, grows, s).Dir
+	dir := r.streamFolder(name, grows, s).Dir
 	if err := fsys.MkdirAll(ctx, r.FS, dir, dirPerm); err != nil {
 		return nil, fmt.Errorf("hold position of job %s: %w", name, err)
 	}

@@ -12,12 +12,11 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
-// ReadState returns what the journals of a run say without claiming anything and
-// without changing anything: for people who ask, before a run goes on. While an
-// ApplicationMaster lives, what it returns may be out of date, or an error.
-// Errors are those of Open.
+// ReadState reads the journals of a run without claiming a generation or changing anything.
+// While an ApplicationMaster runs, it may fail or return an outdated state. It returns the
+// same errors as Open.
 func ReadState(ctx context.Context, f Folder) (*State, error) {
-	if err := f.usable(ctx); err != nil {
+	if err := f.checkUsable(ctx); err != nil {
 		return nil, err
 	}
 	state, err := load(ctx, f, "fenced-", "live-")
@@ -28,8 +27,8 @@ func ReadState(ctx context.Context, f Folder) (*State, error) {
 	return state, err
 }
 
-// usable says whether the folder may be gone on with at all.
-func (f Folder) usable(ctx context.Context) error {
+// checkUsable checks that a run can continue in the folder.
+func (f Folder) checkUsable(ctx context.Context) error {
 	if err := f.CheckFormat(ctx); err != nil {
 		return err
 	}
@@ -40,9 +39,8 @@ func (f Folder) usable(ctx context.Context) error {
 	return ignoreAbsent(err)
 }
 
-// journals lists the journals whose folders begin with one of the prefixes,
-// oldest first. A run with a plan has had a generation with a journal, so none
-// at all means that it was lost.
+// journals lists the journals whose folders have one of the prefixes, oldest first. A
+// journal is created before the plan, so a plan without one is an error.
 func journals(ctx context.Context, f Folder, prefixes ...string) ([]*pastJournal, error) {
 	entries, err := f.FS.List(ctx, f.Dir)
 	if err != nil {
@@ -80,10 +78,8 @@ func (f Folder) exists(ctx context.Context, name string) (bool, error) {
 	return err == nil, err
 }
 
-// load reads the journals in folders with one of the prefixes. An image holds
-// everything up to its number, earlier generations included, so reading begins
-// at the newest one; what is left of the generations before it may be
-// incomplete.
+// load reads the journals whose folders have one of the prefixes. It starts at the newest
+// image, which includes all earlier generations. Their folders may be partly deleted.
 func load(ctx context.Context, f Folder, prefixes ...string) (*State, error) {
 	found, err := journals(ctx, f, prefixes...)
 	if err != nil {
@@ -140,8 +136,8 @@ func fileNumber(name string) (int64, bool) {
 	return number(name[:len(name)-len(".j")], "")
 }
 
-// loadImage applies the newest image, if there is one. Images are put in place
-// whole: a broken one is corruption, not a torn tail.
+// loadImage applies the newest image, if any. Images are written atomically, so an
+// incomplete one is corrupt.
 func (j *pastJournal) loadImage(ctx context.Context, state *State) error {
 	if len(j.images) == 0 {
 		return nil
@@ -176,8 +172,7 @@ func (j *pastJournal) parse(ctx context.Context, name string) (header, []Record,
 	return h, records, whole, err
 }
 
-// replay applies the records after the image. Records that a torn file has in
-// common with the one that was written in its place are taken once.
+// replay applies the records after the image. Records that a retry wrote twice are applied once.
 func (j *pastJournal) replay(ctx context.Context, state *State) error {
 	var records []Record // those after the image; record i has number j.first+i
 	for _, n := range j.files {
@@ -185,12 +180,12 @@ func (j *pastJournal) replay(ctx context.Context, state *State) error {
 			continue
 		}
 		name := path.Join(j.dir, fileName(n))
-		h, more, _, err := j.parse(ctx, name) // a torn tail is cut; a gap behind it shows in the next header
+		h, more, _, err := j.parse(ctx, name) // ignores an incomplete end; the next header reveals a gap
 		switch {
 		case err != nil:
 			return fmt.Errorf("load journal %s: %w", name, err)
 		case h == header{}:
-			continue // not even a header: its writer died or tried again
+			continue // no header: the writer died or retried
 		case h.first < j.first || h.first > j.first+int64(len(records)):
 			return fmt.Errorf("load journal %s: %w: begins with record %d, expected at most %d",
 				name, ErrCorrupt, h.first, j.first+int64(len(records)))

@@ -14,13 +14,13 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Permissions of the run folder: nobody but its owner reads it.
+// Only the owner may read the run folder.
 const (
 	dirPerm  fs.FileMode = 0o700
 	filePerm fs.FileMode = 0o600
 )
 
-// maxFileBytes bounds what is read of one file: a plan of very many splits.
+// maxFileBytes limits a file that is read. A plan may have very many splits.
 const maxFileBytes = 1 << 30
 
 // Names inside a run folder.
@@ -40,8 +40,8 @@ type Folder struct {
 	Dir string
 }
 
-// Create makes the folder, its missing parents and the folder of dirty rows, and
-// notes the format of a new run. A folder that is there already is fine.
+// Create creates the folder, its parents and the folder of dirty rows, and stores the format
+// of a new run. The folder may already exist.
 func (f Folder) Create(ctx context.Context) error {
 	for _, dir := range []string{f.Dir, f.DirtyDir()} {
 		if err := fsys.MkdirAll(ctx, f.FS, dir, dirPerm); err != nil {
@@ -60,21 +60,19 @@ func (f Folder) PutSpec(ctx context.Context, s *job.Spec) error { return f.putNe
 // Spec returns the run's spec; fs.ErrNotExist if it has none.
 func (f Folder) Spec(ctx context.Context) (*job.Spec, error) { return get[job.Spec](ctx, f, specName) }
 
-// ReplaceSpec stores the spec of a run that begins anew.
+// ReplaceSpec stores the spec of a run that starts again.
 func (f Folder) ReplaceSpec(ctx context.Context, s *job.Spec) error {
 	return f.put(ctx, specName, s, f.FS.Rename)
 }
 
-// PutPlan stores the plan, once. fs.ErrExist if another generation did already:
-// its plan counts.
+// PutPlan stores the plan once. On fs.ErrExist, use the plan that another generation has stored.
 func (f Folder) PutPlan(ctx context.Context, p *job.Plan) error { return f.putNew(ctx, planName, p) }
 
 // Plan returns the run's plan; fs.ErrNotExist if there is none yet.
 func (f Folder) Plan(ctx context.Context) (*job.Plan, error) { return get[job.Plan](ctx, f, planName) }
 
-// PutCommit stores the commit plan ahead of its application, out of the folder of
-// the journal that belongs to it; see Journal.PutCommit. fs.ErrExist if there is one:
-// that one is rolled forward.
+// PutCommit writes the commit plan in the journal's folder and renames it into the run
+// folder; see Journal.PutCommit. It returns fs.ErrExist if there is one.
 func (f Folder) PutCommit(ctx context.Context, journal string, c *Commit) error {
 	place := path.Join(f.Dir, commitName)
 	if _, err := f.FS.Stat(ctx, place); err == nil {
@@ -88,8 +86,7 @@ func (f Folder) PutCommit(ctx context.Context, journal string, c *Commit) error 
 // Commit returns the commit plan; fs.ErrNotExist if there is none.
 func (f Folder) Commit(ctx context.Context) (*Commit, error) { return get[Commit](ctx, f, commitName) }
 
-// PutResult stores how the run ended, in place of how it ended before it was
-// resumed.
+// PutResult stores the result. It replaces the one from before a resume.
 func (f Folder) PutResult(ctx context.Context, r *job.Result) error {
 	return f.put(ctx, resultName, r, f.FS.Rename)
 }
@@ -99,7 +96,7 @@ func (f Folder) Result(ctx context.Context) (*job.Result, error) {
 	return get[job.Result](ctx, f, resultName)
 }
 
-// Master says where the living ApplicationMaster listens.
+// Master is the address of the current ApplicationMaster.
 type Master struct {
 	// Generation of the master.
 	Generation int64 `json:"generation"`
@@ -107,18 +104,16 @@ type Master struct {
 	Address string `json:"address"`
 }
 
-// PutMaster publishes where the ApplicationMaster listens. A predecessor's
-// entry is replaced; a successor's may be, for a moment: readers compare the
-// generation.
+// PutMaster publishes the address of the ApplicationMaster. It may briefly overwrite that of
+// a successor, so readers compare the generation.
 func (f Folder) PutMaster(ctx context.Context, m Master) error {
 	return f.put(ctx, masterName, &m, f.FS.Rename)
 }
 
-// Master returns where the ApplicationMaster listens; fs.ErrNotExist before the
-// first one said so.
+// Master returns the address of the ApplicationMaster; fs.ErrNotExist if none is published.
 func (f Folder) Master(ctx context.Context) (*Master, error) { return get[Master](ctx, f, masterName) }
 
-// putNew puts a file in place whole, unless there is one.
+// putNew creates a file atomically, unless it exists.
 func (f Folder) putNew(ctx context.Context, name string, v any) error {
 	if _, err := f.FS.Stat(ctx, path.Join(f.Dir, name)); err == nil {
 		return &fs.PathError{Op: "put", Path: path.Join(f.Dir, name), Err: fs.ErrExist}
@@ -129,7 +124,7 @@ func (f Folder) putNew(ctx context.Context, name string, v any) error {
 func (f Folder) put(ctx context.Context, name string, v any, rename func(context.Context, string, string) error) error {
 	encode := func(v any) ([]byte, error) { return json.MarshalIndent(v, "", " ") }
 	if name == planName {
-		encode = json.Marshal // it may have millions of files, and an indented one is made of copies
+		encode = json.Marshal // a plan may list millions of files, and indenting copies it
 	}
 	data, err := encode(v)
 	if err != nil {
@@ -138,9 +133,8 @@ func (f Folder) put(ctx context.Context, name string, v any, rename func(context
 	return f.putBytes(ctx, name, append(data, '\n'), rename)
 }
 
-// putBytes writes a file under a temporary name and renames it. Two processes
-// that put at the same time must not share that name, so the loser of the create
-// leaves the winner alone.
+// putBytes writes a temporary file and renames it. Concurrent processes get different
+// temporary names.
 func (f Folder) putBytes(ctx context.Context, name string, data []byte, rename func(context.Context, string, string) error) error {
 	temporary, file, err := f.temporary(ctx, name)
 	if err != nil {
@@ -156,7 +150,7 @@ func (f Folder) putBytes(ctx context.Context, name string, data []byte, rename f
 	return nil
 }
 
-// temporary creates a file under a name that nobody else has.
+// temporary creates a file with a unique name.
 func (f Folder) temporary(ctx context.Context, name string) (string, fsys.File, error) {
 	for n := 1; ; n++ {
 		temporary := path.Join(f.Dir, fmt.Sprintf(".%s.%d", name, n))
@@ -190,8 +184,8 @@ func ignoreAbsent(err error) error {
 	return err
 }
 
-// Root is the folder that holds all runs and what outlives them: the staging
-// folder of a cluster, ~/.weft of a machine.
+// Root holds all runs and the state that they share. It is the staging folder on a cluster,
+// and ~/.weft locally.
 //
 //	<root>/runs/<run id>/          a run folder
 //	<root>/jobs/<job>/<grows>/     the positions of an incremental job; see Position
@@ -209,9 +203,8 @@ func (r Root) Run(id string) Folder {
 // owner of the run folder can read it (0700, 0600).
 const keyName = "key"
 
-// PutKey stores the key of a new run, whole or not at all: another process that
-// submits the same run at the same moment never sees half of it. fs.ErrExist if
-// the run has one.
+// PutKey stores the key of a new run atomically, because another process may submit the same
+// run concurrently. It returns fs.ErrExist if the run has one.
 func (f Folder) PutKey(ctx context.Context, key []byte) error {
 	if err := f.putBytes(ctx, keyName, key, f.FS.RenameNoReplace); err != nil {
 		return fmt.Errorf("put key of the run: %w", err)
@@ -224,18 +217,17 @@ func (f Folder) Key(ctx context.Context) ([]byte, error) {
 	return fsys.ReadFile(ctx, f.FS, path.Join(f.Dir, keyName), 1<<10)
 }
 
-// binaryName says which uploaded program the run's processes are.
+// binaryName is the file that names the run's uploaded program.
 const binaryName = "binary.json"
 
 // Binary is the uploaded program of a run.
 type Binary struct {
-	// URI is where it lies.
+	// URI is its location.
 	URI string `json:"uri"`
 }
 
-// PutBinary stores which program the newest application of the run uses, in
-// place of what an earlier one used: as long as the folder says so, nobody
-// removes that program.
+// PutBinary stores which program the run's newest application uses. This protects the
+// program from removal.
 func (f Folder) PutBinary(ctx context.Context, b Binary) error {
 	return f.put(ctx, binaryName, &b, f.FS.Rename)
 }
@@ -244,8 +236,8 @@ func (f Folder) PutBinary(ctx context.Context, b Binary) error {
 // been submitted.
 func (f Folder) Binary(ctx context.Context) (*Binary, error) { return get[Binary](ctx, f, binaryName) }
 
-// Began returns when the run began: when its first generation was claimed,
-// whatever became of it since. The claim is never written again.
+// Began returns when the run's first generation was claimed. That file never changes, even
+// if the run starts again.
 func (f Folder) Began(ctx context.Context) (time.Time, error) {
 	info, err := f.FS.Stat(ctx, path.Join(f.Dir, numbered("gen-", 1)))
 	if err != nil {
@@ -254,9 +246,8 @@ func (f Folder) Began(ctx context.Context) (time.Time, error) {
 	return info.ModTime, nil
 }
 
-// Commit is the write-ahead commit plan: what makes the output of a run
-// visible. It is put in place once; whoever finds it applies it, from the
-// beginning, and never turns back.
+// Commit is the write-ahead plan that makes the output of a run visible. It is stored once.
+// A master that finds it applies it from the beginning and never rolls back.
 type Commit struct {
 	// Generation made the plan.
 	Generation int64 `json:"generation"`

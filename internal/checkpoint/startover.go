@@ -13,8 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// scratchName says that a start from scratch was begun: nothing else may use
-// the folder before it is through.
+// scratchName marks an unfinished start from scratch. It blocks all other use of the folder.
 const scratchName = "scratch.json"
 
 // scratch is the content of scratchName.
@@ -24,43 +23,42 @@ type scratch struct {
 
 // Errors of StartOver; test with errors.Is.
 var (
-	// ErrHalfway: a start from scratch was begun and did not come to its end.
+	// ErrHalfway: a start from scratch was interrupted.
 	ErrHalfway error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint,
-		Err:  errors.New("a start from scratch was begun and did not come to its end"),
-		Hint: "weft resume RUN --from-scratch ends it"}
-	// ErrCommitBegun: the run has begun to make its output visible, which only
-	// goes forward.
+		Err:  errors.New("a start from scratch was interrupted"),
+		Hint: "weft resume RUN --from-scratch completes it"}
+	// ErrCommitBegun: the commit has begun and cannot be rolled back.
 	ErrCommitBegun error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("its commit has begun"),
 		Hint: "nothing was changed; weft resume RUN completes the commit; a new --run-id starts a new run"}
 )
 
-// StartOver makes a new start under the same run id. What the run has in its
-// target is taken away by forget; what it has in its folder is kept aside, not
-// deleted. Generations go on counting. In this order:
+// StartOver restarts a run under the same id. forget removes its data from the target. The
+// state in the run folder is moved to a backup folder. Generation numbers continue. The
+// steps are:
 //
-//	lock, claim and fence, as Open does       the old ones can do nothing any more
+//	lock, claim and fence, as Open does       earlier generations cannot write
 //	refuse if commit.json is there            ErrCommitBegun
-//	put scratch.json                          from here on nobody but StartOver uses the folder
+//	put scratch.json                          now only StartOver can use the folder
 //	forget(generation)                        the target
 //	rename to before-<n>/                     journals (newest first), plan, result, dirty rows
 //	remove scratch.json
 //
-// Whoever dies on the way leaves a folder that only another StartOver opens.
-// It returns the name of the folder aside.
+// It returns the name of the backup folder. After a crash, StartOver must be called again
+// before the run can continue.
 func StartOver(ctx context.Context, f Folder, owner string, forget func(ctx context.Context, generation int64) error) (aside string, err error) {
-	return restart(ctx, f, owner, f.uncommitted, forget)
+	return restart(ctx, f, owner, f.checkUncommitted, forget)
 }
 
 // ErrNotSucceeded: only a run that has succeeded is run again.
 var ErrNotSucceeded = errors.New("the run has not succeeded")
 
-// StartAgain makes a new start under the id of a run that has succeeded. It is StartOver, but for two
-// things: the run must have succeeded (ErrNotSucceeded), and its target stays as it is.
+// StartAgain is like StartOver, but leaves the target unchanged. It returns ErrNotSucceeded
+// unless the run has succeeded.
 func StartAgain(ctx context.Context, f Folder, owner string) (aside string, err error) {
-	return restart(ctx, f, owner, f.succeeded, func(context.Context, int64) error { return nil })
+	return restart(ctx, f, owner, f.checkSucceeded, func(context.Context, int64) error { return nil })
 }
 
-// restart makes a new start of a run for which allowed returns no error.
+// restart restarts a run if allowed returns nil.
 func restart(ctx context.Context, f Folder, owner string, allowed func(context.Context) error,
 	forget func(ctx context.Context, generation int64) error) (aside string, err error) {
 	held, _, err := fsys.Lock(ctx, f.FS, f.Dir)
@@ -83,7 +81,7 @@ func restart(ctx context.Context, f Folder, owner string, allowed func(context.C
 	if err := fence(ctx, f, generation); err != nil {
 		return "", err
 	}
-	if err := allowed(ctx); err != nil { // a predecessor may have been at it until now
+	if err := allowed(ctx); err != nil { // a predecessor could write until it was fenced
 		return "", err
 	}
 	if err := f.put(ctx, scratchName, &scratch{Generation: generation}, f.FS.Rename); err != nil {
@@ -92,11 +90,11 @@ func restart(ctx context.Context, f Folder, owner string, allowed func(context.C
 	if err := forget(ctx, generation); err != nil {
 		return "", err
 	}
-	return f.setAside(ctx, generation)
+	return f.moveToBackup(ctx, generation)
 }
 
-// uncommitted refuses a folder with a commit plan.
-func (f Folder) uncommitted(ctx context.Context) error {
+// checkUncommitted refuses a folder with a commit plan.
+func (f Folder) checkUncommitted(ctx context.Context) error {
 	begun, err := f.exists(ctx, commitName)
 	if err != nil {
 		return fmt.Errorf("look for a commit plan: %w", err)
@@ -107,8 +105,8 @@ func (f Folder) uncommitted(ctx context.Context) error {
 	return nil
 }
 
-// succeeded refuses a folder whose run has not succeeded.
-func (f Folder) succeeded(ctx context.Context) error {
+// checkSucceeded refuses a folder whose run has not succeeded.
+func (f Folder) checkSucceeded(ctx context.Context) error {
 	result, err := f.Result(ctx)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && result.State != job.StateSucceeded {
 		return ErrNotSucceeded
@@ -116,7 +114,7 @@ func (f Folder) succeeded(ctx context.Context) error {
 	return err
 }
 
-func (f Folder) setAside(ctx context.Context, generation int64) (string, error) {
+func (f Folder) moveToBackup(ctx context.Context, generation int64) (string, error) {
 	aside := path.Join(f.Dir, numbered("before-", generation))
 	if err := f.FS.Mkdir(ctx, aside, dirPerm); err != nil {
 		return "", fmt.Errorf("set the earlier state aside: %w", err)
@@ -125,13 +123,13 @@ func (f Folder) setAside(ctx context.Context, generation int64) (string, error) 
 	if err != nil {
 		return "", fmt.Errorf("set the earlier state aside: %w", err)
 	}
-	for _, name := range stale(entries) {
+	for _, name := range backupEntries(entries) {
 		err := f.FS.RenameNoReplace(ctx, path.Join(f.Dir, name), path.Join(aside, name))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return "", fmt.Errorf("set the earlier state aside: %w", err)
 		}
 	}
-	if err := f.Create(ctx); err != nil { // the folder of dirty rows again
+	if err := f.Create(ctx); err != nil { // recreates the folder of dirty rows
 		return "", err
 	}
 	if err := f.FS.Mkdir(ctx, path.Join(f.Dir, numbered("live-", generation)), dirPerm); err != nil {
@@ -143,11 +141,10 @@ func (f Folder) setAside(ctx context.Context, generation int64) (string, error) 
 	return aside, nil
 }
 
-// stale lists what of a run folder belongs to what the run did so far: journals,
-// the newest first, then the rest. The result is the last, so that a run which has succeeded
-// is known as one until all else is aside. The job, its key and the counting of generations
-// and submissions stay.
-func stale(entries []fsys.Info) []string {
+// backupEntries lists the entries to move to the backup folder: journals, newest first, then the
+// rest. The result is last, so that an interrupted restart still sees that the run
+// succeeded. The spec, the key, the claims and the submissions stay.
+func backupEntries(entries []fsys.Info) []string {
 	var journals, others, result []string
 	for _, e := range entries {
 		_, fenced := number(e.Name, "fenced-")

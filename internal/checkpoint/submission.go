@@ -11,29 +11,27 @@ import (
 	"github.com/weft-hadoop/weft/internal/job"
 )
 
-// Submission announces an application of the run before it is handed to YARN,
-// so that two clients that submit one run id at the same moment make one
-// application and not two. They are numbered from 1; each is put in place whole
+// Submission announces an application before it is submitted to YARN, so that two clients
+// with the same run id create only one. Submissions are numbered from 1, written atomically,
 // and never changed.
 type Submission struct {
-	// Application is the id that was reserved; empty for a run without YARN, and
-	// to withdraw the announcement before this one.
+	// Application is the reserved id. It is empty for a local run, and to withdraw the previous
+	// submission.
 	Application string `json:"application"`
-	// Killed says why nobody may go on with a submission that had begun before; such
-	// an entry announces nothing.
+	// Killed is the reason why earlier submissions must not continue. Such an entry announces no
+	// application.
 	Killed string `json:"killed,omitempty"`
-	// Changes are what resuming the run has changed in its settings, all times
-	// together.
+	// Changes are the combined changes of settings from all resumes.
 	Changes job.Changes `json:"changes,omitzero"`
-	// Again is the key of --again with which somebody asked for the run last.
+	// Again is the last value of --again.
 	Again string `json:"again,omitempty"`
-	// Earlier says when the runs were planned that had this id before and succeeded.
+	// Earlier holds the planning times of earlier successful runs with this id.
 	Earlier []time.Time `json:"earlier,omitempty"`
-	// Announced is when, by the clock of the file system.
+	// Announced is the time of the submission, by the file system's clock.
 	Announced time.Time `json:"-"`
 }
 
-// Next is an announcement that keeps what s says about the run as a whole. s may be nil.
+// Next returns a submission with the fields of s that apply to the whole run. s may be nil.
 func (s *Submission) Next() Submission {
 	if s == nil {
 		return Submission{}
@@ -79,8 +77,8 @@ func (f Folder) NewestSubmission(ctx context.Context) (int64, *Submission, error
 	return newest, s, nil
 }
 
-// Since returns how long ago a moment was by the clock of the file system, which
-// a new file tells. That of this machine may be another one.
+// Since returns the time since moment by the file system's clock, which may differ from the
+// local one. It creates a file to read that clock.
 func (f Folder) Since(ctx context.Context, moment time.Time) (time.Duration, error) {
 	name, file, err := f.temporary(ctx, "now")
 	if err != nil {
@@ -94,7 +92,7 @@ func (f Folder) Since(ctx context.Context, moment time.Time) (time.Duration, err
 	return info.ModTime.Sub(moment), nil
 }
 
-// Changes returns what resuming the run has changed in its settings so far.
+// Changes returns the changes of settings from all resumes so far.
 func (f Folder) Changes(ctx context.Context) (job.Changes, error) {
 	_, newest, err := f.NewestSubmission(ctx)
 	if newest == nil || err != nil {
