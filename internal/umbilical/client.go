@@ -196,7 +196,8 @@ func post[A any](ctx context.Context, c *Client, method string, message any) (A,
 	if err != nil {
 		return answer, fmt.Errorf("umbilical %s: %w", method, err)
 	}
-	return answer, c.do(ctx, method, http.MethodPost, body, &answer)
+	err = c.do(ctx, method, http.MethodPost, body, &answer)
+	return answer, err
 }
 
 // do makes a call. If the address changes meanwhile, it makes the call again there.

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Every answer of an ApplicationMaster that gets new tokens says in a header which version it
-// has. A container that has another one fetches them:
+// If the ApplicationMaster renews tokens, each answer has their version in a header. A
+// container with another version fetches them:
 //
 //	container                                   ApplicationMaster
 //	   | Report               ---------------->  |
@@ -27,9 +27,9 @@ func versionOf(tokens []byte) string {
 // tokensTimeout limits how long the fetch of new tokens delays the answer to another call.
 const tokensTimeout = 5 * time.Second
 
-// fetchTokens gets the newest tokens if an answer announces others than the last ones. One call
-// at a time does so. If it fails, it is repeated after the next answer: that comes within
-// seconds, and the old tokens are still good for hours.
+// fetchTokens fetches the tokens if their version has changed. Only one call does so at a
+// time. A failure is retried after the next answer, within seconds; the old tokens stay
+// valid for hours.
 func (c *Client) fetchTokens(ctx context.Context, announced string) {
 	if c.o.OnTokens == nil || announced == "" || !c.fetching.TryLock() {
 		return
