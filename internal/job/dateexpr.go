@@ -8,16 +8,16 @@ import (
 	"time"
 )
 
-// momentForms are the ways a date may be given, the shortest last.
-var momentForms = []string{
+// dateLayouts are the accepted date layouts, the shortest last.
+var dateLayouts = []string{
 	time.RFC3339Nano, "2006-01-02T15:04:05", "2006-01-02 15:04:05", "2006-01-02 15:04", "20060102150405",
 	"2006-01-02", "2006/01/02", "20060102", "2006-01", "200601",
 }
 
-// parseMoment reads a date or time as schedulers hand them over.
-func parseMoment(text string, zone *time.Location) (time.Time, error) {
+// parseDate parses a date or time in the formats that schedulers use.
+func parseDate(text string, zone *time.Location) (time.Time, error) {
 	text = strings.TrimSpace(text)
-	for _, form := range momentForms {
+	for _, form := range dateLayouts {
 		if t, err := time.ParseInLocation(form, text, zone); err == nil {
 			return t, nil
 		}
@@ -25,7 +25,7 @@ func parseMoment(text string, zone *time.Location) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("%q", text)
 }
 
-var move = regexp.MustCompile(`^([+-]\d{1,6})(y|q|M|w|d|h|m|s)$`)
+var shiftExpr = regexp.MustCompile(`^([+-]\d{1,6})(y|q|M|w|d|h|m|s)$`)
 
 // edges move a date to the first or last day of a span.
 var edges = map[string]func(time.Time) time.Time{
@@ -44,12 +44,11 @@ func quarterStart(t time.Time) time.Time {
 	return first.AddDate(0, -(int(t.Month())-1)%3, 0)
 }
 
-// formatMoment writes t by spec: a pattern of Java's SimpleDateFormat, then
-// moves, each behind a colon. Without a pattern it is yyyyMMdd, for now
-// yyyyMMddHHmmss.
-func formatMoment(name string, t time.Time, spec string) (string, *variableError) {
-	for _, step := range trailingMoves(&spec) {
-		t = apply(t, step)
+// formatDate formats t. spec is a SimpleDateFormat pattern followed by shifts, separated
+// by colons. The default pattern is yyyyMMdd, and yyyyMMddHHmmss for ${now}.
+func formatDate(name string, t time.Time, spec string) (string, *variableError) {
+	for _, step := range trailingShifts(&spec) {
+		t = applyShift(t, step)
 	}
 	if spec == "" {
 		spec = "yyyyMMdd"
@@ -60,21 +59,21 @@ func formatMoment(name string, t time.Time, spec string) (string, *variableError
 	text, err := formatJava(t, spec)
 	if err != nil {
 		return "", &variableError{CodeBadVariable, fmt.Sprintf("variable %s: %v", name, err),
-			"a pattern is made of yyyy MM dd HH mm ss SSS, moves are -1d, +1M, monthEnd ..."}
+			"a pattern is made of yyyy MM dd HH mm ss SSS, shifts are -1d, +1M, monthEnd ..."}
 	}
 	return text, nil
 }
 
-// trailingMoves cuts the moves off the end of spec, since patterns hold
-// colons too ("HH:mm:ss").
-func trailingMoves(spec *string) []string {
+// trailingShifts cuts the shifts from the end of spec, because patterns may contain colons
+// too ("HH:mm:ss").
+func trailingShifts(spec *string) []string {
 	var steps []string
 	for {
 		head, tail := "", *spec
 		if i := strings.LastIndexByte(*spec, ':'); i >= 0 {
 			head, tail = (*spec)[:i], (*spec)[i+1:]
 		}
-		if edges[tail] == nil && !move.MatchString(tail) {
+		if edges[tail] == nil && !shiftExpr.MatchString(tail) {
 			return steps
 		}
 		steps = append([]string{tail}, steps...)
@@ -82,11 +81,11 @@ func trailingMoves(spec *string) []string {
 	}
 }
 
-func apply(t time.Time, step string) time.Time {
+func applyShift(t time.Time, step string) time.Time {
 	if edge := edges[step]; edge != nil {
 		return edge(t)
 	}
-	m := move.FindStringSubmatch(step)
+	m := shiftExpr.FindStringSubmatch(step)
 	n, _ := strconv.Atoi(m[1])
 	switch m[2] {
 	case "y":
@@ -107,16 +106,15 @@ func apply(t time.Time, step string) time.Time {
 	return t.Add(time.Duration(n) * time.Second)
 }
 
-// addMonths keeps the day, or takes the month's last one where it has fewer:
-// 31 March less one month is 28 or 29 February.
+// addMonths keeps the day, limited to the length of the month: 31 March minus one month is
+// 28 or 29 February.
 func addMonths(t time.Time, n int) time.Time {
 	first := t.AddDate(0, 0, 1-t.Day()).AddDate(0, n, 0)
 	last := first.AddDate(0, 1, -1).Day()
 	return first.AddDate(0, 0, min(t.Day(), last)-1)
 }
 
-// javaFields are the letters of SimpleDateFormat that patterns of job files
-// use, by length, and Go's spelling.
+// javaFields maps the SimpleDateFormat fields that job files use to Go layouts.
 var javaFields = map[string]string{
 	"yyyy": "2006", "yy": "06", "MM": "01", "M": "1", "dd": "02", "d": "2",
 	"HH": "15", "mm": "04", "m": "4", "ss": "05", "s": "5",
@@ -155,7 +153,7 @@ func formatJava(t time.Time, pattern string) (string, error) {
 		case form != "":
 			out.WriteString(t.Format(form))
 		default:
-			return "", fmt.Errorf("%q is no date pattern", pattern)
+			return "", fmt.Errorf("%q is not a date pattern", pattern)
 		}
 		i += n
 	}

@@ -16,17 +16,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Decode reads the settings of one side, standard JSON as Spec holds them,
-// into config, which already carries the defaults, and calls its Validate.
-// Everything wrong is returned at once; places are lines and columns of raw.
+// Decode decodes the JSON settings of one side into config, which holds the defaults, and
+// calls its Validate. It returns all problems, with lines and columns of raw.
 //
-// In native jobs keys and types are strict. In FlinkX and DataX jobs a number
-// or boolean may be text and the other way round, a list may be its only
-// element and an element a list, an empty string means "not set", and unknown
-// keys are warnings.
+// Native jobs have strict keys and types. FlinkX and DataX jobs convert between strings and
+// numbers or booleans, and between a value and a list of one. There an empty string means
+// "not set", and unknown keys are warnings.
 //
-// This is the only place of weft that decodes plugin settings. Load has used
-// it with the same arguments before, so that a Spec made by Load decodes
+// All plugin settings are decoded here. Load does the same, so a Spec from Load decodes
 // without a Fail.
 func Decode(raw json.RawMessage, config plugins.Config, dialect plugins.Dialect) []Diagnostic {
 	if len(raw) == 0 {
@@ -34,14 +31,14 @@ func Decode(raw json.RawMessage, config plugins.Config, dialect plugins.Dialect)
 	}
 	from := &origin{text: raw}
 	root, problems := jsontree.Parse(raw, jsontree.Standard)
-	flaws := syntaxFlaws(problems, plugins.DialectNative)
-	flaws = append(flaws, decodeConfig(root, config, dialect, "")...)
-	return from.diagnostics(flaws)
+	issues := syntaxIssues(problems, plugins.DialectNative)
+	issues = append(issues, decodeConfig(root, config, dialect, "")...)
+	return from.diagnostics(issues)
 }
 
-// decodeConfig decodes and validates; prefix stands before every key, such as
+// decodeConfig decodes and validates. Reported keys get the prefix, such as
 // "job.content[0].reader.parameter.".
-func decodeConfig(n *jsontree.Node, config plugins.Config, dialect plugins.Dialect, prefix string) []flaw {
+func decodeConfig(n *jsontree.Node, config plugins.Config, dialect plugins.Dialect, prefix string) []issue {
 	if c, ok := config.(plugins.DialectConfig); ok {
 		c.DefaultsOf(dialect)
 	}
@@ -50,18 +47,18 @@ func decodeConfig(n *jsontree.Node, config plugins.Config, dialect plugins.Diale
 		n = &jsontree.Node{Kind: jsontree.Object}
 	}
 	d.value(n, reflect.ValueOf(config).Elem(), "")
-	if failed(d.flaws) {
-		return d.flaws // what Validate would say follows from these
+	if failed(d.issues) {
+		return d.issues // Validate would only add follow-up errors
 	}
 	for _, f := range config.Validate() {
 		if f.Severity != plugins.OK {
-			d.flaws = append(d.flaws, findingFlaw(n, f, prefix))
+			d.issues = append(d.issues, findingIssue(n, f, prefix))
 		}
 	}
-	return d.flaws
+	return d.issues
 }
 
-func failed(list []flaw) bool {
+func failed(list []issue) bool {
 	for _, f := range list {
 		if f.severity == plugins.Fail {
 			return true
@@ -70,10 +67,9 @@ func failed(list []flaw) bool {
 	return false
 }
 
-// findingFlaw gives a finding its place: that of its key, or of the object
-// where the key is missing.
-func findingFlaw(root *jsontree.Node, f plugins.Finding, prefix string) flaw {
-	out := flaw{code: CodeValue, severity: f.Severity, key: prefix + f.Key, text: f.Text, hint: f.Hint, at: noPlace}
+// findingIssue locates a finding at its key, or at the object that lacks the key.
+func findingIssue(root *jsontree.Node, f plugins.Finding, prefix string) issue {
+	out := issue{code: CodeValue, severity: f.Severity, key: prefix + f.Key, text: f.Text, hint: f.Hint, at: noPlace}
 	if f.Severity != plugins.Fail {
 		out.code = CodeApproximated
 	}
@@ -91,7 +87,7 @@ func findingFlaw(root *jsontree.Node, f plugins.Finding, prefix string) flaw {
 type decoder struct {
 	dialect plugins.Dialect
 	prefix  string
-	flaws   []flaw
+	issues  []issue
 }
 
 func (d *decoder) lenient() bool { return d.dialect != plugins.DialectNative }
@@ -104,7 +100,7 @@ func (d *decoder) report(n *jsontree.Node, code string, severity plugins.Severit
 	if n.End <= n.Start {
 		at = noPlace
 	}
-	d.flaws = append(d.flaws, flaw{at: at, code: code, severity: severity, key: d.prefix + path, text: text, hint: hint})
+	d.issues = append(d.issues, issue{at: at, code: code, severity: severity, key: d.prefix + path, text: text, hint: hint})
 }
 
 // mismatch reports a value of the wrong type.
@@ -161,19 +157,18 @@ func join(path, key string) string {
 // key reports something about a key rather than about its value.
 func (d *decoder) key(m *jsontree.Member, code string, severity plugins.Severity, path, text, hint string) {
 	at := place{m.KeyStart, m.KeyEnd}
-	d.flaws = append(d.flaws, flaw{at: at, code: code, severity: severity, key: d.prefix + path, text: text, hint: hint})
+	d.issues = append(d.issues, issue{at: at, code: code, severity: severity, key: d.prefix + path, text: text, hint: hint})
 }
 
-// harmless are keys that real FlinkX and DataX files carry and that neither
-// tool reads: left-overs of the user interfaces that wrote them.
-var harmless = map[string]bool{
+// editorKeys lists keys that job editors leave in FlinkX and DataX files. Neither tool reads them.
+var editorKeys = map[string]bool{
 	"columnTypes": true, "sourceIds": true, "sourceId": true, "key": true, "precision": true, "scale": true,
 	"columnDisplaySize": true, "comment": true, "part": true, "database": true, "resourceName": true,
 	"customConverterType": true, "connection": true, "dataSourceId": true, "dtCenterSourceId": true, "dataSourceType": true,
-	"index": true, "isPart": true, "splitter": true, // what columns of files have
+	"index": true, "isPart": true, "splitter": true, // keys of file columns
 }
 
-// misspelt are keys of circulating files too far from what they mean to be guessed.
+// misspelt corrects common wrong keys that the spelling check cannot guess.
 var misspelt = map[string]string{"splitKey": "splitPk"}
 
 func (d *decoder) unknown(m *jsontree.Member, fields *fieldSet, path string) {
@@ -182,14 +177,14 @@ func (d *decoder) unknown(m *jsontree.Member, fields *fieldSet, path string) {
 	switch {
 	case !d.lenient():
 		d.key(m, CodeUnknownKey, plugins.Fail, path, text, hint)
-	case harmless[m.Key] || isEmpty(m.Value) && hint == "":
+	case editorKeys[m.Key] || isEmpty(m.Value) && hint == "":
 		d.key(m, CodeIgnored, plugins.Note, path, fmt.Sprintf("option %q has no effect", m.Key), "")
 	default:
 		d.key(m, CodeUnknownKey, plugins.Warn, path, text+" is ignored", hint)
 	}
 }
 
-// isEmpty says that a value means "not set" in FlinkX and DataX jobs.
+// isEmpty reports whether a value means "not set" in FlinkX and DataX jobs.
 func isEmpty(n *jsontree.Node) bool {
 	return n.Kind == jsontree.Null || n.Text == "" && len(n.Items)+len(n.Members) == 0
 }
@@ -215,9 +210,9 @@ func (d *decoder) value(n *jsontree.Node, v reflect.Value, path string) {
 		if !v.IsNil() {
 			fresh.Elem().Set(v.Elem())
 		}
-		before := len(d.flaws)
+		before := len(d.issues)
 		d.value(n, fresh.Elem(), path)
-		if !failed(d.flaws[before:]) {
+		if !failed(d.issues[before:]) {
 			v.Set(fresh)
 		}
 	case reflect.Slice:
@@ -265,9 +260,8 @@ func (d *decoder) special(n *jsontree.Node, v reflect.Value, path string) bool {
 	return true
 }
 
-// ownKeys reports the unknown keys of objects that decode themselves, such as the
-// elements of column. Left-overs of the old user interfaces stand in each of them
-// and are not worth a line.
+// ownKeys reports unknown keys of objects that decode themselves, such as the elements of
+// column. It skips keys left by job editors, which repeat in every element.
 func (d *decoder) ownKeys(n *jsontree.Node, t reflect.Type, path string) {
 	if n.Kind == jsontree.Array && t.Kind() == reflect.Slice {
 		for i, item := range n.Items {
@@ -280,13 +274,13 @@ func (d *decoder) ownKeys(n *jsontree.Node, t reflect.Type, path string) {
 	fields := fieldsOf(t)
 	for i := range n.Members {
 		m := &n.Members[i]
-		if _, ok := fields.find(m.Key); !ok && (!d.lenient() || !harmless[m.Key]) {
+		if _, ok := fields.find(m.Key); !ok && (!d.lenient() || !editorKeys[m.Key]) {
 			d.unknown(m, fields, join(path, m.Key))
 		}
 	}
 }
 
-// text returns a string; of a FlinkX or DataX job a number or boolean too.
+// text returns a string. In FlinkX and DataX jobs it also accepts numbers and booleans.
 func (d *decoder) text(n *jsontree.Node) (string, bool) {
 	switch n.Kind {
 	case jsontree.String:
@@ -362,8 +356,8 @@ func (d *decoder) scalar(n *jsontree.Node, v reflect.Value, path string) {
 	}
 }
 
-// first takes the first element of a list where one value is wanted, as
-// FlinkX does, and says so if there are more.
+// first uses the first element of a list as a single value, as FlinkX does. It warns if
+// there are more.
 func (d *decoder) first(n *jsontree.Node, v reflect.Value, path string) {
 	if len(n.Items) > 1 {
 		d.report(n, CodeApproximated, plugins.Warn, path,
@@ -387,8 +381,7 @@ func (d *decoder) boolean(n *jsontree.Node, v reflect.Value, path string) {
 	}
 }
 
-// numeric returns the text of a number; of a FlinkX or DataX job also of a
-// string.
+// numeric returns the text of a number. In FlinkX and DataX jobs it also accepts strings.
 func (d *decoder) numeric(n *jsontree.Node) (string, bool) {
 	switch {
 	case n.Kind == jsontree.Number:
@@ -409,7 +402,7 @@ func (d *decoder) float(n *jsontree.Node, v reflect.Value, path string) {
 	v.SetFloat(f)
 }
 
-// integer fills any integer type, and takes 100.0 and 1e3 for what they are.
+// integer fills any integer type. It also accepts 100.0 and 1e3.
 func (d *decoder) integer(n *jsontree.Node, v reflect.Value, path string) {
 	text, ok := d.numeric(n)
 	whole, fits := wholeNumber(text)
@@ -427,8 +420,7 @@ func (d *decoder) integer(n *jsontree.Node, v reflect.Value, path string) {
 	}
 }
 
-// wholeNumber reads a whole number exactly. Exponents that would make a huge
-// number are refused before it is made.
+// wholeNumber parses an integer. It rejects huge exponents without expanding them.
 func wholeNumber(text string) (*big.Int, bool) {
 	if whole, ok := new(big.Int).SetString(text, 10); ok {
 		return whole, len(text) <= 40

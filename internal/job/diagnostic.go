@@ -9,20 +9,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Diagnostic is one thing found in a job or site file: what, where, and what
-// to do. internal/errcode prints it.
+// Diagnostic is an error, warning or note about a job or site file. internal/errcode prints it.
 type Diagnostic struct {
 	// Code is the stable code, "E2104".
 	Code string
 	// Severity is Fail, Warn or Note.
 	Severity plugins.Severity
-	// File, Line and Column say where: the name as the user gave it, both
-	// numbers from 1, the column in characters. Line is 0 if it is about no
-	// place in a file.
+	// File is the name that the user gave. Line and Column count from 1, Column in characters.
+	// Line is 0 if there is no position.
 	File         string
 	Line, Column int
-	// Source is the line itself, long ones cut, secrets masked. Mark and
-	// MarkLength say which of its characters to underline, from 0.
+	// Source is the line, shortened and with secrets masked. Mark (from 0) and MarkLength select
+	// the characters to underline.
 	Source           string
 	Mark, MarkLength int
 	// Key is the setting it is about: "job.setting.speed.channel"; may be
@@ -72,12 +70,12 @@ func (d Diagnostic) Level() string {
 	return "note"
 }
 
-// Failed says that one of the diagnostics keeps the job from running.
+// Failed reports whether one of the diagnostics keeps the job from running.
 func Failed(list []Diagnostic) bool {
 	return slices.ContainsFunc(list, func(d Diagnostic) bool { return d.Severity == plugins.Fail })
 }
 
-// sortDiagnostics orders by place in the file; what has no place comes last.
+// sortDiagnostics sorts by position. Diagnostics without one come last.
 func sortDiagnostics(list []Diagnostic) {
 	slices.SortStableFunc(list, func(a, b Diagnostic) int {
 		switch {
@@ -92,30 +90,29 @@ func sortDiagnostics(list []Diagnostic) {
 	})
 }
 
-// The codes of what loading a job or a site file can find. They are stable:
-// scripts and pages refer to them. internal/errcode holds the table of all codes
-// with their meanings; a test there compares it with this list.
+// The codes of diagnostics. They are stable, because scripts and docs use them.
+// internal/errcode explains all codes, and a test there compares them with this list.
 const (
 	CodeUnreadable = "E2002" // the file cannot be read
 	CodeSyntax     = "E2003" // not JSON
 	CodeEncoding   = "E2004" // not UTF-8
-	CodeDuplicate  = "E2005" // a key stands twice
+	CodeDuplicate  = "E2005" // a duplicate key
 
 	CodeMissingVariable = "E2010" // a variable without a value
-	CodeBadVariable     = "E2011" // an expression in ${} that means nothing
+	CodeBadVariable     = "E2011" // an invalid expression in ${}
 
 	CodeSkeleton          = "E2101" // reader, writer or content missing or of the wrong shape
 	CodeContents          = "E2102" // more than one content
-	CodeUnknownPlugin     = "E2103" // nobody knows this plugin
-	CodeUnknownKey        = "E2104" // nobody knows this key
+	CodeUnknownPlugin     = "E2103" // an unknown plugin
+	CodeUnknownKey        = "E2104" // an unknown key
 	CodeType              = "E2105" // the value is of the wrong type
-	CodeValue             = "E2106" // the value is out of its range or does not go with others
+	CodeValue             = "E2106" // the value is out of range or conflicts with others
 	CodeUnsupportedPlugin = "E2107" // known from FlinkX or DataX, not in weft
-	CodeUnsupported       = "E2108" // a setting that asks for what weft does not do
+	CodeUnsupported       = "E2108" // an unsupported setting
 	CodeIgnored           = "E2109" // a setting without effect
 	CodeApproximated      = "E2110" // a setting with another effect than in FlinkX or DataX
 
-	CodePlainSecret = "E2120" // a secret stands in clear text
+	CodePlainSecret = "E2120" // a secret in clear text
 	CodeSecretRef   = "E2121" // a reference to a secret cannot be resolved
 	CodeSealed      = "E2122" // a sealed secret cannot be opened
 
@@ -137,29 +134,29 @@ func Codes() []string {
 	}
 }
 
-// diagnostics gives flaws of the expanded text their places in the original.
-func (o *origin) diagnostics(flaws []flaw) []Diagnostic {
+// diagnostics maps issues in the expanded text to positions in the original.
+func (o *origin) diagnostics(issues []issue) []Diagnostic {
 	var list []Diagnostic
-	for _, f := range flaws {
+	for _, f := range issues {
 		at := f.at
 		if at != noPlace {
-			at = o.back(f.at.start, f.at.end)
+			at = o.toOriginal(f.at.start, f.at.end)
 		}
 		list = append(list, o.diagnostic(f.diagnostic(), at))
 	}
 	return list
 }
 
-func (f flaw) diagnostic() Diagnostic {
+func (f issue) diagnostic() Diagnostic {
 	return Diagnostic{Code: f.code, Severity: f.severity, Key: f.key, Text: f.text, Hint: f.hint}
 }
 
-// syntaxFlaws gives the parser's problems their codes. A key that stands
-// twice is wrong in a native job; FlinkX and DataX take the last one.
-func syntaxFlaws(problems []jsontree.Problem, dialect plugins.Dialect) []flaw {
-	var list []flaw
+// syntaxIssues assigns codes to the parser's problems. A duplicate key is an error in a
+// native job; FlinkX and DataX use the last value.
+func syntaxIssues(problems []jsontree.Problem, dialect plugins.Dialect) []issue {
+	var list []issue
 	for _, p := range problems {
-		f := flaw{at: place{p.Start, p.End}, code: CodeSyntax, severity: plugins.Fail, text: p.Text, hint: p.Hint}
+		f := issue{at: place{p.Start, p.End}, code: CodeSyntax, severity: plugins.Fail, text: p.Text, hint: p.Hint}
 		switch p.Kind {
 		case jsontree.Encoding:
 			f.code = CodeEncoding

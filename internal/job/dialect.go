@@ -10,24 +10,23 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// verdict says which tool a job file was written for.
-type verdict struct {
+// detection says which tool a job file was written for.
+type detection struct {
 	dialect plugins.Dialect
-	// signs are what spoke for it, as messages name them.
+	// signs are the evidence, as text for messages.
 	signs []string
 	// guessed says that the signs are weak or contradict each other.
 	guessed bool
 }
 
-// detect weighs the signs in the file. A file that speaks for both tools alike is
-// DataX's, since FlinkX's files carry leftovers of other programs; one that speaks
-// for none is FlinkX's.
-func (l *loader) detect(root *jsontree.Node) verdict {
+// detect compares the weights of the signs in the file. A tie means DataX, because FlinkX's
+// signs may be leftovers of other programs. A file without signs is read as FlinkX.
+func (l *loader) detect(root *jsontree.Node) detection {
 	if l.Dialect != "" {
-		return verdict{dialect: l.Dialect}
+		return detection{dialect: l.Dialect}
 	}
 	if root.Get("weft") != nil {
-		return verdict{dialect: plugins.DialectNative}
+		return detection{dialect: plugins.DialectNative}
 	}
 	found, weights := make(map[plugins.Dialect][]string), make(map[plugins.Dialect]int)
 	for _, s := range append([]sign{{datax, unread, l.bareVariable}}, signs...) {
@@ -40,11 +39,11 @@ func (l *loader) detect(root *jsontree.Node) verdict {
 	if weights[datax] > 0 && weights[datax] >= weights[flinkx] {
 		own, other = datax, flinkx
 	}
-	return verdict{dialect: own, signs: found[own], guessed: weights[own] < unread || weights[own] < clearly*weights[other]}
+	return detection{dialect: own, signs: found[own], guessed: weights[own] < unread || weights[own] < certainRatio*weights[other]}
 }
 
-// clearly is how many times heavier the signs of one tool must be to settle it.
-const clearly = 2
+// certainRatio is the ratio of weights from which the dialect is certain.
+const certainRatio = 2
 
 // bareVariable finds a variable without braces, which only DataX replaces.
 func (l *loader) bareVariable(*jsontree.Node) string {
@@ -56,10 +55,10 @@ func (l *loader) bareVariable(*jsontree.Node) string {
 	return ""
 }
 
-// tellGuess says that the dialect was guessed, what the other one would change in
-// this job, and how to settle it.
-func (l *loader) tellGuess(root *jsontree.Node) []flaw {
-	if !l.verdict.guessed || contentOf(root) == nil {
+// reportGuess reports a guessed dialect, what the other one would change in this job, and how
+// to choose.
+func (l *loader) reportGuess(root *jsontree.Node) []issue {
+	if !l.detection.guessed || contentOf(root) == nil {
 		return nil
 	}
 	own, other := "FlinkX", "DataX"
@@ -67,8 +66,8 @@ func (l *loader) tellGuess(root *jsontree.Node) []flaw {
 		own, other = other, own
 	}
 	text := "read by the rules of " + own + ", since "
-	if len(l.verdict.signs) > 0 {
-		text += "it has " + strings.Join(l.verdict.signs, ", ")
+	if len(l.detection.signs) > 0 {
+		text += "it has " + strings.Join(l.detection.signs, ", ")
 	} else {
 		text += "nothing in the file belongs to one tool alone"
 	}
@@ -87,11 +86,11 @@ func (l *loader) tellGuess(root *jsontree.Node) []flaw {
 	if len(changes) > 0 {
 		text += ". " + other + " has other rules: " + strings.Join(changes, "; ")
 	}
-	return []flaw{{at: at, code: CodeApproximated, severity: severity, text: text,
+	return []issue{{at: at, code: CodeApproximated, severity: severity, text: text,
 		hint: "--dialect " + strings.ToLower(own) + " confirms this, --dialect " + strings.ToLower(other) + " changes it"}}
 }
 
-// contentOf returns the content, which may stand without its brackets.
+// contentOf returns the content object, which may or may not be in a list.
 func contentOf(root *jsontree.Node) *jsontree.Node {
 	n := root.At("job.content")
 	if n != nil && n.Kind == jsontree.Array {
@@ -100,7 +99,7 @@ func contentOf(root *jsontree.Node) *jsontree.Node {
 	return n
 }
 
-// sides are the endings that plugin names have: FlinkX's and DataX's, ChunJun's.
+// sides are the suffixes of plugin names: first in FlinkX and DataX, then in ChunJun.
 var sides = map[string][2]string{"reader": {"reader", "source"}, "writer": {"writer", "sink"}}
 
 // stemOf is a plugin's name without its side: "mysql" of mysqlreader, MysqlSource
@@ -115,8 +114,8 @@ func stemOf(name, which string) string {
 	return name
 }
 
-// sign is something in a job file that speaks for one of the old tools. find
-// returns it as messages name it, or "".
+// sign is a feature of a job file that indicates FlinkX or DataX. find returns its
+// description, or "".
 type sign struct {
 	dialect plugins.Dialect
 	weight  int
@@ -125,7 +124,7 @@ type sign struct {
 
 // Weights of signs.
 const (
-	usual   = 1  // both tools take it; the users of one write it more often
+	usual   = 1  // both tools accept it, but it is more common in one
 	unread  = 10 // the other tool does not know it
 	refused = 30 // the other tool does not run such a job
 )
@@ -135,9 +134,8 @@ const (
 	datax  = plugins.DialectDataX
 )
 
-// signs are all that tells the two tools apart. Behind each stands the class of
-// their sources that says so: FlinkX 1.10 and ChunJun 1.12 (DTStack/chunjun), DataX
-// of 2025 (alibaba/DataX), and Addax, which is a fork of DataX.
+// signs distinguish the two tools. Each comment names the source class in FlinkX 1.10 or
+// ChunJun 1.12 (DTStack/chunjun), DataX of 2025 (alibaba/DataX), or Addax, a fork of DataX.
 var signs = []sign{
 	// The whole file, and its setting.
 	{datax, unread, keyAt("", "core")},                                                                   // DataX ConfigParser
@@ -206,7 +204,7 @@ var signs = []sign{
 	{flinkx, unread, either("permitsPerSecond")},                          // ChunJun StreamConf
 }
 
-// The types that DataX knows; others end its jobs.
+// The types that DataX accepts. Others fail its jobs.
 var (
 	dataxHiveTypes = []string{"tinyint", "smallint", "int", "bigint", "float", "double", "timestamp", "date",
 		"string", "varchar", "char", "boolean"}
@@ -217,8 +215,8 @@ var (
 // finder looks for something at one node, which may be nil.
 type finder = func(n *jsontree.Node) string
 
-// reader looks into the settings of the reader if plugin, unless that is empty,
-// handles it. writer does the same for the other side.
+// reader applies find to the reader's settings, if plugin is empty or names the reader.
+// writer does the same for the writer.
 func reader(plugin string, find finder) finder { return side("reader", plugin, find) }
 func writer(plugin string, find finder) finder { return side("writer", plugin, find) }
 
@@ -244,7 +242,7 @@ func either(keys ...string) finder {
 	}
 }
 
-// lowerCaseName finds a table or column that Oracle hardly has if its name is put in quotes.
+// lowerCaseName finds a table or column name in lower case. Oracle would rarely find it in quotes.
 func lowerCaseName(n *jsontree.Node) string {
 	for _, path := range []string{"connection[0].table[0]", "column[0]"} {
 		if name := n.At(path); name != nil && name.Text != strings.ToUpper(name.Text) {
@@ -270,7 +268,7 @@ func hadoopSetting(keys ...string) finder {
 	}
 }
 
-// keyAt finds one of some keys below a path.
+// keyAt finds any of the keys below a path.
 func keyAt(path string, keys ...string) finder {
 	return func(n *jsontree.Node) string {
 		n = n.At(path)
@@ -283,7 +281,7 @@ func keyAt(path string, keys ...string) finder {
 	}
 }
 
-// scalarAt finds a key whose value is no list.
+// scalarAt finds a key with a scalar value.
 func scalarAt(key string) finder {
 	return func(n *jsontree.Node) string {
 		if value := n.Get(key); value != nil && value.Scalar() && !isEmpty(value) {
@@ -293,7 +291,7 @@ func scalarAt(key string) finder {
 	}
 }
 
-// valueIn finds a key with one of some values.
+// valueIn finds a key with any of the values.
 func valueIn(key string, values ...string) finder {
 	return func(n *jsontree.Node) string {
 		if value := n.Get(key); value != nil && slices.Contains(values, strings.ToLower(strings.TrimSpace(value.Text))) {
@@ -303,7 +301,7 @@ func valueIn(key string, values ...string) finder {
 	}
 }
 
-// leftOut finds that one of some keys is missing.
+// leftOut finds the first key that is missing or empty.
 func leftOut(keys ...string) finder {
 	return func(n *jsontree.Node) string {
 		for _, key := range keys {
@@ -392,7 +390,7 @@ func addressAsPath(n *jsontree.Node) string {
 	return ""
 }
 
-// typeBeyond finds a column of a type that is none of known.
+// typeBeyond finds a column whose type is not in known.
 func typeBeyond(known []string) finder {
 	return func(n *jsontree.Node) string {
 		if columns := n.Get("column"); columns != nil {
@@ -406,7 +404,7 @@ func typeBeyond(known []string) finder {
 	}
 }
 
-// columnWithout finds a column that has none of some keys.
+// columnWithout finds a column that has none of the keys.
 func columnWithout(keys ...string) finder {
 	return func(n *jsontree.Node) string {
 		columns := n.Get("column")
@@ -440,7 +438,7 @@ func isOneOf(n *jsontree.Node, values ...string) bool {
 func flinkxOnly(name string) bool { return flinkxNames[name] && !dataxNames[name] }
 func dataxOnly(name string) bool  { return dataxNames[name] && !flinkxNames[name] }
 
-// isSourceOrSink knows the names that ChunJun has for readers and writers.
+// isSourceOrSink reports whether a plugin name has ChunJun's suffix.
 func isSourceOrSink(name string) bool {
 	return strings.HasSuffix(name, "source") || strings.HasSuffix(name, "sink")
 }

@@ -15,29 +15,26 @@ type DirtyTable struct {
 	// Location is the folder of the table's files, a file-system URI or a
 	// path on the default file system; empty for no such table.
 	Location string `json:"location"`
-	// Metastore is where the table is made, as hive.metastore.uris has it;
-	// empty for that of hive-site.xml. Without any the statements to run in
-	// Hive are printed instead.
+	// Metastore has the format of hive.metastore.uris; the default comes from hive-site.xml.
+	// Without a metastore, weft prints the statements to run in Hive.
 	Metastore string `json:"metastore"`
-	// Deadline is how long a metastore or file system that does not answer is
-	// tried again before the run ends without.
+	// Deadline limits the retries when the metastore or file system does not answer.
 	Deadline Duration `json:"deadline"`
 }
 
-// Dirty says where the dirty rows of a run are laid out at its end, beside its
-// own folder, which always has them.
+// Dirty says where dirty rows are exported at the end of a run. The run folder always has them too.
 type Dirty struct {
 	DirtyTable
 	// Path is the folder of FlinkX's four-column files; empty for none.
 	Path string `json:"path,omitempty"`
-	// HadoopConfig are settings for reaching Path, laid over the site's.
+	// HadoopConfig overrides the site's settings for Path.
 	HadoopConfig map[string]string `json:"hadoopConfig,omitempty"`
 }
 
-// Wanted says that dirty rows are to be laid out at all.
+// Wanted reports whether dirty rows are exported.
 func (d *Dirty) Wanted() bool { return d.Location != "" || d.Path != "" }
 
-// dirtyShape is the block as files have it: FlinkX's two keys and weft's own.
+// dirtyShape is setting.dirty in a job file: FlinkX's two keys and weft's own.
 type dirtyShape struct {
 	Table        string         `json:"table"`
 	Location     string         `json:"location"`
@@ -68,16 +65,15 @@ func (l *loader) dirty(n *jsontree.Node, shape *dirtyShape) {
 	}
 }
 
-// DirtyPlace says where the dirty rows of a run are to be seen.
+// DirtyPlace is the location of the exported dirty rows.
 type DirtyPlace struct {
 	// Table is "database.table"; empty without one.
 	Table string `json:"table,omitempty"`
 	// Query shows the rows of this run.
 	Query string `json:"query,omitempty"`
-	// Folder is the partition's, Files that of the four-column files.
+	// Folder is the partition's folder, and Files that of FlinkX's files.
 	Folder string `json:"folder,omitempty"`
 	Files  string `json:"files,omitempty"`
-	// Statements, if any, are to be run in Hive by hand, because no metastore
-	// is configured.
+	// Statements must be run in Hive by hand if no metastore is configured.
 	Statements []string `json:"statements,omitempty"`
 }

@@ -24,14 +24,13 @@ import (
 type LoadOptions struct {
 	// Params are the values of variables, by name; see ParseParams.
 	Params map[string]string
-	// Now is the moment behind ${today}, ${now} and ${yesterday}; the zero
-	// Time is the clock's.
+	// Now is the time for ${today}, ${now} and ${yesterday}; zero means the current time.
 	Now time.Time
 	// Registry finds the plugins; nil leaves names and settings unchecked.
 	Registry *plugins.Registry
 	// Site holds the site's settings; nil is weft's own defaults.
 	Site *Site
-	// Dialect forces a dialect; empty finds it out.
+	// Dialect forces a dialect; empty detects it.
 	Dialect plugins.Dialect
 	// Strict turns warnings into failures.
 	Strict bool
@@ -42,9 +41,8 @@ type LoadOptions struct {
 // maxJobBytes bounds a job file.
 const maxJobBytes = 8 << 20
 
-// Load reads a job file of any dialect. All that is wrong with it, or worth
-// knowing, is in the diagnostics, in the order of the file. The Spec is nil
-// exactly if one of them is a Fail.
+// Load reads a job file of any dialect. It returns all diagnostics in file order. The Spec
+// is nil if and only if one of them is a Fail.
 func Load(path string, o LoadOptions) (*Spec, []Diagnostic) {
 	text, err := readAtMost(path, maxJobBytes)
 	if err != nil {
@@ -54,8 +52,8 @@ func Load(path string, o LoadOptions) (*Spec, []Diagnostic) {
 	return Parse(path, text, o)
 }
 
-// readAtMost is os.ReadFile for files that users name: it stops where the file
-// is no longer what it should be, a device that never ends included.
+// readAtMost is os.ReadFile with a size limit, because a user may name a huge file or an
+// endless device.
 func readAtMost(path string, limitBytes int64) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -69,7 +67,7 @@ func readAtMost(path string, limitBytes int64) ([]byte, error) {
 	return text, err
 }
 
-// cause drops the path that the place already names.
+// cause returns the error without its path, which the message already has.
 func cause(err error) string {
 	var pathError *fs.PathError
 	if errors.As(err, &pathError) {
@@ -78,7 +76,7 @@ func cause(err error) string {
 	return err.Error()
 }
 
-// hintForFile names a file of the same folder that is called nearly the same.
+// hintForFile suggests a file with a similar name in the same folder.
 func hintForFile(path string, err error) string {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return ""
@@ -94,15 +92,14 @@ func hintForFile(path string, err error) string {
 	return spelling.DidYouMean(filepath.Base(path), names)
 }
 
-// Parse is Load for a text that is already in memory; file is the name that
-// diagnostics give and that a job without a name is called after.
+// Parse is Load for a text in memory. file is used in diagnostics and as the default job name.
 func Parse(file string, text []byte, o LoadOptions) (*Spec, []Diagnostic) {
 	text = plainText(text)
 	l := &loader{LoadOptions: o, origin: &origin{file: file, text: text}}
-	l.complete()
+	l.setDefaults()
 	raw, _ := jsontree.Parse(text, jsontree.Lenient)
-	l.verdict = l.detect(raw)
-	l.Dialect = l.verdict.dialect
+	l.detection = l.detect(raw)
+	l.Dialect = l.detection.dialect
 	l.expand(raw)
 
 	mode := jsontree.Lenient
@@ -110,11 +107,11 @@ func Parse(file string, text []byte, o LoadOptions) (*Spec, []Diagnostic) {
 		mode = jsontree.Standard
 	}
 	root, problems := jsontree.Parse(l.text, mode)
-	l.flaws = append(l.flaws, syntaxFlaws(problems, l.Dialect)...)
+	l.issues = append(l.issues, syntaxIssues(problems, l.Dialect)...)
 	if !fatal(problems) {
 		l.spec = &Spec{Name: nameOf(file), Dialect: l.Dialect}
 		l.skeleton(root)
-		l.guess = l.tellGuess(root)
+		l.guess = l.reportGuess(root)
 	}
 	return l.finish()
 }
@@ -133,21 +130,21 @@ func nameOf(file string) string {
 	return strings.TrimSuffix(base, filepath.Ext(base))
 }
 
-// loader carries one Load.
+// loader holds the state of one Load.
 type loader struct {
 	LoadOptions
-	origin  *origin
-	text    []byte // expanded
-	verdict verdict
-	early   []Diagnostic
-	broken  []place // variables without a value, in the original text
-	flaws   []flaw
-	guess   []flaw         // that the dialect was guessed
-	core    *jsontree.Node // settings of DataX's engine; nil without
-	spec    *Spec
+	origin       *origin
+	text         []byte // expanded
+	detection    detection
+	early        []Diagnostic
+	badVariables []place // variables without a value, in the original text
+	issues       []issue
+	guess        []issue        // the note about a guessed dialect
+	core         *jsontree.Node // settings of DataX's engine; nil without
+	spec         *Spec
 }
 
-func (l *loader) complete() {
+func (l *loader) setDefaults() {
 	if l.Now.IsZero() {
 		l.Now = time.Now()
 	}
@@ -159,14 +156,13 @@ func (l *loader) complete() {
 	}
 }
 
-// expand replaces the variables. Their flaws have places of the original
-// text, unlike all later ones.
+// expand replaces the variables. Unlike later steps, it reports positions in the original text.
 func (l *loader) expand(raw *jsontree.Node) {
 	e := &expansion{text: l.origin.text, dialect: l.Dialect, params: l.Params, now: l.Now.In(l.zone(raw))}
 	e.run()
 	for _, f := range e.found {
 		l.early = append(l.early, l.origin.diagnostic(f.diagnostic(), f.at))
-		l.broken = append(l.broken, f.at)
+		l.badVariables = append(l.badVariables, f.at)
 	}
 	for _, name := range e.unused() {
 		l.early = append(l.early, Diagnostic{Code: CodeIgnored, Severity: plugins.Note, File: l.origin.file,
@@ -175,7 +171,7 @@ func (l *loader) expand(raw *jsontree.Node) {
 	l.text, l.origin.segments = e.out, e.segments
 }
 
-// zone is where dates of variables are reckoned: the job's own time zone.
+// zone returns the job's time zone, for date variables.
 func (l *loader) zone(raw *jsontree.Node) *time.Location {
 	name := l.Site.Job.Timezone
 	if n := raw.At("job.setting.timezone"); n != nil && n.Kind == jsontree.String {
@@ -196,28 +192,27 @@ func (l *loader) fail(at place, code, key, text, hint string) {
 }
 
 func (l *loader) note(at place, code string, severity plugins.Severity, key, text, hint string) {
-	l.flaws = append(l.flaws, flaw{at: at, code: code, severity: severity, key: key, text: text, hint: hint})
+	l.issues = append(l.issues, issue{at: at, code: code, severity: severity, key: key, text: text, hint: hint})
 }
 
-// followsFromBroken says that a flaw is about a key or value whose variable
-// has none, and so says nothing new.
-func (l *loader) followsFromBroken(f flaw) bool {
+// causedByBadVariable reports whether an issue only results from a variable without a value.
+func (l *loader) causedByBadVariable(f issue) bool {
 	if f.at == noPlace || f.code != CodeUnknownKey && f.code != CodeType && f.code != CodeValue {
 		return false
 	}
-	at := l.origin.back(f.at.start, f.at.end)
-	return slices.ContainsFunc(l.broken, func(b place) bool { return b.start < at.end && at.start < b.end })
+	at := l.origin.toOriginal(f.at.start, f.at.end)
+	return slices.ContainsFunc(l.badVariables, func(b place) bool { return b.start < at.end && at.start < b.end })
 }
 
 func (l *loader) finish() (*Spec, []Diagnostic) {
-	flaws := slices.DeleteFunc(l.flaws, l.followsFromBroken)
-	list := append(l.early, l.origin.diagnostics(flaws)...)
+	issues := slices.DeleteFunc(l.issues, l.causedByBadVariable)
+	list := append(l.early, l.origin.diagnostics(issues)...)
 	for i := range list {
 		if l.Strict && list[i].Severity == plugins.Warn {
 			list[i].Severity = plugins.Fail
 		}
 	}
-	list = append(list, l.origin.diagnostics(l.guess)...) // with --strict too it is no reason to refuse a job
+	list = append(list, l.origin.diagnostics(l.guess)...) // a guess never fails a job, even with --strict
 	sortDiagnostics(list)
 	if Failed(list) {
 		return nil, list
@@ -225,20 +220,20 @@ func (l *loader) finish() (*Spec, []Diagnostic) {
 	return l.spec, list
 }
 
-// plainText returns a file that a person wrote as UTF-8, without a byte order mark.
-// Lines that end with CR alone, as those of old spreadsheets, end with LF then.
+// plainText converts a file to UTF-8 without a byte order mark. If it has only CR line ends,
+// they become LF.
 func plainText(data []byte) []byte {
-	text := decoded(data)
+	text := toUTF8(data)
 	if !bytes.Contains(text, []byte("\n")) {
 		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	}
 	return text
 }
 
-// decoded takes the byte order mark off UTF-8 and decodes UTF-16, which editors of
-// Windows write with that mark or without: then one of the first two bytes is 0,
-// since the text begins with a bracket or a Latin letter. Other data stays as it is.
-func decoded(data []byte) []byte {
+// toUTF8 removes a byte order mark and decodes UTF-16. Windows editors may write UTF-16
+// without the mark. Then one of the first two bytes is 0, because the text begins with
+// ASCII. Other data is unchanged.
+func toUTF8(data []byte) []byte {
 	var order binary.ByteOrder = binary.LittleEndian
 	switch {
 	case bytes.HasPrefix(data, []byte("\xef\xbb\xbf")):

@@ -50,8 +50,8 @@ func fieldsOf(t reflect.Type) *fieldSet {
 	return set
 }
 
-// hiddenByName says that f lies inside an embedded struct that has a key of
-// its own, and so is no key of t.
+// hiddenByName reports whether f belongs to an embedded struct with its own key, and so is
+// not a key of t.
 func hiddenByName(t reflect.Type, f reflect.StructField) bool {
 	for i := 1; i < len(f.Index); i++ {
 		if key, _, _ := strings.Cut(t.FieldByIndex(f.Index[:i]).Tag.Get("json"), ","); key != "" {
@@ -108,7 +108,7 @@ type Option struct {
 	Default string `json:"default,omitempty"`
 	// Aliases are other spellings.
 	Aliases []string `json:"aliases,omitempty"`
-	// Ignored says that the key is taken and has no effect.
+	// Ignored says that the key is accepted and has no effect.
 	Ignored bool `json:"ignored,omitempty"`
 	// Doc is one line about it; may be empty.
 	Doc string `json:"doc,omitempty"`
@@ -132,7 +132,7 @@ func options(v reflect.Value, prefix string, list []Option) []Option {
 	return list
 }
 
-// structInside returns the struct that a setting is or is a list of.
+// structInside returns the struct of a setting, or of its list elements.
 func structInside(v reflect.Value, path string) (reflect.Value, string) {
 	t := v.Type()
 	if t.Kind() == reflect.Slice {

@@ -6,19 +6,17 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Plan is what was made of a Spec once per run, by the first ApplicationMaster
-// (or by `weft run`). It is stored as plan.json and never changed: a successor
-// reads it and recomputes nothing, so that splits keep their meaning whatever
-// happens to the source.
+// Plan is derived from the Spec once per run, by the first ApplicationMaster or by `weft
+// run`. It is stored as plan.json and never changed. Successors reuse it, so the splits stay
+// the same even if the source changes.
 type Plan struct {
 	// Run is the run id.
 	Run string `json:"run"`
 	// Made is when the plan was made; see plugins.Setup.
 	Made time.Time `json:"made"`
-	// Earlier says when the runs were planned that had this id before and succeeded.
+	// Earlier holds the planning times of earlier successful runs with this id.
 	Earlier []time.Time `json:"earlier,omitempty"`
-	// Columns are what the reader delivers, Target what the writer writes,
-	// one for each.
+	// Columns are the reader's columns, and Target the matching columns of the writer.
 	Columns []plugins.Column `json:"columns"`
 	Target  []plugins.Column `json:"target"`
 	// Survey is what the writer has noted about its target; see plugins.Surveyor.
@@ -29,36 +27,36 @@ type Plan struct {
 	// Both are empty for a job that is not incremental.
 	StartLocation string `json:"start_location,omitempty"`
 	Until         string `json:"until,omitempty"`
-	// Grows names what they lie in; see plugins.Incrementer.
+	// Grows names the source of these positions; see plugins.Incrementer.
 	Grows string `json:"grows,omitempty"`
-	// Stream is the one of those there that the run reads; nil where the reader does
-	// not tell them apart, and in plans of weft 9dbf081.
+	// Stream is the stream that the run reads. It is nil if the reader has no streams, and in
+	// plans of weft 9dbf081.
 	Stream *Stream `json:"stream,omitempty"`
 }
 
-// Stream says which rows the runs of an incremental job read, from where and to where:
-// each has a position of its own.
+// Stream identifies the source rows and the target of an incremental job. Each stream has
+// its own position.
 type Stream struct {
 	// ID names the position: the job's positionName, or a name made by weft.
 	ID string `json:"id"`
-	// Source is what the reader says, Writer the plugin that writes it to Target.
+	// Source comes from the reader. Writer is the plugin that writes to Target.
 	Source plugins.Stream `json:"source"`
 	Writer string         `json:"writer"`
 	Target plugins.Target `json:"target"`
-	// Shared is where the one position stood that weft 9dbf081 kept for all streams of
-	// the job, if this one went on behind it; others may have been read up to there.
+	// Shared is the position that weft 9dbf081 kept for all streams of the job, if this stream
+	// continued from it. Other streams may have been read up to there.
 	Shared string `json:"shared,omitempty"`
-	// Earlier are the newest of the steps before Source, oldest first.
+	// Earlier holds the last steps before Source, oldest first.
 	Earlier []Step `json:"earlier,omitempty"`
 }
 
-// Step says what was read up to a location, behind the step before it.
+// Step records what was read between the previous step and Location.
 type Step struct {
 	Source   plugins.Stream `json:"source"`
 	Location string         `json:"location"`
 }
 
-// Task is one attempt handed to a slot, with where it starts.
+// Task is an attempt that is assigned to a slot, and its start position.
 type Task struct {
 	plugins.Attempt
 	// From is the position of the newest accepted unit of the split.
@@ -67,23 +65,22 @@ type Task struct {
 	Sequence int `json:"sequence"`
 }
 
-// AttemptID names an attempt within its run. Numbers are given out anew by each
-// generation, so neither generation nor number says it alone.
+// AttemptID identifies an attempt within its run. It includes the generation, because
+// generations may reuse numbers.
 type AttemptID struct {
-	// Generation is the one that gave the attempt out.
+	// Generation started the attempt.
 	Generation int64 `json:"generation"`
 	// Split is the id of the split, Number counts its tries from 1.
 	Split  int `json:"split"`
 	Number int `json:"attempt"`
 }
 
-// HeldSnapshot is what the journal says of the one view of the source that a run
-// reads: that it was taken, and who has it.
+// HeldSnapshot is the journal record of the source's snapshot and of the slots that have joined it.
 type HeldSnapshot struct {
 	plugins.Snapshot
-	// Slots have it for certain; of a Late one whoever has its token does.
+	// Slots have joined the snapshot. For a Late one, so has any slot with its token.
 	Slots []SlotID `json:"slots,omitempty"`
-	// Degraded says why the run went on without; empty while it has it.
+	// Degraded is why the run continued without the snapshot; otherwise empty.
 	Degraded string `json:"degraded,omitempty"`
 }
 

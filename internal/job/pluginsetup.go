@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// NewReader makes a reader for a run. The plan may be nil, or have only some of its fields,
-// as long as it is being made. It does no I/O.
+// NewReader creates a reader for a run, without I/O. During planning, plan may be nil or
+// incomplete.
 func (s *Spec) NewReader(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Reader, error) {
 	p, ok := registry.Reader(s.Reader.Plugin)
 	if !ok {
@@ -60,8 +60,8 @@ func (s Side) decode(config plugins.Config, dialect plugins.Dialect) error {
 		Op: "settings of " + s.Plugin, Err: errors.Join(errs...)}
 }
 
-// setup decodes the settings of one side, anew for each plugin value so that none share
-// them, and returns what the plugin is given beside them.
+// setup decodes the settings of one side into config and returns the plugin's Setup. Each
+// plugin value gets its own copy of the settings.
 func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, log *slog.Logger) (plugins.Setup, error) {
 	zone, err := time.LoadLocation(s.Setting.Zone)
 	if err != nil {
@@ -82,12 +82,11 @@ func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, l
 		Consistency: s.Setting.Consistency, Survey: plan.Survey, Log: log}, nil
 }
 
-// reads is a digest of the rows that the reader is asked for: its settings without
-// secrets, and where it starts.
+// reads returns a digest of the reader's settings, without secrets, and of its start position.
 func (s *Spec) reads(start string) string {
 	reader := s.Masked().Reader
 	text, err := json.Marshal([]any{reader.Plugin, reader.Config, start})
-	if err != nil { // settings that are no JSON stand for nothing
+	if err != nil { // invalid JSON has no digest
 		return ""
 	}
 	sum := sha256.Sum256(text)

@@ -4,8 +4,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Result is how a run ended: result.json of the run folder, and the one object
-// that `-o json` prints. Its keys are a promise to scripts; new ones may come.
+// Result is how a run ended. It is stored as result.json and printed by `-o json`. Its keys
+// are stable; new ones may be added.
 type Result struct {
 	// RunID is the run's id, Job the job's name.
 	RunID string `json:"run_id"`
@@ -18,44 +18,40 @@ type Result struct {
 	Cause  string         `json:"cause"`
 	Reason plugins.Reason `json:"reason,omitempty"`
 	Hint   string         `json:"hint,omitempty"`
-	// DurationMillis is the wall time of this incarnation in milliseconds.
+	// DurationMillis is the wall time of this generation.
 	DurationMillis int64 `json:"duration_ms"`
-	// The counters are of the accepted units of the whole run. Uncounted says
-	// why they, and the numbers of splits and attempts, are not known, and 0;
-	// empty if they are.
+	// The counters cover all accepted units of the run. If Uncounted is set, it says why the
+	// counters, Splits and Attempts are unknown and 0.
 	plugins.Counters
 	Uncounted string `json:"uncounted,omitempty"`
-	// Splits is the number of splits, Attempts that of attempts of splits,
-	// MasterAttempts that of the ApplicationMaster's incarnations.
+	// Splits, Attempts and MasterAttempts count splits, their attempts, and ApplicationMasters.
 	Splits         int   `json:"splits"`
 	Attempts       int   `json:"attempts"`
 	MasterAttempts int64 `json:"am_attempts"`
-	// Guarantee is the level of delivery, Verify what was proved; VerifyNote says
-	// why it is less than the job asked for, if so.
+	// Guarantee is the delivery guarantee, and Verify the level of verification. VerifyNote
+	// explains a lower level than requested.
 	Guarantee  string `json:"guarantee"`
 	Verify     string `json:"verify"`
 	VerifyNote string `json:"verify_note,omitempty"`
-	// Consistency is the one that was kept: snapshot, split or none. Snapshot
-	// names the moment, if the source has a name for it. Degraded says why a
-	// run that asked for snapshot read a part later; empty if it did not.
+	// Consistency is the achieved level: snapshot, split or none. Snapshot is the source's name
+	// for the point in time, if any. Degraded says why rows were read outside a requested
+	// snapshot.
 	Consistency string `json:"consistency"`
 	Snapshot    string `json:"snapshot,omitempty"`
 	Degraded    string `json:"degraded,omitempty"`
-	// Hash is the order-independent hash of the rows written, in hexadecimal;
-	// empty unless verify is checksum.
+	// Hash is the order-independent hash of the rows written, in hexadecimal; empty without
+	// success or if verify is off.
 	Hash string `json:"hash,omitempty"`
 	// DirtyReasons counts dirty rows by code, DirtySample shows one.
 	DirtyReasons map[plugins.RowCode]int64 `json:"dirty_reasons,omitempty"`
 	DirtySample  string                    `json:"dirty_sample,omitempty"`
 	// DirtyExamples shows one dirty row of the accepted units for each code.
 	DirtyExamples map[plugins.RowCode]string `json:"dirty_examples,omitempty"`
-	// AdjustedValues is the number of values that were changed to fit their column,
-	// as the job's own tool does it; Adjusted names the changes, the most frequent
-	// first.
+	// AdjustedValues counts values that were changed to fit their column, as FlinkX or DataX
+	// would. Adjusted lists the changes, the most frequent first.
 	AdjustedValues int64                `json:"adjusted_values,omitempty"`
 	Adjusted       []plugins.Adjustment `json:"adjusted,omitempty"`
-	// Dirty says where the dirty rows were laid out; nil if there are none, or
-	// the job does not say where to.
+	// Dirty says where the dirty rows were exported; nil if none were.
 	Dirty *DirtyPlace `json:"dirty,omitempty"`
 	// Outputs names what became visible.
 	Outputs []string `json:"outputs"`
@@ -64,7 +60,7 @@ type Result struct {
 	TrackingURL   string `json:"tracking_url"`
 }
 
-// State is where a run stands.
+// State is the state of a run.
 type State string
 
 // The states of a run. The last three are final.
@@ -85,12 +81,12 @@ const (
 	StateKilled State = "KILLED"
 )
 
-// Final says that the state will not change any more.
+// Final reports whether the state will not change any more.
 func (s State) Final() bool {
 	return s == StateSucceeded || s == StateFailed || s == StateKilled
 }
 
-// Reasons a run can end for that no plugin gives.
+// Reasons for the end of a run that come from the engine.
 const (
 	// ReasonErrorLimit: too many dirty rows.
 	ReasonErrorLimit plugins.Reason = "error limit"
@@ -102,35 +98,34 @@ const (
 	ReasonRunTimeout plugins.Reason = "run timeout"
 	// ReasonAttempts: a split's containers died as often as maxAttempts allows.
 	ReasonAttempts plugins.Reason = "attempts"
-	// ReasonMaster: no ApplicationMaster of the run lived long enough to say more.
+	// ReasonMaster: all ApplicationMasters died without reporting a result.
 	ReasonMaster plugins.Reason = "application master"
-	// ReasonCheckpoint: the run folder cannot be read, or is not what it should
-	// be.
+	// ReasonCheckpoint: the run folder is unreadable or invalid.
 	ReasonCheckpoint plugins.Reason = "checkpoint"
 	// ReasonVersion: another version of weft made the run folder.
 	ReasonVersion plugins.Reason = "version"
-	// ReasonDirtyRows: the dirty rows could not be put where the job wants them.
+	// ReasonDirtyRows: the dirty rows could not be exported.
 	ReasonDirtyRows plugins.Reason = "dirty rows not laid out"
 	// ReasonNoRoom: no node and no queue takes containers of the run's size.
 	ReasonNoRoom plugins.Reason = "no room"
-	// ReasonRunning: the run is alive already.
+	// ReasonRunning: the run is already running.
 	ReasonRunning plugins.Reason = "already running"
 )
 
 // The exit codes of the program and of a run. More may be added.
 const (
 	ExitOK         = 0  // success
-	ExitFailed     = 1  // the job failed, for nothing named below
+	ExitFailed     = 1  // any other failure
 	ExitUsage      = 2  // wrong usage or invalid job
 	ExitErrorLimit = 3  // too many dirty rows
 	ExitMismatch   = 4  // verification found a difference
 	ExitTemporary  = 5  // infrastructure; a retry may help
 	ExitAuth       = 6  // authentication or authorisation
 	ExitKilled     = 7  // somebody stopped the run
-	ExitUnknown    = 8  // nobody can tell how the run ended
+	ExitUnknown    = 8  // the outcome is unknown
 	ExitEmpty      = 9  // no rows, with --fail-on-empty
 	ExitTimeout    = 10 // a deadline of the user passed
-	ExitRunning    = 11 // the run is alive already
+	ExitRunning    = 11 // the run is already running
 )
 
 // exitCodes maps the reasons that have a code of their own.

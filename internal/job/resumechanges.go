@@ -7,29 +7,26 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Changes are settings of a run that somebody gave anew when resuming it. The
-// spec of a run is never changed; Changes are laid over it by every process of
-// the run. Zero fields change nothing.
+// Changes are settings that the user changed when resuming a run. The stored spec stays the
+// same; every process applies the Changes to it. Zero fields change nothing.
 type Changes struct {
-	// Record and Percentage replace those of ErrorLimit; -1 is no limit. Only
-	// one of them is set: the other limit is lifted then, as a user means who
-	// gives one number.
+	// Record and Percentage replace those of ErrorLimit; -1 is no limit. Setting one of them
+	// removes the other limit.
 	Record     *int64   `json:"record,omitempty"`
 	Percentage *float64 `json:"percentage,omitempty"`
 	// ContainerMemoryMiB replaces that of YARN.
 	ContainerMemoryMiB int `json:"containerMemoryMiB,omitempty"`
 	// Consistency is how the rest of the source is read.
 	Consistency plugins.Consistency `json:"consistency,omitempty"`
-	// Secrets replace those of the spec, such as a password that has changed
-	// since: sealed values as Seal makes them, by their JSON pointers. They are
-	// laid over the sealed spec, by Renewed, and not by Over.
+	// Secrets replace those of the spec, for example after a password change. They are sealed
+	// values by JSON pointer. Spec.Renewed applies them; Over does not.
 	Secrets map[string]string `json:"secrets,omitempty"`
 }
 
-// IsZero says that nothing is changed.
+// IsZero reports whether nothing is changed.
 func (c Changes) IsZero() bool { return reflect.ValueOf(c).IsZero() }
 
-// Then returns c with younger changes laid over it.
+// Then returns c overridden by later changes.
 func (c Changes) Then(younger Changes) Changes {
 	if younger.Record != nil || younger.Percentage != nil {
 		c.Record, c.Percentage = younger.Record, younger.Percentage

@@ -10,9 +10,9 @@ import (
 // maxIDBytes is the longest id. It becomes part of file names and YARN tags.
 const maxIDBytes = 60
 
-// ID maps any text to an id: one to 60 of the characters a-z, 0-9, '.', '_' and
-// '-', beginning with a letter or digit. A text that is an id already stays;
-// any other gets a hash of itself, so that two texts never meet in one id.
+// ID maps any text to an id: 1 to 60 of the characters a-z, 0-9, '.', '_' and '-', beginning
+// with a letter or digit. A valid id is unchanged. Any other text gets a hash as suffix, to
+// avoid collisions.
 func ID(text string) string {
 	if isID(text) {
 		return text
@@ -52,8 +52,8 @@ func idByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '.' || c == '_' || c == '-'
 }
 
-// NewRunID names a run that got no id from its user: the job's name and the
-// moment, to the millisecond so that two runs in a row differ.
+// NewRunID returns the default run id: the job's name and the time. It includes
+// milliseconds, so that consecutive runs differ.
 func NewRunID(job string, now time.Time) string {
 	name := ID(job)
 	stamp := now.UTC().Format("20060102-150405.000")

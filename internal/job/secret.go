@@ -20,8 +20,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Secrets in a job file are text, or a reference that is resolved on the
-// client, late, and never written into spec.json in clear:
+// A secret in a job file is text or a reference. The client resolves references just before
+// the run. spec.json never has a secret in clear text:
 //
 //	"password": "${env:DB_PASSWORD}"     an environment variable
 //	"password": "${file:/etc/weft/pw}"   a file, without its last line break
@@ -29,9 +29,8 @@ import (
 //	                                     where the program was started
 //	"password": "${secret:shop.pw}"      an alias of Hadoop's credential providers
 //
-// What is a secret: a setting of type plugins.Secret, a string under a telling
-// key (password, token, ...), a URL that carries a password. ${env:NAME}
-// elsewhere is replaced when the job is loaded.
+// Secrets are settings of type plugins.Secret, strings under keys such as password or token,
+// and URLs with a password. Elsewhere, ${env:NAME} is replaced when the job is loaded.
 
 var (
 	referenceExpr = regexp.MustCompile(`\$\{(env|file|secret):([^}]*)\}`)
@@ -40,7 +39,7 @@ var (
 	urlPassword   = regexp.MustCompile(`(?i)([?&;](?:` + secretWords + `)=)([^&;\s]+)`)
 )
 
-// isReference says that text names a secret instead of being one.
+// isReference reports whether text names a secret instead of being one.
 func isReference(text string) bool {
 	return strings.HasPrefix(text, "file:") || sealedExpr.MatchString(text) ||
 		referenceExpr.MatchString(text) && referenceExpr.ReplaceAllString(text, "") == ""
@@ -110,8 +109,8 @@ func (l *loader) secret(which string, n *jsontree.Node, pointer, setting string)
 	}
 }
 
-// plainSeverity: with --strict no secret may stand in a job in clear; else it
-// is worth a note, since every job of FlinkX and DataX has one.
+// plainSeverity returns the severity of a secret in clear text. Without --strict it is a
+// note, because every FlinkX and DataX job has one.
 func plainSeverity(strict bool) plugins.Severity {
 	if strict {
 		return plugins.Fail
@@ -119,7 +118,7 @@ func plainSeverity(strict bool) plugins.Severity {
 	return plugins.Note
 }
 
-// environment replaces ${env:NAME} in a string that is no secret.
+// environment replaces ${env:NAME} in a string that is not a secret.
 func (l *loader) environment(n *jsontree.Node, setting string) {
 	n.Text = referenceExpr.ReplaceAllStringFunc(n.Text, func(ref string) string {
 		m := referenceExpr.FindStringSubmatch(ref)
@@ -161,19 +160,17 @@ func typedSecrets(n *jsontree.Node, t reflect.Type, pointer string, found map[st
 
 // Environment is what references are resolved against.
 type Environment struct {
-	// Getenv is os.LookupEnv but in tests.
+	// Getenv is os.LookupEnv, except in tests.
 	Getenv func(string) (string, bool)
-	// ReadFile is os.ReadFile, with an error for files larger than a secret, but
-	// in tests.
+	// ReadFile is os.ReadFile with a size limit, except in tests.
 	ReadFile func(string) ([]byte, error)
-	// Stat is os.Stat but in tests; it tells who else may read a file.
+	// Stat is os.Stat, except in tests. It is used to check permissions.
 	Stat func(string) (fs.FileInfo, error)
 	// Credential returns the secret of an alias of Hadoop's credential providers.
 	Credential func(alias string) (string, error)
 }
 
-// maxSecretBytes bounds a file that holds a secret; a key with its certificates
-// fits many times.
+// maxSecretBytes limits a file with a secret. It is ample for a key with certificates.
 const maxSecretBytes = 1 << 20
 
 func readSecret(path string) ([]byte, error) { return readAtMost(path, maxSecretBytes) }
@@ -185,16 +182,16 @@ func ProcessEnvironment() Environment {
 		Credential: func(string) (string, error) { return "", errors.New("no credential providers") }}
 }
 
-// Resolve returns a copy of s whose references to secrets are replaced by
-// their values, and the values, for a scrubber. It runs on the client, right
-// before the job is run or sealed. Files that others may read are warned of.
+// Resolve returns a copy of s with all references to secrets resolved, and the values to
+// mask in output. The client calls it just before it runs or seals the job. It warns about
+// files that others can read.
 func (s *Spec) Resolve(w Environment) (*Spec, []string, []Diagnostic) {
 	var values []string
 	var found []Diagnostic
 	resolved, err := s.rewrite(func(pointer, text string) (string, error) {
 		value, diagnostics := w.resolve(pointer, text)
 		found = append(found, diagnostics...)
-		values = append(values, exposed(value)...)
+		values = append(values, secretParts(value)...)
 		return value, nil
 	})
 	if err != nil {
@@ -203,9 +200,8 @@ func (s *Spec) Resolve(w Environment) (*Spec, []string, []Diagnostic) {
 	return resolved, values, found
 }
 
-// exposed lists what of a secret string must be scrubbed: all of it, or of a
-// URL only its password.
-func exposed(value string) []string {
+// secretParts returns the parts of a secret to mask: the passwords of a URL, or else the whole value.
+func secretParts(value string) []string {
 	var parts []string
 	for _, m := range urlPassword.FindAllStringSubmatch(value, -1) {
 		parts = append(parts, m[2])
@@ -263,7 +259,7 @@ func (w Environment) lookUp(pointer, kind, what string) (string, []Diagnostic) {
 		return value, nil
 	}
 	data, err := w.ReadFile(what)
-	value := strings.TrimRight(string(decoded(data)), "\r\n")
+	value := strings.TrimRight(string(toUTF8(data)), "\r\n")
 	if err == nil && value == "" {
 		err = fmt.Errorf("the file is empty")
 	}
@@ -293,7 +289,7 @@ func (s *Spec) Masked() *Spec {
 		}
 		return plugins.SecretMask, nil
 	})
-	if err != nil { // a side that is no JSON shows nothing
+	if err != nil { // show no settings if they are not valid JSON
 		masked = &Spec{Name: s.Name, Dialect: s.Dialect, Setting: s.Setting}
 	}
 	return masked
@@ -346,7 +342,7 @@ func NewKey() []byte {
 // with its JSON pointer as additional data, so that sealed values cannot be
 // exchanged among each other.
 func Seal(s *Spec, key []byte) (*Spec, error) {
-	box, err := newBox(key)
+	box, err := newCipher(key)
 	if err != nil {
 		return nil, fmt.Errorf("seal secrets: %w", err)
 	}
@@ -365,7 +361,7 @@ func Seal(s *Spec, key []byte) (*Spec, error) {
 // values for a scrubber. The copy must not be stored or logged. A wrong key
 // and a changed value give an error.
 func Unseal(s *Spec, key []byte) (*Spec, []string, error) {
-	box, err := newBox(key)
+	box, err := newCipher(key)
 	if err != nil {
 		return nil, nil, fmt.Errorf("open sealed secrets: %w", err)
 	}
@@ -383,7 +379,7 @@ func Unseal(s *Spec, key []byte) (*Spec, []string, error) {
 		if err != nil {
 			return "", fmt.Errorf("open secret %s: sealed with another key, or changed", pointer)
 		}
-		values = append(values, exposed(string(clear))...)
+		values = append(values, secretParts(string(clear))...)
 		return string(clear), nil
 	})
 	return open, values, err
@@ -399,13 +395,12 @@ func (s *Spec) SealedSecrets() (map[string]string, error) {
 	return values, err
 }
 
-// Renewed returns a copy of a sealed spec with other sealed secrets in the place
-// of its own; those that secrets does not name stay.
+// Renewed returns a copy of a sealed spec with the given sealed secrets replaced.
 func (s *Spec) Renewed(secrets map[string]string) (*Spec, error) {
 	return s.rewrite(func(pointer, text string) (string, error) { return cmp.Or(secrets[pointer], text), nil })
 }
 
-func newBox(key []byte) (cipher.AEAD, error) {
+func newCipher(key []byte) (cipher.AEAD, error) {
 	if len(key) != KeyBytes {
 		return nil, fmt.Errorf("key has %d bytes, not %d", len(key), KeyBytes)
 	}
@@ -416,9 +411,8 @@ func newBox(key []byte) (cipher.AEAD, error) {
 	return cipher.NewGCM(block)
 }
 
-// Refer returns a copy of s in which every secret is a reference to the
-// environment, ${env:WRITER_PASSWORD}, and the names of those variables: what
-// may be shown and stored as a job file.
+// Refer returns a copy of s that is safe to show or store as a job file. Each secret becomes
+// a reference such as ${env:WRITER_PASSWORD}. It also returns the variable names.
 func (s *Spec) Refer() (*Spec, []string, error) {
 	var names []string
 	seen := make(map[string]bool)

@@ -11,8 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// nativeSetting is job.setting as every dialect may write it. Names of weft's
-// own keys are those of Setting.
+// nativeSetting holds the keys of job.setting that all dialects accept. weft's own keys are
+// named as in Setting.
 type nativeSetting struct {
 	Speed        nativeSpeed          `json:"speed"`
 	ErrorLimit   *errorLimitShape     `json:"errorLimit"`
@@ -37,7 +37,7 @@ type nativeSpeed struct {
 	Record  *int64 `json:"record"`
 }
 
-// oldSetting is what FlinkX and DataX have beside it.
+// oldSetting adds the keys of FlinkX and DataX.
 type oldSetting struct {
 	nativeSetting
 	Speed      oldSpeed   `json:"speed"`
@@ -70,7 +70,7 @@ type oldRestore struct {
 type oldRestart struct {
 	Strategy        any  `json:"strategy" weft:"ignored" doc:"failed splits are tried again, up to restartAttempts times"`
 	Attempts        *int `json:"restartAttempts"`
-	DelayInterval   any  `json:"delayInterval" weft:"ignored" doc:"the delay starts at one second and grows"`
+	DelayInterval   any  `json:"delayInterval" weft:"ignored" doc:"the delay starts at half a second and grows"`
 	FailureRate     any  `json:"failureRate" weft:"ignored" doc:"restartAttempts limits the attempts of each split"`
 	FailureInterval any  `json:"failureInterval" weft:"ignored" doc:"restartAttempts limits the attempts of each split"`
 }
@@ -95,13 +95,13 @@ func (l *loader) setting(n *jsontree.Node) {
 	} else {
 		d.value(n, reflect.ValueOf(shape).Elem(), "")
 	}
-	l.flaws = append(l.flaws, d.flaws...)
+	l.issues = append(l.issues, d.issues...)
 	l.speed(n, &shape.Speed)
 	l.ownKeys(&shape.nativeSetting)
 	l.oldKeys(n, shape)
 	l.dirty(n, &shape.Dirty)
 	s.ErrorLimit = l.errorLimit(n.Get("errorLimit"), shape.ErrorLimit)
-	l.finals(n)
+	l.checkFinalKeys(n)
 	l.Site.override(s)
 	l.checkSetting(n)
 }
@@ -145,7 +145,7 @@ func set[T any](to *T, from *T) {
 	}
 }
 
-// oldKeys says what becomes of the blocks of FlinkX and DataX.
+// oldKeys applies or reports the settings of FlinkX and DataX.
 func (l *loader) oldKeys(n *jsontree.Node, shape *oldSetting) {
 	if shape.Restart.Attempts != nil {
 		l.spec.Setting.MaxAttempts = max(1, *shape.Restart.Attempts)
@@ -227,7 +227,7 @@ func (s *Setting) problems() []settingProblem {
 		list = append(list, settingProblem{"timezone", fmt.Sprintf("time zone %q is not known: write a name such as Asia/Shanghai", s.Zone)})
 	}
 	for _, acl := range [][2]string{{"yarn.viewAcl", s.YARN.ViewACL}, {"yarn.modifyAcl", s.YARN.ModifyACL}} {
-		if !possibleACL(acl[1]) {
+		if !validACL(acl[1]) {
 			list = append(list, settingProblem{acl[0], fmt.Sprintf("%s is %q: write users, one blank and groups, as in \"user1,user2 group1,group2\"", name(acl[0]), acl[1])})
 		}
 	}
@@ -249,8 +249,9 @@ func (s *Setting) problems() []settingProblem {
 	return list
 }
 
-// possibleACL is false for a list that YARN would take for another one: what follows its first blank are groups.
-func possibleACL(acl string) bool {
+// validACL rejects a list that YARN would misread. YARN reads everything after the first
+// space as groups.
+func validACL(acl string) bool {
 	users, groups, _ := strings.Cut(acl, " ")
 	return !strings.HasSuffix(users, ",") && !strings.ContainsAny(groups, " \t\r\n")
 }
@@ -273,7 +274,7 @@ func (s *Setting) bounds() []bound {
 	}
 }
 
-// errorLimitShape is the block as files have it: absent keys are nil.
+// errorLimitShape is errorLimit in a job file. Absent keys are nil.
 type errorLimitShape struct {
 	Record     *int64   `json:"record"`
 	Percentage *float64 `json:"percentage"`
@@ -316,8 +317,8 @@ func (l *loader) errorLimit(n *jsontree.Node, shape *errorLimitShape) ErrorLimit
 	return limit
 }
 
-// dataxLimit turns the fraction into percent, and drops it beside a record
-// limit as DataX does.
+// dataxLimit converts the fraction to percent. Like DataX, it ignores it if there is a
+// record limit.
 func (l *loader) dataxLimit(n *jsontree.Node, limit ErrorLimit) ErrorLimit {
 	if limit.Percentage < 0 {
 		return limit
@@ -330,19 +331,19 @@ func (l *loader) dataxLimit(n *jsontree.Node, limit ErrorLimit) ErrorLimit {
 	}
 	limit.Percentage *= 100
 	if limit.Record >= 0 {
-		l.note(at, CodeApproximated, plugins.Warn, path, fmt.Sprintf("percentage has no effect beside record %d, as in DataX", limit.Record), "")
+		l.note(at, CodeApproximated, plugins.Warn, path, fmt.Sprintf("percentage has no effect together with record %d, as in DataX", limit.Record), "")
 		limit.Percentage = -1
 	}
 	return limit
 }
 
-// DataX has two limits of speed: core.transport.channel.speed for each channel, and
-// job.setting.speed for all. With the first alone every channel holds it. With both
-// the number of channels is what one is of the other, whatever speed.channel says.
-// Source: DataX's JobContainer.adjustChannelNumber and Channel.
+// DataX has two speed limits: core.transport.channel.speed for each channel, and
+// job.setting.speed for the job. The first also applies alone. If both are set, their
+// quotient is the number of channels, and speed.channel is ignored. Source: DataX's
+// JobContainer.adjustChannelNumber and Channel.
 
-// ofChannel returns the limit of each channel, in bytes or rows a second; 0 for none.
-func (l *loader) ofChannel(unit string) int64 {
+// channelLimit returns the limit of each channel, in bytes or rows a second; 0 for none.
+func (l *loader) channelLimit(unit string) int64 {
 	n := l.core.At("transport.channel.speed." + unit)
 	if n == nil {
 		return 0
@@ -354,19 +355,18 @@ func (l *loader) ofChannel(unit string) int64 {
 	return max(limit, 0)
 }
 
-// dataxSpeed brings the limits of each channel into the spec, whose own are those of
-// the job's file.
+// dataxSpeed combines the limits per channel with the job's limits in the spec.
 func (l *loader) dataxSpeed(n *jsontree.Node, channel bool) {
 	s := &l.spec.Setting
-	reckoned := int64(0)
+	channels := int64(0)
 	for _, limit := range []struct {
 		unit  string
 		total *int64
 	}{{"byte", &s.BytesPerSecond}, {"record", &s.RowsPerSecond}} {
-		each := l.ofChannel(limit.unit)
+		each := l.channelLimit(limit.unit)
 		if each > 0 && *limit.total > 0 {
-			if fit := max(*limit.total/each, 1); reckoned == 0 || fit < reckoned {
-				reckoned = fit
+			if fit := max(*limit.total/each, 1); channels == 0 || fit < channels {
+				channels = fit
 			}
 		}
 	}
@@ -375,8 +375,8 @@ func (l *loader) dataxSpeed(n *jsontree.Node, channel bool) {
 		at = begin(speed)
 	}
 	switch {
-	case reckoned > 0:
-		s.Channel = int(min(reckoned, maxChannel))
+	case channels > 0:
+		s.Channel = int(min(channels, maxChannel))
 		l.note(at, CodeApproximated, plugins.Note, settingPath+".speed",
 			fmt.Sprintf("channel is %d, calculated as DataX does from the limits of the job and of each channel", s.Channel), "")
 	case !channel && s.BytesPerSecond+s.RowsPerSecond > 0:
@@ -384,9 +384,9 @@ func (l *loader) dataxSpeed(n *jsontree.Node, channel bool) {
 			fmt.Sprintf("channel is %d: DataX calculates it from the limit of each channel, and core has none", s.Channel), "set speed.channel")
 	}
 	if s.BytesPerSecond == 0 {
-		s.BytesPerSecond = l.ofChannel("byte") * int64(s.Channel)
+		s.BytesPerSecond = l.channelLimit("byte") * int64(s.Channel)
 	}
 	if s.RowsPerSecond == 0 {
-		s.RowsPerSecond = l.ofChannel("record") * int64(s.Channel)
+		s.RowsPerSecond = l.channelLimit("record") * int64(s.Channel)
 	}
 }

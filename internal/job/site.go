@@ -16,11 +16,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Site is the configuration of a place where weft runs: what jobs need not
-// say. It is put together from weft's own defaults, weft-site.json of the
-// site folder, the user's file, the environment and -D on the command line;
-// LoadSite does that. Where a job says something too, it wins over the files
-// and loses against environment and -D.
+// Site is the configuration of an installation. LoadSite merges it from weft's defaults,
+// weft-site.json, the user's file, the environment and -D. A job's settings override the
+// files. The environment and -D override the job.
 type Site struct {
 	// Job are the defaults of job.setting.
 	Job JobDefaults `json:"job"`
@@ -39,12 +37,11 @@ type Site struct {
 
 	files  []string
 	layers []layer
-	final  map[string]string // key -> the file that says so
+	final  map[string]string // key -> the file that made it final
 	origin map[string]string // key -> where its value comes from
 }
 
-// JobDefaults are the settings of a job that a site may preset. The words are
-// those of Setting.
+// JobDefaults are the fields of Setting that a site may preset.
 type JobDefaults struct {
 	// Channel, see Setting.
 	Channel int `json:"channel"`
@@ -73,14 +70,14 @@ type Clean struct {
 	Binaries Duration `json:"binaries"`
 }
 
-// Kerberos says who logs in to clusters with Kerberos, unless the command line does.
+// Kerberos is the default login for secure clusters. The command line overrides it.
 type Kerberos struct {
 	// Principal and Keytab log in by a keytab; both or none.
 	Principal string `json:"principal"`
 	Keytab    string `json:"keytab"`
 }
 
-// layer is one source of settings that wins over the job: environment or -D.
+// layer is a value from the environment or -D, which overrides the job.
 type layer struct {
 	key   string
 	value *jsontree.Node
@@ -116,9 +113,8 @@ func NewSite() *Site {
 	}
 }
 
-// defaultZone is where instants are rendered. FlinkX fixes GMT+8 everywhere
-// (DateUtil); DataX's core.json has the same in common.column.timeZone. Etc
-// zones have their sign the other way round.
+// defaultZone returns the time zone of a dialect. FlinkX always uses GMT+8 (DateUtil), and
+// so does DataX's core.json (common.column.timeZone). Etc zones have the opposite sign.
 func defaultZone(dialect plugins.Dialect) string {
 	if dialect == plugins.DialectNative {
 		return "UTC"
@@ -140,8 +136,7 @@ func (s *Site) defaults(dialect plugins.Dialect) Setting {
 	}
 }
 
-// override puts what environment and command line say over a job's setting.
-// Their values were checked when the site was loaded.
+// override applies the environment and -D to a job's setting. LoadSite has checked their values.
 func (s *Site) override(to *Setting) {
 	for _, l := range s.layers {
 		section, key, _ := strings.Cut(l.key, ".")
@@ -178,8 +173,8 @@ func fieldByKey(v reflect.Value, key string) reflect.Value {
 	return v.FieldByIndex(f.index)
 }
 
-// finals refuses settings of a job that a site file declares final.
-func (l *loader) finals(n *jsontree.Node) {
+// checkFinalKeys refuses settings of a job that a site file declares final.
+func (l *loader) checkFinalKeys(n *jsontree.Node) {
 	for key, file := range l.Site.final {
 		path := key
 		if rest, ok := strings.CutPrefix(key, "job."); ok {
@@ -204,10 +199,10 @@ type SiteOptions struct {
 	Defines []string
 }
 
-// DefaultConfDir is where weft-site.json lies when WEFT_CONF_DIR is not set.
+// DefaultConfDir is the folder of weft-site.json if WEFT_CONF_DIR is not set.
 const DefaultConfDir = "/etc/weft/conf"
 
-// LoadSite puts the site's settings together; the later wins:
+// LoadSite merges the site's settings. Later sources override earlier ones:
 //
 //	weft's own defaults
 //	weft-site.json in $WEFT_CONF_DIR, else in /etc/weft/conf
@@ -216,9 +211,9 @@ const DefaultConfDir = "/etc/weft/conf"
 //	WEFT_SECTION_KEY in the environment: WEFT_YARN_QUEUE, WEFT_JOB_UNIT_BYTES
 //	-D section.key=value
 //
-// A missing file is fine unless WEFT_CONF_DIR names its folder. Unknown keys
-// are failures with the nearest name. A file may list keys under "final":
-// nothing behind it may change those. The Site is usable even beside failures.
+// A file may be missing unless WEFT_CONF_DIR names its folder. Unknown keys are errors, with
+// a suggestion. Later sources cannot change keys that a file lists under "final". The Site
+// is usable even after errors.
 func LoadSite(o SiteOptions) (*Site, []Diagnostic) {
 	l := &siteLoader{site: NewSite(), env: make(map[string]string)}
 	for _, pair := range o.Environ {
@@ -278,18 +273,18 @@ func (l *siteLoader) file(path string, required bool) {
 	l.site.files = append(l.site.files, path)
 	from := &origin{file: path, text: text}
 	root, problems := jsontree.Parse(text, jsontree.Standard)
-	flaws := syntaxFlaws(problems, plugins.DialectNative)
+	issues := syntaxIssues(problems, plugins.DialectNative)
 	into := siteFile{Site: l.site}
 	if !fatal(problems) {
-		flaws = append(flaws, l.finalsIn(root)...)
+		issues = append(issues, l.finalsIn(root)...)
 		d := &decoder{dialect: plugins.DialectNative}
 		d.value(root, reflect.ValueOf(&into).Elem(), "")
-		flaws = append(flaws, d.flaws...)
+		issues = append(issues, d.issues...)
 	}
-	for i := range flaws {
-		flaws[i].code = siteCode(flaws[i].code)
+	for i := range issues {
+		issues[i].code = siteCode(issues[i].code)
 	}
-	l.found = append(l.found, from.diagnostics(flaws)...)
+	l.found = append(l.found, from.diagnostics(issues)...)
 	l.origins(from, root)
 	for _, key := range into.Final {
 		if _, ok := l.field(key); !ok {
@@ -300,7 +295,7 @@ func (l *siteLoader) file(path string, required bool) {
 	}
 }
 
-// siteCode gives what the decoder found the code it has in site files.
+// siteCode maps a code of the decoder to the code for site files.
 func siteCode(code string) string {
 	switch code {
 	case CodeSyntax, CodeEncoding, CodeDuplicate:
@@ -314,11 +309,11 @@ func siteCode(code string) string {
 }
 
 // finalsIn refuses keys of a later file that an earlier one made final.
-func (l *siteLoader) finalsIn(root *jsontree.Node) []flaw {
-	var list []flaw
+func (l *siteLoader) finalsIn(root *jsontree.Node) []issue {
+	var list []issue
 	for _, key := range slices.Sorted(maps.Keys(l.site.final)) {
 		if n := root.At(key); n != nil {
-			list = append(list, flaw{at: whole(n), code: CodeSiteFinal, severity: plugins.Fail, key: key,
+			list = append(list, issue{at: whole(n), code: CodeSiteFinal, severity: plugins.Fail, key: key,
 				text: key + " is final in " + l.site.final[key], hint: "remove it"})
 		}
 	}
@@ -355,8 +350,8 @@ func (l *siteLoader) field(key string) (reflect.Value, bool) {
 	return v, v.IsValid()
 }
 
-// environment takes WEFT_SECTION_KEY. The key's words may be joined by
-// underscores or not. Other variables that begin with WEFT_ are none of ours.
+// environment applies WEFT_SECTION_KEY. Underscores within the key are optional. WEFT_
+// variables without a known section are ignored.
 func (l *siteLoader) environment() {
 	known := make(map[string]string)
 	sections := make(map[string]bool)
@@ -388,7 +383,7 @@ func (l *siteLoader) variableHint(rest string) string {
 	return fmt.Sprintf("did you mean WEFT_%s?", variableName(best))
 }
 
-// variableName spells "yarn.containerMemoryMiB" YARN_CONTAINER_MEMORY_MIB.
+// variableName converts "yarn.containerMemoryMiB" to YARN_CONTAINER_MEMORY_MIB.
 func variableName(key string) string {
 	var b strings.Builder
 	for i := 0; i < len(key); i++ {
@@ -401,7 +396,7 @@ func variableName(key string) string {
 	return strings.ToUpper(strings.ReplaceAll(b.String(), ".", "_"))
 }
 
-// define takes one -D.
+// define applies one -D.
 func (l *siteLoader) define(define string) {
 	key, value, ok := strings.Cut(define, "=")
 	key = strings.TrimSpace(key)
@@ -415,7 +410,7 @@ func (l *siteLoader) define(define string) {
 	}
 }
 
-// layer puts one value over everything before, and over the job.
+// layer sets a value that overrides all earlier sources and the job.
 func (l *siteLoader) layer(key, text, from string) {
 	if file, final := l.site.final[key]; final {
 		l.fail(CodeSiteFinal, fmt.Sprintf("%s: %s is final in %s", from, key, file), "remove it")
@@ -433,10 +428,10 @@ func (l *siteLoader) layer(key, text, from string) {
 	}
 	d := &decoder{dialect: plugins.DialectFlinkX}
 	d.value(node, target, key)
-	for _, f := range d.flaws {
+	for _, f := range d.issues {
 		l.fail(CodeSiteValue, fmt.Sprintf("%s: %s: %s", from, key, f.text), f.hint)
 	}
-	if len(d.flaws) == 0 {
+	if len(d.issues) == 0 {
 		l.site.layers = append(l.site.layers, layer{key: key, value: node})
 		l.site.origin[key] = from
 	}

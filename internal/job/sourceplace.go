@@ -11,31 +11,29 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// origin is the text a user wrote, and how the text after the expansion of
-// its variables maps back to it.
+// origin holds the user's text and maps positions in the expanded text back to it.
 type origin struct {
 	file     string
 	text     []byte
 	segments []segment
 }
 
-// segment says that the expanded text from offset out on was taken from
-// offset in of the original. A replaced variable is a segment of its own that
-// stands still: all of it maps to the variable's place.
+// segment maps the expanded text from offset out to the original from offset in. A replaced
+// variable has its own segment, in which every byte maps to the whole variable.
 type segment struct {
 	out, in  int
 	variable bool
 	length   int // of the variable's expression in the original
 }
 
-// place is a stretch of the original text.
+// place is a byte range of a text.
 type place struct{ start, end int }
 
-// noPlace is the place of what is about the file as a whole.
+// noPlace marks an issue of the whole file.
 var noPlace = place{-1, -1}
 
-// back maps a stretch of the expanded text to the original.
-func (o *origin) back(start, end int) place {
+// toOriginal maps a range of the expanded text to the original.
+func (o *origin) toOriginal(start, end int) place {
 	from, _ := o.offset(start)
 	_, to := o.offset(max(start, end-1))
 	return place{from, max(from, to)}
@@ -78,8 +76,8 @@ func (o *origin) diagnostic(d Diagnostic, at place) Diagnostic {
 	return d
 }
 
-// excerpt joins the three parts of a line, secrets masked, tabs and control
-// characters as one blank each, cut to sourceWidth around the mark.
+// excerpt joins the three parts of a line. It masks secrets, replaces control characters by
+// spaces, and keeps sourceWidth characters around the mark.
 func excerpt(before, marked, after string) (line string, mark, length int) {
 	whole := before + marked + after
 	if masked := maskLine(whole); masked != whole {
@@ -100,9 +98,8 @@ func excerpt(before, marked, after string) (line string, mark, length int) {
 	return line, len(b), max(1, len(m))
 }
 
-// splitMasked masks the line and keeps the mark where it was as far as the
-// masks allow: parts are masked one by one, and a part that still shows
-// something only the whole line gives away is not shown at all.
+// splitMasked masks the line and keeps the mark in place. If the marked part overlaps a
+// secret, it is masked and the rest of the line is dropped.
 func splitMasked(before, marked, after string) (b, m, a string) {
 	whole := maskLine(before + marked + after)
 	b = maskLine(before)
@@ -138,8 +135,8 @@ var (
 	oracleLogin = regexp.MustCompile(`(?i)(jdbc:oracle:\w+:[^\s/@]*/)(\\?"[^"]*"|[^"]+)@`)
 )
 
-// maskLine hides what looks like a secret in a line of a job file: values of
-// telling keys, parameters and user info of URLs. References are shown.
+// maskLine masks likely secrets in a line of a job file: values of keys with secretWords,
+// and passwords in URLs. References stay visible.
 func maskLine(line string) string {
 	line = propertyPassword.ReplaceAllStringFunc(line, func(found string) string {
 		if parts := propertyPassword.FindStringSubmatch(found); !isReference(parts[2]) {

@@ -11,15 +11,14 @@ import (
 // filled in, whatever dialect the file was written in. It is stored as
 // spec.json in the run folder and never changed.
 type Spec struct {
-	// Name is the job's name: the file's own, or the file's name without
-	// its ending.
+	// Name is the job's name. The default is the file name without its extension.
 	Name string `json:"name"`
 	// Dialect says whose rules the file follows.
 	Dialect plugins.Dialect `json:"dialect"`
-	// Reader and Writer are the two ends.
+	// Reader and Writer are the source and the target.
 	Reader Side `json:"reader"`
 	Writer Side `json:"writer"`
-	// Setting is everything that belongs to neither end.
+	// Setting holds the engine's settings.
 	Setting Setting `json:"setting"`
 	// Secrets are the JSON pointers (RFC 6901) of the strings below Reader
 	// and Writer that must not be shown, "/reader/password": what Resolve,
@@ -27,12 +26,11 @@ type Spec struct {
 	Secrets []string `json:"secrets,omitempty"`
 }
 
-// Side is one end of a job.
+// Side is the reader or the writer of a job.
 type Side struct {
 	// Plugin is the plugin's name as in the registry.
 	Plugin string `json:"plugin"`
-	// Config is the plugin's settings as the file has them, standard JSON,
-	// to be decoded by Decode.
+	// Config holds the plugin's settings as standard JSON; see Decode.
 	Config json.RawMessage `json:"config"`
 }
 
@@ -59,40 +57,36 @@ type Setting struct {
 	// snapshot is gone.
 	Consistency    plugins.Consistency `json:"consistency"`
 	OnSnapshotLoss SnapshotLoss        `json:"onSnapshotLoss"`
-	// StallAfter is how long nothing of a split may move before what is under
-	// way is broken off and tried again.
+	// StallAfter is the time without progress after which a unit is cancelled and retried.
 	StallAfter Duration `json:"stallAfter"`
 	// MaxAttempts is how often one split may fail before the job does.
 	MaxAttempts int `json:"maxAttempts"`
 	// Zone is the IANA name of the zone that renders instants as text.
 	Zone string `json:"timezone"`
-	// YARN holds what concerns the cluster.
+	// YARN holds the cluster settings.
 	YARN YARN `json:"yarn"`
-	// AM holds what concerns the ApplicationMaster.
+	// AM holds the ApplicationMaster's settings.
 	AM AM `json:"am"`
-	// Timeout holds how long is waited for what.
+	// Timeout holds the time limits.
 	Timeout Timeout `json:"timeout"`
-	// Dirty says where dirty rows are laid out at the end.
+	// Dirty says where dirty rows are exported.
 	Dirty Dirty `json:"dirty"`
 }
 
 // AM says how the ApplicationMaster works. `weft run` ignores it.
 type AM struct {
-	// KeepContainers lets containers live on when their ApplicationMaster
-	// dies, so that the next one takes them over with what they are doing.
+	// KeepContainers keeps containers running when their ApplicationMaster dies, so that the
+	// next one adopts their attempts.
 	KeepContainers bool `json:"keepContainers"`
 }
 
-// Timeout says how long is waited for what; all are above 0 unless said
-// otherwise.
+// Timeout holds time limits. All are positive unless stated otherwise.
 type Timeout struct {
-	// Call bounds one question of `check` and `plan` to one end or to the
-	// cluster.
+	// Call limits each call of `check` and `plan` to the source, target or cluster.
 	Call Duration `json:"call"`
 	// Run bounds the whole run, exit code 10; 0 is no bound.
 	Run Duration `json:"run"`
-	// Cluster is how long a run that has begun waits for HDFS or YARN when
-	// neither of their servers takes a call: restarts, failover, safe mode.
+	// Cluster is how long a started run waits for HDFS or YARN during a restart, failover or safe mode.
 	Cluster Duration `json:"cluster"`
 }
 
@@ -134,11 +128,11 @@ type ErrorLimit struct {
 	// Percentage is the largest tolerated share of dirty rows among the rows
 	// read, in percent; -1 is no limit.
 	Percentage float64 `json:"percentage"`
-	// Dialect says whose rules of comparison hold.
+	// Dialect selects the rules of comparison.
 	Dialect plugins.Dialect `json:"dialect"`
 }
 
-// Verify says how a finished run is proved.
+// Verify says how a run is verified.
 type Verify string
 
 // The ways to verify.
@@ -151,13 +145,12 @@ const (
 	VerifyChecksum Verify = "checksum"
 )
 
-// SnapshotLoss says what becomes of a run whose snapshot is gone.
+// SnapshotLoss says what a run does when its snapshot is lost.
 type SnapshotLoss string
 
-// The ways to take it.
+// The values of SnapshotLoss.
 const (
-	// LossFail ends the run; what was accepted stays, and a resume may go on
-	// under another consistency.
+	// LossFail ends the run. Accepted units stay, and the run can be resumed with another consistency.
 	LossFail SnapshotLoss = "fail"
 	// LossDegrade reads the rest as consistency: split does, and says so in the
 	// result.

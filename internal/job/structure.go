@@ -21,7 +21,7 @@ import (
 //	         "content": [{"reader": {"name": "...", "parameter": {...}},
 //	                      "writer": {"name": "...", "parameter": {...}}}]}}
 
-// skeleton takes the tree apart and fills in the spec.
+// skeleton fills in the spec from the tree.
 func (l *loader) skeleton(root *jsontree.Node) {
 	if !l.isObject(root, "", "a job file") {
 		return
@@ -40,11 +40,11 @@ func (l *loader) skeleton(root *jsontree.Node) {
 	if content := l.content(jobNode); content != nil {
 		l.spec.Reader = l.side(content, "reader")
 		l.spec.Writer = l.side(content, "writer")
-		l.increment(content)
+		l.checkIncrementalOverwrite(content)
 	}
 }
 
-// begin is where an object or list opens.
+// begin returns the opening bracket of an object or list.
 func begin(n *jsontree.Node) place { return place{n.Start, n.Start + 1} }
 
 func whole(n *jsontree.Node) place { return place{n.Start, n.End} }
@@ -117,7 +117,7 @@ func (l *loader) unknownKey(m *jsontree.Member, path string, known []string) {
 	l.note(keyPlace(m), CodeUnknownKey, severity, path, fmt.Sprintf("unknown key %q is ignored", m.Key), hint)
 }
 
-// content returns the one content, or nil after saying why there is none.
+// content returns the content object, or reports an error and returns nil.
 func (l *loader) content(jobNode *jsontree.Node) *jsontree.Node {
 	n := jobNode.Get("content")
 	switch {
@@ -162,7 +162,7 @@ func (l *loader) side(content *jsontree.Node, which string) Side {
 		switch m := &n.Members[i]; {
 		case m.Key == "name", m.Key == "parameter":
 		case m.Key == "table" && l.Dialect == plugins.DialectFlinkX:
-			l.noteRowsName(m, path+".table")
+			l.noteTransformerTable(m, path+".table")
 		default:
 			l.unknownKey(m, path+"."+m.Key, []string{"name", "parameter"})
 		}
@@ -228,33 +228,33 @@ func (l *loader) settings(which string, name, parameter *jsontree.Node) Side {
 		config = p.NewWriterConfig
 	}
 	fresh := config()
-	l.rowsName(parameter, prefix)
+	l.dropTransformerTable(parameter, prefix)
 	l.secrets(which, parameter, reflect.TypeOf(fresh), prefix)
 	if which == "reader" {
-		l.tables(name, parameter, prefix)
+		l.warnOfExtraTables(name, parameter, prefix)
 	}
-	l.flaws = append(l.flaws, decodeConfig(parameter, fresh, l.Dialect, prefix)...)
+	l.issues = append(l.issues, decodeConfig(parameter, fresh, l.Dialect, prefix)...)
 	return Side{Plugin: p.Name, Config: parameter.JSON()}
 }
 
-// rowsName takes the name away that a transformer of ChunJun has for the rows. It
-// may stand where the tables of a database stand otherwise.
-func (l *loader) rowsName(parameter *jsontree.Node, prefix string) {
+// dropTransformerTable removes the "table" object that names the rows for a ChunJun transformer.
+// Databases use the same key for their tables.
+func (l *loader) dropTransformerTable(parameter *jsontree.Node, prefix string) {
 	m := parameter.Member("table")
 	if l.Dialect == plugins.DialectFlinkX && m != nil && m.Value.Kind == jsontree.Object {
-		l.noteRowsName(m, prefix+"table")
+		l.noteTransformerTable(m, prefix+"table")
 		parameter.Members = slices.DeleteFunc(parameter.Members, func(other jsontree.Member) bool { return other.Key == "table" })
 	}
 }
 
-func (l *loader) noteRowsName(m *jsontree.Member, path string) {
+func (l *loader) noteTransformerTable(m *jsontree.Member, path string) {
 	l.note(keyPlace(m), CodeIgnored, plugins.Note, path, `"table" has no effect`, "it is the name that a transformer of ChunJun has for the rows")
 }
 
-// tables warns of tables that FlinkX left out in silence: but for mysqldreader its
-// readers take the first one of the first connection.
-func (l *loader) tables(name, parameter *jsontree.Node, prefix string) {
-	if l.Dialect != plugins.DialectFlinkX || l.verdict.guessed || strings.HasPrefix(strings.ToLower(name.Text), "mysqld") {
+// warnOfExtraTables warns about tables that FlinkX silently ignored. Except for mysqldreader, it reads
+// only the first table of the first connection.
+func (l *loader) warnOfExtraTables(name, parameter *jsontree.Node, prefix string) {
+	if l.Dialect != plugins.DialectFlinkX || l.detection.guessed || strings.HasPrefix(strings.ToLower(name.Text), "mysqld") {
 		return
 	}
 	for _, path := range []string{"connection[0].table[1]", "connection[1]"} {
@@ -265,8 +265,8 @@ func (l *loader) tables(name, parameter *jsontree.Node, prefix string) {
 	}
 }
 
-// aliases are names of FlinkX and ChunJun for systems that go by another one here.
-// mysqld is its reader of many tables on many servers.
+// aliases maps plugin names of FlinkX and ChunJun to weft's. mysqld reads many tables on
+// many servers.
 var aliases = map[string]string{"tidb": "mysql", "mysqld": "mysql", "adbpostgresql": "postgresql"}
 
 func (l *loader) plugin(which string, name *jsontree.Node) (plugins.Plugin, bool) {
@@ -296,9 +296,8 @@ func (l *loader) plugin(which string, name *jsontree.Node) (plugins.Plugin, bool
 	return plugins.Plugin{}, false
 }
 
-// instead says how a job does without each of DataX's transformers. A reader of a
-// database takes SQL in column.
-var instead = map[string]string{
+// transformerHints holds an alternative to each DataX transformer. Database readers accept SQL in column.
+var transformerHints = map[string]string{
 	"dx_substr":  "in the reader's column: SUBSTRING(name, start + 1, length)",
 	"dx_pad":     "in the reader's column: LPAD(name, length, 'char') or RPAD",
 	"dx_replace": "in the reader's column: CONCAT(LEFT(name, start), 'text', SUBSTRING(name, start + length + 1))",
@@ -307,7 +306,7 @@ var instead = map[string]string{
 	"dx_groovy":  "weft does not run code from a job file; change the rows in the reader's query",
 }
 
-// transformers refuses each with the way to do without.
+// transformers rejects each transformer and suggests an alternative.
 func (l *loader) transformers(m *jsontree.Member) {
 	path := contentPath + m.Key
 	if len(m.Value.Items) == 0 && len(m.Value.Members) > 0 {
@@ -320,7 +319,7 @@ func (l *loader) transformers(m *jsontree.Member) {
 		if n := item.Get("name"); n != nil {
 			name, at = n.Text, whole(n)
 		}
-		hint := instead[name]
+		hint := transformerHints[name]
 		if hint == "" {
 			hint = "change the rows in the reader's query"
 		}
@@ -328,13 +327,12 @@ func (l *loader) transformers(m *jsontree.Member) {
 	}
 }
 
-// increment looks at an incremental reader beside a writer that overwrites. What each
-// run leaves is then the rows that are new since the one before: right for a table of
-// changes, and the loss of all others where FlinkX, which keeps no position, reads the
-// whole table in every run.
-func (l *loader) increment(content *jsontree.Node) {
+// checkIncrementalOverwrite checks for an incremental reader with a writer that overwrites. Each run then
+// leaves only the new rows. That suits a table of changes. But it loses rows in a job that
+// relied on FlinkX, which stores no position and reads the whole table each time.
+func (l *loader) checkIncrementalOverwrite(content *jsontree.Node) {
 	column := content.At("reader.parameter.increColumn")
-	mode, key := empties(content.At("writer.parameter"))
+	mode, key := overwriteSetting(content.At("writer.parameter"))
 	if column == nil || column.Text == "" || mode == nil {
 		return
 	}
@@ -348,11 +346,11 @@ func (l *loader) increment(content *jsontree.Node) {
 	l.note(whole(mode), CodeApproximated, plugins.Warn, path, "after each run the target holds only the rows that are new since the previous run", "to keep the older rows, use a mode that does not delete them")
 }
 
-// emptying finds statements that leave nothing in a table.
+// emptying matches statements that empty a table.
 var emptying = regexp.MustCompile(`(?i)^\s*(truncate\s|delete\s+from\s+\S+\s*;?\s*$)`)
 
-// empties returns the setting by which a writer's target loses what it held.
-func empties(writer *jsontree.Node) (n *jsontree.Node, key string) {
+// overwriteSetting returns the writer's setting that deletes the old rows of the target.
+func overwriteSetting(writer *jsontree.Node) (n *jsontree.Node, key string) {
 	if mode := writer.Get("writeMode"); isOneOf(mode, "overwrite", "truncate") {
 		return mode, "writeMode"
 	}

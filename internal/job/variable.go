@@ -20,17 +20,16 @@ import (
 //	${name:-default}     default if it was not given; it may hold variables
 //	${name:?message}     an error with this message if it was not given
 //	${name:yyyyMMdd}     the value is a date, written in this pattern
-//	${name:yyyy-MM-dd:-1d:monthEnd}   the same, moved first
+//	${name:yyyy-MM-dd:-1d:monthEnd}   the same, shifted first
 //	$${                  the two characters ${
 //
-// today, yesterday and now are there unless given. ${env:X}, ${file:X},
-// ${secret:X} and ${sealed:X} are references, left to secret.go.
+// today, yesterday and now are predefined, and -p overrides them. secret.go handles
+// ${env:X}, ${file:X}, ${secret:X} and ${sealed:X}.
 //
-// In FlinkX and DataX jobs the value is put into the text as it is, as those
-// do. In native jobs a value inside a string cannot end the string, and one
-// outside of strings must be a number, true or false.
+// FlinkX and DataX jobs insert the value unchanged, as those tools do. Native jobs escape a
+// value inside a string. Outside of strings they require a number, true or false.
 
-// expansion is the replacing of variables in one text.
+// expansion replaces the variables in one text.
 type expansion struct {
 	text    []byte
 	dialect plugins.Dialect
@@ -39,12 +38,12 @@ type expansion struct {
 
 	out      []byte
 	segments []segment
-	found    []flaw
+	found    []issue
 	used     map[string]bool
 }
 
-// flaw is something found in a text: a Diagnostic before its place is known.
-type flaw struct {
+// issue is a Diagnostic whose line and column are not yet calculated.
+type issue struct {
 	at         place
 	code       string
 	severity   plugins.Severity
@@ -84,7 +83,7 @@ func (e *expansion) run() {
 	}
 }
 
-// lex follows strings and comments by one byte.
+// lex returns the scanner's state after one more byte.
 func (e *expansion) lex(state int, quote byte, at int) (int, byte) {
 	c, rest := e.text[at], e.text[at:]
 	switch state {
@@ -134,8 +133,8 @@ func closing(text []byte) int {
 
 var dataxName = regexp.MustCompile(`^\$([A-Za-z_]\w*)`)
 
-// dollar handles the $ at offset at. It returns the offset behind what it
-// consumed, or at if the $ is just a $.
+// dollar handles the $ at offset at. It returns the offset after the consumed text, or at
+// for a literal $.
 func (e *expansion) dollar(at, state int) int {
 	rest := e.text[at:]
 	switch {
@@ -180,7 +179,7 @@ func (e *expansion) variable(at, length int, expr string, state int) int {
 	value, err := e.value(expr)
 	if err != nil {
 		e.fail(at, length, err.code, err.text, err.hint)
-		value = e.standIn(state)
+		value = e.placeholder(state)
 	}
 	if e.dialect == plugins.DialectNative && err == nil {
 		value = e.native(at, length, value, state)
@@ -189,9 +188,8 @@ func (e *expansion) variable(at, length int, expr string, state int) int {
 	return at + length
 }
 
-// standIn is what goes where a value is missing, so that nothing else is
-// reported for it.
-func (e *expansion) standIn(state int) string {
+// placeholder returns a placeholder for a missing value, to avoid follow-up errors.
+func (e *expansion) placeholder(state int) string {
 	if state == inString {
 		return ""
 	}
@@ -220,7 +218,7 @@ func (e *expansion) replace(at, length int, value string) {
 }
 
 func (e *expansion) fail(at, length int, code, text, hint string) {
-	e.found = append(e.found, flaw{at: place{at, at + length}, code: code, severity: plugins.Fail, text: text, hint: hint})
+	e.found = append(e.found, issue{at: place{at, at + length}, code: code, severity: plugins.Fail, text: text, hint: hint})
 }
 
 // variableError says why an expression has no value.
@@ -228,7 +226,7 @@ type variableError struct{ code, text, hint string }
 
 var identifier = regexp.MustCompile(`^[A-Za-z_][\w.-]*$`)
 
-// value evaluates what stands between the braces.
+// value evaluates the expression between the braces.
 func (e *expansion) value(expr string) (string, *variableError) {
 	name, rest, more := strings.Cut(expr, ":")
 	if !identifier.MatchString(name) {
@@ -240,15 +238,15 @@ func (e *expansion) value(expr string) (string, *variableError) {
 	switch {
 	case !more && ok:
 		return given, nil
-	case isDate && move.MatchString(rest):
-	case move.MatchString(rest):
+	case isDate && shiftExpr.MatchString(rest):
+	case shiftExpr.MatchString(rest):
 		return "", &variableError{CodeBadVariable, fmt.Sprintf("${%s} is ambiguous: a default value or a date shift", expr),
 			fmt.Sprintf("write ${%s:yyyyMMdd:%s} for the date", name, rest)}
 	case strings.HasPrefix(rest, "-"):
 		if ok {
 			return given, nil
 		}
-		return e.standBy(rest[1:])
+		return e.expandDefault(rest[1:])
 	case strings.HasPrefix(rest, "?") && !ok:
 		return "", &variableError{CodeMissingVariable, fmt.Sprintf("variable %s: %s", name, rest[1:]), "set it with -p " + name + "=..."}
 	case strings.HasPrefix(rest, "?"):
@@ -256,7 +254,7 @@ func (e *expansion) value(expr string) (string, *variableError) {
 	}
 	if ok {
 		var err error
-		if moment, err = parseMoment(given, e.now.Location()); err != nil {
+		if moment, err = parseDate(given, e.now.Location()); err != nil {
 			return "", &variableError{CodeBadVariable, fmt.Sprintf("variable %s is not a date: %v", name, err), "write it yyyyMMdd or yyyy-MM-dd HH:mm:ss"}
 		}
 		isDate = true
@@ -264,11 +262,11 @@ func (e *expansion) value(expr string) (string, *variableError) {
 	if !isDate {
 		return "", e.missing(name)
 	}
-	return formatMoment(name, moment, rest)
+	return formatDate(name, moment, rest)
 }
 
-// standBy returns a default with the variables inside it replaced.
-func (e *expansion) standBy(text string) (string, *variableError) {
+// expandDefault returns a default with the variables inside it replaced.
+func (e *expansion) expandDefault(text string) (string, *variableError) {
 	inner := &expansion{text: []byte(text), dialect: plugins.DialectFlinkX, params: e.params, now: e.now}
 	inner.run()
 	if len(inner.found) > 0 {
@@ -313,10 +311,9 @@ func (e *expansion) unused() []string {
 	return list
 }
 
-// ParseParams reads values given on the command line: "k=v", and as FlinkX and
-// DataX spell several in one argument, "k=v,k2=v2" and "-Dk=v -Dk2=v2". A comma
-// splits only where another name and = follows. It names the first that is
-// none of these.
+// ParseParams parses variables from the command line: "k=v", FlinkX's "k=v,k2=v2" and
+// DataX's "-Dk=v -Dk2=v2". A comma splits only before another name and =. The error names
+// the first invalid parameter.
 func ParseParams(args []string) (map[string]string, error) {
 	params := make(map[string]string)
 	for _, arg := range args {
@@ -341,7 +338,7 @@ func ParseParams(args []string) (map[string]string, error) {
 	return params, nil
 }
 
-// unquote takes the quotes off a value: datax.py hands its parameters to a shell.
+// unquote removes the quotes of a value, because datax.py passes its parameters to a shell.
 func unquote(value string) string {
 	if n := len(value); n > 1 && (value[0] == '\'' || value[0] == '"') && value[n-1] == value[0] {
 		return value[1 : n-1]

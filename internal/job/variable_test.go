@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func expandText(t *testing.T, dialect plugins.Dialect, text string, params map[string]string) (string, []flaw) {
+func expandText(t *testing.T, dialect plugins.Dialect, text string, params map[string]string) (string, []issue) {
 	t.Helper()
 	e := &expansion{text: []byte(text), dialect: dialect, params: params, now: testNow}
 	e.run()

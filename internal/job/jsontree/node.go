@@ -39,8 +39,6 @@ type Node struct {
 	Members []Member
 	// Start and End bound the value in the text parsed, in bytes.
 	Start, End int
-	// Bare says that a String stood without quotes (Lenient only).
-	Bare bool
 }
 
 // Member is one name and value of an object.
@@ -84,8 +82,8 @@ func (n *Node) At(path string) *Node {
 	return found
 }
 
-// Nearest follows path as far as it goes. It returns the last node reached
-// and what of the path was left over: "" if all of it was found.
+// Nearest follows path as far as possible. It returns the last node and the rest of the
+// path, which is "" if all was found.
 func (n *Node) Nearest(path string) (found *Node, rest string) {
 	for path != "" {
 		step, after := cutStep(path)
@@ -130,7 +128,7 @@ func (n *Node) step(step string) *Node {
 	return n.Get(step)
 }
 
-// Scalar says that the node is neither list nor object.
+// Scalar reports whether the node is neither list nor object.
 func (n *Node) Scalar() bool { return n.Kind != Array && n.Kind != Object }
 
 // AppendJSON appends the node as standard JSON without white space. Of

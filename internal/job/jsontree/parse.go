@@ -11,16 +11,16 @@ import (
 	"unicode/utf8"
 )
 
-// Mode says how much is forgiven.
+// Mode says how strict the parser is.
 type Mode uint8
 
-// The modes; the package comment tells what each takes.
+// The modes; see the package comment.
 const (
 	Standard Mode = iota
 	Lenient
 )
 
-// ProblemKind tells problems apart for those who give them codes.
+// ProblemKind classifies problems, so that callers can assign codes.
 type ProblemKind uint8
 
 // The kinds of problems.
@@ -31,7 +31,7 @@ const (
 	Encoding
 	// Duplicate: an object has a name twice.
 	Duplicate
-	// Comma: none stands between two elements of a list.
+	// Comma: a comma is missing between list elements.
 	Comma
 )
 
@@ -39,7 +39,7 @@ const (
 type Problem struct {
 	// Kind is what sort of mistake it is.
 	Kind ProblemKind
-	// Start and End bound the culprit in bytes; both may be the text's length.
+	// Start and End are the byte range of the mistake. Both may equal the text's length.
 	Start, End int
 	// Text says what is wrong, Hint what to do about it.
 	Text, Hint string
@@ -48,14 +48,14 @@ type Problem struct {
 	Fatal bool
 }
 
-// Bounds of what Parse takes on.
+// Limits of Parse.
 const (
 	maxDepth    = 200
 	maxProblems = 20
 )
 
-// Parse reads one JSON value and whatever is wrong with it. The tree is never
-// nil. Memory is proportional to the text; nesting beyond 200 is a problem.
+// Parse returns one JSON value and its problems. The tree is never nil. Memory is
+// proportional to the text, and nesting is limited to 200 levels.
 func Parse(text []byte, mode Mode) (*Node, []Problem) {
 	p := &parser{text: text, mode: mode}
 	if bytes.HasPrefix(text, []byte("\xef\xbb\xbf")) {
@@ -72,7 +72,7 @@ func Parse(text []byte, mode Mode) (*Node, []Problem) {
 	}
 	root := p.value(0)
 	p.space()
-	if p.at < len(text) && !p.giveUp() {
+	if p.at < len(text) && !p.tooManyProblems() {
 		p.problem(p.at, p.at+1, fmt.Sprintf("%s after the end of the JSON value", p.here()), "")
 	}
 	return root, p.problems
@@ -84,14 +84,14 @@ type parser struct {
 	mode     Mode
 	problems []Problem
 	ended    bool  // the end of the text was reported as a missing bracket
-	unended  place // what was perhaps meant to end the last string
+	unended  place // a typographic quote that may have been meant to end the last string
 }
 
-// place is a stretch of the text.
+// place is a byte range of the text.
 type place struct{ start, end int }
 
 func (p *parser) problem(start, end int, text, hint string) {
-	if at := p.unended; at.end > 0 { // what follows from it is not worth a word
+	if at := p.unended; at.end > 0 { // report the cause, not the follow-up errors
 		p.unended = place{}
 		start, end, text, hint = at.start, at.end, string(p.text[at.start:at.end])+" does not end a string", `type " in a plain text editor`
 		p.at, p.ended = len(p.text), true
@@ -105,8 +105,8 @@ func (p *parser) add(found Problem) {
 	}
 }
 
-// giveUp says that enough was found wrong to stop reading.
-func (p *parser) giveUp() bool { return len(p.problems) >= maxProblems }
+// tooManyProblems reports whether the limit of problems is reached.
+func (p *parser) tooManyProblems() bool { return len(p.problems) >= maxProblems }
 
 // peek returns the current byte, or 0 at the end.
 func (p *parser) peek() byte {
@@ -116,7 +116,7 @@ func (p *parser) peek() byte {
 	return 0
 }
 
-// here names what stands at the cursor for a message.
+// here describes the character at the cursor, for a message.
 func (p *parser) here() string {
 	if p.at >= len(p.text) {
 		return "the end of the text"
@@ -128,8 +128,7 @@ func (p *parser) here() string {
 	return fmt.Sprintf("%q", r)
 }
 
-// value reads one value. It always moves on or stands before a closing
-// bracket, a comma or the end.
+// value reads one value. It always advances, except at a closing bracket, a comma or the end.
 func (p *parser) value(depth int) *Node {
 	start := p.at
 	switch c := p.peek(); {
@@ -159,7 +158,7 @@ func (p *parser) value(depth int) *Node {
 func (p *parser) array(depth int) *Node {
 	n := &Node{Kind: Array, Start: p.at}
 	p.at++
-	for !p.giveUp() {
+	for !p.tooManyProblems() {
 		p.space()
 		switch c := p.peek(); {
 		case c == ']':
@@ -183,7 +182,7 @@ func (p *parser) object(depth int) *Node {
 	n := &Node{Kind: Object, Start: p.at}
 	seen := make(map[string]bool)
 	p.at++
-	for !p.giveUp() {
+	for !p.tooManyProblems() {
 		p.space()
 		switch c := p.peek(); {
 		case c == '}':
@@ -206,8 +205,8 @@ func (p *parser) object(depth int) *Node {
 	return n
 }
 
-// unclosed reports a missing bracket; at the end of the text only the
-// innermost, since which of the outer ones lack theirs cannot be told.
+// unclosed reports a missing bracket. At the end of the text it reports only the innermost
+// one, because the others are uncertain.
 func (p *parser) unclosed(n *Node, what, bracket string) {
 	if p.at == len(p.text) && p.ended {
 		return
@@ -270,8 +269,8 @@ func (p *parser) bareKey() string {
 	return key
 }
 
-// comma reads what stands between elements. A missing comma is reported and
-// assumed; before is where the element began, to make sure of moving on.
+// comma reads the separator of elements. A missing comma is reported and assumed. before is
+// the start of the element; the cursor always moves past it.
 func (p *parser) comma(closing byte, before int) {
 	end := p.at
 	p.space()
@@ -281,7 +280,8 @@ func (p *parser) comma(closing byte, before int) {
 		p.at++
 	case c == closing, p.at >= len(p.text), c == ']', c == '}':
 	case p.mode == Lenient && closing == ']' && p.at > end && strings.IndexByte(`"'{[`, c) >= 0:
-		// As fastjson reads it. Without a blank between them, two strings are rather one with a quote inside.
+		// fastjson accepts this. Two strings without a space between them are more likely one string
+		// with a quote inside.
 		p.add(Problem{Kind: Comma, Start: end, End: end + 1, Text: fmt.Sprintf("no comma before %s in a list", p.here()), Hint: "add a comma"})
 	case p.at > before:
 		p.problem(end, end+1, fmt.Sprintf("no comma before %s", p.here()), "add a comma")
@@ -308,7 +308,7 @@ func (p *parser) space() {
 			case size > 0:
 				p.problem(p.at, p.at+size, "an invisible character ("+name+") outside of a string", "replace it by an ordinary space")
 				p.at += size
-			case !p.plain():
+			case !p.replaceTypographic():
 				return
 			}
 		default:
@@ -334,8 +334,7 @@ func (p *parser) blockComment() {
 	p.at += 2 + end + 2
 }
 
-// wordByte says that the cursor stands on a byte of a bare word: a number, a
-// literal, or in lenient jobs a name without quotes.
+// wordByte reports whether the current byte belongs to a number, a literal or an unquoted name.
 func (p *parser) wordByte() bool {
 	if p.at >= len(p.text) {
 		return false
@@ -345,7 +344,7 @@ func (p *parser) wordByte() bool {
 		return false
 	}
 	if c >= utf8.RuneSelf {
-		_, isSign, _ := sign(p.text[p.at:])
+		_, isSign, _ := typographicAt(p.text[p.at:])
 		isBlank, _ := invisible(p.text[p.at:])
 		if isSign+isBlank > 0 {
 			return false
@@ -382,13 +381,13 @@ func (p *parser) word() *Node {
 	case number.MatchString(text):
 		n.Kind = Number
 	default:
-		n.Kind, n.Bare = String, true
-		p.judgeBare(n)
+		n.Kind = String
+		p.checkBare(n)
 	}
 	return n
 }
 
-func (p *parser) judgeBare(n *Node) {
+func (p *parser) checkBare(n *Node) {
 	if !utf8.ValidString(n.Text) {
 		n.Text = strings.ToValidUTF8(n.Text, "\ufffd")
 		p.badEncoding(n.Start, n.End)
@@ -412,7 +411,7 @@ func (p *parser) badEncoding(start, end int) {
 		Text: "the text is not UTF-8", Hint: "save the file as UTF-8 (iconv -f GB18030 -t UTF-8)"})
 }
 
-// quoted reads a string in the quotes the cursor stands on.
+// quoted reads the quoted string at the cursor.
 func (p *parser) quoted() string {
 	open := p.at
 	quote := p.text[open]
@@ -527,17 +526,16 @@ func (p *parser) hex4() (rune, bool) {
 	return r, true
 }
 
-// typographic are the signs that word processors, chat programs and Chinese
-// keyboards put where JSON wants a plain one.
+// typographic maps punctuation from word processors, chat programs and Chinese keyboards to ASCII.
 var typographic = map[rune]byte{
 	'“': '"', '”': '"', '„': '"', '‟': '"', '＂': '"',
 	'‘': '\'', '’': '\'', '‚': '\'', '＇': '\'',
 	'，': ',', '、': ',', '：': ':', '｛': '{', '｝': '}', '［': '[', '］': ']',
 }
 
-// sign returns the typographic sign at an offset, its size and the plain one that
-// is meant; size is 0 if there is none.
-func sign(text []byte) (r rune, size int, plain byte) {
+// typographicAt returns the typographic character at the start of text, its size and its ASCII form.
+// size is 0 if there is none.
+func typographicAt(text []byte) (r rune, size int, plain byte) {
 	if len(text) == 0 || text[0] < utf8.RuneSelf {
 		return 0, 0, 0
 	}
@@ -548,19 +546,19 @@ func sign(text []byte) (r rune, size int, plain byte) {
 	return 0, 0, 0
 }
 
-// plain reports a typographic sign at the cursor, where no string is, and goes on as
-// if the plain one stood there. It says whether there was one.
-func (p *parser) plain() bool {
-	r, size, plain := sign(p.text[p.at:])
+// replaceTypographic reports a typographic character outside of a string and replaces it by its ASCII
+// form. It returns false if the cursor is at none.
+func (p *parser) replaceTypographic() bool {
+	r, size, plain := typographicAt(p.text[p.at:])
 	if size == 0 {
 		return false
 	}
 	p.problem(p.at, p.at+size, string(r)+" stands where JSON has "+string(plain), "type "+string(plain)+" in a plain text editor")
-	p.text = bytes.Clone(p.text) // the caller's stays as it is
+	p.text = bytes.Clone(p.text) // do not modify the caller's text
 	p.put(p.at, size, plain, false)
 	if plain == '"' || plain == '\'' {
 		for i := p.at + size; i < len(p.text) && p.text[i] != '\n' && p.text[i] != '"'; i++ {
-			if _, size, closing := sign(p.text[i:]); closing == plain {
+			if _, size, closing := typographicAt(p.text[i:]); closing == plain {
 				p.put(i, size, plain, true)
 				break
 			}
@@ -569,8 +567,8 @@ func (p *parser) plain() bool {
 	return true
 }
 
-// put writes a plain sign over one of size bytes; the bytes left over become
-// blanks, outside of the string that it opens or closes.
+// put replaces a character of size bytes by an ASCII one. It pads with spaces, outside of
+// the string that the character opens or closes.
 func (p *parser) put(at, size int, plain byte, closes bool) {
 	copy(p.text[at:], strings.Repeat(" ", size))
 	if closes {
@@ -580,8 +578,8 @@ func (p *parser) put(at, size int, plain byte, closes bool) {
 	}
 }
 
-// suspect looks whether the string from open to the cursor was meant to end earlier.
-// It is only a guess, which problem uses when the text turns out to be no JSON.
+// suspect guesses whether the string from open to the cursor was meant to end earlier. The
+// guess is used only if a syntax error follows.
 func (p *parser) suspect(open int) {
 	p.unended = place{}
 	if start, end := unended(p.text[open:p.at]); end > 0 {
@@ -593,7 +591,7 @@ func (p *parser) suspect(open int) {
 // before it, and what follows could follow a string.
 func unended(text []byte) (start, end int) {
 	for i := 0; i < len(text); i++ {
-		r, size, plain := sign(text[i:])
+		r, size, plain := typographicAt(text[i:])
 		switch {
 		case size == 0:
 			continue
@@ -610,8 +608,7 @@ func unended(text []byte) (start, end int) {
 	return 0, 0
 }
 
-// invisible returns the size of a character that looks like nothing or like a blank
-// and is no white space of JSON, and its name.
+// invisible returns the size and name of an invisible character that is not white space in JSON.
 func invisible(text []byte) (size int, name string) {
 	if len(text) == 0 || text[0] < utf8.RuneSelf {
 		return 0, ""
