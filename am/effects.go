@@ -33,6 +33,7 @@ func (m *Master) carryOut(ctx context.Context, e sched.Effect) {
 	case sched.AnswerOffer:
 		m.o.Inbox.AnswerSealed(e.ID, e.Verdict)
 	case sched.JournalUnit:
+		m.snap.coordinator.Accepted()
 		m.records.put(journalEntry{record: checkpoint.Record{Unit: &e.Manifest},
 			then: sched.Journalled{Split: e.Manifest.Split, Sequence: e.Manifest.Sequence}})
 		m.units[e.Manifest.Split] = append(m.units[e.Manifest.Split], e.Manifest)

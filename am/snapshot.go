@@ -85,8 +85,6 @@ func (m *Master) tellCoordinator(ctx context.Context, ev sched.Event) {
 		m.snap.coordinator.Done()
 	}
 	switch ev := ev.(type) {
-	case sched.Journalled:
-		m.snap.coordinator.Accepted()
 	case sched.ContainerEnded:
 		m.runSnapshotActions(ctx, m.snap.coordinator.Ended(time.Now(), ev.Container))
 	case sched.StartFailed:

@@ -3,12 +3,15 @@ package am_test
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/enginetest"
+	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
 	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/internal/umbilical"
@@ -293,5 +296,56 @@ func TestUnitOfAnEarlierView(t *testing.T) {
 		second.die()
 		y.spec.Setting.Consistency = plugins.ConsistencySplit
 		y.finish(y.start(fixture, nil))
+	})(t)
+}
+
+// journalHook calls before ahead of each write to the journal.
+type journalHook struct {
+	fsys.FS
+	before func()
+}
+
+func (h journalHook) CreateExclusive(ctx context.Context, name string, perm fs.FileMode) (fsys.File, error) {
+	if strings.HasSuffix(name, ".j") {
+		h.before()
+	}
+	return h.FS.CreateExclusive(ctx, name, perm)
+}
+
+// All adopted containers die while the first unit is being journalled. That unit was read in
+// the old snapshot, so the rest must not be read in a new one.
+func TestSnapshotLostWhileTheFirstUnitIsJournalled(t *testing.T) {
+	bubble(func(t *testing.T) {
+		y, fixture := viewedYard(t, false, 2000)
+		fixture.Database = nil
+		var sealed atomic.Bool
+		fixture.AfterSeal = func(context.Context, plugins.Unit) error {
+			sealed.Store(true)
+			return nil
+		}
+		// The containers share this fixture, so its files must survive the master.
+		first := y.start(fixture, func(*attempt, fsys.FS) fsys.FS { return y.store.Client() })
+		<-time.After(2 * time.Second)
+		first.die()
+		killContainers := sync.OnceFunc(func() {
+			y.mu.Lock()
+			for _, end := range y.living {
+				end(errors.New("killed"))
+			}
+			y.mu.Unlock()
+			<-time.After(3 * time.Second)
+		})
+		second := y.start(bigFixture(), func(_ *attempt, files fsys.FS) fsys.FS {
+			return journalHook{files, func() {
+				if sealed.Load() {
+					killContainers()
+				}
+			}}
+		})
+		<-second.ended
+		y.running.Wait()
+		if r := second.result; r == nil || r.Reason != plugins.ReasonSnapshotLost || !strings.Contains(r.Cause, "with its containers") {
+			t.Errorf("%+v, %v; want the old snapshot lost, and no new one", r, second.err)
+		}
 	})(t)
 }

@@ -228,7 +228,8 @@ func (g *Coordinator) Journalled(now time.Time) []Action {
 	})
 }
 
-// Accepted says that a unit was accepted. From now on the snapshot cannot be replaced.
+// Accepted must be called before a unit is journalled. From then on the snapshot cannot be
+// replaced, because the run would mix rows of two snapshots.
 func (g *Coordinator) Accepted() { g.o.Anew = false }
 
 // holders lists the slots that have the snapshot, in order.
