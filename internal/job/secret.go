@@ -70,9 +70,16 @@ func escapePointer(key string) string { return strings.NewReplacer("~", "~0", "/
 // secrets notes which strings of a side are secret, replaces ${env:} in the
 // others, and refuses references weft does not know. config may be nil.
 func (l *loader) secrets(which string, parameter *jsontree.Node, config reflect.Type, prefix string) {
-	typed := make(map[string]bool)
+	typed := make(map[string]*jsontree.Node)
 	if config != nil {
 		typedSecrets(parameter, config, "", typed)
+	}
+	if l.Dialect != plugins.DialectNative {
+		for _, n := range typed {
+			if n.Kind == jsontree.Number { // a password without quotes; only strings are sealed
+				n.Kind = jsontree.String
+			}
+		}
 	}
 	visit(parameter, "", "", func(n *jsontree.Node, pointer, key string) {
 		setting := prefix + strings.ReplaceAll(strings.TrimPrefix(pointer, "/"), "/", ".")
@@ -80,7 +87,7 @@ func (l *loader) secrets(which string, parameter *jsontree.Node, config reflect.
 			l.fail(whole(n), CodeSecretRef, setting, fmt.Sprintf("${%s:...} is not supported", bad[1]), "use ${env:NAME} or file:/path")
 			return
 		}
-		if typed[pointer] || isSecret(key, n.Text) {
+		if typed[pointer] != nil || isSecret(key, n.Text) {
 			l.secret(which, n, pointer, setting)
 			return
 		}
@@ -130,14 +137,14 @@ func (l *loader) environment(n *jsontree.Node, setting string) {
 	})
 }
 
-// typedSecrets finds the strings that a config decodes into plugins.Secret.
-func typedSecrets(n *jsontree.Node, t reflect.Type, pointer string, found map[string]bool) {
+// typedSecrets finds the values that a config decodes into plugins.Secret.
+func typedSecrets(n *jsontree.Node, t reflect.Type, pointer string, found map[string]*jsontree.Node) {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	switch {
 	case t == secretType:
-		found[pointer] = true
+		found[pointer] = n
 	case t.Kind() == reflect.Slice && n.Kind == jsontree.Array:
 		for i, item := range n.Items {
 			typedSecrets(item, t.Elem(), pointer+"/"+strconv.Itoa(i), found)

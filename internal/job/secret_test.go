@@ -234,3 +234,29 @@ func TestRefer(t *testing.T) {
 		t.Errorf("a secret is left, or the spec itself was changed: %s", text)
 	}
 }
+
+// FlinkX and DataX accept a password of digits without quotes.
+func TestNumericPasswordIsASecret(t *testing.T) {
+	const password = "918273645"
+	text := `{"job": {"content": [{
+	  "reader": {"name": "mysqlreader", "parameter": {"username": "u", "password": ` + password + `,
+	    "connection": [{"jdbcUrl": ["jdbc:mysql://h/d"], "table": ["t"]}]}},
+	  "writer": {"name": "hdfswriter", "parameter": {"path": "/x"}}}]}}`
+	spec, list := Parse("s.json", []byte(text), testOptions(t))
+	if spec == nil {
+		t.Fatal(show(list))
+	}
+	key := NewKey()
+	sealed, err := Seal(spec, key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, shown := range []string{string(sealed.Reader.Config), string(spec.Masked().Reader.Config), show(list)} {
+		if strings.Contains(shown, password) {
+			t.Errorf("the password is visible in %s", shown)
+		}
+	}
+	if _, values, err := Unseal(sealed, key); err != nil || !slices.Equal(values, []string{password}) {
+		t.Errorf("unsealed %q, %v", values, err)
+	}
+}
