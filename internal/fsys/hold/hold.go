@@ -148,8 +148,12 @@ func (h *Hold) take(ctx context.Context, o Owner, hasLocks bool) error {
 			return err
 		}
 		if found.held && !hasLocks && found.owner.Run != o.Run {
-			if err := h.watch(ctx, found); err != nil {
+			dead, err := h.watch(ctx, found)
+			if err != nil {
 				return err
+			}
+			if !dead {
+				continue // found.number may be out of date
 			}
 		}
 		h.number = found.number + 1
@@ -164,31 +168,31 @@ func (h *Hold) take(ctx context.Context, o Owner, hasLocks bool) error {
 	}
 }
 
-// watch returns nil when the owner has given no sign of life for deadAfter, or has
-// released the thing, and a *TakenError when it lives.
-func (h *Hold) watch(ctx context.Context, first found) error {
+// watch reports whether the owner has written no heartbeat for deadAfter. It returns false
+// if the ownership was released or replaced, and a *TakenError if the owner is alive.
+func (h *Hold) watch(ctx context.Context, first found) (dead bool, err error) {
 	since := time.Now()
 	for time.Since(since) < deadAfter {
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("wait for %s: %w", first.owner, context.Cause(ctx))
+			return false, fmt.Errorf("wait for %s: %w", first.owner, context.Cause(ctx))
 		case <-time.After(lookEvery):
 		}
 		asked := time.Now()
 		now, err := look(ctx, h.f, h.dir)
 		switch {
 		case err != nil:
-			return err
+			return false, err
 		case now.number != first.number || !now.held:
-			return nil // take looks again
+			return false, nil
 		case now.beat != first.beat:
-			return &TakenError{Owner: now.owner}
+			return false, &TakenError{Owner: now.owner}
 		}
 		if time.Since(asked) > lookEvery { // the file system was away, for the owner too
 			since = time.Now()
 		}
 	}
-	return nil
+	return true, nil
 }
 
 // found is what lies in the folder of a thing.

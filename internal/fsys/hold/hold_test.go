@@ -155,3 +155,37 @@ func TestLocalDisk(t *testing.T) {
 	}
 	release(t, b)
 }
+
+// While run b waits for a heartbeat of run a, a is resumed and ends. In one case run c
+// then takes over before b notices. Only one run may be the owner afterwards.
+func TestOwnerChangesWhileAnotherRunWaits(t *testing.T) {
+	for _, next := range []string{"b", "c"} {
+		t.Run(next, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := mem.New(mem.Options{Leases: true})
+				if err := take(t, f, "a").Abandon(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				waiter := make(chan *hold.Hold)
+				go func() {
+					b, err := hold.Take(t.Context(), f.Client(), dir, hold.Owner{Run: "b"})
+					if errors.Is(err, fsys.ErrLocked) != (next == "c") {
+						t.Errorf("Take by run b: %v; want run %s as the owner", err, next)
+					}
+					waiter <- b
+				}()
+				synctest.Wait()
+				release(t, take(t, f, "a"))
+				if next == "c" {
+					defer release(t, take(t, f, "c"))
+				}
+				if b := <-waiter; b != nil {
+					defer release(t, b)
+				}
+				if owner, held, err := hold.Look(t.Context(), f, dir); err != nil || !held || owner.Run != next {
+					t.Errorf("Look: %v %v %v; want run %s", owner, held, err, next)
+				}
+			})
+		})
+	}
+}
