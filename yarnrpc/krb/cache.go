@@ -68,22 +68,28 @@ func primary(dir string) (string, error) {
 	return filepath.Join(dir, name), nil
 }
 
+var errDamaged = errors.New("the file is damaged")
+
 // loadCache reads a ticket cache. gokrb5 panics on one that is cut short.
 func loadCache(path string) (cache *credentials.CCache, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			err = errors.New("the file is damaged")
+			err = errDamaged
 		}
 	}()
 	return credentials.LoadCCache(path)
 }
 
-// loadKeytab reads a keytab, see loadCache.
+// loadKeytab reads a keytab. It hides the parse errors of gokrb5, because they quote the file with its keys.
 func loadKeytab(path string) (kt *keytab.Keytab, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			err = errors.New("the file is damaged")
+			err = errDamaged
 		}
 	}()
-	return keytab.Load(path)
+	kt, err = keytab.Load(path)
+	if err != nil && !errors.As(err, new(*fs.PathError)) {
+		return nil, errDamaged
+	}
+	return kt, err
 }

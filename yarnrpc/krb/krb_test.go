@@ -247,3 +247,15 @@ func TestExport(t *testing.T) {
 		t.Error("the key of bob was exported")
 	}
 }
+
+// gokrb5 quotes the content of a truncated keytab, with its keys.
+func TestErrorOfTruncatedKeytabHasNoKey(t *testing.T) {
+	raw := string(alicesKeytab(t))
+	dir, env := machine(t, krb5conf)
+	file := dir + "/alice.keytab"
+	write(t, file, raw[:len(raw)-1])
+	_, err := New(Options{Env: env, Principal: "alice", Keytab: file})
+	if want := "read keytab " + file + ": the file is damaged"; err == nil || err.Error() != want {
+		t.Errorf("got %q, want %q", err, want)
+	}
+}
