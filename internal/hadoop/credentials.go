@@ -54,7 +54,7 @@ func (f *FileSystems) Credential(ctx context.Context, alias string) (secret stri
 	var aliases, without []string
 	for _, provider := range providers {
 		store, err := openKeystore(ctx, files, provider, password)
-		if errors.Is(err, fs.ErrNotExist) { // Hadoop takes it for an empty one
+		if errors.Is(err, fs.ErrNotExist) { // Hadoop treats it as empty
 			without = append(without, provider+" (no such file)")
 			continue
 		}
@@ -99,9 +99,8 @@ func openKeystore(ctx context.Context, files *fsys.Opener, provider, password st
 	return store, err
 }
 
-// keystoreLocation returns where the keystore of a provider is. The scheme and the server of
-// the file system are in front of the path: jceks://hdfs@nn:8020/a is hdfs://nn:8020/a, and
-// localjceks://file/a is file:///a.
+// keystoreLocation converts a provider URI to the location of its keystore: jceks://hdfs@nn:8020/a
+// is hdfs://nn:8020/a, and localjceks://file/a is file:///a.
 func keystoreLocation(provider string) (string, error) {
 	u, err := url.Parse(provider)
 	if err != nil {

@@ -9,26 +9,25 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 
-// Diagnosis is what YARN says of a container or application that ended badly, as
-// far as a person needs it.
+// Diagnosis summarizes YARN's diagnostics of a failed container or application.
 type Diagnosis struct {
-	// Cause is one line; empty if YARN has nothing to say beside the exit status.
+	// Cause is one line; empty if YARN reports only the exit status.
 	Cause string
 	// Hint says what to do about it; empty unless that is certain.
 	Hint string
 }
 
-// failedApplication begins the text about an application whose last
-// ApplicationMaster ended without a word (RMAppImpl, RMAppAttemptImpl).
+// failedApplication matches the diagnostics of an application whose last ApplicationMaster did not
+// unregister (RMAppImpl, RMAppAttemptImpl).
 var failedApplication = regexp.MustCompile(
 	`^Application (\S+) failed (\d+) times .*exited with +exitCode: (-?\d+)\s+Failing this attempt\.Diagnostics: `)
 
-// killedApplication begins the text about an application that was killed with a
-// reason (ClientRMService.forceKillApplication). weft's own reasons say who did it.
+// killedApplication matches the diagnostics of an application that was killed with a reason
+// (ClientRMService.forceKillApplication). weft's reasons name the user.
 var killedApplication = regexp.MustCompile(`^Application \S+ was killed by user \S+ at \S+ with diagnostic message: (killed by )`)
 
-// DiagnoseApplication reads the text about the application of a run. One that
-// its ApplicationMaster has written itself stays as it is.
+// DiagnoseApplication summarizes the diagnostics of an application. It keeps a text of the
+// ApplicationMaster unchanged.
 func DiagnoseApplication(text, run string) Diagnosis {
 	text = killedApplication.ReplaceAllString(text, "$1")
 	found := failedApplication.FindStringSubmatch(text)
@@ -47,9 +46,8 @@ func DiagnoseApplication(text, run string) Diagnosis {
 	return Diagnosis{Cause: cause, Hint: d.Hint}
 }
 
-// waiting is the text about an application that no ApplicationMaster was started
-// for yet: when, why, and after that the figures of its queue (SchedulerApplicationAttempt,
-// CSAMContainerLaunchDiagnosticsConstants).
+// waiting matches the diagnostics of an application without an ApplicationMaster: time, reason and
+// queue details (SchedulerApplicationAttempt, CSAMContainerLaunchDiagnosticsConstants).
 var waiting = regexp.MustCompile(`^(?:\[[^\]]*\] *)?(.*?)\.?(?: +Details : .*)?$`)
 
 // DiagnoseWaiting reads why an application waits; empty if YARN does not say.
@@ -59,25 +57,24 @@ func DiagnoseWaiting(text string) string {
 }
 
 var (
-	// stamp begins each of YARN's entries.
-	stamp = regexp.MustCompile(`^\[\d{4}-\d\d-\d\d [\d:.]+\]`)
-	// printed heads what the process has printed last (ContainerLaunch). That of
-	// the script which starts it comes first, and is mostly empty.
-	printed = regexp.MustCompile(`(?m)^Last \d+ bytes of .* :$`)
+	// timestamp begins each of YARN's entries.
+	timestamp = regexp.MustCompile(`^\[\d{4}-\d\d-\d\d [\d:.]+\]`)
+	// outputHeader precedes the last output of a process (ContainerLaunch). The output of the launch
+	// script comes first and is usually empty.
+	outputHeader = regexp.MustCompile(`(?m)^Last \d+ bytes of .* :$`)
 	// overLimit says how much memory a container had, and how much it used
 	// (ContainersMonitorImpl).
 	overLimit = regexp.MustCompile(`beyond the '([A-Z]+)' memory limit\. Current usage: (.*)\. Killing container`)
 )
 
-// DiagnoseContainer reads the text about a container of a run: a dozen lines or
-// more, of which one or two tell.
+// DiagnoseContainer extracts the cause from the long diagnostics of a container.
 func DiagnoseContainer(text, run string) Diagnosis {
-	if head := printed.FindStringIndex(text); head != nil {
+	if head := outputHeader.FindStringIndex(text); head != nil {
 		own, _, _ := strings.Cut(text[head[1]:], "\n[")
-		return cry(strings.Split(printed.ReplaceAllString(own, ""), "\n"))
+		return diagnoseOutput(strings.Split(outputHeader.ReplaceAllString(own, ""), "\n"))
 	}
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
-	line = stamp.ReplaceAllString(line, "")
+	line = timestamp.ReplaceAllString(line, "")
 	if memory := overLimit.FindStringSubmatch(line); memory != nil {
 		hint := fmt.Sprintf("weft resume %s --memory N continues with containers of N MiB; fewer yarn.slots or a smaller maxRowBytes need less memory", run)
 		if memory[1] == "VIRTUAL" {
@@ -94,23 +91,23 @@ func DiagnoseContainer(text, run string) Diagnosis {
 	return Diagnosis{Cause: line}
 }
 
-// The beginnings of lines with which weft, Go and the shell give up. What follows
-// only adds to them; weft's own help is one of the lines after its error.
+// Prefixes of the fatal errors of weft, Go and the shell. Later lines only add details, such as
+// weft's help line.
 const (
-	ownCry   = "error["
-	ownHelp  = "   = help: "
-	shellCry = "/bin/bash: "
+	weftErrorPrefix  = "error["
+	weftHelpPrefix   = "   = help: "
+	shellErrorPrefix = "/bin/bash: "
 )
 
-var cries = []string{ownCry, shellCry, "panic: ", "fatal error: "}
+var fatalPrefixes = []string{weftErrorPrefix, shellErrorPrefix, "panic: ", "fatal error: "}
 
-// cry finds what a process gave up with; else the last that it said.
-func cry(lines []string) Diagnosis {
+// diagnoseOutput returns the first fatal error, or else the last line.
+func diagnoseOutput(lines []string) Diagnosis {
 	last := ""
 	for i, line := range lines {
-		for _, begin := range cries {
+		for _, begin := range fatalPrefixes {
 			if strings.HasPrefix(line, begin) {
-				return Diagnosis{Cause: line, Hint: help(line, lines[i+1:])}
+				return Diagnosis{Cause: line, Hint: hintFor(line, lines[i+1:])}
 			}
 		}
 		if strings.TrimSpace(line) != "" {
@@ -120,18 +117,17 @@ func cry(lines []string) Diagnosis {
 	return Diagnosis{Cause: last}
 }
 
-// help is what weft itself says, or what is to be done when the shell cannot
-// start it.
-func help(cause string, after []string) string {
+// hintFor returns weft's help line, or a hint if the shell could not start weft.
+func hintFor(cause string, after []string) string {
 	switch {
-	case !strings.HasPrefix(cause, shellCry):
+	case !strings.HasPrefix(cause, shellErrorPrefix):
 	case strings.HasSuffix(cause, "Exec format error"):
 		return "this weft is built for other processors than the node has: submit with one that is built for them, or choose nodes with yarn.nodeLabel"
 	case strings.HasSuffix(cause, "Permission denied"):
 		return "the node does not run programs in its local folders: see that none of yarn.nodemanager.local-dirs is mounted noexec"
 	}
 	for _, line := range after {
-		if text, ok := strings.CutPrefix(line, ownHelp); ok {
+		if text, ok := strings.CutPrefix(line, weftHelpPrefix); ok {
 			return text
 		}
 	}

@@ -22,8 +22,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 )
 
-// schemes says for each scheme of a location how its file systems are opened. The client,
-// the ApplicationMaster and the containers all use it.
+// schemes returns the connector of each URI scheme. The client, the ApplicationMaster and the
+// containers all use it.
 func schemes(conf *hadoopconf.Conf, o hdfs.Options) map[string]fsys.Connect {
 	return map[string]fsys.Connect{
 		"file": faultpoint.Connect(local.Connect),
@@ -49,26 +49,25 @@ type FileSystems struct {
 	options hdfs.Options // how HDFS is reached: identity and tokens
 
 	mu      sync.Mutex
-	conf    *hadoopconf.Conf // what Use has said; nil: read it when it is needed
+	conf    *hadoopconf.Conf // set by Use; nil: read on demand
 	openers map[string]*fsys.Opener
 }
 
-// NewFileSystems returns the file systems of a process with the given environment. who is
-// the process on secured clusters. It does no I/O.
+// NewFileSystems returns the file systems of a process with the given environment. who provides its
+// login on secured clusters. It does no I/O.
 func NewFileSystems(lookup hadoopconf.LookupEnv, who *login.Source) *FileSystems {
 	return &FileSystems{lookup: lookup, options: hdfs.Options{Login: who}, openers: make(map[string]*fsys.Opener)}
 }
 
-// Wait makes file systems opened from now on wait that long for a NameNode, and
-// say so.
+// Wait sets how long file systems opened later wait for a NameNode, and where they log it.
 func (f *FileSystems) Wait(limit time.Duration, log *slog.Logger) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.options.RPC.RetryFor, f.options.RPC.Logger = limit, log
 }
 
-// Use takes over a configuration that was read already. A process that YARN started
-// reads its site files once, at its start: when YARN ends it, they vanish before it.
+// Use sets a configuration that is already loaded. A process on YARN reads its site files only at
+// its start, because YARN may delete them before it exits.
 func (f *FileSystems) Use(conf *hadoopconf.Conf) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -88,8 +87,7 @@ func (f *FileSystems) hadoop() (*hadoopconf.Conf, error) {
 	return conf, err
 }
 
-// Configured says that the environment names a configuration: then it must be
-// there.
+// Configured reports whether the environment names a configuration, which must then exist.
 func (f *FileSystems) Configured() bool {
 	for _, name := range []string{"HADOOP_CONF_DIR", "YARN_CONF_DIR"} {
 		if dir, ok := f.lookup(name); ok && dir != "" {
@@ -99,9 +97,8 @@ func (f *FileSystems) Configured() bool {
 	return false
 }
 
-// Opener is the fsys.Find of the file plugins: the site's configuration with
-// the job's own settings over it. Where the site's cannot be read, local files
-// are served still. FileSystems closes what it returns.
+// Opener implements fsys.Find. The job's settings override the site's. Local files work even if the
+// site files cannot be read. FileSystems closes the opener.
 func (f *FileSystems) Opener(s fsys.Settings) (*fsys.Opener, error) {
 	key := keyOf(s)
 	f.mu.Lock()
@@ -135,7 +132,7 @@ func (f *FileSystems) Opener(s fsys.Settings) (*fsys.Opener, error) {
 	return o, nil
 }
 
-// keyOf tells settings apart. It does not contain the password.
+// keyOf returns a cache key for s. It does not contain the password.
 func keyOf(s fsys.Settings) string {
 	key := s.DefaultFS
 	for _, name := range slices.Sorted(maps.Keys(s.Hadoop)) {

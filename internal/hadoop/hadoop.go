@@ -25,26 +25,24 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
 )
 
-// Options say where a Cluster is described.
+// Options configure a Cluster.
 type Options struct {
 	// Dir is the folder of the site files; empty lets the environment
 	// decide, as Hadoop's own tools do.
 	Dir string
 	// Env looks up environment variables, as os.LookupEnv does.
 	Env hadoopconf.LookupEnv
-	// Login is who the process is on a secured cluster; nil: who the environment says.
+	// Login provides the identity on a secured cluster; nil: use the environment.
 	Login *login.Source
-	// RetryFor bounds how long one call looks for a NameNode or
-	// ResourceManager that answers; 0 leaves it to the site files, as a
-	// process that must outlive a restart wants it.
+	// RetryFor limits how long one call retries a NameNode or ResourceManager; 0 means the limit of
+	// the site files, for processes that must survive a restart.
 	RetryFor time.Duration
-	// Log takes events of connections; nil for none.
+	// Log receives connection events; may be nil.
 	Log *slog.Logger
 }
 
-// Patience is RetryFor of a process for whose answer a person waits: a failover
-// takes seconds. RunPatience is that of a run that has begun, unless its
-// timeout.cluster says otherwise: it outlives restarts and safe mode.
+// Patience is the RetryFor of interactive commands; it covers a failover. RunPatience is the
+// default timeout.cluster of a run; it covers restarts and safe mode.
 const (
 	Patience    = 20 * time.Second
 	RunPatience = 10 * time.Minute
@@ -55,9 +53,9 @@ const (
 type Cluster struct {
 	// Conf are the site files.
 	Conf *hadoopconf.Conf
-	// User is who this process is for HDFS and YARN.
+	// User is the user name for HDFS and YARN.
 	User string
-	// Files opens file systems by URI; paths without a scheme lie on
+	// Files opens file systems by URI; paths without a scheme are on
 	// fs.defaultFS.
 	Files *fsys.Opener
 
@@ -125,9 +123,9 @@ func (c *Cluster) RM() (*rm.Client, error) {
 	return rm.New(options)
 }
 
-// Protection returns the acceptable qualities of protection for connections that log in by
-// a token, best first (hadoop.rpc.protection). Those of ApplicationMasters to the scheduler
-// and to NodeManagers do so on clusters without Kerberos, too.
+// Protection returns the acceptable qualities of protection for token logins, best first
+// (hadoop.rpc.protection). An ApplicationMaster uses tokens for the scheduler and the NodeManagers
+// even without Kerberos.
 func (c *Cluster) Protection() ([]sasl.QOP, error) {
 	const key = "hadoop.rpc.protection"
 	qops, err := sasl.ParseQOPs(c.Conf.String(key, ""))

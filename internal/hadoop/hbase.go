@@ -25,20 +25,20 @@ const HBaseLocation = "hbase://"
 
 // The settings of hbase-site.xml that a client needs. The others stay on this machine: some are passwords.
 const (
-	hbaseQuorum         = "hbase.zookeeper.quorum"
-	hbasePort           = "hbase.zookeeper.property.clientPort"
-	hbaseParent         = "zookeeper.znode.parent"
-	hbaseAuthentication = "hbase.security.authentication"
-	hbaseTimeout        = "hbase.rpc.timeout"
-	hbasePatience       = "hbase.client.operation.timeout"
-	hbaseTLS            = "hbase.client.netty.tls.enabled"
+	hbaseQuorum           = "hbase.zookeeper.quorum"
+	hbasePort             = "hbase.zookeeper.property.clientPort"
+	hbaseParent           = "zookeeper.znode.parent"
+	hbaseAuthentication   = "hbase.security.authentication"
+	hbaseTimeout          = "hbase.rpc.timeout"
+	hbaseOperationTimeout = "hbase.client.operation.timeout"
+	hbaseTLS              = "hbase.client.netty.tls.enabled"
 )
 
-var hbaseKeys = []string{hbaseQuorum, hbasePort, hbaseParent, hbaseAuthentication, hbaseTimeout, hbasePatience, hbaseTLS,
+var hbaseKeys = []string{hbaseQuorum, hbasePort, hbaseParent, hbaseAuthentication, hbaseTimeout, hbaseOperationTimeout, hbaseTLS,
 	login.HBaseProtection, login.HBaseServerPrincipal, login.HBaseMasterPrincipal}
 
-// addHBase adds these settings to conf, from the hbase-site.xml in HBASE_CONF_DIR or beside Hadoop's files. What conf has
-// already stays.
+// addHBase adds these settings to conf, from the hbase-site.xml in HBASE_CONF_DIR or beside Hadoop's files. Existing values
+// win.
 func addHBase(conf *hadoopconf.Conf, lookup hadoopconf.LookupEnv) error {
 	for _, name := range []string{"HBASE_CONF_DIR", "HADOOP_CONF_DIR", "YARN_CONF_DIR"} {
 		dir, _ := lookup(name)
@@ -61,7 +61,7 @@ func addHBase(conf *hadoopconf.Conf, lookup hadoopconf.LookupEnv) error {
 	return nil
 }
 
-// HBase is the hbaseclient.Find of the plugin: the settings of the site with those of the job over them, and the login.
+// HBase implements hbaseclient.Find. It returns the login and the site's settings, overridden by the job's.
 func (f *FileSystems) HBase(settings map[string]string) (hbaseclient.Options, error) {
 	f.mu.Lock()
 	conf, err := f.hadoop()
@@ -79,7 +79,7 @@ func (f *FileSystems) HBase(settings map[string]string) (hbaseclient.Options, er
 	return o, err
 }
 
-// hbaseOptions lays settings over conf and reads the result.
+// hbaseOptions applies settings to conf and reads the result.
 func hbaseOptions(conf *hadoopconf.Conf, settings map[string]string, source *login.Source) (o hbaseclient.Options, err error) {
 	for key, value := range settings {
 		conf.Set(key, value, "the job's hbaseConfig")
@@ -88,7 +88,7 @@ func hbaseOptions(conf *hadoopconf.Conf, settings map[string]string, source *log
 		return o, err
 	}
 	is := func(key, value string) bool { return strings.EqualFold(conf.String(key, ""), value) }
-	// FlinkX has two more ways to say it.
+	// FlinkX has two more keys for Kerberos.
 	if !is(hbaseAuthentication, "kerberos") && !is("hbase.security.authorization", "kerberos") && !is("hbase.security.auth.enable", "true") {
 		o.User = settings["hadoop.user.name"]
 		return o, nil
@@ -133,7 +133,7 @@ func hbaseServers(conf *hadoopconf.Conf) (o hbaseclient.Options, err error) {
 	if o.Timeout <= 0 {
 		return o, fmt.Errorf("%s: %s must be above 0", conf.Origin(hbaseTimeout), hbaseTimeout)
 	}
-	o.Patience, err = conf.Duration(hbasePatience, 5*time.Minute, time.Millisecond)
+	o.Patience, err = conf.Duration(hbaseOperationTimeout, 5*time.Minute, time.Millisecond)
 	return o, err
 }
 
@@ -176,7 +176,7 @@ func (h hbaseTokens) Fetch(ctx context.Context, _ string) (token.Token, error) {
 	return client.Token(ctx)
 }
 
-// Renew implements login.Issuer. A token of HBase is valid until its end and cannot be prolonged.
+// Renew implements login.Issuer. HBase tokens cannot be renewed, so it returns the expiry time.
 func (h hbaseTokens) Renew(_ context.Context, t token.Token) (time.Time, error) {
 	id, err := t.Delegation()
 	return id.MaxDate, err

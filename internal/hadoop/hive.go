@@ -30,7 +30,7 @@ const (
 	metastoreTLS  = "hive.metastore.use.SSL"
 )
 
-// hiveKeys are these settings and the names that the metastore of Hive 3 and later has for them.
+// hiveKeys maps these settings to their names in Hive 3 and later.
 var hiveKeys = map[string]string{
 	metastoreURIs:                       "metastore.thrift.uris",
 	metastoreSASL:                       "metastore.sasl.enabled",
@@ -40,7 +40,7 @@ var hiveKeys = map[string]string{
 }
 
 // addHive adds these settings to conf, from the hive-site.xml in HIVE_CONF_DIR or beside Hadoop's files.
-// What conf has already stays.
+// Existing values win.
 func addHive(conf *hadoopconf.Conf, lookup hadoopconf.LookupEnv) error {
 	for _, name := range []string{"HIVE_CONF_DIR", "HADOOP_CONF_DIR", "YARN_CONF_DIR"} {
 		dir, ok := lookup(name)
@@ -70,7 +70,7 @@ func addHive(conf *hadoopconf.Conf, lookup hadoopconf.LookupEnv) error {
 	return nil
 }
 
-// hive is hadoop with the settings of Hive.
+// hive returns the settings of Hadoop and Hive.
 func (f *FileSystems) hive() (*hadoopconf.Conf, error) {
 	conf, err := f.hadoop()
 	if err == nil {
@@ -90,8 +90,8 @@ func (f *FileSystems) MetastoreURIs() (string, error) {
 	return conf.String(metastoreURIs, ""), nil
 }
 
-// Metastore returns a client of a Hive metastore. uris has the form of hive.metastore.uris; if it is empty,
-// that setting counts. settings are those of Hadoop and Hive that the job has. The caller closes the client.
+// Metastore returns a client of a Hive metastore. uris has the form of hive.metastore.uris and defaults to that
+// setting. settings are the job's Hadoop and Hive settings. The caller closes the client.
 func (f *FileSystems) Metastore(uris string, settings map[string]string) (*metastore.Client, error) {
 	f.mu.Lock()
 	conf, err := f.hive()
@@ -127,7 +127,7 @@ func openMetastore(conf *hadoopconf.Conf, who *login.Identity, user, uris string
 	}
 	if who == nil {
 		return nil, &krb.Error{Text: fmt.Sprintf("%s: the metastore requires Kerberos (%s), and hadoop.security.authentication is not kerberos", conf.Origin(metastoreSASL), metastoreSASL),
-			Hint: "take the site files of the cluster"}
+			Hint: "use the site files of the cluster"}
 	}
 	how, err := who.Metastore(conf, addresses)
 	if err != nil {
@@ -163,8 +163,8 @@ func metastoreOf(conf *hadoopconf.Conf, uris string) (addresses []string, secure
 	return addresses, secured, nil
 }
 
-// actAs logs in as a user for whom the principal may act. The metastore takes only a token for that, so each
-// connection begins with another one, which gets the token from the same server.
+// actAs logs in as a proxy user. The metastore accepts only a token for that, so actAs first fetches one from the
+// same server over a second connection.
 func actAs(how *login.Metastore, user string) thrift.Secure {
 	return func(ctx context.Context, conn net.Conn, host string) (net.Conn, error) {
 		itself := func(ctx context.Context, _ string) (sasl.Mechanism, sasl.Offer, error) { return how.Login(ctx, host) }
@@ -217,9 +217,10 @@ func (m metastoreTokens) Kind() string { return token.KindHiveDelegation }
 // Service implements login.Issuer.
 func (m metastoreTokens) Service() string { return m.service }
 
-// Fetch implements login.Issuer. YARN cannot renew these tokens, so the user may do it: with a ticket, or with the token itself.
+// Fetch implements login.Issuer. YARN cannot renew these tokens, so the user is the renewer, with a ticket or the token
+// itself.
 func (m metastoreTokens) Fetch(ctx context.Context, _ string) (t token.Token, err error) {
-	err = m.ask(func(client *metastore.Client) (err error) {
+	err = m.withClient(func(client *metastore.Client) (err error) {
 		t, err = client.DelegationToken(ctx, m.user, m.user)
 		t.Service = strings.Join(m.addresses, ",")
 		return err
@@ -229,23 +230,23 @@ func (m metastoreTokens) Fetch(ctx context.Context, _ string) (t token.Token, er
 
 // Renew implements login.Issuer.
 func (m metastoreTokens) Renew(ctx context.Context, t token.Token) (until time.Time, err error) {
-	err = m.ask(func(client *metastore.Client) (err error) {
+	err = m.withClient(func(client *metastore.Client) (err error) {
 		until, err = client.RenewToken(ctx, t)
 		return err
 	})
 	return until, err
 }
 
-func (m metastoreTokens) ask(question func(*metastore.Client) error) error {
+func (m metastoreTokens) withClient(call func(*metastore.Client) error) error {
 	client, err := metastore.New(metastore.Options{URIs: m.addresses, Secure: thrift.SASL(m.how.Login)})
 	if err != nil {
 		return err
 	}
-	return errors.Join(question(client), client.Close())
+	return errors.Join(call(client), client.Close())
 }
 
-// RenewMetastoreTokens renews the tokens of the metastores that a run names, by themselves, until ctx ends. YARN renews the
-// others. An ApplicationMaster with a keytab has a Keeper instead.
+// RenewMetastoreTokens renews the metastore tokens of a run until ctx ends. Each token authenticates its own renewal. YARN
+// renews the others. An ApplicationMaster with a keytab uses a Keeper instead.
 func (c *Cluster) RenewMetastoreTokens(ctx context.Context, named ...Location) {
 	issuers, err := c.Issuers(ctx, named...)
 	if err != nil {
@@ -264,8 +265,8 @@ func (c *Cluster) RenewMetastoreTokens(ctx context.Context, named ...Location) {
 	running.Wait()
 }
 
-// renewOwn renews the token of a service at 75 % of its life. If another user is its renewer, as it may be in an action of Oozie,
-// every try fails: the pauses between them grow.
+// renewOwn renews a token at 75 % of its remaining lifetime. It backs off after failures, because every try fails if another
+// user is the renewer, as may happen under Oozie.
 func renewOwn(ctx context.Context, from login.Issuer, log *slog.Logger, current func() (token.Token, error)) {
 	const longest = time.Hour
 	for failed := time.Second; ; {

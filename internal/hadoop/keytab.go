@@ -12,22 +12,21 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// The keytab and the krb5.conf by which an ApplicationMaster gets new tokens, in its working folder. Containers do not get
+// The keytab and krb5.conf in the working folder of an ApplicationMaster, for fetching new tokens. Containers do not get
 // them.
 const (
 	keytabFile = "kerberos/keytab"
 	krb5File   = "kerberos/krb5.conf"
 )
 
-// keytabFolder is where they lie in the run folder. Each application has its own, so that a client which removes them does not
-// meet the next application of the run.
+// keytabFolder returns their folder in the run folder. Each application has its own, so a client never removes the files of
+// the next application of the run.
 func keytabFolder(run string, app yarnid.Application) string {
 	return path.Join(run, "kerberos-"+app.String())
 }
 
-// UploadKeytab puts the keytab by which this process has logged in into the run folder, and returns the files that the
-// ApplicationMaster needs to do the same. There are none if this process has logged in otherwise, or acts for another user:
-// then the run lasts as long as its tokens.
+// UploadKeytab copies the keytab of this process to the run folder, and returns the files that the ApplicationMaster needs
+// to log in. It returns none without a keytab or with a proxy user. The run can then last only as long as its tokens.
 func (c *Cluster) UploadKeytab(ctx context.Context, run string, app yarnid.Application) (map[string]record.LocalResource, error) {
 	if c.identity == nil || c.identity.Kerberos() == nil || c.identity.RealUser() != "" {
 		return nil, nil
@@ -67,8 +66,7 @@ func (c *Cluster) RemoveKeytab(ctx context.Context, fs fsys.Remover, run string,
 	return nil
 }
 
-// OpenWithKeytab opens the cluster as an ApplicationMaster that has got a keytab: by Kerberos and not, as Open does there, by
-// tokens.
+// OpenWithKeytab opens the cluster with the keytab of an ApplicationMaster. Open would use its tokens.
 func OpenWithKeytab(o Options) (*Cluster, error) {
 	principal, err := krb.PrincipalOf(keytabFile)
 	if err != nil {

@@ -11,27 +11,28 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// keyServer issues the tokens of the KMS of one HDFS. It gives none if that HDFS has no KMS.
-type keyServer struct{ of namenodes }
+// kmsTokens issues the tokens of the KMS of one HDFS. It gives none if that HDFS has no KMS.
+type kmsTokens struct{ hdfs hdfsTokens }
 
-var _ login.Issuer = keyServer{}
+var _ login.Issuer = kmsTokens{}
 
-// optional says that a run may start without the token of an issuer. Only files in encryption zones need the KMS, and the
-// check of a target in a zone fails without it.
+// optional reports whether a run may start without the token of an issuer. Only files in encryption zones need the KMS, and
+// the check of such a target fails without it.
 func optional(i login.Issuer) bool { return i.Kind() == token.KindKMSDelegation }
 
 // Name implements login.Issuer.
-func (k keyServer) Name() string { return "the KMS of " + k.of.Name() }
+func (k kmsTokens) Name() string { return "the KMS of " + k.hdfs.Name() }
 
 // Kind implements login.Issuer.
-func (k keyServer) Kind() string { return token.KindKMSDelegation }
+func (k kmsTokens) Kind() string { return token.KindKMSDelegation }
 
-// Service tells issuers apart. The tokens have the URI of the KMS instead, which is known only after a call to the NameNode.
-func (k keyServer) Service() string { return "KMS of " + k.of.service }
+// Service identifies the issuer. The service of its tokens is the URI of the KMS, which is known only after a call to the
+// NameNode.
+func (k kmsTokens) Service() string { return "KMS of " + k.hdfs.service }
 
 // Fetch implements login.Issuer.
-func (k keyServer) Fetch(ctx context.Context, renewer string) (t token.Token, err error) {
-	err = k.ask(ctx, func(client *kms.Client) (err error) {
+func (k kmsTokens) Fetch(ctx context.Context, renewer string) (t token.Token, err error) {
+	err = k.withClient(ctx, func(client *kms.Client) (err error) {
 		t, err = client.DelegationToken(ctx, renewer)
 		return err
 	})
@@ -42,20 +43,20 @@ func (k keyServer) Fetch(ctx context.Context, renewer string) (t token.Token, er
 }
 
 // Renew implements login.Issuer.
-func (k keyServer) Renew(ctx context.Context, t token.Token) (until time.Time, err error) {
-	err = k.ask(ctx, func(client *kms.Client) (err error) {
+func (k kmsTokens) Renew(ctx context.Context, t token.Token) (until time.Time, err error) {
+	err = k.withClient(ctx, func(client *kms.Client) (err error) {
 		until, err = client.RenewDelegationToken(ctx, t)
 		return err
 	})
 	return until, err
 }
 
-func (k keyServer) ask(ctx context.Context, question func(*kms.Client) error) error {
-	return k.of.ask(func(fs *hdfs.FS) error {
+func (k kmsTokens) withClient(ctx context.Context, call func(*kms.Client) error) error {
+	return k.hdfs.withClient(func(fs *hdfs.FS) error {
 		client, err := fs.KMS(ctx)
 		if err != nil {
 			return err
 		}
-		return question(client)
+		return call(client)
 	})
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// Role is what the binary is started as.
+// Role is the kind of process to launch.
 type Role string
 
 // The roles, which are the hidden verbs of the command line.
@@ -26,8 +26,8 @@ const (
 	RoleContainer Role = "container"
 )
 
-// Names of what a launched process finds in its environment. None is secret;
-// secrets travel in the credentials.
+// Environment variables of a launched process. None is secret: secrets are passed in the
+// credentials.
 const (
 	// EnvRun is the URI of the run folder.
 	EnvRun = "WEFT_RUN_FOLDER"
@@ -35,13 +35,12 @@ const (
 	EnvBinary = "WEFT_BINARY"
 	// EnvMemory is the size of the process's container in MiB.
 	EnvMemory = "WEFT_CONTAINER_MIB"
-	// EnvConf makes the process find the site files it was given, whatever
-	// the node's own are.
+	// EnvConf points the process to the site files of the run instead of those of the node.
 	EnvConf = "HADOOP_CONF_DIR"
-	// EnvUser is who the process is for HDFS on a cluster without Kerberos.
+	// EnvUser is the HDFS user on a cluster without Kerberos.
 	EnvUser = "HADOOP_USER_NAME"
-	// EnvPatience is how long the process waits for HDFS and YARN, as the
-	// setting of that name: it is needed to read the spec that has the others.
+	// EnvPatience is timeout.cluster: how long the process waits for HDFS and YARN. The process needs
+	// it before it can read the job.
 	EnvPatience = "WEFT_TIMEOUT_CLUSTER"
 	// EnvRenewed says that the ApplicationMaster has a keytab and replaces the
 	// tokens of all processes before they end.
@@ -67,7 +66,7 @@ type Launch struct {
 	Role Role
 	// Run and Binary are URIs; see EnvRun and EnvBinary.
 	Run, Binary string
-	// User is who the process is on a cluster without Kerberos.
+	// User is the user name on a cluster without Kerberos.
 	User string
 	// MemoryMiB is the container's size.
 	MemoryMiB int64
@@ -79,14 +78,14 @@ type Launch struct {
 	Credentials *token.Credentials
 	// Renewed, see EnvRenewed.
 	Renewed bool
-	// ViewACL and ModifyACL are the job's. The first container on a node decides who sees the
-	// logs there, so all have the same.
+	// ViewACL and ModifyACL come from the job. All containers get the same, because the first one on a
+	// node sets the ACLs of the logs.
 	ViewACL, ModifyACL string
 }
 
-// Context returns the launch context. The command begins with exec, so that
-// signals reach weft itself and no shell outlives it, and is the same for every
-// run: what differs travels in the environment, where nothing needs quoting.
+// Context returns the launch context. The command begins with exec, so that signals reach weft and
+// no shell remains. It is the same for every run. The values of a run are in the environment, where
+// they need no quoting.
 func (l Launch) Context() record.LaunchContext {
 	env := map[string]string{EnvRun: l.Run, EnvBinary: l.Binary, EnvUser: l.User, EnvConf: ConfFolder,
 		EnvMemory: strconv.FormatInt(l.MemoryMiB, 10)}
@@ -106,10 +105,9 @@ func (l Launch) Context() record.LaunchContext {
 	}
 }
 
-// LocalResources describes the files every process of a run needs in its working
-// directory: the binary, shared by all runs of the user, and the site files of
-// the run folder. The NodeManager refuses a file whose size or modification
-// time differs from what is said here, so both are read now.
+// LocalResources returns the files that every process of a run needs: the binary, which all runs of
+// the user share, and the site files of the run folder. It reads their size and modification time,
+// because the NodeManager refuses a file if they differ.
 func (c *Cluster) LocalResources(ctx context.Context, binary, run string) (map[string]record.LocalResource, error) {
 	files := make(map[string]record.LocalResource)
 	resource, err := c.resource(ctx, binary)
@@ -147,7 +145,7 @@ func (c *Cluster) resource(ctx context.Context, uri string) (record.LocalResourc
 	}
 	info, err := fs.Stat(ctx, name)
 	if err != nil {
-		return record.LocalResource{}, fmt.Errorf("look at file to localize: %w", err)
+		return record.LocalResource{}, fmt.Errorf("stat file to localize: %w", err)
 	}
 	return localResource(at, info), nil
 }
@@ -156,10 +154,9 @@ func localResource(at fsys.Path, info fsys.Info) record.LocalResource {
 	return record.LocalResource{URL: at.String(), SizeBytes: info.Size, ModTime: info.ModTime}
 }
 
-// UploadConf writes the configuration of this process into the folder "conf" of the
-// run folder, for the processes of the run: one file, because the files that site files
-// include may lie anywhere. A file that is there already is kept: a run keeps the
-// configuration it was submitted with.
+// UploadConf writes the configuration of this process to "conf" in the run folder. It merges it
+// into one file, because included files can be anywhere. It does not replace an existing file, so a
+// run keeps the configuration that it was submitted with.
 func (c *Cluster) UploadConf(ctx context.Context, run string) error {
 	fs, name, err := c.Files.Open(ctx, run)
 	if err != nil {

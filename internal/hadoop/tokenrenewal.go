@@ -11,29 +11,28 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// Keeper gets new tokens for the processes of a run before the old ones end. It works in the ApplicationMaster, with the
-// keytab that came with the run:
+// Keeper replaces the tokens of a run before they expire. It runs in the ApplicationMaster and uses the keytab of the run:
 //
 //	0                          75 %            100 % of the renew interval
 //	new token, renewed once    the next one    end of the first one, unless it is renewed
 //
-// Earlier tokens are renewed, too, until their last day: a NodeManager uploads the logs of a run with the tokens that the first
-// container got there. Nothing is cancelled for the same reason.
+// It also renews earlier tokens until their maximum lifetime and never cancels them, because a NodeManager uploads logs with
+// the tokens of its first container of the run.
 type Keeper struct {
 	renewer string
 	use     func(*token.Credentials)
 	log     *slog.Logger
 	tokens  *token.Credentials // the newest ones; never changed, only replaced
-	kept    []*kept
+	issuers []*issuerState
 }
 
-// kept is one service.
-type kept struct {
+// issuerState is the state of one service.
+type issuerState struct {
 	login.Issuer
-	due     time.Time     // when it needs the next token
-	lives   time.Duration // the renew interval; 0: not known yet
-	failed  bool          // the last try
-	earlier []token.Token
+	due      time.Time     // when it needs the next token
+	interval time.Duration // the renew interval; 0: not known yet
+	failed   bool          // the last try
+	earlier  []token.Token
 }
 
 // The shortest and the longest pause before a failed service is asked again.
@@ -42,18 +41,17 @@ const (
 	longestPause  = time.Minute
 )
 
-// NewKeeper returns a keeper of the tokens that a run has now. The cluster must be one that logs in by Kerberos. use takes all
-// tokens, each time that there are new ones.
+// NewKeeper returns a Keeper for the current tokens of a run. The cluster must use a Kerberos login. use is called with all
+// tokens after each change.
 func (c *Cluster) NewKeeper(now *token.Credentials, use func(*token.Credentials)) *Keeper {
 	return &Keeper{renewer: c.identity.Kerberos().Principal(), tokens: now, use: use, log: c.log}
 }
 
-// Serve adds services and gets a token of each that is new. One that fails is asked again by Run; until then its old token is
-// used.
+// Serve adds services and fetches a token from each new one. If that fails, the old token stays in use and Run retries.
 func (k *Keeper) Serve(ctx context.Context, issuers []login.Issuer) {
 	for _, i := range issuers {
-		if !slices.ContainsFunc(k.kept, func(have *kept) bool { return have.Kind() == i.Kind() && have.Service() == i.Service() }) {
-			k.kept = append(k.kept, &kept{Issuer: i})
+		if !slices.ContainsFunc(k.issuers, func(have *issuerState) bool { return have.Kind() == i.Kind() && have.Service() == i.Service() }) {
+			k.issuers = append(k.issuers, &issuerState{Issuer: i})
 		}
 	}
 	k.replace(ctx)
@@ -76,7 +74,7 @@ func (k *Keeper) Run(ctx context.Context) {
 // next is when the first service needs a token.
 func (k *Keeper) next() time.Time {
 	next := time.Now().Add(time.Hour)
-	for _, s := range k.kept {
+	for _, s := range k.issuers {
 		if s.due.Before(next) {
 			next = s.due
 		}
@@ -88,8 +86,8 @@ func (k *Keeper) next() time.Time {
 func (k *Keeper) replace(ctx context.Context) {
 	now, changed := time.Now(), false
 	tokens := &token.Credentials{Tokens: slices.Clone(k.tokens.Tokens), Secrets: k.tokens.Secrets}
-	for _, s := range k.kept {
-		if s.due.After(now.Add(s.lives / 20)) { // what is due soon comes along
+	for _, s := range k.issuers {
+		if s.due.After(now.Add(s.interval / 20)) { // also replace tokens that are due soon
 			continue
 		}
 		t, err := s.obtain(ctx, k.renewer)
@@ -97,14 +95,14 @@ func (k *Keeper) replace(ctx context.Context) {
 			break
 		}
 		if err != nil {
-			s.due = time.Now().Add(min(max(s.lives/20, shortestPause), longestPause))
+			s.due = time.Now().Add(min(max(s.interval/20, shortestPause), longestPause))
 			if !s.failed {
 				k.log.Warn("no new token: weft tries again", "service", s.Name(), "err", err)
 			}
 			s.failed = true
 			continue
 		}
-		s.due, s.failed = now.Add(s.lives*3/4), false
+		s.due, s.failed = now.Add(s.interval*3/4), false
 		if !t.IsZero() {
 			k.log.Info("new token", "service", s.Name(), "next", s.due.UTC().Format(time.RFC3339))
 			put(tokens, t)
@@ -128,14 +126,14 @@ func put(c *token.Credentials, t token.Token) {
 	c.Add(t.Service, t)
 }
 
-// obtain gets a token, and learns from renewing it how long it lives: by the clock of the service alone.
-func (s *kept) obtain(ctx context.Context, renewer string) (token.Token, error) {
+// obtain fetches a token and renews it once. That gives the renew interval without the use of the local clock.
+func (s *issuerState) obtain(ctx context.Context, renewer string) (token.Token, error) {
 	t, err := s.Fetch(ctx, renewer)
 	if err != nil {
 		return t, err
 	}
 	if t.IsZero() {
-		s.lives = 24 * time.Hour // for a service without security
+		s.interval = 24 * time.Hour // for a service without security
 		return t, nil
 	}
 	until, err := s.Renew(ctx, t)
@@ -146,17 +144,17 @@ func (s *kept) obtain(ctx context.Context, renewer string) (token.Token, error) 
 	if err != nil {
 		return t, err
 	}
-	s.lives = until.Sub(id.IssueDate)
+	s.interval = until.Sub(id.IssueDate)
 	s.earlier = slices.DeleteFunc(s.earlier, func(old token.Token) bool {
 		_, err := s.Renew(ctx, old)
-		return err != nil && ended(old, id.IssueDate)
+		return err != nil && expired(old, id.IssueDate)
 	})
 	s.earlier = append(s.earlier, t)
 	return t, nil
 }
 
-// ended says that nobody can renew a token any more.
-func ended(t token.Token, now time.Time) bool {
+// expired reports whether a token is past its maximum lifetime.
+func expired(t token.Token, now time.Time) bool {
 	id, err := t.Delegation()
 	return err != nil || id.MaxDate.Before(now)
 }

@@ -120,13 +120,13 @@ func password(c *token.Credentials, service string) string {
 // A service that has failed is asked again before the token ends that it gave last, however short its life is.
 func TestKeeperRetriesWithinTheLifeOfAToken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const lives = time.Minute
+		const interval = time.Minute
 		down := newService("down")
 		down.down.Store(true)
-		k := &Keeper{tokens: &token.Credentials{}, log: slog.New(slog.DiscardHandler), kept: []*kept{{Issuer: down, lives: lives}}}
+		k := &Keeper{tokens: &token.Credentials{}, log: slog.New(slog.DiscardHandler), issuers: []*issuerState{{Issuer: down, interval: interval}}}
 		k.replace(t.Context())
-		if pause := time.Until(k.next()); pause >= lives/4 {
-			t.Errorf("the next try is in %s, and the token has %s left", pause, lives/4)
+		if pause := time.Until(k.next()); pause >= interval/4 {
+			t.Errorf("the next try is in %s, and the token has %s left", pause, interval/4)
 		}
 	})
 }

@@ -20,9 +20,9 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// Tokens are what the processes of a run log in by on a secured cluster. The zero value has none.
+// Tokens are the delegation tokens of a run. The zero value has none.
 type Tokens struct {
-	// Borrowed tokens were given to this process and belong to somebody else, who may need them after the run.
+	// Borrowed is true if the tokens came from another process, which may need them after the run.
 	Borrowed bool
 
 	tokens []token.Entry
@@ -33,8 +33,8 @@ func (t Tokens) Credentials() *token.Credentials {
 	return &token.Credentials{Tokens: slices.Clone(t.tokens)}
 }
 
-// End returns when the first of the tokens that a run needs cannot be renewed any more, and which service it is for; the zero
-// time if none ends.
+// End returns the earliest time at which a token reaches its maximum lifetime, and its service. The time is zero if no token
+// expires.
 func (t Tokens) End() (end time.Time, service string) {
 	for _, e := range t.tokens {
 		id, err := e.Token.Delegation()
@@ -45,15 +45,15 @@ func (t Tokens) End() (end time.Time, service string) {
 	return end, service
 }
 
-// Location is an HDFS that a job names, such as hdfs://ns1, or a Hive metastore, such as thrift://hms1:9083,hms2:9083, with the
-// settings of Hadoop that the job has for it. thrift:// alone is the metastore of the site. An HBase is HBaseLocation.
+// Location is a service that a job uses, with the job's settings for it. URI is an HDFS (hdfs://ns1), a Hive metastore
+// (thrift://hms1:9083,hms2:9083), the metastore of the site (thrift://), or HBaseLocation.
 type Location struct {
 	URI      string
 	Settings map[string]string
 }
 
-// Issuers are the services whose tokens the processes of a run need: YARN, the default file system and those that the job
-// names. On a cluster without Kerberos there are none.
+// Issuers returns the services whose tokens a run needs: YARN, the default file system and those that the job names. It
+// returns none on a cluster without Kerberos.
 func (c *Cluster) Issuers(ctx context.Context, named ...Location) ([]login.Issuer, error) {
 	if c.identity == nil {
 		return nil, nil
@@ -62,7 +62,7 @@ func (c *Cluster) Issuers(ctx context.Context, named ...Location) ([]login.Issue
 	if err != nil {
 		return nil, err
 	}
-	all := []login.Issuer{manager{cluster: c, service: service}}
+	all := []login.Issuer{yarnTokens{cluster: c, service: service}}
 	add := func(i login.Issuer) {
 		if !slices.ContainsFunc(all, func(have login.Issuer) bool { return have.Service() == i.Service() }) {
 			all = append(all, i)
@@ -96,7 +96,7 @@ func (c *Cluster) Issuers(ctx context.Context, named ...Location) ([]login.Issue
 		if at.Scheme != "hdfs" {
 			continue
 		}
-		n := namenodes{cluster: c, conf: c.Conf.Clone(), authority: at.Authority}
+		n := hdfsTokens{cluster: c, conf: c.Conf.Clone(), authority: at.Authority}
 		for key, value := range l.Settings {
 			n.conf.Set(key, value, "the job's hadoopConfig")
 		}
@@ -104,7 +104,7 @@ func (c *Cluster) Issuers(ctx context.Context, named ...Location) ([]login.Issue
 			return nil, fmt.Errorf("find the NameNodes of %s: %w", n.Name(), err)
 		}
 		add(n)
-		add(keyServer{of: n})
+		add(kmsTokens{hdfs: n})
 	}
 	return all, nil
 }
@@ -144,12 +144,12 @@ func (c *Cluster) DelegationTokens(ctx context.Context, issuers []login.Issuer) 
 	return Tokens{tokens: all.Tokens}, nil
 }
 
-// renewer is the principal of the ResourceManager. Of several the first stands for all: they have one short name.
+// renewer returns the principal of the first ResourceManager. All of them have the same short name.
 func (c *Cluster) renewer() (string, error) {
 	const key = "yarn.resourcemanager.principal"
 	principal := c.Conf.String(key, "")
 	if principal == "" {
-		return "", &krb.Error{Text: key + " is not set, so nobody can be named who renews the tokens of the run", Hint: "take the site files of the cluster, which have it"}
+		return "", &krb.Error{Text: key + " is not set, so the tokens of the run have no renewer", Hint: "use the site files of the cluster"}
 	}
 	addresses, err := c.Conf.ResourceManagers(hadoopconf.Client)
 	if err != nil {
@@ -162,27 +162,27 @@ func (c *Cluster) renewer() (string, error) {
 	return strings.Replace(principal, "/_HOST", "/"+strings.ToLower(host), 1), nil
 }
 
-// namenodes issue the tokens of one HDFS.
-type namenodes struct {
+// hdfsTokens issues the tokens of one HDFS.
+type hdfsTokens struct {
 	cluster            *Cluster
 	conf               *hadoopconf.Conf
 	authority, service string
 }
 
-var _ login.Issuer = namenodes{}
+var _ login.Issuer = hdfsTokens{}
 
 // Name implements login.Issuer.
-func (n namenodes) Name() string { return "hdfs://" + n.authority }
+func (n hdfsTokens) Name() string { return "hdfs://" + n.authority }
 
 // Kind implements login.Issuer.
-func (n namenodes) Kind() string { return token.KindHDFSDelegation }
+func (n hdfsTokens) Kind() string { return token.KindHDFSDelegation }
 
 // Service implements login.Issuer.
-func (n namenodes) Service() string { return n.service }
+func (n hdfsTokens) Service() string { return n.service }
 
 // Fetch implements login.Issuer.
-func (n namenodes) Fetch(ctx context.Context, renewer string) (t token.Token, err error) {
-	err = n.ask(func(fs *hdfs.FS) (err error) {
+func (n hdfsTokens) Fetch(ctx context.Context, renewer string) (t token.Token, err error) {
+	err = n.withClient(func(fs *hdfs.FS) (err error) {
 		t, err = fs.DelegationToken(ctx, renewer)
 		return err
 	})
@@ -190,42 +190,42 @@ func (n namenodes) Fetch(ctx context.Context, renewer string) (t token.Token, er
 }
 
 // Renew implements login.Issuer.
-func (n namenodes) Renew(ctx context.Context, t token.Token) (until time.Time, err error) {
-	err = n.ask(func(fs *hdfs.FS) (err error) {
+func (n hdfsTokens) Renew(ctx context.Context, t token.Token) (until time.Time, err error) {
+	err = n.withClient(func(fs *hdfs.FS) (err error) {
 		until, err = fs.RenewDelegationToken(ctx, t)
 		return err
 	})
 	return until, err
 }
 
-func (n namenodes) ask(question func(*hdfs.FS) error) error {
+func (n hdfsTokens) withClient(call func(*hdfs.FS) error) error {
 	fs, err := hdfs.New(n.conf, n.authority, n.cluster.hdfsOptions())
 	if err != nil {
 		return err
 	}
-	return errors.Join(question(fs), fs.Close())
+	return errors.Join(call(fs), fs.Close())
 }
 
-// manager issues the tokens of the ResourceManagers.
-type manager struct {
+// yarnTokens issues the tokens of the ResourceManagers.
+type yarnTokens struct {
 	cluster *Cluster
 	service string
 }
 
-var _ login.Issuer = manager{}
+var _ login.Issuer = yarnTokens{}
 
 // Name implements login.Issuer.
-func (m manager) Name() string { return "YARN" }
+func (m yarnTokens) Name() string { return "YARN" }
 
 // Kind implements login.Issuer.
-func (m manager) Kind() string { return token.KindRMDelegation }
+func (m yarnTokens) Kind() string { return token.KindRMDelegation }
 
 // Service implements login.Issuer.
-func (m manager) Service() string { return m.service }
+func (m yarnTokens) Service() string { return m.service }
 
 // Fetch implements login.Issuer.
-func (m manager) Fetch(ctx context.Context, renewer string) (t token.Token, err error) {
-	err = m.ask(func(client *rm.Client) (err error) {
+func (m yarnTokens) Fetch(ctx context.Context, renewer string) (t token.Token, err error) {
+	err = m.withClient(func(client *rm.Client) (err error) {
 		t, err = client.DelegationToken(ctx, renewer)
 		t.Service = m.service
 		return err
@@ -234,18 +234,18 @@ func (m manager) Fetch(ctx context.Context, renewer string) (t token.Token, err 
 }
 
 // Renew implements login.Issuer.
-func (m manager) Renew(ctx context.Context, t token.Token) (until time.Time, err error) {
-	err = m.ask(func(client *rm.Client) (err error) {
+func (m yarnTokens) Renew(ctx context.Context, t token.Token) (until time.Time, err error) {
+	err = m.withClient(func(client *rm.Client) (err error) {
 		until, err = client.RenewDelegationToken(ctx, t)
 		return err
 	})
 	return until, err
 }
 
-func (m manager) ask(question func(*rm.Client) error) error {
+func (m yarnTokens) withClient(call func(*rm.Client) error) error {
 	client, err := m.cluster.RM()
 	if err != nil {
 		return err
 	}
-	return errors.Join(question(client), client.Close())
+	return errors.Join(call(client), client.Close())
 }
