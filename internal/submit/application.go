@@ -25,12 +25,12 @@ type Application struct {
 	Spec *job.Spec
 	// Secret is the application secret. The keys of all containers derive from it.
 	Secret []byte
-	// Files are the local resources of every process, Keytab those of the
-	// ApplicationMaster alone, by which it gets new tokens; empty for none.
+	// Files are the local resources of every process. Keytab, which may be empty, is only for the
+	// ApplicationMaster.
 	Files, Keytab map[string]record.LocalResource
 	// User is the user of all processes on a cluster without Kerberos.
 	User string
-	// Tokens are what all processes log in by on a cluster with Kerberos.
+	// Tokens authenticate all processes on a cluster with Kerberos.
 	Tokens hadoop.Tokens
 }
 

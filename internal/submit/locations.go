@@ -11,11 +11,11 @@ import (
 	"github.com/weft-hadoop/weft/internal/job"
 )
 
-// hdfsLocation is the file system of a location, wherever it stands in a job.
+// hdfsLocation matches the scheme and authority of an HDFS URI in a job.
 var hdfsLocation = regexp.MustCompile(`hdfs://[A-Za-z0-9_.:-]+`)
 
-// Locations are the file systems, metastores and HBases that a job names. Its processes need a token for each. Those of the reader and of the
-// writer come with the settings that the job has for them.
+// Locations returns the file systems, metastores and HBase clusters that a job names. The run needs a token for each. Those
+// of the reader and the writer include their settings.
 func Locations(spec *job.Spec) []hadoop.Location {
 	var found []hadoop.Location
 	for _, s := range []job.Side{spec.Reader, spec.Writer} {
@@ -48,7 +48,7 @@ func Locations(spec *job.Spec) []hadoop.Location {
 	return found
 }
 
-// metastore is the location of a metastore; of that of the site if uris is empty.
+// metastore returns the location of a metastore. Empty uris mean that of the site.
 func metastore(uris string, settings map[string]string) hadoop.Location {
 	return hadoop.Location{URI: "thrift://" + strings.ReplaceAll(uris, "thrift://", ""), Settings: settings}
 }
