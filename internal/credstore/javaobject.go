@@ -35,7 +35,7 @@ type javaObject map[string]any
 // objectReader reads serialised objects whose fields are texts, byte arrays and objects.
 type objectReader struct {
 	*reader
-	known []any // what references point to, in the order of the stream
+	handles []any // what references point to, in the order of the stream
 }
 
 // readObject reads one stream with one object.
@@ -61,16 +61,16 @@ func (o *objectReader) value(depth int) any {
 	case mark == markReference:
 		return o.reference()
 	case mark == markText:
-		at := o.remember()
-		o.known[at] = o.text()
-		return o.known[at]
+		at := o.reserveHandle()
+		o.handles[at] = o.text()
+		return o.handles[at]
 	case mark == markArray:
 		if class := o.class(depth); class == nil || class.name != "[B" {
 			o.fail("a Java array holds no bytes")
 		}
-		at := o.remember()
-		o.known[at] = o.take(int(o.uint32()))
-		return o.known[at]
+		at := o.reserveHandle()
+		o.handles[at] = o.take(int(o.uint32()))
+		return o.handles[at]
 	case mark == markObject:
 		return o.object(depth)
 	default:
@@ -79,19 +79,19 @@ func (o *objectReader) value(depth int) any {
 	}
 }
 
-// remember keeps a place for a value that is not complete yet.
-func (o *objectReader) remember() int {
-	o.known = append(o.known, nil)
-	return len(o.known) - 1
+// reserveHandle reserves a place for a value that is still being read.
+func (o *objectReader) reserveHandle() int {
+	o.handles = append(o.handles, nil)
+	return len(o.handles) - 1
 }
 
 func (o *objectReader) reference() any {
 	at := int64(o.uint32()) - firstReference
-	if at < 0 || at >= int64(len(o.known)) {
+	if at < 0 || at >= int64(len(o.handles)) {
 		o.fail("a reference in a Java object leads nowhere")
 		return nil
 	}
-	return o.known[at]
+	return o.handles[at]
 }
 
 func (o *objectReader) object(depth int) any {
@@ -100,7 +100,7 @@ func (o *objectReader) object(depth int) any {
 		o.fail("a Java object has no class")
 		return nil
 	}
-	at := o.remember()
+	at := o.reserveHandle()
 	object := make(javaObject)
 	for _, name := range class.fields {
 		if o.err != nil {
@@ -108,7 +108,7 @@ func (o *objectReader) object(depth int) any {
 		}
 		object[name] = o.value(depth + 1)
 	}
-	o.known[at] = object
+	o.handles[at] = object
 	return object
 }
 
@@ -129,7 +129,7 @@ func (o *objectReader) class(depth int) *javaClass {
 	}
 	class := &javaClass{name: o.text()}
 	o.take(8) // its version
-	at := o.remember()
+	at := o.reserveHandle()
 	if flags := o.uint8(); flags != serializable {
 		o.fail("Java class %q has its own format", class.name)
 	}
@@ -149,7 +149,7 @@ func (o *objectReader) class(depth int) *javaClass {
 	if len(class.fields) > maxFields {
 		o.fail("Java class %q has too many fields", class.name)
 	}
-	o.known[at] = class
+	o.handles[at] = class
 	return class
 }
 
@@ -161,8 +161,8 @@ func (o *objectReader) field(class string) string {
 	name := o.text()
 	switch o.uint8() { // the name of its type
 	case markText:
-		at := o.remember()
-		o.known[at] = o.text()
+		at := o.reserveHandle()
+		o.handles[at] = o.text()
 	case markReference:
 		o.reference()
 	default:

@@ -29,13 +29,13 @@ import (
 	"unicode/utf16"
 )
 
-// DefaultPassword is the password of a keystore for which nobody has chosen one.
+// DefaultPassword is Hadoop's default password of a keystore.
 const DefaultPassword = "none"
 
 var (
-	// ErrNoAlias is in the chain of the error about an alias that the keystore does not have.
+	// ErrNoAlias means that the keystore does not contain the alias.
 	ErrNoAlias = errors.New("the keystore has no such alias")
-	// ErrPassword is in the chain of the error about a password that does not fit.
+	// ErrPassword means that the password does not match the digest.
 	ErrPassword = errors.New("the password of the keystore is wrong, or the file is damaged")
 )
 
@@ -60,7 +60,7 @@ type Keystore struct {
 	secrets  map[string]sealedObject // by alias, in lower case as Java stores it
 }
 
-// Open decodes a keystore and checks that it is complete and that the password fits.
+// Open decodes a keystore and verifies its content and the password.
 func Open(data []byte, password string) (*Keystore, error) {
 	if err := checkFormat(data); err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func Open(data []byte, password string) (*Keystore, error) {
 	return &Keystore{password: password, secrets: secrets}, nil
 }
 
-// checkFormat tells other kinds of keystores by their first bytes.
+// checkFormat detects other keystore formats by their first bytes.
 func checkFormat(data []byte) error {
 	const want = `weft reads JCEKS keystores, as "hadoop credential create" writes them`
 	switch {
@@ -93,7 +93,7 @@ func checkFormat(data []byte) error {
 	case data[0] == 0x30: // a DER sequence
 		return errors.New("this is a PKCS12 or BCFKS keystore, as keytool of Java 9 and later or a FIPS provider writes it; " + want)
 	}
-	return errors.New("this is no keystore; " + want)
+	return errors.New("this is not a keystore; " + want)
 }
 
 func digest(body []byte, password string) []byte {
@@ -106,7 +106,7 @@ func digest(body []byte, password string) []byte {
 	return h.Sum(nil)
 }
 
-// readEntries reads all up to the digest. Private keys are passed over.
+// readEntries reads everything before the digest. It skips private keys.
 func readEntries(r *reader) (secrets map[string]sealedObject, trusted [][]byte) {
 	r.take(len(magicJCEKS))
 	if version := r.uint32(); r.err == nil && version != 2 {

@@ -65,7 +65,7 @@ func TestRefusedKeystores(t *testing.T) {
 		"empty":          {nil, DefaultPassword, "empty"},
 		"PKCS12":         {[]byte{0x30, 0x82, 1, 0x85}, DefaultPassword, "PKCS12"},
 		"JKS":            {[]byte{0xfe, 0xed, 0xfe, 0xed}, DefaultPassword, "JKS"},
-		"text":           {[]byte("shop.password=tiger"), DefaultPassword, "no keystore"},
+		"text":           {[]byte("shop.password=tiger"), DefaultPassword, "not a keystore"},
 	} {
 		if store, err := Open(tt.data, tt.password); err == nil || store != nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%s: %v, want %q", name, err, tt.want)

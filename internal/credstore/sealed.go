@@ -87,7 +87,7 @@ func decrypt(content []byte, password string, salt [8]byte, iterations int) ([]b
 	cipher.NewCBCDecrypter(block, derived[24:]).CryptBlocks(clear, content)
 	padding := int(clear[len(clear)-1])
 	if padding < 1 || padding > des.BlockSize {
-		return nil, errors.New("it has another password than its keystore")
+		return nil, errors.New("its password differs from that of the keystore")
 	}
 	return clear[:len(clear)-padding], nil
 }
