@@ -18,24 +18,24 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// bridge is the net.Conn that the library, which only reads, takes for its NameNode:
+// bridge is the net.Conn that the library uses as its NameNode connection:
 //
 //	library                     bridge                     yarnrpc.Client
 //	Write: preamble, context -> swallowed
 //	Write: one request frame -> Call(method, message)   -> failover, retries, SASL
 //	Read:  one answer frame  <- made from the answer, or from an error
 //
-// The library makes one call at a time and writes each frame in one Write. Its own
-// error for a call that failed has only a text: cause finds the error itself.
+// The library makes one call at a time and writes each frame in one Write. It keeps only the text
+// of an error; cause returns the original.
 type bridge struct {
 	rpc    yarnrpc.Caller
-	ctx    context.Context // ends with the lane; the library knows no contexts
+	ctx    context.Context // ends with Close; the library has no contexts
 	cancel context.CancelFunc
 	setup  int          // frames of the connection set-up seen so far
-	answer bytes.Buffer // what Read still has to give
+	answer bytes.Buffer // unread part of the response
 
-	// failed is the error of the last call, renewals of leases aside, which the library makes
-	// at any time; nil if it went well.
+	// failed is the error of the last forwarded call, or nil. The library's lease renewals do not
+	// change it.
 	failed atomic.Pointer[error]
 	// located is the answer to getBlockLocations for the file being read; nil while none is.
 	located atomic.Pointer[emptypb.Empty]
@@ -59,7 +59,7 @@ func (b *bridge) Write(p []byte) (int, error) {
 	return len(p), b.call(p)
 }
 
-// cause returns the error of the call behind an error of the library.
+// cause returns the RPC error that caused an error of the library.
 func (b *bridge) cause(err error) error {
 	if failed := b.failed.Load(); err != nil && failed != nil {
 		return *failed
@@ -81,11 +81,11 @@ func (b *bridge) call(p []byte) error {
 		return fmt.Errorf("bridge to namenode: %w", err)
 	}
 	answer := hrpc.Response{CallID: req.ID, ClientID: req.ClientID}
-	resp := &emptypb.Empty{} // keeps fields that it does not know as they came
+	resp := &emptypb.Empty{} // keeps unknown fields unchanged
 	located := b.located.Load()
 	switch {
 	case req.Method == "renewLease": // the library renews each second, though it holds no lease
-	case req.Method == "getServerDefaults": // it asks whether to encrypt, which is done for it
+	case req.Method == "getServerDefaults": // this package encrypts, so the library must not
 		resp.ProtoReflect().SetUnknown(plainDefaults)
 	case req.Method == "getBlockLocations" && located != nil:
 		resp = located
@@ -122,7 +122,7 @@ var plainDefaults = func() []byte {
 	return protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), defaults)
 }()
 
-// blockToken is that of the first block of the file being read; zero if it has none.
+// blockToken returns the token of the file's first block, or the zero Token.
 func (b *bridge) blockToken() token.Token {
 	located := b.located.Load()
 	if located == nil {
@@ -175,8 +175,8 @@ func hideField(answer *emptypb.Empty, number protowire.Number) {
 	}
 }
 
-// locate asks for the blocks of a file, and answers the library's own question with them. The
-// library asks late, when another file may have the name.
+// locate fetches the block locations of a file and caches them for the library. The library asks
+// for them later, when the file may have been replaced.
 func (b *bridge) locate(name string, size int64) error {
 	// GetBlockLocationsRequestProto: src = 1, offset = 2, length = 3
 	raw := protowire.AppendString(protowire.AppendTag(nil, 1, protowire.BytesType), name)

@@ -118,7 +118,7 @@ func TestFileIsAskedForByItsPath(t *testing.T) {
 				return protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), status), nil
 			}
 			c, b := library(t, n)
-			l := &lane{client: c, bridge: b}
+			l := &readClient{client: c, bridge: b}
 			if _, _, err := l.open("/data/f", tt.opened); !errors.Is(err, tt.want) {
 				t.Errorf("open = %v; want %v", err, tt.want)
 			}

@@ -10,7 +10,7 @@
 //     NameNode has no deadlines, retries or tokens. It therefore gets a [bridge]
 //     instead, which passes its calls on through yarnrpc, with the same failover, retry
 //     cache, deadlines and authentication as all other calls. Every file that is read
-//     has its own client of the library, a [lane], so files do not wait for each other.
+//     has its own client of the library, a [readClient], so files do not wait for each other.
 //     Its connections to DataNodes are secured by this package, as those of the writer.
 //
 // # Guarantees

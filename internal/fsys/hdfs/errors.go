@@ -12,16 +12,15 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 )
 
-// effect says whether a call changes anything: then a lost answer leaves open
-// whether it did.
+// effect says whether a call changes anything. If so, its outcome is unknown after a lost answer.
 type effect bool
 
 const (
-	looks   effect = false
-	changes effect = true
+	readOnly effect = false
+	mutating effect = true
 )
 
-// begin is the first line of every call.
+// begin checks the context and the name.
 func begin(ctx context.Context, op, name string) error {
 	if ctx.Err() != nil {
 		return &fs.PathError{Op: op, Path: name, Err: context.Cause(ctx)}
@@ -29,8 +28,7 @@ func begin(ctx context.Context, op, name string) error {
 	return fsys.CheckName(op, name)
 }
 
-// wrap gives an error the form of the seam: "op path: cause", matching the
-// sentinels of fsys and io/fs.
+// wrap returns an error of the form "op path: cause" that matches the sentinels of fsys and io/fs.
 func wrap(ctx context.Context, op, name string, err error, e effect) error {
 	if err == nil {
 		return nil
@@ -42,21 +40,21 @@ func wrapRename(ctx context.Context, from, to string, err error) error {
 	if err == nil {
 		return nil
 	}
-	return &fs.PathError{Op: "rename", Path: from, Err: fmt.Errorf("to %s: %w", to, translate(ctx, err, changes))}
+	return &fs.PathError{Op: "rename", Path: from, Err: fmt.Errorf("to %s: %w", to, translate(ctx, err, mutating))}
 }
 
 func translate(ctx context.Context, err error, e effect) error {
 	waited := errors.Is(err, yarnrpc.ErrGaveUp)
-	err = inWords(ctx, err, e)
+	err = toSentinel(ctx, err, e)
 	if waited && (errors.Is(err, fsys.ErrUnavailable) || errors.Is(err, fsys.ErrOutcomeUnknown)) {
 		return fmt.Errorf("%w: %w", fsys.ErrGaveUp, err)
 	}
 	return err
 }
 
-// inWords is translate but for the time that was waited.
-func inWords(ctx context.Context, err error, e effect) error {
-	for _, known := range []error{fsys.ErrIsDir, fsys.ErrNotDir, fsys.ErrLease} { // found out by ourselves
+// toSentinel maps an error to a sentinel other than ErrGaveUp.
+func toSentinel(ctx context.Context, err error, e effect) error {
+	for _, known := range []error{fsys.ErrIsDir, fsys.ErrNotDir, fsys.ErrLease} { // detected by this package
 		if errors.Is(err, known) {
 			return known
 		}
@@ -67,7 +65,7 @@ func inWords(ctx context.Context, err error, e effect) error {
 	}
 	var login *krb.Error
 	if errors.As(err, &login) && !login.Temporary {
-		return err // waiting does not help, as it does with a server that is away
+		return err // not ErrUnavailable, because a retry cannot help
 	}
 	if cause := context.Cause(ctx); cause != nil {
 		if errors.Is(err, cause) {
@@ -77,7 +75,7 @@ func inWords(ctx context.Context, err error, e effect) error {
 	}
 	var transport *yarnrpc.TransportError
 	if errors.As(err, &transport) {
-		if e == changes && !yarnrpc.SafeToRetry(err) {
+		if e == mutating && !yarnrpc.SafeToRetry(err) {
 			return fmt.Errorf("%w: %w", fsys.ErrOutcomeUnknown, err)
 		}
 		return fmt.Errorf("%w: %w", fsys.ErrUnavailable, err)
@@ -88,9 +86,8 @@ func inWords(ctx context.Context, err error, e effect) error {
 	return err
 }
 
-// exceptions are the answers of the NameNode that the seam has words for, by
-// the simple name of their class. What is missing here matches io/fs by the
-// table in yarnrpc, or nothing.
+// exceptions maps the simple class names of NameNode exceptions to sentinels. Other classes may
+// match io/fs through the table in yarnrpc.
 var exceptions = map[string]error{
 	"ParentNotDirectoryException":           fsys.ErrNotDir,
 	"PathIsNotDirectoryException":           fsys.ErrNotDir,
@@ -109,9 +106,8 @@ var exceptions = map[string]error{
 	"StandbyException":                      fsys.ErrUnavailable,
 }
 
-// messages are those that come as a bare IOException, or under a class that
-// means something else as a rule; texts of FSDirRenameOp, FSPermissionChecker
-// and BlockManager.
+// messages identifies errors by their text where the class is too general. The texts come from
+// FSDirRenameOp, FSPermissionChecker and BlockManager.
 var messages = []struct {
 	text string
 	is   error
@@ -137,8 +133,8 @@ func translateRemote(remote *yarnrpc.RemoteError) error {
 	case is == fs.ErrExist || is == fsys.ErrUnavailable || is == fsys.ErrNoSpace:
 		return fmt.Errorf("%w: %w", is, remote)
 	}
-	// The class behind these may match io/fs in another sense (a directory that
-	// is not empty "exists"): only its text is kept.
+	// Keep only the text, because the exception may match a wrong io/fs error: "directory not empty"
+	// matches ErrExist.
 	return fmt.Errorf("%w: %v", is, remote)
 }
 

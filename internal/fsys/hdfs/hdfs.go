@@ -20,23 +20,21 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
 )
 
-// Options say how a file system is reached. The zero value is right for a
-// cluster without security; every field's zero means what is named with it.
+// Options configure an FS. A zero field means its default. The zero value works for a cluster
+// without security.
 type Options struct {
-	// User is who acts; default: hadoop.user.name of the configuration, else see
-	// [User].
+	// User defaults to hadoop.user.name of the configuration, or else to [User].
 	User string
-	// Login says who acts on a secured cluster; nil: who the environment says.
+	// Login provides the identity on a secured cluster; nil: use the environment.
 	Login *login.Source
-	// RPC is the pattern of the NameNode client: deadlines. Addresses, Protocol,
-	// User and Auth are set here; RetryFor and the back-off default to what
-	// dfs.client.failover.* comes to.
+	// RPC has the timeouts of the NameNode client. New sets Addresses, Protocol, User and Auth.
+	// RetryFor and the back-off default to dfs.client.failover.*.
 	RPC yarnrpc.Options
 	// Dial connects to DataNodes; default: net.Dialer.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// IOTimeout bounds each connect, read and write of a DataNode connection, and
-	// so the wait for the acknowledgement of what was sent, to which a twelfth is
-	// added for each node of the pipeline; default: 60 s (dfs.client.socket-timeout).
+	// IOTimeout limits each connect, read and write of a DataNode connection, including the wait for
+	// an acknowledgement. A pipeline adds a twelfth for each node. Default: 60 s
+	// (dfs.client.socket-timeout).
 	IOTimeout time.Duration
 	// CloseTimeout bounds the wait at Close until enough replicas have been
 	// reported to the NameNode; default: 60 s.
@@ -46,23 +44,22 @@ type Options struct {
 	Replication int
 	// BlockSizeBytes of new files; default: dfs.blocksize, else the NameNode's.
 	BlockSizeBytes int64
-	// umask is taken from the permissions of new files and folders. The configuration
-	// sets it (fs.permissions.umask-mode).
+	// umask applies to new files and folders (fs.permissions.umask-mode).
 	umask uint32
 }
 
 // FS is one HDFS nameservice. Close it when done. Safe for many goroutines.
 type FS struct {
-	authority string
-	conf      *hadoopconf.Conf
-	opts      Options
-	client    *yarnrpc.Client
-	rpc       yarnrpc.Caller // client, repeating calls whose answer was lost
-	nn        *nn.Client
-	holder    string // name under which leases are recovered
-	lanes     lanes
-	packets   sync.Pool                  // *dn.Packet, of files that were written
-	kms       atomic.Pointer[kms.Client] // made when it is needed
+	authority  string
+	conf       *hadoopconf.Conf
+	opts       Options
+	client     *yarnrpc.Client
+	rpc        yarnrpc.Caller // client, repeating calls whose answer was lost
+	nn         *nn.Client
+	holder     string // name under which leases are recovered
+	clientPool clientPool
+	packets    sync.Pool                  // *dn.Packet, of files that were written
+	kms        atomic.Pointer[kms.Client] // made when it is needed
 
 	mu       sync.Mutex
 	defaults *nn.Defaults // fetched once
@@ -111,7 +108,7 @@ func New(conf *hadoopconf.Conf, authority string, opts Options) (*FS, error) {
 	return f, nil
 }
 
-// userKey is where FlinkX's jobs say who acts, among the settings of their files.
+// userKey is the key of the user name in the hadoopConfig of FlinkX jobs.
 const userKey = "hadoop.user.name"
 
 func withDefaults(conf *hadoopconf.Conf, o Options) (Options, error) {
@@ -153,8 +150,8 @@ func withDefaults(conf *hadoopconf.Conf, o Options) (Options, error) {
 	return o, setRetries(conf, &o.RPC)
 }
 
-// setRetries turns a number of attempts, as Java counts, into the time that they
-// take: there is one deadline, and it can be named.
+// setRetries converts Java's number of attempts to a duration, so that errors can name one
+// deadline.
 func setRetries(conf *hadoopconf.Conf, o *yarnrpc.Options) error {
 	fo, err := conf.NamenodeFailover()
 	if err != nil {
@@ -177,10 +174,9 @@ func setRetries(conf *hadoopconf.Conf, o *yarnrpc.Options) error {
 	return nil
 }
 
-// User is the name that acts where there is no Kerberos: HADOOP_USER_NAME, else
-// the user of this process. A static binary finds that in /etc/passwd alone,
-// which lacks the users of a directory service: then $USER and $LOGNAME are
-// asked, and at last the name is an error, not a number.
+// User returns the user name without Kerberos: HADOOP_USER_NAME, or else the user of this process.
+// A static binary reads only /etc/passwd, which lacks the users of a directory service. User then
+// tries $USER and $LOGNAME. It never returns a numeric uid.
 func User(env func(name string) (string, bool)) (string, error) {
 	if name, ok := env("HADOOP_USER_NAME"); ok && name != "" {
 		return name, nil
@@ -202,7 +198,7 @@ func (f *FS) String() string { return "hdfs://" + f.authority }
 
 // Close ends all connections. Files still open fail from now on.
 func (f *FS) Close() error {
-	f.lanes.close()
+	f.clientPool.close()
 	if client := f.kms.Load(); client != nil {
 		client.Close()
 	}

@@ -68,21 +68,21 @@ func TestTranslate(t *testing.T) {
 		want error
 		not  error // may be nil
 	}{
-		{remote("java.io.FileNotFoundException", "x"), changes, fs.ErrNotExist, nil},
-		{remote("org.apache.hadoop.fs.FileAlreadyExistsException", "x"), changes, fs.ErrExist, nil},
-		{remote("org.apache.hadoop.fs.PathIsNotEmptyDirectoryException", "x"), changes, fsys.ErrNotEmpty, fs.ErrExist},
-		{remote("org.apache.hadoop.security.AccessControlException", "Permission denied"), changes, fs.ErrPermission, nil},
-		{remote("org.apache.hadoop.security.AccessControlException", "/a/f (is not a directory)"), looks, fsys.ErrNotDir, fs.ErrPermission},
-		{remote(protocol+"AlreadyBeingCreatedException", "x"), changes, fs.ErrExist, nil},
-		{remote("org.apache.hadoop.hdfs.server.namenode.LeaseExpiredException", "x"), changes, fsys.ErrLease, nil},
-		{remote(protocol+"DSQuotaExceededException", "x"), changes, fsys.ErrNoSpace, nil},
-		{remote("java.io.IOException", "File /f could only be written to 0 of the 1 minReplication nodes. There are 3 datanode(s) running"), changes, fsys.ErrNoSpace, nil},
-		{remote("java.io.IOException", "File /f could only be written to 0 of the 1 minReplication nodes. There are 0 datanode(s) running"), changes, fsys.ErrUnavailable, fsys.ErrNoSpace},
-		{remote("org.apache.hadoop.hdfs.server.namenode.SafeModeException", "x"), changes, fsys.ErrUnavailable, nil},
-		{remote("org.apache.hadoop.hdfs.UnknownCryptoProtocolVersionException", "x"), changes, fsys.ErrUnsupported, nil},
-		{lost, changes, fsys.ErrOutcomeUnknown, fsys.ErrUnavailable},
-		{lost, looks, fsys.ErrUnavailable, fsys.ErrOutcomeUnknown},
-		{unsent, changes, fsys.ErrUnavailable, fsys.ErrOutcomeUnknown},
+		{remote("java.io.FileNotFoundException", "x"), mutating, fs.ErrNotExist, nil},
+		{remote("org.apache.hadoop.fs.FileAlreadyExistsException", "x"), mutating, fs.ErrExist, nil},
+		{remote("org.apache.hadoop.fs.PathIsNotEmptyDirectoryException", "x"), mutating, fsys.ErrNotEmpty, fs.ErrExist},
+		{remote("org.apache.hadoop.security.AccessControlException", "Permission denied"), mutating, fs.ErrPermission, nil},
+		{remote("org.apache.hadoop.security.AccessControlException", "/a/f (is not a directory)"), readOnly, fsys.ErrNotDir, fs.ErrPermission},
+		{remote(protocol+"AlreadyBeingCreatedException", "x"), mutating, fs.ErrExist, nil},
+		{remote("org.apache.hadoop.hdfs.server.namenode.LeaseExpiredException", "x"), mutating, fsys.ErrLease, nil},
+		{remote(protocol+"DSQuotaExceededException", "x"), mutating, fsys.ErrNoSpace, nil},
+		{remote("java.io.IOException", "File /f could only be written to 0 of the 1 minReplication nodes. There are 3 datanode(s) running"), mutating, fsys.ErrNoSpace, nil},
+		{remote("java.io.IOException", "File /f could only be written to 0 of the 1 minReplication nodes. There are 0 datanode(s) running"), mutating, fsys.ErrUnavailable, fsys.ErrNoSpace},
+		{remote("org.apache.hadoop.hdfs.server.namenode.SafeModeException", "x"), mutating, fsys.ErrUnavailable, nil},
+		{remote("org.apache.hadoop.hdfs.UnknownCryptoProtocolVersionException", "x"), mutating, fsys.ErrUnsupported, nil},
+		{lost, mutating, fsys.ErrOutcomeUnknown, fsys.ErrUnavailable},
+		{lost, readOnly, fsys.ErrUnavailable, fsys.ErrOutcomeUnknown},
+		{unsent, mutating, fsys.ErrUnavailable, fsys.ErrOutcomeUnknown},
 	} {
 		got := wrap(t.Context(), "op", "/x", tt.err, tt.e)
 		if !errors.Is(got, tt.want) {

@@ -15,22 +15,21 @@ import (
 )
 
 const (
-	// windowPackets is how many packets of a file may be filled, on their way or
-	// waiting for their acknowledgement: 5 MiB, as Hadoop's own client has it
-	// (dfs.client.write.max-packets-in-flight).
+	// windowPackets limits the packets of a file that are queued or unacknowledged: 5 MiB, as in
+	// Hadoop's client (dfs.client.write.max-packets-in-flight).
 	windowPackets = 80
-	// graceOfAcks is how long a connection that cannot be written to any more is
-	// listened to: the last acknowledgement tells which node is at fault.
-	graceOfAcks = time.Second
+	// ackGrace is how long acknowledgements are still read after a write error. The last one names the
+	// failed node.
+	ackGrace = time.Second
 )
 
 // pipeline is one connection to the first of the nodes that write a block.
 //
-//	stream:  send -> flight -> bytes -> first node -> next node ...
-//	acks:    packet of flight <- acknowledgement  <-  first node
+//	stream:   send -> flight -> bytes -> first node -> next node ...
+//	readAcks: packet of flight <- acknowledgement  <-  first node
 //
-// Acknowledgements come in the order of sending; the goroutine that reads them
-// gives the packets back. It ends with the first failure, and tells of it.
+// Acknowledgements arrive in the order of sending. One goroutine reads them and recycles the
+// packets. It records the first failure and exits.
 type pipeline struct {
 	conn     net.Conn
 	in       *bufio.Reader
@@ -39,8 +38,8 @@ type pipeline struct {
 	flight  chan *dn.Packet // sent, not acknowledged; never closed
 	pending atomic.Int64    // packets in flight
 	acked   atomic.Int64    // end of the data that every node has
-	moved   chan struct{}   // told, if anybody listens, when pending became less
-	ended   chan struct{}   // closed by the goroutine; what follows holds from then on
+	moved   chan struct{}   // signalled when pending decreases
+	ended   chan struct{}   // closed by readAcks; the fields below are then valid
 	head    *dn.Packet      // taken from flight, but not acknowledged
 	bad     int             // index of the node at fault
 	cause   error
@@ -66,19 +65,18 @@ func (s *stream) connect(ctx context.Context, r dn.WriteRequest) (p *pipeline, b
 	}
 	if err != nil {
 		p.conn.Close()
-		return nil, p.blame(err), fmt.Errorf("pipeline through datanode %s: %w", first, err)
+		return nil, p.failedNode(err), fmt.Errorf("pipeline through datanode %s: %w", first, err)
 	}
 	p.acked.Store(r.MinBytes)
 	return p, 0, nil
 }
 
 func (s *stream) dial(ctx context.Context, node nn.Node, r dn.WriteRequest) (net.Conn, error) {
-	// A node waits for the next one as long, and a little longer for each behind
-	// it: so who stands before a node that is stuck is heard before it is given up
-	// (HdfsConstants.READ_TIMEOUT_EXTENSION: 5 s for a time-out of 60 s).
+	// The timeout grows with the number of nodes, so that a node can report its stuck successor before
+	// it times out itself (HdfsConstants.READ_TIMEOUT_EXTENSION: 5 s for a timeout of 60 s).
 	timeout := s.fs.opts.IOTimeout
 	timeout += timeout / 12 * time.Duration(len(r.Block.Replicas))
-	conn, err := s.gate.connectFor(ctx, node.Address(s.fs.byName()), timeout)
+	conn, err := s.connGroup.connectFor(ctx, node.Address(s.fs.byName()), timeout)
 	if err != nil {
 		return nil, err
 	}
@@ -90,8 +88,8 @@ func (s *stream) dial(ctx context.Context, node nn.Node, r dn.WriteRequest) (net
 	return secured, nil
 }
 
-// blame finds the node that a refusal names; the first if it names none.
-func (p *pipeline) blame(err error) int {
+// failedNode returns the index of the node that a refusal names, or 0.
+func (p *pipeline) failedNode(err error) int {
 	var refusal *dn.Refusal
 	if !errors.As(err, &refusal) || refusal.BadLink == "" {
 		return 0
@@ -104,7 +102,7 @@ func (p *pipeline) blame(err error) int {
 	return 0
 }
 
-// send hands over sealed packets. After an error the pipeline must be ended.
+// send writes sealed packets. After an error the caller must call end.
 func (p *pipeline) send(packets []*dn.Packet, buffers net.Buffers) error {
 	buffers = buffers[:0]
 	for _, packet := range packets {
@@ -128,8 +126,8 @@ func writeAll(conn net.Conn, buffers net.Buffers) error {
 	return nil
 }
 
-// acks is the goroutine: it reads acknowledgements until the first failure.
-func (p *pipeline) acks(recycle func(*dn.Packet)) {
+// readAcks reads acknowledgements until the first failure.
+func (p *pipeline) readAcks(recycle func(*dn.Packet)) {
 	defer close(p.ended)
 	var ack dn.Ack
 	for p.cause == nil {
@@ -147,7 +145,7 @@ func (p *pipeline) acks(recycle func(*dn.Packet)) {
 	}
 }
 
-// ack reads one acknowledgement and finds its packet, none for a heartbeat's.
+// ack reads one acknowledgement and sets head to its packet. A heartbeat has none.
 func (p *pipeline) ack(a *dn.Ack) (bad int, err error) {
 	if err := a.Read(p.in); err != nil {
 		return 0, fmt.Errorf("acknowledgement of datanode %s: %w", p.replicas[0].Node, err)
@@ -182,12 +180,11 @@ func (p *pipeline) drained() bool {
 	return true
 }
 
-// end closes the connection and waits for the goroutine. It returns the node at
-// fault, the packets to send again and what failed: sendErr unless the other end
-// has said more.
+// end closes the connection and waits for readAcks. It returns the failed node, the packets to
+// resend and the cause: the error of readAcks, or else sendErr.
 func (p *pipeline) end(sendErr error) (bad int, unacked []*dn.Packet, cause error) {
 	if sendErr != nil {
-		timer := time.NewTimer(graceOfAcks)
+		timer := time.NewTimer(ackGrace)
 		defer timer.Stop()
 		select {
 		case <-p.ended:

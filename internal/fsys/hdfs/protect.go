@@ -41,12 +41,11 @@ func qops(list string) []sasl.QOP {
 	return out
 }
 
-// lastPrivilegedPort: only root can listen on it, so whoever does needs no other proof.
+// lastPrivilegedPort is the highest port that needs root. A DataNode there needs no SASL.
 const lastPrivilegedPort = 1023
 
-// secure does on a fresh connection what the cluster demands: nothing, or the
-// handshake of SaslDataTransferClient with the data encryption key or, without
-// one, the token of the block.
+// secure runs the handshake of SaslDataTransferClient on a new connection if the cluster requires
+// it. It uses the data encryption key, or else the block token.
 func (f *FS) secure(ctx context.Context, conn net.Conn, t token.Token) (net.Conn, error) {
 	encrypt := strings.EqualFold(f.conf.String("dfs.encrypt.data.transfer", ""), "true")
 	d, err := f.serverDefaults(ctx)
@@ -104,7 +103,7 @@ func (f *FS) forgetKey() {
 	f.keys = keys{}
 }
 
-// byName says that DataNodes are reached by their host names.
+// byName reports whether DataNodes are reached by host name.
 func (f *FS) byName() bool {
 	return strings.EqualFold(f.conf.String("dfs.client.use.datanode.hostname", ""), "true")
 }

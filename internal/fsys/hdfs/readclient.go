@@ -10,20 +10,19 @@ import (
 	lib "github.com/colinmarc/hdfs/v2"
 )
 
-// maxIdleLanes is how many lanes wait for the next file. A process works on few
-// files at a time.
-const maxIdleLanes = 4
+// maxIdleClients is the size of the pool. A process reads few files at a time.
+const maxIdleClients = 4
 
-// lane carries one file that is being read: a client of the library, its bridge
-// to the NameNode and its connections to DataNodes.
-type lane struct {
-	client *lib.Client
-	bridge *bridge
-	gate   *gate
+// readClient reads one file at a time. It has a client of the library, a bridge to the NameNode and
+// connections to DataNodes.
+type readClient struct {
+	client    *lib.Client
+	bridge    *bridge
+	connGroup *connGroup
 }
 
-func (f *FS) newLane() (*lane, error) {
-	l := &lane{bridge: newBridge(f.rpc), gate: newGate(f.opts.Dial, f.opts.IOTimeout)}
+func (f *FS) newReadClient() (*readClient, error) {
+	l := &readClient{bridge: newBridge(f.rpc), connGroup: newConnGroup(f.opts.Dial, f.opts.IOTimeout)}
 	client, err := lib.NewClient(lib.ClientOptions{
 		Addresses: []string{"namenode"}, User: f.opts.User, UseDatanodeHostname: f.byName(),
 		NamenodeDialFunc: func(context.Context, string, string) (net.Conn, error) { return l.bridge, nil },
@@ -36,10 +35,10 @@ func (f *FS) newLane() (*lane, error) {
 	return l, nil
 }
 
-// dialFor connects a lane to a DataNode. Any block token of the file proves the right to
-// talk to it; that to the block comes with the request.
-func (f *FS) dialFor(ctx context.Context, l *lane, address string) (net.Conn, error) {
-	conn, err := l.gate.connectFor(ctx, address, f.opts.IOTimeout)
+// dialFor connects to a DataNode. The handshake accepts any block token of the file. The read
+// request carries the token of its block.
+func (f *FS) dialFor(ctx context.Context, l *readClient, address string) (net.Conn, error) {
+	conn, err := l.connGroup.connectFor(ctx, address, f.opts.IOTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -51,8 +50,8 @@ func (f *FS) dialFor(ctx context.Context, l *lane, address string) (net.Conn, er
 	return secured, nil
 }
 
-// pause waits, or until the lane is dropped.
-func (l *lane) pause(d time.Duration) {
+// pause waits for d, or until the client is closed.
+func (l *readClient) pause(d time.Duration) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
@@ -61,22 +60,22 @@ func (l *lane) pause(d time.Duration) {
 	}
 }
 
-// drop ends a lane: calls under way fail.
-func (l *lane) drop() {
-	l.gate.cut()
+// drop closes the client. Running calls fail.
+func (l *readClient) drop() {
+	l.connGroup.closeAll()
 	l.bridge.Close()
 	l.client.Close()
 }
 
-// lanes is the pool of a file system.
-type lanes struct {
+// clientPool holds idle read clients.
+type clientPool struct {
 	mu     sync.Mutex
-	idle   []*lane
+	idle   []*readClient
 	closed bool
 }
 
-// take returns an idle lane, or nil when there is none; ok is false after close.
-func (p *lanes) take() (l *lane, ok bool) {
+// take returns an idle client, or nil if there is none; ok is false after close.
+func (p *clientPool) take() (l *readClient, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
@@ -89,11 +88,11 @@ func (p *lanes) take() (l *lane, ok bool) {
 	return l, true
 }
 
-// give takes back a lane whose file ended well.
-func (p *lanes) give(l *lane) {
+// put returns the client of a closed file to the pool.
+func (p *clientPool) put(l *readClient) {
 	l.bridge.located.Store(nil)
 	p.mu.Lock()
-	keep := !p.closed && len(p.idle) < maxIdleLanes
+	keep := !p.closed && len(p.idle) < maxIdleClients
 	if keep {
 		p.idle = append(p.idle, l)
 	}
@@ -103,8 +102,8 @@ func (p *lanes) give(l *lane) {
 	}
 }
 
-// close drops the idle lanes; those in use are dropped when they come back.
-func (p *lanes) close() {
+// close closes the idle clients. put closes the others when they are returned.
+func (p *clientPool) close() {
 	p.mu.Lock()
 	idle := p.idle
 	p.idle, p.closed = nil, true

@@ -15,24 +15,24 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
 )
 
-// reopenTries is how often a read that stands still fetches new locations and
-// block tokens before it fails; the library has tried every replica each time.
+// reopenTries limits the tries of a read that makes no progress. Each retry fetches new locations
+// and block tokens, and the library tries every replica.
 const reopenTries = 4
 
-// takeLane returns an idle lane, or a new one.
-func (f *FS) takeLane() (*lane, error) {
-	l, ok := f.lanes.take()
+// takeClient returns an idle client, or a new one.
+func (f *FS) takeClient() (*readClient, error) {
+	l, ok := f.clientPool.take()
 	switch {
 	case !ok:
 		return nil, fs.ErrClosed
 	case l != nil:
 		return l, nil
 	}
-	return f.newLane()
+	return f.newReadClient()
 }
 
-// plain takes off the path that the library puts around an error of its own.
-func plain(err error) error {
+// withoutPath removes the PathError that the library wraps around an error.
+func withoutPath(err error) error {
 	var pathErr *fs.PathError
 	if errors.As(err, &pathErr) {
 		return pathErr.Err
@@ -45,9 +45,9 @@ func (f *FS) Open(ctx context.Context, name string) (fsys.File, error) {
 	if err := begin(ctx, "open", name); err != nil {
 		return nil, err
 	}
-	l, err := f.takeLane()
+	l, err := f.takeClient()
 	if err != nil {
-		return nil, wrap(ctx, "open", name, err, looks)
+		return nil, wrap(ctx, "open", name, err, readOnly)
 	}
 	stop := context.AfterFunc(ctx, func() { l.bridge.Close() })
 	file, err := f.openOn(ctx, l, name)
@@ -56,12 +56,12 @@ func (f *FS) Open(ctx context.Context, name string) (fsys.File, error) {
 	}
 	if err != nil {
 		l.drop()
-		return nil, wrap(ctx, "open", name, plain(err), looks)
+		return nil, wrap(ctx, "open", name, withoutPath(err), readOnly)
 	}
 	return file, nil
 }
 
-func (f *FS) openOn(ctx context.Context, l *lane, name string) (*readFile, error) {
+func (f *FS) openOn(ctx context.Context, l *readClient, name string) (*readFile, error) {
 	r, status, err := l.open(name, 0)
 	if err != nil {
 		return nil, err
@@ -70,13 +70,13 @@ func (f *FS) openOn(ctx context.Context, l *lane, name string) (*readFile, error
 	if err != nil {
 		return nil, err
 	}
-	return &readFile{fs: f, name: name, id: status.FileID, size: r.Stat().Size(), cipher: cipher, lane: l, r: r}, nil
+	return &readFile{fs: f, name: name, id: status.FileID, size: r.Stat().Size(), cipher: cipher, readClient: l, r: r}, nil
 }
 
-// open opens the file of that name and learns where its blocks are. The name must mean one
-// file before and after that, and the file with this id, if id is not 0. (A path by inode would
-// be surer, but a router of a federation sends it to any of its name services.)
-func (l *lane) open(name string, id uint64) (r *lib.FileReader, after nn.Status, err error) {
+// open opens a file and fetches its block locations. The file id must be the same before and after
+// that, and equal to id unless id is 0. A path by inode would be safer, but a federation router sends
+// it to an arbitrary name service.
+func (l *readClient) open(name string, id uint64) (r *lib.FileReader, after nn.Status, err error) {
 	r, err = l.client.Open(name)
 	if err != nil {
 		return nil, after, l.bridge.cause(err)
@@ -102,7 +102,7 @@ func (l *lane) open(name string, id uint64) (r *lib.FileReader, after nn.Status,
 
 var errReplaced = errors.New("another file has taken its name meanwhile")
 
-// fileID is the number of a file, which it keeps under every name.
+// fileID returns the inode number, which a rename does not change.
 func fileID(info fs.FileInfo) uint64 {
 	status, _ := info.Sys().(*lib.FileStatus)
 	return status.GetFileId()
@@ -122,22 +122,21 @@ func readable(r *lib.FileReader) error {
 	return nil
 }
 
-// readFile is a file open for reading: the bytes that were in it when it was
-// opened. When another file gets its name it goes on with its own blocks, as long as their
-// DataNodes give them, and then fails.
+// readFile reads the bytes that a file had when it was opened. If the file is replaced, it reads
+// the old blocks while the DataNodes have them, and then fails.
 type readFile struct {
 	fs   *FS
 	name string
 	id   uint64
 	size int64
 
-	mu     sync.Mutex  // io.ReaderAt allows calls at once
-	cipher *fileCipher // nil outside of encryption zones
-	lane   *lane
-	r      *lib.FileReader
-	at     int64 // where r stands
-	off    int64 // where the next Read starts
-	done   bool
+	mu         sync.Mutex  // io.ReaderAt allows concurrent calls
+	cipher     *fileCipher // nil outside of encryption zones
+	readClient *readClient
+	r          *lib.FileReader
+	at         int64 // offset of r
+	off        int64 // where the next Read starts
+	done       bool
 }
 
 var (
@@ -184,18 +183,18 @@ func (r *readFile) readAt(p []byte, off int64) (int, error) {
 	}
 	pause := 100 * time.Millisecond
 	for try := 1; ; try++ {
-		n, err := r.once(p[:min(int64(len(p)), r.size-off)], off)
+		n, err := r.readOnce(p[:min(int64(len(p)), r.size-off)], off)
 		if n > 0 {
 			r.cipher.apply(p[:n], off)
 			return n, nil
 		}
 		if err == nil || err == io.EOF {
-			err = io.ErrUnexpectedEOF // before the size that the NameNode told
+			err = io.ErrUnexpectedEOF // before the size that the NameNode reported
 		}
 		if try == reopenTries {
 			return 0, r.failed(fmt.Errorf("at byte %d, after %d tries: %w", off, try, err))
 		}
-		r.lane.pause(pause)
+		r.readClient.pause(pause)
 		pause *= 3
 		if err := r.reopen(); err != nil {
 			return 0, r.failed(err)
@@ -203,11 +202,10 @@ func (r *readFile) readAt(p []byte, off int64) (int, error) {
 	}
 }
 
-// once moves the library's reader where it is wanted, and reads. Each move goes to
-// the end of the file first, which ends the connection. Otherwise the library compares
-// the place in the file with its place in the block, and may return bytes of the wrong
-// block.
-func (r *readFile) once(p []byte, off int64) (int, error) {
+// readOnce seeks to off and reads. Each seek goes to the end of the file first, which closes the
+// connection. Otherwise the library compares a file offset with a block offset, and may return
+// bytes of the wrong block.
+func (r *readFile) readOnce(p []byte, off int64) (int, error) {
 	if r.at != off {
 		if _, err := r.r.Seek(0, io.SeekEnd); err != nil {
 			return 0, err
@@ -224,9 +222,9 @@ func (r *readFile) once(p []byte, off int64) (int, error) {
 
 // reopen fetches new block locations and tokens.
 func (r *readFile) reopen() error {
-	fresh, _, err := r.lane.open(r.name, r.id)
+	fresh, _, err := r.readClient.open(r.name, r.id)
 	if err != nil {
-		return plain(err)
+		return withoutPath(err)
 	}
 	r.r.Close()
 	r.r, r.at = fresh, 0
@@ -234,7 +232,7 @@ func (r *readFile) reopen() error {
 }
 
 func (r *readFile) failed(err error) error {
-	return wrap(context.Background(), "read", r.name, err, looks)
+	return wrap(context.Background(), "read", r.name, err, readOnly)
 }
 
 // Seek implements io.Seeker; places beyond the end are allowed and read io.EOF.
@@ -272,7 +270,7 @@ func (r *readFile) Close() error {
 		return nil
 	}
 	r.done = true
-	r.r.Close() // its error says only that the DataNode was told too little
-	r.fs.lanes.give(r.lane)
+	r.r.Close() // an error here does not affect the data that was read
+	r.fs.clientPool.put(r.readClient)
 	return nil
 }

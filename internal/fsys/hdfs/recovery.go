@@ -46,23 +46,22 @@ func (s *stream) open(ctx context.Context) error {
 	return fmt.Errorf("%w: %d pipelines failed, the last: %w", fsys.ErrUnavailable, setupTries, cause)
 }
 
-// busyPatience is how long the NameNode is asked for other nodes than those that
-// failed. It takes a node that had more connections than most for too busy, until
-// the next heartbeats say otherwise (dfs.namenode.redundancy.considerLoad).
-const busyPatience = 10 * time.Second
+// busyTimeout limits how long addBlock waits for nodes other than the failed ones. The NameNode
+// skips a node with unusually many connections until its next heartbeats
+// (dfs.namenode.redundancy.considerLoad).
+const busyTimeout = 10 * time.Second
 
-// addBlock asks for a block without the nodes that failed. Those that failed an
-// earlier block get another chance when there are not enough without them. cause
-// is why nodes failed this block.
+// addBlock allocates a block without the failed nodes. If too few nodes remain, it allows those
+// that failed on an earlier block again. cause is the last failure of this block, or nil.
 func (s *stream) addBlock(ctx context.Context, cause error) (nn.LocatedBlock, error) {
-	deadline := time.Now().Add(busyPatience)
+	deadline := time.Now().Add(busyTimeout)
 	for {
 		located, err := s.nn.AddBlock(ctx, s.file, s.last, s.exclude)
 		switch {
 		case len(s.exclude) == 0 || !hasText(err, "could only be written to"):
 			return located, err
 		case time.Now().Before(deadline):
-			if !pause(ctx, busyPatience/20) {
+			if !pause(ctx, busyTimeout/20) {
 				return located, context.Cause(ctx)
 			}
 		case cause != nil:
@@ -85,7 +84,7 @@ func pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// sized is a block as a request names it: with the length it may grow to.
+// sized returns the block with its maximum length, as a write request needs it.
 func (s *stream) sized(l nn.LocatedBlock) nn.LocatedBlock {
 	l.Block.Bytes = s.blockBytes
 	return l
@@ -96,26 +95,25 @@ func tokenRefused(err error) bool {
 	return errors.As(err, &refusal) && refusal.Status == dn.StatusAccessToken
 }
 
-// use makes a pipeline the one that is sent through.
+// use makes p the current pipeline.
 func (s *stream) use(p *pipeline) {
 	s.pipe = p
-	go p.acks(s.recycle) // ends with end, which waits for it
+	go p.readAcks(s.recycle) // pipeline.end stops it and waits
 }
 
-// mend rebuilds the pipeline after the failure of a node, on those that are
-// left, and sends again what was not acknowledged:
+// recoverPipeline rebuilds the pipeline without a failed node and resends the unacknowledged
+// packets:
 //
 //	connection ended -> new stamp of the NameNode -> connect to the survivors, RecoverStream
 //	                                              -> updatePipeline -> packets again
 //
-// If the end of the block had been sent, all its data was acknowledged: the
-// survivors close it (RecoverClose) and nothing is sent. The new stamp makes the
-// replica of the failed node stale, whatever it still writes; the NameNode gives
-// it to nobody but the holder of the lease (DataStreamer.setupPipelineForAppendOrRecovery).
-func (s *stream) mend(ctx context.Context, sendErr error) error {
+// If the end of the block was sent, all its data is acknowledged. The remaining nodes then only
+// close it (RecoverClose). The new generation stamp makes the replica of the failed node stale. The
+// NameNode gives it only to the lease holder (DataStreamer.setupPipelineForAppendOrRecovery).
+func (s *stream) recoverPipeline(ctx context.Context, sendErr error) error {
 	bad, again, cause := s.pipe.end(sendErr)
 	acked := s.pipe.acked.Load()
-	s.pipe, s.silent = nil, nil
+	s.pipe, s.timedOut = nil, nil
 	for s.pipe == nil {
 		if ctx.Err() != nil {
 			return errors.Join(context.Cause(ctx), cause)
@@ -133,36 +131,35 @@ func (s *stream) mend(ctx context.Context, sendErr error) error {
 		}
 	}
 	if s.closing {
-		s.hangUp() // they have closed the block
+		s.closePipeline() // they have closed the block
 		return nil
 	}
 	return s.transmit(ctx, again)
 }
 
-// drop takes a node out of the pipeline, and out of those to come. Who was only
-// silent may have waited for a node behind it: when nobody else is left, those
-// that were silent are tried once more.
+// drop removes a node from this and later pipelines. A node that timed out may only have waited for
+// a later node. So if no node is left and several timed out, the first is tried again.
 func (s *stream) drop(bad int, cause error) {
 	r := s.block.Replicas[bad]
 	s.block.Replicas = slices.Delete(slices.Clone(s.block.Replicas), bad, bad+1)
 	var timeout net.Error
-	if errors.As(cause, &timeout) && timeout.Timeout() && !slices.Contains(s.silent, r) {
-		s.silent = append(s.silent, r)
+	if errors.As(cause, &timeout) && timeout.Timeout() && !slices.Contains(s.timedOut, r) {
+		s.timedOut = append(s.timedOut, r)
 	}
 	s.exclude = append(s.exclude, r.Node)
-	if len(s.block.Replicas) > 0 || len(s.silent) < 2 {
-		return // the only one that was silent is dead itself
+	if len(s.block.Replicas) > 0 || len(s.timedOut) < 2 {
+		return // if only one node timed out, that node is dead
 	}
-	first := s.silent[0]
-	s.block.Replicas, s.silent = []nn.Replica{first}, nil
+	first := s.timedOut[0]
+	s.block.Replicas, s.timedOut = []nn.Replica{first}, nil
 	s.exclude = slices.DeleteFunc(s.exclude, func(n nn.Node) bool { return n == first.Node })
 }
 
-// nameNode stands where a node of the pipeline is at fault, for the NameNode.
+// nameNode is used instead of a node index if the NameNode has failed.
 const nameNode = -1
 
-// rebuild connects to the nodes that are left, under a new stamp. When it fails,
-// bad is the node at fault.
+// rebuild connects to the remaining nodes with a new generation stamp. On an error, bad is the
+// failed node.
 func (s *stream) rebuild(ctx context.Context, acked int64) (pipe *pipeline, bad int, err error) {
 	s.block.Block.Bytes = acked
 	now := s.block

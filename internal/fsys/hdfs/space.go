@@ -9,16 +9,15 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
 )
 
-// Space implements fsys.Describer: the room of the whole file system divided by
-// the replication of new files, or what a quota on this very folder leaves, if
-// that is less. Quotas of parents are not asked for, since the NameNode would
-// count whole trees for the answer; they show when writing, as ErrNoSpace.
+// Space implements fsys.Describer. It returns the space of the file system or the folder's quota,
+// whichever is less, divided by the replication. It ignores quotas of parents, because the NameNode
+// would have to count whole trees. They cause ErrNoSpace during a write.
 func (f *FS) Space(ctx context.Context, dir string) (fsys.Space, error) {
 	if err := begin(ctx, "space", dir); err != nil {
 		return fsys.Space{}, err
 	}
 	space, err := f.space(ctx, dir)
-	return space, wrap(ctx, "space", dir, err, looks)
+	return space, wrap(ctx, "space", dir, err, readOnly)
 }
 
 func (f *FS) space(ctx context.Context, dir string) (fsys.Space, error) {
@@ -38,11 +37,11 @@ func (f *FS) space(ctx context.Context, dir string) (fsys.Space, error) {
 	if err != nil {
 		return fsys.Space{}, err
 	}
-	return narrow(space, sum, int64(replicas)), nil
+	return applyQuotas(space, sum, int64(replicas)), nil
 }
 
-// narrow applies the quotas of a folder. Quotas count replicas, Space does not.
-func narrow(s fsys.Space, sum nn.Summary, replicas int64) fsys.Space {
+// applyQuotas applies the quotas of a folder. Quotas count replicas, Space does not.
+func applyQuotas(s fsys.Space, sum nn.Summary, replicas int64) fsys.Space {
 	if sum.SpaceQuotaBytes >= 0 {
 		s.TotalBytes = min(s.TotalBytes, sum.SpaceQuotaBytes/replicas)
 		s.FreeBytes = min(s.FreeBytes, max(0, sum.SpaceQuotaBytes-sum.SpaceBytes)/replicas)

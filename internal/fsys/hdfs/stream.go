@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
 )
 
-// batchPackets is how many packets are sent at once, when so many are waiting:
-// the fewer system calls, the better, but the nodes should not wait for work.
+// batchPackets is the most packets in one write. Larger batches save system calls, but make the
+// nodes wait.
 const batchPackets = 8
 
 // stream sends the packets of one file, in a goroutine of its own, and rebuilds
@@ -26,60 +26,58 @@ const batchPackets = 8
 //	   ^ \ node fails: abandon, exclude it,       |  ^ node fails: new stamp,    | node fails: new stamp,
 //	   +--+ at most setupTries times              +--+ survivors, send again     +--> survivors close it
 //
-// A block without survivors, or a lease that was taken, ends the stream with an
-// error: the file is broken.
+// The stream fails, and the file is broken, if no node of a block is left or the lease is lost.
 type stream struct {
 	fs         *FS
 	nn         *nn.Client
 	file       nn.Writing
-	gate       *gate
+	connGroup  *connGroup
 	blockBytes int64
 
-	full  chan parcel     // to run; closed by the writer after its last parcel
-	free  chan *dn.Packet // from the pipeline; never closed
-	ended chan struct{}   // closed by run
-	err   error           // why run ended; holds from then on
+	full  chan sendRequest // to run; closed by the writer after its last request
+	free  chan *dn.Packet  // from the pipeline; never closed
+	ended chan struct{}    // closed by run
+	err   error            // valid after ended is closed
 
-	// The rest is run's own.
-	pipe    *pipeline // nil between blocks
-	block   nn.LocatedBlock
-	last    *nn.Block    // the block before, with its final length; nil for the first
-	exclude []nn.Node    // nodes that failed this file
-	silent  []nn.Replica // nodes of this block that were given up for not answering
-	batch   []*dn.Packet
-	buffers net.Buffers
-	seq     int64
-	sent    int64 // end of the data of the block that was sent
-	busy    bool  // something was sent since the last tick
-	closing bool  // the end of the block was sent
-	synced  bool  // Sync was called: the ends of blocks go to the disks, too
+	// Only run uses these fields.
+	pipe     *pipeline // nil between blocks
+	block    nn.LocatedBlock
+	last     *nn.Block    // the block before, with its final length; nil for the first
+	exclude  []nn.Node    // nodes that failed this file
+	timedOut []nn.Replica // nodes of this block that were dropped after a timeout
+	batch    []*dn.Packet
+	buffers  net.Buffers
+	seq      int64
+	sent     int64 // end of the data of the block that was sent
+	busy     bool  // something was sent since the last tick
+	closing  bool  // the end of the block was sent
+	synced   bool  // Sync was called: the ends of blocks go to the disks, too
 }
 
-// parcel is what the writer hands over.
-type parcel struct {
+// sendRequest is an entry in the stream's queue.
+type sendRequest struct {
 	packet *dn.Packet      // may be nil for a sync or an end
 	end    bool            // the block ends here
-	done   chan<- struct{} // not nil: sync, and close the channel when all is with the nodes
+	done   chan<- struct{} // not nil: sync, and close the channel when all is acknowledged
 }
 
 func newStream(fs *FS, file nn.Writing, blockBytes int64) *stream {
 	return &stream{
-		fs: fs, nn: fs.nn, file: file, blockBytes: blockBytes, gate: newGate(fs.opts.Dial, fs.opts.IOTimeout),
-		full: make(chan parcel, windowPackets), free: make(chan *dn.Packet, windowPackets), ended: make(chan struct{}),
+		fs: fs, nn: fs.nn, file: file, blockBytes: blockBytes, connGroup: newConnGroup(fs.opts.Dial, fs.opts.IOTimeout),
+		full: make(chan sendRequest, windowPackets), free: make(chan *dn.Packet, windowPackets), ended: make(chan struct{}),
 	}
 }
 
-// run is the goroutine. It ends when full is closed, with the context, or with
-// the first failure that cannot be mended.
+// run sends until full is closed, ctx ends, or a failure cannot be recovered.
 func (s *stream) run(ctx context.Context) {
 	defer close(s.ended)
 	s.err = s.serve(ctx)
-	s.hangUp()
+	s.closePipeline()
 }
 
 func (s *stream) serve(ctx context.Context) error {
-	// Nothing sent for a whole tick makes a heartbeat: after half the time-out at
-	// the latest, as nodes read with the same one.
+	// An idle tick causes a heartbeat. So the nodes, which use the same timeout, get a packet within
+	// half of it.
 	tick := time.NewTicker(max(s.fs.opts.IOTimeout/4, time.Millisecond))
 	defer tick.Stop()
 	for {
@@ -92,7 +90,7 @@ func (s *stream) serve(ctx context.Context) error {
 				return err
 			}
 		case <-s.broken():
-			if err := s.mend(ctx, nil); err != nil {
+			if err := s.recoverPipeline(ctx, nil); err != nil {
 				return err
 			}
 		case <-tick.C:
@@ -113,8 +111,8 @@ func (s *stream) broken() <-chan struct{} {
 	return s.pipe.ended
 }
 
-// hangUp ends the connection, if there is one.
-func (s *stream) hangUp() {
+// closePipeline ends the connection, if there is one.
+func (s *stream) closePipeline() {
 	if s.pipe == nil {
 		return
 	}
@@ -130,11 +128,11 @@ func (s *stream) recycle(p *dn.Packet) {
 	if p.Empty() {
 		return // a marker
 	}
-	s.free <- p // has room for all there are
+	s.free <- p // has room for all packets
 }
 
-// take sends a parcel, and what waits behind it.
-func (s *stream) take(ctx context.Context, p parcel) error {
+// take sends p and further queued requests.
+func (s *stream) take(ctx context.Context, p sendRequest) error {
 	s.batch = s.batch[:0]
 	ok := true
 	for ok {
@@ -162,8 +160,8 @@ func (s *stream) take(ctx context.Context, p parcel) error {
 	return err
 }
 
-// seal makes the packets of the batch ready; for a sync the last of them, or one
-// more, says so to the nodes.
+// seal seals the packets of the batch. For a sync it marks the last one, or adds a marker to an
+// empty batch.
 func (s *stream) seal(sync bool) {
 	if sync && len(s.batch) == 0 && s.pipe != nil {
 		s.batch = append(s.batch, dn.NewMarker(s.sent))
@@ -194,7 +192,7 @@ func (s *stream) transmit(ctx context.Context, packets []*dn.Packet) error {
 		s.buffers = make(net.Buffers, len(packets))
 	}
 	if err := s.pipe.send(packets, s.buffers); err != nil {
-		return s.mend(ctx, err)
+		return s.recoverPipeline(ctx, err)
 	}
 	return nil
 }
@@ -202,15 +200,15 @@ func (s *stream) transmit(ctx context.Context, packets []*dn.Packet) error {
 // drain waits until the nodes have all that was sent.
 func (s *stream) drain(ctx context.Context) error {
 	for s.pipe != nil && !s.pipe.drained() {
-		if err := s.mend(ctx, nil); err != nil {
+		if err := s.recoverPipeline(ctx, nil); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// sync ends a hsync: the nodes have the data on their disks, and the NameNode
-// the length, so that a reader sees it after the death of this process.
+// sync completes an hsync. It waits until the data is on disk and sends the length to the NameNode,
+// so that readers see it if this process dies.
 func (s *stream) sync(ctx context.Context, done chan<- struct{}) error {
 	if err := s.drain(ctx); err != nil {
 		return err
@@ -224,8 +222,8 @@ func (s *stream) sync(ctx context.Context, done chan<- struct{}) error {
 	return nil
 }
 
-// finish ends the block. Its end is sent when all before it is acknowledged, so
-// that a failure finds either a block to go on with or one to close.
+// finish ends the block. It sends the last packet only after all others are acknowledged, so a
+// recovery either resends data or closes the block.
 func (s *stream) finish(ctx context.Context) error {
 	if err := s.drain(ctx); err != nil {
 		return err
@@ -244,14 +242,14 @@ func (s *stream) finish(ctx context.Context) error {
 	if err := s.drain(ctx); err != nil {
 		return err
 	}
-	s.hangUp()
+	s.closePipeline()
 	s.block.Block.Bytes = s.sent
 	last := s.block.Block
 	s.last = &last
 	return nil
 }
 
-// heartbeat keeps an idle connection open, and finds out whether it still is.
+// heartbeat keeps an idle connection open and detects its failure.
 func (s *stream) heartbeat(ctx context.Context) error {
 	idle := !s.busy && s.pipe != nil
 	s.busy = false
@@ -261,7 +259,7 @@ func (s *stream) heartbeat(ctx context.Context) error {
 	beat := dn.NewMarker(0)
 	s.buffers = append(s.buffers[:0], beat.Seal(dn.HeartbeatSeq, dn.Plain))
 	if err := writeAll(s.pipe.conn, s.buffers); err != nil {
-		return s.mend(ctx, err)
+		return s.recoverPipeline(ctx, err)
 	}
 	return nil
 }

@@ -15,9 +15,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
 )
 
-// renewEvery is how often the lease of an open file is renewed. The NameNode
-// lets it be taken after a minute (HdfsConstants.LEASE_SOFTLIMIT_PERIOD), and
-// Java renews at half of that.
+// renewEvery is the interval of lease renewals. Others may take a lease after a minute
+// (HdfsConstants.LEASE_SOFTLIMIT_PERIOD). Java renews every 30 s.
 const renewEvery = 20 * time.Second
 
 // Create implements fsys.Creator: the NameNode removes the old file and makes
@@ -26,14 +25,14 @@ func (f *FS) Create(ctx context.Context, name string, perm fs.FileMode) (fsys.Fi
 	file, err := f.create(ctx, name, perm, true)
 	if errors.Is(err, fs.ErrExist) {
 		if s, serr := f.nn.Stat(ctx, name); serr == nil && info(s, "").Dir {
-			return nil, wrap(ctx, "create", name, fsys.ErrIsDir, looks)
+			return nil, wrap(ctx, "create", name, fsys.ErrIsDir, readOnly)
 		}
 	}
 	return file, err
 }
 
-// CreateExclusive implements fsys.Creator. The NameNode decides; a repeated call
-// whose answer was lost is known by its retry cache.
+// CreateExclusive implements fsys.Creator. If an answer is lost, the NameNode's retry cache
+// recognises the repeated call.
 func (f *FS) CreateExclusive(ctx context.Context, name string, perm fs.FileMode) (fsys.File, error) {
 	return f.create(ctx, name, perm, false)
 }
@@ -44,26 +43,26 @@ func (f *FS) create(ctx context.Context, name string, perm fs.FileMode, replace 
 	}
 	replicas, blockBytes, err := f.layout(ctx)
 	if err != nil {
-		return nil, wrap(ctx, "create", name, err, looks)
+		return nil, wrap(ctx, "create", name, err, readOnly)
 	}
 	o := nn.CreateOptions{
-		Perm: uint32(perm.Perm()), Holder: "weft-" + rand.Text(), // its own: nobody renews the lease of a file given up
+		Perm: uint32(perm.Perm()), Holder: "weft-" + rand.Text(), // one per file, so an abandoned lease is not renewed
 		Replication: uint32(replicas), BlockSizeBytes: blockBytes, Overwrite: replace,
 	}
 	status, err := f.nn.Create(ctx, name, o)
 	if err != nil {
-		return nil, wrap(ctx, "create", name, err, changes)
+		return nil, wrap(ctx, "create", name, err, mutating)
 	}
 	w := f.open(nn.Writing{Path: name, Holder: o.Holder, FileID: status.FileID}, blockBytes)
 	if w.cipher, err = f.cipherOf(ctx, status.Encryption); err != nil {
-		// The file exists now, so the caller gets it as one that broke at its first byte.
+		// The file exists now, so return it. Its first Write or Close fails.
 		w.end()
-		w.broken = wrap(ctx, "write", name, err, looks)
+		w.broken = wrap(ctx, "write", name, err, readOnly)
 	}
 	return w, nil
 }
 
-// open starts what an open file needs; its Close, or its first error, ends it.
+// open starts the goroutines of a file. Close or the first error stops them.
 func (f *FS) open(file nn.Writing, blockBytes int64) *writeFile {
 	ctx, cancel := context.WithCancel(context.Background())
 	w := &writeFile{fs: f, nn: f.nn, file: file, blockBytes: blockBytes, stream: newStream(f, file, blockBytes), cancel: cancel}
@@ -76,7 +75,7 @@ func (f *FS) open(file nn.Writing, blockBytes int64) *writeFile {
 //
 //	      Write ok           Close: blocks acknowledged, complete() = true
 //	open ---------> open ------------------------------------------------> done
-//	  \ an error that the stream could not mend
+//	  \ an error that the stream could not recover from
 //	   -----------> broken --- Close ---> done: never completed, lease not renewed
 type writeFile struct {
 	fs         *FS
@@ -85,7 +84,7 @@ type writeFile struct {
 	blockBytes int64
 	stream     *stream
 	cipher     *fileCipher        // nil outside of encryption zones
-	cancel     context.CancelFunc // ends what runs
+	cancel     context.CancelFunc // stops the goroutines
 	running    sync.WaitGroup
 
 	packet  *dn.Packet // being filled; nil: none
@@ -98,8 +97,8 @@ type writeFile struct {
 
 var _ fsys.File = (*writeFile)(nil)
 
-// renew is a goroutine: it renews the lease until the file is closed. A renewal
-// that fails is made up for by the next: three of them fit into a lease.
+// renew renews the lease until the file is closed. It ignores errors, because there are three
+// renewals in each lease period.
 func (w *writeFile) renew(ctx context.Context) {
 	tick := time.NewTicker(renewEvery)
 	defer tick.Stop()
@@ -120,7 +119,7 @@ func (w *writeFile) Read([]byte) (int, error) {
 
 // Write implements fsys.File.
 func (w *writeFile) Write(p []byte) (int, error) {
-	if err := w.fit("write"); err != nil {
+	if err := w.checkWritable("write"); err != nil {
 		return 0, err
 	}
 	total := 0
@@ -140,8 +139,8 @@ func (w *writeFile) Write(p []byte) (int, error) {
 	return total, nil
 }
 
-// next takes an empty packet, waiting for one when all are on their way. False:
-// the stream has ended.
+// next takes an empty packet, and waits if all are in flight. It returns false if the stream has
+// ended.
 func (w *writeFile) next() bool {
 	w.packet = w.take()
 	if w.packet == nil {
@@ -169,19 +168,19 @@ func (w *writeFile) take() *dn.Packet {
 	}
 }
 
-// push hands the packet to the stream, if it has anything new.
+// push passes the packet to the stream if it has new data.
 func (w *writeFile) push(done chan<- struct{}) bool {
-	p := parcel{done: done}
+	p := sendRequest{done: done}
 	if w.packet != nil && w.packet.New() > 0 {
 		p.packet, w.at = w.packet, w.packet.End()
 		w.packet = nil
 	}
 	p.end = w.at == w.blockBytes
-	return w.hand(p)
+	return w.enqueue(p)
 }
 
-// hand gives a parcel to the stream. False: it has ended.
-func (w *writeFile) hand(p parcel) bool {
+// enqueue passes p to the stream; false if the stream has ended.
+func (w *writeFile) enqueue(p sendRequest) bool {
 	if p.end {
 		w.at = 0
 	}
@@ -193,7 +192,7 @@ func (w *writeFile) hand(p parcel) bool {
 	}
 }
 
-func (w *writeFile) fit(op string) error {
+func (w *writeFile) checkWritable(op string) error {
 	if w.done {
 		return &fs.PathError{Op: op, Path: w.file.Path, Err: fs.ErrClosed}
 	}
@@ -203,11 +202,10 @@ func (w *writeFile) fit(op string) error {
 // Sync implements fsys.File: what was written is on the disks of all nodes of the
 // pipeline, and the NameNode knows the length (DFSOutputStream.hsync).
 func (w *writeFile) Sync() error {
-	if err := w.fit("sync"); err != nil {
+	if err := w.checkWritable("sync"); err != nil {
 		return err
 	}
-	// The block goes on with a part of a chunk that is sent again; it must be
-	// copied before the stream has the packet.
+	// The next packet repeats the last partial chunk. Copy it before the stream owns this packet.
 	var rest *dn.Packet
 	if p := w.packet; p != nil && p.New() > 0 && p.End() < w.blockBytes {
 		if rest = w.take(); rest == nil {
@@ -230,10 +228,10 @@ func (w *writeFile) Sync() error {
 	}
 }
 
-// end stops what runs and takes the packets back.
+// end stops the goroutines and recycles the packets.
 func (w *writeFile) end() {
 	w.cancel()
-	w.stream.gate.cut()
+	w.stream.connGroup.closeAll()
 	w.running.Wait()
 	if w.packet != nil {
 		w.fs.packets.Put(w.packet)
@@ -244,24 +242,23 @@ func (w *writeFile) end() {
 	}
 }
 
-// fail gives the file up, after the stream has ended with an error. The cause is
-// what the NameNode knows, if it knows better than a broken pipe.
+// fail marks the file as broken after a stream error. It asks the NameNode for a more precise
+// cause.
 func (w *writeFile) fail(op string) error {
 	<-w.stream.ended
-	return w.giveUp(op, w.stream.err)
+	return w.abort(op, w.stream.err)
 }
 
-func (w *writeFile) giveUp(op string, err error) error {
+func (w *writeFile) abort(op string, err error) error {
 	w.end()
 	ctx, cancel := w.fs.callTimeout()
 	defer cancel()
-	w.broken = wrap(ctx, op, w.file.Path, w.diagnose(ctx, err), changes)
+	w.broken = wrap(ctx, op, w.file.Path, w.diagnose(ctx, err), mutating)
 	return w.broken
 }
 
-// diagnose asks the NameNode about a file whose stream broke off without an
-// answer that says it all: recovering a lease shows as a connection that ends,
-// and then as a block that is no longer being written.
+// diagnose asks the NameNode why a stream has failed, unless the error is clear. To the writer, a
+// lease recovery looks like a closed connection and a block that is no longer being written.
 func (w *writeFile) diagnose(ctx context.Context, err error) error {
 	var remote *yarnrpc.RemoteError
 	if errors.As(err, &remote) && translateRemote(remote) != error(remote) {
@@ -299,20 +296,20 @@ func (w *writeFile) Close() error {
 		err = w.readBack(err)
 	}
 	if err != nil {
-		return w.giveUp("close", err)
+		return w.abort("close", err)
 	}
 	w.end()
 	return nil
 }
 
-// flush hands over what is left, with the end of the block, and waits until the
-// nodes have closed it. False: the stream has ended with an error.
+// flush sends the remaining data and the end of the block, and waits until the nodes have closed
+// it. It returns false if the stream has failed.
 func (w *writeFile) flush() bool {
-	p := parcel{end: true}
+	p := sendRequest{end: true}
 	if w.packet != nil && w.packet.New() > 0 {
 		p.packet, w.packet = w.packet, nil
 	}
-	if (p.packet != nil || w.at > 0) && !w.hand(p) {
+	if (p.packet != nil || w.at > 0) && !w.enqueue(p) {
 		return false
 	}
 	close(w.stream.full)
@@ -320,9 +317,8 @@ func (w *writeFile) flush() bool {
 	return w.stream.err == nil
 }
 
-// complete closes the file on the NameNode, again and again until enough
-// replicas have been reported to it, as Java's DFSOutputStream.completeFile. A
-// call is as patient as any other; only the wait between them has a deadline.
+// complete closes the file on the NameNode. It retries until enough replicas are reported
+// (DFSOutputStream.completeFile). CloseTimeout limits the retries but does not interrupt a call.
 func (w *writeFile) complete() error {
 	deadline := time.Now().Add(w.fs.opts.CloseTimeout)
 	for pause := 5 * time.Millisecond; ; pause = min(2*pause, time.Second) {
@@ -338,9 +334,8 @@ func (w *writeFile) complete() error {
 	}
 }
 
-// readBack finds out what became of a close whose answer was lost. All bytes are
-// with the DataNodes by then, so that recovering the lease closes the file with
-// its full length, whoever does it.
+// readBack finds the outcome of a close whose answer was lost. The DataNodes already have all
+// bytes, so any lease recovery closes the file with its full length.
 func (w *writeFile) readBack(lost error) error {
 	ctx, cancel := w.fs.callTimeout()
 	defer cancel()

@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// secured sets who acts on a secured cluster, and how that is proved to its NameNodes.
+// secured sets the user and the NameNode authentication for a secured cluster.
 func secured(conf *hadoopconf.Conf, authority string, o Options) (Options, error) {
 	if o.Login == nil {
 		o.Login = login.NewSource(login.Options{Env: os.LookupEnv})
@@ -30,14 +30,14 @@ func secured(conf *hadoopconf.Conf, authority string, o Options) (Options, error
 func (f *FS) DelegationToken(ctx context.Context, renewer string) (token.Token, error) {
 	t, ok, err := f.nn.DelegationToken(ctx, renewer)
 	if err != nil || !ok {
-		return token.Token{}, wrap(ctx, "get delegation token of", "/", err, looks)
+		return token.Token{}, wrap(ctx, "get delegation token of", "/", err, readOnly)
 	}
 	t.Service, err = login.NamenodeService(f.conf, f.authority)
 	return t, err
 }
 
-// RenewDelegationToken prolongs a token and returns until when it is valid. Only its renewer may.
+// RenewDelegationToken renews a token and returns its expiry time. The caller must be its renewer.
 func (f *FS) RenewDelegationToken(ctx context.Context, t token.Token) (time.Time, error) {
 	until, err := f.nn.RenewDelegationToken(ctx, t)
-	return until, wrap(ctx, "renew delegation token of", "/", err, looks)
+	return until, wrap(ctx, "renew delegation token of", "/", err, readOnly)
 }

@@ -20,7 +20,7 @@ func (f *FS) Stat(ctx context.Context, name string) (fsys.Info, error) {
 	}
 	s, err := f.nn.Stat(ctx, name)
 	if err != nil {
-		return fsys.Info{}, wrap(ctx, "stat", name, err, looks)
+		return fsys.Info{}, wrap(ctx, "stat", name, err, readOnly)
 	}
 	return info(s, strings.TrimPrefix(path.Base(name), "/")), nil
 }
@@ -34,7 +34,7 @@ func (f *FS) Access(ctx context.Context, name string, bits fs.FileMode) error {
 	if err == nil {
 		err = f.checkZone(ctx, name)
 	}
-	return wrap(ctx, "check access to", name, err, looks)
+	return wrap(ctx, "check access to", name, err, readOnly)
 }
 
 // List implements fsys.Reader.
@@ -47,7 +47,7 @@ func (f *FS) List(ctx context.Context, dir string) ([]fsys.Info, error) {
 		err = fsys.ErrNotDir // a file lists itself
 	}
 	if err != nil {
-		return nil, wrap(ctx, "list", dir, err, looks)
+		return nil, wrap(ctx, "list", dir, err, readOnly)
 	}
 	infos := make([]fsys.Info, 0, len(entries))
 	for _, s := range entries {
@@ -68,8 +68,8 @@ func info(s nn.Status, name string) fsys.Info {
 	return i
 }
 
-// erasureCoded says why a file cannot be read: its blocks are spread over DataNodes in
-// cells, which the library does not put together.
+// erasureCoded returns the reason why such a file is unreadable. The library cannot read striped
+// blocks.
 func erasureCoded(policy string) string {
 	return fmt.Sprintf("the file is erasure-coded (%s), and weft reads only replicated files", policy)
 }
@@ -81,12 +81,12 @@ func (f *FS) Mkdir(ctx context.Context, name string, perm fs.FileMode) error {
 	}
 	_, err := f.nn.Stat(ctx, name)
 	if err == nil {
-		return wrap(ctx, "mkdir", name, fs.ErrExist, looks)
+		return wrap(ctx, "mkdir", name, fs.ErrExist, readOnly)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		err = f.nn.Mkdir(ctx, name, uint32(perm.Perm()), false)
 	}
-	return wrap(ctx, "mkdir", name, err, changes)
+	return wrap(ctx, "mkdir", name, err, mutating)
 }
 
 // Rename implements fsys.Mover.
@@ -116,7 +116,7 @@ func (f *FS) rename(ctx context.Context, from, to string, replace bool) error {
 	return wrapRename(ctx, from, to, err)
 }
 
-// kindMismatch says which of the two was a directory and which a file.
+// kindMismatch returns the error of a rename between a file and a directory.
 func (f *FS) kindMismatch(ctx context.Context, from, to string) error {
 	s, err := f.nn.Stat(ctx, from)
 	switch {
@@ -133,7 +133,7 @@ func (f *FS) Remove(ctx context.Context, name string) error {
 	if err := begin(ctx, "remove", name); err != nil {
 		return err
 	}
-	return wrap(ctx, "remove", name, f.nn.Delete(ctx, name, false), changes)
+	return wrap(ctx, "remove", name, f.nn.Delete(ctx, name, false), mutating)
 }
 
 // RemoveAll implements fsys.Remover.
@@ -142,13 +142,13 @@ func (f *FS) RemoveAll(ctx context.Context, name string) error {
 		return err
 	}
 	if name == "/" {
-		return wrap(ctx, "remove", name, fs.ErrInvalid, looks)
+		return wrap(ctx, "remove", name, fs.ErrInvalid, readOnly)
 	}
 	err := f.nn.Delete(ctx, name, true)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	return wrap(ctx, "remove", name, err, changes)
+	return wrap(ctx, "remove", name, err, mutating)
 }
 
 // RecoverLease implements fsys.Recoverer.
@@ -157,7 +157,7 @@ func (f *FS) RecoverLease(ctx context.Context, name string) (bool, error) {
 		return false, err
 	}
 	closed, err := f.nn.RecoverLease(ctx, name, f.holder)
-	return closed, wrap(ctx, "recover lease", name, err, changes)
+	return closed, wrap(ctx, "recover lease", name, err, mutating)
 }
 
 // IsClosed implements fsys.Recoverer.
@@ -166,12 +166,11 @@ func (f *FS) IsClosed(ctx context.Context, name string) (bool, error) {
 		return false, err
 	}
 	closed, err := f.nn.IsClosed(ctx, name)
-	return closed, wrap(ctx, "is closed", name, err, looks)
+	return closed, wrap(ctx, "is closed", name, err, readOnly)
 }
 
-// SyncDurable implements fsys.Describer: Sync brings the block that is being written to
-// the disks of all DataNodes of its pipeline (hsync), and recovering the lease closes the
-// file with it. Later blocks are brought to the disks when they end. Blocks that ended
-// before the first Sync are as durable as a closed file: a power cut of all their DataNodes
-// can lose them.
+// SyncDurable implements fsys.Describer. Sync flushes the current block to the disks of all its
+// DataNodes (hsync), and lease recovery keeps that data. Later blocks are flushed when they end.
+// Blocks that ended before the first Sync are only as durable as a closed file: a power cut of all
+// their DataNodes can lose them.
 func (f *FS) SyncDurable() bool { return true }
