@@ -1,5 +1,5 @@
-// Package fsys is the interface between weft and every file system: HDFS, the local
-// disk, and two for tests (one that crashes, one that returns errors on demand).
+// Package fsys is the interface between weft and every file system: HDFS, the local disk, FTP,
+// SFTP, and two for tests.
 //
 // Start with [FS]. It consists of small interfaces, so a function can ask for only what
 // it needs, for example a [Reader]. A location as users write it ("hdfs://ns1/a",
@@ -16,7 +16,7 @@
 //     this say so; see [IsExclusive].
 //   - Rename within one FS is atomic: an observer sees the old state or the new.
 //   - A file that was closed without an error is complete and visible to others. Data
-//     that was neither closed nor synced may be lost. SyncDurable tells whether Sync
+//     that was neither closed nor synced may be lost. SyncDurable reports whether Sync
 //     makes data durable; if not, only Close does.
 //   - errors.Is works the same everywhere with io/fs.ErrNotExist, ErrExist,
 //     ErrPermission, ErrClosed and the sentinels of this package. Errors are
@@ -36,5 +36,5 @@
 //	fs, name, err := opener.Open(ctx, "hdfs://ns1/tmp/x")
 //	f, err := fs.CreateExclusive(ctx, name, 0o644)
 //	_, err = f.Write(data)
-//	err = f.Close() // now, and only now, the file counts
+//	err = f.Close() // the file is complete only after Close
 package fsys

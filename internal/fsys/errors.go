@@ -2,8 +2,8 @@ package fsys
 
 import "errors"
 
-// The questions that callers ask about an error beyond io/fs.ErrNotExist,
-// ErrExist, ErrPermission and ErrClosed. Test with errors.Is.
+// Errors in addition to io/fs.ErrNotExist, ErrExist, ErrPermission and ErrClosed. Test with
+// errors.Is.
 var (
 	// ErrIsDir: a file was needed and a directory is there.
 	ErrIsDir = errors.New("is a directory")
@@ -23,8 +23,8 @@ var (
 	// ErrUnavailable: no server gave an answer before the deadline, or it is in
 	// safe mode. Nothing was done; the same call may succeed later.
 	ErrUnavailable = errors.New("file system unavailable")
-	// ErrGaveUp: ErrUnavailable or ErrOutcomeUnknown after all the time that was
-	// allowed for waiting: asking once more at once is of no use.
+	// ErrGaveUp accompanies ErrUnavailable or ErrOutcomeUnknown if the time for retries is used up. An
+	// immediate retry is useless.
 	ErrGaveUp = errors.New("gave up waiting")
 	// ErrOutcomeUnknown: the request was sent and its answer lost. It may or may
 	// not have taken effect: read the state back.

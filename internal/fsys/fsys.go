@@ -8,13 +8,11 @@ import (
 	"time"
 )
 
-// FS is one file system: an HDFS nameservice, the local disk, a memory.
+// FS is one file system, such as an HDFS nameservice or the local disk.
 //
-// All names are absolute, slash-separated and clean ("/a/b"; see [Clean]) and
-// mean a place inside this FS; scheme and authority belong to [Path]. Every
-// value is safe for use by many goroutines. Contexts cover the call alone, not
-// the life of what it returns; every call ends by its context or by a deadline
-// of the back end, whichever is first.
+// All names are absolute, slash-separated and clean ("/a/b"; see [Clean]). They have no scheme or
+// authority; see [Path]. An FS is safe for concurrent use. A context applies only to the call, not
+// to the file that it returns. Every call ends when its context ends or the back end times out.
 type FS interface {
 	Reader
 	Creator
@@ -24,11 +22,11 @@ type FS interface {
 	Describer
 }
 
-// Reader looks at what is there.
+// Reader reads files and directories.
 type Reader interface {
-	// Open opens a file for reading from its start. The file also implements
-	// io.Seeker and io.ReaderAt in all back ends (see [OpenAt]). A directory is
-	// refused with ErrIsDir, nothing there with fs.ErrNotExist.
+	// Open opens a file for reading. The file also implements io.Seeker and io.ReaderAt in all back
+	// ends (see [OpenAt]). Open returns ErrIsDir for a directory and fs.ErrNotExist for a missing
+	// file.
 	Open(ctx context.Context, name string) (File, error)
 	// List returns the entries of a directory, sorted by name. fs.ErrNotExist
 	// when there is nothing, ErrNotDir when it is a file.
@@ -41,20 +39,19 @@ type Reader interface {
 // Creator makes new files and directories. None of its methods makes a missing
 // parent: they fail with fs.ErrNotExist instead.
 type Creator interface {
-	// Create opens a new file for writing and replaces a file of that name; on
-	// HDFS the old file is gone from the moment of the call. Not atomic: whoever
-	// needs a whole file or nothing writes under another name and renames.
+	// Create opens a new file for writing and replaces an existing one. It is not atomic: HDFS removes
+	// the old file at once. To replace a file atomically, write under another name and rename.
 	Create(ctx context.Context, name string, perm fs.FileMode) (File, error)
 	// CreateExclusive opens a new file for writing, or fails with fs.ErrExist.
 	// Of any number of racing callers one wins.
 	CreateExclusive(ctx context.Context, name string, perm fs.FileMode) (File, error)
-	// Mkdir makes one directory, or fails with fs.ErrExist. On HDFS two racing
-	// callers may both be told that they made it (ClientProtocol.mkdirs has no
-	// exclusive form): claim things by CreateExclusive, never by Mkdir.
+	// Mkdir creates one directory, or fails with fs.ErrExist. On HDFS two concurrent callers may both
+	// succeed (ClientProtocol.mkdirs is not exclusive). Use CreateExclusive, never Mkdir, to claim
+	// something.
 	Mkdir(ctx context.Context, name string, perm fs.FileMode) error
 }
 
-// Mover gives things another name within one FS.
+// Mover renames files and directories within one FS.
 type Mover interface {
 	// Rename moves a file or directory and atomically replaces a file, or an
 	// empty directory, at the new name. The new parent must exist.
@@ -64,53 +61,49 @@ type Mover interface {
 	RenameNoReplace(ctx context.Context, from, to string) error
 }
 
-// Remover takes things away.
+// Remover removes files and directories.
 type Remover interface {
 	// Remove removes a file or an empty directory; ErrNotEmpty for a directory
 	// with entries, fs.ErrNotExist when there is nothing.
 	Remove(ctx context.Context, name string) error
-	// RemoveAll removes a file or a directory with all it holds; nothing there
-	// is not an error. Only on HDFS it is one atomic act. "/" is refused.
+	// RemoveAll removes a file, or a directory with its content. A missing name is not an error. It is
+	// atomic only on HDFS. "/" is refused.
 	RemoveAll(ctx context.Context, name string) error
 }
 
-// Recoverer ends the life of a stream that another process, perhaps dead,
-// perhaps only slow, still has open for writing.
+// Recoverer closes a file that another process, dead or slow, still has open for writing.
 type Recoverer interface {
-	// RecoverLease takes the file away from its writer, whose next write or
-	// close fails with ErrLease, and reports whether the file is closed already.
-	// When it is not, ask IsClosed until it is (or use [WaitClosed]).
-	// Source: ClientProtocol.recoverLease. A back end without leases (local)
-	// answers true: there a lock takes their place (see [Locker]).
+	// RecoverLease revokes the lease of the writer, whose next write or close fails with ErrLease. It
+	// reports whether the file is already closed. If not, poll IsClosed or use [WaitClosed]
+	// (ClientProtocol.recoverLease). A back end without leases returns true; the local one uses locks
+	// instead (see [Locker]).
 	RecoverLease(ctx context.Context, name string) (closed bool, err error)
 	// IsClosed reports whether the file has its final length.
 	IsClosed(ctx context.Context, name string) (bool, error)
 }
 
-// Describer tells what a back end can do and has left.
+// Describer reports durability and free space.
 type Describer interface {
 	// SyncDurable reports whether File.Sync makes what was written survive this
 	// process and this machine. False: only Close does.
 	SyncDurable() bool
-	// Space tells how much room there is under a directory, quotas included.
+	// Space returns the space available in a directory, considering quotas.
 	Space(ctx context.Context, dir string) (Space, error)
 }
 
-// File is an open file, either for reading (from Open) or for writing (from
-// Create, CreateExclusive); the other half fails with ErrMode. It belongs to
-// one goroutine at a time. Four methods, because a stream that could not be
-// synced or closed would be no use to the journal.
+// File is open either for reading (Open) or for writing (Create, CreateExclusive). The methods of
+// the other mode fail with ErrMode. It is not safe for concurrent use. The journal needs both Sync
+// and Close.
 type File interface {
 	io.Reader
-	// Write appends. After an error the file is broken: the only legal call is
-	// Close, and what the file holds is not to be trusted.
+	// Write appends. After an error the content of the file is undefined, and only Close may be
+	// called.
 	io.Writer
-	// Sync makes what was written so far durable if SyncDurable, and otherwise
-	// only hands it to the back end. It is ErrMode on a file open for reading.
+	// Sync makes the written data durable if SyncDurable is true. Otherwise it only passes it to the
+	// back end. It returns ErrMode for a file open for reading.
 	Sync() error
-	// Close ends the file. For a file that was written, nil means: complete,
-	// durable and visible. May be called twice; the second call does nothing
-	// and returns nil, after a failed one too.
+	// Close closes the file. If it returns nil, a written file is complete, durable and visible. A
+	// second call does nothing and returns nil, even if the first failed.
 	Close() error
 }
 
@@ -127,15 +120,15 @@ type Info struct {
 	Unreadable string
 }
 
-// Space is the room in a back end.
+// Space is the capacity of a back end.
 type Space struct {
 	TotalBytes int64 // size of the file system, or of the quota if that is less
-	FreeBytes  int64 // bytes that can still be written; replication not counted in
+	FreeBytes  int64 // bytes that can still be written; without replicas
 	FreeNames  int64 // files and directories that can still be made; -1 for no limit
 }
 
-// Locker is implemented by back ends that have locks instead of leases (local).
-// Ask through [Lock], which knows about wrapped back ends too.
+// Locker is implemented by back ends that have locks instead of leases (local). Use [Lock], which
+// also handles wrapped back ends.
 type Locker interface {
 	// Lock takes the only lock of a directory and holds it until the returned
 	// value is closed or the process dies, or fails at once with ErrLocked. A
@@ -143,17 +136,14 @@ type Locker interface {
 	Lock(ctx context.Context, dir string) (io.Closer, error)
 }
 
-// Accessor is implemented by back ends that can be asked for rights. Ask
-// through [Access].
+// Accessor is implemented by back ends that can check permissions. Use [Access].
 type Accessor interface {
-	// Access returns nil if the caller may do all of what bits says to name
-	// (4 read or list, 2 write, 1 enter), else fs.ErrPermission;
-	// fs.ErrNotExist when there is nothing.
+	// Access returns nil if the caller has all permissions in bits (4 read or list, 2 write, 1 enter).
+	// Otherwise it returns fs.ErrPermission or fs.ErrNotExist.
 	Access(ctx context.Context, name string, bits fs.FileMode) error
 }
 
-// Access asks a back end for rights; ErrUnsupported where that cannot be asked,
-// and only trying tells.
+// Access checks permissions. It returns ErrUnsupported if the back end cannot do that.
 func Access(ctx context.Context, f FS, name string, bits fs.FileMode) error {
 	a, ok := f.(Accessor)
 	if !ok {
@@ -162,26 +152,25 @@ func Access(ctx context.Context, f FS, name string, bits fs.FileMode) error {
 	return a.Access(ctx, name, bits)
 }
 
-// LooksFirst is implemented by back ends whose protocol has neither an exclusive create nor
-// a rename that refuses to replace, such as FTP. Their CreateExclusive and RenameNoReplace
-// look whether the name is taken, and then act: of two processes that do so in the same
-// moment both may succeed. Ask through [IsExclusive].
+// LooksFirst is implemented by back ends without an exclusive create or rename, such as FTP. Their
+// CreateExclusive and RenameNoReplace first check that the name is free, so two concurrent callers
+// may both succeed. Use [IsExclusive].
 type LooksFirst interface {
 	// LooksFirst is false for a wrapper around a back end that has both.
 	LooksFirst() bool
 }
 
-// IsExclusive says that of any number of processes that call CreateExclusive or
-// RenameNoReplace for one name exactly one succeeds. Without that no process can claim
-// anything: the folder of a run must not be on such a file system.
+// IsExclusive reports whether exactly one of several concurrent calls of CreateExclusive or
+// RenameNoReplace for one name succeeds. A run folder must be on such a file system, because claims
+// depend on it.
 func IsExclusive(f FS) bool {
 	l, ok := f.(LooksFirst)
 	return !ok || !l.LooksFirst()
 }
 
-// Lock takes the lock of a directory where the back end has locks. ok is false,
-// and nothing is held, where it has leases instead (HDFS): there the old process
-// is kept away by RecoverLease. ErrLocked when another process holds it.
+// Lock locks a directory, or returns ErrLocked if another process holds the lock. If the back end
+// has no locks, ok is false and nothing is held. On HDFS, use RecoverLease to fence the old
+// process.
 func Lock(ctx context.Context, f FS, dir string) (held io.Closer, ok bool, err error) {
 	l, isLocker := f.(Locker)
 	if !isLocker {

@@ -2,8 +2,8 @@ package fsys
 
 import "fmt"
 
-// Login is who asks a server that has users of its own, as those of SFTP and FTP do. It
-// comes from the settings of a job, never from a location: locations are printed.
+// Login holds the credentials for a server with its own users, such as SFTP and FTP. It comes from
+// the settings of a job, never from a location, because locations are printed.
 type Login struct {
 	// User is empty if there is no login.
 	User string
@@ -16,7 +16,7 @@ type Login struct {
 	OptionsID string
 }
 
-// RefuseLogin is the error of a scheme whose servers ask for no login.
+// RefuseLogin returns an error if l is set. Schemes without logins call it.
 func RefuseLogin(scheme string, l Login) error {
 	if l.User == "" {
 		return nil
@@ -24,12 +24,11 @@ func RefuseLogin(scheme string, l Login) error {
 	return fmt.Errorf("file systems of the scheme %s take no user and password, and the job has them for user %q", scheme, l.User)
 }
 
-// Settings say which file systems the locations of a job mean: those of the site, with what
-// the job says over them.
+// Settings are a job's overrides of the site's file system configuration.
 type Settings struct {
-	// DefaultFS takes the place of fs.defaultFS; empty for the site's.
+	// DefaultFS overrides fs.defaultFS unless it is empty.
 	DefaultFS string
-	// Hadoop is laid over the site's configuration of Hadoop.
+	// Hadoop overrides keys of the site files.
 	Hadoop map[string]string
 	// Login is for the servers that ask for one.
 	Login Login

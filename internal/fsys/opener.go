@@ -10,15 +10,13 @@ import (
 	"sync"
 )
 
-// Connect makes the FS of one authority of a scheme; "" is the default
-// authority. It is called once per authority, and the result is kept. It does no
-// I/O: the first call of a method connects. A login that the scheme has no use for is
-// an error, see [RefuseLogin].
+// Connect returns the FS of one authority of a scheme; "" is the default authority. It is called
+// once per authority, and the result is cached. It does no I/O: the first method call connects. A
+// scheme without logins refuses one, see [RefuseLogin].
 type Connect func(ctx context.Context, authority string, login Login) (FS, error)
 
-// Opener finds the FS that serves a location. It is a value wired by the
-// program, not a registry that packages write themselves into: a test has its
-// own, a binary without HDFS simply leaves that scheme out.
+// Opener finds the FS of a location. There is no global registry: each program or test creates an
+// Opener with the schemes that it needs.
 //
 //	opener := fsys.NewOpener("hdfs://ns1", map[string]fsys.Connect{
 //		"file": local.Connect,
@@ -28,7 +26,7 @@ type Connect func(ctx context.Context, authority string, login Login) (FS, error
 type Opener struct {
 	schemes  map[string]Connect
 	fallback Path
-	err      error // why fallback is unusable; told to whoever needs it
+	err      error // why fallback is unusable; returned by Resolve
 	login    Login
 
 	mu   sync.Mutex
@@ -51,12 +49,11 @@ func NewOpener(defaultFS string, schemes map[string]Connect) *Opener {
 	return o
 }
 
-// LogIn makes all file systems that are opened from now on ask as l.
+// LogIn sets the login for file systems that are opened later.
 func (o *Opener) LogIn(l Login) { o.login = l }
 
-// Resolve fills in what a location leaves to the default FS: "/x" becomes
-// "hdfs://ns1/x". The result names the same place for every process with the
-// same configuration, so it is what plans and journals store.
+// Resolve completes a location with the default FS: "/x" becomes "hdfs://ns1/x". Plans and journals
+// store this form, because it means the same to every process with the same configuration.
 func (o *Opener) Resolve(location string) (Path, error) {
 	p, err := Parse(location)
 	if err != nil {
@@ -102,8 +99,8 @@ func (o *Opener) Open(ctx context.Context, location string) (FS, string, error) 
 	return fs, p.Name, nil
 }
 
-// Close closes every FS it opened that has something to close (connections).
-// Files still open then fail. May be called twice.
+// Close closes the file systems that it opened. Files that are still open then fail. It may be
+// called twice.
 func (o *Opener) Close() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Path is a location as users write it, taken apart:
+// Path is a parsed location:
 //
 //	hdfs://ns1/a/b     Scheme "hdfs"  Authority "ns1"      Name "/a/b"
 //	hdfs://nn1:8020/a  Scheme "hdfs"  Authority "nn1:8020" Name "/a"
@@ -22,9 +22,8 @@ type Path struct {
 	Name      string // absolute and clean
 }
 
-// Parse takes a location apart. A location without a scheme must be absolute;
-// "hdfs:///a" names the default authority of that scheme. The result is not
-// checked against any configuration: that is done by Opener.
+// Parse parses a location. A location without a scheme must be absolute; "hdfs:///a" means the
+// default authority of that scheme. Only Opener checks the result against the configuration.
 func Parse(location string) (Path, error) {
 	scheme, rest, ok := cutScheme(location)
 	if !ok {
@@ -76,7 +75,7 @@ func parseName(location string, p Path, name string) (Path, error) {
 	return p, nil
 }
 
-// redact hides what stands between "//" and "@", which may be a password.
+// redact hides the text between "//" and "@", which may be a password.
 func redact(location string) string {
 	at := strings.LastIndexByte(location, '@')
 	if at < 0 {
@@ -89,10 +88,9 @@ func redact(location string) string {
 	return location[:start+2] + "xxxxx" + location[at:]
 }
 
-// Clean makes a name absolute-and-shortest ("/a//b/" -> "/a/b"), or says why it
-// cannot be one: relative, empty, with a "..", or with a NUL, which no back end
-// can store. ".." is refused, not resolved, so that no name read from a file
-// can climb out of a folder.
+// Clean returns the shortest form of an absolute name ("/a//b/" -> "/a/b"). It refuses a name that
+// is relative or empty, or contains NUL or "..". It does not resolve "..", so that a name read from
+// a file cannot leave its folder.
 func Clean(name string) (string, error) {
 	switch {
 	case name == "":
@@ -110,7 +108,7 @@ func Clean(name string) (string, error) {
 	return path.Clean(name), nil
 }
 
-// String puts the location together again; Parse of it gives the same Path.
+// String returns the location in the form that Parse reads.
 func (p Path) String() string {
 	if p.Scheme == "" {
 		return p.Name
@@ -118,16 +116,16 @@ func (p Path) String() string {
 	return p.Scheme + "://" + p.Authority + p.Name
 }
 
-// Join appends elements to the name: Path{/a}.Join("b", "c") is /a/b/c. The
-// elements must not hold "..": what comes from outside goes through Clean.
+// Join appends elements to the name: Path{/a}.Join("b", "c") is /a/b/c. The elements must not
+// contain "..". Check external input with Clean.
 func (p Path) Join(elem ...string) Path {
 	p.Name = path.Join(append([]string{p.Name}, elem...)...)
 	return p
 }
 
-// CheckName is what every back end asks first: the name must be absolute and
-// clean (see [Clean]), else fs.ErrInvalid. Back ends never correct a name: two
-// spellings of one place would break the counting of files.
+// CheckName returns fs.ErrInvalid unless the name is absolute and clean (see [Clean]). Every back
+// end calls it first. They never correct a name, because a file with two spellings could be counted
+// twice.
 func CheckName(op, name string) error {
 	clean, err := Clean(name)
 	if err == nil && clean != name {

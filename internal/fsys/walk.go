@@ -11,10 +11,9 @@ import (
 	"time"
 )
 
-// MkdirAll makes a directory and its missing parents, all with perm. It is the
-// only function that makes parents, and only for folders that no fence stands
-// on (a staging root, a user's target). A directory already there is fine; a
-// file in the way is ErrNotDir.
+// MkdirAll creates a directory and its missing parents, all with perm. No other function creates
+// parents. Use it only where fencing does not depend on the folder, as for a staging root or a
+// target. An existing directory is accepted; a file gives ErrNotDir.
 func MkdirAll(ctx context.Context, f interface {
 	Reader
 	Creator
@@ -36,7 +35,7 @@ func MkdirAll(ctx context.Context, f interface {
 	if !errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	// Somebody else was faster: fine, if it is a directory.
+	// Another process created it first. It must be a directory.
 	if info, serr := f.Stat(ctx, dir); serr != nil || !info.Dir {
 		return err
 	}
@@ -90,9 +89,8 @@ func ReadFile(ctx context.Context, f Reader, name string, limitBytes int64) (dat
 	return data, nil
 }
 
-// WriteFileExclusive creates a file that must not exist, writes data and closes
-// it. Whoever must never show a half-written file writes under a temporary name
-// and uses RenameNoReplace after it.
+// WriteFileExclusive creates a file that must not exist, writes data and closes it. To hide a
+// partial file from readers, write under a temporary name and call RenameNoReplace.
 func WriteFileExclusive(ctx context.Context, f Creator, name string, data []byte, perm fs.FileMode) error {
 	file, err := f.CreateExclusive(ctx, name, perm)
 	if err != nil {
@@ -102,9 +100,9 @@ func WriteFileExclusive(ctx context.Context, f Creator, name string, data []byte
 	return errors.Join(err, file.Close())
 }
 
-// WaitClosed takes a file away from its writer and waits until it has its final
-// length, asking every 50 ms at first and every second later. The deadline is
-// that of ctx and is named in the error; a ctx without one is given 5 minutes.
+// WaitClosed recovers the lease of a file and waits until the file has its final length. The poll
+// interval grows from 50 ms to 1 s. It waits until the deadline of ctx, or 5 minutes if there is
+// none.
 func WaitClosed(ctx context.Context, f Recoverer, name string) error {
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc
@@ -127,16 +125,15 @@ func WaitClosed(ctx context.Context, f Recoverer, name string) error {
 	return err
 }
 
-// Usage is what a file or directory takes up.
+// Usage is the size of a file or directory.
 type Usage struct {
 	Files int
 	Bytes int64
-	// Changed is when the newest part of it was changed.
+	// Changed is the latest modification time in it.
 	Changed time.Time
 }
 
-// Measure adds up a directory with everything below it. What disappears meanwhile is not
-// counted.
+// Measure returns the usage of a directory tree. It ignores entries that are removed meanwhile.
 func Measure(ctx context.Context, f Reader, dir string) (Usage, error) {
 	info, err := f.Stat(ctx, dir)
 	if err != nil {
@@ -165,7 +162,7 @@ func Measure(ctx context.Context, f Reader, dir string) (Usage, error) {
 	return u, nil
 }
 
-// Within reports whether name is dir or lies below it. Both must be clean.
+// Within reports whether name is dir or is below it. Both must be clean.
 func Within(name, dir string) bool {
 	return name == dir || dir == "/" || strings.HasPrefix(name, dir+"/")
 }

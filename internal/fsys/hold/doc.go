@@ -12,6 +12,6 @@
 //
 //	h, err := hold.Take(ctx, f, "/data/orders/.weft-owner", hold.Owner{Run: "orders-7"})
 //	...
-//	err = h.Check(ctx)   // before what only the owner may do
+//	err = h.Check(ctx)   // before a step that only the owner may do
 //	err = h.Release(ctx)
 package hold

@@ -17,16 +17,15 @@ import (
 )
 
 const (
-	// beatEvery is the pause between two signs of life of an owner.
+	// beatEvery is the interval of an owner's heartbeats.
 	beatEvery = 10 * time.Second
-	// deadAfter is how long an owner must be watched without a sign of life before it
-	// is treated as dead. The time during which the file system does not answer does
-	// not count.
+	// deadAfter is the time without a heartbeat after which an owner is treated as dead. It starts
+	// again after an outage of the file system.
 	deadAfter = 60 * time.Second
-	// lookEvery is the pause between two looks at an owner that is watched.
-	lookEvery = 2 * time.Second
+	// pollEvery is the interval at which a waiting run checks the owner.
+	pollEvery = 2 * time.Second
 
-	// lockTries and lockPause let a Look end that has the lock for a moment.
+	// lockTries and lockPause wait for a Look, which holds the lock briefly.
 	lockTries = 20
 	lockPause = 50 * time.Millisecond
 
@@ -35,13 +34,12 @@ const (
 	maxOwnerBytes = 64 << 10
 )
 
-// Owner says who holds a thing.
+// Owner identifies the owning run.
 type Owner struct {
-	// Run is the run id. A run may take what it holds already: its earlier process
-	// has been fenced by its generation.
+	// Run is the run id. A run may take over from itself, because the new generation has fenced its
+	// earlier process.
 	Run string `json:"run"`
-	// Process says more, for people: "weft run, process 4711 on node7", or the id of
-	// a YARN application.
+	// Process is for messages: "weft run, process 4711 on node7", or the id of a YARN application.
 	Process string `json:"process,omitempty"`
 }
 
@@ -53,8 +51,7 @@ func (o Owner) String() string {
 	return "run " + o.Run + " (" + o.Process + ")"
 }
 
-// TakenError says that somebody else holds the thing. errors.Is(err, fsys.ErrLocked)
-// is true for it.
+// TakenError means that another run is the owner. It matches fsys.ErrLocked.
 type TakenError struct {
 	Owner Owner
 }
@@ -65,11 +62,10 @@ func (e *TakenError) Error() string { return e.Owner.String() + " holds it" }
 // Unwrap returns fsys.ErrLocked.
 func (e *TakenError) Unwrap() error { return fsys.ErrLocked }
 
-// ErrLost: another owner has taken over, because it saw no sign of life of this one.
-// Whoever sees it stops without changing anything.
+// ErrLost means that another owner has taken over. The caller must stop without changing anything.
 var ErrLost = errors.New("another run has taken over")
 
-// Hold is what an owner has. Its methods may be called by many goroutines.
+// Hold is an acquired ownership. It is safe for concurrent use.
 type Hold struct {
 	f      fsys.FS
 	dir    string
@@ -81,17 +77,16 @@ type Hold struct {
 	lost    chan struct{}
 }
 
-// Take makes o the only owner of the thing that dir stands for, and makes dir where it is
-// missing; the folder above it must exist. If another owner lives, the error is a *TakenError;
-// where there are no locks that takes until its next sign of life (10 s), and the
-// takeover from a dead one a minute. The Hold must be released.
+// Take makes o the only owner of dir. It creates dir if needed; the parent must exist. It returns a
+// *TakenError if another owner is alive. Without locks it needs one heartbeat (10 s) to detect a
+// live owner, and a minute to replace a dead one. The caller must release the Hold.
 func Take(ctx context.Context, f fsys.FS, dir string, o Owner) (*Hold, error) {
 	if err := makeDir(ctx, f, dir); err != nil {
 		return nil, fmt.Errorf("make %s: %w", dir, err)
 	}
 	lock, hasLocks, err := lockDir(ctx, f, dir)
 	if errors.Is(err, fsys.ErrLocked) {
-		found, ferr := look(ctx, f, dir)
+		found, ferr := readState(ctx, f, dir)
 		if ferr != nil {
 			return nil, errors.Join(err, ferr)
 		}
@@ -112,13 +107,13 @@ func Take(ctx context.Context, f fsys.FS, dir string, o Owner) (*Hold, error) {
 	return h, nil
 }
 
-// makeDir makes the folder. Whoever may write in the folder above may own the thing.
+// makeDir creates dir with the permissions of its parent, so the same users may own it.
 func makeDir(ctx context.Context, f fsys.FS, dir string) error {
-	above, err := f.Stat(ctx, path.Dir(dir))
+	parent, err := f.Stat(ctx, path.Dir(dir))
 	if err != nil {
 		return err
 	}
-	return fsys.MkdirAll(ctx, f, dir, above.Perm)
+	return fsys.MkdirAll(ctx, f, dir, parent.Perm)
 }
 
 func lockDir(ctx context.Context, f fsys.FS, dir string) (lock io.Closer, hasLocks bool, err error) {
@@ -136,14 +131,14 @@ func lockDir(ctx context.Context, f fsys.FS, dir string) (lock io.Closer, hasLoc
 	return lock, hasLocks, err
 }
 
-// take makes the next file owner-<n>, which one caller can do.
+// take creates the next file owner-<n>. Only one caller succeeds.
 func (h *Hold) take(ctx context.Context, o Owner, hasLocks bool) error {
 	text, err := json.Marshal(o)
 	if err != nil {
 		return fmt.Errorf("encode owner: %w", err)
 	}
 	for {
-		found, err := look(ctx, h.f, h.dir)
+		found, err := readState(ctx, h.f, h.dir)
 		if err != nil {
 			return err
 		}
@@ -159,7 +154,7 @@ func (h *Hold) take(ctx context.Context, o Owner, hasLocks bool) error {
 		h.number = found.number + 1
 		err = fsys.WriteFileExclusive(ctx, h.f, path.Join(h.dir, numbered("owner-", h.number)), text, filePerm)
 		if errors.Is(err, fs.ErrExist) {
-			continue // somebody else was faster: is it alive?
+			continue // another run was faster; check it
 		}
 		if err != nil {
 			return fmt.Errorf("take %s: %w", h.dir, err)
@@ -170,16 +165,16 @@ func (h *Hold) take(ctx context.Context, o Owner, hasLocks bool) error {
 
 // watch reports whether the owner has written no heartbeat for deadAfter. It returns false
 // if the ownership was released or replaced, and a *TakenError if the owner is alive.
-func (h *Hold) watch(ctx context.Context, first found) (dead bool, err error) {
+func (h *Hold) watch(ctx context.Context, first state) (dead bool, err error) {
 	since := time.Now()
 	for time.Since(since) < deadAfter {
 		select {
 		case <-ctx.Done():
 			return false, fmt.Errorf("wait for %s: %w", first.owner, context.Cause(ctx))
-		case <-time.After(lookEvery):
+		case <-time.After(pollEvery):
 		}
 		asked := time.Now()
-		now, err := look(ctx, h.f, h.dir)
+		now, err := readState(ctx, h.f, h.dir)
 		switch {
 		case err != nil:
 			return false, err
@@ -188,64 +183,63 @@ func (h *Hold) watch(ctx context.Context, first found) (dead bool, err error) {
 		case now.beat != first.beat:
 			return false, &TakenError{Owner: now.owner}
 		}
-		if time.Since(asked) > lookEvery { // the file system was away, for the owner too
+		if time.Since(asked) > pollEvery { // the outage has also blocked the owner
 			since = time.Now()
 		}
 	}
 	return true, nil
 }
 
-// found is what lies in the folder of a thing.
-type found struct {
+// state is the content of an ownership folder.
+type state struct {
 	number int64 // of the newest owner; 0 if there never was one
 	held   bool
 	owner  Owner
-	beat   time.Time // its newest sign of life by the clock of the file system
+	beat   time.Time // its last heartbeat, by the clock of the file system
 }
 
-func look(ctx context.Context, f fsys.FS, dir string) (found, error) {
+func readState(ctx context.Context, f fsys.FS, dir string) (state, error) {
 	for {
-		var is found
+		var s state
 		entries, err := f.List(ctx, dir)
 		if errors.Is(err, fs.ErrNotExist) {
-			return is, nil
+			return s, nil
 		}
 		if err != nil {
-			return is, fmt.Errorf("look for the owner: %w", err)
+			return s, fmt.Errorf("look for the owner: %w", err)
 		}
 		for _, e := range entries {
 			n, held := number(e.Name, "owner-")
 			if !held {
 				n, _ = number(e.Name, "free-")
 			}
-			if n > is.number {
-				is.number, is.held = n, held
+			if n > s.number {
+				s.number, s.held = n, held
 			}
 		}
-		if !is.held {
-			return is, nil
+		if !s.held {
+			return s, nil
 		}
 		for _, e := range entries {
-			if n, ok := number(e.Name, "beat-"); ok && n == is.number {
-				is.beat = e.ModTime
+			if n, ok := number(e.Name, "beat-"); ok && n == s.number {
+				s.beat = e.ModTime
 			}
 		}
-		data, err := fsys.ReadFile(ctx, f, path.Join(dir, numbered("owner-", is.number)), maxOwnerBytes)
+		data, err := fsys.ReadFile(ctx, f, path.Join(dir, numbered("owner-", s.number)), maxOwnerBytes)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // released or replaced meanwhile
 		}
 		if err != nil {
-			return is, fmt.Errorf("read the owner: %w", err)
+			return s, fmt.Errorf("read the owner: %w", err)
 		}
-		if json.Unmarshal(data, &is.owner) != nil { // its writer has not written it yet, or died before
-			is.owner = Owner{Run: "unknown"}
+		if json.Unmarshal(data, &s.owner) != nil { // its writer has not written it yet, or died before
+			s.owner = Owner{Run: "unknown"}
 		}
-		return is, nil
+		return s, nil
 	}
 }
 
-// Look returns who holds the thing that dir stands for, without changing anything.
-// Where there are no locks the owner may be dead.
+// Look returns the owner of dir and changes nothing. Without locks the owner may be dead.
 func Look(ctx context.Context, f fsys.FS, dir string) (o Owner, held bool, err error) {
 	lock, hasLocks, err := fsys.Lock(ctx, f, dir)
 	switch {
@@ -256,8 +250,8 @@ func Look(ctx context.Context, f fsys.FS, dir string) (o Owner, held bool, err e
 	case err == nil && hasLocks:
 		return o, false, lock.Close()
 	}
-	is, err := look(ctx, f, dir)
-	return is.owner, is.held, err
+	s, err := readState(ctx, f, dir)
+	return s.owner, s.held, err
 }
 
 // removeOlder removes what earlier owners have left.
@@ -280,7 +274,7 @@ func (h *Hold) removeOlder(ctx context.Context) error {
 	return nil
 }
 
-// beat gives signs of life until ctx ends or another owner has taken over.
+// beat writes heartbeats until ctx ends or another owner has taken over.
 func (h *Hold) beat(ctx context.Context) {
 	for {
 		if errors.Is(h.Check(ctx), ErrLost) {
@@ -298,22 +292,22 @@ func (h *Hold) beat(ctx context.Context) {
 	}
 }
 
-// Check returns ErrLost if another owner has taken over. Ask it before what must be
-// done by the only owner.
+// Check returns ErrLost if another owner has taken over. Call it before a step that only the owner
+// may do.
 func (h *Hold) Check(ctx context.Context) error {
 	entries, err := h.f.List(ctx, h.dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("look whether %s is still held: %w", h.dir, err)
+		return fmt.Errorf("check whether %s is still held: %w", h.dir, err)
 	}
 	for _, e := range entries {
 		if n, ok := number(e.Name, "owner-"); ok && n == h.number {
-			return h.newest(entries)
+			return h.checkNewest(entries)
 		}
 	}
 	return ErrLost
 }
 
-func (h *Hold) newest(entries []fsys.Info) error {
+func (h *Hold) checkNewest(entries []fsys.Info) error {
 	for _, e := range entries {
 		if n, ok := number(e.Name, "owner-"); ok && n > h.number {
 			return ErrLost
@@ -325,9 +319,9 @@ func (h *Hold) newest(entries []fsys.Info) error {
 // Lost is closed when another owner has taken over.
 func (h *Hold) Lost() <-chan struct{} { return h.lost }
 
-// Release gives the thing back. It may be called twice, and after a takeover.
+// Release ends the ownership. It may be called twice, and after a takeover.
 func (h *Hold) Release(ctx context.Context) error {
-	h.rest()
+	h.stopHeartbeat()
 	err := h.f.Rename(ctx, path.Join(h.dir, numbered("owner-", h.number)), path.Join(h.dir, numbered("free-", h.number)))
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil
@@ -344,14 +338,14 @@ func (h *Hold) Release(ctx context.Context) error {
 	return errors.Join(err, h.unlock())
 }
 
-// Abandon ends the signs of life and leaves the thing to the next process of the same
-// run, or to whoever finds its owner dead.
+// Abandon stops the heartbeats without a release. The same run can take over at once, others as
+// from a dead owner.
 func (h *Hold) Abandon(context.Context) error {
-	h.rest()
+	h.stopHeartbeat()
 	return h.unlock()
 }
 
-func (h *Hold) rest() {
+func (h *Hold) stopHeartbeat() {
 	if h.stop != nil {
 		h.stop()
 		h.running.Wait()

@@ -13,9 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
-// writeBackBytes is how much is written before the kernel is told to start
-// putting it on the disk. Larger and the fsync at the end waits longer; smaller
-// costs system calls and nothing else.
+// writeBackBytes is the amount of data after which the kernel is asked to start writeback. A larger
+// value slows the final fsync; a smaller one costs system calls.
 const writeBackBytes = 8 << 20
 
 type readFile struct {
@@ -135,7 +134,7 @@ func wrapRename(from, to string, err error) error {
 	return &fs.PathError{Op: "rename", Path: from, Err: fmt.Errorf("to %s: %w", to, translate(err))}
 }
 
-// wrap gives an error of the os package the form of the seam.
+// wrap converts an error of package os to the form of fsys.
 func wrap(op, name string, err error) error {
 	if err == nil {
 		return nil
@@ -143,8 +142,7 @@ func wrap(op, name string, err error) error {
 	return &fs.PathError{Op: op, Path: name, Err: translate(err)}
 }
 
-// translate takes off what the os package wrapped around an errno and replaces
-// the numbers that the seam has words for.
+// translate unwraps an errno and maps it to a sentinel of fsys if there is one.
 func translate(err error) error {
 	var pathErr *fs.PathError
 	var linkErr *os.LinkError

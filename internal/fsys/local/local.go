@@ -205,7 +205,7 @@ func (FS) Space(ctx context.Context, dir string) (fsys.Space, error) {
 		FreeBytes:  int64(st.Bavail) * st.Bsize,
 		FreeNames:  int64(st.Ffree),
 	}
-	if st.Files == 0 { // btrfs and others make inodes as they go
+	if st.Files == 0 { // btrfs and others allocate inodes on demand
 		s.FreeNames = -1
 	}
 	return s, nil
@@ -232,7 +232,7 @@ func (FS) Lock(ctx context.Context, dir string) (io.Closer, error) {
 	return f, nil
 }
 
-// begin is the first line of every call.
+// begin checks the context and the name.
 func begin(ctx context.Context, op, name string) error {
 	if err := ctx.Err(); err != nil {
 		return wrap(op, name, context.Cause(ctx))

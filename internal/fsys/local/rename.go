@@ -32,8 +32,7 @@ func rename(ctx context.Context, from, to string, do func(from, to string) error
 	if err := do(from, to); err != nil {
 		return wrapRename(from, to, err)
 	}
-	// First the new name, then the end of the old one: a power cut between the
-	// two leaves one too many, never none.
+	// Sync the new directory first. A power cut between the syncs then leaves both names, never none.
 	err := syncDir(path.Dir(to))
 	if path.Dir(from) != path.Dir(to) {
 		err = errors.Join(err, syncDir(path.Dir(from)))
