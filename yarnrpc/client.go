@@ -17,20 +17,20 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Caller makes calls. Typed clients are built on it, so that a test can stand in for the network.
+// Caller makes calls. The typed clients use it, so that tests can replace the network.
 type Caller interface {
-	// Call sends req to a method and fills resp, which may be nil. The call is in flight until it is answered, ctx ends
-	// or the connection is gone; many may run at once. See SafeToRetry for what an error leaves open.
+	// Call sends req to a method and fills resp, which may be nil. It returns when the answer arrives, ctx ends or the
+	// connection fails. Calls may be concurrent. After an error, see SafeToRetry.
 	Call(ctx context.Context, method string, req, resp proto.Message) error
 }
 
-// Client makes calls of one protocol as one user, over one connection at a time, to whichever of its addresses answers.
-// It connects when it must. All methods may be called by many goroutines.
+// Client makes calls of one protocol as one user. It connects on demand, to one of its addresses at a time. It is safe for
+// concurrent use.
 type Client struct {
 	opts     Options
 	clientID []byte
 	nextID   atomic.Uint32
-	waits    waits
+	waitLog  waitLog
 
 	dialing chan struct{} // holds one value while somebody connects
 
@@ -54,13 +54,13 @@ func NewClient(o Options) (*Client, error) {
 	return c, nil
 }
 
-// Call implements Caller. It repeats the call, for at most RetryFor, while no server can have acted upon it.
+// Call implements Caller. It retries for at most RetryFor, but only if no server can have executed the call.
 func (c *Client) Call(ctx context.Context, method string, req, resp proto.Message) error {
 	return c.retry(ctx, method, req, resp, false)
 }
 
-// Idempotent returns a Caller that repeats a call also when its answer was lost. It is for calls whose repetition does
-// no harm, either by their nature or because the server recognises them.
+// Idempotent returns a Caller that also retries after a lost answer. Use it for calls that are idempotent or that the server
+// recognises when they are repeated.
 func (c *Client) Idempotent() Caller { return idempotent{c} }
 
 type idempotent struct{ client *Client }
@@ -140,7 +140,7 @@ func (c *Client) connection(ctx context.Context) (*conn, error) {
 	return k, nil
 }
 
-// current returns the connection if it lives, else the address to dial, having waited for what was left of dead ones.
+// current returns the live connection, or else the address to dial. It first closes dead connections.
 func (c *Client) current() (*conn, string, error) {
 	c.mu.Lock()
 	address := c.opts.Addresses[c.target]
@@ -175,7 +175,7 @@ func (c *Client) rotate(failed string) {
 	}
 }
 
-// retry makes one call and repeats it where that is right:
+// retry makes one call and retries it as follows:
 //
 //	failure                                     next try
 //	cannot connect, standby                     next address; a pause after each round over all of them
@@ -195,27 +195,27 @@ func (c *Client) retry(ctx context.Context, method string, req, resp proto.Messa
 			err = k.do(ctx, head, method, req, resp)
 		}
 		if err == nil {
-			c.waits.answered(c.opts.Logger, method, began)
+			c.waitLog.answered(c.opts.Logger, method, began)
 			return nil
 		}
 		if errors.Is(err, errIdle) || errors.Is(err, errRetired) {
-			continue // nothing was sent, and the server is well
+			continue // nothing was sent, and the server has not failed
 		}
 		tokenEnded := c.opts.NewTokens && k == nil && errors.Is(err, ErrInvalidToken)
-		if ctx.Err() != nil || !tokenEnded && !worthRepeating(err, idempotent) {
-			return named(method, err)
+		if ctx.Err() != nil || !tokenEnded && !shouldRetry(err, idempotent) {
+			return withMethod(method, err)
 		}
 		busy := tokenEnded || errors.Is(err, ErrBusy)
 		if !busy {
-			c.moveOn(k, err)
+			c.failOver(k, err)
 		}
 		if busy || tries%len(c.opts.Addresses) == 0 {
 			if !c.mayPause(tries, deadline, pause) {
-				return named(method, fmt.Errorf("%w after %d tries in %v: %w", ErrGaveUp, tries, c.opts.RetryFor, err))
+				return withMethod(method, fmt.Errorf("%w after %d tries in %v: %w", ErrGaveUp, tries, c.opts.RetryFor, err))
 			}
-			c.waits.goesOn(c.opts.Logger, method, began, deadline, err)
-			if err := sleep(ctx, spread(pause)); err != nil {
-				return named(method, &TransportError{Method: connect, Address: c.Address(), Err: err})
+			c.waitLog.waiting(c.opts.Logger, method, began, deadline, err)
+			if err := sleep(ctx, jitter(pause)); err != nil {
+				return withMethod(method, &TransportError{Method: connect, Address: c.Address(), Err: err})
 			}
 			pause = min(2*pause, c.opts.BackoffMax)
 		}
@@ -224,8 +224,8 @@ func (c *Client) retry(ctx context.Context, method string, req, resp proto.Messa
 	}
 }
 
-// worthRepeating tells whether another try may succeed and can do no harm.
-func worthRepeating(err error, idempotent bool) bool {
+// shouldRetry reports whether another try may succeed and can do no harm.
+func shouldRetry(err error, idempotent bool) bool {
 	class := ClassOf(err)
 	var remote *RemoteError
 	if errors.As(err, &remote) {
@@ -234,8 +234,8 @@ func worthRepeating(err error, idempotent bool) bool {
 	return class == ClassTransient || class == ClassLost && idempotent
 }
 
-// moveOn turns to the next address after a failure at the current one.
-func (c *Client) moveOn(k *conn, err error) {
+// failOver selects the next address after a failure at the current one.
+func (c *Client) failOver(k *conn, err error) {
 	var remote *RemoteError
 	var transport *TransportError
 	switch {
@@ -260,7 +260,7 @@ func (c *Client) drop(k *conn) {
 	}
 }
 
-// mayPause tells whether the time for retries lasts for another round.
+// mayPause reports whether there is time for another round of retries.
 func (c *Client) mayPause(tries int, deadline time.Time, pause time.Duration) bool {
 	if c.opts.RetryFor < 0 {
 		return tries < len(c.opts.Addresses)
@@ -268,8 +268,8 @@ func (c *Client) mayPause(tries int, deadline time.Time, pause time.Duration) bo
 	return time.Now().Add(pause).Before(deadline)
 }
 
-// spread varies a pause by half, so that many clients do not come back at once.
-func spread(d time.Duration) time.Duration { return d/2 + mathrand.N(d+1) }
+// jitter varies a pause by half, so that clients do not retry at the same time.
+func jitter(d time.Duration) time.Duration { return d/2 + mathrand.N(d+1) }
 
 func sleep(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
@@ -282,8 +282,8 @@ func sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// named says which call failed when the error speaks of the connection only.
-func named(method string, err error) error {
+// withMethod adds the method to an error that names only the connection.
+func withMethod(method string, err error) error {
 	var remote *RemoteError
 	if errors.As(err, &remote) && remote.Method != "" {
 		return err
@@ -295,22 +295,22 @@ func named(method string, err error) error {
 	return fmt.Errorf("%s: %w", method, err)
 }
 
-// Options say how a Client reaches its servers. Addresses is required, Protocol is set by the typed clients; the zero
-// value of every other field means the default named with it.
+// Options configure a Client. Addresses is required, and the typed clients set Protocol. For all other fields, zero means
+// the default.
 type Options struct {
 	// Protocol is the interface to talk to. The typed clients fill it in.
 	Protocol hrpc.Protocol
 	// Addresses are host:port of all servers that may be the active one, in the order to try them.
 	Addresses []string
-	// User is who calls, as the server shall see it with SIMPLE authentication. Required unless Auth is set.
+	// User is the user name for SIMPLE authentication. It is required unless Auth is set.
 	User string
 	// RealUser impersonates User and must be allowed to (hadoop.proxyuser.*). Default: nobody does.
 	RealUser string
 	// Auth returns fresh mechanisms for a new connection to an address, so that it always uses the newest token. Nil
 	// means SIMPLE without SASL.
 	Auth func(ctx context.Context, address string) ([]sasl.Mechanism, error)
-	// NewTokens says that Auth soon returns another token if the server refuses the one it has now. A call then waits for that
-	// like for a busy server: the token of a process that was suspended ends before it can get the next one.
+	// NewTokens means that Auth will soon return a new token if the current one is refused. Calls then retry as for a busy
+	// server. This is needed because a token can expire while its process is suspended.
 	NewTokens bool
 	// CallerContext appears in audit logs; servers cut it at 128 bytes. Default: none.
 	CallerContext string
@@ -319,8 +319,8 @@ type Options struct {
 	ConnectTimeout time.Duration
 	// CallTimeout bounds the wait for one answer. Default 60 s.
 	CallTimeout time.Duration
-	// PingInterval: a ping is sent when a call has been waiting and nothing was read for so long. Servers close
-	// connections that stay silent for much longer. Default 60 s (ipc.ping.interval).
+	// PingInterval is the idle time after which a waiting call causes a ping. Servers close connections that are idle
+	// for much longer. Default 60 s (ipc.ping.interval).
 	PingInterval time.Duration
 	// IdleClose closes a connection that had no calls for so long. Default 10 s (ipc.client.connection.maxidletime).
 	IdleClose time.Duration
@@ -330,18 +330,18 @@ type Options struct {
 	// RetryFor bounds how long one call looks for a server that answers, over all addresses. Default 60 s; negative:
 	// each address is tried once.
 	RetryFor time.Duration
-	// BackoffBase and BackoffMax bound the pause after a round over all addresses; it doubles from the one to the other
-	// and is spread at random by half. Default 200 ms and 5 s.
+	// BackoffBase and BackoffMax are the first and the longest pause after a round over all addresses. The pause doubles and
+	// has 50 % jitter. Default 200 ms and 5 s.
 	BackoffBase, BackoffMax time.Duration
 
 	// Dial opens connections. Default: net.Dialer.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// Logger receives connection events at debug level, that calls wait for a server at warning level, every 30 s, and
-	// that it answers again. Default: none.
+	// Logger receives connection events (debug), a warning every 30 s while calls wait for a server, and the end of the wait
+	// (info). Default: none.
 	Logger *slog.Logger
 }
 
-// withDefaults fills in defaults and refuses what cannot work, all problems at once.
+// withDefaults fills in defaults and reports all invalid options.
 func (o Options) withDefaults() (Options, error) {
 	setDuration(&o.ConnectTimeout, 10*time.Second)
 	setDuration(&o.CallTimeout, 60*time.Second)

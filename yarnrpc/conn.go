@@ -43,7 +43,7 @@ type conn struct {
 type call struct {
 	id     int32
 	frame  []byte
-	answer chan answer  // buffered, so that nobody waits for a caller who left
+	answer chan answer  // buffered, so that a cancelled call blocks nothing
 	sentAt atomic.Int64 // age of the connection; 0: not sent
 }
 
@@ -53,9 +53,9 @@ type answer struct {
 }
 
 var (
-	errIdle    = errors.New("connection closed for being idle")
-	errRetired = errors.New("connection is being replaced")
-	errCut     = errors.New("connection lost")
+	errIdle     = errors.New("connection closed for being idle")
+	errRetired  = errors.New("connection is being replaced")
+	errConnLost = errors.New("connection lost")
 )
 
 // open dials and starts the two goroutines of a connection; close waits for them.
@@ -79,7 +79,7 @@ func (c *conn) close() {
 	c.wait.Wait()
 }
 
-// alive tells whether the connection takes new calls.
+// alive reports whether the connection takes new calls.
 func (c *conn) alive() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -131,7 +131,7 @@ func (c *conn) do(ctx context.Context, h hrpc.Call, method string, req, resp pro
 
 	a := c.roundTrip(ctx, k)
 	if a.err == limit {
-		c.suspect(k, limit)
+		c.failIfSilent(k, limit)
 	}
 	var remote *RemoteError
 	if errors.As(a.err, &remote) {
@@ -179,7 +179,7 @@ func (c *conn) register(k *call) error {
 	return nil
 }
 
-// forget frees the slot of a call; its late answer will find nobody.
+// forget unregisters a call. A late answer is dropped.
 func (c *conn) forget(k *call) {
 	c.mu.Lock()
 	if c.pending[k.id] == k {
@@ -196,9 +196,9 @@ func (c *conn) forget(k *call) {
 	}
 }
 
-// suspect ends a connection on which nothing at all has arrived since an unanswered call was sent: the host is gone
-// without a word, and the next call shall look elsewhere.
-func (c *conn) suspect(k *call, cause error) {
+// failIfSilent closes the connection if nothing has arrived since k was sent. The host is probably down, so the next call
+// must connect again.
+func (c *conn) failIfSilent(k *call, cause error) {
 	if sent := k.sentAt.Load(); sent != 0 && c.lastRead.Load() < sent {
 		c.fail(cause)
 	}
@@ -209,7 +209,7 @@ func (c *conn) read() {
 	for {
 		frame, err := c.stream.readFrame()
 		if err != nil {
-			c.fail(fmt.Errorf("%w: %w", errCut, err))
+			c.fail(fmt.Errorf("%w: %w", errConnLost, err))
 			return
 		}
 		c.lastRead.Store(c.age())
@@ -240,12 +240,12 @@ func (c *conn) deliver(frame []byte) error {
 	case r.CallID < 0 && r.Status != hrpc.StatusSuccess:
 		return NewRemoteError(r.Exception, r.Message, "", c.address, true)
 	case r.Status == hrpc.StatusFatal:
-		return fmt.Errorf("%w: server closed it after %s", errCut, r.Exception)
+		return fmt.Errorf("%w: server closed it after %s", errConnLost, r.Exception)
 	}
 	return nil
 }
 
-// write sends queued calls, and pings while calls wait in silence. It ends an idle connection.
+// write sends queued calls, and pings while calls wait. It closes an idle connection.
 func (c *conn) write() {
 	tick := time.NewTicker(max(min(c.opts.PingInterval, c.opts.IdleClose)/4, time.Millisecond))
 	defer tick.Stop()
@@ -267,14 +267,14 @@ func (c *conn) write() {
 			}
 		}
 		if err != nil {
-			c.fail(fmt.Errorf("%w: %w", errCut, err))
+			c.fail(fmt.Errorf("%w: %w", errConnLost, err))
 			return
 		}
 	}
 }
 
-// send writes a call unless its caller has left in the meantime. A call counts as sent from when its last byte may
-// have left: a server acts on complete frames only.
+// send writes a call unless it was cancelled. The call counts as sent if its last byte may have been written, because a
+// server executes only complete frames.
 func (c *conn) send(k *call) error {
 	c.mu.Lock()
 	wanted := c.pending[k.id] == k
@@ -291,7 +291,7 @@ func (c *conn) send(k *call) error {
 	return err
 }
 
-// age is how old the connection is, in nanoseconds, at least 1. It goes on evenly when the machine's clock is set.
+// age returns the age of the connection in nanoseconds, at least 1. It uses the monotonic clock.
 func (c *conn) age() int64 { return max(int64(time.Since(c.began)), 1) }
 
 func (c *conn) idle(now time.Time) bool {
@@ -317,7 +317,7 @@ func (c *conn) ping() error {
 	return c.stream.writeFrame(frame)
 }
 
-// ended tells whether the connection is over and its goroutines are ending.
+// ended reports whether the connection is over and its goroutines are ending.
 func (c *conn) ended() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -343,7 +343,7 @@ func dial(ctx context.Context, o *Options, address string, clientID []byte) (*st
 	}
 	var remote *RemoteError
 	if errors.As(err, &remote) {
-		return nil, remote // says by itself whom it comes from
+		return nil, remote // it contains the address
 	}
 	return nil, &TransportError{Method: connect, Address: address, Err: err}
 }
@@ -360,7 +360,7 @@ func dialStream(ctx context.Context, o *Options, address string, clientID []byte
 	if err != nil {
 		return nil, err
 	}
-	// The end of ctx interrupts the handshake. If it comes too late to matter, stop reports that.
+	// The end of ctx interrupts the handshake. stop returns false if that has happened.
 	stop := context.AfterFunc(ctx, func() { nc.SetDeadline(time.Unix(1, 0)) })
 	s := newStream(nc, o.MaxFrameBytes)
 	err = s.handshake(o, address, mechanisms, clientID)
@@ -398,8 +398,8 @@ func (s *stream) handshake(o *Options, address string, mechanisms []sasl.Mechani
 	return s.writeFrame(frame)
 }
 
-// contextUser is what the context says about the caller. An authenticated server knows the name by itself, and takes any
-// other text - the short name of a principal, too - as a wish to impersonate.
+// contextUser returns the user names for the connection context. After authentication the server knows the user. It treats
+// any other name, even the short name of the principal, as impersonation.
 func contextUser(method string, o *Options) (user, realUser string) {
 	if method == sasl.MethodToken || method == sasl.MethodKerberos && o.RealUser == "" {
 		return "", ""

@@ -12,7 +12,7 @@
 //	report, err := client.Report(ctx, id)
 //
 // They use Client (many calls over a pooled connection, failover between addresses), hrpc (bytes), sasl
-// (authentication) and token (credentials). Package login finds the credentials for a secured cluster. ClassOf tells how to react to an error. SafeToRetry tells whether the
+// (authentication) and token (credentials). Package login finds the credentials for a secured cluster. ClassOf tells how to react to an error. SafeToRetry reports whether the
 // failed call can be repeated.
 //
 // # Guarantees
@@ -24,7 +24,7 @@
 //   - Every wait has a deadline, which its error names: ConnectTimeout, CallTimeout, RetryFor, and the context's.
 //   - The size of a frame is checked in both directions before memory is allocated.
 //   - Close returns when every goroutine has ended. There is no global state. Messages are logged only if
-//     Options.Logger is set, at debug level.
+//     Options.Logger is set.
 //
 // # Not guaranteed
 //

@@ -11,18 +11,18 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
 )
 
-// Class says what an error means for whoever must go on.
+// Class says how a caller should react to an error.
 type Class int
 
 // The classes of errors.
 const (
-	// ClassPermanent: the same call will fail again; it is also what an unknown error counts as.
+	// ClassPermanent: the same call will fail again. Unknown errors have this class.
 	ClassPermanent Class = iota
 	// ClassTransient: the same call may succeed soon, here or at another server.
 	ClassTransient
-	// ClassLost: the connection went away while the call was under way; it may or may not have taken effect.
+	// ClassLost: the connection failed during the call, which may have taken effect.
 	ClassLost
-	// ClassFatal: nobody can succeed with this configuration, these rights or this request.
+	// ClassFatal: the configuration, the permissions or the request must change.
 	ClassFatal
 	// ClassBug: a rule of the protocol was broken by one of the two programs.
 	ClassBug
@@ -49,7 +49,7 @@ var (
 	ErrStandby = errors.New("server is in standby")
 	// ErrBusy: the server refuses work for the moment (overload, safe mode). Client waits by itself.
 	ErrBusy = errors.New("server cannot take the call now")
-	// ErrGaveUp: no server took the call within Options.RetryFor. What the last one said is wrapped, too.
+	// ErrGaveUp: no server accepted the call within Options.RetryFor. The last error is wrapped, too.
 	ErrGaveUp = errors.New("gave up")
 	// ErrResync: the ResourceManager restarted and does not know this ApplicationMaster. Register again, then send every
 	// ask, release and blacklist entry again (ApplicationMasterNotRegisteredException).
@@ -86,8 +86,8 @@ type RemoteError struct {
 	Message   string // its text in one line, without the stack trace
 	Method    string // the call that it answers; empty while connecting
 	Address   string // the server
-	// OverWire tells how it came: true as the answer to a call, false inside a successful answer that speaks of many
-	// things (a NodeManager's refusal of one container).
+	// OverWire is true if the whole call failed. It is false if the error is part of a successful answer, as when a
+	// NodeManager refuses one container.
 	OverWire bool
 }
 
@@ -121,7 +121,7 @@ func NewRemoteError(exception, message, method, address string, overWire bool) *
 type TransportError struct {
 	Method  string // the call
 	Address string // the server
-	// Sent is false if not one complete request left this process, so that no server can have acted upon it.
+	// Sent is false if the request was not sent completely, so that the server cannot have executed it.
 	Sent bool
 	Err  error // the cause
 }
@@ -168,12 +168,12 @@ func ClassOf(err error) Class {
 	return ClassPermanent
 }
 
-// SafeToRetry is true only if no byte of the request can have been acted upon: the connection could not be opened, the
-// request did not leave completely, or the server says that it did not begin.
+// SafeToRetry reports whether the request was certainly not executed: the connection failed to open, the request was
+// incomplete, or the server refused to begin. With Client.Idempotent this covers only the last try.
 func SafeToRetry(err error) bool {
 	var remote *RemoteError
 	if errors.As(err, &remote) {
-		return lookup(remote.Exception, remote.Message).untouched
+		return lookup(remote.Exception, remote.Message).notExecuted
 	}
 	var transport *TransportError
 	return errors.As(err, &transport) && !transport.Sent

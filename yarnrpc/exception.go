@@ -5,17 +5,16 @@ import (
 	"strings"
 )
 
-// exception is what a Java class means.
+// exception classifies a Java exception.
 type exception struct {
 	class Class
 	is    error // sentinel that errors.Is matches; may be nil
 	also  error // a second one; may be nil
-	// untouched: the server threw it before it did anything.
-	untouched bool
+	// notExecuted: the server threw it before it did anything.
+	notExecuted bool
 }
 
-// exceptions is the one table from Java classes to our classes. Classes of org.apache.hadoop.yarn.exceptions are listed
-// by their simple name, nested ones with a $.
+// exceptions maps full Java class names to their classification. Nested classes have a $.
 var exceptions = map[string]exception{
 	// org.apache.hadoop.ipc
 	"org.apache.hadoop.ipc.StandbyException":                               {ClassTransient, ErrStandby, nil, true},
@@ -93,9 +92,8 @@ func lookup(class, message string) exception {
 	return exception{class: ClassPermanent}
 }
 
-// refine tells apart what Java gave one class. An attempt that the scheduler port does not know when it registers gets the
-// exception for masters out of step (ApplicationMasterService); a NodeManager refuses an expired container token by the
-// most general exception (ContainerManagerImpl.authorizeStartRequest), and a ResourceManager wraps into it what a user is denied
+// refine uses the message where one Java class has several meanings: an unknown attempt that registers
+// (ApplicationMasterService), an expired container token (ContainerManagerImpl.authorizeStartRequest), and denied access
 // (RPCUtil.getRemoteException).
 func refine(x exception, class, message string) exception {
 	switch {
@@ -109,7 +107,7 @@ func refine(x exception, class, message string) exception {
 	return x
 }
 
-// deniedByYARN tells whether a message begins with the class of another exception, which denies something to the user.
+// deniedByYARN reports whether a message wraps an AccessControlException.
 func deniedByYARN(message string) bool {
 	cause, _, _ := strings.Cut(message, ": ")
 	return strings.HasSuffix(cause, ".AccessControlException")

@@ -47,7 +47,7 @@ func (s *stream) writeFrame(frame []byte) error {
 	return err
 }
 
-// wrap cuts a frame into pieces that the peer takes and puts each into a SASL message. The peer joins them again.
+// wrap splits a frame into SASL messages of a size that the peer accepts.
 func (s *stream) wrap(frame []byte) ([]byte, error) {
 	var out []byte
 	for len(frame) > 0 {

@@ -2,15 +2,14 @@ package yarnrpc
 
 import "github.com/weft-hadoop/weft/yarnrpc/hrpc"
 
-// Line is what the typed clients of one kind of server are built on. It repeats a call also when its answer was lost: all
-// calls made through it do no harm when repeated. One that is made of a Caller alone, for tests and for wrapping, has no
-// connection of its own.
+// Line is the base of the typed clients. It also retries after a lost answer, so all its calls must be safe to repeat. A
+// Line with only a Caller, for tests and wrappers, has no connection of its own.
 type Line struct {
 	Caller
 	client *Client // nil without a connection of its own
 }
 
-// NewLine returns a line to the servers at o.Addresses that speaks p. It does not connect yet.
+// NewLine returns a Line for protocol p and the servers at o.Addresses. It does not connect yet.
 func NewLine(p hrpc.Protocol, o Options) (Line, error) {
 	o.Protocol = p
 	c, err := NewClient(o)

@@ -47,13 +47,13 @@ type Request struct {
 	TrackingURL string
 }
 
-// Response is what the ResourceManager answers. Everything in it must be looked at: it is said once.
+// Response is the answer to a heartbeat. The caller must handle all of it, because it is sent only once.
 type Response struct {
 	// Granted are new containers. They expire unless they are started within about 10 minutes.
 	Granted []record.Container
 	// Completed are containers that have ended. They may be repeated, and may name containers never seen here.
 	Completed []record.ContainerStatus
-	// NMTokens open nodes; see NMToken.
+	// NMTokens give access to nodes.
 	NMTokens []NMToken
 	// UpdatedNodes changed their state since the last heartbeat.
 	UpdatedNodes []record.NodeReport
@@ -69,11 +69,11 @@ type Response struct {
 	TokenRolled bool
 }
 
-// Preemption is what the scheduler wants back (PreemptionMessage). Use the time to bring work to a safe end.
+// Preemption lists the containers that the scheduler will take back (PreemptionMessage). Stop their work safely.
 type Preemption struct {
 	// Strict containers will be taken in any case.
 	Strict []yarnid.Container
-	// Negotiable containers will be taken unless others of the same worth are released.
+	// Negotiable containers will be taken unless others of the same size are released.
 	Negotiable []yarnid.Container
 }
 
@@ -83,9 +83,9 @@ const (
 	commandShutdown = 2
 )
 
-// Allocate is the heartbeat: it sends changes and fetches news. It must be called more often than the expiry interval of
-// ApplicationMasters (10 minutes by default). An answer with an error has changed nothing at the ResourceManager, except
-// for yarnrpc.ClassLost, after which the same Request should be sent again.
+// Allocate is the heartbeat: it sends changes and receives updates. Call it more often than the expiry interval of
+// ApplicationMasters (10 minutes by default). A failed call has changed nothing, except with yarnrpc.ClassLost. Send the
+// same Request again in that case.
 func (c *Client) Allocate(ctx context.Context, r Request) (*Response, error) {
 	c.mu.Lock()
 	id := c.responseID
@@ -117,7 +117,7 @@ func (c *Client) Allocate(ctx context.Context, r Request) (*Response, error) {
 	}, nil
 }
 
-// command gives an old ResourceManager's command the form of the exception that took its place.
+// command converts the command of an old ResourceManager to the equivalent exception.
 func command(exception, message string) error {
 	return yarnrpc.NewRemoteError("org.apache.hadoop.yarn.exceptions."+exception, message, "allocate", "resource manager", false)
 }

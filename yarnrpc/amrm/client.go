@@ -17,11 +17,11 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// Protocol is the interface that this package speaks.
+// Protocol is the RPC protocol of this package.
 var Protocol = hrpc.Protocol{Name: "org.apache.hadoop.yarn.api.ApplicationMasterProtocolPB", Version: 1}
 
-// Client is one app attempt's line to the ResourceManager. Register, Allocate and Finish must not overlap; the other
-// methods may be called by many goroutines.
+// Client connects one app attempt to the ResourceManager. Register, Allocate and Finish must not overlap. The other
+// methods are safe for concurrent use.
 type Client struct {
 	once yarnrpc.Caller // for calls that must not be repeated after a lost answer
 	call yarnrpc.Caller // for calls that the ResourceManager recognises when repeated
@@ -32,7 +32,7 @@ type Client struct {
 	service    string // the comma list of addresses, for tokens that others shall read
 	responseID int32
 	known      bool // a registration was answered
-	unanswered bool // one after that was not: it may have been noted
+	unanswered bool // a later one was not, but may have taken effect
 }
 
 // New returns a client for the ResourceManagers at o.Addresses with the AMRM token among creds. It does not connect yet.
@@ -74,14 +74,14 @@ func (c *Client) Token() token.Token {
 	return c.tok
 }
 
-// Attempt returns the app attempt that the token speaks for.
+// Attempt returns the app attempt of the token.
 func (c *Client) Attempt() (yarnid.Attempt, error) {
 	id, err := c.Token().AMRM()
 	return id.Attempt, err
 }
 
-// storeToken takes over a rolled token. While the ResourceManager's new key is not active yet every answer carries a
-// token, so the connection is renewed for a changed one only.
+// storeToken stores a rolled token. It reconnects only if the token has changed, because every answer contains one until
+// the ResourceManager activates its new key.
 func (c *Client) storeToken(p *pb.TokenProto) {
 	if p == nil {
 		return
@@ -102,7 +102,7 @@ const finishPoll = 100 * time.Millisecond
 
 // Finish says how the application ended.
 type Finish struct {
-	// Status ends the application whatever it is: with FinalFailed, too, no further attempt follows.
+	// Status is final: no further attempt follows, even after FinalFailed.
 	Status record.FinalStatus
 	// Diagnostics appear in the application's report; the first line should be the cause.
 	Diagnostics string

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// Registration is what an ApplicationMaster tells about itself.
+// Registration describes an ApplicationMaster.
 type Registration struct {
 	Host string // shown in reports
 	// RPCPort is shown in reports; -1 for none.
@@ -28,14 +28,14 @@ type Registered struct {
 	// Previous are running containers of earlier attempts (only with Submission.KeepContainers). More may follow in
 	// Response.Previous, from nodes that report late.
 	Previous []record.Container
-	// NMTokens open the nodes of Previous.
+	// NMTokens are for the nodes of Previous.
 	NMTokens []NMToken
 	// ClientKey signs the tokens of clients that talk to the ApplicationMaster itself; nil without security. Secret.
 	ClientKey []byte
 }
 
-// NMToken opens one NodeManager for this app attempt. It comes once per node, with the first container there: keep it
-// while containers run on the node.
+// NMToken gives this app attempt access to one NodeManager. It is sent once, with the first container on the node. Keep it
+// while containers run there.
 type NMToken struct {
 	Node  yarnid.Node // the only node that accepts the token
 	Token token.Token // of token.KindNM
@@ -43,9 +43,9 @@ type NMToken struct {
 
 // Register announces the ApplicationMaster. It comes first, once per app attempt, and again after yarnrpc.ErrResync.
 //
-// It is not repeated after a lost answer: the second time the ResourceManager would say that the attempt is registered
-// (yarnrpc.ErrOutOfStep) and keep the list of previous containers to itself. Exit then, and let the next attempt start.
-// Only after yarnrpc.ErrResync may the caller repeat it: the list is known by then, and the answer is an empty one.
+// It is not retried after a lost answer, because the ResourceManager would return yarnrpc.ErrOutOfStep without the previous
+// containers. The caller should exit, so that the next attempt starts. A retry is allowed only after yarnrpc.ErrResync: the
+// containers are known then, and the result is empty.
 func (c *Client) Register(ctx context.Context, r Registration) (*Registered, error) {
 	req := &pb.RegisterApplicationMasterRequestProto{Host: &r.Host, RpcPort: &r.RPCPort, TrackingUrl: &r.TrackingURL}
 	var resp pb.RegisterApplicationMasterResponseProto

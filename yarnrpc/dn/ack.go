@@ -15,7 +15,7 @@ var errBadAck = errors.New("acknowledgement is malformed")
 
 // Ack is one acknowledgement (PipelineAckProto): a status of each node, in the order of the pipeline.
 //
-//	varint length | 1 seqno sint64 | 2 reply enum x nodes | 3, 4: times and flags, which a writer needs not
+//	varint length | 1 seqno sint64 | 2 reply enum x nodes | 3, 4: times and flags, which a writer ignores
 type Ack struct {
 	Seq     int64
 	Replies []Status

@@ -21,7 +21,7 @@
 //	err = dn.ReadResponse(in)
 //	p := dn.NewPacket()
 //	p.Fill(data)
-//	_, err = conn.Write(p.Seal(0, false))
+//	_, err = conn.Write(p.Seal(0, dn.Plain))
 //
 // # Guarantees
 //

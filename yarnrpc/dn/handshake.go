@@ -18,13 +18,13 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// saslMagic opens a handshake where a version would open a request (DataTransferSaslUtil.SASL_TRANSFER_MAGIC_NUMBER).
+// saslMagic starts a handshake, in place of the version of a request (DataTransferSaslUtil.SASL_TRANSFER_MAGIC_NUMBER).
 const saslMagic = "\xDE\xAD\xBE\xEF"
 
 const (
-	suiteAESCTR   = 2 // CipherSuiteProto
-	unknownKey    = 1 // DataTransferEncryptorStatus: the data encryption key has expired
-	handshakeFine = 0
+	suiteAESCTR      = 2 // CipherSuiteProto
+	unknownKey       = 1 // DataTransferEncryptorStatus: the data encryption key has expired
+	handshakeSuccess = 0
 )
 
 // ErrExpiredKey: the DataNode no longer knows the data encryption key; fetch the current one.
@@ -34,7 +34,7 @@ var ErrExpiredKey = errors.New("data encryption key is unknown to the data node"
 type Protection struct {
 	// Key is used where the cluster encrypts data transfer (dfs.encrypt.data.transfer), else nil.
 	Key *nn.EncryptionKey
-	// Token of the block proves our right where there is no key.
+	// Token is the block token. It is used if Key is nil.
 	Token token.Token
 	// QOPs are the acceptable qualities, best first (dfs.data.transfer.protection). With a key it is sasl.QOPConf.
 	QOPs []sasl.QOP
@@ -46,7 +46,7 @@ func (p Protection) digest() *sasl.Digest {
 	o := sasl.DigestOptions{Protocol: "hdfs", Server: "0", QOPs: p.QOPs}
 	text := base64.StdEncoding.EncodeToString
 	if p.Key != nil {
-		// The id is signed in the text (SaslDataTransferClient, getUserNameFromEncryptionKey).
+		// The id is printed as a signed number (SaslDataTransferClient.getUserNameFromEncryptionKey).
 		o.Username = fmt.Sprintf("%d %s %s", int32(p.Key.ID), p.Key.Pool, text(p.Key.Nonce))
 		o.Password = text(p.Key.Key)
 	} else {
@@ -55,15 +55,15 @@ func (p Protection) digest() *sasl.Digest {
 	return sasl.NewDigest(o)
 }
 
-// Secure runs the handshake on a fresh connection and returns the one to go on with, protected as was agreed
+// Secure runs the handshake on a new connection and returns a connection with the negotiated protection
 // (DataTransferSaslUtil, SaslDataTransferClient):
 //
 //	magic, message without payload  ->
 //	                               <-   DIGEST-MD5 challenge
-//	response [, wish for AES]       ->
+//	response [, offer of AES]       ->
 //	                               <-   proof of the server [, keys for AES, wrapped]
 //
-// Deadlines are the caller's.
+// The caller sets deadlines.
 func Secure(conn net.Conn, p Protection) (net.Conn, error) {
 	secured, err := secure(conn, p)
 	if err != nil {
@@ -74,7 +74,7 @@ func Secure(conn net.Conn, p Protection) (net.Conn, error) {
 
 func secure(conn net.Conn, p Protection) (net.Conn, error) {
 	in := bufio.NewReader(conn)
-	hello := &pb.DataTransferEncryptorMessageProto{Status: proto.Int32(handshakeFine), Payload: []byte{}}
+	hello := &pb.DataTransferEncryptorMessageProto{Status: proto.Int32(handshakeSuccess), Payload: []byte{}}
 	challenge, err := exchange(conn, in, saslMagic, hello)
 	if err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func secure(conn net.Conn, p Protection) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer := &pb.DataTransferEncryptorMessageProto{Status: proto.Int32(handshakeFine), Payload: response}
+	answer := &pb.DataTransferEncryptorMessageProto{Status: proto.Int32(handshakeSuccess), Payload: response}
 	if slices.Contains(p.QOPs, sasl.QOPConf) && !p.NoAES {
 		answer.CipherOption = []*pb.CipherOptionProto{{Suite: proto.Int32(suiteAESCTR)}}
 	}
@@ -122,13 +122,13 @@ func exchange(conn net.Conn, in *bufio.Reader, prefix string, m *pb.DataTransfer
 		return nil, ErrExpiredKey
 	case resp.GetAccessTokenError():
 		return nil, &Refusal{Status: StatusAccessToken, Message: resp.GetMessage()}
-	case resp.GetStatus() != handshakeFine:
+	case resp.GetStatus() != handshakeSuccess:
 		return nil, &Refusal{Status: 1, Message: resp.GetMessage()}
 	}
 	return &resp, nil
 }
 
-// layerConn wraps what it carries in SASL packets, each behind its length as int32.
+// layerConn wraps data in SASL packets, each with an int32 length prefix.
 type layerConn struct {
 	net.Conn
 	in    *bufio.Reader
@@ -179,7 +179,7 @@ type aesConn struct {
 	buf     []byte
 }
 
-// newAESConn takes the keys out of the server's choice: "in" is what comes in at the server.
+// newAESConn unwraps the keys that the server chose. InKey is for data that the server receives.
 func newAESConn(conn net.Conn, layer sasl.Layer, o *pb.CipherOptionProto) (net.Conn, error) {
 	if o.GetSuite() != suiteAESCTR {
 		return nil, fmt.Errorf("cipher suite %d was not offered", o.GetSuite())

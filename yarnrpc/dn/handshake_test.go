@@ -80,7 +80,7 @@ func (s *server) shakeAES(conn net.Conn, layer sasl.Layer, final *pb.DataTransfe
 }
 
 func (s *server) say(conn net.Conn, m *pb.DataTransferEncryptorMessageProto) error {
-	m.Status = proto.Int32(handshakeFine)
+	m.Status = proto.Int32(handshakeSuccess)
 	out, err := appendMessage(nil, m)
 	if err != nil {
 		return err

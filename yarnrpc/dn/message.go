@@ -76,8 +76,8 @@ func (r *Refusal) Error() string {
 
 // WriteRequest opens a pipeline (Sender.writeBlock).
 type WriteRequest struct {
-	// Block, its token and the nodes of the pipeline, of which the first is the one connected to. For a recovery the
-	// block still has its old stamp.
+	// Block has the token and the nodes of the pipeline. The client connects to the first node. In a recovery the block
+	// still has its old stamp.
 	Block  nn.LocatedBlock
 	Client string // holder of the file's lease
 	Stage  Stage
@@ -108,7 +108,7 @@ func AppendWriteRequest(dst []byte, r WriteRequest) ([]byte, error) {
 	return appendMessage(append(dst, opWriteBlock), op)
 }
 
-// ReadResponse reads the answer to a request: nil for success, a *Refusal, or what reading failed with.
+// ReadResponse reads the answer to a request. It returns nil, a *Refusal or a read error.
 func ReadResponse(in *bufio.Reader) error {
 	var resp pb.BlockOpResponseProto
 	if err := readMessage(in, &resp); err != nil {
@@ -120,7 +120,7 @@ func ReadResponse(in *bufio.Reader) error {
 	return nil
 }
 
-// appendMessage appends a message behind its length as a varint.
+// appendMessage appends a message with a varint length prefix.
 func appendMessage(dst []byte, m proto.Message) ([]byte, error) {
 	dst = protowire.AppendVarint(dst, uint64(proto.Size(m)))
 	return proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(dst, m)
@@ -150,7 +150,7 @@ func readSize(in *bufio.Reader, limit uint64) (int, error) {
 	return int(size), err
 }
 
-// noEOF: an end in the middle of a message is no end.
+// noEOF converts io.EOF to io.ErrUnexpectedEOF.
 func noEOF(err error) error {
 	if err == io.EOF {
 		return io.ErrUnexpectedEOF
@@ -158,7 +158,7 @@ func noEOF(err error) error {
 	return err
 }
 
-// readWrapped reads a SASL packet behind its length as int32.
+// readWrapped reads a SASL packet with an int32 length prefix.
 func readWrapped(in *bufio.Reader) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(in, head[:]); err != nil {

@@ -6,7 +6,7 @@ import (
 )
 
 const (
-	// PacketBytes is the most data of a packet, as Hadoop's own client has it (dfs.client-write-packet-size).
+	// PacketBytes is the maximum data size of a packet, as in Hadoop's client (dfs.client-write-packet-size).
 	PacketBytes = 64 << 10
 	// ChunkBytes is how much data a checksum covers (dfs.bytes-per-checksum). Packets start at a multiple of it.
 	ChunkBytes = 512
@@ -21,7 +21,7 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Packet is a piece of a block, built where it will be sent from:
+// Packet is a piece of a block, built in its send buffer:
 //
 //	[room]  [length int32][header length int16][PacketHeaderProto][checksum int32 x chunks][data]
 //	         ^ what Seal returns                                                           ^ dataAt
@@ -31,7 +31,7 @@ type Packet struct {
 	buf    []byte
 	frame  []byte // what Seal returned
 	size   int    // bytes of data
-	reused int    // of them, the first that an earlier packet had too
+	reused int    // leading bytes repeated from the previous packet
 	offset int64
 	seq    int64
 }
@@ -39,18 +39,17 @@ type Packet struct {
 // NewPacket returns an empty packet at the start of a block.
 func NewPacket() *Packet { return &Packet{buf: make([]byte, dataAt+PacketBytes)} }
 
-// NewMarker returns a packet that never has data: a heartbeat, a sync of what was sent before, or the end of a block,
-// at the place that is given.
+// NewMarker returns a packet without data at offset: a heartbeat, a sync, or the end of a block.
 func NewMarker(offset int64) *Packet { return &Packet{buf: make([]byte, dataAt), offset: offset} }
 
-// Empty tells whether the packet has no data.
+// Empty reports whether the packet has no data.
 func (p *Packet) Empty() bool { return p.size == 0 }
 
 // Reset empties the packet for data from offset on, a multiple of ChunkBytes.
 func (p *Packet) Reset(offset int64) { p.offset, p.size, p.reused, p.frame = offset, 0, 0, nil }
 
-// Continue empties the packet for the data after last, a packet sent before. The part of a chunk that last ended with is
-// repeated, since a checksum covers a whole chunk (DFSOutputStream.adjustChunkBoundary).
+// Continue resets the packet for the data that follows last. It repeats the final partial chunk of last, because a checksum
+// covers a whole chunk (DFSOutputStream.adjustChunkBoundary).
 func (p *Packet) Continue(last *Packet) {
 	part := last.size % ChunkBytes
 	p.Reset(last.End() - int64(part))
@@ -58,7 +57,7 @@ func (p *Packet) Continue(last *Packet) {
 	p.size = p.reused
 }
 
-// Fill takes as much of data as there is room for and returns how much that was.
+// Fill copies as much of data as fits and returns the number of bytes.
 func (p *Packet) Fill(data []byte) int {
 	n := copy(p.buf[dataAt+p.size:], data)
 	p.size += n
@@ -68,10 +67,10 @@ func (p *Packet) Fill(data []byte) int {
 // Tail returns the last n bytes of data, which the caller may change before Seal.
 func (p *Packet) Tail(n int) []byte { return p.buf[dataAt+p.size-n : dataAt+p.size] }
 
-// Full tells whether there is no more room.
+// Full reports whether there is no more room.
 func (p *Packet) Full() bool { return p.size == PacketBytes }
 
-// New is how many bytes no earlier packet had.
+// New returns the number of bytes not sent before.
 func (p *Packet) New() int { return p.size - p.reused }
 
 // End is the place in the block where the packet's data ends.
@@ -83,18 +82,18 @@ func (p *Packet) Seq() int64 { return p.seq }
 // Sealed returns what Seal returned.
 func (p *Packet) Sealed() []byte { return p.frame }
 
-// Mark says what a packet asks of the DataNodes beside taking its data.
+// Mark says what the DataNodes do after they store a packet.
 type Mark int
 
 // The marks of packets.
 const (
 	Plain    Mark = iota
-	Sync          // bring the block to the disk before acknowledging
+	Sync          // flush the block to disk before acknowledging
 	Last          // close the block; such a packet has no data
-	LastSync      // close the block and bring it to the disk before acknowledging
+	LastSync      // close the block and flush it to disk before acknowledging
 )
 
-// Seal computes checksums and header and returns the bytes to send; they are the packet's own and may be sent again.
+// Seal computes checksums and header and returns the bytes to send. They belong to the packet and may be sent again.
 func (p *Packet) Seal(seq int64, mark Mark) []byte {
 	p.seq = seq
 	at := dataAt

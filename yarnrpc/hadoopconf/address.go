@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// NamenodePort is the RPC port of a NameNode that names none
+// NamenodePort is the default RPC port of a NameNode
 // (HdfsClientConfigKeys.DFS_NAMENODE_RPC_PORT_DEFAULT).
 const NamenodePort = 8020
 
@@ -75,7 +75,7 @@ func (c *Conf) namenode(nameservice, id string) (string, error) {
 	return addr, nil
 }
 
-// Authority returns an authority of hdfs:// as it is, and that of the default FS for "".
+// Authority returns authority, or that of the default FS if it is empty.
 func (c *Conf) Authority(authority string) (string, error) {
 	if authority != "" {
 		return authority, nil
@@ -126,10 +126,9 @@ func (c *Conf) WebScheme() string {
 	return "http"
 }
 
-// ResourceManagers returns one address (host:port) for each ResourceManager, in
-// the order of yarn.resourcemanager.ha.rm-ids. An address that is not set is the
-// hostname of that RM with the default port; where no hostname is set either, a
-// cluster without HA is taken to be on this machine, as Java does.
+// ResourceManagers returns host:port of each ResourceManager, in the order of
+// yarn.resourcemanager.ha.rm-ids. An address defaults to the hostname setting with the default
+// port. Without HA the hostname defaults to localhost, as in Java.
 func (c *Conf) ResourceManagers(s Service) ([]string, error) {
 	ha, err := c.Bool("yarn.resourcemanager.ha.enabled", false)
 	if err != nil {
@@ -197,7 +196,7 @@ func withPort(addr string, port int) (string, error) {
 	return net.JoinHostPort(host, strconv.Itoa(n)), nil
 }
 
-// Failover says how long to go on trying the servers of a list.
+// Failover is the retry policy for a list of servers.
 type Failover struct {
 	SleepBase time.Duration // wait after the first round; doubles from there, with jitter
 	SleepMax  time.Duration // upper bound of one wait

@@ -16,15 +16,14 @@ import (
 	"time"
 )
 
-// ErrNotConfigured is in the chain of errors about a configuration that cannot
-// be found at all: no variable set, no folder, no file in it.
+// ErrNotConfigured means that no configuration was found: the variables, the folder or its files
+// are missing.
 var ErrNotConfigured = errors.New("hadoop configuration not found")
 
-// LookupEnv is the signature of os.LookupEnv. The environment comes in from
-// outside, so that tests have their own.
+// LookupEnv is the signature of os.LookupEnv. Tests pass their own.
 type LookupEnv func(name string) (value string, ok bool)
 
-// siteFiles are read in this order; each may be missing, not all of them.
+// siteFiles are read in this order. At least one must exist.
 var siteFiles = []string{"core-site.xml", "hdfs-site.xml", "yarn-site.xml"}
 
 // Conf is a loaded configuration. Make one by New, Load or FromEnvironment.
@@ -50,7 +49,7 @@ func New(env LookupEnv) *Conf {
 	return &Conf{props: map[string]property{}, env: env}
 }
 
-// Clone returns a copy that can be changed by itself.
+// Clone returns an independent copy.
 func (c *Conf) Clone() *Conf {
 	return &Conf{props: maps.Clone(c.props), files: slices.Clone(c.files), env: c.env}
 }
@@ -78,10 +77,9 @@ func Load(dir string, env LookupEnv) (*Conf, error) {
 		ErrNotConfigured, dir, strings.Join(siteFiles, ", "))
 }
 
-// FromEnvironment loads the folder that the environment names: HADOOP_CONF_DIR,
-// else YARN_CONF_DIR, else HADOOP_HOME/etc/hadoop, else /etc/hadoop/conf. A
-// variable that is set wins even if its folder is bad: guessing on would send a
-// job to another cluster.
+// FromEnvironment loads the first of HADOOP_CONF_DIR, YARN_CONF_DIR, HADOOP_HOME/etc/hadoop and
+// /etc/hadoop/conf. It uses a set variable even if its folder is invalid, because a fallback could
+// send a job to another cluster.
 func FromEnvironment(env LookupEnv) (*Conf, error) {
 	dir, from := findDir(env)
 	c, err := Load(dir, env)
@@ -139,12 +137,12 @@ func (c *Conf) Add(r io.Reader, origin string) error {
 // Set gives a key a value, as a command line does; it overrides final ones.
 // Not to be called once other goroutines use c.
 func (c *Conf) Set(key, value, origin string) {
-	key = current(key)
+	key = canonicalKey(key)
 	c.props[key] = property{value: value, origin: origin, final: c.props[key].final}
 }
 
 func (c *Conf) set(key string, p property) {
-	key = current(key)
+	key = canonicalKey(key)
 	if c.props[key].final {
 		return
 	}
@@ -154,9 +152,8 @@ func (c *Conf) set(key string, p property) {
 // Files are the files that were read, in order, without included ones.
 func (c *Conf) Files() []string { return slices.Clone(c.files) }
 
-// Document returns the whole configuration as one site file: values as they were written,
-// included files and fallbacks resolved. Another machine reads the same from it, whatever
-// files it has.
+// Document returns the whole configuration as one site file that needs no other files. Includes and
+// fallbacks are resolved. Variables are not expanded.
 func (c *Conf) Document() ([]byte, error) {
 	type element struct {
 		Name  string `xml:"name"`
@@ -182,12 +179,12 @@ func (c *Conf) Document() ([]byte, error) {
 func (c *Conf) Keys() []string { return slices.Sorted(maps.Keys(c.props)) }
 
 // Origin names the file that a key's value comes from; "" when it has none.
-func (c *Conf) Origin(key string) string { return c.props[current(key)].origin }
+func (c *Conf) Origin(key string) string { return c.props[canonicalKey(key)].origin }
 
-// current gives the present name of a deprecated key
+// canonicalKey gives the present name of a deprecated key
 // (org.apache.hadoop.conf.Configuration.DeprecationDelta,
 // HdfsConfiguration.addDeprecatedKeys).
-func current(key string) string {
+func canonicalKey(key string) string {
 	key = strings.TrimSpace(key)
 	switch key {
 	case "fs.default.name":
@@ -202,15 +199,13 @@ func current(key string) string {
 	return key
 }
 
-// maxSubstitutions is how many ${} are replaced in one value, so that a few
-// lines cannot grow without end. Java stops at 20 (Configuration.MAX_SUBST),
-// which a class path of our time may exceed.
+// maxSubstitutions limits the ${} replacements in one value, and so its growth. Java's limit of 20
+// (Configuration.MAX_SUBST) is too small for some class paths.
 const maxSubstitutions = 200
 
-// Lookup returns the value of a key, trimmed and expanded, and whether it has
-// one that is not empty.
+// Lookup returns the trimmed and expanded value of a key. ok is false if it is missing or empty.
 func (c *Conf) Lookup(key string) (value string, ok bool) {
-	p, ok := c.props[current(key)]
+	p, ok := c.props[canonicalKey(key)]
 	if !ok {
 		return "", false
 	}
@@ -250,7 +245,7 @@ func (c *Conf) Int64(key string, def int64) (int64, error) {
 	}
 	n, err := strconv.ParseInt(digits, base, 64)
 	if err != nil {
-		return 0, c.bad(key, v, "a whole number")
+		return 0, c.valueError(key, v, "a whole number")
 	}
 	return n, nil
 }
@@ -259,7 +254,7 @@ func (c *Conf) Int64(key string, def int64) (int64, error) {
 func (c *Conf) Int(key string, def int) (int, error) {
 	n, err := c.Int64(key, int64(def))
 	if err == nil && n != int64(int32(n)) {
-		return 0, c.bad(key, c.String(key, ""), "a number of at most 32 bits")
+		return 0, c.valueError(key, c.String(key, ""), "a number of at most 32 bits")
 	}
 	return int(n), err
 }
@@ -277,13 +272,13 @@ func (c *Conf) Bytes(key string, def int64) (int64, error) {
 	}
 	n, err := strconv.ParseInt(strings.TrimSpace(digits), 10, 64)
 	if err != nil || n<<shift>>shift != n {
-		return 0, c.bad(key, v, "a size such as 1048576 or 128m")
+		return 0, c.valueError(key, v, "a size such as 1048576 or 128m")
 	}
 	return n << shift, nil
 }
 
-// Bool returns true or false, written in any case. Java takes anything else for
-// the default; here it is an error.
+// Bool parses true or false, ignoring case. Other values are an error, whereas Java uses the
+// default.
 func (c *Conf) Bool(key string, def bool) (bool, error) {
 	v, ok := c.Lookup(key)
 	switch {
@@ -294,7 +289,7 @@ func (c *Conf) Bool(key string, def bool) (bool, error) {
 	case strings.EqualFold(v, "false"):
 		return false, nil
 	}
-	return false, c.bad(key, v, "true or false")
+	return false, c.valueError(key, v, "true or false")
 }
 
 // timeUnits are the suffixes of Configuration.ParsedTimeDuration, longest first.
@@ -323,19 +318,18 @@ func (c *Conf) Duration(key string, def, unit time.Duration) (time.Duration, err
 	n, err := strconv.ParseInt(digits, 10, 64)
 	span := time.Duration(n) * unit
 	if err != nil || (n != 0 && span/unit != time.Duration(n)) {
-		return 0, c.bad(key, v, "a time such as 500ms, 30s or 2m")
+		return 0, c.valueError(key, v, "a time such as 500ms, 30s or 2m")
 	}
 	return span, nil
 }
 
-func (c *Conf) bad(key, value, want string) error {
+func (c *Conf) valueError(key, value, want string) error {
 	return fmt.Errorf("%s: %s: %q is not %s", c.Origin(key), key, value, want)
 }
 
-// expand replaces ${name}, ${env.NAME}, ${env.NAME:-def} and ${env.NAME-def},
-// inner ones first (Configuration.substituteVars). From the first variable that
-// cannot be resolved on, the text stays as it is; a value that refers to itself
-// stays as it is altogether.
+// expand replaces ${name}, ${env.NAME}, ${env.NAME:-def} and ${env.NAME-def}, inner ones first
+// (Configuration.substituteVars). It stops at the first unknown variable. A value that refers to
+// itself is returned unchanged.
 func (c *Conf) expand(value string) string {
 	budget := maxSubstitutions
 	text, ok := c.expandWithin(value, nil, &budget)
@@ -403,7 +397,7 @@ func (c *Conf) variable(name string) (string, bool) {
 	case "java.io.tmpdir":
 		return os.TempDir(), true
 	}
-	p, ok := c.props[current(name)]
+	p, ok := c.props[canonicalKey(name)]
 	return p.value, ok
 }
 
@@ -433,9 +427,8 @@ func (c *Conf) osUser() (string, bool) {
 // umaskKey names the permission bits that new files and folders do not get.
 const umaskKey = "fs.permissions.umask-mode"
 
-// Umask returns fs.permissions.umask-mode, 022 by default. Like Hadoop it takes an
-// octal number, or the permissions that remain in the words of chmod: "u=rwx,g=rx,o="
-// is 027.
+// Umask returns fs.permissions.umask-mode, 022 by default. Like Hadoop it accepts an octal number,
+// or the allowed permissions in chmod syntax: "u=rwx,g=rx,o=" is 027.
 func (c *Conf) Umask() (uint32, error) {
 	v := c.String(umaskKey, "022")
 	if n, err := strconv.ParseUint(v, 8, 32); err == nil && n <= 0o777 {
@@ -443,7 +436,7 @@ func (c *Conf) Umask() (uint32, error) {
 	}
 	remaining, ok := symbolicMode(v)
 	if !ok {
-		return 0, c.bad(umaskKey, v, "an octal number such as 027, or a list such as u=rwx,g=rx,o=")
+		return 0, c.valueError(umaskKey, v, "an octal number such as 027, or a list such as u=rwx,g=rx,o=")
 	}
 	return ^remaining & 0o777, nil
 }

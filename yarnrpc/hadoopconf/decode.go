@@ -15,11 +15,10 @@ const (
 	maxIncludeDepth  = 8        // of files including files; a file that includes itself ends here
 )
 
-// errInclude marks an error of an included file, whose absence is not the
-// absence of the site file.
+// errInclude distinguishes an error of an included file from a missing site file.
 var errInclude = errors.New("include")
 
-type named struct {
+type namedProperty struct {
 	name string
 	property
 }
@@ -44,11 +43,11 @@ type decoder struct {
 	xml    *xml.Decoder
 	origin string
 	depth  int
-	props  []named
+	props  []namedProperty
 }
 
 // decode reads one document and all that it includes, in order.
-func decode(r io.Reader, origin string, depth int) ([]named, error) {
+func decode(r io.Reader, origin string, depth int) ([]namedProperty, error) {
 	if depth > maxIncludeDepth {
 		return nil, fmt.Errorf("%w %s: more than %d files deep, does it include itself?", errInclude, origin, maxIncludeDepth)
 	}
@@ -164,7 +163,7 @@ func (d *decoder) property(start xml.StartElement) error {
 		return nil
 	}
 	final := strings.TrimSpace(elem.Final + elem.AttrFinal)
-	d.props = append(d.props, named{strings.TrimSpace(*elem.Name), property{
+	d.props = append(d.props, namedProperty{strings.TrimSpace(*elem.Name), property{
 		value:  *elem.Value,
 		origin: d.origin,
 		final:  final == "true",
@@ -212,7 +211,7 @@ func (d *decoder) include(start xml.StartElement, nesting int) error {
 	}
 }
 
-func (d *decoder) includeFile(href string) ([]named, error) {
+func (d *decoder) includeFile(href string) ([]namedProperty, error) {
 	name := strings.TrimPrefix(href, "file://")
 	switch {
 	case href == "":
@@ -230,8 +229,7 @@ func (d *decoder) includeFile(href string) ([]named, error) {
 	return decode(f, name, d.depth+1)
 }
 
-// charset accepts the encodings that XML declarations of site files name. UTF-8
-// needs no reader; of the others only Latin-1 is met.
+// charset supports the encodings that site files use: UTF-8, ASCII and Latin-1.
 func charset(label string, r io.Reader) (io.Reader, error) {
 	switch strings.ToLower(label) {
 	case "us-ascii", "ascii", "utf8":

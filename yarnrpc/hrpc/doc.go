@@ -1,5 +1,5 @@
-// Package hrpc turns Hadoop RPC messages into bytes and back. It opens no sockets and keeps no state: package yarnrpc
-// does that on top of it, and yarntest plays the server with it.
+// Package hrpc encodes and decodes Hadoop RPC messages. It has no sockets and no state. The client in yarnrpc and the
+// server in yarntest use it.
 //
 // A connection of Hadoop RPC, IPC version 9:
 //

@@ -14,7 +14,7 @@ const MaxFrameBytes = 128 << 20
 // Auth is the byte of the preamble that says whether SASL follows (Server.AuthProtocol).
 type Auth byte
 
-// The two ways to begin.
+// The values of Auth.
 const (
 	AuthNone Auth = 0x00 // no SASL: the context follows at once
 	AuthSASL Auth = 0xDF // the client's SASL NEGOTIATE follows

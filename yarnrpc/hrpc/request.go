@@ -31,8 +31,8 @@ type Protocol struct {
 	Version uint64 // 1 for every protobuf protocol
 }
 
-// Call identifies one call on the wire. The NameNode's retry cache knows a repeated call by client id and call id: a
-// call sent again, on whatever connection, keeps both and raises Retry.
+// Call identifies one call. A retry keeps the client id and the call id, even on a new connection, and increments Retry.
+// The NameNode's retry cache depends on this.
 type Call struct {
 	ID       int32  // from 0; unique among the calls of the client that are in flight
 	Retry    int32  // 0 for the first try
@@ -93,7 +93,7 @@ type Request struct {
 	Call
 	Method   string // of calls with ID >= 0
 	Protocol Protocol
-	// Body holds the parts after the headers that are already decoded, still delimited; see Decode.
+	// Body is the rest of the frame after the headers, with its length prefix; see Decode.
 	Body []byte
 }
 

@@ -49,7 +49,7 @@ func (c *Client) DelegationToken(ctx context.Context, renewer string) (token.Tok
 	return t, nil
 }
 
-// RenewDelegationToken prolongs a token and returns until when it is valid. Only its renewer may.
+// RenewDelegationToken renews a token and returns its expiry time. The caller must be its renewer.
 func (c *Client) RenewDelegationToken(ctx context.Context, t token.Token) (time.Time, error) {
 	var answer struct{ Long int64 }
 	query := url.Values{"op": {"RENEWDELEGATIONTOKEN"}, "token": {t.EncodeURL()}}

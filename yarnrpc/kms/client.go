@@ -32,7 +32,7 @@ const (
 type Options struct {
 	// Conf are the site files.
 	Conf *hadoopconf.Conf
-	// Identity is who asks. It is nil on a cluster without Kerberos; then User is the name.
+	// Identity authenticates the client. It is nil without Kerberos, and User is sent instead.
 	Identity *login.Identity
 	User     string
 	// TLS says which certificates are trusted; nil means those of the system.
@@ -41,7 +41,7 @@ type Options struct {
 	RetryFor time.Duration
 }
 
-// Client talks to the servers of one KMS. Its methods may be called by many goroutines.
+// Client talks to the servers of one KMS. It is safe for concurrent use.
 type Client struct {
 	provider Provider
 	opts     Options
@@ -138,7 +138,7 @@ func (c *Client) ask(ctx context.Context, address string, r request, answer any)
 	return nil
 }
 
-// newRequest adds who asks. A Kerberos ticket is added by the transport.
+// newRequest adds the user or token. The transport adds a Kerberos ticket.
 func (c *Client) newRequest(ctx context.Context, address string, r request) (*http.Request, error) {
 	req, err := http.NewRequestWithContext(ctx, r.method, c.provider.scheme+"://"+address+c.provider.path+"/v1/"+r.path, bytes.NewReader(r.body))
 	if err != nil {

@@ -14,10 +14,10 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 )
 
-// ErrUnavailable is in the chain of the error of a call that no server has answered in time.
+// ErrUnavailable means that no server has answered in time.
 var ErrUnavailable = errors.New("no server of the KMS answers")
 
-// Refusal is an answer of a server that is no success. It matches fs.ErrPermission if the user is the reason.
+// Refusal is an error response of a server. HTTP 401 and 403 match fs.ErrPermission.
 type Refusal struct {
 	address string
 	status  int
@@ -34,7 +34,7 @@ func (r *Refusal) Is(target error) bool {
 	return target == fs.ErrPermission && (r.status == http.StatusUnauthorized || r.status == http.StatusForbidden)
 }
 
-// denied tells whether every server would refuse the call.
+// denied reports whether every server would refuse the call.
 func denied(err error) bool { return errors.As(err, new(*Refusal)) && errors.Is(err, fs.ErrPermission) }
 
 // statusError takes the reason from an exception in JSON, or from the title of the page that the login filter sends.
@@ -66,7 +66,7 @@ func connectionError(address string, err error) error {
 	return fmt.Errorf("KMS %s: %w", address, err)
 }
 
-// temporary tells whether the same call may succeed later.
+// temporary reports whether the same call may succeed later.
 func (c *Client) temporary(err error) bool {
 	var login *krb.Error
 	if errors.As(err, &login) {

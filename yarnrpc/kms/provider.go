@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// ErrNoProvider is in the chain of the error about a key provider that is no KMS.
-var ErrNoProvider = errors.New("the key provider is no KMS")
+// ErrNoProvider means that the key provider is missing or not a KMS.
+var ErrNoProvider = errors.New("the key provider is not a KMS")
 
 // Provider is one KMS with all its servers.
 type Provider struct {
@@ -37,5 +37,5 @@ func ParseProvider(uri string) (Provider, error) {
 	return p, nil
 }
 
-// UsesTLS tells whether the servers speak HTTPS.
+// UsesTLS reports whether the servers speak HTTPS.
 func (p Provider) UsesTLS() bool { return p.scheme == "https" }

@@ -52,7 +52,7 @@ func userName() string {
 	return u.Username
 }
 
-// primary finds the cache in use of a folder of caches; "DIR::file" names one directly.
+// primary returns the current cache of a DIR collection; "DIR::file" names one directly.
 func primary(dir string) (string, error) {
 	if file, ok := strings.CutPrefix(dir, ":"); ok {
 		return file, nil

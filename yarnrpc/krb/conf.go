@@ -12,7 +12,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/config"
 )
 
-// defaultConf is where krb5.conf lies unless KRB5_CONFIG says otherwise.
+// defaultConf is used if KRB5_CONFIG is not set.
 const defaultConf = "/etc/krb5.conf"
 
 // conf is krb5.conf with all that it includes.
@@ -20,7 +20,7 @@ type conf struct {
 	*config.Config
 	path  string // as it is named to the user
 	cache string // default_ccache_name; empty if not set
-	text  []byte // all of it in one piece
+	text  []byte // the merged configuration
 }
 
 // loadConf reads the files of KRB5_CONFIG, or /etc/krb5.conf.
@@ -57,12 +57,12 @@ func confError(path string, err error) error {
 // profile holds the lines of each section.
 type profile map[string][]string
 
-// maxInclude bounds files that include each other.
+// maxInclude limits the depth of includes.
 const maxInclude = 10
 
 var section = regexp.MustCompile(`^\[([^\]]+)\]`)
 
-// includable are the files of an includedir that count: names of letters, digits, - and _, and those that end in .conf.
+// includable matches the files that includedir reads: names of letters, digits, - and _, or ending in .conf.
 var includable = regexp.MustCompile(`^(?:[A-Za-z0-9_-]+|[^.].*\.conf)$`)
 
 func (p profile) addFile(path string, depth int) error {
@@ -115,7 +115,7 @@ func (p profile) addDir(dir string, depth int) error {
 	return nil
 }
 
-// parse hands the sections to gokrb5, which knows each only once. Of a setting that is there twice the first counts.
+// parse passes the merged sections to gokrb5, which accepts each only once. The first of duplicate settings wins.
 func (p profile) parse(path string) (*conf, error) {
 	c := &conf{path: path}
 	seen := map[string]bool{}
@@ -144,11 +144,11 @@ func (p profile) parse(path string) (*conf, error) {
 	}
 	c.Config = parsed
 	d := &c.LibDefaults
-	// gokrb5 cuts answers by UDP at 4096 bytes, and tickets of large organisations are larger: TCP first, then UDP.
+	// Try TCP first: gokrb5 truncates UDP answers at 4096 bytes, and tickets of large organisations are larger.
 	if d.UDPPreferenceLimit > 2 {
 		d.UDPPreferenceLimit = 2
 	}
-	// Names that gokrb5 does not know, such as the family "aes", must not leave nothing.
+	// gokrb5 drops names that it does not know, such as "aes". Use AES if none is left.
 	for _, list := range []*[]int32{&d.DefaultTktEnctypeIDs, &d.DefaultTGSEnctypeIDs, &d.PermittedEnctypeIDs} {
 		if len(*list) == 0 {
 			*list = []int32{18, 17, 20, 19} // AES with SHA-1, AES with SHA-2

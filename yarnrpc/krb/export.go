@@ -7,8 +7,8 @@ import (
 	"github.com/jcmturner/gokrb5/v8/keytab"
 )
 
-// Export returns what another process needs to log in as this principal: a keytab with its keys alone, which is secret, and a
-// krb5.conf in one piece. Both are empty for a login by a ticket cache.
+// Export returns what another process needs to log in as this principal: a secret keytab with only its keys, and a merged
+// krb5.conf. Both are empty for a login with a ticket cache.
 func (l *Login) Export() (keys, conf []byte, err error) {
 	if l.keytab == "" {
 		return nil, nil, nil
@@ -19,7 +19,7 @@ func (l *Login) Export() (keys, conf []byte, err error) {
 	}
 	own := keytab.New()
 	for _, e := range kt.Entries {
-		if nameIn(e.Principal.Components, e.Principal.Realm) == l.principal {
+		if principalName(e.Principal.Components, e.Principal.Realm) == l.principal {
 			own.Entries = append(own.Entries, e)
 		}
 	}
@@ -36,9 +36,9 @@ func PrincipalOf(file string) (string, error) {
 	if len(kt.Entries) == 0 {
 		return "", fmt.Errorf("keytab %s is empty", file)
 	}
-	return nameIn(kt.Entries[0].Principal.Components, kt.Entries[0].Principal.Realm), nil
+	return principalName(kt.Entries[0].Principal.Components, kt.Entries[0].Principal.Realm), nil
 }
 
-func nameIn(components []string, realm string) string {
+func principalName(components []string, realm string) string {
 	return strings.Join(components, "/") + "@" + realm
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 )
 
-// clockLimit bounds the question for a KDC's clock, which only makes an error clearer.
+// clockLimit is the timeout for reading a KDC's time, which only messages need.
 const clockLimit = 2 * time.Second
 
 // kdcs are the addresses of the login's KDCs.
@@ -28,8 +28,8 @@ func (l *Login) kdcs() []string {
 	return out
 }
 
-// kdcClock asks a KDC for its time: ", at the KDC ...", or nothing if it does not say. Every refusal carries it, and a
-// request without an encryption type is refused.
+// kdcClock returns ", at the KDC <address> <time>", or "". It sends a request without a valid encryption type, because every
+// error response contains the time.
 func (l *Login) kdcClock() string {
 	name := types.NewPrincipalName(1, l.principal[:len(l.principal)-len(l.realm())-1])
 	req, err := messages.NewASReqForTGT(l.realm(), l.conf.Config, name)
@@ -43,15 +43,15 @@ func (l *Login) kdcClock() string {
 	}
 	for _, address := range l.kdcs() {
 		var refusal messages.KRBError
-		if answer, err := ask(address, raw); err == nil && refusal.Unmarshal(answer) == nil {
-			return ", at the KDC " + address + " " + clock(refusal.STime)
+		if answer, err := askKDC(address, raw); err == nil && refusal.Unmarshal(answer) == nil {
+			return ", at the KDC " + address + " " + formatTime(refusal.STime)
 		}
 	}
 	return ""
 }
 
-// ask sends one request by TCP, with its length in front (RFC 4120, 7.2.2).
-func ask(address string, request []byte) ([]byte, error) {
+// askKDC sends one request by TCP, with its length in front (RFC 4120, 7.2.2).
+func askKDC(address string, request []byte) ([]byte, error) {
 	conn, err := net.DialTimeout("tcp", address, clockLimit)
 	if err != nil {
 		return nil, err

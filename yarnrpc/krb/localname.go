@@ -11,9 +11,9 @@ import (
 //
 //	RULE:[2:$1/$2@$0]([nd]n/.*@EXAMPLE\.COM)s/.*/hdfs/ DEFAULT
 //
-// [n:format] makes a text of a principal with n components ($0 is the realm), the parenthesis says which texts the rule is
-// for, and s/pattern/replacement/ changes the text, everywhere with g; a final /L makes it lower case. The first rule that
-// fits decides. DEFAULT takes the first component of principals of the default realm.
+// [n:format] formats a principal with n components ($0 is the realm). The rule applies if the result matches the expression
+// in parentheses. s/pattern/replacement/ then replaces the first match, or all with g. A final /L converts to lower case.
+// The first matching rule wins. DEFAULT takes the first component of principals of the default realm.
 type Rules struct {
 	rules []rule
 	realm string // default realm
@@ -117,7 +117,7 @@ func (o rule) apply(parts []string, realm, defaultRealm string) (string, bool) {
 
 var parameter = regexp.MustCompile(`\$\d`)
 
-// replace does as java.util.regex: $1 in the replacement is a group.
+// replace follows java.util.regex: $1 in the replacement is a group.
 func (o rule) replace(text string) string {
 	to := regexp.MustCompile(`\$(\d)`).ReplaceAllString(o.to, "$${$1}")
 	if o.all {

@@ -18,12 +18,12 @@ import (
 type Options struct {
 	// Env looks up KRB5_CONFIG and KRB5CCNAME, as os.LookupEnv does.
 	Env func(name string) (string, bool)
-	// Principal and Keytab log in by a keytab. A principal without a realm is one of the default realm. Both empty: the
-	// ticket cache of kinit.
+	// Principal and Keytab select a keytab login. The realm defaults to default_realm. If both are empty, the ticket cache is
+	// used.
 	Principal, Keytab string
 }
 
-// Login is one identity. Its methods may be called by many goroutines.
+// Login is one identity. It is safe for concurrent use.
 type Login struct {
 	conf      *conf
 	principal string // with its realm
@@ -34,7 +34,7 @@ type Login struct {
 	client *client.Client // nil: log in first
 }
 
-// Ticket is the right to talk to one service, and the key that proves it.
+// Ticket is a service ticket with its session key.
 type Ticket struct {
 	Ticket messages.Ticket     // for the service alone
 	Key    types.EncryptionKey // secret
@@ -66,14 +66,14 @@ func New(o Options) (*Login, error) {
 	return l, err
 }
 
-// Principal is who this is, with the realm: alice@EXAMPLE.COM.
+// Principal returns the name with its realm: alice@EXAMPLE.COM.
 func (l *Login) Principal() string { return l.principal }
 
 // DefaultRealm is that of krb5.conf.
 func (l *Login) DefaultRealm() string { return l.conf.LibDefaults.DefaultRealm }
 
-// RealmOf is the realm of a service such as nn/nn1.example.com: that of its host in krb5.conf, or the one in which Ticket
-// has found the host, or else the login's own.
+// RealmOf returns the realm of a service such as nn/nn1.example.com. It comes from krb5.conf or an earlier call of Ticket,
+// and defaults to the user's realm.
 func (l *Login) RealmOf(service string) string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -118,9 +118,9 @@ func (l *Login) open() (*client.Client, error) {
 	}
 	switch now := time.Now(); {
 	case ends.IsZero():
-		return nil, &Error{Text: fmt.Sprintf("ticket cache %s holds no ticket of %s that gives others", l.cache, l.principal), Hint: "kinit " + l.principal}
+		return nil, &Error{Text: fmt.Sprintf("ticket cache %s has no ticket-granting ticket of %s", l.cache, l.principal), Hint: "kinit " + l.principal}
 	case now.After(ends):
-		return nil, &Error{Text: fmt.Sprintf("the ticket of %s in %s expired at %s; now it is %s", l.principal, l.cache, clock(ends), clock(now)),
+		return nil, &Error{Text: fmt.Sprintf("the ticket of %s in %s expired at %s; now it is %s", l.principal, l.cache, formatTime(ends), formatTime(now)),
 			Hint: "kinit " + l.principal}
 	}
 	cl, err := client.NewFromCCache(cache, l.conf.Config)
@@ -139,7 +139,7 @@ func (l *Login) openKeytab() (*client.Client, error) {
 	var others []string
 	found := false
 	for _, e := range kt.Entries {
-		other := nameIn(e.Principal.Components, e.Principal.Realm)
+		other := principalName(e.Principal.Components, e.Principal.Realm)
 		found = found || other == l.principal
 		if len(others) == 0 || others[len(others)-1] != other {
 			others = append(others, other)
@@ -149,7 +149,7 @@ func (l *Login) openKeytab() (*client.Client, error) {
 		return nil, &Error{Text: fmt.Sprintf("keytab %s has no key of %s, only of: %s", l.keytab, l.principal, strings.Join(others, ", ")),
 			Hint: "name one of these principals, or another keytab"}
 	}
-	// Active Directory does not answer the question whether it supports FAST, which gokrb5 takes for an error.
+	// Active Directory ignores the FAST negotiation, which gokrb5 treats as an error.
 	return client.NewWithKeytab(name, realm, kt, l.conf.Config, client.DisablePAFXFAST(true)), nil
 }
 
@@ -157,14 +157,14 @@ func (l *Login) unreadable(err error) *Error {
 	return &Error{Text: fmt.Sprintf("read keytab %s: %v", l.keytab, err), Hint: "klist -k -t " + l.keytab + " shows what is in it"}
 }
 
-// Ticket returns a ticket for a service such as nn/nn1.example.com, the realm being that of its host. Errors are of type
-// *Error, or the context's.
+// Ticket returns a ticket for a service such as nn/nn1.example.com, from the realm of its host. It returns an *Error or the
+// error of ctx.
 func (l *Login) Ticket(ctx context.Context, service string) (*Ticket, error) {
 	type answer struct {
 		ticket *Ticket
 		err    error
 	}
-	done := make(chan answer, 1) // gokrb5 knows no contexts, but waits at most 5 s for each KDC
+	done := make(chan answer, 1) // gokrb5 has no contexts, but waits at most 5 s for each KDC
 	go func() {
 		t, err := l.ticket(service)
 		done <- answer{t, err}
@@ -177,8 +177,8 @@ func (l *Login) Ticket(ctx context.Context, service string) (*Ticket, error) {
 	}
 }
 
-// ticket asks with the login that is there, and once more with a new one: gokrb5 goes on renewing a ticket that cannot be
-// renewed any more.
+// ticket tries the current login and then a new one, because gokrb5 keeps trying to renew a ticket that is no longer
+// renewable.
 func (l *Login) ticket(service string) (*Ticket, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -221,5 +221,5 @@ func (l *Login) serviceTicket(service string) (messages.Ticket, types.Encryption
 	return t, key, err
 }
 
-// String says who logs in and by what, for logs.
+// String names the principal and its source, for logs.
 func (l *Login) String() string { return l.principal + " by " + l.source() }

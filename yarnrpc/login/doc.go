@@ -1,11 +1,11 @@
-// Package login decides who a process is for a secured Hadoop cluster, and proves it to NameNodes and ResourceManagers. It is
-// to Go what UserGroupInformation is to Java.
+// Package login finds the credentials of a process and authenticates it to the services of a secured Hadoop cluster. It
+// corresponds to Java's UserGroupInformation.
 //
 //	source := login.NewSource(login.Options{Env: os.LookupEnv})
 //	identity, err := source.For(conf)          // nil, nil: the cluster is not secured
-//	options.Auth = identity.Namenode(conf, "ns1")
+//	options.Auth, err = identity.Namenode(conf, "ns1")
 //
-// The first of these that is there decides:
+// It uses the first of these that exists:
 //
 //  1. the principal and keytab of the options
 //  2. the token file that HADOOP_TOKEN_FILE_LOCATION names: in YARN's containers, and in actions of Oozie

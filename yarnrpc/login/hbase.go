@@ -18,14 +18,14 @@ const (
 	HBaseMasterPrincipal = "hbase.master.kerberos.principal"
 )
 
-// HBase is how an identity logs in to the servers of one HBase.
+// HBase is the login to the servers of one HBase cluster.
 type HBase struct {
 	identity *Identity
 	conf     *hadoopconf.Conf
 	qops     []sasl.QOP
 }
 
-// HBase says how to log in to the HBase that conf describes. Without hbase.rpc.protection the servers decide the protection.
+// HBase returns the login for the HBase of conf. Without hbase.rpc.protection the servers choose the protection.
 func (i *Identity) HBase(conf *hadoopconf.Conf) (*HBase, error) {
 	protection := conf.String(HBaseProtection, "authentication,integrity,privacy")
 	qops, err := sasl.ParseQOPs(protection)
@@ -35,8 +35,8 @@ func (i *Identity) HBase(conf *hadoopconf.Conf) (*HBase, error) {
 	return &HBase{identity: i, conf: conf, qops: qops}, nil
 }
 
-// Login returns the mechanism for a new connection to a host, and the service that the host must prove to be. The id of the
-// cluster is the service of its tokens.
+// Login returns the mechanism for a new connection and the expected service name of the host. clusterID is the service of
+// the tokens.
 func (h *HBase) Login(ctx context.Context, clusterID, host string, isMaster bool) (sasl.Mechanism, sasl.Offer, error) {
 	if h.identity.kerberos == nil {
 		t, err := h.identity.Token(token.KindHBaseAuth, "HBase", clusterID)

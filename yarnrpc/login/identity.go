@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// Identity is who a process is. Its methods may be called by many goroutines.
+// Identity is a user with credentials. It is safe for concurrent use.
 type Identity struct {
 	user     string
 	realUser string     // principal that acts as user; empty if that is the user itself
@@ -39,12 +39,10 @@ func (i *Identity) RealUser() string { return i.realUser }
 // Kerberos is the login that gets tickets; nil if there are only tokens.
 func (i *Identity) Kerberos() *krb.Login { return i.kerberos }
 
-// Renewed says that the tokens of this process are replaced before they end. A refused one is then worth another try; see
-// yarnrpc.Options.
+// Renewed reports whether the tokens are replaced before they expire. A refused token is then retried; see yarnrpc.Options.
 func (i *Identity) Renewed() bool { return i.renewed }
 
-// Tokens are the newest tokens that this process was given; nil if it can get its own by Kerberos. The caller changes
-// nothing in them.
+// Tokens returns the newest tokens, or nil for a Kerberos login. The caller must not change them.
 func (i *Identity) Tokens() *token.Credentials {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -57,10 +55,10 @@ func (i *Identity) replace(tokens *token.Credentials) {
 	i.tokens = tokens
 }
 
-// clockTolerance is by how much the clocks of a cluster with Kerberos may differ.
+// clockTolerance is the clock skew that Kerberos allows.
 const clockTolerance = 5 * time.Minute
 
-// Token returns the newest token of a kind for a service, which errors call what. Ask for it with each new connection.
+// Token returns the newest token of a kind for a service. what names the service in errors. Call it for each new connection.
 func (i *Identity) Token(kind, what, service string) (token.Token, error) {
 	tokens := i.Tokens()
 	t, ok := find(tokens, kind, service)
@@ -73,16 +71,16 @@ func (i *Identity) Token(kind, what, service string) (token.Token, error) {
 	}
 	id, err := t.Delegation()
 	if now := time.Now(); err == nil && id.MaxDate.Unix() > 0 && now.After(id.MaxDate.Add(clockTolerance)) {
-		return t, &krb.Error{Text: fmt.Sprintf("the %s for %s in token file %s ended at %s; now it is %s", kind, what, i.file, clock(id.MaxDate), clock(now)),
+		return t, &krb.Error{Text: fmt.Sprintf("the %s for %s in token file %s ended at %s; now it is %s", kind, what, i.file, formatTime(id.MaxDate), formatTime(now)),
 			Hint: "start again what wrote the file, so that it gets new tokens; or unset " + TokenFile + " and log in by Kerberos"}
 	}
 	return t, nil
 }
 
-// clock is a time as messages show it.
-func clock(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
+// formatTime formats a time for messages.
+func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
 
-// String says who this is and by what, for logs.
+// String names the user and its source, for logs.
 func (i *Identity) String() string {
 	if i.kerberos != nil {
 		return i.kerberos.String()
@@ -130,13 +128,13 @@ func (i *Identity) ticket(conf *hadoopconf.Conf, key string) (Auth, error) {
 		return []sasl.Mechanism{sasl.NewKerberos(sasl.KerberosOptions{
 			Ticket: func(service string) (*krb.Ticket, error) { return i.kerberos.Ticket(ctx, service) },
 			Expect: func(service string) error {
-				err := expect(ctx, conf, key, address, service, i.kerberos.RealmOf(service))
+				err := checkPrincipal(ctx, conf, key, address, service, i.kerberos.RealmOf(service))
 				if err == nil || conf.String(key+".pattern", "") == "" {
 					return err
 				}
 				// The pattern may want a realm that only the KDCs can tell.
 				if t, terr := i.kerberos.Ticket(ctx, service); terr == nil {
-					return expect(ctx, conf, key, address, service, t.Ticket.Realm)
+					return checkPrincipal(ctx, conf, key, address, service, t.Ticket.Realm)
 				}
 				return err
 			},
@@ -163,8 +161,7 @@ func (i *Identity) token(conf *hadoopconf.Conf, kind, what, service string) (Aut
 	}, nil
 }
 
-// find takes the token of a kind whose service is the wanted one. Of an HA cluster the service is a list, of which one
-// address in common is enough.
+// find returns the token of a kind for a service. With HA the service is a list of addresses, and one must match.
 func find(c *token.Credentials, kind, service string) (token.Token, bool) {
 	want := strings.Split(service, ",")
 	for _, e := range c.Tokens {
@@ -219,14 +216,14 @@ func ManagerService(conf *hadoopconf.Conf) (string, error) {
 	return strings.Join(addresses, ","), nil
 }
 
-// serviceOf writes an address as tokens have it (SecurityUtil.buildTokenService): with the number of the host unless
+// serviceOf converts an address to a token service (SecurityUtil.buildTokenService). It uses the IP address unless
 // hadoop.security.token.service.use_ip is false.
 func serviceOf(conf *hadoopconf.Conf, address string) (string, error) {
-	byNumber, err := conf.Bool("hadoop.security.token.service.use_ip", true)
+	useIP, err := conf.Bool("hadoop.security.token.service.use_ip", true)
 	if err != nil {
 		return "", err
 	}
-	if !byNumber {
+	if !useIP {
 		return strings.ToLower(address), nil
 	}
 	found, err := net.ResolveTCPAddr("tcp4", address)

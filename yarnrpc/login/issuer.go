@@ -7,8 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// Issuer is a service whose delegation tokens the processes of an application need. Its methods log in by Kerberos: nobody gets
-// a token by a token.
+// Issuer is a service that issues delegation tokens. Fetch needs a Kerberos login: a token cannot be used to get another.
 type Issuer interface {
 	// Name is what messages call the service: "hdfs://ns1", "YARN".
 	Name() string
@@ -18,6 +17,6 @@ type Issuer interface {
 	// Fetch gets a new token, which renewer may renew. It returns the zero Token if the service gives none, because it is not
 	// secured.
 	Fetch(ctx context.Context, renewer string) (token.Token, error)
-	// Renew prolongs a token and returns until when it is valid, by the clock of the service.
+	// Renew renews a token and returns its expiry time, by the clock of the service.
 	Renew(ctx context.Context, t token.Token) (time.Time, error)
 }

@@ -152,7 +152,7 @@ func TestServerMustBeTheExpectedOne(t *testing.T) {
 		if tt.pattern != "" {
 			c.Set(key+".pattern", tt.pattern, "hdfs-site.xml")
 		}
-		err := expect(t.Context(), c, key, "localhost:8020", tt.service, "R")
+		err := checkPrincipal(t.Context(), c, key, "localhost:8020", tt.service, "R")
 		var own *krb.Error
 		if (err == nil) != tt.ok || err != nil && (!errors.As(err, &own) || !strings.Contains(own.Text, tt.service)) {
 			t.Errorf("%+v: %v", tt, err)

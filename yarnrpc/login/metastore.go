@@ -20,7 +20,7 @@ func MetastoreService(conf *hadoopconf.Conf, addresses []string) string {
 	return strings.Join(addresses, ",") + "," + conf.String("hive.metastore.token.signature", "")
 }
 
-// Metastore is how an identity logs in to the servers of one Hive metastore.
+// Metastore is the login to the servers of one Hive metastore.
 type Metastore struct {
 	identity          *Identity
 	qops              []sasl.QOP
@@ -28,7 +28,7 @@ type Metastore struct {
 	name, tokens      string // what messages call the metastore, and the service of its tokens
 }
 
-// Metastore says how to log in to a Hive metastore with these addresses.
+// Metastore returns the login for a Hive metastore with these addresses.
 func (i *Identity) Metastore(conf *hadoopconf.Conf, addresses []string) (*Metastore, error) {
 	qops, err := protection(conf)
 	if err != nil {
@@ -48,7 +48,7 @@ func (i *Identity) Metastore(conf *hadoopconf.Conf, addresses []string) (*Metast
 	return m, nil
 }
 
-// Login returns the mechanism for a new connection to a host, and the service that the host must prove to be.
+// Login returns the mechanism for a new connection and the expected service name of the host.
 func (m *Metastore) Login(ctx context.Context, host string) (sasl.Mechanism, sasl.Offer, error) {
 	if m.identity.kerberos == nil {
 		t, err := m.identity.Token(token.KindHiveDelegation, m.name, m.tokens)

@@ -11,12 +11,11 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 )
 
-// expect refuses a server at address that claims to be another service than the site files say
-// (SaslRpcClient.getServerPrincipal).
-// realm is that of the service.
-func expect(ctx context.Context, conf *hadoopconf.Conf, key, address, service, realm string) error {
+// checkPrincipal refuses a server whose principal does not match the site files
+// (SaslRpcClient.getServerPrincipal). realm is the realm of the service.
+func checkPrincipal(ctx context.Context, conf *hadoopconf.Conf, key, address, service, realm string) error {
 	if pattern := conf.String(key+".pattern", ""); pattern != "" {
-		return expectPattern(conf, key, pattern, address, service+"@"+realm)
+		return checkPattern(conf, key, pattern, address, service+"@"+realm)
 	}
 	configured := conf.String(key, "")
 	name, _, _ := strings.Cut(configured, "@")
@@ -26,8 +25,8 @@ func expect(ctx context.Context, conf *hadoopconf.Conf, key, address, service, r
 		if configured != "" {
 			text = fmt.Sprintf("%s: %s is %q, which names no host", conf.Origin(key), key, configured)
 		}
-		return &krb.Error{Text: fmt.Sprintf("the server %s says that it is %s, and nothing tells whether that is right: %s", address, service, text),
-			Hint: "take the site files of the cluster, which have it"}
+		return &krb.Error{Text: fmt.Sprintf("the server %s says that it is %s, which cannot be verified: %s", address, service, text),
+			Hint: "use the site files of the cluster"}
 	}
 	if service == name {
 		return nil
@@ -41,7 +40,7 @@ func expect(ctx context.Context, conf *hadoopconf.Conf, key, address, service, r
 		Hint: "check the address, and the name that the address has in DNS; " + key + ".pattern allows several names"}
 }
 
-// hostNames are what _HOST may stand for: the host as the site files name it, and the name that its number has.
+// hostNames returns the possible values of _HOST: the configured host name and its reverse DNS names.
 func hostNames(ctx context.Context, address, host string) []string {
 	if host != "_HOST" {
 		return nil
@@ -51,11 +50,11 @@ func hostNames(ctx context.Context, address, host string) []string {
 		return nil
 	}
 	out := []string{strings.ToLower(name)}
-	numbers, err := net.DefaultResolver.LookupHost(ctx, name)
+	ips, err := net.DefaultResolver.LookupHost(ctx, name)
 	if err != nil {
 		return out
 	}
-	for _, n := range numbers {
+	for _, n := range ips {
 		names, err := net.DefaultResolver.LookupAddr(ctx, n)
 		if err != nil {
 			continue
@@ -67,7 +66,7 @@ func hostNames(ctx context.Context, address, host string) []string {
 	return out
 }
 
-func expectPattern(conf *hadoopconf.Conf, key, pattern, address, principal string) error {
+func checkPattern(conf *hadoopconf.Conf, key, pattern, address, principal string) error {
 	glob, err := globPattern(pattern)
 	if err != nil {
 		return &krb.Error{Text: fmt.Sprintf("%s: %s.pattern %q: %v", conf.Origin(key+".pattern"), key, pattern, err), Hint: "correct it; * allows every name"}

@@ -22,11 +22,11 @@ type Options struct {
 	Principal, Keytab string
 	// ProxyUser is the short name of another user to act as, which the servers must allow (hadoop.proxyuser.*).
 	ProxyUser string
-	// Renewed says that somebody replaces the tokens of the token file in time, see Source.Replace.
+	// Renewed is true if Source.Replace is called before the tokens expire.
 	Renewed bool
 }
 
-// Source makes the identity of a process when the first secured cluster needs it. It is safe for many goroutines.
+// Source creates the identity of a process when a secured cluster first needs it. It is safe for concurrent use.
 type Source struct {
 	opts Options
 
@@ -37,15 +37,15 @@ type Source struct {
 // NewSource returns a source that has read nothing yet.
 func NewSource(o Options) *Source { return &Source{opts: o} }
 
-// Secured tells whether a cluster wants Kerberos.
+// Secured reports whether a cluster wants Kerberos.
 func Secured(conf *hadoopconf.Conf) bool {
 	return strings.EqualFold(conf.String("hadoop.security.authentication", "simple"), "kerberos")
 }
 
-// For returns who this process is for a cluster; nil if the cluster is not secured.
+// For returns the identity for a cluster, or nil if the cluster is not secured.
 func (s *Source) For(conf *hadoopconf.Conf) (*Identity, error) {
 	if !Secured(conf) && s.opts.ProxyUser != "" {
-		return nil, &krb.Error{Text: fmt.Sprintf("act as %s: the cluster does without Kerberos, and believes every name", s.opts.ProxyUser), Hint: "set HADOOP_USER_NAME=" + s.opts.ProxyUser}
+		return nil, &krb.Error{Text: fmt.Sprintf("act as %s: the cluster does not use Kerberos and accepts any user name", s.opts.ProxyUser), Hint: "set HADOOP_USER_NAME=" + s.opts.ProxyUser}
 	}
 	if !Secured(conf) {
 		return nil, nil
@@ -62,8 +62,8 @@ func (s *Source) For(conf *hadoopconf.Conf) (*Identity, error) {
 	return i, err
 }
 
-// Replace makes every new connection of this process use these tokens instead of those it had. Open connections go on. A
-// process that has no tokens ignores it.
+// Replace sets the tokens for new connections. Open connections continue. It does nothing if the process does not use
+// tokens.
 func (s *Source) Replace(tokens *token.Credentials) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -82,13 +82,13 @@ func (s *Source) identity(conf *hadoopconf.Conf) (*Identity, error) {
 		}
 		i.file = file
 		if s.opts.ProxyUser != "" {
-			return nil, &krb.Error{Text: fmt.Sprintf("act as %s: token file %s is for its owner alone", s.opts.ProxyUser, file), Hint: "unset " + TokenFile + " and log in by Kerberos"}
+			return nil, &krb.Error{Text: fmt.Sprintf("act as %s: token file %s is valid only for its owner", s.opts.ProxyUser, file), Hint: "unset " + TokenFile + " and log in by Kerberos"}
 		}
 		if principal, err = owner(i.tokens); err != nil {
 			return nil, &krb.Error{Text: fmt.Sprintf("token file %s: %v", file, err), Hint: "unset " + TokenFile + " to log in with the tickets of kinit"}
 		}
-		// The servers knew the owner by a rule, or else as a user of their default realm. So that need not be looked up, and
-		// krb5.conf may be missing.
+		// The servers accepted the owner, so either a rule matches or its realm is their default realm. krb5.conf is not needed
+		// and may be missing.
 		_, realm, _ = strings.Cut(principal, "@")
 	} else {
 		var err error
@@ -110,7 +110,7 @@ func (s *Source) identity(conf *hadoopconf.Conf) (*Identity, error) {
 	return i, nil
 }
 
-// owner is who the tokens of a file speak for.
+// owner returns the user of the HDFS or YARN token.
 func owner(c *token.Credentials) (string, error) {
 	for _, e := range c.Tokens {
 		switch e.Token.Kind {
@@ -125,7 +125,7 @@ func owner(c *token.Credentials) (string, error) {
 	return "", fmt.Errorf("it holds neither a token for HDFS nor one for YARN, but %v", c)
 }
 
-// protection are the acceptable qualities of protection.
+// protection parses hadoop.rpc.protection.
 func protection(conf *hadoopconf.Conf) ([]sasl.QOP, error) {
 	const key = "hadoop.rpc.protection"
 	qops, err := sasl.ParseQOPs(conf.String(key, ""))

@@ -13,13 +13,13 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// Protocol is the interface that this package speaks.
+// Protocol is the RPC protocol of this package.
 var Protocol = hrpc.Protocol{Name: "org.apache.hadoop.yarn.api.ContainerManagementProtocolPB", Version: 1}
 
 // ErrNoToken: the ResourceManager has not sent a token for the node, or it was not handed to SetToken.
 var ErrNoToken = errors.New("no NM token for the node")
 
-// Client talks to NodeManagers. All methods may be called by many goroutines.
+// Client talks to NodeManagers. It is safe for concurrent use.
 type Client struct {
 	opts yarnrpc.Options
 	qops []sasl.QOP
@@ -59,14 +59,14 @@ func (c *Client) SetToken(id yarnid.Node, t token.Token) {
 	}
 }
 
-// HasToken tells whether calls to a node are possible.
+// HasToken reports whether calls to a node are possible.
 func (c *Client) HasToken(id yarnid.Node) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.nodes[id] != nil
 }
 
-// Close ends all connections. Containers go on.
+// Close closes all connections. Containers keep running.
 func (c *Client) Close() error {
 	c.mu.Lock()
 	c.closed = true
@@ -84,7 +84,7 @@ func (c *Client) Close() error {
 	return errors.Join(errs...)
 }
 
-// caller returns the line to a node, made on first use.
+// caller returns the client of a node, created on first use.
 func (c *Client) caller(id yarnid.Node) (yarnrpc.Caller, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -1,7 +1,7 @@
 // Package nm is an ApplicationMaster's client of all NodeManagers
 // (org.apache.hadoop.yarn.api.ContainerManagementProtocol).
 //
-//	client, err := nm.New(yarnrpc.Options{})
+//	client := nm.New(yarnrpc.Options{})
 //	client.SetToken(node, tok)                 // for each token that amrm returns
 //	err = client.Start(ctx, container, launch) // nil: the container was accepted; amrm reports its end
 //	status, err := client.Status(ctx, container.Node, container.ID)

@@ -11,8 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 
-// Start hands a granted container and what shall run in it to its node. It returns when the node has taken the
-// container, before files are fetched and the process runs: a later failure shows as a completed container.
+// Start asks a node to launch a granted container. It returns when the node has accepted it, before localization and
+// the start of the process. A later failure is reported as a completed container.
 //
 // errors.Is(err, yarnrpc.ErrContainerRefused) means that this grant can never be started: its token expired or comes
 // from a ResourceManager that has restarted since. Release it and ask again.
@@ -43,7 +43,7 @@ func (c *Client) Start(ctx context.Context, grant record.Container, launch recor
 	return nil
 }
 
-// alreadyStarted recognises a repeated start: the first one's answer was lost. There is no exception of its own for it
+// alreadyStarted detects a start that was repeated after a lost answer. It has no exception class of its own
 // (ContainerManagerImpl.startContainerInternal, NMTokenSecretManagerInNM).
 func alreadyStarted(err error) bool {
 	var remote *yarnrpc.RemoteError

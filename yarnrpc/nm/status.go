@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// Stop ends containers on a node: SIGTERM, then SIGKILL after a quarter of a second by default. It returns before they
-// have ended. The map holds an error for each container that could not be stopped; one that is gone already is not there.
+// Stop sends SIGTERM to containers on a node, and SIGKILL after 250 ms by default. It does not wait for their end. The map
+// has an error for each container that could not be stopped, unless it had already ended.
 func (c *Client) Stop(ctx context.Context, at yarnid.Node, ids ...yarnid.Container) (map[yarnid.Container]error, error) {
 	call, err := c.caller(at)
 	if err != nil {
@@ -25,23 +25,23 @@ func (c *Client) Stop(ctx context.Context, at yarnid.Node, ids ...yarnid.Contain
 	}
 	failed := failures(resp.FailedRequests, "stopContainers", at)
 	for id, err := range failed {
-		if gone(err) {
+		if alreadyStopped(err) {
 			delete(failed, id)
 		}
 	}
 	return failed, nil
 }
 
-// gone recognises the refusal for a container that has ended already, which has no exception of its own
+// alreadyStopped recognises the refusal for a container that has ended already, which has no exception of its own
 // (ContainerManagerImpl.authorizeGetAndStopContainerRequest, handleStoppedContainer).
-func gone(err error) bool {
+func alreadyStopped(err error) bool {
 	var remote *yarnrpc.RemoteError
 	return errors.As(err, &remote) && (strings.Contains(remote.Message, "is not handled by this NodeManager") ||
 		strings.Contains(remote.Message, "was recently stopped on node manager"))
 }
 
-// Statuses asks a node how containers do. The map holds an error for each container that the node does not know (any
-// more).
+// Statuses returns the status of containers on a node. The map has an error for each container that the node does not
+// know.
 func (c *Client) Statuses(ctx context.Context, at yarnid.Node, ids ...yarnid.Container) ([]record.ContainerStatus, map[yarnid.Container]error, error) {
 	call, err := c.caller(at)
 	if err != nil {
@@ -54,7 +54,7 @@ func (c *Client) Statuses(ctx context.Context, at yarnid.Node, ids ...yarnid.Con
 	return record.FromContainerStatuses(resp.Status), failures(resp.FailedRequests, "getContainerStatuses", at), nil
 }
 
-// Status asks a node how one container does.
+// Status returns the status of one container.
 func (c *Client) Status(ctx context.Context, at yarnid.Node, id yarnid.Container) (record.ContainerStatus, error) {
 	list, failed, err := c.Statuses(ctx, at, id)
 	if err != nil {

@@ -43,7 +43,7 @@ type Node struct {
 // String is the address by which DataNodes name one another.
 func (n Node) String() string { return n.Address(false) }
 
-// Address is where the node takes blocks: by its IP, or by its host name (dfs.client.use.datanode.hostname).
+// Address returns the data transfer address, with the IP or the host name (dfs.client.use.datanode.hostname).
 func (n Node) Address(byName bool) string {
 	host := n.IP
 	if byName {
@@ -83,10 +83,10 @@ type Replica struct {
 	StorageType int32 // StorageTypeProto: 1 disk, 2 SSD, 3 archive, 4 RAM disk
 }
 
-// storageDisk is what a server that names no storage type means.
+// storageDisk is the default storage type.
 const storageDisk = 1
 
-// LocatedBlock is a block with the places of its replicas, in the order of its pipeline, and the token that opens it.
+// LocatedBlock is a block with its access token and its replicas, in pipeline order.
 type LocatedBlock struct {
 	Block    Block
 	Token    token.Token // without security its bytes are empty
@@ -108,16 +108,15 @@ func locatedOf(p *pb.LocatedBlockProto) LocatedBlock {
 	return l
 }
 
-// Writing is a file open for writing, as its blocks' calls name it.
+// Writing identifies a file that is open for writing.
 type Writing struct {
 	Path   string
 	Holder string // of its lease, as given to Create
 	FileID uint64 // from Create's status
 }
 
-// AddBlock gives a file its next block and returns where its replicas are to be written. previous is the last block with
-// its final length, nil for the first; nodes of exclude get no replica. Asked again with the same previous it returns the
-// same block.
+// AddBlock allocates the next block of a file on nodes outside exclude. previous is the last block with its final length, or
+// nil. A repeated call with the same previous returns the same block.
 func (c *Client) AddBlock(ctx context.Context, w Writing, previous *Block, exclude []Node) (LocatedBlock, error) {
 	req := &pb.AddBlockRequestProto{Src: &w.Path, ClientName: &w.Holder, FileId: &w.FileID}
 	if previous != nil {
@@ -127,7 +126,7 @@ func (c *Client) AddBlock(ctx context.Context, w Writing, previous *Block, exclu
 		req.ExcludeNodes = append(req.ExcludeNodes, n.Proto())
 	}
 	var resp pb.AddBlockResponseProto
-	if err := c.on(ctx, "addBlock", w.Path, req, &resp); err != nil {
+	if err := c.callPath(ctx, "addBlock", w.Path, req, &resp); err != nil {
 		return LocatedBlock{}, err
 	}
 	l := locatedOf(resp.GetBlock())
@@ -137,33 +136,32 @@ func (c *Client) AddBlock(ctx context.Context, w Writing, previous *Block, exclu
 	return l, nil
 }
 
-// AbandonBlock takes the last block, to which nothing was written, off its file again.
+// AbandonBlock removes the last, empty block from a file.
 func (c *Client) AbandonBlock(ctx context.Context, w Writing, b Block) error {
 	req := &pb.AbandonBlockRequestProto{B: b.Proto(), Src: &w.Path, Holder: &w.Holder, FileId: &w.FileID}
-	return c.on(ctx, "abandonBlock", w.Path, req, &pb.AbandonBlockResponseProto{})
+	return c.callPath(ctx, "abandonBlock", w.Path, req, &pb.AbandonBlockResponseProto{})
 }
 
-// NextStamp gives a block whose pipeline broke its next generation stamp, which the pipeline is rebuilt under, and a
-// fresh token (updateBlockForPipeline). Only the holder of the lease gets one, so it is refused to whoever was fenced.
+// NextStamp returns a new generation stamp and token for a pipeline recovery (updateBlockForPipeline). Only the lease holder
+// gets them, so a fenced writer fails here.
 func (c *Client) NextStamp(ctx context.Context, w Writing, b Block) (stamp uint64, t token.Token, err error) {
 	req := &pb.UpdateBlockForPipelineRequestProto{Block: b.Proto(), ClientName: &w.Holder}
 	var resp pb.UpdateBlockForPipelineResponseProto
-	if err := c.on(ctx, "updateBlockForPipeline", w.Path, req, &resp); err != nil {
+	if err := c.callPath(ctx, "updateBlockForPipeline", w.Path, req, &resp); err != nil {
 		return 0, token.Token{}, err
 	}
 	l := locatedOf(resp.GetBlock())
 	return l.Block.Stamp, l.Token, nil
 }
 
-// UpdatePipeline tells the name node that a block goes on under a new stamp on these replicas alone; replicas of the old
-// stamp are stale from now on.
+// UpdatePipeline tells the NameNode the new stamp and replicas of a block. Replicas with the old stamp become stale.
 func (c *Client) UpdatePipeline(ctx context.Context, w Writing, old, now Block, replicas []Replica) error {
 	req := &pb.UpdatePipelineRequestProto{ClientName: &w.Holder, OldBlock: old.Proto(), NewBlock: now.Proto()}
 	for _, r := range replicas {
 		req.NewNodes = append(req.NewNodes, r.Node.id())
 		req.StorageIDs = append(req.StorageIDs, r.StorageID)
 	}
-	return c.on(ctx, "updatePipeline", w.Path, req, &pb.UpdatePipelineResponseProto{})
+	return c.callPath(ctx, "updatePipeline", w.Path, req, &pb.UpdatePipelineResponseProto{})
 }
 
 // Complete closes a file whose last block has its final length; last is nil for a file of no bytes. False: not
@@ -174,11 +172,11 @@ func (c *Client) Complete(ctx context.Context, w Writing, last *Block) (bool, er
 		req.Last = last.Proto()
 	}
 	var resp pb.CompleteResponseProto
-	err := c.on(ctx, "complete", w.Path, req, &resp)
+	err := c.callPath(ctx, "complete", w.Path, req, &resp)
 	return resp.GetResult(), err
 }
 
-// EncryptionKey is what a client proves itself with to DataNodes that want data transfer encrypted. Secret.
+// EncryptionKey authenticates a client to DataNodes that require encrypted transfer. It is secret.
 type EncryptionKey struct {
 	ID        uint32
 	Pool      string

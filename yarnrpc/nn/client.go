@@ -13,14 +13,13 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
-// Protocol is the interface that this package speaks.
+// Protocol is the RPC protocol of this package.
 var Protocol = hrpc.Protocol{Name: "org.apache.hadoop.hdfs.protocol.ClientProtocol", Version: 1}
 
-// Client talks to the active NameNode. All methods may be called by many goroutines.
+// Client talks to the active NameNode. It is safe for concurrent use.
 type Client struct {
 	yarnrpc.Line
-	// Umask is taken from the permissions of new files and folders. Set it before the
-	// first call.
+	// Umask applies to new files and folders. Set it before the first call.
 	Umask uint32
 }
 
@@ -37,8 +36,8 @@ func New(o yarnrpc.Options) (*Client, error) {
 // NewWith returns a client that calls through c, for tests and for wrapping.
 func NewWith(c yarnrpc.Caller) *Client { return &Client{Line: yarnrpc.Line{Caller: c}} }
 
-// on makes a call about a path and names the path in its error.
-func (c *Client) on(ctx context.Context, method, path string, req, resp proto.Message) error {
+// callPath makes a call about a path and names the path in its error.
+func (c *Client) callPath(ctx context.Context, method, path string, req, resp proto.Message) error {
 	if err := c.Call(ctx, method, req, resp); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
@@ -56,7 +55,7 @@ func (c *Client) DelegationToken(ctx context.Context, renewer string) (t token.T
 	return token.FromProto(resp.Token), resp.Token != nil, nil
 }
 
-// RenewDelegationToken prolongs a token and returns the time until which it is valid now. Only its renewer may.
+// RenewDelegationToken renews a token and returns its expiry time. The caller must be its renewer.
 func (c *Client) RenewDelegationToken(ctx context.Context, t token.Token) (time.Time, error) {
 	var resp pb.RenewDelegationTokenResponseProto
 	if err := c.Call(ctx, "renewDelegationToken", &pb.RenewDelegationTokenRequestProto{Token: t.Proto()}, &resp); err != nil {

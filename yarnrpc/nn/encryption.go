@@ -29,10 +29,10 @@ func encryptionOf(p *pb.FileEncryptionInfoProto) *Encryption {
 		EncryptedKey: p.Key, IV: p.Iv, ZoneKey: p.GetKeyName(), ZoneKeyVersion: p.GetEzKeyVersionName()}
 }
 
-// Zone describes the encryption zone of a path, by AES and ZoneKey alone. It returns nil for a path outside of zones.
+// Zone returns the encryption zone of a path, or nil if there is none. Only AES and ZoneKey are set.
 func (c *Client) Zone(ctx context.Context, path string) (*Encryption, error) {
 	var resp pb.GetEZForPathResponseProto
-	if err := c.on(ctx, "getEZForPath", path, &pb.GetEZForPathRequestProto{Src: &path}, &resp); err != nil || resp.Zone == nil {
+	if err := c.callPath(ctx, "getEZForPath", path, &pb.GetEZForPathRequestProto{Src: &path}, &resp); err != nil || resp.Zone == nil {
 		return nil, err
 	}
 	return &Encryption{AES: resp.Zone.GetSuite() == suiteAES, ZoneKey: resp.Zone.GetKeyName()}, nil

@@ -40,7 +40,7 @@ func (c *Client) Create(ctx context.Context, path string, o CreateOptions) (Stat
 		Replication: &o.Replication, BlockSize: proto.Uint64(uint64(o.BlockSizeBytes)), CryptoProtocolVersion: []int32{encryptionZones},
 	}
 	var resp pb.CreateResponseProto
-	if err := c.on(ctx, "create", path, req, &resp); err != nil {
+	if err := c.callPath(ctx, "create", path, req, &resp); err != nil {
 		return Status{}, err
 	}
 	if resp.Fs == nil {
@@ -49,8 +49,8 @@ func (c *Client) Create(ctx context.Context, path string, o CreateOptions) (Stat
 	return fromStatus(resp.Fs), nil
 }
 
-// CreateEmpty makes a file of no bytes and closes it, so that exactly one of many contenders succeeds; the others get
-// fs.ErrExist. No missing folder is made.
+// CreateEmpty creates and closes an empty file. Exactly one concurrent caller succeeds; the others get fs.ErrExist. It
+// creates no parents.
 func (c *Client) CreateEmpty(ctx context.Context, path string, o CreateOptions) error {
 	o.Overwrite, o.CreateParent = false, false
 	s, err := c.Create(ctx, path, o)
@@ -69,7 +69,7 @@ func (c *Client) CreateEmpty(ctx context.Context, path string, o CreateOptions) 
 func (c *Client) Mkdir(ctx context.Context, path string, mode uint32, createParent bool) error {
 	var resp pb.MkdirsResponseProto
 	req := &pb.MkdirsRequestProto{Src: &path, Masked: perm(mode &^ c.Umask), Unmasked: perm(mode), CreateParent: &createParent}
-	if err := c.on(ctx, "mkdirs", path, req, &resp); err != nil {
+	if err := c.callPath(ctx, "mkdirs", path, req, &resp); err != nil {
 		return err
 	}
 	if !resp.GetResult() {
@@ -82,13 +82,13 @@ func (c *Client) Mkdir(ctx context.Context, path string, mode uint32, createPare
 // target must be of the same kind, and an existing folder must be empty.
 func (c *Client) Rename(ctx context.Context, from, to string, overwrite bool) error {
 	req := &pb.Rename2RequestProto{Src: &from, Dst: &to, OverwriteDest: &overwrite}
-	return c.on(ctx, "rename2", from+" to "+to, req, &pb.Rename2ResponseProto{})
+	return c.callPath(ctx, "rename2", from+" to "+to, req, &pb.Rename2ResponseProto{})
 }
 
 // Delete removes a file, or a folder with all that is in it when recursive. fs.ErrNotExist if there is nothing.
 func (c *Client) Delete(ctx context.Context, path string, recursive bool) error {
 	var resp pb.DeleteResponseProto
-	if err := c.on(ctx, "delete", path, &pb.DeleteRequestProto{Src: &path, Recursive: &recursive}, &resp); err != nil {
+	if err := c.callPath(ctx, "delete", path, &pb.DeleteRequestProto{Src: &path, Recursive: &recursive}, &resp); err != nil {
 		return err
 	}
 	if !resp.GetResult() {
@@ -97,16 +97,16 @@ func (c *Client) Delete(ctx context.Context, path string, recursive bool) error 
 	return nil
 }
 
-// SetPermission sets the octal mode; the umask has no say here.
+// SetPermission sets the octal mode and ignores the umask.
 func (c *Client) SetPermission(ctx context.Context, path string, mode uint32) error {
 	req := &pb.SetPermissionRequestProto{Src: &path, Permission: perm(mode)}
-	return c.on(ctx, "setPermission", path, req, &pb.SetPermissionResponseProto{})
+	return c.callPath(ctx, "setPermission", path, req, &pb.SetPermissionResponseProto{})
 }
 
 // SetTimes sets modification and access time, to the millisecond; a zero time leaves one as it is.
 func (c *Client) SetTimes(ctx context.Context, path string, modified, accessed time.Time) error {
 	req := &pb.SetTimesRequestProto{Src: &path, Mtime: millis(modified), Atime: millis(accessed)}
-	return c.on(ctx, "setTimes", path, req, &pb.SetTimesResponseProto{})
+	return c.callPath(ctx, "setTimes", path, req, &pb.SetTimesResponseProto{})
 }
 
 // millis converts for setTimes, where -1 means "leave it".

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 )
 
-// Kind is what a name stands for (HdfsFileStatusProto.FileType).
+// Kind is the type of a file (HdfsFileStatusProto.FileType).
 type Kind int32
 
 // The kinds of names.
@@ -30,8 +30,8 @@ type Status struct {
 	AccessTime     time.Time
 	Replication    uint32
 	BlockSizeBytes int64
-	FileID         uint64 // tells a file from a later one of the same name
-	// Encrypted files lie in an encryption zone: their bytes are useless without the key server.
+	FileID         uint64 // distinguishes a file from a later one of the same name
+	// Encrypted files are in an encryption zone: their bytes are useless without the key server.
 	Encrypted bool
 	// Encryption is set for such a file, and nil for folders.
 	Encryption *Encryption
@@ -60,8 +60,8 @@ func fromStatus(p *pb.HdfsFileStatusProto) Status {
 	return s
 }
 
-// PolicyName names an erasure coding policy. The NameNode names only those that the cluster's administrators made; the
-// others have fixed numbers (SystemErasureCodingPolicies).
+// PolicyName returns the name of an erasure coding policy. The NameNode sends names only for custom policies. The others
+// have fixed ids (SystemErasureCodingPolicies).
 func PolicyName(name string, id uint32) string {
 	if name != "" {
 		return name
@@ -75,7 +75,7 @@ func PolicyName(name string, id uint32) string {
 // Stat describes a path; errors.Is(err, fs.ErrNotExist) if there is nothing.
 func (c *Client) Stat(ctx context.Context, path string) (Status, error) {
 	var resp pb.GetFileInfoResponseProto
-	if err := c.on(ctx, "getFileInfo", path, &pb.GetFileInfoRequestProto{Src: &path}, &resp); err != nil {
+	if err := c.callPath(ctx, "getFileInfo", path, &pb.GetFileInfoRequestProto{Src: &path}, &resp); err != nil {
 		return Status{}, err
 	}
 	if resp.Fs == nil {
@@ -84,21 +84,21 @@ func (c *Client) Stat(ctx context.Context, path string) (Status, error) {
 	return fromStatus(resp.Fs), nil
 }
 
-// CheckAccess asks whether the caller may do all of what the bits say to a path (4 read, 2 write, 1 execute or enter): nil,
-// fs.ErrPermission or fs.ErrNotExist. The NameNode takes ACLs and its authorizer (Ranger) into account.
+// CheckAccess checks that the caller has all permissions in bits (4 read, 2 write, 1 execute). It returns nil,
+// fs.ErrPermission or fs.ErrNotExist. The NameNode considers ACLs and its authorizer (Ranger).
 func (c *Client) CheckAccess(ctx context.Context, path string, bits int32) error {
 	req := &pb.CheckAccessRequestProto{Path: &path, Mode: &bits}
-	return c.on(ctx, "checkAccess", path, req, &pb.CheckAccessResponseProto{})
+	return c.callPath(ctx, "checkAccess", path, req, &pb.CheckAccessResponseProto{})
 }
 
-// List describes the entries of a folder, in the NameNode's order (by name, as bytes). A file lists itself, with an
-// empty name. It asks as often as needed; entries that come and go meanwhile may or may not be there.
+// List returns the entries of a folder, sorted by the bytes of their names. For a file it returns one entry with an empty
+// name. It reads in pages, so it may miss concurrent changes.
 func (c *Client) List(ctx context.Context, path string) ([]Status, error) {
 	var out []Status
 	no := false
 	for after := []byte{}; ; {
 		var resp pb.GetListingResponseProto
-		if err := c.on(ctx, "getListing", path, &pb.GetListingRequestProto{Src: &path, StartAfter: after, NeedLocation: &no}, &resp); err != nil {
+		if err := c.callPath(ctx, "getListing", path, &pb.GetListingRequestProto{Src: &path, StartAfter: after, NeedLocation: &no}, &resp); err != nil {
 			return nil, err
 		}
 		if resp.DirList == nil {
@@ -115,7 +115,7 @@ func (c *Client) List(ctx context.Context, path string) ([]Status, error) {
 	}
 }
 
-// Summary counts what lies below a path (ContentSummary).
+// Summary is the usage of a tree (ContentSummary).
 type Summary struct {
 	Bytes, Files, Dirs int64
 	SpaceBytes         int64 // with replicas
@@ -123,10 +123,10 @@ type Summary struct {
 	SpaceQuotaBytes    int64 // bytes with replicas allowed below the path; -1: no quota
 }
 
-// ContentSummary counts what lies below a path. It is expensive for large trees.
+// ContentSummary returns the usage of a tree. It is expensive for large trees.
 func (c *Client) ContentSummary(ctx context.Context, path string) (Summary, error) {
 	var resp pb.GetContentSummaryResponseProto
-	if err := c.on(ctx, "getContentSummary", path, &pb.GetContentSummaryRequestProto{Path: &path}, &resp); err != nil {
+	if err := c.callPath(ctx, "getContentSummary", path, &pb.GetContentSummaryRequestProto{Path: &path}, &resp); err != nil {
 		return Summary{}, err
 	}
 	s := resp.GetSummary()

@@ -26,7 +26,7 @@ type Container struct {
 	Token token.Token
 }
 
-// FromContainer converts from the wire.
+// FromContainer converts from protobuf.
 func FromContainer(p *pb.ContainerProto) Container {
 	return Container{
 		ID:                  FromContainerID(p.GetId()),
@@ -39,7 +39,7 @@ func FromContainer(p *pb.ContainerProto) Container {
 	}
 }
 
-// FromContainers converts a list from the wire.
+// FromContainers converts a list from protobuf.
 func FromContainers(list []*pb.ContainerProto) []Container {
 	out := make([]Container, len(list))
 	for i, p := range list {
@@ -48,14 +48,14 @@ func FromContainers(list []*pb.ContainerProto) []Container {
 	return out
 }
 
-// ContainerState is where a container stands in its life (ContainerState).
+// ContainerState is the lifecycle state of a container.
 type ContainerState int32
 
 // The states of a container.
 const (
 	ContainerNew      ContainerState = 1 // granted or localizing
 	ContainerRunning  ContainerState = 2 // its process was started
-	ContainerComplete ContainerState = 3 // over; the exit status counts
+	ContainerComplete ContainerState = 3 // ended; the exit status is valid
 )
 
 // String returns the name that YARN prints.
@@ -63,11 +63,11 @@ func (s ContainerState) String() string {
 	return name(int32(s), map[int32]string{1: "NEW", 2: "RUNNING", 3: "COMPLETE"})
 }
 
-// ContainerStatus tells how a container does or how it ended (ContainerStatus).
+// ContainerStatus is the state or the result of a container.
 type ContainerStatus struct {
 	ID    yarnid.Container // may be of an earlier attempt
 	State ContainerState   // as the reporting server sees it
-	// Exit counts once State is ContainerComplete.
+	// Exit is valid if State is ContainerComplete.
 	Exit ExitStatus
 	// Diagnostics are lines for people: causes of a kill, the tail of stderr.
 	Diagnostics string
@@ -75,7 +75,7 @@ type ContainerStatus struct {
 	Resource Resource
 }
 
-// FromContainerStatus converts from the wire.
+// FromContainerStatus converts from protobuf.
 func FromContainerStatus(p *pb.ContainerStatusProto) ContainerStatus {
 	return ContainerStatus{
 		ID:          FromContainerID(p.GetContainerId()),
@@ -86,7 +86,7 @@ func FromContainerStatus(p *pb.ContainerStatusProto) ContainerStatus {
 	}
 }
 
-// FromContainerStatuses converts a list from the wire.
+// FromContainerStatuses converts a list from protobuf.
 func FromContainerStatuses(list []*pb.ContainerStatusProto) []ContainerStatus {
 	out := make([]ContainerStatus, len(list))
 	for i, p := range list {
@@ -103,14 +103,14 @@ type ContainerReport struct {
 	Resource    Resource
 	Priority    int32 // of the ask that it answered
 	State       ContainerState
-	Exit        ExitStatus // counts once State is ContainerComplete
+	Exit        ExitStatus // valid once State is ContainerComplete
 	Diagnostics string     // for people
 	LogURL      string     // a web page
 	Created     time.Time
 	Finished    time.Time // zero while it runs
 }
 
-// FromContainerReport converts from the wire.
+// FromContainerReport converts from protobuf.
 func FromContainerReport(p *pb.ContainerReportProto) ContainerReport {
 	return ContainerReport{
 		ID: FromContainerID(p.GetContainerId()), Node: FromNodeID(p.GetNodeId()), NodeHTTP: p.GetNodeHttpAddress(),

@@ -25,8 +25,7 @@ const (
 	ExitSIGTERM           ExitStatus = 143   // killed by signal 15
 )
 
-// WentAway tells whether the container was taken away rather than failing by itself. Such an end says nothing against
-// the work that ran in it.
+// WentAway reports whether the cluster stopped or lost the container. Its work did not cause such an exit.
 func (e ExitStatus) WentAway() bool {
 	switch e {
 	case ExitAborted, ExitDisksFailed, ExitPreempted, ExitKilledByAM, ExitKilledByRM, ExitKilledAfterApp, ExitKilledByScheduler, ExitLost:

@@ -1,6 +1,6 @@
 package record
 
-// FinalStatus is what an ApplicationMaster says about its own end (FinalApplicationStatus).
+// FinalStatus is the result that an ApplicationMaster reports (FinalApplicationStatus).
 type FinalStatus int32
 
 // The final statuses.

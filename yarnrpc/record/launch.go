@@ -63,8 +63,8 @@ type LaunchContext struct {
 	ViewACL, ModifyACL string
 }
 
-// Check refuses what the NodeManager's script would garble: a command or an environment value with an unescaped double
-// quote, or with {{ or }}, which YARN replaces wherever they stand; and links without a usable URL.
+// Check refuses a command or environment value that the NodeManager's script would corrupt: one with an unescaped double
+// quote, {{ or }}. It also refuses local resources without a valid URL.
 func (lc LaunchContext) Check() error {
 	if lc.Command == "" {
 		return fmt.Errorf("check launch context: no command")
@@ -100,7 +100,7 @@ func checkQuoted(what, s string) error {
 	return nil
 }
 
-// Proto converts to the wire. The caller has run Check.
+// Proto converts to protobuf. The caller has run Check.
 func (lc LaunchContext) Proto() (*pb.ContainerLaunchContextProto, error) {
 	p := &pb.ContainerLaunchContextProto{Command: []string{lc.Command}}
 	for _, link := range slices.Sorted(maps.Keys(lc.LocalResources)) {
@@ -154,8 +154,8 @@ func (r LocalResource) proto() (*pb.LocalResourceProto, error) {
 	}, nil
 }
 
-// parseURL splits a location as URLProto wants it. A missing port must be sent as -1: left out it reads as 0, and the
-// NodeManager would look for hdfs://ns1:0/.
+// parseURL converts a location to a URLProto. A missing port must be sent as -1. Otherwise the NodeManager would use
+// hdfs://ns1:0/.
 func parseURL(s string) (*pb.URLProto, error) {
 	u, err := url.Parse(s)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// NodeState is where a NodeManager stands in its life (NodeState).
+// NodeState is the lifecycle state of a NodeManager.
 type NodeState int32
 
 // The states of a node.
@@ -28,7 +28,7 @@ func (s NodeState) String() string {
 		6: "REBOOTED", 7: "DECOMMISSIONING", 8: "SHUTDOWN"})
 }
 
-// Usable tells whether containers can run there: running, or on its way out but not yet gone.
+// Usable reports whether containers can run on the node: it is running or decommissioning.
 func (s NodeState) Usable() bool { return s == NodeRunning || s == NodeDecommissioning }
 
 // NodeReport describes a node of the cluster (NodeReport).
@@ -46,7 +46,7 @@ type NodeReport struct {
 	DecommissionIn time.Duration
 }
 
-// FromNodeReport converts from the wire.
+// FromNodeReport converts from protobuf.
 func FromNodeReport(p *pb.NodeReportProto) NodeReport {
 	return NodeReport{
 		ID: FromNodeID(p.GetNodeId()), HTTP: p.GetHttpAddress(), Rack: p.GetRackName(), State: NodeState(p.GetNodeState()),
@@ -56,7 +56,7 @@ func FromNodeReport(p *pb.NodeReportProto) NodeReport {
 	}
 }
 
-// FromNodeReports converts a list from the wire.
+// FromNodeReports converts a list from protobuf.
 func FromNodeReports(list []*pb.NodeReportProto) []NodeReport {
 	out := make([]NodeReport, len(list))
 	for i, p := range list {

@@ -29,12 +29,12 @@ func (r Resource) String() string {
 	return s
 }
 
-// Fits tells whether r is at most max in memory and cores. Other types are left to the scheduler.
+// Fits reports whether r is at most max in memory and cores. Other types are left to the scheduler.
 func (r Resource) Fits(max Resource) bool {
 	return r.MemoryMB <= max.MemoryMB && r.VCores <= max.VCores
 }
 
-// FromResource converts from the wire; nil gives the zero value.
+// FromResource converts from protobuf; nil gives the zero value.
 func FromResource(p *pb.ResourceProto) Resource {
 	r := Resource{MemoryMB: p.GetMemory(), VCores: p.GetVirtualCores()}
 	for _, info := range p.GetResourceValueMap() {
@@ -49,8 +49,7 @@ func FromResource(p *pb.ResourceProto) Resource {
 	return r
 }
 
-// Proto converts to the wire. Memory and cores stand in the two fields of their own and nowhere else: servers ignore
-// them in the map.
+// Proto converts to the wire form. Memory and cores have their own fields, and servers ignore them in the map.
 func (r Resource) Proto() *pb.ResourceProto {
 	p := &pb.ResourceProto{Memory: &r.MemoryMB, VirtualCores: &r.VCores}
 	for _, name := range slices.Sorted(maps.Keys(r.Others)) {

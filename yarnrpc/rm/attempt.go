@@ -9,10 +9,10 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// AttemptState is where an app attempt stands (YarnApplicationAttemptState).
+// AttemptState is the state of an app attempt (YarnApplicationAttemptState).
 type AttemptState int32
 
-// The states of an app attempt that say how it ended or that it runs; lower ones come before its start.
+// The states of a launched app attempt. Lower values come before the launch.
 const (
 	AttemptLaunched  AttemptState = 6
 	AttemptFailed    AttemptState = 7
@@ -22,7 +22,7 @@ const (
 	AttemptKilled    AttemptState = 11
 )
 
-// AttemptReport is what the ResourceManager tells about one app attempt (ApplicationAttemptReport).
+// AttemptReport describes one app attempt (ApplicationAttemptReport).
 type AttemptReport struct {
 	ID                               yarnid.Attempt
 	State                            AttemptState
@@ -45,9 +45,9 @@ func (c *Client) Attempts(ctx context.Context, id yarnid.Application) ([]Attempt
 	for i, p := range resp.ApplicationAttempts {
 		out[i] = AttemptReport{
 			ID: record.FromAttemptID(p.GetApplicationAttemptId()), State: AttemptState(p.GetYarnApplicationAttemptState()),
-			Master: record.FromContainerID(p.GetAmContainerId()), Host: known(p.GetHost()), RPCPort: p.GetRpcPort(),
-			TrackingURL: known(p.GetTrackingUrl()), OriginalTrackingURL: known(p.GetOriginalTrackingUrl()),
-			Diagnostics: known(p.GetDiagnostics()),
+			Master: record.FromContainerID(p.GetAmContainerId()), Host: withoutNA(p.GetHost()), RPCPort: p.GetRpcPort(),
+			TrackingURL: withoutNA(p.GetTrackingUrl()), OriginalTrackingURL: withoutNA(p.GetOriginalTrackingUrl()),
+			Diagnostics: withoutNA(p.GetDiagnostics()),
 			Started:     record.FromMillis(p.GetStartTime()), Finished: record.FromMillis(p.GetFinishTime()),
 		}
 	}

@@ -10,10 +10,10 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// Protocol is the interface that this package speaks.
+// Protocol is the RPC protocol of this package.
 var Protocol = hrpc.Protocol{Name: "org.apache.hadoop.yarn.api.ApplicationClientProtocolPB", Version: 1}
 
-// Client talks to the active ResourceManager. All methods may be called by many goroutines.
+// Client talks to the active ResourceManager. It is safe for concurrent use.
 type Client struct{ yarnrpc.Line }
 
 // New returns a client for the ResourceManagers at o.Addresses. It does not connect yet. o.Protocol is set here.

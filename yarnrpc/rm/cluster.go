@@ -47,7 +47,7 @@ type QueueState int32
 const (
 	QueueStopped  QueueState = 1
 	QueueRunning  QueueState = 2
-	QueueDraining QueueState = 3 // what runs may end; nothing new
+	QueueDraining QueueState = 3 // accepts no new applications
 )
 
 // Queue describes a queue (QueueInfo).
@@ -55,7 +55,7 @@ type Queue struct {
 	Name  string
 	Path  string // full path; empty before Hadoop 3.4
 	State QueueState
-	// Capacity and MaxCapacity are shares of the parent, Used of the capacity; 1 is all of it. MaxCapacity -1: no limit.
+	// Capacity and MaxCapacity are fractions of the parent, and Used is a fraction of Capacity. MaxCapacity -1: no limit.
 	Capacity, MaxCapacity, Used float32
 	Labels                      []string // node labels it may use; "*" is every one
 	DefaultLabel                string   // of containers that ask for none

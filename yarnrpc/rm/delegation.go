@@ -17,7 +17,7 @@ func (c *Client) DelegationToken(ctx context.Context, renewer string) (token.Tok
 	return token.FromProto(resp.Token), err
 }
 
-// RenewDelegationToken prolongs a token and returns the time until which it is valid now. Only its renewer may.
+// RenewDelegationToken renews a token and returns its expiry time. The caller must be its renewer.
 func (c *Client) RenewDelegationToken(ctx context.Context, t token.Token) (time.Time, error) {
 	var resp pb.RenewDelegationTokenResponseProto
 	if err := c.Call(ctx, "renewDelegationToken", &pb.RenewDelegationTokenRequestProto{Token: t.Proto()}, &resp); err != nil {

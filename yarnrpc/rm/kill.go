@@ -10,12 +10,12 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// killPoll is the pause between two requests to kill, as Java's client has it.
+// killPoll is the pause between two kill requests, as in Java's client.
 const killPoll = 200 * time.Millisecond
 
-// Kill ends an application and waits until the ResourceManager says that it is over, or ctx ends. diagnostics appear in
-// its report; empty leaves YARN's own. Killing what has ended is no error. The ApplicationMaster's process may live a
-// little longer: it gets SIGTERM, then SIGKILL.
+// Kill kills an application and waits until the ResourceManager confirms it or ctx ends. diagnostics, if set, appear in its
+// report. An ended application is not an error. The ApplicationMaster may run a little longer: it gets SIGTERM, then
+// SIGKILL.
 func (c *Client) Kill(ctx context.Context, id yarnid.Application, diagnostics string) error {
 	req := &pb.KillApplicationRequestProto{ApplicationId: record.ApplicationID(id), Diagnostics: optional(diagnostics)}
 	for {

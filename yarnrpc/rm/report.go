@@ -11,8 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// State is where an application stands (YarnApplicationState). The ResourceManager shows FINISHED as soon as the
-// ApplicationMaster has unregistered, even while its container still runs.
+// State is the state of an application (YarnApplicationState). It is FINISHED as soon as the ApplicationMaster has
+// unregistered, even if its container still runs.
 type State int32
 
 // The states of an application, in the order of its life.
@@ -37,7 +37,7 @@ func (s State) String() string {
 	return fmt.Sprintf("UNKNOWN(%d)", int32(s))
 }
 
-// Ended tells whether nothing more will happen.
+// Ended reports whether the state is final.
 func (s State) Ended() bool { return s == StateFinished || s == StateFailed || s == StateKilled }
 
 // LiveStates are the states of applications that have not ended, for Filter.
@@ -59,12 +59,12 @@ const (
 	LogRunningWithFailures LogStatus = 7
 )
 
-// Done tells whether no more logs will come.
+// Done reports whether no more logs will come.
 func (s LogStatus) Done() bool {
 	return s == LogDisabled || s == LogSucceeded || s == LogFailed || s == LogTimeout
 }
 
-// Report is what the ResourceManager tells about an application (ApplicationReport).
+// Report describes an application (ApplicationReport).
 type Report struct {
 	ID      yarnid.Application
 	Attempt yarnid.Attempt // the current app attempt; zero before the first
@@ -74,7 +74,7 @@ type Report struct {
 	Queue   string // with its path in newer releases: root.default
 	Tags    []string
 	State   State
-	// Final is what the ApplicationMaster said about its end; it counts when State is StateFinished.
+	// Final is the result that the ApplicationMaster reported. It is valid in StateFinished.
 	Final       record.FinalStatus
 	Diagnostics string // for people; empty instead of YARN's "N/A"
 	// Host and RPCPort are what the ApplicationMaster registered; empty and -1 before.
@@ -86,7 +86,7 @@ type Report struct {
 	Started, Launched, Finished      time.Time
 	Usage                            Usage
 	Logs                             LogStatus
-	// ClientToken opens the ApplicationMaster's own RPC on secured clusters; zero otherwise.
+	// ClientToken is for the ApplicationMaster's own RPC on secured clusters; zero otherwise.
 	ClientToken token.Token
 	// AMRMToken is set for the owner of an unmanaged application that waits for its ApplicationMaster.
 	AMRMToken token.Token
@@ -127,7 +127,7 @@ type Filter struct {
 	Limit int64
 }
 
-// Applications lists the applications that a filter lets through, in no particular order.
+// Applications lists the applications that match a filter, in no particular order.
 func (c *Client) Applications(ctx context.Context, f Filter) ([]Report, error) {
 	req := &pb.GetApplicationsRequestProto{
 		ApplicationTypes: f.Types, ApplicationTags: f.Tags, Users: f.Users, Queues: f.Queues, Name: optional(f.Name),
@@ -164,11 +164,11 @@ func fromReport(p *pb.ApplicationReportProto) Report {
 		Tags:                p.GetApplicationTags(),
 		State:               State(p.GetYarnApplicationState()),
 		Final:               record.FinalStatus(p.GetFinalApplicationStatus()),
-		Diagnostics:         known(p.GetDiagnostics()),
-		Host:                known(p.GetHost()),
+		Diagnostics:         withoutNA(p.GetDiagnostics()),
+		Host:                withoutNA(p.GetHost()),
 		RPCPort:             p.GetRpcPort(),
-		TrackingURL:         known(p.GetTrackingUrl()),
-		OriginalTrackingURL: known(p.GetOriginalTrackingUrl()),
+		TrackingURL:         withoutNA(p.GetTrackingUrl()),
+		OriginalTrackingURL: withoutNA(p.GetOriginalTrackingUrl()),
 		Progress:            p.GetProgress(),
 		Started:             record.FromMillis(p.GetStartTime()),
 		Launched:            record.FromMillis(p.GetLaunchTime()),
@@ -188,8 +188,8 @@ func fromUsage(p *pb.ApplicationResourceUsageReportProto) Usage {
 	}
 }
 
-// known turns YARN's "N/A" into an empty string.
-func known(s string) string {
+// withoutNA turns YARN's "N/A" into an empty string.
+func withoutNA(s string) string {
 	if s == "N/A" {
 		return ""
 	}

@@ -64,7 +64,7 @@ type LogAggregation struct {
 	RolledInclude, RolledExclude string // files of running containers, uploaded from time to time
 }
 
-// Submit hands an application over. It returns before the application is stored or accepted: see WaitAccepted.
+// Submit submits an application. It returns before the application is stored or accepted: see WaitAccepted.
 func (c *Client) Submit(ctx context.Context, s Submission) error {
 	p, err := s.proto()
 	if err != nil {
@@ -74,7 +74,7 @@ func (c *Client) Submit(ctx context.Context, s Submission) error {
 	return c.Call(ctx, "submitApplication", req, &pb.SubmitApplicationResponseProto{})
 }
 
-// acceptPoll is the pause between looks at a new application.
+// acceptPoll is the poll interval for a new application.
 const acceptPoll = 200 * time.Millisecond
 
 // SubmitWait submits and waits until the application was accepted or refused. If the ResourceManager failed over before
@@ -111,7 +111,7 @@ func (c *Client) WaitAccepted(ctx context.Context, id yarnid.Application) (*Repo
 	}
 }
 
-// Check finds what a ResourceManager would refuse or garble, all at once.
+// Check reports everything that a ResourceManager would refuse or corrupt.
 func (s Submission) Check() error {
 	var problems []error
 	if s.ID.IsZero() {

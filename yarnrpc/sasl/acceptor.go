@@ -8,8 +8,7 @@ import (
 	"strings"
 )
 
-// DigestAcceptor is the server's side of one DIGEST-MD5 exchange. Clients have no use for it: it is what yarntest
-// authenticates them with.
+// DigestAcceptor is the server side of one DIGEST-MD5 exchange. Only test servers such as yarntest use it.
 type DigestAcceptor struct {
 	// QOPs that are offered.
 	QOPs []QOP

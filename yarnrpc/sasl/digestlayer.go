@@ -123,7 +123,7 @@ func expandDESKey(k []byte) []byte {
 	return out
 }
 
-// Limit is what the peer said it takes, less what a packet adds.
+// Limit returns the peer's maximum size minus the overhead.
 func (l *digestLayer) Limit() int { return l.limit }
 
 // Wrap seals the next piece.

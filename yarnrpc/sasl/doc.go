@@ -1,9 +1,8 @@
 // Package sasl authenticates a Hadoop RPC connection: SIMPLE, TOKEN by DIGEST-MD5, or KERBEROS by GSSAPI; the last two with
 // integrity and privacy.
 //
-// Even without security in the cluster an ApplicationMaster needs TOKEN: the ResourceManager's scheduler port and every
-// NodeManager accept nothing else. Negotiate runs the exchange; what it returns says who the connection speaks for and
-// how later frames are wrapped:
+// An ApplicationMaster needs TOKEN even on an unsecured cluster, because the scheduler port and the NodeManagers accept
+// nothing else. Negotiate runs the exchange. It returns the method and the layer that wraps later frames:
 //
 //	client                                     server
 //	NEGOTIATE                          ->
@@ -20,8 +19,8 @@
 // A mechanism is one file and one type that implements Mechanism: simple.go, token.go, kerberos.go. It serves one connection; its
 // Layer keeps running cipher state, so packets must be wrapped and unwrapped in order.
 //
-// DIGEST-MD5 and its ciphers are weak by today's measure. They are what Hadoop speaks; put TLS or an isolated network
-// around it where that matters. GSSAPI is used with AES alone.
+// DIGEST-MD5 and its ciphers are weak, but Hadoop requires them. Use TLS or an isolated network if that matters. GSSAPI
+// uses only AES.
 //
 // Sources: org.apache.hadoop.security.{SaslRpcClient,SaslRpcServer}, RFC 2831, RFC 4121, RFC 4752, and the JDK's DIGEST-MD5 provider, which
 // Hadoop servers run and against whose output the tests compare.

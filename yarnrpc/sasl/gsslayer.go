@@ -18,8 +18,8 @@ import (
 //	signed    body = message | checksum(message | header)            EC = length of the checksum
 //	sealed    body = E(message | EC filler bytes | header)           EC = 0 in what we send
 //
-// In the copies of the header that are signed or sealed RRC is 0, and EC too if it is signed. The body may be rotated to
-// the right by RRC bytes. Sequences of each direction rise by one.
+// RRC is 0 in the signed or sealed copy of the header. EC is also 0 in the signed copy. The body may be rotated right by RRC
+// bytes. Each direction increments its own sequence.
 
 const (
 	gssHeaderBytes = 16
@@ -56,7 +56,7 @@ func newGSSLayer(key types.EncryptionKey, sequence uint64) (*gssLayer, error) {
 	return &gssLayer{key: key, etype: et, out: sequence}, err
 }
 
-// Limit is what the server said it takes, less what a token adds.
+// Limit returns the server's maximum size minus the overhead.
 func (l *gssLayer) Limit() int { return l.limit }
 
 // Wrap signs or seals the next piece.
@@ -70,7 +70,7 @@ func (l *gssLayer) Wrap(plain []byte) ([]byte, error) {
 // Unwrap opens the next packet and refuses one that was altered, repeated or left out.
 func (l *gssLayer) Unwrap(packet []byte) ([]byte, error) { return l.unwrap(packet, l.seal) }
 
-// usage is the number that keeps the keys of both directions apart.
+// usage returns the Kerberos key usage of a direction.
 func usage(fromAcceptor bool) uint32 {
 	if fromAcceptor {
 		return keyusage.GSSAPI_ACCEPTOR_SEAL
@@ -137,7 +137,7 @@ func (l *gssLayer) unwrap(packet []byte, sealed bool) ([]byte, error) {
 	return plain, nil
 }
 
-// rotateLeft returns a copy of b without its rotation to the right by n.
+// rotateLeft returns a copy of b, rotated left by n bytes.
 func rotateLeft(b []byte, n int) []byte {
 	if len(b) == 0 {
 		return nil

@@ -19,8 +19,8 @@ import (
 type KerberosOptions struct {
 	// Ticket gets a ticket for a service, e.g. nn/nn1.example.com.
 	Ticket func(service string) (*krb.Ticket, error)
-	// Expect refuses a service that is not the one that was called. The server says which service it is, so without this
-	// check every service of the realm could pose as a NameNode.
+	// Expect checks the service name that the server sends. Without this check every service of the realm could pose as a
+	// NameNode.
 	Expect func(service string) error
 	// QOPs are the acceptable qualities of protection, best first; none means authentication only.
 	QOPs []QOP
@@ -78,7 +78,7 @@ const gssFlags = 16 | 32 // GSS_C_CONF_FLAG, GSS_C_INTEG_FLAG
 // krb5OID is the object identifier of Kerberos in GSS-API, 1.2.840.113554.1.2.2, in DER; an AP-REQ follows it.
 var krb5OID = []byte{0x06, 0x09, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02, 0x02, 0x01, 0x00}
 
-// InitialToken proves to a web server who the owner of a ticket is. No further token follows it.
+// InitialToken returns the only token of a login to a web server.
 func InitialToken(t *krb.Ticket) ([]byte, error) {
 	request, _, _, err := apRequest(t)
 	return request, err
@@ -167,7 +167,7 @@ func (k *Kerberos) Finish(final []byte) (Layer, error) {
 	return k.gss, nil
 }
 
-// errEncryptionType says which keys GSS tokens of this kind are for.
+// errEncryptionType means that the session key is not AES.
 var errEncryptionType = errors.New("only AES keys protect GSSAPI packets")
 
 // aesKey refuses keys of other encryption types: their tokens have another form (RFC 4757).

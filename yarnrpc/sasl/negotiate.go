@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 )
 
-// QOP is a quality of protection (hadoop.rpc.protection), in the words of SASL.
+// QOP is the SASL name of a quality of protection (hadoop.rpc.protection).
 type QOP string
 
 // The qualities of protection.
@@ -46,15 +46,14 @@ const (
 	MethodKerberos = "KERBEROS"
 )
 
-// Offer is one way that the server accepts.
+// Offer is a method that the server accepts.
 type Offer struct {
 	Protocol  string // first half of the service name; empty with TOKEN
 	ServerID  string // second half: the host, or "default" with TOKEN
 	Challenge []byte // the mechanism's first challenge, if the server sent it along
 }
 
-// Mechanism authenticates one connection. Calls come in this order: Start, any number of Step, Finish. It has four methods
-// because choosing a mechanism and the three moments of its exchange are inseparable.
+// Mechanism authenticates one connection. Names selects it. Then the calls are Start, any number of Step, and Finish.
 type Mechanism interface {
 	// Names returns the method and the SASL mechanism, e.g. TOKEN and DIGEST-MD5. An offer must match both.
 	Names() (method, mechanism string)
@@ -74,7 +73,7 @@ type Layer interface {
 	Wrap(plain []byte) ([]byte, error)
 	// Unwrap checks and opens one packet, in the order of sending. The result is fresh memory.
 	Unwrap(packet []byte) ([]byte, error)
-	// Limit is the largest piece, in bytes, that the peer is bound to accept.
+	// Limit returns the largest piece, in bytes, that the peer accepts.
 	Limit() int
 }
 
@@ -84,7 +83,7 @@ type Exchange interface {
 	Receive() (*pb.RpcSaslProto, error)
 }
 
-// Outcome is what a negotiation settled.
+// Outcome is the result of a negotiation.
 type Outcome struct {
 	// Method that was used: MethodSimple, MethodToken, MethodKerberos.
 	Method string
@@ -134,7 +133,7 @@ func Negotiate(x Exchange, mechanisms []Mechanism) (Outcome, error) {
 	return Outcome{Method: auth.GetMethod(), Layer: layer}, nil
 }
 
-// run speaks the chosen mechanism to its end.
+// run completes the exchange of the mechanism.
 func run(x Exchange, mech Mechanism, auth *pb.RpcSaslProto_SaslAuth) (Layer, error) {
 	first, err := mech.Start(Offer{auth.GetProtocol(), auth.GetServerId(), auth.Challenge})
 	if err != nil {
@@ -168,8 +167,8 @@ func run(x Exchange, mech Mechanism, auth *pb.RpcSaslProto_SaslAuth) (Layer, err
 	}
 }
 
-// initiate echoes the chosen auth exactly as the server sent it, presence of empty fields included, but without its
-// challenge: the server compares.
+// initiate returns the chosen auth without its challenge. The server compares it with its offer, so even empty fields
+// must be unchanged.
 func initiate(auth *pb.RpcSaslProto_SaslAuth, first []byte) *pb.RpcSaslProto {
 	echo := proto.CloneOf(auth)
 	echo.Challenge = nil

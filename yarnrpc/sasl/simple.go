@@ -10,7 +10,7 @@ var _ Mechanism = Simple{}
 // Names returns SIMPLE and an empty mechanism, as servers spell it.
 func (Simple) Names() (method, mechanism string) { return MethodSimple, "" }
 
-// Start has nothing to say: Negotiate ends the exchange by itself.
+// Start does nothing, because Negotiate ends the exchange.
 func (Simple) Start(Offer) ([]byte, error) { return nil, nil }
 
 // Step is an error: SIMPLE knows no challenge.

@@ -17,7 +17,7 @@ const (
 	maxMetaBytes = 64 << 20
 )
 
-// region is a stretch of the file.
+// region is a byte range of the file.
 type region struct{ offset, stored, raw int64 }
 
 // metaEntry is one named block of the meta index.

@@ -7,7 +7,7 @@ import (
 	"io"
 )
 
-// errCorrupt is behind every error about the content of a file.
+// errCorrupt is wrapped by every error about a file's content.
 var errCorrupt = errors.New("damaged TFile")
 
 // byteReader is what the decoders read from.
@@ -67,7 +67,7 @@ func readSigned(r byteReader, n int) (int64, error) {
 	return readRest(r, int64(int8(first)), n-1)
 }
 
-// readSize reads an integer that must lie in 0..limit.
+// readSize reads an integer that must are in 0..limit.
 func readSize(r byteReader, what string, limit int64) (int64, error) {
 	n, err := readInt(r)
 	if err != nil {
@@ -92,8 +92,8 @@ func readString(r byteReader) (string, error) {
 	return string(text), nil
 }
 
-// readUTF reads a string of java.io.DataOutput.writeUTF: two bytes of length
-// and modified UTF-8, of which the ASCII that stands here is the same.
+// readUTF reads a string of java.io.DataOutput.writeUTF: two bytes of length, then modified UTF-8.
+// These strings are ASCII and need no conversion.
 func readUTF(r byteReader) (string, error) {
 	var length [2]byte
 	if _, err := io.ReadFull(r, length[:]); err != nil {
@@ -106,8 +106,7 @@ func readUTF(r byteReader) (string, error) {
 	return string(text), nil
 }
 
-// unexpected turns the end of input in the middle of something into an error
-// that nobody takes for the proper end.
+// unexpected converts io.EOF to io.ErrUnexpectedEOF.
 func unexpected(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF

@@ -98,8 +98,8 @@ func walkValue(value *bufio.Reader, container string, visit Visit) error {
 	}
 }
 
-// chunks joins the chunks of a value (Chunk.ChunkDecoder): a negative size is a
-// chunk that others follow, any other the last one.
+// chunks joins the chunks of a value (Chunk.ChunkDecoder). All chunks except the last have a
+// negative size.
 type chunks struct {
 	r    byteReader
 	left int64

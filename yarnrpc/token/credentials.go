@@ -23,8 +23,8 @@ const (
 	fileLimitBytes = 16 << 20
 )
 
-// Entry is a token under its alias. The alias tells entries apart; Java programs use the token's service, the
-// ResourceManager an empty one for the AMRM token.
+// Entry is a token with its unique alias. Java programs use the token's service as the alias. The AMRM token has an
+// empty one.
 type Entry struct {
 	Alias string
 	Token Token
@@ -180,8 +180,8 @@ func (c *Credentials) ByService(kind, service string) (Token, bool) {
 	return Token{}, false
 }
 
-// Without returns a copy that lacks every token of a kind. An ApplicationMaster passes its credentials on to workers
-// without KindAMRM, which is nobody else's.
+// Without returns a copy without the tokens of a kind. An ApplicationMaster uses it to remove KindAMRM from the
+// credentials of containers.
 func (c *Credentials) Without(kind string) *Credentials {
 	out := &Credentials{Secrets: maps.Clone(c.Secrets)}
 	for _, e := range c.Tokens {

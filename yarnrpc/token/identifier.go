@@ -54,7 +54,7 @@ type ClientToAM struct {
 // Delegation is the identifier of a delegation token of the ResourceManager, the NameNode, KMS or Hive
 // (AbstractDelegationTokenIdentifier).
 type Delegation struct {
-	Owner     string    // the user it speaks for
+	Owner     string    // the authenticated user
 	Renewer   string    // who may renew it; empty: nobody, and the ResourceManager leaves it alone
 	RealUser  string    // who acts for the owner, if anybody
 	IssueDate time.Time // when it was issued

@@ -24,7 +24,7 @@ const (
 // Token is one security token (org.apache.hadoop.security.token.Token): a public identifier and a password that the
 // issuing service derived from it.
 type Token struct {
-	// Identifier is what the token speaks for; see the identifier types of this package. Pass it on unchanged.
+	// Identifier describes the token; see the identifier types of this package. Pass it on unchanged.
 	Identifier []byte
 	// Password proves the right to use the token. Secret.
 	Password []byte
@@ -40,13 +40,13 @@ func (t Token) String() string { return fmt.Sprintf("%s for %q (password ***)", 
 // GoString is String, so that %#v shows no secret either.
 func (t Token) GoString() string { return t.String() }
 
-// Equal tells whether both tokens have the same bytes, kind and service.
+// Equal reports whether both tokens have the same bytes, kind and service.
 func (t Token) Equal(u Token) bool {
 	return string(t.Identifier) == string(u.Identifier) && string(t.Password) == string(u.Password) &&
 		t.Kind == u.Kind && t.Service == u.Service
 }
 
-// IsZero tells whether there is no token at all.
+// IsZero reports whether there is no token at all.
 func (t Token) IsZero() bool { return t.Equal(Token{}) }
 
 // EncodeURL returns the token as the URL-safe text that Java's Token.encodeToUrlString makes (WebHDFS, Hive).

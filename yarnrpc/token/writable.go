@@ -40,7 +40,7 @@ func appendToken(dst []byte, t Token) []byte {
 	return appendText(dst, t.Service)
 }
 
-// errLength is returned for a length that the remaining bytes cannot fill.
+// errLength means that a length does not fit the remaining input.
 var errLength = errors.New("length is negative or larger than the rest of the input")
 
 // reader takes Writable values off a buffer. After the first error every method returns zero values.
@@ -91,7 +91,7 @@ func (r *reader) vint() int64 {
 	return int64(n)
 }
 
-// bytes returns a copy: what is decoded must not keep a whole file alive, nor change with it.
+// bytes returns a copy, so that decoded values share no memory with the input.
 func (r *reader) bytes() []byte { return append([]byte(nil), r.take(r.vint())...) }
 
 func (r *reader) text() string { return string(r.take(r.vint())) }

@@ -30,7 +30,7 @@ func (a Application) String() string {
 	return fmt.Sprintf("application_%d_%04d", a.ClusterTimestamp, a.Sequence)
 }
 
-// IsZero tells whether a is no id at all.
+// IsZero reports whether a is the zero id.
 func (a Application) IsZero() bool { return a == Application{} }
 
 // Attempt identifies one app attempt (ApplicationAttemptId): one start of an ApplicationMaster.
@@ -147,8 +147,8 @@ func ParseNode(s string) (Node, error) {
 	return Node{host, int32(port)}, nil
 }
 
-// fields splits prefix_n_n_... into exactly count non-negative numbers. All but the first and the last of four fit
-// 32 bits in Java; larger ones are refused.
+// fields splits prefix_n_n_... into exactly count non-negative numbers. The second and third must fit 32 bits, as in
+// Java.
 func fields(s, prefix string, count int) ([]int64, error) {
 	rest, ok := strings.CutPrefix(s, prefix+"_")
 	parts := strings.Split(rest, "_")

@@ -5,9 +5,8 @@
 //
 //	go run github.com/weft-hadoop/weft/yarnrpc/internal/pbgen -out . *.proto
 //
-// A file x.proto is known to the others, and to the process-wide protobuf registry, as weft/hadoop/x.proto: under
-// Hadoop's own paths it would collide with any other library that carries Hadoop's files, and the program would
-// panic at start.
+// A file x.proto is imported and registered as weft/hadoop/x.proto. Hadoop's own paths would collide with other
+// libraries in the global protobuf registry, and the program would panic at start.
 package main
 
 import (

@@ -13,16 +13,16 @@ import (
 func TestWaitingIsSaidOnce(t *testing.T) {
 	var out bytes.Buffer
 	log := slog.New(slog.NewTextHandler(&out, nil))
-	var w waits
+	var w waitLog
 	now := time.Now()
-	w.goesOn(log, "create", now, now.Add(time.Minute), errors.New("safe mode"))
+	w.waiting(log, "create", now, now.Add(time.Minute), errors.New("safe mode"))
 	w.answered(log, "create", now)
 	if out.Len() != 0 {
 		t.Errorf("a short wait is not silent: %s", out.String())
 	}
 	began := now.Add(-10 * time.Second)
 	for range 5 {
-		w.goesOn(log, "create", began, began.Add(10*time.Minute), errors.New("safe mode"))
+		w.waiting(log, "create", began, began.Add(10*time.Minute), errors.New("safe mode"))
 	}
 	w.answered(log, "getFileInfo", time.Now()) // reading went on all the time
 	if text := out.String(); strings.Count(text, "\n") != 1 || !strings.Contains(text, "call=create waited=10s limit=10m0s err=\"safe mode\"") {
