@@ -59,6 +59,9 @@ type Target struct {
 	Servers []string `json:"servers,omitempty"`
 	// Name is the table or folder.
 	Name string `json:"name"`
+	// Partition lists the static partition values of a Hive table: /dt=2026-03-01/region=cn, or
+	// / if there are none. It is empty for other targets and in positions of earlier versions.
+	Partition string `json:"partition,omitempty"`
 	// Scope is that of Stream, for the table.
 	Scope string `json:"scope,omitempty"`
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/filetarget"
@@ -165,7 +166,11 @@ func (w *writer) Survey(context.Context) (string, error) {
 // WritesTo implements plugins.Targeter. An incremental job has one position for all partitions.
 func (w *writer) WritesTo() plugins.Target {
 	servers, _ := metastore.ParseURIs(w.Metastore) // Validate has checked them
-	return plugins.Target{Servers: servers, Name: w.fullName()}
+	var static []string
+	for _, key := range slices.Sorted(maps.Keys(w.config.static)) {
+		static = append(static, key+"="+w.config.static[key])
+	}
+	return plugins.Target{Servers: servers, Name: w.fullName(), Partition: "/" + strings.Join(static, "/")}
 }
 
 // Guarantee implements plugins.Guarantor.
