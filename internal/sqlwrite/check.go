@@ -2,6 +2,7 @@ package sqlwrite
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -47,6 +48,25 @@ func (w *Writer) refuseDenied(ctx context.Context, t *Table) error {
 		}
 	}
 	return nil
+}
+
+// checkColumns checks the permissions on the job's columns while the run is planned, before preSql.
+func (w *Writer) checkColumns(ctx context.Context, t *Table, target []plugins.Column) error {
+	if t.CheckColumns == nil || t.Refused != nil || w.Config.Staging() {
+		return nil
+	}
+	key := keyOf(w.keysOf(t), target)
+	var inserted, updated []string
+	for i, planned := range target {
+		if c, _ := t.Column(planned.Name); c.Generated {
+			continue
+		}
+		inserted = append(inserted, planned.Name)
+		if w.Config.Writes() != Insert && !slices.Contains(key, i) {
+			updated = append(updated, planned.Name)
+		}
+	}
+	return t.CheckColumns(ctx, inserted, updated)
 }
 
 func (w *Writer) checkServer(ctx context.Context) plugins.Finding {

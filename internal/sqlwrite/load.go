@@ -29,6 +29,9 @@ type Table struct {
 	// Check looks whether the server and the rights of the account allow what the
 	// writer will do with the table, key in the settings, and with its checkpoints.
 	Check func(ctx context.Context, w *Writer, key string) []plugins.Finding
+	// CheckColumns returns an error if the account has permissions on single columns, and one that
+	// the job needs is missing. updated is empty in mode insert. CheckColumns may be nil.
+	CheckColumns func(ctx context.Context, inserted, updated []string) error
 }
 
 // TargetColumn is one column of the table to write.
@@ -124,6 +127,8 @@ type Load struct {
 	Table *Table
 	// Into is the table that rows go to: the target, or the staging table.
 	Into sqlconn.Table
+	// Native is false in FlinkX and DataX jobs.
+	Native bool
 	// Columns are those that are written.
 	Columns []Sent
 	// Key has the places, in a batch, of the columns of the key by which rows meet

@@ -177,8 +177,7 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err != nil {
 		return nil, nil, err
 	}
-	native := w.Setup.Dialect == plugins.DialectNative || w.Setup.Dialect == ""
-	m := Mapping{Table: w.Target.String(), Columns: t.Columns, ByName: native, Zone: w.Setup.Zone, Rules: plugins.RulesOf(w.Setup.Dialect, t.System)}
+	m := Mapping{Table: w.Target.String(), Columns: t.Columns, ByName: w.native(), Zone: w.Setup.Zone, Rules: plugins.RulesOf(w.Setup.Dialect, t.System)}
 	if specs := w.Config.Column; !specs.All() {
 		m.Listed = make([]string, len(specs))
 		for i, s := range specs {
@@ -207,7 +206,7 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if w.Config.Writes() != Insert && t.Refused == nil {
 		found = append(found, w.meets(t, target)...)
 	}
-	return target, found, nil
+	return target, found, w.checkColumns(ctx, t, target)
 }
 
 func canBeEmpty(c plugins.Column) bool {

@@ -72,6 +72,11 @@ func Make[C Settings](name string, system System, config plugins.Config, setup p
 	return New(system, database(c, end), c.Shared(), end, setup), nil
 }
 
+// native reports whether the job is neither a FlinkX nor a DataX job.
+func (w *Writer) native() bool {
+	return w.Setup.Dialect == plugins.DialectNative || w.Setup.Dialect == ""
+}
+
 // WritesTo implements plugins.Targeter.
 func (w *Writer) WritesTo() plugins.Target {
 	return plugins.Target{Servers: w.end.Addresses(), Name: w.Database.Name(), Scope: w.end.Scope(w.Config.Session)}
@@ -107,7 +112,7 @@ func (w *Writer) aim(ctx context.Context, a plugins.Attempt) error {
 	if t.Refused != nil {
 		return t.Refused
 	}
-	load := &Load{System: &w.System, Session: w.session, Config: w.Config, Table: t, Into: w.Into(), attempt: a}
+	load := &Load{System: &w.System, Session: w.session, Config: w.Config, Table: t, Into: w.Into(), Native: w.native(), attempt: a}
 	columns := make([]TargetColumn, len(a.Target))
 	for i, planned := range a.Target {
 		var c TargetColumn

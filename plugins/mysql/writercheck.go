@@ -3,7 +3,9 @@ package mysql
 import (
 	"context"
 	"fmt"
+	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -64,6 +66,22 @@ func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key strin
 		}
 	}
 	return []plugins.Finding{ok}
+}
+
+// checkColumns implements sqlwrite.Table.CheckColumns. An upsert also updates the key columns.
+func (s *session) checkColumns(ctx context.Context, t sqlconn.Table, columns []string) error {
+	var names, values, updates []string
+	for _, c := range columns {
+		names, values, updates = append(names, quote(c)), append(values, "NULL"), append(updates, quote(c)+" = NULL")
+	}
+	statement := "EXPLAIN INSERT INTO " + t.Quoted(quotes) + " (" + strings.Join(names, ", ") + ") VALUES (" + strings.Join(values, ", ") + ")"
+	if s.config.Writes() == sqlwrite.Upsert {
+		statement += " ON DUPLICATE KEY UPDATE " + strings.Join(updates, ", ")
+	}
+	if _, err := s.Query(ctx, statement); isServerError(err, 1143) {
+		return fatal("write to "+t.String(), plugins.ReasonPermission, "grant the account that permission on the column", "%w", err)
+	}
+	return nil
 }
 
 // checkCreate asks whether the account may make the table of checkpoints. Roles

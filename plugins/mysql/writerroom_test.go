@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -84,5 +85,33 @@ func TestRightsAreChecked(t *testing.T) {
 	if got := s.number("SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = ? AND table_name <> 'guarded'", s.name) +
 		s.number("SELECT COUNT(*) FROM "+s.name+".guarded"); got != 0 {
 		t.Error("the check left something")
+	}
+}
+
+// Map, which runs before preSql, finds a missing permission on a column of the job.
+func TestColumnPermissions(t *testing.T) { onServers(t, testColumnPermissions) }
+
+func testColumnPermissions(t *testing.T, s *schema, _ bool) {
+	user := fmt.Sprintf("seller%d", tables.Add(1))
+	s.exec("CREATE TABLE goods (id int PRIMARY KEY, price int, other int)", "CREATE USER "+user+" IDENTIFIED BY 'p'",
+		"GRANT SELECT, DELETE, INSERT (id), UPDATE (id) ON goods TO "+user)
+	columns := []plugins.Column{{Name: "id", Kind: plugins.KindInt64}, {Name: "price", Kind: plugins.KindInt64}}
+	for _, step := range [][2]string{{"insert", "INSERT"}, {"update", "UPDATE"}} {
+		w, err := s.newWriter(step[0], `{"table": "goods", "exactlyOnce": false, "preSql": "DELETE FROM goods", "password": "p", "username": "`+user+`", "writeMode": "`+step[0]+`"}`)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, _, err := w.Map(t.Context(), columns); plugins.ReasonOf(err) != plugins.ReasonPermission || !strings.Contains(err.Error(), "price") {
+			t.Errorf("without %s on price: %v", step[1], err)
+		}
+		w.Close()
+		s.exec("GRANT " + step[1] + " (price) ON goods TO " + user)
+		b := plugins.NewBatch(columns)
+		b.Columns[0].AppendInt(1)
+		b.Columns[1].AppendInt(2)
+		b.EndRow(16)
+		if refused := sqlwritetest.Move(t, w, columns, b); len(refused) > 0 {
+			t.Errorf("with %s on price: refused %+v", step[1], refused)
+		}
 	}
 }

@@ -74,7 +74,8 @@ func (s *session) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table,
 		}
 	}
 	return &sqlwrite.Table{Table: g.table, Columns: columns, Keys: g.keys, System: s.name, Refused: s.refuse(g),
-		Sender: func(_ context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) { return s.sender(g, l), nil },
+		Sender:       func(_ context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) { return s.sender(g, l), nil },
+		CheckColumns: func(ctx context.Context, inserted, _ []string) error { return s.checkColumns(ctx, g.table, inserted) },
 		Check: func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
 			return s.check(ctx, w, key, g)
 		}}, nil

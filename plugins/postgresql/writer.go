@@ -42,7 +42,10 @@ func (s *writeSession) sender(ctx context.Context, g *goal, l *sqlwrite.Load) (*
 	for _, sent := range l.Columns {
 		c := g.columns[sent.Of]
 		c.TargetColumn = sent.TargetColumn
-		to := targetColumn{goalColumn: c, at: sent.At, encode: encoders[c.oid], exact: exactOf(c)}
+		to := targetColumn{goalColumn: c, at: sent.At, encode: encoders[c.oid]}
+		if to.encode == nil {
+			to.exact = exactOf(c)
+		}
 		if c.oid == oidMoney && c.Kind == plugins.KindDecimal {
 			to.encode = c.money.encode
 		}

@@ -3,6 +3,7 @@ package postgresql
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sqlconn"
@@ -56,6 +57,26 @@ func (s *writeSession) checkRights(ctx context.Context, w *sqlwrite.Writer, key 
 			Hint: "grant CREATE on the schema, or create it: " + createCheckpoints(checkpoints.Quoted(quotes))})
 	}
 	return found
+}
+
+// checkColumns implements sqlwrite.Table.CheckColumns.
+func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, inserted, updated []string) error {
+	rows, err := s.Query(ctx, "SELECT p, attname FROM pg_attribute, unnest(ARRAY['INSERT', 'UPDATE', 'SELECT']) AS p WHERE attrelid = "+regclass(t)+
+		" AND attnum > 0 AND NOT has_column_privilege(attrelid, attnum, p) AND has_any_column_privilege(attrelid, p) ORDER BY attnum, p")
+	if err != nil {
+		return writeFault("look up rights on "+t.String(), err)
+	}
+	var missing []string
+	for _, r := range rows {
+		if right, name := text(r[0]), text(r[1]); slices.Contains(updated, name) || right == "INSERT" && slices.Contains(inserted, name) {
+			missing = append(missing, right+" ("+quote(name)+")")
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	list := strings.Join(missing, ", ")
+	return fatal("write to "+t.String(), plugins.ReasonPermission, "GRANT "+list+" ON "+t.String()+" TO it", "the account lacks %s", list)
 }
 
 // lacking names the rights that the account does not have on a table.

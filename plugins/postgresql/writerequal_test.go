@@ -82,3 +82,27 @@ func TestDomainsDoNotRound(t *testing.T) {
 		n.seal()
 	}
 }
+
+// Map, which runs before preSql, finds a missing permission on a column of the job.
+func TestColumnPermissions(t *testing.T) {
+	s := newSchema(t)
+	user := "seller_" + s.name
+	s.exec("CREATE TABLE goods (id int PRIMARY KEY, price int, other int)", "CREATE USER "+user+" PASSWORD 'p'",
+		"GRANT SELECT, DELETE, INSERT (id), UPDATE (id) ON goods TO "+user)
+	columns := []plugins.Column{{Name: "id", Kind: plugins.KindInt64}, {Name: "price", Kind: plugins.KindInt64}}
+	for _, step := range [][2]string{{"insert", "INSERT"}, {"update", "UPDATE"}} {
+		w := s.newWriter(step[0], `{"table": "goods", "exactlyOnce": false, "preSql": "DELETE FROM goods", "password": "p", "username": "`+user+`", "writeMode": "`+step[0]+`"}`)
+		if _, _, err := w.Map(t.Context(), columns); plugins.ReasonOf(err) != plugins.ReasonPermission || !strings.Contains(err.Error(), "price") {
+			t.Errorf("without %s on price: %v", step[1], err)
+		}
+		w.Close()
+		s.exec("GRANT " + step[1] + " (price) ON goods TO " + user)
+		b := plugins.NewBatch(columns)
+		b.Columns[0].AppendInt(1)
+		b.Columns[1].AppendInt(2)
+		b.EndRow(16)
+		if refused := sqlwritetest.Move(t, w, columns, b); len(refused) > 0 {
+			t.Errorf("with %s on price: refused %+v", step[1], refused)
+		}
+	}
+}

@@ -35,21 +35,19 @@ const (
 
 // wider names types that keep what a type drops, by the name of the latter.
 var wider = map[string]string{
+	"real": "double precision", "date": "timestamp", "name": "text",
 	"real[]": "double precision[]", "date[]": "timestamp[]", "daterange": "tsrange", "datemultirange": "tsmultirange",
 	"daterange[]": "tsrange[]", "name[]": "text[]", `"char"`: "text", `"char"[]`: "text[]",
 }
 
 // exactOf returns nil for types that change nothing.
 func exactOf(c goalColumn) exactFunc {
-	if encoders[c.oid] != nil {
-		return nil
-	}
 	switch c.plain {
-	case "real[]":
+	case "real", "real[]":
 		return exactReals
-	case "date[]", "daterange", "datemultirange", "daterange[]":
+	case "date", "date[]", "daterange", "datemultirange", "daterange[]":
 		return func(text []byte) bool { return !bytes.Contains(text, []byte(":")) }
-	case "name[]":
+	case "name", "name[]":
 		return func(text []byte) bool { return len(text) <= 63 }
 	case `"char"`, `"char"[]`:
 		return func(text []byte) bool { return len(text) <= 1 }
@@ -70,7 +68,7 @@ func exactOf(c goalColumn) exactFunc {
 		}
 	case oidVarchar: // blanks beyond the length are cut
 		return func(text []byte) bool {
-			return !bytes.Contains(text, []byte(` "`)) && !bytes.Contains(text, []byte(`\ `))
+			return !bytes.HasSuffix(text, []byte(" ")) && !bytes.Contains(text, []byte(` "`)) && !bytes.Contains(text, []byte(`\ `))
 		}
 	}
 	return nil
@@ -78,6 +76,12 @@ func exactOf(c goalColumn) exactFunc {
 
 // timeTypes are the types of times that go as text.
 var timeTypes = regexp.MustCompile(`^(interval|time with|time without|timestamp|date|ts.*range)`)
+
+// isTime reports whether the type is one of timeTypes, and not a user's type with a similar name.
+func (c goalColumn) isTime() bool {
+	const firstUserOID = 16384
+	return c.element < firstUserOID && timeTypes.MatchString(c.plain)
+}
 
 // movingTime finds the words that the server replaces by a time of today.
 var movingTime = regexp.MustCompile(`(?i)\b(now|today|tomorrow|yesterday)\b`)
@@ -137,39 +141,62 @@ func exactInterval(text []byte, fields, digits int) bool {
 	return fields == allFields || fields&fromDayOn != 0 && !bytes.ContainsAny(text, ":.")
 }
 
-// Examine implements sqlwrite.Sender: it refuses the values that the server would
-// change, in jobs of every dialect. FlinkX and DataX have no conversion into such types
-// that could be followed.
+// Examine implements sqlwrite.Sender. It refuses values that the server would change, also in
+// FlinkX and DataX jobs: those tools have no conversion into such types. Fields of composite
+// types are checked only in native jobs.
 func (w *sender) Examine(ctx context.Context, b *plugins.Batch) error {
 	for i := range w.columns {
 		c := &w.columns[i]
-		if c.exact == nil {
+		if c.exact == nil && (c.fields == nil || !w.Native) {
 			continue
 		}
-		v := &b.Columns[c.at]
-		var rows []int
-		for row := range b.Rows {
-			if !v.IsNull(row) && !w.Refused(row) && !c.exact(v.Bytes(row)) {
-				rows = append(rows, row)
-			}
+		values := textValues{Vector: &b.Columns[c.at], column: c.Name, rows: make([]int, b.Rows)}
+		for row := range values.rows {
+			values.rows[row] = row
 		}
-		err := sqlwrite.Bisection{
-			Insert: func(ctx context.Context, from, to int) error { return w.askRows(ctx, c, v, rows[from:to]) },
-			Faulty: w.Faulty,
-			Refuse: func(at int, err error) {
-				e, _ := rowError(w.Load, err)
-				e.Index, e.Column = rows[at], c.Name
-				w.Refuse(e)
-			},
-		}.Run(ctx, len(rows))
-		if err != nil {
+		if err := w.examine(ctx, &c.goalColumn, c.exact, values); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (w *sender) askRows(ctx context.Context, c *targetColumn, v *plugins.Vector, rows []int) error {
+// textValues are the values of a column, or of one field of its composite type.
+type textValues struct {
+	*plugins.Vector
+	column string
+	rows   []int // the batch row of each value
+}
+
+// refuseValue refuses the row of value i, unless it is already refused.
+func (w *sender) refuseValue(v textValues, i int, e plugins.RowError) {
+	if e.Index, e.Column = v.rows[i], v.column; !w.Refused(e.Index) {
+		w.Refuse(e)
+	}
+}
+
+// examine refuses the values that the type of c would change.
+func (w *sender) examine(ctx context.Context, c *goalColumn, exact exactFunc, v textValues) error {
+	if exact == nil {
+		return w.examineFields(ctx, c, v)
+	}
+	var unsure []int
+	for i, row := range v.rows {
+		if !v.IsNull(i) && !w.Refused(row) && !exact(v.Bytes(i)) {
+			unsure = append(unsure, i)
+		}
+	}
+	return sqlwrite.Bisection{
+		Insert: func(ctx context.Context, from, to int) error { return w.askRows(ctx, c, v, unsure[from:to]) },
+		Faulty: w.Faulty,
+		Refuse: func(at int, err error) {
+			e, _ := rowError(w.Load, err)
+			w.refuseValue(v, unsure[at], e)
+		},
+	}.Run(ctx, len(unsure))
+}
+
+func (w *sender) askRows(ctx context.Context, c *goalColumn, v textValues, rows []int) error {
 	var list strings.Builder
 	for n, row := range rows {
 		if n > 0 {
@@ -204,8 +231,8 @@ func (w *sender) askRows(ctx context.Context, c *targetColumn, v *plugins.Vector
 			return fmt.Errorf("ask which values are exact: the answer names row %q", text(r[0]))
 		}
 		row := rows[n-1]
-		w.Refuse(plugins.RowError{Index: row, Column: c.Name, Code: plugins.RowPrecision,
-			Cause: fmt.Sprintf("%s has more digits than %s keeps, which would store %q", sqlwrite.Shown(v, row), c.SourceType, text(r[1]))})
+		w.refuseValue(v, row, plugins.RowError{Code: plugins.RowPrecision,
+			Cause: fmt.Sprintf("%s has more digits than %s keeps, which would store %q", sqlwrite.Shown(v.Vector, row), c.SourceType, text(r[1]))})
 	}
 	return nil
 }

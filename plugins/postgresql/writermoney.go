@@ -111,6 +111,15 @@ func (m money) keeps(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	return plugins.RowPrecision, fmt.Sprintf("%s has more digits than money keeps", sqlwrite.Shown(v, i))
 }
 
+// keepsNested is keeps for an amount in an array or composite value, where appendText does not
+// replace the decimal point.
+func (m money) keepsNested(v *plugins.Vector, i int) (plugins.RowCode, string) {
+	if m.point != "." && isFraction(v.Bytes(i)) {
+		return plugins.RowConversion, sqlwrite.Shown(v, i) + " has a point that is none in the lc_monetary of the server"
+	}
+	return m.keeps(v, i)
+}
+
 // arrayElement finds the elements in the text of an array of amounts.
 var arrayElement = regexp.MustCompile(`\s*"[^"]*"|[^{},]+`)
 
@@ -122,12 +131,9 @@ func (m money) keepsElements(v *plugins.Vector, i int) (plugins.RowCode, string)
 		if len(element) == 0 || bytes.EqualFold(element, []byte("NULL")) {
 			continue
 		}
-		if m.point != "." && isFraction(element) {
-			return plugins.RowConversion, sqlwrite.Shown(v, i) + " has a point that is none in the lc_monetary of the server"
-		}
 		one.Reset(plugins.KindString)
 		one.AppendBytes(element)
-		if code, cause := m.keeps(&one, 0); code != "" {
+		if code, cause := m.keepsNested(&one, 0); code != "" {
 			return code, cause
 		}
 	}

@@ -31,6 +31,7 @@ type goalColumn struct {
 	element  uint32 // the oid of an array's elements, of the base type too, with their modifier; else oid
 	plain    string // the type without a modifier, in SQL
 	money    money
+	fields   []goalColumn // of a composite type, or of the elements of an array of one
 }
 
 // fromText returns a column of money for a source of texts, which may have the form of
@@ -53,7 +54,7 @@ func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*goal, erro
 	}
 	g := &goal{table: sqlconn.Table{Schema: text(rows[0][1]), Name: t.Name}, kind: text(rows[0][0])}
 	g.parent, g.triggers = g.kind == "r" && text(rows[0][2]) == "t", text(rows[0][3]) == "t"
-	if g.columns, err = s.goalColumns(ctx, t); err != nil {
+	if g.columns, err = s.goalColumns(ctx, regclass(t)); err != nil {
 		return nil, writeFault(op, err)
 	}
 	if g.keys, err = uniqueKeys(ctx, s, t); err != nil {
@@ -78,6 +79,9 @@ func (s *writeSession) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.T
 	}
 	return &sqlwrite.Table{Table: g.table, Columns: columns, Keys: g.keys, System: "postgresql", Refused: s.refuse(g),
 		Sender: func(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) { return s.sender(ctx, g, l) },
+		CheckColumns: func(ctx context.Context, inserted, updated []string) error {
+			return s.checkColumns(ctx, g.table, inserted, updated)
+		},
 		Check: func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
 			return s.check(ctx, w, key, g)
 		}}, nil
@@ -119,16 +123,17 @@ const domains = "steps (domain, base, modifier) AS (SELECT oid, typbasetype, typ
 	"UNION ALL SELECT s.domain, y.typbasetype, greatest(s.modifier, y.typtypmod) FROM steps s JOIN pg_type y ON y.oid = s.base AND y.typtype = 'd'), " +
 	"domains AS (SELECT s.* FROM steps s JOIN pg_type y ON y.oid = s.base AND y.typtype <> 'd') "
 
-// goalColumns returns the columns. (Servers before 12 have no attgenerated,
-// those before 10 no attidentity, hence the detour over JSON.)
-func (s *writeSession) goalColumns(ctx context.Context, t sqlconn.Table) ([]goalColumn, error) {
+// goalColumns returns the columns of a table or composite type; relation is SQL for its oid.
+// It uses JSON because servers before 12 have no attgenerated, and those before 10 no attidentity.
+func (s *writeSession) goalColumns(ctx context.Context, relation string) ([]goalColumn, error) {
 	rows, err := s.Query(ctx, "WITH RECURSIVE "+domains+"SELECT a.attname, format_type(a.atttypid, a.atttypmod), b.oid, "+
 		"coalesce(f.modifier, d.modifier, a.atttypmod), a.attnotnull OR y.typnotnull, a.atthasdef OR y.typdefault IS NOT NULL, "+
 		"coalesce(to_jsonb(a) ->> 'attgenerated', ''), coalesce(to_jsonb(a) ->> 'attidentity', ''), coalesce(f.base, e.oid, b.oid), "+
-		"format_type(CASE WHEN f.base IS NULL THEN b.oid ELSE (SELECT typarray FROM pg_type WHERE oid = f.base) END, -1) "+
+		"format_type(CASE WHEN f.base IS NULL THEN b.oid ELSE (SELECT typarray FROM pg_type WHERE oid = f.base) END, -1), "+
+		"(SELECT typrelid FROM pg_type WHERE oid = coalesce(f.base, e.oid, b.oid)) "+
 		"FROM pg_attribute a JOIN pg_type y ON y.oid = a.atttypid LEFT JOIN domains d ON d.domain = y.oid JOIN pg_type b ON b.oid = coalesce(d.base, y.oid) "+
 		"LEFT JOIN pg_type e ON e.oid = b.typelem AND b.typcategory = 'A' LEFT JOIN domains f ON f.domain = e.oid "+
-		"WHERE a.attrelid = "+regclass(t)+" AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum")
+		"WHERE a.attrelid = "+relation+" AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum")
 	if err != nil {
 		return nil, err
 	}
@@ -145,6 +150,11 @@ func (s *writeSession) goalColumns(ctx context.Context, t sqlconn.Table) ([]goal
 		c := goalColumn{TargetColumn: sqlwrite.TargetColumn{Column: columnOf(f, specialError)}, oid: f.oid, modifier: f.modifier, element: uint32(element), plain: text(r[9])}
 		c.Generated, c.always = text(r[6]) != "", text(r[7]) == "a"
 		c.Optional = nullable || text(r[5]) == "t" || text(r[7]) != ""
+		if composite := text(r[10]); composite != "0" {
+			if c.fields, err = s.goalColumns(ctx, quoteText(composite)); err != nil {
+				return nil, err
+			}
+		}
 		if c.element == oidMoney {
 			if c.money, err = s.moneyForm(ctx); err != nil {
 				return nil, err
@@ -209,7 +219,7 @@ func checksOf(c goalColumn) []sqlwrite.Check {
 		if c.element == oidMoney {
 			return []sqlwrite.Check{noNUL, c.money.keepsElements}
 		}
-		if timeTypes.MatchString(c.plain) {
+		if c.isTime() {
 			return []sqlwrite.Check{noNUL, steadyTime}
 		}
 		return []sqlwrite.Check{noNUL}
@@ -246,7 +256,7 @@ func checksOf(c goalColumn) []sqlwrite.Check {
 // fineOf returns what says of a vector that its column's checks would refuse nothing:
 // most texts hold no character 0 at all.
 func fineOf(c goalColumn) func(*plugins.Vector) bool {
-	if c.oid == oidUUID || c.oid == oidName || c.element == oidMoney || timeTypes.MatchString(c.plain) || c.Kind != plugins.KindString && c.Kind != plugins.KindJSON {
+	if c.oid == oidUUID || c.oid == oidName || c.element == oidMoney || c.isTime() || c.Kind != plugins.KindString && c.Kind != plugins.KindJSON {
 		return nil
 	}
 	return func(v *plugins.Vector) bool { return bytes.IndexByte(v.Data, 0) < 0 }
