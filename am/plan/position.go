@@ -8,9 +8,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
-	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -351,7 +351,7 @@ func (s *search) claimOld() {
 // relate compares the rows of the job with the rows that a stored position includes.
 func (s *search) relate(ctx context.Context, p checkpoint.Position) (plugins.Relation, error) {
 	was, is := p.Stream, s.Stream
-	if was.Writer != is.Writer || table(was.Target.Name) != table(is.Target.Name) {
+	if was.Writer != is.Writer || namePattern(was.Target.Name) != namePattern(is.Target.Name) {
 		return plugins.Apart, nil
 	}
 	relation, err := s.reader.Relate(ctx, was.Source, "", "")
@@ -363,13 +363,37 @@ func (s *search) relate(ctx context.Context, p checkpoint.Position) (plugins.Rel
 		return plugins.Unclear, nil
 	}
 	if otherScope(was.Source.Scope, is.Source.Scope) || otherScope(was.Target.Scope, is.Target.Scope) ||
-		!slices.Equal(namedPartitions(was.Target.Name), namedPartitions(is.Target.Name)) {
+		!sameButForTimes(was.Target.Name, is.Target.Name, time.Now()) {
+		return plugins.Unclear, nil
+	}
+	if was.Target.Partition == "" && is.Target.Partition != "" && p.Run != "" {
+		if was.Target.Partition, err = s.partitionOf(ctx, p.Run); err != nil {
+			return "", err
+		}
+	}
+	if was.Target.Partition != "" && !sameButForTimes(was.Target.Partition, is.Target.Partition, time.Now()) {
 		return plugins.Unclear, nil
 	}
 	if relation != plugins.Unclear || p.Location == "" {
 		return relation, nil
 	}
 	return s.retrace(ctx, p)
+}
+
+// partitionOf returns the static partition that a run wrote, which earlier versions did not store
+// in the position. It returns "" if the run folder was cleaned or this version refuses its job.
+func (s *search) partitionOf(ctx context.Context, run string) (string, error) {
+	var writer plugins.Writer
+	spec, err := s.Root.Run(run).Spec(ctx)
+	if err == nil {
+		writer, err = spec.NewWriter(s.Registry, run, nil, s.Log)
+	}
+	if err != nil {
+		s.Log.Debug("the partition of an earlier run is unknown", "run", run, "err", err)
+		return "", nil
+	}
+	target, err := targetOf(ctx, writer)
+	return target.Partition, cmp.Or(err, writer.Close())
 }
 
 // retrace is for a run of an earlier day that is repeated. It finds the newest step in the
@@ -413,25 +437,6 @@ func sameServers(ctx context.Context, a, b [][]string) bool {
 	return true
 }
 
-// day matches a date or time in the name of a target, and partition the value of a partition
-// in a path.
-var (
-	day       = regexp.MustCompile(`(^|[^0-9])(19|20|21)\d\d[-_/.]?(0[1-9]|1[0-2])([-_/.]?(0[1-9]|[12]\d|3[01])([-_T ]?\d\d([-_:]?\d\d){0,2})?)?($|[^0-9])`)
-	partition = regexp.MustCompile(`=[^/]*`)
-)
-
-// table returns the name of a target without dates and partitions. Increments often go to a
-// folder, table or partition for each day.
-func table(target string) string {
-	return day.ReplaceAllString(partition.ReplaceAllString(strings.TrimRight(target, "/"), "="), "$1*$8")
-}
-
-// namedPartitions returns the values of partitions that are neither times nor numbers. env=test and
-// env=prod may each need all rows.
-func namedPartitions(target string) []string {
-	return slices.DeleteFunc(partition.FindAllString(target, -1), func(value string) bool { return strings.ContainsAny(value, "0123456789") })
-}
-
 // undecided returns the error for a run whose position is not clear.
 func (s *search) undecided(hint, format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "find the position of job " + s.Spec.Name, Hint: hint, Err: fmt.Errorf(format, args...)}
@@ -461,6 +466,7 @@ func about(s, other *job.Stream) string {
 	add("source with", s.Source.Scope, other.Source.Scope)
 	add("target with", s.Target.Scope, other.Target.Scope)
 	add("target", s.Target.Name, other.Target.Name)
+	add("target partition", s.Target.Partition, other.Target.Partition)
 	add("target server", fmt.Sprint(s.Target.Servers), fmt.Sprint(other.Target.Servers))
 	if len(parts) == 0 {
 		return "the same"

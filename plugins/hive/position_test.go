@@ -1,0 +1,46 @@
+package hive
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/cluster/dataset"
+	"github.com/weft-hadoop/weft/test/rig"
+)
+
+// The next day continues from the position. Another region or shop may need all rows.
+func TestPositionOfATarget(t *testing.T) {
+	inHive3(t, func(t *testing.T, w *world) {
+		source := w.Table(t, dataset.Bench(), 3)
+		run := func(table, day, region, name string) rig.Ran {
+			return w.try(source.Reader(params{"column": []string{"id"}, "increColumn": "id", "positionName": name}),
+				w.side(table, params{"partition": []string{"dt=" + day, "region=" + region}}))
+		}
+		run("shop_200101", "1", "cn", "").Want(t, 0)
+		w.refused(run("shop_200102", "1", "cn", ""), "positionName")
+		w.refused(run("shop_200101", "1", "us", ""), "positionName", "region=cn")
+
+		// Earlier versions stored no partition.
+		partition := regexp.MustCompile(`,\s*"partition":\s*"[^"]*"`)
+		changed := false
+		must(t, filepath.WalkDir(w.state, func(path string, e fs.DirEntry, err error) error {
+			if err != nil || e.Name() != "position.json" {
+				return err
+			}
+			data, err := os.ReadFile(path)
+			must(t, err)
+			changed = changed || partition.Match(data)
+			return os.WriteFile(path, partition.ReplaceAll(data, nil), 0o600)
+		}))
+		if !changed {
+			t.Fatal("no position has a partition")
+		}
+		w.refused(run("shop_200101", "1", "us", ""), "positionName", "region=cn")
+		run("shop_200101", "2", "cn", "").Want(t, 0)
+		run("shop_200101", "2", "us", "us").Want(t, 0)
+		w.want(w.query("SELECT dt, region FROM shop_200101"), "1|cn", "1|cn", "1|cn", "2|us", "2|us", "2|us")
+	})
+}
