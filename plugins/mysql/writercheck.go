@@ -37,12 +37,13 @@ func (s *session) check(ctx context.Context, w *sqlwrite.Writer, key string, g *
 
 // checkRights has the server explain what the run will do.
 func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key string, g *goal) []plugins.Finding {
-	statement := "INSERT INTO " + w.Target.Quoted(quotes) + " () VALUES ()"
+	name := quote(g.columns[0].Name) // without a column list MySQL requires INSERT on all columns
+	into := " INTO " + w.Target.Quoted(quotes) + " (" + name + ") VALUES (DEFAULT)"
+	statement := "INSERT" + into
 	switch s.config.Writes() {
 	case sqlwrite.Replace:
-		statement = "REPLACE INTO " + w.Target.Quoted(quotes) + " () VALUES ()"
+		statement = "REPLACE" + into
 	case sqlwrite.Upsert:
-		name := quote(g.columns[0].Name)
 		statement += " ON DUPLICATE KEY UPDATE " + name + " = VALUES(" + name + ")"
 	}
 	// Error 1143 is about one column, which the job may not write at all.
