@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// markOf is the number by which the session that writes a split is found.
+// markOf returns the number that identifies the session writing a split.
 func (w *Writer) markOf(split int) uint64 { return w.markOfRun(w.Setup.Run, split) }
 
 func (w *Writer) markOfRun(run string, split int) uint64 {
@@ -28,10 +28,9 @@ func (w *Writer) evict(ctx context.Context, s Session, split int) {
 	}
 }
 
-// lead ends the session of a master that was replaced, and marks our own for the
-// next one: it may hang, or its node be gone, while it holds the run's row. ctx and s
-// are those of a master's call.
-func (w *Writer) lead(ctx context.Context, s Session) {
+// takeOverRun ends the session of a replaced master, which may hang while it locks the run's row. It then
+// marks s, so that the next master can do the same. Only a master calls it.
+func (w *Writer) takeOverRun(ctx context.Context, s Session) {
 	if ended := w.System.Evict(ctx, s, w.markOf(runSplit)); ended != "" {
 		w.Setup.Log.Info("ended the session of a master that was replaced", "session", ended)
 	}
@@ -39,8 +38,8 @@ func (w *Writer) lead(ctx context.Context, s Session) {
 	w.System.Mark(ctx, s, w.mark)
 }
 
-// evictBefore ends the sessions of attempts that a generation is about to
-// fence: one that hangs between its last statement and COMMIT holds its row.
+// evictBefore ends the sessions of attempts that will be fenced. An attempt that hangs before
+// COMMIT still locks its row.
 func (w *Writer) evictBefore(ctx context.Context, s Session, generation int64, adopted []plugins.Attempt) {
 	c := w.Checkpoints()
 	rows, err := s.Query(ctx, c.statement("SELECT {split} FROM {}"+c.Dialect.NoWait+" WHERE {run} = ? AND {generation} < ? AND {split} >= 0"), c.Run, generation)
@@ -55,9 +54,9 @@ func (w *Writer) evictBefore(ctx context.Context, s Session, generation int64, a
 	}
 }
 
-// claim takes the split's row for the attempt, from one that hangs too, and returns
-// the newest unit that the target holds. Without exactlyOnce there is no row. It comes
-// behind aim, on the same session.
+// claim takes over the split's checkpoint row, even from a hanging attempt, and returns the newest
+// committed unit. Without exactlyOnce there is no row. Call it after prepareAttempt, on the same
+// session.
 func (w *Writer) claim(ctx context.Context, a plugins.Attempt) (held *plugins.Manifest, err error) {
 	if !w.Config.ExactlyOnce {
 		return nil, nil
@@ -89,13 +88,12 @@ func (w *Writer) claim(ctx context.Context, a plugins.Attempt) (held *plugins.Ma
 	return held, nil
 }
 
-// commitTimeout bounds COMMIT, which nothing interrupts: who breaks it off does
-// not know what became of it.
+// commitTimeout limits COMMIT. Cancellation does not interrupt COMMIT, because its outcome would
+// be unknown.
 const commitTimeout = 5 * time.Minute
 
-// commit ends the transaction that holds the rows of a unit, with its checkpoint
-// row. If the answer is lost, a new connection reads back what became of it: renewed
-// says that the session is another one now.
+// commit commits the rows of a unit with their checkpoint row. If the answer is lost, a new
+// connection looks up the outcome, and renewed is true.
 func (w *Writer) commit(ctx context.Context, s Session, a plugins.Attempt, m plugins.Manifest) (renewed bool, err error) {
 	if w.Config.ExactlyOnce {
 		if err := w.Checkpoints().Advance(ctx, s, a, m, w.sample.sealed()); err != nil {
@@ -130,7 +128,7 @@ func (w *Writer) commit(ctx context.Context, s Session, a plugins.Attempt, m plu
 	return true, nil
 }
 
-// sealed takes the rows of the unit that was committed into the sample.
+// sealed adds the rows of the committed unit to the sample.
 func (w *Writer) sealed(ctx context.Context, s Session, a plugins.Attempt, m plugins.Manifest) {
 	if w.sample == nil || len(w.sample.unit) == 0 {
 		return
@@ -145,8 +143,7 @@ func (w *Writer) sealed(ctx context.Context, s Session, a plugins.Attempt, m plu
 	w.sample.kept, w.sample.unit = now, nil
 }
 
-// committed reads back, on a new connection, whether the transaction of m
-// happened, and marks that connection.
+// committed checks on a new connection whether m was committed, and marks that connection.
 func (w *Writer) committed(ctx context.Context, a plugins.Attempt, m plugins.Manifest) (yes bool, err error) {
 	again := func(err error) bool { return plugins.ClassOf(err) == plugins.Transient || w.System.Contended(err) }
 	err = DefaultBackoff().Do(ctx, again, func() error {

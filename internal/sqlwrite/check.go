@@ -10,8 +10,8 @@ import (
 
 var _ plugins.Checker = (*Writer)(nil)
 
-// Check implements plugins.Checker: reach, login, table, rights on the table and on the
-// checkpoints, and unfinished runs. Nothing is written.
+// Check implements plugins.Checker. It checks the login, the table, the permissions on it and on
+// the checkpoints, and unfinished runs. It writes nothing.
 func (w *Writer) Check(ctx context.Context) []plugins.Finding {
 	key := strings.TrimPrefix(w.end.Key+".table", ".")
 	t, err := w.lookUp(ctx)

@@ -11,15 +11,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// CheckpointTable is the usual name of the table of checkpoints. It lies in the
-// database or schema of the target table, since both change in one transaction.
+// CheckpointTable is the default name of the checkpoint table. It is in the database or schema of
+// the target, because both change in one transaction.
 const CheckpointTable = "_weft_checkpoint"
 
 // runSplit is the split number of the row that stands for the run itself.
 const runSplit = -1
 
-// Checkpoints is the table of checkpoints as one run sees it. The zero value is
-// not usable; all fields are required.
+// Checkpoints gives one run access to the checkpoint table. All fields are required.
 type Checkpoints struct {
 	Dialect Dialect
 	// Table is the table's name, quoted, with its schema if that is needed.
@@ -64,18 +63,18 @@ type row struct {
 	manifest   string
 }
 
-// of says that the row belongs to the attempt.
+// of reports whether the row belongs to the attempt.
 func (r *row) of(a plugins.Attempt) bool {
 	return r.generation == a.Generation && r.attempt == a.Number
 }
 
-// before says that the row belongs to an attempt that a replaces.
+// before reports whether the row belongs to an attempt that a replaces.
 func (r *row) before(a plugins.Attempt) bool {
 	return r.generation < a.Generation || r.generation == a.Generation && r.attempt <= a.Number
 }
 
-// read returns the row of a split, nil if there is none; lock keeps it for this
-// transaction, and waits for whoever has it.
+// read returns the row of a split, or nil. With lock it waits for the row and locks it for this
+// transaction.
 func (c Checkpoints) read(ctx context.Context, conn Conn, split int, lock bool) (*row, error) {
 	query := "SELECT {generation}, {attempt}, {sequence}, {manifest} FROM {} WHERE {run} = ? AND {split} = ?"
 	if lock {
@@ -119,8 +118,7 @@ func parseRow(cells []*string) (*row, error) {
 	return r, nil
 }
 
-// damaged is a checkpoint that nobody of weft wrote: never a silent start from
-// zero.
+// damaged returns the error for an invalid checkpoint. A run must not silently restart from zero.
 func damaged(format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Err: fmt.Errorf("damaged row: "+format, args...),
 		Hint: "look at the table; a run cannot go on without its checkpoints"}
@@ -141,8 +139,8 @@ func (r *row) held() (*plugins.Manifest, error) {
 	return m, nil
 }
 
-// Create makes the table if it is not there. It asks first, since an account may
-// lack the right to create what somebody else has made for it.
+// Create creates the table if it is missing. It looks first, because the account may lack CREATE
+// for a table that already exists.
 func (c Checkpoints) Create(ctx context.Context, conn Conn) error {
 	if _, err := conn.Query(ctx, c.statement("SELECT 1 FROM {}"+c.Dialect.NoWait+" WHERE {run} = ?"), c.Run); err == nil {
 		return nil
@@ -153,11 +151,10 @@ func (c Checkpoints) Create(ctx context.Context, conn Conn) error {
 	return nil
 }
 
-// Begin gives the run its row, with which attempts can be opened. It may be
-// repeated. planned tells the run from an earlier one with the same id, whose
-// state was deleted while its checkpoints stayed: that one's units are not this
-// one's, and its rows are in the target. The error has ReasonChanged then. o is what the
-// run reads and writes.
+// Begin inserts the run's row, which attempts need. It is idempotent. o is what the run reads and
+// writes. planned distinguishes the run from an earlier one with the same id whose state was
+// deleted but whose checkpoints remain. If that run may have written rows, the error has
+// ReasonChanged.
 func (c Checkpoints) Begin(ctx context.Context, conn Conn, planned time.Time, o origin) error {
 	name := planned.UTC().Format(time.RFC3339Nano)
 	text, err := o.text(name, noteNew)
@@ -195,9 +192,8 @@ func (c Checkpoints) insert(ctx context.Context, conn Conn, split int, r row) er
 	return nil
 }
 
-// Once runs statement number n of the run's own, from 0, unless it was done:
-// the run's row counts them, in the same transaction. A run that has no row any
-// more has ended, and everything was done.
+// Once runs preSql or postSql statement n, from 0, unless it has run. The run's row counts the
+// statements in the same transaction. Without that row the run has ended, and nothing is run.
 func (c Checkpoints) Once(ctx context.Context, conn Conn, n int, f func() error) error {
 	return Transact(ctx, conn, func() error {
 		r, err := c.read(ctx, conn, runSplit, true)
@@ -213,8 +209,8 @@ func (c Checkpoints) Once(ctx context.Context, conn Conn, n int, f func() error)
 	})
 }
 
-// Forget removes every row of the run: it is committed, or given up. Attempts
-// that still live can commit nothing from then on.
+// Forget deletes the checkpoints of a committed or aborted run. Its remaining attempts can no
+// longer commit.
 func (c Checkpoints) Forget(ctx context.Context, conn Conn) error {
 	if _, err := conn.Exec(ctx, c.statement("DELETE FROM {} WHERE {run} = ?"), c.Run); err != nil {
 		return fmt.Errorf("remove checkpoints of run %s: %w", c.Run, err)
@@ -222,9 +218,8 @@ func (c Checkpoints) Forget(ctx context.Context, conn Conn) error {
 	return nil
 }
 
-// Complete returns an error, with ReasonGone, unless the target holds every unit
-// of the list: one that was restored from a copy while the run was away does
-// not. A run without a row has been committed already.
+// Complete returns an error with ReasonGone if the target lacks one of the units, for example
+// after a restore from a backup. A run without a row is already committed.
 func (c Checkpoints) Complete(ctx context.Context, conn Conn, units []plugins.Manifest) error {
 	return c.complete(ctx, conn, units, true)
 }
@@ -262,8 +257,8 @@ func (c Checkpoints) complete(ctx context.Context, conn Conn, units []plugins.Ma
 	return nil
 }
 
-// gone is a target that lacks what was accepted in it.
+// gone returns the error for a target that lacks accepted units.
 func gone(format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: fmt.Errorf(format, args...),
-		Hint: "the target was restored or its checkpoints were removed while the run was away; start a new run on a target that you know"}
+		Hint: "the target was restored or its checkpoints were removed while the run was away; start a new run after checking the target"}
 }

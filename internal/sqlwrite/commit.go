@@ -25,7 +25,7 @@ func (w *Writer) quoted(t sqlconn.Table) string {
 	return w.System.Quote(t.Schema) + "." + w.System.Quote(t.Name)
 }
 
-// Checkpoints is the run's table of checkpoints, beside the target.
+// Checkpoints is the run's checkpoint table, beside the target.
 func (w *Writer) Checkpoints() Checkpoints {
 	name := sqlconn.Table{Schema: w.Target.Schema, Name: w.Config.CheckpointTable}
 	return Checkpoints{Dialect: w.System.Dialect, Table: w.quoted(name), Run: w.Setup.Run}
@@ -40,8 +40,8 @@ func (w *Writer) Into() sqlconn.Table {
 	return staging
 }
 
-// stagingTables returns the table that is loaded, and the name under which the
-// replaced one waits to be dropped.
+// stagingTables returns the staging table, and the name that the old table has until it is
+// dropped.
 func (w *Writer) stagingTables() (staging, replaced sqlconn.Table) {
 	s, old := StagingNames(w.Setup.Run, w.Target.Name, w.System.NameLimit)
 	return sqlconn.Table{Schema: w.Target.Schema, Name: s}, sqlconn.Table{Schema: w.Target.Schema, Name: old}
@@ -56,9 +56,8 @@ func (w *Writer) lookUp(ctx context.Context) (*Table, error) {
 	return s.LookUp(ctx, w.Target)
 }
 
-// Prepare implements plugins.Committer: the run's row, preSql, the staging
-// table. The run's row counts what was done, so that a repeated Prepare repeats
-// nothing.
+// Prepare implements plugins.Committer. It inserts the run's row, runs preSql and creates the
+// staging table. A second call skips the finished steps.
 func (w *Writer) Prepare(ctx context.Context) error {
 	t, err := w.lookUp(ctx)
 	if err == nil {
@@ -76,7 +75,7 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	}
 	c := w.Checkpoints()
 	if w.Config.ExactlyOnce {
-		w.lead(ctx, s)
+		w.takeOverRun(ctx, s)
 		err := DefaultBackoff().Do(ctx, w.System.Clashed, func() error {
 			if err := c.Create(ctx, s); err != nil {
 				return err
@@ -86,7 +85,7 @@ func (w *Writer) Prepare(ctx context.Context) error {
 		if err != nil {
 			return w.System.Class("make the checkpoints of run "+w.Setup.Run, err)
 		}
-		if err := w.refuseLiving(ctx, s); err != nil {
+		if err := w.refuseActive(ctx, s); err != nil {
 			return w.System.Class("look for unfinished runs", err)
 		}
 	}
@@ -99,7 +98,7 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	case !w.Config.ExactlyOnce:
 		return nil
 	case !w.Config.Staging():
-		if err := w.refuseTwin(ctx, s); err != nil { // behind preSql, which may have deleted its rows
+		if err := w.refuseUnfinished(ctx, s); err != nil { // after preSql, which may have deleted its rows
 			return w.System.Class("look for unfinished runs", err)
 		}
 	default:
@@ -110,8 +109,8 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	return w.noteTarget(ctx, s)
 }
 
-// RefuseStaging returns an error if the target would lose something by a staging
-// table that takes its place, and the job wants one.
+// RefuseStaging returns an error if the job uses staging and the swap would lose a property of the
+// target.
 func (w *Writer) RefuseStaging(ctx context.Context) error {
 	if !w.Config.Staging() {
 		return nil
@@ -123,8 +122,7 @@ func (w *Writer) RefuseStaging(ctx context.Context) error {
 	return w.System.Refuse(ctx, s, w.Target)
 }
 
-// once runs statement n of the run's own; with checkpoints only if it was not
-// done yet.
+// once runs preSql or postSql statement n. With checkpoints it runs only once.
 func (w *Writer) once(ctx context.Context, s Session, n int, statement string) error {
 	f := func() error {
 		_, err := s.Exec(ctx, statement)
@@ -145,23 +143,23 @@ func (w *Writer) Fence(ctx context.Context, generation int64, adopted []plugins.
 	if err != nil {
 		return err
 	}
-	w.lead(ctx, s)
+	w.takeOverRun(ctx, s)
 	w.evictBefore(ctx, s, generation, adopted)
 	err = DefaultBackoff().Do(ctx, w.System.Contended, func() error { return w.Checkpoints().Fence(ctx, s, generation, adopted) })
 	return w.System.Class("fence "+w.Target.String(), w.explain(err))
 }
 
-// explain says what a missing table of checkpoints means.
+// explain says what a missing checkpoint table means.
 func (w *Writer) explain(err error) error {
 	if !w.System.Missing(err) {
 		return err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start the run anew on a target that you know",
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start the run anew after checking the target",
 		Err: fmt.Errorf("the table of checkpoints is gone: %w", err)}
 }
 
-// Audit implements plugins.Auditor: the checkpoint rows of the units are there, and so
-// are the staging table and the rows.
+// Audit implements plugins.Auditor. It checks that the checkpoints, the staging table and the rows
+// still exist.
 func (w *Writer) Audit(ctx context.Context, units []plugins.Manifest) error {
 	if !w.Config.ExactlyOnce {
 		return nil
@@ -170,7 +168,7 @@ func (w *Writer) Audit(ctx context.Context, units []plugins.Manifest) error {
 	if err != nil {
 		return err
 	}
-	hint := "start a new run on a target that you know"
+	hint := "start a new run after checking the target"
 	if err = w.Checkpoints().Audit(ctx, s, units); err == nil && w.Config.Staging() {
 		hint = "start a new run: the rows loaded so far are gone"
 		_, err = s.Query(ctx, "SELECT 1 FROM "+w.quoted(w.Into())+" WHERE 1 = 0")
@@ -179,7 +177,7 @@ func (w *Writer) Audit(ctx context.Context, units []plugins.Manifest) error {
 		err = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: err, Hint: hint}
 	}
 	if err == nil {
-		err = w.present(ctx, s, true)
+		err = w.checkRowsExist(ctx, s, true)
 	}
 	return w.System.Class("look after "+w.Target.String(), err)
 }
@@ -192,15 +190,14 @@ const (
 	opForget  = "forget"
 )
 
-// opData describes an operation; what it needs beyond the settings.
+// opData holds the arguments of an operation that are not in the settings.
 type opData struct {
 	Number    int    `json:"number,omitempty"`
 	Statement string `json:"statement,omitempty"`
 }
 
-// Plan implements plugins.Committer. It holds the accepted units against the
-// checkpoint rows, and these against the table: a target that was restored or
-// truncated meanwhile lacks rows.
+// Plan implements plugins.Committer. It compares the accepted units with the checkpoints, and
+// those with the table, to detect a restored or truncated target.
 func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.Op, error) {
 	if w.Config.ExactlyOnce {
 		s, err := w.Connect(ctx)
@@ -209,7 +206,7 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 		}
 		err = w.Checkpoints().Complete(ctx, s, units)
 		if err == nil {
-			err = w.present(ctx, s, false)
+			err = w.checkRowsExist(ctx, s, false)
 		}
 		if err != nil {
 			return nil, w.System.Class("plan the commit to "+w.Target.String(), err)
@@ -250,12 +247,12 @@ func (w *Writer) Apply(ctx context.Context, op plugins.Op) error {
 		return err
 	}
 	if w.Config.ExactlyOnce {
-		w.lead(ctx, s)
+		w.takeOverRun(ctx, s)
 	}
 	err = w.System.Class(op.Label, w.apply(ctx, s, op.Do, d))
 	var classed *plugins.Error
 	if op.Do == opPostSQL && errors.As(err, &classed) && classed.Class != plugins.Transient {
-		classed.Hint = fmt.Sprintf("all rows are in the table; put right what the statement needs, then weft resume %[1]s. "+
+		classed.Hint = fmt.Sprintf("all rows are in the table; fix the cause, then weft resume %[1]s. "+
 			"Or run it by hand, and give the next run of the job --give-up %[1]s", w.Setup.Run)
 	}
 	return err
@@ -284,8 +281,8 @@ func (w *Writer) drop(ctx context.Context, s Session, t sqlconn.Table) error {
 	return err
 }
 
-// Abort implements plugins.Committer. Rows that were committed to the target
-// itself stay: nobody can tell them from others.
+// Abort implements plugins.Committer. Rows committed directly to the target stay, because they
+// look like all others.
 func (w *Writer) Abort(ctx context.Context) error {
 	if !w.Config.ExactlyOnce {
 		return nil
@@ -300,15 +297,14 @@ func (w *Writer) Abort(ctx context.Context) error {
 		}
 	}
 	err = w.Checkpoints().Forget(ctx, s)
-	if w.System.Missing(err) { // the run never came so far
+	if w.System.Missing(err) { // the table was never created
 		return nil
 	}
 	return w.System.Class("abort", err)
 }
 
-// Keeps implements plugins.Keeper: rows that were inserted straight into the
-// target stay there. Those that are written by their key are overwritten by a
-// new start, and a staging table is dropped.
+// Keeps implements plugins.Keeper. Only rows inserted directly into the target count: a new run
+// overwrites rows written by key, and a staging table is dropped.
 func (w *Writer) Keeps() string {
 	if w.Config.Staging() || w.Config.writes != Insert {
 		return ""

@@ -17,42 +17,38 @@ import (
 // of FlinkX and DataX. A plugin embeds it into its own.
 type Config struct {
 	sqlconn.Servers
-	// Column lists the columns to write, in the order of the reader's; empty
-	// or "*" matches them by itself.
+	// Column lists the columns to write, in the reader's order. Empty or "*" matches them
+	// automatically.
 	Column sqlread.Columns `json:"column"`
 	// WriteMode is insert, update (upsert) or replace.
 	WriteMode string `json:"writeMode"`
-	// Mode is direct, or staging: the rows are loaded into a table beside the
-	// target, which takes its place at the end. ChunJun has the values of
-	// WriteMode here.
+	// Mode is direct or staging. A staging table replaces the target at the end. ChunJun puts the
+	// values of WriteMode here.
 	Mode string `json:"mode"`
-	// UpdateKey names the columns of the unique key by which update and replace
-	// find rows: a list, or FlinkX's {"key": [...]}; empty for the first that
-	// the job writes as a whole. UniqueKey is ChunJun's name for it. Neither counts where
-	// the database finds rows by every unique key.
+	// UpdateKey names the unique key that update and replace use: a list of columns, or FlinkX's
+	// {"key": [...]}. The default is the first key that the job writes completely. UniqueKey is
+	// ChunJun's name for it. Databases that match by every unique key ignore both.
 	UpdateKey json.RawMessage `json:"updateKey"`
 	UniqueKey sqlconn.Strings `json:"uniqueKey"`
-	// AllReplace says whether update writes a NULL over what is there; nil for
-	// what the tool does whose job it is.
+	// AllReplace says whether update overwrites a value with NULL; nil for the dialect's default.
 	AllReplace *bool `json:"allReplace"`
 	// PreSQL and PostSQL are run once, before the first and after the last row.
 	PreSQL  Statements `json:"preSql"`
 	PostSQL Statements `json:"postSql"`
 	// Session lists statements that every connection starts with.
 	Session sqlconn.Strings `json:"session"`
-	// BatchSize is the most rows that one statement holds.
+	// BatchSize is the maximum number of rows per statement.
 	BatchSize int `json:"batchSize"`
-	// EmptyAsNull makes NULL of blank texts in columns that are no text; nil for
-	// what the job's dialect does.
+	// EmptyAsNull turns blank text into NULL in non-text columns; nil for the dialect's default.
 	EmptyAsNull *bool `json:"emptyAsNull"`
-	// ExactlyOnce keeps a checkpoint row beside the rows, in their
-	// transaction. Without it a unit that was under way may be written twice.
+	// ExactlyOnce writes a checkpoint in the transaction of the rows. Without it an interrupted unit
+	// may be written twice.
 	ExactlyOnce bool `json:"exactlyOnce"`
-	// CheckpointTable is the name of the table of checkpoints.
+	// CheckpointTable is the name of the checkpoint table.
 	CheckpointTable string `json:"checkpointTable"`
 
-	writes    Mode     // WriteMode, understood
-	updateKey []string // UpdateKey or UniqueKey, understood
+	writes    Mode     // WriteMode, parsed
+	updateKey []string // UpdateKey or UniqueKey, parsed
 }
 
 // Ignored are settings of FlinkX, ChunJun and DataX that have no effect here.
@@ -84,19 +80,18 @@ func NewConfig(batchSize int) Config {
 // Shared implements Settings for the plugins.
 func (c *Config) Shared() *Config { return c }
 
-// Writes says what becomes of rows whose key is in the target already; "" before
-// Validate.
+// Writes returns the parsed write mode; "" before Validate.
 func (c *Config) Writes() Mode { return c.writes }
 
-// KeepsOld says that a NULL leaves what is in the table, as ChunJun's updates do
-// unless allReplace is set. FlinkX's and DataX's write it.
+// KeepsOld reports whether a NULL keeps the old value, as in ChunJun without allReplace. FlinkX
+// and DataX write the NULL.
 func (c *Config) KeepsOld() bool {
 	return c.writes == Upsert && c.AllReplace != nil && !*c.AllReplace
 }
 
-// understand takes ChunJun's spelling of writeMode, and with it, or with uniqueKey,
-// its default of allReplace.
-func (c *Config) understand() {
+// applyChunJun accepts mode in place of writeMode. If mode or uniqueKey is used so, allReplace
+// defaults to false.
+func (c *Config) applyChunJun() {
 	chunjun := len(c.UniqueKey) > 0
 	if _, err := ParseMode(c.Mode); err == nil {
 		chunjun = chunjun || c.Mode != ""
@@ -107,13 +102,13 @@ func (c *Config) understand() {
 	}
 }
 
-// Staging says that rows are loaded into a table of the run's own.
+// Staging reports whether rows are loaded into a table of the run's own.
 func (c *Config) Staging() bool { return c.Mode == modeStaging }
 
-// Validate reports what is wrong with the settings. ends are the servers, with what
-// was found wrong about them; nameLimit is the longest name that the database takes.
+// Validate checks the settings. ends are the servers, and found are the findings about them.
+// nameLimit is the maximum length of a name.
 func (c *Config) Validate(ends []sqlconn.Endpoint, found []plugins.Finding, nameLimit int) []plugins.Finding {
-	c.understand()
+	c.applyChunJun()
 	found = append(found, c.Column.Validate("column")...)
 	if !slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail }) {
 		found = append(found, oneTable(ofConnection(ends))...)
@@ -148,7 +143,7 @@ func (c *Config) Validate(ends []sqlconn.Endpoint, found []plugins.Finding, name
 	return append(found, sqlconn.ValidateSeconds("connectTimeout", c.ConnectTimeout)...)
 }
 
-// OneEndpoint returns the only one of a validated config.
+// OneEndpoint returns the only endpoint of a validated config.
 func OneEndpoint(ends []sqlconn.Endpoint, d plugins.Dialect) (sqlconn.Endpoint, error) {
 	if d == plugins.DialectFlinkX || d == plugins.DialectDataX {
 		ends = ofConnection(ends)
@@ -159,13 +154,13 @@ func OneEndpoint(ends []sqlconn.Endpoint, d plugins.Dialect) (sqlconn.Endpoint, 
 	return ends[0], nil
 }
 
-// errorOf makes an error of a finding against the job.
+// errorOf converts a finding to a fatal error.
 func errorOf(f plugins.Finding) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: f.Reason, Err: errors.New(f.Text), Hint: f.Hint}
 }
 
-// ofConnection leaves out a server that is named beside connection: FlinkX and DataX do
-// not look at it. A native job names one too many then.
+// ofConnection removes a server named outside connection, which FlinkX and DataX ignore. In a
+// native job it is an error.
 func ofConnection(ends []sqlconn.Endpoint) []sqlconn.Endpoint {
 	if len(ends) < 2 {
 		return ends
@@ -173,8 +168,7 @@ func ofConnection(ends []sqlconn.Endpoint) []sqlconn.Endpoint {
 	return slices.DeleteFunc(slices.Clone(ends), func(e sqlconn.Endpoint) bool { return e.Key == "" })
 }
 
-// oneTable refuses what would write one row to several places, or to one of
-// them by chance.
+// oneTable refuses settings that do not name exactly one server and one table.
 func oneTable(ends []sqlconn.Endpoint) []plugins.Finding {
 	if len(ends) != 1 {
 		return []plugins.Finding{plugins.Misconfigured("connection", fmt.Sprintf("%d servers are named, rows go to one", len(ends)), "write one job for each")}

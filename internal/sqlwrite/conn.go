@@ -10,8 +10,8 @@ import (
 // Conn is one connection to the target, hence one transaction at a time. Calls
 // never overlap. Errors are the driver's, classed by the plugin.
 type Conn interface {
-	// Exec runs one statement and returns the number of rows it changed. BEGIN, COMMIT and
-	// ROLLBACK come as these words; a database that has others is given its own.
+	// Exec runs one statement and returns the number of changed rows. It translates BEGIN, COMMIT and
+	// ROLLBACK if the database uses other words.
 	Exec(ctx context.Context, statement string, args ...any) (rows int64, err error)
 	// Query returns all rows of a query as texts; a nil is NULL.
 	Query(ctx context.Context, query string, args ...any) ([][]*string, error)
@@ -38,19 +38,17 @@ func Transact(ctx context.Context, c Conn, f func() error) error {
 	return nil
 }
 
-// rollback cannot fail in a way that matters: of a connection that is gone the
-// server rolls back by itself, and the error before is the one that counts.
+// rollback ignores errors. The server rolls back a lost connection, and the caller reports the
+// earlier error.
 func rollback(ctx context.Context, c Conn) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
 	defer cancel()
 	_, _ = c.Exec(ctx, "ROLLBACK") // see above
 }
 
-// Within runs f between SAVEPOINT and, if f fails, ROLLBACK TO SAVEPOINT: what
-// f did is undone, and the transaction can go on. name is an identifier that
-// needs no quotes. It is for databases in which a failed statement spoils the
-// transaction (PostgreSQL), and for statements that must be undone although they
-// did not fail.
+// Within runs f after a SAVEPOINT. If f fails, it rolls back to the savepoint, and the transaction
+// can continue. name must need no quotes. Use it where a failed statement aborts the transaction
+// (PostgreSQL), or to undo a statement that succeeded.
 func Within(ctx context.Context, c Conn, name string, f func() error) error {
 	if _, err := c.Exec(ctx, "SAVEPOINT "+name); err != nil {
 		return fmt.Errorf("set savepoint: %w", err)

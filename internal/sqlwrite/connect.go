@@ -7,8 +7,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Connect returns the writer's session, a new one if there is none that works. Of the
-// server's addresses the first that takes writes is taken, or the last that answers.
+// Connect returns the writer's session, and reconnects if needed. It uses the first writable
+// address of the server, or else the last address.
 func (w *Writer) Connect(ctx context.Context) (Session, error) {
 	if w.session != nil && !w.session.Broken() {
 		return w.session, nil
@@ -48,7 +48,7 @@ func (w *Writer) dial(ctx context.Context) (Session, error) {
 	return nil, first
 }
 
-// Disconnect closes the session. What was not committed is gone.
+// Disconnect closes the session and discards uncommitted rows.
 func (w *Writer) Disconnect() {
 	if w.session != nil {
 		w.session.Close()

@@ -13,8 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// DB is the part of a Session that every driver for database/sql has. A plugin embeds it
-// and adds what asks the catalogue: ReadOnly, LookUp and Server.
+// DB implements most of Session for any database/sql driver. A plugin embeds it and adds ReadOnly,
+// LookUp and Server.
 type DB struct {
 	pool *sql.DB
 	conn *sql.Conn
@@ -27,9 +27,8 @@ type DB struct {
 	prepared      map[string]*sql.Stmt
 }
 
-// OpenDB takes a connection out of the pool, which ends with it. begin is the statement
-// that begins a transaction, such as BEGIN IMMEDIATE; "" leaves it to the driver. limit
-// bounds each statement.
+// OpenDB takes one connection from the pool; Close closes both. begin starts a transaction, such
+// as BEGIN IMMEDIATE; "" leaves that to the driver. limit is the timeout of each statement.
 func OpenDB(ctx context.Context, pool *sql.DB, begin string, limit time.Duration) (*DB, error) {
 	conn, err := pool.Conn(ctx)
 	if err != nil {
@@ -53,8 +52,8 @@ func (d *DB) Close() {
 	_ = d.pool.Close() // nothing is left in it
 }
 
-// guard bounds one exchange by the limit and by ctx. The function it returns ends that and
-// says how the exchange ended.
+// guard applies the timeout and ctx to one request. end releases the timer and returns the
+// request's final error.
 func (d *DB) guard(ctx context.Context) (limited context.Context, end func(error) error, err error) {
 	if ctx.Err() != nil {
 		return nil, nil, context.Cause(ctx)
@@ -107,14 +106,13 @@ func (d *DB) beginNow(ctx context.Context) (err error) {
 	if d.begin != "" {
 		_, err = d.conn.ExecContext(ctx, d.begin)
 	} else {
-		d.tx, err = d.conn.BeginTx(context.WithoutCancel(ctx), nil) // the end of its context would end it
+		d.tx, err = d.conn.BeginTx(context.WithoutCancel(ctx), nil) // cancellation would roll it back
 	}
 	d.inTransaction = err == nil
 	return err
 }
 
-// endNow ends the transaction. One that could not be committed is rolled back, so that it
-// is known what became of it.
+// endNow ends the transaction. It rolls back after a failed COMMIT, so that the outcome is known.
 func (d *DB) endNow(ctx context.Context, statement string) (err error) {
 	tx := d.tx
 	d.tx, d.inTransaction = nil, false
@@ -134,7 +132,7 @@ func (d *DB) endNow(ctx context.Context, statement string) (err error) {
 	return err
 }
 
-// execPrepared runs a statement that comes again and again.
+// execPrepared runs a statement and keeps it prepared.
 func (d *DB) execPrepared(ctx context.Context, statement string, args []any) (int64, error) {
 	limited, end, err := d.guard(ctx)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 
 // Dialect is the SQL that differs between databases.
 type Dialect struct {
-	// Quotes stand around identifiers.
+	// Quotes enclose identifiers.
 	sqlconn.Quotes
 	sqlconn.Paging
 	// Placeholder stands for argument n, from 1, in a statement.
@@ -20,29 +20,26 @@ type Dialect struct {
 	// NameLimit is the length of the longest name of a table, in bytes or
 	// characters, whichever is less.
 	NameLimit int
-	// LockTable, behind the table's name, or LockRows, at the end, makes a query lock
-	// what it reads: " WITH (UPDLOCK, ROWLOCK)", " FOR UPDATE". Both are empty where a
-	// transaction locks everything that it may write.
+	// LockTable (after the table name) or LockRows (at the end) makes a query lock its rows: " WITH
+	// (UPDLOCK, ROWLOCK)", " FOR UPDATE". Both are empty if a transaction locks everything that it may
+	// write.
 	LockTable, LockRows string
-	// NoWait, behind the table's name, keeps a query from waiting for other transactions:
+	// NoWait, after the table's name, keeps a query from waiting for other transactions:
 	// " WITH (READUNCOMMITTED)". It is empty where readers never wait.
 	NoWait string
-	// AnyOrder is that of a Bisection.
+	// AnyOrder sets Bisection.AnyOrder.
 	AnyOrder bool
 	// EmptyIsNull says that an empty text or string of bytes is NULL, as in Oracle.
 	EmptyIsNull bool
-	// WholeKey says that a row finds the one that it takes the place of only if the job
-	// writes all columns of the key (ON CONFLICT, MERGE).
+	// WholeKey is true if update and replace need all columns of the key (ON CONFLICT, MERGE).
 	WholeKey bool
-	// CreateCheckpoints returns the statement that makes the table, which may
-	// be there: columns run (text of up to 64 bytes, compared byte by byte),
-	// split, attempt and sequence (32 bits), generation (64 bits), manifest
-	// (unbounded text) and changed (a time with a default of now), none NULL,
-	// primary key (run, split), on an engine with transactions.
+	// CreateCheckpoints returns the statement that creates the table if it is missing, on a
+	// transactional engine. The columns are run (up to 64 bytes, binary collation), split, attempt,
+	// sequence (32 bits), generation (64 bits), manifest (unbounded text) and changed (time, default
+	// now), all NOT NULL. The primary key is (run, split).
 	CreateCheckpoints func(table string) string
-	// Insert returns the statement of Inserts, with a parameter for each value, and
-	// MostParameters is the largest number of them. A Sender of the plugin's own needs
-	// neither.
+	// Insert returns the statement for Inserts, with one parameter per value. MostParameters limits
+	// their number. Other Senders need neither.
 	Insert         func(Insertion) string
 	MostParameters int
 	// Drop is the statement that drops table %s; "" for DROP TABLE IF EXISTS.
@@ -57,9 +54,8 @@ func (d *Dialect) DropTable(table string) string {
 	return fmt.Sprintf(cmp.Or(d.Drop, "DROP TABLE IF EXISTS %s"), table)
 }
 
-// Interpolate writes the arguments into a statement, for servers that take them so. text
-// makes a literal of a text. The placeholders stand in their order, and none is inside a
-// text.
+// Interpolate replaces the placeholders of a statement with literals. text quotes a string. The
+// placeholders must be in order and outside of strings.
 func (d *Dialect) Interpolate(statement string, args []any, text func(string) string) (string, error) {
 	var b strings.Builder
 	for n, arg := range args {
@@ -87,13 +83,13 @@ func (d *Dialect) Interpolate(statement string, args []any, text func(string) st
 type Insertion struct {
 	Into    string
 	Columns []string
-	// Key has the columns by which a row finds the one that it takes the place of.
+	// Key lists the columns that identify an existing row.
 	Key    []string
 	Writes Mode
-	// KeepsOld says that a NULL leaves what is in the table.
+	// KeepsOld is true if a NULL keeps the old value.
 	KeepsOld bool
-	// Rows is the number of rows whose values are parameters. With a query in From it is
-	// that which gives the rows.
+	// Rows is the number of rows given as parameters. If From is set, that query gives the rows
+	// instead.
 	Rows int
 	From string
 	// Placeholder is the Dialect's.

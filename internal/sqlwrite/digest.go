@@ -11,12 +11,10 @@ import (
 	"unicode/utf8"
 )
 
-// AppendDigest appends 8 bytes that stand for what a JSON text says: the same for
-// texts that differ in white space, escapes, the order of an object's keys, keys
-// that a later one of the same name replaces, or the spelling of a number, all of
-// which databases change when they store JSON (MySQL's JSON, PostgreSQL's jsonb).
-// Numbers count as the double that is nearest to them. What is no JSON stands for
-// itself, byte by byte.
+// AppendDigest appends an 8-byte hash of the content of a JSON text. It ignores what MySQL's JSON
+// and PostgreSQL's jsonb change: white space, escapes, the order of keys, overridden duplicate
+// keys and the spelling of numbers. A number is hashed as the nearest double. Invalid JSON is
+// hashed byte by byte.
 func AppendDigest(dst, text []byte) []byte {
 	d := digester{text: text}
 	sum, ok := d.value(0)
@@ -26,7 +24,7 @@ func AppendDigest(dst, text []byte) []byte {
 	return binary.BigEndian.AppendUint64(dst, sum)
 }
 
-// Marks tell sums of different things apart.
+// Marks give each JSON type different hashes.
 const (
 	markText = iota
 	markString
@@ -40,8 +38,7 @@ const (
 // PostgreSQL some thousands.
 const maxDepth = 10_000
 
-// digester reads one text. Members of the objects that are open lie one behind the
-// other in members.
+// digester reads one text. members is a stack of the members of all open objects.
 type digester struct {
 	text    []byte
 	at      int
@@ -180,7 +177,7 @@ func (d *digester) string() (uint64, bool) {
 	return 0, false
 }
 
-// escapes are the letters behind a backslash that stand for something else.
+// escapes are the letters after a backslash that stand for something else.
 var escapes = map[byte]byte{'b': '\b', 'f': '\f', 'n': '\n', 'r': '\r', 't': '\t'}
 
 func (d *digester) escape() bool {

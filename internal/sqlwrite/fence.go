@@ -8,15 +8,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// fenced is the end of an attempt that has lost its right to act.
+// fenced returns the error for an attempt that may no longer write.
 func fenced(format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Permanent, Reason: plugins.ReasonFenced, Err: fmt.Errorf(format, args...)}
 }
 
-// Fence gives the run's rows to the generation: attempts of earlier ones fail at
-// their next Claim or Advance, those of the list excepted. It waits for an
-// Advance that is under way; that one's unit counts. Without a row of the run
-// there is nobody to fence: no attempt can be opened.
+// Fence assigns the run's checkpoints to the generation. Earlier attempts fail at their next Claim
+// or Advance, unless they are adopted. Fence waits for a running Advance, whose unit stays valid.
+// It does nothing if the run has no row, because no attempt can open then.
 func (c Checkpoints) Fence(ctx context.Context, conn Conn, generation int64, adopted []plugins.Attempt) error {
 	return Transact(ctx, conn, func() error {
 		run, err := c.read(ctx, conn, runSplit, true)
@@ -34,7 +33,7 @@ func (c Checkpoints) Fence(ctx context.Context, conn Conn, generation int64, ado
 			except += " AND NOT ({split} = ? AND {generation} = ? AND {attempt} = ?)"
 			args = append(args, a.Split.ID, a.Generation, a.Number)
 		}
-		// Attempts count anew: not every number of the old ones is known any more.
+		// Attempt numbers restart, because some of the old numbers are unknown.
 		_, err = conn.Exec(ctx, c.statement("UPDATE {} SET {generation} = ?, {attempt} = 0 WHERE {run} = ? AND {generation} < ?"+except), args...)
 		if err != nil {
 			return fmt.Errorf("fence generation %d: %w", generation, err)
@@ -43,8 +42,7 @@ func (c Checkpoints) Fence(ctx context.Context, conn Conn, generation int64, ado
 	})
 }
 
-// adopt sees to it that the split's row is the adopted attempt's, which may not
-// have opened its writer yet.
+// adopt assigns the split's row to an adopted attempt, which may not have opened its writer yet.
 func (c Checkpoints) adopt(ctx context.Context, conn Conn, a plugins.Attempt) error {
 	r, err := c.read(ctx, conn, a.Split.ID, true)
 	switch {
@@ -83,7 +81,7 @@ func (c Checkpoints) Claim(ctx context.Context, conn Conn, a plugins.Attempt) (h
 		if err != nil {
 			return err
 		}
-		if err := c.entitled(run, r, a); err != nil {
+		if err := c.checkClaim(run, r, a); err != nil {
 			return err
 		}
 		if r == nil {
@@ -101,9 +99,8 @@ func (c Checkpoints) Claim(ctx context.Context, conn Conn, a plugins.Attempt) (h
 	return held, kept, nil
 }
 
-// Superseded says, without waiting for anybody, whether the split's row belongs
-// to an earlier attempt, which a replaces. Such an attempt may be a process that
-// hangs with a transaction open; whoever replaces it may end its session.
+// Superseded reports, without waiting for locks, whether an attempt before a owns the split's row.
+// That attempt may hang in a transaction, so the caller may end its session.
 func (c Checkpoints) Superseded(ctx context.Context, conn Conn, a plugins.Attempt) (bool, error) {
 	run, err := c.read(ctx, conn, runSplit, false)
 	if err != nil || run == nil {
@@ -113,11 +110,11 @@ func (c Checkpoints) Superseded(ctx context.Context, conn Conn, a plugins.Attemp
 	if err != nil || r == nil {
 		return false, err
 	}
-	return c.entitled(run, r, a) == nil && !r.of(a), nil
+	return c.checkClaim(run, r, a) == nil && !r.of(a), nil
 }
 
-// entitled returns an error if a may not have the split, whose row is r, or nil.
-func (c Checkpoints) entitled(run, r *row, a plugins.Attempt) error {
+// checkClaim returns an error if a may not claim the split. r is the split's row, or nil.
+func (c Checkpoints) checkClaim(run, r *row, a plugins.Attempt) error {
 	switch {
 	case r != nil && r.of(a): // of an earlier generation too: adopted
 		return nil
@@ -155,7 +152,7 @@ func (c Checkpoints) Advance(ctx context.Context, conn Conn, a plugins.Attempt, 
 	return fmt.Errorf("advance split %d to unit %d: %w", a.Split.ID, m.Sequence, c.explain(r, a, m))
 }
 
-// keep replaces the sample of the split's rows, behind the unit m.
+// keep replaces the sample that is stored with unit m.
 func (c Checkpoints) keep(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest, s *sample) error {
 	text, err := json.Marshal(checkpointed{m, s})
 	if err == nil {
@@ -165,7 +162,7 @@ func (c Checkpoints) keep(ctx context.Context, conn Conn, a plugins.Attempt, m p
 	return err
 }
 
-// explain says why the row r is not the one that a needs for m.
+// explain returns why attempt a cannot advance row r to m.
 func (c Checkpoints) explain(r *row, a plugins.Attempt, m plugins.Manifest) error {
 	switch {
 	case r == nil:
@@ -175,12 +172,11 @@ func (c Checkpoints) explain(r *row, a plugins.Attempt, m plugins.Manifest) erro
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
 		Err:  fmt.Errorf("%s holds unit %d of it, where unit %d was to follow unit %d", c.Table, r.sequence, m.Sequence, m.Sequence-1),
-		Hint: "the target was restored or its checkpoints were changed while the run was away; start the run anew on a target that you know"}
+		Hint: "the target was restored or its checkpoints were changed while the run was away; start the run anew after checking the target"}
 }
 
-// Committed says whether the transaction that ended with Advance to m was
-// committed: the answer to COMMIT was lost. conn is a new connection; the call
-// waits for the old transaction if that is still open.
+// Committed reports whether m was committed, after the answer to COMMIT was lost. conn is a new
+// connection. The call waits until the old transaction has ended.
 func (c Checkpoints) Committed(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest) (committed bool, err error) {
 	err = Transact(ctx, conn, func() error {
 		r, err := c.read(ctx, conn, a.Split.ID, true)

@@ -9,11 +9,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Inserts is the Sender that every driver for database/sql has: INSERTs of many rows,
-// with a parameter for each value. A statement that fails must leave no rows behind.
+// Inserts is a Sender for any database/sql driver. It sends multi-row INSERTs with one parameter
+// per value. A failed statement must insert no rows.
 type Inserts struct {
 	*Load
-	// Insertion is the statement, but for its rows.
+	// Insertion is the statement without its rows.
 	Insertion Insertion
 
 	db   *DB
@@ -22,8 +22,8 @@ type Inserts struct {
 	args []any
 }
 
-// NewInserts returns the Sender of an attempt. into is the table that rows go to at first:
-// that of the Load, or one from which a Storer takes them.
+// NewInserts returns the Sender of an attempt. into is Load.Into, or the temporary table of a
+// Storer.
 func NewInserts(db *DB, l *Load, into sqlconn.Table) *Inserts {
 	d := &l.System.Dialect
 	n := &Inserts{Load: l, db: db, Insertion: Insertion{Into: into.Quoted(d.Quotes), Writes: l.Config.Writes(), KeepsOld: l.Config.KeepsOld(), Placeholder: d.Placeholder}}
@@ -38,7 +38,7 @@ func NewInserts(db *DB, l *Load, into sqlconn.Table) *Inserts {
 	return n
 }
 
-// Examine implements Sender: there is nothing that only the database knows.
+// Examine implements Sender. It checks nothing.
 func (n *Inserts) Examine(context.Context, *plugins.Batch) error { return nil }
 
 // Send implements Sender.
@@ -83,7 +83,7 @@ func (n *Inserts) statement(rows int) string {
 	return n.System.Insert(i)
 }
 
-// fixedBytes is about what a value takes beside its text.
+// fixedBytes estimates the size of a value without its text.
 const fixedBytes = 8
 
 // Value returns value i of the column in a batch as a parameter.

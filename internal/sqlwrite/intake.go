@@ -10,34 +10,32 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Intake brings the batches of one attempt into the form in which they are sent,
-// and knows which rows were refused:
+// Intake converts the batches of one attempt for sending, and records refused rows:
 //
 //	Take    convert to the target's types; refuse what the checks refuse
 //	Rows    the rows to send, in the order of the key where they may meet others
 //	        -- the plugin sends them, and refuses those that the server refuses --
 //	Done    leave in the batch what is hashed; name the refused rows
 //
-// One goroutine at a time.
+// It is not safe for concurrent use.
 type Intake struct {
-	columns   []TargetColumn
-	key       []int
-	rules     []plugins.Rules
-	converter *plugins.BatchConverter
-	settling  *Settling
-	refused   plugins.Refusals
-	order     []int32
-	spare     []plugins.Vector // what columns in text form are brought into
-	writer    *Writer
+	columns    []TargetColumn
+	key        []int
+	rules      []plugins.Rules
+	converter  *plugins.BatchConverter
+	normalizer *Normalizer
+	refused    plugins.Refusals
+	order      []int32
+	spare      []plugins.Vector // buffers for parsed columns
+	writer     *Writer
 }
 
-// Check looks at value i, which the conversion let pass, for what the server would
-// refuse or, worse, change without a word. It returns "" if the value is fine. NULLs
-// are not asked about.
+// Check tests whether the server would refuse or silently change the converted value i. It returns
+// "" for a good value. It is not called for NULL.
 type Check func(v *plugins.Vector, i int) (plugins.RowCode, string)
 
-// newIntake returns the intake of an attempt. columns are those of its Target, key
-// the places of the key's columns by which rows meet others; nil if they do not.
+// newIntake returns the intake of an attempt. columns match a.Target. key has the indexes of the
+// key columns for update and replace, or is nil.
 func (w *Writer) newIntake(a plugins.Attempt, columns []TargetColumn, key []int) (*Intake, error) {
 	target := slices.Clone(a.Target)
 	for i, c := range columns {
@@ -60,14 +58,14 @@ func (w *Writer) newIntake(a plugins.Attempt, columns []TargetColumn, key []int)
 		forms[i], rules[i] = c.Form, a.Target[i].Rules
 		columns[i].Blank = c.Blank && blank && target[i].Nullable
 	}
-	return &Intake{columns: columns, key: key, rules: rules, converter: converter, settling: NewSettling(forms), spare: make([]plugins.Vector, len(columns)), writer: w}, nil
+	return &Intake{columns: columns, key: key, rules: rules, converter: converter, normalizer: NewNormalizer(forms), spare: make([]plugins.Vector, len(columns)), writer: w}, nil
 }
 
 // Take converts the batch and refuses rows that cannot be sent as they are.
 func (n *Intake) Take(b *plugins.Batch) {
 	n.refused.Reset(b.Rows)
 	n.converter.Convert(b, &n.refused)
-	n.untext(b)
+	n.parseTexts(b)
 	for c := range n.columns {
 		switch {
 		case n.columns[c].Blank:
@@ -79,8 +77,8 @@ func (n *Intake) Take(b *plugins.Batch) {
 	}
 }
 
-// untext brings values out of text form where their text is not what is sent.
-func (n *Intake) untext(b *plugins.Batch) {
+// parseTexts parses vectors in text form, unless their kind is sent as text.
+func (n *Intake) parseTexts(b *plugins.Batch) {
 	for c := range b.Columns {
 		v := &b.Columns[c]
 		if !v.Text {
@@ -104,7 +102,7 @@ func (n *Intake) untext(b *plugins.Batch) {
 	}
 }
 
-// nulls makes NULL of the texts that are empty.
+// nulls replaces empty values with NULL.
 func (n *Intake) nulls(v, to *plugins.Vector, rows int, empty func(text []byte) bool) {
 	if v.Kind != plugins.KindString && (v.Kind != plugins.KindBytes || !n.writer.System.EmptyIsNull) {
 		return
@@ -120,8 +118,8 @@ func (n *Intake) nulls(v, to *plugins.Vector, rows int, empty func(text []byte) 
 	*v, *to = *to, *v
 }
 
-// inspect asks the checks. A number in JSON that the server would round is only counted
-// in jobs of FlinkX and DataX, whose tools let the server do that.
+// inspect runs the checks. In FlinkX and DataX jobs, rounding by Round or of a number in JSON is
+// only counted, because those tools let the server round.
 func (n *Intake) inspect(v *plugins.Vector, c TargetColumn, rules plugins.Rules, rows int) {
 	if len(c.Checks) == 0 || c.Form == Unwritten || c.Fine != nil && c.Fine(v) {
 		return
@@ -148,7 +146,7 @@ func (n *Intake) inspect(v *plugins.Vector, c TargetColumn, rules plugins.Rules,
 // Refuse refuses a row of the batch that was taken.
 func (n *Intake) Refuse(e plugins.RowError) { n.refused.Add(e) }
 
-// Refused says that row i was refused.
+// Refused reports whether row i was refused.
 func (n *Intake) Refused(i int) bool { return n.refused.Has(i) }
 
 // Rows returns the rows to send. They are valid until the next call.
@@ -170,12 +168,12 @@ func (n *Intake) Rows(b *plugins.Batch) []int32 {
 // Done ends the batch: it returns *plugins.RowErrors if rows were refused.
 func (n *Intake) Done(b *plugins.Batch) error {
 	n.writer.sample.take(b, n.refused.Has)
-	n.settling.Settle(b)
+	n.normalizer.Normalize(b)
 	return n.refused.Err()
 }
 
-// unchanged returns an error if a column of the target table is not what it was when
-// the run was planned. there says that it still exists.
+// unchanged returns an error if a target column has changed since the run was planned. there is
+// true if it still exists.
 func unchanged(table string, planned, now plugins.Column, there bool) error {
 	if there && now.Kind == planned.Kind && now.SourceType == planned.SourceType {
 		return nil

@@ -45,9 +45,8 @@ func parseUpdateKey(text json.RawMessage) ([]string, error) {
 	return list, nil
 }
 
-// keysOf returns the keys by which rows may meet those that are there. Where the job has to
-// write all columns of one, it is the one that updateKey names, else each that has no
-// computed columns.
+// keysOf returns the keys that can identify existing rows. With WholeKey it omits keys with
+// generated columns, and applies updateKey.
 func (w *Writer) keysOf(t *Table) [][]string {
 	if !w.System.WholeKey {
 		return t.Keys
@@ -64,8 +63,8 @@ func (w *Writer) keysOf(t *Table) [][]string {
 	return keys
 }
 
-// keyNamed returns the keys of just these columns: names as they are written, or else
-// in any case.
+// keyNamed returns the keys with exactly these columns. It ignores case if there is no exact
+// match.
 func keyNamed(keys [][]string, names []string) [][]string {
 	for _, equal := range []func(a, b string) bool{func(a, b string) bool { return a == b }, strings.EqualFold} {
 		found := slices.DeleteFunc(slices.Clone(keys), func(key []string) bool {
@@ -80,8 +79,7 @@ func keyNamed(keys [][]string, names []string) [][]string {
 	return nil
 }
 
-// keyOf returns the places of the columns of the first key that is written as a
-// whole; nil if none is.
+// keyOf returns the column indexes of the first key that is written completely, or nil.
 func keyOf(keys [][]string, target []plugins.Column) []int {
 	for _, key := range keys {
 		places := make([]int, len(key))
@@ -95,8 +93,8 @@ func keyOf(keys [][]string, target []plugins.Column) []int {
 	return nil
 }
 
-// meets refuses a job whose rows cannot find those whose place they are to take.
-func (w *Writer) meets(t *Table, target []plugins.Column) []plugins.Finding {
+// checkKey refuses an update or replace that cannot identify existing rows.
+func (w *Writer) checkKey(t *Table, target []plugins.Column) []plugins.Finding {
 	switch {
 	case w.System.WholeKey && keyOf(w.keysOf(t), target) == nil:
 		list := make([]string, len(t.Keys))
@@ -105,16 +103,16 @@ func (w *Writer) meets(t *Table, target []plugins.Column) []plugins.Finding {
 		}
 		return []plugins.Finding{plugins.Misconfigured("writeMode", fmt.Sprintf("the job writes no unique key of table %s as a whole, by which %s could find rows: %s",
 			t, w.Config.Writes(), strings.Join(list, ", ")), "write all columns of the key, or use insert")}
-	case !t.meets(target):
+	case !t.canMatch(target):
 		return []plugins.Finding{plugins.Misconfigured("writeMode", fmt.Sprintf("table %s has no unique key that the job writes: %s would insert every row anew, each time it runs",
 			t, w.Config.Writes()), "write the columns of the key, give the table one, or use insert")}
 	}
 	return nil
 }
 
-// meets says that rows of the target's columns can have the key of a row that is
-// there: a column of the key that is left out must have a default.
-func (t *Table) meets(target []plugins.Column) bool {
+// canMatch reports whether written rows can have the key of an existing row. An omitted key column
+// must have a default.
+func (t *Table) canMatch(target []plugins.Column) bool {
 	return slices.ContainsFunc(t.Keys, func(key []string) bool {
 		return !slices.ContainsFunc(key, func(name string) bool {
 			c, _ := t.Column(name)

@@ -37,7 +37,7 @@ func TestRowsFindTheirKey(t *testing.T) {
 		if diff := cmp.Diff(c.key, keyOf(w.keysOf(table), target)); diff != "" {
 			t.Errorf("%+v: (-want +got)\n%s", c, diff)
 		}
-		found := w.meets(table, target)
+		found := w.checkKey(table, target)
 		if len(found) > 0 != (c.refusing != "") || len(found) > 0 && !strings.Contains(found[0].Text, c.refusing) {
 			t.Errorf("%+v: %+v", c, found)
 		}

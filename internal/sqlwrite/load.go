@@ -11,13 +11,12 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Table is a table that rows go to, as the catalogue has it.
+// Table describes a target table from the catalogue.
 type Table struct {
 	// Table is its name, with its schema.
 	sqlconn.Table
 	Columns []TargetColumn
-	// Keys are the unique keys by which a row finds the one that it takes the place of,
-	// the primary key first.
+	// Keys are the unique keys that identify existing rows, the primary key first.
 	Keys [][]string
 	// System names the database system in the rules of conversion of FlinkX and DataX
 	// jobs (plugins.RulesOf).
@@ -26,8 +25,8 @@ type Table struct {
 	Refused error
 	// Sender prepares to send rows in the fastest way that the database has.
 	Sender func(ctx context.Context, l *Load) (Sender, error)
-	// Check looks whether the server and the rights of the account allow what the
-	// writer will do with the table, key in the settings, and with its checkpoints.
+	// Check checks that the server and the account allow writing the table and its checkpoints. key is
+	// the setting that names the table.
 	Check func(ctx context.Context, w *Writer, key string) []plugins.Finding
 	// CheckColumns returns an error if the account has permissions on single columns, and one that
 	// the job needs is missing. updated is empty in mode insert. CheckColumns may be nil.
@@ -37,39 +36,37 @@ type Table struct {
 // TargetColumn is one column of the table to write.
 type TargetColumn struct {
 	plugins.Column
-	// Optional: it may be left out: NULL, a default or a number of its own.
+	// Optional: the column is nullable, has a default or is auto-incremented.
 	Optional bool
-	// Generated: the server computes it, it cannot be written. What the reader
-	// delivers for it, from a column of the same name, is left out.
+	// Generated: the server computes the column. A source column of the same name is not written.
 	Generated bool
-	// Invisible: SELECT * leaves it out, and INSERT without names does.
+	// Invisible: SELECT * and INSERT without names omit the column.
 	Invisible bool
-	// Own: left out, it is NULL or a number of its own, by which no row is found.
+	// Own: if omitted, the column is NULL or auto-incremented, so it matches no row.
 	Own bool
 
-	// Form is what of a value can be read back.
+	// Form is the part of a value that can be read back.
 	Form Form
-	// Blank says that a blank text is no value of the type, although its values go as text.
+	// Blank is true if the type is sent as text but does not accept blank text.
 	Blank bool
-	// Checks look for what no conversion knows.
+	// Checks enforce limits that the conversion does not know.
 	Checks []Check
 	// Refuses names the values that the checks refuse, for the plan: "NaN and infinities". It may be empty.
 	Refuses string
 	// Round, if not nil, rounds a value that a check refuses for its precision, as the server
 	// would. Only jobs of FlinkX and DataX do that.
 	Round func(v *plugins.Vector, i int)
-	// Fine, if not nil, says of a whole vector that no check would refuse
-	// anything.
+	// Fine, if not nil, reports whether a whole vector passes all checks.
 	Fine func(v *plugins.Vector) bool
-	// Bind, if not nil, makes a parameter of Inserts of a value that is not NULL. Without
-	// it decimals, dates and times are texts.
+	// Bind, if not nil, converts a non-NULL value to a parameter of Inserts. By default decimals,
+	// dates and times are strings.
 	Bind func(v *plugins.Vector, i int) any
-	// OfText, if not nil, is the column for a source of texts, of which the server reads
-	// forms that weft does not. Values of such a column are never rounded.
+	// OfText, if not nil, replaces the column if the source is text, because the server parses more
+	// formats than weft. Such a column is never rounded.
 	OfText *TargetColumn
 }
 
-// Column finds a column by its name as written, or else in any case.
+// Column finds a column by its exact name, or else ignoring case.
 func (t *Table) Column(name string) (TargetColumn, bool) {
 	i := indexOf(t.Columns, name)
 	if i < 0 {
@@ -78,8 +75,8 @@ func (t *Table) Column(name string) (TargetColumn, bool) {
 	return t.Columns[i], true
 }
 
-// NoTable is the error of a table that is not there. tables has rows with the names of
-// those that are, hint says what to do if none of them is meant.
+// NoTable returns the error for a missing table. tables lists the existing ones. hint is used if
+// none has a similar name.
 func NoTable(t sqlconn.Table, tables [][]*string, hint string) error {
 	names := make([]string, len(tables))
 	for i := range tables {
@@ -91,8 +88,7 @@ func NoTable(t sqlconn.Table, tables [][]*string, hint string) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: "look up table " + t.String(), Hint: hint, Err: errors.New("there is no such table")}
 }
 
-// indexOf finds a column by its name as written, or else in any case; -1 if there
-// is none.
+// indexOf finds a column by its exact name, or else ignoring case; -1 if there is none.
 func indexOf(columns []TargetColumn, name string) int {
 	i := slices.IndexFunc(columns, func(c TargetColumn) bool { return c.Name == name })
 	if i < 0 {
@@ -103,27 +99,26 @@ func indexOf(columns []TargetColumn, name string) int {
 
 // Sender sends the rows of an attempt over one session. It may be a plugins.BulkWriter.
 type Sender interface {
-	// Examine refuses rows of a batch that the database would not keep as they are, or
-	// could not take. It comes before Send.
+	// Examine refuses rows that the database would change or reject. It is called before Send.
 	Examine(ctx context.Context, b *plugins.Batch) error
 	// Send sends the rows, in their order, in the transaction of the unit. It refuses
 	// those that the server refuses; after an error the session is closed.
 	Send(ctx context.Context, b *plugins.Batch, rows []int32) error
 }
 
-// Storer is a Sender that keeps the rows of a unit outside of the table until it is
-// sealed, where one writer locks all others out.
+// Storer is a Sender that buffers a unit outside of the table until Seal. It is for databases in
+// which one writer blocks all others.
 type Storer interface {
-	// Store brings them into the table. It comes within the transaction that Seal commits.
+	// Store moves the rows into the table, in the transaction that Seal commits.
 	Store(ctx context.Context) error
 }
 
-// Load is what an attempt writes, as its Sender has to know it.
+// Load tells a Sender what an attempt writes.
 type Load struct {
 	System  *System
 	Session Session
 	Config  *Config
-	// Table is the one that rows go to.
+	// Table describes Into.
 	Table *Table
 	// Into is the table that rows go to: the target, or the staging table.
 	Into sqlconn.Table
@@ -131,8 +126,8 @@ type Load struct {
 	Native bool
 	// Columns are those that are written.
 	Columns []Sent
-	// Key has the places, in a batch, of the columns of the key by which rows meet
-	// others; nil in mode insert, and where the job writes no key as a whole.
+	// Key has the batch indexes of the key columns. It is nil in mode insert, and if the job writes no
+	// complete key.
 	Key []int
 	*Intake
 	// UnitRows and UnitBytes were sent since the last seal. A Sender counts the bytes.
@@ -151,8 +146,7 @@ type Sent struct {
 	Of int
 }
 
-// Begin opens the unit's transaction, if it is not open. That of a Storer begins with
-// Seal.
+// Begin opens the unit's transaction if needed. For a Storer, Seal opens it.
 func (l *Load) Begin(ctx context.Context) error {
 	if l.storer != nil || l.Session.InTransaction() {
 		return nil
@@ -164,9 +158,8 @@ func (l *Load) Begin(ctx context.Context) error {
 	return err
 }
 
-// Halve sends rows by insert, and finds by halving those that the server refuses. An error
-// of insert leaves the transaction as it was. cause is the error of a first try with all
-// of them; nil if there was none.
+// Halve sends rows with insert and finds refused rows by bisection. A failed insert must leave the
+// transaction unchanged. cause is the error of an earlier try with all rows, or nil.
 func (l *Load) Halve(ctx context.Context, rows []int32, cause error, insert func(ctx context.Context, rows []int32) error) error {
 	finding := Bisection{
 		Insert: func(ctx context.Context, from, to int) error { return insert(ctx, rows[from:to]) },
@@ -179,18 +172,18 @@ func (l *Load) Halve(ctx context.Context, rows []int32, cause error, insert func
 	return finding.Run(ctx, len(rows))
 }
 
-// Faulty says that an error is the fault of a row.
+// Faulty reports whether a row caused the error.
 func (l *Load) Faulty(err error) bool {
 	_, faulty := l.System.Row(l, err)
 	return faulty
 }
 
-// RefuseFor refuses a row for what the server said of it.
+// RefuseFor refuses a row because of a server error.
 func (l *Load) RefuseFor(index int, err error) {
 	e, _ := l.System.Row(l, err)
 	e.Index = index
 	l.Refuse(e)
 }
 
-// ErrEnded is what becomes of a unit whose transaction has ended without us.
+// ErrEnded means that the server ended the transaction of a unit.
 var ErrEnded = &plugins.Error{Class: plugins.Transient, Err: errors.New("the server ended the transaction of the unit")}

@@ -77,9 +77,8 @@ func (m Mapping) choose(source []plugins.Column) ([]int, []plugins.Finding) {
 	return m.find(names)
 }
 
-// byPosition takes the columns that the table has for SELECT *, if the generated ones
-// among them have the names of the source's; else those that INSERT without names
-// takes; else all that can be written.
+// byPosition takes the first list that fits the source: the columns of SELECT * (generated ones
+// must match by name), those of INSERT without names, or all writable columns.
 func (m Mapping) byPosition(source []plugins.Column) ([]int, []plugins.Finding) {
 	var selected, inserted, writable []int
 	for i, c := range m.Columns {
@@ -147,8 +146,7 @@ func (m Mapping) hint(name string) string {
 	return "the table has " + strings.Join(names, ", ")
 }
 
-// leftOut refuses a job that leaves out a column without which no row can be
-// inserted.
+// leftOut refuses a job that omits a required column.
 func (m Mapping) leftOut(chosen []int) []plugins.Finding {
 	var missing []string
 	for i, c := range m.Columns {
@@ -169,9 +167,8 @@ func schemaFinding(key, text, hint string) plugins.Finding {
 
 var _ plugins.Mapper = (*Writer)(nil)
 
-// Map implements plugins.Mapper: by position if the settings list columns; without any,
-// native jobs match by name, and the others take the table's columns by position, as
-// FlinkX and DataX do. Rows that are to meet others need a key.
+// Map implements plugins.Mapper. Listed columns match by position. Without a list, native jobs
+// match by name, and FlinkX and DataX jobs by position. Update and replace need a key.
 func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
 	t, err := w.lookUp(ctx)
 	if err != nil {
@@ -204,7 +201,7 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		}
 	}
 	if w.Config.Writes() != Insert && t.Refused == nil {
-		found = append(found, w.meets(t, target)...)
+		found = append(found, w.checkKey(t, target)...)
 	}
 	return target, found, w.checkColumns(ctx, t, target)
 }

@@ -11,14 +11,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// origin is what the run's row of checkpoints says of the table that it writes and of
-// the rows that it reads. Rows of earlier versions of weft have none.
+// origin records in the run's checkpoint row what the run reads and writes. Earlier versions of
+// weft stored none.
 type origin struct {
 	// Table is the name of the target.
 	Table string `json:"table"`
 	// Reads is plugins.Setup.Reads.
 	Reads string `json:"reads,omitempty"`
-	// Identity is that of the loaded table before the first row; see Watcher.
+	// Identity is Watcher.Identity of the loaded table before the first row.
 	Identity string `json:"identity,omitempty"`
 	// Deleted says that missing rows were deleted on purpose: an operator said so.
 	Deleted bool `json:"deleted,omitempty"`
@@ -30,7 +30,7 @@ func (o origin) text(planned, note string) (string, error) {
 	return planned + " " + string(text) + " " + note, err
 }
 
-// originOf reads it back; known is false of runs of earlier versions of weft.
+// originOf parses the run's row. known is false for earlier versions of weft.
 func originOf(run *row) (o origin, known bool) {
 	_, rest, _ := strings.Cut(run.manifest, " ")
 	text := rest[:max(strings.LastIndexByte(rest, ' '), 0)]
@@ -39,13 +39,13 @@ func originOf(run *row) (o origin, known bool) {
 
 func noteOf(run *row) string { return run.manifest[strings.LastIndexByte(run.manifest, ' ')+1:] }
 
-// mostSplits is of how many splits the samples are looked at. Splits begin in their order,
-// so the first of them have the oldest rows.
-const mostSplits = 64
+// maxSampledSplits limits the splits whose samples are checked. Splits start in order, so the first ones
+// have the oldest rows.
+const maxSampledSplits = 64
 
-// written is what the splits of a run say of the rows that they have committed.
+// written summarizes the rows that a run has committed.
 type written struct {
-	// rows says that there are any.
+	// rows is true if there is at least one.
 	rows bool
 	// sample has some of them, of all splits; nil where none were kept.
 	sample *sample
@@ -56,7 +56,7 @@ type written struct {
 // written reads what a run has written.
 func (c Checkpoints) written(ctx context.Context, conn Conn, run string) (w written, err error) {
 	rows, err := conn.Query(ctx, c.Dialect.First(c.statement("SELECT {generation}, {attempt}, {sequence}, {manifest} FROM {}"+c.Dialect.NoWait+
-		" WHERE {run} = ? AND {split} >= 0 AND {sequence} >= 0 ORDER BY {split}"), mostSplits), run)
+		" WHERE {run} = ? AND {split} >= 0 AND {sequence} >= 0 ORDER BY {split}"), maxSampledSplits), run)
 	if err != nil {
 		return w, fmt.Errorf("read checkpoints: %w", err)
 	}
@@ -73,7 +73,7 @@ func (c Checkpoints) written(ctx context.Context, conn Conn, run string) (w writ
 		w.add(r.sample())
 	}
 	if w.sample != nil {
-		w.sample.Rows = thinned(w.sample.Rows, mostSplits)
+		w.sample.Rows = thinned(w.sample.Rows, maxSampledSplits)
 	}
 	return w, nil
 }
@@ -96,8 +96,7 @@ func (w *written) add(s *sample) {
 
 func (w written) taken() bool { return w.sample != nil && w.sample.Taken }
 
-// remains says whether any of the rows is in the table still; sure is false where that
-// cannot be told.
+// remains reports whether any of the rows is still in the table. sure is false if that is unknown.
 func (w *Writer) remains(ctx context.Context, s Session, past written) (found, sure bool) {
 	if !past.rows {
 		return false, true
@@ -109,11 +108,10 @@ func (w *Writer) remains(ctx context.Context, s Session, past written) (found, s
 	return w.anyOf(ctx, s, past.sample, nil)
 }
 
-// present returns an error with ReasonGone if rows that the run has committed are not in
-// the table any more, because it was emptied. Rows that others delete one by one when they
-// have processed them are no reason. resumed says that the run has stood still: then all of
-// its rows may have been deleted, too, by somebody who wanted to begin anew.
-func (w *Writer) present(ctx context.Context, s Session, resumed bool) error {
+// checkRowsExist returns an error with ReasonGone if the table was emptied after the run committed rows.
+// It tolerates a consumer that deletes processed rows. If resumed is true, it also detects that
+// all rows of the run were deleted while the run was stopped.
+func (w *Writer) checkRowsExist(ctx context.Context, s Session, resumed bool) error {
 	c := w.Checkpoints()
 	run, err := c.read(ctx, s, runSplit, false)
 	if err != nil || run == nil || noteOf(run) == noteUnseen {
@@ -139,7 +137,7 @@ func (w *Writer) present(ctx context.Context, s Session, resumed bool) error {
 	return nil
 }
 
-// gone is the error of rows that are missing; way says how to begin anew.
+// gone returns the error for missing rows. way says how to start again.
 func (w *Writer) gone(text, way string) error {
 	hint := "nothing was changed; " + way
 	if w.Keeps() != "" {
@@ -148,8 +146,8 @@ func (w *Writer) gone(text, way string) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: errors.New(text), Hint: fmt.Sprintf(hint, w.Setup.Run)}
 }
 
-// firstRowsGone looks for the oldest rows of the splits in a table that has become another
-// one: they are there if it was rebuilt, and not if it was truncated.
+// firstRowsGone looks for the oldest rows of the splits after the table's identity has changed. A
+// rebuild keeps them, a TRUNCATE does not.
 func (w *Writer) firstRowsGone(ctx context.Context, s Session, past written) bool {
 	const mostScans = 8 // without a key each search may read the whole table
 	for i, row := range past.firsts {
@@ -163,10 +161,9 @@ func (w *Writer) firstRowsGone(ctx context.Context, s Session, past written) boo
 	return false
 }
 
-// watch looks, after the COMMIT of a unit, whether its newest row and that of the unit before
-// are in the table. If one is missing although nobody has emptied the table, then somebody
-// deletes rows when they are processed, or a trigger has changed them: from then on missing
-// rows say nothing.
+// watch checks after a COMMIT that the newest rows of this unit and the previous one exist. If one
+// is missing and the table was not truncated, a consumer deletes rows or a trigger changes them.
+// Missing rows then prove nothing.
 func (w *Writer) watch(ctx context.Context, s Session, before, now *sample) (taken bool) {
 	if !now.Unique || now.Taken {
 		return false

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Mode says what becomes of a row whose key is in the target already.
+// Mode says what happens to a row whose key is already in the target.
 type Mode string
 
 // The modes.
@@ -67,8 +67,8 @@ func (s *Statements) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// check warns of a ';' that seems to part two statements. MySQL takes both only with
-// allowMultiQueries in the URL.
+// check warns of a ';' that seems to separate two statements. MySQL needs allowMultiQueries in the
+// URL for that.
 func (s Statements) check(key string) []plugins.Finding {
 	var found []plugins.Finding
 	for i, text := range s {
@@ -80,8 +80,7 @@ func (s Statements) check(key string) []plugins.Finding {
 	return found
 }
 
-// isSeveral says that something follows a ';' that is in no quotes. The body of a
-// procedure has such, too.
+// isSeveral reports whether text follows an unquoted ';'. That is also true of a procedure body.
 func isSeveral(text string) bool {
 	var quote rune
 	ended := false
@@ -102,8 +101,7 @@ func isSeveral(text string) bool {
 	return false
 }
 
-// For returns the statements with the table's name, quoted, in the place of
-// DataX's @table.
+// For returns the statements with DataX's @table replaced by the quoted name.
 func (s Statements) For(table string) []string {
 	list := make([]string, len(s))
 	for i, text := range s {

@@ -6,8 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Form is what of a column's values is compared when a table is read back: a
-// server keeps some of them in words of its own.
+// Form selects what is compared when a column is read back, because servers normalize some values.
 type Form int
 
 // The forms. Each leaves NULL as it is.
@@ -18,56 +17,54 @@ const (
 	Unpadded
 	// Unfilled is bytes without the zeros at their end (BINARY).
 	Unfilled
-	// Structure is what a JSON text says, however it is written.
+	// Structure is the content of a JSON text, without its formatting.
 	Structure
 	// Folded is a text without dashes and braces, in lower case (UUID).
 	Folded
-	// Present is that there is a value: of it the server makes what it likes
-	// (the member of an ENUM, the members of a SET in their order).
+	// Present compares only that a value exists. The server rewrites values of ENUM and SET.
 	Present
 	// Unwritten is nothing: the server computes the column.
 	Unwritten
 )
 
-// Settling brings batches into the forms of their columns. The zero value is of
-// no use; one goroutine at a time.
-type Settling struct {
+// Normalizer converts batches to the forms of their columns. Create it with NewNormalizer. It is not
+// safe for concurrent use.
+type Normalizer struct {
 	forms []Form
 	spare []plugins.Vector
 	view  plugins.Batch
 }
 
-// NewSettling returns the Settling of batches whose columns have these forms.
-func NewSettling(forms []Form) *Settling {
-	return &Settling{forms: forms, spare: make([]plugins.Vector, len(forms))}
+// NewNormalizer returns the Normalizer of batches whose columns have these forms.
+func NewNormalizer(forms []Form) *Normalizer {
+	return &Normalizer{forms: forms, spare: make([]plugins.Vector, len(forms))}
 }
 
-// Settled returns b in its forms, as plugins.RunReader has it.
-func (s *Settling) Settled(b *plugins.Batch) *plugins.Batch {
+// Settled implements plugins.RunReader. It leaves b unchanged.
+func (s *Normalizer) Settled(b *plugins.Batch) *plugins.Batch {
 	columns := append(s.view.Columns[:0], b.Columns...)
 	s.view = *b
 	s.view.Columns = columns
 	for c, form := range s.forms {
 		if form != Exact {
-			settle(&s.spare[c], &b.Columns[c], form)
+			normalize(&s.spare[c], &b.Columns[c], form)
 			s.view.Columns[c] = s.spare[c]
 		}
 	}
 	return &s.view
 }
 
-// Settle brings b itself into its forms. The memory of the old values is left
-// alone until the next call.
-func (s *Settling) Settle(b *plugins.Batch) {
+// Normalize converts b in place. The old values stay valid until the next call.
+func (s *Normalizer) Normalize(b *plugins.Batch) {
 	for c, form := range s.forms {
 		if form != Exact {
-			settle(&s.spare[c], &b.Columns[c], form)
+			normalize(&s.spare[c], &b.Columns[c], form)
 			b.Columns[c], s.spare[c] = s.spare[c], b.Columns[c]
 		}
 	}
 }
 
-func settle(to, from *plugins.Vector, form Form) {
+func normalize(to, from *plugins.Vector, form Form) {
 	to.Reset(plugins.KindBytes)
 	for i := range from.Len() {
 		if from.IsNull(i) && form != Unwritten {

@@ -32,7 +32,7 @@ func Order(dst []int32, b *plugins.Batch, key []int) []int32 {
 	return dst
 }
 
-// ordered says that integers already ascend, as they mostly do.
+// ordered reports whether integers already ascend, as they mostly do.
 func ordered(v *plugins.Vector) bool {
 	return !v.InData() && v.Nulls == 0 && v.Kind != plugins.KindUint64 && len(v.Ints) == v.Len() && slices.IsSorted(v.Ints)
 }

@@ -24,9 +24,9 @@ func plannedOf(run *row) string {
 	return planned
 }
 
-// noteTarget notes in the run's row what the loaded table is and whether it is empty. It
-// comes before the first row: only in a table that was empty can the run's rows be told
-// from others. An account that may only insert can still write.
+// noteTarget records the identity of the loaded table, and whether it is empty, before the first
+// row. The run's rows can be verified only in a table that was empty. A missing SELECT permission
+// is not an error.
 func (w *Writer) noteTarget(ctx context.Context, s Session) error {
 	note := noteEmpty
 	rows, err := s.Query(ctx, w.System.First("SELECT 1 FROM "+w.quoted(w.Into())+w.System.NoWait, 1))
@@ -44,7 +44,7 @@ func (w *Writer) noteTarget(ctx context.Context, s Session) error {
 	return w.System.Class("note how "+w.Target.String()+" is", err)
 }
 
-// describe changes what the run's row says, if there is one.
+// describe updates the run's row, if it exists.
 func (c Checkpoints) describe(ctx context.Context, conn Conn, change func(o *origin, note *string)) error {
 	return Transact(ctx, conn, func() error {
 		r, err := c.read(ctx, conn, runSplit, true)
@@ -63,10 +63,9 @@ func (c Checkpoints) describe(ctx context.Context, conn Conn, change func(o *ori
 	})
 }
 
-// readable returns an error with plugins.ErrNotReadable, which says why, unless the
-// table that was noted holds the rows of the run, each once, and no others. Of a
-// run that has no row any more nothing is known: it is for the caller to remember
-// what was said before the commit.
+// readable returns plugins.ErrNotReadable with a reason, unless the table holds exactly the rows
+// of the run. It returns nil once the run's row is deleted, so the caller must keep the answer
+// from before the commit.
 func (c Checkpoints) readable(ctx context.Context, conn Conn) error {
 	r, err := c.read(ctx, conn, runSplit, false)
 	switch {

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Source is a reader of the table that rows went to.
+// Source reads the target table back.
 type Source interface {
 	plugins.Reader
 	plugins.Describer
@@ -23,7 +23,7 @@ type Source interface {
 // rereader is a plugins.RunReader over the reader of the same database.
 type rereader struct {
 	Source
-	*Settling
+	*Normalizer
 	from    []plugins.Column
 	convert *plugins.BatchConverter
 	refused plugins.Refusals
@@ -59,9 +59,8 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 	}, w.Setup.Zone)
 }
 
-// Reread returns a reader that delivers the rows of table in columns, those that
-// were written, and compares them in the forms of their columns. It describes the
-// table first; after an error table is closed.
+// Reread returns a reader that converts the rows of table to the written columns and compares them
+// in their forms. It describes the table first, and closes it on error.
 func Reread(ctx context.Context, table Source, columns []plugins.Column, formOf func(column string) Form, zone *time.Location) (plugins.RunReader, error) {
 	from, err := table.Describe(ctx)
 	if err != nil {
@@ -75,11 +74,10 @@ func Reread(ctx context.Context, table Source, columns []plugins.Column, formOf 
 	for i, c := range columns {
 		forms[i] = formOf(c.Name)
 	}
-	return &rereader{Source: table, Settling: NewSettling(forms), from: from, convert: convert}, nil
+	return &rereader{Source: table, Normalizer: NewNormalizer(forms), from: from, convert: convert}, nil
 }
 
-// Read implements plugins.Reader. A value that does not come back in its own
-// column's type is a difference.
+// Read implements plugins.Reader. A value that does not fit the written type is a mismatch.
 func (r *rereader) Read(ctx context.Context, b *plugins.Batch) error {
 	b.Reset(r.from)
 	if err := r.Source.Read(ctx, b); err != nil {

@@ -10,7 +10,7 @@ import (
 
 var _ plugins.Repeater = (*Writer)(nil)
 
-// deletes finds a preSql that deletes rows, which is how jobs make room for the same day once more.
+// deletes matches a preSql that deletes rows. Jobs use it to load the same day again.
 var deletes = regexp.MustCompile(`(?i)\b(delete|truncate)\b`)
 
 func (w *Writer) deletesFirst() bool {

@@ -10,9 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// sample is a few of the rows that a split has committed to the table, by the values
-// of some columns. It is kept in the split's row of checkpoints. With it a later look
-// at the table tells whether the rows of the run are still there.
+// sample holds some columns of a few rows that a split has committed. It is stored in the split's
+// checkpoint row, and later shows whether the run's rows still exist.
 type sample struct {
 	// Columns are those of a unique key if Unique, else all that can be compared.
 	Columns []string `json:"columns"`
@@ -20,16 +19,15 @@ type sample struct {
 	// Rows are spread over the units: the first is of the first unit, the last of
 	// the newest. A nil is NULL.
 	Rows [][]*string `json:"rows"`
-	// Taken says that rows disappeared while the run went on, from a table that nobody
-	// had emptied: see Run.watch.
+	// Taken is true if rows disappeared during the run without a TRUNCATE; see Writer.watch.
 	Taken bool `json:"taken,omitempty"`
 }
 
-// Bounds of a sample: rows of it, columns where there is no key, and bytes of one value.
+// Limits of a sample: rows, columns if there is no key, and bytes per value.
 const (
-	mostSampled  = 16
-	mostCompared = 8
-	mostValue    = 256
+	maxSampleRows    = 16
+	maxSampleColumns = 8
+	maxSampleBytes   = 256
 )
 
 // sampler takes the sample of the attempt that is open.
@@ -39,7 +37,7 @@ type sampler struct {
 	unit   [][]*string // rows of the unit under way
 }
 
-// comparableKind says that a column's values can be found by an equality.
+// comparableKind reports whether a column's values can be found by an equality.
 func comparableKind(k plugins.Kind) bool {
 	switch k {
 	case plugins.KindFloat32, plugins.KindFloat64, plugins.KindJSON, plugins.KindBool:
@@ -79,7 +77,7 @@ func newSampler(keys [][]string, target []plugins.Column, held *sample) *sampler
 	if !s.kept.Unique {
 		s.places = s.places[:0]
 		for i, c := range target {
-			if comparableKind(c.Kind) && len(s.places) < mostCompared {
+			if comparableKind(c.Kind) && len(s.places) < maxSampleColumns {
 				s.places = append(s.places, i)
 			}
 		}
@@ -109,7 +107,7 @@ func (s *sampler) take(b *plugins.Batch, refused func(int) bool) {
 			s.unit = append(s.unit, row)
 		}
 	}
-	s.unit = thinned(s.unit, mostSampled)
+	s.unit = thinned(s.unit, maxSampleRows)
 }
 
 // row returns the values of row i; nil if one is too long to be kept.
@@ -130,7 +128,7 @@ func (s *sampler) row(b *plugins.Batch, i int) []*string {
 		} else {
 			text = string(plugins.AppendText(nil, v, i, fraction))
 		}
-		if len(text) > mostValue {
+		if len(text) > maxSampleBytes {
 			return nil
 		}
 		row[n] = &text
@@ -161,17 +159,17 @@ func (s *sampler) sealed() *sample {
 		return nil
 	}
 	next := *s.kept
-	next.Rows = thinned(slices.Concat(s.kept.Rows, s.unit), mostSampled)
+	next.Rows = thinned(slices.Concat(s.kept.Rows, s.unit), maxSampleRows)
 	return &next
 }
 
-// checkpointed is a manifest as the table of checkpoints holds it.
+// checkpointed is the stored form of a manifest.
 type checkpointed struct {
 	plugins.Manifest
 	Sample *sample `json:"sample,omitempty"`
 }
 
-// sample returns what the split's row holds of it, nil if that is nothing.
+// sample returns the sample stored in a split's row, or nil.
 func (r *row) sample() *sample {
 	var c checkpointed
 	if r == nil || r.sequence < 0 || json.Unmarshal([]byte(r.manifest), &c) != nil || c.Sample == nil || len(c.Sample.Rows) == 0 {
@@ -180,8 +178,8 @@ func (r *row) sample() *sample {
 	return c.Sample
 }
 
-// condition finds the rows of the sample that are given; "" if they cannot be searched for.
-// Only Dialect.Equals needs the table.
+// condition returns SQL that matches the given rows, or "" if that is impossible. Only
+// Dialect.Equals needs the table.
 func (s *sample) condition(system *System, t *Table, rows [][]*string) (text string, args []any) {
 	var alternatives []string
 	for _, row := range rows {
@@ -210,7 +208,7 @@ func (s *sample) condition(system *System, t *Table, rows [][]*string) (text str
 	return strings.Join(alternatives, " OR "), args
 }
 
-// valid says that every row has as many values as there are columns.
+// valid reports whether every row has as many values as there are columns.
 func (s *sample) valid() bool {
 	return len(s.Columns) > 0 && len(s.Rows) > 0 && !slices.ContainsFunc(s.Rows, func(row []*string) bool { return len(row) != len(s.Columns) })
 }
@@ -218,9 +216,8 @@ func (s *sample) valid() bool {
 // scanSeconds bounds a search for rows without a key: it reads the whole table.
 const scanSeconds = 20
 
-// anyOf says whether one of the rows of the sample is in the table, or only is there. sure is
-// false where that cannot be told: the account may not read the table, or a search without a
-// key took too long.
+// anyOf reports whether the table has a row of the sample. If only is set, it looks for just that
+// row. sure is false if the account may not read the table, or a search without a key timed out.
 func (w *Writer) anyOf(ctx context.Context, conn Session, s *sample, only []*string) (found, sure bool) {
 	if s == nil || !s.valid() {
 		return false, false

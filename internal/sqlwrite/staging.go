@@ -6,10 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// StagingNames returns the names of the table into which a run loads, and of
-// the one as which the replaced table stays until it is dropped. They are
-// functions of run and table, so that every generation finds the same, and of
-// at most limitBytes bytes (MySQL 64 characters, PostgreSQL 63 bytes).
+// StagingNames returns the name of the staging table, and the name that the old table has until it
+// is dropped. Both depend only on run and table, so all generations agree. They have at most
+// limitBytes bytes (MySQL 64 characters, PostgreSQL 63 bytes).
 func StagingNames(run, table string, limitBytes int) (staging, replaced string) {
 	sum := sha256.Sum256([]byte(run + "\x00" + table))
 	prefix := "_weft_" + hex.EncodeToString(sum[:5])

@@ -15,23 +15,22 @@ import (
 
 var _ plugins.Unfinished = (*Writer)(nil)
 
-// doubles says that rows which are moved twice are in the table twice.
+// doubles reports whether moving rows again would duplicate them.
 func (w *Writer) doubles() bool {
 	return w.Config.ExactlyOnce && !w.Config.Staging() && w.Config.writes == Insert
 }
 
-// other is another run that has a row in the table of checkpoints: it has not ended.
+// other is another run that has a row in the checkpoint table: it has not ended.
 type other struct {
 	run    string
 	row    row
 	origin origin
 }
 
-// twins returns the other runs that read the same rows into the same table. Of runs of
-// earlier versions of weft only their names are known: they are in strangers if they are
-// named after this job. The newest come first: of several that have read the same rows it
-// is the likeliest to have written those that are there.
-func (w *Writer) twins(ctx context.Context, s Session) (same, strangers []other, err error) {
+// duplicateRuns returns the other runs that read the same rows into the same table. Runs of earlier
+// versions store only their id; they are in legacy if it starts with the job's name. The newest
+// come first, because they most likely wrote the existing rows.
+func (w *Writer) duplicateRuns(ctx context.Context, s Session) (same, legacy []other, err error) {
 	rows, err := s.Query(ctx, w.Checkpoints().statement("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+w.System.NoWait+
 		" WHERE {split} = ? AND {run} <> ? ORDER BY {changed} DESC"),
 		runSplit, w.Setup.Run)
@@ -44,7 +43,7 @@ func (w *Writer) twins(ctx context.Context, s Session) (same, strangers []other,
 	for _, cells := range rows {
 		run, err := parseRow(cells[1:])
 		if err != nil || cells[0] == nil {
-			continue // it is for that run to complain
+			continue // that run reports its own error
 		}
 		one := other{run: *cells[0], row: *run}
 		o, known := originOf(run)
@@ -53,28 +52,27 @@ func (w *Writer) twins(ctx context.Context, s Session) (same, strangers []other,
 		case known && o.Table == w.Target.Name && o.Reads == w.Setup.Reads && o.Reads != "":
 			same = append(same, one)
 		case !known && strings.HasPrefix(one.run, w.Setup.Job+"-"):
-			strangers = append(strangers, one)
+			legacy = append(legacy, one)
 		}
 	}
-	return same, strangers, nil
+	return same, legacy, nil
 }
 
-// Unfinished looks for a run that has not ended and has rows in the table which this run
-// would write again. found is what there is to say about it; it is a Fail if the rows would
-// be there twice.
+// Unfinished reports unfinished runs whose rows this run would write again. A finding is a Fail if
+// rows would be duplicated.
 func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 	if !w.doubles() {
 		return nil
 	}
 	s, err := w.Connect(ctx)
 	if err != nil {
-		return nil // whoever asks has met that error
+		return nil // the caller has already seen this error
 	}
-	same, strangers, err := w.twins(ctx, s)
+	same, legacy, err := w.duplicateRuns(ctx, s)
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf("checkpointTable", w.System.Class("read "+w.Checkpoints().Table, err))}
 	}
-	for _, one := range append(same, strangers...) {
+	for _, one := range append(same, legacy...) {
 		past, err := w.Checkpoints().written(ctx, s, one.run)
 		if err != nil || !past.rows {
 			continue
@@ -84,9 +82,9 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 		}
 		f := plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonUnfinished, Key: "table",
 			Text: fmt.Sprintf("run %s reads the same rows into %s and has not ended: what it has written is there, and would be there twice", one.run, w.Target),
-			Hint: fmt.Sprintf("weft resume %[1]s goes on with it. To begin anew all the same, delete its rows from the table, or add --give-up %[1]s and keep them", one.run)}
+			Hint: fmt.Sprintf("weft resume %[1]s goes on with it. To start again instead, delete its rows from the table, or add --give-up %[1]s and keep them", one.run)}
 		switch {
-		case slices.ContainsFunc(strangers, func(o other) bool { return o.run == one.run }):
+		case slices.ContainsFunc(legacy, func(o other) bool { return o.run == one.run }):
 			f.Severity, f.Text = plugins.Warn, fmt.Sprintf("run %s of this job, made by an earlier weft, has not ended: what it has written may be in %s and be there twice", one.run, w.Target)
 		case past.sample != nil && past.sample.Unique:
 			f.Severity, f.Text = plugins.Warn, fmt.Sprintf("run %s reads the same rows into %s and has not ended: rows that it has written are refused as duplicates", one.run, w.Target)
@@ -96,28 +94,26 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 	return found
 }
 
-// refuseTwin returns an error if the rows of this run would be in the table twice, since
-// another run that has not ended has written them. The run's own checkpoints, which say
-// nothing yet, are taken away then.
-func (w *Writer) refuseTwin(ctx context.Context, s Session) error {
+// refuseUnfinished returns an error if an unfinished run has already written rows of this run. It then
+// deletes this run's unused checkpoint row.
+func (w *Writer) refuseUnfinished(ctx context.Context, s Session) error {
 	for _, f := range w.Unfinished(ctx) {
 		if f.Severity != plugins.Fail {
 			w.Setup.Log.Warn(f.Text, "hint", f.Hint)
 			continue
 		}
-		return errors.Join(errorOf(f), w.Checkpoints().unbegin(ctx, s))
+		return errors.Join(errorOf(f), w.Checkpoints().undoBegin(ctx, s))
 	}
 	return nil
 }
 
-// refuseLiving returns an error if another run that reads the same rows into the table is
-// under way: whatever it does there, this one would undo or repeat it. Of two that begin at
-// once the one that was planned first goes on.
-func (w *Writer) refuseLiving(ctx context.Context, s Session) error {
+// refuseActive returns an error if an active run reads the same rows into the table, because this
+// run would undo or repeat its work. If two start at once, the one planned first continues.
+func (w *Writer) refuseActive(ctx context.Context, s Session) error {
 	if !w.doubles() && len(w.Config.PreSQL) == 0 || w.Config.Staging() {
 		return nil
 	}
-	same, _, err := w.twins(ctx, s)
+	same, _, err := w.duplicateRuns(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -127,9 +123,9 @@ func (w *Writer) refuseLiving(ctx context.Context, s Session) error {
 			continue
 		}
 		soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6} // a process that was killed a moment ago
-		err := soon.Do(ctx, func(err error) bool { return err == errLives }, func() error {
+		err := soon.Do(ctx, func(err error) bool { return err == errActive }, func() error {
 			if w.System.Marked(ctx, s, w.markOfRun(one.run, runSplit)) {
-				return errLives
+				return errActive
 			}
 			return nil
 		})
@@ -142,21 +138,20 @@ func (w *Writer) refuseLiving(ctx context.Context, s Session) error {
 		refused := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
 			Err:  fmt.Errorf("run %s reads the same rows into %s, and is under way", one.run, w.Target),
 			Hint: fmt.Sprintf("nothing was changed; wait for its end, or weft kill %[1]s. If its machine is gone, add --give-up %[1]s", one.run)}
-		return errors.Join(refused, w.Checkpoints().unbegin(ctx, s))
+		return errors.Join(refused, w.Checkpoints().undoBegin(ctx, s))
 	}
 	return nil
 }
 
-var errLives = errors.New("it lives")
+var errActive = errors.New("it lives")
 
-// unbegin takes the run's row away that Begin made, unless a generation has it.
-func (c Checkpoints) unbegin(ctx context.Context, conn Conn) error {
+// undoBegin deletes the row that Begin inserted, unless a generation owns it.
+func (c Checkpoints) undoBegin(ctx context.Context, conn Conn) error {
 	_, err := conn.Exec(ctx, c.statement("DELETE FROM {} WHERE {run} = ? AND {split} = ? AND {generation} = 0"), c.Run, runSplit)
 	return err
 }
 
-// Remains implements plugins.Unfinished. Without checkpoints nobody can tell the run's rows
-// from others.
+// Remains implements plugins.Unfinished. Without checkpoints the run's rows cannot be identified.
 func (w *Writer) Remains(ctx context.Context) (string, error) {
 	if w.Keeps() == "" || !w.Config.ExactlyOnce {
 		return w.Keeps(), nil

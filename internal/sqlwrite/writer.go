@@ -46,17 +46,16 @@ func New(system System, database Database, c *Config, end sqlconn.Endpoint, setu
 	return &Writer{System: system, Database: database, Config: c, Setup: setup, Target: end.Tables[0], end: end}
 }
 
-// Settings are those of a plugin's writer, in which Config is embedded.
+// Settings are the writer settings of a plugin. They embed Config.
 type Settings interface {
 	plugins.Config
 	// Shared returns the Config.
 	Shared() *Config
-	// Endpoint returns the server with its one table, named as the job's dialect has it.
+	// Endpoint returns the server and its one table, by the rules of the job's dialect.
 	Endpoint(d plugins.Dialect) (sqlconn.Endpoint, error)
 }
 
-// Make is New for settings that may be of another plugin, or not validated. name is that
-// of the plugin.
+// Make checks that config has type C and is validated, then calls New. name is the plugin's name.
 func Make[C Settings](name string, system System, config plugins.Config, setup plugins.Setup, database func(C, sqlconn.Endpoint) Database) (plugins.Writer, error) {
 	c, ok := config.(C)
 	if !ok {
@@ -82,7 +81,7 @@ func (w *Writer) WritesTo() plugins.Target {
 	return plugins.Target{Servers: w.end.Addresses(), Name: w.Database.Name(), Scope: w.end.Scope(w.Config.Session)}
 }
 
-// Open implements plugins.Writer. held is what the checkpoint row says.
+// Open implements plugins.Writer. held is the newest committed unit.
 func (w *Writer) Open(ctx context.Context, a plugins.Attempt) (held *plugins.Manifest, err error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
@@ -93,17 +92,17 @@ func (w *Writer) Open(ctx context.Context, a plugins.Attempt) (held *plugins.Man
 	if _, err := w.Connect(ctx); err != nil {
 		return nil, err
 	}
-	if err := w.aim(ctx, a); err != nil {
+	if err := w.prepareAttempt(ctx, a); err != nil {
 		return nil, err
 	}
 	if held, err = w.claim(ctx, a); err != nil {
-		return nil, w.broke(fmt.Sprintf("open table %s for %s", w.Into(), a.Split), err)
+		return nil, w.failSession(fmt.Sprintf("open table %s for %s", w.Into(), a.Split), err)
 	}
 	return held, nil
 }
 
-// aim prepares for the attempt's columns: where they go and how they are sent.
-func (w *Writer) aim(ctx context.Context, a plugins.Attempt) error {
+// prepareAttempt maps the attempt's columns and creates its Sender.
+func (w *Writer) prepareAttempt(ctx context.Context, a plugins.Attempt) error {
 	w.load, w.sender = nil, nil
 	t, err := w.session.LookUp(ctx, w.Into())
 	if err != nil {
@@ -133,7 +132,7 @@ func (w *Writer) aim(ctx context.Context, a plugins.Attempt) error {
 	}
 	if w.Config.Writes() != Insert {
 		load.Key = keyOf(w.keysOf(t), a.Target)
-		if found := w.meets(t, a.Target); len(found) > 0 {
+		if found := w.checkKey(t, a.Target); len(found) > 0 {
 			return errorOf(found[0])
 		}
 	}
@@ -148,10 +147,10 @@ func (w *Writer) aim(ctx context.Context, a plugins.Attempt) error {
 	return nil
 }
 
-// Sender returns that of the open attempt; nil if none is open.
+// Sender returns the Sender of the open attempt, or nil.
 func (w *Writer) Sender() Sender { return w.sender }
 
-// errNotOpen is the end of a call that needs an open attempt.
+// errNotOpen is returned by calls that need an open attempt.
 var errNotOpen = errors.New("no attempt is open")
 
 // Write implements plugins.Writer.
@@ -165,20 +164,20 @@ func (w *Writer) Write(ctx context.Context, b *plugins.Batch) error {
 	load := w.load
 	load.Take(b)
 	if err := w.sender.Examine(ctx, b); err != nil {
-		return w.broke("ask which values "+w.Into().String()+" keeps as they are", err)
+		return w.failSession("ask which values "+w.Into().String()+" keeps as they are", err)
 	}
 	rows := load.Rows(b)
 	if len(rows) > 0 {
 		if err := w.sender.Send(ctx, b, rows); err != nil {
-			return w.broke(fmt.Sprintf("write %d rows to %s", len(rows), w.Into()), err)
+			return w.failSession(fmt.Sprintf("write %d rows to %s", len(rows), w.Into()), err)
 		}
 	}
 	load.UnitRows += int64(len(rows))
 	return load.Done(b)
 }
 
-// broke classes an error after which the session is of no use.
-func (w *Writer) broke(op string, err error) error {
+// failSession closes the unusable session and classifies its error.
+func (w *Writer) failSession(op string, err error) error {
 	w.Disconnect()
 	if w.System.Contended(err) {
 		return &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: op, Err: err,
@@ -216,11 +215,11 @@ func (w *Writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 	if err == nil {
 		var renewed bool
 		if renewed, err = w.commit(ctx, w.session, a, m); err == nil && renewed {
-			err = w.aim(ctx, a) // what lives as long as a session is made again
+			err = w.prepareAttempt(ctx, a) // recreate the state of the session
 		}
 	}
 	if err != nil {
-		return plugins.Manifest{}, w.broke(fmt.Sprintf("commit unit %d to %s", u.Sequence, w.Into()), err)
+		return plugins.Manifest{}, w.failSession(fmt.Sprintf("commit unit %d to %s", u.Sequence, w.Into()), err)
 	}
 	w.load.UnitRows, w.load.UnitBytes = 0, 0
 	return m, nil
