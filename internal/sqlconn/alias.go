@@ -10,7 +10,7 @@ import (
 // lookUpDeadline bounds the look-up of one name.
 const lookUpDeadline = 5 * time.Second
 
-// Addresses returns all that the endpoint may be reached at, sorted.
+// Addresses returns the sorted addresses of the endpoint.
 func (e Endpoint) Addresses() []string {
 	var all []string
 	for _, t := range e.Targets {
@@ -20,7 +20,7 @@ func (e Endpoint) Addresses() []string {
 	return slices.Compact(all)
 }
 
-// SameServer says whether two lists of addresses, host:port, name one server: they have
+// SameServer reports whether two lists of addresses, host:port, name one server: they have
 // an address in common, or names of one machine with the same port.
 func SameServer(ctx context.Context, a, b []string) bool {
 	for _, one := range a {
@@ -48,13 +48,13 @@ func sameAddress(ctx context.Context, a, b string) bool {
 	return slices.ContainsFunc(lookUp(ctx, hostB), func(ip string) bool { return slices.Contains(these, ip) })
 }
 
-// lookUp returns the IP addresses of a host; all of this machine's own are one.
+// lookUp returns the IP addresses of a host. All loopback addresses count as one.
 func lookUp(ctx context.Context, host string) []string {
 	ctx, cancel := context.WithTimeout(ctx, lookUpDeadline)
 	defer cancel()
 	list, err := net.DefaultResolver.LookupIPAddr(ctx, host)
 	if err != nil {
-		return nil // a name that is gone is no name of anything
+		return nil // an unknown host matches nothing
 	}
 	found := make([]string, len(list))
 	for i, ip := range list {

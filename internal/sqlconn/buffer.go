@@ -25,13 +25,11 @@ const (
 // Buffer reads what a server sends from the socket directly into one buffer, where rows
 // are decoded: the steady state neither copies nor allocates.
 type Buffer struct {
-	// Idle is the longest silence of the server, 0 for no limit. The socket
-	// is the only thing that is ever waited for here.
+	// Idle is the read timeout; 0 for none. A Buffer waits only for the socket.
 	Idle time.Duration
-	// Touched is when the socket was last asked for bytes: while it is not, the
-	// server may wait for room to write.
+	// Touched is the time of the last socket read. Between reads the server may block on a write.
 	Touched time.Time
-	// Large is a payload that the buffer does not hold.
+	// Large holds a payload that does not fit the buffer.
 	Large []byte
 
 	conn     net.Conn
@@ -109,8 +107,8 @@ func (b *Buffer) fill(ctx context.Context) error {
 	if err := b.conn.SetReadDeadline(deadline); err != nil {
 		return fmt.Errorf("read from the server: %w", err)
 	}
-	// Looked at after the deadline is set: whoever cancels sets a deadline in
-	// the past, which the line above would otherwise undo unseen.
+	// Check after setting the deadline. Cancellation sets a deadline in the past, which the call above
+	// may have overwritten.
 	if err := ctx.Err(); err != nil {
 		return err
 	}

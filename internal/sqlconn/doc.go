@@ -1,12 +1,9 @@
-// Package sqlconn understands how a job names SQL databases, for readers and
-// writers alike: which servers with which tables or queries, in the long form of
-// FlinkX and DataX and in the short one of new jobs; the URLs of JDBC with their
-// parameters; whether connections are encrypted; and what a network's errors
-// mean. The connections themselves are each plugin's own; a Buffer holds what arrives
-// over them until it is decoded.
+// Package sqlconn parses the connection settings of SQL readers and writers: servers, tables and
+// queries (in the long form of FlinkX and DataX or the short native form), JDBC URLs and TLS. It
+// also classifies network errors. Each plugin makes its own connections; a Buffer holds received
+// bytes until they are decoded.
 //
-// What one database does in its own way is a value of System and one of
-// Parameters. A plugin embeds Servers into its settings:
+// System and Parameters describe one database. A plugin embeds Servers in its settings:
 //
 //	type Config struct {
 //		sqlconn.Servers

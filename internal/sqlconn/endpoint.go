@@ -21,7 +21,7 @@ type System struct {
 	Example string
 	// ParseURL reads a URL. Its errors never quote it: it may hold a password.
 	ParseURL func(text string) (Target, error)
-	// Quotes stand around names that hold a point.
+	// Quotes enclose names that contain a dot.
 	Quotes Quotes
 	// TableForm says how a table is written, for messages: "table or
 	// schema.table, in double quotes".
@@ -30,7 +30,7 @@ type System struct {
 	ThreeParts bool
 	// TimeoutUnit is that of the timeouts in its URLs: "ms" or "s".
 	TimeoutUnit string
-	// Local says that an address is a file, which nobody logs in to.
+	// Local is true if an address is a file, without a login.
 	Local bool
 	// SharedNames says that a name without a schema means the same table for every account.
 	SharedNames bool
@@ -38,7 +38,7 @@ type System struct {
 
 // Endpoint is one server of the job with what is read or written there.
 type Endpoint struct {
-	// Key is that of the connection that names it; empty for the short form.
+	// Key is the setting that names the endpoint; empty for the short form.
 	Key string
 	// Targets are the ways to reach it, to be tried in this order.
 	Targets []Target
@@ -62,7 +62,7 @@ func (e Endpoint) urlKey() string {
 	return e.Key + ".jdbcUrl"
 }
 
-// logIn sets who logs in, unless that is known.
+// logIn sets the account, unless it is already set.
 func (e *Endpoint) logIn(user string, secret plugins.Secret) {
 	if e.User != "" {
 		return
@@ -73,10 +73,8 @@ func (e *Endpoint) logIn(user string, secret plugins.Secret) {
 	}
 }
 
-// Endpoints reads the long and the short form alike and reports what is wrong
-// with either. schema is that of tables that are named without one; empty for
-// the one that the URL says. A query that is not empty is read instead of every
-// table.
+// Endpoints parses and validates the long and the short form. schema is the default schema; ""
+// takes it from the URL. A non-empty query replaces the tables.
 func (s *Servers) Endpoints(system System, schema, query string) ([]Endpoint, []plugins.Finding) {
 	r := resolver{Servers: s, system: system, schema: schema, query: query}
 	list := make([]Endpoint, 0, len(s.Connection)+1)
@@ -108,7 +106,7 @@ type resolver struct {
 	schema, query string
 }
 
-// isTableUsed says that a connection without tables of its own takes those of the
+// isTableUsed reports whether a connection without tables of its own takes those of the
 // short form.
 func (r resolver) isTableUsed() bool {
 	return slices.ContainsFunc(r.Connection, func(n Connection) bool { return len(n.Table) == 0 && len(n.QuerySQL) == 0 }) && r.query == ""
@@ -150,7 +148,7 @@ func (r resolver) endpoint(key string, n Connection) (Endpoint, []plugins.Findin
 	return e, found
 }
 
-// complete fills in who logs in and what is read.
+// complete sets the account, and the tables or queries.
 func (r resolver) complete(e *Endpoint, n Connection) []plugins.Finding {
 	var found []plugins.Finding
 	schema := cmp.Or(n.Schema, r.schema)

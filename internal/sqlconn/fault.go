@@ -12,9 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// NetworkFault says what an error means that no server has sent, and what to do
-// about it, if that is certain. gone are errors by which a driver says that the
-// connection ended.
+// NetworkFault classifies an error that the server did not send, with a hint if one is certain.
+// gone lists the driver's errors for a closed connection.
 func NetworkFault(err error, gone ...error) (class plugins.Class, reason plugins.Reason, hint string) {
 	var name *net.DNSError
 	var timeout net.Error
@@ -33,7 +32,7 @@ func NetworkFault(err error, gone ...error) (class plugins.Class, reason plugins
 	return plugins.Permanent, plugins.ReasonUnknown, ""
 }
 
-// isGone says that the connection ended under us.
+// isGone reports whether the connection was lost.
 func isGone(err error, gone []error) bool {
 	var network *net.OpError
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, net.ErrClosed) ||

@@ -9,19 +9,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Login is one address of a server with what it takes to get in and how long to
-// wait there.
+// Login holds one server address with its credentials and timeouts.
 type Login struct {
 	Address  string // host:port, or a file
 	User     string
 	Password plugins.Secret
 	Database string
 	TLS      *tls.Config // nil for none
-	// PlainWillDo says that a server without TLS is no mistake.
+	// PlainWillDo allows a server without TLS.
 	PlainWillDo bool
 	// ConnectTimeout is for connecting and logging in.
 	ConnectTimeout time.Duration
-	// QueryTimeout is for the first row, and for each question.
+	// QueryTimeout limits the wait for the first row, and each catalogue query.
 	QueryTimeout time.Duration
 	// IdleTimeout is for silence within a result.
 	IdleTimeout time.Duration
@@ -52,7 +51,7 @@ func (s System) Timeout(t Target, parameter string, setting, standard int) time.
 	return seconds(setting, standard)
 }
 
-// ValidateSeconds reports a timeout that is none.
+// ValidateSeconds reports a timeout that is out of range.
 func ValidateSeconds(key string, value int) []plugins.Finding {
 	if value >= 0 && value <= 7*86_400 {
 		return nil
@@ -67,8 +66,8 @@ func seconds(value, standard int) time.Duration {
 	return time.Duration(value) * time.Second
 }
 
-// Connect calls dial for one address of an endpoint after the other, until one
-// lets us in. The error is that of the first, which is the one the user meant.
+// Connect dials the addresses of an endpoint in order until one succeeds. Otherwise it returns the
+// error of the first, the preferred address.
 func Connect[T any](ctx context.Context, e Endpoint, dial func(t Target, address string) (T, error)) (T, error) {
 	var none T
 	var first error

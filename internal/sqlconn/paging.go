@@ -8,7 +8,7 @@ import (
 // Paging is how a database limits a query to its first rows. %d stands for their
 // number. The zero value is LIMIT, as MySQL, PostgreSQL and SQLite have it.
 type Paging struct {
-	// Top stands behind SELECT: "TOP (%d) ".
+	// Top follows SELECT: "TOP (%d) ".
 	Top string
 	// End stands at the end: " FETCH FIRST %d ROWS ONLY".
 	End string

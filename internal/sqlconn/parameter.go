@@ -8,28 +8,25 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Parameters are what weft makes of the parameters of one JDBC driver's URLs.
-// All names are in lower case.
+// Parameters describes how weft treats the URL parameters of a JDBC driver. All names are in lower
+// case.
 type Parameters struct {
-	// TLSMode translates them to a mode of TLS; "" if they say nothing. A value
-	// that nobody knows is returned as it stands, so that it is refused: it must
-	// not end in a connection that is weaker than its author meant.
+	// TLSMode returns the TLS mode that the parameters set, or "". It returns an unknown value
+	// unchanged, so that it is refused and cannot weaken the connection.
 	TLSMode func(parameters map[string]string) string
 	// Applied have an effect.
 	Applied []string
-	// Silent have none, and nobody would notice.
+	// Silent are ignored without a note.
 	Silent []string
-	// Noted are those whose meaning weft fixes; the note says how. Whatever is in
-	// none of the three has no effect, which is said.
+	// Noted have a fixed behaviour in weft, which the note describes. All other parameters get a note
+	// that they have no effect.
 	Noted map[string]string
-	// Doubtful says what is wrong with a value that the driver would not take
-	// either; "" for nothing. It may be nil.
+	// Doubtful describes a value that the driver would also reject, or returns "". It may be nil.
 	Doubtful func(name, value string) string
 }
 
-// ApplyParameters fills in tls.mode from the first URL that says one, or else by
-// default, and notes parameters that have no effect. modeKey is the setting in
-// which the mode stands.
+// ApplyParameters sets tls.mode from the first URL that has one, or to the default. It notes
+// parameters without effect. modeKey is the setting that holds the mode.
 func (s *Servers) ApplyParameters(p Parameters, ends []Endpoint) (modeKey string, found []plugins.Finding) {
 	modeKey = "tls.mode"
 	for _, e := range ends {

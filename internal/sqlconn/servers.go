@@ -37,7 +37,7 @@ type Servers struct {
 // DefaultsOf implements plugins.DialectConfig.
 func (s *Servers) DefaultsOf(d plugins.Dialect) { s.dialect = d }
 
-// Dialect says whose job it is.
+// Dialect returns the job's dialect.
 func (s *Servers) Dialect() plugins.Dialect { return s.dialect }
 
 // NewServers returns the settings with their defaults.

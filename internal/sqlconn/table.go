@@ -12,8 +12,7 @@ import (
 // Table names a table. An empty schema means the session's own.
 type Table struct {
 	Schema, Name string
-	// Pattern says that Name is a regular expression, which all names of tables in
-	// the schema that it matches as a whole are to take the place of.
+	// Pattern is true if Name is a regular expression for whole table names in the schema.
 	Pattern bool
 }
 
@@ -63,18 +62,17 @@ func (s System) ParseTables(text, schema string) ([]Table, error) {
 	return list, nil
 }
 
-// patterns finds what only a regular expression has: something that is repeated, or a
-// class of characters.
+// patterns matches syntax of regular expressions: repetition, classes and alternatives.
 var patterns = regexp.MustCompile(`[\])][+*?{]|\.[+*]|\\[dw]|\(\w+(\|\w+)+\)`)
 
-// Matches says whether the name of a table is one of a pattern's.
+// Matches reports whether the name of a table is one of a pattern's.
 func (t Table) Matches(name string) bool {
 	found, err := regexp.MatchString("^(?:"+t.Name+")$", name)
 	return err == nil && found
 }
 
-// splitName takes apart a name at the point outside of quotes. In a pattern a point
-// that is repeated stands for any character.
+// splitName splits a name at unquoted dots. In a pattern, a dot before a quantifier is not a
+// separator.
 func (s System) splitName(text string, isPattern bool) ([]string, error) {
 	var parts []string
 	var part strings.Builder
@@ -102,13 +100,13 @@ func (s System) splitName(text string, isPattern bool) ([]string, error) {
 	return parts, nil
 }
 
-// opensName says that a quoted name begins at byte i. A bracket within a name begins a
+// opensName reports whether a quoted name begins at byte i. A bracket within a name begins a
 // group: t_[0-31].
 func (s System) opensName(text string, i int) bool {
 	return s.Quotes.closer(text[i]) != 0 && (text[i] != '[' || i == 0 || text[i-1] == '.')
 }
 
-// isPattern says that an entry of the setting table is a regular expression.
+// isPattern reports whether an entry of the setting table is a regular expression.
 func (s System) isPattern(text string) bool {
 	for i := range len(text) {
 		if s.opensName(text, i) {

@@ -41,8 +41,7 @@ const (
 
 var tlsModes = []string{TLSOff, TLSPreferred, TLSRequired, TLSVerifyCA, TLSVerifyFull}
 
-// Validate reports what is wrong with the settings; modeKey is the one in which
-// the mode stands.
+// Validate checks the settings. modeKey is the setting that holds the mode.
 func (t TLS) Validate(modeKey string) []plugins.Finding {
 	var found []plugins.Finding
 	if !slices.Contains(tlsModes, t.Mode) {

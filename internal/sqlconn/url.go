@@ -12,12 +12,12 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Target is what a URL of a job file says.
+// Target is a parsed URL.
 type Target struct {
 	// Addresses are host:port, to be tried in this order; the file of a local database.
 	Addresses []string
 	Database  string
-	// Schema is that of tables that are named without one; mostly empty.
+	// Schema is the default schema; usually empty.
 	Schema string
 	// Path says that Schema is only the first of several in which the session looks
 	// for tables.
@@ -30,11 +30,10 @@ type Target struct {
 	Parameters map[string]string
 }
 
-// ParseURL takes apart jdbc:system://host1[:port],host2[:port]/database?a=b&c=d
-// and system://user:password@host:port/database, for systems whose URLs are so.
-// schemes are the beginnings that are accepted, up to and with the two slashes
-// and in lower case; errors name the first two. Errors never quote the URL: it
-// may hold a password.
+// ParseURL parses jdbc:system://host1[:port],host2[:port]/database?a=b&c=d and
+// system://user:password@host:port/database. schemes are the accepted prefixes, in lower case and
+// with the slashes; errors name the first two. Errors never quote the URL, which may hold a
+// password.
 func ParseURL(text string, port int, schemes []string) (Target, error) {
 	t := Target{Parameters: make(map[string]string)}
 	i := slices.IndexFunc(schemes, func(s string) bool { return strings.HasPrefix(strings.ToLower(text), s) })
@@ -94,8 +93,7 @@ func ParseAddress(text string, standard int) (string, error) {
 	return net.JoinHostPort(host, port), nil
 }
 
-// parseParameters reads a=b&c=d, with &amp; for & as it stands in files that
-// were copied out of XML.
+// parseParameters reads a=b&c=d. It accepts &amp; from URLs that were copied out of XML.
 func (t *Target) parseParameters(query string) error {
 	query = strings.ReplaceAll(query, "&amp;", "&")
 	for pair := range strings.SplitSeq(query, "&") {
