@@ -7,10 +7,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Between returns guesses at values of a column between low and high, the most
-// promising first. Of numbers and times the middle is enough. Of text, which is
-// ordered by a collation that only the server knows, code points may mislead:
-// letters behind the beginning of low are then tried all over the alphabet.
+// Between guesses values between low and high, the best first. For numbers and times the middle is
+// enough. Only the server knows the collation of text, so Between also tries prefixes of low
+// followed by letters from all over the alphabet.
 func Between(column KeyColumn, low, high string) []string {
 	var list []string
 	if column.Turned {
@@ -31,11 +30,11 @@ func Between(column KeyColumn, low, high string) []string {
 	return list
 }
 
-// letters are spread over what keys begin with; the order is that of a search.
+// letters sample the usual first characters of keys, in search order.
 var letters = []string{"m", "f", "t", "5", "c", "j", "p", "w", "2", "8", "s", "b", "z", "一", "木", "А", "가"}
 
-// lettersAfter puts each letter behind the beginnings of low that are one and
-// two characters longer than what low and high share.
+// lettersAfter appends each letter to the common prefix of low and high, and to the next two
+// longer prefixes of low.
 func lettersAfter(low, high string) []string {
 	a, b := []rune(low), []rune(high)
 	common := 0

@@ -29,7 +29,7 @@ func (k *Block) Begin(data []byte, b *plugins.Batch) bool {
 	return true
 }
 
-// HasRoom says that the batch takes one more row.
+// HasRoom reports whether the batch takes one more row.
 func (k *Block) HasRoom() bool { return len(k.Rows) < k.rowsLeft && k.bytes < k.bytesLeft }
 
 // Add adds the row that ends before to and has size bytes. Its first value is at from.

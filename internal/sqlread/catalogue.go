@@ -14,7 +14,7 @@ type Table struct {
 	Rows int64
 	// Columns are empty if there is no such table, or none that we may see.
 	Columns []TableColumn
-	// Indexes are those that a range of a key can be read by, the primary key first.
+	// Indexes can read a key range. The primary key comes first.
 	Indexes []Index
 	// Blocks is the length of the table's file, if a part of it can be read by itself
 	// (SQL.InBlocks); else 0.
@@ -24,26 +24,25 @@ type Table struct {
 // TableColumn is a column of a Table.
 type TableColumn struct {
 	Name string
-	// Type is the declared type in the server's words.
+	// Type is the declared type as the server prints it.
 	Type     string
 	Nullable bool
-	// BecomesNull says that the settings of the job make NULL of some values.
+	// BecomesNull is true if the job's settings turn some values into NULL.
 	BecomesNull bool
 	// Hidden says that SELECT * leaves the column out.
 	Hidden bool
 	// Denied says that the account may see the column, but not read it.
 	Denied bool
-	// Length of a text, in characters; 0 if the type says nothing that the result does not.
+	// Length is the length of a text in characters; 0 to use that of the result.
 	Length int
-	// Column is what the reader delivers, where the catalogue knows it better than the
-	// description of a result; else its kind is KindInvalid.
+	// Column overrides the description of a result, unless its kind is KindInvalid.
 	Column plugins.Column
 	// KeyKind is how a value is written as a literal. It is KindInvalid if a comparison
 	// with a literal does not follow the order of an index.
 	KeyKind plugins.Kind
 	// KeyType is the Type of a KeyColumn.
 	KeyType string
-	// Turned is that of a KeyColumn.
+	// Turned sets KeyColumn.Turned.
 	Turned bool
 	// Value is the SQL of the value, if the name alone does not give it as KeyKind.
 	Value string
@@ -51,19 +50,18 @@ type TableColumn struct {
 
 // Index is an index of a Table.
 type Index struct {
-	// Hint stands behind the name of a table that is to be read by the index, in
-	// databases that need to be told.
+	// Hint follows the table name to force the index, in databases that need it.
 	Hint string
 	// Columns are those that the index has, in its order; empty for an expression.
 	Columns []string
-	// Usable says of each column that the index has it whole, and in the order of a
-	// comparison with a literal.
+	// Usable is true for each column that is indexed in full, in the order of a comparison with a
+	// literal.
 	Usable []bool
-	// Unique says that it tells rows apart: none of its columns may be NULL.
+	// Unique is true for a unique index without nullable columns.
 	Unique bool
 	// Ordered says that reading all columns of the rows in its order costs no sorting.
 	Ordered bool
-	// Partial says that there may be rows that it does not have, or has twice.
+	// Partial is true if the index may miss rows or have them twice.
 	Partial bool
 }
 
@@ -73,7 +71,7 @@ type TableKey struct {
 	Columns []KeyColumn
 	// Values are the SQL of the columns.
 	Values []string
-	// Indexed: an index begins with the columns. Hint is its own.
+	// Indexed: an index begins with the columns. Hint forces it.
 	Indexed bool
 	Hint    string
 	// Ordered: the columns are unique and without NULLs, and reading in their
@@ -86,15 +84,14 @@ type TableKey struct {
 	Denied string
 }
 
-// add makes a column of the table the next one of the key.
+// add appends a column to the key.
 func (k *TableKey) add(s SQL, c TableColumn) {
 	k.Columns = append(k.Columns, KeyColumn{Name: c.Name, Kind: c.KeyKind, Turned: c.Turned, Type: c.KeyType})
 	k.Values = append(k.Values, cmp.Or(c.Value, s.Quote(c.Name)))
 }
 
-// keyOf returns the key of a table for the wanted split column, "" for none: the
-// primary key or a unique one without NULLs, if that begins with the column. Without an
-// index that helps, the column is what can still be compared.
+// keyOf returns the primary key, or a unique key without NULLs, that begins with splitPk. Any such
+// key fits if splitPk is "". Otherwise the key is splitPk alone, if its type can be compared.
 func (s SQL) keyOf(t Table, splitPk string) TableKey {
 	name, _ := s.Unquote(splitPk)
 	var source TableColumn
@@ -135,8 +132,8 @@ func (s SQL) keyOf(t Table, splitPk string) TableKey {
 	return k
 }
 
-// uniqueKey makes a key of the columns of an index. One that cannot be compared by
-// literals ends it; the ones before it still serve for cutting.
+// uniqueKey builds a key from an index. It stops at a column that cannot be compared with
+// literals. The columns before it can still split the table.
 func (s SQL) uniqueKey(t Table, x Index) TableKey {
 	k := TableKey{Hint: x.Hint, Indexed: true, Ordered: x.Ordered, Nullable: x.Partial}
 	for i, name := range x.Columns {
@@ -156,13 +153,12 @@ func (s SQL) uniqueKey(t Table, x Index) TableKey {
 	return k
 }
 
-// begins says whether an index of the table begins with a column.
+// begins reports whether an index of the table begins with a column.
 func (t Table) begins(column string) bool {
 	return slices.ContainsFunc(t.Indexes, func(x Index) bool { return x.Columns[0] == column })
 }
 
-// indexOf finds a column by its name as written, or else in any case; -1 if
-// there is none.
+// indexOf finds a column by its exact name, or else ignoring case; -1 if there is none.
 func indexOf(columns []TableColumn, name string) int {
 	i := slices.IndexFunc(columns, func(c TableColumn) bool { return c.Name == name })
 	if i < 0 {

@@ -9,9 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Check implements plugins.Checker: reach, login, rights, tables, columns, and what the
-// split column and increColumn can do. It reads nothing but the catalogue, and no query
-// of the job is run.
+// Check implements plugins.Checker. It checks the login, permissions, tables, columns, splitPk and
+// increColumn. It runs no query of the job.
 func (r *Reader) Check(ctx context.Context) []plugins.Finding {
 	if err := r.Job.Resolve(ctx, r.db); err != nil {
 		return []plugins.Finding{plugins.FindingOf("", r.db.Fault("look up what is to be read", err))}
@@ -111,8 +110,7 @@ func about(rows int64) string {
 	return fmt.Sprintf("about %d rows", rows)
 }
 
-// checkIncrement says whether rows will never be found because increColumn is
-// NULL, and whether finding new ones costs a scan.
+// checkIncrement warns if increColumn has NULLs, which are never read, or has no index.
 func (r *Reader) checkIncrement(ctx context.Context, s Split, t Table) []plugins.Finding {
 	i := indexOf(t.Columns, r.Job.IncrementName())
 	if i < 0 {

@@ -17,18 +17,15 @@ type Columns []ColumnSpec
 type ColumnSpec struct {
 	// Name is the column's name; the only thing most entries have.
 	Name string `json:"name"`
-	// Type names the type of a constant in words of Hive or MySQL; a column
-	// of the source has the type that the source says.
+	// Type is the Hive or MySQL type of a constant. Other columns have the type of the source.
 	Type string `json:"type"`
-	// Value, if given, makes the column a constant of that text, read from
-	// nowhere.
+	// Value, if given, makes the column a constant.
 	Value *Text `json:"value"`
-	// Format is FlinkX's date pattern for texts. It is only looked at to say that
-	// values come in the form that the database has.
+	// Format is FlinkX's date pattern. It has no effect and only causes a finding.
 	Format string `json:"format"`
 }
 
-// All says that every column of the table is wanted.
+// All reports whether every column of the table is wanted.
 func (c Columns) All() bool {
 	return len(c) == 0 || len(c) == 1 && c[0].Name == "*" && c[0].Value == nil
 }
@@ -129,8 +126,7 @@ func (c Columns) Validate(key string) []plugins.Finding {
 	return found
 }
 
-// formats says of each format that it does nothing: a date has no need of one, a
-// text stays what it is.
+// formats reports that format has no effect: dates need none, and text is not changed.
 func (c Columns) formats() []plugins.Finding {
 	var found []plugins.Finding
 	for i, spec := range c {

@@ -7,8 +7,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 )
 
-// Enclosed puts SQL of the job between parentheses. One with a comment to the end of
-// the line would otherwise hide the second.
+// Enclosed puts SQL in parentheses. It adds a newline if a line comment could hide the closing
+// one.
 func Enclosed(sql string) string {
 	if strings.Contains(sql, "--") || strings.Contains(sql, "#") {
 		sql += "\n"
@@ -16,29 +16,25 @@ func Enclosed(sql string) string {
 	return "(" + sql + ")"
 }
 
-// Lexis is what has to be known of a database's SQL to pass over texts, quoted
-// names and comments in it.
+// Lexis describes the strings, quoted names and comments of an SQL dialect.
 type Lexis struct {
 	// Quotes are the characters that begin texts and quoted names.
 	Quotes string
-	// Escapes says whether a backslash takes the meaning from what follows it,
-	// within the text or name that begins at start.
+	// Escapes reports whether a backslash is an escape character in the string or name at start.
 	Escapes func(text string, start int) bool
-	// Remark says whether a comment to the end of the line begins with text.
+	// Remark reports whether text begins with a line comment.
 	Remark func(text string) bool
 }
 
-// Unbalanced says why a condition is not whole in itself; "" if it is. A condition
-// is put between parentheses and joined to the bounds of a split, which a
-// parenthesis too many would escape from ("1=1) or (1=1" gives every split all
-// rows).
+// Unbalanced describes an unmatched parenthesis, quote or comment; "" if there is none. Such a
+// condition could escape the bounds of a split: "1=1) or (1=1" gives every split all rows.
 func (l Lexis) Unbalanced(condition string) string {
 	_, why := l.entries(condition)
 	return why
 }
 
-// Entries splits a select list at its commas, those within parentheses, texts,
-// names and comments left alone. A list that is not whole in itself is one entry.
+// Entries splits a select list at commas outside of parentheses, strings, names and comments. An
+// unbalanced list is one entry.
 func (l Lexis) Entries(list string) []string {
 	commas, why := l.entries(list)
 	if why != "" {
@@ -53,8 +49,7 @@ func (l Lexis) Entries(list string) []string {
 	return entries
 }
 
-// entries returns the places of the commas outside of parentheses, and why the
-// text is not whole in itself.
+// entries returns the offsets of the top-level commas, or why the text is unbalanced.
 func (l Lexis) entries(text string) (commas []int, why string) {
 	depth, brackets := 0, 0
 	for i := 0; i < len(text); i++ {
@@ -94,8 +89,8 @@ func (l Lexis) entries(text string) (commas []int, why string) {
 	return commas, ""
 }
 
-// closing returns the place of the quote that ends the one at start, or -1. A
-// doubled quote ends one text and begins the next, which comes to the same.
+// closing returns the offset of the quote that closes the one at start, or -1. A doubled quote is
+// treated as two adjacent strings.
 func closing(text string, start int, escapes bool) int {
 	if text[start] == '[' {
 		if _, length := sqlconn.Brackets.Leading(text[start:]); length > 0 {

@@ -23,7 +23,7 @@ type Config struct {
 	SplitPk string `json:"splitPk"`
 	// CustomSQL replaces the table by a query.
 	CustomSQL string `json:"customSql" weft:"alias=query"`
-	// IncreColumn is the column by whose growth new rows are known.
+	// IncreColumn is the increasing column that identifies new rows.
 	IncreColumn Text `json:"increColumn"`
 	// StartLocation is where the first incremental run starts, exclusive.
 	StartLocation Text `json:"startLocation"`
@@ -38,8 +38,7 @@ type Config struct {
 	// ReadTimeout is the seconds that the server may be silent within a
 	// result.
 	ReadTimeout int `json:"readTimeout"`
-	// Polling asks FlinkX for an endless loop. Here it is only looked at to
-	// say that there is none.
+	// Polling makes FlinkX read forever. In weft it only causes a warning.
 	Polling bool `json:"polling"`
 }
 
@@ -67,14 +66,13 @@ func (c *Config) Login(system sqlconn.System, e sqlconn.Endpoint, t sqlconn.Targ
 	return login, err
 }
 
-// HasQueries says that whole queries are read, which nothing is added to.
+// HasQueries reports whether the job has querySql, which is run unchanged.
 func (c *Config) HasQueries() bool {
 	return slices.ContainsFunc(c.Connection, func(n sqlconn.Connection) bool { return len(n.QuerySQL) > 0 })
 }
 
-// Validate reports what is wrong with the settings, but for those of servers
-// and tables, and takes a ';' off the end of where. unbalanced says why a condition
-// is not whole in itself, "" if it is.
+// Validate checks all settings except servers and tables, and removes a trailing ';' from where.
+// unbalanced works like Lexis.Unbalanced.
 func (c *Config) Validate(unbalanced func(condition string) string) []plugins.Finding {
 	found := append(c.Column.Validate("column"), c.Column.formats()...)
 	if c.Dialect() == plugins.DialectFlinkX && strings.Contains(c.SplitPk, "(") { // ROW_NUMBER(id)

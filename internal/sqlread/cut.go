@@ -13,9 +13,8 @@ import (
 type Prober interface {
 	// Ends returns the first and the last key; both nil if there is no row.
 	Ends(ctx context.Context) (first, last Tuple, err error)
-	// Cut returns the first key that is above after and not below guess, and
-	// the last key before that one. A nil key says that no key up to upTo
-	// (inclusive) is so, or that it does not pay to look on.
+	// Cut returns the first key that is above after and not below guess, and the key before it. key is
+	// nil if there is none up to upTo (inclusive), or if searching further is too expensive.
 	Cut(ctx context.Context, after, guess, upTo Tuple) (key, before Tuple, err error)
 	// Estimate returns about how many rows a range has; -1 if unknown.
 	Estimate(ctx context.Context, r Range) (int64, error)
@@ -44,10 +43,8 @@ type CutOptions struct {
 // below, the last above. Boundaries are keys that exist, or, for a single
 // integer without large gaps, numbers.
 //
-// The heaviest piece is cut in the middle of its values, again and again, with
-// the server's estimates as weights and its nearest existing key as boundary.
-// So gaps and skew cost a few look-ups instead of empty and overfull pieces,
-// and nothing is ever scanned.
+// Cut repeatedly halves the piece with the highest row estimate, at the existing key nearest to
+// its middle. Gaps and skew therefore cost only a few look-ups, and nothing is scanned.
 func Cut(ctx context.Context, p Prober, key []KeyColumn, o CutOptions) ([]Piece, error) {
 	whole := []Piece{{Rows: o.Rows}}
 	if o.Pieces < 2 || o.Rows >= 0 && o.Rows < 2*o.MinRows {
@@ -71,8 +68,8 @@ func Cut(ctx context.Context, p Prober, key []KeyColumn, o CutOptions) ([]Piece,
 	return c.cut(ctx, first, last, pieces)
 }
 
-// cutEqually cuts a single integer key into ranges of equal width if at least
-// half of its values exist. nil says that it is not so.
+// cutEqually cuts a single integer key into ranges of equal width. It returns nil unless at least
+// half of the values exist.
 func cutEqually(key []KeyColumn, first, last Tuple, rows int64, pieces int) []Piece {
 	if len(key) != 1 || key[0].Kind != plugins.KindInt64 && key[0].Kind != plugins.KindUint64 {
 		return nil
@@ -88,9 +85,9 @@ func cutEqually(key []KeyColumn, first, last Tuple, rows int64, pieces int) []Pi
 	return EqualRanges(key[0].Kind, first[0], last[0], pieces, rows)
 }
 
-// EqualRanges cuts [first, last] of an integer or time into ranges of equal
-// width, the first and last of them open. It asks nobody: for keys that no
-// index helps with. Rows is shared out equally, -1 stays unknown.
+// EqualRanges cuts [first, last] of an integer or time into ranges of equal width, the outer ones
+// open. It sends no query, so it suits keys without an index. rows is divided equally; -1 stays
+// unknown.
 func EqualRanges(kind plugins.Kind, first, last string, pieces int, rows int64) []Piece {
 	low, high := number(kind, first), number(kind, last)
 	var list []Piece
@@ -147,7 +144,7 @@ func (c *cutter) cut(ctx context.Context, first, last Tuple, pieces int) ([]Piec
 		return nil, err
 	}
 	if whole.Rows < 0 {
-		// Nothing can be estimated: the middle of the values is all there is.
+		// There are no estimates, so cut at the middle of the values.
 		whole.Rows, c.blind = 1<<40, true
 	}
 	c.parts = []part{whole}
@@ -163,9 +160,8 @@ func (c *cutter) cut(ctx context.Context, first, last Tuple, pieces int) ([]Piec
 	return c.merge(c.target(pieces)), nil
 }
 
-// target is the weight of a piece. It follows the weights of the parts: InnoDB
-// estimates ranges within a table up to twice as large as they are, so that
-// parts weigh more than the whole did.
+// target returns the wanted weight of a piece, from the sum of the parts. That sum can exceed the
+// table's estimate, because InnoDB overestimates ranges by up to two times.
 func (c *cutter) target(pieces int) int64 { return max(c.weight()/int64(pieces), 1) }
 
 func (c *cutter) weight() int64 {
@@ -205,8 +201,8 @@ func (c *cutter) halve(ctx context.Context, i int) error {
 	return nil
 }
 
-// guesses returns places in the middle of a part, the best first: the columns
-// that its first and last key share, and of the next one a value between.
+// guesses returns possible middles of a part, the best first. Each has the columns that the first
+// and last key share, and a middle value of the next column.
 func (c *cutter) guesses(p part) []Tuple {
 	same := 0
 	for same < len(c.key) && p.first[same] == p.last[same] {

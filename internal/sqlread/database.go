@@ -8,19 +8,17 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Database is what a Reader asks of a plugin. Calls never overlap. end counts the
-// servers of the job (Job.Ends). What a database can do beyond this, it says by
-// further interfaces: Counter, Stamper, Cutter, Estimator, Planner, Suspender.
+// Database is the plugin's part of a Reader. Calls never overlap. end is an index into Job.Ends.
+// Optional interfaces add features: Counter, Stamper, Cutter, Estimator, Planner, Suspender.
 type Database interface {
 	Asker
 	Catalogue
 	Rows
 }
 
-// Asker asks the servers of a job. Every question has a deadline.
+// Asker queries the servers of a job. Every query has a deadline.
 type Asker interface {
-	// Row runs a query on an endpoint and returns its first row as texts, in
-	// which nil is NULL; nil without an error says that there is none.
+	// Row returns the first row of a query as text, or nil if there is none. A nil value is NULL.
 	Row(ctx context.Context, end int, query string) ([]*string, error)
 	// Columns says what columns a query gives, without running it. Their kinds are
 	// those of the values in the database.
@@ -28,25 +26,25 @@ type Asker interface {
 	// Tables returns the names of the tables in the schema of t that the account may
 	// see.
 	Tables(ctx context.Context, end int, t sqlconn.Table) ([]string, error)
-	// Fault gives an error its class; op is what was being done, to what.
+	// Fault classifies an error. op names the operation and its object.
 	Fault(op string, err error) error
 }
 
-// Catalogue knows what there is to read.
+// Catalogue describes tables and queries.
 type Catalogue interface {
-	// Greet connects to an endpoint and says who answers.
+	// Greet connects to an endpoint and describes the server.
 	Greet(ctx context.Context, end int) (string, error)
 	// Declared returns the columns of a table in their order; none if there is no such
 	// table, or if the account may not see it.
 	Declared(ctx context.Context, end int, t sqlconn.Table) ([]TableColumn, error)
 	// Table returns all that the catalogue says about a table.
 	Table(ctx context.Context, end int, t sqlconn.Table) (Table, error)
-	// Result says as what columns the reader delivers the result of a query. The settings
-	// of the job may make other kinds of them than Columns says.
+	// Result returns the columns that the reader delivers for a query. The job's settings may give
+	// them other kinds than Columns returns.
 	Result(ctx context.Context, end int, query string) ([]plugins.Column, error)
-	// Parse has the server look at a query without running it.
+	// Parse lets the server check a query without running it.
 	Parse(ctx context.Context, end int, query string) error
-	// IsMissing says that an error of the server means that there is no such table.
+	// IsMissing reports whether an error means that the table does not exist.
 	IsMissing(err error) bool
 }
 
@@ -54,19 +52,17 @@ type Catalogue interface {
 //
 //	Begin  Send Fill Fill ... io.EOF  Send Fill ... io.EOF  End
 type Rows interface {
-	// Begin connects to the split's server, ends what is left of the split before, and
-	// takes the view that the split is read in. If the server or the table is not what
-	// the plan counts on, it returns an error.
+	// Begin connects to the split's server, cleans up the previous split and opens a read view. It
+	// fails if the server or the table no longer matches the plan.
 	Begin(ctx context.Context, s Split) error
-	// Send asks for the rows of the split behind a key, in the order of the key, and for
-	// so many at most; 0 for all. An empty key is the beginning.
+	// Send requests the split's rows after a key, in key order. An empty key means from the start.
+	// rows is the limit; 0 for none.
 	Send(ctx context.Context, s Split, behind Tuple, rows int) error
-	// Fill appends rows to b until it is full. io.EOF says that all rows have come that
-	// Send has asked for.
+	// Fill appends rows to b until it is full. It returns io.EOF at the end of the result.
 	Fill(ctx context.Context, b *plugins.Batch) error
 	// Last returns the key of the last row that Fill has read.
 	Last() (Tuple, error)
-	// End ends the view of a split whose rows have all come.
+	// End closes the read view of a completely read split.
 	End(ctx context.Context) error
 	// Disconnect ends all connections. Calls after it connect again.
 	Disconnect()
@@ -75,14 +71,13 @@ type Rows interface {
 // Suspender is a Database whose servers end the connection of a client that does not
 // read.
 type Suspender interface {
-	// WaitLimit is how long an answer may be left alone; 0 for ever.
+	// WaitLimit returns how long a result may stay unread; 0 for no limit.
 	WaitLimit() time.Duration
-	// Suspend ends an answer before its end. isOver says that the view of the split has
-	// ended, too.
+	// Suspend cancels the current result. isOver is true if the read view has ended too.
 	Suspend(ctx context.Context) (isOver bool, err error)
 }
 
-// Counter is a Database that can number the rows of a table by itself.
+// Counter is a Database with auto-increment columns.
 type Counter interface {
 	// Next returns the number that the next row gets in a column; "" for a column that
 	// is not numbered. The table is written as in SQL.
@@ -92,7 +87,7 @@ type Counter interface {
 // Stamper is a Database that compares the source with what it was when the run was
 // planned.
 type Stamper interface {
-	// Stamp notes in the split of a whole table or query what Open compares: Since, Shape.
+	// Stamp sets Since and Shape in the split of a whole table or query. Open compares them.
 	Stamp(ctx context.Context, whole *Split) error
 }
 
@@ -108,13 +103,13 @@ type Estimator interface {
 	// Estimate returns about how many rows satisfy a condition on the columns of the
 	// key; -1 if unknown. It must not cost more than a few look-ups.
 	Estimate(ctx context.Context, end int, t sqlconn.Table, key TableKey, condition string) (int64, error)
-	// IsForeign says that an error of the server means that a column cannot be compared
+	// IsForeign reports whether an error of the server means that a column cannot be compared
 	// with a text, because its character set has no such letters.
 	IsForeign(err error) bool
 }
 
-// Planner is a Database that knows from its plan of a query whether a row of the result
-// depends on more than one row of the table. For others a pattern finds it out.
+// Planner is a Database whose query plan shows whether a result row depends on several table rows.
+// Other databases use a regular expression.
 type Planner interface {
 	// IsOverRows is only called for a job with expressions.
 	IsOverRows(ctx context.Context, s Split) (bool, error)

@@ -72,7 +72,7 @@ func (r *Reader) declared(ctx context.Context, s Split) ([]TableColumn, error) {
 	return r.db.Declared(ctx, s.Endpoint, e.Tables[s.Table])
 }
 
-// explainMissing adds to "no such table" which one may have been meant.
+// explainMissing adds a similar name to a "no such table" error.
 func (r *Reader) explainMissing(ctx context.Context, s Split, err error) error {
 	var classed *plugins.Error
 	e := r.Job.Ends[s.Endpoint]
@@ -87,8 +87,8 @@ func (r *Reader) explainMissing(ctx context.Context, s Split, err error) error {
 	return err
 }
 
-// Difference names the columns of a split's table that are different from those of the
-// plan, as far as the catalogue tells; "" if it tells nothing.
+// Difference describes how the columns in the catalogue differ from the plan; "" if it finds
+// nothing.
 func (r *Reader) Difference(ctx context.Context, s Split) string {
 	list, err := r.declared(ctx, s)
 	if err != nil || len(list) == 0 || s.Endpoint != 0 || s.Table != 0 {

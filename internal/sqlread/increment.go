@@ -57,13 +57,12 @@ func (j Job) IncrementName() string {
 	return name
 }
 
-// Increments are what a run of an incremental job reads: one for each table, in
-// their order. Each table has an end of its own, since numbers of one say nothing
-// about those of another.
+// Increments has one Increment per table, in order. Each table has its own end, because their
+// values are independent.
 type Increments []Increment
 
-// Location is where the next run starts: that of the one table, or the JSON list
-// of all; empty if nothing was ever there.
+// Location returns where the next run starts: one value, or a JSON list for several tables. It is
+// empty if no table ever had rows.
 func (l Increments) Location() string {
 	list, empty := make([]string, len(l)), true
 	for i, n := range l {
@@ -75,13 +74,13 @@ func (l Increments) Location() string {
 	}
 	text, err := json.Marshal(list)
 	if err != nil {
-		panic(err) // texts always can
+		panic(err) // strings always marshal
 	}
 	return string(text)
 }
 
-// readFrom finds the tables that a query names. Nothing else of it tells what grows:
-// a column more is no reason to read everything again.
+// readFrom finds the tables of a query. Only they identify the source, so adding a column does not
+// read everything again.
 var readFrom = regexp.MustCompile(`(?i)\b(?:from|join)\s+([^\s,()]+)`)
 
 // Grows implements plugins.Incrementer for a reader: the tables, those of the query,
@@ -94,13 +93,13 @@ func (j Job) Grows() string {
 	}
 	var list []string
 	for s := range j.tables() {
-		list = append(list, j.grown(s))
+		list = append(list, j.sourceName(s))
 	}
 	return strings.Join(list, ",") + "." + name
 }
 
-// grown names the table of a split, or those of its query, with the database.
-func (j Job) grown(s Split) string {
+// sourceName names the table of a split, or those of its query, with the database.
+func (j Job) sourceName(s Split) string {
 	e := j.Ends[s.Endpoint]
 	var subject string
 	if len(e.Queries) > 0 {
@@ -120,10 +119,9 @@ func (j Job) grown(s Split) string {
 	return subject
 }
 
-// Increments returns what a run reads of an incremental job, nil for any other:
-// up to the largest value there is now, or with useMaxFunc the largest but one,
-// since rows of the largest may still be coming. Where nothing is new the location
-// stays what it was.
+// Increments returns the ranges that a run reads, or nil if the job is not incremental. They end
+// at the largest value. With useMaxFunc they end at the second largest, because rows with the
+// largest may still arrive. Without new rows the location is unchanged.
 func (j Job) Increments(ctx context.Context, a Asker, setup plugins.Setup) (Increments, error) {
 	name := j.IncrementName()
 	if name == "" || j.HasQueries() {
@@ -147,7 +145,7 @@ func (j Job) Increments(ctx context.Context, a Asker, setup plugins.Setup) (Incr
 			return nil, a.Fault("find the newest "+name+" of "+j.Subject(s), err)
 		}
 		if n.Until == "" && ends[len(list)] != "" {
-			if err := j.countsOn(ctx, a, s, n); err != nil {
+			if err := j.refuseRestart(ctx, a, s, n); err != nil {
 				return nil, a.Fault("read the rows of "+j.Subject(s)+" that are new", err)
 			}
 		}
@@ -156,7 +154,7 @@ func (j Job) Increments(ctx context.Context, a Asker, setup plugins.Setup) (Incr
 	return list, nil
 }
 
-// endsOf takes a Location apart: where the run before ended, for each table.
+// endsOf splits a Location into the previous end of each table.
 func endsOf(location string, tables int) ([]string, error) {
 	list := make([]string, tables)
 	if tables == 1 || location == "" {
@@ -171,7 +169,7 @@ func endsOf(location string, tables int) ([]string, error) {
 
 // lowerEnd finds out the kind of the column and where the first run starts.
 func (j Job) lowerEnd(ctx context.Context, a Asker, setup plugins.Setup, name string) (Increment, error) {
-	column, err := j.growing(ctx, a, name)
+	column, err := j.incrementColumn(ctx, a, name)
 	n := Increment{Column: column, Inclusive: j.UseMaxFunc}
 	if err != nil {
 		return n, err
@@ -182,8 +180,8 @@ func (j Job) lowerEnd(ctx context.Context, a Asker, setup plugins.Setup, name st
 	return n, nil
 }
 
-// growing returns increColumn with its kind.
-func (j Job) growing(ctx context.Context, a Asker, name string) (KeyColumn, error) {
+// incrementColumn returns increColumn with its kind.
+func (j Job) incrementColumn(ctx context.Context, a Asker, name string) (KeyColumn, error) {
 	columns, err := a.Columns(ctx, 0, "SELECT "+j.Quote(name)+" FROM "+j.Relation(Split{}))
 	if err != nil {
 		return KeyColumn{}, err
@@ -215,15 +213,15 @@ func (j Job) newest(ctx context.Context, a Asker, s Split, n Increment) (string,
 	if err != nil {
 		return "", err
 	}
-	return cell(row), endless(n.Column.Kind, cell(row))
+	return cell(row), refuseFuture(n.Column.Kind, cell(row))
 }
 
-// ahead is how far a clock may be ahead of ours, that of another time zone too.
+// ahead is how far the source's clock may be ahead, including time zones.
 const ahead = 48 * time.Hour
 
-// endless returns an error for a newest value that later rows will not exceed: they
+// refuseFuture returns an error for a newest value that later rows will not exceed: they
 // would lie below the position, and never be read.
-func endless(kind plugins.Kind, text string) error {
+func refuseFuture(kind plugins.Kind, text string) error {
 	var v plugins.Vector
 	v.Reset(kind)
 	if text == "" {
@@ -252,10 +250,9 @@ func cell(row []*string) string {
 	return *row[0]
 }
 
-// startOf brings startLocation to the canonical text of the column's kind. A
-// number for a time is an instant in seconds, milli-, micro- or nanoseconds by
-// its 10, 13, 16 or 19 digits, as FlinkX counts; it and the text of a TIMESTAMP
-// are read in the job's zone.
+// startOf converts startLocation to the canonical text of the column's kind. As in FlinkX, a time
+// of 10, 13, 16 or 19 digits counts seconds, milli-, micro- or nanoseconds. Such numbers and
+// TIMESTAMP texts use the job's zone.
 func startOf(kind plugins.Kind, text string, zone *time.Location) (string, error) {
 	if text == "" {
 		return "", nil

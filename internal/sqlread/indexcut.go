@@ -8,8 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 )
 
-// cutByIndex cuts a table whose key has an index. The catalogue's number of rows is not
-// believed when it says that there are few: after a load it lags.
+// cutByIndex cuts a table by an indexed key. It verifies a low row estimate, because statistics
+// lag after a load.
 func (r *Reader) cutByIndex(ctx context.Context, end int, t sqlconn.Table, key TableKey, rows int64, pieces int) ([]Piece, error) {
 	p := &indexProber{db: r.db, sql: r.Job.SQL, end: end, table: t, key: key, rows: rows}
 	if few := 2 * r.MinRows; rows < few {
@@ -57,9 +57,8 @@ func (p *indexProber) Ends(ctx context.Context) (first, last Tuple, err error) {
 	return first, last, err
 }
 
-// Cut implements Prober. Only the guess is in the WHERE clause, so the
-// answer costs one look-up; whether it lies within (after, upTo] is worked out
-// by the server for the row found, in the collation of its columns.
+// Cut implements Prober. The WHERE clause has only the guess, so it costs one look-up. The server
+// then checks in its collation whether the row is within (after, upTo].
 func (p *indexProber) Cut(ctx context.Context, after, guess, upTo Tuple) (key, before Tuple, err error) {
 	columns := p.key.Columns
 	within := "CASE WHEN " + p.sql.After(columns, after) + " AND " + p.sql.UpTo(columns, upTo) + " THEN 1 ELSE 0 END"
@@ -89,7 +88,7 @@ func (p *indexProber) one(ctx context.Context, list, condition, direction string
 	return t, nil
 }
 
-// hasMore says that there are more than n rows with a key; it walks over n entries of
+// hasMore reports whether there are more than n rows with a key; it walks over n entries of
 // the index.
 func (p *indexProber) hasMore(ctx context.Context, n int64) (bool, error) {
 	query := p.sql.First("SELECT 1 AS a FROM "+p.from()+" ORDER BY "+p.sql.Order(p.key.Columns, "", ""), int(n)+1)

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Job is what a reader is asked to read, in the words of its database.
+// Job describes what a reader reads, and its SQL dialect.
 type Job struct {
 	*Config
 	SQL
@@ -22,14 +22,14 @@ type Job struct {
 	// CutsDecimals says that every decimal type can be compared with a whole number. The
 	// money of PostgreSQL cannot.
 	CutsDecimals bool
-	// byPlace: the columns of customSql are taken as they come; see Resolve.
-	byPlace bool
-	flinkX  bool
-	found   bool // tables were found by a pattern
+	// byPosition: the columns of customSql match by position; see Resolve.
+	byPosition bool
+	flinkX     bool
+	found      bool // tables were found by a pattern
 }
 
-// NewJob returns the job of a config with its Endpoints, and with what was found
-// wrong with them: the first Fail is returned as an error.
+// NewJob returns the job of a config and its endpoints. It returns the first Fail in found as an
+// error.
 func NewJob(c *Config, s SQL, setup plugins.Setup, ends []sqlconn.Endpoint, found []plugins.Finding) (Job, error) {
 	for _, f := range found {
 		if f.Severity == plugins.Fail {
@@ -37,7 +37,7 @@ func NewJob(c *Config, s SQL, setup plugins.Setup, ends []sqlconn.Endpoint, foun
 		}
 	}
 	if old := setup.Dialect == plugins.DialectFlinkX || setup.Dialect == plugins.DialectDataX; old && len(ends) > 1 {
-		ends = slices.DeleteFunc(slices.Clone(ends), func(e sqlconn.Endpoint) bool { return e.Key == "" }) // unknown there beside connection
+		ends = slices.DeleteFunc(slices.Clone(ends), func(e sqlconn.Endpoint) bool { return e.Key == "" }) // these tools ignore url next to connection
 	}
 	own := *c
 	j := Job{Config: &own, SQL: s, Ends: ends, flinkX: setup.Dialect == plugins.DialectFlinkX}
@@ -51,16 +51,16 @@ func NewJob(c *Config, s SQL, setup plugins.Setup, ends []sqlconn.Endpoint, foun
 			names[i] = c.Name
 		}
 		j.recognise(names)
-		j.byPlace = j.ownQuery() && !j.isNamed(names)
+		j.byPosition = j.ownQuery() && !j.isNamed(names)
 	}
 	return j, nil
 }
 
-// ownQuery says that the job is FlinkX's with customSql. FlinkX delivers the columns
-// of that query in their order and takes from column only how many there are.
+// ownQuery reports whether this is a FlinkX job with customSql and a column list. FlinkX delivers
+// the query's columns in order, and uses only the length of the list.
 func (j Job) ownQuery() bool { return j.flinkX && j.CustomSQL != "" && !j.Column.All() }
 
-// isNamed says that column lists exactly these names.
+// isNamed reports whether column lists exactly these names.
 func (j Job) isNamed(names []string) bool {
 	return slices.EqualFunc(names, j.Column, func(name string, spec ColumnSpec) bool {
 		own, _ := j.Unquote(spec.Name)
@@ -68,23 +68,22 @@ func (j Job) isNamed(names []string) bool {
 	})
 }
 
-// Resolve asks what the settings leave open: which tables a pattern stands for, and
-// whether the columns of FlinkX's customSql are taken as they come. It has to be called
-// before there is a plan, and does nothing the second time.
+// Resolve expands table patterns, and decides whether the columns of FlinkX's customSql match by
+// position. Call it before planning. It is idempotent.
 func (j *Job) Resolve(ctx context.Context, a Asker) error {
 	if err := j.findTables(ctx, a); err != nil {
 		return err
 	}
-	if !j.ownQuery() || j.byPlace || slices.ContainsFunc(j.Column, func(c ColumnSpec) bool { return c.Value != nil }) {
+	if !j.ownQuery() || j.byPosition || slices.ContainsFunc(j.Column, func(c ColumnSpec) bool { return c.Value != nil }) {
 		return nil
 	}
-	// As many columns as column lists: they are taken by place, else by name.
+	// Match by position if the numbers of columns are equal, else by name.
 	found, err := a.Columns(ctx, 0, "SELECT * FROM "+j.Relation(Split{}))
-	j.byPlace = err == nil && len(found) == len(j.Column)
+	j.byPosition = err == nil && len(found) == len(j.Column)
 	return err
 }
 
-// findTables puts tables in the place of patterns, in the order of their names.
+// findTables replaces patterns with their tables, sorted by name.
 func (j *Job) findTables(ctx context.Context, a Asker) error {
 	for end := range j.Ends {
 		var tables []sqlconn.Table
@@ -136,8 +135,8 @@ func (j Job) Subject(s Split) string {
 	return "table " + e.Tables[s.Table].String()
 }
 
-// Relation returns what stands behind FROM for the table or query of a split. Oracle
-// takes no AS before the alias, and all others need none.
+// Relation returns the FROM item of a split. It omits AS before the alias, which Oracle does not
+// accept.
 func (j Job) Relation(s Split) string {
 	e := j.Ends[s.Endpoint]
 	if len(e.Queries) > 0 {
@@ -146,9 +145,8 @@ func (j Job) Relation(s Split) string {
 	return e.Tables[s.Table].Quoted(j.Quotes)
 }
 
-// Statement returns the query for the rows of a split behind the position at. columns
-// are those of the plan, nil before there is one. A query of the job that needs nothing
-// around it is run as it stands.
+// Statement returns the query for a split's rows after position at. columns come from the plan, or
+// are nil before it exists. A query of the job is wrapped only if needed.
 func (j Job) Statement(s Split, columns []plugins.Column, at Tuple) string {
 	q := j.Selection(s, columns)
 	isPlain := q.Where == "" && s.Key == nil && s.Increment == nil && slices.Equal(q.List, []string{everything.sql})
@@ -158,8 +156,7 @@ func (j Job) Statement(s Split, columns []plugins.Column, at Tuple) string {
 	return j.Query(q, s, at)
 }
 
-// isWhole says that a split is one of the queries of querySql, which nothing is
-// added to.
+// isWhole reports whether a split is a querySql, which is run unchanged.
 func (j Job) isWhole(s Split) bool { return len(j.Ends[s.Endpoint].Queries) > 0 && j.HasQueries() }
 
 // RawQuery returns the job's own query for a split.
@@ -197,9 +194,8 @@ func (j Job) Parse(split plugins.Split, from plugins.Position) (Split, Tuple, er
 	return s, at, nil
 }
 
-// Key implements plugins.Keyed for a reader: the key by which the split was
-// planned, if it is unique: another tells no rows apart. columns are those of the
-// plan. A column of which the job gives an expression is no key any more.
+// Key implements plugins.Keyed for a reader. It returns the split's key if that is unique. columns
+// come from the plan. It returns nil if an expression may have replaced a key column.
 func (j Job) Key(split plugins.Split, columns []plugins.Column) []string {
 	var s Split
 	if json.Unmarshal(split.Data, &s) != nil || !s.Ordered || s.Endpoint >= len(j.Ends) {
@@ -220,8 +216,7 @@ func (j Job) Key(split plugins.Split, columns []plugins.Column) []string {
 	return names
 }
 
-// fatal returns an error of the job's own making. What was being done is added
-// by whoever knows.
+// fatal returns an error that the job caused. The caller adds the operation.
 func fatal(reason plugins.Reason, hint, format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
 }

@@ -34,8 +34,8 @@ type Range struct {
 	High Tuple `json:"high,omitempty"`
 }
 
-// Label says a range to people, without quoting and with long values cut:
-// "id >= 10 and id < 20", "(tenant, code) >= (7, x)".
+// Label formats a range for users, without quotes and with long values cut: "id >= 10 and id <
+// 20", "(tenant, code) >= (7, x)".
 func Label(key []KeyColumn, r Range) string {
 	var parts []string
 	if len(r.Low) > 0 {

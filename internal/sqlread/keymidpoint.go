@@ -8,12 +8,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Middle guesses a value between low and high, both canonical texts of kind,
-// with low's place before high's: the exact middle of numbers and times, and
-// of text the middle of its code points. A guess is only a place to ask the
-// server about; in the server's collation it may lie elsewhere. part is the
-// share of the distance in per cent, 50 for the middle. ok is false if there
-// is nothing between.
+// Middle guesses a value between low and high, which are ascending canonical texts of kind. It is
+// exact for numbers and times. For text it uses code points, so the server's collation may sort
+// the guess elsewhere. part is the percentage of the distance, 50 for the middle. ok is false if
+// nothing is between them.
 func Middle(kind plugins.Kind, low, high string, part int) (guess string, ok bool) {
 	switch kind {
 	case plugins.KindString:
@@ -61,7 +59,7 @@ func number(kind plugins.Kind, text string) *big.Int {
 	}
 	var v plugins.Vector
 	v.Reset(kind)
-	// Zero dates, months and days count as the first of their kind.
+	// A zero month or day counts as 1.
 	if kind != plugins.KindTime {
 		text = strings.ReplaceAll(text, "-00", "-01")
 	}
@@ -93,12 +91,10 @@ func middleDecimal(low, high string, part int) (string, bool) {
 	return m.FloatString(len(fraction) + 1), true
 }
 
-// width of the window behind the common beginning within which the middle of
-// two texts is computed.
+// window is the number of runes after the common prefix that middleText uses.
 const window = 6
 
-// middleText treats the runes behind the common beginning as digits. The gap
-// of the surrogates, which are no characters, is skipped.
+// middleText treats the runes after the common prefix as digits. It skips surrogates.
 func middleText(low, high string, part int) (string, bool) {
 	a, b := []rune(low), []rune(high)
 	common := 0
@@ -143,7 +139,7 @@ func digitsOf(text []rune, base *big.Int) *big.Int {
 	return n
 }
 
-// middleBytes treats eight bytes behind the common beginning as a number.
+// middleBytes treats eight bytes after the common beginning as a number.
 func middleBytes(low, high string, part int) (string, bool) {
 	a, err1 := hex.DecodeString(low)
 	b, err2 := hex.DecodeString(high)

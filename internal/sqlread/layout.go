@@ -20,20 +20,19 @@ type Constant struct {
 // entry is one entry of a select list.
 type entry struct {
 	sql string
-	// column is the column of the table that the entry is, and nothing else; empty
-	// for an expression, of which only the result tells name, type and values.
+	// column is set if the entry is a plain table column. For an expression, name, type and values
+	// come only from the result.
 	column string
 }
 
 // everything is the entry for all columns that a table or query shows.
 var everything = entry{sql: "*"}
 
-// isStar says that an entry stands for any number of columns: *, t.*.
+// isStar reports whether an entry stands for any number of columns: *, t.*.
 func (e entry) isStar() bool { return strings.HasSuffix(e.sql, "*") }
 
-// Selection returns what to select for a split. columns are those of the plan, which
-// the result has in their order, but for the key, which stands before them; nil,
-// before there is a plan, stands for what the job names.
+// Selection returns what to select for a split: the key, then the plan's columns in order. Before
+// the plan exists, columns is nil and the job's list is used.
 func (j Job) Selection(s Split, columns []plugins.Column) Selection {
 	q := Selection{From: j.Relation(s), Where: strings.TrimSpace(j.Where)}
 	if j.isWhole(s) {
@@ -46,9 +45,9 @@ func (j Job) Selection(s Split, columns []plugins.Column) Selection {
 	if columns == nil {
 		list = j.entries()
 	} else {
-		list, _ = j.wire(s, columns)
+		list, _ = j.selectList(s, columns)
 	}
-	if len(list) == 0 { // constants alone: one row each all the same
+	if len(list) == 0 { // only constants: still select each row
 		list = []entry{{sql: "1"}}
 	}
 	for _, e := range list {
@@ -57,8 +56,8 @@ func (j Job) Selection(s Split, columns []plugins.Column) Selection {
 	return q
 }
 
-// takesAll says that the job takes all columns, in the order in which they come.
-func (j Job) takesAll() bool { return j.Column.All() || j.byPlace || j.HasQueries() }
+// takesAll reports whether the job takes all columns, in the order in which they come.
+func (j Job) takesAll() bool { return j.Column.All() || j.byPosition || j.HasQueries() }
 
 // entries returns the select list that the job asks for.
 func (j Job) entries() []entry {
@@ -97,12 +96,10 @@ func (j Job) sources(s Split, columns []plugins.Column) []entry {
 	return list
 }
 
-// wire returns the select list in the order of the wire, the key first, and for each
-// column of its result the index in the plan's columns; -1 for a column of the key
-// that is only read for the position. Of the job's own columns only one that is the
-// very column of the key stands for it: a name alone says nothing, as in md5(phone)
-// AS phone.
-func (j Job) wire(s Split, columns []plugins.Column) (list []entry, outs []int) {
+// selectList returns the select list, key first, and the plan index of each result column; -1 for a key
+// column that is read only for the position. Only a plain column can serve as a key column. An
+// equal name is not enough: md5(phone) AS phone.
+func (j Job) selectList(s Split, columns []plugins.Column) (list []entry, outs []int) {
 	var rest []int
 	for i, c := range columns {
 		if c.Constant == nil {
@@ -147,12 +144,12 @@ func (j Job) Outs(s Split, columns []plugins.Column) ([]int, []Constant, error) 
 		}
 		constants = append(constants, k)
 	}
-	_, outs := j.wire(s, columns)
+	_, outs := j.selectList(s, columns)
 	return outs, constants, nil
 }
 
-// Origins returns for each column of the plan the column of the table that it is,
-// and nothing else; empty for expressions, constants and the results of queries.
+// Origins returns the table column of each plan column; "" for expressions, constants and query
+// results.
 func (j Job) Origins(s Split, columns []plugins.Column) []string {
 	origins := make([]string, len(columns))
 	sources := j.sources(s, columns)
@@ -185,8 +182,8 @@ func (j Job) Computed() string {
 	return strings.Join(list, ", ")
 }
 
-// Layout turns the columns of a result into those of the reader: constants are
-// put where the job wants them, and every column has a name of its own.
+// Layout converts result columns to the reader's columns. It inserts constants and makes names
+// unique.
 func (j Job) Layout(result []plugins.Column) ([]plugins.Column, error) {
 	columns := result
 	if !j.takesAll() {
@@ -229,8 +226,8 @@ func (j Job) withConstants(result []plugins.Column) ([]plugins.Column, error) {
 	return columns, nil
 }
 
-// distinct gives every column a name that no other has, for targets that know columns
-// by name: a second id is id_2, and what the server gave no name is column_3.
+// distinct makes names unique, for targets that match by name. A second id becomes id_2, and an
+// unnamed third column column_3.
 func (j Job) distinct(columns []plugins.Column) []plugins.Column {
 	taken := make(map[string]bool, len(columns))
 	key := func(name string) string {

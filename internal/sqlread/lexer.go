@@ -25,7 +25,7 @@ const (
 	operatorKind                  // anything else
 )
 
-// is says whether a token is one of the keywords or operators.
+// is reports whether a token is one of the keywords or operators.
 func (t token) is(list ...string) bool {
 	if t.kind != wordKind && t.kind != operatorKind {
 		return false
@@ -41,8 +41,7 @@ func (t token) is(list ...string) bool {
 // operators are those of more than one character.
 var operators = []string{"<=>", "->>", ">=", "<=", "<>", "!=", "::", "||", "&&", "->"}
 
-// lex takes SQL apart. ok is false for what only the server understands: comments,
-// backslashes, quotes of other kinds.
+// lex splits SQL into tokens. ok is false for comments, backslashes and other kinds of quotes.
 func lex(sql string, q byte) (list []token, ok bool) {
 	if strings.ContainsAny(sql, "\\#$") || strings.Contains(sql, "--") || strings.Contains(sql, "/*") {
 		return nil, false
@@ -59,7 +58,7 @@ func lex(sql string, q byte) (list []token, ok bool) {
 			i += length
 		case c == '\'' || c == '"' || c == '`':
 			end := closing(sql, i, false)
-			for end > 0 && end+1 < len(sql) && sql[end+1] == c { // doubled: it goes on
+			for end > 0 && end+1 < len(sql) && sql[end+1] == c { // doubled: it continues
 				end = closing(sql, end+1, false)
 			}
 			if end < 0 {
@@ -106,8 +105,8 @@ func wordToken(text string) token {
 	return token{kind: wordKind, text: strings.ToLower(text)}
 }
 
-// quotedToken is a text or a name, by the quotes that stand around names in this
-// database; MySQL takes a text in double quotes.
+// quotedToken returns a name if quote is the database's identifier quote, else a string. MySQL
+// allows strings in double quotes.
 func quotedToken(text string, quote, names byte) token {
 	switch {
 	case quote != names:
@@ -120,7 +119,7 @@ func quotedToken(text string, quote, names byte) token {
 
 func notInName(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 
-// spell writes tokens in one way, whatever spaces and cases they had.
+// spell formats tokens with normalized spaces and case.
 func spell(list []token) string {
 	var b strings.Builder
 	for i, t := range list {
@@ -139,7 +138,7 @@ func spell(list []token) string {
 	return b.String()
 }
 
-// sameSQL says whether two texts differ in nothing but spaces and the case of words.
+// sameSQL reports whether two texts differ in nothing but spaces and the case of words.
 func sameSQL(a, b string, names byte) bool {
 	x, ok1 := lex(a, names)
 	y, ok2 := lex(b, names)

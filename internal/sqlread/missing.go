@@ -9,9 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// CheckNames refuses a job with settings that name columns the table lacks.
-// Without any columns nothing is decided: the query itself will say what is
-// wrong.
+// CheckNames refuses settings that name missing columns. If columns is empty, it leaves the error
+// to the query.
 func (j Job) CheckNames(columns []TableColumn) error {
 	for _, f := range j.missing(columns) {
 		return fatal(f.Reason, f.Hint, "%s: %s", f.Key, f.Text)

@@ -23,11 +23,9 @@ type openSplit struct {
 	losses   int   // connections lost in a row
 }
 
-// page is what one query of a split gives. A split with positions is read page by page,
-// so that a slow writer never keeps a statement open for long: servers end those that
-// stand in their way (a standby of PostgreSQL those older than
-// max_standby_streaming_delay), and whatever lies between ends connections that are
-// silent.
+// page is the result of one query. A split with positions is read in pages, so that a slow writer
+// never keeps a statement open for long. Servers cancel blocking statements
+// (max_standby_streaming_delay in PostgreSQL), and proxies close idle connections.
 type page struct {
 	isSent  bool
 	limit   int // rows asked for; 0: all there are
@@ -35,8 +33,8 @@ type page struct {
 	started time.Time
 }
 
-// Sizes of a page, in rows. The first is small because nobody knows yet how fast
-// the writer is; each later one is as large as what was moved in pageTime.
+// Page sizes in rows. The first page is small because the writer's speed is unknown. Later pages
+// are sized to take pageTime.
 const (
 	firstPageRows = 20_000
 	minPageRows   = 1_000
@@ -44,13 +42,13 @@ const (
 	pageTime      = 5 * time.Second
 )
 
-// pageSize is the size of a page after one of so many rows took so long.
+// pageSize computes the next page size from the size and duration of the last page.
 func pageSize(rows int, took time.Duration) int {
 	want := float64(rows) * float64(pageTime) / float64(max(took, time.Millisecond))
 	return int(max(float64(min(rows, minPageRows)), min(want, float64(4*rows), maxPageRows)))
 }
 
-// Open implements plugins.Reader. The connection of the split before is used
+// Open implements plugins.Reader. The connection of the previous split is used
 // again if that split was read to its end.
 func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Position) error {
 	op := "open " + split.String()
@@ -104,8 +102,7 @@ func (r *Reader) Read(ctx context.Context, b *plugins.Batch) error {
 	}
 	if err := r.fill(ctx, b); err != nil {
 		o.failed = r.db.Fault("read "+r.Job.Subject(o.Split), err)
-		// The rows before the loss of a connection are good, so that whoever reads on
-		// behind them gets further however often it breaks.
+		// Deliver the rows read before the connection was lost, so that every retry makes progress.
 		if !o.Ordered || b.RowsRead() == 0 || ctx.Err() != nil || plugins.ClassOf(o.failed) != plugins.Transient {
 			return o.failed
 		}
@@ -172,10 +169,9 @@ const (
 	reconnectPause = 100 * time.Millisecond
 )
 
-// reconnect reads on behind the last row that arrived after cause, if that is the loss
-// of the connection; else it returns cause. The rows in the batch stay: no row
-// counts before all of it has come. Outside a snapshot the rest is read in a new
-// view, as of now; an attached reader joins its snapshot again, or fails.
+// reconnect continues after the last complete row if cause is a lost connection. Otherwise it
+// returns cause. The rows in the batch stay. Without a snapshot the rest is read in a new view. A
+// reader with a snapshot joins it again, or fails.
 func (r *Reader) reconnect(ctx context.Context, cause error) error {
 	o := &r.open
 	for pause := reconnectPause; o.Ordered && o.losses < r.Reconnects && ctx.Err() == nil && plugins.ClassOf(r.db.Fault("", cause)) == plugins.Transient; pause *= 2 {
@@ -193,8 +189,8 @@ func (r *Reader) reconnect(ctx context.Context, cause error) error {
 	return cause
 }
 
-// Patience implements plugins.Pauser. A split without positions has none: it could not
-// go on.
+// Patience implements plugins.Pauser. It is 0 for a split without positions, which cannot
+// continue.
 func (r *Reader) Patience() time.Duration {
 	if s, ok := r.db.(Suspender); ok && r.open.Ordered {
 		return s.WaitLimit()
@@ -202,7 +198,7 @@ func (r *Reader) Patience() time.Duration {
 	return 0
 }
 
-// Pause implements plugins.Pauser. What had arrived and was not delivered is read again.
+// Pause implements plugins.Pauser. Received but undelivered rows are read again.
 func (r *Reader) Pause(ctx context.Context) error {
 	s, ok := r.db.(Suspender)
 	if !ok || !r.open.Ordered || !r.open.page.isSent {
@@ -217,8 +213,7 @@ func (r *Reader) Pause(ctx context.Context) error {
 	return nil
 }
 
-// Close implements plugins.Reader. A result that was not read to its end is
-// cut off with its connection.
+// Close implements plugins.Reader. Closing the connection cancels an unfinished result.
 func (r *Reader) Close() error {
 	r.open = openSplit{}
 	r.db.Disconnect()

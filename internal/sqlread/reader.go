@@ -8,18 +8,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Reader reads tables and queries of an SQL database: what all such readers do, over a
-// Database that does the rest.
+// Reader reads tables and queries of an SQL database. A Database supplies the database-specific
+// parts.
 type Reader struct {
 	Job   Job
 	Setup plugins.Setup
-	// MinRows is the size of the smallest piece that is worth a split of its own,
-	// FullRows that of the largest that is not cut only to even out slots.
+	// MinRows is the minimum size of a split. Splits up to FullRows are not cut just to balance the
+	// slots.
 	MinRows, FullRows int64
 	// PageRows is the number of rows that are asked for first; 0 for all. Later pages
 	// have the size that was read in pageTime.
 	PageRows int
-	// Reconnects is how often in a row a lost connection is made again.
+	// Reconnects limits consecutive reconnections.
 	Reconnects int
 
 	db    Database
@@ -78,8 +78,8 @@ func (r *Reader) SourceName() string {
 // Grows implements plugins.Incrementer.
 func (r *Reader) Grows() string { return r.Job.Grows() }
 
-// Until implements plugins.Incrementer: the largest value there is now, or with
-// useMaxFunc the largest but one.
+// Until implements plugins.Incrementer. It returns the largest value, or the second largest with
+// useMaxFunc.
 func (r *Reader) Until(ctx context.Context) (location string, ok bool, err error) {
 	n, err := r.Job.Increments(ctx, r.db, r.Setup)
 	if n == nil || err != nil {

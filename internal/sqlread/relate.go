@@ -9,14 +9,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// relate says how the rows that satisfy a condition relate to those that satisfy
-// another, by their texts alone. Only what certainly holds is said:
+// relate compares the rows of two conditions, using only their text. It returns Unclear unless it
+// is certain:
 //
 //	region = 'us'          and  region = 'cn'          Apart
 //	dt >= '2026-03-02'     and  dt >= '2026-03-01'     Within
 //	id > 5 and region = 1  and  region = 1             Within
 //
-// names are the quotes of names.
+// names is the identifier quote.
 func relate(condition, other string, names byte) plugins.Relation {
 	if sameSQL(condition, other, names) {
 		return plugins.Same
@@ -47,8 +47,8 @@ func relate(condition, other string, names byte) plugins.Relation {
 	return plugins.Unclear
 }
 
-// term is one of the conditions that are joined by AND. text is all of it; where it
-// compares an expression with constants, the rest says how.
+// term is one operand of AND. text is its whole SQL. The other fields are set if it compares an
+// expression with constants.
 type term struct {
 	text       string
 	expression string
@@ -66,7 +66,7 @@ type bound struct {
 	inclusive bool
 }
 
-// termsOf takes a condition apart. What it cannot take apart is one term.
+// termsOf splits a condition at AND. Anything else is one term.
 func termsOf(list []token) []term {
 	list = bare(list)
 	var terms []term
@@ -95,7 +95,7 @@ func termsOf(list []token) []term {
 	return []term{termOf(list)}
 }
 
-// bare takes parentheses off that stand around everything.
+// bare removes the outer parentheses.
 func bare(list []token) []token {
 	for len(list) > 2 && list[0].is("(") && list[len(list)-1].is(")") {
 		depth := 0
@@ -114,7 +114,7 @@ func bare(list []token) []token {
 	return list
 }
 
-// changing are words by which an expression has another value at another time.
+// changing matches NOT, variables and functions whose value changes over time.
 var changing = regexp.MustCompile(`\b(now|cur[a-z]*|current_[a-z]+|sysdate|local[a-z]*|utc_[a-z]+|rand|random|uuid[a-z_]*|clock_[a-z]+|statement_timestamp|transaction_timestamp|unix_timestamp \( \)|not)\b|@`)
 
 // termOf reads "expression = constant" and its like.
@@ -158,7 +158,7 @@ func termOf(list []token) term {
 	return compared
 }
 
-// compare fills in the constants behind an operator.
+// compare fills in the constants after an operator.
 func (t *term) compare(by string, right []token) bool {
 	switch by {
 	case "in":
@@ -192,7 +192,7 @@ func (t *term) compare(by string, right []token) bool {
 	return ok
 }
 
-// cut parts a list at a word outside of parentheses.
+// cut splits a list at a word outside of parentheses.
 func cut(list []token, at string) [][]token {
 	var parts [][]token
 	begin, depth := 0, 0
@@ -240,7 +240,7 @@ func operandOf(list []token) (operand, bool) {
 	return c, found
 }
 
-// implies says that every row that satisfies t satisfies o.
+// implies reports whether every row that satisfies t satisfies o.
 func (t term) implies(o term) bool {
 	if t.text == o.text {
 		return true
@@ -259,7 +259,7 @@ func (t term) implies(o term) bool {
 	return len(t.values) > 0 || aboveLow(t.low, o.low) && belowHigh(t.high, o.high)
 }
 
-// aboveLow says that what begins at a begins at b or later.
+// aboveLow reports whether lower bound a is at or above b.
 func aboveLow(a, b *bound) bool {
 	if b == nil {
 		return true
@@ -282,7 +282,7 @@ func belowHigh(a, b *bound) bool {
 	return ok && (n < 0 || n == 0 && (b.inclusive || !a.inclusive))
 }
 
-// excludes says that no row satisfies both.
+// excludes reports whether no row satisfies both.
 func (t term) excludes(o term) bool {
 	if t.expression == "" || t.expression != o.expression {
 		return false
@@ -305,7 +305,7 @@ func (t term) excludes(o term) bool {
 	return ends(t.high, o.low) || ends(o.high, t.low)
 }
 
-// ends says that what ends at high has ended where something else begins.
+// ends reports whether a range that ends at high lies before one that starts at low.
 func ends(high, low *bound) bool {
 	if high == nil || low == nil {
 		return false
@@ -346,7 +346,7 @@ func order(a, b operand) (n int, ok bool) {
 	return n, a.kind == numberKind || isMoment || isNumber(a.text) && isNumber(b.text) && len(a.text) == len(b.text)
 }
 
-// shape replaces digits and letters by one each.
+// shape replaces digits with 0 and letters with a.
 func shape(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
@@ -359,11 +359,11 @@ func shape(text string) string {
 	}, text)
 }
 
-// ambiguous are words that mean the same as others where the column is no text.
+// ambiguous lists words that can have equal values in a non-text column.
 var ambiguous = []string{"t", "true", "y", "yes", "on", "1", "f", "false", "n", "no", "off", "0",
 	"today", "tomorrow", "yesterday", "now", "epoch", "infinity", "-infinity", "allballs"}
 
-// distinct says that no value equals both constants, whatever type and collation the
+// distinct reports whether no value equals both constants, whatever type and collation the
 // column has.
 func distinct(a, b operand) bool {
 	if n, ok := order(a, b); ok {
@@ -382,7 +382,7 @@ func distinct(a, b operand) bool {
 	return !strings.ContainsAny(x+y, "0123456789") || shape(x) == shape(y)
 }
 
-// isPlain says that a text has only characters that every collation tells apart.
+// isPlain reports whether a text has only characters that every collation tells apart.
 func isPlain(text string) bool {
 	return text != "" && !strings.ContainsFunc(text, func(r rune) bool {
 		return r < ' ' || r > '~' && (r < 0x4e00 || r > 0x9fff)

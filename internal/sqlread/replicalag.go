@@ -12,12 +12,10 @@ import (
 // catchUpLimit is how long a replica gets to catch up.
 const catchUpLimit = time.Minute
 
-// CatchUp makes sure that a source has not gone back in time since the run was
-// planned, as it has when the address leads to a replica now that lags behind:
-// rows that the plan counts on would be missing, and an incremental run would
-// never see them. lacks says what the server does not have yet, "" for nothing;
-// it is asked again for a minute at most, and not for longer than limit. The
-// error is Fatal then, with ReasonBehind.
+// CatchUp waits until the source has all data that existed when the run was planned. A lagging
+// replica would miss rows, and an incremental job would never read them. lacks describes what is
+// missing, or returns "". After limit, or a minute at most, CatchUp returns a Fatal error with
+// ReasonBehind.
 func CatchUp(ctx context.Context, setup plugins.Setup, limit time.Duration, lacks func(context.Context) (string, error)) error {
 	limit = min(limit, catchUpLimit)
 	start := time.Now()

@@ -8,11 +8,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// countsOn returns an error if a table without news counts from a lower number again,
-// as after a TRUNCATE: its rows would not be read until they pass the old position. A
-// table that was emptied has no rows to lose, and one whose newest rows alone were
-// deleted continues after them.
-func (j Job) countsOn(ctx context.Context, a Asker, s Split, n Increment) error {
+// refuseRestart returns an error if a table without new rows has restarted its numbering, as after
+// TRUNCATE. Its rows below the old position would be skipped. An empty table is fine, and so is
+// one that lost only its newest rows.
+func (j Job) refuseRestart(ctx context.Context, a Asker, s Split, n Increment) error {
 	table, isTable := j.allRows(s, n.Column.Name)
 	if table == "" || n.Column.Kind != plugins.KindInt64 && n.Column.Kind != plugins.KindUint64 && n.Column.Kind != plugins.KindDecimal {
 		return nil // a clock does not begin again
@@ -40,8 +39,8 @@ func (j Job) countsOn(ctx context.Context, a Asker, s Split, n Increment) error 
 		"the last run ended at %[1]s %[2]s, and the newest row has %[3]s now: the table was emptied and counts from a lower number again", n.Column.Name, n.From, newest)
 }
 
-// allRows returns what stands behind FROM to read a column of a split without the job's condition.
-// That is a table, or the job's query if it computes the column. It is "" for a query of several tables.
+// allRows returns the FROM item that reads a column without the job's condition: a table, or the
+// job's query if that computes the column. It is "" for a query of several tables.
 func (j Job) allRows(s Split, column string) (relation string, isTable bool) {
 	if len(j.Ends[s.Endpoint].Queries) == 0 {
 		return j.Relation(s), true
@@ -65,7 +64,7 @@ func (j Job) allRows(s Split, column string) (relation string, isTable bool) {
 	return "", false
 }
 
-// hasAlias says that a query gives a name to an expression or to another column.
+// hasAlias reports whether a query gives a name to an expression or to another column.
 func hasAlias(query []token, name string) bool {
 	for i := 1; i+1 < len(query); i++ {
 		if strings.EqualFold(query[i].text, name) && query[i+1].is(",", "from") && !query[i-1].is("select", "distinct", "by", ",", ".", "(") {
@@ -75,10 +74,9 @@ func hasAlias(query []token, name string) bool {
 	return false
 }
 
-// restarted says whether a table whose newest number is below position counts again,
-// rather than that its newest rows were deleted. next is the server's own count, which
-// is certain where it is the one that numbers the rows. Else it is the distance: a
-// hundredth of the rows may have been deleted.
+// restarted reports whether newest is below position because the numbering restarted, and not
+// because rows were deleted. The server's counter next decides if it numbers the rows. Otherwise a
+// drop of more than 1% is a restart.
 func restarted(newest, position, next string) bool {
 	n, ok1 := new(big.Rat).SetString(newest)
 	p, ok2 := new(big.Rat).SetString(position)

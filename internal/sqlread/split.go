@@ -5,11 +5,10 @@ import (
 	"strings"
 )
 
-// Split is the Data of a plugins.Split: it says which rows of which table or
-// query. Which columns, the plan says.
+// Split is the Data of a plugins.Split. It selects rows of a table or query; the plan selects the
+// columns.
 type Split struct {
-	// Endpoint counts the servers of the job, Table or Query what is named
-	// there.
+	// Endpoint is the index of the server, and Table that of its table or query.
 	Endpoint int `json:"endpoint,omitempty"`
 	Table    int `json:"table,omitempty"`
 	// Schema and Name are those of the table if a pattern has found it: only the plan
@@ -32,8 +31,8 @@ type Split struct {
 	// Shape is the fingerprint of the columns when the run was planned, of
 	// databases that need one.
 	Shape string `json:"shape,omitempty"`
-	// Since is how far the server had come when the run was planned, in a form of
-	// the database's own; see CatchUp. Empty if it does not tell.
+	// Since is the server's log position when the run was planned, in a database-specific format; see
+	// CatchUp. It is empty if unknown.
 	Since string `json:"since,omitempty"`
 	// Rows is about how many rows there are; -1 if unknown. Only the plan has it.
 	Rows int64 `json:"-"`
@@ -46,21 +45,20 @@ type Blocks struct {
 	To   int64 `json:"to,omitempty"`
 }
 
-// Selection is a query but for the rows that it is about.
+// Selection is a query without the bounds of a split.
 type Selection struct {
-	// From is what stands behind FROM.
+	// From is the FROM item.
 	From string
 	// List is the select list, in SQL.
 	List []string
 	// Where is the job's own condition.
 	Where string
-	// Table, quoted, is what ORDER BY names the columns of; it may be empty. A
-	// bare name there can mean a column of the select list, such as a cast to
-	// text, which sorts otherwise.
+	// Table is the quoted qualifier of the columns in ORDER BY, or empty. A bare name could mean an
+	// entry of the select list that sorts differently, such as a cast to text.
 	Table string
 }
 
-// Query returns the query for the rows of a split behind the position at.
+// Query returns the query for the rows of a split after the position at.
 func (s SQL) Query(q Selection, p Split, at Tuple) string {
 	query := "SELECT " + strings.Join(q.List, ", ") + " FROM " + q.From + where(s.conditions(q, p, at))
 	if p.Ordered {
@@ -76,7 +74,7 @@ func (s SQL) conditions(q Selection, p Split, at Tuple) []string {
 	}
 	within := p.Range
 	if len(at) > 0 {
-		within.Low = nil // the position lies behind it
+		within.Low = nil // the position lies after it
 		list = append(list, s.After(p.Key, at))
 	}
 	if text := s.Within(p.Key, within); text != "" {
@@ -101,7 +99,7 @@ func where(conditions []string) string {
 	return " WHERE " + strings.Join(conditions, " AND ")
 }
 
-// label says to people which rows a split has; "" for all of a table or query.
+// label describes a split's rows for users; "" for a whole table or query.
 func (p Split) label() string {
 	switch {
 	case p.Blocks != nil && p.Blocks.To == 0:

@@ -18,8 +18,7 @@ const (
 	// fullRows is the number of rows up to which a split is not cut again only to
 	// even out the slots: each split makes at least one file.
 	fullRows = 500_000
-	// oversplit is how many times the engine wants more splits than it has
-	// slots, so that slots finish together although splits are not equal.
+	// oversplit is the number of splits per slot that the engine wants, so that slots finish together.
 	oversplit = 4
 )
 
@@ -73,7 +72,7 @@ func (r *Reader) cut(ctx context.Context, whole Split, pieces int) ([]Split, err
 	}
 	whole.Key, whole.Ordered = key.Columns, key.Ordered
 	if key.Indexed {
-		pieces = worth(pieces, t.Rows, r.FullRows)
+		pieces = limitSplits(pieces, t.Rows, r.FullRows)
 	}
 	if pieces < 2 {
 		if !key.Ordered {
@@ -83,7 +82,7 @@ func (r *Reader) cut(ctx context.Context, whole Split, pieces int) ([]Split, err
 	}
 	if !key.Indexed {
 		r.Setup.Log.Warn("splitPk has no index: every split scans the whole table", "table", table.String(), "splitPk", key.Columns[0].Name)
-		return r.Job.cutBlindly(ctx, r.db, whole, key.Values[0], key.Nullable, pieces)
+		return r.Job.cutByMinMax(ctx, r.db, whole, key.Values[0], key.Nullable, pieces)
 	}
 	cut := r.cutByIndex
 	if own, ok := r.db.(Cutter); ok {
@@ -93,11 +92,10 @@ func (r *Reader) cut(ctx context.Context, whole Split, pieces int) ([]Split, err
 	return assemble(whole, found, key.Nullable), err
 }
 
-// cutBlocks cuts a table without a key by the blocks of its file. That is right
-// only if all splits see one moment: a row that is changed moves to another
-// block, and would be read twice or never.
+// cutBlocks cuts a table without a key by file blocks. It needs a snapshot, because an updated row
+// moves to another block and would be read twice or never.
 func (r *Reader) cutBlocks(whole Split, t Table, pieces int) []Split {
-	pieces = int(min(int64(worth(pieces, t.Rows, r.FullRows)), max(t.Rows/r.MinRows, 1), max(t.Blocks, 1)))
+	pieces = int(min(int64(limitSplits(pieces, t.Rows, r.FullRows)), max(t.Rows/r.MinRows, 1), max(t.Blocks, 1)))
 	if r.Setup.Consistency != plugins.ConsistencySnapshot || pieces < 2 {
 		return []Split{whole}
 	}
@@ -118,9 +116,8 @@ func (r *Reader) cutBlocks(whole Split, t Table, pieces int) []Split {
 var overRows = regexp.MustCompile(`(?i)(^|,)\s*distinct\b|\bover\s*\(|@\w+\s*:=|` +
 	`\b(count|sum|avg|min|max|any_value|group_concat|\w*agg|bit_(and|or|xor)|std|stddev\w*|variance|var_pop|var_samp)\s*\(`)
 
-// isOverRows says that the job's columns depend on more rows than one: counts, sums,
-// distinct values, numbers of rows. They are right only if one query reads the whole
-// table.
+// isOverRows reports whether the job's columns depend on several rows, as aggregates, DISTINCT and
+// row numbers do. One query must then read the whole table.
 func (r *Reader) isOverRows(ctx context.Context, s Split) (bool, error) {
 	computed := r.Job.Computed()
 	if p, ok := r.db.(Planner); ok && computed != "" {
@@ -151,8 +148,8 @@ func (j Job) count() int {
 	return n
 }
 
-// splits describes about so many splits. cut cuts one table or query, given as
-// a whole, into about the given number; its errors are returned as they are.
+// splits returns about want splits. cut splits one whole table or query; its errors are returned
+// unchanged.
 func (j Job) splits(want int, until Increments, cut func(whole Split, pieces int) ([]Split, error)) ([]plugins.Split, error) {
 	tables := j.count()
 	pieces := 1
@@ -185,7 +182,7 @@ func (j Job) splits(want int, until Increments, cut func(whole Split, pieces int
 	return list, nil
 }
 
-// label says to people which rows a split has.
+// label describes a split's rows for users.
 func (j Job) label(s Split, many bool) string {
 	var parts []string
 	if many {
@@ -200,9 +197,8 @@ func (j Job) label(s Split, many bool) string {
 	return strings.Join(parts, ": ")
 }
 
-// keyFor returns the key by which a split is cut and read, of the one its table
-// has. An increment is few rows: finding them is the server's affair, which an
-// order or ranges of another key would only hinder.
+// keyFor returns the key that cuts and orders a split. An increment has few rows, and another
+// key's order or ranges would only slow down the server's search.
 func (j Job) keyFor(s Split, k TableKey) TableKey {
 	if s.Increment == nil || s.Increment.From == "" {
 		return k
@@ -214,9 +210,10 @@ func (j Job) keyFor(s Split, k TableKey) TableKey {
 	return k
 }
 
-// worth lowers the number of splits of a table of about so many rows to what
-// makes full ones, but not below one for each slot.
-func worth(pieces int, rows, full int64) int { return max(slots(pieces), min(pieces, int(rows/full))) }
+// limitSplits reduces the number of splits until each has full rows, but keeps one per slot.
+func limitSplits(pieces int, rows, full int64) int {
+	return max(slots(pieces), min(pieces, int(rows/full)))
+}
 
 func slots(pieces int) int { return (pieces + oversplit - 1) / oversplit }
 
@@ -231,14 +228,13 @@ func (j Job) cutQuery(ctx context.Context, a Asker, whole Split, pieces int) ([]
 		return nil, err
 	}
 	whole.Key = []KeyColumn{{Name: name, Kind: columns[0].Kind}}
-	return j.cutBlindly(ctx, a, whole, j.Quote(name), true, pieces)
+	return j.cutByMinMax(ctx, a, whole, j.Quote(name), true, pieces)
 }
 
-// cutBlindly cuts a split by equal width between the smallest and the largest
-// value of its key's one column, which costs a scan, and so does every piece:
-// there are no more of them than slots. Only numbers and times can be cut so.
-// value is the SQL of the column; nullable says that it may be NULL.
-func (j Job) cutBlindly(ctx context.Context, a Asker, whole Split, value string, nullable bool, pieces int) ([]Split, error) {
+// cutByMinMax cuts a number or time column into ranges of equal width between its minimum and
+// maximum. That costs a scan, and so does each piece, so there is one piece per slot at most.
+// value is the column's SQL.
+func (j Job) cutByMinMax(ctx context.Context, a Asker, whole Split, value string, nullable bool, pieces int) ([]Split, error) {
 	whole.Ordered, whole.Rows = false, -1
 	one := whole
 	one.Key = nil

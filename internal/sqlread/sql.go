@@ -9,11 +9,11 @@ import (
 
 // SQL is how one database spells names and values.
 type SQL struct {
-	// Quotes stand around identifiers.
+	// Quotes enclose identifiers.
 	sqlconn.Quotes
 	sqlconn.Paging
 	Lexis
-	// AnyCase says that names of columns are equal in any case.
+	// AnyCase is true if column names are case-insensitive.
 	AnyCase bool
 	// Bare says that FlinkX put the names of columns into its SQL without quotes, so
 	// that they can be expressions.
@@ -24,21 +24,20 @@ type SQL struct {
 	// It is for databases in which the type of a literal changes the comparison. operator is
 	// one of = < <= > >=.
 	Bound func(k KeyColumn, operator, text string) string
-	// Text returns the SQL that gives an expression of a kind as a Tuple holds
-	// it.
+	// Text returns SQL that formats an expression for a Tuple.
 	Text func(kind plugins.Kind, expression string) string
 	// ByRow says that a comparison of rows, (a, b) > (1, 'x'), becomes a range of
 	// the index; else it is written out.
 	ByRow bool
-	// Wraps says that a query of the job always stands within one of weft's, so that
-	// nothing but a query can be run.
+	// Wraps is true if the job's query always runs as a subquery, so that it cannot be another
+	// statement.
 	Wraps bool
 	// InBlocks returns the predicates of a part of a table's file; nil where none
 	// is ever asked for.
 	InBlocks func(Blocks) []string
 }
 
-// Same says that two names mean the same column.
+// Same reports whether two names mean the same column.
 func (s SQL) Same(a, b string) bool { return a == b || s.AnyCase && strings.EqualFold(a, b) }
 
 // After returns the predicate "the key lies after t", rows equal to t (in all

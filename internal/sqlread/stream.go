@@ -13,7 +13,7 @@ func (j Job) Stream() plugins.Stream {
 	s := plugins.Stream{Name: j.PositionName, Query: j.CustomSQL, Condition: j.Where, Column: j.IncrementName()}
 	if j.CustomSQL == "" {
 		for t := range j.tables() {
-			s.Tables = append(s.Tables, j.grown(t))
+			s.Tables = append(s.Tables, j.sourceName(t))
 		}
 	}
 	var scopes []string
@@ -24,24 +24,24 @@ func (j Job) Stream() plugins.Stream {
 	return s
 }
 
-// Relate implements plugins.Follower for a reader. Where the texts do not say it, the
-// server is asked whether there are rows that the earlier runs have passed over.
+// Relate implements plugins.Follower for a reader. If the SQL text does not decide, it asks the
+// server whether earlier runs skipped rows.
 func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
 	names := byte(j.Quotes)
-	p := passed{condition: j.Where, other: earlier.Condition}
+	p := skippedRows{condition: j.Where, other: earlier.Condition}
 	if !sameRest(j.CustomSQL, earlier.Query, names) {
 		these, ok1 := partQuery(j.CustomSQL, names)
 		those, ok2 := partQuery(earlier.Query, names)
 		if !ok1 || !ok2 || these.from != those.from || !sameSQL(j.Where, earlier.Condition, names) {
 			return plugins.Unclear, nil
 		}
-		p = passed{head: these.head, condition: these.condition, other: those.condition}
+		p = skippedRows{head: these.head, condition: these.condition, other: those.condition}
 	}
 	relation := relate(p.condition, p.other, names)
 	if relation != plugins.Unclear || until == "" {
 		return relation, nil
 	}
-	some, err := j.passedOver(ctx, a, p, from, until)
+	some, err := j.hasSkipped(ctx, a, p, from, until)
 	switch {
 	case err != nil && plugins.ClassOf(a.Fault("", err)) == plugins.Transient:
 		return "", a.Fault("compare the job's condition with that of its last run", err)
@@ -51,12 +51,12 @@ func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, 
 	return plugins.Within, nil
 }
 
-// passed are the rows that satisfy a condition and not the other one. head is the
-// beginning of the job's query if the condition belongs into that.
-type passed struct{ head, condition, other string }
+// skippedRows selects the rows that match condition but not other. head is the start of the job's
+// query, if the condition is part of it.
+type skippedRows struct{ head, condition, other string }
 
-// source returns what stands behind FROM, and further predicates.
-func (p passed) source(j Job, s Split) (relation string, among []string) {
+// source returns the FROM item and further predicates.
+func (p skippedRows) source(j Job, s Split) (relation string, among []string) {
 	among = []string{"CASE WHEN " + Enclosed(p.other) + " THEN 1 ELSE 0 END = 0"} // IS NOT TRUE, in the SQL of all databases
 	if strings.TrimSpace(p.condition) != "" {
 		among = append(among, Enclosed(p.condition))
@@ -71,9 +71,9 @@ func (p passed) source(j Job, s Split) (relation string, among []string) {
 	return relation, []string{Enclosed(j.Where)}
 }
 
-// passedOver says whether there are such rows between two locations.
-func (j Job) passedOver(ctx context.Context, a Asker, p passed, from, until string) (bool, error) {
-	column, err := j.growing(ctx, a, j.IncrementName())
+// hasSkipped reports whether there are such rows between two locations.
+func (j Job) hasSkipped(ctx context.Context, a Asker, p skippedRows, from, until string) (bool, error) {
+	column, err := j.incrementColumn(ctx, a, j.IncrementName())
 	if err != nil {
 		return false, err
 	}
@@ -100,7 +100,7 @@ func (j Job) passedOver(ctx context.Context, a Asker, p passed, from, until stri
 	return false, nil
 }
 
-// sameRest says whether two queries differ in nothing but the columns that they select.
+// sameRest reports whether two queries differ in nothing but the columns that they select.
 func sameRest(a, b string, names byte) bool {
 	x, ok1 := lex(a, names)
 	y, ok2 := lex(b, names)
@@ -128,7 +128,7 @@ func restOf(query []token) []token {
 	return query
 }
 
-// parts are those of a query in which nothing but the condition chooses the rows.
+// parts describes a query whose rows depend only on its WHERE clause.
 type parts struct {
 	from      string // what it reads, spelled in one way
 	head      string // as it stands, up to the condition
