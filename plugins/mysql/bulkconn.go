@@ -31,25 +31,25 @@ const (
 	answerError = 0xff
 )
 
-// statusMoreResults is the flag of an EOF packet behind which another result
+// statusMoreResults is the flag of an EOF packet after which another result
 // follows.
 const statusMoreResults = 0x08
 
-// controlBytes bounds packets that are no rows.
+// controlBytes limits packets other than rows.
 const controlBytes = 16 << 20
 
 var errNoPrepare = errors.New("the server knows no prepared statements")
 
-// bulkConn is one connection for bulk reading. Handshake, authentication and TLS
-// are the library's; after them the server says nothing unasked, so the
-// library's buffers are empty and the socket is ours.
+// bulkConn is a connection for reading rows. The library does handshake, authentication and TLS.
+// The server then sends nothing unrequested, so the library's buffers are empty and the socket can
+// be read directly.
 type bulkConn struct {
 	library *client.Conn
 	in      *packets
 	timeout time.Duration // for the first byte of an answer
 	idle    time.Duration // for every later one
-	login   sqlconn.Login // where it leads to
-	who     identity      // what answered there
+	login   sqlconn.Login // address and account
+	who     identity      // the connected server
 }
 
 // dialBulk connects, logs in and prepares the session, all within
@@ -98,12 +98,12 @@ func openBulk(ctx context.Context, s sqlconn.Login) (*bulkConn, error) {
 	return &bulkConn{library: conn, in: newPackets(conn.Conn.Conn), timeout: s.ConnectTimeout, idle: s.IdleTimeout}, nil
 }
 
-// login does the handshake. The library does not expect nonsense from what
-// may be no MySQL server at all, hence the recover.
+// login does the handshake. It recovers because the library may panic if the peer is not a MySQL
+// server.
 func login(ctx context.Context, s sqlconn.Login, socket net.Conn) (conn *client.Conn, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			conn, err = nil, fmt.Errorf("what answers is no MySQL server: %v", r)
+			conn, err = nil, fmt.Errorf("the peer is not a MySQL server: %v", r)
 		}
 	}()
 	dial := func(context.Context, string, string) (net.Conn, error) { return socket, nil }
@@ -136,10 +136,9 @@ func (w *bulkConn) prepareSession(ctx context.Context, session []setup) error {
 	return nil
 }
 
-func (w *bulkConn) close() { _ = w.library.Close() } // everything was read, or the error before is the one that counts
+func (w *bulkConn) close() { _ = w.library.Close() } // everything was read, or an earlier error is reported
 
-// leave closes a connection that has no result in flight, and says so to the
-// server, which else counts it as aborted and writes that into its log.
+// leave sends COM_QUIT and closes an idle connection. Otherwise the server logs it as aborted.
 func (w *bulkConn) leave() {
 	_ = w.send(commandQuit, "") // nothing depends on it
 	w.close()
@@ -177,7 +176,7 @@ func (w *bulkConn) answer(ctx context.Context) ([]byte, error) {
 	return p, nil
 }
 
-// run executes a statement whose rows nobody wants.
+// run executes a statement and discards its rows.
 func (w *bulkConn) run(ctx context.Context, statement string) error {
 	defer w.in.Watch(ctx)()
 	if err := w.send(commandQuery, statement); err != nil {
@@ -201,8 +200,7 @@ func (w *bulkConn) run(ctx context.Context, statement string) error {
 	}
 }
 
-// endOfRows tells the packet behind the last row, and an error in mid-result,
-// from a row.
+// endOfRows distinguishes a row from the end of the result and from an error.
 func endOfRows(p []byte, size int) (done bool, err error) {
 	switch {
 	case len(p) == 0:
@@ -223,7 +221,7 @@ func endOfRows(p []byte, size int) (done bool, err error) {
 var errMoreResults = errors.New("the query gives more than one result")
 
 // definitions reads the column definitions that the first packet of a result
-// announces, and the EOF packet behind them.
+// announces, and the EOF packet after them.
 func (w *bulkConn) definitions(ctx context.Context, announcement []byte) ([]definition, error) {
 	n, next := lengthAt(announcement, 0)
 	if next < 0 || n == 0 || n > 4096 {
@@ -279,7 +277,7 @@ func (w *bulkConn) prepare(ctx context.Context, query string) (statement, error)
 	columns, parameters := s.uint16(), s.uint16()
 	switch {
 	case s.bad || p[0] != answerOK:
-		return statement{}, errors.New("prepare query: the answer makes no sense")
+		return statement{}, errors.New("prepare query: the answer is malformed")
 	case parameters > 0:
 		return statement{}, errors.New("prepare query: there is a ? in it")
 	case columns > 0:

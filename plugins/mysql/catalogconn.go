@@ -16,13 +16,13 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 )
 
-// catalogConn is one connection for everything that is not bulk: the catalogue,
-// bounds of keys, checks. Every question has a deadline.
+// catalogConn is a connection for catalogue queries, key bounds and checks. Every query has a
+// deadline.
 type catalogConn struct {
 	db    *sql.DB
 	conn  *sql.Conn
 	limit time.Duration
-	// name is the address as people know it: host:port.
+	// name is host:port, for messages.
 	name string
 }
 
@@ -49,15 +49,15 @@ func dialCatalog(ctx context.Context, s sqlconn.Login, session []setup) (*catalo
 	return m, nil
 }
 
-// guarded turns a panic of the handshake into an error: the driver does not
-// expect nonsense from what may be no MySQL server at all.
+// guarded turns a panic of the handshake into an error. The driver may panic if the peer is not a
+// MySQL server.
 type guarded struct{ sqldriver.Connector }
 
 // Connect implements the database/sql/driver.Connector that it guards.
 func (g guarded) Connect(ctx context.Context) (conn sqldriver.Conn, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			conn, err = nil, fmt.Errorf("what answers is no MySQL server: %v", r)
+			conn, err = nil, fmt.Errorf("the peer is not a MySQL server: %v", r)
 		}
 	}()
 	return g.Connector.Connect(ctx)
@@ -100,7 +100,7 @@ func (m *catalogConn) table(ctx context.Context, query string, args ...any) (nam
 	defer cancel()
 	rows, err := m.conn.QueryContext(ctx, query, args...)
 	if err != nil {
-		return nil, nil, m.late(ctx, err)
+		return nil, nil, m.timeoutError(ctx, err)
 	}
 	defer rows.Close()
 	if names, err = rows.Columns(); err != nil {
@@ -116,11 +116,11 @@ func (m *catalogConn) table(ctx context.Context, query string, args ...any) (nam
 		}
 		list = append(list, row)
 	}
-	return names, list, m.late(ctx, rows.Err())
+	return names, list, m.timeoutError(ctx, rows.Err())
 }
 
-// rowsAnd is rows for a query with more columns at %s, or without them where a relative
-// of MySQL does not know them.
+// rowsAnd is rows with extra columns at %s. It retries without them if the server refuses the
+// query.
 func (m *catalogConn) rowsAnd(ctx context.Context, more, query string, args ...any) ([][]*string, error) {
 	rows, err := m.rows(ctx, strings.Replace(query, "%s", more, 1), args...)
 	if serverErrorOf(err) != nil {
@@ -129,15 +129,15 @@ func (m *catalogConn) rowsAnd(ctx context.Context, more, query string, args ...a
 	return rows, err
 }
 
-// late names the deadline in the error of a question that ran into it.
-func (m *catalogConn) late(ctx context.Context, err error) error {
+// timeoutError adds the timeout to the error of a query that exceeded it.
+func (m *catalogConn) timeoutError(ctx context.Context, err error) error {
 	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return fmt.Errorf("no answer within %s: %w", m.limit, context.DeadlineExceeded)
 	}
 	return err
 }
 
-// row runs a query for one row; nil without an error says there is none.
+// row returns the first row of a query, or nil.
 func (m *catalogConn) row(ctx context.Context, query string, args ...any) ([]*string, error) {
 	list, err := m.rows(ctx, query, args...)
 	if err != nil || len(list) == 0 {

@@ -13,7 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Row implements sqlread.Asker on the connection for questions.
+// Row implements sqlread.Asker on the catalogue connection.
 func (r *Reader) Row(ctx context.Context, end int, query string) ([]*string, error) {
 	m, err := r.catalog(ctx, end)
 	if err != nil {
@@ -115,8 +115,7 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 	return list, nil
 }
 
-// unbounded is the length from which on a text has no limit that matters: that of
-// MEDIUMTEXT.
+// unbounded is the length of MEDIUMTEXT. Lengths from there on count as unlimited.
 const unbounded = 1<<24 - 1
 
 // keyKind returns how values of a column are written as literals, or
@@ -146,10 +145,9 @@ func keyKind(base, declared string) plugins.Kind {
 	return plugins.KindInvalid
 }
 
-// indexes returns the table's indexes, the primary key first. Those that the
-// optimizer is not to use (INVISIBLE in MySQL, IGNORED in MariaDB) are left out:
-// naming one in a query is an error. Only the first unique one tells rows apart for
-// sqlread: it is the one that the table is stored by, if the engine does that.
+// indexes returns the table's indexes, the primary key first. It omits INVISIBLE (MySQL) and
+// IGNORED (MariaDB) ones, because a query may not name them. Only the first unique index is marked
+// Unique, because clustered engines store the table in its order.
 func (m *catalogConn) indexes(ctx context.Context, t sqlconn.Table, isClustered bool) ([]sqlread.Index, error) {
 	rows, err := m.rowsAnd(ctx, " /*!80000 , is_visible *//*M!100600 , IF(ignored = 'YES', 'NO', 'YES') */",
 		"SELECT index_name, non_unique, column_name, sub_part, nullable, collation%s FROM information_schema.statistics "+
@@ -183,9 +181,8 @@ func (m *catalogConn) indexes(ctx context.Context, t sqlconn.Table, isClustered 
 
 const forceIndex, useIndex = " FORCE INDEX", " USE INDEX"
 
-// Estimate implements sqlread.Estimator by the optimizer's own dives into the index,
-// which MySQL leaves out if an index is forced upon it. Relatives of MySQL with an
-// EXPLAIN of their own are no error.
+// Estimate implements sqlread.Estimator with the optimizer's index dives, which MySQL skips under
+// FORCE INDEX. An unknown EXPLAIN format is not an error.
 func (r *Reader) Estimate(ctx context.Context, end int, t sqlconn.Table, key sqlread.TableKey, condition string) (int64, error) {
 	m, err := r.catalog(ctx, end)
 	if err != nil {
@@ -211,8 +208,8 @@ func (r *Reader) Estimate(ctx context.Context, end int, t sqlconn.Table, key sql
 
 var nextNumber = regexp.MustCompile(`(?m)^\).* AUTO_INCREMENT=(\d+)`)
 
-// Next implements sqlread.Counter: the next AUTO_INCREMENT. The catalogue of MySQL 8 may
-// tell that of yesterday.
+// Next implements sqlread.Counter. It avoids the catalogue, where MySQL 8 caches AUTO_INCREMENT
+// for a day.
 func (r *Reader) Next(ctx context.Context, end int, table, column string) (string, error) {
 	row, err := r.Row(ctx, end, "SHOW CREATE TABLE "+table)
 	if err != nil || len(row) < 2 {

@@ -7,12 +7,12 @@ import (
 )
 
 // Config holds the settings of the reader. FlinkX's and DataX's mysqlreader
-// keys are read as they stand; url, host, table and query beside them are
+// keys work unchanged; url, host, table and query beside them are
 // the shorter form of new jobs. README.md and
 // docs/databases.md explain every key.
 type Config struct {
 	sqlread.Config
-	// ZeroDate says what becomes of 0000-00-00: null, error, keep or min.
+	// ZeroDate says what happens to 0000-00-00: null, error, keep or min.
 	ZeroDate string `json:"zeroDate"`
 	// Protocol is auto, binary or text; auto is binary unless the server
 	// knows no prepared statements.

@@ -86,7 +86,7 @@ func (c *resultColumn) appendDecimals(k *sqlread.Block, v *plugins.Vector) bool 
 	return plugins.CanonicalDecimals(v, first, math.MaxInt, c.column.Scale) || c.appendAgain(k, v, first)
 }
 
-// appendDatetimes appends the fields of the block, which are as binaryDatetime draws them.
+// appendDatetimes appends the fields of the block, in the format of binaryDatetime.
 func (c *resultColumn) appendDatetimes(k *sqlread.Block, v *plugins.Vector) bool {
 	first, data := v.Len(), k.Data
 	ints := k.AppendInts(v)[:len(k.Fields)]

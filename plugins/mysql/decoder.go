@@ -7,22 +7,21 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// verdict is where decoding of a value ended: the index behind it, or a
+// verdict is where decoding of a value ended: the index after it, or a
 // negative number that says why the value was refused.
 type verdict = int
 
 // The refusals.
 const (
-	// malformed: the packet is not what the protocol says. No row is dirty
-	// for it: the connection cannot be trusted any further.
+	// malformed: the packet violates the protocol. The connection fails, and no row is dirty.
 	malformed verdict = -1 - iota
-	// notUTF8: the bytes of a text are no UTF-8.
+	// notUTF8: the bytes of a text are not UTF-8.
 	notUTF8
 	// zeroDate: a zero date where the policy says error.
 	zeroDate
 	// noDate: a day that the calendar does not have, such as 30 February.
 	noDate
-	// noNumber: a number that is none, or has other digits than declared.
+	// noNumber: an invalid number, or one with other digits than declared.
 	noNumber
 )
 
@@ -33,9 +32,8 @@ var refusals = map[verdict]sqlread.Refusal{
 	noNumber: {Code: plugins.RowConversion, Text: "not a number of the declared form"},
 }
 
-// resultColumn is one column of a result in the order of the wire: the columns
-// of the key come first, so that the place of a row is known even if the row
-// is too large to be read to its end.
+// resultColumn is one column of a result. Key columns come first, so that a row's position is
+// known even if the row is too large to read.
 type resultColumn struct {
 	definition
 	// column is what the reader delivers it as.
@@ -55,9 +53,9 @@ type decoder struct {
 	keys    int  // the first keys columns are the key
 	text    bool // text protocol instead of binary
 	nulls   int  // bytes of the binary row's NULL bitmap
-	// discreet: the job gives expressions for columns, to hide their values it may
-	// be. What it does not ask for is shown nowhere.
-	discreet bool
+	// hideKeys hides unrequested columns in dirty rows. It is set if the job has expressions, which
+	// may mask values.
+	hideKeys bool
 	// hidden takes the values of key columns that the job did not ask for.
 	hidden []plugins.Vector
 	// last is the beginning of the last row, up to the end of its key.
@@ -80,10 +78,9 @@ func newDecoder(columns []resultColumn, keys int, text bool) *decoder {
 	return d
 }
 
-// row decodes one row into the vectors. On a refusal it returns the guilty
-// column and the verdict; vectors are then longer for some columns than for
-// others and the caller takes the row back.
-func (d *decoder) row(p []byte, out []plugins.Vector) (guilty int, v verdict) {
+// row decodes one row into the vectors. If it refuses the row, it returns the bad column and the
+// verdict. The caller must then remove the partial row.
+func (d *decoder) row(p []byte, out []plugins.Vector) (badColumn int, v verdict) {
 	if d.text {
 		return d.textRow(p, out)
 	}
@@ -93,7 +90,7 @@ func (d *decoder) row(p []byte, out []plugins.Vector) (guilty int, v verdict) {
 // binaryRow decodes a row of the binary protocol ("ProtocolBinary::ResultsetRow"):
 //
 //	| 0x00 | NULL bitmap, bit 2 is the first column | values that are not NULL |
-func (d *decoder) binaryRow(p []byte, out []plugins.Vector) (guilty int, v verdict) {
+func (d *decoder) binaryRow(p []byte, out []plugins.Vector) (badColumn int, v verdict) {
 	i := 1 + d.nulls
 	if len(p) < i || p[0] != 0 {
 		return 0, malformed
@@ -123,7 +120,7 @@ func (d *decoder) binaryRow(p []byte, out []plugins.Vector) (guilty int, v verdi
 
 // textRow decodes a row of the text protocol: a length-encoded string for each
 // value, 0xfb for NULL.
-func (d *decoder) textRow(p []byte, out []plugins.Vector) (guilty int, v verdict) {
+func (d *decoder) textRow(p []byte, out []plugins.Vector) (badColumn int, v verdict) {
 	i := 0
 	for k := range d.columns {
 		c := &d.columns[k]
@@ -177,8 +174,7 @@ func (d *decoder) place(p []byte) ([]string, error) {
 	return key, nil
 }
 
-// asText returns c so changed that dates, zero dates among them, are decoded as
-// the server's text.
+// asText returns a copy of c that decodes dates, including zero dates, as text.
 func (c resultColumn) asText() resultColumn {
 	if c.typ == typeDate || c.typ == typeDatetime || c.typ == typeTimestamp {
 		c.column.Kind = plugins.KindString

@@ -17,7 +17,7 @@ func dialect() sqlread.SQL {
 // quote quotes an identifier.
 func quote(name string) string { return quotes.Quote(name) }
 
-// textSQL gives an expression as a tuple holds it.
+// textSQL formats an expression for a sqlread.Tuple.
 func textSQL(kind plugins.Kind, expression string) string {
 	if kind == plugins.KindBytes {
 		return "LOWER(HEX(" + expression + "))"
@@ -42,13 +42,12 @@ func literal(kind plugins.Kind, text string) string {
 	return "'" + text + "'"
 }
 
-// lexis is what has to be known to pass over texts, names and comments. A backslash
-// takes the meaning from what follows it, but not in a name.
-var lexis = sqlread.Lexis{Quotes: "'\"`", Escapes: func(text string, start int) bool { return text[start] != '`' }, Remark: remark}
+// lexis describes strings, names and comments. A backslash escapes only in strings.
+var lexis = sqlread.Lexis{Quotes: "'\"`", Escapes: func(text string, start int) bool { return text[start] != '`' }, Remark: isLineComment}
 
-// remark says whether a text begins with a comment to the end of the line: 5--3 is
-// no such thing to this server ("Comment Syntax").
-func remark(text string) bool {
+// isLineComment reports whether text begins with a line comment. In MySQL, 5--3 has none ("Comment
+// Syntax").
+func isLineComment(text string) bool {
 	rest, dashes := strings.CutPrefix(text, "--")
 	return strings.HasPrefix(text, "#") || dashes && (rest == "" || rest[0] <= ' ')
 }

@@ -36,7 +36,7 @@
 //     snapshot all splits are read in one view, also after a lost connection; otherwise
 //     the read fails (snapshot).
 //   - If the engine reads no row for a third of the server's net_write_timeout, the
-//     query is ended, and the next query begins behind the last row (suspend). For splits
+//     query is ended, and the next query begins after the last row (suspend). For splits
 //     without positions the timeout of the session is raised instead.
 //   - Rows that arrived before a connection was lost are delivered, so each attempt
 //     makes progress.
@@ -48,7 +48,7 @@
 //
 // # Writing
 //
-// The rows of a unit and its row in the table of checkpoints are one transaction
+// The rows of a unit and its row in the checkpoint table are one transaction
 // (Writer, package sqlwrite). A batch is sent by LOAD DATA LOCAL from memory, after a
 // savepoint. If the server reports a warning or another number of rows, the batch is
 // rolled back and sent by strict INSERTs. An INSERT that fails is halved until the bad

@@ -13,8 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// serverError is an error that the server sent, whichever of the three ways
-// of talking to it received it.
+// serverError is an error from the server, on any of the three kinds of connection.
 type serverError struct {
 	Number  int
 	Message string
@@ -53,16 +52,16 @@ func parseError(p []byte) error {
 	return e
 }
 
-// meaning is what a number of the server's errors says to weft.
-type meaning struct {
+// errorClass classifies a server error.
+type errorClass struct {
 	class  plugins.Class
 	reason plugins.Reason
 	hint   string
 }
 
-// meanings of the numbers (errmsg.h and the server error reference of MySQL
+// errorClasses of the numbers (errmsg.h and the server error reference of MySQL
 // and MariaDB). What is not here is Permanent.
-var meanings = map[int]meaning{
+var errorClasses = map[int]errorClass{
 	1045: {plugins.Fatal, plugins.ReasonAuth, "check username and password, and from which hosts the account may connect"},
 	1130: {plugins.Fatal, plugins.ReasonAuth, "let the account connect from this host"},
 	1251: {plugins.Fatal, plugins.ReasonAuth, ""},
@@ -133,8 +132,7 @@ func (r *Reader) IsForeign(err error) bool {
 	return e != nil && slices.Contains(errNotInCharset, e.Number)
 }
 
-// fault gives err its class and reason. op is what was being done, to what.
-// Errors that are classed already keep their class.
+// fault classifies err, unless it has a class. op names the operation and its object.
 func fault(op string, err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
@@ -143,23 +141,22 @@ func fault(op string, err error) error {
 	if errors.As(err, &classed) {
 		return fmt.Errorf("%s: %w", op, err)
 	}
-	m := meaningOf(err)
+	m := classify(err)
 	if e := serverErrorOf(err); e != nil {
 		err = e // without what libraries wrap around it
 	}
 	return &plugins.Error{Class: m.class, Reason: m.reason, Op: op, Hint: m.hint, Err: err}
 }
 
-func meaningOf(err error) meaning {
+func classify(err error) errorClass {
 	if e := serverErrorOf(err); e != nil {
-		return meanings[e.Number] // the zero meaning is Permanent
+		return errorClasses[e.Number] // the zero meaning is Permanent
 	}
 	class, reason, hint := sqlconn.NetworkFault(err, driver.ErrInvalidConn, library.ErrBadConn)
-	return meaning{class, reason, hint}
+	return errorClass{class, reason, hint}
 }
 
-// fatal returns an error of the job's own making.
-// An empty op leaves it to the caller, who wraps.
+// fatal returns an error that the job caused. If op is empty, the caller adds it.
 func fatal(op string, reason plugins.Reason, hint, format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Op: op, Hint: hint, Err: fmt.Errorf(format, args...)}
 }

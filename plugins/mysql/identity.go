@@ -8,30 +8,30 @@ import (
 	"time"
 )
 
-// identity is who answers at the other end of a wire.
+// identity describes the server of a bulkConn.
 type identity struct {
 	thread   string        // the server's number for the connection
 	server   string        // tells servers behind one address apart
-	patience time.Duration // how long it waits for room to write
-	progress progress      // how far it had come when it was asked last
+	patience time.Duration // net_write_timeout
+	progress progress      // last known replication position
 }
 
-// standardNetWrite is the default of net_write_timeout, for relatives of MySQL
+// standardNetWrite is the default of net_write_timeout, for MySQL derivatives
 // that do not tell theirs.
 const standardNetWrite = 60 * time.Second
 
-// keepAlive finds out within a minute that nobody is there any more, also while
-// nothing is due: net.Dialer's own configuration takes two and a half.
+// keepAlive detects a dead peer within a minute, even on an idle connection. The default of
+// net.Dialer takes 150 s.
 func keepAlive() net.KeepAliveConfig {
 	return net.KeepAliveConfig{Enable: true, Idle: 15 * time.Second, Interval: 15 * time.Second, Count: 3}
 }
 
-// identify asks who is there.
+// identify reads the server's identity.
 func (w *bulkConn) identify(ctx context.Context) error {
 	w.who = identity{patience: standardNetWrite}
 	row, err := w.ask(ctx, "SELECT CONNECTION_ID(), CONCAT_WS(':', @@hostname, @@port, @@server_id), @@SESSION.net_write_timeout")
 	if serverErrorOf(err) != nil {
-		return nil // then nothing can be said to it from beside, either
+		return nil // killQuery is then unavailable
 	}
 	if err != nil {
 		w.close()
@@ -78,7 +78,7 @@ func (w *bulkConn) ask(ctx context.Context, query string) ([]string, error) {
 	}
 }
 
-// texts takes a row of the text protocol apart, as far as it makes sense.
+// texts splits a row of the text protocol. It stops at a malformed field.
 func texts(p []byte) []string {
 	var row []string
 	for i := 0; i < len(p); {

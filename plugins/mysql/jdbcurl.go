@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// quotes stand around the names of MySQL.
+// quotes enclose the names of MySQL.
 const quotes = sqlconn.Quotes('`')
 
 // system is how jobs name servers and tables of MySQL.
@@ -93,9 +93,8 @@ func tlsMode(p map[string]string) string {
 	return ""
 }
 
-// silent are parameters of Connector/J that have no effect here and whose
-// absence nobody would notice: encodings (always utf8mb4), batching of
-// writes, cursors, pools, the driver's own caches.
+// silent lists parameters of Connector/J that are ignored without a note: encodings (always
+// utf8mb4), write batching, cursors, pools and caches.
 var silent = []string{"useunicode", "characterencoding", "usecursorfetch", "rewritebatchedstatements", "autoreconnect",
 	"failoverreadonly", "allowpublickeyretrieval", "useserverprepstmts", "cacheprepstmts",
 	"prepstmtcachesize", "prepstmtcachesqllimit", "useoldaliasmetadatabehavior", "nullcatalogmeanscurrent",
@@ -103,7 +102,7 @@ var silent = []string{"useunicode", "characterencoding", "usecursorfetch", "rewr
 	"uselocalsessionstate", "maintaintimestats", "elidesetautocommits", "cacheserverconfiguration", "remarks",
 	"useaffectedrows", "dontracktopenresources", "autoreconnectforpools", "permitmysqlscheme"}
 
-// noted are parameters whose meaning weft fixes; the note says how.
+// noted lists parameters whose behaviour is fixed in weft.
 var noted = map[string]string{
 	"servertimezone":                   "a DATETIME is wall-clock time and is never shifted, a TIMESTAMP is an instant",
 	"uselegacydatetimecode":            "a DATETIME is wall-clock time and is never shifted, a TIMESTAMP is an instant",
@@ -133,9 +132,8 @@ var shortZones = strings.Fields(`act aet agt art ast bet bst cat cnt cst ctt eat
 // space.
 var zoneOffset = regexp.MustCompile(`^(?i:gmt|utc|ut)?[+ -][0-9]{1,2}(:?[0-9]{2})?$`)
 
-// doubtful says that a parameter without effect here has a value that
-// Connector/J would not take either; "" if it would. Whoever wrote it meant
-// something else.
+// doubtful describes a probable typo: a value of an ignored parameter that Connector/J would
+// reject. Otherwise it returns "".
 func doubtful(name, value string) string {
 	switch name {
 	case "characterencoding", "characterset":

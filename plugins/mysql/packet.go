@@ -9,29 +9,27 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 )
 
-// fullPayload is the length of a packet that goes on in the next one.
+// fullPayload is the length of a packet that continues in the next one.
 const fullPayload = 0xffffff
 
 // packets reads what a server sends, packet by packet:
 //
 //	| length, 3 bytes little endian | sequence | payload |
 //
-// A payload of 0xffffff bytes goes on in the next packet ("Protocol::Packet",
+// A payload of 0xffffff bytes continues in the next packet ("Protocol::Packet",
 // MySQL Internals).
 type packets struct {
 	sqlconn.Buffer
 	sequence byte
-	// torn: an error fell into the middle of a packet that the buffer does not hold,
-	// so that nobody can tell where the next one begins.
+	// torn: an error interrupted a large packet, so the start of the next one is unknown.
 	torn bool
 }
 
 func newPackets(conn net.Conn) *packets { return &packets{Buffer: sqlconn.NewBuffer(conn, 0)} }
 
-// next returns the payload of the next packet and its whole length. The slice
-// is valid until the next call. Of a payload longer than limit, size > limit,
-// at most a prefix comes back; the rest was skipped unbuffered. After an error
-// next can be called again, unless p is torn.
+// next returns the payload of the next packet and its full size. The slice is valid until the next
+// call. If size > limit, it holds only a prefix, and the rest is discarded. next may be called
+// again after an error, unless p is torn.
 func (p *packets) next(ctx context.Context, limit int) (payload []byte, size int, err error) {
 	if err := p.Need(ctx, 4); err != nil {
 		return nil, 0, err
@@ -94,8 +92,8 @@ func (p *packets) assemble(ctx context.Context, length, limit int) (payload []by
 	}
 }
 
-// scan takes the fields of a packet off its front. The first field that is not
-// there sets bad, and everything after it is zero: callers check once.
+// scan consumes the fields of a packet. A missing field sets bad, and all later fields are zero,
+// so callers check once.
 type scan struct {
 	p   []byte
 	bad bool
@@ -147,7 +145,7 @@ func (s *scan) length() int {
 func (s *scan) text() string { return string(s.bytes(s.length())) }
 
 // lengthAt reads the length-encoded integer at p[i] and returns it with the
-// index behind it, or a negative index if there is none or it is beyond what
+// index after it, or a negative index if there is none or it is beyond what
 // a packet can hold:
 //
 //	0..250          the value

@@ -13,22 +13,21 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Reader reads tables and queries of MySQL and MariaDB. It holds at most one
-// connection for bulk reading, used for one split after the other, and one for
-// questions.
+// Reader reads tables and queries of MySQL and MariaDB. It reuses one connection for all splits,
+// and has one per server for the catalogue.
 type Reader struct {
 	*sqlread.Reader
 	config *Config
 	text   bool // text protocol, by choice or because the server knows no other
 
 	bulk     *bulkConn
-	bulkEnd  int // the endpoint that wire is connected to
+	bulkEnd  int // the endpoint of bulk
 	catalogs map[int]*catalogConn
 	decoder  *decoder
 	prepared *statement
 	inResult bool        // rows of the current result are still to come
 	begun    bool        // a transaction holds the view of the split
-	unfit    bool        // something went wrong on wire
+	unusable bool        // bulk is unusable
 	view     *attachment // the view of the whole run; nil for none
 	lock     *bulkConn   // what Acquire holds
 	constant []sqlread.Constant
@@ -63,11 +62,11 @@ func NewReader(config plugins.Config, setup plugins.Setup) (plugins.Reader, erro
 // zero is the policy for zero dates.
 func (r *Reader) zero() zeroPolicy { return zeroPolicy(r.config.ZeroDate) }
 
-// Begin implements sqlread.Rows. The connection of the split before is used again if that
+// Begin implements sqlread.Rows. The connection of the previous split is used again if that
 // split was read to its end.
 func (r *Reader) Begin(ctx context.Context, s sqlread.Split) error {
-	if r.begun { // the split before was left in its middle
-		r.hangUp()
+	if r.begun { // the previous split was left in its middle
+		r.closeBulk()
 	}
 	return r.noteFailure(ctx, r.begin(ctx, s))
 }
@@ -77,11 +76,10 @@ func (r *Reader) Send(ctx context.Context, s sqlread.Split, behind sqlread.Tuple
 	return r.noteFailure(ctx, r.query(ctx, s, behind))
 }
 
-// noteFailure remembers that the connection is good for nothing after an error that is
-// neither the server's own word nor the caller's wish.
+// noteFailure marks the connection as unusable, unless err is a server error or a cancellation.
 func (r *Reader) noteFailure(ctx context.Context, err error) error {
 	if err != nil && serverErrorOf(err) == nil && ctx.Err() == nil {
-		r.unfit = true
+		r.unusable = true
 	}
 	return err
 }
@@ -107,7 +105,7 @@ func (r *Reader) query(ctx context.Context, p sqlread.Split, at sqlread.Tuple) e
 		return err
 	}
 	r.decoder = newDecoder(columns, keys, r.text)
-	r.decoder.discreet = r.Job.Computed() != ""
+	r.decoder.hideKeys = r.Job.Computed() != ""
 	return nil
 }
 
@@ -232,14 +230,14 @@ func (r *Reader) Close() error {
 
 // Disconnect implements sqlread.Rows.
 func (r *Reader) Disconnect() {
-	r.hangUp()
+	r.closeBulk()
 	for end, m := range r.catalogs {
 		m.close()
 		delete(r.catalogs, end)
 	}
 }
 
-// catalog returns the connection for questions to the endpoint.
+// catalog returns the catalogue connection of the endpoint.
 func (r *Reader) catalog(ctx context.Context, end int) (*catalogConn, error) {
 	if m := r.catalogs[end]; m != nil {
 		return m, nil

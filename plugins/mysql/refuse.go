@@ -13,8 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// refuse records a row that was refused for its own content. A row that is not
-// what the protocol says is no such row: then the connection is at fault.
+// refuse records a dirty row. For a protocol violation it returns an error instead.
 func (r *Reader) refuse(b *plugins.Batch, p []byte, column int, v verdict) error {
 	why, known := refusals[v]
 	if !known {
@@ -31,7 +30,7 @@ func (r *Reader) refuseLarge(b *plugins.Batch, prefix []byte, size int) error {
 	return r.remember(prefix)
 }
 
-// remember keeps the place of a refused row: it was read, too.
+// remember advances the position past a refused row.
 func (r *Reader) remember(p []byte) error {
 	if r.decoder.keys == 0 {
 		return nil
@@ -46,9 +45,8 @@ func (r *Reader) remember(p []byte) error {
 // rawValueBytes is how much of one value a dirty row shows.
 const rawValueBytes = 4096
 
-// raw renders a row, or the prefix of one, as a JSON object of column texts, as
-// far as it can be read. What is no text is written in hexadecimal behind 0x. A key
-// that the job does not ask for helps to find the row; a discreet decoder keeps it.
+// raw formats the readable part of a row as a JSON object. Binary values are hexadecimal after 0x.
+// It includes unrequested key columns, which help to find the row, unless hideKeys is set.
 func (d *decoder) raw(p []byte) string {
 	var out strings.Builder
 	i := pick(d.text, 0, 1+d.nulls)
@@ -59,7 +57,7 @@ func (d *decoder) raw(p []byte) string {
 		if next < 0 {
 			break
 		}
-		if d.discreet && c.out < 0 {
+		if d.hideKeys && c.out < 0 {
 			i = next
 			continue
 		}
@@ -76,7 +74,7 @@ func (d *decoder) raw(p []byte) string {
 	return out.String() + "}"
 }
 
-// rawValue renders column k at p[i] as JSON and returns the index behind it.
+// rawValue renders column k at p[i] as JSON and returns the index after it.
 func (d *decoder) rawValue(c resultColumn, k int, p []byte, i int) (string, int) {
 	if d.isNull(p, k, i) {
 		return "null", pick(d.text, i+1, i)

@@ -10,17 +10,17 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// askProgressSQL gives 4 columns on MariaDB, 3 on MySQL, 1 elsewhere. What a
-// server that is read-only has written itself is no other server's and counts
-// for nothing; in a Galera cluster the nodes number as they like.
+// askProgressSQL gives 4 columns on MariaDB, 3 on MySQL, 1 elsewhere. Local transactions of a
+// read-only server are ignored, because no other server has them. Galera nodes number theirs
+// independently.
 const askProgressSQL = "SELECT 1 /*M!100105 , IF(@@GLOBAL.wsrep_on, '', IF(@@GLOBAL.read_only, @@GLOBAL.gtid_slave_pos, @@GLOBAL.gtid_current_pos)), " +
 	"@@GLOBAL.gtid_binlog_state, @@GLOBAL.gtid_slave_pos */ /*!50706 , @@GLOBAL.gtid_executed, IF(@@GLOBAL.read_only, @@GLOBAL.server_uuid, '') */"
 
-// askProgress notes how far the server has come.
+// askProgress records the server's replication position.
 func (w *bulkConn) askProgress(ctx context.Context) error {
 	row, err := w.ask(ctx, askProgressSQL)
 	if serverErrorOf(err) != nil {
-		return nil // a relative of MySQL that has no such thing
+		return nil // a MySQL derivative without this feature
 	}
 	w.who.progress = progressOf(row)
 	return err
@@ -34,8 +34,7 @@ func (r *Reader) Stamp(ctx context.Context, whole *sqlread.Split) (err error) {
 	return err
 }
 
-// since returns what the plan counts on: the newest transactions that the server
-// has which was asked for bounds and increments. Empty if it tells none.
+// since returns the newest transactions of the server that the plan queried; "" if unknown.
 func (r *Reader) since(ctx context.Context, end int) (string, error) {
 	if r.Setup.Consistency == plugins.ConsistencyNone {
 		return "", nil
@@ -59,9 +58,8 @@ func (r *Reader) since(ctx context.Context, end int) (string, error) {
 	return strings.Join(list, ","), fault("ask "+m.name+" how far it has come", err)
 }
 
-// awaitReplica refuses a server that lacks what the plan counts on. A connection with
-// the view of the run was asked before it took that, and waiting would not change
-// it.
+// awaitReplica waits for a server that lags behind the plan, or refuses it. In a snapshot it does
+// not wait, because the view cannot change.
 func (r *Reader) awaitReplica(ctx context.Context, p sqlread.Split) error {
 	if p.Since == "" || r.Setup.Consistency == plugins.ConsistencyNone {
 		return nil
@@ -89,8 +87,7 @@ type transaction struct {
 	number               uint64
 }
 
-// progress is how far a server has come, as far as its transaction ids say. The
-// zero value says nothing.
+// progress is a server's replication position, as transaction ids. The zero value means unknown.
 type progress struct {
 	newest  []transaction // what a plan made now counts on
 	written []transaction // the newest of each origin in the server's own log
@@ -111,8 +108,7 @@ func progressOf(row []string) progress {
 	return progress{}
 }
 
-// transactions reads a list of ids, or MySQL's of intervals of them, and returns
-// the newest of each origin.
+// transactions parses a list of ids or MySQL intervals, and returns the newest of each origin.
 func transactions(list string) []transaction {
 	var found []transaction
 	for part := range strings.SplitSeq(list, ",") {
@@ -130,8 +126,7 @@ func transactions(list string) []transaction {
 	return found
 }
 
-// lastOf reads what MySQL says of one server: 1-5:7:tag:1-3. A tag makes what
-// follows it an origin of its own.
+// lastOf parses the intervals of one MySQL server: 1-5:7:tag:1-3. A tag starts a new origin.
 func lastOf(source, intervals string) []transaction {
 	var found []transaction
 	origin := source

@@ -83,7 +83,7 @@ func parseDefinition(p []byte) (definition, error) {
 	return d, nil
 }
 
-// columnOf returns what the reader delivers a column of a result as.
+// columnOf converts a result column to the reader's column.
 func columnOf(d definition, zero zeroPolicy) plugins.Column {
 	c := plugins.Column{Name: d.name, Nullable: d.flags&flagNotNull == 0, SourceType: typeName(d)}
 	switch d.typ {
@@ -140,9 +140,8 @@ func integerKind(d definition) (plugins.Kind, int) {
 	return plugins.KindInt64, width
 }
 
-// textKind tells text from bytes: what has the collation binary is bytes.
-// Length is in characters of at most four bytes, or in bytes; of the types
-// beyond VARCHAR's limit it is unbounded.
+// textKind returns bytes for the binary collation, else string. The length counts bytes, or
+// characters of four bytes. It is 0 beyond the limit of VARCHAR.
 func textKind(d definition) (plugins.Kind, int) {
 	bounded := int(d.length)
 	if d.typ == typeBlob || d.typ == typeMediumBlob || d.typ == typeLongBlob || d.typ == typeNull || bounded < 0 || bounded > 4*65535 {
@@ -176,8 +175,8 @@ var typeNames = map[byte]string{
 	typeTinyBlob: "tinytext", typeBlob: "text", typeMediumBlob: "mediumtext", typeLongBlob: "longtext",
 }
 
-// typeName says the type of a column of a result in words like those of the
-// server; what a table declares replaces it.
+// typeName approximates the server's name of a result type. The declared type replaces it if
+// known.
 func typeName(d definition) string {
 	name := typeNames[d.typ]
 	switch {

@@ -25,7 +25,7 @@ func (r *Reader) begin(ctx context.Context, p sqlread.Split) error {
 	if err := r.beginView(ctx, p); err != nil {
 		return err
 	}
-	return r.sameDefinition(ctx, p) // an ALTER TABLE from now on is the server's to refuse
+	return r.sameDefinition(ctx, p) // the server detects a later ALTER TABLE
 }
 
 func (r *Reader) beginView(ctx context.Context, p sqlread.Split) error {
@@ -46,15 +46,15 @@ func (r *Reader) beginView(ctx context.Context, p sqlread.Split) error {
 	return err
 }
 
-// startView begins a transaction that sees the database as it is now; what it
-// reads is locked for nobody but ALTER TABLE and the like.
+// startView begins a transaction with a consistent view. Its reads block only DDL such as ALTER
+// TABLE.
 const startView = "START TRANSACTION WITH CONSISTENT SNAPSHOT"
 
 // allowSlowClient makes the server wait for a writer that takes its time.
 func (r *Reader) allowSlowClient(ctx context.Context, w *bulkConn) error {
 	err := w.run(ctx, fmt.Sprintf("SET SESSION net_write_timeout = %d", unpausedNetWrite))
 	if serverErrorOf(err) != nil {
-		return nil // a relative of MySQL that has no such thing
+		return nil // a MySQL derivative without this feature
 	}
 	return err
 }
@@ -66,17 +66,16 @@ func (r *Reader) End(ctx context.Context) error {
 	}
 	r.begun = false
 	if err := r.bulk.run(ctx, "COMMIT"); err != nil {
-		r.unfit = true // all rows were read; the next split gets another connection
+		r.unusable = true // all rows were read; the next split gets another connection
 	}
 	return nil
 }
 
-// usable says that a new command can be sent over the connection, once its
+// usable reports whether a new command can be sent over the connection, once its
 // result is ended.
-func (r *Reader) usable() bool { return r.bulk != nil && !r.unfit && !r.bulk.in.torn }
+func (r *Reader) usable() bool { return r.bulk != nil && !r.unusable && !r.bulk.in.torn }
 
-// connect makes r.bulk a connection to the endpoint without a result in
-// flight. Of several addresses the first that lets us in is taken.
+// connect makes r.bulk an idle connection to the endpoint, at the first address that works.
 func (r *Reader) connect(ctx context.Context, end int) error {
 	if r.view != nil {
 		return r.connectInView(ctx, end)
@@ -84,7 +83,7 @@ func (r *Reader) connect(ctx context.Context, end int) error {
 	if r.usable() && r.bulkEnd == end && !r.inResult && r.prepared == nil {
 		return nil
 	}
-	r.hangUp()
+	r.closeBulk()
 	w, err := tryAddresses(ctx, r, end, func(s sqlconn.Login) (*bulkConn, error) {
 		return dialBulk(ctx, s, r.sessionSetup(end))
 	})
@@ -95,8 +94,8 @@ func (r *Reader) connect(ctx context.Context, end int) error {
 	return nil
 }
 
-// hangUp closes the connection for rows, and with it ends its result and view.
-func (r *Reader) hangUp() {
+// closeBulk closes the connection for rows, and with it ends its result and view.
+func (r *Reader) closeBulk() {
 	switch {
 	case r.bulk == nil:
 	case r.inResult || !r.usable():
@@ -104,25 +103,23 @@ func (r *Reader) hangUp() {
 	default:
 		r.bulk.leave()
 	}
-	r.bulk, r.prepared, r.inResult, r.begun, r.unfit = nil, nil, false, false, false
+	r.bulk, r.prepared, r.inResult, r.begun, r.unusable = nil, nil, false, false, false
 }
 
 // setup is a statement that a session starts with.
 type setup struct {
 	statement string
-	// optional: the server may refuse it; proxies and relatives of MySQL do
+	// optional: the server may refuse it; proxies and MySQL derivatives do
 	// not know every variable.
 	optional bool
 }
 
-// allRows lifts the limit that a server may set to the rows of every SELECT: it
-// ends results early without a word.
+// allRows removes sql_select_limit, which would silently truncate results.
 var allRows = setup{statement: "SET SESSION sql_select_limit = 18446744073709551615", optional: true}
 
-// withOwn returns the statements of a session: first what it must have, then the rest
-// and the job's own. After these it gets back what it must have: DataX's examples set
-// sql_mode, and a SET NAMES utf8 makes question marks of characters.
-func withOwn(must, rest []setup, own []string, again ...setup) []setup {
+// sessionStatements returns the statements of a session: must, rest and own. It repeats must after own,
+// because DataX's examples set sql_mode, and SET NAMES utf8 turns characters into question marks.
+func sessionStatements(must, rest []setup, own []string, again ...setup) []setup {
 	list := append(append([]setup(nil), must...), rest...)
 	for _, statement := range own {
 		list = append(list, setup{statement: statement})
@@ -133,21 +130,18 @@ func withOwn(must, rest []setup, own []string, again ...setup) []setup {
 	return list
 }
 
-// inUTF8 and inUTC: texts come as they are, a TIMESTAMP as the instant it is.
+// inUTF8 and inUTC keep text and TIMESTAMP values unchanged.
 var (
 	inUTF8 = setup{statement: "SET NAMES utf8mb4"}
 	inUTC  = setup{statement: "SET SESSION time_zone = '+00:00'"}
 )
 
-// sessionSetup returns what every session of a reader starts with. Zero dates must
-// be legal in literals, since a position can be one. A slow writer may keep a
-// connection idle, and a long read is no mistake that a server-side limit should
-// end. One view for all queries of a transaction takes the isolation level that
-// InnoDB has by default; who reads only is locked out by nothing there. Numbers of
-// rows must not be a day old, and EXPLAIN must have the form that prober.Estimate
-// reads.
+// sessionSetup returns the first statements of a reader's session. They allow zero dates in
+// literals, because a position can be one. They lift timeouts for slow writers and long reads.
+// REPEATABLE READ gives all queries of a transaction one view without blocking. Estimate needs
+// current statistics and the traditional EXPLAIN format.
 func sessionSetup(own []string) []setup {
-	return withOwn([]setup{inUTF8, inUTC, allRows,
+	return sessionStatements([]setup{inUTF8, inUTC, allRows,
 		{statement: "SET SESSION sql_mode = REPLACE(REPLACE(REPLACE(@@SESSION.sql_mode, 'NO_ZERO_DATE', ''), " +
 			"'NO_ZERO_IN_DATE', ''), 'PAD_CHAR_TO_FULL_LENGTH', '')", optional: true},
 	}, []setup{

@@ -13,20 +13,19 @@ import (
 
 var _ plugins.Snapshotter = (*Reader)(nil)
 
-// lockSeconds is how long the server's writers may have to wait for us: for the
-// lock to be had, and again while it is held.
+// lockSeconds limits how long other writers are blocked: once while we wait for the lock, and once
+// while we hold it.
 const lockSeconds = 5
 
-// attachment is the part of a reader in a snapshot. Views cannot be joined later
-// (InnoDB has no export of one), so there is a spare.
+// attachment is a reader's state in a snapshot. InnoDB cannot export a view, so a spare connection
+// is opened at the start.
 type attachment struct {
 	token string
 	spare *bulkConn
 }
 
-// Acquire implements plugins.Snapshotter: FLUSH TABLES WITH READ LOCK, as
-// mysqldump and mydumper take it. If this process freezes, the server ends the
-// lock by itself, since the connection is idle for too long; Release tells.
+// Acquire implements plugins.Snapshotter with FLUSH TABLES WITH READ LOCK, like mysqldump and
+// mydumper. If this process freezes, the server's idle timeout ends the lock, and Release fails.
 func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 	const op = "lock the source for a snapshot"
 	if len(r.Job.Ends) != 1 {
@@ -63,7 +62,7 @@ func lock(ctx context.Context, w *bulkConn) error {
 	return nil
 }
 
-// lockFault says what to do about a lock that cannot be had.
+// lockFault adds a hint to the error of a failed lock.
 func lockFault(op string, err error) error {
 	e := serverErrorOf(err)
 	switch {
@@ -73,13 +72,12 @@ func lockFault(op string, err error) error {
 	case e != nil && e.Number == 1205:
 		return &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: op,
 			Hint: "long queries or ALTER TABLE keep tables busy: run when they have ended, or set consistency: split",
-			Err:  fmt.Errorf("not had within %d s: %w", lockSeconds, e)}
+			Err:  fmt.Errorf("no lock within %d s: %w", lockSeconds, e)}
 	}
 	return fault(op, err)
 }
 
-// pointOf names the moment: the place in the binlog and the transactions before
-// it, as far as the user may see them.
+// pointOf returns the binlog position and the GTIDs, if the account may see them.
 func pointOf(ctx context.Context, w *bulkConn) string {
 	var parts []string
 	for _, query := range []string{"SHOW MASTER STATUS", "SHOW BINARY LOG STATUS"} {
@@ -97,7 +95,7 @@ func pointOf(ctx context.Context, w *bulkConn) string {
 	return strings.Join(parts, ", ")
 }
 
-// checkEngines refuses tables that show what others write at once.
+// checkEngines refuses tables without transactions.
 func (r *Reader) checkEngines(ctx context.Context) error {
 	for _, table := range r.Job.Ends[0].Tables {
 		m, err := r.catalog(ctx, 0)
@@ -117,8 +115,8 @@ func (r *Reader) checkEngines(ctx context.Context) error {
 	return nil
 }
 
-// Release implements plugins.Snapshotter. That the connection still answers says
-// that it had the lock all the time.
+// Release implements plugins.Snapshotter. If the connection still answers, it held the lock
+// throughout.
 func (r *Reader) Release(ctx context.Context) error {
 	if r.lock == nil {
 		return r.lost(errors.New("there is no lock"))
@@ -150,7 +148,7 @@ func (r *Reader) Attach(ctx context.Context, s plugins.Snapshot) error {
 		first.close()
 		return err
 	}
-	r.hangUp()
+	r.closeBulk()
 	r.bulk, r.bulkEnd = first, 0
 	r.view = &attachment{token: s.Token, spare: spare}
 	return nil
@@ -192,20 +190,20 @@ func (r *Reader) connectInView(ctx context.Context, end int) error {
 		if err := r.interrupt(ctx); err != nil && ctx.Err() != nil {
 			return ctx.Err()
 		} else if err != nil {
-			r.unfit = true
+			r.unusable = true
 			r.Setup.Log.Warn("a connection with the snapshot is lost", "server", r.address(end), "err", err)
 		}
 	}
 	if r.usable() && r.prepared != nil {
 		if err := r.bulk.forget(*r.prepared); err != nil {
-			r.unfit = true
+			r.unusable = true
 		}
 		r.prepared = nil
 	}
 	if r.usable() {
 		return nil
 	}
-	r.hangUp()
+	r.closeBulk()
 	r.bulk, r.view.spare = r.view.spare, nil
 	if r.bulk == nil {
 		return r.lost(errors.New("both connections that had the view are gone"))
@@ -222,7 +220,7 @@ func (r *Reader) leaveView() {
 		r.view.spare.leave()
 	}
 	r.view = nil
-	r.hangUp()
+	r.closeBulk()
 }
 
 func (r *Reader) lost(err error) error {

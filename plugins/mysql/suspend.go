@@ -8,15 +8,13 @@ import (
 )
 
 const (
-	// patienceShare of net_write_timeout is how long a result is left alone.
+	// A result may stay unread for net_write_timeout / patienceShare.
 	patienceShare = 3
-	// interruptDeadline bounds ending a result, interruptServer's question
-	// from beside included.
+	// interruptDeadline limits cancelling a result, including killQuery.
 	interruptDeadline = 10 * time.Second
 )
 
-// WaitLimit implements sqlread.Suspender: a third of the time after which the server
-// cuts off who does not take what it sends.
+// WaitLimit implements sqlread.Suspender. It returns a third of net_write_timeout.
 func (r *Reader) WaitLimit() time.Duration {
 	if r.bulk == nil {
 		return 0
@@ -24,10 +22,8 @@ func (r *Reader) WaitLimit() time.Duration {
 	return r.bulk.who.patience / patienceShare
 }
 
-// Suspend implements sqlread.Suspender. The query is ended on the server. The
-// transaction, and with it the view of the split or of the run, stays. If the query
-// cannot be ended, the connection is given up, unless it is the only thing that has the
-// view.
+// Suspend implements sqlread.Suspender. It kills the query and keeps the transaction with its
+// view. If that fails, it closes the connection; in a snapshot it returns the error.
 func (r *Reader) Suspend(ctx context.Context) (isOver bool, err error) {
 	err = errNoView
 	if r.view != nil || r.begun {
@@ -39,19 +35,19 @@ func (r *Reader) Suspend(ctx context.Context) (isOver bool, err error) {
 	case ctx.Err() != nil:
 		return false, ctx.Err()
 	case r.view != nil:
-		r.unfit = true
+		r.unusable = true
 		return false, err
 	}
 	r.Setup.Log.Debug("connection given up to end a result", "server", r.address(r.bulkEnd), "err", err)
-	r.hangUp()
+	r.closeBulk()
 	return true, nil
 }
 
 // errNoView is why a connection is closed rather than its query ended.
 var errNoView = errors.New("no view to keep")
 
-// interrupt ends the result that is being read, and leaves the connection ready
-// for the next query. After an error it is good for nothing.
+// interrupt cancels the current result and leaves the connection idle. After an error the
+// connection is unusable.
 func (r *Reader) interrupt(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, interruptDeadline, fmt.Errorf("not ended within %s", interruptDeadline))
 	defer cancel()
@@ -59,9 +55,9 @@ func (r *Reader) interrupt(ctx context.Context) error {
 		return errors.New("end a query: a packet was cut off")
 	}
 	if err := r.bulk.killQuery(ctx); err != nil {
-		return fmt.Errorf("end a query from beside: %w", err)
+		return fmt.Errorf("kill the query: %w", err)
 	}
-	if err := r.bulk.swallow(ctx); err != nil {
+	if err := r.bulk.drainKilled(ctx); err != nil {
 		return fmt.Errorf("end a query: %w", err)
 	}
 	r.inResult = false
@@ -72,8 +68,8 @@ func (r *Reader) interrupt(ctx context.Context) error {
 	return nil
 }
 
-// killQuery ends w's query over a second connection to the same server. That an
-// address leads to another one next time is found out before anything is ended.
+// killQuery kills w's query over a second connection. It first checks that the address still leads
+// to the same server.
 func (w *bulkConn) killQuery(ctx context.Context) error {
 	if w.who.thread == "" {
 		return errors.New("the server does not tell the number of the connection")
@@ -89,9 +85,9 @@ func (w *bulkConn) killQuery(ctx context.Context) error {
 	return beside.run(ctx, "KILL QUERY "+w.who.thread)
 }
 
-// swallow reads what is left of a result that is being ended. If it ended by
-// itself before that, the end meant for it hits an empty statement.
-func (w *bulkConn) swallow(ctx context.Context) error {
+// drainKilled discards the rest of a killed result. If the result ended first, an empty statement
+// absorbs the KILL.
+func (w *bulkConn) drainKilled(ctx context.Context) error {
 	stop := w.in.Watch(ctx)
 	err := w.rest(ctx)
 	if !stop() && err == nil {
@@ -122,7 +118,7 @@ func (w *bulkConn) rest(ctx context.Context) error {
 	}
 }
 
-// isInterrupted says that the server ended a query because it was told to:
+// isInterrupted reports whether the server ended a query because it was told to:
 // ER_QUERY_INTERRUPTED.
 func isInterrupted(err error) bool {
 	e := serverErrorOf(err)

@@ -10,10 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// shape is the fingerprint of what a table or query has for columns: of those
-// the job names, or of all. It is asked for when the run is planned, kept in
-// every split, and asked for again before a split is read: half of a table must
-// not be moved with one definition and half with another.
+// shape returns a fingerprint of the job's columns. The plan stores it in every split, and it is
+// compared before the split is read. All parts of a table must be moved with one definition.
 func (r *Reader) shape(ctx context.Context, s sqlread.Split) (string, error) {
 	if err := r.connect(ctx, s.Endpoint); err != nil {
 		return "", err
@@ -25,8 +23,8 @@ func (r *Reader) shape(ctx context.Context, s sqlread.Split) (string, error) {
 	return fingerprint(defs), nil
 }
 
-// fingerprint takes in what values depend on. Display widths of numbers and the
-// like, in which servers differ, are left out.
+// fingerprint hashes the properties that affect values. It omits those that differ between
+// servers, such as display widths.
 func fingerprint(defs []definition) string {
 	sum := fnv.New64a()
 	for _, d := range defs {

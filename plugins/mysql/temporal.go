@@ -6,7 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// zeroPolicy says what becomes of MySQL's zero dates: '0000-00-00' and days
+// zeroPolicy says what happens to MySQL's zero dates: '0000-00-00' and days
 // or months of 00, which no calendar has.
 type zeroPolicy string
 

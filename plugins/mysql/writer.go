@@ -18,11 +18,11 @@ func NewWriter(config plugins.Config, setup plugins.Setup) (plugins.Writer, erro
 type sender struct {
 	*sqlwrite.Load
 	serverLimits
-	config  *WriterConfig
-	session *session
-	goal    *goal
-	columns []targetColumn
-	packet  []byte
+	config    *WriterConfig
+	session   *session
+	tableInfo *tableInfo
+	columns   []targetColumn
+	packet    []byte
 
 	loadStatement string
 	loadText      loadEncoder
@@ -34,24 +34,24 @@ type sender struct {
 
 // targetColumn is one column as it is written.
 type targetColumn struct {
-	goalColumn
+	columnInfo
 	at        int // in the batch, which has generated columns too
 	parameter uint16
 }
 
 // sender returns the Sender of an attempt.
-func (s *session) sender(g *goal, l *sqlwrite.Load) *sender {
+func (s *session) sender(g *tableInfo, l *sqlwrite.Load) *sender {
 	clear(s.statements) // they are of one attempt's columns; the server frees them with the connection
-	w := &sender{Load: l, serverLimits: s.serverLimits, config: s.config, session: s, goal: g}
+	w := &sender{Load: l, serverLimits: s.serverLimits, config: s.config, session: s, tableInfo: g}
 	for _, sent := range l.Columns {
-		w.columns = append(w.columns, targetColumn{goalColumn: g.columns[sent.Of], at: sent.At, parameter: parameterType(sent.Kind)})
+		w.columns = append(w.columns, targetColumn{columnInfo: g.columns[sent.Of], at: sent.At, parameter: parameterType(sent.Kind)})
 	}
 	w.loadStatement = w.loadSQL()
 	return w
 }
 
 // WantsLargeBatches implements plugins.BulkWriter: a batch is one LOAD DATA.
-func (w *sender) WantsLargeBatches() bool { return w.canLoad && w.goal.safe }
+func (w *sender) WantsLargeBatches() bool { return w.canLoad && w.tableInfo.safe }
 
 // Examine implements sqlwrite.Sender.
 func (w *sender) Examine(_ context.Context, b *plugins.Batch) error {
@@ -59,9 +59,9 @@ func (w *sender) Examine(_ context.Context, b *plugins.Batch) error {
 	return nil
 }
 
-// Send implements sqlwrite.Sender, in the fastest way that is sure.
+// Send implements sqlwrite.Sender. It uses the fastest safe method.
 func (w *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error {
-	if !w.goal.safe {
+	if !w.tableInfo.safe {
 		return w.insertEach(ctx, b, rows)
 	}
 	if len(w.large) > 0 {
@@ -76,7 +76,7 @@ func (w *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error
 	return w.insertAll(ctx, b, rows)
 }
 
-// loadRefused says that INSERT may do what LOAD DATA did not.
+// loadRefused reports whether INSERT may succeed after this error of LOAD DATA.
 func (w *sender) loadRefused(err error) bool {
 	if isServerError(err, 1148, 3948, 3950, 4166) { // LOCAL is not allowed after all
 		w.canLoad = false

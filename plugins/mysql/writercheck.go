@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Server implements sqlwrite.Session: also which way rows take.
+// Server implements sqlwrite.Session. It also names the load method.
 func (s *session) Server(ctx context.Context) (string, error) {
 	rows, err := s.Query(ctx, "SELECT VERSION()")
 	if err != nil || len(rows) != 1 {
@@ -25,7 +25,7 @@ func (s *session) Server(ctx context.Context) (string, error) {
 
 // check looks at the server and the rights of the account. Nothing is written:
 // statements are explained, not run.
-func (s *session) check(ctx context.Context, w *sqlwrite.Writer, key string, g *goal) []plugins.Finding {
+func (s *session) check(ctx context.Context, w *sqlwrite.Writer, key string, g *tableInfo) []plugins.Finding {
 	var found []plugins.Finding
 	if s.ReadOnly(ctx) {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPermission, Key: key,
@@ -35,8 +35,8 @@ func (s *session) check(ctx context.Context, w *sqlwrite.Writer, key string, g *
 	return append(found, s.checkMode(g)...)
 }
 
-// checkRights has the server explain what the run will do.
-func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key string, g *goal) []plugins.Finding {
+// checkRights tests permissions with EXPLAIN.
+func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key string, g *tableInfo) []plugins.Finding {
 	name := quote(g.columns[0].Name) // without a column list MySQL requires INSERT on all columns
 	into := " INTO " + w.Target.Quoted(quotes) + " (" + name + ") VALUES (DEFAULT)"
 	statement := "INSERT" + into
@@ -85,9 +85,9 @@ func (s *session) checkColumns(ctx context.Context, t sqlconn.Table, columns []s
 	return nil
 }
 
-// checkCreate asks whether the account may make the table of checkpoints. Roles
-// are not looked into, hence no more than a warning.
-func (s *session) checkCreate(ctx context.Context, checkpoints string, g *goal) []plugins.Finding {
+// checkCreate checks that the account may create the checkpoint table. It only warns, because it
+// ignores roles.
+func (s *session) checkCreate(ctx context.Context, checkpoints string, g *tableInfo) []plugins.Finding {
 	const grantee = "grantee = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''') AND privilege_type = 'CREATE'"
 	rows, err := s.Query(ctx, "SELECT 1 FROM information_schema.user_privileges WHERE "+grantee+
 		" UNION SELECT 1 FROM information_schema.schema_privileges WHERE ? LIKE table_schema AND "+grantee, g.table.Schema)
@@ -100,7 +100,7 @@ func (s *session) checkCreate(ctx context.Context, checkpoints string, g *goal) 
 }
 
 // checkMode says what the write mode means for this table.
-func (s *session) checkMode(g *goal) []plugins.Finding {
+func (s *session) checkMode(g *tableInfo) []plugins.Finding {
 	warn := func(text, hint string) []plugins.Finding {
 		return []plugins.Finding{{Severity: plugins.Warn, Key: "writeMode", Text: fmt.Sprintf("table %s %s", g.table, text), Hint: hint}}
 	}
@@ -108,7 +108,7 @@ func (s *session) checkMode(g *goal) []plugins.Finding {
 	case s.config.Writes() == sqlwrite.Insert:
 		return nil
 	case len(g.keys) > 1 && s.config.Writes() == sqlwrite.Upsert:
-		return warn(fmt.Sprintf("has %d unique keys: a row that meets two others updates one of them only", len(g.keys)), "")
+		return warn(fmt.Sprintf("has %d unique keys: a row that matches two existing rows updates only one", len(g.keys)), "")
 	}
 	return nil
 }

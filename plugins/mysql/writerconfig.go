@@ -11,7 +11,7 @@ import (
 )
 
 // WriterConfig holds the settings of the writer. FlinkX's and DataX's
-// mysqlwriter keys are read as they stand; README.md and
+// mysqlwriter keys work unchanged; README.md and
 // docs/databases.md explain every key.
 type WriterConfig struct {
 	sqlwrite.Config
@@ -36,8 +36,7 @@ func newWriterConfig() plugins.Config {
 	return &WriterConfig{Config: sqlwrite.NewConfig(1024), LoadData: loadAuto}
 }
 
-// server returns the part of the settings that names and reaches the server,
-// in the form the reader has.
+// server returns the connection settings as a reader's Config.
 func (c *WriterConfig) server() *Config {
 	return &Config{Config: sqlread.Config{Servers: c.Servers}}
 }

@@ -44,15 +44,14 @@ func (d *target) Dial(ctx context.Context, t sqlconn.Target, address string) (sq
 	return s, nil
 }
 
-// strict are the modes of a writer's session: no value is changed without a word, and
-// 0 is no request for the next number of a key.
+// strict is the sql_mode of a writer. No value is changed silently, and 0 does not trigger
+// AUTO_INCREMENT.
 const strict = "STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION,ERROR_FOR_DIVISION_BY_ZERO"
 
-// writeSession returns what every session of a writer starts with. Statements outside
-// of a transaction are committed by themselves. No wait for a lock goes on for a day.
-// Of the modes that the job sets those stay that do not change values.
+// writeSession returns the first statements of a writer's session. They enable autocommit and
+// limit lock waits. The job's SQL modes stay unless they change values.
 func writeSession(own []string) []setup {
-	return withOwn([]setup{inUTF8, inUTC, allRows, {statement: "SET SESSION autocommit = 1"}}, []setup{
+	return sessionStatements([]setup{inUTF8, inUTC, allRows, {statement: "SET SESSION autocommit = 1"}}, []setup{
 		{statement: "SET SESSION sql_mode = '" + strict + "'"},
 		{statement: "SET SESSION net_read_timeout = 3600, net_write_timeout = 3600, wait_timeout = 28800", optional: true},
 		{statement: "SET SESSION lock_wait_timeout = 300", optional: true},
@@ -67,7 +66,7 @@ func (s *session) ReadOnly(ctx context.Context) bool {
 	return err == nil && len(rows) == 1 && text(rows[0][0]) == "1"
 }
 
-// serverLimits are the limits and manners of a session's server.
+// serverLimits holds the limits and settings of a server.
 type serverLimits struct {
 	name              string // mysql or mariadb, as plugins.RulesOf has them
 	maxPacket         int    // max_allowed_packet
@@ -76,9 +75,9 @@ type serverLimits struct {
 	canLoad           bool
 }
 
-// askServer learns them. MySQL rounds the fraction of a second that a column does not
-// keep, MariaDB cuts it, and both can be set to do as the other. Gaps between rows
-// need no locks (READ COMMITTED), unless the server's log of statements does.
+// askServer reads the serverLimits. It tests whether fractional seconds are rounded (MySQL) or cut
+// (MariaDB), because both are configurable. It sets READ COMMITTED to avoid gap locks, unless a
+// statement-based binlog needs them.
 func (s *session) askServer(ctx context.Context) error {
 	rows, err := s.Query(ctx, "SELECT @@max_allowed_packet, @@local_infile, @@innodb_rollback_on_timeout, @@log_bin, @@binlog_format, "+
 		"CAST('2000-01-01 00:00:00.9' AS DATETIME)")

@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// writeMeanings are meanings that differ for who writes.
-var writeMeanings = map[int]meaning{
+// writeErrorClasses overrides errorClasses for writers.
+var writeErrorClasses = map[int]errorClass{
 	1044: {plugins.Fatal, plugins.ReasonPermission, "grant the account INSERT, and CREATE for the table of checkpoints"},
 	1142: {plugins.Fatal, plugins.ReasonPermission, "grant the account INSERT, and CREATE for the table of checkpoints"},
 	1143: {plugins.Fatal, plugins.ReasonPermission, "grant the account INSERT on the column"},
@@ -33,7 +33,7 @@ var writeMeanings = map[int]meaning{
 func writeFault(op string, err error) error {
 	var classed *plugins.Error
 	if e := serverErrorOf(err); e != nil && !errors.As(err, &classed) {
-		if m, ok := writeMeanings[e.Number]; ok {
+		if m, ok := writeErrorClasses[e.Number]; ok {
 			return &plugins.Error{Class: m.class, Reason: m.reason, Op: op, Hint: m.hint, Err: e}
 		}
 	}
@@ -46,14 +46,13 @@ const (
 	errDeadlock = 1213
 )
 
-// isNumber says that err is the server's, with one of the numbers.
+// isServerError reports whether err is a server error with one of the numbers.
 func isServerError(err error, numbers ...int) bool {
 	e := serverErrorOf(err)
 	return e != nil && slices.Contains(numbers, e.Number)
 }
 
-// contended says that err is a deadlock or a lock that was not to be had: the
-// same may succeed soon.
+// contended reports whether err is a deadlock or a lock timeout. A retry may succeed.
 func contended(err error) bool { return isServerError(err, errLockWait, errDeadlock) }
 
 // rowFaults are the server's errors that one row causes by its content (server
@@ -80,8 +79,8 @@ func isRowFault(err error) bool {
 // at row 1" and "... for column `db`.`t`.`a` at row 1", in every language of the server.
 var quoted = regexp.MustCompile("'([^']+)'|`([^`]+)`")
 
-// rowError makes a refused row of what the server said of it. The column is the last
-// one that the message names; the message of a duplicate names a key.
+// rowError converts a server error to a refused row. The column is the last one in the message.
+// The message of a duplicate names a key instead.
 func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, faulty bool) {
 	if !isRowFault(err) {
 		return row, false

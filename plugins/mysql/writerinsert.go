@@ -151,9 +151,8 @@ func (w *sender) insertText(ctx context.Context, b *plugins.Batch, rows []int32)
 	return w.send(ctx, w.packet)
 }
 
-// send sends a command and reads its answer. A lock that was not to be had is
-// asked for again. So is a command that a deadlock ended, if it was the first of
-// the transaction, which ends with it: nothing else is lost.
+// send sends a command and reads its answer. It retries after a lock timeout. A deadlock ends the
+// transaction, so it is retried only for the first command.
 func (w *sender) send(ctx context.Context, packet []byte) error {
 	w.UnitBytes += int64(len(packet))
 	first := !w.session.inTransaction
@@ -182,8 +181,8 @@ func (w *sender) send(ctx context.Context, packet []byte) error {
 	})
 }
 
-// insertEach sends each row alone: for tables without transactions, on which a
-// statement that fails leaves the rows before the bad one behind.
+// insertEach sends one row per statement. Without transactions, a failed statement would keep the
+// rows before the bad one.
 func (w *sender) insertEach(ctx context.Context, b *plugins.Batch, rows []int32) error {
 	for _, i := range rows {
 		err := w.insertText(ctx, b, []int32{i})

@@ -7,12 +7,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// A statement must be smaller than max_allowed_packet. Bytes take twice their size in
-// a statement that is written out, and their own in a prepared one. LOAD DATA comes in
-// packets of any size, so that it takes rows of which only each value is smaller.
+// A statement must be smaller than max_allowed_packet. Binary values take twice their size in SQL
+// text, but not in a prepared statement. LOAD DATA is streamed, so the limit applies only to each
+// value.
 
-// findLarge finds the rows that no INSERT can hold. They go by LOAD DATA where that
-// can be, and are refused elsewhere.
+// findLarge finds rows that are too large for INSERT. It refuses them if LOAD DATA is unavailable.
 func (w *sender) findLarge(b *plugins.Batch) {
 	w.large = w.large[:0]
 	if b.BytesRead < int64(w.maxPacket)/4 && b.Rows > 1 {
@@ -26,7 +25,7 @@ func (w *sender) findLarge(b *plugins.Batch) {
 			w.large = append(w.large, largeRow{int32(i), size})
 		}
 	}
-	if !w.canLoad || !w.goal.safe {
+	if !w.canLoad || !w.tableInfo.safe {
 		w.refuseLarge()
 	}
 }

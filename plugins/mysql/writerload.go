@@ -14,16 +14,15 @@ import (
 // that the server stores rows while the next ones are encoded.
 const loadChunk = 32 << 10
 
-// loadFile is the name that LOAD DATA LOCAL gives; there is no such file. What
-// the server gets is what load was called with, whatever name it asks for.
+// loadFile is the dummy file name in LOAD DATA LOCAL. The server always gets the batch, whatever
+// name it requests.
 const loadFile = "weft"
 
 // errDiffers says that the server did not load exactly the rows it was given:
 // LOCAL implies IGNORE, so it warns where an INSERT would fail.
 var errDiffers = errors.New("load data: the server loaded something else than it was given")
 
-// loadSQL returns the statement. Of bytes and bits the input has a text form,
-// which the statement turns back.
+// loadSQL returns the statement. It converts bytes and bits back from their text form.
 func (w *sender) loadSQL() string {
 	fields := make([]string, len(w.columns))
 	var set []string
@@ -48,8 +47,8 @@ func (w *sender) loadSQL() string {
 		" FIELDS TERMINATED BY '\\t' ESCAPED BY '\\\\' LINES TERMINATED BY '\\n' (" + strings.Join(fields, ", ") + ")" + tail
 }
 
-// loads says whether the next batch goes through LOAD DATA. After batches that
-// had to be sent again some are sent by INSERT at once.
+// loads reports whether the next batch uses LOAD DATA. After a failure, some batches use INSERT
+// directly.
 func (w *sender) loads(rows int) bool {
 	if !w.canLoad || rows < 32 {
 		return false
@@ -61,8 +60,8 @@ func (w *sender) loads(rows int) bool {
 	return true
 }
 
-// loadAll sends the rows by LOAD DATA under a savepoint. errDiffers means that
-// they were taken back and must go by strict INSERTs, which name the culprits.
+// loadAll sends the rows by LOAD DATA under a savepoint. After errDiffers they are rolled back,
+// and strict INSERTs must find the bad rows.
 func (w *sender) loadAll(ctx context.Context, b *plugins.Batch, rows []int32) error {
 	if err := w.loadText.begin(w.columns, b); err != nil {
 		return err
@@ -112,7 +111,7 @@ func (w *sender) sendRows(rows []int32) error {
 // loaded compares what the server says with what it was given. It looks at numbers
 // only: the texts of the answer are in the server's language. With REPLACE the rows
 // that were replaced count as well.
-func loaded(a answered, rows int, replace bool) error {
+func loaded(a okPacket, rows int, replace bool) error {
 	if a.warnings != 0 || a.rows != uint64(rows) && !(replace && a.rows > uint64(rows)) {
 		return fmt.Errorf("%w: %d rows, of which it counts %d, with %d warnings", errDiffers, rows, a.rows, a.warnings)
 	}
@@ -122,31 +121,31 @@ func loaded(a answered, rows int, replace bool) error {
 // load runs LOAD DATA LOCAL on the packets that send writes:
 //
 //	-> COM_QUERY   <- 0xfb, name of a file   -> data, in packets   -> empty packet   <- OK or ERR
-func (s *session) load(ctx context.Context, statement string, send func() error) (answered, error) {
+func (s *session) load(ctx context.Context, statement string, send func() error) (okPacket, error) {
 	end, err := s.guard(ctx)
 	if err != nil {
-		return answered{}, err
+		return okPacket{}, err
 	}
 	a, err := s.loadNow(statement, send)
 	return a, end(err)
 }
 
-func (s *session) loadNow(statement string, send func() error) (answered, error) {
+func (s *session) loadNow(statement string, send func() error) (okPacket, error) {
 	if err := s.begin(append([]byte{0, 0, 0, 0, commandQuery}, statement...)); err != nil {
-		return answered{}, err
+		return okPacket{}, err
 	}
 	p, err := s.lib.ReadPacket()
 	if err != nil {
-		return answered{}, err
+		return okPacket{}, err
 	}
 	if len(p) == 0 || p[0] != answerFile {
 		return s.parse(p)
 	}
 	if err := send(); err != nil {
-		return answered{}, err
+		return okPacket{}, err
 	}
 	if err := s.lib.WritePacket(make([]byte, 4)); err != nil {
-		return answered{}, err
+		return okPacket{}, err
 	}
 	return s.answer()
 }

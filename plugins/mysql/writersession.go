@@ -17,18 +17,16 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 )
 
-// session is one connection of a writer: one transaction at a time. Statements
-// and their results go through the library; what moves rows (LOAD DATA, prepared
-// INSERT) is packed by us and sent through the library's packet layer. Errors of
-// the server are the library's *MyError; after any other error the session is
-// broken, and only close is legal.
+// session is a writer's connection, with one transaction at a time. The library runs ordinary
+// statements. This package encodes LOAD DATA and prepared INSERTs, and uses the library's packet
+// layer. After any error other than a server error, only Close may be called.
 type session struct {
 	lib     *client.Conn
 	address string
 	limit   time.Duration // for each answer
 	id      uint32        // the server's number of the connection
 	broken  bool
-	// inTransaction is what the server said with its newest answer.
+	// inTransaction is the status in the server's last answer.
 	inTransaction bool
 	statements    map[int]prepared // by rows
 	several       bool             // one text may hold several statements
@@ -87,7 +85,7 @@ func connectSession(ctx context.Context, s sqlconn.Login, local, several bool) (
 func loginSession(ctx context.Context, s sqlconn.Login, socket net.Conn, local, several bool) (conn *client.Conn, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			conn, err = nil, fmt.Errorf("what answers is no MySQL server: %v", r)
+			conn, err = nil, fmt.Errorf("the peer is not a MySQL server: %v", r)
 		}
 	}()
 	dial := func(context.Context, string, string) (net.Conn, error) { return socket, nil }
@@ -122,8 +120,8 @@ func (s *session) Broken() bool { return s.broken }
 // InTransaction implements sqlwrite.Session.
 func (s *session) InTransaction() bool { return s.inTransaction }
 
-// guard bounds one exchange with the server by s.limit and by ctx. The function
-// it returns ends that and says how the exchange ended.
+// guard applies s.limit and ctx to one request. end finishes the request and returns its final
+// error.
 func (s *session) guard(ctx context.Context) (end func(error) error, err error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
@@ -136,7 +134,7 @@ func (s *session) guard(ctx context.Context) (end func(error) error, err error) 
 		return nil, err
 	}
 	began := time.Now()
-	stop := context.AfterFunc(ctx, func() { _ = s.lib.SetDeadline(time.Unix(1, 0)) }) // of a closed connection nobody waits
+	stop := context.AfterFunc(ctx, func() { _ = s.lib.SetDeadline(time.Unix(1, 0)) }) // fails only if the connection is closed
 	return func(err error) error {
 		if !stop() {
 			s.broken = true
@@ -230,8 +228,8 @@ func (s *session) Query(ctx context.Context, query string, args ...any) ([][]*st
 	return list, nil
 }
 
-// answered is what the server says after a statement that moved rows.
-type answered struct {
+// okPacket holds the counts of an OK packet.
+type okPacket struct {
 	rows     uint64
 	warnings int
 }
@@ -243,15 +241,15 @@ func (s *session) begin(packet []byte) error {
 }
 
 // answer reads the end of a statement without rows ("OK_Packet", "ERR_Packet").
-func (s *session) answer() (answered, error) {
+func (s *session) answer() (okPacket, error) {
 	p, err := s.lib.ReadPacket()
 	if err != nil {
-		return answered{}, err
+		return okPacket{}, err
 	}
 	return s.parse(p)
 }
 
-func (s *session) parse(p []byte) (a answered, err error) {
+func (s *session) parse(p []byte) (a okPacket, err error) {
 	if len(p) == 0 {
 		return a, errors.New("read answer: empty packet")
 	}

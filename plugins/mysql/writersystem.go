@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// writerSystem is what package sqlwrite has to know of MySQL.
+// writerSystem describes MySQL to package sqlwrite.
 var writerSystem = sqlwrite.System{
 	Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 64, LockRows: " FOR UPDATE", CreateCheckpoints: createCheckpoints},
 	Marker:  writerSQL{}, Stager: writerSQL{}, Watcher: writerSQL{}, Trigger: triggerOf,
@@ -33,8 +33,7 @@ type writerSQL struct{}
 // lockName is the user lock by which a session is marked.
 func lockName(number uint64) string { return fmt.Sprintf("weft.%016x", number) }
 
-// Mark implements sqlwrite.Marker. The session that was ended before it needs a
-// moment to be gone.
+// Mark implements sqlwrite.Marker. It waits briefly for an evicted session to end.
 func (writerSQL) Mark(ctx context.Context, c sqlwrite.Conn, number uint64) {
 	_, _ = c.Exec(ctx, "DO GET_LOCK(?, 3)", lockName(number)) // best effort
 }
@@ -70,8 +69,8 @@ func markedBy(ctx context.Context, c sqlwrite.Conn, number uint64) string {
 	return text(rows[0][0])
 }
 
-// swapLoses are what a table may have that a new one in its place would lack.
-var swapLoses = []struct{ what, query string }{
+// lostBySwap lists the properties of a table that a swap would lose.
+var lostBySwap = []struct{ what, query string }{
 	{"triggers", "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema = " + itsSchema + " AND event_object_table = ? LIMIT 1"},
 	{"foreign keys", "SELECT constraint_name FROM information_schema.referential_constraints WHERE constraint_schema = " + itsSchema + " AND table_name = ? LIMIT 1"},
 	{"foreign keys of other tables that point to it",
@@ -80,7 +79,7 @@ var swapLoses = []struct{ what, query string }{
 
 // Refuse implements sqlwrite.Stager.
 func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
-	for _, q := range swapLoses {
+	for _, q := range lostBySwap {
 		rows, err := c.Query(ctx, q.query, target.Schema, target.Name)
 		if err != nil {
 			return writeFault("look up "+q.what+" of "+target.String(), err)
@@ -94,7 +93,7 @@ func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Tab
 }
 
 func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
-	rows, err := c.Query(ctx, swapLoses[0].query, t.Schema, t.Name)
+	rows, err := c.Query(ctx, lostBySwap[0].query, t.Schema, t.Name)
 	if err != nil || len(rows) == 0 {
 		return "", err
 	}
@@ -120,9 +119,9 @@ func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, rep
 	return errors.Join(err, qerr)
 }
 
-// Identity implements sqlwrite.Watcher: the numbers that InnoDB gave the table and its
-// partitions, which an account with the right PROCESS may read. For others it is when the
-// table was created. TRUNCATE does not change that, so the server's count of such statements is added.
+// Identity implements sqlwrite.Watcher. It uses the InnoDB ids of the table and its partitions,
+// which need the PROCESS privilege. Otherwise it uses the creation time. TRUNCATE does not change
+// that, so it adds the server's TRUNCATE count.
 func (writerSQL) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
 	for _, catalogue := range []struct{ table, name string }{
 		{"innodb_sys_tables", "CONVERT(CONVERT(%s USING filename) USING binary)"}, // MariaDB

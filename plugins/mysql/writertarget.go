@@ -11,18 +11,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// goal is the table that rows go to, as the catalogue has it.
-type goal struct {
+// tableInfo describes the target table from the catalogue.
+type tableInfo struct {
 	table   sqlconn.Table
 	engine  string
 	safe    bool // the engine has transactions
 	view    bool
-	columns []goalColumn
+	columns []columnInfo
 	keys    [][]string // unique keys, the primary one first
 }
 
-// goalColumn is one column of the table, with what matters for writing.
-type goalColumn struct {
+// columnInfo is one column of the table, with what matters for writing.
+type columnInfo struct {
 	sqlwrite.TargetColumn
 	base     string // bigint
 	charset  string // of texts
@@ -36,9 +36,9 @@ const itsSchema = "COALESCE(NULLIF(?, ''), DATABASE())"
 
 const thisTable = "table_schema = " + itsSchema + " AND table_name = ?"
 
-// lookUp asks the catalogue about the table. A table that is not there, or that
-// the account may not see, is an error that says what is.
-func (s *session) lookUp(ctx context.Context, t sqlconn.Table) (*goal, error) {
+// lookUp reads a table from the catalogue. If it is missing or hidden, the error suggests a
+// similar name.
+func (s *session) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
 	op := "look up table " + t.String()
 	rows, err := s.Query(ctx, "SELECT COALESCE(engine, ''), table_type, COALESCE((SELECT transactions FROM information_schema.engines e "+
 		"WHERE e.engine = t.engine), ''), table_schema FROM information_schema.tables t WHERE "+thisTable, t.Schema, t.Name)
@@ -48,9 +48,9 @@ func (s *session) lookUp(ctx context.Context, t sqlconn.Table) (*goal, error) {
 	if len(rows) == 0 {
 		return nil, s.noTable(ctx, op, t)
 	}
-	g := &goal{table: sqlconn.Table{Schema: text(rows[0][3]), Name: t.Name}, engine: text(rows[0][0]),
+	g := &tableInfo{table: sqlconn.Table{Schema: text(rows[0][3]), Name: t.Name}, engine: text(rows[0][0]),
 		view: strings.Contains(strings.ToUpper(text(rows[0][1])), "VIEW"), safe: strings.EqualFold(text(rows[0][2]), "YES")}
-	if g.columns, err = s.goalColumns(ctx, t); err != nil {
+	if g.columns, err = s.readColumns(ctx, t); err != nil {
 		return nil, writeFault(op, err)
 	}
 	if g.keys, err = uniqueKeys(ctx, s, t); err != nil {
@@ -81,8 +81,8 @@ func (s *session) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table,
 		}}, nil
 }
 
-// refuse returns an error for a table that cannot keep the promise of the job.
-func (s *session) refuse(g *goal) error {
+// refuse rejects views, and with exactlyOnce engines without transactions.
+func (s *session) refuse(g *tableInfo) error {
 	op := "open table " + g.table.String()
 	switch {
 	case g.view:
@@ -103,7 +103,7 @@ func (s *session) noTable(ctx context.Context, op string, t sqlconn.Table) error
 	return sqlwrite.NoTable(t, rows, "create it, or grant the account INSERT on it")
 }
 
-func (s *session) goalColumns(ctx context.Context, t sqlconn.Table) ([]goalColumn, error) {
+func (s *session) readColumns(ctx context.Context, t sqlconn.Table) ([]columnInfo, error) {
 	rows, err := s.Query(ctx, "SELECT column_name, column_type, data_type, is_nullable, COALESCE(character_maximum_length, 0), "+
 		"COALESCE(character_octet_length, 0), COALESCE(character_set_name, ''), COALESCE(numeric_precision, 0), COALESCE(numeric_scale, 0), "+
 		"COALESCE(datetime_precision, 0), column_default IS NOT NULL, extra FROM information_schema.columns WHERE "+thisTable+
@@ -111,9 +111,9 @@ func (s *session) goalColumns(ctx context.Context, t sqlconn.Table) ([]goalColum
 	if err != nil {
 		return nil, err
 	}
-	list := make([]goalColumn, 0, len(rows))
+	list := make([]columnInfo, 0, len(rows))
 	for _, r := range rows {
-		list = append(list, goalColumnOf(r))
+		list = append(list, parseColumnInfo(r))
 	}
 	return list, nil
 }
@@ -127,8 +127,8 @@ func uniqueKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]stri
 	return sqlwrite.ParseKeys(rows), nil
 }
 
-// goalColumnOf reads a row of goalColumns' query.
-func goalColumnOf(r []*string) goalColumn {
+// parseColumnInfo reads a row of readColumns' query.
+func parseColumnInfo(r []*string) columnInfo {
 	number := func(i int) int {
 		n, err := strconv.ParseInt(text(r[i]), 10, 64)
 		if err != nil || n > 1<<32 {
@@ -137,7 +137,7 @@ func goalColumnOf(r []*string) goalColumn {
 		return int(n)
 	}
 	extra := strings.ToLower(text(r[11]))
-	c := goalColumn{base: strings.ToLower(text(r[2])), charset: strings.ToLower(text(r[6])), octets: number(5)}
+	c := columnInfo{base: strings.ToLower(text(r[2])), charset: strings.ToLower(text(r[6])), octets: number(5)}
 	c.Name, c.SourceType, c.Nullable = text(r[0]), text(r[1]), text(r[3]) == "YES"
 	c.unsigned = strings.Contains(strings.ToLower(c.SourceType), "unsigned")
 	c.Generated = strings.Contains(extra, "generated") && !strings.Contains(extra, "default_generated")
@@ -154,15 +154,14 @@ var integerBytes = map[string]int{"tinyint": 1, "smallint": 2, "mediumint": 3, "
 // roundedFloat is FLOAT(M,D) and DOUBLE(M,D), which round what they get.
 var roundedFloat = regexp.MustCompile(`^(?i)(?:float|double)\((\d+),(\d+)\)`)
 
-// setKind says as what the column's values are sent: the kind with the limits
-// that the type declares.
-func (c *goalColumn) setKind(characters, precision, scale, fraction int) {
+// setKind sets the column's kind and limits from its declared type.
+func (c *columnInfo) setKind(characters, precision, scale, fraction int) {
 	if width := integerBytes[c.base]; width > 0 {
 		c.Kind, c.Length = pick(c.unsigned, plugins.KindUint64, plugins.KindInt64), width
 		return
 	}
 	if m := roundedFloat.FindStringSubmatch(c.SourceType); m != nil {
-		c.Kind = plugins.KindDecimal // two numbers that the expression above has made sure of
+		c.Kind = plugins.KindDecimal // the pattern guarantees two numbers
 		c.Precision, _ = strconv.Atoi(m[1])
 		c.Scale, _ = strconv.Atoi(m[2])
 		return
@@ -196,7 +195,7 @@ func (c *goalColumn) setKind(characters, precision, scale, fraction int) {
 		c.Kind, c.Length = plugins.KindString, characters
 	case "tinytext", "text", "mediumtext", "longtext", "enum", "set", "uuid", "inet4", "inet6":
 		c.Kind = plugins.KindString
-	default: // geometry and its kin, vector: as the server keeps them
+	default: // spatial types, vector: as the server keeps them
 		c.Kind = plugins.KindBytes
 	}
 }

@@ -11,8 +11,7 @@ import (
 // The two text forms of a value: a field of LOAD DATA's input, and a literal of
 // SQL. Both are utf8mb4.
 
-// quoteEscapes says which bytes have a meaning between single quotes, and what stands for
-// them behind a backslash.
+// quoteEscapes maps the special bytes of a string literal to their escape letters.
 var quoteEscapes = [256]byte{'\'': '\'', '\\': '\\', 0: '0', '\n': 'n', '\r': 'r', 0x1a: 'Z'}
 
 func appendQuoted(dst, text []byte) []byte {
@@ -83,9 +82,8 @@ func (c *targetColumn) loadForm(v, texts *plugins.Vector) *plugins.Vector {
 	return texts
 }
 
-// appendFloat gives a float all digits of the double that it is: its own shortest
-// text may round to more than the server's largest float. The exponent makes a literal
-// of SQL a double, which has a negative zero.
+// appendFloat formats x as a double, because the shortest text of a float may round above the
+// server's maximum. The exponent makes the literal a double, which keeps negative zero.
 func appendFloat(dst []byte, x float64) []byte { return strconv.AppendFloat(dst, x, 'e', -1, 64) }
 
 // appendLiteral appends value i as a literal of SQL.

@@ -17,15 +17,15 @@ const (
 	secondMicros = int64(1_000_000)
 	dayMicros    = 86_400 * secondMicros
 	// maxTimeMicros is MariaDB's end of TIME; MySQL ends at its last whole second
-	// and refuses the fractions behind it by itself.
+	// and refuses the fractions after it by itself.
 	maxTimeMicros = (838*3600+59*60+60)*secondMicros - 1
 	// maxTimestamp is the end of 32 unsigned bits of seconds, which newer
 	// servers keep; older ones refuse what lies beyond 2038 by themselves.
 	maxTimestamp = (1<<32 - 1) * secondMicros
 )
 
-// checksOf returns what of the column's limits no conversion knows.
-func checksOf(c goalColumn) []sqlwrite.Check {
+// checksOf returns checks for the limits that the conversion does not know.
+func checksOf(c columnInfo) []sqlwrite.Check {
 	var list []sqlwrite.Check
 	switch c.Kind {
 	case plugins.KindFloat32, plugins.KindFloat64:
@@ -76,7 +76,7 @@ func jsonNumber(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has more digits than a number in JSON keeps"
 }
 
-func integerChecks(c goalColumn) []sqlwrite.Check {
+func integerChecks(c columnInfo) []sqlwrite.Check {
 	switch {
 	case c.base == "year":
 		return []sqlwrite.Check{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
@@ -103,9 +103,9 @@ func clockLimits(kind plugins.Kind) (low, high int64) {
 	return first, last
 }
 
-func textChecks(c goalColumn) []sqlwrite.Check {
+func textChecks(c columnInfo) []sqlwrite.Check {
 	var list []sqlwrite.Check
-	// Of other character sets the server alone knows how many bytes a text takes.
+	// In other character sets only the server knows the size of a text.
 	unicode := c.charset == "utf8mb4" || c.charset == "utf8mb3" || c.charset == "utf8"
 	if c.Length == 0 && unicode && c.octets > 0 && c.octets < 1<<30 && c.base != "enum" && c.base != "set" {
 		list = append(list, func(v *plugins.Vector, i int) (plugins.RowCode, string) {
@@ -131,10 +131,9 @@ func textChecks(c goalColumn) []sqlwrite.Check {
 	return list
 }
 
-// notByNumber refuses a text that is no member of an ENUM or SET and reads as a
-// number: the server would take it for the place of a member, or for the bits of
-// several, and store those ("The ENUM Type", "The SET Type").
-func notByNumber(c goalColumn) sqlwrite.Check {
+// notByNumber refuses a number that is not a member of an ENUM or SET. The server would treat it
+// as an index or bit mask ("The ENUM Type", "The SET Type").
+func notByNumber(c columnInfo) sqlwrite.Check {
 	_, list, _ := strings.Cut(c.SourceType, "('")
 	members := make(map[string]bool)
 	for _, member := range strings.Split(strings.TrimSuffix(list, "')"), "','") {
@@ -149,7 +148,7 @@ func notByNumber(c goalColumn) sqlwrite.Check {
 	}
 }
 
-// readsAsNumber says that the server takes text for a whole number: blanks, a sign, digits.
+// readsAsNumber reports whether the server takes text for a whole number: blanks, a sign, digits.
 func readsAsNumber(text []byte) bool {
 	text = bytes.TrimSpace(text)
 	if len(text) > 0 && (text[0] == '-' || text[0] == '+') {
@@ -165,12 +164,12 @@ func readsAsNumber(text []byte) bool {
 
 func finite(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if x := v.Floats[i]; math.IsNaN(x) || math.IsInf(x, 0) {
-		return plugins.RowOverflow, sqlwrite.Shown(v, i) + " is no number that the server has"
+		return plugins.RowOverflow, sqlwrite.Shown(v, i) + " cannot be stored in MySQL"
 	}
 	return "", ""
 }
 
-func outside(bad bool, c goalColumn, v *plugins.Vector, i int) (plugins.RowCode, string) {
+func outside(bad bool, c columnInfo, v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if !bad {
 		return "", ""
 	}
