@@ -9,10 +9,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// shaped returns the selection with every field in a form that has a decoder. Where
-// the list holds more than names, whose forms can be changed in place, it stays as it
-// is and outer puts a query around that of a page; the first keys columns give its order.
-func shaped(s sqlread.Selection, fields []field, keys int) (_ sqlread.Selection, outer func(query string) string) {
+// withCasts casts every field to a type with a decoder. Plain names are cast in place. Otherwise the
+// list is unchanged, and outer wraps the query of a page, ordered by the first keys columns.
+func withCasts(s sqlread.Selection, fields []field, keys int) (_ sqlread.Selection, outer func(query string) string) {
 	names, list := make([]string, len(fields)), make([]string, len(fields))
 	needed, inPlace := false, len(s.List) == len(fields)
 	for i, f := range fields {

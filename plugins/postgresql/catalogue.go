@@ -73,8 +73,7 @@ func (r *Reader) Table(ctx context.Context, end int, t sqlconn.Table) (sqlread.T
 	if err != nil {
 		return found, err
 	}
-	// In parts a table can be read that has a file, if the account may read more than
-	// some of the columns.
+	// Reading by blocks needs a table with a file, and SELECT on the whole table.
 	row, err := n.row(ctx, fmt.Sprintf("SELECT CASE WHEN relkind IN ('r', 'm') AND has_table_privilege(oid, 'SELECT') AND current_setting('server_version_num')::int >= %d "+
 		"THEN pg_relation_size(oid) / current_setting('block_size')::int ELSE 0 END, relkind = 'r' AND relhassubclass FROM pg_class WHERE oid = %s", tidRangeVersion, regclass(t)))
 	if err != nil || row == nil {
@@ -93,7 +92,7 @@ func (r *Reader) Table(ctx context.Context, end int, t sqlconn.Table) (sqlread.T
 	return found, err
 }
 
-// Declared implements sqlread.Catalogue. The type of a domain is the one below it.
+// Declared implements sqlread.Catalogue. A domain counts as its base type.
 func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlread.TableColumn, error) {
 	n, err := r.connect(ctx, end)
 	if err != nil {
@@ -120,9 +119,8 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 	return list, nil
 }
 
-// keyKind returns how values of a type are written as literals, or KindInvalid
-// for types that are no key here: floats, whose text is not their order's, and
-// whatever is read as text.
+// keyKind returns the kind of a key's literals. It is KindInvalid for floats, whose text is
+// inexact, and for types that are read as text.
 func keyKind(oid uint32) plugins.Kind {
 	switch oid {
 	case oidInt2, oidInt4, oidInt8, oidOID, oidNumeric, oidText, oidVarchar, oidBPChar, oidUUID, oidBytea, oidDate, oidTimestamp, oidTimestamptz:
@@ -131,11 +129,9 @@ func keyKind(oid uint32) plugins.Kind {
 	return plugins.KindInvalid
 }
 
-// indexes returns the table's btree indexes that cover all rows, the primary
-// key first. A column counts as usable if the index has it in its own collation
-// and order. (Servers before 11 have no column indnkeyatts, hence the detour.) The
-// index of a parent does not bind the rows of the tables that inherit from it, which
-// are read with its own.
+// indexes returns the btree indexes that cover all rows, the primary key first. A column is usable
+// if it is indexed in its default collation and order. JSON is used because servers before 11 lack
+// indnkeyatts. A parent's index does not cover child tables, whose rows are read too.
 func (n *session) indexes(ctx context.Context, t sqlconn.Table, isParent bool) ([]sqlread.Index, error) {
 	rows, err := n.rows(ctx, `SELECT i.indexrelid, i.indisunique AND a.attnotnull, a.attname,
 		i.indcollation[k-1] = a.attcollation AND o.opcdefault AND i.indoption[k-1] & 1 = 0
@@ -174,8 +170,8 @@ type step struct {
 	Plans  []step
 }
 
-// isOverRows says that a step makes rows of the result of more or fewer rows than one
-// of the table. Subqueries in an expression do that for themselves.
+// isOverRows reports whether a step combines or multiplies table rows. Subqueries in expressions
+// do not count.
 func (s step) isOverRows() bool {
 	switch s.Type {
 	case "Aggregate", "Group", "WindowAgg", "Unique", "ProjectSet":
@@ -193,7 +189,7 @@ func (r *Reader) IsOverRows(ctx context.Context, s sqlread.Split) (bool, error) 
 	}
 	var plan []struct{ Plan step }
 	if err := json.Unmarshal([]byte(text(row[0])), &plan); err != nil || len(plan) == 0 {
-		return true, nil // a relative of PostgreSQL with a form of its own: one query is always right
+		return true, nil // an unknown plan format: one query is always right
 	}
 	return plan[0].Plan.isOverRows(), nil
 }
@@ -202,7 +198,7 @@ var planRows = regexp.MustCompile(`"Plan Rows": (\d+)`)
 
 // estimate returns the number of rows that the planner expects of a query, -1
 // if it does not say. It works from the size of the file, so it does not lag
-// behind a load as the statistics do.
+// after a load as the statistics do.
 func (n *session) estimate(ctx context.Context, query string) (int64, error) {
 	row, err := n.row(ctx, "EXPLAIN (FORMAT JSON) "+query)
 	if err != nil || row == nil {
@@ -219,7 +215,7 @@ func (n *session) estimate(ctx context.Context, query string) (int64, error) {
 	return rows, nil
 }
 
-// Next implements sqlread.Counter: the number behind the last value of the column's own sequence.
+// Next implements sqlread.Counter: the number after the last value of the column's own sequence.
 func (r *Reader) Next(ctx context.Context, end int, table, column string) (string, error) {
 	row, err := r.Row(ctx, end, "SELECT (1 + pg_sequence_last_value(pg_get_serial_sequence("+quoteText(table)+", "+quoteText(column)+")::regclass))::text")
 	if err != nil || len(row) == 0 || row[0] == nil {

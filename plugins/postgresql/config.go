@@ -7,14 +7,14 @@ import (
 )
 
 // Config holds the settings of the reader. FlinkX's and DataX's postgresqlreader
-// keys are read as they stand; url, host, table and query beside them are
+// keys work unchanged; url, host, table and query beside them are
 // the shorter form of new jobs. README.md and
 // docs/databases.md explain every key.
 type Config struct {
 	sqlread.Config
 	// Schema is the schema of tables that are named without one.
 	Schema string `json:"schema"`
-	// SpecialValue says what becomes of infinite dates and times and of NaN
+	// SpecialValue says what happens to infinite dates and times and of NaN
 	// and infinity in numeric: error or null.
 	SpecialValue string `json:"specialValue"`
 	sqlread.Ignored

@@ -13,9 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// resultColumn is one column of a result in the order of the wire: the columns
-// of the key come first, so that the place of a row is known even if the row
-// is too large to be read to its end.
+// resultColumn is one column of a result. Key columns come first, so that a row's position is
+// known even if the row is too large to read.
 type resultColumn struct {
 	name   string
 	column plugins.Column
@@ -33,9 +32,9 @@ type decoder struct {
 	keys    int // the first keys columns are the key
 	// hidden takes the values of columns that the job did not ask for.
 	hidden []plugins.Vector
-	// discreet: the job gives expressions for columns, to hide their values it may
-	// be. What it does not ask for is shown nowhere.
-	discreet bool
+	// hideKeys hides unrequested columns in dirty rows. It is set if the job has expressions, which
+	// may mask values.
+	hideKeys bool
 	// last is the beginning of the last tuple, up to the end of its key.
 	last []byte
 
@@ -50,9 +49,8 @@ func newDecoder(columns []resultColumn, keys int) *decoder {
 //
 //	| fields, 2 | length, 4 | value | length, 4 | value ...    a length of -1 is NULL
 //
-// Of a refused row it returns the guilty column; vectors are then longer for
-// some columns than for others, and the caller takes the row back.
-func (d *decoder) row(p []byte, out []plugins.Vector) (guilty int, why verdict) {
+// If it refuses the row, it returns the bad column. The caller must then remove the partial row.
+func (d *decoder) row(p []byte, out []plugins.Vector) (badColumn int, why verdict) {
 	if len(p) < 2 || int(binary.BigEndian.Uint16(p)) != len(d.columns) {
 		return 0, malformed
 	}
@@ -141,8 +139,7 @@ func (d *decoder) place(p []byte) (sqlread.Tuple, error) {
 	return t, nil
 }
 
-// refuse records a row that was refused for its own content. A row that is not
-// what the protocol says is no such row: then the connection is at fault.
+// refuse records a dirty row. For a protocol violation it returns an error instead.
 func (r *Reader) refuse(b *plugins.Batch, p []byte, column int, why verdict) error {
 	refusal, known := refusals[why]
 	if !known {
@@ -159,7 +156,7 @@ func (r *Reader) refuseLarge(b *plugins.Batch, prefix []byte, size int) error {
 	return r.remember(prefix)
 }
 
-// remember keeps the place of a refused row: it was read, too.
+// remember advances the position past a refused row.
 func (r *Reader) remember(p []byte) error {
 	if r.decoder.keys == 0 {
 		return nil
@@ -171,9 +168,8 @@ func (r *Reader) remember(p []byte) error {
 	return nil
 }
 
-// raw renders a tuple, or the prefix of one, as a JSON object of column texts,
-// as far as it can be read. What is no text is in hexadecimal behind 0x. A key that
-// the job does not ask for helps to find the row; a discreet decoder keeps it.
+// raw formats the readable part of a tuple as a JSON object. Binary values are hexadecimal after
+// 0x. It includes unrequested key columns, which help to find the row, unless hideKeys is set.
 func (d *decoder) raw(p []byte) string {
 	var out strings.Builder
 	sep, i := "{", 2
@@ -182,7 +178,7 @@ func (d *decoder) raw(p []byte) string {
 		if next < 0 && len(value) == 0 {
 			break
 		}
-		if d.discreet && d.columns[k].out < 0 {
+		if d.hideKeys && d.columns[k].out < 0 {
 			i = next
 			continue
 		}

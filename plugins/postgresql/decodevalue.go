@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// specialPolicy says what becomes of values that no other system has: infinity
+// specialPolicy says what happens to values that no other system has: infinity
 // of dates and times, NaN and infinity of numeric. (NaN and infinity of the
 // floating types are ordinary values.)
 type specialPolicy string
@@ -27,10 +27,9 @@ type verdict uint8
 
 const (
 	decoded verdict = iota
-	// malformed: the field is not what the protocol says. No row is dirty for
-	// it: the connection cannot be trusted any further.
+	// malformed: the field violates the protocol. The connection fails, and no row is dirty.
 	malformed
-	// notUTF8: the bytes of a text are no UTF-8 (a database in SQL_ASCII).
+	// notUTF8: the bytes of a text are not UTF-8 (a database in SQL_ASCII).
 	notUTF8
 	// specialValue: a value that the policy refuses.
 	specialValue
@@ -197,7 +196,7 @@ const (
 
 // decodeNumeric writes the digits of a numeric, which come in groups of four:
 //
-//	| groups, 2 | weight, 2 | sign, 2 | digits behind the point, 2 | group, 2 ... |
+//	| groups, 2 | weight, 2 | sign, 2 | digits after the point, 2 | group, 2 ... |
 //
 // The first group counts 10000^weight; groups of zeros at either end are left
 // out.
@@ -263,7 +262,7 @@ func appendWhole(d, digits []byte, weight int) ([]byte, bool) {
 	return d, true
 }
 
-// appendFraction appends exactly scale digits behind the point.
+// appendFraction appends exactly scale digits after the point.
 func appendFraction(d, digits []byte, weight, scale int) ([]byte, bool) {
 	end := len(d) + scale
 	for i := weight + 1; len(d) < end; i++ {

@@ -32,8 +32,7 @@ func (r *Reader) Result(ctx context.Context, end int, query string) ([]plugins.C
 	return columnsOf(fields, r.special()), nil
 }
 
-// Parse implements sqlread.Catalogue. The server plans the query, for which it looks at
-// rights, too.
+// Parse implements sqlread.Catalogue. It uses EXPLAIN, which also checks permissions.
 func (r *Reader) Parse(ctx context.Context, end int, query string) error {
 	_, err := r.Row(ctx, end, "EXPLAIN "+query)
 	return err

@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// dialect is how PostgreSQL spells names and values. It turns (a, b) > (1, 'x')
-// into a range of the index; the expanded form with OR it does not.
+// dialect describes PostgreSQL's SQL. The server uses an index range for (a, b) > (1, 'x'), but
+// not for the form with OR.
 func dialect() sqlread.SQL {
 	return sqlread.SQL{Quotes: quotes, Lexis: lexis, Bare: true, Literal: literal, Text: textSQL, ByRow: true, Wraps: true, InBlocks: inBlocks}
 }
@@ -18,13 +18,12 @@ func dialect() sqlread.SQL {
 // quote quotes an identifier.
 func quote(name string) string { return quotes.Quote(name) }
 
-// quoteText writes a text as a literal; standard_conforming_strings is on in
-// every session of weft, so a backslash is one.
+// quoteText returns a string literal. Backslashes need no escape, because every session sets
+// standard_conforming_strings.
 func quoteText(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
-// literal writes a value of a key. But for numbers it is a text without a type:
-// the server gives it that of the column it is compared with, and compares in
-// the column's collation.
+// literal formats a key value. Non-numbers are untyped strings, so the server uses the type and
+// collation of the column.
 func literal(kind plugins.Kind, text string) string {
 	switch kind {
 	case plugins.KindInt64, plugins.KindUint64:
@@ -57,7 +56,7 @@ func farYear(text string) string {
 	return fmt.Sprintf("%04d-%s BC", n+1, rest)
 }
 
-// textSQL gives an expression as a tuple holds it.
+// textSQL formats an expression for a sqlread.Tuple.
 func textSQL(kind plugins.Kind, expression string) string {
 	switch kind {
 	case plugins.KindBytes:
@@ -81,8 +80,7 @@ func copyOf(query string) string {
 	return "COPY " + sqlread.Enclosed(query) + " TO STDOUT (FORMAT binary)"
 }
 
-// lexis is what has to be known to pass over texts, names and comments. In a text
-// E'...' a backslash takes the meaning from what follows it.
+// lexis describes strings, names and comments. A backslash escapes only in E'...'.
 var lexis = sqlread.Lexis{Quotes: `'"`,
 	Escapes: func(text string, start int) bool {
 		return text[start] == '\'' && start > 0 && (text[start-1] == 'E' || text[start-1] == 'e')

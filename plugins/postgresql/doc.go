@@ -22,7 +22,7 @@
 //
 // All pages of a split are read in one REPEATABLE READ transaction, as of one moment,
 // unless the job says `consistency: none`. After a lost connection the reader connects
-// again and continues behind the last row that arrived, in a new view. In a snapshot it
+// again and continues after the last row that arrived, in a new view. In a snapshot it
 // continues in the same view. The select list begins with the key, so the position of a
 // row is known even if the row is too large to be read completely. Other splits are one
 // statement and have no positions: each is one unit.

@@ -28,16 +28,16 @@ func stateOf(err error) string {
 	return ""
 }
 
-// meaning is what an error says to weft.
-type meaning struct {
+// errorClass classifies a server error.
+type errorClass struct {
 	class  plugins.Class
 	reason plugins.Reason
 	hint   string
 }
 
-// meanings of SQLSTATEs (PostgreSQL, appendix "Error Codes"), or of the first
+// errorClasses of SQLSTATEs (PostgreSQL, appendix "Error Codes"), or of the first
 // two characters of them. What is not here is Permanent.
-var meanings = map[string]meaning{
+var errorClasses = map[string]errorClass{
 	"08": {plugins.Transient, plugins.ReasonUnreachable, ""},
 	"28": {plugins.Fatal, plugins.ReasonAuth, "check username and password, and what pg_hba.conf allows from this host"},
 	"3D": {plugins.Fatal, plugins.ReasonNotFound, "check the database in the URL"},
@@ -95,23 +95,22 @@ func fault(op string, err error) error {
 	if errors.Is(err, context.Canceled) && serverErrorOf(err) == nil {
 		return fmt.Errorf("%s: %w", op, err)
 	}
-	m := meaningOf(err)
+	m := classify(err)
 	return &plugins.Error{Class: m.class, Reason: m.reason, Op: op, Hint: m.hint, Err: err}
 }
 
-func meaningOf(err error) meaning {
+func classify(err error) errorClass {
 	if state := stateOf(err); len(state) == 5 {
-		if m, ok := meanings[state]; ok {
+		if m, ok := errorClasses[state]; ok {
 			return m
 		}
-		return meanings[state[:2]] // the zero meaning is Permanent
+		return errorClasses[state[:2]] // the zero meaning is Permanent
 	}
 	class, reason, hint := sqlconn.NetworkFault(err)
-	return meaning{class, reason, hint}
+	return errorClass{class, reason, hint}
 }
 
-// fatal returns an error of the job's own making.
-// An empty op leaves it to the caller, who wraps.
+// fatal returns an error that the job caused. If op is empty, the caller adds it.
 func fatal(op string, reason plugins.Reason, hint, format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Op: op, Hint: hint, Err: fmt.Errorf(format, args...)}
 }

@@ -7,13 +7,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// folds says that the jobs of a dialect name tables and columns as SQL does: FlinkX
-// and DataX put them into their statements without quotes, and the server takes
-// ORDERS for orders.
+// folds reports whether a dialect's names are folded to lower case. FlinkX and DataX do not quote
+// them, so ORDERS means orders.
 func folds(d plugins.Dialect) bool { return d == plugins.DialectFlinkX || d == plugins.DialectDataX }
 
-// fold writes a name as the server takes it: what does not stand in quotes in
-// small letters.
+// fold converts the unquoted parts of a name to lower case, as the server does.
 func fold(name string) string {
 	parts := strings.Split(name, `"`)
 	for i := 0; i < len(parts); i += 2 {

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// quotes stand around the names of PostgreSQL.
+// quotes enclose the names of PostgreSQL.
 const quotes = sqlconn.Quotes('"')
 
 // system is how jobs name servers and tables of PostgreSQL.
@@ -29,9 +29,8 @@ func parseURL(text string) (sqlconn.Target, error) {
 	return t, err
 }
 
-// ofURL returns statements for what pgjdbc starts a session with: the search path,
-// by which names in the job's own SQL are found, and settings in options, such as
-// -c search_path=sales.
+// ofURL returns statements for pgjdbc's session settings: the search path for the job's SQL, and
+// options such as -c search_path=sales.
 func ofURL(t sqlconn.Target) []string {
 	var list []string
 	set := func(name, value string) {
@@ -93,14 +92,14 @@ func tlsMode(p map[string]string) string {
 	return "ssl=" + p["ssl"]
 }
 
-// silent are parameters of pgjdbc that have no effect here and whose absence
-// nobody would notice: batching of writes, caches, fetch sizes, encodings.
+// silent lists parameters of pgjdbc that are ignored without a note: write batching, caches, fetch
+// sizes, encodings.
 var silent = []string{"rewritebatchedinserts", "rewritebatchedstatements", "preparethreshold", "preparedstatementcachequeries",
 	"preparedstatementcachesizemib", "defaultrowfetchsize", "binarytransfer", "tcpkeepalive", "applicationname", "loginTimeout",
 	"logintimeout", "autosave", "stringtype", "useunicode", "characterencoding", "charset", "loadbalancehosts", "loglevel",
 	"loggerlevel", "adaptivefetch", "readonly", "assumeminserverversion", "reversequery", "gssencmode"}
 
-// noted are parameters whose meaning weft fixes; the note says how.
+// noted lists parameters whose behaviour is fixed in weft.
 var noted = map[string]string{
 	"targetservertype": "the addresses are tried in their order; the first that answers is taken",
 	"servertimezone":   "a timestamp is wall-clock time and is never shifted, a timestamptz is an instant",

@@ -13,7 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 )
 
-// controlBytes bounds messages that are no rows.
+// controlBytes limits messages other than rows.
 const controlBytes = 16 << 20
 
 // The messages that matter here (PostgreSQL, "Message Formats").
@@ -34,8 +34,8 @@ const (
 //
 //	| type | length with itself, 4 bytes big endian | payload |
 //
-// Between two statements the server says nothing unasked that pgconn's own reader would
-// miss, so both may use the connection in turn.
+// Between statements the server sends nothing that pgconn needs, so both can use the connection in
+// turn.
 type messages struct {
 	sqlconn.Buffer
 	conn net.Conn
@@ -62,10 +62,9 @@ func (m *messages) send(statement string, limit time.Duration) error {
 	return m.conn.SetWriteDeadline(time.Time{})
 }
 
-// next returns the type of the next message, its payload and its whole length.
-// The slice is valid until the next call. Of a payload longer than limit,
-// size > limit, only a prefix comes back; the rest was skipped unbuffered.
-// Messages that say nothing about the statement are passed over.
+// next returns the type, payload and full size of the next message. The slice is valid until the
+// next call. If size > limit, it holds only a prefix, and the rest is discarded. Asynchronous
+// messages are skipped.
 func (m *messages) next(ctx context.Context, limit int) (kind byte, payload []byte, size int, err error) {
 	for {
 		if err := m.Need(ctx, 5); err != nil {
@@ -105,7 +104,7 @@ func (m *messages) payload(ctx context.Context, size, limit int) ([]byte, error)
 	return m.Large, err
 }
 
-// rest makes the connection pgconn's again: no deadline of ours is left.
+// rest clears the read deadline, so that pgconn can use the connection.
 func (m *messages) rest() error {
 	m.busy = false
 	return m.conn.SetReadDeadline(time.Time{})

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Reader reads tables and queries of PostgreSQL. It holds one connection for
-// each server of the job, used for questions and bulk reading in turn.
+// Reader reads tables and queries of PostgreSQL. It has one connection per server, for both
+// catalogue queries and rows.
 type Reader struct {
 	*sqlread.Reader
 	config   *Config
@@ -59,9 +59,8 @@ func NewReader(config plugins.Config, setup plugins.Setup) (plugins.Reader, erro
 
 func (r *Reader) special() specialPolicy { return specialPolicy(r.config.SpecialValue) }
 
-// Begin implements sqlread.Rows: it takes the split's view and finds out how its columns
-// come. The connection of the split before is used again if that split was read to its
-// end.
+// Begin implements sqlread.Rows. It opens the split's view and chooses the decoders. It reuses the
+// connection if the previous split was read completely.
 func (r *Reader) Begin(ctx context.Context, s sqlread.Split) error {
 	if r.session != nil && (r.session.in.busy || r.inView || r.inPage) {
 		r.disconnect(r.end)
@@ -92,9 +91,9 @@ func (r *Reader) Begin(ctx context.Context, s sqlread.Split) error {
 		return err
 	}
 	keys := pick(s.Ordered, len(s.Key), 0)
-	r.query, r.outer = shaped(r.query, fields, keys)
+	r.query, r.outer = withCasts(r.query, fields, keys)
 	r.decoder = newDecoder(columns, keys)
-	r.decoder.discreet = r.Job.Computed() != ""
+	r.decoder.hideKeys = r.Job.Computed() != ""
 	return nil
 }
 
@@ -118,8 +117,8 @@ func (r *Reader) Send(ctx context.Context, s sqlread.Split, behind sqlread.Tuple
 	return err
 }
 
-// openView begins the transaction in which all pages of a split see one moment.
-// A split of one statement has that of its page, and an attached reader is in one.
+// openView begins the transaction that gives all pages of a split one view. A single statement or
+// an attached reader needs none.
 func (r *Reader) openView(ctx context.Context, p sqlread.Split) error {
 	r.inView = false
 	if !p.Ordered {
@@ -135,8 +134,8 @@ func (r *Reader) openView(ctx context.Context, p sqlread.Split) error {
 	return err
 }
 
-// byIndex has a page come by the index: sorting the rest of the split for every
-// page would cost its square.
+// byIndex forces index scans. Sorting the rest of the split for every page would take quadratic
+// time.
 const byIndex = "SELECT set_config('enable_sort', 'off', false), set_config('enable_seqscan', 'off', false), " +
 	"set_config('enable_bitmapscan', 'off', false), set_config('jit', 'off', false)"
 

@@ -9,10 +9,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// progress is how far a server has come in the log of its changes (WAL). The
-// zero value says nothing.
+// progress is a server's WAL position. The zero value means unknown.
 type progress struct {
-	cluster  string // who copies whom: equal on a server and its physical standbys
+	cluster  string // system identifier: equal on a server and its physical standbys
 	timeline string // counts promotions; empty on a standby
 	at       string // the place in the log: 0/3000060
 	promoted string // where it stopped being a standby, if it did since it was started
@@ -22,8 +21,8 @@ const askProgressSQL = "SELECT (SELECT system_identifier FROM pg_control_system(
 	"CASE WHEN pg_is_in_recovery() THEN '' ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END, " +
 	"CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, pg_last_wal_replay_lsn()"
 
-// progress asks how far the server has come. Relatives of PostgreSQL that cannot
-// tell, and servers before version 10, tell nothing.
+// progress reads the WAL position. It is zero for servers before version 10 and derivatives
+// without one.
 func (n *session) progress(ctx context.Context) (progress, error) {
 	row, err := n.row(ctx, askProgressSQL)
 	if serverErrorOf(err) != nil || err == nil && len(row) != 4 {
@@ -35,7 +34,7 @@ func (n *session) progress(ctx context.Context) (progress, error) {
 	return progress{cluster: text(row[0]), timeline: text(row[1]), at: text(row[2]), promoted: text(row[3])}, nil
 }
 
-// String is what a plan keeps of it.
+// String returns the form that a plan stores.
 func (p progress) String() string {
 	if p.at == "" {
 		return ""
@@ -43,9 +42,8 @@ func (p progress) String() string {
 	return p.cluster + "@" + p.timeline + "@" + p.at
 }
 
-// lacks says which part of the log the server does not have, if it is that of
-// the plan; "" if it has all. One that was promoted has its own changes behind
-// the place where that happened, whatever number they bear.
+// lacks describes the WAL that the server is missing; "" for none or for another cluster. After a
+// promotion, later positions hold the server's own changes and do not count.
 func (p progress) lacks(since string) string {
 	parts := strings.Split(since, "@")
 	if len(parts) != 3 || parts[0] != p.cluster || p.at == "" {
@@ -85,7 +83,7 @@ func (r *Reader) Stamp(ctx context.Context, whole *sqlread.Split) (err error) {
 	return nil
 }
 
-// since returns what the plan counts on. Empty if the server does not tell.
+// since returns the WAL position for the plan; "" if unknown.
 func (r *Reader) since(ctx context.Context, end int) (string, error) {
 	if r.Setup.Consistency == plugins.ConsistencyNone {
 		return "", nil
@@ -101,7 +99,7 @@ func (r *Reader) since(ctx context.Context, end int) (string, error) {
 	return p.String(), r.Fault("ask the server how far it has come", err)
 }
 
-// awaitReplica refuses a server that lacks what the plan counts on.
+// awaitReplica waits for a server that lags behind the plan, or refuses it.
 func (r *Reader) awaitReplica(ctx context.Context, p sqlread.Split) error {
 	if p.Since == "" || r.Setup.Consistency == plugins.ConsistencyNone {
 		return nil

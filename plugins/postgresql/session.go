@@ -17,30 +17,29 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// session is one connection: pgconn's for login and questions, and between
-// them ours for bulk reading (messages).
+// session is one connection. pgconn uses it for login and catalogue queries, and messages for
+// reading rows.
 type session struct {
 	pg *pgconn.PgConn
 	in *messages
 	sqlconn.Login
-	joined progress // what the snapshot has that the session is in
+	joined progress // WAL position of the joined snapshot
 }
 
-// Settings that the job's own statements do not get the better of: in what form texts
-// travel, and behind them times that are written as text.
+// The formats of text and times. sessionStatements can restore them after the job's own statements.
 const (
 	textForm = "SET client_encoding = 'UTF8'; SET standard_conforming_strings = on"
 	timeForm = "SET TimeZone = 'UTC'; SET DateStyle = 'ISO, YMD'; SET IntervalStyle = 'postgres'"
 )
 
-// noLimits takes away what ends a session or its transactions after some time: a long
-// read or a slow one is no mistake. Servers know different ones of these settings.
+// noLimits disables session and transaction timeouts, because reads may be long or slow. The
+// available settings depend on the version.
 const noLimits = "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN " +
 	"('transaction_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout')"
 
-// withOwn returns the statements of a session: its form and rest, the job's own, and
+// sessionStatements returns the statements of a session: its form and rest, the job's own, and
 // the form again.
-func withOwn(form, rest string, own []string) []string {
+func sessionStatements(form, rest string, own []string) []string {
 	list := append([]string{form + "; " + rest + "; " + noLimits}, own...)
 	if len(own) > 0 {
 		list = append(list, form)
@@ -48,23 +47,19 @@ func withOwn(form, rest string, own []string) []string {
 	return list
 }
 
-// readSetup returns what every session of a reader starts with, and after it
-// the job's own statements. Values come in UTC and in forms that no setting of
-// the server changes. A policy that hides rows from the account is an error,
-// as for pg_dump; servers before 9.5 have none. They are statements, not start-up
-// parameters, because PgBouncer refuses those. That nothing is written is a matter of
-// each transaction: a pooler may give the connection to somebody who writes.
+// readSetup returns the first statements of a reader's session, followed by the job's own. They
+// set UTC and fixed value formats. A policy that hides rows (since 9.5) becomes an error, as in
+// pg_dump. PgBouncer would refuse them as start-up parameters. Read-only is set per transaction,
+// because a pooler may pass the connection to a writer.
 func readSetup(own []string) []string {
-	return withOwn(textForm, timeForm+"; SET extra_float_digits = 3; SET bytea_output = 'hex'; SET statement_timeout = 0; "+
+	return sessionStatements(textForm, timeForm+"; SET extra_float_digits = 3; SET bytea_output = 'hex'; SET statement_timeout = 0; "+
 		"SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'row_security'", own)
 }
 
-// readOnly begins what is sent to the server as one message, and so is one
-// transaction.
+// readOnly prefixes a message, whose statements form one transaction.
 const readOnly = "SET TRANSACTION READ ONLY; "
 
-// restore gives an idle connection back its own settings, for whom a pooler gives it
-// to next.
+// restore resets an idle connection, because a pooler may reuse it.
 func (n *session) restore() {
 	if n.in.busy || n.pg.TxStatus() != 'I' {
 		return // ends with its transaction, and no pooler keeps it
@@ -84,17 +79,15 @@ func dial(ctx context.Context, s sqlconn.Login, setup []string) (*session, error
 	return open(ctx, config, s, setup)
 }
 
-// answers is a connection whose bytes come by way of pgconn's reader. That one may
-// still wait for the next ones: a write that takes longer than some milliseconds has
-// pgconn read in the background, and it does not take that back at once. Whoever read
-// from the socket itself would miss what arrives first.
-type answers struct {
+// pgconnReader reads through pgconn's reader. After a slow write, pgconn keeps reading in the
+// background for a while. A direct read from the socket would miss those bytes.
+type pgconnReader struct {
 	net.Conn
 	in io.Reader
 }
 
 // Read implements io.Reader.
-func (a answers) Read(p []byte) (int, error) { return a.in.Read(p) }
+func (a pgconnReader) Read(p []byte) (int, error) { return a.in.Read(p) }
 
 // open is dial with pgconn's settings.
 func open(ctx context.Context, config *pgconn.Config, s sqlconn.Login, setup []string) (*session, error) {
@@ -108,7 +101,7 @@ func open(ctx context.Context, config *pgconn.Config, s sqlconn.Login, setup []s
 	pg, err := pgconn.ConnectConfig(limited, config)
 	if err == nil {
 		n := &session{pg: pg, Login: s}
-		n.in = newMessages(answers{pg.Conn(), in}, s.IdleTimeout)
+		n.in = newMessages(pgconnReader{pg.Conn(), in}, s.IdleTimeout)
 		for _, statement := range setup {
 			if _, err = n.rows(limited, statement); err != nil {
 				n.close()
@@ -126,8 +119,8 @@ func open(ctx context.Context, config *pgconn.Config, s sqlconn.Login, setup []s
 	return nil, err
 }
 
-// configOf makes pgconn's settings. It insists on a string that was parsed; what
-// the environment (PGHOST and the like) puts in is written over.
+// configOf builds pgconn's settings. pgconn requires ParseConfig, so values from the environment
+// (such as PGHOST) are overwritten afterwards.
 func configOf(s sqlconn.Login) (*pgconn.Config, error) {
 	config, err := pgconn.ParseConfig("host=localhost user=weft sslmode=disable")
 	if err != nil {
@@ -161,11 +154,11 @@ func configOf(s sqlconn.Login) (*pgconn.Config, error) {
 func (n *session) close() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	if n.in.busy { // in mid-answer: the server would not hear a goodbye, and work on
+	if n.in.busy { // a busy server would not see Terminate
 		_ = n.pg.CancelRequest(ctx)                  // it may have ended by itself
 		_ = n.pg.Conn().SetDeadline(time.Unix(1, 0)) // closed next
 	}
-	_ = n.pg.Close(ctx) // everything was read or written, or the error before is the one that counts
+	_ = n.pg.Close(ctx) // everything was read or written, or an earlier error is reported
 	select {
 	case <-n.pg.CleanupDone():
 	case <-ctx.Done():
@@ -178,7 +171,7 @@ func (n *session) rows(ctx context.Context, statement string) ([][]*string, erro
 	defer cancel()
 	results, err := n.pg.Exec(limited, statement).ReadAll()
 	if err != nil {
-		return nil, n.late(ctx, limited, err)
+		return nil, n.timeoutError(ctx, limited, err)
 	}
 	if len(results) == 0 {
 		return nil, nil
@@ -197,8 +190,7 @@ func (n *session) rows(ctx context.Context, statement string) ([][]*string, erro
 	return list, nil
 }
 
-// row runs a query for one row, which writes nothing; nil without an error says there
-// is none.
+// row returns the first row of a read-only query, or nil.
 func (n *session) row(ctx context.Context, query string) ([]*string, error) {
 	list, err := n.rows(ctx, readOnly+query)
 	if err != nil || len(list) == 0 {
@@ -214,7 +206,7 @@ func (n *session) describe(ctx context.Context, query string) ([]pgconn.FieldDes
 	st, err := n.pg.Prepare(limited, "", query, nil)
 	switch {
 	case err != nil:
-		return nil, n.late(ctx, limited, err)
+		return nil, n.timeoutError(ctx, limited, err)
 	case len(st.ParamOIDs) > 0:
 		return nil, fatal("", plugins.ReasonConfig, "", "there is a parameter ($1) in the query")
 	case len(st.Fields) == 0:
@@ -223,8 +215,8 @@ func (n *session) describe(ctx context.Context, query string) ([]pgconn.FieldDes
 	return st.Fields, nil
 }
 
-// late names the deadline in the error of a question that ran into it.
-func (n *session) late(ctx, limited context.Context, err error) error {
+// timeoutError adds the timeout to the error of a query that exceeded it.
+func (n *session) timeoutError(ctx, limited context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()

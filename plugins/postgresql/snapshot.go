@@ -42,8 +42,7 @@ func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 	if err != nil {
 		return plugins.Snapshot{}, fault(op, err)
 	}
-	// The server counts its snapshots anew when it is restarted; the time makes
-	// the token one of its kind.
+	// Snapshot ids repeat after a server restart. The time makes the token unique.
 	return plugins.Snapshot{Token: text(row[0]) + "@" + text(row[1]) + "@" + text(row[2]), Point: text(row[2]), Late: true}, nil
 }
 

@@ -45,8 +45,7 @@ type field struct {
 // shape says how the values of a type are read.
 type shape struct {
 	kind plugins.Kind
-	// before and after stand around the expression in the select list, so that
-	// what comes is of a type with a decoder; empty for most types.
+	// before and after cast the expression to a type with a decoder; empty for most types.
 	before, after string
 	decode        decodeFunc
 	// special: the type has values that no other system has, infinity or NaN.
@@ -91,7 +90,7 @@ func shapeOf(oid uint32) shape {
 	return asText
 }
 
-// columnOf returns what the reader delivers a column of a result as.
+// columnOf converts a result column to the reader's column.
 func columnOf(f field, special specialPolicy) plugins.Column {
 	s := shapeOf(f.oid)
 	c := plugins.Column{Name: f.name, Kind: s.kind, Nullable: f.nullable || s.special && special == specialNull, SourceType: f.source}
@@ -127,10 +126,9 @@ func columnsOf(fields []field, special specialPolicy) []plugins.Column {
 	return columns
 }
 
-// numericSize reads the modifier of a numeric: ((precision << 16) | scale) + 4,
-// the scale being a signed number of 11 bits. Without one, any digits may come.
-// Digits left of the point may be fewer than none (a scale above the
-// precision), and digits right of it too (a negative scale).
+// numericSize parses the modifier of a numeric: ((precision << 16) | scale) + 4, with a signed
+// 11-bit scale. Without a modifier the digits are unlimited. The scale may be negative or exceed
+// the precision.
 func numericSize(modifier int32) (precision, scale int) {
 	if modifier < 4 {
 		return 0, 0

@@ -16,33 +16,33 @@ func NewWriter(config plugins.Config, setup plugins.Setup) (plugins.Writer, erro
 // sender sends rows by COPY FROM STDIN under a savepoint.
 type sender struct {
 	*sqlwrite.Load
-	session *writeSession
-	goal    *goal
-	columns []targetColumn
+	session   *writeSession
+	tableInfo *tableInfo
+	columns   []targetColumn
 
 	binary   bool   // every column has an encoder
 	fields   uint16 // in each tuple
 	copySQL  string
-	mergeSQL string // behind the COPY into the table of incoming rows; "" in mode insert
-	// keptOutSQL asks how many rows a merge has to take; "" if that cannot be told.
+	mergeSQL string // after the COPY into the table of incoming rows; "" in mode insert
+	// keptOutSQL counts the rows that a merge must change; "" if unknown.
 	keptOutSQL string
 }
 
 // targetColumn is one column as it is written.
 type targetColumn struct {
-	goalColumn
+	columnInfo
 	at     int // in the batch, which has generated columns too
 	encode encodeFunc
 	exact  exactFunc // nil if the server keeps every text as it is
 }
 
 // sender returns the Sender of an attempt.
-func (s *writeSession) sender(ctx context.Context, g *goal, l *sqlwrite.Load) (*sender, error) {
-	w := &sender{Load: l, session: s, goal: g, binary: true, fields: uint16(len(l.Columns))}
+func (s *writeSession) sender(ctx context.Context, g *tableInfo, l *sqlwrite.Load) (*sender, error) {
+	w := &sender{Load: l, session: s, tableInfo: g, binary: true, fields: uint16(len(l.Columns))}
 	for _, sent := range l.Columns {
 		c := g.columns[sent.Of]
 		c.TargetColumn = sent.TargetColumn
-		to := targetColumn{goalColumn: c, at: sent.At, encode: encoders[c.oid]}
+		to := targetColumn{columnInfo: c, at: sent.At, encode: encoders[c.oid]}
 		if to.encode == nil {
 			to.exact = exactOf(c)
 		}

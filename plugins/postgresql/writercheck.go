@@ -21,7 +21,7 @@ func (s *writeSession) Server(ctx context.Context) (string, error) {
 }
 
 // check looks at the server and the rights of the account. Nothing is written.
-func (s *writeSession) check(ctx context.Context, w *sqlwrite.Writer, key string, g *goal) []plugins.Finding {
+func (s *writeSession) check(ctx context.Context, w *sqlwrite.Writer, key string, g *tableInfo) []plugins.Finding {
 	var found []plugins.Finding
 	if s.ReadOnly(ctx) {
 		found = append(found, plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonPermission, Key: key,
@@ -31,7 +31,7 @@ func (s *writeSession) check(ctx context.Context, w *sqlwrite.Writer, key string
 }
 
 // checkRights asks what the account may do.
-func (s *writeSession) checkRights(ctx context.Context, w *sqlwrite.Writer, key string, g *goal) []plugins.Finding {
+func (s *writeSession) checkRights(ctx context.Context, w *sqlwrite.Writer, key string, g *tableInfo) []plugins.Finding {
 	wanted := []string{"INSERT"}
 	if s.config.Writes() != sqlwrite.Insert {
 		wanted = append(wanted, "UPDATE", "SELECT")

@@ -11,7 +11,7 @@ import (
 
 // examineFields splits composite values, or arrays of them, and checks each field like a column.
 // The server refuses malformed values later.
-func (w *sender) examineFields(ctx context.Context, c *goalColumn, v textValues) error {
+func (w *sender) examineFields(ctx context.Context, c *columnInfo, v textValues) error {
 	if len(c.fields) == 0 {
 		return nil
 	}
@@ -58,14 +58,14 @@ func (w *sender) examineFields(ctx context.Context, c *goalColumn, v textValues)
 }
 
 // fieldCheck returns the check of a field that needs no server, or nil.
-func fieldCheck(c *goalColumn) sqlwrite.Check {
+func fieldCheck(c *columnInfo) sqlwrite.Check {
 	switch {
 	case c.oid == oidMoney:
 		return c.money.keepsNested
 	case c.element == oidMoney:
 		return c.money.keepsElements
 	case c.isTime():
-		return steadyTime
+		return checkTimeText
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // WriterConfig holds the settings of the writer. FlinkX's and DataX's
-// postgresqlwriter keys are read as they stand; README.md and
+// postgresqlwriter keys work unchanged; README.md and
 // docs/databases.md explain every key.
 type WriterConfig struct {
 	sqlwrite.Config
@@ -23,8 +23,7 @@ type WriterConfig struct {
 
 func newWriterConfig() plugins.Config { return &WriterConfig{Config: sqlwrite.NewConfig(16384)} }
 
-// server returns the part of the settings that names and reaches the server,
-// in the form the reader has.
+// server returns the connection settings as a reader's Config.
 func (c *WriterConfig) server() *Config {
 	return &Config{Config: sqlread.Config{Servers: c.Servers}, Schema: c.Schema}
 }

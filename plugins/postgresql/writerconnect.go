@@ -33,11 +33,10 @@ func (d *target) Dial(ctx context.Context, t sqlconn.Target, address string) (sq
 	return &writeSession{session: n, status: 'I', config: d.config}, nil
 }
 
-// writeSetup returns what every session of a writer starts with. A unit that was
-// accepted must be on the server's disk: asynchronous COMMIT is turned off, any
-// other level stays. No wait for a lock goes on without end.
+// writeSetup returns the first statements of a writer's session. An accepted unit must be on disk,
+// so synchronous_commit is raised if it is off. Lock waits are limited.
 func writeSetup(own []string) []string {
-	return withOwn(textForm+"; "+timeForm, "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = '30s'; "+
+	return sessionStatements(textForm+"; "+timeForm, "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = '30s'; "+
 		"SET default_transaction_isolation = 'read committed'; SET client_min_messages = 'warning'; "+
 		"SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'", own)
 }

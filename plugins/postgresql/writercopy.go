@@ -13,12 +13,12 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// incoming is the temporary table into which rows go that may meet others; its
-// column weft_row counts them, so that of several with one key the last wins.
+// incoming is the temporary table for update and replace. Its column weft_row numbers the rows, so
+// that the last row of a key wins.
 const incoming = "pg_temp.weft_incoming"
 
-// prepareCopy makes the statements that move a batch and, for the modes in which
-// rows meet others, the session's table of incoming rows.
+// prepareCopy builds the statements for a batch. For update and replace it also creates the table
+// incoming.
 func (w *sender) prepareCopy(ctx context.Context) error {
 	names := make([]string, len(w.columns))
 	for i, c := range w.columns {
@@ -69,13 +69,13 @@ func (w *sender) merge(names []string) string {
 		}
 	}
 	if w.Config.Writes() == sqlwrite.Replace {
-		for _, c := range w.goal.columns {
+		for _, c := range w.tableInfo.columns {
 			if !c.Generated && !c.always && !slices.Contains(names, quote(c.Name)) {
 				set = append(set, quote(c.Name)+" = DEFAULT")
 			}
 		}
 	}
-	if len(set) == 0 && w.goal.triggers && !first.always { // else the server does not count a row that is there
+	if len(set) == 0 && w.tableInfo.triggers && !first.always { // else the server does not count a row that is there
 		set = append(set, key[0]+" = EXCLUDED."+key[0])
 	}
 	act := "DO NOTHING"
@@ -94,8 +94,8 @@ func (w *sender) merge(names []string) string {
 		" ORDER BY " + keys + ", weft_row DESC ON CONFLICT (" + keys + ") " + act
 }
 
-// Send implements sqlwrite.Sender. It tries again for locks, and finds the rows that the
-// server refuses by halving.
+// Send implements sqlwrite.Sender. It retries after lock conflicts, and finds refused rows by
+// bisection.
 func (w *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error {
 	for part := range slices.Chunk(rows, w.Config.BatchSize) {
 		err := w.Halve(ctx, part, nil, func(ctx context.Context, rows []int32) error {
@@ -130,7 +130,7 @@ func (w *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error
 	}
 	next := w.rowsOf(b, rows)
 	n, taken, err := w.session.copyIn(ctx, statements, next)
-	if err == nil && taken < int64(len(rows)) && w.goal.triggers && !w.goal.parent {
+	if err == nil && taken < int64(len(rows)) && w.tableInfo.triggers && !w.tableInfo.parent {
 		err = w.keptOut(ctx, taken)
 	}
 	if err == nil {
@@ -151,8 +151,8 @@ func (w *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error
 	return err
 }
 
-// keptOut returns errKeptOut if a trigger dropped some of the rows just sent, of which
-// the table took fewer. In a merge that also happens to rows with one key.
+// keptOut is called if the table took fewer rows than were sent. It returns errKeptOut if a
+// trigger dropped them. In a merge, duplicate keys also lower the count.
 func (w *sender) keptOut(ctx context.Context, taken int64) error {
 	switch {
 	case w.mergeSQL == "":
@@ -170,8 +170,7 @@ func (w *sender) keptOut(ctx context.Context, taken int64) error {
 	return errKeptOut
 }
 
-// rowsOf returns what appends one row after the other for copyIn, header and
-// trailer included.
+// rowsOf returns a function for copyIn that appends the next row, with header and trailer.
 func (w *sender) rowsOf(b *plugins.Batch, rows []int32) func(dst []byte) ([]byte, error) {
 	at := -1
 	return func(dst []byte) ([]byte, error) {

@@ -67,7 +67,7 @@ func encodeTimestamp(d []byte, v *plugins.Vector, i int) []byte {
 	return binary.BigEndian.AppendUint64(d, uint64(v.Ints[i]-epochMicros))
 }
 
-// encodeUUID takes what isUUID has let pass.
+// encodeUUID requires a value that passed isUUID.
 func encodeUUID(d []byte, v *plugins.Vector, i int) []byte {
 	var digits [32]byte
 	n := 0
@@ -81,7 +81,7 @@ func encodeUUID(d []byte, v *plugins.Vector, i int) []byte {
 	return d
 }
 
-// isUUID says that text is 32 hexadecimal digits in groups of 8, 4, 4, 4, 12, or
+// isUUID reports whether text is 32 hexadecimal digits in groups of 8, 4, 4, 4, 12, or
 // in one.
 func isUUID(text []byte) bool {
 	if len(text) != 36 && len(text) != 32 {
@@ -97,7 +97,7 @@ func isUUID(text []byte) bool {
 	return true
 }
 
-// appendNumeric appends a canonical decimal text as decodeNumeric draws it.
+// appendNumeric appends a canonical decimal in the format of decodeNumeric.
 func appendNumeric(d, text []byte) []byte {
 	sign := uint16(numericPositive)
 	if len(text) > 0 && text[0] == '-' {
@@ -128,8 +128,8 @@ func appendNumeric(d, text []byte) []byte {
 	return d
 }
 
-// appendBase10000 appends digits as groups of four, of which the first has so
-// many; the last is filled up with zeros behind it.
+// appendBase10000 appends groups of four digits. The first group has first digits, and the last is
+// padded with zeros.
 func appendBase10000(d, digits []byte, first int) []byte {
 	for size := first; len(digits) > 0; size = 4 {
 		group := 0

@@ -12,17 +12,16 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Types without an encoder go as text. The server's input functions of some round or
-// cut a text to the type's modifier without a word: interval(0), interval day,
-// timetz(0), numeric(5,1)[]. Most values are seen to be exact here; of the others the
-// server is asked:
+// Types without an encoder are sent as text. The server silently rounds or cuts some of them to
+// their modifier: interval(0), interval day, timetz(0), numeric(5,1)[]. An exactFunc accepts most
+// values. The server checks the others:
 //
 //	SELECT ... WHERE x::interval IS DISTINCT FROM x::interval(0)
 //
-// Types without a modifier change texts, too: date[] drops the time of day. They are
-// held against the type in wider.
+// Some types without a modifier also change values: date[] drops the time. They are compared with
+// the type in wider.
 
-// exactFunc says that a text is certainly stored as it is.
+// exactFunc reports whether a text is certainly stored as it is.
 type exactFunc func(text []byte) bool
 
 // Modifier of an interval (src/include/utils/timestamp.h): the fields in the upper
@@ -33,7 +32,7 @@ const (
 	allPrecision = 0xffff
 )
 
-// wider names types that keep what a type drops, by the name of the latter.
+// wider maps a lossy type to one that keeps the whole value.
 var wider = map[string]string{
 	"real": "double precision", "date": "timestamp", "name": "text",
 	"real[]": "double precision[]", "date[]": "timestamp[]", "daterange": "tsrange", "datemultirange": "tsmultirange",
@@ -41,7 +40,7 @@ var wider = map[string]string{
 }
 
 // exactOf returns nil for types that change nothing.
-func exactOf(c goalColumn) exactFunc {
+func exactOf(c columnInfo) exactFunc {
 	switch c.plain {
 	case "real", "real[]":
 		return exactReals
@@ -78,28 +77,27 @@ func exactOf(c goalColumn) exactFunc {
 var timeTypes = regexp.MustCompile(`^(interval|time with|time without|timestamp|date|ts.*range)`)
 
 // isTime reports whether the type is one of timeTypes, and not a user's type with a similar name.
-func (c goalColumn) isTime() bool {
+func (c columnInfo) isTime() bool {
 	const firstUserOID = 16384
 	return c.element < firstUserOID && timeTypes.MatchString(c.plain)
 }
 
-// movingTime finds the words that the server replaces by a time of today.
-var movingTime = regexp.MustCompile(`(?i)\b(now|today|tomorrow|yesterday)\b`)
+// relativeTime finds the words that the server replaces by a time of today.
+var relativeTime = regexp.MustCompile(`(?i)\b(now|today|tomorrow|yesterday)\b`)
 
-// steadyTime refuses texts that the server reads as another time than they say: it
-// rounds to microseconds.
-func steadyTime(v *plugins.Vector, i int) (plugins.RowCode, string) {
+// checkTimeText refuses times that are finer than microseconds or relative to today.
+func checkTimeText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	value := v.Bytes(i)
 	if !fractionWithin(value, 6) {
 		return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has more digits than microseconds"
 	}
-	if bytes.ContainsAny(value, "wyWY") && movingTime.Match(value) {
+	if bytes.ContainsAny(value, "wyWY") && relativeTime.Match(value) {
 		return plugins.RowConversion, sqlwrite.Shown(v, i) + " means another time on each day"
 	}
 	return "", ""
 }
 
-// exactReals says that every number of an array is one that a real keeps. The server
+// exactReals reports whether every number of an array is one that a real keeps. The server
 // itself prints the shortest text.
 func exactReals(text []byte) bool {
 	for number := range bytes.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune("{,}", r) }) {
@@ -115,7 +113,7 @@ func exactReals(text []byte) bool {
 	return true
 }
 
-// fractionWithin says that no number in the text has more digits behind its point.
+// fractionWithin reports whether no number in the text has more digits after its point.
 func fractionWithin(text []byte, digits int) bool {
 	for {
 		at := bytes.IndexByte(text, '.')
@@ -154,7 +152,7 @@ func (w *sender) Examine(ctx context.Context, b *plugins.Batch) error {
 		for row := range values.rows {
 			values.rows[row] = row
 		}
-		if err := w.examine(ctx, &c.goalColumn, c.exact, values); err != nil {
+		if err := w.examine(ctx, &c.columnInfo, c.exact, values); err != nil {
 			return err
 		}
 	}
@@ -176,7 +174,7 @@ func (w *sender) refuseValue(v textValues, i int, e plugins.RowError) {
 }
 
 // examine refuses the values that the type of c would change.
-func (w *sender) examine(ctx context.Context, c *goalColumn, exact exactFunc, v textValues) error {
+func (w *sender) examine(ctx context.Context, c *columnInfo, exact exactFunc, v textValues) error {
 	if exact == nil {
 		return w.examineFields(ctx, c, v)
 	}
@@ -196,7 +194,7 @@ func (w *sender) examine(ctx context.Context, c *goalColumn, exact exactFunc, v 
 	}.Run(ctx, len(unsure))
 }
 
-func (w *sender) askRows(ctx context.Context, c *goalColumn, v textValues, rows []int) error {
+func (w *sender) askRows(ctx context.Context, c *columnInfo, v textValues, rows []int) error {
 	var list strings.Builder
 	for n, row := range rows {
 		if n > 0 {

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// writeMeanings are meanings that differ for who writes.
-var writeMeanings = map[string]meaning{
+// writeErrorClasses overrides errorClasses for writers.
+var writeErrorClasses = map[string]errorClass{
 	"42501": {plugins.Fatal, plugins.ReasonPermission, "grant the account INSERT on the table, and CREATE on the schema for the table of checkpoints"},
 	"25006": {plugins.Transient, plugins.ReasonUnreachable, "the server only reads: it may have become a standby; name the one that takes writes"},
 	"53100": {plugins.Transient, plugins.ReasonSpace, "the server's disk is full; what was committed is safe: make room, then resume the run"},
@@ -21,14 +21,14 @@ var writeMeanings = map[string]meaning{
 // writeFault is fault for writers.
 func writeFault(op string, err error) error {
 	var classed *plugins.Error
-	if m, ok := writeMeanings[stateOf(err)]; ok && !errors.As(err, &classed) {
+	if m, ok := writeErrorClasses[stateOf(err)]; ok && !errors.As(err, &classed) {
 		return &plugins.Error{Class: m.class, Reason: m.reason, Op: op, Hint: m.hint, Err: err}
 	}
 	return fault(op, err)
 }
 
-// contended says that err is a deadlock, a lock that was not to be had or a
-// clash of transactions: the same may succeed soon.
+// contended reports whether err is a deadlock, lock timeout or serialization failure. A retry may
+// succeed.
 func contended(err error) bool {
 	switch stateOf(err) {
 	case "40P01", "55P03", "40001":
@@ -46,9 +46,8 @@ var rowFaults = map[string]plugins.RowCode{
 	"44000": plugins.RowConstraint, "P0001": plugins.RowConstraint, "54000": plugins.RowTooLarge,
 }
 
-// inputFaults are errors that the input functions of some types give, and statements
-// with a mistake too: name, tsvector, regclass and its kin. XX000 is that of
-// extensions which name no other, such as hstore.
+// inputFaults can come from a bad statement, or from the input function of a type such as name,
+// tsvector or regclass. Extensions such as hstore use XX000.
 var inputFaults = []string{"XX000", "42601", "42602", "42622", "42704", "42725", "42883", "42P01", "3F000"}
 
 func rowFault(err error) plugins.RowCode {
@@ -65,13 +64,11 @@ func rowFault(err error) plugins.RowCode {
 	return rowFaults[state[:2]]
 }
 
-// errKeptOut is the fault of a row that a trigger dropped: the server says nothing
-// but that it took fewer rows.
+// errKeptOut means that a trigger dropped a row. The server only reports a lower count.
 var errKeptOut = errors.New("a trigger of the table kept the row out")
 
-// copiedRow finds the place of a row in the context of an error, in every language of
-// the server. Where it is the first line, a value itself has caused the error, and no
-// trigger:
+// copiedRow matches the row in the context of an error, in any server language. If it is the first
+// line, a value caused the error and not a trigger:
 //
 //	COPY orders, line 3, column amount: "x"
 //	COPY orders, Zeile 3, Spalte amount: »x«
@@ -97,7 +94,7 @@ func columnIn(where string, columns []sqlwrite.Sent) string {
 	return name
 }
 
-// rowError makes a refused row of what the server said of it.
+// rowError converts a server error to a refused row.
 func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, faulty bool) {
 	if errors.Is(err, errKeptOut) {
 		return plugins.RowError{Code: plugins.RowConstraint, Cause: err.Error()}, true

@@ -15,9 +15,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// money is how the server keeps and reads the type money: a whole number of its
-// smallest part. How many digits that has, and what stands before them in a text,
-// depends on lc_monetary.
+// money describes the type money, an integer count of the smallest unit. Its scale and decimal
+// point depend on lc_monetary.
 type money struct {
 	scale int
 	point string // "" if there are no smaller parts
@@ -34,7 +33,7 @@ func (s *writeSession) moneyForm(ctx context.Context) (money, error) {
 	}
 	one, err := hex.DecodeString(text(rows[0][0]))
 	if err != nil || len(one) != 8 {
-		return money{}, errors.New("ask for the form of money: the answer makes no sense")
+		return money{}, errors.New("ask for the form of money: the answer is malformed")
 	}
 	m := money{scale: len(strconv.FormatUint(binary.BigEndian.Uint64(one), 10)) - 1}
 	if m.scale > 0 {
@@ -67,8 +66,7 @@ func (m money) encode(d []byte, v *plugins.Vector, i int) []byte {
 	return binary.BigEndian.AppendUint64(d, uint64(units))
 }
 
-// appendText appends a value as the server reads it. A text that is a plain number is
-// taken for one, all others stay.
+// appendText appends a value in the server's locale. Text other than a plain number is unchanged.
 func (m money) appendText(dst []byte, v *plugins.Vector, i int) []byte {
 	value := v.Bytes(i)
 	if m.point == "." || v.Kind == plugins.KindString && !isFraction(value) {
@@ -77,14 +75,14 @@ func (m money) appendText(dst []byte, v *plugins.Vector, i int) []byte {
 	return append(dst, bytes.Replace(value, []byte("."), []byte(m.point), 1)...)
 }
 
-// isFraction says that a text is a plain number with a point.
+// isFraction reports whether a text is a plain number with a point.
 func isFraction(value []byte) bool {
 	whole, fraction, found := bytes.Cut(value, []byte("."))
 	const digits = "0123456789"
 	return found && len(whole) > 0 && len(bytes.Trim(bytes.TrimLeft(whole, "+-"), digits)) == 0 && len(bytes.Trim(fraction, digits)) == 0
 }
 
-// keeps says that the server rounds nothing off a text, and that it has one meaning.
+// keeps refuses a text that is ambiguous or that the server would round.
 func (m money) keeps(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	value, point := v.Bytes(i), m.point
 	if !bytes.ContainsAny(value, "0123456789") {
@@ -103,7 +101,7 @@ func (m money) keeps(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		}
 	}
 	if !endsInThousands(whole) {
-		return plugins.RowConversion, sqlwrite.Shown(v, i) + " has a comma or point that is none in the lc_monetary of the server" // which leaves it out
+		return plugins.RowConversion, sqlwrite.Shown(v, i) + " has a comma or point that does not fit the lc_monetary of the server" // which leaves it out
 	}
 	if at < 0 || significant(value[at+len(point):]) <= m.scale {
 		return "", ""
@@ -115,7 +113,7 @@ func (m money) keeps(v *plugins.Vector, i int) (plugins.RowCode, string) {
 // replace the decimal point.
 func (m money) keepsNested(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if m.point != "." && isFraction(v.Bytes(i)) {
-		return plugins.RowConversion, sqlwrite.Shown(v, i) + " has a point that is none in the lc_monetary of the server"
+		return plugins.RowConversion, sqlwrite.Shown(v, i) + " has a point that does not fit the lc_monetary of the server"
 	}
 	return m.keeps(v, i)
 }
@@ -140,7 +138,7 @@ func (m money) keepsElements(v *plugins.Vector, i int) (plugins.RowCode, string)
 	return "", ""
 }
 
-// endsInThousands says that three digits stand behind the last comma or point, if there is one.
+// endsInThousands reports whether three digits follow the last comma or point, if there is one.
 func endsInThousands(whole []byte) bool {
 	at := bytes.LastIndexAny(whole, ",.")
 	if at < 0 {

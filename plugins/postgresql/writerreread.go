@@ -13,8 +13,8 @@ func (d *target) Reader(columns sqlread.Columns, setup plugins.Setup) (plugins.R
 	return NewReader(c, setup)
 }
 
-// formOf says as what a column's values are compared with those read back.
-func formOf(c goalColumn) sqlwrite.Form {
+// formOf returns the form in which a column is verified.
+func formOf(c columnInfo) sqlwrite.Form {
 	switch {
 	case c.Generated:
 		return sqlwrite.Unwritten
@@ -24,7 +24,7 @@ func formOf(c goalColumn) sqlwrite.Form {
 		return sqlwrite.Structure
 	case c.oid == oidUUID:
 		return sqlwrite.Folded
-	case encoders[c.oid] == nil: // the type's own input function made something of the text
+	case encoders[c.oid] == nil: // the server may reformat the text
 		return sqlwrite.Present
 	}
 	return sqlwrite.Exact

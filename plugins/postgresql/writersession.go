@@ -16,11 +16,9 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 )
 
-// writeSession is one connection of a writer: one transaction at a time. Login
-// and TLS are pgconn's, everything after them is ours, in the simple protocol,
-// so that it is always known whether a transaction is open. Errors of the server
-// are *pgconn.PgError; after any other error the session is broken, and only
-// close is legal.
+// writeSession is a writer's connection, with one transaction at a time. pgconn does login and
+// TLS. This package then speaks the simple protocol, so it always knows the transaction status.
+// After any error other than a *pgconn.PgError, only Close may be called.
 type writeSession struct {
 	*session
 	broken bool
@@ -43,8 +41,8 @@ func (s *writeSession) Close() {
 	s.close()
 }
 
-// discard leaves an idle connection as it was found, without our settings, locks and
-// tables: a pooler gives it to somebody else.
+// discard removes our settings, locks and tables from an idle connection, because a pooler may
+// reuse it.
 func (s *writeSession) discard() {
 	if s.broken || s.in.busy || s.status != 'I' {
 		return // ends with its transaction, and no pooler keeps it
@@ -54,7 +52,7 @@ func (s *writeSession) discard() {
 	_, _ = s.run(ctx, "DISCARD ALL") // an error means that the connection is gone
 }
 
-// messages of both directions beside those of readers.
+// Messages that only writers use.
 const (
 	messageCopyIn = 'G'
 	messageRow    = 'D'
@@ -78,8 +76,8 @@ func (r result) changed() int64 {
 // InTransaction implements sqlwrite.Session.
 func (s *writeSession) InTransaction() bool { return s.status == 'T' || s.status == 'E' }
 
-// guard bounds one exchange with the server by the session's limit and by ctx.
-// The function it returns ends that and says how the exchange ended.
+// guard applies the timeout and ctx to one request. end finishes the request and returns its final
+// error.
 func (s *writeSession) guard(ctx context.Context) (end func(error) error, err error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
@@ -91,7 +89,7 @@ func (s *writeSession) guard(ctx context.Context) (end func(error) error, err er
 		s.broken = true
 		return nil, err
 	}
-	stop := context.AfterFunc(ctx, func() { _ = s.in.conn.SetDeadline(time.Unix(1, 0)) }) // of a closed connection nobody waits
+	stop := context.AfterFunc(ctx, func() { _ = s.in.conn.SetDeadline(time.Unix(1, 0)) }) // fails only if the connection is closed
 	return func(err error) error {
 		if !stop() {
 			s.broken = true
@@ -147,7 +145,7 @@ func (s *writeSession) answer(ctx context.Context) (result, error) {
 			return r, errors.New("the statement sends rows out")
 		case messageReady:
 			if len(payload) != 1 {
-				return r, errors.New("read answer: an end of a strange form")
+				return r, errors.New("read answer: malformed ReadyForQuery")
 			}
 			s.status, s.in.busy = payload[0], false
 			return r, failure
@@ -171,9 +169,8 @@ func textsOf(payload []byte) ([]*string, error) {
 	return list, nil
 }
 
-// Exec implements sqlwrite.Conn. A COMMIT that the server turned into a ROLLBACK
-// because the transaction had failed is an error: the server itself calls that a
-// success.
+// Exec implements sqlwrite.Conn. It returns an error if COMMIT rolled back a failed transaction,
+// which the server reports as success.
 func (s *writeSession) Exec(ctx context.Context, statement string, args ...any) (int64, error) {
 	text, err := writerSystem.Interpolate(statement, args, quoteText)
 	if err != nil {
@@ -205,11 +202,9 @@ func (s *writeSession) Query(ctx context.Context, query string, args ...any) ([]
 // reads the first while the next is made.
 const copyChunk = 32 << 10
 
-// copyIn sends statements of which one is COPY ... FROM STDIN, and the rows that
-// next appends; next returns io.EOF behind the last. Nothing is waited for
-// before the end: a server that refuses a statement passes over the rows that
-// follow it ("COPY Operations"). bytes is what the rows took, changed the rows
-// that the last of the statements changed.
+// copyIn sends statements that include COPY ... FROM STDIN, then the rows that next appends until
+// io.EOF. It does not wait in between, because the server ignores rows after a failed statement
+// ("COPY Operations"). It returns the bytes sent and the rows that the last statement changed.
 func (s *writeSession) copyIn(ctx context.Context, statements string, next func(dst []byte) ([]byte, error)) (bytes, changed int64, err error) {
 	end, err := s.guard(ctx)
 	if err != nil {

@@ -9,9 +9,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// attachments are what a table may have that a new one in its place would lack;
-// each query takes the table's object id.
-var attachments = []struct{ what, query string }{
+// lostBySwap lists the properties of a table that a swap would lose. Each query takes the table's
+// oid.
+var lostBySwap = []struct{ what, query string }{
 	{"partitions or children", "SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhrelid = %[1]s OR inhparent = %[1]s " +
 		"UNION ALL SELECT relname::text FROM pg_class WHERE relkind = 'p' AND oid = %[1]s"},
 	{"triggers", "SELECT tgname FROM pg_trigger WHERE tgrelid = %[1]s AND NOT tgisinternal"},
@@ -26,7 +26,7 @@ var attachments = []struct{ what, query string }{
 // Refuse implements sqlwrite.Stager.
 func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
 	op := "prepare the staging of " + target.String()
-	for _, a := range attachments {
+	for _, a := range lostBySwap {
 		rows, err := c.Query(ctx, fmt.Sprintf(a.query, regclass(target))+" LIMIT 1")
 		if err != nil {
 			return writeFault(op, err)
@@ -66,8 +66,7 @@ func (writerSQL) Create(ctx context.Context, c sqlwrite.Conn, target, staging sq
 
 // Swap implements sqlwrite.Stager, in one transaction.
 //
-// Sequences stay with their columns: those that the target owns go over, and an
-// identity goes on counting where it was.
+// Owned sequences move to the new table, and identity columns keep their counters.
 func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, replaced sqlconn.Table) error {
 	return sqlwrite.Transact(ctx, c, func() error {
 		rows, err := c.Query(ctx, "SELECT "+regclass(staging)+" IS NULL")

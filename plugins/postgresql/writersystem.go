@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 )
 
-// writerSystem is what package sqlwrite has to know of PostgreSQL.
+// writerSystem describes PostgreSQL to package sqlwrite.
 var writerSystem = sqlwrite.System{
 	Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(n int) string { return "$" + strconv.Itoa(n) }, NameLimit: 63, LockRows: " FOR UPDATE", WholeKey: true,
 		CreateCheckpoints: createCheckpoints},
@@ -23,8 +23,8 @@ var writerSystem = sqlwrite.System{
 	},
 }
 
-// clashed says that two sessions made the same table at once, for which the
-// server has no better word than a duplicate key in its catalogue; or contended.
+// clashed reports contention, or that two sessions created one table at once. The server may
+// report that as a duplicate key in its catalogue.
 func clashed(err error) bool {
 	state := stateOf(err)
 	return contended(err) || state == "23505" || state == "42P07" || state == "42710"
@@ -39,8 +39,8 @@ func createCheckpoints(table string) string {
 // writerSQL is the SQL of writers.
 type writerSQL struct{}
 
-// Mark implements sqlwrite.Marker, by an advisory lock. The session that was ended
-// before it needs a moment to be gone.
+// Mark implements sqlwrite.Marker with an advisory lock. It waits briefly for an evicted session
+// to end.
 func (writerSQL) Mark(ctx context.Context, c sqlwrite.Conn, number uint64) {
 	soon := retry.Backoff{First: 10 * time.Millisecond, Most: 200 * time.Millisecond, Tries: 5}
 	_ = soon.Do(ctx, func(err error) bool { return err == errLockHeld }, func() error { // best effort

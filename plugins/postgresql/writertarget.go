@@ -12,38 +12,37 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// goal is the table that rows go to, as the catalogue has it.
-type goal struct {
+// tableInfo describes the target table from the catalogue.
+type tableInfo struct {
 	table    sqlconn.Table // with its schema
 	kind     string        // pg_class.relkind
 	parent   bool          // tables inherit from it: its triggers may pass rows on to them
 	triggers bool          // also those of foreign keys
-	columns  []goalColumn
+	columns  []columnInfo
 	keys     [][]string // unique keys without NULLs, the primary one first
 }
 
-// goalColumn is one column of the table, with what matters for writing.
-type goalColumn struct {
+// columnInfo is one column of the table, with what matters for writing.
+type columnInfo struct {
 	sqlwrite.TargetColumn
 	oid      uint32 // of the base type, where the type is a domain
 	modifier int32
-	always   bool   // a number of its own, unless overridden
+	always   bool   // GENERATED ALWAYS AS IDENTITY
 	element  uint32 // the oid of an array's elements, of the base type too, with their modifier; else oid
 	plain    string // the type without a modifier, in SQL
 	money    money
-	fields   []goalColumn // of a composite type, or of the elements of an array of one
+	fields   []columnInfo // of a composite type, or of the elements of an array of one
 }
 
 // fromText returns a column of money for a source of texts, which may have the form of
 // the server's locale, such as $1,234.50.
-func (c goalColumn) fromText() goalColumn {
+func (c columnInfo) fromText() columnInfo {
 	c.Kind, c.Precision, c.Scale = plugins.KindString, 0, 0
 	return c
 }
 
-// lookUp asks the catalogue about the table. A table that is not there is an
-// error that says what is.
-func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*goal, error) {
+// lookUp reads a table from the catalogue. If it is missing, the error suggests a similar name.
+func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
 	op := "look up table " + t.String()
 	rows, err := s.Query(ctx, "SELECT c.relkind, n.nspname, c.relhassubclass, c.relhastriggers FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = "+regclass(t))
 	if err != nil {
@@ -52,9 +51,9 @@ func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*goal, erro
 	if len(rows) == 0 {
 		return nil, s.noTable(ctx, op, t)
 	}
-	g := &goal{table: sqlconn.Table{Schema: text(rows[0][1]), Name: t.Name}, kind: text(rows[0][0])}
+	g := &tableInfo{table: sqlconn.Table{Schema: text(rows[0][1]), Name: t.Name}, kind: text(rows[0][0])}
 	g.parent, g.triggers = g.kind == "r" && text(rows[0][2]) == "t", text(rows[0][3]) == "t"
-	if g.columns, err = s.goalColumns(ctx, regclass(t)); err != nil {
+	if g.columns, err = s.readColumns(ctx, regclass(t)); err != nil {
 		return nil, writeFault(op, err)
 	}
 	if g.keys, err = uniqueKeys(ctx, s, t); err != nil {
@@ -87,16 +86,16 @@ func (s *writeSession) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.T
 		}}, nil
 }
 
-// forWriting adds how the column's values are looked at.
-func (c goalColumn) forWriting() sqlwrite.TargetColumn {
+// forWriting adds the column's form and checks.
+func (c columnInfo) forWriting() sqlwrite.TargetColumn {
 	t := c.TargetColumn
 	t.Form, t.Checks, t.Fine = formOf(c), checksOf(c), fineOf(c)
 	t.Blank = c.oid == oidMoney || c.oid == oidInterval || c.oid == oidTimetz
 	return t
 }
 
-// refuse returns an error for what is no table, or has no key for a mode that needs one.
-func (s *writeSession) refuse(g *goal) error {
+// refuse rejects a relation that is not a table, or lacks a key that the mode needs.
+func (s *writeSession) refuse(g *tableInfo) error {
 	op := "open table " + g.table.String()
 	switch {
 	case g.kind != "r" && g.kind != "p":
@@ -123,9 +122,9 @@ const domains = "steps (domain, base, modifier) AS (SELECT oid, typbasetype, typ
 	"UNION ALL SELECT s.domain, y.typbasetype, greatest(s.modifier, y.typtypmod) FROM steps s JOIN pg_type y ON y.oid = s.base AND y.typtype = 'd'), " +
 	"domains AS (SELECT s.* FROM steps s JOIN pg_type y ON y.oid = s.base AND y.typtype <> 'd') "
 
-// goalColumns returns the columns of a table or composite type; relation is SQL for its oid.
+// readColumns returns the columns of a table or composite type; relation is SQL for its oid.
 // It uses JSON because servers before 12 have no attgenerated, and those before 10 no attidentity.
-func (s *writeSession) goalColumns(ctx context.Context, relation string) ([]goalColumn, error) {
+func (s *writeSession) readColumns(ctx context.Context, relation string) ([]columnInfo, error) {
 	rows, err := s.Query(ctx, "WITH RECURSIVE "+domains+"SELECT a.attname, format_type(a.atttypid, a.atttypmod), b.oid, "+
 		"coalesce(f.modifier, d.modifier, a.atttypmod), a.attnotnull OR y.typnotnull, a.atthasdef OR y.typdefault IS NOT NULL, "+
 		"coalesce(to_jsonb(a) ->> 'attgenerated', ''), coalesce(to_jsonb(a) ->> 'attidentity', ''), coalesce(f.base, e.oid, b.oid), "+
@@ -137,7 +136,7 @@ func (s *writeSession) goalColumns(ctx context.Context, relation string) ([]goal
 	if err != nil {
 		return nil, err
 	}
-	list := make([]goalColumn, len(rows))
+	list := make([]columnInfo, len(rows))
 	for i, r := range rows {
 		oid, err1 := strconv.ParseUint(text(r[2]), 10, 32)
 		modifier, err2 := strconv.ParseInt(text(r[3]), 10, 32)
@@ -147,11 +146,11 @@ func (s *writeSession) goalColumns(ctx context.Context, relation string) ([]goal
 		}
 		nullable := text(r[4]) != "t"
 		f := field{name: text(r[0]), oid: uint32(oid), modifier: int32(modifier), source: text(r[1]), nullable: nullable}
-		c := goalColumn{TargetColumn: sqlwrite.TargetColumn{Column: columnOf(f, specialError)}, oid: f.oid, modifier: f.modifier, element: uint32(element), plain: text(r[9])}
+		c := columnInfo{TargetColumn: sqlwrite.TargetColumn{Column: columnOf(f, specialError)}, oid: f.oid, modifier: f.modifier, element: uint32(element), plain: text(r[9])}
 		c.Generated, c.always = text(r[6]) != "", text(r[7]) == "a"
 		c.Optional = nullable || text(r[5]) == "t" || text(r[7]) != ""
 		if composite := text(r[10]); composite != "0" {
-			if c.fields, err = s.goalColumns(ctx, quoteText(composite)); err != nil {
+			if c.fields, err = s.readColumns(ctx, quoteText(composite)); err != nil {
 				return nil, err
 			}
 		}
@@ -197,8 +196,8 @@ var (
 	midnightMicros = int64(86_400_000_000)
 )
 
-// checksOf returns what of the column's limits no conversion knows.
-func checksOf(c goalColumn) []sqlwrite.Check {
+// checksOf returns checks for the limits that the conversion does not know.
+func checksOf(c columnInfo) []sqlwrite.Check {
 	low, high := int64(0), int64(0)
 	switch c.Kind {
 	case plugins.KindString:
@@ -220,7 +219,7 @@ func checksOf(c goalColumn) []sqlwrite.Check {
 			return []sqlwrite.Check{noNUL, c.money.keepsElements}
 		}
 		if c.isTime() {
-			return []sqlwrite.Check{noNUL, steadyTime}
+			return []sqlwrite.Check{noNUL, checkTimeText}
 		}
 		return []sqlwrite.Check{noNUL}
 	case plugins.KindJSON:
@@ -230,7 +229,7 @@ func checksOf(c goalColumn) []sqlwrite.Check {
 			return []sqlwrite.Check{c.money.inRange}
 		}
 		if scale := int((c.modifier-4)&0x7ff^1024) - 1024; c.modifier >= 4 && scale < 0 {
-			return []sqlwrite.Check{wholeHundreds(c, -scale)}
+			return []sqlwrite.Check{checkNegativeScale(c, -scale)}
 		}
 		return nil
 	case plugins.KindDate:
@@ -253,21 +252,20 @@ func checksOf(c goalColumn) []sqlwrite.Check {
 	}}
 }
 
-// fineOf returns what says of a vector that its column's checks would refuse nothing:
-// most texts hold no character 0 at all.
-func fineOf(c goalColumn) func(*plugins.Vector) bool {
+// fineOf returns a fast check of a whole vector, for columns that only refuse NUL.
+func fineOf(c columnInfo) func(*plugins.Vector) bool {
 	if c.oid == oidUUID || c.oid == oidName || c.element == oidMoney || c.isTime() || c.Kind != plugins.KindString && c.Kind != plugins.KindJSON {
 		return nil
 	}
 	return func(v *plugins.Vector) bool { return bytes.IndexByte(v.Data, 0) < 0 }
 }
 
-// noNUL: the server keeps no character 0 in texts.
+// noNUL refuses NUL, which PostgreSQL cannot store in text.
 func noNUL(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if bytes.IndexByte(v.Bytes(i), 0) < 0 {
 		return "", ""
 	}
-	return plugins.RowEncoding, sqlwrite.Shown(v, i) + " holds the character 0, which the server keeps in no text"
+	return plugins.RowEncoding, sqlwrite.Shown(v, i) + " holds the character 0, which PostgreSQL cannot store in text"
 }
 
 // nameLength: the server cuts longer names.
@@ -279,8 +277,8 @@ func nameLength(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	return "", ""
 }
 
-// wholeHundreds is for numeric with a negative scale, which rounds.
-func wholeHundreds(c goalColumn, zeros int) sqlwrite.Check {
+// checkNegativeScale is for numeric with a negative scale, which rounds.
+func checkNegativeScale(c columnInfo, zeros int) sqlwrite.Check {
 	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		digits := bytes.TrimLeft(v.Bytes(i), "-0")
 		tail := digits[max(len(digits)-zeros, 0):]
