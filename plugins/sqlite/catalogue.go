@@ -50,8 +50,8 @@ func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Tab
 	for _, x := range list {
 		found := sqlread.Index{Columns: x.columns, Usable: x.ascending, Partial: x.partial}
 		if x.isPrimary && len(f.Read.Indexes) == 0 {
-			// The rows lie in the order of the key. It may have another collation than its
-			// columns, by which they are compared: then this query would sort.
+			// Rows are stored in key order. If the key has another collation than its columns, this query
+			// needs a sort.
 			plan, err := ask(ctx, "EXPLAIN QUERY PLAN SELECT 1 FROM "+t.Quoted(quotes)+" NOT INDEXED ORDER BY "+quoteAll(x.columns))
 			if err != nil {
 				return f, err
@@ -68,8 +68,8 @@ func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Tab
 	return f, err
 }
 
-// describeRowid adds what is known of the rowid. VACUUM gives rows new ones, but for an
-// INTEGER PRIMARY KEY, and the schema a new version.
+// describeRowid adds the rowid and a row estimate. VACUUM renumbers rows without an INTEGER
+// PRIMARY KEY, and changes the schema version.
 func describeRowid(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table, f *sqlrows.Table, key string) error {
 	from := t.Quoted(quotes)
 	rows, err := ask(ctx, "SELECT CAST(coalesce(min((SELECT max(rowid) FROM "+from+") * 1.0 - (SELECT min(rowid) FROM "+from+") + 1, "+

@@ -8,14 +8,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// quotes stand around the names of SQLite.
+// quotes enclose the names of SQLite.
 const quotes = sqlconn.Quotes('"')
 
-// lexis is what has to be known to pass over texts, names and comments.
+// lexis describes strings, names and comments.
 var lexis = sqlread.Lexis{Quotes: "'\"`", Escapes: func(string, int) bool { return false },
 	Remark: func(text string) bool { return strings.HasPrefix(text, "--") }}
 
-// textSQL gives an expression as a position holds it.
+// textSQL formats an expression for a sqlread.Tuple.
 func textSQL(kind plugins.Kind, expression string) string {
 	if kind == plugins.KindBytes {
 		return "lower(hex(" + expression + "))"

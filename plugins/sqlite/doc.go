@@ -1,9 +1,8 @@
 // Package sqlite reads tables and queries of SQLite files, and writes tables.
 //
-// The driver modernc.org/sqlite is SQLite itself, translated to Go. Package sqlrows makes
-// a reader and a writer of it. Here is what it has to know of SQLite: the URL of a file,
-// the catalogue, what declared types and errors mean, and how a unit is written without
-// locking others out for long (sender).
+// The driver modernc.org/sqlite is SQLite translated to Go. Package sqlrows builds the reader and
+// writer on it. This package adds file URLs, the catalogue, types, errors, and a sender that holds
+// the write lock only briefly.
 //
 // # Guarantees
 //

@@ -56,16 +56,16 @@ func codeOf(err error) int {
 	return 0
 }
 
-// isBusy says that somebody else has the lock of the file or of a table.
+// isBusy reports whether somebody else has the lock of the file or of a table.
 func isBusy(err error) bool {
 	code := codeOf(err) & 0xff
 	return code == codeBusy || code == codeLocked
 }
 
-// isMissing says that there is no such table.
+// isMissing reports whether there is no such table.
 func isMissing(err error) bool { return err != nil && strings.Contains(err.Error(), "no such table") }
 
-// rowFaults are the result codes that one row causes by its content, but for constraints.
+// rowFaults lists result codes that a row causes. rowError handles other constraints.
 var rowFaults = map[int]plugins.RowCode{18: plugins.RowTooLong, 20: plugins.RowConversion, 3091: plugins.RowConversion, 1299: plugins.RowNull,
 	1555: plugins.RowDuplicate, 2067: plugins.RowDuplicate, 2579: plugins.RowDuplicate}
 

@@ -9,9 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// kinds says as what a column is delivered, by its declared type. The first word that the
-// type holds decides, so the order counts: it is that of SQLite's own rules ("Datatypes In
-// SQLite", 3.1), with dates, decimals and the like before them.
+// kinds maps declared types to kinds. The first matching word decides. The order follows
+// "Datatypes In SQLite", 3.1, after additions such as dates and decimals.
 var kinds = []struct {
 	word string
 	kind plugins.Kind
@@ -25,8 +24,8 @@ var kinds = []struct {
 
 var digits = regexp.MustCompile(`\((\d+)(?:\s*,\s*(\d+))?\)`)
 
-// columnOf returns what a column is delivered as. Without a type that says more it is the
-// exact text of whatever it holds. SQLite keeps values to no length, so there is none.
+// columnOf returns the reader's column. An unknown type is read as exact text. There is no length,
+// because SQLite enforces none.
 func columnOf(name, declared string, nullable bool) plugins.Column {
 	c := plugins.Column{Name: name, Kind: plugins.KindString, Nullable: nullable, SourceType: declared}
 	for _, k := range kinds {
@@ -46,8 +45,8 @@ func columnOf(name, declared string, nullable bool) plugins.Column {
 	return c
 }
 
-// keyKind returns how values of a column are written as literals of a key, or KindInvalid
-// for types that are no key here: floats, and what comes in another form than it is stored.
+// keyKind returns the kind of a key's literals. It is KindInvalid for floats and for values that
+// are converted when read.
 func keyKind(c plugins.Column) plugins.Kind {
 	switch c.Kind {
 	case plugins.KindInt64, plugins.KindString, plugins.KindBytes:
@@ -56,13 +55,12 @@ func keyKind(c plugins.Column) plugins.Kind {
 	return plugins.KindInvalid
 }
 
-// unixDivisor makes seconds of the numbers that date_precision names.
+// unixDivisor converts the units of date_precision to seconds.
 var unixDivisor = map[string]string{"seconds": "1.0", "milliseconds": "1000.0"}
 
-// asStored returns the SQL that gives a column as the decoder takes it. Dates and times
-// are texts, Julian days or Unix times. Of a number only the job knows which time it
-// means (date_precision); without that it stays one, and its row is refused. The driver would
-// bring texts into a form of its own if it knew the type.
+// asStored returns SQL that formats a column for the decoder. Times are stored as text, Julian
+// days or Unix times. An integer needs date_precision, or its row is refused. The expression also
+// hides the type from the driver, which would reformat text.
 func asStored(t sqlconn.Target, c plugins.Column, name string) string {
 	if c.Kind != plugins.KindDate && c.Kind != plugins.KindDatetime && c.Kind != plugins.KindTimestamp {
 		return name

@@ -15,10 +15,9 @@ import (
 // unitTable is the temporary table in which the rows of a unit wait.
 const unitTable = "weft_unit"
 
-// sender collects the rows of a unit in a temporary table that has the constraints of the
-// target. SQLite has one lock for all who write to a file: a transaction from the first row
-// of a unit to its end would keep all other slots out for minutes, and the user's own
-// programs. So the lock is only taken to copy the unit:
+// sender collects a unit in a temporary table with the target's constraints. SQLite has one write
+// lock per file. A transaction for a whole unit would block other slots and programs for minutes,
+// so only the final copy takes the lock:
 //
 //	Examine   look for rows whose key is in the target
 //	Send      INSERT INTO temp.weft_unit
@@ -26,15 +25,15 @@ const unitTable = "weft_unit"
 type sender struct {
 	*sqlwrite.Inserts
 	db   *sqlwrite.DB
-	keys []index // which rows must not have in common with the target
+	keys []index // unique keys to check against the target
 }
 
 // isSpecial finds triggers, and foreign keys that are checked.
 const isSpecial = `SELECT 1 FROM main.sqlite_schema WHERE type = 'trigger' AND lower(tbl_name) = lower(?1)
 	UNION ALL SELECT 1 FROM pragma_foreign_key_list(?1), pragma_foreign_keys WHERE foreign_keys`
 
-// newSender returns the Sender of an attempt. What a trigger, a foreign key or the index of
-// an expression refuses, only the table itself can tell: then the rows go there at once.
+// newSender returns the Sender of an attempt. It writes directly to a table with triggers, foreign
+// keys, or unique partial or expression indexes, because only that table can check them.
 func newSender(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
 	special, err := db.Query(ctx, isSpecial, l.Into.Name)
 	if err != nil {

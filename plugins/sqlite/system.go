@@ -16,9 +16,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// system is all that package sqlrows has to know of SQLite. A result is not left open for
-// long: nobody else could write to a file without a write-ahead log, not even a writer of
-// the same job.
+// system describes SQLite to package sqlrows. Results stay open only briefly: without a
+// write-ahead log they block all writers, including this job's.
 var system = &sqlrows.System{
 	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginView: "BEGIN", EndView: "ROLLBACK", WaitLimit: time.Second,
 	// (a, b) > (1, 'x') becomes a range of the index.
@@ -37,8 +36,8 @@ var system = &sqlrows.System{
 // lockWait is how long a statement waits for the file's lock, in milliseconds.
 const lockWait = "60000"
 
-// open opens a file, which must be there. What is in double quotes is a name: SQLite takes
-// it for a text if there is no such name, so that a mistake would choose other rows.
+// open opens an existing file. It disables double-quoted strings, because a misspelled name would
+// become a string and select other rows.
 func open(t sqlconn.Target, _ sqlconn.Login, writes bool) (*sql.DB, error) {
 	pragmas := []string{"busy_timeout(" + lockWait + ")", fmt.Sprintf("query_only(%t)", !writes)}
 	if text := t.Parameters["busy_timeout"]; text != "" {

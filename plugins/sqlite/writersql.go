@@ -15,8 +15,8 @@ func createCheckpoints(table string) string {
 		`"sequence" INTEGER NOT NULL, "manifest" TEXT NOT NULL, "changed" TEXT NOT NULL DEFAULT CURRENT_TIMESTAMP, PRIMARY KEY ("run", "split")) WITHOUT ROWID`
 }
 
-// like makes a table like another one. SQLite has no statement for it, but keeps the texts
-// that made the table.
+// like creates a copy of a table's definition from its stored SQL. SQLite has no CREATE TABLE
+// LIKE.
 func like(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error {
 	rows, err := c.Query(ctx, "SELECT type, sql FROM main.sqlite_schema WHERE lower(tbl_name) = lower(?) AND "+
 		"(type = 'table' OR type = 'index' AND sql LIKE 'CREATE UNIQUE%') ORDER BY type = 'index', rowid", t.Name)
@@ -33,7 +33,7 @@ func like(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error {
 	return err
 }
 
-// body returns what stands behind the names in a statement that made a table or an index.
+// body returns a CREATE statement from its first unquoted parenthesis on.
 func body(statement string) string {
 	closing := map[byte]byte{'"': '"', '`': '`', '\'': '\'', '[': ']'}
 	for i := 0; i < len(statement); i++ {
@@ -47,8 +47,8 @@ func body(statement string) string {
 	return ""
 }
 
-// refuseStaging finds foreign keys that are checked: with the rows of the table those of
-// other tables could disappear that point to them.
+// refuseStaging refuses a table with enforced foreign keys to it. Deleting its rows could delete
+// rows of other tables.
 func refuseStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
 	rows, err := c.Query(ctx, `SELECT s.name FROM main.sqlite_schema s, pragma_foreign_key_list(s.name) k, pragma_foreign_keys
 		WHERE foreign_keys AND s.type = 'table' AND lower(k."table") = lower(?)`, target.Name)

@@ -10,8 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// written says how a column is written. The checks refuse what SQLite would change without
-// a word.
+// written describes a target column. Its checks refuse values that SQLite would silently change.
 func written(c plugins.Column, hasDefault, isGenerated, isRowid bool) sqlwrite.TargetColumn {
 	t := sqlwrite.TargetColumn{Column: c, Generated: isGenerated, Optional: c.Nullable || hasDefault || isRowid, Own: isRowid || c.Nullable && !hasDefault}
 	switch {
@@ -38,14 +37,14 @@ func written(c plugins.Column, hasDefault, isGenerated, isRowid bool) sqlwrite.T
 	return t
 }
 
-// isNumeric says that a column that is no number to weft turns texts like 007 into numbers:
-// SQLite does that in columns of all types that it does not know, such as STRING.
+// isNumeric reports whether a text column turns 007 into a number. SQLite does that for unknown
+// types such as STRING.
 func isNumeric(declared string) bool {
 	declared = strings.ToUpper(declared)
 	return declared != "" && !strings.Contains(declared, "CHAR") && !strings.Contains(declared, "CLOB") && !strings.Contains(declared, "TEXT")
 }
 
-// isText refuses texts that would become another one.
+// isText refuses text that would change by becoming a number.
 func isText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	text := string(v.Bytes(i))
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && strconv.FormatInt(n, 10) == text {
