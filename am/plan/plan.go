@@ -23,14 +23,14 @@ type Options struct {
 	// StartLocation is where an incremental run starts, exclusive; empty for
 	// the first one.
 	StartLocation string
-	// Log takes life events; nil for none.
+	// Log takes lifecycle events; nil for none.
 	Log *slog.Logger
 }
 
-// Made is a plan, and what to know about it.
+// Made is a plan with its findings, size and guarantee.
 type Made struct {
 	Plan *job.Plan
-	// Findings are the writer's about the columns; none is a Fail.
+	// Findings come from the writer's column mapping; none is a Fail.
 	Findings []plugins.Finding
 	// Size is what the run asks of a cluster.
 	Size Size
@@ -43,8 +43,8 @@ type Made struct {
 // finish together though splits differ.
 const splitsPerSlot = 4
 
-// Make plans. The error carries a class and a reason; of the findings that made
-// it fail, it names all.
+// Make creates the plan. Its error has a class and a reason, and lists all findings
+// with severity Fail.
 func Make(ctx context.Context, o Options) (*Made, error) {
 	plan := &job.Plan{Run: o.Run, StartLocation: o.StartLocation}
 	made := &Made{Plan: plan}

@@ -150,7 +150,7 @@ func targetOf(ctx context.Context, w plugins.Writer) (plugins.Target, error) {
 func nameOf(s *job.Stream) string {
 	text, err := json.Marshal(s)
 	if err != nil {
-		panic(err) // texts always can
+		panic(err) // strings always marshal
 	}
 	sum := sha256.Sum256(text)
 	return "auto-" + hex.EncodeToString(sum[:4])
@@ -281,7 +281,7 @@ func (s *search) shared() *checkpoint.Position {
 	return nil
 }
 
-// countsAgain returns whether the source was emptied and counts from the beginning again since
+// countsAgain reports whether the source was emptied and counts from the beginning again since
 // the position was set. The user then gives a name to get a new position.
 func (s *search) countsAgain(ctx context.Context, location string) bool {
 	o := s.Options
@@ -422,7 +422,7 @@ func (s *search) retrace(ctx context.Context, p checkpoint.Position) (plugins.Re
 	return plugins.Within, nil
 }
 
-// otherScope says that a stored scope is known and differs.
+// otherScope reports whether a stored scope is known and differs.
 func otherScope(was, is string) bool { return was != "" && was != is }
 
 func sameServers(ctx context.Context, a, b [][]string) bool {
@@ -444,16 +444,16 @@ func (s *search) undecided(hint, format string, args ...any) error {
 
 func (s *search) refuse(p checkpoint.Position) error {
 	return s.undecided(fmt.Sprintf(`set "positionName" in the reader: %q continues after %s, any other name begins a position of its own; a variable in it gives each of its values one`, p.Stream.ID, p.Location),
-		"position %s is at %s for %s; this run reads %s: rows could be lost or moved twice", p.Stream.ID, p.Location, about(p.Stream, s.Stream), about(s.Stream, p.Stream))
+		"position %s is at %s for %s; this run reads %s: rows could be lost or moved twice", p.Stream.ID, p.Location, differences(p.Stream, s.Stream), differences(s.Stream, p.Stream))
 }
 
 func (s *search) refuseShared(p checkpoint.Position) error {
 	return s.undecided(`set "positionName" in the reader: a new name begins a position, at startLocation if that is set, else with all rows`,
-		"an earlier version of weft had one position for all runs of the job, %s; it is not known whether it has moved the rows of this run (%s) up to there", p.Stream.Shared, about(s.Stream, p.Stream))
+		"an earlier version of weft had one position for all runs of the job, %s; it is not known whether it has moved the rows of this run (%s) up to there", p.Stream.Shared, differences(s.Stream, p.Stream))
 }
 
-// about describes the differences between s and other, with the values of s.
-func about(s, other *job.Stream) string {
+// differences describes the differences between s and other, with the values of s.
+func differences(s, other *job.Stream) string {
 	var parts []string
 	add := func(what, text, otherText string) {
 		if text != otherText {

@@ -89,7 +89,7 @@ func endsOf(location string, tables int) []string {
 	return nil
 }
 
-// later returns whether a is greater than b. Both are values of one column as canonical text.
+// later reports whether a is greater than b. Both are values of one column as canonical text.
 func later(a, b string) bool {
 	x, ok1 := new(big.Rat).SetString(a)
 	y, ok2 := new(big.Rat).SetString(b)
