@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
@@ -27,11 +28,14 @@ func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Tab
 		return f, err
 	}
 	key := rowid
+	var shadowed, hasAlias bool // an ordinary column is named rowid; there is an INTEGER PRIMARY KEY
 	for _, row := range rows {
 		is := func(n int) bool { return *row[n] == "1" }
 		c := columnOf(*row[0], *row[1], !is(2) && !is(5))
 		if is(5) {
-			key = c.Name
+			key, hasAlias = c.Name, true
+		} else if strings.EqualFold(c.Name, rowid) {
+			shadowed = true
 		}
 		f.Read.Columns = append(f.Read.Columns, sqlread.TableColumn{Name: c.Name, Type: c.SourceType, Nullable: c.Nullable, Column: c, KeyKind: keyKind(c)})
 		f.Columns = append(f.Columns, written(c, is(3), is(4), is(5)))
@@ -40,7 +44,7 @@ func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Tab
 		f.Refused = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "write to " + t.String(), Err: fmt.Errorf("it is a %s", kind), Hint: "name a table"}
 		return f, nil
 	}
-	if *rows[0][7] == "1" {
+	if *rows[0][7] == "1" && (!shadowed || hasAlias) {
 		f.Read.Indexes = []sqlread.Index{{Columns: []string{key}, Usable: []bool{true}, Unique: true, Ordered: true}}
 		if err := describeRowid(ctx, ask, t, f, key); err != nil {
 			return f, err

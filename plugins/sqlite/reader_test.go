@@ -95,3 +95,11 @@ func TestWhatIsMissing(t *testing.T) {
 		}
 	}
 }
+
+// A column named rowid hides the real one and need not be unique.
+func TestColumnNamedRowid(t *testing.T) {
+	f := newFile(t, "CREATE TABLE t (RowId INT)", "INSERT INTO t WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 21000) SELECT nullif(i % 3, 0) FROM n")
+	if got, _ := f.read(`{"table": "t"}`); len(got) != 21000 {
+		t.Errorf("%d rows, want 21000", len(got))
+	}
+}
