@@ -217,3 +217,17 @@ func TestLockedFile(t *testing.T) {
 	}
 	f.exec("COMMIT")
 }
+
+func TestWholeDecimalKeepsItsDigits(t *testing.T) {
+	f := newFile(t, "CREATE TABLE t (n DECIMAL(20,2))")
+	l := f.load(0, []plugins.Column{{Name: "n", Kind: plugins.KindDecimal}})
+	want := []string{"9007199254740993.00", "-0.50"}
+	l.write(want...)
+	if err := l.seal(0); err != nil {
+		t.Fatal(err)
+	}
+	got, _ := f.read(`{"table": "t"}`)
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}

@@ -17,7 +17,7 @@ func written(c plugins.Column, hasDefault, isGenerated, isRowid bool) sqlwrite.T
 	case isGenerated:
 		t.Form = sqlwrite.Unwritten
 	case c.Kind == plugins.KindDecimal:
-		t.Checks = []sqlwrite.Check{isKept}
+		t.Checks, t.Bind = []sqlwrite.Check{isKept}, bindDecimal
 		if c.Precision == 0 || c.Precision > exactDigits {
 			t.Refuses = longNumbers
 		}
@@ -68,6 +68,16 @@ func isKeptJSON(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		return "", ""
 	}
 	return isKept(v, i)
+}
+
+// bindDecimal removes a fraction of zeros. SQLite parses a number with a point as a double, which
+// rounds large integers.
+func bindDecimal(v *plugins.Vector, i int) any {
+	text := string(v.Bytes(i))
+	if whole, fraction, _ := strings.Cut(text, "."); strings.Trim(fraction, "0") == "" {
+		return whole
+	}
+	return text
 }
 
 // isKept refuses decimals with digits that would be lost.
