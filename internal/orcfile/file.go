@@ -124,6 +124,9 @@ func (f *file) Read(dst []plugins.Vector, mostRows, mostBytes int) (rows, bytes 
 
 // Close implements fileformat.TypedFile.
 func (f *file) Close() error {
+	if f.rows != nil {
+		f.rows.Close()
+	}
 	f.rows, f.selected, f.vectors = nil, nil, nil
 	return nil
 }

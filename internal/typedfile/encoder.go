@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -216,7 +216,7 @@ func (f *file) Close() error {
 	}
 	f.TypedWriter, f.err = nil, fs.ErrClosed
 	if f.isLarge {
-		runtime.GC()
+		debug.FreeOSMemory()
 	}
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"weak"
 )
@@ -147,11 +148,10 @@ func (r *Rows) endStripe() error {
 	}
 	r.stripe++
 	r.row, r.open = 0, false
-	r.releaseBuffer()
 	return nil
 }
 
-// freeBuffers passes the buffers of ended stripes on to the next ones, also in other files. A
+// freeBuffers passes the buffers of closed readers on to the next ones. A
 // sync.Pool would keep one of these large buffers for each processor.
 var freeBuffers = make(chan weak.Pointer[[]byte], 16)
 
@@ -170,7 +170,10 @@ func (r *Rows) takeBuffer(size int64) {
 	}
 }
 
-func (r *Rows) releaseBuffer() {
+// Close lets other readers use the buffer. It is optional, and leaves the file open.
+func (r *Rows) Close() {
+	r.background.running.Wait()
+	r.failed, r.columns = fs.ErrClosed, nil
 	select {
 	case freeBuffers <- weak.Make(r.buffer):
 	default:
