@@ -16,6 +16,8 @@ type TypedFormat struct {
 	Name string
 	// Ending is the ending of file names, ".parquet".
 	Ending string
+	// Magic are the first bytes of a file.
+	Magic string
 	// FlinkXDecimal are the precision and scale that DECIMAL without arguments has in jobs of FlinkX; nil for
 	// those that it has in Hive.
 	FlinkXDecimal []int

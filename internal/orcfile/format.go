@@ -12,6 +12,7 @@ import (
 var Format = fileformat.TypedFormat{
 	Name:   "orc",
 	Ending: ".orc",
+	Magic:  "ORC",
 
 	FlinkXDecimal:  []int{38, 18},
 	ReaderSwitches: []string{"prolepticDefault"},

@@ -12,6 +12,7 @@ import (
 var Format = fileformat.TypedFormat{
 	Name:   "parquet",
 	Ending: ".parquet",
+	Magic:  magic,
 	Check: func(o fileformat.TypedOptions) error {
 		_, err := parseOptions(o)
 		return err

@@ -130,13 +130,13 @@ func TestValuesThatBreakTheirType(t *testing.T) {
 
 // The size of a batch depends on all nested columns, and not only on the first.
 func TestLargeNestedValuesMakeShortBatches(t *testing.T) {
-	values := []string{"[]", `["` + strings.Repeat("x", plugins.DefaultBatchBytes/10) + `"]`}
+	values := []string{"[]", `["` + strings.Repeat("x", plugins.DefaultBatchBytes/4) + `"]`}
 	for _, f := range writable {
-		file := writeFile(t, f, "lz4", slices.Repeat([]string{"array<string>"}, 2), 40, func(v *plugins.Vector, column, _ int) {
+		file := writeFile(t, f, "lz4", slices.Repeat([]string{"array<string>"}, 2), 12, func(v *plugins.Vector, column, _ int) {
 			v.AppendString(values[column])
 		})
 		must(t, readFile(t, f, file, fileformat.Piece{}, 0, func(b *plugins.Batch, _ int64) bool {
-			if b.Rows > 20 {
+			if b.Rows > 10 {
 				t.Errorf("%s: a batch has %d rows", f.Name, b.Rows)
 			}
 			return true
@@ -155,4 +155,17 @@ func TestColumnsByPosition(t *testing.T) {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
+}
+
+func TestOtherFormatIsNamed(t *testing.T) {
+	err := readFile(t, &parquetfile.Format, orcFile(t, "id:int", orc.Vector{}), fileformat.Piece{}, 0, nil)
+	if err == nil || !strings.Contains(err.Error(), "the file is orc, not parquet") {
+		t.Error(err)
+	}
+}
+
+func TestNestedTypeThatHiveLacksIsJSON(t *testing.T) {
+	fields, err := new(Source).Fields([]plugins.Column{{Name: "a", Kind: plugins.KindJSON, Nested: "array<decimal(70,1)>"}}, false)
+	must(t, err)
+	must(t, (&Format{TypedFormat: &orcfile.Format}).Accepts(columnsOf(fields)))
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -61,7 +62,7 @@ func (s *Source) Fields(known []plugins.Column, isPlan bool) ([]Field, error) {
 	if s.everything() {
 		fields := make([]Field, len(known))
 		for i, c := range known {
-			fields[i] = Field{Column: c, In: c.Name, Index: i}
+			fields[i] = Field{Column: withHiveType(c), In: c.Name, Index: i}
 		}
 		return fields, nil
 	}
@@ -128,7 +129,7 @@ func (s *Source) typeOf(spec textfile.ColumnSpec, f *Field, known *fileColumns) 
 		}
 		return plugins.Column{}, err
 	}
-	return known.list[at], nil
+	return withHiveType(known.list[at]), nil
 }
 
 // fileColumns are the columns of a file, with an index of their names.
@@ -144,6 +145,15 @@ func indexColumns(list []plugins.Column) *fileColumns {
 		x.exact[c.Name], x.lower[strings.ToLower(c.Name)] = i, i
 	}
 	return x
+}
+
+// withHiveType makes a nested column plain JSON if Hive has no such type, such as a struct with a colon
+// in the name of a field.
+func withHiveType(c plugins.Column) plugins.Column {
+	if _, err := hivetype.TypeOf(c); err != nil && c.Nested != "" {
+		c.Nested, c.SourceType = "", "STRING"
+	}
+	return c
 }
 
 // place returns where a field is among the columns of a file; -1 if it is not there.
@@ -223,7 +233,13 @@ func (s *Source) openTyped(file io.Reader) (fileformat.TypedFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.Open(at, size, s.Options)
+	typed, err := s.Open(at, size, s.Options)
+	if err != nil {
+		if other := detect(at); other != "" && other != s.Name {
+			err = filesource.Fatal(plugins.ReasonSchema, "", fmt.Sprintf(`set "fileType" to %q`, other), fmt.Errorf("the file is %s, not %s", other, s.Name))
+		}
+	}
+	return typed, err
 }
 
 // Describe returns the columns that the reader delivers.

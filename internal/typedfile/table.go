@@ -2,6 +2,7 @@ package typedfile
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"time"
 
@@ -56,4 +57,18 @@ func Find(fileType string) (format *fileformat.TypedFormat, hint string, err err
 		hint = "use " + strings.Join(known, ", ")
 	}
 	return nil, hint, fmt.Errorf("file type %q is not supported", fileType)
+}
+
+// detect returns the name of the format that a file begins like; "" if there is none.
+func detect(file io.ReaderAt) string {
+	var head [8]byte
+	if _, err := file.ReadAt(head[:], 0); err != nil {
+		return ""
+	}
+	for _, f := range formats {
+		if strings.HasPrefix(string(head[:]), f.Magic) {
+			return f.Name
+		}
+	}
+	return ""
 }
