@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"google.golang.org/protobuf/encoding/protowire"
 )
 
 // smallFile is a file with several stripes and row groups.
@@ -94,7 +96,21 @@ func TestChangedBytes(t *testing.T) {
 	}
 }
 
+// withoutChecksums renumbers the checksum fields of an uncompressed file. Damage then reaches the
+// decoders, as in the files of other writers.
+func withoutChecksums(data []byte) []byte {
+	for _, typ := range []protowire.Type{protowire.VarintType, protowire.BytesType} {
+		data = bytes.ReplaceAll(data, protowire.AppendTag(nil, checksumField, typ), protowire.AppendTag(nil, checksumField-1, typ))
+	}
+	return data
+}
+
 func FuzzRead(f *testing.F) {
+	r := newRandom(f)
+	for range 20 {
+		typ := randomStruct(r, 2, 2)
+		f.Add(withoutChecksums(encode(f, r, typ, randomRows(r, typ, 30), WriterOptions{RowIndexStride: -1})))
+	}
 	for _, compression := range writable {
 		data, _ := smallFile(f, compression)
 		f.Add(data)
