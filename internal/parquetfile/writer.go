@@ -15,7 +15,7 @@ import (
 const (
 	magic = "PAR1"
 	// groupBytes is the size of a row group in the file. It is in memory until it is complete.
-	groupBytes = 32 << 20
+	groupBytes = 24 << 20
 	// openBytes is what the open pages of all columns have together, as far as the limits of
 	// a page allow.
 	openBytes    = 8 << 20
