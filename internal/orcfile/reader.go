@@ -13,10 +13,15 @@ type reader struct {
 	// nested and text write the JSON of a nested column; nil for the others.
 	nested *hivetype.Values
 	text   *hivetype.Appender
+	nulls  []int32
 }
 
 // read appends n values to dst.
 func (r *reader) read(dst *plugins.Vector, source *orc.Vector, n int) {
+	if r.nested == nil && dst.Len() == 0 && r.typ.Kind != orc.Decimal && len(source.Nanos) == 0 {
+		r.move(dst, source)
+		return
+	}
 	if r.nested == nil {
 		appendLeaf(dst, r.typ, source, 0, n)
 		return
@@ -32,6 +37,24 @@ func (r *reader) read(dst *plugins.Vector, source *orc.Vector, n int) {
 		dst.Data = r.text.Append(dst.Data)
 		dst.EndValue()
 	}
+}
+
+// move gives the values of source to an empty vector without copying them.
+func (r *reader) move(dst *plugins.Vector, source *orc.Vector) {
+	if dst.InData() {
+		dst.Data, source.Data = source.Data, dst.Data
+		dst.Offsets, source.Offsets = source.Offsets, dst.Offsets
+	} else {
+		dst.Ints, source.Ints = source.Ints, dst.Ints
+		dst.Floats, source.Floats = source.Floats, dst.Floats
+	}
+	r.nulls = r.nulls[:0]
+	for i := 0; len(r.nulls) < source.Nulls; i++ {
+		if source.IsNull(i) {
+			r.nulls = append(r.nulls, int32(i))
+		}
+	}
+	dst.EndValues(source.Len, r.nulls)
 }
 
 // appendNested appends the values [from, to) to dst.

@@ -264,7 +264,8 @@ func (c *chunk) fit(rows, mostBytes int) (int, error) {
 	}
 	p := &c.page
 	rows = min(rows, p.count-c.level)
-	if !p.values.InData() || !p.isIndexed && len(p.values.Data) <= mostBytes || p.isIndexed && c.longest*rows <= mostBytes {
+	if !p.values.InData() || !p.isIndexed && int(p.values.Offsets[min(c.next+rows, p.values.Len())]-p.values.Offsets[c.next]) <= mostBytes ||
+		p.isIndexed && c.longest*rows <= mostBytes {
 		return rows, nil
 	}
 	total, value := 0, c.next
@@ -322,7 +323,15 @@ func (c *chunk) append(dst *plugins.Vector, count int) {
 		fileformat.AppendRange(dst, &c.page.values, c.next, c.next+count)
 		return
 	}
-	for _, i := range c.page.indexes[c.next : c.next+count] {
+	indexes := c.page.indexes[c.next : c.next+count]
+	if ints := c.dictionary.Ints; len(ints) > 0 && !dst.Text {
+		for _, i := range indexes {
+			dst.Ints = append(dst.Ints, ints[i])
+		}
+		dst.EndValues(count, nil)
+		return
+	}
+	for _, i := range indexes {
 		if dst.Text == c.dictionary.Text {
 			dst.Append(c.dictionary, int(i))
 		} else {

@@ -88,7 +88,7 @@ func (w *writer) newColumn(e format.SchemaElement, c plugins.Column, l levels, p
 // add appends the values [from, to) of a column that is not nested.
 func (c *column) add(v *plugins.Vector, from, to int) {
 	if v.Nulls == 0 {
-		c.definitions = appendBytes(c.definitions, c.definition, to-from)
+		c.definitions = appendRun(c.definitions, c.definition, to-from)
 		c.append(v, from, to)
 		return
 	}
@@ -105,13 +105,6 @@ func (c *column) add(v *plugins.Vector, from, to int) {
 		c.append(v, begin, i)
 		i--
 	}
-}
-
-func appendBytes(dst []byte, b byte, n int) []byte {
-	for range n {
-		dst = append(dst, b)
-	}
-	return dst
 }
 
 // append appends values that are not NULL.

@@ -58,9 +58,7 @@ func decodeRuns[T uint8 | int32](dst []T, data []byte, width, count int) ([]T, e
 			}
 			data = data[size:]
 			length := int(min(header>>1, uint64(count)))
-			for range length {
-				dst = append(dst, T(value))
-			}
+			dst = appendRun(dst, T(value), length)
 			count -= length
 			continue
 		}
@@ -74,9 +72,7 @@ func decodeRuns[T uint8 | int32](dst []T, data []byte, width, count int) ([]T, e
 			return dst, io.ErrUnexpectedEOF
 		}
 		if width == 0 {
-			for range length {
-				dst = append(dst, 0)
-			}
+			dst = appendRun(dst, 0, length)
 		} else {
 			dst = appendPacked(dst, data, width, length)
 		}
@@ -84,6 +80,16 @@ func decodeRuns[T uint8 | int32](dst []T, data []byte, width, count int) ([]T, e
 		count -= length
 	}
 	return dst, nil
+}
+
+// appendRun appends a value n times.
+func appendRun[T uint8 | int32](dst []T, value T, n int) []T {
+	start := len(dst)
+	dst = append(dst, value)
+	for done := 1; done < n; done *= 2 {
+		dst = append(dst, dst[start:start+min(done, n-done)]...)
+	}
+	return dst[:start+n]
 }
 
 // appendPacked is unpack for small values, with less to do for each of them.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/parquet-go/parquet-go/encoding/alp"
 	"github.com/parquet-go/parquet-go/format"
@@ -143,17 +144,14 @@ func (p *page) decodePlain(v *plugins.Vector, b *branch, encoding format.Encodin
 			v.AppendInt(int64(data[i/8] >> (i % 8) & 1))
 		}
 	case encoding == format.Plain && size == 0:
-		for range count {
-			if len(data) < 4 || uint64(binary.LittleEndian.Uint32(data)) > uint64(len(data)-4) {
-				return errCount
-			}
-			end := 4 + int(binary.LittleEndian.Uint32(data))
-			add(v, data[4:end])
-			data = data[end:]
-		}
+		return appendByteArrays(v, add, data, count)
 	case encoding == format.Plain:
 		if len(data)/size < count {
 			return errCount
+		}
+		if v.Kind == plugins.KindInt64 {
+			appendIntegers(v, data, size, count)
+			return nil
 		}
 		for ; count > 0; count-- {
 			add(v, data[:size])
@@ -188,6 +186,39 @@ func (p *page) decodePlain(v *plugins.Vector, b *branch, encoding format.Encodin
 		return decodeALP(v, physical, data, count)
 	default:
 		return fmt.Errorf("the encoding %s of %s is not supported", encoding, physical)
+	}
+	return nil
+}
+
+// appendIntegers appends signed integers without a call for each of them.
+func appendIntegers(v *plugins.Vector, data []byte, size, count int) {
+	ints := slices.Grow(v.Ints, count)
+	for i := range count {
+		ints = append(ints, integerOf(data[i*size:][:size]))
+	}
+	v.Ints = ints
+	v.EndValues(count, nil)
+}
+
+// appendByteArrays appends values that have their length before them. Only decimals need decode.
+func appendByteArrays(v *plugins.Vector, decode valueDecoder, data []byte, count int) error {
+	isCopied := v.Kind != plugins.KindDecimal
+	v.Data = slices.Grow(v.Data, len(data))
+	for range count {
+		if len(data) < 4 || uint32Of(data) > int64(len(data)-4) {
+			return errCount
+		}
+		end := 4 + uint32Of(data)
+		if isCopied {
+			v.Data = append(v.Data, data[4:end]...)
+			v.Offsets = append(v.Offsets, int32(len(v.Data)))
+		} else {
+			decode(v, data[4:end])
+		}
+		data = data[end:]
+	}
+	if isCopied {
+		v.EndValues(count, nil)
 	}
 	return nil
 }

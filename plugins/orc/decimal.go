@@ -2,6 +2,7 @@ package orc
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math/bits"
 	"strconv"
 )
@@ -44,6 +45,9 @@ func AppendDecimal(to []byte, low, high int64, scale int) []byte {
 		to = append(to, '-')
 	}
 	upper, lower := magnitude(uint64(low), high)
+	if upper == 0 && lower < 1e16 && uint(scale) < 16 {
+		return appendSmallDecimal(to, lower, scale)
+	}
 	var room [44]byte
 	digits := room[:0]
 	if upper == 0 {
@@ -69,6 +73,34 @@ func AppendDecimal(to []byte, low, high int64, scale int) []byte {
 		to = append(to, '0')
 	}
 	return append(to, digits...)
+}
+
+// appendSmallDecimal is AppendDecimal for up to 16 digits without a sign.
+func appendSmallDecimal(to []byte, x uint64, scale int) []byte {
+	const zeros = 0x3030303030303030
+	first, last := eightDigits(x/1e8), eightDigits(x%1e8)
+	start := bits.TrailingZeros64(first) / 8
+	if first == 0 {
+		start += bits.TrailingZeros64(last) / 8
+	}
+	var digits [16]byte
+	binary.LittleEndian.PutUint64(digits[:], first|zeros)
+	binary.LittleEndian.PutUint64(digits[8:], last|zeros)
+	point := len(digits) - scale
+	if to = append(to, digits[min(start, point-1):point]...); scale == 0 {
+		return to
+	}
+	return append(append(to, '.'), digits[point:]...)
+}
+
+// eightDigits returns the digits of a number below 10^8, with the first one in the lowest byte. It divides
+// all parts of the word at once: by 10,000, then by 100, then by 10.
+func eightDigits(x uint64) uint64 {
+	x = x/1e4 | x%1e4<<32
+	hundreds := x * 10486 >> 20 & 0x7f_0000007f
+	x = hundreds | (x-100*hundreds)<<16
+	tens := x * 103 >> 10 & 0x000f_000f_000f_000f
+	return tens | (x-10*tens)<<8
 }
 
 // appendShortDecimal is AppendDecimal without zeros at the end, as Hive writes decimals.

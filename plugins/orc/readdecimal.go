@@ -2,6 +2,7 @@ package orc
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 )
@@ -62,6 +63,10 @@ func (r *decimalReader) addRescaled(v *Vector, low uint64, high int64, scale int
 
 // number reads 128 bits with the sign in the lowest one, 7 bits in a byte.
 func (r *decimalReader) number() (uint64, int64, error) {
+	if x, n := binary.Varint(r.data.raw); n > 0 { // within 64 bits and within the chunk
+		r.data.raw = r.data.raw[n:]
+		return uint64(x), x >> 63, nil
+	}
 	var lower, upper uint64
 	for shift := 0; ; shift += 7 {
 		b, err := r.data.byte()
