@@ -79,3 +79,20 @@ func TestJoinedAndCutFiles(t *testing.T) {
 		}
 	}
 }
+
+// Tapes and dd fill the last block of a file with zero bytes. Data after them must not be dropped silently.
+func TestGzipPaddedWithZeros(t *testing.T) {
+	member := string(compressed(t, Gzip, "row\n"))
+	for _, zeros := range []int{1, 9, 10, 512, 200_000} {
+		for _, after := range []string{"", "x", member} {
+			var got []byte
+			text, err := Open(strings.NewReader(member+member+strings.Repeat("\x00", zeros)+after), Options{})
+			if err == nil {
+				got, err = io.ReadAll(text)
+			}
+			if isValid := after == ""; isValid != (err == nil) || isValid && string(got) != "row\nrow\n" {
+				t.Errorf("%d zero bytes, then %q: %q, %v", zeros, after, got, err)
+			}
+		}
+	}
+}

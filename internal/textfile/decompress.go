@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"compress/bzip2"
+	"errors"
 	"io"
 
 	"github.com/klauspost/compress/gzip"
@@ -32,7 +33,7 @@ func Decompress(r io.Reader, codec Codec) (io.Reader, error) {
 
 // decompressor reuses its memory for one stream after the other.
 type decompressor struct {
-	gzip   gzip.Reader
+	gzip   gzipStreams
 	zlib   zlibStreams
 	zstd   *zstd.Decoder
 	blocks blockReader
@@ -45,7 +46,9 @@ func (d *decompressor) open(r *bufio.Reader, codec Codec) (io.Reader, error) {
 	}
 	switch {
 	case codec == Gzip:
-		return &d.gzip, d.gzip.Reset(r)
+		d.gzip.file = r
+		d.gzip.err = d.gzip.begin()
+		return &d.gzip, d.gzip.err
 	case codec == Bzip2:
 		return bzip2.NewReader(r), nil
 	case codec == Deflate:
@@ -65,6 +68,47 @@ func (d *decompressor) open(r *bufio.Reader, codec Codec) (io.Reader, error) {
 		return &d.blocks, nil
 	}
 	return r, nil
+}
+
+// gzipStreams reads all gzip streams of a file. Like the gzip command, it ignores zero bytes at the
+// end of the file, which tapes and dd add. The library refuses them.
+type gzipStreams struct {
+	file   *bufio.Reader
+	stream gzip.Reader
+	err    error
+}
+
+func (z *gzipStreams) begin() error {
+	err := z.stream.Reset(z.file)
+	z.stream.Multistream(false)
+	return err
+}
+
+func (z *gzipStreams) Read(p []byte) (n int, _ error) {
+	for n == 0 && z.err == nil && len(p) > 0 {
+		if n, z.err = z.stream.Read(p); z.err == io.EOF {
+			z.err = z.next()
+		}
+	}
+	return n, z.err
+}
+
+// next begins the next stream. It returns io.EOF if nothing follows, or only zero bytes.
+func (z *gzipStreams) next() error {
+	head, err := z.file.Peek(1)
+	if err != nil {
+		return err
+	}
+	if head[0] != 0 {
+		return unexpected(z.begin())
+	}
+	for {
+		if b, err := z.file.ReadByte(); err != nil {
+			return err
+		} else if b != 0 {
+			return errors.New("there is data after the zero padding")
+		}
+	}
 }
 
 // zlibStreams reads all zlib streams of a file. The library stops after the first.
