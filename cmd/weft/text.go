@@ -95,7 +95,7 @@ func number(n int, thing string) string {
 func short(n int64) string {
 	x, unit := float64(n), ""
 	for _, u := range []string{"k", "M", "G", "T"} {
-		if x < 1000 {
+		if x < 999.5 { // more would be rounded to 1000
 			break
 		}
 		x, unit = x/1000, u
