@@ -1,8 +1,8 @@
 package filesource
 
 import (
-	"fmt"
 	"path"
+	"strconv"
 	"strings"
 )
 
@@ -23,10 +23,9 @@ func Partition(name, key string) (value string, null, ok bool) {
 func unescape(s string) string {
 	var out strings.Builder
 	for i := 0; i < len(s); i++ {
-		var b byte
 		if s[i] == '%' && i+2 < len(s) {
-			if _, err := fmt.Sscanf(s[i+1:i+3], "%02x", &b); err == nil {
-				out.WriteByte(b)
+			if b, err := strconv.ParseUint(s[i+1:i+3], 16, 8); err == nil {
+				out.WriteByte(byte(b))
 				i += 2
 				continue
 			}
