@@ -31,11 +31,20 @@
 //     Attempt names.
 //   - Close is always called. This may be at any time, twice, or without Open.
 //
-// Some interfaces are optional; the engine finds them by type assertion. Those of a
-// Reader are Describer, Splitter, Snapshotter, Pauser, Incrementer, Explainer, Keyed,
-// SourceNamer, FileReader, Local and Checker. Those of a Writer are Sizer, BulkWriter, Mapper, Committer,
-// Cleaner, Checker, Guarantor, Surveyor, Restorer, FileWriter and Local. Package plugintest has
-// one named test for each sentence of the contract. Every plugin must pass it.
+// Package plugintest has one named test for each sentence of the contract. Every plugin
+// must pass it.
+//
+// # Optional interfaces
+//
+// The engine finds them by type assertion.
+//
+//   - Config: [DialectConfig].
+//   - Reader: [Describer], [Splitter], [Explainer], [Pauser], [Snapshotter], [Incrementer],
+//     [Follower], [Keyed], [SourceNamer], [FileReader], [StoreReader].
+//   - Writer: [Mapper], [Sizer], [BulkWriter], [Guarantor], [Rereader], [RunRereader] (which
+//     returns a [RunReader]), [Targeter], [FileWriter], [StoreDeleter], [Surveyor], [Committer].
+//   - Committer: [Auditor], [Foreseer], [Keeper], [Repeater], [Unfinished], [Restorer], [Cleaner].
+//   - Reader and Writer: [Checker], [Local].
 //
 // This package imports the standard library only.
 //
