@@ -29,7 +29,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// newMasterCommand is the hidden verb of the ApplicationMaster.
+// newMasterCommand is the hidden command of the ApplicationMaster.
 func newMasterCommand(e *env) *cobra.Command {
 	return newProcessCommand(e, hadoop.RoleMaster, "Coordinate a run", func(ctx context.Context, p *process) error {
 		container.LimitMemory(p.memoryMiB << 20)
@@ -37,11 +37,10 @@ func newMasterCommand(e *env) *cobra.Command {
 	})
 }
 
-// runUntilSignal runs the master. A signal means that YARN takes the container
-// away: the process then ends without unregistering, so that the next app
-// attempt goes on with the run. The master is left as it is, neither told nor
-// waited for: one that saw its context or its connections end would take that
-// for the end of the run, and write and unregister so.
+// runUntilSignal runs the master. A signal means that YARN takes the container away. The process
+// then exits without unregistering, so that the next app attempt continues the run. The master is
+// not cancelled or waited for: it would treat that as the end of the run, write a result and
+// unregister.
 func (p *process) runUntilSignal(ctx context.Context) error {
 	ended := make(chan error, 1) // one value
 	go func() { ended <- p.runMaster(context.WithoutCancel(ctx)) }()
@@ -53,7 +52,7 @@ func (p *process) runUntilSignal(ctx context.Context) error {
 	}
 }
 
-// endpoints holds what the master speaks through.
+// endpoints holds the master's listeners and clients.
 type endpoints struct {
 	inbox    *umbilical.Inbox
 	calls    net.Listener // of the umbilical
@@ -145,8 +144,8 @@ func (p *process) openEndpoints(ctx context.Context, status func() any) (*endpoi
 	return s, nil
 }
 
-// roomForContainer asks the ResourceManager for its nodes and says whether one of them could hold a
-// container, beside this process where that is the node.
+// roomForContainer returns a function that explains why no node can hold a container, or returns
+// "". It counts the memory of this process on its node.
 func (p *process) roomForContainer(s *endpoints) func(context.Context) (string, error) {
 	host, _ := p.env.lookup("NM_HOST")
 	port, _ := p.env.lookup("NM_PORT")
@@ -201,10 +200,9 @@ func (p *process) umbilical(ctx context.Context, inbox *umbilical.Inbox, secret 
 		}})
 }
 
-// proxy is YARN's web proxy: one of its own, or else each ResourceManager
-// (WebAppUtils.getProxyHostsAndPortsForAmFilter). A run that knows none, or not
-// where it shows the application, shows its page to everybody, as without a
-// cluster.
+// proxy returns YARN's web proxy: a separate server, or else each ResourceManager
+// (WebAppUtils.getProxyHostsAndPortsForAmFilter). If the proxy or the application's path on it is
+// unknown, the status page is open to everybody.
 func (p *process) proxy() web.Proxy {
 	path, ok := p.env.lookup("APPLICATION_WEB_PROXY_BASE")
 	if !ok {

@@ -67,7 +67,7 @@ Each line begins with OK, NOTE, WARN or FAIL. All problems are reported at once.
 	return cmd
 }
 
-// checkResult is one thing that was looked at.
+// checkResult is the result of one check.
 type checkResult struct {
 	Severity plugins.Severity `json:"-"`
 	Grade    string           `json:"grade"`
@@ -92,7 +92,7 @@ type jobCheck struct {
 	path        string
 	stateDir    string
 	spec        *job.Spec   // nil if the job cannot be run
-	run         string      // the run that is about to begin, or to go on; empty if there is none yet
+	run         string      // the run that is about to begin, or to continue; empty if there is none yet
 	earlier     []time.Time // when the runs were planned that had this id and succeeded
 	diagnostics []job.Diagnostic
 	lines       []checkResult
@@ -104,7 +104,7 @@ func (c *jobCheck) add(severity plugins.Severity, code, subject, text, hint stri
 
 func (c *jobCheck) addFinding(subject string, f plugins.Finding) {
 	if f.Reason == plugins.ReasonUnfinished && c.run == "" {
-		f.Severity = plugins.Warn // it may be the very run that is to go on
+		f.Severity = plugins.Warn // it may be the run that the user wants to resume
 	}
 	code := ""
 	if f.Severity == plugins.Fail {
@@ -185,8 +185,8 @@ func limitText(l job.ErrorLimit) string {
 	return "dirty rows fail the job: " + strings.Join(parts, ", or ")
 }
 
-// checkSecrets notes the secrets that are not there. A job may be checked on a machine that
-// has none of them, so that this is no mistake of the job.
+// checkSecrets reports missing secrets as notes, not failures: a job may be checked on a machine
+// that does not have them.
 func (c *jobCheck) checkSecrets(ctx context.Context) {
 	_, found := c.env.resolveAll(ctx, c.spec)
 	for _, d := range found {
@@ -194,8 +194,8 @@ func (c *jobCheck) checkSecrets(ctx context.Context) {
 	}
 }
 
-// checkSystems asks both ends and the cluster, one after the other, each within a
-// deadline. It goes on after failures.
+// checkSystems checks source, target and cluster, each within a deadline. It continues after
+// failures.
 func (c *jobCheck) checkSystems(ctx context.Context) error {
 	open, err := c.env.resolve(ctx, c.spec)
 	if err != nil {
@@ -273,8 +273,7 @@ func (c *jobCheck) show(exit int) error {
 	return nil
 }
 
-// withDeadline runs one part of a check under a deadline and names it when it
-// passes.
+// withDeadline runs one part of a check and reports a timeout as a failure.
 func (c *jobCheck) withDeadline(ctx context.Context, subject string, limit job.Duration, fn func(context.Context) error) {
 	bound := time.Duration(limit)
 	part, cancel := context.WithTimeout(ctx, bound)
@@ -289,7 +288,7 @@ func (c *jobCheck) withDeadline(ctx context.Context, subject string, limit job.D
 	}
 }
 
-// checkPlugin lets one end of the job look at its system.
+// checkPlugin creates a reader or writer and runs its checks.
 func (c *jobCheck) checkPlugin(ctx context.Context, subject string, open *job.Spec, newEnd func() (io.Closer, error)) {
 	c.withDeadline(ctx, subject, open.Setting.Timeout.Call, func(ctx context.Context) error {
 		end, err := newEnd()
@@ -313,7 +312,7 @@ func (c *jobCheck) callChecker(ctx context.Context, subject string, end any) {
 	}
 }
 
-// checkPlan plans without running: columns of both ends, and splits.
+// checkPlan plans without running: columns of source and target, and splits.
 func (c *jobCheck) checkPlan(ctx context.Context, open *job.Spec) {
 	c.withDeadline(ctx, "plan", open.Setting.Timeout.Call, func(ctx context.Context) error {
 		made, err := plan.Make(ctx, plan.Options{Spec: open, Run: "check", Registry: c.env.registry, Log: c.env.log})
@@ -328,8 +327,8 @@ func (c *jobCheck) checkPlan(ctx context.Context, open *job.Spec) {
 	})
 }
 
-// checkLocal tells what of a job is on this machine, where containers do not find it.
-// relative is how bad a relative path is, which means another file in every container.
+// checkLocal reports the job's local files, which containers may not find. relative is the severity
+// of a relative path, which means another file in every container.
 func (c *jobCheck) checkLocal(open *job.Spec, relative plugins.Severity) {
 	const subject = "files"
 	reader, err := open.NewReader(c.env.registry, "check", nil, c.env.log)
@@ -472,7 +471,7 @@ func stagingDenied(uri, dir, user string, err error) error {
 	return problem
 }
 
-// checkPlugins asks both ends of a job, as `weft check --connect` does.
+// checkPlugins checks source and target, as `weft check --connect` does.
 func (c *jobCheck) checkPlugins(ctx context.Context, open *job.Spec) error {
 	run := cmp.Or(c.run, "check")
 	c.checkPlugin(ctx, "reader", open, func() (io.Closer, error) { return open.NewReader(c.env.registry, run, nil, c.env.log) })
@@ -486,8 +485,7 @@ func (c *jobCheck) checkPlugins(ctx context.Context, open *job.Spec) error {
 	return ctx.Err()
 }
 
-// hintAtKeptPassword says how a run gets another password than the one that it keeps
-// and that was refused.
+// hintAtKeptPassword explains how to replace a stored password that was refused.
 func (c *jobCheck) hintAtKeptPassword(run string) {
 	for i := range c.lines {
 		if c.lines[i].Code == errcode.Auth {
@@ -497,8 +495,8 @@ func (c *jobCheck) hintAtKeptPassword(run string) {
 	}
 }
 
-// refuse tells on standard error what speaks against the run; with a failure
-// among it the run is refused with the exit code of the first one.
+// refuse prints warnings and failures on standard error. If there is a failure, it returns the exit
+// code of the first one.
 func (c *jobCheck) refuse() error {
 	exit := errcode.ExitOK
 	var first checkResult // failure
@@ -531,7 +529,7 @@ func (c *jobCheck) refuse() error {
 	return reportedExit(exit)
 }
 
-// problem is the line in the shape of an error message.
+// problem formats the result as an error message.
 func (l checkResult) problem() string {
 	word := "warning"
 	if l.Severity == plugins.Fail {
@@ -547,9 +545,8 @@ func (l checkResult) problem() string {
 	return text
 }
 
-// checkDirtyTable asks whether dirty rows can be put where the job wants them. They
-// are put there at the end, and then it is tried again: what does not answer now
-// is a warning.
+// checkDirtyTable checks the job's destination of dirty rows. It is only needed at the end of the
+// run, so a failure now is a warning.
 func (c *jobCheck) checkDirtyTable(ctx context.Context, open *job.Spec) {
 	d := open.Setting.Dirty
 	if !d.Wanted() {

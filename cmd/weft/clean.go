@@ -50,7 +50,7 @@ is in ~/.weft, instead of the cluster.`,
 	return cmd
 }
 
-// noArgs is cobra.NoArgs for a verb that somebody may take for one with names.
+// noArgs is cobra.NoArgs with a hint for users who pass a run id.
 func noArgs(_ *cobra.Command, list []string) error {
 	if len(list) > 0 {
 		return fmt.Errorf("unexpected argument %q: -D clean.runs=... selects the runs by age", list[0])
@@ -88,8 +88,7 @@ func (e *env) cleanLocal(ctx context.Context, c *cleaner, dir string) error {
 // cleanReport is what `weft clean -o json` prints.
 type cleanReport struct {
 	DryRun bool `json:"dry_run"`
-	// Removed is what was removed, or would be; Kept what is old enough and
-	// stays nevertheless.
+	// Removed lists what was removed, or would be. Kept lists what is old enough but must stay.
 	Removed []cleanItem `json:"removed"`
 	Kept    []cleanItem `json:"kept"`
 	// Young counts runs and programs that are not old enough.
@@ -109,7 +108,7 @@ type cleanItem struct {
 	Bytes int64  `json:"bytes"`
 	// Age is the time since it was last changed, in seconds.
 	AgeSeconds int64 `json:"age_seconds"`
-	// Why it is kept, or what there is to say of it.
+	// Why is the reason for keeping it, or a remark.
 	Why string `json:"why,omitempty"`
 }
 
@@ -146,7 +145,7 @@ func (r *cleanReport) print(w io.Writer) error {
 	return nil
 }
 
-// String says it in one line.
+// String returns the item as one line.
 func (c cleanItem) String() string {
 	name := c.Path
 	if c.Run != "" {
@@ -162,16 +161,15 @@ func (c cleanItem) String() string {
 	return text
 }
 
-// cleaner looks through a staging folder. What it finds goes into the report,
-// and away if yes.
+// cleaner reports the old contents of a staging folder, and removes them if yes is set.
 type cleaner struct {
 	env  *env
 	root checkpoint.Root
 	site job.Clean
 	yes  bool
 	now  time.Time
-	// lives says who works on a run now; empty for nobody. free, if not nil,
-	// lets others begin to work on it again.
+	// lives names the process or application that runs a run; "" if there is none. Closing free, if it
+	// is not nil, unlocks the run.
 	lives func(ctx context.Context, folder checkpoint.Folder, run string) (who string, free io.Closer, err error)
 	// left knows what runs leave in their targets.
 	left leftovers
@@ -276,12 +274,10 @@ func (c *cleaner) remove(ctx context.Context, it cleanItem) error {
 	return nil
 }
 
-// cleanBinaries removes uploaded programs that are old and that no run folder
-// names. A run folder that names none, and has not ended, may be that of a
-// submission under way: then all of them stay.
+// cleanBinaries removes old uploaded programs that no run folder names. It keeps all of them if an
+// unfinished run names no program yet: its submission may be in progress.
 func (c *cleaner) cleanBinaries(ctx context.Context) error {
-	// First the programs, then who needs them: a run that begins in between
-	// is seen.
+	// List the programs before the runs, to see a run that starts in between.
 	programs, err := list(ctx, c.root.FS, path.Join(c.root.Dir, "bin"))
 	if err != nil {
 		return err
@@ -316,8 +312,8 @@ func (c *cleaner) cleanBinaries(ctx context.Context) error {
 	return nil
 }
 
-// needed says by which of the remaining runs a program is used, by its hash,
-// and names a run of which nobody can tell.
+// needed maps the hash of each program to a remaining run that uses it. unsure is a run whose
+// program is unknown.
 func (c *cleaner) needed(ctx context.Context) (by map[string]string, unsure string, err error) {
 	gone := make(map[string]bool)
 	for _, it := range c.report.Removed {
@@ -351,14 +347,14 @@ func list(ctx context.Context, f fsys.FS, dir string) ([]fsys.Info, error) {
 	return entries, err
 }
 
-// newCleanItem describes a folder of which something was measured.
+// newCleanItem describes a folder with its size and age.
 func newCleanItem(now time.Time, what, run, dir string, u fsys.Usage) cleanItem {
 	return cleanItem{What: what, Run: run, Path: dir, Files: u.Files, Bytes: u.Bytes,
 		AgeSeconds: max(int64(now.Sub(u.Changed).Seconds()), 0)}
 }
 
-// lockedBy says whether weft run works on a run here: it holds the folder's
-// lock. Nobody can begin to while this process holds it.
+// lockedBy reports whether weft run holds the lock of a run folder. If not, it takes the lock, so
+// that the run cannot start.
 func lockedBy(ctx context.Context, folder checkpoint.Folder, _ string) (string, io.Closer, error) {
 	held, _, err := fsys.Lock(ctx, folder.FS, folder.Dir)
 	if errors.Is(err, fsys.ErrLocked) {
@@ -367,7 +363,7 @@ func lockedBy(ctx context.Context, folder checkpoint.Folder, _ string) (string, 
 	return "", held, err
 }
 
-// targetDeadline bounds what is asked of one target.
+// targetDeadline limits the calls to one target.
 const targetDeadline = 2 * time.Minute
 
 // targetCleaner removes what ended runs have left in their targets.
@@ -376,8 +372,8 @@ const targetDeadline = 2 * time.Minute
 //	commit plan, SUCCEEDED        files that an overwrite moved away
 //	commit plan, anything else    nothing: the commit has to be rolled forward
 //
-// It looks nowhere but where the run's own spec and commit plan say, and takes
-// nothing that does not bear the run's name.
+// It only searches where the run's spec and commit plan point, and only removes what has the run's
+// name.
 type targetCleaner struct {
 	env *env
 	yes bool
@@ -424,8 +420,8 @@ func (t *targetCleaner) abort(ctx context.Context, r *oldRun) ([]cleanItem, erro
 // leavesNothing is why there is nothing to look for in a target.
 const leavesNothing = "its writer leaves nothing"
 
-// committer makes the writer of a run that got as far as to have a plan. It is
-// nil, with the reason, if that cannot be done.
+// committer creates the writer of a run that has a plan. If it cannot, it returns nil and the
+// reason.
 func (t *targetCleaner) committer(ctx context.Context, r *oldRun) (plugins.Committer, func() error, string, error) {
 	plan, err := r.folder.Plan(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -449,7 +445,7 @@ func (t *targetCleaner) committer(ctx context.Context, r *oldRun) (plugins.Commi
 	return committer, writer.Close, "", nil
 }
 
-// spec is the run's spec with its secrets in clear, or why it cannot be had.
+// spec returns the run's spec with its secrets in clear, or why that failed.
 func (t *targetCleaner) spec(ctx context.Context, folder checkpoint.Folder) (spec *job.Spec, why string) {
 	spec, err := t.env.storedSpec(ctx, folder, path.Base(folder.Dir))
 	if err != nil {

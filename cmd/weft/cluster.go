@@ -15,7 +15,7 @@ import (
 // cluster opens the cluster that the environment names. The caller closes it.
 func (e *env) cluster() (*hadoop.Cluster, error) { return e.clusterFor(hadoop.Patience) }
 
-// clusterFor is cluster for somebody who waits that long for its servers.
+// clusterFor is cluster with a given time limit for retries.
 func (e *env) clusterFor(patience time.Duration) (*hadoop.Cluster, error) {
 	c, err := hadoop.Open(hadoop.Options{Env: e.lookup, Login: e.login, RetryFor: patience, Log: e.log})
 	if errors.Is(err, hadoopconf.ErrNotConfigured) {
@@ -26,7 +26,7 @@ func (e *env) clusterFor(patience time.Duration) (*hadoop.Cluster, error) {
 	return c, err
 }
 
-// stagingRoot opens the staging folder of a user: its URI, and where runs lie in it.
+// stagingRoot opens the staging folder of a user and also returns its URI.
 func stagingRoot(ctx context.Context, c *hadoop.Cluster, user, location string) (string, checkpoint.Root, error) {
 	uri, err := c.Staging(user, location)
 	if err != nil {
@@ -39,7 +39,7 @@ func stagingRoot(ctx context.Context, c *hadoop.Cluster, user, location string) 
 	return uri, checkpoint.Root{FS: fs, Dir: name}, nil
 }
 
-// session is a verb's line to the cluster.
+// session holds a command's connections to the cluster.
 type session struct {
 	env     *env
 	cluster *hadoop.Cluster
@@ -48,7 +48,7 @@ type session struct {
 
 func (e *env) openSession() (*session, error) { return e.openSessionFor(hadoop.Patience) }
 
-// openSessionFor is openSession for somebody who waits that long for servers.
+// openSessionFor is openSession with a given time limit for retries.
 func (e *env) openSessionFor(patience time.Duration) (*session, error) {
 	cluster, err := e.clusterFor(patience)
 	if err != nil {
@@ -63,7 +63,7 @@ func (e *env) openSessionFor(patience time.Duration) (*session, error) {
 
 func (s *session) close() error { return errors.Join(s.yarn.Close(), s.cluster.Close()) }
 
-// withCluster opens the cluster for the length of fn.
+// withCluster opens a session, calls fn and closes the session.
 func (e *env) withCluster(ctx context.Context, fn func(context.Context, *session) error) error {
 	s, err := e.openSession()
 	if err != nil {

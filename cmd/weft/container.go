@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/umbilical"
 )
 
-// newContainerCommand is the hidden verb of the processes that move rows.
+// newContainerCommand is the hidden command of the processes that move rows.
 func newContainerCommand(e *env) *cobra.Command {
 	return newProcessCommand(e, hadoop.RoleContainer, "Move rows, as the ApplicationMaster says", func(ctx context.Context, p *process) error {
 		return errors.Join(p.moveRows(ctx), p.close())
@@ -47,8 +47,8 @@ func (p *process) missingFile() error {
 	return nil
 }
 
-// masterFinder finds the run's living master. One that was replaced may have written
-// its address after its successor's: nobody goes back to it.
+// masterFinder finds the run's current master. It ignores a replaced master that wrote its address
+// after its successor did.
 type masterFinder struct {
 	folder checkpoint.Folder
 
@@ -56,7 +56,7 @@ type masterFinder struct {
 	newest int64 // generation seen
 }
 
-// address is where the newest master known says that it listens.
+// address returns the address of the newest known master.
 func (l *masterFinder) address(ctx context.Context) (string, error) {
 	master, err := l.folder.Master(ctx)
 	if err != nil {

@@ -101,7 +101,7 @@ type dirtyRun struct {
 	flags  *dirtyFlags
 }
 
-// dirtyRows does what the flags say.
+// dirtyRows shows, exports or replays the dirty rows of a run.
 func (e *env) dirtyRows(ctx context.Context, folder checkpoint.Folder, run string, f *dirtyFlags) error {
 	d := &dirtyRun{run: run, folder: folder, flags: f}
 	var err error
@@ -164,7 +164,7 @@ func (d *dirtyRun) eachRow(ctx context.Context, do func(dirty.Row) error) error 
 // errEnough ends a listing at its limit.
 var errEnough = errors.New("enough rows")
 
-// shownRows is what the verb prints with -o json.
+// shownRows is what the command prints with -o json.
 type shownRows struct {
 	RunID string      `json:"run_id"`
 	Dirty int64       `json:"rows_dirty"`
@@ -200,7 +200,7 @@ func (e *env) showRows(ctx context.Context, d *dirtyRun) error {
 	return nil
 }
 
-// asRead is a row as it came, for people.
+// asRead returns the original row on one line.
 func asRead(r *dirty.Row) string {
 	if r.Raw != "" {
 		return oneLine(r.Raw)
@@ -208,7 +208,7 @@ func asRead(r *dirty.Row) string {
 	return string(r.Value) // JSON is one line
 }
 
-// The columns behind those of the row itself: what was wrong with it.
+// causeColumns follow the row's own columns and say why it was refused.
 var causeColumns = []string{"weft_split", "weft_row", "weft_column", "weft_code", "weft_cause"}
 
 // exported says what an export wrote.
@@ -216,8 +216,8 @@ type exported struct {
 	RunID string `json:"run_id"`
 	File  string `json:"file"`
 	Rows  int64  `json:"rows"`
-	// Without counts rows that have no columns and so no place in a .csv; Cut
-	// those that are left out there for a value that was too long to be kept whole.
+	// Without and Cut count the rows omitted from a .csv file: those without columns, and those with a
+	// truncated value.
 	Without int64 `json:"rows_without_columns"`
 	Cut     int64 `json:"rows_cut"`
 	// Formulas counts values of a .csv that a spreadsheet would execute.
@@ -235,7 +235,7 @@ func (e *env) exportRows(ctx context.Context, d *dirtyRun, file string) error {
 	return e.printText(wrote.String())
 }
 
-// String says it, a line for each thing to know.
+// String returns the report of the export.
 func (w *exported) String() string {
 	text := fmt.Sprintf("%s in %s\n", number(int(w.Rows), "row"), w.File)
 	if w.Without > 0 {
@@ -290,7 +290,7 @@ func (d *dirtyRun) export(ctx context.Context, name string) (wrote *exported, er
 	return wrote, out.Flush()
 }
 
-// writeJSONLines writes rows as they lie in the run folder.
+// writeJSONLines writes rows as they are stored in the run folder.
 func (w *exported) writeJSONLines(out *bufio.Writer) func(dirty.Row) error {
 	encoder := json.NewEncoder(out)
 	encoder.SetEscapeHTML(false)
@@ -340,7 +340,7 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *exported) func(dirty.Row) erro
 			cut = cut || value != nil && strings.HasSuffix(*value, cutMark)
 			record = append(record, value)
 		}
-		if cut { // whoever loads the file again would store the rest for the whole
+		if cut { // a replay would load the truncated value
 			w.Cut++
 			return nil
 		}
@@ -356,7 +356,7 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *exported) func(dirty.Row) erro
 	}
 }
 
-// formula says that a spreadsheet would execute a value.
+// formula reports whether a spreadsheet would execute a value.
 func formula(value string) bool {
 	if value == "" || !strings.Contains("=+-@\t\r", value[:1]) {
 		return false
@@ -383,10 +383,10 @@ func writeRecord(out *bufio.Writer, values []*string) error {
 // replayed says what --replay wrote.
 type replayed struct {
 	*exported
-	// Job is the job file, Variables what it wants in the environment.
+	// Job is the job file. Variables are the environment variables that it needs.
 	Job       string   `json:"job"`
 	Variables []string `json:"variables"`
-	// Changed are settings of the original writer that the job has not.
+	// Changed lists how the writer's settings differ from the original.
 	Changed []string `json:"changed"`
 	Command string   `json:"command"`
 }
@@ -416,7 +416,7 @@ func (e *env) replay(ctx context.Context, d *dirtyRun) error {
 	return e.printText(out.String())
 }
 
-// String says what is to be done now.
+// String returns the report and the next steps.
 func (r *replayed) String() string {
 	var b strings.Builder
 	if r.Rows+r.Without+r.Cut > 0 {
@@ -459,7 +459,7 @@ func (d *dirtyRun) replayJob(out *replayed) ([]byte, error) {
 	out.Command = "weft run " + out.Job
 	if d.spec.Dialect == plugins.DialectNative {
 		file["weft"], file["name"] = 1, d.spec.Name+"-replay"
-	} else { // the writer's settings mean what they meant
+	} else { // keep the dialect of the writer's settings
 		out.Command += " --dialect " + string(d.spec.Dialect)
 	}
 	for _, name := range out.Variables {
@@ -473,8 +473,8 @@ func (d *dirtyRun) replayJob(out *replayed) ([]byte, error) {
 	return text.Bytes(), err
 }
 
-// onlyAddRows takes away what would undo the original load: statements around it, and
-// ways of writing that replace what is there.
+// onlyAddRows removes the settings that would undo the original load: preSql, postSql, and modes
+// that replace existing rows.
 func (r *replayed) onlyAddRows(writer map[string]json.RawMessage) {
 	for key, value := range writer {
 		switch name := strings.ToLower(key); {

@@ -13,9 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/metastore"
 )
 
-// completeDirty fills in what a job leaves to the machine that it is given out
-// on: the full address of the dirty table's folder, and the metastore of
-// hive-site.xml.
+// completeDirty fills in the defaults that depend on the client's machine: the full URI of the
+// dirty table's folder, and the metastore of hive-site.xml.
 func (e *env) completeDirty(spec *job.Spec) error {
 	d := &spec.Setting.Dirty
 	if d.Location == "" {
@@ -44,7 +43,7 @@ func (e *env) completeDirty(spec *job.Spec) error {
 	return nil
 }
 
-// dirtyOptions is how a master of this program lays out dirty rows.
+// dirtyOptions returns what the master needs to store dirty rows.
 func (e *env) dirtyOptions() am.Dirty {
 	return am.Dirty{Open: e.openAnywhere, Metastore: e.metastore, Mask: e.mask.Text}
 }

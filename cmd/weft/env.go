@@ -21,8 +21,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 )
 
-// env is what all verbs share. Streams and environment are set by main or by
-// a test; the rest by prepare, before any verb runs.
+// env is what all commands share. Streams and environment are set by main or by
+// a test; the rest by prepare, before any command runs.
 type env struct {
 	stdin          io.Reader
 	stdout, stderr io.Writer // for people; control characters are escaped
@@ -44,7 +44,7 @@ type env struct {
 	log      *slog.Logger
 }
 
-// reportedExit is the error of a verb that has told everything itself.
+// reportedExit is the exit code of a command that has printed its own errors.
 type reportedExit int
 
 // Error implements error.
@@ -78,7 +78,7 @@ func (e *env) reportError(err error) int {
 		return int(told)
 	}
 	report := errcode.ReportOf(err)
-	_ = report.Text(e.mask.Writer(e.stderr), e.verbose) // nobody is left to tell
+	_ = report.Text(e.mask.Writer(e.stderr), e.verbose) // there is no other place to report it
 	switch e.output {
 	case "json":
 		_ = e.printJSON(map[string]any{"error": report, "exit_code": report.Exit}) // the exit code still tells
@@ -106,8 +106,8 @@ func (e *env) printJSON(value any) error {
 	return nil
 }
 
-// prepare reads the site's settings and makes log and plugins. Only the verbs
-// that need no settings go without it.
+// prepare reads the site's settings and creates the log and the plugins. Commands that need no
+// settings skip it.
 func (e *env) prepare(cmd *cobra.Command, _ []string) error {
 	if !cmd.HasParent() {
 		return nil // weft alone only prints its help

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/errcode"
 )
 
-// followFlags are those of every verb that follows a run to its end.
+// followFlags are those of every command that follows a run to its end.
 type followFlags struct {
 	progress    string
 	failOnEmpty bool
@@ -31,8 +31,7 @@ func knownProgress(how string) error {
 	return errcode.New(errcode.Usage, "--progress "+how, errors.New("want auto, json or none"))
 }
 
-// runIDFlags are those of the verbs that make a run of a job file, or find one
-// that they made.
+// runIDFlags are the flags of run and submit that select a new or existing run.
 type runIDFlags struct {
 	runID         string
 	noAttach      bool
@@ -48,8 +47,8 @@ func (f *runIDFlags) add(cmd *cobra.Command) {
 	flags.BoolVar(&f.acceptChanged, "accept-changed", false, "take a changed job under an old --run-id: what the run has written is removed, and it starts again")
 }
 
-// check refuses a --run-id that is given and empty, as by a variable that the
-// caller forgot to set: each call would be a new run.
+// check refuses wrong combinations, and an empty --run-id from an unset variable: each call would
+// start a new run.
 func (f *runIDFlags) check(cmd *cobra.Command) error {
 	if f.runID == "" && cmd.Flags().Changed("run-id") {
 		return usage(cmd, errors.New("--run-id is empty"))
@@ -71,7 +70,7 @@ func (f *runIDFlags) check(cmd *cobra.Command) error {
 	return nil
 }
 
-// submittingFlags are those of the verbs that give an application to YARN.
+// submittingFlags are those of the commands that give an application to YARN.
 type submittingFlags struct {
 	followFlags
 	detach  bool
@@ -85,7 +84,7 @@ func (f *submittingFlags) add(cmd *cobra.Command) {
 	flags.BoolVar(&f.noCheck, "no-check", false, "skip the check of source, target and cluster")
 }
 
-// addGiveUp adds the flag of the verbs that begin a run beside one that has not ended.
+// addGiveUp adds the flag of the commands that begin a run beside one that has not ended.
 func addGiveUp(cmd *cobra.Command, run *string) {
 	cmd.Flags().StringVar(run, "give-up", "", "begin although the run of this id has not ended: its rows stay in the target, and it cannot be resumed")
 }

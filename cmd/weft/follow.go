@@ -39,8 +39,8 @@ func (s *session) followToEnd(ctx context.Context, f *clusterRun, progress strin
 	return s.env.reportEnd(ctx, result, failOnEmpty)
 }
 
-// waitForEnd looks at the application until it has ended, or ctx does, and shows
-// progress. f.report is the newest report then.
+// waitForEnd polls the application and shows progress until the application or ctx ends. It updates
+// f.report.
 func (s *session) waitForEnd(ctx context.Context, f *clusterRun, progress string) (err error) {
 	master := &masterClient{folder: f.folder}
 	watch := newRunProgress(f.run, master.status)
@@ -79,28 +79,26 @@ func (s *session) waitForEnd(ctx context.Context, f *clusterRun, progress string
 	return nil
 }
 
-// stateUnknown says that how the application ends cannot be told. A ResourceManager
-// that has forgotten it, because it lost its own state, forgets what it knew of
-// its end, too; then what the run itself has stored counts.
+// stateUnknown returns the error for an application whose state is unknown. If the ResourceManager
+// has lost the application but the run has stored a result, that result is used.
 func (s *session) stateUnknown(ctx context.Context, f *clusterRun, err error) error {
 	problem := errcode.New(errcode.StateUnknown, "follow application "+f.report.ID.String(), err)
 	if !errors.Is(err, yarnrpc.ErrUnknownApplication) {
 		return problem
 	}
 	if result, rerr := f.folder.Result(ctx); rerr == nil && result.ApplicationID == f.application() {
-		f.report.State = rm.StateFinished // the result, which is told now, says how
+		f.report.State = rm.StateFinished // the stored result has the real state
 		return nil
 	}
 	problem.Hint = "the ResourceManager has lost the application, but accepted rows are kept: weft resume " + f.run + " continues the run"
 	return problem
 }
 
-// reportPause is the pause between two looks at an application.
+// reportPause is the polling interval for an application.
 const reportPause = 300 * time.Millisecond
 
-// Times of a runProgress. An ApplicationMaster that registered a moment ago is about
-// to publish its address, so the first questions follow one another quickly;
-// after firstTries of them there is nothing better to show than YARN's report.
+// Polling intervals of a runProgress. A new ApplicationMaster publishes its address soon, so the
+// first requests are frequent. After firstTries failures YARN's report is shown.
 const (
 	firstPause   = 200 * time.Millisecond
 	askPause     = time.Second
@@ -108,9 +106,8 @@ const (
 	masterSilent = 5 * time.Second
 )
 
-// runProgress is what is known of a run on the cluster, for the progress display:
-// what its ApplicationMaster says, and while that is silent what the
-// ResourceManager reports.
+// runProgress is the progress of a run on the cluster. It comes from the ApplicationMaster, or from
+// the ResourceManager while the ApplicationMaster does not answer.
 type runProgress struct {
 	ask   func(context.Context, *tracker.Snapshot) error
 	now   func() time.Time
@@ -127,14 +124,13 @@ type runProgress struct {
 
 var _ progressSource = (*runProgress)(nil)
 
-// newRunProgress returns the progress of a run. ask is the question to its
-// ApplicationMaster.
+// newRunProgress returns the progress of a run. ask queries its ApplicationMaster.
 func newRunProgress(run string, ask func(context.Context, *tracker.Snapshot) error) *runProgress {
 	return &runProgress{ask: ask, now: time.Now, hurry: firstPause, running: make(chan struct{}), first: make(chan struct{}), state: job.StateAccepted,
 		last: tracker.Snapshot{RunID: run, State: string(job.StateAccepted), Percent: -1, ETASeconds: -1, DirtyLimit: -1}}
 }
 
-// start asks from now on. The returned function ends that and waits for it.
+// start begins polling. The returned function stops it and waits.
 func (w *runProgress) start(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var asking sync.WaitGroup
@@ -174,7 +170,7 @@ func (w *runProgress) answered(s tracker.Snapshot) {
 	w.last, w.heard = s, w.now()
 }
 
-// show opens first, once; only keepAsking calls it.
+// show closes w.first once. Only keepAsking calls it.
 func (w *runProgress) show() {
 	select {
 	case <-w.first:
@@ -186,8 +182,8 @@ func (w *runProgress) show() {
 // First implements progressStart.
 func (w *runProgress) First() <-chan struct{} { return w.first }
 
-// Snapshot implements progressSource. What an ApplicationMaster said that has fallen
-// silent keeps its counts; state and speed are not known any more.
+// Snapshot implements progressSource. If the ApplicationMaster stops answering, its counts stay,
+// the state comes from YARN, and the speed is unknown.
 func (w *runProgress) Snapshot() tracker.Snapshot {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -211,7 +207,7 @@ func (w *runProgress) reported(r *rm.Report) {
 		w.last.Waiting = hadoop.DiagnoseWaiting(r.Diagnostics)
 		return
 	}
-	if w.heard.IsZero() { // else that is the ApplicationMaster's word
+	if w.heard.IsZero() { // else keep what the ApplicationMaster reported
 		w.last.Waiting = ""
 	}
 	select {
@@ -224,9 +220,8 @@ func (w *runProgress) reported(r *rm.Report) {
 // askDeadline bounds one question to an ApplicationMaster.
 const askDeadline = 5 * time.Second
 
-// masterClient asks the ApplicationMaster of a run how it goes. Whoever can read the
-// run's key may; where the ApplicationMaster listens stands beside it. It
-// belongs to one goroutine at a time.
+// masterClient asks the ApplicationMaster of a run for its status. It reads key and address from
+// the run folder. It is not safe for concurrent use.
 type masterClient struct {
 	folder checkpoint.Folder
 	client *umbilical.Client // nil before the first question
@@ -266,8 +261,8 @@ func (a *masterClient) close() error {
 	return a.client.Close()
 }
 
-// masterWait watches over a run that waits for its ApplicationMaster. YARN waits for ever
-// for a node that can hold it; larger nodes may come back, so the run does for a while.
+// masterWait limits the wait for a node that can hold the ApplicationMaster. YARN would wait
+// forever. The run waits for a while, because larger nodes may return.
 type masterWait struct {
 	run      string
 	size     record.Resource

@@ -16,7 +16,7 @@ import (
 
 var errDialect = errors.New("want native, flinkx or datax")
 
-// jobFlags are the flags of every verb that reads a job file.
+// jobFlags are the flags of every command that reads a job file.
 type jobFlags struct {
 	params  []string
 	dialect string
@@ -30,8 +30,7 @@ func (f *jobFlags) add(cmd *cobra.Command) {
 	flags.BoolVar(&f.strict, "strict", false, "treat warnings and secrets in clear text as errors")
 }
 
-// loadJob reads a job file ("-" is standard input). What there is to say about
-// it is on standard error when it returns.
+// loadJob reads a job file ("-" is standard input) and prints its diagnostics on standard error.
 func (e *env) loadJob(cmd *cobra.Command, path string, f *jobFlags) (*job.Spec, error) {
 	spec, found, err := e.readJob(cmd, path, f)
 	if err != nil {
@@ -43,7 +42,7 @@ func (e *env) loadJob(cmd *cobra.Command, path string, f *jobFlags) (*job.Spec, 
 	return spec, e.completeDirty(spec)
 }
 
-// quickstart is the name of the job that weft carries with it.
+// quickstart is the name of the embedded sample job.
 const quickstart = "quickstart"
 
 func exists(path string) bool {
@@ -80,8 +79,8 @@ func (e *env) readJob(cmd *cobra.Command, path string, f *jobFlags) (*job.Spec, 
 	return spec, found, nil
 }
 
-// resolve replaces references to secrets by their values, which the scrubber
-// knows from here on. The result must not be printed or stored.
+// resolve replaces references to secrets by their values, which are masked from now on. The result
+// must not be printed or stored.
 func (e *env) resolve(ctx context.Context, spec *job.Spec) (*job.Spec, error) {
 	open, found := e.resolveAll(ctx, spec)
 	return open, e.printDiagnostics("secrets", found)

@@ -19,8 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// Deadlines of a kill: of YARN's part of it, and of the wait for the
-// ApplicationMaster's process to be gone.
+// Time limits for YARN to kill an application, and for the ApplicationMaster to exit.
 const (
 	killDeadline = 60 * time.Second
 	goneDeadline = 15 * time.Second
@@ -111,9 +110,8 @@ func (s *session) killApplication(ctx context.Context, f *clusterRun, why string
 	return nil
 }
 
-// finalResult returns how an application ended, and writes that into the run folder
-// where its ApplicationMaster had no chance to. An ApplicationMaster that is
-// being killed may be about to write that it succeeded: it is waited for.
+// finalResult returns the result of an application, and stores it if the ApplicationMaster could
+// not. It first waits until a killed ApplicationMaster exits, which may still store a success.
 func (s *session) finalResult(ctx context.Context, f *clusterRun) (*job.Result, error) {
 	if err := s.cluster.RemoveKeytab(ctx, f.folder.FS, f.folder.Dir, f.report.ID); ignoreForeign(err) != nil {
 		s.env.log.Warn("weft clean removes it later", "err", err)
@@ -186,11 +184,10 @@ func (s *session) awaitMasterGone(ctx context.Context, master *masterClient) {
 //	                                           ends what it has submitted, and answers
 //	kills the application if YARN knows it
 //
-// A client that has died does not answer. It is waited for as long as for one that has
-// announced an application: announceGrace.
+// A dead client does not answer, so the wait ends after announceGrace.
 
-// checkGrace is how long a run that nobody knows is waited for: its client may still be
-// checking the job, and leaves no trace before that is done.
+// checkGrace is how long kill waits for an unknown run. Its client may still be checking the job,
+// and creates the run folder only after that.
 const checkGrace = 5 * time.Second
 
 // lookupEarly is lookup for a run that may have been submitted a moment ago.
@@ -215,8 +212,7 @@ func (s *session) lookupEarly(ctx context.Context, word string) (*clusterRun, er
 	}
 }
 
-// killedMeanwhile says why somebody has killed the run since this client began to bring it onto the
-// cluster; empty if nobody has.
+// killedMeanwhile returns the reason if the run was killed during this submission, else "".
 func (s *submission) killedMeanwhile(ctx context.Context) (why string, err error) {
 	n, last, err := s.folder.NewestSubmission(context.WithoutCancel(ctx))
 	if err != nil || last == nil || n <= s.begun {
@@ -225,8 +221,7 @@ func (s *submission) killedMeanwhile(ctx context.Context) (why string, err error
 	return last.Killed, nil
 }
 
-// reportKilled answers whoever has killed the run before YARN had an application of it, and tells
-// that it was killed.
+// reportKilled confirms a kill that came before YARN had the application, and prints the result.
 func (s *submission) reportKilled(ctx context.Context, reserved yarnid.Application, why string) error {
 	s.withdraw(ctx, reserved)
 	result := killedBeforeYARN(s.run, s.spec.Name, why)
@@ -241,8 +236,8 @@ func killedBeforeYARN(run, name, why string) *job.Result {
 		Cause: why + " before YARN had an application of it", Outputs: []string{}, Verify: "off"}
 }
 
-// killSubmission kills a run of which YARN knows no living application. It returns false if no
-// client is bringing one.
+// killSubmission kills a run without an active application. It returns false if no client is
+// submitting one.
 func (s *session) killSubmission(ctx context.Context, f *clusterRun, why string) (coming bool, err error) {
 	if f.report != nil && f.report.User != s.cluster.User {
 		return false, nil // its client could not read what is written here
@@ -255,7 +250,7 @@ func (s *session) killSubmission(ctx context.Context, f *clusterRun, why string)
 	for {
 		if mark, last, err = f.folder.NewestSubmission(ctx); err != nil {
 			s.env.log.Debug("look for a submission that is under way", "run", f.run, "err", err)
-			return false, nil // what is known of the run is told
+			return false, nil // the caller prints the known state
 		}
 		if coming, err = s.beingSubmitted(ctx, f, last); err != nil {
 			return false, err
@@ -263,7 +258,7 @@ func (s *session) killSubmission(ctx context.Context, f *clusterRun, why string)
 		mark++
 		killed := last.Next()
 		killed.Killed = why
-		// Also where nobody is seen: a client may be looking at both ends of the job.
+		// Write it even if no client is visible: one may still be checking the job.
 		if err = f.folder.PutSubmission(ctx, mark, killed); !errors.Is(err, fs.ErrExist) {
 			break
 		}
@@ -321,8 +316,8 @@ func (s *session) announcedBy(ctx context.Context, a *checkpoint.Submission) (*r
 	return report, err
 }
 
-// awaitAnswer returns when the client has answered, when YARN knows its application, which
-// is f.report then, or when the client must be dead.
+// awaitAnswer waits until the client answers, YARN knows the application (f.report is then set), or
+// announceGrace ends.
 func (s *session) awaitAnswer(ctx context.Context, f *clusterRun, mark int64, last *checkpoint.Submission) error {
 	grace := time.NewTimer(announceGrace)
 	defer grace.Stop()

@@ -22,8 +22,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// Defaults of the log aggregation of YARN (yarn-default.xml), and the pause
-// between two looks whether it has ended.
+// Defaults of YARN's log aggregation (yarn-default.xml), and how weft waits for it.
 const (
 	defaultLogDir    = "/tmp/logs"
 	defaultLogSuffix = "logs"
@@ -93,8 +92,8 @@ func (s *session) logs(ctx context.Context, word string, flags *logsFlags) error
 	return nil
 }
 
-// learnSecrets makes the secrets of a run known to the scrubber. Whoever cannot
-// read the run folder gets the logs as they are: weft scrubs what it logs.
+// learnSecrets masks the secrets of a run, if the user may read its folder. The processes of the
+// run have already masked them in their own log lines.
 func (s *session) learnSecrets(ctx context.Context, f *clusterRun) {
 	if _, err := s.env.storedSpec(ctx, f.folder, f.run); err != nil {
 		s.env.log.Debug("the secrets of the run are not known here", "err", err)
@@ -185,23 +184,22 @@ func withoutLogs(application string, status rm.LogStatus, wait time.Duration, ca
 	return problem
 }
 
-// logFilter says which lines of which logs are wanted; the zero value wants
-// all that processes wrote.
+// logFilter selects logs and lines. The zero value selects all output of the processes.
 type logFilter struct {
 	container  string // only this one
-	failed     bool   // only the end of logs that tell an error
+	failed     bool   // only the end of logs with an error
 	grep       string // only lines with this text
 	everything bool   // YARN's own files too
 }
 
-// Bounds of a logPrinter in bytes: longer lines are printed in pieces, and of a
-// log that tells an error this much of its end.
+// Longer lines than logLineBytes are printed in pieces. --failed prints the last logTailBytes of a
+// log.
 const (
 	logLineBytes = 1 << 20
 	logTailBytes = 32 << 10
 )
 
-// logPrinter prints logs line by line, so that each line is scrubbed as a
+// logPrinter prints logs line by line, so that each line is masked as a
 // whole, each log under a heading.
 type logPrinter struct {
 	w      io.Writer
@@ -211,11 +209,10 @@ type logPrinter struct {
 	printed int // lines
 }
 
-// launchFiles are files that the container launch leaves in the log folder
-// (ContainerLaunch): how it went, not what the process said.
+// launchFiles are written to the log folder by YARN (ContainerLaunch), not by the process.
 var launchFiles = []string{"directory.info", "launch_container.sh", "prelaunch.out"}
 
-// visit is an containerlog.Visit.
+// visit is a containerlog.Visit.
 func (p *logPrinter) visit(container, name string, log io.Reader) error {
 	if p.filter.container != "" && container != p.filter.container {
 		return nil
@@ -244,11 +241,11 @@ func (p *logPrinter) visit(container, name string, log io.Reader) error {
 	}
 }
 
-// logPage is one log on its way to the printer.
+// logPage is the state of the log that is being printed.
 type logPage struct {
 	printer *logPrinter
 	title   string // until it has been printed
-	failed  bool   // a line told an error
+	failed  bool   // a line reported an error
 	tail    [][]byte
 	kept    int // bytes in tail
 	left    int // lines that did not stay in tail
@@ -274,7 +271,7 @@ func (p *logPage) line(line []byte) error {
 	return nil
 }
 
-// end prints the tail of a log that told an error.
+// end prints the tail of a log with an error.
 func (p *logPage) end() error {
 	if !p.printer.filter.failed || !p.failed {
 		return nil
@@ -307,8 +304,7 @@ func (p *logPage) print(line []byte) error {
 	return nil
 }
 
-// tellsError knows the lines by which a process says that something went wrong:
-// weft's log and reports, the Go runtime's last words, bash's.
+// tellsError reports whether a line is an error message of weft, the Go runtime, bash or Java.
 func tellsError(line []byte) bool {
 	if bytes.Contains(line, []byte("level=ERROR")) {
 		return true
@@ -328,14 +324,14 @@ const (
 	nodeDeadline = 5 * time.Minute
 )
 
-// containerAddress is a container and the web service of its node; empty if nobody says.
+// containerAddress is a container and the web address of its node, if known.
 type containerAddress struct {
 	id   yarnid.Container
 	node string
 }
 
-// runningLogs prints the logs of the containers of a run that lives: those that
-// run, and the masters of app attempts that have ended.
+// runningLogs prints the logs of an active run: of running containers, and of the masters of
+// earlier app attempts.
 func (s *session) runningLogs(ctx context.Context, f *clusterRun, printer *logPrinter) error {
 	list, err := s.containers(ctx, f)
 	if err != nil {
@@ -395,8 +391,7 @@ func (s *session) containers(ctx context.Context, f *clusterRun) ([]containerAdd
 	return list, nil
 }
 
-// containerLogs prints the logs of one container. If nobody says where it is,
-// the nodes are asked one after the other.
+// containerLogs prints the logs of one container. If its node is unknown, it tries all nodes.
 func (s *session) containerLogs(ctx context.Context, client *http.Client, l containerAddress, printer *logPrinter) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, nodeDeadline, fmt.Errorf("not read within %s", nodeDeadline))
 	defer cancel()

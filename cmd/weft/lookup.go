@@ -19,7 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// clusterRun is a run that somebody named: what YARN and the run folder know of it.
+// clusterRun is a run on the cluster, with its YARN report and its folder.
 type clusterRun struct {
 	run        string
 	report     *rm.Report // nil: YARN knows no application of the run
@@ -35,10 +35,10 @@ func (f *clusterRun) application() string {
 	return f.report.ID.String()
 }
 
-// active says that the run has an application that has not ended.
+// active reports whether the run has an application that has not ended.
 func (f *clusterRun) active() bool { return f.report != nil && !f.report.State.Ended() }
 
-// lookup finds the run that a word means: an application id, or a run id.
+// lookup finds a run by its application id or run id.
 func (s *session) lookup(ctx context.Context, word string) (*clusterRun, error) {
 	if id, err := yarnid.ParseApplication(word); err == nil {
 		return s.lookupApplication(ctx, id)
@@ -78,7 +78,7 @@ func (s *session) lookupApplication(ctx context.Context, id yarnid.Application) 
 	return &clusterRun{run: run, report: report, folder: folder}, err
 }
 
-// newest returns the run's living application, or else its newest one; nil if
+// newest returns the run's active application, or else its newest one; nil if
 // YARN knows none.
 func (s *session) newest(ctx context.Context, run string) (*rm.Report, error) {
 	report, err := s.applicationOf(ctx, run, rm.LiveStates())
@@ -88,15 +88,15 @@ func (s *session) newest(ctx context.Context, run string) (*rm.Report, error) {
 	return s.applicationOf(ctx, run, nil)
 }
 
-// folderOf returns the folder of a run of a user. Where a job has a staging
-// folder of its own, it is not found there.
+// folderOf returns the folder of a user's run in the site's staging folder. It ignores a job's own
+// yarn.staging.
 func (s *session) folderOf(ctx context.Context, run, user string) (checkpoint.Folder, error) {
 	_, root, err := stagingRoot(ctx, s.cluster, user, s.env.site.YARN.Staging)
 	return root.Run(run), err
 }
 
-// resultOf is what the run left in its folder, or, if its ApplicationMaster had
-// no chance to write anything, what YARN says; told is false then.
+// resultOf returns the result in the run folder. If there is none, it builds one from YARN's
+// report, and told is false.
 func (s *session) resultOf(ctx context.Context, f *clusterRun) (result *job.Result, told bool, err error) {
 	result, err = f.folder.Result(ctx)
 	switch {
@@ -115,7 +115,7 @@ func (s *session) resultOf(ctx context.Context, f *clusterRun) (result *job.Resu
 	return nil, false, err
 }
 
-// noResult says why there is nothing to tell of a run that YARN does not know.
+// noResult returns the error for a run without result and application.
 func (s *session) noResult(ctx context.Context, f *clusterRun) error {
 	cause, hint := "it has no result, and YARN has forgotten its application", "weft resume "+f.run+" continues it where it stopped"
 	if _, last, err := f.folder.NewestSubmission(ctx); err == nil && (last == nil || last.Application == "") {
@@ -211,9 +211,8 @@ func (s *session) byApplication(ctx context.Context, word string) (string, error
 	return f.run, nil
 }
 
-// addJournalCounts fills in the counts of a result that no ApplicationMaster has
-// written, from the journal: what was accepted is accepted, whoever died. Where
-// the journal cannot be read, the result says why.
+// addJournalCounts fills in the counts of a result from the journal, when no ApplicationMaster has
+// written them. If the journal is unreadable, the result says why.
 func addJournalCounts(ctx context.Context, folder checkpoint.Folder, r *job.Result) {
 	state, err := checkpoint.ReadState(ctx, folder)
 	if err != nil {

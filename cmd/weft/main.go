@@ -27,7 +27,7 @@ func main() {
 	}
 	ctx, stop := untilSignal(context.Background(), func(s signalError) { os.Exit(e.reportSignal(s, stderr)) })
 	code := e.main(ctx, os.Args[1:])
-	_ = os.Stdout.Close() // who reads it to its end before turning to standard error finds one
+	_ = os.Stdout.Close() // the caller may read it to EOF before it reads standard error
 	stderr.close()
 	stop()
 	stopProfile()

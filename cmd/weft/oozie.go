@@ -13,7 +13,7 @@ import (
 )
 
 // envAction names the file with the settings of the action in which Oozie's launcher has started
-// this program. It lies in the launcher's working folder.
+// this program. It is in the launcher's working folder.
 const envAction = "OOZIE_ACTION_CONF_XML"
 
 // oozieAction reads the settings of the action, and says in which folder its launcher works; nil
@@ -27,10 +27,9 @@ func (e *env) oozieAction() (conf *hadoopconf.Conf, folder string, err error) {
 	return conf, filepath.Dir(name), conf.AddFile(name)
 }
 
-// actionTags are the tags by which Oozie finds the applications that an action
-// has started, and kills them with it: it ends the container of a shell action
-// sooner than this program could kill its application (ShellMain, LauncherMain).
-// None outside of Oozie.
+// actionTags returns the tags by which Oozie finds and kills the applications of an action; nil
+// outside Oozie. Oozie stops a shell action before weft can kill its own application (ShellMain,
+// LauncherMain).
 func (e *env) actionTags() []string {
 	conf, _, err := e.oozieAction()
 	if err != nil {

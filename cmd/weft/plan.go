@@ -99,8 +99,8 @@ func shownFindings(list []plugins.Finding) []shownFinding {
 	return shown
 }
 
-// makePlan makes the plan of a job whose secrets are resolved, within
-// timeout.call for each question that the two ends may be asked.
+// makePlan plans a job whose secrets are resolved. It allows timeout.call for each call to source
+// or target.
 func (e *env) makePlan(ctx context.Context, open *job.Spec, stateDir string) (*shownPlan, error) {
 	const questions = 4 // describe, map, split, check
 	bound := questions * time.Duration(open.Setting.Timeout.Call)
@@ -131,7 +131,7 @@ func (e *env) makePlan(ctx context.Context, open *job.Spec, stateDir string) (*s
 	return shown, err
 }
 
-// startOf returns where the run that is shown starts: where there is a position, there.
+// startOf returns the first stored location in list, or the error of a refused position.
 func startOf(list []startPosition) (string, error) {
 	start := ""
 	for _, b := range list {
@@ -167,7 +167,7 @@ func (e *env) explainSplits(open *job.Spec, plan *job.Plan) ([]shownSplit, error
 	return shown, err
 }
 
-// targetFindings asks the writer what is there and what will become of it.
+// targetFindings returns the findings of the writer's Check.
 func (e *env) targetFindings(ctx context.Context, open *job.Spec, plan *job.Plan) ([]shownFinding, error) {
 	writer, err := open.NewWriter(e.registry, plan.Run, plan, e.log)
 	if err != nil {
@@ -183,7 +183,7 @@ func (e *env) targetFindings(ctx context.Context, open *job.Spec, plan *job.Plan
 	return shownFindings(found), nil
 }
 
-// compact returns JSON on lines of its own, for people.
+// compact returns indented JSON.
 func compact(raw json.RawMessage) string {
 	var out bytes.Buffer
 	if json.Indent(&out, raw, "  ", "  ") != nil {
@@ -312,7 +312,7 @@ type startPosition struct {
 	err      error
 }
 
-// startPositions returns them for both verbs; none for a job that is not incremental.
+// startPositions returns them for both commands; none for a job that is not incremental.
 func (e *env) startPositions(ctx context.Context, open *job.Spec, stateDir string) ([]startPosition, error) {
 	here, err := e.stateRoot(stateDir)
 	if err != nil {
@@ -340,7 +340,8 @@ func (e *env) startPositions(ctx context.Context, open *job.Spec, stateDir strin
 	return []startPosition{*first, *second}, nil
 }
 
-// startPositionIn asks one folder. A refusal is part of the answer.
+// startPositionIn looks up the position below root. A refused position is returned in the result's
+// err.
 func (e *env) startPositionIn(ctx context.Context, open *job.Spec, verb string, root checkpoint.Root) (*startPosition, error) {
 	o := plan.Options{Spec: open, Run: "plan", Registry: e.registry, Root: root, Log: e.log}
 	found, err := plan.FindStart(ctx, o)
@@ -361,8 +362,7 @@ func (e *env) startPositionIn(ctx context.Context, open *job.Spec, verb string, 
 	return b, nil
 }
 
-// consistencyText says which moment of the source a job reads, and what becomes
-// of it when something is lost.
+// consistencyText describes the consistency of a job, and what happens if its snapshot is lost.
 func consistencyText(s job.Setting) string {
 	switch s.Consistency {
 	case plugins.ConsistencySnapshot:

@@ -21,7 +21,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// errNotLaunched says that a hidden verb was typed by hand.
+// errNotLaunched says that a hidden command was typed by hand.
 var errNotLaunched = errors.New("only YARN starts this command, with an environment that weft submit prepares")
 
 // process is what both processes that YARN starts have in common.
@@ -39,8 +39,7 @@ type process struct {
 	memoryMiB   int64
 }
 
-// newProcessCommand returns the hidden verb of a role; run is what the process
-// does, and closes it.
+// newProcessCommand returns the hidden command of a role. run does the work and closes the process.
 func newProcessCommand(e *env, role hadoop.Role, short string, run func(context.Context, *process) error) *cobra.Command {
 	return &cobra.Command{
 		Use:               string(role),

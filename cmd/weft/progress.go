@@ -11,19 +11,17 @@ import (
 	"github.com/weft-hadoop/weft/internal/job"
 )
 
-// Pauses between two looks at the progress.
+// Intervals between progress updates.
 const (
 	blockPause = 500 * time.Millisecond // a live block on a terminal
 	linePause  = 10 * time.Second       // lines on a pipe
 	jsonPause  = time.Second            // JSON lines
 )
 
-// progressSource is what a progress can be asked of: the master here, or a remote
-// one's status.
+// progressSource is the local master, or the status of a remote one.
 type progressSource interface{ Snapshot() tracker.Snapshot }
 
-// progressStart is a progressSource that says when there is something to show for the
-// first time: before that its lines would all say the same.
+// progressStart is a progressSource that signals when its first progress is available.
 type progressStart interface{ First() <-chan struct{} }
 
 // showProgress shows progress on standard error until the returned function is
@@ -33,7 +31,7 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 		return func() {}
 	}
 	w := e.mask.Writer(e.stderr)
-	// Progress is not worth ending a run for: what cannot be written is left out.
+	// Write errors are ignored: they must not end the run.
 	pause, show := linePause, func(s tracker.Snapshot) { _, _ = io.WriteString(w, progressLine(s)+"\n") }
 	block := &liveBlock{w: e.mask.Writer(unescaped(e.stderr)), columns: func() int { return columns(e.stderr) }}
 	switch {
@@ -42,7 +40,7 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 	case terminal(e.stderr):
 		pause, show = blockPause, block.show
 	}
-	if how != "json" { // there it stands in each line
+	if how != "json" { // JSON has the attempt in each line
 		show = (&masterRestarts{w: w, block: block}).before(show)
 	}
 	var first <-chan struct{}
@@ -77,21 +75,20 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 	}
 }
 
-// masterRestarts tells of each ApplicationMaster that takes over from another one
-// where it begins.
+// masterRestarts reports where each restarted ApplicationMaster continues.
 type masterRestarts struct {
 	w     io.Writer
 	block *liveBlock
 	last  int64 // newest attempt known
 }
 
-// before returns show with what there is to tell before it.
+// before wraps show, so that a restart is reported first.
 func (n *masterRestarts) before(show func(tracker.Snapshot)) func(tracker.Snapshot) {
 	return func(s tracker.Snapshot) {
 		if s.Attempt > n.last && s.Beginning != "" {
 			if n.last > 0 {
 				n.block.clear()
-				_, _ = fmt.Fprintf(n.w, "ApplicationMaster restarted: %s\n", s.Beginning) // as little worth ending a run for as progress
+				_, _ = fmt.Fprintf(n.w, "ApplicationMaster restarted: %s\n", s.Beginning) // a write error must not end the run
 			}
 			n.last = s.Attempt
 		}
@@ -99,7 +96,7 @@ func (n *masterRestarts) before(show func(tracker.Snapshot)) func(tracker.Snapsh
 	}
 }
 
-// progressJSON prints one line; the splits one by one are left out.
+// progressJSON prints one line, without the details of splits.
 func progressJSON(w io.Writer, s tracker.Snapshot) {
 	s.Detail = nil
 	line, err := json.Marshal(s)
@@ -109,7 +106,7 @@ func progressJSON(w io.Writer, s tracker.Snapshot) {
 	_, _ = w.Write(append(line, '\n')) // progress is not worth ending a run for
 }
 
-// progressLine says all in one line.
+// progressLine formats the progress as one line.
 func progressLine(s tracker.Snapshot) string {
 	if s.State == string(job.StateAccepted) {
 		return s.State + "  has not started" + because(s.Waiting)
@@ -173,9 +170,8 @@ func (l *liveBlock) show(s tracker.Snapshot) {
 	_, _ = io.WriteString(l.w, text) // progress is not worth ending a run for
 }
 
-// folded breaks lines between their parts, which two spaces keep apart, and cuts
-// a part that is still too wide. A terminal that breaks a line itself has more
-// rows than the text has lines, and clear would leave the upper ones.
+// folded wraps lines at double spaces, and truncates parts that are still too wide. If the terminal
+// wrapped them, clear would erase too few rows.
 func folded(text string, columns int) string {
 	if columns < 2 {
 		return text
@@ -204,7 +200,7 @@ func folded(text string, columns int) string {
 // clear takes the block away.
 func (l *liveBlock) clear() {
 	if l.lines > 0 {
-		_, _ = fmt.Fprintf(l.w, "\x1b[%dA\x1b[J", l.lines) // nor is its removal
+		_, _ = fmt.Fprintf(l.w, "\x1b[%dA\x1b[J", l.lines) // a write error must not end the run
 	}
 	l.lines = 0
 }

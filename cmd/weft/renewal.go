@@ -33,12 +33,12 @@ func (r *renewal) forContainers() func() []byte {
 	}
 }
 
-// firstTokensDeadline limits how long an ApplicationMaster waits for its first new tokens. Those of the submission are good for
-// days as a rule.
+// firstTokensDeadline limits the wait for the first new tokens. The tokens of the submission are
+// usually valid for days.
 const firstTokensDeadline = 20 * time.Second
 
-// beginRenewal logs in by the keytab that came with the run and gets the first new tokens: those of the submission may have ended
-// while the application waited in its queue. Without a KDC the run begins with what it has.
+// beginRenewal logs in with the run's keytab and gets new tokens, because the old ones may have
+// expired in the queue. If the KDC does not answer, the run starts with the old ones.
 func (p *process) beginRenewal(ctx context.Context) {
 	p.renewal.tokens.Store(p.credentials)
 	if _, renewed := p.env.lookup(hadoop.EnvRenewed); !renewed {

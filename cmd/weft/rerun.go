@@ -14,25 +14,25 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// newStart is the new start of a run that exists, as --again or --accept-changed asks for it.
+// newStart restarts an existing run, for --again or --accept-changed.
 type newStart struct {
 	env  *env
 	root checkpoint.Root
 	run  string
-	// stored is the job of the run so far, open the one from now on, both with secrets in clear.
+	// stored is the old job and open the new one, both with secrets in clear.
 	stored, open *job.Spec
-	// succeeded says that the run is one to be run again, and not an unfinished one of another job.
+	// succeeded is true for a successful run, and false for an unfinished run whose job has changed.
 	succeeded bool
-	// earlier says when the runs were planned that had this id and succeeded.
+	// earlier has the plan times of successful runs with this id.
 	earlier []time.Time
-	// seen is the number of the newest submission when all this was looked at.
+	// seen is the number of the newest submission that findNewStart saw.
 	seen int64
 }
 
 func (n *newStart) folder() checkpoint.Folder { return n.root.Run(n.run) }
 
-// findNewStart says whether the flags ask for a new start of a run that exists and of which no process
-// lives; nil if they do not. It changes nothing.
+// findNewStart returns the restart that the flags request for an inactive run, or nil. It changes
+// nothing.
 func (e *env) findNewStart(ctx context.Context, root checkpoint.Root, run string, stored, open *job.Spec, f *runIDFlags) (*newStart, error) {
 	n := &newStart{env: e, root: root, run: run, stored: stored, open: open}
 	result, err := n.folder().Result(ctx)
@@ -96,8 +96,8 @@ func (n *newStart) checkAgain(ctx context.Context, changed bool) error {
 	return problem
 }
 
-// begin makes the new start. What the run has in its folder is moved aside. Of several clients that
-// want it at once, one succeeds.
+// begin moves the run's state aside and stores the new job. Of concurrent clients only one
+// succeeds.
 func (n *newStart) begin(ctx context.Context) error {
 	old, err := n.folder().Spec(ctx)
 	if err != nil {
@@ -122,7 +122,7 @@ func (n *newStart) begin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// What resumes have changed belongs to the run so far, and its secrets to the job so far.
+	// Settings and secrets that resumes have changed belong to the old run.
 	if err := noteSubmission(ctx, n.folder(), func(s *checkpoint.Submission) { s.Changes = job.Changes{} }); err != nil {
 		return err
 	}
@@ -152,7 +152,7 @@ func (n *newStart) setAside(ctx context.Context) (aside string, err error) {
 	return aside, n.env.reportBeginning(n.run, "had succeeded and runs again, as --again says; the state of the earlier run was moved to "+aside)
 }
 
-// noteSubmission adds an entry that changes what is said about the run as a whole.
+// noteSubmission appends a changed copy of the newest submission record.
 func noteSubmission(ctx context.Context, folder checkpoint.Folder, change func(*checkpoint.Submission)) error {
 	for {
 		number, last, err := folder.NewestSubmission(ctx)

@@ -100,7 +100,7 @@ func (f *resumeFlags) changes(cmd *cobra.Command) (c job.Changes, err error) {
 	return c, nil
 }
 
-// resume finds out where the run is at home, and goes on with it there.
+// resume finds the run on this machine or on the cluster, and continues it there.
 func (e *env) resume(ctx context.Context, word string, changes job.Changes, f *resumeFlags) error {
 	if f.staging != "" && f.stateDir != "" {
 		return errcode.New(errcode.Usage, "resume "+word, errors.New("--staging and --state-dir exclude each other"))
@@ -147,7 +147,7 @@ func (e *env) refuseAmbiguousRun(ctx context.Context, word string) error {
 	return nil
 }
 
-// resumeHere goes on with a run of weft run.
+// resumeHere continues with a run of weft run.
 func (e *env) resumeHere(ctx context.Context, root checkpoint.Root, word string, changes job.Changes, f *resumeFlags) error {
 	if changes.ContainerMemoryMiB > 0 || f.detach {
 		return errcode.New(errcode.Usage, "resume "+word,
@@ -174,7 +174,7 @@ func (e *env) resumeHere(ctx context.Context, root checkpoint.Root, word string,
 	return l.resume(ctx, false)
 }
 
-// resume goes on with a run of the cluster, in a new application.
+// resume continues with a run of the cluster, in a new application.
 func (s *session) resume(ctx context.Context, word string, changes job.Changes, f *resumeFlags) error {
 	run := word
 	if report, err := s.byApplication(ctx, word); err != nil {
@@ -206,7 +206,7 @@ func (s *session) resume(ctx context.Context, word string, changes job.Changes, 
 	return sub.resume(ctx, f.fromScratch)
 }
 
-// resume attaches to the run, reports it or brings it back to work.
+// resume attaches to the run, prints its result, or submits it again.
 func (s *submission) resume(ctx context.Context, fromScratch bool) error {
 	live, err := s.applicationOf(ctx, s.run, rm.LiveStates())
 	if err != nil {
@@ -229,12 +229,10 @@ func (s *submission) resume(ctx context.Context, fromScratch bool) error {
 	return s.submitRun(ctx)
 }
 
-// maxNamedSplits is how many splits that go on inside are named with their place.
+// maxNamedSplits limits how many partly done splits are listed.
 const maxNamedSplits = 3
 
-// reportResumePoint says in one line on standard error where a run begins: at the
-// start of everything or in the middle of it, and why. What is there and cannot
-// be used is an error.
+// reportResumePoint prints where a run starts or continues, and why. Unreadable state is an error.
 func (e *env) reportResumePoint(ctx context.Context, folder checkpoint.Folder, run string, fresh bool) error {
 	text := "starts from scratch: it is new"
 	if !fresh {
@@ -262,7 +260,7 @@ func (e *env) reportEarlierSuccess(ctx context.Context, run string, result *job.
 	return e.reportEnd(ctx, result, failOnEmpty)
 }
 
-// resumePoint looks at what earlier incarnations of a run have left.
+// resumePoint describes where a run continues, from its stored state.
 func resumePoint(ctx context.Context, folder checkpoint.Folder) (string, error) {
 	state, err := checkpoint.ReadState(ctx, folder)
 	if err != nil {
@@ -315,7 +313,7 @@ func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
 	return strings.Join(append([]string{text}, places...), "; ")
 }
 
-// splitResumePoint names the unit at which a split goes on, and the key behind which.
+// splitResumePoint names the next unit of a split and its start position.
 func splitResumePoint(split int, units []plugins.Manifest) string {
 	last := units[len(units)-1]
 	text := fmt.Sprintf("split %d from unit %d", split, last.Sequence+1)
@@ -325,9 +323,8 @@ func splitResumePoint(split int, units []plugins.Manifest) string {
 	return text
 }
 
-// startFromScratch lets a run begin anew under its id: never one that has succeeded,
-// nor one whose commit has begun. It tells what it did, and why: flag asked for it. aside is where
-// the journal is now.
+// startFromScratch restarts a run under its id, unless it has succeeded or its commit has begun.
+// flag is named in the message. aside is the new folder of the old journal.
 func (e *env) startFromScratch(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec, flag string) (aside string, err error) {
 	result, err := folder.Result(ctx)
 	if err == nil && result.State == job.StateSucceeded {
@@ -357,8 +354,8 @@ func (e *env) startFromScratch(ctx context.Context, folder checkpoint.Folder, ru
 	return aside, nil
 }
 
-// checkCommitCanFinish returns an error that says what to do if the run's commit has begun and cannot come
-// to its end: there is no new start then either.
+// checkCommitCanFinish returns an error with a hint if the run's commit has begun and cannot
+// finish. Such a run cannot restart either.
 func (e *env) checkCommitCanFinish(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
 	commit, err := folder.Commit(ctx)
 	if err != nil {
@@ -376,8 +373,7 @@ func (e *env) checkCommitCanFinish(ctx context.Context, folder checkpoint.Folder
 	})
 }
 
-// refuseDuplicates refuses a new start of a run that has begun to write rows which
-// nobody can take back: they would be there twice.
+// refuseDuplicates refuses a restart if the run has written rows that cannot be removed.
 func (e *env) refuseDuplicates(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
 	if _, err := folder.Plan(ctx); errors.Is(err, fs.ErrNotExist) {
 		return nil // it had not begun
@@ -432,8 +428,8 @@ func (e *env) removeOutput(ctx context.Context, folder checkpoint.Folder, run st
 	return nil
 }
 
-// withTarget calls fn with a writer of a run's target, which must answer soon. planned is when
-// the run was planned, for targets whose names it is part of.
+// withTarget calls fn with a writer of a run's target, within targetDeadline. planned is the time
+// of the plan, which some targets use in names.
 func (e *env) withTarget(ctx context.Context, open *job.Spec, run string, planned time.Time, fn func(context.Context, plugins.Writer) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, targetDeadline, fmt.Errorf("the target did not answer within %s", targetDeadline))
 	defer cancel()
@@ -444,7 +440,7 @@ func (e *env) withTarget(ctx context.Context, open *job.Spec, run string, planne
 	return errors.Join(fn(ctx, writer), writer.Close())
 }
 
-// giveUp has the job's target forget a run that has not ended; run may be empty.
+// giveUp makes the target forget an unfinished run. It does nothing if run is empty.
 func (e *env) giveUp(ctx context.Context, open *job.Spec, run string) error {
 	if run == "" {
 		return nil

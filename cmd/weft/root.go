@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/errcode"
 )
 
-// newRootCommand lists every verb: one line each, in the order of the help.
+// newRootCommand lists every command: one line each, in the order of the help.
 func newRootCommand(e *env) *cobra.Command {
 	var version bool
 	root := &cobra.Command{
@@ -44,7 +44,7 @@ file; FlinkX and DataX jobs run unchanged.`,
 	flags.StringVar(&e.keytab, "keytab", "", "file with the key of --principal")
 	flags.StringVar(&e.proxyUser, "proxy-user", "", "act as this user on a cluster with Kerberos, if it allows that")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		if list := cmd.Flags().Args(); cmd == root && len(list) > 0 { // the flag is that of a verb nobody knows
+		if list := cmd.Flags().Args(); cmd == root && len(list) > 0 { // the flag belongs to an unknown command
 			return knownVerb(cmd, list)
 		}
 		return usage(cmd, err)
@@ -85,13 +85,13 @@ const (
 	groupRun = "run"
 )
 
-// withoutSettings keeps a verb and those below it from reading the site's
+// withoutSettings keeps a command and those below it from reading the site's
 // settings, so that they work where those are broken.
 func withoutSettings(cmd *cobra.Command) {
 	cmd.PersistentPreRunE = func(*cobra.Command, []string) error { return nil }
 }
 
-// knownVerb refuses arguments of weft itself: they are verbs nobody knows.
+// knownVerb reports an argument of weft itself as an unknown command.
 func knownVerb(cmd *cobra.Command, list []string) error {
 	if len(list) == 0 {
 		return nil
@@ -121,8 +121,8 @@ func args(check cobra.PositionalArgs) cobra.PositionalArgs {
 	}
 }
 
-// one wants exactly one name of something. An empty one is what a script passes
-// whose variable is not set.
+// one requires exactly one argument. It refuses an empty one, such as an unset variable of a
+// script.
 func one(what string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, list []string) error {
 		switch {
@@ -135,7 +135,7 @@ func one(what string) cobra.PositionalArgs {
 	}
 }
 
-// What verbs take.
+// Names of arguments, for messages.
 const (
 	jobName = "job file"
 	runName = "run id or application id"

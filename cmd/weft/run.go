@@ -87,7 +87,7 @@ func (e *env) run(ctx context.Context, spec *job.Spec, f *runFlags) error {
 	return here.start(ctx, &f.runIDFlags)
 }
 
-// Graces of a run that is asked to end: the units under way are sealed.
+// How long a stopped run may take to seal its open units.
 const (
 	interruptGrace = signalGrace / 2
 	timeoutGrace   = 30 * time.Second
@@ -126,8 +126,7 @@ type localRun struct {
 
 func (l *localRun) folder() checkpoint.Folder { return l.root.Run(l.id) }
 
-// start runs a job under the run's id, or goes on with what that id stands for
-// already.
+// start starts a new run, or continues the existing run with this id.
 func (l *localRun) start(ctx context.Context, f *runIDFlags) error {
 	if err := l.folder().CheckFormat(ctx); err != nil {
 		return err
@@ -148,8 +147,7 @@ func (l *localRun) start(ctx context.Context, f *runIDFlags) error {
 	return l.resume(ctx, fresh)
 }
 
-// useExisting deals with a run id that means something already. It returns what this job changes
-// in the run.
+// useExisting handles a run id that already exists. It returns the secrets that the job changes.
 func (l *localRun) useExisting(ctx context.Context, f *runIDFlags) (renewed job.Changes, err error) {
 	stored, err := l.env.storedSpec(ctx, l.folder(), l.id)
 	if err != nil {
@@ -174,7 +172,7 @@ func (l *localRun) useExisting(ctx context.Context, f *runIDFlags) (renewed job.
 	return changedSecrets(ctx, l.folder(), stored, l.spec)
 }
 
-// change notes in the run folder what is changed in the run from now on, and the key of --again.
+// change stores changed settings and the key of --again in the run folder.
 func (l *localRun) change(ctx context.Context, changes job.Changes, again string) error {
 	if changes.IsZero() && again == "" {
 		return nil
@@ -184,7 +182,7 @@ func (l *localRun) change(ctx context.Context, changes job.Changes, again string
 	})
 }
 
-// resume brings a run to its end that has its folder, and tells how it ended.
+// resume finishes a run whose folder exists, and prints its result.
 func (l *localRun) resume(ctx context.Context, fresh bool) error {
 	result, err := l.folder().Result(ctx)
 	switch {
@@ -261,7 +259,7 @@ func (l *localRun) runMaster(ctx context.Context) (*job.Result, error) {
 	return result, err
 }
 
-// thisProcess says to people which process holds what a run holds.
+// thisProcess describes this process as the owner of a run, for messages.
 func thisProcess() string {
 	host, err := os.Hostname()
 	if err != nil {
@@ -270,7 +268,7 @@ func thisProcess() string {
 	return fmt.Sprintf("weft run, process %d on %s", os.Getpid(), host)
 }
 
-// localClusterOptions are what a container in this process is made of.
+// localClusterOptions are the settings of in-process containers.
 type localClusterOptions struct {
 	run      string
 	spec     *job.Spec
@@ -280,16 +278,15 @@ type localClusterOptions struct {
 	log      *slog.Logger
 }
 
-// localCluster is the cluster of `weft run`: it grants one container at a time, which
-// is a goroutine of this process.
+// localCluster is the cluster of `weft run`. Each container is a goroutine of this process.
 type localCluster struct {
 	o       localClusterOptions
 	running sync.WaitGroup
 
 	mu      sync.Mutex
 	granted int                           // so far; numbers the containers
-	stop    map[string]context.CancelFunc // of living containers
-	news    am.News                       // not told yet
+	stop    map[string]context.CancelFunc // of active containers
+	news    am.News                       // for the next heartbeat
 }
 
 var (
@@ -347,8 +344,8 @@ func (h *localCluster) Start(ctx context.Context, g am.Grant) error {
 	return nil
 }
 
-// maxSlotsHere is how many slots a container of this process has at most: more
-// channels are more containers, and only as many as there are splits for.
+// maxSlotsHere limits the slots of an in-process container. More channels get more containers, if
+// there are enough splits.
 const maxSlotsHere = 64
 
 func slotsHere(spec *job.Spec) int { return min(max(spec.Setting.Channel, 1), maxSlotsHere) }

@@ -18,9 +18,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/job"
 )
 
-// createRunFolder makes a run folder: the key, and the spec with its secrets sealed by
-// it. Of a run that exists already it changes nothing; fresh says that it did
-// not exist. open has its secrets in clear.
+// createRunFolder creates a run folder with a key and the spec, whose secrets the key seals. An
+// existing run is not changed, and fresh is false. open has its secrets in clear.
 func createRunFolder(ctx context.Context, folder checkpoint.Folder, run string, open *job.Spec) (fresh bool, err error) {
 	if err := folder.Create(ctx); err != nil {
 		return false, err
@@ -46,9 +45,8 @@ func createRunFolder(ctx context.Context, folder checkpoint.Folder, run string, 
 	return err == nil, err
 }
 
-// storedSpec returns the spec of a run folder with its secrets in clear, the newest
-// that it was given; the scrubber knows them from here on, and the older ones.
-// fs.ErrNotExist if the folder has no spec.
+// storedSpec returns the spec of a run folder with its newest secrets in clear. These and the
+// original secrets are masked from now on. The error is fs.ErrNotExist if there is no spec.
 func (e *env) storedSpec(ctx context.Context, folder checkpoint.Folder, run string) (*job.Spec, error) {
 	if err := folder.CheckFormat(ctx); err != nil {
 		return nil, err
@@ -83,16 +81,15 @@ func (e *env) storedSpec(ctx context.Context, folder checkpoint.Folder, run stri
 	return clear, nil
 }
 
-// unsealSpec is job.Unseal for a process that may say something.
+// unsealSpec is job.Unseal, and masks the secrets in all later output.
 func (e *env) unsealSpec(sealed *job.Spec, key []byte) (*job.Spec, error) {
 	clear, secrets, err := job.Unseal(sealed, key)
 	e.mask.Add(secrets...)
 	return clear, err
 }
 
-// changedSecrets is what a job changes in a run that was made of the same job with
-// other secrets, as after a change of its password; none if they are the same.
-// Both have them in clear.
+// changedSecrets returns the sealed secrets of open if they differ from those of stored, as after a
+// password change. Both specs have them in clear.
 func changedSecrets(ctx context.Context, folder checkpoint.Folder, stored, open *job.Spec) (c job.Changes, err error) {
 	if sameSides(stored, open) {
 		return c, nil
@@ -109,8 +106,7 @@ func changedSecrets(ctx context.Context, folder checkpoint.Folder, stored, open 
 	return c, err
 }
 
-// sameJob says that two specs move the same rows; settings may differ, and
-// secrets: a password changes without making another job.
+// sameJob reports whether two specs move the same rows. Settings and secrets may differ.
 func sameJob(a, b *job.Spec) bool { return sameSides(a.Masked(), b.Masked()) }
 
 func sameSides(a, b *job.Spec) bool {
@@ -205,7 +201,7 @@ func unknownRunError(word string, err error, hint string) error {
 	return problem
 }
 
-// ignoreCorrupt lets a folder count whose content is another question.
+// ignoreCorrupt drops the error of a corrupt run folder.
 func ignoreCorrupt(err error) error {
 	if errors.Is(err, checkpoint.ErrCorrupt) {
 		return nil
@@ -220,7 +216,7 @@ func ignoreMissing(err error) error {
 	return err
 }
 
-// ignoreForeign lets a folder be that is not there, or that is somebody else's.
+// ignoreForeign drops the error of a folder that is missing or belongs to another user.
 func ignoreForeign(err error) error {
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
 		return nil

@@ -23,17 +23,15 @@ func (s signalError) Error() string {
 	return "ended by Ctrl-C (SIGINT)"
 }
 
-// repeatedSignal is how soon after the first signal another one is no second wish but the
-// same one: whoever ends a process and then its group, as timeout(1) does, or a
-// shell that passes on what the terminal has sent to both, sends it twice.
+// repeatedSignal is the time in which a second signal counts as a duplicate. timeout(1) signals a
+// process and then its group, and a shell may forward a signal that the terminal has already sent.
 const repeatedSignal = time.Second
 
-// Soon after a signal the process ends, whatever it is busy with: reading a file that
-// nobody writes, or computing without a look at its context. A run that is broken off in
-// that way goes on like one that was killed.
+// The process exits soon after a signal, even if it is blocked in a read or ignores its context.
+// The run can then be resumed like a killed one.
 const (
 	signalGrace = 800 * time.Millisecond
-	reportGrace = 100 * time.Millisecond // for telling why
+	reportGrace = 100 * time.Millisecond // to print the reason
 )
 
 // untilSignal returns a context that ends with the first SIGINT or SIGTERM; its cause is
@@ -75,8 +73,8 @@ type exitDelay struct {
 
 type exitDelayKey struct{}
 
-// delayExit keeps the process from being ended soon after a signal until leave is called: it
-// has brought an application onto the cluster, which has to end with it.
+// delayExit delays the exit after a signal until leave is called. The process needs that time to
+// kill its application.
 func delayExit(ctx context.Context) (leave func()) {
 	k, ok := ctx.Value(exitDelayKey{}).(*exitDelay)
 	if !ok {
@@ -93,8 +91,8 @@ func delayExit(ctx context.Context) (leave func()) {
 	}
 }
 
-// delayExitWhile is delayExit for as long as busy says so. A commit that has begun only goes forward:
-// broken off, it would show a part of the rows until the run is resumed.
+// delayExitWhile delays the exit while busy returns true. An interrupted commit would leave only
+// some rows visible until the run is resumed.
 func delayExitWhile(ctx context.Context, busy func() bool) {
 	if k, ok := ctx.Value(exitDelayKey{}).(*exitDelay); ok {
 		k.mu.Lock()
@@ -103,7 +101,7 @@ func delayExitWhile(ctx context.Context, busy func() bool) {
 	}
 }
 
-// overdue says that nothing has kept the process for the length of the grace.
+// overdue reports whether signalGrace has passed since the signal and the last delay.
 func (k *exitDelay) overdue(signalled, now time.Time) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -116,8 +114,7 @@ func (k *exitDelay) overdue(signalled, now time.Time) bool {
 	return k.stays == 0 && now.Sub(signalled) >= signalGrace
 }
 
-// awaitOverdue returns true when a process that was signalled now is overdue; false when
-// done is closed before that.
+// awaitOverdue waits until the exit is overdue. It returns false if done is closed first.
 func (k *exitDelay) awaitOverdue(done <-chan struct{}) bool {
 	since := time.Now()
 	ticker := time.NewTicker(signalGrace / 16)
@@ -132,7 +129,7 @@ func (k *exitDelay) awaitOverdue(done <-chan struct{}) bool {
 	return true
 }
 
-// handleSignals tells the first signal from those that follow it, until done is closed.
+// handleSignals calls first for the first signal and again for later ones, until done is closed.
 func handleSignals(signals <-chan os.Signal, done <-chan struct{}, now func() time.Time, first, again func(os.Signal)) {
 	var since time.Time // of the first signal
 	for {
@@ -158,8 +155,7 @@ func signalCode(s os.Signal) string {
 	return errcode.Interrupted
 }
 
-// reportSignal says why the process ends amid its work, if somebody listens, and returns the
-// exit code.
+// reportSignal prints why the process exits, within reportGrace, and returns the exit code.
 func (e *env) reportSignal(s signalError, stderr *stderrWriter) int {
 	problem := errcode.New(signalCode(s.signal), "", s)
 	said := make(chan struct{})
@@ -177,7 +173,7 @@ func (e *env) reportSignal(s signalError, stderr *stderrWriter) int {
 	return errcode.ExitCode(problem)
 }
 
-// interrupted gives an error its code if it only says that a signal came.
+// interrupted replaces an error without a code by that of the signal, if one came.
 func interrupted(ctx context.Context, err error) error {
 	var sig signalError
 	if !errors.As(context.Cause(ctx), &sig) || err == nil {

@@ -52,7 +52,7 @@ not the run.`,
 	return cmd
 }
 
-// printStatus prints where a run stands, from whoever knows best.
+// printStatus prints the result of a run, or its status from the ApplicationMaster or YARN.
 func (s *session) printStatus(ctx context.Context, f *clusterRun) error {
 	if !f.active() {
 		result, _, err := s.resultOf(ctx, f)

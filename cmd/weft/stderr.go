@@ -12,17 +12,15 @@ import (
 	"golang.org/x/term"
 )
 
-// stderrBufferBytes is how much text waits for its reader before the oldest is left
-// out.
+// stderrBufferBytes limits the queued text. Beyond it the oldest text is dropped.
 const stderrBufferBytes = 1 << 20
 
-// readerPause is how long standard output waits for what was said before it on
-// standard error, so that both come in their order where one screen shows them.
+// readerPause is how long standard output waits for earlier text on standard error, to keep their
+// order on a terminal.
 const readerPause = time.Second
 
-// stderrWriter is standard error of a process that must not stand still with whoever
-// reads it: a pager on its first page, a terminal under Ctrl-S, a pipe that
-// nobody empties, a full disk. Write never waits and never fails.
+// stderrWriter writes to standard error in the background. Write never blocks or fails, so a pager,
+// Ctrl-S, a full pipe or a full disk cannot stop a run.
 type stderrWriter struct {
 	file *os.File
 	news chan struct{} // wakes the writing goroutine; room for one
@@ -39,8 +37,8 @@ type stderrWriter struct {
 
 var _ io.Writer = (*stderrWriter)(nil)
 
-// newStderrWriter writes to what file is open for. The file itself would do but for its
-// number: Go ends a process that writes to standard error when its reader has left.
+// newStderrWriter writes to a duplicate of file's descriptor, because Go ends a process that writes
+// to a broken pipe on descriptor 2.
 func newStderrWriter(file *os.File) *stderrWriter {
 	if fd, err := unix.FcntlInt(file.Fd(), unix.F_DUPFD_CLOEXEC, 3); err == nil {
 		file = os.NewFile(uintptr(fd), file.Name())
@@ -77,7 +75,7 @@ func (o *stderrWriter) wake() {
 // run writes until close.
 func (o *stderrWriter) run() {
 	defer close(o.over)
-	defer o.file.Close() // with no error that anybody could be told
+	defer o.file.Close() // there is no place to report its error
 	for range o.news {
 		for text := o.next(); text != nil; text = o.next() {
 			_, _ = o.file.Write(text) // a log that cannot be written is no reason to end a run
@@ -116,8 +114,7 @@ func (o *stderrWriter) done() bool {
 	return o.closed && len(o.queue) == 0
 }
 
-// close returns when all is written, however long that takes: the last words of
-// a process say why it failed.
+// close waits without limit until all is written: the last lines say why a process failed.
 func (o *stderrWriter) close() {
 	o.mu.Lock()
 	o.closed = true
@@ -126,8 +123,7 @@ func (o *stderrWriter) close() {
 	<-o.over
 }
 
-// awaitWritten waits until all is written, but not for a reader that has kept it
-// waiting for readerPause.
+// awaitWritten waits until all is written, or a write has blocked for readerPause.
 func (o *stderrWriter) awaitWritten() {
 	o.mu.Lock()
 	written, left := o.written, readerPause-time.Since(o.since)
@@ -143,7 +139,7 @@ func (o *stderrWriter) awaitWritten() {
 	}
 }
 
-// terminal says that somebody looks at w.
+// terminal reports whether w is a terminal.
 func terminal(w io.Writer) bool {
 	file := fileOf(w)
 	return file != nil && term.IsTerminal(int(file.Fd()))

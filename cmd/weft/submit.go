@@ -76,7 +76,7 @@ weft at once.`,
 	return cmd
 }
 
-// submission is one `weft submit` on its way.
+// submission is the state of one `weft submit` or `weft resume`.
 type submission struct {
 	*session
 	flags  *submittingFlags
@@ -187,10 +187,10 @@ func (s *submission) submitRun(ctx context.Context) error {
 	return s.follow(ctx, report)
 }
 
-// applyChanges lays what resumes have changed over the job's settings.
+// applyChanges applies the settings that resumes have changed.
 func (s *submission) applyChanges(ctx context.Context) error {
 	if s.anew != nil {
-		return nil // that was for the run so far
+		return nil // they belong to the old run
 	}
 	earlier, err := s.folder.Changes(ctx)
 	if err != nil {
@@ -213,8 +213,7 @@ func (s *submission) attach(ctx context.Context, report *rm.Report, err error) e
 	return s.follow(ctx, report)
 }
 
-// useExisting deals with a run id that means something already. told says that
-// nothing is left to do.
+// useExisting handles a run id that already exists. If told is true, the caller must not submit.
 func (s *submission) useExisting(ctx context.Context) (told bool, err error) {
 	stored, err := s.env.storedSpec(ctx, s.folder, s.run)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -247,8 +246,7 @@ func (s *submission) useExisting(ctx context.Context) (told bool, err error) {
 	return false, err
 }
 
-// followLiving follows the living application of a run that this client was asked for. stored is the
-// job that it runs.
+// followLiving follows the active application of the run, which runs the job stored.
 func (s *submission) followLiving(ctx context.Context, live *rm.Report, stored *job.Spec) error {
 	if !sameJob(stored, s.open) {
 		problem := errcode.New(errcode.Running, "run "+s.run, fmt.Errorf("it is active, as %s, with the job as it was", live.ID))
@@ -269,8 +267,8 @@ func (s *submission) attached(ctx context.Context, live *rm.Report) error {
 	return s.follow(ctx, live)
 }
 
-// followOrReport follows the run's living application, or tells how the run succeeded:
-// told says that it did one of both.
+// followOrReport follows the run's active application, or prints its successful result. told
+// reports whether it did either.
 func (s *submission) followOrReport(ctx context.Context) (told bool, err error) {
 	live, err := s.applicationOf(ctx, s.run, rm.LiveStates())
 	if err != nil {
@@ -282,7 +280,7 @@ func (s *submission) followOrReport(ctx context.Context) (told bool, err error) 
 	return s.reportSuccess(ctx)
 }
 
-// reportSuccess tells how the run succeeded; told is false if it has not.
+// reportSuccess prints the result if the run has succeeded, and reports whether it has.
 func (s *submission) reportSuccess(ctx context.Context) (told bool, err error) {
 	result, err := s.folder.Result(ctx)
 	if err == nil && result.State == job.StateSucceeded {
@@ -359,7 +357,7 @@ func (s *submission) prepare(ctx context.Context, id yarnid.Application, fresh b
 		Secret: job.NewKey(), Files: files, Keytab: keytab, User: s.cluster.User, Tokens: tokens}, context.Cause(ctx)
 }
 
-// longRun is how long a run takes at most as a rule.
+// longRun is the longest usual duration of a run.
 const longRun = 24 * time.Hour
 
 // warnOfEnd warns if the run will probably outlive its tokens, which nobody replaces.
@@ -372,8 +370,8 @@ func (s *submission) warnOfEnd(tokens hadoop.Tokens) {
 		"end", end.UTC().Format(time.RFC3339), "service", service)
 }
 
-// send hands the application to YARN. That is not broken off when ctx ends:
-// nobody could tell whether the application is there, and nobody would kill it.
+// send submits the application, even if ctx ends. After a cancelled call the application might
+// exist and never be killed.
 func (s *submission) send(ctx context.Context, a submit.Application) (*rm.Report, error) {
 	unbroken := context.WithoutCancel(ctx)
 	report, err := submit.Submit(unbroken, s.yarn, a)
@@ -395,8 +393,8 @@ func (s *submission) send(ctx context.Context, a submit.Application) (*rm.Report
 	return f.report, nil
 }
 
-// announceGrace is how long an announced application may be unknown to YARN
-// before its client is taken for dead: it has only to be submitted.
+// announceGrace is how long YARN may not know an announced application before its client is treated
+// as dead.
 const announceGrace = 30 * time.Second
 
 // withdrawDeadline bounds a withdrawal; without it, others wait for the grace.
@@ -438,8 +436,8 @@ func (s *submission) announce(ctx context.Context, reserved yarnid.Application) 
 	}
 }
 
-// announced looks at an announced application: it lives, or its client may
-// still be about to submit it, or neither.
+// announced returns the report of an announced application that is active. pending means that its
+// client may still submit it.
 func (s *submission) announced(ctx context.Context, a *checkpoint.Submission) (living *rm.Report, pending bool, err error) {
 	if a == nil || a.Application == "" {
 		return nil, false, nil
@@ -463,8 +461,7 @@ func (s *submission) announced(ctx context.Context, a *checkpoint.Submission) (l
 	return report, false, nil
 }
 
-// withdraw says that the announced application will not come, so that who
-// submits the run again need not wait for it. ctx may have ended.
+// withdraw cancels the announcement, so that the next client need not wait. ctx may have ended.
 func (s *submission) withdraw(ctx context.Context, reserved yarnid.Application) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), withdrawDeadline)
 	defer cancel()
@@ -479,11 +476,10 @@ func (s *submission) withdraw(ctx context.Context, reserved yarnid.Application) 
 	}
 }
 
-// follow tells that the application is there and, unless detached, waits for
-// its end and gives the run's exit code. When ctx ends, or has ended, the
-// application is killed, and its end waited for.
+// follow prints the application id. Unless detached, it waits for the end and returns the run's
+// exit code. If ctx ends, it kills the application and waits for that.
 //
-// From here on it is as patient with the cluster as the run itself.
+// It retries calls to the cluster for timeout.cluster, as the run does.
 func (s *submission) follow(ctx context.Context, report *rm.Report) (err error) {
 	s.env.tellLauncher(report.ID)
 	if s.flags.detach && ctx.Err() == nil && !report.State.Ended() {

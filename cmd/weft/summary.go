@@ -33,7 +33,7 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 	case hint != "" && !strings.Contains(r.Hint, "weft resume"):
 		r.Hint += "; " + hint
 	}
-	told := e.printResult(r) // the cause is told even where this cannot be
+	told := e.printResult(r) // print the cause even if this fails
 	if r.Cause != "" {
 		report := errcode.ReportOfEnd(plugins.Permanent, r.Reason, r.Cause, r.Hint)
 		report.Code = cmp.Or(code, report.Code)
@@ -50,9 +50,8 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 	return nil
 }
 
-// reportUnprinted is the end of a run whose result could not be printed: a failed one
-// keeps its exit code. A good one has none that says so; its caller, who may
-// wait for the result, must know that there is nothing to repeat.
+// reportUnprinted handles a result that could not be printed. A failed run keeps its exit code. A
+// successful run returns an error that tells the caller not to repeat it.
 func (e *env) reportUnprinted(r *job.Result, err error) error {
 	report := errcode.ReportOf(err)
 	if r.ExitCode == errcode.ExitOK {
@@ -74,8 +73,7 @@ func (e *env) printResult(r *job.Result) error {
 	return writeSummary(e.mask.Writer(e.stdout), r)
 }
 
-// resumeHint says what to type so that the run goes on; empty where that would
-// end as it did.
+// resumeHint returns the command that continues the run; "" if it would fail in the same way.
 func resumeHint(r *job.Result) string {
 	switch {
 	case r.Reason == job.ReasonErrorLimit && r.DirtyReasons[plugins.RowDelimiter] > 0:
@@ -103,7 +101,7 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	if view := keptConsistencyText(r); view != "" {
 		fmt.Fprintf(&b, "source     %s\n", view)
 	}
-	if r.State == job.StateSucceeded && r.Uncounted == "" { // else there was nothing to prove, or nobody to tell
+	if r.State == job.StateSucceeded && r.Uncounted == "" { // else nothing was verified, or the outcome is unknown
 		writeVerified(&b, r)
 	}
 	writeDirty(&b, r)
@@ -200,7 +198,7 @@ func writeDirty(b *strings.Builder, r *job.Result) {
 	}
 }
 
-// keptConsistencyText says of a run what was kept of it; empty where nobody asked.
+// keptConsistencyText describes the consistency that a run reached; "" if it asked for no snapshot.
 func keptConsistencyText(r *job.Result) string {
 	switch {
 	case r.Degraded != "":

@@ -29,8 +29,7 @@ func (v controlEscaper) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// unescaped is the stream that a controlEscaper writes to, for what weft itself has to
-// tell the terminal, and for rows.
+// unescaped returns the stream under a controlEscaper, for cursor movements and rows.
 func unescaped(w io.Writer) io.Writer {
 	if v, ok := w.(controlEscaper); ok {
 		return v.w
@@ -77,7 +76,7 @@ func appendEscaped(dst, text []byte, tabs bool) []byte {
 	return dst
 }
 
-// isControl says that a character acts on the text around it: the C1 controls, line
+// isControl reports whether a character acts on the text around it: the C1 controls, line
 // and paragraph separators, and the marks that change the direction of writing.
 func isControl(r rune) bool {
 	return unicode.IsControl(r) || r == '\u2028' || r == '\u2029' || unicode.Is(unicode.Bidi_Control, r)

@@ -40,7 +40,7 @@ does not keep.`,
 	return cmd
 }
 
-// verified is what the verb prints with -o json.
+// verified is what the command prints with -o json.
 type verified struct {
 	RunID    string `json:"run_id"`
 	State    string `json:"state"` // verified, mismatch or incomplete
@@ -48,7 +48,7 @@ type verified struct {
 	*verify.Report
 }
 
-// verifyRun compares and tells.
+// verifyRun compares the target with the journal and prints the result.
 func (e *env) verifyRun(ctx context.Context, folder checkpoint.Folder, run string) error {
 	o, err := e.verifyOptions(ctx, folder, run)
 	if err != nil {

@@ -21,7 +21,7 @@ type build struct {
 	Arch    string `json:"arch"`
 }
 
-// thisBuild asks the linker's stamp, then what go build noted by itself.
+// thisBuild returns the version set by the linker, or else that of Go's build info.
 func thisBuild() build {
 	b := build{Version: version, Go: runtime.Version(), OS: runtime.GOOS, Arch: runtime.GOARCH}
 	if info, ok := debug.ReadBuildInfo(); ok {
