@@ -60,8 +60,8 @@ func MaxRowBytes(s plugins.Setup) int {
 	return usual
 }
 
-// NewBatchDecoder returns a decoder of files with a layout, which appends values of the kinds
-// of texts. They are converted to columns.
+// NewBatchDecoder returns a decoder. layout appends values as texts describes them, and the decoder
+// converts them to columns.
 func NewBatchDecoder(layout Layout, texts, columns []plugins.Column, zone *time.Location) (*BatchDecoder, error) {
 	typing, err := NewTyping(texts, columns, zone)
 	if err != nil {
@@ -132,7 +132,7 @@ func (d *BatchDecoder) Open(ctx context.Context, file io.Reader, p fileformat.Pi
 	return err
 }
 
-// headerEnd returns the offset behind the lines at the start of a file that are no rows. Pieces are
+// headerEnd returns the offset after the lines at the start of a file that are not rows. Pieces are
 // cut anywhere, so a header may end in any of them. It leaves the file at its start.
 func (d *BatchDecoder) headerEnd(file io.Reader, o Options, p fileformat.Piece) (int64, error) {
 	text, err := Open(file, o)
@@ -167,7 +167,7 @@ func (d *BatchDecoder) seek(offset int64) error {
 	return d.text.SkipTo(offset)
 }
 
-// canSeek says that offsets of the text are those of a file that can be read from anywhere.
+// canSeek reports whether offsets of the text are those of a file that can be read from anywhere.
 func (t *Text) canSeek() bool {
 	_, ok := t.file.r.(io.Seeker)
 	return ok && t.Codec == Plain && t.Charset.IsUTF8()

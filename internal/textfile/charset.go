@@ -92,8 +92,7 @@ var charsets = func() map[string]Charset {
 	return all
 }()
 
-// plainName drops what spellings of one name differ in: case, punctuation, and
-// the x- of names that nobody registered.
+// plainName normalizes a name: it removes case, punctuation and the prefix x-.
 func plainName(name string) string {
 	name = strings.TrimPrefix(strings.ToLower(strings.TrimSpace(name)), "x-")
 	return strings.NewReplacer("-", "", "_", "", " ", "", ".", "", ":", "").Replace(name)
@@ -124,7 +123,7 @@ func (c Charset) String() string {
 	return c.name
 }
 
-// IsUTF8 says that texts need no conversion.
+// IsUTF8 reports whether texts need no conversion.
 func (c Charset) IsUTF8() bool { return c.encoding == nil }
 
 // width is the number of bytes of a line end.
@@ -139,8 +138,7 @@ func (c Charset) width() int {
 	return len(feed)
 }
 
-// decoding returns what texts are read with. GB18030 holds all that is in GBK, and
-// files often hold more than they say.
+// decoding returns the encoding for reading. Files declared as GBK often use its superset GB18030.
 func (c Charset) decoding() encoding.Encoding {
 	if c.encoding == simplifiedchinese.GBK {
 		return simplifiedchinese.GB18030
@@ -187,7 +185,7 @@ func (c Charset) Refuse(b *plugins.Batch, columns []plugins.Column, refused *plu
 	}
 }
 
-// NotIn says that text holds bytes that are no characters of a file in c.
+// NotIn returns the message for a text that is not valid in c.
 func NotIn(c Charset, text []byte) string {
 	const hint = "set encoding to what the file is saved in, such as GB18030 or Windows-1252"
 	if c.IsUTF8() {

@@ -8,7 +8,7 @@ import (
 )
 
 // Decode returns a single value of the character set in UTF-8. The result may be text itself.
-// ok is false if text has bytes that are no characters.
+// ok is false if text has bytes that are not characters.
 func (c Charset) Decode(text []byte) (decoded []byte, ok bool) {
 	if c.encoding == nil {
 		return text, plugins.ValidUTF8(text)

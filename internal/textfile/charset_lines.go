@@ -16,7 +16,7 @@ import (
 // Line ends are looked for before the text is decoded: what a split begins with may
 // be the second half of a character.
 //
-// Bytes that are no character become bytes 0xff, which are no UTF-8 either.
+// Bytes that are no character become bytes 0xff, which are not UTF-8 either.
 type lineDecoder struct {
 	r       io.Reader
 	decoder *encoding.Decoder
@@ -31,10 +31,10 @@ type lineDecoder struct {
 	// out[read:] is decoded and not delivered yet.
 	out  []byte
 	read int
-	// text and source are where decoding has come to.
+	// text and source are the current offsets in the output and the input.
 	text, source int64
-	// lines are the beginnings of lines that sourceOf may be asked for; nil if it
-	// will not be. It has passed the first of them.
+	// lines has the line starts for sourceOf; nil if it is not used. Those before passed are no longer
+	// needed.
 	lines  []lineStart
 	passed int
 }
@@ -44,8 +44,8 @@ type lineStart struct{ text, source int64 }
 
 const lineDecoderBytes = 64 << 10
 
-// newLineDecoder returns a decoder of r, which stands at the offset source; that place
-// is called text in what it delivers.
+// newLineDecoder returns a decoder of r. source and text are the start offsets of its input and
+// output.
 func newLineDecoder(r io.Reader, c Charset, text, source int64, places bool) (*lineDecoder, error) {
 	e := c.decoding()
 	d := &lineDecoder{r: r, decoder: e.NewDecoder(), encoder: e.NewEncoder(),
@@ -102,7 +102,7 @@ func (d *lineDecoder) decodeLine() bool {
 	if back == feed {
 		end = "\n"
 	}
-	if at == len(window) { // the line goes on
+	if at == len(window) { // the line continues
 		n := d.decode(d.raw[d.start:d.end], d.err != nil)
 		d.start += n
 		d.source += int64(n)
@@ -120,8 +120,8 @@ func (d *lineDecoder) decodeLine() bool {
 	return true
 }
 
-// decode appends src as UTF-8, and returns how much of it that was: all, if it is the
-// last of its line.
+// decode appends src as UTF-8 and returns the number of bytes consumed. last means that src ends a
+// line; it is then consumed completely.
 func (d *lineDecoder) decode(src []byte, last bool) int {
 	done := 0
 	for done < len(src) {
@@ -161,8 +161,8 @@ func (d *lineDecoder) markUnknown(text, src []byte) {
 	}
 }
 
-// sourceOf returns where in the source the line lies that begins at an offset of the
-// text, or the end of both. Offsets must not go backwards.
+// sourceOf converts the text offset of a line start, or of the end, to a source offset. Offsets
+// must not decrease.
 func (d *lineDecoder) sourceOf(text int64) int64 {
 	for d.passed+1 < len(d.lines) && d.lines[d.passed+1].text <= text {
 		d.passed++
@@ -179,16 +179,15 @@ func (d *lineDecoder) sourceOf(text int64) int64 {
 // lineEndFinder finds a character of one or several bytes, and looks at no byte twice.
 type lineEndFinder struct {
 	unit []byte
-	// at is where the next one stands, or, if there is none, the end of what was
-	// looked at.
+	// at is the next match if found is set, else the end of the searched range.
 	at    int
 	found bool
 }
 
 func (f *lineEndFinder) forget() { f.at, f.found = 0, false }
 
-// next returns where the first one at or behind from stands in p; len(p) if none does.
-// p begins at the same place as before, and from is the beginning of a character.
+// next returns the first match in p[from:] as an index of p, or len(p). p must start at the same
+// place in each call, and from at a character boundary.
 func (f *lineEndFinder) next(p []byte, from int) int {
 	if f.found && f.at >= from {
 		return min(f.at, len(p))

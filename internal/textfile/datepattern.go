@@ -20,8 +20,7 @@ type DatePattern struct {
 type datePart struct {
 	field byte // y M d H m s S
 	width int
-	// exact says that it stands next to another number, so that only the
-	// widths tell them apart.
+	// exact means that another number is adjacent, so the width is fixed.
 	exact   bool
 	literal string
 }
@@ -127,9 +126,8 @@ func (p *DatePattern) Append(dst, text []byte, whole bool) (out []byte, ok bool)
 	return dst, true
 }
 
-// number reads the digits at the front of text: as many as the part is wide if
-// that alone tells the end, else all there are, as many as the widest value of
-// the field has.
+// number reads the leading digits of text: the part's width if it is exact, else up to the field's
+// maximum.
 func (p datePart) number(text []byte) (value, n int) {
 	most := max(p.width, 2)
 	switch {

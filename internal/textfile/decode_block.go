@@ -86,7 +86,7 @@ func (d *BatchDecoder) nextBlock(b *plugins.Batch) bool {
 }
 
 // findLines takes the lines before the next quote or escape. None of them begins more than
-// lastStart bytes behind the first.
+// lastStart bytes after the first.
 func (k *lineBlock) findLines(d *Decoder, maxRows int, lastStart int64) {
 	data := d.buf[d.start:min(d.end, d.start+min(lineBlockBytes, d.limit))]
 	for _, special := range [...]byte{k.format.Quote, k.format.LineQuote, k.format.Escape, k.format.Backslash} {
@@ -105,7 +105,7 @@ func (k *lineBlock) findLines(d *Decoder, maxRows int, lastStart int64) {
 	k.lines, k.Data = lines, data[:from]
 }
 
-// findDelimiters says whether all lines have the same number of fields, and the layout allows it.
+// findDelimiters reports whether all lines have the same number of fields, and the layout allows it.
 // Lines with one field may be blank lines, about which the layout decides.
 func (k *lineBlock) findDelimiters() bool {
 	k.delimiters = indexAll(k.delimiters, k.Data, k.format.Delimiter[0])
@@ -197,7 +197,7 @@ func (k *lineBlock) findFields(number int) {
 	}
 }
 
-// hasPadding says that a field may begin or end with a space. Around numbers and times the spaces
+// hasPadding reports whether a field may begin or end with a space. Around numbers and times the spaces
 // of Unicode count, too.
 func (k *lineBlock) hasPadding(isText bool) bool {
 	data, highest := k.Data, byte('~')

@@ -6,13 +6,12 @@ import "bytes"
 // rows cost the same whether the byte is everywhere, nowhere, or far away.
 type finder struct {
 	b byte
-	// There is none in the buffer from low to at. known says that there is one at at, or
-	// that the buffer ends there.
+	// buf[low:at] does not contain b. known means that at is a match or the end of the buffer.
 	low, at int
 	known   bool
 }
 
-// next returns where the first one at or behind from stands in p; len(p) if none does.
+// next returns the first index of b that is not below from, or len(p).
 func (f *finder) next(p []byte, from int) int {
 	if f.known && f.low <= from && from <= f.at {
 		return f.at
@@ -41,5 +40,5 @@ func (f *finder) shift(n int) {
 	}
 }
 
-// grown is called when there is more behind what was the end of the buffer.
+// grown is called after data was appended at end.
 func (f *finder) grown(end int) { f.known = f.known && f.at < end }

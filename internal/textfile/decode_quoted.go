@@ -18,7 +18,7 @@ import (
 //
 // A quote inside an unquoted field is an ordinary character. What follows a
 // closing quote must be a delimiter or line end. A quote that is not closed
-// within the limit is the fault of its first line alone: the rows behind it
+// within the limit is the fault of its first line alone: the rows after it
 // are not lost.
 func (d *Decoder) nextQuoted() (Row, error) {
 	if !d.crKnown {
@@ -68,7 +68,7 @@ func (d *Decoder) nextQuoted() (Row, error) {
 	}
 }
 
-// isSpecial says that there is a quote or escape between start and end.
+// isSpecial reports whether there is a quote or escape between start and end.
 func (d *Decoder) isSpecial(end int) bool {
 	window := d.buf[:d.end]
 	if d.format.Quote != 0 {
@@ -100,7 +100,7 @@ func (d *Decoder) findRowEnd() error {
 	}
 }
 
-// hasMixedLineEnds says that head has a CR without LF outside quotes, and that all its rows have the
+// hasMixedLineEnds reports whether head has a CR without LF outside quotes, and that all its rows have the
 // same number of fields if that CR ends a row. One field proves nothing.
 func (d *Decoder) hasMixedLineEnds(head []byte) bool {
 	head = head[:bytes.LastIndexByte(head, '\n')+1]
@@ -223,7 +223,7 @@ func (d *Decoder) splitQuoted(lineEnd int) (end int, problem string) {
 	}
 }
 
-// skipSpaces returns where the first character at or behind at stands that is neither
+// skipSpaces returns where the first character at or after at stands that is neither
 // blank nor tab, unless that is the delimiter.
 func (d *Decoder) skipSpaces(at int) int {
 	for at < d.end && (d.buf[at] == ' ' || d.buf[at] == '\t') && !bytes.HasPrefix(d.buf[at:d.end], []byte(d.format.Delimiter)) {
@@ -276,7 +276,7 @@ func (d *Decoder) plainField(at int) (end int) {
 	return end
 }
 
-// quotedField returns the field behind an opening quote, and where its closing
+// quotedField returns the field after an opening quote, and where its closing
 // quote ends; notClosed if the buffer ends first. Fields without doubled quotes and
 // escapes are not copied.
 func (d *Decoder) quotedField(at int) (field []byte, end int) {
@@ -298,7 +298,7 @@ func (d *Decoder) quotedField(at int) (field []byte, end int) {
 		case quote == d.end, quote+1 == d.end && !d.eof:
 			return nil, notClosed
 		case quote+1 < d.end && window[quote+1] == d.format.Quote:
-			if !copied { // at once for all of a huge field
+			if !copied { // grow only once for a huge field
 				d.scratch = slices.Grow(d.scratch, quote+1-from+min(d.end-quote, d.limit))
 			}
 			d.scratch = append(d.scratch, window[from:quote+1]...)
@@ -348,7 +348,7 @@ func (d *Decoder) escapedField(at int) (end int) {
 	return end
 }
 
-// outfileByte returns what b means behind the escape character of MySQL's LOAD DATA.
+// outfileByte returns what b means after the escape character of MySQL's LOAD DATA.
 func outfileByte(b byte) byte {
 	if at := strings.IndexByte("0bnrtZ", b); at >= 0 {
 		return "\x00\b\n\r\t\x1a"[at]

@@ -8,7 +8,7 @@ import (
 )
 
 // Typed returns the column of a text file as the dialect means it: DataX has one
-// type for dates and times, and calls it date. Digits behind the second are as many
+// type for dates and times, and calls it date. Digits after the second are as many
 // as a value has, unless the job says how many. Texts become values by the dialect's
 // rules.
 func Typed(c plugins.Column, d plugins.Dialect) plugins.Column {
@@ -22,15 +22,14 @@ func Typed(c plugins.Column, d plugins.Dialect) plugins.Column {
 	return c
 }
 
-// Typing brings rows that were read as texts into the kinds of their columns. It
-// keeps the lines of a batch, so that a row whose text has no value of the kind
-// is refused with the line as it stands in the file.
+// Typing converts rows that were read as texts to the kinds of their columns. It keeps the lines of
+// a batch, to report a refused row with its original line.
 //
 //	t.Begin()                      // for each batch
 //	t.EndRow(b, row.Raw, size)     // for each row whose texts were appended to b
 //	t.Finish(b)                    // b now holds values; refused rows have left it
 //
-// One goroutine at a time.
+// Not safe for concurrent use.
 type Typing struct {
 	columns []*plugins.Converter
 	refused plugins.Refusals

@@ -15,12 +15,11 @@ type Row struct {
 	// Fields are the values, escapes and quotes undone; nil is NULL, empty
 	// text is not nil.
 	Fields [][]byte
-	// Raw is the row as it stands in the file, without its line end.
+	// Raw is the row as it is in the file, without its line end.
 	Raw []byte
 }
 
-// LineError is a row that cannot be taken apart. The decoder stands behind it
-// and goes on with the next one.
+// LineError is a row that cannot be parsed. The decoder continues with the next row.
 type LineError struct {
 	// Code is RowFormat, or RowTooLarge beyond the decoder's limit.
 	Code plugins.RowCode
@@ -50,16 +49,16 @@ type Decoder struct {
 
 	buf        []byte
 	start, end int
-	// scanned is where the search for the row's end goes on after a refill.
+	// scanned is where the search for the row's end continues after a refill.
 	scanned int
 	// base is the offset of buf[0] in the stream.
 	base int64
 	eof  bool
 	// cr says that a CR alone ends a row; crKnown that this has been decided.
 	cr, crKnown bool
-	// A row was inside quotes at every line end before the offset brokenUntil, and failed there
-	// with brokenBy. So would any other row that is inside quotes at one of them. To follow each of
-	// them would take quadratic time.
+	// A row failed at the offset brokenUntil with brokenBy, and all its line ends were inside quotes.
+	// Any row with an open quote at one of them fails in the same way. Parsing each again would take
+	// quadratic time.
 	brokenUntil int64
 	brokenBy    string
 
@@ -98,7 +97,7 @@ func NewDecoder(r io.Reader, format Format, offset int64, limitBytes int) *Decod
 func (d *Decoder) Offset() int64 { return d.base + int64(d.start) }
 
 // Next returns the next row; io.EOF after the last one; a *LineError for a row
-// that cannot be taken apart, after which Next goes on; or the stream's error.
+// that cannot be parsed, after which Next continues; or the stream's error.
 // A last row without line end counts as a row.
 func (d *Decoder) Next() (Row, error) {
 	if d.format.Quote != 0 || d.format.Backslash != 0 {
@@ -176,7 +175,7 @@ func (d *Decoder) Skip() error {
 	return err
 }
 
-// SkipLines continues behind the next n lines, or at the end if there are fewer. As Skip, it is not
+// SkipLines continues after the next n lines, or at the end if there are fewer. As Skip, it is not
 // for CSV.
 func (d *Decoder) SkipLines(n int) error {
 	for range n {
@@ -214,7 +213,7 @@ func (d *Decoder) line() (line []byte, next int, err error) {
 	}
 }
 
-// lineEnd returns where the first line end at or behind from stands in the buffer, and
+// lineEnd returns where the first line end at or after from stands in the buffer, and
 // how long it is; -1 if there is none yet. A CR at the very end of the buffer counts
 // only at the end of the stream, since LF may follow.
 func (d *Decoder) lineEnd(from int) (at, size int) {
@@ -238,7 +237,7 @@ func (d *Decoder) lineEnd(from int) (at, size int) {
 	return -1, 0
 }
 
-// rest returns what stands behind the last line end.
+// rest returns what follows the last line end.
 func (d *Decoder) rest() ([]byte, int, error) {
 	switch {
 	case d.start == d.end:
@@ -315,8 +314,8 @@ func (d *Decoder) fill() error {
 	return err
 }
 
-// larger is the size of the next buffer. Few steps lead to that of the largest row: what
-// is not used of a buffer takes no memory, but those left behind do.
+// larger returns the next buffer size. It grows in few large steps: unused pages take no memory,
+// but old buffers do.
 func (d *Decoder) larger() int {
 	const step = 8
 	size, most := step*len(d.buf), d.limit+len("\r\n")+1

@@ -27,14 +27,14 @@ func ParseDelimiter(s string) string {
 	return out.String()
 }
 
-// The letters behind a backslash, and what they stand for, in the same order.
+// The letters after a backslash, and what they stand for, in the same order.
 const (
 	escapeLetters  = "tnrbf"
 	escapeMeanings = "\t\n\r\b\f"
 )
 
 // parseEscape reads the escape at the front of s, which has a backslash and
-// something behind it.
+// something after it.
 func parseEscape(s string) (text, rest string) {
 	switch c := s[1]; {
 	case c >= '0' && c <= '7':

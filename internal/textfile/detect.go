@@ -16,8 +16,8 @@ const headBytes = 4 << 10
 
 const gzipMagic = "\x1f\x8b\x08"
 
-// signature tells a kind of file by its first bytes. The ones that a text could
-// begin with too need a second sign.
+// signature identifies a file type by its first bytes. also is a second test, if text could begin
+// with these bytes.
 type signature struct {
 	magic string
 	also  func(head []byte) bool
@@ -55,7 +55,7 @@ var signatures = []signature{
 
 func hasNUL(head []byte) bool { return bytes.IndexByte(head, 0) >= 0 }
 
-// hasVersion says that the magic of three letters is followed by a version, and that
+// hasVersion reports whether the magic of three letters is followed by a version, and that
 // by the name of a class.
 func hasVersion(head []byte) bool {
 	return len(head) > 3 && head[3] < '\t' && (bytes.Contains(head, []byte("org.apache.")) || hasNUL(head))
@@ -65,8 +65,7 @@ func hasEntry(name string) func([]byte) bool {
 	return func(head []byte) bool { return bytes.Contains(head, []byte(name)) }
 }
 
-// refuseForeign returns a fatal error if the file called file, which begins with head,
-// is no text but of a kind that is known. It cannot be read, whoever tries.
+// refuseForeign returns a fatal error if head is the start of a known binary format.
 func refuseForeign(file string, head []byte) error {
 	name, hint := "", ""
 	for _, s := range signatures {
@@ -116,9 +115,8 @@ var marks = []struct {
 	{"\xfe\xff", utf16BE},
 }
 
-// charsetOfContent returns the character set of a text that begins with head, and the
-// length of its byte order mark. A mark counts for more than what the job says, and
-// so does text that cannot be anything but UTF-16.
+// charsetOfContent returns the character set of a text that begins with head, and the length of its
+// byte order mark. A mark, or text that is clearly UTF-16, overrides the job's setting.
 func charsetOfContent(head []byte, said Charset) (found Charset, mark int64) {
 	for _, m := range marks {
 		if bytes.HasPrefix(head, []byte(m.mark)) {
@@ -139,7 +137,7 @@ func charsetOfContent(head []byte, said Charset) (found Charset, mark int64) {
 	return said, 0
 }
 
-// looksBinary says that a tenth of head is invalid UTF-8, or control characters that are neither
+// looksBinary reports whether a tenth of head is invalid UTF-8, or control characters that are neither
 // delimiters nor line ends. UTF-16 of other scripts than Latin looks so.
 func looksBinary(head []byte) bool {
 	n := 0
@@ -151,7 +149,7 @@ func looksBinary(head []byte) bool {
 	return n*10 >= len(head)
 }
 
-// hasLines says that head is valid UTF-16 with line ends in a byte order, however little of it is ASCII.
+// hasLines reports whether head is valid UTF-16 with line ends in a byte order, however little of it is ASCII.
 func hasLines(head []byte, order binary.ByteOrder) bool {
 	found := false
 	for i := 0; i+1 < len(head); i += 2 {
@@ -206,7 +204,7 @@ func asciiUnits(head []byte, order binary.ByteOrder) int {
 	return max(n, 0)
 }
 
-// validPrefix says that head is UTF-8, but for a character that its end cuts off.
+// validPrefix reports whether head is UTF-8, but for a character that its end cuts off.
 func validPrefix(head []byte) bool {
 	for range utf8.UTFMax {
 		if utf8.Valid(head) {
@@ -217,7 +215,7 @@ func validPrefix(head []byte) bool {
 	return false
 }
 
-// validUTF16 says that the surrogates of head stand in pairs.
+// validUTF16 reports whether the surrogates of head stand in pairs.
 func validUTF16(head []byte, order binary.ByteOrder) bool {
 	for i := 0; i+3 < len(head); i += 2 {
 		u := rune(order.Uint16(head[i:]))

@@ -13,7 +13,7 @@ func isDated(kind plugins.Kind) bool {
 	return kind == plugins.KindDate || kind == plugins.KindDatetime || kind == plugins.KindTimestamp
 }
 
-// valued makes values of texts, which a reader may have left as they were.
+// valued parses a vector that is in text form.
 func (c *cell) valued(refused *plugins.Refusals) {
 	if !c.v.Text {
 		return

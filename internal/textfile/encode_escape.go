@@ -61,9 +61,8 @@ func lineEndLetter(b byte) byte {
 	return 'r'
 }
 
-// markerEscape returns the byte of text, which equals the NULL marker, before
-// which an escape makes it differ from the marker: one that has no meaning of
-// its own behind an escape, or that is escaped anyway. -1 if there is none.
+// markerEscape returns where to insert an escape into text, so that it differs from the NULL
+// marker; -1 if that is impossible. An escaped n or r would mean a line end.
 func (g *guard) markerEscape(text []byte) int {
 	for i, b := range text {
 		if b != 'n' && b != 'r' {

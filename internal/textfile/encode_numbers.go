@@ -9,12 +9,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The fast ways to write what most rows consist of. All of them give exactly
-// what plugins.AppendText gives (a test compares them); they are faster by
-// writing into the buffer once, and by remembering days.
+// Fast formatting of integers and times. The output equals that of plugins.AppendText (a test
+// compares them). These functions write directly into the buffer and cache days.
 
 // room is the free end of a buffer. Any number, time or short text fits into it with its
-// delimiter. The functions that write into it return the length, and may change bytes behind it.
+// delimiter. The functions that write into it return the length, and may change bytes after it.
 type room = [64]byte
 
 // eightDigits returns the digits of u < 1e8, one in each byte, the first in the lowest.
@@ -50,10 +49,8 @@ func putInt(dst *room, x int64) int {
 	return int(at)
 }
 
-// calendar remembers the texts of days: rows of one file are about few days,
-// and the arithmetic of the calendar costs more than all the rest of a time.
-// The table covers eleven years, so that the days of most tables have places of
-// their own, at 16 bytes each.
+// calendar caches the texts of days. Most files have few different days, and the date is the most
+// expensive part of a time. The cache holds eleven years, at 16 bytes a day.
 type calendar struct {
 	days [4096]dayText
 }
@@ -85,7 +82,7 @@ func (c *calendar) putDay(dst *room, day int64) int {
 	return len(slot.text)
 }
 
-// appendRare goes the general way.
+// appendRare is the slow path.
 func appendRare(dst []byte, kind plugins.Kind, x int64, scale int) []byte {
 	return plugins.AppendText(dst, &plugins.Vector{Kind: kind, Ints: []int64{x}}, 0, scale)
 }

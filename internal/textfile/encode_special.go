@@ -9,10 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// guard finds the values that a reader would take for something else, and
-// deals with them as the policy says. A whole column of a batch is first
-// searched for special bytes at memory speed (clean); only where one turns up
-// are the values looked at one by one (inspect).
+// guard finds values that a reader would misread, and applies the policy. It first searches a whole
+// column for special bytes (clean). Only after a match does it check single values (inspect).
 type guard struct {
 	format      Format
 	policy      Policy
@@ -32,7 +30,7 @@ const (
 	lineEnd
 	delimiter
 	marker
-	quoted // the escape byte or quote: no trouble once escaped or quoted
+	quoted // the escape byte or quote, which can always be escaped
 )
 
 func newGuard(o EncoderOptions) guard {
@@ -49,13 +47,13 @@ func newGuard(o EncoderOptions) guard {
 	return g
 }
 
-// The characters that texts of the kinds which are no free text consist of.
+// Characters in the texts of numbers, times and base64.
 const (
 	digitsAndSigns = "-+0123456789"
 	letters        = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 )
 
-// collides says that a canonical text of the kind may hold something special.
+// collides reports whether a canonical text of the kind may hold something special.
 func (g *guard) collides(kind plugins.Kind) bool {
 	alphabet := digitsAndSigns + " :."
 	switch kind {
@@ -75,7 +73,7 @@ func (g *guard) collides(kind plugins.Kind) bool {
 	return g.format.Null != "" && strings.Trim(g.format.Null, alphabet) == ""
 }
 
-// clean says that no value of v, which is InData, holds anything special. It
+// clean reports whether no value of v, which is InData, holds anything special. It
 // errs on the safe side: a marker across two values counts.
 func (g *guard) clean(v *plugins.Vector) bool {
 	for _, b := range g.specials {
@@ -89,8 +87,8 @@ func (g *guard) clean(v *plugins.Vector) bool {
 	return !bytes.Contains(v.Data, []byte(g.format.Null))
 }
 
-// suspect sets in marks, one a row, which values of v may hold something
-// special; it searches at memory speed, so that the rest costs nothing more.
+// suspect marks the rows of v that may contain something special. It searches the whole column at
+// once.
 func (g *guard) suspect(v *plugins.Vector, marks []bool) {
 	for _, b := range g.specials {
 		mark(v, marks, func(p []byte) int { return bytes.IndexByte(p, b) })
@@ -129,7 +127,7 @@ func hasEmpty(v *plugins.Vector) bool {
 	return false
 }
 
-// trouble says what is special about a text; the worst, if several things are.
+// trouble returns the most serious conflict between a text and the format.
 func (g *guard) trouble(text []byte) trouble {
 	found := harmless
 	for i, b := range text {
@@ -153,9 +151,9 @@ func (g *guard) trouble(text []byte) trouble {
 	return found
 }
 
-// delimits says that a reader finds a delimiter at the start of text, whose end
+// delimits reports whether a reader finds a delimiter at the start of text, whose end
 // is followed by one. A long delimiter may begin in the text and end in the
-// one behind it: "a|" before "||".
+// one after it: "a|" before "||".
 func (g *guard) delimits(text []byte) bool {
 	d := g.format.Delimiter
 	if len(text) >= len(d) {
@@ -242,10 +240,10 @@ func Misread(notes *plugins.Notes) string {
 	return ""
 }
 
-// plain says that the vector's bytes are the texts that are written.
+// plain reports whether the vector's bytes are the texts that are written.
 func plain(v *plugins.Vector) bool { return v.InData() && (v.Text || v.Kind != plugins.KindBytes) }
 
-// replaceable says that a value of the kind is free text; in a number or time
+// replaceable reports whether a value of the kind is free text; in a number or time
 // nothing is replaced.
 func replaceable(kind plugins.Kind) bool {
 	return kind == plugins.KindString || kind == plugins.KindJSON
@@ -261,7 +259,7 @@ func (g *guard) escapable(text []byte, found trouble) bool {
 	return true
 }
 
-// explain puts the trouble with a value into words.
+// explain returns the message for a refused value.
 func (g *guard) explain(text []byte, found trouble) string {
 	const quoteBytes = 60
 	value := strings.ToValidUTF8(string(text[:min(len(text), quoteBytes)]), "")

@@ -41,8 +41,8 @@ type Encoder struct {
 	absent plugins.Vector
 }
 
-// how says in which way the values of a column reach the buffer. It is chosen
-// once per batch and column, so that the loop over rows asks nothing.
+// how selects the code that writes a column. It is chosen once per batch and column, to keep the
+// loop over rows fast.
 type how uint8
 
 const (
@@ -58,10 +58,10 @@ const (
 // cell is one column of the output.
 type cell struct {
 	plugins.Column
-	// collides says that the texts of this kind may hold something special
-	// although they are no free text: a delimiter of '-' and negative numbers.
+	// collides means that formatted values may contain a special byte, such as negative numbers with
+	// the delimiter '-'.
 	collides bool
-	// trailer stands behind every value: the delimiter, or the line end.
+	// trailer follows every value: the delimiter, or the line end.
 	trailer string
 	// last is the trailer if it is a single byte.
 	last byte
@@ -175,7 +175,7 @@ func typed(kind plugins.Kind) how {
 }
 
 // Append appends the rows of the batch given to Begin, from row from on, and
-// stops behind the first row with which dst has limitBytes or more. It returns
+// stops after the first row with which dst has limitBytes or more. It returns
 // the buffer and the next row; that is the batch's number of rows when nothing
 // is left.
 func (e *Encoder) Append(dst []byte, from, limitBytes int) ([]byte, int) {

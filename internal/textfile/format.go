@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fileformat"
 )
 
-// Format says how rows lie in a text file. Two families:
+// Format says how rows are stored in a text file. Two families:
 //
 //	plain   v0 D v1 D v2 LF          Quote 0; the Escape byte, if any, before D, itself, CR and LF
 //	CSV     v0 D "v1 with D" D v2 LF Quote '"'; RFC 4180, quotes inside doubled
@@ -24,9 +24,9 @@ type Format struct {
 	// Null is how NULL is written. In plain text it is compared with the
 	// field before escapes are undone; in CSV a quoted field is never NULL.
 	Null string
-	// LineEnd is written behind every row: LF or CR LF.
+	// LineEnd is written after every row: LF or CR LF.
 	LineEnd string
-	// Escape takes the meaning from the byte behind it; 0 for none. Hive's
+	// Escape takes the meaning from the byte after it; 0 for none. Hive's
 	// escape.delim. Plain text only.
 	Escape byte
 	// EscapeCRLF says that Escape n and Escape r mean LF and CR. Hive's
@@ -49,7 +49,7 @@ type Format struct {
 }
 
 // Hive returns the format of a Hive text table without further clauses:
-// fields parted by \001, NULL as \N, nothing escaped.
+// fields separated by \001, NULL as \N, nothing escaped.
 func Hive() Format { return Format{Delimiter: "\x01", Null: `\N`, LineEnd: "\n"} }
 
 // CSV returns the format of RFC 4180 with a bare LF as line end. NULL is an

@@ -22,7 +22,7 @@ type Options struct {
 	Own bool
 	// Lines says that offsets are those of the file, not of its text in UTF-8.
 	Lines bool
-	// HeaderLines is how many lines at the start of the file are no rows.
+	// HeaderLines is how many lines at the start of the file are not rows.
 	HeaderLines int
 }
 
@@ -40,8 +40,8 @@ type Text struct {
 	mark, start int64
 }
 
-// Open looks at the first bytes of file and returns the text behind its byte order
-// mark. A file that is no text is a fatal error that names its kind. Files whose first
+// Open looks at the first bytes of file and returns the text after its byte order
+// mark. A file that is not text is a fatal error that names its kind. Files whose first
 // bytes show a compression are decompressed, whatever they are called.
 func Open(file io.Reader, o Options) (*Text, error) {
 	t := &Text{Options: o, file: &position{r: file}}
@@ -54,7 +54,7 @@ func Open(file io.Reader, o Options) (*Text, error) {
 		t.Codec = codecOfContent(head)
 	}
 	if len(head) == 0 {
-		t.Codec = Plain // no valid gzip, and yet no mistake
+		t.Codec = Plain // an empty file has no rows, whatever its codec
 	}
 	if t.Codec != Plain {
 		if err := t.decompress(); err != nil {
@@ -74,7 +74,7 @@ func Open(file io.Reader, o Options) (*Text, error) {
 	if _, err := t.head.Discard(int(t.mark)); err != nil && err != io.EOF {
 		return nil, err
 	}
-	if t.mark > 0 { // as long as it is in UTF-8: positions of older runs count so
+	if t.mark > 0 { // stored positions count the mark with its length in UTF-8
 		t.start = int64(len("\uFEFF"))
 	}
 	return t, t.begin(t.mark)
@@ -136,7 +136,7 @@ func (t *Text) Separator() (string, error) {
 	return separator, err
 }
 
-// Start is the offset of the next byte that a Decoder is to be told before it reads.
+// Start returns the offset to pass to NewDecoder.
 func (t *Text) Start() int64 { return t.start }
 
 // SourceOf returns the offset in the (decompressed) file of the line that begins at an
@@ -149,7 +149,7 @@ func (t *Text) SourceOf(offset int64) int64 {
 	return t.decoder.sourceOf(offset)
 }
 
-// SkipTo goes on at an offset of the (decompressed) file, or at the character there. It
+// SkipTo continues at an offset of the (decompressed) file, or at the character there. It
 // is called once at most, before the first Read.
 func (t *Text) SkipTo(offset int64) error {
 	if !t.Charset.IsUTF8() {
@@ -175,8 +175,8 @@ func (t *Text) SkipTo(offset int64) error {
 	return t.begin(offset)
 }
 
-// position counts the bytes read from a file, and keeps its error, so that a fault of
-// the file's content can be told from one of reading it.
+// position counts the bytes read from a file. It keeps the read error, to distinguish it from
+// damaged content.
 type position struct {
 	r   io.Reader
 	n   int64
@@ -192,8 +192,8 @@ func (p *position) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// explain returns what an error of decompression means: that reading failed, or that
-// the file is broken, which no attempt can change.
+// explain turns an error of decompression into the read error that caused it, or into a fatal error
+// about a damaged file.
 func (t *Text) explain(err error) error {
 	if t.file.err != nil {
 		return t.file.err

@@ -20,7 +20,7 @@ import (
 //	record   length, length of the key, key, value (compressed by itself, if at all)
 //	block    number of records, then four compressed parts: key lengths, keys, value lengths, values
 //
-// A piece of a file owns the records behind the markers that begin in it. The first piece also
+// A piece of a file owns the records after the markers that begin in it. The first piece also
 // owns those before the first marker.
 type Sequence struct {
 	name        string
