@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Place is what both sides say about where files lie and how their text looks.
+// Place has the settings that reader and writer share: file system and file format.
 type Place struct {
 	DefaultFS      string         `json:"defaultFS" doc:"file system of paths without one: hdfs://ns1, file:///; the site's fs.defaultFS if empty"`
 	FileType       string         `json:"fileType" doc:"text, orc, parquet; for reading also sequence, avro"`
@@ -152,13 +152,13 @@ type Naming struct {
 	Markers        filesource.Markers
 }
 
-// form is how text differs from that of a Hive table; the zero value does not.
+// form says how the text differs from a Hive table. The zero value means no difference.
 type form struct {
 	dates *textfile.DatePattern // how dates are written; nil for the canonical form
 	quote byte                  // encloses values with something special in them; 0 for none
 	head  []byte                // stands at the beginning of each file
 	plain bool                  // nobody reads the files as a Hive table
-	// headOfNames makes head of the names of the columns.
+	// headOfNames builds the header from the column names.
 	headOfNames bool
 	// bytesAsText writes bytes as the text that they are; else as base64.
 	bytesAsText bool
@@ -379,8 +379,8 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	return slices.Concat(findings, c.validateRowColumns(), c.validateSequence())
 }
 
-// missingIsNull says that columns that are not there are NULL.
+// missingIsNull reports whether columns that are not there are NULL.
 func (c *ReaderConfig) missingIsNull() bool { return strings.EqualFold(c.MissingColumns, "null") }
 
-// everything says that all fields are wanted, as texts.
+// everything reports whether all fields are wanted, as texts.
 func (c *ReaderConfig) everything() bool { return len(c.Column) == 1 && c.Column[0].Name == "*" }

@@ -13,18 +13,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// layout is how the job's columns lie in lines of text.
+// layout maps the fields of lines to the job's columns.
 type layout struct {
 	place   *Place
 	dialect plugins.Dialect
-	// ownFiles: a byte order mark is a value's own, as the writer put it there.
+	// ownFiles: weft wrote the files, so a byte order mark is part of the first value.
 	ownFiles bool
 	// quote is the one that the writer has used in its own files; 0 for none.
 	quote byte
 	// hasQuotes: fields may be quoted, as in DataX.
 	hasQuotes   bool
 	maxRowBytes int
-	// headerLines is how many lines at the start of a file are no rows.
+	// headerLines is how many lines at the start of a file are not rows.
 	headerLines int
 	// shortIsNull: fields that a line does not have are NULL, as in Hive, for which an empty line
 	// is a row, too.
@@ -40,8 +40,7 @@ type layout struct {
 	needed int
 }
 
-// boundField is a field whose value is fixed for the file that is open, if it
-// is not one of the line.
+// boundField is a field of the open file. Constants and partition values are fixed.
 type boundField struct {
 	field
 	fixed bool

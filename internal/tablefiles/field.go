@@ -90,13 +90,13 @@ func resolveOne(s textfile.ColumnSpec, position int, byPosition bool) (field, er
 	return f, nil
 }
 
-// dated says that a format means something for the kind.
+// dated reports whether a date pattern applies to the kind.
 func dated(kind plugins.Kind) bool {
 	return kind == plugins.KindDate || kind == plugins.KindDatetime || kind == plugins.KindString
 }
 
-// Describe implements plugins.Describer. For "*" the first line of the first
-// file that has one tells the number of columns.
+// Describe implements plugins.Describer. For "*" it counts the fields in the first lines of the
+// first file that is not empty.
 func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 	if r.typed != nil {
 		files, err := r.files(ctx)

@@ -77,8 +77,8 @@ func (w *Writer) typeOf(c plugins.Column) (text, remark string) {
 	return hivetype.Of(c)
 }
 
-// fit gives the target what its text depends on beside its type. FlinkX and DataX
-// write texts of any length, and of a time the digits that it has.
+// fit sets length and scale of the target column. FlinkX and DataX write texts of any length, and
+// times with the digits that each value needs.
 func (w *Writer) fit(to, from plugins.Column) plugins.Column {
 	if to.Rules == "" {
 		return fitScale(to, from)
@@ -92,8 +92,7 @@ func (w *Writer) fit(to, from plugins.Column) plugins.Column {
 	return to
 }
 
-// fitScale gives a time the source's digits behind the second, so that none
-// that say nothing are written.
+// fitScale limits the fractional seconds to those of the source, to avoid trailing zeros.
 func fitScale(to, from plugins.Column) plugins.Column {
 	if to.Kind != plugins.KindDatetime {
 		return to

@@ -15,7 +15,7 @@ import (
 
 var _ plugins.Rereader = (*Writer)(nil)
 
-// Reread implements plugins.Rereader. A sealed file lies in the folder of its
+// Reread implements plugins.Rereader. A sealed file is in the folder of its
 // attempt until the commit, and under its final name from then on.
 func (w *Writer) Reread(ctx context.Context, unit plugins.Manifest, columns []plugins.Column) (plugins.Reader, plugins.Split, error) {
 	if w.config.typed != nil {

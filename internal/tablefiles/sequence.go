@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// isSequence says that the rows are the values of SequenceFiles. DataX calls these "seq".
+// isSequence reports whether the rows are the values of SequenceFiles. DataX calls these "seq".
 func (p *Place) isSequence() bool {
 	return slices.Contains([]string{"sequence", "sequencefile", "seq"}, strings.ToLower(strings.TrimSpace(p.FileType)))
 }

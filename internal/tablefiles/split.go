@@ -29,8 +29,8 @@ func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 	return s.Split(files, want)
 }
 
-// inspect opens some of the files, so that a folder that holds no text is refused before
-// any row moves. Whoever reads a file looks at it again.
+// inspect opens a sample of the files, to refuse a wrong format before any row moves. Each file is
+// checked again when it is read.
 func (r *Reader) inspect(ctx context.Context, files *filesource.FileList) error {
 	if r.typed != nil {
 		return r.typed.Inspect(ctx, files)
