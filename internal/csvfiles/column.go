@@ -45,7 +45,7 @@ type field struct {
 	trim bool
 	// pattern reads dates and times that are not in the usual form; nil without.
 	pattern *textfile.DatePattern
-	// mayMiss says that a row need not have the field. fallback stands for a missing one and for NULL.
+	// mayMiss allows rows without the field. fallback replaces a missing or NULL field.
 	mayMiss  bool
 	fallback []byte
 }
@@ -76,8 +76,8 @@ func (f *file) bind(c *Config, columns []plugins.Column) ([]field, error) {
 	return fields, nil
 }
 
-// place returns the index of column i: what the job says, or where the header has its
-// name, or i. Where all columns are read, each of several with one name has its own place.
+// place returns the field index of column i: from the job, from the header, or i. If all columns
+// are read, duplicate names are matched in order.
 func (c *Config) place(i int, column plugins.Column, names *header) (int, error) {
 	if !c.everything() {
 		switch {
@@ -105,7 +105,7 @@ func (c *Config) place(i int, column plugins.Column, names *header) (int, error)
 	return places[0], nil
 }
 
-// dated says that a format means something for the kind.
+// dated reports whether a date pattern applies to the kind.
 func dated(kind plugins.Kind) bool {
 	return kind == plugins.KindDate || kind == plugins.KindDatetime || kind == plugins.KindTimestamp
 }

@@ -12,6 +12,6 @@
 // row cannot be found from the middle of a file. A file that has changed since the plan
 // was made stops the run. A row is refused if it cannot be parsed, has too few or too
 // many fields, or has a value that does not fit its column. The reader continues with
-// the next row. Empty lines are no rows. Package textfile detects character set, byte
+// the next row. Empty lines are not rows. Package textfile detects character set, byte
 // order mark, compression and line ends.
 package csvfiles

@@ -25,7 +25,7 @@ type file struct {
 	width int
 }
 
-// openFile opens a file behind its header line, to look at it.
+// openFile opens a file after its header line, to look at it.
 func (r *Reader) openFile(ctx context.Context, s filesource.File) (*file, error) {
 	if err := r.Unchanged(ctx, s); err != nil {
 		return nil, err
@@ -43,13 +43,13 @@ func (r *Reader) openFile(ctx context.Context, s filesource.File) (*file, error)
 	return f, nil
 }
 
-// layout is how the job's columns lie in files.
+// layout maps the fields of files to the job's columns.
 type layout struct {
 	config      *Config
 	maxRowBytes int
 	columns     []plugins.Column
 
-	// They are those of the open file.
+	// width and fields describe the open file.
 	width  int
 	fields []field
 }
@@ -71,7 +71,7 @@ func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
 	return textfile.Options{Name: p.Path, Codec: codec, Charset: l.config.charset}, nil
 }
 
-// open begins to read a file behind its header line.
+// open begins to read a file after its header line.
 func (l *layout) open(raw io.Reader, p fileformat.Piece) (*file, error) {
 	o, err := l.Options(p)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"unicode"
 )
 
-// header are the names in the first line of a file, and where they stand.
+// header has the names in the first line of a file, and their indexes.
 type header struct {
 	names []string
 	// exact finds names as they are written, folded those of any case.
@@ -29,7 +29,7 @@ func newHeader(names []string) *header {
 	return h
 }
 
-// places returns where a name stands: as it is written, else in any case.
+// places returns the indexes of a name. It ignores case if there is no exact match.
 func (h *header) places(name string) []int {
 	if places := h.exact[name]; places != nil {
 		return places
@@ -46,7 +46,7 @@ func (h *header) String() string {
 	return strings.Join(h.names, ", ")
 }
 
-// hint says what a header of one name looks like if it is parted by another character.
+// hint suggests a delimiter if the header is a single name that contains one.
 func (h *header) hint() string {
 	for _, delimiter := range []string{";", "\t", "|", ","} {
 		if len(h.names) == 1 && strings.Contains(h.names[0], delimiter) {
@@ -56,7 +56,7 @@ func (h *header) hint() string {
 	return ""
 }
 
-// fold returns the same text for all names that strings.EqualFold takes for one.
+// fold returns the same text for all names that are equal under strings.EqualFold.
 func fold(name string) string {
 	return strings.Map(func(r rune) rune {
 		least := r
