@@ -13,7 +13,7 @@ import (
 // stand for slashes too, and no name is hidden. Source: DataX's TxtFileReader.
 type DataXPaths struct{}
 
-// deep is one such path.
+// deep is a parsed path of DataXPaths.
 type deep struct {
 	root  string
 	match *regexp.Regexp // whole names; nil for all below root
@@ -28,7 +28,7 @@ func deepPath(name string) deep {
 	return deep{root: path.Clean(name[:strings.LastIndexByte(name[:wild], '/')+1]), match: regexp.MustCompile("^(?s:" + pattern + ")$")}
 }
 
-// has says whether the path means a file.
+// has reports whether the path means a file.
 func (d deep) has(name string) bool {
 	if strings.Contains(name, "/.weft-") { // what a run is still writing
 		return false

@@ -8,7 +8,7 @@
 //     little memory. It is what the split of a plan stores; [ParseFiles] reads it, and the
 //     lists that older versions stored.
 //   - A [Reader] reads the files of a split. It keeps the position, so that a run continues
-//     behind the last row that was accepted.
+//     after the last row that was accepted.
 //   - A [Stamp] tells whether a file is still the one that was planned.
 //   - [Classed] says what an error of a file system means for a run.
 package filesource

@@ -9,9 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Classed gives an error of a file system its class and reason, and the words
-// for what was being done. nil stays nil, and an error that has a class keeps
-// it.
+// Classed adds class, reason and operation to an error of a file system. It returns nil and errors
+// that have a class unchanged.
 func Classed(op string, err error) error {
 	var known *plugins.Error
 	if err == nil || errors.As(err, &known) {
@@ -50,7 +49,7 @@ func Classed(op string, err error) error {
 	return e
 }
 
-// Fatal is an error that no attempt can get around.
+// Fatal returns an error that fails the job without a retry.
 func Fatal(reason plugins.Reason, op, hint string, err error) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Op: op, Hint: hint, Err: err}
 }

@@ -50,6 +50,6 @@ func (FlatPaths) find(ctx context.Context, store fsys.FS, name string, found fou
 func (FlatPaths) covers(pattern, name string) bool {
 	dir, base := path.Split(name)
 	above, last := path.Split(pattern)
-	match, _ := path.Match(last, base) // no pattern is a name, or the list of files says what is wrong
+	match, _ := path.Match(last, base) // a bad pattern is a plain name, or find reports it
 	return pattern+"/" == dir || above == dir && (match || last == base)
 }

@@ -11,11 +11,10 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
-// Glob calls found for the names that a pattern stands for, sorted within each of the
-// alternatives of its braces; a name without pattern stands for itself, there
-// or not. Patterns are those of Hadoop's FileSystem.globStatus: * ? [abc]
-// [a-z] [^a] {a,b}, none of which crosses a slash. What exists as it is written is
-// no pattern. found is told what is known of the name, which may be nothing.
+// Glob calls found for the names that match a pattern, sorted within each alternative of its
+// braces. Patterns are those of Hadoop's FileSystem.globStatus: * ? [abc] [a-z] [^a] {a,b}; none
+// matches a slash. An existing name is taken literally. A name without wildcards is passed on even
+// if it does not exist. info may be nil.
 func Glob(ctx context.Context, f fsys.Reader, pattern string, found func(name string, info *fsys.Info) error) error {
 	dir, rest, err := literal(ctx, f, pattern)
 	if err != nil {
@@ -41,8 +40,7 @@ func Glob(ctx context.Context, f fsys.Reader, pattern string, found func(name st
 	return nil
 }
 
-// literal parts a pattern into the folders that exist as they are written, and the rest;
-// no rest means that all of it is a name.
+// literal splits a pattern into its literal folders and the rest, which is empty for a plain name.
 func literal(ctx context.Context, f fsys.Reader, pattern string) (dir, rest string, err error) {
 	dir = "/"
 	for rest = strings.Trim(pattern, "/"); rest != ""; {
@@ -93,7 +91,7 @@ func globBelow(ctx context.Context, f fsys.Reader, dir string, info *fsys.Info, 
 	return nil
 }
 
-// ignoreAbsent forgives a pattern that a name does not exist or is a file.
+// ignoreAbsent drops the error of a name that is missing or not a folder.
 func ignoreAbsent(err error) error {
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fsys.ErrNotDir) {
 		return nil
@@ -101,7 +99,7 @@ func ignoreAbsent(err error) error {
 	return err
 }
 
-// maxAlternatives bounds what braces multiply to.
+// maxAlternatives limits the expansion of braces.
 const maxAlternatives = 10_000
 
 // Braces expands {a,b}, which may be nested, into the patterns it stands for.
@@ -139,6 +137,6 @@ func Braces(pattern string) ([]string, error) {
 	return nil, fmt.Errorf("pattern %q has a brace without end", pattern)
 }
 
-// Hidden says that Hive and MapReduce do not see a name
+// Hidden reports whether Hive and MapReduce do not see a name
 // (org.apache.hadoop.mapred.FileInputFormat.hiddenFileFilter).
 func Hidden(name string) bool { return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") }

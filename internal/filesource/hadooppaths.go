@@ -48,7 +48,7 @@ func visit(ctx context.Context, store fsys.FS, name string, info fsys.Info, foun
 
 func (HadoopPaths) covers(pattern, name string) bool {
 	alternatives, err := Braces(pattern)
-	if err != nil { // a name, or the list of files says what is wrong
+	if err != nil { // a bad pattern is a plain name, or find reports it
 		alternatives = nil
 	}
 	for _, a := range append(alternatives, pattern) {
@@ -59,7 +59,7 @@ func (HadoopPaths) covers(pattern, name string) bool {
 	return false
 }
 
-// coversOne says that a name is what a pattern stands for, or lies below it and is
+// coversOne reports whether a name is what a pattern stands for, or lies below it and is
 // not hidden there.
 func coversOne(pattern, name string) bool {
 	parts, names := strings.Split(strings.Trim(pattern, "/"), "/"), strings.Split(strings.Trim(name, "/"), "/")

@@ -14,14 +14,13 @@ import (
 
 // File is a file that a split reads, or a piece of one.
 type File struct {
-	// Folder is the full location of the folder that it lies in, with the last slash; Name
+	// Folder is the full location of the folder that it is in, with the last slash; Name
 	// is its name there.
 	Folder, Name string
 	// Size and ModTime (milliseconds since 1970) tell whether the file is still the one
 	// that was planned.
 	Size, ModTime int64
-	// Start and End are what the piece is of a plain file, in bytes; End of a compressed
-	// one is 0.
+	// Start and End are the byte range of the piece. End is 0 for a compressed file.
 	Start, End int64
 	// Codec is how the whole file is compressed, "gzip"; empty for not at all.
 	Codec string
@@ -30,7 +29,7 @@ type File struct {
 // Path is the full location of the file.
 func (f File) Path() string { return f.Folder + f.Name }
 
-// IsWhole says that the piece is all of the file.
+// IsWhole reports whether the piece is all of the file.
 func (f File) IsWhole() bool { return f.Start == 0 && (f.End >= f.Size || f.End == 0) }
 
 // Piece is the file as a decoder sees it.
@@ -64,7 +63,7 @@ type fileFolder struct {
 	files strings.Builder
 }
 
-// Add adds a file behind the others.
+// Add adds a file after the others.
 func (l *FileList) Add(f File) {
 	last := len(l.folders) - 1
 	if last < 0 || l.folders[last].path != f.Folder {
@@ -135,8 +134,7 @@ func (l *FileList) Sample() iter.Seq[File] {
 	}
 }
 
-// Drain is All, but leaves the list empty: it gives up the memory of each folder that is
-// done.
+// Drain is like All, but empties the list and frees each folder after its last file.
 func (l *FileList) Drain() iter.Seq[File] {
 	return func(yield func(File) bool) {
 		for len(l.folders) > 0 {
@@ -246,10 +244,10 @@ func ParseFiles(data json.RawMessage) ([]File, error) {
 	return list, nil
 }
 
-// FileSet tells whether a file was there before. It keeps 16 bytes of each.
+// FileSet detects duplicate files. It stores 16 bytes for each.
 type FileSet map[[16]byte]struct{}
 
-// Add adds the location of a file and says that it is new.
+// Add adds the location of a file and reports whether it is new.
 func (s FileSet) Add(location string) bool {
 	h := fnv.New128a()
 	_, _ = h.Write([]byte(location)) // it never fails

@@ -33,7 +33,7 @@ type markedPaths struct {
 }
 
 func (m markedPaths) find(ctx context.Context, store fsys.FS, pattern string, found foundFile) (bool, error) {
-	if m.File != "" { // the listing that counts must be younger than the marker, or it may lack the last file
+	if m.File != "" { // list again after the marker was seen, or the last file may be missing
 		first := m
 		first.LeftOut = func(string) {}
 		if exists, err := first.findMarked(ctx, store, pattern, func(string, fsys.Info) error { return nil }); !exists || err != nil {

@@ -29,8 +29,7 @@ type Reader struct {
 	pieces []File
 	at     int       // index of the open piece, or of the next
 	file   fsys.File // nil between pieces
-	// rows counts those read of the open piece. again is how many to drop, since they were read
-	// before a fault.
+	// rows counts the rows read from the open piece. again is the number of rows to skip on resume.
 	rows, again int64
 }
 
@@ -175,7 +174,7 @@ func (r *Reader) readPiece(ctx context.Context, b *plugins.Batch) error {
 	case err == io.EOF: // the file may have changed while it was open, too
 		r.at++
 		return errors.Join(r.closeFile(), r.Unchanged(ctx, f))
-	case plugins.ClassOf(err) == plugins.Fatal: // a file that is written anew looks broken
+	case plugins.ClassOf(err) == plugins.Fatal: // a file that is written again looks broken
 		if changed := r.Unchanged(ctx, f); changed != nil {
 			return changed
 		}
@@ -185,7 +184,7 @@ func (r *Reader) readPiece(ctx context.Context, b *plugins.Batch) error {
 	}
 }
 
-// drop reads again the rows that were read before a fault.
+// drop skips the rows that were read before the resume.
 func (r *Reader) drop(ctx context.Context, columns int) error {
 	for r.again > 0 {
 		b := plugins.Batch{Columns: make([]plugins.Vector, columns), MaxRows: int(min(r.again, plugins.DefaultBatchRows)), MaxBytes: plugins.DefaultBatchBytes}

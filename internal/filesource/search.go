@@ -22,12 +22,12 @@ type Search struct {
 	Codec func(name string) (string, error)
 }
 
-// PathRule is one meaning of the paths of a job.
+// PathRule defines which files a path selects.
 type PathRule interface {
 	// find calls found for each file that a path means, in the order of names. exists is false
 	// if the path means nothing.
 	find(ctx context.Context, store fsys.FS, pattern string, found foundFile) (exists bool, err error)
-	// covers says that a path means a file of this name, there or not.
+	// covers reports whether pattern would select a file with this name.
 	covers(pattern, name string) bool
 }
 
@@ -106,7 +106,7 @@ func (s Search) file(root, name string, info fsys.Info) (f File, accepted bool, 
 	return f, true, nil
 }
 
-// Reads says that a file at a location, there or not, is one of those that the paths mean.
+// Reads reports whether the paths would select a file at location.
 func (s Search) Reads(location string) (bool, error) {
 	opener, err := s.Source.Opener()
 	if err != nil {

@@ -20,10 +20,10 @@ import (
 type Splitter struct {
 	// Traits are those of the format.
 	Traits fileformat.Traits
-	// Codec returns how a file is compressed, whatever its name says: a compressed file is
-	// not cut. It is called for files that would be.
+	// Codec detects the compression of a file by its content. It is called before a file is cut,
+	// because compressed files must stay whole.
 	Codec func(File) (string, error)
-	// MinPieceBytes is what a piece of a cut file has at least; 0 for the usual.
+	// MinPieceBytes is the minimum size of a piece; 0 for the default.
 	MinPieceBytes int64
 
 	target int64
@@ -31,8 +31,7 @@ type Splitter struct {
 	splits []plugins.Split
 }
 
-// minPieceBytes is the usual least size of a piece: below, opening a file costs more than
-// reading it.
+// minPieceBytes is the default minimum. A smaller piece costs more to open than to read.
 const minPieceBytes = 1 << 20
 
 // MaxFiles is how many files a split has at most, so that no process ever holds those of a
@@ -72,7 +71,7 @@ func (s *Splitter) add(f File) error {
 	for f.Start < f.Size {
 		f.End = min(f.Size, f.Start+s.target-s.list.Bytes)
 		if f.Size-f.End < s.target/10 {
-			f.End = f.Size // FileInputFormat's SPLIT_SLOP: no crumbs
+			f.End = f.Size // avoid a tiny last piece, as FileInputFormat's SPLIT_SLOP does
 		}
 		if err := s.addPiece(f); err != nil {
 			return err
