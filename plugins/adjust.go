@@ -44,7 +44,7 @@ func (a Adjustment) String() string {
 	return text
 }
 
-// quoteControls quotes a text whose characters are not all seen, such as a line end.
+// quoteControls quotes a text with control characters or outer spaces.
 func quoteControls(text string) string {
 	if strings.ContainsFunc(text, unicode.IsControl) || strings.TrimSpace(text) != text {
 		return strconv.Quote(text)
@@ -86,8 +86,8 @@ func (a *Adjustments) reset() {
 	}
 }
 
-// Add notes that the value of a row was changed. The first time that column and
-// change meet in a batch it returns the adjustment, which needs an example; else nil.
+// Add records a changed value. For the first such change of the column in a batch it returns the
+// adjustment, which needs an example; else nil.
 func (a *Adjustments) Add(row int, column, change string) *Adjustment {
 	if len(a.kinds) > 0 && a.kinds[a.last].Change == change && a.kinds[a.last].Column == column {
 		a.marks = append(a.marks, adjustmentMark{int32(row), a.last})
@@ -136,8 +136,7 @@ func isRefused(refused []RowError, row int) bool {
 	return found
 }
 
-// Leave takes out the rows that a reader refuses, and numbers the others as they
-// stand in the batch without them.
+// Leave removes the rows that a reader refuses, and renumbers the others.
 func (a *Adjustments) Leave(refused []RowError) {
 	if len(a.marks) == 0 || len(refused) == 0 {
 		return
@@ -152,7 +151,7 @@ func (a *Adjustments) Leave(refused []RowError) {
 	a.marks = left
 }
 
-// Append adds the changed values of rows that a reader adds to a batch behind its first rows.
+// Append adds the changed values of rows that a reader adds to a batch after its first rows.
 func (a *Adjustments) Append(more *Adjustments, rows int) {
 	for _, m := range more.marks {
 		kind := &more.kinds[m.kind]

@@ -57,7 +57,7 @@ func (b *Batch) Reset(columns []Column) {
 	b.Rows, b.Filtered, b.BytesRead, b.Position = 0, 0, 0, ""
 }
 
-// Full says that no further row should be added. It counts the source's bytes,
+// Full reports whether no further row should be added. It counts the source's bytes,
 // which bound the memory of every layout weft has.
 func (b *Batch) Full() bool {
 	return b.Rows+len(b.Refused) >= b.MaxRows || b.BytesRead >= int64(b.MaxBytes)

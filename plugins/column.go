@@ -1,7 +1,7 @@
 package plugins
 
-// AnyScale is the Scale of times whose source declares none, such as a text file:
-// each value has the digits that it needs, and as a text none that say nothing.
+// AnyScale is the Scale of times whose source declares none, such as a text file. Each value is
+// written with 0, 3 or 6 digits, as needed.
 const AnyScale = -1
 
 // Column describes one column of a batch, a source or a target. A plan fixes

@@ -6,12 +6,10 @@ import (
 	"time"
 )
 
-// Converter turns the values of one column into what another column takes:
-// the one table of kind x kind (see conversions) and the limits that the
-// target declares. Nothing is rounded or cut: a value that does not fit
-// refuses its row. Nothing passes through floating point that was not a float
-// or becomes one; a datetime is never shifted; instants meet the wall clock in
-// the zone given. Only a target column with Rules takes more, see lenient.go.
+// Converter converts the values of one column to the kind (see conversions) and the limits of
+// another. It never rounds or cuts: a value that does not fit refuses its row. It uses floating
+// point only from or to floats. It never shifts a datetime, and converts instants in the given
+// zone. A target column with Rules accepts more values, see lenient.go.
 //
 // A Converter has memory of its own that it reuses: one goroutine at a time.
 type Converter struct {
@@ -30,10 +28,9 @@ type Converter struct {
 	lossy string
 
 	clock zoneClock
-	// parsed and spare take the values brought out of text form and the
-	// converted ones, and are then swapped with the vector. There are two, so
-	// that what the vector held at first outlives both steps: it is needed to
-	// show the original of refused rows, until the next Convert.
+	// parsed and spare receive the parsed and the converted values, and are then swapped with the
+	// vector. With two buffers the original values survive until the next Convert, for reports of
+	// refused rows.
 	parsed, spare Vector
 	// scratch holds one value's text.
 	scratch []byte
@@ -90,12 +87,12 @@ func (c *Converter) blankIsNull() {
 	}
 }
 
-// Lossy says why the converter may refuse values, in words for people; empty
-// if it never does, as far as the source keeps to what it declared.
+// Lossy describes the values that the converter may refuse. It is empty if all values of the
+// source's declared type fit.
 func (c *Converter) Lossy() string { return c.lossy }
 
-// Identity says that Convert does nothing at all: same kind, and no limit that
-// the source's own do not keep already.
+// Identity reports whether Convert does nothing: the kinds are equal, and the target has no
+// stricter limit.
 func (c *Converter) Identity() bool {
 	return c.convert == nil && !c.limited && (c.to.Nullable || !c.from.Nullable)
 }
@@ -141,8 +138,7 @@ func (c *Converter) run(convert func(*Converter, *Vector, *Vector, int) problem,
 	*v, *spare = *spare, *v
 }
 
-// untext brings a vector out of text form. Where the text itself is the
-// result, it only changes its name.
+// untext parses a vector in text form. If the text is already the result, the data is not copied.
 func (c *Converter) untext(v *Vector, refused *Refusals) {
 	switch {
 	case kindStorage[v.Kind] == inData && v.Kind != KindBytes:

@@ -6,7 +6,7 @@ import (
 )
 
 // BatchConverter brings whole batches from the columns of a reader to those of
-// a target: one Converter a column. One goroutine at a time.
+// a target: one Converter a column. Not safe for concurrent use.
 type BatchConverter struct {
 	from    []Column
 	columns []*Converter
@@ -57,10 +57,8 @@ func (c *BatchConverter) Columns() []*Converter { return c.columns }
 // refused rows hold afterwards means nothing. This is the change in place that
 // Writer.Write is allowed: what is left in b is what was written and is hashed.
 //
-// Whatever row is added to refused from now on, by the conversion or by the
-// writer's own rules, gets its original form (RowError.Raw), until refused is
-// reset or the next batch converted. A writer that changes the batch further
-// must leave the memory of the old values alone until then.
+// Every row added to refused after this call gets its original form (RowError.Raw), until the next
+// Reset or Convert. Until then a writer must not overwrite the memory of the old values.
 func (c *BatchConverter) Convert(b *Batch, refused *Refusals) {
 	copy(c.before, b.Columns)
 	refused.columns, refused.before, refused.adjusted = c.from, c.before, &b.Adjusted

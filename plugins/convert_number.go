@@ -67,7 +67,7 @@ func unsignedToFloat(_ *Converter, dst, src *Vector, i int) problem {
 	return fine
 }
 
-// isExact says that a float of the kind holds x: all set bits lie within the
+// isExact reports whether a float of the kind holds x: all set bits lie within the
 // bits it keeps.
 func isExact(x uint64, kind Kind) bool {
 	for x&1 == 0 && x>>exactBits(kind) != 0 {
@@ -184,7 +184,7 @@ func decimalToFloat(c *Converter, dst, src *Vector, i int) problem {
 	if !bytes.Equal(c.scratch[:n], c.scratch[n:]) {
 		c.scratch = strconv.AppendFloat(c.scratch[:n], x, 'f', scale, 64)
 		// 'f' with a fixed scale rounds: only if reading back all digits of
-		// the float finds none behind the scale is it the exact value.
+		// the float finds none after the scale is it the exact value.
 		if !bytes.Equal(c.scratch[:n], c.scratch[n:]) || !endsWithin(x, scale) {
 			return imprecise
 		}
@@ -193,7 +193,7 @@ func decimalToFloat(c *Converter, dst, src *Vector, i int) problem {
 	return fine
 }
 
-// endsWithin says that x has no more than scale binary digits behind the
+// endsWithin reports whether x has no more than scale binary digits after the
 // point, and so no more than scale decimal ones.
 func endsWithin(x float64, scale int) bool {
 	scaled := math.Ldexp(x, scale)

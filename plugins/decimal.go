@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// decimal is a decimal number taken apart: slices of the text it was read
+// decimal is a decimal number parsed: slices of the text it was read
 // from, without sign, without zeros in front.
 type decimal struct {
 	negative bool
@@ -15,7 +15,7 @@ type decimal struct {
 
 // splitDecimal takes [+-]digits[.digits][e[+-]digits] apart; at least one digit is
 // needed, on either side of the point. It does no arithmetic, so every length is
-// exact. The digits lie in the text, or, if it has an exponent, in room.
+// exact. The digits are stored in the text, or, if it has an exponent, in room.
 func splitDecimal(text []byte, room *[]byte) (d decimal, ok bool) {
 	if len(text) > 0 && (text[0] == '-' || text[0] == '+') {
 		d.negative = text[0] == '-'
@@ -83,10 +83,10 @@ func (d decimal) significant() []byte {
 	return f
 }
 
-// isZero says that the number is 0, so that a sign means nothing.
+// isZero reports whether the number is 0, so that a sign means nothing.
 func (d decimal) isZero() bool { return len(d.whole) == 0 && len(d.significant()) == 0 }
 
-// append appends the canonical text with exactly scale digits behind the
+// append appends the canonical text with exactly scale digits after the
 // point; the caller has checked that none but zeros fall off.
 func (d decimal) append(dst []byte, scale int) []byte {
 	if d.negative && !d.isZero() {

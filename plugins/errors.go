@@ -7,20 +7,18 @@ import (
 	"time"
 )
 
-// Class answers the question a caller of a plugin has about an error: what to
-// do next.
+// Class tells the caller of a plugin what to do after an error.
 type Class uint8
 
 // The classes. ClassOf maps every error to one of them.
 const (
-	// Permanent: this attempt cannot succeed; it is failed and one attempt
-	// is spent. The class of an error that says nothing else.
+	// Permanent: this attempt fails and counts towards the limit. It is the default class.
 	Permanent Class = iota
 	// Transient: the same call may succeed soon.
 	Transient
 	// Lost: the other party is gone; no attempt is spent.
 	Lost
-	// Dirty: these rows, not the rest. Only *RowErrors has it.
+	// Dirty: only some rows were refused. Only *RowErrors has it.
 	Dirty
 	// Fatal: no attempt can succeed; the job is failed at once.
 	Fatal
@@ -47,9 +45,9 @@ const (
 	ReasonUnknown Reason = ""
 	// ReasonUnreachable: nothing answers at the address.
 	ReasonUnreachable Reason = "unreachable"
-	// ReasonAuth: the server refused who we are.
+	// ReasonAuth: the server refused the login.
 	ReasonAuth Reason = "auth"
-	// ReasonPermission: the server knows us and refuses the act.
+	// ReasonPermission: the user lacks a permission.
 	ReasonPermission Reason = "permission"
 	// ReasonNotFound: a table, column, file or folder does not exist.
 	ReasonNotFound Reason = "not found"
@@ -67,7 +65,7 @@ const (
 	ReasonGone Reason = "accepted output gone"
 	// ReasonUnfinished: another run that has not ended has written the same rows.
 	ReasonUnfinished Reason = "unfinished run"
-	// ReasonMismatch: what lies in the target is not what was written.
+	// ReasonMismatch: what is in the target is not what was written.
 	ReasonMismatch Reason = "mismatch"
 	// ReasonTimeout: a deadline passed.
 	ReasonTimeout Reason = "timeout"
@@ -92,7 +90,7 @@ type Error struct {
 	Op string
 	// Hint says what to do, if that is certain; else empty.
 	Hint string
-	// Wait is how long a Transient error asks to be left alone; 0 if unknown.
+	// Wait is the pause before a Transient error is retried; 0 if unknown.
 	Wait time.Duration
 	// Err is the cause.
 	Err error
@@ -152,7 +150,7 @@ const (
 	RowConversion RowCode = "conversion"
 	// RowOverflow: the number or time is outside the target's range.
 	RowOverflow RowCode = "overflow"
-	// RowPrecision: digits behind the point would be lost.
+	// RowPrecision: digits after the point would be lost.
 	RowPrecision RowCode = "precision"
 	// RowTooLong: the text or bytes exceed the target column's length.
 	RowTooLong RowCode = "too_long"
@@ -170,7 +168,7 @@ const (
 	RowTooLarge RowCode = "too_large"
 	// RowPanic: the plugin panicked on it twice.
 	RowPanic RowCode = "panic"
-	// RowFormat: the line or record cannot be taken apart.
+	// RowFormat: the line or record cannot be parsed.
 	RowFormat RowCode = "format"
 )
 
@@ -178,17 +176,15 @@ const (
 type RowError struct {
 	// Index is the row's place in the batch, from 0.
 	Index int
-	// Column names the culprit; empty if it is the row as a whole.
+	// Column names the refused column; empty for the row as a whole.
 	Column string
 	// Code says why.
 	Code RowCode
 	// Cause says why in words, naming value and limit.
 	Cause string
-	// Raw is the row in its original form. A reader gives it as far as it could
-	// be read, in whatever form the source has: a line of a file, or a JSON
-	// object of column texts. A writer gives it, as RawOf renders it, where it
-	// changed the row in place before refusing it; empty means that the row
-	// still stands in the batch as it came. BatchConverter and Refusals see to it.
+	// Raw is the row in its original form. A reader sets what it could read: a line of a file, or a
+	// JSON object of column texts. A writer sets it with RawOf if it changed the row before refusing
+	// it; BatchConverter and Refusals do that. Empty means that the row in the batch is unchanged.
 	Raw string
 }
 

@@ -2,27 +2,25 @@ package plugins
 
 import "context"
 
-// FileReader is a Reader of files that tells which, so that a job which writes
-// among them can be refused. Its methods do no I/O. A location is a full one, with
-// scheme and authority.
+// FileReader is a Reader that names its files, so that a job that writes into its own source can be
+// refused. Its methods do no I/O. Locations include scheme and authority.
 type FileReader interface {
-	// Files returns the locations of the files that a split is of.
+	// Files returns the locations of a split's files.
 	Files(s Split) ([]string, error)
 	// Reads says whether a file at the location, if there were one, would be read.
 	Reads(location string) (bool, error)
 }
 
-// FileWriter is a Writer that puts files where others may lie.
+// FileWriter is a Writer whose folder may contain other files.
 type FileWriter interface {
-	// Place returns what the full locations of the run's files begin with, once
-	// they are visible. An overwrite takes away whatever else begins so. It
-	// changes nothing.
+	// Place returns the common prefix of the full locations of the run's visible files. An overwrite
+	// removes other files with this prefix. Place changes nothing.
 	Place(ctx context.Context) (string, error)
 }
 
-// Local is a Reader or Writer that may use files of the machine on which it runs, which
-// is another one for each container of a cluster. `weft submit` refuses a relative path and
-// warns of an absolute one, which may be a folder that all machines share.
+// Local is a Reader or Writer that may use local files, which differ between the nodes of a
+// cluster. `weft submit` refuses a relative path. It warns of an absolute one, which may be a
+// shared folder.
 type Local interface {
 	// Local names these files and folders as the job does; nil if there are none. It
 	// does no I/O.

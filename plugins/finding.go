@@ -49,8 +49,7 @@ func Misconfigured(key, text, hint string) Finding {
 	return Finding{Severity: Fail, Reason: ReasonConfig, Key: key, Text: text, Hint: hint}
 }
 
-// FindingOf returns the Fail that an error of a check is, with its reason and
-// hint.
+// FindingOf converts an error to a Fail with its reason and hint.
 func FindingOf(key string, err error) Finding {
 	f := Finding{Severity: Fail, Reason: ReasonOf(err), Key: key, Text: err.Error()}
 	var classed *Error

@@ -2,8 +2,8 @@ package plugins
 
 import "context"
 
-// ReasonPosition: where an incremental run starts cannot be told, or the source
-// counts again from below it.
+// ReasonPosition: the start of an incremental run is unknown, or the source's values have restarted
+// below it.
 const ReasonPosition Reason = "position"
 
 // Stream says which rows the runs of an incremental job read, beside what
@@ -16,8 +16,8 @@ type Stream struct {
 	// Scope names the account and the session, as far as they decide which rows a query
 	// means. It is empty if that is not known.
 	Scope string `json:"scope,omitempty"`
-	// Column is the one that grows, Tables those that a location speaks of, in its order;
-	// none for a query.
+	// Column is the increasing column. Tables are the tables of a location, in its order; none for a
+	// query.
 	Column string   `json:"column,omitempty"`
 	Tables []string `json:"tables,omitempty"`
 	// Query is the job's own query, Condition what is added to it or to its tables.
@@ -46,10 +46,9 @@ type Follower interface {
 	Incrementer
 	// Stream does no I/O.
 	Stream() Stream
-	// Relate says how the rows that this reader would read between two locations relate
-	// to those that earlier runs have read there. An empty from is the beginning. With an
-	// empty until there is no I/O: the settings alone must say it, for all rows. Servers
-	// are not compared.
+	// Relate compares the rows that this reader and earlier runs select between two locations. An empty
+	// from is the beginning. With an empty until it compares only the settings, for all rows, without
+	// I/O. Servers are not compared.
 	Relate(ctx context.Context, earlier Stream, from, until string) (Relation, error)
 }
 

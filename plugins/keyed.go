@@ -1,8 +1,7 @@
 package plugins
 
-// Keyed is implemented by readers that know which columns tell the rows of a
-// split apart. Key names them as Describe does; nil if the split has no such
-// columns. It does no I/O and is called before Open, on a value of its own.
+// Keyed is a reader that knows the unique key of a split's rows. Key returns the column names as in
+// Describe, or nil. It does no I/O and is called before Open, on a separate value.
 type Keyed interface {
 	Key(s Split) []string
 }

@@ -34,13 +34,13 @@ func (r Rules) parts() (Dialect, string) {
 	return Dialect(dialect), system
 }
 
-// roundsNumbers says that the system stores 5.6 in a column of whole numbers as 6.
+// roundsNumbers reports whether the system stores 5.6 in a column of whole numbers as 6.
 func (r Rules) roundsNumbers() bool {
 	_, system := r.parts()
 	return system == mysqlSystem || system == mariadbSystem
 }
 
-// cutsNumbers says that the tool writes 5.6 as 5 into the column.
+// cutsNumbers reports whether the tool writes 5.6 as 5 into the column.
 func (r Rules) cutsNumbers(to Column) bool {
 	dialect, system := r.parts()
 	return dialect == DialectDataX && system == textSystem && width(to) == 8

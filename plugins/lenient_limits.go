@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 )
 
-// follow sets how the tool converts that to.Rules name.
+// follow sets up the conversions of to.Rules.
 func (c *Converter) follow(from, to Column) {
 	if _, native := ruleOf(from.Kind, to.Kind); !native {
 		c.lenient = lenientForeign(from, to)
@@ -63,7 +63,7 @@ func awayFromZero(x, quantum int64) int64 {
 	return (x + quantum/2) / quantum * quantum
 }
 
-// onlySpaces says that a text has nothing but spaces behind its first length
+// onlySpaces reports whether a text has nothing but spaces after its first length
 // characters: databases cut them off, whatever their mode.
 func onlySpaces(text []byte, length int) bool {
 	return len(text[cutAt(text, length):]) == countSpaces(text[cutAt(text, length):])
@@ -141,7 +141,7 @@ func lenientText(from, to Column, risk func(from, to Column) string) string {
 	return strings.Join(parts, "; ")
 }
 
-// wholeFits says that the digits before the point of every decimal of from fit to.
+// wholeFits reports whether the digits before the point of every decimal of from fit to.
 func wholeFits(from, to Column) bool {
 	return from.Kind == KindDecimal && from.Precision > 0 && (to.Precision == 0 || from.Precision-from.Scale < to.Precision-to.Scale)
 }

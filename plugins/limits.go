@@ -5,8 +5,7 @@ import (
 	"unicode/utf8"
 )
 
-// limits are what a target column declares about its values beyond their kind,
-// as far as the source does not keep it already.
+// limits are the range, precision and length of a target column.
 type limits struct {
 	// low and high bound an int64; highUnsigned bounds a uint64.
 	low, high    int64
@@ -17,9 +16,8 @@ type limits struct {
 	length int
 }
 
-// limitsOf returns what of to's limits has to be checked on values that come
-// from from, and whether that is anything. Decimals are not here: their limits
-// are part of bringing them to scale.
+// limitsOf returns the limits of to, and whether values of from can exceed them. Decimals are
+// checked when they are rescaled.
 func limitsOf(from, to Column) (limits, bool) {
 	same := from.Kind == to.Kind
 	switch to.Kind {
@@ -81,8 +79,7 @@ func (l *limits) check(c *Converter, v *Vector, refused *Refusals) {
 	}
 }
 
-// checkLengths needs no look at NULLs: they are empty, as in Ints they are 0,
-// and both are within every limit.
+// checkLengths needs no test for NULLs, because they are empty.
 func (l *limits) checkLengths(c *Converter, v *Vector, refused *Refusals, characters bool) {
 	spaces := false // texts are too long by nothing but spaces at their end
 	offsets, length := v.Offsets, l.length
@@ -105,7 +102,7 @@ func (l *limits) checkLengths(c *Converter, v *Vector, refused *Refusals, charac
 	}
 }
 
-// fitsDecimal says that every decimal of from is one of to as it stands.
+// fitsDecimal reports whether every decimal of from is one of to as it stands.
 func fitsDecimal(from, to Column) bool {
 	if unbounded(to) {
 		return true
@@ -113,6 +110,6 @@ func fitsDecimal(from, to Column) bool {
 	return from.Scale == to.Scale && (to.Precision == 0 || from.Precision > 0 && from.Precision <= to.Precision)
 }
 
-// unbounded says that a decimal column takes any digits (PostgreSQL's numeric
+// unbounded reports whether a decimal column takes any digits (PostgreSQL's numeric
 // without arguments).
 func unbounded(c Column) bool { return c.Precision == 0 && c.Scale == 0 }

@@ -43,7 +43,7 @@ func newParseError(kind Kind, text []byte, err error) error {
 // text form. It takes the canonical text of AppendText, and besides: 0 and 1
 // for bool and TRUE, True, FALSE, False; a sign '+' and leading zeros of numbers,
 // which a decimal then loses, while its fraction stays as long as it is; a date
-// and time parted by 'T'; a date alone as midnight; one to nine digits of
+// and time separated by 'T'; a date alone as midnight; one to nine digits of
 // fractional seconds, of which those beyond microseconds must be zero; an
 // ending 'Z' for a timestamp. Spaces around numbers and times are not taken. The error is a *ParseError,
 // and v is unchanged then.
@@ -121,8 +121,8 @@ func parseFixed(kind Kind, text []byte) (int64, error) {
 	return 0, errSyntax
 }
 
-// parseInt is strconv.ParseInt in decimal, without a string for it. What is not
-// plainly a number of up to 18 digits, which fit for certain, goes there.
+// parseInt is strconv.ParseInt in base 10, with a fast path for up to 18 digits, which cannot
+// overflow.
 func parseInt(text []byte) (int64, error) {
 	const certain = 18
 	number := text

@@ -106,8 +106,8 @@ func parseDatetimes(dst []int64, v *Vector) bool {
 	return true
 }
 
-// CanonicalDecimals says that the texts of v, from value first on, are NULL or canonical decimals
-// with at most whole digits before the point and exactly scale digits behind it.
+// CanonicalDecimals reports whether the texts of v, from value first on, are NULL or canonical decimals
+// with at most whole digits before the point and exactly scale digits after it.
 func CanonicalDecimals(v *Vector, first, whole, scale int) bool {
 	data, offsets := v.Data, v.Offsets[first:v.rows+1]
 	others := 0 // signs and points that are in their places

@@ -46,7 +46,7 @@ type Config interface {
 	Validate() []Finding
 }
 
-// DialectConfig is a Config whose defaults depend on whose job it is.
+// DialectConfig is a Config whose defaults depend on the job's dialect.
 type DialectConfig interface {
 	Config
 	// DefaultsOf sets the defaults of a dialect. It is called once, before the job's
@@ -76,14 +76,13 @@ type Setup struct {
 	// had the same id and whose run folder was deleted. It is the same in all processes
 	// of the run, and zero before the plan exists.
 	Planned time.Time
-	// Earlier says when the runs were planned that had this id before and have
-	// succeeded. A run that reads the same rows again replaces what they have
-	// written, if the target can tell it from other rows. Given like Planned.
+	// Earlier has the plan times of successful runs with the same id. A repeated run replaces their
+	// output, if the target can identify it. It is set when Planned is.
 	Earlier []time.Time
 	// Job is the job's name.
 	Job string
-	// Channel is the number of slots that the job asks for; 0 if nobody
-	// knows. Only what the old tools count by channel may depend on it.
+	// Channel is the number of slots that the job asks for; 0 if unknown. Use it only for settings that
+	// FlinkX or DataX count per channel.
 	Channel int
 	// Columns are what the reader delivers, from the plan.
 	Columns []Column
@@ -94,16 +93,16 @@ type Setup struct {
 	// MaxRowBytes is the largest row, in bytes as the source delivers it;
 	// larger ones are refused. Always above 0.
 	MaxRowBytes int
-	// Reads stands for the rows that the reader is asked for: two runs with the same
-	// text, which is not empty, read the same rows of a source that has not changed.
+	// Reads identifies the selected rows. Two runs with the same non-empty text read the same rows of
+	// an unchanged source.
 	Reads string
-	// StartLocation is where an incremental reader goes on, exclusive; empty
+	// StartLocation is where an incremental reader continues, exclusive; empty
 	// at the first run.
 	StartLocation string
 	// Consistency is what the job asks of the source; "" is ConsistencySplit.
 	Consistency Consistency
 	// Survey is the answer of Surveyor.Survey, from the plan.
 	Survey string
-	// Log takes life events; never nil.
+	// Log is for lifecycle events; never nil.
 	Log *slog.Logger
 }

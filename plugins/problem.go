@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// problem is why one value was refused. It becomes words only then.
+// problem is the reason why a value was refused. explain formats it.
 type problem uint8
 
 const (
@@ -20,7 +20,7 @@ const (
 	imprecise
 	// tooLong: more characters or bytes than the target takes.
 	tooLong
-	// notText: the bytes are no UTF-8.
+	// notText: the bytes are not UTF-8.
 	notText
 	// skipped: the wall-clock time does not exist in the zone.
 	skipped
@@ -112,5 +112,5 @@ func describe(c Column) string {
 
 func isInteger(k Kind) bool { return k == KindInt64 || k == KindUint64 }
 
-// isFractional says that the kind has fractional seconds.
+// isFractional reports whether the kind has fractional seconds.
 func isFractional(k Kind) bool { return k == KindTime || k == KindDatetime || k == KindTimestamp }

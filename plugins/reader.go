@@ -23,10 +23,9 @@ type Reader interface {
 	Close() error
 }
 
-// Describer tells the columns that the reader will deliver: the job's list
-// matched against the source, with names and types resolved. Every reader
-// whose columns are not fully said by the job has it. Called once per run;
-// the result is part of the plan and comes back in Setup.Columns.
+// Describer returns the reader's columns, with names and types resolved against the source. A
+// reader needs it unless the job fully defines them. It is called once per run; the result is
+// stored in the plan and passed in Setup.Columns.
 type Describer interface {
 	Describe(ctx context.Context) ([]Column, error)
 }
@@ -44,32 +43,27 @@ type Splitter interface {
 // called; the run's commit stores it as the next run's Setup.StartLocation.
 // ok is false if the job is not incremental.
 type Incrementer interface {
-	// Grows names what it is whose growth is read, such as tables and a column:
-	// what is named otherwise has another location. It is empty if the job is not
-	// incremental, and does no I/O.
+	// Grows identifies what is read incrementally, such as tables and a column. Each name has its own
+	// stored location. It is empty if the job is not incremental. It does no I/O.
 	Grows() string
 	Until(ctx context.Context) (location string, ok bool, err error)
 }
 
-// Checker looks, before anything is touched, at whether the job can work:
-// reach, rights, schema, space. It has no side effects and reports all it
-// finds, good and bad. Readers and writers may have it.
+// Checker is a reader or writer that checks connection, permissions, schema and space before a run.
+// It has no side effects and reports all findings, good and bad.
 type Checker interface {
 	Check(ctx context.Context) []Finding
 }
 
-// Pauser is a reader whose source must not be kept waiting amid a split, such as
-// a server that cuts off who does not take the rows it sends. The engine calls
-// Pause when nobody has called Read for Patience after Open or the last Read; a
-// reader whose own Read finds out that it was left alone for longer does the
-// same by itself.
+// Pauser is a reader whose source must not wait during a split, such as a server that disconnects
+// slow clients. The engine calls Pause when Patience has passed since Open or the last Read. If
+// Read notices a longer wait, the reader must pause by itself.
 type Pauser interface {
-	// Patience is how long the open split may be left alone; 0 is for ever. It
-	// is asked after each Open.
+	// Patience is how long the open split may be idle; 0 means no limit. It is called after each Open.
 	Patience() time.Duration
-	// Pause ends what the source would be kept waiting with. The split stays
-	// open: the next Read goes on with the next row. It may be called between
-	// any two Reads, also twice in a row. An error is as one of Read.
+	// Pause ends the running query. The split stays open, and the next Read continues with the next
+	// row. It may be called between any two Reads, also repeatedly. Errors are handled like those of
+	// Read.
 	Pause(ctx context.Context) error
 }
 

@@ -71,7 +71,7 @@ func (r *Refusals) Add(e RowError) {
 	r.rows = append(r.rows, e)
 }
 
-// Has says that row i is refused.
+// Has reports whether row i is refused.
 func (r *Refusals) Has(i int) bool {
 	return len(r.rows) > 0 && r.bits[i>>6]&(1<<(i&63)) != 0
 }

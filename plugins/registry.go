@@ -30,14 +30,14 @@ func NewRegistry(list ...Plugin) (*Registry, error) {
 func (r *Registry) List() []Plugin { return slices.Clone(r.plugins) }
 
 // Reader returns the plugin that name means on the reading side: its name, or
-// its name with "reader" or "Reader" behind it.
+// its name with "reader" or "Reader" after it.
 func (r *Registry) Reader(name string) (Plugin, bool) {
 	p, ok := r.find(name, "reader")
 	return p, ok && p.NewReader != nil
 }
 
 // Writer returns the plugin that name means on the writing side: its name, or
-// its name with "writer" or "Writer" behind it.
+// its name with "writer" or "Writer" after it.
 func (r *Registry) Writer(name string) (Plugin, bool) {
 	p, ok := r.find(name, "writer")
 	return p, ok && p.NewWriter != nil

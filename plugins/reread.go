@@ -7,22 +7,18 @@ import (
 	"io"
 )
 
-// Rereader is a writer whose target can be read back unit by unit. That is how
-// a run proves, before anything becomes visible, that what lies in the target
-// is what was written, and how `weft verify` proves it again later.
+// Rereader is a writer whose target can be read back unit by unit. A run uses it to verify its
+// output before the commit, and `weft verify` uses it later.
 type Rereader interface {
-	// Reread returns a reader of the rows of one sealed unit as the target
-	// holds them now, hidden or visible, in columns, those of the attempt's
-	// Target, and the split to open it with. It may be called on a value that
-	// is open, or that was never opened, and leaves what it writes alone; by
-	// another goroutine too. An error with ErrNotReadable says that the job's
-	// settings make a target from which the values cannot be told apart.
+	// Reread returns a reader and a split for the stored rows of a sealed unit, hidden or visible.
+	// columns are the attempt's Target. It may be called on an open or unopened writer, also from
+	// another goroutine, and does not affect writing. ErrNotReadable means that the job's settings make
+	// the stored values ambiguous.
 	Reread(ctx context.Context, unit Manifest, columns []Column) (Reader, Split, error)
 }
 
-// RunRereader is a writer whose target cannot tell the rows of one unit from those
-// of another, as a table cannot, but can be read back as a whole. The run is proved
-// by it once, when every unit is accepted and nothing has been committed.
+// RunRereader is a writer whose target, such as a table, can only be read back as a whole. The run
+// is verified once, after all units are accepted and before the commit.
 type RunRereader interface {
 	// RereadRun returns a reader of all rows that the accepted units wrote, as the
 	// target holds them now, in columns, those of the attempt's Target. It may be
@@ -36,10 +32,9 @@ type RunRereader interface {
 type RunReader interface {
 	Reader
 	Splitter
-	// Settled returns a batch of rows, read or still to be written, with the values
-	// in the form in which the two are compared: a server pads, trims and rewrites
-	// some. Write leaves its batch in this form. b is not changed; the result is
-	// valid until the next call, or until b changes.
+	// Settled normalizes the values of a batch for comparison, because a server pads, trims or rewrites
+	// some. Write leaves its batch in this form. b is not changed. The result is valid until the next
+	// call, or until b changes.
 	Settled(b *Batch) *Batch
 }
 

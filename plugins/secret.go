@@ -51,10 +51,10 @@ func (s Secret) Reveal() string {
 	return *s.text
 }
 
-// Empty says that no value was given.
+// Empty reports whether no value was given.
 func (s Secret) Empty() bool { return s.text == nil }
 
-// Equal says that two secrets hold the same value; go-cmp uses it.
+// Equal reports whether two secrets hold the same value; go-cmp uses it.
 func (s Secret) Equal(other Secret) bool { return s.Reveal() == other.Reveal() }
 
 // String returns the mask, or "" for an empty Secret.

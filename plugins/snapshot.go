@@ -13,9 +13,8 @@ const (
 	// ConsistencySnapshot: all splits see the source as it was at one moment.
 	// The reader must be a Snapshotter.
 	ConsistencySnapshot Consistency = "snapshot"
-	// ConsistencySplit: each split is read in one view of its own, taken when
-	// its reading begins, as long as nothing interrupts it; what is read after
-	// an interruption is as of then. The default; "" means it too.
+	// ConsistencySplit: each split is read in its own view, taken when reading begins. After an
+	// interruption it continues in a new view. This is the default, also for "".
 	ConsistencySplit Consistency = "split"
 	// ConsistencyNone: each query stands for itself; nothing is held for a
 	// whole split.
@@ -28,12 +27,11 @@ type Snapshot struct {
 	// Token is what Attach needs. It is never empty, and no two Acquires give
 	// the same one, so it also tells snapshots apart.
 	Token string `json:"token"`
-	// Point names the moment for people and for whoever goes on from there:
-	// a binlog place and GTIDs, an LSN. Empty if the source has no such name.
+	// Point is the position in the source's log, for users: a binlog position and GTIDs, or an LSN. It
+	// is empty if the source has none.
 	Point string `json:"point,omitempty"`
-	// Late says that readers can attach for as long as the snapshot is held,
-	// again and again (PostgreSQL's exported snapshots). Else they can only
-	// until Release, once (MySQL's, between lock and unlock).
+	// Late means that readers can attach repeatedly during the whole run (PostgreSQL's exported
+	// snapshots). Otherwise they attach once, before Release (MySQL's lock).
 	Late bool `json:"late,omitempty"`
 }
 
@@ -80,9 +78,9 @@ type Snapshotter interface {
 	// joined (any more), the error's Reason is ReasonSnapshotLost.
 	//
 	// An attached value may be opened again after an error or a cancelled Read,
-	// and in the middle of a split: Open begins anew, in the same view. Only if
+	// and in the middle of a split: Open begins again, in the same view. Only if
 	// an error has ReasonSnapshotLost, with Class Lost, is the view gone; the
-	// engine then closes the value. A reader never goes on in another view by
+	// engine then closes the value. A reader never continues in another view by
 	// itself.
 	Attach(ctx context.Context, s Snapshot) error
 	// Release ends what Acquire holds. It returns an error if the source may

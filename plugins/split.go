@@ -65,7 +65,7 @@ func (c *Counters) Add(d Counters) {
 	c.BytesWritten += d.BytesWritten
 }
 
-// Conserved says that no row appeared or vanished.
+// Conserved reports whether no row appeared or vanished.
 func (c Counters) Conserved() bool {
 	return c.RowsRead == c.RowsWritten+c.RowsDirty+c.RowsFiltered
 }
@@ -80,8 +80,7 @@ type Unit struct {
 	Last bool `json:"last"`
 	// Counters of this unit; BytesWritten is the writer's to fill in.
 	Counters Counters `json:"counters"`
-	// Hash is the sum of RowHash over the rows written, modulo 2^64; 0 if
-	// nobody asked for it.
+	// Hash is the sum of HashRows over the rows written, modulo 2^64; 0 if verification is off.
 	Hash uint64 `json:"hash"`
 	// DirtyFile names the unit's closed file of dirty rows; empty without.
 	DirtyFile string `json:"dirty_file,omitempty"`

@@ -131,7 +131,7 @@ func neededScale(micros int64) int {
 	return 6
 }
 
-// appendMinutes appends :MM:SS and the fraction behind the hours.
+// appendMinutes appends :MM:SS and the fraction after the hours.
 func appendMinutes(dst []byte, seconds, micros, scale int) []byte {
 	dst = appendPair(append(dst, ':'), seconds/60%60)
 	dst = appendPair(append(dst, ':'), seconds%60)

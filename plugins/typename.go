@@ -7,12 +7,11 @@ import (
 	"strings"
 )
 
-// ErrUnknownType is in the chain of ParseType's error for a name nobody knows.
+// ErrUnknownType is wrapped by ParseType's error for an unknown name.
 var ErrUnknownType = errors.New("unknown type")
 
-// typeNames are the names of types that jobs give columns without a system of
-// their own: weft's kinds, what FlinkX and DataX call them, and what databases do,
-// since user interfaces copied those into job files.
+// typeNames are the type names for files and generated rows: those of weft, FlinkX, DataX and
+// databases. User interfaces have copied the last into job files.
 var typeNames = map[string]Column{
 	"bool": {Kind: KindBool}, "boolean": {Kind: KindBool},
 	"byte": {Kind: KindInt64, Length: 1}, "tinyint": {Kind: KindInt64, Length: 1},

@@ -2,12 +2,10 @@ package plugins
 
 import "context"
 
-// Unfinished is a Committer whose target knows by itself of the runs that have not ended
-// (a database's table of checkpoints). An operator can look at such a run, and decide about
-// it, also when its run folder is gone.
+// Unfinished is a Committer whose target records unfinished runs (a database's checkpoint table).
+// An operator can manage such a run even without its run folder.
 type Unfinished interface {
-	// Remains looks whether rows that the run has committed are in the target still, and
-	// says in words which; "" if there are none.
+	// Remains describes the run's committed rows that are still in the target; "" if there are none.
 	Remains(ctx context.Context) (string, error)
 	// AcceptDeleted notes that rows of the run which are missing were deleted on purpose:
 	// from then on Audit and Plan do not look for them.

@@ -5,11 +5,11 @@ import (
 	"unicode/utf8"
 )
 
-// ValidUTF8 says that text is UTF-8, as utf8.Valid does, in a third of the time
+// ValidUTF8 reports whether text is UTF-8, as utf8.Valid does, in a third of the time
 // for the short ASCII texts that most values are.
 func ValidUTF8(text []byte) bool { return ascii(text) || utf8.Valid(text) }
 
-// ascii says that text is ASCII alone. It looks at eight bytes at a time, at the
+// ascii reports whether text is ASCII alone. It looks at eight bytes at a time, at the
 // last ones twice rather than one by one.
 func ascii(text []byte) bool {
 	const high = 0x8080808080808080

@@ -59,7 +59,7 @@ func (v *Vector) ResetText(kind Kind) {
 // Len is the number of values, NULLs included.
 func (v *Vector) Len() int { return v.rows }
 
-// InData says that the values lie in Data, not in Ints or Floats.
+// InData reports whether the values are stored in Data, not in Ints or Floats.
 func (v *Vector) InData() bool { return v.Text || kindStorage[v.Kind] == inData }
 
 // AppendInt appends a value of a kind held in Ints.
@@ -162,7 +162,7 @@ func (v *Vector) fillValid() {
 	}
 }
 
-// IsNull says that value i is NULL.
+// IsNull reports whether value i is NULL.
 func (v *Vector) IsNull(i int) bool {
 	return v.Nulls > 0 && v.Valid[i>>6]&(1<<(i&63)) == 0
 }
@@ -171,9 +171,8 @@ func (v *Vector) IsNull(i int) bool {
 // valid until the vector changes; a NULL gives an empty one.
 func (v *Vector) Bytes(i int) []byte { return v.Data[v.Offsets[i]:v.Offsets[i+1]] }
 
-// Truncate cuts the vector back to its first n values; a reader uses it to
-// take back a row that it refuses half-way. Bytes in Data that no EndValue has
-// made a value of go too, even if n is Len.
+// Truncate keeps the first n values. A reader uses it to remove a partly appended row. It also
+// drops bytes appended to Data after the last EndValue, even if n is Len.
 func (v *Vector) Truncate(n int) {
 	if v.InData() && len(v.Offsets) > 0 {
 		v.Data = v.Data[:v.Offsets[min(n, v.rows)]]

@@ -8,9 +8,9 @@ import (
 // Writer writes one attempt at a time. A value is used for many attempts, one
 // after the other: Open, Write and Seal in turn, Open again; at last Close.
 type Writer interface {
-	// Open prepares to write the attempt's rows. held is the newest unit of
-	// this split that the target itself holds (a database's checkpoint row),
-	// or nil: where it says more than the journal, it wins.
+	// Open prepares to write the attempt's rows. held is the newest unit of this split that the target
+	// has recorded (a database's checkpoint row), or nil. If it is newer than the journal, the attempt
+	// continues after it.
 	Open(ctx context.Context, a Attempt) (held *Manifest, err error)
 	// Write takes the batch's rows. It may buffer, but must not keep b or
 	// its memory. It may change values in place to what it really writes
@@ -79,7 +79,7 @@ type Committer interface {
 type Op struct {
 	// Do names the operation, such as "rename".
 	Do string `json:"do"`
-	// Label says it to people: "rename a/part-0 to b/part-0".
+	// Label describes it for users: "rename a/part-0 to b/part-0".
 	Label string `json:"label"`
 	// Output names what becomes visible by it, for the summary of the run: a
 	// folder, a table. Empty for operations that only help.

@@ -14,8 +14,8 @@ type zoneClock struct {
 	offset      int64
 }
 
-// Far ends of time, for intervals without a bound; a day from the ends of
-// int64, so that offsets can be added.
+// Bounds for open intervals. They are two days from the limits of int64, so that offsets can be
+// added.
 const (
 	farPast   = -1<<63 + 2*microsPerDay
 	farFuture = 1<<63 - 1 - 2*microsPerDay
