@@ -363,9 +363,6 @@ func lockedBy(ctx context.Context, folder checkpoint.Folder, _ string) (string, 
 	return "", held, err
 }
 
-// targetDeadline limits the calls to one target.
-const targetDeadline = 2 * time.Minute
-
 // targetCleaner removes what ended runs have left in their targets.
 //
 //	no commit plan                the writer's own Abort: what attempts left

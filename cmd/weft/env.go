@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/internal/secretmask"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/all"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 )
 
@@ -178,4 +179,24 @@ func (e *env) printDiagnostics(what string, list []job.Diagnostic) error {
 		return err
 	}
 	return reportedExit(errcode.ExitUsage)
+}
+
+// builtIns are the plugins of this program. Rows are printed on standard output,
+// unless that is kept for -o json. They are data: only a terminal gets them with
+// control characters escaped.
+func (e *env) builtIns() []plugins.Plugin {
+	files, out := e.files, e.rows
+	if files == nil {
+		files = hadoop.NewFileSystems(e.lookup, e.login)
+	}
+	if e.output == "json" {
+		out = unescaped(e.stderr)
+		if o, ok := out.(*stderrWriter); ok {
+			out = o.file // rows wait for their reader
+		}
+	}
+	if terminal(out) {
+		out = controlEscaper{w: out, tabs: true}
+	}
+	return all.List(all.Needs{Files: files.Opener, Metastore: files.Metastore, HBase: files.HBase, Printed: out})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"sync"
 	"time"
 
@@ -302,4 +303,75 @@ func (m *masterWait) check(ctx context.Context, yarn *rm.Client, state rm.State)
 	late := errcode.New(errcode.BadRequest, "run "+m.run, fmt.Errorf("no ApplicationMaster within %s (timeout.cluster): %w", m.patience, errors.New(problem)))
 	late.Hint = "set a smaller yarn.masterMemoryMiB; weft resume " + m.run + " continues when a larger node is available"
 	return late
+}
+
+// Time limits for YARN to kill an application, and for the ApplicationMaster to exit.
+const (
+	killDeadline = 60 * time.Second
+	goneDeadline = 15 * time.Second
+	gonePause    = 100 * time.Millisecond
+)
+
+// killApplication kills the application of a run and waits until it is over; f.report is
+// the last report then.
+func (s *session) killApplication(ctx context.Context, f *clusterRun, why string) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, killDeadline,
+		fmt.Errorf("application %s did not end within %s of being killed", f.application(), killDeadline))
+	defer cancel()
+	if err := s.yarn.Kill(ctx, f.report.ID, why); err != nil {
+		return fmt.Errorf("kill application %s: %w", f.application(), errors.Join(err, context.Cause(ctx)))
+	}
+	report, err := s.yarn.Report(ctx, f.report.ID)
+	if err != nil {
+		return fmt.Errorf("look at killed application %s: %w", f.application(), err)
+	}
+	f.report = report
+	return nil
+}
+
+// finalResult returns the result of an application, and stores it if the ApplicationMaster could
+// not. It first waits until a killed ApplicationMaster exits, which may still store a success.
+func (s *session) finalResult(ctx context.Context, f *clusterRun) (*job.Result, error) {
+	if err := s.cluster.RemoveKeytab(ctx, f.folder.FS, f.folder.Dir, f.report.ID); ignoreForeign(err) != nil {
+		s.env.log.Warn("weft clean removes it later", "err", err)
+	}
+	result, told, err := s.resultOf(ctx, f)
+	if err != nil || told {
+		return result, err
+	}
+	s.awaitMasterGone(ctx, &masterClient{folder: f.folder})
+	result, told, err = s.resultOf(ctx, f)
+	if err != nil || told || result.State == job.StateSucceeded {
+		return result, err
+	}
+	if err := s.restoreTarget(ctx, f); err != nil {
+		result.Cause += "; the target may keep its settings for the load until the run is resumed: " + err.Error()
+	}
+	// Without a folder, or without the right to it, YARN alone keeps the result.
+	err = f.folder.PutResult(ctx, result)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
+		return nil, err
+	}
+	return result, nil
+}
+
+// awaitMasterGone returns when no ApplicationMaster of the run answers any more.
+func (s *session) awaitMasterGone(ctx context.Context, master *masterClient) {
+	defer func() { _ = master.close() }() // only idle connections: never fails
+	ctx, cancel := context.WithTimeout(ctx, goneDeadline)
+	defer cancel()
+	ticker := time.NewTicker(gonePause)
+	defer ticker.Stop()
+	for {
+		var ignored tracker.Snapshot
+		if master.status(ctx, &ignored) != nil {
+			return
+		}
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+			s.env.log.Warn("an ApplicationMaster of the killed run still answers", "after", goneDeadline)
+			return
+		}
+	}
 }

@@ -3,27 +3,16 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/errcode"
-	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
-)
-
-// Time limits for YARN to kill an application, and for the ApplicationMaster to exit.
-const (
-	killDeadline = 60 * time.Second
-	goneDeadline = 15 * time.Second
-	gonePause    = 100 * time.Millisecond
 )
 
 func newKillCommand(e *env) *cobra.Command {
@@ -93,88 +82,6 @@ func (s *session) kill(ctx context.Context, word, reason string) error {
 	return s.reportResult(ctx, result)
 }
 
-// killApplication kills the application of a run and waits until it is over; f.report is
-// the last report then.
-func (s *session) killApplication(ctx context.Context, f *clusterRun, why string) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, killDeadline,
-		fmt.Errorf("application %s did not end within %s of being killed", f.application(), killDeadline))
-	defer cancel()
-	if err := s.yarn.Kill(ctx, f.report.ID, why); err != nil {
-		return fmt.Errorf("kill application %s: %w", f.application(), errors.Join(err, context.Cause(ctx)))
-	}
-	report, err := s.yarn.Report(ctx, f.report.ID)
-	if err != nil {
-		return fmt.Errorf("look at killed application %s: %w", f.application(), err)
-	}
-	f.report = report
-	return nil
-}
-
-// finalResult returns the result of an application, and stores it if the ApplicationMaster could
-// not. It first waits until a killed ApplicationMaster exits, which may still store a success.
-func (s *session) finalResult(ctx context.Context, f *clusterRun) (*job.Result, error) {
-	if err := s.cluster.RemoveKeytab(ctx, f.folder.FS, f.folder.Dir, f.report.ID); ignoreForeign(err) != nil {
-		s.env.log.Warn("weft clean removes it later", "err", err)
-	}
-	result, told, err := s.resultOf(ctx, f)
-	if err != nil || told {
-		return result, err
-	}
-	s.awaitMasterGone(ctx, &masterClient{folder: f.folder})
-	result, told, err = s.resultOf(ctx, f)
-	if err != nil || told || result.State == job.StateSucceeded {
-		return result, err
-	}
-	if err := s.restoreTarget(ctx, f); err != nil {
-		result.Cause += "; the target may keep its settings for the load until the run is resumed: " + err.Error()
-	}
-	// Without a folder, or without the right to it, YARN alone keeps the result.
-	err = f.folder.PutResult(ctx, result)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
-		return nil, err
-	}
-	return result, nil
-}
-
-// restoreTarget undoes the target's settings for the load, in place of an ApplicationMaster that
-// has died. YARN gives a killed one only 250 ms.
-func (s *session) restoreTarget(ctx context.Context, f *clusterRun) (failed error) {
-	open, err := s.env.storedSpec(ctx, f.folder, f.run)
-	if err == nil {
-		err = s.env.withTarget(ctx, open, f.run, time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
-			if target, ok := writer.(plugins.Restorer); ok {
-				failed = target.Restore(ctx)
-			}
-			return nil
-		})
-	}
-	if err != nil { // such as the run of another user; most targets have nothing to restore
-		s.env.log.Debug("the target of the run is not known", "run", f.run, "err", err)
-	}
-	return failed
-}
-
-// awaitMasterGone returns when no ApplicationMaster of the run answers any more.
-func (s *session) awaitMasterGone(ctx context.Context, master *masterClient) {
-	defer func() { _ = master.close() }() // only idle connections: never fails
-	ctx, cancel := context.WithTimeout(ctx, goneDeadline)
-	defer cancel()
-	ticker := time.NewTicker(gonePause)
-	defer ticker.Stop()
-	for {
-		var ignored tracker.Snapshot
-		if master.status(ctx, &ignored) != nil {
-			return
-		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			s.env.log.Warn("an ApplicationMaster of the killed run still answers", "after", goneDeadline)
-			return
-		}
-	}
-}
-
 // A run can be killed while a client is still bringing it onto the cluster:
 //
 //	weft kill                                  the client
@@ -210,30 +117,6 @@ func (s *session) lookupEarly(ctx context.Context, word string) (*clusterRun, er
 			return nil, context.Cause(ctx)
 		}
 	}
-}
-
-// killedMeanwhile returns the reason if the run was killed during this submission, else "".
-func (s *submission) killedMeanwhile(ctx context.Context) (why string, err error) {
-	n, last, err := s.folder.NewestSubmission(context.WithoutCancel(ctx))
-	if err != nil || last == nil || n <= s.begun {
-		return "", err
-	}
-	return last.Killed, nil
-}
-
-// reportKilled confirms a kill that came before YARN had the application, and prints the result.
-func (s *submission) reportKilled(ctx context.Context, reserved yarnid.Application, why string) error {
-	s.withdraw(ctx, reserved)
-	result := killedBeforeYARN(s.run, s.spec.Name, why)
-	if err := s.folder.PutResult(context.WithoutCancel(ctx), result); err != nil {
-		return err
-	}
-	return s.env.reportEnd(ctx, result, false)
-}
-
-func killedBeforeYARN(run, name, why string) *job.Result {
-	return &job.Result{RunID: run, Job: name, State: job.StateKilled, ExitCode: job.ExitKilled, Reason: job.ReasonKilled,
-		Cause: why + " before YARN had an application of it", Outputs: []string{}, Verify: "off"}
 }
 
 // killSubmission kills a run without an active application. It returns false if no client is

@@ -10,10 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/weft-hadoop/weft/internal/errcode"
-	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/all"
 )
 
 func newPluginsCommand(e *env) *cobra.Command {
@@ -146,24 +144,4 @@ func remark(o job.Option) string {
 		text = strings.TrimLeft(text+"; also "+strings.Join(o.Aliases, ", "), "; ")
 	}
 	return text
-}
-
-// builtIns are the plugins of this program. Rows are printed on standard output,
-// unless that is kept for -o json. They are data: only a terminal gets them with
-// control characters escaped.
-func (e *env) builtIns() []plugins.Plugin {
-	files, out := e.files, e.rows
-	if files == nil {
-		files = hadoop.NewFileSystems(e.lookup, e.login)
-	}
-	if e.output == "json" {
-		out = unescaped(e.stderr)
-		if o, ok := out.(*stderrWriter); ok {
-			out = o.file // rows wait for their reader
-		}
-	}
-	if terminal(out) {
-		out = controlEscaper{w: out, tabs: true}
-	}
-	return all.List(all.Needs{Files: files.Opener, Metastore: files.Metastore, HBase: files.HBase, Printed: out})
 }

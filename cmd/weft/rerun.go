@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"slices"
 	"time"
@@ -165,4 +166,109 @@ func noteSubmission(ctx context.Context, folder checkpoint.Folder, change func(*
 			return err
 		}
 	}
+}
+
+// startFromScratch restarts a run under its id, unless it has succeeded or its commit has begun.
+// flag is named in the message. aside is the new folder of the old journal.
+func (e *env) startFromScratch(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec, flag string) (aside string, err error) {
+	result, err := folder.Result(ctx)
+	if err == nil && result.State == job.StateSucceeded {
+		problem := errcode.New(errcode.Running, "run "+run, errors.New("it has succeeded"))
+		problem.Hint = "nothing was changed; weft submit JOB --run-id " + run + " --again KEY runs it again"
+		return "", problem
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, checkpoint.ErrCorrupt) {
+		return "", err
+	}
+	if err := e.refuseDuplicates(ctx, folder, run, spec); err != nil {
+		return "", err
+	}
+	if err := e.checkCommitCanFinish(ctx, folder, run, spec); err != nil {
+		return "", err
+	}
+	aside, err = checkpoint.StartOver(ctx, folder, "weft "+flag, func(ctx context.Context, generation int64) error {
+		return e.removeOutput(ctx, folder, run, spec, generation)
+	})
+	if err != nil {
+		return "", fmt.Errorf("begin run %s from scratch: %w", run, err)
+	}
+	text := fmt.Sprintf("run %s begins from scratch, as %s says; its output was removed from the target, and its journal was moved to %s\n", run, flag, aside)
+	if _, err := io.WriteString(e.mask.Writer(e.stderr), text); err != nil {
+		return "", fmt.Errorf("print where the run begins: %w", err)
+	}
+	return aside, nil
+}
+
+// checkCommitCanFinish returns an error with a hint if the run's commit has begun and cannot
+// finish. Such a run cannot restart either.
+func (e *env) checkCommitCanFinish(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
+	commit, err := folder.Commit(ctx)
+	if err != nil {
+		return ignoreMissing(err)
+	}
+	plan, err := folder.Plan(ctx)
+	if err != nil {
+		return err
+	}
+	return e.withTarget(ctx, spec, run, plan.Made, func(ctx context.Context, writer plugins.Writer) error {
+		if target, ok := writer.(plugins.Foreseer); ok {
+			return target.Foresee(ctx, commit.Ops)
+		}
+		return nil
+	})
+}
+
+// refuseDuplicates refuses a restart if the run has written rows that cannot be removed.
+func (e *env) refuseDuplicates(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
+	if _, err := folder.Plan(ctx); errors.Is(err, fs.ErrNotExist) {
+		return nil // it had not begun
+	}
+	kept := ""
+	err := e.withTarget(ctx, spec, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
+		if unfinished, ok := writer.(plugins.Unfinished); ok {
+			kept, err = unfinished.Remains(ctx)
+		} else if keeper, ok := writer.(plugins.Keeper); ok {
+			kept = keeper.Keeps()
+		}
+		return err
+	})
+	if err != nil || kept == "" {
+		return err
+	}
+	problem := errcode.New(errcode.Checkpoint, "begin run "+run+" from scratch", fmt.Errorf("%s would be duplicated", kept))
+	problem.Hint = fmt.Sprintf("nothing was changed; weft resume %s continues after them. To start again, first delete them from the target, then repeat this command", run)
+	return problem
+}
+
+// removeOutput takes away what the run has made in its target and not committed.
+func (e *env) removeOutput(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec, generation int64) (err error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, targetDeadline, fmt.Errorf("the target did not answer within %s", targetDeadline))
+	defer cancel()
+	plan, err := folder.Plan(ctx)
+	if errors.Is(err, checkpoint.ErrCorrupt) || errors.Is(err, fs.ErrNotExist) {
+		plan, err = &job.Plan{}, nil // what the run made bears its name, whatever the plan was
+		if _, last, serr := folder.NewestSubmission(ctx); serr == nil {
+			plan.Earlier = last.Next().Earlier
+		}
+	}
+	if err != nil {
+		return err
+	}
+	writer, err := spec.NewWriter(e.registry, run, plan, e.log)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, writer.Close()) }()
+	committer, ok := writer.(plugins.Committer)
+	if !ok {
+		e.log.Warn("the rows written so far stay in the target, which cannot remove them", "run", run, "plugin", spec.Writer.Plugin)
+		return nil
+	}
+	if err := committer.Fence(ctx, generation, nil); err != nil {
+		return fmt.Errorf("fence target: %w", err)
+	}
+	if err := committer.Abort(ctx); err != nil {
+		return fmt.Errorf("remove its output from the target: %w", err)
+	}
+	return nil
 }

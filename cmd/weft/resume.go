@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"strconv"
 	"strings"
@@ -229,235 +228,6 @@ func (s *submission) resume(ctx context.Context, fromScratch bool) error {
 	return s.submitRun(ctx)
 }
 
-// maxNamedSplits limits how many partly done splits are listed.
-const maxNamedSplits = 3
-
-// reportResumePoint prints where a run starts or continues, and why. Unreadable state is an error.
-func (e *env) reportResumePoint(ctx context.Context, folder checkpoint.Folder, run string, fresh bool) error {
-	text := "starts from scratch: it is new"
-	if !fresh {
-		var err error
-		if text, err = resumePoint(ctx, folder); err != nil {
-			return err
-		}
-	}
-	return e.reportBeginning(run, text)
-}
-
-// reportBeginning prints what a run begins with on standard error.
-func (e *env) reportBeginning(run, text string) error {
-	if _, err := io.WriteString(e.mask.Writer(e.stderr), "run "+run+" "+text+"\n"); err != nil {
-		return fmt.Errorf("print where the run begins: %w", err)
-	}
-	return nil
-}
-
-// reportEarlierSuccess shows the result of a run that had succeeded before this call.
-func (e *env) reportEarlierSuccess(ctx context.Context, run string, result *job.Result, failOnEmpty bool) error {
-	if err := e.reportBeginning(run, "has succeeded before; nothing was moved this time (--again KEY runs it again)"); err != nil {
-		return err
-	}
-	return e.reportEnd(ctx, result, failOnEmpty)
-}
-
-// resumePoint describes where a run continues, from its stored state.
-func resumePoint(ctx context.Context, folder checkpoint.Folder) (string, error) {
-	state, err := checkpoint.ReadState(ctx, folder)
-	if err != nil {
-		return "", err
-	}
-	plan, err := folder.Plan(ctx)
-	if errors.Is(err, fs.ErrNotExist) {
-		return "starts from scratch: it had no plan yet", nil
-	}
-	if err != nil {
-		return "", err
-	}
-	switch _, err := folder.Commit(ctx); {
-	case err == nil:
-		return "continues its unfinished commit", nil
-	case !errors.Is(err, fs.ErrNotExist):
-		return "", err
-	}
-	return acceptedSoFar(plan, state), nil
-}
-
-// acceptedSoFar says how far the run had got.
-func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
-	units := state.Units(len(plan.Splits))
-	if len(units) == 0 {
-		return "starts from scratch: no rows had been accepted"
-	}
-	var rows plugins.Counters
-	for _, u := range units {
-		rows.Add(u.Counters)
-	}
-	var done, begun int
-	var places []string
-	for _, split := range plan.Splits {
-		known := state.Splits[split.ID]
-		switch {
-		case known == nil || len(known.Units) == 0:
-		case known.Done():
-			done++
-		default:
-			begun++
-			places = append(places, splitResumePoint(split.ID, known.Units))
-		}
-	}
-	text := fmt.Sprintf("resumes: %d of %s done, %s with %d rows accepted", done, number(len(plan.Splits), "split"),
-		number(len(units), "unit"), rows.RowsRead)
-	if begun > maxNamedSplits {
-		places = append(places[:maxNamedSplits], fmt.Sprintf("and %d more splits", begun-maxNamedSplits))
-	}
-	return strings.Join(append([]string{text}, places...), "; ")
-}
-
-// splitResumePoint names the next unit of a split and its start position.
-func splitResumePoint(split int, units []plugins.Manifest) string {
-	last := units[len(units)-1]
-	text := fmt.Sprintf("split %d from unit %d", split, last.Sequence+1)
-	if last.Position != "" {
-		text += " after " + string(last.Position)
-	}
-	return text
-}
-
-// startFromScratch restarts a run under its id, unless it has succeeded or its commit has begun.
-// flag is named in the message. aside is the new folder of the old journal.
-func (e *env) startFromScratch(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec, flag string) (aside string, err error) {
-	result, err := folder.Result(ctx)
-	if err == nil && result.State == job.StateSucceeded {
-		problem := errcode.New(errcode.Running, "run "+run, errors.New("it has succeeded"))
-		problem.Hint = "nothing was changed; weft submit JOB --run-id " + run + " --again KEY runs it again"
-		return "", problem
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, checkpoint.ErrCorrupt) {
-		return "", err
-	}
-	if err := e.refuseDuplicates(ctx, folder, run, spec); err != nil {
-		return "", err
-	}
-	if err := e.checkCommitCanFinish(ctx, folder, run, spec); err != nil {
-		return "", err
-	}
-	aside, err = checkpoint.StartOver(ctx, folder, "weft "+flag, func(ctx context.Context, generation int64) error {
-		return e.removeOutput(ctx, folder, run, spec, generation)
-	})
-	if err != nil {
-		return "", fmt.Errorf("begin run %s from scratch: %w", run, err)
-	}
-	text := fmt.Sprintf("run %s begins from scratch, as %s says; its output was removed from the target, and its journal was moved to %s\n", run, flag, aside)
-	if _, err := io.WriteString(e.mask.Writer(e.stderr), text); err != nil {
-		return "", fmt.Errorf("print where the run begins: %w", err)
-	}
-	return aside, nil
-}
-
-// checkCommitCanFinish returns an error with a hint if the run's commit has begun and cannot
-// finish. Such a run cannot restart either.
-func (e *env) checkCommitCanFinish(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
-	commit, err := folder.Commit(ctx)
-	if err != nil {
-		return ignoreMissing(err)
-	}
-	plan, err := folder.Plan(ctx)
-	if err != nil {
-		return err
-	}
-	return e.withTarget(ctx, spec, run, plan.Made, func(ctx context.Context, writer plugins.Writer) error {
-		if target, ok := writer.(plugins.Foreseer); ok {
-			return target.Foresee(ctx, commit.Ops)
-		}
-		return nil
-	})
-}
-
-// refuseDuplicates refuses a restart if the run has written rows that cannot be removed.
-func (e *env) refuseDuplicates(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
-	if _, err := folder.Plan(ctx); errors.Is(err, fs.ErrNotExist) {
-		return nil // it had not begun
-	}
-	kept := ""
-	err := e.withTarget(ctx, spec, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
-		if unfinished, ok := writer.(plugins.Unfinished); ok {
-			kept, err = unfinished.Remains(ctx)
-		} else if keeper, ok := writer.(plugins.Keeper); ok {
-			kept = keeper.Keeps()
-		}
-		return err
-	})
-	if err != nil || kept == "" {
-		return err
-	}
-	problem := errcode.New(errcode.Checkpoint, "begin run "+run+" from scratch", fmt.Errorf("%s would be duplicated", kept))
-	problem.Hint = fmt.Sprintf("nothing was changed; weft resume %s continues after them. To start again, first delete them from the target, then repeat this command", run)
-	return problem
-}
-
-// removeOutput takes away what the run has made in its target and not committed.
-func (e *env) removeOutput(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec, generation int64) (err error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, targetDeadline, fmt.Errorf("the target did not answer within %s", targetDeadline))
-	defer cancel()
-	plan, err := folder.Plan(ctx)
-	if errors.Is(err, checkpoint.ErrCorrupt) || errors.Is(err, fs.ErrNotExist) {
-		plan, err = &job.Plan{}, nil // what the run made bears its name, whatever the plan was
-		if _, last, serr := folder.NewestSubmission(ctx); serr == nil {
-			plan.Earlier = last.Next().Earlier
-		}
-	}
-	if err != nil {
-		return err
-	}
-	writer, err := spec.NewWriter(e.registry, run, plan, e.log)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, writer.Close()) }()
-	committer, ok := writer.(plugins.Committer)
-	if !ok {
-		e.log.Warn("the rows written so far stay in the target, which cannot remove them", "run", run, "plugin", spec.Writer.Plugin)
-		return nil
-	}
-	if err := committer.Fence(ctx, generation, nil); err != nil {
-		return fmt.Errorf("fence target: %w", err)
-	}
-	if err := committer.Abort(ctx); err != nil {
-		return fmt.Errorf("remove its output from the target: %w", err)
-	}
-	return nil
-}
-
-// withTarget calls fn with a writer of a run's target, within targetDeadline. planned is the time
-// of the plan, which some targets use in names.
-func (e *env) withTarget(ctx context.Context, open *job.Spec, run string, planned time.Time, fn func(context.Context, plugins.Writer) error) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, targetDeadline, fmt.Errorf("the target did not answer within %s", targetDeadline))
-	defer cancel()
-	writer, err := open.NewWriter(e.registry, run, &job.Plan{Made: planned}, e.log)
-	if err != nil {
-		return err
-	}
-	return errors.Join(fn(ctx, writer), writer.Close())
-}
-
-// giveUp makes the target forget an unfinished run. It does nothing if run is empty.
-func (e *env) giveUp(ctx context.Context, open *job.Spec, run string) error {
-	if run == "" {
-		return nil
-	}
-	return e.withTarget(ctx, open, "give-up", time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
-		unfinished, ok := writer.(plugins.Unfinished)
-		if !ok {
-			return errcode.New(errcode.Usage, "--give-up "+run, fmt.Errorf("a target of %s keeps nothing of runs that have not ended", open.Writer.Plugin))
-		}
-		if err := unfinished.GiveUp(ctx, run); err != nil {
-			return err
-		}
-		e.log.Info("gave up a run that had not ended", "run", run)
-		return nil
-	})
-}
-
 // acceptDeleted notes in the target that missing rows of a run were deleted on purpose.
 func (e *env) acceptDeleted(ctx context.Context, open *job.Spec, run string) error {
 	return e.withTarget(ctx, open, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
@@ -466,4 +236,17 @@ func (e *env) acceptDeleted(ctx context.Context, open *job.Spec, run string) err
 		}
 		return errcode.New(errcode.Usage, "--accept-deleted", fmt.Errorf("a target of %s needs all that the run has accepted", open.Writer.Plugin))
 	})
+}
+
+// followOrReport follows the run's active application, or prints its successful result. told
+// reports whether it did either.
+func (s *submission) followOrReport(ctx context.Context) (told bool, err error) {
+	live, err := s.applicationOf(ctx, s.run, rm.LiveStates())
+	if err != nil {
+		return false, err
+	}
+	if live != nil {
+		return true, s.attached(ctx, live)
+	}
+	return s.reportSuccess(ctx)
 }

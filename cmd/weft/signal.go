@@ -3,13 +3,16 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/signal"
 	"sync"
 	"syscall"
 	"time"
 
+	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/internal/errcode"
+	"github.com/weft-hadoop/weft/internal/job"
 )
 
 // signalError is the cause of a context that ended with a signal.
@@ -185,4 +188,32 @@ func interrupted(ctx context.Context, err error) error {
 		return err
 	}
 	return errcode.New(signalCode(sig.signal), "", sig)
+}
+
+// How long a stopped run may take to seal its open units.
+const (
+	interruptGrace = signalGrace / 2
+	timeoutGrace   = 30 * time.Second
+)
+
+// watchRun asks the master to end the run when ctx ends or its time is up. The
+// returned function ends the watch.
+func watchRun(ctx context.Context, master *am.Master, s job.Setting) (stop func()) {
+	done, ended := make(chan struct{}), make(chan struct{})
+	bound := time.Duration(s.Timeout.Run)
+	var up <-chan time.Time
+	if bound > 0 {
+		up = time.After(bound)
+	}
+	go func() {
+		defer close(ended)
+		select {
+		case <-ctx.Done():
+			master.Kill(job.ReasonKilled, context.Cause(ctx).Error(), interruptGrace)
+		case <-up:
+			master.Kill(job.ReasonRunTimeout, fmt.Sprintf("the run took longer than timeout.run, %s", bound), timeoutGrace)
+		case <-done:
+		}
+	}()
+	return func() { close(done); <-ended }
 }
