@@ -66,7 +66,7 @@ func NewConverter(from, to Column, zone *time.Location) (*Converter, error) {
 	c.limits, c.limited = limitsOf(from, to)
 	c.lossy = lossyText(from, to, rule.risk)
 	if to.Rules != "" {
-		c.follow(from, to)
+		c.applyRules(from, to)
 	}
 	return c, nil
 }
@@ -110,9 +110,9 @@ func (c *Converter) Convert(v *Vector, refused *Refusals) {
 		c.refuseNulls(v, refused)
 	}
 	if v.Text {
-		c.untext(v, refused)
+		c.parseTextForm(v, refused)
 	}
-	// untext has finished the job for texts that become strings.
+	// parseTextForm has finished the job for texts that become strings.
 	if c.convert != nil && v.Kind == c.from.Kind && !c.parseColumn(v) {
 		c.spare.Reset(c.to.Kind)
 		c.run(c.convert, c.lenient, v, &c.spare, refused)
@@ -124,13 +124,13 @@ func (c *Converter) Convert(v *Vector, refused *Refusals) {
 
 // run converts value by value into spare, which was reset, and swaps that with
 // v.
-func (c *Converter) run(convert func(*Converter, *Vector, *Vector, int) problem, bend lenient, v, spare *Vector, refused *Refusals) {
+func (c *Converter) run(convert func(*Converter, *Vector, *Vector, int) problem, fallback lenient, v, spare *Vector, refused *Refusals) {
 	for i := range v.Len() {
 		if v.IsNull(i) {
 			spare.AppendNull()
 			continue
 		}
-		if p := convert(c, spare, v, i); p != fine && (bend == nil || !c.adjust(bend, spare, v, i, p, refused)) {
+		if p := convert(c, spare, v, i); p != fine && (fallback == nil || !c.adjust(fallback, spare, v, i, p, refused)) {
 			c.refuse(v, i, p, refused)
 			spare.AppendNull()
 		}
@@ -138,8 +138,8 @@ func (c *Converter) run(convert func(*Converter, *Vector, *Vector, int) problem,
 	*v, *spare = *spare, *v
 }
 
-// untext parses a vector in text form. If the text is already the result, the data is not copied.
-func (c *Converter) untext(v *Vector, refused *Refusals) {
+// parseTextForm parses a vector in text form. If the text is already the result, the data is not copied.
+func (c *Converter) parseTextForm(v *Vector, refused *Refusals) {
 	switch {
 	case kindStorage[v.Kind] == inData && v.Kind != KindBytes:
 		v.Text = false
@@ -152,8 +152,8 @@ func (c *Converter) untext(v *Vector, refused *Refusals) {
 }
 
 // adjust brings value i of src into dst as the job's own tool does, if it takes it.
-func (c *Converter) adjust(bend lenient, dst, src *Vector, i int, p problem, refused *Refusals) bool {
-	change := bend(c, dst, src, i, p)
+func (c *Converter) adjust(fallback lenient, dst, src *Vector, i int, p problem, refused *Refusals) bool {
+	change := fallback(c, dst, src, i, p)
 	if change == "" {
 		return false
 	}

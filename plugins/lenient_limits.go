@@ -5,8 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// follow sets up the conversions of to.Rules.
-func (c *Converter) follow(from, to Column) {
+// applyRules sets up the conversions of to.Rules.
+func (c *Converter) applyRules(from, to Column) {
 	if _, native := ruleOf(from.Kind, to.Kind); !native {
 		c.lenient = lenientForeign(from, to)
 	}

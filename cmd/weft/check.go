@@ -34,7 +34,7 @@ Each line begins with OK, NOTE, WARN or FAIL. All problems are reported at once.
 		Example: `  weft check orders.json -p bizdate=20260301
   weft check orders.json --connect`,
 		GroupID: groupJob,
-		Args:    one(jobName),
+		Args:    oneArg(jobName),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			c := &jobCheck{env: e, path: list[0], stateDir: stateDir}
 			if err := c.checkFile(cmd, &flags); err != nil {
@@ -65,7 +65,7 @@ func (c *jobCheck) checkFile(cmd *cobra.Command, flags *jobFlags) error {
 	}
 	c.spec, c.diagnostics = spec, found
 	if spec == nil {
-		c.add(plugins.Fail, "", "job", fmt.Sprintf("%s cannot run: %s", c.path, counts(found)), "")
+		c.add(plugins.Fail, "", "job", fmt.Sprintf("%s cannot run: %s", c.path, diagnosticCounts(found)), "")
 		return nil
 	}
 	c.add(plugins.OK, "", "job", fmt.Sprintf("%s: %s job, %s -> %s", spec.Name, spec.Dialect, spec.Reader.Plugin, spec.Writer.Plugin), "")
@@ -79,8 +79,8 @@ func (c *jobCheck) checkFile(cmd *cobra.Command, flags *jobFlags) error {
 	return nil
 }
 
-// counts says how many failures, warnings and notes there are.
-func counts(list []job.Diagnostic) string {
+// diagnosticCounts says how many failures, warnings and notes there are.
+func diagnosticCounts(list []job.Diagnostic) string {
 	found := make(map[string]int)
 	for _, d := range list {
 		found[d.Level()]++
@@ -88,7 +88,7 @@ func counts(list []job.Diagnostic) string {
 	var parts []string
 	for _, level := range []string{"error", "warning", "note"} {
 		if n := found[level]; n > 0 {
-			parts = append(parts, number(n, level))
+			parts = append(parts, plural(n, level))
 		}
 	}
 	return strings.Join(parts, ", ")

@@ -64,7 +64,7 @@ func (s *session) clean(ctx context.Context, c *cleaner) error {
 		return err
 	}
 	c.root = root
-	c.lives = func(ctx context.Context, _ checkpoint.Folder, run string) (string, io.Closer, error) {
+	c.activeOwner = func(ctx context.Context, _ checkpoint.Folder, run string) (string, io.Closer, error) {
 		report, err := s.applicationOf(ctx, run, rm.LiveStates())
 		if report == nil || err != nil {
 			return "", nil, err
@@ -80,7 +80,7 @@ func (e *env) cleanLocal(ctx context.Context, c *cleaner, dir string) error {
 	if err != nil {
 		return err
 	}
-	c.root, c.lives = root, lockedBy
+	c.root, c.activeOwner = root, lockedBy
 	c.left = &targetCleaner{env: e, yes: c.yes}
 	return c.clean(ctx)
 }
@@ -168,9 +168,9 @@ type cleaner struct {
 	site job.Clean
 	yes  bool
 	now  time.Time
-	// lives names the process or application that runs a run; "" if there is none. Closing free, if it
+	// activeOwner names the process or application that runs a run; "" if there is none. Closing free, if it
 	// is not nil, unlocks the run.
-	lives func(ctx context.Context, folder checkpoint.Folder, run string) (who string, free io.Closer, err error)
+	activeOwner func(ctx context.Context, folder checkpoint.Folder, run string) (who string, free io.Closer, err error)
 	// left knows what runs leave in their targets.
 	left leftovers
 
@@ -206,7 +206,7 @@ func (c *cleaner) clean(ctx context.Context) error {
 
 // cleanRuns removes the folders of runs that are old and over.
 func (c *cleaner) cleanRuns(ctx context.Context) error {
-	entries, err := list(ctx, c.root.FS, path.Join(c.root.Dir, "runs"))
+	entries, err := listIfExists(ctx, c.root.FS, path.Join(c.root.Dir, "runs"))
 	if err != nil {
 		return err
 	}
@@ -231,7 +231,7 @@ func (c *cleaner) cleanRun(ctx context.Context, r *oldRun) error {
 		c.report.Young++
 		return nil
 	}
-	who, free, err := c.lives(ctx, r.folder, r.id)
+	who, free, err := c.activeOwner(ctx, r.folder, r.id)
 	if err != nil {
 		return err
 	}
@@ -278,7 +278,7 @@ func (c *cleaner) remove(ctx context.Context, it cleanItem) error {
 // unfinished run names no program yet: its submission may be in progress.
 func (c *cleaner) cleanBinaries(ctx context.Context) error {
 	// List the programs before the runs, to see a run that starts in between.
-	programs, err := list(ctx, c.root.FS, path.Join(c.root.Dir, "bin"))
+	programs, err := listIfExists(ctx, c.root.FS, path.Join(c.root.Dir, "bin"))
 	if err != nil {
 		return err
 	}
@@ -319,7 +319,7 @@ func (c *cleaner) needed(ctx context.Context) (by map[string]string, unsure stri
 	for _, it := range c.report.Removed {
 		gone[it.Path] = it.What == "run"
 	}
-	entries, err := list(ctx, c.root.FS, path.Join(c.root.Dir, "runs"))
+	entries, err := listIfExists(ctx, c.root.FS, path.Join(c.root.Dir, "runs"))
 	by = make(map[string]string)
 	for _, entry := range entries {
 		folder := c.root.Run(entry.Name)
@@ -338,8 +338,8 @@ func (c *cleaner) needed(ctx context.Context) (by map[string]string, unsure stri
 	return by, unsure, err
 }
 
-// list is FS.List; a folder that is not there is empty.
-func list(ctx context.Context, f fsys.FS, dir string) ([]fsys.Info, error) {
+// listIfExists is FS.List; a folder that is not there is empty.
+func listIfExists(ctx context.Context, f fsys.FS, dir string) ([]fsys.Info, error) {
 	entries, err := f.List(ctx, dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil

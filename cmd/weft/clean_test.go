@@ -89,7 +89,7 @@ func (s *staging) clean(t *testing.T, yes bool, left leftovers) (removed, kept [
 	c := &cleaner{env: &env{stdout: &s.out, output: "text", mask: new(secretmask.Masker), log: slog.New(slog.DiscardHandler)},
 		root: s.Root, yes: yes, now: s.now, left: left,
 		site: job.Clean{Runs: job.Duration(7 * 24 * time.Hour), Binaries: job.Duration(14 * 24 * time.Hour)},
-		lives: func(_ context.Context, _ checkpoint.Folder, run string) (string, io.Closer, error) {
+		activeOwner: func(_ context.Context, _ checkpoint.Folder, run string) (string, io.Closer, error) {
 			if s.live[run] {
 				return "application_1_0001", nil, nil
 			}

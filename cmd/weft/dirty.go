@@ -53,7 +53,7 @@ target. Repair the rows in the file, then run that job. It takes passwords from
 environment variables.`,
 		Example: "  weft dirty orders-2026-03-01 --code too_long\n  weft dirty orders-2026-03-01 --export rows.jsonl\n  weft dirty orders-2026-03-01 --replay",
 		GroupID: groupRun,
-		Args:    one(runName),
+		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			if err := f.check(); err != nil {
 				return err
@@ -180,13 +180,13 @@ func (e *env) showRows(ctx context.Context, d *dirtyRun) error {
 		return e.printJSON(shown)
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s in %s\n", number(int(d.count), "dirty row"), d.run)
+	fmt.Fprintf(&b, "%s in %s\n", plural(int(d.count), "dirty row"), d.run)
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	for i, r := range shown.Rows {
 		if i == 0 {
 			fmt.Fprintln(w, "SPLIT\tROW\tCOLUMN\tCODE\tCAUSE\tAS READ")
 		}
-		fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\n", r.Split, r.Position(), dash(oneLine(r.Column)), r.Code, shorten(oneLine(r.Cause), 80), shorten(asRead(&r), 120))
+		fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\n", r.Split, r.Position(), dashIfEmpty(oneLine(r.Column)), r.Code, shorten(oneLine(r.Cause), 80), shorten(asRead(&r), 120))
 	}
 	if err := w.Flush(); err != nil {
 		return err
@@ -211,8 +211,8 @@ func asRead(r *dirty.Row) string {
 // causeColumns follow the row's own columns and say why it was refused.
 var causeColumns = []string{"weft_split", "weft_row", "weft_column", "weft_code", "weft_cause"}
 
-// exported says what an export wrote.
-type exported struct {
+// exportReport says what an export wrote.
+type exportReport struct {
 	RunID string `json:"run_id"`
 	File  string `json:"file"`
 	Rows  int64  `json:"rows"`
@@ -236,18 +236,18 @@ func (e *env) exportRows(ctx context.Context, d *dirtyRun, file string) error {
 }
 
 // String returns the report of the export.
-func (w *exported) String() string {
-	text := fmt.Sprintf("%s in %s\n", number(int(w.Rows), "row"), w.File)
+func (w *exportReport) String() string {
+	text := fmt.Sprintf("%s in %s\n", plural(int(w.Rows), "row"), w.File)
 	if w.Without > 0 {
-		text += fmt.Sprintf("%s could not be read, without columns: export to a .jsonl file to see them\n", number(int(w.Without), "row"))
+		text += fmt.Sprintf("%s could not be read, without columns: export to a .jsonl file to see them\n", plural(int(w.Without), "row"))
 	}
 	if w.Cut > 0 {
-		text += fmt.Sprintf("%s left out, since only the beginning of a long value was kept: export to a .jsonl file to see them, and take the value from the source\n", number(int(w.Cut), "row"))
+		text += fmt.Sprintf("%s left out, since only the beginning of a long value was kept: export to a .jsonl file to see them, and take the value from the source\n", plural(int(w.Cut), "row"))
 	}
 	if filepath.Ext(w.File) == ".csv" && w.Rows > 0 {
 		text += "warning: spreadsheets execute values that begin with = + - @ or a tab as formulas; "
 		if w.Formulas > 0 {
-			text += fmt.Sprintf("this file has %s of that kind: import its columns as text\n", number(int(w.Formulas), "value"))
+			text += fmt.Sprintf("this file has %s of that kind: import its columns as text\n", plural(int(w.Formulas), "value"))
 		} else {
 			text += "this file has none\n"
 		}
@@ -267,7 +267,7 @@ func (e *env) printText(text string) error {
 }
 
 // export writes the rows to a new file, readable by its owner only.
-func (d *dirtyRun) export(ctx context.Context, name string) (wrote *exported, err error) {
+func (d *dirtyRun) export(ctx context.Context, name string) (wrote *exportReport, err error) {
 	file, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if errors.Is(err, fs.ErrExist) {
 		problem := errcode.New(errcode.Usage, "--export "+name, errors.New("the file exists"))
@@ -279,7 +279,7 @@ func (d *dirtyRun) export(ctx context.Context, name string) (wrote *exported, er
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
 	out := bufio.NewWriter(file)
-	wrote = &exported{RunID: d.run, File: name}
+	wrote = &exportReport{RunID: d.run, File: name}
 	put := wrote.writeJSONLines(out)
 	if filepath.Ext(name) == ".csv" {
 		put = d.writeCSV(out, wrote)
@@ -291,7 +291,7 @@ func (d *dirtyRun) export(ctx context.Context, name string) (wrote *exported, er
 }
 
 // writeJSONLines writes rows as they are stored in the run folder.
-func (w *exported) writeJSONLines(out *bufio.Writer) func(dirty.Row) error {
+func (w *exportReport) writeJSONLines(out *bufio.Writer) func(dirty.Row) error {
 	encoder := json.NewEncoder(out)
 	encoder.SetEscapeHTML(false)
 	return func(r dirty.Row) error {
@@ -306,7 +306,7 @@ const byteOrderMark = "\ufeff"
 // writeCSV writes rows as CSV with a header (RFC 4180): every value in quotes, NULL
 // as nothing at all. The values are exactly the data, formulas included, since
 // --replay loads them again.
-func (d *dirtyRun) writeCSV(out *bufio.Writer, w *exported) func(dirty.Row) error {
+func (d *dirtyRun) writeCSV(out *bufio.Writer, w *exportReport) func(dirty.Row) error {
 	var names []string
 	for _, c := range d.plan.Columns {
 		names = append(names, c.Name)
@@ -348,7 +348,7 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *exported) func(dirty.Row) erro
 		w.Rows++
 		record = append(record, &split, &position, &r.Column, &code, &r.Cause)
 		for _, value := range record {
-			if value != nil && formula(*value) {
+			if value != nil && isFormula(*value) {
 				w.Formulas++
 			}
 		}
@@ -356,8 +356,8 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *exported) func(dirty.Row) erro
 	}
 }
 
-// formula reports whether a spreadsheet would execute a value.
-func formula(value string) bool {
+// isFormula reports whether a spreadsheet would execute a value.
+func isFormula(value string) bool {
 	if value == "" || !strings.Contains("=+-@\t\r", value[:1]) {
 		return false
 	}
@@ -380,9 +380,9 @@ func writeRecord(out *bufio.Writer, values []*string) error {
 	return err
 }
 
-// replayed says what --replay wrote.
-type replayed struct {
-	*exported
+// replayReport says what --replay wrote.
+type replayReport struct {
+	*exportReport
 	// Job is the job file. Variables are the environment variables that it needs.
 	Job       string   `json:"job"`
 	Variables []string `json:"variables"`
@@ -397,9 +397,9 @@ func (e *env) replay(ctx context.Context, d *dirtyRun) error {
 	if err != nil {
 		return errcode.New(errcode.Usage, "--export", err)
 	}
-	out := replayed{exported: &exported{RunID: d.run, File: file}, Job: strings.TrimSuffix(file, ".csv") + "-replay.json", Changed: []string{}}
+	out := replayReport{exportReport: &exportReport{RunID: d.run, File: file}, Job: strings.TrimSuffix(file, ".csv") + "-replay.json", Changed: []string{}}
 	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
-		if out.exported, err = d.export(ctx, file); err != nil {
+		if out.exportReport, err = d.export(ctx, file); err != nil {
 			return err
 		}
 	}
@@ -417,10 +417,10 @@ func (e *env) replay(ctx context.Context, d *dirtyRun) error {
 }
 
 // String returns the report and the next steps.
-func (r *replayed) String() string {
+func (r *replayReport) String() string {
 	var b strings.Builder
 	if r.Rows+r.Without+r.Cut > 0 {
-		b.WriteString(r.exported.String())
+		b.WriteString(r.exportReport.String())
 	} else {
 		fmt.Fprintf(&b, "%s exists and was not changed\n", r.File)
 	}
@@ -432,7 +432,7 @@ func (r *replayed) String() string {
 }
 
 // replayJob is the job that loads the exported rows into the original's target.
-func (d *dirtyRun) replayJob(out *replayed) ([]byte, error) {
+func (d *dirtyRun) replayJob(out *replayReport) ([]byte, error) {
 	spec, _, err := d.spec.Refer()
 	if err != nil {
 		return nil, err
@@ -475,7 +475,7 @@ func (d *dirtyRun) replayJob(out *replayed) ([]byte, error) {
 
 // onlyAddRows removes the settings that would undo the original load: preSql, postSql, and modes
 // that replace existing rows.
-func (r *replayed) onlyAddRows(writer map[string]json.RawMessage) {
+func (r *replayReport) onlyAddRows(writer map[string]json.RawMessage) {
 	for key, value := range writer {
 		switch name := strings.ToLower(key); {
 		case name == "presql" || name == "postsql" || name == "staging":

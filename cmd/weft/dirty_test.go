@@ -224,7 +224,7 @@ func TestCutRowsAreNotReplayed(t *testing.T) {
 // target's place.
 func TestReplayAddsRows(t *testing.T) {
 	writer := map[string]json.RawMessage{"mode": []byte(`"staging"`), "writeMode": []byte(`"update"`), "preSql": []byte(`["TRUNCATE t"]`)}
-	var out replayed
+	var out replayReport
 	out.onlyAddRows(writer)
 	left, err := json.Marshal(writer)
 	if err != nil || string(left) != `{"mode":"direct","writeMode":"update"}` || len(out.Changed) != 2 {

@@ -74,9 +74,9 @@ func (e *env) reportError(err error) int {
 	if err == nil {
 		return errcode.ExitOK
 	}
-	var told reportedExit
-	if errors.As(err, &told) {
-		return int(told)
+	var reported reportedExit
+	if errors.As(err, &reported) {
+		return int(reported)
 	}
 	report := errcode.ReportOf(err)
 	_ = report.Text(e.mask.Writer(e.stderr), e.verbose) // there is no other place to report it
@@ -95,7 +95,7 @@ func (e *env) printJSON(value any) error {
 	var b strings.Builder
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
-	if terminal(e.stdout) {
+	if isTerminal(e.stdout) {
 		enc.SetIndent("", "  ")
 	}
 	if err := enc.Encode(value); err != nil {
@@ -195,7 +195,7 @@ func (e *env) builtIns() []plugins.Plugin {
 			out = o.file // rows wait for their reader
 		}
 	}
-	if terminal(out) {
+	if isTerminal(out) {
 		out = controlEscaper{w: out, tabs: true}
 	}
 	return all.List(all.Needs{Files: files.Opener, Metastore: files.Metastore, HBase: files.HBase, Printed: out})

@@ -21,9 +21,9 @@ func (f *followFlags) add(cmd *cobra.Command) {
 	flags.BoolVar(&f.failOnEmpty, "fail-on-empty", false, "exit with code 9 if no row was written")
 }
 
-func (f *followFlags) check() error { return knownProgress(f.progress) }
+func (f *followFlags) check() error { return checkProgressMode(f.progress) }
 
-func knownProgress(how string) error {
+func checkProgressMode(how string) error {
 	switch how {
 	case "auto", "json", "none":
 		return nil

@@ -135,11 +135,11 @@ func newRunProgress(run string, ask func(context.Context, *tracker.Snapshot) err
 func (w *runProgress) start(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var asking sync.WaitGroup
-	asking.Go(func() { w.keepAsking(ctx) })
+	asking.Go(func() { w.poll(ctx) })
 	return func() { cancel(); asking.Wait() }
 }
 
-func (w *runProgress) keepAsking(ctx context.Context) {
+func (w *runProgress) poll(ctx context.Context) {
 	select {
 	case <-w.running:
 	case <-ctx.Done():
@@ -171,7 +171,7 @@ func (w *runProgress) answered(s tracker.Snapshot) {
 	w.last, w.heard = s, w.now()
 }
 
-// show closes w.first once. Only keepAsking calls it.
+// show closes w.first once. Only poll calls it.
 func (w *runProgress) show() {
 	select {
 	case <-w.first:
@@ -335,13 +335,13 @@ func (s *session) finalResult(ctx context.Context, f *clusterRun) (*job.Result, 
 	if err := s.cluster.RemoveKeytab(ctx, f.folder.FS, f.folder.Dir, f.report.ID); ignoreForeign(err) != nil {
 		s.env.log.Warn("weft clean removes it later", "err", err)
 	}
-	result, told, err := s.resultOf(ctx, f)
-	if err != nil || told {
+	result, stored, err := s.resultOf(ctx, f)
+	if err != nil || stored {
 		return result, err
 	}
 	s.awaitMasterGone(ctx, &masterClient{folder: f.folder})
-	result, told, err = s.resultOf(ctx, f)
-	if err != nil || told || result.State == job.StateSucceeded {
+	result, stored, err = s.resultOf(ctx, f)
+	if err != nil || stored || result.State == job.StateSucceeded {
 		return result, err
 	}
 	if err := s.restoreTarget(ctx, f); err != nil {

@@ -137,7 +137,7 @@ func (c *jobCheck) checkPlan(ctx context.Context, open *job.Spec) {
 		for _, f := range made.Findings {
 			c.addFinding("plan", f)
 		}
-		c.add(plugins.OK, "", "plan", number(len(made.Plan.Columns), "column")+", "+number(len(made.Plan.Splits), "split"), "")
+		c.add(plugins.OK, "", "plan", plural(len(made.Plan.Columns), "column")+", "+plural(len(made.Plan.Splits), "split"), "")
 		return nil
 	})
 }
@@ -250,8 +250,8 @@ func (c *jobCheck) checkPlugins(ctx context.Context, open *job.Spec) error {
 	return ctx.Err()
 }
 
-// hintAtKeptPassword explains how to replace a stored password that was refused.
-func (c *jobCheck) hintAtKeptPassword(run string) {
+// addStoredPasswordHint explains how to replace a stored password that was refused.
+func (c *jobCheck) addStoredPasswordHint(run string) {
 	for i := range c.lines {
 		if c.lines[i].Code == errcode.Auth {
 			c.lines[i].Hint = "the run uses the password that it was submitted with: weft submit JOB --run-id " + run +

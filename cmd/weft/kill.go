@@ -28,7 +28,7 @@ No output of a killed run becomes visible, unless its commit had begun. weft res
 continues the run with the rows accepted so far.`,
 		Example: "  weft kill orders-2026-03-01\n  weft kill application_1741000000000_0042 --reason 'wrong day'",
 		GroupID: groupRun,
-		Args:    one(runName),
+		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			return e.withCluster(cmd.Context(), func(ctx context.Context, s *session) error {
 				return s.kill(ctx, list[0], reason)

@@ -62,16 +62,16 @@ func (l *localRun) resume(ctx context.Context, fresh bool) error {
 
 // reportResumePoint says where the run begins, unless another process is running it.
 func (l *localRun) reportResumePoint(ctx context.Context, fresh bool) error {
-	return l.alone(ctx, func() error { return l.env.reportResumePoint(ctx, l.folder(), l.id, fresh) })
+	return l.withLock(ctx, func() error { return l.env.reportResumePoint(ctx, l.folder(), l.id, fresh) })
 }
 
-// refuseLiving returns an error if another process is running the run.
-func (l *localRun) refuseLiving(ctx context.Context) error {
-	return l.alone(ctx, func() error { return nil })
+// refuseActive returns an error if another process is running the run.
+func (l *localRun) refuseActive(ctx context.Context) error {
+	return l.withLock(ctx, func() error { return nil })
 }
 
-// alone calls do unless another process is running the run.
-func (l *localRun) alone(ctx context.Context, do func() error) error {
+// withLock calls do unless another process is running the run.
+func (l *localRun) withLock(ctx context.Context, do func() error) error {
 	held, _, err := fsys.Lock(ctx, l.folder().FS, l.folder().Dir)
 	if errors.Is(err, fsys.ErrLocked) {
 		problem := errcode.New(errcode.Running, "run "+l.id, errors.New("another process is running it"))
@@ -103,15 +103,15 @@ func (l *localRun) runMaster(ctx context.Context) (*job.Result, error) {
 	inbox := umbilical.NewInbox()
 	host := newLocalCluster(localClusterOptions{run: l.id, spec: spec, registry: e.registry, folder: l.folder(), inbox: inbox, log: log})
 	master := am.New(am.Options{Run: l.id, Spec: spec, Registry: e.registry, Root: l.root, Inbox: inbox,
-		Resources: host, Launcher: host, SlotsPerContainer: slotsHere(spec), Owner: thisProcess(), Dirty: e.dirtyOptions(), Log: log})
+		Resources: host, Launcher: host, SlotsPerContainer: localSlots(spec), Owner: thisProcess(), Dirty: e.dirtyOptions(), Log: log})
 
 	// The signal asks for a clean end; the second one ends the program.
-	unbroken, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	uncancelled, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	delayExitWhile(ctx, func() bool { return master.Snapshot().State == string(job.StateCommitting) })
 	watch := watchRun(ctx, master, spec.Setting)
 	show := e.showProgress(master, l.follow.progress)
-	result, err := master.Run(unbroken)
+	result, err := master.Run(uncancelled)
 	cancel()
 	host.wait()
 	show()
@@ -190,7 +190,7 @@ func (h *localCluster) Start(ctx context.Context, g am.Grant) error {
 	h.mu.Unlock()
 	h.running.Go(func() {
 		defer cancel()
-		err := container.Run(ctx, container.Options{ID: g.ID, Run: h.o.run, Slots: slotsHere(h.o.spec),
+		err := container.Run(ctx, container.Options{ID: g.ID, Run: h.o.run, Slots: localSlots(h.o.spec),
 			Link: h.o.inbox, Spec: h.o.spec, Registry: h.o.registry, Folder: h.o.folder, Log: h.o.log})
 		gone := am.Gone{ID: g.ID}
 		if err != nil {
@@ -204,11 +204,11 @@ func (h *localCluster) Start(ctx context.Context, g am.Grant) error {
 	return nil
 }
 
-// maxSlotsHere limits the slots of an in-process container. More channels get more containers, if
+// maxLocalSlots limits the slots of an in-process container. More channels get more containers, if
 // there are enough splits.
-const maxSlotsHere = 64
+const maxLocalSlots = 64
 
-func slotsHere(spec *job.Spec) int { return min(max(spec.Setting.Channel, 1), maxSlotsHere) }
+func localSlots(spec *job.Spec) int { return min(max(spec.Setting.Channel, 1), maxLocalSlots) }
 
 // Stop implements am.Launcher.
 func (h *localCluster) Stop(_ context.Context, id string) error {

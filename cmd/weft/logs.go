@@ -49,7 +49,7 @@ that has ended from YARN's log aggregation. Aggregation takes a moment after the
 are masked if you may read its run folder.`,
 		Example: "  weft logs orders-2026-03-01 --failed\n  weft logs application_1741000000000_0042 --grep 'split 7'",
 		GroupID: groupRun,
-		Args:    one(runName),
+		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			if e.output == "json" {
 				return errcode.New(errcode.Usage, "-o json", errors.New("logs are text"))
@@ -76,7 +76,7 @@ func (s *session) logs(ctx context.Context, word string, flags *logsFlags) error
 	if err != nil {
 		return err
 	}
-	s.learnSecrets(ctx, f)
+	s.maskRunSecrets(ctx, f)
 	printer := &logPrinter{w: s.env.mask.Writer(controlEscaper{w: s.env.rows, tabs: true}), filter: flags.logFilter}
 	if f.active() {
 		err = s.runningLogs(ctx, f, printer)
@@ -92,9 +92,9 @@ func (s *session) logs(ctx context.Context, word string, flags *logsFlags) error
 	return nil
 }
 
-// learnSecrets masks the secrets of a run, if the user may read its folder. The processes of the
+// maskRunSecrets masks the secrets of a run, if the user may read its folder. The processes of the
 // run have already masked them in their own log lines.
-func (s *session) learnSecrets(ctx context.Context, f *clusterRun) {
+func (s *session) maskRunSecrets(ctx context.Context, f *clusterRun) {
 	if _, err := s.env.storedSpec(ctx, f.folder, f.run); err != nil {
 		s.env.log.Debug("the secrets of the run are not known here", "err", err)
 	}
@@ -121,7 +121,7 @@ func (s *session) aggregatedLogs(ctx context.Context, f *clusterRun, printer *lo
 		Suffix: conf.String("yarn.nodemanager.remote-app-log-dir-suffix", defaultLogSuffix)}
 	unfinished, err := gathered.Walk(ctx, application, printer.visit)
 	if errors.Is(err, containerlog.ErrNoLogs) {
-		return withoutLogs(application, status, wait, err)
+		return noLogsError(application, status, wait, err)
 	}
 	if len(unfinished) > 0 {
 		s.env.log.Warn("log aggregation has not ended: logs are missing", "nodes", unfinished, "waited", wait)
@@ -168,8 +168,8 @@ func (s *session) awaitAggregation(ctx context.Context, report *rm.Report, wait 
 	return report.Logs, nil
 }
 
-// withoutLogs says why there are no logs.
-func withoutLogs(application string, status rm.LogStatus, wait time.Duration, cause error) error {
+// noLogsError says why there are no logs.
+func noLogsError(application string, status rm.LogStatus, wait time.Duration, cause error) error {
 	problem := errcode.New(errcode.NotFound, "logs of "+application, cause)
 	switch {
 	case status == rm.LogDisabled:
@@ -253,7 +253,7 @@ type logPage struct {
 
 // line takes the next line, which is valid during the call.
 func (p *logPage) line(line []byte) error {
-	p.failed = p.failed || tellsError(line)
+	p.failed = p.failed || isErrorLine(line)
 	f := p.printer.filter
 	if f.grep != "" && !bytes.Contains(line, []byte(f.grep)) {
 		return nil
@@ -304,8 +304,8 @@ func (p *logPage) print(line []byte) error {
 	return nil
 }
 
-// tellsError reports whether a line is an error message of weft, the Go runtime, bash or Java.
-func tellsError(line []byte) bool {
+// isErrorLine reports whether a line is an error message of weft, the Go runtime, bash or Java.
+func isErrorLine(line []byte) bool {
 	if bytes.Contains(line, []byte("level=ERROR")) {
 		return true
 	}

@@ -96,8 +96,8 @@ func (s *session) folderOf(ctx context.Context, run, user string) (checkpoint.Fo
 }
 
 // resultOf returns the result in the run folder. If there is none, it builds one from YARN's
-// report, and told is false.
-func (s *session) resultOf(ctx context.Context, f *clusterRun) (result *job.Result, told bool, err error) {
+// report, and stored is false.
+func (s *session) resultOf(ctx context.Context, f *clusterRun) (result *job.Result, stored bool, err error) {
 	result, err = f.folder.Result(ctx)
 	switch {
 	case err == nil && (f.report == nil || result.ApplicationID == f.application() || result.State == job.StateSucceeded):

@@ -17,7 +17,7 @@ func newManCommand() *cobra.Command {
 		Short:   "Write the manual pages into a folder",
 		Example: "  weft man /usr/local/share/man/man1",
 		Hidden:  true,
-		Args:    one("folder"),
+		Args:    oneArg("folder"),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			if err := os.MkdirAll(list[0], 0o755); err != nil {
 				return fmt.Errorf("write manual pages: %w", err)

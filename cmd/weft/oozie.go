@@ -45,10 +45,10 @@ func (e *env) actionTags() []string {
 // started (LauncherAM). Oozie shows them with the action, also with one that failed.
 const childrenFile = "externalChildIDs"
 
-// tellLauncher adds an application to those that Oozie shows with the action. If the action
+// registerWithOozie adds an application to those that Oozie shows with the action. If the action
 // captures its output, Oozie would give the workflow these ids in place of the output
 // (DagELFunctions.setActionInfo).
-func (e *env) tellLauncher(id yarnid.Application) {
+func (e *env) registerWithOozie(id yarnid.Application) {
 	conf, folder, err := e.oozieAction()
 	if conf == nil || err != nil {
 		return // actionTags has said so

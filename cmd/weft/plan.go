@@ -31,7 +31,7 @@ replaced, containers and memory, and the settings with secrets masked. It change
 nothing.`,
 		Example: "  weft plan orders.json -p bizdate=20260301",
 		GroupID: groupJob,
-		Args:    one(jobName),
+		Args:    oneArg(jobName),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			spec, err := e.loadJob(cmd, list[0], &flags)
 			if err != nil {
@@ -180,8 +180,8 @@ func (e *env) targetFindings(ctx context.Context, open *job.Spec, plan *job.Plan
 	return shownFindings(found), nil
 }
 
-// compact returns indented JSON.
-func compact(raw json.RawMessage) string {
+// indentJSON returns indented JSON.
+func indentJSON(raw json.RawMessage) string {
 	var out bytes.Buffer
 	if json.Indent(&out, raw, "  ", "  ") != nil {
 		return string(raw)
@@ -206,8 +206,8 @@ func (p *shownPlan) print(w io.Writer) error {
 	fmt.Fprintf(&b, "units       %d MiB or %v\n", s.UnitBytes>>20, time.Duration(s.UnitInterval))
 	fmt.Fprintf(&b, "limits      %s\n", speedText(s))
 	fmt.Fprintf(&b, "cluster     %s of %d MiB and %s with %s each, a master of %d MiB, queue %s\n",
-		number(p.Size.Containers, "container"), p.Size.ContainerMiB, number(p.Size.VCores, "vcore"),
-		number(p.Size.SlotsPerContainer, "slot"), p.Size.MasterMiB, s.YARN.Queue)
+		plural(p.Size.Containers, "container"), p.Size.ContainerMiB, plural(p.Size.VCores, "vcore"),
+		plural(p.Size.SlotsPerContainer, "slot"), p.Size.MasterMiB, s.YARN.Queue)
 	if p.Until != "" {
 		fmt.Fprintf(&b, "increment   up to and with %s\n", p.Until)
 	}
@@ -219,8 +219,8 @@ func (p *shownPlan) print(w io.Writer) error {
 	p.printColumns(&b)
 	p.printSplits(&b)
 	printFindings(&b, "target", p.Target)
-	fmt.Fprintf(&b, "\nreader %s:\n%s\n\nwriter %s:\n%s\n", p.Job.Reader.Plugin, compact(p.Job.Reader.Config),
-		p.Job.Writer.Plugin, compact(p.Job.Writer.Config))
+	fmt.Fprintf(&b, "\nreader %s:\n%s\n\nwriter %s:\n%s\n", p.Job.Reader.Plugin, indentJSON(p.Job.Reader.Config),
+		p.Job.Writer.Plugin, indentJSON(p.Job.Writer.Config))
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("print plan: %w", err)
 	}
@@ -228,7 +228,7 @@ func (p *shownPlan) print(w io.Writer) error {
 }
 
 func speedText(s job.Setting) string {
-	parts := []string{number(s.Channel, "slot")}
+	parts := []string{plural(s.Channel, "slot")}
 	if s.BytesPerSecond > 0 {
 		parts = append(parts, fmt.Sprintf("%d bytes a second", s.BytesPerSecond))
 	}
@@ -239,7 +239,7 @@ func speedText(s job.Setting) string {
 }
 
 func (p *shownPlan) printColumns(b *strings.Builder) {
-	fmt.Fprintf(b, "\n%s:\n", number(len(p.Columns), "column"))
+	fmt.Fprintf(b, "\n%s:\n", plural(len(p.Columns), "column"))
 	t := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
 	for i, c := range p.Columns {
 		target := plugins.Column{}
@@ -270,7 +270,7 @@ func typeText(c plugins.Column) string {
 const shownSplits = 20
 
 func (p *shownPlan) printSplits(b *strings.Builder) {
-	fmt.Fprintf(b, "\n%s:\n", number(len(p.Splits), "split"))
+	fmt.Fprintf(b, "\n%s:\n", plural(len(p.Splits), "split"))
 	for i, s := range p.Splits {
 		if i == shownSplits {
 			fmt.Fprintf(b, "  ... %d more (-o json shows all)\n", len(p.Splits)-i)

@@ -40,7 +40,7 @@ func TestPlanOfABadJob(t *testing.T) {
 // Settings are shown as they stand in the file: their order, their signs, every digit.
 func TestPlanShowsSettingsAsTheyAre(t *testing.T) {
 	const want = "  {\n    \"where\": \"id > 5 && x < 'y'\",\n    \"after\": 9007199254740993\n  }"
-	if got := compact([]byte(`{"where":"id > 5 && x < 'y'","after":9007199254740993}`)); got != want {
+	if got := indentJSON([]byte(`{"where":"id > 5 && x < 'y'","after":9007199254740993}`)); got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
 	}
 }

@@ -34,7 +34,7 @@ func newPluginsCommand(e *env) *cobra.Command {
 		Use:     "show NAME",
 		Short:   "Show a plugin's options and a sample job",
 		Example: "  weft plugins show mysql",
-		Args:    one("plugin"),
+		Args:    oneArg("plugin"),
 		RunE:    func(_ *cobra.Command, list []string) error { return e.showPlugin(list[0]) },
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return e.pluginNames(), cobra.ShellCompDirectiveNoFileComp
@@ -44,8 +44,8 @@ func newPluginsCommand(e *env) *cobra.Command {
 	return cmd
 }
 
-// about is a plugin in -o json.
-type about struct {
+// pluginInfo is a plugin in -o json.
+type pluginInfo struct {
 	Name    string       `json:"name"`
 	Summary string       `json:"summary"`
 	Reads   bool         `json:"reads"`
@@ -55,8 +55,8 @@ type about struct {
 	Sample  string       `json:"sample,omitempty"`
 }
 
-func aboutPlugin(p plugins.Plugin) about {
-	return about{Name: p.Name, Summary: p.Summary, Reads: p.NewReader != nil, Writes: p.NewWriter != nil}
+func newPluginInfo(p plugins.Plugin) pluginInfo {
+	return pluginInfo{Name: p.Name, Summary: p.Summary, Reads: p.NewReader != nil, Writes: p.NewWriter != nil}
 }
 
 func (e *env) pluginNames() []string {
@@ -69,9 +69,9 @@ func (e *env) pluginNames() []string {
 }
 
 func (e *env) listPlugins() error {
-	var list []about
+	var list []pluginInfo
 	for _, p := range e.registry.List() {
-		list = append(list, aboutPlugin(p))
+		list = append(list, newPluginInfo(p))
 	}
 	if e.output == "json" {
 		return e.printJSON(map[string]any{"plugins": list})
@@ -79,12 +79,12 @@ func (e *env) listPlugins() error {
 	t := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "NAME\tREADS\tWRITES\tWHAT")
 	for _, p := range list {
-		fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", p.Name, yes(p.Reads), yes(p.Writes), p.Summary)
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", p.Name, yesOrDash(p.Reads), yesOrDash(p.Writes), p.Summary)
 	}
 	return t.Flush()
 }
 
-func yes(b bool) string {
+func yesOrDash(b bool) string {
 	if b {
 		return "yes"
 	}
@@ -99,7 +99,7 @@ func (e *env) showPlugin(name string) error {
 		return problem
 	}
 	p := e.registry.List()[i]
-	a := aboutPlugin(p)
+	a := newPluginInfo(p)
 	a.Sample = p.Sample
 	if p.NewReaderConfig != nil {
 		a.Reader = job.Options(p.NewReaderConfig())
@@ -113,7 +113,7 @@ func (e *env) showPlugin(name string) error {
 	return e.printPlugin(a)
 }
 
-func (e *env) printPlugin(a about) error {
+func (e *env) printPlugin(a pluginInfo) error {
 	t := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(t, "%s: %s\n", a.Name, a.Summary)
 	for _, side := range []struct {

@@ -33,11 +33,11 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 	w := e.mask.Writer(e.stderr)
 	// Write errors are ignored: they must not end the run.
 	pause, show := linePause, func(s tracker.Snapshot) { _, _ = io.WriteString(w, progressLine(s)+"\n") }
-	block := &liveBlock{w: e.mask.Writer(unescaped(e.stderr)), columns: func() int { return columns(e.stderr) }}
+	block := &liveBlock{w: e.mask.Writer(unescaped(e.stderr)), columns: func() int { return terminalWidth(e.stderr) }}
 	switch {
 	case how == "json":
 		pause, show = jsonPause, func(s tracker.Snapshot) { progressJSON(w, s) }
-	case terminal(e.stderr):
+	case isTerminal(e.stderr):
 		pause, show = blockPause, block.show
 	}
 	if how != "json" { // JSON has the attempt in each line
@@ -109,7 +109,7 @@ func progressJSON(w io.Writer, s tracker.Snapshot) {
 // progressLine formats the progress as one line.
 func progressLine(s tracker.Snapshot) string {
 	if s.State == string(job.StateAccepted) {
-		return s.State + "  has not started" + because(s.Waiting)
+		return s.State + "  has not started" + reasonSuffix(s.Waiting)
 	}
 	var b strings.Builder
 	b.WriteString(s.State)
@@ -118,15 +118,15 @@ func progressLine(s tracker.Snapshot) string {
 	} else {
 		fmt.Fprintf(&b, " %.1f%%", s.Percent)
 	}
-	fmt.Fprintf(&b, "  splits %d/%d (%d running)  rows %s", s.SplitsDone, s.Splits, s.SplitsRunning, short(s.RowsRead))
+	fmt.Fprintf(&b, "  splits %d/%d (%d running)  rows %s", s.SplitsDone, s.Splits, s.SplitsRunning, shortCount(s.RowsRead))
 	if s.RowsDirty > 0 {
 		fmt.Fprintf(&b, " (dirty %d%s)", s.RowsDirty, ofLimit(s.DirtyLimit))
 	}
 	if s.Splits > s.SplitsDone && s.SplitsRunning == 0 && s.Containers == 0 {
-		fmt.Fprintf(&b, "  waiting for containers%s  attempt %d", because(s.Waiting), s.Attempt)
+		fmt.Fprintf(&b, "  waiting for containers%s  attempt %d", reasonSuffix(s.Waiting), s.Attempt)
 		return b.String()
 	}
-	fmt.Fprintf(&b, "  %s rows/s %s/s", short(int64(s.RowsPerSecond)), shortBytes(int64(s.BytesPerSecond)))
+	fmt.Fprintf(&b, "  %s rows/s %s/s", shortCount(int64(s.RowsPerSecond)), shortBytes(int64(s.BytesPerSecond)))
 	fmt.Fprintf(&b, "  reader wait %.0f%% writer wait %.0f%%", s.ReaderWait, s.WriterWait)
 	if s.Bottleneck != "" {
 		fmt.Fprintf(&b, " -> %s-bound", s.Bottleneck)
@@ -138,8 +138,8 @@ func progressLine(s tracker.Snapshot) string {
 	return b.String()
 }
 
-// because is ": why", or nothing without a reason.
-func because(why string) string {
+// reasonSuffix is ": why", or nothing without a reason.
+func reasonSuffix(why string) string {
 	if why == "" {
 		return ""
 	}
@@ -165,14 +165,14 @@ func (l *liveBlock) show(s tracker.Snapshot) {
 	const width = 30
 	full := int(max(s.Percent, 0) / 100 * width)
 	text := fmt.Sprintf("[%s%s]  %s\n%s\n", strings.Repeat("#", full), strings.Repeat(".", width-full), s.RunID, progressLine(s))
-	text = folded(string(appendEscaped(nil, []byte(text), false)), l.columns())
+	text = wrapLines(string(appendEscaped(nil, []byte(text), false)), l.columns())
 	l.lines = strings.Count(text, "\n")
 	_, _ = io.WriteString(l.w, text) // progress is not worth ending a run for
 }
 
-// folded wraps lines at double spaces, and truncates parts that are still too wide. If the terminal
+// wrapLines wraps lines at double spaces, and truncates parts that are still too wide. If the terminal
 // wrapped them, clear would erase too few rows.
-func folded(text string, columns int) string {
+func wrapLines(text string, columns int) string {
 	if columns < 2 {
 		return text
 	}

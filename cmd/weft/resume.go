@@ -45,7 +45,7 @@ With --from-scratch the run starts again from the beginning, under the same id. 
 removes what this run has written to its target, and nothing else.`,
 		Example: "  weft resume orders-2026-03-01\n  weft resume orders-2026-03-01 --error-limit 500",
 		GroupID: groupRun,
-		Args:    one(runName),
+		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			if err := f.followFlags.check(); err != nil {
 				return err
@@ -122,7 +122,7 @@ func (e *env) resume(ctx context.Context, word string, changes job.Changes, f *r
 			return err
 		}
 	}
-	return e.resumeHere(ctx, root, word, changes, f)
+	return e.resumeLocal(ctx, root, word, changes, f)
 }
 
 // refuseAmbiguousRun refuses a run id of this machine that the cluster knows too.
@@ -146,8 +146,8 @@ func (e *env) refuseAmbiguousRun(ctx context.Context, word string) error {
 	return nil
 }
 
-// resumeHere continues with a run of weft run.
-func (e *env) resumeHere(ctx context.Context, root checkpoint.Root, word string, changes job.Changes, f *resumeFlags) error {
+// resumeLocal continues with a run of weft run.
+func (e *env) resumeLocal(ctx context.Context, root checkpoint.Root, word string, changes job.Changes, f *resumeFlags) error {
 	if changes.ContainerMemoryMiB > 0 || f.detach {
 		return errcode.New(errcode.Usage, "resume "+word,
 			errors.New("it is a local run, of weft run: --memory and --detach have no effect"))
@@ -222,7 +222,7 @@ func (s *submission) resume(ctx context.Context, fromScratch bool) error {
 		}
 		return s.submitRun(ctx)
 	}
-	if told, err := s.followOrReport(ctx); told || err != nil {
+	if handled, err := s.followOrReport(ctx); handled || err != nil {
 		return err
 	}
 	return s.submitRun(ctx)
@@ -238,9 +238,9 @@ func (e *env) acceptDeleted(ctx context.Context, open *job.Spec, run string) err
 	})
 }
 
-// followOrReport follows the run's active application, or prints its successful result. told
+// followOrReport follows the run's active application, or prints its successful result. handled
 // reports whether it did either.
-func (s *submission) followOrReport(ctx context.Context) (told bool, err error) {
+func (s *submission) followOrReport(ctx context.Context) (handled bool, err error) {
 	live, err := s.applicationOf(ctx, s.run, rm.LiveStates())
 	if err != nil {
 		return false, err

@@ -89,8 +89,8 @@ func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
 			places = append(places, splitResumePoint(split.ID, known.Units))
 		}
 	}
-	text := fmt.Sprintf("resumes: %d of %s done, %s with %d rows accepted", done, number(len(plan.Splits), "split"),
-		number(len(units), "unit"), rows.RowsRead)
+	text := fmt.Sprintf("resumes: %d of %s done, %s with %d rows accepted", done, plural(len(plan.Splits), "split"),
+		plural(len(units), "unit"), rows.RowsRead)
 	if begun > maxNamedSplits {
 		places = append(places[:maxNamedSplits], fmt.Sprintf("and %d more splits", begun-maxNamedSplits))
 	}

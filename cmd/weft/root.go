@@ -24,7 +24,7 @@ file; FlinkX and DataX jobs run unchanged.`,
 		SuggestionsMinimumDistance: 2,
 		SilenceUsage:               true,
 		PersistentPreRunE:          e.prepare,
-		Args:                       knownVerb,
+		Args:                       refuseUnknownCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if version {
 				return e.printVersion()
@@ -45,7 +45,7 @@ file; FlinkX and DataX jobs run unchanged.`,
 	flags.StringVar(&e.proxyUser, "proxy-user", "", "act as this user on a cluster with Kerberos, if it allows that")
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		if list := cmd.Flags().Args(); cmd == root && len(list) > 0 { // the flag belongs to an unknown command
-			return knownVerb(cmd, list)
+			return refuseUnknownCommand(cmd, list)
 		}
 		return usage(cmd, err)
 	})
@@ -91,8 +91,8 @@ func withoutSettings(cmd *cobra.Command) {
 	cmd.PersistentPreRunE = func(*cobra.Command, []string) error { return nil }
 }
 
-// knownVerb reports an argument of weft itself as an unknown command.
-func knownVerb(cmd *cobra.Command, list []string) error {
+// refuseUnknownCommand reports an argument of weft itself as an unknown command.
+func refuseUnknownCommand(cmd *cobra.Command, list []string) error {
 	if len(list) == 0 {
 		return nil
 	}
@@ -121,9 +121,9 @@ func args(check cobra.PositionalArgs) cobra.PositionalArgs {
 	}
 }
 
-// one requires exactly one argument. It refuses an empty one, such as an unset variable of a
+// oneArg requires exactly one argument. It refuses an empty one, such as an unset variable of a
 // script.
-func one(what string) cobra.PositionalArgs {
+func oneArg(what string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, list []string) error {
 		switch {
 		case len(list) != 1:

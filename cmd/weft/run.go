@@ -31,7 +31,7 @@ it had succeeded, its result is printed again, unless --again KEY has a new KEY.
 --accept-changed takes a job that has changed since.`,
 		Example: "  weft run quickstart\n  weft run orders.json --run-id orders-2026-03-01",
 		GroupID: groupJob,
-		Args:    one(jobName),
+		Args:    oneArg(jobName),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			if err := f.runIDFlags.check(cmd); err != nil {
 				return err
@@ -106,15 +106,15 @@ func (l *localRun) useExisting(ctx context.Context, f *runIDFlags) (renewed job.
 	if f.noAttach {
 		return renewed, noAttachError(l.id, "it exists already")
 	}
-	if err := l.refuseLiving(ctx); err != nil {
+	if err := l.refuseActive(ctx); err != nil {
 		return renewed, err
 	}
-	anew, err := l.env.findNewStart(ctx, l.root, l.id, stored, l.spec, f)
+	restart, err := l.env.findNewStart(ctx, l.root, l.id, stored, l.spec, f)
 	if err != nil {
 		return renewed, err
 	}
-	if anew != nil {
-		return renewed, anew.begin(ctx)
+	if restart != nil {
+		return renewed, restart.begin(ctx)
 	}
 	return changedSecrets(ctx, l.folder(), stored, l.spec)
 }

@@ -183,8 +183,8 @@ func interrupted(ctx context.Context, err error) error {
 		return err
 	}
 	var own *errcode.Error
-	var told reportedExit
-	if errors.As(err, &own) || errors.As(err, &told) {
+	var reported reportedExit
+	if errors.As(err, &own) || errors.As(err, &reported) {
 		return err
 	}
 	return errcode.New(signalCode(sig.signal), "", sig)

@@ -28,9 +28,9 @@ With --watch it shows progress until the run has ended. Ctrl-C ends only the dis
 not the run.`,
 		Example: "  weft status orders-2026-03-01\n  weft status application_1741000000000_0042 --watch -o json",
 		GroupID: groupRun,
-		Args:    one(runName),
+		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {
-			if err := knownProgress(progress); err != nil {
+			if err := checkProgressMode(progress); err != nil {
 				return err
 			}
 			return e.withCluster(cmd.Context(), func(ctx context.Context, s *session) error {

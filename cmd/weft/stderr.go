@@ -22,9 +22,9 @@ const readerPause = time.Second
 // stderrWriter writes to standard error in the background. Write never blocks or fails, so a pager,
 // Ctrl-S, a full pipe or a full disk cannot stop a run.
 type stderrWriter struct {
-	file *os.File
-	news chan struct{} // wakes the writing goroutine; room for one
-	over chan struct{} // closed when that has ended
+	file   *os.File
+	wakeup chan struct{} // wakes the writing goroutine; room for one
+	over   chan struct{} // closed when that has ended
 
 	mu      sync.Mutex
 	queue   [][]byte      // texts not written yet, the one being written left out
@@ -43,7 +43,7 @@ func newStderrWriter(file *os.File) *stderrWriter {
 	if fd, err := unix.FcntlInt(file.Fd(), unix.F_DUPFD_CLOEXEC, 3); err == nil {
 		file = os.NewFile(uintptr(fd), file.Name())
 	}
-	o := &stderrWriter{file: file, news: make(chan struct{}, 1), over: make(chan struct{})}
+	o := &stderrWriter{file: file, wakeup: make(chan struct{}, 1), over: make(chan struct{})}
 	go o.run()
 	return o
 }
@@ -67,7 +67,7 @@ func (o *stderrWriter) Write(p []byte) (int, error) {
 
 func (o *stderrWriter) wake() {
 	select {
-	case o.news <- struct{}{}:
+	case o.wakeup <- struct{}{}:
 	default:
 	}
 }
@@ -76,7 +76,7 @@ func (o *stderrWriter) wake() {
 func (o *stderrWriter) run() {
 	defer close(o.over)
 	defer o.file.Close() // there is no place to report its error
-	for range o.news {
+	for range o.wakeup {
 		for text := o.next(); text != nil; text = o.next() {
 			_, _ = o.file.Write(text) // a log that cannot be written is no reason to end a run
 		}
@@ -139,14 +139,14 @@ func (o *stderrWriter) awaitWritten() {
 	}
 }
 
-// terminal reports whether w is a terminal.
-func terminal(w io.Writer) bool {
+// isTerminal reports whether w is a terminal.
+func isTerminal(w io.Writer) bool {
 	file := fileOf(w)
 	return file != nil && term.IsTerminal(int(file.Fd()))
 }
 
-// columns is how wide the terminal behind w is now; 0 if that is not known.
-func columns(w io.Writer) int {
+// terminalWidth is how wide the terminal behind w is now; 0 if that is not known.
+func terminalWidth(w io.Writer) int {
 	file := fileOf(w)
 	if file == nil {
 		return 0

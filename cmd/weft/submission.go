@@ -28,20 +28,20 @@ import (
 // submission is the state of one `weft submit` or `weft resume`.
 type submission struct {
 	*session
-	flags  *submittingFlags
-	noted  runIDFlags
-	spec   *job.Spec // as the file has it, with references, and the changes of resumes
-	open   *job.Spec // with secrets in clear
-	run    string
-	uri    string // of the staging folder
-	root   checkpoint.Root
-	folder checkpoint.Folder
+	flags   *submittingFlags
+	idFlags runIDFlags
+	spec    *job.Spec // as the file has it, with references, and the changes of resumes
+	open    *job.Spec // with secrets in clear
+	run     string
+	uri     string // of the staging folder
+	root    checkpoint.Root
+	folder  checkpoint.Folder
 	// folderURI is where the processes of the run find that folder.
 	folderURI string
 	size      plan.Size
 	changes   job.Changes // that this and earlier resumes made
 	resumed   bool        // by its id alone: the job is that of the run folder
-	anew      *newStart   // what the flags ask of a run that exists; nil for nothing
+	restart   *newStart   // what the flags ask of a run that exists; nil for nothing
 	begun     int64       // the newest announcement when this client began
 }
 
@@ -72,8 +72,8 @@ func (s *submission) submitRun(ctx context.Context) error {
 	if err := s.check(ctx, reserved.Max); err != nil {
 		return err
 	}
-	if s.anew != nil {
-		if err := s.anew.begin(ctx); err != nil {
+	if s.restart != nil {
+		if err := s.restart.begin(ctx); err != nil {
 			return err
 		}
 	}
@@ -107,7 +107,7 @@ func (s *submission) submitRun(ctx context.Context) error {
 
 // applyChanges applies the settings that resumes have changed.
 func (s *submission) applyChanges(ctx context.Context) error {
-	if s.anew != nil {
+	if s.restart != nil {
 		return nil // they belong to the old run
 	}
 	earlier, err := s.folder.Changes(ctx)
@@ -125,14 +125,14 @@ func (s *submission) attach(ctx context.Context, report *rm.Report, err error) e
 	if err != nil {
 		return err
 	}
-	if told, err := s.useExisting(ctx); told || err != nil {
+	if handled, err := s.useExisting(ctx); handled || err != nil {
 		return err
 	}
 	return s.follow(ctx, report)
 }
 
-// useExisting handles a run id that already exists. If told is true, the caller must not submit.
-func (s *submission) useExisting(ctx context.Context) (told bool, err error) {
+// useExisting handles a run id that already exists. If handled is true, the caller must not submit.
+func (s *submission) useExisting(ctx context.Context) (handled bool, err error) {
 	stored, err := s.env.storedSpec(ctx, s.folder, s.run)
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
@@ -140,10 +140,10 @@ func (s *submission) useExisting(ctx context.Context) (told bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if !sameJob(stored, s.open) && !s.noted.acceptChanged {
+	if !sameJob(stored, s.open) && !s.idFlags.acceptChanged {
 		return false, otherJobError(s.run)
 	}
-	if s.noted.noAttach {
+	if s.idFlags.noAttach {
 		return false, noAttachError(s.run, "it exists already")
 	}
 	live, err := s.applicationOf(ctx, s.run, rm.LiveStates())
@@ -151,28 +151,28 @@ func (s *submission) useExisting(ctx context.Context) (told bool, err error) {
 		return false, err
 	}
 	if live != nil {
-		return true, s.followLiving(ctx, live, stored)
+		return true, s.followActive(ctx, live, stored)
 	}
-	s.anew, err = s.env.findNewStart(ctx, s.root, s.run, stored, s.open, &s.noted)
-	if s.anew != nil || err != nil {
+	s.restart, err = s.env.findNewStart(ctx, s.root, s.run, stored, s.open, &s.idFlags)
+	if s.restart != nil || err != nil {
 		return false, err
 	}
-	if told, err := s.reportSuccess(ctx); told || err != nil {
-		return told, err
+	if handled, err := s.reportSuccess(ctx); handled || err != nil {
+		return handled, err
 	}
 	s.changes, err = changedSecrets(ctx, s.folder, stored, s.open)
 	return false, err
 }
 
-// followLiving follows the active application of the run, which runs the job stored.
-func (s *submission) followLiving(ctx context.Context, live *rm.Report, stored *job.Spec) error {
+// followActive follows the active application of the run, which runs the job stored.
+func (s *submission) followActive(ctx context.Context, live *rm.Report, stored *job.Spec) error {
 	if !sameJob(stored, s.open) {
 		problem := errcode.New(errcode.Running, "run "+s.run, fmt.Errorf("it is active, as %s, with the job as it was", live.ID))
 		problem.Hint = "nothing was changed; wait for its end or weft kill " + s.run + ", then repeat this command"
 		return problem
 	}
-	if s.noted.again != "" {
-		err := noteSubmission(ctx, s.folder, func(a *checkpoint.Submission) { a.Again, a.Application = s.noted.again, live.ID.String() })
+	if s.idFlags.again != "" {
+		err := noteSubmission(ctx, s.folder, func(a *checkpoint.Submission) { a.Again, a.Application = s.idFlags.again, live.ID.String() })
 		if err != nil {
 			return err
 		}
@@ -186,7 +186,7 @@ func (s *submission) attached(ctx context.Context, live *rm.Report) error {
 }
 
 // reportSuccess prints the result if the run has succeeded, and reports whether it has.
-func (s *submission) reportSuccess(ctx context.Context) (told bool, err error) {
+func (s *submission) reportSuccess(ctx context.Context) (handled bool, err error) {
 	result, err := s.folder.Result(ctx)
 	if err == nil && result.State == job.StateSucceeded {
 		return true, s.env.reportEarlierSuccess(ctx, s.run, result, s.flags.failOnEmpty)
@@ -198,8 +198,8 @@ func (s *submission) reportSuccess(ctx context.Context) (told bool, err error) {
 func (s *submission) check(ctx context.Context, largest record.Resource) error {
 	s.size = plan.SizeOf(s.spec.Setting, s.spec.Setting.Channel)
 	c := &jobCheck{env: s.env, path: s.spec.Name, spec: s.spec, run: s.run}
-	if s.anew != nil {
-		c.earlier = s.anew.earlier
+	if s.restart != nil {
+		c.earlier = s.restart.earlier
 	}
 	c.checkLocal(s.open, plugins.Fail)
 	if err := c.preflight(ctx, s.yarn, s.cluster.User, s.spec.Setting.YARN, s.size, largest); err != nil {
@@ -212,7 +212,7 @@ func (s *submission) check(ctx context.Context, largest record.Resource) error {
 		}
 	}
 	if s.resumed {
-		c.hintAtKeptPassword(s.run)
+		c.addStoredPasswordHint(s.run)
 	}
 	return c.refuse()
 }
@@ -253,7 +253,7 @@ func (s *submission) prepare(ctx context.Context, id yarnid.Application, fresh b
 		return a, err
 	}
 	if len(keytab) == 0 {
-		s.warnOfEnd(tokens)
+		s.warnOfTokenExpiry(tokens)
 	}
 	spec := *s.spec
 	spec.Setting.YARN.MasterMemoryMiB = s.size.MasterMiB
@@ -265,8 +265,8 @@ func (s *submission) prepare(ctx context.Context, id yarnid.Application, fresh b
 // longRun is the longest usual duration of a run.
 const longRun = 24 * time.Hour
 
-// warnOfEnd warns if the run will probably outlive its tokens, which nobody replaces.
-func (s *submission) warnOfEnd(tokens hadoop.Tokens) {
+// warnOfTokenExpiry warns if the run will probably outlive its tokens, which nobody replaces.
+func (s *submission) warnOfTokenExpiry(tokens hadoop.Tokens) {
 	end, service := tokens.End()
 	if end.IsZero() || time.Until(end) > max(longRun, time.Duration(s.spec.Setting.Timeout.Run)) {
 		return
@@ -278,8 +278,8 @@ func (s *submission) warnOfEnd(tokens hadoop.Tokens) {
 // send submits the application, even if ctx ends. After a cancelled call the application might
 // exist and never be killed.
 func (s *submission) send(ctx context.Context, a submit.Application) (*rm.Report, error) {
-	unbroken := context.WithoutCancel(ctx)
-	report, err := submit.Submit(unbroken, s.yarn, a)
+	uncancelled := context.WithoutCancel(ctx)
+	report, err := submit.Submit(uncancelled, s.yarn, a)
 	if errors.Is(err, submit.ErrRejected) {
 		return nil, errcode.New(errcode.BadRequest, "run "+s.run, err)
 	}
@@ -291,7 +291,7 @@ func (s *submission) send(ctx context.Context, a submit.Application) (*rm.Report
 		return report, errors.Join(err, herr)
 	}
 	f := &clusterRun{run: s.run, report: &rm.Report{ID: a.ID}, folder: s.folder}
-	if kerr := s.killApplication(unbroken, f, why); kerr != nil {
+	if kerr := s.killApplication(uncancelled, f, why); kerr != nil {
 		return nil, errors.Join(err, kerr)
 	}
 	s.withdraw(ctx, a.ID)
@@ -327,7 +327,7 @@ func (s *submission) announce(ctx context.Context, reserved yarnid.Application) 
 		}
 		if !pending || time.Since(start) > announceGrace {
 			next := last.Next()
-			next.Application, next.Changes, next.Again = reserved.String(), s.changes, cmp.Or(s.noted.again, next.Again)
+			next.Application, next.Changes, next.Again = reserved.String(), s.changes, cmp.Or(s.idFlags.again, next.Again)
 			err = s.folder.PutSubmission(ctx, n+1, next)
 			if !errors.Is(err, fs.ErrExist) {
 				return nil, err
@@ -360,7 +360,7 @@ func (s *submission) announced(ctx context.Context, a *checkpoint.Submission) (l
 		return nil, false, err
 	case report.State.Ended():
 		return nil, false, nil
-	case s.noted.noAttach:
+	case s.idFlags.noAttach:
 		return nil, false, noAttachError(s.run, "it is being submitted already")
 	}
 	return report, false, nil
@@ -386,7 +386,7 @@ func (s *submission) withdraw(ctx context.Context, reserved yarnid.Application) 
 //
 // It retries calls to the cluster for timeout.cluster, as the run does.
 func (s *submission) follow(ctx context.Context, report *rm.Report) (err error) {
-	s.env.tellLauncher(report.ID)
+	s.env.registerWithOozie(report.ID)
 	if s.flags.detach && ctx.Err() == nil && !report.State.Ended() {
 		return s.printDetached(report)
 	}

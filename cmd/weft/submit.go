@@ -36,7 +36,7 @@ weft at once.`,
 		Example: `  weft submit orders.json -p bizdate=20260301
   weft submit orders.json --run-id orders-2026-03-01 --detach`,
 		GroupID: groupRun,
-		Args:    one(jobName),
+		Args:    oneArg(jobName),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			if err := f.runIDFlags.check(cmd); err != nil {
 				return err
@@ -61,7 +61,7 @@ weft at once.`,
 // submit brings a run onto the cluster, or finds it there, and follows it.
 func (e *env) submit(ctx context.Context, spec *job.Spec, f *submitFlags) error {
 	return e.withCluster(ctx, func(ctx context.Context, s *session) error {
-		sub := &submission{session: s, flags: &f.submittingFlags, noted: f.runIDFlags, spec: spec, run: job.ID(f.runID)}
+		sub := &submission{session: s, flags: &f.submittingFlags, idFlags: f.runIDFlags, spec: spec, run: job.ID(f.runID)}
 		if f.runID == "" {
 			sub.run = job.NewRunID(spec.Name, time.Now())
 		}
@@ -80,9 +80,9 @@ func (s *submission) start(ctx context.Context) error {
 	if err := s.findFolder(ctx, s.spec.Setting.YARN.Staging); err != nil {
 		return err
 	}
-	if s.noted.runID != "" {
-		told, err := s.useExisting(ctx)
-		if told || err != nil {
+	if s.idFlags.runID != "" {
+		handled, err := s.useExisting(ctx)
+		if handled || err != nil {
 			return err
 		}
 	}

@@ -325,7 +325,7 @@ func TestSubmitWaitsForTheEnd(t *testing.T) {
 // Who resumes a run whose password was changed is told how it gets the new one.
 func TestKeptPasswordIsTold(t *testing.T) {
 	c := &jobCheck{lines: []checkResult{{Code: errcode.Auth, Hint: "check username and password"}, {Code: errcode.NotFound, Hint: "h"}}}
-	c.hintAtKeptPassword("orders-1")
+	c.addStoredPasswordHint("orders-1")
 	if !strings.Contains(c.lines[0].Hint, "weft submit JOB --run-id orders-1") || c.lines[1].Hint != "h" {
 		t.Errorf("hints %q and %q", c.lines[0].Hint, c.lines[1].Hint)
 	}

@@ -33,7 +33,7 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 	case hint != "" && !strings.Contains(r.Hint, "weft resume"):
 		r.Hint += "; " + hint
 	}
-	told := e.printResult(r) // print the cause even if this fails
+	printErr := e.printResult(r) // print the cause even if this fails
 	if r.Cause != "" {
 		report := errcode.ReportOfEnd(plugins.Permanent, r.Reason, r.Cause, r.Hint)
 		report.Code = cmp.Or(code, report.Code)
@@ -42,8 +42,8 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 		}
 	}
 	switch {
-	case told != nil:
-		return e.reportUnprinted(r, told)
+	case printErr != nil:
+		return e.reportUnprinted(r, printErr)
 	case r.ExitCode != errcode.ExitOK:
 		return reportedExit(r.ExitCode)
 	}
@@ -128,9 +128,9 @@ func writeCounts(b *strings.Builder, r *job.Result, took time.Duration) {
 	fmt.Fprintf(b, "rows       %d read, %d written, %d dirty, %d filtered\n", r.RowsRead, r.RowsWritten, r.RowsDirty, r.RowsFiltered)
 	fmt.Fprintf(b, "bytes      %s read, %s written\n", shortBytes(r.BytesRead), shortBytes(r.BytesWritten))
 	if seconds := took.Seconds(); seconds > 0 && r.MasterAttempts <= 1 { // the time is that of the last master alone
-		fmt.Fprintf(b, "speed      %s rows/s, %s/s\n", short(int64(float64(r.RowsRead)/seconds)), shortBytes(int64(float64(r.BytesRead)/seconds)))
+		fmt.Fprintf(b, "speed      %s rows/s, %s/s\n", shortCount(int64(float64(r.RowsRead)/seconds)), shortBytes(int64(float64(r.BytesRead)/seconds)))
 	}
-	fmt.Fprintf(b, "splits     %d in %d attempts, by %s\n", r.Splits, r.Attempts, number(int(r.MasterAttempts), "ApplicationMaster"))
+	fmt.Fprintf(b, "splits     %d in %d attempts, by %s\n", r.Splits, r.Attempts, plural(int(r.MasterAttempts), "ApplicationMaster"))
 }
 
 func writeVerified(b *strings.Builder, r *job.Result) {
@@ -154,7 +154,7 @@ func writeAdjusted(b *strings.Builder, r *job.Result) {
 			fmt.Fprintf(b, "           ... and %d more changes (-o json names them)\n", len(r.Adjusted)-i)
 			break
 		}
-		fmt.Fprintf(b, "adjusted   %s: %s\n", number(int(a.Values), "value"), escapeLineFeeds(a.String()))
+		fmt.Fprintf(b, "adjusted   %s: %s\n", plural(int(a.Values), "value"), escapeLineFeeds(a.String()))
 	}
 }
 
@@ -173,7 +173,7 @@ func writeDirty(b *strings.Builder, r *job.Result) {
 		return cmp.Or(cmp.Compare(r.DirtyReasons[b], r.DirtyReasons[a]), cmp.Compare(a, b))
 	})
 	for _, code := range codes {
-		fmt.Fprintf(b, "dirty      %s: %s\n", number(int(r.DirtyReasons[code]), "row"), escapeLineFeeds(r.DirtyExamples[code]))
+		fmt.Fprintf(b, "dirty      %s: %s\n", plural(int(r.DirtyReasons[code]), "row"), escapeLineFeeds(r.DirtyExamples[code]))
 		if advice := dirtyAdvice(code); advice != "" {
 			fmt.Fprintf(b, "           = %s\n", advice)
 		}

@@ -84,16 +84,16 @@ func isControl(r rune) bool {
 	return unicode.IsControl(r) || r == '\u2028' || r == '\u2029' || unicode.Is(unicode.Bidi_Control, r)
 }
 
-// number counts things: "1 split", "2 splits".
-func number(n int, thing string) string {
+// plural counts things: "1 split", "2 splits".
+func plural(n int, thing string) string {
 	if n == 1 {
 		return "1 " + thing
 	}
 	return fmt.Sprintf("%d %ss", n, thing)
 }
 
-// short writes a count with three digits: 12.8M.
-func short(n int64) string {
+// shortCount writes a count with three digits: 12.8M.
+func shortCount(n int64) string {
 	x, unit := float64(n), ""
 	for _, u := range []string{"k", "M", "G", "T"} {
 		if x < 999.5 { // more would be rounded to 1000
@@ -112,11 +112,11 @@ func shortBytes(n int64) string {
 	if n < 1000 {
 		return fmt.Sprintf("%d B", n)
 	}
-	text := short(n)
+	text := shortCount(n)
 	return text[:len(text)-1] + " " + text[len(text)-1:] + "B"
 }
 
-func dash(text string) string {
+func dashIfEmpty(text string) string {
 	if text == "" {
 		return "-"
 	}

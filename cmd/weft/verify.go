@@ -31,7 +31,7 @@ folder, which weft clean removes, and the hashes, which a job with "verify": "of
 does not keep.`,
 		Example: "  weft verify orders-2026-03-01",
 		GroupID: groupRun,
-		Args:    one(runName),
+		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			return e.withRunFolder(cmd.Context(), list[0], &home, e.verifyRun)
 		},

@@ -13,23 +13,23 @@ import (
 // stand for slashes too, and no name is hidden. Source: DataX's TxtFileReader.
 type DataXPaths struct{}
 
-// deep is a parsed path of DataXPaths.
-type deep struct {
+// dataxPath is a parsed path of DataXPaths.
+type dataxPath struct {
 	root  string
 	match *regexp.Regexp // whole names; nil for all below root
 }
 
-func deepPath(name string) deep {
+func parseDataXPath(name string) dataxPath {
 	wild := strings.IndexAny(name, "*?")
 	if wild < 0 {
-		return deep{root: path.Clean(name)}
+		return dataxPath{root: path.Clean(name)}
 	}
 	pattern := strings.NewReplacer(`\*`, ".*", `\?`, ".?").Replace(regexp.QuoteMeta(name))
-	return deep{root: path.Clean(name[:strings.LastIndexByte(name[:wild], '/')+1]), match: regexp.MustCompile("^(?s:" + pattern + ")$")}
+	return dataxPath{root: path.Clean(name[:strings.LastIndexByte(name[:wild], '/')+1]), match: regexp.MustCompile("^(?s:" + pattern + ")$")}
 }
 
 // has reports whether the path means a file.
-func (d deep) has(name string) bool {
+func (d dataxPath) has(name string) bool {
 	if strings.Contains(name, "/.weft-") { // what a run is still writing
 		return false
 	}
@@ -40,7 +40,7 @@ func (d deep) has(name string) bool {
 }
 
 func (DataXPaths) find(ctx context.Context, store fsys.FS, pattern string, found foundFile) (exists bool, _ error) {
-	d := deepPath(pattern)
+	d := parseDataXPath(pattern)
 	if d.match != nil {
 		if info, err := store.Stat(ctx, pattern); err == nil && !info.Dir { // a file of this very name
 			return true, found(pattern, info)
@@ -79,4 +79,4 @@ func (DataXPaths) find(ctx context.Context, store fsys.FS, pattern string, found
 	return exists, nil
 }
 
-func (DataXPaths) covers(pattern, name string) bool { return deepPath(pattern).has(name) }
+func (DataXPaths) covers(pattern, name string) bool { return parseDataXPath(pattern).has(name) }

@@ -9,6 +9,6 @@
 //     lists that older versions stored.
 //   - A [Reader] reads the files of a split. It keeps the position, so that a run continues
 //     after the last row that was accepted.
-//   - A [Stamp] tells whether a file is still the one that was planned.
+//   - A [FileVersion] tells whether a file is still the one that was planned.
 //   - [Classed] says what an error of a file system means for a run.
 package filesource

@@ -41,8 +41,8 @@ func (f File) Piece() fileformat.Piece {
 	return p
 }
 
-// Stamp is the state in which the file was planned.
-func (f File) Stamp() Stamp { return Stamp{Bytes: f.Size, ModTime: f.ModTime} }
+// FileVersion is the state in which the file was planned.
+func (f File) FileVersion() FileVersion { return FileVersion{Bytes: f.Size, ModTime: f.ModTime} }
 
 // FileList holds the files of a source or of a split in little memory, for jobs that read
 // millions: one text for each folder, in which a file is

@@ -64,5 +64,5 @@ func (s *Source) Unchanged(ctx context.Context, f File) error {
 	if err != nil {
 		return ClassedSource(op, err)
 	}
-	return f.Stamp().Unchanged(Stamp{Bytes: info.Size, ModTime: info.ModTime.UnixMilli()}, op, s.Run)
+	return f.FileVersion().Unchanged(FileVersion{Bytes: info.Size, ModTime: info.ModTime.UnixMilli()}, op, s.Run)
 }

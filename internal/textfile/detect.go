@@ -65,8 +65,8 @@ func hasEntry(name string) func([]byte) bool {
 	return func(head []byte) bool { return bytes.Contains(head, []byte(name)) }
 }
 
-// refuseForeign returns a fatal error if head is the start of a known binary format.
-func refuseForeign(file string, head []byte) error {
+// refuseBinary returns a fatal error if head is the start of a known binary format.
+func refuseBinary(file string, head []byte) error {
 	name, hint := "", ""
 	for _, s := range signatures {
 		if bytes.HasPrefix(head, []byte(s.magic)) && (s.also == nil || s.also(head)) {

@@ -13,8 +13,8 @@ func isDated(kind plugins.Kind) bool {
 	return kind == plugins.KindDate || kind == plugins.KindDatetime || kind == plugins.KindTimestamp
 }
 
-// valued parses a vector that is in text form.
-func (c *cell) valued(refused *plugins.Refusals) {
+// parseTexts parses a vector that is in text form.
+func (c *outputColumn) parseTexts(refused *plugins.Refusals) {
 	if !c.v.Text {
 		return
 	}

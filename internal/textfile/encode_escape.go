@@ -4,12 +4,12 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// appendCareful appends a text that may hold anything: quoted in CSV, escaped
+// appendQuotedOrEscaped appends a text that may hold anything: quoted in CSV, escaped
 // in plain formats with escapes, and as it is in others.
-func (g *guard) appendCareful(dst, text []byte) []byte {
+func (g *delimiterCheck) appendQuotedOrEscaped(dst, text []byte) []byte {
 	switch {
 	case g.format.Quote != 0:
-		if g.trouble(text) == harmless {
+		if g.conflict(text) == noConflict {
 			return append(dst, text...)
 		}
 		return g.appendQuoted(dst, text)
@@ -21,7 +21,7 @@ func (g *guard) appendCareful(dst, text []byte) []byte {
 
 // appendQuoted encloses text in quotes and doubles those inside (RFC 4180,
 // section 2, rules 5 to 7).
-func (g *guard) appendQuoted(dst, text []byte) []byte {
+func (g *delimiterCheck) appendQuoted(dst, text []byte) []byte {
 	dst = append(dst, g.format.Quote)
 	for _, b := range text {
 		if b == g.format.Quote {
@@ -34,7 +34,7 @@ func (g *guard) appendQuoted(dst, text []byte) []byte {
 
 // appendEscaped does what LazyUtils.writeEscaped does: the escape byte before
 // every special byte, and n and r for the line ends.
-func (g *guard) appendEscaped(dst, text []byte) []byte {
+func (g *delimiterCheck) appendEscaped(dst, text []byte) []byte {
 	special := -1
 	if string(text) == g.format.Null {
 		special = g.markerEscape(text)
@@ -63,7 +63,7 @@ func lineEndLetter(b byte) byte {
 
 // markerEscape returns where to insert an escape into text, so that it differs from the NULL
 // marker; -1 if that is impossible. An escaped n or r would mean a line end.
-func (g *guard) markerEscape(text []byte) int {
+func (g *delimiterCheck) markerEscape(text []byte) int {
 	for i, b := range text {
 		if b != 'n' && b != 'r' {
 			return i
@@ -74,7 +74,7 @@ func (g *guard) markerEscape(text []byte) int {
 
 // rewrite replaces what is special in the values of a column, and makes NULLs
 // of empty texts where NULL is written as an empty text.
-func (g *guard) rewrite(c *cell, refused *plugins.Refusals) {
+func (g *delimiterCheck) rewrite(c *outputColumn, refused *plugins.Refusals) {
 	v := c.v
 	c.spare.Reset(v.Kind)
 	c.spare.Text = v.Text
@@ -84,9 +84,9 @@ func (g *guard) rewrite(c *cell, refused *plugins.Refusals) {
 			continue
 		}
 		text := v.Bytes(i)
-		found := g.trouble(text)
+		found := g.conflict(text)
 		switch {
-		case found == harmless:
+		case found == noConflict:
 			c.spare.AppendBytes(text)
 		case found == marker && len(text) == 0:
 			c.spare.AppendNull()
@@ -102,7 +102,7 @@ func (g *guard) rewrite(c *cell, refused *plugins.Refusals) {
 
 // appendReplaced appends text with the replacement for every delimiter and line
 // end (CR LF is one), or for the whole of it if it is the NULL marker.
-func (g *guard) appendReplaced(dst, text []byte) []byte {
+func (g *delimiterCheck) appendReplaced(dst, text []byte) []byte {
 	if string(text) == g.format.Null {
 		return append(dst, g.replacement...)
 	}
@@ -125,15 +125,15 @@ func (g *guard) appendReplaced(dst, text []byte) []byte {
 
 // endReplaced ends the value that appendReplaced made, unless the replacement itself
 // has made something special of it: then the row is refused.
-func (g *guard) endReplaced(c *cell, row int, refused *plugins.Refusals) {
+func (g *delimiterCheck) endReplaced(c *outputColumn, row int, refused *plugins.Refusals) {
 	start := c.spare.Offsets[len(c.spare.Offsets)-1]
 	text := c.spare.Data[start:]
-	found := g.trouble(text)
+	found := g.conflict(text)
 	if found == marker && len(text) == 0 {
 		c.spare.AppendNull()
 		return
 	}
-	if found != harmless {
+	if found != noConflict {
 		refused.Add(plugins.RowError{Index: row, Column: c.Name, Code: plugins.RowDelimiter, Cause: g.explain(text, found)})
 	}
 	c.spare.EndValue()

@@ -71,19 +71,19 @@ const (
 func (c *calendar) putDay(dst *room, day int64) int {
 	number := uint64(day - firstDay + 1)
 	if number-1 > lastDay-firstDay {
-		return len(appendRare(dst[:0], plugins.KindDate, day, 0))
+		return len(appendSlow(dst[:0], plugins.KindDate, day, 0))
 	}
 	slot := &c.days[number%uint64(len(c.days))]
 	if slot.number != uint32(number) {
 		slot.number = uint32(number)
-		appendRare(slot.text[:0], plugins.KindDate, day, 0)
+		appendSlow(slot.text[:0], plugins.KindDate, day, 0)
 	}
 	*(*[len(slot.text)]byte)(dst[:]) = slot.text
 	return len(slot.text)
 }
 
-// appendRare is the slow path.
-func appendRare(dst []byte, kind plugins.Kind, x int64, scale int) []byte {
+// appendSlow is the slow path.
+func appendSlow(dst []byte, kind plugins.Kind, x int64, scale int) []byte {
 	return plugins.AppendText(dst, &plugins.Vector{Kind: kind, Ints: []int64{x}}, 0, scale)
 }
 
@@ -92,11 +92,11 @@ const (
 	microsPerDay    = 86_400 * microsPerSecond
 )
 
-// putMoment writes 2006-01-02 15:04:05 and scale digits of the fraction.
-func (c *calendar) putMoment(dst *room, micros int64, scale int) int {
+// putDatetime writes 2006-01-02 15:04:05 and scale digits of the fraction.
+func (c *calendar) putDatetime(dst *room, micros int64, scale int) int {
 	since := uint64(micros - firstDay*microsPerDay)
 	if since >= (lastDay-firstDay+1)*microsPerDay {
-		return len(appendRare(dst[:0], plugins.KindDatetime, micros, scale))
+		return len(appendSlow(dst[:0], plugins.KindDatetime, micros, scale))
 	}
 	seconds, fraction := since/microsPerSecond, since%microsPerSecond
 	c.putDay(dst, int64(seconds/86_400)+firstDay)

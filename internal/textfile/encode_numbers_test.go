@@ -10,7 +10,7 @@ import (
 
 func same(t *testing.T, kind plugins.Kind, x int64, scale int, got string) {
 	t.Helper()
-	if want := string(appendRare(nil, kind, x, scale)); got != want {
+	if want := string(appendSlow(nil, kind, x, scale)); got != want {
 		t.Fatalf("%s %d with %d digits is %q; want %q", kind, x, scale, got, want)
 	}
 }
@@ -25,7 +25,7 @@ func TestFastTextsAreCanonical(t *testing.T) {
 	check := func(x int64) {
 		same(t, plugins.KindInt64, x, 0, string(free[:putInt(&free, x)]))
 		for _, scale := range []int{0, 1, 3, 6, plugins.AnyScale} {
-			same(t, plugins.KindDatetime, x, scale, string(free[:c.putMoment(&free, x, scale)]))
+			same(t, plugins.KindDatetime, x, scale, string(free[:c.putDatetime(&free, x, scale)]))
 		}
 		if day := x >> 20; day > -1<<40 && day < 1<<40 {
 			same(t, plugins.KindDate, day, 0, string(free[:c.putDay(&free, day)]))

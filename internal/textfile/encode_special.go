@@ -9,9 +9,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// guard finds values that a reader would misread, and applies the policy. It first searches a whole
+// delimiterCheck finds values that a reader would misread, and applies the policy. It first searches a whole
 // column for special bytes (clean). Only after a match does it check single values (inspect).
-type guard struct {
+type delimiterCheck struct {
 	format      Format
 	policy      Policy
 	replacement string
@@ -22,19 +22,19 @@ type guard struct {
 	scratch []byte
 }
 
-// trouble is what is special about a value.
-type trouble uint8
+// conflict is what is special about a value.
+type conflict uint8
 
 const (
-	harmless trouble = iota
+	noConflict conflict = iota
 	lineEnd
 	delimiter
 	marker
 	quoted // the escape byte or quote, which can always be escaped
 )
 
-func newGuard(o EncoderOptions) guard {
-	g := guard{format: o.Format, policy: o.OnDelimiter, replacement: o.Replacement}
+func newDelimiterCheck(o EncoderOptions) delimiterCheck {
+	g := delimiterCheck{format: o.Format, policy: o.OnDelimiter, replacement: o.Replacement}
 	g.specials = []byte{'\n', '\r', o.Format.Delimiter[0]}
 	for _, b := range []byte{o.Format.Escape, o.Format.Quote} {
 		if b != 0 {
@@ -54,7 +54,7 @@ const (
 )
 
 // collides reports whether a canonical text of the kind may hold something special.
-func (g *guard) collides(kind plugins.Kind) bool {
+func (g *delimiterCheck) collides(kind plugins.Kind) bool {
 	alphabet := digitsAndSigns + " :."
 	switch kind {
 	case plugins.KindBool, plugins.KindFloat32, plugins.KindFloat64:
@@ -75,7 +75,7 @@ func (g *guard) collides(kind plugins.Kind) bool {
 
 // clean reports whether no value of v, which is InData, holds anything special. It
 // errs on the safe side: a marker across two values counts.
-func (g *guard) clean(v *plugins.Vector) bool {
+func (g *delimiterCheck) clean(v *plugins.Vector) bool {
 	for _, b := range g.specials {
 		if bytes.IndexByte(v.Data, b) >= 0 {
 			return false
@@ -89,7 +89,7 @@ func (g *guard) clean(v *plugins.Vector) bool {
 
 // suspect marks the rows of v that may contain something special. It searches the whole column at
 // once.
-func (g *guard) suspect(v *plugins.Vector, marks []bool) {
+func (g *delimiterCheck) suspect(v *plugins.Vector, marks []bool) {
 	for _, b := range g.specials {
 		mark(v, marks, func(p []byte) int { return bytes.IndexByte(p, b) })
 	}
@@ -127,9 +127,9 @@ func hasEmpty(v *plugins.Vector) bool {
 	return false
 }
 
-// trouble returns the most serious conflict between a text and the format.
-func (g *guard) trouble(text []byte) trouble {
-	found := harmless
+// conflict returns the most serious conflict between a text and the format.
+func (g *delimiterCheck) conflict(text []byte) conflict {
+	found := noConflict
 	for i, b := range text {
 		if !g.special[b] {
 			continue
@@ -141,7 +141,7 @@ func (g *guard) trouble(text []byte) trouble {
 			if g.delimits(text[i:]) {
 				found = delimiter
 			}
-		case found == harmless:
+		case found == noConflict:
 			found = quoted
 		}
 	}
@@ -154,7 +154,7 @@ func (g *guard) trouble(text []byte) trouble {
 // delimits reports whether a reader finds a delimiter at the start of text, whose end
 // is followed by one. A long delimiter may begin in the text and end in the
 // one after it: "a|" before "||".
-func (g *guard) delimits(text []byte) bool {
+func (g *delimiterCheck) delimits(text []byte) bool {
 	d := g.format.Delimiter
 	if len(text) >= len(d) {
 		return string(text[:len(d)]) == d
@@ -163,7 +163,7 @@ func (g *guard) delimits(text []byte) bool {
 }
 
 // text returns the text of a value that is not NULL, valid until the next call.
-func (g *guard) text(c *cell, row int) []byte {
+func (g *delimiterCheck) text(c *outputColumn, row int) []byte {
 	if plain(c.v) {
 		return c.v.Bytes(row)
 	}
@@ -173,7 +173,7 @@ func (g *guard) text(c *cell, row int) []byte {
 
 // inspect looks at the values of a column that may be special, refuses rows or
 // replaces values, and says how the rest is written.
-func (g *guard) inspect(c *cell, refused *plugins.Refusals) how {
+func (g *delimiterCheck) inspect(c *outputColumn, refused *plugins.Refusals) writeMethod {
 	changed := false
 	c.marks = slices.Grow(c.marks[:0], c.v.Len())[:c.v.Len()]
 	clear(c.marks)
@@ -189,9 +189,9 @@ func (g *guard) inspect(c *cell, refused *plugins.Refusals) how {
 			continue
 		}
 		text := g.text(c, i)
-		found := g.trouble(text)
+		found := g.conflict(text)
 		switch {
-		case found == harmless || g.format.Quote != 0:
+		case found == noConflict || g.format.Quote != 0:
 		case found == marker && len(text) == 0:
 			changed = true
 		case g.policy == Keep:
@@ -209,7 +209,7 @@ func (g *guard) inspect(c *cell, refused *plugins.Refusals) how {
 		g.rewrite(c, refused)
 	}
 	if g.format.Quote != 0 || g.policy == Escape {
-		return careful
+		return escaped
 	}
 	if plain(c.v) {
 		return copied
@@ -218,7 +218,7 @@ func (g *guard) inspect(c *cell, refused *plugins.Refusals) how {
 }
 
 // kept says how Keep has written a value.
-var kept = map[trouble]string{
+var kept = map[conflict]string{
 	lineEnd:   "written with the line end in it, see onDelimiter",
 	delimiter: "written with the field delimiter in it, see onDelimiter",
 	marker:    "written as the NULL marker that it is, see onDelimiter",
@@ -249,7 +249,7 @@ func replaceable(kind plugins.Kind) bool {
 	return kind == plugins.KindString || kind == plugins.KindJSON
 }
 
-func (g *guard) escapable(text []byte, found trouble) bool {
+func (g *delimiterCheck) escapable(text []byte, found conflict) bool {
 	switch found {
 	case lineEnd:
 		return g.format.EscapeCRLF
@@ -260,7 +260,7 @@ func (g *guard) escapable(text []byte, found trouble) bool {
 }
 
 // explain returns the message for a refused value.
-func (g *guard) explain(text []byte, found trouble) string {
+func (g *delimiterCheck) explain(text []byte, found conflict) string {
 	const quoteBytes = 60
 	value := strings.ToValidUTF8(string(text[:min(len(text), quoteBytes)]), "")
 	what := ""

@@ -31,32 +31,32 @@ type EncoderOptions struct {
 // Encoder turns batches into text. It is used by one goroutine at a time:
 // Begin with a batch, then Append until all its rows are written.
 type Encoder struct {
-	guard
+	delimiterCheck
 	calendar calendar
 	dates    *DatePattern
-	cells    []cell
+	outputs  []outputColumn
 	refused  *plugins.Refusals
 	rows     int
 	// absent stands for the columns that the batch does not have.
 	absent plugins.Vector
 }
 
-// how selects the code that writes a column. It is chosen once per batch and column, to keep the
+// writeMethod selects the code that writes a column. It is chosen once per batch and column, to keep the
 // loop over rows fast.
-type how uint8
+type writeMethod uint8
 
 const (
-	copied   how = iota // bytes of the arena as they are
-	signed              // Ints, in decimal
-	day                 // Ints, as a date
-	moment              // Ints, as date and time
-	rendered            // AppendText
-	careful             // escaped or quoted where needed
-	dated               // Ints, by the pattern of dates
+	copied   writeMethod = iota // bytes of the arena as they are
+	signed                      // Ints, in decimal
+	day                         // Ints, as a date
+	datetime                    // Ints, as date and time
+	rendered                    // AppendText
+	escaped                     // escaped or quoted where needed
+	dated                       // Ints, by the pattern of dates
 )
 
-// cell is one column of the output.
-type cell struct {
+// outputColumn is one column of the output.
+type outputColumn struct {
 	plugins.Column
 	// collides means that formatted values may contain a special byte, such as negative numbers with
 	// the delimiter '-'.
@@ -68,10 +68,10 @@ type cell struct {
 	// from is the column's place in the batch, or -1.
 	from int
 	// null is the NULL marker with the trailer.
-	null string
-	how  how
-	v    *plugins.Vector
-	// marks says, for careful, which values need care.
+	null        string
+	writeMethod writeMethod
+	v           *plugins.Vector
+	// marks says which values may need quotes or escapes.
 	marks []bool
 	// spare takes the rewritten values and is then swapped with the vector.
 	// Each column has its own: the old values are looked at again when a later
@@ -84,9 +84,9 @@ func NewEncoder(o EncoderOptions) (*Encoder, error) {
 	if err := o.validate(); err != nil {
 		return nil, fmt.Errorf("text format: %w", err)
 	}
-	e := &Encoder{guard: newGuard(o), dates: o.Dates, cells: make([]cell, len(o.Columns))}
+	e := &Encoder{delimiterCheck: newDelimiterCheck(o), dates: o.Dates, outputs: make([]outputColumn, len(o.Columns))}
 	for i, column := range o.Columns {
-		c := cell{Column: column, trailer: o.Format.Delimiter, collides: e.collides(column.Kind), from: i}
+		c := outputColumn{Column: column, trailer: o.Format.Delimiter, collides: e.collides(column.Kind), from: i}
 		if o.From != nil {
 			c.from = o.From[i]
 		}
@@ -97,7 +97,7 @@ func NewEncoder(o EncoderOptions) (*Encoder, error) {
 			c.last = c.trailer[0]
 		}
 		c.null = o.Format.Null + c.trailer
-		e.cells[i] = c
+		e.outputs[i] = c
 	}
 	return e, nil
 }
@@ -132,8 +132,8 @@ func (e *Encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 	for e.absent.Len() < b.Rows {
 		e.absent.AppendNull()
 	}
-	for i := range e.cells {
-		c := &e.cells[i]
+	for i := range e.outputs {
+		c := &e.outputs[i]
 		if c.from < 0 {
 			c.v = &e.absent
 			continue
@@ -144,32 +144,32 @@ func (e *Encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 }
 
 // prepare chooses how the column is written.
-func (e *Encoder) prepare(c *cell, refused *plugins.Refusals) {
+func (e *Encoder) prepare(c *outputColumn, refused *plugins.Refusals) {
 	switch {
 	case e.dates != nil && isDated(c.v.Kind):
-		c.how = dated
-		c.valued(refused)
+		c.writeMethod = dated
+		c.parseTexts(refused)
 	case plain(c.v):
-		c.how = copied
+		c.writeMethod = copied
 		if !e.clean(c.v) {
-			c.how = e.inspect(c, refused)
+			c.writeMethod = e.inspect(c, refused)
 		}
 	case c.collides:
-		c.how = e.inspect(c, refused)
+		c.writeMethod = e.inspect(c, refused)
 	default:
-		c.how = typed(c.v.Kind)
+		c.writeMethod = typed(c.v.Kind)
 	}
 }
 
 // typed says how values are written that cannot hold anything special.
-func typed(kind plugins.Kind) how {
+func typed(kind plugins.Kind) writeMethod {
 	switch kind {
 	case plugins.KindInt64:
 		return signed
 	case plugins.KindDate:
 		return day
 	case plugins.KindDatetime, plugins.KindTimestamp:
-		return moment
+		return datetime
 	}
 	return rendered
 }
@@ -195,9 +195,9 @@ func (e *Encoder) Append(dst []byte, from, limitBytes int) ([]byte, int) {
 // AppendRow appends one row of the batch given to Begin. It may change the free capacity of dst.
 func (e *Encoder) AppendRow(dst []byte, row int) []byte {
 	const short = 32 // moving a fixed number of bytes is faster than a call of copy
-	cells := e.cells
-	for i := range cells {
-		c := &cells[i]
+	outputs := e.outputs
+	for i := range outputs {
+		c := &outputs[i]
 		v, at := c.v, len(dst)
 		if at+len(room{}) > cap(dst) {
 			dst = slices.Grow(dst, len(room{}))
@@ -209,16 +209,16 @@ func (e *Encoder) AppendRow(dst []byte, row int) []byte {
 			if len(c.null) == len(`\N,`) {
 				free[0], free[1], n = c.null[0], c.null[1], 2
 			}
-		case c.how == copied:
+		case c.writeMethod == copied:
 			if from, to := int(v.Offsets[row]), int(v.Offsets[row+1]); to-from <= short && from+short <= len(v.Data) {
 				piece := [short]byte(v.Data[from : from+short])
 				*(*[short]byte)(free[:]), n = piece, to-from
 			}
-		case c.how == signed:
+		case c.writeMethod == signed:
 			n = putInt(free, v.Ints[row])
-		case c.how == moment:
-			n = e.calendar.putMoment(free, v.Ints[row], c.Scale)
-		case c.how == day:
+		case c.writeMethod == datetime:
+			n = e.calendar.putDatetime(free, v.Ints[row], c.Scale)
+		case c.writeMethod == day:
 			n = e.calendar.putDay(free, v.Ints[row])
 		}
 		if n < 0 {
@@ -232,16 +232,16 @@ func (e *Encoder) AppendRow(dst []byte, row int) []byte {
 }
 
 // appendValue appends any value with its trailer.
-func (e *Encoder) appendValue(dst []byte, c *cell, row int) []byte {
+func (e *Encoder) appendValue(dst []byte, c *outputColumn, row int) []byte {
 	switch {
 	case c.v.IsNull(row):
 		return append(dst, c.null...)
-	case c.how == copied:
+	case c.writeMethod == copied:
 		dst = append(dst, c.v.Bytes(row)...)
-	case c.how == dated:
+	case c.writeMethod == dated:
 		dst = e.dates.AppendTime(dst, instantOf(c.v, row))
-	case c.how == careful && c.marks[row]:
-		dst = e.appendCareful(dst, e.text(c, row))
+	case c.writeMethod == escaped && c.marks[row]:
+		dst = e.appendQuotedOrEscaped(dst, e.text(c, row))
 	default:
 		dst = plugins.AppendText(dst, c.v, row, c.Scale)
 	}

@@ -32,7 +32,7 @@ type Options struct {
 //	file -> decompress -> first bytes: kind, byte order mark -> decode
 type Text struct {
 	Options // as the file shows them
-	file    *position
+	file    *countingReader
 	head    *bufio.Reader // what is decompressed
 	decoder *lineDecoder  // nil for UTF-8
 	text    io.Reader
@@ -44,7 +44,7 @@ type Text struct {
 // mark. A file that is not text is a fatal error that names its kind. Files whose first
 // bytes show a compression are decompressed, whatever they are called.
 func Open(file io.Reader, o Options) (*Text, error) {
-	t := &Text{Options: o, file: &position{r: file}}
+	t := &Text{Options: o, file: &countingReader{r: file}}
 	t.head = bufio.NewReaderSize(t.file, headBytes) // larger reads go past its buffer
 	head, err := peek(t.head)
 	if err != nil {
@@ -66,7 +66,7 @@ func Open(file io.Reader, o Options) (*Text, error) {
 	}
 	t.mark = int64(len(o.Charset.Mark()))
 	if !o.Own {
-		if err := refuseForeign(o.Name, head); err != nil {
+		if err := refuseBinary(o.Name, head); err != nil {
 			return nil, err
 		}
 		t.Charset, t.mark = charsetOfContent(head, o.Charset)
@@ -175,15 +175,15 @@ func (t *Text) SkipTo(offset int64) error {
 	return t.begin(offset)
 }
 
-// position counts the bytes read from a file. It keeps the read error, to distinguish it from
+// countingReader counts the bytes read from a file. It keeps the read error, to distinguish it from
 // damaged content.
-type position struct {
+type countingReader struct {
 	r   io.Reader
 	n   int64
 	err error
 }
 
-func (p *position) Read(b []byte) (int, error) {
+func (p *countingReader) Read(b []byte) (int, error) {
 	n, err := p.r.Read(b)
 	p.n += int64(n)
 	if err != nil && err != io.EOF {

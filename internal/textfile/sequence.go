@@ -24,7 +24,7 @@ import (
 // owns those before the first marker.
 type Sequence struct {
 	name        string
-	file        position
+	file        countingReader
 	in          writables
 	end         int64
 	maxRowBytes int
@@ -49,7 +49,7 @@ const (
 
 // OpenSequence reads the header of a file and goes to the first record of the piece.
 func OpenSequence(file io.Reader, p fileformat.Piece, maxRowBytes int) (*Sequence, error) {
-	s := &Sequence{name: p.Path, file: position{r: file}, end: math.MaxInt64, maxRowBytes: maxRowBytes,
+	s := &Sequence{name: p.Path, file: countingReader{r: file}, end: math.MaxInt64, maxRowBytes: maxRowBytes,
 		packed: bufio.NewReader(nil), values: writables{Reader: bufio.NewReader(nil)}, value: []byte{}}
 	s.in.Reader = bufio.NewReaderSize(&s.file, 256<<10)
 	if !p.IsWhole() {

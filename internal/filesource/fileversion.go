@@ -7,20 +7,20 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Stamp identifies a version of a file.
-type Stamp struct {
+// FileVersion identifies a version of a file.
+type FileVersion struct {
 	// Bytes is its size, ModTime its time of change in milliseconds since 1970.
 	Bytes, ModTime int64
 }
 
 // String formats the version for messages.
-func (s Stamp) String() string {
+func (s FileVersion) String() string {
 	return fmt.Sprintf("%d bytes of %s", s.Bytes, time.UnixMilli(s.ModTime).UTC().Format("2006-01-02 15:04:05.000"))
 }
 
 // Unchanged returns a fatal error if now differs from the planned version s. Readers check before
 // and after reading: a file that is rewritten meanwhile gives rows of both versions.
-func (s Stamp) Unchanged(now Stamp, op, run string) error {
+func (s FileVersion) Unchanged(now FileVersion, op, run string) error {
 	if now == s {
 		return nil
 	}
