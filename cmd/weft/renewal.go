@@ -58,12 +58,7 @@ func (p *process) beginRenewal(ctx context.Context) {
 func (p *process) serve(ctx context.Context, named ...hadoop.Location) {
 	ctx, cancel := context.WithTimeout(ctx, firstTokensDeadline)
 	defer cancel()
-	issuers, err := p.renewal.cluster.Issuers(ctx, named...)
-	if err != nil {
-		p.env.log.Error("the run lasts only as long as its tokens", "err", err)
-		return
-	}
-	p.renewal.keeper.Serve(ctx, issuers)
+	p.renewal.keeper.Serve(ctx, named...)
 }
 
 func (p *process) replaceTokens(tokens *token.Credentials) {

@@ -24,6 +24,10 @@ type Keeper struct {
 	log     *slog.Logger
 	tokens  *token.Credentials // the newest ones; never changed, only replaced
 	issuers []*issuerState
+
+	find    func(context.Context, ...Location) ([]login.Issuer, error)
+	unfound []Location // their services are looked for again at findDue
+	findDue time.Time
 }
 
 // issuerState is the state of one service.
@@ -31,7 +35,7 @@ type issuerState struct {
 	login.Issuer
 	due      time.Time     // when it needs the next token
 	interval time.Duration // the renew interval; 0: not known yet
-	failed   bool          // the last try
+	failures int           // in a row
 	earlier  []token.Token
 }
 
@@ -44,11 +48,35 @@ const (
 // NewKeeper returns a Keeper for the current tokens of a run. The cluster must use a Kerberos login. use is called with all
 // tokens after each change.
 func (c *Cluster) NewKeeper(now *token.Credentials, use func(*token.Credentials)) *Keeper {
-	return &Keeper{renewer: c.identity.Kerberos().Principal(), tokens: now, use: use, log: c.log}
+	return &Keeper{renewer: c.identity.Kerberos().Principal(), tokens: now, use: use, log: c.log, find: c.Issuers}
 }
 
-// Serve adds services and fetches a token from each new one. If that fails, the old token stays in use and Run retries.
-func (k *Keeper) Serve(ctx context.Context, issuers []login.Issuer) {
+// findTimeout limits the search for the services of a location, which may ask HBase's ZooKeeper.
+const findTimeout = 10 * time.Second
+
+// Serve keeps tokens for YARN, the default file system and the locations. If the services of a location cannot be found now,
+// Run looks for them again.
+func (k *Keeper) Serve(ctx context.Context, locations ...Location) {
+	issuers, err := k.find(ctx)
+	if err != nil {
+		k.log.Error("the run lasts only as long as its tokens", "err", err)
+		return
+	}
+	for _, l := range locations {
+		search, cancel := context.WithTimeout(ctx, findTimeout)
+		found, err := k.find(search, l)
+		cancel()
+		if err != nil {
+			k.log.Warn("no new token: weft tries again", "err", err)
+			k.unfound, k.findDue = append(k.unfound, l), time.Now().Add(longestPause)
+		}
+		issuers = append(issuers, found...)
+	}
+	k.add(ctx, issuers)
+}
+
+// add adds services and fetches a token from each new one. If that fails, the old token stays in use and Run retries.
+func (k *Keeper) add(ctx context.Context, issuers []login.Issuer) {
 	for _, i := range issuers {
 		if !slices.ContainsFunc(k.issuers, func(have *issuerState) bool { return have.Kind() == i.Kind() && have.Service() == i.Service() }) {
 			k.issuers = append(k.issuers, &issuerState{Issuer: i})
@@ -64,6 +92,10 @@ func (k *Keeper) Run(ctx context.Context) {
 		select {
 		case <-timer.C:
 			k.replace(ctx)
+			if again := k.unfound; len(again) > 0 && !k.findDue.After(time.Now()) {
+				k.unfound = nil
+				k.Serve(ctx, again...)
+			}
 		case <-ctx.Done():
 			timer.Stop()
 			return
@@ -74,6 +106,9 @@ func (k *Keeper) Run(ctx context.Context) {
 // next is when the first service needs a token.
 func (k *Keeper) next() time.Time {
 	next := time.Now().Add(time.Hour)
+	if len(k.unfound) > 0 {
+		next = k.findDue
+	}
 	for _, s := range k.issuers {
 		if s.due.Before(next) {
 			next = s.due
@@ -95,14 +130,18 @@ func (k *Keeper) replace(ctx context.Context) {
 			break
 		}
 		if err != nil {
-			s.due = time.Now().Add(min(max(s.interval/20, shortestPause), longestPause))
-			if !s.failed {
+			pause := s.interval / 20
+			if s.interval == 0 {
+				pause = time.Duration(s.failures) * shortestPause
+			}
+			s.due = time.Now().Add(min(max(pause, shortestPause), longestPause))
+			if s.failures == 0 {
 				k.log.Warn("no new token: weft tries again", "service", s.Name(), "err", err)
 			}
-			s.failed = true
+			s.failures++
 			continue
 		}
-		s.due, s.failed = now.Add(s.interval*3/4), false
+		s.due, s.failures = now.Add(s.interval*3/4), 0
 		if !t.IsZero() {
 			k.log.Info("new token", "service", s.Name(), "next", s.due.UTC().Format(time.RFC3339))
 			put(tokens, t)

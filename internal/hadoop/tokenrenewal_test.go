@@ -80,9 +80,9 @@ func TestKeeper(t *testing.T) {
 		var newest *token.Credentials
 		k := &Keeper{renewer: "alice@R", tokens: now, log: slog.New(slog.DiscardHandler), use: func(c *token.Credentials) { newest = c }}
 		ctx, cancel := context.WithCancel(t.Context())
-		k.Serve(ctx, []login.Issuer{one})
+		k.add(ctx, []login.Issuer{one})
 		two.down.Store(true)
-		k.Serve(ctx, []login.Issuer{one, two})
+		k.add(ctx, []login.Issuer{one, two})
 		if one.issued != 1 || password(newest, "one") != "one-1" || password(newest, "two") != "" || len(newest.Tokens) != 2 {
 			t.Fatalf("at first: %d tokens of one, %v", one.issued, newest)
 		}
@@ -127,6 +127,30 @@ func TestKeeperRetriesWithinTheLifeOfAToken(t *testing.T) {
 		k.replace(t.Context())
 		if pause := time.Until(k.next()); pause >= interval/4 {
 			t.Errorf("the next try is in %s, and the token has %s left", pause, interval/4)
+		}
+	})
+}
+
+func TestKeeperFindsAServiceThatWasDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		back := time.Now().Add(5 * time.Minute)
+		k := &Keeper{renewer: "alice@R", tokens: &token.Credentials{}, log: slog.New(slog.DiscardHandler), use: func(*token.Credentials) {}}
+		k.find = func(_ context.Context, locations ...Location) (found []login.Issuer, _ error) {
+			for _, l := range locations {
+				if l.URI == "late" && time.Now().Before(back) {
+					return nil, errors.New("ZooKeeper is down")
+				}
+				found = append(found, newService(l.URI))
+			}
+			return found, nil
+		}
+		ctx, cancel := context.WithDeadline(t.Context(), back.Add(2*longestPause))
+		defer cancel()
+		if k.Serve(ctx, Location{URI: "late"}, Location{URI: "other"}); password(k.tokens, "other") == "" || password(k.tokens, "late") != "" {
+			t.Errorf("at first: %v", k.tokens)
+		}
+		if k.Run(ctx); password(k.tokens, "late") == "" {
+			t.Errorf("later: %v", k.tokens)
 		}
 	})
 }
