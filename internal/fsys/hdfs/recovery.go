@@ -39,7 +39,7 @@ func (s *stream) open(ctx context.Context) error {
 		if err := s.nn.AbandonBlock(ctx, s.file, located.Block); err != nil {
 			return err
 		}
-		if !tokenRefused(cause) {
+		if !tokenRefused(cause) && !errors.Is(cause, dn.ErrExpiredKey) { // the next try has a new token and key
 			s.exclude = append(s.exclude, located.Replicas[bad].Node)
 		}
 	}
