@@ -215,3 +215,27 @@ func TestTicketsThatEndedMeanwhile(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// A login from a collection of caches does not become another user after a kinit.
+func TestCacheInAFolderKeepsItsPrincipal(t *testing.T) {
+	file, dir := keytab(t, "folder", "gina", "hank", "nn/folder"), t.TempDir()
+	kinit := func(user string) {
+		cache, err := kdc(t).Ticket(t.Context(), user, file, 0)
+		if err := errors.Join(err, os.Rename(strings.TrimPrefix(cache, "FILE:"), filepath.Join(dir, "tkt1")),
+			os.WriteFile(filepath.Join(dir, "primary"), []byte("tkt1\n"), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	kinit("gina")
+	values := map[string]string{"KRB5_CONFIG": kdc(t).Conf, "KRB5CCNAME": "DIR:" + dir}
+	l, err := krb.New(krb.Options{Env: func(name string) (string, bool) { return values[name], values[name] != "" }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := l.Ticket(t.Context(), "nn/folder"); err != nil {
+		t.Fatal(err)
+	}
+	kinit("hank")
+	_, err = l.Ticket(t.Context(), "nn/unknown") // a failure makes it read the cache again
+	wantError(t, err, "kinit gina@TEST.LOCAL", "now has those of hank@TEST.LOCAL")
+}

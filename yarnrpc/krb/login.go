@@ -109,7 +109,11 @@ func (l *Login) open() (*client.Client, error) {
 	if err != nil {
 		return nil, &Error{Text: fmt.Sprintf("read ticket cache %s: %v", l.cache, err), Hint: "kinit makes a new one"}
 	}
-	l.principal = cache.GetClientPrincipalName().PrincipalNameString() + "@" + cache.GetClientRealm()
+	if owner := cache.GetClientPrincipalName().PrincipalNameString() + "@" + cache.GetClientRealm(); l.principal == "" {
+		l.principal = owner
+	} else if owner != l.principal {
+		return nil, &Error{Text: fmt.Sprintf("ticket cache %s had the tickets of %s, and now has those of %s", l.cache, l.principal, owner), Hint: "kinit " + l.principal}
+	}
 	ends := time.Time{}
 	for _, c := range cache.GetEntries() {
 		if name := c.Server.PrincipalName.NameString; len(name) == 2 && name[0] == "krbtgt" && name[1] == cache.GetClientRealm() {
