@@ -135,6 +135,19 @@ func (c *Credentials) Encode() []byte {
 	return dst
 }
 
+// EncodeProtobuf writes a version 1 stream, which Hadoop 3 reads.
+func (c *Credentials) EncodeProtobuf() ([]byte, error) {
+	var p pb.CredentialsProto
+	for _, e := range c.Tokens {
+		p.Tokens = append(p.Tokens, &pb.CredentialsKVProto{Alias: &e.Alias, Token: e.Token.Proto()})
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.Secrets)) {
+		p.Secrets = append(p.Secrets, &pb.CredentialsKVProto{Alias: &name, Secret: c.Secrets[name]})
+	}
+	head := binary.AppendUvarint(append([]byte(magic), versionProto), uint64(proto.Size(&p)))
+	return proto.MarshalOptions{}.MarshalAppend(head, &p)
+}
+
 // Add stores a token under an alias and replaces what was there.
 func (c *Credentials) Add(alias string, t Token) {
 	i := slices.IndexFunc(c.Tokens, func(e Entry) bool { return e.Alias == alias })

@@ -2,7 +2,6 @@ package token
 
 import (
 	"bytes"
-	"encoding/binary"
 	"encoding/hex"
 	"fmt"
 	"os"
@@ -70,18 +69,14 @@ func TestBothVersionsOfTheStream(t *testing.T) {
 	if err != nil || !bytes.Equal(got.Encode(), want.Encode()) {
 		t.Errorf("version 0: %v, %v", got, err)
 	}
-	p := &pb.CredentialsProto{}
-	for _, e := range want.Tokens {
-		p.Tokens = append(p.Tokens, &pb.CredentialsKVProto{Alias: &e.Alias, Token: e.Token.Proto()})
+	small := &Credentials{Secrets: map[string][]byte{"a": []byte("b")}}
+	if got, err := small.EncodeProtobuf(); err != nil || string(got) != "HDTS\x01\x08\x12\x06\x0a\x01a\x1a\x01b" {
+		t.Errorf("version 1 of one secret: %q, %v", got, err)
 	}
-	for name, key := range want.Secrets {
-		p.Secrets = append(p.Secrets, &pb.CredentialsKVProto{Alias: &name, Secret: key})
-	}
-	body, err := proto.Marshal(p)
+	v1, err := want.EncodeProtobuf()
 	if err != nil {
 		t.Fatal(err)
 	}
-	v1 := append(binary.AppendUvarint([]byte("HDTS\x01"), uint64(len(body))), body...)
 	if got, err = Decode(v1); err != nil || !bytes.Equal(got.Encode(), want.Encode()) {
 		t.Errorf("version 1: %v, %v", got, err)
 	}
