@@ -126,10 +126,10 @@ func (d *decoder) object(n *jsontree.Node, v reflect.Value, path string) {
 		d.mismatch(n, path, "an object")
 		return
 	}
-	fields := fieldsOf(v.Type())
+	fields, last := fieldsOf(v.Type()), n.MembersByKey()
 	for i := range n.Members {
 		m := &n.Members[i]
-		if n.Member(m.Key) != m {
+		if last[m.Key] != m {
 			continue // a duplicate, reported by the parser; the last one counts
 		}
 		at := join(path, m.Key)

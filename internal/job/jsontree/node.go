@@ -72,6 +72,15 @@ func (n *Node) Member(key string) *Member {
 	return nil
 }
 
+// MembersByKey returns the result of Member for all keys, in linear time.
+func (n *Node) MembersByKey() map[string]*Member {
+	members := make(map[string]*Member, len(n.Members))
+	for i := range n.Members {
+		members[n.Members[i].Key] = &n.Members[i]
+	}
+	return members
+}
+
 // At follows a path of names and indices, "connection[0].table", and returns
 // what stands there, or nil.
 func (n *Node) At(path string) *Node {
@@ -158,17 +167,18 @@ func (n *Node) AppendJSON(dst []byte) []byte {
 
 func (n *Node) appendObject(dst []byte) []byte {
 	dst = append(dst, '{')
-	seen := make(map[string]bool, len(n.Members))
-	for _, m := range n.Members {
-		if seen[m.Key] {
+	unwritten := n.MembersByKey()
+	for i, m := range n.Members {
+		last := unwritten[m.Key]
+		if last == nil {
 			continue
 		}
-		if len(seen) > 0 {
+		if i > 0 {
 			dst = append(dst, ',')
 		}
-		seen[m.Key] = true
+		delete(unwritten, m.Key)
 		dst = append(appendString(dst, m.Key), ':')
-		dst = n.Get(m.Key).AppendJSON(dst)
+		dst = last.Value.AppendJSON(dst)
 	}
 	return append(dst, '}')
 }
