@@ -1,7 +1,7 @@
 // Package speedlimit limits the speed of one slot, in bytes and in rows per second.
 //
 //	l := speedlimit.New(speedlimit.Rate{BytesPerSecond: 10 << 20})
-//	err := l.Wait(ctx, batch.BytesRead, batch.RowsRead())
+//	pause := l.Book(batch.BytesRead, batch.RowsRead())
 //
 // The job sets the limits for all slots together. The ApplicationMaster divides them by the
 // number of slots that move rows. Each slot gets its share with every task and with every
@@ -13,11 +13,8 @@
 package speedlimit
 
 import (
-	"context"
 	"sync"
 	"time"
-
-	"github.com/weft-hadoop/weft/internal/retry"
 )
 
 // carryOver is how much unused time a slot may use later.
@@ -65,17 +62,7 @@ func lower(most int, perSecond int64) int {
 	return int(min(int64(most), max(perSecond/batchesPerSecond, 1)))
 }
 
-// Wait waits until a batch with these bytes and rows may start. It returns an error only if ctx
-// ends.
-func (l *Limiter) Wait(ctx context.Context, bytes, rows int64) error {
-	pause := l.Book(bytes, rows)
-	if pause <= 0 {
-		return nil
-	}
-	return retry.Sleep(ctx, pause)
-}
-
-// Book does the same as Wait, but returns how long the caller must wait.
+// Book counts a batch, and returns how long the caller must wait before it goes on.
 func (l *Limiter) Book(bytes, rows int64) time.Duration { return l.add(time.Now(), bytes, rows) }
 
 // Owed returns how long to wait after the last batch of a split, so that it also keeps the

@@ -1,11 +1,11 @@
 package speedlimit
 
 import (
-	"context"
-	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/retry"
 )
 
 func TestLimitHoldsOnAverage(t *testing.T) {
@@ -26,7 +26,7 @@ func TestLimitHoldsOnAverage(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				l, start := New(c.rate), time.Now()
 				for range c.batches {
-					if err := l.Wait(t.Context(), c.bytes, c.rows); err != nil {
+					if err := retry.Sleep(t.Context(), l.Book(c.bytes, c.rows)); err != nil {
 						t.Fatal(err)
 					}
 				}
@@ -43,7 +43,7 @@ func TestTheLastBatchIsOwed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, start := New(Rate{RowsPerSecond: 100}), time.Now()
 		for range 3 {
-			if err := l.Wait(t.Context(), 0, 50); err != nil {
+			if err := retry.Sleep(t.Context(), l.Book(0, 50)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -63,34 +63,18 @@ func TestTheLastBatchIsOwed(t *testing.T) {
 func TestUnusedTimeIsCarriedOverForASecondOnly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := New(Rate{RowsPerSecond: 10})
-		if err := l.Wait(t.Context(), 0, 10); err != nil {
+		if err := retry.Sleep(t.Context(), l.Book(0, 10)); err != nil {
 			t.Fatal(err)
 		}
 		<-time.After(time.Hour)
 		start := time.Now()
 		for range 4 {
-			if err := l.Wait(t.Context(), 0, 10); err != nil {
+			if err := retry.Sleep(t.Context(), l.Book(0, 10)); err != nil {
 				t.Fatal(err)
 			}
 		}
 		if got := time.Since(start); got != 2*time.Second {
 			t.Errorf("40 rows at 10 a second after an idle hour took %s, want 2s", got)
-		}
-	})
-}
-
-func TestWaitEndsWithTheContext(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		cause := errors.New("enough")
-		ctx, cancel := context.WithCancelCause(t.Context())
-		l := New(Rate{RowsPerSecond: 1})
-		time.AfterFunc(time.Minute, func() { cancel(cause) })
-		var err error
-		for err == nil {
-			err = l.Wait(ctx, 0, 3600)
-		}
-		if !errors.Is(err, cause) {
-			t.Errorf("Wait = %v, want the cause", err)
 		}
 	})
 }
