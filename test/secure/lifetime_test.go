@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"fmt"
+	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -79,10 +82,18 @@ func TestRunOutlivesItsTokens(t *testing.T) {
 	j := rig.Job{Name: "long", Reader: rig.Side{Name: "stream", Parameter: rig.Params{"rows": rows,
 		"column": []any{map[string]any{"name": "id", "type": "id"}}}}, Writer: rig.Text("/out/long/ids", nil),
 		Setting: rig.Params{"speed": rig.Params{"channel": 2, "record": perSecond}, "unitInterval": "5s"}}
-	w := r.Start(t, rig.Call{Args: []string{"submit", j.File(t), "--run-id", "long", "-o", "json", "--principal", "alice", "--keytab", h.Keytab},
-		Env: []string{"KRB5_CONFIG=" + h.KDC.Conf}, Lasts: *long})
+	conf, site := t.TempDir(), fmt.Appendf(nil, `{"kerberos": {"principal": "alice", "keytab": %q}}`, h.Keytab)
+	if err := os.WriteFile(path.Join(conf, "weft-site.json"), site, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	w := r.Start(t, rig.Call{Args: []string{"submit", j.File(t), "--run-id", "long", "-o", "json"},
+		Env: []string{"KRB5_CONFIG=" + h.KDC.Conf, "WEFT_CONF_DIR=" + conf}, Lasts: *long})
 	app := w.Application(t, r, "long")
-	w.Containers(t, r, app, 1)
+	worker := w.Containers(t, r, app, 1)[0]
+	keytabs, err := filepath.Glob(filepath.Join(path.Dir(workingFolder(t, worker)), "container_*", "kerberos", "keytab"))
+	if err != nil || len(keytabs) != 1 || !strings.Contains(keytabs[0], "_000001/") {
+		t.Errorf("keytabs %q, %v; want one, in the folder of the ApplicationMaster", keytabs, err)
+	}
 	if err := h.KDC.Stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -110,6 +121,15 @@ func TestRunOutlivesItsTokens(t *testing.T) {
 			t.Errorf("%s is left in the run folder", name)
 		}
 	}
+}
+
+func workingFolder(t *testing.T, c cluster.Container) string {
+	t.Helper()
+	dir, err := os.Readlink(fmt.Sprintf("/proc/%d/cwd", c.PID))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
 }
 
 // warmUp runs a small job. On a busy machine the daemons need longer for their first application than its tokens live, so it
