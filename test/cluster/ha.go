@@ -120,6 +120,12 @@ func (h *Hadoop) ActiveNNWeb() string { return h.web(h.activeOf(nameNode)) }
 // ActiveRMWeb is the base URL of the REST interface of the active ResourceManager.
 func (h *Hadoop) ActiveRMWeb() string { return h.web(h.activeOf(resourceManager)) }
 
+// ActiveRM returns how the superuser reaches the active ResourceManager by RPC.
+func (h *Hadoop) ActiveRM() yarnrpc.Options {
+	address := addr(h.lay.ends.rms[h.activeOf(resourceManager).index()].rpc)
+	return yarnrpc.Options{Addresses: []string{address}, User: h.Superuser(), Auth: h.lay.opts.auth}
+}
+
 // activateFirst makes the first of each kind active: both start as standby.
 func (h *Hadoop) activateFirst(ctx context.Context) error {
 	if !h.lay.opts.HA {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
-	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
@@ -21,7 +20,7 @@ type crowd struct {
 
 func newCrowd(t *testing.T, r *rig.Rig) *crowd {
 	t.Helper()
-	client, err := rm.New(yarnrpc.Options{Addresses: []string{r.Hadoop.RMAddr}, User: r.Hadoop.Superuser()})
+	client, err := rm.New(r.Hadoop.ActiveRM())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package fault
 
 import (
 	"context"
-	"net/http"
 	"os"
 	"os/signal"
 	"strings"
@@ -11,6 +10,8 @@ import (
 
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
 	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/yarnrpc/rm"
+	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
 // resume goes on with the run by its id alone.
@@ -22,19 +23,17 @@ func (d *slow) resume(t *testing.T, more ...string) {
 // kill kills the application as `yarn application -kill` does.
 func (d *slow) kill(t *testing.T) {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodPut, d.Hadoop.ActiveRMWeb()+"/ws/v1/cluster/apps/"+d.app+
-		"/state?user.name="+d.Hadoop.Superuser(), strings.NewReader(`{"state": "KILLED"}`))
+	id, err := yarnid.ParseApplication(d.app)
 	if err != nil {
 		t.Fatal(err)
 	}
-	req.Header.Set("Content-Type", "application/json")
-	resp, err := http.DefaultClient.Do(req)
+	client, err := rm.New(d.Hadoop.ActiveRM())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer resp.Body.Close()
-	if resp.StatusCode/100 != 2 {
-		t.Fatalf("kill %s: %s", d.app, resp.Status)
+	defer client.Close()
+	if err := client.Kill(t.Context(), id, ""); err != nil {
+		t.Fatal(err)
 	}
 }
 
