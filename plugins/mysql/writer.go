@@ -41,7 +41,6 @@ type targetColumn struct {
 
 // sender returns the Sender of an attempt.
 func (s *session) sender(g *tableInfo, l *sqlwrite.Load) *sender {
-	clear(s.statements) // they are of one attempt's columns; the server frees them with the connection
 	w := &sender{Load: l, serverLimits: s.serverLimits, config: s.config, session: s, tableInfo: g}
 	for _, sent := range l.Columns {
 		w.columns = append(w.columns, targetColumn{columnInfo: g.columns[sent.Of], at: sent.At, parameter: parameterType(sent.Kind)})

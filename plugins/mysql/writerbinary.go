@@ -16,6 +16,22 @@ type prepared struct {
 	bound bool // the server knows the types of the parameters
 }
 
+// closeStatements frees the statements of the attempt before. The server limits their number for
+// all its clients together. It does not answer.
+func (s *session) closeStatements(ctx context.Context) error {
+	for rows, p := range s.statements {
+		end, err := s.guard(ctx)
+		if err == nil {
+			err = end(s.begin(binary.LittleEndian.AppendUint32([]byte{0, 0, 0, 0, commandClose}, p.id)))
+		}
+		if err != nil {
+			return writerSystem.Class("close a prepared statement", err)
+		}
+		delete(s.statements, rows)
+	}
+	return nil
+}
+
 // Types of parameters ("Binary Protocol Value").
 const (
 	sendFloat    = 0x04

@@ -3,6 +3,7 @@ package mysql
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -26,7 +27,8 @@ func (w *sender) findLarge(b *plugins.Batch) {
 		}
 	}
 	if !w.canLoad || !w.tableInfo.safe {
-		w.refuseLarge()
+		w.refuseLarge(w.large...)
+		w.large = w.large[:0]
 	}
 }
 
@@ -36,12 +38,11 @@ type largeRow struct {
 	size  int
 }
 
-func (w *sender) refuseLarge() {
-	for _, r := range w.large {
+func (w *sender) refuseLarge(rows ...largeRow) {
+	for _, r := range rows {
 		w.Refuse(plugins.RowError{Index: int(r.index), Code: plugins.RowTooLarge,
 			Cause: fmt.Sprintf("the row takes a statement of %d bytes, and the server's max_allowed_packet is %d", r.size, w.maxPacket)})
 	}
-	w.large = w.large[:0]
 }
 
 // statementSize is the size of the smallest INSERT that holds row i.
@@ -58,12 +59,25 @@ func (w *sender) statementSize(b *plugins.Batch, i int) int {
 	return size
 }
 
-// loadLarge sends a batch with rows that no INSERT can hold.
+// loadLarge sends a batch with rows that no INSERT can hold. Each of them has its own LOAD DATA, so
+// that the fault of another row does not make it dirty.
 func (w *sender) loadLarge(ctx context.Context, b *plugins.Batch, rows []int32) error {
-	err := w.loadAll(ctx, b, rows)
-	if err == nil || !w.loadRefused(err) {
-		return err
+	from := 0
+	for at, row := range rows {
+		n := slices.IndexFunc(w.large, func(r largeRow) bool { return r.index == row })
+		if n < 0 {
+			continue
+		}
+		if err := w.insertAll(ctx, b, rows[from:at]); err != nil {
+			return err
+		}
+		from = at + 1
+		if err := w.loadAll(ctx, b, rows[at:from]); err != nil {
+			if isServerError(err, errLockWait, errDeadlock) || !w.loadRefused(err) {
+				return err
+			}
+			w.refuseLarge(w.large[n])
+		}
 	}
-	w.refuseLarge()
-	return w.insertAll(ctx, b, w.Rows(b))
+	return w.insertAll(ctx, b, rows[from:])
 }

@@ -28,6 +28,7 @@ func TestRowsAsLargeAsTheServerTakes(t *testing.T) {
 		}
 		t.Cleanup(func() { db.Close() })
 		t.Run(name, func(t *testing.T) { testLargeRows(t, schemaOf(t, db), limit) })
+		t.Run(name+" beside a duplicate", func(t *testing.T) { testLargeRowBesideADuplicate(t, schemaOf(t, db), limit) })
 	}
 }
 
@@ -80,5 +81,19 @@ func testLargeRows(t *testing.T, s *schema, limit int) {
 		if int(got) != want || (len(l.refused) == 0) != c.good || !c.good && l.refused[0].Code != plugins.RowTooLarge {
 			t.Errorf("%s, %d, %d and %d bytes: %d rows, refused %v, want %d rows", c.settings, c.a, c.b, c.s, got, l.refused, want)
 		}
+	}
+}
+
+func testLargeRowBesideADuplicate(t *testing.T, s *schema, limit int) {
+	s.exec("CREATE TABLE beside (id bigint PRIMARY KEY, a longblob)")
+	l := s.start("beside", []plugins.Column{{Name: "id", Kind: plugins.KindInt64}, {Name: "a", Kind: plugins.KindBytes}}, `{"table": "beside"}`)
+	l.must(l.write(t.Context(), 0, 3, func(b *plugins.Batch, row int) {
+		id := row / 2
+		b.Columns[0].AppendInt(int64(id))
+		b.Columns[1].AppendBytes(make([]byte, id*2*limit))
+		b.BytesRead += int64(id * 2 * limit)
+	}))
+	if len(l.refused) != 1 || l.refused[0].Code != plugins.RowDuplicate {
+		t.Errorf("%d rows are refused, want only the duplicate", len(l.refused))
 	}
 }

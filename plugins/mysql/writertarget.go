@@ -74,7 +74,9 @@ func (s *session) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table,
 		}
 	}
 	return &sqlwrite.Table{Table: g.table, Columns: columns, Keys: g.keys, System: s.name, Refused: s.refuse(g),
-		Sender:       func(_ context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) { return s.sender(g, l), nil },
+		Sender: func(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+			return s.sender(g, l), s.closeStatements(ctx)
+		},
 		CheckColumns: func(ctx context.Context, inserted, _ []string) error { return s.checkColumns(ctx, g.table, inserted) },
 		Check: func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
 			return s.check(ctx, w, key, g)
