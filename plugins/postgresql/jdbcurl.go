@@ -62,7 +62,7 @@ func (c *Config) applyParameters(ends []sqlconn.Endpoint) []plugins.Finding {
 
 // parameters of pgjdbc.
 var parameters = sqlconn.Parameters{TLSMode: tlsMode, Silent: silent, Noted: noted,
-	Applied: []string{"ssl", "sslmode", "sslrootcert", "sslcert", "sslkey", "connecttimeout", "sockettimeout", "currentschema", "searchpath", "options"}}
+	Applied: []string{"ssl", "sslmode", "sslrootcert", "connecttimeout", "sockettimeout", "currentschema", "searchpath", "options"}}
 
 // tlsMode translates pgjdbc's settings to a mode; "" if they say nothing.
 func tlsMode(p map[string]string) string {
@@ -101,6 +101,8 @@ var silent = []string{"rewritebatchedinserts", "rewritebatchedstatements", "prep
 
 // noted lists parameters whose behaviour is fixed in weft.
 var noted = map[string]string{
+	"sslcert":          "set tls.cert and tls.key to PEM files instead",
+	"sslkey":           "set tls.cert and tls.key to PEM files instead",
 	"targetservertype": "the addresses are tried in their order; the first that answers is taken",
 	"servertimezone":   "a timestamp is wall-clock time and is never shifted, a timestamptz is an instant",
 }
