@@ -32,6 +32,22 @@ func Order(dst []int32, b *plugins.Batch, key []int) []int32 {
 	return dst
 }
 
+// ByOccurrence divides rows that are in Order: the first row of each key, the second of each, and so on.
+func ByOccurrence(rows []int32, b *plugins.Batch, key []int) (groups [][]int32) {
+	n := 0
+	for i, row := range rows {
+		differs := func(c int) bool { return compare(&b.Columns[c], int(rows[i-1]), int(row)) != 0 }
+		if n++; i == 0 || slices.ContainsFunc(key, differs) {
+			n = 0
+		}
+		if n == len(groups) {
+			groups = append(groups, nil)
+		}
+		groups[n] = append(groups[n], row)
+	}
+	return groups
+}
+
 // ordered reports whether integers already ascend, as they mostly do.
 func ordered(v *plugins.Vector) bool {
 	return !v.InData() && v.Nulls == 0 && v.Kind != plugins.KindUint64 && len(v.Ints) == v.Len() && slices.IsSorted(v.Ints)

@@ -94,9 +94,22 @@ func (w *sender) merge(names []string) string {
 		" ORDER BY " + keys + ", weft_row DESC ON CONFLICT (" + keys + ") " + act
 }
 
-// Send implements sqlwrite.Sender. It retries after lock conflicts, and finds refused rows by
-// bisection.
+// Send implements sqlwrite.Sender. A merge takes only the last row of each key. If a NULL keeps the
+// old value, the earlier rows count too, so they are merged first.
 func (w *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error {
+	if !w.Config.KeepsOld() {
+		return w.sendInParts(ctx, b, rows)
+	}
+	for _, group := range sqlwrite.ByOccurrence(rows, b, w.Key) {
+		if err := w.sendInParts(ctx, b, group); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sendInParts retries after lock conflicts, and finds refused rows by bisection.
+func (w *sender) sendInParts(ctx context.Context, b *plugins.Batch, rows []int32) error {
 	for part := range slices.Chunk(rows, w.Config.BatchSize) {
 		err := w.Halve(ctx, part, nil, func(ctx context.Context, rows []int32) error {
 			return sqlwrite.DefaultBackoff().Do(ctx, contended, func() error { return w.send(ctx, b, rows) })

@@ -261,7 +261,7 @@ func TestUpdateThatKeepsTheOld(t *testing.T) {
 	s := newSchema(t)
 	s.exec("CREATE TABLE t (id int PRIMARY KEY, a text)", "INSERT INTO t VALUES (1, 'old'), (2, 'old')")
 	n := s.begin("r1", "id a", `{"table": "t", "mode": "update", "uniqueKey": ["id"]}`)
-	if refused := n.write("1|NULL", "2|new", "3|NULL"); refused != nil {
+	if refused := n.write("2|first", "1|NULL", "2|new", "3|NULL", "2|NULL"); refused != nil {
 		t.Errorf("refused %q", refused)
 	}
 	n.finish(n.seal())
