@@ -28,7 +28,7 @@ type host struct {
 	mu      sync.Mutex
 	granted int
 	stop    map[string]context.CancelFunc
-	news    am.News
+	news    am.HeartbeatResponse
 	final   *am.Final
 	silent  error // what Heartbeat returns
 	heard   int   // heartbeats
@@ -50,19 +50,19 @@ func (h *host) say(err error) {
 
 func (h *host) Register(context.Context, am.Registration) error { return nil }
 
-func (h *host) Heartbeat(_ context.Context, w am.Wish) (am.News, error) {
+func (h *host) Heartbeat(_ context.Context, w am.HeartbeatRequest) (am.HeartbeatResponse, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.heard++
 	if h.silent != nil {
-		return am.News{}, h.silent
+		return am.HeartbeatResponse{}, h.silent
 	}
 	for range w.Containers {
 		h.granted++
 		h.news.Granted = append(h.news.Granted, am.Grant{ID: fmt.Sprintf("c%d", h.granted), Node: "n"})
 	}
 	news := h.news
-	h.news = am.News{}
+	h.news = am.HeartbeatResponse{}
 	return news, nil
 }
 
@@ -82,13 +82,13 @@ func (h *host) Start(ctx context.Context, g am.Grant) error {
 	o.ID = g.ID
 	h.running.Go(func() {
 		defer cancel()
-		gone := am.Gone{ID: g.ID}
+		gone := am.EndedContainer{ID: g.ID}
 		if err := container.Run(ctx, o); err != nil {
 			gone.Exit, gone.Cause = 137, err.Error()
 		}
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		h.news.Gone = append(h.news.Gone, gone)
+		h.news.Ended = append(h.news.Ended, gone)
 	})
 	return nil
 }

@@ -41,7 +41,7 @@ type yard struct {
 	granted  int
 	living   map[string]context.CancelCauseFunc // containers
 	young    map[string]bool                    // granted to the newest attempt
-	gone     []am.Gone
+	gone     []am.EndedContainer
 	wanted   []string         // containers that another queue wants
 	inbox    *umbilical.Inbox // of the newest master; nil while there is none
 	dead     context.Context  // ends when that one dies
@@ -141,19 +141,19 @@ func (a *attempt) over() error {
 
 func (a *attempt) Register(context.Context, am.Registration) error { return nil }
 
-func (a *attempt) Heartbeat(_ context.Context, w am.Wish) (am.News, error) {
+func (a *attempt) Heartbeat(_ context.Context, w am.HeartbeatRequest) (am.HeartbeatResponse, error) {
 	y := a.yard
 	y.mu.Lock()
 	defer y.mu.Unlock()
 	if err := a.over(); err != nil {
-		return am.News{}, err
+		return am.HeartbeatResponse{}, err
 	}
 	for _, id := range w.Release {
 		if end := y.living[id]; end != nil {
 			end(errors.New("released"))
 		}
 	}
-	news := am.News{Kept: a.kept, Gone: y.gone, Strict: y.wanted}
+	news := am.HeartbeatResponse{Kept: a.kept, Ended: y.gone, Strict: y.wanted}
 	a.kept, y.gone, y.wanted = nil, nil, nil
 	for range w.Containers {
 		y.granted++
@@ -192,7 +192,7 @@ func (a *attempt) Start(_ context.Context, g am.Grant) error {
 		Folder: checkpoint.Root{FS: y.fixture.FS, Dir: "/weft"}.Run("r1"), Lease: y.lease, ReportEvery: time.Second}
 	y.running.Go(func() {
 		defer end(nil)
-		gone := am.Gone{ID: g.ID}
+		gone := am.EndedContainer{ID: g.ID}
 		if err := container.Run(ctx, o); err != nil {
 			gone.Exit, gone.Cause = 137, err.Error()
 		}

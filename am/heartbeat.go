@@ -24,7 +24,7 @@ type heartbeat struct {
 	kick chan struct{} // asks for a heartbeat now; room for one
 
 	mu         sync.Mutex
-	request    Wish
+	request    HeartbeatRequest
 	grants     map[string]Grant
 	lastAnswer time.Time // of the newest answer
 	notCurrent error     // why this master is not the current one
@@ -161,7 +161,7 @@ func (m *Master) sendHeartbeat(ctx context.Context) error {
 	for _, g := range news.Granted {
 		m.events.put(sched.ContainerGranted{Container: g.ID, Node: g.Node})
 	}
-	for _, g := range news.Gone {
+	for _, g := range news.Ended {
 		if g.Exit != 0 {
 			m.o.Log.Warn("container ended", "container", g.ID, "status", record.ExitStatus(g.Exit), "err", g.Cause)
 		}

@@ -27,7 +27,7 @@ func (m *Master) position(ctx context.Context) (*plan.StartPoint, error) {
 		if err := m.holdPosition(ctx, found.Grows, found.Stream); err != nil {
 			return nil, err
 		}
-		now, err := plan.Look(ctx, m.o.Root, m.o.Spec.Name, found.Grows)
+		now, err := plan.Positions(ctx, m.o.Root, m.o.Spec.Name, found.Grows)
 		if err != nil {
 			return nil, err
 		}

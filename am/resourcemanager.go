@@ -19,8 +19,8 @@ type Registration struct {
 	TrackingURL string
 }
 
-// Wish is the request of a heartbeat.
-type Wish struct {
+// HeartbeatRequest is the request of a heartbeat.
+type HeartbeatRequest struct {
 	// Containers is the total number of missing containers.
 	Containers int
 	// Release lists containers to return, and Exclude nodes to avoid. Each is sent once.
@@ -37,18 +37,18 @@ type Grant struct {
 	Opaque any
 }
 
-// Gone is a container that has ended, with YARN's exit status.
-type Gone struct {
+// EndedContainer is a container that has ended, with YARN's exit status.
+type EndedContainer struct {
 	ID   string
 	Exit int
 	// Cause says more in one line, Hint what to do about it; either may be empty.
 	Cause, Hint string
 }
 
-// News is the response to a heartbeat.
-type News struct {
+// HeartbeatResponse is the response to a heartbeat.
+type HeartbeatResponse struct {
 	Granted []Grant
-	Gone    []Gone
+	Ended   []EndedContainer
 	// Kept lists running containers of earlier app attempts. The first response has all that are
 	// known by then.
 	Kept []Grant
@@ -74,7 +74,7 @@ type Resources interface {
 	// Register is called once, before anything else.
 	Register(ctx context.Context, r Registration) error
 	// Heartbeat is called about once a second, and soon after the request changes.
-	Heartbeat(ctx context.Context, w Wish) (News, error)
+	Heartbeat(ctx context.Context, w HeartbeatRequest) (HeartbeatResponse, error)
 	// Finish ends the application; it returns when that is acknowledged.
 	Finish(ctx context.Context, f Final) error
 }

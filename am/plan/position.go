@@ -37,8 +37,8 @@ type StartPoint struct {
 // Seen are the positions of a job at one time. It changes when one of them does.
 type Seen string
 
-// Look returns the present positions of a job.
-func Look(ctx context.Context, root checkpoint.Root, name, grows string) (Seen, error) {
+// Positions returns the present positions of a job.
+func Positions(ctx context.Context, root checkpoint.Root, name, grows string) (Seen, error) {
 	list, err := root.Positions(ctx, name, grows)
 	return seen(list), err
 }
@@ -286,12 +286,12 @@ func (s *search) shared() *checkpoint.Position {
 func (s *search) countsAgain(ctx context.Context, location string) bool {
 	o := s.Options
 	o.StartLocation = location
-	_, err := News(ctx, o)
+	_, err := NewestValue(ctx, o)
 	return plugins.ReasonOf(err) == plugins.ReasonPosition
 }
 
-// News returns the newest value that an incremental run from o.StartLocation would read.
-func News(ctx context.Context, o Options) (until string, err error) {
+// NewestValue returns the newest value that an incremental run from o.StartLocation would read.
+func NewestValue(ctx context.Context, o Options) (until string, err error) {
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, &job.Plan{StartLocation: o.StartLocation}, o.Log)
 	if err != nil {
 		return "", err

@@ -41,7 +41,7 @@ func attempt(t *testing.T, manager *yarntest.RM, app *yarntest.App, nodes *nm.Cl
 	return driver, &tokens
 }
 
-func beat(t *testing.T, driver *resourcemanager.Driver, w am.Wish) am.News {
+func beat(t *testing.T, driver *resourcemanager.Driver, w am.HeartbeatRequest) am.HeartbeatResponse {
 	t.Helper()
 	news, err := driver.Heartbeat(t.Context(), w)
 	if err != nil {
@@ -59,7 +59,7 @@ func TestKeptContainersComeWithTheFirstHeartbeat(t *testing.T) {
 	nodes := nm.New(yarnrpc.Options{BackoffBase: time.Millisecond, RetryFor: 10 * time.Second})
 	defer nodes.Close()
 	first, _ := attempt(t, manager, app, nodes)
-	granted := beat(t, first, am.Wish{Containers: 2}).Granted
+	granted := beat(t, first, am.HeartbeatRequest{Containers: 2}).Granted
 	for _, g := range granted {
 		if err := nodes.Start(t.Context(), g.Opaque.(record.Container), record.LaunchContext{Command: "exec sleep 9"}); err != nil {
 			t.Fatal(err)
@@ -67,11 +67,11 @@ func TestKeptContainersComeWithTheFirstHeartbeat(t *testing.T) {
 	}
 	app.NewAttempt()
 	second, tokens := attempt(t, manager, app, nodes)
-	kept := beat(t, second, am.Wish{}).Kept
+	kept := beat(t, second, am.HeartbeatRequest{}).Kept
 	if len(kept) != 2 || kept[0].Node != node.ID().Host || !slices.Contains(*tokens, node.ID()) {
 		t.Fatalf("kept %+v, tokens for %v", kept, *tokens)
 	}
-	if again := beat(t, second, am.Wish{Release: []string{kept[0].ID}}); len(again.Kept) != 0 {
+	if again := beat(t, second, am.HeartbeatRequest{Release: []string{kept[0].ID}}); len(again.Kept) != 0 {
 		t.Errorf("told twice: %+v", again.Kept)
 	}
 	manager.Await("one container left", func() bool { return len(app.Containers()) == 1 })
@@ -82,13 +82,13 @@ func TestPreemptionIsNews(t *testing.T) {
 	manager.AddNode(4096, 8)
 	app := manager.StartApplication(false)
 	driver, _ := attempt(t, manager, app, nm.New(yarnrpc.Options{}))
-	granted := beat(t, driver, am.Wish{Containers: 2}).Granted
+	granted := beat(t, driver, am.HeartbeatRequest{Containers: 2}).Granted
 	ids := make([]yarnid.Container, len(granted))
 	for i, g := range granted {
 		ids[i] = g.Opaque.(record.Container).ID
 	}
 	app.Preempt(ids[:1], ids[1:])
-	news := beat(t, driver, am.Wish{})
+	news := beat(t, driver, am.HeartbeatRequest{})
 	if !slices.Equal(news.Strict, []string{granted[0].ID}) || !slices.Equal(news.Negotiable, []string{granted[1].ID}) {
 		t.Errorf("strict %v, negotiable %v", news.Strict, news.Negotiable)
 	}
@@ -100,13 +100,13 @@ func TestLostAnswerToARepeatedRegistration(t *testing.T) {
 	manager.AddNode(2048, 8)
 	app := manager.StartApplication(false)
 	driver, _ := attempt(t, manager, app, nm.New(yarnrpc.Options{}))
-	beat(t, driver, am.Wish{})
+	beat(t, driver, am.HeartbeatRequest{})
 	manager.Restart()
 	manager.Scheduler.Inject("registerApplicationMaster", yarntest.Fault{Lose: true})
-	if _, err := driver.Heartbeat(t.Context(), am.Wish{Containers: 1}); err == nil || errors.Is(err, am.ErrNotCurrent) {
+	if _, err := driver.Heartbeat(t.Context(), am.HeartbeatRequest{Containers: 1}); err == nil || errors.Is(err, am.ErrNotCurrent) {
 		t.Fatalf("heartbeat: %v", err)
 	}
-	if news := beat(t, driver, am.Wish{Containers: 1}); len(news.Granted) != 1 {
+	if news := beat(t, driver, am.HeartbeatRequest{Containers: 1}); len(news.Granted) != 1 {
 		t.Errorf("news %+v, want a container", news)
 	}
 	manager.Restart()
@@ -142,7 +142,7 @@ func TestLostHeartbeatsLoseNoWish(t *testing.T) {
 	}
 
 	var held, avoided []string // containers, hosts
-	wish, lost := am.Wish{}, 0
+	wish, lost := am.HeartbeatRequest{}, 0
 	for beat := range 400 {
 		wish.Containers = random.IntN(4)
 		if len(held) > 0 && random.IntN(2) == 0 {
@@ -209,9 +209,9 @@ func TestTrap10_CountsAreAbsoluteAndAllIsSentAgainAfterAResync(t *testing.T) {
 	if err := driver.Register(t.Context(), am.Registration{}); err != nil {
 		t.Fatal(err)
 	}
-	beat := func(missing int) am.News {
+	beat := func(missing int) am.HeartbeatResponse {
 		t.Helper()
-		news, err := driver.Heartbeat(t.Context(), am.Wish{Containers: missing})
+		news, err := driver.Heartbeat(t.Context(), am.HeartbeatRequest{Containers: missing})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -51,9 +51,9 @@ type Driver struct {
 	client       Protocol
 	opts         Options
 	remote       remoteState
-	registration amrm.Registration // sent again after a restart of the ResourceManager
-	unanswered   *change           // the heartbeat that got no answer; nil for none
-	pending      am.News           // received, but not yet returned to the master
+	registration amrm.Registration    // sent again after a restart of the ResourceManager
+	unanswered   *change              // the heartbeat that got no answer; nil for none
+	pending      am.HeartbeatResponse // received, but not yet returned to the master
 
 	mustRegister bool // the ResourceManager has restarted and needs a new registration
 
@@ -93,14 +93,14 @@ func (d *Driver) register(ctx context.Context) error {
 // After a lost answer the ResourceManager treats the next heartbeat as a retry: it ignores
 // the content and repeats the answer. So the unanswered heartbeat is sent again unchanged
 // before the new one.
-func (d *Driver) Heartbeat(ctx context.Context, w am.Wish) (am.News, error) {
+func (d *Driver) Heartbeat(ctx context.Context, w am.HeartbeatRequest) (am.HeartbeatResponse, error) {
 	c, err := changeOf(w)
 	if err != nil {
-		return am.News{}, err
+		return am.HeartbeatResponse{}, err
 	}
 	if d.unanswered != nil {
 		if err := d.send(ctx, *d.unanswered); err != nil {
-			return am.News{}, err
+			return am.HeartbeatResponse{}, err
 		}
 	}
 	c = d.remote.unsent(c, len(d.pending.Granted))
@@ -109,11 +109,11 @@ func (d *Driver) Heartbeat(ctx context.Context, w am.Wish) (am.News, error) {
 		c.repeatAsk = !c.skipAsk
 	}
 	if err := d.send(ctx, c); err != nil {
-		return am.News{}, err
+		return am.HeartbeatResponse{}, err
 	}
 	news := d.pending
 	news.Refused = d.refusal
-	d.pending = am.News{}
+	d.pending = am.HeartbeatResponse{}
 	return news, nil
 }
 
@@ -220,7 +220,7 @@ func markNotCurrent(err error) error {
 	return err
 }
 
-func changeOf(w am.Wish) (change, error) {
+func changeOf(w am.HeartbeatRequest) (change, error) {
 	c := change{containers: max(w.Containers, 0), exclude: w.Exclude, progress: float32(w.Progress)}
 	for _, text := range w.Release {
 		id, err := yarnid.ParseContainer(text)
@@ -239,7 +239,7 @@ func (d *Driver) addResponse(resp *amrm.Response) {
 	}
 	for _, ended := range resp.Completed {
 		why := hadoop.DiagnoseContainer(ended.Diagnostics, d.opts.Run)
-		d.pending.Gone = append(d.pending.Gone, am.Gone{ID: ended.ID.String(), Exit: int(ended.Exit), Cause: why.Cause, Hint: why.Hint})
+		d.pending.Ended = append(d.pending.Ended, am.EndedContainer{ID: ended.ID.String(), Exit: int(ended.Exit), Cause: why.Cause, Hint: why.Hint})
 	}
 	if p := resp.Preempt; p != nil {
 		d.pending.Strict, d.pending.Negotiable = append(d.pending.Strict, names(p.Strict)...), append(d.pending.Negotiable, names(p.Negotiable)...)

@@ -83,7 +83,7 @@ func said(r amrm.Request) string {
 
 func release(n int64) []string { return []string{id(n).String()} }
 
-func talk(t *testing.T, f *fake, wishes ...am.Wish) []string {
+func talk(t *testing.T, f *fake, wishes ...am.HeartbeatRequest) []string {
 	t.Helper()
 	d := New(f, Options{})
 	for i, w := range wishes {
@@ -100,8 +100,8 @@ func talk(t *testing.T, f *fake, wishes ...am.Wish) []string {
 
 func TestOnlyChangesAreSent(t *testing.T) {
 	f := &fake{answers: []any{granted(), granted(), granted(1, 2), granted(), granted(), granted()}}
-	got := talk(t, f, am.Wish{Containers: 3}, am.Wish{Containers: 3}, am.Wish{Containers: 3}, am.Wish{Containers: 1},
-		am.Wish{Containers: 2, Exclude: []string{"h1"}}, am.Wish{Release: release(2)})
+	got := talk(t, f, am.HeartbeatRequest{Containers: 3}, am.HeartbeatRequest{Containers: 3}, am.HeartbeatRequest{Containers: 3}, am.HeartbeatRequest{Containers: 1},
+		am.HeartbeatRequest{Containers: 2, Exclude: []string{"h1"}}, am.HeartbeatRequest{Release: release(2)})
 	want := []string{"ask 3 ", "", "", "", "ask 2 avoid h1 ", "ask 0 release 2 "}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
@@ -112,7 +112,7 @@ func TestOnlyChangesAreSent(t *testing.T) {
 // although the count looks unchanged to the master.
 func TestGrantLowersTheCountOfTheResourceManager(t *testing.T) {
 	f := &fake{answers: []any{granted(1), granted(), granted()}}
-	got := talk(t, f, am.Wish{Containers: 1}, am.Wish{Containers: 0}, am.Wish{Containers: 1})
+	got := talk(t, f, am.HeartbeatRequest{Containers: 1}, am.HeartbeatRequest{Containers: 0}, am.HeartbeatRequest{Containers: 1})
 	if diff := cmp.Diff([]string{"ask 1 ", "", "ask 1 "}, got); diff != "" {
 		t.Error(diff)
 	}
@@ -121,8 +121,8 @@ func TestGrantLowersTheCountOfTheResourceManager(t *testing.T) {
 func TestResyncSaysEverythingAgain(t *testing.T) {
 	lost := fmt.Errorf("allocate: %w", yarnrpc.ErrResync)
 	f := &fake{answers: []any{granted(7), granted(), lost, granted()}}
-	got := talk(t, f, am.Wish{Containers: 2, Exclude: []string{"h1"}},
-		am.Wish{Containers: 1, Release: release(7)}, am.Wish{Containers: 1, Exclude: []string{"h2"}})
+	got := talk(t, f, am.HeartbeatRequest{Containers: 2, Exclude: []string{"h1"}},
+		am.HeartbeatRequest{Containers: 1, Release: release(7)}, am.HeartbeatRequest{Containers: 1, Exclude: []string{"h2"}})
 	want := []string{"ask 2 avoid h1 ", "release 7 ", "avoid h2 ", "ask 1 release 7 avoid h1 avoid h2 "}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
@@ -136,15 +136,17 @@ func TestResyncSaysEverythingAgain(t *testing.T) {
 // more: on a cluster of one node nothing would ever be granted again.
 func TestExclusionsLeaveNodes(t *testing.T) {
 	of := func(nodes int32) *amrm.Response { return &amrm.Response{ClusterNodes: nodes} }
-	exclude := func(host string) am.Wish { return am.Wish{Containers: 1, Exclude: []string{host}} }
+	exclude := func(host string) am.HeartbeatRequest {
+		return am.HeartbeatRequest{Containers: 1, Exclude: []string{host}}
+	}
 	f := &fake{answers: []any{of(6), of(6), of(6), of(7), of(7)}}
-	got := talk(t, f, am.Wish{Containers: 1}, exclude("h1"), exclude("h2"), am.Wish{Containers: 1}, am.Wish{Containers: 1})
+	got := talk(t, f, am.HeartbeatRequest{Containers: 1}, exclude("h1"), exclude("h2"), am.HeartbeatRequest{Containers: 1}, am.HeartbeatRequest{Containers: 1})
 	want := []string{"ask 1 ", "avoid h1 ", "allow h1 ", "", "avoid h1 avoid h2 "}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
 	f = &fake{answers: []any{of(1), of(1)}}
-	if got := talk(t, f, am.Wish{Containers: 1}, exclude("h1")); got[1] != "" {
+	if got := talk(t, f, am.HeartbeatRequest{Containers: 1}, exclude("h1")); got[1] != "" {
 		t.Errorf("of the only node: %q", got[1])
 	}
 }
@@ -152,7 +154,7 @@ func TestExclusionsLeaveNodes(t *testing.T) {
 func TestReleaseIsRepeatedOnlyUntilTheEndIsSeen(t *testing.T) {
 	ended := &amrm.Response{Completed: []record.ContainerStatus{{ID: id(7)}}}
 	f := &fake{answers: []any{granted(), ended, yarnrpc.ErrResync, granted()}}
-	got := talk(t, f, am.Wish{Release: release(7)}, am.Wish{}, am.Wish{})
+	got := talk(t, f, am.HeartbeatRequest{Release: release(7)}, am.HeartbeatRequest{}, am.HeartbeatRequest{})
 	if diff := cmp.Diff([]string{"release 7 ", "", "", "ask 0 "}, got); diff != "" {
 		t.Error(diff)
 	}
@@ -163,10 +165,10 @@ func TestReleaseIsRepeatedOnlyUntilTheEndIsSeen(t *testing.T) {
 func TestUnansweredHeartbeatIsRepeatedAsItWas(t *testing.T) {
 	f := &fake{answers: []any{errors.New("unreachable"), granted(7), granted()}}
 	d := New(f, Options{})
-	if _, err := d.Heartbeat(context.Background(), am.Wish{Containers: 2, Release: release(3)}); err == nil || errors.Is(err, am.ErrNotCurrent) {
+	if _, err := d.Heartbeat(context.Background(), am.HeartbeatRequest{Containers: 2, Release: release(3)}); err == nil || errors.Is(err, am.ErrNotCurrent) {
 		t.Fatalf("got %v", err)
 	}
-	news, err := d.Heartbeat(context.Background(), am.Wish{Containers: 4, Release: append(release(3), release(4)...)})
+	news, err := d.Heartbeat(context.Background(), am.HeartbeatRequest{Containers: 4, Release: append(release(3), release(4)...)})
 	if err != nil || len(news.Granted) != 1 {
 		t.Fatalf("%+v, %v", news, err)
 	}
@@ -179,7 +181,7 @@ func TestUnansweredHeartbeatIsRepeatedAsItWas(t *testing.T) {
 func TestNotCurrent(t *testing.T) {
 	for _, cause := range []error{yarnrpc.ErrAttemptOver, yarnrpc.ErrInvalidToken, yarnrpc.ErrOutOfStep} {
 		d := New(&fake{answers: []any{fmt.Errorf("allocate: %w", cause)}}, Options{})
-		if _, err := d.Heartbeat(context.Background(), am.Wish{}); !errors.Is(err, am.ErrNotCurrent) || !errors.Is(err, cause) {
+		if _, err := d.Heartbeat(context.Background(), am.HeartbeatRequest{}); !errors.Is(err, am.ErrNotCurrent) || !errors.Is(err, cause) {
 			t.Errorf("%v: got %v", cause, err)
 		}
 	}
@@ -208,15 +210,15 @@ func TestNews(t *testing.T) {
 	resp.NMTokens = []amrm.NMToken{{Node: yarnid.Node{Host: "h"}}}
 	resp.Completed = []record.ContainerStatus{{ID: id(2), Exit: record.ExitPreempted, Diagnostics: "taken"}}
 	d := New(&fake{answers: []any{resp}}, Options{OnToken: func(n yarnid.Node, _ token.Token) { seen = append(seen, n.Host) }})
-	news, err := d.Heartbeat(context.Background(), am.Wish{Containers: 1})
+	news, err := d.Heartbeat(context.Background(), am.HeartbeatRequest{Containers: 1})
 	if err != nil || len(seen) != 1 {
 		t.Fatalf("tokens %v, %v", seen, err)
 	}
 	if len(news.Granted) != 1 || news.Granted[0].Node != "h" || news.Granted[0].ID != id(1).String() {
 		t.Errorf("granted %+v", news.Granted)
 	}
-	if want := []am.Gone{{ID: id(2).String(), Exit: -102, Cause: "taken"}}; !cmp.Equal(want, news.Gone) {
-		t.Errorf("gone %+v", news.Gone)
+	if want := []am.EndedContainer{{ID: id(2).String(), Exit: -102, Cause: "taken"}}; !cmp.Equal(want, news.Ended) {
+		t.Errorf("gone %+v", news.Ended)
 	}
 }
 
@@ -229,9 +231,9 @@ func TestRefusedSize(t *testing.T) {
 		ended := &amrm.Response{Completed: []record.ContainerStatus{{ID: id(7)}}}
 		f := &fake{answers: []any{granted(), refused, ended, granted(), refused, granted(), granted(1), granted()}}
 		d := New(f, Options{Resource: record.Resource{MemoryMB: 4096, VCores: 1}})
-		beat := func(missing int, refused bool) am.News {
+		beat := func(missing int, refused bool) am.HeartbeatResponse {
 			t.Helper()
-			news, err := d.Heartbeat(t.Context(), am.Wish{Containers: missing})
+			news, err := d.Heartbeat(t.Context(), am.HeartbeatRequest{Containers: missing})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -241,7 +243,7 @@ func TestRefusedSize(t *testing.T) {
 			return news
 		}
 		beat(2, false)
-		if news := beat(1, true); len(news.Gone) != 1 {
+		if news := beat(1, true); len(news.Ended) != 1 {
 			t.Errorf("news %+v, want the end of a container", news)
 		}
 		beat(1, true) // a moment later

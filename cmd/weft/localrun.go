@@ -146,7 +146,7 @@ type localCluster struct {
 	mu      sync.Mutex
 	granted int                           // so far; numbers the containers
 	stop    map[string]context.CancelFunc // of active containers
-	news    am.News                       // for the next heartbeat
+	news    am.HeartbeatResponse          // for the next heartbeat
 }
 
 var (
@@ -165,7 +165,7 @@ func (h *localCluster) wait() { h.running.Wait() }
 func (h *localCluster) Register(context.Context, am.Registration) error { return nil }
 
 // Heartbeat implements am.Resources.
-func (h *localCluster) Heartbeat(_ context.Context, w am.Wish) (am.News, error) {
+func (h *localCluster) Heartbeat(_ context.Context, w am.HeartbeatRequest) (am.HeartbeatResponse, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for range w.Containers {
@@ -173,7 +173,7 @@ func (h *localCluster) Heartbeat(_ context.Context, w am.Wish) (am.News, error) 
 		h.news.Granted = append(h.news.Granted, am.Grant{ID: containerName(h.granted), Node: "here"})
 	}
 	news := h.news
-	h.news = am.News{}
+	h.news = am.HeartbeatResponse{}
 	return news, nil
 }
 
@@ -192,14 +192,14 @@ func (h *localCluster) Start(ctx context.Context, g am.Grant) error {
 		defer cancel()
 		err := container.Run(ctx, container.Options{ID: g.ID, Run: h.o.run, Slots: localSlots(h.o.spec),
 			Link: h.o.inbox, Spec: h.o.spec, Registry: h.o.registry, Folder: h.o.folder, Log: h.o.log})
-		gone := am.Gone{ID: g.ID}
+		gone := am.EndedContainer{ID: g.ID}
 		if err != nil {
 			gone.Exit, gone.Cause = 1, err.Error()
 		}
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		delete(h.stop, g.ID)
-		h.news.Gone = append(h.news.Gone, gone)
+		h.news.Ended = append(h.news.Ended, gone)
 	})
 	return nil
 }

@@ -57,7 +57,7 @@ func (e *env) startPositionIn(ctx context.Context, open *job.Spec, verb string, 
 	found, err := plan.FindStart(ctx, o)
 	if err == nil && found != nil && found.Location != "" {
 		o.StartLocation = found.Location
-		_, err = plan.News(ctx, o)
+		_, err = plan.NewestValue(ctx, o)
 	}
 	if plugins.ReasonOf(err) == plugins.ReasonPosition {
 		return &startPosition{Verb: verb, err: err}, nil

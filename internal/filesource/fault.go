@@ -61,13 +61,3 @@ func ClassedSource(op string, err error) error {
 	}
 	return Classed(op, err)
 }
-
-// Failed turns an error into a finding about a setting.
-func Failed(key string, err error) plugins.Finding {
-	f := plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonOf(err), Key: key, Text: err.Error()}
-	var classed *plugins.Error
-	if errors.As(err, &classed) {
-		f.Hint = classed.Hint
-	}
-	return f
-}

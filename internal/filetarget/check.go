@@ -16,21 +16,21 @@ import (
 // can say whether it would let this user write is asked.
 func (t *Target) Check(ctx context.Context) []plugins.Finding {
 	if err := t.reach(ctx); err != nil {
-		return []plugins.Finding{filesource.Failed("path", err)}
+		return []plugins.Finding{plugins.FindingOf("path", err)}
 	}
 	info, err := t.fs.Stat(ctx, t.at.Name)
 	switch {
 	case errors.Is(err, errNotExist):
 		return t.checkParent(ctx)
 	case err != nil:
-		return []plugins.Finding{filesource.Failed("path", filesource.Classed("look at target", err))}
+		return []plugins.Finding{plugins.FindingOf("path", filesource.Classed("look at target", err))}
 	case !info.Dir:
 		return []plugins.Finding{isFile(t.at.String(), "name a folder")}
 	}
 	findings := []plugins.Finding{t.writable(ctx, t.at.Name, info)}
 	old, err := t.replaced(ctx)
 	if err != nil {
-		findings = append(findings, filesource.Failed("writeMode", err))
+		findings = append(findings, plugins.FindingOf("writeMode", err))
 	}
 	if len(old) > 0 {
 		var bytes int64
@@ -69,7 +69,7 @@ func (t *Target) checkParent(ctx context.Context) []plugins.Finding {
 		case errors.Is(err, errNotExist) && dir != "/":
 			continue
 		case err != nil:
-			return []plugins.Finding{filesource.Failed("path", filesource.Classed("look at target", err))}
+			return []plugins.Finding{plugins.FindingOf("path", filesource.Classed("look at target", err))}
 		case !info.Dir:
 			return []plugins.Finding{isFile(t.location(dir), "")}
 		}
@@ -118,7 +118,7 @@ func (t *Target) writable(ctx context.Context, dir string, info fsys.Info) plugi
 	if err == nil || cannotAsk {
 		return reached(t.location(dir), info)
 	}
-	f := filesource.Failed("path", filesource.Classed("write to "+t.location(dir), err))
+	f := plugins.FindingOf("path", filesource.Classed("write to "+t.location(dir), err))
 	if errors.Is(err, fs.ErrPermission) && hasRights {
 		f.Hint = "it is " + rights(info)
 	}

@@ -60,7 +60,7 @@ func (t Table) Prepare(ctx context.Context) error {
 // Check looks at the rights and the space of the table's folder.
 func (t Table) Check(ctx context.Context) []plugins.Finding {
 	if err := t.reach(ctx); err != nil {
-		return []plugins.Finding{filesource.Failed("table", err)}
+		return []plugins.Finding{plugins.FindingOf("table", err)}
 	}
 	for dir := t.at.Name; ; dir = path.Dir(dir) {
 		info, err := t.fs.Stat(ctx, dir)
@@ -68,7 +68,7 @@ func (t Table) Check(ctx context.Context) []plugins.Finding {
 			return append([]plugins.Finding{t.writable(ctx, dir, info)}, t.checkSpace(ctx, dir)...)
 		}
 		if !errors.Is(err, errNotExist) || dir == "/" {
-			return []plugins.Finding{filesource.Failed("table", filesource.Classed("look at target", err))}
+			return []plugins.Finding{plugins.FindingOf("table", filesource.Classed("look at target", err))}
 		}
 	}
 }

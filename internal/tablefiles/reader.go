@@ -80,7 +80,7 @@ func (r *Reader) Check(ctx context.Context) []plugins.Finding {
 		err = r.inspect(ctx, files)
 	}
 	if err != nil {
-		return []plugins.Finding{filesource.Failed("path", err)}
+		return []plugins.Finding{plugins.FindingOf("path", err)}
 	}
 	found := plugins.Finding{Severity: plugins.OK, Key: "path", Text: fmt.Sprintf("%d files of %d bytes", files.Count, files.Bytes)}
 	if files.Count == 0 {

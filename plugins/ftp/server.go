@@ -208,7 +208,7 @@ func (s *Server) check(ctx context.Context, files plugins.Checker) []plugins.Fin
 	server := s.Protocol + "://" + s.address()
 	abilities, err := s.describe(ctx)
 	if err != nil {
-		return []plugins.Finding{filesource.Failed("host", filesource.Classed(server, err))}
+		return []plugins.Finding{plugins.FindingOf("host", filesource.Classed(server, err))}
 	}
 	found := []plugins.Finding{{Severity: plugins.OK, Key: "host", Text: fmt.Sprintf("%s as %s: %s", server, s.Username, abilities)}}
 	if s.Protocol == "sftp" && len(s.HostKey) == 0 && s.KnownHosts == "" {
