@@ -22,6 +22,9 @@ func TestMain(m *testing.M) {
 	flag.Parse()
 	err := flag.Set("test.parallel", "1000")
 	single.Secure, double.Secure = *withKerberos, *withKerberos
+	if *withKerberos {
+		single.wrongClocks.ClockSkew = 2 * time.Minute // Kerberos refuses more than five
+	}
 	code := m.Run()
 	for _, s := range []*stage{&single, &double, &secured, &local} {
 		err = errors.Join(err, s.close())

@@ -23,7 +23,7 @@ type stage struct {
 
 // single is a Hadoop with one server of each kind and two nodes. A node that is silent for 3 s is lost.
 var single = stage{Shared: cluster.Shared{Options: hadoop(cluster.HadoopOptions{NodeExpiry: 3 * time.Second})},
-	withPoints: rig.Program{Points: true}, wrongClocks: rig.Program{Points: true, WrongClocks: true}}
+	withPoints: rig.Program{Points: true}, wrongClocks: rig.Program{Points: true, ClockSkew: time.Hour}}
 
 // double has two NameNodes and two ResourceManagers. A node that is silent is lost after the default time, in which a NodeManager
 // can be started again.

@@ -4,22 +4,24 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 )
 
-// rightClock is the beginning of time.Now, and wrongClock is added to it. The clock of a container is an hour slow. That of
-// a client and of an ApplicationMaster, whose container has the number 1, is an hour fast. Spans of time are right.
+// rightClock is the beginning of time.Now, and wrongClock is added to it. The clock of a container is slow. That of
+// a client and of an ApplicationMaster, whose container has the number 1, is fast. Spans of time are right.
 const (
 	rightClock = "func Now() Time {\n\tsec, nsec, mono := runtimeNow()"
-	wrongClock = `; sec += 3600; if id, _ := syscall.Getenv("CONTAINER_ID"); id != "" && id[len(id)-1] != '1' { sec -= 7200 }`
+	wrongClock = `; sec += %[1]d; if id, _ := syscall.Getenv("CONTAINER_ID"); id != "" && id[len(id)-1] != '1' { sec -= 2 * %[1]d }`
 )
 
 // wrongClocks compiles package time with wrongClock. It returns a file for the linker's flag -importcfg, which names that
 // package and the usual other ones. An overlay for the whole build would compile all libraries again. The linker accepts the
 // exchange because no declaration of the package changes or moves.
-func wrongClocks(ctx context.Context, dir, tags string) (string, error) {
+func wrongClocks(ctx context.Context, dir, tags string, skew time.Duration) (string, error) {
 	folder, err := goCommand(ctx, "list", "-f", "{{.Dir}}", "time")
 	if err != nil {
 		return "", err
@@ -32,7 +34,8 @@ func wrongClocks(ctx context.Context, dir, tags string) (string, error) {
 	if !strings.Contains(string(text), rightClock) {
 		return "", errors.New("time.Now is not as it was")
 	}
-	wrong := strings.NewReplacer(rightClock, rightClock+wrongClock, "\npackage time\n", "\npackage time; import \"syscall\"\n").Replace(string(text))
+	wrong := strings.NewReplacer(rightClock, rightClock+fmt.Sprintf(wrongClock, int(skew.Seconds())),
+		"\npackage time\n", "\npackage time; import \"syscall\"\n").Replace(string(text))
 	overlay, config := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "importcfg")
 	replace, err := json.Marshal(map[string]map[string]string{"Replace": {source: changed}})
 	if err := errors.Join(err, os.WriteFile(changed, []byte(wrong), 0o600), os.WriteFile(overlay, replace, 0o600)); err != nil {

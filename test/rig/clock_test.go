@@ -8,7 +8,7 @@ import (
 )
 
 func TestWrongClocksAreAnHourOff(t *testing.T) {
-	p := Program{Points: true, WrongClocks: true}
+	p := Program{Points: true, ClockSkew: time.Hour}
 	defer p.Close()
 	for container, want := range map[string]time.Duration{"": time.Hour, "container_1_0001_01_000002": -time.Hour} {
 		cmd := exec.Command(p.Path(t), "run", "quickstart", "--verbose")

@@ -22,8 +22,8 @@ const buildLimit = 40 * time.Minute
 type Program struct {
 	// Points builds it with fault points; see [Points].
 	Points bool
-	// WrongClocks builds it so that its processes disagree about the time by two hours.
-	WrongClocks bool
+	// ClockSkew builds it so that the clocks of its processes are so much too fast or too slow.
+	ClockSkew time.Duration
 
 	once sync.Once
 	dir  string
@@ -59,8 +59,8 @@ func (p *Program) build() (string, error) {
 	if p.Points {
 		flags, tags = flags+" -X github.com/weft-hadoop/weft/internal/faultpoint.folder="+dir, "faultpoints"
 	}
-	if p.WrongClocks {
-		packages, err := wrongClocks(ctx, dir, tags)
+	if p.ClockSkew != 0 {
+		packages, err := wrongClocks(ctx, dir, tags, p.ClockSkew)
 		if err != nil {
 			return dir, fmt.Errorf("build weft: %w", err)
 		}
