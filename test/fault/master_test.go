@@ -14,8 +14,8 @@ import (
 
 var errNoMaster = errors.New("no ApplicationMaster lives")
 
-// shell says that a process is the shell in which YARN starts a container, and not the program in it.
-func shell(c cluster.Container) bool { return strings.HasSuffix(c.Args[0], "bash") }
+// shell says that a process is YARN's launch script or one of its short commands, and not weft.
+func shell(c cluster.Container) bool { return !strings.HasSuffix(c.Args[0], "weft") }
 
 // master waits until an ApplicationMaster lives that is none of those, with containers at work.
 func (d *slow) master(t *testing.T, without ...string) cluster.Container {

@@ -8,12 +8,14 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/cluster/compare"
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -97,9 +99,16 @@ func TestF43NobodyReadsTheClient(t *testing.T) {
 
 // No process of the run can write into its log any more, as on a node whose log folder is full.
 func TestF43LogFolderFull(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 3000})
+	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	master := d.master(t)
-	living := d.weft.Containers(t, d.Rig, d.app, 2)
+	var living []cluster.Container
+	d.weft.Until(t, rig.Patience, "two programs in containers", func(context.Context) error {
+		all, _, err := d.Containers(d.app)
+		if living = slices.DeleteFunc(all, shell); err == nil && len(living) < 2 {
+			err = fmt.Errorf("%d live", len(living))
+		}
+		return err
+	})
 	for _, c := range append(living, master) {
 		if err := unix.Prlimit(c.PID, unix.RLIMIT_FSIZE, &unix.Rlimit{}, nil); err != nil {
 			t.Fatal(err)
