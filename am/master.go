@@ -191,8 +191,8 @@ func (m *Master) schedConfig() sched.Config {
 		c.SlotsPerContainer = s.YARN.Slots
 	}
 	c.MaxAttempts, c.Limit = s.MaxAttempts, s.ErrorLimit
-	if c.NoRoomTimeout <= 0 {
-		c.NoRoomTimeout = m.clusterTimeout()
+	if c.ClusterTimeout <= 0 {
+		c.ClusterTimeout = m.clusterTimeout()
 	}
 	if c.FatalErrorDelay <= 0 && m.o.Registration.Address != "" { // containers are separate processes
 		c.FatalErrorDelay = containerExitDelay

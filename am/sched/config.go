@@ -33,9 +33,9 @@ type Config struct {
 	// StartDeadline is the time between the grant of a container and its first call; default
 	// 10 min. YARN copies the files to the node in this time.
 	StartDeadline time.Duration
-	// NoRoomTimeout is how long a run without containers waits if no node or queue can hold
-	// one; default 10 min. See Tick.
-	NoRoomTimeout time.Duration
+	// ClusterTimeout is how long a run without containers waits if no node or queue can hold
+	// one, or if the nodes cannot reach HDFS; default 10 min. See Tick.
+	ClusterTimeout time.Duration
 	// DrainDeadline is the time in which attempts must seal their units when the run fails;
 	// default 60 s.
 	DrainDeadline time.Duration
@@ -81,7 +81,7 @@ func (c Config) withDefaults() Config {
 	set(&c.CommitWindow, CommitWindow)
 	set(&c.RetryPause, 500*time.Millisecond)
 	set(&c.StartDeadline, 10*time.Minute)
-	set(&c.NoRoomTimeout, 10*time.Minute)
+	set(&c.ClusterTimeout, 10*time.Minute)
 	set(&c.DrainDeadline, time.Minute)
 	set(&c.AdoptTimeout, 8*time.Second)
 	set(&c.RequestTimeout, 10*time.Second)

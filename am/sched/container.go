@@ -2,6 +2,7 @@ package sched
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
@@ -32,10 +33,14 @@ func resultOf(exit int) endKind {
 // heardFrom records a call of a container. It returns false if the container is unknown.
 func (m *Machine) heardFrom(id string) bool {
 	c := m.containers[id]
-	if c != nil {
-		c.heard = m.now
+	if c == nil {
+		return false
 	}
-	return c != nil
+	if c.heard.IsZero() {
+		m.noHDFSSince = time.Time{}
+	}
+	c.heard = m.now
+	return true
 }
 
 func (m *Machine) containerGranted(ev ContainerGranted) {
@@ -92,7 +97,33 @@ func (m *Machine) containerEnded(ev ContainerEnded) {
 	if ev.Cause != "" {
 		cause += ": " + ev.Cause
 	}
-	m.end(ev.Container, resultOf(ev.Exit), Failure{Cause: cause, Hint: ev.Hint})
+	kind := resultOf(ev.Exit)
+	if m.waitForHDFS(ev) {
+		kind = notCounted
+	}
+	m.end(ev.Container, kind, Failure{Cause: cause, Hint: ev.Hint})
+}
+
+// hdfsIsAway finds the reports of a NodeManager whose NameNode is down, standby or still starting.
+var hdfsIsAway = regexp.MustCompile(`(?i)connection (exception|reset)|socket timeout|local exception|End of File Exception|NoRouteToHost|` +
+	`state standby|still not started|safe ?mode|Could not obtain block`)
+
+// waitForHDFS reports whether a container has not started because its node could not fetch the
+// files from HDFS, while no other container works. The next one is then requested after a pause.
+// After Config.ClusterTimeout such containers count as failed.
+func (m *Machine) waitForHDFS(ev ContainerEnded) bool {
+	if record.ExitStatus(ev.Exit) != record.ExitInvalid || m.running() > 0 || !hdfsIsAway.MatchString(ev.Cause) {
+		return false
+	}
+	if m.noHDFSSince.IsZero() {
+		m.noHDFSSince = m.now
+	}
+	waited := m.now.Sub(m.noHDFSSince)
+	if waited >= m.config.ClusterTimeout {
+		return false
+	}
+	m.askNotBefore = m.now.Add(min(m.config.RetryPause+waited/4, maxPause))
+	return true
 }
 
 // end removes a container and ends its attempts.
@@ -173,7 +204,7 @@ func (m *Machine) watchContainers() {
 }
 
 // watchForRoom ends a run without containers if no node or queue can hold one. It waits for
-// Config.NoRoomTimeout, because larger nodes may come back.
+// Config.ClusterTimeout, because larger nodes may come back.
 func (m *Machine) watchForRoom(problem *Failure) {
 	if problem == nil || m.phase != running || m.alive() > 0 {
 		m.noRoomSince = time.Time{}
@@ -182,11 +213,11 @@ func (m *Machine) watchForRoom(problem *Failure) {
 	if m.noRoomSince.IsZero() {
 		m.noRoomSince = m.now
 	}
-	if m.now.Sub(m.noRoomSince) < m.config.NoRoomTimeout {
+	if m.now.Sub(m.noRoomSince) < m.config.ClusterTimeout {
 		return
 	}
 	why := *problem
-	why.Cause = fmt.Sprintf("no container within %s: %s", m.config.NoRoomTimeout, why.Cause)
+	why.Cause = fmt.Sprintf("no container within %s: %s", m.config.ClusterTimeout, why.Cause)
 	m.stopRun(job.StateFailed, why, 0)
 }
 

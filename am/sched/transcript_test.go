@@ -144,7 +144,7 @@ func (s *stage) play(text string) string {
 	switch l.verb {
 	case "job":
 		s.m = New(Config{Run: "r", Generation: l.int("generation", 1), Slots: int(l.int("slots", 1)),
-			SlotsPerContainer: int(l.int("per-container", 1)), MaxAttempts: int(l.int("max-attempts", 4)), FatalErrorDelay: l.duration("doubt", 0), NoRoomTimeout: l.duration("room", 0),
+			SlotsPerContainer: int(l.int("per-container", 1)), MaxAttempts: int(l.int("max-attempts", 4)), FatalErrorDelay: l.duration("doubt", 0), ClusterTimeout: l.duration("room", 0),
 			Limit: job.ErrorLimit{Record: l.int("record", 0), Percentage: float64(l.int("percentage", -1)),
 				Dialect: plugins.Dialect(l.text("dialect", "native"))}})
 		s.step(ResourceManagerAnswered{})

@@ -127,3 +127,38 @@ func resume(t *testing.T, list []cluster.Container) {
 		}
 	}
 }
+
+// The only node with room cannot fetch the files of a container while the NameNode is down. The run waits.
+func TestF14NameNodeDownWhileContainersStart(t *testing.T) {
+	r := single.rig(t)
+	others := newCrowd(t, r)
+	others.come(t, 2048)
+	others.served(t)
+	d := begin(t, r, r.Table(t, dataset.Wide(), 1000), setting{channels: 1, rowsPerSecond: 5000,
+		more: rig.Params{"yarn": rig.Params{"slots": 1, "containerMemoryMiB": 2048}}})
+	d.weft.Until(t, rig.Patience, "the request for a container", func(context.Context) error {
+		for _, request := range r.App(t, d.app).Requests {
+			if request.Size.MiB == 2048 {
+				return nil
+			}
+		}
+		return errNotSaid
+	})
+	if err := r.Hadoop.Kill(cluster.NameNode); err != nil {
+		t.Fatal(err)
+	}
+	func() {
+		defer revive(t, r.Hadoop, cluster.NameNode)
+		others.leave(t)
+		d.weft.Until(t, rig.Patience, "more failed starts than exclude a node", func(context.Context) error {
+			if strings.Count(d.logs(t), "container ended") <= 3 {
+				return errNotSaid
+			}
+			return nil
+		})
+	}()
+	if strings.Contains(d.logs(t), "node excluded") {
+		t.Error("the failed starts count against the node")
+	}
+	d.succeeded(t)
+}

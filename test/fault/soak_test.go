@@ -128,6 +128,9 @@ func (s *soaked) fault(t *testing.T, d *slow, masters *int) {
 		"NameNode restarted":        func() error { restart(t, d.Hadoop, cluster.NameNode); return nil },
 		"NodeManager restarted":     func() error { restart(t, d.Hadoop, nodes[s.random.IntN(len(nodes))]); return nil },
 	}
+	if len(heads) == 0 { // YARN cannot start an ApplicationMaster without HDFS, and does not wait (F14)
+		delete(faults, "NameNode restarted")
+	}
 	if len(living) > 0 {
 		victim := living[s.random.IntN(len(living))]
 		faults["container killed"] = victim.Kill

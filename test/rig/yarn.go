@@ -25,6 +25,12 @@ type App struct {
 	Priority    any    `json:"priority"`
 	Type        string `json:"applicationType"`
 	Diagnostics string `json:"diagnostics"`
+	// Requests are those for containers that were not granted yet.
+	Requests []struct {
+		Size struct {
+			MiB int `json:"memory"`
+		} `json:"capability"`
+	} `json:"resourceRequests"`
 }
 
 // Apps returns the applications of a run.
