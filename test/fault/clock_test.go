@@ -13,7 +13,7 @@ import (
 // containers over.
 func TestF30ClocksDiffer(t *testing.T) {
 	r, _ := single.disagreeing(t)
-	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 1000})
+	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 400}) // a node may need long to fetch this program
 	d.works(t, 1, 2)
 	d.journalled(t, 4)
 	if err := d.master(t).Kill(); err != nil {
