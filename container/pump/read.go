@@ -160,11 +160,20 @@ const (
 	bulkBytes    = 2
 )
 
+func (f *readLoop) hasLargeBatches() bool {
+	return f.isBulk && f.rows >= usualBatches*int64(f.o.BatchRows) && f.o.UnitBytes >= usualBatches*int64(f.o.BatchBytes)
+}
+
+// isOverBudget reports whether another batch would take too much memory. Only two large ones circulate.
+func (f *readLoop) isOverBudget() bool {
+	return f.underWay > 0 && f.bytes >= f.o.BudgetBytes || f.underWay >= 2 && f.hasLargeBatches()
+}
+
 // prepare empties a batch and sets its limits.
 func (f *readLoop) prepare(b *plugins.Batch) {
 	b.Reset(f.o.Task.Columns)
 	rows, bytes := f.o.BatchRows, f.o.BatchBytes
-	if f.isBulk && f.rows >= usualBatches*int64(rows) && f.o.UnitBytes >= usualBatches*int64(bytes) {
+	if f.hasLargeBatches() {
 		rows, bytes = bulkRows*rows, bulkBytes*bytes
 	}
 	b.MaxRows, b.MaxBytes = f.o.Limiter.Batch(rows, bytes)
@@ -175,7 +184,7 @@ func (f *readLoop) prepare(b *plugins.Batch) {
 
 // emptyBatch waits until a batch is free and the memory budget allows to fill it.
 func (f *readLoop) emptyBatch(ctx context.Context) (*plugins.Batch, error) {
-	for f.collect(); len(f.idle) == 0 || f.underWay > 0 && f.bytes >= f.o.BudgetBytes; f.collect() {
+	for f.collect(); len(f.idle) == 0 || f.isOverBudget(); f.collect() {
 		if err := f.awaitRoom(ctx); err != nil {
 			return nil, err
 		}
