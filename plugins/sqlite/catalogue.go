@@ -56,7 +56,7 @@ func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Tab
 		if x.isPrimary && len(f.Read.Indexes) == 0 {
 			// Rows are stored in key order. If the key has another collation than its columns, this query
 			// needs a sort.
-			plan, err := ask(ctx, "EXPLAIN QUERY PLAN SELECT 1 FROM "+t.Quoted(quotes)+" NOT INDEXED ORDER BY "+quoteAll(x.columns))
+			plan, err := ask(ctx, "EXPLAIN QUERY PLAN SELECT 1 FROM "+t.Quoted(quotes)+" NOT INDEXED ORDER BY "+quotes.QuoteAll(x.columns))
 			if err != nil {
 				return f, err
 			}

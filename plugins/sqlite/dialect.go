@@ -33,12 +33,3 @@ func literal(kind plugins.Kind, text string) string {
 	}
 	return "'" + strings.ReplaceAll(text, "'", "''") + "'"
 }
-
-// quoteAll returns a list of names for SQL.
-func quoteAll(names []string) string {
-	list := make([]string, len(names))
-	for i := range names {
-		list[i] = quotes.Quote(names[i])
-	}
-	return strings.Join(list, ", ")
-}
