@@ -6,9 +6,6 @@ import (
 	"time"
 )
 
-// leakPatience is how long goroutines may take to end after Close.
-const leakPatience = 3 * time.Second
-
 // leaks runs use twice, the first time to let drivers start what they share
 // for good, and says whether goroutines of the second run are left.
 func leaks(use func() error) error {
@@ -21,11 +18,11 @@ func leaks(use func() error) error {
 	}
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
-	for deadline := time.Now().Add(leakPatience); runtime.NumGoroutine() > before; <-tick.C {
+	for deadline := time.Now().Add(patience); runtime.NumGoroutine() > before; <-tick.C {
 		if time.Now().After(deadline) {
 			buf := make([]byte, 64<<10)
 			return fmt.Errorf("%d goroutines more than before, %s after Close:\n%s",
-				runtime.NumGoroutine()-before, leakPatience, buf[:runtime.Stack(buf, true)])
+				runtime.NumGoroutine()-before, patience, buf[:runtime.Stack(buf, true)])
 		}
 	}
 	return nil

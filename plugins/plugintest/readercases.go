@@ -303,9 +303,6 @@ func readCancelled(ctx context.Context, s *Reader) error {
 	})
 }
 
-// prompt is how long a blocked call may take to return once cancelled.
-const prompt = 3 * time.Second
-
 func readBlocked(ctx context.Context, s *Reader) (err error) {
 	r, split, reached, err := s.Blocked()
 	if err != nil {
@@ -334,7 +331,7 @@ func readBlocked(ctx context.Context, s *Reader) (err error) {
 		return fmt.Errorf("wait for the reader to block: %w", context.Cause(ctx))
 	}
 	cancel()
-	return within(prompt, done)
+	return within(patience, done)
 }
 
 // within waits for the error of a cancelled call.

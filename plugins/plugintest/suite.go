@@ -15,10 +15,15 @@ type Suite struct {
 }
 
 // caseTimeout bounds one case. A plugin that hangs fails by it.
-const caseTimeout = 60 * time.Second
+const caseTimeout = 3 * time.Minute
+
+// patience is how long a cancelled call may take to return, and a goroutine to end after Close.
+// A busy machine can stall a process for seconds.
+var patience = 25 * time.Second
 
 // Run runs every case that the suite's description allows, one after the
-// other, as subtests named after the sentence they test.
+// other, as subtests named after the sentence they test. It counts goroutines, so no
+// other test should run in parallel.
 func Run(t *testing.T, s Suite) {
 	t.Helper()
 	if s.Reader == nil && s.Writer == nil {

@@ -3,6 +3,7 @@ package plugintest
 import (
 	"slices"
 	"testing"
+	"time"
 )
 
 // TestGoodPluginsPass: the suite finds nothing wrong with plugins that keep
@@ -14,6 +15,7 @@ func TestGoodPluginsPass(t *testing.T) {
 // TestBrokenReadersFail breaks one sentence at a time; the case of that
 // sentence must find it. Together the faults cover every case.
 func TestBrokenReadersFail(t *testing.T) {
+	shortenPatience(t)
 	faults := map[string]string{
 		"loses a row":              "delivers every row once",
 		"refuses without cause":    "delivers every row once",
@@ -56,6 +58,7 @@ func TestBrokenReadersFail(t *testing.T) {
 
 // TestBrokenWritersFail is TestBrokenReadersFail for writers.
 func TestBrokenWritersFail(t *testing.T) {
+	shortenPatience(t)
 	faults := map[string]string{
 		"takes NULL for empty":                 "keeps NULLs and extremes of each kind",
 		"keeps the batch":                      "Write does not keep the batch",
@@ -127,4 +130,11 @@ func checkCovered(t *testing.T, found map[string]bool, all []string) {
 			t.Errorf("there is no case %q", name)
 		}
 	}
+}
+
+// shortenPatience is for plugins whose calls and goroutines never end.
+func shortenPatience(t *testing.T) {
+	usual := patience
+	patience = 100 * time.Millisecond
+	t.Cleanup(func() { patience = usual })
 }
