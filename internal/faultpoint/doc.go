@@ -15,6 +15,8 @@
 //	/tmp/f/trace                        if this file exists, each process appends the
 //	                                    names of all points that it reaches
 //	/tmp/f/poison                       a text: a writer panics on a row that contains it
+//	/tmp/f/hold                         a number: a reader waits after so many rows, or at
+//	                                    the end of its split
 //
 // The file systems of the process have a point before and after each operation that
 // changes something. At adds points in the code. The name of a point has four parts:

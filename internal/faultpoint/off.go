@@ -3,6 +3,8 @@
 package faultpoint
 
 import (
+	"context"
+
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -16,6 +18,12 @@ func At(string) {}
 
 // Poison panics if the test wants a writer to panic on a row of this batch.
 func Poison(*plugins.Batch) {}
+
+// Hold waits while the test holds readers that have delivered so many rows, or until ctx ends.
+func Hold(context.Context, int64) {}
+
+// HoldEnd is Hold for a reader at the end of its split.
+func HoldEnd(context.Context) {}
 
 // Connect adds points to the file systems that connect returns.
 func Connect(connect fsys.Connect) fsys.Connect { return connect }

@@ -6,12 +6,15 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"math"
 	"os"
 	"path"
 	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/faulty"
@@ -50,6 +53,20 @@ func Poison(b *plugins.Batch) {
 	}
 }
 
+// Hold waits while the test holds readers that have delivered so many rows, or until ctx ends.
+func Hold(ctx context.Context, rows int64) {
+	for ctx.Err() == nil {
+		text, _ := os.ReadFile(path.Join(folder, "hold")) // without the file there is no limit
+		if limit, err := strconv.ParseInt(string(text), 10, 64); err != nil || rows < limit {
+			return
+		}
+		<-time.After(50 * time.Millisecond)
+	}
+}
+
+// HoldEnd is Hold for a reader at the end of its split.
+func HoldEnd(ctx context.Context) { Hold(ctx, math.MaxInt64) }
+
 // Connect adds points to the file systems that connect returns.
 func Connect(connect fsys.Connect) fsys.Connect {
 	return func(ctx context.Context, authority string, login fsys.Login) (fsys.FS, error) {
@@ -74,8 +91,12 @@ func (c closing) Close() error {
 	return nil
 }
 
-// FS adds points to a file system.
+// FS adds points to a file system. If the test has no folder for orders, the file system stays
+// that of the released program.
 func FS(inner fsys.FS) fsys.FS {
+	if _, err := os.Stat(path.Join(folder, "armed")); err != nil {
+		return inner
+	}
 	f := faulty.Wrap(inner)
 	for side, when := range map[string]faulty.When{"before": faulty.Before, "after": faulty.After} {
 		due := make(chan func(), 64) // Match decides, and Do carries it out
