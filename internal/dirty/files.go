@@ -60,7 +60,7 @@ type Files struct {
 	dir     string
 	attempt plugins.Attempt
 
-	name string // of the open file; "" while there is none
+	name string // of the file that is open or whose Close failed; "" if there is none
 	file fsys.File
 	buf  *bufio.Writer
 }
@@ -103,27 +103,31 @@ func (f *Files) open(ctx context.Context, unit int) error {
 }
 
 // Close closes the file of the unit and returns its name. It returns "" if no row was
-// added. The next Add creates a new file.
+// added. The next Add creates a new file. After an error, Abort removes the file.
 func (f *Files) Close() (name string, err error) {
 	if f.file == nil {
 		return "", nil
 	}
 	name = f.name
 	err = errors.Join(f.buf.Flush(), f.file.Close())
-	f.name, f.file, f.buf = "", nil, nil
+	f.file, f.buf = nil, nil
 	if err != nil {
 		return "", fmt.Errorf("close dirty file %s: %w", name, err)
 	}
+	f.name = ""
 	return name, nil
 }
 
 // Abort removes the file of the unit in progress, if there is one.
 func (f *Files) Abort(ctx context.Context) error {
-	if f.file == nil {
+	name := f.name
+	if name == "" {
 		return nil
 	}
-	name := f.name
-	closeErr := f.file.Close() // an error does not matter if Remove succeeds
+	var closeErr error // it does not matter if Remove succeeds
+	if f.file != nil {
+		closeErr = f.file.Close()
+	}
 	f.name, f.file, f.buf = "", nil, nil
 	if err := f.Remove(ctx, name); err != nil {
 		return errors.Join(err, closeErr)

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/fsys/faulty"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -89,6 +90,27 @@ func TestAbortLeavesNothing(t *testing.T) {
 		if _, err := store.Stat(t.Context(), "/dirty/"+Name(attempt, 0)); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("the file of an aborted unit: %v", err)
 		}
+	}
+}
+
+func TestUnitIsRepeatedAfterCloseFailed(t *testing.T) {
+	_, store := newFiles(t)
+	failing := faulty.Wrap(store)
+	failing.Add(faulty.Rule{Kinds: []faulty.Kind{faulty.Close}, Nth: 1, When: faulty.After})
+	files := New(failing, "/dirty", attempt)
+	for _, want := range []error{faulty.ErrInjected, nil} {
+		if err := files.Add(t.Context(), Row{Split: 12}); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := files.Close(); !errors.Is(err, want) {
+			t.Fatalf("Close: %v, want %v", err, want)
+		}
+		if err := files.Abort(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := rows(t, store, Name(attempt, 0)); len(got) != 1 {
+		t.Errorf("rows %+v, want one", got)
 	}
 }
 
