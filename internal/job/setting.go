@@ -111,8 +111,8 @@ func (l *loader) speed(n *jsontree.Node, speed *oldSpeed) {
 	if speed.Channel != nil {
 		s.Channel = *speed.Channel
 	}
-	if sides := max(speed.ReaderChannel, speed.WriterChannel); sides > 0 {
-		s.Channel = max(s.Channel, sides)
+	if sides := max(speed.ReaderChannel, speed.WriterChannel); sides > max(s.Channel, 0) && l.mayDerive("job.channel", n, "speed") {
+		s.Channel = sides
 	}
 	if speed.Bytes != nil {
 		s.BytesPerSecond = max(*speed.Bytes, 0)
@@ -147,7 +147,7 @@ func set[T any](to *T, from *T) {
 
 // oldKeys applies or reports the settings of FlinkX and DataX.
 func (l *loader) oldKeys(n *jsontree.Node, shape *oldSetting) {
-	if shape.Restart.Attempts != nil {
+	if shape.Restart.Attempts != nil && l.mayDerive("job.maxAttempts", n, "restart.restartAttempts") {
 		l.spec.Setting.MaxAttempts = max(1, *shape.Restart.Attempts)
 	}
 	if shape.Restore.IsStream {
@@ -168,6 +168,17 @@ func (l *loader) oldKeys(n *jsontree.Node, shape *oldSetting) {
 	if shape.KeyVersion != nil {
 		l.failAt(n, "keyVersion", CodeUnsupported, "weft cannot decrypt DataX's encrypted values", "use ${env:NAME} or file:/path for secrets")
 	}
+}
+
+// mayDerive reports whether the FlinkX or DataX setting at path may change a site key. It warns
+// if the key is final.
+func (l *loader) mayDerive(key string, n *jsontree.Node, path string) bool {
+	file, final := l.Site.final[key]
+	if final {
+		at, _ := n.Nearest(path)
+		l.note(begin(at), CodeIgnored, plugins.Warn, settingPath+"."+path, fmt.Sprintf("%s cannot change %s, which is final in %s", name(path), key, file), "")
+	}
+	return !final
 }
 
 func (l *loader) noteAt(n *jsontree.Node, path, text string) {
@@ -375,11 +386,11 @@ func (l *loader) dataxSpeed(n *jsontree.Node, channel bool) {
 		at = begin(speed)
 	}
 	switch {
-	case channels > 0:
+	case channels > 0 && l.mayDerive("job.channel", n, "speed"):
 		s.Channel = int(min(channels, maxChannel))
 		l.note(at, CodeApproximated, plugins.Note, settingPath+".speed",
 			fmt.Sprintf("channel is %d, calculated as DataX does from the limits of the job and of each channel", s.Channel), "")
-	case !channel && s.BytesPerSecond+s.RowsPerSecond > 0:
+	case channels == 0 && !channel && s.BytesPerSecond+s.RowsPerSecond > 0:
 		l.note(at, CodeApproximated, plugins.Note, settingPath+".speed",
 			fmt.Sprintf("channel is %d: DataX calculates it from the limit of each channel, and core has none", s.Channel), "set speed.channel")
 	}

@@ -157,6 +157,26 @@ func TestJobCannotChangeFinals(t *testing.T) {
 	}
 }
 
+func TestOldKeysCannotChangeFinals(t *testing.T) {
+	dir := t.TempDir()
+	writeFile(t, filepath.Join(dir, "weft-site.json"), `{"job": {"channel": 2, "maxAttempts": 3}, "final": ["job.channel", "job.maxAttempts"]}`)
+	site, found := LoadSite(SiteOptions{Environ: []string{"WEFT_CONF_DIR=" + dir}})
+	if len(found) > 0 {
+		t.Fatal(show(found))
+	}
+	for _, start := range []string{
+		`{"job": {"setting": {"speed": {"readerChannel": 9}}`,
+		`{"job": {"setting": {"speed": {"writerChannel": 9}}`,
+		`{"job": {"setting": {"restart": {"restartAttempts": 9}}`,
+		`{"core": {"transport": {"channel": {"speed": {"byte": 10}}}}, "job": {"setting": {"speed": {"byte": 90}}`,
+	} {
+		spec, list := Parse("x.json", []byte(start+`, "content": [{"reader": {"name": "r"}, "writer": {"name": "w"}}]}}`), LoadOptions{Site: site})
+		if spec == nil || spec.Setting.Channel != 2 || spec.Setting.MaxAttempts != 3 || !strings.Contains(show(list), "is final in") {
+			t.Errorf("%s: %+v\n%s", start, spec, show(list))
+		}
+	}
+}
+
 // The zero value of a Setting is never used: every number has its bound.
 func TestDefaultsArePossible(t *testing.T) {
 	for _, dialect := range []plugins.Dialect{plugins.DialectNative, plugins.DialectFlinkX, plugins.DialectDataX} {
