@@ -45,22 +45,22 @@ func isReference(text string) bool {
 		referenceExpr.MatchString(text) && referenceExpr.ReplaceAllString(text, "") == ""
 }
 
-// visitor is called for every string below a node.
+// visitor is called for values below a node.
 type visitor func(n *jsontree.Node, pointer, key string)
 
-// visit walks the strings of a tree. pointer is the RFC 6901 pointer, key the
+// visit walks the values of one kind in a tree. pointer is the RFC 6901 pointer, key the
 // name of the nearest member above.
-func visit(n *jsontree.Node, pointer, key string, fn visitor) {
+func visit(n *jsontree.Node, kind jsontree.Kind, pointer, key string, fn visitor) {
 	switch n.Kind {
-	case jsontree.String:
+	case kind:
 		fn(n, pointer, key)
 	case jsontree.Array:
 		for i, item := range n.Items {
-			visit(item, pointer+"/"+strconv.Itoa(i), key, fn)
+			visit(item, kind, pointer+"/"+strconv.Itoa(i), key, fn)
 		}
 	case jsontree.Object:
 		for _, m := range n.Members {
-			visit(m.Value, pointer+"/"+escapePointer(m.Key), m.Key, fn)
+			visit(m.Value, kind, pointer+"/"+escapePointer(m.Key), m.Key, fn)
 		}
 	}
 }
@@ -81,7 +81,7 @@ func (l *loader) secrets(which string, parameter *jsontree.Node, config reflect.
 			}
 		}
 	}
-	visit(parameter, "", "", func(n *jsontree.Node, pointer, key string) {
+	visit(parameter, jsontree.String, "", "", func(n *jsontree.Node, pointer, key string) {
 		setting := prefix + strings.ReplaceAll(strings.TrimPrefix(pointer, "/"), "/", ".")
 		if bad := refusedExpr.FindStringSubmatch(n.Text); bad != nil {
 			l.fail(whole(n), CodeSecretRef, setting, fmt.Sprintf("${%s:...} is not supported", bad[1]), "use ${env:NAME} or file:/path")
@@ -202,8 +202,9 @@ func (s *Spec) Resolve(w Environment) (*Spec, []string, []Diagnostic) {
 		return value, nil
 	})
 	if err != nil {
-		found = append(found, Diagnostic{Code: CodeSecretRef, Severity: plugins.Fail, Text: err.Error()})
+		return nil, values, append(found, Diagnostic{Code: CodeSecretRef, Severity: plugins.Fail, Text: err.Error()})
 	}
+	resolved.Resolved = true
 	return resolved, values, found
 }
 
@@ -287,7 +288,7 @@ func (w Environment) lookUp(pointer, kind, what string) (string, []Diagnostic) {
 // become plugins.SecretMask.
 func (s *Spec) Masked() *Spec {
 	masked, err := s.rewrite(func(_, text string) (string, error) {
-		if isReference(text) {
+		if !s.Resolved && isReference(text) {
 			return text, nil
 		}
 		if isURLWithPassword(text) {
@@ -305,7 +306,7 @@ func (s *Spec) Masked() *Spec {
 // rewrite returns a copy of s with fn applied to the secret strings.
 func (s *Spec) rewrite(fn func(pointer, text string) (string, error)) (*Spec, error) {
 	out := *s
-	out.Secrets = slices.Clone(s.Secrets)
+	out.Secrets, out.Resolved = slices.Clone(s.Secrets), false
 	for i, side := range []*Side{&out.Reader, &out.Writer} {
 		which := [...]string{"reader", "writer"}[i]
 		if !slices.ContainsFunc(s.Secrets, func(p string) bool { return strings.HasPrefix(p, "/"+which+"/") }) {
@@ -316,7 +317,7 @@ func (s *Spec) rewrite(fn func(pointer, text string) (string, error)) (*Spec, er
 			return nil, fmt.Errorf("rewrite settings of the %s: not JSON", which)
 		}
 		var failed error
-		visit(root, "/"+which, "", func(n *jsontree.Node, pointer, _ string) {
+		visit(root, jsontree.String, "/"+which, "", func(n *jsontree.Node, pointer, _ string) {
 			if !slices.Contains(s.Secrets, pointer) || failed != nil {
 				return
 			}
@@ -354,7 +355,7 @@ func Seal(s *Spec, key []byte) (*Spec, error) {
 		return nil, fmt.Errorf("seal secrets: %w", err)
 	}
 	return s.rewrite(func(pointer, text string) (string, error) {
-		if isReference(text) {
+		if !s.Resolved && isReference(text) {
 			return "", fmt.Errorf("seal secret %s: it is still a reference", pointer)
 		}
 		nonce := make([]byte, box.NonceSize(), box.NonceSize()+len(text)+box.Overhead())
@@ -389,7 +390,37 @@ func Unseal(s *Spec, key []byte) (*Spec, []string, error) {
 		values = append(values, secretParts(string(clear))...)
 		return string(clear), nil
 	})
+	if err == nil {
+		open.Resolved = true
+	}
 	return open, values, err
+}
+
+// QuoteNumericSecrets returns a copy of a stored spec that can be compared with a loaded one.
+// Release 9dbf081 stored a password without quotes as a number. Such a number becomes a secret
+// string if loaded has the same secret in its place.
+func (s *Spec) QuoteNumericSecrets(loaded *Spec) *Spec {
+	secrets, err := loaded.SealedSecrets()
+	if err != nil {
+		return s
+	}
+	out := *s
+	out.Secrets = slices.Clone(s.Secrets)
+	for i, side := range []*Side{&out.Reader, &out.Writer} {
+		root, problems := jsontree.Parse(side.Config, jsontree.Standard)
+		if fatal(problems) {
+			return s
+		}
+		visit(root, jsontree.Number, [...]string{"/reader", "/writer"}[i], "", func(n *jsontree.Node, pointer, _ string) {
+			if secrets[pointer] == n.Text {
+				n.Kind, out.Secrets = jsontree.String, append(out.Secrets, pointer)
+			}
+		})
+		if len(out.Secrets) > len(s.Secrets) {
+			side.Config = root.JSON()
+		}
+	}
+	return &out
 }
 
 // SealedSecrets returns the secrets of a sealed spec by their JSON pointers.

@@ -259,4 +259,32 @@ func TestNumericPasswordIsASecret(t *testing.T) {
 	if _, values, err := Unseal(sealed, key); err != nil || !slices.Equal(values, []string{password}) {
 		t.Errorf("unsealed %q, %v", values, err)
 	}
+	for number, want := range map[string]bool{password: true, "1": false} { // as release 9dbf081 stored it
+		old := *spec
+		old.Secrets, old.Reader.Config = nil, bytes.Replace(spec.Reader.Config, []byte(`"`+password+`"`), []byte(number), 1)
+		if got := old.QuoteNumericSecrets(spec).Masked(); cmp.Equal(got, spec.Masked()) != want {
+			t.Errorf("stored password %s: got %s, want the same job: %t", number, got.Reader.Config, want)
+		}
+	}
+}
+
+func TestPasswordThatLooksLikeAReference(t *testing.T) {
+	for _, password := range []string{"file:x7", "${env:X7}", "${sealed:x7}"} {
+		environment, key := testEnvironment(), NewKey()
+		environment.Getenv = func(string) (string, bool) { return password, true }
+		resolved, _, _ := loadSecretJob(t).Resolve(environment)
+		sealed, err := Seal(resolved, key)
+		if err != nil {
+			t.Fatal(err)
+		}
+		unsealed, values, err := Unseal(sealed, key)
+		if err != nil || !slices.Contains(values, password) {
+			t.Fatalf("unsealed %q, %v", values, err)
+		}
+		for _, s := range []*Spec{resolved, sealed, unsealed} {
+			if shown := string(s.Masked().Reader.Config); strings.Contains(shown, password) {
+				t.Errorf("the password is visible in %s", shown)
+			}
+		}
+	}
 }

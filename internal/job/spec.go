@@ -24,6 +24,9 @@ type Spec struct {
 	// and Writer that must not be shown, "/reader/password": what Resolve,
 	// Seal and Masked work on.
 	Secrets []string `json:"secrets,omitempty"`
+	// Resolved is true after Resolve and Unseal. The secrets are then values, even those that
+	// look like references.
+	Resolved bool `json:"-"`
 }
 
 // Side is the reader or the writer of a job.
