@@ -117,7 +117,7 @@ func (e *env) resume(ctx context.Context, word string, changes job.Changes, f *r
 		return unknownRunError(word, fmt.Errorf("there is no run folder %s", root.Run(word).Dir), "")
 	case f.staging != "" || !here:
 		return e.withCluster(ctx, func(ctx context.Context, s *session) error { return s.resume(ctx, word, changes, f) })
-	case f.stateDir == "" && e.files.Configured():
+	case f.stateDir == "":
 		if err := e.refuseAmbiguousRun(ctx, word); err != nil {
 			return err
 		}
@@ -125,8 +125,16 @@ func (e *env) resume(ctx context.Context, word string, changes job.Changes, f *r
 	return e.resumeLocal(ctx, root, word, changes, f)
 }
 
+// ambiguityTimeout limits how long a local run waits for a cluster that is down.
+const ambiguityTimeout = 15 * time.Second
+
 // refuseAmbiguousRun refuses a run id of this machine that the cluster knows too.
 func (e *env) refuseAmbiguousRun(ctx context.Context, word string) error {
+	if !e.files.Configured() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, ambiguityTimeout)
+	defer cancel()
 	there := false
 	err := e.withCluster(ctx, func(ctx context.Context, s *session) error {
 		_, root, err := stagingRoot(ctx, s.cluster, s.cluster.User, e.site.YARN.Staging)
@@ -136,8 +144,8 @@ func (e *env) refuseAmbiguousRun(ctx context.Context, word string) error {
 		return err
 	})
 	switch {
-	case there:
-		problem := errcode.New(errcode.Usage, "resume "+word, errors.New("this machine and the cluster both have a run with this id"))
+	case there && err == nil:
+		problem := errcode.New(errcode.Usage, "run "+word, errors.New("this machine and the cluster both have a run with this id"))
 		problem.Hint = "--state-dir ~/.weft selects the local run, --staging " + e.site.YARN.Staging + " that of the cluster"
 		return problem
 	case err != nil:

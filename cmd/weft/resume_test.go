@@ -245,7 +245,10 @@ func TestResumeOfAnAmbiguousRun(t *testing.T) {
 	y.environ = append(y.environ, "HOME="+home)
 	id := strings.TrimSpace(y.weft(t, "submit", filesJob(t, "{}"), "--run-id", "both", "--detach").stdout)
 	y.weft(t, "run", filesJob(t, "{}"), "--run-id", "both").want(t, errcode.ExitOK)
-	y.weft(t, "resume", "both").want(t, errcode.ExitUsage, "--staging", "--state-dir")
+	for _, command := range []string{"resume", "verify", "dirty"} {
+		y.weft(t, command, "both").want(t, errcode.ExitUsage, "--staging", "--state-dir")
+	}
+	y.weft(t, "dirty", "both", "--state-dir", filepath.Join(home, ".weft")).want(t, errcode.ExitOK)
 	y.weft(t, "resume", "both", "--state-dir", filepath.Join(home, ".weft")).want(t, errcode.ExitOK, "SUCCEEDED")
 	y.weft(t, "resume", "both", "--detach", "--staging", "file://"+y.root.Dir).want(t, errcode.ExitOK, id)
 	y.weft(t, "resume", "both", "--state-dir", "/nonexistent").want(t, errcode.ExitUnknown, "E6004")

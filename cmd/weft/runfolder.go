@@ -91,7 +91,7 @@ func (e *env) unsealSpec(sealed *job.Spec, key []byte) (*job.Spec, error) {
 // changedSecrets returns the sealed secrets of open if they differ from those of stored, as after a
 // password change. Both specs have them in clear.
 func changedSecrets(ctx context.Context, folder checkpoint.Folder, stored, open *job.Spec) (c job.Changes, err error) {
-	if sameSides(stored, open) {
+	if sameSides(stored.QuoteNumericSecrets(open), open) {
 		return c, nil
 	}
 	key, err := folder.Key(ctx)
@@ -107,7 +107,9 @@ func changedSecrets(ctx context.Context, folder checkpoint.Folder, stored, open 
 }
 
 // sameJob reports whether two specs move the same rows. Settings and secrets may differ.
-func sameJob(a, b *job.Spec) bool { return sameSides(a.Masked(), b.Masked()) }
+func sameJob(stored, open *job.Spec) bool {
+	return sameSides(stored.QuoteNumericSecrets(open).Masked(), open.Masked())
+}
 
 func sameSides(a, b *job.Spec) bool {
 	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer})
@@ -162,6 +164,11 @@ func (e *env) withRunFolder(ctx context.Context, word string, f *runFolderFlags,
 	case err != nil:
 		return err
 	case here && f.staging == "":
+		if f.stateDir == "" {
+			if err := e.refuseAmbiguousRun(ctx, word); err != nil {
+				return err
+			}
+		}
 		return do(ctx, root.Run(job.ID(word)), job.ID(word))
 	case f.stateDir != "":
 		return unknownRunError(word, fmt.Errorf("there is no run folder %s", root.Run(word).Dir), "")
