@@ -363,7 +363,7 @@ func (s *search) relate(ctx context.Context, p checkpoint.Position) (plugins.Rel
 		return plugins.Unclear, nil
 	}
 	if otherScope(was.Source.Scope, is.Source.Scope) || otherScope(was.Target.Scope, is.Target.Scope) ||
-		!sameButForTimes(was.Target.Name, is.Target.Name, time.Now()) {
+		!s.sameTarget(ctx, p, was.Target.Name, is.Target.Name) {
 		return plugins.Unclear, nil
 	}
 	if was.Target.Partition == "" && is.Target.Partition != "" && p.Run != "" {
@@ -371,13 +371,28 @@ func (s *search) relate(ctx context.Context, p checkpoint.Position) (plugins.Rel
 			return "", err
 		}
 	}
-	if was.Target.Partition != "" && !sameButForTimes(was.Target.Partition, is.Target.Partition, time.Now()) {
+	if was.Target.Partition != "" && !s.sameTarget(ctx, p, was.Target.Partition, is.Target.Partition) {
 		return plugins.Unclear, nil
 	}
 	if relation != plugins.Unclear || p.Location == "" {
 		return relation, nil
 	}
 	return s.retrace(ctx, p)
+}
+
+// sameTarget is sameButForTimes for the run that set p and this one. It reads the plan of that
+// run only if its time decides.
+func (s *search) sameTarget(ctx context.Context, p checkpoint.Position, was, is string) bool {
+	now := time.Now()
+	if same := sameButForTimes(was, is, time.Time{}, now); same || p.Run == "" {
+		return same
+	}
+	earlier, err := s.Root.Run(p.Run).Plan(ctx)
+	if err != nil {
+		s.Log.Debug("the time of an earlier run is unknown", "run", p.Run, "err", err)
+		return false
+	}
+	return sameButForTimes(was, is, earlier.Made, now)
 }
 
 // partitionOf returns the static partition that a run wrote, which earlier versions did not store

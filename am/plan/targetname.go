@@ -25,23 +25,41 @@ func namePattern(target string) string {
 
 // sameButForTimes reports whether two names differ only in times. Increments often go to one folder,
 // table or partition per day. In contrast, shop_200101 and shop_200102 may each need all rows.
-func sameButForTimes(a, b string, now time.Time) bool {
+// An earlier run wrote to a at the time then, which is zero if it is unknown.
+func sameButForTimes(a, b string, then, now time.Time) bool {
 	a = timePartition.ReplaceAllString(strings.TrimRight(a, "/"), "$1=*")
 	b = timePartition.ReplaceAllString(strings.TrimRight(b, "/"), "$1=*")
 	return dateLike.ReplaceAllString(a, "$1*$3") == dateLike.ReplaceAllString(b, "$1*$3") &&
 		slices.EqualFunc(dateLike.FindAllStringSubmatch(a, -1), dateLike.FindAllStringSubmatch(b, -1), func(x, y []string) bool {
-			return x[2] == y[2] || isDate(x[2], now) && isDate(y[2], now)
+			return x[2] == y[2] || isDate(x[2], now) && isDate(y[2], now) || followsCalendar(x[2], y[2], then, now)
 		})
 }
 
 // isDate reports whether a match of dateLike is a date and not an id. A day with separators always
-// is one. Other forms must be recent.
+// is one. Other forms must be recent. Six digits alone are a common form of ids.
 func isDate(text string, now time.Time) bool {
 	parts := nonDigits.Split(text, -1)
 	digits := strings.Join(parts, "")
 	if month, err := time.Parse("200601", digits); err == nil {
-		return month.After(now.AddDate(0, -3, 0)) && month.Before(now.AddDate(0, 0, 1))
+		return len(parts) > 1 && month.After(now.AddDate(0, -3, 0)) && month.Before(now.AddDate(0, 0, 1))
 	}
 	day, err := time.Parse("20060102", digits[:8])
 	return err == nil && (len(parts[0]) == 4 && len(parts[1]) == 2 || day.After(now.AddDate(-10, 0, 0)) && day.Before(now.AddDate(1, 0, 0)))
+}
+
+// followsCalendar reports whether two numbers such as 202603 were the month of their runs, or both
+// the month before. The scheduler may be in any time zone, and may pass yesterday's date.
+func followsCalendar(a, b string, then, now time.Time) bool {
+	for offset := -36 * time.Hour; offset <= 14*time.Hour; offset += time.Hour {
+		for back := range time.Month(2) {
+			monthOf := func(t time.Time) string {
+				year, month, _ := t.UTC().Add(offset).Date()
+				return time.Date(year, month-back, 1, 0, 0, 0, 0, time.UTC).Format("200601")
+			}
+			if monthOf(then) == a && monthOf(now) == b {
+				return true
+			}
+		}
+	}
+	return false
 }

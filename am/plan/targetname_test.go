@@ -34,7 +34,8 @@ func TestSameButForTimes(t *testing.T) {
 		{"shop_200101.t", "shop_202603.t"}:                   false,
 		{"db.shop_20010101", "db.shop_20010102"}:             false,
 		{"db.t_20260228", "db.t_20260231"}:                   false,
-		{"db.t_202602", "db.t_202603"}:                       true,
+		{"db.t_202602", "db.t_202603"}:                       false,
+		{"db.t_2026_02", "db.t_2026_03"}:                     true,
 		{"shop_200101.t_20260301", "shop_200101.t_20260302"}: true,
 		{"/t/2001/01/01", "/t/2001/01/02/"}:                  true,
 		{"/t/shop=1", "/t/shop=2"}:                           false,
@@ -43,8 +44,33 @@ func TestSameButForTimes(t *testing.T) {
 		{"/load=2026030123", "/load=2026030200"}:             true,
 		{"/", "/region=cn"}:                                  false,
 	} {
-		if got := sameButForTimes(names[0], names[1], now); got != want {
+		if got := sameButForTimes(names[0], names[1], time.Time{}, now); got != want {
 			t.Errorf("%q: %t, want %t", names, got, want)
+		}
+	}
+}
+
+func TestMonthInANameMustFollowTheCalendar(t *testing.T) {
+	at := func(month time.Month, day, hour int) time.Time {
+		return time.Date(2026, month, day, hour, 0, 0, 0, time.UTC)
+	}
+	for name, c := range map[string]struct {
+		then, now time.Time
+		want      bool
+	}{
+		"daily":                     {at(2, 28, 3), at(3, 1, 3), true},
+		"daily, for yesterday":      {at(3, 1, 3), at(3, 2, 3), true},
+		"hourly in China":           {at(2, 28, 15), at(2, 28, 16), true},
+		"monthly, for last month":   {at(3, 5, 3), at(4, 5, 3), true},
+		"two shops":                 {at(3, 20, 3), at(3, 21, 3), false},
+		"two shops on the first":    {at(3, 1, 3), at(3, 1, 3).Add(time.Minute), false},
+		"two shops in other months": {at(6, 30, 3), at(7, 1, 3), false},
+	} {
+		if got := sameButForTimes("shop_202602.t", "shop_202603.t", c.then, c.now); got != c.want {
+			t.Errorf("%s: %t, want %t", name, got, c.want)
+		}
+		if sameButForTimes("shop_202603.t", "shop_202602.t", c.then, c.now) {
+			t.Errorf("%s: an earlier month continues a later one", name)
 		}
 	}
 }
