@@ -135,7 +135,7 @@ func (n *Intake) inspect(v *plugins.Vector, c TargetColumn, rules plugins.Rules,
 				c.Round(v, i)
 				n.refused.Adjust(i, c.Name, "rounded")
 			case rounds && c.Form == Structure:
-				n.refused.Adjust(i, c.Name, "rounded by the server")
+				n.ServerRounds(i, c.Name)
 			case code != "":
 				n.Refuse(plugins.RowError{Index: i, Column: c.Name, Code: code, Cause: cause})
 			}
@@ -145,6 +145,12 @@ func (n *Intake) inspect(v *plugins.Vector, c TargetColumn, rules plugins.Rules,
 
 // Refuse refuses a row of the batch that was taken.
 func (n *Intake) Refuse(e plugins.RowError) { n.refused.Add(e) }
+
+// ServerRounds counts a value of row i that the server will round. It returns an adjustment that
+// needs an example, or nil.
+func (n *Intake) ServerRounds(i int, column string) *plugins.Adjustment {
+	return n.refused.Adjust(i, column, "rounded by the server")
+}
 
 // Refused reports whether row i was refused.
 func (n *Intake) Refused(i int) bool { return n.refused.Has(i) }

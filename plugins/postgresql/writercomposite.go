@@ -17,7 +17,7 @@ func (w *sender) examineFields(ctx context.Context, c *columnInfo, v textValues)
 	}
 	fields := make([]textValues, len(c.fields))
 	for n := range fields {
-		fields[n] = textValues{Vector: new(plugins.Vector), column: v.column}
+		fields[n] = textValues{Vector: new(plugins.Vector), column: v.column, rounded: v.rounded}
 		fields[n].Reset(plugins.KindString)
 	}
 	for i, row := range v.rows {
@@ -46,7 +46,7 @@ func (w *sender) examineFields(ctx context.Context, c *columnInfo, v textValues)
 		if check := fieldCheck(field); check != nil {
 			for i := range values.rows {
 				if code, cause := check(values.Vector, i); code != "" {
-					w.refuseValue(values, i, plugins.RowError{Code: code, Cause: cause})
+					w.reportValue(values, i, "", plugins.RowError{Code: code, Cause: cause})
 				}
 			}
 		}

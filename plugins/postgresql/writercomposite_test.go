@@ -5,9 +5,14 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sqlwrite/sqlwritetest"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
-func TestCompositeFieldsDoNotRound(t *testing.T) {
+// A rounded field makes the row dirty in a native job. A DataX job counts it.
+func TestRoundingOfCompositeFields(t *testing.T) {
 	s := newSchema(t)
 	s.exec("CREATE TYPE item AS (note text, dropped int, n numeric(5,1))", "ALTER TYPE item DROP ATTRIBUTE dropped", "CREATE DOMAIN item2 AS item",
 		"CREATE TYPE nest AS (one item2, many item[])", "CREATE TYPE dated AS (d date, s timestamp(0), u time, note text)",
@@ -34,6 +39,18 @@ func TestCompositeFieldsDoNotRound(t *testing.T) {
 		n.finish(n.seal())
 		if got := s.number("SELECT COUNT(*) FROM t"); got != 2 {
 			t.Errorf("%q: %d rows, want 2", c, got)
+		}
+
+		setup := s.setup()
+		setup.Run, setup.Dialect = fmt.Sprint("datax", i), plugins.DialectDataX
+		w, err := NewWriter(s.writerConfig(`{"table": "t"}`), setup)
+		if err != nil {
+			t.Fatal(err)
+		}
+		b := n.batch("4|NULL", "5|"+c[1], "6|"+c[2])
+		refused := sqlwritetest.Move(t, w.(*sqlwrite.Writer), n.columns, b)
+		if got := b.Adjusted.Count(nil); len(got) != 1 || got[0].Values != 1 || got[0].Before == "" || s.number("SELECT COUNT(*) FROM t") != 5 {
+			t.Errorf("%q in DataX: adjusted %v, refused %v; want all rows and one adjusted value", c, got, refused)
 		}
 	}
 }

@@ -140,17 +140,20 @@ func exactInterval(text []byte, fields, digits int) bool {
 }
 
 // Examine implements sqlwrite.Sender. It refuses values that the server would change, also in
-// FlinkX and DataX jobs: those tools have no conversion into such types. Fields of composite
-// types are checked only in native jobs.
+// FlinkX and DataX jobs: those tools have no conversion into such types. In their jobs, a
+// composite value with a rounded field is written and counted.
 func (w *sender) Examine(ctx context.Context, b *plugins.Batch) error {
 	for i := range w.columns {
 		c := &w.columns[i]
-		if c.exact == nil && (c.fields == nil || !w.Native) {
+		if c.exact == nil && c.fields == nil {
 			continue
 		}
 		values := textValues{Vector: &b.Columns[c.at], column: c.Name, rows: make([]int, b.Rows)}
 		for row := range values.rows {
 			values.rows[row] = row
+		}
+		if c.fields != nil && !w.Native {
+			values.rounded = make([]bool, b.Rows)
 		}
 		if err := w.examine(ctx, &c.columnInfo, c.exact, values); err != nil {
 			return err
@@ -162,14 +165,23 @@ func (w *sender) Examine(ctx context.Context, b *plugins.Batch) error {
 // textValues are the values of a column, or of one field of its composite type.
 type textValues struct {
 	*plugins.Vector
-	column string
-	rows   []int // the batch row of each value
+	column  string
+	rows    []int  // the batch row of each value
+	rounded []bool // by batch row; nil if a rounded value makes its row dirty
 }
 
-// refuseValue refuses the row of value i, unless it is already refused.
-func (w *sender) refuseValue(v textValues, i int, e plugins.RowError) {
-	if e.Index, e.Column = v.rows[i], v.column; !w.Refused(e.Index) {
+// reportValue refuses the row of value i, or counts it as rounded. stored is what the server would
+// store; "" if that is unknown.
+func (w *sender) reportValue(v textValues, i int, stored string, e plugins.RowError) {
+	e.Index, e.Column = v.rows[i], v.column
+	switch {
+	case v.rounded == nil:
 		w.Refuse(e)
+	case e.Code == plugins.RowPrecision && !v.rounded[e.Index]:
+		v.rounded[e.Index] = true
+		if a := w.ServerRounds(e.Index, v.column); a != nil {
+			a.Show(v.Bytes(i), []byte(stored))
+		}
 	}
 }
 
@@ -189,7 +201,7 @@ func (w *sender) examine(ctx context.Context, c *columnInfo, exact exactFunc, v 
 		Faulty: w.Faulty,
 		Refuse: func(at int, err error) {
 			e, _ := rowError(w.Load, err)
-			w.refuseValue(v, unsure[at], e)
+			w.reportValue(v, unsure[at], "", e)
 		},
 	}.Run(ctx, len(unsure))
 }
@@ -229,7 +241,7 @@ func (w *sender) askRows(ctx context.Context, c *columnInfo, v textValues, rows 
 			return fmt.Errorf("ask which values are exact: the answer names row %q", text(r[0]))
 		}
 		row := rows[n-1]
-		w.refuseValue(v, row, plugins.RowError{Code: plugins.RowPrecision,
+		w.reportValue(v, row, text(r[1]), plugins.RowError{Code: plugins.RowPrecision,
 			Cause: fmt.Sprintf("%s has more digits than %s keeps, which would store %q", sqlwrite.Shown(v.Vector, row), c.SourceType, text(r[1]))})
 	}
 	return nil
