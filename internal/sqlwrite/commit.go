@@ -177,7 +177,7 @@ func (w *Writer) Audit(ctx context.Context, units []plugins.Manifest) error {
 		err = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: err, Hint: hint}
 	}
 	if err == nil {
-		err = w.checkRowsExist(ctx, s, true)
+		err = w.checkRowsExist(ctx, s, units, true)
 	}
 	return w.System.Class("look after "+w.Target.String(), err)
 }
@@ -206,7 +206,7 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 		}
 		err = w.Checkpoints().Complete(ctx, s, units)
 		if err == nil {
-			err = w.checkRowsExist(ctx, s, false)
+			err = w.checkRowsExist(ctx, s, units, false)
 		}
 		if err != nil {
 			return nil, w.System.Class("plan the commit to "+w.Target.String(), err)

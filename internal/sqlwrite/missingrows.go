@@ -111,7 +111,7 @@ func (w *Writer) remains(ctx context.Context, s Session, past written) (found, s
 // checkRowsExist returns an error with ReasonGone if the table was emptied after the run committed rows.
 // It tolerates a consumer that deletes processed rows. If resumed is true, it also detects that
 // all rows of the run were deleted while the run was stopped.
-func (w *Writer) checkRowsExist(ctx context.Context, s Session, resumed bool) error {
+func (w *Writer) checkRowsExist(ctx context.Context, s Session, units []plugins.Manifest, resumed bool) error {
 	c := w.Checkpoints()
 	run, err := c.read(ctx, s, runSplit, false)
 	if err != nil || run == nil || noteOf(run) == noteUnseen {
@@ -130,11 +130,35 @@ func (w *Writer) checkRowsExist(ctx context.Context, s Session, resumed bool) er
 			return w.gone("none of the rows that the run had committed is there any more", "weft resume %[1]s --from-scratch moves all rows again")
 		}
 	}
-	if now := w.System.Identity(ctx, s, w.Into()); o.Identity != "" && now != "" && now != o.Identity && w.firstRowsGone(ctx, s, past) {
+	now := w.System.Identity(ctx, s, w.Into())
+	replaced := o.Identity != "" && now != "" && now != o.Identity
+	if (replaced || w.hasTooFewRows(ctx, s, units)) && w.firstRowsGone(ctx, s, past) {
 		return w.gone("it was truncated, or made anew, after the run had committed rows: they are gone",
 			"delete what is there of the run, then weft resume %[1]s --from-scratch moves all rows again")
 	}
 	return nil
+}
+
+// hasTooFewRows reports whether the catalogue counts fewer rows than the units have written.
+func (w *Writer) hasTooFewRows(ctx context.Context, s Session, units []plugins.Manifest) bool {
+	if !w.usesRowCount(ctx, s) {
+		return false
+	}
+	rows, err := w.System.RowCount(ctx, s, w.Into())
+	for _, u := range units {
+		rows -= u.Counters.RowsWritten
+	}
+	return err == nil && rows < 0
+}
+
+// usesRowCount reports whether the number of rows is the sign of a TRUNCATE. It is none if the
+// table has a trigger, which may store rows elsewhere.
+func (w *Writer) usesRowCount(ctx context.Context, s Session) bool {
+	if w.System.RowCount == nil {
+		return false
+	}
+	trigger, err := w.System.Trigger(ctx, s, w.Into())
+	return err == nil && trigger == ""
 }
 
 // gone returns the error for missing rows. way says how to start again.
@@ -146,7 +170,7 @@ func (w *Writer) gone(text, way string) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: errors.New(text), Hint: fmt.Sprintf(hint, w.Setup.Run)}
 }
 
-// firstRowsGone looks for the oldest rows of the splits after the table's identity has changed. A
+// firstRowsGone looks for the oldest rows of the splits in a table that may have been truncated. A
 // rebuild keeps them, a TRUNCATE does not.
 func (w *Writer) firstRowsGone(ctx context.Context, s Session, past written) bool {
 	const mostScans = 8 // without a key each search may read the whole table
@@ -179,8 +203,8 @@ func (w *Writer) watch(ctx context.Context, s Session, before, now *sample) (tak
 	if err != nil || run == nil {
 		return false
 	}
-	if o, _ := originOf(run); o.Identity != w.System.Identity(ctx, s, w.Into()) {
-		return false // truncated or rebuilt: the end of the run looks into that
+	if o, _ := originOf(run); o.Identity != w.System.Identity(ctx, s, w.Into()) || w.usesRowCount(ctx, s) {
+		return false // perhaps truncated or rebuilt: the end of the run looks into that
 	}
 	w.Setup.Log.Warn("rows that were written a moment ago are not in the table any more: somebody deletes or changes them meanwhile", "table", w.Into().String())
 	return true

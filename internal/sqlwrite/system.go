@@ -19,6 +19,9 @@ type System struct {
 	// Trigger returns the name of a trigger that may change rows which are
 	// inserted into a table; "" if it has none.
 	Trigger func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
+	// RowCount returns the number of rows of a table from the catalogue. Only a database whose
+	// Watcher.Identity survives a TRUNCATE sets it.
+	RowCount func(ctx context.Context, c Conn, t sqlconn.Table) (int64, error)
 }
 
 // Marker tags the session that writes a split with a number. Any process can then find and end a

@@ -124,3 +124,34 @@ func TestFaultsWithinAUnit(t *testing.T) {
 		})
 	}
 }
+
+func TestTruncatedWhileLoading(t *testing.T) {
+	for _, c := range []struct {
+		key, statement string
+		gone           bool
+	}{{"", "TRUNCATE TABLE ~.t", true}, {"PRIMARY KEY", "TRUNCATE TABLE ~.t", true},
+		{"", "UPDATE ~.t SET id = -id", false}, {"PRIMARY KEY", "DELETE FROM ~.t WHERE id = 2", false}} {
+		s := newSchema(t, "CREATE TABLE ~.t (id int "+c.key+")")
+		l := s.load(``, "id")
+		var units []plugins.Manifest
+		write := func(first, second string) {
+			s.must(l.send(first, second))
+			unit, err := l.w.Seal(t.Context(), plugins.Unit{Sequence: len(units), Counters: plugins.Counters{RowsRead: 2, RowsWritten: 2}})
+			s.must(err)
+			units = append(units, unit)
+		}
+		write("1", "2")
+		s.exec(c.statement)
+		write("3", "4")
+		_, err := l.w.Plan(t.Context(), units)
+		if c.gone {
+			if plugins.ReasonOf(err) != plugins.ReasonGone {
+				t.Errorf("%+v: got %v", c, err)
+			}
+			s.must(l.w.AcceptDeleted(t.Context()))
+			_, err = l.w.Plan(t.Context(), units)
+		}
+		s.must(err)
+		s.must(l.w.Close())
+	}
+}

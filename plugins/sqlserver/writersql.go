@@ -16,7 +16,7 @@ var writes = sqlwrite.System{
 	Dialect: sqlwrite.Dialect{Quotes: quotes, Paging: paging, Placeholder: func(n int) string { return "@p" + strconv.Itoa(n) }, NameLimit: 128,
 		LockTable: " WITH (UPDLOCK, ROWLOCK)", NoWait: " WITH (READUNCOMMITTED)", WholeKey: true, AnyOrder: true,
 		CreateCheckpoints: createCheckpoints, Equals: equals, Drop: "DROP TABLE %s"},
-	Marker: marker{}, Stager: stager{}, Watcher: watcher{}, Trigger: triggerOf,
+	Marker: marker{}, Stager: stager{}, Watcher: watcher{}, Trigger: triggerOf, RowCount: rowCount,
 	Faults: sqlwrite.Faults{Contended: has(errorDeadlock, errorLockTimeout), Clashed: has(errorDeadlock, errorLockTimeout, errorExists),
 		Missing: isMissing, Unsure: func(error) bool { return true }, Row: rowError, Class: fault},
 }
@@ -83,6 +83,15 @@ type watcher struct{}
 func (watcher) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
 	id, _ := objectID(ctx, c, t) // "" means unknown
 	return id
+}
+
+// rowCount returns the number of rows in sys.partitions.
+func rowCount(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (int64, error) {
+	rows, err := first(ctx, c.Query, "SELECT SUM(p.rows) FROM sys.partitions p WHERE p.object_id = OBJECT_ID(@p1) AND p.index_id IN (0, 1)", t.Quoted(quotes))
+	if err != nil {
+		return 0, err
+	}
+	return strconv.ParseInt(rows, 10, 64)
 }
 
 // objectID returns the number of a table; "" if it is not there.
