@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
@@ -88,6 +89,8 @@ type Master struct {
 	heartbeat heartbeat
 	snap      snapshotState
 
+	committingFiles atomic.Bool
+
 	mu       sync.Mutex
 	snapshot tracker.Snapshot
 }
@@ -125,6 +128,9 @@ func (m *Master) Snapshot() tracker.Snapshot {
 	defer m.mu.Unlock()
 	return m.snapshot
 }
+
+// CommittingFiles reports whether the run is making its files visible.
+func (m *Master) CommittingFiles() bool { return m.committingFiles.Load() }
 
 // Run runs the job, stores the result as result.json, reports it to Resources, and returns
 // it. If this master is not the current one (checkpoint.ErrFenced, fsys.ErrLocked,

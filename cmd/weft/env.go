@@ -10,9 +10,11 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
+	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/internal/errcode"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/job"
@@ -43,6 +45,8 @@ type env struct {
 	login    *login.Source // who this process is on secured clusters
 	mask     *secretmask.Masker
 	log      *slog.Logger
+
+	localMaster atomic.Pointer[am.Master] // of the run in this process, for reportSignal
 }
 
 // reportedExit is the exit code of a command that has printed its own errors.

@@ -108,7 +108,8 @@ func (l *localRun) runMaster(ctx context.Context) (*job.Result, error) {
 	// The signal asks for a clean end; the second one ends the program.
 	uncancelled, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
-	delayExitWhile(ctx, func() bool { return master.Snapshot().State == string(job.StateCommitting) })
+	delayExitWhile(ctx, master.CommittingFiles)
+	e.localMaster.Store(master)
 	watch := watchRun(ctx, master, spec.Setting)
 	show := e.showProgress(master, l.follow.progress)
 	result, err := master.Run(uncancelled)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am"
+	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/errcode"
 	"github.com/weft-hadoop/weft/internal/job"
 )
@@ -94,8 +95,8 @@ func delayExit(ctx context.Context) (leave func()) {
 	}
 }
 
-// delayExitWhile delays the exit while busy returns true. An interrupted commit would leave only
-// some rows visible until the run is resumed.
+// delayExitWhile delays the exit while busy returns true. An interrupted commit of files would leave
+// only some of them visible until the run is resumed.
 func delayExitWhile(ctx context.Context, busy func() bool) {
 	if k, ok := ctx.Value(exitDelayKey{}).(*exitDelay); ok {
 		k.mu.Lock()
@@ -161,6 +162,9 @@ func signalCode(s os.Signal) string {
 // reportSignal prints why the process exits, within reportGrace, and returns the exit code.
 func (e *env) reportSignal(s signalError, stderr *stderrWriter) int {
 	problem := errcode.New(signalCode(s.signal), "", s)
+	if master := e.localMaster.Load(); master != nil {
+		problem.Hint = signalHint(master.Snapshot())
+	}
 	said := make(chan struct{})
 	go func() {
 		defer close(said)
@@ -174,6 +178,14 @@ func (e *env) reportSignal(s signalError, stderr *stderrWriter) int {
 	case <-timer.C:
 	}
 	return errcode.ExitCode(problem)
+}
+
+// signalHint says how to continue a run that a signal has ended without a result.
+func signalHint(run tracker.Snapshot) string {
+	if run.State == string(job.StateCommitting) {
+		return "all rows were moved, but the commit has not ended; weft resume " + run.RunID + " completes it"
+	}
+	return "weft resume " + run.RunID + " continues it where it stopped"
 }
 
 // interrupted replaces an error without a code by that of the signal, if one came.

@@ -12,7 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/errcode"
+	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/yarnrpc/yarntest"
 )
 
@@ -109,5 +111,13 @@ func TestStay(t *testing.T) {
 	k.busy, k.freed = nil, late
 	if k.overdue(signalled, late.Add(signalGrace-1)) || !k.overdue(signalled, late.Add(signalGrace)) {
 		t.Error("the grace does not begin with the end of the application")
+	}
+}
+
+func TestSignalHint(t *testing.T) {
+	for state, want := range map[job.State]string{job.StateRunning: "weft resume r1 continues", job.StateCommitting: "commit has not ended; weft resume r1"} {
+		if got := signalHint(tracker.Snapshot{RunID: "r1", State: string(state)}); !strings.Contains(got, want) {
+			t.Errorf("%s: %q, want %q", state, got, want)
+		}
 	}
 }

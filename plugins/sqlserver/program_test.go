@@ -2,13 +2,16 @@ package sqlserver
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/test/cluster/tds"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -118,6 +121,33 @@ func TestMasterIsKilledDuringTheCommit(t *testing.T) {
 			c.copied()
 		})
 	}
+}
+
+// The server does not answer postSql until the process has ended.
+func TestSignalDuringPostSQL(t *testing.T) {
+	c := newCopying(t, 100)
+	job := c.nativeJob(`"postSql": ["INSERT INTO @table VALUES (-1, NULL)", "INSERT INTO ~.src VALUES (-1, NULL)"]`)
+	func() {
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+		defer cancel()
+		process := make(chan *os.Process, 1)
+		c.behave(tds.Behaviour{Before: func(request string) {
+			if strings.Contains(request, c.expand("~.src VALUES (-1")) && ctx.Err() == nil {
+				(<-process).Signal(syscall.SIGTERM)
+				<-ctx.Done()
+			}
+		}})
+		var out bytes.Buffer
+		cmd := c.command("run", job, "--run-id", "one")
+		cmd.Stderr = &out
+		c.must(cmd.Start())
+		process <- cmd.Process
+		if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 143 {
+			t.Fatalf("%v, want exit code 143\n%s", err, &out)
+		}
+	}()
+	c.weft("resume", "one")
+	c.copied()
 }
 
 func TestJobsOfFlinkXAndDataX(t *testing.T) {
