@@ -201,6 +201,17 @@ func (w *Running) Until(t testing.TB, limit time.Duration, what string, cond fun
 	}
 }
 
+// AwaitMessage waits until weft has printed a text on standard error.
+func (w *Running) AwaitMessage(t testing.TB, text string) {
+	t.Helper()
+	w.Until(t, Patience, "the message "+text, func(context.Context) error {
+		if !strings.Contains(w.stderr.String(), text) {
+			return errors.New("not printed")
+		}
+		return nil
+	})
+}
+
 // Want compares the exit code, and wants texts on standard output or error.
 func (g Ran) Want(t testing.TB, code int, texts ...string) {
 	t.Helper()

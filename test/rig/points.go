@@ -48,7 +48,7 @@ func (p Points) order(t testing.TB, action, pattern string, skip int) {
 	t.Helper()
 	beside := filepath.Join(p.dir, "order")
 	err := os.WriteFile(beside, fmt.Appendf(nil, "%s %d\n", action, skip), 0o600)
-	if err = errors.Join(err, os.Rename(beside, filepath.Join(p.dir, "armed", pattern))); err != nil {
+	if err = errors.Join(err, os.RemoveAll(filepath.Join(p.dir, "hit", pattern)), os.Rename(beside, filepath.Join(p.dir, "armed", pattern))); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -70,7 +70,7 @@ func (p Points) Disarm(t testing.TB) {
 	}
 }
 
-// Hit says that an order was carried out.
+// Hit says that the last order for the pattern was carried out.
 func (p Points) Hit(pattern string) bool {
 	_, err := os.Stat(filepath.Join(p.dir, "hit", pattern))
 	return err == nil

@@ -57,7 +57,7 @@ func (r *Rig) App(t testing.TB, id string) App {
 	return answer.App
 }
 
-// Containers returns the living container processes of an application; without the ApplicationMaster's.
+// Containers returns the living container processes of an application, including YARN's launch scripts and their commands.
 func (r *Rig) Containers(app string) (living, masters []cluster.Container, err error) {
 	all, err := r.Hadoop.Containers()
 	if err != nil {
@@ -73,6 +73,13 @@ func (r *Rig) Containers(app string) (living, masters []cluster.Container, err e
 		}
 	}
 	return living, masters, nil
+}
+
+// Programs is Containers with only the processes of weft: one for each container that has started.
+func (r *Rig) Programs(app string) (living, masters []cluster.Container, err error) {
+	isOther := func(c cluster.Container) bool { return !strings.HasSuffix(c.Args[0], "weft") }
+	living, masters, err = r.Containers(app)
+	return slices.DeleteFunc(living, isOther), slices.DeleteFunc(masters, isOther), err
 }
 
 // IDs are the different container ids of processes.
@@ -104,12 +111,12 @@ func (w *Running) Application(t testing.TB, r *Rig, run string) string {
 	return id
 }
 
-// Containers waits until at least n containers of the application, other than the ApplicationMaster's and those left out, live.
+// Containers waits until weft runs in at least n containers of the application, other than the ApplicationMaster's and those left out.
 func (w *Running) Containers(t testing.TB, r *Rig, app string, n int, without ...string) []cluster.Container {
 	t.Helper()
 	var found []cluster.Container
 	w.Until(t, Patience, fmt.Sprintf("%d containers of %s", n, app), func(context.Context) error {
-		living, _, err := r.Containers(app)
+		living, _, err := r.Programs(app)
 		found = slices.DeleteFunc(living, func(c cluster.Container) bool { return slices.Contains(without, c.ID) })
 		if have := len(IDs(found)); err == nil && have < n {
 			return fmt.Errorf("%d live", have)
