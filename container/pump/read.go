@@ -7,6 +7,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/faultpoint"
 	"github.com/weft-hadoop/weft/internal/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -99,6 +100,7 @@ func (f *readLoop) readFrom(ctx context.Context, at *plugins.Position) error {
 	f.watchdog.progress(&f.watchdog.reader)
 	f.setPatience(reader)
 	for {
+		faultpoint.Hold(ctx, f.rows)
 		b, err := f.emptyBatch(ctx)
 		if err != nil {
 			return err
@@ -133,6 +135,7 @@ func (f *readLoop) fill(ctx context.Context, reader plugins.Reader, b *plugins.B
 // finish waits until the speed limit allows the last batch, and returns errEnd. The reader
 // does not need to be kept alive meanwhile.
 func (f *readLoop) finish(ctx context.Context) error {
+	faultpoint.HoldEnd(ctx)
 	owed := f.o.Limiter.Owed()
 	if owed <= 0 {
 		return errEnd
