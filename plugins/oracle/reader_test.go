@@ -257,7 +257,7 @@ func TestReadsOnAfterFaults(t *testing.T) {
 func TestSilentServerTimesOut(t *testing.T) {
 	s := newSchema(t, numbers("", 100)...)
 	r := s.reader(`{"readTimeout": 1}`)
-	must(t, r.Open(t.Context(), plugins.Split{}, ""))
+	must(t, cluster.Await(t.Context(), rig.Patience, "the query", func(ctx context.Context) error { return r.Open(ctx, plugins.Split{}, "") }))
 	server.Pause()
 	defer server.Resume()
 	wantError(t, r.Read(t.Context(), plugins.NewBatch(r.Setup.Columns)), plugins.Transient, plugins.ReasonTimeout)

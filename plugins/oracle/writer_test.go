@@ -1,12 +1,15 @@
 package oracle
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/sqlrows"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig"
 )
 
 // Oracle keeps the good rows of an array with a bad one. They must not be written twice.
@@ -62,6 +65,28 @@ func TestAnswerToCommitIsLost(t *testing.T) {
 	_, err = w.Seal(t.Context(), plugins.Unit{Position: plugins.Position(strings.Repeat("long ", 2000))})
 	must(t, err)
 	wantRows(t, s.stored("*", "T"), "1|attempt 2")
+}
+
+// The server inserts the row, but its answer comes too late.
+func TestWriteTimesOutAndIsRepeatedOnce(t *testing.T) {
+	s, columns := newSchema(t, numbers("", 0)...), textColumns("id v")
+	first, hasty := s.opened(1), s.writer(`{"queryTimeOut": 1}`)
+	target, _, err := first.Map(t.Context(), columns)
+	must(t, err)
+	must(t, first.Close())
+	attempt := plugins.Attempt{Run: "test", Generation: 1, Number: 1, Columns: columns, Target: target}
+	must(t, cluster.Await(t.Context(), rig.Patience, "an open attempt", func(ctx context.Context) error {
+		attempt.Number++
+		_, err := hasty.Open(ctx, attempt)
+		return err
+	}))
+	server.Pause()
+	err = hasty.Write(t.Context(), batchOf(t, columns, "1|late"))
+	server.Resume()
+	wantError(t, err, plugins.Transient, plugins.ReasonTimeout)
+	_, err = s.opened(attempt.Number+1).Seal(t.Context(), plugins.Unit{})
+	must(t, err)
+	wantRows(t, s.stored("*", "T"), fmt.Sprint("1|attempt ", attempt.Number+1))
 }
 
 func TestHangingAttemptIsEnded(t *testing.T) {

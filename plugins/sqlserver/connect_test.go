@@ -28,11 +28,18 @@ import (
 // expect compares the first failure of a check with a pattern; "" expects none.
 func (s *schema) expect(c plugins.Checker, pattern string) {
 	s.t.Helper()
-	defer c.(io.Closer).Close()
-	got := append(failures(c.Check(s.t.Context())), "")[0]
-	if !regexp.MustCompile("^"+cmp.Or(pattern, "$")).MatchString(got) || strings.Contains(got, tds.Password) {
-		s.t.Errorf("check says %q, want %q", got, pattern)
+	if err := checkSays(s.t.Context(), c, pattern); err != nil {
+		s.t.Error(err)
 	}
+}
+
+func checkSays(ctx context.Context, c plugins.Checker, pattern string) error {
+	defer c.(io.Closer).Close()
+	got := append(failures(c.Check(ctx)), "")[0]
+	if !regexp.MustCompile("^"+cmp.Or(pattern, "$")).MatchString(got) || strings.Contains(got, tds.Password) {
+		return fmt.Errorf("check says %q, want %q", got, pattern)
+	}
+	return nil
 }
 
 func withProperties(properties string) string {
@@ -120,12 +127,16 @@ func TestKerberos(t *testing.T) {
 		return s.reader(fmt.Sprintf(`"username": %q, "password": %q, `, user, password) +
 			withProperties("integratedSecurity=true;authenticationScheme=JavaKerberos;serverSpn=MSSQLSvc/localhost;krb5Conf="+kdc.Conf+more))
 	}
+	expect := func(r *reader, pattern string) { // the library gives the KDC only 5 s
+		t.Helper()
+		s.must(cluster.Await(t.Context(), rig.Patience, "the check", func(ctx context.Context) error { return checkSays(ctx, r, pattern) }))
+	}
 	t.Setenv("KRB5CCNAME", filepath.Join(t.TempDir(), "none"))
-	s.expect(login("~@"+cluster.Realm, "", ";keytab="+userKeys), "")
-	s.expect(login("~", tds.Password, ""), "auth: ")
-	s.expect(login("", "", ""), "auth: .*kinit")
+	expect(login("~@"+cluster.Realm, "", ";keytab="+userKeys), "")
+	expect(login("~", tds.Password, ""), "auth: ")
+	expect(login("", "", ""), "auth: .*kinit")
 	t.Setenv("KRB5CCNAME", "FILE:"+strings.TrimPrefix(ticket, "FILE:"))
-	s.expect(login("", "", ""), "")
+	expect(login("", "", ""), "")
 }
 
 func TestNamedInstance(t *testing.T) {
@@ -152,8 +163,7 @@ func TestNamedInstance(t *testing.T) {
 func TestSilentServerEndsInATimeout(t *testing.T) {
 	s, ctx := newSchema(t, "CREATE TABLE ~.t (id int)"), t.Context()
 	w := s.writer(`"queryTimeOut": 1`)
-	_, err := w.Connect(ctx)
-	s.must(err)
+	s.must(cluster.Await(ctx, rig.Patience, "a login", func(ctx context.Context) error { _, err := w.Connect(ctx); return err }))
 	var calls []func()
 	for name, call := range map[string]func(*reader) error{
 		"greet":    func(r *reader) error { _, err := r.Greet(ctx, 0); return err },
