@@ -6,15 +6,16 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	mathrand "math/rand/v2"
 	"net"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/weft-hadoop/weft/yarnrpc/hrpc"
-	"github.com/weft-hadoop/weft/yarnrpc/sasl"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/weft-hadoop/weft/yarnrpc/hrpc"
+	"github.com/weft-hadoop/weft/yarnrpc/internal/backoff"
+	"github.com/weft-hadoop/weft/yarnrpc/sasl"
 )
 
 // Caller makes calls. The typed clients use it, so that tests can replace the network.
@@ -188,7 +189,7 @@ func (c *Client) retry(ctx context.Context, method string, req, resp proto.Messa
 	head := hrpc.Call{ID: int32((c.nextID.Add(1) - 1) & 0x7fffffff), ClientID: c.clientID, Context: c.opts.CallerContext}
 	began := time.Now()
 	deadline := began.Add(max(c.opts.RetryFor, 0))
-	pause := c.opts.BackoffBase
+	pause := backoff.Backoff{Pause: c.opts.BackoffBase, Max: c.opts.BackoffMax, Jitter: true}
 	for tries := 1; ; {
 		k, err := c.connection(ctx)
 		if err == nil {
@@ -214,10 +215,9 @@ func (c *Client) retry(ctx context.Context, method string, req, resp proto.Messa
 				return withMethod(method, fmt.Errorf("%w after %d tries in %v: %w", ErrGaveUp, tries, c.opts.RetryFor, err))
 			}
 			c.waitLog.waiting(c.opts.Logger, method, began, deadline, err)
-			if err := sleep(ctx, jitter(pause)); err != nil {
+			if err := pause.Wait(ctx); err != nil {
 				return withMethod(method, &TransportError{Method: connect, Address: c.Address(), Err: err})
 			}
-			pause = min(2*pause, c.opts.BackoffMax)
 		}
 		tries++
 		head.Retry++
@@ -261,25 +261,11 @@ func (c *Client) drop(k *conn) {
 }
 
 // mayPause reports whether there is time for another round of retries.
-func (c *Client) mayPause(tries int, deadline time.Time, pause time.Duration) bool {
+func (c *Client) mayPause(tries int, deadline time.Time, pause backoff.Backoff) bool {
 	if c.opts.RetryFor < 0 {
 		return tries < len(c.opts.Addresses)
 	}
-	return time.Now().Add(pause).Before(deadline)
-}
-
-// jitter varies a pause by half, so that clients do not retry at the same time.
-func jitter(d time.Duration) time.Duration { return d/2 + mathrand.N(d+1) }
-
-func sleep(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
+	return pause.EndsBefore(deadline)
 }
 
 // withMethod adds the method to an error that names only the connection.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/hrpc"
+	"github.com/weft-hadoop/weft/yarnrpc/internal/backoff"
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
@@ -125,12 +126,8 @@ func (c *Client) Finish(ctx context.Context, f Finish) error {
 		if resp.GetIsUnregistered() {
 			return nil
 		}
-		timer := time.NewTimer(finishPoll)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
-			return fmt.Errorf("finish: not acknowledged by the resource manager: %w", context.Cause(ctx))
+		if err := backoff.Sleep(ctx, finishPoll); err != nil {
+			return fmt.Errorf("finish: not acknowledged by the resource manager: %w", err)
 		}
 	}
 }

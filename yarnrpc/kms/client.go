@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
+	"github.com/weft-hadoop/weft/yarnrpc/internal/backoff"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
@@ -82,21 +83,20 @@ type request struct {
 // call asks one server after the other until one answers, and decodes its JSON.
 func (c *Client) call(ctx context.Context, r request, answer any) error {
 	deadline := time.Now().Add(r.retryFor)
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+	pause := backoff.Backoff{Pause: firstPause, Max: longestPause}
+	for {
 		err := c.askEach(ctx, r, answer)
 		if err == nil || !c.temporary(err) {
 			return err
 		}
-		if time.Now().Add(pause).After(deadline) {
+		if !pause.EndsBefore(deadline) {
 			if errors.As(err, new(*Refusal)) {
 				return err
 			}
 			return fmt.Errorf("%w: %w", ErrUnavailable, err)
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return fmt.Errorf("%w: %w", context.Cause(ctx), err)
+		if ended := pause.Wait(ctx); ended != nil {
+			return fmt.Errorf("%w: %w", ended, err)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/weft-hadoop/weft/yarnrpc/internal/backoff"
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
@@ -26,7 +27,7 @@ func (c *Client) Kill(ctx context.Context, id yarnid.Application, diagnostics st
 		if resp.GetIsKillCompleted() {
 			return nil
 		}
-		if err := pause(ctx, killPoll); err != nil {
+		if err := backoff.Sleep(ctx, killPoll); err != nil {
 			return fmt.Errorf("wait for the end of %v: %w", id, err)
 		}
 	}

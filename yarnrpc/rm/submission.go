@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/weft-hadoop/weft/yarnrpc"
+	"github.com/weft-hadoop/weft/yarnrpc/internal/backoff"
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
@@ -88,7 +89,7 @@ func (c *Client) SubmitWait(ctx context.Context, s Submission) (*Report, error) 
 		if !errors.Is(err, yarnrpc.ErrUnknownApplication) {
 			return r, err
 		}
-		if err := pause(ctx, acceptPoll); err != nil {
+		if err := backoff.Sleep(ctx, acceptPoll); err != nil {
 			return nil, fmt.Errorf("submit %v: %w", s.ID, err)
 		}
 	}
@@ -105,7 +106,7 @@ func (c *Client) WaitAccepted(ctx context.Context, id yarnid.Application) (*Repo
 		if r.State >= StateAccepted {
 			return r, nil
 		}
-		if err := pause(ctx, acceptPoll); err != nil {
+		if err := backoff.Sleep(ctx, acceptPoll); err != nil {
 			return nil, fmt.Errorf("wait until %v is accepted (%v): %w", id, r.State, err)
 		}
 	}
@@ -205,15 +206,4 @@ func optional(s string) *string {
 		return nil
 	}
 	return &s
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }
