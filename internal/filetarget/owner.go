@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
+	"github.com/weft-hadoop/weft/internal/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -69,10 +70,8 @@ func (t *Target) own(ctx context.Context) error {
 			t.Log.Warn("another run is committing to the target; waiting for its end", "owner", taken.Owner.String(), "at most", ownerPatience)
 			told = true
 		}
-		select {
-		case <-ctx.Done():
-			return filesource.Classed("own "+t.at.String(), context.Cause(ctx))
-		case <-time.After(ownerPause):
+		if err := retry.Sleep(ctx, ownerPause); err != nil {
+			return filesource.Classed("own "+t.at.String(), err)
 		}
 	}
 }

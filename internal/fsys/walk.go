@@ -9,6 +9,8 @@ import (
 	"path"
 	"strings"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/retry"
 )
 
 // MkdirAll creates a directory and its missing parents, all with perm. No other function creates
@@ -111,14 +113,11 @@ func WaitClosed(ctx context.Context, f Recoverer, name string) error {
 	}
 	start := time.Now()
 	closed, err := f.RecoverLease(ctx, name)
-	for pause := 50 * time.Millisecond; err == nil && !closed; pause = min(pause*3/2, time.Second) {
-		timer := time.NewTimer(pause)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+	backoff := retry.Backoff{First: 50 * time.Millisecond, Most: time.Second, Factor: 1.5}
+	for try := 1; err == nil && !closed; try++ {
+		if err := retry.Sleep(ctx, backoff.Pause(try)); err != nil {
 			return &fs.PathError{Op: "recover lease", Path: name,
-				Err: fmt.Errorf("still open after %s: %w", time.Since(start).Round(time.Millisecond), context.Cause(ctx))}
-		case <-timer.C:
+				Err: fmt.Errorf("still open after %s: %w", time.Since(start).Round(time.Millisecond), err)}
 		}
 		closed, err = f.IsClosed(ctx, name)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/retry"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
@@ -268,8 +269,8 @@ func (c *Cluster) RenewMetastoreTokens(ctx context.Context, named ...Location) {
 // renewOwn renews a token at 75 % of its remaining lifetime. It backs off after failures, because every try fails if another
 // user is the renewer, as may happen under Oozie.
 func renewOwn(ctx context.Context, from login.Issuer, log *slog.Logger, current func() (token.Token, error)) {
-	const longest = time.Hour
-	for failed := time.Second; ; {
+	backoff := retry.Backoff{First: time.Second, Most: time.Hour}
+	for failures := 0; ; {
 		t, err := current()
 		var until time.Time
 		if err == nil {
@@ -277,16 +278,14 @@ func renewOwn(ctx context.Context, from login.Issuer, log *slog.Logger, current 
 		}
 		pause := max(time.Until(until)*3/4, shortestPause)
 		if err != nil {
-			if failed == time.Second {
+			if failures++; failures == 1 {
 				log.Warn("the token is not renewed: weft tries again", "service", from.Name(), "err", err)
 			}
-			pause, failed = failed, min(2*failed, longest)
+			pause = backoff.Pause(failures)
 		} else {
-			failed = time.Second
+			failures = 0
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if retry.Sleep(ctx, pause) != nil {
 			return
 		}
 	}

@@ -10,10 +10,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Call calls into a plugin with a deadline. What a plugin asks of its system may take
-// long, a preSql that deletes a table for an hour, but nothing may take for ever. An error
-// that the deadline caused is Permanent, with plugins.ReasonTimeout, and says what took
-// too long. Any other comes back as it is.
+// Call calls a plugin with a deadline. The limit may be long, because a preSql can take an hour.
+// An error that the deadline caused is Permanent, has plugins.ReasonTimeout, and names the step.
+// Other errors are returned unchanged.
 func Call(ctx context.Context, limit time.Duration, what string, call func(context.Context) error) error {
 	late := fmt.Errorf("%s took longer than %s", what, limit)
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, late)

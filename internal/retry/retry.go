@@ -1,19 +1,21 @@
-// Package retry calls again what failed for a reason that may pass: a lock that another
-// session has, a server that restarts, a connection that was idle for too long.
+// Package retry repeats calls that failed for a temporary reason, such as a lock of another
+// session, a restart of a server, or a connection that was idle for too long.
 //
-// Backoff says how often and with which pauses. Call and Insist also give each call a
-// deadline that names itself in the error.
+// Backoff sets the number of tries and the pauses. Call and Insist also give each call a
+// deadline, which the error names.
 //
 //	err := retry.Insist(ctx, log, time.Hour, "prepare target", target.Prepare)
 //
-// The calls of Hadoop RPC repeat themselves (yarnrpc.Options.RetryFor).
+// Hadoop RPC has its own retries (yarnrpc.Options.RetryFor).
 package retry
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"math/rand/v2"
 	"time"
 
@@ -22,16 +24,39 @@ import (
 
 // Backoff says how often something is called and how long the pauses are.
 type Backoff struct {
-	// First is the pause after the first failure. Each later one is twice as long, up to
-	// Most (0: no bound). All are lengthened by up to a half at random, so that two
-	// callers that hinder each other do not meet again. A plugins.Error may ask for a
-	// longer pause.
+	// First is the pause after the first failure. Each later one is Factor times as long (0: twice),
+	// up to Most (0: no limit). Do and Failures add up to a half at random, so that two conflicting
+	// callers do not retry at the same time. A plugins.Error may ask them for a longer pause.
 	First, Most time.Duration
+	Factor      float64
 	// Tries bounds the calls, the first included; 0 leaves that to the context.
 	Tries int
 	// Log, if not nil, gets a warning before each pause. Step says what was called.
 	Log  *slog.Logger
 	Step string
+}
+
+// Pause returns the pause after try number try, from 1, without a random part.
+func (b Backoff) Pause(try int) time.Duration {
+	pause := time.Duration(float64(b.First) * math.Pow(cmp.Or(b.Factor, 2), float64(min(try-1, 20))))
+	if b.Most > 0 {
+		return min(pause, b.Most)
+	}
+	return pause
+}
+
+// Poll calls check until it returns true or an error. It returns false without an error if the
+// next pause would end after limit, and the cause if ctx ends. It ignores Tries and Log.
+func (b Backoff) Poll(ctx context.Context, limit time.Duration, check func() (bool, error)) (done bool, err error) {
+	start := time.Now()
+	for try := 1; ; try++ {
+		if done, err := check(); done || err != nil || time.Since(start)+b.Pause(try) > limit {
+			return done, err
+		}
+		if err := Sleep(ctx, b.Pause(try)); err != nil {
+			return false, err
+		}
+	}
 }
 
 // Do calls until there is no error, or one for which again returns false, or Tries are
@@ -49,8 +74,8 @@ func (b Backoff) Do(ctx context.Context, again func(error) bool, call func() err
 	}
 }
 
-// Failures counts the failures in a row of work that is not one call: reading that goes
-// on after an interruption.
+// Failures counts consecutive failures of work that is not one call, such as a read that
+// continues after an interruption.
 type Failures struct {
 	Backoff
 	count int
@@ -79,10 +104,7 @@ func (f *Failures) Wait(ctx context.Context, err error) error {
 const longestAsked = time.Minute
 
 func (f *Failures) pause(err error) time.Duration {
-	pause := f.First << min(f.count-1, 20)
-	if f.Most > 0 {
-		pause = min(pause, f.Most)
-	}
+	pause := f.Pause(f.count)
 	pause += rand.N(pause/2 + 1)
 	var classed *plugins.Error
 	if errors.As(err, &classed) {
@@ -91,7 +113,7 @@ func (f *Failures) pause(err error) time.Duration {
 	return pause
 }
 
-// MayPass says that the class of an error is Transient or Lost.
+// MayPass reports whether the class of an error is Transient or Lost.
 func MayPass(err error) bool {
 	class := plugins.ClassOf(err)
 	return class == plugins.Transient || class == plugins.Lost

@@ -50,3 +50,26 @@ func TestFailures(t *testing.T) {
 		}
 	})
 }
+
+func TestPoll(t *testing.T) {
+	broken := errors.New("broken")
+	for name, c := range map[string]struct {
+		factor  float64
+		doneAt  int
+		err     error
+		seconds time.Duration
+	}{
+		"done":   {doneAt: 3, seconds: 1 + 2},
+		"limit":  {seconds: 1 + 2 + 4 + 5 + 5},
+		"factor": {factor: 3, seconds: 1 + 3 + 5 + 5 + 5},
+		"error":  {err: broken},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			b, start, tries := Backoff{First: time.Second, Most: 5 * time.Second, Factor: c.factor}, time.Now(), 0
+			done, err := b.Poll(t.Context(), 20*time.Second, func() (bool, error) { tries++; return tries == c.doneAt, c.err })
+			if took := time.Since(start); done != (c.doneAt > 0) || !errors.Is(err, c.err) || took != c.seconds*time.Second {
+				t.Errorf("%s: %t, %v after %s", name, done, err, took)
+			}
+		})
+	}
+}

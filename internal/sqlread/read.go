@@ -164,20 +164,19 @@ func (r *Reader) fillFromPage(ctx context.Context, b *plugins.Batch) error {
 	return r.db.End(ctx)
 }
 
-const (
-	maxReconnects  = 6
-	reconnectPause = 100 * time.Millisecond
-)
+const maxReconnects = 6
+
+var reconnectBackoff = retry.Backoff{First: 100 * time.Millisecond}
 
 // reconnect continues after the last complete row if cause is a lost connection. Otherwise it
 // returns cause. The rows in the batch stay. Without a snapshot the rest is read in a new view. A
 // reader with a snapshot joins it again, or fails.
 func (r *Reader) reconnect(ctx context.Context, cause error) error {
 	o := &r.open
-	for pause := reconnectPause; o.Ordered && o.losses < r.Reconnects && ctx.Err() == nil && plugins.ClassOf(r.db.Fault("", cause)) == plugins.Transient; pause *= 2 {
+	for try := 1; o.Ordered && o.losses < r.Reconnects && ctx.Err() == nil && plugins.ClassOf(r.db.Fault("", cause)) == plugins.Transient; try++ {
 		o.losses++
 		r.Setup.Log.Warn("the connection was lost; reading on", "split", r.Job.Subject(o.Split), "behind", o.behind, "err", cause)
-		if err := retry.Sleep(ctx, pause); err != nil {
+		if err := retry.Sleep(ctx, reconnectBackoff.Pause(try)); err != nil {
 			return err
 		}
 		r.db.Disconnect()

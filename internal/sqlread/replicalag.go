@@ -18,20 +18,17 @@ const catchUpLimit = time.Minute
 // ReasonBehind.
 func CatchUp(ctx context.Context, setup plugins.Setup, limit time.Duration, lacks func(context.Context) (string, error)) error {
 	limit = min(limit, catchUpLimit)
-	start := time.Now()
-	for pause := 50 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
-		what, err := lacks(ctx)
-		if err != nil || what == "" {
-			return err
+	start, what := time.Now(), ""
+	done, err := retry.Backoff{First: 50 * time.Millisecond, Most: 2 * time.Second}.Poll(ctx, limit, func() (done bool, err error) {
+		if what, err = lacks(ctx); err == nil && what != "" {
+			setup.Log.Warn("the source is behind the plan of the run; waiting for it", "lacks", what, "waited", time.Since(start), "limit", limit)
 		}
-		if time.Since(start)+pause > limit {
-			return behind(setup.Run, what)
-		}
-		setup.Log.Warn("the source is behind the plan of the run; waiting for it", "lacks", what, "waited", time.Since(start), "limit", limit)
-		if err := retry.Sleep(ctx, pause); err != nil {
-			return err
-		}
+		return what == "", err
+	})
+	if done || err != nil {
+		return err
 	}
+	return behind(setup.Run, what)
 }
 
 func behind(run, what string) error {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/retry"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/dn"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
@@ -164,10 +165,9 @@ func setRetries(conf *hadoopconf.Conf, o *yarnrpc.Options) error {
 		o.BackoffMax = max(fo.SleepMax, o.BackoffBase)
 	}
 	if o.RetryFor == 0 {
-		pause := o.BackoffBase
-		for range min(fo.Attempts, 1000) {
-			o.RetryFor += pause
-			pause = min(2*pause, o.BackoffMax)
+		backoff := retry.Backoff{First: o.BackoffBase, Most: o.BackoffMax}
+		for i := range min(fo.Attempts, 1000) {
+			o.RetryFor += backoff.Pause(i + 1)
 		}
 		o.RetryFor = max(o.RetryFor, 10*time.Second)
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net"
 	"sync"
-	"time"
 
 	lib "github.com/colinmarc/hdfs/v2"
 )
@@ -48,16 +47,6 @@ func (f *FS) dialFor(ctx context.Context, l *readClient, address string) (net.Co
 		return nil, fmt.Errorf("datanode %s: %w", address, err)
 	}
 	return secured, nil
-}
-
-// pause waits for d, or until the client is closed.
-func (l *readClient) pause(d time.Duration) {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-l.bridge.ctx.Done():
-	}
 }
 
 // drop closes the client. Running calls fail.

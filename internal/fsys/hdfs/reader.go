@@ -12,6 +12,7 @@ import (
 	lib "github.com/colinmarc/hdfs/v2"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/retry"
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
 )
 
@@ -181,7 +182,7 @@ func (r *readFile) readAt(p []byte, off int64) (int, error) {
 	case len(p) == 0:
 		return 0, nil
 	}
-	pause := 100 * time.Millisecond
+	backoff := retry.Backoff{First: 100 * time.Millisecond, Factor: 3}
 	for try := 1; ; try++ {
 		n, err := r.readOnce(p[:min(int64(len(p)), r.size-off)], off)
 		if n > 0 {
@@ -194,8 +195,7 @@ func (r *readFile) readAt(p []byte, off int64) (int, error) {
 		if try == reopenTries {
 			return 0, r.failed(fmt.Errorf("at byte %d, after %d tries: %w", off, try, err))
 		}
-		r.readClient.pause(pause)
-		pause *= 3
+		_ = retry.Sleep(r.readClient.bridge.ctx, backoff.Pause(try)) // closing the client only ends the pause
 		if err := r.reopen(); err != nil {
 			return 0, r.failed(err)
 		}

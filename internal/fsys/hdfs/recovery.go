@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/retry"
 	"github.com/weft-hadoop/weft/yarnrpc/dn"
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
 )
@@ -61,26 +62,14 @@ func (s *stream) addBlock(ctx context.Context, cause error) (nn.LocatedBlock, er
 		case len(s.exclude) == 0 || !hasText(err, "could only be written to"):
 			return located, err
 		case time.Now().Before(deadline):
-			if !pause(ctx, busyTimeout/20) {
-				return located, context.Cause(ctx)
+			if err := retry.Sleep(ctx, busyTimeout/20); err != nil {
+				return located, err
 			}
 		case cause != nil:
 			return located, fmt.Errorf("%w: %w; then %v", fsys.ErrUnavailable, cause, err)
 		default:
 			s.exclude = nil
 		}
-	}
-}
-
-// pause waits, unless the context ends first.
-func pause(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/retry"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/dn"
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
@@ -320,18 +321,14 @@ func (w *writeFile) flush() bool {
 // complete closes the file on the NameNode. It retries until enough replicas are reported
 // (DFSOutputStream.completeFile). CloseTimeout limits the retries but does not interrupt a call.
 func (w *writeFile) complete() error {
-	deadline := time.Now().Add(w.fs.opts.CloseTimeout)
-	for pause := 5 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		done, err := w.nn.Complete(context.Background(), w.file, w.stream.last)
-		if done || err != nil {
-			return err
-		}
-		if time.Now().Add(pause).After(deadline) {
-			return fmt.Errorf("%w: the replicas of the last block were not reported to the namenode within %v",
-				fsys.ErrUnavailable, w.fs.opts.CloseTimeout)
-		}
-		<-time.After(pause)
+	ctx, limit := context.Background(), w.fs.opts.CloseTimeout
+	done, err := retry.Backoff{First: 5 * time.Millisecond, Most: time.Second}.Poll(ctx, limit, func() (bool, error) {
+		return w.nn.Complete(ctx, w.file, w.stream.last)
+	})
+	if done || err != nil {
+		return err
 	}
+	return fmt.Errorf("%w: the replicas of the last block were not reported to the namenode within %v", fsys.ErrUnavailable, limit)
 }
 
 // readBack finds the outcome of a close whose answer was lost. The DataNodes already have all
