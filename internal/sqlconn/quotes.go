@@ -38,6 +38,9 @@ func (q Quotes) QuoteAll(names []string) string {
 	return strings.Join(list, ", ")
 }
 
+// QuoteText returns a string literal of standard SQL, in which a backslash is an ordinary character.
+func QuoteText(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+
 // Leading reads the quoted name at the start of a text. length is the number of bytes that
 // it takes there; 0 if there is no such name, or if it has no end.
 func (q Quotes) Leading(text string) (name string, length int) {

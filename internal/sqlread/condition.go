@@ -21,9 +21,17 @@ type Lexis struct {
 	// Quotes are the characters that begin texts and quoted names.
 	Quotes string
 	// Escapes reports whether a backslash is an escape character in the string or name at start.
+	// If it is nil, a backslash is an ordinary character.
 	Escapes func(text string, start int) bool
-	// Remark reports whether text begins with a line comment.
-	Remark func(text string) bool
+	// LineComment reports whether text begins with a line comment. If it is nil, -- begins one.
+	LineComment func(text string) bool
+}
+
+func (l Lexis) isLineComment(text string) bool {
+	if l.LineComment == nil {
+		return strings.HasPrefix(text, "--")
+	}
+	return l.LineComment(text)
 }
 
 // Unbalanced describes an unmatched parenthesis, quote or comment; "" if there is none. Such a
@@ -54,7 +62,7 @@ func (l Lexis) entries(text string) (commas []int, why string) {
 	depth, brackets := 0, 0
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
-		case l.Remark(text[i:]):
+		case l.isLineComment(text[i:]):
 			line, _, _ := strings.Cut(text[i:], "\n")
 			i += len(line)
 		case strings.HasPrefix(text[i:], "/*"):
@@ -64,7 +72,7 @@ func (l Lexis) entries(text string) (commas []int, why string) {
 			}
 			i += 2 + length + 1
 		case strings.IndexByte(l.Quotes, c) >= 0:
-			end := closing(text, i, l.Escapes(text, i))
+			end := closing(text, i, l.Escapes != nil && l.Escapes(text, i))
 			if end < 0 {
 				return nil, fmt.Sprintf("the %c at character %d has no end", c, i+1)
 			}

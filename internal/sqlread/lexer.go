@@ -128,7 +128,7 @@ func spell(list []token) string {
 		}
 		switch t.kind {
 		case textKind:
-			b.WriteString("'" + strings.ReplaceAll(t.text, "'", "''") + "'")
+			b.WriteString(sqlconn.QuoteText(t.text))
 		case nameKind:
 			b.WriteString(`"` + strings.ReplaceAll(t.text, `"`, `""`) + `"`)
 		default:

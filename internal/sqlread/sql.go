@@ -124,3 +124,14 @@ func (s SQL) Order(key []KeyColumn, table, suffix string) string {
 	}
 	return strings.Join(names, ", ")
 }
+
+// StandardLiteral is an SQL.Literal for the numbers, bytes and strings of standard SQL.
+func StandardLiteral(kind plugins.Kind, text string) string {
+	switch kind {
+	case plugins.KindInt64, plugins.KindDecimal:
+		return text
+	case plugins.KindBytes:
+		return "x'" + text + "'"
+	}
+	return sqlconn.QuoteText(text)
+}

@@ -13,7 +13,7 @@ import (
 
 var testSQL = SQL{
 	Quotes: '`', AnyCase: true,
-	Lexis: Lexis{Quotes: "'`", Escapes: func(string, int) bool { return false }, Remark: func(text string) bool { return strings.HasPrefix(text, "--") }},
+	Lexis: Lexis{Quotes: "'`"},
 	Literal: func(kind plugins.Kind, text string) string {
 		if kind == plugins.KindInt64 {
 			return text

@@ -146,10 +146,4 @@ func (m *catalogConn) row(ctx context.Context, query string, args ...any) ([]*st
 	return list[0], nil
 }
 
-// text returns what a cell holds, "" for NULL.
-func text(cell *string) string {
-	if cell == nil {
-		return ""
-	}
-	return *cell
-}
+func text(cell *string) string { return sqlconn.Text(cell) }

@@ -28,15 +28,7 @@ func (r *Reader) Tables(ctx context.Context, end int, t sqlconn.Table) ([]string
 	if err != nil {
 		return nil, err
 	}
-	rows, err := m.rows(ctx, "SELECT table_name FROM information_schema.tables WHERE table_schema = COALESCE(NULLIF(?, ''), DATABASE())", t.Schema)
-	if err != nil {
-		return nil, err
-	}
-	var list []string
-	for _, row := range rows {
-		list = append(list, text(row[0]))
-	}
-	return list, nil
+	return sqlconn.FirstColumn(m.rows(ctx, "SELECT table_name FROM information_schema.tables WHERE table_schema = COALESCE(NULLIF(?, ''), DATABASE())", t.Schema))
 }
 
 // Greet implements sqlread.Catalogue.

@@ -43,7 +43,7 @@ func literal(kind plugins.Kind, text string) string {
 }
 
 // lexis describes strings, names and comments. A backslash escapes only in strings.
-var lexis = sqlread.Lexis{Quotes: "'\"`", Escapes: func(text string, start int) bool { return text[start] != '`' }, Remark: isLineComment}
+var lexis = sqlread.Lexis{Quotes: "'\"`", Escapes: func(text string, start int) bool { return text[start] != '`' }, LineComment: isLineComment}
 
 // isLineComment reports whether text begins with a line comment. In MySQL, 5--3 has none ("Comment
 // Syntax").

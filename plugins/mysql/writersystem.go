@@ -93,11 +93,7 @@ func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Tab
 }
 
 func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
-	rows, err := c.Query(ctx, lostBySwap[0].query, t.Schema, t.Name)
-	if err != nil || len(rows) == 0 {
-		return "", err
-	}
-	return text(rows[0][0]), nil
+	return sqlconn.FirstValue(c.Query(ctx, lostBySwap[0].query, t.Schema, t.Name))
 }
 
 // Create implements sqlwrite.Stager.

@@ -22,12 +22,7 @@ const ownerSQL = "COALESCE(:b1, SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'))"
 // isRelationSQL selects tables, their partitions and views in all_objects.
 const isRelationSQL = "object_type IN ('TABLE', 'TABLE PARTITION', 'TABLE SUBPARTITION', 'VIEW')"
 
-func text(cell *string) string {
-	if cell == nil {
-		return ""
-	}
-	return *cell
-}
+func text(cell *string) string { return sqlconn.Text(cell) }
 
 // number returns a cell as a number, or otherwise if it is NULL.
 func number(cell *string, otherwise int) int {
@@ -37,12 +32,8 @@ func number(cell *string, otherwise int) int {
 	return otherwise
 }
 
-func tables(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (names []string, err error) {
-	rows, err := ask(ctx, "SELECT object_name FROM all_objects WHERE owner = "+ownerSQL+" AND object_type IN ('TABLE', 'VIEW')", t.Schema)
-	for _, row := range rows {
-		names = append(names, text(row[0]))
-	}
-	return names, err
+func tables(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]string, error) {
+	return sqlconn.FirstColumn(ask(ctx, "SELECT object_name FROM all_objects WHERE owner = "+ownerSQL+" AND object_type IN ('TABLE', 'VIEW')", t.Schema))
 }
 
 // object is the table or view that a name stands for.

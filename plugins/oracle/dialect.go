@@ -16,8 +16,7 @@ const quotes = sqlconn.Quotes('"')
 // paging uses ROWNUM, because Oracle 11 has no FETCH FIRST.
 var paging = sqlconn.Paging{Top: "* FROM (SELECT ", End: ") WHERE ROWNUM <= %d"}
 
-var lexis = sqlread.Lexis{Quotes: `'"`, Escapes: func(string, int) bool { return false },
-	Remark: func(text string) bool { return strings.HasPrefix(text, "--") }}
+var lexis = sqlread.Lexis{Quotes: `'"`}
 
 // Times are always sent with their format: jobs often set NLS_DATE_FORMAT.
 const (
@@ -63,19 +62,17 @@ func literal(kind plugins.Kind, text string) string {
 	case plugins.KindInt64, plugins.KindDecimal:
 		return text
 	case plugins.KindBytes:
-		return "HEXTORAW(" + quoteText(text) + ")"
+		return "HEXTORAW(" + sqlconn.QuoteText(text) + ")"
 	case plugins.KindTimestamp:
-		return "TIMESTAMP " + quoteText(text+" +00:00")
+		return "TIMESTAMP " + sqlconn.QuoteText(text+" +00:00")
 	case plugins.KindDatetime:
 		if whole, fraction, _ := strings.Cut(text, "."); strings.Trim(fraction, "0") == "" {
-			return "TO_DATE(" + quoteText(whole) + ", " + dateFormat + ")"
+			return "TO_DATE(" + sqlconn.QuoteText(whole) + ", " + dateFormat + ")"
 		}
-		return "TIMESTAMP " + quoteText(text)
+		return "TIMESTAMP " + sqlconn.QuoteText(text)
 	}
-	return quoteText(text)
+	return sqlconn.QuoteText(text)
 }
-
-func quoteText(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
 // textSQL gives an expression as a position holds it.
 func textSQL(kind plugins.Kind, expression string) string {

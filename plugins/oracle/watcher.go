@@ -28,9 +28,5 @@ func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, e
 	if err != nil {
 		return "", err
 	}
-	rows, err := o.rows(ctx, "SELECT trigger_name FROM all_triggers WHERE table_owner = :b1 AND table_name = :b2 AND status = 'ENABLED'")
-	if err != nil || len(rows) == 0 {
-		return "", err
-	}
-	return text(rows[0][0]), nil
+	return sqlconn.FirstValue(o.rows(ctx, "SELECT trigger_name FROM all_triggers WHERE table_owner = :b1 AND table_name = :b2 AND status = 'ENABLED'"))
 }

@@ -28,17 +28,9 @@ func (r *Reader) Tables(ctx context.Context, end int, t sqlconn.Table) ([]string
 	if err != nil {
 		return nil, err
 	}
-	rows, err := n.rows(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') "+
+	return sqlconn.FirstColumn(n.rows(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') "+
 		"AND c.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", quoteText(t.Schema))+") "+
-		"AND has_table_privilege(c.oid, 'SELECT')")
-	if err != nil {
-		return nil, err
-	}
-	var list []string
-	for _, row := range rows {
-		list = append(list, text(row[0]))
-	}
-	return list, nil
+		"AND has_table_privilege(c.oid, 'SELECT')"))
 }
 
 // Greet implements sqlread.Catalogue.

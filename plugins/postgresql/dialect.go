@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -20,7 +21,7 @@ func quote(name string) string { return quotes.Quote(name) }
 
 // quoteText returns a string literal. Backslashes need no escape, because every session sets
 // standard_conforming_strings.
-func quoteText(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+func quoteText(text string) string { return sqlconn.QuoteText(text) }
 
 // literal formats a key value. Non-numbers are untyped strings, so the server uses the type and
 // collation of the column.
@@ -84,8 +85,7 @@ func copyOf(query string) string {
 var lexis = sqlread.Lexis{Quotes: `'"`,
 	Escapes: func(text string, start int) bool {
 		return text[start] == '\'' && start > 0 && (text[start-1] == 'E' || text[start-1] == 'e')
-	},
-	Remark: func(text string) bool { return strings.HasPrefix(text, "--") }}
+	}}
 
 func pick[T any](first bool, a, b T) T {
 	if first {

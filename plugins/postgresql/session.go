@@ -226,10 +226,4 @@ func (n *session) timeoutError(ctx, limited context.Context, err error) error {
 	return err
 }
 
-// text returns what a cell holds, "" for NULL.
-func text(cell *string) string {
-	if cell == nil {
-		return ""
-	}
-	return *cell
-}
+func text(cell *string) string { return sqlconn.Text(cell) }

@@ -81,11 +81,7 @@ func markedBy(number uint64) string {
 }
 
 func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
-	rows, err := c.Query(ctx, "SELECT tgname FROM pg_trigger WHERE NOT tgisinternal AND tgrelid = "+regclass(t)+" LIMIT 1")
-	if err != nil || len(rows) == 0 {
-		return "", err
-	}
-	return text(rows[0][0]), nil
+	return sqlconn.FirstValue(c.Query(ctx, "SELECT tgname FROM pg_trigger WHERE NOT tgisinternal AND tgrelid = "+regclass(t)+" LIMIT 1"))
 }
 
 // Identity implements sqlwrite.Watcher: the files of the table and of its partitions.

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -65,7 +66,7 @@ func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Tab
 		f.Read.Indexes = append(f.Read.Indexes, found)
 	}
 	for _, x := range withRowid(list, f.Columns) {
-		if !x.partial && !slices.Contains(x.columns, "") {
+		if x.isPlain() {
 			f.Keys = append(f.Keys, x.columns)
 		}
 	}
@@ -87,4 +88,50 @@ func describeRowid(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table, f *sql
 		f.Version = *rows[0][1]
 	}
 	return nil
+}
+
+// index is one index of a table; a column is empty for an expression.
+type index struct {
+	name                       string
+	unique, partial, isPrimary bool
+	columns, collations        []string
+	ascending                  []bool
+}
+
+// isPlain reports whether the index has all rows and no expression.
+func (x index) isPlain() bool { return !x.partial && !slices.Contains(x.columns, "") }
+
+// indexes returns the indexes of a table, the primary key first.
+func indexes(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]index, error) {
+	rows, err := ask(ctx, `SELECT i.name, i."unique", i.partial, i.origin = 'pk', coalesce(c.name, ''), c.coll, c.desc
+		FROM pragma_index_list(?1) i, pragma_index_xinfo(i.name) c WHERE c.key ORDER BY i.origin <> 'pk', i.seq, c.seqno`, t.Name)
+	var list []index
+	for _, row := range rows {
+		is := func(n int) bool { return *row[n] == "1" }
+		if n := len(list); n == 0 || list[n-1].name != *row[0] {
+			list = append(list, index{name: *row[0], unique: is(1), partial: is(2), isPrimary: is(3)})
+		}
+		x := &list[len(list)-1]
+		x.columns, x.collations, x.ascending = append(x.columns, *row[4]), append(x.collations, *row[5]), append(x.ascending, !is(6))
+	}
+	return list, err
+}
+
+// withRowid returns the unique indexes, with one for an INTEGER PRIMARY KEY.
+func withRowid(list []index, columns []sqlwrite.TargetColumn) []index {
+	list = slices.DeleteFunc(slices.Clone(list), func(x index) bool { return !x.unique })
+	for _, c := range columns {
+		if c.Own && !c.Nullable {
+			list = slices.Insert(list, 0, index{unique: true, columns: []string{c.Name}, collations: []string{"BINARY"}})
+		}
+	}
+	return list
+}
+
+func tables(ctx context.Context, ask sqlrows.Ask, _ sqlconn.Table) ([]string, error) {
+	return sqlconn.FirstColumn(ask(ctx, "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type <> 'shadow' AND name NOT LIKE 'sqlite%'"))
+}
+
+func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
+	return sqlconn.FirstValue(c.Query(ctx, "SELECT name FROM main.sqlite_schema WHERE type = 'trigger' AND lower(tbl_name) = lower(?)", t.Name))
 }

@@ -1,19 +1,17 @@
 package sqlite
 
 import (
+	"context"
+	"fmt"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlread"
+	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // quotes enclose the names of SQLite.
 const quotes = sqlconn.Quotes('"')
-
-// lexis describes strings, names and comments.
-var lexis = sqlread.Lexis{Quotes: "'\"`", Escapes: func(string, int) bool { return false },
-	Remark: func(text string) bool { return strings.HasPrefix(text, "--") }}
 
 // textSQL formats an expression for a sqlread.Tuple.
 func textSQL(kind plugins.Kind, expression string) string {
@@ -23,13 +21,51 @@ func textSQL(kind plugins.Kind, expression string) string {
 	return expression
 }
 
-// literal writes a value of a key. The type of a literal counts: 5 and '5' are not equal.
-func literal(kind plugins.Kind, text string) string {
-	switch kind {
-	case plugins.KindInt64, plugins.KindDecimal:
-		return text
-	case plugins.KindBytes:
-		return "x'" + text + "'"
+func createCheckpoints(table string) string {
+	return "CREATE TABLE IF NOT EXISTS " + table + ` ("run" TEXT NOT NULL, "split" INTEGER NOT NULL, "generation" INTEGER NOT NULL, "attempt" INTEGER NOT NULL, ` +
+		`"sequence" INTEGER NOT NULL, "manifest" TEXT NOT NULL, "changed" TEXT NOT NULL DEFAULT CURRENT_TIMESTAMP, PRIMARY KEY ("run", "split")) WITHOUT ROWID`
+}
+
+// like creates a copy of a table's definition from its stored SQL. SQLite has no CREATE TABLE
+// LIKE.
+func like(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error {
+	rows, err := c.Query(ctx, "SELECT type, sql FROM main.sqlite_schema WHERE lower(tbl_name) = lower(?) AND "+
+		"(type = 'table' OR type = 'index' AND sql LIKE 'CREATE UNIQUE%') ORDER BY type = 'index', rowid", t.Name)
+	for i, row := range rows {
+		statement := "CREATE TABLE IF NOT EXISTS " + like.Quoted(quotes)
+		if *row[0] == "index" {
+			index := sqlconn.Table{Schema: like.Schema, Name: fmt.Sprint(like.Name, "_", i)}
+			statement = "CREATE UNIQUE INDEX IF NOT EXISTS " + index.Quoted(quotes) + " ON " + quotes.Quote(like.Name)
+		}
+		if _, err := c.Exec(ctx, statement+" "+body(*row[1])); err != nil {
+			return err
+		}
 	}
-	return "'" + strings.ReplaceAll(text, "'", "''") + "'"
+	return err
+}
+
+// body returns a CREATE statement from its first unquoted parenthesis on.
+func body(statement string) string {
+	closing := map[byte]byte{'"': '"', '`': '`', '\'': '\'', '[': ']'}
+	for i := 0; i < len(statement); i++ {
+		if statement[i] == '(' {
+			return statement[i:]
+		}
+		if end := closing[statement[i]]; end != 0 {
+			i += 1 + strings.IndexByte(statement[i+1:], end)
+		}
+	}
+	return ""
+}
+
+// refuseStaging refuses a table with enforced foreign keys to it. Deleting its rows could delete
+// rows of other tables.
+func refuseStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+	rows, err := c.Query(ctx, `SELECT s.name FROM main.sqlite_schema s, pragma_foreign_key_list(s.name) k, pragma_foreign_keys
+		WHERE foreign_keys AND s.type = 'table' AND lower(k."table") = lower(?)`, target.Name)
+	if err != nil || len(rows) == 0 {
+		return err
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "prepare the staging of " + target.String(), Hint: "use mode direct",
+		Err: fmt.Errorf("table %s has a foreign key that points to it", *rows[0][0])}
 }

@@ -1,8 +1,19 @@
 package sqlite
 
 import (
+	"context"
+	"database/sql"
 	_ "embed"
+	"fmt"
+	"net/url"
+	"time"
 
+	driver "modernc.org/sqlite"
+
+	"github.com/weft-hadoop/weft/internal/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sqlread"
+	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -12,4 +23,56 @@ var sample string
 // Plugin returns the plugin for plugins/all.
 func Plugin() plugins.Plugin {
 	return system.Plugin("reads tables and queries of SQLite files, and writes tables", sample)
+}
+
+// system describes SQLite to package sqlrows. Results stay open only briefly: without a
+// write-ahead log they block all writers, including this job's.
+var system = &sqlrows.System{
+	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginView: "BEGIN", EndView: "ROLLBACK", WaitLimit: time.Second,
+	// (a, b) > (1, 'x') becomes a range of the index.
+	SQL: sqlread.SQL{Quotes: quotes, Lexis: sqlread.Lexis{Quotes: "'\"`"}, AnyCase: true, Bare: true, ByRow: true, Literal: sqlread.StandardLiteral, Text: textSQL},
+	Writes: sqlwrite.System{
+		Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 128, WholeKey: true,
+			CreateCheckpoints: createCheckpoints, Insert: sqlwrite.OnConflict, MostParameters: 32_766},
+		Trigger: triggerOf,
+		Faults: sqlwrite.Faults{Contended: isBusy, Clashed: isBusy, Missing: isMissing, Row: rowError, Class: fault,
+			Unsure: func(err error) bool { return codeOf(err)&0xff == codeDisk }},
+	},
+	Open: open, Greet: greet, Columns: columns, Tables: tables, LookUp: lookUp, Form: asStored,
+	Sender: newSender, Like: like, RefuseStaging: refuseStaging,
+}
+
+// lockWait is how long a statement waits for the file's lock, in milliseconds.
+const lockWait = "60000"
+
+// open opens an existing file. It disables double-quoted strings, because a misspelled name would
+// become a string and select other rows.
+func open(t sqlconn.Target, _ sqlconn.Login, writes bool) (*sql.DB, error) {
+	pragmas := []string{"busy_timeout(" + lockWait + ")", fmt.Sprintf("query_only(%t)", !writes)}
+	if text := t.Parameters["busy_timeout"]; text != "" {
+		pragmas[0] = "busy_timeout(" + text + ")"
+	}
+	name := url.URL{Scheme: "file", OmitHost: true, Path: t.Addresses[0], RawQuery: url.Values{"mode": {"rw"}, "_dqs": {"0"}, "_pragma": pragmas}.Encode()}
+	return sql.Open("sqlite", name.String())
+}
+
+func greet(ctx context.Context, ask sqlrows.Ask, t sqlconn.Target) (string, error) {
+	rows, err := ask(ctx, "SELECT sqlite_version(), journal_mode FROM pragma_journal_mode")
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprintf("%s with SQLite %s, journal mode %s", t.Addresses[0], *rows[0][0], *rows[0][1]), nil
+}
+
+func columns(_ context.Context, c *sql.Conn, query string) (list []plugins.Column, err error) {
+	err = c.Raw(func(c any) error {
+		found, err := c.(interface {
+			ColumnInfo(string) ([]driver.ColumnInfo, error)
+		}).ColumnInfo(query)
+		for _, f := range found {
+			list = append(list, columnOf(f.Name, f.DeclType, true))
+		}
+		return err
+	})
+	return list, err
 }

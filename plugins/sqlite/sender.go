@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -43,16 +42,14 @@ func newSender(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite
 	if err != nil {
 		return nil, fault("look up indexes", err)
 	}
-	s := &sender{db: db}
+	s, direct := &sender{db: db}, len(special) > 0
 	for _, x := range withRowid(list, l.Table.Columns) {
-		if x.partial || slices.Contains(x.columns, "") {
-			special = [][]*string{nil}
-		}
-		if l.Config.Writes() == sqlwrite.Insert && len(places(l, x)) == len(x.columns) {
+		direct = direct || !x.isPlain()
+		if l.Config.Writes() == sqlwrite.Insert && len(writtenColumns(l, x)) == len(x.columns) {
 			s.keys = append(s.keys, x)
 		}
 	}
-	if len(special) > 0 {
+	if direct {
 		return sqlwrite.NewInserts(db, l, l.Into), nil
 	}
 	if _, err := db.Exec(ctx, "DROP TABLE IF EXISTS temp."+unitTable); err != nil {
@@ -62,44 +59,8 @@ func newSender(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite
 	return s, fault("prepare a unit", like(ctx, db, l.Into, sqlconn.Table{Schema: "temp", Name: unitTable}))
 }
 
-// index is one index of a table; a column is empty for an expression.
-type index struct {
-	name                string
-	partial, isPrimary  bool
-	columns, collations []string
-	ascending           []bool
-	unique              bool
-}
-
-// indexes returns those of a table, that of the primary key first.
-func indexes(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]index, error) {
-	rows, err := ask(ctx, `SELECT i.name, i."unique", i.partial, i.origin = 'pk', coalesce(c.name, ''), c.coll, c.desc
-		FROM pragma_index_list(?1) i, pragma_index_xinfo(i.name) c WHERE c.key ORDER BY i.origin <> 'pk', i.seq, c.seqno`, t.Name)
-	var list []index
-	for _, row := range rows {
-		is := func(n int) bool { return *row[n] == "1" }
-		if n := len(list); n == 0 || list[n-1].name != *row[0] {
-			list = append(list, index{name: *row[0], unique: is(1), partial: is(2), isPrimary: is(3)})
-		}
-		x := &list[len(list)-1]
-		x.columns, x.collations, x.ascending = append(x.columns, *row[4]), append(x.collations, *row[5]), append(x.ascending, !is(6))
-	}
-	return list, err
-}
-
-// withRowid returns the unique indexes, with one for an INTEGER PRIMARY KEY.
-func withRowid(list []index, columns []sqlwrite.TargetColumn) []index {
-	list = slices.DeleteFunc(slices.Clone(list), func(x index) bool { return !x.unique })
-	for _, c := range columns {
-		if c.Own && !c.Nullable {
-			list = slices.Insert(list, 0, index{unique: true, columns: []string{c.Name}, collations: []string{"BINARY"}})
-		}
-	}
-	return list
-}
-
-// places returns the columns of a key that are written.
-func places(l *sqlwrite.Load, x index) []sqlwrite.Sent {
+// writtenColumns returns the columns of a key that are written.
+func writtenColumns(l *sqlwrite.Load, x index) []sqlwrite.Sent {
 	var list []sqlwrite.Sent
 	for _, name := range x.columns {
 		if i := slices.IndexFunc(l.Columns, func(c sqlwrite.Sent) bool { return c.Name == name }); i >= 0 {
@@ -134,7 +95,7 @@ func (s *sender) lookUp(ctx context.Context, b *plugins.Batch, x index, from, to
 	var args []any
 	for i := from; i < to; i++ {
 		fmt.Fprintf(&values, ", (%d%s)", i, strings.Repeat(", ?", len(equal)))
-		for _, c := range places(s.Load, x) {
+		for _, c := range writtenColumns(s.Load, x) {
 			args = append(args, c.Value(&b.Columns[c.At], i))
 		}
 	}

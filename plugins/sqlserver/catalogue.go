@@ -16,12 +16,7 @@ import (
 // record is a row of the catalogue. NULL counts as "", 0 and false.
 type record []*string
 
-func (r record) text(i int) string {
-	if r[i] == nil {
-		return ""
-	}
-	return *r[i]
-}
+func (r record) text(i int) string { return sqlconn.Text(r[i]) }
 
 func (r record) number(i int) int {
 	n, _ := strconv.Atoi(r.text(i)) // the queries ask for numbers
@@ -174,12 +169,7 @@ func (x index) source(columns []column) sqlread.Index {
 }
 
 func tables(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]string, error) {
-	found, err := ask(ctx, "SELECT name FROM sys.objects WHERE type IN ('U', 'V') AND schema_id = SCHEMA_ID("+schemaOrDefault+")", t.Schema)
-	list := make([]string, len(found))
-	for i, row := range found {
-		list[i] = record(row).text(0)
-	}
-	return list, err
+	return sqlconn.FirstColumn(ask(ctx, "SELECT name FROM sys.objects WHERE type IN ('U', 'V') AND schema_id = SCHEMA_ID("+schemaOrDefault+")", t.Schema))
 }
 
 const (
@@ -199,9 +189,5 @@ func greet(ctx context.Context, ask sqlrows.Ask, t sqlconn.Target) (string, erro
 
 // first returns the first value of a query's result; "" if there is none.
 func first(ctx context.Context, ask sqlrows.Ask, query string, args ...any) (string, error) {
-	found, err := ask(ctx, query, args...)
-	if err != nil || len(found) == 0 {
-		return "", err
-	}
-	return record(found[0]).text(0), nil
+	return sqlconn.FirstValue(ask(ctx, query, args...))
 }

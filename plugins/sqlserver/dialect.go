@@ -16,13 +16,12 @@ var paging = sqlconn.Paging{Top: "TOP (%d) "}
 
 // dialect is how readers spell names and values.
 var dialect = sqlread.SQL{Quotes: quotes, Paging: paging, AnyCase: true, Literal: literal, Bound: bound, Text: textSQL,
-	Lexis: sqlread.Lexis{Quotes: `'"[`, Escapes: func(string, int) bool { return false },
-		Remark: func(text string) bool { return strings.HasPrefix(text, "--") }}}
+	Lexis: sqlread.Lexis{Quotes: `'"[`}}
 
 // textLiteral writes a Unicode text. The server drops a backslash together with the line end
 // behind it, so the two go into separate literals.
 func textLiteral(text string) string {
-	text = "N'" + strings.ReplaceAll(text, "'", "''") + "'"
+	text = "N" + sqlconn.QuoteText(text)
 	if parted := strings.NewReplacer("\\\n", "\\' + N'\n", "\\\r", "\\' + N'\r").Replace(text); parted != text {
 		return "(" + parted + ")"
 	}
