@@ -12,18 +12,17 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Apply implements plugins.Committer. Whatever is found done already stays as
-// it is; whatever looks neither done nor undone is a Fatal error that names
-// what was expected where.
+// Apply implements plugins.Committer. It skips an operation that is already done. If the files match
+// neither the state before nor after it, a Fatal error says what was expected.
 func (t *Target) Apply(ctx context.Context, op plugins.Op) error {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return err
 	}
 	var s step
 	if err := json.Unmarshal(op.Data, &s); err != nil {
 		return &plugins.Error{Class: plugins.Bug, Err: err}
 	}
-	err := t.owns(ctx)
+	err := t.checkOwner(ctx)
 	if err != nil {
 		return filesource.Classed("", err)
 	}
@@ -57,7 +56,7 @@ func (t *Target) applyMkdir(ctx context.Context, s step) error {
 	err := t.fs.Mkdir(ctx, s.To, dirPerm&^s.Withheld)
 	if errors.Is(err, errNotExist) && s.Unless != "" {
 		if there, lookErr := t.exists(ctx, s.Unless); there || lookErr != nil {
-			return lookErr // the commit came to its end before
+			return lookErr // the commit has already ended
 		}
 	}
 	if errors.Is(err, errExist) {
@@ -70,7 +69,7 @@ func (t *Target) applyMkdir(ctx context.Context, s step) error {
 func (t *Target) applyMove(ctx context.Context, s step) error {
 	info, err := t.fs.Stat(ctx, s.From)
 	if err == nil && info.Size != s.Bytes {
-		return changed("%s has %d bytes, it was sealed with %d", s.From, info.Size, s.Bytes)
+		return changedError("%s has %d bytes, it was sealed with %d", s.From, info.Size, s.Bytes)
 	}
 	if err == nil {
 		err = t.fs.RenameNoReplace(ctx, s.From, s.To)
@@ -79,16 +78,16 @@ func (t *Target) applyMove(ctx context.Context, s step) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, errExist):
-		return changed("%s exists, and so does %s", s.To, s.From)
+		return changedError("%s exists, and so does %s", s.To, s.From)
 	case !errors.Is(err, errNotExist) && !errors.Is(err, fsys.ErrOutcomeUnknown):
 		return err
 	}
-	return t.lookup(ctx, s, err)
+	return t.confirmMove(ctx, s, err)
 }
 
-// lookup decides about a move whose source was not found, or whose answer was
-// lost: nil if the file has arrived.
-func (t *Target) lookup(ctx context.Context, s step, cause error) error {
+// confirmMove checks a move whose source was not found, or whose answer was lost. It returns nil if
+// the file is at its destination.
+func (t *Target) confirmMove(ctx context.Context, s step, cause error) error {
 	for _, name := range []string{s.To, s.Final} {
 		info, err := t.fs.Stat(ctx, name)
 		switch {
@@ -97,18 +96,18 @@ func (t *Target) lookup(ctx context.Context, s step, cause error) error {
 		case err != nil:
 			return err
 		case info.Size != s.Bytes:
-			return changed("%s has %d bytes, it was sealed with %d", name, info.Size, s.Bytes)
+			return changedError("%s has %d bytes, it was sealed with %d", name, info.Size, s.Bytes)
 		}
 		return nil
 	}
 	if errors.Is(cause, fsys.ErrOutcomeUnknown) {
 		return cause // not done: the same call may succeed
 	}
-	return filesource.Fatal(plugins.ReasonChanged, "", t.wayOut(true), fmt.Errorf("neither %s nor %s is there: a sealed file was lost (%v)", s.From, s.Final, cause))
+	return filesource.Fatal(plugins.ReasonChanged, "", t.missingFileHint(true), fmt.Errorf("neither %s nor %s is there: a sealed file was lost (%v)", s.From, s.Final, cause))
 }
 
-// applyPublish makes the filled folder the target. If another run has made the
-// target meanwhile, the files join its own, one by one.
+// applyPublish renames the filled folder to the target. If another run has created the target
+// meanwhile, it moves the files into it one by one.
 func (t *Target) applyPublish(ctx context.Context, s step) error {
 	err := t.fs.RenameNoReplace(ctx, s.From, s.To)
 	if err == nil {
@@ -122,16 +121,16 @@ func (t *Target) applyPublish(ctx context.Context, s step) error {
 	case target && !out:
 		return nil
 	case target:
-		return t.join(ctx, s)
+		return t.mergeIntoTarget(ctx, s)
 	case !out:
-		return changed("neither %s nor %s is there: the sealed files were lost", s.From, s.To)
+		return changedError("neither %s nor %s is there: the sealed files were lost", s.From, s.To)
 	}
 	return err
 }
 
-// join moves the files of the filled folder into the target. There are none left
-// if the folder was published before and made again by a repeated mkdir.
-func (t *Target) join(ctx context.Context, s step) error {
+// mergeIntoTarget moves the files of the filled folder into the target. The folder is empty if it was
+// published earlier and a repeated mkdir created it again.
+func (t *Target) mergeIntoTarget(ctx context.Context, s step) error {
 	files, err := t.fs.List(ctx, s.From)
 	if err != nil {
 		return err
@@ -149,9 +148,8 @@ func (t *Target) join(ctx context.Context, s step) error {
 	return nil
 }
 
-// applyReplace moves an old file away. One that somebody else has taken away is
-// as good as moved. If a file of that name was moved already, the one there now
-// came later and is not ours to move.
+// applyReplace moves an old file away. A missing file counts as moved. If a file of that name was
+// already moved, the current one is newer than the plan, and stays.
 func (t *Target) applyReplace(ctx context.Context, s step) error {
 	err := t.fs.RenameNoReplace(ctx, s.From, s.To)
 	switch {
@@ -180,7 +178,7 @@ func (t *Target) exists(ctx context.Context, name string) (bool, error) {
 	return err == nil, err
 }
 
-// clean removes a folder of the run with everything but the replaced files.
+// clean removes a folder of the run, except for the replaced files in it.
 func (t *Target) clean(ctx context.Context, folder string) error {
 	entries, err := t.fs.List(ctx, folder)
 	if err != nil {
@@ -202,10 +200,10 @@ func (t *Target) clean(ctx context.Context, folder string) error {
 	return ignoreMissing(t.fs.RemoveAll(ctx, folder))
 }
 
-// Abort implements plugins.Committer. It refuses to act where a commit has
-// begun to move old files away, unless that was one of an earlier run: those files stay.
+// Abort implements plugins.Committer. It fails if the commit has begun to move old files away. Files
+// that an earlier run moved away stay, and are no error.
 func (t *Target) Abort(ctx context.Context) error {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return err
 	}
 	begun, err := t.exists(ctx, path.Join(t.inside(), replacedName))
@@ -221,7 +219,7 @@ func (t *Target) Abort(ctx context.Context) error {
 	return filesource.Classed("abort", errors.Join(t.fs.RemoveAll(ctx, t.inside()), t.fs.RemoveAll(ctx, t.beside())))
 }
 
-// changed is the error of a world that is not as the plan left it.
-func changed(format string, args ...any) error {
+// changedError reports that the files do not match the commit plan.
+func changedError(format string, args ...any) error {
 	return filesource.Fatal(plugins.ReasonChanged, "", "", fmt.Errorf(format, args...))
 }

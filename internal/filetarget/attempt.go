@@ -20,10 +20,10 @@ type Attempt struct {
 	next    int // number of the next file in dir
 }
 
-// OpenAttempt makes the folder of an attempt. The error has ReasonFenced if a later
-// generation does not let it write.
+// OpenAttempt creates the folder of an attempt. The error has ReasonFenced if a later generation has
+// fenced the attempt.
 func (t *Target) OpenAttempt(ctx context.Context, attempt plugins.Attempt) (*Attempt, error) {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return nil, err
 	}
 	op := "open attempt " + attemptName(attempt)
@@ -68,8 +68,8 @@ func (a *Attempt) CheckFence(ctx context.Context) error {
 	return nil
 }
 
-// Create opens the next file that is not there yet. A folder may hold files of the same
-// attempt already: a unit that was redone after a panic. prefix is that of a Group, or empty.
+// Create creates a file with the next unused number. The folder already has files of this attempt if a
+// unit is repeated after a panic. prefix is a Group.Prefix, or empty.
 func (a *Attempt) Create(ctx context.Context, prefix string) (*File, error) {
 	const most = 1_000_000
 	for a.next < most {
@@ -112,14 +112,14 @@ func (f *File) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// Name is what errors call the file.
+// Name returns the name of the file for error messages.
 func (f *File) Name() string { return f.name }
 
-// Bytes is how much was written.
+// Bytes returns the number of bytes written.
 func (f *File) Bytes() int64 { return f.bytes }
 
-// Seal closes the file; it is durable then. A close whose answer was lost is looked up
-// before it counts as failed.
+// Seal closes the file, which makes it durable. If the answer is lost, Seal checks whether the file
+// was closed.
 func (f *File) Seal(ctx context.Context) (plugins.File, error) {
 	err := f.file.Close()
 	if errors.Is(err, fsys.ErrOutcomeUnknown) {
@@ -128,7 +128,7 @@ func (f *File) Seal(ctx context.Context) (plugins.File, error) {
 	return plugins.File{Path: f.target.location(f.name), Bytes: f.bytes}, err
 }
 
-// confirm returns nil if the file is closed with all its bytes after all.
+// confirm returns nil if the file is closed and has its full length.
 func (f *File) confirm(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -144,7 +144,7 @@ func (f *File) confirm(ctx context.Context, cause error) error {
 
 // Drop closes and removes the file.
 func (f *File) Drop(ctx context.Context) error {
-	closeErr := f.file.Close() // what it says no longer matters once the file is gone
+	closeErr := f.file.Close() // this error does not matter if the file is removed
 	if err := f.target.fs.Remove(ctx, f.name); err != nil && !errors.Is(err, errNotExist) {
 		return errors.Join(err, closeErr)
 	}

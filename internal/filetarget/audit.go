@@ -12,10 +12,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Audit implements plugins.Auditor: every sealed file of the units must be where
-// it was sealed, with as many bytes. It lists each folder once.
+// Audit implements plugins.Auditor. Every sealed file must still have its path and size. Audit lists
+// each folder once.
 func (t *Target) Audit(ctx context.Context, units []plugins.Manifest) error {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return err
 	}
 	if _, err := t.staging(ctx); errors.Is(err, errNotExist) {
@@ -45,10 +45,10 @@ func (t *Target) Audit(ctx context.Context, units []plugins.Manifest) error {
 	return nil
 }
 
-// Foresee implements plugins.Foreseer: every sealed file is where it was sealed, or has
-// arrived.
+// Foresee implements plugins.Foreseer. Every sealed file must be at its original path or at its
+// destination.
 func (t *Target) Foresee(ctx context.Context, ops []plugins.Op) error {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return err
 	}
 	if err := t.own(ctx); err != nil {
@@ -89,18 +89,18 @@ func (t *Target) Foresee(ctx context.Context, ops []plugins.Op) error {
 		}
 	}
 	if missing == nil && old > 0 && left == 0 && !visible && t.Mode != Append {
-		return t.overtaken(ctx)
+		return t.checkNotOverwritten(ctx)
 	}
 	if missing == nil {
 		return nil
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Op: "go on with the commit", Err: missing, Hint: t.wayOut(visible)}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Op: "go on with the commit", Err: missing, Hint: t.missingFileHint(visible)}
 }
 
-// overtaken refuses to go on with an overwrite whose old files are all gone, if there are others:
-// another run has replaced them, and would have its rows beside those of this one.
-func (t *Target) overtaken(ctx context.Context) error {
-	files, _, err := t.content(ctx)
+// checkNotOverwritten is called if all old files of an overwrite are gone. It fails if another run has
+// replaced them, because the target would then get the rows of both runs.
+func (t *Target) checkNotOverwritten(ctx context.Context) error {
+	files, _, err := t.listExisting(ctx)
 	if err != nil || len(files) == 0 {
 		return err
 	}
@@ -108,8 +108,8 @@ func (t *Target) overtaken(ctx context.Context) error {
 		fmt.Errorf("the files that this run was to replace in %s have been replaced by others (%s ...)", t.at, files[0].Name))
 }
 
-// wayOut says what to do about a commit that lacks a file.
-func (t *Target) wayOut(visible bool) string {
+// missingFileHint returns the hint for a commit that lacks a file.
+func (t *Target) missingFileHint(visible bool) string {
 	hint := fmt.Sprintf("put the file back, then weft resume %s. If it is lost, ", t.Run)
 	if visible {
 		hint += fmt.Sprintf("remove the files of this run that are visible, %s/%spart-*-%s%s, and ", t.at, t.Prefix, t.hash(), t.Ending)
@@ -117,7 +117,7 @@ func (t *Target) wayOut(visible bool) string {
 	return hint + "submit the job under a new --run-id"
 }
 
-// listing knows the files of folders, each of which it lists once.
+// listing caches the listings of folders.
 type listing struct {
 	fs      fsys.Reader
 	folders map[string]map[string]int64 // sizes by name, by folder
@@ -144,8 +144,7 @@ func (l *listing) size(ctx context.Context, name string) (size int64, there bool
 	return size, there, nil
 }
 
-// find looks for the file of a move at all places where it may be; arrived says that
-// it has its final name.
+// find looks for the file of a move at all possible paths. arrived is true if it has its final name.
 func (l *listing) find(ctx context.Context, s step) (found, arrived bool, err error) {
 	for _, name := range []string{s.From, s.To, s.Final} {
 		size, there, err := l.size(ctx, name)

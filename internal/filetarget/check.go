@@ -12,10 +12,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Check implements plugins.Checker. It looks and makes nothing; a file system that
-// can say whether it would let this user write is asked.
+// Check implements plugins.Checker. It creates nothing. It asks the file system for write permission,
+// if the file system supports that.
 func (t *Target) Check(ctx context.Context) []plugins.Finding {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return []plugins.Finding{plugins.FindingOf("path", err)}
 	}
 	info, err := t.fs.Stat(ctx, t.at.Name)
@@ -27,7 +27,7 @@ func (t *Target) Check(ctx context.Context) []plugins.Finding {
 	case !info.Dir:
 		return []plugins.Finding{isFile(t.at.String(), "name a folder")}
 	}
-	findings := []plugins.Finding{t.writable(ctx, t.at.Name, info)}
+	findings := []plugins.Finding{t.checkWritable(ctx, t.at.Name, info)}
 	old, err := t.replaced(ctx)
 	if err != nil {
 		findings = append(findings, plugins.FindingOf("writeMode", err))
@@ -42,16 +42,16 @@ func (t *Target) Check(ctx context.Context) []plugins.Finding {
 				len(old), bytes, path.Join(t.inside(), replacedName))})
 	}
 	if t.Mode == Append {
-		findings = append(findings, t.appends(ctx)...)
+		findings = append(findings, t.checkAppend(ctx)...)
 	}
 	return append(findings, t.checkSpace(ctx, t.at.Name)...)
 }
 
-// appends says what the new files join.
-func (t *Target) appends(ctx context.Context) []plugins.Finding {
-	files, _, err := t.content(ctx)
+// checkAppend reports the files that the target already has.
+func (t *Target) checkAppend(ctx context.Context) []plugins.Finding {
+	files, _, err := t.listExisting(ctx)
 	if err != nil || len(files) == 0 {
-		return nil // writable has said what is wrong
+		return nil // checkWritable reports the error
 	}
 	var bytes int64
 	for _, f := range files {
@@ -61,7 +61,7 @@ func (t *Target) appends(ctx context.Context) []plugins.Finding {
 		Text: fmt.Sprintf("it already holds %d files of %d bytes; the new ones are added to them", len(files), bytes)}}
 }
 
-// checkParent looks at the nearest folder that exists.
+// checkParent checks the nearest parent folder that exists.
 func (t *Target) checkParent(ctx context.Context) []plugins.Finding {
 	for dir := path.Dir(t.at.Name); ; dir = path.Dir(dir) {
 		info, err := t.fs.Stat(ctx, dir)
@@ -79,12 +79,12 @@ func (t *Target) checkParent(ctx context.Context) []plugins.Finding {
 		}
 		return append([]plugins.Finding{
 			{Severity: plugins.OK, Key: "path", Text: fmt.Sprintf("%s does not exist and will be made %s", t.at, how)},
-			t.writable(ctx, dir, info),
+			t.checkWritable(ctx, dir, info),
 		}, t.checkSpace(ctx, dir)...)
 	}
 }
 
-// lowSpaceBytes is the room below which a warning is due.
+// lowSpaceBytes is the free space below which Check warns.
 const lowSpaceBytes = 1 << 30
 
 func (t *Target) checkSpace(ctx context.Context, dir string) []plugins.Finding {
@@ -105,8 +105,8 @@ func (t *Target) checkSpace(ctx context.Context, dir string) []plugins.Finding {
 		Text: fmt.Sprintf("%s has room for %d MiB", t.location(dir), space.FreeBytes>>20)}}
 }
 
-// writable says what was found, and whether files can be made in it.
-func (t *Target) writable(ctx context.Context, dir string, info fsys.Info) plugins.Finding {
+// checkWritable reports whether this user can create files in a folder.
+func (t *Target) checkWritable(ctx context.Context, dir string, info fsys.Info) plugins.Finding {
 	const writeAndEnter = 3
 	err := fsys.Access(ctx, t.fs, dir, writeAndEnter)
 	hasRights := info.Perm != 0 || !t.isFileServer() // FTP does not tell them
@@ -116,7 +116,7 @@ func (t *Target) writable(ctx context.Context, dir string, info fsys.Info) plugi
 	// From a file server, a wrapped ErrUnsupported is about a command that the run needs too.
 	cannotAsk := err == fsys.ErrUnsupported || errors.Is(err, fsys.ErrUnsupported) && !t.isFileServer()
 	if err == nil || cannotAsk {
-		return reached(t.location(dir), info)
+		return checkPermissionBits(t.location(dir), info)
 	}
 	f := plugins.FindingOf("path", filesource.Classed("write to "+t.location(dir), err))
 	if errors.Is(err, fs.ErrPermission) && hasRights {
@@ -125,8 +125,8 @@ func (t *Target) writable(ctx context.Context, dir string, info fsys.Info) plugi
 	return f
 }
 
-// reached says what was found, and warns where nobody at all may write.
-func reached(location string, info fsys.Info) plugins.Finding {
+// checkPermissionBits describes a folder, and warns if nobody may write to it.
+func checkPermissionBits(location string, info fsys.Info) plugins.Finding {
 	f := plugins.Finding{Severity: plugins.OK, Key: "path",
 		Text: fmt.Sprintf("%s is there, %s", location, rights(info))}
 	if info.Perm&0o222 == 0 {
@@ -135,7 +135,7 @@ func reached(location string, info fsys.Info) plugins.Finding {
 	return f
 }
 
-// rights are the permission bits, with the owner where the back end has one.
+// rights formats the permission bits, and the owner if the file system has one.
 func rights(info fsys.Info) string {
 	mode := info.Perm
 	if info.Dir {
@@ -147,7 +147,7 @@ func rights(info fsys.Info) string {
 	return fmt.Sprintf("%v of %s:%s", mode, info.Owner, info.Group)
 }
 
-// isFile says that a file is where a folder must be.
+// isFile reports a file at a path that must be a folder.
 func isFile(location, hint string) plugins.Finding {
 	return plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonConfig, Key: "path", Text: location + " is a file", Hint: hint}
 }

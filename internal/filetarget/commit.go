@@ -15,18 +15,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The operations of a commit plan, in the order in which they stand there:
+// The operations of a commit plan, in their order:
 //
-//	unmark    the old marker of the folder away
-//	mkdir     a folder of the run: out, replaced
-//	move      a sealed file to its final name
-//	publish   the folder out to the target that did not exist; its files, if it does by now
-//	replace   a listed old file into replaced (overwrite)
-//	mark      the marker of a file, or of the folder
-//	success   a small file, such as _SUCCESS if the job asks for it
-//	clean     the folder of the run away, but for replaced
+//	unmark    removes the old marker of the folder
+//	mkdir     creates a folder of the run: "out" or "replaced"
+//	move      gives a sealed file its final name
+//	publish   renames "out" to the new target, or moves its files if the target now exists
+//	replace   moves a listed old file into "replaced" (overwrite)
+//	mark      writes the marker of a file or of the folder
+//	success   writes a small file, such as _SUCCESS
+//	clean     removes the folder of the run, except for "replaced"
 //
-// No operation touches a path that this run did not make and Plan did not list.
+// Operations touch only paths that this run created or that Plan listed.
 const (
 	doMkdir   = "mkdir"
 	doMove    = "move"
@@ -38,7 +38,7 @@ const (
 	doClean   = "clean"
 )
 
-// step is the Data of an Op. All names are of the target's file system.
+// step is the Data of an Op. All paths are on the target's file system.
 type step struct {
 	From string `json:"from,omitempty"`
 	To   string `json:"to,omitempty"`
@@ -46,7 +46,7 @@ type step struct {
 	Final string `json:"final,omitempty"`
 	// Bytes is the size of the file moved.
 	Bytes int64 `json:"bytes"`
-	// Unless names what makes mkdir needless where the run's folder is gone: the published one.
+	// Unless is the published folder. If it exists and the run's folder is gone, mkdir does nothing.
 	Unless string `json:"unless,omitempty"`
 	// Withheld are the permission bits that a new folder does not get, because the folder that it replaces lacks them.
 	Withheld fs.FileMode `json:"withheld,omitempty"`
@@ -54,11 +54,10 @@ type step struct {
 	Text string `json:"text,omitempty"`
 }
 
-// Prepare implements plugins.Committer: it looks whether the target may be
-// written and makes the folder of the run. Once that folder is there, it
-// changes nothing.
+// Prepare implements plugins.Committer. It checks that the target may be written, and creates the
+// folder of the run. If that folder exists, it changes nothing.
 func (t *Target) Prepare(ctx context.Context) error {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return err
 	}
 	switch _, err := t.staging(ctx); {
@@ -89,7 +88,7 @@ func (t *Target) prepareBeside(ctx context.Context) error {
 	return filesource.Classed(t.at.String(), mkdir(ctx, t.fs, t.beside()))
 }
 
-// mkdir makes a folder of the run; one that is there is fine.
+// mkdir creates a folder of the run, unless it exists.
 func mkdir(ctx context.Context, f fsys.Creator, name string) error {
 	if err := f.Mkdir(ctx, name, hiddenPerm); err != nil && !errors.Is(err, errExist) {
 		return err
@@ -97,8 +96,8 @@ func mkdir(ctx context.Context, f fsys.Creator, name string) error {
 	return nil
 }
 
-// replaced lists the old files that are to be moved away: those that the mode says, and those
-// whose rows the run has read again. It refuses what the mode does not allow.
+// replaced lists the old files that the commit moves away, because of the mode or because the run has
+// read their rows again. It fails if the mode does not allow the target's content.
 func (t *Target) replaced(ctx context.Context) ([]fsys.Info, error) {
 	var own []fsys.Info
 	if t.repeats() {
@@ -110,12 +109,12 @@ func (t *Target) replaced(ctx context.Context) ([]fsys.Info, error) {
 	if t.Mode == Append {
 		return own, nil
 	}
-	files, folders, err := t.content(ctx)
+	files, folders, err := t.listExisting(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if t.repeats() {
-		files = slices.DeleteFunc(files, func(f fsys.Info) bool { return t.earlier(f.Name) })
+		files = slices.DeleteFunc(files, func(f fsys.Info) bool { return t.isFromEarlierRun(f.Name) })
 	}
 	op := t.at.String()
 	if t.Mode == NonConflict && len(files)+len(folders) > 0 {
@@ -130,8 +129,8 @@ func (t *Target) replaced(ctx context.Context) ([]fsys.Info, error) {
 	return append(own, files...), nil
 }
 
-// Plan implements plugins.Committer. It looks at all sealed files first: one that is missing
-// stops the run before anything is visible.
+// Plan implements plugins.Committer. It checks all sealed files first, so a missing file stops the run
+// before anything is visible.
 func (t *Target) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.Op, error) {
 	if err := t.Audit(ctx, units); err != nil {
 		return nil, err
@@ -193,9 +192,9 @@ func (p *planner) add(do, label string, s step) {
 	p.ops = append(p.ops, op)
 }
 
-// newFolder fills out and makes it the target by one rename. A rename that may replace the
-// target, which another run has made meanwhile, would take away its files: then the folder is
-// made first, and the files are moved in.
+// newFolder fills the folder "out" and renames it to the target. On some file systems this rename
+// could replace a target that another run has just created. There, newFolder creates the target and
+// moves the files into it.
 func (p *planner) newFolder(units []plugins.Manifest, exclusive bool) error {
 	if !exclusive {
 		p.add(doMkdir, "make "+p.at.Name, step{To: p.at.Name})

@@ -1,5 +1,5 @@
-// Package filetarget is where a run stores the files that it writes, and how they become
-// visible. It knows nothing of what is in a file.
+// Package filetarget stores the files that a run writes, and makes them visible. It does not depend on
+// their format.
 //
 // Every attempt writes into its own folder, below the hidden folder of the run; see
 // [Target]. A file belongs to one unit. [File.Seal] closes it, which makes it durable; no

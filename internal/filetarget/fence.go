@@ -15,22 +15,19 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// adoptedAttempt names an attempt of an earlier generation that may go on.
+// adoptedAttempt names an attempt of an earlier generation that may continue.
 type adoptedAttempt struct {
 	Generation int64 `json:"generation"`
 	Split      int   `json:"split"`
 	Number     int   `json:"attempt"`
 }
 
-// Fence implements plugins.Committer. What protects the target is that every
-// attempt writes into a folder of its own, which no manifest names unless the
-// attempt was accepted; so nothing is taken away from anybody here. The list of
-// adopted attempts, written before the folder of the generation, lets all
-// others find out that they are fenced at their next Open or Seal. Without a
-// folder of the run there is nobody to fence: its commit is at an end, and no
-// attempt can be opened.
+// Fence implements plugins.Committer. It writes the list of adopted attempts, and then creates the
+// folder of the generation. All other attempts fail at their next Open or Seal. Until then they do no
+// harm: each writes into its own folder, and only accepted files are committed. If the folder of the
+// run is gone, the commit has ended and no attempt can start, so Fence does nothing.
 func (t *Target) Fence(ctx context.Context, generation int64, adopted []plugins.Attempt) error {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return err
 	}
 	staging, err := t.staging(ctx)
@@ -59,7 +56,7 @@ func (t *Target) Fence(ctx context.Context, generation int64, adopted []plugins.
 	return nil
 }
 
-// writeWhole puts a small file in its place so that nobody sees half of it.
+// writeWhole writes a small file atomically.
 func (t *Target) writeWhole(ctx context.Context, name string, data []byte) error {
 	part := name + ".part"
 	file, err := t.fs.Create(ctx, part, filePerm)
@@ -73,7 +70,7 @@ func (t *Target) writeWhole(ctx context.Context, name string, data []byte) error
 	return t.fs.Rename(ctx, part, name)
 }
 
-// generationOf returns the generation whose folder an entry is.
+// generationOf returns the generation that a folder belongs to.
 func generationOf(e fsys.Info) (int64, bool) {
 	digits, ok := strings.CutPrefix(e.Name, "g")
 	if !ok || !e.Dir {
@@ -83,7 +80,7 @@ func generationOf(e fsys.Info) (int64, bool) {
 	return generation, err == nil
 }
 
-// adopts says whether a generation lets an attempt of an earlier one go on.
+// adopts reports whether a generation lets an attempt of an earlier one continue.
 func (t *Target) adopts(ctx context.Context, staging string, generation int64, attempt plugins.Attempt) (bool, error) {
 	const limitBytes = 64 << 20
 	data, err := fsys.ReadFile(ctx, t.fs, path.Join(staging, adoptedName+generationName(generation)+".json"), limitBytes)

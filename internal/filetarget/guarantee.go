@@ -9,12 +9,12 @@ import (
 
 var _ plugins.Guarantor = (*Target)(nil)
 
-// Guarantee implements plugins.Guarantor. Two runs that replace the files of one folder at the
-// same time must know of each other, which takes a file that only one of them can create.
+// Guarantee implements plugins.Guarantor. Runs that replace files in the same folder need a lock, and
+// the lock needs an exclusive create.
 func (t *Target) Guarantee() (plugins.Guarantee, string) {
-	err := t.reach(context.Background()) // it opens no connection
+	err := t.openFS(context.Background()) // it opens no connection
 	switch {
-	case err != nil || fsys.IsExclusive(t.fs): // an error is reported by whoever needs the target
+	case err != nil || fsys.IsExclusive(t.fs): // the next use of the target reports the error
 		return plugins.ExactlyOnce, "the output becomes visible in one commit of the units that were accepted"
 	case t.Mode == Append:
 		return plugins.ExactlyOnce, "when all units are accepted, their files become visible one after the other"

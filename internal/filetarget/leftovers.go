@@ -15,14 +15,14 @@ import (
 
 var _ plugins.Cleaner = (*Target)(nil)
 
-// Leftovers implements plugins.Cleaner: the folder of the run, if the files that an overwrite
-// moved away are in it.
+// Leftovers implements plugins.Cleaner. It returns the folder of the run if that holds files which an
+// overwrite replaced.
 func (t *Target) Leftovers(ctx context.Context, ops []plugins.Op) ([]plugins.Leftover, error) {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return nil, err
 	}
 	var found []plugins.Leftover
-	for _, dir := range t.keepers(ops) {
+	for _, dir := range t.backupFolders(ops) {
 		usage, err := fsys.Measure(ctx, t.fs, dir)
 		if errors.Is(err, errNotExist) {
 			continue
@@ -58,9 +58,8 @@ func (t *Target) Clean(ctx context.Context, ops []plugins.Op) error {
 	return nil
 }
 
-// keepers returns those of the run's two possible folders into which the commit plan moves old
-// files.
-func (t *Target) keepers(ops []plugins.Op) []string {
+// backupFolders returns the folders of the run into which the commit plan moves old files.
+func (t *Target) backupFolders(ops []plugins.Op) []string {
 	var dirs []string
 	for _, dir := range slices.Compact([]string{t.inside(), t.beside()}) {
 		for _, op := range ops {

@@ -5,22 +5,21 @@ import (
 	"strings"
 )
 
-// Mode says what becomes of the files that the target holds already.
+// Mode says what happens to the existing files of the target.
 type Mode string
 
-// The write modes, and the names DataX has for them beside: truncate for
-// overwrite. With DataX's fileName the last two are about files of that prefix.
+// The write modes. DataX calls Overwrite "truncate". With DataX's fileName, Overwrite and NonConflict
+// apply only to files with that prefix.
 const (
-	// Append leaves them.
+	// Append keeps existing files.
 	Append Mode = "append"
-	// Overwrite moves them away when the new files are in.
+	// Overwrite moves existing files away after the new files are visible.
 	Overwrite Mode = "overwrite"
-	// NonConflict refuses to start when there is any.
+	// NonConflict fails if the target has files.
 	NonConflict Mode = "nonConflict"
 )
 
-// ParseMode returns the mode that jobs spell as name, in any case; empty is
-// Append.
+// ParseMode parses the name of a mode, ignoring case. An empty name means Append.
 func ParseMode(name string) (Mode, error) {
 	switch strings.ToLower(name) {
 	case "", "append", "insert":

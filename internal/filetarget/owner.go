@@ -15,29 +15,29 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// A run that replaces what is in the target, or wants it empty, owns the target from its look at
-// the old files until the new ones have taken their place. Of two such commits at once each would
-// keep the files of the other.
+// A run that overwrites the target, or needs it empty, must own it. Ownership is a lock. The run holds
+// it from listing the old files until the new ones are visible. Without the lock, two concurrent
+// commits would keep each other's files.
 
 const (
 	ownerName = ".weft-owner"
-	// ownerPatience is how long a commit waits for that of another run, which moves files and
-	// no rows; ownerPause is the pause between two tries.
+	// ownerPatience is how long a commit waits for the commit of another run, which only renames files.
+	// ownerPause is the pause between two tries.
 	ownerPatience = time.Minute
 	ownerPause    = time.Second
-	// ownerAge is how old the newest look at the ownership may be when files are moved.
+	// ownerAge is how long a check of the ownership stays valid while files are moved.
 	ownerAge = 5 * time.Second
 )
 
-// ownership is what a target holds while it commits.
+// ownership is the lock that a Target holds during the commit.
 type ownership struct {
 	hold   *hold.Hold
 	dir    string
 	looked time.Time
 }
 
-// ownerDir is the folder that stands for the ownership: in the target, or beside it as long as
-// there is none.
+// ownerDir returns the folder of the lock. It is inside the target, or beside it if the target does
+// not exist.
 func (t *Target) ownerDir(ctx context.Context) (string, error) {
 	there, err := t.exists(ctx, t.at.Name)
 	if there || err != nil {
@@ -51,7 +51,7 @@ func (t *Target) own(ctx context.Context) error {
 	if t.Mode == Append && !t.Versioned || t.owned.hold != nil {
 		return nil
 	}
-	told := false
+	warned := false
 	for began := time.Now(); ; {
 		err := t.take(ctx)
 		var taken *hold.TakenError
@@ -64,11 +64,11 @@ func (t *Target) own(ctx context.Context) error {
 		case errors.Is(err, fs.ErrPermission), errors.Is(err, fsys.ErrNoSpace):
 			t.Log.Warn("the target cannot be marked as this run's own; no other run may overwrite it meanwhile", "err", err)
 			return nil
-		case taken == nil && !errors.Is(err, errNotExist) && !errors.Is(err, errElsewhere):
+		case taken == nil && !errors.Is(err, errNotExist) && !errors.Is(err, errLockMoved):
 			return filesource.Classed("own "+t.at.String(), err)
-		case taken != nil && !told:
+		case taken != nil && !warned:
 			t.Log.Warn("another run is committing to the target; waiting for its end", "owner", taken.Owner.String(), "at most", ownerPatience)
-			told = true
+			warned = true
 		}
 		if err := retry.Sleep(ctx, ownerPause); err != nil {
 			return filesource.Classed("own "+t.at.String(), err)
@@ -76,8 +76,8 @@ func (t *Target) own(ctx context.Context) error {
 	}
 }
 
-// errElsewhere: the target was made, or taken away, while its ownership was taken.
-var errElsewhere = errors.New("the target has appeared or disappeared")
+// errLockMoved means that the target was created or removed while it was being locked.
+var errLockMoved = errors.New("the target has appeared or disappeared")
 
 func (t *Target) take(ctx context.Context) error {
 	dir, err := t.ownerDir(ctx)
@@ -91,7 +91,7 @@ func (t *Target) take(ctx context.Context) error {
 	t.owned = ownership{hold: h, dir: dir, looked: time.Now()}
 	now, err := t.ownerDir(ctx)
 	if err == nil && now != dir {
-		err = errElsewhere
+		err = errLockMoved
 	}
 	if err != nil {
 		return errors.Join(err, t.disown(ctx))
@@ -99,13 +99,13 @@ func (t *Target) take(ctx context.Context) error {
 	return nil
 }
 
-// owns returns an error if another run has taken the target over, because this process stood
-// still for a minute.
-func (t *Target) owns(ctx context.Context) error {
+// checkOwner fails if another run has taken the lock. That happens if this process was paused for a
+// minute.
+func (t *Target) checkOwner(ctx context.Context) error {
 	if t.owned.hold == nil || time.Since(t.owned.looked) < ownerAge {
 		return nil
 	}
-	if err := t.owned.hold.Check(ctx); errors.Is(err, hold.ErrLost) && t.here(ctx) {
+	if err := t.owned.hold.Check(ctx); errors.Is(err, hold.ErrLost) && t.lockApplies(ctx) {
 		return filesource.Fatal(plugins.ReasonFenced, "commit to "+t.at.String(), "", err)
 	} else if err != nil && !errors.Is(err, hold.ErrLost) {
 		return err
@@ -114,9 +114,9 @@ func (t *Target) owns(ctx context.Context) error {
 	return nil
 }
 
-// here says that the ownership is still told by the same folder: beside the target it is of no
-// more use when that has been made.
-func (t *Target) here(ctx context.Context) bool {
+// lockApplies reports whether the lock is still in the right folder. A lock beside the target has no
+// effect once the target exists.
+func (t *Target) lockApplies(ctx context.Context) bool {
 	now, err := t.ownerDir(ctx)
 	return err != nil || now == t.owned.dir
 }
@@ -124,7 +124,7 @@ func (t *Target) here(ctx context.Context) bool {
 // Close lets others commit to the target. The target may be used again.
 func (t *Target) Close(ctx context.Context) error { return t.disown(ctx) }
 
-// disown lets others commit to the target, and leaves nothing behind.
+// disown releases the lock and removes its files.
 func (t *Target) disown(ctx context.Context) error {
 	if t.owned.hold == nil {
 		return nil
@@ -138,7 +138,7 @@ func (t *Target) disown(ctx context.Context) error {
 	if err != nil {
 		return ignoreMissing(err)
 	}
-	for _, e := range entries { // one file says that it is free; with any other the next owner is there
+	for _, e := range entries { // one file marks the lock as free; any other belongs to the next owner
 		if len(entries) == 1 && !e.Dir {
 			err = t.fs.Remove(ctx, path.Join(owned.dir, e.Name))
 		}

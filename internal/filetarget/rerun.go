@@ -12,17 +12,16 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// A run may have succeeded before under the same id. When it reads the same rows again, its
-// commit moves the files of those earlier runs away, whatever the mode is. They are known by
-// the hash in their names.
+// A run with the same id may have succeeded earlier. If this run reads the same rows again, its commit
+// moves the earlier files away, in every mode. The hash in their names identifies them.
 
 var _ plugins.Repeater = (*Target)(nil)
 
-// repeats says that the run reads rows again that earlier runs with its id have written.
+// repeats reports whether the run reads rows that earlier runs with its id have written.
 func (t *Target) repeats() bool { return len(t.Earlier) > 0 && !t.Continues }
 
-// earlier says that an earlier run with this id has written the file.
-func (t *Target) earlier(name string) bool {
+// isFromEarlierRun reports whether an earlier run with this id wrote the file.
+func (t *Target) isFromEarlierRun(name string) bool {
 	_, rest, _ := strings.Cut(name, "part-")
 	for _, planned := range t.Earlier {
 		if strings.Contains(rest, "-"+hashOf(t.Run, planned)) {
@@ -40,23 +39,23 @@ func (t *Target) ownFiles(ctx context.Context) ([]fsys.Info, error) {
 	}
 	var files []fsys.Info
 	for _, e := range entries {
-		if !e.Dir && !filesource.Hidden(e.Name) && t.earlier(e.Name) {
+		if !e.Dir && !filesource.Hidden(e.Name) && t.isFromEarlierRun(e.Name) {
 			files = append(files, e)
 		}
 	}
 	return files, nil
 }
 
-// Doubled implements plugins.Repeater. Files that are missing may have been merged into others,
-// whose rows nobody replaces.
+// Doubled implements plugins.Repeater. A missing file may have been merged into another file, which
+// the commit would not replace.
 func (t *Target) Doubled(ctx context.Context, ops []plugins.Op) (string, error) {
 	if t.Mode == Overwrite {
 		return "", nil
 	}
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return "", err
 	}
-	files, _, err := t.content(ctx)
+	files, _, err := t.listExisting(ctx)
 	if err != nil || len(files) == 0 {
 		return "", err
 	}

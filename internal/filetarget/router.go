@@ -18,8 +18,8 @@ type Group struct {
 
 // Partitioner finds the group of each row.
 type Partitioner interface {
-	// Begin looks at a batch that has the types of the target. It may change values to those
-	// that are read back.
+	// Begin starts a batch that has the types of the target. It may change values to the form in which
+	// they are read back.
 	Begin(b *plugins.Batch)
 	// Group returns the group of a row, or refuses the row. An error ends the attempt.
 	Group(b *plugins.Batch, row int, refused *plugins.Refusals) (Group, error)
@@ -40,11 +40,11 @@ type Router struct {
 
 	attempt plugins.Attempt
 	files   *Attempt
-	// gate converts and refuses the rows of a batch. It writes no file.
-	gate    fileformat.Encoder
-	refused plugins.Refusals
+	// converter converts the rows of a batch and refuses bad ones. It writes no file.
+	converter fileformat.Encoder
+	refused   plugins.Refusals
 
-	// writers are reused. The first open of them belong to a group of this unit.
+	// writers are reused. writers[:open] belong to groups of this unit.
 	writers []*Writer
 	open    int
 	routes  map[Group]*route
@@ -67,7 +67,7 @@ type route struct {
 	spilled []extent
 }
 
-// maxHeldBytes is the size at which the rows of all groups leave the memory.
+// maxHeldBytes limits the size of all rows in memory.
 const maxHeldBytes = 8 << 20
 
 // NewRouter returns a plugins.Writer with at most maxOpen open files. It does no I/O.
@@ -80,11 +80,11 @@ func (r *Router) Open(ctx context.Context, a plugins.Attempt) (held *plugins.Man
 	if err := r.Close(); err != nil {
 		return nil, err
 	}
-	if r.gate, err = r.newFormat().NewEncoder(a); err != nil {
+	if r.converter, err = r.newFormat().NewEncoder(a); err != nil {
 		return nil, err
 	}
 	r.attempt = a
-	r.attempt.Columns = a.Target // the gate has converted what the writers get
+	r.attempt.Columns = a.Target // the writers get converted rows
 	r.files, err = r.table.OpenAttempt(ctx, a)
 	return nil, err
 }
@@ -95,7 +95,7 @@ func (r *Router) Write(ctx context.Context, b *plugins.Batch) error {
 		return err
 	}
 	r.refused.Reset(b.Rows)
-	r.gate.Begin(b, &r.refused)
+	r.converter.Begin(b, &r.refused)
 	if err := r.pick(b); err != nil {
 		return err
 	}
@@ -120,7 +120,8 @@ func (r *Router) Write(ctx context.Context, b *plugins.Batch) error {
 	return r.refused.Err()
 }
 
-// isFull says that rows must leave the memory. With many groups and columns, the batches are larger than their rows.
+// isFull reports whether the held rows must be written out. With many groups and columns, the batches
+// need more memory than their rows.
 func (r *Router) isFull() bool {
 	const vectorBytes = 160
 	return r.heldBytes > maxHeldBytes || (r.batches-r.open)*len(r.attempt.Target)*vectorBytes > 2*maxHeldBytes
@@ -217,7 +218,7 @@ func (r *Router) takeWriter(group Group) (_ *Writer, err error) {
 	return r.writers[r.open-1], nil
 }
 
-// write writes rows that have passed the gate, and empties the batch.
+// write writes converted rows, and empties the batch.
 func (r *Router) write(ctx context.Context, w *Writer, b *plugins.Batch) error {
 	err := w.Write(ctx, b)
 	b.Reset(r.attempt.Target)

@@ -11,11 +11,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Sealed returns the files of a unit where they lie now: in the folder of their attempt until
-// the commit, and under their final names from then on. codec is how they
-// are compressed. Files without bytes are left out.
+// Sealed returns the current paths of a unit's files: in the attempt's folder before the commit, and
+// the final names after it. codec is their compression. Empty files are left out.
 func (t *Target) Sealed(ctx context.Context, unit plugins.Manifest, codec string) (*filesource.FileList, error) {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return nil, err
 	}
 	list := new(filesource.FileList)

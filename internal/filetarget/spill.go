@@ -13,7 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// spill keeps batches in a local file. The file has no name, so it ends with the process.
+// spill stores batches in a local file. The file is unlinked, so it disappears with the process.
 //
 // A batch is stored column by column. Each value begins with an unsigned varint: 0 for NULL,
 // 1 before a number, or the length of a text plus 1.

@@ -55,10 +55,10 @@ type Superseded struct {
 	names []string
 }
 
-// FindSuperseded returns the listed files that are unchanged. It leaves out folders that isUsed names,
-// and those outside the table's folder, which may serve others.
+// FindSuperseded returns the listed files that are unchanged. It skips folders that are in use
+// (isUsed), and folders outside the table's folder, which others may use.
 func (t Table) FindSuperseded(ctx context.Context, isUsed map[string]bool) (found []Superseded, _ error) {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return nil, err
 	}
 	folders, err := t.readSuperseded(ctx)

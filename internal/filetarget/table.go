@@ -47,7 +47,7 @@ func (c *Content) add(fileBytes int64) { c.Files, c.Bytes = c.Files+1, c.Bytes+f
 
 // Prepare makes the folders of the table and of the run.
 func (t Table) Prepare(ctx context.Context) error {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return err
 	}
 	err := fsys.MkdirAll(ctx, t.fs, t.at.Name, dirPerm)
@@ -57,15 +57,15 @@ func (t Table) Prepare(ctx context.Context) error {
 	return filesource.Classed(t.at.String(), err)
 }
 
-// Check looks at the rights and the space of the table's folder.
+// Check checks the permissions and the free space of the table's folder.
 func (t Table) Check(ctx context.Context) []plugins.Finding {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return []plugins.Finding{plugins.FindingOf("table", err)}
 	}
 	for dir := t.at.Name; ; dir = path.Dir(dir) {
 		info, err := t.fs.Stat(ctx, dir)
 		if err == nil {
-			return append([]plugins.Finding{t.writable(ctx, dir, info)}, t.checkSpace(ctx, dir)...)
+			return append([]plugins.Finding{t.checkWritable(ctx, dir, info)}, t.checkSpace(ctx, dir)...)
 		}
 		if !errors.Is(err, errNotExist) || dir == "/" {
 			return []plugins.Finding{plugins.FindingOf("table", filesource.Classed("look at target", err))}
@@ -73,13 +73,13 @@ func (t Table) Check(ctx context.Context) []plugins.Finding {
 	}
 }
 
-// Repeats says that the commit removes the files of earlier runs with this id.
+// Repeats reports whether the commit removes the files of earlier runs with this id.
 func (t Table) Repeats() bool { return t.repeats() }
 
 // Own waits until no other run replaces files of the table, unless this one appends in place. The last
 // operation of the commit, or Close, ends the ownership.
 func (t Table) Own(ctx context.Context) error {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return err
 	}
 	if there, err := t.exists(ctx, t.at.Name); err != nil {
@@ -91,7 +91,9 @@ func (t Table) Own(ctx context.Context) error {
 }
 
 // CheckOwner returns an error if another run has taken the table over.
-func (t Table) CheckOwner(ctx context.Context) error { return filesource.Classed("", t.owns(ctx)) }
+func (t Table) CheckOwner(ctx context.Context) error {
+	return filesource.Classed("", t.checkOwner(ctx))
+}
 
 // SameServer compares the authorities of two locations. A metastore may add the default port to a NameNode.
 func SameServer(a, b string) bool {
@@ -100,7 +102,7 @@ func SameServer(a, b string) bool {
 
 // nameOf returns the name of a location on the file system of the table.
 func (t Table) nameOf(ctx context.Context, location string) (string, error) {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return "", err
 	}
 	at, err := fsys.Parse(location)
@@ -162,7 +164,7 @@ func (t Table) Measure(ctx context.Context, location string) (c Content, _ error
 
 // Doubled implements plugins.Repeater, for each folder as Target does.
 func (t Table) Doubled(ctx context.Context, ops []plugins.Op) (string, error) {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return "", err
 	}
 	moves := map[string][]plugins.Op{}

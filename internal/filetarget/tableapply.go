@@ -18,14 +18,14 @@ func (t Table) Apply(ctx context.Context, op plugins.Op) error {
 	if op.Do != doMkdirAll && op.Do != doSwap {
 		return t.Target.Apply(ctx, op)
 	}
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return err
 	}
 	var s step
 	if err := json.Unmarshal(op.Data, &s); err != nil {
 		return &plugins.Error{Class: plugins.Bug, Err: err}
 	}
-	if err := t.owns(ctx); err != nil {
+	if err := t.checkOwner(ctx); err != nil {
 		return filesource.Classed("", err)
 	}
 	if op.Do == doMkdirAll {
@@ -38,8 +38,8 @@ func (t Table) Apply(ctx context.Context, op plugins.Op) error {
 	return filesource.Classed("", t.applySwap(ctx, s))
 }
 
-// applySwap makes a filled folder that of its partition. If that was done before, the filled
-// folder is gone, or a repeated mkdir has made an empty one.
+// applySwap renames a filled folder to the folder of its partition. If that was already done, the
+// filled folder is missing, or it is empty after a repeated mkdir.
 func (t Table) applySwap(ctx context.Context, s step) error {
 	filled, err := t.fs.List(ctx, s.From)
 	if len(filled) == 0 {
@@ -50,7 +50,8 @@ func (t Table) applySwap(ctx context.Context, s step) error {
 	case errors.Is(err, errNotExist):
 		err = fsys.MkdirAll(ctx, t.fs, path.Dir(s.To), dirPerm)
 	case err == nil && t.Mode != Append && len(old) == 0:
-		// One rename replaces an empty folder. If the folder has hidden files, or may not be replaced, the files join it.
+		// One rename replaces an empty folder. If the folder has hidden files or cannot be replaced, the files
+		// are moved into it.
 		if t.fs.Rename(ctx, s.From, s.To) == nil {
 			return nil
 		}
@@ -106,5 +107,5 @@ func (t Table) Foresee(ctx context.Context, ops []plugins.Op) error {
 }
 
 func (t Table) anyOurs(entries []fsys.Info) bool {
-	return slices.ContainsFunc(entries, func(e fsys.Info) bool { return t.ours(e.Name) })
+	return slices.ContainsFunc(entries, func(e fsys.Info) bool { return t.isFromThisRun(e.Name) })
 }

@@ -41,8 +41,8 @@ const (
 	doSwap     = "swap"   // the old folder To to Final, then From to To
 )
 
-// survey is the folder of a partition before the commit.
-type survey struct {
+// partitionState describes the folder of a partition before the commit.
+type partitionState struct {
 	Change
 	dir      string
 	exists   bool
@@ -55,13 +55,13 @@ type survey struct {
 	withheld fs.FileMode
 }
 
-// Foretell returns what a commit would do to the old files of a partition, or why it would refuse.
-func (t Table) Foretell(ctx context.Context, p Partition) (Change, error) {
-	s, err := t.survey(ctx, p, true)
+// Preview returns what a commit would do to the old files of a partition, or why it would fail.
+func (t Table) Preview(ctx context.Context, p Partition) (Change, error) {
+	s, err := t.inspectPartition(ctx, p, true)
 	return s.Change, filesource.Classed("write to "+p.Location, err)
 }
 
-func (t Table) survey(ctx context.Context, p Partition, getsFiles bool) (s survey, err error) {
+func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool) (s partitionState, err error) {
 	s.Partition = p
 	if s.dir, err = t.nameOf(ctx, p.Location); err != nil {
 		return s, err
@@ -76,9 +76,9 @@ func (t Table) survey(ctx context.Context, p Partition, getsFiles bool) (s surve
 		case overwrites && e.Dir && strings.Contains(e.Name, "="):
 			return s, filesource.Fatal(plugins.ReasonExists, "overwrite "+p.Location, "move that folder away",
 				fmt.Errorf("it holds %s, which looks like another partition", e.Name))
-		case overwrites, t.repeats() && t.earlier(e.Name):
+		case overwrites, t.repeats() && t.isFromEarlierRun(e.Name):
 			s.replaced, s.Replaces = append(s.replaced, e), true
-		case p.IsLoaded && t.Mode == NonConflict && !t.ours(e.Name):
+		case p.IsLoaded && t.Mode == NonConflict && !t.isFromThisRun(e.Name):
 			return s, filesource.Fatal(plugins.ReasonExists, "write to "+p.Location, `set writeMode to "append" or "overwrite"`,
 				fmt.Errorf("it holds %s, and writeMode is nonConflict", e.Name))
 		default:
@@ -107,7 +107,7 @@ func (t Table) survey(ctx context.Context, p Partition, getsFiles bool) (s surve
 	return s, err
 }
 
-// mayWrite asks for the right to write into a folder, or into its nearest parent that exists.
+// mayWrite checks the write permission of a folder, or of its nearest existing parent.
 func (t Table) mayWrite(ctx context.Context, dir string) error {
 	const writeAndEnter = 3
 	err := fsys.Access(ctx, t.fs, dir, writeAndEnter)
@@ -120,8 +120,8 @@ func (t Table) mayWrite(ctx context.Context, dir string) error {
 	return err
 }
 
-// PlanPartitions plans the commit. Call Own first. partitions must
-// have those of all files of the units.
+// PlanPartitions plans the commit. Call Own first. partitions must include the partition of every file
+// in the units.
 func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, partitions []Partition) (TablePlan, error) {
 	var plan TablePlan
 	if err := t.Audit(ctx, units); err != nil {
@@ -138,7 +138,7 @@ func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, par
 	gather, publish, clean := &planner{Target: t.Target}, &planner{Target: t.Target}, &planner{Target: t.Target}
 	superseded := map[string]fileTimes{}
 	for i, p := range partitions {
-		s, err := t.survey(ctx, p, len(files[p.Name]) > 0)
+		s, err := t.inspectPartition(ctx, p, len(files[p.Name]) > 0)
 		if err != nil {
 			return plan, filesource.Classed("write to "+p.Location, err)
 		}
@@ -176,7 +176,7 @@ func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, par
 }
 
 // planPartition adds the operations of one partition. A whole new folder is filled in out.
-func (t Table) planPartition(gather, publish *planner, s survey, files []sealedFile, out string) {
+func (t Table) planPartition(gather, publish *planner, s partitionState, files []sealedFile, out string) {
 	away := path.Join(t.inside(), replacedName, t.hash(), s.Name)
 	if s.isWhole {
 		gather.add(doMkdir, "make "+out, step{To: out, Unless: s.dir, Withheld: s.withheld})

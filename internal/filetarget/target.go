@@ -17,19 +17,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Settings are what a job and its run say about a target.
+// Settings configure a Target.
 type Settings struct {
-	// Find returns the opener of the file systems that Files says.
+	// Find returns the opener for the file systems that Files describes.
 	Find  fsys.Find
 	Files fsys.Settings
 	// Location is the folder that receives the files.
 	Location string
-	// Prefix stands before the names of the files. NonConflict and Overwrite are about
-	// files whose names begin so.
+	// Prefix starts every file name. NonConflict and Overwrite apply only to files with this prefix.
 	Prefix string
-	// Ending is how the names of the files end, ".gz".
+	// Ending is the suffix of the file names, such as ".gz".
 	Ending string
-	// Mode says what becomes of the files that are there.
+	// Mode says what happens to existing files.
 	Mode Mode
 	// Versioned makes a Table put the files of each partition into a new folder.
 	Versioned bool
@@ -42,12 +41,11 @@ type Settings struct {
 	// Compressed says that the size of a file is known only when it is closed.
 	Compressed bool
 
-	// Run is the run id, Planned when the run was planned; zero where no final names are
-	// needed.
+	// Run is the run id. Planned is the time of the plan; it may be zero if no final names are needed.
 	Run     string
 	Planned time.Time
-	// Earlier says when the runs were planned that had the id before and succeeded. Their files
-	// are replaced, unless the run Continues: it reads only rows that came since.
+	// Earlier has the plan times of successful runs with the same id. Their files are replaced, unless
+	// Continues is set, which means that this run reads only newer rows.
 	Earlier   []time.Time
 	Continues bool
 	Log       *slog.Logger
@@ -64,19 +62,18 @@ type Settings struct {
 //	         0-1/                split-attempt      out/               becomes <name>
 //	            000000           sealed file
 //	      g2/ ...                a later generation
-//	      adopted-g2.json        who of g1 may go on
+//	      adopted-g2.json        attempts of g1 that continue
 //	      replaced/              what an overwrite moved away; stays
 //
-// Which of both holds is decided once, by Prepare, and seen from then on by
-// where the folder of the run is.
+// Prepare chooses the layout once. Later calls detect it from the location of the run's folder.
 //
-// One goroutine at a time.
+// A Target is not safe for concurrent use.
 type Target struct {
 	Settings
 
 	fs fsys.FS // nil until the first call
 	at fsys.Path
-	// owned is what it holds while a commit is under way.
+	// owned is the lock that is held during the commit.
 	owned ownership
 }
 
@@ -97,9 +94,9 @@ var (
 	errNotExist = fs.ErrNotExist
 )
 
-// Permissions of what the run makes, before the umask is applied: that of this process on
-// a local disk, fs.permissions.umask-mode on HDFS. The target and its files get what
-// Hadoop's own tools give them. Only the owner may read the folder of the run.
+// Permissions of new files and folders, before the umask. The umask is that of the process on a local
+// disk, and fs.permissions.umask-mode on HDFS. The target and its files get Hadoop's usual
+// permissions. Only the owner may read the folder of the run.
 const (
 	dirPerm    fs.FileMode = 0o777
 	filePerm   fs.FileMode = 0o666
@@ -113,8 +110,8 @@ const (
 	adoptedName  = "adopted-"
 )
 
-// reach opens the target's file system if that has not happened yet.
-func (t *Target) reach(ctx context.Context) error {
+// openFS opens the target's file system, unless it is open.
+func (t *Target) openFS(ctx context.Context) error {
 	if t.fs != nil {
 		return nil
 	}
@@ -136,7 +133,7 @@ func (t *Target) reach(ctx context.Context) error {
 	return nil
 }
 
-// isFileServer says that the target is on a server for FTP, FTPS or SFTP.
+// isFileServer reports whether the target is on an FTP, FTPS or SFTP server.
 func (t *Target) isFileServer() bool { return strings.Contains(t.at.Scheme, "ftp") }
 
 func (t *Target) folder() string { return ".weft-" + t.Run }
@@ -152,7 +149,7 @@ func (t *Target) location(name string) string {
 
 // Place implements plugins.FileWriter.
 func (t *Target) Place(ctx context.Context) (string, error) {
-	if err := t.reach(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil {
 		return "", err
 	}
 	return strings.TrimSuffix(t.at.String(), "/") + "/" + t.Prefix, nil
@@ -178,8 +175,8 @@ func generationName(generation int64) string { return fmt.Sprintf("g%d", generat
 
 func attemptName(a plugins.Attempt) string { return fmt.Sprintf("%d-%d", a.Split.ID, a.Number) }
 
-// finalName is where a sealed file ends up: a function of run, split, unit and
-// its place in the unit, so that whoever repeats a commit means the same name.
+// finalName returns the visible name of a sealed file. It depends only on run, split, unit and the
+// file's number, so a repeated commit uses the same name.
 func (t *Target) finalName(unit plugins.Manifest, roll int) string {
 	group := groupPrefixOf(path.Base(unit.Files[roll].Path))
 	return fmt.Sprintf("%s%spart-%05d-%04d-%02d-%s%s", t.Prefix, group, unit.Split, unit.Sequence, roll, t.hash(), t.Ending)
@@ -191,8 +188,8 @@ func groupPrefixOf(name string) string {
 	return lead[:strings.LastIndexByte(lead, '_')+1]
 }
 
-// hash tells the files of this run from those of all others, also of an earlier one
-// with its id whose run folder was deleted: a day that is loaded again.
+// hash identifies the files of this run. It also differs from the hash of an earlier run with the same
+// id whose run folder was deleted, as when a day is loaded again.
 func (t *Target) hash() string { return hashOf(t.Run, t.Planned) }
 
 func hashOf(run string, planned time.Time) string {
@@ -200,24 +197,23 @@ func hashOf(run string, planned time.Time) string {
 	return hex.EncodeToString(sum[:6])
 }
 
-// ours says that a visible file is one of this run: its commit has begun, and a
-// successor looks at the target again.
-func (t *Target) ours(name string) bool {
+// isFromThisRun reports whether this run wrote a visible file. A new ApplicationMaster sees such files
+// after an interrupted commit.
+func (t *Target) isFromThisRun(name string) bool {
 	name, hasPrefix := strings.CutPrefix(strings.TrimSuffix(name, t.Markers.Suffix), t.Prefix)
 	return hasPrefix && strings.HasPrefix(name, groupPrefixOf(name)+"part-") && strings.HasSuffix(name, "-"+t.hash()+t.Ending)
 }
 
-// content lists what the target holds that anybody can see and that a mode is
-// about: files whose name has the prefix and that are not of this run, and
-// folders.
-func (t *Target) content(ctx context.Context) (files, folders []fsys.Info, err error) {
+// listExisting lists the visible files and folders that the mode applies to. They have the prefix.
+// Files of this run are left out.
+func (t *Target) listExisting(ctx context.Context) (files, folders []fsys.Info, err error) {
 	entries, err := t.fs.List(ctx, t.at.Name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, filesource.Classed("list target", err)
 	}
 	for _, e := range entries {
 		switch {
-		case filesource.Hidden(e.Name), e.Name == t.Markers.File, !strings.HasPrefix(e.Name, t.Prefix), !e.Dir && t.ours(e.Name):
+		case filesource.Hidden(e.Name), e.Name == t.Markers.File, !strings.HasPrefix(e.Name, t.Prefix), !e.Dir && t.isFromThisRun(e.Name):
 		case e.Dir:
 			folders = append(folders, e)
 		default:

@@ -55,7 +55,7 @@ func (t Table) CopyKept(ctx context.Context, old, version string) error {
 		return err
 	}
 	for name, f := range from.files {
-		if _, isCopied := to.files[name]; isCopied || t.repeats() && t.earlier(name) {
+		if _, isCopied := to.files[name]; isCopied || t.repeats() && t.isFromEarlierRun(name) {
 			continue
 		}
 		if err := t.copyFile(ctx, path.Join(from.dir, name), path.Join(to.dir, name), f.Perm); err != nil {
@@ -74,7 +74,7 @@ func (t Table) RemoveStaleCopies(ctx context.Context, old, version string) error
 	}
 	for name, copied := range to.files {
 		original, exists := from.files[name]
-		if t.ours(name) || exists && original.Size == copied.Size && !original.ModTime.After(copied.ModTime) {
+		if t.isFromThisRun(name) || exists && original.Size == copied.Size && !original.ModTime.After(copied.ModTime) {
 			continue
 		}
 		if err := t.fs.Remove(ctx, path.Join(to.dir, name)); ignoreMissing(err) != nil {
@@ -116,11 +116,11 @@ func (t Table) copyFile(ctx context.Context, from, to string, perm fs.FileMode) 
 	return t.fs.Rename(ctx, partial, to)
 }
 
-// HasFilesOfRun says that a location holds files of this run, or copies of them.
+// HasFilesOfRun reports whether a location holds files of this run, or copies of them.
 func (t Table) HasFilesOfRun(ctx context.Context, location string) (bool, error) {
 	found, err := t.readTree(ctx, location)
 	for name := range found.files {
-		if t.ours(name) {
+		if t.isFromThisRun(name) {
 			return true, err
 		}
 	}

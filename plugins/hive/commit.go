@@ -78,7 +78,7 @@ func (w *writer) foretell(ctx context.Context) (filetarget.Change, error) {
 			return filetarget.Change{}, err
 		}
 	}
-	return w.folder.Foretell(ctx, filetarget.Partition{Name: name, Location: w.locationOf(name, stored), IsLoaded: true})
+	return w.folder.Preview(ctx, filetarget.Partition{Name: name, Location: w.locationOf(name, stored), IsLoaded: true})
 }
 
 // locationOf returns the folder of a partition, which may be a new one.
