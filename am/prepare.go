@@ -98,7 +98,7 @@ func (m *Master) makePlan(ctx context.Context) (*job.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	var made *plan.Made
+	var made *plan.Result
 	err = retry.Insist(ctx, m.o.Log, planDeadline, "make plan", func(ctx context.Context) (err error) {
 		made, err = plan.Make(ctx, plan.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry,
 			StartLocation: begins.Location, Log: m.o.Log})

@@ -27,16 +27,16 @@ type Options struct {
 	Log *slog.Logger
 }
 
-// Made is a plan with its findings, size and guarantee.
-type Made struct {
+// Result is a plan with its findings, size and guarantee.
+type Result struct {
 	Plan *job.Plan
 	// Findings come from the writer's column mapping; none is a Fail.
 	Findings []plugins.Finding
 	// Size is what the run asks of a cluster.
 	Size Size
-	// Guarantee is the level of delivery, GuaranteeWhy its reason.
-	Guarantee    plugins.Guarantee
-	GuaranteeWhy string
+	// Guarantee is the level of delivery, GuaranteeReason its reason.
+	Guarantee       plugins.Guarantee
+	GuaranteeReason string
 }
 
 // splitsPerSlot is how many splits are wanted for each slot, so that slots
@@ -45,9 +45,9 @@ const splitsPerSlot = 4
 
 // Make creates the plan. Its error has a class and a reason, and lists all findings
 // with severity Fail.
-func Make(ctx context.Context, o Options) (*Made, error) {
+func Make(ctx context.Context, o Options) (*Result, error) {
 	plan := &job.Plan{Run: o.Run, StartLocation: o.StartLocation}
-	made := &Made{Plan: plan}
+	made := &Result{Plan: plan}
 	columns, err := describe(ctx, o, plan)
 	if err != nil {
 		return nil, err
@@ -61,7 +61,7 @@ func Make(ctx context.Context, o Options) (*Made, error) {
 	if s, ok := writer.(plugins.Surveyor); ok && err == nil {
 		plan.Survey, err = s.Survey(ctx)
 	}
-	made.Guarantee, made.GuaranteeWhy = GuaranteeOf(writer)
+	made.Guarantee, made.GuaranteeReason = GuaranteeOf(writer)
 	if cerr := writer.Close(); err == nil && cerr != nil {
 		err = fmt.Errorf("close writer: %w", cerr)
 	}

@@ -123,7 +123,7 @@ func newFixture() *fixture {
 	}
 }
 
-func (w *fixture) make(t *testing.T) (*Made, error) {
+func (w *fixture) make(t *testing.T) (*Result, error) {
 	t.Helper()
 	plugin := plugins.Plugin{Name: "x",
 		NewReaderConfig: func() plugins.Config { return &config{} },
@@ -172,8 +172,8 @@ func TestMake(t *testing.T) {
 	if made.Size.Slots != 2 {
 		t.Errorf("%d slots for 2 splits and a channel of 3", made.Size.Slots)
 	}
-	if made.Guarantee != plugins.AtLeastOnce || made.GuaranteeWhy == "" {
-		t.Errorf("guarantee %s, %q", made.Guarantee, made.GuaranteeWhy)
+	if made.Guarantee != plugins.AtLeastOnce || made.GuaranteeReason == "" {
+		t.Errorf("guarantee %s, %q", made.Guarantee, made.GuaranteeReason)
 	}
 }
 

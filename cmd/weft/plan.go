@@ -119,7 +119,7 @@ func (e *env) makePlan(ctx context.Context, open *job.Spec, stateDir string) (*s
 		return nil, err
 	}
 	shown := &shownPlan{Begins: list, Columns: made.Plan.Columns, Targets: made.Plan.Target, Until: made.Plan.Until, Size: made.Size,
-		Remarks: shownFindings(made.Findings), Guarantee: made.Guarantee, Why: made.GuaranteeWhy,
+		Remarks: shownFindings(made.Findings), Guarantee: made.Guarantee, Why: made.GuaranteeReason,
 		Values: valuesText(open.Dialect)}
 	if shown.Splits, err = e.explainSplits(open, made.Plan); err != nil {
 		return nil, err
