@@ -12,9 +12,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// end stores the result and reports it to Resources, unless this master was replaced. ctx
-// may have ended, so end has its own deadline. It waits up to timeout.cluster, so that no
-// successor is needed just to report a commit.
+// end stores the result and reports it to Resources, unless this master was replaced. It ignores
+// the end of ctx. Each step may take timeout.cluster, so that a short outage after the commit
+// does not cost another app attempt.
 func (m *Master) end(ctx context.Context) (*job.Result, error) {
 	if m.final.Failure.Reason == plugins.ReasonFenced {
 		return nil, fmt.Errorf("run %s: %s: %w", m.o.Run, m.final.Failure.Cause, ErrNotCurrent)
@@ -52,13 +52,13 @@ func (m *Master) shutdownContext(ctx context.Context) (context.Context, context.
 }
 
 func (m *Master) result() *job.Result {
-	status, why := m.machine.Status(), m.final.Failure
+	status, failure := m.machine.Status(), m.final.Failure
 	state := m.final.State
-	if why.Reason == job.ReasonKilled {
+	if failure.Reason == job.ReasonKilled {
 		state = job.StateKilled
 	}
-	r := &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: state, ExitCode: job.ExitCode(state, why.Reason),
-		Cause: why.Cause, Reason: why.Reason, Hint: why.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
+	r := &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: state, ExitCode: job.ExitCode(state, failure.Reason),
+		Cause: failure.Cause, Reason: failure.Reason, Hint: failure.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
 		Counters: status.Accepted, Splits: len(status.Splits), MasterAttempts: m.journal.Generation(),
 		Guarantee: m.guarantee, Outputs: m.outputs, ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}
 	for _, s := range status.Splits {
@@ -75,14 +75,14 @@ func (m *Master) result() *job.Result {
 	m.mu.Lock()
 	r.Dirty = m.dirty
 	m.mu.Unlock()
-	r.Verify, r.VerifyNote, r.Hash = m.verified(state)
+	r.Verify, r.VerifyNote, r.Hash = m.verification(state)
 	m.addConsistency(r)
 	return r
 }
 
-// addNotes adds the notes of the accepted units, in order, so that the examples are
-// deterministic. Their counts are exact. The state machine counts only this generation, and
-// includes repeated units.
+// addNotes adds the notes of the accepted units in order, so that the examples are deterministic.
+// It prefers their counts of dirty rows, which are exact. The state machine's counts cover only
+// this generation, and include repeated units.
 func (m *Master) addNotes(r *job.Result) {
 	var all plugins.Notes
 	for _, id := range slices.Sorted(maps.Keys(m.units)) {
@@ -109,11 +109,13 @@ func (m *Master) addNotes(r *job.Result) {
 	}
 }
 
-// verified returns the level of verification, the reason if it is lower than requested, and
-// the hash of all written rows. "conserved" means that the row counts add up. "checksum"
-// means that the target was also read back before the commit, by unit or as a whole, and
-// matched.
-func (m *Master) verified(state job.State) (text, note, hash string) {
+// verification returns the level of verification and the hash of all written rows. If the level
+// is lower than requested, note gives the reason. The levels are:
+//
+//	off         nothing was verified
+//	conserved   the row counts add up
+//	checksum    the target was also read back before the commit, and it matched
+func (m *Master) verification(state job.State) (level, note, hash string) {
 	verify := m.o.Spec.Setting.Verify
 	if state != job.StateSucceeded || verify == job.VerifyOff {
 		return "off", "", ""
@@ -124,16 +126,16 @@ func (m *Master) verified(state job.State) (text, note, hash string) {
 			sum += u.Hash
 		}
 	}
-	text = "conserved"
+	level = "conserved"
 	if verify == job.VerifyChecksum {
 		if note = m.unreadableReason(); note == "" {
-			text = "checksum"
+			level = "checksum"
 		}
 	}
-	return text, note, fmt.Sprintf("%016x", sum)
+	return level, note, fmt.Sprintf("%016x", sum)
 }
 
-// unreadableReason says why the target could not be read back; "" if it was.
+// unreadableReason says why the target could not be read back; "" if it was read.
 func (m *Master) unreadableReason() string {
 	target, ok := m.committer.(plugins.Rereader)
 	switch {
@@ -142,15 +144,15 @@ func (m *Master) unreadableReason() string {
 	case !ok:
 		return "the target cannot be read back"
 	}
-	asked := []plugins.Manifest{{}}
+	probes := []plugins.Manifest{{}}
 	for _, units := range m.units {
 		for _, u := range units {
 			if u.Notes != nil {
-				asked = append(asked, plugins.Manifest{Unit: plugins.Unit{Notes: u.Notes}})
+				probes = append(probes, plugins.Manifest{Unit: plugins.Unit{Notes: u.Notes}})
 			}
 		}
 	}
-	for _, u := range asked { // the units have no files, so this does no I/O
+	for _, u := range probes { // the units have no files, so this does no I/O
 		reader, _, err := target.Reread(context.Background(), u, m.plan.Target)
 		if err == nil {
 			err = reader.Close()
@@ -172,11 +174,11 @@ func (m *Master) handleOpenError(ctx context.Context, err error) (*job.Result, e
 	ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), m.clusterTimeout(),
 		fmt.Errorf("the failure of the run could not be reported within %s (timeout.cluster)", m.clusterTimeout()))
 	defer cancel()
-	why := failureOf(err)
-	r := &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: job.StateFailed, ExitCode: job.ExitCode(job.StateFailed, why.Reason),
-		Cause: why.Cause, Reason: why.Reason, Hint: why.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
+	failure := failureOf(err)
+	r := &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: job.StateFailed, ExitCode: job.ExitCode(job.StateFailed, failure.Reason),
+		Cause: failure.Cause, Reason: failure.Reason, Hint: failure.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
 		Outputs: []string{}, Verify: "off", ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}
-	if why.Reason != job.ReasonVersion { // another version's folder stays as it is
+	if failure.Reason != job.ReasonVersion { // another version's folder stays as it is
 		if err := m.folder.PutResult(ctx, r); err != nil {
 			m.o.Log.Error("result not stored", "err", err)
 		}

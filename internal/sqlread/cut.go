@@ -13,14 +13,14 @@ import (
 type Prober interface {
 	// Ends returns the first and the last key; both nil if there is no row.
 	Ends(ctx context.Context) (first, last Tuple, err error)
-	// Cut returns the first key that is above after and not below guess, and the key before it. key is
-	// nil if there is none up to upTo (inclusive), or if searching further is too expensive.
+	// Cut returns the smallest key with after < key, guess <= key and key <= upTo. before is the
+	// preceding key. key is nil if there is none, or if the search is too expensive.
 	Cut(ctx context.Context, after, guess, upTo Tuple) (key, before Tuple, err error)
-	// Estimate returns about how many rows a range has; -1 if unknown.
+	// Estimate returns the estimated row count of a range; -1 if unknown.
 	Estimate(ctx context.Context, r Range) (int64, error)
 }
 
-// Piece is a range of the key with about how many rows it has; -1 if unknown.
+// Piece is a key range with its estimated row count, which is -1 if unknown.
 type Piece struct {
 	Range
 	Rows int64
@@ -28,20 +28,19 @@ type Piece struct {
 
 // CutOptions say how finely to cut.
 type CutOptions struct {
-	// Pieces is about how many pieces are wanted.
+	// Pieces is the approximate number of pieces.
 	Pieces int
-	// MinRows is the smallest number of rows worth a piece of its own.
+	// MinRows is the smallest useful size of a piece.
 	MinRows int64
-	// Rows is about how many rows there are; -1 if unknown.
+	// Rows is the estimated total row count; -1 if unknown.
 	Rows int64
 	// Probes bounds the number of cuts tried; 0 means 16 for each piece.
 	Probes int
 }
 
-// Cut cuts the whole range of key into pieces of about equal numbers of rows.
-// They are disjoint, in the order of the key, and complete: the first is open
-// below, the last above. Boundaries are keys that exist, or, for a single
-// integer without large gaps, numbers.
+// Cut divides the range of key into pieces with about the same number of rows. The pieces are
+// sorted and do not overlap. The first has no lower bound and the last no upper bound. Boundaries
+// are existing keys, except for a single integer key without large gaps, where they are computed.
 //
 // Cut repeatedly halves the piece with the highest row estimate, at the existing key nearest to
 // its middle. Gaps and skew therefore cost only a few look-ups, and nothing is scanned.
@@ -85,9 +84,9 @@ func cutEqually(key []KeyColumn, first, last Tuple, rows int64, pieces int) []Pi
 	return EqualRanges(key[0].Kind, first[0], last[0], pieces, rows)
 }
 
-// EqualRanges cuts [first, last] of an integer or time into ranges of equal width, the outer ones
-// open. It sends no query, so it suits keys without an index. rows is divided equally; -1 stays
-// unknown.
+// EqualRanges cuts [first, last] of an integer or time into ranges of equal width. The first and
+// the last range are unbounded. It sends no query, so it suits keys without an index. rows is
+// divided equally; -1 stays unknown.
 func EqualRanges(kind plugins.Kind, first, last string, pieces int, rows int64) []Piece {
 	low, high := number(kind, first), number(kind, last)
 	var list []Piece
@@ -108,30 +107,27 @@ func EqualRanges(kind plugins.Kind, first, last string, pieces int, rows int64) 
 		}
 	}
 	list = append(list, Piece{Range: Range{Low: from}})
+	each := int64(-1)
+	if rows >= 0 {
+		each = rows / int64(len(list))
+	}
 	for i := range list {
-		list[i].Rows = pick(rows < 0, -1, rows/int64(len(list)))
+		list[i].Rows = each
 	}
 	return list
 }
 
-func pick(first bool, a, b int64) int64 {
-	if first {
-		return a
-	}
-	return b
-}
-
 // cutter holds the pieces while they are being cut.
 type cutter struct {
-	prober Prober
-	key    []KeyColumn
-	rows   int64
-	probes int
-	blind  bool   // the prober cannot estimate: the weights are only shares
-	parts  []part // in the order of the key
+	prober      Prober
+	key         []KeyColumn
+	rows        int64
+	probes      int
+	noEstimates bool   // Rows of the parts are only relative weights
+	parts       []part // in the order of the key
 }
 
-// part is a piece with the first and last key that really lie in it.
+// part is a piece with its first and last existing key.
 type part struct {
 	Piece
 	first, last Tuple
@@ -145,7 +141,7 @@ func (c *cutter) cut(ctx context.Context, first, last Tuple, pieces int) ([]Piec
 	}
 	if whole.Rows < 0 {
 		// There are no estimates, so cut at the middle of the values.
-		whole.Rows, c.blind = 1<<40, true
+		whole.Rows, c.noEstimates = 1<<40, true
 	}
 	c.parts = []part{whole}
 	for range c.probes {
@@ -212,8 +208,7 @@ func (c *cutter) guesses(p part) []Tuple {
 		return nil
 	}
 	list := c.between(p, same)
-	// Two spellings of one text may be equal in the collation; then it is the
-	// next column that tells the keys apart.
+	// Two different strings may be equal in the collation. The next column then decides the order.
 	for ; same+1 < len(c.key) && c.key[same].Kind == plugins.KindString; same++ {
 		list = append(list, c.between(p, same+1)...)
 	}
@@ -248,7 +243,7 @@ func (c *cutter) weigh(ctx context.Context, p *part) error {
 	return err
 }
 
-// merge joins neighbours as long as they stay below target together.
+// merge joins neighbours while their total weight does not exceed target.
 func (c *cutter) merge(target int64) []Piece {
 	var list []Piece
 	for _, p := range c.parts {
@@ -263,14 +258,14 @@ func (c *cutter) merge(target int64) []Piece {
 	return list
 }
 
-// scale turns weights into numbers of rows, as far as the whole is known.
+// scale converts weights to row counts, if the total row count is known.
 func (c *cutter) scale(list []Piece) {
 	factor := float64(c.rows) / float64(max(c.weight(), 1))
 	for i := range list {
 		switch {
 		case c.rows >= 0:
 			list[i].Rows = int64(float64(list[i].Rows) * factor)
-		case c.blind:
+		case c.noEstimates:
 			list[i].Rows = -1
 		}
 	}

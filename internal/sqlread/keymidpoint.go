@@ -3,42 +3,144 @@ package sqlread
 import (
 	"encoding/hex"
 	"math/big"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Middle guesses a value between low and high, which are ascending canonical texts of kind. It is
-// exact for numbers and times. For text it uses code points, so the server's collation may sort
-// the guess elsewhere. part is the percentage of the distance, 50 for the middle. ok is false if
-// nothing is between them.
-func Middle(kind plugins.Kind, low, high string, part int) (guess string, ok bool) {
+// Between guesses values between low and high, the best first. For numbers and times the middle is
+// enough. Only the server knows the collation of text, so Between also tries prefixes of low
+// followed by letters from all over the alphabet.
+func Between(column KeyColumn, low, high string) []string {
+	var list []string
+	if column.Turned {
+		list = betweenUUIDs(low, high)
+	}
+	for _, percent := range []int{50, 25, 75} {
+		guess, ok := Middle(column.Kind, low, high, percent)
+		if column.Turned {
+			guess, ok = middleUUID(low, high, percent)
+		}
+		if ok && !slices.Contains(list, guess) {
+			list = append(list, guess)
+		}
+	}
+	if column.Kind == plugins.KindString && !column.Turned {
+		list = append(list, lettersAfter(low, high)...)
+	}
+	return list
+}
+
+// letters sample the usual first characters of keys, in search order.
+var letters = []string{"m", "f", "t", "5", "c", "j", "p", "w", "2", "8", "s", "b", "z", "一", "木", "А", "가"}
+
+// lettersAfter appends each letter to the common prefix of low and high, and to the next two
+// longer prefixes of low.
+func lettersAfter(low, high string) []string {
+	a, b := []rune(low), []rune(high)
+	common := 0
+	for common < len(a) && common < len(b) && a[common] == b[common] {
+		common++
+	}
+	var list []string
+	for keep := common; keep <= min(common+2, len(a)); keep++ {
+		for _, letter := range letters {
+			list = append(list, string(a[:keep])+letter)
+		}
+	}
+	return list
+}
+
+var isUUID = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+
+// betweenUUIDs returns midpoints for a server that compares the last group of a UUID first.
+func betweenUUIDs(low, high string) []string {
+	if !isUUID.MatchString(low) || !isUUID.MatchString(high) {
+		return nil
+	}
+	var list []string
+	for _, percent := range []int{50, 25, 75} {
+		if guess, ok := middleUUID(turnUUID(low), turnUUID(high), percent); ok {
+			// Version and variant decide where the server puts a UUID.
+			text := []byte(turnUUID(guess))
+			text[14], text[19] = low[14], low[19]
+			list = append(list, string(text))
+		}
+	}
+	return list
+}
+
+// turnUUID turns 8-4-4-4-12 digits into 12_4_4_4_8 with the groups in reverse,
+// and back.
+func turnUUID(text string) string {
+	groups := []string{text[0:8], text[9:13], text[14:18], text[19:23], text[24:36]}
+	if text[8] == '-' {
+		return groups[4] + "_" + groups[3] + "_" + groups[2] + "_" + groups[1] + "_" + groups[0]
+	}
+	return text[28:36] + "-" + text[23:27] + "-" + text[18:22] + "-" + text[13:17] + "-" + text[0:12]
+}
+
+// middleUUID returns the middle of the hexadecimal digits of two texts of
+// equal form.
+func middleUUID(low, high string, percent int) (string, bool) {
+	a, b := digitsOnly(low), digitsOnly(high)
+	guess, ok := middleBytes(a, b, percent)
+	if !ok {
+		return "", false
+	}
+	guess = (guess + "00000000000000000000000000000000")[:32]
+	out, next := []byte(low), 0
+	for i := range out {
+		if out[i] != '-' && out[i] != '_' {
+			out[i] = guess[next]
+			next++
+		}
+	}
+	return string(out), true
+}
+
+func digitsOnly(text string) string {
+	out := make([]byte, 0, 32)
+	for i := range len(text) {
+		if text[i] != '-' && text[i] != '_' {
+			out = append(out, text[i])
+		}
+	}
+	return string(out)
+}
+
+// Middle returns a value between low and high, at percent of the distance. Both are canonical texts
+// of kind, and low is the smaller. Numbers and times are exact. Strings are ordered by code points,
+// so the server's collation may sort the result elsewhere. ok is false if there is no such value.
+func Middle(kind plugins.Kind, low, high string, percent int) (guess string, ok bool) {
 	switch kind {
 	case plugins.KindString:
-		return middleText(low, high, part)
+		return middleText(low, high, percent)
 	case plugins.KindBytes:
-		return middleBytes(low, high, part)
+		return middleBytes(low, high, percent)
 	case plugins.KindDecimal:
-		return middleDecimal(low, high, part)
+		return middleDecimal(low, high, percent)
 	}
 	a, b := number(kind, low), number(kind, high)
 	if a == nil || b == nil {
 		return "", false
 	}
-	m, ok := middleInt(a, b, part)
+	m, ok := middleInt(a, b, percent)
 	if !ok {
 		return "", false
 	}
 	return numberText(kind, m), true
 }
 
-// middleInt returns a number above a and not above b.
-func middleInt(a, b *big.Int, part int) (*big.Int, bool) {
+// middleInt returns a number m with a < m <= b.
+func middleInt(a, b *big.Int, percent int) (*big.Int, bool) {
 	distance := new(big.Int).Sub(b, a)
 	if distance.Sign() <= 0 {
 		return nil, false
 	}
-	m := new(big.Int).Mul(distance, big.NewInt(int64(part)))
+	m := new(big.Int).Mul(distance, big.NewInt(int64(percent)))
 	m.Quo(m, big.NewInt(100)).Add(m, a)
 	if m.Cmp(a) == 0 {
 		m.Add(m, big.NewInt(1))
@@ -46,9 +148,8 @@ func middleInt(a, b *big.Int, part int) (*big.Int, bool) {
 	return m, true
 }
 
-// number returns an integer or a time as a number, nil if text is neither.
-// Integers go through big numbers: the distance of two 64-bit values needs 65
-// bits.
+// number parses an integer or a time; nil if text is neither. It returns a big.Int because the
+// distance of two 64-bit values needs 65 bits.
 func number(kind plugins.Kind, text string) *big.Int {
 	if kind == plugins.KindInt64 || kind == plugins.KindUint64 {
 		n, ok := new(big.Int).SetString(text, 10)
@@ -79,7 +180,7 @@ func numberText(kind plugins.Kind, n *big.Int) string {
 	return string(plugins.AppendText(nil, &v, 0, 6))
 }
 
-func middleDecimal(low, high string, part int) (string, bool) {
+func middleDecimal(low, high string, percent int) (string, bool) {
 	a, ok1 := new(big.Rat).SetString(low)
 	b, ok2 := new(big.Rat).SetString(high)
 	if !ok1 || !ok2 || a.Cmp(b) >= 0 {
@@ -87,7 +188,7 @@ func middleDecimal(low, high string, part int) (string, bool) {
 	}
 	_, fraction, _ := strings.Cut(low, ".")
 	m := new(big.Rat).Sub(b, a)
-	m.Mul(m, big.NewRat(int64(part), 100)).Add(m, a)
+	m.Mul(m, big.NewRat(int64(percent), 100)).Add(m, a)
 	return m.FloatString(len(fraction) + 1), true
 }
 
@@ -95,15 +196,15 @@ func middleDecimal(low, high string, part int) (string, bool) {
 const window = 6
 
 // middleText treats the runes after the common prefix as digits. It skips surrogates.
-func middleText(low, high string, part int) (string, bool) {
+func middleText(low, high string, percent int) (string, bool) {
 	a, b := []rune(low), []rune(high)
 	common := 0
 	for common < len(a) && common < len(b) && a[common] == b[common] {
 		common++
 	}
-	// Digits are 1 to 0x110000 for runes, 0 for "ends here".
+	// Digits are 1 to 0x110000 for runes, and 0 after the end of the string.
 	base := big.NewInt(0x110001)
-	m, ok := middleInt(digitsOf(a[common:], base), digitsOf(b[common:], base), part)
+	m, ok := middleInt(digitsOf(a[common:], base), digitsOf(b[common:], base), percent)
 	if !ok {
 		return "", false
 	}
@@ -122,7 +223,7 @@ func middleText(low, high string, part int) (string, bool) {
 			r = 0xe000
 		}
 		if out = append(out, r); len(out) > common+1 && r > 0x7f {
-			break // far enough from both; more would be noise
+			break // more runes would not improve the guess
 		}
 	}
 	return string(out), len(out) > common
@@ -139,8 +240,8 @@ func digitsOf(text []rune, base *big.Int) *big.Int {
 	return n
 }
 
-// middleBytes treats eight bytes after the common beginning as a number.
-func middleBytes(low, high string, part int) (string, bool) {
+// middleBytes treats eight bytes after the common prefix as a number.
+func middleBytes(low, high string, percent int) (string, bool) {
 	a, err1 := hex.DecodeString(low)
 	b, err2 := hex.DecodeString(high)
 	if err1 != nil || err2 != nil {
@@ -155,7 +256,7 @@ func middleBytes(low, high string, part int) (string, bool) {
 		copy(window[:], p)
 		return new(big.Int).SetBytes(window[:])
 	}
-	m, ok := middleInt(eight(a[common:]), eight(b[common:]), part)
+	m, ok := middleInt(eight(a[common:]), eight(b[common:]), percent)
 	if !ok {
 		return "", false
 	}
