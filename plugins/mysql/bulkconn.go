@@ -87,7 +87,10 @@ func openBulk(ctx context.Context, s sqlconn.Login) (*bulkConn, error) {
 		return nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { socket.Close() })
-	conn, err := login(ctx, s, sqlconn.CoalesceReads(socket))
+	conn, err := login(ctx, s, sqlconn.CoalesceReads(socket), func(c *client.Conn) error {
+		c.BufferSize = 4096 // only for the handshake
+		return nil
+	})
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
@@ -100,7 +103,7 @@ func openBulk(ctx context.Context, s sqlconn.Login) (*bulkConn, error) {
 
 // login does the handshake. It recovers because the library may panic if the peer is not a MySQL
 // server.
-func login(ctx context.Context, s sqlconn.Login, socket net.Conn) (conn *client.Conn, err error) {
+func login(ctx context.Context, s sqlconn.Login, socket net.Conn, configure client.Option) (conn *client.Conn, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			conn, err = nil, fmt.Errorf("the peer is not a MySQL server: %v", r)
@@ -111,11 +114,10 @@ func login(ctx context.Context, s sqlconn.Login, socket net.Conn) (conn *client.
 		c.UnsetCapability(library.CLIENT_QUERY_ATTRIBUTES)
 		c.UnsetCapability(library.CLIENT_DEPRECATE_EOF)
 		c.SetAttributes(map[string]string{"program_name": "weft"})
-		c.BufferSize = 4096 // only for the handshake
 		if s.TLS != nil {
 			c.SetTLSConfig(s.TLS.Clone())
 		}
-		return nil
+		return configure(c)
 	}
 	return client.ConnectWithDialer(ctx, "tcp", s.Address, s.User, s.Password.Reveal(), s.Database, dial, options)
 }
@@ -189,15 +191,7 @@ func (w *bulkConn) run(ctx context.Context, statement string) error {
 	if _, err := w.definitions(ctx, p); err != nil {
 		return err
 	}
-	for {
-		p, size, err := w.in.next(ctx, controlBytes)
-		if err != nil {
-			return err
-		}
-		if done, err := endOfRows(p, size); done || err != nil {
-			return err
-		}
-	}
+	return w.rest(ctx)
 }
 
 // endOfRows distinguishes a row from the end of the result and from an error.

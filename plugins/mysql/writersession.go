@@ -70,7 +70,7 @@ func connectSession(ctx context.Context, s sqlconn.Login, local, several bool) (
 		return nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { socket.Close() })
-	conn, err := loginSession(ctx, s, socket, local, several)
+	conn, err := login(ctx, s, socket, writerOptions(local, several))
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
@@ -81,22 +81,11 @@ func connectSession(ctx context.Context, s sqlconn.Login, local, several bool) (
 	return &session{lib: conn, address: s.Address, limit: s.QueryTimeout, id: conn.GetConnectionID(), statements: make(map[int]prepared), several: several}, nil
 }
 
-// loginSession does the handshake as login does for readers.
-func loginSession(ctx context.Context, s sqlconn.Login, socket net.Conn, local, several bool) (conn *client.Conn, err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			conn, err = nil, fmt.Errorf("the peer is not a MySQL server: %v", r)
-		}
-	}()
-	dial := func(context.Context, string, string) (net.Conn, error) { return socket, nil }
-	options := func(c *client.Conn) error {
-		c.UnsetCapability(library.CLIENT_QUERY_ATTRIBUTES)
-		c.UnsetCapability(library.CLIENT_DEPRECATE_EOF)
-		c.SetAttributes(map[string]string{"program_name": "weft"})
+// writerOptions configures a writer's connection. local allows LOAD DATA LOCAL, and several allows
+// more than one statement in a query.
+func writerOptions(local, several bool) client.Option {
+	return func(c *client.Conn) error {
 		c.BufferSize = 16 << 10
-		if s.TLS != nil {
-			c.SetTLSConfig(s.TLS.Clone())
-		}
 		if several {
 			if err := c.SetCapability(library.CLIENT_MULTI_STATEMENTS); err != nil {
 				return err
@@ -108,7 +97,6 @@ func loginSession(ctx context.Context, s sqlconn.Login, socket net.Conn, local, 
 		c.UnsetCapability(library.CLIENT_LOCAL_FILES)
 		return nil
 	}
-	return client.ConnectWithDialer(ctx, "tcp", s.Address, s.User, s.Password.Reveal(), s.Database, dial, options)
 }
 
 // Close implements sqlwrite.Session.
