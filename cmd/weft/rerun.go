@@ -13,7 +13,107 @@ import (
 	"github.com/weft-hadoop/weft/internal/errcode"
 	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/yarnrpc/rm"
 )
+
+// This file handles a run id that already exists. The command follows the run, prints its result,
+// continues it, or starts it again.
+
+// useExisting handles a run id that already exists. If handled is true, the caller must not submit.
+func (s *submission) useExisting(ctx context.Context) (handled bool, err error) {
+	stored, err := s.env.storedSpec(ctx, s.folder, s.run)
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	if !sameJob(stored, s.open) && !s.idFlags.acceptChanged {
+		return false, otherJobError(s.run)
+	}
+	if s.idFlags.noAttach {
+		return false, noAttachError(s.run, "it exists already")
+	}
+	live, err := s.applicationOf(ctx, s.run, rm.LiveStates())
+	if err != nil {
+		return false, err
+	}
+	if live != nil {
+		return true, s.followActive(ctx, live, stored)
+	}
+	s.restart, err = s.env.findNewStart(ctx, s.root, s.run, stored, s.open, &s.idFlags)
+	if s.restart != nil || err != nil {
+		return false, err
+	}
+	if handled, err := s.reportSuccess(ctx); handled || err != nil {
+		return handled, err
+	}
+	s.changes, err = changedSecrets(ctx, s.folder, stored, s.open)
+	return false, err
+}
+
+// followActive follows the active application of the run, which runs the job stored.
+func (s *submission) followActive(ctx context.Context, live *rm.Report, stored *job.Spec) error {
+	if !sameJob(stored, s.open) {
+		problem := errcode.New(errcode.Running, "run "+s.run, fmt.Errorf("it is active, as %s, with the job as it was", live.ID))
+		problem.Hint = "nothing was changed; wait for its end or weft kill " + s.run + ", then repeat this command"
+		return problem
+	}
+	if s.idFlags.again != "" {
+		err := noteSubmission(ctx, s.folder, func(a *checkpoint.Submission) { a.Again, a.Application = s.idFlags.again, live.ID.String() })
+		if err != nil {
+			return err
+		}
+	}
+	return s.attached(ctx, live)
+}
+
+func (s *submission) attached(ctx context.Context, live *rm.Report) error {
+	s.env.log.Info("attached to the running application", "run", s.run, "application", live.ID.String())
+	return s.follow(ctx, live)
+}
+
+// reportSuccess prints the result if the run has succeeded, and reports whether it has.
+func (s *submission) reportSuccess(ctx context.Context) (handled bool, err error) {
+	result, err := s.folder.Result(ctx)
+	if err == nil && result.State == job.StateSucceeded {
+		return true, s.env.reportEarlierSuccess(ctx, s.run, result, s.flags.failOnEmpty)
+	}
+	return false, ignoreMissing(err)
+}
+
+// reportEarlierSuccess shows the result of a run that had succeeded before this call.
+func (e *env) reportEarlierSuccess(ctx context.Context, run string, result *job.Result, failOnEmpty bool) error {
+	if err := e.reportBeginning(run, "has succeeded before; nothing was moved this time (--again KEY runs it again)"); err != nil {
+		return err
+	}
+	return e.reportEnd(ctx, result, failOnEmpty)
+}
+
+// useExisting handles a run id that already exists. It returns the secrets that the job changes.
+func (l *localRun) useExisting(ctx context.Context, f *runIDFlags) (renewed job.Changes, err error) {
+	stored, err := l.env.storedSpec(ctx, l.folder(), l.id)
+	if err != nil {
+		return renewed, err
+	}
+	if !sameJob(stored, l.spec) && !f.acceptChanged {
+		return renewed, otherJobError(l.id)
+	}
+	if f.noAttach {
+		return renewed, noAttachError(l.id, "it exists already")
+	}
+	if err := l.refuseActive(ctx); err != nil {
+		return renewed, err
+	}
+	restart, err := l.env.findNewStart(ctx, l.root, l.id, stored, l.spec, f)
+	if err != nil {
+		return renewed, err
+	}
+	if restart != nil {
+		return renewed, restart.begin(ctx)
+	}
+	return changedSecrets(ctx, l.folder(), stored, l.spec)
+}
 
 // newStart restarts an existing run, for --again or --accept-changed.
 type newStart struct {

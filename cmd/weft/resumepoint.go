@@ -36,14 +36,6 @@ func (e *env) reportBeginning(run, text string) error {
 	return nil
 }
 
-// reportEarlierSuccess shows the result of a run that had succeeded before this call.
-func (e *env) reportEarlierSuccess(ctx context.Context, run string, result *job.Result, failOnEmpty bool) error {
-	if err := e.reportBeginning(run, "has succeeded before; nothing was moved this time (--again KEY runs it again)"); err != nil {
-		return err
-	}
-	return e.reportEnd(ctx, result, failOnEmpty)
-}
-
 // resumePoint describes where a run continues, from its stored state.
 func resumePoint(ctx context.Context, folder checkpoint.Folder) (string, error) {
 	state, err := checkpoint.ReadState(ctx, folder)

@@ -93,28 +93,3 @@ func (l *localRun) start(ctx context.Context, f *runIDFlags) error {
 	}
 	return l.resume(ctx, fresh)
 }
-
-// useExisting handles a run id that already exists. It returns the secrets that the job changes.
-func (l *localRun) useExisting(ctx context.Context, f *runIDFlags) (renewed job.Changes, err error) {
-	stored, err := l.env.storedSpec(ctx, l.folder(), l.id)
-	if err != nil {
-		return renewed, err
-	}
-	if !sameJob(stored, l.spec) && !f.acceptChanged {
-		return renewed, otherJobError(l.id)
-	}
-	if f.noAttach {
-		return renewed, noAttachError(l.id, "it exists already")
-	}
-	if err := l.refuseActive(ctx); err != nil {
-		return renewed, err
-	}
-	restart, err := l.env.findNewStart(ctx, l.root, l.id, stored, l.spec, f)
-	if err != nil {
-		return renewed, err
-	}
-	if restart != nil {
-		return renewed, restart.begin(ctx)
-	}
-	return changedSecrets(ctx, l.folder(), stored, l.spec)
-}

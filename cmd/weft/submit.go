@@ -1,12 +1,30 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/checkpoint"
+	"github.com/weft-hadoop/weft/internal/errcode"
+	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/submit"
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/yarnrpc"
+	"github.com/weft-hadoop/weft/yarnrpc/record"
+	"github.com/weft-hadoop/weft/yarnrpc/rm"
+	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
 // submitFlags are those of `weft submit` alone.
@@ -72,19 +90,369 @@ func (e *env) submit(ctx context.Context, spec *job.Spec, f *submitFlags) error 
 		if err := e.giveUp(ctx, sub.open, f.giveUp); err != nil {
 			return err
 		}
-		return sub.start(ctx)
+		if err := sub.findFolder(ctx, spec.Setting.YARN.Staging); err != nil {
+			return err
+		}
+		if f.runID != "" {
+			if handled, err := sub.useExisting(ctx); handled || err != nil {
+				return err
+			}
+		}
+		return sub.submitRun(ctx)
 	})
 }
 
-func (s *submission) start(ctx context.Context) error {
-	if err := s.findFolder(ctx, s.spec.Setting.YARN.Staging); err != nil {
+// submission is the state of one `weft submit` or `weft resume`.
+type submission struct {
+	*session
+	flags   *submittingFlags
+	idFlags runIDFlags
+	spec    *job.Spec // as the file has it, with references, and the changes of resumes
+	open    *job.Spec // with secrets in clear
+	run     string
+	uri     string // of the staging folder
+	root    checkpoint.Root
+	folder  checkpoint.Folder
+	// folderURI is where the processes of the run find that folder.
+	folderURI string
+	size      plan.Size
+	changes   job.Changes // that this and earlier resumes made
+	resumed   bool        // by its id alone: the job is that of the run folder
+	restart   *newStart   // what the flags ask of a run that exists; nil for nothing
+	begun     int64       // the newest announcement when this client began
+}
+
+// findFolder finds the run folder below the staging folder at location.
+func (s *submission) findFolder(ctx context.Context, location string) error {
+	uri, root, err := stagingRoot(ctx, s.cluster, s.cluster.User, location)
+	if err != nil {
 		return err
 	}
-	if s.idFlags.runID != "" {
-		handled, err := s.useExisting(ctx)
-		if handled || err != nil {
+	s.uri, s.root, s.folder = uri, root, root.Run(s.run)
+	s.folderURI = uri + strings.TrimPrefix(s.folder.Dir, root.Dir)
+	return nil
+}
+
+// submitRun makes an application of the run and follows it.
+func (s *submission) submitRun(ctx context.Context) error {
+	var err error
+	if s.begun, _, err = s.folder.NewestSubmission(ctx); err != nil {
+		return err
+	}
+	if err := s.applyChanges(ctx); err != nil {
+		return err
+	}
+	reserved, err := s.yarn.NewApplication(ctx)
+	if err != nil {
+		return fmt.Errorf("ask for an application id: %w", err)
+	}
+	if err := s.check(ctx, reserved.Max); err != nil {
+		return err
+	}
+	if s.restart != nil {
+		if err := s.restart.begin(ctx); err != nil {
 			return err
 		}
 	}
-	return s.submitRun(ctx)
+	fresh, err := createRunFolder(ctx, s.folder, s.run, s.open)
+	if err != nil {
+		return err
+	}
+	report, err := s.announce(ctx, reserved.ID)
+	if report != nil || err != nil {
+		return s.attach(ctx, report, err)
+	}
+	application, err := s.prepare(ctx, reserved.ID, fresh)
+	if err != nil {
+		s.withdraw(ctx, reserved.ID)
+		return err
+	}
+	why, err := s.killedMeanwhile(ctx)
+	switch {
+	case err != nil:
+		s.withdraw(ctx, reserved.ID)
+		return err
+	case why != "":
+		return s.reportKilled(ctx, reserved.ID, why)
+	}
+	defer delayExit(ctx)()
+	if report, err = s.send(ctx, application); err != nil {
+		return err
+	}
+	return s.follow(ctx, report)
+}
+
+// applyChanges applies the settings that resumes have changed.
+func (s *submission) applyChanges(ctx context.Context) error {
+	if s.restart != nil {
+		return nil // they belong to the old run
+	}
+	earlier, err := s.folder.Changes(ctx)
+	if err != nil {
+		return err
+	}
+	s.changes = earlier.Then(s.changes)
+	s.spec, s.open = s.changes.Over(s.spec), s.changes.Over(s.open)
+	return nil
+}
+
+// attach follows an application that another client submitted, once it is clear
+// that both mean the same job.
+func (s *submission) attach(ctx context.Context, report *rm.Report, err error) error {
+	if err != nil {
+		return err
+	}
+	if handled, err := s.useExisting(ctx); handled || err != nil {
+		return err
+	}
+	return s.follow(ctx, report)
+}
+
+// check finds what would go wrong before anything is written.
+func (s *submission) check(ctx context.Context, largest record.Resource) error {
+	s.size = plan.SizeOf(s.spec.Setting, s.spec.Setting.Channel)
+	c := &jobCheck{env: s.env, path: s.spec.Name, spec: s.spec, run: s.run}
+	if s.restart != nil {
+		c.earlier = s.restart.earlier
+	}
+	c.checkLocal(s.open, plugins.Fail)
+	if err := c.preflight(ctx, s.yarn, s.cluster.User, s.spec.Setting.YARN, s.size, largest); err != nil {
+		return err
+	}
+	if !s.flags.noCheck {
+		c.withDeadline(ctx, "staging", s.spec.Setting.Timeout.Call, func(ctx context.Context) error { return c.checkStaging(ctx, s.cluster, s.uri) })
+		if err := c.checkPlugins(ctx, s.open); err != nil {
+			return err
+		}
+	}
+	if s.resumed {
+		c.addStoredPasswordHint(s.run)
+	}
+	return c.refuse()
+}
+
+// prepare says where the run begins, and uploads what its processes need.
+func (s *submission) prepare(ctx context.Context, id yarnid.Application, fresh bool) (a submit.Application, err error) {
+	if err := s.env.reportResumePoint(ctx, s.folder, s.run, fresh); err != nil {
+		return a, err
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return a, fmt.Errorf("find this program: %w", err)
+	}
+	binary, err := submit.UploadBinary(ctx, s.cluster.Files, s.uri, self, strconv.Itoa(os.Getpid())+"-"+s.run)
+	if err != nil {
+		return a, err
+	}
+	if err := s.folder.PutBinary(ctx, checkpoint.Binary{URI: binary.String()}); err != nil {
+		return a, err
+	}
+	if err := s.cluster.UploadConf(ctx, s.folderURI); err != nil {
+		return a, err
+	}
+	files, err := s.cluster.LocalResources(ctx, binary.String(), s.folderURI)
+	if err != nil {
+		return a, err
+	}
+	keytab, err := s.cluster.UploadKeytab(ctx, s.folderURI, id)
+	if err != nil {
+		return a, err
+	}
+	issuers, err := s.cluster.Issuers(ctx, submit.Locations(s.open)...)
+	if err != nil {
+		return a, err
+	}
+	tokens, err := s.cluster.DelegationTokens(ctx, issuers)
+	if err != nil {
+		return a, err
+	}
+	if len(keytab) == 0 {
+		s.warnOfTokenExpiry(tokens)
+	}
+	spec := *s.spec
+	spec.Setting.YARN.MasterMemoryMiB = s.size.MasterMiB
+	spec.Setting.YARN.Tags = slices.Concat(s.env.actionTags(), spec.Setting.YARN.Tags)
+	return submit.Application{ID: id, Run: s.run, Folder: s.folderURI, Binary: binary.String(), Spec: &spec,
+		Secret: job.NewKey(), Files: files, Keytab: keytab, User: s.cluster.User, Tokens: tokens}, context.Cause(ctx)
+}
+
+// longRun is the longest usual duration of a run.
+const longRun = 24 * time.Hour
+
+// warnOfTokenExpiry warns if the run will probably outlive its tokens, which nobody replaces.
+func (s *submission) warnOfTokenExpiry(tokens hadoop.Tokens) {
+	end, service := tokens.End()
+	if end.IsZero() || time.Until(end) > max(longRun, time.Duration(s.spec.Setting.Timeout.Run)) {
+		return
+	}
+	s.env.log.Warn("the run fails if it lasts longer than its tokens; with --principal and --keytab it gets new ones",
+		"end", end.UTC().Format(time.RFC3339), "service", service)
+}
+
+// send submits the application, even if ctx ends. After a cancelled call the application might
+// exist and never be killed.
+func (s *submission) send(ctx context.Context, a submit.Application) (*rm.Report, error) {
+	uncancelled := context.WithoutCancel(ctx)
+	report, err := submit.Submit(uncancelled, s.yarn, a)
+	if errors.Is(err, submit.ErrRejected) {
+		return nil, errcode.New(errcode.BadRequest, "run "+s.run, err)
+	}
+	why, herr := s.killedMeanwhile(ctx)
+	if ctx.Err() != nil && err != nil { // it may be there although no answer came
+		why = fmt.Sprintf("killed by its client: %v", context.Cause(ctx))
+	}
+	if why == "" {
+		return report, errors.Join(err, herr)
+	}
+	f := &clusterRun{run: s.run, report: &rm.Report{ID: a.ID}, folder: s.folder}
+	if kerr := s.killApplication(uncancelled, f, why); kerr != nil {
+		return nil, errors.Join(err, kerr)
+	}
+	s.withdraw(ctx, a.ID)
+	return f.report, nil
+}
+
+// announceGrace is how long YARN may not know an announced application before its client is treated
+// as dead.
+const announceGrace = 30 * time.Second
+
+// withdrawDeadline bounds a withdrawal; without it, others wait for the grace.
+const withdrawDeadline = 5 * time.Second
+
+// announce claims the right to submit an application of this run. If another
+// client has it, the application that it submits is returned instead.
+//
+//	no announcement, a withdrawn one, or an ended one    -> announce the next
+//	of a living application                              -> attach to it
+//	of one unknown to YARN, younger than the grace       -> look again
+//	of one unknown to YARN, older                        -> its client died: announce the next
+func (s *submission) announce(ctx context.Context, reserved yarnid.Application) (other *rm.Report, err error) {
+	ticker := time.NewTicker(reportPause)
+	defer ticker.Stop()
+	start := time.Now()
+	for {
+		n, last, err := s.folder.NewestSubmission(ctx)
+		if err != nil || last != nil && last.Killed != "" && n > s.begun {
+			return nil, err
+		}
+		living, pending, err := s.announced(ctx, last)
+		if living != nil || err != nil {
+			return living, err
+		}
+		if !pending || time.Since(start) > announceGrace {
+			next := last.Next()
+			next.Application, next.Changes, next.Again = reserved.String(), s.changes, cmp.Or(s.idFlags.again, next.Again)
+			err = s.folder.PutSubmission(ctx, n+1, next)
+			if !errors.Is(err, fs.ErrExist) {
+				return nil, err
+			}
+		}
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+			return nil, fmt.Errorf("wait for the application that another client announced: %w", context.Cause(ctx))
+		}
+	}
+}
+
+// announced returns the report of an announced application that is active. pending means that its
+// client may still submit it.
+func (s *submission) announced(ctx context.Context, a *checkpoint.Submission) (living *rm.Report, pending bool, err error) {
+	if a == nil || a.Application == "" {
+		return nil, false, nil
+	}
+	id, err := yarnid.ParseApplication(a.Application)
+	if err != nil {
+		return nil, false, fmt.Errorf("read announcement of run %s: %w", s.run, err)
+	}
+	report, err := s.yarn.Report(ctx, id)
+	switch {
+	case errors.Is(err, yarnrpc.ErrUnknownApplication):
+		ago, err := s.folder.Since(ctx, a.Announced)
+		return nil, ago < announceGrace, err
+	case err != nil:
+		return nil, false, err
+	case report.State.Ended():
+		return nil, false, nil
+	case s.idFlags.noAttach:
+		return nil, false, noAttachError(s.run, "it is being submitted already")
+	}
+	return report, false, nil
+}
+
+// withdraw cancels the announcement, so that the next client need not wait. ctx may have ended.
+func (s *submission) withdraw(ctx context.Context, reserved yarnid.Application) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), withdrawDeadline)
+	defer cancel()
+	n, last, err := s.folder.NewestSubmission(ctx)
+	if err == nil && last != nil && (last.Application == reserved.String() || last.Killed != "") {
+		next := last.Next()
+		next.Changes = s.changes
+		err = s.folder.PutSubmission(ctx, n+1, next)
+	}
+	if err != nil {
+		s.env.log.Debug("the announcement of an application was not withdrawn", "application", reserved.String(), "err", err)
+	}
+}
+
+// follow prints the application id. Unless detached, it waits for the end and returns the run's
+// exit code. If ctx ends, it kills the application and waits for that.
+//
+// It retries calls to the cluster for timeout.cluster, as the run does.
+func (s *submission) follow(ctx context.Context, report *rm.Report) (err error) {
+	s.env.registerWithOozie(report.ID)
+	if s.flags.detach && ctx.Err() == nil && !report.State.Ended() {
+		return s.printDetached(report)
+	}
+	fmt.Fprintf(s.env.stderr, "Submitted application %s\n", report.ID)
+	patience := time.Duration(s.spec.Setting.Timeout.Cluster)
+	patient, err := s.env.openSessionFor(patience)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, patient.close()) }()
+	_, root, err := stagingRoot(context.WithoutCancel(ctx), patient.cluster, patient.cluster.User, s.uri)
+	if err != nil {
+		return err
+	}
+	y := s.spec.Setting.YARN
+	room := &masterWait{run: s.run, size: record.Resource{MemoryMB: int64(plan.SizeOf(s.spec.Setting, s.spec.Setting.Channel).MasterMiB)},
+		label: y.NodeLabel, patience: cmp.Or(patience, hadoop.RunPatience)}
+	return patient.followToEnd(ctx, &clusterRun{run: s.run, report: report, folder: root.Run(s.run), masterWait: room}, s.flags.progress, s.flags.failOnEmpty)
+}
+
+// printDetached prints the application's id as the only line on standard output.
+func (s *submission) printDetached(report *rm.Report) error {
+	fmt.Fprintf(s.env.stderr, "Submitted application %s\n", report.ID)
+	if s.env.output != "text" {
+		return s.env.printObject(map[string]any{"run_id": s.run, "application_id": report.ID.String(), "tracking_url": report.TrackingURL})
+	}
+	if _, err := fmt.Fprintln(s.env.stdout, report.ID); err != nil {
+		return fmt.Errorf("print application id: %w", err)
+	}
+	return nil
+}
+
+// killedMeanwhile returns the reason if the run was killed during this submission, else "".
+func (s *submission) killedMeanwhile(ctx context.Context) (why string, err error) {
+	n, last, err := s.folder.NewestSubmission(context.WithoutCancel(ctx))
+	if err != nil || last == nil || n <= s.begun {
+		return "", err
+	}
+	return last.Killed, nil
+}
+
+// reportKilled confirms a kill that came before YARN had the application, and prints the result.
+func (s *submission) reportKilled(ctx context.Context, reserved yarnid.Application, why string) error {
+	s.withdraw(ctx, reserved)
+	result := killedBeforeYARN(s.run, s.spec.Name, why)
+	if err := s.folder.PutResult(context.WithoutCancel(ctx), result); err != nil {
+		return err
+	}
+	return s.env.reportEnd(ctx, result, false)
+}
+
+func killedBeforeYARN(run, name, why string) *job.Result {
+	return &job.Result{RunID: run, Job: name, State: job.StateKilled, ExitCode: job.ExitKilled, Reason: job.ReasonKilled,
+		Cause: why + " before YARN had an application of it", Outputs: []string{}, Verify: "off"}
 }
