@@ -20,7 +20,6 @@ import (
 	"bytes"
 	"crypto/sha1"
 	"crypto/subtle"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"maps"
@@ -153,50 +152,3 @@ func (k *Keystore) Secret(alias string) (string, error) {
 	}
 	return secret, nil
 }
-
-// reader takes values off the front of data. After the first error all values are zero.
-type reader struct {
-	data []byte
-	err  error
-}
-
-func (r *reader) fail(format string, args ...any) {
-	if r.err == nil {
-		r.err = fmt.Errorf(format, args...)
-	}
-}
-
-func (r *reader) take(n int) []byte {
-	if r.err == nil && (n < 0 || n > len(r.data)) {
-		r.fail("it ends too early")
-	}
-	if r.err != nil {
-		return nil
-	}
-	taken := r.data[:n]
-	r.data = r.data[n:]
-	return taken
-}
-
-func (r *reader) uint8() byte {
-	if b := r.take(1); b != nil {
-		return b[0]
-	}
-	return 0
-}
-
-func (r *reader) uint16() uint16 {
-	if b := r.take(2); b != nil {
-		return binary.BigEndian.Uint16(b)
-	}
-	return 0
-}
-
-func (r *reader) uint32() uint32 {
-	if b := r.take(4); b != nil {
-		return binary.BigEndian.Uint32(b)
-	}
-	return 0
-}
-
-func (r *reader) text() string { return string(r.take(int(r.uint16()))) }

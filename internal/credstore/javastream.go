@@ -1,6 +1,57 @@
 package credstore
 
-import "slices"
+import (
+	"encoding/binary"
+	"fmt"
+	"slices"
+)
+
+// reader takes values off the front of data. After the first error all values are zero.
+type reader struct {
+	data []byte
+	err  error
+}
+
+func (r *reader) fail(format string, args ...any) {
+	if r.err == nil {
+		r.err = fmt.Errorf(format, args...)
+	}
+}
+
+func (r *reader) take(n int) []byte {
+	if r.err == nil && (n < 0 || n > len(r.data)) {
+		r.fail("it ends too early")
+	}
+	if r.err != nil {
+		return nil
+	}
+	taken := r.data[:n]
+	r.data = r.data[n:]
+	return taken
+}
+
+func (r *reader) uint8() byte {
+	if b := r.take(1); b != nil {
+		return b[0]
+	}
+	return 0
+}
+
+func (r *reader) uint16() uint16 {
+	if b := r.take(2); b != nil {
+		return binary.BigEndian.Uint16(b)
+	}
+	return 0
+}
+
+func (r *reader) uint32() uint32 {
+	if b := r.take(4); b != nil {
+		return binary.BigEndian.Uint32(b)
+	}
+	return 0
+}
+
+func (r *reader) text() string { return string(r.take(int(r.uint16()))) }
 
 // Marks of Java's serialisation (Java Object Serialization Specification, chapter 6).
 const (
