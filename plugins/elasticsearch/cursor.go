@@ -24,8 +24,9 @@ const (
 	// firstPageSize is the number of documents that show how large documents are.
 	firstPageSize = 50
 	// scrollSize is the default limit of a scroll, whose pages cannot shrink when documents get larger.
-	scrollSize     = 1000
-	releaseTimeout = 5 * time.Second
+	scrollSize = 1000
+	// releaseTimeout outlasts a long garbage collection of the node.
+	releaseTimeout = 15 * time.Second
 )
 
 // cursor returns the pages of one split, from a point in time or from a scroll.

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
 )
@@ -84,8 +85,9 @@ func TestF40LostAnswers(t *testing.T) {
 func TestSilentNodeIsLeftForTheNext(t *testing.T) {
 	s := firstServer(t)
 	config := Plugin().NewReaderConfig().(*ReaderConfig)
-	silent := s.faulty("/", map[int]fault{1: neverAnswer})["address"]
-	c := newClient(&config.Connection, decode(t, s.side("any", rig.Params{"address": []any{silent, s.Addr}, "timeout": 1}), config))
+	silent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { neverAnswer(w, r, nil) }))
+	defer silent.Close()
+	c := newClient(&config.Connection, decode(t, s.side("any", rig.Params{"address": []any{silent.URL, s.Addr}, "timeout": 1}), config))
 	defer c.close()
 	c.node = 0
 	_, err := c.send(t.Context(), request{method: "GET", path: "/_cluster/health"})
@@ -102,7 +104,24 @@ func TestF40SlowNode(t *testing.T) {
 		node.ServeHTTP(httptest.NewRecorder(), r)
 		neverAnswer(w, r, node)
 	}})
-	copying(t, numbers(30), s.side(index, inSteps.And(address).And(rig.Params{"timeout": 4, "retryFor": 600})), nil).moves(30, 0)
+	// The checks before a run do not repeat a request, so only a writer gets the short timeout.
+	config, columns := Plugin().NewWriterConfig().(*WriterConfig), []plugins.Column{{Name: "id", Kind: plugins.KindInt64}}
+	setup := decode(t, s.side(index, inSteps.And(address).And(rig.Params{"retryFor": 600})), config)
+	setup.Columns = columns
+	w, err := Plugin().NewWriter(config, setup)
+	must(t, err)
+	defer w.Close()
+	target, _, err := w.(plugins.Mapper).Map(t.Context(), columns)
+	must(t, errors.Join(err, w.(plugins.Committer).Prepare(t.Context())))
+	_, err = w.Open(t.Context(), plugins.Attempt{Columns: columns, Target: target})
+	must(t, err)
+	b := plugins.NewBatch(columns)
+	for id := range int64(30) {
+		b.Columns[0].AppendInt(id + 1)
+		b.EndRow(8)
+	}
+	config.Timeout = 2
+	must(t, w.Write(t.Context(), b))
 	s.hasNumbers(index, 30)
 }
 

@@ -3,8 +3,10 @@ package hbase
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"testing"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -36,15 +38,14 @@ func TestCheck(t *testing.T) {
 	good := newFixture(t)
 	web := httptest.NewServer(http.NotFoundHandler())
 	defer web.Close()
-	closed := httptest.NewServer(nil)
-	closed.Close()
+	closed := fmt.Sprint("127.0.0.1:", netip.MustParseAddrPort(started.Quorum).Port()+20) // reserved for this HBase, and unused
 	for text, tt := range map[string]struct {
 		change   func(*fixture)
 		settings string
 		class    plugins.Class
 		reason   plugins.Reason
 	}{
-		"ZooKeeper does not answer":        {func(f *fixture) { f.options.Quorum = []string{closed.Listener.Addr().String()} }, keyAndValue, plugins.Transient, plugins.ReasonUnreachable},
+		"ZooKeeper does not answer":        {func(f *fixture) { f.options.Quorum = []string{closed} }, keyAndValue, plugins.Transient, plugins.ReasonUnreachable},
 		"node /other: no HBase":            {func(f *fixture) { f.options.Parent = "/other" }, keyAndValue, plugins.Fatal, plugins.ReasonNotFound},
 		"shop:t: the table does not exist": {func(f *fixture) { f.Name = "shop:t" }, keyAndValue, plugins.Fatal, plugins.ReasonNotFound},
 		"zoo: the table does not exist":    {func(f *fixture) { f.Name = "zoo" }, keyAndValue, plugins.Fatal, plugins.ReasonNotFound},
@@ -66,7 +67,7 @@ func TestCheck(t *testing.T) {
 			must(t, failsWith(f.mapError(t, tt.settings), tt.class, tt.reason, text))
 		})
 	}
-	good.options.Quorum = append(good.options.Quorum, closed.Listener.Addr().String())
+	good.options.Quorum = append(good.options.Quorum, closed)
 	must(t, good.mapError(t, keyAndValue+`, "truncate": true`))
 	equal(t, good.cells(t, ""), nil)
 }

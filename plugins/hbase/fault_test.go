@@ -117,14 +117,38 @@ func TestF39ServerIsSilent(t *testing.T) {
 
 	network.Silence()
 	f.options.Timeout, f.options.Patience = 100*time.Millisecond, 0
-	must(t, failsWith(f.reader(t, keyAndValue).check(t.Context()), plugins.Transient, plugins.ReasonTimeout, "hbase.rpc.timeout"))
+	must(t, cluster.Await(t.Context(), rig.Patience, "a timeout after the connect", func(ctx context.Context) error {
+		return failsWith(f.reader(t, keyAndValue).check(ctx), plugins.Transient, plugins.ReasonTimeout, "hbase.rpc.timeout")
+	}))
 
 	f.options.Timeout = time.Hour
-	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
-	defer cancel()
-	if err := f.reader(t, keyAndValue).check(ctx); !errors.Is(err, context.DeadlineExceeded) {
+	ctx, cancel := context.WithCancel(t.Context())
+	time.AfterFunc(200*time.Millisecond, cancel)
+	if err := f.reader(t, keyAndValue).check(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("after the end of the context: %v", err)
 	}
+}
+
+// The server stores the rows, but its answer stops. The repeated rows add no version.
+func TestF39AnswerToAWriteIsLate(t *testing.T) {
+	f, network := newFixture(t).behindProxy(t)
+	var isSilent, hasReconnected atomic.Bool
+	f = f.through(func(address string) string {
+		if !isSilent.Load() {
+			return network.Addr()
+		}
+		hasReconnected.Store(true)
+		return address
+	})
+	f.options.Timeout = time.Second
+	rows, cells := fatRows(20)
+	w := f.openKeyAndValue(t)
+	equal(t, write(t, w, rows[:10]...), nil)
+	network.SilenceAfter(1)
+	isSilent.Store(true)
+	equal(t, write(t, w, rows[10:]...), nil)
+	equal(t, f.cells(t, ""), cells)
+	equal(t, hasReconnected.Load(), true)
 }
 
 func failsWith(err error, class plugins.Class, reason plugins.Reason, text string) error {
