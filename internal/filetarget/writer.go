@@ -186,18 +186,25 @@ func (w *Writer) closeFile(ctx context.Context) error {
 	return nil
 }
 
+// finishFiles writes the buffered rows and closes the open file.
+func (w *Writer) finishFiles(ctx context.Context) error {
+	if err := w.flush(ctx); err != nil || w.out == nil {
+		return err
+	}
+	return w.closeFile(ctx)
+}
+
 // Seal implements plugins.Writer. A unit without rows has no file.
 func (w *Writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, error) {
-	if err := w.files.CheckFence(ctx); err != nil {
+	first, second := w.files.CheckFence, w.finishFiles
+	if w.isFileServer() { // while the upload is open, the check would need another login
+		first, second = second, first
+	}
+	if err := first(ctx); err != nil {
 		return plugins.Manifest{}, err
 	}
-	if err := w.flush(ctx); err != nil {
+	if err := second(ctx); err != nil {
 		return plugins.Manifest{}, err
-	}
-	if w.out != nil {
-		if err := w.closeFile(ctx); err != nil {
-			return plugins.Manifest{}, err
-		}
 	}
 	m := plugins.ManifestOf(w.attempt, u)
 	m.Files = w.sealed

@@ -126,11 +126,16 @@ func (c *conn) Stat(name string) (info fsys.Info, err error) {
 	if err := refusal(c.client.ChangeDir(name)); !remote.IsRefusal(err) {
 		return fsys.Info{Dir: true}, c.leaveFolder(err)
 	}
-	if info.Size, err = c.client.FileSize(name); err != nil {
-		return info, refusalOr(fs.ErrNotExist, err)
+	if info.Size, err = c.Size(name); err != nil {
+		return info, err
 	}
 	info.ModTime, err = c.modTime(name)
 	return info, err
+}
+
+func (c *conn) Size(name string) (int64, error) {
+	size, err := c.client.FileSize(name)
+	return size, refusalOr(fs.ErrNotExist, err)
 }
 
 // leaveFolder returns err, or else goes to the root. Windows cannot remove a folder while a

@@ -25,6 +25,8 @@ type Conn interface {
 	Ping() error
 	// Stat follows links. It need not set the name.
 	Stat(name string) (fsys.Info, error)
+	// Size returns the size of a file in one round trip. It need not notice a folder.
+	Size(name string) (int64, error)
 	// Exists finds names that Stat reports as missing because they are forbidden. It may be slow.
 	Exists(name string) (bool, error)
 	// List returns the entries of a folder in any order.

@@ -44,6 +44,18 @@ func stat(c Conn, name string) (fsys.Info, error) {
 	return info, denied(err)
 }
 
+// fileSize asks again with stat after a refusal, and after 0, which some servers say of folders.
+func fileSize(c Conn, name string) (int64, error) {
+	if size, err := c.Size(name); err == nil && size > 0 || IsBroken(err) {
+		return size, err
+	}
+	info, err := stat(c, name)
+	if err == nil && info.Dir {
+		return 0, &Refusal{Kind: fsys.ErrIsDir}
+	}
+	return info.Size, err
+}
+
 func needFolder(c Conn, name string) error {
 	info, err := stat(c, name)
 	if err == nil && !info.Dir {

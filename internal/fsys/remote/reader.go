@@ -28,12 +28,9 @@ type reader struct {
 // Open implements fsys.Reader.
 func (f *FS) Open(ctx context.Context, name string) (fsys.File, error) {
 	r := &reader{pool: &f.pool, name: name}
-	err := f.call(ctx, "open", name, fsys.ErrUnavailable, func(c Conn, raw string) error {
-		info, err := stat(c, raw)
-		if err == nil && info.Dir {
-			return &Refusal{Kind: fsys.ErrIsDir}
-		}
-		r.raw, r.size = raw, info.Size
+	err := f.call(ctx, "open", name, fsys.ErrUnavailable, func(c Conn, raw string) (err error) {
+		r.raw = raw
+		r.size, err = fileSize(c, raw)
 		return err
 	})
 	if err != nil {

@@ -80,9 +80,9 @@ func (f *FS) store(c Conn, name string, exclusive bool, source *content) error {
 			return whyNotMade(c, name, exclusive, err)
 		}
 	}
-	info, err := stat(c, name)
-	if err == nil && info.Size != source.bytes {
-		return Refuse(fsys.ErrUnavailable, "the server has stored %d bytes, %d were sent", info.Size, source.bytes)
+	size, err := fileSize(c, name)
+	if err == nil && size != source.bytes {
+		return Refuse(fsys.ErrUnavailable, "the server has stored %d bytes, %d were sent", size, source.bytes)
 	}
 	return err
 }

@@ -70,6 +70,11 @@ func (c *conn) Stat(name string) (fsys.Info, error) {
 	return infoOf(info), nil
 }
 
+func (c *conn) Size(name string) (int64, error) {
+	info, err := c.Stat(name)
+	return info.Size, err
+}
+
 // Exists has nothing to add to Stat.
 func (c *conn) Exists(string) (bool, error) { return false, nil }
 
