@@ -107,6 +107,16 @@ func TestHostKeyIsChecked(t *testing.T) {
 	})
 }
 
+func TestKnownHostsOfTheUser(t *testing.T) {
+	s := newSite(t, cluster.OpenSSH)
+	t.Setenv("HOME", s.dir)
+	s.wantFailure(s.reader(params{"hostKey": nil}), plugins.ReasonAuth, "is not in known_hosts")
+	key, err := os.ReadFile(s.HostKeyFiles[0])
+	must(t, err)
+	s.put(".ssh/known_hosts", fmt.Sprintf("[%s]:%d %s", s.Host, s.Port, key))
+	s.wantLogin(params{"hostKey": nil})
+}
+
 func TestKeyWithPassphrase(t *testing.T) {
 	s := newSite(t, cluster.OpenSSH)
 	must(t, exec.Command("ssh-keygen", "-p", "-a", "1", "-P", "", "-N", "canary", "-f", s.KeyFile).Run())

@@ -45,8 +45,15 @@ var everyKind = []plugins.Column{
 	{Name: "j", Kind: plugins.KindJSON, Nullable: true},
 }
 
+// onEachInTurn is onEach for the conformance suite, which counts the goroutines of the process.
+func onEachInTurn(t *testing.T, test func(*testing.T, *site)) {
+	for _, kind := range programs {
+		t.Run(string(kind), func(t *testing.T) { test(t, newSite(t, kind)) })
+	}
+}
+
 func TestWriterConformance(t *testing.T) {
-	onEach(t, programs, func(t *testing.T, s *site) {
+	onEachInTurn(t, func(t *testing.T, s *site) {
 		plugintest.Run(t, plugintest.Suite{Writer: &plugintest.Writer{Columns: everyKind, NewTarget: func() (*plugintest.Target, error) {
 			dir, err := s.NewFolder()
 			settings := params{"path": dir + "/out", "writeMode": "overwrite", "header": true, "nullFormat": "<null>", "markerSuffix": ".ok", "markerFile": "done"}
@@ -59,7 +66,7 @@ func TestWriterConformance(t *testing.T) {
 }
 
 func TestReaderConformance(t *testing.T) {
-	onEach(t, programs, func(t *testing.T, s *site) {
+	onEachInTurn(t, func(t *testing.T, s *site) {
 		var want []string
 		for file := range 3 {
 			var text strings.Builder

@@ -110,6 +110,9 @@ func TestNamesInGBK(t *testing.T) {
 		s.wantFailure(s.reader(nil), plugins.ReasonConfig, "set controlEncoding")
 		s.write(params{"fileName": "订单", "controlEncoding": "GBK"}, "a")
 		s.wantNames(orders+" 1.csv", orders+"__part*.csv")
+		s.wantFailure(s.reader(params{"path": s.dir + "/😀", "controlEncoding": "GBK"}), plugins.ReasonConfig, "does not exist in GBK")
+		s.put("\x81 .csv", "")
+		s.wantFailure(s.reader(params{"controlEncoding": "GBK"}), plugins.ReasonConfig, "check controlEncoding")
 	})
 }
 
@@ -118,6 +121,10 @@ func TestLinksAreFollowed(t *testing.T) {
 		s.put("archive/a.csv", "linked\n")
 		must(t, os.Symlink("archive/a.csv", s.dir+"/latest.csv"))
 		s.wantRows(nil, "linked")
+		if s.Kind == cluster.OpenSSH || s.Kind == cluster.Vsftpd {
+			must(t, os.Symlink("archive/gone.csv", s.dir+"/lost.csv"))
+			s.wantFailure(s.reader(nil), plugins.ReasonConfig, "cannot be followed")
+		}
 	})
 }
 

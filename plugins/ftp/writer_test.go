@@ -157,6 +157,18 @@ func TestSizeIsComparedAfterUpload(t *testing.T) {
 	})
 }
 
+// Servers on Windows refuse such a rename, too.
+func TestRenameOnAServerThatDoesNotReplace(t *testing.T) {
+	s := newSite(t, cluster.ProFTPD)
+	s.reconfigure(cluster.FileServerOptions{Lines: "<Directory " + s.dir + ">\nAllowOverwrite off\n</Directory>"})
+	s.put("from", "new")
+	s.put("to", "old")
+	must(t, s.files(nil).Rename(t.Context(), s.dir+"/from", s.dir+"/to"))
+	if got := s.wantNames("to"); got != "new" {
+		t.Errorf("the file has %q", got)
+	}
+}
+
 func TestFullServer(t *testing.T) {
 	onEach(t, append(programs, cluster.VsftpdTLS), func(t *testing.T, s *site) {
 		s.reconfigure(cluster.FileServerOptions{MaxFileBytes: 1 << 20})
