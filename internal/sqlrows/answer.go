@@ -63,6 +63,7 @@ func (a *answer) fill(ctx context.Context, b *plugins.Batch) error {
 		}
 		b.EndRow(size)
 	}
+	collectAfterLargeRows(b)
 	return nil
 }
 

@@ -55,6 +55,12 @@ var _ plugins.Local = (*Writer)(nil)
 // Local implements plugins.Local.
 func (w *Writer) Local() []string { return w.files }
 
+// Write implements plugins.Writer.
+func (w *Writer) Write(ctx context.Context, b *plugins.Batch) error {
+	defer collectAfterLargeRows(b)
+	return w.Writer.Write(ctx, b)
+}
+
 // target is the server of one writer.
 type target struct {
 	*System

@@ -25,6 +25,11 @@ func (t dataType) longestBind() int {
 // texts: the driver encodes some numbers wrongly, and takes the character set of an array from its
 // last value, even if that is nil. An empty value is NULL.
 func (s *sender) array(c *sqlwrite.Sent, v *plugins.Vector, rows []int32) (array any, size int) {
+	t := typeOf(c.Column)
+	if t.isLOB && len(rows) == 1 && isLonger(v, rows[0], t.longestBind()) {
+		value := v.Bytes(int(rows[0]))
+		return []any{t.lob(value)}, len(value) + 1
+	}
 	scale := secondDigits
 	if c.SourceType == "DATE" {
 		scale = 0
@@ -34,14 +39,7 @@ func (s *sender) array(c *sqlwrite.Sent, v *plugins.Vector, rows []int32) (array
 		s.data = appendValue(s.data, v, int(i), scale)
 		s.ends = append(s.ends, len(s.data))
 	}
-	t := typeOf(c.Column)
-	switch isLOB := t.isLOB && len(rows) == 1 && len(s.data) > t.longestBind(); {
-	case isLOB && c.Kind == plugins.KindBytes:
-		array = []any{ora.Blob{Data: v.Bytes(int(rows[0])), Valid: true}}
-	case isLOB && t.isNational:
-		array = []any{ora.NClob{String: string(s.data), Valid: true}}
-	case isLOB:
-		array = []any{ora.Clob{String: string(s.data), Valid: true}}
+	switch {
 	case c.Kind == plugins.KindBytes:
 		array = parts(append([]byte{}, s.data...), s.ends)
 	case t.isNational:
@@ -50,6 +48,20 @@ func (s *sender) array(c *sqlwrite.Sent, v *plugins.Vector, rows []int32) (array
 		array = parts(string(s.data), s.ends)
 	}
 	return array, len(s.data) + len(rows)
+}
+
+func isLonger(v *plugins.Vector, row int32, bytes int) bool {
+	return v.InData() && !v.IsNull(int(row)) && len(v.Bytes(int(row))) > bytes
+}
+
+func (t dataType) lob(value []byte) any {
+	switch {
+	case t.kind == plugins.KindBytes:
+		return ora.Blob{Data: value, Valid: true}
+	case t.isNational:
+		return ora.NClob{String: string(value), Valid: true}
+	}
+	return ora.Clob{String: string(value), Valid: true}
 }
 
 func parts[T ~string | ~[]byte](data T, ends []int) []T {

@@ -102,6 +102,7 @@ func (n connector) Connect(ctx context.Context) (_ driver.Conn, err error) {
 	if version, err := strconv.Atoi(c.driver.SessionProperties["AUTH_VERSION_NO"]); err == nil && version < oldestVersion {
 		return nil, misconfigured("use Oracle 11.2 or later", "Oracle %d.%d is not supported", version>>24, version>>20&15)
 	}
+	useLeanConverters(c.driver)
 	const required = 3
 	if config.EncServiceLevel == required && !isEncrypted(c.driver) { // the driver goes on if the server offers none
 		return nil, misconfigured("set SQLNET.ENCRYPTION_SERVER, or use tcps", "the URL requires native encryption, but the server does not encrypt")

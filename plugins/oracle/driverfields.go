@@ -5,6 +5,7 @@ import (
 
 	ora "github.com/sijms/go-ora/v2"
 	"github.com/sijms/go-ora/v2/configurations"
+	"github.com/sijms/go-ora/v2/converters"
 	"github.com/sijms/go-ora/v2/network"
 )
 
@@ -22,6 +23,15 @@ func optionsOf(c *ora.Connection) *configurations.ConnectionConfig {
 }
 
 func sessionOf(c *ora.Connection) *network.Session { return *field[*network.Session](c, "session") }
+
+// useLeanConverters sets the converters of the database's two character sets, after the login.
+func useLeanConverters(c *ora.Connection) {
+	for _, name := range []string{"sStrConv", "nStrConv"} {
+		if converter := field[converters.IStringConverter](c, name); *converter != nil {
+			*converter = leanConverter(*converter)
+		}
+	}
+}
 
 func isEncrypted(c *ora.Connection) bool {
 	return sessionOf(c).Context.AdvancedService.CryptAlgo != nil

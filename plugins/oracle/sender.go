@@ -61,8 +61,7 @@ func (s *sender) Examine(_ context.Context, b *plugins.Batch) error {
 }
 
 func (s *sender) isLong(b *plugins.Batch, column int, row int32) bool {
-	v := &b.Columns[s.columns[column].At]
-	return v.InData() && !v.IsNull(int(row)) && len(v.Bytes(int(row))) > s.longest[column]
+	return isLonger(&b.Columns[s.columns[column].At], row, s.longest[column])
 }
 
 func (s *sender) hasLong(b *plugins.Batch, row int32) bool {

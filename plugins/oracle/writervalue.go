@@ -126,8 +126,11 @@ func (d declaration) textCheck(sets charsets) sqlwrite.Check {
 		if kind.isLOB && sets.national != al16utf16 && len(stored) > kind.longestBind() {
 			return plugins.RowEncoding, "the driver cannot write a long text to a database whose national character set is not AL16UTF16"
 		}
+		if charset == al16utf16 && d.characters == 0 && utf8.Valid(stored) { // an NCLOB is not copied for the check
+			return "", ""
+		}
 		if charset == al16utf16 || charset != al32utf8 && utf8.RuneCount(stored) < len(stored) {
-			text, c := string(stored), converterOf(charset)
+			text, c := string(stored), leanConverter(converterOf(charset))
 			if stored = c.Encode(text); c.Decode(stored) != text || charset == cesu8 && strings.ContainsFunc(text, func(r rune) bool { return r > 0xFFFF }) {
 				return plugins.RowEncoding, sqlwrite.Shown(v, i) + " has characters that the character set of the database lacks"
 			}

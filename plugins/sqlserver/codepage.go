@@ -2,6 +2,7 @@ package sqlserver
 
 import (
 	"encoding/binary"
+	"slices"
 	"unicode/utf16"
 	"unicode/utf8"
 
@@ -81,6 +82,7 @@ func isASCII(text []byte) bool {
 
 // appendUTF16 appends a text as nvarchar holds it.
 func appendUTF16(dst, text []byte) []byte {
+	dst = slices.Grow(dst, 2*len(text))
 	for len(text) > 0 {
 		r, size := utf8.DecodeRune(text)
 		if text = text[size:]; r > 0xffff {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/weft-hadoop/weft/test/cluster/tns"
@@ -9,10 +10,12 @@ import (
 
 var _ = register("oracle", oracleCases)
 
+// Cases with large values show the peak of memory.
+const lobRows, lobBytes = 20, 3_000_000
+
 // oracleCases compare weft with go-ora alone. Only processor time and memory count, because the
 // test server decides the wall time.
 func oracleCases(ctx context.Context, p *place) ([]testCase, error) {
-	const lobRows = 100
 	rows := min(p.rows, 500_000)
 	file, err := p.textFile(rows)
 	if err != nil {
@@ -31,13 +34,19 @@ func oracleCases(ctx context.Context, p *place) ([]testCase, error) {
 	}
 	address := user + ":" + tns.Password + "@" + server.Addr() + "/" + tns.Service
 	empty := func(ctx context.Context) error { return server.Exec(ctx, user, "TRUNCATE TABLE loaded") }
-	err = server.Exec(ctx, user, "CREATE TABLE lobs (c CLOB)", fmt.Sprint("INSERT INTO lobs SELECT RPAD('x', 1000000, 'y') FROM dual CONNECT BY LEVEL <= ", lobRows))
+	for _, lob := range []string{"CLOB", "NCLOB"} {
+		err = errors.Join(err, server.Exec(ctx, user, "CREATE TABLE "+lob+"s (c "+lob+")", "CREATE TABLE copied_"+lob+"s (c "+lob+")",
+			fmt.Sprintf("INSERT INTO %ss SELECT RPAD('x', %d, 'y') FROM dual CONNECT BY LEVEL <= %d", lob, lobBytes, lobRows)))
+	}
 	return []testCase{
 		{name: "driverread", title: "go-ora scans the rows", rows: rows, args: []string{bare, "oracle", "read", address}},
 		{name: "read", title: "Oracle to nowhere", rows: rows, reader: end("bench"), writer: nullWriter, against: []string{"driverread"}},
 		{name: "driverload", title: "array binds of a text by go-ora", rows: rows, before: empty, args: []string{bare, "oracle", "write", address, file}},
 		{name: "load", title: "text to Oracle", rows: rows, before: empty, reader: textReader("file://" + file), writer: end("loaded"), against: []string{"driverload"}},
-		{name: "lobs", title: "CLOBs of 1 MB to nowhere", rows: lobRows, reader: end("lobs"), writer: nullWriter},
+		p.toText("lobs", "CLOBs of 3 MB to text", lobRows, end("clobs")),
+		p.toText("nlobs", "NCLOBs of 3 MB to text", lobRows, end("nclobs")),
+		{name: "lobcopy", title: "CLOBs of 3 MB to Oracle", rows: lobRows, reader: end("clobs"), writer: end("copied_clobs")},
+		{name: "nlobcopy", title: "NCLOBs of 3 MB to Oracle", rows: lobRows, reader: end("nclobs"), writer: end("copied_nclobs")},
 	}, err
 }
 

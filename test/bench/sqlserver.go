@@ -31,6 +31,8 @@ func sqlServerCases(ctx context.Context, p *place) ([]testCase, error) {
 			server.URL(), table, tds.User, tds.Password, more)
 	}
 	empty := func(ctx context.Context) error { return server.Exec(ctx, "TRUNCATE TABLE loaded") }
+	err = server.Exec(ctx, "CREATE TABLE lobs (c nvarchar(max))", "CREATE TABLE copied (c nvarchar(max))",
+		fmt.Sprintf("INSERT INTO lobs SELECT REPLICATE(N'x', %d) FROM GENERATE_SERIES(1, %d) AS n(i)", lobBytes, lobRows))
 	return []testCase{
 		{name: "driverread", title: "go-mssqldb scans the rows", rows: rows, args: []string{bare, "sqlserver", "read", server.Addr()}},
 		{name: "read", title: "SQL Server to nowhere", rows: rows, reader: end("bench", ""), writer: nullWriter, against: []string{"driverread"}},
@@ -39,7 +41,9 @@ func sqlServerCases(ctx context.Context, p *place) ([]testCase, error) {
 			reader: textReader("file://" + file), writer: end("loaded", ""), against: []string{"driverload"}},
 		{name: "merge", title: "text to SQL Server by MERGE", rows: rows, before: empty,
 			reader: textReader("file://" + file), writer: end("loaded", `,"writeMode":"update"`), against: []string{"driverload"}},
-	}, nil
+		p.toText("lobs", "texts of 3 MB to text", lobRows, end("lobs", "")),
+		{name: "lobcopy", title: "texts of 3 MB to SQL Server", rows: lobRows, reader: end("lobs", ""), writer: end("copied", "")},
+	}, err
 }
 
 // buildBareDriver returns the path of the program in the folder baredriver.
