@@ -22,6 +22,8 @@ import (
 	"math"
 	"os"
 	"runtime/debug"
+	"slices"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -89,17 +91,30 @@ func Run(ctx context.Context, o Options) error {
 		defer debug.SetGCPercent(before)
 	}
 	g, ctx := errgroup.WithContext(ctx)
+	plan := sync.OnceValues(func() (*job.Plan, error) { return planWithoutSplits(ctx, o.Folder) })
 	for i := range o.Slots {
-		s := &slot{o: &o, number: i}
+		s := &slot{o: &o, number: i, plan: plan}
 		g.Go(func() error { return s.run(ctx) })
 	}
 	return g.Wait()
+}
+
+// planWithoutSplits reads the plan for all slots. Its splits may list millions of files, and each
+// task brings its own.
+func planWithoutSplits(ctx context.Context, folder checkpoint.Folder) (*job.Plan, error) {
+	plan, err := folder.Plan(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read plan: %w", err)
+	}
+	plan.Splits = nil
+	return plan, nil
 }
 
 // slot moves one split at a time.
 type slot struct {
 	o       *Options
 	number  int
+	plan    func() (*job.Plan, error)
 	plugins *pump.PluginPair
 	limiter *speedlimit.Limiter
 	refused string // why the snapshot could not be joined
@@ -158,7 +173,7 @@ func (s *slot) withRetries(ctx context.Context, call func() error) error {
 // move moves one split and reports the outcome.
 func (s *slot) move(ctx context.Context, a umbilical.Assignment) error {
 	if s.plugins == nil {
-		if err := s.open(ctx); err != nil {
+		if err := s.open(); err != nil {
 			return err
 		}
 	}
@@ -203,14 +218,16 @@ func (s *slot) attributeToRemoval(e umbilical.AttemptEnd) umbilical.AttemptEnd {
 }
 
 // open sets up the slot's reader and writer from the plan.
-func (s *slot) open(ctx context.Context) error {
-	plan, err := s.o.Folder.Plan(ctx)
+func (s *slot) open() error {
+	shared, err := s.plan()
 	if err != nil {
-		return fmt.Errorf("read plan: %w", err)
+		return err
 	}
+	plan := *shared
+	plan.Columns = slices.Clone(plan.Columns) // a plugin may change its copy
 	s.plugins = &pump.PluginPair{
-		NewReader: func() (plugins.Reader, error) { return s.o.Spec.NewReader(s.o.Registry, s.o.Run, plan, s.o.Log) },
-		NewWriter: func() (plugins.Writer, error) { return s.o.Spec.NewWriter(s.o.Registry, s.o.Run, plan, s.o.Log) },
+		NewReader: func() (plugins.Reader, error) { return s.o.Spec.NewReader(s.o.Registry, s.o.Run, &plan, s.o.Log) },
+		NewWriter: func() (plugins.Writer, error) { return s.o.Spec.NewWriter(s.o.Registry, s.o.Run, &plan, s.o.Log) },
 	}
 	return nil
 }
@@ -238,7 +255,7 @@ const attachDeadline = 5 * time.Second
 // attach joins the master's snapshot. A failure is reported with the next task request.
 func (s *slot) attach(ctx context.Context, snapshot *plugins.Snapshot) error {
 	if s.plugins == nil {
-		if err := s.open(ctx); err != nil {
+		if err := s.open(); err != nil {
 			return err
 		}
 	}
