@@ -56,6 +56,8 @@ type FileList struct {
 	// Count is the number of files, Bytes the size of their pieces.
 	Count int
 	Bytes int64
+
+	nameBytes int // of all folders and files
 }
 
 type fileFolder struct {
@@ -68,8 +70,10 @@ func (l *FileList) Add(f File) {
 	last := len(l.folders) - 1
 	if last < 0 || l.folders[last].path != f.Folder {
 		l.folders = append(l.folders, &fileFolder{path: f.Folder})
+		l.nameBytes += len(f.Folder)
 		last++
 	}
+	l.nameBytes += len(f.Name)
 	l.Count++
 	rest := f.Codec
 	switch {

@@ -38,6 +38,12 @@ const minPieceBytes = 1 << 20
 // large source at once.
 const MaxFiles = 50_000
 
+// maxNameBytes limits the names in a split. A task must fit into a message of 8 MiB.
+const maxNameBytes = 1 << 20
+
+// fillsSplit reports whether a split can list no more files.
+func (l *FileList) fillsSplit() bool { return l.Count >= MaxFiles || l.nameBytes >= maxNameBytes }
+
 // Split makes about want splits of files, and leaves files empty.
 func (s *Splitter) Split(files *FileList, want int) ([]plugins.Split, error) {
 	want = max(want, 1)
@@ -86,7 +92,7 @@ func (s *Splitter) addPiece(f File) error {
 		return nil
 	}
 	s.list.Add(f)
-	if s.list.Bytes < s.target && s.list.Count < MaxFiles {
+	if s.list.Bytes < s.target && !s.list.fillsSplit() {
 		return nil
 	}
 	return s.end()
@@ -131,7 +137,7 @@ func wholeFiles(files *FileList, want int) ([]plugins.Split, error) {
 	}
 	for f := range files.Drain() {
 		isFull := want > 1 && run.Bytes+f.Size/2 > left/int64(want)
-		if run.Count > 0 && (isFull || run.Count == MaxFiles) {
+		if run.Count > 0 && (isFull || run.fillsSplit()) {
 			if err := end(); err != nil {
 				return nil, err
 			}
