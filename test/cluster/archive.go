@@ -3,29 +3,26 @@ package cluster
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 )
 
 // An AppCDS archive holds the parsed classes of the daemons; with it a Hadoop starts in 60 percent of the CPU time.
-// Making one takes 17 s, so a machine that starts a single Hadoop should not pay for it:
+// Making one takes about 30 s, so a machine that starts a single Hadoop should not pay for it:
 //
 //	first start    daemons write lists of the classes they load  ->  cds-<build>.lists/
-//	second start   the lists are merged and dumped, once         ->  cds-<build>/hadoop.jsa
+//	second start   the lists are merged and dumped, once         ->  archive-<build>/hadoop.jsa
 //	later starts   -XX:SharedArchiveFile=hadoop.jsa
 //
 // Both lie in the folder of the jars, because an archive fits only these very files and this very build of the JVM.
 // A JVM that dislikes the archive runs without it, so nothing here can break a start.
 
-const dumpLimit = 5 * time.Minute
-
 // useArchive sets k.archive when there is one or it can be made, else k.classList.
 func (k *kit) useArchive(ctx context.Context, jars string) error {
-	name := "cds-" + k.jvm.build
-	lists := filepath.Join(jars, name+".lists")
+	name, lists := "archive-"+k.jvm.build, filepath.Join(jars, "cds-"+k.jvm.build+".lists")
 	if !isDir(filepath.Join(jars, name)) && !isDir(lists) {
 		fresh, err := os.MkdirTemp(jars, name+".new-")
 		if err != nil {
@@ -34,9 +31,12 @@ func (k *kit) useArchive(ctx context.Context, jars string) error {
 		k.classList = fresh
 		return nil
 	}
-	dir, err := prepared(ctx, jars, name, dumpLimit, func(ctx context.Context, dir string) error {
+	dir, err := prepared(ctx, jars, name, prepareLimit, func(ctx context.Context, dir string) error {
 		return k.dump(ctx, lists, dir)
 	})
+	if errors.Is(err, context.DeadlineExceeded) { // the machine is busy; the next start tries again
+		return ctx.Err()
+	}
 	if err != nil {
 		return err
 	}
@@ -44,6 +44,14 @@ func (k *kit) useArchive(ctx context.Context, jars string) error {
 		k.archive = archive
 	}
 	return nil
+}
+
+// archiveFlags makes a JVM use the archive, if there is one. Its class path must begin with k.classPath.
+func (k kit) archiveFlags() []string {
+	if k.archive == "" {
+		return nil
+	}
+	return []string{"-XX:SharedArchiveFile=" + k.archive}
 }
 
 // keepClassLists is called when all daemons serve: the first Hadoop to get there provides the lists.
@@ -61,7 +69,7 @@ func (k kit) dropClassLists() {
 	}
 }
 
-// dump makes the archive. Its failure is written down beside it instead of being tried again at every start.
+// dump makes the archive. It records a failure of the JVM, so that later starts do not try again. It does not record a timeout.
 func (k *kit) dump(ctx context.Context, lists, dir string) error {
 	merged, err := mergeClassLists(lists)
 	if err != nil {
@@ -74,14 +82,15 @@ func (k *kit) dump(ctx context.Context, lists, dir string) error {
 	// The archive remembers no path of its own, so it may be made here and renamed with the folder.
 	_, err = output(ctx, dir, os.Environ(), k.jvm.java, "-XX:+UseSerialGC", "-Xshare:dump", "-XX:SharedClassListFile="+list,
 		"-XX:SharedArchiveFile="+filepath.Join(dir, "hadoop.jsa"), "-cp", k.classPath)
-	if err != nil {
+	if err != nil && ctx.Err() == nil {
 		return os.WriteFile(filepath.Join(dir, "failed"), []byte(err.Error()+"\n"), 0o644)
 	}
-	return nil
+	return err
 }
 
 // mergeClassLists joins the lists, each line once, without classes of other loaders than the application's (those carry
-// an id or a source) and without a last line that is still being written.
+// an id or a source) and without a last line that is still being written. It also leaves out Bouncy Castle: the JVM
+// needs long to load classes of signed jars, and then does not archive them.
 func mergeClassLists(dir string) ([]byte, error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*.lst"))
 	if err != nil {
@@ -96,7 +105,7 @@ func mergeClassLists(dir string) ([]byte, error) {
 		}
 		lines := strings.Split(string(text), "\n")
 		for _, l := range lines[:len(lines)-1] {
-			if !seen[l] && !strings.Contains(l, " id:") && !strings.Contains(l, "source:") {
+			if !seen[l] && !strings.Contains(l, " id:") && !strings.Contains(l, "source:") && !strings.Contains(l, "org/bouncycastle/") {
 				seen[l] = true
 				merged.WriteString(l + "\n")
 			}

@@ -23,6 +23,9 @@ func cacheDir() (string, error) {
 	return dir, nil
 }
 
+// prepareLimit bounds a preparation that downloads nothing. The longest takes half a minute on an idle machine.
+const prepareLimit = 10 * time.Minute
+
 // prepared returns the cache folder name below cache after making sure, once over all processes, that build has filled it.
 // build gets a fresh folder beside it that becomes name by a rename, so a half-made folder is never seen.
 func prepared(ctx context.Context, cache, name string, limit time.Duration, build func(ctx context.Context, dir string) error) (string, error) {
@@ -30,7 +33,7 @@ func prepared(ctx context.Context, cache, name string, limit time.Duration, buil
 	if isDir(dir) {
 		return dir, nil
 	}
-	l, err := lock(ctx, dir+".lock", limit)
+	l, err := lock(ctx, dir+".lock", 2*limit) // longer than its holder may build
 	if err != nil {
 		return "", err
 	}

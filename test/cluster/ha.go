@@ -186,7 +186,7 @@ func (h *Hadoop) activate(ctx context.Context, d Daemon) error {
 
 // waitState waits until the daemon tells its state, and until it is the wanted one unless that is "".
 func (h *Hadoop) waitState(ctx context.Context, d Daemon, want string) error {
-	return Await(ctx, readyLimit, "state of "+string(d), func(ctx context.Context) error {
+	return awaitJVM(ctx, readyLimit, "state of "+string(d), func(ctx context.Context) error {
 		if err := h.daemons[d].alive(); err != nil {
 			return err
 		}

@@ -84,12 +84,12 @@ func (h *HBase) bringUp(ctx context.Context, opts HBaseOptions) error {
 	}
 	h.java = append(append([]string{j.java}, h.javaFlags(opts)...), "-cp", h.ConfDir+":"+path)
 	env := []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC"}
-	heap, compiler := "-Xmx512m", "-XX:TieredStopAtLevel=1"
+	flags := append(quickStart(), "-Xmx512m")
 	if opts.Benchmark {
-		heap, compiler = "-Xmx2g", "-XX:TieredStopAtLevel=4"
+		flags = []string{"-Xmx2g"}
 	}
-	h.main = h.box.newProcess("hbase", h.Java(heap, compiler, "HBaseServers", strconv.Itoa(h.ports.commands)), env)
-	h.second = h.box.newProcess("regionserver", h.Java(heap, compiler, "org.apache.hadoop.hbase.regionserver.HRegionServer",
+	h.main = h.box.newProcess("hbase", append(h.Java(flags...), "HBaseServers", strconv.Itoa(h.ports.commands)), env)
+	h.second = h.box.newProcess("regionserver", append(h.Java(flags...), "org.apache.hadoop.hbase.regionserver.HRegionServer",
 		fmt.Sprintf("-Dhbase.regionserver.port=%d", h.ports.second), "start"), env)
 	return h.start(ctx, h.main, "cells", "hbase:acl", "") // the master creates this table last
 }

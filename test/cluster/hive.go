@@ -120,7 +120,7 @@ func (h *Hive) Start(ctx context.Context) error {
 	if err := h.proc.start(); err != nil {
 		return err
 	}
-	return Await(ctx, hiveLimit, "hive in "+h.box.dir, func(ctx context.Context) error {
+	return awaitJVM(ctx, hiveLimit, "hive in "+h.box.dir, func(ctx context.Context) error {
 		if err := h.proc.alive(); err != nil {
 			return err
 		}

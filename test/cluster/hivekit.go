@@ -180,10 +180,10 @@ func hiveOpens() []string {
 
 // argv is the command line of a Java program of Hive that works in dir.
 func (k hiveKit) argv(dir, class string, args ...string) []string {
-	argv := []string{k.jvm.java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx512m", "-Djava.io.tmpdir=" + dir + "/tmp",
+	argv := []string{k.jvm.java, "-Xmx512m", "-Djava.io.tmpdir=" + dir + "/tmp",
 		"-Dderby.stream.error.file=" + dir + "/log/derby.log", "-Dderby.system.durability=test",
 		"-Dlog4j2.configurationFile=" + dir + "/conf/log4j2.properties"}
-	argv = append(argv, k.flags...)
+	argv = append(append(argv, quickStart()...), k.flags...)
 	return append(append(argv, "-cp", dir+"/conf:"+k.classPath, class), args...)
 }
 

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"strconv"
-	"time"
 )
 
 // Hadoop 3.4 calls security-manager methods that JDK 24 removed, and is compiled for 8.
@@ -28,6 +27,13 @@ type jvm struct {
 	home  string // JAVA_HOME
 	java  string // the program
 	build string // first 12 hex digits of the hash of what java -version prints; an AppCDS archive fits one build only
+}
+
+// quickStart returns JVM flags for servers that live for minutes and share few cores. They leave out the optimising compiler,
+// the verification of classes, and the full collections that a growing metaspace causes. Later flags override them.
+func quickStart() []string {
+	return []string{"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m", "-XX:-UsePerfData",
+		"-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"}
 }
 
 var javaVersion = regexp.MustCompile(`version "(\d+)`)
@@ -53,7 +59,7 @@ func inspectJVM(ctx context.Context, java string) (jvm, error) {
 	if err != nil {
 		return jvm{}, fmt.Errorf("find java: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, readyLimit)
 	defer cancel()
 	out, err := output(ctx, "/", os.Environ(), real, "-version")
 	if err != nil {

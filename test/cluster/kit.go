@@ -84,10 +84,9 @@ func (k kit) format(ctx context.Context, cache, name string, ha bool) (string, e
 	})
 }
 
-// serverArgv begins the command line of a server that works in dir. Serial collector and first compiler only: these JVMs live
-// for seconds and share few cores.
+// serverArgv begins the command line of a server that works in dir.
 func (j jvm) serverArgv(dir string, heapMiB int) []string {
-	argv := []string{j.java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", fmt.Sprintf("-Xmx%dm", heapMiB), "-Djava.io.tmpdir=" + dir + "/tmp"}
+	argv := append([]string{j.java, fmt.Sprintf("-Xmx%dm", heapMiB), "-Djava.io.tmpdir=" + dir + "/tmp"}, quickStart()...)
 	for _, pkg := range []string{"java.lang", "java.util", "java.io"} {
 		argv = append(argv, "--add-opens", "java.base/"+pkg+"=ALL-UNNAMED")
 	}
@@ -101,9 +100,8 @@ func (k kit) argv(dir string, d Daemon) []string {
 	first := ""
 	if k.nodeFirst != "" && d.kind() == nodeManager {
 		first = k.nodeFirst + ":"
-	}
-	if k.archive != "" && first == "" {
-		argv = append(argv, "-XX:SharedArchiveFile="+k.archive)
+	} else {
+		argv = append(argv, k.archiveFlags()...)
 	}
 	if k.classList != "" {
 		argv = append(argv, "-XX:DumpLoadedClassList="+filepath.Join(k.classList, string(d)+".lst"))

@@ -91,7 +91,7 @@ func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
 	if err := server.start(); err != nil {
 		return err
 	}
-	return Await(ctx, oozieLimit, "oozie in "+o.box.dir, func(ctx context.Context) error {
+	return awaitJVM(ctx, oozieLimit, "oozie in "+o.box.dir, func(ctx context.Context) error {
 		if err := server.alive(); err != nil {
 			return err
 		}
@@ -115,7 +115,7 @@ func (o *Oozie) configure(ctx context.Context, h *SecureHadoop, jars string) err
 	}
 	hadoop, conf := h.lay.confDirs()["client"], o.box.path("conf")
 	hadoop.yarn = hadoop.yarn.with(props{"yarn.application.classpath": jars + "," + conf, "mapreduce.application.classpath": jars,
-		"oozie.launcher.javaopts": "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx256m " + strings.Join(h.kit.flags, " ")})
+		"oozie.launcher.javaopts": "-Xmx256m " + strings.Join(append(quickStart(), h.kit.flags...), " ")})
 	if h.KMS != nil { // Oozie passes the site files on to its actions, but not ssl-client.xml
 		hadoop.core["ssl.client.truststore.location"] = h.KMS.Truststore
 	}

@@ -19,34 +19,39 @@ var loopback = &http.Client{Timeout: readyLimit, Transport: &http.Transport{Prox
 // WaitReady waits until the NameNode has left safe mode with a live DataNode and the ResourceManager sees every
 // NodeManager RUNNING. It fails at once when one of the daemons is not running.
 func (h *Hadoop) WaitReady(ctx context.Context) error {
-	return Await(ctx, readyLimit, "hadoop in "+h.box.dir, func(ctx context.Context) error {
+	return awaitJVM(ctx, readyLimit, "hadoop in "+h.box.dir, func(ctx context.Context) error {
 		for _, p := range h.daemons {
 			if err := p.alive(); err != nil {
 				return err
 			}
 		}
-		if err := h.hdfsReady(ctx, h.activeOf(nameNode), h.lay.opts.DataNodes); err != nil {
+		if err := h.nodesReady(ctx); err != nil { // YARN starts more slowly than HDFS
 			return err
 		}
-		if h.lay.opts.HDFSOnly {
-			return nil
-		}
-		states, err := h.NodeStates(ctx)
-		if err != nil {
-			return err
-		}
-		for _, nm := range h.NMs {
-			if s := states[nm]; s != "RUNNING" {
-				return fmt.Errorf("node %s is %q", nm, s)
-			}
-		}
-		return nil
+		return h.hdfsReady(ctx, h.activeOf(nameNode), h.lay.opts.DataNodes)
 	})
+}
+
+// nodesReady returns an error unless the ResourceManager sees every NodeManager RUNNING.
+func (h *Hadoop) nodesReady(ctx context.Context) error {
+	if h.lay.opts.HDFSOnly {
+		return nil
+	}
+	states, err := h.NodeStates(ctx)
+	if err != nil {
+		return err
+	}
+	for _, nm := range h.NMs {
+		if s := states[nm]; s != "RUNNING" {
+			return fmt.Errorf("node %s is %q", nm, s)
+		}
+	}
+	return nil
 }
 
 // WaitNode waits until the ResourceManager gives the NodeManager the wanted state (YARN's NodeState: RUNNING, LOST, ...).
 func (h *Hadoop) WaitNode(ctx context.Context, nm Daemon, state string) error {
-	return Await(ctx, readyLimit, fmt.Sprintf("node %s to be %s", nm, state), func(ctx context.Context) error {
+	return awaitJVM(ctx, readyLimit, fmt.Sprintf("node %s to be %s", nm, state), func(ctx context.Context) error {
 		states, err := h.NodeStates(ctx)
 		if err != nil {
 			return err
@@ -102,7 +107,7 @@ func (h *Hadoop) hdfsReady(ctx context.Context, nn Daemon, dataNodes int) error 
 // waitServing waits until the daemon itself answers.
 func (h *Hadoop) waitServing(ctx context.Context, d Daemon) error {
 	p := h.daemons[d]
-	return Await(ctx, readyLimit, "daemon "+string(d), func(ctx context.Context) error {
+	return awaitJVM(ctx, readyLimit, "daemon "+string(d), func(ctx context.Context) error {
 		if err := p.alive(); err != nil {
 			return err
 		}

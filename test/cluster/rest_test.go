@@ -89,7 +89,7 @@ func appState(ctx context.Context, t *testing.T, h *Hadoop, id string) appReport
 // waitDiagnosis waits for the end of an application and checks what YARN says about it.
 func waitDiagnosis(ctx context.Context, t *testing.T, h *Hadoop, id, want string) {
 	t.Helper()
-	err := Await(ctx, 3*time.Minute, "end of "+id, func(ctx context.Context) error {
+	err := awaitJVM(ctx, 3*time.Minute, "end of "+id, func(ctx context.Context) error {
 		app := appState(ctx, t, h, id)
 		if app.State != "FAILED" {
 			return fmt.Errorf("it is %s", app.State)
@@ -139,7 +139,7 @@ func anyVariable(environ []byte, prefixes []string) bool {
 func waitContainer(ctx context.Context, t *testing.T, h *Hadoop, words ...string) Container {
 	t.Helper()
 	var found Container
-	err := Await(ctx, 3*time.Minute, "container", func(context.Context) error {
+	err := awaitJVM(ctx, 3*time.Minute, "container", func(context.Context) error {
 		all, err := h.Containers()
 		if err != nil {
 			return err

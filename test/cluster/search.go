@@ -28,12 +28,12 @@ type Search struct {
 
 // StartSearch starts a node. settings are further settings, as key=value.
 func StartSearch(ctx context.Context, version SearchVersion, settings ...string) (*Search, error) {
-	return startSearch(ctx, version, []string{"-Xms256m", "-Xmx512m", "-XX:TieredStopAtLevel=1"}, settings)
+	return startSearch(ctx, version, append(quickStart(), "-Xms256m", "-Xmx512m"), settings)
 }
 
 // StartSearchForBenchmark starts a node with a large heap and the optimising compiler.
 func StartSearchForBenchmark(ctx context.Context, version SearchVersion) (*Search, error) {
-	return startSearch(ctx, version, []string{"-Xms1500m", "-Xmx1500m"}, nil)
+	return startSearch(ctx, version, []string{"-Xms1500m", "-Xmx1500m", "-XX:+UseSerialGC"}, nil)
 }
 
 func startSearch(ctx context.Context, version SearchVersion, javaFlags, settings []string) (_ *Search, err error) {
@@ -55,7 +55,7 @@ func startSearch(ctx context.Context, version SearchVersion, javaFlags, settings
 	if err := errors.Join(err1, err2, box.mkdirs("log", "config", "plugins"), os.Symlink(filepath.Join(kit, "modules"), box.path("modules"))); err != nil {
 		return nil, err
 	}
-	argv := append(append(java, javaFlags...), "-XX:+UseSerialGC", "-Djava.io.tmpdir="+box.dir,
+	argv := append(append(java, javaFlags...), "-Djava.io.tmpdir="+box.dir,
 		"-Dlog4j2.disable.jmx=true", "SearchNode", "path.home="+box.dir, "cluster.name=test", "node.name=node",
 		"discovery.type=single-node", "network.host=127.0.0.1", fmt.Sprint("http.port=", httpPort), fmt.Sprint("transport.port=", nodePort),
 		"cluster.routing.allocation.disk.threshold_enabled=false")

@@ -17,9 +17,18 @@ var errHopeless = errors.New("will not get ready")
 // It gives up after limit, when ctx ends, or at once when the error of cond can never go away (a daemon that has exited).
 // The error names what was waited for, the limit and the last cause. cond gets ctx and must return promptly.
 func Await(ctx context.Context, limit time.Duration, what string, cond func(context.Context) error) error {
+	return poll(ctx, pollEvery, limit, what, cond)
+}
+
+// awaitJVM is Await for a condition that asks a Java server. It asks less often, because each answer costs the server about 7 ms.
+func awaitJVM(ctx context.Context, limit time.Duration, what string, cond func(context.Context) error) error {
+	return poll(ctx, 6*pollEvery, limit, what, cond)
+}
+
+func poll(ctx context.Context, every, limit time.Duration, what string, cond func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	ticker := time.NewTicker(pollEvery)
+	ticker := time.NewTicker(every)
 	defer ticker.Stop()
 	for {
 		err := cond(ctx)
