@@ -127,7 +127,12 @@ func (s *FileServer) Start(o FileServerOptions) (err error) {
 	if s.argv, err = s.configure(o); err != nil {
 		return err
 	}
-	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.ParseIP(s.Host), Port: s.Port})
+	// A child that another test has just forked holds the old listener until it calls exec.
+	var listener *net.TCPListener
+	err = Await(context.Background(), readyLimit, "the port of the file server", func(context.Context) (err error) {
+		listener, err = net.ListenTCP("tcp4", &net.TCPAddr{IP: net.ParseIP(s.Host), Port: s.Port})
+		return err
+	})
 	if err != nil {
 		return err
 	}

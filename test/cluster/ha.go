@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/known/emptypb"
@@ -252,7 +251,7 @@ func (h *Hadoop) askNames(ctx context.Context, method string, req []byte) error 
 // ask makes one call of a Hadoop protocol as superuser, req being the encoded request. What is answered is not looked at.
 func (h *Hadoop) ask(ctx context.Context, address, protocol, method string, req []byte) error {
 	client, err := yarnrpc.NewClient(yarnrpc.Options{Addresses: []string{address}, User: h.Superuser(), Auth: h.lay.opts.auth, CallTimeout: readyLimit,
-		Protocol: hrpc.Protocol{Name: protocol, Version: 1}, RetryFor: 30 * time.Second})
+		Protocol: hrpc.Protocol{Name: protocol, Version: 1}, RetryFor: readyLimit})
 	if err != nil {
 		return err
 	}

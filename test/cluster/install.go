@@ -11,7 +11,7 @@ import (
 )
 
 // installLimit bounds the installation of Debian packages.
-const installLimit = 5 * time.Minute
+const installLimit = 15 * time.Minute
 
 // tool is a program of the machine and the Debian package that brings it.
 type tool struct {
@@ -46,8 +46,14 @@ func Install(ctx context.Context, program, pkg string) error {
 }
 
 // install makes sure that every tool is there. As root it installs what is missing with apt-get;
-// anybody else gets an error that is the command to type.
+// anybody else gets an error that is the command to type. It looks for the tools only while no other test installs,
+// because apt-get unpacks a program long before that program works.
 func install(ctx context.Context, cache string, tools ...tool) error {
+	l, err := lock(ctx, filepath.Join(cache, "install.lock"), 2*installLimit)
+	if err != nil {
+		return err
+	}
+	defer l.Close()
 	pkgs := missing(tools)
 	if len(pkgs) == 0 {
 		return nil
@@ -56,22 +62,18 @@ func install(ctx context.Context, cache string, tools ...tool) error {
 	if os.Geteuid() != 0 {
 		return fmt.Errorf("test servers need programs that this machine lacks: as root, type: %s", advice)
 	}
-	l, err := lock(ctx, filepath.Join(cache, "install.lock"), installLimit)
-	if err != nil {
-		return err
-	}
-	defer l.Close()
-	if pkgs = missing(tools); len(pkgs) == 0 {
-		return nil
-	}
 	ctx, cancel := context.WithTimeout(ctx, installLimit)
 	defer cancel()
 	env := append(os.Environ(), "DEBIAN_FRONTEND=noninteractive")
-	if _, err := output(ctx, "/", env, "apt-get", "update", "-q"); err != nil {
-		return fmt.Errorf("install %s (by hand: %s): %w", strings.Join(pkgs, " "), advice, err)
-	}
 	argv := append([]string{"apt-get", "install", "-y", "-q", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=300"}, pkgs...)
-	if _, err := output(ctx, "/", env, argv...); err != nil {
+	err = thrice(ctx, func(ctx context.Context) error {
+		_, err := output(ctx, "/", env, "apt-get", "update", "-q")
+		if err == nil {
+			_, err = output(ctx, "/", env, argv...)
+		}
+		return err
+	})
+	if err != nil {
 		return fmt.Errorf("install %s (by hand: %s): %w", strings.Join(pkgs, " "), advice, err)
 	}
 	if left := missing(tools); len(left) > 0 {

@@ -39,8 +39,14 @@ func mavenJars(ctx context.Context, cache string, j jvm, text, dir string) error
 	return runMaven(ctx, cache, j, dir, "-f", pom, copyGoal, "-DincludeScope=runtime", "-DoutputDirectory="+filepath.Join(dir, "jars"))
 }
 
-// runMaven runs one goal of Maven, quietly, with a repository of its own.
+// runMaven runs one goal of Maven, quietly, with a repository of its own. Only one Maven runs at a time, because
+// Maven does not lock the files of its repository.
 func runMaven(ctx context.Context, cache string, j jvm, dir string, args ...string) error {
+	l, err := lock(ctx, filepath.Join(cache, "m2.lock"), 3*fetchLimit)
+	if err != nil {
+		return err
+	}
+	defer l.Close()
 	argv := append([]string{maven.find(), "-B", "-q", "-Dmaven.repo.local=" + filepath.Join(cache, "m2")}, args...)
 	env := append(os.Environ(), "JAVA_HOME="+j.home)
 	return thrice(ctx, func(ctx context.Context) error {

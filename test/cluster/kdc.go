@@ -141,7 +141,7 @@ func (k *KDC) Start(ctx context.Context) error {
 	if err := k.server.start(); err != nil {
 		return err
 	}
-	return Await(ctx, 20*time.Second, "kdc", func(ctx context.Context) error {
+	return Await(ctx, readyLimit, "kdc", func(ctx context.Context) error {
 		if err := k.server.alive(); err != nil {
 			return err
 		}
@@ -161,7 +161,7 @@ func (k *KDC) SetClock(ctx context.Context, off time.Duration) error {
 	if err := k.Stop(); err != nil {
 		return err
 	}
-	k.server.env = k.env()
+	k.server.env = k.box.markedEnv(k.env())
 	if off != 0 {
 		k.server.env = append(k.server.env, "LD_PRELOAD="+faketime.find(), fmt.Sprintf("FAKETIME=%+ds", int(off.Seconds())), "FAKETIME_DONT_FAKE_MONOTONIC=1")
 	}

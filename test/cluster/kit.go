@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"time"
 )
 
 // kit is what the cache holds for starting a Hadoop.
@@ -51,7 +50,7 @@ func prepareKit(ctx context.Context, cache string, ha bool) (kit, error) {
 // format makes a formatted name folder or, for a pair of NameNodes, a folder with "nn" and "shared-edits". The cluster id is
 // the same for all Hadoops of this package.
 func (k kit) format(ctx context.Context, cache, name string, ha bool) (string, error) {
-	return prepared(ctx, cache, name, 2*time.Minute, func(ctx context.Context, dir string) error {
+	return prepared(ctx, cache, name, prepareLimit, func(ctx context.Context, dir string) error {
 		work, err := os.MkdirTemp("", "weft-format-")
 		if err != nil {
 			return err

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"sort"
 	"strings"
-	"time"
 )
 
 // The programs of a MariaDB server and the command-line client against which speed is measured. The package
@@ -133,7 +132,7 @@ func mariadbTemplate(ctx context.Context, cache string) (string, error) {
 		return "", err
 	}
 	installDB := tool{"mariadb-install-db", "mariadb-server-core"}
-	return prepared(ctx, cache, "mariadb-"+shortHash(version), 2*time.Minute, func(ctx context.Context, dir string) error {
+	return prepared(ctx, cache, "mariadb-"+shortHash(version), prepareLimit, func(ctx context.Context, dir string) error {
 		conf := filepath.Join(dir, "my.cnf")
 		defer os.Remove(conf)
 		settings := props{"datadir": dir, "innodb_log_file_size": "64M", "skip-log-bin": "1", "user": osUser()}

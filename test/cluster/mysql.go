@@ -164,7 +164,7 @@ func (m mysqlServer) settings() props {
 // template returns an initialised data folder; making it takes 18 s. It lies with the unpacked packages, so that a
 // newer version gets its own.
 func (m mysqlServer) template(ctx context.Context) (string, error) {
-	return prepared(ctx, m.root, "data-template", 5*time.Minute, func(ctx context.Context, dir string) error {
+	return prepared(ctx, m.root, "data-template", prepareLimit, func(ctx context.Context, dir string) error {
 		work, err := os.MkdirTemp("", "weft-mysql-")
 		if err != nil {
 			return err

@@ -19,7 +19,8 @@ type HadoopOptions struct {
 	HDFSOnly bool
 	// NodeManagers is their number, 1 to 8; 0 means 1.
 	NodeManagers int
-	// DataNodes is their number, 1 to 4; 0 means 1. A dead one is taken for dead after 14 s.
+	// DataNodes is their number, 1 to 4; 0 means 1. A silent one is taken for dead after 14 s, but the only one of a Hadoop
+	// with YARN after 130 s.
 	DataNodes int
 	// HA starts a second NameNode, which reads the edits of the first from a folder that both share, and a second
 	// ResourceManager with the same state store. The first of each is active; Activate changes that, and nothing else

@@ -11,7 +11,6 @@ import (
 	"sort"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // The server of PostgreSQL and the command-line client against which speed is measured.
@@ -105,7 +104,7 @@ func postgresTemplate(ctx context.Context, cache string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return prepared(ctx, cache, "postgresql-"+shortHash(version), 2*time.Minute, func(ctx context.Context, dir string) error {
+	return prepared(ctx, cache, "postgresql-"+shortHash(version), prepareLimit, func(ctx context.Context, dir string) error {
 		// The cache may lie where the server's user has no access: made elsewhere and copied.
 		work, err := os.MkdirTemp("", "weft-initdb-")
 		if err != nil {

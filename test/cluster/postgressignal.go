@@ -13,6 +13,9 @@ import (
 // Kill sends SIGKILL to the server and to the processes of its sessions, and returns when all of them are gone. Each
 // session is a process in a session of its own: killing the server alone would let a busy one work on for a while.
 func (p *Postgres) Kill(ctx context.Context) error {
+	if err := p.proc.signal(syscall.SIGSTOP); err != nil && !errors.Is(err, errNotRunning) { // it must start no further session
+		return err
+	}
 	children, err := p.children()
 	if err != nil {
 		return err
@@ -27,22 +30,12 @@ func (p *Postgres) Kill(ctx context.Context) error {
 	}
 	return Await(ctx, exitLimit, "sessions of postgresql to end", func(context.Context) error {
 		for _, pid := range children {
-			if syscall.Kill(pid, 0) == nil && !isZombie(pid) {
+			if stateOf("/proc/"+strconv.Itoa(pid)) != 'Z' {
 				return fmt.Errorf("process %d is still there", pid)
 			}
 		}
 		return nil
 	})
-}
-
-// isZombie says that a process has ended and only waits for its parent to notice.
-func isZombie(pid int) bool {
-	stat, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
-	if err != nil {
-		return true
-	}
-	_, after, _ := strings.Cut(string(stat), ") ")
-	return strings.HasPrefix(after, "Z")
 }
 
 // Pause stops the server and its sessions with SIGSTOP: connections stay open and nothing answers. Resume lets it go on.

@@ -1,18 +1,20 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
 )
 
-// exitLimit is how long a process may take to vanish after SIGKILL.
-const exitLimit = 20 * time.Second
+// exitLimit is how long a process may take to vanish after SIGKILL, or to stop after SIGSTOP.
+const exitLimit = 3 * time.Minute
 
 var (
 	errNotRunning = errors.New("not running")
@@ -105,7 +107,7 @@ func (p *process) complaint() string {
 	return strings.Join(bad[max(0, len(bad)-8):], "\n")
 }
 
-// signal sends sig to the process alone.
+// signal sends sig to the process alone. After SIGSTOP it waits until the process has stopped.
 func (p *process) signal(sig syscall.Signal) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -115,7 +117,34 @@ func (p *process) signal(sig syscall.Signal) error {
 	if err := p.cmd.Process.Signal(sig); err != nil {
 		return fmt.Errorf("signal %s: %w", p.name, err)
 	}
+	if sig == syscall.SIGSTOP {
+		return awaitStop(p.cmd.Process.Pid)
+	}
 	return nil
+}
+
+// awaitStop waits until no thread of a process runs or can be woken. One thread takes SIGSTOP and stops the others, which
+// answer requests until then.
+func awaitStop(pid int) error {
+	return poll(context.Background(), pollEvery/10, exitLimit, "the stop of a process", func(context.Context) error {
+		threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", pid))
+		for _, thread := range threads {
+			if state := stateOf(thread); state == 'R' || state == 'S' {
+				return fmt.Errorf("%s has the state %c", thread, state)
+			}
+		}
+		return err
+	})
+}
+
+// stateOf returns the state of the process or thread with this folder in /proc. It is 'Z' for one that has ended.
+func stateOf(dir string) byte {
+	stat, err := os.ReadFile(dir + "/stat")
+	at := strings.LastIndex(string(stat), ") ") // the end of the name
+	if err != nil || at < 0 {
+		return 'Z'
+	}
+	return stat[at+2]
 }
 
 // kill sends SIGKILL and returns when the process is gone; a process that does not run is no error.

@@ -66,6 +66,10 @@ func (l layout) core() props {
 // hdfs: no fsync of the edit log (safe against SIGKILL, not against power loss), small blocks allowed, and no wait after
 // safe mode, so that a NameNode is back within seconds.
 func (l layout) hdfs() props {
+	recheck := 2 * time.Second // a DataNode is dead after twice this time plus 10 s
+	if l.opts.DataNodes == 1 && !l.opts.HDFSOnly {
+		recheck = time.Minute
+	}
 	return props{
 		"dfs.replication":                                      "1",
 		"dfs.namenode.rpc-bind-host":                           "127.0.0.1",
@@ -73,7 +77,7 @@ func (l layout) hdfs() props {
 		"dfs.heartbeat.interval":                               "1",
 		"dfs.namenode.safemode.extension":                      "0",
 		"dfs.namenode.safemode.min.datanodes":                  "1",
-		"dfs.namenode.heartbeat.recheck-interval":              "2000",
+		"dfs.namenode.heartbeat.recheck-interval":              millis(recheck),
 		"dfs.namenode.fs-limits.min-block-size":                "4096",
 		"dfs.namenode.edits.noeditlogchannelflush":             "true",
 		"dfs.namenode.block.deletion.unlock.interval.ms":       "200", // a thread wakes up so often

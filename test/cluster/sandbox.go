@@ -17,7 +17,7 @@ import (
 var reapScript string
 
 // reapLimit bounds the reaper: it makes at most 200 rounds of a few tens of milliseconds and removes one folder.
-const reapLimit = 60 * time.Second
+const reapLimit = 5 * time.Minute
 
 // sandbox is a work folder, the ports and processes that belong to it, and the reaper that ends all three.
 //
@@ -95,12 +95,17 @@ func (s *sandbox) mkdirs(names ...string) error {
 func (s *sandbox) newProcess(name string, argv, env []string) *process {
 	p := &process{
 		name: name, argv: argv, dir: s.dir, logPath: s.path("log", name+".log"),
-		env: append([]string{"WEFT_CLUSTER_DIR=" + s.dir}, env...),
+		env: s.markedEnv(env),
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.procs = append(s.procs, p)
 	return p
+}
+
+// markedEnv adds the variable by which the reaper finds the processes of this sandbox.
+func (s *sandbox) markedEnv(env []string) []string {
+	return append([]string{"WEFT_CLUSTER_DIR=" + s.dir}, env...)
 }
 
 // close ends every process of the sandbox and removes the work folder. Further calls do nothing.

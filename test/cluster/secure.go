@@ -8,7 +8,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
@@ -62,7 +61,7 @@ func StartSecureHadoop(ctx context.Context, opts HadoopOptions, rpc, data string
 
 // compileSecureIO returns a folder with the class that replaces Hadoop's own in NodeManagers.
 func compileSecureIO(ctx context.Context, cache string, k kit) (string, error) {
-	return prepared(ctx, cache, "secureio-"+shortHash(secureIOUtils+hadoopPom+k.jvm.build), 2*time.Minute, func(ctx context.Context, dir string) error {
+	return prepared(ctx, cache, "secureio-"+shortHash(secureIOUtils+hadoopPom+k.jvm.build), prepareLimit, func(ctx context.Context, dir string) error {
 		return k.jvm.compile(ctx, dir, k.classPath, "SecureIOUtils.java", secureIOUtils)
 	})
 }
