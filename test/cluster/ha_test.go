@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"testing"
 	"time"
 )
@@ -8,7 +9,7 @@ import (
 // Two masters of each kind: the standby takes over by request and after the death of the active one, and knows all.
 func TestHighAvailability(t *testing.T) {
 	ctx := testContext(t)
-	h, err := StartHadoop(ctx, HadoopOptions{HA: true, DataNodes: 3})
+	h, err := StartHadoop(ctx, HadoopOptions{HA: true, DataNodes: 3, NodeExpiry: readyLimit})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -19,7 +20,11 @@ func TestHighAvailability(t *testing.T) {
 	}
 	read := func(when string) {
 		t.Helper()
-		got, err := h.ReadFile(ctx, "/tmp/probe")
+		var got []byte
+		err := awaitJVM(ctx, readyLimit, "the block report", func(ctx context.Context) (err error) {
+			got, err = h.ReadFile(ctx, "/tmp/probe")
+			return err
+		})
 		if err != nil || string(got) != string(want) {
 			t.Fatalf("%s: read back %q, %v", when, got, err)
 		}

@@ -12,10 +12,10 @@ import (
 )
 
 // The applications of these tests never register; on a crowded machine they must outlive five restarts of daemons.
-var shared = Shared{Options: HadoopOptions{AMExpiry: 5 * time.Minute, NodeExpiry: time.Minute}}
+var shared = Shared{Options: HadoopOptions{AMExpiry: firstStartLimit, NodeExpiry: readyLimit}}
 
 // strict is a Hadoop that kills containers above their size and soon takes a silent node for lost.
-var strict = Shared{Options: HadoopOptions{NodeManagers: 1, MemoryEnforced: true, NodeExpiry: 10 * time.Second}}
+var strict = Shared{Options: HadoopOptions{NodeManagers: 1, MemoryEnforced: true, NodeExpiry: 20 * time.Second, AMExpiry: readyLimit}}
 
 func TestMain(m *testing.M) {
 	if os.Getenv(victimEnv) != "" {
@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 // testContext bounds a test, many times longer than it takes on a busy machine.
 func testContext(t *testing.T) context.Context {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), firstStartLimit)
 	t.Cleanup(cancel)
 	return ctx
 }
@@ -95,7 +95,7 @@ func TestLogsAreAggregated(t *testing.T) {
 	id := submit(ctx, t, h, "echo weft-was-here 1><LOG_DIR>/stdout", 256)
 	number := id[strings.LastIndexByte(id, '_')+1:]
 	dir := "/tmp/logs/" + h.Superuser() + "/bucket-logs-tfile/" + number + "/" + id
-	err := Await(ctx, 3*time.Minute, "aggregated log "+dir, func(ctx context.Context) error {
+	err := awaitJVM(ctx, 3*time.Minute, "aggregated log "+dir, func(ctx context.Context) error {
 		var list struct {
 			FileStatuses struct{ FileStatus []struct{ PathSuffix string } }
 		}
@@ -118,13 +118,13 @@ func TestLogsAreAggregated(t *testing.T) {
 // A container of the shared Hadoop is larger than its limit of virtual memory and must be left alone.
 func TestMemoryNotEnforced(t *testing.T) {
 	h, ctx := shared.Hadoop(t), testContext(t)
-	id := submit(ctx, t, h, hungry+"; exit 7", 128)
+	id := submit(ctx, t, h, hungry(8)+"; exit 7", 128)
 	waitDiagnosis(ctx, t, h, id, "exitCode: 7")
 }
 
 func TestMemoryEnforced(t *testing.T) {
 	h, ctx := strict.Hadoop(t), testContext(t)
-	id := submit(ctx, t, h, hungry+"; exit 7", 128)
+	id := submit(ctx, t, h, hungry(600), 128)
 	waitDiagnosis(ctx, t, h, id, "beyond the 'VIRTUAL' memory limit")
 }
 
@@ -166,8 +166,8 @@ func TestDeadDaemonIsSaidAtOnce(t *testing.T) {
 
 func TestRestartKeepsWhatTheClusterKnows(t *testing.T) {
 	h, ctx := shared.Hadoop(t), testContext(t)
-	id := submit(ctx, t, h, "exec sleep 600", 256)
-	before := waitContainer(ctx, t, h, "sleep", "600")
+	id := submit(ctx, t, h, "exec sleep 3600", 256)
+	before := waitContainer(ctx, t, h, "sleep", "3600")
 	if err := h.WriteFile(ctx, "/tmp/keep", []byte("kept")); err != nil {
 		t.Fatal(err)
 	}
@@ -188,7 +188,7 @@ func TestRestartKeepsWhatTheClusterKnows(t *testing.T) {
 	if got := appState(ctx, t, h, id).State; got != "ACCEPTED" {
 		t.Errorf("state after the restarts is %s, want ACCEPTED as before", got)
 	}
-	if after := waitContainer(ctx, t, h, "sleep", "600"); after.PID != before.PID {
+	if after := waitContainer(ctx, t, h, "sleep", "3600"); after.PID != before.PID {
 		t.Errorf("the container did not survive the restarts: %+v, before %+v", after, before)
 	}
 	err := Await(ctx, 3*time.Minute, "file written before the restarts", func(ctx context.Context) error {

@@ -88,10 +88,13 @@ func TestAwait(t *testing.T) {
 	if !errors.Is(err, never) || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("error %v wraps neither its cause nor the deadline", err)
 	}
-	began := time.Now()
-	err = Await(ctx, time.Minute, "a dead daemon", func(context.Context) error { return fmt.Errorf("%w: it ended", errHopeless) })
-	if err == nil || time.Since(began) > 10*time.Second {
-		t.Errorf("waited %s for what cannot come: %v", time.Since(began), err)
+	looks = 0
+	err = Await(ctx, time.Minute, "a dead daemon", func(context.Context) error {
+		looks++
+		return fmt.Errorf("%w: it ended", errHopeless)
+	})
+	if err == nil || looks != 1 {
+		t.Errorf("looked %d times for what cannot come: %v", looks, err)
 	}
 }
 
@@ -137,7 +140,7 @@ func TestLock(t *testing.T) {
 	if err := a.Close(); err != nil {
 		t.Fatal(err)
 	}
-	b, err := lock(context.Background(), path, time.Second)
+	b, err := lock(context.Background(), path, time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,8 +14,10 @@ import (
 	"time"
 )
 
-// hungry maps 512 MB of addresses, touches little of them and stays for several rounds of the NodeManager's monitor.
-const hungry = `perl -e 'syscall(9,0,512<<20,3,34,-1,0) != -1 or exit 8; select undef,undef,undef,8'`
+// hungry returns a command that maps 512 MB of addresses, touches little of them and waits.
+func hungry(seconds int) string {
+	return fmt.Sprintf(`perl -e 'syscall(9,0,512<<20,3,34,-1,0) != -1 or exit 8; select undef,undef,undef,%d'`, seconds)
+}
 
 // call makes one call of the ResourceManager's REST API and decodes the answer into v unless it is nil.
 func call(ctx context.Context, t *testing.T, method, url, body string, v any) {

@@ -18,9 +18,9 @@ const victimEnv = "WEFT_CLUSTER_TEST_VICTIM"
 
 // victim starts a Hadoop with a container that leaves its session, and a MariaDB, prints their folders and waits.
 func victim() int {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), firstStartLimit)
 	defer cancel()
-	h, err := StartHadoop(ctx, HadoopOptions{})
+	h, err := StartHadoop(ctx, HadoopOptions{AMExpiry: readyLimit})
 	if err == nil {
 		_, err = trySubmit(ctx, h, "setsid sleep 600 & exec sleep 601", 256)
 	}
@@ -142,7 +142,10 @@ func TestReaperSparesClients(t *testing.T) {
 }
 
 func TestPortsAreOurs(t *testing.T) {
-	cache := t.TempDir()
+	cache, err := cacheDir() // with other locks it would probe the ports of other tests
+	if err != nil {
+		t.Fatal(err)
+	}
 	a, err := claimPorts(cache)
 	if err != nil {
 		t.Fatal(err)
