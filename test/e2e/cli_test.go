@@ -33,7 +33,8 @@ var errNotYet = errors.New("not yet")
 // A run is looked at, listed, read and killed by others than its submitter, and then cleaned away. Not parallel: it calls
 // weft while another weft waits, and only so many may run at a time.
 func TestRunSeenFromOutside(t *testing.T) {
-	r := newRig(t)
+	r := newHoldableRig(t)
+	r.Hold(t)
 	table, target := r.Table(t, dataset.Bench(), 20_000), r.Target(t)
 	staging, password := path.Dir(target)+"/staging", "test"
 	job := table.Job(target, 2, nil)
@@ -42,6 +43,7 @@ func TestRunSeenFromOutside(t *testing.T) {
 	app := submit.Application(t, r, "outside")
 	living := submit.Containers(t, r, app, 1)
 
+	submit.AwaitMessage(t, "RUNNING")
 	seen := liveStatus{}
 	submit.Until(t, rig.Patience, "a status with rows", func(context.Context) error {
 		got := r.Weft(t, apart(staging, "status", "outside", "-o", "json")...)
@@ -106,16 +108,15 @@ func cleanAway(t *testing.T, r *rig.Rig, staging, target string) {
 // A run that has succeeded is reported again; --watch of one that lives ends with it.
 func TestStatusWatch(t *testing.T) {
 	t.Parallel()
-	r := newRig(t)
+	r := newHoldableRig(t)
 	table, target := r.Table(t, dataset.Bench(), 3000), r.Target(t)
 	job := table.Job(target, 1, nil)
-	job.Setting["speed"] = rig.Params{"channel": 1, "record": 1000}
+	r.Hold(t)
 	r.Weft(t, "submit", job.File(t), "--run-id", "watched", "--detach").Want(t, 0)
-	got := r.Weft(t, "status", "watched", "--watch", "-o", "json")
-	result := r.Succeeded(t, got, target, table.Rows)
-	if !strings.Contains(got.Stderr, "RUNNING") {
-		t.Errorf("no progress on standard error:\n%s", got.Stderr)
-	}
+	watch := r.Start(t, rig.Call{Args: []string{"status", "watched", "--watch", "-o", "json"}})
+	watch.AwaitMessage(t, "RUNNING")
+	r.Release(t)
+	result := r.Succeeded(t, watch.Wait(t), target, table.Rows)
 	again := r.Weft(t, "status", result.ApplicationID, "-o", "json").Result(t)
 	if again.State != "SUCCEEDED" || again.RowsWritten != table.Rows || again.Hash != result.Hash {
 		t.Errorf("status %+v", again)

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"path"
@@ -42,7 +41,7 @@ func newStained(t *testing.T) *stained {
 
 // in puts the dirty rows into a table.
 func (s *stained) in(table, uri string) {
-	s.job.Setting["dirty"] = rig.Params{"table": table, "location": s.where, "metastore": uri, "deadline": "10s"}
+	s.job.Setting["dirty"] = rig.Params{"table": table, "location": s.where, "metastore": uri}
 }
 
 // place is what the result says of the dirty rows.
@@ -130,9 +129,12 @@ func TestDirtyTableInHive3(t *testing.T) {
 	s := newStained(t)
 	hive := shared.Hive(t, cluster.Hive3)
 	s.in("stained", hive.MetastoreURI())
+	var queries string
 	for _, id := range []string{"three-1", "three-2"} { // the second finds the table, and here the partition too
 		got := s.Weft(t, "run", s.job.File(t), "--run-id", id, "-o", "json")
 		got.Want(t, 0)
+		query, _ := place(t, got)
+		queries += query
 		s.job.Writer.Parameter["path"] = s.target + "2"
 	}
 	client, err := metastore.New(metastore.Options{URIs: []string{hive.MetastoreURI()}})
@@ -145,13 +147,17 @@ func TestDirtyTableInHive3(t *testing.T) {
 		t.Fatalf("table %+v, %v", table, err)
 	}
 	days := s.Names(t, s.where)
-	if len(days) != 1 {
-		t.Fatalf("%s holds %v", s.where, days)
+	named := 0
+	for _, folder := range days { // two, if midnight has passed
+		day := strings.TrimPrefix(folder, "dt=")
+		part, err := client.Partition(t.Context(), "default", "stained", day, "orders")
+		if err != nil || !strings.Contains(queries, day) || !strings.HasSuffix(part.Storage.Location, s.where+"/"+folder+"/job=orders") {
+			t.Errorf("partition %+v, %v", part, err)
+		}
+		named += strings.Count(queries, day)
 	}
-	day := strings.TrimPrefix(days[0], "dt=")
-	part, err := client.Partition(t.Context(), "default", "stained", day, "orders")
-	if err != nil || !strings.HasSuffix(part.Storage.Location, s.where+"/"+days[0]+"/job=orders") {
-		t.Errorf("partition %+v, %v", part, err)
+	if named != 2 {
+		t.Errorf("%s holds %v for the queries %s", s.where, days, queries)
 	}
 }
 
@@ -165,9 +171,8 @@ func TestF38MetastoreDownAtTheEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	call := rig.Call{Args: []string{"run", s.job.File(t), "--run-id", "late-1", "--state-dir", t.TempDir(), "-o", "json"}}
-	got := s.Run(t, call)
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-	defer cancel()
+	got := s.Weft(t, append(call.Args, "-D", "dirty.deadline=10s")...)
+	ctx := t.Context()
 	if err := hive.Start(ctx); err != nil {
 		t.Fatal(err)
 	}

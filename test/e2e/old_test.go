@@ -70,7 +70,7 @@ const dataX = `{
                     "username": "test", "password": "test",
                     "column": ["id", "user_id", "created_at", "amount", "name"],
                     "splitPk": "id", "where": "",
-                    "connection": [{"table": ["part_[0-1]"], "jdbcUrl": ["jdbc:mysql://bad_ip:3306/database", "JDBC"]}]
+                    "connection": [{"table": ["part_[0-1]"], "jdbcUrl": ["jdbc:mysql://127.0.0.1:1/database", "JDBC"]}]
                 }
             },
             "writer": {

@@ -71,7 +71,7 @@ func TestTrap25_StatusPageThroughTheProxy(t *testing.T) {
 	} {
 		target, run := r.Target(t)+tt.name, "page-"+tt.name
 		job := table.Job(target, 1, nil)
-		job.Setting["speed"] = rig.Params{"channel": 1, "record": 200}
+		job.Setting["speed"] = rig.Params{"channel": 1, "record": 5}
 		w := r.Start(t, rig.Call{Args: []string{"submit", job.File(t), "--run-id", run, "-o", "json"}, Env: []string{"HADOOP_CONF_DIR=" + tt.conf}})
 		app := w.Application(t, r, run)
 		w.Until(t, rig.Patience, "page of "+app, func(ctx context.Context) error { return tt.fetch(ctx, app) })

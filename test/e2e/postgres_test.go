@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
@@ -83,14 +84,14 @@ func TestPostgresTargetKilled(t *testing.T) {
 	if err := dataset.LoadPostgres(t.Context(), pg.URL(""), "source", dataset.Bench(), rows, dataset.Seed); err != nil {
 		t.Fatal(err)
 	}
-	if err := pg.Exec(t.Context(), "", "CREATE TABLE target (LIKE source INCLUDING ALL)"); err != nil {
+	if err := pg.Exec(t.Context(), "", "CREATE TABLE target (LIKE source INCLUDING ALL)", holdAfterAUnit); err != nil {
 		t.Fatal(err)
 	}
 	side := func(table, more string) string {
 		return fmt.Sprintf(`{"name": "postgresql", "parameter": {"url": "postgresql://%s/%s?sslmode=disable", "username": %q, "password": %q, "table": %q%s}}`,
 			pg.Addr(), cluster.DatabaseSchema, cluster.DatabaseUser, cluster.DatabasePassword, table, more)
 	}
-	job := rig.File(t, "job.json", fmt.Sprintf(`{"weft": 1, "name": "pg", "job": {"setting": {"speed": {"channel": 2, "record": 20000}, "unitBytes": 524288},
+	job := rig.File(t, "job.json", fmt.Sprintf(`{"weft": 1, "name": "pg", "job": {"setting": {"speed": {"channel": 2}, "unitBytes": 524288},
 		"content": [{"reader": %s, "writer": %s}]}}`, side("source", ""), side("target", "")))
 	w := r.Start(t, rig.Call{Args: []string{"run", job, "-o", "json"}})
 	for range 2 {
@@ -100,6 +101,9 @@ func TestPostgresTargetKilled(t *testing.T) {
 		if err := pg.Restart(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+	}
+	if err := pg.Exec(t.Context(), "", "DELETE FROM held"); err != nil {
+		t.Fatal(err)
 	}
 	w.Wait(t).Want(t, 0)
 	got, err := pg.Query(t.Context(), "", "SELECT count(*), count(*) FILTER (WHERE t IS NOT DISTINCT FROM s) FROM source s FULL JOIN target t USING (id)")
@@ -125,17 +129,21 @@ func TestPostgresSnapshotWhileRowsMove(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
-	moved := make(chan int, 1)
+	moving, moved := make(chan struct{}), make(chan int, 1)
+	begun := sync.OnceFunc(func() { close(moving) })
 	go func() { // ends with ctx; waited for below
+		defer begun()
 		n := 0
 		for ; ctx.Err() == nil; n++ {
 			move := fmt.Sprintf("UPDATE purses SET coins = coins + CASE WHEN who < %[1]d THEN 1 ELSE -1 END WHERE who BETWEEN %[1]d - 50 AND %[1]d + 49", 100+n*7919%(rows-200))
 			if err := pg.Exec(ctx, database, move); err != nil {
 				break
 			}
+			begun()
 		}
 		moved <- n
 	}()
+	<-moving
 	out := t.TempDir() + "/out"
 	job := rig.File(t, "job.json", fmt.Sprintf(`{"weft": 1, "name": "purses", "job": {"setting": {"speed": {"channel": 2}, "consistency": "snapshot"}, "content": [{
 		"reader": {"name": "postgresql", "parameter": {"url": "postgresql://%s/%s?sslmode=disable", "username": %q, "password": %q, "table": "purses"}},
@@ -180,9 +188,24 @@ func jobPath(t *testing.T, name string) string {
 	return path
 }
 
+// newUnits selects the units that were committed since the server started.
+const newUnits = "SELECT 1 FROM _weft_checkpoint WHERE split >= 0 AND sequence >= 0 AND changed > pg_postmaster_start_time()"
+
+// holdAfterAUnit makes writers wait while there are newUnits and the table "held" has a row.
+const holdAfterAUnit = `CREATE TABLE held AS SELECT 1;
+CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+	IF to_regclass('_weft_checkpoint') IS NOT NULL THEN
+		WHILE EXISTS (SELECT FROM held) AND EXISTS (` + newUnits + ` AND xmin <> pg_current_xact_id()::xid) LOOP
+			PERFORM pg_sleep(0.1);
+		END LOOP;
+	END IF;
+	RETURN NULL;
+END $$;
+CREATE TRIGGER hold BEFORE INSERT ON target EXECUTE FUNCTION hold()`
+
 // someUnits wants a unit in the target that was not there when the server was started.
 func someUnits(ctx context.Context, pg *cluster.Postgres) error {
-	rows, err := pg.Query(ctx, "", "SELECT 1 FROM _weft_checkpoint WHERE split >= 0 AND sequence >= 0 AND changed > pg_postmaster_start_time()")
+	rows, err := pg.Query(ctx, "", newUnits)
 	if err == nil && len(rows) == 0 {
 		err = errors.New("there is none")
 	}

@@ -29,7 +29,7 @@ func TestSignals(t *testing.T) {
 	for _, tt := range signals {
 		target, run := r.Target(t)+tt.name, "signal-"+tt.name
 		job := table.Job(target, 1, nil)
-		job.Setting["speed"] = rig.Params{"channel": 1, "record": 50}
+		job.Setting["speed"] = rig.Params{"channel": 1, "record": 5}
 		w := r.Start(t, rig.Call{Args: []string{"submit", job.File(t), "--run-id", run}})
 		app := w.Application(t, r, run)
 		w.Containers(t, r, app, 1)

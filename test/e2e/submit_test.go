@@ -16,12 +16,13 @@ import (
 // Every type of column, NULLs and hostile texts, with more slots than one container has.
 func TestWideTable(t *testing.T) {
 	t.Parallel()
-	r := newRig(t)
+	r := newHoldableRig(t)
 	table, target := r.Table(t, dataset.Wide(), 50_000), r.Target(t)
 	job := table.Job(target, 4, nil)
-	job.Setting["speed"] = rig.Params{"channel": 4, "record": 15_000} // slow enough to be looked at
+	r.Hold(t)
 	w := r.Start(t, rig.Call{Args: []string{"submit", job.File(t), "--run-id", "wide", "-o", "json"}})
 	seen := w.Containers(t, r, w.Application(t, r, "wide"), 2)
+	r.Release(t)
 	result := r.Succeeded(t, w.Wait(t), target, table.Rows)
 	table.Equal(t, r.Folder(target))
 	if result.Hash == "" || result.Verify != "checksum" || result.Guarantee != "exactly-once" || result.AMAttempts != 1 {
@@ -86,7 +87,7 @@ func TestFilesRollBySize(t *testing.T) {
 // Append twice gives every row twice; nonConflict then refuses; overwrite replaces all of it at the end.
 func TestWriteModes(t *testing.T) {
 	t.Parallel()
-	r := newRig(t)
+	r := newHoldableRig(t)
 	table, target := r.Table(t, dataset.Wide(), 2000), r.Target(t)
 	table.Exec(t, "CREATE TABLE doubled LIKE orders", "ALTER TABLE doubled DROP PRIMARY KEY",
 		"INSERT INTO doubled SELECT * FROM orders", "INSERT INTO doubled SELECT * FROM orders")
@@ -110,16 +111,17 @@ func TestWriteModes(t *testing.T) {
 	replaceAll(t, r, table, target, before)
 }
 
-// replaceAll overwrites the target slowly and looks at it meanwhile.
+// replaceAll overwrites the target, and looks at it before the commit.
 func replaceAll(t *testing.T, r *rig.Rig, table *rig.Table, target string, before []string) {
 	t.Helper()
-	slow := table.Job(target, 1, rig.Params{"writeMode": "overwrite"})
-	slow.Setting["speed"] = rig.Params{"channel": 1, "record": 500}
-	w := r.Start(t, rig.Call{Args: []string{"submit", slow.File(t), "--run-id", "replace", "-o", "json"}})
+	job := table.Job(target, 1, rig.Params{"writeMode": "overwrite"})
+	r.Hold(t)
+	w := r.Start(t, rig.Call{Args: []string{"submit", job.File(t), "--run-id", "replace", "-o", "json"}})
 	w.Containers(t, r, w.Application(t, r, "replace"), 1)
 	if diff := cmp.Diff(before, r.Visible(t, target)); diff != "" {
 		t.Errorf("the target changed before the commit:\n%s", diff)
 	}
+	r.Release(t)
 	got := w.Wait(t)
 	got.Want(t, 0)
 	table.Equal(t, r.Folder(target))
@@ -138,10 +140,10 @@ var onlyApplication = regexp.MustCompile(`^application_\d+_\d+\n$`)
 // A detached submit names the application on standard output and nothing else; the run id finds it again.
 func TestDetachAttachAndAskAgain(t *testing.T) {
 	t.Parallel()
-	r := newRig(t)
+	r := newHoldableRig(t)
 	table, target := r.Table(t, dataset.Bench(), 3000), r.Target(t)
 	job := table.Job(target, 1, nil)
-	job.Setting["speed"] = rig.Params{"channel": 1, "record": 1000}
+	r.Hold(t)
 	job.Setting["yarn"] = rig.Params{"queue": "etl", "priority": 3, "tags": []string{"night", "Shop"}}
 	file := job.File(t)
 	first := r.Weft(t, "submit", file, "--run-id", "detached", "--detach")
@@ -164,8 +166,10 @@ func TestDetachAttachAndAskAgain(t *testing.T) {
 	}
 	again := r.Weft(t, "submit", file, "--run-id", "detached", "--no-attach")
 	again.Want(t, 11, "error[E7004]", "detached")
-	attached := r.Weft(t, "submit", file, "--run-id", "detached", "-o", "json")
-	if result := r.Succeeded(t, attached, target, table.Rows); result.ApplicationID != app {
+	attached := r.Start(t, rig.Call{Args: []string{"submit", file, "--run-id", "detached", "-o", "json"}})
+	attached.AwaitMessage(t, "RUNNING")
+	r.Release(t)
+	if result := r.Succeeded(t, attached.Wait(t), target, table.Rows); result.ApplicationID != app {
 		t.Errorf("attached to %s, want %s", result.ApplicationID, app)
 	}
 	reported := r.Weft(t, "submit", file, "--run-id", "detached", "-o", "json")

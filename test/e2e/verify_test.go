@@ -14,12 +14,13 @@ import (
 // `weft verify` names the row, as it should be and as it is.
 func TestStagingTableChangedByOthers(t *testing.T) {
 	t.Parallel()
-	r := newRig(t)
+	r := newHoldableRig(t)
 	table := r.Table(t, dataset.Bench(), 4000)
 	table.Exec(t, "CREATE TABLE target LIKE orders", "INSERT INTO target SELECT * FROM orders LIMIT 7")
 	job := rig.Job{Name: "staged", Reader: table.Reader(nil), Writer: intoTable(table, "target", rig.Params{"mode": "staging"}),
 		Setting: rig.Params{"speed": rig.Params{"channel": 1, "record": 1000}, "unitBytes": 50_000, "verify": "checksum"}}
 	state := t.TempDir()
+	r.Hold(t)
 	w := r.Start(t, rig.Call{Args: []string{"run", job.File(t), "--run-id", "s1", "--state-dir", state, "-o", "json"}})
 	var staging string
 	w.Until(t, rig.Patience, "a unit in the staging table", func(ctx context.Context) error {
@@ -34,6 +35,7 @@ func TestStagingTableChangedByOthers(t *testing.T) {
 		t.Fatal(err)
 	}
 	table.Exec(t, fmt.Sprintf("DELETE FROM `%s` WHERE id = %d", staging, id))
+	r.Release(t)
 	got := w.Wait(t)
 	got.Want(t, 4)
 	if result := got.Result(t); result.State != "FAILED" || !strings.Contains(result.Cause, "3999 rows") {

@@ -51,7 +51,7 @@ func newMaster(ctx context.Context, t *testing.T, c rpcCluster, qops ...sasl.QOP
 		<-tick.C
 	}
 	m := master{id: app, nodes: nm.New(yarnrpc.Options{}, qops...)}
-	if m.line, err = amrm.New(yarnrpc.Options{Addresses: c.scheduler, CallTimeout: 20 * time.Second}, creds, qops...); err != nil {
+	if m.line, err = amrm.New(yarnrpc.Options{Addresses: c.scheduler, CallTimeout: rig.Patience, RetryFor: 2 * rig.Patience}, creds, qops...); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { m.line.Close(); m.nodes.Close() })
@@ -69,7 +69,7 @@ func (m master) register(ctx context.Context, t *testing.T) {
 // until sends heartbeats until an answer satisfies done. The first one is given.
 func (m master) until(ctx context.Context, t *testing.T, what string, req amrm.Request, done func(*amrm.Response) bool) {
 	t.Helper()
-	tick := time.NewTicker(100 * time.Millisecond)
+	tick := time.NewTicker(250 * time.Millisecond)
 	defer tick.Stop()
 	for ; ; req = (amrm.Request{}) {
 		resp, err := m.line.Allocate(ctx, req)
@@ -190,15 +190,15 @@ func TestReleaseAndKilledMaster(t *testing.T) {
 // Integrity and privacy of Hadoop's own DIGEST-MD5, between master, ResourceManager and NodeManager, while the keys of
 // the tokens roll.
 func TestProtectionAndRollingKeys(t *testing.T) {
-	t.Parallel() // it waits for keys to roll, for a minute
+	t.Parallel() // it waits for keys to roll, for two minutes
 	ctx := testContext(t)
 	h, err := cluster.StartHadoop(ctx, cluster.HadoopOptions{
-		AMExpiry: 5 * time.Second, NodeExpiry: 3 * time.Second,
+		AMExpiry: 19 * time.Second, NodeExpiry: 19 * time.Second, // Hadoop requires less than a third of the intervals below
 		CoreSite: map[string]string{"hadoop.rpc.protection": "privacy,integrity", "fs.permissions.umask-mode": "027"},
 		YarnSite: map[string]string{
-			"yarn.resourcemanager.am-rm-tokens.master-key-rolling-interval-secs":     "20",
-			"yarn.resourcemanager.nm-tokens.master-key-rolling-interval-secs":        "20",
-			"yarn.resourcemanager.container-tokens.master-key-rolling-interval-secs": "20",
+			"yarn.resourcemanager.am-rm-tokens.master-key-rolling-interval-secs":     "60",
+			"yarn.resourcemanager.nm-tokens.master-key-rolling-interval-secs":        "60",
+			"yarn.resourcemanager.container-tokens.master-key-rolling-interval-secs": "60",
 		},
 	})
 	if err != nil {
