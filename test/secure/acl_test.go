@@ -15,8 +15,8 @@ func TestOthersMayKillAnApplication(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(conf, "weft-site.json"), []byte(`{"yarn": {"viewAcl": "bob"}}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	slow := job(target)
-	slow.Setting = rig.Params{"speed": rig.Params{"channel": 1, "record": 1}, "yarn": rig.Params{"modifyAcl": " operators"}}
+	slow := slowJob(target)
+	slow.Setting["yarn"] = rig.Params{"modifyAcl": " operators"}
 	w := r.Start(t, as(t, []string{"submit", slow.File(t), "--run-id", "shared"}, ticketOf(t), "WEFT_CONF_DIR="+conf))
 	app := w.Application(t, r, "shared")
 	by := func(user, verb string) rig.Ran {

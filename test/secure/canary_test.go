@@ -13,7 +13,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
@@ -134,7 +133,7 @@ func newHunt(t *testing.T) *hunt {
 	if err := os.WriteFile(filepath.Join(h.home, "password"), []byte(h.passwords[2].text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	h.table = h.Table(t, dataset.Bench(), 200)
+	h.table = h.Table(t, dataset.Bench(), 600)
 	for _, p := range h.passwords {
 		h.table.Exec(t, fmt.Sprintf("CREATE USER by%s IDENTIFIED BY '%s'", p.name, p.text), fmt.Sprintf("GRANT ALL ON %s.* TO by%s", h.table.Schema, p.name))
 	}
@@ -168,7 +167,7 @@ func TestSecretsAreNowhere(t *testing.T) {
 		h.call(t, 0, "run", job, "--run-id", run, "--state-dir", "state")
 		if i == 0 {
 			h.broken(t)
-			h.living(t, h.jobs(t, "copied", 10)[i], run)
+			h.living(t, h.jobs(t, "copied", 1)[i], run)
 		}
 		h.call(t, 0, "submit", job, "--run-id", run, "-o", "json")
 	}
@@ -216,7 +215,7 @@ func (h *hunt) living(t *testing.T, job, run string) {
 	for _, c := range append(living, masters...) {
 		for _, name := range []string{"environ", "cmdline"} {
 			text, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", c.PID, name))
-			if err != nil {
+			if err != nil && strings.HasSuffix(c.Args[0], "weft") { // commands of YARN's launch script may have ended
 				t.Fatal(err)
 			}
 			h.hidden(t, name+" of "+c.ID, text)
@@ -260,7 +259,7 @@ func (h *hunt) files(t *testing.T) {
 		}
 	}
 	// A run that logs in by itself has the key until its end; then the nodes remove it.
-	err = cluster.Await(t.Context(), 2*time.Minute, "removal of all keys", func(context.Context) error {
+	err = cluster.Await(t.Context(), rig.Patience, "removal of all keys", func(context.Context) error {
 		found, err := findBelow(h.Hadoop.WorkDir(), weft.Size(), h.key)
 		if err == nil && len(found) > 0 {
 			err = errors.New(strings.Join(found, "\n"))

@@ -79,7 +79,11 @@ func expiredTicket(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cache, err := k.Ticket(t.Context(), "carol", file, time.Second)
+	var cache string
+	err = cluster.Await(t.Context(), time.Minute, "a ticket", func(ctx context.Context) (err error) {
+		cache, err = k.Ticket(ctx, "carol", file, time.Second) // may fail if the second passes first
+		return err
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

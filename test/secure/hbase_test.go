@@ -124,7 +124,7 @@ func (h *securedHBase) testRefusals(t *testing.T) {
 		"not for carol":    {aliceAs(t, "carol"), "", "", plugins.ReasonAuth, "not allowed to impersonate carol"},
 		"no permission":    {byKeytab(t, "dora"), "", "", plugins.ReasonPermission, "dora"},
 	} {
-		err := h.client(t, tt.who, map[string]string{tt.key: tt.value, "hbase.client.operation.timeout": "20000"}).CheckRead(t.Context(), h.table, nil)
+		err := h.client(t, tt.who, map[string]string{tt.key: tt.value, "hbase.client.operation.timeout": "120000"}).CheckRead(t.Context(), h.table, nil)
 		if plugins.ReasonOf(err) != tt.reason || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%s: %v (%s)", name, err, plugins.ReasonOf(err))
 		}

@@ -21,12 +21,13 @@ import (
 )
 
 // long is how long the run of TestRunOutlivesItsTokens lasts.
-var long = flag.Duration("lifetime", 130*time.Second, "how long the run that outlives its tokens lasts")
+var long = flag.Duration("lifetime", 190*time.Second, "how long the run that outlives its tokens lasts")
 
 // The lifetimes of the tokens in this file. A token is renewed for tokenLife at most; that is a week on other clusters.
+// weft replaces a token a quarter of renewInterval before its end, so a process may stall for that long.
 const (
-	renewInterval = 30 * time.Second
-	tokenLife     = time.Minute
+	renewInterval = time.Minute
+	tokenLife     = 90 * time.Second
 )
 
 // shortLived starts a cluster whose tokens end soon. The keys that sign the tokens of ApplicationMasters and NodeManagers change
@@ -77,11 +78,11 @@ func TestRunOutlivesItsTokens(t *testing.T) {
 	}
 	r := rig.New(t, h.Hadoop, nil, &program)
 	warmUp(t, h, r)
-	const perSecond = 200
+	const perSecond = 100
 	rows := int64(perSecond * *long / time.Second)
 	j := rig.Job{Name: "long", Reader: rig.Side{Name: "stream", Parameter: rig.Params{"rows": rows,
 		"column": []any{map[string]any{"name": "id", "type": "id"}}}}, Writer: rig.Text("/out/long/ids", nil),
-		Setting: rig.Params{"speed": rig.Params{"channel": 2, "record": perSecond}, "unitInterval": "5s"}}
+		Setting: rig.Params{"speed": rig.Params{"channel": 2, "record": perSecond}, "unitInterval": "8s"}}
 	conf, site := t.TempDir(), fmt.Appendf(nil, `{"kerberos": {"principal": "alice", "keytab": %q}}`, h.Keytab)
 	if err := os.WriteFile(path.Join(conf, "weft-site.json"), site, 0o600); err != nil {
 		t.Fatal(err)

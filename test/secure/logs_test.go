@@ -17,8 +17,7 @@ import (
 // page through YARN's proxy.
 func TestLogsAndPage(t *testing.T) {
 	r, target := alice(t, "logs")
-	slow, ticket := job(target), ticketOf(t)
-	slow.Setting = rig.Params{"speed": rig.Params{"channel": 1, "record": 5}}
+	slow, ticket := slowJob(target), ticketOf(t)
 	w := r.Start(t, as(t, []string{"submit", slow.File(t), "--run-id", "logged", "-o", "json"}, ticket))
 	app := w.Application(t, r, "logged")
 	w.Containers(t, r, app, 1)
