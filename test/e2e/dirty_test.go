@@ -178,6 +178,10 @@ func TestF38MetastoreDownAtTheEnd(t *testing.T) {
 	}
 	got.Want(t, 5, "error[E4101]", "dirty.deadline, 10s", "connection refused", "nothing is lost", "weft resume late-1")
 	s.Nothing(t, s.target)
+	// The run keeps its short deadline, and a metastore is slow with its first table and partition.
+	if _, err := hive.Query(ctx, "CREATE EXTERNAL TABLE warm (a int) PARTITIONED BY (p int)", "ALTER TABLE warm ADD PARTITION (p = 1)"); err != nil {
+		t.Fatal(err)
+	}
 	again := s.Run(t, call)
 	again.Want(t, 0)
 	query, _ := place(t, again)

@@ -133,7 +133,7 @@ func newHunt(t *testing.T) *hunt {
 	if err := os.WriteFile(filepath.Join(h.home, "password"), []byte(h.passwords[2].text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	h.table = h.Table(t, dataset.Bench(), 600)
+	h.table = h.Table(t, dataset.Bench(), 200)
 	for _, p := range h.passwords {
 		h.table.Exec(t, fmt.Sprintf("CREATE USER by%s IDENTIFIED BY '%s'", p.name, p.text), fmt.Sprintf("GRANT ALL ON %s.* TO by%s", h.table.Schema, p.name))
 	}
@@ -142,13 +142,13 @@ func newHunt(t *testing.T) *hunt {
 }
 
 // jobs are two that together use all passwords.
-func (h *hunt) jobs(t *testing.T, into string, perSecond int) []string {
+func (h *hunt) jobs(t *testing.T, into string) []string {
 	t.Helper()
 	job := func(reader, writer rig.Params, url string) string {
 		writer["connection"] = []any{rig.Params{"jdbcUrl": url, "table": []string{into}}}
 		writer["writeMode"] = "update"
 		return rig.Job{Name: "planted", Reader: h.table.Reader(reader), Writer: rig.Side{Name: "mysqlwriter", Parameter: writer},
-			Setting: rig.Params{"speed": rig.Params{"channel": 1, "record": perSecond}, "errorLimit": rig.Params{"record": 1000}}}.File(t)
+			Setting: rig.Params{"speed": rig.Params{"channel": 1}, "errorLimit": rig.Params{"record": 1000}}}.File(t)
 	}
 	return []string{
 		job(rig.Params{"username": "byenv", "password": "${env:ORDERS_PASSWORD}"},
@@ -161,17 +161,17 @@ func (h *hunt) jobs(t *testing.T, into string, perSecond int) []string {
 // Whatever weft is asked for and however it ends, passwords and keys are in no output, log, page, file or process of it.
 func TestSecretsAreNowhere(t *testing.T) {
 	h := newHunt(t)
-	for i, job := range h.jobs(t, "copied", 0) {
+	for i, job := range h.jobs(t, "copied") {
 		run := fmt.Sprintf("planted-%d", i)
 		h.call(t, 0, "check", job, "--connect")
 		h.call(t, 0, "run", job, "--run-id", run, "--state-dir", "state")
 		if i == 0 {
 			h.broken(t)
-			h.living(t, h.jobs(t, "copied", 1)[i], run)
+			h.living(t, job, run)
 		}
 		h.call(t, 0, "submit", job, "--run-id", run, "-o", "json")
 	}
-	h.call(t, 0, "plan", h.jobs(t, "copied", 0)[1], "-o", "json")
+	h.call(t, 0, "plan", h.jobs(t, "copied")[1], "-o", "json")
 	h.call(t, 2, "verify", "planted-0", "--staging", staging) // rows that are written by their key are not compared
 	for _, args := range []string{"resume planted-0 --staging " + staging, "dirty planted-0 --replay --staging " + staging, "list --all", "clean",
 		"plugins list", "completion bash", "version", "help"} {
@@ -187,7 +187,7 @@ const staging = "/user/alice/.weft"
 // broken is a run that fails in its ApplicationMaster.
 func (h *hunt) broken(t *testing.T) {
 	t.Helper()
-	h.call(t, 2, "submit", h.jobs(t, "missing", 0)[0], "--run-id", "broken", "--no-check")
+	h.call(t, 2, "submit", h.jobs(t, "missing")[0], "--run-id", "broken", "--no-check")
 	h.call(t, 2, "status", "broken")
 	h.call(t, 0, "logs", "broken", "--all")
 	apps, err := h.Apps(t.Context(), "broken")
@@ -197,9 +197,18 @@ func (h *hunt) broken(t *testing.T) {
 	h.hidden(t, "diagnostics of "+apps[0].ID, []byte(apps[0].Diagnostics))
 }
 
-// living looks at a run while it works, and kills it.
+// living looks at a run while it waits for locked rows of its target, and kills it.
 func (h *hunt) living(t *testing.T, job, run string) {
 	t.Helper()
+	h.table.Exec(t, "SET GLOBAL innodb_lock_wait_timeout = 600")
+	locks, err := h.table.Pool.BeginTx(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer locks.Rollback()
+	if _, err := locks.ExecContext(t.Context(), "SELECT * FROM copied FOR UPDATE"); err != nil {
+		t.Fatal(err)
+	}
 	w := h.start(t, "submit", job, "--run-id", run)
 	app := w.Application(t, h.Rig, run)
 	w.Containers(t, h.Rig, app, 1)
