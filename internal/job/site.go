@@ -102,7 +102,7 @@ func NewSite() *Site {
 			MasterMemoryMiB:   1024,
 			VCores:            1,
 			Slots:             2,
-			MaxMasterAttempts: 2,
+			MaxMasterAttempts: 4,
 		},
 		AM:      AM{KeepContainers: true},
 		Timeout: Timeout{Call: Duration(time.Minute), Cluster: Duration(10 * time.Minute)},

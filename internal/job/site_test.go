@@ -73,7 +73,7 @@ func TestSiteLayers(t *testing.T) {
 	}
 	s := spec.Setting
 	want := YARN{Queue: "job", Staging: ".weft", ContainerMemoryMiB: 2048, MasterMemoryMiB: 1024, VCores: 4, Slots: 4,
-		Priority: 4, Tags: []string{"a", "b"}, MaxMasterAttempts: 2}
+		Priority: 4, Tags: []string{"a", "b"}, MaxMasterAttempts: 4}
 	if diff := cmp.Diff(want, s.YARN); diff != "" {
 		t.Error(diff)
 	}
