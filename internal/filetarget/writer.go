@@ -15,8 +15,8 @@ import (
 //
 //	batch -> encode -> buf (1 MiB) -> file
 //
-// A file belongs to one unit. Seal closes the open one and hands over the list. Plugins embed
-// a Writer and add what is special to them, such as plugins.Mapper.
+// A file belongs to one unit. Seal closes the open file and returns all files of the unit. Plugins
+// embed a Writer and add their own interfaces, such as plugins.Mapper.
 type Writer struct {
 	*Target
 	format fileformat.Format
@@ -31,8 +31,7 @@ type Writer struct {
 	buf     []byte
 	bufRows int64 // rows given to the encoder since buf was written
 	out     *output
-	// sealed are the closed files of the unit being written, closed because
-	// they were full.
+	// sealed are the full, closed files of the current unit.
 	sealed []plugins.File
 }
 
@@ -43,7 +42,7 @@ type output struct {
 	rows    int64
 }
 
-// size is how large the file is, with what its encoder holds back if that is much.
+// size returns the size of the file. It includes the buffer of an encoder that is a fileformat.Holder.
 func (o *output) size() int64 {
 	n := o.Bytes()
 	if h, ok := o.content.(fileformat.Holder); ok {
@@ -57,7 +56,7 @@ var (
 	_ plugins.Sizer  = (*Writer)(nil)
 )
 
-// bufferBytes is how much goes to the file at once.
+// bufferBytes is the size of one write to the file.
 const bufferBytes = 1 << 20
 
 // NewWriter returns a writer of files of a format. It does no I/O.
@@ -65,8 +64,8 @@ func NewWriter(s Settings, format fileformat.Format) *Writer {
 	return &Writer{Target: New(s), format: format}
 }
 
-// Open implements plugins.Writer. held is always nil: files are known by the
-// manifests of the journal alone.
+// Open implements plugins.Writer. held is always nil, because only the journal stores the manifests of
+// files.
 func (w *Writer) Open(ctx context.Context, a plugins.Attempt) (held *plugins.Manifest, err error) {
 	if err := w.Close(); err != nil {
 		return nil, err
@@ -94,10 +93,10 @@ func (w *Writer) Write(ctx context.Context, b *plugins.Batch) error {
 			}
 		}
 		var next int
-		w.buf, next = w.encoder.Append(w.buf, row, w.room())
+		w.buf, next = w.encoder.Append(w.buf, row, w.flushSize())
 		w.bufRows += w.written(row, next)
 		row = next
-		if len(w.buf) < w.room() && !isGrouped {
+		if len(w.buf) < w.flushSize() && !isGrouped {
 			break
 		}
 		if err := w.flush(ctx); err != nil {
@@ -121,10 +120,9 @@ func (w *Writer) written(row, next int) int64 {
 	return n
 }
 
-// room is the size of buf at which it has to be flushed: when it is full, or
-// when the file is. What compression will make of it is not known before, so
-// that compressed files may become larger than wished by what buf holds.
-func (w *Writer) room() int {
+// flushSize returns the length at which buf is full, or fills the file. The compressed size is not
+// known in advance, so a compressed file may exceed its limit by one buffer.
+func (w *Writer) flushSize() int {
 	left := w.MaxFileBytes
 	if w.out != nil && !w.Compressed {
 		left -= w.out.Bytes()
@@ -132,10 +130,9 @@ func (w *Writer) room() int {
 	return int(max(1, min(left, bufferBytes)))
 }
 
-// flush hands buf to the open file, a new one if there is none, and closes a
-// file that is full.
+// flush writes buf to the open file, or to a new one. It closes the file if that is full.
 func (w *Writer) flush(ctx context.Context) error {
-	if w.bufRows == 0 { // the encoder may hold rows back, so buf says nothing
+	if w.bufRows == 0 { // the encoder may hold rows back, so buf may be empty
 		return nil
 	}
 	if w.out == nil {
@@ -170,7 +167,7 @@ func (w *Writer) create(ctx context.Context) error {
 	return nil
 }
 
-// closeFile seals the open file and adds it to the unit's.
+// closeFile seals the open file and adds it to the unit.
 func (w *Writer) closeFile(ctx context.Context) error {
 	err := w.out.content.Close()
 	var file plugins.File
@@ -225,9 +222,8 @@ func (w *Writer) UnitBytes() int64 {
 	return n
 }
 
-// Close implements plugins.Writer: files of the unit that was not sealed are
-// removed, as far as the file system answers within half a minute. If it does
-// not, they stay in the hidden folder of the run, named by no manifest.
+// Close implements plugins.Writer. It removes the files of an unsealed unit. If that takes more than
+// 30 s, they stay in the hidden folder of the run and are never committed.
 func (w *Writer) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
