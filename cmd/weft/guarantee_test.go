@@ -17,7 +17,7 @@ import (
 // A plan says what the file system of the target can guarantee: here one that has neither an
 // exclusive create nor a rename that refuses to replace.
 func TestPlanPrintsTheGuaranteeOfAFileSystem(t *testing.T) {
-	store := mem.New(mem.Options{LooksFirst: true})
+	store := mem.New(mem.Options{NonExclusive: true})
 	find := func(fsys.Settings) (*fsys.Opener, error) {
 		return fsys.NewOpener("ftp://server", map[string]fsys.Connect{
 			"ftp": func(context.Context, string, fsys.Login) (fsys.FS, error) { return store, nil },

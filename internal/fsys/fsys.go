@@ -152,20 +152,20 @@ func Access(ctx context.Context, f FS, name string, bits fs.FileMode) error {
 	return a.Access(ctx, name, bits)
 }
 
-// LooksFirst is implemented by back ends without an exclusive create or rename, such as FTP. Their
+// NonExclusive is implemented by back ends without an exclusive create or rename, such as FTP. Their
 // CreateExclusive and RenameNoReplace first check that the name is free, so two concurrent callers
 // may both succeed. Use [IsExclusive].
-type LooksFirst interface {
-	// LooksFirst is false for a wrapper around a back end that has both.
-	LooksFirst() bool
+type NonExclusive interface {
+	// NonExclusive is false for a wrapper around a back end that has both.
+	NonExclusive() bool
 }
 
 // IsExclusive reports whether exactly one of several concurrent calls of CreateExclusive or
 // RenameNoReplace for one name succeeds. A run folder must be on such a file system, because claims
 // depend on it.
 func IsExclusive(f FS) bool {
-	l, ok := f.(LooksFirst)
-	return !ok || !l.LooksFirst()
+	l, ok := f.(NonExclusive)
+	return !ok || !l.NonExclusive()
 }
 
 // Lock locks a directory, or returns ErrLocked if another process holds the lock. If the back end

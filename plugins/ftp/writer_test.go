@@ -203,7 +203,7 @@ func TestPermissionRevokedDuringTheCommit(t *testing.T) {
 // Users of a server often see their own folder as the root. The test servers cannot change the
 // root, so this file system is in memory.
 func TestRootFolderIsATarget(t *testing.T) {
-	s, store := newSite(t, cluster.Vsftpd), mem.New(mem.Options{LooksFirst: true})
+	s, store := newSite(t, cluster.Vsftpd), mem.New(mem.Options{NonExclusive: true})
 	s.find = func(fsys.Settings) (*fsys.Opener, error) {
 		return fsys.NewOpener("", map[string]fsys.Connect{"ftp": func(context.Context, string, fsys.Login) (fsys.FS, error) { return store, nil }}), nil
 	}

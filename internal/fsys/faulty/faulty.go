@@ -190,8 +190,8 @@ func (f *FS) IsClosed(ctx context.Context, name string) (closed bool, err error)
 	return closed && err == nil, err
 }
 
-// LooksFirst implements fsys.LooksFirst.
-func (f *FS) LooksFirst() bool { return !fsys.IsExclusive(f.inner) }
+// NonExclusive implements fsys.NonExclusive.
+func (f *FS) NonExclusive() bool { return !fsys.IsExclusive(f.inner) }
 
 // SyncDurable implements fsys.Describer.
 func (f *FS) SyncDurable() bool { return f.inner.SyncDurable() }

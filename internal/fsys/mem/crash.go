@@ -106,7 +106,7 @@ type lock struct {
 	n *node
 }
 
-// Lock implements fsys.Locker; there are none with leases or LooksFirst.
+// Lock implements fsys.Locker; there are none with leases or NonExclusive.
 func (c *FS) Lock(ctx context.Context, dir string) (io.Closer, error) {
 	var held *lock
 	err := c.do(ctx, "lock", dir, func() error {
@@ -114,7 +114,7 @@ func (c *FS) Lock(ctx context.Context, dir string) (io.Closer, error) {
 		switch {
 		case err != nil:
 			return err
-		case c.s.opts.Leases, c.s.opts.LooksFirst:
+		case c.s.opts.Leases, c.s.opts.NonExclusive:
 			return fsys.ErrUnsupported
 		case !n.dir():
 			return fsys.ErrNotDir

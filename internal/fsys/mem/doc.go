@@ -17,7 +17,7 @@
 //	others read    only closed files' bytes         all bytes written
 //	old writer     loses the lease, is fenced       is kept away by Lock
 //
-// With Options.LooksFirst it is like a server of FTP: two processes may both believe that
+// With Options.NonExclusive it is like a server of FTP: two processes may both believe that
 // they have created a file.
 //
 // In both cases creates, renames and removals are durable at once, except the create of

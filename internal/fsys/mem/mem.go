@@ -30,11 +30,10 @@ type Options struct {
 	// recovery, between those that were durable and those that were written;
 	// nil keeps the durable ones alone. Use it to make torn files.
 	Keep func(name string, durable, written int64) int64
-	// LooksFirst: be like FTP, which has neither an exclusive create nor a rename that
-	// refuses to replace. Meanwhile, if not nil, is called with the name between the look
-	// and the act.
-	LooksFirst bool
-	Meanwhile  func(name string)
+	// NonExclusive imitates FTP, where a create or rename first checks that the name is free.
+	// AfterCheck, if not nil, is called with the name between that check and the operation.
+	NonExclusive bool
+	AfterCheck   func(name string)
 	// Now is the clock of modification times; nil is time.Now.
 	Now func() time.Time
 }
@@ -47,9 +46,9 @@ type FS struct {
 }
 
 var (
-	_ fsys.FS         = (*FS)(nil)
-	_ fsys.Locker     = (*FS)(nil)
-	_ fsys.LooksFirst = (*FS)(nil)
+	_ fsys.FS           = (*FS)(nil)
+	_ fsys.Locker       = (*FS)(nil)
+	_ fsys.NonExclusive = (*FS)(nil)
 )
 
 // store is what all clients share.
@@ -152,20 +151,20 @@ func (c *FS) Create(ctx context.Context, name string, perm fs.FileMode) (fsys.Fi
 
 // CreateExclusive implements fsys.Creator.
 func (c *FS) CreateExclusive(ctx context.Context, name string, perm fs.FileMode) (fsys.File, error) {
-	replace, err := c.look(ctx, "create", name)
+	replace, err := c.checkFree(ctx, "create", name)
 	if err != nil {
 		return nil, err
 	}
 	return c.create(ctx, name, perm, replace)
 }
 
-// LooksFirst implements fsys.LooksFirst.
-func (c *FS) LooksFirst() bool { return c.s.opts.LooksFirst }
+// NonExclusive implements fsys.NonExclusive.
+func (c *FS) NonExclusive() bool { return c.s.opts.NonExclusive }
 
-// look says whether the call that follows replaces what has the name. It does so where there is
-// no other call: then nothing had the name a moment ago.
-func (c *FS) look(ctx context.Context, op, name string) (replace bool, err error) {
-	if !c.s.opts.LooksFirst {
+// checkFree checks that a name is free, if NonExclusive is set. replace is then true: the
+// operation replaces a file that was created after the check.
+func (c *FS) checkFree(ctx context.Context, op, name string) (replace bool, err error) {
+	if !c.s.opts.NonExclusive {
 		return false, nil
 	}
 	_, err = c.Stat(ctx, name)
@@ -175,8 +174,8 @@ func (c *FS) look(ctx context.Context, op, name string) (replace bool, err error
 	if !errors.Is(err, fs.ErrNotExist) {
 		return false, err
 	}
-	if c.s.opts.Meanwhile != nil {
-		c.s.opts.Meanwhile(name)
+	if c.s.opts.AfterCheck != nil {
+		c.s.opts.AfterCheck(name)
 	}
 	return true, nil
 }

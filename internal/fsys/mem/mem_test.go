@@ -15,7 +15,7 @@ func TestConformance(t *testing.T) {
 	for name, opts := range map[string]Options{
 		"hdfs": {Leases: true, RecoverPolls: 2},
 		"disk": {},
-		"ftp":  {LooksFirst: true},
+		"ftp":  {NonExclusive: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			store := New(opts)

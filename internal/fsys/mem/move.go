@@ -18,10 +18,10 @@ func (c *FS) RenameNoReplace(ctx context.Context, from, to string) error {
 	if err := fsys.CheckRename("rename", from, to); err != nil {
 		return err
 	}
-	if _, err := c.Stat(ctx, from); err != nil && c.s.opts.LooksFirst {
+	if _, err := c.Stat(ctx, from); err != nil && c.s.opts.NonExclusive {
 		return err
 	}
-	replace, err := c.look(ctx, "rename", to)
+	replace, err := c.checkFree(ctx, "rename", to)
 	if err != nil {
 		return err
 	}

@@ -35,9 +35,9 @@ type FS struct {
 }
 
 var (
-	_ fsys.FS         = (*FS)(nil)
-	_ fsys.Accessor   = (*FS)(nil)
-	_ fsys.LooksFirst = (*FS)(nil)
+	_ fsys.FS           = (*FS)(nil)
+	_ fsys.Accessor     = (*FS)(nil)
+	_ fsys.NonExclusive = (*FS)(nil)
 )
 
 // New returns the file system of a server. It does no I/O.
@@ -270,5 +270,5 @@ func (f *FS) IsClosed(ctx context.Context, name string) (bool, error) {
 // SyncDurable implements fsys.Describer.
 func (f *FS) SyncDurable() bool { return false }
 
-// LooksFirst implements fsys.LooksFirst.
-func (f *FS) LooksFirst() bool { return !f.server.Exclusive }
+// NonExclusive implements fsys.NonExclusive.
+func (f *FS) NonExclusive() bool { return !f.server.Exclusive }

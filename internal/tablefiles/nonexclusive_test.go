@@ -22,7 +22,7 @@ import (
 // between its look at a name and what it does then.
 func newFTPWorld(t *testing.T, meanwhile func(name string)) *world {
 	t.Helper()
-	w := &world{t: t, fs: mem.New(mem.Options{LooksFirst: true, Meanwhile: meanwhile}), run: setup().Run}
+	w := &world{t: t, fs: mem.New(mem.Options{NonExclusive: true, AfterCheck: meanwhile}), run: setup().Run}
 	w.mkdir("/t")
 	return w
 }
