@@ -115,7 +115,7 @@ func (m *Master) makePlan(ctx context.Context) (*job.Plan, error) {
 		return nil, err
 	}
 	made.Plan.Earlier = submission.Next().Earlier
-	made.Plan.Made, made.Plan.Grows, made.Plan.Stream = time.Now().UTC(), begins.Grows, begins.Stream
+	made.Plan.Created, made.Plan.Grows, made.Plan.Stream = time.Now().UTC(), begins.Grows, begins.Stream
 	err = m.folder.PutPlan(ctx, made.Plan)
 	if errors.Is(err, fs.ErrExist) {
 		return m.folder.Plan(ctx)

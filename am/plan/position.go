@@ -392,7 +392,7 @@ func (s *search) sameTarget(ctx context.Context, p checkpoint.Position, was, is 
 		s.Log.Debug("the time of an earlier run is unknown", "run", p.Run, "err", err)
 		return false
 	}
-	return sameButForTimes(was, is, earlier.Made, now)
+	return sameButForTimes(was, is, earlier.Created, now)
 }
 
 // partitionOf returns the static partition that a run wrote, which earlier versions did not store

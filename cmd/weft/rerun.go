@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -115,6 +116,49 @@ func (l *localRun) useExisting(ctx context.Context, f *runIDFlags) (renewed job.
 	return changedSecrets(ctx, l.folder(), stored, l.spec)
 }
 
+// sameJob reports whether two specs move the same rows. Settings and secrets may differ.
+func sameJob(stored, open *job.Spec) bool {
+	return sameSides(stored.QuoteNumericSecrets(open).Masked(), open.Masked())
+}
+
+func sameSides(a, b *job.Spec) bool {
+	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer})
+	right, err2 := json.Marshal([]any{b.Name, b.Reader, b.Writer})
+	return err1 == nil && err2 == nil && string(left) == string(right)
+}
+
+// changedSecrets returns the sealed secrets of open if they differ from those of stored, as after a
+// password change. Both specs have them in clear.
+func changedSecrets(ctx context.Context, folder checkpoint.Folder, stored, open *job.Spec) (c job.Changes, err error) {
+	if sameSides(stored.QuoteNumericSecrets(open), open) {
+		return c, nil
+	}
+	key, err := folder.Key(ctx)
+	if err != nil {
+		return c, err
+	}
+	sealed, err := job.Seal(open, key)
+	if err != nil {
+		return c, err
+	}
+	c.Secrets, err = sealed.SealedSecrets()
+	return c, err
+}
+
+// otherJobError refuses a run id that stands for another job.
+func otherJobError(run string) error {
+	problem := errcode.New(errcode.Running, "run "+run, errors.New("this run id belongs to another job, or the job has changed"))
+	problem.Hint = fmt.Sprintf("nothing was changed; --accept-changed starts the run again with the job as it is now, weft resume %s continues it with the job as it was, and a new --run-id starts a new run", run)
+	return problem
+}
+
+// noAttachError refuses a run id that exists, as --no-attach says.
+func noAttachError(run, what string) error {
+	problem := errcode.New(errcode.Running, "run "+run, fmt.Errorf("%s, and --no-attach was given", what))
+	problem.Hint = fmt.Sprintf("nothing was changed; weft status %s shows its state, and the same command without --no-attach follows, continues or reports it", run)
+	return problem
+}
+
 // newStart restarts an existing run, for --again or --accept-changed.
 type newStart struct {
 	env  *env
@@ -166,7 +210,7 @@ func (n *newStart) checkAgain(ctx context.Context, changed bool) error {
 	if err != nil {
 		return ignoreMissing(err) // a new start was begun before, and has noted it
 	}
-	n.earlier = append(n.earlier, plan.Made)
+	n.earlier = append(n.earlier, plan.Created)
 	if plan.Until != "" && !changed {
 		positions, err := n.root.Positions(ctx, n.open.Name, plan.Grows)
 		if err != nil || len(positions) > 0 { // only rows that came since are moved
@@ -310,7 +354,7 @@ func (e *env) checkCommitCanFinish(ctx context.Context, folder checkpoint.Folder
 	if err != nil {
 		return err
 	}
-	return e.withTarget(ctx, spec, run, plan.Made, func(ctx context.Context, writer plugins.Writer) error {
+	return e.withTarget(ctx, spec, run, plan.Created, func(ctx context.Context, writer plugins.Writer) error {
 		if target, ok := writer.(plugins.Foreseer); ok {
 			return target.Foresee(ctx, commit.Ops)
 		}

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -86,49 +85,6 @@ func (e *env) unsealSpec(sealed *job.Spec, key []byte) (*job.Spec, error) {
 	clear, secrets, err := job.Unseal(sealed, key)
 	e.mask.Add(secrets...)
 	return clear, err
-}
-
-// changedSecrets returns the sealed secrets of open if they differ from those of stored, as after a
-// password change. Both specs have them in clear.
-func changedSecrets(ctx context.Context, folder checkpoint.Folder, stored, open *job.Spec) (c job.Changes, err error) {
-	if sameSides(stored.QuoteNumericSecrets(open), open) {
-		return c, nil
-	}
-	key, err := folder.Key(ctx)
-	if err != nil {
-		return c, err
-	}
-	sealed, err := job.Seal(open, key)
-	if err != nil {
-		return c, err
-	}
-	c.Secrets, err = sealed.SealedSecrets()
-	return c, err
-}
-
-// sameJob reports whether two specs move the same rows. Settings and secrets may differ.
-func sameJob(stored, open *job.Spec) bool {
-	return sameSides(stored.QuoteNumericSecrets(open).Masked(), open.Masked())
-}
-
-func sameSides(a, b *job.Spec) bool {
-	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer})
-	right, err2 := json.Marshal([]any{b.Name, b.Reader, b.Writer})
-	return err1 == nil && err2 == nil && string(left) == string(right)
-}
-
-// otherJobError refuses a run id that stands for another job.
-func otherJobError(run string) error {
-	problem := errcode.New(errcode.Running, "run "+run, errors.New("this run id belongs to another job, or the job has changed"))
-	problem.Hint = fmt.Sprintf("nothing was changed; --accept-changed starts the run again with the job as it is now, weft resume %s continues it with the job as it was, and a new --run-id starts a new run", run)
-	return problem
-}
-
-// noAttachError refuses a run id that exists, as --no-attach says.
-func noAttachError(run, what string) error {
-	problem := errcode.New(errcode.Running, "run "+run, fmt.Errorf("%s, and --no-attach was given", what))
-	problem.Hint = fmt.Sprintf("nothing was changed; weft status %s shows its state, and the same command without --no-attach follows, continues or reports it", run)
-	return problem
 }
 
 func (e *env) stateRoot(dir string) (checkpoint.Root, error) {

@@ -19,7 +19,7 @@ const targetDeadline = 2 * time.Minute
 func (e *env) withTarget(ctx context.Context, open *job.Spec, run string, planned time.Time, fn func(context.Context, plugins.Writer) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, targetDeadline, fmt.Errorf("the target did not answer within %s", targetDeadline))
 	defer cancel()
-	writer, err := open.NewWriter(e.registry, run, &job.Plan{Made: planned}, e.log)
+	writer, err := open.NewWriter(e.registry, run, &job.Plan{Created: planned}, e.log)
 	if err != nil {
 		return err
 	}

@@ -12,8 +12,8 @@ import (
 type Plan struct {
 	// Run is the run id.
 	Run string `json:"run"`
-	// Made is when the plan was made; see plugins.Setup.
-	Made time.Time `json:"made"`
+	// Created is the time of planning; see plugins.Setup.
+	Created time.Time `json:"made"`
 	// Earlier holds the planning times of earlier successful runs with this id.
 	Earlier []time.Time `json:"earlier,omitempty"`
 	// Columns are the reader's columns, and Target the matching columns of the writer.

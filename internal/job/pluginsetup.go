@@ -77,7 +77,7 @@ func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, l
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	return plugins.Setup{Run: run, Planned: plan.Made, Earlier: plan.Earlier, Job: s.Name, Channel: s.Setting.Channel, Columns: plan.Columns, Dialect: s.Dialect,
+	return plugins.Setup{Run: run, Planned: plan.Created, Earlier: plan.Earlier, Job: s.Name, Channel: s.Setting.Channel, Columns: plan.Columns, Dialect: s.Dialect,
 		Zone: zone, MaxRowBytes: max(s.Setting.MaxRowBytes, 1), Reads: s.reads(plan.StartLocation), StartLocation: plan.StartLocation,
 		Consistency: s.Setting.Consistency, Survey: plan.Survey, Log: log}, nil
 }
