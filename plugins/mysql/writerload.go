@@ -43,8 +43,25 @@ func (w *sender) loadSQL() string {
 		tail = " SET " + strings.Join(set, ", ")
 	}
 	replace := pick(w.config.Writes() == sqlwrite.Replace, "REPLACE ", "")
-	return "LOAD DATA LOCAL INFILE '" + loadFile + "' " + replace + "INTO TABLE " + w.Into.Quoted(quotes) + " CHARACTER SET utf8mb4" +
+	return "LOAD DATA LOCAL INFILE '" + loadFile + "' " + replace + "INTO TABLE " + w.Into.Quoted(quotes) + " CHARACTER SET " + w.loadCharset() +
 		" FIELDS TERMINATED BY '\\t' ESCAPED BY '\\\\' LINES TERMINATED BY '\\n' (" + strings.Join(fields, ", ") + ")" + tail
+}
+
+// loadCharset returns binary if every column takes the bytes of UTF-8 as they are. The server then
+// does not look for character boundaries while it cuts the input into fields. It still checks each text.
+func (w *sender) loadCharset() string {
+	for _, c := range w.columns {
+		switch c.base {
+		case "tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "float", "double", "date", "time", "datetime", "timestamp":
+		case "char", "varchar", "tinytext", "text", "mediumtext", "longtext":
+			if !c.isUTF8() {
+				return "utf8mb4"
+			}
+		default: // JSON, UUID and INET6 give binary strings another meaning
+			return "utf8mb4"
+		}
+	}
+	return "binary"
 }
 
 // loads reports whether the next batch uses LOAD DATA. After a failure, some batches use INSERT

@@ -30,6 +30,10 @@ type columnInfo struct {
 	unsigned bool
 }
 
+func (c columnInfo) isUTF8() bool {
+	return c.charset == "utf8mb4" || c.charset == "utf8mb3" || c.charset == "utf8"
+}
+
 // itsSchema stands for a table's schema in a query, given as an argument that may be
 // empty.
 const itsSchema = "COALESCE(NULLIF(?, ''), DATABASE())"
@@ -68,7 +72,7 @@ func (s *session) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table,
 	columns := make([]sqlwrite.TargetColumn, len(g.columns))
 	for i, c := range g.columns {
 		columns[i] = c.TargetColumn
-		columns[i].Form, columns[i].Checks = formOf(c), checksOf(c)
+		columns[i].Form, columns[i].Checks, columns[i].Fine = formOf(c), checksOf(c), allWithinClockLimits(c.Kind)
 		if c.Kind == plugins.KindFloat32 || c.Kind == plugins.KindFloat64 {
 			columns[i].Refuses = "NaN and infinities"
 		}

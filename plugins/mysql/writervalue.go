@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -90,6 +91,18 @@ func integerChecks(c columnInfo) []sqlwrite.Check {
 	return nil
 }
 
+// allWithinClockLimits returns the TargetColumn.Fine of dates and times, and nil for other kinds.
+func allWithinClockLimits(kind plugins.Kind) func(*plugins.Vector) bool {
+	switch kind {
+	case plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp, plugins.KindTime:
+		low, high := clockLimits(kind)
+		return func(v *plugins.Vector) bool {
+			return !slices.ContainsFunc(v.Ints, func(x int64) bool { return x < low || x > high })
+		}
+	}
+	return nil
+}
+
 func clockLimits(kind plugins.Kind) (low, high int64) {
 	first, last := plugins.DaysOf(0, 1, 1), plugins.DaysOf(9999, 12, 31)
 	switch kind {
@@ -106,8 +119,7 @@ func clockLimits(kind plugins.Kind) (low, high int64) {
 func textChecks(c columnInfo) []sqlwrite.Check {
 	var list []sqlwrite.Check
 	// In other character sets only the server knows the size of a text.
-	unicode := c.charset == "utf8mb4" || c.charset == "utf8mb3" || c.charset == "utf8"
-	if c.Length == 0 && unicode && c.octets > 0 && c.octets < 1<<30 && c.base != "enum" && c.base != "set" {
+	if c.Length == 0 && c.isUTF8() && c.octets > 0 && c.octets < 1<<30 && c.base != "enum" && c.base != "set" {
 		list = append(list, func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 			if n := len(v.Bytes(i)); n > c.octets {
 				return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, %s takes %d", sqlwrite.Shown(v, i), n, c.SourceType, c.octets)
