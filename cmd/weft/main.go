@@ -16,6 +16,8 @@ import (
 	"context"
 	"os"
 	_ "time/tzdata" // container hosts may lack a zone database
+
+	_ "github.com/weft-hadoop/weft/internal/runtimetuning"
 )
 
 func main() {
