@@ -65,13 +65,13 @@ func hashColumn(dst []uint64, v *Vector) {
 
 // hashBytesOf hashes values held in Data.
 func hashBytesOf(dst []uint64, v *Vector) {
-	data, from := v.Data, int(v.Offsets[0])
+	data, from, hasNulls := v.Data, int(v.Offsets[0]), v.Nulls > 0
 	for i, offset := range v.Offsets[1:][:len(dst)] {
 		end := int(offset)
 		size := end - from
 		var value uint64
 		switch {
-		case v.IsNull(i):
+		case hasNulls && v.IsNull(i):
 			value = hashNull
 		case end < 8 || end+8 > len(data):
 			value = hashValue(data[from:end])

@@ -65,7 +65,7 @@ func (l *limits) check(c *Converter, v *Vector, refused *Refusals) {
 	case KindTime, KindDatetime, KindTimestamp:
 		for i, x := range v.Ints {
 			switch {
-			case x%l.quantum == 0:
+			case x%microsPerSecond == 0 || x%l.quantum == 0: // the first test needs no division
 			case c.to.Rules != "":
 				c.adjustTime(v, i, refused)
 			default:

@@ -48,20 +48,25 @@ func numberOf(x uint64) uint64 {
 	return (x*10_000 + x>>32) & 0xffffffff
 }
 
-// digitsBefore returns the n <= 16 characters before data[end] as two words of digits, with
+// digitsBefore returns the 9 to 16 characters before data[end] as two words of digits, with
 // zeros in front. end is at least 16.
 func digitsBefore(data []byte, end, n int) (high, low uint64) {
 	p := data[end-16 : end]
-	high = (binary.LittleEndian.Uint64(p) ^ eightZeros) & (^uint64(0) << uint(128-8*n))
-	low = (binary.LittleEndian.Uint64(p[8:]) ^ eightZeros) &^ (^uint64(0) >> uint(8*n))
-	return high, low
+	high = (binary.LittleEndian.Uint64(p) ^ eightZeros) & (^uint64(0) << (uint(128-8*n) & 63))
+	return high, binary.LittleEndian.Uint64(p[8:]) ^ eightZeros
 }
 
 func parseInts(dst []int64, v *Vector) bool {
 	data, offsets := v.Data, v.Offsets[:len(dst)+1]
 	for i := range dst {
 		from, end := int(offsets[i]), int(offsets[i+1])
-		if n := end - from; n > 0 && n <= 16 && end >= 16 {
+		if n := end - from; n > 0 && n <= 8 && end >= 8 {
+			before := uint(64-8*n) & 63
+			if low := (binary.LittleEndian.Uint64(data[end-8:end]) ^ eightZeros) >> before << before; aboveNine(low) == 0 {
+				dst[i] = int64(numberOf(low))
+				continue
+			}
+		} else if n > 8 && n <= 16 && end >= 16 {
 			if high, low := digitsBefore(data, end, n); aboveNine(high)|aboveNine(low) == 0 {
 				dst[i] = int64(numberOf(high)*1e8 + numberOf(low))
 				continue

@@ -45,6 +45,7 @@ type lineBlock struct {
 	lines      []rowblock.Span // without line ends
 	delimiters []int32         // of all lines
 	perLine    int             // delimiters
+	hasMarker  bool            // a field may be the NULL marker
 	// singly rows are read one by one. pause grows with each failed try, so that a file without
 	// blocks costs little more.
 	singly, pause int
@@ -73,13 +74,7 @@ func (d *BatchDecoder) nextBlock(b *plugins.Batch) bool {
 		k.singly, k.pause = len(k.lines)+k.pause, min(2*k.pause+1, maxBlockPause)
 		return false
 	}
-	for i, line := range k.lines {
-		next := len(k.Data)
-		if i+1 < len(k.lines) {
-			next = int(k.lines[i+1].From)
-		}
-		d.typing.EndRow(b, k.Data[line.From:line.To], next-int(line.From))
-	}
+	d.typing.endRows(b, k.Data, k.lines)
 	d.rows.start += len(k.Data)
 	d.offset, k.pause = d.rows.Offset(), 0
 	return true
@@ -153,6 +148,7 @@ func indexAll(dst []int32, data []byte, b byte) []int32 {
 
 // appendColumns appends all values of the block to the batch, or none.
 func (k *lineBlock) appendColumns(b *plugins.Batch) bool {
+	k.hasMarker = k.format.Null != "" && bytes.IndexByte(k.Data, k.format.Null[0]) >= 0
 	for i, c := range k.layout.Columns {
 		if !k.appendColumn(c, &b.Columns[i]) {
 			for ; i >= 0; i-- {
@@ -172,10 +168,17 @@ func (k *lineBlock) appendColumn(c PlainColumn, v *plugins.Vector) bool {
 		return true
 	}
 	k.findFields(c.Field)
-	if (!c.IsText || k.format.Loose) && k.hasPadding(c.IsText) {
-		return false
+	mayBeNull := k.hasMarker || k.format.Null == "" && c.IsText
+	if !c.IsText || k.format.Loose {
+		padded, empty := k.checkEnds(c.IsText)
+		if padded {
+			return false
+		}
+		mayBeNull = mayBeNull || empty
 	}
-	k.findNulls(c.IsText)
+	if mayBeNull {
+		k.findNulls(c.IsText)
+	}
 	if c.IsText {
 		return k.AppendTexts(v)
 	}
@@ -186,30 +189,37 @@ func (k *lineBlock) appendColumn(c PlainColumn, v *plugins.Vector) bool {
 // findFields sets the fields of the block to the field with a number.
 func (k *lineBlock) findFields(number int) {
 	fields, delimiters, perLine := k.BeginColumn(len(k.lines)), k.delimiters, k.perLine
-	for i, field := range k.lines {
-		if number > 0 {
-			field.From = delimiters[i*perLine+number-1] + 1
+	switch at := number; number {
+	case 0:
+		for i, line := range k.lines {
+			fields[i], at = rowblock.Span{From: line.From, To: delimiters[at]}, at+perLine
 		}
-		if number < perLine {
-			field.To = delimiters[i*perLine+number]
+	case perLine:
+		for i, line := range k.lines {
+			fields[i], at = rowblock.Span{From: delimiters[at-1] + 1, To: line.To}, at+perLine
 		}
-		fields[i] = field
+	default:
+		for i := range fields {
+			fields[i], at = rowblock.Span{From: delimiters[at-1] + 1, To: delimiters[at]}, at+perLine
+		}
 	}
 }
 
-// hasPadding reports whether a field may begin or end with a space. Around numbers and times the spaces
-// of Unicode count, too.
-func (k *lineBlock) hasPadding(isText bool) bool {
+// checkEnds reports whether a field may begin or end with a space, and whether one is empty. Around
+// numbers and times the spaces of Unicode count, too.
+func (k *lineBlock) checkEnds(isText bool) (padded, empty bool) {
 	data, highest := k.Data, byte('~')
 	if isText {
 		highest = 0xff
 	}
 	for _, f := range k.Fields {
-		if f.From < f.To && (data[f.From]-'!' > highest-'!' || data[f.To-1]-'!' > highest-'!') {
-			return true
+		if f.From == f.To {
+			empty = true
+		} else if data[f.From]-'!' > highest-'!' || data[f.To-1]-'!' > highest-'!' {
+			return true, empty
 		}
 	}
-	return false
+	return false, empty
 }
 
 // findNulls empties and lists the fields that are NULL.

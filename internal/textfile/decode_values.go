@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -34,10 +35,10 @@ type Typing struct {
 	columns []*plugins.Converter
 	refused plugins.Refusals
 	spare   plugins.Vector
-	// lines holds the lines of the batch, ends where each of them ends; last is the
+	// lines holds the lines of the batch, spans where each of them is; last is the
 	// last line of a full batch, which may be a huge one and is not copied.
 	lines []byte
-	ends  []int
+	spans []rowblock.Span
 	last  []byte
 }
 
@@ -52,29 +53,37 @@ func NewTyping(texts, columns []plugins.Column, zone *time.Location) (*Typing, e
 }
 
 // Begin forgets the lines of the batch before.
-func (t *Typing) Begin() { t.lines, t.ends, t.last = t.lines[:0], t.ends[:0], nil }
+func (t *Typing) Begin() { t.lines, t.spans, t.last = t.lines[:0], t.spans[:0], nil }
 
 // EndRow ends a row of b, of sourceBytes in the source, and keeps its line. The line of
 // the row that makes b full must stay as it is until Finish.
 func (t *Typing) EndRow(b *plugins.Batch, line []byte, sourceBytes int) {
+	from := int32(len(t.lines))
 	if b.EndRow(sourceBytes); b.Full() {
 		t.last = line
 	} else {
 		t.lines = append(t.lines, line...)
 	}
-	t.ends = append(t.ends, len(t.lines))
+	t.spans = append(t.spans, rowblock.Span{From: from, To: int32(len(t.lines))})
+}
+
+// endRows is EndRow for all lines of a block.
+func (t *Typing) endRows(b *plugins.Batch, block []byte, lines []rowblock.Span) {
+	base, spans := int32(len(t.lines)), t.spans
+	for _, line := range lines {
+		spans = append(spans, rowblock.Span{From: base + line.From, To: base + line.To})
+	}
+	t.lines, t.spans = append(t.lines, block...), spans
+	b.Rows += len(lines)
+	b.BytesRead += int64(len(block))
 }
 
 // line returns the line of a row.
 func (t *Typing) line(row int) []byte {
-	begin := 0
-	if row > 0 {
-		begin = t.ends[row-1]
-	}
-	if row == len(t.ends)-1 && t.last != nil {
+	if row == len(t.spans)-1 && t.last != nil {
 		return t.last
 	}
-	return t.lines[begin:t.ends[row]]
+	return t.lines[t.spans[row].From:t.spans[row].To]
 }
 
 // Finish converts the columns of b in place. Rows that have no value there leave

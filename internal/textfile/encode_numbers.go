@@ -3,7 +3,6 @@ package textfile
 import (
 	"encoding/binary"
 	"math/bits"
-	"strconv"
 	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -26,25 +25,30 @@ func eightDigits(u uint64) uint64 {
 	return tens | (x-tens*10)<<8
 }
 
+// threeDigits holds the numbers below 1000 as three digits, the first in the lowest byte. The highest
+// byte counts the zeros before the number.
+var threeDigits = func() (table [1024]uint32) {
+	for n := range uint32(1000) {
+		digits := n/100 | n/10%10<<8 | n%10<<16
+		table[n] = digits | 0x303030 | uint32(bits.TrailingZeros32(digits|1<<16))/8<<24
+	}
+	return table
+}()
+
 // putInt writes x in decimal.
 func putInt(dst *room, x int64) int {
-	const zeros = 0x30303030_30303030
 	dst[0] = '-'
 	at, u := uint(uint64(x)>>63), uint64(max(x, -x))
-	if u >= 1e16 {
-		return len(strconv.AppendInt(dst[:0], x, 10))
+	groups := uint64(1) // a stack of numbers below 1000, ten bits each; the 1 marks its bottom
+	for ; u >= 1000; u /= 1000 {
+		groups = groups<<10 | u%1000
 	}
-	first := u
-	if u >= 1e8 {
-		first = u / 1e8
-	}
-	digits := eightDigits(first)
-	skip := uint(bits.TrailingZeros64(digits|1<<56)) & 56
-	binary.LittleEndian.PutUint64(dst[at:], (digits|zeros)>>skip)
-	at += 8 - skip/8
-	if u >= 1e8 {
-		binary.LittleEndian.PutUint64(dst[at&15:], eightDigits(u-first*1e8)|zeros)
-		at += 8
+	first := threeDigits[u]
+	zeros := uint(first >> 24 & 3)
+	binary.LittleEndian.PutUint32(dst[at:], first>>(8*zeros))
+	for at += 3 - zeros; groups > 1; groups >>= 10 {
+		binary.LittleEndian.PutUint32(dst[at&31:], threeDigits[groups&1023])
+		at += 3
 	}
 	return int(at)
 }

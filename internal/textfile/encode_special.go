@@ -84,7 +84,7 @@ func (g *delimiterCheck) clean(v *plugins.Vector) bool {
 	if g.format.Null == "" {
 		return !hasEmpty(v)
 	}
-	return !bytes.Contains(v.Data, []byte(g.format.Null))
+	return g.special[g.format.Null[0]] || !bytes.Contains(v.Data, []byte(g.format.Null))
 }
 
 // suspect marks the rows of v that may contain something special. It searches the whole column at

@@ -1,6 +1,7 @@
 package postgresql
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/hex"
 	"math"
@@ -104,11 +105,8 @@ func appendNumeric(d, text []byte) []byte {
 		sign, text = numericNegative, text[1:]
 	}
 	whole, fraction := text, []byte(nil)
-	for i, c := range text {
-		if c == '.' {
-			whole, fraction = text[:i], text[i+1:]
-			break
-		}
+	if point := bytes.LastIndexByte(text, '.'); point >= 0 {
+		whole, fraction = text[:point], text[point+1:]
 	}
 	head := len(d)
 	d = append(d, 0, 0, 0, 0, 0, 0, 0, 0)
@@ -131,18 +129,20 @@ func appendNumeric(d, text []byte) []byte {
 // appendBase10000 appends groups of four digits. The first group has first digits, and the last is
 // padded with zeros.
 func appendBase10000(d, digits []byte, first int) []byte {
-	for size := first; len(digits) > 0; size = 4 {
-		group := 0
-		for i := range size {
-			group *= 10
-			if i < len(digits) {
-				group += int(digits[i] - '0')
-			}
+	group, missing := uint16(0), first
+	for _, digit := range digits {
+		group = group*10 + uint16(digit-'0')
+		if missing--; missing == 0 {
+			d, group, missing = binary.BigEndian.AppendUint16(d, group), 0, 4
 		}
-		d = binary.BigEndian.AppendUint16(d, uint16(group))
-		digits = digits[min(size, len(digits)):]
 	}
-	return d
+	if missing == 4 {
+		return d
+	}
+	for range missing {
+		group *= 10
+	}
+	return binary.BigEndian.AppendUint16(d, group)
 }
 
 // trimNumeric takes groups of zeros off both ends of the groups from d[from] on.
