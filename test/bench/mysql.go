@@ -20,9 +20,6 @@ func mysqlCases(ctx context.Context, p *place) ([]testCase, error) {
 	if err := p.startMySQL(ctx); err != nil {
 		return nil, err
 	}
-	if err := cluster.Install(ctx, "mydumper", "mydumper"); err != nil {
-		return nil, err
-	}
 	file, err := p.textFile(p.rows)
 	if err != nil {
 		return nil, err
@@ -36,8 +33,7 @@ func mysqlCases(ctx context.Context, p *place) ([]testCase, error) {
 	twoSlots.channel = 2
 	return []testCase{
 		p.mariadbCase(),
-		{name: "mydumper", title: "`mydumper`, 1 thread", rows: p.rows, env: mysqlPassword,
-			args: append(p.mysqlLogin("mydumper"), "-t", "1", "--no-locks", "--no-schemas", "-B", cluster.DatabaseSchema, "-T", "bench", "-o", p.out("mydumper"))},
+		p.mydumperCase("mydumper", "bench", p.rows),
 		p.toText("text", "MySQL to text", p.rows, p.mysql("bench"), "mydumper", "mariadb"),
 		p.toText("tls", "MySQL to text, over TLS", p.rows, table("mysql", strings.Replace(url, "useSSL=false", "useSSL=true", 1), "bench", ""), "text"),
 		twoSlots,
@@ -50,7 +46,7 @@ func mysqlCases(ctx context.Context, p *place) ([]testCase, error) {
 	}, nil
 }
 
-// shapeCases compare other tables with the benchmark table, byte for byte.
+// shapeCases compare other tables with the benchmark table, byte for byte, and with mydumper.
 func shapeCases(ctx context.Context, p *place) ([]testCase, error) {
 	if err := p.startMySQL(ctx); err != nil {
 		return nil, err
@@ -68,9 +64,10 @@ func shapeCases(ctx context.Context, p *place) ([]testCase, error) {
 		if err := p.loadMySQL(ctx, s.name, s.shape, s.rows); err != nil {
 			return nil, err
 		}
-		c := p.toText(s.name, s.title, s.rows, p.mysql(s.name), "text")
+		dump := p.mydumperCase(s.name+"-mydumper", s.name, s.rows)
+		c := p.toText(s.name, s.title, s.rows, p.mysql(s.name), "text", dump.name)
 		c.perByte = true
-		cases = append(cases, c)
+		cases = append(cases, dump, c)
 	}
 	return cases, nil
 }
@@ -102,6 +99,12 @@ func (p *place) mariadb(statement string) []string {
 func (p *place) mariadbCase() testCase {
 	return testCase{name: "mariadb", title: "`mariadb --quick --batch`", rows: p.rows,
 		args: p.mariadb("SELECT * FROM bench"), env: mysqlPassword, output: p.out("mariadb")}
+}
+
+func (p *place) mydumperCase(name, table string, rows int64) testCase {
+	return testCase{name: name, title: "`mydumper`, 1 thread", rows: rows, env: mysqlPassword,
+		before: func(ctx context.Context) error { return cluster.Install(ctx, "mydumper", "mydumper") },
+		args:   append(p.mysqlLogin("mydumper"), "-t", "1", "--no-locks", "--no-schemas", "-B", cluster.DatabaseSchema, "-T", table, "-o", p.out(name))}
 }
 
 func (p *place) loadDataCase(file string) testCase {

@@ -76,7 +76,7 @@ func ratioLine(c, other testCase, samples map[string][]sample) string {
 	for round, s := range samples[c.name] {
 		o := samples[other.name][round]
 		work := float64(max(c.rows, 1)) / float64(max(other.rows, 1))
-		if c.perByte {
+		if c.perByte && other.args == nil {
 			work = float64(s.Bytes) / float64(o.Bytes)
 		}
 		rates = append(rates, work*o.Wall.Seconds()/s.Wall.Seconds())

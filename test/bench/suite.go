@@ -32,7 +32,7 @@ type testCase struct {
 	rows int64
 	// against names the cases that this one is compared with.
 	against []string
-	// perByte compares by the bytes of the output, not by rows.
+	// perByte compares with other jobs by the bytes of the output, not by rows.
 	perByte bool
 	// needs names earlier cases whose output this one reads.
 	needs []string
