@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -99,7 +98,7 @@ func (d *slow) deposed(t *testing.T) (live, time.Duration) {
 // The containers outlive their ApplicationMaster: the next one takes them over with what they are doing. No row is read
 // twice.
 func TestF04KeptContainers(t *testing.T) {
-	r := single.rig(t)
+	r := single.held(t)
 	table := r.Table(t, dataset.Wide(), adoptRows)
 	before := handled(t, table)
 	d := begin(t, r, table, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
@@ -124,14 +123,15 @@ func TestF04KeptContainers(t *testing.T) {
 
 // Without keeping, the containers go with their ApplicationMaster, and new ones repeat at most a unit for each slot.
 func TestF04NewContainers(t *testing.T) {
-	r := single.rig(t)
-	table := r.Table(t, dataset.Wide(), adoptRows)
+	r := single.held(t)
+	table := r.Table(t, dataset.Wide(), slowRows)
 	d := begin(t, r, table, setting{channels: 2, slots: 1, rowsPerSecond: 1500, more: rig.Params{"am": rig.Params{"keepContainers": false}}})
 	containers := rig.IDs(d.weft.Containers(t, r, d.app, 2))
 	status, took := d.deposed(t)
-	if after := rig.IDs(d.weft.Containers(t, r, d.app, 1)); slices.Contains(after, containers[0]) || slices.Contains(after, containers[1]) {
-		t.Errorf("containers %v, before the death %v: want others", after, containers)
+	for _, id := range containers {
+		d.gone(t, id)
 	}
+	d.weft.Containers(t, r, d.app, 1, containers...)
 	result := d.finished(t)
 	t.Logf("work went on %s after the start of the next ApplicationMaster; %q; %d splits in %d attempts",
 		took.Round(10*time.Millisecond), status.Beginning, result.Splits, result.Attempts)
@@ -144,6 +144,7 @@ func TestF04NewContainers(t *testing.T) {
 // finished is succeeded but for the comparison, which reads the table itself.
 func (d *slow) finished(t *testing.T) rig.Result {
 	t.Helper()
+	d.Release(t)
 	result := d.Succeeded(t, d.weft.Wait(t), d.target, d.table.Rows)
 	if result.AMAttempts != 2 {
 		t.Errorf("%d ApplicationMasters, want 2", result.AMAttempts)
@@ -154,7 +155,7 @@ func (d *slow) finished(t *testing.T) rig.Result {
 // Split brain: the ApplicationMaster hangs on a node that falls silent, YARN starts another one, and the first wakes up in
 // the middle of its work. It finds out that it is not the run's any more, changes nothing, and ends.
 func TestF06SplitBrain(t *testing.T) {
-	r := single.rig(t)
+	r := single.held(t)
 	table := r.Table(t, dataset.Wide(), adoptRows)
 	d := begin(t, r, table, setting{channels: 2, slots: 1, rowsPerSecond: 1000})
 	d.works(t, 1, 2)
@@ -168,10 +169,7 @@ func TestF06SplitBrain(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	if err := d.Hadoop.Kill(master.Node); err != nil {
-		t.Fatal(err)
-	}
-	d.back(t, master.Node)
+	d.freezeNode(t, master.Node)
 	status := d.works(t, 2, 1)
 	d.wakes(t, master)
 	result := d.finished(t)
@@ -207,35 +205,16 @@ func TestF06SplitBrainInMidCommit(t *testing.T) {
 	points.Stop(t, rename, 3)
 	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 6000})
 	points.AwaitHit(t, d.weft, rename)
-	_, masters, err := d.Containers(d.app)
-	masters = slices.DeleteFunc(masters, shell)
-	if err != nil || len(masters) != 1 {
-		t.Fatalf("ApplicationMasters %v, %v; want one", masters, err)
-	}
+	master := d.weft.StoppedMaster(t, r, d.app)
 	t.Cleanup(func() {
-		if err := masters[0].Kill(); err != nil { // does nothing unless the test failed
+		if err := master.Kill(); err != nil { // does nothing unless the test failed
 			t.Error(err)
 		}
 	})
-	if err := d.Hadoop.Kill(masters[0].Node); err != nil {
-		t.Fatal(err)
-	}
-	d.back(t, masters[0].Node)
+	d.freezeNode(t, master.Node)
 	d.weft.Wait(t)
 	d.table.Equal(t, d.Folder(d.target))
-	d.wakes(t, masters[0])
+	d.wakes(t, master)
 	d.finished(t)
 	d.table.Equal(t, d.Folder(d.target))
-}
-
-// back starts a node again when the test is over.
-func (d *slow) back(t *testing.T, node cluster.Daemon) {
-	t.Helper()
-	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
-		defer cancel()
-		if err := errors.Join(d.Hadoop.Start(ctx, node), d.Hadoop.WaitNode(ctx, node, "RUNNING")); err != nil {
-			t.Error(err)
-		}
-	})
 }

@@ -13,7 +13,8 @@ import (
 // containers over.
 func TestF30ClocksDiffer(t *testing.T) {
 	r, _ := single.disagreeing(t)
-	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 400}) // a node may need long to fetch this program
+	r.Hold(t)
+	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 1000})
 	d.works(t, 1, 2)
 	d.journalled(t, 4)
 	if err := d.master(t).Kill(); err != nil {
@@ -39,9 +40,12 @@ func TestF30ClientWithAFastClock(t *testing.T) {
 	run := "fast-" + table.Schema
 	call := rig.Call{Args: []string{"submit", table.Job(r.Target(t), 1, nil).File(t), "--run-id", run, "-o", "json"}, Beside: true}
 	const announced = "submit.rename.binary.before"
+	// Another client uploads the program. Otherwise that would take a part of the 30 s for which an announcement counts.
+	points.Kill(t, announced, 0)
+	r.Weft(t, "submit", call.Args[1]).Want(t, -1)
 	points.Stop(t, announced, 0)
 	first := r.Start(t, call)
-	points.AwaitHit(t, first, announced)
+	first.AwaitStopped(t)
 	second := r.Start(t, call)
 	pass(5 * time.Second) // in which the second one would submit
 	first.Signal(t, syscall.SIGCONT)

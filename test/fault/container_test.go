@@ -28,23 +28,27 @@ func (d *slow) attempt(t *testing.T, n int) {
 	})
 }
 
-// Containers die by SIGKILL at random moments, one of them three times at most.
-func TestF01KilledContainers(t *testing.T) {
+// killContainers kills three containers at random moments. The first one has an attempt.
+func (d *slow) killContainers(t *testing.T) {
+	t.Helper()
 	random := newRandom(t)
-	d := double.start(t, setting{channels: 4, slots: 2, rowsPerSecond: 1500})
-	d.attempt(t, 2) // the first kill hits one, however slow the machine is
-	killed := 0
+	d.attempt(t, 2)
+	var dead []string
 	for range 3 {
-		living := d.weft.Containers(t, d.Rig, d.app, 1)
-		moment := time.NewTimer(time.Duration(random.Int64N(int64(1500 * time.Millisecond))))
-		<-moment.C
-		if err := living[random.IntN(len(living))].Kill(); err != nil {
-			t.Fatal(err)
-		}
-		killed++
+		living := d.weft.Containers(t, d.Rig, d.app, 1, dead...)
+		victim := living[random.IntN(len(living))]
+		pass(time.Duration(random.Int64N(int64(1500 * time.Millisecond))))
+		must(t, victim.Kill())
+		dead = append(dead, victim.ID)
 	}
+}
+
+// Containers die by SIGKILL at random moments. A split fails three times at most.
+func TestF01KilledContainers(t *testing.T) {
+	d := double.start(t, setting{channels: 4, slots: 2, rowsPerSecond: 1500})
+	d.killContainers(t)
 	result := d.succeeded(t)
-	t.Logf("%d containers killed: %d splits in %d attempts", killed, result.Splits, result.Attempts)
+	t.Logf("%d splits in %d attempts", result.Splits, result.Attempts)
 	if result.Attempts <= result.Splits {
 		t.Errorf("%d splits in %d attempts: no kill hit an attempt", result.Splits, result.Attempts)
 	}
@@ -69,7 +73,7 @@ func TestF01EveryContainerKilled(t *testing.T) {
 	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 500})
 	var dead []string
 	for ; !d.weft.Ended() && len(dead) < 30; pass(20 * time.Millisecond) {
-		living, _, err := d.Containers(d.app)
+		living, _, err := d.Programs(d.app)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,15 +17,15 @@ import (
 // The target stands still for as long as it takes: the query on the source is ended before the server cuts its connection
 // off, and nothing has to be read again.
 func TestF19TargetStandsStill(t *testing.T) {
-	c := newCopying(t, double.rig(t), 120_000) // more than the buffers between server and reader hold
+	c := newCopying(t, double.held(t), 120_000) // more than the buffers between server and reader hold
 	c.reader = c.table.Reader(rig.Params{"session": []string{"SET SESSION net_write_timeout = 12"}})
-	c.submit(t, 1, 60_000)
-	c.committed(t, 1)
+	c.submitHeld(t, 1, 60_000, 1)
 	lock := c.session(t)
 	run(t, lock, "LOCK TABLES copied WRITE")
 	const open = "SELECT COALESCE(MAX(id), 0) FROM information_schema.processlist WHERE db = ? AND info LIKE 'SELECT%`orders`%' AND id <> CONNECTION_ID()"
 	reader := 0
 	c.await(t, "a result of the source to be open", func(id int) bool { reader = id; return id > 0 }, open, c.table.Schema)
+	c.Release(t)
 	c.await(t, "no result of the source to be open", none, open, c.table.Schema)
 	left, err := c.count(t.Context(), "SELECT COUNT(*) FROM information_schema.processlist WHERE id = ?", reader)
 	if err != nil || left != 1 {
@@ -122,13 +122,15 @@ var errNotLost = errors.New("no such answer yet")
 
 // The target commits, and the answer is lost, again and again: each row is there once.
 func TestF22AnswersToCommitLost(t *testing.T) {
-	c := newCopying(t, double.rig(t), 12_000)
+	c := newCopying(t, double.held(t), 12_000)
 	p := newProxy(t, c.DB)
 	c.writer = rig.Params{"url": c.over(p)}
-	c.submit(t, 2, 3_000)
-	c.committed(t, 1) // the ApplicationMaster's own transactions are over
+	c.setting = rig.Params{"unitBytes": 50_000}
+	const step = 400                // rows: at least one batch, which is a unit
+	c.submitHeld(t, 2, 3_000, step) // the ApplicationMaster's own transactions are over
 	for n := range 4 {
 		dropped := p.DropAnswerTo([]byte("COMMIT"))
+		c.HoldAfter(t, int64(n+2)*step)
 		c.weft.Until(t, rig.Patience, fmt.Sprintf("answer %d to be lost", n), func(context.Context) error {
 			select {
 			case <-dropped:
@@ -143,18 +145,18 @@ func TestF22AnswersToCommitLost(t *testing.T) {
 
 // The target becomes read-only for a while, as one does that has become a replica.
 func TestF23TargetReadOnly(t *testing.T) {
-	c := newCopying(t, double.rig(t), 12_000)
+	c := newCopying(t, double.held(t), 12_000)
 	user := "plain" + c.table.Schema // who may do everything may write in any case
 	c.table.Exec(t, "CREATE USER "+user+" IDENTIFIED BY 'plain'", "GRANT ALL ON "+c.table.Schema+".* TO "+user)
 	c.writer = rig.Params{"username": user, "password": "plain"}
-	c.submit(t, 2, 3_000)
-	c.committed(t, 1)
+	c.submitHeld(t, 2, 3_000, 1_000)
 	c.table.Exec(t, "SET GLOBAL read_only = 1")
 	t.Cleanup(func() {
 		if _, err := c.DB.Admin().Exec("SET GLOBAL read_only = 0"); err != nil {
 			t.Error(err)
 		}
 	})
+	c.Release(t)
 	c.said(t, "read-only")
 	c.table.Exec(t, "SET GLOBAL read_only = 0")
 	c.copied(t)
@@ -166,17 +168,17 @@ func TestF24TargetFull(t *testing.T) {
 	double.take(t)
 	db := startDatabase(t, cluster.DatabaseOptions{Server: map[string]string{"innodb_undo_tablespaces": "2",
 		"innodb_file_per_table": "0", "innodb_data_file_path": "ibdata1:12M:autoextend:max:48M"}})
-	c := newCopying(t, rig.New(t, double.Hadoop(t), db, &program), 12_000)
+	c := newCopying(t, rig.New(t, double.Hadoop(t), db, &double.withPoints), 12_000)
 	const fill = "INSERT INTO ballast SELECT REPEAT('x', 4000) FROM seq_1_to_%d"
 	c.table.Exec(t, "CREATE TABLE ballast (b VARCHAR(4000))", "CREATE TABLE room LIKE ballast",
 		fmt.Sprintf(fill, 4000)) // the rest takes but a moment
 	c.setting = rig.Params{"maxAttempts": 1}
-	c.submit(t, 2, 1_500)
-	c.committed(t, 1)
+	c.submitHeld(t, 2, 1_500, 1_000)
 	for full := false; !full; {
 		_, err := c.table.Pool.ExecContext(t.Context(), fmt.Sprintf(fill, 100))
 		full = err != nil
 	}
+	c.Release(t)
 	c.weft.Wait(t).Want(t, 1, "error[E3008]", "is full", "make room")
 	c.table.Exec(t, "DROP TABLE ballast")
 	err := cluster.Await(t.Context(), rig.Patience, "the room of the dropped table", func(ctx context.Context) error {
@@ -193,14 +195,14 @@ func TestF24TargetFull(t *testing.T) {
 // The network swallows everything between the run and both of its ends, which keep their connections and transactions
 // open. Both sides find out, and go on when it is back; what was held back arrives then, too late to count.
 func TestF25NetworkSwallowsEverything(t *testing.T) {
-	c := newCopying(t, double.rig(t), 24_000)
+	c := newCopying(t, double.held(t), 24_000)
 	p := newProxy(t, c.DB)
-	short := rig.Params{"connectTimeout": 2, "queryTimeOut": 3}
+	short := rig.Params{"connectTimeout": 10, "queryTimeOut": 10}
 	c.writer = short.And(rig.Params{"url": c.over(p)})
-	c.reader = c.readOver(p, short.And(rig.Params{"readTimeout": 3}))
-	c.submit(t, 2, 4_000)
-	c.committed(t, 1)
+	c.reader = c.readOver(p, short.And(rig.Params{"readTimeout": 10}))
+	c.submitHeld(t, 2, 4_000, 1_000)
 	p.Silence()
+	c.Release(t)
 	c.said(t, "no answer within")
 	p.Resume()
 	c.copied(t)

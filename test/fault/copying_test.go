@@ -47,23 +47,25 @@ func (c *copying) submit(t *testing.T, channels, rowsPerSecond int) {
 	})
 }
 
-// committed waits until the target has so many more units.
-func (c *copying) committed(t *testing.T, more int) {
+// submitHeld submits a run and waits until the target has a unit. The readers wait after so many rows.
+func (c *copying) submitHeld(t *testing.T, channels, rowsPerSecond int, rows int64) {
 	t.Helper()
-	first := -1
-	c.weft.Until(t, rig.Patience, fmt.Sprintf("%d more units", more), func(ctx context.Context) error {
-		units, err := c.count(ctx, "SELECT COALESCE(SUM(sequence + 1), 0) FROM _weft_checkpoint WHERE split >= 0")
-		if err != nil {
-			return err
+	c.HoldAfter(t, rows)
+	c.submit(t, channels, rowsPerSecond)
+	awaitUnits(t, c.weft, c.table, 1)
+}
+
+// awaitUnits waits until a run has committed at least n units in the table's schema, and returns their number.
+func awaitUnits(t *testing.T, w *rig.Running, table *rig.Table, n int) (units int) {
+	t.Helper()
+	w.Until(t, rig.Patience, fmt.Sprintf("%d units", n), func(ctx context.Context) error {
+		err := table.Pool.QueryRowContext(ctx, "SELECT COALESCE(SUM(sequence + 1), 0) FROM _weft_checkpoint WHERE split >= 0").Scan(&units)
+		if err == nil && units < n {
+			err = fmt.Errorf("it has %d", units)
 		}
-		if first < 0 {
-			first = units
-		}
-		if units < first+more {
-			return fmt.Errorf("%d units after %d", units, first)
-		}
-		return nil
+		return err
 	})
+	return units
 }
 
 func (c *copying) count(ctx context.Context, query string, args ...any) (n int, err error) {
@@ -89,6 +91,7 @@ func none(n int) bool { return n == 0 }
 // copied is the oracle: all rows but the dirty ones are there, once, and nothing is left of the run.
 func (c *copying) copied(t *testing.T) rig.Result {
 	t.Helper()
+	c.Release(t)
 	got := c.weft.Wait(t)
 	got.Want(t, 0)
 	result := got.Result(t)

@@ -6,7 +6,6 @@ import (
 	"path"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/weft-hadoop/weft/test/rig"
 )
@@ -14,13 +13,13 @@ import (
 // Containers die at random while a table with 1 % of bad rows is moved: the dirty rows are exactly the bad ones, each once,
 // in the counters, in the folder of the dirty table and in what weft dirty shows; the other rows are in the target, once.
 func TestF01DirtyRowsOfKilledContainers(t *testing.T) {
-	random := newRandom(t)
-	r := double.rig(t)
+	r := double.held(t)
 	schema, pool := r.Schema(t)
 	const rows, bad = 12_000, 120
 	table := r.Named(schema, "orders", rows, pool)
 	table.Exec(t, "CREATE TABLE orders (id INT PRIMARY KEY, note VARCHAR(200))",
-		fmt.Sprintf("INSERT INTO orders SELECT seq, IF(seq %% 100 = 0, CONCAT('a', CHAR(1), seq), REPEAT('x', 100)) FROM seq_1_to_%d", rows))
+		fmt.Sprintf("INSERT INTO orders SELECT seq, IF(seq %% 100 = 0, CONCAT('a', CHAR(1), seq), REPEAT('x', 100)) FROM seq_1_to_%d", rows),
+		"ANALYZE TABLE orders")
 	target := r.Target(t)
 	where := path.Dir(target) + "/dirty"
 	job := table.Job(target, 4, rig.Params{"onDelimiter": "dirty", "escapeCrlf": nil})
@@ -31,15 +30,8 @@ func TestF01DirtyRowsOfKilledContainers(t *testing.T) {
 	run := "dirty-" + schema
 	submit := r.Start(t, rig.Call{Args: []string{"submit", job.File(t), "--run-id", run, "-o", "json"}})
 	app := submit.Application(t, r, run)
-	(&slow{Rig: r, target: target, run: run, weft: submit}).attempt(t, 2) // the first kill hits one
-	for range 3 {
-		living := submit.Containers(t, r, app, 1)
-		moment := time.NewTimer(time.Duration(random.Int64N(int64(1500 * time.Millisecond))))
-		<-moment.C
-		if err := living[random.IntN(len(living))].Kill(); err != nil {
-			t.Fatal(err)
-		}
-	}
+	(&slow{Rig: r, target: target, run: run, weft: submit, app: app}).killContainers(t)
+	r.Release(t)
 	got := submit.Wait(t)
 	got.Want(t, 0)
 	result := got.Result(t)

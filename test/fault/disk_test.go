@@ -15,8 +15,10 @@ import (
 // The disk of a node is full: no file on it gets larger than 8 MiB, and the program is. The node takes containers, and none
 // comes up. That costs no attempt but that of the container that was killed there; the run ends with those elsewhere.
 func TestF26DiskFull(t *testing.T) {
-	r := single.rig(t)
-	d := begin(t, r, r.Table(t, dataset.Wide(), 20_000), setting{channels: 3, slots: 1, rowsPerSecond: 2000})
+	r := single.held(t)
+	table := r.Table(t, dataset.Wide(), 20_000)
+	table.Exec(t, "ANALYZE TABLE orders") // an old estimate may be too low for three splits
+	d := begin(t, r, table, setting{channels: 3, slots: 1, rowsPerSecond: 2000})
 	d.attempt(t, 3)
 	living := d.weft.Containers(t, d.Rig, d.app, 3) // with the ApplicationMaster as many as both nodes hold
 	full := otherNode(t, d.Hadoop, d.master(t).Node)
@@ -37,7 +39,10 @@ func TestF26DiskFull(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	there := slices.IndexFunc(living, func(c cluster.Container) bool { return c.Node == full && !shell(c) })
+	there := slices.IndexFunc(living, func(c cluster.Container) bool { return c.Node == full })
+	if there < 0 {
+		t.Fatalf("no container on %s: %v", full, living)
+	}
 	if err := living[there].Kill(); err != nil {
 		t.Fatal(err)
 	}

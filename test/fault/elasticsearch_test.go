@@ -2,8 +2,6 @@ package fault
 
 import (
 	"context"
-	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/tidwall/gjson"
@@ -39,7 +37,7 @@ func TestF40MasterDiesDuringFastLoad(t *testing.T) {
 	job := rig.Job{Name: "orders",
 		Reader:  rig.Side{Name: "stream", Parameter: rig.Params{"rows": rows, "column": []rig.Params{{"name": "id", "type": "id"}}}},
 		Writer:  rig.Side{Name: "elasticsearch", Parameter: rig.Params{"address": node.Addr, "index": "orders", "idColumn": []string{"id"}, "fastLoad": true}},
-		Setting: rig.Params{"speed": rig.Params{"channel": 2}, "verify": "checksum"}}.File(t)
+		Setting: rig.Params{"speed": rig.Params{"channel": 2}, "verify": "checksum", "yarn": rig.Params{"maxMasterAttempts": 2}}}.File(t)
 
 	t.Cleanup(func() {
 		apps, _ := r.Apps(context.Background(), run)
@@ -55,13 +53,7 @@ func TestF40MasterDiesDuringFastLoad(t *testing.T) {
 	points.AwaitHit(t, weft, beforeCommit)
 	wantSettings("during the load", fast)
 	points.Kill(t, beforeCommit, 0) // its successor
-	weft.Until(t, rig.Patience, "the death of the ApplicationMaster", func(context.Context) error {
-		_, masters, err := r.Containers(app)
-		if masters = slices.DeleteFunc(masters, shell); len(masters) == 0 {
-			return fmt.Errorf("%w: %v", errNoMaster, err)
-		}
-		return masters[0].Kill()
-	})
+	must(t, weft.StoppedMaster(t, r, app).Kill())
 	weft.Wait(t).Want(t, 1, "weft resume "+run)
 	wantSettings("after the death of the last ApplicationMaster", own)
 

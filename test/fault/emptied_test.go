@@ -1,10 +1,7 @@
 package fault
 
 import (
-	"context"
-	"fmt"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
@@ -20,23 +17,13 @@ type unfinished struct {
 
 func newUnfinished(t *testing.T, s *stage) *unfinished {
 	t.Helper()
-	r := s.rig(t)
+	r := s.held(t)
 	u := &unfinished{Rig: r, table: r.Table(t, dataset.Wide(), 8000), state: t.TempDir()}
 	u.table.Exec(t, "CREATE TABLE copied AS SELECT * FROM orders WHERE 1 = 0")
 	u.job = rig.Job{Name: "copied", Reader: u.table.Reader(nil), Setting: rig.Params{"speed": rig.Params{"channel": 1, "record": 4000}, "unitBytes": 100_000},
 		Writer: rig.Side{Name: "mysqlwriter", Parameter: rig.Params{"username": "test", "password": "test",
 			"connection": []any{rig.Params{"jdbcUrl": u.table.JDBC(), "table": []string{"copied"}}}}}}.File(t)
-	w := r.Start(t, rig.Call{Args: []string{"run", u.job, "--run-id", "first", "--state-dir", u.state, "-o", "json"}})
-	w.Until(t, rig.Patience, "two units", func(ctx context.Context) error {
-		var units int
-		err := u.table.Pool.QueryRowContext(ctx, "SELECT COALESCE(SUM(sequence + 1), 0) FROM _weft_checkpoint WHERE split >= 0").Scan(&units)
-		if err == nil && units < 2 {
-			err = fmt.Errorf("%d units", units)
-		}
-		return err
-	})
-	w.Signal(t, syscall.SIGKILL)
-	w.Wait(t)
+	killAfterUnits(t, r, rig.Call{Args: []string{"run", u.job, "--run-id", "first", "--state-dir", u.state, "-o", "json"}}, u.table, 2)
 	return u
 }
 

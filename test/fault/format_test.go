@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
@@ -22,9 +23,12 @@ const oldPlace = "/tmp/weft-format-1"
 // unpack lays out what weft 9dbf081 has stored, with the address of this test's server.
 func unpack(t *testing.T, address string) (state string) {
 	t.Helper()
-	if err := os.Mkdir(oldPlace, 0o755); err != nil {
-		t.Fatalf("%v: remove it if no other test uses it", err)
-	}
+	lock, err := os.Create(oldPlace + ".lock") // against the tests of another checkout
+	must(t, err)
+	t.Cleanup(func() { lock.Close() })
+	must(t, syscall.Flock(int(lock.Fd()), syscall.LOCK_EX))
+	must(t, os.RemoveAll(oldPlace)) // a test that was killed leaves it
+	must(t, os.Mkdir(oldPlace, 0o755))
 	t.Cleanup(func() { os.RemoveAll(oldPlace) })
 	archive, err := os.Open("testdata/format-1.tar.gz")
 	if err != nil {

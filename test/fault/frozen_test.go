@@ -3,7 +3,6 @@ package fault
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 
@@ -29,18 +28,23 @@ func (d *slow) said(t *testing.T, text string) {
 // counts for nothing.
 func TestF02FrozenContainer(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 800})
+	d.HoldAfter(t, 1000) // leaves rows for the next attempt
 	d.attempt(t, 2)
-	frozen := d.weft.Containers(t, d.Rig, d.app, 2)
-	first := frozen[0].ID
-	frozen = slices.DeleteFunc(frozen, func(c cluster.Container) bool { return c.ID != first })
-	for _, c := range frozen {
-		if err := c.Pause(); err != nil {
-			t.Fatal(err)
-		}
-	}
+	all := d.weft.Containers(t, d.Rig, d.app, 2)
+	must(t, all[0].Pause())
+	d.survivesFrozen(t, all)
+}
+
+// survivesFrozen waits until one of the two containers has taken over the split of the frozen one, and lets that one continue.
+func (d *slow) survivesFrozen(t *testing.T, containers []cluster.Container) {
+	t.Helper()
+	d.Release(t)
 	d.attempt(t, 3) // the lease is 30 s
-	resume(t, frozen)
-	d.said(t, "outcome=stopped")
+	d.Hold(t)
+	for _, c := range containers {
+		must(t, c.Resume())
+	}
+	d.said(t, "outcome=stopped") // because it is fenced, or was told so when it reported
 	if result := d.succeeded(t); result.Attempts != result.Splits+1 {
 		t.Errorf("%d splits in %d attempts, want one more", result.Splits, result.Attempts)
 	}
@@ -52,13 +56,9 @@ func TestF34TwoAttemptsOfOneSplit(t *testing.T) {
 	r, points := double.pointed(t)
 	const offer = "container.offer.unit.before"
 	points.Stop(t, offer, 1)
+	r.Hold(t)
 	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 800})
 	points.AwaitHit(t, d.weft, offer)
-	all := d.weft.Containers(t, r, d.app, 2)
-	d.attempt(t, 3)
-	resume(t, all)
-	d.said(t, "outcome=stopped") // because it is fenced, or was told so when it reported
-	if result := d.succeeded(t); result.Attempts != result.Splits+1 {
-		t.Errorf("%d splits in %d attempts, want one more", result.Splits, result.Attempts)
-	}
+	d.attempt(t, 2)
+	d.survivesFrozen(t, d.weft.Containers(t, r, d.app, 2))
 }

@@ -42,10 +42,11 @@ func (l *hiveLoad) changeSource(t *testing.T, id string) {
 	l.table.Exec(t, "UPDATE orders SET title = '"+id+"'")
 }
 
-// start submits a slow load.
+// start submits a slow load that is held.
 func (l *hiveLoad) start(t *testing.T, id, commit string, rowsPerSecond int) *slow {
 	t.Helper()
 	l.changeSource(t, id)
+	l.Hold(t)
 	return begin(t, l.Rig, l.table, setting{channels: 2, slots: 1, rowsPerSecond: rowsPerSecond, run: l.table.Schema + id, hive: l, writer: rig.Params{"commit": commit}})
 }
 
@@ -90,8 +91,10 @@ func TestORCInDynamicPartitions(t *testing.T) {
 	t.Run("processes", l.survivesKills)
 	t.Run("NameNode", l.survivesNameNode)
 	l.table = l.Table(t, dataset.Wide(), slowRows) // enough for two containers
-	t.Run("node", func(t *testing.T) { l.start(t, "node", "rename", 800).survivesLostNode(t) })
-	t.Run("node of the master", func(t *testing.T) { l.start(t, "master", "switch", 1500).survivesLostNodeOfMaster(t) })
+	t.Run("node", func(t *testing.T) { l.start(t, "node", "rename", 600).survivesLostNode(t, (*slow).freezeNode) })
+	t.Run("node of the master", func(t *testing.T) {
+		l.start(t, "master", "switch", 1500).survivesLostNodeOfMaster(t, (*slow).freezeNode)
+	})
 }
 
 // survivesKills kills containers around a seal, ApplicationMasters in the commit and `weft run` at random operations, and uses up a quota.
@@ -126,20 +129,18 @@ func (l *hiveLoad) survivesKills(t *testing.T) {
 
 // survivesNameNode kills the NameNode while rows move, and again between the two renames that replace a partition.
 func (l *hiveLoad) survivesNameNode(t *testing.T) {
-	const rename = "am.rename.dat?.before" // an earlier run has hit the point by its plain name
+	const rename = "am.rename.data.before"
 	l.points.Stop(t, rename, 1)
 	d := l.start(t, "namenode", "rename", 1000)
 	d.journalled(t, 2)
 	restart(t, d.Hadoop, cluster.NameNode)
+	d.Release(t)
 	l.points.AwaitHit(t, d.weft, rename)
-	_, masters, err := d.Containers(d.app)
-	if err != nil {
-		t.Fatal(err)
-	}
+	master := d.weft.StoppedMaster(t, d.Rig, d.app)
 	if err := d.Hadoop.Kill(cluster.NameNode); err != nil {
 		t.Fatal(err)
 	}
-	resume(t, masters)
+	must(t, master.Resume())
 	revive(t, d.Hadoop, cluster.NameNode)
 	d.undisturbed(t)
 }

@@ -15,7 +15,7 @@ import (
 // Two runs of an incremental job at the same time: the second is refused. When the first one is killed the next one begins at
 // once, and who resumes the first then moves nothing twice.
 func TestIncrementsDoNotOverlap(t *testing.T) {
-	r := local.rig(t)
+	r := local.held(t)
 	table := r.Table(t, dataset.Bench(), 3000)
 	state, target := t.TempDir(), t.TempDir()
 	job := rig.Job{Name: "increments", Reader: table.Reader(rig.Params{"increColumn": "id"}), Writer: rig.Text("file://"+target, nil),
@@ -33,6 +33,7 @@ func TestIncrementsDoNotOverlap(t *testing.T) {
 	r.Run(t, call("second")).Want(t, 11, "run first", "reads them and has not ended")
 	first.Signal(t, syscall.SIGKILL)
 	first.Wait(t)
+	r.Release(t)
 	job.Setting = rig.Params{"speed": rig.Params{"channel": 1}}
 	third := r.Run(t, call("third"))
 	third.Want(t, 0)

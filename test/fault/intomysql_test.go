@@ -1,20 +1,29 @@
 package fault
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"syscall"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
+// killAfterUnits starts weft and kills it when the target has at least n units, whose number it returns. Each slot moves
+// only 2,000 rows, so the run cannot end before.
+func killAfterUnits(t *testing.T, r *rig.Rig, call rig.Call, table *rig.Table, n int) int {
+	t.Helper()
+	r.HoldAfter(t, 2000)
+	w := r.Start(t, call)
+	units := awaitUnits(t, w, table, n)
+	w.Kill(t)
+	w.Wait(t).Want(t, -1)
+	r.Release(t)
+	return units
+}
+
 // `weft run` into a table is killed (SIGKILL) whenever some more units have been committed, at whatever it does then; the next
 // life of the run continues after them. Each row is there once.
 func TestKilledIntoMySQL(t *testing.T) {
-	r := local.rig(t)
+	r := local.held(t)
 	table := r.Table(t, dataset.Wide(), 24_000) // 24 units, more than all lives wait for
 	table.Exec(t, "CREATE TABLE copied LIKE orders")
 	job := rig.Job{Name: "copied", Reader: table.Reader(nil), Setting: rig.Params{"speed": rig.Params{"channel": 2, "record": 8000}, "unitBytes": 100_000},
@@ -23,18 +32,8 @@ func TestKilledIntoMySQL(t *testing.T) {
 	call := rig.Call{Args: []string{"run", job.File(t), "--run-id", "copied-" + table.Schema, "--state-dir", t.TempDir(), "-o", "json"}}
 	random := newRandom(t)
 	units := 0
-	for life := range 4 {
-		want := units + 1 + random.IntN(3)
-		w := r.Start(t, call)
-		w.Until(t, rig.Patience, fmt.Sprintf("life %d to commit unit %d", life, want), func(ctx context.Context) error {
-			err := table.Pool.QueryRowContext(ctx, "SELECT COALESCE(SUM(sequence + 1), 0) FROM _weft_checkpoint WHERE split >= 0").Scan(&units)
-			if err == nil && units < want {
-				err = fmt.Errorf("%d units", units)
-			}
-			return err
-		})
-		w.Signal(t, syscall.SIGKILL)
-		w.Wait(t)
+	for range 4 {
+		units = killAfterUnits(t, r, call, table, units+1+random.IntN(3))
 	}
 	got := r.Run(t, call)
 	got.Want(t, 0)
@@ -47,7 +46,7 @@ func TestKilledIntoMySQL(t *testing.T) {
 // The folder of a killed run was deleted by hand, and its id is used again. What the table holds of the first run is not
 // taken for work of the second, nor are rows written beside it: the run is refused, and another id works.
 func TestRunIDAfterItsFolderWasDeleted(t *testing.T) {
-	r := local.rig(t)
+	r := local.held(t)
 	table := r.Table(t, dataset.Wide(), 12_000)
 	table.Exec(t, "CREATE TABLE copied LIKE orders")
 	table.Exec(t, "CREATE TABLE log (what varchar(20))")
@@ -61,17 +60,7 @@ func TestRunIDAfterItsFolderWasDeleted(t *testing.T) {
 	// One that came no further than its preSql has nothing in the target: the next one begins anew.
 	const note = "INSERT INTO log VALUES ('prepared')"
 	r.Run(t, run("copied-"+table.Schema, note, "INSERT INTO nowhere VALUES (1)")).Want(t, 2, "nowhere")
-	w := r.Start(t, run("copied-"+table.Schema, note))
-	w.Until(t, rig.Patience, "the first unit", func(ctx context.Context) error {
-		var units int
-		err := table.Pool.QueryRowContext(ctx, "SELECT COUNT(*) FROM _weft_checkpoint WHERE sequence >= 0 AND split >= 0").Scan(&units)
-		if err == nil && units == 0 {
-			err = errors.New("none yet")
-		}
-		return err
-	})
-	w.Signal(t, syscall.SIGKILL)
-	w.Wait(t)
+	killAfterUnits(t, r, run("copied-"+table.Schema, note), table, 1)
 	rows := func() (n int64) {
 		t.Helper()
 		if err := table.Pool.QueryRowContext(t.Context(), "SELECT COUNT(*) FROM copied").Scan(&n); err != nil {

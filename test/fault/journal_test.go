@@ -1,20 +1,29 @@
 package fault
 
 import (
-	"slices"
-	"strings"
+	"fmt"
 	"testing"
 )
 
 // The newest file of a killed run's journal ends in the middle of a record, as when its writer died with it: the run goes on
-// without that record. A file that is damaged in the middle is refused; whole again, it is taken.
+// without that record. An empty file after it is ignored, too. A file that is damaged in the middle is refused;
+// whole again, it is taken.
 func TestF28JournalTorn(t *testing.T) {
 	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	d.journalled(t, 5)
 	d.Weft(t, "kill", d.run).Want(t, 7)
-	d.weft.Wait(t)
+	d.killed(t)
 	journal := d.folder() + "/live-000001"
-	files := slices.DeleteFunc(d.Names(t, journal), func(name string) bool { return !strings.HasSuffix(name, ".j") })
+	entries, err := d.Entries(t.Context(), journal)
+	must(t, err)
+	var files []string
+	for _, e := range entries {
+		if e.Bytes > 0 {
+			files = append(files, e.Name)
+		} else { // it was open at the kill, and the DataNode may have a record of it
+			must(t, d.Hadoop.Remove(t.Context(), journal+"/"+e.Name))
+		}
+	}
 	if len(files) < 3 {
 		t.Fatalf("the journal has only the files %v", files)
 	}
@@ -26,6 +35,7 @@ func TestF28JournalTorn(t *testing.T) {
 	d.write(t, first, whole)
 	torn := d.read(t, last)
 	d.write(t, last, torn[:len(torn)-3])
+	d.write(t, fmt.Sprintf("%s/%06d.j", journal, len(entries)+1), "")
 	d.resume(t)
 	if result := d.succeeded(t); result.AMAttempts != 2 {
 		t.Errorf("%d generations, want 2", result.AMAttempts)

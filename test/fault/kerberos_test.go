@@ -5,11 +5,24 @@ import (
 
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
+	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// On a cluster with Kerberos whoever takes over needs tokens: a container that was started again, and the next ApplicationMaster.
-func TestKilledProcessesWithKerberos(t *testing.T) {
-	d := secured.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+// This test has its own stage: double with Kerberos. The failovers come last, so that nobody has to start the dead daemons again.
+func TestFaultsWithKerberos(t *testing.T) {
+	secured := stage{Shared: cluster.Shared{Options: double.Options, Secure: true}, withPoints: rig.Program{Points: true}}
+	t.Cleanup(func() { must(t, secured.close()) })
+	r := secured.held(t)
+	start := func(t *testing.T) *slow {
+		r.Hold(t)
+		return begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+	}
+	t.Run("processes", func(t *testing.T) { start(t).survivesKilledProcesses(t) })
+	t.Run("failovers", func(t *testing.T) { start(t).survivesFailovers(t) })
+}
+
+// Whoever takes over needs tokens: a container that was started again, and the next ApplicationMaster.
+func (d *slow) survivesKilledProcesses(t *testing.T) {
 	d.attempt(t, 2)
 	if err := d.weft.Containers(t, d.Rig, d.app, 1)[0].Kill(); err != nil {
 		t.Fatal(err)
@@ -24,12 +37,12 @@ func TestKilledProcessesWithKerberos(t *testing.T) {
 }
 
 // The tokens of a run are good for the other NameNode and the other ResourceManager.
-func TestFailoversWithKerberos(t *testing.T) {
-	r := secured.rig(t)
-	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+func (d *slow) survivesFailovers(t *testing.T) {
+	d.HoldAfter(t, 3000)
+	d.attempt(t, 2)
 	d.journalled(t, 2)
-	takeOver(t, r.Hadoop, cluster.ResourceManager, cluster.SecondResourceManager)
+	takeOver(t, d.Hadoop, cluster.ResourceManager, cluster.SecondResourceManager)
 	d.journalled(t, 4)
-	takeOver(t, r.Hadoop, cluster.NameNode, cluster.SecondNameNode)
+	takeOver(t, d.Hadoop, cluster.NameNode, cluster.SecondNameNode)
 	d.undisturbed(t)
 }

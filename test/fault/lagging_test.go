@@ -17,7 +17,8 @@ func TestF18FailoverToALaggingReplica(t *testing.T) {
 	if err := replica.Follow(t.Context(), primary); err != nil {
 		t.Fatal(err)
 	}
-	r := rig.New(t, single.Hadoop(t), primary, &program)
+	r := rig.New(t, single.Hadoop(t), primary, &single.withPoints)
+	r.HoldAfter(t, 1000)
 	schema, pool := r.Schema(t)
 	table := r.Named(schema, "orders", 12_001, pool)
 	table.Exec(t, "CREATE TABLE orders (id INT PRIMARY KEY, note VARCHAR(250) NOT NULL)",
@@ -35,6 +36,7 @@ func TestF18FailoverToALaggingReplica(t *testing.T) {
 	d.app = d.weft.Application(t, r, d.run)
 	d.journalled(t, 2)
 	p.Lead(replica.Addr())
+	d.Release(t)
 	d.failed(t, 5, "error[E3021]", "the server lacks transaction 0-1-", "weft resume "+d.run)
 
 	if _, err := replica.Admin().Exec("START SLAVE"); err != nil {

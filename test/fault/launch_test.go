@@ -69,9 +69,12 @@ func TestF42FilesRemoved(t *testing.T) {
 
 // The nodes do not run programs that lie in their local folders, as where those are mounted noexec.
 func TestF42NotExecutable(t *testing.T) {
-	r := single.rig(t)
+	r := single.held(t)
 	first, l := newLaunched(t, r, "exec"), newLaunched(t, r, "noexec")
-	first.Succeeded(t, first.Run(t, first.submit()), first.target, launchedRows) // the program lies on the nodes now
+	weft := r.Start(t, first.submit())
+	weft.Containers(t, r, weft.Application(t, r, first.run), 3) // the program lies on both nodes now
+	r.Release(t)
+	r.Succeeded(t, weft.Wait(t), first.target, launchedRows)
 	programs, err := filepath.Glob(l.Hadoop.WorkDir() + "/nm*-local/usercache/*/filecache/*/weft")
 	if err != nil || len(programs) < len(l.Hadoop.NMs) {
 		t.Fatalf("programs on the nodes: %v, %v", programs, err)

@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 		single.wrongClocks.ClockSkew = 2 * time.Minute // Kerberos refuses more than five
 	}
 	code := m.Run()
-	for _, s := range []*stage{&single, &double, &secured, &local} {
+	for _, s := range []*stage{&single, &double, &local} {
 		err = errors.Join(err, s.close())
 	}
 	if err = errors.Join(err, program.Close()); err != nil {
@@ -34,6 +34,14 @@ func TestMain(m *testing.M) {
 		code = max(code, 1)
 	}
 	os.Exit(code)
+}
+
+// must ends the test after an error.
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // newRandom logs its seed.
@@ -75,10 +83,10 @@ type setting struct {
 
 const slowRows = 12_000
 
-// start submits a slow run and waits until YARN has it.
+// start submits a slow run that is held, and waits until YARN has it.
 func (s *stage) start(t *testing.T, set setting) *slow {
 	t.Helper()
-	r := s.rig(t)
+	r := s.held(t)
 	return begin(t, r, r.Table(t, dataset.Wide(), slowRows), set)
 }
 
@@ -107,9 +115,10 @@ func (d *slow) call() rig.Call {
 	return rig.Call{Args: []string{"submit", d.file, "--run-id", d.run, "-o", "json"}}
 }
 
-// succeeded is the oracle.
+// succeeded releases the run and is the oracle.
 func (d *slow) succeeded(t *testing.T) rig.Result {
 	t.Helper()
+	d.Release(t)
 	if d.hive != nil {
 		return d.hive.succeeded(t, d.weft.Wait(t))
 	}

@@ -3,8 +3,6 @@ package fault
 import (
 	"context"
 	"errors"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -14,19 +12,15 @@ import (
 
 var errNoMaster = errors.New("no ApplicationMaster lives")
 
-// shell says that a process is YARN's launch script or one of its short commands, and not weft.
-func shell(c cluster.Container) bool { return !strings.HasSuffix(c.Args[0], "weft") }
-
-// master waits until an ApplicationMaster lives that is none of those, with containers at work.
-func (d *slow) master(t *testing.T, without ...string) cluster.Container {
+// master waits until an ApplicationMaster lives, with containers at work.
+func (d *slow) master(t *testing.T) cluster.Container {
 	t.Helper()
 	var found cluster.Container
 	d.weft.Until(t, rig.Patience, "ApplicationMaster of "+d.app, func(context.Context) error {
-		living, masters, err := d.Containers(d.app)
+		living, masters, err := d.Programs(d.app)
 		if err != nil {
 			return err
 		}
-		masters = slices.DeleteFunc(masters, func(c cluster.Container) bool { return shell(c) || slices.Contains(without, c.ID) })
 		if len(masters) == 0 || len(living) == 0 {
 			return errNoMaster
 		}
@@ -50,22 +44,17 @@ func TestF04KilledMaster(t *testing.T) {
 	}
 }
 
-// When YARN gives up, weft resume takes the run up again where it stopped.
+// When YARN gives up after four ApplicationMasters, weft resume takes the run up again where it stopped.
 func TestF07EveryMasterKilled(t *testing.T) {
 	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
-	var dead []string
-	for range 2 {
-		master := d.master(t, dead...)
-		dead = append(dead, master.ID)
-		if err := master.Kill(); err != nil {
-			t.Fatal(err)
-		}
+	for generation := int64(1); generation <= 4; generation++ {
+		d.works(t, generation, 1)
+		must(t, d.master(t).Kill())
 	}
 	d.failed(t, 1, d.app, "weft resume "+d.run)
 	first := d.app
 	d.resume(t)
-	// The second one may have died before it counted.
-	if result := d.succeeded(t); result.ApplicationID == first || result.AMAttempts < 2 || result.AMAttempts > 3 {
-		t.Errorf("application %s after %s, %d ApplicationMasters, want 3", result.ApplicationID, first, result.AMAttempts)
+	if result := d.succeeded(t); result.ApplicationID == first || result.AMAttempts != 5 {
+		t.Errorf("application %s after %s, %d ApplicationMasters, want 5", result.ApplicationID, first, result.AMAttempts)
 	}
 }

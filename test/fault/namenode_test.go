@@ -2,6 +2,8 @@ package fault
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,16 +16,7 @@ import (
 
 // The NameNodes take turns while containers write and the journal grows, by request and by death.
 func TestF13NameNodesFailOver(t *testing.T) {
-	r := double.rig(t)
-	h := r.Hadoop
-	d := begin(t, r, r.Table(t, dataset.Wide(), 20_000), setting{channels: 2, slots: 1, rowsPerSecond: 1500})
-	d.journalled(t, 2)
-	activate(t, h, cluster.SecondNameNode)
-	d.journalled(t, 5)
-	takeOver(t, h, cluster.SecondNameNode, cluster.NameNode)
-	d.journalled(t, 8)
-	activate(t, h, cluster.SecondNameNode)
-	d.undisturbed(t)
+	takeTurns(t, cluster.NameNode, cluster.SecondNameNode)
 }
 
 // The active NameNode dies between two renames of the commit.
@@ -42,12 +35,9 @@ func TestF13NameNodeFailsOverInTheCommit(t *testing.T) {
 	if visible := d.Visible(t, target); len(visible) < 2 || len(visible) > 3 {
 		t.Errorf("the third rename is about to be made, visible is %v", visible)
 	}
-	_, masters, err := d.Containers(d.app)
-	if err != nil || len(rig.IDs(masters)) != 1 {
-		t.Fatalf("ApplicationMasters %v, %v", masters, err)
-	}
+	master := d.weft.StoppedMaster(t, r, d.app)
 	takeOver(t, h, cluster.NameNode, cluster.SecondNameNode)
-	resume(t, masters)
+	must(t, master.Resume())
 	d.undisturbed(t)
 }
 
@@ -69,7 +59,7 @@ func (d *slow) logs(t *testing.T) string {
 	var all strings.Builder
 	for _, name := range files {
 		text, err := os.ReadFile(name)
-		if err != nil {
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // YARN removes the logs after the run
 			t.Fatal(err)
 		}
 		all.Write(text)
@@ -97,6 +87,7 @@ func TestF14SafeMode(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	d.journalled(t, 2)
 	leave := safeMode(t, d.Hadoop)
+	d.Release(t)
 	d.said(t, "waiting for a server")
 	d.said(t, "safe mode")
 	leave()
@@ -105,9 +96,10 @@ func TestF14SafeMode(t *testing.T) {
 
 // Safe mode that lasts too long ends the run; what was accepted is kept, and the same command goes on with it.
 func TestF14SafeModeBeyondTheDeadline(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500, more: rig.Params{"timeout": rig.Params{"cluster": "3s"}}})
+	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500, more: rig.Params{"timeout": rig.Params{"cluster": "10s"}}})
 	d.journalled(t, 2)
 	leave := safeMode(t, d.Hadoop)
+	d.Release(t)
 	d.weft.Wait(t).Want(t, 5, "safe mode")
 	leave()
 	d.Gone(t, d.app)
@@ -115,16 +107,6 @@ func TestF14SafeModeBeyondTheDeadline(t *testing.T) {
 	d.weft = d.Start(t, d.call())
 	if result := d.succeeded(t); result.AMAttempts < 2 {
 		t.Errorf("%d ApplicationMasters, want more than one", result.AMAttempts)
-	}
-}
-
-// resume lets processes go on.
-func resume(t *testing.T, list []cluster.Container) {
-	t.Helper()
-	for _, c := range list {
-		if err := c.Resume(); err != nil {
-			t.Fatal(err)
-		}
 	}
 }
 

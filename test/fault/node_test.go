@@ -2,10 +2,8 @@ package fault
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/weft-hadoop/weft/test/cluster"
 )
@@ -13,23 +11,20 @@ import (
 // A node falls silent while its containers live on: the work is done again on another node, and what the old containers
 // still do is not seen.
 func TestF08LostNode(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 800})
-	d.survivesLostNode(t)
+	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 600})
+	d.survivesLostNode(t, (*slow).killNode)
 }
 
-func (d *slow) survivesLostNode(t *testing.T) {
+func (d *slow) survivesLostNode(t *testing.T, lose nodeFault) {
+	d.works(t, 1, 2)
 	living := d.weft.Containers(t, d.Rig, d.app, 2)
 	lost := otherNode(t, d.Hadoop, d.master(t).Node)
 	if !slices.ContainsFunc(living, func(c cluster.Container) bool { return c.Node == lost }) {
 		t.Fatalf("no container on %s: %v", lost, living)
 	}
-	if err := d.Hadoop.Kill(lost); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { comeBack(t, d.Hadoop, lost) })
-	if err := d.Hadoop.WaitNode(t.Context(), lost, "LOST"); err != nil {
-		t.Fatal(err)
-	}
+	lose(d, t, lost)
+	must(t, d.Hadoop.WaitNode(t.Context(), lost, "LOST"))
+	d.said(t, "container ended")
 	result := d.succeeded(t)
 	if result.Attempts <= result.Splits {
 		t.Errorf("%d splits in %d attempts: nothing was lost", result.Splits, result.Attempts)
@@ -51,6 +46,7 @@ func otherNode(t *testing.T, h *cluster.Hadoop, not cluster.Daemon) cluster.Daem
 func TestF08NodeManagerRestarts(t *testing.T) {
 	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	living := d.weft.Containers(t, d.Rig, d.app, 2)
+	d.attempt(t, 2)
 	d.journalled(t, 2)
 	restart(t, d.Hadoop, living[0].Node)
 	d.undisturbed(t)
@@ -58,17 +54,15 @@ func TestF08NodeManagerRestarts(t *testing.T) {
 
 // The node of the ApplicationMaster is lost with all that runs on it: the next ApplicationMaster starts on another node.
 func TestF09NodeOfTheMasterIsLost(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 800})
-	d.survivesLostNodeOfMaster(t)
+	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d.survivesLostNodeOfMaster(t, (*slow).killNode)
 }
 
-func (d *slow) survivesLostNodeOfMaster(t *testing.T) {
+func (d *slow) survivesLostNodeOfMaster(t *testing.T, lose nodeFault) {
+	d.works(t, 1, 2)
 	d.journalled(t, 2)
 	lost := d.master(t).Node
-	if err := d.Hadoop.Kill(lost); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { comeBack(t, d.Hadoop, lost) })
+	lose(d, t, lost)
 	all, err := d.Hadoop.Containers()
 	if err != nil {
 		t.Fatal(err)
@@ -86,12 +80,25 @@ func (d *slow) survivesLostNodeOfMaster(t *testing.T) {
 	}
 }
 
-// comeBack starts a NodeManager that was killed, and waits until its node is in use again.
-func comeBack(t *testing.T, h *cluster.Hadoop, nm cluster.Daemon) {
+// nodeFault silences a NodeManager. Its containers live on.
+type nodeFault func(*slow, *testing.T, cluster.Daemon)
+
+// killNode kills a NodeManager. The next test on the stage starts it again.
+func (d *slow) killNode(t *testing.T, nm cluster.Daemon) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
-	defer cancel()
-	if err := errors.Join(h.Start(ctx, nm), h.WaitNode(ctx, nm, "RUNNING")); err != nil {
-		t.Error(err)
-	}
+	must(t, d.Hadoop.Kill(nm))
+}
+
+// freezeNode stops a NodeManager until the end of the test. Unlike killNode it costs no start of a JVM.
+func (d *slow) freezeNode(t *testing.T, nm cluster.Daemon) {
+	t.Helper()
+	must(t, d.Hadoop.Pause(nm))
+	t.Cleanup(func() { d.thawNode(t, nm) })
+}
+
+// thawNode lets a NodeManager continue, and waits until its node is in use again.
+func (d *slow) thawNode(t *testing.T, nm cluster.Daemon) {
+	t.Helper()
+	must(t, d.Hadoop.Resume(nm))
+	must(t, d.Hadoop.WaitNode(context.WithoutCancel(t.Context()), nm, "RUNNING"))
 }

@@ -8,32 +8,9 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/cluster/dataset"
 	"github.com/weft-hadoop/weft/test/rig"
 )
-
-// mend starts what is dead of a Hadoop with two masters of each kind, and makes the first of each active.
-func mend(t *testing.T, h *cluster.Hadoop) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
-	defer cancel()
-	all := append([]cluster.Daemon{cluster.NameNode, cluster.SecondNameNode, cluster.ResourceManager, cluster.SecondResourceManager}, h.NMs...)
-	for _, d := range all {
-		if h.Pid(d) != 0 {
-			continue
-		}
-		if err := h.Start(ctx, d); err != nil {
-			t.Error(err)
-		}
-	}
-	for _, d := range []cluster.Daemon{cluster.NameNode, cluster.ResourceManager} {
-		if err := h.Activate(ctx, d); err != nil {
-			t.Error(err)
-		}
-	}
-	if err := h.WaitReady(ctx); err != nil {
-		t.Error(err)
-	}
-}
 
 // restart kills a daemon and starts it again.
 func restart(t *testing.T, h *cluster.Hadoop, d cluster.Daemon) {
@@ -52,14 +29,36 @@ func revive(t *testing.T, h *cluster.Hadoop, d cluster.Daemon) {
 	}
 }
 
-// takeOver kills the active one of a pair, makes the other active, and starts the dead one again as standby.
+// takeOver kills the active one of a pair and makes the other active.
 func takeOver(t *testing.T, h *cluster.Hadoop, from, to cluster.Daemon) {
 	t.Helper()
 	if err := h.Kill(from); err != nil {
 		t.Fatal(err)
 	}
 	activate(t, h, to)
-	revive(t, h, from)
+}
+
+// takeTurns makes a pair fail over three times in one run, by request and by death. Rows move after each time.
+func takeTurns(t *testing.T, first, second cluster.Daemon) {
+	t.Helper()
+	r := double.held(t)
+	r.HoldAfter(t, 3000)
+	d := begin(t, r, r.Table(t, dataset.Wide(), 20_000), setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+	moveOn := func(rows int64) {
+		have, err := d.journal(t.Context())
+		must(t, err)
+		r.HoldAfter(t, rows)
+		d.journalled(t, have+1)
+	}
+	d.attempt(t, 2)
+	d.journalled(t, 2)
+	activate(t, r.Hadoop, second)
+	moveOn(6000)
+	takeOver(t, r.Hadoop, second, first)
+	revive(t, r.Hadoop, second)
+	moveOn(9000)
+	activate(t, r.Hadoop, second)
+	d.undisturbed(t)
 }
 
 func activate(t *testing.T, h *cluster.Hadoop, d cluster.Daemon) {

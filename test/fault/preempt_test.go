@@ -29,24 +29,19 @@ func (d *slow) gone(t *testing.T, id string) {
 // older one is younger, so that one goes, by itself. The newer one hangs when it is wanted too, and is killed. Neither counts
 // as a failure, of which the first one would end the run.
 func TestF33Preemption(t *testing.T) {
-	r := single.rig(t)
-	d := begin(t, r, r.Table(t, dataset.Wide(), 16_000), setting{channels: 2, slots: 1, rowsPerSecond: 1000,
+	r := single.held(t)
+	r.HoldAfter(t, 1000)
+	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 1000,
 		more: rig.Params{"maxAttempts": 1, "unitBytes": 60_000, "yarn": rig.Params{"slots": 1, "queue": cluster.SecondQueue}}})
 	d.attempt(t, 2)
 	both := d.weft.Containers(t, r, d.app, 2)
-	older, newer := both[0].ID, both[len(both)-1].ID
-	for _, c := range both {
-		if c.ID != newer || shell(c) { // YARN kills the program, and the shell waits for its end
-			continue
-		}
-		if err := c.Pause(); err != nil {
-			t.Fatal(err)
-		}
-	}
+	older, newer := both[0].ID, both[1].ID
+	must(t, both[1].Pause())
 	have, err := d.journal(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
+	r.Hold(t)
 	d.journalled(t, have+3) // the older one has begun its next unit
 	others := newCrowd(t, r)
 	others.come(t, 1024) // there is room for it

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/cluster/dataset"
 )
 
 // The ResourceManager dies in mid-run and comes back: nobody but the client notices.
 func TestF10ResourceManagerRestarts(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d.attempt(t, 2)
 	d.journalled(t, 3)
 	restart(t, d.Hadoop, cluster.ResourceManager)
 	d.undisturbed(t)
@@ -22,11 +22,13 @@ func TestF10ResourceManagerRestarts(t *testing.T) {
 // The ResourceManager is away when everything is moved: no unit is accepted and no commit begun until it answers.
 func TestF10ResourceManagerAwayAtTheCommit(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 800})
+	d.attempt(t, 2)
 	d.journalled(t, 2)
 	if err := d.Hadoop.Kill(cluster.ResourceManager); err != nil {
 		t.Fatal(err)
 	}
 	pass(12 * time.Second) // it may be silent for 10
+	d.Release(t)
 	if !d.still(t) {
 		t.Error("the journal grows while the ResourceManager is silent")
 	}
@@ -58,16 +60,7 @@ func (d *slow) still(t *testing.T) bool {
 
 // The ResourceManagers take turns, by request and by death.
 func TestF11ResourceManagersFailOver(t *testing.T) {
-	r := double.rig(t)
-	h := r.Hadoop
-	d := begin(t, r, r.Table(t, dataset.Wide(), 20_000), setting{channels: 2, slots: 1, rowsPerSecond: 1500})
-	d.journalled(t, 2)
-	activate(t, h, cluster.SecondResourceManager)
-	d.journalled(t, 5)
-	takeOver(t, h, cluster.SecondResourceManager, cluster.ResourceManager)
-	d.journalled(t, 8)
-	activate(t, h, cluster.SecondResourceManager)
-	d.undisturbed(t)
+	takeTurns(t, cluster.ResourceManager, cluster.SecondResourceManager)
 }
 
 // The ResourceManager comes back without its memory: the client cannot tell how the run ends, and says so; what was accepted

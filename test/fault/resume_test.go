@@ -93,7 +93,7 @@ func TestF36ClientSignals(t *testing.T) {
 	heard := make(chan os.Signal, 1)
 	signal.Notify(heard, syscall.SIGHUP)
 	t.Cleanup(func() { signal.Stop(heard) })
-	r := double.rig(t)
+	r := double.held(t)
 	table := r.Table(t, dataset.Wide(), 4000)
 	for _, tt := range []struct {
 		signal syscall.Signal
@@ -101,7 +101,8 @@ func TestF36ClientSignals(t *testing.T) {
 		kills  bool
 	}{{syscall.SIGINT, 130, true}, {syscall.SIGTERM, 143, true}, {syscall.SIGHUP, -1, false}, {syscall.SIGKILL, -1, false}} {
 		t.Run(tt.signal.String(), func(t *testing.T) {
-			d := begin(t, r, table, setting{channels: 1, slots: 1, rowsPerSecond: 800, run: "client-" + tt.signal.String()})
+			r.Hold(t)
+			d := begin(t, r, table, setting{channels: 1, slots: 1, rowsPerSecond: 4000, run: "client-" + tt.signal.String()})
 			d.weft.Containers(t, r, d.app, 1)
 			d.weft.Signal(t, tt.signal)
 			if got := d.weft.Wait(t); got.Code != tt.code {
@@ -116,6 +117,7 @@ func TestF36ClientSignals(t *testing.T) {
 			}
 			app := d.app
 			d.weft = d.Start(t, d.call())
+			d.weft.AwaitMessage(t, app)
 			if result := d.succeeded(t); result.ApplicationID != app || result.AMAttempts != 1 {
 				t.Errorf("%s and %d ApplicationMasters, want to have attached to %s", result.ApplicationID, result.AMAttempts, app)
 			}
@@ -125,10 +127,10 @@ func TestF36ClientSignals(t *testing.T) {
 
 // What cannot be used of a run folder is an error that says so and what is safe; never a start from zero that nobody asked for.
 func TestF29CheckpointUnusable(t *testing.T) {
-	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 4000})
 	d.journalled(t, 4)
 	d.Weft(t, "kill", d.run).Want(t, 7)
-	d.weft.Wait(t)
+	d.killed(t)
 	format, journal := d.folder()+"/format.json", d.folder()+"/live-000001"
 	whole := d.read(t, format)
 	d.write(t, format, `{"format": 99}`)
@@ -159,10 +161,10 @@ func TestF29CheckpointUnusable(t *testing.T) {
 
 // The target of a killed run is emptied: the run does not go on beside what is missing, and deletes nothing.
 func TestResumeIntoAnEmptiedTarget(t *testing.T) {
-	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 4000})
 	d.journalled(t, 4)
 	d.Weft(t, "kill", d.run).Want(t, 7)
-	d.weft.Wait(t)
+	d.killed(t)
 	if err := d.Hadoop.Remove(t.Context(), d.attempts()); err != nil {
 		t.Fatal(err)
 	}
@@ -190,21 +192,13 @@ func (d *slow) write(t *testing.T, name, text string) {
 // The table gets a column in mid-run. A container that was reading it dies, and who reads on finds another table: the run
 // stops and says what is different. From scratch it moves the table as it is now.
 func TestF45TableAltered(t *testing.T) {
-	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 1500})
+	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 4000})
 	d.journalled(t, 3)
-	altered := make(chan error, 1)
-	go func() { // it waits until nobody reads the table
-		_, err := d.table.Pool.ExecContext(t.Context(), "ALTER TABLE orders ADD COLUMN remarks VARCHAR(9) DEFAULT 'x'")
-		altered <- err
-	}()
-	for _, c := range d.weft.Containers(t, d.Rig, d.app, 1) {
-		if err := c.Kill(); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if err := <-altered; err != nil {
-		t.Fatal(err)
-	}
+	master := d.master(t)
+	must(t, master.Pause()) // no other container starts before the table is altered
+	must(t, d.weft.Containers(t, d.Rig, d.app, 1)[0].Kill())
+	d.table.Exec(t, "ALTER TABLE orders ADD COLUMN remarks VARCHAR(9) DEFAULT 'x'")
+	must(t, master.Resume())
 	d.failed(t, 1, "error[E3009]", "column remarks (varchar(9)) is new", "weft resume "+d.run, "--from-scratch")
 	d.Weft(t, "resume", d.run).Want(t, 1, "error[E3009]", "column remarks (varchar(9)) is new")
 	d.resume(t, "--from-scratch")
@@ -214,7 +208,7 @@ func TestF45TableAltered(t *testing.T) {
 // Two clients submit one run at the same moment: one application, whose end both tell. Who must not attach, or means another
 // job, is told what is safe.
 func TestF44SameRunTwice(t *testing.T) {
-	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 2000})
+	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 6000})
 	beside := d.call()
 	beside.Beside = true
 	other := d.Start(t, beside)
@@ -223,6 +217,7 @@ func TestF44SameRunTwice(t *testing.T) {
 	elsewhere := d.table.Job(d.target+"-2", 1, nil).File(t)
 	refused = d.Run(t, rig.Call{Args: []string{"submit", elsewhere, "--run-id", d.run}, Beside: true})
 	refused.Want(t, 11, "error[E7004]", "another job", "weft resume "+d.run, "a new --run-id")
+	other.AwaitMessage(t, d.app)
 	result := d.succeeded(t)
 	if beside := other.Wait(t).Result(t); beside.ApplicationID != result.ApplicationID || beside.RowsWritten != result.RowsWritten {
 		t.Errorf("one client tells %+v, the other %+v", result, beside)

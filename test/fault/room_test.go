@@ -12,26 +12,17 @@ import (
 // names the sizes and says what to do. It goes on when the node is back.
 func TestContainerLargerThanTheNodesLeft(t *testing.T) {
 	d := single.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 1500, more: rig.Params{
-		"yarn": rig.Params{"slots": 1, "containerMemoryMiB": 2048}, "timeout": rig.Params{"cluster": "25s"}}})
+		"yarn": rig.Params{"slots": 1, "containerMemoryMiB": 2048}, "timeout": rig.Params{"cluster": "15s"}}})
 	d.journalled(t, 2)
 	lost := otherNode(t, d.Hadoop, d.master(t).Node)
-	if err := d.Hadoop.Kill(lost); err != nil {
-		t.Fatal(err)
-	}
-	back := false
-	t.Cleanup(func() {
-		if !back {
-			comeBack(t, d.Hadoop, lost)
-		}
-	})
+	d.freezeNode(t, lost)
 	if err := d.Hadoop.WaitNode(t.Context(), lost, "LOST"); err != nil {
 		t.Fatal(err)
 	}
 	d.said(t, "no container can be given")
-	d.failed(t, 1, "error[E6003]", "no container within 25s", "a container of 2048 MiB", "1024 MiB beside the 1024 MiB of the ApplicationMaster",
+	d.failed(t, 1, "error[E6003]", "no container within 15s", "a container of 2048 MiB", "1024 MiB beside the 1024 MiB of the ApplicationMaster",
 		"weft resume "+d.run+" --memory N")
-	comeBack(t, d.Hadoop, lost)
-	back = true
+	d.thawNode(t, lost)
 	d.weft = d.Start(t, d.call())
 	d.succeeded(t)
 }

@@ -1,9 +1,6 @@
 package fault
 
 import (
-	"context"
-	"fmt"
-	"syscall"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
@@ -13,7 +10,7 @@ import (
 // A run that inserted rows straight into a table cannot begin anew: they would be there twice, so it says what is safe. One
 // with a staging table can.
 func TestFromScratchIntoMySQL(t *testing.T) {
-	r := local.rig(t)
+	r := local.held(t)
 	for _, tt := range []struct {
 		mode    string
 		allowed bool
@@ -25,17 +22,7 @@ func TestFromScratchIntoMySQL(t *testing.T) {
 			job := rig.Job{Name: "copied", Reader: table.Reader(nil), Setting: rig.Params{"speed": rig.Params{"channel": 1, "record": 4000}, "unitBytes": 100_000},
 				Writer: rig.Side{Name: "mysqlwriter", Parameter: rig.Params{"username": "test", "password": "test", "mode": tt.mode,
 					"connection": []any{rig.Params{"jdbcUrl": table.JDBC(), "table": []string{"copied"}}}}}}
-			w := r.Start(t, rig.Call{Args: []string{"run", job.File(t), "--run-id", run, "--state-dir", state, "-o", "json"}})
-			w.Until(t, rig.Patience, "two units", func(ctx context.Context) error {
-				var units int
-				err := table.Pool.QueryRowContext(ctx, "SELECT COALESCE(SUM(sequence + 1), 0) FROM _weft_checkpoint WHERE split >= 0").Scan(&units)
-				if err == nil && units < 2 {
-					err = fmt.Errorf("%d units", units)
-				}
-				return err
-			})
-			w.Signal(t, syscall.SIGKILL)
-			w.Wait(t)
+			killAfterUnits(t, r, rig.Call{Args: []string{"run", job.File(t), "--run-id", run, "--state-dir", state, "-o", "json"}}, table, 2)
 			if !tt.allowed {
 				r.Weft(t, "resume", run, "--state-dir", state, "--from-scratch").Want(t, 1, "error[E7009]", "duplicated", "nothing was changed", "weft resume "+run)
 				r.Weft(t, "resume", run, "--state-dir", state).Want(t, 0)

@@ -68,6 +68,10 @@ func (s *soaked) writeLoad(t *testing.T) {
 	t.Cleanup(func() { cancel(); writing.Wait() })
 }
 
+// faultsPerJob is what a job with default settings must survive. Each fault may cost one of its four ApplicationMasters, or one
+// of the four attempts of a split.
+const faultsPerJob = 3
+
 // job is one job and what dies while it runs.
 func (s *soaked) job(t *testing.T) {
 	r := s.random
@@ -75,16 +79,12 @@ func (s *soaked) job(t *testing.T) {
 	set := setting{channels: 2 * slots, slots: slots, rowsPerSecond: 800 + r.IntN(1500), run: fmt.Sprintf("soak-%d-%d", time.Now().Unix(), s.jobs),
 		more: rig.Params{"am": rig.Params{"keepContainers": r.IntN(2) == 0}}}
 	d := begin(t, s.rig, s.table, set)
-	masters := 0 // that were killed: an application has two
-	for {
-		pause := time.NewTimer(s.pause())
-		if s.over(t, d, pause.C) {
+	for range faultsPerJob {
+		if s.over(t, d, time.After(s.pause())) {
 			break
 		}
-		s.fault(t, d, &masters)
-	}
-	if got := d.weft.Wait(t); got.Code != 0 && masters > 1 {
-		d.resume(t)
+		s.fault(t, d)
+		must(t, d.Hadoop.WaitReady(t.Context()))
 	}
 	result := d.succeeded(t)
 	t.Logf("%d splits in %d attempts, %d ApplicationMasters", result.Splits, result.Attempts, result.AMAttempts)
@@ -115,9 +115,9 @@ func (s *soaked) over(t *testing.T, d *slow, next <-chan time.Time) bool {
 }
 
 // fault lets one thing die. What is gone before it can be killed does not count.
-func (s *soaked) fault(t *testing.T, d *slow, masters *int) {
+func (s *soaked) fault(t *testing.T, d *slow) {
 	t.Helper()
-	living, heads, err := d.Containers(d.app)
+	living, heads, err := d.Programs(d.app)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -142,8 +142,8 @@ func (s *soaked) fault(t *testing.T, d *slow, masters *int) {
 			return victim.Resume()
 		}
 	}
-	if len(heads) > 0 && *masters < 1 {
-		faults["ApplicationMaster killed"] = func() error { *masters++; return heads[0].Kill() }
+	if len(heads) > 0 {
+		faults["ApplicationMaster killed"] = heads[0].Kill
 	}
 	names := make([]string, 0, len(faults))
 	for _, name := range faultNames {

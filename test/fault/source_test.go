@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -55,10 +56,11 @@ const (
 	each     = 100
 )
 
-// beginTransfers submits a run of a table of accounts while money moves between them, until the test ends.
+// beginTransfers submits a run of a table of accounts while money moves between them, until the test ends. It returns when
+// all slots have the snapshot, money has moved since, and a unit is accepted.
 func beginTransfers(t *testing.T, setting rig.Params) *slow {
 	t.Helper()
-	r := double.rig(t)
+	r := double.held(t)
 	schema, pool := r.Schema(t)
 	table := r.Named(schema, "accounts", accounts, pool)
 	table.Exec(t, "CREATE TABLE accounts (id int PRIMARY KEY, balance int NOT NULL, filler varchar(200) NOT NULL)",
@@ -66,30 +68,35 @@ func beginTransfers(t *testing.T, setting rig.Params) *slow {
 	d := &slow{Rig: r, table: table, target: r.Target(t), run: "run-" + schema}
 	job := table.Job(d.target, 4, nil)
 	job.Reader.Parameter["column"] = []string{"id", "balance"}
-	job.Setting = job.Setting.And(rig.Params{"speed": rig.Params{"channel": 4, "record": 7000}, "unitBytes": 60_000,
+	job.Setting = job.Setting.And(rig.Params{"speed": rig.Params{"channel": 4, "record": 7000}, "unitBytes": 30_000,
 		"yarn": rig.Params{"slots": 2}}).And(setting)
 	d.file = job.File(t)
 
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
-	ended := make(chan int, 1)
+	var transfers atomic.Int64
+	ended := make(chan struct{})
 	go func() {
+		defer close(ended)
 		tick := time.NewTicker(4 * time.Millisecond) // without it this takes the run's time on a small machine
 		defer tick.Stop()
-		n := 0
 		for ctx.Err() == nil && d.transfer(ctx) == nil {
-			n++
+			transfers.Add(1)
 			<-tick.C
 		}
-		ended <- n
 	}()
-	t.Cleanup(func() {
-		stop()
-		if n := <-ended; n < 100 {
-			t.Errorf("only %d transfers while the table was read", n)
-		}
-	})
+	t.Cleanup(func() { stop(); <-ended })
+	r.HoldAfter(t, accounts/8) // half of a split
 	d.weft = d.Start(t, d.call())
 	d.app = d.weft.Application(t, r, d.run)
+	d.attempt(t, 4)
+	transfers.Store(0)
+	d.weft.Until(t, rig.Patience, "100 transfers", func(context.Context) error {
+		if n := transfers.Load(); n < 100 {
+			return fmt.Errorf("only %d", n)
+		}
+		return nil
+	})
+	d.journalled(t, 4) // the target is prepared, who has the snapshot, a unit, and a file that may be open
 	return d
 }
 
@@ -149,10 +156,10 @@ func viewsOf(t *testing.T, got rig.Ran) views {
 func TestSnapshotWhileMoneyMoves(t *testing.T) {
 	d := beginTransfers(t, rig.Params{"consistency": "snapshot"})
 	living := d.weft.Containers(t, d.Rig, d.app, 2)
-	d.attempt(t, 4) // all slots have the snapshot
 	if err := living[0].Kill(); err != nil {
 		t.Fatal(err)
 	}
+	d.Release(t)
 	got := d.weft.Wait(t)
 	result := d.Succeeded(t, got, d.target, accounts)
 	if sum, rows := d.balance(t); sum != accounts*each || rows != accounts {
@@ -171,7 +178,6 @@ func TestSnapshotLostWithItsContainers(t *testing.T) {
 		t.Run(policy, func(t *testing.T) {
 			d := beginTransfers(t, rig.Params{"consistency": "snapshot", "onSnapshotLoss": policy})
 			living := d.weft.Containers(t, d.Rig, d.app, 2)
-			d.attempt(t, 4)
 			for _, c := range living {
 				if err := c.Kill(); err != nil {
 					t.Fatal(err)
@@ -181,6 +187,7 @@ func TestSnapshotLostWithItsContainers(t *testing.T) {
 				d.failed(t, 1, "error[E3020]", "no slot has it any more", "weft resume RUN --consistency split")
 				d.resume(t, "--consistency", "split")
 			}
+			d.Release(t)
 			got := d.weft.Wait(t)
 			d.Succeeded(t, got, d.target, accounts)
 			if v := viewsOf(t, got); v.Consistency != "split" || v.Degraded == "" {
@@ -198,7 +205,6 @@ func TestSnapshotOutlivesItsMaster(t *testing.T) {
 		t.Run(fmt.Sprintf("keep=%t", keep), func(t *testing.T) {
 			d := beginTransfers(t, rig.Params{"consistency": "snapshot", "am": rig.Params{"keepContainers": keep}})
 			d.works(t, 1, 4)
-			d.journalled(t, 5)
 			if err := d.master(t).Kill(); err != nil {
 				t.Fatal(err)
 			}
@@ -206,6 +212,7 @@ func TestSnapshotOutlivesItsMaster(t *testing.T) {
 				d.failed(t, 1, "error[E3020]", "it ended with the ApplicationMaster")
 				return
 			}
+			d.Release(t)
 			got := d.weft.Wait(t)
 			result := got.Result(t)
 			if sum, rows := d.balance(t); sum != accounts*each || rows != accounts {

@@ -21,18 +21,16 @@ type stage struct {
 	wrongClocks rig.Program
 }
 
-// single is a Hadoop with one server of each kind and two nodes. A node that is silent for 3 s is lost.
-var single = stage{Shared: cluster.Shared{Options: hadoop(cluster.HadoopOptions{NodeExpiry: 3 * time.Second})},
+// single is a Hadoop with one server of each kind and two nodes. A node that is silent for 12 s is lost. A busy machine
+// stalls a process for less than that.
+var single = stage{Shared: cluster.Shared{Options: hadoop(cluster.HadoopOptions{NodeExpiry: 12 * time.Second, AMExpiry: 2 * time.Minute})},
 	withPoints: rig.Program{Points: true}, wrongClocks: rig.Program{Points: true, ClockSkew: time.Hour}}
 
-// double has two NameNodes and two ResourceManagers. A node that is silent is lost after the default time, in which a NodeManager
-// can be started again.
-var double = stage{Shared: cluster.Shared{Options: hadoop(cluster.HadoopOptions{HA: true})}, withPoints: rig.Program{Points: true}}
+// double has two NameNodes and two ResourceManagers. It has YARN's default timeouts, so no node is lost while its NodeManager restarts.
+var double = stage{Shared: cluster.Shared{Options: hadoop(cluster.HadoopOptions{HA: true, NodeExpiry: 10 * time.Minute, AMExpiry: 10 * time.Minute})},
+	withPoints: rig.Program{Points: true}}
 
-// secured is double with Kerberos. It is for the few tests that every `make test` runs; see withKerberos for the others.
-var secured = stage{Shared: cluster.Shared{Options: hadoop(cluster.HadoopOptions{HA: true}), Secure: true}}
-
-// withKerberos puts Kerberos on the other stages, too.
+// withKerberos puts Kerberos on single and double.
 var withKerberos = flag.Bool("kerberos", false, "run all tests on clusters with Kerberos")
 
 // local has no Hadoop: it is for tests of `weft run`.
@@ -40,15 +38,16 @@ var local = stage{withPoints: rig.Program{Points: true}}
 
 // hadoop adds what both Hadoops have. One node has room for two containers, so that those of a run with three lie on both.
 // Containers above their size are killed, however many addresses they have reserved; those that another queue has a right to,
-// 10 s after that was said. The second queue gives no container above 1.5 GiB.
+// 15 s after that was said. The second queue gives no container above 1.5 GiB.
 func hadoop(o cluster.HadoopOptions) cluster.HadoopOptions {
-	o.NodeManagers, o.NodeMemoryMB, o.MemoryEnforced, o.Preemption = 2, 2048, true, 10*time.Second
+	o.NodeManagers, o.NodeMemoryMB, o.MemoryEnforced, o.Preemption = 2, 2048, true, 15*time.Second
+	o.HDFSSite = map[string]string{"dfs.namenode.heartbeat.recheck-interval": "300000"} // the default: a stalled DataNode is not dead
 	o.YarnSite = map[string]string{"yarn.nodemanager.vmem-check-enabled": "false"}
 	o.Scheduler = map[string]string{"yarn.scheduler.capacity.root." + cluster.SecondQueue + ".maximum-allocation-mb": "1536"}
 	return o
 }
 
-// take waits until no other test has the stage. It is the first thing that a test does, by itself or through rig, pointed and start.
+// take waits until no other test has the stage. It is the first thing that a test does, by itself or through rig, held, pointed and start.
 func (s *stage) take(t *testing.T) {
 	t.Helper()
 	t.Parallel()
@@ -64,6 +63,14 @@ func (s *stage) take(t *testing.T) {
 func (s *stage) rig(t *testing.T) *rig.Rig {
 	t.Helper()
 	return s.join(t, &program)
+}
+
+// held is rig with runs that cannot end before the test releases them. The checks of a run's success do that.
+func (s *stage) held(t *testing.T) *rig.Rig {
+	t.Helper()
+	r := s.join(t, &s.withPoints)
+	r.Hold(t)
+	return r
 }
 
 // pointed is rig with a program that has fault points.
@@ -86,11 +93,28 @@ func (s *stage) join(t *testing.T, p *rig.Program) *rig.Rig {
 	if s == &local {
 		return rig.New(t, nil, s.MariaDB(t), p)
 	}
-	h := s.Hadoop(t)
+	return rig.New(t, s.Hadoop(t), s.MariaDB(t), p)
+}
+
+// Hadoop returns the Hadoop of the stage with all daemons ready, whatever the test before has left.
+func (s *stage) Hadoop(t *testing.T) *cluster.Hadoop {
+	t.Helper()
+	h := s.Shared.Hadoop(t)
+	daemons := []cluster.Daemon{cluster.NameNode, cluster.ResourceManager}
 	if s.Options.HA {
-		t.Cleanup(func() { mend(t, h) })
+		daemons = append(daemons, cluster.SecondNameNode, cluster.SecondResourceManager)
 	}
-	return rig.New(t, h, s.MariaDB(t), p)
+	for _, d := range append(daemons, h.NMs...) {
+		if h.Pid(d) == 0 {
+			revive(t, h, d)
+		}
+	}
+	if s.Options.HA {
+		activate(t, h, cluster.NameNode)
+		activate(t, h, cluster.ResourceManager)
+	}
+	must(t, h.WaitReady(t.Context()))
+	return h
 }
 
 func (s *stage) close() error {

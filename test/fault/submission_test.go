@@ -2,6 +2,7 @@ package fault
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -21,7 +22,12 @@ func TestF35KilledDuringTheSubmission(t *testing.T) {
 		run := fmt.Sprintf("early-%s-%d", table.Schema, i)
 		weft := r.Start(t, rig.Call{Args: []string{"submit", file, "--run-id", run}})
 		pass(time.Duration(random.Int64N(int64(2500 * time.Millisecond))))
-		r.Run(t, rig.Call{Args: []string{"kill", run}, Beside: true}).Want(t, 7)
+		got := r.Weft(t, "kill", run)
+		// It waits 5 s for an unknown run. On a busy machine the client may need longer to make the run folder.
+		for strings.Contains(got.Stderr, "error[E6004]") && got.Took >= 5*time.Second && !weft.Ended() {
+			got = r.Weft(t, "kill", run)
+		}
+		got.Want(t, 7)
 		weft.Wait(t).Want(t, 7, "error[E7002]")
 		apps, err := r.Apps(t.Context(), run)
 		if err != nil {

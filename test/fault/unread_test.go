@@ -8,14 +8,12 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"golang.org/x/sys/unix"
 
-	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/cluster/compare"
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -101,14 +99,7 @@ func TestF43NobodyReadsTheClient(t *testing.T) {
 func TestF43LogFolderFull(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	master := d.master(t)
-	var living []cluster.Container
-	d.weft.Until(t, rig.Patience, "two programs in containers", func(context.Context) error {
-		all, _, err := d.Containers(d.app)
-		if living = slices.DeleteFunc(all, shell); err == nil && len(living) < 2 {
-			err = fmt.Errorf("%d live", len(living))
-		}
-		return err
-	})
+	living := d.weft.Containers(t, d.Rig, d.app, 2)
 	for _, c := range append(living, master) {
 		if err := unix.Prlimit(c.PID, unix.RLIMIT_FSIZE, &unix.Rlimit{}, nil); err != nil {
 			t.Fatal(err)
