@@ -9,7 +9,9 @@
 // which position, and whether a unit is accepted.
 //
 // Options.MemoryBytes is the size of the container. The memory limit of the Go runtime is four
-// fifths of it, and the rows in each slot are limited.
+// fifths of it, and the rows in each slot are limited. Only a few megabytes for each slot are in
+// use at any time. To save CPU time, the heap may therefore grow to three times that size before
+// garbage is collected, unless GOGC is set.
 package container
 
 import (
@@ -18,6 +20,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"os"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -69,6 +72,10 @@ func LimitMemory(containerBytes int64) (before int64) {
 	return debug.SetMemoryLimit(int64(memoryShare * float64(containerBytes)))
 }
 
+// garbagePercent is the default of GOGC. The heap of a container is small, so with Go's 100,
+// libraries that allocate for each row would cause very frequent collections.
+const garbagePercent = 200
+
 // Run runs tasks until there are no more. Errors of tasks go to the master. The returned
 // error concerns the whole container.
 func Run(ctx context.Context, o Options) error {
@@ -78,6 +85,10 @@ func Run(ctx context.Context, o Options) error {
 	if o.MemoryBytes > 0 {
 		before := LimitMemory(o.MemoryBytes)
 		defer debug.SetMemoryLimit(before)
+	}
+	if os.Getenv("GOGC") == "" {
+		before := debug.SetGCPercent(garbagePercent)
+		defer debug.SetGCPercent(before)
 	}
 	g, ctx := errgroup.WithContext(ctx)
 	plan := sync.OnceValues(func() (*job.Plan, error) { return planWithoutSplits(ctx, o.Folder) })

@@ -16,11 +16,10 @@ import (
 	"context"
 	"os"
 	_ "time/tzdata" // container hosts may lack a zone database
-
-	_ "github.com/weft-hadoop/weft/internal/runtimetuning"
 )
 
 func main() {
+	setTimerSlack()
 	stopProfile := startProfile()
 	stderr := newStderrWriter(os.Stderr)
 	e := &env{stdin: os.Stdin, stdout: stdoutWriter{os.Stdout, stderr}, stderr: stderr, environ: os.Environ()}

@@ -37,7 +37,6 @@ var may = []struct {
 	{"plugins/", []string{"plugins", "internal/fsys", "internal/fileformat", "internal/filesource", "internal/filetarget", "internal/csvfiles", "internal/tablefiles", "internal/hivetype", "internal/textfile", "internal/typedfile", "internal/sqlconn", "internal/sqlread", "internal/sqlrows", "internal/sqlwrite", "internal/faultpoint", "internal/metastore", "internal/retry", "internal/spelling", "internal/hadoopconfig", "internal/hbaseclient", "internal/rowblock"}},
 	{"plugins", nil},
 	{"internal/lint", nil},
-	{"internal/runtimetuning", nil},
 	{"internal/fileformat", []string{"plugins"}},
 	{"internal/rowblock", []string{"plugins"}},
 	{"internal/textfile", []string{"plugins", "internal/fileformat", "internal/rowblock"}},
