@@ -46,7 +46,7 @@ func (l hiveLayout) core() props {
 	return props{
 		"fs.defaultFS": l.defaultFS, "hadoop.tmp.dir": l.dir + "/tmp", "mapreduce.framework.name": "local",
 		"mapreduce.jobtracker.staging.root.dir": l.dir + "/tmp/staging", "mapreduce.task.io.sort.mb": "8",
-		"mapreduce.local.map.tasks.maximum": "2",
+		"mapreduce.local.map.tasks.maximum": "1", // with two in one JVM, Hive fails or returns wrong results
 	}.with(l.hadoop)
 }
 
