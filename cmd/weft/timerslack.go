@@ -9,7 +9,6 @@ import (
 // monitor thread sleeps fifty times for 20 µs. These wake-ups are expensive on virtual machines.
 const timerSlack = 500 * time.Microsecond
 
-// setTimerSlack ignores errors, because the slack only saves CPU time.
 func setTimerSlack() {
-	_, _, _ = syscall.AllThreadsSyscall(syscall.SYS_PRCTL, syscall.PR_SET_TIMERSLACK, uintptr(timerSlack), 0)
+	_, _, _ = syscall.AllThreadsSyscall(syscall.SYS_PRCTL, syscall.PR_SET_TIMERSLACK, uintptr(timerSlack), 0) // the slack only saves CPU time
 }
