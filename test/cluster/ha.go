@@ -141,16 +141,16 @@ func (h *Hadoop) activateFirst(ctx context.Context) error {
 // ResourceManager, when it has the living NodeManagers back. The other one becomes standby before, if it lives. What
 // `haadmin -failover` and `rmadmin -transitionToActive` do, without a JVM.
 func (h *Hadoop) Activate(ctx context.Context, d Daemon) error {
+	if !h.lay.opts.HA || d.kind() != nameNode && d.kind() != resourceManager {
+		return fmt.Errorf("activate %s: it has no standby", d)
+	}
 	if err := h.activate(ctx, d); err != nil {
-		return fmt.Errorf("activate %s: %w", d, err)
+		return fmt.Errorf("activate %s: %w; its log says:\n%s", d, err, h.daemons[d].complaint())
 	}
 	return nil
 }
 
 func (h *Hadoop) activate(ctx context.Context, d Daemon) error {
-	if !h.lay.opts.HA || d.kind() != nameNode && d.kind() != resourceManager {
-		return errors.New("it has no standby")
-	}
 	if err := h.waitState(ctx, d, ""); err != nil { // its ports are open
 		return err
 	}
@@ -223,9 +223,9 @@ func (h *Hadoop) haState(ctx context.Context, d Daemon) (string, error) {
 // transition makes one call of HAServiceProtocol. Its request holds one message with one enum, HAStateChangeRequestInfoProto
 // with reqSource: REQUEST_BY_USER, 0 (HAServiceProtocol.proto).
 func (h *Hadoop) transition(ctx context.Context, d Daemon, method string) error {
-	address := addr(h.lay.ends.rms[d.index()].admin)
-	if d.kind() == nameNode {
-		address = addr(h.lay.ends.nns[d.index()].rpc)
+	address := h.DaemonAddr(d)
+	if d.kind() == resourceManager {
+		address = addr(h.lay.ends.rms[d.index()].admin)
 	}
 	info := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), 0)
 	req := protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), info)

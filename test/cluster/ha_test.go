@@ -1,7 +1,9 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
+	"os"
 	"testing"
 	"time"
 )
@@ -37,6 +39,14 @@ func TestHighAvailability(t *testing.T) {
 	}
 	read("after the change")
 	t.Logf("both changed in %s", time.Since(began))
+	// The NameNode dies while it starts a segment of its edit log.
+	if err := h.Pause(SecondNameNode); err != nil {
+		t.Fatal(err)
+	}
+	segment := h.box.path(sharedEdits, "current", "edits_inprogress_0000000000001000000")
+	if err := os.WriteFile(segment, bytes.Repeat([]byte{0xff}, 1<<20), 0o644); err != nil {
+		t.Fatal(err)
+	}
 	for dead, next := range map[Daemon]Daemon{SecondNameNode: NameNode, SecondResourceManager: ResourceManager} {
 		if err := h.Kill(dead); err != nil {
 			t.Fatal(err)

@@ -81,7 +81,7 @@ func (h *Hadoop) bringUp(ctx context.Context, opts HadoopOptions, kit kit) error
 	if !opts.HDFSOnly {
 		h.RMAddr, h.RMWeb = addr(ends.rms[0].rpc), h.web(ResourceManager)
 	}
-	if err := h.furnish(kit); err != nil {
+	if err := h.configure(kit); err != nil {
 		return err
 	}
 	for d, p := range h.daemons { // at the same time: none needs another to start
@@ -101,8 +101,8 @@ func (h *Hadoop) bringUp(ctx context.Context, opts HadoopOptions, kit kit) error
 	return h.prepareHDFS(ctx)
 }
 
-// furnish writes folders and configuration and describes the daemons.
-func (h *Hadoop) furnish(kit kit) error {
+// configure writes folders and configuration and describes the daemons.
+func (h *Hadoop) configure(kit kit) error {
 	err := h.box.mkdirs("log", "tmp", "rmstore", "node-attribute", "node-labels",
 		// The HDFS jar lacks its web pages, without which NameNode and DataNode refuse to start; empty folders will do.
 		"web/webapps/hdfs", "web/webapps/datanode", "web/webapps/secondary", "web/webapps/journal")
@@ -165,7 +165,10 @@ func (h *Hadoop) Kill(d Daemon) error {
 	if err != nil {
 		return err
 	}
-	return p.kill()
+	if err := p.kill(); err != nil || d.kind() != nameNode {
+		return err
+	}
+	return h.removeUnwrittenSegments(d)
 }
 
 // Pause stops the daemon with SIGSTOP: its connections stay open and nothing answers. Resume lets it go on.

@@ -63,8 +63,7 @@ func (l layout) core() props {
 	}.with(l.opts.CoreSite)
 }
 
-// hdfs: no fsync of the edit log (safe against SIGKILL, not against power loss), small blocks allowed, and no wait after
-// safe mode, so that a NameNode is back within seconds.
+// hdfs allows small blocks and does not wait after safe mode, so that a NameNode is back within seconds.
 func (l layout) hdfs() props {
 	recheck := 2 * time.Second // a DataNode is dead after twice this time plus 10 s
 	if l.opts.DataNodes == 1 && !l.opts.HDFSOnly {
@@ -79,7 +78,6 @@ func (l layout) hdfs() props {
 		"dfs.namenode.safemode.min.datanodes":                  "1",
 		"dfs.namenode.heartbeat.recheck-interval":              millis(recheck),
 		"dfs.namenode.fs-limits.min-block-size":                "4096",
-		"dfs.namenode.edits.noeditlogchannelflush":             "true",
 		"dfs.namenode.block.deletion.unlock.interval.ms":       "200", // a thread wakes up so often
 		"dfs.namenode.datanode.registration.ip-hostname-check": "false",
 	}.with(l.nameAddresses(), l.opts.HDFSSite)
