@@ -10,17 +10,17 @@ import (
 	"strings"
 )
 
-// An AppCDS archive holds the parsed classes of the daemons; with it a Hadoop starts in 60 percent of the CPU time.
-// Making one takes about 30 s, so a machine that starts a single Hadoop should not pay for it:
+// An AppCDS archive holds the parsed classes of the daemons. It saves 40 percent of the CPU time of a start. Creating
+// it takes about 30 s, so the first start on a machine does not create it:
 //
 //	first start    daemons write lists of the classes they load  ->  cds-<build>.lists/
 //	second start   the lists are merged and dumped, once         ->  archive-<build>/hadoop.jsa
 //	later starts   -XX:SharedArchiveFile=hadoop.jsa
 //
-// Both lie in the folder of the jars, because an archive fits only these very files and this very build of the JVM.
-// A JVM that dislikes the archive runs without it, so nothing here can break a start.
+// Both are stored in the folder of the jars, because an archive is valid only for these jars and this build of the JVM.
+// A JVM ignores an invalid archive, so the archive cannot break a start.
 
-// useArchive sets k.archive when there is one or it can be made, else k.classList.
+// useArchive sets k.archive if an archive exists or can be created. Otherwise it sets k.classList.
 func (k *kit) useArchive(ctx context.Context, jars string) error {
 	name, lists := "archive-"+k.jvm.build, filepath.Join(jars, "cds-"+k.jvm.build+".lists")
 	if !isDir(filepath.Join(jars, name)) && !isDir(lists) {
@@ -54,8 +54,8 @@ func (k kit) archiveFlags() []string {
 	return []string{"-XX:SharedArchiveFile=" + k.archive}
 }
 
-// keepClassLists is called when all daemons serve: the first Hadoop to get there provides the lists.
-// The daemons go on writing into the files they have open, which does no harm.
+// keepClassLists stores the lists of the first Hadoop that becomes ready. Its daemons continue to write to the open
+// files, which is harmless.
 func (k kit) keepClassLists() {
 	if k.classList != "" { // fails when another Hadoop was first
 		os.Rename(k.classList, filepath.Join(filepath.Dir(k.classList), "cds-"+k.jvm.build+".lists"))
@@ -79,7 +79,7 @@ func (k *kit) dump(ctx context.Context, lists, dir string) error {
 	if err := os.WriteFile(list, merged, 0o644); err != nil {
 		return err
 	}
-	// The archive remembers no path of its own, so it may be made here and renamed with the folder.
+	// The archive does not store its own path, so its folder can be renamed later.
 	_, err = output(ctx, dir, os.Environ(), k.jvm.java, "-XX:+UseSerialGC", "-Xshare:dump", "-XX:SharedClassListFile="+list,
 		"-XX:SharedArchiveFile="+filepath.Join(dir, "hadoop.jsa"), "-cp", k.classPath)
 	if err != nil && ctx.Err() == nil {
@@ -88,9 +88,9 @@ func (k *kit) dump(ctx context.Context, lists, dir string) error {
 	return err
 }
 
-// mergeClassLists joins the lists, each line once, without classes of other loaders than the application's (those carry
-// an id or a source) and without a last line that is still being written. It also leaves out Bouncy Castle: the JVM
-// needs long to load classes of signed jars, and then does not archive them.
+// mergeClassLists joins the lists and removes duplicates. It drops an incomplete last line, and classes of custom
+// loaders, which have an id or a source. It also drops Bouncy Castle: the JVM loads classes of signed jars slowly and
+// does not archive them.
 func mergeClassLists(dir string) ([]byte, error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*.lst"))
 	if err != nil {

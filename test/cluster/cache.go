@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// cacheDir returns the folder in which everything that is costly to get lies between runs: jars, unpacked servers,
-// initialised data folders. It may be deleted at any time when no test runs.
+// cacheDir returns the folder that keeps jars, unpacked servers and initialised data folders between runs. It may be
+// deleted while no test runs.
 func cacheDir() (string, error) {
 	base, err := os.UserCacheDir()
 	if err != nil { // no HOME: a folder that the next run finds again
@@ -26,8 +26,8 @@ func cacheDir() (string, error) {
 // prepareLimit bounds a preparation that downloads nothing. The longest takes half a minute on an idle machine.
 const prepareLimit = 10 * time.Minute
 
-// prepared returns the cache folder name below cache after making sure, once over all processes, that build has filled it.
-// build gets a fresh folder beside it that becomes name by a rename, so a half-made folder is never seen.
+// prepared returns the folder cache/name. If it is missing, one process calls build to create it. build fills a
+// temporary folder that is then renamed, so an incomplete folder is never visible.
 func prepared(ctx context.Context, cache, name string, limit time.Duration, build func(ctx context.Context, dir string) error) (string, error) {
 	dir := filepath.Join(cache, name)
 	if isDir(dir) {
@@ -38,7 +38,7 @@ func prepared(ctx context.Context, cache, name string, limit time.Duration, buil
 		return "", err
 	}
 	defer l.Close()
-	if isDir(dir) { // the holder before us made it
+	if isDir(dir) { // the previous holder of the lock created it
 		return dir, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)

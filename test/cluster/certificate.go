@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// writeCertificates makes an authority (ca.pem) and a certificate for localhost signed by it (server.pem, server.key).
-// They are new for each server and valid for ten years, so that no test ever fails on an old one.
+// writeCertificates creates a CA (ca.pem) and a certificate for localhost (server.pem, server.key). Each server gets
+// new ones, which are valid for ten years.
 func writeCertificates(dir string) error {
 	ca, caKey, err := issue(dir, "ca", nil, nil)
 	if err != nil {
@@ -28,7 +28,7 @@ func writeCertificates(dir string) error {
 	return nil
 }
 
-// issue writes <name>.pem and <name>.key; without an issuer the certificate is an authority signed by itself.
+// issue writes <name>.pem and <name>.key. Without an issuer it creates a self-signed CA.
 func issue(dir, name string, issuer *x509.Certificate, issuerKey *ecdsa.PrivateKey) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// output runs a command that ends by itself and returns what it printed on both outputs; an error carries the last of it.
-// When ctx ends the whole process group is killed, children of a shell included.
+// output runs a command and returns its standard output and error. An error contains the end of that text. When ctx
+// ends, the whole process group is killed.
 func output(ctx context.Context, dir string, env []string, argv ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	cmd.Dir, cmd.Env = dir, env

@@ -12,7 +12,7 @@ import (
 	"syscall"
 )
 
-// Container is a process of a YARN container. One that starts children without exec is there several times.
+// Container is one process of a YARN container. A container with child processes has one for each.
 type Container struct {
 	ID   string // container_1795361885000_0001_01_000001
 	PID  int
@@ -20,16 +20,16 @@ type Container struct {
 	Args []string // its command line
 }
 
-// AM tells whether it is the container of an ApplicationMaster: YARN numbers that one 1 in every app attempt.
+// AM reports whether the container runs an ApplicationMaster, which has the number 1 in every app attempt.
 func (c Container) AM() bool { return strings.HasSuffix(c.ID, "_000001") }
 
 // Kill sends SIGKILL; a process that is gone is no error.
 func (c Container) Kill() error { return c.signal(syscall.SIGKILL) }
 
-// Pause stops the process with SIGSTOP, as a machine that hangs does. Resume lets it go on.
+// Pause stops the process with SIGSTOP, which simulates a hanging machine.
 func (c Container) Pause() error { return c.signal(syscall.SIGSTOP) }
 
-// Resume lets a paused process go on.
+// Resume continues a paused process.
 func (c Container) Resume() error { return c.signal(syscall.SIGCONT) }
 
 func (c Container) signal(sig syscall.Signal) error {
@@ -39,8 +39,8 @@ func (c Container) signal(sig syscall.Signal) error {
 	return nil
 }
 
-// Containers returns the processes of containers that live at this moment, ordered by container id and pid. They are
-// found by the environment that YARN gives them, so those of a NodeManager that was killed are among them.
+// Containers returns the running processes of containers, ordered by container id and pid. It finds them by their
+// environment, so it includes those of a killed NodeManager.
 func (h *Hadoop) Containers() ([]Container, error) {
 	names, err := processes()
 	if err != nil {
@@ -85,7 +85,7 @@ func readProc(path string, buffer []byte) []byte {
 	return buffer[:n]
 }
 
-// processes are the ids of all processes.
+// processes returns the ids of all processes.
 func processes() ([]string, error) {
 	proc, err := os.Open("/proc")
 	if err != nil {
@@ -96,7 +96,7 @@ func processes() ([]string, error) {
 	return slices.DeleteFunc(names, func(name string) bool { return name[0] < '0' || name[0] > '9' }), err
 }
 
-// containerOf reads id and node from an environment, if it is that of a container of this Hadoop.
+// containerOf reads id and node from an environment, and reports whether it belongs to a container of this Hadoop.
 func (h *Hadoop) containerOf(environ []byte) (Container, bool) {
 	var c Container
 	for _, v := range bytes.Split(environ, []byte{0}) {

@@ -8,8 +8,8 @@ import (
 // Daemon names one process of a Hadoop; it is also the name of its log and of its configuration folder.
 type Daemon string
 
-// The daemons that every Hadoop of this package has, and the two that one with HadoopOptions.HA has beside them.
-// NodeManagers are named by NodeManager, further DataNodes by DataNodeNo.
+// The daemons of a Hadoop. The second NameNode and ResourceManager need HadoopOptions.HA. The functions NodeManager and
+// DataNodeNo name the other daemons.
 const (
 	NameNode              Daemon = "nn"
 	DataNode              Daemon = "dn"
@@ -29,7 +29,7 @@ func DataNodeNo(i int) Daemon {
 	return DataNode + Daemon(strconv.Itoa(i))
 }
 
-// kind is what the process is.
+// kind is the role of a daemon, such as NameNode.
 type kind string
 
 const (
@@ -45,7 +45,7 @@ func (d Daemon) kind() kind { return kind(d[:2]) }
 func (d Daemon) index() int {
 	n, err := strconv.Atoi(string(d[2:]))
 	if err != nil {
-		return 0 // the first of a kind bears no number
+		return 0 // the first of a kind has no number
 	}
 	return n - 1
 }
@@ -80,7 +80,7 @@ type (
 	nodePorts    struct{ rpc, localizer, web, collector int }
 )
 
-// takeEndpoints draws every port from the block.
+// takeEndpoints takes all ports from the block.
 func takeEndpoints(b *portBlock, opts HadoopOptions) (endpoints, error) {
 	masters := 1
 	if opts.HA {

@@ -15,14 +15,14 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// The account of every MySQL-like server of this package, with all rights and GRANT, and its first schema.
+// The test account and the default schema of every MariaDB and MySQL. The account has all privileges, including GRANT.
 const (
 	DatabaseUser     = "test"
 	DatabasePassword = "test"
 	DatabaseSchema   = "test"
 )
 
-// Database is a running private MariaDB or MySQL server on loopback. All methods may be called by several goroutines.
+// Database is a running private MariaDB or MySQL server on loopback. It is safe for concurrent use.
 type Database struct {
 	// Host and Port are where it listens; the host is 127.0.0.1.
 	Host string
@@ -30,7 +30,7 @@ type Database struct {
 	// CAFile is the PEM file with the authority that signed the server's certificate, which names localhost and
 	// 127.0.0.1. TLS is offered, not required.
 	CAFile string
-	// Version is what SELECT VERSION() says.
+	// Version is the result of SELECT VERSION().
 	Version string
 
 	box     *sandbox
@@ -55,7 +55,7 @@ func (d *Database) Addr() string { return net.JoinHostPort(d.Host, strconv.Itoa(
 // Admin is root's pool of connections, over the Unix socket. It belongs to the Database: do not close it.
 func (d *Database) Admin() *sql.DB { return d.admin }
 
-// NewSchema makes an empty schema with a name of its own, so that tests that share the server do not meet.
+// NewSchema creates an empty schema with a unique name, so that tests can share the server.
 func (d *Database) NewSchema(ctx context.Context) (string, error) {
 	name := fmt.Sprintf("s%d_%d", time.Now().UnixMilli()%1e9, d.schemas.Add(1))
 	if _, err := d.admin.ExecContext(ctx, "CREATE DATABASE `"+name+"`"); err != nil {
@@ -64,13 +64,13 @@ func (d *Database) NewSchema(ctx context.Context) (string, error) {
 	return name, nil
 }
 
-// Kill sends SIGKILL to the server and returns when it is gone.
+// Kill sends SIGKILL to the server and waits until it has ended.
 func (d *Database) Kill() error { return d.proc.kill() }
 
-// Pause stops the server with SIGSTOP: connections stay open and nothing answers. Resume lets it go on.
+// Pause stops the server with SIGSTOP: connections stay open and nothing answers.
 func (d *Database) Pause() error { return d.proc.signal(syscall.SIGSTOP) }
 
-// Resume lets a paused server go on.
+// Resume continues a paused server.
 func (d *Database) Resume() error { return d.proc.signal(syscall.SIGCONT) }
 
 // Start starts a killed server again on the same port and data, and returns when it answers.

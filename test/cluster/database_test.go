@@ -13,7 +13,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// servers returns every kind of database that can be had.
+// servers returns every kind of database that is available.
 func servers(t *testing.T) map[string]*Database {
 	t.Helper()
 	all := map[string]*Database{"MariaDB": shared.MariaDB(t)}

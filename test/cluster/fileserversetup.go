@@ -100,7 +100,7 @@ func (s *FileServer) writePassword(ctx context.Context) error {
 		return err
 	}
 	if s.Kind != ProFTPD && s.Kind != ProFTPDSFTP {
-		s.User = "anonymous" // the only user of a vsftpd without root; it needs the password all the same
+		s.User = "anonymous" // the only user of a vsftpd without root; it still needs the password
 		return nil
 	}
 	hash, err := s.run(ctx, "openssl", "passwd", "-1", "-in", name)
@@ -110,7 +110,7 @@ func (s *FileServer) writePassword(ctx context.Context) error {
 	return os.WriteFile(name, s.passwdLine(strings.TrimSpace(hash)), 0o600)
 }
 
-// In these configurations $DIR is the work folder. Passive ports lie above the blocks of other test servers.
+// In these configurations $DIR is the work folder. Passive ports are above the port blocks of other test servers.
 const (
 	sshdConfig = `HostKey $DIR/host-ed25519
 HostKey $DIR/host-ecdsa

@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// EncodeErasure gives an HDFS folder an erasure coding policy, for files that are made there from now on. The policy must be
-// enabled: dfs.namenode.ec.system.default.policy names one that is.
+// EncodeErasure sets the erasure coding policy for new files in an HDFS folder. The policy must be enabled, like the
+// one in dfs.namenode.ec.system.default.policy.
 func (h *Hadoop) EncodeErasure(ctx context.Context, dir, policy string) error {
 	if err := h.askNames(ctx, "setErasureCodingPolicy", texts(dir, policy)); err != nil {
 		return fmt.Errorf("set erasure coding policy of %s: %w", dir, err)
@@ -16,7 +16,7 @@ func (h *Hadoop) EncodeErasure(ctx context.Context, dir, policy string) error {
 	return nil
 }
 
-// texts encodes a message whose fields are texts with the numbers 1, 2, ...
+// texts encodes a protobuf message whose fields 1, 2, ... are strings.
 func texts(values ...string) []byte {
 	var message []byte
 	for i, v := range values {

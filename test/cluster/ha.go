@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/hrpc"
 )
 
-// The nameservice, its folder of shared edits and the cluster id of a Hadoop with two masters of each kind.
+// The nameservice, the folder of shared edits and the cluster id of a Hadoop with HA.
 const (
 	nameService = "ns1"
 	sharedEdits = "shared-edits"
@@ -29,7 +29,7 @@ func (l layout) nameservice() string {
 	return addr(l.ends.nns[0].rpc)
 }
 
-// nameAddresses is where the NameNodes are.
+// nameAddresses returns the properties with the addresses of the NameNodes.
 func (l layout) nameAddresses() props {
 	if !l.opts.HA {
 		return props{"dfs.namenode.rpc-address": addr(l.ends.nns[0].rpc), "dfs.namenode.http-address": addr(l.ends.nns[0].http)}
@@ -55,16 +55,16 @@ func (l layout) nameAddresses() props {
 	return p
 }
 
-// nameNode is what a NameNode has of its own.
+// nameNode returns the properties that are specific to one NameNode.
 func (l layout) nameNode(i int) props {
 	p := props{"dfs.namenode.name.dir": "file://" + l.dir + "/" + string(l.named(nameNode, i))}
-	if l.opts.HA { // both addresses are local: the id says which is its own
+	if l.opts.HA { // both addresses are local, so the NameNode needs its id
 		p["dfs.ha.namenode.id"] = "nn" + strconv.Itoa(i+1)
 	}
 	return p
 }
 
-// managerAddresses is where the ResourceManagers are.
+// managerAddresses returns the properties with the addresses of the ResourceManagers.
 func (l layout) managerAddresses() props {
 	p, id := props{}, ""
 	for i, m := range l.ends.rms {
@@ -89,7 +89,7 @@ func (l layout) managerAddresses() props {
 	})
 }
 
-// resourceManager is what a ResourceManager has of its own.
+// resourceManager returns the properties that are specific to one ResourceManager.
 func (l layout) resourceManager(i int) props {
 	if !l.opts.HA {
 		return nil
@@ -97,7 +97,7 @@ func (l layout) resourceManager(i int) props {
 	return props{"yarn.resourcemanager.ha.id": "rm" + strconv.Itoa(i+1)}
 }
 
-// copyNames gives every NameNode its formatted folder, and a pair of them the folder they share.
+// copyNames copies a formatted folder for each NameNode. With HA it also copies the shared edits.
 func (h *Hadoop) copyNames(k kit) error {
 	if !h.lay.opts.HA {
 		return copyTree(k.nnImage, h.box.path(string(NameNode)))
@@ -106,7 +106,7 @@ func (h *Hadoop) copyNames(k kit) error {
 		copyTree(k.haImage+"/"+sharedEdits, h.box.path(sharedEdits)))
 }
 
-// activeOf is the active daemon of a kind that may have two.
+// activeOf returns the active NameNode or ResourceManager.
 func (h *Hadoop) activeOf(k kind) Daemon {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -119,7 +119,7 @@ func (h *Hadoop) ActiveNNWeb() string { return h.web(h.activeOf(nameNode)) }
 // ActiveRMWeb is the base URL of the REST interface of the active ResourceManager.
 func (h *Hadoop) ActiveRMWeb() string { return h.web(h.activeOf(resourceManager)) }
 
-// ActiveRM returns how the superuser reaches the active ResourceManager by RPC.
+// ActiveRM returns the superuser's RPC options for the active ResourceManager.
 func (h *Hadoop) ActiveRM() yarnrpc.Options {
 	address := addr(h.lay.ends.rms[h.activeOf(resourceManager).index()].rpc)
 	return yarnrpc.Options{Addresses: []string{address}, User: h.Superuser(), Auth: h.lay.opts.auth}
@@ -137,9 +137,9 @@ func (h *Hadoop) activateFirst(ctx context.Context) error {
 	return err
 }
 
-// Activate makes a NameNode or ResourceManager of a Hadoop with HA the active one and returns when it serves as such; of a
-// ResourceManager, when it has the living NodeManagers back. The other one becomes standby before, if it lives. What
-// `haadmin -failover` and `rmadmin -transitionToActive` do, without a JVM.
+// Activate makes a NameNode or ResourceManager active, like `haadmin -failover` and `rmadmin -transitionToActive`. The
+// other one first becomes standby, if it runs. Activate waits until the daemon is ready. A ResourceManager is ready
+// when all running NodeManagers have registered.
 func (h *Hadoop) Activate(ctx context.Context, d Daemon) error {
 	if !h.lay.opts.HA || d.kind() != nameNode && d.kind() != resourceManager {
 		return fmt.Errorf("activate %s: it has no standby", d)
@@ -183,7 +183,7 @@ func (h *Hadoop) activate(ctx context.Context, d Daemon) error {
 	return nil
 }
 
-// waitState waits until the daemon tells its state, and until it is the wanted one unless that is "".
+// waitState waits until the daemon reports the HA state want. "" matches every state.
 func (h *Hadoop) waitState(ctx context.Context, d Daemon, want string) error {
 	return awaitJVM(ctx, readyLimit, "state of "+string(d), func(ctx context.Context) error {
 		if err := h.daemons[d].alive(); err != nil {
@@ -197,7 +197,7 @@ func (h *Hadoop) waitState(ctx context.Context, d Daemon, want string) error {
 	})
 }
 
-// haState asks a daemon what it is: active, standby, or initializing.
+// haState returns the HA state of a daemon: active, standby or initializing.
 func (h *Hadoop) haState(ctx context.Context, d Daemon) (string, error) {
 	var answer struct {
 		Beans       []struct{ State string }
@@ -248,7 +248,7 @@ func (h *Hadoop) askNames(ctx context.Context, method string, req []byte) error 
 	return h.ask(ctx, addr(h.lay.ends.nns[h.activeOf(nameNode).index()].rpc), "org.apache.hadoop.hdfs.protocol.ClientProtocol", method, req)
 }
 
-// ask makes one call of a Hadoop protocol as superuser, req being the encoded request. What is answered is not looked at.
+// ask sends an encoded RPC request as superuser and discards the response.
 func (h *Hadoop) ask(ctx context.Context, address, protocol, method string, req []byte) error {
 	client, err := yarnrpc.NewClient(yarnrpc.Options{Addresses: []string{address}, User: h.Superuser(), Auth: h.lay.opts.auth, CallTimeout: readyLimit,
 		Protocol: hrpc.Protocol{Name: protocol, Version: 1}, RetryFor: readyLimit})

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Two masters of each kind: the standby takes over by request and after the death of the active one, and knows all.
+// The standby takes over with the full state, both on request and after the active daemon is killed.
 func TestHighAvailability(t *testing.T) {
 	ctx := testContext(t)
 	h, err := StartHadoop(ctx, HadoopOptions{HA: true, DataNodes: 3, NodeExpiry: readyLimit})

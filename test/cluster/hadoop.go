@@ -10,23 +10,23 @@ import (
 	"syscall"
 )
 
-// The queues of every Hadoop of this package: leaf queues of root with 70 and 30 percent, each elastic to the whole.
+// The leaf queues of every Hadoop. They have 70 and 30 percent of the capacity, and each may grow to 100.
 const (
 	DefaultQueue = "default"
 	SecondQueue  = "etl"
 )
 
-// Hadoop is a running HDFS and YARN of private processes on loopback. All methods may be called by several goroutines.
+// Hadoop is a running HDFS and YARN of private processes on loopback. It is safe for concurrent use.
 type Hadoop struct {
-	// NNAddr and RMAddr are the RPC addresses (host:port) of NameNode and ResourceManager (ApplicationClientProtocol); with
-	// HadoopOptions.HA, of the first of each, and so are NNWeb and RMWeb. Those of a ResourceManager are "" with HDFSOnly.
+	// NNAddr and RMAddr are the RPC addresses (host:port) of NameNode and ResourceManager. With HA, these and the web
+	// addresses refer to the first daemon. With HDFSOnly, RMAddr and RMWeb are empty.
 	NNAddr, RMAddr string
 	// NNWeb and RMWeb are the base URLs of WebHDFS and of the ResourceManager's REST interface, without a final slash.
 	NNWeb, RMWeb string
 	// NMs are the NodeManagers in order; DaemonAddr gives their addresses.
 	NMs []Daemon
 
-	clientEnv []string // what clients need beside the configuration to be the superuser
+	clientEnv []string // variables that log a client in as superuser
 
 	box     *sandbox
 	lay     layout
@@ -34,12 +34,12 @@ type Hadoop struct {
 	startMu sync.Mutex // one Start at a time
 
 	mu     sync.Mutex
-	active map[kind]Daemon // of those that may have a standby
+	active map[kind]Daemon // the active NameNode and ResourceManager
 }
 
-// StartHadoop starts a NameNode, a DataNode, a ResourceManager and NodeManagers and returns when all of them serve and
-// /tmp, /tmp/logs and /user/<OS user> exist. The first call on a machine fetches the jars and prepares what can be kept.
-// ctx bounds the start only. The caller must Close; should it die before, everything is ended just the same.
+// StartHadoop starts a NameNode, a DataNode, a ResourceManager and NodeManagers. It returns when all are ready and
+// /tmp, /tmp/logs and /user/<OS user> exist. The first call on a machine fills the cache. ctx limits only the start.
+// The caller must call Close. The daemons also end if the caller dies.
 func StartHadoop(ctx context.Context, opts HadoopOptions) (*Hadoop, error) {
 	opts, err := opts.defaulted()
 	if err != nil {
@@ -56,7 +56,7 @@ func StartHadoop(ctx context.Context, opts HadoopOptions) (*Hadoop, error) {
 	return startHadoop(ctx, opts, kit)
 }
 
-// startHadoop starts the daemons from what lies in the cache.
+// startHadoop starts the daemons from the files in the cache.
 func startHadoop(ctx context.Context, opts HadoopOptions, kit kit) (*Hadoop, error) {
 	box, err := newSandbox("hadoop")
 	if err != nil {
@@ -104,7 +104,7 @@ func (h *Hadoop) bringUp(ctx context.Context, opts HadoopOptions, kit kit) error
 // configure writes folders and configuration and describes the daemons.
 func (h *Hadoop) configure(kit kit) error {
 	err := h.box.mkdirs("log", "tmp", "rmstore", "node-attribute", "node-labels",
-		// The HDFS jar lacks its web pages, without which NameNode and DataNode refuse to start; empty folders will do.
+		// NameNode and DataNode need web pages, which the HDFS jar lacks. Empty folders are enough.
 		"web/webapps/hdfs", "web/webapps/datanode", "web/webapps/secondary", "web/webapps/journal")
 	if err != nil {
 		return err
@@ -142,7 +142,7 @@ func (h *Hadoop) configure(kit kit) error {
 // ConfDir returns the folder for HADOOP_CONF_DIR of clients: core-site.xml, hdfs-site.xml, yarn-site.xml and more.
 func (h *Hadoop) ConfDir() string { return h.box.path("conf", "client") }
 
-// ClientEnv returns the variables by which a client finds this Hadoop and, if it wants Kerberos, is its superuser.
+// ClientEnv returns the environment of a client. With Kerberos it logs the client in as superuser.
 func (h *Hadoop) ClientEnv() []string {
 	return append([]string{"HADOOP_CONF_DIR=" + h.ConfDir()}, h.clientEnv...)
 }
@@ -159,7 +159,7 @@ func (h *Hadoop) Close() error {
 	return nil
 }
 
-// Kill sends SIGKILL to the daemon and returns when it is gone. Containers of a NodeManager live on.
+// Kill sends SIGKILL to the daemon and waits until it has ended. Containers of a NodeManager keep running.
 func (h *Hadoop) Kill(d Daemon) error {
 	p, err := h.daemon(d)
 	if err != nil {
@@ -171,10 +171,10 @@ func (h *Hadoop) Kill(d Daemon) error {
 	return h.removeUnwrittenSegments(d)
 }
 
-// Pause stops the daemon with SIGSTOP: its connections stay open and nothing answers. Resume lets it go on.
+// Pause stops the daemon with SIGSTOP: its connections stay open and nothing answers.
 func (h *Hadoop) Pause(d Daemon) error { return h.signal(d, syscall.SIGSTOP) }
 
-// Resume lets a paused daemon go on.
+// Resume continues a paused daemon.
 func (h *Hadoop) Resume(d Daemon) error { return h.signal(d, syscall.SIGCONT) }
 
 func (h *Hadoop) signal(d Daemon, sig syscall.Signal) error {
@@ -185,8 +185,8 @@ func (h *Hadoop) signal(d Daemon, sig syscall.Signal) error {
 	return p.signal(sig)
 }
 
-// Start starts a daemon that was killed, with the ports and folders it had, and returns when it serves by itself.
-// That others have taken note of it, above all the ResourceManager of a NodeManager, is what WaitReady waits for.
+// Start restarts a killed daemon with the same ports and folders, and waits until it answers. Use WaitReady to wait
+// until it has also registered with the other daemons.
 func (h *Hadoop) Start(ctx context.Context, d Daemon) error {
 	h.startMu.Lock()
 	defer h.startMu.Unlock()
@@ -209,7 +209,7 @@ func (h *Hadoop) Pid(d Daemon) int {
 	return p.pid()
 }
 
-// Logs returns all that the daemon has printed, over its restarts.
+// Logs returns the output of the daemon since its first start.
 func (h *Hadoop) Logs(d Daemon) (string, error) {
 	p, err := h.daemon(d)
 	if err != nil {
@@ -222,7 +222,7 @@ func (h *Hadoop) Logs(d Daemon) (string, error) {
 	return string(text), nil
 }
 
-// DaemonAddr returns the RPC address (host:port) of a daemon; of a NodeManager it is also its YARN node id.
+// DaemonAddr returns the RPC address (host:port) of a daemon. A NodeManager's address is also its node id.
 func (h *Hadoop) DaemonAddr(d Daemon) string {
 	if _, ok := h.daemons[d]; !ok {
 		return ""

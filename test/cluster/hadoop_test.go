@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-// The applications of these tests never register; on a crowded machine they must outlive five restarts of daemons.
+// The applications of these tests never register. They must not expire during five daemon restarts on a busy machine.
 var shared = Shared{Options: HadoopOptions{AMExpiry: firstStartLimit, NodeExpiry: readyLimit}}
 
-// strict is a Hadoop that kills containers above their size and soon takes a silent node for lost.
+// strict is a Hadoop that enforces memory limits and has a short node expiry.
 var strict = Shared{Options: HadoopOptions{NodeManagers: 1, MemoryEnforced: true, NodeExpiry: 20 * time.Second, AMExpiry: readyLimit}}
 
 func TestMain(m *testing.M) {
@@ -29,7 +29,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// testContext bounds a test, many times longer than it takes on a busy machine.
+// testContext returns a context whose deadline is generous even on a busy machine.
 func testContext(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), firstStartLimit)
@@ -115,7 +115,7 @@ func TestLogsAreAggregated(t *testing.T) {
 	}
 }
 
-// A container of the shared Hadoop is larger than its limit of virtual memory and must be left alone.
+// The shared Hadoop does not kill a container that exceeds its limit of virtual memory.
 func TestMemoryNotEnforced(t *testing.T) {
 	h, ctx := shared.Hadoop(t), testContext(t)
 	id := submit(ctx, t, h, hungry(8)+"; exit 7", 128)

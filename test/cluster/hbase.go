@@ -39,7 +39,7 @@ type HBase struct {
 	Quorum string
 	// RegionServer is host:port of the first region server.
 	RegionServer string
-	// ConfDir is the folder of hbase-site.xml: what HBASE_CONF_DIR names.
+	// ConfDir is the folder of hbase-site.xml, for HBASE_CONF_DIR.
 	ConfDir string
 
 	box          *sandbox
@@ -51,7 +51,7 @@ type HBase struct {
 type hbasePorts struct{ zooKeeper, master, first, second, commands int }
 
 // StartHBase starts HBase 2.6 and returns when it serves. The first call on a machine fetches 110 MB of jars.
-// ctx bounds the start only.
+// ctx limits only the start.
 func StartHBase(ctx context.Context, opts HBaseOptions) (*HBase, error) {
 	box, err := newSandbox("hbase")
 	if err != nil {

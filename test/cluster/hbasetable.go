@@ -112,7 +112,7 @@ func (t HBaseTable) Grant(ctx context.Context, user, letters string) error {
 	return t.hbase.do(ctx, "grant", t.Name, user, letters)
 }
 
-// Revoke takes back what Grant gave.
+// Revoke removes permissions of a user.
 func (t HBaseTable) Revoke(ctx context.Context, user, letters string) error {
 	return t.hbase.do(ctx, "revoke", t.Name, user, letters)
 }

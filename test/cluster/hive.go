@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// hiveLimit is how long a Hive may take to listen: 14 s on an idle machine, of which nearly all is work for the processor.
+// hiveLimit is how long a Hive may take to start. It needs 14 s on an idle machine, nearly all of it CPU time.
 const hiveLimit = 5 * time.Minute
 
 // HiveOptions says what StartHive starts. The zero value is Hive 4 on the local file system.
@@ -21,22 +21,21 @@ type HiveOptions struct {
 	Version HiveVersion
 	// Queries gives Hive 3 a HiveServer2. Hive 4 always has one.
 	Queries bool
-	// DefaultFS is the file system of tables, such as "hdfs://localhost:9000"; empty is the local one. It must serve.
+	// DefaultFS is a running file system for tables, such as "hdfs://localhost:9000". Empty means the local one.
 	DefaultFS string
-	// Secure, if not nil, is the Hadoop that holds the tables. The metastore then requires Kerberos, as that Hadoop does.
-	// HiveServer2 still believes everybody, and may read everything.
+	// Secure, if not nil, is the Hadoop that holds the tables. The metastore then requires Kerberos. HiveServer2 still has
+	// no authentication, and may read everything.
 	Secure *SecureHadoop
 }
 
-// Hive is a running metastore, and perhaps a HiveServer2, of one private process on loopback, without authentication
-// unless HiveOptions.Secure is set.
-// All methods may be called by several goroutines.
+// Hive is a metastore and an optional HiveServer2 in one private process on loopback. It has no authentication unless
+// HiveOptions.Secure is set. It is safe for concurrent use.
 type Hive struct {
 	// MetastoreAddr is host:port of the metastore's Thrift service.
 	MetastoreAddr string
 	// ServerAddr is host:port of HiveServer2, binary transport, NOSASL; empty if there is none.
 	ServerAddr string
-	// ConfDir is the folder with a hive-site.xml and core-site.xml for clients: what HIVE_CONF_DIR names.
+	// ConfDir is the folder with the clients' hive-site.xml and core-site.xml, for HIVE_CONF_DIR.
 	ConfDir string
 	// Version is the release.
 	Version HiveVersion
@@ -47,7 +46,7 @@ type Hive struct {
 }
 
 // StartHive starts a metastore and, with Hive 4 or HiveOptions.Queries, a HiveServer2 in the same JVM, and returns when both listen. The first
-// call on a machine fetches the jars and makes the metastore's database. ctx bounds the start only.
+// call on a machine fetches the jars and makes the metastore's database. ctx limits only the start.
 func StartHive(ctx context.Context, opts HiveOptions) (*Hive, error) {
 	setZero(&opts.Version, Hive4)
 	setZero(&opts.DefaultFS, "file:///")
@@ -104,13 +103,13 @@ func (h *Hive) bringUp(ctx context.Context, opts HiveOptions, kit hiveKit) (err 
 // MetastoreURI is the address as hive.metastore.uris has it.
 func (h *Hive) MetastoreURI() string { return "thrift://" + h.MetastoreAddr }
 
-// Kill sends SIGKILL to the process and returns when it is gone.
+// Kill sends SIGKILL to the process and waits until it has ended.
 func (h *Hive) Kill() error { return h.proc.kill() }
 
-// Pause stops the process with SIGSTOP: connections stay open and nothing answers. Resume lets it go on.
+// Pause stops the process with SIGSTOP: connections stay open and nothing answers.
 func (h *Hive) Pause() error { return h.proc.signal(syscall.SIGSTOP) }
 
-// Resume lets a paused process go on.
+// Resume continues a paused process.
 func (h *Hive) Resume() error { return h.proc.signal(syscall.SIGCONT) }
 
 // Start starts a killed Hive again with the ports and tables it had, and returns when it listens.
@@ -142,7 +141,7 @@ func (h *Hive) Start(ctx context.Context) error {
 // Pid returns the process id, 0 when the process does not run.
 func (h *Hive) Pid() int { return h.proc.pid() }
 
-// Logs returns all that the process has printed, over its restarts.
+// Logs returns the output of the process since its first start.
 func (h *Hive) Logs() (string, error) {
 	text, err := os.ReadFile(h.proc.logPath)
 	if err != nil {

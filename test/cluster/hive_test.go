@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Both releases start, die and come back with their tables, and leave nothing behind.
+// Both releases keep their tables after a kill and a restart. Close leaves nothing behind.
 func TestHive(t *testing.T) {
 	t.Parallel()
 	for _, version := range []HiveVersion{Hive4, Hive3} {

@@ -29,7 +29,7 @@ const (
 	Hive3 HiveVersion = "3.1.3"
 )
 
-// hiveKit is what the cache holds for starting a Hive.
+// hiveKit names the cached files that a Hive needs to start.
 type hiveKit struct {
 	jvm       jvm
 	classPath string
@@ -151,7 +151,7 @@ func makeHiveSchema(ctx context.Context, kit hiveKit, dir, home, schemaTool stri
 	if err != nil {
 		return err
 	}
-	if lib := filepath.Join(home, "lib"); isDir(lib) { // what the tool was made with; HiveServer2's SQL shell is another
+	if lib := filepath.Join(home, "lib"); isDir(lib) { // the tool needs its own jars; HiveServer2 has a different SQL shell
 		path = filepath.Join(lib, "*") + ":" + path
 	}
 	kit.classPath = path
@@ -168,7 +168,7 @@ func makeHiveSchema(ctx context.Context, kit hiveKit, dir, home, schemaTool stri
 	return err
 }
 
-// hiveOpens returns the flags that open the packages that Hive looks into and that Java 17 keeps closed.
+// hiveOpens returns the flags that let Hive use reflection on packages that Java 17 closes.
 func hiveOpens() []string {
 	flags := []string{"--add-opens", "java.sql/java.sql=ALL-UNNAMED"}
 	for _, pkg := range []string{"java.lang", "java.lang.reflect", "java.net", "java.util", "java.nio", "java.util.concurrent",

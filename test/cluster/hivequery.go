@@ -13,8 +13,8 @@ import (
 // queryLimit bounds one statement: the first of a fresh server takes 3 s on an idle machine.
 const queryLimit = 10 * time.Minute
 
-// Query runs statements one after the other in one session of HiveServer2 and returns the rows of the last one, every
-// value as text; NULL is "NULL". Columns are whatever Hive makes of them: cast to string what has another type.
+// Query runs statements in one session of HiveServer2 and returns the rows of the last one. Values are text, and NULL
+// is "NULL". Cast columns of other types to string.
 func (h *Hive) Query(ctx context.Context, statements ...string) ([][]string, error) {
 	if h.ServerAddr == "" {
 		return nil, errors.New("query hive: it was started without HiveOptions.Queries")
@@ -60,7 +60,7 @@ func (s *hiveSession) call(ctx context.Context, method string, request thrift.St
 	return answer, nil
 }
 
-// run runs a statement to its end on the server's side, and fetches its rows.
+// run executes a statement synchronously and fetches its rows.
 func (s *hiveSession) run(ctx context.Context, statement string) ([][]string, error) {
 	done, err := s.call(ctx, "ExecuteStatement", thrift.Struct{{ID: 1, Value: s.handle}, {ID: 2, Value: statement}, {ID: 4, Value: false}})
 	if err != nil {

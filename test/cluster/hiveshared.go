@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Hive returns the shared Hive of a release. Tests name databases or tables so that they do not meet; those that kill or
-// pause it put it back as it was.
+// Hive returns the shared Hive of a release. Tests must use unique names for databases or tables. A test that kills or
+// pauses it must restart or resume it.
 func (s *Shared) Hive(t testing.TB, version HiveVersion) *Hive {
 	t.Helper()
 	opts := HiveOptions{Version: version}

@@ -25,7 +25,7 @@ func (l hiveLayout) write() error {
 			return fmt.Errorf("make folder %s: %w", name, err)
 		}
 	}
-	if err := os.Chmod(filepath.Join(l.dir, "scratch"), 0o777); err != nil { // HiveServer2 insists
+	if err := os.Chmod(filepath.Join(l.dir, "scratch"), 0o777); err != nil { // HiveServer2 requires this mode
 		return err
 	}
 	files := map[string]string{
@@ -50,8 +50,8 @@ func (l hiveLayout) core() props {
 	}.with(l.hadoop)
 }
 
-// expressions is the class that filters partitions by conditions of a query. Hive's own comes with HiveServer2; a
-// metastore alone has only one that refuses them.
+// expressions returns the class that filters partitions by a query's conditions. The full class is part of HiveServer2.
+// That of a standalone metastore refuses all conditions.
 func (l hiveLayout) expressions() string {
 	if l.server == 0 {
 		return "org.apache.hadoop.hive.metastore.DefaultPartitionExpressionProxy"

@@ -13,7 +13,7 @@ import (
 // installLimit bounds the installation of Debian packages.
 const installLimit = 15 * time.Minute
 
-// tool is a program of the machine and the Debian package that brings it.
+// tool is a program and the Debian package that contains it.
 type tool struct {
 	program string // name or glob of absolute paths
 	pkg     string
@@ -45,9 +45,8 @@ func Install(ctx context.Context, program, pkg string) error {
 	return install(ctx, cache, tool{program: program, pkg: pkg})
 }
 
-// install makes sure that every tool is there. As root it installs what is missing with apt-get;
-// anybody else gets an error that is the command to type. It looks for the tools only while no other test installs,
-// because apt-get unpacks a program long before that program works.
+// install installs missing tools with apt-get. Without root it returns an error that shows the command. It waits for
+// the installations of other tests first, because apt-get unpacks a program long before that program works.
 func install(ctx context.Context, cache string, tools ...tool) error {
 	l, err := lock(ctx, filepath.Join(cache, "install.lock"), 2*installLimit)
 	if err != nil {

@@ -55,7 +55,7 @@ func runMaven(ctx context.Context, cache string, j jvm, dir string, args ...stri
 	})
 }
 
-// thrice runs a download again when it fails, at most three times in all; each try is bounded by fetchLimit.
+// thrice tries a download up to three times. fetchLimit applies to each try.
 func thrice(ctx context.Context, fetch func(context.Context) error) error {
 	var err error
 	for range 3 {
@@ -69,8 +69,8 @@ func thrice(ctx context.Context, fetch func(context.Context) error) error {
 	return fmt.Errorf("after 3 tries: %w", err)
 }
 
-// classPath lists every jar by name in sorted order: an AppCDS archive is used only by a class path that begins with
-// exactly the jars it was made from, and a "*" leaves their order to the file system.
+// classPath lists all jars in sorted order. An AppCDS archive requires a class path that starts with the same jars in
+// the same order. With "*" the order would depend on the file system.
 func classPath(jars string) (string, error) {
 	found, err := filepath.Glob(filepath.Join(jars, "jars", "*.jar"))
 	if err != nil {

@@ -38,7 +38,7 @@ func quickStart() []string {
 
 var javaVersion = regexp.MustCompile(`version "(\d+)`)
 
-// findJVM takes Debian's JDK 17 when it is there, else a java in PATH of a version that Hadoop runs on, else installs JDK 17.
+// findJVM prefers Debian's JDK 17, then a java in PATH that Hadoop supports. If there is neither, it installs JDK 17.
 func findJVM(ctx context.Context, cache string) (jvm, error) {
 	if java17.find() == "" {
 		if j, err := inspectJVM(ctx, tool{program: "java"}.find()); err == nil {

@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// Realm is that of StartKDC.
+	// Realm is the realm of StartKDC.
 	Realm = "TEST.LOCAL"
-	// PartnerRealm is that of KDC.StartPartner.
+	// PartnerRealm is the realm of KDC.StartPartner.
 	PartnerRealm = "PARTNER.LOCAL"
 )
 
@@ -27,7 +27,7 @@ var (
 	faketime = tool{"/usr/lib/*/faketime/libfaketime.so.1", "libfaketime"}
 )
 
-// KDC is a Kerberos server of its own (MIT's) on loopback. It needs no root and nothing of the machine's /etc/krb5.conf.
+// KDC is a private MIT Kerberos server on loopback. It needs neither root nor /etc/krb5.conf.
 type KDC struct {
 	// Conf is the krb5.conf of its clients, for KRB5_CONFIG and java.security.krb5.conf.
 	Conf string
@@ -72,13 +72,13 @@ const kdcConf = `[kdcdefaults]
   kdc = FILE:%[1]s/log/kdc-requests.log
 `
 
-// StartKDC starts a KDC without principals. The caller must Close.
+// StartKDC starts a KDC without principals. The caller must call Close.
 func StartKDC(ctx context.Context) (*KDC, error) {
 	return startKDC(ctx, Realm, "[domain_realm]\n  localhost = "+Realm+"\n")
 }
 
 // StartPartner starts a KDC of PartnerRealm, whose users may use the services of k. Its Conf names both realms, with Realm as the
-// default, and does not say to which of them a host belongs. The caller must Close.
+// default, and does not say to which of them a host belongs. The caller must call Close.
 func (k *KDC) StartPartner(ctx context.Context) (*KDC, error) {
 	partner, err := startKDC(ctx, PartnerRealm, "  "+Realm+" = {\n    kdc = "+k.addr+"\n  }\n")
 	if err != nil {
@@ -156,7 +156,7 @@ func (k *KDC) Start(ctx context.Context) error {
 // Stop ends the KDC. Its principals stay.
 func (k *KDC) Stop() error { return k.server.kill() }
 
-// SetClock starts the KDC again with a clock that differs from that of the machine; 0 sets it right.
+// SetClock restarts the KDC with a clock offset. 0 restores the correct time.
 func (k *KDC) SetClock(ctx context.Context, off time.Duration) error {
 	if err := k.Stop(); err != nil {
 		return err

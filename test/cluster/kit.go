@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 )
 
-// kit is what the cache holds for starting a Hadoop.
+// kit names the cached files that a Hadoop needs to start.
 type kit struct {
 	jvm       jvm
 	classPath string

@@ -23,7 +23,7 @@ const (
 	BobsZoneKey = "bobs"
 )
 
-// keystorePassword protects the files of keytool, which wants at least six characters.
+// keystorePassword protects the files of keytool, which requires at least six characters.
 const keystorePassword = "weft-test"
 
 // KMS is Hadoop's key management server. It requires TLS and Kerberos.

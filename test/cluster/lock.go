@@ -14,11 +14,11 @@ import (
 // ErrLocked says that another process, or another holder in this one, has the lock.
 var ErrLocked = errors.New("held by another process")
 
-// fileLock is an flock(2) lock. The kernel drops it when its holder dies, however it dies, so no stale lock can exist.
+// fileLock is an flock(2) lock. The kernel releases it when its holder dies, so it cannot become stale.
 type fileLock struct{ f *os.File }
 
-// TryLock takes the lock at path, making the file and its folder when missing, or returns ErrLocked at once.
-// Close of what it returns, and the end of the process, give the lock back.
+// TryLock takes the lock at path or returns ErrLocked at once. It creates the file and its folder if necessary. Close
+// or the end of the process releases the lock.
 func TryLock(path string) (io.Closer, error) {
 	l, err := tryLock(path)
 	if err != nil {
@@ -58,5 +58,5 @@ func lock(ctx context.Context, path string, limit time.Duration) (*fileLock, err
 	return l, err
 }
 
-// Close gives the lock back. The file stays: removing it would let two processes lock two files of one name.
+// Close releases the lock. It keeps the file, because otherwise two processes could lock different files with one name.
 func (l *fileLock) Close() error { return l.f.Close() }

@@ -11,23 +11,22 @@ import (
 	"strings"
 )
 
-// The programs of a MariaDB server and the command-line client against which speed is measured. The package
-// mariadb-server is avoided: it would install a system service.
+// The programs of a MariaDB server, and the client that benchmarks compare with. The package mariadb-server is not
+// used, because it installs a system service.
 var (
 	mariadbd      = tool{"mariadbd", "mariadb-server-core"}
 	mariadbClient = tool{"mariadb", "mariadb-client-core"}
 	mariadbAdmin  = tool{"mariadb-admin", "mariadb-client"}
 )
 
-// DatabaseOptions are settings for StartMariaDB and StartMySQL. The zero value is what tests want.
+// DatabaseOptions are settings for StartMariaDB and StartMySQL. The zero value suits most tests.
 type DatabaseOptions struct {
-	// Server are lines of the server's section of my.cnf, name to value; they win over this package's own, and one with an
-	// empty value takes that away.
+	// Server overrides options in the server section of my.cnf. An empty value removes an option.
 	Server map[string]string
 }
 
 // StartMariaDB starts a private MariaDB with durability turned off (safe against SIGKILL of the server, not against
-// power loss), UTC as its time zone, utf8mb4 and LOAD DATA LOCAL allowed. ctx bounds the start only.
+// power loss), UTC as its time zone, utf8mb4 and LOAD DATA LOCAL allowed. ctx limits only the start.
 func StartMariaDB(ctx context.Context, opts DatabaseOptions) (*Database, error) {
 	cache, err := cacheDir()
 	if err != nil {
@@ -87,18 +86,18 @@ func (d *Database) bringUp(ctx context.Context, template string, argv func(conf 
 	return d.open(ctx)
 }
 
-// databasePlace are the options that say where a server works; the same names for MariaDB and MySQL.
+// databasePlace returns the options for the folders and the port of a MariaDB or MySQL.
 func databasePlace(dir string, port int) props {
 	return props{
 		"datadir": dir + "/data", "tmpdir": dir + "/tmp", "socket": dir + "/s.sock", "pid-file": dir + "/pid",
 		"port": fmt.Sprint(port), "bind-address": "127.0.0.1", "skip-name-resolve": "1",
-		"user":   osUser(), // a server started by root insists on being told
+		"user":   osUser(), // required if root starts the server
 		"ssl-ca": dir + "/ca.pem", "ssl-cert": dir + "/server.pem", "ssl-key": dir + "/server.key",
 	}
 }
 
-// mariadbSettings turn off all that costs time and only serves to survive a power cut. The redo log is written at every
-// COMMIT (2), not once a second (0): with 0 a SIGKILL takes back transactions that were committed.
+// mariadbSettings turn off the protection against power loss, to save time. The redo log is still written at every
+// COMMIT (2). If it were written once a second (0), SIGKILL would lose committed transactions.
 func mariadbSettings() props {
 	return props{
 		"character-set-server": "utf8mb4", "local-infile": "1", "default-time-zone": "+00:00",

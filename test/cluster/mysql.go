@@ -11,20 +11,20 @@ import (
 	"time"
 )
 
-// ErrNoMySQL says that no current MySQL can be had on this machine. Its cause tells why; a test that needs MySQL beside
-// MariaDB logs it and does without. The attempt to download is repeated one hour later at the earliest.
+// ErrNoMySQL means that MySQL is not available on this machine. Tests log the cause and use only MariaDB. The download
+// is not retried for an hour.
 var ErrNoMySQL = errors.New("mysql cannot be had")
 
-// retryFailed is how long a failed download is not tried again.
+// retryFailed is the time before a failed download is retried.
 const retryFailed = time.Hour
 
-// sidSuite is the only Debian suite with a MySQL. Its version moves, so nothing may depend on the exact one.
+// sidSuite is the only Debian suite with MySQL. Its version changes, so tests must not depend on it.
 const sidSuite = "sid"
 
-// StartMySQL starts a private MySQL of the newest version that Debian unstable carries (9.7 at the time of writing),
-// with the same settings as StartMariaDB. Nothing is installed: the packages are unpacked in the cache and run with
-// their own loader and C library, since the system's are older. The first start on a machine takes a minute.
-// When the packages cannot be had the error is ErrNoMySQL.
+// StartMySQL starts a private MySQL from Debian unstable (9.7 at the time of writing), with the settings of
+// StartMariaDB. The packages are unpacked in the cache, not installed. They use their own loader and C library, because
+// those of the system are too old. The first start on a machine takes a minute. The error is ErrNoMySQL if the packages
+// are not available.
 func StartMySQL(ctx context.Context, opts DatabaseOptions) (*Database, error) {
 	cache, err := cacheDir()
 	if err != nil {
@@ -54,7 +54,7 @@ func mysqlRoot(ctx context.Context, cache string) (string, error) {
 		return "", errors.Join(fmt.Errorf("download failed at %s (remove %s to try again): %s", st.ModTime().Format(time.TimeOnly), mark, why), err)
 	}
 	root, err := prepared(ctx, cache, "mysql-"+sidSuite, 2*fetchLimit, downloadMySQL)
-	if err != nil && ctx.Err() != nil { // the caller gave up: that says nothing about the mirror
+	if err != nil && ctx.Err() != nil { // the caller cancelled; the mirror may still work
 		return "", err
 	}
 	if err != nil {
@@ -63,7 +63,7 @@ func mysqlRoot(ctx context.Context, cache string) (string, error) {
 	return root, nil
 }
 
-// downloadMySQL lets apt-get, with lists and state of its own in dir, fetch the server's packages, and unpacks them.
+// downloadMySQL fetches the server's packages and unpacks them. apt-get keeps its lists and state in dir.
 func downloadMySQL(ctx context.Context, dir string) error {
 	source, err := sidSource("/etc/apt")
 	if err != nil {
@@ -161,8 +161,8 @@ func (m mysqlServer) settings() props {
 	}
 }
 
-// template returns an initialised data folder; making it takes 18 s. It lies with the unpacked packages, so that a
-// newer version gets its own.
+// template returns an initialised data folder, which takes 18 s to create. It is stored with the unpacked packages, so
+// each version has its own.
 func (m mysqlServer) template(ctx context.Context) (string, error) {
 	return prepared(ctx, m.root, "data-template", prepareLimit, func(ctx context.Context, dir string) error {
 		work, err := os.MkdirTemp("", "weft-mysql-")

@@ -29,8 +29,8 @@ const oozieLimit = 8 * time.Minute
 // shareLib is the folder in HDFS with the classes of Oozie's launcher.
 const shareLib = "/oozie/share/lib"
 
-// Oozie is an Oozie server on loopback. It logs in to its Hadoop by Kerberos and gives its actions nothing but tokens. Its own
-// REST interface believes everybody.
+// Oozie is an Oozie server on loopback. It logs in to Hadoop with Kerberos and gives its actions only tokens. Its REST
+// interface has no authentication.
 type Oozie struct {
 	url string
 	box *sandbox
@@ -61,7 +61,7 @@ func prepareOozie(ctx context.Context, cache string, j jvm) (string, error) {
 			return err
 		}
 		classes := filepath.Join(dir, "classes")
-		if err := os.MkdirAll(filepath.Join(classes, "webapp"), 0o755); err != nil { // the server wants a folder for its pages
+		if err := os.MkdirAll(filepath.Join(classes, "webapp"), 0o755); err != nil { // the server requires a folder for its pages
 			return err
 		}
 		return j.compile(ctx, classes, jars, "JHSCredentials.java", jhsCredentials)
@@ -95,7 +95,7 @@ func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
 		if err := server.alive(); err != nil {
 			return err
 		}
-		if complaint := server.complaint(); strings.Contains(complaint, `in thread "main"`) { // the process lives on
+		if complaint := server.complaint(); strings.Contains(complaint, `in thread "main"`) { // the process does not exit
 			return fmt.Errorf("%w: %s", errHopeless, complaint)
 		}
 		return getJSON(ctx, o.url+"/v1/admin/status", nil)
@@ -139,7 +139,7 @@ func (o *Oozie) configure(ctx context.Context, h *SecureHadoop, jars string) err
 	}})
 }
 
-// Workflow is what Oozie says about one run of a workflow.
+// Workflow is the status of one run of a workflow.
 type Workflow struct {
 	ID, Status string
 	Actions    []Action
@@ -165,8 +165,8 @@ func (o *Oozie) Run(ctx context.Context, properties map[string]string) (string, 
 	return w.ID, err
 }
 
-// Wait returns what "oozie job -info" shows when the workflow has stopped running. It asks only once a second, because each
-// question is a query of Oozie's database.
+// Wait waits for the end of a workflow and returns what "oozie job -info" shows. It polls only once a second, because
+// each request queries Oozie's database.
 func (o *Oozie) Wait(ctx context.Context, id string, limit time.Duration) (Workflow, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()

@@ -13,37 +13,34 @@ const (
 	maxDataNodes    = 4
 )
 
-// HadoopOptions says what StartHadoop starts. The zero value is one NodeManager and a cluster as most clusters come.
+// HadoopOptions configures StartHadoop. The zero value is a typical cluster with one NodeManager.
 type HadoopOptions struct {
 	// HDFSOnly leaves out ResourceManager and NodeManagers, which take most of the time and memory of a start.
 	HDFSOnly bool
 	// NodeManagers is their number, 1 to 8; 0 means 1.
 	NodeManagers int
-	// DataNodes is their number, 1 to 4; 0 means 1. A silent one is taken for dead after 14 s, but the only one of a Hadoop
-	// with YARN after 130 s.
+	// DataNodes is their number, 1 to 4; 0 means 1. A DataNode without heartbeats is treated as dead after 14 s. With YARN
+	// and a single DataNode, the limit is 130 s.
 	DataNodes int
-	// HA starts a second NameNode, which reads the edits of the first from a folder that both share, and a second
-	// ResourceManager with the same state store. The first of each is active; Activate changes that, and nothing else
-	// does: there is no automatic failover.
+	// HA adds a second NameNode with a shared folder of edits, and a second ResourceManager with a shared state store. The
+	// first of each is active. There is no automatic failover; use Activate.
 	HA bool
-	// MemoryEnforced makes the NodeManagers poll the memory of containers and kill those above their physical or
-	// virtual (2.1 times the physical) limit: yarn.nodemanager.resource.memory.enforced=false, where "enforced"
-	// means by cgroups. Without it nothing is killed, which is what a stock Hadoop 3.3 or 3.4 does.
+	// MemoryEnforced makes the NodeManagers poll containers and kill those that exceed their physical or virtual memory
+	// limit (2.1 times the physical). It sets yarn.nodemanager.resource.memory.enforced=false, because that property refers
+	// to cgroups. By default Hadoop 3.3 and 3.4 kill nothing.
 	MemoryEnforced bool
-	// NodeMemoryMB and NodeVCores are what each NodeManager offers; not compared with the hardware. 0 means 8192 and 16.
+	// NodeMemoryMB and NodeVCores are the capacity of each NodeManager, and may exceed the hardware. 0 means 8192 and 16.
 	NodeMemoryMB, NodeVCores int
-	// NodeExpiry is the silence after which the ResourceManager takes a node for lost; 0 means 30 s, enough for a
-	// NodeManager to be killed and started again with its containers kept, which takes 4 s on an idle machine and
-	// 15 s on a crowded one. Tests of node loss want 3 s.
+	// NodeExpiry is the time without heartbeats after which a node is lost. 0 means 30 s, so containers survive a restart
+	// of their NodeManager. A restart takes 4 s on an idle machine and 15 s on a busy one.
 	NodeExpiry time.Duration
-	// AMExpiry is the silence after which the ResourceManager gives up an app attempt; it runs from the launch on until
-	// the ApplicationMaster registers. 0 means 60 s.
+	// AMExpiry is the time without heartbeats after which an app attempt fails. It also limits the time from launch to
+	// registration. 0 means 60 s.
 	AMExpiry time.Duration
-	// Preemption makes the ResourceManager take containers back from a queue that has more than its share while the other
-	// one wants its own: it says so to the ApplicationMaster, and kills them so much later if they are still wanted. 0, as
-	// clusters come, means never.
+	// Preemption lets the ResourceManager take containers from a queue that exceeds its share. It is the time between the
+	// notice to the ApplicationMaster and the kill. 0 turns preemption off, which is YARN's default.
 	Preemption time.Duration
-	// CoreSite, HDFSSite, YarnSite and Scheduler are properties for all daemons and clients; they win over everything else.
+	// CoreSite, HDFSSite, YarnSite and Scheduler override properties of all daemons and clients.
 	CoreSite, HDFSSite, YarnSite, Scheduler map[string]string
 	// FastDataNodes lets the JVMs of DataNodes use their optimizing compiler, as on a real cluster. Only that one uses the
 	// processor's instructions for AES. It costs processor time at the start.
@@ -57,7 +54,7 @@ type HadoopOptions struct {
 	auth login.Auth // of the superuser, on a cluster with Kerberos
 }
 
-// defaulted fills in what is zero and refuses what is out of range.
+// defaulted fills in defaults and refuses values that are out of range.
 func (o HadoopOptions) defaulted() (HadoopOptions, error) {
 	setZero(&o.NodeManagers, 1)
 	setZero(&o.DataNodes, 1)

@@ -9,15 +9,15 @@ import (
 	"strconv"
 )
 
-// Ports are handed out in blocks below the range from which Linux takes the local ports of outgoing connections
-// (net.ipv4.ip_local_port_range, 32768 and up): a port stays ours while its daemon is dead and about to be started again.
+// Ports are allocated in blocks below the ephemeral range of Linux (net.ipv4.ip_local_port_range, from 32768). So an
+// outgoing connection cannot take the port of a daemon during its restart.
 const (
 	firstPort  = 10240
 	blockPorts = 64
 	portBlocks = (32768 - firstPort) / blockPorts
 )
 
-// portBlock is a run of consecutive ports that belongs to one sandbox of one process until release.
+// portBlock is a range of ports that is reserved for one sandbox.
 type portBlock struct {
 	held *fileLock
 	next int

@@ -16,15 +16,15 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// PostgresOptions are settings for StartPostgres. The zero value is what tests want.
+// PostgresOptions are settings for StartPostgres. The zero value suits most tests.
 type PostgresOptions struct {
-	// Server are lines of postgresql.conf, name to value as the file spells it; they win over this package's own.
+	// Server overrides settings in postgresql.conf. Values use the syntax of that file.
 	Server map[string]string
-	// StandbyOf makes it a standby of another server, which has to have been started with WalSenders.
+	// StandbyOf makes the server a standby. The primary needs the options WalSenders.
 	StandbyOf *Postgres
 }
 
-// Postgres is a running private PostgreSQL server on loopback. All methods may be called by several goroutines.
+// Postgres is a running private PostgreSQL server on loopback. It is safe for concurrent use.
 type Postgres struct {
 	// Host and Port are where it listens; the host is 127.0.0.1.
 	Host string
@@ -43,7 +43,7 @@ type Postgres struct {
 
 // StartPostgres starts a private PostgreSQL with durability turned off (safe against SIGKILL of the server, not
 // against power loss), UTC as its time zone, UTF-8 and the collation of code points. The server refuses to run as root:
-// then it runs as the user postgres, which the Debian package makes. ctx bounds the start only.
+// then it runs as the user postgres, which the Debian package makes. ctx limits only the start.
 func StartPostgres(ctx context.Context, opts PostgresOptions) (*Postgres, error) {
 	cache, err := cacheDir()
 	if err != nil {
@@ -127,7 +127,7 @@ func (p *Postgres) URL(database string) string {
 // Addr is host:port.
 func (p *Postgres) Addr() string { return net.JoinHostPort(p.Host, strconv.Itoa(p.Port)) }
 
-// Exec runs statements, one after the other on one connection of its own, as the test account, which is a superuser.
+// Exec runs statements on a new connection as the test account, which is a superuser.
 func (p *Postgres) Exec(ctx context.Context, database string, statements ...string) error {
 	conn, err := pgx.Connect(ctx, p.URL(database))
 	if err != nil {
@@ -142,7 +142,7 @@ func (p *Postgres) Exec(ctx context.Context, database string, statements ...stri
 	return nil
 }
 
-// Query runs one query on a connection of its own and returns its rows as the server's texts; nil is NULL.
+// Query runs a query on a new connection and returns its rows as text. nil is NULL.
 func (p *Postgres) Query(ctx context.Context, database, query string) ([][]*string, error) {
 	conn, err := pgx.Connect(ctx, p.URL(database))
 	if err != nil {
@@ -167,7 +167,7 @@ func (p *Postgres) Query(ctx context.Context, database, query string) ([][]*stri
 	return list, nil
 }
 
-// NewDatabase makes an empty database with a name of its own, so that tests that share the server do not meet.
+// NewDatabase creates an empty database with a unique name, so that tests can share the server.
 func (p *Postgres) NewDatabase(ctx context.Context) (string, error) {
 	name := fmt.Sprintf("d%d_%d", time.Now().UnixMilli()%1e9, p.databases.Add(1))
 	if err := p.Exec(ctx, "", "CREATE DATABASE "+name); err != nil {

@@ -13,19 +13,19 @@ import (
 	"strings"
 )
 
-// The server of PostgreSQL and the command-line client against which speed is measured.
+// The PostgreSQL server, and the client that benchmarks compare with.
 var (
 	postgresServer = tool{"/usr/lib/postgresql/*/bin/postgres", "postgresql"}
 	postgresClient = tool{"psql", "postgresql-client"}
 )
 
-// account is who the server runs as; the zero value is ourselves.
+// account is the OS user of a server. The zero value is the current user.
 type account struct {
 	uid, gid int
 	switched bool
 }
 
-// postgresUser is the user postgres when we are root, else ourselves.
+// postgresUser returns the user postgres if the tests run as root, and otherwise the current user.
 func postgresUser() (account, error) {
 	if os.Geteuid() != 0 {
 		return account{}, nil
@@ -39,7 +39,7 @@ func postgresUser() (account, error) {
 	return account{uid: uid, gid: gid, switched: true}, errors.Join(err1, err2)
 }
 
-// as puts before a command line what runs it as the account. setpriv replaces itself, so the process id stays.
+// as returns a command line that runs argv as the account. setpriv calls exec, so the process id stays the same.
 func (a account) as(argv ...string) []string {
 	if !a.switched {
 		return argv
@@ -47,7 +47,7 @@ func (a account) as(argv ...string) []string {
 	return append([]string{"setpriv", "--reuid=" + strconv.Itoa(a.uid), "--regid=" + strconv.Itoa(a.gid), "--clear-groups"}, argv...)
 }
 
-// give makes the account the owner of files and folders with all that is in them.
+// give makes the account the owner of the paths, recursively.
 func (a account) give(paths ...string) error {
 	if !a.switched {
 		return nil
@@ -66,8 +66,8 @@ func (a account) give(paths ...string) error {
 	return nil
 }
 
-// postgresSettings turn off all that costs time and only serves to survive a power cut: what a COMMIT has written is in
-// the kernel's hands, which SIGKILL does not touch.
+// postgresSettings turn off the protection against power loss, to save time. Committed data is in the kernel's page
+// cache and survives SIGKILL.
 func postgresSettings(dir string, port int) props {
 	quoted := func(s string) string { return "'" + s + "'" }
 	return props{
@@ -105,7 +105,7 @@ func postgresTemplate(ctx context.Context, cache string) (string, error) {
 		return "", err
 	}
 	return prepared(ctx, cache, "postgresql-"+shortHash(version), prepareLimit, func(ctx context.Context, dir string) error {
-		// The cache may lie where the server's user has no access: made elsewhere and copied.
+		// The server's user may have no access to the cache, so the folder is created elsewhere and copied.
 		work, err := os.MkdirTemp("", "weft-initdb-")
 		if err != nil {
 			return err

@@ -10,8 +10,8 @@ import (
 	"syscall"
 )
 
-// Kill sends SIGKILL to the server and to the processes of its sessions, and returns when all of them are gone. Each
-// session is a process in a session of its own: killing the server alone would let a busy one work on for a while.
+// Kill sends SIGKILL to the server and its backend processes, and waits until all have ended. If only the server were
+// killed, a busy backend would continue for a while.
 func (p *Postgres) Kill(ctx context.Context) error {
 	if err := p.proc.signal(syscall.SIGSTOP); err != nil && !errors.Is(err, errNotRunning) { // it must start no further session
 		return err
@@ -38,13 +38,13 @@ func (p *Postgres) Kill(ctx context.Context) error {
 	})
 }
 
-// Pause stops the server and its sessions with SIGSTOP: connections stay open and nothing answers. Resume lets it go on.
+// Pause stops the server and its sessions with SIGSTOP: connections stay open and nothing answers.
 func (p *Postgres) Pause() error { return p.signalAll(syscall.SIGSTOP) }
 
-// Resume lets a paused server go on.
+// Resume continues a paused server.
 func (p *Postgres) Resume() error { return p.signalAll(syscall.SIGCONT) }
 
-// signalAll reaches the server first: stopped, it starts no further sessions.
+// signalAll signals the server before its children, because a stopped server starts no new ones.
 func (p *Postgres) signalAll(signal syscall.Signal) error {
 	if err := p.proc.signal(signal); err != nil {
 		return err

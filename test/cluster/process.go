@@ -21,7 +21,7 @@ var (
 	errRunning    = errors.New("already running")
 )
 
-// process is one daemon that can be started again after its end; what it prints goes to the end of one log file.
+// process is a daemon that can be restarted. Its output is appended to one log file.
 type process struct {
 	name    string
 	argv    []string
@@ -74,7 +74,7 @@ func (p *process) running() bool {
 	}
 }
 
-// alive returns nil while the process runs, else an error with the lines of its log that matter, which ends any Await.
+// alive returns nil while the process runs. Otherwise it returns an error that quotes the log and ends Await.
 func (p *process) alive() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -88,7 +88,7 @@ func (p *process) alive() error {
 	return fmt.Errorf("%w: %s ended (%s): %s", errHopeless, p.name, state, p.complaint())
 }
 
-// complaint returns the last lines of the log that speak of an error, or simply the last lines.
+// complaint returns the last error lines of the log, or the last lines if there are no errors.
 func (p *process) complaint() string {
 	text, err := os.ReadFile(p.logPath)
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// layout is all that the configuration of one Hadoop depends on.
+// layout holds the inputs for the configuration of one Hadoop.
 type layout struct {
 	dir  string
 	ends endpoints
@@ -44,7 +44,7 @@ func (l layout) confDirs() map[string]confDir {
 	return all
 }
 
-// named is the daemon of that kind with that index.
+// named returns the daemon with this kind and index.
 func (l layout) named(k kind, i int) Daemon {
 	for _, d := range l.ends.all() {
 		if d.kind() == k && d.index() == i {
@@ -78,7 +78,7 @@ func (l layout) hdfs() props {
 		"dfs.namenode.safemode.min.datanodes":                  "1",
 		"dfs.namenode.heartbeat.recheck-interval":              millis(recheck),
 		"dfs.namenode.fs-limits.min-block-size":                "4096",
-		"dfs.namenode.block.deletion.unlock.interval.ms":       "200", // a thread wakes up so often
+		"dfs.namenode.block.deletion.unlock.interval.ms":       "200", // the polling interval of a thread
 		"dfs.namenode.datanode.registration.ip-hostname-check": "false",
 	}.with(l.nameAddresses(), l.opts.HDFSSite)
 }
@@ -93,8 +93,8 @@ func (l layout) dataNode(i int) props {
 	}
 }
 
-// yarn: the ResourceManager's own memory (a state store on the local disk, work preserved over its
-// restart), the addresses and, from yarnNodes, what all NodeManagers share.
+// yarn returns yarn-site.xml: the addresses, the common properties of NodeManagers, and a state store on the local disk
+// for work-preserving restarts of the ResourceManager.
 func (l layout) yarn() props {
 	return props{
 		"yarn.resourcemanager.scheduler.class":                             "org.apache.hadoop.yarn.server.resourcemanager.scheduler.capacity.CapacityScheduler",
@@ -106,7 +106,7 @@ func (l layout) yarn() props {
 		"yarn.resourcemanager.store.class":                                 "org.apache.hadoop.yarn.server.resourcemanager.recovery.FileSystemRMStateStore",
 		"yarn.resourcemanager.fs.state-store.uri":                          "file://" + l.dir + "/rmstore",
 		"yarn.resourcemanager.work-preserving-recovery.scheduling-wait-ms": "0",
-		"yarn.resourcemanager.nodemanagers.heartbeat-interval-ms":          "200", // most of what an idle Hadoop costs
+		"yarn.resourcemanager.nodemanagers.heartbeat-interval-ms":          "200", // heartbeats use most of the CPU time of an idle Hadoop
 		"yarn.resourcemanager.connect.retry-interval.ms":                   "250",
 		"yarn.nm.liveness-monitor.expiry-interval-ms":                      millis(l.opts.NodeExpiry),
 		"yarn.am.liveness-monitor.expiry-interval-ms":                      millis(l.opts.AMExpiry),
@@ -115,8 +115,8 @@ func (l layout) yarn() props {
 	}.with(l.managerAddresses(), l.yarnNodes(), l.preemption(), l.opts.YarnSite)
 }
 
-// preemption: looked at twice a second, and all that is over a queue's share at once. By default it is a tenth of the cluster
-// each three seconds, and a tenth above the share is let be.
+// preemption makes YARN check twice a second and take back a queue's whole excess at once. By default YARN takes a
+// tenth of the cluster every three seconds, and tolerates an excess of a tenth.
 func (l layout) preemption() props {
 	if l.opts.Preemption == 0 {
 		return nil
@@ -164,7 +164,7 @@ func (l layout) nodeManager(i int) props {
 	}
 }
 
-// scheduler: two queues, each of which may take the whole cluster, for one user and for ApplicationMasters too.
+// scheduler configures two queues. Each may use the whole cluster, even for one user or for ApplicationMasters.
 func (l layout) scheduler() props {
 	p := props{
 		"yarn.scheduler.capacity.root.queues":                        DefaultQueue + "," + SecondQueue,

@@ -35,7 +35,7 @@ func oneEach(nodeManagers int) endpoints {
 	return endpoints{nns: make([]namePorts, 1), dns: make([]dataPorts, 1), rms: make([]managerPorts, 1), nms: make([]nodePorts, nodeManagers)}
 }
 
-// Options win over what this package sets, in the folders of daemons too.
+// Options override the defaults of this package, also in the configuration of daemons.
 func TestOptionsWin(t *testing.T) {
 	own := map[string]string{"yarn.nodemanager.local-dirs": "/mine", "dfs.replication": "3", "dfs.datanode.address": "x"}
 	opts, err := HadoopOptions{YarnSite: own, HDFSSite: own, CoreSite: own, Scheduler: own}.defaulted()
@@ -242,7 +242,7 @@ func TestCopyTree(t *testing.T) {
 	}
 }
 
-// A download that failed is said again without a new attempt for an hour, and tried again after it.
+// The error of a failed download is cached for an hour. After that the download is retried.
 func TestFailedDownloadIsRemembered(t *testing.T) {
 	cache := t.TempDir()
 	mark := filepath.Join(cache, "mysql-sid.failed")

@@ -11,8 +11,8 @@ import (
 // pythonLimit bounds the installation of the packages of a Python environment.
 const pythonLimit = 15 * time.Minute
 
-// Python returns the interpreter of a virtual environment in the cache that has exactly the packages of a requirements file,
-// which names every package with its version. pip finds them where its own configuration says.
+// Python returns the interpreter of a cached virtual environment. requirements must list every package with its
+// version. pip uses its configured index.
 func Python(ctx context.Context, requirements string) (string, error) {
 	cache, err := cacheDir()
 	if err != nil {

@@ -9,11 +9,11 @@ import (
 	"time"
 )
 
-// readyLimit is how long a Hadoop or one of its daemons may take to serve: many times what it takes on a busy machine.
+// readyLimit is how long a Hadoop or a daemon may take to become ready. It is generous even on a busy machine.
 const readyLimit = 5 * time.Minute
 
-// loopback speaks HTTP to the daemons, past any proxy that the environment names. A NameNode that waits for a busy disk
-// may need long for its answer.
+// loopback is the HTTP client for the daemons. It ignores proxy variables. Its timeout is long, because a NameNode may
+// wait for a busy disk.
 var loopback = &http.Client{Timeout: readyLimit, Transport: &http.Transport{Proxy: nil, DisableKeepAlives: true}}
 
 // WaitReady waits until the NameNode has left safe mode with a live DataNode and the ResourceManager sees every
@@ -49,7 +49,7 @@ func (h *Hadoop) nodesReady(ctx context.Context) error {
 	return nil
 }
 
-// WaitNode waits until the ResourceManager gives the NodeManager the wanted state (YARN's NodeState: RUNNING, LOST, ...).
+// WaitNode waits until the ResourceManager reports a state for the node, such as RUNNING or LOST.
 func (h *Hadoop) WaitNode(ctx context.Context, nm Daemon, state string) error {
 	return awaitJVM(ctx, readyLimit, fmt.Sprintf("node %s to be %s", nm, state), func(ctx context.Context) error {
 		states, err := h.NodeStates(ctx)
@@ -63,7 +63,7 @@ func (h *Hadoop) WaitNode(ctx context.Context, nm Daemon, state string) error {
 	})
 }
 
-// NodeStates returns what the ResourceManager thinks of each NodeManager; one that never registered is absent.
+// NodeStates returns the state of each NodeManager that has registered with the ResourceManager.
 func (h *Hadoop) NodeStates(ctx context.Context) (map[Daemon]string, error) {
 	var answer struct {
 		Nodes struct {
@@ -87,7 +87,7 @@ func (h *Hadoop) NodeStates(ctx context.Context) (map[Daemon]string, error) {
 	return states, nil
 }
 
-// hdfsReady tells whether a NameNode is out of safe mode with at least the given number of DataNodes.
+// hdfsReady reports whether a NameNode is out of safe mode with at least the given number of DataNodes.
 func (h *Hadoop) hdfsReady(ctx context.Context, nn Daemon, dataNodes int) error {
 	var answer struct {
 		Beans []struct {

@@ -8,20 +8,20 @@ import (
 	"strconv"
 )
 
-// Replicated are the settings of MariaDB servers that Follow one another; the number is different for each.
+// Replicated returns the options of a MariaDB primary or replica. Each server needs a different number.
 func Replicated(number int) DatabaseOptions {
 	return DatabaseOptions{Server: map[string]string{"server-id": strconv.Itoa(number), "skip-log-bin": "", "log-bin": "binlog"}}
 }
 
-// Follow makes a MariaDB a replica of another one, from now on: what that had before stays there. STOP SLAVE and START
-// SLAVE hold it back and let it go on.
+// Follow makes a MariaDB a replica of primary. Only later changes are replicated. STOP SLAVE and START SLAVE pause and
+// resume the replication.
 func (d *Database) Follow(ctx context.Context, primary *Database) error {
 	var position string
 	if err := primary.admin.QueryRowContext(ctx, "SELECT @@GLOBAL.gtid_current_pos").Scan(&position); err != nil {
 		return fmt.Errorf("ask for the position of the primary: %w", err)
 	}
 	for _, statement := range []string{
-		"RESET MASTER", // the account and the schema that it has made by itself
+		"RESET MASTER", // drops the binary log of its own account and schema
 		"SET GLOBAL gtid_slave_pos = '" + position + "'",
 		fmt.Sprintf("CHANGE MASTER TO master_host = '%s', master_port = %d, master_user = '%s', master_password = '%s', master_use_gtid = slave_pos",
 			primary.Host, primary.Port, DatabaseUser, DatabasePassword),
@@ -39,7 +39,7 @@ func WalSenders() PostgresOptions {
 	return PostgresOptions{Server: map[string]string{"wal_level": "replica", "max_wal_senders": "4"}}
 }
 
-// copyData makes the data folder of a PostgreSQL, of the template or of a server that it is to follow.
+// copyData creates the data folder of a PostgreSQL. It copies primary, or the template if primary is nil.
 func copyData(ctx context.Context, primary *Postgres, template, data string) error {
 	if primary == nil {
 		return copyTree(template, data)

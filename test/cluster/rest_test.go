@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// hungry returns a command that maps 512 MB of addresses, touches little of them and waits.
+// hungry returns a command that maps 512 MB of virtual memory, uses little of it, and sleeps.
 func hungry(seconds int) string {
 	return fmt.Sprintf(`perl -e 'syscall(9,0,512<<20,3,34,-1,0) != -1 or exit 8; select undef,undef,undef,%d'`, seconds)
 }
@@ -88,7 +88,7 @@ func appState(ctx context.Context, t *testing.T, h *Hadoop, id string) appReport
 	return answer.App
 }
 
-// waitDiagnosis waits for the end of an application and checks what YARN says about it.
+// waitDiagnosis waits for the end of an application and checks its diagnostics.
 func waitDiagnosis(ctx context.Context, t *testing.T, h *Hadoop, id, want string) {
 	t.Helper()
 	err := awaitJVM(ctx, 3*time.Minute, "end of "+id, func(ctx context.Context) error {
@@ -106,7 +106,7 @@ func waitDiagnosis(ctx context.Context, t *testing.T, h *Hadoop, id, want string
 	}
 }
 
-// processesOf finds the processes in whose environment one of the prefixes starts a variable, zombies left out.
+// processesOf returns the processes that have an environment variable with one of the prefixes. It ignores zombies.
 func processesOf(prefixes ...string) []int {
 	var pids []int
 	entries, err := os.ReadDir("/proc")

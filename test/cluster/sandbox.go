@@ -19,12 +19,11 @@ var reapScript string
 // reapLimit bounds the reaper: it makes at most 200 rounds of a few tens of milliseconds and removes one folder.
 const reapLimit = 5 * time.Minute
 
-// sandbox is a work folder, the ports and processes that belong to it, and the reaper that ends all three.
+// sandbox is a work folder with its ports and processes. A reaper process cleans it up.
 //
-// A signal on the death of the parent (PR_SET_PDEATHSIG) is not enough: it reaches direct children only, is tied to
-// the thread that made them, and YARN containers are neither children of the test nor of a NodeManager that was killed.
-// So each sandbox has a shell process in a session of its own that reads from a pipe of which only this process holds the
-// other end. End of file means: this process closed it, or is gone, be it by SIGKILL. Both ways take the same path.
+// The reaper is a shell in its own session that reads from a pipe. It cleans up at end of file, which comes when this
+// process closes the pipe or dies, even by SIGKILL. PR_SET_PDEATHSIG would not be enough: it is tied to one thread and
+// reaches only direct children, which YARN containers are not.
 type sandbox struct {
 	dir   string
 	cache string
@@ -37,7 +36,7 @@ type sandbox struct {
 	closed bool
 }
 
-// newSandbox makes an empty work folder with a short path (Unix sockets and containers' paths have narrow limits).
+// newSandbox creates an empty work folder. Its path is short, because paths of Unix sockets and containers are limited.
 func newSandbox(kind string) (*sandbox, error) {
 	cache, err := cacheDir()
 	if err != nil {

@@ -71,7 +71,7 @@ func TestNothingIsLeftWhenTheTestIsKilled(t *testing.T) {
 	}
 }
 
-// leftovers says what is still there of sandboxes in the given folders.
+// leftovers returns an error if anything remains of the sandboxes in these folders.
 func leftovers(dirs []string) error {
 	for _, dir := range dirs {
 		if pids := processesOf("WEFT_CLUSTER_DIR="+dir, "LOCAL_DIRS="+dir); len(pids) > 0 {
@@ -92,7 +92,7 @@ func TestCloseLeavesNothing(t *testing.T) {
 	if err := s.mkdirs("log"); err != nil {
 		t.Fatal(err)
 	}
-	// The child leaves the session and ignores what can be ignored.
+	// The child starts its own session and ignores SIGHUP, SIGINT and SIGTERM.
 	p := s.newProcess("stubborn", []string{"/bin/sh", "-c", "trap '' HUP INT TERM; setsid sleep 600 & sleep 601"}, []string{"PATH=/usr/bin:/bin"})
 	if err := p.start(); err != nil {
 		t.Fatal(err)
@@ -116,7 +116,7 @@ func TestCloseLeavesNothing(t *testing.T) {
 	}
 }
 
-// A shell in which the environment of a cluster was set must not be taken for one of its processes.
+// The reaper does not kill a shell that only has the environment of a cluster's client.
 func TestReaperSparesClients(t *testing.T) {
 	s, err := newSandbox("test")
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
 )
 
-// SecureHadoop is a Hadoop that wants Kerberos, and its KDC. WebHDFS still believes everybody, so that tests can prepare
-// folders as on every other Hadoop of this package.
+// SecureHadoop is a Hadoop with Kerberos, and its KDC. WebHDFS has no authentication, so that tests can prepare folders
+// as usual.
 type SecureHadoop struct {
 	*Hadoop
 	KDC *KDC
@@ -127,7 +127,7 @@ func (s *SecureHadoop) prepareClients(ctx context.Context) error {
 	return errors.Join(writeSites(s.ConfDir(), map[string]props{"ssl-client.xml": trust}), s.KMS.await(ctx))
 }
 
-// superuser logs in as the NameNode does. It trusts every server: all are of this package.
+// superuser logs in with the NameNode's principal. It trusts every server, because all are test servers.
 func (s *SecureHadoop) superuser(keytab string) (login.Auth, error) {
 	who, err := krb.New(krb.Options{Principal: "nn/localhost", Keytab: keytab,
 		Env: func(name string) (string, bool) { return s.KDC.Conf, name == "KRB5_CONFIG" }})
@@ -151,8 +151,8 @@ func over(base, more map[string]string) map[string]string {
 	return base
 }
 
-// secureCore: alice may act as bob, Hive and Oozie as everybody. All daemons are one user for HDFS and YARN, the one that runs them, as
-// without security. Whoever reads a web page without a login is that user, too. Erin of PartnerRealm is the user erin-partner.
+// secureCore lets alice impersonate bob, and Hive and Oozie everybody. It maps all daemons and anonymous web requests
+// to the OS user that runs the daemons. It maps erin of PartnerRealm to the user erin-partner.
 func secureCore(rpc, secret string) map[string]string {
 	superuser := new(Hadoop).Superuser()
 	daemons := "RULE:[2:$1@$0]([ndr][nm]@" + Realm + "|hive@" + Realm + "|oozie@" + Realm + ")s/.*/" + superuser + "/"
@@ -189,8 +189,8 @@ func secureHDFS(keytab, data string) map[string]string {
 	}
 }
 
-// secureYARN: users see and kill the applications of others only if these permit it. For that the queues need an administrator, who
-// is everybody if nothing is said.
+// secureYARN turns on the ACLs that decide who may see and kill an application. The queues need an explicit
+// administrator for that, because by default every user is one.
 func secureYARN(keytab string) map[string]string {
 	const web = "HTTP/localhost@" + Realm
 	return map[string]string{

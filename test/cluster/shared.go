@@ -13,8 +13,8 @@ import (
 // firstStartLimit bounds a shared start, which may have to download everything first.
 const firstStartLimit = 25 * time.Minute
 
-// Shared lets the tests of one binary use the same servers. Each is started when the first test asks for it; Run stops
-// what was started. The zero value is ready; it belongs in a variable of the test package:
+// Shared lets the tests of one package use the same servers. Each server starts on first use, and Run stops them.
+// Declare it as a variable of the test package. The zero value is ready to use:
 //
 //	var shared cluster.Shared
 //
@@ -22,13 +22,13 @@ const firstStartLimit = 25 * time.Minute
 //
 //	func TestSomething(t *testing.T) { h := shared.Hadoop(t); db := shared.MariaDB(t) }
 //
-// Tests that kill or pause daemons put them back as they were, or start their own with StartHadoop.
+// A test that kills or pauses daemons must restart or resume them, or use StartHadoop.
 type Shared struct {
-	// Options is what the shared Hadoop is started with; NodeManagers 0 means 2 here.
+	// Options configures the shared Hadoop. NodeManagers defaults to 2 here.
 	Options HadoopOptions
 	// Secure makes it a Hadoop with Kerberos.
 	Secure bool
-	// HiveOnHadoop puts the tables of the shared Hives on the shared Hadoop; else they lie on the local file system.
+	// HiveOnHadoop stores Hive tables on the shared Hadoop instead of the local file system.
 	HiveOnHadoop bool
 
 	hadoop  lazy[*Hadoop]
@@ -69,7 +69,7 @@ func (l *lazy[T]) close() error {
 	return l.server.Close()
 }
 
-// Hadoop returns the shared Hadoop; a failed start fails every test that asks.
+// Hadoop returns the shared Hadoop. If its start fails, every test that uses it fails.
 func (s *Shared) Hadoop(t testing.TB) *Hadoop {
 	t.Helper()
 	opts := s.Options
@@ -100,7 +100,7 @@ func (s *Shared) MariaDB(t testing.TB) *Database {
 	return d
 }
 
-// MySQL returns the shared MySQL, or nil and logs why when none can be had (ErrNoMySQL); another failure fails the test.
+// MySQL returns the shared MySQL. It logs ErrNoMySQL and returns nil for it. Other errors fail the test.
 func (s *Shared) MySQL(t testing.TB) *Database {
 	t.Helper()
 	d, err := s.mysql.get(func(ctx context.Context) (*Database, error) { return StartMySQL(ctx, DatabaseOptions{}) })
@@ -124,8 +124,7 @@ func (s *Shared) Postgres(t testing.TB) *Postgres {
 	return p
 }
 
-// Run runs the tests, stops the servers they shared and returns the exit code for os.Exit.
-// Servers that cannot be stopped cleanly fail a run that was good so far.
+// Run runs the tests, stops the shared servers and returns the exit code. It fails if a server cannot be stopped.
 func (s *Shared) Run(m *testing.M) int {
 	code := m.Run()
 	if err := s.Close(); err != nil {

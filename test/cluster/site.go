@@ -12,7 +12,7 @@ import (
 // props are the properties of one Hadoop configuration file.
 type props map[string]string
 
-// with returns a copy in which the properties of each layer replace those of the layers before it.
+// with returns a copy with the layers added. Later layers override earlier ones.
 func (p props) with(layers ...map[string]string) props {
 	all := props{}
 	for k, v := range p {

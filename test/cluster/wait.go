@@ -7,15 +7,14 @@ import (
 	"time"
 )
 
-// pollEvery is how often a condition is looked at; short, because a look is one system call or one request on loopback.
+// pollEvery is the polling interval. It is short, because a check is one system call or one request on loopback.
 const pollEvery = 50 * time.Millisecond
 
-// errHopeless marks a cause that no further waiting can cure, for instance the death of the process waited for.
+// errHopeless marks an error that waiting cannot fix, such as the exit of the awaited process.
 var errHopeless = errors.New("will not get ready")
 
-// Await looks at cond every 50 ms until it returns nil.
-// It gives up after limit, when ctx ends, or at once when the error of cond can never go away (a daemon that has exited).
-// The error names what was waited for, the limit and the last cause. cond gets ctx and must return promptly.
+// Await calls cond every 50 ms until it returns nil. It fails after limit, when ctx ends, or after a permanent error
+// such as the exit of a daemon. The error contains what, limit and the last cause. cond must return promptly.
 func Await(ctx context.Context, limit time.Duration, what string, cond func(context.Context) error) error {
 	return poll(ctx, pollEvery, limit, what, cond)
 }

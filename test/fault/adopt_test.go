@@ -13,10 +13,10 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// adoptRows last long enough for a master to die and another one to take over.
+// adoptRows is large enough that a run lasts until the next ApplicationMaster takes over.
 const adoptRows = 24_000
 
-// handled counts the rows that the database server has read so far, for whomever.
+// handled returns the number of rows that the database server has read for all its clients.
 func handled(t *testing.T, table *rig.Table) int64 {
 	t.Helper()
 	rows, err := table.Pool.QueryContext(t.Context(),
@@ -40,7 +40,7 @@ func handled(t *testing.T, table *rig.Table) int64 {
 	return sum
 }
 
-// live is what `weft status` prints of a run that its ApplicationMaster tells about.
+// live is the output of `weft status` for an active run.
 type live struct {
 	Source    string `json:"source"`
 	Attempt   int64  `json:"attempt"`
@@ -49,13 +49,13 @@ type live struct {
 	Done      int    `json:"splits_done"`
 }
 
-// works waits until the ApplicationMaster of a generation says that so many splits are moved under it.
+// works waits until the ApplicationMaster of a generation reports this number of running splits.
 func (d *slow) works(t *testing.T, generation int64, splits int) live {
 	t.Helper()
 	var got live
 	asked := false
 	d.weft.Until(t, rig.Patience, fmt.Sprintf("work under generation %d", generation), func(context.Context) error {
-		if asked { // each question is a process, which takes the run's time on a small machine
+		if asked { // each poll starts a process, which slows the run on a small machine
 			pass(400 * time.Millisecond)
 		}
 		asked = true
@@ -72,8 +72,8 @@ func (d *slow) works(t *testing.T, generation int64, splits int) live {
 	return got
 }
 
-// deposed kills the ApplicationMaster when its run has begun to move, and returns how long after the start of the next one
-// work went on.
+// deposed kills the ApplicationMaster while rows move. It returns the status of the next one, and the time from its
+// start until work continued.
 func (d *slow) deposed(t *testing.T) (live, time.Duration) {
 	t.Helper()
 	d.works(t, 1, 2)
@@ -95,8 +95,7 @@ func (d *slow) deposed(t *testing.T) (live, time.Duration) {
 	return d.works(t, 2, 1), time.Since(began)
 }
 
-// The containers outlive their ApplicationMaster: the next one takes them over with what they are doing. No row is read
-// twice.
+// The containers survive their ApplicationMaster, and the next one adopts them with their splits. No row is read twice.
 func TestF04KeptContainers(t *testing.T) {
 	r := single.held(t)
 	table := r.Table(t, dataset.Wide(), adoptRows)
@@ -121,7 +120,7 @@ func TestF04KeptContainers(t *testing.T) {
 	d.table.Equal(t, d.Folder(d.target))
 }
 
-// Without keeping, the containers go with their ApplicationMaster, and new ones repeat at most a unit for each slot.
+// Without keepContainers, containers end with their ApplicationMaster. New ones repeat at most one unit for each slot.
 func TestF04NewContainers(t *testing.T) {
 	r := single.held(t)
 	table := r.Table(t, dataset.Wide(), slowRows)
@@ -141,7 +140,7 @@ func TestF04NewContainers(t *testing.T) {
 	d.table.Equal(t, d.Folder(d.target))
 }
 
-// finished is succeeded but for the comparison, which reads the table itself.
+// finished is wantSuccess without the comparison, which would read the table.
 func (d *slow) finished(t *testing.T) rig.Result {
 	t.Helper()
 	d.Release(t)
@@ -152,8 +151,8 @@ func (d *slow) finished(t *testing.T) rig.Result {
 	return result
 }
 
-// Split brain: the ApplicationMaster hangs on a node that falls silent, YARN starts another one, and the first wakes up in
-// the middle of its work. It finds out that it is not the run's any more, changes nothing, and ends.
+// The ApplicationMaster hangs on a lost node, and YARN starts another one. Then the first one continues. It detects
+// that it was replaced, changes nothing, and exits.
 func TestF06SplitBrain(t *testing.T) {
 	r := single.held(t)
 	table := r.Table(t, dataset.Wide(), adoptRows)
@@ -177,7 +176,7 @@ func TestF06SplitBrain(t *testing.T) {
 	d.table.Equal(t, d.Folder(d.target))
 }
 
-// wakes lets a paused ApplicationMaster go on, and wants it to end by itself.
+// wakes resumes a paused ApplicationMaster and checks that it exits.
 func (d *slow) wakes(t *testing.T, master cluster.Container) {
 	t.Helper()
 	if err := master.Resume(); err != nil {
@@ -197,8 +196,8 @@ func (d *slow) wakes(t *testing.T, master cluster.Container) {
 	}
 }
 
-// The same in mid-commit: the old ApplicationMaster hangs between two renames, the other one commits, and the old one wakes
-// up to a target that is done.
+// The ApplicationMaster hangs between two renames of the commit. It continues after the next one has finished the
+// commit.
 func TestF06SplitBrainInMidCommit(t *testing.T) {
 	r, points := single.pointed(t)
 	const rename = "am.rename.staged.before"

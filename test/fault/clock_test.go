@@ -33,21 +33,21 @@ func TestF30ClocksDiffer(t *testing.T) {
 	}
 }
 
-// A client whose clock is fast does not take another one for dead that has announced its application a moment ago.
+// A client with a fast clock does not treat the recent announcement of another client as expired.
 func TestF30ClientWithAFastClock(t *testing.T) {
 	r, points := single.disagreeing(t)
 	table := r.Table(t, dataset.Wide(), 1000)
 	run := "fast-" + table.Schema
 	call := rig.Call{Args: []string{"submit", table.Job(r.Target(t), 1, nil).File(t), "--run-id", run, "-o", "json"}, Beside: true}
 	const announced = "submit.rename.binary.before"
-	// Another client uploads the program. Otherwise that would take a part of the 30 s for which an announcement counts.
+	// Another client uploads the program first, because an announcement is valid for only 30 s.
 	points.Kill(t, announced, 0)
 	r.Weft(t, "submit", call.Args[1]).Want(t, -1)
 	points.Stop(t, announced, 0)
 	first := r.Start(t, call)
 	first.AwaitStopped(t)
 	second := r.Start(t, call)
-	pass(5 * time.Second) // in which the second one would submit
+	pass(5 * time.Second) // enough time for the second client to submit
 	first.Signal(t, syscall.SIGCONT)
 	one, other := first.Wait(t).Result(t), second.Wait(t).Result(t)
 	if one.State != "SUCCEEDED" || one.ApplicationID != other.ApplicationID {

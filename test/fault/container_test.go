@@ -13,7 +13,7 @@ import (
 
 var errNoAttempt = errors.New("no folder")
 
-// attempts is the folder in which each attempt of the first generation has one, while the target does not exist.
+// attempts returns the parent of the attempt folders of generation 1, for a target that does not exist yet.
 func (d *slow) attempts() string { return path.Dir(d.target) + "/.weft-" + d.run + "/g1" }
 
 // attempt waits until the n-th attempt has made its folder.
@@ -54,7 +54,7 @@ func TestF01KilledContainers(t *testing.T) {
 	}
 }
 
-// A split whose containers die while they move it fails the run at the fourth time, and the run says why.
+// The run fails when the fourth attempt of a split is killed, and reports the cause.
 func TestF01EveryAttemptKilled(t *testing.T) {
 	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 500})
 	for n := 1; n <= 4; n++ {
@@ -68,7 +68,7 @@ func TestF01EveryAttemptKilled(t *testing.T) {
 	d.failed(t, 1, "error[E7008]", "137")
 }
 
-// Every container dies as soon as it is seen, mostly before it has done anything: the run gives up, and says why.
+// Every container is killed as soon as it appears, usually before it has a split. The run fails and reports the cause.
 func TestF01EveryContainerKilled(t *testing.T) {
 	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 500})
 	var dead []string

@@ -14,8 +14,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// The target stands still for as long as it takes: the query on the source is ended before the server cuts its connection
-// off, and nothing has to be read again.
+// The target stalls for a long time. The reader ends its query before the source closes the connection, and no row is
+// read twice.
 func TestF19TargetStandsStill(t *testing.T) {
 	c := newCopying(t, double.held(t), 120_000) // more than the buffers between server and reader hold
 	c.reader = c.table.Reader(rig.Params{"session": []string{"SET SESSION net_write_timeout = 12"}})
@@ -37,7 +37,7 @@ func TestF19TargetStandsStill(t *testing.T) {
 	}
 }
 
-// session is a connection of the test's own to the schema.
+// session opens a separate connection to the schema.
 func (c *copying) session(t *testing.T) *sql.Conn {
 	t.Helper()
 	conn, err := c.table.Pool.Conn(t.Context())
@@ -57,8 +57,8 @@ func run(t *testing.T, conn *sql.Conn, statements ...string) {
 	}
 }
 
-// Another session has locked rows of the target. The run waits for one in vain, and is then the victim of two deadlocks amid a
-// batch, since the other session has changed a table without transactions.
+// Another session locks rows of the target. The run gets a lock timeout and then two deadlocks within a batch. It is
+// the deadlock victim, because the other session has changed a non-transactional table.
 func TestF20DeadlocksInTheTarget(t *testing.T) {
 	c := newCopying(t, double.rig(t), 4_000)
 	c.table.Exec(t, "INSERT INTO copied SELECT id, 'old' FROM orders", "CREATE TABLE heavy (n INT) ENGINE = MyISAM")
@@ -67,7 +67,7 @@ func TestF20DeadlocksInTheTarget(t *testing.T) {
 	other := c.session(t)
 	run(t, other, "BEGIN", "INSERT INTO heavy VALUES (1)", "SELECT * FROM copied WHERE id = 4000 FOR UPDATE")
 	c.submit(t, 1, 100_000)
-	// The table shows nothing new to those who look at it more often than every 0.1 s.
+	// The server refreshes innodb_trx only if it was not read for 0.1 s.
 	const waiting = "SELECT SLEEP(0.2) + COALESCE(MAX(trx_id), 0) FROM information_schema.innodb_trx WHERE trx_state = 'LOCK WAIT' AND trx_query LIKE '%copied%'"
 	c.await(t, "the run to wait for the last row", some, waiting)
 	c.await(t, "the run to wait in vain", none, waiting)
@@ -84,7 +84,7 @@ func TestF20DeadlocksInTheTarget(t *testing.T) {
 	c.copied(t)
 }
 
-// One row in a hundred has a key that the target has already: these are dirty, each once, and nothing else is.
+// One row in a hundred has a key that is already in the target. Exactly these rows are dirty, each once.
 func TestF21DuplicateKeysInTheTarget(t *testing.T) {
 	c := newCopying(t, double.rig(t), 12_000)
 	c.table.Exec(t, "INSERT INTO copied SELECT id, 'old' FROM orders WHERE id % 100 = 0")
@@ -94,7 +94,7 @@ func TestF21DuplicateKeysInTheTarget(t *testing.T) {
 	checkBad(t, "weft dirty", c.dirty(t, "duplicate"), int(c.table.Rows))
 }
 
-// dirty counts the rows that weft dirty shows by their id; all have to have been refused with the code.
+// dirty counts the rows of `weft dirty` by id, and checks that all have this error code.
 func (c *copying) dirty(t *testing.T, code string) map[string]int {
 	t.Helper()
 	shown := c.Weft(t, "dirty", c.run, "--limit", "0", "-o", "json")
@@ -120,7 +120,7 @@ func (c *copying) dirty(t *testing.T, code string) map[string]int {
 
 var errNotLost = errors.New("no such answer yet")
 
-// The target commits, and the answer is lost, again and again: each row is there once.
+// The target commits, but its answer is lost, several times. Each row is written once.
 func TestF22AnswersToCommitLost(t *testing.T) {
 	c := newCopying(t, double.held(t), 12_000)
 	p := newProxy(t, c.DB)
@@ -143,10 +143,10 @@ func TestF22AnswersToCommitLost(t *testing.T) {
 	c.copied(t)
 }
 
-// The target becomes read-only for a while, as one does that has become a replica.
+// The target is read-only for a while, like a primary that has become a replica.
 func TestF23TargetReadOnly(t *testing.T) {
 	c := newCopying(t, double.held(t), 12_000)
-	user := "plain" + c.table.Schema // who may do everything may write in any case
+	user := "plain" + c.table.Schema // read_only does not apply to a user with all privileges
 	c.table.Exec(t, "CREATE USER "+user+" IDENTIFIED BY 'plain'", "GRANT ALL ON "+c.table.Schema+".* TO "+user)
 	c.writer = rig.Params{"username": user, "password": "plain"}
 	c.submitHeld(t, 2, 3_000, 1_000)
@@ -162,8 +162,9 @@ func TestF23TargetReadOnly(t *testing.T) {
 	c.copied(t)
 }
 
-// The target's disk is full: the run says so and ends, no row is to blame, and what was committed is not written again when
-// there is room. The server keeps its undo log in files of its own: a DROP TABLE needs room there.
+// The target's disk is full. The run fails with this cause and marks no row as dirty. When there is space again, it
+// continues after the committed rows. The server has separate files for its undo log, because DROP TABLE needs space
+// there.
 func TestF24TargetFull(t *testing.T) {
 	double.take(t)
 	db := startDatabase(t, cluster.DatabaseOptions{Server: map[string]string{"innodb_undo_tablespaces": "2",
@@ -171,7 +172,7 @@ func TestF24TargetFull(t *testing.T) {
 	c := newCopying(t, rig.New(t, double.Hadoop(t), db, &double.withPoints), 12_000)
 	const fill = "INSERT INTO ballast SELECT REPEAT('x', 4000) FROM seq_1_to_%d"
 	c.table.Exec(t, "CREATE TABLE ballast (b VARCHAR(4000))", "CREATE TABLE room LIKE ballast",
-		fmt.Sprintf(fill, 4000)) // the rest takes but a moment
+		fmt.Sprintf(fill, 4000)) // the remaining space fills up quickly
 	c.setting = rig.Params{"maxAttempts": 1}
 	c.submitHeld(t, 2, 1_500, 1_000)
 	for full := false; !full; {
@@ -192,8 +193,8 @@ func TestF24TargetFull(t *testing.T) {
 	c.copied(t)
 }
 
-// The network swallows everything between the run and both of its ends, which keep their connections and transactions
-// open. Both sides find out, and go on when it is back; what was held back arrives then, too late to count.
+// The network stops all traffic to source and target, which keep their connections and transactions open. Reader and
+// writer detect this and continue when the network is back. The delayed data then arrives and has no effect.
 func TestF25NetworkSwallowsEverything(t *testing.T) {
 	c := newCopying(t, double.held(t), 24_000)
 	p := newProxy(t, c.DB)
@@ -208,7 +209,7 @@ func TestF25NetworkSwallowsEverything(t *testing.T) {
 	c.copied(t)
 }
 
-// One row makes the writer panic: it is set aside, and no other with it.
+// One row makes the writer panic. Only that row becomes dirty.
 func TestF41RowThatPanics(t *testing.T) {
 	r, points := double.pointed(t)
 	c := newCopying(t, r, 6_000)

@@ -11,16 +11,16 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// copying is a run on the cluster that copies the table "orders" into "copied", beside it.
+// copying is a run on the cluster that copies the table "orders" to "copied" in the same schema.
 type copying struct {
 	*slow
 	reader          rig.Side
 	writer, setting rig.Params
-	bad             int64 // rows that are to be dirty, the limit of errors
-	others          int64 // rows of the target that are not the run's
+	bad             int64 // expected dirty rows, and also the error limit
+	others          int64 // rows in the target that the run does not write
 }
 
-// newCopying makes both tables; submit starts the run, in units of some hundred rows.
+// newCopying creates both tables. The method submit starts the run, with units of a few hundred rows.
 func newCopying(t *testing.T, r *rig.Rig, rows int64) *copying {
 	t.Helper()
 	schema, pool := r.Schema(t)
@@ -47,7 +47,7 @@ func (c *copying) submit(t *testing.T, channels, rowsPerSecond int) {
 	})
 }
 
-// submitHeld submits a run and waits until the target has a unit. The readers wait after so many rows.
+// submitHeld submits a run and waits until the target has a unit. The readers wait after this number of rows.
 func (c *copying) submitHeld(t *testing.T, channels, rowsPerSecond int, rows int64) {
 	t.Helper()
 	c.HoldAfter(t, rows)
@@ -73,7 +73,7 @@ func (c *copying) count(ctx context.Context, query string, args ...any) (n int, 
 	return n, err
 }
 
-// await waits until a query gives a number that is wanted while the run lives.
+// await waits until wanted accepts the result of a query. The test fails if the run ends first.
 func (c *copying) await(t *testing.T, what string, wanted func(int) bool, query string, args ...any) {
 	t.Helper()
 	c.weft.Until(t, rig.Patience, what, func(ctx context.Context) error {
@@ -88,7 +88,7 @@ func (c *copying) await(t *testing.T, what string, wanted func(int) bool, query 
 func some(n int) bool { return n > 0 }
 func none(n int) bool { return n == 0 }
 
-// copied is the oracle: all rows but the dirty ones are there, once, and nothing is left of the run.
+// copied checks that the target has each row once, except the dirty ones, and that the run has cleaned up.
 func (c *copying) copied(t *testing.T) rig.Result {
 	t.Helper()
 	c.Release(t)
@@ -106,7 +106,7 @@ func (c *copying) copied(t *testing.T) rig.Result {
 	return result
 }
 
-// same wants so many rows of the table to be in "copied", each once, beside others, and no checkpoint to be left.
+// same checks that "copied" has this number of source rows, each once, plus the others. No checkpoint may be left.
 func same(t *testing.T, table *rig.Table, rows, others int64) {
 	t.Helper()
 	for query, want := range map[string]int64{
@@ -121,7 +121,7 @@ func same(t *testing.T, table *rig.Table, rows, others int64) {
 	}
 }
 
-// newProxy stands before a database.
+// newProxy starts a proxy in front of a database.
 func newProxy(t *testing.T, db *cluster.Database) *proxy.Proxy {
 	t.Helper()
 	p, err := proxy.Listen(db.Addr())
@@ -136,12 +136,12 @@ func newProxy(t *testing.T, db *cluster.Database) *proxy.Proxy {
 	return p
 }
 
-// over is the URL of the table's schema through a proxy, which can read along.
+// over returns the JDBC URL for an unencrypted connection through the proxy.
 func (d *slow) over(p *proxy.Proxy) string {
 	return strings.Replace(d.table.JDBC(), d.DB.Addr(), p.Addr(), 1) + "&useSSL=false"
 }
 
-// readOver has the reader come through a proxy.
+// readOver returns a reader that connects through the proxy.
 func (d *slow) readOver(p *proxy.Proxy, more rig.Params) rig.Side {
 	return d.table.Reader(more.And(rig.Params{"connection": []any{rig.Params{"jdbcUrl": []string{d.over(p)}, "table": []string{d.table.Name}}}}))
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// crowd is applications in the queue that is not the run's, each nothing but a container that sleeps.
+// crowd is a set of applications that occupy the other queue. Each has one sleeping container.
 type crowd struct {
 	*rig.Rig
 	rm   *rm.Client
@@ -29,7 +29,7 @@ func newCrowd(t *testing.T, r *rig.Rig) *crowd {
 	return c
 }
 
-// come adds an application.
+// come submits an application.
 func (c *crowd) come(t *testing.T, memoryMB int64) {
 	t.Helper()
 	app, err := c.rm.NewApplication(t.Context())
@@ -61,7 +61,7 @@ func (c *crowd) served(t *testing.T) {
 	}
 }
 
-// leave ends them all.
+// leave kills all the applications.
 func (c *crowd) leave(t *testing.T) {
 	t.Helper()
 	for _, id := range c.apps {

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// startDatabase starts a server of the test's own.
+// startDatabase starts a private server for one test.
 func startDatabase(t *testing.T, o cluster.DatabaseOptions) *cluster.Database {
 	t.Helper()
 	db, err := cluster.StartMariaDB(t.Context(), o)
@@ -23,7 +23,7 @@ func startDatabase(t *testing.T, o cluster.DatabaseOptions) *cluster.Database {
 	return db
 }
 
-// The database dies while it is read, and comes back: the attempts go on behind the last row they had.
+// The source is killed and restarted during the read. The attempts continue after their last row.
 func TestF18SourceRestarts(t *testing.T) {
 	single.take(t)
 	db := startDatabase(t, cluster.DatabaseOptions{})

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// Containers die at random while a table with 1 % of bad rows is moved: the dirty rows are exactly the bad ones, each once,
-// in the counters, in the folder of the dirty table and in what weft dirty shows; the other rows are in the target, once.
+// Containers are killed at random while a table with 1 % bad rows is moved. Each bad row appears once in the counters,
+// in the dirty table and in `weft dirty`. Each other row is in the target once.
 func TestF01DirtyRowsOfKilledContainers(t *testing.T) {
 	r := double.held(t)
 	schema, pool := r.Schema(t)
@@ -57,7 +57,7 @@ func TestF01DirtyRowsOfKilledContainers(t *testing.T) {
 	checkBad(t, where, laidOut(t, r, where), rows)
 }
 
-// checkBad wants every hundredth id once, and no other.
+// checkBad checks that seen has every hundredth id once, and no other.
 func checkBad(t *testing.T, what string, seen map[string]int, rows int) {
 	t.Helper()
 	for id := 100; id <= rows; id += 100 {
@@ -71,7 +71,7 @@ func checkBad(t *testing.T, what string, seen map[string]int, rows int) {
 	}
 }
 
-// laidOut counts the rows of the dirty table by their key, straight from its files.
+// laidOut reads the files of the dirty table and counts its rows by key.
 func laidOut(t *testing.T, r *rig.Rig, dir string) map[string]int {
 	t.Helper()
 	seen := map[string]int{}

@@ -12,15 +12,15 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
 )
 
-// The disk of a node is full: no file on it gets larger than 8 MiB, and the program is. The node takes containers, and none
-// comes up. That costs no attempt but that of the container that was killed there; the run ends with those elsewhere.
+// A node's disk is full: files are limited to 8 MiB, which is less than the program. Containers on that node fail to
+// start, but only the one that the test kills costs an attempt. The containers on the other node finish the run.
 func TestF26DiskFull(t *testing.T) {
 	r := single.held(t)
 	table := r.Table(t, dataset.Wide(), 20_000)
 	table.Exec(t, "ANALYZE TABLE orders") // an old estimate may be too low for three splits
 	d := begin(t, r, table, setting{channels: 3, slots: 1, rowsPerSecond: 2000})
 	d.attempt(t, 3)
-	living := d.weft.Containers(t, d.Rig, d.app, 3) // with the ApplicationMaster as many as both nodes hold
+	living := d.weft.Containers(t, d.Rig, d.app, 3) // these and the ApplicationMaster fill both nodes
 	full := otherNode(t, d.Hadoop, d.master(t).Node)
 	node := d.Hadoop.Pid(full)
 	limit := func(bytes uint64) {
@@ -34,7 +34,7 @@ func TestF26DiskFull(t *testing.T) {
 	if err != nil || len(programs) == 0 {
 		t.Fatalf("programs on %s: %v, %v", full, programs, err)
 	}
-	for _, name := range programs { // else the node need not bring it again
+	for _, name := range programs { // makes the node download the program again
 		if err := os.Remove(name); err != nil {
 			t.Fatal(err)
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// One run with fastLoad loses all its ApplicationMasters, is resumed and killed, and is resumed
-// again and loses its ApplicationMaster in the commit. After each end the index has its settings back.
+// A run with fastLoad loses all its ApplicationMasters. It is resumed and killed. It is resumed again and loses its
+// ApplicationMaster in the commit. The settings of the index are restored each time.
 func TestF40MasterDiesDuringFastLoad(t *testing.T) {
 	single.take(t)
 	r, points := rig.New(t, single.Hadoop(t), nil, &single.withPoints), single.withPoints.PointsFor(t)

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// unfinished is a job into a table without a key, and a run of it that was killed when it had committed some units.
+// unfinished is a run that was killed after it had committed some units to a table without a key.
 type unfinished struct {
 	*rig.Rig
 	table      *rig.Table
@@ -37,8 +37,8 @@ func (u *unfinished) resume(t *testing.T, args ...string) rig.Ran {
 	return u.Weft(t, append([]string{"resume", "first", "--state-dir", u.state}, args...)...)
 }
 
-// A scheduler empties the table before it repeats a task under the same run id. What was committed before is not taken for
-// rows that are there.
+// A scheduler empties the table and repeats the task with the same run id. The run does not assume that its committed
+// rows are still there.
 func TestTableEmptiedBeforeTheSameRun(t *testing.T) {
 	u := newUnfinished(t, &local)
 	u.table.Exec(t, "TRUNCATE TABLE copied")
@@ -47,8 +47,8 @@ func TestTableEmptiedBeforeTheSameRun(t *testing.T) {
 	same(t, u.table, u.table.Rows, 0)
 }
 
-// The same job without a run id is refused as long as rows of the run that was killed are there; resuming that one brings
-// each row once.
+// A new run of the job is refused while the target has rows of the killed run. Resuming the killed run writes each row
+// once.
 func TestSameJobBesideAnUnfinishedRun(t *testing.T) {
 	u := newUnfinished(t, &local)
 	u.run(t).Want(t, 1, "error[E7012]", "weft resume first", "--give-up first")
@@ -57,7 +57,8 @@ func TestSameJobBesideAnUnfinishedRun(t *testing.T) {
 	same(t, u.table, u.table.Rows, 0)
 }
 
-// On a cluster the client refuses the job before it submits anything, and the ApplicationMaster where the client does not ask.
+// On a cluster the client refuses the job before it submits. If the client skips its checks, the ApplicationMaster
+// refuses it.
 func TestSubmittedBesideAnUnfinishedRun(t *testing.T) {
 	u := newUnfinished(t, &single)
 	u.Weft(t, "submit", u.job).Want(t, 1, "error[E7012]", "weft resume first", "--give-up first")
@@ -66,7 +67,7 @@ func TestSubmittedBesideAnUnfinishedRun(t *testing.T) {
 	same(t, u.table, u.table.Rows, 0)
 }
 
-// The run that was killed is given up: its rows stay, it cannot be resumed, and the job begins anew.
+// The killed run is given up. Its rows stay, it cannot be resumed, and the job starts from scratch.
 func TestUnfinishedRunIsGivenUp(t *testing.T) {
 	u := newUnfinished(t, &local)
 	var before, after int64

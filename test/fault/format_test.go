@@ -17,13 +17,13 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// oldPlace is where the runs in testdata/format-1.tar.gz have their files: journals name them in full.
+// oldPlace is the folder of the runs in testdata/format-1.tar.gz. It is fixed, because journals store absolute paths.
 const oldPlace = "/tmp/weft-format-1"
 
-// unpack lays out what weft 9dbf081 has stored, with the address of this test's server.
+// unpack extracts the data that weft 9dbf081 stored, and inserts the address of this test's server.
 func unpack(t *testing.T, address string) (state string) {
 	t.Helper()
-	lock, err := os.Create(oldPlace + ".lock") // against the tests of another checkout
+	lock, err := os.Create(oldPlace + ".lock") // tests of another checkout use the same folder
 	must(t, err)
 	t.Cleanup(func() { lock.Close() })
 	must(t, syscall.Flock(int(lock.Fd()), syscall.LOCK_EX))

@@ -24,8 +24,8 @@ func (d *slow) said(t *testing.T, text string) {
 	})
 }
 
-// A container hangs for longer than its lease and comes back: another attempt has its split by then, and what it still has
-// counts for nothing.
+// A container hangs until its lease expires and another attempt takes its split. When it continues, its output is
+// discarded.
 func TestF02FrozenContainer(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 800})
 	d.HoldAfter(t, 1000) // leaves rows for the next attempt
@@ -50,8 +50,8 @@ func (d *slow) survivesFrozen(t *testing.T, containers []cluster.Container) {
 	}
 }
 
-// Two attempts of one split have both sealed the same unit: the first one hangs before it can offer it, the second one takes
-// the split over. One of the two is accepted, the other one is told that it is fenced.
+// Two attempts of one split seal the same unit. The first hangs before it reports the unit, and the second takes over.
+// One unit is accepted, and the other attempt is fenced.
 func TestF34TwoAttemptsOfOneSplit(t *testing.T) {
 	r, points := double.pointed(t)
 	const offer = "container.offer.unit.before"

@@ -36,7 +36,7 @@ func (l *hiveLoad) writer(more rig.Params) rig.Side {
 	return rig.Side{Name: "hive", Parameter: writer.And(more)}
 }
 
-// changeSource makes sure that the rows of an earlier load do not pass as those of the next one.
+// changeSource changes the table, so that the comparison detects rows of an earlier load.
 func (l *hiveLoad) changeSource(t *testing.T, id string) {
 	t.Helper()
 	l.table.Exec(t, "UPDATE orders SET title = '"+id+"'")

@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// Two runs of an incremental job at the same time: the second is refused. When the first one is killed the next one begins at
-// once, and who resumes the first then moves nothing twice.
+// A second concurrent run of an incremental job is refused. After the first run is killed, a new one starts at once.
+// Resuming the first run then moves no row twice.
 func TestIncrementsDoNotOverlap(t *testing.T) {
 	r := local.held(t)
 	table := r.Table(t, dataset.Bench(), 3000)
@@ -43,7 +43,7 @@ func TestIncrementsDoNotOverlap(t *testing.T) {
 	r.Weft(t, "resume", "first", "--state-dir", state).Want(t, 1, "run third has moved the rows")
 }
 
-// Runs of one job that differ by a variable neither pass rows over nor move them twice.
+// Runs of one job that differ in a variable neither skip nor duplicate rows.
 func TestPositionsOfOneJob(t *testing.T) {
 	r := local.rig(t)
 	server := r.Table(t, dataset.Bench(), 1)

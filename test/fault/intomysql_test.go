@@ -20,11 +20,11 @@ func killAfterUnits(t *testing.T, r *rig.Rig, call rig.Call, table *rig.Table, n
 	return units
 }
 
-// `weft run` into a table is killed (SIGKILL) whenever some more units have been committed, at whatever it does then; the next
-// life of the run continues after them. Each row is there once.
+// `weft run` writes to a table and gets SIGKILL each time it has committed some more units. The next process continues
+// after these units. Each row is written once.
 func TestKilledIntoMySQL(t *testing.T) {
 	r := local.held(t)
-	table := r.Table(t, dataset.Wide(), 24_000) // 24 units, more than all lives wait for
+	table := r.Table(t, dataset.Wide(), 24_000) // 24 units, more than the killed processes commit
 	table.Exec(t, "CREATE TABLE copied LIKE orders")
 	job := rig.Job{Name: "copied", Reader: table.Reader(nil), Setting: rig.Params{"speed": rig.Params{"channel": 2, "record": 8000}, "unitBytes": 100_000},
 		Writer: rig.Side{Name: "mysqlwriter", Parameter: rig.Params{"username": "test", "password": "test",
@@ -43,8 +43,8 @@ func TestKilledIntoMySQL(t *testing.T) {
 	same(t, table, table.Rows, 0)
 }
 
-// The folder of a killed run was deleted by hand, and its id is used again. What the table holds of the first run is not
-// taken for work of the second, nor are rows written beside it: the run is refused, and another id works.
+// The folder of a killed run is deleted by hand, and its id is used again. The new run is refused, because the table
+// has rows of the old one. Another id works.
 func TestRunIDAfterItsFolderWasDeleted(t *testing.T) {
 	r := local.held(t)
 	table := r.Table(t, dataset.Wide(), 12_000)
@@ -57,7 +57,7 @@ func TestRunIDAfterItsFolderWasDeleted(t *testing.T) {
 		return rig.Call{Args: []string{"run", job.File(t), "--run-id", id, "--state-dir", t.TempDir(), "-o", "json"}}
 	}
 
-	// One that came no further than its preSql has nothing in the target: the next one begins anew.
+	// A run that only executed its preSql has no rows in the target, so the next one starts from scratch.
 	const note = "INSERT INTO log VALUES ('prepared')"
 	r.Run(t, run("copied-"+table.Schema, note, "INSERT INTO nowhere VALUES (1)")).Want(t, 2, "nowhere")
 	killAfterUnits(t, r, run("copied-"+table.Schema, note), table, 1)

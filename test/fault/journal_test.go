@@ -5,9 +5,8 @@ import (
 	"testing"
 )
 
-// The newest file of a killed run's journal ends in the middle of a record, as when its writer died with it: the run goes on
-// without that record. An empty file after it is ignored, too. A file that is damaged in the middle is refused;
-// whole again, it is taken.
+// The newest journal file ends in the middle of a record, as after a crash. The run continues without that record, and
+// ignores an empty file after it. A file that is damaged in the middle is refused until it is repaired.
 func TestF28JournalTorn(t *testing.T) {
 	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	d.journalled(t, 5)

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// This test has its own stage: double with Kerberos. The failovers come last, so that nobody has to start the dead daemons again.
+// This test has its own servers, with HA and Kerberos. The failovers come last, so the killed daemons need no restart.
 func TestFaultsWithKerberos(t *testing.T) {
 	secured := stage{Shared: cluster.Shared{Options: double.Options, Secure: true}, withPoints: rig.Program{Points: true}}
 	t.Cleanup(func() { must(t, secured.close()) })
@@ -21,7 +21,7 @@ func TestFaultsWithKerberos(t *testing.T) {
 	t.Run("failovers", func(t *testing.T) { start(t).survivesFailovers(t) })
 }
 
-// Whoever takes over needs tokens: a container that was started again, and the next ApplicationMaster.
+// A replacement container and the next ApplicationMaster both need tokens.
 func (d *slow) survivesKilledProcesses(t *testing.T) {
 	d.attempt(t, 2)
 	if err := d.weft.Containers(t, d.Rig, d.app, 1)[0].Kill(); err != nil {
@@ -36,7 +36,7 @@ func (d *slow) survivesKilledProcesses(t *testing.T) {
 	}
 }
 
-// The tokens of a run are good for the other NameNode and the other ResourceManager.
+// The tokens of a run are also valid for the other NameNode and the other ResourceManager.
 func (d *slow) survivesFailovers(t *testing.T) {
 	d.HoldAfter(t, 3000)
 	d.attempt(t, 2)

@@ -20,7 +20,7 @@ import (
 // kills is the number of runs of TestKilledRuns; `make fault KILLS=500` has more.
 var kills = flag.Int("kills", 8, "runs of TestKilledRuns")
 
-// killed is a job that `weft run` moves in some tenths of a second.
+// killed is a job that takes `weft run` less than a second.
 type killed struct {
 	*rig.Rig
 	table  *rig.Table
@@ -34,7 +34,7 @@ func newKilled(t *testing.T, rows int64) *killed {
 	return &killed{Rig: r, table: r.Table(t, dataset.Wide(), rows), points: points, state: t.TempDir()}
 }
 
-// call is one life of a run into a folder of its own, which does not exist before.
+// call returns the command that starts or continues a run into a new folder.
 func (k *killed) call(t *testing.T, id, target string, channels int) rig.Call {
 	t.Helper()
 	job := k.table.Job("file://"+target, channels, nil)
@@ -42,7 +42,7 @@ func (k *killed) call(t *testing.T, id, target string, channels int) rig.Call {
 	return rig.Call{Args: []string{"run", job.File(t), "--run-id", id, "--state-dir", k.state, "-o", "json"}}
 }
 
-// succeeds is the oracle: the last life ends well, each row is there once, nothing else is, and one more life does nothing.
+// succeeds finishes the run and checks that the target has exactly the source rows. One more call must do nothing.
 func (k *killed) succeeds(t *testing.T, call rig.Call, target string) rig.Result {
 	t.Helper()
 	got := k.Run(t, call)
@@ -104,7 +104,7 @@ func TestKilledRuns(t *testing.T) {
 	}
 }
 
-// killOnce lives one life that is to be killed, and says whether it was.
+// killOnce starts weft, tries to kill it, and reports whether it was killed.
 func (k *killed) killOnce(t *testing.T, random *rand.Rand, call rig.Call, took time.Duration, steps int) bool {
 	t.Helper()
 	if random.IntN(3) > 0 {
@@ -118,7 +118,7 @@ func (k *killed) killOnce(t *testing.T, random *rand.Rand, call rig.Call, took t
 	return k.died(t, running.Wait(t))
 }
 
-// died wants a life to have been killed or to have ended well, nothing else.
+// died reports whether the process was killed. Any other failure fails the test.
 func (k *killed) died(t *testing.T, got rig.Ran) bool {
 	t.Helper()
 	if got.Code != -1 {
@@ -127,8 +127,8 @@ func (k *killed) died(t *testing.T, got rig.Ran) bool {
 	return got.Code == -1
 }
 
-// Each life is killed when its first unit is accepted. As many lives as there are units finish the run, each having
-// moved one; what one accepted, the next does not read again.
+// Each process is killed when its first unit is accepted, so the run needs one process for each unit. No process reads
+// an accepted unit again.
 func TestOneUnitForEachLife(t *testing.T) {
 	k := newKilled(t, 20_000) // a batch is 1 MiB, and a unit at least one batch
 	target := filepath.Join(t.TempDir(), "out")
@@ -148,14 +148,14 @@ func TestOneUnitForEachLife(t *testing.T) {
 	}
 }
 
-// The first process of a real cluster that comes to a durable operation of the ApplicationMaster dies there: before it, or
-// after it and before anybody was told. All operations are noted in a golden run; some are tried, by the seed.
+// The ApplicationMaster is killed directly before or after a durable operation. A run without faults records all
+// operations, and the seed selects some of them.
 func TestF05MasterDiesAtDurableOperations(t *testing.T) {
 	random := newRandom(t)
 	r, points := single.pointed(t)
 	table := r.Table(t, dataset.Wide(), 3_000)
 	run := func(id string) {
-		target := path.Dir(r.Target(t)) + "-" + id + "/out" // the folder above it is made each time
+		target := path.Dir(r.Target(t)) + "-" + id + "/out" // each run creates the parent folder
 		job := table.Job(target, 2, nil)
 		job.Setting["unitBytes"] = 300_000
 		got := r.Run(t, rig.Call{Args: []string{"submit", job.File(t), "--run-id", table.Schema + id, "-o", "json"}})
@@ -181,5 +181,5 @@ func TestF05MasterDiesAtDurableOperations(t *testing.T) {
 	}
 }
 
-// masters is the number of deaths of TestF05MasterDiesAtDurableOperations.
+// masters is the number of kills in TestF05MasterDiesAtDurableOperations.
 var masters = flag.Int("masters", 3, "deaths of TestF05MasterDiesAtDurableOperations")

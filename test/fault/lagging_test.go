@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// The address of the source leads to a replica in mid-run that lacks the newest row that the plan has seen: the run stops
-// and says so, and goes on when the replica has caught up.
+// The source fails over to a replica that lacks the newest row of the plan. The run fails with this cause. It can
+// continue when the replica has caught up.
 func TestF18FailoverToALaggingReplica(t *testing.T) {
 	single.take(t)
 	primary, replica := startDatabase(t, cluster.Replicated(1)), startDatabase(t, cluster.Replicated(2))
@@ -46,7 +46,7 @@ func TestF18FailoverToALaggingReplica(t *testing.T) {
 	d.succeeded(t)
 }
 
-// stop holds a replica back where the primary is now.
+// stop stops the replication at the primary's current position.
 func stop(t *testing.T, replica, primary *cluster.Database) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -13,8 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// launched is a small run that has containers on each node. Those of one test have a staging folder, and so a program on the
-// nodes, of their own.
+// launched is a small run with containers on each node. Each test has its own staging folder, so the nodes download a
+// separate copy of the program.
 type launched struct {
 	*rig.Rig
 	run, staging, target, file string
@@ -37,7 +37,7 @@ func (l *launched) submit() rig.Call {
 	return rig.Call{Args: []string{"submit", l.file, "--run-id", l.run, "-o", "json"}}
 }
 
-// refused wants a failure that begins with a cause and a hint, and shows nothing.
+// refused checks that the run failed with this cause and hint, and has no visible output.
 func (l *launched) refused(t *testing.T, got rig.Ran, cause, hint string) {
 	t.Helper()
 	got.Want(t, 1, "error[E6007]")
@@ -49,8 +49,8 @@ func (l *launched) refused(t *testing.T, got rig.Ran, cause, hint string) {
 	l.Nothing(t, l.target)
 }
 
-// Program and settings of a run vanish while it waits for its ApplicationMaster. It fails at once, says what is missing, and
-// the same command brings them there again.
+// The program and the settings are deleted while a run waits for its ApplicationMaster. The run fails at once and names
+// the missing file. The same command uploads the files again.
 func TestF42FilesRemoved(t *testing.T) {
 	l := newLaunched(t, single.rig(t), "removed")
 	others := newCrowd(t, l.Rig)
@@ -67,12 +67,12 @@ func TestF42FilesRemoved(t *testing.T) {
 	l.Succeeded(t, l.Run(t, l.submit()), l.target, launchedRows)
 }
 
-// The nodes do not run programs that lie in their local folders, as where those are mounted noexec.
+// The nodes cannot execute programs in their local folders, as with the mount option noexec.
 func TestF42NotExecutable(t *testing.T) {
 	r := single.held(t)
 	first, l := newLaunched(t, r, "exec"), newLaunched(t, r, "noexec")
 	weft := r.Start(t, first.submit())
-	weft.Containers(t, r, weft.Application(t, r, first.run), 3) // the program lies on both nodes now
+	weft.Containers(t, r, weft.Application(t, r, first.run), 3) // both nodes have the program now
 	r.Release(t)
 	r.Succeeded(t, weft.Wait(t), first.target, launchedRows)
 	programs, err := filepath.Glob(l.Hadoop.WorkDir() + "/nm*-local/usercache/*/filecache/*/weft")
@@ -91,7 +91,7 @@ func TestF42NotExecutable(t *testing.T) {
 	l.refused(t, l.Run(t, l.submit()), "Permission denied", "noexec")
 }
 
-// The program is built for another processor than the nodes have.
+// The program is built for a different CPU architecture.
 func TestF42OtherProcessor(t *testing.T) {
 	l := newLaunched(t, single.rig(t), "processor")
 	program, err := os.ReadFile(program.Path(t))

@@ -14,11 +14,11 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// program is weft as the tests of this package call it.
+// program is weft without fault points.
 var program rig.Program
 
 func TestMain(m *testing.M) {
-	// A test waits for its stage, and for nothing else: the stages are what bounds how many run at the same time.
+	// Only the number of testbeds limits how many tests run in parallel.
 	flag.Parse()
 	err := flag.Set("test.parallel", "1000")
 	single.Secure, double.Secure = *withKerberos, *withKerberos
@@ -44,7 +44,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// newRandom logs its seed.
+// newRandom returns a random generator and logs its seed.
 func newRandom(t *testing.T) *rand.Rand {
 	t.Helper()
 	seed := uint64(time.Now().UnixNano())
@@ -59,7 +59,7 @@ func newRandom(t *testing.T) *rand.Rand {
 	return rand.New(rand.NewPCG(seed, 0))
 }
 
-// slow is a run that takes some seconds, in small units, so that there is something to lose and something to keep.
+// slow is a run that takes some seconds. Its units are small, so a fault finds both accepted and unfinished ones.
 type slow struct {
 	*rig.Rig
 	table  *rig.Table
@@ -71,13 +71,13 @@ type slow struct {
 	hive   *hiveLoad
 }
 
-// setting is what a slow run differs in.
+// setting configures a slowRun.
 type setting struct {
 	channels, slots int
 	rowsPerSecond   int
 	writer          rig.Params
-	run             string     // the run id; "" for one made of the schema
-	more            rig.Params // of job.setting, over what is said here
+	run             string     // the run id; "" derives it from the schema
+	more            rig.Params // overrides keys of job.setting
 	hive            *hiveLoad  // the target, if it is a Hive table
 }
 
@@ -90,7 +90,7 @@ func (s *stage) start(t *testing.T, set setting) *slow {
 	return begin(t, r, r.Table(t, dataset.Wide(), slowRows), set)
 }
 
-// begin is start with a table that is there.
+// begin submits a slow run of an existing table.
 func begin(t *testing.T, r *rig.Rig, table *rig.Table, s setting) *slow {
 	t.Helper()
 	d := &slow{Rig: r, table: table, target: r.Target(t), run: "run-" + table.Schema, hive: s.hive}
@@ -115,7 +115,7 @@ func (d *slow) call() rig.Call {
 	return rig.Call{Args: []string{"submit", d.file, "--run-id", d.run, "-o", "json"}}
 }
 
-// succeeded releases the run and is the oracle.
+// succeeded releases the run, checks its success, and compares source and target.
 func (d *slow) succeeded(t *testing.T) rig.Result {
 	t.Helper()
 	d.Release(t)
@@ -127,7 +127,7 @@ func (d *slow) succeeded(t *testing.T) rig.Result {
 	return result
 }
 
-// failed wants a failure that shows nothing.
+// failed checks that the run fails and has no visible output.
 func (d *slow) failed(t *testing.T, code int, texts ...string) {
 	t.Helper()
 	got := d.weft.Wait(t)

@@ -12,7 +12,7 @@ import (
 
 var errNoMaster = errors.New("no ApplicationMaster lives")
 
-// master waits until an ApplicationMaster lives, with containers at work.
+// master waits for an ApplicationMaster with running containers.
 func (d *slow) master(t *testing.T) cluster.Container {
 	t.Helper()
 	var found cluster.Container
@@ -30,7 +30,7 @@ func (d *slow) master(t *testing.T) cluster.Container {
 	return found
 }
 
-// The next app attempt reads the journal and goes on.
+// The next app attempt reads the journal and continues.
 func TestF04KilledMaster(t *testing.T) {
 	random := newRandom(t)
 	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
@@ -44,7 +44,7 @@ func TestF04KilledMaster(t *testing.T) {
 	}
 }
 
-// When YARN gives up after four ApplicationMasters, weft resume takes the run up again where it stopped.
+// YARN gives up after four ApplicationMasters. `weft resume` continues the run where it stopped.
 func TestF07EveryMasterKilled(t *testing.T) {
 	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	for generation := int64(1); generation <= 4; generation++ {

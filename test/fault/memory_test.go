@@ -6,8 +6,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// Rows are let in that are too large for the container: the NodeManager kills it, twice, and the run fails with what it used
-// of how much, where it was, and what to do.
+// The job allows rows that are too large for the container, and the NodeManager kills it twice. The error shows the
+// memory used, the limit, the position and a hint.
 func TestF03PhysicalMemory(t *testing.T) {
 	r := single.rig(t)
 	target := r.Target(t)

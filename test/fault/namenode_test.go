@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// The NameNodes take turns while containers write and the journal grows, by request and by death.
+// The NameNodes fail over while containers and journal write, both on request and after a kill.
 func TestF13NameNodesFailOver(t *testing.T) {
 	takeTurns(t, cluster.NameNode, cluster.SecondNameNode)
 }
@@ -31,7 +31,7 @@ func TestF13NameNodeFailsOverInTheCommit(t *testing.T) {
 	points.Stop(t, rename, 2)
 	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 4000})
 	points.AwaitHit(t, d.weft, rename)
-	// The process may get one more request away before it stands.
+	// The process may send one more request before it stops.
 	if visible := d.Visible(t, target); len(visible) < 2 || len(visible) > 3 {
 		t.Errorf("the third rename is about to be made, visible is %v", visible)
 	}
@@ -41,7 +41,7 @@ func TestF13NameNodeFailsOverInTheCommit(t *testing.T) {
 	d.undisturbed(t)
 }
 
-// The NameNode dies and comes back.
+// The NameNode is killed and restarted.
 func TestF14NameNodeRestarts(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	d.journalled(t, 2)
@@ -49,7 +49,7 @@ func TestF14NameNodeRestarts(t *testing.T) {
 	d.undisturbed(t)
 }
 
-// logs are what the containers of the run have printed so far.
+// logs returns the output of the run's containers so far.
 func (d *slow) logs(t *testing.T) string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(d.Hadoop.WorkDir(), "nm*-logs", d.app, "*", "stderr"))
@@ -67,7 +67,7 @@ func (d *slow) logs(t *testing.T) string {
 	return all.String()
 }
 
-// safeMode puts the NameNode into safe mode; the returned function, or the end of the test, takes it out.
+// safeMode puts the NameNode into safe mode until leave is called or the test ends.
 func safeMode(t *testing.T, h *cluster.Hadoop) (leave func()) {
 	t.Helper()
 	if err := h.SafeMode(t.Context(), true); err != nil {
@@ -82,7 +82,7 @@ func safeMode(t *testing.T, h *cluster.Hadoop) (leave func()) {
 	return leave
 }
 
-// Safe mode is waited out, and those who wait say so.
+// The run waits for the end of safe mode and logs that it waits.
 func TestF14SafeMode(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	d.journalled(t, 2)
@@ -94,7 +94,7 @@ func TestF14SafeMode(t *testing.T) {
 	d.undisturbed(t)
 }
 
-// Safe mode that lasts too long ends the run; what was accepted is kept, and the same command goes on with it.
+// The run fails if safe mode lasts too long. The same command continues after the accepted units.
 func TestF14SafeModeBeyondTheDeadline(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500, more: rig.Params{"timeout": rig.Params{"cluster": "10s"}}})
 	d.journalled(t, 2)

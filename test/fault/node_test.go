@@ -8,8 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// A node falls silent while its containers live on: the work is done again on another node, and what the old containers
-// still do is not seen.
+// A node is lost, but its containers keep running. Another node repeats their work, and their output is discarded.
 func TestF08LostNode(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 600})
 	d.survivesLostNode(t, (*slow).killNode)
@@ -42,7 +41,7 @@ func otherNode(t *testing.T, h *cluster.Hadoop, not cluster.Daemon) cluster.Daem
 	return ""
 }
 
-// A NodeManager dies and comes back before its node is taken for lost: it finds its containers alive, and nobody notices.
+// A NodeManager restarts before its node expires. It recovers its containers, and the run is not affected.
 func TestF08NodeManagerRestarts(t *testing.T) {
 	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	living := d.weft.Containers(t, d.Rig, d.app, 2)
@@ -80,10 +79,10 @@ func (d *slow) survivesLostNodeOfMaster(t *testing.T, lose nodeFault) {
 	}
 }
 
-// nodeFault silences a NodeManager. Its containers live on.
+// nodeFault stops the heartbeats of a NodeManager. Its containers keep running.
 type nodeFault func(*slow, *testing.T, cluster.Daemon)
 
-// killNode kills a NodeManager. The next test on the stage starts it again.
+// killNode kills a NodeManager. The next test on the testbed restarts it.
 func (d *slow) killNode(t *testing.T, nm cluster.Daemon) {
 	t.Helper()
 	must(t, d.Hadoop.Kill(nm))

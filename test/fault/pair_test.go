@@ -38,7 +38,8 @@ func takeOver(t *testing.T, h *cluster.Hadoop, from, to cluster.Daemon) {
 	activate(t, h, to)
 }
 
-// takeTurns makes a pair fail over three times in one run, by request and by death. Rows move after each time.
+// takeTurns makes an HA pair fail over three times in one run, on request and after a kill. Rows move after each
+// failover.
 func takeTurns(t *testing.T, first, second cluster.Daemon) {
 	t.Helper()
 	r := double.held(t)
@@ -71,7 +72,7 @@ func activate(t *testing.T, h *cluster.Hadoop, d cluster.Daemon) {
 // folder is the run folder.
 func (d *slow) folder() string { return "/user/" + d.Hadoop.Superuser() + "/.weft/runs/" + d.run }
 
-// journalled waits until the living generation has written at least n files of its journal.
+// journalled waits until the current generation has written at least n journal files.
 func (d *slow) journalled(t *testing.T, n int) {
 	t.Helper()
 	d.weft.Until(t, rig.Patience, fmt.Sprintf("%d files in the journal", n), func(ctx context.Context) error {
@@ -102,7 +103,7 @@ func (d *slow) journal(ctx context.Context) (int, error) {
 	return files, nil
 }
 
-// undisturbed is succeeded for a fault that costs no attempt and no ApplicationMaster.
+// undisturbed is wantSuccess for a fault that must cost no attempt and no ApplicationMaster.
 func (d *slow) undisturbed(t *testing.T) rig.Result {
 	t.Helper()
 	result := d.succeeded(t)
@@ -112,5 +113,5 @@ func (d *slow) undisturbed(t *testing.T) rig.Result {
 	return result
 }
 
-// pass lets some time go by.
+// pass waits for the duration d.
 func pass(d time.Duration) { <-time.NewTimer(d).C }

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// pointedRun is a table and a program whose processes can be told where to die.
+// pointedRun is a table and a program with fault points.
 type pointedRun struct {
 	*rig.Rig
 	points rig.Points
@@ -22,8 +22,7 @@ func newPointed(t *testing.T, rows int64) *pointedRun {
 	return &pointedRun{Rig: r, points: points, table: r.Table(t, dataset.Wide(), rows), target: r.Target(t)}
 }
 
-// submit runs the job under an id of its own, with the oracle. An overwrite leaves the old files in the folder of the run,
-// and nothing else.
+// submit runs the job with this id and checks the result. An overwrite leaves only the old files in the run's folder.
 func (p *pointedRun) submit(t *testing.T, id string, writer rig.Params) rig.Result {
 	t.Helper()
 	run := p.table.Schema + id
@@ -43,8 +42,8 @@ func (p *pointedRun) submit(t *testing.T, id string, writer rig.Params) rig.Resu
 	return result
 }
 
-// The ApplicationMaster dies in mid-commit, at a random one of its renames: those that fill the folder that becomes the
-// target, the one that makes it the target, and those of an overwrite. The next one carries the plan out.
+// The ApplicationMaster is killed at a random rename of the commit: into the new folder, of that folder to the target,
+// or of an overwrite. The next one finishes the commit.
 func TestF37MasterDiesInTheCommit(t *testing.T) {
 	random := newRandom(t)
 	p := newPointed(t, 6_000)

@@ -25,9 +25,9 @@ func (d *slow) gone(t *testing.T, id string) {
 	})
 }
 
-// The other queue wants its share back. Of the run's two containers the ResourceManager names the newer one; the unit in the
-// older one is younger, so that one goes, by itself. The newer one hangs when it is wanted too, and is killed. Neither counts
-// as a failure, of which the first one would end the run.
+// The other queue needs its share. The ResourceManager asks for the newer of the run's two containers. The run releases
+// the older one instead, because its unit started later. When the newer one is preempted too, it hangs and is killed.
+// Neither counts as a failure; a single failure would end this run.
 func TestF33Preemption(t *testing.T) {
 	r := single.held(t)
 	r.HoldAfter(t, 1000)

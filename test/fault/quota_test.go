@@ -7,7 +7,8 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
 )
 
-// A quota of HDFS is used up in mid-run: the run fails and says which, what is sealed stays, and goes on where there is room.
+// A run exceeds an HDFS quota. It fails, names the quota and keeps its sealed files. It can continue when the quota is
+// raised.
 func TestF27Quota(t *testing.T) {
 	r := double.rig(t)
 	for name, limit := range map[string]func(dir string, free bool){
@@ -19,7 +20,7 @@ func TestF27Quota(t *testing.T) {
 			r.NameQuota(t, dir, names)
 		},
 		"space": func(dir string, free bool) {
-			bytes := int64(129 << 20) // one block; the second one is asked for when a unit is there
+			bytes := int64(129 << 20) // one block; the run needs the second after its first unit
 			if free {
 				bytes = 1 << 40
 			}

@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// The ResourceManager dies in mid-run and comes back: nobody but the client notices.
+// The ResourceManager is killed and restarted during a run. Only the client notices it.
 func TestF10ResourceManagerRestarts(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	d.attempt(t, 2)
@@ -19,7 +19,7 @@ func TestF10ResourceManagerRestarts(t *testing.T) {
 	d.undisturbed(t)
 }
 
-// The ResourceManager is away when everything is moved: no unit is accepted and no commit begun until it answers.
+// The ResourceManager is down when all rows are moved. No unit is accepted and no commit starts until it answers.
 func TestF10ResourceManagerAwayAtTheCommit(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 800})
 	d.attempt(t, 2)
@@ -27,7 +27,7 @@ func TestF10ResourceManagerAwayAtTheCommit(t *testing.T) {
 	if err := d.Hadoop.Kill(cluster.ResourceManager); err != nil {
 		t.Fatal(err)
 	}
-	pass(12 * time.Second) // it may be silent for 10
+	pass(12 * time.Second) // the ApplicationMaster tolerates 10 s without an answer
 	d.Release(t)
 	if !d.still(t) {
 		t.Error("the journal grows while the ResourceManager is silent")
@@ -40,7 +40,7 @@ func TestF10ResourceManagerAwayAtTheCommit(t *testing.T) {
 	d.undisturbed(t)
 }
 
-// still says whether the journal stops growing: what was accepted before may still be on its way to a slow disk.
+// still reports whether the journal stops growing. On a slow disk, earlier records may arrive late.
 func (d *slow) still(t *testing.T) bool {
 	t.Helper()
 	last := -1
@@ -58,13 +58,13 @@ func (d *slow) still(t *testing.T) bool {
 	return false
 }
 
-// The ResourceManagers take turns, by request and by death.
+// The ResourceManagers fail over, both on request and after a kill.
 func TestF11ResourceManagersFailOver(t *testing.T) {
 	takeTurns(t, cluster.ResourceManager, cluster.SecondResourceManager)
 }
 
-// The ResourceManager comes back without its memory: the client cannot tell how the run ends, and says so; what was accepted
-// is kept, and the same command goes on with it.
+// The ResourceManager restarts without its state. The client reports that the result is unknown. The same command
+// continues after the accepted units.
 func TestF12ResourceManagerForgets(t *testing.T) {
 	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1000})
 	d.journalled(t, 3)

@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// resume goes on with the run by its id alone.
+// resume starts `weft resume` for the run.
 func (d *slow) resume(t *testing.T, more ...string) {
 	t.Helper()
 	d.weft = d.Start(t, rig.Call{Args: append([]string{"resume", d.run, "-o", "json"}, more...)})
@@ -37,7 +37,7 @@ func (d *slow) kill(t *testing.T) {
 	}
 }
 
-// killed wants the run to have ended as killed, with nothing to see.
+// killed checks that the run ended as killed and has no visible output.
 func (d *slow) killed(t *testing.T) {
 	t.Helper()
 	got := d.weft.Wait(t)
@@ -49,8 +49,8 @@ func (d *slow) killed(t *testing.T) {
 	d.Nothing(t, d.target)
 }
 
-// Somebody kills the application: by weft, then by YARN. The state says so, nothing is to be seen, and the run goes on where
-// it stopped.
+// A user kills the application, first with weft and then with YARN. The run is reported as killed, has no visible
+// output, and can be resumed.
 func TestF35KilledByUser(t *testing.T) {
 	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
 	d.journalled(t, 3)
@@ -86,10 +86,10 @@ func TestF35KilledByUser(t *testing.T) {
 	}
 }
 
-// The client is ended in each way. SIGINT and SIGTERM mean the run; of SIGHUP (the terminal was closed) and SIGKILL the run
-// learns nothing: it goes on, and the same command finds it again.
+// SIGINT and SIGTERM to the client kill the run. After SIGHUP (a closed terminal) and SIGKILL the run continues, and
+// the same command attaches to it.
 func TestF36ClientSignals(t *testing.T) {
-	// Tests that run under nohup ignore SIGHUP, and so would the program. A signal that is waited for is not inherited.
+	// Under nohup the test ignores SIGHUP, and weft would inherit that. A signal handler in the test prevents it.
 	heard := make(chan os.Signal, 1)
 	signal.Notify(heard, syscall.SIGHUP)
 	t.Cleanup(func() { signal.Stop(heard) })
@@ -97,7 +97,7 @@ func TestF36ClientSignals(t *testing.T) {
 	table := r.Table(t, dataset.Wide(), 4000)
 	for _, tt := range []struct {
 		signal syscall.Signal
-		code   int // -1: the process cannot say any
+		code   int // -1 if the signal kills the process
 		kills  bool
 	}{{syscall.SIGINT, 130, true}, {syscall.SIGTERM, 143, true}, {syscall.SIGHUP, -1, false}, {syscall.SIGKILL, -1, false}} {
 		t.Run(tt.signal.String(), func(t *testing.T) {
@@ -125,7 +125,7 @@ func TestF36ClientSignals(t *testing.T) {
 	}
 }
 
-// What cannot be used of a run folder is an error that says so and what is safe; never a start from zero that nobody asked for.
+// A damaged run folder causes an error with a hint. The run never starts from scratch unless the user asks for it.
 func TestF29CheckpointUnusable(t *testing.T) {
 	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 4000})
 	d.journalled(t, 4)
@@ -159,7 +159,7 @@ func TestF29CheckpointUnusable(t *testing.T) {
 	}
 }
 
-// The target of a killed run is emptied: the run does not go on beside what is missing, and deletes nothing.
+// The target of a killed run is emptied. The run refuses to continue and deletes nothing.
 func TestResumeIntoAnEmptiedTarget(t *testing.T) {
 	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 4000})
 	d.journalled(t, 4)
@@ -189,8 +189,8 @@ func (d *slow) write(t *testing.T, name, text string) {
 	}
 }
 
-// The table gets a column in mid-run. A container that was reading it dies, and who reads on finds another table: the run
-// stops and says what is different. From scratch it moves the table as it is now.
+// A column is added during the run, and a container is killed. The next attempt detects the change, and the run fails
+// and names it. A start from scratch moves the new table.
 func TestF45TableAltered(t *testing.T) {
 	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 4000})
 	d.journalled(t, 3)
@@ -205,8 +205,8 @@ func TestF45TableAltered(t *testing.T) {
 	d.succeeded(t)
 }
 
-// Two clients submit one run at the same moment: one application, whose end both tell. Who must not attach, or means another
-// job, is told what is safe.
+// Two clients submit one run at the same time. They share one application, and both report its result. A client with
+// --no-attach or with a different job gets an error with a hint.
 func TestF44SameRunTwice(t *testing.T) {
 	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 6000})
 	beside := d.call()

@@ -8,8 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// The node that alone can hold the run's container is lost. The run waits for it, for as long as timeout.cluster, then fails,
-// names the sizes and says what to do. It goes on when the node is back.
+// The only node that is large enough for the container is lost. The run waits for timeout.cluster and then fails with
+// the sizes and a hint. It can continue when the node is back.
 func TestContainerLargerThanTheNodesLeft(t *testing.T) {
 	d := single.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 1500, more: rig.Params{
 		"yarn": rig.Params{"slots": 1, "containerMemoryMiB": 2048}, "timeout": rig.Params{"cluster": "15s"}}})
@@ -27,7 +27,7 @@ func TestContainerLargerThanTheNodesLeft(t *testing.T) {
 	d.succeeded(t)
 }
 
-// The queue allows no containers of the size that the run wants.
+// The run needs larger containers than the queue allows.
 func TestContainerLargerThanTheQueueAllows(t *testing.T) {
 	r := single.rig(t)
 	target := r.Target(t)

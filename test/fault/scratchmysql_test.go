@@ -7,8 +7,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// A run that inserted rows straight into a table cannot begin anew: they would be there twice, so it says what is safe. One
-// with a staging table can.
+// A run that inserted directly into a table refuses to start from scratch, because that would duplicate rows. A run
+// with a staging table can start from scratch.
 func TestFromScratchIntoMySQL(t *testing.T) {
 	r := local.held(t)
 	for _, tt := range []struct {

@@ -6,13 +6,13 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// The ApplicationMaster dies when the target has taken the first units and before it has journalled one. The containers still have
-// the snapshot: the next ApplicationMaster accepts what they wrote, and they go on in it.
+// The ApplicationMaster dies after the target has committed the first units, but before it journals one. The next one
+// accepts these units, and the containers continue in the same snapshot.
 func TestSnapshotIntoATableOutlivesItsMaster(t *testing.T) {
 	r, points := double.pointed(t)
 	c := newCopying(t, r, 12_000)
 	const unit = "am.create.journal.before"
-	points.Kill(t, unit, 2) // the first two say that the target is prepared, and who has the snapshot
+	points.Kill(t, unit, 2) // the first two records are for the prepared target and the holders of the snapshot
 	c.setting = rig.Params{"consistency": "snapshot"}
 	c.submit(t, 2, 3_000)
 	result := c.copied(t)

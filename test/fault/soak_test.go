@@ -16,10 +16,10 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// soak is how long TestSoak goes on; `make soak MINUTES=60` is longer.
+// soak is the duration of TestSoak. `make soak MINUTES=60` sets a longer one.
 var soak = flag.Duration("soak", 20*time.Second, "time of TestSoak")
 
-// soaked is the world of a soak: servers of its own, since it kills them, and writes on the source all the while.
+// soaked is the state of TestSoak, which kills its servers and constantly writes to the source.
 type soaked struct {
 	random   *rand.Rand
 	rig      *rig.Rig
@@ -28,8 +28,8 @@ type soaked struct {
 	jobs     int
 }
 
-// TestSoak runs jobs of random settings one after the other, and meanwhile, every 20 to 90 seconds (a few in a short one),
-// lets something die. Each job has to end with each row once.
+// TestSoak runs a series of jobs with random settings. It injects a fault every 20 to 90 seconds, and more often in a
+// short test. Each job must write each row once.
 func TestSoak(t *testing.T) {
 	single.take(t)
 	s := &soaked{random: newRandom(t), survived: make(map[string]int)}
@@ -48,7 +48,7 @@ func TestSoak(t *testing.T) {
 	}
 }
 
-// writeLoad writes to another table of the source's schema until the test ends, whatever becomes of the server.
+// writeLoad writes to another table of the source's schema until the test ends.
 func (s *soaked) writeLoad(t *testing.T) {
 	s.table.Exec(t, "CREATE TABLE busy (id BIGINT AUTO_INCREMENT PRIMARY KEY, v VARCHAR(200)) ENGINE=InnoDB")
 	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
@@ -57,7 +57,7 @@ func (s *soaked) writeLoad(t *testing.T) {
 		tick := time.NewTicker(5 * time.Millisecond)
 		defer tick.Stop()
 		for ctx.Err() == nil {
-			// An error is the server's being away, which is what this is about.
+			// Errors are expected, because the test kills the server.
 			_, _ = s.table.Pool.ExecContext(ctx, "INSERT INTO busy (v) VALUES (REPEAT('x', 150))")
 			select {
 			case <-tick.C:
@@ -72,7 +72,7 @@ func (s *soaked) writeLoad(t *testing.T) {
 // of the four attempts of a split.
 const faultsPerJob = 3
 
-// job is one job and what dies while it runs.
+// job runs one job and injects faults.
 func (s *soaked) job(t *testing.T) {
 	r := s.random
 	slots := 1 + r.IntN(2)
@@ -114,7 +114,7 @@ func (s *soaked) over(t *testing.T, d *slow, next <-chan time.Time) bool {
 	}
 }
 
-// fault lets one thing die. What is gone before it can be killed does not count.
+// fault injects one random fault. A process that has already ended is not counted.
 func (s *soaked) fault(t *testing.T, d *slow) {
 	t.Helper()
 	living, heads, err := d.Programs(d.app)
@@ -162,6 +162,6 @@ func (s *soaked) fault(t *testing.T, d *slow) {
 	}
 }
 
-// faultNames is the order in which the seed picks.
+// faultNames lists the faults in a fixed order, so that a seed selects the same ones.
 var faultNames = []string{"container killed", "container stopped for a while", "ApplicationMaster killed", "database restarted",
 	"ResourceManager restarted", "NameNode restarted", "NodeManager restarted"}

@@ -44,7 +44,7 @@ func TestF17SourceConnectionsReset(t *testing.T) {
 	}
 }
 
-// views are what a result says of the state of the source that was read.
+// views are the keys of a result that describe the snapshots of the source.
 type views struct {
 	Consistency string `json:"consistency"`
 	Snapshot    string `json:"snapshot"`
@@ -77,7 +77,7 @@ func beginTransfers(t *testing.T, setting rig.Params) *slow {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		tick := time.NewTicker(4 * time.Millisecond) // without it this takes the run's time on a small machine
+		tick := time.NewTicker(4 * time.Millisecond) // limits the load, which would slow the run on a small machine
 		defer tick.Stop()
 		for ctx.Err() == nil && d.transfer(ctx) == nil {
 			transfers.Add(1)
@@ -96,7 +96,7 @@ func beginTransfers(t *testing.T, setting rig.Params) *slow {
 		}
 		return nil
 	})
-	d.journalled(t, 4) // the target is prepared, who has the snapshot, a unit, and a file that may be open
+	d.journalled(t, 4) // prepared target, holders of the snapshot, one unit, and a file that may be open
 	return d
 }
 
@@ -116,7 +116,7 @@ func (d *slow) transfer(ctx context.Context) error {
 	return tx.Commit()
 }
 
-// balance adds up what the target holds.
+// balance returns the sum of the balances and the number of rows in the target.
 func (d *slow) balance(t *testing.T) (sum, rows int64) {
 	t.Helper()
 	folder := d.Folder(d.target)
@@ -151,8 +151,8 @@ func viewsOf(t *testing.T, got rig.Ran) views {
 	return v
 }
 
-// Money moves between the splits while they are read by slots in two containers: no cent is seen twice or not at all,
-// also when one of the containers dies and its splits move to the other one.
+// Money moves between splits while two containers read them. The total in the target is correct, even if one container
+// dies and the other takes its splits.
 func TestSnapshotWhileMoneyMoves(t *testing.T) {
 	d := beginTransfers(t, rig.Params{"consistency": "snapshot"})
 	living := d.weft.Containers(t, d.Rig, d.app, 2)
@@ -171,7 +171,7 @@ func TestSnapshotWhileMoneyMoves(t *testing.T) {
 	t.Logf("%d splits in %d attempts", result.Splits, result.Attempts)
 }
 
-// Every container dies, and with them the snapshot: the run fails and says so, or goes on as the job allows.
+// All containers die, so the snapshot is lost. The run fails with this cause, or continues if the job allows it.
 func TestSnapshotLostWithItsContainers(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []string{"fail", "degrade"} {
@@ -197,8 +197,8 @@ func TestSnapshotLostWithItsContainers(t *testing.T) {
 	}
 }
 
-// The ApplicationMaster that took the snapshot dies; its containers, which have it, live on and finish in it. Without
-// them nobody has it any more.
+// The ApplicationMaster that took the snapshot dies. Its containers keep the snapshot and finish the run. If they end
+// too, the snapshot is lost.
 func TestSnapshotOutlivesItsMaster(t *testing.T) {
 	t.Parallel()
 	for _, keep := range []bool{true, false} {

@@ -11,8 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// stage is servers that one test at a time has for itself: what it kills, locks and counts there concerns no other test.
-// Tests on different stages run at the same time.
+// stage is a set of servers that one test at a time uses, so its faults affect no other test. Tests on different
+// testbeds run in parallel.
 type stage struct {
 	cluster.Shared
 	busy sync.Mutex
@@ -30,15 +30,15 @@ var single = stage{Shared: cluster.Shared{Options: hadoop(cluster.HadoopOptions{
 var double = stage{Shared: cluster.Shared{Options: hadoop(cluster.HadoopOptions{HA: true, NodeExpiry: 10 * time.Minute, AMExpiry: 10 * time.Minute})},
 	withPoints: rig.Program{Points: true}}
 
-// withKerberos puts Kerberos on single and double.
+// withKerberos turns on Kerberos for singleCluster and haCluster.
 var withKerberos = flag.Bool("kerberos", false, "run all tests on clusters with Kerberos")
 
 // local has no Hadoop: it is for tests of `weft run`.
 var local = stage{withPoints: rig.Program{Points: true}}
 
-// hadoop adds what both Hadoops have. One node has room for two containers, so that those of a run with three lie on both.
-// Containers above their size are killed, however many addresses they have reserved; those that another queue has a right to,
-// 15 s after that was said. The second queue gives no container above 1.5 GiB.
+// hadoop adds the options that both clusters share. A node holds two containers, so a run with three uses both nodes.
+// YARN enforces the limit of physical memory, but not of virtual memory. It kills a preempted container after 15 s. The
+// second queue limits containers to 1.5 GiB.
 func hadoop(o cluster.HadoopOptions) cluster.HadoopOptions {
 	o.NodeManagers, o.NodeMemoryMB, o.MemoryEnforced, o.Preemption = 2, 2048, true, 15*time.Second
 	o.HDFSSite = map[string]string{"dfs.namenode.heartbeat.recheck-interval": "300000"} // the default: a stalled DataNode is not dead
@@ -47,25 +47,25 @@ func hadoop(o cluster.HadoopOptions) cluster.HadoopOptions {
 	return o
 }
 
-// take waits until no other test has the stage. It is the first thing that a test does, by itself or through rig, held, pointed and start.
+// take waits until no other test uses the testbed. Each test calls it first, directly or through another method.
 func (s *stage) take(t *testing.T) {
 	t.Helper()
 	t.Parallel()
 	s.busy.Lock()
 	began := time.Now()
 	t.Cleanup(func() {
-		t.Logf("%s on its stage", time.Since(began).Round(100*time.Millisecond)) // the test's own time has the wait in it
+		t.Logf("%s on its stage", time.Since(began).Round(100*time.Millisecond)) // the time that go test prints includes the wait
 		s.busy.Unlock()
 	})
 }
 
-// rig takes the stage and joins its servers with weft.
+// rig acquires the testbed and returns a Rig for its servers.
 func (s *stage) rig(t *testing.T) *rig.Rig {
 	t.Helper()
 	return s.join(t, &program)
 }
 
-// held is rig with runs that cannot end before the test releases them. The checks of a run's success do that.
+// held is like rig, but runs cannot end until the test releases them. The checks for success release them.
 func (s *stage) held(t *testing.T) *rig.Rig {
 	t.Helper()
 	r := s.join(t, &s.withPoints)
@@ -73,14 +73,14 @@ func (s *stage) held(t *testing.T) *rig.Rig {
 	return r
 }
 
-// pointed is rig with a program that has fault points.
+// pointed is like rig, but the program has fault points.
 func (s *stage) pointed(t *testing.T) (*rig.Rig, rig.Points) {
 	t.Helper()
 	r := s.join(t, &s.withPoints)
 	return r, s.withPoints.PointsFor(t)
 }
 
-// disagreeing is pointed with a program whose processes disagree about the time.
+// disagreeing is like rigWithPoints, but the processes have different clocks.
 func (s *stage) disagreeing(t *testing.T) (*rig.Rig, rig.Points) {
 	t.Helper()
 	r := s.join(t, &s.wrongClocks)
@@ -96,7 +96,7 @@ func (s *stage) join(t *testing.T, p *rig.Program) *rig.Rig {
 	return rig.New(t, s.Hadoop(t), s.MariaDB(t), p)
 }
 
-// Hadoop returns the Hadoop of the stage with all daemons ready, whatever the test before has left.
+// Hadoop returns the testbed's Hadoop with all daemons ready, even if the previous test killed some.
 func (s *stage) Hadoop(t *testing.T) *cluster.Hadoop {
 	t.Helper()
 	h := s.Shared.Hadoop(t)

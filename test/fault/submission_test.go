@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// The run is killed at random moments while its client brings it onto the cluster: both commands say so, and no application is left.
+// The run is killed at random moments of its submission. Both commands report the kill, and no application is left.
 func TestF35KilledDuringTheSubmission(t *testing.T) {
 	random := newRandom(t)
 	r := single.rig(t)
@@ -23,7 +23,7 @@ func TestF35KilledDuringTheSubmission(t *testing.T) {
 		weft := r.Start(t, rig.Call{Args: []string{"submit", file, "--run-id", run}})
 		pass(time.Duration(random.Int64N(int64(2500 * time.Millisecond))))
 		got := r.Weft(t, "kill", run)
-		// It waits 5 s for an unknown run. On a busy machine the client may need longer to make the run folder.
+		// `weft kill` waits 5 s for an unknown run. On a busy machine the client may need longer to create the run folder.
 		for strings.Contains(got.Stderr, "error[E6004]") && got.Took >= 5*time.Second && !weft.Ended() {
 			got = r.Weft(t, "kill", run)
 		}

@@ -19,7 +19,7 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// stoppedReader is a pipe that is full, and whose reader does not read until it is asked to.
+// stoppedReader is a full pipe that is not read until the test calls read.
 type stoppedReader struct{ r, w *os.File }
 
 func newStoppedReader(t *testing.T) stoppedReader {
@@ -38,7 +38,7 @@ func newStoppedReader(t *testing.T) stoppedReader {
 	return stoppedReader{r, w}
 }
 
-// read reads until weft has ended, and wants its result.
+// read drains the pipe until weft has ended, and checks its result.
 func (s stoppedReader) read(t *testing.T, w *rig.Running) {
 	t.Helper()
 	if err := s.w.Close(); err != nil { // weft has its own
@@ -53,7 +53,7 @@ func (s stoppedReader) read(t *testing.T, w *rig.Running) {
 	}
 }
 
-// Nobody reads what `weft run` prints: it moves all rows nevertheless, and tells what it has to tell when somebody does.
+// The output of `weft run` is blocked. It still moves all rows, and prints its result when the output is read again.
 func TestF43NobodyReadsARun(t *testing.T) {
 	r := local.rig(t)
 	table, target, reader := r.Table(t, dataset.Wide(), 4_000), filepath.Join(t.TempDir(), "out"), newStoppedReader(t)
@@ -67,7 +67,7 @@ func TestF43NobodyReadsARun(t *testing.T) {
 	reader.read(t, weft)
 }
 
-// Who read what `weft run` prints has left, as `head` does: the rows are moved all the same.
+// The reader of the output closes the pipe, as `head` does. `weft run` still moves all rows.
 func TestF43ReaderLeaves(t *testing.T) {
 	r := local.rig(t)
 	table, target, reader := r.Table(t, dataset.Wide(), 4_000), filepath.Join(t.TempDir(), "out"), newStoppedReader(t)

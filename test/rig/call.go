@@ -17,14 +17,14 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// Patience bounds the wait for what is bound to happen. It is many times what that takes on a busy machine: only a test that
-// fails waits so long.
+// Patience limits the wait for an expected event. It is generous even on a busy machine, so only a failing test reaches
+// it.
 const Patience = 3 * time.Minute
 
-// callLimit bounds one call of weft: it is killed then, and the test fails.
+// callLimit is the time after which weft is killed and the test fails.
 const callLimit = 3 * Patience
 
-// submitting holds, for each cluster (nil: for none), a place for each program that may run there at the same time.
+// submitting has a semaphore for each cluster, which limits concurrent calls of weft. The key is nil without a cluster.
 var submitting = struct {
 	sync.Mutex
 	places map[*cluster.Hadoop]chan struct{}
@@ -33,19 +33,19 @@ var submitting = struct {
 // Call is one call of weft.
 type Call struct {
 	Args []string
-	// Env wins over the environment that a call has anyway: PATH, that of the cluster's clients, a HOME of its own.
+	// Env overrides the default environment: PATH, the variables of the cluster's clients, and a private HOME.
 	Env []string
 	// Dir is the working folder; "" is the HOME.
 	Dir string
-	// Out takes standard output and error, which a Ran does not have then.
+	// Out, if set, receives standard output and error. They are then not captured.
 	Out *os.File
-	// Beside starts it whatever else runs: for a test that wants two at the same moment.
+	// Beside ignores the limit on concurrent calls.
 	Beside bool
-	// Lasts is how long the call is meant to take. It is added to the time after which a call is killed.
+	// Lasts is the expected duration of the call. It is added to callLimit.
 	Lasts time.Duration
 }
 
-// Ran is what one call of weft gave.
+// Ran is the exit code and output of a finished call.
 type Ran struct {
 	Code           int
 	Stdout, Stderr string
@@ -63,7 +63,7 @@ type Running struct {
 	limit  time.Duration
 }
 
-// output may be read while the process writes.
+// output is a buffer that may be read while the process writes to it.
 type output struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
@@ -88,13 +88,13 @@ func (r *Rig) Run(t testing.TB, c Call) Ran {
 	return r.Start(t, c).Wait(t)
 }
 
-// Weft is Run with arguments alone.
+// Weft is Run for a call that has only arguments.
 func (r *Rig) Weft(t testing.TB, args ...string) Ran {
 	t.Helper()
 	return r.Run(t, Call{Args: args})
 }
 
-// enter waits for a place among the programs that may run at the same time.
+// enter waits until the limit on concurrent calls allows another one.
 func (r *Rig) enter(beside bool) (leave func()) {
 	if beside {
 		return func() {}
@@ -110,7 +110,7 @@ func (r *Rig) enter(beside bool) (leave func()) {
 	return func() { <-places }
 }
 
-// Start starts weft. The test ends only after it has ended; one that still runs then is killed.
+// Start starts weft. If it still runs at the end of the test, it is killed.
 func (r *Rig) Start(t testing.TB, c Call) *Running {
 	t.Helper()
 	home := t.TempDir()
@@ -137,7 +137,7 @@ func (r *Rig) Start(t testing.TB, c Call) *Running {
 	}
 	go func() {
 		defer close(w.ended)
-		_ = w.cmd.Wait() // the exit code says it
+		_ = w.cmd.Wait() // tests check the exit code
 		w.took = time.Since(w.began)
 		cancel()
 		leave()
@@ -173,7 +173,7 @@ func (w *Running) Kill(t testing.TB) {
 	}
 }
 
-// Ended tells whether the process has ended.
+// Ended reports whether the process has ended.
 func (w *Running) Ended() bool {
 	select {
 	case <-w.ended:
@@ -183,7 +183,7 @@ func (w *Running) Ended() bool {
 	}
 }
 
-// Until waits until cond is nil while weft runs; when it ends first, the test fails with what it printed.
+// Until waits until cond returns nil. If weft ends first, the test fails and shows its output.
 func (w *Running) Until(t testing.TB, limit time.Duration, what string, cond func(context.Context) error) {
 	t.Helper()
 	var gone error
@@ -212,7 +212,7 @@ func (w *Running) AwaitMessage(t testing.TB, text string) {
 	})
 }
 
-// Want compares the exit code, and wants texts on standard output or error.
+// Want checks the exit code, and that standard output or error contains each text.
 func (g Ran) Want(t testing.TB, code int, texts ...string) {
 	t.Helper()
 	good := g.Code == code
@@ -255,7 +255,7 @@ type Result struct {
 	TrackingURL   string   `json:"tracking_url"`
 }
 
-// Result reads standard output as the one object of -o json.
+// Result parses the output of -o json.
 func (g Ran) Result(t testing.TB) Result {
 	t.Helper()
 	var r Result
@@ -281,7 +281,7 @@ func (g Ran) Keys(t testing.TB) []string {
 	return keys
 }
 
-// File writes a file into a folder of its own and returns its path.
+// File writes a file into a new temporary folder and returns its path.
 func File(t testing.TB, name, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)

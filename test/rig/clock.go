@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// rightClock is the beginning of time.Now, and wrongClock is added to it. The clock of a container is slow. That of
-// a client and of an ApplicationMaster, whose container has the number 1, is fast. Spans of time are right.
+// wrongClock is inserted after rightClock, the first line of time.Now. It sets the clock back in containers, and
+// forward in the client and the ApplicationMaster (container 1). Durations stay correct.
 const (
 	rightClock = "func Now() Time {\n\tsec, nsec, mono := runtimeNow()"
 	wrongClock = `; sec += %[1]d; if id, _ := syscall.Getenv("CONTAINER_ID"); id != "" && id[len(id)-1] != '1' { sec -= 2 * %[1]d }`

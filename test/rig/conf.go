@@ -8,8 +8,7 @@ import (
 	"testing"
 )
 
-// ConfWith is the configuration of the cluster's clients with more properties, in a folder of its own. pairs are names and
-// values.
+// ConfWith returns a copy of the clients' configuration folder with more properties. pairs are names and values.
 func (r *Rig) ConfWith(t testing.TB, pairs ...string) string {
 	t.Helper()
 	dir := t.TempDir()

@@ -9,7 +9,7 @@ import (
 
 const fatRows = 6
 
-// Fat moves a few rows of 400 MB, in a container of 1 GiB: more than it can hold.
+// Fat returns a job whose rows of 400 MB do not fit into its container of 1 GiB.
 func Fat(target string) Job {
 	columns := make([]Params, 400)
 	for i := range columns {
@@ -21,8 +21,8 @@ func Fat(target string) Job {
 
 var rowsHadBeenRead = regexp.MustCompile(`about (\d+) rows of the split had been read`)
 
-// TooFat wants a run of Fat to have failed because YARN killed its container, twice, and to say why in the given words, how
-// far the split was read, and what to do. A row or two may have been moved before the NodeManager looked.
+// TooFat checks that a run of OversizedRowsJob failed because YARN killed its container twice. The message must contain
+// the texts, the progress of the split, and a hint. One or two rows may be moved before the kill.
 func (r *Rig) TooFat(t testing.TB, got Ran, target string, texts ...string) {
 	t.Helper()
 	got.Want(t, 1, append(texts, "error[E7008]: split 0 failed 2 times", "help: weft resume "+got.Result(t).RunID+" --memory N")...)

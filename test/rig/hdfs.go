@@ -14,10 +14,10 @@ import (
 	"testing"
 )
 
-// webLimit bounds one question over HTTP. A NameNode loads WebHDFS only when the first question comes.
+// webLimit limits one HTTP request. The first one is slow, because the NameNode then loads WebHDFS.
 const webLimit = Patience
 
-// ask gets one JSON document. there is false for 404.
+// ask gets one JSON document. It returns false for the status 404.
 func ask(ctx context.Context, address string, into any) (there bool, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, webLimit, fmt.Errorf("no answer of %s within %s", address, webLimit))
 	defer cancel()
@@ -60,7 +60,7 @@ func (r *Rig) Entries(ctx context.Context, dir string) ([]Entry, error) {
 	return answer.FileStatuses.FileStatus, err
 }
 
-// Names are the names of Entries, sorted.
+// Names returns the sorted names of Entries.
 func (r *Rig) Names(t testing.TB, dir string) []string {
 	t.Helper()
 	entries, err := r.Entries(t.Context(), dir)
@@ -75,7 +75,7 @@ func (r *Rig) Names(t testing.TB, dir string) []string {
 	return names
 }
 
-// Visible are the names that Hive would read.
+// Visible returns the names that Hive would read.
 func (r *Rig) Visible(t testing.TB, dir string) []string {
 	t.Helper()
 	return slices.DeleteFunc(r.Names(t, dir), func(name string) bool {
@@ -83,13 +83,13 @@ func (r *Rig) Visible(t testing.TB, dir string) []string {
 	})
 }
 
-// Target is a folder of HDFS that belongs to one test, as does the one above it; neither exists.
+// Target returns a unique HDFS path for a test. Neither the folder nor its parent exists.
 func (r *Rig) Target(t testing.TB) string {
 	name := strings.NewReplacer("/", "-", " ", "-", "#", "-").Replace(t.Name())
 	return "/user/" + r.Hadoop.Superuser() + "/" + name + "/out"
 }
 
-// Quota bounds the space below a folder of HDFS, replicas counted.
+// Quota limits the space below an HDFS folder, including replicas.
 func (r *Rig) Quota(t testing.TB, dir string, bytes int64) {
 	t.Helper()
 	r.quota(t, dir, math.MaxInt64, bytes)
@@ -101,7 +101,7 @@ func (r *Rig) NameQuota(t testing.TB, dir string, names int64) {
 	r.quota(t, dir, names, math.MaxInt64)
 }
 
-// quota sets both; math.MaxInt64 leaves one as it is (HdfsConstants.QUOTA_DONT_SET).
+// quota sets both quotas. math.MaxInt64 leaves one unchanged (HdfsConstants.QUOTA_DONT_SET).
 func (r *Rig) quota(t testing.TB, dir string, names, bytes int64) {
 	t.Helper()
 	address := fmt.Sprintf("%s/webhdfs/v1%s?op=SETQUOTA&namespacequota=%d&storagespacequota=%d&user.name=%s",

@@ -16,7 +16,7 @@ func (r *Rig) Hold(t testing.TB) {
 	r.HoldAfter(t, math.MaxInt64)
 }
 
-// HoldAfter is Hold for a fault that needs unread rows: each reader waits when it has delivered at least so many.
+// HoldAfter is Hold for a fault that needs unread rows. Each reader waits after at least this number of rows.
 func (r *Rig) HoldAfter(t testing.TB, rows int64) {
 	t.Helper()
 	t.Cleanup(func() { r.Release(t) })

@@ -9,7 +9,7 @@ import (
 // Params are keys and values of one side of a job.
 type Params map[string]any
 
-// And returns the params with more laid over them; a nil value takes a key away.
+// And returns a copy of p in which more overrides keys. A nil value removes a key.
 func (p Params) And(more Params) Params {
 	out := maps.Clone(p)
 	maps.Copy(out, more)
@@ -41,25 +41,25 @@ func (j Job) JSON(t testing.TB) string {
 	return string(text)
 }
 
-// File writes the job into a folder of its own and returns its path.
+// File writes the job into a new temporary folder and returns its path.
 func (j Job) File(t testing.TB) string {
 	t.Helper()
 	return File(t, "job.json", j.JSON(t))
 }
 
-// Reader reads the table.
+// Reader returns a reader of the table.
 func (tb *Table) Reader(more Params) Side {
 	return Side{Name: "mysqlreader", Parameter: Params{"username": "test", "password": "test", "column": []string{"*"},
 		"connection": []any{map[string]any{"jdbcUrl": []string{tb.JDBC()}, "table": []string{tb.Name}}}}.And(more)}
 }
 
-// Text writes text files that hold every value: delimiters and line ends are escaped.
+// Text returns a writer of text files that escapes delimiters and line ends.
 func Text(target string, more Params) Side {
 	return Side{Name: "hdfswriter", Parameter: Params{"path": target, "fileType": "text", "fieldDelimiter": `\001`,
 		"onDelimiter": "escape", "escapeCrlf": true, "writeMode": "append"}.And(more)}
 }
 
-// Job moves the table to the target as text with channels slots in use, and proves it by checksums.
+// Job returns a job that writes the table to the target as text and verifies it by checksums.
 func (tb *Table) Job(target string, channels int, writer Params) Job {
 	return Job{Name: "orders", Reader: tb.Reader(nil), Writer: Text(target, writer),
 		Setting: Params{"speed": Params{"channel": channels}, "verify": "checksum"}}

@@ -8,18 +8,18 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster/compare"
 )
 
-// Folder is a folder of HDFS for compare.
+// Folder returns an HDFS folder for the package compare.
 func (r *Rig) Folder(target string) compare.Folder {
 	return compare.WebHDFS{Base: r.Hadoop.ActiveNNWeb(), Path: target, User: r.Hadoop.Superuser()}
 }
 
-// Equal wants the folder to hold exactly the rows of the table, as Text writes them.
+// Equal checks that the folder has exactly the rows of the table, in the format of Text.
 func (tb *Table) Equal(t testing.TB, folder compare.Folder) {
 	t.Helper()
 	tb.Compare(t, compare.Options{Folder: folder, Delimiter: "\x01", Escape: true, EscapeCRLF: true})
 }
 
-// Compare wants a folder to hold exactly the rows of the table, as the options say; source and table are filled in.
+// Compare checks that a folder has exactly the rows of the table. It sets the source and the table in o.
 func (tb *Table) Compare(t testing.TB, o compare.Options) compare.Report {
 	t.Helper()
 	o.DSN = tb.rig.DB.DSN(tb.Schema)
@@ -36,8 +36,7 @@ func (tb *Table) Compare(t testing.TB, o compare.Options) compare.Report {
 	return report
 }
 
-// Succeeded wants the counters of a run that moved so many rows, and nothing left of it: neither a folder of its own in
-// the target nor a container.
+// Succeeded checks that a run has moved this number of rows, and has left no work folder and no container.
 func (r *Rig) Succeeded(t testing.TB, got Ran, target string, rows int64) Result {
 	t.Helper()
 	got.Want(t, 0)
@@ -58,7 +57,7 @@ func (r *Rig) Succeeded(t testing.TB, got Ran, target string, rows int64) Result
 	return result
 }
 
-// NothingLeft wants no folder of a run in the target, nor beside it, where a run works when the target does not exist.
+// NothingLeft checks that no work folder of a run is left in the target or in its parent.
 func (r *Rig) NothingLeft(t testing.TB, target string) {
 	t.Helper()
 	for _, dir := range []string{target, path.Dir(target)} {
@@ -70,7 +69,7 @@ func (r *Rig) NothingLeft(t testing.TB, target string) {
 	}
 }
 
-// Nothing wants nothing visible in the target.
+// Nothing checks that the target has no visible files.
 func (r *Rig) Nothing(t testing.TB, target string) {
 	t.Helper()
 	if names := r.Visible(t, target); len(names) > 0 {

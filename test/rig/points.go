@@ -11,11 +11,11 @@ import (
 	"testing"
 )
 
-// Points orders the deaths of processes of a program that was built with fault points (package internal/faultpoint, which
-// names them). Orders are for whichever process comes by first: tests that use them do not run at the same time.
+// Points injects faults at the fault points of a program (see internal/faultpoint). A fault hits the first process that
+// reaches its point, so tests that share the program must not run concurrently.
 type Points struct{ dir string }
 
-// PointsFor makes the folder that the program looks into. What a test before left there is gone.
+// PointsFor creates the folder in which the program looks for faults. It removes those of earlier tests.
 func (p *Program) PointsFor(t testing.TB) Points {
 	t.Helper()
 	p.Path(t)
@@ -38,10 +38,10 @@ func (p Points) clear(t testing.TB) {
 	}
 }
 
-// Kill orders that the process which comes to a point named by the pattern (path.Match) for the (skip+1)th time is killed.
+// Kill kills the process that reaches a matching point (path.Match). The first skip matches are ignored.
 func (p Points) Kill(t testing.TB, pattern string, skip int) { p.order(t, "kill", pattern, skip) }
 
-// Stop is Kill with SIGSTOP; the side must be before.
+// Stop is Kill with SIGSTOP. It works only at points that end in ".before".
 func (p Points) Stop(t testing.TB, pattern string, skip int) { p.order(t, "stop", pattern, skip) }
 
 func (p Points) order(t testing.TB, action, pattern string, skip int) {
@@ -53,7 +53,7 @@ func (p Points) order(t testing.TB, action, pattern string, skip int) {
 	}
 }
 
-// Poison has every process panic that writes a row which holds the text.
+// Poison makes every process panic when it writes a row that contains the text.
 func (p Points) Poison(t testing.TB, text string) {
 	t.Helper()
 	if err := os.WriteFile(filepath.Join(p.dir, "poison"), []byte(text), 0o600); err != nil {
@@ -61,7 +61,7 @@ func (p Points) Poison(t testing.TB, text string) {
 	}
 }
 
-// Disarm takes back the orders that nobody has carried out.
+// Disarm removes the faults that have not happened yet.
 func (p Points) Disarm(t testing.TB) {
 	t.Helper()
 	armed := filepath.Join(p.dir, "armed")
@@ -70,13 +70,13 @@ func (p Points) Disarm(t testing.TB) {
 	}
 }
 
-// Hit says that the last order for the pattern was carried out.
+// Hit reports whether the last fault for the pattern has happened.
 func (p Points) Hit(pattern string) bool {
 	_, err := os.Stat(filepath.Join(p.dir, "hit", pattern))
 	return err == nil
 }
 
-// AwaitHit waits until an order is carried out while weft runs.
+// AwaitHit waits until the fault has happened. The test fails if weft ends first.
 func (p Points) AwaitHit(t testing.TB, w *Running, pattern string) {
 	t.Helper()
 	w.Until(t, callLimit, "the fault at "+pattern, func(context.Context) error {
@@ -89,7 +89,7 @@ func (p Points) AwaitHit(t testing.TB, w *Running, pattern string) {
 
 var errNotHit = errors.New("nobody came by")
 
-// Trace begins to note every point that is passed.
+// Trace starts to record the points that processes pass.
 func (p Points) Trace(t testing.TB) {
 	t.Helper()
 	if err := os.WriteFile(filepath.Join(p.dir, "trace"), nil, 0o600); err != nil {
@@ -97,7 +97,7 @@ func (p Points) Trace(t testing.TB) {
 	}
 }
 
-// Passed ends the notes and returns the names passed by processes called process, in their order.
+// Passed stops the trace and returns the points that processes with this name passed, in order.
 func (p Points) Passed(t testing.TB, process string) []string {
 	t.Helper()
 	name := filepath.Join(p.dir, "trace")

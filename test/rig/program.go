@@ -14,15 +14,15 @@ import (
 
 const mainPackage = "github.com/weft-hadoop/weft/cmd/weft"
 
-// buildLimit bounds the build of the program on a machine that has nothing of it cached.
+// buildLimit limits the build of the program, which may start with an empty cache.
 const buildLimit = 40 * time.Minute
 
-// Program is the weft binary, built as it is shipped by the first test that wants it. The zero value is ready; it belongs
-// in a variable of the test package, whose TestMain closes it.
+// Program is the weft binary. It is built on first use, like a release. Declare it as a variable of the test package
+// and close it in TestMain. The zero value is ready to use.
 type Program struct {
 	// Points builds it with fault points; see [Points].
 	Points bool
-	// ClockSkew builds it so that the clocks of its processes are so much too fast or too slow.
+	// ClockSkew sets the clocks of its processes forward or back by this time.
 	ClockSkew time.Duration
 
 	once sync.Once

@@ -19,7 +19,7 @@ type Rig struct {
 	program string
 }
 
-// New joins what the tests of a binary share. Without a cluster (nil) only `weft run` makes sense.
+// New returns a Rig for shared servers. h may be nil for tests of `weft run`.
 func New(t testing.TB, h *cluster.Hadoop, db *cluster.Database, p *Program) *Rig {
 	t.Helper()
 	return &Rig{Hadoop: h, DB: db, program: p.Path(t)}
@@ -30,7 +30,7 @@ type Table struct {
 	rig          *Rig
 	Schema, Name string
 	Rows         int64
-	// Pool is the test account's, with the schema selected.
+	// Pool connects to the schema as the test account.
 	Pool *sql.DB
 }
 
@@ -69,15 +69,15 @@ func (tb *Table) Exec(t testing.TB, statements ...string) {
 	}
 }
 
-// JDBC is the address of the schema as jobs give it.
+// JDBC returns the JDBC URL of the table's schema.
 func (tb *Table) JDBC() string { return tb.rig.JDBC(tb.Schema) }
 
-// JDBC is the address of a schema as jobs give it.
+// JDBC returns the JDBC URL of a schema.
 func (r *Rig) JDBC(schema string) string {
 	return fmt.Sprintf("jdbc:mysql://%s/%s?useUnicode=true&characterEncoding=utf8", r.DB.Addr(), schema)
 }
 
-// Named is a table that a test makes by itself.
+// Named returns a Table for a table that the test creates itself.
 func (r *Rig) Named(schema, name string, rows int64, pool *sql.DB) *Table {
 	return &Table{rig: r, Schema: schema, Name: name, Rows: rows, Pool: pool}
 }

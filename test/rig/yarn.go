@@ -13,7 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// App is what YARN's REST interface says of an application.
+// App is an application as YARN's REST interface reports it.
 type App struct {
 	ID          string `json:"id"`
 	User        string `json:"user"`
@@ -25,7 +25,7 @@ type App struct {
 	Priority    any    `json:"priority"`
 	Type        string `json:"applicationType"`
 	Diagnostics string `json:"diagnostics"`
-	// Requests are those for containers that were not granted yet.
+	// Requests are the pending container requests.
 	Requests []struct {
 		Size struct {
 			MiB int `json:"memory"`
@@ -82,7 +82,7 @@ func (r *Rig) Programs(app string) (living, masters []cluster.Container, err err
 	return slices.DeleteFunc(living, isOther), slices.DeleteFunc(masters, isOther), err
 }
 
-// IDs are the different container ids of processes.
+// IDs returns the distinct container ids of the processes.
 func IDs(list []cluster.Container) []string {
 	var ids []string
 	for _, c := range list {
@@ -111,7 +111,8 @@ func (w *Running) Application(t testing.TB, r *Rig, run string) string {
 	return id
 }
 
-// Containers waits until weft runs in at least n containers of the application, other than the ApplicationMaster's and those left out.
+// Containers waits until weft runs in at least n containers of the application. It ignores the ApplicationMaster and
+// the ids in without.
 func (w *Running) Containers(t testing.TB, r *Rig, app string, n int, without ...string) []cluster.Container {
 	t.Helper()
 	var found []cluster.Container
@@ -126,10 +127,11 @@ func (w *Running) Containers(t testing.TB, r *Rig, app string, n int, without ..
 	return found
 }
 
-// goneLimit is shorter than the minute after which a container that nobody wants any more ends by itself: it has to be ended.
+// goneLimit is less than the minute after which an orphaned container exits by itself. So a test fails if weft does not
+// stop its containers.
 const goneLimit = 50 * time.Second
 
-// Gone waits until no container process of the application lives.
+// Gone waits until all container processes of the application have ended.
 func (r *Rig) Gone(t testing.TB, app string) {
 	t.Helper()
 	err := cluster.Await(t.Context(), goneLimit, "end of the containers of "+app, func(context.Context) error {
