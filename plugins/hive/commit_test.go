@@ -93,7 +93,7 @@ func TestMetastoreFails(t *testing.T) {
 	program.PointsFor(t).Kill(t, "run.rename.commit.after", 0)
 	w.Run(t, call).Want(t, -1)
 	second.Lead(first.Addr())
-	resumed := w.Start(t, rig.Call{Args: []string{"resume", "down", "--state-dir", w.state}, Beside: true})
+	resumed := w.Start(t, rig.Call{Args: []string{"resume", "down", "--state-dir", w.state}, Concurrent: true})
 	t.Parallel() // the other tests run while it tries for 30 s; they kill only `weft run`
 	w.refused(resumed.Wait(t), "weft resume down")
 	w.want(w.query("SELECT * FROM t"), "1|a")

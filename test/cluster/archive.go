@@ -31,7 +31,7 @@ func (k *kit) useArchive(ctx context.Context, jars string) error {
 		k.classList = fresh
 		return nil
 	}
-	dir, err := prepared(ctx, jars, name, prepareLimit, func(ctx context.Context, dir string) error {
+	dir, err := cachedFolder(ctx, jars, name, prepareLimit, func(ctx context.Context, dir string) error {
 		return k.dump(ctx, lists, dir)
 	})
 	if errors.Is(err, context.DeadlineExceeded) { // the machine is busy; the next start tries again
@@ -80,7 +80,7 @@ func (k *kit) dump(ctx context.Context, lists, dir string) error {
 		return err
 	}
 	// The archive does not store its own path, so its folder can be renamed later.
-	_, err = output(ctx, dir, os.Environ(), k.jvm.java, "-XX:+UseSerialGC", "-Xshare:dump", "-XX:SharedClassListFile="+list,
+	_, err = commandOutput(ctx, dir, os.Environ(), k.jvm.java, "-XX:+UseSerialGC", "-Xshare:dump", "-XX:SharedClassListFile="+list,
 		"-XX:SharedArchiveFile="+filepath.Join(dir, "hadoop.jsa"), "-cp", k.classPath)
 	if err != nil && ctx.Err() == nil {
 		return os.WriteFile(filepath.Join(dir, "failed"), []byte(err.Error()+"\n"), 0o644)

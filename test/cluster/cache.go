@@ -26,9 +26,9 @@ func cacheDir() (string, error) {
 // prepareLimit bounds a preparation that downloads nothing. The longest takes half a minute on an idle machine.
 const prepareLimit = 10 * time.Minute
 
-// prepared returns the folder cache/name. If it is missing, one process calls build to create it. build fills a
+// cachedFolder returns the folder cache/name. If it is missing, one process calls build to create it. build fills a
 // temporary folder that is then renamed, so an incomplete folder is never visible.
-func prepared(ctx context.Context, cache, name string, limit time.Duration, build func(ctx context.Context, dir string) error) (string, error) {
+func cachedFolder(ctx context.Context, cache, name string, limit time.Duration, build func(ctx context.Context, dir string) error) (string, error) {
 	dir := filepath.Join(cache, name)
 	if isDir(dir) {
 		return dir, nil

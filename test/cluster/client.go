@@ -30,7 +30,7 @@ func RunJava(ctx context.Context, artifact, source string, args ...string) (stri
 	if err != nil {
 		return "", err
 	}
-	jars, err := prepared(ctx, cache, "jar-"+shortHash(artifact), 3*fetchLimit, func(ctx context.Context, dir string) error {
+	jars, err := cachedFolder(ctx, cache, "jar-"+shortHash(artifact), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		if err := install(ctx, cache, maven); err != nil {
 			return err
 		}
@@ -45,5 +45,5 @@ func RunJava(ctx context.Context, artifact, source string, args ...string) (stri
 		return "", err
 	}
 	argv := []string{j.java, "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dfile.encoding=UTF-8", "-Duser.timezone=UTC", "-cp", path, source}
-	return output(ctx, "", append(os.Environ(), "LC_ALL=C.UTF-8"), append(argv, args...)...)
+	return commandOutput(ctx, "", append(os.Environ(), "LC_ALL=C.UTF-8"), append(argv, args...)...)
 }

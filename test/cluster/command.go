@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// output runs a command and returns its standard output and error. An error contains the end of that text. When ctx
+// commandOutput runs a command and returns its standard output and error. An error contains the end of that text. When ctx
 // ends, the whole process group is killed.
-func output(ctx context.Context, dir string, env []string, argv ...string) (string, error) {
+func commandOutput(ctx context.Context, dir string, env []string, argv ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	cmd.Dir, cmd.Env = dir, env
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

@@ -33,7 +33,7 @@ func open(t *testing.T, dsn string) *sql.DB {
 	return pool
 }
 
-func ask(ctx context.Context, t *testing.T, pool *sql.DB, question, want string) {
+func wantQueryResult(ctx context.Context, t *testing.T, pool *sql.DB, question, want string) {
 	t.Helper()
 	var got string
 	if err := pool.QueryRowContext(ctx, question).Scan(&got); err != nil {
@@ -48,11 +48,11 @@ func TestDatabaseServes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			ctx := testContext(t)
 			pool := open(t, d.DSN(""))
-			ask(ctx, t, pool, "SELECT VERSION()", d.Version)
-			ask(ctx, t, pool, "SELECT @@global.time_zone", "+00:00")
-			ask(ctx, t, pool, "SELECT @@character_set_database", "utf8mb4")
-			ask(ctx, t, pool, "SELECT @@local_infile", "1")
-			ask(ctx, t, pool, "SELECT @@bind_address", "127.0.0.1")
+			wantQueryResult(ctx, t, pool, "SELECT VERSION()", d.Version)
+			wantQueryResult(ctx, t, pool, "SELECT @@global.time_zone", "+00:00")
+			wantQueryResult(ctx, t, pool, "SELECT @@character_set_database", "utf8mb4")
+			wantQueryResult(ctx, t, pool, "SELECT @@local_infile", "1")
+			wantQueryResult(ctx, t, pool, "SELECT @@bind_address", "127.0.0.1")
 			a, err := d.NewSchema(ctx)
 			if err != nil {
 				t.Fatal(err)
@@ -61,7 +61,7 @@ func TestDatabaseServes(t *testing.T) {
 			if err != nil || a == b {
 				t.Fatalf("schemas %q and %q: %v", a, b, err)
 			}
-			ask(ctx, t, open(t, d.DSN(a)), "SELECT DATABASE()", a)
+			wantQueryResult(ctx, t, open(t, d.DSN(a)), "SELECT DATABASE()", a)
 		})
 	}
 }
@@ -131,7 +131,7 @@ func TestDatabaseSurvivesKill(t *testing.T) {
 			if d.Pid() == 0 || d.Pid() == before {
 				t.Errorf("pid %d, before %d", d.Pid(), before)
 			}
-			ask(ctx, t, pool, "SELECT COUNT(*) FROM t", "2")
+			wantQueryResult(ctx, t, pool, "SELECT COUNT(*) FROM t", "2")
 			if err := d.Start(ctx); err == nil {
 				t.Error("started twice")
 			}
@@ -166,7 +166,7 @@ func TestDatabaseOptions(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer d.Close()
-	ask(ctx, t, open(t, d.DSN("")), "SELECT @@local_infile", "0")
+	wantQueryResult(ctx, t, open(t, d.DSN("")), "SELECT @@local_infile", "0")
 	if _, err := StartMariaDB(ctx, DatabaseOptions{Server: map[string]string{"no-such-option": "1"}}); err == nil || !strings.Contains(err.Error(), "no-such-option") {
 		t.Errorf("error does not name the option: %v", err)
 	}

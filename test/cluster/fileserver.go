@@ -117,7 +117,7 @@ func (s *FileServer) NewFolder() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return dir, s.who.give(dir)
+	return dir, s.who.chown(dir)
 }
 
 // Start starts a server that was killed, on the same port.

@@ -27,7 +27,7 @@ for deb in *.deb; do dpkg -x "$deb" root; done
 cp root/usr/sbin/sshd root/usr/sbin/vsftpd root/usr/sbin/proftpd root/usr/lib/proftpd/mod_sftp.so ../programs
 find root -name 'lib*.so*' -exec cp -P {} ../programs ';'
 cd .. && rm -r apt`
-	_, err := output(ctx, dir, os.Environ(), append([]string{"sh", "-c", script, "download"}, strings.Fields(fileServerPackages)...)...)
+	_, err := commandOutput(ctx, dir, os.Environ(), append([]string{"sh", "-c", script, "download"}, strings.Fields(fileServerPackages)...)...)
 	return err
 }
 
@@ -35,7 +35,7 @@ func (s *FileServer) setUp(ctx context.Context) (err error) {
 	if err := install(ctx, s.box.cache, tool{"ssh-keygen", "openssh-client"}, tool{"openssl", "openssl"}); err != nil {
 		return err
 	}
-	cached, err := prepared(ctx, s.box.cache, "fileservers-"+shortHash(fileServerPackages), installLimit, downloadFileServers)
+	cached, err := cachedFolder(ctx, s.box.cache, "fileservers-"+shortHash(fileServerPackages), installLimit, downloadFileServers)
 	if err != nil {
 		return err
 	}
@@ -54,11 +54,11 @@ func (s *FileServer) setUp(ctx context.Context) (err error) {
 	} else {
 		s.CAFile, err = s.box.path("ca.pem"), writeCertificates(s.box.dir)
 	}
-	return errors.Join(err, s.writePassword(ctx), s.who.give(s.box.dir))
+	return errors.Join(err, s.writePassword(ctx), s.who.chown(s.box.dir))
 }
 
 func (s *FileServer) run(ctx context.Context, argv ...string) (string, error) {
-	return output(ctx, s.box.dir, os.Environ(), argv...)
+	return commandOutput(ctx, s.box.dir, os.Environ(), argv...)
 }
 
 // writeAccount writes the files for nss_wrapper, which gives the server an account of its own.
@@ -196,5 +196,5 @@ func (s *FileServer) configure(o FileServerOptions) ([]string, error) {
 		argv = append([]string{"env", "--ignore-signal=XFSZ", "prlimit", "--fsize=" + strconv.Itoa(o.MaxFileBytes)}, argv...)
 	}
 	text = strings.NewReplacer("$DIR", s.box.dir, "$PORT", strconv.Itoa(s.Port)).Replace(text + "\n" + o.Lines + "\n")
-	return s.who.as(argv...), errors.Join(os.WriteFile(name, []byte(text), 0o600), s.who.give(name))
+	return s.who.command(argv...), errors.Join(os.WriteFile(name, []byte(text), 0o600), s.who.chown(name))
 }

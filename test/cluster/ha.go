@@ -29,8 +29,8 @@ func (l layout) nameservice() string {
 	return addr(l.ends.nns[0].rpc)
 }
 
-// nameAddresses returns the properties with the addresses of the NameNodes.
-func (l layout) nameAddresses() props {
+// nameNodeAddresses returns the properties with the addresses of the NameNodes.
+func (l layout) nameNodeAddresses() props {
 	if !l.opts.HA {
 		return props{"dfs.namenode.rpc-address": addr(l.ends.nns[0].rpc), "dfs.namenode.http-address": addr(l.ends.nns[0].http)}
 	}
@@ -57,15 +57,15 @@ func (l layout) nameAddresses() props {
 
 // nameNode returns the properties that are specific to one NameNode.
 func (l layout) nameNode(i int) props {
-	p := props{"dfs.namenode.name.dir": "file://" + l.dir + "/" + string(l.named(nameNode, i))}
+	p := props{"dfs.namenode.name.dir": "file://" + l.dir + "/" + string(l.daemon(nameNode, i))}
 	if l.opts.HA { // both addresses are local, so the NameNode needs its id
 		p["dfs.ha.namenode.id"] = "nn" + strconv.Itoa(i+1)
 	}
 	return p
 }
 
-// managerAddresses returns the properties with the addresses of the ResourceManagers.
-func (l layout) managerAddresses() props {
+// resourceManagerAddresses returns the properties with the addresses of the ResourceManagers.
+func (l layout) resourceManagerAddresses() props {
 	p, id := props{}, ""
 	for i, m := range l.ends.rms {
 		if l.opts.HA {
@@ -97,8 +97,8 @@ func (l layout) resourceManager(i int) props {
 	return props{"yarn.resourcemanager.ha.id": "rm" + strconv.Itoa(i+1)}
 }
 
-// copyNames copies a formatted folder for each NameNode. With HA it also copies the shared edits.
-func (h *Hadoop) copyNames(k kit) error {
+// copyNameFolders copies a formatted folder for each NameNode. With HA it also copies the shared edits.
+func (h *Hadoop) copyNameFolders(k kit) error {
 	if !h.lay.opts.HA {
 		return copyTree(k.nnImage, h.box.path(string(NameNode)))
 	}
@@ -145,7 +145,7 @@ func (h *Hadoop) Activate(ctx context.Context, d Daemon) error {
 		return fmt.Errorf("activate %s: it has no standby", d)
 	}
 	if err := h.activate(ctx, d); err != nil {
-		return fmt.Errorf("activate %s: %w; its log says:\n%s", d, err, h.daemons[d].complaint())
+		return fmt.Errorf("activate %s: %w; its log says:\n%s", d, err, h.daemons[d].lastErrors())
 	}
 	return nil
 }
@@ -154,7 +154,7 @@ func (h *Hadoop) activate(ctx context.Context, d Daemon) error {
 	if err := h.waitState(ctx, d, ""); err != nil { // its ports are open
 		return err
 	}
-	other := h.lay.named(d.kind(), 1-d.index())
+	other := h.lay.daemon(d.kind(), 1-d.index())
 	if h.Pid(other) != 0 {
 		if err := h.waitState(ctx, other, ""); err != nil {
 			return err
@@ -229,7 +229,7 @@ func (h *Hadoop) transition(ctx context.Context, d Daemon, method string) error 
 	}
 	info := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), 0)
 	req := protowire.AppendBytes(protowire.AppendTag(nil, 1, protowire.BytesType), info)
-	return h.ask(ctx, address, "org.apache.hadoop.ha.HAServiceProtocol", method, req)
+	return h.callRPC(ctx, address, "org.apache.hadoop.ha.HAServiceProtocol", method, req)
 }
 
 // SafeMode makes the active NameNode enter or leave safe mode, in which nothing can be changed (ClientProtocol.setSafeMode,
@@ -240,16 +240,16 @@ func (h *Hadoop) SafeMode(ctx context.Context, enter bool) error {
 		action = 2 // SAFEMODE_ENTER
 	}
 	req := protowire.AppendVarint(protowire.AppendTag(nil, 1, protowire.VarintType), action)
-	return h.askNames(ctx, "setSafeMode", req)
+	return h.callNameNode(ctx, "setSafeMode", req)
 }
 
-// askNames makes one call of ClientProtocol to the active NameNode as superuser.
-func (h *Hadoop) askNames(ctx context.Context, method string, req []byte) error {
-	return h.ask(ctx, addr(h.lay.ends.nns[h.activeOf(nameNode).index()].rpc), "org.apache.hadoop.hdfs.protocol.ClientProtocol", method, req)
+// callNameNode makes one call of ClientProtocol to the active NameNode as superuser.
+func (h *Hadoop) callNameNode(ctx context.Context, method string, req []byte) error {
+	return h.callRPC(ctx, addr(h.lay.ends.nns[h.activeOf(nameNode).index()].rpc), "org.apache.hadoop.hdfs.protocol.ClientProtocol", method, req)
 }
 
-// ask sends an encoded RPC request as superuser and discards the response.
-func (h *Hadoop) ask(ctx context.Context, address, protocol, method string, req []byte) error {
+// callRPC sends an encoded RPC request as superuser and discards the response.
+func (h *Hadoop) callRPC(ctx context.Context, address, protocol, method string, req []byte) error {
 	client, err := yarnrpc.NewClient(yarnrpc.Options{Addresses: []string{address}, User: h.Superuser(), Auth: h.lay.opts.auth, CallTimeout: readyLimit,
 		Protocol: hrpc.Protocol{Name: protocol, Version: 1}, RetryFor: readyLimit})
 	if err != nil {

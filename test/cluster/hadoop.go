@@ -41,7 +41,7 @@ type Hadoop struct {
 // /tmp, /tmp/logs and /user/<OS user> exist. The first call on a machine fills the cache. ctx limits only the start.
 // The caller must call Close. The daemons also end if the caller dies.
 func StartHadoop(ctx context.Context, opts HadoopOptions) (*Hadoop, error) {
-	opts, err := opts.defaulted()
+	opts, err := opts.withDefaults()
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +109,7 @@ func (h *Hadoop) configure(kit kit) error {
 	if err != nil {
 		return err
 	}
-	if err := h.copyNames(kit); err != nil {
+	if err := h.copyNameFolders(kit); err != nil {
 		return fmt.Errorf("copy formatted name folder: %w", err)
 	}
 	for i := range h.lay.opts.DataNodes {

@@ -118,13 +118,13 @@ func TestLogsAreAggregated(t *testing.T) {
 // The shared Hadoop does not kill a container that exceeds its limit of virtual memory.
 func TestMemoryNotEnforced(t *testing.T) {
 	h, ctx := shared.Hadoop(t), testContext(t)
-	id := submit(ctx, t, h, hungry(8)+"; exit 7", 128)
+	id := submit(ctx, t, h, memoryHog(8)+"; exit 7", 128)
 	waitDiagnosis(ctx, t, h, id, "exitCode: 7")
 }
 
 func TestMemoryEnforced(t *testing.T) {
 	h, ctx := strict.Hadoop(t), testContext(t)
-	id := submit(ctx, t, h, hungry(600), 128)
+	id := submit(ctx, t, h, memoryHog(600), 128)
 	waitDiagnosis(ctx, t, h, id, "beyond the 'VIRTUAL' memory limit")
 }
 
@@ -155,7 +155,7 @@ func TestUnknownDaemon(t *testing.T) {
 	}
 }
 
-func TestDeadDaemonIsSaidAtOnce(t *testing.T) {
+func TestDeadDaemonIsReportedAtOnce(t *testing.T) {
 	ctx := testContext(t)
 	bad := HadoopOptions{HDFSOnly: true, HDFSSite: map[string]string{"dfs.namenode.http-address": "no-port-here"}}
 	_, err := StartHadoop(ctx, bad)

@@ -84,7 +84,7 @@ func (h *HBase) bringUp(ctx context.Context, opts HBaseOptions) error {
 	}
 	h.java = append(append([]string{j.java}, h.javaFlags(opts)...), "-cp", h.ConfDir+":"+path)
 	env := []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC"}
-	flags := append(quickStart(), "-Xmx512m")
+	flags := append(quickStartFlags(), "-Xmx512m")
 	if opts.Benchmark {
 		flags = []string{"-Xmx2g"}
 	}
@@ -96,7 +96,7 @@ func (h *HBase) bringUp(ctx context.Context, opts HBaseOptions) error {
 
 // prepareHBase fetches and compiles what is missing in the cache, and returns the class path.
 func prepareHBase(ctx context.Context, cache string, j jvm) (string, error) {
-	dir, err := prepared(ctx, cache, "hbase-"+shortHash(hbasePom), 3*fetchLimit, func(ctx context.Context, dir string) error {
+	dir, err := cachedFolder(ctx, cache, "hbase-"+shortHash(hbasePom), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		return mavenJars(ctx, cache, j, hbasePom, dir)
 	})
 	if err != nil {
@@ -106,7 +106,7 @@ func prepareHBase(ctx context.Context, cache string, j jvm) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	classes, err := prepared(ctx, cache, "hbase-classes-"+shortHash(hbaseServers+hbasePom+j.build), hbaseLimit, func(ctx context.Context, dir string) error {
+	classes, err := cachedFolder(ctx, cache, "hbase-classes-"+shortHash(hbaseServers+hbasePom+j.build), hbaseLimit, func(ctx context.Context, dir string) error {
 		return compileForHBase(ctx, j.java, jars, dir, "HBaseServers", hbaseServers)
 	})
 	return classes + ":" + jars, err
@@ -116,7 +116,7 @@ func compileForHBase(ctx context.Context, java, classPath, dir, class, source st
 	if err := os.WriteFile(filepath.Join(dir, class+".java"), []byte(source), 0o644); err != nil {
 		return err
 	}
-	_, err := output(ctx, dir, os.Environ(), java, "-XX:TieredStopAtLevel=1", "-m", "jdk.compiler/com.sun.tools.javac.Main", "-proc:none", "-cp", classPath, class+".java")
+	_, err := commandOutput(ctx, dir, os.Environ(), java, "-XX:TieredStopAtLevel=1", "-m", "jdk.compiler/com.sun.tools.javac.Main", "-proc:none", "-cp", classPath, class+".java")
 	return err
 }
 

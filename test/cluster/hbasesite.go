@@ -12,7 +12,7 @@ const HBaseMaxCell = 2 << 20
 
 // writeSite fills ConfDir.
 func (h *HBase) writeSite(ctx context.Context, opts HBaseOptions) error {
-	site := h.site().with(hbaseQuickly())
+	site := h.site().with(hbaseFastSettings())
 	core := props{
 		// The usual local file system keeps the end of the write-ahead log in a buffer, which SIGKILL loses.
 		"fs.file.impl":                 "org.apache.hadoop.fs.RawLocalFileSystem",
@@ -65,8 +65,8 @@ func (h *HBase) site() props {
 	}
 }
 
-// hbaseQuickly has the properties that shorten waits and save memory.
-func hbaseQuickly() props {
+// hbaseFastSettings has the properties that shorten waits and save memory.
+func hbaseFastSettings() props {
 	p := props{
 		"hbase.regionserver.msginterval":                "500",
 		"hbase.master.wait.on.regionservers.maxtostart": "1",

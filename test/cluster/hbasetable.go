@@ -46,7 +46,7 @@ func (t HBaseTable) Put(ctx context.Context, cells ...HBaseCell) error {
 // Cells returns all versions of the cells whose row keys have a prefix. They are ordered by row and column, the
 // newest version first.
 func (t HBaseTable) Cells(ctx context.Context, prefix string) ([]HBaseCell, error) {
-	fields, err := t.hbase.ask(ctx, "cells", t.Name, prefix)
+	fields, err := t.hbase.runCommand(ctx, "cells", t.Name, prefix)
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +63,7 @@ func (t HBaseTable) Cells(ctx context.Context, prefix string) ([]HBaseCell, erro
 
 // Regions returns the first row key of each region.
 func (t HBaseTable) Regions(ctx context.Context) ([]string, error) {
-	return t.hbase.ask(ctx, "regions", t.Name)
+	return t.hbase.runCommand(ctx, "regions", t.Name)
 }
 
 // Split splits a region at a row key, and returns when hbase:meta lists the new regions.
@@ -118,12 +118,12 @@ func (t HBaseTable) Revoke(ctx context.Context, user, letters string) error {
 }
 
 func (h *HBase) do(ctx context.Context, command string, args ...string) error {
-	_, err := h.ask(ctx, command, args...)
+	_, err := h.runCommand(ctx, command, args...)
 	return err
 }
 
-// ask runs a command of HBaseServers.java.
-func (h *HBase) ask(ctx context.Context, command string, args ...string) ([]string, error) {
+// runCommand runs a command of HBaseServers.java.
+func (h *HBase) runCommand(ctx context.Context, command string, args ...string) ([]string, error) {
 	var body strings.Builder
 	for _, arg := range args {
 		body.WriteString(base64.StdEncoding.EncodeToString([]byte(arg)) + "\n")

@@ -48,8 +48,8 @@ type Hive struct {
 // StartHive starts a metastore and, with Hive 4 or HiveOptions.Queries, a HiveServer2 in the same JVM, and returns when both listen. The first
 // call on a machine fetches the jars and makes the metastore's database. ctx limits only the start.
 func StartHive(ctx context.Context, opts HiveOptions) (*Hive, error) {
-	setZero(&opts.Version, Hive4)
-	setZero(&opts.DefaultFS, "file:///")
+	setDefault(&opts.Version, Hive4)
+	setDefault(&opts.DefaultFS, "file:///")
 	cache, err := cacheDir()
 	if err != nil {
 		return nil, err

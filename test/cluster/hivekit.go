@@ -60,11 +60,11 @@ func prepareHive(ctx context.Context, cache string, version HiveVersion) (hiveKi
 		}
 	}
 	name := fmt.Sprintf("hive-%s-%s", version, shortHash(pom+hiveServers+j.build))
-	dir, err := prepared(ctx, cache, name, 5*fetchLimit, func(ctx context.Context, dir string) error {
+	dir, err := cachedFolder(ctx, cache, name, 5*fetchLimit, func(ctx context.Context, dir string) error {
 		if err := mavenJars(ctx, cache, j, pom, dir); err != nil {
 			return err
 		}
-		return furnishHive(ctx, cache, j, kit, version, dir)
+		return buildHiveKit(ctx, cache, j, kit, version, dir)
 	})
 	if err != nil {
 		return hiveKit{}, err
@@ -85,13 +85,13 @@ const java8Package = "openjdk=8.0.472"
 
 // java8 returns a Java 8 in the cache.
 func java8(ctx context.Context, cache string) (jvm, error) {
-	dir, err := prepared(ctx, cache, "java-"+shortHash(java8Package), 3*fetchLimit, func(ctx context.Context, dir string) error {
+	dir, err := cachedFolder(ctx, cache, "java-"+shortHash(java8Package), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		micromamba := tool{program: "micromamba"}.find()
 		if micromamba == "" {
 			return errors.New("the tests with Hive 3 fetch Java 8 with micromamba: put that program into PATH")
 		}
-		return thrice(ctx, func(ctx context.Context) error {
-			_, err := output(ctx, dir, os.Environ(), micromamba, "create", "-y", "-q", "-p", filepath.Join(dir, "jdk"), "-c", "conda-forge", java8Package)
+		return retryDownload(ctx, func(ctx context.Context) error {
+			_, err := commandOutput(ctx, dir, os.Environ(), micromamba, "create", "-y", "-q", "-p", filepath.Join(dir, "jdk"), "-c", "conda-forge", java8Package)
 			return err
 		})
 	})
@@ -99,8 +99,8 @@ func java8(ctx context.Context, cache string) (jvm, error) {
 	return jvm{home: home, java: filepath.Join(home, "bin", "java")}, err
 }
 
-// furnishHive compiles the launcher, and makes the database with the scripts of the distribution.
-func furnishHive(ctx context.Context, cache string, j jvm, kit hiveKit, version HiveVersion, dir string) error {
+// buildHiveKit compiles the launcher, and makes the database with the scripts of the distribution.
+func buildHiveKit(ctx context.Context, cache string, j jvm, kit hiveKit, version HiveVersion, dir string) error {
 	artifact, folder, schemaTool := version.distribution()
 	err := runMaven(ctx, cache, j, dir, "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy", "-DoutputDirectory="+dir,
 		fmt.Sprintf("-Dartifact=org.apache.hive:%s:%s:tar.gz:bin", artifact, version))
@@ -108,7 +108,7 @@ func furnishHive(ctx context.Context, cache string, j jvm, kit hiveKit, version 
 		return err
 	}
 	archive := filepath.Join(dir, fmt.Sprintf("%s-%s-bin.tar.gz", artifact, version))
-	if _, err := output(ctx, dir, os.Environ(), "tar", "-xzf", archive); err != nil {
+	if _, err := commandOutput(ctx, dir, os.Environ(), "tar", "-xzf", archive); err != nil {
 		return err
 	}
 	home := filepath.Join(dir, folder)
@@ -131,7 +131,7 @@ func compileHive(ctx context.Context, j jvm, dir string) error {
 	if err != nil {
 		return err
 	}
-	_, err = output(ctx, dir, os.Environ(), j.java, "-m", "jdk.compiler/com.sun.tools.javac.Main",
+	_, err = commandOutput(ctx, dir, os.Environ(), j.java, "-m", "jdk.compiler/com.sun.tools.javac.Main",
 		"--release", "8", "-proc:none", "-cp", jars, "-d", filepath.Join(dir, "classes"), source)
 	return err
 }
@@ -158,7 +158,7 @@ func makeHiveSchema(ctx context.Context, kit hiveKit, dir, home, schemaTool stri
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
 	defer cancel()
 	env := append(kit.env(work), "METASTORE_HOME="+home)
-	if _, err := output(ctx, work, env, kit.argv(work, schemaTool, "-dbType", "derby", "-initSchema")...); err != nil {
+	if _, err := commandOutput(ctx, work, env, kit.argv(work, schemaTool, "-dbType", "derby", "-initSchema")...); err != nil {
 		return err
 	}
 	locks, err := filepath.Glob(filepath.Join(lay.db, "*.lck"))
@@ -183,7 +183,7 @@ func (k hiveKit) argv(dir, class string, args ...string) []string {
 	argv := []string{k.jvm.java, "-Xmx512m", "-Djava.io.tmpdir=" + dir + "/tmp",
 		"-Dderby.stream.error.file=" + dir + "/log/derby.log", "-Dderby.system.durability=test",
 		"-Dlog4j2.configurationFile=" + dir + "/conf/log4j2.properties"}
-	argv = append(append(argv, quickStart()...), k.flags...)
+	argv = append(append(argv, quickStartFlags()...), k.flags...)
 	return append(append(argv, "-cp", dir+"/conf:"+k.classPath, class), args...)
 }
 

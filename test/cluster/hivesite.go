@@ -50,9 +50,9 @@ func (l hiveLayout) core() props {
 	}.with(l.hadoop)
 }
 
-// expressions returns the class that filters partitions by a query's conditions. The full class is part of HiveServer2.
+// expressionProxy returns the class that filters partitions by a query's conditions. The full class is part of HiveServer2.
 // That of a standalone metastore refuses all conditions.
-func (l hiveLayout) expressions() string {
+func (l hiveLayout) expressionProxy() string {
 	if l.server == 0 {
 		return "org.apache.hadoop.hive.metastore.DefaultPartitionExpressionProxy"
 	}
@@ -71,7 +71,7 @@ func (l hiveLayout) hive() props {
 		"hive.metastore.warehouse.external.dir": l.warehouse + "-ext",
 		"metastore.thrift.bind.host":            "127.0.0.1", "metastore.thrift.port": fmt.Sprint(l.metastore),
 		"metastore.schema.verification": "true", "datanucleus.schema.autoCreateAll": "false",
-		"metastore.expression.proxy":       l.expressions(),
+		"metastore.expression.proxy":       l.expressionProxy(),
 		"metastore.task.threads.always":    "org.apache.hadoop.hive.metastore.events.EventCleanerTask",
 		"metastore.compactor.initiator.on": "false", "metastore.compactor.cleaner.on": "false", "hive.compactor.initiator.on": "false",
 		"metastore.housekeeping.threads.on": "false", "metastore.event.db.notification.api.auth": "false",

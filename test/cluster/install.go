@@ -53,7 +53,7 @@ func install(ctx context.Context, cache string, tools ...tool) error {
 		return err
 	}
 	defer l.Close()
-	pkgs := missing(tools)
+	pkgs := missingPackages(tools)
 	if len(pkgs) == 0 {
 		return nil
 	}
@@ -65,24 +65,24 @@ func install(ctx context.Context, cache string, tools ...tool) error {
 	defer cancel()
 	env := append(os.Environ(), "DEBIAN_FRONTEND=noninteractive")
 	argv := append([]string{"apt-get", "install", "-y", "-q", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=300"}, pkgs...)
-	err = thrice(ctx, func(ctx context.Context) error {
-		_, err := output(ctx, "/", env, "apt-get", "update", "-q")
+	err = retryDownload(ctx, func(ctx context.Context) error {
+		_, err := commandOutput(ctx, "/", env, "apt-get", "update", "-q")
 		if err == nil {
-			_, err = output(ctx, "/", env, argv...)
+			_, err = commandOutput(ctx, "/", env, argv...)
 		}
 		return err
 	})
 	if err != nil {
 		return fmt.Errorf("install %s (by hand: %s): %w", strings.Join(pkgs, " "), advice, err)
 	}
-	if left := missing(tools); len(left) > 0 {
+	if left := missingPackages(tools); len(left) > 0 {
 		return fmt.Errorf("install %s: apt-get reports success but their programs are not there", strings.Join(left, " "))
 	}
 	return nil
 }
 
-// missing returns the packages of the tools that were not found, each once.
-func missing(tools []tool) []string {
+// missingPackages returns the packages of the tools that were not found, each once.
+func missingPackages(tools []tool) []string {
 	var pkgs []string
 	seen := map[string]bool{}
 	for _, t := range tools {

@@ -22,7 +22,7 @@ const copyGoal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-de
 
 // hadoopJars returns the folder with every jar of pom.xml, fetched by Maven once per content of pom.xml.
 func hadoopJars(ctx context.Context, cache string, j jvm) (string, error) {
-	return prepared(ctx, cache, "hadoop-"+shortHash(hadoopPom), 3*fetchLimit, func(ctx context.Context, dir string) error {
+	return cachedFolder(ctx, cache, "hadoop-"+shortHash(hadoopPom), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		return mavenJars(ctx, cache, j, hadoopPom, dir)
 	})
 }
@@ -49,14 +49,14 @@ func runMaven(ctx context.Context, cache string, j jvm, dir string, args ...stri
 	defer l.Close()
 	argv := append([]string{maven.find(), "-B", "-q", "-Dmaven.repo.local=" + filepath.Join(cache, "m2")}, args...)
 	env := append(os.Environ(), "JAVA_HOME="+j.home)
-	return thrice(ctx, func(ctx context.Context) error {
-		_, err := output(ctx, dir, env, argv...)
+	return retryDownload(ctx, func(ctx context.Context) error {
+		_, err := commandOutput(ctx, dir, env, argv...)
 		return err
 	})
 }
 
-// thrice tries a download up to three times. fetchLimit applies to each try.
-func thrice(ctx context.Context, fetch func(context.Context) error) error {
+// retryDownload tries a download up to three times. fetchLimit applies to each try.
+func retryDownload(ctx context.Context, fetch func(context.Context) error) error {
 	var err error
 	for range 3 {
 		tryCtx, cancel := context.WithTimeout(ctx, fetchLimit)

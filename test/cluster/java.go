@@ -29,9 +29,9 @@ type jvm struct {
 	build string // first 12 hex digits of the hash of what java -version prints; an AppCDS archive fits one build only
 }
 
-// quickStart returns JVM flags for servers that live for minutes and share few cores. They leave out the optimising compiler,
+// quickStartFlags returns JVM flags for servers that live for minutes and share few cores. They leave out the optimising compiler,
 // the verification of classes, and the full collections that a growing metaspace causes. Later flags override them.
-func quickStart() []string {
+func quickStartFlags() []string {
 	return []string{"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m", "-XX:-UsePerfData",
 		"-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"}
 }
@@ -61,7 +61,7 @@ func inspectJVM(ctx context.Context, java string) (jvm, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, readyLimit)
 	defer cancel()
-	out, err := output(ctx, "/", os.Environ(), real, "-version")
+	out, err := commandOutput(ctx, "/", os.Environ(), real, "-version")
 	if err != nil {
 		return jvm{}, err
 	}

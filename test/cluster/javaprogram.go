@@ -17,7 +17,7 @@ func JavaProgram(ctx context.Context, pom, class, source string) ([]string, erro
 	if err != nil {
 		return nil, err
 	}
-	dir, err := prepared(ctx, cache, "jars-"+shortHash(pom), 3*fetchLimit, func(ctx context.Context, dir string) error {
+	dir, err := cachedFolder(ctx, cache, "jars-"+shortHash(pom), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		return mavenJars(ctx, cache, j, pom, dir)
 	})
 	if err != nil {
@@ -30,11 +30,11 @@ func JavaProgram(ctx context.Context, pom, class, source string) ([]string, erro
 	java := func(args ...string) []string {
 		return append([]string{j.java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx1g"}, args...)
 	}
-	classes, err := prepared(ctx, cache, class+"-"+shortHash(pom+source+j.build), fetchLimit, func(ctx context.Context, dir string) error {
+	classes, err := cachedFolder(ctx, cache, class+"-"+shortHash(pom+source+j.build), fetchLimit, func(ctx context.Context, dir string) error {
 		if err := os.WriteFile(filepath.Join(dir, class+".java"), []byte(source), 0o644); err != nil {
 			return err
 		}
-		_, err := output(ctx, dir, os.Environ(), java("-m", "jdk.compiler/com.sun.tools.javac.Main", "-proc:none", "-cp", jars, class+".java")...)
+		_, err := commandOutput(ctx, dir, os.Environ(), java("-m", "jdk.compiler/com.sun.tools.javac.Main", "-proc:none", "-cp", jars, class+".java")...)
 		return err
 	})
 	return java("--add-opens=java.base/java.net=ALL-UNNAMED", "--add-opens=java.base/java.nio=ALL-UNNAMED", "-cp", classes+":"+jars, class), err

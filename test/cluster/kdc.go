@@ -125,7 +125,7 @@ func (k *KDC) bringUp(ctx context.Context, moreConf string) error {
 			return err
 		}
 	}
-	if _, err := output(ctx, k.box.dir, k.env(), kdbUtil.find(), "create", "-s", "-r", k.realm, "-P", "master"); err != nil {
+	if _, err := commandOutput(ctx, k.box.dir, k.env(), kdbUtil.find(), "create", "-s", "-r", k.realm, "-P", "master"); err != nil {
 		return err
 	}
 	k.server = k.box.newProcess("krb5kdc", []string{krb5kdc.find(), "-n", "-r", k.realm, "-P", k.box.path("kdc.pid")}, k.env())
@@ -199,7 +199,7 @@ func (k *KDC) admin(ctx context.Context, commands ...string) error {
 	if err := os.WriteFile(script, []byte(strings.Join(commands, "\n")+"\n"), 0o600); err != nil {
 		return err
 	}
-	_, err := output(ctx, k.box.dir, k.env(), "/bin/sh", "-c", `exec "$0" -r `+k.realm+` < "$1"`, kadmin.find(), script)
+	_, err := commandOutput(ctx, k.box.dir, k.env(), "/bin/sh", "-c", `exec "$0" -r `+k.realm+` < "$1"`, kadmin.find(), script)
 	return err
 }
 
@@ -211,7 +211,7 @@ func (k *KDC) Ticket(ctx context.Context, principal, keytab string, life time.Du
 	if life > 0 {
 		argv = append(argv, "-l", fmt.Sprintf("%ds", int(life.Seconds())))
 	}
-	if _, err := output(ctx, k.box.dir, k.env(), append(argv, principal)...); err != nil {
+	if _, err := commandOutput(ctx, k.box.dir, k.env(), append(argv, principal)...); err != nil {
 		return "", fmt.Errorf("get ticket of %s: %w", principal, err)
 	}
 	return file, nil

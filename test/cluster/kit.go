@@ -50,7 +50,7 @@ func prepareKit(ctx context.Context, cache string, ha bool) (kit, error) {
 // format makes a formatted name folder or, for a pair of NameNodes, a folder with "nn" and "shared-edits". The cluster id is
 // the same for all Hadoops of this package.
 func (k kit) format(ctx context.Context, cache, name string, ha bool) (string, error) {
-	return prepared(ctx, cache, name, prepareLimit, func(ctx context.Context, dir string) error {
+	return cachedFolder(ctx, cache, name, prepareLimit, func(ctx context.Context, dir string) error {
 		work, err := os.MkdirTemp("", "weft-format-")
 		if err != nil {
 			return err
@@ -68,7 +68,7 @@ func (k kit) format(ctx context.Context, cache, name string, ha bool) (string, e
 			return err
 		}
 		argv := append(k.argv(work, NameNode), "-format", "-force", "-nonInteractive", "-clusterid", "weft-test")
-		if _, err := output(ctx, work, k.env(work, string(NameNode)), argv...); err != nil {
+		if _, err := commandOutput(ctx, work, k.env(work, string(NameNode)), argv...); err != nil {
 			return err
 		}
 		if !ha {
@@ -85,7 +85,7 @@ func (k kit) format(ctx context.Context, cache, name string, ha bool) (string, e
 
 // serverArgv begins the command line of a server that works in dir.
 func (j jvm) serverArgv(dir string, heapMiB int) []string {
-	argv := append([]string{j.java, fmt.Sprintf("-Xmx%dm", heapMiB), "-Djava.io.tmpdir=" + dir + "/tmp"}, quickStart()...)
+	argv := append([]string{j.java, fmt.Sprintf("-Xmx%dm", heapMiB), "-Djava.io.tmpdir=" + dir + "/tmp"}, quickStartFlags()...)
 	for _, pkg := range []string{"java.lang", "java.util", "java.io"} {
 		argv = append(argv, "--add-opens", "java.base/"+pkg+"=ALL-UNNAMED")
 	}

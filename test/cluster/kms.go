@@ -38,7 +38,7 @@ type KMS struct {
 
 // prepareKMS returns a folder with the jars of the KMS, its keys, and its certificate.
 func prepareKMS(ctx context.Context, cache string, k kit) (string, error) {
-	return prepared(ctx, cache, "kms-"+shortHash(kmsPom), 3*fetchLimit, func(ctx context.Context, dir string) error {
+	return cachedFolder(ctx, cache, "kms-"+shortHash(kmsPom), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		if err := mavenJars(ctx, cache, k.jvm, kmsPom, dir); err != nil {
 			return err
 		}
@@ -52,7 +52,7 @@ func prepareKMS(ctx context.Context, cache string, k kit) (string, error) {
 			append(strings.Fields(keyShell+ZoneKey+" -size 256 -provider"), "jceks://file"+dir+"/keys/keys.jceks"),
 			append(strings.Fields(keyShell+BobsZoneKey+" -size 128 -provider"), "jceks://file"+dir+"/keys/keys.jceks"),
 		} {
-			if _, err := output(ctx, dir, k.env(dir, ""), slices.Concat(java, args)...); err != nil {
+			if _, err := commandOutput(ctx, dir, k.env(dir, ""), slices.Concat(java, args)...); err != nil {
 				return err
 			}
 		}
@@ -125,7 +125,7 @@ func (s *SecureHadoop) Zone(ctx context.Context, dir, owner, key string) error {
 	if err := s.Mkdir(ctx, dir, owner, "700"); err != nil {
 		return err
 	}
-	if err := s.askNames(ctx, "createEncryptionZone", texts(dir, key)); err != nil {
+	if err := s.callNameNode(ctx, "createEncryptionZone", encodeStrings(dir, key)); err != nil {
 		return fmt.Errorf("make encryption zone %s: %w", dir, err)
 	}
 	return nil

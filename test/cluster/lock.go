@@ -51,7 +51,7 @@ func lock(ctx context.Context, path string, limit time.Duration) (*fileLock, err
 	err := Await(ctx, limit, "lock "+path, func(context.Context) (err error) {
 		l, err = tryLock(path)
 		if err != nil && !errors.Is(err, ErrLocked) {
-			return fmt.Errorf("%w: %w", errHopeless, err)
+			return fmt.Errorf("%w: %w", errPermanent, err)
 		}
 		return err
 	})

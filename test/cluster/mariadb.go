@@ -75,7 +75,7 @@ func (d *Database) bringUp(ctx context.Context, template string, argv func(conf 
 		return err
 	}
 	conf := d.box.path("my.cnf")
-	all := databasePlace(d.box.dir, d.Port).with(settings)
+	all := databasePaths(d.box.dir, d.Port).with(settings)
 	if err := os.WriteFile(conf, []byte(all.optionFile()), 0o644); err != nil {
 		return fmt.Errorf("write options: %w", err)
 	}
@@ -86,8 +86,8 @@ func (d *Database) bringUp(ctx context.Context, template string, argv func(conf 
 	return d.open(ctx)
 }
 
-// databasePlace returns the options for the folders and the port of a MariaDB or MySQL.
-func databasePlace(dir string, port int) props {
+// databasePaths returns the options for the folders and the port of a MariaDB or MySQL.
+func databasePaths(dir string, port int) props {
 	return props{
 		"datadir": dir + "/data", "tmpdir": dir + "/tmp", "socket": dir + "/s.sock", "pid-file": dir + "/pid",
 		"port": fmt.Sprint(port), "bind-address": "127.0.0.1", "skip-name-resolve": "1",
@@ -126,19 +126,19 @@ func (p props) optionFile() string {
 
 // mariadbTemplate returns an initialised data folder for the installed version; copying it takes 0.05 s, making it 2 to 5 s.
 func mariadbTemplate(ctx context.Context, cache string) (string, error) {
-	version, err := output(ctx, "/", os.Environ(), mariadbd.find(), "--version")
+	version, err := commandOutput(ctx, "/", os.Environ(), mariadbd.find(), "--version")
 	if err != nil {
 		return "", err
 	}
 	installDB := tool{"mariadb-install-db", "mariadb-server-core"}
-	return prepared(ctx, cache, "mariadb-"+shortHash(version), prepareLimit, func(ctx context.Context, dir string) error {
+	return cachedFolder(ctx, cache, "mariadb-"+shortHash(version), prepareLimit, func(ctx context.Context, dir string) error {
 		conf := filepath.Join(dir, "my.cnf")
 		defer os.Remove(conf)
 		settings := props{"datadir": dir, "innodb_log_file_size": "64M", "skip-log-bin": "1", "user": osUser()}
 		if err := os.WriteFile(conf, []byte(settings.optionFile()), 0o644); err != nil {
 			return err
 		}
-		_, err := output(ctx, "/", os.Environ(), installDB.find(), "--defaults-file="+conf,
+		_, err := commandOutput(ctx, "/", os.Environ(), installDB.find(), "--defaults-file="+conf,
 			"--auth-root-authentication-method=normal", "--skip-test-db", "--user="+osUser())
 		return err
 	})

@@ -15,8 +15,8 @@ import (
 // is not retried for an hour.
 var ErrNoMySQL = errors.New("mysql cannot be had")
 
-// retryFailed is the time before a failed download is retried.
-const retryFailed = time.Hour
+// downloadRetryPause is the time before a failed download is retried.
+const downloadRetryPause = time.Hour
 
 // sidSuite is the only Debian suite with MySQL. Its version changes, so tests must not depend on it.
 const sidSuite = "sid"
@@ -49,11 +49,11 @@ func StartMySQL(ctx context.Context, opts DatabaseOptions) (*Database, error) {
 // mysqlRoot returns the folder with the unpacked packages.
 func mysqlRoot(ctx context.Context, cache string) (string, error) {
 	mark := filepath.Join(cache, "mysql-"+sidSuite+".failed")
-	if st, err := os.Stat(mark); err == nil && time.Since(st.ModTime()) < retryFailed {
+	if st, err := os.Stat(mark); err == nil && time.Since(st.ModTime()) < downloadRetryPause {
 		why, err := os.ReadFile(mark)
 		return "", errors.Join(fmt.Errorf("download failed at %s (remove %s to try again): %s", st.ModTime().Format(time.TimeOnly), mark, why), err)
 	}
-	root, err := prepared(ctx, cache, "mysql-"+sidSuite, 2*fetchLimit, downloadMySQL)
+	root, err := cachedFolder(ctx, cache, "mysql-"+sidSuite, 2*fetchLimit, downloadMySQL)
 	if err != nil && ctx.Err() != nil { // the caller cancelled; the mirror may still work
 		return "", err
 	}
@@ -85,12 +85,12 @@ func downloadMySQL(ctx context.Context, dir string) error {
 		"-o", "Dir::State=" + apt, "-o", "Dir::State::lists=" + apt + "/lists", "-o", "Dir::State::status=" + apt + "/status",
 		"-o", "Dir::Cache=" + apt, "-o", "Dir::Cache::archives=" + apt + "/archives",
 		"-o", "APT::Sandbox::User=root", "-o", "Acquire::Languages=none", "-o", "Acquire::Retries=2"}
-	if _, err := output(ctx, dir, os.Environ(), append(get, "update")...); err != nil {
+	if _, err := commandOutput(ctx, dir, os.Environ(), append(get, "update")...); err != nil {
 		return err
 	}
 	fetch := append(get, "-o", "APT::Install-Recommends=false", "-o", "Debug::NoLocking=true",
 		"install", "-y", "--download-only", "mysql-server-core")
-	if _, err := output(ctx, dir, os.Environ(), fetch...); err != nil {
+	if _, err := commandOutput(ctx, dir, os.Environ(), fetch...); err != nil {
 		return err
 	}
 	return errors.Join(unpack(ctx, apt, dir), os.RemoveAll(apt))
@@ -106,7 +106,7 @@ func unpack(ctx context.Context, apt, dir string) error {
 		if name := filepath.Base(deb); strings.Contains(name, "perl") || strings.Contains(name, "gconv") {
 			continue
 		}
-		if _, err := output(ctx, dir, os.Environ(), "dpkg", "-x", deb, dir); err != nil {
+		if _, err := commandOutput(ctx, dir, os.Environ(), "dpkg", "-x", deb, dir); err != nil {
 			return err
 		}
 	}
@@ -164,7 +164,7 @@ func (m mysqlServer) settings() props {
 // template returns an initialised data folder, which takes 18 s to create. It is stored with the unpacked packages, so
 // each version has its own.
 func (m mysqlServer) template(ctx context.Context) (string, error) {
-	return prepared(ctx, m.root, "data-template", prepareLimit, func(ctx context.Context, dir string) error {
+	return cachedFolder(ctx, m.root, "data-template", prepareLimit, func(ctx context.Context, dir string) error {
 		work, err := os.MkdirTemp("", "weft-mysql-")
 		if err != nil {
 			return err
@@ -175,7 +175,7 @@ func (m mysqlServer) template(ctx context.Context) (string, error) {
 		if err := os.WriteFile(conf, []byte(m.settings().with(place).optionFile()), 0o644); err != nil {
 			return err
 		}
-		if _, err = output(ctx, work, os.Environ(), append(m.argv(conf), "--initialize-insecure")...); err != nil {
+		if _, err = commandOutput(ctx, work, os.Environ(), append(m.argv(conf), "--initialize-insecure")...); err != nil {
 			log, _ := os.ReadFile(work + "/err.log") // may not be there yet
 			return fmt.Errorf("%w: %s", err, log)
 		}

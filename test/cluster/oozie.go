@@ -52,7 +52,7 @@ func StartOozie(ctx context.Context, h *SecureHadoop) (*Oozie, error) {
 
 // prepareOozie returns a folder with "jars" and "classes".
 func prepareOozie(ctx context.Context, cache string, j jvm) (string, error) {
-	return prepared(ctx, cache, "oozie-"+shortHash(ooziePom+jhsCredentials+j.build), 3*fetchLimit, func(ctx context.Context, dir string) error {
+	return cachedFolder(ctx, cache, "oozie-"+shortHash(ooziePom+jhsCredentials+j.build), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		if err := mavenJars(ctx, cache, j, ooziePom, dir); err != nil {
 			return err
 		}
@@ -95,8 +95,8 @@ func (o *Oozie) bringUp(ctx context.Context, h *SecureHadoop) error {
 		if err := server.alive(); err != nil {
 			return err
 		}
-		if complaint := server.complaint(); strings.Contains(complaint, `in thread "main"`) { // the process does not exit
-			return fmt.Errorf("%w: %s", errHopeless, complaint)
+		if complaint := server.lastErrors(); strings.Contains(complaint, `in thread "main"`) { // the process does not exit
+			return fmt.Errorf("%w: %s", errPermanent, complaint)
 		}
 		return getJSON(ctx, o.url+"/v1/admin/status", nil)
 	})
@@ -115,7 +115,7 @@ func (o *Oozie) configure(ctx context.Context, h *SecureHadoop, jars string) err
 	}
 	hadoop, conf := h.lay.confDirs()["client"], o.box.path("conf")
 	hadoop.yarn = hadoop.yarn.with(props{"yarn.application.classpath": jars + "," + conf, "mapreduce.application.classpath": jars,
-		"oozie.launcher.javaopts": "-Xmx256m " + strings.Join(append(quickStart(), h.kit.flags...), " ")})
+		"oozie.launcher.javaopts": "-Xmx256m " + strings.Join(append(quickStartFlags(), h.kit.flags...), " ")})
 	if h.KMS != nil { // Oozie passes the site files on to its actions, but not ssl-client.xml
 		hadoop.core["ssl.client.truststore.location"] = h.KMS.Truststore
 	}

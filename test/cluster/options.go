@@ -54,14 +54,14 @@ type HadoopOptions struct {
 	auth login.Auth // of the superuser, on a cluster with Kerberos
 }
 
-// defaulted fills in defaults and refuses values that are out of range.
-func (o HadoopOptions) defaulted() (HadoopOptions, error) {
-	setZero(&o.NodeManagers, 1)
-	setZero(&o.DataNodes, 1)
-	setZero(&o.NodeMemoryMB, 8192)
-	setZero(&o.NodeVCores, 16)
-	setZero(&o.NodeExpiry, 30*time.Second)
-	setZero(&o.AMExpiry, 60*time.Second)
+// withDefaults fills in defaults and refuses values that are out of range.
+func (o HadoopOptions) withDefaults() (HadoopOptions, error) {
+	setDefault(&o.NodeManagers, 1)
+	setDefault(&o.DataNodes, 1)
+	setDefault(&o.NodeMemoryMB, 8192)
+	setDefault(&o.NodeVCores, 16)
+	setDefault(&o.NodeExpiry, 30*time.Second)
+	setDefault(&o.AMExpiry, 60*time.Second)
 	if o.NodeManagers < 0 || o.NodeManagers > maxNodeManagers {
 		return o, fmt.Errorf("start hadoop: %d NodeManagers asked for, possible are 1 to %d", o.NodeManagers, maxNodeManagers)
 	}
@@ -74,7 +74,7 @@ func (o HadoopOptions) defaulted() (HadoopOptions, error) {
 	return o, nil
 }
 
-func setZero[T comparable](v *T, def T) {
+func setDefault[T comparable](v *T, def T) {
 	var zero T
 	if *v == zero {
 		*v = def

@@ -89,14 +89,14 @@ func (p *Postgres) bringUp(ctx context.Context, template string, opts PostgresOp
 	if err != nil {
 		return err
 	}
-	if err := who.give(data, p.box.path("sock"), p.box.path("server.key"), p.box.path("server.pem"), p.CAFile); err != nil {
+	if err := who.chown(data, p.box.path("sock"), p.box.path("server.key"), p.box.path("server.pem"), p.CAFile); err != nil {
 		return err
 	}
 	if err := errors.Join(os.Chmod(p.box.dir, 0o755), os.Chmod(data, 0o700)); err != nil {
 		return err
 	}
 	env := []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC", "HOME=" + p.box.dir}
-	p.proc = p.box.newProcess("postgresql", who.as(postgresServer.find(), "-D", data), env)
+	p.proc = p.box.newProcess("postgresql", who.command(postgresServer.find(), "-D", data), env)
 	if err := p.proc.start(); err != nil {
 		return err
 	}

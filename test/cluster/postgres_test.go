@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-func askPostgres(ctx context.Context, t *testing.T, p *Postgres, database, question, want string) {
+func wantPostgresResult(ctx context.Context, t *testing.T, p *Postgres, database, question, want string) {
 	t.Helper()
 	rows, err := p.Query(ctx, database, question)
 	if err != nil {
@@ -30,10 +30,10 @@ func TestPostgresServes(t *testing.T) {
 	if err != nil || a == b {
 		t.Fatalf("databases %q and %q: %v", a, b, err)
 	}
-	askPostgres(ctx, t, p, a, "SELECT current_database()", a)
-	askPostgres(ctx, t, p, "", "SHOW timezone", "UTC")
-	askPostgres(ctx, t, p, "", "SHOW server_encoding", "UTF8")
-	askPostgres(ctx, t, p, "", "SHOW server_version", p.Version)
+	wantPostgresResult(ctx, t, p, a, "SELECT current_database()", a)
+	wantPostgresResult(ctx, t, p, "", "SHOW timezone", "UTC")
+	wantPostgresResult(ctx, t, p, "", "SHOW server_encoding", "UTF8")
+	wantPostgresResult(ctx, t, p, "", "SHOW server_version", p.Version)
 }
 
 func TestPostgresSpeaksTLS(t *testing.T) {
@@ -77,7 +77,7 @@ func TestPostgresSurvivesKill(t *testing.T) {
 	if p.Pid() == 0 || p.Pid() == before {
 		t.Errorf("pid %d, before %d", p.Pid(), before)
 	}
-	askPostgres(ctx, t, p, database, "SELECT count(*) FROM t", "2")
+	wantPostgresResult(ctx, t, p, database, "SELECT count(*) FROM t", "2")
 }
 
 func TestPostgresPauses(t *testing.T) {
@@ -99,7 +99,7 @@ func TestPostgresPauses(t *testing.T) {
 	if err := p.Resume(); err != nil {
 		t.Fatal(err)
 	}
-	askPostgres(ctx, t, p, "", "SELECT 1", "1")
+	wantPostgresResult(ctx, t, p, "", "SELECT 1", "1")
 }
 
 func TestPostgresOptions(t *testing.T) {
@@ -109,7 +109,7 @@ func TestPostgresOptions(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer p.Close()
-	askPostgres(ctx, t, p, "", "SHOW work_mem", "5MB")
+	wantPostgresResult(ctx, t, p, "", "SHOW work_mem", "5MB")
 	if _, err := StartPostgres(ctx, PostgresOptions{Server: map[string]string{"no_such_option": "1"}}); err == nil || !strings.Contains(err.Error(), "contains errors") {
 		t.Errorf("an unknown option: %v", err)
 	}

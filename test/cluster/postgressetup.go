@@ -39,16 +39,16 @@ func postgresUser() (account, error) {
 	return account{uid: uid, gid: gid, switched: true}, errors.Join(err1, err2)
 }
 
-// as returns a command line that runs argv as the account. setpriv calls exec, so the process id stays the same.
-func (a account) as(argv ...string) []string {
+// command returns a command line that runs argv as the account. setpriv calls exec, so the process id stays the same.
+func (a account) command(argv ...string) []string {
 	if !a.switched {
 		return argv
 	}
 	return append([]string{"setpriv", "--reuid=" + strconv.Itoa(a.uid), "--regid=" + strconv.Itoa(a.gid), "--clear-groups"}, argv...)
 }
 
-// give makes the account the owner of the paths, recursively.
-func (a account) give(paths ...string) error {
+// chown makes the account the owner of the paths, recursively.
+func (a account) chown(paths ...string) error {
 	if !a.switched {
 		return nil
 	}
@@ -96,7 +96,7 @@ func (p props) lines() string {
 // postgresTemplate returns an initialised data folder for the installed version; copying it takes 0.1 s, making it 2 to 3 s.
 func postgresTemplate(ctx context.Context, cache string) (string, error) {
 	server := postgresServer.find()
-	version, err := output(ctx, "/", os.Environ(), server, "--version")
+	version, err := commandOutput(ctx, "/", os.Environ(), server, "--version")
 	if err != nil {
 		return "", err
 	}
@@ -104,7 +104,7 @@ func postgresTemplate(ctx context.Context, cache string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return prepared(ctx, cache, "postgresql-"+shortHash(version), prepareLimit, func(ctx context.Context, dir string) error {
+	return cachedFolder(ctx, cache, "postgresql-"+shortHash(version), prepareLimit, func(ctx context.Context, dir string) error {
 		// The server's user may have no access to the cache, so the folder is created elsewhere and copied.
 		work, err := os.MkdirTemp("", "weft-initdb-")
 		if err != nil {
@@ -112,12 +112,12 @@ func postgresTemplate(ctx context.Context, cache string) (string, error) {
 		}
 		defer os.RemoveAll(work)
 		secret, data := filepath.Join(work, "secret"), filepath.Join(work, "data")
-		if err := errors.Join(os.WriteFile(secret, []byte(DatabasePassword+"\n"), 0o600), who.give(work)); err != nil {
+		if err := errors.Join(os.WriteFile(secret, []byte(DatabasePassword+"\n"), 0o600), who.chown(work)); err != nil {
 			return err
 		}
-		argv := who.as(filepath.Join(filepath.Dir(server), "initdb"), "-D", data, "-U", DatabaseUser, "--pwfile="+secret,
+		argv := who.command(filepath.Join(filepath.Dir(server), "initdb"), "-D", data, "-U", DatabaseUser, "--pwfile="+secret,
 			"--auth-local=trust", "--auth-host=scram-sha-256", "-E", "UTF8", "--locale=C.UTF-8", "--no-sync")
-		if _, err := output(ctx, "/", os.Environ(), argv...); err != nil {
+		if _, err := commandOutput(ctx, "/", os.Environ(), argv...); err != nil {
 			return err
 		}
 		return copyTree(data, dir)

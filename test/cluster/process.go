@@ -85,11 +85,11 @@ func (p *process) alive() error {
 	if p.cmd != nil {
 		state = p.cmd.ProcessState.String()
 	}
-	return fmt.Errorf("%w: %s ended (%s): %s", errHopeless, p.name, state, p.complaint())
+	return fmt.Errorf("%w: %s ended (%s): %s", errPermanent, p.name, state, p.lastErrors())
 }
 
-// complaint returns the last error lines of the log, or the last lines if there are no errors.
-func (p *process) complaint() string {
+// lastErrors returns the last error lines of the log, or the last lines if there are no errors.
+func (p *process) lastErrors() string {
 	text, err := os.ReadFile(p.logPath)
 	if err != nil {
 		return err.Error()

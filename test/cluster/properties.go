@@ -24,12 +24,12 @@ func (l layout) confDirs() map[string]confDir {
 	for i := range l.ends.nns {
 		nn := daemon
 		nn.hdfs = daemon.hdfs.with(l.nameNode(i), l.opts.HDFSSite)
-		all[string(l.named(nameNode, i))] = nn
+		all[string(l.daemon(nameNode, i))] = nn
 	}
 	for i := range l.ends.rms {
 		rm := daemon
 		rm.yarn = daemon.yarn.with(l.resourceManager(i), l.opts.YarnSite)
-		all[string(l.named(resourceManager, i))] = rm
+		all[string(l.daemon(resourceManager, i))] = rm
 	}
 	for i := range l.ends.dns {
 		dn := daemon
@@ -44,8 +44,8 @@ func (l layout) confDirs() map[string]confDir {
 	return all
 }
 
-// named returns the daemon with this kind and index.
-func (l layout) named(k kind, i int) Daemon {
+// daemon returns the daemon with this kind and index.
+func (l layout) daemon(k kind, i int) Daemon {
 	for _, d := range l.ends.all() {
 		if d.kind() == k && d.index() == i {
 			return d
@@ -80,7 +80,7 @@ func (l layout) hdfs() props {
 		"dfs.namenode.fs-limits.min-block-size":                "4096",
 		"dfs.namenode.block.deletion.unlock.interval.ms":       "200", // the polling interval of a thread
 		"dfs.namenode.datanode.registration.ip-hostname-check": "false",
-	}.with(l.nameAddresses(), l.opts.HDFSSite)
+	}.with(l.nameNodeAddresses(), l.opts.HDFSSite)
 }
 
 func (l layout) dataNode(i int) props {
@@ -112,7 +112,7 @@ func (l layout) yarn() props {
 		"yarn.am.liveness-monitor.expiry-interval-ms":                      millis(l.opts.AMExpiry),
 		"yarn.node-attribute.fs-store.root-dir":                            "file://" + l.dir + "/node-attribute",
 		"yarn.node-labels.fs-store.root-dir":                               "file://" + l.dir + "/node-labels",
-	}.with(l.managerAddresses(), l.yarnNodes(), l.preemption(), l.opts.YarnSite)
+	}.with(l.resourceManagerAddresses(), l.yarnNodes(), l.preemption(), l.opts.YarnSite)
 }
 
 // preemption makes YARN check twice a second and take back a queue's whole excess at once. By default YARN takes a

@@ -38,7 +38,7 @@ func oneEach(nodeManagers int) endpoints {
 // Options override the defaults of this package, also in the configuration of daemons.
 func TestOptionsWin(t *testing.T) {
 	own := map[string]string{"yarn.nodemanager.local-dirs": "/mine", "dfs.replication": "3", "dfs.datanode.address": "x"}
-	opts, err := HadoopOptions{YarnSite: own, HDFSSite: own, CoreSite: own, Scheduler: own}.defaulted()
+	opts, err := HadoopOptions{YarnSite: own, HDFSSite: own, CoreSite: own, Scheduler: own}.withDefaults()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +55,7 @@ func TestOptionsWin(t *testing.T) {
 
 func TestMemoryProfiles(t *testing.T) {
 	for enforced, want := range map[bool]string{false: "true", true: "false"} {
-		opts, err := HadoopOptions{MemoryEnforced: enforced}.defaulted()
+		opts, err := HadoopOptions{MemoryEnforced: enforced}.withDefaults()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -91,14 +91,14 @@ func TestAwait(t *testing.T) {
 	looks = 0
 	err = Await(ctx, time.Minute, "a dead daemon", func(context.Context) error {
 		looks++
-		return fmt.Errorf("%w: it ended", errHopeless)
+		return fmt.Errorf("%w: it ended", errPermanent)
 	})
 	if err == nil || looks != 1 {
 		t.Errorf("looked %d times for what cannot come: %v", looks, err)
 	}
 }
 
-func TestPreparedOnceAndWhole(t *testing.T) {
+func TestCachedFolderIsBuiltOnce(t *testing.T) {
 	ctx, cache := context.Background(), t.TempDir()
 	builds := 0
 	build := func(_ context.Context, dir string) error {
@@ -111,11 +111,11 @@ func TestPreparedOnceAndWhole(t *testing.T) {
 		}
 		return nil
 	}
-	if _, err := prepared(ctx, cache, "x", time.Minute, build); err == nil || isDir(filepath.Join(cache, "x")) {
+	if _, err := cachedFolder(ctx, cache, "x", time.Minute, build); err == nil || isDir(filepath.Join(cache, "x")) {
 		t.Errorf("a half-made folder is kept: %v", err)
 	}
 	for range 2 {
-		dir, err := prepared(ctx, cache, "x", time.Minute, build)
+		dir, err := cachedFolder(ctx, cache, "x", time.Minute, build)
 		if err != nil || !isFile(filepath.Join(dir, "part")) {
 			t.Error(dir, err)
 		}
@@ -150,7 +150,7 @@ func TestLock(t *testing.T) {
 }
 
 func TestMissingPackages(t *testing.T) {
-	got := missing([]tool{{"sh", "dash"}, {"no-such-program-1", "p"}, {"no-such-program-2", "p"}, {"/no/such/*/java", "q"}})
+	got := missingPackages([]tool{{"sh", "dash"}, {"no-such-program-1", "p"}, {"no-such-program-2", "p"}, {"/no/such/*/java", "q"}})
 	if diff := cmp.Diff([]string{"p", "q"}, got); diff != "" {
 		t.Error(diff)
 	}
@@ -206,7 +206,7 @@ func TestMergeClassLists(t *testing.T) {
 	}
 }
 
-func TestComplaint(t *testing.T) {
+func TestLastErrors(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "log")
 	p := &process{name: "x", logPath: path}
 	for text, want := range map[string]string{
@@ -216,7 +216,7 @@ func TestComplaint(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if got := p.complaint(); got != want {
+		if got := p.lastErrors(); got != want {
 			t.Errorf("complaint %q, want %q", got, want)
 		}
 	}
@@ -255,14 +255,14 @@ func TestFailedDownloadIsRemembered(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "the network said no") || errors.Is(err, context.Canceled) {
 		t.Errorf("error is %v", err)
 	}
-	old := time.Now().Add(-2 * retryFailed)
+	old := time.Now().Add(-2 * downloadRetryPause)
 	if err := os.Chtimes(mark, old, old); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := mysqlRoot(ctx, cache); !errors.Is(err, context.Canceled) {
 		t.Errorf("no new attempt: %v", err)
 	}
-	if st, err := os.Stat(mark); err != nil || time.Since(st.ModTime()) < retryFailed {
+	if st, err := os.Stat(mark); err != nil || time.Since(st.ModTime()) < downloadRetryPause {
 		t.Errorf("an attempt that the caller gave up counts as a failed download: %v", err)
 	}
 }

@@ -25,14 +25,14 @@ func Python(ctx context.Context, requirements string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read the list of packages: %w", err)
 	}
-	dir, err := prepared(ctx, cache, "python-"+shortHash(string(list)), pythonLimit, func(ctx context.Context, dir string) error {
-		if _, err := output(ctx, dir, os.Environ(), "python3", "-m", "venv", dir); err != nil {
+	dir, err := cachedFolder(ctx, cache, "python-"+shortHash(string(list)), pythonLimit, func(ctx context.Context, dir string) error {
+		if _, err := commandOutput(ctx, dir, os.Environ(), "python3", "-m", "venv", dir); err != nil {
 			return err
 		}
 		if err := os.WriteFile(filepath.Join(dir, "requirements.txt"), list, 0o644); err != nil {
 			return err
 		}
-		_, err := output(ctx, dir, os.Environ(), filepath.Join(dir, "bin", "python"), "-m", "pip", "install", "--quiet",
+		_, err := commandOutput(ctx, dir, os.Environ(), filepath.Join(dir, "bin", "python"), "-m", "pip", "install", "--quiet",
 			"--no-deps", "--no-compile", "--only-binary", ":all:", "-r", "requirements.txt")
 		return err
 	})

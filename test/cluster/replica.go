@@ -45,7 +45,7 @@ func copyData(ctx context.Context, primary *Postgres, template, data string) err
 		return copyTree(template, data)
 	}
 	backup := filepath.Join(filepath.Dir(postgresServer.find()), "pg_basebackup")
-	_, err := output(ctx, "/", os.Environ(), backup, "--dbname="+primary.URL("postgres"), "--pgdata="+data,
+	_, err := commandOutput(ctx, "/", os.Environ(), backup, "--dbname="+primary.URL("postgres"), "--pgdata="+data,
 		"--write-recovery-conf", "--checkpoint=fast", "--no-sync")
 	return err
 }

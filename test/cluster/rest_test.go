@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// hungry returns a command that maps 512 MB of virtual memory, uses little of it, and sleeps.
-func hungry(seconds int) string {
+// memoryHog returns a command that maps 512 MB of virtual memory, uses little of it, and sleeps.
+func memoryHog(seconds int) string {
 	return fmt.Sprintf(`perl -e 'syscall(9,0,512<<20,3,34,-1,0) != -1 or exit 8; select undef,undef,undef,%d'`, seconds)
 }
 

@@ -29,11 +29,11 @@ type sandbox struct {
 	cache string
 	ports *portBlock
 
-	mu     sync.Mutex
-	procs  []*process
-	leash  io.Closer // the write end of the reaper's pipe
-	reaper *exec.Cmd
-	closed bool
+	mu         sync.Mutex
+	procs      []*process
+	reaperPipe io.Closer // the write end of the reaper's pipe
+	reaper     *exec.Cmd
+	closed     bool
 }
 
 // newSandbox creates an empty work folder. Its path is short, because paths of Unix sockets and containers are limited.
@@ -71,7 +71,7 @@ func (s *sandbox) startReaper() error {
 	if err := s.reaper.Start(); err != nil {
 		return fmt.Errorf("start reaper of %s: %w", s.dir, err)
 	}
-	s.leash = leash
+	s.reaperPipe = leash
 	return nil
 }
 
@@ -120,7 +120,7 @@ func (s *sandbox) close() error {
 	for _, p := range s.procs {
 		errs = append(errs, p.kill())
 	}
-	s.leash.Close()
+	s.reaperPipe.Close()
 	overdue := time.AfterFunc(reapLimit, func() { s.reaper.Process.Kill() })
 	defer overdue.Stop()
 	if err := s.reaper.Wait(); err != nil {

@@ -141,7 +141,7 @@ func TestReaperSparesClients(t *testing.T) {
 	}
 }
 
-func TestPortsAreOurs(t *testing.T) {
+func TestPortsAreReserved(t *testing.T) {
 	cache, err := cacheDir() // with other locks it would probe the ports of other tests
 	if err != nil {
 		t.Fatal(err)

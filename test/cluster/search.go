@@ -28,7 +28,7 @@ type Search struct {
 
 // StartSearch starts a node. settings are further settings, as key=value.
 func StartSearch(ctx context.Context, version SearchVersion, settings ...string) (*Search, error) {
-	return startSearch(ctx, version, append(quickStart(), "-Xms256m", "-Xmx512m"), settings)
+	return startSearch(ctx, version, append(quickStartFlags(), "-Xms256m", "-Xmx512m"), settings)
 }
 
 // StartSearchForBenchmark starts a node with a large heap and the optimising compiler.

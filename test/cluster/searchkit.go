@@ -68,7 +68,7 @@ func searchKit(ctx context.Context, cache string, version SearchVersion) (dir st
 			return "", nil, errors.New("set WEFT_NEW_JAVA to the program java of a JDK 21 or later")
 		}
 	}
-	dir, err = prepared(ctx, cache, string(version)+"-"+shortHash(r.pom()+r.source()), 3*fetchLimit, func(ctx context.Context, dir string) error {
+	dir, err = cachedFolder(ctx, cache, string(version)+"-"+shortHash(r.pom()+r.source()), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		if err := mavenJars(ctx, cache, j, r.pom(), dir); err != nil {
 			return err
 		}
@@ -107,7 +107,7 @@ func (r searchRelease) build(ctx context.Context, java, dir string) error {
 	if err = errors.Join(err, os.WriteFile(source, []byte(r.source()), 0o644), os.Mkdir(filepath.Join(dir, "modules"), 0o755)); err != nil {
 		return err
 	}
-	_, err = output(ctx, dir, os.Environ(), java, "-XX:TieredStopAtLevel=1", "-m", "jdk.compiler/com.sun.tools.javac.Main", "-proc:none",
+	_, err = commandOutput(ctx, dir, os.Environ(), java, "-XX:TieredStopAtLevel=1", "-m", "jdk.compiler/com.sun.tools.javac.Main", "-proc:none",
 		"-cp", jars, "-d", filepath.Join(dir, "classes"), source)
 	if err != nil || !r.modular {
 		return err

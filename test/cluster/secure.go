@@ -33,7 +33,7 @@ var secureIOUtils string
 // StartSecureHadoop starts a KDC and a Hadoop with security. rpc is hadoop.rpc.protection, data is
 // dfs.data.transfer.protection: authentication, integrity or privacy.
 func StartSecureHadoop(ctx context.Context, opts HadoopOptions, rpc, data string) (*SecureHadoop, error) {
-	opts, err := opts.defaulted()
+	opts, err := opts.withDefaults()
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func StartSecureHadoop(ctx context.Context, opts HadoopOptions, rpc, data string
 
 // compileSecureIO returns a folder with the class that replaces Hadoop's own in NodeManagers.
 func compileSecureIO(ctx context.Context, cache string, k kit) (string, error) {
-	return prepared(ctx, cache, "secureio-"+shortHash(secureIOUtils+hadoopPom+k.jvm.build), prepareLimit, func(ctx context.Context, dir string) error {
+	return cachedFolder(ctx, cache, "secureio-"+shortHash(secureIOUtils+hadoopPom+k.jvm.build), prepareLimit, func(ctx context.Context, dir string) error {
 		return k.jvm.compile(ctx, dir, k.classPath, "SecureIOUtils.java", secureIOUtils)
 	})
 }
@@ -72,7 +72,7 @@ func (j jvm) compile(ctx context.Context, dir, classPath, name, text string) err
 	if err := os.WriteFile(source, []byte(text), 0o644); err != nil {
 		return err
 	}
-	_, err := output(ctx, dir, os.Environ(), j.java, "-m", "jdk.compiler/com.sun.tools.javac.Main", "-proc:none", "-cp", classPath, "-d", dir, source)
+	_, err := commandOutput(ctx, dir, os.Environ(), j.java, "-m", "jdk.compiler/com.sun.tools.javac.Main", "-proc:none", "-cp", classPath, "-d", dir, source)
 	return err
 }
 
@@ -88,10 +88,10 @@ func (s *SecureHadoop) bringUp(ctx context.Context, opts HadoopOptions, kit kit,
 	if err := os.WriteFile(secret, []byte("signs cookies of web pages"), 0o600); err != nil {
 		return err
 	}
-	opts.CoreSite = over(secureCore(rpc, secret), opts.CoreSite)
-	opts.HDFSSite = over(secureHDFS(services, data), opts.HDFSSite)
-	opts.YarnSite = over(secureYARN(services), opts.YarnSite)
-	opts.Scheduler = over(map[string]string{"yarn.scheduler.capacity.root.acl_administer_queue": new(Hadoop).Superuser()}, opts.Scheduler)
+	opts.CoreSite = withOverrides(secureCore(rpc, secret), opts.CoreSite)
+	opts.HDFSSite = withOverrides(secureHDFS(services, data), opts.HDFSSite)
+	opts.YarnSite = withOverrides(secureYARN(services), opts.YarnSite)
+	opts.Scheduler = withOverrides(map[string]string{"yarn.scheduler.capacity.root.acl_administer_queue": new(Hadoop).Superuser()}, opts.Scheduler)
 	if opts.auth, err = s.superuser(services); err != nil {
 		return err
 	}
@@ -146,7 +146,7 @@ func (s *SecureHadoop) superuser(keytab string) (login.Auth, error) {
 // Close ends Hadoop and KDC.
 func (s *SecureHadoop) Close() error { return errors.Join(s.Hadoop.Close(), s.KDC.Close()) }
 
-func over(base, more map[string]string) map[string]string {
+func withOverrides(base, more map[string]string) map[string]string {
 	maps.Copy(base, more)
 	return base
 }

@@ -73,7 +73,7 @@ func (l *lazy[T]) close() error {
 func (s *Shared) Hadoop(t testing.TB) *Hadoop {
 	t.Helper()
 	opts := s.Options
-	setZero(&opts.NodeManagers, 2)
+	setDefault(&opts.NodeManagers, 2)
 	if s.Secure {
 		h, err := s.secure.get(func(ctx context.Context) (*SecureHadoop, error) {
 			return StartSecureHadoop(ctx, opts, "authentication", "authentication")

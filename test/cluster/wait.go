@@ -10,8 +10,8 @@ import (
 // pollEvery is the polling interval. It is short, because a check is one system call or one request on loopback.
 const pollEvery = 50 * time.Millisecond
 
-// errHopeless marks an error that waiting cannot fix, such as the exit of the awaited process.
-var errHopeless = errors.New("will not get ready")
+// errPermanent marks an error that waiting cannot fix, such as the exit of the awaited process.
+var errPermanent = errors.New("will not get ready")
 
 // Await calls cond every 50 ms until it returns nil. It fails after limit, when ctx ends, or after a permanent error
 // such as the exit of a daemon. The error contains what, limit and the last cause. cond must return promptly.
@@ -34,7 +34,7 @@ func poll(ctx context.Context, every, limit time.Duration, what string, cond fun
 		if err == nil {
 			return nil
 		}
-		if errors.Is(err, errHopeless) {
+		if errors.Is(err, errPermanent) {
 			return fmt.Errorf("wait for %s: %w", what, err)
 		}
 		select {

@@ -72,7 +72,7 @@ func TestRunSeenFromOutside(t *testing.T) {
 
 	r.Weft(t, apart(staging, "kill", "outside", "--reason", "enough seen")...).Want(t, 7, "KILLED  outside", "error[E7002]", "enough seen")
 	submit.Wait(t).Want(t, 7, "RUNNING", "KILLED  outside", "enough seen")
-	r.Gone(t, app)
+	r.AwaitNoContainers(t, app)
 	r.Weft(t, apart(staging, "status", "outside", "-o", "json")...).Want(t, 7, `"state":"KILLED"`, app)
 	r.Weft(t, "list", "--state", "killed").Want(t, 0, "outside", app)
 	stored, err := r.Hadoop.ReadFile(t.Context(), staging+"/runs/outside/result.json")

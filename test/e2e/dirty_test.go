@@ -112,7 +112,7 @@ func TestDirtyTableOfAStoppedRun(t *testing.T) {
 	s.job.Setting["errorLimit"] = rig.Params{"record": 3}
 	got := s.Run(t, rig.Call{Args: []string{"submit", s.job.File(t), "-o", "json"}, Env: []string{"HIVE_CONF_DIR=" + hive.ConfDir}})
 	got.Want(t, 3, "error[E4001]", "more than errorLimit.record 3", "delimiter ", "SELECT * FROM `default`.`stopped` WHERE `dt` = '", "weft dirty ")
-	s.Nothing(t, s.target)
+	s.NothingVisible(t, s.target)
 	query, hint := place(t, got)
 	if !strings.HasPrefix(hint, query) {
 		t.Errorf("hint %q does not begin with %q", hint, query)
@@ -177,7 +177,7 @@ func TestF38MetastoreDownAtTheEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	got.Want(t, 5, "error[E4101]", "dirty.deadline, 10s", "connection refused", "nothing is lost", "weft resume late-1")
-	s.Nothing(t, s.target)
+	s.NothingVisible(t, s.target)
 	// The run keeps its short deadline, and a metastore is slow with its first table and partition.
 	if _, err := hive.Query(ctx, "CREATE EXTERNAL TABLE warm (a int) PARTITIONED BY (p int)", "ALTER TABLE warm ADD PARTITION (p = 1)"); err != nil {
 		t.Fatal(err)

@@ -24,7 +24,7 @@ func TestNoSpaceLeft(t *testing.T) {
 	if !strings.Contains(got.Stderr, "error[E3008]") && !strings.Contains(got.Stderr, "error[E6005]") || !strings.Contains(got.Stderr, "quota") {
 		t.Errorf("no word about the quota:\n%s", got.Stderr)
 	}
-	r.Nothing(t, target)
+	r.NothingVisible(t, target)
 	if result := got.Result(t); result.State != "FAILED" || result.RowsWritten != 0 {
 		t.Errorf("result %+v", result)
 	}

@@ -73,7 +73,7 @@ func TestRowTooLarge(t *testing.T) {
 	job.Setting["errorLimit"] = rig.Params{"record": 0}
 	job.Writer.Parameter["path"] = target + "2"
 	r.Weft(t, "submit", job.File(t)).Want(t, 3, "error[E4001]")
-	r.Nothing(t, target+"2")
+	r.NothingVisible(t, target+"2")
 }
 
 // Where such a row is let in, the container has not enough addresses for it. The run fails with what it used of how much,
@@ -82,6 +82,6 @@ func TestF03VirtualMemory(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	target := r.Target(t)
-	got := r.Weft(t, "submit", rig.Fat(target).File(t), "-o", "json")
-	r.TooFat(t, got, target, "-103 (killed: virtual memory limit)", " of 2.1 GB virtual memory used")
+	got := r.Weft(t, "submit", rig.OversizedRowsJob(target).File(t), "-o", "json")
+	r.WantOutOfMemory(t, got, target, "-103 (killed: virtual memory limit)", " of 2.1 GB virtual memory used")
 }

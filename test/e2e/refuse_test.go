@@ -167,7 +167,7 @@ func TestQueueThatDoesNotExist(t *testing.T) {
 		return r.Weft(t, "submit", job.File(t), "--run-id", "queue", "-o", "json")
 	}
 	submit("nowhere").Want(t, 2, "error[E6003]", `queue "nowhere" does not exist yet`, "default, etl")
-	r.Nothing(t, target)
+	r.NothingVisible(t, target)
 	r.Succeeded(t, submit("etl"), target, table.Rows)
 }
 
@@ -184,7 +184,7 @@ func (f *refused) untouched(got rig.Ran, run string) {
 			f.Errorf("the run folder holds %v", left)
 		}
 	}
-	f.Nothing(f.T, f.target+"/locked")
+	f.NothingVisible(f.T, f.target+"/locked")
 	for _, name := range f.Names(f.T, f.target) {
 		if name != "locked" {
 			f.Errorf("the target holds %s", name)

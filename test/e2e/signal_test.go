@@ -42,7 +42,7 @@ func TestSignals(t *testing.T) {
 			}
 			return nil
 		})
-		r.Gone(t, app)
-		r.Nothing(t, target)
+		r.AwaitNoContainers(t, app)
+		r.NothingVisible(t, target)
 	}
 }

@@ -191,7 +191,7 @@ func TestSameRunTwiceAtOnce(t *testing.T) {
 	job.Setting["speed"] = rig.Params{"channel": 1, "record": 1000}
 	call := rig.Call{Args: []string{"submit", job.File(t), "--run-id", "twice", "-o", "json"}}
 	one := r.Start(t, call)
-	call.Beside = true
+	call.Concurrent = true
 	other := r.Start(t, call)
 	for _, got := range []rig.Ran{one.Wait(t), other.Wait(t)} {
 		if got.Code != 0 {

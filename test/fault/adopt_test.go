@@ -16,8 +16,8 @@ import (
 // adoptRows is large enough that a run lasts until the next ApplicationMaster takes over.
 const adoptRows = 24_000
 
-// handled returns the number of rows that the database server has read for all its clients.
-func handled(t *testing.T, table *rig.Table) int64 {
+// rowsReadByServer returns the number of rows that the database server has read for all its clients.
+func rowsReadByServer(t *testing.T, table *rig.Table) int64 {
 	t.Helper()
 	rows, err := table.Pool.QueryContext(t.Context(),
 		"SHOW GLOBAL STATUS WHERE Variable_name IN ('Handler_read_next', 'Handler_read_key', 'Handler_read_rnd_next')")
@@ -40,8 +40,8 @@ func handled(t *testing.T, table *rig.Table) int64 {
 	return sum
 }
 
-// live is the output of `weft status` for an active run.
-type live struct {
+// liveStatus is the output of `weft status` for an active run.
+type liveStatus struct {
 	Source    string `json:"source"`
 	Attempt   int64  `json:"attempt"`
 	Beginning string `json:"beginning"`
@@ -49,18 +49,18 @@ type live struct {
 	Done      int    `json:"splits_done"`
 }
 
-// works waits until the ApplicationMaster of a generation reports this number of running splits.
-func (d *slow) works(t *testing.T, generation int64, splits int) live {
+// awaitRunningSplits waits until the ApplicationMaster of a generation reports this number of running splits.
+func (d *slowRun) awaitRunningSplits(t *testing.T, generation int64, splits int) liveStatus {
 	t.Helper()
-	var got live
+	var got liveStatus
 	asked := false
 	d.weft.Until(t, rig.Patience, fmt.Sprintf("work under generation %d", generation), func(context.Context) error {
 		if asked { // each poll starts a process, which slows the run on a small machine
-			pass(400 * time.Millisecond)
+			waitFor(400 * time.Millisecond)
 		}
 		asked = true
-		ran := d.Run(t, rig.Call{Args: []string{"status", d.run, "-o", "json"}, Beside: true})
-		got = live{}
+		ran := d.Run(t, rig.Call{Args: []string{"status", d.run, "-o", "json"}, Concurrent: true})
+		got = liveStatus{}
 		if err := json.Unmarshal([]byte(ran.Stdout), &got); err != nil {
 			return err
 		}
@@ -72,13 +72,13 @@ func (d *slow) works(t *testing.T, generation int64, splits int) live {
 	return got
 }
 
-// deposed kills the ApplicationMaster while rows move. It returns the status of the next one, and the time from its
+// replaceMaster kills the ApplicationMaster while rows move. It returns the status of the next one, and the time from its
 // start until work continued.
-func (d *slow) deposed(t *testing.T) (live, time.Duration) {
+func (d *slowRun) replaceMaster(t *testing.T) (liveStatus, time.Duration) {
 	t.Helper()
-	d.works(t, 1, 2)
-	d.journalled(t, 4)
-	master := d.master(t)
+	d.awaitRunningSplits(t, 1, 2)
+	d.awaitJournalFiles(t, 4)
+	master := d.awaitMaster(t)
 	if err := master.Kill(); err != nil {
 		t.Fatal(err)
 	}
@@ -92,20 +92,20 @@ func (d *slow) deposed(t *testing.T) (live, time.Duration) {
 		return errors.Join(err, errNoMaster)
 	})
 	began := time.Now()
-	return d.works(t, 2, 1), time.Since(began)
+	return d.awaitRunningSplits(t, 2, 1), time.Since(began)
 }
 
 // The containers survive their ApplicationMaster, and the next one adopts them with their splits. No row is read twice.
 func TestF04KeptContainers(t *testing.T) {
-	r := single.held(t)
+	r := singleCluster.rigWithHold(t)
 	table := r.Table(t, dataset.Wide(), adoptRows)
-	before := handled(t, table)
-	d := begin(t, r, table, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+	before := rowsReadByServer(t, table)
+	d := submitSlow(t, r, table, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
 	containers := rig.IDs(d.weft.Containers(t, r, d.app, 2))
-	status, took := d.deposed(t)
+	status, took := d.replaceMaster(t)
 	after := rig.IDs(d.weft.Containers(t, r, d.app, 2))
-	result := d.finished(t)
-	read := handled(t, table) - before
+	result := d.wantFinished(t)
+	read := rowsReadByServer(t, table) - before
 	t.Logf("work went on %s after the start of the next ApplicationMaster; %q; the server read %d rows for %d; %d splits in %d attempts",
 		took.Round(10*time.Millisecond), status.Beginning, read, table.Rows, result.Splits, result.Attempts)
 	if read > table.Rows+table.Rows/20 {
@@ -122,16 +122,16 @@ func TestF04KeptContainers(t *testing.T) {
 
 // Without keepContainers, containers end with their ApplicationMaster. New ones repeat at most one unit for each slot.
 func TestF04NewContainers(t *testing.T) {
-	r := single.held(t)
+	r := singleCluster.rigWithHold(t)
 	table := r.Table(t, dataset.Wide(), slowRows)
-	d := begin(t, r, table, setting{channels: 2, slots: 1, rowsPerSecond: 1500, more: rig.Params{"am": rig.Params{"keepContainers": false}}})
+	d := submitSlow(t, r, table, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500, more: rig.Params{"am": rig.Params{"keepContainers": false}}})
 	containers := rig.IDs(d.weft.Containers(t, r, d.app, 2))
-	status, took := d.deposed(t)
+	status, took := d.replaceMaster(t)
 	for _, id := range containers {
-		d.gone(t, id)
+		d.awaitContainerExit(t, id)
 	}
 	d.weft.Containers(t, r, d.app, 1, containers...)
-	result := d.finished(t)
+	result := d.wantFinished(t)
 	t.Logf("work went on %s after the start of the next ApplicationMaster; %q; %d splits in %d attempts",
 		took.Round(10*time.Millisecond), status.Beginning, result.Splits, result.Attempts)
 	if result.Attempts > result.Splits+2 {
@@ -140,8 +140,8 @@ func TestF04NewContainers(t *testing.T) {
 	d.table.Equal(t, d.Folder(d.target))
 }
 
-// finished is wantSuccess without the comparison, which would read the table.
-func (d *slow) finished(t *testing.T) rig.Result {
+// wantFinished is wantSuccess without the comparison, which would read the table.
+func (d *slowRun) wantFinished(t *testing.T) rig.Result {
 	t.Helper()
 	d.Release(t)
 	result := d.Succeeded(t, d.weft.Wait(t), d.target, d.table.Rows)
@@ -154,12 +154,12 @@ func (d *slow) finished(t *testing.T) rig.Result {
 // The ApplicationMaster hangs on a lost node, and YARN starts another one. Then the first one continues. It detects
 // that it was replaced, changes nothing, and exits.
 func TestF06SplitBrain(t *testing.T) {
-	r := single.held(t)
+	r := singleCluster.rigWithHold(t)
 	table := r.Table(t, dataset.Wide(), adoptRows)
-	d := begin(t, r, table, setting{channels: 2, slots: 1, rowsPerSecond: 1000})
-	d.works(t, 1, 2)
-	d.journalled(t, 4)
-	master := d.master(t)
+	d := submitSlow(t, r, table, runOptions{channels: 2, slots: 1, rowsPerSecond: 1000})
+	d.awaitRunningSplits(t, 1, 2)
+	d.awaitJournalFiles(t, 4)
+	master := d.awaitMaster(t)
 	if err := master.Pause(); err != nil {
 		t.Fatal(err)
 	}
@@ -169,15 +169,15 @@ func TestF06SplitBrain(t *testing.T) {
 		}
 	})
 	d.freezeNode(t, master.Node)
-	status := d.works(t, 2, 1)
-	d.wakes(t, master)
-	result := d.finished(t)
+	status := d.awaitRunningSplits(t, 2, 1)
+	d.resumeOldMaster(t, master)
+	result := d.wantFinished(t)
 	t.Logf("%q; %d splits in %d attempts", status.Beginning, result.Splits, result.Attempts)
 	d.table.Equal(t, d.Folder(d.target))
 }
 
-// wakes resumes a paused ApplicationMaster and checks that it exits.
-func (d *slow) wakes(t *testing.T, master cluster.Container) {
+// resumeOldMaster resumes a paused ApplicationMaster and checks that it exits.
+func (d *slowRun) resumeOldMaster(t *testing.T, master cluster.Container) {
 	t.Helper()
 	if err := master.Resume(); err != nil {
 		t.Fatal(err)
@@ -199,10 +199,10 @@ func (d *slow) wakes(t *testing.T, master cluster.Container) {
 // The ApplicationMaster hangs between two renames of the commit. It continues after the next one has finished the
 // commit.
 func TestF06SplitBrainInMidCommit(t *testing.T) {
-	r, points := single.pointed(t)
+	r, points := singleCluster.rigWithPoints(t)
 	const rename = "am.rename.staged.before"
 	points.Stop(t, rename, 3)
-	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 6000})
+	d := submitSlow(t, r, r.Table(t, dataset.Wide(), slowRows), runOptions{channels: 2, slots: 1, rowsPerSecond: 6000})
 	points.AwaitHit(t, d.weft, rename)
 	master := d.weft.StoppedMaster(t, r, d.app)
 	t.Cleanup(func() {
@@ -213,7 +213,7 @@ func TestF06SplitBrainInMidCommit(t *testing.T) {
 	d.freezeNode(t, master.Node)
 	d.weft.Wait(t)
 	d.table.Equal(t, d.Folder(d.target))
-	d.wakes(t, master)
-	d.finished(t)
+	d.resumeOldMaster(t, master)
+	d.wantFinished(t)
 	d.table.Equal(t, d.Folder(d.target))
 }

@@ -12,19 +12,19 @@ import (
 // Client, ApplicationMaster and containers are up to two hours apart, and one of each dies. The next ApplicationMaster takes the
 // containers over.
 func TestF30ClocksDiffer(t *testing.T) {
-	r, _ := single.disagreeing(t)
+	r, _ := singleCluster.rigWithClockSkew(t)
 	r.Hold(t)
-	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 1000})
-	d.works(t, 1, 2)
-	d.journalled(t, 4)
-	if err := d.master(t).Kill(); err != nil {
+	d := submitSlow(t, r, r.Table(t, dataset.Wide(), slowRows), runOptions{channels: 2, slots: 1, rowsPerSecond: 1000})
+	d.awaitRunningSplits(t, 1, 2)
+	d.awaitJournalFiles(t, 4)
+	if err := d.awaitMaster(t).Kill(); err != nil {
 		t.Fatal(err)
 	}
-	d.works(t, 2, 2)
+	d.awaitRunningSplits(t, 2, 2)
 	if err := d.weft.Containers(t, d.Rig, d.app, 2)[0].Kill(); err != nil {
 		t.Fatal(err)
 	}
-	result := d.succeeded(t)
+	result := d.wantSuccess(t)
 	if result.AMAttempts != 2 || result.Attempts != result.Splits+1 {
 		t.Errorf("%d splits in %d attempts under %d ApplicationMasters, want one attempt more under 2", result.Splits, result.Attempts, result.AMAttempts)
 	}
@@ -35,10 +35,10 @@ func TestF30ClocksDiffer(t *testing.T) {
 
 // A client with a fast clock does not treat the recent announcement of another client as expired.
 func TestF30ClientWithAFastClock(t *testing.T) {
-	r, points := single.disagreeing(t)
+	r, points := singleCluster.rigWithClockSkew(t)
 	table := r.Table(t, dataset.Wide(), 1000)
 	run := "fast-" + table.Schema
-	call := rig.Call{Args: []string{"submit", table.Job(r.Target(t), 1, nil).File(t), "--run-id", run, "-o", "json"}, Beside: true}
+	call := rig.Call{Args: []string{"submit", table.Job(r.Target(t), 1, nil).File(t), "--run-id", run, "-o", "json"}, Concurrent: true}
 	const announced = "submit.rename.binary.before"
 	// Another client uploads the program first, because an announcement is valid for only 30 s.
 	points.Kill(t, announced, 0)
@@ -47,7 +47,7 @@ func TestF30ClientWithAFastClock(t *testing.T) {
 	first := r.Start(t, call)
 	first.AwaitStopped(t)
 	second := r.Start(t, call)
-	pass(5 * time.Second) // enough time for the second client to submit
+	waitFor(5 * time.Second) // enough time for the second client to submit
 	first.Signal(t, syscall.SIGCONT)
 	one, other := first.Wait(t).Result(t), second.Wait(t).Result(t)
 	if one.State != "SUCCEEDED" || one.ApplicationID != other.ApplicationID {

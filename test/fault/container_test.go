@@ -13,14 +13,14 @@ import (
 
 var errNoAttempt = errors.New("no folder")
 
-// attempts returns the parent of the attempt folders of generation 1, for a target that does not exist yet.
-func (d *slow) attempts() string { return path.Dir(d.target) + "/.weft-" + d.run + "/g1" }
+// attemptsFolder returns the parent of the attempt folders of generation 1, for a target that does not exist yet.
+func (d *slowRun) attemptsFolder() string { return path.Dir(d.target) + "/.weft-" + d.run + "/g1" }
 
-// attempt waits until the n-th attempt has made its folder.
-func (d *slow) attempt(t *testing.T, n int) {
+// awaitAttempt waits until the n-th attempt has made its folder.
+func (d *slowRun) awaitAttempt(t *testing.T, n int) {
 	t.Helper()
 	d.weft.Until(t, rig.Patience, fmt.Sprintf("folder of attempt %d", n), func(ctx context.Context) error {
-		entries, err := d.Entries(ctx, d.attempts())
+		entries, err := d.Entries(ctx, d.attemptsFolder())
 		if err == nil && len(entries) < n {
 			err = errNoAttempt
 		}
@@ -29,15 +29,15 @@ func (d *slow) attempt(t *testing.T, n int) {
 }
 
 // killContainers kills three containers at random moments. The first one has an attempt.
-func (d *slow) killContainers(t *testing.T) {
+func (d *slowRun) killContainers(t *testing.T) {
 	t.Helper()
 	random := newRandom(t)
-	d.attempt(t, 2)
+	d.awaitAttempt(t, 2)
 	var dead []string
 	for range 3 {
 		living := d.weft.Containers(t, d.Rig, d.app, 1, dead...)
 		victim := living[random.IntN(len(living))]
-		pass(time.Duration(random.Int64N(int64(1500 * time.Millisecond))))
+		waitFor(time.Duration(random.Int64N(int64(1500 * time.Millisecond))))
 		must(t, victim.Kill())
 		dead = append(dead, victim.ID)
 	}
@@ -45,9 +45,9 @@ func (d *slow) killContainers(t *testing.T) {
 
 // Containers die by SIGKILL at random moments. A split fails three times at most.
 func TestF01KilledContainers(t *testing.T) {
-	d := double.start(t, setting{channels: 4, slots: 2, rowsPerSecond: 1500})
+	d := haCluster.start(t, runOptions{channels: 4, slots: 2, rowsPerSecond: 1500})
 	d.killContainers(t)
-	result := d.succeeded(t)
+	result := d.wantSuccess(t)
 	t.Logf("%d splits in %d attempts", result.Splits, result.Attempts)
 	if result.Attempts <= result.Splits {
 		t.Errorf("%d splits in %d attempts: no kill hit an attempt", result.Splits, result.Attempts)
@@ -56,23 +56,23 @@ func TestF01KilledContainers(t *testing.T) {
 
 // The run fails when the fourth attempt of a split is killed, and reports the cause.
 func TestF01EveryAttemptKilled(t *testing.T) {
-	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 500})
+	d := haCluster.start(t, runOptions{channels: 1, slots: 1, rowsPerSecond: 500})
 	for n := 1; n <= 4; n++ {
-		d.attempt(t, n)
+		d.awaitAttempt(t, n)
 		for _, c := range d.weft.Containers(t, d.Rig, d.app, 1) {
 			if err := c.Kill(); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	d.failed(t, 1, "error[E7008]", "137")
+	d.wantFailure(t, 1, "error[E7008]", "137")
 }
 
 // Every container is killed as soon as it appears, usually before it has a split. The run fails and reports the cause.
 func TestF01EveryContainerKilled(t *testing.T) {
-	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 500})
+	d := haCluster.start(t, runOptions{channels: 1, slots: 1, rowsPerSecond: 500})
 	var dead []string
-	for ; !d.weft.Ended() && len(dead) < 30; pass(20 * time.Millisecond) {
+	for ; !d.weft.Ended() && len(dead) < 30; waitFor(20 * time.Millisecond) {
 		living, _, err := d.Programs(d.app)
 		if err != nil {
 			t.Fatal(err)
@@ -87,5 +87,5 @@ func TestF01EveryContainerKilled(t *testing.T) {
 		}
 	}
 	t.Logf("%d containers killed: %v", len(dead), dead)
-	d.failed(t, 1, "error[E7008]", "137")
+	d.wantFailure(t, 1, "error[E7008]", "137")
 }

@@ -25,15 +25,15 @@ func startDatabase(t *testing.T, o cluster.DatabaseOptions) *cluster.Database {
 
 // The source is killed and restarted during the read. The attempts continue after their last row.
 func TestF18SourceRestarts(t *testing.T) {
-	single.take(t)
+	singleCluster.acquire(t)
 	db := startDatabase(t, cluster.DatabaseOptions{})
-	r := rig.New(t, single.Hadoop(t), db, &program)
+	r := rig.New(t, singleCluster.Hadoop(t), db, &program)
 	table := r.Table(t, dataset.Wide(), 60_000) // more than the buffers of the connections hold
-	d := begin(t, r, table, setting{channels: 2, slots: 2, rowsPerSecond: 8000})
-	d.attempt(t, 1)
+	d := submitSlow(t, r, table, runOptions{channels: 2, slots: 2, rowsPerSecond: 8000})
+	d.awaitAttempt(t, 1)
 	if err := db.Restart(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	result := d.succeeded(t)
+	result := d.wantSuccess(t)
 	t.Logf("%d splits in %d attempts", result.Splits, result.Attempts)
 }

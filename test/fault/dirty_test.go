@@ -13,7 +13,7 @@ import (
 // Containers are killed at random while a table with 1 % bad rows is moved. Each bad row appears once in the counters,
 // in the dirty table and in `weft dirty`. Each other row is in the target once.
 func TestF01DirtyRowsOfKilledContainers(t *testing.T) {
-	r := double.held(t)
+	r := haCluster.rigWithHold(t)
 	schema, pool := r.Schema(t)
 	const rows, bad = 12_000, 120
 	table := r.Named(schema, "orders", rows, pool)
@@ -30,7 +30,7 @@ func TestF01DirtyRowsOfKilledContainers(t *testing.T) {
 	run := "dirty-" + schema
 	submit := r.Start(t, rig.Call{Args: []string{"submit", job.File(t), "--run-id", run, "-o", "json"}})
 	app := submit.Application(t, r, run)
-	(&slow{Rig: r, target: target, run: run, weft: submit, app: app}).killContainers(t)
+	(&slowRun{Rig: r, target: target, run: run, weft: submit, app: app}).killContainers(t)
 	r.Release(t)
 	got := submit.Wait(t)
 	got.Want(t, 0)
@@ -54,7 +54,7 @@ func TestF01DirtyRowsOfKilledContainers(t *testing.T) {
 		seen[row.Value["id"]]++
 	}
 	checkBad(t, "weft dirty", seen, rows)
-	checkBad(t, where, laidOut(t, r, where), rows)
+	checkBad(t, where, dirtyTableKeys(t, r, where), rows)
 }
 
 // checkBad checks that seen has every hundredth id once, and no other.
@@ -71,8 +71,8 @@ func checkBad(t *testing.T, what string, seen map[string]int, rows int) {
 	}
 }
 
-// laidOut reads the files of the dirty table and counts its rows by key.
-func laidOut(t *testing.T, r *rig.Rig, dir string) map[string]int {
+// dirtyTableKeys reads the files of the dirty table and counts its rows by key.
+func dirtyTableKeys(t *testing.T, r *rig.Rig, dir string) map[string]int {
 	t.Helper()
 	seen := map[string]int{}
 	for _, day := range r.Names(t, dir) {

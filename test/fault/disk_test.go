@@ -15,13 +15,13 @@ import (
 // A node's disk is full: files are limited to 8 MiB, which is less than the program. Containers on that node fail to
 // start, but only the one that the test kills costs an attempt. The containers on the other node finish the run.
 func TestF26DiskFull(t *testing.T) {
-	r := single.held(t)
+	r := singleCluster.rigWithHold(t)
 	table := r.Table(t, dataset.Wide(), 20_000)
 	table.Exec(t, "ANALYZE TABLE orders") // an old estimate may be too low for three splits
-	d := begin(t, r, table, setting{channels: 3, slots: 1, rowsPerSecond: 2000})
-	d.attempt(t, 3)
+	d := submitSlow(t, r, table, runOptions{channels: 3, slots: 1, rowsPerSecond: 2000})
+	d.awaitAttempt(t, 3)
 	living := d.weft.Containers(t, d.Rig, d.app, 3) // these and the ApplicationMaster fill both nodes
-	full := otherNode(t, d.Hadoop, d.master(t).Node)
+	full := otherNode(t, d.Hadoop, d.awaitMaster(t).Node)
 	node := d.Hadoop.Pid(full)
 	limit := func(bytes uint64) {
 		if err := unix.Prlimit(node, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: bytes, Max: unix.RLIM_INFINITY}, nil); err != nil {
@@ -46,8 +46,8 @@ func TestF26DiskFull(t *testing.T) {
 	if err := living[there].Kill(); err != nil {
 		t.Fatal(err)
 	}
-	d.said(t, "File too large")
-	if result := d.succeeded(t); result.Attempts != result.Splits+1 {
+	d.awaitLog(t, "File too large")
+	if result := d.wantSuccess(t); result.Attempts != result.Splits+1 {
 		t.Errorf("%d splits in %d attempts, want one more", result.Splits, result.Attempts)
 	}
 }

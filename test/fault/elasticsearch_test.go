@@ -13,8 +13,8 @@ import (
 // A run with fastLoad loses all its ApplicationMasters. It is resumed and killed. It is resumed again and loses its
 // ApplicationMaster in the commit. The settings of the index are restored each time.
 func TestF40MasterDiesDuringFastLoad(t *testing.T) {
-	single.take(t)
-	r, points := rig.New(t, single.Hadoop(t), nil, &single.withPoints), single.withPoints.PointsFor(t)
+	singleCluster.acquire(t)
+	r, points := rig.New(t, singleCluster.Hadoop(t), nil, &singleCluster.withPoints), singleCluster.withPoints.PointsFor(t)
 	node, err := cluster.StartSearch(t.Context(), cluster.OpenSearch2)
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +42,7 @@ func TestF40MasterDiesDuringFastLoad(t *testing.T) {
 	t.Cleanup(func() {
 		apps, _ := r.Apps(context.Background(), run)
 		for i := 0; t.Failed() && i < len(apps); i++ {
-			t.Log((&slow{Rig: r, app: apps[i].ID}).logs(t))
+			t.Log((&slowRun{Rig: r, app: apps[i].ID}).logs(t))
 		}
 	})
 
@@ -57,7 +57,7 @@ func TestF40MasterDiesDuringFastLoad(t *testing.T) {
 	weft.Wait(t).Want(t, 1, "weft resume "+run)
 	wantSettings("after the death of the last ApplicationMaster", own)
 
-	points = single.withPoints.PointsFor(t)
+	points = singleCluster.withPoints.PointsFor(t)
 	points.Stop(t, beforeCommit, 0)
 	weft = r.Start(t, rig.Call{Args: []string{"resume", run}})
 	points.AwaitHit(t, weft, beforeCommit)
@@ -83,5 +83,5 @@ func TestF40MasterDiesDuringFastLoad(t *testing.T) {
 	if len(hits) != rows {
 		t.Errorf("%d documents, want %d", len(hits), rows)
 	}
-	r.Gone(t, result.ApplicationID)
+	r.AwaitNoContainers(t, result.ApplicationID)
 }

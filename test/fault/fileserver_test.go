@@ -13,8 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// exchange is a job that moves CSV files from one file server to another.
-type exchange struct {
+// fileTransfer is a job that moves CSV files from one file server to another.
+type fileTransfer struct {
 	source, target *cluster.FileServer
 	out, job       string
 	lines          []string
@@ -34,9 +34,9 @@ func startFileServer(t *testing.T, kind cluster.FileServerKind) (*cluster.FileSe
 	return s, dir
 }
 
-func newExchange(t *testing.T, from, to cluster.FileServerKind) *exchange {
+func newFileTransfer(t *testing.T, from, to cluster.FileServerKind) *fileTransfer {
 	t.Helper()
-	x, in := &exchange{}, ""
+	x, in := &fileTransfer{}, ""
 	x.source, in = startFileServer(t, from)
 	x.target, x.out = startFileServer(t, to)
 	const half = 20_000
@@ -64,13 +64,13 @@ func newExchange(t *testing.T, from, to cluster.FileServerKind) *exchange {
 	return x
 }
 
-func (x *exchange) isMarked() bool {
+func (x *fileTransfer) isMarked() bool {
 	_, err := os.Stat(x.out + "/done.ok")
 	return err == nil
 }
 
-// succeeded compares the files on the target's disk with those of the source.
-func (x *exchange) succeeded(t *testing.T, got rig.Ran) rig.Result {
+// wantSuccess compares the files on the target's disk with those of the source.
+func (x *fileTransfer) wantSuccess(t *testing.T, got rig.Ran) rig.Result {
 	t.Helper()
 	got.Want(t, 0)
 	var lines []string
@@ -93,11 +93,11 @@ func (x *exchange) succeeded(t *testing.T, got rig.Ran) rig.Result {
 // One run meets one fault after the other: the target is full, weft is killed, both servers are
 // killed and restarted, and weft is killed in the commit.
 func TestFileServersFail(t *testing.T) {
-	local.take(t)
-	r := rig.New(t, nil, nil, &local.withPoints)
+	noCluster.acquire(t)
+	r := rig.New(t, nil, nil, &noCluster.withPoints)
 	for _, kinds := range [][2]cluster.FileServerKind{{cluster.OpenSSH, cluster.VsftpdTLS}, {cluster.ProFTPD, cluster.OpenSSH}} {
 		t.Run(fmt.Sprint(kinds[0], " to ", kinds[1]), func(t *testing.T) {
-			x, points, state := newExchange(t, kinds[0], kinds[1]), local.withPoints.PointsFor(t), t.TempDir()
+			x, points, state := newFileTransfer(t, kinds[0], kinds[1]), noCluster.withPoints.PointsFor(t), t.TempDir()
 			restart := func(s *cluster.FileServer, o cluster.FileServerOptions) {
 				if err := s.Restart(o); err != nil {
 					t.Fatal(err)
@@ -125,20 +125,20 @@ func TestFileServersFail(t *testing.T) {
 				t.Error("the marker is there before all files are")
 			}
 
-			x.succeeded(t, r.Run(t, resume))
+			x.wantSuccess(t, r.Run(t, resume))
 			r.Weft(t, "verify", "x", "--state-dir", state).Want(t, 0)
 		})
 	}
 }
 
 func TestMasterDiesInTheCommitToSFTP(t *testing.T) {
-	single.take(t)
-	r, points := rig.New(t, single.Hadoop(t), nil, &single.withPoints), single.withPoints.PointsFor(t)
-	x := newExchange(t, cluster.Vsftpd, cluster.OpenSSH)
+	singleCluster.acquire(t)
+	r, points := rig.New(t, singleCluster.Hadoop(t), nil, &singleCluster.withPoints), singleCluster.withPoints.PointsFor(t)
+	x := newFileTransfer(t, cluster.Vsftpd, cluster.OpenSSH)
 	points.Kill(t, "am.rename.replaced.before", 0)
-	result := x.succeeded(t, r.Weft(t, "submit", x.job, "-o", "json"))
+	result := x.wantSuccess(t, r.Weft(t, "submit", x.job, "-o", "json"))
 	if result.AMAttempts != 2 || result.Guarantee != "exactly-once" {
 		t.Errorf("want 2 ApplicationMasters and exactly-once: %+v", result)
 	}
-	r.Gone(t, result.ApplicationID)
+	r.AwaitNoContainers(t, result.ApplicationID)
 }

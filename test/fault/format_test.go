@@ -17,19 +17,19 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// oldPlace is the folder of the runs in testdata/format-1.tar.gz. It is fixed, because journals store absolute paths.
-const oldPlace = "/tmp/weft-format-1"
+// format1Folder is the folder of the runs in testdata/format-1.tar.gz. It is fixed, because journals store absolute paths.
+const format1Folder = "/tmp/weft-format-1"
 
 // unpack extracts the data that weft 9dbf081 stored, and inserts the address of this test's server.
 func unpack(t *testing.T, address string) (state string) {
 	t.Helper()
-	lock, err := os.Create(oldPlace + ".lock") // tests of another checkout use the same folder
+	lock, err := os.Create(format1Folder + ".lock") // tests of another checkout use the same folder
 	must(t, err)
 	t.Cleanup(func() { lock.Close() })
 	must(t, syscall.Flock(int(lock.Fd()), syscall.LOCK_EX))
-	must(t, os.RemoveAll(oldPlace)) // a test that was killed leaves it
-	must(t, os.Mkdir(oldPlace, 0o755))
-	t.Cleanup(func() { os.RemoveAll(oldPlace) })
+	must(t, os.RemoveAll(format1Folder)) // a test that was killed leaves it
+	must(t, os.Mkdir(format1Folder, 0o755))
+	t.Cleanup(func() { os.RemoveAll(format1Folder) })
 	archive, err := os.Open("testdata/format-1.tar.gz")
 	if err != nil {
 		t.Fatal(err)
@@ -42,12 +42,12 @@ func unpack(t *testing.T, address string) (state string) {
 	for files := tar.NewReader(zip); ; {
 		h, err := files.Next()
 		if errors.Is(err, io.EOF) {
-			return filepath.Join(oldPlace, "state")
+			return filepath.Join(format1Folder, "state")
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		name := filepath.Join(oldPlace, h.Name)
+		name := filepath.Join(format1Folder, h.Name)
 		if h.FileInfo().IsDir() {
 			err = os.MkdirAll(name, h.FileInfo().Mode())
 		} else {
@@ -64,7 +64,7 @@ func unpack(t *testing.T, address string) (state string) {
 // Runs that were killed under weft 9dbf081 are resumed, into files and into a table, and an incremental job continues after its
 // position. docs/design/formats.md says how the data was made.
 func TestDataOfFormat1(t *testing.T) {
-	r := local.rig(t)
+	r := noCluster.rig(t)
 	server := r.Table(t, dataset.Bench(), 1)
 	address := strings.TrimPrefix(server.JDBC(), "jdbc:mysql://")
 	address, _, _ = strings.Cut(address, "/")
@@ -95,7 +95,7 @@ func TestDataOfFormat1(t *testing.T) {
 		}
 	}
 	var files bytes.Buffer
-	parts, err := filepath.Glob(oldPlace + "/out/part-*")
+	parts, err := filepath.Glob(format1Folder + "/out/part-*")
 	for _, part := range parts {
 		data, rerr := os.ReadFile(part)
 		files.Write(data)

@@ -13,8 +13,8 @@ import (
 
 var errNotSaid = errors.New("no log says so")
 
-// said waits until a container of the run has logged a text.
-func (d *slow) said(t *testing.T, text string) {
+// awaitLog waits until a container of the run has logged a text.
+func (d *slowRun) awaitLog(t *testing.T, text string) {
 	t.Helper()
 	d.weft.Until(t, rig.Patience, "a log that says "+text, func(context.Context) error {
 		if !strings.Contains(d.logs(t), text) {
@@ -27,25 +27,25 @@ func (d *slow) said(t *testing.T, text string) {
 // A container hangs until its lease expires and another attempt takes its split. When it continues, its output is
 // discarded.
 func TestF02FrozenContainer(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 800})
+	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 800})
 	d.HoldAfter(t, 1000) // leaves rows for the next attempt
-	d.attempt(t, 2)
+	d.awaitAttempt(t, 2)
 	all := d.weft.Containers(t, d.Rig, d.app, 2)
 	must(t, all[0].Pause())
 	d.survivesFrozen(t, all)
 }
 
 // survivesFrozen waits until one of the two containers has taken over the split of the frozen one, and lets that one continue.
-func (d *slow) survivesFrozen(t *testing.T, containers []cluster.Container) {
+func (d *slowRun) survivesFrozen(t *testing.T, containers []cluster.Container) {
 	t.Helper()
 	d.Release(t)
-	d.attempt(t, 3) // the lease is 30 s
+	d.awaitAttempt(t, 3) // the lease is 30 s
 	d.Hold(t)
 	for _, c := range containers {
 		must(t, c.Resume())
 	}
-	d.said(t, "outcome=stopped") // because it is fenced, or was told so when it reported
-	if result := d.succeeded(t); result.Attempts != result.Splits+1 {
+	d.awaitLog(t, "outcome=stopped") // because it is fenced, or was told so when it reported
+	if result := d.wantSuccess(t); result.Attempts != result.Splits+1 {
 		t.Errorf("%d splits in %d attempts, want one more", result.Splits, result.Attempts)
 	}
 }
@@ -53,12 +53,12 @@ func (d *slow) survivesFrozen(t *testing.T, containers []cluster.Container) {
 // Two attempts of one split seal the same unit. The first hangs before it reports the unit, and the second takes over.
 // One unit is accepted, and the other attempt is fenced.
 func TestF34TwoAttemptsOfOneSplit(t *testing.T) {
-	r, points := double.pointed(t)
+	r, points := haCluster.rigWithPoints(t)
 	const offer = "container.offer.unit.before"
 	points.Stop(t, offer, 1)
 	r.Hold(t)
-	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 800})
+	d := submitSlow(t, r, r.Table(t, dataset.Wide(), slowRows), runOptions{channels: 2, slots: 1, rowsPerSecond: 800})
 	points.AwaitHit(t, d.weft, offer)
-	d.attempt(t, 2)
+	d.awaitAttempt(t, 2)
 	d.survivesFrozen(t, d.weft.Containers(t, r, d.app, 2))
 }

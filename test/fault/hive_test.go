@@ -13,13 +13,13 @@ import (
 
 // hiveLoad overwrites the dynamic partitions of an ORC table on HDFS.
 type hiveLoad struct {
-	*pointedRun
+	*faultPointRun
 	hive rig.Params
 }
 
 func newHiveLoad(t *testing.T) *hiveLoad {
 	t.Helper()
-	p := newPointed(t, 6_000)
+	p := newFaultPointRun(t, 6_000)
 	h, err := cluster.StartHive(t.Context(), cluster.HiveOptions{Version: cluster.Hive3})
 	if err != nil {
 		t.Fatal(err)
@@ -43,11 +43,11 @@ func (l *hiveLoad) changeSource(t *testing.T, id string) {
 }
 
 // start submits a slow load that is held.
-func (l *hiveLoad) start(t *testing.T, id, commit string, rowsPerSecond int) *slow {
+func (l *hiveLoad) start(t *testing.T, id, commit string, rowsPerSecond int) *slowRun {
 	t.Helper()
 	l.changeSource(t, id)
 	l.Hold(t)
-	return begin(t, l.Rig, l.table, setting{channels: 2, slots: 1, rowsPerSecond: rowsPerSecond, run: l.table.Schema + id, hive: l, writer: rig.Params{"commit": commit}})
+	return submitSlow(t, l.Rig, l.table, runOptions{channels: 2, slots: 1, rowsPerSecond: rowsPerSecond, run: l.table.Schema + id, hive: l, writer: rig.Params{"commit": commit}})
 }
 
 func (l *hiveLoad) call(t *testing.T, verb, id string) rig.Call {
@@ -62,8 +62,8 @@ func (l *hiveLoad) call(t *testing.T, verb, id string) rig.Call {
 	return rig.Call{Args: args}
 }
 
-// succeeded compares the Hive table with the source.
-func (l *hiveLoad) succeeded(t *testing.T, got rig.Ran) rig.Result {
+// wantSuccess compares the Hive table with the source.
+func (l *hiveLoad) wantSuccess(t *testing.T, got rig.Ran) rig.Result {
 	t.Helper()
 	got.Want(t, 0)
 	result := got.Result(t)
@@ -91,9 +91,9 @@ func TestORCInDynamicPartitions(t *testing.T) {
 	t.Run("processes", l.survivesKills)
 	t.Run("NameNode", l.survivesNameNode)
 	l.table = l.Table(t, dataset.Wide(), slowRows) // enough for two containers
-	t.Run("node", func(t *testing.T) { l.start(t, "node", "rename", 600).survivesLostNode(t, (*slow).freezeNode) })
+	t.Run("node", func(t *testing.T) { l.start(t, "node", "rename", 600).survivesLostNode(t, (*slowRun).freezeNode) })
 	t.Run("node of the master", func(t *testing.T) {
-		l.start(t, "master", "switch", 1500).survivesLostNodeOfMaster(t, (*slow).freezeNode)
+		l.start(t, "master", "switch", 1500).survivesLostNodeOfMaster(t, (*slowRun).freezeNode)
 	})
 }
 
@@ -107,7 +107,7 @@ func (l *hiveLoad) survivesKills(t *testing.T) {
 	} {
 		l.points.Kill(t, points[0], 0)
 		l.points.Kill(t, points[1], random.IntN(4))
-		l.succeeded(t, l.Run(t, l.call(t, "submit", fmt.Sprint("yarn", i))))
+		l.wantSuccess(t, l.Run(t, l.call(t, "submit", fmt.Sprint("yarn", i))))
 		if !l.points.Hit(points[0]) || !l.points.Hit(points[1]) {
 			t.Errorf("nobody died at one of %v", points)
 		}
@@ -116,14 +116,14 @@ func (l *hiveLoad) survivesKills(t *testing.T) {
 		call := l.call(t, "run", fmt.Sprint("here", i))
 		l.points.Kill(t, []string{"run.*.staged.*", "run.rename.staged.*"}[i%2], random.IntN([]int{25, 5}[i%2])) // a run has at least five files
 		l.Run(t, call).Want(t, -1)
-		l.succeeded(t, l.Run(t, call))
+		l.wantSuccess(t, l.Run(t, call))
 	}
 	if !*withKerberos {
 		call := l.call(t, "run", "quota")
 		l.NameQuota(t, l.target, l.countNames(t, l.target)+20)
 		l.Run(t, call).Want(t, 1, "raise the quota")
 		l.NameQuota(t, l.target, 1<<30)
-		l.succeeded(t, l.Run(t, call))
+		l.wantSuccess(t, l.Run(t, call))
 	}
 }
 
@@ -132,7 +132,7 @@ func (l *hiveLoad) survivesNameNode(t *testing.T) {
 	const rename = "am.rename.data.before"
 	l.points.Stop(t, rename, 1)
 	d := l.start(t, "namenode", "rename", 1000)
-	d.journalled(t, 2)
+	d.awaitJournalFiles(t, 2)
 	restart(t, d.Hadoop, cluster.NameNode)
 	d.Release(t)
 	l.points.AwaitHit(t, d.weft, rename)
@@ -141,8 +141,8 @@ func (l *hiveLoad) survivesNameNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	must(t, master.Resume())
-	revive(t, d.Hadoop, cluster.NameNode)
-	d.undisturbed(t)
+	startDaemon(t, d.Hadoop, cluster.NameNode)
+	d.wantUndisturbed(t)
 }
 
 // countNames counts a folder and all that is below it.

@@ -15,7 +15,7 @@ import (
 // A second concurrent run of an incremental job is refused. After the first run is killed, a new one starts at once.
 // Resuming the first run then moves no row twice.
 func TestIncrementsDoNotOverlap(t *testing.T) {
-	r := local.held(t)
+	r := noCluster.rigWithHold(t)
 	table := r.Table(t, dataset.Bench(), 3000)
 	state, target := t.TempDir(), t.TempDir()
 	job := rig.Job{Name: "increments", Reader: table.Reader(rig.Params{"increColumn": "id"}), Writer: rig.Text("file://"+target, nil),
@@ -45,7 +45,7 @@ func TestIncrementsDoNotOverlap(t *testing.T) {
 
 // Runs of one job that differ in a variable neither skip nor duplicate rows.
 func TestPositionsOfOneJob(t *testing.T) {
-	r := local.rig(t)
+	r := noCluster.rig(t)
 	server := r.Table(t, dataset.Bench(), 1)
 	server.Exec(t, "CREATE TABLE source (id int PRIMARY KEY, region varchar(5), day date)", "CREATE TABLE a (id int, region varchar(5), day date)", "CREATE TABLE b LIKE a", "CREATE TABLE c LIKE a",
 		"CREATE TABLE more LIKE source", "INSERT INTO more VALUES (1, 'x', NULL)",

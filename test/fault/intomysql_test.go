@@ -23,7 +23,7 @@ func killAfterUnits(t *testing.T, r *rig.Rig, call rig.Call, table *rig.Table, n
 // `weft run` writes to a table and gets SIGKILL each time it has committed some more units. The next process continues
 // after these units. Each row is written once.
 func TestKilledIntoMySQL(t *testing.T) {
-	r := local.held(t)
+	r := noCluster.rigWithHold(t)
 	table := r.Table(t, dataset.Wide(), 24_000) // 24 units, more than the killed processes commit
 	table.Exec(t, "CREATE TABLE copied LIKE orders")
 	job := rig.Job{Name: "copied", Reader: table.Reader(nil), Setting: rig.Params{"speed": rig.Params{"channel": 2, "record": 8000}, "unitBytes": 100_000},
@@ -40,13 +40,13 @@ func TestKilledIntoMySQL(t *testing.T) {
 	if result := got.Result(t); result.RowsRead != table.Rows || result.RowsWritten != table.Rows {
 		t.Errorf("want %d rows read and written: %+v", table.Rows, result)
 	}
-	same(t, table, table.Rows, 0)
+	wantSameRows(t, table, table.Rows, 0)
 }
 
 // The folder of a killed run is deleted by hand, and its id is used again. The new run is refused, because the table
 // has rows of the old one. Another id works.
 func TestRunIDAfterItsFolderWasDeleted(t *testing.T) {
-	r := local.held(t)
+	r := noCluster.rigWithHold(t)
 	table := r.Table(t, dataset.Wide(), 12_000)
 	table.Exec(t, "CREATE TABLE copied LIKE orders")
 	table.Exec(t, "CREATE TABLE log (what varchar(20))")

@@ -8,10 +8,10 @@ import (
 // The newest journal file ends in the middle of a record, as after a crash. The run continues without that record, and
 // ignores an empty file after it. A file that is damaged in the middle is refused until it is repaired.
 func TestF28JournalTorn(t *testing.T) {
-	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
-	d.journalled(t, 5)
+	d := haCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d.awaitJournalFiles(t, 5)
 	d.Weft(t, "kill", d.run).Want(t, 7)
-	d.killed(t)
+	d.wantKilled(t)
 	journal := d.folder() + "/live-000001"
 	entries, err := d.Entries(t.Context(), journal)
 	must(t, err)
@@ -36,7 +36,7 @@ func TestF28JournalTorn(t *testing.T) {
 	d.write(t, last, torn[:len(torn)-3])
 	d.write(t, fmt.Sprintf("%s/%06d.j", journal, len(entries)+1), "")
 	d.resume(t)
-	if result := d.succeeded(t); result.AMAttempts != 2 {
+	if result := d.wantSuccess(t); result.AMAttempts != 2 {
 		t.Errorf("%d generations, want 2", result.AMAttempts)
 	}
 }

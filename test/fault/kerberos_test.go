@@ -10,39 +10,39 @@ import (
 
 // This test has its own servers, with HA and Kerberos. The failovers come last, so the killed daemons need no restart.
 func TestFaultsWithKerberos(t *testing.T) {
-	secured := stage{Shared: cluster.Shared{Options: double.Options, Secure: true}, withPoints: rig.Program{Points: true}}
+	secured := testbed{Shared: cluster.Shared{Options: haCluster.Options, Secure: true}, withPoints: rig.Program{Points: true}}
 	t.Cleanup(func() { must(t, secured.close()) })
-	r := secured.held(t)
-	start := func(t *testing.T) *slow {
+	r := secured.rigWithHold(t)
+	start := func(t *testing.T) *slowRun {
 		r.Hold(t)
-		return begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+		return submitSlow(t, r, r.Table(t, dataset.Wide(), slowRows), runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
 	}
 	t.Run("processes", func(t *testing.T) { start(t).survivesKilledProcesses(t) })
 	t.Run("failovers", func(t *testing.T) { start(t).survivesFailovers(t) })
 }
 
 // A replacement container and the next ApplicationMaster both need tokens.
-func (d *slow) survivesKilledProcesses(t *testing.T) {
-	d.attempt(t, 2)
+func (d *slowRun) survivesKilledProcesses(t *testing.T) {
+	d.awaitAttempt(t, 2)
 	if err := d.weft.Containers(t, d.Rig, d.app, 1)[0].Kill(); err != nil {
 		t.Fatal(err)
 	}
-	d.attempt(t, 3) // in the container that replaces it
-	if err := d.master(t).Kill(); err != nil {
+	d.awaitAttempt(t, 3) // in the container that replaces it
+	if err := d.awaitMaster(t).Kill(); err != nil {
 		t.Fatal(err)
 	}
-	if result := d.succeeded(t); result.AMAttempts != 2 {
+	if result := d.wantSuccess(t); result.AMAttempts != 2 {
 		t.Errorf("%d ApplicationMasters, want 2", result.AMAttempts)
 	}
 }
 
 // The tokens of a run are also valid for the other NameNode and the other ResourceManager.
-func (d *slow) survivesFailovers(t *testing.T) {
+func (d *slowRun) survivesFailovers(t *testing.T) {
 	d.HoldAfter(t, 3000)
-	d.attempt(t, 2)
-	d.journalled(t, 2)
-	takeOver(t, d.Hadoop, cluster.ResourceManager, cluster.SecondResourceManager)
-	d.journalled(t, 4)
-	takeOver(t, d.Hadoop, cluster.NameNode, cluster.SecondNameNode)
-	d.undisturbed(t)
+	d.awaitAttempt(t, 2)
+	d.awaitJournalFiles(t, 2)
+	killAndFailOver(t, d.Hadoop, cluster.ResourceManager, cluster.SecondResourceManager)
+	d.awaitJournalFiles(t, 4)
+	killAndFailOver(t, d.Hadoop, cluster.NameNode, cluster.SecondNameNode)
+	d.wantUndisturbed(t)
 }

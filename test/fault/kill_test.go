@@ -20,30 +20,30 @@ import (
 // kills is the number of runs of TestKilledRuns; `make fault KILLS=500` has more.
 var kills = flag.Int("kills", 8, "runs of TestKilledRuns")
 
-// killed is a job that takes `weft run` less than a second.
-type killed struct {
+// shortJob is a job that takes `weft run` less than a second.
+type shortJob struct {
 	*rig.Rig
 	table  *rig.Table
 	points rig.Points
 	state  string
 }
 
-func newKilled(t *testing.T, rows int64) *killed {
+func newShortJob(t *testing.T, rows int64) *shortJob {
 	t.Helper()
-	r, points := local.pointed(t)
-	return &killed{Rig: r, table: r.Table(t, dataset.Wide(), rows), points: points, state: t.TempDir()}
+	r, points := noCluster.rigWithPoints(t)
+	return &shortJob{Rig: r, table: r.Table(t, dataset.Wide(), rows), points: points, state: t.TempDir()}
 }
 
 // call returns the command that starts or continues a run into a new folder.
-func (k *killed) call(t *testing.T, id, target string, channels int) rig.Call {
+func (k *shortJob) call(t *testing.T, id, target string, channels int) rig.Call {
 	t.Helper()
 	job := k.table.Job("file://"+target, channels, nil)
 	job.Setting["unitBytes"] = 200_000
 	return rig.Call{Args: []string{"run", job.File(t), "--run-id", id, "--state-dir", k.state, "-o", "json"}}
 }
 
-// succeeds finishes the run and checks that the target has exactly the source rows. One more call must do nothing.
-func (k *killed) succeeds(t *testing.T, call rig.Call, target string) rig.Result {
+// runToSuccess finishes the run and checks that the target has exactly the source rows. One more call must do nothing.
+func (k *shortJob) runToSuccess(t *testing.T, call rig.Call, target string) rig.Result {
 	t.Helper()
 	got := k.Run(t, call)
 	got.Want(t, 0)
@@ -75,10 +75,10 @@ func (k *killed) succeeds(t *testing.T, call rig.Call, target string) rig.Result
 // the same command then finishes the run.
 func TestKilledRuns(t *testing.T) {
 	random := newRandom(t)
-	k := newKilled(t, 4_000)
+	k := newShortJob(t, 4_000)
 	k.points.Trace(t)
 	whole := filepath.Join(t.TempDir(), "out")
-	took := time.Duration(k.succeeds(t, k.call(t, "whole", whole, 2), whole).Millis) * time.Millisecond
+	took := time.Duration(k.runToSuccess(t, k.call(t, "whole", whole, 2), whole).Millis) * time.Millisecond
 	steps := len(k.points.Passed(t, "run"))
 	if steps < 40 {
 		t.Fatalf("only %d durable operations: the run is not what this test is about", steps/2)
@@ -93,7 +93,7 @@ func TestKilledRuns(t *testing.T) {
 				dead++
 			}
 		}
-		k.succeeds(t, call, target)
+		k.runToSuccess(t, call, target)
 		if t.Failed() {
 			t.Fatalf("run %d of %d", i+1, *kills)
 		}
@@ -105,21 +105,21 @@ func TestKilledRuns(t *testing.T) {
 }
 
 // killOnce starts weft, tries to kill it, and reports whether it was killed.
-func (k *killed) killOnce(t *testing.T, random *rand.Rand, call rig.Call, took time.Duration, steps int) bool {
+func (k *shortJob) killOnce(t *testing.T, random *rand.Rand, call rig.Call, took time.Duration, steps int) bool {
 	t.Helper()
 	if random.IntN(3) > 0 {
 		k.points.Kill(t, "run.*", random.IntN(steps))
 		defer k.points.Disarm(t)
-		return k.died(t, k.Run(t, call))
+		return k.wasKilled(t, k.Run(t, call))
 	}
 	running := k.Start(t, call)
 	<-time.NewTimer(time.Duration(random.Int64N(int64(took + 100*time.Millisecond)))).C
 	running.Kill(t)
-	return k.died(t, running.Wait(t))
+	return k.wasKilled(t, running.Wait(t))
 }
 
-// died reports whether the process was killed. Any other failure fails the test.
-func (k *killed) died(t *testing.T, got rig.Ran) bool {
+// wasKilled reports whether the process was killed. Any other failure fails the test.
+func (k *shortJob) wasKilled(t *testing.T, got rig.Ran) bool {
 	t.Helper()
 	if got.Code != -1 {
 		got.Want(t, 0)
@@ -130,18 +130,18 @@ func (k *killed) died(t *testing.T, got rig.Ran) bool {
 // Each process is killed when its first unit is accepted, so the run needs one process for each unit. No process reads
 // an accepted unit again.
 func TestOneUnitForEachLife(t *testing.T) {
-	k := newKilled(t, 20_000) // a batch is 1 MiB, and a unit at least one batch
+	k := newShortJob(t, 20_000) // a batch is 1 MiB, and a unit at least one batch
 	target := filepath.Join(t.TempDir(), "out")
 	call := k.call(t, "unit-by-unit", target, 1)
 	lives := 0
 	for ; lives < 100; lives++ {
 		k.points.Kill(t, "run.offer.unit.after", 0)
-		if !k.died(t, k.Run(t, call)) {
+		if !k.wasKilled(t, k.Run(t, call)) {
 			break
 		}
 	}
 	k.points.Disarm(t)
-	result := k.succeeds(t, call, target)
+	result := k.runToSuccess(t, call, target)
 	t.Logf("%d lives, %d ApplicationMasters by the journal", lives, result.AMAttempts)
 	if lives < 5 {
 		t.Errorf("%d lives: the units are too large for what this test is about", lives)
@@ -152,7 +152,7 @@ func TestOneUnitForEachLife(t *testing.T) {
 // operations, and the seed selects some of them.
 func TestF05MasterDiesAtDurableOperations(t *testing.T) {
 	random := newRandom(t)
-	r, points := single.pointed(t)
+	r, points := singleCluster.rigWithPoints(t)
 	table := r.Table(t, dataset.Wide(), 3_000)
 	run := func(id string) {
 		target := path.Dir(r.Target(t)) + "-" + id + "/out" // each run creates the parent folder

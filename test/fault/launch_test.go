@@ -13,19 +13,19 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// launched is a small run with containers on each node. Each test has its own staging folder, so the nodes download a
+// launchRun is a small run with containers on each node. Each test has its own staging folder, so the nodes download a
 // separate copy of the program.
-type launched struct {
+type launchRun struct {
 	*rig.Rig
 	run, staging, target, file string
 }
 
 const launchedRows = 1000
 
-func newLaunched(t *testing.T, r *rig.Rig, name string) *launched {
+func newLaunchRun(t *testing.T, r *rig.Rig, name string) *launchRun {
 	t.Helper()
 	home := filepath.Dir(r.Target(t))
-	l := &launched{Rig: r, run: "launch-" + name, staging: home + "/staging", target: home + "/" + name}
+	l := &launchRun{Rig: r, run: "launch-" + name, staging: home + "/staging", target: home + "/" + name}
 	columns := []rig.Params{{"name": "id", "type": "id"}}
 	l.file = rig.Job{Name: name, Reader: rig.Side{Name: "stream", Parameter: rig.Params{"rows": launchedRows, "column": columns}},
 		Writer: rig.Text(l.target, nil), Setting: rig.Params{"speed": rig.Params{"channel": 3, "record": launchedRows / 2},
@@ -33,12 +33,12 @@ func newLaunched(t *testing.T, r *rig.Rig, name string) *launched {
 	return l
 }
 
-func (l *launched) submit() rig.Call {
+func (l *launchRun) submit() rig.Call {
 	return rig.Call{Args: []string{"submit", l.file, "--run-id", l.run, "-o", "json"}}
 }
 
-// refused checks that the run failed with this cause and hint, and has no visible output.
-func (l *launched) refused(t *testing.T, got rig.Ran, cause, hint string) {
+// wantFailure checks that the run failed with this cause and hint, and has no visible output.
+func (l *launchRun) wantFailure(t *testing.T, got rig.Ran, cause, hint string) {
 	t.Helper()
 	got.Want(t, 1, "error[E6007]")
 	_, text, _ := strings.Cut(got.Stderr, "error[")
@@ -46,31 +46,31 @@ func (l *launched) refused(t *testing.T, got rig.Ran, cause, hint string) {
 	if !strings.Contains(lines[0], cause) || !strings.Contains(lines[1], hint) {
 		t.Errorf("want %q and %q in the first two lines:\n%s", cause, hint, text)
 	}
-	l.Nothing(t, l.target)
+	l.NothingVisible(t, l.target)
 }
 
 // The program and the settings are deleted while a run waits for its ApplicationMaster. The run fails at once and names
 // the missing file. The same command uploads the files again.
 func TestF42FilesRemoved(t *testing.T) {
-	l := newLaunched(t, single.rig(t), "removed")
-	others := newCrowd(t, l.Rig)
-	others.come(t, 2048)
-	others.come(t, 768) // now the queue has no room for another ApplicationMaster
+	l := newLaunchRun(t, singleCluster.rig(t), "removed")
+	others := newOtherApps(t, l.Rig)
+	others.submit(t, 2048)
+	others.submit(t, 768) // now the queue has no room for another ApplicationMaster
 	weft := l.Start(t, l.submit())
 	weft.Application(t, l.Rig, l.run)
 	err := errors.Join(l.Hadoop.Remove(t.Context(), l.staging+"/bin"), l.Hadoop.Remove(t.Context(), l.staging+"/runs/"+l.run+"/conf"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	others.leave(t)
-	l.refused(t, weft.Wait(t), "File does not exist: hdfs://", "weft resume "+l.run)
+	others.killAll(t)
+	l.wantFailure(t, weft.Wait(t), "File does not exist: hdfs://", "weft resume "+l.run)
 	l.Succeeded(t, l.Run(t, l.submit()), l.target, launchedRows)
 }
 
 // The nodes cannot execute programs in their local folders, as with the mount option noexec.
 func TestF42NotExecutable(t *testing.T) {
-	r := single.held(t)
-	first, l := newLaunched(t, r, "exec"), newLaunched(t, r, "noexec")
+	r := singleCluster.rigWithHold(t)
+	first, l := newLaunchRun(t, r, "exec"), newLaunchRun(t, r, "noexec")
 	weft := r.Start(t, first.submit())
 	weft.Containers(t, r, weft.Application(t, r, first.run), 3) // both nodes have the program now
 	r.Release(t)
@@ -88,12 +88,12 @@ func TestF42NotExecutable(t *testing.T) {
 	}
 	t.Cleanup(func() { mode(0o500) })
 	mode(0o400)
-	l.refused(t, l.Run(t, l.submit()), "Permission denied", "noexec")
+	l.wantFailure(t, l.Run(t, l.submit()), "Permission denied", "noexec")
 }
 
 // The program is built for a different CPU architecture.
 func TestF42OtherProcessor(t *testing.T) {
-	l := newLaunched(t, single.rig(t), "processor")
+	l := newLaunchRun(t, singleCluster.rig(t), "processor")
 	program, err := os.ReadFile(program.Path(t))
 	if err != nil {
 		t.Fatal(err)
@@ -104,5 +104,5 @@ func TestF42OtherProcessor(t *testing.T) {
 	if err := l.Hadoop.WriteFile(t.Context(), place, program); err != nil {
 		t.Fatal(err)
 	}
-	l.refused(t, l.Run(t, l.submit()), "Exec format error", "other processors")
+	l.wantFailure(t, l.Run(t, l.submit()), "Exec format error", "other processors")
 }

@@ -21,12 +21,12 @@ func TestMain(m *testing.M) {
 	// Only the number of testbeds limits how many tests run in parallel.
 	flag.Parse()
 	err := flag.Set("test.parallel", "1000")
-	single.Secure, double.Secure = *withKerberos, *withKerberos
+	singleCluster.Secure, haCluster.Secure = *withKerberos, *withKerberos
 	if *withKerberos {
-		single.wrongClocks.ClockSkew = 2 * time.Minute // Kerberos refuses more than five
+		singleCluster.wrongClocks.ClockSkew = 2 * time.Minute // Kerberos refuses more than five
 	}
 	code := m.Run()
-	for _, s := range []*stage{&single, &double, &local} {
+	for _, s := range []*testbed{&singleCluster, &haCluster, &noCluster} {
 		err = errors.Join(err, s.close())
 	}
 	if err = errors.Join(err, program.Close()); err != nil {
@@ -59,8 +59,8 @@ func newRandom(t *testing.T) *rand.Rand {
 	return rand.New(rand.NewPCG(seed, 0))
 }
 
-// slow is a run that takes some seconds. Its units are small, so a fault finds both accepted and unfinished ones.
-type slow struct {
+// slowRun is a run that takes some seconds. Its units are small, so a fault finds both accepted and unfinished ones.
+type slowRun struct {
 	*rig.Rig
 	table  *rig.Table
 	target string
@@ -71,8 +71,8 @@ type slow struct {
 	hive   *hiveLoad
 }
 
-// setting configures a slowRun.
-type setting struct {
+// runOptions configures a slowRun.
+type runOptions struct {
 	channels, slots int
 	rowsPerSecond   int
 	writer          rig.Params
@@ -84,16 +84,16 @@ type setting struct {
 const slowRows = 12_000
 
 // start submits a slow run that is held, and waits until YARN has it.
-func (s *stage) start(t *testing.T, set setting) *slow {
+func (s *testbed) start(t *testing.T, set runOptions) *slowRun {
 	t.Helper()
-	r := s.held(t)
-	return begin(t, r, r.Table(t, dataset.Wide(), slowRows), set)
+	r := s.rigWithHold(t)
+	return submitSlow(t, r, r.Table(t, dataset.Wide(), slowRows), set)
 }
 
-// begin submits a slow run of an existing table.
-func begin(t *testing.T, r *rig.Rig, table *rig.Table, s setting) *slow {
+// submitSlow submits a slow run of an existing table.
+func submitSlow(t *testing.T, r *rig.Rig, table *rig.Table, s runOptions) *slowRun {
 	t.Helper()
-	d := &slow{Rig: r, table: table, target: r.Target(t), run: "run-" + table.Schema, hive: s.hive}
+	d := &slowRun{Rig: r, table: table, target: r.Target(t), run: "run-" + table.Schema, hive: s.hive}
 	if s.run != "" {
 		d.run = s.run
 	}
@@ -111,29 +111,29 @@ func begin(t *testing.T, r *rig.Rig, table *rig.Table, s setting) *slow {
 	return d
 }
 
-func (d *slow) call() rig.Call {
+func (d *slowRun) call() rig.Call {
 	return rig.Call{Args: []string{"submit", d.file, "--run-id", d.run, "-o", "json"}}
 }
 
-// succeeded releases the run, checks its success, and compares source and target.
-func (d *slow) succeeded(t *testing.T) rig.Result {
+// wantSuccess releases the run, checks its success, and compares source and target.
+func (d *slowRun) wantSuccess(t *testing.T) rig.Result {
 	t.Helper()
 	d.Release(t)
 	if d.hive != nil {
-		return d.hive.succeeded(t, d.weft.Wait(t))
+		return d.hive.wantSuccess(t, d.weft.Wait(t))
 	}
 	result := d.Succeeded(t, d.weft.Wait(t), d.target, d.table.Rows)
 	d.table.Equal(t, d.Folder(d.target))
 	return result
 }
 
-// failed checks that the run fails and has no visible output.
-func (d *slow) failed(t *testing.T, code int, texts ...string) {
+// wantFailure checks that the run fails and has no visible output.
+func (d *slowRun) wantFailure(t *testing.T, code int, texts ...string) {
 	t.Helper()
 	got := d.weft.Wait(t)
 	got.Want(t, code, texts...)
-	d.Gone(t, d.app)
-	d.Nothing(t, d.target)
+	d.AwaitNoContainers(t, d.app)
+	d.NothingVisible(t, d.target)
 	if app := d.App(t, d.app); app.FinalStatus != "FAILED" {
 		t.Errorf("YARN says %+v", app)
 	}

@@ -16,12 +16,12 @@ import (
 
 // The NameNodes fail over while containers and journal write, both on request and after a kill.
 func TestF13NameNodesFailOver(t *testing.T) {
-	takeTurns(t, cluster.NameNode, cluster.SecondNameNode)
+	failOverThreeTimes(t, cluster.NameNode, cluster.SecondNameNode)
 }
 
 // The active NameNode dies between two renames of the commit.
 func TestF13NameNodeFailsOverInTheCommit(t *testing.T) {
-	r, points := double.pointed(t)
+	r, points := haCluster.rigWithPoints(t)
 	h := r.Hadoop
 	target := r.Target(t) // exists: files become visible one by one
 	if err := h.Mkdir(t.Context(), target, h.Superuser(), "755"); err != nil {
@@ -29,28 +29,28 @@ func TestF13NameNodeFailsOverInTheCommit(t *testing.T) {
 	}
 	const rename = "am.rename.data.before"
 	points.Stop(t, rename, 2)
-	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 4000})
+	d := submitSlow(t, r, r.Table(t, dataset.Wide(), slowRows), runOptions{channels: 2, slots: 1, rowsPerSecond: 4000})
 	points.AwaitHit(t, d.weft, rename)
 	// The process may send one more request before it stops.
 	if visible := d.Visible(t, target); len(visible) < 2 || len(visible) > 3 {
 		t.Errorf("the third rename is about to be made, visible is %v", visible)
 	}
 	master := d.weft.StoppedMaster(t, r, d.app)
-	takeOver(t, h, cluster.NameNode, cluster.SecondNameNode)
+	killAndFailOver(t, h, cluster.NameNode, cluster.SecondNameNode)
 	must(t, master.Resume())
-	d.undisturbed(t)
+	d.wantUndisturbed(t)
 }
 
 // The NameNode is killed and restarted.
 func TestF14NameNodeRestarts(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
-	d.journalled(t, 2)
+	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d.awaitJournalFiles(t, 2)
 	restart(t, d.Hadoop, cluster.NameNode)
-	d.undisturbed(t)
+	d.wantUndisturbed(t)
 }
 
 // logs returns the output of the run's containers so far.
-func (d *slow) logs(t *testing.T) string {
+func (d *slowRun) logs(t *testing.T) string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(d.Hadoop.WorkDir(), "nm*-logs", d.app, "*", "stderr"))
 	if err != nil {
@@ -84,39 +84,39 @@ func safeMode(t *testing.T, h *cluster.Hadoop) (leave func()) {
 
 // The run waits for the end of safe mode and logs that it waits.
 func TestF14SafeMode(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
-	d.journalled(t, 2)
+	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d.awaitJournalFiles(t, 2)
 	leave := safeMode(t, d.Hadoop)
 	d.Release(t)
-	d.said(t, "waiting for a server")
-	d.said(t, "safe mode")
+	d.awaitLog(t, "waiting for a server")
+	d.awaitLog(t, "safe mode")
 	leave()
-	d.undisturbed(t)
+	d.wantUndisturbed(t)
 }
 
 // The run fails if safe mode lasts too long. The same command continues after the accepted units.
 func TestF14SafeModeBeyondTheDeadline(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500, more: rig.Params{"timeout": rig.Params{"cluster": "10s"}}})
-	d.journalled(t, 2)
+	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500, more: rig.Params{"timeout": rig.Params{"cluster": "10s"}}})
+	d.awaitJournalFiles(t, 2)
 	leave := safeMode(t, d.Hadoop)
 	d.Release(t)
 	d.weft.Wait(t).Want(t, 5, "safe mode")
 	leave()
-	d.Gone(t, d.app)
-	d.Nothing(t, d.target)
+	d.AwaitNoContainers(t, d.app)
+	d.NothingVisible(t, d.target)
 	d.weft = d.Start(t, d.call())
-	if result := d.succeeded(t); result.AMAttempts < 2 {
+	if result := d.wantSuccess(t); result.AMAttempts < 2 {
 		t.Errorf("%d ApplicationMasters, want more than one", result.AMAttempts)
 	}
 }
 
 // The only node with room cannot fetch the files of a container while the NameNode is down. The run waits.
 func TestF14NameNodeDownWhileContainersStart(t *testing.T) {
-	r := single.rig(t)
-	others := newCrowd(t, r)
-	others.come(t, 2048)
-	others.served(t)
-	d := begin(t, r, r.Table(t, dataset.Wide(), 1000), setting{channels: 1, rowsPerSecond: 5000,
+	r := singleCluster.rig(t)
+	others := newOtherApps(t, r)
+	others.submit(t, 2048)
+	others.awaitRunning(t)
+	d := submitSlow(t, r, r.Table(t, dataset.Wide(), 1000), runOptions{channels: 1, rowsPerSecond: 5000,
 		more: rig.Params{"yarn": rig.Params{"slots": 1, "containerMemoryMiB": 2048}}})
 	d.weft.Until(t, rig.Patience, "the request for a container", func(context.Context) error {
 		for _, request := range r.App(t, d.app).Requests {
@@ -130,8 +130,8 @@ func TestF14NameNodeDownWhileContainersStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	func() {
-		defer revive(t, r.Hadoop, cluster.NameNode)
-		others.leave(t)
+		defer startDaemon(t, r.Hadoop, cluster.NameNode)
+		others.killAll(t)
 		d.weft.Until(t, rig.Patience, "more failed starts than exclude a node", func(context.Context) error {
 			if strings.Count(d.logs(t), "container ended") <= 3 {
 				return errNotSaid
@@ -142,5 +142,5 @@ func TestF14NameNodeDownWhileContainersStart(t *testing.T) {
 	if strings.Contains(d.logs(t), "node excluded") {
 		t.Error("the failed starts count against the node")
 	}
-	d.succeeded(t)
+	d.wantSuccess(t)
 }

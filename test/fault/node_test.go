@@ -10,21 +10,21 @@ import (
 
 // A node is lost, but its containers keep running. Another node repeats their work, and their output is discarded.
 func TestF08LostNode(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 600})
-	d.survivesLostNode(t, (*slow).killNode)
+	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 600})
+	d.survivesLostNode(t, (*slowRun).killNode)
 }
 
-func (d *slow) survivesLostNode(t *testing.T, lose nodeFault) {
-	d.works(t, 1, 2)
+func (d *slowRun) survivesLostNode(t *testing.T, lose nodeFault) {
+	d.awaitRunningSplits(t, 1, 2)
 	living := d.weft.Containers(t, d.Rig, d.app, 2)
-	lost := otherNode(t, d.Hadoop, d.master(t).Node)
+	lost := otherNode(t, d.Hadoop, d.awaitMaster(t).Node)
 	if !slices.ContainsFunc(living, func(c cluster.Container) bool { return c.Node == lost }) {
 		t.Fatalf("no container on %s: %v", lost, living)
 	}
 	lose(d, t, lost)
 	must(t, d.Hadoop.WaitNode(t.Context(), lost, "LOST"))
-	d.said(t, "container ended")
-	result := d.succeeded(t)
+	d.awaitLog(t, "container ended")
+	result := d.wantSuccess(t)
 	if result.Attempts <= result.Splits {
 		t.Errorf("%d splits in %d attempts: nothing was lost", result.Splits, result.Attempts)
 	}
@@ -43,24 +43,24 @@ func otherNode(t *testing.T, h *cluster.Hadoop, not cluster.Daemon) cluster.Daem
 
 // A NodeManager restarts before its node expires. It recovers its containers, and the run is not affected.
 func TestF08NodeManagerRestarts(t *testing.T) {
-	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d := haCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
 	living := d.weft.Containers(t, d.Rig, d.app, 2)
-	d.attempt(t, 2)
-	d.journalled(t, 2)
+	d.awaitAttempt(t, 2)
+	d.awaitJournalFiles(t, 2)
 	restart(t, d.Hadoop, living[0].Node)
-	d.undisturbed(t)
+	d.wantUndisturbed(t)
 }
 
 // The node of the ApplicationMaster is lost with all that runs on it: the next ApplicationMaster starts on another node.
 func TestF09NodeOfTheMasterIsLost(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
-	d.survivesLostNodeOfMaster(t, (*slow).killNode)
+	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d.survivesLostNodeOfMaster(t, (*slowRun).killNode)
 }
 
-func (d *slow) survivesLostNodeOfMaster(t *testing.T, lose nodeFault) {
-	d.works(t, 1, 2)
-	d.journalled(t, 2)
-	lost := d.master(t).Node
+func (d *slowRun) survivesLostNodeOfMaster(t *testing.T, lose nodeFault) {
+	d.awaitRunningSplits(t, 1, 2)
+	d.awaitJournalFiles(t, 2)
+	lost := d.awaitMaster(t).Node
 	lose(d, t, lost)
 	all, err := d.Hadoop.Containers()
 	if err != nil {
@@ -74,29 +74,29 @@ func (d *slow) survivesLostNodeOfMaster(t *testing.T, lose nodeFault) {
 			t.Fatal(err)
 		}
 	}
-	if result := d.succeeded(t); result.AMAttempts != 2 {
+	if result := d.wantSuccess(t); result.AMAttempts != 2 {
 		t.Errorf("%d ApplicationMasters, want 2", result.AMAttempts)
 	}
 }
 
 // nodeFault stops the heartbeats of a NodeManager. Its containers keep running.
-type nodeFault func(*slow, *testing.T, cluster.Daemon)
+type nodeFault func(*slowRun, *testing.T, cluster.Daemon)
 
 // killNode kills a NodeManager. The next test on the testbed restarts it.
-func (d *slow) killNode(t *testing.T, nm cluster.Daemon) {
+func (d *slowRun) killNode(t *testing.T, nm cluster.Daemon) {
 	t.Helper()
 	must(t, d.Hadoop.Kill(nm))
 }
 
 // freezeNode stops a NodeManager until the end of the test. Unlike killNode it costs no start of a JVM.
-func (d *slow) freezeNode(t *testing.T, nm cluster.Daemon) {
+func (d *slowRun) freezeNode(t *testing.T, nm cluster.Daemon) {
 	t.Helper()
 	must(t, d.Hadoop.Pause(nm))
 	t.Cleanup(func() { d.thawNode(t, nm) })
 }
 
 // thawNode lets a NodeManager continue, and waits until its node is in use again.
-func (d *slow) thawNode(t *testing.T, nm cluster.Daemon) {
+func (d *slowRun) thawNode(t *testing.T, nm cluster.Daemon) {
 	t.Helper()
 	must(t, d.Hadoop.Resume(nm))
 	must(t, d.Hadoop.WaitNode(context.WithoutCancel(t.Context()), nm, "RUNNING"))

@@ -13,8 +13,8 @@ import (
 
 var errLives = errors.New("it lives")
 
-// gone waits for the end of a container.
-func (d *slow) gone(t *testing.T, id string) {
+// awaitContainerExit waits for the end of a container.
+func (d *slowRun) awaitContainerExit(t *testing.T, id string) {
 	t.Helper()
 	d.weft.Until(t, rig.Patience, "end of "+id, func(context.Context) error {
 		living, _, err := d.Containers(d.app)
@@ -29,33 +29,33 @@ func (d *slow) gone(t *testing.T, id string) {
 // the older one instead, because its unit started later. When the newer one is preempted too, it hangs and is killed.
 // Neither counts as a failure; a single failure would end this run.
 func TestF33Preemption(t *testing.T) {
-	r := single.held(t)
+	r := singleCluster.rigWithHold(t)
 	r.HoldAfter(t, 1000)
-	d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 2, slots: 1, rowsPerSecond: 1000,
+	d := submitSlow(t, r, r.Table(t, dataset.Wide(), slowRows), runOptions{channels: 2, slots: 1, rowsPerSecond: 1000,
 		more: rig.Params{"maxAttempts": 1, "unitBytes": 60_000, "yarn": rig.Params{"slots": 1, "queue": cluster.SecondQueue}}})
-	d.attempt(t, 2)
+	d.awaitAttempt(t, 2)
 	both := d.weft.Containers(t, r, d.app, 2)
 	older, newer := both[0].ID, both[1].ID
 	must(t, both[1].Pause())
-	have, err := d.journal(t.Context())
+	have, err := d.countJournalFiles(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.Hold(t)
-	d.journalled(t, have+3) // the older one has begun its next unit
-	others := newCrowd(t, r)
-	others.come(t, 1024) // there is room for it
-	others.come(t, 1024)
-	d.gone(t, older)
-	others.served(t)
+	d.awaitJournalFiles(t, have+3) // the older one has begun its next unit
+	others := newOtherApps(t, r)
+	others.submit(t, 1024) // there is room for it
+	others.submit(t, 1024)
+	d.awaitContainerExit(t, older)
+	others.awaitRunning(t)
 	if living := rig.IDs(d.weft.Containers(t, r, d.app, 1)); !slices.Equal(living, []string{newer}) {
 		t.Errorf("%v live, want %s", living, newer)
 	}
-	others.come(t, 768) // with it their queue has its 70 percent
-	d.gone(t, newer)
-	d.said(t, "preempted")
-	others.leave(t)
-	if result := d.succeeded(t); result.Attempts != result.Splits+2 {
+	others.submit(t, 768) // with it their queue has its 70 percent
+	d.awaitContainerExit(t, newer)
+	d.awaitLog(t, "preempted")
+	others.killAll(t)
+	if result := d.wantSuccess(t); result.Attempts != result.Splits+2 {
 		t.Errorf("%d splits in %d attempts, want two more", result.Splits, result.Attempts)
 	}
 }

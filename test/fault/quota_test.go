@@ -10,7 +10,7 @@ import (
 // A run exceeds an HDFS quota. It fails, names the quota and keeps its sealed files. It can continue when the quota is
 // raised.
 func TestF27Quota(t *testing.T) {
-	r := double.rig(t)
+	r := haCluster.rig(t)
 	for name, limit := range map[string]func(dir string, free bool){
 		"names": func(dir string, free bool) {
 			names := int64(12)
@@ -33,18 +33,18 @@ func TestF27Quota(t *testing.T) {
 				t.Fatal(err)
 			}
 			limit(dir, false)
-			d := begin(t, r, r.Table(t, dataset.Wide(), slowRows), setting{channels: 1, slots: 1, rowsPerSecond: 4000})
-			d.failed(t, 1, "error[E3008]", dir+" is exceeded: quota", "raise the quota")
+			d := submitSlow(t, r, r.Table(t, dataset.Wide(), slowRows), runOptions{channels: 1, slots: 1, rowsPerSecond: 4000})
+			d.wantFailure(t, 1, "error[E3008]", dir+" is exceeded: quota", "raise the quota")
 			kept := 0
-			for _, attempt := range d.Names(t, d.attempts()) {
-				kept += len(d.Names(t, d.attempts()+"/"+attempt))
+			for _, attempt := range d.Names(t, d.attemptsFolder()) {
+				kept += len(d.Names(t, d.attemptsFolder()+"/"+attempt))
 			}
 			if kept == 0 {
-				t.Errorf("nothing that was sealed is kept in %s", d.attempts())
+				t.Errorf("nothing that was sealed is kept in %s", d.attemptsFolder())
 			}
 			limit(dir, true)
 			d.weft = d.Start(t, d.call())
-			if result := d.succeeded(t); result.AMAttempts != 2 {
+			if result := d.wantSuccess(t); result.AMAttempts != 2 {
 				t.Errorf("%d ApplicationMasters, want 2", result.AMAttempts)
 			}
 		})

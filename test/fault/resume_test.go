@@ -15,13 +15,13 @@ import (
 )
 
 // resume starts `weft resume` for the run.
-func (d *slow) resume(t *testing.T, more ...string) {
+func (d *slowRun) resume(t *testing.T, more ...string) {
 	t.Helper()
 	d.weft = d.Start(t, rig.Call{Args: append([]string{"resume", d.run, "-o", "json"}, more...)})
 }
 
 // kill kills the application as `yarn application -kill` does.
-func (d *slow) kill(t *testing.T) {
+func (d *slowRun) kill(t *testing.T) {
 	t.Helper()
 	id, err := yarnid.ParseApplication(d.app)
 	if err != nil {
@@ -37,25 +37,25 @@ func (d *slow) kill(t *testing.T) {
 	}
 }
 
-// killed checks that the run ended as killed and has no visible output.
-func (d *slow) killed(t *testing.T) {
+// wantKilled checks that the run ended as killed and has no visible output.
+func (d *slowRun) wantKilled(t *testing.T) {
 	t.Helper()
 	got := d.weft.Wait(t)
 	got.Want(t, 7, "error[E7002]", "weft resume "+d.run)
 	if result := got.Result(t); result.State != "KILLED" {
 		t.Errorf("result %+v", result)
 	}
-	d.Gone(t, d.app)
-	d.Nothing(t, d.target)
+	d.AwaitNoContainers(t, d.app)
+	d.NothingVisible(t, d.target)
 }
 
 // A user kills the application, first with weft and then with YARN. The run is reported as killed, has no visible
 // output, and can be resumed.
 func TestF35KilledByUser(t *testing.T) {
-	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
-	d.journalled(t, 3)
+	d := haCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d.awaitJournalFiles(t, 3)
 	d.Weft(t, "kill", d.run).Want(t, 7)
-	d.killed(t)
+	d.wantKilled(t)
 	d.resume(t)
 	first := d.app
 	d.weft.Until(t, rig.Patience, "second application", func(ctx context.Context) error {
@@ -70,14 +70,14 @@ func TestF35KilledByUser(t *testing.T) {
 		}
 		return err
 	})
-	d.master(t)
+	d.awaitMaster(t)
 	d.kill(t)
-	d.killed(t)
+	d.wantKilled(t)
 	if app := d.App(t, d.app); app.State != "KILLED" {
 		t.Errorf("YARN says %+v", app)
 	}
 	d.resume(t)
-	if result := d.succeeded(t); result.AMAttempts != 3 {
+	if result := d.wantSuccess(t); result.AMAttempts != 3 {
 		t.Errorf("%d ApplicationMasters, want 3", result.AMAttempts)
 	}
 	again := d.Weft(t, "resume", d.run, "-o", "json")
@@ -93,7 +93,7 @@ func TestF36ClientSignals(t *testing.T) {
 	heard := make(chan os.Signal, 1)
 	signal.Notify(heard, syscall.SIGHUP)
 	t.Cleanup(func() { signal.Stop(heard) })
-	r := double.held(t)
+	r := haCluster.rigWithHold(t)
 	table := r.Table(t, dataset.Wide(), 4000)
 	for _, tt := range []struct {
 		signal syscall.Signal
@@ -102,23 +102,23 @@ func TestF36ClientSignals(t *testing.T) {
 	}{{syscall.SIGINT, 130, true}, {syscall.SIGTERM, 143, true}, {syscall.SIGHUP, -1, false}, {syscall.SIGKILL, -1, false}} {
 		t.Run(tt.signal.String(), func(t *testing.T) {
 			r.Hold(t)
-			d := begin(t, r, table, setting{channels: 1, slots: 1, rowsPerSecond: 4000, run: "client-" + tt.signal.String()})
+			d := submitSlow(t, r, table, runOptions{channels: 1, slots: 1, rowsPerSecond: 4000, run: "client-" + tt.signal.String()})
 			d.weft.Containers(t, r, d.app, 1)
 			d.weft.Signal(t, tt.signal)
 			if got := d.weft.Wait(t); got.Code != tt.code {
 				t.Errorf("exit code %d, want %d\n%s", got.Code, tt.code, got.Stderr)
 			}
 			if tt.kills {
-				d.Gone(t, d.app)
-				d.Nothing(t, d.target)
+				d.AwaitNoContainers(t, d.app)
+				d.NothingVisible(t, d.target)
 				d.resume(t)
-				d.succeeded(t)
+				d.wantSuccess(t)
 				return
 			}
 			app := d.app
 			d.weft = d.Start(t, d.call())
 			d.weft.AwaitMessage(t, app)
-			if result := d.succeeded(t); result.ApplicationID != app || result.AMAttempts != 1 {
+			if result := d.wantSuccess(t); result.ApplicationID != app || result.AMAttempts != 1 {
 				t.Errorf("%s and %d ApplicationMasters, want to have attached to %s", result.ApplicationID, result.AMAttempts, app)
 			}
 		})
@@ -127,10 +127,10 @@ func TestF36ClientSignals(t *testing.T) {
 
 // A damaged run folder causes an error with a hint. The run never starts from scratch unless the user asks for it.
 func TestF29CheckpointUnusable(t *testing.T) {
-	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 4000})
-	d.journalled(t, 4)
+	d := haCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 4000})
+	d.awaitJournalFiles(t, 4)
 	d.Weft(t, "kill", d.run).Want(t, 7)
-	d.killed(t)
+	d.wantKilled(t)
 	format, journal := d.folder()+"/format.json", d.folder()+"/live-000001"
 	whole := d.read(t, format)
 	d.write(t, format, `{"format": 99}`)
@@ -154,26 +154,26 @@ func TestF29CheckpointUnusable(t *testing.T) {
 		t.Errorf("%d applications, %v: a refused run was submitted", len(apps), err)
 	}
 	d.resume(t, "--from-scratch")
-	if result := d.succeeded(t); result.AMAttempts != 3 {
+	if result := d.wantSuccess(t); result.AMAttempts != 3 {
 		t.Errorf("%d generations, want 3: the counting goes on", result.AMAttempts)
 	}
 }
 
 // The target of a killed run is emptied. The run refuses to continue and deletes nothing.
 func TestResumeIntoAnEmptiedTarget(t *testing.T) {
-	d := double.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 4000})
-	d.journalled(t, 4)
+	d := haCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 4000})
+	d.awaitJournalFiles(t, 4)
 	d.Weft(t, "kill", d.run).Want(t, 7)
-	d.killed(t)
-	if err := d.Hadoop.Remove(t.Context(), d.attempts()); err != nil {
+	d.wantKilled(t)
+	if err := d.Hadoop.Remove(t.Context(), d.attemptsFolder()); err != nil {
 		t.Fatal(err)
 	}
 	d.Weft(t, "resume", d.run).Want(t, 1, "error[E7011]", "nothing was changed", "weft resume "+d.run+" --from-scratch")
 	d.resume(t, "--from-scratch")
-	d.succeeded(t)
+	d.wantSuccess(t)
 }
 
-func (d *slow) read(t *testing.T, name string) string {
+func (d *slowRun) read(t *testing.T, name string) string {
 	t.Helper()
 	text, err := d.Hadoop.ReadFile(t.Context(), name)
 	if err != nil {
@@ -182,7 +182,7 @@ func (d *slow) read(t *testing.T, name string) string {
 	return string(text)
 }
 
-func (d *slow) write(t *testing.T, name, text string) {
+func (d *slowRun) write(t *testing.T, name, text string) {
 	t.Helper()
 	if err := d.Hadoop.WriteFile(t.Context(), name, []byte(text)); err != nil {
 		t.Fatal(err)
@@ -192,33 +192,33 @@ func (d *slow) write(t *testing.T, name, text string) {
 // A column is added during the run, and a container is killed. The next attempt detects the change, and the run fails
 // and names it. A start from scratch moves the new table.
 func TestF45TableAltered(t *testing.T) {
-	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 4000})
-	d.journalled(t, 3)
-	master := d.master(t)
+	d := haCluster.start(t, runOptions{channels: 1, slots: 1, rowsPerSecond: 4000})
+	d.awaitJournalFiles(t, 3)
+	master := d.awaitMaster(t)
 	must(t, master.Pause()) // no other container starts before the table is altered
 	must(t, d.weft.Containers(t, d.Rig, d.app, 1)[0].Kill())
 	d.table.Exec(t, "ALTER TABLE orders ADD COLUMN remarks VARCHAR(9) DEFAULT 'x'")
 	must(t, master.Resume())
-	d.failed(t, 1, "error[E3009]", "column remarks (varchar(9)) is new", "weft resume "+d.run, "--from-scratch")
+	d.wantFailure(t, 1, "error[E3009]", "column remarks (varchar(9)) is new", "weft resume "+d.run, "--from-scratch")
 	d.Weft(t, "resume", d.run).Want(t, 1, "error[E3009]", "column remarks (varchar(9)) is new")
 	d.resume(t, "--from-scratch")
-	d.succeeded(t)
+	d.wantSuccess(t)
 }
 
 // Two clients submit one run at the same time. They share one application, and both report its result. A client with
 // --no-attach or with a different job gets an error with a hint.
 func TestF44SameRunTwice(t *testing.T) {
-	d := double.start(t, setting{channels: 1, slots: 1, rowsPerSecond: 6000})
+	d := haCluster.start(t, runOptions{channels: 1, slots: 1, rowsPerSecond: 6000})
 	beside := d.call()
-	beside.Beside = true
+	beside.Concurrent = true
 	other := d.Start(t, beside)
-	refused := d.Run(t, rig.Call{Args: []string{"submit", d.file, "--run-id", d.run, "--no-attach"}, Beside: true})
+	refused := d.Run(t, rig.Call{Args: []string{"submit", d.file, "--run-id", d.run, "--no-attach"}, Concurrent: true})
 	refused.Want(t, 11, "error[E7004]", "nothing was changed", "weft status "+d.run)
 	elsewhere := d.table.Job(d.target+"-2", 1, nil).File(t)
-	refused = d.Run(t, rig.Call{Args: []string{"submit", elsewhere, "--run-id", d.run}, Beside: true})
+	refused = d.Run(t, rig.Call{Args: []string{"submit", elsewhere, "--run-id", d.run}, Concurrent: true})
 	refused.Want(t, 11, "error[E7004]", "another job", "weft resume "+d.run, "a new --run-id")
 	other.AwaitMessage(t, d.app)
-	result := d.succeeded(t)
+	result := d.wantSuccess(t)
 	if beside := other.Wait(t).Result(t); beside.ApplicationID != result.ApplicationID || beside.RowsWritten != result.RowsWritten {
 		t.Errorf("one client tells %+v, the other %+v", result, beside)
 	}

@@ -19,8 +19,8 @@ import (
 // soak is the duration of TestSoak. `make soak MINUTES=60` sets a longer one.
 var soak = flag.Duration("soak", 20*time.Second, "time of TestSoak")
 
-// soaked is the state of TestSoak, which kills its servers and constantly writes to the source.
-type soaked struct {
+// soakTest is the state of TestSoak, which kills its servers and constantly writes to the source.
+type soakTest struct {
 	random   *rand.Rand
 	rig      *rig.Rig
 	table    *rig.Table
@@ -31,13 +31,13 @@ type soaked struct {
 // TestSoak runs a series of jobs with random settings. It injects a fault every 20 to 90 seconds, and more often in a
 // short test. Each job must write each row once.
 func TestSoak(t *testing.T) {
-	single.take(t)
-	s := &soaked{random: newRandom(t), survived: make(map[string]int)}
-	s.rig = rig.New(t, single.Hadoop(t), startDatabase(t, cluster.DatabaseOptions{}), &program)
+	singleCluster.acquire(t)
+	s := &soakTest{random: newRandom(t), survived: make(map[string]int)}
+	s.rig = rig.New(t, singleCluster.Hadoop(t), startDatabase(t, cluster.DatabaseOptions{}), &program)
 	s.table = s.rig.Table(t, dataset.Wide(), 20_000)
 	s.writeLoad(t)
 	for end := time.Now().Add(*soak); s.jobs == 0 || time.Now().Before(end); s.jobs++ {
-		t.Run(fmt.Sprint("job", s.jobs), s.job)
+		t.Run(fmt.Sprint("job", s.jobs), s.runJob)
 		if t.Failed() {
 			break
 		}
@@ -49,7 +49,7 @@ func TestSoak(t *testing.T) {
 }
 
 // writeLoad writes to another table of the source's schema until the test ends.
-func (s *soaked) writeLoad(t *testing.T) {
+func (s *soakTest) writeLoad(t *testing.T) {
 	s.table.Exec(t, "CREATE TABLE busy (id BIGINT AUTO_INCREMENT PRIMARY KEY, v VARCHAR(200)) ENGINE=InnoDB")
 	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
 	var writing sync.WaitGroup
@@ -72,33 +72,33 @@ func (s *soaked) writeLoad(t *testing.T) {
 // of the four attempts of a split.
 const faultsPerJob = 3
 
-// job runs one job and injects faults.
-func (s *soaked) job(t *testing.T) {
+// runJob runs one job and injects faults.
+func (s *soakTest) runJob(t *testing.T) {
 	r := s.random
 	slots := 1 + r.IntN(2)
-	set := setting{channels: 2 * slots, slots: slots, rowsPerSecond: 800 + r.IntN(1500), run: fmt.Sprintf("soak-%d-%d", time.Now().Unix(), s.jobs),
+	set := runOptions{channels: 2 * slots, slots: slots, rowsPerSecond: 800 + r.IntN(1500), run: fmt.Sprintf("soak-%d-%d", time.Now().Unix(), s.jobs),
 		more: rig.Params{"am": rig.Params{"keepContainers": r.IntN(2) == 0}}}
-	d := begin(t, s.rig, s.table, set)
+	d := submitSlow(t, s.rig, s.table, set)
 	for range faultsPerJob {
-		if s.over(t, d, time.After(s.pause())) {
+		if s.endsBefore(t, d, time.After(s.pause())) {
 			break
 		}
-		s.fault(t, d)
+		s.injectFault(t, d)
 		must(t, d.Hadoop.WaitReady(t.Context()))
 	}
-	result := d.succeeded(t)
+	result := d.wantSuccess(t)
 	t.Logf("%d splits in %d attempts, %d ApplicationMasters", result.Splits, result.Attempts, result.AMAttempts)
 }
 
-func (s *soaked) pause() time.Duration {
+func (s *soakTest) pause() time.Duration {
 	if *soak < 5*time.Minute {
 		return 2*time.Second + time.Duration(s.random.Int64N(int64(4*time.Second)))
 	}
 	return 20*time.Second + time.Duration(s.random.Int64N(int64(70*time.Second)))
 }
 
-// over waits for the job's end or the next fault.
-func (s *soaked) over(t *testing.T, d *slow, next <-chan time.Time) bool {
+// endsBefore waits for the job's end or the next fault.
+func (s *soakTest) endsBefore(t *testing.T, d *slowRun, next <-chan time.Time) bool {
 	t.Helper()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -114,8 +114,8 @@ func (s *soaked) over(t *testing.T, d *slow, next <-chan time.Time) bool {
 	}
 }
 
-// fault injects one random fault. A process that has already ended is not counted.
-func (s *soaked) fault(t *testing.T, d *slow) {
+// injectFault injects one random fault. A process that has already ended is not counted.
+func (s *soakTest) injectFault(t *testing.T, d *slowRun) {
 	t.Helper()
 	living, heads, err := d.Programs(d.app)
 	if err != nil {
@@ -138,7 +138,7 @@ func (s *soaked) fault(t *testing.T, d *slow) {
 			if err := victim.Pause(); err != nil {
 				return err
 			}
-			pass(time.Duration(s.random.Int64N(int64(5 * time.Second))))
+			waitFor(time.Duration(s.random.Int64N(int64(5 * time.Second))))
 			return victim.Resume()
 		}
 	}

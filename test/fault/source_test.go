@@ -19,12 +19,12 @@ import (
 // The connections to the source are reset again and again, in two containers at the same time.
 func TestF17SourceConnectionsReset(t *testing.T) {
 	random := newRandom(t)
-	r := double.rig(t)
+	r := haCluster.rig(t)
 	table := r.Table(t, dataset.Wide(), 40_000)
 	p := newProxy(t, r.DB)
-	d := &slow{Rig: r, table: table, target: r.Target(t), run: "run-" + table.Schema}
+	d := &slowRun{Rig: r, table: table, target: r.Target(t), run: "run-" + table.Schema}
 	job := table.Job(d.target, 3, nil)
-	job.Reader = d.readOver(p, rig.Params{})
+	job.Reader = d.proxyReader(p, rig.Params{})
 	job.Setting["unitBytes"] = 300_000
 	job.Setting["yarn"] = rig.Params{"slots": 2}
 	left := 20
@@ -37,15 +37,15 @@ func TestF17SourceConnectionsReset(t *testing.T) {
 	d.file = job.File(t)
 	d.weft = d.Start(t, d.call())
 	d.app = d.weft.Application(t, r, d.run)
-	result := d.succeeded(t)
+	result := d.wantSuccess(t)
 	t.Logf("%d resets, %d splits in %d attempts", p.Cuts(), result.Splits, result.Attempts)
 	if p.Cuts() < 8 {
 		t.Errorf("only %d connections were reset", p.Cuts())
 	}
 }
 
-// views are the keys of a result that describe the snapshots of the source.
-type views struct {
+// snapshotResult are the keys of a result that describe the snapshots of the source.
+type snapshotResult struct {
 	Consistency string `json:"consistency"`
 	Snapshot    string `json:"snapshot"`
 	Degraded    string `json:"degraded"`
@@ -58,14 +58,14 @@ const (
 
 // beginTransfers submits a run of a table of accounts while money moves between them, until the test ends. It returns when
 // all slots have the snapshot, money has moved since, and a unit is accepted.
-func beginTransfers(t *testing.T, setting rig.Params) *slow {
+func beginTransfers(t *testing.T, setting rig.Params) *slowRun {
 	t.Helper()
-	r := double.held(t)
+	r := haCluster.rigWithHold(t)
 	schema, pool := r.Schema(t)
 	table := r.Named(schema, "accounts", accounts, pool)
 	table.Exec(t, "CREATE TABLE accounts (id int PRIMARY KEY, balance int NOT NULL, filler varchar(200) NOT NULL)",
 		fmt.Sprintf("INSERT INTO accounts SELECT seq, %d, REPEAT('x', 200) FROM seq_1_to_%d", each, accounts), "ANALYZE TABLE accounts")
-	d := &slow{Rig: r, table: table, target: r.Target(t), run: "run-" + schema}
+	d := &slowRun{Rig: r, table: table, target: r.Target(t), run: "run-" + schema}
 	job := table.Job(d.target, 4, nil)
 	job.Reader.Parameter["column"] = []string{"id", "balance"}
 	job.Setting = job.Setting.And(rig.Params{"speed": rig.Params{"channel": 4, "record": 7000}, "unitBytes": 30_000,
@@ -88,7 +88,7 @@ func beginTransfers(t *testing.T, setting rig.Params) *slow {
 	r.HoldAfter(t, accounts/8) // half of a split
 	d.weft = d.Start(t, d.call())
 	d.app = d.weft.Application(t, r, d.run)
-	d.attempt(t, 4)
+	d.awaitAttempt(t, 4)
 	transfers.Store(0)
 	d.weft.Until(t, rig.Patience, "100 transfers", func(context.Context) error {
 		if n := transfers.Load(); n < 100 {
@@ -96,12 +96,12 @@ func beginTransfers(t *testing.T, setting rig.Params) *slow {
 		}
 		return nil
 	})
-	d.journalled(t, 4) // prepared target, holders of the snapshot, one unit, and a file that may be open
+	d.awaitJournalFiles(t, 4) // prepared target, holders of the snapshot, one unit, and a file that may be open
 	return d
 }
 
 // transfer moves some money from one account to another, far away.
-func (d *slow) transfer(ctx context.Context) error {
+func (d *slowRun) transfer(ctx context.Context) error {
 	tx, err := d.table.Pool.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -117,7 +117,7 @@ func (d *slow) transfer(ctx context.Context) error {
 }
 
 // balance returns the sum of the balances and the number of rows in the target.
-func (d *slow) balance(t *testing.T) (sum, rows int64) {
+func (d *slowRun) balance(t *testing.T) (sum, rows int64) {
 	t.Helper()
 	folder := d.Folder(d.target)
 	names, err := folder.List(t.Context())
@@ -142,9 +142,9 @@ func (d *slow) balance(t *testing.T) (sum, rows int64) {
 	return sum, rows
 }
 
-func viewsOf(t *testing.T, got rig.Ran) views {
+func snapshotResultOf(t *testing.T, got rig.Ran) snapshotResult {
 	t.Helper()
-	var v views
+	var v snapshotResult
 	if err := json.Unmarshal([]byte(got.Stdout), &v); err != nil {
 		t.Fatalf("%s: %v", got.Stdout, err)
 	}
@@ -165,7 +165,7 @@ func TestSnapshotWhileMoneyMoves(t *testing.T) {
 	if sum, rows := d.balance(t); sum != accounts*each || rows != accounts {
 		t.Errorf("%d rows with a balance of %d, want %d with %d", rows, sum, accounts, accounts*each)
 	}
-	if v := viewsOf(t, got); v.Consistency != "snapshot" || v.Degraded != "" {
+	if v := snapshotResultOf(t, got); v.Consistency != "snapshot" || v.Degraded != "" {
 		t.Errorf("result %+v", v)
 	}
 	t.Logf("%d splits in %d attempts", result.Splits, result.Attempts)
@@ -184,13 +184,13 @@ func TestSnapshotLostWithItsContainers(t *testing.T) {
 				}
 			}
 			if policy == "fail" {
-				d.failed(t, 1, "error[E3020]", "no slot has it any more", "weft resume RUN --consistency split")
+				d.wantFailure(t, 1, "error[E3020]", "no slot has it any more", "weft resume RUN --consistency split")
 				d.resume(t, "--consistency", "split")
 			}
 			d.Release(t)
 			got := d.weft.Wait(t)
 			d.Succeeded(t, got, d.target, accounts)
-			if v := viewsOf(t, got); v.Consistency != "split" || v.Degraded == "" {
+			if v := snapshotResultOf(t, got); v.Consistency != "split" || v.Degraded == "" {
 				t.Errorf("result %+v", v)
 			}
 		})
@@ -204,12 +204,12 @@ func TestSnapshotOutlivesItsMaster(t *testing.T) {
 	for _, keep := range []bool{true, false} {
 		t.Run(fmt.Sprintf("keep=%t", keep), func(t *testing.T) {
 			d := beginTransfers(t, rig.Params{"consistency": "snapshot", "am": rig.Params{"keepContainers": keep}})
-			d.works(t, 1, 4)
-			if err := d.master(t).Kill(); err != nil {
+			d.awaitRunningSplits(t, 1, 4)
+			if err := d.awaitMaster(t).Kill(); err != nil {
 				t.Fatal(err)
 			}
 			if !keep {
-				d.failed(t, 1, "error[E3020]", "it ended with the ApplicationMaster")
+				d.wantFailure(t, 1, "error[E3020]", "it ended with the ApplicationMaster")
 				return
 			}
 			d.Release(t)
@@ -218,7 +218,7 @@ func TestSnapshotOutlivesItsMaster(t *testing.T) {
 			if sum, rows := d.balance(t); sum != accounts*each || rows != accounts {
 				t.Errorf("%d rows with a balance of %d, want %d with %d", rows, sum, accounts, accounts*each)
 			}
-			if v := viewsOf(t, got); v.Consistency != "snapshot" || v.Degraded != "" || result.AMAttempts != 2 {
+			if v := snapshotResultOf(t, got); v.Consistency != "snapshot" || v.Degraded != "" || result.AMAttempts != 2 {
 				t.Errorf("result %+v %+v", result, v)
 			}
 		})

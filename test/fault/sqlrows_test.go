@@ -12,7 +12,7 @@ import (
 // A table goes from Oracle to SQL Server and back. The first run loses its ApplicationMaster while
 // rows move, the second when it has planned the commit. No table has a key, so a doubled row would stay.
 func TestMasterDiesBetweenOracleAndSQLServer(t *testing.T) {
-	single.take(t)
+	singleCluster.acquire(t)
 	const rows = 12_000
 	ctx := t.Context()
 	must := func(err error) {
@@ -38,7 +38,7 @@ func TestMasterDiesBetweenOracleAndSQLServer(t *testing.T) {
 	}
 	inSQLServer := rig.Side{Name: "sqlserver",
 		Parameter: rig.Params{"url": sqlServer.URL(), "username": tds.User, "password": tds.Password, "connectTimeout": 120, "table": "t"}}
-	r, points := rig.New(t, single.Hadoop(t), nil, &single.withPoints), single.withPoints.PointsFor(t)
+	r, points := rig.New(t, singleCluster.Hadoop(t), nil, &singleCluster.withPoints), singleCluster.withPoints.PointsFor(t)
 	submit := func(reader, writer rig.Side) {
 		t.Helper()
 		job := rig.Job{Name: "to-" + writer.Name, Reader: reader, Writer: writer, Setting: rig.Params{"speed": rig.Params{"channel": 2}}}
@@ -48,7 +48,7 @@ func TestMasterDiesBetweenOracleAndSQLServer(t *testing.T) {
 		if result.AMAttempts != 2 || result.Guarantee != "exactly-once" {
 			t.Errorf("want 2 ApplicationMasters and exactly-once: %+v", result)
 		}
-		r.Gone(t, result.ApplicationID)
+		r.AwaitNoContainers(t, result.ApplicationID)
 	}
 	points.Kill(t, "am.create.journal.before", 1) // the first record says that the target is prepared
 	submit(inOracle(rig.Params{"table": "t"}), inSQLServer)

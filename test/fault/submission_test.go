@@ -13,7 +13,7 @@ import (
 // The run is killed at random moments of its submission. Both commands report the kill, and no application is left.
 func TestF35KilledDuringTheSubmission(t *testing.T) {
 	random := newRandom(t)
-	r := single.rig(t)
+	r := singleCluster.rig(t)
 	table, target := r.Table(t, dataset.Wide(), 1000), r.Target(t)
 	job := table.Job(target, 1, nil)
 	job.Setting["speed"] = rig.Params{"channel": 1, "record": 10} // it would last for minutes
@@ -21,7 +21,7 @@ func TestF35KilledDuringTheSubmission(t *testing.T) {
 	for i := range 4 {
 		run := fmt.Sprintf("early-%s-%d", table.Schema, i)
 		weft := r.Start(t, rig.Call{Args: []string{"submit", file, "--run-id", run}})
-		pass(time.Duration(random.Int64N(int64(2500 * time.Millisecond))))
+		waitFor(time.Duration(random.Int64N(int64(2500 * time.Millisecond))))
 		got := r.Weft(t, "kill", run)
 		// `weft kill` waits 5 s for an unknown run. On a busy machine the client may need longer to create the run folder.
 		for strings.Contains(got.Stderr, "error[E6004]") && got.Took >= 5*time.Second && !weft.Ended() {
@@ -37,9 +37,9 @@ func TestF35KilledDuringTheSubmission(t *testing.T) {
 			if app.State != "KILLED" {
 				t.Errorf("%+v", app)
 			}
-			r.Gone(t, app.ID)
+			r.AwaitNoContainers(t, app.ID)
 		}
 		t.Logf("%d applications", len(apps))
 	}
-	r.Nothing(t, target)
+	r.NothingVisible(t, target)
 }

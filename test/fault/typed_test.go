@@ -13,8 +13,8 @@ import (
 // durable operations. Each step has smaller units, so its reader continues in the middle of files.
 func TestKilledRunsWithORCAndParquet(t *testing.T) {
 	random := newRandom(t)
-	r, points := local.pointed(t)
-	k := &killed{Rig: r, table: r.Table(t, dataset.Bench(), 40_000), points: points, state: t.TempDir()}
+	r, points := noCluster.rigWithPoints(t)
+	k := &shortJob{Rig: r, table: r.Table(t, dataset.Bench(), 40_000), points: points, state: t.TempDir()}
 	// The files do not store that the times have no fraction.
 	columns := []any{"id", "user_id", "status", rig.Params{"name": "created_at", "type": "timestamp(0)"}, "amount", "city", "name", "remark"}
 	reader, target := k.table.Reader(nil), ""
@@ -24,12 +24,12 @@ func TestKilledRunsWithORCAndParquet(t *testing.T) {
 		job.Reader, job.Setting["unitBytes"] = reader, 1_200_000>>step
 		call := rig.Call{Args: []string{"run", job.File(t), "--run-id", fileType, "--state-dir", k.state, "-o", "json"}}
 		points.Kill(t, "run.offer.unit.after", 0)
-		if !k.died(t, k.Run(t, call)) {
+		if !k.wasKilled(t, k.Run(t, call)) {
 			t.Fatalf("the run into %s was not killed", fileType)
 		}
 		for range 2 {
 			points.Kill(t, "run.*", random.IntN(60))
-			k.died(t, k.Run(t, call))
+			k.wasKilled(t, k.Run(t, call))
 		}
 		points.Disarm(t)
 		k.Run(t, call).Want(t, 0)

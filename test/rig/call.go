@@ -24,8 +24,8 @@ const Patience = 3 * time.Minute
 // callLimit is the time after which weft is killed and the test fails.
 const callLimit = 3 * Patience
 
-// submitting has a semaphore for each cluster, which limits concurrent calls of weft. The key is nil without a cluster.
-var submitting = struct {
+// callSlots has a semaphore for each cluster, which limits concurrent calls of weft. The key is nil without a cluster.
+var callSlots = struct {
 	sync.Mutex
 	places map[*cluster.Hadoop]chan struct{}
 }{places: make(map[*cluster.Hadoop]chan struct{})}
@@ -39,10 +39,10 @@ type Call struct {
 	Dir string
 	// Out, if set, receives standard output and error. They are then not captured.
 	Out *os.File
-	// Beside ignores the limit on concurrent calls.
-	Beside bool
-	// Lasts is the expected duration of the call. It is added to callLimit.
-	Lasts time.Duration
+	// Concurrent ignores the limit on concurrent calls.
+	Concurrent bool
+	// ExpectedDuration is the expected duration of the call. It is added to callLimit.
+	ExpectedDuration time.Duration
 }
 
 // Ran is the exit code and output of a finished call.
@@ -94,18 +94,18 @@ func (r *Rig) Weft(t testing.TB, args ...string) Ran {
 	return r.Run(t, Call{Args: args})
 }
 
-// enter waits until the limit on concurrent calls allows another one.
-func (r *Rig) enter(beside bool) (leave func()) {
+// acquireSlot waits until the limit on concurrent calls allows another one.
+func (r *Rig) acquireSlot(beside bool) (leave func()) {
 	if beside {
 		return func() {}
 	}
-	submitting.Lock()
-	places := submitting.places[r.Hadoop]
+	callSlots.Lock()
+	places := callSlots.places[r.Hadoop]
 	if places == nil {
 		places = make(chan struct{}, 2)
-		submitting.places[r.Hadoop] = places
+		callSlots.places[r.Hadoop] = places
 	}
-	submitting.Unlock()
+	callSlots.Unlock()
 	places <- struct{}{}
 	return func() { <-places }
 }
@@ -114,8 +114,8 @@ func (r *Rig) enter(beside bool) (leave func()) {
 func (r *Rig) Start(t testing.TB, c Call) *Running {
 	t.Helper()
 	home := t.TempDir()
-	leave := r.enter(c.Beside)
-	w := &Running{began: time.Now(), ended: make(chan struct{}), limit: callLimit + c.Lasts}
+	leave := r.acquireSlot(c.Concurrent)
+	w := &Running{began: time.Now(), ended: make(chan struct{}), limit: callLimit + c.ExpectedDuration}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), w.limit)
 	w.cmd = exec.CommandContext(ctx, r.program, c.Args...)
 	w.cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "PWD=" + home}, c.Env...)

@@ -8,8 +8,8 @@
 //	table := r.Table(t, dataset.Wide(), 50_000)
 //	got := r.Run(t, rig.Call{Args: []string{"submit", job, "-o", "json"}})
 //	got.Want(t, 0)
-//	table.Equal(t, target)
-//	r.NothingLeft(t, target, got.Result(t))
+//	table.Equal(t, r.Folder(target))
+//	r.NothingLeft(t, target)
 //
 // Every process that a test starts ends with the test. Every wait has a time limit, which its error names. By default
 // at most two calls of weft use one cluster at the same time.

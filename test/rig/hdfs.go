@@ -17,8 +17,8 @@ import (
 // webLimit limits one HTTP request. The first one is slow, because the NameNode then loads WebHDFS.
 const webLimit = Patience
 
-// ask gets one JSON document. It returns false for the status 404.
-func ask(ctx context.Context, address string, into any) (there bool, err error) {
+// getJSON gets one JSON document. It returns false for the status 404.
+func getJSON(ctx context.Context, address string, into any) (there bool, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, webLimit, fmt.Errorf("no answer of %s within %s", address, webLimit))
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
@@ -56,7 +56,7 @@ func (r *Rig) Entries(ctx context.Context, dir string) ([]Entry, error) {
 		FileStatuses struct{ FileStatus []Entry }
 	}
 	where := url.URL{Path: "/webhdfs/v1" + path.Clean(dir)}
-	_, err := ask(ctx, r.Hadoop.ActiveNNWeb()+where.String()+"?op=LISTSTATUS&user.name="+r.Hadoop.Superuser(), &answer)
+	_, err := getJSON(ctx, r.Hadoop.ActiveNNWeb()+where.String()+"?op=LISTSTATUS&user.name="+r.Hadoop.Superuser(), &answer)
 	return answer.FileStatuses.FileStatus, err
 }
 

@@ -39,12 +39,12 @@ func (p Points) clear(t testing.TB) {
 }
 
 // Kill kills the process that reaches a matching point (path.Match). The first skip matches are ignored.
-func (p Points) Kill(t testing.TB, pattern string, skip int) { p.order(t, "kill", pattern, skip) }
+func (p Points) Kill(t testing.TB, pattern string, skip int) { p.arm(t, "kill", pattern, skip) }
 
 // Stop is Kill with SIGSTOP. It works only at points that end in ".before".
-func (p Points) Stop(t testing.TB, pattern string, skip int) { p.order(t, "stop", pattern, skip) }
+func (p Points) Stop(t testing.TB, pattern string, skip int) { p.arm(t, "stop", pattern, skip) }
 
-func (p Points) order(t testing.TB, action, pattern string, skip int) {
+func (p Points) arm(t testing.TB, action, pattern string, skip int) {
 	t.Helper()
 	beside := filepath.Join(p.dir, "order")
 	err := os.WriteFile(beside, fmt.Appendf(nil, "%s %d\n", action, skip), 0o600)

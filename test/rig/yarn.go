@@ -40,7 +40,7 @@ func (r *Rig) Apps(ctx context.Context, run string) ([]App, error) {
 			App []App `json:"app"`
 		} `json:"apps"`
 	}
-	_, err := ask(ctx, r.Hadoop.ActiveRMWeb()+"/ws/v1/cluster/apps?applicationTags="+url.QueryEscape("run:"+run), &answer)
+	_, err := getJSON(ctx, r.Hadoop.ActiveRMWeb()+"/ws/v1/cluster/apps?applicationTags="+url.QueryEscape("run:"+run), &answer)
 	return answer.Apps.App, err
 }
 
@@ -50,7 +50,7 @@ func (r *Rig) App(t testing.TB, id string) App {
 	var answer struct {
 		App App `json:"app"`
 	}
-	there, err := ask(t.Context(), r.Hadoop.ActiveRMWeb()+"/ws/v1/cluster/apps/"+id, &answer)
+	there, err := getJSON(t.Context(), r.Hadoop.ActiveRMWeb()+"/ws/v1/cluster/apps/"+id, &answer)
 	if err != nil || !there {
 		t.Fatalf("application %s: there %t, %v", id, there, err)
 	}
@@ -127,14 +127,14 @@ func (w *Running) Containers(t testing.TB, r *Rig, app string, n int, without ..
 	return found
 }
 
-// goneLimit is less than the minute after which an orphaned container exits by itself. So a test fails if weft does not
+// containerExitLimit is less than the minute after which an orphaned container exits by itself. So a test fails if weft does not
 // stop its containers.
-const goneLimit = 50 * time.Second
+const containerExitLimit = 50 * time.Second
 
-// Gone waits until all container processes of the application have ended.
-func (r *Rig) Gone(t testing.TB, app string) {
+// AwaitNoContainers waits until all container processes of the application have ended.
+func (r *Rig) AwaitNoContainers(t testing.TB, app string) {
 	t.Helper()
-	err := cluster.Await(t.Context(), goneLimit, "end of the containers of "+app, func(context.Context) error {
+	err := cluster.Await(t.Context(), containerExitLimit, "end of the containers of "+app, func(context.Context) error {
 		living, masters, err := r.Containers(app)
 		if err == nil && len(living)+len(masters) > 0 {
 			return fmt.Errorf("still live: %v", append(living, masters...))

@@ -52,7 +52,7 @@ func TestSubmitRefused(t *testing.T) {
 			}
 		})
 	}
-	r.Nothing(t, filepath.Dir(target))
+	r.NothingVisible(t, filepath.Dir(target))
 }
 
 func TestSubmitWithClocksApart(t *testing.T) {
@@ -68,7 +68,7 @@ func TestSubmitWithClocksApart(t *testing.T) {
 	})
 	got := r.Run(t, as(t, []string{"submit", job(target).File(t), "--principal", "alice", "--keytab", h.Keytab}))
 	got.Want(t, 6, "E5001", "alice@TEST.LOCAL", "the clocks differ too much: here it is 20", ", at the KDC 127.0.0.1:", "help: set the clock of this machine")
-	r.Nothing(t, filepath.Dir(target))
+	r.NothingVisible(t, filepath.Dir(target))
 }
 
 // expiredTicket is a ticket cache whose ticket has just expired.

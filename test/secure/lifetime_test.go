@@ -88,7 +88,7 @@ func TestRunOutlivesItsTokens(t *testing.T) {
 		t.Fatal(err)
 	}
 	w := r.Start(t, rig.Call{Args: []string{"submit", j.File(t), "--run-id", "long", "-o", "json"},
-		Env: []string{"KRB5_CONFIG=" + h.KDC.Conf, "WEFT_CONF_DIR=" + conf}, Lasts: *long})
+		Env: []string{"KRB5_CONFIG=" + h.KDC.Conf, "WEFT_CONF_DIR=" + conf}, ExpectedDuration: *long})
 	app := w.Application(t, r, "long")
 	worker := w.Containers(t, r, app, 1)[0]
 	keytabs, err := filepath.Glob(filepath.Join(path.Dir(workingFolder(t, worker)), "container_*", "kerberos", "keytab"))

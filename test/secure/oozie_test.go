@@ -152,8 +152,8 @@ func TestOozieKill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Gone(t, app.ID)
-	r.Nothing(t, target)
+	r.AwaitNoContainers(t, app.ID)
+	r.NothingVisible(t, target)
 }
 
 // The program is the command of the action, and Oozie lists its application.

@@ -125,7 +125,7 @@ func TestSubmitWithoutCredentials(t *testing.T) {
 	r.Run(t, as(t, []string{"submit", file})).Want(t, 6, "E5001", "no Kerberos ticket", "help: kinit")
 	r.Run(t, as(t, []string{"submit", file, "--principal", "carol", "--keytab", hadoop(t).Keytab})).Want(t, 6, "E5001", "no key of carol@TEST.LOCAL", "alice@TEST.LOCAL")
 	r.Run(t, as(t, []string{"submit", file, "--principal", "alice"})).Want(t, 6, "E5001", "only one of both")
-	r.Nothing(t, filepath.Dir(target))
+	r.NothingVisible(t, filepath.Dir(target))
 }
 
 // The tokens are good for the other NameNode and the other ResourceManager, too.

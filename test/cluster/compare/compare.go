@@ -27,7 +27,7 @@ type Options struct {
 	Show int
 }
 
-// Run reads both sides once, and a second time for examples when they differ. A file that is no text form is an error.
+// Run reads table and files. If they differ, it reads them again to find examples. A malformed file is an error.
 func Run(ctx context.Context, o Options) (Report, error) {
 	if o.Delimiter == "" {
 		o.Delimiter = "\x01"

@@ -22,8 +22,8 @@ func (s *sum) add(h [32]byte) {
 	s.rows++
 }
 
-// buckets is how many classes the rows are cut into, by the hash of their first column: after a difference only the
-// rows of one class have to be looked at again.
+// buckets is the number of groups of rows, by the hash of the first column. The search for examples needs only one
+// group.
 const buckets = 4096
 
 // digest sums up all rows of one side.
@@ -59,7 +59,7 @@ func bucketOf(row []field) int {
 	return int(binary.BigEndian.Uint16(h[:])) % buckets
 }
 
-// firstDifference returns the class with the fewest rows among those in which the two sides differ, -1 if none does.
+// firstDifference returns the smallest bucket in which the two sides differ, or -1.
 func (d *digest) firstDifference(other *digest) int {
 	found := -1
 	for i := range d.by {

@@ -50,5 +50,5 @@ func (l Local) Open(_ context.Context, name string) (io.ReadCloser, error) {
 	return os.Open(filepath.Join(string(l), filepath.FromSlash(name)))
 }
 
-// hidden tells whether Hive and MapReduce overlook a name.
+// hidden reports whether Hive and MapReduce ignore a name.
 func hidden(name string) bool { return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") }

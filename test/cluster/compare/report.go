@@ -13,7 +13,7 @@ type Report struct {
 	TableHash, FileHash string
 	// Files is how many files were read.
 	Files int
-	// OnlyTable and OnlyFiles are examples of rows that one side has and the other has not, or has more often.
+	// OnlyTable and OnlyFiles are examples of rows that occur more often on that side.
 	OnlyTable, OnlyFiles []string
 }
 

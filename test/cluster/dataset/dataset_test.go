@@ -119,7 +119,7 @@ func TestLoadWide(t *testing.T) {
 	}
 }
 
-// The time of the processors counts: what else the machine does changes the time by the clock.
+// The test measures CPU time, because wall time depends on the load of the machine.
 func TestLoadBenchFast(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 	defer cancel()
@@ -135,7 +135,7 @@ func TestLoadBenchFast(t *testing.T) {
 	}
 }
 
-// worked is the time that processors have spent on processes.
+// worked returns the CPU time of the processes.
 func worked(t *testing.T, pids ...int) time.Duration {
 	t.Helper()
 	var sum time.Duration

@@ -17,7 +17,7 @@ type column struct {
 	load string
 	// null is true when one value in ten is NULL.
 	null bool
-	// value appends the value of row i. It draws from r only, besides i, so that rows do not depend on each other.
+	// value appends the value of row i. It uses only r and i, so rows do not depend on each other.
 	value func(dst []byte, i int64, r *random) []byte
 }
 
@@ -62,7 +62,7 @@ func oneOf(texts ...string) func([]byte, int64, *random) []byte {
 	return func(dst []byte, _ int64, r *random) []byte { return append(dst, r.pick(texts)...) }
 }
 
-// escaped appends text with the characters escaped that LOAD DATA would take for something else.
+// escaped appends text and escapes the special characters of LOAD DATA.
 func escaped(dst []byte, text string) []byte {
 	for i := range len(text) {
 		switch c := text[i]; c {

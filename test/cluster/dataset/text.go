@@ -2,7 +2,7 @@ package dataset
 
 import "encoding/hex"
 
-// traps are texts that break programs that glue text together.
+// traps are texts that reveal missing quoting or escaping.
 var traps = []string{
 	"", " ", "  both ends  ", "NULL", "null", `\N`, `\`, `\\`, `a\tb`, `C:\dir\new`, "tab\there", "line\nbreak", "dos\r\nbreak",
 	`say "hi"`, "it's", "a,b;c|d", "100%", "<b>&amp;</b>", "数据传输", "中文，标点。", "emoji 😀👍🏽", "naïve Ωmega ñ",

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// firstKey is the key of row 0 of Wide: a tenth of a million rows lies below zero.
+// firstKey is the key of row 0 of Wide. The first 100,000 rows have negative keys.
 const firstKey = -100_000
 
 // Wide is a table with every common column type. Its primary key is id: -100000, -99999, ... without gaps.

@@ -36,7 +36,7 @@ func (h home) file(name string) string { return filepath.Join(string(h), name) }
 // lock takes the home for this process; cluster.ErrLocked means that a devcluster is up.
 func (h home) lock() (io.Closer, error) { return cluster.TryLock(h.file("lock")) }
 
-// state is what the other verbs must know.
+// state describes the running servers to the other commands.
 type state struct {
 	PID     int       `json:"pid"` // of the process that holds the servers
 	Since   time.Time `json:"since"`
@@ -59,7 +59,7 @@ type state struct {
 // errDown says that nothing is up.
 var errDown = errors.New("not up: devcluster up starts it")
 
-// read returns the state of a devcluster that is up. The lock tells the living from what a crash left behind.
+// read returns the state of a running devcluster. If the lock is free, the state file is left from a crash.
 func (h home) read() (state, error) {
 	held, err := h.lock()
 	if err == nil {
@@ -83,7 +83,7 @@ func (h home) read() (state, error) {
 	return s, nil
 }
 
-// write publishes the state whole.
+// write stores the state atomically.
 func (h home) write(s state) error {
 	text, err := json.MarshalIndent(s, "", "  ")
 	if err != nil {

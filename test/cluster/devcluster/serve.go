@@ -77,7 +77,7 @@ func serve(ctx context.Context, h home, args []string) (err error) {
 	return os.Remove(h.file("state.json"))
 }
 
-// startHadoop returns a Hadoop, with Kerberos if that is wanted, and what stops all of it.
+// startHadoop starts a Hadoop, optionally with Kerberos. The caller must stop it with the second result.
 func startHadoop(ctx context.Context, s settings) (*cluster.Hadoop, func() error, error) {
 	opts := cluster.HadoopOptions{NodeManagers: s.nodes, MemoryEnforced: s.enforced}
 	if !s.secure {
@@ -94,7 +94,7 @@ func startHadoop(ctx context.Context, s settings) (*cluster.Hadoop, func() error
 	return h.Hadoop, h.Close, nil
 }
 
-// waitLock takes the lock of the home. Other verbs hold it for moments, to see whether somebody has it.
+// waitLock takes the lock of the home. It waits, because other commands take the lock briefly to test it.
 func waitLock(ctx context.Context, h home) (held io.Closer, err error) {
 	err = cluster.Await(ctx, 5*time.Second, "lock of "+string(h), func(context.Context) error {
 		held, err = h.lock()

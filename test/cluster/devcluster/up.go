@@ -42,7 +42,7 @@ func up(ctx context.Context, h home, args []string) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	ended := make(chan error, 1) // closed never: one value when serve ends
+	ended := make(chan error, 1) // receives one value when serve ends
 	go func() { ended <- cmd.Wait() }()
 	return waitUp(ctx, h, cmd, ended)
 }
@@ -84,7 +84,7 @@ func down(ctx context.Context, h home, args []string) error {
 	if err != nil {
 		return err
 	}
-	// The holder of the lock wrote this pid, and the lock is held: it is not another process with the same number.
+	// The pid cannot have been reused, because its process still holds the lock.
 	if err := syscall.Kill(s.PID, syscall.SIGTERM); err != nil {
 		return fmt.Errorf("stop process %d: %w", s.PID, err)
 	}

@@ -13,8 +13,7 @@ type faults struct {
 	resumed chan struct{} // nil unless the server is paused
 }
 
-// CutAfter lets the server send so many more bytes, to all clients together. It then closes
-// the one connection that is being answered.
+// CutAfter closes one connection after the server has sent this number of further bytes, counted over all clients.
 func (f *faults) CutAfter(bytes int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -83,9 +83,8 @@ func (s *Server) Exec(ctx context.Context, user string, statements ...string) er
 	return b.end("COMMIT")
 }
 
-// Intercept has f called before each statement of a client, with its text, and before each
-// commit and fetch, with "COMMIT" and "FETCH". If f returns a number other than 0, the client
-// gets that ORA error instead. A nil f ends it.
+// Intercept makes the server call f with the text of each statement, or with "COMMIT" or "FETCH". If f returns a number
+// other than 0, the client gets that ORA error instead. A nil f removes the hook.
 func (s *Server) Intercept(f func(statement string) int) { s.intercept.Store(&f) }
 
 func (s *Server) intercepted(statement string) error {

@@ -49,7 +49,7 @@ func (r *Rig) Succeeded(t testing.TB, got Ran, target string, rows int64) Result
 	}
 	r.NothingLeft(t, target)
 	if result.ApplicationID != "" {
-		r.Gone(t, result.ApplicationID)
+		r.AwaitNoContainers(t, result.ApplicationID)
 		if app := r.App(t, result.ApplicationID); app.State != "FINISHED" || app.FinalStatus != "SUCCEEDED" {
 			t.Errorf("YARN says %+v", app)
 		}
@@ -69,8 +69,8 @@ func (r *Rig) NothingLeft(t testing.TB, target string) {
 	}
 }
 
-// Nothing checks that the target has no visible files.
-func (r *Rig) Nothing(t testing.TB, target string) {
+// NothingVisible checks that the target has no visible files.
+func (r *Rig) NothingVisible(t testing.TB, target string) {
 	t.Helper()
 	if names := r.Visible(t, target); len(names) > 0 {
 		t.Errorf("%s holds %v", target, names)

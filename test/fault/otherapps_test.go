@@ -11,26 +11,26 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// crowd is a set of applications that occupy the other queue. Each has one sleeping container.
-type crowd struct {
+// otherApps is a set of applications that occupy the other queue. Each has one sleeping container.
+type otherApps struct {
 	*rig.Rig
 	rm   *rm.Client
 	apps []yarnid.Application
 }
 
-func newCrowd(t *testing.T, r *rig.Rig) *crowd {
+func newOtherApps(t *testing.T, r *rig.Rig) *otherApps {
 	t.Helper()
 	client, err := rm.New(r.Hadoop.ActiveRM())
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &crowd{Rig: r, rm: client}
-	t.Cleanup(func() { c.leave(t); client.Close() })
+	c := &otherApps{Rig: r, rm: client}
+	t.Cleanup(func() { c.killAll(t); client.Close() })
 	return c
 }
 
-// come submits an application.
-func (c *crowd) come(t *testing.T, memoryMB int64) {
+// submit submits an application.
+func (c *otherApps) submit(t *testing.T, memoryMB int64) {
 	t.Helper()
 	app, err := c.rm.NewApplication(t.Context())
 	if err != nil {
@@ -44,8 +44,8 @@ func (c *crowd) come(t *testing.T, memoryMB int64) {
 	}
 }
 
-// served waits until each application has its container.
-func (c *crowd) served(t *testing.T) {
+// awaitRunning waits until each application has its container.
+func (c *otherApps) awaitRunning(t *testing.T) {
 	t.Helper()
 	for _, app := range c.apps {
 		err := cluster.Await(t.Context(), rig.Patience, "container of "+app.String(), func(context.Context) error {
@@ -61,8 +61,8 @@ func (c *crowd) served(t *testing.T) {
 	}
 }
 
-// leave kills all the applications.
-func (c *crowd) leave(t *testing.T) {
+// killAll kills all the applications.
+func (c *otherApps) killAll(t *testing.T) {
 	t.Helper()
 	for _, id := range c.apps {
 		if err := c.rm.Kill(context.WithoutCancel(t.Context()), id, ""); err != nil {

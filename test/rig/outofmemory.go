@@ -9,8 +9,8 @@ import (
 
 const fatRows = 6
 
-// Fat returns a job whose rows of 400 MB do not fit into its container of 1 GiB.
-func Fat(target string) Job {
+// OversizedRowsJob returns a job whose rows of 400 MB do not fit into its container of 1 GiB.
+func OversizedRowsJob(target string) Job {
 	columns := make([]Params, 400)
 	for i := range columns {
 		columns[i] = Params{"name": fmt.Sprintf("c%d", i), "type": "string", "random": "1048576,1048576"}
@@ -21,9 +21,9 @@ func Fat(target string) Job {
 
 var rowsHadBeenRead = regexp.MustCompile(`about (\d+) rows of the split had been read`)
 
-// TooFat checks that a run of OversizedRowsJob failed because YARN killed its container twice. The message must contain
+// WantOutOfMemory checks that a run of OversizedRowsJob failed because YARN killed its container twice. The message must contain
 // the texts, the progress of the split, and a hint. One or two rows may be moved before the kill.
-func (r *Rig) TooFat(t testing.TB, got Ran, target string, texts ...string) {
+func (r *Rig) WantOutOfMemory(t testing.TB, got Ran, target string, texts ...string) {
 	t.Helper()
 	got.Want(t, 1, append(texts, "error[E7008]: split 0 failed 2 times", "help: weft resume "+got.Result(t).RunID+" --memory N")...)
 	found := rowsHadBeenRead.FindStringSubmatch(got.Stderr)
@@ -33,5 +33,5 @@ func (r *Rig) TooFat(t testing.TB, got Ran, target string, texts ...string) {
 	if rows, err := strconv.Atoi(found[1]); err != nil || rows >= fatRows {
 		t.Errorf("it says that %s rows had been read, %v; want fewer than all %d", found[1], err, fatRows)
 	}
-	r.Nothing(t, target)
+	r.NothingVisible(t, target)
 }

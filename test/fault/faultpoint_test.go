@@ -8,22 +8,22 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// pointedRun is a table and a program with fault points.
-type pointedRun struct {
+// faultPointRun is a table and a program with fault points.
+type faultPointRun struct {
 	*rig.Rig
 	points rig.Points
 	table  *rig.Table
 	target string
 }
 
-func newPointed(t *testing.T, rows int64) *pointedRun {
+func newFaultPointRun(t *testing.T, rows int64) *faultPointRun {
 	t.Helper()
-	r, points := single.pointed(t)
-	return &pointedRun{Rig: r, points: points, table: r.Table(t, dataset.Wide(), rows), target: r.Target(t)}
+	r, points := singleCluster.rigWithPoints(t)
+	return &faultPointRun{Rig: r, points: points, table: r.Table(t, dataset.Wide(), rows), target: r.Target(t)}
 }
 
 // submit runs the job with this id and checks the result. An overwrite leaves only the old files in the run's folder.
-func (p *pointedRun) submit(t *testing.T, id string, writer rig.Params) rig.Result {
+func (p *faultPointRun) submit(t *testing.T, id string, writer rig.Params) rig.Result {
 	t.Helper()
 	run := p.table.Schema + id
 	job := p.table.Job(p.target, 2, writer)
@@ -35,7 +35,7 @@ func (p *pointedRun) submit(t *testing.T, id string, writer rig.Params) rig.Resu
 		t.Errorf("want %d rows read and written: %+v", p.table.Rows, result)
 	}
 	p.table.Equal(t, p.Folder(p.target))
-	p.Gone(t, result.ApplicationID)
+	p.AwaitNoContainers(t, result.ApplicationID)
 	if left := p.Names(t, p.target+"/.weft-"+run); len(left) > 1 || len(left) == 1 && left[0] != "replaced" {
 		t.Errorf("the folder of the run holds %v", left)
 	}
@@ -46,7 +46,7 @@ func (p *pointedRun) submit(t *testing.T, id string, writer rig.Params) rig.Resu
 // or of an overwrite. The next one finishes the commit.
 func TestF37MasterDiesInTheCommit(t *testing.T) {
 	random := newRandom(t)
-	p := newPointed(t, 6_000)
+	p := newFaultPointRun(t, 6_000)
 	places := []struct {
 		point  string
 		skip   int
@@ -67,7 +67,7 @@ func TestF37MasterDiesInTheCommit(t *testing.T) {
 
 // A container dies between the seal of a unit and its report, and between the report and the answer's arrival.
 func TestF01ContainerDiesAroundASeal(t *testing.T) {
-	p := newPointed(t, 6_000)
+	p := newFaultPointRun(t, 6_000)
 	for i, point := range []string{"container.close.staged.after", "container.offer.unit.before", "container.offer.unit.after"} {
 		p.points.Kill(t, point, 0)
 		result := p.submit(t, fmt.Sprint(i), rig.Params{"writeMode": "overwrite"})

@@ -11,9 +11,9 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// stage is a set of servers that one test at a time uses, so its faults affect no other test. Tests on different
+// testbed is a set of servers that one test at a time uses, so its faults affect no other test. Tests on different
 // testbeds run in parallel.
-type stage struct {
+type testbed struct {
 	cluster.Shared
 	busy sync.Mutex
 
@@ -21,25 +21,25 @@ type stage struct {
 	wrongClocks rig.Program
 }
 
-// single is a Hadoop with one server of each kind and two nodes. A node that is silent for 12 s is lost. A busy machine
+// singleCluster is a Hadoop with one server of each kind and two nodes. A node that is silent for 12 s is lost. A busy machine
 // stalls a process for less than that.
-var single = stage{Shared: cluster.Shared{Options: hadoop(cluster.HadoopOptions{NodeExpiry: 12 * time.Second, AMExpiry: 2 * time.Minute})},
+var singleCluster = testbed{Shared: cluster.Shared{Options: hadoopOptions(cluster.HadoopOptions{NodeExpiry: 12 * time.Second, AMExpiry: 2 * time.Minute})},
 	withPoints: rig.Program{Points: true}, wrongClocks: rig.Program{Points: true, ClockSkew: time.Hour}}
 
-// double has two NameNodes and two ResourceManagers. It has YARN's default timeouts, so no node is lost while its NodeManager restarts.
-var double = stage{Shared: cluster.Shared{Options: hadoop(cluster.HadoopOptions{HA: true, NodeExpiry: 10 * time.Minute, AMExpiry: 10 * time.Minute})},
+// haCluster has two NameNodes and two ResourceManagers. It has YARN's default timeouts, so no node is lost while its NodeManager restarts.
+var haCluster = testbed{Shared: cluster.Shared{Options: hadoopOptions(cluster.HadoopOptions{HA: true, NodeExpiry: 10 * time.Minute, AMExpiry: 10 * time.Minute})},
 	withPoints: rig.Program{Points: true}}
 
 // withKerberos turns on Kerberos for singleCluster and haCluster.
 var withKerberos = flag.Bool("kerberos", false, "run all tests on clusters with Kerberos")
 
-// local has no Hadoop: it is for tests of `weft run`.
-var local = stage{withPoints: rig.Program{Points: true}}
+// noCluster has no Hadoop: it is for tests of `weft run`.
+var noCluster = testbed{withPoints: rig.Program{Points: true}}
 
-// hadoop adds the options that both clusters share. A node holds two containers, so a run with three uses both nodes.
+// hadoopOptions adds the options that both clusters share. A node holds two containers, so a run with three uses both nodes.
 // YARN enforces the limit of physical memory, but not of virtual memory. It kills a preempted container after 15 s. The
 // second queue limits containers to 1.5 GiB.
-func hadoop(o cluster.HadoopOptions) cluster.HadoopOptions {
+func hadoopOptions(o cluster.HadoopOptions) cluster.HadoopOptions {
 	o.NodeManagers, o.NodeMemoryMB, o.MemoryEnforced, o.Preemption = 2, 2048, true, 15*time.Second
 	o.HDFSSite = map[string]string{"dfs.namenode.heartbeat.recheck-interval": "300000"} // the default: a stalled DataNode is not dead
 	o.YarnSite = map[string]string{"yarn.nodemanager.vmem-check-enabled": "false"}
@@ -47,57 +47,57 @@ func hadoop(o cluster.HadoopOptions) cluster.HadoopOptions {
 	return o
 }
 
-// take waits until no other test uses the testbed. Each test calls it first, directly or through another method.
-func (s *stage) take(t *testing.T) {
+// acquire waits until no other test uses the testbed. Each test calls it first, directly or through another method.
+func (s *testbed) acquire(t *testing.T) {
 	t.Helper()
 	t.Parallel()
 	s.busy.Lock()
 	began := time.Now()
 	t.Cleanup(func() {
-		t.Logf("%s on its stage", time.Since(began).Round(100*time.Millisecond)) // the time that go test prints includes the wait
+		t.Logf("%s on its testbed", time.Since(began).Round(100*time.Millisecond)) // the time that go test prints includes the wait
 		s.busy.Unlock()
 	})
 }
 
 // rig acquires the testbed and returns a Rig for its servers.
-func (s *stage) rig(t *testing.T) *rig.Rig {
+func (s *testbed) rig(t *testing.T) *rig.Rig {
 	t.Helper()
-	return s.join(t, &program)
+	return s.newRig(t, &program)
 }
 
-// held is like rig, but runs cannot end until the test releases them. The checks for success release them.
-func (s *stage) held(t *testing.T) *rig.Rig {
+// rigWithHold is like rig, but runs cannot end until the test releases them. The checks for success release them.
+func (s *testbed) rigWithHold(t *testing.T) *rig.Rig {
 	t.Helper()
-	r := s.join(t, &s.withPoints)
+	r := s.newRig(t, &s.withPoints)
 	r.Hold(t)
 	return r
 }
 
-// pointed is like rig, but the program has fault points.
-func (s *stage) pointed(t *testing.T) (*rig.Rig, rig.Points) {
+// rigWithPoints is like rig, but the program has fault points.
+func (s *testbed) rigWithPoints(t *testing.T) (*rig.Rig, rig.Points) {
 	t.Helper()
-	r := s.join(t, &s.withPoints)
+	r := s.newRig(t, &s.withPoints)
 	return r, s.withPoints.PointsFor(t)
 }
 
-// disagreeing is like rigWithPoints, but the processes have different clocks.
-func (s *stage) disagreeing(t *testing.T) (*rig.Rig, rig.Points) {
+// rigWithClockSkew is like rigWithPoints, but the processes have different clocks.
+func (s *testbed) rigWithClockSkew(t *testing.T) (*rig.Rig, rig.Points) {
 	t.Helper()
-	r := s.join(t, &s.wrongClocks)
+	r := s.newRig(t, &s.wrongClocks)
 	return r, s.wrongClocks.PointsFor(t)
 }
 
-func (s *stage) join(t *testing.T, p *rig.Program) *rig.Rig {
+func (s *testbed) newRig(t *testing.T, p *rig.Program) *rig.Rig {
 	t.Helper()
-	s.take(t)
-	if s == &local {
+	s.acquire(t)
+	if s == &noCluster {
 		return rig.New(t, nil, s.MariaDB(t), p)
 	}
 	return rig.New(t, s.Hadoop(t), s.MariaDB(t), p)
 }
 
 // Hadoop returns the testbed's Hadoop with all daemons ready, even if the previous test killed some.
-func (s *stage) Hadoop(t *testing.T) *cluster.Hadoop {
+func (s *testbed) Hadoop(t *testing.T) *cluster.Hadoop {
 	t.Helper()
 	h := s.Shared.Hadoop(t)
 	daemons := []cluster.Daemon{cluster.NameNode, cluster.ResourceManager}
@@ -106,7 +106,7 @@ func (s *stage) Hadoop(t *testing.T) *cluster.Hadoop {
 	}
 	for _, d := range append(daemons, h.NMs...) {
 		if h.Pid(d) == 0 {
-			revive(t, h, d)
+			startDaemon(t, h, d)
 		}
 	}
 	if s.Options.HA {
@@ -117,6 +117,6 @@ func (s *stage) Hadoop(t *testing.T) *cluster.Hadoop {
 	return h
 }
 
-func (s *stage) close() error {
+func (s *testbed) close() error {
 	return errors.Join(s.Shared.Close(), s.withPoints.Close(), s.wrongClocks.Close())
 }

@@ -12,42 +12,42 @@ import (
 // The source fails over to a replica that lacks the newest row of the plan. The run fails with this cause. It can
 // continue when the replica has caught up.
 func TestF18FailoverToALaggingReplica(t *testing.T) {
-	single.take(t)
+	singleCluster.acquire(t)
 	primary, replica := startDatabase(t, cluster.Replicated(1)), startDatabase(t, cluster.Replicated(2))
 	if err := replica.Follow(t.Context(), primary); err != nil {
 		t.Fatal(err)
 	}
-	r := rig.New(t, single.Hadoop(t), primary, &single.withPoints)
+	r := rig.New(t, singleCluster.Hadoop(t), primary, &singleCluster.withPoints)
 	r.HoldAfter(t, 1000)
 	schema, pool := r.Schema(t)
 	table := r.Named(schema, "orders", 12_001, pool)
 	table.Exec(t, "CREATE TABLE orders (id INT PRIMARY KEY, note VARCHAR(250) NOT NULL)",
 		"INSERT INTO orders SELECT seq, RPAD(MD5(seq), 250, 'x') FROM seq_1_to_12000", "ANALYZE TABLE orders")
-	stop(t, replica, primary)
+	stopReplication(t, replica, primary)
 	table.Exec(t, "INSERT INTO orders VALUES (12001, 'the newest')")
 
 	p := newProxy(t, primary)
-	d := &slow{Rig: r, table: table, target: r.Target(t), run: "run-" + schema}
+	d := &slowRun{Rig: r, table: table, target: r.Target(t), run: "run-" + schema}
 	job := table.Job(d.target, 2, nil)
-	job.Reader = d.readOver(p, rig.Params{"queryTimeOut": 3})
+	job.Reader = d.proxyReader(p, rig.Params{"queryTimeOut": 3})
 	job.Setting = job.Setting.And(rig.Params{"speed": rig.Params{"channel": 2, "record": 3_000}, "unitBytes": 100_000, "yarn": rig.Params{"slots": 2}})
 	d.file = job.File(t)
 	d.weft = d.Start(t, d.call())
 	d.app = d.weft.Application(t, r, d.run)
-	d.journalled(t, 2)
+	d.awaitJournalFiles(t, 2)
 	p.Lead(replica.Addr())
 	d.Release(t)
-	d.failed(t, 5, "error[E3021]", "the server lacks transaction 0-1-", "weft resume "+d.run)
+	d.wantFailure(t, 5, "error[E3021]", "the server lacks transaction 0-1-", "weft resume "+d.run)
 
 	if _, err := replica.Admin().Exec("START SLAVE"); err != nil {
 		t.Fatal(err)
 	}
 	d.weft = d.Start(t, d.call())
-	d.succeeded(t)
+	d.wantSuccess(t)
 }
 
-// stop stops the replication at the primary's current position.
-func stop(t *testing.T, replica, primary *cluster.Database) {
+// stopReplication stops the replication at the primary's current position.
+func stopReplication(t *testing.T, replica, primary *cluster.Database) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

@@ -18,19 +18,19 @@ func restart(t *testing.T, h *cluster.Hadoop, d cluster.Daemon) {
 	if err := h.Kill(d); err != nil {
 		t.Fatal(err)
 	}
-	revive(t, h, d)
+	startDaemon(t, h, d)
 }
 
-// revive starts a daemon that was killed.
-func revive(t *testing.T, h *cluster.Hadoop, d cluster.Daemon) {
+// startDaemon starts a daemon that was killed.
+func startDaemon(t *testing.T, h *cluster.Hadoop, d cluster.Daemon) {
 	t.Helper()
 	if err := h.Start(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// takeOver kills the active one of a pair and makes the other active.
-func takeOver(t *testing.T, h *cluster.Hadoop, from, to cluster.Daemon) {
+// killAndFailOver kills the active one of a pair and makes the other active.
+func killAndFailOver(t *testing.T, h *cluster.Hadoop, from, to cluster.Daemon) {
 	t.Helper()
 	if err := h.Kill(from); err != nil {
 		t.Fatal(err)
@@ -38,28 +38,28 @@ func takeOver(t *testing.T, h *cluster.Hadoop, from, to cluster.Daemon) {
 	activate(t, h, to)
 }
 
-// takeTurns makes an HA pair fail over three times in one run, on request and after a kill. Rows move after each
+// failOverThreeTimes makes an HA pair fail over three times in one run, on request and after a kill. Rows move after each
 // failover.
-func takeTurns(t *testing.T, first, second cluster.Daemon) {
+func failOverThreeTimes(t *testing.T, first, second cluster.Daemon) {
 	t.Helper()
-	r := double.held(t)
+	r := haCluster.rigWithHold(t)
 	r.HoldAfter(t, 3000)
-	d := begin(t, r, r.Table(t, dataset.Wide(), 20_000), setting{channels: 2, slots: 1, rowsPerSecond: 1500})
+	d := submitSlow(t, r, r.Table(t, dataset.Wide(), 20_000), runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
 	moveOn := func(rows int64) {
-		have, err := d.journal(t.Context())
+		have, err := d.countJournalFiles(t.Context())
 		must(t, err)
 		r.HoldAfter(t, rows)
-		d.journalled(t, have+1)
+		d.awaitJournalFiles(t, have+1)
 	}
-	d.attempt(t, 2)
-	d.journalled(t, 2)
+	d.awaitAttempt(t, 2)
+	d.awaitJournalFiles(t, 2)
 	activate(t, r.Hadoop, second)
 	moveOn(6000)
-	takeOver(t, r.Hadoop, second, first)
-	revive(t, r.Hadoop, second)
+	killAndFailOver(t, r.Hadoop, second, first)
+	startDaemon(t, r.Hadoop, second)
 	moveOn(9000)
 	activate(t, r.Hadoop, second)
-	d.undisturbed(t)
+	d.wantUndisturbed(t)
 }
 
 func activate(t *testing.T, h *cluster.Hadoop, d cluster.Daemon) {
@@ -70,13 +70,13 @@ func activate(t *testing.T, h *cluster.Hadoop, d cluster.Daemon) {
 }
 
 // folder is the run folder.
-func (d *slow) folder() string { return "/user/" + d.Hadoop.Superuser() + "/.weft/runs/" + d.run }
+func (d *slowRun) folder() string { return "/user/" + d.Hadoop.Superuser() + "/.weft/runs/" + d.run }
 
-// journalled waits until the current generation has written at least n journal files.
-func (d *slow) journalled(t *testing.T, n int) {
+// awaitJournalFiles waits until the current generation has written at least n journal files.
+func (d *slowRun) awaitJournalFiles(t *testing.T, n int) {
 	t.Helper()
 	d.weft.Until(t, rig.Patience, fmt.Sprintf("%d files in the journal", n), func(ctx context.Context) error {
-		have, err := d.journal(ctx)
+		have, err := d.countJournalFiles(ctx)
 		if err == nil && have < n {
 			err = fmt.Errorf("it has %d", have)
 		}
@@ -84,7 +84,7 @@ func (d *slow) journalled(t *testing.T, n int) {
 	})
 }
 
-func (d *slow) journal(ctx context.Context) (int, error) {
+func (d *slowRun) countJournalFiles(ctx context.Context) (int, error) {
 	entries, err := d.Entries(ctx, d.folder())
 	if err != nil {
 		return 0, err
@@ -103,15 +103,15 @@ func (d *slow) journal(ctx context.Context) (int, error) {
 	return files, nil
 }
 
-// undisturbed is wantSuccess for a fault that must cost no attempt and no ApplicationMaster.
-func (d *slow) undisturbed(t *testing.T) rig.Result {
+// wantUndisturbed is wantSuccess for a fault that must cost no attempt and no ApplicationMaster.
+func (d *slowRun) wantUndisturbed(t *testing.T) rig.Result {
 	t.Helper()
-	result := d.succeeded(t)
+	result := d.wantSuccess(t)
 	if result.AMAttempts != 1 || result.Attempts != result.Splits {
 		t.Errorf("%d splits in %d attempts under %d ApplicationMasters: want one of each", result.Splits, result.Attempts, result.AMAttempts)
 	}
 	return result
 }
 
-// pass waits for the duration d.
-func pass(d time.Duration) { <-time.NewTimer(d).C }
+// waitFor waits for the duration d.
+func waitFor(d time.Duration) { <-time.NewTimer(d).C }

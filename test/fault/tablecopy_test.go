@@ -11,27 +11,27 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-// copying is a run on the cluster that copies the table "orders" to "copied" in the same schema.
-type copying struct {
-	*slow
+// tableCopy is a run on the cluster that copies the table "orders" to "copied" in the same schema.
+type tableCopy struct {
+	*slowRun
 	reader          rig.Side
 	writer, setting rig.Params
 	bad             int64 // expected dirty rows, and also the error limit
 	others          int64 // rows in the target that the run does not write
 }
 
-// newCopying creates both tables. The method submit starts the run, with units of a few hundred rows.
-func newCopying(t *testing.T, r *rig.Rig, rows int64) *copying {
+// newTableCopy creates both tables. The method submit starts the run, with units of a few hundred rows.
+func newTableCopy(t *testing.T, r *rig.Rig, rows int64) *tableCopy {
 	t.Helper()
 	schema, pool := r.Schema(t)
 	table := r.Named(schema, "orders", rows, pool)
 	table.Exec(t, "CREATE TABLE orders (id INT PRIMARY KEY, note VARCHAR(250) NOT NULL)",
 		fmt.Sprintf("INSERT INTO orders SELECT seq, RPAD(MD5(seq), 250, 'x') FROM seq_1_to_%d", rows),
 		"CREATE TABLE copied LIKE orders", "ANALYZE TABLE orders")
-	return &copying{slow: &slow{Rig: r, table: table, target: r.Target(t), run: "run-" + schema}, reader: table.Reader(nil)}
+	return &tableCopy{slowRun: &slowRun{Rig: r, table: table, target: r.Target(t), run: "run-" + schema}, reader: table.Reader(nil)}
 }
 
-func (c *copying) submit(t *testing.T, channels, rowsPerSecond int) {
+func (c *tableCopy) submit(t *testing.T, channels, rowsPerSecond int) {
 	t.Helper()
 	writer := rig.Params{"username": "test", "password": "test", "url": c.table.JDBC(), "table": "copied"}
 	job := rig.Job{Name: "copied", Reader: c.reader, Writer: rig.Side{Name: "mysqlwriter", Parameter: writer.And(c.writer)},
@@ -48,7 +48,7 @@ func (c *copying) submit(t *testing.T, channels, rowsPerSecond int) {
 }
 
 // submitHeld submits a run and waits until the target has a unit. The readers wait after this number of rows.
-func (c *copying) submitHeld(t *testing.T, channels, rowsPerSecond int, rows int64) {
+func (c *tableCopy) submitHeld(t *testing.T, channels, rowsPerSecond int, rows int64) {
 	t.Helper()
 	c.HoldAfter(t, rows)
 	c.submit(t, channels, rowsPerSecond)
@@ -68,13 +68,13 @@ func awaitUnits(t *testing.T, w *rig.Running, table *rig.Table, n int) (units in
 	return units
 }
 
-func (c *copying) count(ctx context.Context, query string, args ...any) (n int, err error) {
+func (c *tableCopy) count(ctx context.Context, query string, args ...any) (n int, err error) {
 	err = c.table.Pool.QueryRowContext(ctx, query, args...).Scan(&n)
 	return n, err
 }
 
 // await waits until wanted accepts the result of a query. The test fails if the run ends first.
-func (c *copying) await(t *testing.T, what string, wanted func(int) bool, query string, args ...any) {
+func (c *tableCopy) await(t *testing.T, what string, wanted func(int) bool, query string, args ...any) {
 	t.Helper()
 	c.weft.Until(t, rig.Patience, what, func(ctx context.Context) error {
 		n, err := c.count(ctx, query, args...)
@@ -88,8 +88,8 @@ func (c *copying) await(t *testing.T, what string, wanted func(int) bool, query 
 func some(n int) bool { return n > 0 }
 func none(n int) bool { return n == 0 }
 
-// copied checks that the target has each row once, except the dirty ones, and that the run has cleaned up.
-func (c *copying) copied(t *testing.T) rig.Result {
+// wantCopied checks that the target has each row once, except the dirty ones, and that the run has cleaned up.
+func (c *tableCopy) wantCopied(t *testing.T) rig.Result {
 	t.Helper()
 	c.Release(t)
 	got := c.weft.Wait(t)
@@ -98,16 +98,16 @@ func (c *copying) copied(t *testing.T) rig.Result {
 	if result.RowsRead != c.table.Rows || result.RowsWritten != c.table.Rows-c.bad || result.RowsDirty != c.bad || result.RowsFiltered != 0 {
 		t.Errorf("want %d rows read and %d dirty: %+v", c.table.Rows, c.bad, result)
 	}
-	same(t, c.table, c.table.Rows-c.bad, c.others)
-	c.Gone(t, result.ApplicationID)
+	wantSameRows(t, c.table, c.table.Rows-c.bad, c.others)
+	c.AwaitNoContainers(t, result.ApplicationID)
 	if app := c.App(t, result.ApplicationID); app.State != "FINISHED" || app.FinalStatus != "SUCCEEDED" {
 		t.Errorf("YARN says %+v", app)
 	}
 	return result
 }
 
-// same checks that "copied" has this number of source rows, each once, plus the others. No checkpoint may be left.
-func same(t *testing.T, table *rig.Table, rows, others int64) {
+// wantSameRows checks that "copied" has this number of source rows, each once, plus the others. No checkpoint may be left.
+func wantSameRows(t *testing.T, table *rig.Table, rows, others int64) {
 	t.Helper()
 	for query, want := range map[string]int64{
 		"SELECT COUNT(*) FROM copied": rows + others,
@@ -136,12 +136,12 @@ func newProxy(t *testing.T, db *cluster.Database) *proxy.Proxy {
 	return p
 }
 
-// over returns the JDBC URL for an unencrypted connection through the proxy.
-func (d *slow) over(p *proxy.Proxy) string {
+// proxyURL returns the JDBC URL for an unencrypted connection through the proxy.
+func (d *slowRun) proxyURL(p *proxy.Proxy) string {
 	return strings.Replace(d.table.JDBC(), d.DB.Addr(), p.Addr(), 1) + "&useSSL=false"
 }
 
-// readOver returns a reader that connects through the proxy.
-func (d *slow) readOver(p *proxy.Proxy, more rig.Params) rig.Side {
-	return d.table.Reader(more.And(rig.Params{"connection": []any{rig.Params{"jdbcUrl": []string{d.over(p)}, "table": []string{d.table.Name}}}}))
+// proxyReader returns a reader that connects through the proxy.
+func (d *slowRun) proxyReader(p *proxy.Proxy, more rig.Params) rig.Side {
+	return d.table.Reader(more.And(rig.Params{"connection": []any{rig.Params{"jdbcUrl": []string{d.proxyURL(p)}, "table": []string{d.table.Name}}}}))
 }

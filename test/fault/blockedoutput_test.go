@@ -55,7 +55,7 @@ func (s stoppedReader) read(t *testing.T, w *rig.Running) {
 
 // The output of `weft run` is blocked. It still moves all rows, and prints its result when the output is read again.
 func TestF43NobodyReadsARun(t *testing.T) {
-	r := local.rig(t)
+	r := noCluster.rig(t)
 	table, target, reader := r.Table(t, dataset.Wide(), 4_000), filepath.Join(t.TempDir(), "out"), newStoppedReader(t)
 	job := table.Job("file://"+target, 2, nil)
 	weft := r.Start(t, rig.Call{Args: []string{"run", job.File(t), "-v", "-o", "json", "--progress", "json"}, Out: reader.w})
@@ -69,7 +69,7 @@ func TestF43NobodyReadsARun(t *testing.T) {
 
 // The reader of the output closes the pipe, as `head` does. `weft run` still moves all rows.
 func TestF43ReaderLeaves(t *testing.T) {
-	r := local.rig(t)
+	r := noCluster.rig(t)
 	table, target, reader := r.Table(t, dataset.Wide(), 4_000), filepath.Join(t.TempDir(), "out"), newStoppedReader(t)
 	if err := reader.r.Close(); err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func TestF43ReaderLeaves(t *testing.T) {
 
 // Nobody reads what `weft submit` prints.
 func TestF43NobodyReadsTheClient(t *testing.T) {
-	r := single.rig(t)
+	r := singleCluster.rig(t)
 	table, target, reader := r.Table(t, dataset.Wide(), 4_000), r.Target(t), newStoppedReader(t)
 	run := "unread-" + table.Schema
 	weft := r.Start(t, rig.Call{Args: []string{"submit", table.Job(target, 2, nil).File(t), "--run-id", run, "-o", "json"}, Out: reader.w})
@@ -97,8 +97,8 @@ func TestF43NobodyReadsTheClient(t *testing.T) {
 
 // No process of the run can write into its log any more, as on a node whose log folder is full.
 func TestF43LogFolderFull(t *testing.T) {
-	d := single.start(t, setting{channels: 2, slots: 1, rowsPerSecond: 1500})
-	master := d.master(t)
+	d := singleCluster.start(t, runOptions{channels: 2, slots: 1, rowsPerSecond: 1500})
+	master := d.awaitMaster(t)
 	living := d.weft.Containers(t, d.Rig, d.app, 2)
 	for _, c := range append(living, master) {
 		if err := unix.Prlimit(c.PID, unix.RLIMIT_FSIZE, &unix.Rlimit{}, nil); err != nil {
@@ -108,5 +108,5 @@ func TestF43LogFolderFull(t *testing.T) {
 	if err := living[0].Kill(); err != nil { // the ApplicationMaster has something to log
 		t.Fatal(err)
 	}
-	d.succeeded(t)
+	d.wantSuccess(t)
 }

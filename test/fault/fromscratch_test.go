@@ -10,7 +10,7 @@ import (
 // A run that inserted directly into a table refuses to start from scratch, because that would duplicate rows. A run
 // with a staging table can start from scratch.
 func TestFromScratchIntoMySQL(t *testing.T) {
-	r := local.held(t)
+	r := noCluster.rigWithHold(t)
 	for _, tt := range []struct {
 		mode    string
 		allowed bool
@@ -29,7 +29,7 @@ func TestFromScratchIntoMySQL(t *testing.T) {
 			} else {
 				r.Weft(t, "resume", run, "--state-dir", state, "--from-scratch").Want(t, 0, "begins from scratch")
 			}
-			same(t, table, table.Rows, 0)
+			wantSameRows(t, table, table.Rows, 0)
 		})
 	}
 }
