@@ -99,7 +99,7 @@ type cleanReport struct {
 
 // cleanItem is one thing that is removed or kept.
 type cleanItem struct {
-	// What is run, output, replaced or program.
+	// What is the kind of the item: "run", "output", "replaced" or "program".
 	What string `json:"what"`
 	// Run is the run id, of all but programs.
 	Run   string `json:"run,omitempty"`

@@ -25,7 +25,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// dirtyFlags are those of `weft dirty`.
+// dirtyFlags are the flags of `weft dirty`.
 type dirtyFlags struct {
 	runFolderFlags
 	limit  int

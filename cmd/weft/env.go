@@ -86,7 +86,7 @@ func (e *env) reportError(err error) int {
 	_ = report.Text(e.mask.Writer(e.stderr), e.verbose) // there is no other place to report it
 	switch e.output {
 	case "json":
-		_ = e.printJSON(map[string]any{"error": report, "exit_code": report.Exit}) // the exit code still tells
+		_ = e.printJSON(map[string]any{"error": report, "exit_code": report.Exit}) // the exit code still reports the failure
 	case "properties":
 		_ = e.printFailure(report.Exit, report.Code, report.Message, report.Hint) // the same
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/errcode"
 )
 
-// followFlags are those of every command that follows a run to its end.
+// followFlags are the flags of every command that follows a run to its end.
 type followFlags struct {
 	progress    string
 	failOnEmpty bool
@@ -70,7 +70,7 @@ func (f *runIDFlags) check(cmd *cobra.Command) error {
 	return nil
 }
 
-// submittingFlags are those of the commands that give an application to YARN.
+// submittingFlags are the flags of the commands that give an application to YARN.
 type submittingFlags struct {
 	followFlags
 	detach  bool

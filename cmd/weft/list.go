@@ -17,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 )
 
-// listFlags are those of `weft list`.
+// listFlags are the flags of `weft list`.
 type listFlags struct {
 	all    bool
 	states []string

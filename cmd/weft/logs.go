@@ -30,7 +30,7 @@ const (
 	aggregationPause = 300 * time.Millisecond
 )
 
-// logsFlags are those of `weft logs`.
+// logsFlags are the flags of `weft logs`.
 type logsFlags struct {
 	logFilter
 	wait time.Duration

@@ -52,8 +52,8 @@ func (e *env) printFailure(exit int, code, cause, hint string) error {
 	return e.printProperties([]property{{"exit_code", fmt.Sprint(exit)}, {"code", code}, {"cause", cause}, {"hint", hint}})
 }
 
-// propertiesOf returns the texts, numbers and truth values of an object of -o json, and its lists
-// of texts, joined by commas. What has more structure is left out.
+// propertiesOf returns the strings, numbers and booleans of an object of -o json. It joins lists of strings with
+// commas, and omits other nested values.
 func propertiesOf(object any) ([]property, error) {
 	text, err := json.Marshal(object)
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 )
 
-// resumeFlags are those of `weft resume` alone.
+// resumeFlags are the flags of `weft resume`.
 type resumeFlags struct {
 	submittingFlags
 	errorLimit  string

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/job"
 )
 
-// runFlags are those of `weft run` alone.
+// runFlags are the flags of `weft run`.
 type runFlags struct {
 	jobFlags
 	runIDFlags

@@ -188,7 +188,7 @@ func signalHint(run tracker.Snapshot) string {
 	return "weft resume " + run.RunID + " continues it where it stopped"
 }
 
-// interrupted replaces an error without a code by that of the signal, if one came.
+// interrupted returns the error of a received signal in place of an error without a code.
 func interrupted(ctx context.Context, err error) error {
 	var sig signalError
 	if !errors.As(context.Cause(ctx), &sig) || err == nil {

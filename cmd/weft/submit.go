@@ -27,7 +27,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// submitFlags are those of `weft submit` alone.
+// submitFlags are the flags of `weft submit`.
 type submitFlags struct {
 	jobFlags
 	runIDFlags
@@ -117,8 +117,8 @@ type submission struct {
 	folderURI string
 	size      plan.Size
 	changes   job.Changes // that this and earlier resumes made
-	resumed   bool        // by its id alone: the job is that of the run folder
-	restart   *newStart   // what the flags ask of a run that exists; nil for nothing
+	resumed   bool        // by `weft resume`, which takes the job from the run folder
+	restart   *newStart   // nil unless the flags restart an existing run
 	begun     int64       // the newest announcement when this client began
 }
 
@@ -231,7 +231,7 @@ func (s *submission) check(ctx context.Context, largest record.Resource) error {
 	return c.refuse()
 }
 
-// prepare says where the run begins, and uploads what its processes need.
+// prepare prints where the run begins, uploads its files and gets its tokens.
 func (s *submission) prepare(ctx context.Context, id yarnid.Application, fresh bool) (a submit.Application, err error) {
 	if err := s.env.reportResumePoint(ctx, s.folder, s.run, fresh); err != nil {
 		return a, err

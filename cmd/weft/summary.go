@@ -19,7 +19,7 @@ import (
 // reportEnd prints how a run ended and returns its exit code.
 func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) error {
 	var sig signalError
-	code := "" // that of the cause, unless a signal is the cause
+	code := "" // the error code of the cause; empty after a signal
 	switch {
 	case r.State == job.StateKilled && errors.As(context.Cause(ctx), &sig):
 		code = signalCode(sig.signal)

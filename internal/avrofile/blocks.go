@@ -24,8 +24,7 @@ const (
 	maxBlockBytes = 64 << 20
 )
 
-// source reads a file from any place on. It keeps a failure of the file system, to tell it from
-// damage.
+// source reads a file from any offset. It keeps a read error, to distinguish it from damaged content.
 type source struct {
 	file     io.ReaderAt
 	at, size int64

@@ -139,8 +139,8 @@ func (c *Config) Validate() []plugins.Finding {
 	return findings
 }
 
-// applyReader does what csvReaderConfig says about quotes, and tells of settings of
-// DataX's library that change rows and have no effect here.
+// applyReader applies the quote settings of csvReaderConfig. It reports settings that change rows in DataX but have no
+// effect in weft.
 func (c *Config) applyReader() []plugins.Finding {
 	var findings []plugins.Finding
 	for _, key := range slices.Sorted(maps.Keys(c.CSVReader)) {

@@ -41,8 +41,8 @@ func NewReader(config *Config, setup plugins.Setup, find fsys.Find) *Reader {
 	return r
 }
 
-// Describe implements plugins.Describer. Where the job lists no columns, the
-// header or the first rows of the first file that is not empty tell them.
+// Describe implements plugins.Describer. If the job lists no columns, they come from the header or the first rows of
+// the first non-empty file.
 func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 	if r.typed != nil {
 		files, err := r.files(ctx)

@@ -15,7 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Traits are what can be done with the files of a format.
+// Traits are the capabilities of a format.
 type Traits struct {
 	// Splittable: several processes can read parts of a file, wherever it is cut.
 	Splittable bool
@@ -31,7 +31,7 @@ type Traits struct {
 	Grouped bool
 }
 
-// Holder is a file of an encoder that tells how much it holds back.
+// Holder is an encoder's file that reports how much data it has buffered.
 type Holder interface {
 	// HeldBytes is about how many bytes the file will grow by rows that were given to the
 	// encoder, but not yet written to it.
@@ -57,9 +57,8 @@ type Encoder interface {
 	// number of rows when nothing is left. A format that writes groups of rows keeps them
 	// until a group is complete.
 	Append(dst []byte, row, limitBytes int) (_ []byte, next int)
-	// File begins a file whose bytes go to w. What Append returned is written to the result.
-	// Close writes what the file ends with, rows that were held back and a footer, and
-	// leaves w open. After a file that was not closed the Encoder is not used again.
+	// File starts a file that is written to w. The caller writes the output of Append to it. Close writes buffered rows and
+	// the footer, and leaves w open. If a file is not closed, the Encoder must not be used again.
 	File(w io.Writer) (io.WriteCloser, error)
 }
 

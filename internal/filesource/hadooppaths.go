@@ -59,8 +59,7 @@ func (HadoopPaths) covers(pattern, name string) bool {
 	return false
 }
 
-// coversOne reports whether a name is what a pattern stands for, or lies below it and is
-// not hidden there.
+// coversOne reports whether a name matches the pattern, or is a visible name below a match.
 func coversOne(pattern, name string) bool {
 	parts, names := strings.Split(strings.Trim(pattern, "/"), "/"), strings.Split(strings.Trim(name, "/"), "/")
 	if pattern == "/" {

@@ -34,8 +34,7 @@ type Splitter struct {
 // minPieceBytes is the default minimum. A smaller piece costs more to open than to read.
 const minPieceBytes = 1 << 20
 
-// MaxFiles is how many files a split has at most, so that no process ever holds those of a
-// large source at once.
+// MaxFiles limits the files of a split, so that no process holds the whole list of a large source.
 const MaxFiles = 50_000
 
 // maxNameBytes limits the names in a split. A task must fit into a message of 8 MiB.

@@ -21,8 +21,7 @@ const (
 // Type is a type with all that is in it.
 type Type struct {
 	Nesting Nesting
-	// Value is what the values of a primitive type are. Its SourceType is the type in Hive's
-	// words.
+	// Value describes the values of a primitive type. Its SourceType is Hive's name of the type.
 	Value plugins.Column
 	Names []string
 	Parts []*Type

@@ -261,7 +261,7 @@ func NewAppender(v *Values) *Appender {
 	return a
 }
 
-// Load replaces the values by that of a JSON text, which Append writes next.
+// Load replaces the values with one value parsed from JSON. Append writes it next.
 func (a *Appender) Load(text []byte) error {
 	a.values.Reset()
 	a.Reset()

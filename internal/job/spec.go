@@ -55,9 +55,8 @@ type Setting struct {
 	MaxRowBytes int `json:"maxRowBytes"`
 	// Verify is off, count or checksum.
 	Verify Verify `json:"verify"`
-	// Consistency is snapshot, split or none: which state of the source the
-	// run reads. OnSnapshotLoss is fail or degrade: what becomes of a run whose
-	// snapshot is gone.
+	// Consistency selects the state of the source that the run reads: snapshot, split or none. OnSnapshotLoss is the
+	// reaction to a lost snapshot: fail or degrade.
 	Consistency    plugins.Consistency `json:"consistency"`
 	OnSnapshotLoss SnapshotLoss        `json:"onSnapshotLoss"`
 	// StallAfter is the time without progress after which a unit is cancelled and retried.
@@ -155,8 +154,7 @@ type SnapshotLoss string
 const (
 	// LossFail ends the run. Accepted units stay, and the run can be resumed with another consistency.
 	LossFail SnapshotLoss = "fail"
-	// LossDegrade reads the rest as consistency: split does, and says so in the
-	// result.
+	// LossDegrade reads the remaining rows with the consistency "split", and notes that in the result.
 	LossDegrade SnapshotLoss = "degrade"
 )
 

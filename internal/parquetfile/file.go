@@ -189,7 +189,7 @@ type reader struct {
 }
 
 const (
-	// readBytes is what all columns have together to read ahead.
+	// readBytes is the total read-ahead of all columns.
 	readBytes    = 8 << 20
 	minReadBytes = 16 << 10
 	maxReadBytes = 1 << 20
@@ -252,8 +252,8 @@ func (r *reader) skip(rows int64) error {
 	return r.chunks[0].skip(rows)
 }
 
-// Read implements fileformat.TypedFile. It ends where the first of the pages does, so that it can tell
-// how many bytes the rows have before it appends them.
+// Read implements fileformat.TypedFile. It stops at the nearest end of a page, so it knows the size of the rows before
+// it appends them.
 func (f *file) Read(dst []plugins.Vector, mostRows, mostBytes int) (rows, bytes int, err error) {
 	if f.left <= 0 {
 		return 0, 0, io.EOF

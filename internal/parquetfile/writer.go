@@ -16,8 +16,7 @@ const (
 	magic = "PAR1"
 	// groupBytes is the size of a row group in the file. It is in memory until it is complete.
 	groupBytes = 24 << 20
-	// openBytes is what the open pages of all columns have together, as far as the limits of
-	// a page allow.
+	// openBytes is the total size of the open pages of all columns. The size limits of a page take priority.
 	openBytes    = 8 << 20
 	minPageBytes = 8 << 10
 	maxPageBytes = 512 << 10

@@ -67,8 +67,8 @@ func NewEncoder(o EncoderOptions) (*Encoder, error) {
 	return e, err
 }
 
-// Begin encodes the rows of b, and adds those that cannot be written to refused. It changes values
-// of b to what is read back, so that hashes tell what was written.
+// Begin encodes the rows of b, and adds those that cannot be written to refused. It replaces values of b with the
+// values that a reader gets, so that the hashes match the file.
 func (e *Encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 	const keepBytes = 16 << 20 // one huge row must not hold its memory
 	e.nested.Normalize(b, refused)

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Meaning is what an error of a database says to weft.
+// Meaning classifies an error of a database.
 type Meaning struct {
 	Class  plugins.Class
 	Reason plugins.Reason

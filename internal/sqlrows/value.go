@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// kindOf returns as what a driver's value counts in a column of the kind want.
+// kindOf returns the kind of a driver's value in a column of the kind want.
 func kindOf(value any, want plugins.Kind) plugins.Kind {
 	switch value.(type) {
 	case int64:
@@ -69,7 +69,7 @@ func microsOf(t time.Time, kind plugins.Kind) int64 {
 	return t.UnixMicro() + int64(offset)*1_000_000
 }
 
-// doubtful says why a value cannot be taken for what it counts as; "" if it can.
+// doubtful returns the reason why a value cannot be read as its kind, or "".
 func doubtful(value any, kind plugins.Kind) (plugins.RowCode, string) {
 	isText := true
 	switch x := value.(type) {

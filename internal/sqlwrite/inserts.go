@@ -18,7 +18,7 @@ type Inserts struct {
 
 	db   *DB
 	most int    // rows of one statement
-	full string // the statement of so many
+	full string // the statement for that number of rows
 	args []any
 }
 

@@ -326,7 +326,7 @@ func (s *Source) inspect(ctx context.Context, f filesource.File, fields []Field)
 	return fields, filesource.Classed("read "+f.Path(), err)
 }
 
-// minPieceBytes is what a split has at least: a group of rows is seldom smaller.
+// minPieceBytes is the minimum size of a split. A row group is seldom smaller.
 const minPieceBytes = 8 << 20
 
 // Splits makes about want splits of files. A split has the groups of rows that begin in its part of a

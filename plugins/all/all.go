@@ -23,7 +23,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/stream"
 )
 
-// Needs are what plugins need of the program that they are part of.
+// Needs are the services that the program provides to its plugins.
 type Needs struct {
 	// Files finds the file systems of a job.
 	Files fsys.Find

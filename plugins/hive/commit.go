@@ -92,8 +92,8 @@ func (w *writer) locationOf(name string, stored map[string]*metastore.Partition)
 	return strings.TrimSuffix(w.planned.Location+"/"+name, "/")
 }
 
-// loadable returns those of the loaded partitions that exist, and refuses one whose old files do not go
-// with the new ones. withOthers adds the other partitions of the table.
+// loadable returns the loaded partitions that already exist. It refuses one whose old files are incompatible with the
+// new ones. withOthers adds the other partitions of the table.
 func (w *writer) loadable(ctx context.Context, loaded map[string]bool, withOthers bool) (stored map[string]*metastore.Partition, _ error) {
 	err := w.askUnaltered(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
 		if stored, err = w.findPartitions(ctx, client, t, func(name string) bool { return withOthers || loaded[name] }); err != nil {

@@ -224,7 +224,7 @@ func namesOf(columns []metastore.Column) []string {
 	return names
 }
 
-// beginsWith says that columns has those of first at its beginning, with the same types.
+// beginsWith reports whether first is a prefix of columns, with the same types.
 func beginsWith(columns, first []metastore.Column) bool {
 	return len(columns) >= len(first) && slices.EqualFunc(columns[:len(first)], first, func(a, b metastore.Column) bool {
 		return strings.EqualFold(a.Name, b.Name) && strings.EqualFold(a.Type, b.Type)

@@ -6,9 +6,9 @@ import (
 	"hash/crc32"
 )
 
-// The format has no checksums. Weft adds some to its own files, in fields that other readers skip: the
-// postscript has those of the footer and of the statistics, the description of a stripe that of its
-// footer, and the footer of a stripe those of its streams. They cover the bytes as they are in the file.
+// ORC has no checksums. weft adds its own, in fields that other readers skip. The postscript protects the file footer
+// and the statistics. A stripe's description protects the stripe footer, and that footer protects the streams. The
+// checksums cover the stored bytes.
 const (
 	checksumField        = 7700
 	checksumOfStatistics = 7701

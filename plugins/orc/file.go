@@ -10,8 +10,7 @@ import (
 
 // ReaderOptions are settings for reading.
 type ReaderOptions struct {
-	// Zone is the time zone in which files were written that do not name one, as those of Hive 0.13
-	// and before. The default is UTC.
+	// Zone is the time zone of files that do not store one, such as files of Hive 0.13 and earlier. The default is UTC.
 	Zone *time.Location
 	// BufferBytes is about how much memory the compressed data of a stripe may take; the default is 32 MiB.
 	BufferBytes int
@@ -21,8 +20,7 @@ type ReaderOptions struct {
 	// KeepLongDecimals returns decimals with more digits than their type in Vector.LongDecimals.
 	// Without it such a decimal is an error.
 	KeepLongDecimals bool
-	// ProlepticDefault says that files which name no calendar have the Gregorian one also before 1582,
-	// as those of Hive 3.1.
+	// ProlepticDefault reads files without a stored calendar as proleptic Gregorian, which Hive 3.1 writes.
 	ProlepticDefault bool
 }
 

@@ -57,8 +57,7 @@ func (c Compression) String() string {
 // Version numbers of the format, as the postscript has them.
 const (
 	magic = "ORC"
-	// writerCode tells readers that none of the registered programs wrote the file, so that they
-	// do not expect errors of those.
+	// writerCode identifies an unregistered writer, so readers do not apply workarounds for other programs.
 	writerCode = 0x77656674
 	// writerVersion is the first number that is free for a program of its own.
 	writerVersion = 6

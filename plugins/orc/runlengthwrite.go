@@ -243,9 +243,8 @@ func (w *intWriter) delta(v []int64, direct int) bool {
 // maxPatches is how many patches the header of a run can count.
 const maxPatches = 31
 
-// patched writes values less the smallest one, with fewer bits than the largest needs, if that
-// is shorter. What is missing of large values follows as patches: how many values lie between it
-// and the patch before, and its upper bits.
+// patched uses the patched base encoding if it is shorter. It subtracts the minimum and writes only the low bits. Each
+// large value gets a patch with its distance from the previous patch and its high bits.
 func (w *intWriter) patched(v []int64, s *shape, direct int) bool {
 	full := bitsOf(uint64(s.max - s.min))
 	width := wholeWidth(full)
@@ -494,7 +493,7 @@ func (w *bitWriter) finish() int64 {
 	return w.byteWriter.finish()
 }
 
-// reset forgets the values of a stream that was not finished, too: that of a column without NULLs.
+// reset also discards the values of an unfinished stream, as left by a column without NULLs.
 func (w *bitWriter) reset() {
 	w.current, w.filled = 0, 0
 	w.held = w.held[:0]

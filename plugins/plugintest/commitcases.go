@@ -17,7 +17,7 @@ func sealedSurvives(ctx context.Context, s *Writer) error {
 		if err != nil {
 			return err
 		}
-		// Closed only when all is over: what Close does must not be needed.
+		// It is closed last, because the result must not depend on Close.
 		defer closing(&err, at.w)
 		var units []sealed
 		for range 2 {
@@ -131,8 +131,8 @@ func onlyAccepted(ctx context.Context, s *Writer) error {
 	return s.onRun(ctx, func(r *run) error {
 		var accepted []sealed
 		for split := range 3 {
-			// The first attempt seals, and nobody hears of it. A target that
-			// holds the unit itself tells the second one, and it counts.
+			// The first attempt seals a unit, but its report is lost. A target that stores its units reports it to the second
+			// attempt, and it is accepted.
 			first, err := r.unitOf(ctx, split, 1, 4)
 			if err != nil {
 				return err

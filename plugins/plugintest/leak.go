@@ -28,8 +28,8 @@ func leaks(use func() error) error {
 	return nil
 }
 
-// settled is the number of goroutines once it has not changed for a while: what
-// earlier tests left to end must not be taken for what is there for good.
+// settled returns the number of goroutines when it is stable. So goroutines of earlier tests that are about to end are
+// not counted.
 func settled() int {
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()

@@ -8,9 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// readsBackUnits is the case for writers that are a plugins.Rereader: what a unit holds
-// is read back with the hash of what was written, while it is hidden, once it is
-// visible, and while the writer goes on with the next unit.
+// readsBackUnits checks that a plugins.Rereader reads a unit back with the hash of the written rows. It reads while the
+// unit is hidden, when it is visible, and while the next unit is written.
 func readsBackUnits(ctx context.Context, s *Writer) error {
 	return s.onRun(ctx, func(r *run) (err error) {
 		at, err := r.open(ctx, 1, 0, 1)

@@ -29,8 +29,7 @@ type column struct {
 	bytes int
 }
 
-// parseType reads a type; what it leaves open is what is generated: decimals
-// with cents, char of one letter.
+// parseType parses a type. By default a decimal has two digits after the point, and a char has one letter.
 func parseType(text string) (plugins.Column, error) {
 	name := strings.ToLower(strings.TrimSpace(text))
 	switch name {

@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// What is generated where the job says nothing: numbers of at most six digits
-// and moments of this century's first thirty years, texts of 16 to 24 letters.
+// The default ranges of generated values: numbers of up to six digits, times in the first thirty years of this century,
+// and texts of 16 to 24 letters.
 const (
 	defaultHigh    = 999_999
 	defaultShort   = 16

@@ -149,8 +149,8 @@ func (a *App) amrmToken(key int32) token.Token {
 	return token.Token{Identifier: identifier, Password: a.rm.sign("AMRM", identifier), Kind: token.KindAMRM}
 }
 
-// current tells whether id is the attempt that may talk; the caller holds the lock. After a good end it still may: to
-// hear, if need be again, that its end was acknowledged.
+// current reports whether the attempt id may make calls. The caller holds the lock. An attempt that ended normally
+// still may, because it may need to repeat its last call.
 func (a *App) current(id yarnid.Attempt) bool {
 	return id.Number == a.attempt && a.state != rm.StateKilled && a.state != rm.StateFailed
 }

@@ -18,8 +18,7 @@ func (r *RM) AddStandby() {
 	scheduler.Refuse(true)
 }
 
-// Failover makes the ResourceManager number i (from 0) the active one and all others standby. What a restarted
-// ResourceManager forgets is forgotten.
+// Failover makes ResourceManager i (from 0) active and all others standby. It drops the same state as Restart.
 func (r *RM) Failover(i int) {
 	for n, s := range r.servers {
 		if n/2 != i {

@@ -43,7 +43,7 @@ type Op struct {
 	Durable int
 }
 
-// When says on which side of the operation the fault lies.
+// When selects whether the fault happens before or after the operation.
 type When int
 
 // The two sides of an operation.

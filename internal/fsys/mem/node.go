@@ -26,7 +26,7 @@ type node struct {
 
 func (n *node) dir() bool { return n.children != nil }
 
-// visible is what others read: on HDFS nothing that is not closed.
+// visible returns the content that other clients can read. On HDFS that excludes data that is not closed.
 func (s *store) visible(n *node) []byte {
 	if n.writer != nil && s.opts.Leases {
 		return n.data[:n.durable]
