@@ -32,7 +32,7 @@ func refuseOwnSource(ctx context.Context, o Options, plan *job.Plan) (err error)
 	if err != nil {
 		return err
 	}
-	met, err := meeting(source, plan.Splits, place)
+	met, err := sharedLocation(source, plan.Splits, place)
 	if err != nil {
 		return fmt.Errorf("compare source and target: %w", err)
 	}
@@ -43,8 +43,8 @@ func refuseOwnSource(ctx context.Context, o Options, plan *job.Plan) (err error)
 		Hint: "write into another folder", Err: fmt.Errorf("the job reads %s, which is where it writes", met)}
 }
 
-// meeting returns a location that the job reads and writes; empty if there is none.
-func meeting(source plugins.FileReader, splits []plugins.Split, place string) (string, error) {
+// sharedLocation returns a location that the job reads and writes; empty if there is none.
+func sharedLocation(source plugins.FileReader, splits []plugins.Split, place string) (string, error) {
 	if read, err := source.Reads(place + "part-0"); err != nil || read {
 		return place, err
 	}

@@ -68,7 +68,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := cut(ctx, o, plan); err != nil {
+	if err := planSplits(ctx, o, plan); err != nil {
 		return nil, err
 	}
 	if err := refuseOwnSource(ctx, o, plan); err != nil {
@@ -154,8 +154,8 @@ func allFails(findings []plugins.Finding) string {
 	return text
 }
 
-// cut fixes the upper end of an incremental run and the splits.
-func cut(ctx context.Context, o Options, plan *job.Plan) (err error) {
+// planSplits fixes the upper end of an incremental run and the splits.
+func planSplits(ctx context.Context, o Options, plan *job.Plan) (err error) {
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)
 	if err != nil {
 		return err

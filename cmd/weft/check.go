@@ -97,7 +97,7 @@ func diagnosticCounts(list []job.Diagnostic) string {
 // checkSecrets reports missing secrets as notes, not failures: a job may be checked on a machine
 // that does not have them.
 func (c *jobCheck) checkSecrets(ctx context.Context) {
-	_, found := c.env.resolveAll(ctx, c.spec)
+	_, found := c.env.tryResolveSecrets(ctx, c.spec)
 	for _, d := range found {
 		c.add(plugins.Note, "", "job", d.Text, cmp.Or(d.Hint, "run and submit need it"))
 	}
@@ -106,7 +106,7 @@ func (c *jobCheck) checkSecrets(ctx context.Context) {
 // checkSystems checks source, target and cluster, each within a deadline. It continues after
 // failures.
 func (c *jobCheck) checkSystems(ctx context.Context) error {
-	open, err := c.env.resolve(ctx, c.spec)
+	open, err := c.env.resolveSecrets(ctx, c.spec)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/errcode"
@@ -20,6 +22,44 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
+
+// follow prints the application id. Unless detached, it waits for the end and returns the run's
+// exit code. If ctx ends, it kills the application and waits for that.
+//
+// It retries calls to the cluster for timeout.cluster, as the run does.
+func (s *submission) follow(ctx context.Context, report *rm.Report) (err error) {
+	s.env.registerWithOozie(report.ID)
+	if s.flags.detach && ctx.Err() == nil && !report.State.Ended() {
+		return s.printDetached(report)
+	}
+	fmt.Fprintf(s.env.stderr, "Submitted application %s\n", report.ID)
+	patience := time.Duration(s.spec.Setting.Timeout.Cluster)
+	patient, err := s.env.openSessionFor(patience)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, patient.close()) }()
+	_, root, err := stagingRoot(context.WithoutCancel(ctx), patient.cluster, patient.cluster.User, s.uri)
+	if err != nil {
+		return err
+	}
+	y := s.spec.Setting.YARN
+	room := &masterWait{run: s.run, size: record.Resource{MemoryMB: int64(plan.SizeOf(s.spec.Setting, s.spec.Setting.Channel).MasterMiB)},
+		label: y.NodeLabel, patience: cmp.Or(patience, hadoop.RunPatience)}
+	return patient.followToEnd(ctx, &clusterRun{run: s.run, report: report, folder: root.Run(s.run), masterWait: room}, s.flags.progress, s.flags.failOnEmpty)
+}
+
+// printDetached prints the application's id as the only line on standard output.
+func (s *submission) printDetached(report *rm.Report) error {
+	fmt.Fprintf(s.env.stderr, "Submitted application %s\n", report.ID)
+	if s.env.output != "text" {
+		return s.env.printObject(map[string]any{"run_id": s.run, "application_id": report.ID.String(), "tracking_url": report.TrackingURL})
+	}
+	if _, err := fmt.Fprintln(s.env.stdout, report.ID); err != nil {
+		return fmt.Errorf("print application id: %w", err)
+	}
+	return nil
+}
 
 // followToEnd waits for the end of an application, kills it if ctx ends, and gives
 // the run's exit code.
@@ -45,7 +85,7 @@ func (s *session) followToEnd(ctx context.Context, f *clusterRun, progress strin
 func (s *session) waitForEnd(ctx context.Context, f *clusterRun, progress string) (err error) {
 	master := &masterClient{folder: f.folder}
 	watch := newRunProgress(f.run, master.status)
-	watch.reported(f.report)
+	watch.setReport(f.report)
 	stop := watch.start(ctx)
 	show := s.env.showProgress(watch, progress)
 	defer func() {
@@ -68,7 +108,7 @@ func (s *session) waitForEnd(ctx context.Context, f *clusterRun, progress string
 		if err != nil {
 			return s.stateUnknown(ctx, f, err)
 		}
-		watch.reported(next)
+		watch.setReport(next)
 		f.report = next
 		if f.masterWait == nil {
 			continue
@@ -149,7 +189,7 @@ func (w *runProgress) poll(ctx context.Context) {
 		var s tracker.Snapshot
 		begun := w.ask(ctx, &s) == nil && s.Attempt > 0
 		if begun {
-			w.answered(s)
+			w.setSnapshot(s)
 		}
 		if begun || try >= firstTries {
 			w.show()
@@ -165,7 +205,7 @@ func (w *runProgress) poll(ctx context.Context) {
 	}
 }
 
-func (w *runProgress) answered(s tracker.Snapshot) {
+func (w *runProgress) setSnapshot(s tracker.Snapshot) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.last, w.heard = s, w.now()
@@ -196,8 +236,8 @@ func (w *runProgress) Snapshot() tracker.Snapshot {
 	return s
 }
 
-// reported takes in a report of the ResourceManager; one goroutine calls it.
-func (w *runProgress) reported(r *rm.Report) {
+// setReport takes in a report of the ResourceManager; one goroutine calls it.
+func (w *runProgress) setReport(r *rm.Report) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.state = stateOf(r)

@@ -36,12 +36,12 @@ func (m *scriptedMaster) status(_ context.Context, s *tracker.Snapshot) error {
 func TestWatchAsksTheMaster(t *testing.T) {
 	master := &scriptedMaster{answer: &tracker.Snapshot{RunID: "r", State: "COMMITTING", Percent: 42, RowsPerSecond: 7, ETASeconds: 9, Attempt: 1}}
 	w := newRunProgress("r", master.status)
-	w.reported(&rm.Report{State: rm.StateAccepted})
+	w.setReport(&rm.Report{State: rm.StateAccepted})
 	if s := w.Snapshot(); s.State != "ACCEPTED" || s.Percent != -1 || s.RunID != "r" {
 		t.Errorf("before: %+v", s)
 	}
 	stop := w.start(t.Context())
-	w.reported(&rm.Report{State: rm.StateRunning, Progress: 0.1})
+	w.setReport(&rm.Report{State: rm.StateRunning, Progress: 0.1})
 	<-w.First()
 	if s := w.Snapshot(); s.State != "COMMITTING" || s.Percent != 42 {
 		t.Errorf("while the master answers: %+v", s)
@@ -52,7 +52,7 @@ func TestWatchAsksTheMaster(t *testing.T) {
 	}
 	// Long after its last word only the counts are believed.
 	w.now = func() time.Time { return time.Now().Add(2 * masterSilent) }
-	w.reported(&rm.Report{State: rm.StateAccepted})
+	w.setReport(&rm.Report{State: rm.StateAccepted})
 	if s := w.Snapshot(); s.State != "ACCEPTED" || s.Percent != 42 || s.RowsPerSecond != 0 || s.ETASeconds != -1 {
 		t.Errorf("after the master fell silent: %+v", s)
 	}
@@ -64,7 +64,7 @@ func TestWatchOfAMasterThatBegins(t *testing.T) {
 	w := newRunProgress("r", master.status)
 	w.hurry = time.Millisecond
 	stop := w.start(t.Context())
-	w.reported(&rm.Report{State: rm.StateRunning})
+	w.setReport(&rm.Report{State: rm.StateRunning})
 	<-w.First()
 	stop()
 	if s := w.Snapshot(); s.State != "RUNNING" {
@@ -77,7 +77,7 @@ func TestWatchOfAWaitingRun(t *testing.T) {
 	master := &scriptedMaster{}
 	w := newRunProgress("r", master.status)
 	stop := w.start(t.Context())
-	w.reported(&rm.Report{State: rm.StateAccepted, Diagnostics: "[now] queue is full.  Details : x"})
+	w.setReport(&rm.Report{State: rm.StateAccepted, Diagnostics: "[now] queue is full.  Details : x"})
 	stop()
 	if s := w.Snapshot(); s.Waiting != "queue is full" {
 		t.Errorf("%+v", s)
@@ -93,7 +93,7 @@ func TestWatchWithoutAMaster(t *testing.T) {
 	w := newRunProgress("r", master.status)
 	w.hurry = time.Millisecond
 	stop := w.start(t.Context())
-	w.reported(&rm.Report{State: rm.StateRunning, Progress: 0.25})
+	w.setReport(&rm.Report{State: rm.StateRunning, Progress: 0.25})
 	<-w.First()
 	stop()
 	if s := w.Snapshot(); s.State != "RUNNING" || s.Percent != 25 {

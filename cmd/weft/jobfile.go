@@ -79,15 +79,15 @@ func (e *env) readJob(cmd *cobra.Command, path string, f *jobFlags) (*job.Spec, 
 	return spec, found, nil
 }
 
-// resolve replaces references to secrets by their values, which are masked from now on. The result
+// resolveSecrets replaces references to secrets by their values, which are masked from now on. The result
 // must not be printed or stored.
-func (e *env) resolve(ctx context.Context, spec *job.Spec) (*job.Spec, error) {
-	open, found := e.resolveAll(ctx, spec)
+func (e *env) resolveSecrets(ctx context.Context, spec *job.Spec) (*job.Spec, error) {
+	open, found := e.tryResolveSecrets(ctx, spec)
 	return open, e.printDiagnostics("secrets", found)
 }
 
-// resolveAll is resolve that returns what is wrong with the references.
-func (e *env) resolveAll(ctx context.Context, spec *job.Spec) (*job.Spec, []job.Diagnostic) {
+// tryResolveSecrets is resolveSecrets, but returns the diagnostics instead of printing them.
+func (e *env) tryResolveSecrets(ctx context.Context, spec *job.Spec) (*job.Spec, []job.Diagnostic) {
 	world := job.ProcessEnvironment()
 	world.Getenv = e.lookup
 	world.Credential = func(alias string) (string, error) { return e.files.Credential(ctx, alias) }

@@ -37,7 +37,7 @@ nothing.`,
 			if err != nil {
 				return err
 			}
-			open, err := e.resolve(cmd.Context(), spec)
+			open, err := e.resolveSecrets(cmd.Context(), spec)
 			if err != nil {
 				return err
 			}

@@ -64,7 +64,7 @@ func (e *env) run(ctx context.Context, spec *job.Spec, f *runFlags) error {
 	if f.runID == "" {
 		here.id = job.NewRunID(spec.Name, time.Now())
 	}
-	if here.spec, err = e.resolve(ctx, spec); err != nil {
+	if here.spec, err = e.resolveSecrets(ctx, spec); err != nil {
 		return err
 	}
 	if err := e.giveUp(ctx, here.spec, f.giveUp); err != nil {

@@ -76,7 +76,7 @@ weft at once.`,
 	return cmd
 }
 
-// submit brings a run onto the cluster, or finds it there, and follows it.
+// submit submits a run, unless it exists already, and follows it.
 func (e *env) submit(ctx context.Context, spec *job.Spec, f *submitFlags) error {
 	return e.withCluster(ctx, func(ctx context.Context, s *session) error {
 		sub := &submission{session: s, flags: &f.submittingFlags, idFlags: f.runIDFlags, spec: spec, run: job.ID(f.runID)}
@@ -84,7 +84,7 @@ func (e *env) submit(ctx context.Context, spec *job.Spec, f *submitFlags) error 
 			sub.run = job.NewRunID(spec.Name, time.Now())
 		}
 		var err error
-		if sub.open, err = e.resolve(ctx, spec); err != nil {
+		if sub.open, err = e.resolveSecrets(ctx, spec); err != nil {
 			return err
 		}
 		if err := e.giveUp(ctx, sub.open, f.giveUp); err != nil {
@@ -133,7 +133,7 @@ func (s *submission) findFolder(ctx context.Context, location string) error {
 	return nil
 }
 
-// submitRun makes an application of the run and follows it.
+// submitRun checks the job, writes the run folder, submits the application and follows it.
 func (s *submission) submitRun(ctx context.Context) error {
 	var err error
 	if s.begun, _, err = s.folder.NewestSubmission(ctx); err != nil {
@@ -146,7 +146,7 @@ func (s *submission) submitRun(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("ask for an application id: %w", err)
 	}
-	if err := s.check(ctx, reserved.Max); err != nil {
+	if err := s.checkJob(ctx, reserved.Max); err != nil {
 		return err
 	}
 	if s.restart != nil {
@@ -159,24 +159,30 @@ func (s *submission) submitRun(ctx context.Context) error {
 		return err
 	}
 	report, err := s.announce(ctx, reserved.ID)
-	if report != nil || err != nil {
-		return s.attach(ctx, report, err)
-	}
-	application, err := s.prepare(ctx, reserved.ID, fresh)
 	if err != nil {
-		s.withdraw(ctx, reserved.ID)
+		return err
+	}
+	if report != nil { // another client was first; useExisting checks that it has the same job
+		if handled, err := s.useExisting(ctx); handled || err != nil {
+			return err
+		}
+		return s.follow(ctx, report)
+	}
+	application, err := s.prepareApplication(ctx, reserved.ID, fresh)
+	if err != nil {
+		s.withdrawAnnouncement(ctx, reserved.ID)
 		return err
 	}
 	why, err := s.killedMeanwhile(ctx)
 	switch {
 	case err != nil:
-		s.withdraw(ctx, reserved.ID)
+		s.withdrawAnnouncement(ctx, reserved.ID)
 		return err
 	case why != "":
 		return s.reportKilled(ctx, reserved.ID, why)
 	}
 	defer delayExit(ctx)()
-	if report, err = s.send(ctx, application); err != nil {
+	if report, err = s.submitApplication(ctx, application); err != nil {
 		return err
 	}
 	return s.follow(ctx, report)
@@ -196,20 +202,8 @@ func (s *submission) applyChanges(ctx context.Context) error {
 	return nil
 }
 
-// attach follows an application that another client submitted, once it is clear
-// that both mean the same job.
-func (s *submission) attach(ctx context.Context, report *rm.Report, err error) error {
-	if err != nil {
-		return err
-	}
-	if handled, err := s.useExisting(ctx); handled || err != nil {
-		return err
-	}
-	return s.follow(ctx, report)
-}
-
-// check finds what would go wrong before anything is written.
-func (s *submission) check(ctx context.Context, largest record.Resource) error {
+// checkJob finds what would go wrong before anything is written.
+func (s *submission) checkJob(ctx context.Context, largest record.Resource) error {
 	s.size = plan.SizeOf(s.spec.Setting, s.spec.Setting.Channel)
 	c := &jobCheck{env: s.env, path: s.spec.Name, spec: s.spec, run: s.run}
 	if s.restart != nil {
@@ -231,8 +225,8 @@ func (s *submission) check(ctx context.Context, largest record.Resource) error {
 	return c.refuse()
 }
 
-// prepare prints where the run begins, uploads its files and gets its tokens.
-func (s *submission) prepare(ctx context.Context, id yarnid.Application, fresh bool) (a submit.Application, err error) {
+// prepareApplication prints where the run begins, uploads its files and gets its tokens.
+func (s *submission) prepareApplication(ctx context.Context, id yarnid.Application, fresh bool) (a submit.Application, err error) {
 	if err := s.env.reportResumePoint(ctx, s.folder, s.run, fresh); err != nil {
 		return a, err
 	}
@@ -289,9 +283,9 @@ func (s *submission) warnOfTokenExpiry(tokens hadoop.Tokens) {
 		"end", end.UTC().Format(time.RFC3339), "service", service)
 }
 
-// send submits the application, even if ctx ends. After a cancelled call the application might
+// submitApplication submits the application, even if ctx ends. After a cancelled call the application might
 // exist and never be killed.
-func (s *submission) send(ctx context.Context, a submit.Application) (*rm.Report, error) {
+func (s *submission) submitApplication(ctx context.Context, a submit.Application) (*rm.Report, error) {
 	uncancelled := context.WithoutCancel(ctx)
 	report, err := submit.Submit(uncancelled, s.yarn, a)
 	if errors.Is(err, submit.ErrRejected) {
@@ -308,7 +302,7 @@ func (s *submission) send(ctx context.Context, a submit.Application) (*rm.Report
 	if kerr := s.killApplication(uncancelled, f, why); kerr != nil {
 		return nil, errors.Join(err, kerr)
 	}
-	s.withdraw(ctx, a.ID)
+	s.withdrawAnnouncement(ctx, a.ID)
 	return f.report, nil
 }
 
@@ -335,7 +329,7 @@ func (s *submission) announce(ctx context.Context, reserved yarnid.Application) 
 		if err != nil || last != nil && last.Killed != "" && n > s.begun {
 			return nil, err
 		}
-		living, pending, err := s.announced(ctx, last)
+		living, pending, err := s.announcedApplication(ctx, last)
 		if living != nil || err != nil {
 			return living, err
 		}
@@ -355,9 +349,9 @@ func (s *submission) announce(ctx context.Context, reserved yarnid.Application) 
 	}
 }
 
-// announced returns the report of an announced application that is active. pending means that its
+// announcedApplication returns the report of an announced application that is active. pending means that its
 // client may still submit it.
-func (s *submission) announced(ctx context.Context, a *checkpoint.Submission) (living *rm.Report, pending bool, err error) {
+func (s *submission) announcedApplication(ctx context.Context, a *checkpoint.Submission) (living *rm.Report, pending bool, err error) {
 	if a == nil || a.Application == "" {
 		return nil, false, nil
 	}
@@ -380,8 +374,8 @@ func (s *submission) announced(ctx context.Context, a *checkpoint.Submission) (l
 	return report, false, nil
 }
 
-// withdraw cancels the announcement, so that the next client need not wait. ctx may have ended.
-func (s *submission) withdraw(ctx context.Context, reserved yarnid.Application) {
+// withdrawAnnouncement cancels the announcement, so that the next client need not wait. ctx may have ended.
+func (s *submission) withdrawAnnouncement(ctx context.Context, reserved yarnid.Application) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), withdrawDeadline)
 	defer cancel()
 	n, last, err := s.folder.NewestSubmission(ctx)
@@ -395,44 +389,6 @@ func (s *submission) withdraw(ctx context.Context, reserved yarnid.Application) 
 	}
 }
 
-// follow prints the application id. Unless detached, it waits for the end and returns the run's
-// exit code. If ctx ends, it kills the application and waits for that.
-//
-// It retries calls to the cluster for timeout.cluster, as the run does.
-func (s *submission) follow(ctx context.Context, report *rm.Report) (err error) {
-	s.env.registerWithOozie(report.ID)
-	if s.flags.detach && ctx.Err() == nil && !report.State.Ended() {
-		return s.printDetached(report)
-	}
-	fmt.Fprintf(s.env.stderr, "Submitted application %s\n", report.ID)
-	patience := time.Duration(s.spec.Setting.Timeout.Cluster)
-	patient, err := s.env.openSessionFor(patience)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, patient.close()) }()
-	_, root, err := stagingRoot(context.WithoutCancel(ctx), patient.cluster, patient.cluster.User, s.uri)
-	if err != nil {
-		return err
-	}
-	y := s.spec.Setting.YARN
-	room := &masterWait{run: s.run, size: record.Resource{MemoryMB: int64(plan.SizeOf(s.spec.Setting, s.spec.Setting.Channel).MasterMiB)},
-		label: y.NodeLabel, patience: cmp.Or(patience, hadoop.RunPatience)}
-	return patient.followToEnd(ctx, &clusterRun{run: s.run, report: report, folder: root.Run(s.run), masterWait: room}, s.flags.progress, s.flags.failOnEmpty)
-}
-
-// printDetached prints the application's id as the only line on standard output.
-func (s *submission) printDetached(report *rm.Report) error {
-	fmt.Fprintf(s.env.stderr, "Submitted application %s\n", report.ID)
-	if s.env.output != "text" {
-		return s.env.printObject(map[string]any{"run_id": s.run, "application_id": report.ID.String(), "tracking_url": report.TrackingURL})
-	}
-	if _, err := fmt.Fprintln(s.env.stdout, report.ID); err != nil {
-		return fmt.Errorf("print application id: %w", err)
-	}
-	return nil
-}
-
 // killedMeanwhile returns the reason if the run was killed during this submission, else "".
 func (s *submission) killedMeanwhile(ctx context.Context) (why string, err error) {
 	n, last, err := s.folder.NewestSubmission(context.WithoutCancel(ctx))
@@ -444,7 +400,7 @@ func (s *submission) killedMeanwhile(ctx context.Context) (why string, err error
 
 // reportKilled confirms a kill that came before YARN had the application, and prints the result.
 func (s *submission) reportKilled(ctx context.Context, reserved yarnid.Application, why string) error {
-	s.withdraw(ctx, reserved)
+	s.withdrawAnnouncement(ctx, reserved)
 	result := killedBeforeYARN(s.run, s.spec.Name, why)
 	if err := s.folder.PutResult(context.WithoutCancel(ctx), result); err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop"
@@ -56,6 +57,25 @@ func (a Application) Submission() rm.Submission {
 		NodeLabel: y.NodeLabel, MaxAttempts: int32(y.MaxMasterAttempts),
 		KeepContainers: a.Spec.Setting.AM.KeepContainers, KeepTokens: a.Tokens.Borrowed,
 	}
+}
+
+// ApplicationType is the type of weft's applications in YARN.
+const ApplicationType = "WEFT"
+
+// RunTag is the tag of the applications of one run. weft finds them by it.
+func RunTag(run string) string { return "run:" + run }
+
+// JobTag is the tag of all runs of a job.
+func JobTag(name string) string { return "job:" + job.ID(name) }
+
+// Tags returns the tags of an application: those of weft, then those of the user, up to
+// the limit of YARN. YARN stores tags in lower case.
+func Tags(run, name string, more []string) []string {
+	tags := []string{"weft", RunTag(run), JobTag(name)}
+	for _, tag := range more {
+		tags = append(tags, strings.ToLower(tag))
+	}
+	return tags[:min(len(tags), rm.MaxTags)]
 }
 
 // ErrRejected says that YARN has refused the application.
