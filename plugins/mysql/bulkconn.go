@@ -5,12 +5,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"net"
-	"strings"
 	"time"
 
 	"github.com/go-mysql-org/go-mysql/client"
-	library "github.com/go-mysql-org/go-mysql/mysql"
 
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 )
@@ -57,69 +54,22 @@ type bulkConn struct {
 func dialBulk(ctx context.Context, s sqlconn.Login, session []setup) (*bulkConn, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.ConnectTimeout)
 	defer cancel()
-	w, err := openBulk(ctx, s)
-	if err != nil && s.TLS != nil && s.PlainWillDo && strings.Contains(err.Error(), "does not support TLS") {
-		s.TLS = nil
-		w, err = openBulk(ctx, s)
-	}
-	if err == nil {
-		err = w.prepareSession(ctx, session)
-	}
-	if err == nil {
-		w.login = s
-		err = w.identify(ctx)
-	}
-	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return nil, fmt.Errorf("no answer within %s: %w", s.ConnectTimeout, context.DeadlineExceeded)
-	}
-	if err != nil {
-		return nil, err
-	}
-	w.timeout = s.QueryTimeout
-	return w, w.library.SetDeadline(time.Time{})
-}
-
-// openBulk dials and logs in. The socket is closed on any error.
-func openBulk(ctx context.Context, s sqlconn.Login) (*bulkConn, error) {
-	dialer := net.Dialer{KeepAliveConfig: keepAlive()}
-	socket, err := dialer.DialContext(ctx, "tcp", s.Address)
-	if err != nil {
-		return nil, err
-	}
-	stop := context.AfterFunc(ctx, func() { socket.Close() })
-	conn, err := login(ctx, s, sqlconn.CoalesceReads(socket), func(c *client.Conn) error {
+	conn, err := dial(ctx, s, func(c *client.Conn) error {
 		c.BufferSize = 4096 // only for the handshake
 		return nil
 	})
-	if !stop() && err == nil {
-		err = ctx.Err()
-	}
 	if err != nil {
-		socket.Close()
 		return nil, err
 	}
-	return &bulkConn{library: conn, in: newPackets(conn.Conn.Conn), timeout: s.ConnectTimeout, idle: s.IdleTimeout}, nil
-}
-
-// login does the handshake. It recovers because the library may panic if the peer is not a MySQL
-// server.
-func login(ctx context.Context, s sqlconn.Login, socket net.Conn, configure client.Option) (conn *client.Conn, err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			conn, err = nil, fmt.Errorf("the peer is not a MySQL server: %v", r)
-		}
-	}()
-	dial := func(context.Context, string, string) (net.Conn, error) { return socket, nil }
-	options := func(c *client.Conn) error {
-		c.UnsetCapability(library.CLIENT_QUERY_ATTRIBUTES)
-		c.UnsetCapability(library.CLIENT_DEPRECATE_EOF)
-		c.SetAttributes(map[string]string{"program_name": "weft"})
-		if s.TLS != nil {
-			c.SetTLSConfig(s.TLS.Clone())
-		}
-		return configure(c)
+	w := &bulkConn{library: conn, in: newPackets(conn.Conn.Conn), timeout: s.ConnectTimeout, idle: s.IdleTimeout, login: s}
+	if err = w.prepareSession(ctx, session); err == nil {
+		err = w.identify(ctx)
 	}
-	return client.ConnectWithDialer(ctx, "tcp", s.Address, s.User, s.Password.Reveal(), s.Database, dial, options)
+	if err != nil {
+		return nil, connectError(ctx, s, err)
+	}
+	w.timeout = s.QueryTimeout
+	return w, w.library.SetDeadline(time.Time{})
 }
 
 // prepareSession runs the statements that every session starts with. On an

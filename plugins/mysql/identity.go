@@ -3,7 +3,6 @@ package mysql
 import (
 	"context"
 	"fmt"
-	"net"
 	"strconv"
 	"time"
 )
@@ -19,12 +18,6 @@ type identity struct {
 // standardNetWrite is the default of net_write_timeout, for MySQL derivatives
 // that do not tell theirs.
 const standardNetWrite = 60 * time.Second
-
-// keepAlive detects a dead peer within a minute, even on an idle connection. The default of
-// net.Dialer takes 150 s.
-func keepAlive() net.KeepAliveConfig {
-	return net.KeepAliveConfig{Enable: true, Idle: 15 * time.Second, Interval: 15 * time.Second, Count: 3}
-}
 
 // identify reads the server's identity.
 func (w *bulkConn) identify(ctx context.Context) error {

@@ -43,17 +43,11 @@ var _ sqlwrite.Session = (*session)(nil)
 func dialSession(ctx context.Context, s sqlconn.Login, list []setup, local, several bool) (*session, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.ConnectTimeout)
 	defer cancel()
-	c, err := connectSession(ctx, s, local, several)
-	if err != nil && s.TLS != nil && s.PlainWillDo && strings.Contains(err.Error(), "does not support TLS") {
-		s.TLS = nil
-		c, err = connectSession(ctx, s, local, several)
-	}
-	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return nil, fmt.Errorf("no answer within %s: %w", s.ConnectTimeout, context.DeadlineExceeded)
-	}
+	conn, err := dial(ctx, s, writerOptions(local, several))
 	if err != nil {
 		return nil, err
 	}
+	c := &session{lib: conn, address: s.Address, limit: s.QueryTimeout, id: conn.GetConnectionID(), statements: make(map[int]prepared), several: several}
 	for _, step := range list {
 		_, err := c.Exec(ctx, step.statement)
 		if err != nil && !(step.optional && serverErrorOf(err) != nil) {
@@ -62,23 +56,6 @@ func dialSession(ctx context.Context, s sqlconn.Login, list []setup, local, seve
 		}
 	}
 	return c, nil
-}
-
-func connectSession(ctx context.Context, s sqlconn.Login, local, several bool) (*session, error) {
-	socket, err := new(net.Dialer).DialContext(ctx, "tcp", s.Address)
-	if err != nil {
-		return nil, err
-	}
-	stop := context.AfterFunc(ctx, func() { socket.Close() })
-	conn, err := login(ctx, s, socket, writerOptions(local, several))
-	if !stop() && err == nil {
-		err = ctx.Err()
-	}
-	if err != nil {
-		socket.Close()
-		return nil, err
-	}
-	return &session{lib: conn, address: s.Address, limit: s.QueryTimeout, id: conn.GetConnectionID(), statements: make(map[int]prepared), several: several}, nil
 }
 
 // writerOptions configures a writer's connection. local allows LOAD DATA LOCAL, and several allows

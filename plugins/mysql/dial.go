@@ -1,0 +1,78 @@
+package mysql
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/go-mysql-org/go-mysql/client"
+	library "github.com/go-mysql-org/go-mysql/mysql"
+
+	"github.com/weft-hadoop/weft/internal/sqlconn"
+)
+
+// dial connects and logs in, for readers and writers. It tries again without TLS if the server has
+// none and the job allows that. The caller limits ctx to s.ConnectTimeout.
+func dial(ctx context.Context, s sqlconn.Login, configure client.Option) (*client.Conn, error) {
+	conn, err := dialOnce(ctx, s, configure)
+	if err != nil && s.TLS != nil && s.PlainWillDo && strings.Contains(err.Error(), "does not support TLS") {
+		s.TLS = nil
+		conn, err = dialOnce(ctx, s, configure)
+	}
+	if err != nil {
+		return nil, connectError(ctx, s, err)
+	}
+	return conn, nil
+}
+
+// connectError returns an error that names s.ConnectTimeout if ctx has expired, and otherwise err.
+func connectError(ctx context.Context, s sqlconn.Login, err error) error {
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return fmt.Errorf("no answer within %s: %w", s.ConnectTimeout, context.DeadlineExceeded)
+	}
+	return err
+}
+
+// dialOnce opens a socket and logs in. The socket is closed on any error.
+func dialOnce(ctx context.Context, s sqlconn.Login, configure client.Option) (*client.Conn, error) {
+	// These probes detect a dead peer within a minute, even on an idle connection. The default takes 150 s.
+	dialer := net.Dialer{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: 15 * time.Second, Interval: 15 * time.Second, Count: 3}}
+	socket, err := dialer.DialContext(ctx, "tcp", s.Address)
+	if err != nil {
+		return nil, err
+	}
+	stop := context.AfterFunc(ctx, func() { socket.Close() })
+	conn, err := login(ctx, s, sqlconn.CoalesceReads(socket), configure)
+	if !stop() && err == nil {
+		err = ctx.Err()
+	}
+	if err != nil {
+		socket.Close()
+		return nil, err
+	}
+	return conn, nil
+}
+
+// login does the handshake. It recovers because the library may panic if the peer is not a MySQL
+// server.
+func login(ctx context.Context, s sqlconn.Login, socket net.Conn, configure client.Option) (conn *client.Conn, err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			conn, err = nil, fmt.Errorf("the peer is not a MySQL server: %v", r)
+		}
+	}()
+	useSocket := func(context.Context, string, string) (net.Conn, error) { return socket, nil }
+	options := func(c *client.Conn) error {
+		c.UnsetCapability(library.CLIENT_QUERY_ATTRIBUTES)
+		c.UnsetCapability(library.CLIENT_DEPRECATE_EOF)
+		c.SetAttributes(map[string]string{"program_name": "weft"})
+		if s.TLS != nil {
+			c.SetTLSConfig(s.TLS.Clone())
+		}
+		return configure(c)
+	}
+	return client.ConnectWithDialer(ctx, "tcp", s.Address, s.User, s.Password.Reveal(), s.Database, useSocket, options)
+}
