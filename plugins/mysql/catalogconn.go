@@ -145,5 +145,3 @@ func (m *catalogConn) row(ctx context.Context, query string, args ...any) ([]*st
 	}
 	return list[0], nil
 }
-
-func text(cell *string) string { return sqlconn.Text(cell) }

@@ -42,10 +42,10 @@ func (r *Reader) Greet(ctx context.Context, end int) (string, error) {
 		return "", fault("ask "+m.name+" for its version", err)
 	}
 	encrypted := "not encrypted"
-	if s, err := m.row(ctx, "SHOW SESSION STATUS LIKE 'Ssl_version'"); err == nil && s != nil && text(s[1]) != "" {
-		encrypted = "encrypted with " + text(s[1])
+	if s, err := m.row(ctx, "SHOW SESSION STATUS LIKE 'Ssl_version'"); err == nil && s != nil && sqlconn.Text(s[1]) != "" {
+		encrypted = "encrypted with " + sqlconn.Text(s[1])
 	}
-	return fmt.Sprintf("connected to %s, version %s, character set %s, %s", m.name, text(row[0]), text(row[1]), encrypted), nil
+	return fmt.Sprintf("connected to %s, version %s, character set %s, %s", m.name, sqlconn.Text(row[0]), sqlconn.Text(row[1]), encrypted), nil
 }
 
 // clustered are the engines that store a table in the order of its primary key,
@@ -64,13 +64,13 @@ func (r *Reader) Table(ctx context.Context, end int, t sqlconn.Table) (sqlread.T
 	if err != nil || row == nil {
 		return found, err
 	}
-	if n, err := strconv.ParseInt(text(row[1]), 10, 64); err == nil {
+	if n, err := strconv.ParseInt(sqlconn.Text(row[1]), 10, 64); err == nil {
 		found.Rows = n
 	}
 	if found.Columns, err = r.Declared(ctx, end, t); err != nil {
 		return found, err
 	}
-	found.Indexes, err = m.indexes(ctx, t, slices.Contains(clustered, strings.ToLower(text(row[0]))))
+	found.Indexes, err = m.indexes(ctx, t, slices.Contains(clustered, strings.ToLower(sqlconn.Text(row[0]))))
 	return found, err
 }
 
@@ -88,13 +88,13 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 	}
 	list := make([]sqlread.TableColumn, len(rows))
 	for i, row := range rows {
-		base := strings.ToLower(text(row[2])) // bigint, where the type is bigint(20) unsigned
-		c := sqlread.TableColumn{Name: text(row[0]), Type: text(row[1]), Nullable: text(row[3]) == "YES", Turned: base == "uuid"}
+		base := strings.ToLower(sqlconn.Text(row[2])) // bigint, where the type is bigint(20) unsigned
+		c := sqlread.TableColumn{Name: sqlconn.Text(row[0]), Type: sqlconn.Text(row[1]), Nullable: sqlconn.Text(row[3]) == "YES", Turned: base == "uuid"}
 		if len(row) > 5 {
-			c.Hidden = strings.Contains(strings.ToUpper(text(row[5])), "INVISIBLE")
-			c.Denied = text(row[6]) != "" && !strings.Contains(strings.ToLower(text(row[6])), "select")
+			c.Hidden = strings.Contains(strings.ToUpper(sqlconn.Text(row[5])), "INVISIBLE")
+			c.Denied = sqlconn.Text(row[6]) != "" && !strings.Contains(strings.ToLower(sqlconn.Text(row[6])), "select")
 		}
-		if n, err := strconv.Atoi(text(row[4])); err == nil && n < unbounded {
+		if n, err := strconv.Atoi(sqlconn.Text(row[4])); err == nil && n < unbounded {
 			c.Length = n
 		}
 		if base == "bit" || strings.Contains(c.Type, "zerofill") {
@@ -151,18 +151,18 @@ func (m *catalogConn) indexes(ctx context.Context, t sqlconn.Table, isClustered 
 	var list []sqlread.Index
 	var name, direction string
 	for _, row := range rows {
-		if len(row) > 6 && text(row[6]) == "NO" {
+		if len(row) > 6 && sqlconn.Text(row[6]) == "NO" {
 			continue
 		}
-		if len(list) == 0 || name != text(row[0]) {
-			name, direction = text(row[0]), text(row[5])
-			list = append(list, sqlread.Index{Hint: forceIndex + " (" + quote(name) + ")", Unique: text(row[1]) == "0", Ordered: isClustered})
+		if len(list) == 0 || name != sqlconn.Text(row[0]) {
+			name, direction = sqlconn.Text(row[0]), sqlconn.Text(row[5])
+			list = append(list, sqlread.Index{Hint: forceIndex + " (" + quote(name) + ")", Unique: sqlconn.Text(row[1]) == "0", Ordered: isClustered})
 		}
 		x := &list[len(list)-1]
-		x.Columns = append(x.Columns, text(row[2]))
+		x.Columns = append(x.Columns, sqlconn.Text(row[2]))
 		x.Usable = append(x.Usable, row[2] != nil && row[3] == nil) // neither an expression nor a prefix
-		x.Unique = x.Unique && text(row[4]) != "YES"
-		x.Ordered = x.Ordered && text(row[5]) == direction
+		x.Unique = x.Unique && sqlconn.Text(row[4]) != "YES"
+		x.Ordered = x.Ordered && sqlconn.Text(row[5]) == direction
 	}
 	first := slices.IndexFunc(list, func(x sqlread.Index) bool { return x.Unique })
 	for i := range list {
@@ -207,7 +207,7 @@ func (r *Reader) Next(ctx context.Context, end int, table, column string) (strin
 	if err != nil || len(row) < 2 {
 		return "", err
 	}
-	definition := text(row[1])
+	definition := sqlconn.Text(row[1])
 	_, line, found := strings.Cut(strings.ToLower(definition), "\n  "+strings.ToLower(quote(column))+" ")
 	line, _, _ = strings.Cut(line, "\n")
 	if !found || !strings.Contains(line, " auto_increment") {

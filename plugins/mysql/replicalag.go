@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -49,7 +50,7 @@ func (r *Reader) since(ctx context.Context, end int) (string, error) {
 	}
 	row := make([]string, len(cells))
 	for i := range cells {
-		row[i] = text(cells[i])
+		row[i] = sqlconn.Text(cells[i])
 	}
 	var list []string
 	for _, t := range progressOf(row).newest {

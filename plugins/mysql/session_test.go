@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +23,7 @@ func TestSessionSetup(t *testing.T) {
 			}
 		}
 		row, err := m.row(t.Context(), "SELECT @@SESSION.sql_mode NOT LIKE '%ZERO_DATE%', @@SESSION.time_zone, @@SESSION.wait_timeout, @@character_set_results")
-		if err != nil || text(row[0]) != "1" || text(row[1]) != "+00:00" || text(row[2]) != "86400" || text(row[3]) != "utf8mb4" {
+		if err != nil || sqlconn.Text(row[0]) != "1" || sqlconn.Text(row[1]) != "+00:00" || sqlconn.Text(row[2]) != "86400" || sqlconn.Text(row[3]) != "utf8mb4" {
 			t.Errorf("%v %v", row, err)
 		}
 	})

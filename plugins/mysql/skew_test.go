@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -44,7 +45,7 @@ func testLargeSkew(t *testing.T, s *schema, _ bool) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			n, _ := strconv.Atoi(text(row[0]))
+			n, _ := strconv.Atoi(sqlconn.Text(row[0]))
 			sum, most = sum+n, max(most, n)
 		}
 		t.Logf("%s: %d splits, the largest has %d rows", table, len(splits), most)
@@ -76,7 +77,7 @@ func checkPlan(t *testing.T, r *Reader, split plugins.Split) {
 		}
 		var cells []string
 		for _, cell := range row {
-			cells = append(cells, text(cell))
+			cells = append(cells, sqlconn.Text(cell))
 		}
 		if plan := strings.Join(cells, " "); !strings.Contains(plan, "range") || !strings.Contains(plan, "PRIMARY") || strings.Contains(plan, "filesort") {
 			t.Errorf("%s: %s", query, plan)

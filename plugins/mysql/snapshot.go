@@ -107,9 +107,9 @@ func (r *Reader) checkEngines(ctx context.Context) error {
 		if err != nil {
 			return fault("look at table "+table.String(), err)
 		}
-		if row != nil && text(row[1]) != "YES" {
+		if row != nil && sqlconn.Text(row[1]) != "YES" {
 			return fatal("take a snapshot of table "+table.String(), plugins.ReasonConfig, "use consistency: split, or ENGINE=InnoDB",
-				"its engine %s has no transactions", text(row[0]))
+				"its engine %s has no transactions", sqlconn.Text(row[0]))
 		}
 	}
 	return nil

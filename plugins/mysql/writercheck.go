@@ -20,7 +20,7 @@ func (s *session) Server(ctx context.Context) (string, error) {
 	if s.canLoad {
 		way = "rows go by LOAD DATA LOCAL"
 	}
-	return fmt.Sprintf("%s, version %s; %s", s.address, text(rows[0][0]), way), nil
+	return fmt.Sprintf("%s, version %s; %s", s.address, sqlconn.Text(rows[0][0]), way), nil
 }
 
 // check looks at the server and the rights of the account. Nothing is written:

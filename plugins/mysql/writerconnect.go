@@ -63,7 +63,7 @@ func writeSession(own []string) []setup {
 // ordinary accounts.
 func (s *session) ReadOnly(ctx context.Context) bool {
 	rows, err := s.Query(ctx, "SELECT @@global.read_only")
-	return err == nil && len(rows) == 1 && text(rows[0][0]) == "1"
+	return err == nil && len(rows) == 1 && sqlconn.Text(rows[0][0]) == "1"
 }
 
 // serverLimits holds the limits and settings of a server.
@@ -84,7 +84,7 @@ func (s *session) askServer(ctx context.Context) error {
 	if err != nil || len(rows) != 1 {
 		return writeFault("ask "+s.address+" for its settings", err)
 	}
-	s.maxPacket, err = strconv.Atoi(text(rows[0][0]))
+	s.maxPacket, err = strconv.Atoi(sqlconn.Text(rows[0][0]))
 	if err != nil || s.maxPacket < 1024 {
 		s.maxPacket = 1 << 20
 	}
@@ -92,10 +92,10 @@ func (s *session) askServer(ctx context.Context) error {
 	if s.config.BatchByteSize > 0 {
 		s.packetBytes = min(s.packetBytes, s.config.BatchByteSize)
 	}
-	s.canLoad = text(rows[0][1]) == "1" && s.config.LoadData == loadAuto && s.config.Writes() != sqlwrite.Upsert
-	s.rollbackOnTimeout = text(rows[0][2]) == "1"
-	s.name = pick(strings.HasSuffix(text(rows[0][5]), "00"), "mariadb", "mysql")
-	if text(rows[0][3]) == "1" && strings.EqualFold(text(rows[0][4]), "STATEMENT") {
+	s.canLoad = sqlconn.Text(rows[0][1]) == "1" && s.config.LoadData == loadAuto && s.config.Writes() != sqlwrite.Upsert
+	s.rollbackOnTimeout = sqlconn.Text(rows[0][2]) == "1"
+	s.name = pick(strings.HasSuffix(sqlconn.Text(rows[0][5]), "00"), "mariadb", "mysql")
+	if sqlconn.Text(rows[0][3]) == "1" && strings.EqualFold(sqlconn.Text(rows[0][4]), "STATEMENT") {
 		return nil
 	}
 	_, err = s.Exec(ctx, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED")

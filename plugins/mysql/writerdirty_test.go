@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -91,7 +92,7 @@ func questions(t *testing.T, w *sqlwrite.Writer) int {
 		t.Fatal(err)
 	}
 	n := 0
-	if _, err := fmt.Sscan(text(rows[0][1]), &n); err != nil {
+	if _, err := fmt.Sscan(sqlconn.Text(rows[0][1]), &n); err != nil {
 		t.Fatal(err)
 	}
 	return n

@@ -66,7 +66,7 @@ func markedBy(ctx context.Context, c sqlwrite.Conn, number uint64) string {
 	if err != nil || len(rows) != 1 {
 		return ""
 	}
-	return text(rows[0][0])
+	return sqlconn.Text(rows[0][0])
 }
 
 // lostBySwap lists the properties of a table that a swap would lose.
@@ -86,7 +86,7 @@ func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Tab
 		}
 		if len(rows) > 0 {
 			return fatal("prepare the staging of "+target.String(), plugins.ReasonConfig, "use mode direct, with a preSql that empties the table",
-				"it has %s (%s), which a swap of tables would lose", q.what, text(rows[0][0]))
+				"it has %s (%s), which a swap of tables would lose", q.what, sqlconn.Text(rows[0][0]))
 		}
 	}
 	return nil
@@ -127,16 +127,16 @@ func (writerSQL) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table)
 			" WHERE SUBSTRING_INDEX(SUBSTRING_INDEX(name, '#P#', 1), '#p#', 1) = CONCAT("+
 			fmt.Sprintf(catalogue.name, itsSchema)+", '/', "+fmt.Sprintf(catalogue.name, "?")+")", t.Schema, t.Name)
 		if err == nil && len(rows) == 1 && rows[0][0] != nil {
-			return "table " + text(rows[0][0])
+			return "table " + sqlconn.Text(rows[0][0])
 		}
 	}
 	rows, err := c.Query(ctx, "SELECT create_time FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Name)
 	if err != nil || len(rows) != 1 || rows[0][0] == nil {
 		return ""
 	}
-	identity := "created " + text(rows[0][0])
+	identity := "created " + sqlconn.Text(rows[0][0])
 	if rows, err := c.Query(ctx, "SHOW GLOBAL STATUS LIKE 'Com_truncate'"); err == nil && len(rows) == 1 {
-		identity += ", truncations " + text(rows[0][1])
+		identity += ", truncations " + sqlconn.Text(rows[0][1])
 	}
 	return identity
 }

@@ -52,8 +52,8 @@ func (s *session) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo, erro
 	if len(rows) == 0 {
 		return nil, s.noTable(ctx, op, t)
 	}
-	g := &tableInfo{table: sqlconn.Table{Schema: text(rows[0][3]), Name: t.Name}, engine: text(rows[0][0]),
-		view: strings.Contains(strings.ToUpper(text(rows[0][1])), "VIEW"), safe: strings.EqualFold(text(rows[0][2]), "YES")}
+	g := &tableInfo{table: sqlconn.Table{Schema: sqlconn.Text(rows[0][3]), Name: t.Name}, engine: sqlconn.Text(rows[0][0]),
+		view: strings.Contains(strings.ToUpper(sqlconn.Text(rows[0][1])), "VIEW"), safe: strings.EqualFold(sqlconn.Text(rows[0][2]), "YES")}
 	if g.columns, err = s.readColumns(ctx, t); err != nil {
 		return nil, writeFault(op, err)
 	}
@@ -136,20 +136,20 @@ func uniqueKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]stri
 // parseColumnInfo reads a row of readColumns' query.
 func parseColumnInfo(r []*string) columnInfo {
 	number := func(i int) int {
-		n, err := strconv.ParseInt(text(r[i]), 10, 64)
+		n, err := strconv.ParseInt(sqlconn.Text(r[i]), 10, 64)
 		if err != nil || n > 1<<32 {
 			return 0
 		}
 		return int(n)
 	}
-	extra := strings.ToLower(text(r[11]))
-	c := columnInfo{base: strings.ToLower(text(r[2])), charset: strings.ToLower(text(r[6])), octets: number(5)}
-	c.Name, c.SourceType, c.Nullable = text(r[0]), text(r[1]), text(r[3]) == "YES"
+	extra := strings.ToLower(sqlconn.Text(r[11]))
+	c := columnInfo{base: strings.ToLower(sqlconn.Text(r[2])), charset: strings.ToLower(sqlconn.Text(r[6])), octets: number(5)}
+	c.Name, c.SourceType, c.Nullable = sqlconn.Text(r[0]), sqlconn.Text(r[1]), sqlconn.Text(r[3]) == "YES"
 	c.unsigned = strings.Contains(strings.ToLower(c.SourceType), "unsigned")
 	c.Generated = strings.Contains(extra, "generated") && !strings.Contains(extra, "default_generated")
 	c.Invisible = strings.Contains(extra, "invisible")
-	c.Optional = c.Nullable || text(r[10]) == "1" || strings.Contains(extra, "auto_increment") || strings.Contains(extra, "default_generated")
-	c.Own = strings.Contains(extra, "auto_increment") || c.Nullable && text(r[10]) != "1"
+	c.Optional = c.Nullable || sqlconn.Text(r[10]) == "1" || strings.Contains(extra, "auto_increment") || strings.Contains(extra, "default_generated")
+	c.Own = strings.Contains(extra, "auto_increment") || c.Nullable && sqlconn.Text(r[10]) != "1"
 	c.setKind(number(4), number(7), number(8), number(9))
 	return c
 }

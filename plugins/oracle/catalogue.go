@@ -22,11 +22,9 @@ const ownerSQL = "COALESCE(:b1, SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'))"
 // isRelationSQL selects tables, their partitions and views in all_objects.
 const isRelationSQL = "object_type IN ('TABLE', 'TABLE PARTITION', 'TABLE SUBPARTITION', 'VIEW')"
 
-func text(cell *string) string { return sqlconn.Text(cell) }
-
 // number returns a cell as a number, or otherwise if it is NULL.
 func number(cell *string, otherwise int) int {
-	if n, err := strconv.Atoi(text(cell)); err == nil {
+	if n, err := strconv.Atoi(sqlconn.Text(cell)); err == nil {
 		return n
 	}
 	return otherwise
@@ -53,7 +51,7 @@ func resolve(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (object, err
 		rows, err := ask(ctx, "SELECT owner, MIN(object_id), SUM(data_object_id - object_id) FROM all_objects WHERE owner = "+ownerSQL+
 			" AND object_name = :b2 AND "+isRelationSQL+" GROUP BY owner", t.Schema, t.Name)
 		if len(rows) > 0 && err == nil {
-			return object{sqlconn.Table{Schema: text(rows[0][0]), Name: t.Name}, ask, text(rows[0][1]) + "+" + strconv.Itoa(number(rows[0][2], 0))}, nil
+			return object{sqlconn.Table{Schema: sqlconn.Text(rows[0][0]), Name: t.Name}, ask, sqlconn.Text(rows[0][1]) + "+" + strconv.Itoa(number(rows[0][2], 0))}, nil
 		}
 		public := ""
 		if t.Schema == "" {
@@ -66,7 +64,7 @@ func resolve(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (object, err
 		if err != nil || len(rows) == 0 || rows[0][2] != nil {
 			return object{ask: ask}, err
 		}
-		t = sqlconn.Table{Schema: text(rows[0][0]), Name: text(rows[0][1])}
+		t = sqlconn.Table{Schema: sqlconn.Text(rows[0][0]), Name: sqlconn.Text(rows[0][1])}
 	}
 	return object{ask: ask}, nil
 }
@@ -88,7 +86,7 @@ func (o object) segments(ctx context.Context, earlier string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return text(rows[0][0]) + " " + text(rows[0][1]) + " " + text(rows[0][2]), nil
+	return sqlconn.Text(rows[0][0]) + " " + sqlconn.Text(rows[0][1]) + " " + sqlconn.Text(rows[0][2]), nil
 }
 
 // storage is how a table keeps its rows.
@@ -106,8 +104,8 @@ func (o object) storage(ctx context.Context) (storage, error) {
 		return storage{rows: -1}, err
 	}
 	row := rows[0]
-	return storage{isTable: true, rows: int64(number(row[0], -1)), isHeap: row[1] == nil && text(row[4]) == "0",
-		rowsMove: text(row[2]) != "DISABLED", isTemporary: text(row[3]) == "Y"}, nil
+	return storage{isTable: true, rows: int64(number(row[0], -1)), isHeap: row[1] == nil && sqlconn.Text(row[4]) == "0",
+		rowsMove: sqlconn.Text(row[2]) != "DISABLED", isTemporary: sqlconn.Text(row[3]) == "Y"}, nil
 }
 
 // lookUp asks the dictionary about a table. It uses only views and columns that Oracle 11.2
@@ -137,13 +135,13 @@ func (o object) addColumns(ctx context.Context, f *sqlrows.Table) error {
 		nullable, default_length, virtual_column, hidden_column, NLS_CHARSET_ID('CHAR_CS'), NLS_CHARSET_ID('NCHAR_CS')
 		FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 ORDER BY column_id, internal_column_id`)
 	for _, row := range rows {
-		name, hidden := text(row[0]), text(row[10]) == "YES"
+		name, hidden := sqlconn.Text(row[0]), sqlconn.Text(row[10]) == "YES"
 		if hidden && strings.HasPrefix(name, "SYS_") { // Oracle's own, for indexes, objects and unused columns
 			continue
 		}
-		d := declaration{name: text(row[1]), precision: number(row[2], 0), scale: number(row[3], anyScale),
-			bytes: number(row[4], 0), characters: number(row[5], 0), countsBytes: text(row[6]) == "B"}
-		c, sets := d.column(name, text(row[7]) == "Y"), charsets{number(row[11], 0), number(row[12], 0)}
+		d := declaration{name: sqlconn.Text(row[1]), precision: number(row[2], 0), scale: number(row[3], anyScale),
+			bytes: number(row[4], 0), characters: number(row[5], 0), countsBytes: sqlconn.Text(row[6]) == "B"}
+		c, sets := d.column(name, sqlconn.Text(row[7]) == "Y"), charsets{number(row[11], 0), number(row[12], 0)}
 		read := sqlread.TableColumn{Name: name, Type: c.SourceType, Nullable: c.Nullable, Column: c, Hidden: hidden, BecomesNull: typeOf(c).isLOB}
 		// A position must come back as it is stored: no nanoseconds, no conversion of characters.
 		if typeOf(c).isKey && (c.Kind == plugins.KindDecimal || d.scale <= secondDigits) && (c.Kind != plugins.KindString || sets.database == al32utf8) {
@@ -151,7 +149,7 @@ func (o object) addColumns(ctx context.Context, f *sqlrows.Table) error {
 		}
 		// An XMLTYPE is listed as virtual, too, but it has no expression.
 		hasDefault := number(row[8], 0) > 0
-		target := written(c, d, sets, hasDefault, hasDefault && text(row[9]) == "YES")
+		target := written(c, d, sets, hasDefault, hasDefault && sqlconn.Text(row[9]) == "YES")
 		target.Invisible = hidden
 		f.Read.Columns, f.Columns = append(f.Read.Columns, read), append(f.Columns, target)
 	}
@@ -174,7 +172,7 @@ func (o object) addIndexes(ctx context.Context, f *sqlrows.Table) error {
 		ORDER BY i.owner, i.index_name, c.column_position`)
 	rows, at := append(keys, indexes...), 0
 	for _, names := range sqlwrite.ParseKeys(rows) {
-		unique := text(rows[at][2]) == "UNIQUE"
+		unique := sqlconn.Text(rows[at][2]) == "UNIQUE"
 		if (unique || at < len(keys)) && !slices.ContainsFunc(f.Keys, func(key []string) bool { return slices.Equal(key, names) }) {
 			f.Keys = append(f.Keys, names)
 		}

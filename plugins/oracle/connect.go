@@ -123,7 +123,7 @@ func greet(ctx context.Context, ask sqlrows.Ask, t sqlconn.Target) (string, erro
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("Oracle database %s (%s) as %s", text(rows[0][0]), t.Database, text(rows[0][1])), nil
+	return fmt.Sprintf("Oracle database %s (%s) as %s", sqlconn.Text(rows[0][0]), t.Database, sqlconn.Text(rows[0][1])), nil
 }
 
 // pinServerName checks the certificate against tls.serverName. The driver overwrites the

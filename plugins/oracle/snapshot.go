@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -48,7 +49,7 @@ func (r *reader) currentSCN(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return text(row[0]), nil
+	return sqlconn.Text(row[0]), nil
 }
 
 // tryFlashback opens each table at the SCN.

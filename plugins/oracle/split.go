@@ -41,7 +41,7 @@ func (r *reader) Cut(ctx context.Context, end int, t sqlconn.Table, key sqlread.
 	for _, row := range bounds {
 		var bound sqlread.Tuple
 		for _, cell := range row {
-			bound = append(bound, text(cell))
+			bound = append(bound, sqlconn.Text(cell))
 		}
 		if last := &list[len(list)-1]; !slices.Equal(bound, last.Low) && isExact(key.Columns, bound) {
 			last.High = bound

@@ -14,7 +14,7 @@ func (o object) defaults(ctx context.Context) (map[string]string, error) {
 	rows, err := o.rows(ctx, "SELECT column_name, data_default FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 AND default_length > 0")
 	found := make(map[string]string)
 	for _, row := range rows {
-		found[text(row[0])] = text(row[1]) + "\n" // it may end with a comment
+		found[sqlconn.Text(row[0])] = sqlconn.Text(row[1]) + "\n" // it may end with a comment
 	}
 	return found, err
 }
@@ -66,7 +66,7 @@ func (o object) definitions(ctx context.Context) (parts []string, err error) {
 	}
 	checks, err := o.rows(ctx, "SELECT search_condition FROM all_constraints WHERE owner = :b1 AND table_name = :b2 AND constraint_type = 'C' AND status = 'ENABLED'")
 	for _, row := range checks {
-		parts = append(parts, "CHECK ("+text(row[0])+"\n)")
+		parts = append(parts, "CHECK ("+sqlconn.Text(row[0])+"\n)")
 	}
 	return parts, err
 }
@@ -88,13 +88,13 @@ func (o object) refuseStaging(ctx context.Context) error {
 		return err
 	}
 	if len(rows) > 0 {
-		return misconfigured(hint, "table %s has a foreign key that points to it", text(rows[0][0]))
+		return misconfigured(hint, "table %s has a foreign key that points to it", sqlconn.Text(rows[0][0]))
 	}
 	rows, err = o.rows(ctx, "SELECT column_name, data_type, data_default FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2")
 	if at := slices.IndexFunc(rows, func(row []*string) bool {
-		return strings.HasPrefix(text(row[1]), "LONG") || isIdentity(text(row[2]))
+		return strings.HasPrefix(sqlconn.Text(row[1]), "LONG") || isIdentity(sqlconn.Text(row[2]))
 	}); at >= 0 {
-		return misconfigured(hint, "column %s is a LONG or an identity column, which Oracle cannot copy between tables", text(rows[at][0]))
+		return misconfigured(hint, "column %s is a LONG or an identity column, which Oracle cannot copy between tables", sqlconn.Text(rows[at][0]))
 	}
 	return err
 }

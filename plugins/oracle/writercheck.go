@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlrows"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
@@ -13,7 +14,7 @@ import (
 
 func isStandby(ctx context.Context, ask sqlrows.Ask) bool {
 	rows, err := ask(ctx, "SELECT SYS_CONTEXT('USERENV', 'DATABASE_ROLE') FROM DUAL")
-	return err == nil && text(rows[0][0]) == "PHYSICAL STANDBY"
+	return err == nil && sqlconn.Text(rows[0][0]) == "PHYSICAL STANDBY"
 }
 
 // trials are statements that need a privilege and change no row. They find what the dictionary

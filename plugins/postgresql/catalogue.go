@@ -29,7 +29,7 @@ func (r *Reader) Tables(ctx context.Context, end int, t sqlconn.Table) ([]string
 		return nil, err
 	}
 	return sqlconn.FirstColumn(n.rows(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') "+
-		"AND c.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", quoteText(t.Schema))+") "+
+		"AND c.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", sqlconn.QuoteText(t.Schema))+") "+
 		"AND has_table_privilege(c.oid, 'SELECT')"))
 }
 
@@ -48,11 +48,13 @@ func (r *Reader) Greet(ctx context.Context, end int) (string, error) {
 	if row[2] != nil {
 		encrypted = "encrypted with " + *row[2]
 	}
-	return fmt.Sprintf("connected to %s, version %s, encoding %s, %s", n.Address, text(row[0]), text(row[1]), encrypted), nil
+	return fmt.Sprintf("connected to %s, version %s, encoding %s, %s", n.Address, sqlconn.Text(row[0]), sqlconn.Text(row[1]), encrypted), nil
 }
 
 // regclass is the SQL of a table's object id; NULL if there is none.
-func regclass(t sqlconn.Table) string { return "to_regclass(" + quoteText(t.Quoted(quotes)) + ")" }
+func regclass(t sqlconn.Table) string {
+	return "to_regclass(" + sqlconn.QuoteText(t.Quoted(quotes)) + ")"
+}
 
 // tidRangeVersion is the first server that reads a range of blocks without
 // passing over all the others.
@@ -71,13 +73,13 @@ func (r *Reader) Table(ctx context.Context, end int, t sqlconn.Table) (sqlread.T
 	if err != nil || row == nil {
 		return found, err
 	}
-	if found.Blocks, err = strconv.ParseInt(text(row[0]), 10, 64); err != nil {
+	if found.Blocks, err = strconv.ParseInt(sqlconn.Text(row[0]), 10, 64); err != nil {
 		return found, fmt.Errorf("read the catalogue: %w", err)
 	}
 	if found.Columns, err = r.Declared(ctx, end, t); err != nil {
 		return found, err
 	}
-	if found.Indexes, err = n.indexes(ctx, t, text(row[1]) == "t"); err != nil {
+	if found.Indexes, err = n.indexes(ctx, t, sqlconn.Text(row[1]) == "t"); err != nil {
 		return found, err
 	}
 	found.Rows, err = n.estimate(ctx, "SELECT 1 FROM "+t.Quoted(quotes))
@@ -100,12 +102,13 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 	}
 	list := make([]sqlread.TableColumn, len(rows))
 	for i, row := range rows {
-		number, err := strconv.ParseUint(text(row[2]), 10, 32)
+		number, err := strconv.ParseUint(sqlconn.Text(row[2]), 10, 32)
 		if err != nil {
 			return nil, fmt.Errorf("read the catalogue: %w", err)
 		}
 		oid := uint32(number)
-		list[i] = sqlread.TableColumn{Name: text(row[0]), Type: text(row[1]), Nullable: text(row[3]) != "t", Denied: text(row[4]) != "t",
+		list[i] = sqlread.TableColumn{Name: sqlconn.Text(row[0]), Type: sqlconn.Text(row[1]),
+			Nullable: sqlconn.Text(row[3]) != "t", Denied: sqlconn.Text(row[4]) != "t",
 			KeyKind: keyKind(oid), BecomesNull: shapeOf(oid).special && r.special() == specialNull}
 	}
 	return list, nil
@@ -141,16 +144,16 @@ func (n *session) indexes(ctx context.Context, t sqlconn.Table, isParent bool) (
 	var list []sqlread.Index
 	var name string
 	for _, row := range rows {
-		if isNew := len(list) == 0 || name != text(row[0]); isNew {
-			name = text(row[0])
+		if isNew := len(list) == 0 || name != sqlconn.Text(row[0]); isNew {
+			name = sqlconn.Text(row[0])
 			list = append(list, sqlread.Index{Unique: true, Ordered: !isParent, Partial: isParent})
 		} else if isParent {
 			continue
 		}
 		x := &list[len(list)-1]
-		x.Columns = append(x.Columns, text(row[2]))
-		x.Usable = append(x.Usable, text(row[3]) == "t")
-		x.Unique = x.Unique && text(row[1]) == "t"
+		x.Columns = append(x.Columns, sqlconn.Text(row[2]))
+		x.Usable = append(x.Usable, sqlconn.Text(row[3]) == "t")
+		x.Unique = x.Unique && sqlconn.Text(row[1]) == "t"
 	}
 	return list, nil
 }
@@ -180,7 +183,7 @@ func (r *Reader) IsOverRows(ctx context.Context, s sqlread.Split) (bool, error) 
 		return false, err
 	}
 	var plan []struct{ Plan step }
-	if err := json.Unmarshal([]byte(text(row[0])), &plan); err != nil || len(plan) == 0 {
+	if err := json.Unmarshal([]byte(sqlconn.Text(row[0])), &plan); err != nil || len(plan) == 0 {
 		return true, nil // an unknown plan format: one query is always right
 	}
 	return plan[0].Plan.isOverRows(), nil
@@ -196,7 +199,7 @@ func (n *session) estimate(ctx context.Context, query string) (int64, error) {
 	if err != nil || row == nil {
 		return -1, err
 	}
-	found := planRows.FindStringSubmatch(text(row[0]))
+	found := planRows.FindStringSubmatch(sqlconn.Text(row[0]))
 	if found == nil {
 		return -1, nil
 	}
@@ -209,7 +212,7 @@ func (n *session) estimate(ctx context.Context, query string) (int64, error) {
 
 // Next implements sqlread.Counter: the number after the last value of the column's own sequence.
 func (r *Reader) Next(ctx context.Context, end int, table, column string) (string, error) {
-	row, err := r.Row(ctx, end, "SELECT (1 + pg_sequence_last_value(pg_get_serial_sequence("+quoteText(table)+", "+quoteText(column)+")::regclass))::text")
+	row, err := r.Row(ctx, end, "SELECT (1 + pg_sequence_last_value(pg_get_serial_sequence("+sqlconn.QuoteText(table)+", "+sqlconn.QuoteText(column)+")::regclass))::text")
 	if err != nil || len(row) == 0 || row[0] == nil {
 		return "", err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -53,7 +54,7 @@ func (r *Reader) nameTypes(ctx context.Context, end int, fields []field) error {
 		return err
 	}
 	for i := range fields {
-		fields[i].source = text(row[i])
+		fields[i].source = sqlconn.Text(row[i])
 	}
 	return nil
 }

@@ -19,10 +19,6 @@ func dialect() sqlread.SQL {
 // quote quotes an identifier.
 func quote(name string) string { return quotes.Quote(name) }
 
-// quoteText returns a string literal. Backslashes need no escape, because every session sets
-// standard_conforming_strings.
-func quoteText(text string) string { return sqlconn.QuoteText(text) }
-
 // literal formats a key value. Non-numbers are untyped strings, so the server uses the type and
 // collation of the column.
 func literal(kind plugins.Kind, text string) string {
@@ -36,9 +32,9 @@ func literal(kind plugins.Kind, text string) string {
 	case plugins.KindBytes:
 		return `'\x` + text + "'"
 	case plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp:
-		return quoteText(farYear(text))
+		return sqlconn.QuoteText(farYear(text))
 	}
-	return quoteText(text)
+	return sqlconn.QuoteText(text)
 }
 
 // farYear turns years beyond 0 to 9999 from ISO 8601, where 0 is the year

@@ -34,7 +34,7 @@ func parseURL(text string) (sqlconn.Target, error) {
 func ofURL(t sqlconn.Target) []string {
 	var list []string
 	set := func(name, value string) {
-		list = append(list, "SELECT set_config("+quoteText(name)+", "+quoteText(value)+", false)")
+		list = append(list, "SELECT set_config("+sqlconn.QuoteText(name)+", "+sqlconn.QuoteText(value)+", false)")
 	}
 	for _, field := range strings.Fields(t.Parameters["options"]) {
 		field = strings.TrimPrefix(strings.TrimPrefix(field, "-c"), "--")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -31,7 +32,7 @@ func (n *session) progress(ctx context.Context) (progress, error) {
 	if err != nil {
 		return progress{}, err
 	}
-	return progress{cluster: text(row[0]), timeline: text(row[1]), at: text(row[2]), promoted: text(row[3])}, nil
+	return progress{cluster: sqlconn.Text(row[0]), timeline: sqlconn.Text(row[1]), at: sqlconn.Text(row[2]), promoted: sqlconn.Text(row[3])}, nil
 }
 
 // String returns the form that a plan stores.

@@ -60,7 +60,7 @@ func (n *session) cutDense(ctx context.Context, t sqlconn.Table, k sqlread.Table
 	}
 	name := quote(k.Columns[0].Name)
 	row, err := n.row(ctx, "SELECT min("+name+"), max("+name+"), max("+name+")::numeric - min("+name+") <= "+fmt.Sprint(2*rows)+" FROM "+t.Quoted(quotes))
-	if err != nil || row == nil || text(row[2]) != "t" {
+	if err != nil || row == nil || sqlconn.Text(row[2]) != "t" {
 		return nil, err
 	}
 	return sqlread.EqualRanges(plugins.KindInt64, *row[0], *row[1], pieces, rows), nil
@@ -89,7 +89,7 @@ func (n *session) sample(ctx context.Context, t sqlconn.Table, k sqlread.TableKe
 	for i, row := range found {
 		tuples[i] = make(sqlread.Tuple, len(row))
 		for j, cell := range row {
-			tuples[i][j] = text(cell)
+			tuples[i][j] = sqlconn.Text(cell)
 		}
 	}
 	return tuples, nil

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 	"github.com/weft-hadoop/weft/test/cluster"
@@ -54,7 +55,7 @@ func (s *schema) column(query string) []string {
 	}
 	var list []string
 	for _, r := range rows {
-		list = append(list, text(r[0]))
+		list = append(list, sqlconn.Text(r[0]))
 	}
 	return list
 }

@@ -27,6 +27,7 @@ type session struct {
 }
 
 // The formats of text and times. sessionStatements can restore them after the job's own statements.
+// sqlconn.QuoteText relies on standard_conforming_strings.
 const (
 	textForm = "SET client_encoding = 'UTF8'; SET standard_conforming_strings = on"
 	timeForm = "SET TimeZone = 'UTC'; SET DateStyle = 'ISO, YMD'; SET IntervalStyle = 'postgres'"
@@ -225,5 +226,3 @@ func (n *session) timeoutError(ctx, limited context.Context, err error) error {
 	}
 	return err
 }
-
-func text(cell *string) string { return sqlconn.Text(cell) }

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -23,7 +24,7 @@ func settings(t *testing.T, n *session) map[string]string {
 	}
 	list := make(map[string]string)
 	for _, r := range rows {
-		list[text(r[0])] = text(r[1])
+		list[sqlconn.Text(r[0])] = sqlconn.Text(r[1])
 	}
 	return list
 }

@@ -43,7 +43,8 @@ func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 		return plugins.Snapshot{}, fault(op, err)
 	}
 	// Snapshot ids repeat after a server restart. The time makes the token unique.
-	return plugins.Snapshot{Token: text(row[0]) + "@" + text(row[1]) + "@" + text(row[2]), Point: text(row[2]), Late: true}, nil
+	point := sqlconn.Text(row[2])
+	return plugins.Snapshot{Token: sqlconn.Text(row[0]) + "@" + sqlconn.Text(row[1]) + "@" + point, Point: point, Late: true}, nil
 }
 
 // Attach implements plugins.Snapshotter: the view is joined at once, and again
@@ -62,7 +63,7 @@ func (n *session) join(ctx context.Context, token string) (err error) {
 		return err
 	}
 	_, n.joined.at, _ = strings.Cut(taken, "@")
-	for _, statement := range []string{beginView, "SET TRANSACTION SNAPSHOT " + quoteText(id)} {
+	for _, statement := range []string{beginView, "SET TRANSACTION SNAPSHOT " + sqlconn.QuoteText(id)} {
 		if _, err := n.rows(ctx, statement); err != nil {
 			if serverErrorOf(err) == nil {
 				return err

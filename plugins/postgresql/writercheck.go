@@ -17,7 +17,7 @@ func (s *writeSession) Server(ctx context.Context) (string, error) {
 	if err != nil || len(rows) != 1 {
 		return "", err
 	}
-	return fmt.Sprintf("%s, version %s", s.Address, text(rows[0][0])), nil
+	return fmt.Sprintf("%s, version %s", s.Address, sqlconn.Text(rows[0][0])), nil
 }
 
 // check looks at the server and the rights of the account. Nothing is written.
@@ -45,13 +45,13 @@ func (s *writeSession) checkRights(ctx context.Context, w *sqlwrite.Writer, key 
 	}
 	checkpoints := sqlconn.Table{Schema: w.Target.Schema, Name: s.config.CheckpointTable}
 	rows, err := s.Query(ctx, "SELECT "+regclass(checkpoints)+" IS NULL, has_schema_privilege("+
-		pick(checkpoints.Schema == "", "current_schema()", quoteText(checkpoints.Schema))+", 'CREATE')")
+		pick(checkpoints.Schema == "", "current_schema()", sqlconn.QuoteText(checkpoints.Schema))+", 'CREATE')")
 	switch {
 	case err != nil:
 		return append(found, plugins.FindingOf("checkpointTable", writeFault("look up the table of checkpoints", err)))
-	case text(rows[0][0]) != "t":
+	case sqlconn.Text(rows[0][0]) != "t":
 		return append(found, s.lacking(ctx, "checkpointTable", checkpoints.String(), regclass(checkpoints), []string{"SELECT", "INSERT", "UPDATE", "DELETE"})...)
-	case text(rows[0][1]) != "t":
+	case sqlconn.Text(rows[0][1]) != "t":
 		return append(found, plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonPermission, Key: "checkpointTable",
 			Text: fmt.Sprintf("there is no table %s, and the account may not create it", checkpoints),
 			Hint: "grant CREATE on the schema, or create it: " + createCheckpoints(checkpoints.Quoted(quotes))})
@@ -68,7 +68,7 @@ func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, insert
 	}
 	var missing []string
 	for _, r := range rows {
-		if right, name := text(r[0]), text(r[1]); slices.Contains(updated, name) || right == "INSERT" && slices.Contains(inserted, name) {
+		if right, name := sqlconn.Text(r[0]), sqlconn.Text(r[1]); slices.Contains(updated, name) || right == "INSERT" && slices.Contains(inserted, name) {
 			missing = append(missing, right+" ("+quote(name)+")")
 		}
 	}
@@ -83,14 +83,14 @@ func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, insert
 func (s *writeSession) lacking(ctx context.Context, key, name, regclass string, wanted []string) []plugins.Finding {
 	var missing []string
 	for _, right := range wanted {
-		rows, err := s.Query(ctx, "SELECT has_table_privilege("+regclass+"::oid, "+quoteText(right)+")")
+		rows, err := s.Query(ctx, "SELECT has_table_privilege("+regclass+"::oid, "+sqlconn.QuoteText(right)+")")
 		if err != nil {
 			return []plugins.Finding{plugins.FindingOf(key, writeFault("look up rights on "+name, err))}
 		}
-		if right != "DELETE" && text(rows[0][0]) != "t" { // it may be granted for single columns
-			rows, err = s.Query(ctx, "SELECT has_any_column_privilege("+regclass+"::oid, "+quoteText(right)+")")
+		if right != "DELETE" && sqlconn.Text(rows[0][0]) != "t" { // it may be granted for single columns
+			rows, err = s.Query(ctx, "SELECT has_any_column_privilege("+regclass+"::oid, "+sqlconn.QuoteText(right)+")")
 		}
-		if err != nil || text(rows[0][0]) != "t" {
+		if err != nil || sqlconn.Text(rows[0][0]) != "t" {
 			missing = append(missing, right)
 		}
 	}

@@ -44,5 +44,5 @@ func writeSetup(own []string) []string {
 // ReadOnly implements sqlwrite.Session.
 func (s *writeSession) ReadOnly(ctx context.Context) bool {
 	rows, err := s.Query(ctx, "SELECT pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on'")
-	return err == nil && len(rows) == 1 && text(rows[0][0]) == "t"
+	return err == nil && len(rows) == 1 && sqlconn.Text(rows[0][0]) == "t"
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -177,7 +178,7 @@ func (w *sender) keptOut(ctx context.Context, taken int64) error {
 	if err != nil {
 		return err
 	}
-	if text(rows[0][0]) == strconv.FormatInt(taken, 10) {
+	if sqlconn.Text(rows[0][0]) == strconv.FormatInt(taken, 10) {
 		return nil
 	}
 	return errKeptOut

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
@@ -63,8 +64,8 @@ func TestConnectionIsLeftAsFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text(rows[0][1]) != "0" || rows[0][2] != nil || text(rows[0][3]) != "0" {
-		t.Errorf("locks %s, table %q, settings %s", text(rows[0][1]), text(rows[0][2]), text(rows[0][3]))
+	if sqlconn.Text(rows[0][1]) != "0" || rows[0][2] != nil || sqlconn.Text(rows[0][3]) != "0" {
+		t.Errorf("locks %s, table %q, settings %s", sqlconn.Text(rows[0][1]), sqlconn.Text(rows[0][2]), sqlconn.Text(rows[0][3]))
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -212,7 +213,7 @@ func (w *sender) askRows(ctx context.Context, c *columnInfo, v textValues, rows 
 		if n > 0 {
 			list.WriteByte(',')
 		}
-		list.WriteString(quoteText(string(v.Bytes(row))))
+		list.WriteString(sqlconn.QuoteText(string(v.Bytes(row))))
 	}
 	plain := c.plain
 	if wide := wider[plain]; wide != "" {
@@ -236,13 +237,13 @@ func (w *sender) askRows(ctx context.Context, c *columnInfo, v textValues, rows 
 		return err
 	}
 	for _, r := range found {
-		n, err := strconv.Atoi(text(r[0]))
+		n, err := strconv.Atoi(sqlconn.Text(r[0]))
 		if err != nil || n < 1 || n > len(rows) {
-			return fmt.Errorf("ask which values are exact: the answer names row %q", text(r[0]))
+			return fmt.Errorf("ask which values are exact: the answer names row %q", sqlconn.Text(r[0]))
 		}
 		row := rows[n-1]
-		w.reportValue(v, row, text(r[1]), plugins.RowError{Code: plugins.RowPrecision,
-			Cause: fmt.Sprintf("%s has more digits than %s keeps, which would store %q", sqlwrite.Shown(v.Vector, row), c.SourceType, text(r[1]))})
+		w.reportValue(v, row, sqlconn.Text(r[1]), plugins.RowError{Code: plugins.RowPrecision,
+			Cause: fmt.Sprintf("%s has more digits than %s keeps, which would store %q", sqlwrite.Shown(v.Vector, row), c.SourceType, sqlconn.Text(r[1]))})
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -31,13 +32,13 @@ func (s *writeSession) moneyForm(ctx context.Context) (money, error) {
 	if err != nil {
 		return money{}, err
 	}
-	one, err := hex.DecodeString(text(rows[0][0]))
+	one, err := hex.DecodeString(sqlconn.Text(rows[0][0]))
 	if err != nil || len(one) != 8 {
 		return money{}, errors.New("ask for the form of money: the answer is malformed")
 	}
 	m := money{scale: len(strconv.FormatUint(binary.BigEndian.Uint64(one), 10)) - 1}
 	if m.scale > 0 {
-		_, after, _ := strings.Cut(text(rows[0][1]), "1")
+		_, after, _ := strings.Cut(sqlconn.Text(rows[0][1]), "1")
 		m.point, _, _ = strings.Cut(after, "2")
 	}
 	return m, nil

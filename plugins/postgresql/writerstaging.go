@@ -33,7 +33,7 @@ func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Tab
 		}
 		if len(rows) > 0 {
 			return fatal(op, plugins.ReasonConfig, "use mode direct, with a preSql that empties the table",
-				"it has %s (%s), which a swap of tables would lose", a.what, text(rows[0][0]))
+				"it has %s (%s), which a swap of tables would lose", a.what, sqlconn.Text(rows[0][0]))
 		}
 	}
 	return nil
@@ -46,9 +46,9 @@ func (writerSQL) Create(ctx context.Context, c sqlwrite.Conn, target, staging sq
 		if _, err := c.Exec(ctx, "CREATE TABLE IF NOT EXISTS "+into+" (LIKE "+target.Quoted(quotes)+" INCLUDING ALL)"); err != nil {
 			return err
 		}
-		rows, err := c.Query(ctx, "SELECT format('ALTER TABLE %s OWNER TO %I', "+quoteText(into)+", r.rolname) "+
+		rows, err := c.Query(ctx, "SELECT format('ALTER TABLE %s OWNER TO %I', "+sqlconn.QuoteText(into)+", r.rolname) "+
 			"FROM pg_class c JOIN pg_roles r ON r.oid = c.relowner WHERE c.oid = "+from+" AND r.rolname <> current_user "+
-			"UNION ALL SELECT format('GRANT %s ON %s TO %s%s', x.privilege_type, "+quoteText(into)+", "+
+			"UNION ALL SELECT format('GRANT %s ON %s TO %s%s', x.privilege_type, "+sqlconn.QuoteText(into)+", "+
 			"CASE WHEN x.grantee = 0 THEN 'PUBLIC' ELSE quote_ident(r.rolname) END, CASE WHEN x.is_grantable THEN ' WITH GRANT OPTION' ELSE '' END) "+
 			"FROM pg_class c CROSS JOIN LATERAL aclexplode(c.relacl) x LEFT JOIN pg_roles r ON r.oid = x.grantee "+
 			"WHERE c.oid = "+from+" AND x.grantee <> c.relowner")
@@ -56,7 +56,7 @@ func (writerSQL) Create(ctx context.Context, c sqlwrite.Conn, target, staging sq
 			return err
 		}
 		for _, r := range rows {
-			if _, err := c.Exec(ctx, text(r[0])); err != nil {
+			if _, err := c.Exec(ctx, sqlconn.Text(r[0])); err != nil {
 				return err
 			}
 		}
@@ -70,7 +70,7 @@ func (writerSQL) Create(ctx context.Context, c sqlwrite.Conn, target, staging sq
 func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, replaced sqlconn.Table) error {
 	return sqlwrite.Transact(ctx, c, func() error {
 		rows, err := c.Query(ctx, "SELECT "+regclass(staging)+" IS NULL")
-		if err != nil || text(rows[0][0]) == "t" {
+		if err != nil || sqlconn.Text(rows[0][0]) == "t" {
 			return err
 		}
 		for _, statement := range []string{
@@ -83,8 +83,8 @@ func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, rep
 			}
 		}
 		rows, err = c.Query(ctx, "SELECT CASE WHEN d.deptype = 'a' THEN format('ALTER SEQUENCE %s OWNED BY %s.%I', s.oid::regclass, "+
-			quoteText(target.Quoted(quotes))+", a.attname) ELSE format('SELECT setval(pg_get_serial_sequence(%L, %L), last_value, is_called) FROM %s', "+
-			quoteText(target.Quoted(quotes))+", a.attname, s.oid::regclass) END "+
+			sqlconn.QuoteText(target.Quoted(quotes))+", a.attname) ELSE format('SELECT setval(pg_get_serial_sequence(%L, %L), last_value, is_called) FROM %s', "+
+			sqlconn.QuoteText(target.Quoted(quotes))+", a.attname, s.oid::regclass) END "+
 			"FROM pg_depend d JOIN pg_class s ON s.oid = d.objid AND s.relkind = 'S' "+
 			"JOIN pg_attribute a ON a.attrelid = d.refobjid AND a.attnum = d.refobjsubid "+
 			"WHERE d.classid = 'pg_class'::regclass AND d.deptype IN ('a', 'i') AND d.refobjid = "+regclass(replaced))
@@ -92,7 +92,7 @@ func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, rep
 			return err
 		}
 		for _, r := range rows {
-			if _, err := c.Query(ctx, text(r[0])); err != nil {
+			if _, err := c.Query(ctx, sqlconn.Text(r[0])); err != nil {
 				return err
 			}
 		}

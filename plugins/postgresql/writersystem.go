@@ -45,7 +45,7 @@ func (writerSQL) Mark(ctx context.Context, c sqlwrite.Conn, number uint64) {
 	soon := retry.Backoff{First: 10 * time.Millisecond, Most: 200 * time.Millisecond, Tries: 5}
 	_ = soon.Do(ctx, func(err error) bool { return err == errLockHeld }, func() error { // best effort
 		rows, err := c.Query(ctx, fmt.Sprintf("SELECT pg_try_advisory_lock(%d)", int64(number)))
-		if err == nil && text(rows[0][0]) != "t" {
+		if err == nil && sqlconn.Text(rows[0][0]) != "t" {
 			err = errLockHeld
 		}
 		return err
@@ -65,7 +65,7 @@ func (writerSQL) Evict(ctx context.Context, c sqlwrite.Conn, number uint64) stri
 	if err != nil || len(rows) == 0 {
 		return ""
 	}
-	return text(rows[0][0])
+	return sqlconn.Text(rows[0][0])
 }
 
 // Marked implements sqlwrite.Marker.
@@ -91,7 +91,7 @@ func (writerSQL) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table)
 	if err != nil || len(rows) != 1 {
 		return ""
 	}
-	return "files " + text(rows[0][0])
+	return "files " + sqlconn.Text(rows[0][0])
 }
 
 // Limit implements sqlwrite.Watcher.

@@ -51,8 +51,8 @@ func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo,
 	if len(rows) == 0 {
 		return nil, s.noTable(ctx, op, t)
 	}
-	g := &tableInfo{table: sqlconn.Table{Schema: text(rows[0][1]), Name: t.Name}, kind: text(rows[0][0])}
-	g.parent, g.triggers = g.kind == "r" && text(rows[0][2]) == "t", text(rows[0][3]) == "t"
+	g := &tableInfo{table: sqlconn.Table{Schema: sqlconn.Text(rows[0][1]), Name: t.Name}, kind: sqlconn.Text(rows[0][0])}
+	g.parent, g.triggers = g.kind == "r" && sqlconn.Text(rows[0][2]) == "t", sqlconn.Text(rows[0][3]) == "t"
 	if g.columns, err = s.readColumns(ctx, regclass(t)); err != nil {
 		return nil, writeFault(op, err)
 	}
@@ -109,7 +109,7 @@ func (s *writeSession) refuse(g *tableInfo) error {
 
 func (s *writeSession) noTable(ctx context.Context, op string, t sqlconn.Table) error {
 	rows, err := s.Query(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p') AND c.relnamespace = "+
-		"(SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", quoteText(t.Schema))+")")
+		"(SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", sqlconn.QuoteText(t.Schema))+")")
 	if err != nil {
 		return writeFault(op, err)
 	}
@@ -138,19 +138,20 @@ func (s *writeSession) readColumns(ctx context.Context, relation string) ([]colu
 	}
 	list := make([]columnInfo, len(rows))
 	for i, r := range rows {
-		oid, err1 := strconv.ParseUint(text(r[2]), 10, 32)
-		modifier, err2 := strconv.ParseInt(text(r[3]), 10, 32)
-		element, err3 := strconv.ParseUint(text(r[8]), 10, 32)
+		oid, err1 := strconv.ParseUint(sqlconn.Text(r[2]), 10, 32)
+		modifier, err2 := strconv.ParseInt(sqlconn.Text(r[3]), 10, 32)
+		element, err3 := strconv.ParseUint(sqlconn.Text(r[8]), 10, 32)
 		if err := errors.Join(err1, err2, err3); err != nil {
-			return nil, fmt.Errorf("read the catalogue: column %s: %w", text(r[0]), err)
+			return nil, fmt.Errorf("read the catalogue: column %s: %w", sqlconn.Text(r[0]), err)
 		}
-		nullable := text(r[4]) != "t"
-		f := field{name: text(r[0]), oid: uint32(oid), modifier: int32(modifier), source: text(r[1]), nullable: nullable}
-		c := columnInfo{TargetColumn: sqlwrite.TargetColumn{Column: columnOf(f, specialError)}, oid: f.oid, modifier: f.modifier, element: uint32(element), plain: text(r[9])}
-		c.Generated, c.always = text(r[6]) != "", text(r[7]) == "a"
-		c.Optional = nullable || text(r[5]) == "t" || text(r[7]) != ""
-		if composite := text(r[10]); composite != "0" {
-			if c.fields, err = s.readColumns(ctx, quoteText(composite)); err != nil {
+		nullable := sqlconn.Text(r[4]) != "t"
+		f := field{name: sqlconn.Text(r[0]), oid: uint32(oid), modifier: int32(modifier), source: sqlconn.Text(r[1]), nullable: nullable}
+		c := columnInfo{TargetColumn: sqlwrite.TargetColumn{Column: columnOf(f, specialError)},
+			oid: f.oid, modifier: f.modifier, element: uint32(element), plain: sqlconn.Text(r[9])}
+		c.Generated, c.always = sqlconn.Text(r[6]) != "", sqlconn.Text(r[7]) == "a"
+		c.Optional = nullable || sqlconn.Text(r[5]) == "t" || sqlconn.Text(r[7]) != ""
+		if composite := sqlconn.Text(r[10]); composite != "0" {
+			if c.fields, err = s.readColumns(ctx, sqlconn.QuoteText(composite)); err != nil {
 				return nil, err
 			}
 		}
