@@ -1,6 +1,7 @@
 package sqlserver
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -152,4 +153,19 @@ func TestRowsAboveMaxRowBytesAreDirty(t *testing.T) {
 	if s.must(err); len(*row[0]) > 2048 {
 		t.Errorf("%d bytes of the huge value have arrived", len(*row[0]))
 	}
+}
+
+// The driver waits within a large row until somebody asks for it, or ends the query.
+func TestSplitWithLargeRowsIsLeftAndReadAgain(t *testing.T) {
+	value := strings.Repeat("x", readAheadBytes) // twice as many bytes arrive
+	s := newSchema(t, "CREATE TABLE ~.t (v nvarchar(max))", fmt.Sprintf("INSERT INTO ~.t SELECT REPLICATE(N'x', %d)", len(value))+numbers(3))
+	r := s.reader(``)
+	splits, err := r.Splits(t.Context(), 1)
+	s.must(err)
+	s.must(r.Open(t.Context(), splits[0], ""))
+	b := plugins.NewBatch(r.Setup.Columns)
+	b.MaxRows = 1
+	s.must(r.Read(t.Context(), b))
+	s.must(r.Open(t.Context(), splits[0], ""))
+	s.equal(s.rest(r), value, value, value)
 }

@@ -50,15 +50,24 @@ func newRows(inner *mssql.Rows, c *conn) *rows {
 
 // Next implements driver.Rows.
 func (r *rows) Next(values []driver.Value) error {
+	clear(values) // frees the previous row
+	r.socket.ahead.setLimited(false)
 	if err := r.Rows.Next(values); err != nil {
 		return r.socket.cause(err)
 	}
+	r.socket.ahead.setLimited(true)
 	for _, c := range r.changes {
 		if values[c.column] != nil {
 			values[c.column] = c.convert(values[c.column])
 		}
 	}
 	return nil
+}
+
+// Close implements driver.Rows. The driver reads on until the server has ended the result.
+func (r *rows) Close() error {
+	r.socket.ahead.setLimited(false)
+	return r.Rows.Close()
 }
 
 // seventhDigit returns the conversion for a value of the setting; nil if the decoder is to refuse the digit.

@@ -19,7 +19,8 @@ import (
 // writes, and it reports many network errors as plain texts. So weft closes the socket when a
 // context ends, and remembers the first error of the network.
 type socket struct {
-	host string
+	host  string
+	ahead readAhead
 
 	mu     sync.Mutex
 	conn   net.Conn
@@ -72,6 +73,7 @@ func (s *socket) failure() error {
 }
 
 func (s *socket) close() {
+	s.ahead.setLimited(false)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.failed = cmp.Or(s.failed, net.ErrClosed)
@@ -119,6 +121,7 @@ type watchedConn struct {
 // Read implements net.Conn.
 func (c watchedConn) Read(data []byte) (int, error) {
 	n, err := c.Conn.Read(data)
+	c.socket.ahead.count(n) // after the read, so that its deadline does not cover the wait
 	return n, c.socket.note(err)
 }
 
