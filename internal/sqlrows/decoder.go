@@ -55,6 +55,7 @@ func (d *decoder) Row(rows *sql.Rows, b *plugins.Batch, maxRowBytes int) (size i
 	if err := rows.Scan(d.pointers...); err != nil {
 		return 0, false, fmt.Errorf("read row: %w", err)
 	}
+	defer clear(d.values) // large values must not stay while the driver reads the next row
 	d.last = append(d.last[:0], d.values[:d.keys]...)
 	for _, value := range d.values {
 		size += sizeOf(value)

@@ -17,11 +17,12 @@ const fetchRows = 2000
 // that are complete, and drops the bytes that are parsed.
 func (r *rows) fetch(yield func([]driver.Value, error) bool) {
 	c, parsed, input := r.conn, parsedRowsOf(r.Rows.(*ora.DataSet)), inputOf(r.conn.driver)
-	wanted, held := true, 0
+	columns, wanted, held := columnsOf(r.statement), true, 0
 	drain := func() bool {
 		input.dropParsed()
 		if len(*parsed) > held {
 			c.rowBytes = 0
+			dropEncodedValues(columns)
 		}
 		// One row stays, because the driver takes a fetch without rows for the end. Rows with
 		// locators stay, because the driver reads their LOBs after the fetch.
@@ -45,5 +46,14 @@ func (r *rows) fetch(yield func([]driver.Value, error) bool) {
 		if !wanted || !yield(row, err) || err != nil {
 			return
 		}
+		clear(row)
+	}
+}
+
+// dropEncodedValues frees the bytes from which the driver has decoded the last value of each column.
+// If the server leaves out a repeated value, the driver uses the decoded one.
+func dropEncodedValues(columns []ora.ParameterInfo) {
+	for i := range columns {
+		columns[i].BValue = nil
 	}
 }

@@ -75,6 +75,7 @@ func (c *conn) query(ctx context.Context, query string, args []driver.NamedValue
 
 // Next implements driver.Rows.
 func (r *rows) Next(values []driver.Value) error {
+	clear(values) // frees the previous row
 	row, err, ok := r.next()
 	switch {
 	case !ok:
