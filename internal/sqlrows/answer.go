@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"io"
 
+	"github.com/weft-hadoop/weft/internal/garbage"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -18,6 +19,8 @@ type answer struct {
 
 	rows   *sql.Rows
 	cancel context.CancelFunc
+	// hadLargeRows is set by the first batch with large rows. More of them are likely.
+	hadLargeRows bool
 }
 
 // send runs a query whose result d decodes; constants are added to each row. ctx covers
@@ -39,6 +42,13 @@ func send(ctx context.Context, c *sql.Conn, query string, d *decoder, constants 
 
 // fill adds rows to the batch until it is full. io.EOF says that there are no more.
 func (a *answer) fill(ctx context.Context, b *plugins.Batch) error {
+	if a.hadLargeRows {
+		return garbage.LimitDuring(func() error { return a.addRows(ctx, b) })
+	}
+	return a.addRows(ctx, b)
+}
+
+func (a *answer) addRows(ctx context.Context, b *plugins.Batch) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -63,7 +73,7 @@ func (a *answer) fill(ctx context.Context, b *plugins.Batch) error {
 		}
 		b.EndRow(size)
 	}
-	collectAfterLargeRows(b)
+	a.hadLargeRows = a.hadLargeRows || hasLargeRows(b)
 	return nil
 }
 

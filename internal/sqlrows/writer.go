@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/garbage"
 	"github.com/weft-hadoop/weft/internal/spelling"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
@@ -57,7 +58,9 @@ func (w *Writer) Local() []string { return w.files }
 
 // Write implements plugins.Writer.
 func (w *Writer) Write(ctx context.Context, b *plugins.Batch) error {
-	defer collectAfterLargeRows(b)
+	if hasLargeRows(b) {
+		return garbage.LimitDuring(func() error { return w.Writer.Write(ctx, b) })
+	}
 	return w.Writer.Write(ctx, b)
 }
 

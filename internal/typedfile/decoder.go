@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/garbage"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -91,7 +92,7 @@ func (d *decoder) seek(row int64) error {
 
 // Next implements fileformat.Decoder.
 func (d *decoder) Next(b *plugins.Batch) error {
-	limitGarbage()
+	garbage.Limit()
 	for !b.Full() {
 		if d.group == d.last {
 			if err := d.file.Close(); err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/garbage"
 	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -107,7 +108,7 @@ type encoder struct {
 
 // Begin implements fileformat.Encoder.
 func (e *encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
-	limitGarbage()
+	garbage.Limit()
 	e.converter.Convert(b, refused)
 	for i := range b.Columns {
 		v := &b.Columns[i]
@@ -188,12 +189,15 @@ type file struct {
 	isLarge bool
 }
 
+// largeWriterBytes is the memory above which a closed writer returns its buffers to the operating system.
+const largeWriterBytes = 6 << 20
+
 var _ fileformat.Holder = (*file)(nil)
 
 func (f *file) write(columns []plugins.Vector, from, to int) {
 	if f.err == nil {
 		f.err = f.TypedWriter.Write(columns, from, to)
-		f.isLarge = f.isLarge || f.HeldBytes() > minGarbageBytes
+		f.isLarge = f.isLarge || f.HeldBytes() > largeWriterBytes
 	}
 }
 

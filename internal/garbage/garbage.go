@@ -1,4 +1,4 @@
-package typedfile
+package garbage
 
 import (
 	"runtime"
@@ -15,18 +15,22 @@ const (
 
 var collecting sync.Mutex
 
-// limitGarbage runs the garbage collector earlier than the runtime would. Readers and writers keep a
-// whole group of rows in memory, and the runtime lets garbage grow to a multiple of the live heap. These
-// buffers have no pointers and add little to the cost of a collection, so they count for much less here.
-func limitGarbage() {
+// Limit runs the garbage collector if the heap is large and has grown enough to be worth a collection.
+// Otherwise it is cheap enough to be called for each batch.
+func Limit() {
 	if !collecting.TryLock() {
 		return
 	}
 	defer collecting.Unlock()
+	if used, allowed := heapBytes(); used > allowed {
+		runtime.GC()
+	}
+}
+
+// heapBytes returns the size of all objects, and the size above which a collection is due.
+func heapBytes() (used, allowed uint64) {
 	samples := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
 	metrics.Read(samples)
 	used, live, withPointers := samples[0].Value.Uint64(), samples[1].Value.Uint64(), samples[2].Value.Uint64()
-	if used > live+max(minGarbageBytes, live/8)+withPointers && used > smallHeapBytes {
-		runtime.GC()
-	}
+	return used, max(smallHeapBytes, live+max(minGarbageBytes, live/8)+withPointers)
 }
