@@ -81,6 +81,19 @@ func TestCheckSaysWhatFTPAllows(t *testing.T) {
 	s.wantNames()
 }
 
+func TestGuaranteeOfEachProtocol(t *testing.T) {
+	for kind, ofOverwrite := range map[cluster.FileServerKind]plugins.Guarantee{cluster.OpenSSH: plugins.ExactlyOnce, cluster.Vsftpd: plugins.AtLeastOnce} {
+		s := newSite(t, kind)
+		for mode, want := range map[string]plugins.Guarantee{"append": plugins.ExactlyOnce, "overwrite": ofOverwrite} {
+			w := s.writer(params{"writeMode": mode})
+			if got, why := w.Guarantee(); got != want {
+				t.Errorf("%s, %s: %s (%s), want %s", kind, mode, got, why, want)
+			}
+			must(t, w.Close())
+		}
+	}
+}
+
 func TestCertificateIsChecked(t *testing.T) {
 	s := newSite(t, cluster.VsftpdTLS)
 	s.wantFailure(s.reader(params{"tls": nil}), plugins.ReasonAuth, "unknown authority")
