@@ -32,7 +32,9 @@ func sqlServerCases(ctx context.Context, p *place) ([]testCase, error) {
 	}
 	empty := func(ctx context.Context) error { return server.Exec(ctx, "TRUNCATE TABLE loaded") }
 	err = server.Exec(ctx, "CREATE TABLE lobs (c nvarchar(max))", "CREATE TABLE copied (c nvarchar(max))",
-		fmt.Sprintf("INSERT INTO lobs SELECT REPLICATE(N'x', %d) FROM GENERATE_SERIES(1, %d) AS n(i)", lobBytes, lobRows))
+		fmt.Sprintf("INSERT INTO lobs SELECT REPLICATE(N'x', %d) FROM GENERATE_SERIES(1, %d) AS n(i)", lobBytes, lobRows),
+		"CREATE TABLE accents (c nvarchar(max))", // the driver needs much more memory to decode a text that is not ASCII
+		fmt.Sprintf("INSERT INTO accents SELECT REPLICATE(N'abcdefghé', %d) FROM GENERATE_SERIES(1, %d) AS n(i)", lobBytes/10, lobRows))
 	return []testCase{
 		{name: "driverread", title: "go-mssqldb scans the rows", rows: rows, args: []string{bare, "sqlserver", "read", server.Addr()}},
 		{name: "read", title: "SQL Server to nowhere", rows: rows, reader: end("bench", ""), writer: nullWriter, against: []string{"driverread"}},
@@ -43,6 +45,7 @@ func sqlServerCases(ctx context.Context, p *place) ([]testCase, error) {
 			reader: textReader("file://" + file), writer: end("loaded", `,"writeMode":"update"`), against: []string{"driverload"}},
 		p.toText("lobs", "texts of 3 MB to text", lobRows, end("lobs", "")),
 		{name: "lobcopy", title: "texts of 3 MB to SQL Server", rows: lobRows, reader: end("lobs", ""), writer: end("copied", "")},
+		{name: "accentcopy", title: "texts of 3 MB with accents to SQL Server", rows: lobRows, reader: end("accents", ""), writer: end("copied", "")},
 	}, err
 }
 
