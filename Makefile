@@ -3,7 +3,7 @@ GO       ?= go
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 LDFLAGS   = -s -w -X main.version=$(VERSION)
 export CGO_ENABLED ?= 0
-# Without the name of the folder in it, what was compiled and analysed serves every target, and the next clone.
+# With -trimpath, all targets and all clones share the build cache.
 export GOFLAGS := $(strip $(filter-out -trimpath,$(GOFLAGS)) -trimpath)
 
 .DEFAULT_GOAL := help
@@ -12,7 +12,7 @@ export GOFLAGS := $(strip $(filter-out -trimpath,$(GOFLAGS)) -trimpath)
 help: ## print this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F'\t' '{printf "  make %-11s %s\n", $$1, $$2}'
 
-build: ## build bin/weft, static
+build: ## build the static binary bin/weft
 	$(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/weft ./cmd/weft
 
 PREFIX ?= /usr/local
@@ -28,18 +28,18 @@ install: build ## install binary, shell completions and manual pages below PREFI
 	bin/weft-here man $(PREFIX)/share/man/man1
 	@rm bin/weft-here
 
-package: ## tar.gz, deb, rpm and a wheel for Airflow in dist/
+package: ## build tar.gz, deb, rpm and the Airflow wheel in dist/
 	scripts/package $(VERSION)
 
-# The longest are begun first, and three run at a time: they wait more than they work. internal/lint vets all packages.
+# The slowest packages start first. Three run at a time, because they mostly wait. internal/lint vets all packages.
 PACKAGES = $(if $(PKG),./$(PKG)/...,-vet=off ./test/fault ./test/secure ./test/e2e ./plugins/hive ./test/cluster ./plugins/... ./...)
-test: ## all tests, real servers included; PKG=plugins/mysql tests one system with its servers
+test: ## run all tests, with real servers (PKG=plugins/mysql: one system)
 	$(GO) test -timeout 80m -p 3 $(PACKAGES)
 
-race: ## the race detector on everything that has goroutines (needs gcc)
+race: ## run tests with the race detector (needs gcc)
 	CGO_ENABLED=1 $(GO) test -race -timeout 30m -p 2 ./am/... ./container/... ./internal/... ./plugins/... ./yarnrpc/...
 
-fault: ## the long campaigns: simulated lives (SEEDS=10000), random kills (KILLS=100), deaths of the ApplicationMaster (MASTERS=30); SECURE=1: every fault test with Kerberos
+fault: ## run the long fault tests: simulations (SEEDS=10000), random kills (KILLS=100), ApplicationMaster kills (MASTERS=30); SECURE=1 runs all fault tests with Kerberos
 ifdef SECURE
 	$(GO) test -count=1 -timeout 0 -v ./test/fault -kerberos -skip WithKerberos
 else
@@ -47,27 +47,27 @@ else
 	$(GO) test -count=1 -timeout 0 -v -run 'TestKilledRuns|TestF05' ./test/fault -kills $(or $(KILLS),100) -masters $(or $(MASTERS),30)
 endif
 
-matrix: ## a table with all types from every reader into every writer
+matrix: ## copy a table with all types from every reader to every writer
 	$(GO) test -count=1 -timeout 0 -v ./test/matrix -systems 0
 
-soak: ## jobs one after the other while something dies every 20 to 90 s (MINUTES=60)
+soak: ## run jobs and inject a fault every 20 to 90 s (MINUTES=60)
 	$(GO) test -count=1 -timeout 0 -v -run TestSoak ./test/fault -soak $(or $(MINUTES),60)m
 
-fuzz: ## every fuzz target for a few seconds (SECONDS_EACH=5)
+fuzz: ## run every fuzz target (SECONDS_EACH=5)
 	scripts/fuzz $(or $(SECONDS_EACH),5)
 
-lint: ## the house rules, vet and staticcheck
+lint: ## check the coding rules, and run vet and staticcheck
 	$(GO) test -count=1 ./internal/lint
 
-generate: ## regenerate what is generated; CI checks that nothing changes
+generate: ## update the generated files
 	$(GO) generate ./...
 
-check: build lint test race ## everything before a release: build, house rules, tests, race detector
+check: build lint test race ## run build, lint, test and race before a release
 
-demo: ## MySQL to HDFS through YARN, on this machine (SECURE=1: with Kerberos; KEEP=1 leaves the servers up)
+demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: keep the servers running)
 	scripts/demo
 
-bench: ## the figures of docs/benchmarks.md, measured on this machine; CASE=mysql or CASE=mysql/text measures a part
+bench: ## run the benchmarks of docs/benchmarks.md (CASE=mysql or CASE=mysql/text: only these)
 	scripts/bench $(if $(CASE),-only $(CASE))
 
 profile: ## write the CPU profile of one case to bin/cpu.pprof (CASE=mysql/text)
@@ -75,5 +75,5 @@ profile: ## write the CPU profile of one case to bin/cpu.pprof (CASE=mysql/text)
 	$(GO) run ./test/bench -weft bin/weft-profile -rounds 1 -only $(or $(CASE),mysql/text) -profile bin/cpu.pprof
 	$(GO) tool pprof -top -nodecount 20 bin/cpu.pprof
 
-clean: ## remove what was built
+clean: ## remove bin/ and dist/
 	rm -rf bin dist
