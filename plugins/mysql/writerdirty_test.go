@@ -106,7 +106,7 @@ func testValuesThatDoNotFit(t *testing.T, s *schema, mariaDB bool) {
 	s.exec(`CREATE TABLE fit (id bigint PRIMARY KEY, ti tinyint, uti tinyint unsigned, mi mediumint, umi mediumint unsigned, i int, ui int unsigned,
 		bi bigint, ubi bigint unsigned, de decimal(6,2), ude decimal(6,2) unsigned, fm float(7,2), fl float, du double unsigned, y year, b bit(5),
 		vc varchar(3), ch char(3), tt tinytext, u3 varchar(9) CHARACTER SET utf8mb3, vb varbinary(3), da date, t0 time, dt0 datetime, dt3 datetime(3),
-		ts timestamp NULL, t6 time(6), e enum('a','b'), en enum('x','y','1'), st set('a','b','1'), nn int NOT NULL DEFAULT 5)`)
+		lt tinytext CHARACTER SET latin1, ts timestamp NULL, t6 time(6), e enum('a','b'), en enum('x','y','1'), st set('a','b','1'), nn int NOT NULL DEFAULT 5)`)
 	for _, c := range []struct {
 		column, good, bad string
 		code              plugins.RowCode
@@ -122,6 +122,7 @@ func testValuesThatDoNotFit(t *testing.T, s *schema, mariaDB bool) {
 		{"y", "2155", "2156", plugins.RowOverflow}, {"b", "31", "32", plugins.RowOverflow},
 		{"vc", "中文😀", "abcd", plugins.RowTooLong}, {"ch", "abc", "ab  ", plugins.RowTooLong},
 		{"tt", strings.Repeat("中", 85), strings.Repeat("中", 86), plugins.RowTooLong},
+		{"lt", strings.Repeat("é", 255), strings.Repeat("é", 255) + " ", plugins.RowTooLong},
 		{"u3", "中文", "x😀", plugins.RowEncoding},
 		{"da", "9999-12-31", "10000-01-01", plugins.RowConversion},
 		{"t0", "-838:59:59", "838:59:59.5", plugins.RowPrecision}, {"t0", "00:00:00", "839:00:00", plugins.RowOverflow},

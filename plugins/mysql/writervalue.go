@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
@@ -118,10 +119,14 @@ func clockLimits(kind plugins.Kind) (low, high int64) {
 
 func textChecks(c columnInfo) []sqlwrite.Check {
 	var list []sqlwrite.Check
-	// In other character sets only the server knows the size of a text.
-	if c.Length == 0 && c.isUTF8() && c.octets > 0 && c.octets < 1<<30 && c.base != "enum" && c.base != "set" {
+	// In other character sets only the server knows the size of a text. It is at least a byte per character.
+	if c.Length == 0 && c.octets > 0 && c.octets < 1<<30 && c.base != "enum" && c.base != "set" {
 		list = append(list, func(v *plugins.Vector, i int) (plugins.RowCode, string) {
-			if n := len(v.Bytes(i)); n > c.octets {
+			n := len(v.Bytes(i))
+			if n > c.octets && !c.isUTF8() {
+				n = utf8.RuneCount(v.Bytes(i))
+			}
+			if n > c.octets {
 				return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, %s takes %d", sqlwrite.Shown(v, i), n, c.SourceType, c.octets)
 			}
 			return "", ""

@@ -65,7 +65,7 @@ func fieldCheck(c *columnInfo) sqlwrite.Check {
 	case c.element == oidMoney:
 		return c.money.keepsElements
 	case c.isTime():
-		return checkTimeText
+		return c.timeCheck()
 	}
 	return nil
 }

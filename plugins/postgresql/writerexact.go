@@ -86,6 +86,29 @@ func (c columnInfo) isTime() bool {
 // relativeTime finds the words that the server replaces by a time of today.
 var relativeTime = regexp.MustCompile(`(?i)\b(now|today|tomorrow|yesterday)\b`)
 
+var (
+	// zonelessTypes ignore an offset in their text.
+	zonelessTypes = regexp.MustCompile(`without time zone|^ts(multi)?range`)
+	// timeOffset finds an offset other than 0 after a time of day.
+	timeOffset = regexp.MustCompile(`:[\d.]+ ?[+-][0:]*[1-9]`)
+	// calendarDay finds a date, which the types of a time of day ignore.
+	calendarDay = regexp.MustCompile(`-\d\d?-\d`)
+)
+
+// timeCheck returns checkTimeText, and also refuses an offset or a date that the type would drop.
+func (c columnInfo) timeCheck() sqlwrite.Check {
+	dropsOffset, dropsDay := zonelessTypes.MatchString(c.plain), strings.HasPrefix(c.plain, "time with")
+	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {
+		switch {
+		case dropsOffset && timeOffset.Match(v.Bytes(i)):
+			return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has an offset, which " + c.plain + " does not keep"
+		case dropsDay && calendarDay.Match(v.Bytes(i)):
+			return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has a date, which " + c.plain + " does not keep"
+		}
+		return checkTimeText(v, i)
+	}
+}
+
 // checkTimeText refuses times that are finer than microseconds or relative to today.
 func checkTimeText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	value := v.Bytes(i)

@@ -220,7 +220,7 @@ func checksOf(c columnInfo) []sqlwrite.Check {
 			return []sqlwrite.Check{noNUL, c.money.keepsElements}
 		}
 		if c.isTime() {
-			return []sqlwrite.Check{noNUL, checkTimeText}
+			return []sqlwrite.Check{noNUL, c.timeCheck()}
 		}
 		return []sqlwrite.Check{noNUL}
 	case plugins.KindJSON:

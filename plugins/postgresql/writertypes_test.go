@@ -92,6 +92,8 @@ func TestTextsThatTheServerWouldChange(t *testing.T) {
 		"timetz":        {[]string{"12:00:00.123456+02"}, []string{"12:00:00.1234567+02", "now"}},
 		"timestamp[]":   {[]string{"{infinity,epoch}"}, []string{"{now}", `{"2024-01-02 12:00:00.1234567"}`}},
 		"money":         {[]string{"$1,234.50", "-7"}, []string{"1,5", "", "1.234,50"}},
+		"tsrange":       {[]string{`["2024-01-02 10:00:00","2024-01-03 10:00:00+00:00")`}, []string{`["2024-01-02 10:00+02",)`}},
+		"time[]":        {[]string{"{10:00:00}"}, []string{"{10:00:00.5-00:30}", `{"2024-01-02 10:00"}`}},
 		"public.hstore": {[]string{`"a"=>"1"`}, []string{`{"a": 1}`}},
 	} {
 		runs++
