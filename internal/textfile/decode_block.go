@@ -2,9 +2,6 @@ package textfile
 
 import (
 	"bytes"
-	"encoding/binary"
-	"math/bits"
-	"slices"
 
 	"github.com/weft-hadoop/weft/internal/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
@@ -43,9 +40,10 @@ type lineBlock struct {
 	format Format
 
 	lines      []rowblock.Span // without line ends
-	delimiters []int32         // of all lines
-	perLine    int             // delimiters
-	hasMarker  bool            // a field may be the NULL marker
+	lineFeeds  []int32
+	delimiters []int32 // of all lines
+	perLine    int     // delimiters
+	hasMarker  bool    // a field may be the NULL marker
 	// singly rows are read one by one. pause grows with each failed try, so that a file without
 	// blocks costs little more.
 	singly, pause int
@@ -89,8 +87,12 @@ func (k *lineBlock) findLines(d *Decoder, maxRows int, lastStart int64) {
 			data, _, _ = bytes.Cut(data, []byte{special})
 		}
 	}
+	maxRows = min(maxRows, rowblock.MaxRows)
+	if k.findLinesByLF(data, maxRows, lastStart) {
+		return
+	}
 	lines, from := k.lines[:0], 0
-	for len(lines) < min(maxRows, rowblock.MaxRows) && int64(from) <= lastStart {
+	for len(lines) < maxRows && int64(from) <= lastStart {
 		end, size := d.lineEnd(d.start + from)
 		if end -= d.start; size == 0 || end+size > len(data) {
 			break
@@ -100,10 +102,24 @@ func (k *lineBlock) findLines(d *Decoder, maxRows int, lastStart int64) {
 	k.lines, k.Data = lines, data[:from]
 }
 
+// findLinesByLF is the fast path of findLines. It reports whether it found lines, all without a CR.
+func (k *lineBlock) findLinesByLF(data []byte, maxRows int, lastStart int64) bool {
+	k.lineFeeds = indexAll(k.lineFeeds, data, '\n', maxRows)
+	lines, from := k.lines[:0], int32(0)
+	for _, end := range k.lineFeeds {
+		if int64(from) > lastStart {
+			break
+		}
+		lines, from = append(lines, rowblock.Span{From: from, To: end}), end+1
+	}
+	k.lines, k.Data = lines, data[:from]
+	return from > 0 && bytes.IndexByte(k.Data, '\r') < 0
+}
+
 // findDelimiters reports whether all lines have the same number of fields, and the layout allows it.
 // Lines with one field may be blank lines, about which the layout decides.
 func (k *lineBlock) findDelimiters() bool {
-	k.delimiters = indexAll(k.delimiters, k.Data, k.format.Delimiter[0])
+	k.delimiters = indexAll(k.delimiters, k.Data, k.format.Delimiter[0], len(k.Data))
 	k.perLine = len(k.delimiters) / len(k.lines)
 	if fields := k.perLine + 1; k.perLine*len(k.lines) != len(k.delimiters) ||
 		fields < max(2, k.layout.MinFields) || fields > k.layout.MaxFields && k.layout.MaxFields > 0 {
@@ -115,35 +131,6 @@ func (k *lineBlock) findDelimiters() bool {
 		}
 	}
 	return true
-}
-
-// indexAll returns the index of every b in data, in the memory of dst. It compares 64 bytes at once,
-// which is faster than a search for each short field.
-func indexAll(dst []int32, data []byte, b byte) []int32 {
-	const low7 = 0x7f7f7f7f_7f7f7f7f
-	pattern := uint64(b) * 0x01010101_01010101
-	equal := func(word []byte) uint64 { // one bit for each of eight bytes
-		x := binary.LittleEndian.Uint64(word) ^ pattern
-		return ^((x&low7 + low7) | x | low7) * 0x00020408_10204081 >> 56
-	}
-	dst = slices.Grow(dst[:0], len(data))[:len(data)]
-	n, at := 0, 0
-	for ; at+64 <= len(data); at += 64 {
-		p := (*[64]byte)(data[at:])
-		found := equal(p[0:]) | equal(p[8:])<<8 | equal(p[16:])<<16 | equal(p[24:])<<24 |
-			equal(p[32:])<<32 | equal(p[40:])<<40 | equal(p[48:])<<48 | equal(p[56:])<<56
-		for ; found != 0; found &= found - 1 {
-			dst[n] = int32(at + bits.TrailingZeros64(found))
-			n++
-		}
-	}
-	for ; at < len(data); at++ {
-		if data[at] == b {
-			dst[n] = int32(at)
-			n++
-		}
-	}
-	return dst[:n]
 }
 
 // appendColumns appends all values of the block to the batch, or none.
