@@ -38,6 +38,11 @@ func (m *Master) position(ctx context.Context) (*plan.StartPoint, error) {
 		if found.Stream == nil {
 			return found, nil
 		}
+		if old := found.Adopted; old != nil && old.Run != found.By {
+			if err := m.o.Root.BeginStream(ctx, m.o.Spec.Name, found.Grows, *old); err != nil {
+				return nil, err
+			}
+		}
 		m.o.Log.Info("incremental run", "begins", found.Why)
 		return found, m.o.Root.BeginStream(ctx, m.o.Spec.Name, found.Grows,
 			checkpoint.Position{Location: found.Location, Run: found.By, Stream: found.Stream})

@@ -32,6 +32,9 @@ type StartPoint struct {
 	Why string
 	// Seen are the positions among which this one was found.
 	Seen Seen
+	// Adopted is the position of weft 9dbf081 with its stream; nil if there is none. A run of
+	// another stream must store it, because its commit replaces the old file.
+	Adopted *checkpoint.Position
 }
 
 // Seen are the positions of a job at one time. It changes when one of them does.
@@ -93,6 +96,9 @@ func FindStart(ctx context.Context, o Options) (b *StartPoint, err error) {
 	} else {
 		err = s.unnamed(ctx)
 	}
+	if err == nil && b.Location != "" {
+		_, err = s.tableByTable(ctx)
+	}
 	return b, err
 }
 
@@ -125,6 +131,7 @@ func identify(ctx context.Context, o Options, spec *job.Spec) (*StartPoint, plug
 		return nil, nil, closing(reader, err)
 	}
 	b.Stream.ID = cmp.Or(b.Stream.Source.Name, nameOf(b.Stream))
+	b.Stream.Grows = b.Grows
 	return b, reader, nil
 }
 
@@ -228,7 +235,7 @@ func (s *search) adoptOld(ctx context.Context) (err error) {
 			break
 		}
 	}
-	s.list = append(s.list, old)
+	s.list, s.Adopted = append(s.list, old), &old
 	return err
 }
 
@@ -313,20 +320,29 @@ func (s *search) unnamed(ctx context.Context) error {
 		}
 		switch {
 		case relation == plugins.Same:
-			s.continueAfter(p, p.Stream.ID)
-			return nil
-		case relation == plugins.Within:
+			return s.continueFurthest(ctx, p)
+		case relation == plugins.Within && (within == nil || !isAhead(*within, p)):
 			within = &p
-		case relation == plugins.Unclear && p.Location != "":
+		case relation == plugins.Unclear && p.Location != "" && (unclear == nil || !isAhead(*unclear, p)):
 			unclear = &p
 		}
 	}
 	switch {
+	case within != nil && unclear != nil && isAhead(*unclear, *within):
+		// A wider condition may fit one position so far, and also select rows of the other.
+		relation, err := s.reader.Relate(ctx, within.Stream.Source, "", "")
+		if err != nil || relation != plugins.Within {
+			return cmp.Or(err, s.refuse(*unclear))
+		}
+		fallthrough
 	case within != nil:
 		s.continueAfter(*within, within.Stream.ID)
 		return nil
 	case unclear != nil:
 		return s.refuse(*unclear)
+	}
+	if found, err := s.branch(ctx); found || err != nil {
+		return err
 	}
 	if p := s.shared(); p != nil {
 		return s.refuseShared(*p)
@@ -340,6 +356,57 @@ func (s *search) unnamed(ctx context.Context) error {
 	}
 	s.startAnew()
 	return nil
+}
+
+// continueFurthest chooses the job's own position, unless runs with a wider condition have read
+// its rows further since.
+func (s *search) continueFurthest(ctx context.Context, own checkpoint.Position) error {
+	for _, p := range s.list {
+		if p.Stream.Source.Name != "" || !isAhead(p, own) {
+			continue
+		}
+		relation, err := s.relate(ctx, checkpoint.Position{Run: p.Run, Stream: p.Stream}) // by the text alone
+		if err != nil {
+			return err
+		}
+		if relation == plugins.Same || relation == plugins.Within {
+			own = p
+		}
+	}
+	s.continueAfter(own, own.Stream.ID)
+	return nil
+}
+
+// branch is for rows that no position includes now, but an earlier step of one did: region = 'us'
+// after all rows and then region = 'cn'. The new position starts where the newest such step ended.
+func (s *search) branch(ctx context.Context) (found bool, err error) {
+	var from *checkpoint.Position
+	for _, p := range s.list {
+		for i, step := range slices.Backward(p.Stream.Earlier) {
+			stream := *p.Stream
+			stream.Source, stream.Earlier = step.Source, p.Stream.Earlier[:i]
+			then := checkpoint.Position{Location: step.Location, Run: p.Run, Stream: &stream}
+			relation, err := s.relate(ctx, then)
+			if err != nil {
+				return false, err
+			}
+			if relation == plugins.Apart {
+				continue
+			}
+			if relation == plugins.Unclear {
+				return false, s.undecided(newNameHint,
+					"earlier runs have read %s up to %s; this run reads %s: rows could be lost or moved twice", differences(&stream, s.Stream), step.Location, differences(s.Stream, &stream))
+			}
+			if from == nil || i > len(from.Stream.Earlier) {
+				from = &then
+			}
+			break
+		}
+	}
+	if from != nil {
+		s.continueAfter(*from, s.Stream.ID)
+	}
+	return from != nil, nil
 }
 
 // claimOld chooses the position of weft 9dbf081 although it is unknown which rows were read.
@@ -452,6 +519,8 @@ func sameServers(ctx context.Context, a, b [][]string) bool {
 	return true
 }
 
+const newNameHint = `set "positionName" in the reader: a new name begins a position, at startLocation if that is set, else with all rows`
+
 // undecided returns the error for a run whose position is not clear.
 func (s *search) undecided(hint, format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "find the position of job " + s.Spec.Name, Hint: hint, Err: fmt.Errorf(format, args...)}
@@ -463,7 +532,7 @@ func (s *search) refuse(p checkpoint.Position) error {
 }
 
 func (s *search) refuseShared(p checkpoint.Position) error {
-	return s.undecided(`set "positionName" in the reader: a new name begins a position, at startLocation if that is set, else with all rows`,
+	return s.undecided(newNameHint,
 		"an earlier version of weft had one position for all runs of the job, %s; it is not known whether it has moved the rows of this run (%s) up to there", p.Stream.Shared, differences(s.Stream, p.Stream))
 }
 
@@ -474,6 +543,9 @@ func differences(s, other *job.Stream) string {
 		if text != otherText {
 			parts = append(parts, what+" "+cmp.Or(text, "(none)"))
 		}
+	}
+	if s.Grows != "" && other.Grows != "" {
+		add("column", s.Grows, other.Grows)
 	}
 	add("condition", s.Source.Condition, other.Source.Condition)
 	add("query", s.Source.Query, other.Source.Query)

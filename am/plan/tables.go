@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/job"
@@ -14,9 +15,10 @@ import (
 
 // tableByTable makes a new position for a job whose list of tables has changed. A table that
 // earlier runs have moved to the same target continues after their position. The other tables
-// start at the beginning. found is false if no table was moved before.
+// start at the beginning. If a position is already chosen, it advances the tables that runs with
+// another list have read since. found reports whether it changed the location.
 func (s *search) tableByTable(ctx context.Context) (found bool, err error) {
-	tables := s.Stream.Source.Tables
+	tables := sourcesOf(s.Stream)
 	if len(tables) == 0 || len(s.Stream.Source.Servers) != 1 { // tables of two servers may have one name
 		return false, nil
 	}
@@ -25,15 +27,23 @@ func (s *search) tableByTable(ctx context.Context) (found bool, err error) {
 		return false, err
 	}
 	ends := make([]string, len(tables))
+	copy(ends, endsOf(s.Location, len(tables)))
 	var unclear *checkpoint.Position
 	for _, p := range list {
-		was := p.Stream.Source
-		if was.Column != s.Stream.Source.Column || !slices.ContainsFunc(was.Tables, func(t string) bool { return slices.Contains(tables, t) }) {
+		was, sameColumn := sourcesOf(p.Stream), p.Stream.Source.Column == s.Stream.Source.Column
+		if !strings.EqualFold(p.Stream.Source.Column, s.Stream.Source.Column) || sameColumn && slices.Equal(was, tables) {
+			continue // another column, or a position of s.list
+		}
+		matches, exact := matchSources(tables, was)
+		if len(matches) == 0 {
 			continue
 		}
 		relation, err := s.relateTables(ctx, p)
 		if err != nil {
 			return false, err
+		}
+		if (!exact || !sameColumn) && relation != plugins.Apart && s.Stream.Source.Name == "" {
+			relation = plugins.Unclear
 		}
 		if relation == plugins.Unclear && p.Location != "" {
 			unclear = &p
@@ -41,13 +51,14 @@ func (s *search) tableByTable(ctx context.Context) (found bool, err error) {
 		if relation != plugins.Same && relation != plugins.Within {
 			continue
 		}
-		for i, end := range endsOf(p.Location, len(was.Tables)) {
-			if at := slices.Index(tables, was.Tables[i]); at >= 0 && later(end, ends[at]) {
-				ends[at], found = end, true
+		reached := endsOf(p.Location, len(was))
+		for at, i := range matches {
+			if i < len(reached) && later(reached[i], ends[at]) {
+				ends[at], found = reached[i], true
 			}
 		}
 	}
-	if !found && unclear != nil {
+	if !found && unclear != nil && s.Location == "" {
 		return false, s.refuse(*unclear)
 	}
 	if !found {
@@ -87,6 +98,12 @@ func endsOf(location string, tables int) []string {
 		return []string{location}
 	}
 	return nil
+}
+
+// isAhead reports whether a has read further than b in any table. Both have the same tables.
+func isAhead(a, b checkpoint.Position) bool {
+	tables := max(len(a.Stream.Source.Tables), 1)
+	return a.Location != "" && !slices.EqualFunc(endsOf(a.Location, tables), endsOf(b.Location, tables), func(x, y string) bool { return !later(x, y) })
 }
 
 // later reports whether a is greater than b. Both are values of one column as canonical text.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"database/sql"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -76,6 +77,74 @@ func TestPositionOfAChangedJob(t *testing.T) {
 			run(tt.second, tt.partition).want(t, tt.code, tt.text)
 		})
 	}
+}
+
+// Table a gets one row for day 5 and one for day 6 before each run.
+func TestChangedJobMovesNoRowTwice(t *testing.T) {
+	const refused, a = -1, `"table": "a"`
+	type step struct {
+		settings string
+		read     int
+	}
+	query := func(from string) string { return `"customSql": "SELECT a.id FROM ` + from + `"` }
+	for name, steps := range map[string][]step{
+		"all rows, then each day": {{a, 4}, {a + `, "where": "day = 5"`, 1}, {a + `, "where": "day = 6"`, 2}, {a + `, "where": "day = 5"`, 2}},
+		"part of an earlier step": {{a + `, "where": "id < 4"`, 3}, {a + `, "where": "id < 4 AND day = 5"`, 0}, {a + `, "where": "day = 6"`, 3}},
+		"each day, then all rows": {{a + `, "where": "day = 5"`, 3}, {a + `, "where": "day = 6"`, 2}, {a, refused}},
+		"all rows in between":     {{a + `, "where": "day = 5"`, 3}, {a, 3}, {a + `, "where": "day = 6"`, 1}, {a + `, "where": "day = 5"`, 2}},
+		"an earlier list":         {{a, 4}, {`"table": ["a", "b"]`, 5}, {a, 2}, {`"table": ["a", "b"]`, 2}},
+		"another spelling":        {{a, 4}, {`"table": "main.a"`, refused}, {`"table": "A"`, refused}, {`"table": "b"`, 3}},
+		"a query of the table":    {{a, 4}, {query("a"), refused}, {query("b a"), 3}},
+		"a further join":          {{query("a"), 4}, {query("a JOIN b ON b.id = 7"), refused}},
+		"a query under one name":  {{a + `, "positionName": "p"`, 4}, {query("a") + `, "positionName": "p"`, 2}, {a + `, "positionName": "p"`, 2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLocalJobs(t)
+			for _, s := range steps {
+				l.exec("INSERT INTO a (day) VALUES (5), (6)")
+				r := l.run(sqliteSide(`"increColumn": "id", `+s.settings), side("null", ""))
+				if s.read == refused {
+					r.want(t, errcode.ExitUsage, "positionName")
+				} else {
+					r.want(t, 0, fmt.Sprintf(" %d read", s.read))
+				}
+			}
+		})
+	}
+}
+
+func TestWiderConditionOvertakesAPosition(t *testing.T) {
+	l := newLocalJobs(t)
+	run := func(where, read string) {
+		t.Helper()
+		l.run(sqliteSide(`"increColumn": "id", "table": "a", "where": "`+where+`"`), side("null", "")).want(t, 0, read)
+	}
+	run("day = 5", " 2 read")
+	run("day = 6", " 0 read")
+	l.exec("INSERT INTO a VALUES (3, 6)")
+	run("", " 1 read")
+	run("day = 6", " 0 read")
+}
+
+func TestOldPositionSurvivesAnotherCondition(t *testing.T) {
+	l := newLocalJobs(t)
+	l.exec("INSERT INTO a VALUES (3, 6)")
+	run := func(day string) ran {
+		return l.run(sqliteSide(`"increColumn": "id", "table": "a", "where": "day = `+day+`"`), side("null", ""))
+	}
+	run("5").want(t, 0, " 2 read")
+	// Reduce the state to what weft 9dbf081 stores.
+	files, err := filepath.Glob(filepath.Join(l.dir, "state/jobs/*/*/position.json"))
+	if err != nil || len(files) != 1 {
+		t.Fatal(files, err)
+	}
+	head, _, _ := strings.Cut(readText(t, files[0]), `"stream"`)
+	write(t, files[0], strings.TrimRight(head, ", \n")+"}")
+	if err := os.RemoveAll(filepath.Join(filepath.Dir(files[0]), "streams")); err != nil {
+		t.Fatal(err)
+	}
+	run("6").want(t, 0, " 1 read")
+	run("5").want(t, 0, " 0 read")
 }
 
 // increColumn is a column of the result. The first table of the query may have another one of that name.

@@ -43,6 +43,8 @@ type Stream struct {
 	Source plugins.Stream `json:"source"`
 	Writer string         `json:"writer"`
 	Target plugins.Target `json:"target"`
+	// Grows is that of the plan. Earlier versions did not store it.
+	Grows string `json:"grows,omitempty"`
 	// Shared is the position that weft 9dbf081 kept for all streams of the job, if this stream
 	// continued from it. Other streams may have been read up to there.
 	Shared string `json:"shared,omitempty"`

@@ -1,0 +1,79 @@
+package plan
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/job"
+)
+
+// sourcesOf names each source that has its own end in a location: the tables, or the one query.
+func sourcesOf(s *job.Stream) []string {
+	if s.Source.Query != "" && s.Grows != "" && len(s.Source.Servers) == 1 {
+		return []string{strings.TrimSuffix(s.Grows, "."+s.Source.Column)}
+	}
+	return s.Source.Tables
+}
+
+var (
+	// sourceParts splits the name of a source into its database and the rest. A table is
+	// shop."public"."orders", and a query of two tables is shop.+orders+public.items.
+	sourceParts = regexp.MustCompile("^(.*?)\\.[+`\"[](.*)$")
+	unquoter    = strings.NewReplacer("`", "", `"`, "", "[", "", "]", "", ";", "")
+)
+
+// sourceName is the parsed name of a source. Its tables are in lower case and without quotes.
+type sourceName struct {
+	database string
+	tables   []string
+}
+
+func parseSource(name string) sourceName {
+	parts := sourceParts.FindStringSubmatch(name)
+	if parts == nil {
+		return sourceName{tables: []string{name}}
+	}
+	return sourceName{parts[1], strings.Split(strings.ToLower(unquoter.Replace(parts[2])), "+")}
+}
+
+// resembles reports whether two names may mean the same rows: they differ only in case, quotes,
+// a schema that one of them leaves out, or further tables that one of them joins.
+func (n sourceName) resembles(other sourceName) bool {
+	return n.database == other.database && (n.includes(other) || other.includes(n))
+}
+
+func (n sourceName) includes(other sourceName) bool {
+	for _, a := range other.tables {
+		if !slices.ContainsFunc(n.tables, func(b string) bool {
+			return a == b || strings.HasSuffix(a, "."+b) || strings.HasSuffix(b, "."+a)
+		}) {
+			return false
+		}
+	}
+	return true
+}
+
+// matchSources maps the indexes of is to those of the same sources in was. exact is false if some
+// of the names only resemble each other.
+func matchSources(is, was []string) (matches map[int]int, exact bool) {
+	matches, exact = map[int]int{}, true
+	var left []int
+	var names []sourceName
+	for i, name := range was {
+		if at := slices.Index(is, name); at >= 0 {
+			matches[at] = i
+		} else {
+			left, names = append(left, i), append(names, parseSource(name))
+		}
+	}
+	for at, name := range is {
+		if _, matched := matches[at]; matched {
+			continue
+		}
+		if i := slices.IndexFunc(names, parseSource(name).resembles); i >= 0 {
+			matches[at], exact = left[i], false
+		}
+	}
+	return matches, exact
+}
