@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -91,7 +92,7 @@ func (w *written) add(s *sample) {
 	default:
 		return
 	}
-	w.rows, w.firsts = true, append(w.firsts, s.Rows[0])
+	w.rows, w.firsts = true, append(w.firsts, s.bestRows()[0])
 }
 
 func (w written) taken() bool { return w.sample != nil && w.sample.Taken }
@@ -132,7 +133,7 @@ func (w *Writer) checkRowsExist(ctx context.Context, s Session, units []plugins.
 	}
 	now := w.System.Identity(ctx, s, w.Into())
 	replaced := o.Identity != "" && now != "" && now != o.Identity
-	if (replaced || w.hasTooFewRows(ctx, s, units)) && w.firstRowsGone(ctx, s, past) {
+	if (replaced || w.hasTooFewRows(ctx, s, units)) && w.firstRowsGone(ctx, s, past) || replaced && w.countsTooFewRows(ctx, s, past, units) {
 		return w.gone("it was truncated, or made anew, after the run had committed rows: they are gone",
 			"delete what is there of the run, then weft resume %[1]s --from-scratch moves all rows again")
 	}
@@ -145,10 +146,30 @@ func (w *Writer) hasTooFewRows(ctx context.Context, s Session, units []plugins.M
 		return false
 	}
 	rows, err := w.System.RowCount(ctx, s, w.Into())
-	for _, u := range units {
-		rows -= u.Counters.RowsWritten
+	return err == nil && rows < rowsWritten(units)
+}
+
+// countsTooFewRows reports whether a table without a key has fewer rows than the units have inserted.
+// A sample cannot show that if rows are equal or their types have no comparison.
+func (w *Writer) countsTooFewRows(ctx context.Context, s Session, past written, units []plugins.Manifest) bool {
+	if w.Config.writes != Insert || past.sample != nil && past.sample.Unique {
+		return false
 	}
-	return err == nil && rows < 0
+	w.System.Limit(ctx, s, scanSeconds)
+	defer w.System.Limit(ctx, s, 0)
+	list, err := s.Query(ctx, "SELECT COUNT(*) FROM "+w.quoted(w.Into())+w.System.NoWait)
+	if err != nil || len(list) == 0 || list[0][0] == nil {
+		return false
+	}
+	rows, err := strconv.ParseInt(*list[0][0], 10, 64)
+	return err == nil && rows < rowsWritten(units)
+}
+
+func rowsWritten(units []plugins.Manifest) (rows int64) {
+	for _, u := range units {
+		rows += u.Counters.RowsWritten
+	}
+	return rows
 }
 
 // usesRowCount reports whether the number of rows is the sign of a TRUNCATE. It is none if the

@@ -110,7 +110,7 @@ func (s *sampler) take(b *plugins.Batch, refused func(int) bool) {
 	s.unit = thinned(s.unit, maxSampleRows)
 }
 
-// row returns the values of row i; nil if one is too long to be kept.
+// row returns the values of row i; nil if they cannot identify it.
 func (s *sampler) row(b *plugins.Batch, i int) []*string {
 	const fraction = 6
 	row := make([]*string, len(s.places))
@@ -129,11 +129,29 @@ func (s *sampler) row(b *plugins.Batch, i int) []*string {
 			text = string(plugins.AppendText(nil, v, i, fraction))
 		}
 		if len(text) > maxSampleBytes {
-			return nil
+			text = longMark
 		}
 		row[n] = &text
 	}
+	if isPartial(row) && (s.kept.Unique || !slices.ContainsFunc(row, func(v *string) bool { return v != nil && *v != longMark })) {
+		return nil
+	}
 	return row
+}
+
+// longMark replaces a value that is too long to be kept. The other columns identify its row.
+const longMark = hexMark + "long"
+
+func isPartial(row []*string) bool {
+	return slices.ContainsFunc(row, func(v *string) bool { return v != nil && *v == longMark })
+}
+
+// bestRows returns the complete rows if there are any, because a partial row may match other rows.
+func (s *sample) bestRows() [][]*string {
+	if complete := slices.DeleteFunc(slices.Clone(s.Rows), isPartial); len(complete) > 0 {
+		return complete
+	}
+	return s.Rows
 }
 
 // hexMark begins a value of bytes: no text holds the character 0.
@@ -188,6 +206,7 @@ func (s *sample) condition(system *System, t *Table, rows [][]*string) (text str
 			switch value := row[i]; {
 			case value == nil:
 				equal = append(equal, system.Quote(name)+" IS NULL")
+			case *value == longMark:
 			case system.Equals != nil:
 				c, _ := t.Column(name)
 				if condition := system.Equals(c, strings.TrimPrefix(*value, hexMark)); condition != "" {
@@ -222,7 +241,7 @@ func (w *Writer) anyOf(ctx context.Context, conn Session, s *sample, only []*str
 	if s == nil || !s.valid() {
 		return false, false
 	}
-	rows := s.Rows
+	rows := s.bestRows()
 	if only != nil {
 		rows = [][]*string{only}
 	}

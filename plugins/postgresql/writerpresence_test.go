@@ -53,6 +53,34 @@ func TestRowsThatDisappear(t *testing.T) {
 	}
 }
 
+// Missing rows are noticed in a table without a key, also if a sample cannot hold or find its values.
+func TestRowsWithoutAKeyDisappear(t *testing.T) {
+	s := newSchema(t)
+	for table, tt := range map[string]struct{ columns, value, statements string }{
+		"long":   {"id int, v text", strings.Repeat("x", 400), "UPDATE % SET id = 7"},
+		"floats": {"id float8, v float8", "1", "TRUNCATE %; INSERT INTO % VALUES (7, 7)"},
+		"points": {"id int, v point", "(1,1)", "TRUNCATE %; INSERT INTO % VALUES (7, NULL)"},
+		"equal":  {"id int, v text", "a", "TRUNCATE %; INSERT INTO % VALUES (1, 'a')"},
+	} {
+		t.Run(table, func(t *testing.T) {
+			s := s.on(t)
+			s.exec("CREATE TABLE " + table + " (" + tt.columns + ")")
+			n := s.begin(table, "id v", `{"table": "`+table+`"}`)
+			n.write("1|"+tt.value, "1|"+tt.value)
+			n.unit.Counters.RowsWritten = 2
+			units := []plugins.Manifest{n.seal()}
+			s.exec("VACUUM FULL " + table)
+			if err := n.w.Audit(t.Context(), units); err != nil {
+				t.Errorf("after a rebuild: %v", err)
+			}
+			s.exec(strings.Split(strings.ReplaceAll(tt.statements, "%", table), ";")...)
+			if err := n.w.Audit(t.Context(), units); plugins.ReasonOf(err) != plugins.ReasonGone {
+				t.Errorf("audit: %v, want an error: gone", err)
+			}
+		})
+	}
+}
+
 // Values of every type that a key may have are found again. Where they could not be, missing
 // rows would say nothing.
 func TestKeysAreFoundAgain(t *testing.T) {
