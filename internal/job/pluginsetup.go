@@ -82,11 +82,21 @@ func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, l
 		Consistency: s.Setting.Consistency, Survey: plan.Survey, Log: log}, nil
 }
 
-// reads returns a digest of the reader's settings, without secrets, and of its start position.
+// tuningKeys are reader settings that select no rows. Users often change them after a failed run.
+var tuningKeys = []string{"splitPk", "splitFactor", "splitStrategy", "fetchSize", "connectTimeout", "queryTimeOut", "readTimeout", "tls"}
+
+// reads returns a digest of the reader's settings, without secrets and tuningKeys, and of its start position.
 func (s *Spec) reads(start string) string {
 	reader := s.Masked().Reader
-	text, err := json.Marshal([]any{reader.Plugin, reader.Config, start})
-	if err != nil { // invalid JSON has no digest
+	var config map[string]json.RawMessage
+	if json.Unmarshal(reader.Config, &config) != nil { // invalid JSON has no digest
+		return ""
+	}
+	for _, key := range tuningKeys {
+		delete(config, key)
+	}
+	text, err := json.Marshal([]any{reader.Plugin, config, start})
+	if err != nil {
 		return ""
 	}
 	sum := sha256.Sum256(text)
