@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -49,7 +50,7 @@ func (s *submission) useExisting(ctx context.Context) (handled bool, err error) 
 	if handled, err := s.reportSuccess(ctx); handled || err != nil {
 		return handled, err
 	}
-	s.changes, err = changedSecrets(ctx, s.folder, stored, s.open)
+	s.changes, err = changesOfJob(ctx, s.folder, stored, s.open)
 	return false, err
 }
 
@@ -91,7 +92,7 @@ func (e *env) reportEarlierSuccess(ctx context.Context, run string, result *job.
 	return e.reportEnd(ctx, result, failOnEmpty)
 }
 
-// useExisting handles a run id that already exists. It returns the secrets that the job changes.
+// useExisting handles a run id that already exists. It returns the limits and secrets that the job changes.
 func (l *localRun) useExisting(ctx context.Context, f *runIDFlags) (renewed job.Changes, err error) {
 	stored, err := l.env.storedSpec(ctx, l.folder(), l.id)
 	if err != nil {
@@ -113,7 +114,7 @@ func (l *localRun) useExisting(ctx context.Context, f *runIDFlags) (renewed job.
 	if restart != nil {
 		return renewed, restart.begin(ctx)
 	}
-	return changedSecrets(ctx, l.folder(), stored, l.spec)
+	return changesOfJob(ctx, l.folder(), stored, l.spec)
 }
 
 // sameJob reports whether two specs move the same rows. Settings and secrets may differ.
@@ -127,9 +128,16 @@ func sameSides(a, b *job.Spec) bool {
 	return err1 == nil && err2 == nil && string(left) == string(right)
 }
 
-// changedSecrets returns the sealed secrets of open if they differ from those of stored, as after a
-// password change. Both specs have them in clear.
-func changedSecrets(ctx context.Context, folder checkpoint.Folder, stored, open *job.Spec) (c job.Changes, err error) {
+// changesOfJob returns the limits and the sealed secrets of open, if they differ from those of the
+// run. Both specs have their secrets in clear.
+func changesOfJob(ctx context.Context, folder checkpoint.Folder, stored, open *job.Spec) (c job.Changes, err error) {
+	earlier, err := folder.Changes(ctx)
+	if err != nil {
+		return c, err
+	}
+	if limits := open.Setting.Limits(); *limits != *cmp.Or(earlier.Limits, stored.Setting.Limits()) {
+		c.Limits = limits
+	}
 	if sameSides(stored.QuoteNumericSecrets(open), open) {
 		return c, nil
 	}

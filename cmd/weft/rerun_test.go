@@ -102,6 +102,25 @@ func readText(t *testing.T, path string) string {
 	return string(text)
 }
 
+func TestSubmitTakesNewLimits(t *testing.T) {
+	y := newFakeYARN(t)
+	y.AddNode(8192, 8)
+	file, folder := filesJob(t, `{"speed": {"record": ${n}}, "errorLimit": {"record": ${n}}}`), y.root.Run("orders-1")
+	for _, n := range []int64{100, 200, 100} {
+		r := y.weft(t, "submit", file, "--run-id", "orders-1", "--detach", "-p", fmt.Sprint("n=", n))
+		r.want(t, 0)
+		stored, err1 := folder.Spec(t.Context())
+		changes, err2 := folder.Changes(t.Context())
+		if err1 != nil || err2 != nil {
+			t.Fatal(err1, err2)
+		}
+		if got := changes.Over(stored).Setting; got.RowsPerSecond != n || got.ErrorLimit.Record != n {
+			t.Errorf("limits %+v, want %d", got.Limits(), n)
+		}
+		y.weft(t, "kill", strings.TrimSpace(r.stdout)).want(t, errcode.ExitKilled)
+	}
+}
+
 // On a cluster the key is noted with the application, also when the client attaches to a living one.
 func TestSubmitAgain(t *testing.T) {
 	y := newFakeYARN(t)

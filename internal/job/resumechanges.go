@@ -10,6 +10,9 @@ import (
 // Changes are settings that the user changed when resuming a run. The stored spec stays the
 // same; every process applies the Changes to it. Zero fields change nothing.
 type Changes struct {
+	// Limits are those of the job file that continued the run last. Record and Percentage
+	// override them.
+	Limits *Limits `json:"limits,omitempty"`
 	// Record and Percentage replace those of ErrorLimit; -1 is no limit. Setting one of them
 	// removes the other limit.
 	Record     *int64   `json:"record,omitempty"`
@@ -23,6 +26,16 @@ type Changes struct {
 	Secrets map[string]string `json:"secrets,omitempty"`
 }
 
+// Limits are the fields of Setting that a job file can change in an existing run.
+type Limits struct {
+	BytesPerSecond int64      `json:"bytesPerSecond"`
+	RowsPerSecond  int64      `json:"rowsPerSecond"`
+	ErrorLimit     ErrorLimit `json:"errorLimit"`
+}
+
+// Limits returns the limits of speed and dirty rows.
+func (s Setting) Limits() *Limits { return &Limits{s.BytesPerSecond, s.RowsPerSecond, s.ErrorLimit} }
+
 // IsZero reports whether nothing is changed.
 func (c Changes) IsZero() bool { return reflect.ValueOf(c).IsZero() }
 
@@ -34,6 +47,7 @@ func (c Changes) Then(younger Changes) Changes {
 	if younger.ContainerMemoryMiB > 0 {
 		c.ContainerMemoryMiB = younger.ContainerMemoryMiB
 	}
+	c.Limits = cmp.Or(younger.Limits, c.Limits)
 	c.Consistency = cmp.Or(younger.Consistency, c.Consistency)
 	if younger.Secrets != nil {
 		c.Secrets = younger.Secrets
@@ -45,6 +59,9 @@ func (c Changes) Then(younger Changes) Changes {
 func (c Changes) Over(s *Spec) *Spec {
 	changed := *s
 	limit := &changed.Setting.ErrorLimit
+	if l := c.Limits; l != nil {
+		changed.Setting.BytesPerSecond, changed.Setting.RowsPerSecond, *limit = l.BytesPerSecond, l.RowsPerSecond, l.ErrorLimit
+	}
 	if c.Record != nil || c.Percentage != nil {
 		limit.Record, limit.Percentage = -1, -1
 	}
