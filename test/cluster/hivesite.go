@@ -88,7 +88,8 @@ func (l hiveLayout) hive() props {
 		"hive.security.authorization.enabled": "false", "hive.stats.autogather": "false", "hive.stats.column.autogather": "false",
 		"hive.fetch.task.conversion": "more", "hive.fetch.task.aggr": "true", "hive.exec.submit.local.task.via.child": "false",
 		"hive.auto.convert.join": "false", "hive.exec.scratchdir": l.dir + "/scratch", "hive.exec.local.scratchdir": l.dir + "/tmp",
-		"hive.downloaded.resources.dir": l.dir + "/tmp/res", "hive.querylog.location": l.dir + "/tmp",
+		// Each session needs its own folder, because it deletes the folder when it ends.
+		"hive.downloaded.resources.dir": l.dir + "/tmp/${hive.session.id}_resources", "hive.querylog.location": l.dir + "/tmp",
 		"hive.scheduled.queries.executor.enabled": "false", "hive.notification.event.poll.interval": "0s",
 		"hive.query.results.cache.enabled": "false", "hive.strict.managed.tables": "false", "hive.create.as.insert.only": "false",
 	}.with(l.login)
