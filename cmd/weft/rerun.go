@@ -114,6 +114,7 @@ func (l *localRun) useExisting(ctx context.Context, f *runIDFlags) (renewed job.
 	if restart != nil {
 		return renewed, restart.begin(ctx)
 	}
+	l.spec.Setting.Zone = stored.Setting.Zone // all rows of a run must have the same zone
 	return changesOfJob(ctx, l.folder(), stored, l.spec)
 }
 

@@ -93,6 +93,35 @@ func TestAcceptChangedJob(t *testing.T) {
 	}
 }
 
+func TestContinuedRunKeepsItsTimeZone(t *testing.T) {
+	home, out := t.TempDir(), t.TempDir()
+	file := jobFile(t, fmt.Sprintf(`{"weft": 1, "name": "zone", "job": {
+		"setting": {"speed": {"channel": 1, "record": ${speed}}, "unitBytes": 1000, "timezone": "${zone}"}, "content": [{
+		"reader": {"name": "stream", "parameter": {"rows": 50000, "column": [
+			{"name": "at", "type": "timestamp(0)", "value": "2026-03-01 12:00:00Z"}]}},
+		"writer": {"name": "hdfs", "parameter": {"defaultFS": "file:///", "path": %q}}}]}}`, out))
+	first := spawn(t, home, "run", file, "--run-id", "r1", "-p", "speed=500,zone=UTC")
+	if err := first.Start(); err != nil {
+		t.Fatal(err)
+	}
+	afterUnits(t, home, "r1")
+	if err := first.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	_ = first.Wait() // killed
+	if code, r := ended(t, spawn(t, home, "run", file, "--run-id", "r1", "-p", "speed=0,zone=Asia/Tokyo", "-o", "json")); code != 0 {
+		t.Fatalf("exit code %d, %+v", code, r)
+	}
+	files, err := filepath.Glob(filepath.Join(out, "part-*"))
+	inUTC := 0
+	for _, name := range files {
+		inUTC += strings.Count(readText(t, name), "12:00:00")
+	}
+	if inUTC != 50_000 {
+		t.Errorf("%d rows are in UTC, want 50000; %v", inUTC, err)
+	}
+}
+
 func readText(t *testing.T, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(path)
