@@ -9,9 +9,9 @@ import (
 	"unicode"
 )
 
-// Adjustment counts the values of one column that were changed in one way to fit
-// it. Only jobs of FlinkX and DataX have any: their values are converted as those
-// tools do it (Column.Rules). A native job refuses the row instead.
+// Adjustment counts the values of one column that got the same change, such as rounding.
+// Only FlinkX and DataX jobs change values, as those tools do (Column.Rules). A native job
+// refuses the row instead.
 type Adjustment struct {
 	// Column names the target's column.
 	Column string `json:"column"`
@@ -24,7 +24,7 @@ type Adjustment struct {
 	After  string `json:"after,omitempty"`
 }
 
-// Show makes the two texts the example of the adjustment.
+// Show sets the example of the adjustment.
 func (a *Adjustment) Show(before, after []byte) {
 	a.Before, a.After = cutText(before), cutText(after)
 }
@@ -64,8 +64,8 @@ func cutText(value []byte) string {
 	return string(value[:n]) + "…"
 }
 
-// Adjustments collects the values of one batch that were changed. The zero value
-// is ready; while nothing is changed it costs nothing.
+// Adjustments collects the values of one batch that were changed. The zero value is ready to
+// use. It allocates nothing until a value is changed.
 type Adjustments struct {
 	kinds []Adjustment
 	place map[adjustmentKey]int32
@@ -86,8 +86,9 @@ func (a *Adjustments) reset() {
 	}
 }
 
-// Add records a changed value. For the first such change of the column in a batch it returns the
-// adjustment, which needs an example; else nil.
+// Add records a changed value. If this is the first such change of the column in the batch,
+// it returns the adjustment, so that the caller can set an example. Otherwise it returns
+// nil.
 func (a *Adjustments) Add(row int, column, change string) *Adjustment {
 	if len(a.kinds) > 0 && a.kinds[a.last].Change == change && a.kinds[a.last].Column == column {
 		a.marks = append(a.marks, adjustmentMark{int32(row), a.last})
@@ -151,7 +152,8 @@ func (a *Adjustments) Leave(refused []RowError) {
 	a.marks = left
 }
 
-// Append adds the changed values of rows that a reader adds to a batch after its first rows.
+// Append adds the changed values of more, whose rows were appended to the batch. rows is the
+// number of rows before them.
 func (a *Adjustments) Append(more *Adjustments, rows int) {
 	for _, m := range more.marks {
 		kind := &more.kinds[m.kind]
@@ -161,12 +163,11 @@ func (a *Adjustments) Append(more *Adjustments, rows int) {
 	}
 }
 
-// maxAdjustments is how many adjustments a list names; those beyond are counted
-// together, without a column.
+// maxAdjustments limits the length of a list. Further adjustments share one entry without a column.
 const maxAdjustments = 100
 
-// AddAdjustments adds the adjustments of more to the list and returns it: one for
-// each column and change, the first example of each.
+// AddAdjustments merges more into list and returns the result. It has one entry for each
+// column and change, and keeps the first example.
 func AddAdjustments(list, more []Adjustment) []Adjustment {
 	for _, a := range more {
 		same := func(b Adjustment) bool { return b.Column == a.Column && b.Change == a.Change }

@@ -6,8 +6,8 @@ import "context"
 // a resumed run calls it before it assigns work, unless the commit has begun. A run whose output
 // was deleted then fails early.
 type Auditor interface {
-	// Audit returns an error of ReasonGone that names what is missing of the
-	// accepted units, or of what Prepare made. It changes nothing.
+	// Audit returns an error with ReasonGone if accepted output, or something that Prepare
+	// created, is missing. The error names it. Audit changes nothing.
 	Audit(ctx context.Context, units []Manifest) error
 }
 

@@ -9,11 +9,10 @@ const (
 	DefaultBatchBytes = 1 << 20
 )
 
-// Batch is what moves at once: up to MaxRows rows as column vectors, the
-// position after the last of them, and what the reader left out. The engine
-// makes a few per slot and recycles them; the steady state allocates nothing
-// per row. A Batch has one owner at a time: the reader during Read, the
-// writer during Write.
+// Batch holds up to MaxRows rows as column vectors, the position after the last row, and the
+// rows that the reader refused. The engine creates a few batches per slot and reuses them,
+// so nothing is allocated per row. A Batch has one owner at a time: the reader during Read,
+// the writer during Write.
 type Batch struct {
 	// Columns holds one vector per column of the plan, each Rows long.
 	Columns []Vector
@@ -22,9 +21,8 @@ type Batch struct {
 	// Position is the place just after the last row read, refused and
 	// filtered ones included. Read sets it.
 	Position Position
-	// Refused are the rows that the reader refused for their own content: dirty
-	// rows that never became rows of the batch. Their Index is the place at which
-	// they were read, as RowNumber counts it, and ascends. Refuse sets it.
+	// Refused are the dirty rows that the reader refused. They are not in Columns. Refuse sets
+	// each Index to the row's number in reading order (see RowNumber), so the indices ascend.
 	Refused []RowError
 	// Adjusted are the values that reader or writer changed to fit their column.
 	Adjusted Adjustments
@@ -57,8 +55,8 @@ func (b *Batch) Reset(columns []Column) {
 	b.Rows, b.Filtered, b.BytesRead, b.Position = 0, 0, 0, ""
 }
 
-// Full reports whether no further row should be added. It counts the source's bytes,
-// which bound the memory of every layout weft has.
+// Full reports whether no further row should be added. It counts source bytes, because they
+// limit the memory of every vector layout.
 func (b *Batch) Full() bool {
 	return b.Rows+len(b.Refused) >= b.MaxRows || b.BytesRead >= int64(b.MaxBytes)
 }
@@ -70,7 +68,7 @@ func (b *Batch) EndRow(sourceBytes int) {
 	b.BytesRead += int64(sourceBytes)
 }
 
-// Refuse takes back the values of an unfinished row and records it as refused.
+// Refuse removes the values of the unfinished row and records the row as refused.
 func (b *Batch) Refuse(r RowError, sourceBytes int) {
 	for i := range b.Columns {
 		b.Columns[i].Truncate(b.Rows)
@@ -80,8 +78,8 @@ func (b *Batch) Refuse(r RowError, sourceBytes int) {
 	b.BytesRead += int64(sourceBytes)
 }
 
-// RowNumber returns the place of row i among the rows that were read for the batch, from
-// 0, those in Refused included.
+// RowNumber returns the number of row i in reading order, from 0. The rows in Refused are
+// counted too.
 func (b *Batch) RowNumber(i int) int {
 	for _, r := range b.Refused {
 		if r.Index > i {

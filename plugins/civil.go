@@ -62,8 +62,7 @@ func CivilOf(days int64) (year, month, day int) {
 	return year, month, day
 }
 
-// DaysIn returns the length of a month, 1 to 12, in days; of any other number it
-// is 31.
+// DaysIn returns the number of days in a month (1 to 12). It returns 31 for an invalid month.
 func DaysIn(year, month int) int {
 	if uint(month) > 12 {
 		return 31

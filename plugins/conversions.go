@@ -10,8 +10,8 @@ type rule struct {
 	// convert appends one converted value to dst; see Converter.convert. nil
 	// in the cells whose values stay as they are.
 	convert func(c *Converter, dst, src *Vector, i int) problem
-	// risk says what convert may refuse, limits of the target apart; nil for
-	// a conversion that takes every value.
+	// risk describes the values that convert may refuse, ignoring the target's limits. It is nil
+	// if convert accepts every value.
 	risk func(from, to Column) string
 }
 
@@ -177,7 +177,7 @@ func decimalRisk(from, to Column) string {
 	return "numbers that do not fit " + describe(to)
 }
 
-// lossyText puts together what Lossy says.
+// lossyText builds the result of Lossy.
 func lossyText(from, to Column, risk func(from, to Column) string) string {
 	if to.Rules != "" {
 		return lenientText(from, to, risk)

@@ -71,8 +71,8 @@ func NewConverter(from, to Column, zone *time.Location) (*Converter, error) {
 	return c, nil
 }
 
-// blankIsNull makes NULL of texts without characters other than spaces, where
-// the column becomes something else than text and takes NULL.
+// blankIsNull makes c convert blank texts to NULL, if the target is nullable and is neither
+// string nor bytes.
 func (c *Converter) blankIsNull() {
 	if c.from.Kind != KindString || c.to.Kind == KindString || c.to.Kind == KindBytes || !c.to.Nullable {
 		return
@@ -97,11 +97,10 @@ func (c *Converter) Identity() bool {
 	return c.convert == nil && !c.limited && (c.to.Nullable || !c.from.Nullable)
 }
 
-// Convert replaces the values of v, which are of the source's kind, by their
-// converted form, and adds the rows whose value was refused to refused, under
-// the target's name. What stands at a refused row's place afterwards means
-// nothing. If Identity, v stays untouched, text form included; else it leaves
-// in typed form.
+// Convert converts the values of v in place. They must have the source's kind. It adds
+// refused rows to refused, with the name of the target column; their values in v are then
+// undefined. If Identity is true, v is unchanged and may stay in text form. Otherwise the
+// result is in typed form.
 func (c *Converter) Convert(v *Vector, refused *Refusals) {
 	if c.Identity() {
 		return
@@ -151,7 +150,8 @@ func (c *Converter) parseTextForm(v *Vector, refused *Refusals) {
 	}
 }
 
-// adjust brings value i of src into dst as the job's own tool does, if it takes it.
+// adjust converts value i of src as FlinkX or DataX does, and appends it to dst. It returns
+// false if that tool refuses the value too.
 func (c *Converter) adjust(fallback lenient, dst, src *Vector, i int, p problem, refused *Refusals) bool {
 	change := fallback(c, dst, src, i, p)
 	if change == "" {

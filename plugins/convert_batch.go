@@ -10,8 +10,8 @@ import (
 type BatchConverter struct {
 	from    []Column
 	columns []*Converter
-	// before are the columns of the batch as they came: headers only, the
-	// values stay where they are or move into the converters' spare vectors.
+	// before is a shallow copy of the batch's vectors before the conversion. The values stay in
+	// place, or move to the converters' spare vectors.
 	before []Vector
 }
 
@@ -39,23 +39,20 @@ func NewBatchConverter(from, to []Column, zone *time.Location) (*BatchConverter,
 	return b, nil
 }
 
-// BlankIsNull makes c take blank texts for NULL in columns that become something
-// else than text, as FlinkX and DataX do; they are refused otherwise. To be
-// called before the first Convert.
+// BlankIsNull makes c convert blank texts to NULL for nullable non-text columns, as FlinkX
+// and DataX do. By default they are refused. Call it before the first Convert.
 func (c *BatchConverter) BlankIsNull() {
 	for _, column := range c.columns {
 		column.blankIsNull()
 	}
 }
 
-// Columns returns the converters, one a column. They are not to be used beside
-// Convert.
+// Columns returns the converter of each column. Do not use them to convert; call c.Convert.
 func (c *BatchConverter) Columns() []*Converter { return c.columns }
 
-// Convert replaces the columns of b by their converted form, and adds rows with
-// a value that does not fit to refused, which was reset for b.Rows rows. What
-// refused rows hold afterwards means nothing. This is the change in place that
-// Writer.Write is allowed: what is left in b is what was written and is hashed.
+// Convert converts the columns of b in place, as Writer.Write is allowed to: the engine
+// hashes the converted values. Rows that do not fit are added to refused, which must have
+// been reset for b.Rows rows. Their values in b are then undefined.
 //
 // Every row added to refused after this call gets its original form (RowError.Raw), until the next
 // Reset or Convert. Until then a writer must not overwrite the memory of the old values.

@@ -74,8 +74,8 @@ func parseBits(text []byte) (x uint64, p problem) {
 	return x, fine
 }
 
-// numberToBits writes a number with as many digits as the target has, or, if that is
-// any number of digits, as the source has, or as the number needs.
+// numberToBits writes a number as a bit string of the target's width. If that is variable,
+// it uses the source's width, or as many digits as the number needs.
 func numberToBits(from, to Column) rule {
 	next := conversions[from.Kind][KindUint64].convert
 	var number Vector

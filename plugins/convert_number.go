@@ -27,8 +27,8 @@ func intToBool(_ *Converter, dst, src *Vector, i int) problem {
 	return fine
 }
 
-// flipSign makes a uint64 of an int64 and the reverse: the numbers both have
-// are the same bits.
+// flipSign converts between int64 and uint64. A number that fits both types has the same
+// bits in both.
 func flipSign(_ *Converter, dst, src *Vector, i int) problem {
 	if src.Ints[i] < 0 {
 		return outside
@@ -104,8 +104,8 @@ func floatToUnsigned(_ *Converter, dst, src *Vector, i int) problem {
 	return fine
 }
 
-// narrowFloat makes a float of a double that is one, or that a person would
-// write the same way: 0.1 is not the same number in both, but the same text.
+// narrowFloat converts a double to a float if both have the same value or the same shortest
+// text. For example, 0.1 differs in value but not in text.
 func narrowFloat(c *Converter, dst, src *Vector, i int) problem {
 	x := src.Floats[i]
 	short := float32(x)
@@ -157,8 +157,7 @@ func decimalToInt(c *Converter, dst, src *Vector, i int) problem {
 	return fine
 }
 
-// decimalToFloat takes decimals that spell the float exactly, or as its
-// shortest text does.
+// decimalToFloat accepts a decimal that equals the float's exact value or its shortest text.
 func decimalToFloat(c *Converter, dst, src *Vector, i int) problem {
 	text := src.Bytes(i)
 	d, ok := splitDecimal(text, &c.digits)
@@ -183,8 +182,7 @@ func decimalToFloat(c *Converter, dst, src *Vector, i int) problem {
 	c.scratch = strconv.AppendFloat(c.scratch, x, 'f', -1, bitSize)
 	if !bytes.Equal(c.scratch[:n], c.scratch[n:]) {
 		c.scratch = strconv.AppendFloat(c.scratch[:n], x, 'f', scale, 64)
-		// 'f' with a fixed scale rounds: only if reading back all digits of
-		// the float finds none after the scale is it the exact value.
+		// 'f' with a fixed scale rounds. The text is exact only if x has no digits beyond the scale.
 		if !bytes.Equal(c.scratch[:n], c.scratch[n:]) || !endsWithin(x, scale) {
 			return imprecise
 		}

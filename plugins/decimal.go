@@ -13,9 +13,9 @@ type decimal struct {
 	fraction []byte // digits after the point, trailing zeros included
 }
 
-// splitDecimal takes [+-]digits[.digits][e[+-]digits] apart; at least one digit is
-// needed, on either side of the point. It does no arithmetic, so every length is
-// exact. The digits are stored in the text, or, if it has an exponent, in room.
+// splitDecimal parses [+-]digits[.digits][e[+-]digits]. It needs at least one digit before
+// or after the point. It does no arithmetic, so numbers of any length are exact. The result
+// points into text, or into room if there is an exponent.
 func splitDecimal(text []byte, room *[]byte) (d decimal, ok bool) {
 	if len(text) > 0 && (text[0] == '-' || text[0] == '+') {
 		d.negative = text[0] == '-'
@@ -48,12 +48,11 @@ func splitDecimal(text []byte, room *[]byte) (d decimal, ok bool) {
 	return d, true
 }
 
-// maxExponent bounds how many digits a short text may stand for. Doubles end at 308.
+// maxExponent keeps a short text from expanding to very many digits. Doubles need up to 308.
 const maxExponent = 400
 
-// shifted moves the point by an exponent: Java writes a double of ten million as
-// 1.0E7, and so do the text files of Hive. The digits go into room; ok is that of d
-// itself.
+// shifted moves the decimal point by an exponent, and stores the digits in room. Java and
+// Hive's text files write ten million as 1.0E7. The argument ok says whether d is valid.
 func (d decimal) shifted(exponent []byte, room *[]byte, ok bool) (decimal, bool) {
 	n, err := strconv.Atoi(string(exponent))
 	if !ok || err != nil || n < -maxExponent || n > maxExponent {
@@ -86,8 +85,8 @@ func (d decimal) significant() []byte {
 // isZero reports whether the number is 0, so that a sign means nothing.
 func (d decimal) isZero() bool { return len(d.whole) == 0 && len(d.significant()) == 0 }
 
-// append appends the canonical text with exactly scale digits after the
-// point; the caller has checked that none but zeros fall off.
+// append appends the canonical text with exactly scale digits after the point. The caller
+// has checked that only zeros are dropped.
 func (d decimal) append(dst []byte, scale int) []byte {
 	if d.negative && !d.isZero() {
 		dst = append(dst, '-')

@@ -107,9 +107,8 @@ func (e *Error) Error() string {
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// ClassOf returns the class of the outermost error in err's chain that has
-// one. Without one, an ended context is Transient (nobody's fault) and
-// everything else Permanent.
+// ClassOf returns the class of the outermost error in err's chain that has one. If there is
+// none, a cancelled or expired context is Transient, and any other error is Permanent.
 func ClassOf(err error) Class {
 	var classed *Error
 	var rows *RowErrors
@@ -188,8 +187,8 @@ type RowError struct {
 	Raw string
 }
 
-// RowErrors is what Write returns when it refused rows: the rows named are
-// dirty, all others were written. Indices are ascending and distinct.
+// RowErrors is the error of a Write that refused rows. The listed rows are dirty, and all
+// others were written. Indices are ascending and distinct.
 type RowErrors struct {
 	Rows []RowError
 }

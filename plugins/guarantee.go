@@ -8,8 +8,8 @@ const (
 	// ExactlyOnce: after success the target holds each source row once,
 	// whatever failed on the way.
 	ExactlyOnce Guarantee = "exactly-once"
-	// EffectivelyOnce: rows may be written again, or meet rows with their key,
-	// and end in the same content: one row for each key.
+	// EffectivelyOnce: a row may be written twice, or its key may exist already. The result is
+	// the same: one row for each key.
 	EffectivelyOnce Guarantee = "effectively-once"
 	// AtLeastOnce: rows of a unit that was under way when something failed
 	// may be there twice.

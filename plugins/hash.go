@@ -113,8 +113,7 @@ func hashTexts(dst []uint64, v *Vector) {
 		}
 		one.Reset(v.Kind)
 		if err := ParseText(&one, v.Bytes(i)); err != nil {
-			// Not canonical after all: hashed as what it is, so that it
-			// differs from any well-formed value.
+			// The text is not canonical. Hash its bytes, so that it differs from every valid value.
 			dst[i] = mix(dst[i]^hashValue(v.Bytes(i)), hashBytes)
 			continue
 		}

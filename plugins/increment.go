@@ -6,21 +6,21 @@ import "context"
 // below it.
 const ReasonPosition Reason = "position"
 
-// Stream says which rows the runs of an incremental job read, beside what
-// Incrementer.Grows says. It is stored with the position that they have reached.
+// Stream identifies the rows that an incremental job reads, together with Incrementer.Grows.
+// It is stored with the job's position.
 type Stream struct {
 	// Name is the one that the job gives its position; empty if it gives none.
 	Name string `json:"name,omitempty"`
 	// Servers has the addresses, host:port, of each server that is read.
 	Servers [][]string `json:"servers,omitempty"`
-	// Scope names the account and the session, as far as they decide which rows a query
-	// means. It is empty if that is not known.
+	// Scope names the account and the session settings that affect which rows a query returns.
+	// It is empty if they are unknown.
 	Scope string `json:"scope,omitempty"`
 	// Column is the increasing column. Tables are the tables of a location, in its order; none for a
 	// query.
 	Column string   `json:"column,omitempty"`
 	Tables []string `json:"tables,omitempty"`
-	// Query is the job's own query, Condition what is added to it or to its tables.
+	// Query is the job's own query. Condition is the filter on that query or on the tables.
 	Query     string `json:"query,omitempty"`
 	Condition string `json:"condition,omitempty"`
 }
@@ -54,14 +54,15 @@ type Follower interface {
 
 // Target says where a writer writes.
 type Target struct {
-	// Servers are the addresses, host:port, of its server; none where the name says it all.
+	// Servers are the server's addresses, as host:port. It is empty if Name alone identifies the
+	// target.
 	Servers []string `json:"servers,omitempty"`
 	// Name is the table or folder.
 	Name string `json:"name"`
 	// Partition lists the static partition values of a Hive table: /dt=2026-03-01/region=cn, or
 	// / if there are none. It is empty for other targets and in positions of earlier versions.
 	Partition string `json:"partition,omitempty"`
-	// Scope is that of Stream, for the table.
+	// Scope is like Stream.Scope, for the target table.
 	Scope string `json:"scope,omitempty"`
 }
 

@@ -7,8 +7,8 @@ type Keyed interface {
 }
 
 // SourceNamer is implemented by readers that can name what they read: a table, a path.
-// SourceName is empty if the job names several. It does no I/O and is called before
-// Open, on a value of its own. The name stands beside each dirty row.
+// SourceName is empty if the job names several. It does no I/O and is called before Open, on
+// a separate value. The name is stored with each dirty row.
 type SourceNamer interface {
 	SourceName() string
 }

@@ -15,9 +15,9 @@ import "strings"
 // classes Column; Connector/J 5.1 and what MySQL, MariaDB and PostgreSQL make of its
 // parameters. What of this loses or shifts data is not done; docs/values.md lists it.
 
-// lenient converts value i of src, which the strict rule refused with p, appends it to
-// dst and says what was changed; "" says that the row is refused, and nothing was
-// appended.
+// lenient converts value i of src, which the strict rule refused with p. It appends the
+// result to dst and describes the change. If it refuses the row, it appends nothing and
+// returns "".
 type lenient func(c *Converter, dst, src *Vector, i int, p problem) (change string)
 
 // Systems that Rules name.
@@ -91,8 +91,8 @@ func lenientOf(from, to Column) lenient {
 	return nil
 }
 
-// changes says in words which values of from are changed on their way into to; "" if
-// none are, as far as the declared types tell.
+// changes describes how the conversion changes values. It returns "" if the declared types
+// imply no change.
 func changes(from, to Column) string {
 	fraction := from.Scale
 	if from.Kind == KindFloat32 || from.Kind == KindFloat64 || from.Kind == KindDecimal && from.Precision == 0 {

@@ -45,7 +45,7 @@ func (c *Converter) fitTime(x int64, kind Kind) (fitting int64, change string) {
 	return floorDiv(x, quantum) * quantum, cut
 }
 
-// adjustTime is fitTime for a value in its place.
+// adjustTime applies fitTime to value i in place, and records the change.
 func (c *Converter) adjustTime(v *Vector, i int, refused *Refusals) {
 	before := rawText(v, i, c.from.Scale)
 	var change string
@@ -63,8 +63,8 @@ func awayFromZero(x, quantum int64) int64 {
 	return (x + quantum/2) / quantum * quantum
 }
 
-// onlySpaces reports whether a text has nothing but spaces after its first length
-// characters: databases cut them off, whatever their mode.
+// onlySpaces reports whether only spaces follow the first length characters. Databases cut
+// such spaces in every mode.
 func onlySpaces(text []byte, length int) bool {
 	return len(text[cutAt(text, length):]) == countSpaces(text[cutAt(text, length):])
 }
@@ -87,7 +87,7 @@ func cutAt(text []byte, length int) int {
 	return at
 }
 
-// cutSpaces cuts the texts that are too long by nothing but spaces.
+// cutSpaces shortens texts that are too long only because of trailing spaces.
 func (c *Converter) cutSpaces(v *Vector, refused *Refusals) {
 	var cut Vector // such columns are rare
 	cut.Reset(v.Kind)

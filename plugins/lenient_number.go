@@ -27,7 +27,7 @@ func looseBool(_ *Converter, dst, src *Vector, i int, _ problem) string {
 	return "read as true or false"
 }
 
-// numberOf takes value i, a number or a text, apart. Spaces around it do not count.
+// numberOf parses value i, a number or a text. It ignores surrounding spaces.
 func (c *Converter) numberOf(src *Vector, i int) (decimal, bool) {
 	c.scratch = appendPlain(c.scratch[:0], src, i)
 	return splitDecimal(bytes.TrimSpace(c.scratch), &c.digits)
@@ -59,7 +59,7 @@ func wholeNumber(c *Converter, dst, src *Vector, i int, _ problem) string {
 	return change
 }
 
-// nearestFloat takes the float that is nearest to a number; infinity is not near.
+// nearestFloat rounds a number to the nearest float. It refuses an infinite result.
 func nearestFloat(c *Converter, dst, src *Vector, i int, _ problem) string {
 	bits, change := 64, "rounded to a double"
 	if dst.Kind == KindFloat32 {

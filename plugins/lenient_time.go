@@ -15,9 +15,9 @@ func dropTime(c *Converter, dst, src *Vector, i int, _ problem) string {
 	return "cut to the day"
 }
 
-// looseMoment reads a date, and a time if there is one, in the forms that both tools
-// know: 2024-01-02 03:04:05 with one or two digits in each part but the year,
-// 20240102 and 20240102030405. Both take far more, and make wrong dates of it.
+// looseMoment reads a date, and a time if there is one, in the forms that both tools know:
+// 2024-01-02 03:04:05 with one or two digits in each part but the year, 20240102 and
+// 20240102030405. The tools accept many more forms, but turn them into wrong dates.
 func looseMoment(text []byte) (wall int64, ok bool) {
 	text = bytes.TrimSpace(text)
 	compact := len(text) == 8 || len(text) == 14

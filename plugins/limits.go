@@ -102,7 +102,7 @@ func (l *limits) checkLengths(c *Converter, v *Vector, refused *Refusals, charac
 	}
 }
 
-// fitsDecimal reports whether every decimal of from is one of to as it stands.
+// fitsDecimal reports whether every decimal of the source fits the target without a change.
 func fitsDecimal(from, to Column) bool {
 	if unbounded(to) {
 		return true

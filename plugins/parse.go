@@ -39,14 +39,17 @@ func newParseError(kind Kind, text []byte, err error) error {
 	return &ParseError{Kind: kind, Text: string(text), Code: problemOf(err).code()}
 }
 
-// ParseText appends the value that text spells in v.Kind to v, which is not in
-// text form. It takes the canonical text of AppendText, and besides: 0 and 1
-// for bool and TRUE, True, FALSE, False; a sign '+' and leading zeros of numbers,
-// which a decimal then loses, while its fraction stays as long as it is; a date
-// and time separated by 'T'; a date alone as midnight; one to nine digits of
-// fractional seconds, of which those beyond microseconds must be zero; an
-// ending 'Z' for a timestamp. Spaces around numbers and times are not taken. The error is a *ParseError,
-// and v is unchanged then.
+// ParseText parses text as a value of v.Kind and appends it to v, which must not be in text
+// form. It accepts the canonical text of AppendText, and also:
+//
+//   - 0, 1, TRUE, True, FALSE and False for a bool;
+//   - '+' and leading zeros in numbers (a decimal drops them, but keeps its whole fraction);
+//   - 'T' between date and time, and 'Z' at the end of a timestamp;
+//   - a date without a time, as midnight;
+//   - one to nine digits of fractional seconds, if those after the sixth are zero.
+//
+// It refuses spaces around numbers and times. On failure it returns a *ParseError and leaves
+// v unchanged.
 func ParseText(v *Vector, text []byte) error {
 	err := parseInto(v, text)
 	if err != nil {

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Plugin is what a system's folder exports and plugins/all lists: one value,
-// no registration. Either side may be missing (nil constructors).
+// Plugin describes one system. Its package exports the value, and plugins/all lists it;
+// there is no registration. The constructors of a missing reader or writer are nil.
 type Plugin struct {
 	// Name is the system's name in job files: "mysql". The old forms with a
 	// suffix ("mysqlreader", "mysqlwriter") find it too.
@@ -16,8 +16,8 @@ type Plugin struct {
 	Aliases []string
 	// Summary says in one line what it reads and writes.
 	Summary string
-	// Instead says what to use in place of the side that is missing, as a hint for a job
-	// that asks for it; empty if there is nothing.
+	// Instead is the hint for a job that asks for the missing reader or writer. It names an
+	// alternative, or is empty.
 	Instead string
 	// Sample is a commented job that uses the plugin (sample.json).
 	Sample string

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// MaxRawValueBytes is the most that one value takes in RawOf, in bytes before
-// JSON's escapes: dirty rows are there to be looked at.
+// MaxRawValueBytes limits the size of one value in RawOf, before JSON escaping. It keeps
+// dirty rows readable.
 const MaxRawValueBytes = 4096
 
 // RawOf renders row i of the vectors, which are of the columns given, as a JSON
@@ -30,7 +30,7 @@ func RawOf(columns []Column, vectors []Vector, i int) string {
 	return string(append(dst, '}'))
 }
 
-// rawText is the text of a value, with the digits that it has beyond scale.
+// rawText returns the text of a value, including any digits beyond scale.
 func rawText(v *Vector, i, scale int) []byte {
 	if !v.Text && isFractional(v.Kind) {
 		scale = textScale(v.Ints[i], scale)

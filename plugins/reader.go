@@ -11,12 +11,11 @@ type Reader interface {
 	// Open starts reading split just after from; the zero Position is the
 	// start of the split. ctx covers opening only.
 	Open(ctx context.Context, split Split, from Position) error
-	// Read appends up to b.MaxRows rows to the emptied batch b, and sets
-	// b.Position to the place after them. Rows refused for their own content
-	// go to b.Refused, rows the job filters are counted. A batch without
-	// rows is legal (all refused). io.EOF itself, with nothing in b, says that
-	// the split is exhausted; an error that only wraps io.EOF, as that of a
-	// lost connection may, is a failure like any other.
+	// Read appends up to b.MaxRows rows to the empty batch b, and sets b.Position to the
+	// position after them. It adds dirty rows to b.Refused and counts filtered rows. A batch may
+	// have no rows, for example if all were refused. At the end of the split Read returns io.EOF
+	// and leaves b empty. An error that wraps io.EOF, such as that of a lost connection, is a
+	// failure.
 	Read(ctx context.Context, b *Batch) error
 	// Close frees everything. It may be called at any time, twice, and
 	// without Open.

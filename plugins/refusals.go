@@ -18,8 +18,8 @@ import "slices"
 //	return w.refused.Err()
 type Refusals struct {
 	rows []RowError
-	// bits has bit i%64 of word i/64 set if row i is refused. It is cleared
-	// by Reset only where rows says that something was set.
+	// bits has bit i%64 of word i/64 set if row i is refused. Reset clears only the words of the
+	// refused rows.
 	bits []uint64
 	// columns and before, set by BatchConverter.Convert, show the batch as the
 	// reader delivered it; nil if nothing has converted it.
@@ -79,15 +79,14 @@ func (r *Refusals) Has(i int) bool {
 // Len is the number of refused rows.
 func (r *Refusals) Len() int { return len(r.rows) }
 
-// Rows returns the refused rows of the batch in their order, as long as the
-// collection does not change.
+// Rows returns the refused rows in row order. The slice is valid until the collection changes.
 func (r *Refusals) Rows() []RowError {
 	slices.SortFunc(r.rows, func(a, b RowError) int { return a.Index - b.Index })
 	return r.rows
 }
 
-// Err returns what Writer.Write has to return: nil if no row is refused, else
-// a *RowErrors of its own, in the order of the rows.
+// Err returns the result for Writer.Write: nil if no row is refused, else a *RowErrors with
+// a sorted copy of the refusals.
 func (r *Refusals) Err() error {
 	if len(r.rows) == 0 {
 		return nil

@@ -20,11 +20,10 @@ type Rereader interface {
 // RunRereader is a writer whose target, such as a table, can only be read back as a whole. The run
 // is verified once, after all units are accepted and before the commit.
 type RunRereader interface {
-	// RereadRun returns a reader of all rows that the accepted units wrote, as the
-	// target holds them now, in columns, those of the attempt's Target. It may be
-	// called on a value that was never opened, and several times: readers share
-	// the splits among them. An error with ErrNotReadable says why reading back
-	// would prove nothing, such as rows of others in the target.
+	// RereadRun returns a reader of all rows that the accepted units wrote, as the target holds
+	// them now. columns are the attempt's Target. It may be called on an unopened writer, and
+	// several times; the readers then share the splits. An error that wraps ErrNotReadable says
+	// why verification is impossible, for example because the target has other rows.
 	RereadRun(ctx context.Context, columns []Column) (RunReader, error)
 }
 
@@ -42,8 +41,8 @@ type RunReader interface {
 // nothing.
 var ErrNotReadable = errors.New("the target cannot be read back value by value")
 
-// RereadHash reads a unit back and returns the number of its rows and the sum
-// of their hashes, as Unit.Hash has it of what was written.
+// RereadHash reads a unit back. It returns the row count and the sum of the row hashes, for
+// comparison with Unit.Hash.
 func RereadHash(ctx context.Context, target Rereader, unit Manifest, columns []Column) (rows int64, hash uint64, err error) {
 	reader, split, err := target.Reread(ctx, unit, columns)
 	if err != nil {
@@ -53,9 +52,8 @@ func RereadHash(ctx context.Context, target Rereader, unit Manifest, columns []C
 	return HashSplit(ctx, reader, split, columns)
 }
 
-// HashSplit reads a split of what was written and returns the number of its rows
-// and the sum of their hashes, of settled rows if reader is a RunReader. The reader
-// stays open.
+// HashSplit reads a split of the output. It returns the row count and the sum of the row
+// hashes. The rows of a RunReader pass through Settled first. The reader stays open.
 func HashSplit(ctx context.Context, reader Reader, split Split, columns []Column) (rows int64, hash uint64, err error) {
 	if err := reader.Open(ctx, split, ""); err != nil {
 		return 0, 0, err

@@ -23,8 +23,8 @@ const SecretMask = "******"
 // the job leaves it: ${env:NAME}, ${secret:ALIAS}, ${file:/path} or file:/path.
 // A plugin never sees a reference, only the value.
 //
-// The value lies behind a pointer because fmt prints unexported fields of a
-// struct without asking their methods; of a pointer it prints the address.
+// The value is stored as a pointer because fmt prints unexported struct fields without
+// calling their methods. For a pointer it prints only the address.
 type Secret struct{ text *string }
 
 var (

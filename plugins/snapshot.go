@@ -16,8 +16,7 @@ const (
 	// ConsistencySplit: each split is read in its own view, taken when reading begins. After an
 	// interruption it continues in a new view. This is the default, also for "".
 	ConsistencySplit Consistency = "split"
-	// ConsistencyNone: each query stands for itself; nothing is held for a
-	// whole split.
+	// ConsistencyNone: each query has its own view. No view is kept for a whole split.
 	ConsistencyNone Consistency = "none"
 )
 
@@ -56,35 +55,32 @@ func NoSnapshots(plugin string) error {
 // it never opens. Attach is called in each slot, on the value that will read
 // there.
 //
-// A snapshot that is not Late is a barrier: the engine gathers the slots first,
-// calls Acquire, has all of them attach at the same time, and calls Release at
-// once, 5 s later at the latest. Slots that come later get no work. A slot
-// that loses its view gets no more work either: its split is read again, behind
-// the last accepted unit, by a slot that still has it. When no slot has, the
-// snapshot is lost, and the job's onSnapshotLoss decides.
+// A snapshot that is not Late is a barrier. The engine waits for the slots, calls Acquire,
+// and lets all slots attach at the same time. It then calls Release at once, after 5 s at
+// most. Slots that start later get no work. A slot that loses its view gets no more work
+// either. A slot that still has the view continues that split after the last accepted unit.
+// If there is no such slot, the snapshot is lost, and the job's onSnapshotLoss applies.
 type Snapshotter interface {
-	// Acquire makes the source stand still for Attach (a read lock), or exports
-	// a view that Attach can join, and holds it until Release or Close. Errors:
-	// a missing right is Fatal with ReasonPermission and a Hint that names what
-	// to grant, or `consistency: split`; a lock that cannot be had soon, 5 s at
-	// most, is Transient with ReasonTimeout; a source without such a thing
-	// (several servers, an engine without transactions) is Fatal with
-	// ReasonConfig.
+	// Acquire blocks changes to the source (a read lock), or exports a view that Attach can
+	// join. It holds the lock or view until Release or Close. Its errors are:
+	//   - Fatal with ReasonPermission if a privilege is missing. The Hint names what to
+	//     grant, or `consistency: split`.
+	//   - Transient with ReasonTimeout if the lock is not available within 5 s.
+	//   - Fatal with ReasonConfig if the source has no snapshots (several servers, or an
+	//     engine without transactions).
 	Acquire(ctx context.Context) (Snapshot, error)
-	// Attach makes every later Open of this value, until Close, read in the
-	// snapshot. It is called before the first Open and, of a Late snapshot, on
-	// a new value after an error. An attachment is worth nothing unless Release
-	// confirms it, if the snapshot is not Late. If the snapshot cannot be
-	// joined (any more), the error's Reason is ReasonSnapshotLost.
+	// Attach makes this reader use the snapshot in every later Open, until Close. It is called
+	// before the first Open. With a Late snapshot it is also called on a new reader after an
+	// error. With any other snapshot the attachment is valid only if Release succeeds. If the
+	// snapshot cannot be joined, the error has ReasonSnapshotLost.
 	//
-	// An attached value may be opened again after an error or a cancelled Read,
-	// and in the middle of a split: Open begins again, in the same view. Only if
-	// an error has ReasonSnapshotLost, with Class Lost, is the view gone; the
-	// engine then closes the value. A reader never continues in another view by
-	// itself.
+	// An attached reader may be opened again after an error, after a cancelled Read, or in the
+	// middle of a split. It keeps its view. The view is gone only if an error has Class Lost and
+	// ReasonSnapshotLost; the engine then closes the reader. A reader never switches to another
+	// view by itself.
 	Attach(ctx context.Context, s Snapshot) error
-	// Release ends what Acquire holds. It returns an error if the source may
-	// have changed since Acquire returned (the connection with the lock was
-	// lost): then nobody's Attach counts.
+	// Release frees the lock or view of Acquire. It returns an error if the source may have
+	// changed since Acquire, because the connection with the lock was lost. All attachments are
+	// then invalid.
 	Release(ctx context.Context) error
 }

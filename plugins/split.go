@@ -84,7 +84,7 @@ type Unit struct {
 	Hash uint64 `json:"hash"`
 	// DirtyFile names the unit's closed file of dirty rows; empty without.
 	DirtyFile string `json:"dirty_file,omitempty"`
-	// Notes tell of its dirty rows and changed values; nil if it has none.
+	// Notes describe the unit's dirty rows and changed values; nil if it has none.
 	Notes *Notes `json:"notes,omitempty"`
 	// Snapshot is the token of the snapshot that its rows were read in; empty
 	// without.
@@ -93,7 +93,7 @@ type Unit struct {
 
 // Notes are what the summary of a run says about the rows of a unit.
 type Notes struct {
-	// Dirty tells of the dirty rows, by why they were refused.
+	// Dirty summarizes the dirty rows by reason.
 	Dirty map[RowCode]DirtyNote `json:"dirty,omitempty"`
 	// Adjusted counts the values that were changed to fit their column.
 	Adjusted []Adjustment `json:"adjusted,omitempty"`

@@ -70,7 +70,7 @@ func ParseType(text string) (Column, error) {
 	return withSizes(c, sizes)
 }
 
-// withSizes puts what stands in parentheses to its place.
+// withSizes sets precision, scale or length from the numbers in parentheses.
 func withSizes(c Column, sizes []int) (Column, error) {
 	switch {
 	case c.Kind == KindDecimal && len(sizes) <= 2:

@@ -9,8 +9,8 @@ import (
 // for the short ASCII texts that most values are.
 func ValidUTF8(text []byte) bool { return ascii(text) || utf8.Valid(text) }
 
-// ascii reports whether text is ASCII alone. It looks at eight bytes at a time, at the
-// last ones twice rather than one by one.
+// ascii reports whether text is all ASCII. It reads eight bytes at a time; the last two
+// reads may overlap.
 func ascii(text []byte) bool {
 	const high = 0x8080808080808080
 	if len(text) < 8 {

@@ -12,26 +12,23 @@ type Writer interface {
 	// has recorded (a database's checkpoint row), or nil. If it is newer than the journal, the attempt
 	// continues after it.
 	Open(ctx context.Context, a Attempt) (held *Manifest, err error)
-	// Write takes the batch's rows. It may buffer, but must not keep b or
-	// its memory. It may change values in place to what it really writes
-	// (conversion, a replacement policy): the rows left in b after Write are
-	// what is hashed. *RowErrors names refused rows by index, and has the
-	// original of those that were changed; all others are then written.
+	// Write writes the batch's rows. It may buffer them, but must not keep b or its memory. It
+	// may replace values in b with those that it really writes (conversion, a replacement
+	// policy). The engine hashes b after Write. A *RowErrors lists refused rows by index, with
+	// their original values if Write changed them. All other rows are then written.
 	Write(ctx context.Context, b *Batch) error
 	// Seal makes every row written since the last seal survive this process
 	// and describes them; the next Write starts a new unit. A unit without
 	// rows is legal. For a file writer Seal closes files; for a database it
 	// is the COMMIT of rows and checkpoint row together.
 	Seal(ctx context.Context, u Unit) (Manifest, error)
-	// Close frees everything; what was not sealed leaves no trace that
-	// anybody could read. It may be called at any time, twice, and without
-	// Open.
+	// Close frees everything. Unsealed rows never become visible. It may be called at any time,
+	// twice, and without Open.
 	Close() error
 }
 
-// Sizer is a writer that can tell how large the unit being written has become,
-// in bytes of the target; the engine seals by it (unit size). A writer without
-// it is sealed by the bytes read.
+// Sizer is a writer that reports the size of the current unit, in bytes of the target. The
+// engine uses it to decide when to seal. For other writers it uses the bytes read.
 type Sizer interface {
 	UnitBytes() int64
 }
@@ -42,32 +39,30 @@ type BulkWriter interface {
 	WantsLargeBatches() bool
 }
 
-// Mapper fixes the target's columns for the source's: one for each, in their
-// order. A writer without it takes the source's columns as they are.
-// Findings tell what is lossy or impossible.
+// Mapper chooses one target column for each source column, in the same order. Other writers
+// get the source's columns unchanged. Findings report lossy or impossible conversions.
 type Mapper interface {
 	Map(ctx context.Context, source []Column) (target []Column, findings []Finding, err error)
 }
 
-// Committer is the run-level side of a writer: what happens once, before the
-// first and after the last split, and how other generations are kept out. The
-// ApplicationMaster calls it, on a Writer value that it never opens.
+// Committer is the part of a writer that acts once per run, before the first split and after
+// the last. It also fences earlier generations. The ApplicationMaster calls it on a Writer
+// that it never opens.
 //
-// It has five methods because they are the five steps of one protocol and
-// none makes sense without the others.
+// The five methods are the steps of one protocol, so they form one interface.
 type Committer interface {
 	// Prepare makes what all attempts need (preSql, staging folder or table)
 	// and may be repeated.
 	Prepare(ctx context.Context) error
-	// Fence makes writes of generations before this one fail, those of the
-	// adopted attempts excepted. Called before any work is handed out, in every
-	// generation: also in one that finds the commit done and cleaned up.
+	// Fence makes the writes of earlier generations fail, except those of the adopted attempts.
+	// Every generation calls it before it assigns work, even if the commit and its cleanup are
+	// already done.
 	Fence(ctx context.Context, generation int64, adopted []Attempt) error
 	// Plan lists the operations that make the output of the accepted units
 	// visible. It changes nothing. The list is written ahead, whole.
 	Plan(ctx context.Context, units []Manifest) ([]Op, error)
-	// Apply does one operation of the plan. It may be repeated, by a
-	// successor too, and finds out by itself that it is already done.
+	// Apply runs one operation of the plan. It may be repeated, also by a successor, and must
+	// detect that the operation is already done.
 	Apply(ctx context.Context, op Op) error
 	// Abort removes what attempts of this run left. It is legal only while
 	// no commit plan exists.
@@ -81,8 +76,8 @@ type Op struct {
 	Do string `json:"do"`
 	// Label describes it for users: "rename a/part-0 to b/part-0".
 	Label string `json:"label"`
-	// Output names what becomes visible by it, for the summary of the run: a
-	// folder, a table. Empty for operations that only help.
+	// Output names the folder or table that the operation makes visible, for the run's summary.
+	// It is empty for other operations.
 	Output string `json:"output,omitempty"`
 	// Data is the plugin's own description.
 	Data json.RawMessage `json:"data,omitempty"`

@@ -2,10 +2,10 @@ package plugins
 
 import "time"
 
-// zoneClock turns instants into the wall clock of a zone and back. It keeps
-// the last interval of constant offset that it met: neighbouring rows are
-// close in time, and asking package time costs more than the rest of the
-// conversion. Not safe for concurrent use.
+// zoneClock converts between instants and the wall-clock time of a zone. It caches the last
+// interval of constant offset, because neighbouring rows are close in time and a lookup in
+// package time costs more than the rest of the conversion. It is not safe for concurrent
+// use.
 type zoneClock struct {
 	zone *time.Location
 	// from and until bound the instants, in microseconds, at which offset
@@ -32,8 +32,7 @@ func (z *zoneClock) wall(instant int64) int64 {
 // instant returns when a clock in the zone shows wall. A wall time that occurs
 // twice means the first; ok is false for one that is skipped.
 func (z *zoneClock) instant(wall int64) (instant int64, ok bool) {
-	// A day after its start, no wall time of an interval can belong to the
-	// interval before it as well.
+	// A wall time at least one day into the interval cannot also belong to the previous interval.
 	if t := wall - z.offset; t >= z.from+microsPerDay && t < z.until {
 		return t, true
 	}
@@ -67,9 +66,8 @@ func (z *zoneClock) find(instant int64) {
 		z.until = end.UnixMicro()
 	}
 	if z.until <= instant {
-		// For years beyond the zone file package time works from its rule,
-		// and lets the last interval of a leap year end a day early. No rule
-		// changes the offset there.
+		// For years beyond the zone file, package time uses the zone's rule. It then ends the last
+		// interval of a leap year one day early. No rule changes the offset on that day.
 		z.until = instant + 15*60*microsPerSecond
 	}
 }
