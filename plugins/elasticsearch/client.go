@@ -24,8 +24,8 @@ import (
 
 const (
 	connectTimeout = 10 * time.Second
-	// A body above askFirstBytes waits for the server's consent. A server that refuses it
-	// while it is being sent closes the connection, and its reason is lost.
+	// A body above askFirstBytes is sent only after the server agrees. If the server refused it
+	// during the transfer, it would close the connection, and the reason would be lost.
 	askFirstBytes = 1 << 20
 	// maxAnswerBytes bounds the memory of an answer, unless the request has its own limit.
 	maxAnswerBytes = 64 << 20
@@ -142,7 +142,7 @@ func (c *client) send(ctx context.Context, r request) (gjson.Result, error) {
 	case ctx.Err() != nil:
 		return gjson.Result{}, fmt.Errorf("%s: %w", r.op, ctx.Err())
 	}
-	if len(r.lines) > askFirstBytes { // the server takes a body that it has refused for the next request
+	if len(r.lines) > askFirstBytes { // the server would read a refused body as the next request
 		c.close()
 	}
 	err = classify(r.op+" at "+c.config.nodes[c.node].Host, err)
@@ -177,7 +177,7 @@ func (c *client) exchange(ctx context.Context, r request) (string, error) {
 		return "", responseError(response, text)
 	case !gjson.Parse(text).IsObject():
 		return "", errOtherServer
-	case response.ContentLength < 0 && !gjson.Valid(text): // a proxy may end a cut answer properly
+	case response.ContentLength < 0 && !gjson.Valid(text): // a proxy may truncate an answer without an error
 		return "", io.ErrUnexpectedEOF
 	}
 	return text, nil

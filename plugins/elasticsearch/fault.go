@@ -154,8 +154,8 @@ var (
 
 var fieldInReason = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`field(?: \[|=")([^\]"]+)`) })
 
-// asRow returns the dirty row that the refusal of one document is. ok is false if the
-// document is not the cause.
+// asRow converts the refusal of a document to a dirty row. ok is false if the document is
+// not the cause.
 func (e *serverError) asRow() (row plugins.RowError, ok bool) {
 	row = plugins.RowError{Code: plugins.RowConstraint, Cause: e.Error()}
 	switch {

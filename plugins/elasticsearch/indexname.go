@@ -32,8 +32,8 @@ func parseIndexName(text string) (n indexName, err error) {
 	return n, checkIndexName(n.example())
 }
 
-// checkIndexName refuses what is not the name of exactly one index. In a URL such a text
-// could mean many indices, or another call.
+// checkIndexName accepts only the name of exactly one index. In a URL, other texts could
+// select many indices or another API call.
 func checkIndexName(name string) error {
 	switch {
 	case name == "":

@@ -15,7 +15,7 @@ type pendingPage struct {
 	err    error
 }
 
-// nextPage returns the next hits, or none at the end, and begins to fetch those behind them.
+// nextPage returns the next hits, or none at the end. It starts to fetch the following page.
 func (r *reader) nextPage(ctx context.Context) (hits []string, err error) {
 	if r.pending == nil {
 		hits, err = r.cursor.next(ctx, r.at.sequence)

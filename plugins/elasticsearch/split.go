@@ -20,8 +20,8 @@ type shardSlice struct {
 	Shard  int    `json:"shard"`
 	Slice  int    `json:"slice"`
 	Slices int    `json:"slices"`
-	// Indirect says that the job may reach the index through an alias or data stream. Then
-	// searches use the job's names, to which filters and privileges belong.
+	// Indirect says that the job may reach the index through an alias or data stream. Searches
+	// then use the job's names, because filters and privileges are defined on them.
 	Indirect bool `json:"indirect,omitempty"`
 }
 

@@ -33,8 +33,8 @@ func (w *writer) findIndex(ctx context.Context, name string) (*index, error) {
 	return list[len(list)-1], nil
 }
 
-// expectedIndex returns the index that the job will write. If that is yet to be created, it
-// has no UUID, and the mapping of the server's templates as far as the server tells it.
+// expectedIndex returns the index that the job will write. If it does not exist yet, the
+// result has no UUID. Its mapping then comes from the server's templates, if available.
 func (w *writer) expectedIndex(ctx context.Context) (*index, error) {
 	c, name := w.config, w.config.name.example()
 	x, err := w.findIndex(ctx, c.name.wildcard())

@@ -24,8 +24,8 @@ func (v *version) hasTypes() bool { return !v.openSearch && v.major == 6 }
 
 func (v *version) hasComposableTemplates() bool { return v.openSearch || v.atLeast(7, 9) }
 
-// hasPointInTime is true from the versions on in which search_after also skips the
-// documents of earlier pages. Before, each page costs as much as the whole shard.
+// hasPointInTime reports whether search_after in a point in time skips the documents of
+// earlier pages. In older versions each page scans the whole shard.
 func (v *version) hasPointInTime() bool {
 	if v.openSearch {
 		return v.atLeast(2, 12)

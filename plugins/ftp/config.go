@@ -17,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Files is what reader and writer say about the files.
+// Files has the file settings that reader and writer share.
 type Files struct {
 	FileType       string `json:"fileType" weft:"alias=fileFormat" doc:"csv, text (without quotes), json (lines), orc, parquet; for reading also avro, sequence"`
 	FieldDelimiter string `json:"fieldDelimiter" weft:"filled,alias=columnDelimiter" doc:"one literal string; \\t and \\u0001 are understood"`
@@ -129,8 +129,9 @@ func (c *ReaderConfig) validateTable(f findings, locations []string) []plugins.F
 	return append(f, t.Validate()...)
 }
 
-// literalOf returns the text that a delimiter of FlinkX matches, which is a regular expression.
-// `\|` and `[|]` mean |. So does a bare |, at which FlinkX cuts behind every character.
+// literalOf converts a FlinkX delimiter, which is a regular expression, to the text that it
+// matches. `\|` and `[|]` mean |. So does a bare |, although FlinkX then splits after every
+// character.
 func literalOf(f *findings, delimiter string) string {
 	pattern, err := regexp.Compile(delimiter)
 	if err != nil || !strings.ContainsAny(delimiter, `\[`) {
@@ -229,8 +230,8 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	})...)
 }
 
-// withDistinctNames adds its place to a repeated name. FlinkX ignores the names, and one of its
-// samples gives all columns the same.
+// withDistinctNames appends the column number to repeated names. FlinkX ignores the names,
+// and one of its samples uses one name for all columns.
 func withDistinctNames(columns []textfile.ColumnSpec) []textfile.ColumnSpec {
 	columns, seen := slices.Clone(columns), make(map[string]bool)
 	for i, c := range columns {

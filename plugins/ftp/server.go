@@ -26,7 +26,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Server is what reader and writer say about the server and the login.
+// Server has the server and login settings that reader and writer share.
 type Server struct {
 	Protocol        string         `json:"protocol" doc:"ftp, ftps or sftp"`
 	Host            string         `json:"host" doc:"name or address of the server"`
@@ -168,7 +168,7 @@ func (s *Server) location(f *findings, name string) string {
 	return s.Protocol + "://" + s.address() + clean
 }
 
-// login returns the login, and what connects with it.
+// login returns the login and the connect function of the protocol.
 func (s *Server) login() (fsys.Login, fsys.Connect) {
 	id := sha256.Sum256(fmt.Appendf(nil, "%+v %q %q", *s, s.PrivateKey.Reveal(), s.Passphrase.Reveal()))
 	l := fsys.Login{User: s.Username, Secret: s.Password.Reveal, OptionsID: fmt.Sprintf("%x", id)}

@@ -24,8 +24,8 @@ type layout struct {
 	keyFields []*writeField
 	version   *writeField // nil if all cells have one timestamp
 	cells     []*writeField
-	// target has one column for each of source. A column whose uses have different types stays as it is, and
-	// its fields convert it.
+	// target has one column for each source column. A column that is used with several types is
+	// unchanged here; each field converts it.
 	target   []plugins.Column
 	findings findings
 }
@@ -283,8 +283,8 @@ func (l *layout) prepareField(f *writeField, source, target plugins.Column) erro
 	return f.prepare(target, l.zone)
 }
 
-// versionZone is the zone of the text that the field version encodes. The wall clock of another zone than UTC may be
-// the same for two instants.
+// versionZone returns the zone of the text in l.version. Instants use UTC, because in other
+// zones two instants may have the same wall-clock time.
 func (l *layout) versionZone() *time.Location {
 	if l.version.column.Kind == plugins.KindTimestamp {
 		return time.UTC

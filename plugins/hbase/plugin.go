@@ -40,7 +40,7 @@ type connection struct {
 	client   *hbaseclient.Client
 }
 
-// planPatience is how long failed calls are repeated before the run has a plan: somebody waits for the answer.
+// planPatience limits retries before the run has a plan, because a user is waiting.
 const planPatience = 15 * time.Second
 
 func (c *connection) connect() (*hbaseclient.Client, error) {

@@ -26,7 +26,7 @@ type readField struct {
 
 func (f *readField) isRowKey() bool { return f.cell == "" && f.constant == nil }
 
-// decoded returns the column that decode delivers. A converter makes f.column of it.
+// decoded returns the column that decode delivers. A converter then converts it to f.column.
 func (f *readField) decoded() plugins.Column {
 	c := plugins.Column{Name: f.column.Name, Kind: plugins.KindString, Nullable: f.column.Nullable}
 	if f.binary || f.column.Kind == plugins.KindBytes {

@@ -10,8 +10,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// digests brings rows into the form in which written and stored rows are compared. The values of a row key cannot be
-// read back, for example from md5(...). So the form is a hash of the stored bytes in the first column, and 0 in all others.
+// digests prepares written and stored rows for comparison. The values in a row key, such as
+// md5(...), cannot be read back. So the first column gets a hash of the stored bytes, and
+// all others get 0.
 type digests struct{ hashes []uint64 }
 
 // fill replaces the values of b. stored has the form of encoder.stored, and may share memory with b.

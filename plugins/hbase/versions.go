@@ -67,7 +67,8 @@ func (v *versions) delivered() []readField {
 // position names the last cell.
 func (v *versions) position() string { return fmt.Sprintf("%d %d", v.number, v.timestamp) }
 
-// resume continues in the row key behind a position; with an empty position at the start of the next row.
+// resume continues after a position in the row with this key. With an empty position it
+// starts at the next row.
 func (v *versions) resume(key []byte, position string) (err error) {
 	v.rest, v.resumedKey = nil, nil
 	if position != "" {

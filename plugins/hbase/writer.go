@@ -103,8 +103,9 @@ func (w *writer) Open(_ context.Context, a plugins.Attempt) (_ *plugins.Manifest
 	return nil, err
 }
 
-// usesRunTime says that all cells have the time of the plan as their timestamp. A repeated row then adds no version, and
-// a process of this run that is still alive cannot overwrite the rows of a later run.
+// usesRunTime reports whether all cells have the plan time as their timestamp. A repeated
+// row then adds no version, and a leftover process of this run cannot overwrite the rows of
+// a later run.
 func (w *writer) usesRunTime() bool {
 	return w.config.Version == Version{} && !w.setup.Planned.IsZero()
 }

@@ -206,8 +206,9 @@ func (p *filterParser) predicate(at int, key plugins.Column) filter {
 	return nil
 }
 
-// comparison reads a value. accepted has those of <, = and > that make the comparison true. As in Hive,
-// both sides are numbers if one of them is.
+// comparison parses a value and returns a filter that compares the key with it. accepted
+// lists the results (<, =, >) that pass. As in Hive, both sides are numbers if one of them
+// is.
 func (p *filterParser) comparison(at int, key plugins.Column, accepted string) filter {
 	value, isNumber := p.value()
 	if p.err != nil {

@@ -61,7 +61,8 @@ func canonical(key plugins.Column, value string) (string, error) {
 	return formatValue(v, 0), nil
 }
 
-// canonicalValues returns the values in the name of a partition. One that is not of its type stays as it is.
+// canonicalValues returns the values in the name of a partition. A value that is invalid for
+// its type is unchanged.
 func canonicalValues(keys []metastore.Column, name string) []string {
 	values := metastore.ValuesOf(name)
 	values = append(values, make([]string, max(0, len(keys)-len(values)))...)[:len(keys)]
@@ -111,7 +112,7 @@ type partitioner struct {
 	*writer
 	// columns has the place of each partition key in a batch; -1 for a static one.
 	columns []int
-	// names are the partitions by the bytes of their values. distinct counts them.
+	// names maps encoded values to partition names. distinct is the set of these names.
 	names    map[string]string
 	distinct map[string]bool
 	key      []byte

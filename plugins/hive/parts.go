@@ -48,7 +48,7 @@ type partReader struct {
 	at     int // the open part
 	layout int // that of files
 	files  fileReader
-	// from has the place of each column among those of files. Where it is -1, fixed has the value.
+	// from has the index of each column in the files. If it is -1, the value is in fixed.
 	from    []int
 	fixed   []*plugins.Vector
 	vectors []plugins.Vector

@@ -47,8 +47,9 @@ func entryNames(entries []entry) []string {
 	return names
 }
 
-// entriesOf computes the statistics. An old row count is believed only if it was made for as many files
-// and bytes as there are: other tools add files without telling the metastore.
+// entriesOf computes the statistics. It trusts an old row count only if the stored numbers
+// of files and bytes still match, because other tools add files without updating the
+// metastore.
 func (w *writer) entriesOf(changes []filetarget.Change, stored map[string]*metastore.Partition) []entry {
 	entries := make([]entry, len(changes))
 	for i, c := range changes {
@@ -78,8 +79,9 @@ func (w *writer) unmoved(entries []entry, stored map[string]*metastore.Partition
 	return nil
 }
 
-// uncount removes row counts before files change, so that no query is answered from them meanwhile, or
-// after a crash. It alters also what has no count: a missing right then stops the commit in time.
+// uncount removes row counts before files change, so that no query uses a stale count, even
+// after a crash. It also alters partitions without a count, so that a missing privilege
+// stops the commit early.
 func (w *writer) uncount(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry) error {
 	stored, err := partitionsOf(ctx, client, t, entryNames(entries))
 	if err != nil {
@@ -130,7 +132,7 @@ func (w *writer) register(ctx context.Context, client *metastore.Client, t *meta
 	return w.storeCorrections(ctx, client, t, partitions)
 }
 
-// addMissing adds the partitions that stored lacks to the table, in one call, and then to stored.
+// addMissing creates the partitions that are not in stored, in one call, and adds them to stored.
 func (w *writer) addMissing(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry,
 	stored map[string]*metastore.Partition, locationOf func(entry) string) error {
 	var names []string
@@ -179,8 +181,8 @@ func (w *writer) storeCorrections(ctx context.Context, client *metastore.Client,
 	return alterPartitions(ctx, client, t, changed)
 }
 
-// correct compares the statistics of partitions with their folders, and returns those that differ. Somebody
-// else has written into these, so their rows become unknown.
+// correct updates and returns the partitions whose statistics differ from their folders.
+// Another writer has changed them, so their row count becomes unknown.
 func (w *writer) correct(ctx context.Context, partitions []*metastore.Partition) (changed []*metastore.Partition, _ error) {
 	for _, p := range partitions {
 		now, err := w.folder.Measure(ctx, p.Storage.Location)

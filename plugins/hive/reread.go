@@ -28,7 +28,7 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 		return nil, split, err
 	}
 	data.Parts, err = own.sealedParts(ctx, unit, nil)
-	if plugins.ReasonOf(err) == plugins.ReasonGone { // a partition may have a folder of its own choice
+	if plugins.ReasonOf(err) == plugins.ReasonGone { // a partition may have a custom location
 		err = own.askAbout(ctx, func(client *metastore.Client, t *metastore.Table) error {
 			loaded := map[string]bool{}
 			for _, f := range unit.Files {

@@ -66,8 +66,9 @@ func (w *writer) keepsFiles(e entry) bool {
 	return !e.IsLoaded || w.config.mode != filetarget.Overwrite
 }
 
-// isInLaterVersion says that this run has switched the partition, and that a later run has taken the files
-// into its own version. If the partition has moved without them, only an append can go on.
+// isInLaterVersion reports whether this run has switched the partition, and a later run has
+// taken the files into its own version. If the partition has moved without them, that is an
+// error, except in append mode.
 func (w *writer) isInLaterVersion(ctx context.Context, e entry, p *metastore.Partition) (bool, error) {
 	now := p.Storage.Location
 	if sameLocation(now, e.Location) || sameLocation(now, e.Version) {

@@ -189,8 +189,8 @@ func lengthDecimal(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict 
 	return decimalOf(c, v, p[from:end], end)
 }
 
-// decimalOf brings a decimal to its canonical form: leading zeros off, missing
-// digits of the scale added, surplus ones only taken off if they are zero.
+// decimalOf appends a decimal in canonical form. It removes leading zeros and pads the
+// fraction to the scale. It removes extra fraction digits only if they are zero.
 func decimalOf(c *resultColumn, v *plugins.Vector, text []byte, end int) verdict {
 	row, scale := v.Len(), c.column.Scale
 	if len(text) > 0 && text[0] == '-' {

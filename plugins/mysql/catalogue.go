@@ -110,9 +110,9 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 // unbounded is the length of MEDIUMTEXT. Lengths from there on count as unlimited.
 const unbounded = 1<<24 - 1
 
-// keyKind returns how values of a column are written as literals, or
-// KindInvalid if a comparison with a literal does not follow the order of the
-// index: floats are inexact, ENUM and SET sort by number but compare as text.
+// keyKind returns the kind of a key's literals. It is KindInvalid if comparisons do not
+// follow the index order: floats are inexact, and ENUM and SET sort by number but compare as
+// text.
 func keyKind(base, declared string) plugins.Kind {
 	switch base {
 	case "tinyint", "smallint", "mediumint", "int", "year", "bit":

@@ -124,8 +124,8 @@ func (r *Reader) execute(ctx context.Context, query string) ([]definition, error
 	return r.bulk.query(ctx, query)
 }
 
-// fallBack turns to the text protocol if err says that the server knows no
-// prepared statements and the job leaves the choice; else it returns err.
+// fallBack switches to the text protocol if the server has no prepared statements and the
+// job allows it. Otherwise it returns err.
 func (r *Reader) fallBack(err error) error {
 	if !errors.Is(err, errNoPrepare) || r.config.Protocol == protocolBinary {
 		return err

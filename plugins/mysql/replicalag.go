@@ -90,7 +90,7 @@ type transaction struct {
 
 // progress is a server's replication position, as transaction ids. The zero value means unknown.
 type progress struct {
-	newest  []transaction // what a plan made now counts on
+	newest  []transaction // the transactions that a new plan requires
 	written []transaction // the newest of each origin in the server's own log
 	applied []transaction // the newest of each domain that came by replication
 }
@@ -146,8 +146,8 @@ func lastOf(source, intervals string) []transaction {
 	return found
 }
 
-// lacks returns the first of the transactions that the server does not have; ""
-// if it has all, or tells nothing.
+// lacks returns the first transaction of since that the server is missing. It returns "" if
+// none is missing or the server's position is unknown.
 func (p progress) lacks(since string) string {
 	if len(p.written)+len(p.applied) == 0 {
 		return ""

@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// unpausedNetWrite is net_write_timeout, in seconds, of a connection whose result
-// cannot be ended and opened again, or must not be lost: a day.
+// unpausedNetWrite is a net_write_timeout of one day, in seconds. It is used if a result
+// cannot be suspended, or if the connection must not be lost.
 const unpausedNetWrite = 86400
 
 // begin makes r.bulk a connection without a result in flight, and takes the view
@@ -50,7 +50,7 @@ func (r *Reader) beginView(ctx context.Context, p sqlread.Split) error {
 // TABLE.
 const startView = "START TRANSACTION WITH CONSISTENT SNAPSHOT"
 
-// allowSlowClient makes the server wait for a writer that takes its time.
+// allowSlowClient raises net_write_timeout, so that the server waits for a slow writer.
 func (r *Reader) allowSlowClient(ctx context.Context, w *bulkConn) error {
 	err := w.run(ctx, fmt.Sprintf("SET SESSION net_write_timeout = %d", unpausedNetWrite))
 	if serverErrorOf(err) != nil {

@@ -165,7 +165,7 @@ func (r *Reader) joinView(ctx context.Context, server string) (*bulkConn, error)
 		return nil, r.lost(fmt.Errorf("the address leads to %s, the lock is on %s: name one server in the URL", w.who.server, server))
 	}
 	if err = r.allowSlowClient(ctx, w); err == nil {
-		err = w.askProgress(ctx) // before the view, which then has at least that
+		err = w.askProgress(ctx) // ask first, so that the view includes these transactions
 	}
 	if err == nil {
 		err = w.run(ctx, startView)
@@ -183,8 +183,8 @@ func (r *Reader) dial(ctx context.Context) (*bulkConn, error) {
 	return tryAddresses(ctx, r, 0, func(s sqlconn.Login) (*bulkConn, error) { return dialBulk(ctx, s, own) })
 }
 
-// connectInView makes r.bulk one of the two connections that have the view,
-// without a result in flight.
+// connectInView sets r.bulk to an idle connection in the snapshot. It uses the spare
+// connection if the first one is lost.
 func (r *Reader) connectInView(ctx context.Context, end int) error {
 	if r.usable() && r.inResult {
 		if err := r.interrupt(ctx); err != nil && ctx.Err() != nil {

@@ -43,7 +43,7 @@ func (r *Reader) Suspend(ctx context.Context) (isOver bool, err error) {
 	return true, nil
 }
 
-// errNoView is why a connection is closed rather than its query ended.
+// errNoView makes the caller close the connection instead of cancelling its query.
 var errNoView = errors.New("no view to keep")
 
 // interrupt cancels the current result and leaves the connection idle. After an error the

@@ -26,7 +26,7 @@ type sender struct {
 
 	loadStatement string
 	loadText      loadEncoder
-	loadPause     int // batches that go by INSERT at once
+	loadPause     int // number of next batches that skip LOAD DATA
 	loadFailures  int // in a row
 	noPrepare     bool
 	large         []largeRow // of the batch

@@ -16,8 +16,8 @@ type prepared struct {
 	bound bool // the server knows the types of the parameters
 }
 
-// closeStatements frees the statements of the attempt before. The server limits their number for
-// all its clients together. It does not answer.
+// closeStatements frees the prepared statements of the previous attempt, because all clients
+// share one limit. The server does not answer this command.
 func (s *session) closeStatements(ctx context.Context) error {
 	for rows, p := range s.statements {
 		end, err := s.guard(ctx)

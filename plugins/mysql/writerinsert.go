@@ -9,9 +9,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Rows of the prepared INSERTs: a batch is cut into pieces of these sizes, the
-// largest first, so that the server parses few statements. What is left goes as
-// text.
+// preparedRows are the row counts of prepared INSERTs. A batch is cut into these sizes,
+// largest first, so that the server parses few statements. The remaining rows are sent as
+// SQL text.
 var preparedRows = [...]int{1024, 128, 16}
 
 // maxParameters is the most that a prepared statement of the server takes.
@@ -58,8 +58,7 @@ func (w *sender) insertAll(ctx context.Context, b *plugins.Batch, rows []int32) 
 	return nil
 }
 
-// pieceOf returns how many of the rows the next statement takes: as batchSize
-// and the server's largest packet allow.
+// pieceOf returns the number of rows for the next statement, within batchSize and the packet limit.
 func (w *sender) pieceOf(b *plugins.Batch, rows []int32) int {
 	most := min(len(rows), w.config.BatchSize)
 	bytes := 0
@@ -99,8 +98,8 @@ func (w *sender) insertPiece(ctx context.Context, b *plugins.Batch, rows []int32
 	return w.insertPrepared(ctx, b, rows)
 }
 
-// insertPrepared sends the rows by a prepared statement, or written out where the
-// server takes none.
+// insertPrepared sends the rows by a prepared statement, or as SQL text if the server cannot
+// prepare it.
 func (w *sender) insertPrepared(ctx context.Context, b *plugins.Batch, rows []int32) error {
 	if w.noPrepare {
 		return w.insertText(ctx, b, rows)
@@ -129,8 +128,8 @@ func (w *sender) preparedSQL(rows int) string {
 	return head + strings.Repeat(row+",", rows-1) + row + tail
 }
 
-// insertText sends the rows in one statement written out. A large row goes by a
-// prepared statement instead, in which bytes take half the room.
+// insertText sends the rows as the SQL text of one statement. A large row uses a prepared
+// statement instead, where binary values need half the space.
 func (w *sender) insertText(ctx context.Context, b *plugins.Batch, rows []int32) error {
 	if len(rows) == 1 && !w.noPrepare && w.sizeOf(b, int(rows[0])) >= w.packetBytes && len(w.columns) <= maxParameters {
 		return w.insertPrepared(ctx, b, rows)

@@ -36,10 +36,9 @@ type session struct {
 
 var _ sqlwrite.Session = (*session)(nil)
 
-// dialSession connects, logs in and prepares the session, all within
-// s.ConnectTimeout. local lets the server ask for LOAD DATA LOCAL's data; it
-// never gets anything but what load was called with. several lets one text hold several
-// statements.
+// dialSession connects, logs in and prepares the session, all within s.ConnectTimeout. local
+// allows LOAD DATA LOCAL; the server only ever gets the data passed to load. several allows
+// more than one statement in a query.
 func dialSession(ctx context.Context, s sqlconn.Login, list []setup, local, several bool) (*session, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.ConnectTimeout)
 	defer cancel()

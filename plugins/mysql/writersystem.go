@@ -121,7 +121,7 @@ func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, rep
 func (writerSQL) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
 	for _, catalogue := range []struct{ table, name string }{
 		{"innodb_sys_tables", "CONVERT(CONVERT(%s USING filename) USING binary)"}, // MariaDB
-		{"innodb_tables", "%s"}, // MySQL, which has no function for how it spells names that are not plain
+		{"innodb_tables", "%s"}, // MySQL has no function that encodes special characters in names
 	} {
 		rows, err := c.Query(ctx, "SELECT CONCAT(COUNT(*), '.', SUM(table_id)) FROM information_schema."+catalogue.table+
 			" WHERE SUBSTRING_INDEX(SUBSTRING_INDEX(name, '#P#', 1), '#p#', 1) = CONCAT("+

@@ -143,7 +143,7 @@ func (o object) addColumns(ctx context.Context, f *sqlrows.Table) error {
 			bytes: number(row[4], 0), characters: number(row[5], 0), countsBytes: sqlconn.Text(row[6]) == "B"}
 		c, sets := d.column(name, sqlconn.Text(row[7]) == "Y"), charsets{number(row[11], 0), number(row[12], 0)}
 		read := sqlread.TableColumn{Name: name, Type: c.SourceType, Nullable: c.Nullable, Column: c, Hidden: hidden, BecomesNull: typeOf(c).isLOB}
-		// A position must come back as it is stored: no nanoseconds, no conversion of characters.
+		// A key must be read exactly as stored, so nanoseconds and character conversion rule it out.
 		if typeOf(c).isKey && (c.Kind == plugins.KindDecimal || d.scale <= secondDigits) && (c.Kind != plugins.KindString || sets.database == al32utf8) {
 			read.KeyKind = c.Kind
 		}

@@ -11,7 +11,7 @@ import (
 	ora "github.com/sijms/go-ora/v2"
 )
 
-// begin is no SQL of Oracle. It tells a conn to stop committing each statement.
+// begin is not sent to Oracle. It turns off the autocommit of a conn.
 const begin = "BEGIN"
 
 // closeLimit bounds the closing of a cursor or a session.
@@ -22,7 +22,7 @@ const closeLimit = 30 * time.Second
 type conn struct {
 	driver *ora.Connection
 	tx     driver.Tx // nil if no transaction is open
-	// life ends with cut, and the socket with it.
+	// life is cancelled by cut, which also closes the socket.
 	life context.Context
 	cut  context.CancelFunc
 	intake
@@ -55,7 +55,7 @@ func (c *conn) call(ctx context.Context, f func() error) error {
 	return c.failure(ctx, recovered(f))
 }
 
-// failure ends the connection after any error but the refusal of one statement.
+// failure closes the connection after an error, unless the server only refused one statement.
 func (c *conn) failure(ctx context.Context, err error) error {
 	code := codeOf(err)
 	if code != 0 {

@@ -125,8 +125,8 @@ func isMissing(err error) bool { return hasCode(err, oraNoTable) }
 
 func isUnsure(err error) bool { return !hasCode(err, oraRolledBack) }
 
-// rowFaults are the errors that one row causes by its content. Oracle 11 does not say what is
-// wrong with an array; the single row tells it then.
+// rowFaults are the errors that one row causes by its content. Oracle 11 gives no cause for
+// a failed array, only for a row that is sent alone.
 var rowFaults = map[plugins.RowCode][]int{
 	plugins.RowDuplicate:  {oraDuplicate},
 	plugins.RowNull:       {1400, 1407},

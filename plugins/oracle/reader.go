@@ -114,8 +114,9 @@ func (r *reader) Send(ctx context.Context, s sqlread.Split, behind sqlread.Tuple
 		Err: errors.New("the table or a partition was moved, truncated or dropped after the table was split by ROWID")}
 }
 
-// condition returns that of the job. For a key of several columns it adds the range of the first
-// one. The exact bounds have ORs, for which Oracle may scan the whole index in every split.
+// condition returns the job's WHERE condition. For a composite key it adds the range of the
+// first column. The exact bounds contain ORs, for which Oracle may scan the whole index in
+// every split.
 func (r *reader) condition(s sqlread.Split, behind sqlread.Tuple) string {
 	own, low := r.Job.Selection(s, nil).Where, s.Low
 	if len(behind) > 0 {

@@ -17,7 +17,7 @@ var _ sqlread.Cutter = (*reader)(nil)
 const (
 	// sampledRows is the size of a sample for each piece. Rows come in whole blocks.
 	sampledRows = 2000
-	// sparsest is the smallest sample: one of so many blocks.
+	// sparsest sets the smallest sample: 1 in this many blocks.
 	sparsest = 100_000
 )
 
@@ -64,8 +64,7 @@ func isExact(key []sqlread.KeyColumn, bound sqlread.Tuple) bool {
 	return true
 }
 
-// sample finds the smallest sample of a table that has so many rows, and estimates the rows of
-// the table.
+// sample finds the smallest sample with at least wanted rows, and estimates the table's row count.
 func (r *reader) sample(ctx context.Context, end int, t sqlconn.Table, wanted int) (from string, rows int, err error) {
 	for oneOf := sparsest; ; oneOf /= 10 {
 		if from = t.Quoted(quotes); oneOf > 1 {

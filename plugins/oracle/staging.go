@@ -71,7 +71,8 @@ func (o object) definitions(ctx context.Context) (parts []string, err error) {
 	return parts, err
 }
 
-// refuseStaging finds what keeps DELETE and INSERT ... SELECT from replacing the rows of a table.
+// refuseStaging returns an error if DELETE and INSERT ... SELECT cannot replace the rows of
+// the table.
 func refuseStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
 	o, err := resolve(ctx, c.Query, target)
 	if err == nil {

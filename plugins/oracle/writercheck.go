@@ -17,9 +17,9 @@ func isStandby(ctx context.Context, ask sqlrows.Ask) bool {
 	return err == nil && sqlconn.Text(rows[0][0]) == "PHYSICAL STANDBY"
 }
 
-// trials are statements that need a privilege and change no row. They find what the dictionary
-// hardly tells: nested roles, ANY privileges, read-only tables. Their arguments are the table, its
-// columns, as many NULLs, and the last column.
+// trials are statements that need a privilege but change no row. They cover cases that are
+// hard to see in the dictionary: nested roles, ANY privileges, read-only tables. Their
+// arguments are the table, its columns, one NULL per column, and the last column.
 var trials = map[string]string{
 	"INSERT": "INSERT INTO %[1]s (%[2]s) SELECT %[3]s FROM DUAL WHERE 1 = 0",
 	"UPDATE": "UPDATE %[1]s SET %[4]s = NULL WHERE 1 = 0",
@@ -79,7 +79,7 @@ func try(ctx context.Context, c sqlwrite.Conn, key, table string, columns []stri
 			_, _ = c.Exec(ctx, "ROLLBACK") // a session that is lost rolls back, too
 		}
 		if err == nil || meaningOf(err).Reason != plugins.ReasonPermission && !hasCode(err, oraIdentity) {
-			continue // the trial itself may be what Oracle dislikes
+			continue // other errors may be caused by the trial statement itself
 		}
 		f := plugins.FindingOf(key, fault("try "+privilege+" on "+table, err))
 		if hasCode(err, oraPrivileges) {

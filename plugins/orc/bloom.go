@@ -14,8 +14,7 @@ type bloomWriter struct {
 	message []byte // BloomFilterIndex
 }
 
-// newBloomWriter makes filters for groups of rows values, which find a value that is not there with
-// the given probability.
+// newBloomWriter creates filters for row groups of the given size. rate is the false positive rate.
 func newBloomWriter(rows int, rate float64) *bloomWriter {
 	size := int(-float64(rows) * math.Log(rate) / (math.Ln2 * math.Ln2))
 	size += 64 - size%64
@@ -51,7 +50,7 @@ func (w *bloomWriter) floats(v []float64) {
 		return
 	}
 	for _, x := range v {
-		if x == 0 { // 0 and -0 are found by each other
+		if x == 0 { // a search for 0 must find -0, and the reverse
 			w.int(0)
 			w.int(math.MinInt64)
 			continue

@@ -30,7 +30,7 @@ func gregorianDay(day int64) int64 {
 	return time.Date(int(year), time.Month(month), int(dayOfMonth), 0, 0, 0, 0, time.UTC).Unix() / secondsPerDay
 }
 
-// shortZones are names of Java that the table of zones does not have or means otherwise.
+// shortZones are Java zone names that the time zone database lacks or defines differently.
 var shortZones = map[string]string{
 	"ACT": "Australia/Darwin", "AET": "Australia/Sydney", "AGT": "America/Argentina/Buenos_Aires", "ART": "Africa/Cairo",
 	"AST": "America/Anchorage", "BET": "America/Sao_Paulo", "BST": "Asia/Dhaka", "CAT": "Africa/Harare", "CNT": "America/St_Johns",

@@ -95,8 +95,9 @@ func (c *compressor) chunk(src []byte, choice *deflateChoice) ([]byte, error) {
 	return c.out, nil
 }
 
-// deflateChoice is which writer compresses a stream better. The one that looks for repetitions
-// stores data without any as it is, although keys and digits need far less than 8 bits for a byte.
+// deflateChoice remembers which writer compresses a stream better. The deflate writer leaves
+// data without repetitions uncompressed, although keys and digits need far fewer than 8 bits
+// per byte.
 type deflateChoice struct {
 	writer *flate.Writer
 	// left is the number of chunks until both are tried again.

@@ -122,8 +122,8 @@ func appendPadded(to []byte, v uint64) []byte {
 	return append(to, room[:]...)
 }
 
-// ParseDecimal reads a number such as -12.50 and returns it without its point, for a column with
-// scale digits behind it. It is not ok if it is no such number, would lose digits, or has more than 38.
+// ParseDecimal parses a number such as -12.50 and returns its unscaled value for the given
+// scale. ok is false if the text is invalid, would lose digits, or has more than 38 digits.
 func ParseDecimal(text []byte, scale int) (low, high int64, ok bool) {
 	at := 0
 	negative := len(text) > 0 && text[0] == '-'

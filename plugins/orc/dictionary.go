@@ -12,9 +12,9 @@ type dictionary struct {
 	data []byte   // the texts one after the other
 	ends []int    // where text i ends
 	hash []uint32 // of text i
-	// slots has the number of a text plus 1 where its hash leads to, or behind that place.
+	// slots is a hash table with linear probing. An entry is the number of a text plus 1.
 	slots []int32
-	// seen is the row group that had text i last; its statistics contain it already.
+	// seen has the last row group that had text i. Its statistics already include the text.
 	seen []int32
 }
 

@@ -53,7 +53,7 @@ type field struct {
 	bytes  []byte
 }
 
-// int returns a length or a count, or -1 if it is no possible one.
+// int returns a length or a count, or -1 if it overflows int64.
 func (f *field) int() int64 {
 	if f.value > math.MaxInt64 {
 		return -1

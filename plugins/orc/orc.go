@@ -59,6 +59,6 @@ const (
 	magic = "ORC"
 	// writerCode identifies an unregistered writer, so readers do not apply workarounds for other programs.
 	writerCode = 0x77656674
-	// writerVersion is the first number that is free for a program of its own.
+	// writerVersion is the first version number that a new writer program may use.
 	writerVersion = 6
 )

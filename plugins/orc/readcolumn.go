@@ -17,8 +17,8 @@ type columnReader struct {
 
 // valueReader reads the values of a column.
 type valueReader interface {
-	// read appends n values to v. Bit i of mask is set if value i is not NULL; count of them are. A
-	// mask that is nil means that all are there.
+	// read appends n values to v, of which count are not NULL. Bit i of mask is set if value i
+	// is not NULL. A nil mask means no NULLs.
 	read(v *Vector, n, count int, mask []uint64) error
 	// fits returns how many of the next n values, at least 1, have together no more than about
 	// limit bytes.

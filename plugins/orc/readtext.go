@@ -64,8 +64,8 @@ func (v *Vector) trim(n int) {
 
 func (r *textReader) fits(n, limit int) int { return fitting(r.lengths.peek(n), n, int64(limit)) }
 
-// fitting returns how many values, at least 1, have together no more than limit. There may be fewer
-// lengths than values, because those behind them are NULL.
+// fitting returns how many values fit into limit, but at least 1. lengths may have fewer
+// than n entries, because the remaining values are NULL.
 func fitting(lengths []int64, n int, limit int64) int {
 	total := int64(0)
 	for i, k := range lengths {

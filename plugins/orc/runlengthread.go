@@ -64,7 +64,7 @@ func (r *intReader) skip(n int64) error {
 	return nil
 }
 
-// seek goes to a place of the row index, and returns the numbers behind it.
+// seek moves to a row index position, and returns the unused rest of positions.
 func (r *intReader) seek(positions []uint64) ([]uint64, error) {
 	r.values, r.at, r.failed = r.values[:0], 0, nil
 	positions, err := r.streamReader.seek(positions)
@@ -172,7 +172,7 @@ func (r *intReader) decoded(u uint64) int64 {
 	return int64(u)
 }
 
-// grow returns the n values behind those that are there.
+// grow extends r.values by n values and returns the new part.
 func (r *intReader) grow(n int) []int64 {
 	have := len(r.values)
 	for cap(r.values) < have+n {

@@ -10,7 +10,7 @@ type intWriter struct {
 	streamWriter
 	signed bool
 	held   []int64 // fewer than a run
-	// repeated is how often value comes before what is held; only one of them is in use.
+	// repeated counts pending copies of value. Only one of repeated and held is in use at a time.
 	value    int64
 	repeated int
 }
@@ -116,7 +116,7 @@ func (w *intWriter) width(s *shape) int {
 func (w *intWriter) run(v []int64) {
 	s := shapeOf(v)
 	width := w.width(&s)
-	// A run of equal values of its own costs about 4 bytes and its value.
+	// A separate run for equal values costs about 4 bytes plus the value.
 	long := max(minRepeat, 33/width+2)
 	if s.equal < long-1 {
 		w.different(v, &s)

@@ -214,7 +214,7 @@ func (s *streamReader) uvarint() (uint64, error) {
 	}
 }
 
-// seek goes to a place of the row index, and returns the numbers behind it.
+// seek moves to a row index position, and returns the unused rest of positions.
 func (s *streamReader) seek(positions []uint64) ([]uint64, error) {
 	need := 2
 	if s.rows.file.compression == None {

@@ -88,7 +88,7 @@ func (s *streamWriter) chunk(p []byte) {
 	s.done += int64(len(p))
 }
 
-// append adds bytes of any length without a copy of all of them in raw.
+// append adds any number of bytes. It copies at most one chunk at a time to raw.
 func (s *streamWriter) append(p []byte) {
 	for len(s.raw)+len(p) >= s.out.chunkSize {
 		n := s.out.chunkSize - len(s.raw)

@@ -129,7 +129,7 @@ func (w *Writer) write(p []byte) error {
 	return err
 }
 
-// checkRows is after how many rows the writer looks at its memory.
+// checkRows is the number of rows between two checks of the memory use.
 const checkRows = 2048
 
 // Write writes the rows [from, to). There is a vector for each column. Values that the types
@@ -184,7 +184,7 @@ func (w *Writer) writeRows(rows *Vector, from, to int) error {
 	return nil
 }
 
-// HeldBytes is about how many bytes the rows will take that are not written yet.
+// HeldBytes estimates how many bytes the buffered rows will take in the file.
 func (w *Writer) HeldBytes() int64 { return w.out.bytes + w.root.pending() }
 
 // Rows counts the rows.

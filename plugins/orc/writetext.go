@@ -122,7 +122,7 @@ func (w *textWriter) begin() {
 	}
 }
 
-// check changes to direct texts if the dictionary does not pay.
+// check switches to direct encoding if too many texts are distinct.
 func (w *textWriter) check() {
 	if float64(len(w.dictionary.ends)) <= dictionaryLimit*float64(len(w.rows)) {
 		return

@@ -79,8 +79,8 @@ func instantOf(second int64, zone *time.Location) int64 {
 	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), 0, zone).Unix()
 }
 
-// shortNanos leaves out zeros at the end, if there are at least two: the lowest 3 bits say how
-// many, less 1.
+// shortNanos removes trailing zeros if there are at least two. The lowest 3 bits hold their
+// number minus 1.
 func shortNanos(n int64) int64 {
 	if n%100 != 0 {
 		return n << 3

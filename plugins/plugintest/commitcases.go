@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// sealedSurvives seals with values that are never closed, as a killed process
-// leaves them, and commits with another.
+// sealedSurvives seals units and leaves the writer open, as a killed process does. Another
+// writer then commits them.
 func sealedSurvives(ctx context.Context, s *Writer) error {
 	return s.onRun(ctx, func(r *run) (err error) {
 		at, err := r.open(ctx, 1, 0, 1)
@@ -150,8 +150,8 @@ func onlyAccepted(ctx context.Context, s *Writer) error {
 	})
 }
 
-// committer runs use with the run's Committer and some sealed units, or does
-// nothing for a writer that is none.
+// committer calls use with the run's Committer and some sealed units. It does nothing if the
+// writer is not a Committer.
 func (s *Writer) committer(ctx context.Context, use func(r *run, c plugins.Committer, units []sealed) error) error {
 	return s.onRun(ctx, func(r *run) error {
 		c, ok := r.control.(plugins.Committer)
@@ -172,8 +172,7 @@ func (s *Writer) committer(ctx context.Context, use func(r *run, c plugins.Commi
 
 func preparesAgain(ctx context.Context, s *Writer) error {
 	return s.committer(ctx, func(r *run, _ plugins.Committer, units []sealed) error {
-		// A successor of the same generation number never exists, but one
-		// that died between the two steps does.
+		// Two successors never share a generation number, but one may die between Prepare and Fence.
 		err := r.asSuccessor(func(w plugins.Writer) error {
 			c := w.(plugins.Committer)
 			return errors.Join(c.Prepare(ctx), c.Prepare(ctx), c.Fence(ctx, 2, nil), c.Fence(ctx, 2, nil))
@@ -208,8 +207,8 @@ func plansAgain(ctx context.Context, s *Writer) error {
 	})
 }
 
-// commitInterrupted tries every place at which a commit can break off, and has
-// a successor begin the written plan from its first operation.
+// commitInterrupted stops a commit after each operation in turn. A successor then applies
+// the whole plan again.
 func commitInterrupted(ctx context.Context, s *Writer) error {
 	for done := 0; ; done++ {
 		over := false
@@ -229,7 +228,7 @@ func commitInterrupted(ctx context.Context, s *Writer) error {
 				if err := r.shows(ctx, units...); err != nil {
 					return err
 				}
-				// The dead one was not dead: it repeats what is done.
+				// The first committer is still alive and repeats the finished operations.
 				if err := apply(ctx, r.control, ops); err != nil {
 					return fmt.Errorf("repeated when all was done: %w", err)
 				}

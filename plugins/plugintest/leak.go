@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// leaks runs use twice, the first time to let drivers start what they share
-// for good, and says whether goroutines of the second run are left.
+// leaks calls use twice, and returns an error if the second call leaks goroutines. The first
+// call lets drivers start their permanent goroutines.
 func leaks(use func() error) error {
 	if err := use(); err != nil {
 		return err

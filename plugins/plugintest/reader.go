@@ -66,8 +66,8 @@ type content struct {
 	marks   []mark
 }
 
-// read reads a split from a position to its end, into one batch that is
-// spoilt after each Read.
+// read reads a split from a position to its end. It reuses one batch, and overwrites it with
+// garbage after each Read.
 func (s *Reader) read(ctx context.Context, r plugins.Reader, split plugins.Split, from plugins.Position, by size) (content, error) {
 	var c content
 	if err := r.Open(ctx, split, from); err != nil {

@@ -365,7 +365,7 @@ func checkReader(ctx context.Context, s *Reader) error {
 	return compareLists(after.rows, before.rows)
 }
 
-// check runs a plugin's check, if it has one, on an end where all is well.
+// check runs the plugin's Check, if it has one, and expects no failure.
 func check(ctx context.Context, plugin any) error {
 	checker, ok := plugin.(plugins.Checker)
 	if !ok {

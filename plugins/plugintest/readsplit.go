@@ -15,10 +15,10 @@ import (
 // middle of things.
 const fewRows = 97
 
-// ReadSplit reads a split from a position, for at most a minute, and returns its
-// rows as texts ("7|NULL|x'FF'") and the refusals; with an error, those before
-// it. seen, unless nil, is called after each batch with its position and the
-// number of rows so far. The reader stays open.
+// ReadSplit reads a split from a position, for at most a minute. It returns the rows as
+// texts ("7|NULL|x'FF'") and the refusals. After an error it returns those read so far. If
+// seen is not nil, it is called after each batch with the position and the row count so far.
+// The reader stays open.
 func ReadSplit(ctx context.Context, r plugins.Reader, columns []plugins.Column, split plugins.Split, from plugins.Position,
 	seen func(plugins.Position, int)) (rows []string, refused []plugins.RowError, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)

@@ -59,9 +59,8 @@ func readsBackUnits(ctx context.Context, s *Writer) error {
 	})
 }
 
-// readsBackRuns is the case for writers that are a plugins.RunRereader: all that was
-// sealed is read back by others with the hash of what was written, before the commit
-// and behind it, and what was not sealed is not there.
+// readsBackRuns checks that a plugins.RunRereader reads back exactly the sealed rows, with
+// the hash of the written rows. Other writer values read them, before and after the commit.
 func readsBackRuns(ctx context.Context, s *Writer) error {
 	return s.onRun(ctx, func(r *run) (err error) {
 		if _, ok := r.control.(plugins.RunRereader); !ok {
@@ -80,7 +79,7 @@ func readsBackRuns(ctx context.Context, s *Writer) error {
 			return err
 		}
 		defer closing(&err, at.w)
-		if s.VisibleAtWrite { // unsealed rows stay, so they are rows that were sealed before
+		if s.VisibleAtWrite { // unsealed rows stay visible, so repeat rows that are already sealed
 			r.next = 1
 		}
 		if err := at.write(ctx, 3); err != nil {
@@ -106,7 +105,7 @@ func (r *run) runReadsBack(ctx context.Context, units ...sealed) error {
 	return r.asSuccessor(func(w plugins.Writer) error {
 		rows, hash, err := HashRun(ctx, w.(plugins.RunRereader), r.columns)
 		if errors.Is(err, plugins.ErrNotReadable) {
-			return nil // by its settings: it is for the plugin's own tests to say which
+			return nil // depends on the settings, which the plugin's own tests cover
 		}
 		if err != nil {
 			return err

@@ -108,7 +108,7 @@ func checkColumn(v *plugins.Vector, c plugins.Column, rows int) error {
 	return nil
 }
 
-// checkValue holds a value against what its column declares.
+// checkValue checks a value against the declared type of its column.
 func checkValue(text []byte, v *plugins.Vector, i int, c plugins.Column) error {
 	var back plugins.Vector
 	back.Reset(c.Kind)
@@ -132,7 +132,7 @@ func checkValue(text []byte, v *plugins.Vector, i int, c plugins.Column) error {
 	return nil
 }
 
-// scribble spoils everything in a batch that somebody might have kept.
+// scribble overwrites a batch with garbage, to detect plugins that keep its memory.
 func scribble(b *plugins.Batch) {
 	for c := range b.Columns {
 		v := &b.Columns[c]

@@ -52,9 +52,8 @@ func report(t *testing.T, err error) {
 	}
 }
 
-// named is one sentence of the contract about S. A case returns an error
-// instead of taking a *testing.T, so that the suite can be tested: on a plugin
-// that breaks the sentence it must return one.
+// named is the test case for one rule of the contract about S. It returns an error instead
+// of taking a *testing.T, so that the suite itself can be tested with faulty plugins.
 type named[S any] struct {
 	name  string
 	check func(ctx context.Context, s S) error

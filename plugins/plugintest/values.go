@@ -8,9 +8,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// appendRow appends the row that number stands for: in the first column, if it
-// is an integer and not nullable, the number itself, as a key; in the others a
-// NULL or extreme of the kind, within what the column declares.
+// appendRow appends the test row with the given number. The first column gets the number as
+// a key, if it is an integer and not nullable. Other columns get NULL or an extreme value of
+// their declared type.
 func appendRow(b *plugins.Batch, columns []plugins.Column, number int) {
 	for c := range columns {
 		v := &b.Columns[c]

@@ -141,7 +141,7 @@ func (r *run) open(ctx context.Context, generation int64, split, number int) (*a
 	return at, nil
 }
 
-// write writes n good rows in one batch, which it spoils afterwards.
+// write writes n good rows in one batch, and then overwrites the batch with garbage.
 func (at *attempt) write(ctx context.Context, n int) error {
 	b := plugins.NewBatch(at.run.s.Columns)
 	for range n {
@@ -219,8 +219,8 @@ func (r *run) commit(ctx context.Context, w plugins.Writer, units ...sealed) err
 	return apply(ctx, w, ops)
 }
 
-// insist makes a call of a Committer as the engine does: again after an error of the
-// moment. Another value of the same run may have ended its connection.
+// insist retries a Committer call after a Transient or Lost error, as the engine does.
+// Another writer of the same run may have ended its connection.
 func insist(call func() error) error {
 	err := call()
 	for range 2 {
@@ -265,8 +265,7 @@ func apply(ctx context.Context, w plugins.Writer, ops []plugins.Op) error {
 	return nil
 }
 
-// ends commits the units, and looks whether the target then shows them and
-// nothing else.
+// ends commits the units, and checks that the target shows exactly their rows.
 func (r *run) ends(ctx context.Context, units ...sealed) error {
 	if err := r.commit(ctx, r.control, units...); err != nil {
 		return err
@@ -274,7 +273,7 @@ func (r *run) ends(ctx context.Context, units ...sealed) error {
 	return r.shows(ctx, units...)
 }
 
-// shows says how the target differs from holding exactly the units' rows.
+// shows returns an error unless the target shows exactly the units' rows.
 func (r *run) shows(ctx context.Context, units ...sealed) error {
 	if r.s.Blind {
 		return nil

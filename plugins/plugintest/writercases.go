@@ -212,7 +212,7 @@ func describesUnit(ctx context.Context, s *Writer) error {
 	})
 }
 
-// checkManifest holds a manifest against the unit it describes.
+// checkManifest compares a manifest with the unit that it describes.
 func checkManifest(m plugins.Manifest, a plugins.Attempt, u plugins.Unit) error {
 	if m.Split != a.Split.ID || m.Number != a.Number || m.Generation != a.Generation {
 		return fmt.Errorf("manifest of split %d, attempt %d, generation %d, want %d, %d, %d",

@@ -14,8 +14,8 @@ type Config struct {
 	sqlread.Config
 	// Schema is the schema of tables that are named without one.
 	Schema string `json:"schema"`
-	// SpecialValue says what happens to infinite dates and times and of NaN
-	// and infinity in numeric: error or null.
+	// SpecialValue is the policy for infinite dates and times, and for NaN and infinity in
+	// numeric: error or null.
 	SpecialValue string `json:"specialValue"`
 	sqlread.Ignored
 }

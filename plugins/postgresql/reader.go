@@ -19,7 +19,7 @@ type Reader struct {
 	exporter *session // holds an exported snapshot
 	attached string   // the token of the snapshot that every session joins
 	query    sqlread.Selection
-	outer    func(query string) string // brings the columns of query into forms that have a decoder; nil if it needs nothing around it
+	outer    func(query string) string // wraps query to cast its columns to types with a decoder; nil if not needed
 	session  *session                  // of the open split
 	end      int                       // the server that it leads to
 	decoder  *decoder

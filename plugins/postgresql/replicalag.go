@@ -15,7 +15,7 @@ type progress struct {
 	cluster  string // system identifier: equal on a server and its physical standbys
 	timeline string // counts promotions; empty on a standby
 	at       string // the place in the log: 0/3000060
-	promoted string // where it stopped being a standby, if it did since it was started
+	promoted string // the position of its promotion, if it was promoted since its start
 }
 
 const askProgressSQL = "SELECT (SELECT system_identifier FROM pg_control_system()), " +

@@ -52,8 +52,7 @@ func (r *Reader) Cut(ctx context.Context, end int, t sqlconn.Table, k sqlread.Ta
 	return list, nil
 }
 
-// cutDense cuts a single integer key without large gaps; nil says that it is
-// none.
+// cutDense cuts a single integer key without large gaps. It returns nil for any other key.
 func (n *session) cutDense(ctx context.Context, t sqlconn.Table, k sqlread.TableKey, rows int64, pieces int) ([]sqlread.Piece, error) {
 	if len(k.Columns) != 1 || k.Columns[0].Kind != plugins.KindInt64 || rows < 0 {
 		return nil, nil

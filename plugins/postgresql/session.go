@@ -38,8 +38,8 @@ const (
 const noLimits = "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN " +
 	"('transaction_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout')"
 
-// sessionStatements returns the statements of a session: its form and rest, the job's own, and
-// the form again.
+// sessionStatements returns the statements of a session: form, rest and own. It repeats form
+// after own, because the job's statements may change the formats.
 func sessionStatements(form, rest string, own []string) []string {
 	list := append([]string{form + "; " + rest + "; " + noLimits}, own...)
 	if len(own) > 0 {

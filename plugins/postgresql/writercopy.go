@@ -122,7 +122,7 @@ func (w *sender) sendInParts(ctx context.Context, b *plugins.Batch, rows []int32
 	return nil
 }
 
-// send moves rows in one COPY under a savepoint, which an error returns to:
+// send sends rows in one COPY. After an error it rolls back to a savepoint:
 //
 //	first of the unit   BEGIN; SAVEPOINT s; COPY ...
 //	later               RELEASE SAVEPOINT s; SAVEPOINT s; COPY ...

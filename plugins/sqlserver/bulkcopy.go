@@ -27,7 +27,7 @@ type bulkCopy struct {
 // the next call.
 type encoder func(v *plugins.Vector, i int) any
 
-// newBulkCopy returns the copy into the target if direct is true, else that into rowsTable.
+// newBulkCopy returns a bulk copy into the target if direct is true, and otherwise into rowsTable.
 func newBulkCopy(sent []sqlwrite.Sent, written []column, direct bool) *bulkCopy {
 	b := new(bulkCopy)
 	for i, c := range written {
@@ -70,7 +70,7 @@ func (b *bulkCopy) run(ctx context.Context, c *mssql.Conn, table string) (int64,
 	return stored, err
 }
 
-// encoder returns that of the column's values for a column of the type wire.
+// encoder returns the function that encodes the column's values as the type wire.
 func (c column) encoder(wire sqlType) encoder {
 	switch kinds[wire.name] {
 	case plugins.KindBool:

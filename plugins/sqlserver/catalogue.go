@@ -153,8 +153,9 @@ func (c column) source() sqlread.TableColumn {
 	return s
 }
 
-// source describes the index for readers. Only the clustered index has whole rows in its order.
-// A key ends with a time of seven digits, because weft cannot name one such value.
+// source describes the index for readers. Only the clustered index stores whole rows in its
+// order. Key columns after a time with seven digits are unusable, because weft keeps only
+// six digits.
 func (x index) source(columns []column) sqlread.Index {
 	s := sqlread.Index{Columns: x.columns, Unique: x.unique}
 	exact := x.descending == 0 || x.descending == len(x.columns)

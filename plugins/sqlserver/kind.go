@@ -16,8 +16,8 @@ type sqlType struct {
 	bytes, precision, scale int
 }
 
-// kinds says as what weft reads and writes each type. Types that are not here are those of
-// the CLR, such as geometry and hierarchyid. Their values are bytes.
+// kinds maps SQL Server's types to kinds. The missing types are CLR types, such as geometry
+// and hierarchyid. Their values are bytes.
 var kinds = map[string]plugins.Kind{
 	"bit": plugins.KindBool, "tinyint": plugins.KindInt64, "smallint": plugins.KindInt64, "int": plugins.KindInt64, "bigint": plugins.KindInt64,
 	"real": plugins.KindFloat32, "float": plugins.KindFloat64,

@@ -20,11 +20,11 @@ func isReadOnly(ctx context.Context, ask sqlrows.Ask) bool {
 // permission is one that a writer needs. key is the setting that makes it necessary.
 type permission struct {
 	key, name string
-	// class is OBJECT, SCHEMA or DATABASE, and on the quoted name of one.
+	// class is OBJECT, SCHEMA or DATABASE. The field on is its quoted name.
 	class, on string
 }
 
-// checkPermissions reports those that the user lacks.
+// checkPermissions reports the permissions that the user lacks.
 func checkPermissions(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, _ *sqlwrite.Table, key string) (found []plugins.Finding) {
 	const op = "look up the user's permissions"
 	needed, err := permissionsOf(ctx, c, w, key)

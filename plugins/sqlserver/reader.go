@@ -82,8 +82,8 @@ func (r *reader) Parse(ctx context.Context, end int, query string) error {
 	return err
 }
 
-// Last implements sqlread.Rows. The driver turns half a character into U+FFFD. Such a key has another
-// place in the index, so reading on behind it would skip or repeat rows.
+// Last implements sqlread.Rows. The driver turns an unpaired surrogate into U+FFFD. Such a
+// key sorts differently, so continuing after it would skip or repeat rows.
 func (r *reader) Last() (sqlread.Tuple, error) {
 	key, err := r.Reader.Last()
 	if slices.ContainsFunc(key, func(text string) bool { return strings.ContainsRune(text, utf8.RuneError) }) {

@@ -62,7 +62,7 @@ func fillInts(c *column, v *plugins.Vector, from, n int64) {
 	}
 }
 
-// fillBool: low of span are true.
+// fillBool appends values that are true with the probability low/span.
 func fillBool(c *column, v *plugins.Vector, from, n int64) {
 	for row := from; row < from+n; row++ {
 		if c.isNull(row) {

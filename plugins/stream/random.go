@@ -154,8 +154,7 @@ func (c *column) lengths(low, high string, given bool) error {
 	return nil
 }
 
-// betweenTimes sets the bounds in the column's own steps: days, or the last
-// digit of the seconds.
+// betweenTimes sets the bounds of a date or time column, in units of c.step.
 func (c *column) betweenTimes(low, high string, given bool) error {
 	from, to := int64(0), int64(secondsADay-1)*microsASecond
 	switch c.Kind {
@@ -183,8 +182,8 @@ func (c *column) betweenTimes(low, high string, given bool) error {
 	return nil
 }
 
-// step is the smallest difference between two values: a day, or in
-// microseconds the last digit that the column declares.
+// step returns the smallest difference between two values: in days for a date, otherwise in
+// microseconds.
 func (c *column) step() int64 {
 	if c.Kind == plugins.KindDate {
 		return 1

@@ -55,9 +55,8 @@ type span struct {
 	To   int64 `json:"to"`
 }
 
-// Splits implements plugins.Splitter. With rows they are about want equal
-// ranges; with sliceRecordCount one for each count, as the channels of the old
-// tools.
+// Splits implements plugins.Splitter. The setting rows gives about want equal ranges.
+// sliceRecordCount gives one split per count, like the channels of FlinkX and DataX.
 func (r *reader) Splits(_ context.Context, want int) ([]plugins.Split, error) {
 	var list []plugins.Split
 	from := int64(0)
