@@ -131,7 +131,7 @@ func (b *blocks) read(n int64) ([]byte, error) {
 	return b.packed, err
 }
 
-// seek goes to the first marker that begins from start to before end; io.EOF if there is none.
+// seek goes to the first marker that begins in [start, end); io.EOF if there is none.
 func (b *blocks) seek(start, end int64) error {
 	b.source.at = max(start, b.first)
 	b.in.Reset(&b.source)

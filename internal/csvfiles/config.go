@@ -52,11 +52,11 @@ func NewConfig(rfc bool) *Config {
 	return c
 }
 
-// NewFlinkXConfig returns the defaults of FlinkX's ftpreader. It has no quotes, and the value
-// of a column with an index stands for fields that are empty or missing.
+// NewFlinkXConfig returns the defaults of FlinkX's ftpreader. It has no quotes, and the value of a
+// column with an index is the default for empty or missing fields.
 func NewFlinkXConfig() *Config { return &Config{FieldDelimiter: ",", isFlinkX: true} }
 
-// isNative says that neither the rules of DataX nor those of FlinkX hold.
+// isNative reports whether the job is neither a DataX nor a FlinkX job.
 func (c *Config) isNative() bool { return !c.isDataX && !c.isFlinkX }
 
 // everything says that no columns are listed.

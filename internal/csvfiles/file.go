@@ -101,7 +101,7 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 	if !l.config.Header {
 		return f, nil
 	}
-	namesCount := l.config.isNative() || l.config.everything() // else the line is skipped, no more
+	namesCount := l.config.isNative() || l.config.everything() // otherwise the header line is only skipped
 	row, err := f.rows.Next()
 	var broken *textfile.LineError
 	switch {

@@ -9,7 +9,7 @@ import (
 // header has the names in the first line of a file, and their indexes.
 type header struct {
 	names []string
-	// exact finds names as they are written, folded those of any case.
+	// exact is a case-sensitive index of the names. folded ignores case.
 	exact, folded map[string][]int
 	// taken counts how often a name was asked for.
 	taken map[string]int

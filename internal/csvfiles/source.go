@@ -38,7 +38,7 @@ func (r *Reader) files(ctx context.Context) (*filesource.FileList, error) {
 // Reads implements plugins.FileReader.
 func (r *Reader) Reads(location string) (bool, error) { return r.search().Reads(location) }
 
-// Splits implements plugins.Splitter: runs of files of about the same size.
+// Splits implements plugins.Splitter. It groups files into splits of about the same size.
 func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) {
 	files, err := r.files(ctx)
 	if err == nil {

@@ -25,16 +25,14 @@ type Traits struct {
 	// of both. A format with a header or a footer is not. filetarget.Writer begins a new file
 	// for each unit in any format, so that a file never changes after it is sealed.
 	Appendable bool
-	// Grouped: the encoder writes groups of rows to the file by itself, and what it holds until
-	// then is not small. The file is begun before the first Append, which returns no bytes, and is a
-	// Holder.
+	// Grouped: the encoder buffers large groups of rows and writes them to the file itself. The file is
+	// a Holder and is begun before the first Append. Append returns no bytes.
 	Grouped bool
 }
 
 // Holder is an encoder's file that reports how much data it has buffered.
 type Holder interface {
-	// HeldBytes is about how many bytes the file will grow by rows that were given to the
-	// encoder, but not yet written to it.
+	// HeldBytes estimates how many bytes the buffered rows will add to the file.
 	HeldBytes() int64
 }
 
@@ -52,10 +50,9 @@ type Encoder interface {
 	// Begin brings the rows of b into the types of the target. It adds those that cannot be
 	// written to refused, which has been Reset for this batch.
 	Begin(b *plugins.Batch, refused *plugins.Refusals)
-	// Append appends the rows of the batch to dst, from row on, and stops behind the first
-	// row with which dst has limitBytes or more. It returns the next row; that is the
-	// number of rows when nothing is left. A format that writes groups of rows keeps them
-	// until a group is complete.
+	// Append appends the rows of the batch to dst, starting at row. It stops after the row that brings
+	// dst to limitBytes or more. It returns the next row, or the row count at the end. A format that
+	// writes groups of rows buffers them until a group is complete.
 	Append(dst []byte, row, limitBytes int) (_ []byte, next int)
 	// File starts a file that is written to w. The caller writes the output of Append to it. Close writes buffered rows and
 	// the footer, and leaves w open. If a file is not closed, the Encoder must not be used again.

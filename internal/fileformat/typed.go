@@ -30,7 +30,7 @@ type TypedFormat struct {
 	// Create begins a file with the columns, all of which may be NULL. Its bytes go to w. Check and
 	// Create are nil for a format that is only read.
 	Create func(w io.Writer, columns []plugins.Column, o TypedOptions) (TypedWriter, error)
-	// Open reads what a file of size bytes says about itself, but no rows.
+	// Open reads the metadata of a file of size bytes, but no rows.
 	Open func(file io.ReaderAt, size int64, o TypedOptions) (TypedFile, error)
 }
 
@@ -49,8 +49,7 @@ type TypedWriter interface {
 	// Write adds the rows from from to to-1. columns are of the kinds of the file's columns,
 	// and not in text form.
 	Write(columns []plugins.Vector, from, to int) error
-	// HeldBytes is about how many bytes the file will grow by the rows that were added, but
-	// not yet written to it.
+	// HeldBytes estimates how many bytes the buffered rows will add to the file.
 	HeldBytes() int64
 	// Close writes all that is held and the end of the file.
 	Close() error
@@ -63,8 +62,8 @@ type TypedFile interface {
 	Columns() []plugins.Column
 	// Groups are the groups of rows that can be read independently, in their order.
 	Groups() []RowGroup
-	// Seek lets the next Read begin at a row of a group, and return the columns that are
-	// named by their place in Columns.
+	// Seek sets the group and row at which the next Read begins. columns selects what it returns, by
+	// index in Columns.
 	Seek(columns []int, group int, row int64) error
 	// Read appends up to mostRows rows to dst, and fewer if they have mostBytes or more. It
 	// may return fewer rows for its own reasons, but at least one. io.EOF says that the group

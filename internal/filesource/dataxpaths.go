@@ -28,7 +28,7 @@ func parseDataXPath(name string) dataxPath {
 	return dataxPath{root: path.Clean(name[:strings.LastIndexByte(name[:wild], '/')+1]), match: regexp.MustCompile("^(?s:" + pattern + ")$")}
 }
 
-// has reports whether the path means a file.
+// has reports whether the path selects the named file.
 func (d dataxPath) has(name string) bool {
 	if strings.Contains(name, "/.weft-") { // what a run is still writing
 		return false

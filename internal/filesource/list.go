@@ -110,7 +110,7 @@ func (l *FileList) All() iter.Seq[File] {
 	}
 }
 
-// Sample returns sampled files, or up to twice as many. Local files cost less to open.
+// Sample returns this many files, or up to twice as many. Local files cost less to open.
 const (
 	sampled      = 16
 	sampledLocal = 256

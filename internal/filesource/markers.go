@@ -12,7 +12,7 @@ import (
 
 // Markers are files by which a sender says that data files are complete.
 type Markers struct {
-	// Suffix is that of the marker of each data file: a.csv.ok or a.ok for a.csv.
+	// Suffix names the marker of a data file: a.csv.ok or a.ok for a.csv.
 	Suffix string
 	// File is the name of the marker of a whole folder.
 	File string
@@ -23,8 +23,8 @@ func (m Markers) isMarker(name string) bool {
 	return path.Base(name) == m.File || m.Suffix != "" && strings.HasSuffix(name, m.Suffix)
 }
 
-// markedPaths are the files of another rule that have their markers. A file without its own marker
-// is left out. A folder without its marker is an error.
+// markedPaths limits another rule to files that have markers. A file without its own marker is left
+// out. A folder without its marker is an error.
 type markedPaths struct {
 	Rule PathRule
 	Markers

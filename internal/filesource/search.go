@@ -24,8 +24,8 @@ type Search struct {
 
 // PathRule defines which files a path selects.
 type PathRule interface {
-	// find calls found for each file that a path means, in the order of names. exists is false
-	// if the path means nothing.
+	// find calls found for each file that a path selects, in name order. exists is false if the path
+	// matches nothing.
 	find(ctx context.Context, store fsys.FS, pattern string, found foundFile) (exists bool, err error)
 	// covers reports whether pattern would select a file with this name.
 	covers(pattern, name string) bool

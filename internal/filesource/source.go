@@ -21,7 +21,7 @@ type Source struct {
 	opener *fsys.Opener
 }
 
-// Opener returns what opens the file system of a location. It does no I/O.
+// Opener returns the opener of the job's file systems. It does no I/O.
 func (s *Source) Opener() (*fsys.Opener, error) {
 	if s.opener != nil {
 		return s.opener, nil

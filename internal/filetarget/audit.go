@@ -56,7 +56,7 @@ func (t *Target) Foresee(ctx context.Context, ops []plugins.Op) error {
 	}
 	list, visible := t.listing(), false
 	var missing error
-	old, left := 0, 0 // files to be replaced, and those that are there or were moved away by this run
+	old, left := 0, 0 // old counts files to replace; left, those that still exist or that this run moved
 	for _, op := range ops {
 		if op.Do != doMove && op.Do != doReplace {
 			continue

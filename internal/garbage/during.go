@@ -45,7 +45,8 @@ func lowerLimit() {
 	}
 }
 
-// afterCollection lets the limit follow the live heap. Below that, the collector would never pause.
+// afterCollection adjusts the limit to the live heap. With a limit below it, the collector would
+// run all the time.
 func afterCollection(struct{}) {
 	lowered.Lock()
 	defer lowered.Unlock()

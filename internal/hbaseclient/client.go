@@ -114,7 +114,7 @@ func (c *Client) sendTo(ctx context.Context, r *Region, call call) ([]byte, erro
 	return cells, err
 }
 
-// insist calls try until it succeeds, or fails for good, or the patience ends.
+// insist calls try until it succeeds, fails permanently, or Options.Patience has passed.
 func (c *Client) insist(ctx context.Context, verb string, table Table, try func() error) error {
 	op := verb + " " + table.String()
 	failures := retry.Failures{Backoff: retry.Backoff{First: 50 * time.Millisecond, Most: 3 * time.Second, Log: c.o.Log, Step: op}}

@@ -40,8 +40,8 @@ func (c *Client) Cut(ctx context.Context, table Table, keys Range, want int) ([]
 	return ranges, nil
 }
 
-// weigh returns about the size of each region in MiB, and their sum. A region whose server does not tell it, as with
-// HBase 1, counts as small.
+// weigh estimates the size of each region in MiB, and their sum. A region counts as small if its
+// server reports no size, as in HBase 1.
 func (c *Client) weigh(ctx context.Context, regions []*Region) (weights []int, total int) {
 	sizes, asked := map[string]int{}, map[string]bool{}
 	for _, r := range regions {

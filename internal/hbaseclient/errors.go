@@ -79,8 +79,9 @@ func (e *exception) rowCode() plugins.RowCode {
 	return ""
 }
 
-// lastingExceptions are those that another try does not cure. The first match counts. Servers that start, stop or are
-// overloaded throw many kinds of exceptions, so all others are transient.
+// lastingExceptions lists the exceptions for which a retry does not help. The first match counts.
+// Servers that start, stop or are overloaded throw many kinds of exceptions, so all others are
+// transient.
 var lastingExceptions = []struct {
 	class, text string
 	is          plugins.Class

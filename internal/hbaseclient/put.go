@@ -42,7 +42,8 @@ func (p *Puts) Add(key []byte, column Column, timestamp int64, value []byte) {
 	p.begun.keySize = len(key)
 }
 
-// EndRow ends the current row, which a refusal will call id. It returns false for a row without cells, which HBase cannot store.
+// EndRow ends the current row. id identifies it if it is refused. It returns false for a row
+// without cells, which HBase cannot store.
 func (p *Puts) EndRow(id int) bool {
 	if p.begun.count == 0 {
 		return false
@@ -100,7 +101,7 @@ func (c *Client) put(ctx context.Context, p *Puts, rows []put, refuse func(plugi
 	return nil
 }
 
-// multi is the request to one server, and what has become of it.
+// multi is the request to one server, and its result.
 type multi struct {
 	regions []*regionPuts
 	failed  []put
@@ -247,8 +248,9 @@ func (m *multi) fail(err error, rows ...put) {
 	}
 }
 
-// outcome returns the rows that are not stored, in their order, and why. A refusal hides other errors: after one a
-// server takes the wrong cells for the following regions of the request, and fails them too.
+// outcome returns the rows that are not stored, in their order, and why. Other errors are ignored
+// after a refusal, because the server then uses the wrong cells for the following regions of the
+// request, and fails them too.
 func outcome(requests map[string]*multi) (failed []put, refusal *exception, err error) {
 	for _, m := range requests {
 		failed, refusal = append(failed, m.failed...), cmp.Or(refusal, m.refusal)

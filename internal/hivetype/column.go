@@ -8,9 +8,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Parse returns the column that a Hive type, or one of the other names for
-// it in FlinkX and DataX jobs, stands for; without a name. Source: Hive's
-// PrimitiveObjectInspectorUtils, FlinkX's ColumnType, DataX's SupportHiveDataType.
+// Parse returns an unnamed column of a Hive type. It also accepts the type aliases of FlinkX and
+// DataX jobs. Source: Hive's PrimitiveObjectInspectorUtils, FlinkX's ColumnType, DataX's
+// SupportHiveDataType.
 func Parse(text string) (plugins.Column, error) {
 	lower := strings.ToLower(strings.TrimSpace(text))
 	if isNested(lower) {
@@ -67,16 +67,15 @@ func Parse(text string) (plugins.Column, error) {
 	return c, nil
 }
 
-// otherType takes the names that are no Hive types but understood everywhere:
-// weft's own kinds, and those of other tools.
+// otherType parses type names that Hive lacks: weft's own kinds and those of other tools.
 func otherType(text string) (plugins.Column, error) {
 	c, err := plugins.ParseType(text)
 	c.Nullable = true
 	return c, err
 }
 
-// decimalType fills in decimal(p,s). Without arguments it takes any digits:
-// text holds them all, whatever a table over it declares.
+// decimalType fills in decimal(p,s). Without arguments it allows any number of digits, because a
+// text file can store them whatever its table declares.
 func decimalType(c plugins.Column, args []int) (plugins.Column, error) {
 	const maxPrecision = 38 // HiveDecimal.MAX_PRECISION
 	if len(args) > 0 {
@@ -111,8 +110,8 @@ func cutArguments(text string) (name string, args []int, err error) {
 	return strings.TrimSpace(name), args, nil
 }
 
-// Of returns the Hive type that holds every value of a source column,
-// and a remark where the meaning shifts.
+// Of returns the Hive type that holds every value of a source column, and a remark if the type is
+// not an exact match.
 func Of(c plugins.Column) (text, remark string) {
 	if c.Nested != "" {
 		return c.Nested, ""

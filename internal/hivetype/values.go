@@ -98,8 +98,7 @@ func (v *Values) AppendNull() {
 	v.Lengths = append(v.Lengths, Null)
 }
 
-// Parse appends the value of a JSON text. After an error v has an unusable rest of it, and
-// needs Reset.
+// Parse appends the value of a JSON text. After an error v may hold a partial value and needs Reset.
 func (v *Values) Parse(text []byte) error {
 	s, err := Scan(text)
 	if err != nil {

@@ -39,8 +39,8 @@ func StatisticsOf(parameters map[string]string) Statistics {
 	return s
 }
 
-// WithoutRows returns parameters without what Hive and Spark have noted about the rows, such as
-// their number and that the statistics of columns are accurate.
+// WithoutRows returns parameters without the row statistics of Hive and Spark, such as the row
+// count and the mark that statistics are accurate.
 func WithoutRows(parameters map[string]string) map[string]string {
 	left := map[string]string{}
 	maps.Copy(left, parameters)

@@ -28,7 +28,7 @@ func (c *column) parse(v *orc.Vector, source *plugins.Vector, from, to int) erro
 	return nil
 }
 
-// part hands over the values of a part of a nested column, one after the other.
+// part iterates over the values of one part of a nested column.
 type part struct {
 	column
 	values *hivetype.Values
@@ -106,7 +106,7 @@ func (p *part) open(v *orc.Vector) {
 	}
 }
 
-// null appends NULL, which has a place in every slice.
+// null appends NULL, with a placeholder in the value slices.
 func (p *part) null(v *orc.Vector) {
 	p.open(v)
 	count(v, false)
@@ -128,7 +128,7 @@ func (p *part) null(v *orc.Vector) {
 	}
 }
 
-// count adds a value to the bits that say which ones are there.
+// count adds a value to the length and the validity bitmap of v.
 func count(v *orc.Vector, isThere bool) {
 	if v.Len%64 == 0 {
 		v.Valid = append(v.Valid, 0)

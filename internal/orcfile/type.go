@@ -108,7 +108,7 @@ func fromORC(t *orc.Type) (*hivetype.Type, error) {
 	return result, nil
 }
 
-// places is how many columns a type takes in the numbers of a file.
+// places returns how many ORC column ids a type uses, including its children.
 func places(t *orc.Type) int {
 	n := 1
 	for _, child := range t.Children {

@@ -81,7 +81,7 @@ func (w *writer) Write(columns []plugins.Vector, from, to int) error {
 	return w.Writer.Write(w.vectors, 0, to-from)
 }
 
-// take makes v have the values [from, to) of source, from 0 on.
+// take sets v to the values [from, to) of source.
 func (c *column) take(v *orc.Vector, source *plugins.Vector, from, to int) error {
 	if c.nested != nil {
 		return c.parse(v, source, from, to)

@@ -24,7 +24,7 @@ type assembly struct {
 	values *hivetype.Values
 	parts  []*assembly
 	chunk  *chunk // of a leaf
-	// first is the first leaf below: its levels tell what is there.
+	// first is the first leaf of this part. Its levels show which values exist.
 	first *chunk
 }
 
@@ -149,7 +149,7 @@ func (s *assembly) readParts() error {
 	return nil
 }
 
-// pass steps over the entry that all leaves have for a value that is NULL or empty.
+// pass skips a NULL or empty value, which has one entry in each leaf.
 func (s *assembly) pass() error {
 	if s.chunk != nil {
 		if _, _, more, err := s.chunk.peek(); err != nil {

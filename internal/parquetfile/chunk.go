@@ -119,8 +119,8 @@ const (
 	maxValues = 1 << 25
 )
 
-// nextPage decodes the next page with values. Pages of at most skip values are left out; it returns how many
-// values that were.
+// nextPage decodes the next page with values. It first skips whole pages, up to skip values, and
+// returns the number of skipped values.
 func (c *chunk) nextPage(skip int64) (skipped int64, err error) {
 	for {
 		start := c.at
@@ -254,8 +254,7 @@ func (c *chunk) unpack(data []byte, size int) ([]byte, error) {
 	return c.file.unpacked, err
 }
 
-// fit returns how many of the next rows can be read at once: they are in one page, and have no more than mostBytes,
-// except for a single one.
+// fit returns how many of the next rows fit into mostBytes and are in one page. A single row may be larger.
 func (c *chunk) fit(rows, mostBytes int) (int, error) {
 	if c.level == c.page.count {
 		if _, err := c.nextPage(0); err != nil {

@@ -18,7 +18,7 @@ import (
 // codec is a compression of pages.
 type codec struct {
 	id format.CompressionCodec
-	// newCompressor returns what appends the compressed form of src to dst; nil for none.
+	// newCompressor returns a function that appends the compressed form of src to dst; nil for none.
 	newCompressor func() (compressor, error)
 }
 
@@ -97,8 +97,8 @@ type decompressor struct {
 
 var errSize = errors.New("the page has another size than its header says")
 
-// decompress appends the content of src to dst, which is empty. It has size bytes; memory is taken
-// only for what src can hold.
+// decompress appends the content of src to dst, which is empty. The content must have size bytes.
+// It allocates no more than src can expand to.
 func (d *decompressor) decompress(id format.CompressionCodec, dst, src []byte, size int) ([]byte, error) {
 	const maxRatio = 255 // of LZ4; that of snappy is lower
 	isBlock := id == format.Snappy || id == format.Lz4 || id == format.Lz4Raw

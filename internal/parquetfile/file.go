@@ -156,8 +156,8 @@ func (f *file) checkGroups() error {
 	return nil
 }
 
-// chunkStart is where the first page of a column begins. Some writers have no place of the
-// dictionary, or the wrong one 0.
+// chunkStart returns the offset of a column's first page. Some writers omit the dictionary offset
+// or wrongly set it to 0.
 func chunkStart(c *format.ColumnMetaData) int64 {
 	if c.DictionaryPageOffset > 0 && c.DictionaryPageOffset < c.DataPageOffset {
 		return c.DictionaryPageOffset
@@ -297,8 +297,8 @@ func (f *file) readNested(dst []plugins.Vector, mostRows, mostBytes int) (rows, 
 	return rows, bytes, nil
 }
 
-// checkGroupEnd returns an error if a nested column has values after the last row. The footer tells
-// that only for other columns.
+// checkGroupEnd returns an error if a nested column has values after the last row. For other
+// columns the footer already shows this.
 func (f *file) checkGroupEnd() error {
 	for _, i := range f.nested {
 		for _, c := range f.selected[i].chunks {

@@ -92,7 +92,7 @@ func appendRun[T uint8 | int32](dst []T, value T, n int) []T {
 	return dst[:start+n]
 }
 
-// appendPacked is unpack for small values, with less to do for each of them.
+// appendPacked is a faster unpack for small values.
 func appendPacked[T uint8 | int32](dst []T, data []byte, width, count int) []T {
 	mask := uint64(1)<<width - 1
 	var word uint64
@@ -110,8 +110,8 @@ func appendPacked[T uint8 | int32](dst []T, data []byte, width, count int) []T {
 	return dst
 }
 
-// decodeDeltas reads DELTA_BINARY_PACKED, calls emit for at most most values, and returns what is behind them and their
-// number.
+// decodeDeltas decodes DELTA_BINARY_PACKED and calls emit for each value. most limits their number.
+// It returns the remaining data and the count.
 func decodeDeltas(emit func(int64), data []byte, most int) (rest []byte, count int, err error) {
 	var header [3]uint64 // values of a block, miniblocks of a block, values
 	for i := range header {

@@ -223,7 +223,7 @@ func appendByteArrays(v *plugins.Vector, decode valueDecoder, data []byte, count
 	return nil
 }
 
-// joinStreams reads values of which all first bytes come first, then all second ones.
+// joinStreams decodes BYTE_STREAM_SPLIT: the first bytes of all values, then the second bytes, and so on.
 func (p *page) joinStreams(v *plugins.Vector, b *branch, data []byte, count int) error {
 	size := b.value.size
 	if len(data)/size < count {
@@ -259,7 +259,7 @@ func deltaLengths(v *plugins.Vector, add valueDecoder, data []byte, count int) e
 	return nil
 }
 
-// deltaStrings reads values of which each begins with a part of the one before.
+// deltaStrings decodes DELTA_BYTE_ARRAY: each value shares a prefix with the previous one.
 func (p *page) deltaStrings(v *plugins.Vector, add valueDecoder, size int, data []byte, count int) error {
 	var prefixes, lengths []int64
 	data, n, err := decodeDeltas(func(x int64) { prefixes = append(prefixes, x) }, data, count)

@@ -62,7 +62,7 @@ func leafElement(name string, repetition format.FieldRepetitionType, c plugins.C
 		e.LogicalType.Value = &format.DateType{}
 	case plugins.KindDatetime, plugins.KindTimestamp:
 		physical(format.Int96)
-		if isInstant := c.Kind == plugins.KindTimestamp; o.int64Times || isInstant { // INT96 cannot say that it is one
+		if isInstant := c.Kind == plugins.KindTimestamp; o.int64Times || isInstant { // INT96 cannot mark a value as an instant
 			physical(format.Int64)
 			if isInstant {
 				converted(deprecated.TimestampMicros)
@@ -75,7 +75,7 @@ func leafElement(name string, repetition format.FieldRepetitionType, c plugins.C
 	return e, nil
 }
 
-// schemaOf appends the schema of a column and returns what writes it.
+// schemaOf appends the schema of a column and returns the node that writes it.
 func (w *writer) schemaOf(name string, repetition format.FieldRepetitionType, t *hivetype.Type, above levels, path []string) (*node, error) {
 	path = append(path[:len(path):len(path)], name)
 	n := &node{Type: t, levels: above}

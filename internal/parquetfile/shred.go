@@ -74,7 +74,7 @@ func (s *shredder) add(repetition, definition uint8) {
 	}
 }
 
-// addNothing adds to all leaves that there is nothing below a definition level.
+// addNothing records a NULL or empty value in all leaves, at the given levels.
 func (s *shredder) addNothing(repetition, definition uint8) {
 	if s.column != nil {
 		s.column.addLevel(repetition, definition)

@@ -15,7 +15,7 @@ import (
 type branch struct {
 	*hivetype.Type
 	name string
-	// levels of a value that is there.
+	// levels of a value that is not NULL.
 	levels
 	parts []*branch
 	// leaf is the place among the leaves of the schema, of a primitive type.

@@ -174,7 +174,7 @@ func (t *valueType) setDecimal(isInteger bool, precision, scale int) {
 	t.column.Precision, t.column.Scale = precision, scale
 }
 
-// setTime takes a missing unit for microseconds.
+// setTime sets a time type. The default unit is microseconds.
 func (t *valueType) setTime(kind plugins.Kind, hiveType string, unit format.TimeUnit, clock hivetype.Clock) {
 	step := time.Microsecond
 	if unit.Value != nil {

@@ -170,7 +170,7 @@ func (w *writer) Close() error {
 	return err
 }
 
-// createdBy has the form by which readers know old writers with defects.
+// createdBy has the format that readers parse to detect old writers with defects.
 const createdBy = "weft version 1.0.0 (build 0)"
 
 // metadata tell Hive 4 that dates and times are not those of the Julian calendar, and that

@@ -27,8 +27,8 @@ func Call(ctx context.Context, limit time.Duration, what string, call func(conte
 // insistence makes 8 tries within 25 to 40 s.
 var insistence = Backoff{First: 200 * time.Millisecond, Tries: 8}
 
-// Insist is Call for what may be repeated. Errors that may pass are logged, and the call is
-// made again, each time with the whole deadline.
+// Insist is like Call, but logs temporary errors and retries. Each try gets the full time limit.
+// The call must be safe to repeat.
 func Insist(ctx context.Context, log *slog.Logger, limit time.Duration, what string, call func(context.Context) error) error {
 	b := insistence
 	b.Log, b.Step = log, what

@@ -59,8 +59,8 @@ func (b Backoff) Poll(ctx context.Context, limit time.Duration, check func() (bo
 	}
 }
 
-// Do calls until there is no error, or one for which again returns false, or Tries are
-// used up, or ctx ends. The error then has both the cause of that end and the last failure.
+// Do retries call until it succeeds, again returns false, Tries are used up, or ctx ends. In the
+// last two cases the error has both that cause and the last failure.
 func (b Backoff) Do(ctx context.Context, again func(error) bool, call func() error) error {
 	failures := Failures{Backoff: b}
 	for {
@@ -84,8 +84,7 @@ type Failures struct {
 // Reset is called after a success.
 func (f *Failures) Reset() { f.count = 0 }
 
-// Wait pauses before another try. It returns err if there were enough of them, or if ctx
-// ends.
+// Wait pauses before another try. It returns an error that wraps err if Tries are used up or ctx ends.
 func (f *Failures) Wait(ctx context.Context, err error) error {
 	f.count++
 	if f.count == f.Tries {

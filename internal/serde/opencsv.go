@@ -94,8 +94,9 @@ func (f *openCSV) field(line []byte, start int) (value []byte, end int, isClosed
 	return value, len(line), !isQuoted
 }
 
-// strayQuote handles a quote that is not at an edge of its field. It removes the blanks before it,
-// or else it is part of the value. opencsv leaves out the first three characters of a line.
+// strayQuote handles a quote that is not at an edge of its field. If only blanks precede it, they
+// are removed. Otherwise the quote is part of the value. opencsv skips this rule in the first three
+// characters of a line.
 func (f *openCSV) strayQuote(value, line []byte, i int) []byte {
 	switch {
 	case i == 0 || i+1 == len(line) || line[i-1] == f.Separator || line[i+1] == f.Separator:

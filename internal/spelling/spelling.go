@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// Nearest returns the candidate that was probably meant by word: one that differs only in
-// case and separators, or in few letters, or the only one that begins so. It returns "" if
-// there is none.
+// Nearest returns the candidate that was probably meant by word: one that differs only in case and
+// separators, or in few letters, or the only one that begins with word. It returns "" if there is
+// none.
 func Nearest(word string, candidates []string) string {
 	best, bestDistance := "", 1+max(1, len(word)/3)
 	for _, c := range slices.Sorted(slices.Values(candidates)) {

@@ -127,7 +127,7 @@ func (b *Buffer) fill(ctx context.Context) error {
 	switch err {
 	case nil:
 		err = errors.New("empty read")
-	case io.EOF: // io.EOF is how a reader says that its rows are at their end
+	case io.EOF: // callers would mistake io.EOF for the end of the rows
 		err = io.ErrUnexpectedEOF
 	}
 	return fmt.Errorf("read from the server: %w", err)

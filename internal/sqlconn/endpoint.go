@@ -138,7 +138,7 @@ func (r resolver) endpoint(key string, n Connection) (Endpoint, []plugins.Findin
 		t.Database = cmp.Or(t.Database, r.Database)
 		e.Targets = append(e.Targets, t)
 	}
-	if len(e.Targets) > 0 { // the others will do, as in DataX
+	if len(e.Targets) > 0 { // one valid URL is enough, as in DataX
 		for i := range found {
 			found[i].Severity = plugins.Warn
 			found[i].Text = "this address is left out: " + found[i].Text
@@ -153,7 +153,7 @@ func (r resolver) complete(e *Endpoint, n Connection) []plugins.Finding {
 	var found []plugins.Finding
 	schema := cmp.Or(n.Schema, r.schema)
 	if e.User != "" && e.Secret.Empty() {
-		e.Secret = r.Password // each of the two falls back by itself in FlinkX
+		e.Secret = r.Password // in FlinkX, user and password have separate defaults
 	}
 	e.logIn(r.Username, r.Password)
 	if len(e.Targets) > 0 {

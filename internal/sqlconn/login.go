@@ -42,8 +42,8 @@ func (s *Servers) Login(system System, e Endpoint, t Target, address string) (Lo
 		ConnectTimeout: system.Timeout(t, "connecttimeout", s.ConnectTimeout, 10)}, nil
 }
 
-// Timeout returns the timeout that a parameter of a URL gives, or else a setting
-// in seconds; 0 means the standard.
+// Timeout returns the timeout from a URL parameter, or else setting in seconds. If setting is 0, it
+// uses standard.
 func (s System) Timeout(t Target, parameter string, setting, standard int) time.Duration {
 	if d, err := time.ParseDuration(t.Parameters[parameter] + s.TimeoutUnit); err == nil && d > 0 {
 		return d

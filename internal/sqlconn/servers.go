@@ -52,8 +52,7 @@ type Connection struct {
 	Table Strings `json:"table"`
 	// QuerySQL replaces tables, columns and conditions by queries.
 	QuerySQL Strings `json:"querySql"`
-	// Schema is the schema of the tables, if their names do not have it. What
-	// MySQL calls a database is one.
+	// Schema is the default schema of the tables. In MySQL it is the database.
 	Schema string `json:"schema"`
 	// Username and Password win over those of the job.
 	Username string         `json:"username"`

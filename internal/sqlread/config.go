@@ -59,7 +59,7 @@ type Ignored struct {
 // NewConfig returns the settings with their defaults.
 func NewConfig() Config { return Config{Servers: sqlconn.NewServers(), ReadTimeout: 600} }
 
-// Login completes one address of an endpoint's target for a reader.
+// Login returns a reader's login for one address of a target.
 func (c *Config) Login(system sqlconn.System, e sqlconn.Endpoint, t sqlconn.Target, address string) (sqlconn.Login, error) {
 	login, err := c.Servers.Login(system, e, t, address)
 	login.IdleTimeout = system.Timeout(t, "sockettimeout", c.ReadTimeout, 600)

@@ -6,7 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 )
 
-// Folding rewrites a name of a job as the server takes it: ORDERS for orders in Oracle.
+// Folding converts a name in a job to the server's case: orders becomes ORDERS in Oracle.
 type Folding func(name string) string
 
 // Config returns a copy of the settings in which every name is folded.

@@ -219,8 +219,8 @@ func (j Job) newest(ctx context.Context, a Asker, s Split, n Increment) (string,
 // ahead is how far the source's clock may be ahead, including time zones.
 const ahead = 48 * time.Hour
 
-// refuseFuture returns an error for a newest value that later rows will not exceed: they
-// would lie below the position, and never be read.
+// refuseFuture returns an error if the newest value is in the future, infinite or not a number.
+// Later rows would be below the position and never be read.
 func refuseFuture(kind plugins.Kind, text string) error {
 	var v plugins.Vector
 	v.Reset(kind)

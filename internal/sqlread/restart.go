@@ -29,7 +29,7 @@ func (j Job) refuseRestart(ctx context.Context, a Asker, s Split, n Increment) e
 	next := ""
 	if counter, ok := a.(Counter); ok && isTable {
 		if next, err = counter.Next(ctx, s.Endpoint, table, n.Column.Name); err != nil {
-			next = "" // not everybody may look at it
+			next = "" // the account may lack the permission
 		}
 	}
 	if !restarted(newest, n.From, next) {

@@ -11,8 +11,7 @@ type Split struct {
 	// Endpoint is the index of the server, and Table that of its table or query.
 	Endpoint int `json:"endpoint,omitempty"`
 	Table    int `json:"table,omitempty"`
-	// Schema and Name are those of the table if a pattern has found it: only the plan
-	// knows which tables there were.
+	// Schema and Name identify a table that a pattern matched. Only the plan records which tables existed.
 	Schema string `json:"schema,omitempty"`
 	Name   string `json:"name,omitempty"`
 	// Key is the key of Range; without it and Blocks the split is everything.
@@ -23,8 +22,8 @@ type Split struct {
 	Ordered bool `json:"ordered,omitempty"`
 	// Null: the rows whose key is NULL, and no others.
 	Null bool `json:"null,omitempty"`
-	// Blocks limits the split to a part of the table's file; only sound within
-	// one snapshot, since a row that is changed moves.
+	// Blocks limits the split to a part of the table's file. This is safe only within one snapshot,
+	// because an updated row moves.
 	Blocks *Blocks `json:"blocks,omitempty"`
 	// Increment limits the split to what is new.
 	Increment *Increment `json:"increment,omitempty"`

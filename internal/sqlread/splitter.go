@@ -15,16 +15,16 @@ const (
 	// minRows is the number of rows below which a split of its own costs more
 	// than it gains.
 	minRows = 5_000
-	// fullRows is the number of rows up to which a split is not cut again only to
-	// even out the slots: each split makes at least one file.
+	// fullRows is the size up to which a split is not cut just to balance the slots. Each split creates
+	// at least one file.
 	fullRows = 500_000
 	// oversplit is the number of splits per slot that the engine wants, so that slots finish together.
 	oversplit = 4
 )
 
-// Splits implements plugins.Splitter. Tables are cut by a unique key, or by splitPk; in a
-// snapshot, those without a key by the blocks of their file, if that can be read in
-// parts. Queries are cut only if splitPk says by what.
+// Splits implements plugins.Splitter. It cuts tables by a unique key or by splitPk. In a snapshot
+// it cuts tables without a key by file blocks, if the database supports that. It cuts queries only
+// by splitPk.
 func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) {
 	if err := r.Job.Resolve(ctx, r.db); err != nil {
 		return nil, r.db.Fault("describe the query", err)

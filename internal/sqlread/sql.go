@@ -32,8 +32,7 @@ type SQL struct {
 	// Wraps is true if the job's query always runs as a subquery, so that it cannot be another
 	// statement.
 	Wraps bool
-	// InBlocks returns the predicates of a part of a table's file; nil where none
-	// is ever asked for.
+	// InBlocks returns the predicates for a range of file blocks; nil if tables are never cut by blocks.
 	InBlocks func(Blocks) []string
 }
 
@@ -58,7 +57,7 @@ func (s SQL) UpTo(key []KeyColumn, t Tuple) string { return s.beyond(key, t, " <
 //
 //	a > 1 OR (a = 1 AND b > 2) OR (a = 1 AND b = 2 AND c >= 3)
 //
-// last compares the last column of t, inner all others.
+// last is the operator for the last column of t, and inner for the others.
 func (s SQL) beyond(key []KeyColumn, t Tuple, inner, last string) string {
 	if s.ByRow && len(t) > 1 {
 		return s.beyondRow(key, t, last)

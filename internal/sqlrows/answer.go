@@ -81,11 +81,11 @@ func (a *answer) addRows(ctx context.Context, b *plugins.Batch) error {
 func (a *answer) close() {
 	a.cancel()
 	if a.rows != nil {
-		_ = a.rows.Close() // what it was read for is known by now
+		_ = a.rows.Close() // the caller already has its rows or an error
 	}
 }
 
-// ended is the error of a call whose context ended, or err.
+// ended returns the error of ctx if it has ended, or else err.
 func ended(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()

@@ -21,19 +21,19 @@ type column struct {
 type decoder struct {
 	columns []column
 	keys    int // the first keys columns are the key
-	// discreet: columns that the job did not ask for are shown nowhere.
+	// discreet hides columns that the job did not ask for from dirty rows.
 	discreet bool
 
 	values   []any
 	pointers []any
 	last     []any // the key of the last row; nil if there was none
-	// converters are those of the values that do not have the kind of their column.
+	// converters convert values whose kind differs from their column's.
 	converters map[conversion]*plugins.Converter
 	one        plugins.Vector
 	refused    plugins.Refusals
 }
 
-// conversion is one from a kind to that of a column.
+// conversion identifies a converter by column and source kind.
 type conversion struct {
 	column int
 	from   plugins.Kind

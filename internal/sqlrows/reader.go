@@ -137,7 +137,7 @@ func (r *Reader) Stamp(ctx context.Context, whole *sqlread.Split) (err error) {
 	return err
 }
 
-// version returns that of the table of a split; "" for a query.
+// version returns the Table.Version of a split's table; "" for a query.
 func (r *Reader) version(ctx context.Context, s sqlread.Split) (string, error) {
 	e := r.Job.Ends[s.Endpoint]
 	if len(e.Queries) > 0 {

@@ -38,7 +38,7 @@ type conn struct {
 	pool *sql.DB
 }
 
-// isValid says that the driver does not know the connection to be broken.
+// isValid returns false if the driver knows that the connection is broken.
 func (c *conn) isValid() (valid bool) {
 	err := c.Raw(func(own any) error {
 		v, knows := own.(driver.Validator)
@@ -162,7 +162,7 @@ func within(ctx context.Context, limit time.Duration, f func(context.Context) er
 	return err
 }
 
-// begin connects to the server of a split, and takes its view.
+// begin connects to the server of a split, and opens a read view.
 func (s *source) begin(ctx context.Context, split sqlread.Split) error {
 	if err := s.End(ctx); err != nil {
 		s.Disconnect()

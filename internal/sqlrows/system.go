@@ -15,31 +15,31 @@ import (
 // System is what a plugin says about a database that has a driver for database/sql. With
 // it this package has a reader and a writer. Optional fields may be nil or zero.
 type System struct {
-	// URLs and Parameters say how jobs name servers and tables, SQL how readers spell
-	// names and values, and Writes what writers do. Readers use its Faults, too. Without a
-	// Marker, Stager or Watcher it gets one that needs nothing but the other fields.
+	// URLs and Parameters say how jobs name servers and tables. SQL is the readers' dialect. Writes
+	// configures writers; readers also use its Faults. A nil Marker, Stager or Watcher in Writes gets a
+	// generic default.
 	URLs       sqlconn.System
 	Parameters sqlconn.Parameters
 	SQL        sqlread.SQL
 	Writes     sqlwrite.System
-	// Begin begins the transaction of a writer; "" leaves that to the driver. BeginView
-	// begins one in which all queries of a reader see one moment, and EndView ends it.
+	// Begin starts a writer's transaction; "" leaves that to the driver. BeginView starts a transaction
+	// in which all queries of a reader see one snapshot. EndView ends it.
 	Begin, BeginView, EndView string
 
 	// Open returns a new pool for a server.
 	Open func(t sqlconn.Target, l sqlconn.Login, writes bool) (*sql.DB, error)
-	// Greet says in words what answers.
+	// Greet describes the server, for messages.
 	Greet func(ctx context.Context, ask Ask, t sqlconn.Target) (string, error)
 	// Columns says what columns a query gives, without running it.
 	Columns func(ctx context.Context, c *sql.Conn, query string) ([]plugins.Column, error)
 	// Tables returns the names of the tables in the schema of t.
 	Tables func(ctx context.Context, ask Ask, t sqlconn.Table) ([]string, error)
-	// LookUp asks the catalogue about a table; a Table without columns is not there.
+	// LookUp reads a table from the catalogue. A missing table has no columns.
 	LookUp func(ctx context.Context, ask Ask, t sqlconn.Table) (*Table, error)
 
-	// Like makes a table with the columns, constraints and unique indexes of t, if it is not
-	// there. It is for staging, and RefuseStaging returns an error for a table whose rows
-	// cannot be replaced all at once. Optional.
+	// Like creates a staging table with the columns, constraints and unique indexes of t, unless it
+	// exists. RefuseStaging returns an error if the rows of a table cannot be replaced atomically.
+	// Optional.
 	Like          func(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error
 	RefuseStaging func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error
 	// Form returns the SQL that gives a column, whose name is quoted, in a form that the
@@ -75,7 +75,8 @@ type Extended interface {
 	sqlread.Database
 }
 
-// endpoints returns those of the settings, with the schema of their sessions if that is known.
+// endpoints parses the endpoints in the settings. With UserIsSchema, the user name becomes the
+// default schema.
 func (s *System) endpoints(servers *sqlconn.Servers, query string) ([]sqlconn.Endpoint, []plugins.Finding) {
 	ends, found := servers.Endpoints(s.URLs, "", query)
 	for _, e := range ends {
@@ -94,7 +95,7 @@ func (s *System) folding(d plugins.Dialect) sqlread.Folding {
 	return s.Fold(d)
 }
 
-// applyParameters applies those of the URLs, and validates the settings of TLS.
+// applyParameters applies the URL parameters and validates the TLS settings.
 func (s *System) applyParameters(servers *sqlconn.Servers, ends []sqlconn.Endpoint) []plugins.Finding {
 	modeKey, found := servers.ApplyParameters(s.Parameters, ends)
 	if s.URLs.Local {
@@ -103,7 +104,7 @@ func (s *System) applyParameters(servers *sqlconn.Servers, ends []sqlconn.Endpoi
 	return append(found, servers.TLS.Validate(modeKey)...)
 }
 
-// Ask runs a question and returns all rows as texts, in which nil is NULL.
+// Ask runs a query and returns all rows as texts, in which nil is NULL.
 type Ask func(ctx context.Context, query string, args ...any) ([][]*string, error)
 
 // Table is what the catalogue says about a table.

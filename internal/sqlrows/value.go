@@ -30,7 +30,7 @@ func kindOf(value any, want plugins.Kind) plugins.Kind {
 	return plugins.KindString
 }
 
-// put appends a value to a vector of the kind that it counts as. A nil is NULL.
+// put appends a value to a vector of the kind that kindOf returns. A nil is NULL.
 func put(v *plugins.Vector, value any) {
 	switch x := value.(type) {
 	case nil:
@@ -93,7 +93,7 @@ func doubtful(value any, kind plugins.Kind) (plugins.RowCode, string) {
 	return "", ""
 }
 
-// sizeOf is about what a value takes in the source, in bytes.
+// sizeOf estimates the size of a value in the source, in bytes.
 func sizeOf(value any) int {
 	switch x := value.(type) {
 	case nil:

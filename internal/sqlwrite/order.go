@@ -32,7 +32,8 @@ func Order(dst []int32, b *plugins.Batch, key []int) []int32 {
 	return dst
 }
 
-// ByOccurrence divides rows that are in Order: the first row of each key, the second of each, and so on.
+// ByOccurrence groups rows that Order has sorted. Group 0 has the first row of each key, group 1
+// the second, and so on.
 func ByOccurrence(rows []int32, b *plugins.Batch, key []int) (groups [][]int32) {
 	n := 0
 	for i, row := range rows {

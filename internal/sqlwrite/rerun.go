@@ -17,8 +17,8 @@ func (w *Writer) deletesFirst() bool {
 	return slices.ContainsFunc(w.Config.PreSQL.For(w.quoted(w.Target)), deletes.MatchString)
 }
 
-// Doubled implements plugins.Repeater: rows that were inserted look like all others. An empty table
-// holds none of them, and preSql may delete them.
+// Doubled implements plugins.Repeater. Inserted rows cannot be identified, so it assumes that they
+// remain unless the table is empty or preSql deletes rows.
 func (w *Writer) Doubled(ctx context.Context, ops []plugins.Op) (string, error) {
 	same := func(op plugins.Op) bool { return op.Output == w.Target.String() }
 	if w.Keeps() == "" || w.deletesFirst() || !slices.ContainsFunc(ops, same) && len(ops) > 0 {

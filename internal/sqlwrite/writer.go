@@ -30,7 +30,7 @@ type Writer struct {
 	session Session  // nil if there is none
 	load    *Load    // of the open attempt, on this session; nil if none is open
 	sender  Sender   // of load
-	mark    uint64   // of the split whose session this is; 0 for none
+	mark    uint64   // identifies the split that this session writes; 0 for none
 	sample  *sampler // of the rows that the open attempt writes; nil without checkpoints
 }
 

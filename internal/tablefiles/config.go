@@ -217,7 +217,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 		}
 		return c.validateColumns(findings)
 	}
-	if c.codec, err = textfile.ParseCodec(c.Compress); err != nil && !c.isUnknown { // else it is another format's
+	if c.codec, err = textfile.ParseCodec(c.Compress); err != nil && !c.isUnknown { // an unknown format may have other codecs
 		bad("compress", textfile.CodecHint, "%v for text files", err)
 	}
 	return c.validateColumns(c.validateText(findings))
@@ -354,7 +354,7 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 		}
 	}
 	var err error
-	if c.codec, err = textfile.ParseCodec(c.Compress); err != nil && c.typed == nil && !c.isUnknown { // a typed file says it itself
+	if c.codec, err = textfile.ParseCodec(c.Compress); err != nil && c.typed == nil && !c.isUnknown { // a typed file names its own codec
 		bad("compress", "", "%v", err)
 	}
 	if len(c.Column) == 0 {

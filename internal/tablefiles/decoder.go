@@ -26,8 +26,7 @@ type layout struct {
 	maxRowBytes int
 	// headerLines is how many lines at the start of a file are not rows.
 	headerLines int
-	// shortIsNull: fields that a line does not have are NULL, as in Hive, for which an empty line
-	// is a row, too.
+	// shortIsNull reads missing fields as NULL and an empty line as a row, as Hive does.
 	shortIsNull bool
 
 	// rows cuts lines into fields; nil if the decoder of the text has done it.
@@ -75,8 +74,8 @@ func (l *layout) decoder(fields []field, zone *time.Location) (fileformat.Decode
 	return d, nil
 }
 
-// rawKind is the kind in which a field is read, before the conversion: text,
-// except for bytes, which are undone from base64 at once.
+// rawKind returns the kind of a field before conversion. All fields are text, except bytes, which
+// are decoded from base64 at once.
 func rawKind(kind plugins.Kind) plugins.Kind {
 	if kind == plugins.KindBytes {
 		return kind
@@ -188,9 +187,8 @@ func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 	return nil
 }
 
-// append appends one text. Spaces around numbers and times do not count, and
-// an empty text is no number: NULL, as Hive reads it. With a pattern a text
-// column too holds dates, in the form yyyy-MM-dd HH:mm:ss.
+// append appends one text. Numbers and times are trimmed, and are NULL if empty, as in Hive. A text
+// column with a pattern gets dates in the form yyyy-MM-dd HH:mm:ss.
 func (f *boundField) append(v *plugins.Vector, text []byte) *plugins.RowError {
 	if f.pattern != nil && len(text) > 0 && !f.fixed {
 		var ok bool

@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// format is text as the job and the Hive table want it.
+// format is the fileformat.Format of the job's text files.
 type format struct {
 	config *WriterConfig
 	setup  plugins.Setup
@@ -34,7 +34,7 @@ func (f *format) NewEncoder(a plugins.Attempt) (fileformat.Encoder, error) {
 	}
 	text, policy := f.config.text(), f.config.policy
 	switch {
-	case policy == textfile.Keep && a.Target[0].Rules == "": // planned by a weft that did not convert as these tools do
+	case policy == textfile.Keep && a.Target[0].Rules == "": // planned by an older weft, without the conversion rules of FlinkX and DataX
 		policy = textfile.Refuse
 		if text.Null == "" {
 			text.Null = textfile.Hive().Null
@@ -88,8 +88,8 @@ func (e *encoder) File(w io.Writer) (io.WriteCloser, error) {
 	return textfile.NewOutput(w, e.format.config.charset, e.format.zip, e.head)
 }
 
-// order returns the columns of the file, in their order, and which of the
-// target's columns each is; -1 for one of fullColumnName that only holds NULL.
+// order returns the index in target of each file column, and the file's columns. The index is -1
+// for a column of fullColumnName that is always NULL.
 func (c *WriterConfig) order(target []plugins.Column) ([]int, []plugins.Column) {
 	full := c.FullColumnName
 	if len(full) == 0 {

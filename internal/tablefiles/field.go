@@ -31,7 +31,7 @@ func resolve(specs []textfile.ColumnSpec, width int) ([]field, error) {
 			specs[i] = textfile.ColumnSpec{Name: fmt.Sprintf("c%d", i), Index: i}
 		}
 	}
-	// Without any index the list is the line's own order.
+	// If no column has an index, columns match fields by position.
 	byPosition := true
 	for _, s := range specs {
 		byPosition = byPosition && s.Index < 0

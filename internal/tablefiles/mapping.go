@@ -11,8 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Map implements plugins.Mapper: the job's columns matched with the reader's
-// by position, or, without any, the reader's names with Hive types.
+// Map implements plugins.Mapper. It matches the job's columns with the reader's by position. If the
+// job lists none, it uses the reader's names with Hive types.
 func (w *Writer) Map(_ context.Context, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
 	specs := w.config.Column
 	if len(specs) > 0 && len(specs) != len(source) {

@@ -6,9 +6,8 @@ import (
 	"strings"
 )
 
-// Paths is one path or a list of paths. A single text may hold several, parted
-// by commas that are not within braces, as FileInputFormat.setInputPaths takes
-// them; an element of a list is one path, commas and all.
+// Paths is one path or a list of paths. A single text is split at commas outside braces, as in
+// FileInputFormat.setInputPaths. The elements of a list are never split.
 type Paths []string
 
 // UnmarshalJSON takes "a", "a,b" and ["a", "b"].

@@ -34,7 +34,7 @@ func (w *Writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 }
 
 func (w *Writer) reread(ctx context.Context, unit plugins.Manifest, columns []plugins.Column, codec string) (plugins.Reader, plugins.Split, error) {
-	list, err := filetarget.New(w.Settings).Sealed(ctx, unit, codec) // one of its own: w may be in use
+	list, err := filetarget.New(w.Settings).Sealed(ctx, unit, codec) // a separate Target, because w may be in use
 	if err != nil {
 		return nil, plugins.Split{}, err
 	}

@@ -87,7 +87,7 @@ func (p *Place) rowFormat(columns []plugins.Column, ownFiles bool) (serde.RowFor
 	return nil, nil
 }
 
-// validateRowColumns returns what the reader's columns lack for the row format.
+// validateRowColumns checks that the columns of JSON rows have names.
 func (c *ReaderConfig) validateRowColumns() []plugins.Finding {
 	isNameless := func(s textfile.ColumnSpec) bool { return s.Value == nil && (s.Name == "" || s.Name == "*") }
 	if c.RowFormat == rowsJSON && slices.ContainsFunc(c.Column, isNameless) {

@@ -101,7 +101,7 @@ func (c *TxtfileConfig) validateDates() []plugins.Finding {
 	return nil
 }
 
-// headOf writes the header as the rows behind it are written.
+// headOf encodes the header in the same format as the rows.
 func (c *WriterConfig) headOf(names []string) ([]byte, error) {
 	columns := make([]plugins.Column, len(names))
 	for i := range columns {
@@ -129,7 +129,7 @@ func (c *WriterConfig) headOf(names []string) ([]byte, error) {
 // BeginWithNames makes each text file begin with a line that names the columns.
 func (c *WriterConfig) BeginWithNames() { c.form.headOfNames = true }
 
-// head returns what stands at the beginning of each file with these columns.
+// head returns the header of a file with these columns.
 func (c *WriterConfig) head(columns []plugins.Column) ([]byte, error) {
 	if !c.form.headOfNames {
 		return c.form.head, nil

@@ -33,9 +33,9 @@ type Layout interface {
 //
 //	file -> decompress -> rows of fields -> texts of the batch -> convert
 //
-// Offsets are those of the decompressed file, in its own character set, if the options of the
-// file say Lines. Otherwise they are those of the text in UTF-8. To continue at one, a file
-// that is compressed or has another character set is read again up to there.
+// With Options.Lines, offsets count bytes of the decompressed file. Otherwise they count bytes of
+// the text in UTF-8. To resume, a file that is compressed or not in UTF-8 is read again up to the
+// offset.
 type BatchDecoder struct {
 	Layout
 	texts, columns []plugins.Column
@@ -44,7 +44,7 @@ type BatchDecoder struct {
 	piece fileformat.Piece
 	text  *Text
 	rows  *Decoder
-	// offset is where the next row begins; a row that begins behind end is another piece's.
+	// offset is the start of the next row. A row that starts after end belongs to another piece.
 	offset, end int64
 	block       lineBlock
 }

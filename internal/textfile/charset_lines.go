@@ -13,8 +13,7 @@ import (
 // lineDecoder turns a text of any character set into UTF-8. It decodes line by line,
 // so that it can begin at any line, and knows where in the source a line begins.
 //
-// Line ends are looked for before the text is decoded: what a split begins with may
-// be the second half of a character.
+// It finds line ends before it decodes, because a split may begin in the middle of a character.
 //
 // Bytes that are no character become bytes 0xff, which are not UTF-8 either.
 type lineDecoder struct {
@@ -91,8 +90,7 @@ func (d *lineDecoder) fill() {
 	d.end += n
 }
 
-// decodeLine decodes what is there of the next line. It returns false if that is less
-// than a character.
+// decodeLine decodes the buffered part of the next line. It returns false if that is less than a character.
 func (d *lineDecoder) decodeLine() bool {
 	size := len(d.feed.unit)
 	window := d.raw[:d.start+(d.end-d.start)/size*size]
@@ -145,8 +143,7 @@ func (d *lineDecoder) decode(src []byte, last bool) int {
 	return done
 }
 
-// markUnknown overwrites the replacement characters in text, unless they stand in src
-// themselves.
+// markUnknown overwrites the replacement characters in text, unless src also contains them.
 func (d *lineDecoder) markUnknown(text, src []byte) {
 	unknown := []byte("\uFFFD")
 	if !bytes.Contains(text, unknown) {

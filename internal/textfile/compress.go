@@ -31,8 +31,8 @@ const (
 // CodecHint tells the user which codecs there are.
 const CodecHint = "use gzip, bzip2, deflate, snappy, lz4, zstd or none"
 
-// codecNames has the endings of each codec's files, of which weft writes the first, and its
-// other names in jobs and in Hadoop.
+// codecNames lists the file extensions of each codec, and its aliases in jobs and in Hadoop. weft
+// writes the first extension.
 var codecNames = []struct {
 	codec            Codec
 	endings, aliases []string
@@ -46,8 +46,8 @@ var codecNames = []struct {
 	{Zstd, []string{".zst", ".zstd"}, []string{"zst", "zstandard"}},
 }
 
-// ParseCodec returns the codec that a job's compress or a class name of Hadoop means, in any
-// case; Plain leaves it to the file.
+// ParseCodec parses the setting compress or a Hadoop class name, ignoring case. With Plain, readers
+// detect the codec from the file.
 func ParseCodec(name string) (Codec, error) {
 	short := strings.ToLower(strings.TrimSpace(name))
 	if class, ok := strings.CutPrefix(short, "org.apache.hadoop.io.compress."); ok {
@@ -87,8 +87,8 @@ func CodecOf(name string) (Codec, error) {
 	return Plain, nil
 }
 
-// Compressor compresses files, one after the other: Reset begins one, Close ends it and
-// leaves the writer behind it open.
+// Compressor compresses one file at a time. Reset begins a file. Close ends it and leaves the
+// underlying writer open.
 type Compressor interface {
 	io.WriteCloser
 	Reset(io.Writer) error

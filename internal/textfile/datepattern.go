@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// DatePattern reads and writes dates and times written by a pattern of Java's
-// SimpleDateFormat, of which it knows the numbers: yyyy MM dd HH mm ss SSS.
-// Unlike Java it is strict: the whole text has to match, and 13 is no month.
+// DatePattern parses and formats dates and times with a pattern of Java's SimpleDateFormat. It
+// supports the numeric fields yyyy MM dd HH mm ss SSS. Unlike Java it is strict: the whole text
+// must match, and month 13 is invalid.
 //
-// Letters beside those, two-digit years (whose century depends on today) and
-// names of months or days are refused when the pattern is made.
+// NewDatePattern refuses other letters, names of months or days, and two-digit years, whose century
+// depends on the current date.
 type DatePattern struct {
 	parts []datePart
 }
@@ -88,9 +88,9 @@ func cutDatePart(s string) (part datePart, n int, err error) {
 	return datePart{field: c, width: n}, n, err
 }
 
-// Append appends the canonical form of text, 2006-01-02 15:04:05.123, without
-// the time if that is midnight and whole is false, and without a fraction that
-// is zero. ok is false if text does not match; ranges are not looked at.
+// Append appends text in the canonical form 2006-01-02 15:04:05.123. It omits a zero fraction. It
+// omits the time at midnight, unless whole is set. ok is false if text does not match. Ranges are
+// not checked.
 func (p *DatePattern) Append(dst, text []byte, whole bool) (out []byte, ok bool) {
 	values := [len(dateFields)]int{0, 1, 1}
 	for _, part := range p.parts {

@@ -2,8 +2,8 @@ package textfile
 
 import "bytes"
 
-// finder finds the next of one byte in a buffer. It remembers what it has seen, so that
-// rows cost the same whether the byte is everywhere, nowhere, or far away.
+// finder finds the next occurrence of a byte in a buffer. It remembers the searched range, so the
+// cost of a row does not depend on how frequent the byte is.
 type finder struct {
 	b byte
 	// buf[low:at] does not contain b. known means that at is a match or the end of the buffer.
@@ -32,7 +32,7 @@ func (f *finder) search(p []byte, from int) int {
 	return f.at
 }
 
-// shift follows a buffer that loses its first n bytes.
+// shift adjusts the offsets after the first n bytes of the buffer were removed.
 func (f *finder) shift(n int) {
 	f.low, f.at = max(f.low-n, 0), f.at-n
 	if f.at < 0 {

@@ -41,7 +41,7 @@ func (d *Decoder) split(line []byte) [][]byte {
 	return d.fields
 }
 
-// loosen takes the blanks off an unquoted field, which may be the NULL marker then.
+// loosen trims an unquoted field. It returns nil if the rest is the NULL marker.
 func (d *Decoder) loosen(field []byte) []byte {
 	switch text := bytes.Trim(field, " \t"); {
 	case field == nil || string(text) == d.format.Null:
@@ -66,7 +66,7 @@ func (d *Decoder) addField(field []byte) {
 func (d *Decoder) splitEscaped(line []byte) {
 	d.scratch = d.scratch[:0]
 	if cap(d.scratch) < len(line) {
-		// Fields point into scratch, so it must not move under them.
+		// Fields point into scratch, so it must not be reallocated.
 		d.scratch = make([]byte, 0, len(line))
 	}
 	start := 0

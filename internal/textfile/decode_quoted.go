@@ -16,10 +16,9 @@ import (
 //	row   = field *(delimiter field) (line end | end)
 //	field = *any-but-delimiter-and-line-end | quote *(any-but-quote | quote quote) quote
 //
-// A quote inside an unquoted field is an ordinary character. What follows a
-// closing quote must be a delimiter or line end. A quote that is not closed
-// within the limit is the fault of its first line alone: the rows after it
-// are not lost.
+// A quote inside an unquoted field is an ordinary character. What follows a closing quote must be a
+// delimiter or line end. If a quote is not closed within the limit, only the row's first line is
+// refused, so later rows are not lost.
 func (d *Decoder) nextQuoted() (Row, error) {
 	if !d.crKnown {
 		if err := d.findRowEnd(); err != nil {
@@ -48,8 +47,7 @@ func (d *Decoder) nextQuoted() (Row, error) {
 			d.start = end
 			return row, nil
 		case problem == "" && end < 0 && !d.eof && d.end-d.start <= within:
-			// Not all there yet: read much more, so that the cost of starting
-			// over stays in proportion.
+			// The row is incomplete. Read much more, so that the cost of parsing it again stays linear.
 			if err := d.fillUp(); err != nil {
 				return Row{}, err
 			}
@@ -100,8 +98,8 @@ func (d *Decoder) findRowEnd() error {
 	}
 }
 
-// hasMixedLineEnds reports whether head has a CR without LF outside quotes, and that all its rows have the
-// same number of fields if that CR ends a row. One field proves nothing.
+// hasMixedLineEnds reports whether a CR without LF ends some rows of head. The CR must be outside
+// quotes, and all rows must then have the same number of fields, at least two.
 func (d *Decoder) hasMixedLineEnds(head []byte) bool {
 	head = head[:bytes.LastIndexByte(head, '\n')+1]
 	if d.format.Backslash != 0 || bytes.Count(head, []byte("\r")) == bytes.Count(head, []byte("\r\n")) {
@@ -129,8 +127,8 @@ func (d *Decoder) hasMixedLineEnds(head []byte) bool {
 	return found && perRow > 0
 }
 
-// lineEndsOutside says whether LF, and CR without LF, stand outside the quotes of p;
-// all says that nothing follows p.
+// lineEndsOutside reports whether p has an LF (feed) or a lone CR (back) outside quotes. all means
+// that p ends the stream.
 func lineEndsOutside(p []byte, quote byte, all bool) (feed, back bool) {
 	if bytes.IndexByte(p, '\r') < 0 {
 		return bytes.IndexByte(p, '\n') >= 0, false
@@ -150,7 +148,7 @@ func lineEndsOutside(p []byte, quote byte, all bool) (feed, back bool) {
 	return false, back
 }
 
-// fillUp reads until there is twice as much of the row, or a buffer.
+// fillUp reads until the unread data has doubled and is at least one buffer long.
 func (d *Decoder) fillUp() error {
 	for want := max(2*(d.end-d.start), min(bufferBytes, len(d.buf))); !d.eof && d.end-d.start < want; {
 		if err := d.fill(); err != nil {
@@ -172,10 +170,9 @@ func (d *Decoder) trimLineEnd(p []byte) []byte {
 
 const notClosed = -1 // the row continues after the buffer
 
-// splitQuoted cuts the row at start into fields and returns where the next one begins;
-// notClosed if the buffer ends before the row does. problem says what is wrong with it.
-// It looks at each byte a fixed number of times, however many fields there are.
-// With a problem, end is its place. A quote that is open at lineEnd has the problem brokenBy.
+// splitQuoted splits the row at start into fields, in linear time. It returns the start of the next
+// row, or notClosed if the buffer ends first. For a broken row it returns the problem and its
+// position. If a quote is still open at lineEnd, the problem is d.brokenBy.
 func (d *Decoder) splitQuoted(lineEnd int) (end int, problem string) {
 	d.fields = d.fields[:0]
 	d.scratch = d.scratch[:0]
@@ -223,8 +220,7 @@ func (d *Decoder) splitQuoted(lineEnd int) (end int, problem string) {
 	}
 }
 
-// skipSpaces returns where the first character at or after at stands that is neither
-// blank nor tab, unless that is the delimiter.
+// skipSpaces returns the index after the spaces and tabs that begin at index at. It stops at a delimiter.
 func (d *Decoder) skipSpaces(at int) int {
 	for at < d.end && (d.buf[at] == ' ' || d.buf[at] == '\t') && !bytes.HasPrefix(d.buf[at:d.end], []byte(d.format.Delimiter)) {
 		at++

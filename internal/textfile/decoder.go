@@ -83,9 +83,8 @@ const (
 	TooManyFields = "the row has more than 1048576 fields"
 )
 
-// NewDecoder returns a Decoder of r, which stands at the given offset of its
-// stream; offsets are counted from there. A row longer than limitBytes is a
-// LineError. The format must be valid.
+// NewDecoder returns a Decoder of r, which is positioned at the given offset of its stream; offsets
+// are counted from there. A row longer than limitBytes is a LineError. The format must be valid.
 func NewDecoder(r io.Reader, format Format, offset int64, limitBytes int) *Decoder {
 	cr := format.Quote == 0 && format.Backslash == 0 || format.Loose // as in Hive and DataX
 	return &Decoder{r: r, format: format, limit: limitBytes, base: offset, buf: make([]byte, min(bufferBytes, limitBytes+2)),
@@ -161,8 +160,8 @@ func (d *Decoder) finders() [4]*finder {
 	return [4]*finder{&d.feed, &d.back, &d.quote, &d.escape}
 }
 
-// Skip continues after the next line end: what a reader does that starts inside
-// a row. io.EOF if there is none. Not for CSV, where a line end may be quoted.
+// Skip skips past the next line end, for a reader that starts inside a row. It returns io.EOF at
+// the end of the stream. Do not use it for CSV, where a line end may be quoted.
 func (d *Decoder) Skip() error {
 	_, next, err := d.line()
 	var broken *LineError
@@ -301,7 +300,7 @@ func (d *Decoder) fill() error {
 	if d.end == len(d.buf) {
 		d.resize(d.larger())
 	} else if len(d.buf) > hugeBytes && d.end < bufferBytes/2 {
-		d.resize(min(bufferBytes, d.limit+2)) // the huge row is behind us
+		d.resize(min(bufferBytes, d.limit+2)) // the huge row has been consumed
 	}
 	n, err := readSome(d.r, d.buf[d.end:min(len(d.buf), d.end+bufferBytes)])
 	for _, f := range d.finders() {

@@ -14,8 +14,8 @@ import (
 	"github.com/pierrec/lz4/v4"
 )
 
-// The first bytes of files that the commands zstd, lz4 and snzip write. Hadoop's formats
-// for LZ4 and Snappy are others, and have no such mark.
+// The first bytes of files that the commands zstd, lz4 and snzip write. Hadoop's formats for LZ4
+// and Snappy are different and have no magic bytes.
 const (
 	zstdMagic        = "\x28\xb5\x2f\xfd"
 	lz4FrameMagic    = "\x04\x22\x4d\x18"

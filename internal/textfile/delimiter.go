@@ -6,12 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// ParseDelimiter returns what a delimiter or NULL marker written in a job
-// means. Besides plain characters it takes the spellings found in FlinkX and
-// DataX jobs: \001 (octal, 1 to 3 digits), \u0001, \x01, \t, \n, \r, \b, \f,
-// \\, and a backslash before any other punctuation for that character itself
-// (what needed it where delimiters were patterns: \|). A backslash before a
-// letter or digit without such a meaning stays: \N is two characters.
+// ParseDelimiter decodes the escapes in a job's delimiter or NULL marker. It accepts those of
+// FlinkX and DataX jobs: \001 (octal, 1 to 3 digits), \u0001, \x01, \t, \n, \r, \b, \f and \\. A
+// backslash before other punctuation is dropped: jobs write \| where delimiters were patterns. A
+// backslash before any other letter or digit stays: \N is two characters.
 func ParseDelimiter(s string) string {
 	var out strings.Builder
 	for s != "" {

@@ -55,8 +55,8 @@ var signatures = []signature{
 
 func hasNUL(head []byte) bool { return bytes.IndexByte(head, 0) >= 0 }
 
-// hasVersion reports whether the magic of three letters is followed by a version, and that
-// by the name of a class.
+// hasVersion reports whether a version byte follows the three magic letters, and head has a class
+// name or a zero byte.
 func hasVersion(head []byte) bool {
 	return len(head) > 3 && head[3] < '\t' && (bytes.Contains(head, []byte("org.apache.")) || hasNUL(head))
 }
@@ -137,8 +137,8 @@ func charsetOfContent(head []byte, said Charset) (found Charset, mark int64) {
 	return said, 0
 }
 
-// looksBinary reports whether a tenth of head is invalid UTF-8, or control characters that are neither
-// delimiters nor line ends. UTF-16 of other scripts than Latin looks so.
+// looksBinary reports whether a tenth of head is invalid UTF-8, or control characters that are
+// neither delimiters nor line ends. This also matches non-Latin text in UTF-16.
 func looksBinary(head []byte) bool {
 	n := 0
 	for _, r := range string(head) {
@@ -184,13 +184,13 @@ func unmarkedUTF16(head []byte, said Charset) (Charset, bool) {
 	case ascii*5 >= units*2: // no 8-bit text has so many zeros in these places
 		return found, true
 	}
-	// Few ASCII characters, as in Chinese text: the rest must be no 8-bit text.
+	// With few ASCII characters, as in Chinese text, head must be valid UTF-16 and invalid UTF-8.
 	isOpen := said.IsUTF8() || said.open
 	return found, isOpen && ascii*20 >= units && !validPrefix(head) && validUTF16(head, order)
 }
 
-// asciiUnits counts the 16-bit units of head that are characters of ASCII, less those
-// that are zero: no text has them, but UTF-32 looks so.
+// asciiUnits counts the 16-bit units of head that are ASCII characters. It subtracts zero units,
+// which occur in UTF-32 but not in UTF-16 text.
 func asciiUnits(head []byte, order binary.ByteOrder) int {
 	n := 0
 	for i := 0; i+1 < len(head); i += 2 {

@@ -32,7 +32,7 @@ func (c *outputColumn) parseTexts(refused *plugins.Refusals) {
 	c.v = &c.spare
 }
 
-// instantOf returns the wall clock of a value as if it were one of UTC.
+// instantOf interprets the wall-clock time of a value as UTC.
 func instantOf(v *plugins.Vector, row int) time.Time {
 	if v.Kind == plugins.KindDate {
 		return time.Unix(v.Ints[row]*86_400, 0).UTC()

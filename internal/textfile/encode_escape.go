@@ -72,8 +72,7 @@ func (g *delimiterCheck) markerEscape(text []byte) int {
 	return -1
 }
 
-// rewrite replaces what is special in the values of a column, and makes NULLs
-// of empty texts where NULL is written as an empty text.
+// rewrite replaces the special characters in a column. Empty texts become NULL if the NULL marker is empty.
 func (g *delimiterCheck) rewrite(c *outputColumn, refused *plugins.Refusals) {
 	v := c.v
 	c.spare.Reset(v.Kind)
@@ -123,8 +122,8 @@ func (g *delimiterCheck) appendReplaced(dst, text []byte) []byte {
 	return dst
 }
 
-// endReplaced ends the value that appendReplaced made, unless the replacement itself
-// has made something special of it: then the row is refused.
+// endReplaced ends the value that appendReplaced wrote. It refuses the row if the new value still
+// conflicts with the format.
 func (g *delimiterCheck) endReplaced(c *outputColumn, row int, refused *plugins.Refusals) {
 	start := c.spare.Offsets[len(c.spare.Offsets)-1]
 	text := c.spare.Data[start:]

@@ -21,8 +21,8 @@ const (
 	// character, and of a value that is the NULL marker as a whole. The value
 	// in the batch changes too, so that hashes tell what was written.
 	Replace
-	// Keep writes the value as it is, as FlinkX and DataX do: whoever reads the
-	// text finds more fields or rows. It is counted as adjusted. Jobs cannot name it.
+	// Keep writes the value unchanged, as FlinkX and DataX do, so readers may see extra fields or rows.
+	// The value counts as adjusted. Jobs cannot select this policy by name.
 	Keep
 )
 

@@ -73,8 +73,8 @@ func (g *delimiterCheck) collides(kind plugins.Kind) bool {
 	return g.format.Null != "" && strings.Trim(g.format.Null, alphabet) == ""
 }
 
-// clean reports whether no value of v, which is InData, holds anything special. It
-// errs on the safe side: a marker across two values counts.
+// clean reports whether no value of v, which is InData, holds anything special. It also returns
+// false for a NULL marker that spans two values.
 func (g *delimiterCheck) clean(v *plugins.Vector) bool {
 	for _, b := range g.specials {
 		if bytes.IndexByte(v.Data, b) >= 0 {
@@ -224,8 +224,8 @@ var kept = map[conflict]string{
 	marker:    "written as the NULL marker that it is, see onDelimiter",
 }
 
-// Misread returns why the texts of a unit are not read back as what was written: the
-// first change that Keep has made; "" if there is none.
+// Misread returns why a unit cannot be read back as it was written, or "". It reports the first
+// adjustment by the policy Keep.
 func Misread(notes *plugins.Notes) string {
 	if notes == nil {
 		return ""

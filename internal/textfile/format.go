@@ -26,8 +26,7 @@ type Format struct {
 	Null string
 	// LineEnd is written after every row: LF or CR LF.
 	LineEnd string
-	// Escape takes the meaning from the byte after it; 0 for none. Hive's
-	// escape.delim. Plain text only.
+	// Escape makes the next byte an ordinary character; 0 for none. Hive's escape.delim. Plain text only.
 	Escape byte
 	// EscapeCRLF says that Escape n and Escape r mean LF and CR. Hive's
 	// serialization.escape.crlf (HIVE-11785, Hive 2).
@@ -37,11 +36,11 @@ type Format struct {
 
 	// The rest is for reading only.
 
-	// Backslash is the ESCAPED BY of MySQL's SELECT INTO OUTFILE; 0 for none. It takes
-	// the meaning from quotes, delimiters and line ends, inside quotes and outside.
+	// Backslash is the ESCAPED BY of MySQL's SELECT INTO OUTFILE; 0 for none. It escapes quotes,
+	// delimiters and line ends, inside quotes and outside.
 	Backslash byte
-	// LineQuote encloses fields of a plain format whose files are cut anywhere: quotes count
-	// as far as they are closed on their line, else they are part of the value. 0 for none.
+	// LineQuote encloses fields of a plain format, whose files can be split anywhere; 0 for none. A
+	// quote that is not closed on its line is part of the value.
 	LineQuote byte
 	// Loose reads as DataX does: blanks and tabs around a field do not count, unless
 	// they are quoted, and a quoted field may be NULL.
@@ -77,7 +76,7 @@ func (f Format) Validate() error {
 	case len(f.Delimiter) > maxDelimiterBytes:
 		bad("the field delimiter is longer than %d bytes", maxDelimiterBytes)
 	}
-	// "a|" before "||" is a delimiter too early.
+	// With the marker "a|" and the delimiter "||", a reader finds the delimiter too early.
 	if strings.ContainsAny(f.Null, "\r\n") || strings.Index(f.Null+f.Delimiter, f.Delimiter) < len(f.Null) && f.Delimiter != "" {
 		bad("the NULL marker %q holds a delimiter or line end", f.Null)
 	}

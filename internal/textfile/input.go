@@ -18,7 +18,7 @@ type Options struct {
 	Codec Codec
 	// Charset is the character set that the job says.
 	Charset Charset
-	// Own says that weft wrote the file: its first bytes are values.
+	// Own means that weft wrote the file, so its first bytes are always data.
 	Own bool
 	// Lines says that offsets are those of the file, not of its text in UTF-8.
 	Lines bool
@@ -26,12 +26,11 @@ type Options struct {
 	HeaderLines int
 }
 
-// Text is a text file as UTF-8, whatever it is saved in. Open is the one place that
-// looks at what a file holds.
+// Text reads a text file of any encoding as UTF-8. Only Open detects the type of the content.
 //
 //	file -> decompress -> first bytes: kind, byte order mark -> decode
 type Text struct {
-	Options // as the file shows them
+	Options // corrected by the file's content
 	file    *countingReader
 	head    *bufio.Reader // what is decompressed
 	decoder *lineDecoder  // nil for UTF-8
@@ -98,7 +97,7 @@ func peek(r *bufio.Reader) ([]byte, error) {
 	return head, err
 }
 
-// begin decodes from here on, which is the offset source.
+// begin starts decoding at the current position. source is its offset in the file.
 func (t *Text) begin(source int64) (err error) {
 	t.text, t.decoder = t.head, nil
 	if t.Charset.IsUTF8() {
@@ -112,9 +111,8 @@ func (t *Text) begin(source int64) (err error) {
 // Read implements io.Reader.
 func (t *Text) Read(p []byte) (int, error) { return t.text.Read(p) }
 
-// Separator returns the character that a first line such as "sep=;" names, which is for
-// Excel, and steps over that line; "" if there is none. It is called once at most, before
-// the first Read.
+// Separator skips a first line such as Excel's "sep=;" and returns its character; "" if there is no
+// such line. Call it at most once, before the first Read.
 func (t *Text) Separator() (string, error) {
 	const prefix = "sep="
 	text := bufio.NewReaderSize(t.text, 16) // larger reads go past its buffer

@@ -33,7 +33,7 @@ type Sequence struct {
 	codec              Codec
 	hasBlocks, isBytes bool
 
-	// part has the values of the open record or block, which begins at start. left of them are unread.
+	// part has the values of the open record or block, which begins at start. left counts the unread values.
 	part        io.LimitedReader
 	start, left int64
 	packed      *bufio.Reader
@@ -204,7 +204,7 @@ func (s *Sequence) unsupported(hint string, err error) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read " + s.name, Hint: hint, Err: err}
 }
 
-// explain tells a failure of the file system from a damaged file, which no attempt can read.
+// explain returns a file system error unchanged, and a fatal error for a damaged file.
 func (s *Sequence) explain(err error) error {
 	if err == nil {
 		return nil

@@ -11,9 +11,9 @@ const (
 	widthBytes = 64 << 10
 )
 
-// Widths returns the number of fields of the first row, and the number that most of the first rows
-// have: the first one may be a title, or cut off. Both are 0 without rows. next returns the rows, and
-// count their numbers of fields, 0 for a broken one.
+// Widths returns the field count of the first row, and the most common count among the first rows.
+// They may differ if the first row is a title or truncated. Both are 0 without rows. count returns
+// the field count of a row from next; 0 for a broken row.
 func Widths(next func() (Row, error), count func(Row) int) (first, usual int, err error) {
 	seen := map[int]int{}
 	for rows, size := 0, 0; rows < widthRows && size < widthBytes; {

@@ -10,7 +10,7 @@ import (
 
 // binding says where the fields of a job are in one file.
 type binding struct {
-	// places are the columns of the file that are read. target says which field each of them is.
+	// places has the indexes of the file columns to read. target has the field index of each.
 	places, target []int
 	// fixed has one value for each field that is not read from the file. The other vectors are empty.
 	fixed []plugins.Vector

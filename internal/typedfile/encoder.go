@@ -20,8 +20,8 @@ import (
 type Format struct {
 	*fileformat.TypedFormat
 	Options fileformat.TypedOptions
-	// All are all columns of the files, where those of the target are only some of them; nil otherwise. The others
-	// are NULL.
+	// All lists every column of the files if the target has only some; otherwise it is nil. The extra
+	// columns are NULL.
 	All []plugins.Column
 	// BlankIsNull: blank texts become NULL in columns of other types, as in FlinkX.
 	BlankIsNull bool
@@ -31,7 +31,8 @@ type Format struct {
 // defaultPrecision is that of DECIMAL without arguments in Hive.
 const defaultPrecision = 10
 
-// Target returns a column of a table as the format needs it: DECIMAL without arguments gets them.
+// Target gives a DECIMAL without arguments the default precision and scale. It returns other
+// columns unchanged.
 func Target(f *fileformat.TypedFormat, d plugins.Dialect, c plugins.Column) plugins.Column {
 	if c.Kind == plugins.KindDecimal && c.Precision == 0 {
 		c.Precision = defaultPrecision

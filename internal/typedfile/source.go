@@ -24,9 +24,8 @@ type Source struct {
 	Options fileformat.TypedOptions
 	// Files opens files.
 	Files *filesource.Source
-	// Columns is the job's list of columns. A column is found by its name, in any case, or else
-	// by its index; with MissingIsNull or "*" a column with a name is found by its index only in
-	// files whose columns have no names.
+	// Columns is the job's list of columns. They match by name, ignoring case, or else by index. With
+	// MissingIsNull or "*", a named column matches by index only if the file has no column names.
 	Columns []textfile.ColumnSpec
 	// ParseType reads a type of the job.
 	ParseType func(string) (plugins.Column, error)
@@ -43,8 +42,8 @@ type Field struct {
 	// In is the name of the column in the file, Index its place if there is no such name; -1 for none.
 	In    string
 	Index int
-	// Constant and Part take the place of a column of the file: a text, and the name of a
-	// folder "name=value".
+	// Constant and Part replace a column of the file. Constant is a fixed text. Part selects a folder
+	// "name=value" by its name.
 	Constant *string
 	Part     string
 	// DateFormat is the pattern of dates that the file has as text.
@@ -176,8 +175,8 @@ func (s *Source) place(f *Field, columns *fileColumns) int {
 	return -1
 }
 
-// nameless says that the columns of a file are called _col0, _col1 ..., as early versions of Hive wrote
-// them: these are no names of a table.
+// nameless reports whether the columns have only the placeholder names _col0, _col1 ... that early
+// versions of Hive wrote.
 func nameless(columns []plugins.Column) bool {
 	for _, c := range columns {
 		number, ok := strings.CutPrefix(c.Name, "_col")
@@ -213,7 +212,7 @@ func (s *Source) open(ctx context.Context, f filesource.File) (fileformat.TypedF
 	return typed, raw, nil
 }
 
-// named adds what was being done to an error of a format, which does not know the file.
+// named adds the operation to an error of a format, which does not know the file's name.
 func named(op string, err error) error {
 	var classed *plugins.Error
 	if errors.As(err, &classed) && classed.Op == "" {

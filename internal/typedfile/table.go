@@ -32,7 +32,7 @@ func (s Settings) Options(f *fileformat.TypedFormat, compress string, zone *time
 	return fileformat.TypedOptions{Compress: strings.ToLower(strings.TrimSpace(compress)), Settings: own[f.Name], Zone: zone}
 }
 
-// converts says what to do with files of formats that weft does not have.
+// converts has a hint for each unsupported format.
 var converts = map[string]string{
 	"rc":       "Hive converts: INSERT INTO a_table_with_orc SELECT * FROM the_table",
 	"seq":      "the hdfs plugin reads SequenceFiles",
@@ -59,7 +59,7 @@ func Find(fileType string) (format *fileformat.TypedFormat, hint string, err err
 	return nil, hint, fmt.Errorf("file type %q is not supported", fileType)
 }
 
-// detect returns the name of the format that a file begins like; "" if there is none.
+// detect returns the name of the format whose magic bytes begin the file, or "".
 func detect(file io.ReaderAt) string {
 	var head [8]byte
 	if _, err := file.ReadAt(head[:], 0); err != nil {

@@ -6,8 +6,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
-// file runs an operation that gives a file. When its answer is lost, nobody
-// holds the file: it stays open, as with a process whose create timed out.
+// file runs an operation that opens a file. If its answer is lost, the file stays open, as after a
+// create that timed out.
 func (f *FS) file(op Op, writes bool, call func() (fsys.File, error)) (fsys.File, error) {
 	var inner fsys.File
 	err := f.do(op, writes, func() (err error) {
@@ -81,11 +81,10 @@ func (f *file) Sync() error {
 	return f.guard(Op{Kind: Sync, Name: f.name}, f.fs.SyncDurable() && f.writes, f.inner.Sync)
 }
 
-// guard runs an operation of a file being written: after its first failure the
-// file is broken, as the seam says.
+// guard runs a write operation. After the first failure the file stays broken; see fsys.File.
 func (f *file) guard(op Op, durable bool, call func() error) error {
 	if f.done || !f.writes {
-		return call() // inner knows best how to refuse
+		return call() // inner returns the right error
 	}
 	if f.broken != nil {
 		return f.broken

@@ -49,7 +49,7 @@ type When int
 // The two sides of an operation.
 const (
 	Before When = iota // it is not done
-	After              // it is done, and the caller is told otherwise
+	After              // it is done, but the caller gets an error
 )
 
 // ErrInjected is the error of rules without one of their own.

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
-// sizes stand around the edges that back ends have: checksum chunks of 512
-// bytes, packets of 64 KiB, and the 1 MiB buffers that writers of text hand over.
+// sizes are near the boundaries of the back ends: checksum chunks of 512 bytes, packets of 64 KiB,
+// and the 1 MiB buffers of text writers.
 var sizes = []int{0, 1, 511, 512, 513, 65535, 65536, 65537, 1<<20 + 3, 3<<20 + 1}
 
 func readBack(k *kit) {

@@ -6,8 +6,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
-// leaseRecovery is what a new AM does to a journal file that its predecessor,
-// which may only be slow, still has open.
+// leaseRecovery tests how a new AM closes a journal file that its dead or slow predecessor still has open.
 func leaseRecovery(k *kit) {
 	name := k.path("000001.j")
 	w, err := k.FS.CreateExclusive(k.ctx, name, 0o644)

@@ -85,7 +85,7 @@ func renameNoReplaceWinner(k *kit) {
 	}
 }
 
-// renamedAway is the fence that a new AM puts up against its predecessor.
+// renamedAway tests how a new AM fences its predecessor by renaming its folder.
 func renamedAway(k *kit) {
 	live := k.mkdir("live-000001")
 	k.write("live-000001/000001.j", "x")

@@ -56,8 +56,8 @@ func (d *download) restart(offset int64) (err error) {
 	return refusalOr(fs.ErrPermission, err) // the file was there a moment ago
 }
 
-// Close ends the transfer. Servers differ in their replies to one that is broken off, so a NOOP
-// proves that commands and replies are in step again.
+// Close ends the transfer. Servers reply differently to an aborted transfer, so a NOOP checks that
+// replies match commands again.
 func (d *download) Close() error {
 	transfer := d.transfer
 	if d.transfer = nil; transfer == nil {

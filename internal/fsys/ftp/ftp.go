@@ -192,7 +192,7 @@ func (c *conn) Space(string) (fsys.Space, error) {
 // are, so the session is closed and the engine tries again.
 func refusal(err error) error { return refusalOr(nil, err) }
 
-// refusalOr is refusal with the kind of replies that give no reason.
+// refusalOr is like refusal, but uses kind if the reply gives no reason.
 func refusalOr(kind, err error) error {
 	var reply *textproto.Error
 	switch {
@@ -215,7 +215,7 @@ func refusalOr(kind, err error) error {
 	return remote.Refuse(kind, "the server says %d %q", reply.Code, reply.Msg)
 }
 
-// loginError tells a refused login from a server that is busy or gone.
+// loginError distinguishes a refused login from a busy or unreachable server.
 func loginError(user, reply string, err error) error {
 	switch {
 	case errors.Is(err, ftp.ErrInvalidCommand):

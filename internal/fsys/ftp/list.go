@@ -36,7 +36,7 @@ func (c *conn) List(dir string) ([]remote.Entry, error) {
 	return entries, err
 }
 
-// Exists looks into the parent: vsftpd answers alike for missing and forbidden folders.
+// Exists lists the parent, because vsftpd gives the same reply for missing and forbidden folders.
 func (c *conn) Exists(name string) (bool, error) {
 	entries, err := c.list(path.Dir(name))
 	if remote.IsBroken(err) {
@@ -51,7 +51,7 @@ func (c *conn) list(dir string) ([]remote.Entry, error) {
 		return nil, refusal(err)
 	}
 	if !c.client.IsTimePreciseInList() {
-		// Some servers take -a, which asks for hidden names, for a file that they do not have.
+		// -a asks for hidden names, but some servers treat it as the name of a missing file.
 		if entries, err := c.listCurrent("-a"); len(entries) > 0 || remote.IsBroken(err) {
 			return entries, c.leaveFolder(err)
 		}
@@ -79,8 +79,8 @@ func (c *conn) listCurrent(option string) ([]remote.Entry, error) {
 	return entriesOf(text.String(), parsed)
 }
 
-// entriesOf compares a listing with what the library made of it. The library drops lines that
-// it does not understand, and the rows of those files would be lost.
+// entriesOf compares a listing with the entries that the library parsed. The library drops lines
+// that it does not understand, and the rows of those files would be lost.
 func entriesOf(listing string, parsed []*ftp.Entry) ([]remote.Entry, error) {
 	var entries []remote.Entry
 	for line := range strings.Lines(listing) {

@@ -270,7 +270,7 @@ func (d *data) ReadFrom(content io.Reader) (int64, error) {
 	return io.Copy(d.Conn, content.(upload).Reader)
 }
 
-// upload hides the WriteTo of a file's content from io.Copy, which calls data.ReadFrom then.
+// upload hides the WriteTo method of the content, so that io.Copy calls data.ReadFrom.
 type upload struct{ io.Reader }
 
 func (d *data) Read(p []byte) (int, error) {

@@ -25,8 +25,8 @@ func (c *FS) Crash() {
 	c.s.root.unlockAll(c)
 }
 
-// cut leaves of an open file what its dead writer made durable. On HDFS the
-// lease stays, so writer stays set: the file is open until it is recovered.
+// cut truncates the open file of a dead writer; see Options.Keep. On HDFS the lease stays, so
+// writer stays set: the file is open until it is recovered.
 func (s *store) cut(w *writeFile) {
 	n := w.n
 	if n.writer != w || n.parent == nil {

@@ -108,7 +108,7 @@ func (w *writeFile) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// fit says why this file cannot be written any more.
+// fit returns an error if the file can no longer be written.
 func (w *writeFile) fit(op string) error {
 	switch {
 	case w.c.crashed:
@@ -144,7 +144,7 @@ func (w *writeFile) Close() error {
 	err := w.fit("close")
 	w.done = true
 	if err != nil {
-		return err // the file stays as it is, open in the eyes of HDFS
+		return err // the file stays open, as on HDFS
 	}
 	w.n.durable, w.n.named, w.n.writer = len(w.n.data), true, nil
 	w.c.forget(w)

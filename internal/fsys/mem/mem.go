@@ -17,7 +17,7 @@ import (
 // with. The code under test sees it where a real process would be dead.
 var ErrCrashed = errors.New("this client has crashed")
 
-// Options chooses what the memory plays.
+// Options select the simulated behaviour.
 type Options struct {
 	// Leases: be like HDFS; otherwise like a disk. See the package comment.
 	Leases bool
@@ -26,9 +26,8 @@ type Options struct {
 	// RecoverPolls is how often IsClosed says no after a RecoverLease that
 	// found an open file: real recovery takes seconds.
 	RecoverPolls int
-	// Keep chooses how many bytes of an open file are left by a crash or a lease
-	// recovery, between those that were durable and those that were written;
-	// nil keeps the durable ones alone. Use it to make torn files.
+	// Keep returns how many bytes of an open file survive a crash or a lease recovery, between durable
+	// and written. If it is nil, only the durable bytes survive. Use it to make torn files.
 	Keep func(name string, durable, written int64) int64
 	// NonExclusive imitates FTP, where a create or rename first checks that the name is free.
 	// AfterCheck, if not nil, is called with the name between that check and the operation.

@@ -28,7 +28,7 @@ func denied(err error) error {
 	return err
 }
 
-// stat tells a missing name from one that is forbidden or below a file.
+// stat distinguishes a missing name from one that is forbidden or below a file.
 func stat(c Conn, name string) (fsys.Info, error) {
 	info, missing := c.Stat(name)
 	if !errors.Is(missing, fs.ErrNotExist) || name == "/" {
@@ -44,7 +44,7 @@ func stat(c Conn, name string) (fsys.Info, error) {
 	return info, denied(err)
 }
 
-// fileSize asks again with stat after a refusal, and after 0, which some servers say of folders.
+// fileSize falls back to stat after a refusal or a size of 0, which some servers report for folders.
 func fileSize(c Conn, name string) (int64, error) {
 	if size, err := c.Size(name); err == nil && size > 0 || IsBroken(err) {
 		return size, err

@@ -135,7 +135,7 @@ func (f *FS) List(ctx context.Context, dir string) (list []fsys.Info, err error)
 			var ok bool
 			if info.Name, ok = f.decode(e.Name); !ok {
 				info.Unreadable = fmt.Sprintf("the name %+q is in another character set: set controlEncoding, for example to GBK", e.Name)
-				if f.server.Names != nil { // no call could name it, so an overwrite would leave it there
+				if f.server.Names != nil { // the name cannot be encoded, so an overwrite would leave the file
 					return Refuse(fsys.ErrUnsupported, "the name %+q is not in %v: check controlEncoding", e.Name, f.server.Names)
 				}
 			}
@@ -171,8 +171,8 @@ func (f *FS) Rename(ctx context.Context, from, to string) error {
 	})
 }
 
-// RenameNoReplace implements fsys.Mover. It looks first with SFTP too, since some servers
-// replace although the protocol forbids it.
+// RenameNoReplace implements fsys.Mover. Even with SFTP it first checks that the name is free: some
+// servers replace files although the protocol forbids it.
 func (f *FS) RenameNoReplace(ctx context.Context, from, to string) error {
 	return f.rename(ctx, from, to, func(c Conn, from, to string) error {
 		err := needFree(c, to)

@@ -19,7 +19,7 @@ const (
 	usualPacketBytes = 32 << 10
 	// openSSHPacketBytes is accepted by OpenSSH since 8.6.
 	openSSHPacketBytes = 255 << 10
-	// windowBytes is how much of a file is under way at most.
+	// windowBytes limits the bytes of a file that are in flight.
 	windowBytes = 2 << 20
 
 	fsyncExtension = "fsync@openssh.com"

@@ -23,7 +23,7 @@ const AnyHostKey = "any"
 var hostKeyAlgorithms = []string{ssh.KeyAlgoED25519, ssh.KeyAlgoECDSA256, ssh.KeyAlgoECDSA384, ssh.KeyAlgoECDSA521,
 	ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSA}
 
-// withoutType returns the algorithms for other types of keys; none if the type has none of them.
+// withoutType removes the algorithms of a key type. It returns nil if there are none to remove.
 func withoutType(algorithms []string, keyType string) []string {
 	rest := slices.DeleteFunc(slices.Clone(algorithms), func(a string) bool {
 		return a == keyType || keyType == ssh.KeyAlgoRSA && strings.HasPrefix(a, "rsa-")

@@ -55,7 +55,7 @@ type dialer struct {
 	address string
 	login   fsys.Login
 	methods func() ([]ssh.AuthMethod, error)
-	// algorithms are those of host keys with which the last login succeeded.
+	// algorithms are the host key algorithms of the last successful login.
 	algorithms atomic.Pointer[[]string]
 }
 

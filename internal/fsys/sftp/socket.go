@@ -30,7 +30,7 @@ func newSocket(raw net.Conn, timeout time.Duration) *socket {
 	return &socket{Conn: raw, in: bufio.NewReaderSize(raw, socketBufferBytes), timeout: timeout}
 }
 
-// await starts the timeout, and returns what stops it.
+// await starts the timeout, and returns a function that stops it.
 func (s *socket) await() (stop func()) {
 	s.addWaiting(1)
 	return func() { s.addWaiting(-1) }

@@ -587,8 +587,8 @@ func (p *parser) suspect(open int) {
 	}
 }
 
-// unended finds a typographic quote that was meant to end a string: none opens
-// before it, and what follows could follow a string.
+// unended finds a typographic quote that was meant to end a string. No opening quote may precede
+// it, and a separator, closing bracket or line end must follow.
 func unended(text []byte) (start, end int) {
 	for i := 0; i < len(text); i++ {
 		r, size, plain := typographicAt(text[i:])

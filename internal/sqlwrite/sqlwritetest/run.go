@@ -25,23 +25,22 @@ type Database struct {
 	Paths []Path
 	// Sent, if not nil, is called after each batch of many rows.
 	Sent func(w plugins.Writer, what string)
-	// Alone, if not nil, sends a batch in the way that is special to a path, and says
-	// whether the server took it. It gets the rows that were refused, each amid good ones.
+	// Alone, if not nil, sends a batch by the path's own method and reports whether the server accepted
+	// it. Each batch has one refused row among good ones.
 	Alone func(w plugins.Writer, b *plugins.Batch) bool
-	// Literal, if not nil, says that the server itself takes the value and what was
-	// stored for the same in a type. It is asked where the texts differ.
+	// Literal, if not nil, reports whether the server treats value and stored as equal in a type. It is
+	// called if the texts differ.
 	Literal func(typ, value, stored string) bool
 }
 
 // Path is a way that rows can take to a table.
 type Path struct {
 	Name, Settings string
-	// Twice: the rows are written again, so that they meet themselves.
+	// Twice writes the rows again, so that their keys already exist.
 	Twice bool
 }
 
-// manyRows is the size of the batches that hold the values of the first source of a
-// kind, someRows of the others: they hold as many as they have, or these.
+// manyRows is the minimum batch size for the first source of a kind, someRows for the others.
 const (
 	manyRows = 1024 + 128
 	someRows = 128
@@ -182,8 +181,8 @@ func (n *running) must(err error) {
 	}
 }
 
-// accepts returns the columns of the table into which the source can be converted. Of
-// the types that PostgreSQL prints the texts go into columns of texts only.
+// accepts returns the columns of the table into which the source can be converted. A Printed source
+// goes only into text columns.
 func (n *running) accepts(s Source) []int {
 	var list []int
 	for i := range n.d.Types {

@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// same says that a column of the target holds the value of the source, in a type that
-// may be another one: 1.50 is 1.5, a day is its midnight, and CHAR adds blanks.
+// same reports whether stored equals the source value, even if the types differ: 1.50 equals 1.5, a
+// date equals its midnight, and CHAR padding is ignored.
 func same(source plugins.Column, value string, target plugins.Column, stored string) bool {
 	value = textOf(source, value)
 	if target.Kind == plugins.KindBytes {
@@ -78,7 +78,7 @@ func isFloat(columns ...plugins.Column) bool {
 	return false
 }
 
-// nearest is the float nearest to a number, which both of its texts have.
+// nearest returns the float32 nearest to a number, to compare two spellings of one float.
 func nearest(s string) float32 {
 	x, _ := strconv.ParseFloat(s, 32)
 	return float32(x)
@@ -97,8 +97,8 @@ func numbers(a, b string) (x, y *big.Rat, ok bool) {
 	return x, y, ok
 }
 
-// clock is the text of a date or time without what says nothing, with the year 44 BC
-// as -43.
+// clock normalizes a date or time. It drops a UTC suffix, trailing fractional zeros and the time at
+// midnight. The year 44 BC becomes -43.
 func clock(s string) string {
 	s, before := strings.CutSuffix(s, " BC")
 	s = strings.TrimSuffix(strings.TrimSuffix(s, "+00"), "Z")

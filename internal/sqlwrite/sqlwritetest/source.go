@@ -11,7 +11,7 @@ import (
 
 // Source is a type of a column with some of its values.
 type Source struct {
-	// Type is the declared type behind the name of its system.
+	// Type is the name of the system, followed by the declared type.
 	Type string
 	// Column is what the reader delivers it as, without a name.
 	Column plugins.Column
@@ -26,7 +26,7 @@ func source(typ string, c plugins.Column, values ...string) Source {
 	return Source{Type: typ, Column: c, Values: values, Printed: strings.HasPrefix(typ, "postgresql") && c.Kind == plugins.KindString && c.Length+c.Bits == 0}
 }
 
-// awkward are texts that a transport may take for something else.
+// awkward lists texts that a transport may misinterpret.
 var awkward = []string{"", " ", "a  ", "a\tb\nc\\d\re\x1af'g\"h", `\N`, `\.`, "NULL", "null", "0", "1", "-1.50", " 7", "0x1F", "{}", "{a,b}", "ÄÖ€", "😀", "a\x00b",
 	"2024-02-29", "2024-03-31 02:30:00", "0000-00-00", "12:30:00", "b", "a,b", "true", "1e3", "00000101", "10.0.0.1", "1 day", "[1, 2.50]", "1.005"}
 
