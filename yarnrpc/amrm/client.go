@@ -33,7 +33,7 @@ type Client struct {
 	service    string // the comma list of addresses, for tokens that others shall read
 	responseID int32
 	known      bool // a registration was answered
-	unanswered bool // a later one was not, but may have taken effect
+	unanswered bool // a later registration got no answer, but may have taken effect
 }
 
 // New returns a client for the ResourceManagers at o.Addresses with the AMRM token among creds. It does not connect yet.

@@ -215,10 +215,9 @@ func (c *Conf) NamenodeFailover() (Failover, error) {
 	return Failover{SleepBase: base, SleepMax: limit, Attempts: max(n, 1)}, nil
 }
 
-// ResourceManagerFailover reads yarn.client.failover-* and what they default to
-// (org.apache.hadoop.yarn.client.RMProxy): waits of
-// yarn.resourcemanager.connect.retry-interval.ms, 30 s, for
-// yarn.resourcemanager.connect.max-wait.ms, 15 min in all.
+// ResourceManagerFailover reads yarn.client.failover-* (org.apache.hadoop.yarn.client.RMProxy). By
+// default each pause is yarn.resourcemanager.connect.retry-interval.ms (30 s), and the total is
+// yarn.resourcemanager.connect.max-wait.ms (15 min).
 func (c *Conf) ResourceManagerFailover() (Failover, error) {
 	interval, err1 := c.Duration("yarn.resourcemanager.connect.retry-interval.ms", 30*time.Second, time.Millisecond)
 	total, err2 := c.Duration("yarn.resourcemanager.connect.max-wait.ms", 15*time.Minute, time.Millisecond)

@@ -339,8 +339,8 @@ func (c *Conf) expand(value string) string {
 	return text
 }
 
-// expandWithin expands text that came from the variables of path; ok is false
-// for a cycle, or when the budget is used up.
+// expandWithin expands text. path lists the variables being expanded. ok is false for a cycle, or
+// when the budget is used up.
 func (c *Conf) expandWithin(text string, path []string, budget *int) (expanded string, ok bool) {
 	for {
 		from, to := findVariable(text)
@@ -391,7 +391,7 @@ func (c *Conf) variable(name string) (string, bool) {
 	if envName, ok := strings.CutPrefix(name, "env."); ok {
 		return c.environment(envName)
 	}
-	switch name { // the Java system properties that site files are seen to use
+	switch name { // the Java system properties that occur in site files
 	case "user.name":
 		return c.osUser()
 	case "java.io.tmpdir":

@@ -132,7 +132,7 @@ func (i *Identity) ticket(conf *hadoopconf.Conf, key string) (Auth, error) {
 				if err == nil || conf.String(key+".pattern", "") == "" {
 					return err
 				}
-				// The pattern may want a realm that only the KDCs can tell.
+				// The pattern may require a realm that is known only from a ticket.
 				if t, terr := i.kerberos.Ticket(ctx, service); terr == nil {
 					return checkPrincipal(ctx, conf, key, address, service, t.Ticket.Realm)
 				}

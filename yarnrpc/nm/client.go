@@ -55,7 +55,7 @@ func (c *Client) SetToken(id yarnid.Node, t token.Token) {
 	rpc := n.rpc
 	c.mu.Unlock()
 	if changed && rpc != nil {
-		rpc.Reconnect() // a start over a connection that an old key opened can be refused
+		rpc.Reconnect() // the node may refuse a start on a connection that used the old key
 	}
 }
 

@@ -44,11 +44,13 @@ type LocalResource struct {
 
 // LaunchContext says what runs in a container (ContainerLaunchContext).
 //
-// The NodeManager writes Command and Env into a bash script, between double quotes and unescaped: `"`, `$`, "`" and
-// `\` are live there, `<LOG_DIR>` and `<CPS>` are replaced, and so are `{{` and `}}`, everywhere. See Check.
+// The NodeManager writes Command and Env into a bash script, between double quotes and unescaped:
+// `"`, `$`, "`" and `\` keep their special meaning there, `<LOG_DIR>` and `<CPS>` are replaced, and
+// so are `{{` and `}}`, everywhere. See Check.
 type LaunchContext struct {
-	// Command is one bash command line. It should begin with "exec ", or a killed container's process outlives the
-	// report of its end, and redirect stdout and stderr below <LOG_DIR>.
+	// Command is one bash command line. It should begin with "exec "; otherwise the process of a killed
+	// container still runs after its end is reported. It should redirect stdout and stderr to files in
+	// <LOG_DIR>.
 	Command string
 	// Env is added to the environment that the NodeManager sets.
 	Env map[string]string

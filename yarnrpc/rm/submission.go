@@ -30,7 +30,7 @@ type Submission struct {
 	Queue string
 	// Type is what "yarn application -list" shows and filters by, e.g. WEFT; at most MaxTypeBytes.
 	Type string
-	// Tags to find the application by; lower case in most releases' answers. At most MaxTags.
+	// Tags are used to find the application; at most MaxTags. Most releases return them in lower case.
 	Tags []string
 	// Priority within the queue: higher is more important. Nil leaves it to the queue.
 	Priority *int32
@@ -43,7 +43,7 @@ type Submission struct {
 	NodeLabel string
 	// MaxAttempts of the ApplicationMaster; 0 means the cluster's default (2), and more than its limit is cut to it.
 	MaxAttempts int32
-	// AttemptFailureWindow: failures of an attempt longer ago than this do not count. 0: all count.
+	// AttemptFailureWindow is how long a failed attempt counts; 0 for no limit.
 	AttemptFailureWindow time.Duration
 	// KeepContainers lets running containers survive a failed attempt, if another one follows.
 	KeepContainers bool

@@ -67,7 +67,7 @@ func readSigned(r byteReader, n int) (int64, error) {
 	return readRest(r, int64(int8(first)), n-1)
 }
 
-// readSize reads an integer that must are in 0..limit.
+// readSize reads an integer that must be in 0..limit.
 func readSize(r byteReader, what string, limit int64) (int64, error) {
 	n, err := readInt(r)
 	if err != nil {

@@ -155,7 +155,7 @@ func (a *App) current(id yarnid.Attempt) bool {
 	return id.Number == a.attempt && a.state != rm.StateKilled && a.state != rm.StateFailed
 }
 
-// State returns where the application stands, what its master said at the end, and the diagnostics.
+// State returns the application's state, final status and diagnostics.
 func (a *App) State() (rm.State, record.FinalStatus, string) {
 	a.rm.mu.Lock()
 	defer a.rm.mu.Unlock()

@@ -138,8 +138,8 @@ func (p *peer) acceptToken(response []byte, acceptor *sasl.DigestAcceptor, users
 	return nil
 }
 
-// acceptor returns the digest server of one exchange and the map that it fills: from digest user names to the names that
-// tokens speak for.
+// acceptor returns the digest server of one exchange and the map that it fills: from digest user
+// names to the identities of their tokens.
 func (p *peer) acceptor(policy Policy) (*sasl.DigestAcceptor, map[string]string) {
 	users := map[string]string{}
 	qops := policy.QOPs
@@ -195,7 +195,7 @@ func (u *unwrapper) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// wrap puts a frame into as many WRAP messages as the client's limit on packets asks for.
+// wrap splits a frame into WRAP messages that fit the client's packet limit.
 func (p *peer) wrap(frame []byte) ([]byte, error) {
 	var out bytes.Buffer
 	for len(frame) > 0 {

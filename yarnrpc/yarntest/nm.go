@@ -103,7 +103,7 @@ func (n *NM) stopAll() {
 	n.wait.Wait()
 }
 
-// password checks an NM token's identifier; it speaks for the attempt.
+// password checks an NM token's identifier. It returns the password and the attempt id.
 func (n *NM) password(identifier []byte) ([]byte, string, error) {
 	var p pb.NMTokenIdentifierProto
 	if err := proto.Unmarshal(identifier, &p); err != nil {

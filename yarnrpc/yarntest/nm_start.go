@@ -28,7 +28,7 @@ func (n *NM) startContainers(caller string, req hrpc.Request) (proto.Message, er
 		id, err := n.start(caller, s)
 		var x Exception
 		if errors.As(err, &x) && x.Class == invalidToken {
-			return nil, err // the one refusal that spoils the whole call
+			return nil, err // only this refusal fails the whole call
 		}
 		if err != nil {
 			resp.FailedRequests = append(resp.FailedRequests, failure(id, err))

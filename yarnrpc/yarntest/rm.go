@@ -47,11 +47,11 @@ type RM struct {
 	createsQueues  bool // for applications that are submitted to one that does not exist
 }
 
-// minimumMB is what granted memory is rounded up to a multiple of.
+// minimumMB is the unit of granted memory. Requests are rounded up.
 const minimumMB = 128
 
-// NewRM starts a ResourceManager that lets anybody in as a client and ApplicationMasters by their tokens. qops are what
-// it offers to tokens; none means authentication only.
+// NewRM starts a ResourceManager. It accepts any client, and authenticates ApplicationMasters by
+// token. qops are the protections for token logins; none means authentication only.
 func NewRM(t testing.TB, qops ...sasl.QOP) *RM {
 	t.Helper()
 	r := &RM{
@@ -91,7 +91,7 @@ func (r *RM) clientHandlers() map[string]Handler {
 	}
 }
 
-// ClientAddrs and SchedulerAddrs list the ports of all ResourceManagers, the first one's first.
+// ClientAddrs lists the client ports of all ResourceManagers, in order.
 func (r *RM) ClientAddrs() []string { return r.addrs(0) }
 
 // SchedulerAddrs lists the ports for ApplicationMasters.
@@ -146,7 +146,7 @@ func (r *RM) sign(kind string, identifier []byte) []byte {
 	return h.Sum(nil)
 }
 
-// amrmPassword checks an AMRM token's identifier; it speaks for the attempt.
+// amrmPassword checks an AMRM token's identifier. It returns the password and the attempt id.
 func (r *RM) amrmPassword(identifier []byte) ([]byte, string, error) {
 	var p pb.AMRMTokenIdentifierProto
 	if err := proto.Unmarshal(identifier, &p); err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 
-// allocate answers allocate, by the rules of ApplicationMasterService: an unregistered master must resync, a repeated
-// response id gets the cached answer, any other but the newest is refused, and what is refused changes nothing.
+// allocate follows the rules of ApplicationMasterService. An unregistered master must resync. A
+// repeated response id gets the cached answer. Other ids except the newest are refused.
 func (r *RM) allocate(caller string, req hrpc.Request) (proto.Message, error) {
 	var m pb.AllocateRequestProto
 	if err := decode(req, &m); err != nil {
@@ -31,8 +31,8 @@ func (r *RM) allocate(caller string, req hrpc.Request) (proto.Message, error) {
 	return resp, err
 }
 
-// repeated says that a request has the response id of the one before, whose answer it
-// gets again. Nothing else in it is read.
+// repeated reports whether a request repeats the previous response id. It then gets the same
+// answer, and its content is ignored.
 func (r *RM) repeated(app *App, m *pb.AllocateRequestProto) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -103,8 +103,8 @@ func (r *RM) takeAsks(s *schedule, m *pb.AllocateRequestProto) {
 	}
 }
 
-// grant gives out what is asked for as far as the nodes have room. Hosts asked for by name come first; others only if
-// the ask for anywhere is relaxed.
+// grant grants the requested containers while the nodes have room. Hosts asked for by name come
+// first; others only if the ask for anywhere is relaxed.
 func (r *RM) grant(app *App) []*pb.ContainerProto {
 	var out []*pb.ContainerProto
 	keys := make([]askKey, 0, len(app.sched.asks))
@@ -152,7 +152,7 @@ func (r *RM) pick(app *App, byName map[string]*pb.ResourceRequestProto) *NM {
 	return best
 }
 
-// rounded is what the scheduler makes of a size.
+// rounded rounds a size up as the scheduler does.
 func rounded(size record.Resource) record.Resource {
 	size.MemoryMB = (size.MemoryMB + minimumMB - 1) / minimumMB * minimumMB
 	size.VCores = max(size.VCores, 1)

@@ -38,7 +38,7 @@ func (r *RM) clusterMetrics(string, hrpc.Request) (proto.Message, error) {
 	}}, nil
 }
 
-// queueInfo answers getQueueInfo; an unknown queue is answered by nothing.
+// queueInfo answers getQueueInfo; an unknown queue gets an empty response.
 func (r *RM) queueInfo(_ string, req hrpc.Request) (proto.Message, error) {
 	var m pb.GetQueueInfoRequestProto
 	if err := decode(req, &m); err != nil {

@@ -9,7 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 )
 
-// finish answers finishApplicationMaster: not acknowledged the first time, as while the real one stores the end.
+// finish answers finishApplicationMaster. It does not acknowledge the first call, like a real
+// server that is still storing the result.
 func (r *RM) finish(caller string, req hrpc.Request) (proto.Message, error) {
 	var m pb.FinishApplicationMasterRequestProto
 	if err := decode(req, &m); err != nil {

@@ -12,8 +12,8 @@ import (
 // Queue is the only queue that takes applications.
 const Queue = "default"
 
-// submit answers submitApplication. A known application is accepted again without a word, as after a failover. The
-// attempt is launched by the test: App.NewAttempt.
+// submit answers submitApplication. It ignores a repeated submission, as after a failover. The test
+// launches the attempt with App.NewAttempt.
 func (r *RM) submit(caller string, req hrpc.Request) (proto.Message, error) {
 	var m pb.SubmitApplicationRequestProto
 	if err := decode(req, &m); err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
 )
 
-// Handler answers one call. caller is the user as the server sees it: a name, or what the token speaks for.
+// Handler answers one call. caller is the user as the server sees it: a name, or the identity of its token.
 type Handler func(caller string, r hrpc.Request) (proto.Message, error)
 
 // Exception is an error that travels to the client as a Java exception.
@@ -134,7 +134,7 @@ func (s *Server) Close() {
 	s.wait.Wait()
 }
 
-// DropConnections cuts all connections without a word.
+// DropConnections closes all connections without an answer.
 func (s *Server) DropConnections() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -263,7 +263,7 @@ func (p *peer) refuse(err error) {
 	}
 }
 
-// linger lets the client read the last words: closing with unread input would reset the connection instead.
+// linger lets the client read the last answer. Closing with unread input would reset the connection.
 func (p *peer) linger() {
 	if tcp, ok := p.net.(*net.TCPConn); ok {
 		tcp.CloseWrite()
@@ -311,7 +311,7 @@ func (p *peer) act(r hrpc.Request, f Fault) (proto.Message, error) {
 	return h(p.user, r)
 }
 
-// answer sends the outcome of a call, or what the fault leaves of it.
+// answer sends the result of a call, with the fault applied.
 func (p *peer) answer(r hrpc.Request, message proto.Message, err error, f Fault) {
 	resp := hrpc.Response{CallID: r.ID, ClientID: r.ClientID}
 	if err != nil {

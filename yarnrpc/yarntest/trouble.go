@@ -89,8 +89,8 @@ func (a *App) Kill() {
 	a.rm.endContainers(a.id)
 }
 
-// Lose makes the node vanish: its port refuses, its containers complete with record.ExitAborted, and applications hear
-// of it.
+// Lose simulates a lost node. Its port refuses connections, its containers complete with
+// record.ExitAborted, and applications are notified.
 func (n *NM) Lose() {
 	n.Refuse(true)
 	n.rm.update(func() {
