@@ -91,15 +91,13 @@ func FindStart(ctx context.Context, o Options) (b *StartPoint, err error) {
 	if err := s.adoptOld(ctx); err != nil {
 		return nil, err
 	}
-	if b.Stream.Source.Name != "" {
-		err = s.named(ctx)
-	} else {
-		err = s.unnamed(ctx)
+	if b.Stream.Source.Name == "" {
+		return b, s.unnamed(ctx)
 	}
-	if err == nil && b.Location != "" {
-		_, err = s.tableByTable(ctx)
+	if err := s.named(ctx); err != nil {
+		return nil, err
 	}
-	return b, err
+	return b, s.followName(ctx)
 }
 
 // identify returns what the runs of a job read and write. The reader is nil if the job is not
@@ -172,7 +170,8 @@ type search struct {
 	old    *checkpoint.Position // set by weft 9dbf081, if it is unknown which rows were read
 }
 
-// maxSteps limits the history of a position whose condition changes every day.
+// maxSteps limits the history of a position whose condition changes every day. The first step
+// and the newest ones are kept.
 const maxSteps = 40
 
 // continueAfter chooses a stored position.
@@ -181,7 +180,7 @@ func (s *search) continueAfter(p checkpoint.Position, id string) {
 	s.Stream.Earlier = p.Stream.Earlier
 	if was := p.Stream.Source; p.Location != "" && (was.Condition != s.Stream.Source.Condition || was.Query != s.Stream.Source.Query) {
 		steps := append(slices.Clone(p.Stream.Earlier), job.Step{Source: was, Location: p.Location})
-		s.Stream.Earlier = steps[max(0, len(steps)-maxSteps):]
+		s.Stream.Earlier = slices.Delete(steps, 1, 1+max(0, len(steps)-maxSteps))
 	}
 	s.Why = fmt.Sprintf("position %s: continues after %s", id, p.Location)
 	if p.Location == "" {
@@ -225,11 +224,11 @@ func (s *search) adoptOld(ctx context.Context) (err error) {
 	// That run may have continued after a position that this version had set before.
 	was := search{Options: s.Options, StartPoint: b, reader: reader.(plugins.Follower)}
 	for i, p := range s.list {
-		relation, err := was.relate(ctx, p)
+		steps, err := was.progressOf(ctx, tablePosition{Position: p, exact: true})
 		if err != nil {
 			return err
 		}
-		if relation == plugins.Same || relation == plugins.Within {
+		if p.Stream.ID == old.Stream.ID || slices.ContainsFunc(steps, func(p progress) bool { return p.last && !p.doubtful }) {
 			was.continueAfter(p, p.Stream.ID)
 			s.list = slices.Delete(s.list, i, i+1)
 			break
@@ -253,21 +252,20 @@ func (s *search) named(ctx context.Context) error {
 		s.claimOld()
 		return nil
 	}
-	for _, p := range s.list {
-		if p.Stream.Source.Name != "" {
-			continue
-		}
-		relation, err := s.relate(ctx, p)
-		if err != nil {
+	all, err := s.overlapping(ctx)
+	if err != nil {
+		return err
+	}
+	all = slices.DeleteFunc(all, func(p progress) bool { return p.isNamed() || !p.includes() })
+	for _, p := range all {
+		if p.last && p.sameList && p.relation == plugins.Same && !s.countsAgain(ctx, p.Location) {
+			s.continueAfter(p.position, s.Stream.ID)
+			start, err := s.completeUpTo(ctx, all)
+			if err == nil {
+				s.advance(start)
+			}
 			return err
 		}
-		if relation == plugins.Same && !s.countsAgain(ctx, p.Location) {
-			s.continueAfter(p, s.Stream.ID)
-			return nil
-		}
-	}
-	if found, err := s.tableByTable(ctx); found || err != nil {
-		return err
 	}
 	s.startAnew()
 	if shared != nil {
@@ -310,141 +308,34 @@ func NewestValue(ctx context.Context, o Options) (until string, err error) {
 	return until, err
 }
 
-// unnamed finds the position by what the job reads and writes.
-func (s *search) unnamed(ctx context.Context) error {
-	var within, unclear *checkpoint.Position
-	for _, p := range s.list {
-		relation, err := s.relate(ctx, p)
-		if err != nil {
-			return err
-		}
-		switch {
-		case relation == plugins.Same:
-			return s.continueFurthest(ctx, p)
-		case relation == plugins.Within && (within == nil || !isAhead(*within, p)):
-			within = &p
-		case relation == plugins.Unclear && p.Location != "" && (unclear == nil || !isAhead(*unclear, p)):
-			unclear = &p
-		}
-	}
-	switch {
-	case within != nil && unclear != nil && isAhead(*unclear, *within):
-		// A wider condition may fit one position so far, and also select rows of the other.
-		relation, err := s.reader.Relate(ctx, within.Stream.Source, "", "")
-		if err != nil || relation != plugins.Within {
-			return cmp.Or(err, s.refuse(*unclear))
-		}
-		fallthrough
-	case within != nil:
-		s.continueAfter(*within, within.Stream.ID)
-		return nil
-	case unclear != nil:
-		return s.refuse(*unclear)
-	}
-	if found, err := s.branch(ctx); found || err != nil {
-		return err
-	}
-	if p := s.shared(); p != nil {
-		return s.refuseShared(*p)
-	}
-	if s.old != nil {
-		s.claimOld()
-		return nil
-	}
-	if found, err := s.tableByTable(ctx); found || err != nil {
-		return err
-	}
-	s.startAnew()
-	return nil
-}
-
-// continueFurthest chooses the job's own position, unless runs with a wider condition have read
-// its rows further since.
-func (s *search) continueFurthest(ctx context.Context, own checkpoint.Position) error {
-	for _, p := range s.list {
-		if p.Stream.Source.Name != "" || !isAhead(p, own) {
-			continue
-		}
-		relation, err := s.relate(ctx, checkpoint.Position{Run: p.Run, Stream: p.Stream}) // by the text alone
-		if err != nil {
-			return err
-		}
-		if relation == plugins.Same || relation == plugins.Within {
-			own = p
-		}
-	}
-	s.continueAfter(own, own.Stream.ID)
-	return nil
-}
-
-// branch is for rows that no position includes now, but an earlier step of one did: region = 'us'
-// after all rows and then region = 'cn'. The new position starts where the newest such step ended.
-func (s *search) branch(ctx context.Context) (found bool, err error) {
-	var from *checkpoint.Position
-	for _, p := range s.list {
-		for i, step := range slices.Backward(p.Stream.Earlier) {
-			stream := *p.Stream
-			stream.Source, stream.Earlier = step.Source, p.Stream.Earlier[:i]
-			then := checkpoint.Position{Location: step.Location, Run: p.Run, Stream: &stream}
-			relation, err := s.relate(ctx, then)
-			if err != nil {
-				return false, err
-			}
-			if relation == plugins.Apart {
-				continue
-			}
-			if relation == plugins.Unclear {
-				return false, s.undecided(newNameHint,
-					"earlier runs have read %s up to %s; this run reads %s: rows could be lost or moved twice", differences(&stream, s.Stream), step.Location, differences(s.Stream, &stream))
-			}
-			if from == nil || i > len(from.Stream.Earlier) {
-				from = &then
-			}
-			break
-		}
-	}
-	if from != nil {
-		s.continueAfter(*from, s.Stream.ID)
-	}
-	return from != nil, nil
-}
-
 // claimOld chooses the position of weft 9dbf081 although it is unknown which rows were read.
 func (s *search) claimOld() {
 	s.Location, s.By, s.Stream.Shared = s.old.Location, s.old.Run, s.old.Location
 	s.Why = fmt.Sprintf("position %s: continues after %s, where run %s of an earlier version of weft ended", s.Stream.ID, s.Location, s.old.Run)
 }
 
-// relate compares the rows of the job with the rows that a stored position includes.
-func (s *search) relate(ctx context.Context, p checkpoint.Position) (plugins.Relation, error) {
+// otherTarget reports whether a stream certainly has another target than this run.
+func (s *search) otherTarget(was *job.Stream) bool {
+	return was.Writer != s.Stream.Writer || namePattern(was.Target.Name) != namePattern(s.Stream.Target.Name)
+}
+
+// samePlaces reports whether a position certainly has the servers, scopes and target of this run.
+func (s *search) samePlaces(ctx context.Context, p checkpoint.Position) (same bool, err error) {
 	was, is := p.Stream, s.Stream
-	if was.Writer != is.Writer || namePattern(was.Target.Name) != namePattern(is.Target.Name) {
-		return plugins.Apart, nil
-	}
-	relation, err := s.reader.Relate(ctx, was.Source, "", "")
-	if err != nil || relation == plugins.Apart {
-		return relation, err
-	}
 	if !sameServers(ctx, was.Source.Servers, is.Source.Servers) ||
 		len(was.Target.Servers) > 0 && len(is.Target.Servers) > 0 && !sqlconn.SameServer(ctx, was.Target.Servers, is.Target.Servers) {
-		return plugins.Unclear, nil
+		return false, nil
 	}
 	if otherScope(was.Source.Scope, is.Source.Scope) || otherScope(was.Target.Scope, is.Target.Scope) ||
 		!s.sameTarget(ctx, p, was.Target.Name, is.Target.Name) {
-		return plugins.Unclear, nil
+		return false, nil
 	}
 	if was.Target.Partition == "" && is.Target.Partition != "" && p.Run != "" {
 		if was.Target.Partition, err = s.partitionOf(ctx, p.Run); err != nil {
-			return "", err
+			return false, err
 		}
 	}
-	if was.Target.Partition != "" && !s.sameTarget(ctx, p, was.Target.Partition, is.Target.Partition) {
-		return plugins.Unclear, nil
-	}
-	if relation != plugins.Unclear || p.Location == "" {
-		return relation, nil
-	}
-	return s.retrace(ctx, p)
+	return was.Target.Partition == "" || s.sameTarget(ctx, p, was.Target.Partition, is.Target.Partition), nil
 }
 
 // sameTarget is sameButForTimes for the run that set p and this one. It reads the plan of that
@@ -478,32 +369,6 @@ func (s *search) partitionOf(ctx context.Context, run string) (string, error) {
 	return target.Partition, cmp.Or(err, writer.Close())
 }
 
-// retrace is for a run of an earlier day that is repeated. It finds the newest step in the
-// history of a position whose condition includes all rows of the job, and checks that the
-// steps after it skipped none of them.
-func (s *search) retrace(ctx context.Context, p checkpoint.Position) (plugins.Relation, error) {
-	steps := append(slices.Clone(p.Stream.Earlier), job.Step{Source: p.Stream.Source, Location: p.Location})
-	from, next := "", len(steps)-1
-	for i := len(steps) - 2; i >= 0; i-- {
-		relation, err := s.reader.Relate(ctx, steps[i].Source, "", "")
-		if err != nil {
-			return "", err
-		}
-		if relation == plugins.Same || relation == plugins.Within {
-			from, next = steps[i].Location, i+1
-			break
-		}
-	}
-	for _, step := range steps[next:] {
-		relation, err := s.reader.Relate(ctx, step.Source, from, step.Location)
-		if err != nil || relation != plugins.Same && relation != plugins.Within {
-			return plugins.Unclear, err
-		}
-		from = step.Location
-	}
-	return plugins.Within, nil
-}
-
 // otherScope reports whether a stored scope is known and differs.
 func otherScope(was, is string) bool { return was != "" && was != is }
 
@@ -526,7 +391,15 @@ func (s *search) undecided(hint, format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "find the position of job " + s.Spec.Name, Hint: hint, Err: fmt.Errorf(format, args...)}
 }
 
-func (s *search) refuse(p checkpoint.Position) error {
+// refuse returns the error for a run of which a step may have moved only some rows.
+func (s *search) refuse(step progress) error {
+	p := step.position
+	if !step.last || !step.sameList && !s.hasOneServer() { // no name continues after it
+		was := *p.Stream
+		was.Source = step.Source
+		return s.undecided(newNameHint,
+			"earlier runs have read %s up to %s; this run reads %s: rows could be lost or moved twice", differences(&was, s.Stream), step.Location, differences(s.Stream, &was))
+	}
 	return s.undecided(fmt.Sprintf(`set "positionName" in the reader: %q continues after %s, any other name begins a position of its own; a variable in it gives each of its values one`, p.Stream.ID, p.Location),
 		"position %s is at %s for %s; this run reads %s: rows could be lost or moved twice", p.Stream.ID, p.Location, differences(p.Stream, s.Stream), differences(s.Stream, p.Stream))
 }
@@ -547,6 +420,7 @@ func differences(s, other *job.Stream) string {
 	if s.Grows != "" && other.Grows != "" {
 		add("column", s.Grows, other.Grows)
 	}
+	add("positionName", s.Source.Name, other.Source.Name)
 	add("condition", s.Source.Condition, other.Source.Condition)
 	add("query", s.Source.Query, other.Source.Query)
 	add("server", fmt.Sprint(s.Source.Servers), fmt.Sprint(other.Source.Servers))

@@ -58,22 +58,40 @@ func (n sourceName) includes(other sourceName) bool {
 // of the names only resemble each other.
 func matchSources(is, was []string) (matches map[int]int, exact bool) {
 	matches, exact = map[int]int{}, true
-	var left []int
-	var names []sourceName
+	index := make(map[string]int, len(is))
+	for at, name := range is {
+		index[name] = at
+	}
+	names := make([]sourceName, len(was))
+	left := map[string][]int{} // the unmatched sources of was, by their keys
 	for i, name := range was {
-		if at := slices.Index(is, name); at >= 0 {
+		if at, ok := index[name]; ok {
 			matches[at] = i
-		} else {
-			left, names = append(left, i), append(names, parseSource(name))
+			continue
+		}
+		names[i] = parseSource(name)
+		for _, key := range names[i].keys() {
+			left[key] = append(left[key], i)
 		}
 	}
-	for at, name := range is {
+	for at, text := range is {
 		if _, matched := matches[at]; matched {
 			continue
 		}
-		if i := slices.IndexFunc(names, parseSource(name).resembles); i >= 0 {
-			matches[at], exact = left[i], false
+		name := parseSource(text)
+		for _, key := range name.keys() {
+			if n := slices.IndexFunc(left[key], func(i int) bool { return name.resembles(names[i]) }); n >= 0 {
+				matches[at], exact = left[key][n], false
+			}
 		}
 	}
 	return matches, exact
+}
+
+// keys returns the tables without their schemas. Names that resemble each other share a key.
+func (n sourceName) keys() (keys []string) {
+	for _, table := range n.tables {
+		keys = append(keys, table[strings.LastIndex(table, ".")+1:])
+	}
+	return keys
 }

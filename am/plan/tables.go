@@ -3,115 +3,120 @@ package plan
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"math/big"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
-// tableByTable makes a new position for a job whose list of tables has changed. A table that
-// earlier runs have moved to the same target continues after their position. The other tables
-// start at the beginning. If a position is already chosen, it advances the tables that runs with
-// another list have read since. found reports whether it changed the location.
-func (s *search) tableByTable(ctx context.Context) (found bool, err error) {
-	tables := sourcesOf(s.Stream)
-	if len(tables) == 0 || len(s.Stream.Source.Servers) != 1 { // tables of two servers may have one name
-		return false, nil
-	}
+// tablePosition is a stored position that has tables of this run.
+type tablePosition struct {
+	checkpoint.Position
+	// tables maps the indexes of the run's tables to those of the position. It is nil if both
+	// have the same list.
+	tables map[int]int
+	// exact is false if the names may also mean other tables.
+	exact bool
+}
+
+// otherLists returns the positions of other lists of tables that share a table with this run.
+func (s *search) otherLists(ctx context.Context) ([]tablePosition, error) {
 	list, err := s.Root.AllPositions(ctx, s.Spec.Name)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	ends := make([]string, len(tables))
-	copy(ends, endsOf(s.Location, len(tables)))
-	var unclear *checkpoint.Position
+	tables := sourcesOf(s.Stream)
+	var found []tablePosition
 	for _, p := range list {
 		was, sameColumn := sourcesOf(p.Stream), p.Stream.Source.Column == s.Stream.Source.Column
 		if !strings.EqualFold(p.Stream.Source.Column, s.Stream.Source.Column) || sameColumn && slices.Equal(was, tables) {
 			continue // another column, or a position of s.list
 		}
-		matches, exact := matchSources(tables, was)
-		if len(matches) == 0 {
-			continue
-		}
-		relation, err := s.relateTables(ctx, p)
-		if err != nil {
-			return false, err
-		}
-		if (!exact || !sameColumn) && relation != plugins.Apart && s.Stream.Source.Name == "" {
-			relation = plugins.Unclear
-		}
-		if relation == plugins.Unclear && p.Location != "" {
-			unclear = &p
-		}
-		if relation != plugins.Same && relation != plugins.Within {
-			continue
-		}
-		reached := endsOf(p.Location, len(was))
-		for at, i := range matches {
-			if i < len(reached) && later(reached[i], ends[at]) {
-				ends[at], found = reached[i], true
-			}
+		if matches, exact := matchSources(tables, was); len(matches) > 0 {
+			found = append(found, tablePosition{p, matches, exact && sameColumn && s.hasOneServer()})
 		}
 	}
-	if !found && unclear != nil && s.Location == "" {
-		return false, s.refuse(*unclear)
-	}
-	if !found {
-		return false, nil
-	}
-	s.Location = ends[0]
-	if len(ends) > 1 {
-		text, err := json.Marshal(ends)
-		if err != nil {
-			return false, fmt.Errorf("put positions of tables together: %w", err)
-		}
-		s.Location = string(text)
-	}
-	s.Why = fmt.Sprintf("position %s: the list of tables has changed; each table continues from its own position: %s", s.Stream.ID, s.Location)
-	return true, nil
+	return found, nil
 }
 
-// relateTables is relate for the position of another list of tables.
-func (s *search) relateTables(ctx context.Context, p checkpoint.Position) (plugins.Relation, error) {
-	switch {
-	case s.Stream.Source.Name == "":
-		p.Location = "" // the reader knows only locations of its own list
-		return s.relate(ctx, p)
-	case job.ID(p.Stream.ID) == job.ID(s.Stream.ID):
-		return plugins.Same, nil
+// followName advances the tables that runs with this positionName have read in another list.
+func (s *search) followName(ctx context.Context) error {
+	list, err := s.otherLists(ctx)
+	for _, p := range list {
+		switch {
+		case job.ID(p.Stream.ID) != job.ID(s.Stream.ID) || p.Location == "":
+		case s.hasOneServer():
+			s.advance(p.endsFor(p.Location, s.Stream))
+		case s.Location == "":
+			return s.refuse(progress{Step: job.Step{Source: p.Stream.Source, Location: p.Location}, position: p.Position})
+		}
 	}
-	return plugins.Apart, nil
+	return err
 }
 
-// endsOf splits the location of several tables into one for each table.
-func endsOf(location string, tables int) []string {
-	var ends []string
-	if tables > 1 && json.Unmarshal([]byte(location), &ends) == nil && len(ends) == tables {
-		return ends
+// hasOneServer reports whether names identify the tables. Tables of two servers may have one name.
+func (s *search) hasOneServer() bool { return len(s.Stream.Source.Servers) == 1 }
+
+// endsFor converts a location of the position to the tables of a run.
+func (p tablePosition) endsFor(location string, run *job.Stream) ends {
+	if p.tables == nil {
+		return endsOf(location, run)
 	}
-	if tables == 1 {
-		return []string{location}
+	was, is := endsOf(location, p.Stream), endsOf("", run)
+	for at, i := range p.tables {
+		is[at] = was[i]
 	}
-	return nil
+	return is
 }
 
-// isAhead reports whether a has read further than b in any table. Both have the same tables.
-func isAhead(a, b checkpoint.Position) bool {
-	tables := max(len(a.Stream.Source.Tables), 1)
-	return a.Location != "" && !slices.EqualFunc(endsOf(a.Location, tables), endsOf(b.Location, tables), func(x, y string) bool { return !later(x, y) })
+// ends has the last value that was read from each table, or "" if there is none.
+type ends []string
+
+// endsOf splits a location of a stream. A query has one end on each server.
+func endsOf(location string, s *job.Stream) ends {
+	tables := max(len(s.Source.Tables), len(s.Source.Servers), 1)
+	var list ends
+	if tables == 1 || json.Unmarshal([]byte(location), &list) != nil || len(list) != tables {
+		list = make(ends, tables)
+		list[0] = location
+	}
+	return list
 }
 
-// later reports whether a is greater than b. Both are values of one column as canonical text.
-func later(a, b string) bool {
+// location is the inverse of endsOf.
+func (e ends) location() string {
+	if len(e) == 1 || slices.Max(e) == "" {
+		return e[0]
+	}
+	text, err := json.Marshal(e)
+	if err != nil {
+		panic(err) // strings always marshal
+	}
+	return string(text)
+}
+
+// exceeds reports whether e is beyond other in any table.
+func (e ends) exceeds(other ends) bool {
+	return !slices.EqualFunc(e, other, func(a, b string) bool { return compareValues(a, b) <= 0 })
+}
+
+// raise sets each end to that of other, if that is greater.
+func (e ends) raise(other ends) {
+	for i, end := range other {
+		if compareValues(end, e[i]) > 0 {
+			e[i] = end
+		}
+	}
+}
+
+// compareValues orders two values of one column, given as canonical text.
+func compareValues(a, b string) int {
 	x, ok1 := new(big.Rat).SetString(a)
 	y, ok2 := new(big.Rat).SetString(b)
 	if ok1 && ok2 {
-		return x.Cmp(y) > 0
+		return x.Cmp(y)
 	}
-	return a > b
+	return strings.Compare(a, b)
 }

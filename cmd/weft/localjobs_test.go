@@ -93,6 +93,11 @@ func TestChangedJobMovesNoRowTwice(t *testing.T) {
 		"each day, then all rows": {{a + `, "where": "day = 5"`, 3}, {a + `, "where": "day = 6"`, 2}, {a, refused}},
 		"all rows in between":     {{a + `, "where": "day = 5"`, 3}, {a, 3}, {a + `, "where": "day = 6"`, 1}, {a + `, "where": "day = 5"`, 2}},
 		"an earlier list":         {{a, 4}, {`"table": ["a", "b"]`, 5}, {a, 2}, {`"table": ["a", "b"]`, 2}},
+		"a day of another list":   {{a, 4}, {`"table": ["a", "b"], "where": "day = 5"`, 4}, {a, refused}},
+		"a step of another list":  {{a, 4}, {a + `, "where": "day = 5"`, 1}, {`"table": ["a", "b"], "where": "day = 6"`, 2}},
+		"a name after two lists":  {{a, 4}, {`"table": ["a", "b"]`, 5}, {a + `, "positionName": "p"`, 2}},
+		"a name is removed":       {{a, 4}, {a + `, "positionName": "p"`, 2}, {a, refused}},
+		"a name for other rows":   {{a + `, "where": "day = 5"`, 3}, {a + `, "where": "day <> 5", "positionName": "p"`, 2}, {a + `, "where": "day = 5"`, 2}},
 		"another spelling":        {{a, 4}, {`"table": "main.a"`, refused}, {`"table": "A"`, refused}, {`"table": "b"`, 3}},
 		"a query of the table":    {{a, 4}, {query("a"), refused}, {query("b a"), 3}},
 		"a further join":          {{query("a"), 4}, {query("a JOIN b ON b.id = 7"), refused}},
@@ -124,6 +129,34 @@ func TestWiderConditionOvertakesAPosition(t *testing.T) {
 	l.exec("INSERT INTO a VALUES (3, 6)")
 	run("", " 1 read")
 	run("day = 6", " 0 read")
+}
+
+func TestPositionOfAnotherListOnTwoConnections(t *testing.T) {
+	for _, name := range []string{"", "p"} {
+		l := newLocalJobs(t)
+		l.exec("CREATE TABLE c AS SELECT * FROM a")
+		run := func(tables string) ran {
+			const connection = `{"jdbcUrl": ["sqlite:${dir}/db"], "table": [%s]}`
+			return l.run(side("sqlite", fmt.Sprintf(`"increColumn": "id", "positionName": %q, "connection": [`+connection+", "+connection+"]", name, `"a"`, tables)), side("null", ""))
+		}
+		run(`"b"`).want(t, 0, " 5 read")
+		run(`"b", "c"`).want(t, errcode.ExitUsage, errcode.Position, "a new name")
+		run(`"b"`).want(t, 0, " 0 read")
+	}
+}
+
+// A position keeps a limited number of steps. It must not forget that the first run read all rows.
+func TestPositionWithALongHistory(t *testing.T) {
+	l := newLocalJobs(t)
+	run := func(where string) ran {
+		l.exec("INSERT INTO a (day) VALUES (6)")
+		return l.run(sqliteSide(`"increColumn": "id", "table": "a", "where": "`+where+`"`), side("null", ""))
+	}
+	run("").want(t, 0, " 3 read")
+	for i := range 42 {
+		run(fmt.Sprintf("day = 6 AND id BETWEEN %d AND %d", i+2, i+4)).want(t, 0, " 1 read")
+	}
+	run("day = 5").want(t, errcode.ExitUsage, "positionName")
 }
 
 func TestOldPositionSurvivesAnotherCondition(t *testing.T) {

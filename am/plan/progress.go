@@ -1,0 +1,186 @@
+package plan
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/checkpoint"
+	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// progress says that the target has all rows of a condition up to a location. A stored position
+// gives one for its last run, and one for each earlier step.
+type progress struct {
+	job.Step
+	position checkpoint.Position
+	// ends is the location for the tables of this run.
+	ends ends
+	// relation compares the rows of this run with those of the step, by the text alone.
+	relation plugins.Relation
+	// last marks the last run of the position. sameList means that it has the tables of this run.
+	last, sameList bool
+	// doubtful means that the step may be about other data, such as that of another server.
+	doubtful bool
+}
+
+// includes reports whether the step has selected all rows of this run.
+func (p progress) includes() bool { return !p.doubtful && includes(p.relation) }
+
+func (p progress) isNamed() bool { return p.position.Stream.Source.Name != "" }
+
+func includes(r plugins.Relation) bool { return r == plugins.Same || r == plugins.Within }
+
+// unnamed finds the position by what the job reads and writes. The run starts where the target
+// has all of its rows, so none is skipped. It is refused if the target may have one of its rows
+// beyond that, so none is moved twice.
+func (s *search) unnamed(ctx context.Context) error {
+	all, err := s.overlapping(ctx)
+	if err != nil {
+		return err
+	}
+	// A job that continues a position is not stopped by runs that the user has set apart.
+	continues := func(p progress) bool { return p.last && p.includes() && p.Location != "" }
+	if slices.ContainsFunc(all, continues) {
+		all = slices.DeleteFunc(all, func(p progress) bool { return p.doubtful || p.isNamed() && !p.includes() })
+	}
+	// A named position may have begun at another startLocation, so it does not advance the job's own.
+	if slices.ContainsFunc(all, func(p progress) bool { return continues(p) && !p.isNamed() }) {
+		for i, p := range all {
+			all[i].doubtful = p.isNamed()
+		}
+	}
+	s.Stream.ID = s.unusedID(s.Stream.ID)
+	s.startAnew()
+	if !slices.ContainsFunc(all, func(p progress) bool { return p.sameList }) {
+		if p := s.shared(); p != nil {
+			return s.refuseShared(*p)
+		}
+		if s.old != nil {
+			s.claimOld()
+			all = slices.DeleteFunc(all, func(p progress) bool { return p.doubtful })
+		}
+	}
+	start, err := s.completeUpTo(ctx, all)
+	if err != nil {
+		return err
+	}
+	var chosen *progress
+	for _, p := range slices.Backward(all) {
+		if p.ends.exceeds(start) {
+			return s.refuse(p)
+		}
+		if p.last && p.sameList && !p.doubtful && (chosen == nil || p.relation == plugins.Same && !chosen.ends.exceeds(p.ends)) {
+			chosen = &p
+		}
+	}
+	if chosen != nil {
+		s.continueAfter(chosen.position, chosen.position.Stream.ID)
+	}
+	s.advance(start)
+	return nil
+}
+
+// completeUpTo returns up to where the target has all rows of this run. If the text of a condition
+// does not decide, it asks the source whether that step has left out any of them.
+func (s *search) completeUpTo(ctx context.Context, all []progress) (ends, error) {
+	start := endsOf(s.Location, s.Stream)
+	var unclear []progress
+	for _, p := range all {
+		if p.includes() {
+			start.raise(p.ends)
+		} else if p.sameList && !p.doubtful {
+			unclear = append(unclear, p)
+		}
+	}
+	if len(unclear) > 1 { // the furthest step usually decides alone, with one query
+		unclear = slices.Insert(unclear, 0, unclear[len(unclear)-1])
+	}
+	for _, p := range unclear {
+		if !p.ends.exceeds(start) {
+			continue
+		}
+		relation, err := s.reader.Relate(ctx, p.Source, start.location(), p.Location)
+		if err != nil {
+			return nil, err
+		}
+		if includes(relation) {
+			start.raise(p.ends)
+		}
+	}
+	return start, nil
+}
+
+// advance moves the start of the run forward in the tables that other runs have read further.
+func (s *search) advance(to ends) {
+	if start := endsOf(s.Location, s.Stream); to.exceeds(start) {
+		start.raise(to)
+		s.Location = start.location()
+		s.Why = fmt.Sprintf("position %s: continues after %s, where runs with another condition or list of tables ended", s.Stream.ID, s.Location)
+	}
+}
+
+// overlapping returns the progress of all runs that may have moved rows of this run to its target.
+// The furthest comes last.
+func (s *search) overlapping(ctx context.Context) ([]progress, error) {
+	positions, err := s.otherLists(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range s.list {
+		positions = append(positions, tablePosition{Position: p, exact: true})
+	}
+	var all []progress
+	for _, p := range positions {
+		list, err := s.progressOf(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, list...)
+	}
+	slices.SortStableFunc(all, func(a, b progress) int { return slices.CompareFunc(a.ends, b.ends, compareValues) })
+	return all, nil
+}
+
+// progressOf is overlapping for one position.
+func (s *search) progressOf(ctx context.Context, p tablePosition) (list []progress, err error) {
+	if s.otherTarget(p.Stream) {
+		return nil, nil
+	}
+	steps := append(slices.Clone(p.Stream.Earlier), job.Step{Source: p.Stream.Source, Location: p.Location})
+	for i, step := range steps {
+		relation, err := s.reader.Relate(ctx, step.Source, "", "")
+		if err != nil {
+			return nil, err
+		}
+		if relation == plugins.Apart {
+			continue
+		}
+		one := progress{Step: step, position: p.Position, ends: p.endsFor(step.Location, s.Stream), relation: relation,
+			last: i == len(steps)-1, sameList: p.tables == nil}
+		list = append(list, one)
+		if i == 0 && len(steps) > maxSteps { // the first step also stands for the dropped ones
+			one.Location, one.ends, one.doubtful = steps[1].Location, p.endsFor(steps[1].Location, s.Stream), true
+			list = append(list, one)
+		}
+	}
+	if len(list) == 0 {
+		return nil, nil
+	}
+	same, err := s.samePlaces(ctx, p.Position)
+	for i := range list {
+		list[i].doubtful = list[i].doubtful || !same || !p.exact
+	}
+	return slices.DeleteFunc(list, func(p progress) bool { return p.Location == "" && !p.includes() }), err
+}
+
+// unusedID returns id, with a number if a position has that name. The position may have gone on
+// to another condition.
+func (s *search) unusedID(id string) string {
+	unused := id
+	for n := 2; slices.ContainsFunc(s.list, func(p checkpoint.Position) bool { return p.Stream.ID == unused }); n++ {
+		unused = fmt.Sprintf("%s-%d", id, n)
+	}
+	return unused
+}
