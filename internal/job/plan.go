@@ -48,7 +48,7 @@ type Stream struct {
 	// Shared is the position that weft 9dbf081 kept for all streams of the job, if this stream
 	// continued from it. Other streams may have been read up to there.
 	Shared string `json:"shared,omitempty"`
-	// Earlier holds the last steps before Source, oldest first.
+	// Earlier holds the first step and the last steps before Source, oldest first.
 	Earlier []Step `json:"earlier,omitempty"`
 }
 
