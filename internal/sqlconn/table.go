@@ -151,13 +151,13 @@ func expand(name string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if (to-from+1)*len(tails) > maxTables {
+	if to-from >= maxTables/len(tails) {
 		return nil, fmt.Errorf("more than %d tables", maxTables)
 	}
 	var list []string
-	for n := from; n <= to; n++ {
+	for i := range to - from + 1 {
 		for _, tail := range tails {
-			list = append(list, fmt.Sprintf("%s%0*d%s", before, len(low), n, tail))
+			list = append(list, fmt.Sprintf("%s%0*d%s", before, len(low), from+i, tail))
 		}
 	}
 	return list, nil
