@@ -224,7 +224,7 @@ func checkManifest(m plugins.Manifest, a plugins.Attempt, u plugins.Unit) error 
 	got := m.Unit
 	got.Counters.BytesWritten = u.Counters.BytesWritten
 	got.Counters.RowsFiltered += got.Counters.RowsWritten - u.Counters.RowsWritten // ignored duplicates
-	got.Counters.RowsWritten, u.Counters.RowsFiltered = u.Counters.RowsWritten, got.Counters.RowsFiltered
+	got.Counters.RowsWritten = u.Counters.RowsWritten
 	if got != u {
 		return fmt.Errorf("manifest of unit\n%+v, want\n%+v", got, u)
 	}
