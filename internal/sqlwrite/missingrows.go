@@ -21,7 +21,7 @@ type origin struct {
 	Reads string `json:"reads,omitempty"`
 	// Identity is Watcher.Identity of the loaded table before the first row.
 	Identity string `json:"identity,omitempty"`
-	// Deleted says that missing rows were deleted on purpose: an operator said so.
+	// Deleted is true if an operator has accepted that rows were deleted.
 	Deleted bool `json:"deleted,omitempty"`
 }
 
@@ -172,7 +172,7 @@ func rowsWritten(units []plugins.Manifest) (rows int64) {
 	return rows
 }
 
-// usesRowCount reports whether the number of rows is the sign of a TRUNCATE. It is none if the
+// usesRowCount reports whether the number of rows can show a TRUNCATE. It cannot if the
 // table has a trigger, which may store rows elsewhere.
 func (w *Writer) usesRowCount(ctx context.Context, s Session) bool {
 	if w.System.RowCount == nil {
