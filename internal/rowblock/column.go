@@ -25,6 +25,15 @@ type Column struct {
 	Nulls []int32
 }
 
+// Grow returns s with room for n more elements. It doubles a full slice. append adds only a quarter,
+// which leaves four times the final size as garbage.
+func Grow[E any](s []E, n int) []E {
+	if len(s)+n <= cap(s) {
+		return s
+	}
+	return append(make([]E, 0, 2*len(s)+n), s...)
+}
+
 // BeginColumn empties Nulls and returns Fields, for the decoder to fill.
 func (k *Column) BeginColumn(rows int) []Span {
 	k.Fields, k.Nulls = slices.Grow(k.Fields[:0], rows)[:rows], k.Nulls[:0]
@@ -34,7 +43,7 @@ func (k *Column) BeginColumn(rows int) []Span {
 // AppendInts appends one value for each field to v. The caller sets them all, to 0 for NULL.
 func (k *Column) AppendInts(v *plugins.Vector) []int64 {
 	at, n := len(v.Ints), len(k.Fields)
-	v.Ints = slices.Grow(v.Ints, n)[:at+n]
+	v.Ints = Grow(v.Ints, n)[:at+n]
 	v.EndValues(n, k.Nulls)
 	return v.Ints[at:]
 }
@@ -43,7 +52,7 @@ func (k *Column) AppendInts(v *plugins.Vector) []int64 {
 func (k *Column) AppendBytes(v *plugins.Vector) {
 	const short = 32 // moving a fixed number of bytes is faster than a call of copy
 	first, n := len(v.Offsets), len(k.Fields)
-	v.Offsets = slices.Grow(v.Offsets, n)[:first+n]
+	v.Offsets = Grow(v.Offsets, n)[:first+n]
 	ends, src, dst, at := v.Offsets[first:][:n], k.Data, v.Data[:cap(v.Data)], len(v.Data)
 	for i, f := range k.Fields {
 		from, size := int(f.From), int(f.To-f.From)
@@ -51,7 +60,7 @@ func (k *Column) AppendBytes(v *plugins.Vector) {
 			piece := [short]byte(src[from : from+short])
 			*(*[short]byte)(dst[at : at+short]) = piece
 		} else {
-			dst = append(dst[:at], src[from:from+size]...)
+			dst = append(Grow(dst[:at], size), src[from:from+size]...)
 			dst = dst[:cap(dst)]
 		}
 		at += size

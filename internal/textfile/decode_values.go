@@ -69,11 +69,11 @@ func (t *Typing) EndRow(b *plugins.Batch, line []byte, sourceBytes int) {
 
 // endRows is EndRow for all lines of a block.
 func (t *Typing) endRows(b *plugins.Batch, block []byte, lines []rowblock.Span) {
-	base, spans := int32(len(t.lines)), t.spans
+	base, spans := int32(len(t.lines)), rowblock.Grow(t.spans, len(lines))
 	for _, line := range lines {
 		spans = append(spans, rowblock.Span{From: base + line.From, To: base + line.To})
 	}
-	t.lines, t.spans = append(t.lines, block...), spans
+	t.lines, t.spans = append(rowblock.Grow(t.lines, len(block)), block...), spans
 	b.Rows += len(lines)
 	b.BytesRead += int64(len(block))
 }
