@@ -11,9 +11,10 @@ import (
 const (
 	// longAnswerBytes is the length from which on reads of an answer are coalesced.
 	longAnswerBytes = 512 << 10
-	// A coalesced read waits for coalesceBytes, but at most coalesceMillis.
-	coalesceBytes  = 128 << 10
-	coalesceMillis = 5
+	// A coalesced read waits for coalesceBytes, but at most coalesceMillis. Go takes the processor away from
+	// a system call that lasts 10 ms.
+	coalesceBytes  = 512 << 10
+	coalesceMillis = 9
 )
 
 // CoalesceReads returns a connection that reads long answers in large pieces. Servers send 8 or
