@@ -34,6 +34,15 @@ func Grow[E any](s []E, n int) []E {
 	return append(make([]E, 0, 2*len(s)+n), s...)
 }
 
+// Short is a short value with the bytes that follow it.
+type Short = [32]byte
+
+// CopyShort is faster than a call of copy. It copies halves, which the compiler moves through a register.
+func CopyShort(dst, src *Short) {
+	*(*[16]byte)(dst[:]) = [16]byte(src[:])
+	*(*[16]byte)(dst[16:]) = [16]byte(src[16:])
+}
+
 // BeginColumn empties Nulls and returns Fields, for the decoder to fill.
 func (k *Column) BeginColumn(rows int) []Span {
 	k.Fields, k.Nulls = slices.Grow(k.Fields[:0], rows)[:rows], k.Nulls[:0]
@@ -50,15 +59,14 @@ func (k *Column) AppendInts(v *plugins.Vector) []int64 {
 
 // AppendBytes appends the fields to v.
 func (k *Column) AppendBytes(v *plugins.Vector) {
-	const short = 32 // moving a fixed number of bytes is faster than a call of copy
+	const short = len(Short{})
 	first, n := len(v.Offsets), len(k.Fields)
 	v.Offsets = Grow(v.Offsets, n)[:first+n]
 	ends, src, dst, at := v.Offsets[first:][:n], k.Data, v.Data[:cap(v.Data)], len(v.Data)
 	for i, f := range k.Fields {
 		from, size := int(f.From), int(f.To-f.From)
 		if size <= short && from+short <= len(src) && at+short <= len(dst) {
-			piece := [short]byte(src[from : from+short])
-			*(*[short]byte)(dst[at : at+short]) = piece
+			CopyShort((*Short)(dst[at:at+short]), (*Short)(src[from:from+short]))
 		} else {
 			dst = append(Grow(dst[:at], size), src[from:from+size]...)
 			dst = dst[:cap(dst)]

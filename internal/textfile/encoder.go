@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -194,7 +195,7 @@ func (e *Encoder) Append(dst []byte, from, limitBytes int) ([]byte, int) {
 
 // AppendRow appends one row of the batch given to Begin. It may change the free capacity of dst.
 func (e *Encoder) AppendRow(dst []byte, row int) []byte {
-	const short = 32 // moving a fixed number of bytes is faster than a call of copy
+	const short = len(rowblock.Short{})
 	outputs := e.outputs
 	for i := range outputs {
 		c := &outputs[i]
@@ -211,8 +212,8 @@ func (e *Encoder) AppendRow(dst []byte, row int) []byte {
 			}
 		case c.writeMethod == copied:
 			if from, to := int(v.Offsets[row]), int(v.Offsets[row+1]); to-from <= short && from+short <= len(v.Data) {
-				piece := [short]byte(v.Data[from : from+short])
-				*(*[short]byte)(free[:]), n = piece, to-from
+				rowblock.CopyShort((*rowblock.Short)(free[:]), (*rowblock.Short)(v.Data[from:from+short]))
+				n = to - from
 			}
 		case c.writeMethod == signed:
 			n = putInt(free, v.Ints[row])

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -162,7 +163,7 @@ func trimNumeric(d []byte, from, weight int) ([]byte, int) {
 
 // appendTuple appends row i in the binary format of COPY. The most frequent types need no call.
 func (w *sender) appendTuple(dst []byte, b *plugins.Batch, i int) []byte {
-	const short = 32 // moving a fixed number of bytes is faster than a call of copy
+	const short = len(rowblock.Short{})
 	dst = binary.BigEndian.AppendUint16(dst, w.fields)
 	columns, vectors := w.columns, b.Columns
 	for n := range columns {
@@ -184,8 +185,7 @@ func (w *sender) appendTuple(dst []byte, b *plugins.Batch, i int) []byte {
 		case c.oid == oidVarchar || c.oid == oidText:
 			from := int(v.Offsets[i])
 			if size = int(v.Offsets[i+1]) - from; size <= short && from+short <= len(v.Data) {
-				piece := [short]byte(v.Data[from : from+short])
-				*(*[short]byte)(free[4:]) = piece
+				rowblock.CopyShort((*rowblock.Short)(free[4:]), (*rowblock.Short)(v.Data[from:from+short]))
 				break
 			}
 			fallthrough
