@@ -1,11 +1,11 @@
 package plan
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 )
 
 // sourcesOf names each source that has its own end in a location: the tables, or the one query.
@@ -19,7 +19,7 @@ func sourcesOf(s *job.Stream) []string {
 var (
 	// sourceParts splits the name of a source into its database and the rest. A table is
 	// shop."public"."orders", and a query of two tables is shop.+orders+public.items.
-	sourceParts = regexp.MustCompile("^(.*?)\\.[+`\"[](.*)$")
+	sourceParts = lazyregexp.New("^(.*?)\\.[+`\"[](.*)$")
 	unquoter    = strings.NewReplacer("`", "", `"`, "", "[", "", "]", "", ";", "")
 )
 
@@ -30,7 +30,7 @@ type sourceName struct {
 }
 
 func parseSource(name string) sourceName {
-	parts := sourceParts.FindStringSubmatch(name)
+	parts := sourceParts().FindStringSubmatch(name)
 	if parts == nil {
 		return sourceName{tables: []string{name}}
 	}

@@ -1,36 +1,37 @@
 package plan
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 )
 
 var (
 	// dateLike matches digits that may be a month, a day or a time. They are its group 2.
-	dateLike = regexp.MustCompile(`(^|\D)((?:19|20|21)\d\d[-_/.]?(?:0[1-9]|1[0-2])(?:[-_/.]?(?:0[1-9]|[12]\d|3[01])(?:[-_T ]?\d\d(?:[-_:]?\d\d){0,2})?)?)($|\D)`)
+	dateLike = lazyregexp.New(`(^|\D)((?:19|20|21)\d\d[-_/.]?(?:0[1-9]|1[0-2])(?:[-_/.]?(?:0[1-9]|[12]\d|3[01])(?:[-_T ]?\d\d(?:[-_:]?\d\d){0,2})?)?)($|\D)`)
 	// partitionValue matches the value of a partition in a path.
-	partitionValue = regexp.MustCompile(`=[^/]*`)
+	partitionValue = lazyregexp.New(`=[^/]*`)
 	// timePartition matches a partition whose key names a time and whose value has digits.
-	timePartition = regexp.MustCompile(`(?i)([/_](?:[ymdh]|dt|ds|pt|ts|yyyy|mm|dd|hh|hr|mi|min|ym|ymd)|year|quarter|month|week|day|date|hour|minute|time|timestamp)=[^/\d]*\d[^/]*`)
-	nonDigits     = regexp.MustCompile(`\D+`)
+	timePartition = lazyregexp.New(`(?i)([/_](?:[ymdh]|dt|ds|pt|ts|yyyy|mm|dd|hh|hr|mi|min|ym|ymd)|year|quarter|month|week|day|date|hour|minute|time|timestamp)=[^/\d]*\d[^/]*`)
+	nonDigits     = lazyregexp.New(`\D+`)
 )
 
 // namePattern returns the name of a target without partition values and possible dates. Names with
 // different patterns are different targets.
 func namePattern(target string) string {
-	return dateLike.ReplaceAllString(partitionValue.ReplaceAllString(strings.TrimRight(target, "/"), "="), "$1*$3")
+	return dateLike().ReplaceAllString(partitionValue().ReplaceAllString(strings.TrimRight(target, "/"), "="), "$1*$3")
 }
 
 // sameButForTimes reports whether two names differ only in times. Increments often go to one folder,
 // table or partition per day. In contrast, shop_200101 and shop_200102 may each need all rows.
 // An earlier run wrote to a at the time then, which is zero if it is unknown.
 func sameButForTimes(a, b string, then, now time.Time) bool {
-	a = timePartition.ReplaceAllString(strings.TrimRight(a, "/"), "$1=*")
-	b = timePartition.ReplaceAllString(strings.TrimRight(b, "/"), "$1=*")
-	return dateLike.ReplaceAllString(a, "$1*$3") == dateLike.ReplaceAllString(b, "$1*$3") &&
-		slices.EqualFunc(dateLike.FindAllStringSubmatch(a, -1), dateLike.FindAllStringSubmatch(b, -1), func(x, y []string) bool {
+	a = timePartition().ReplaceAllString(strings.TrimRight(a, "/"), "$1=*")
+	b = timePartition().ReplaceAllString(strings.TrimRight(b, "/"), "$1=*")
+	return dateLike().ReplaceAllString(a, "$1*$3") == dateLike().ReplaceAllString(b, "$1*$3") &&
+		slices.EqualFunc(dateLike().FindAllStringSubmatch(a, -1), dateLike().FindAllStringSubmatch(b, -1), func(x, y []string) bool {
 			return x[2] == y[2] || isDate(x[2], now) && isDate(y[2], now) || followsCalendar(x[2], y[2], then, now)
 		})
 }
@@ -38,7 +39,7 @@ func sameButForTimes(a, b string, then, now time.Time) bool {
 // isDate reports whether a match of dateLike is a date and not an id. A day with separators always
 // is one. Other forms must be recent. Six digits alone are a common form of ids.
 func isDate(text string, now time.Time) bool {
-	parts := nonDigits.Split(text, -1)
+	parts := nonDigits().Split(text, -1)
 	digits := strings.Join(parts, "")
 	if month, err := time.Parse("200601", digits); err == nil {
 		return len(parts) > 1 && month.After(now.AddDate(0, -3, 0)) && month.Before(now.AddDate(0, 0, 1))

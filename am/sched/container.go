@@ -2,11 +2,11 @@ package sched
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 
@@ -105,14 +105,14 @@ func (m *Machine) containerEnded(ev ContainerEnded) {
 }
 
 // hdfsIsAway finds the reports of a NodeManager whose NameNode is down, standby or still starting.
-var hdfsIsAway = regexp.MustCompile(`(?i)connection (exception|reset)|socket timeout|local exception|End of File Exception|NoRouteToHost|` +
+var hdfsIsAway = lazyregexp.New(`(?i)connection (exception|reset)|socket timeout|local exception|End of File Exception|NoRouteToHost|` +
 	`state standby|still not started|safe ?mode|Could not obtain block`)
 
 // waitForHDFS reports whether a container has not started because its node could not fetch the
 // files from HDFS, while no other container works. The next one is then requested after a pause.
 // After Config.ClusterTimeout such containers count as failed.
 func (m *Machine) waitForHDFS(ev ContainerEnded) bool {
-	if record.ExitStatus(ev.Exit) != record.ExitInvalid || m.running() > 0 || !hdfsIsAway.MatchString(ev.Cause) {
+	if record.ExitStatus(ev.Exit) != record.ExitInvalid || m.running() > 0 || !hdfsIsAway().MatchString(ev.Cause) {
 		return false
 	}
 	if m.noHDFSSince.IsZero() {

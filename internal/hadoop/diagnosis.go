@@ -2,10 +2,10 @@ package hadoop
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 
@@ -19,18 +19,18 @@ type Diagnosis struct {
 
 // failedApplication matches the diagnostics of an application whose last ApplicationMaster did not
 // unregister (RMAppImpl, RMAppAttemptImpl).
-var failedApplication = regexp.MustCompile(
+var failedApplication = lazyregexp.New(
 	`^Application (\S+) failed (\d+) times .*exited with +exitCode: (-?\d+)\s+Failing this attempt\.Diagnostics: `)
 
 // killedApplication matches the diagnostics of an application that was killed with a reason
 // (ClientRMService.forceKillApplication). weft's reasons name the user.
-var killedApplication = regexp.MustCompile(`^Application \S+ was killed by user \S+ at \S+ with diagnostic message: (killed by )`)
+var killedApplication = lazyregexp.New(`^Application \S+ was killed by user \S+ at \S+ with diagnostic message: (killed by )`)
 
 // DiagnoseApplication summarizes the diagnostics of an application. It keeps a text of the
 // ApplicationMaster unchanged.
 func DiagnoseApplication(text, run string) Diagnosis {
-	text = killedApplication.ReplaceAllString(text, "$1")
-	found := failedApplication.FindStringSubmatch(text)
+	text = killedApplication().ReplaceAllString(text, "$1")
+	found := failedApplication().FindStringSubmatch(text)
 	if found == nil {
 		return Diagnosis{Cause: text}
 	}
@@ -48,34 +48,34 @@ func DiagnoseApplication(text, run string) Diagnosis {
 
 // waiting matches the diagnostics of an application without an ApplicationMaster: time, reason and
 // queue details (SchedulerApplicationAttempt, CSAMContainerLaunchDiagnosticsConstants).
-var waiting = regexp.MustCompile(`^(?:\[[^\]]*\] *)?(.*?)\.?(?: +Details : .*)?$`)
+var waiting = lazyregexp.New(`^(?:\[[^\]]*\] *)?(.*?)\.?(?: +Details : .*)?$`)
 
 // DiagnoseWaiting reads why an application waits; empty if YARN does not say.
 func DiagnoseWaiting(text string) string {
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
-	return waiting.FindStringSubmatch(line)[1]
+	return waiting().FindStringSubmatch(line)[1]
 }
 
 var (
 	// timestamp begins each of YARN's entries.
-	timestamp = regexp.MustCompile(`^\[\d{4}-\d\d-\d\d [\d:.]+\]`)
+	timestamp = lazyregexp.New(`^\[\d{4}-\d\d-\d\d [\d:.]+\]`)
 	// outputHeader precedes the last output of a process (ContainerLaunch). The output of the launch
 	// script comes first and is usually empty.
-	outputHeader = regexp.MustCompile(`(?m)^Last \d+ bytes of .* :$`)
+	outputHeader = lazyregexp.New(`(?m)^Last \d+ bytes of .* :$`)
 	// overLimit says how much memory a container had, and how much it used
 	// (ContainersMonitorImpl).
-	overLimit = regexp.MustCompile(`beyond the '([A-Z]+)' memory limit\. Current usage: (.*)\. Killing container`)
+	overLimit = lazyregexp.New(`beyond the '([A-Z]+)' memory limit\. Current usage: (.*)\. Killing container`)
 )
 
 // DiagnoseContainer extracts the cause from the long diagnostics of a container.
 func DiagnoseContainer(text, run string) Diagnosis {
-	if head := outputHeader.FindStringIndex(text); head != nil {
+	if head := outputHeader().FindStringIndex(text); head != nil {
 		own, _, _ := strings.Cut(text[head[1]:], "\n[")
-		return diagnoseOutput(strings.Split(outputHeader.ReplaceAllString(own, ""), "\n"))
+		return diagnoseOutput(strings.Split(outputHeader().ReplaceAllString(own, ""), "\n"))
 	}
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
-	line = timestamp.ReplaceAllString(line, "")
-	if memory := overLimit.FindStringSubmatch(line); memory != nil {
+	line = timestamp().ReplaceAllString(line, "")
+	if memory := overLimit().FindStringSubmatch(line); memory != nil {
 		hint := fmt.Sprintf("weft resume %s --memory N continues with containers of N MiB; fewer yarn.slots or a smaller maxRowBytes need less memory", run)
 		if memory[1] == "VIRTUAL" {
 			hint += "; yarn.nodemanager.vmem-check-enabled=false stops the nodes from counting addresses"

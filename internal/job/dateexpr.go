@@ -2,10 +2,11 @@ package job
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 )
 
 // dateLayouts are the accepted date layouts, the shortest last.
@@ -25,7 +26,7 @@ func parseDate(text string, zone *time.Location) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("%q", text)
 }
 
-var shiftExpr = regexp.MustCompile(`^([+-]\d{1,6})(y|q|M|w|d|h|m|s)$`)
+var shiftExpr = lazyregexp.New(`^([+-]\d{1,6})(y|q|M|w|d|h|m|s)$`)
 
 // edges move a date to the first or last day of a span.
 var edges = map[string]func(time.Time) time.Time{
@@ -73,7 +74,7 @@ func trailingShifts(spec *string) []string {
 		if i := strings.LastIndexByte(*spec, ':'); i >= 0 {
 			head, tail = (*spec)[:i], (*spec)[i+1:]
 		}
-		if edges[tail] == nil && !shiftExpr.MatchString(tail) {
+		if edges[tail] == nil && !shiftExpr().MatchString(tail) {
 			return steps
 		}
 		steps = append([]string{tail}, steps...)
@@ -85,7 +86,7 @@ func applyShift(t time.Time, step string) time.Time {
 	if edge := edges[step]; edge != nil {
 		return edge(t)
 	}
-	m := shiftExpr.FindStringSubmatch(step)
+	m := shiftExpr().FindStringSubmatch(step)
 	n, _ := strconv.Atoi(m[1])
 	switch m[2] {
 	case "y":

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -349,7 +350,7 @@ func pluginIn(set func(name string) bool) finder {
 func sqlColumn(n *jsontree.Node) string {
 	if columns := n.Get("column"); columns != nil {
 		for _, c := range columns.Items {
-			if c.Kind == jsontree.String && sqlValue.MatchString(c.Text) {
+			if c.Kind == jsontree.String && sqlValue().MatchString(c.Text) {
 				return "SQL in column"
 			}
 		}
@@ -357,7 +358,7 @@ func sqlColumn(n *jsontree.Node) string {
 	return ""
 }
 
-var sqlValue = regexp.MustCompile(`(?i)[('\n]|^\s*(-?[0-9.]+|null|true|false)\s*$`)
+var sqlValue = lazyregexp.New(`(?i)[('\n]|^\s*(-?[0-9.]+|null|true|false)\s*$`)
 
 // objectColumn finds an object among the columns of a database.
 func objectColumn(n *jsontree.Node) string {

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -27,9 +28,21 @@ type fieldSet struct {
 	by   map[string]int
 }
 
-// fieldsOf reads the tags of a struct type. Embedded structs without a name
-// of their own are flattened.
+// fieldSets caches readFields by type. A run decodes its job for each reader and writer.
+var fieldSets sync.Map
+
+// fieldsOf returns the fields of a struct type. The caller must not change them.
 func fieldsOf(t reflect.Type) *fieldSet {
+	set, ok := fieldSets.Load(t)
+	if !ok {
+		set, _ = fieldSets.LoadOrStore(t, readFields(t))
+	}
+	return set.(*fieldSet)
+}
+
+// readFields reads the tags of a struct type. Embedded structs without a name
+// of their own are flattened.
+func readFields(t reflect.Type) *fieldSet {
 	set := &fieldSet{by: make(map[string]int)}
 	for _, f := range reflect.VisibleFields(t) {
 		key, _, _ := strings.Cut(f.Tag.Get("json"), ",")

@@ -11,12 +11,12 @@ import (
 	"io/fs"
 	"os"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -33,16 +33,16 @@ import (
 // and URLs with a password. Elsewhere, ${env:NAME} is replaced when the job is loaded.
 
 var (
-	referenceExpr = regexp.MustCompile(`\$\{(env|file|secret):([^}]*)\}`)
-	sealedExpr    = regexp.MustCompile(`^\$\{sealed:([A-Za-z0-9_-]+)\}$`)
-	refusedExpr   = regexp.MustCompile(`\$\{(exec|sealed):[^}]*\}`)
-	urlPassword   = regexp.MustCompile(`(?i)([?&;](?:` + secretWords + `)=)([^&;\s]+)`)
+	referenceExpr = lazyregexp.New(`\$\{(env|file|secret):([^}]*)\}`)
+	sealedExpr    = lazyregexp.New(`^\$\{sealed:([A-Za-z0-9_-]+)\}$`)
+	refusedExpr   = lazyregexp.New(`\$\{(exec|sealed):[^}]*\}`)
+	urlPassword   = lazyregexp.New(`(?i)([?&;](?:` + secretWords + `)=)([^&;\s]+)`)
 )
 
 // isReference reports whether text names a secret instead of being one.
 func isReference(text string) bool {
-	return strings.HasPrefix(text, "file:") || sealedExpr.MatchString(text) ||
-		referenceExpr.MatchString(text) && referenceExpr.ReplaceAllString(text, "") == ""
+	return strings.HasPrefix(text, "file:") || sealedExpr().MatchString(text) ||
+		referenceExpr().MatchString(text) && referenceExpr().ReplaceAllString(text, "") == ""
 }
 
 // visitor is called for values below a node.
@@ -83,7 +83,7 @@ func (l *loader) secrets(which string, parameter *jsontree.Node, config reflect.
 	}
 	visit(parameter, jsontree.String, "", "", func(n *jsontree.Node, pointer, key string) {
 		setting := prefix + strings.ReplaceAll(strings.TrimPrefix(pointer, "/"), "/", ".")
-		if bad := refusedExpr.FindStringSubmatch(n.Text); bad != nil {
+		if bad := refusedExpr().FindStringSubmatch(n.Text); bad != nil {
 			l.fail(whole(n), CodeSecretRef, setting, fmt.Sprintf("${%s:...} is not supported", bad[1]), "use ${env:NAME} or file:/path")
 			return
 		}
@@ -96,12 +96,12 @@ func (l *loader) secrets(which string, parameter *jsontree.Node, config reflect.
 }
 
 func isSecret(key, text string) bool {
-	return secretKey.MatchString(key) || isURLWithPassword(text) ||
+	return secretKey().MatchString(key) || isURLWithPassword(text) ||
 		strings.Contains(text, "${file:") || strings.Contains(text, "${secret:")
 }
 
 func isURLWithPassword(text string) bool {
-	return urlPassword.MatchString(text) || propertyPassword.MatchString(text) || userInfo.MatchString(text) || oracleLogin.MatchString(text)
+	return urlPassword().MatchString(text) || propertyPassword().MatchString(text) || userInfo().MatchString(text) || oracleLogin().MatchString(text)
 }
 
 func (l *loader) secret(which string, n *jsontree.Node, pointer, setting string) {
@@ -109,7 +109,7 @@ func (l *loader) secret(which string, n *jsontree.Node, pointer, setting string)
 		return
 	}
 	l.spec.Secrets = append(l.spec.Secrets, "/"+which+pointer)
-	if !isReference(n.Text) && !referenceExpr.MatchString(n.Text) {
+	if !isReference(n.Text) && !referenceExpr().MatchString(n.Text) {
 		at := whole(n)
 		l.note(at, CodePlainSecret, plainSeverity(l.Strict), setting, "the job file contains a secret in clear text",
 			"use ${env:NAME} or file:/path")
@@ -127,8 +127,8 @@ func plainSeverity(strict bool) plugins.Severity {
 
 // environment replaces ${env:NAME} in a string that is not a secret.
 func (l *loader) environment(n *jsontree.Node, setting string) {
-	n.Text = referenceExpr.ReplaceAllStringFunc(n.Text, func(ref string) string {
-		m := referenceExpr.FindStringSubmatch(ref)
+	n.Text = referenceExpr().ReplaceAllStringFunc(n.Text, func(ref string) string {
+		m := referenceExpr().FindStringSubmatch(ref)
 		value, ok := l.Getenv(m[2])
 		if !ok {
 			l.fail(whole(n), CodeSecretRef, setting, fmt.Sprintf("environment variable %s is not set", m[2]), "")
@@ -211,18 +211,18 @@ func (s *Spec) Resolve(w Environment) (*Spec, []string, []Diagnostic) {
 // secretParts returns the parts of a secret to mask: the passwords of a URL, or else the whole value.
 func secretParts(value string) []string {
 	var parts []string
-	for _, m := range urlPassword.FindAllStringSubmatch(value, -1) {
+	for _, m := range urlPassword().FindAllStringSubmatch(value, -1) {
 		parts = append(parts, m[2])
 	}
-	for _, m := range propertyPassword.FindAllStringSubmatch(value, -1) {
+	for _, m := range propertyPassword().FindAllStringSubmatch(value, -1) {
 		if password := strings.Trim(m[2], "{} "); password != "" && !slices.Contains(parts, password) {
 			parts = append(parts, password)
 		}
 	}
-	for _, m := range userInfo.FindAllStringSubmatch(value, -1) {
+	for _, m := range userInfo().FindAllStringSubmatch(value, -1) {
 		parts = append(parts, m[2])
 	}
-	for _, m := range oracleLogin.FindAllStringSubmatch(value, -1) {
+	for _, m := range oracleLogin().FindAllStringSubmatch(value, -1) {
 		parts = append(parts, strings.Trim(m[2], `"`))
 	}
 	if len(parts) == 0 && value != "" {
@@ -236,8 +236,8 @@ func (w Environment) resolve(pointer, text string) (string, []Diagnostic) {
 		text = "${file:" + path + "}"
 	}
 	var found []Diagnostic
-	value := referenceExpr.ReplaceAllStringFunc(text, func(ref string) string {
-		m := referenceExpr.FindStringSubmatch(ref)
+	value := referenceExpr().ReplaceAllStringFunc(text, func(ref string) string {
+		m := referenceExpr().FindStringSubmatch(ref)
 		value, diagnostics := w.lookUp(pointer, m[1], m[2])
 		found = append(found, diagnostics...)
 		return value
@@ -292,8 +292,8 @@ func (s *Spec) Masked() *Spec {
 			return text, nil
 		}
 		if isURLWithPassword(text) {
-			text = propertyPassword.ReplaceAllString(text, "${1}"+plugins.SecretMask)
-			return maskLine(urlPassword.ReplaceAllString(text, "${1}"+plugins.SecretMask)), nil
+			text = propertyPassword().ReplaceAllString(text, "${1}"+plugins.SecretMask)
+			return maskLine(urlPassword().ReplaceAllString(text, "${1}"+plugins.SecretMask)), nil
 		}
 		return plugins.SecretMask, nil
 	})
@@ -375,7 +375,7 @@ func Unseal(s *Spec, key []byte) (*Spec, []string, error) {
 	}
 	var values []string
 	open, err := s.rewrite(func(pointer, text string) (string, error) {
-		m := sealedExpr.FindStringSubmatch(text)
+		m := sealedExpr().FindStringSubmatch(text)
 		if m == nil {
 			return "", fmt.Errorf("open secret %s: it is not sealed", pointer)
 		}

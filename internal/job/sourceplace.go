@@ -2,12 +2,12 @@ package job
 
 import (
 	"bytes"
-	"regexp"
 	"sort"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -126,26 +126,26 @@ func printable(s string) []rune {
 const secretWords = `password|passwd|pwd|secret|token|credential|access_?-?key|private_?-?key|sasl\.jaas`
 
 var (
-	secretKey = regexp.MustCompile(`(?i)(` + secretWords + `)`)
-	secretKV  = regexp.MustCompile(`(?i)((?:` + secretWords + `)[\w.-]*["']?\s*[:=]\s*)("(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|[^\s,}&;"']+)`)
-	userInfo  = regexp.MustCompile(`(//[^\s/:@"']*):([^\s/@"']+)@`)
+	secretKey = lazyregexp.New(`(?i)(` + secretWords + `)`)
+	secretKV  = lazyregexp.New(`(?i)((?:` + secretWords + `)[\w.-]*["']?\s*[:=]\s*)("(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|[^\s,}&;"']+)`)
+	userInfo  = lazyregexp.New(`(//[^\s/:@"']*):([^\s/@"']+)@`)
 	// propertyPassword is ;password=value in a URL of SQL Server. The value may hold spaces and &, and ; within braces.
-	propertyPassword = regexp.MustCompile(`(?i)(;\s*\w*password\s*=\s*)(\{(?:[^}]|\}\})*\}|(?:[^;"]|"[^\s,;\]}])+)`)
+	propertyPassword = lazyregexp.New(`(?i)(;\s*\w*password\s*=\s*)(\{(?:[^}]|\}\})*\}|(?:[^;"]|"[^\s,;\]}])+)`)
 	// oracleLogin is jdbc:oracle:thin:user/password@. The password may be in quotes and hold an @.
-	oracleLogin = regexp.MustCompile(`(?i)(jdbc:oracle:\w+:[^\s/@]*/)(\\?"[^"]*"|[^"]+)@`)
+	oracleLogin = lazyregexp.New(`(?i)(jdbc:oracle:\w+:[^\s/@]*/)(\\?"[^"]*"|[^"]+)@`)
 )
 
 // maskLine masks likely secrets in a line of a job file: values of keys with secretWords,
 // and passwords in URLs. References stay visible.
 func maskLine(line string) string {
-	line = propertyPassword.ReplaceAllStringFunc(line, func(found string) string {
-		if parts := propertyPassword.FindStringSubmatch(found); !isReference(parts[2]) {
+	line = propertyPassword().ReplaceAllStringFunc(line, func(found string) string {
+		if parts := propertyPassword().FindStringSubmatch(found); !isReference(parts[2]) {
 			return parts[1] + plugins.SecretMask
 		}
 		return found
 	})
-	line = secretKV.ReplaceAllStringFunc(line, func(found string) string {
-		parts := secretKV.FindStringSubmatch(found)
+	line = secretKV().ReplaceAllStringFunc(line, func(found string) string {
+		parts := secretKV().FindStringSubmatch(found)
 		value := strings.Trim(parts[2], `"'`)
 		if value == "" || isReference(value) {
 			return found
@@ -156,6 +156,6 @@ func maskLine(line string) string {
 		}
 		return parts[1] + quote + plugins.SecretMask + quote
 	})
-	line = oracleLogin.ReplaceAllString(line, "${1}"+plugins.SecretMask+"@")
-	return userInfo.ReplaceAllString(line, "$1:"+plugins.SecretMask+"@")
+	line = oracleLogin().ReplaceAllString(line, "${1}"+plugins.SecretMask+"@")
+	return userInfo().ReplaceAllString(line, "$1:"+plugins.SecretMask+"@")
 }

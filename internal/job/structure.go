@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -347,7 +347,7 @@ func (l *loader) checkIncrementalOverwrite(content *jsontree.Node) {
 }
 
 // emptying matches statements that empty a table.
-var emptying = regexp.MustCompile(`(?i)^\s*(truncate\s|delete\s+from\s+\S+\s*;?\s*$)`)
+var emptying = lazyregexp.New(`(?i)^\s*(truncate\s|delete\s+from\s+\S+\s*;?\s*$)`)
 
 // overwriteSetting returns the writer's setting that deletes the old rows of the target.
 func overwriteSetting(writer *jsontree.Node) (n *jsontree.Node, key string) {
@@ -362,7 +362,7 @@ func overwriteSetting(writer *jsontree.Node) (n *jsontree.Node, key string) {
 		return nil, ""
 	}
 	for _, s := range append([]*jsontree.Node{statements}, statements.Items...) {
-		if emptying.MatchString(s.Text) {
+		if emptying().MatchString(s.Text) {
 			return s, "preSql"
 		}
 	}

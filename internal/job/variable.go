@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -131,7 +131,7 @@ func closing(text []byte) int {
 	return -1
 }
 
-var dataxName = regexp.MustCompile(`^\$([A-Za-z_]\w*)`)
+var dataxName = lazyregexp.New(`^\$([A-Za-z_]\w*)`)
 
 // dollar handles the $ at offset at. It returns the offset after the consumed text, or at
 // for a literal $.
@@ -149,7 +149,7 @@ func (e *expansion) dollar(at, state int) int {
 		}
 		return e.variable(at, end+1, string(rest[2:end]), state)
 	case e.dialect == plugins.DialectDataX:
-		if m := dataxName.FindSubmatch(rest); m != nil {
+		if m := dataxName().FindSubmatch(rest); m != nil {
 			return e.dataxVariable(at, string(m[1]))
 		}
 	}
@@ -168,11 +168,11 @@ func (e *expansion) dataxVariable(at int, name string) int {
 	return at + 1 + len(name)
 }
 
-var reference = regexp.MustCompile(`^(env|file|sealed|secret|exec):`)
+var reference = lazyregexp.New(`^(env|file|sealed|secret|exec):`)
 
 // variable replaces ${expr}, which is length bytes long.
 func (e *expansion) variable(at, length int, expr string, state int) int {
-	if reference.MatchString(expr) {
+	if reference().MatchString(expr) {
 		e.out = append(e.out, e.text[at:at+length]...)
 		return at + length
 	}
@@ -196,13 +196,13 @@ func (e *expansion) placeholder(state int) string {
 	return "null"
 }
 
-var bareValue = regexp.MustCompile(`^(true|false|-?[0-9]+(\.[0-9]+)?)$`)
+var bareValue = lazyregexp.New(`^(true|false|-?[0-9]+(\.[0-9]+)?)$`)
 
 func (e *expansion) native(at, length int, value string, state int) string {
 	if state == inString {
 		return jsontree.Quote(value)
 	}
-	if !bareValue.MatchString(value) {
+	if !bareValue().MatchString(value) {
 		e.fail(at, length, CodeBadVariable, fmt.Sprintf("value %q outside of quotes is neither a number nor true or false", value), "put the variable in quotes")
 		return "null"
 	}
@@ -224,12 +224,12 @@ func (e *expansion) fail(at, length int, code, text, hint string) {
 // variableError says why an expression has no value.
 type variableError struct{ code, text, hint string }
 
-var identifier = regexp.MustCompile(`^[A-Za-z_][\w.-]*$`)
+var identifier = lazyregexp.New(`^[A-Za-z_][\w.-]*$`)
 
 // value evaluates the expression between the braces.
 func (e *expansion) value(expr string) (string, *variableError) {
 	name, rest, more := strings.Cut(expr, ":")
-	if !identifier.MatchString(name) {
+	if !identifier().MatchString(name) {
 		return "", &variableError{CodeBadVariable, fmt.Sprintf("%q is not a valid name of a variable", name), "write $${ for the text ${"}
 	}
 	given, ok := e.params[name]
@@ -238,8 +238,8 @@ func (e *expansion) value(expr string) (string, *variableError) {
 	switch {
 	case !more && ok:
 		return given, nil
-	case isDate && shiftExpr.MatchString(rest):
-	case shiftExpr.MatchString(rest):
+	case isDate && shiftExpr().MatchString(rest):
+	case shiftExpr().MatchString(rest):
 		return "", &variableError{CodeBadVariable, fmt.Sprintf("${%s} is ambiguous: a default value or a date shift", expr),
 			fmt.Sprintf("write ${%s:yyyyMMdd:%s} for the date", name, rest)}
 	case strings.HasPrefix(rest, "-"):
@@ -326,7 +326,7 @@ func ParseParams(args []string) (map[string]string, error) {
 		}
 		for _, part := range parts {
 			name, value, ok := strings.Cut(strings.TrimSpace(part), "=")
-			if !ok || !identifier.MatchString(name) {
+			if !ok || !identifier().MatchString(name) {
 				return nil, fmt.Errorf("parameter %q: want name=value", part)
 			}
 			if isDataX {
@@ -346,8 +346,8 @@ func unquote(value string) string {
 	return value
 }
 
-var nextPair = regexp.MustCompile(`,([A-Za-z_][\w.-]*=)`)
+var nextPair = lazyregexp.New(`,([A-Za-z_][\w.-]*=)`)
 
 func splitPairs(arg string) []string {
-	return strings.Split(nextPair.ReplaceAllString(arg, "\x00$1"), "\x00")
+	return strings.Split(nextPair().ReplaceAllString(arg, "\x00$1"), "\x00")
 }

@@ -93,6 +93,9 @@ func TestImports(t *testing.T) {
 }
 
 func allowed(from, target string) bool {
+	if target == "internal/lazyregexp" { // it replaces a package of the standard library
+		return !strings.HasPrefix(from, "yarnrpc")
+	}
 	for _, rule := range may {
 		if !strings.HasPrefix(from, rule.from) {
 			continue

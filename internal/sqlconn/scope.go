@@ -3,13 +3,14 @@ package sqlconn
 import (
 	"crypto/sha256"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 )
 
 // setsScope finds statements that choose a schema or a role, or set a variable that a query can read.
-var setsScope = regexp.MustCompile(`(?i)search_path|schema|set_config|context|\b(use|role|authorization|container|attach)\b|[^@]@\w|\bset\s+\w+\.\w`)
+var setsScope = lazyregexp.New(`(?i)search_path|schema|set_config|context|\b(use|role|authorization|container|attach)\b|[^@]@\w|\bset\s+\w+\.\w`)
 
 // Scope returns plugins.Stream.Scope for connections that begin with the statements of session.
 // It has only a hash of them, because they may contain secrets.
@@ -28,7 +29,7 @@ func (e Endpoint) Scope(session []string) string {
 		parts = append(parts, "user "+e.User)
 	}
 	statements := append([]string{url.Parameters["options"], url.Parameters["sessionvariables"]}, session...)
-	statements = slices.DeleteFunc(statements, func(s string) bool { return !setsScope.MatchString(" " + s) })
+	statements = slices.DeleteFunc(statements, func(s string) bool { return !setsScope().MatchString(" " + s) })
 	if len(statements) > 0 {
 		parts = append(parts, fmt.Sprintf("session %.4x", sha256.Sum256([]byte(strings.Join(statements, "\n")))))
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 )
 
 // Table names a table. An empty schema means the session's own.
@@ -63,7 +65,7 @@ func (s System) ParseTables(text, schema string) ([]Table, error) {
 }
 
 // patterns matches syntax of regular expressions: repetition, classes and alternatives.
-var patterns = regexp.MustCompile(`[\])][+*?{]|\.[+*]|\\[dw]|\(\w+(\|\w+)+\)`)
+var patterns = lazyregexp.New(`[\])][+*?{]|\.[+*]|\\[dw]|\(\w+(\|\w+)+\)`)
 
 // Matches reports whether the name of a table is one of a pattern's.
 func (t Table) Matches(name string) bool {
@@ -113,7 +115,7 @@ func (s System) isPattern(text string) bool {
 			return false
 		}
 	}
-	return patterns.MatchString(text)
+	return patterns().MatchString(text)
 }
 
 // useDatabase takes the database from a name of three parts, for the targets that have none.

@@ -5,11 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -81,7 +81,7 @@ func (l Increments) Location() string {
 
 // readFrom finds the tables of a query. Only they identify the source, so adding a column does not
 // read everything again.
-var readFrom = regexp.MustCompile(`(?i)\b(?:from|join)\s+([^\s,()]+)`)
+var readFrom = lazyregexp.New(`(?i)\b(?:from|join)\s+([^\s,()]+)`)
 
 // Grows implements plugins.Incrementer for a reader: the tables, those of the query,
 // and the column. Stream says the rest. Stored positions are found by this text, so it
@@ -103,7 +103,7 @@ func (j Job) sourceName(s Split) string {
 	e := j.Ends[s.Endpoint]
 	var subject string
 	if len(e.Queries) > 0 {
-		for _, named := range readFrom.FindAllStringSubmatch(j.RawQuery(s), -1) {
+		for _, named := range readFrom().FindAllStringSubmatch(j.RawQuery(s), -1) {
 			subject += "+" + named[1]
 		}
 	} else {

@@ -3,10 +3,10 @@ package sqlread
 import (
 	"encoding/hex"
 	"math/big"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -53,11 +53,11 @@ func lettersAfter(low, high string) []string {
 	return list
 }
 
-var isUUID = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+var isUUID = lazyregexp.New(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // betweenUUIDs returns midpoints for a server that compares the last group of a UUID first.
 func betweenUUIDs(low, high string) []string {
-	if !isUUID.MatchString(low) || !isUUID.MatchString(high) {
+	if !isUUID().MatchString(low) || !isUUID().MatchString(high) {
 		return nil
 	}
 	var list []string

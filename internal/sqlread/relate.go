@@ -2,10 +2,10 @@ package sqlread
 
 import (
 	"math/big"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -115,12 +115,12 @@ func bare(list []token) []token {
 }
 
 // changing matches NOT, variables and functions whose value changes over time.
-var changing = regexp.MustCompile(`\b(now|cur[a-z]*|current_[a-z]+|sysdate|local[a-z]*|utc_[a-z]+|rand|random|uuid[a-z_]*|clock_[a-z]+|statement_timestamp|transaction_timestamp|unix_timestamp \( \)|not)\b|@`)
+var changing = lazyregexp.New(`\b(now|cur[a-z]*|current_[a-z]+|sysdate|local[a-z]*|utc_[a-z]+|rand|random|uuid[a-z_]*|clock_[a-z]+|statement_timestamp|transaction_timestamp|unix_timestamp \( \)|not)\b|@`)
 
 // termOf reads "expression = constant" and its like.
 func termOf(list []token) term {
 	whole := term{text: spell(list)}
-	if changing.MatchString(whole.text) {
+	if changing().MatchString(whole.text) {
 		return whole
 	}
 	at, depth := -1, 0
@@ -315,7 +315,7 @@ func ends(high, low *bound) bool {
 }
 
 // moment matches dates and times that are ordered as their texts are.
-var moment = regexp.MustCompile(`^(19|20|21)\d\d([-/]?)(0[1-9]|1[0-2])([-/]?)(0[1-9]|[12]\d|3[01])([ T]?\d\d(:?\d\d(:?\d\d(\.\d+)?)?)?)?$`)
+var moment = lazyregexp.New(`^(19|20|21)\d\d([-/]?)(0[1-9]|1[0-2])([-/]?)(0[1-9]|[12]\d|3[01])([ T]?\d\d(:?\d\d(:?\d\d(\.\d+)?)?)?)?$`)
 
 // order compares two constants whatever type the column has; ok is false where that
 // depends on the type.
@@ -335,7 +335,7 @@ func order(a, b operand) (n int, ok bool) {
 		}
 		n = x.Cmp(y)
 	}
-	isMoment := moment.MatchString(a.text) && moment.MatchString(b.text) && shape(a.text) == shape(b.text)
+	isMoment := moment().MatchString(a.text) && moment().MatchString(b.text) && shape(a.text) == shape(b.text)
 	if a.around != "" { // which may cut the time off
 		day := len("20060102")
 		if strings.ContainsAny(a.text, "-/") {

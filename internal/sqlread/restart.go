@@ -46,7 +46,7 @@ func (j Job) allRows(s Split, column string) (relation string, isTable bool) {
 		return j.Relation(s), true
 	}
 	query := j.RawQuery(s)
-	named := readFrom.FindAllStringSubmatch(query, -1)
+	named := readFrom().FindAllStringSubmatch(query, -1)
 	tokens, _ := lex(query, byte(j.Quotes))
 	from := restOf(tokens)
 	for _, clause := range []string{"where", "group", "order", "limit"} {
@@ -58,7 +58,7 @@ func (j Job) allRows(s Split, column string) (relation string, isTable bool) {
 	if !hasAlias(tokens, column) {
 		return named[0][1], true
 	}
-	if p, ok := partQuery(query, byte(j.Quotes)); ok && !strings.Contains(p.from, "(") && !overRows.MatchString(p.head) {
+	if p, ok := partQuery(query, byte(j.Quotes)); ok && !strings.Contains(p.from, "(") && !overRows().MatchString(p.head) {
 		return Enclosed(p.head) + " weft_query", false
 	}
 	return "", false

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"iter"
-	"regexp"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -113,7 +113,7 @@ func (r *Reader) cutBlocks(whole Split, t Table, pieces int) []Split {
 }
 
 // overRows finds expressions whose value depends on more rows than one.
-var overRows = regexp.MustCompile(`(?i)(^|,)\s*distinct\b|\bover\s*\(|@\w+\s*:=|` +
+var overRows = lazyregexp.New(`(?i)(^|,)\s*distinct\b|\bover\s*\(|@\w+\s*:=|` +
 	`\b(count|sum|avg|min|max|any_value|group_concat|\w*agg|bit_(and|or|xor)|std|stddev\w*|variance|var_pop|var_samp)\s*\(`)
 
 // isOverRows reports whether the job's columns depend on several rows, as aggregates, DISTINCT and
@@ -123,7 +123,7 @@ func (r *Reader) isOverRows(ctx context.Context, s Split) (bool, error) {
 	if p, ok := r.db.(Planner); ok && computed != "" {
 		return p.IsOverRows(ctx, s)
 	}
-	return overRows.MatchString(computed), nil
+	return overRows().MatchString(computed), nil
 }
 
 // tables yields a split for the whole of each table and query, without a key.

@@ -2,19 +2,19 @@ package sqlwrite
 
 import (
 	"context"
-	"regexp"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 var _ plugins.Repeater = (*Writer)(nil)
 
 // deletes matches a preSql that deletes rows. Jobs use it to load the same day again.
-var deletes = regexp.MustCompile(`(?i)\b(delete|truncate)\b`)
+var deletes = lazyregexp.New(`(?i)\b(delete|truncate)\b`)
 
 func (w *Writer) deletesFirst() bool {
-	return slices.ContainsFunc(w.Config.PreSQL.For(w.quoted(w.Target)), deletes.MatchString)
+	return slices.ContainsFunc(w.Config.PreSQL.For(w.quoted(w.Target)), deletes().MatchString)
 }
 
 // Doubled implements plugins.Repeater. Inserted rows cannot be identified, so it assumes that they

@@ -2,17 +2,17 @@ package submit
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/hadoopconfig"
 	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 )
 
 // hdfsLocation matches the scheme and authority of an HDFS URI in a job.
-var hdfsLocation = regexp.MustCompile(`hdfs://[A-Za-z0-9_.:-]+`)
+var hdfsLocation = lazyregexp.New(`hdfs://[A-Za-z0-9_.:-]+`)
 
 // Locations returns the file systems, metastores and HBase clusters that a job names. The run needs a token for each. Those
 // of the reader and the writer include their settings.
@@ -54,7 +54,7 @@ func metastore(uris string, settings map[string]string) hadoop.Location {
 }
 
 func locationsIn(text []byte, settings map[string]string) []hadoop.Location {
-	names := hdfsLocation.FindAllString(string(text), -1)
+	names := hdfsLocation().FindAllString(string(text), -1)
 	slices.Sort(names)
 	var found []hadoop.Location
 	for _, name := range slices.Compact(names) {

@@ -95,8 +95,10 @@ var charsets = func() map[string]Charset {
 // plainName normalizes a name: it removes case, punctuation and the prefix x-.
 func plainName(name string) string {
 	name = strings.TrimPrefix(strings.ToLower(strings.TrimSpace(name)), "x-")
-	return strings.NewReplacer("-", "", "_", "", " ", "", ".", "", ":", "").Replace(name)
+	return punctuation.Replace(name)
 }
+
+var punctuation = strings.NewReplacer("-", "", "_", "", " ", "", ".", "", ":", "")
 
 // FindCharset returns the character set that Java, Python or IANA calls name;
 // empty means UTF-8.

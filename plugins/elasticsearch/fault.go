@@ -8,15 +8,14 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -152,7 +151,7 @@ var (
 	indexFaultReasons = []string{"pipeline with id", "no write index", "only write ops", "Rejecting mapping update", "Validation Failed"}
 )
 
-var fieldInReason = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`field(?: \[|=")([^\]"]+)`) })
+var fieldInReason = lazyregexp.New(`field(?: \[|=")([^\]"]+)`)
 
 // asRow converts the refusal of a document to a dirty row. ok is false if the document is
 // not the cause.

@@ -3,11 +3,11 @@ package mysql
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
@@ -198,7 +198,7 @@ func (r *Reader) Estimate(ctx context.Context, end int, t sqlconn.Table, key sql
 	return n, nil
 }
 
-var nextNumber = regexp.MustCompile(`(?m)^\).* AUTO_INCREMENT=(\d+)`)
+var nextNumber = lazyregexp.New(`(?m)^\).* AUTO_INCREMENT=(\d+)`)
 
 // Next implements sqlread.Counter. It avoids the catalogue, where MySQL 8 caches AUTO_INCREMENT
 // for a day.
@@ -213,7 +213,7 @@ func (r *Reader) Next(ctx context.Context, end int, table, column string) (strin
 	if !found || !strings.Contains(line, " auto_increment") {
 		return "", nil
 	}
-	if next := nextNumber.FindStringSubmatch(definition); next != nil {
+	if next := nextNumber().FindStringSubmatch(definition); next != nil {
 		return next[1], nil
 	}
 	return "1", nil

@@ -3,11 +3,11 @@ package mysql
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -130,7 +130,7 @@ var shortZones = strings.Fields(`act aet agt art ast bet bst cat cnt cst ctt eat
 
 // zoneOffset is GMT+8, UTC+08:00, +0800; a + that was not escaped has become a
 // space.
-var zoneOffset = regexp.MustCompile(`^(?i:gmt|utc|ut)?[+ -][0-9]{1,2}(:?[0-9]{2})?$`)
+var zoneOffset = lazyregexp.New(`^(?i:gmt|utc|ut)?[+ -][0-9]{1,2}(:?[0-9]{2})?$`)
 
 // doubtful describes a probable typo: a value of an ignored parameter that Connector/J would
 // reject. Otherwise it returns "".
@@ -143,7 +143,7 @@ func doubtful(name, value string) string {
 		}
 	case "servertimezone", "connectiontimezone":
 		_, err := time.LoadLocation(value)
-		if err != nil && !zoneOffset.MatchString(value) && !slices.Contains(shortZones, strings.ToLower(value)) {
+		if err != nil && !zoneOffset().MatchString(value) && !slices.Contains(shortZones, strings.ToLower(value)) {
 			return fmt.Sprintf("nobody knows the zone %q; %s", value, noted[name])
 		}
 	}

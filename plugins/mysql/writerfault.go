@@ -2,9 +2,9 @@ package mysql
 
 import (
 	"errors"
-	"regexp"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -77,7 +77,7 @@ func isRowFault(err error) bool {
 
 // quoted finds what stands in quotes in messages such as "Data too long for column 'a'
 // at row 1" and "... for column `db`.`t`.`a` at row 1", in every language of the server.
-var quoted = regexp.MustCompile("'([^']+)'|`([^`]+)`")
+var quoted = lazyregexp.New("'([^']+)'|`([^`]+)`")
 
 // rowError converts a server error to a refused row. The column is the last one in the message.
 // The message of a duplicate names a key instead.
@@ -90,7 +90,7 @@ func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, faulty bool) {
 	if row.Code == plugins.RowDuplicate || row.Code == plugins.RowConstraint {
 		return row, true
 	}
-	for _, m := range quoted.FindAllStringSubmatch(e.Message, -1) {
+	for _, m := range quoted().FindAllStringSubmatch(e.Message, -1) {
 		if c, ok := l.Table.Column(m[1] + m[2]); ok {
 			row.Column = c.Name
 		}

@@ -26,7 +26,7 @@ func formOf(c columnInfo) sqlwrite.Form {
 		return sqlwrite.Structure
 	case c.base == "uuid":
 		return sqlwrite.Folded
-	case c.base == "enum" || c.base == "set" || c.base == "inet4" || c.base == "inet6" || roundedFloat.MatchString(c.SourceType):
+	case c.base == "enum" || c.base == "set" || c.base == "inet4" || c.base == "inet6" || roundedFloat().MatchString(c.SourceType):
 		return sqlwrite.Present
 	}
 	return sqlwrite.Exact

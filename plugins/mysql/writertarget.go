@@ -2,10 +2,10 @@ package mysql
 
 import (
 	"context"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
@@ -158,7 +158,7 @@ func parseColumnInfo(r []*string) columnInfo {
 var integerBytes = map[string]int{"tinyint": 1, "smallint": 2, "mediumint": 3, "int": 4, "bigint": 8}
 
 // roundedFloat is FLOAT(M,D) and DOUBLE(M,D), which round what they get.
-var roundedFloat = regexp.MustCompile(`^(?i)(?:float|double)\((\d+),(\d+)\)`)
+var roundedFloat = lazyregexp.New(`^(?i)(?:float|double)\((\d+),(\d+)\)`)
 
 // setKind sets the column's kind and limits from its declared type.
 func (c *columnInfo) setKind(characters, precision, scale, fraction int) {
@@ -166,7 +166,7 @@ func (c *columnInfo) setKind(characters, precision, scale, fraction int) {
 		c.Kind, c.Length = pick(c.unsigned, plugins.KindUint64, plugins.KindInt64), width
 		return
 	}
-	if m := roundedFloat.FindStringSubmatch(c.SourceType); m != nil {
+	if m := roundedFloat().FindStringSubmatch(c.SourceType); m != nil {
 		c.Kind = plugins.KindDecimal // the pattern guarantees two numbers
 		c.Precision, _ = strconv.Atoi(m[1])
 		c.Scale, _ = strconv.Atoi(m[2])

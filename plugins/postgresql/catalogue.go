@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
@@ -189,7 +189,7 @@ func (r *Reader) IsOverRows(ctx context.Context, s sqlread.Split) (bool, error) 
 	return plan[0].Plan.isOverRows(), nil
 }
 
-var planRows = regexp.MustCompile(`"Plan Rows": (\d+)`)
+var planRows = lazyregexp.New(`"Plan Rows": (\d+)`)
 
 // estimate returns the number of rows that the planner expects of a query, -1
 // if it does not say. It works from the size of the file, so it does not lag
@@ -199,7 +199,7 @@ func (n *session) estimate(ctx context.Context, query string) (int64, error) {
 	if err != nil || row == nil {
 		return -1, err
 	}
-	found := planRows.FindStringSubmatch(sqlconn.Text(row[0]))
+	found := planRows().FindStringSubmatch(sqlconn.Text(row[0]))
 	if found == nil {
 		return -1, nil
 	}

@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
@@ -75,34 +75,34 @@ func exactOf(c columnInfo) exactFunc {
 }
 
 // timeTypes are the types of times that go as text.
-var timeTypes = regexp.MustCompile(`^(interval|time with|time without|timestamp|date|ts.*range)`)
+var timeTypes = lazyregexp.New(`^(interval|time with|time without|timestamp|date|ts.*range)`)
 
 // isTime reports whether the type is one of timeTypes, and not a user's type with a similar name.
 func (c columnInfo) isTime() bool {
 	const firstUserOID = 16384
-	return c.element < firstUserOID && timeTypes.MatchString(c.plain)
+	return c.element < firstUserOID && timeTypes().MatchString(c.plain)
 }
 
 // relativeTime finds the words that the server replaces by a time of today.
-var relativeTime = regexp.MustCompile(`(?i)\b(now|today|tomorrow|yesterday)\b`)
+var relativeTime = lazyregexp.New(`(?i)\b(now|today|tomorrow|yesterday)\b`)
 
 var (
 	// zonelessTypes ignore an offset in their text.
-	zonelessTypes = regexp.MustCompile(`without time zone|^ts(multi)?range`)
+	zonelessTypes = lazyregexp.New(`without time zone|^ts(multi)?range`)
 	// timeOffset finds an offset other than 0 after a time of day.
-	timeOffset = regexp.MustCompile(`:[\d.]+ ?[+-][0:]*[1-9]`)
+	timeOffset = lazyregexp.New(`:[\d.]+ ?[+-][0:]*[1-9]`)
 	// calendarDay finds a date, which the types of a time of day ignore.
-	calendarDay = regexp.MustCompile(`-\d\d?-\d`)
+	calendarDay = lazyregexp.New(`-\d\d?-\d`)
 )
 
 // timeCheck returns checkTimeText, and also refuses an offset or a date that the type would drop.
 func (c columnInfo) timeCheck() sqlwrite.Check {
-	dropsOffset, dropsDay := zonelessTypes.MatchString(c.plain), strings.HasPrefix(c.plain, "time with")
+	dropsOffset, dropsDay := zonelessTypes().MatchString(c.plain), strings.HasPrefix(c.plain, "time with")
 	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		switch {
-		case dropsOffset && timeOffset.Match(v.Bytes(i)):
+		case dropsOffset && timeOffset().Match(v.Bytes(i)):
 			return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has an offset, which " + c.plain + " does not keep"
-		case dropsDay && calendarDay.Match(v.Bytes(i)):
+		case dropsDay && calendarDay().Match(v.Bytes(i)):
 			return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has a date, which " + c.plain + " does not keep"
 		}
 		return checkTimeText(v, i)
@@ -115,7 +115,7 @@ func checkTimeText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if !fractionWithin(value, 6) {
 		return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has more digits than microseconds"
 	}
-	if bytes.ContainsAny(value, "wyWY") && relativeTime.Match(value) {
+	if bytes.ContainsAny(value, "wyWY") && relativeTime().Match(value) {
 		return plugins.RowConversion, sqlwrite.Shown(v, i) + " means another time on each day"
 	}
 	return "", ""

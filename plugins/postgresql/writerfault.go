@@ -2,10 +2,10 @@ package postgresql
 
 import (
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -72,16 +72,16 @@ var errKeptOut = errors.New("a trigger of the table kept the row out")
 //
 //	COPY orders, line 3, column amount: "x"
 //	COPY orders, Zeile 3, Spalte amount: »x«
-var copiedRow = regexp.MustCompile(`(?m)^.*COPY.*?[,、][^\d\n]*\d+[,、](.*)$`)
+var copiedRow = lazyregexp.New(`(?m)^.*COPY.*?[,、][^\d\n]*\d+[,、](.*)$`)
 
 func inCopiedRow(where string) bool {
-	at := copiedRow.FindStringIndex(where)
+	at := copiedRow().FindStringIndex(where)
 	return at != nil && at[0] == 0
 }
 
 // columnIn finds the column that such a context names: the first name in it.
 func columnIn(where string, columns []sqlwrite.Sent) string {
-	found := copiedRow.FindStringSubmatch(where)
+	found := copiedRow().FindStringSubmatch(where)
 	if found == nil {
 		return ""
 	}

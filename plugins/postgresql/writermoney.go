@@ -7,10 +7,10 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
@@ -120,12 +120,12 @@ func (m money) keepsNested(v *plugins.Vector, i int) (plugins.RowCode, string) {
 }
 
 // arrayElement finds the elements in the text of an array of amounts.
-var arrayElement = regexp.MustCompile(`\s*"[^"]*"|[^{},]+`)
+var arrayElement = lazyregexp.New(`\s*"[^"]*"|[^{},]+`)
 
 // keepsElements is keeps for an array, whose text is sent as it is.
 func (m money) keepsElements(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	var one plugins.Vector
-	for _, element := range arrayElement.FindAll(v.Bytes(i), -1) {
+	for _, element := range arrayElement().FindAll(v.Bytes(i), -1) {
 		element = bytes.Trim(element, `" `)
 		if len(element) == 0 || bytes.EqualFold(element, []byte("NULL")) {
 			continue

@@ -2,9 +2,9 @@ package sqlite
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -22,7 +22,7 @@ var kinds = []struct {
 	{"BLOB", plugins.KindBytes}, {"REAL", plugins.KindFloat64}, {"DOUB", plugins.KindFloat64},
 }
 
-var digits = regexp.MustCompile(`\((\d+)(?:\s*,\s*(\d+))?\)`)
+var digits = lazyregexp.New(`\((\d+)(?:\s*,\s*(\d+))?\)`)
 
 // columnOf returns the reader's column. An unknown type is read as exact text. There is no length,
 // because SQLite enforces none.
@@ -36,7 +36,7 @@ func columnOf(name, declared string, nullable bool) plugins.Column {
 	}
 	switch c.Kind {
 	case plugins.KindDecimal:
-		if m := digits.FindStringSubmatch(declared); m != nil {
+		if m := digits().FindStringSubmatch(declared); m != nil {
 			_, _ = fmt.Sscan(m[1]+" "+m[2], &c.Precision, &c.Scale) // without a scale it stays 0
 		}
 	case plugins.KindTime, plugins.KindDatetime, plugins.KindTimestamp:

@@ -6,12 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"net"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -92,9 +91,7 @@ func take(p map[string]string, name string) string {
 }
 
 // property is name=value or name={value}, in which }} stands for }.
-var property = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^([\w .-]+)=\s*(?:\{((?:[^}]|\}\})*)\}\s*|([^{;\s][^;]*)?)(?:;|$)`)
-})
+var property = lazyregexp.New(`^([\w .-]+)=\s*(?:\{((?:[^}]|\}\})*)\}\s*|([^{;\s][^;]*)?)(?:;|$)`)
 
 // parseProperties reads name=value;name={value}. Its error quotes nothing, because any part
 // may belong to a password.

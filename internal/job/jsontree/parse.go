@@ -3,12 +3,13 @@ package jsontree
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 )
 
 // Mode says how strict the parser is.
@@ -353,7 +354,7 @@ func (p *parser) wordByte() bool {
 	return c != '/' || p.at+1 >= len(p.text) || p.text[p.at+1] != '/' && p.text[p.at+1] != '*'
 }
 
-var number = regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?$`)
+var number = lazyregexp.New(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?$`)
 
 // word reads a literal, a number or a bare string. A variable such as ${x} is
 // taken whole, so that a text whose variables are not replaced can be parsed.
@@ -378,7 +379,7 @@ func (p *parser) word() *Node {
 		n.Kind, n.Text = Null, ""
 	case text == "true", text == "false":
 		n.Kind = Bool
-	case number.MatchString(text):
+	case number().MatchString(text):
 		n.Kind = Number
 	default:
 		n.Kind = String
