@@ -44,14 +44,21 @@ func (m *Master) position(ctx context.Context) (*plan.StartPoint, error) {
 			}
 		}
 		m.o.Log.Info("incremental run", "begins", found.Why)
-		return found, m.o.Root.BeginStream(ctx, m.o.Spec.Name, found.Grows,
-			checkpoint.Position{Location: found.Location, Run: found.By, Stream: found.Stream})
+		begun := checkpoint.Position{Location: found.Location, Run: found.By, Stream: found.Stream}
+		if err := m.o.Root.BeginStream(ctx, m.o.Spec.Name, found.Grows, begun); err != nil {
+			return nil, err
+		}
+		return found, plan.CheckOtherPositions(ctx, m.positionOptions(), found)
 	}
+}
+
+func (m *Master) positionOptions() plan.Options {
+	return plan.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Root: m.o.Root, Log: m.o.Log}
 }
 
 func (m *Master) findStart(ctx context.Context) (b *plan.StartPoint, err error) {
 	err = retry.Insist(ctx, m.o.Log, planDeadline, "find position", func(ctx context.Context) (err error) {
-		b, err = plan.FindStart(ctx, plan.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Root: m.o.Root, Log: m.o.Log})
+		b, err = plan.FindStart(ctx, m.positionOptions())
 		return err
 	})
 	return b, err
@@ -65,6 +72,10 @@ func (m *Master) claimRows(ctx context.Context) error {
 	}
 	if m.held == nil && m.plan.Grows != "" {
 		if err := m.holdPosition(ctx, m.plan.Grows, m.plan.Stream); err != nil {
+			return err
+		}
+		start := &plan.StartPoint{Grows: m.plan.Grows, Stream: m.plan.Stream, Location: m.plan.StartLocation}
+		if err := plan.CheckOtherPositions(ctx, m.positionOptions(), start); err != nil {
 			return err
 		}
 	}

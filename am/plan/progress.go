@@ -124,12 +124,9 @@ func (s *search) advance(to ends) {
 // overlapping returns the progress of all runs that may have moved rows of this run to its target.
 // The furthest comes last.
 func (s *search) overlapping(ctx context.Context) ([]progress, error) {
-	positions, err := s.otherLists(ctx)
+	positions, err := s.positionsOfTables(ctx)
 	if err != nil {
 		return nil, err
-	}
-	for _, p := range s.list {
-		positions = append(positions, tablePosition{Position: p, exact: true})
 	}
 	var all []progress
 	for _, p := range positions {
@@ -144,7 +141,13 @@ func (s *search) overlapping(ctx context.Context) ([]progress, error) {
 }
 
 // progressOf is overlapping for one position.
-func (s *search) progressOf(ctx context.Context, p tablePosition) (list []progress, err error) {
+func (s *search) progressOf(ctx context.Context, p tablePosition) ([]progress, error) {
+	list, err := s.stepsOf(ctx, p)
+	return slices.DeleteFunc(list, func(p progress) bool { return p.Location == "" && !p.includes() }), err
+}
+
+// stepsOf returns the steps of a position that may select rows of this run, even if they have moved none.
+func (s *search) stepsOf(ctx context.Context, p tablePosition) (list []progress, err error) {
 	if s.otherTarget(p.Stream) {
 		return nil, nil
 	}
@@ -172,7 +175,7 @@ func (s *search) progressOf(ctx context.Context, p tablePosition) (list []progre
 	for i := range list {
 		list[i].doubtful = list[i].doubtful || !same || !p.exact
 	}
-	return slices.DeleteFunc(list, func(p progress) bool { return p.Location == "" && !p.includes() }), err
+	return list, err
 }
 
 // unusedID returns id, with a number if a position has that name. The position may have gone on

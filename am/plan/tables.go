@@ -21,6 +21,15 @@ type tablePosition struct {
 	exact bool
 }
 
+// positionsOfTables returns all positions that share a table with this run.
+func (s *search) positionsOfTables(ctx context.Context) ([]tablePosition, error) {
+	positions, err := s.otherLists(ctx)
+	for _, p := range s.list {
+		positions = append(positions, tablePosition{Position: p, exact: true})
+	}
+	return positions, err
+}
+
 // otherLists returns the positions of other lists of tables that share a table with this run.
 func (s *search) otherLists(ctx context.Context) ([]tablePosition, error) {
 	list, err := s.Root.AllPositions(ctx, s.Spec.Name)

@@ -47,6 +47,50 @@ func TestRandomIncrements(t *testing.T) {
 	}
 }
 
+// A slow run of table a is active, and later killed. Another run of the job has its own position.
+func TestRunsOnTwoPositionsShareNoRows(t *testing.T) {
+	for name, other := range map[string]struct {
+		settings   string
+		sharesRows bool
+	}{
+		"more tables":       {`"table": ["a", "b"], "where": "day = 5"`, true},
+		"a wider condition": {`"table": "a", "where": "day IN (5, 6)"`, true},
+		"another day":       {`"table": "a", "where": "day = 6"`, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const rows, first = 10_000, `"table": "a", "where": "day = 5"`
+			l := localJobs{t, t.TempDir()}
+			l.exec(fmt.Sprintf(`CREATE TABLE a (id INTEGER PRIMARY KEY, day INT); CREATE TABLE b (id INTEGER PRIMARY KEY, day INT);
+				WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d) INSERT INTO a SELECT i, 5 FROM n`, rows))
+			args := func(run, settings string, rowsPerSecond int) []string {
+				file := jobFile(t, fmt.Sprintf(`{"weft": 1, "name": "days", "job": {"setting": {"speed": {"channel": 1, "record": %d}, "unitBytes": 10},
+					"content": [{"reader": %s, "writer": %s}]}}`, rowsPerSecond,
+					sqliteSide(`"increColumn": "id", `+settings), side("hdfs", `"path": "file://${dir}/out", "writeMode": "append"`)))
+				return []string{"run", file, "--run-id", run, "-p", "dir=" + l.dir, "--state-dir", l.dir + "/.weft"}
+			}
+			whileActive, atResume := 0, 0
+			if other.sharesRows {
+				whileActive, atResume = errcode.ExitRunning, errcode.ExitFailed
+			}
+			slow := spawn(t, l.dir, args("r1", first, 50)...)
+			if err := slow.Start(); err != nil {
+				t.Fatal(err)
+			}
+			afterUnits(t, l.dir, "r1")
+			weft(t, nil, args("r2", other.settings, 0)...).want(t, whileActive)
+			if err := slow.Process.Kill(); err != nil {
+				t.Fatal(err)
+			}
+			_ = slow.Wait() // killed
+			weft(t, nil, args("r2", other.settings, 0)...).want(t, 0)
+			weft(t, nil, args("r1", first, 0)...).want(t, atResume)
+			if got := linesBelow(t, l.dir+"/out"); got != rows {
+				t.Errorf("%d lines, want %d", got, rows)
+			}
+		})
+	}
+}
+
 // increment is one step of a sequence: it inserts rows and then runs the job.
 type increment struct {
 	insert        string

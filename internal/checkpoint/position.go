@@ -183,3 +183,17 @@ func (r Root) Hold(ctx context.Context, name, grows string, s *job.Stream, o hol
 	}
 	return h, nil
 }
+
+// RefuseHeld returns the error of Hold if a living run other than run holds a stream. If the owner is
+// dead, it frees the stream.
+func (r Root) RefuseHeld(ctx context.Context, name, grows string, s *job.Stream, run string) error {
+	_, held, err := hold.Look(ctx, r.FS, path.Join(r.streamFolder(name, grows, s).Dir, ownerName))
+	if err != nil || !held {
+		return err
+	}
+	h, err := r.Hold(ctx, name, grows, s, hold.Owner{Run: run})
+	if err != nil {
+		return err
+	}
+	return h.Release(ctx)
+}
