@@ -121,17 +121,17 @@ func (c connector) prepare(ctx context.Context, opened *conn) error {
 		return err
 	}
 	defer answer.Close()
-	row := make([]driver.Value, 1)
-	for err == nil {
-		err = answer.Next(row)
+	row, version := make([]driver.Value, 1), ""
+	for err = answer.Next(row); err == nil; err = answer.Next(row) {
+		version = fmt.Sprint(row[0])
 	}
 	if err != io.EOF {
 		return err
 	}
-	major, _, _ := strings.Cut(fmt.Sprint(row[0]), ".")
+	major, _, _ := strings.Cut(version, ".")
 	if n, err := strconv.Atoi(major); err == nil && n < oldestVersion {
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "weft needs SQL Server 2012 (version 11) or later",
-			Err: fmt.Errorf("the server has version %v, which is not supported", row[0])}
+			Err: fmt.Errorf("the server has version %s, which is not supported", version)}
 	}
 	return nil
 }
