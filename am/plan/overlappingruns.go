@@ -39,8 +39,9 @@ func CheckOtherPositions(ctx context.Context, o Options, start *StartPoint) (err
 		}
 	}
 	steps, err = s.stepsOfOtherPositions(ctx) // a run may have ended meanwhile
+	from := endsOf(start.Location, start.Stream)
 	for _, p := range steps {
-		if p.ends.exceeds(endsOf(start.Location, start.Stream)) {
+		if p.ends.exceeds(from) {
 			return fmt.Errorf("run %s has moved rows of job %s up to %s: %w", p.position.Run, o.Spec.Name, p.Location, checkpoint.ErrOvertaken)
 		}
 	}
