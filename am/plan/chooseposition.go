@@ -40,6 +40,11 @@ func (s *search) unnamed(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	return s.choose(ctx, all)
+}
+
+// choose is unnamed for the given progress of overlapping runs.
+func (s *search) choose(ctx context.Context, all []progress) error {
 	// A job that continues a position is not stopped by runs that the user has set apart.
 	continues := func(p progress) bool { return p.last && p.includes() && p.Location != "" }
 	if slices.ContainsFunc(all, continues) {

@@ -252,20 +252,15 @@ func (s *search) named(ctx context.Context) error {
 		s.claimOld()
 		return nil
 	}
-	all, err := s.overlapping(ctx)
+	was, err := s.withoutName(ctx)
 	if err != nil {
 		return err
 	}
-	all = slices.DeleteFunc(all, func(p progress) bool { return p.isNamed() || !p.includes() })
-	for _, p := range all {
-		if p.last && p.sameList && p.relation == plugins.Same && !s.countsAgain(ctx, p.Location) {
-			s.continueAfter(p.position, s.Stream.ID)
-			start, err := s.completeUpTo(ctx, all)
-			if err == nil {
-				s.advance(start)
-			}
-			return err
-		}
+	if was != nil {
+		was.Stream.ID, was.Stream.Source = s.Stream.ID, s.Stream.Source
+		s.Location, s.By, s.Stream = was.Location, was.By, was.Stream
+		s.Why = fmt.Sprintf("position %s: continues after %s, where the runs without this name ended", s.Stream.ID, s.Location)
+		return nil
 	}
 	s.startAnew()
 	if shared != nil {
@@ -273,6 +268,28 @@ func (s *search) named(ctx context.Context) error {
 		s.Log.Warn(s.Why)
 	}
 	return nil
+}
+
+// withoutName returns where the run would start without its positionName. It returns nil if the
+// name begins a new position: such a run would be refused or read all rows, or the job has had
+// another name since.
+func (s *search) withoutName(ctx context.Context) (*StartPoint, error) {
+	all, err := s.overlapping(ctx)
+	if err != nil || slices.ContainsFunc(all, func(p progress) bool { return p.isNamed() && p.last && p.includes() }) {
+		return nil, err
+	}
+	stream := *s.Stream
+	stream.Source.Name = ""
+	trial := *s
+	trial.StartPoint = &StartPoint{Grows: s.Grows, Stream: &stream}
+	err = trial.choose(ctx, slices.DeleteFunc(all, progress.isNamed))
+	if plugins.ReasonOf(err) == plugins.ReasonPosition {
+		return nil, nil
+	}
+	if err != nil || trial.Location == "" || s.countsAgain(ctx, trial.Location) {
+		return nil, err
+	}
+	return trial.StartPoint, nil
 }
 
 // shared returns a position that continued the one that weft 9dbf081 kept for all streams of
