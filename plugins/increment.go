@@ -52,6 +52,13 @@ type Follower interface {
 	Relate(ctx context.Context, earlier Stream, from, until string) (Relation, error)
 }
 
+// Widener is a Follower that can summarize conditions. A position then knows which rows its old
+// runs may have read, without an entry for each of them.
+type Widener interface {
+	// Widen returns a stream that has all rows of a and b, and maybe more. It does no I/O.
+	Widen(a, b Stream) Stream
+}
+
 // Target says where a writer writes.
 type Target struct {
 	// Servers are the server's addresses, as host:port. It is empty if Name alone identifies the

@@ -21,7 +21,8 @@ type progress struct {
 	relation plugins.Relation
 	// last marks the last run of the position. sameList means that it has the tables of this run.
 	last, sameList bool
-	// doubtful means that the step may be about other data, such as that of another server.
+	// doubtful means that the step may be about other data, such as that of another server, or that
+	// it is the summary of dropped steps.
 	doubtful bool
 }
 
@@ -157,6 +158,10 @@ func (s *search) stepsOf(ctx context.Context, p tablePosition) (list []progress,
 		return nil, nil
 	}
 	steps := append(slices.Clone(p.Stream.Earlier), job.Step{Source: p.Stream.Source, Location: p.Location})
+	hasDropped := len(steps) > maxSteps
+	if hasDropped {
+		steps = slices.Insert(steps, 0, job.Step{Source: s.oldSteps(p.Stream), Location: steps[1].Location})
+	}
 	for i, step := range steps {
 		relation, err := s.reader.Relate(ctx, step.Source, "", "")
 		if err != nil {
@@ -165,13 +170,8 @@ func (s *search) stepsOf(ctx context.Context, p tablePosition) (list []progress,
 		if relation == plugins.Apart {
 			continue
 		}
-		one := progress{Step: step, position: p.Position, ends: p.endsFor(step.Location, s.Stream), relation: relation,
-			last: i == len(steps)-1, sameList: p.tables == nil}
-		list = append(list, one)
-		if i == 0 && len(steps) > maxSteps { // the first step also stands for the dropped ones
-			one.Location, one.ends, one.doubtful = steps[1].Location, p.endsFor(steps[1].Location, s.Stream), true
-			list = append(list, one)
-		}
+		list = append(list, progress{Step: step, position: p.Position, ends: p.endsFor(step.Location, s.Stream), relation: relation,
+			last: i == len(steps)-1, sameList: p.tables == nil, doubtful: hasDropped && i == 0})
 	}
 	if len(list) == 0 {
 		return nil, nil

@@ -171,21 +171,35 @@ type search struct {
 }
 
 // maxSteps limits the history of a position whose condition changes every day. The first step
-// and the newest ones are kept.
+// and the newest ones are kept. One wider condition stands for the others.
 const maxSteps = 40
 
 // continueAfter chooses a stored position.
 func (s *search) continueAfter(p checkpoint.Position, id string) {
 	s.Location, s.By, s.Stream.ID, s.Stream.Shared = p.Location, p.Run, id, p.Stream.Shared
-	s.Stream.Earlier = p.Stream.Earlier
+	s.Stream.Earlier, s.Stream.Dropped = p.Stream.Earlier, p.Stream.Dropped
 	if was := p.Stream.Source; p.Location != "" && (was.Condition != s.Stream.Source.Condition || was.Query != s.Stream.Source.Query) {
 		steps := append(slices.Clone(p.Stream.Earlier), job.Step{Source: was, Location: p.Location})
-		s.Stream.Earlier = slices.Delete(steps, 1, 1+max(0, len(steps)-maxSteps))
+		if len(steps) > maxSteps {
+			s.Stream.Dropped = new(s.oldSteps(p.Stream))
+			steps = slices.Delete(steps, 1, 2)
+		}
+		s.Stream.Earlier = steps
 	}
 	s.Why = fmt.Sprintf("position %s: continues after %s", id, p.Location)
 	if p.Location == "" {
 		s.Why = fmt.Sprintf("position %s: no run has succeeded yet; it reads all rows, or those from startLocation on", id)
 	}
+}
+
+// oldSteps returns a stream with the rows of all steps of a full history, up to the second one that
+// is kept.
+func (s *search) oldSteps(full *job.Stream) plugins.Stream {
+	widener, ok := s.reader.(plugins.Widener)
+	if !ok {
+		return plugins.Stream{}
+	}
+	return widener.Widen(*cmp.Or(full.Dropped, &full.Earlier[0].Source), full.Earlier[1].Source)
 }
 
 // startAnew chooses a new position.

@@ -163,6 +163,25 @@ func TestPositionWithALongHistory(t *testing.T) {
 	run("day = 5").want(t, errcode.ExitUsage, "positionName")
 }
 
+// A position has dropped the steps of old windows. Such a window must not be moved again, but other
+// rows get their own position.
+func TestOldWindowIsNotMovedAgain(t *testing.T) {
+	l := localJobs{t, t.TempDir()}
+	l.exec("CREATE TABLE a (id INTEGER PRIMARY KEY, day INT, region TEXT)")
+	run := func(region string, day int) ran {
+		return l.run(sqliteSide(fmt.Sprintf(`"increColumn": "id", "table": "a", "where": "region = '%s' AND day BETWEEN %d AND %d"`, region, day-1, day)), side("null", ""))
+	}
+	for day := 1; day <= 47; day++ {
+		l.exec(fmt.Sprintf("INSERT INTO a (day, region) VALUES (%d, 'cn'), (%[1]d, 'us')", day))
+		run("cn", day).want(t, 0, " 1 read")
+	}
+	run("cn", 4).want(t, errcode.ExitUsage, errcode.Position, "positionName")
+	run("cn", 30).want(t, 0, " 0 read")
+	run("us", 4).want(t, 0, " 2 read")
+	l.exec("INSERT INTO a (day, region) VALUES (60, 'cn')")
+	run("cn", 60).want(t, 0, " 1 read")
+}
+
 func TestOldPositionSurvivesAnotherCondition(t *testing.T) {
 	l := newLocalJobs(t)
 	l.exec("INSERT INTO a VALUES (3, 6)")

@@ -50,6 +50,9 @@ type Stream struct {
 	Shared string `json:"shared,omitempty"`
 	// Earlier holds the first step and the last steps before Source, oldest first.
 	Earlier []Step `json:"earlier,omitempty"`
+	// Dropped has all rows of the first step and of those that were dropped from Earlier; see
+	// plugins.Widener. It is nil if none was dropped, and in positions of earlier versions.
+	Dropped *plugins.Stream `json:"dropped,omitempty"`
 }
 
 // Step records what was read between the previous step and Location.

@@ -37,6 +37,7 @@ var (
 	_ plugins.Keyed       = (*Reader)(nil)
 	_ plugins.SourceNamer = (*Reader)(nil)
 	_ plugins.Follower    = (*Reader)(nil)
+	_ plugins.Widener     = (*Reader)(nil)
 )
 
 // NewReader returns the reader of a job. It does no I/O.

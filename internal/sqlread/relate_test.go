@@ -1,7 +1,9 @@
 package sqlread
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -88,5 +90,54 @@ func FuzzRelate(f *testing.F) {
 			t.Errorf("%q is not the same as itself", a)
 		}
 		relate(a, b, '"')
+		widen(a, b, '"')
 	})
+}
+
+func TestWiden(t *testing.T) {
+	for _, tt := range []struct{ a, b, want string }{
+		{"region = 'cn' and day between 1 and 2", "region = 'cn' and day between 2 and 3", "region = 'cn' and day >= 1 and day <= 3"},
+		{"day >= 1 and day <= 3", "day > 2 and day < 4", "day >= 1 and day < 4"},
+		{"day in (2, 1)", "day = 7", "day >= 1 and day <= 7"},
+		{"region = 'cn'", "region = 'us'", ""},
+		{"region = 'cn'", "region in ('us', 'cn')", "region in ( 'us' , 'cn' )"},
+		{"dt >= DATE '2026-03-02'", "dt >= date '2026-03-01'", "dt >= date '2026-03-01'"},
+		{"(a = 1 or b = 2) and id > -5", "id > 7 and (a = 1 or b = 2)", "(a = 1 or b = 2) and id > -5"},
+		{"day = 1", "", ""},
+		{"day = 1 -- today", "day = 1 -- today", ""},
+	} {
+		if got := widen(tt.a, tt.b, '`'); got != tt.want {
+			t.Errorf("%s\n  and %s: %q, want %q", tt.a, tt.b, got, tt.want)
+		}
+	}
+}
+
+// The summary of a year of windows is as short as that of two, and is apart from none of them.
+func TestWidenManyWindows(t *testing.T) {
+	r := &Reader{}
+	r.Job.Quotes = '`'
+	for name, stream := range map[string]func(condition string) plugins.Stream{
+		"condition": func(c string) plugins.Stream { return plugins.Stream{Condition: c} },
+		"query":     func(c string) plugins.Stream { return plugins.Stream{Query: "select id from t where " + c} },
+	} {
+		window := func(region string, day int) plugins.Stream {
+			from := time.Date(2026, 1, day, 0, 0, 0, 0, time.UTC)
+			return stream(fmt.Sprintf("region = '%s' and dt between '%s' and '%s'", region, from.Format(time.DateOnly), from.AddDate(0, 0, 1).Format(time.DateOnly)))
+		}
+		year := window("cn", 1)
+		for day := 2; day < 365; day++ {
+			year = r.Widen(year, window("cn", day))
+		}
+		if want := stream("region = 'cn' and dt <= '2026-12-31' and dt >= '2026-01-01'"); year.Query+year.Condition != want.Query+want.Condition {
+			t.Errorf("%s: the summary is %+v, want %+v", name, year, want)
+		}
+		for _, tt := range []struct {
+			window plugins.Stream
+			apart  bool
+		}{{window("cn", 100), false}, {window("cn", 365), false}, {window("cn", 366), true}, {window("us", 100), true}} {
+			if got := relateStreams(tt.window, year, '`'); (got == plugins.Apart) != tt.apart {
+				t.Errorf("%s: %+v is %q, want apart: %v", name, tt.window, got, tt.apart)
+			}
+		}
+	}
 }

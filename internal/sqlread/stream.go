@@ -28,14 +28,9 @@ func (j Job) Stream() plugins.Stream {
 // server whether earlier runs skipped rows.
 func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
 	names := byte(j.Quotes)
-	p := skippedRows{condition: j.Where, other: earlier.Condition}
-	if !sameRest(j.CustomSQL, earlier.Query, names) {
-		these, ok1 := partQuery(j.CustomSQL, names)
-		those, ok2 := partQuery(earlier.Query, names)
-		if !ok1 || !ok2 || these.from != those.from || !sameSQL(j.Where, earlier.Condition, names) {
-			return plugins.Unclear, nil
-		}
-		p = skippedRows{head: these.head, condition: these.condition, other: those.condition}
+	p, ok := conditionsOf(plugins.Stream{Query: j.CustomSQL, Condition: j.Where}, earlier, names)
+	if !ok {
+		return plugins.Unclear, nil
 	}
 	relation := relate(p.condition, p.other, names)
 	if relation != plugins.Unclear || until == "" {
@@ -51,12 +46,32 @@ func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, 
 	return plugins.Within, nil
 }
 
-// skippedRows selects the rows that match condition but not other. head is the start of the job's
-// query, if the condition is part of it.
-type skippedRows struct{ head, condition, other string }
+// relateStreams compares the rows of two streams by their text.
+func relateStreams(a, b plugins.Stream, names byte) plugins.Relation {
+	if p, ok := conditionsOf(a, b, names); ok {
+		return relate(p.condition, p.other, names)
+	}
+	return plugins.Unclear
+}
 
-// source returns the FROM item and further predicates.
-func (p skippedRows) source(j Job, s Split) (relation string, among []string) {
+// conditionPair has the conditions in which two streams differ. head is the start of the first
+// stream's query, if the conditions are part of the queries.
+type conditionPair struct{ head, condition, other string }
+
+// conditionsOf returns the conditions of two streams. ok is false if their rows depend on another
+// difference.
+func conditionsOf(a, b plugins.Stream, names byte) (p conditionPair, ok bool) {
+	if sameRest(a.Query, b.Query, names) {
+		return conditionPair{condition: a.Condition, other: b.Condition}, true
+	}
+	these, ok1 := partQuery(a.Query, names)
+	those, ok2 := partQuery(b.Query, names)
+	ok = ok1 && ok2 && these.from == those.from && sameSQL(a.Condition, b.Condition, names)
+	return conditionPair{head: these.head, condition: these.condition, other: those.condition}, ok
+}
+
+// skipped returns the FROM item and the predicates of the rows that match condition but not other.
+func (p conditionPair) skipped(j Job, s Split) (relation string, among []string) {
 	among = []string{"CASE WHEN " + Enclosed(p.other) + " THEN 1 ELSE 0 END = 0"} // IS NOT TRUE, in the SQL of all databases
 	if strings.TrimSpace(p.condition) != "" {
 		among = append(among, Enclosed(p.condition))
@@ -71,8 +86,8 @@ func (p skippedRows) source(j Job, s Split) (relation string, among []string) {
 	return relation, []string{Enclosed(j.Where)}
 }
 
-// hasSkipped reports whether there are such rows between two locations.
-func (j Job) hasSkipped(ctx context.Context, a Asker, p skippedRows, from, until string) (bool, error) {
+// hasSkipped reports whether there are skipped rows between two locations.
+func (j Job) hasSkipped(ctx context.Context, a Asker, p conditionPair, from, until string) (bool, error) {
 	column, err := j.incrementColumn(ctx, a, j.IncrementName())
 	if err != nil {
 		return false, err
@@ -88,7 +103,7 @@ func (j Job) hasSkipped(ctx context.Context, a Asker, p skippedRows, from, until
 		if i++; ends[i] == "" {
 			continue
 		}
-		relation, among := p.source(j, s)
+		relation, among := p.skipped(j, s)
 		if begins[i] != "" {
 			among = append(among, j.After(key, Tuple{begins[i]}))
 		}

@@ -1,0 +1,88 @@
+package sqlread
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Widen implements plugins.Widener.
+func (r *Reader) Widen(a, b plugins.Stream) plugins.Stream {
+	names := byte(r.Job.Quotes)
+	p, ok := conditionsOf(b, a, names)
+	switch wider := widen(p.condition, p.other, names); {
+	case !ok: // no stream is apart from an empty one
+		b.Query, b.Condition = "", ""
+	case p.head == "":
+		b.Condition = wider
+	case wider == "":
+		b.Query = p.head
+	default:
+		b.Query = strings.TrimSpace(p.head) + " where " + wider
+	}
+	return b
+}
+
+// widen returns a condition that the rows of both conditions satisfy; "" for all rows. It keeps
+// the terms and the bounds that both imply:
+//
+//	region = 'cn' and day between 1 and 2
+//	region = 'cn' and day between 2 and 3     region = 'cn' and day >= 1 and day <= 3
+//
+// The result does not grow if it is widened again and again. It is only compared, never executed.
+func widen(a, b string, names byte) string {
+	x, ok1 := lex(a, names)
+	y, ok2 := lex(b, names)
+	if !ok1 || !ok2 || len(x) == 0 || len(y) == 0 {
+		return ""
+	}
+	these, those := termsOf(x), termsOf(y)
+	var kept []term
+	for _, t := range slices.Concat(these, those) {
+		for _, candidate := range append(t.bounds(), t) {
+			implies := func(t term) bool { return t.implies(candidate) }
+			if slices.ContainsFunc(these, implies) && slices.ContainsFunc(those, implies) && !slices.ContainsFunc(kept, implies) {
+				kept = append(slices.DeleteFunc(kept, candidate.implies), candidate)
+			}
+		}
+	}
+	texts := make([]string, len(kept))
+	for i, t := range kept {
+		if texts[i] = t.text; t.expression == "" {
+			texts[i] = "(" + t.text + ")"
+		}
+	}
+	return strings.Join(texts, " and ")
+}
+
+// bounds returns a term for each lower and upper bound that t may have.
+func (t term) bounds() (list []term) {
+	low, high := t.low, t.high
+	if len(t.values) > 0 {
+		compare := func(a, b operand) int {
+			n, _ := order(a, b) // if values have no order, t does not imply the bound
+			return n
+		}
+		low, high = &bound{slices.MinFunc(t.values, compare), true}, &bound{slices.MaxFunc(t.values, compare), true}
+	}
+	if low != nil {
+		list = append(list, term{text: t.expression + " >" + low.spell(), expression: t.expression, low: low})
+	}
+	if high != nil {
+		list = append(list, term{text: t.expression + " <" + high.spell(), expression: t.expression, high: high})
+	}
+	return list
+}
+
+// spell returns the SQL of a bound, from after the < or > on.
+func (b bound) spell() string {
+	text := spell([]token{b.token})
+	if b.around != "" {
+		text = strings.Replace(b.around, "?", text, 1)
+	}
+	if b.inclusive {
+		return "= " + text
+	}
+	return " " + text
+}
