@@ -23,6 +23,8 @@ type Stream struct {
 	// Query is the job's own query. Condition is the filter on that query or on the tables.
 	Query     string `json:"query,omitempty"`
 	Condition string `json:"condition,omitempty"`
+	// Start is where the job wants its first run to start, as the job writes it; empty for all rows.
+	Start string `json:"start,omitempty"`
 }
 
 // Relation says how the rows of one Stream relate to those of another.

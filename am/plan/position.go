@@ -30,6 +30,8 @@ type StartPoint struct {
 	Location, By string
 	// Why is the explanation for the user.
 	Why string
+	// IgnoredStart is the job's startLocation if it has changed since the last run and has no effect.
+	IgnoredStart string
 	// Seen are the positions among which this one was found.
 	Seen Seen
 	// Adopted is the position of weft 9dbf081 with its stream; nil if there is none. A run of
@@ -128,7 +130,7 @@ func identify(ctx context.Context, o Options, spec *job.Spec) (*StartPoint, plug
 	if err != nil {
 		return nil, nil, closing(reader, err)
 	}
-	b.Stream.ID = cmp.Or(b.Stream.Source.Name, nameOf(b.Stream))
+	b.Stream.ID = cmp.Or(b.Stream.Source.Name, nameOf(*b.Stream))
 	b.Stream.Grows = b.Grows
 	return b, reader, nil
 }
@@ -152,7 +154,8 @@ func targetOf(ctx context.Context, w plugins.Writer) (plugins.Target, error) {
 }
 
 // nameOf returns the name of a position if the job does not give one.
-func nameOf(s *job.Stream) string {
+func nameOf(s job.Stream) string {
+	s.Source.Start = "" // it does not tell positions apart
 	text, err := json.Marshal(s)
 	if err != nil {
 		panic(err) // strings always marshal
@@ -187,6 +190,10 @@ func (s *search) continueAfter(p checkpoint.Position, id string) {
 		s.Stream.Earlier = steps
 	}
 	s.Why = fmt.Sprintf("position %s: continues after %s", id, p.Location)
+	if start := s.Stream.Source.Start; p.Location != "" && start != "" && start != p.Location && start != p.Stream.Source.Start {
+		s.IgnoredStart = start
+		s.Why += fmt.Sprintf("; startLocation %s has no effect, because it is only for the first run", start)
+	}
 	if p.Location == "" {
 		s.Why = fmt.Sprintf("position %s: no run has succeeded yet; it reads all rows, or those from startLocation on", id)
 	}

@@ -122,6 +122,20 @@ func TestChangedJobMovesNoRowTwice(t *testing.T) {
 	}
 }
 
+// FlinkX users pass a startLocation to each run. They must learn that the position decides.
+func TestChangedStartLocationIsReported(t *testing.T) {
+	l := newLocalJobs(t)
+	for _, tt := range []struct {
+		start, read string
+		warns       bool
+	}{{"7", " 2 read", false}, {"7", " 0 read", false}, {"9", " 0 read", false}, {"0", " 0 read", true}, {"", " 0 read", false}} {
+		r := l.run(sqliteSide(`"increColumn": "id", "table": "b", "startLocation": "`+tt.start+`"`), side("null", ""))
+		if r.want(t, 0, tt.read); strings.Contains(r.stderr, "startLocation has no effect") != tt.warns {
+			t.Errorf("startLocation %q: want a warning: %v\n%s", tt.start, tt.warns, r.stderr)
+		}
+	}
+}
+
 func TestWiderConditionOvertakesAPosition(t *testing.T) {
 	l := newLocalJobs(t)
 	run := func(where, read string) {
