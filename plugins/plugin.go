@@ -96,6 +96,8 @@ type Setup struct {
 	// Reads identifies the selected rows. Two runs with the same non-empty text read the same rows of
 	// an unchanged source.
 	Reads string
+	// Source is the job's reader, for a writer that records unfinished runs. It may be nil.
+	Source Selector
 	// StartLocation is where an incremental reader continues, exclusive; empty
 	// at the first run.
 	StartLocation string

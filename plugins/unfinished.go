@@ -14,3 +14,28 @@ type Unfinished interface {
 	// attempts can write nothing more, and it cannot be resumed.
 	GiveUp(ctx context.Context, run string) error
 }
+
+// Selector is a reader that can compare its rows with those of another run of its job, whose
+// settings may differ. A target then refuses the run if an unfinished one has written some of its
+// rows. The methods are called before Open, on a separate value.
+type Selector interface {
+	// SelectedRows describes which rows of which source are read. It is stored in the target, so it has
+	// no secret, and later versions must understand it. It is empty if the rows are unknown.
+	SelectedRows() string
+	// Overlap compares the rows with the SelectedRows of another reader of the same plugin. It does
+	// not connect to the source.
+	Overlap(ctx context.Context, selection string) Overlap
+}
+
+// Overlap says whether two runs read some of the same rows.
+type Overlap int
+
+// The overlaps, from the weakest to the strongest.
+const (
+	// NoOverlap: they read other rows.
+	NoOverlap Overlap = iota
+	// PossibleOverlap: it is not known. The user gets a warning.
+	PossibleOverlap
+	// LikelyOverlap: the runs must be treated as if they read the same rows.
+	LikelyOverlap
+)

@@ -13,7 +13,16 @@ import (
 var (
 	_ plugins.FileReader  = (*Reader)(nil)
 	_ plugins.SourceNamer = (*Reader)(nil)
+	_ plugins.Selector    = (*Reader)(nil)
 )
+
+// SelectedRows implements plugins.Selector.
+func (r *Reader) SelectedRows() string { return r.search().SelectedRows("") }
+
+// Overlap implements plugins.Selector.
+func (r *Reader) Overlap(_ context.Context, selection string) plugins.Overlap {
+	return r.search().Overlap("", selection)
+}
 
 // SourceName implements plugins.SourceNamer.
 func (r *Reader) SourceName() string { return r.config.named }

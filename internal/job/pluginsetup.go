@@ -1,9 +1,6 @@
 package job
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -38,6 +35,8 @@ func (s *Spec) NewWriter(registry *plugins.Registry, run string, plan *Plan, log
 	if err != nil {
 		return nil, err
 	}
+	setup.Source = selector{plugin: s.Reader.Plugin, job: s.Name,
+		newReader: func() (plugins.Reader, error) { return s.NewReader(registry, run, plan, log) }}
 	return p.NewWriter(config, setup)
 }
 
@@ -80,25 +79,4 @@ func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, l
 	return plugins.Setup{Run: run, Planned: plan.Created, Earlier: plan.Earlier, Job: s.Name, Channel: s.Setting.Channel, Columns: plan.Columns, Dialect: s.Dialect,
 		Zone: zone, MaxRowBytes: max(s.Setting.MaxRowBytes, 1), Reads: s.reads(plan.StartLocation), StartLocation: plan.StartLocation,
 		Consistency: s.Setting.Consistency, Survey: plan.Survey, Log: log}, nil
-}
-
-// tuningKeys are reader settings that select no rows. Users often change them after a failed run.
-var tuningKeys = []string{"splitPk", "splitFactor", "splitStrategy", "fetchSize", "connectTimeout", "queryTimeOut", "readTimeout", "tls"}
-
-// reads returns a digest of the reader's settings, without secrets and tuningKeys, and of its start position.
-func (s *Spec) reads(start string) string {
-	reader := s.Masked().Reader
-	var config map[string]json.RawMessage
-	if json.Unmarshal(reader.Config, &config) != nil { // invalid JSON has no digest
-		return ""
-	}
-	for _, key := range tuningKeys {
-		delete(config, key)
-	}
-	text, err := json.Marshal([]any{reader.Plugin, config, start})
-	if err != nil {
-		return ""
-	}
-	sum := sha256.Sum256(text)
-	return hex.EncodeToString(sum[:12])
 }

@@ -38,6 +38,7 @@ var (
 	_ plugins.SourceNamer = (*Reader)(nil)
 	_ plugins.Follower    = (*Reader)(nil)
 	_ plugins.Widener     = (*Reader)(nil)
+	_ plugins.Selector    = (*Reader)(nil)
 )
 
 // NewReader returns the reader of a job. It does no I/O.

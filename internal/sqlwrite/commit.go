@@ -76,11 +76,15 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	c := w.Checkpoints()
 	if w.Config.ExactlyOnce {
 		w.takeOverRun(ctx, s)
+		o := origin{Table: w.Target.Name, Reads: w.Setup.Reads}
+		if w.doubles() && w.Setup.Source != nil {
+			o.Selection = w.Setup.Source.SelectedRows()
+		}
 		err := DefaultBackoff().Do(ctx, w.System.Clashed, func() error {
 			if err := c.Create(ctx, s); err != nil {
 				return err
 			}
-			return c.Begin(ctx, s, w.Setup.Planned, origin{Table: w.Target.Name, Reads: w.Setup.Reads})
+			return c.Begin(ctx, s, w.Setup.Planned, o)
 		})
 		if err != nil {
 			return w.System.Class("make the checkpoints of run "+w.Setup.Run, err)

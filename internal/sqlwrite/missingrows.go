@@ -19,6 +19,8 @@ type origin struct {
 	Table string `json:"table"`
 	// Reads is plugins.Setup.Reads.
 	Reads string `json:"reads,omitempty"`
+	// Selection is SelectedRows of plugins.Setup.Source.
+	Selection string `json:"selection,omitempty"`
 	// Identity is Watcher.Identity of the loaded table before the first row.
 	Identity string `json:"identity,omitempty"`
 	// Deleted is true if an operator has accepted that rows were deleted.

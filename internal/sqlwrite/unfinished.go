@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -25,37 +24,73 @@ type other struct {
 	run    string
 	row    row
 	origin origin
+	// legacy marks a run of weft 9dbf081, which stored no origin.
+	legacy bool
 }
 
-// duplicateRuns returns the other runs that read the same rows into the same table. Runs of earlier
-// versions store only their id; they are in legacy if it starts with the job's name. The newest
-// come first, because they most likely wrote the existing rows.
-func (w *Writer) duplicateRuns(ctx context.Context, s Session) (same, legacy []other, err error) {
+// otherRuns returns the other runs into the table. Those of weft 9dbf081 are returned if their id
+// starts with the job's name. The newest come first, because they most likely wrote the existing rows.
+func (w *Writer) otherRuns(ctx context.Context, s Session) (list []other, err error) {
 	rows, err := s.Query(ctx, w.Checkpoints().statement("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+w.System.NoWait+
 		" WHERE {split} = ? AND {run} <> ? ORDER BY {changed} DESC"),
 		runSplit, w.Setup.Run)
 	if w.System.Missing(err) {
-		return nil, nil, nil
+		return nil, nil
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("look for unfinished runs: %w", err)
+		return nil, fmt.Errorf("look for unfinished runs: %w", err)
 	}
 	for _, cells := range rows {
 		run, err := parseRow(cells[1:])
 		if err != nil || cells[0] == nil {
 			continue // that run reports its own error
 		}
-		one := other{run: *cells[0], row: *run}
 		o, known := originOf(run)
-		one.origin = o
-		switch {
-		case known && o.Table == w.Target.Name && o.Reads == w.Setup.Reads && o.Reads != "":
-			same = append(same, one)
-		case !known && strings.HasPrefix(one.run, w.Setup.Job+"-"):
-			legacy = append(legacy, one)
+		if known && o.Table == w.Target.Name || !known && strings.HasPrefix(*cells[0], w.Setup.Job+"-") {
+			list = append(list, other{run: *cells[0], row: *run, origin: o, legacy: !known})
 		}
 	}
-	return same, legacy, nil
+	return list, nil
+}
+
+// readsTheSame reports whether the reader of another run has the settings of this one.
+func (w *Writer) readsTheSame(o other) bool {
+	return o.origin.Reads != "" && o.origin.Reads == w.Setup.Reads
+}
+
+// overlap says whether this run would write rows of another run again. A run with other settings may
+// work beside this one on purpose, so it counts less while it is active.
+func (w *Writer) overlap(ctx context.Context, s Session, o other) plugins.Overlap {
+	switch {
+	case o.legacy:
+		return plugins.PossibleOverlap
+	case w.readsTheSame(o):
+		return plugins.LikelyOverlap
+	case w.Setup.Source == nil:
+		return plugins.NoOverlap
+	}
+	overlap := w.Setup.Source.Overlap(ctx, o.origin.Selection)
+	switch {
+	case overlap == plugins.LikelyOverlap && w.staysActive(ctx, s, o.run):
+		return plugins.PossibleOverlap
+	case overlap == plugins.PossibleOverlap && w.System.Marked(ctx, s, w.markOfRun(o.run, runSplit)):
+		return plugins.NoOverlap
+	}
+	return overlap
+}
+
+// staysActive reports whether another run has a session. It waits a moment, because the session of a
+// killed process does not end at once.
+func (w *Writer) staysActive(ctx context.Context, s Session, run string) bool {
+	errActive := errors.New("active")
+	soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6}
+	err := soon.Do(ctx, func(error) bool { return true }, func() error {
+		if w.System.Marked(ctx, s, w.markOfRun(run, runSplit)) {
+			return errActive
+		}
+		return nil
+	})
+	return err != nil
 }
 
 // Unfinished reports unfinished runs whose rows this run would write again. A finding is a Fail if
@@ -68,30 +103,49 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 	if err != nil {
 		return nil // the caller has already seen this error
 	}
-	same, legacy, err := w.duplicateRuns(ctx, s)
+	others, err := w.otherRuns(ctx, s)
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf("checkpointTable", w.System.Class("read "+w.Checkpoints().Table, err))}
 	}
-	for _, one := range append(same, legacy...) {
+	for _, one := range others {
+		overlap := w.overlap(ctx, s, one)
+		if overlap == plugins.NoOverlap {
+			continue
+		}
 		past, err := w.Checkpoints().written(ctx, s, one.run)
 		if err != nil || !past.rows {
 			continue
 		}
-		if there, sure := w.remains(ctx, s, past); !there && sure {
-			continue
+		if overlap == plugins.PossibleOverlap {
+			past.sample = nil // a warning is not worth a scan of the table
 		}
-		f := plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonUnfinished, Key: "table",
-			Text: fmt.Sprintf("run %s reads the same rows into %s and has not ended: what it has written is there, and would be there twice", one.run, w.Target),
-			Hint: fmt.Sprintf("weft resume %[1]s goes on with it. To start again instead, delete its rows from the table, or add --give-up %[1]s and keep them", one.run)}
-		switch {
-		case slices.ContainsFunc(legacy, func(o other) bool { return o.run == one.run }):
-			f.Severity, f.Text = plugins.Warn, fmt.Sprintf("run %s of this job, made by an earlier weft, has not ended: what it has written may be in %s and be there twice", one.run, w.Target)
-		case past.sample != nil && past.sample.Unique:
-			f.Severity, f.Text = plugins.Warn, fmt.Sprintf("run %s reads the same rows into %s and has not ended: rows that it has written are refused as duplicates", one.run, w.Target)
+		if there, sure := w.remains(ctx, s, past); there || !sure {
+			found = append(found, w.unfinishedFinding(one, overlap, past))
 		}
-		found = append(found, f)
 	}
 	return found
+}
+
+// unfinishedFinding describes an unfinished run whose rows are in the table.
+func (w *Writer) unfinishedFinding(o other, overlap plugins.Overlap, past written) plugins.Finding {
+	reads := "reads the same rows"
+	if !w.readsTheSame(o) {
+		reads = "of this job reads some of the same rows"
+	}
+	severity, effect := plugins.Warn, "what it has written may be there twice"
+	switch {
+	case o.legacy:
+		reads = "of this job, made by an earlier weft, may read the same rows"
+	case overlap == plugins.PossibleOverlap:
+		reads = "of this job has other settings, may read some of the same rows"
+	case past.sample != nil && past.sample.Unique:
+		effect = "rows that it has written are refused as duplicates"
+	default:
+		severity, effect = plugins.Fail, "what it has written is there, and would be there twice"
+	}
+	return plugins.Finding{Severity: severity, Reason: plugins.ReasonUnfinished, Key: "table",
+		Text: fmt.Sprintf("run %s %s into %s and has not ended: %s", o.run, reads, w.Target, effect),
+		Hint: fmt.Sprintf("weft resume %[1]s continues it. To start again instead, delete its rows from the table, or add --give-up %[1]s and keep them", o.run)}
 }
 
 // refuseUnfinished returns an error if an unfinished run has already written rows of this run. It then
@@ -113,23 +167,16 @@ func (w *Writer) refuseActive(ctx context.Context, s Session) error {
 	if !w.doubles() && len(w.Config.PreSQL) == 0 || w.Config.Staging() {
 		return nil
 	}
-	same, _, err := w.duplicateRuns(ctx, s)
+	others, err := w.otherRuns(ctx, s)
 	if err != nil {
 		return err
 	}
 	own := w.Setup.Planned.UTC().Format(time.RFC3339Nano) + w.Setup.Run
-	for _, one := range same {
-		if one.row.generation == 0 && plannedOf(&one.row)+one.run > own {
+	for _, one := range others {
+		if !w.readsTheSame(one) || one.row.generation == 0 && plannedOf(&one.row)+one.run > own {
 			continue
 		}
-		soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6} // a process that was killed a moment ago
-		err := soon.Do(ctx, func(err error) bool { return err == errActive }, func() error {
-			if w.System.Marked(ctx, s, w.markOfRun(one.run, runSplit)) {
-				return errActive
-			}
-			return nil
-		})
-		if err == nil {
+		if !w.staysActive(ctx, s, one.run) {
 			continue
 		}
 		if ctx.Err() != nil {
@@ -142,8 +189,6 @@ func (w *Writer) refuseActive(ctx context.Context, s Session) error {
 	}
 	return nil
 }
-
-var errActive = errors.New("it lives")
 
 // undoBegin deletes the row that Begin inserted, unless a generation owns it.
 func (c Checkpoints) undoBegin(ctx context.Context, conn Conn) error {

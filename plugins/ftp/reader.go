@@ -20,6 +20,7 @@ type fileReader interface {
 	plugins.Checker
 	plugins.FileReader
 	plugins.SourceNamer
+	plugins.Selector
 }
 
 // reader adds the server and the markers.

@@ -1,0 +1,82 @@
+package job
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// tuningKeys are reader settings that select no rows. Users often change them after a failed run.
+var tuningKeys = []string{"splitPk", "splitFactor", "splitStrategy", "fetchSize", "connectTimeout", "queryTimeOut", "readTimeout", "tls"}
+
+// reads returns a digest of the reader's settings, without secrets and tuningKeys, and of its start position.
+func (s *Spec) reads(start string) string {
+	reader := s.Masked().Reader
+	var config map[string]json.RawMessage
+	if json.Unmarshal(reader.Config, &config) != nil { // invalid JSON has no digest
+		return ""
+	}
+	for _, key := range tuningKeys {
+		delete(config, key)
+	}
+	text, err := json.Marshal([]any{reader.Plugin, config, start})
+	if err != nil {
+		return ""
+	}
+	sum := sha256.Sum256(text)
+	return hex.EncodeToString(sum[:12])
+}
+
+// selector is plugins.Setup.Source. It compares only runs of one job, because two jobs may well
+// write the same source rows into one table.
+type selector struct {
+	job, plugin string
+	// newReader is called only if the writer asks.
+	newReader func() (plugins.Reader, error)
+}
+
+// selection is the stored form of what a run reads. Rows is the reader's own SelectedRows.
+type selection struct {
+	Job    string `json:"job"`
+	Plugin string `json:"plugin"`
+	Rows   string `json:"rows,omitempty"`
+}
+
+// SelectedRows implements plugins.Selector.
+func (s selector) SelectedRows() string {
+	own := selection{Job: s.job, Plugin: s.plugin}
+	s.ask(func(reader plugins.Selector) { own.Rows = reader.SelectedRows() })
+	text, err := json.Marshal(own)
+	if err != nil {
+		panic(err) // strings always marshal
+	}
+	return string(text)
+}
+
+// Overlap implements plugins.Selector.
+func (s selector) Overlap(ctx context.Context, text string) plugins.Overlap {
+	var other selection
+	if json.Unmarshal([]byte(text), &other) != nil || other.Job != s.job {
+		return plugins.NoOverlap
+	}
+	overlap := plugins.PossibleOverlap
+	if other.Plugin == s.plugin && other.Rows != "" {
+		s.ask(func(reader plugins.Selector) { overlap = reader.Overlap(ctx, other.Rows) })
+	}
+	return overlap
+}
+
+// ask calls f if the job's reader is a plugins.Selector.
+func (s selector) ask(f func(plugins.Selector)) {
+	reader, err := s.newReader()
+	if err != nil {
+		return // the run reports this when it creates its reader
+	}
+	defer func() { _ = reader.Close() }() // it has opened nothing
+	if selector, ok := reader.(plugins.Selector); ok {
+		f(selector)
+	}
+}
