@@ -272,3 +272,12 @@ func TestSummaryShowsDataAsText(t *testing.T) {
 		t.Errorf("the name of a column begins a line:\n%s", r.stdout)
 	}
 }
+
+func TestDirtyRowsAreEscapedOnce(t *testing.T) {
+	l := newLocalJobs(t)
+	write(t, filepath.Join(l.dir, "in"), "C:\\AT&T\t\x1b[2J\n")
+	r := l.run(side("csv", `"path": ["${dir}/in"], "column": [{"index": 0, "type": "long"}]`), side("null", ""))
+	r.want(t, 0, "1 dirty")
+	weft(t, nil, "dirty", strings.Fields(r.stdout)[1], "--state-dir", filepath.Join(l.dir, "state")).
+		want(t, 0, `"C:\\AT&T\t\x1b[2J" is no long`, `  C:\AT&T\t\u001b[2J`)
+}

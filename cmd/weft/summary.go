@@ -130,7 +130,7 @@ func writeCounts(b *strings.Builder, r *job.Result, took time.Duration) {
 	if seconds := took.Seconds(); seconds > 0 && r.MasterAttempts <= 1 { // the time is that of the last master alone
 		fmt.Fprintf(b, "speed      %s rows/s, %s/s\n", shortCount(int64(float64(r.RowsRead)/seconds)), shortBytes(int64(float64(r.BytesRead)/seconds)))
 	}
-	fmt.Fprintf(b, "splits     %d in %d attempts, by %s\n", r.Splits, r.Attempts, plural(int(r.MasterAttempts), "ApplicationMaster"))
+	fmt.Fprintf(b, "splits     %d in %s, by %s\n", r.Splits, plural(r.Attempts, "attempt"), plural(int(r.MasterAttempts), "ApplicationMaster"))
 }
 
 func writeVerified(b *strings.Builder, r *job.Result) {

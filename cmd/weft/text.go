@@ -7,7 +7,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/weft-hadoop/weft/internal/dirty"
 	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -123,11 +122,13 @@ func dashIfEmpty(text string) string {
 	return text
 }
 
-// oneLine escapes line ends, tabs and control characters, for a cell of a table.
+// oneLine escapes line ends, tabs and control characters, for a cell of a table. Backslashes stay as
+// they are, so a message that has quoted its value is not escaped again.
 func oneLine(text string) string {
-	quoted := string(dirty.JSON(strings.ToValidUTF8(text, "?")))
-	return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)
+	return string(appendEscaped(nil, []byte(cellEscaper.Replace(text)), false))
 }
+
+var cellEscaper = strings.NewReplacer("\n", `\n`, "\r", `\r`, "\t", `\t`)
 
 // escapeLineFeeds keeps a name or a value from looking like a further line of a report.
 func escapeLineFeeds(text string) string { return strings.ReplaceAll(text, "\n", `\n`) }

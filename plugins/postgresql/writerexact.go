@@ -266,7 +266,7 @@ func (w *sender) askRows(ctx context.Context, c *columnInfo, v textValues, rows 
 		}
 		row := rows[n-1]
 		w.reportValue(v, row, sqlconn.Text(r[1]), plugins.RowError{Code: plugins.RowPrecision,
-			Cause: fmt.Sprintf("%s has more digits than %s keeps, which would store %q", sqlwrite.Shown(v.Vector, row), c.SourceType, sqlconn.Text(r[1]))})
+			Cause: fmt.Sprintf("%s does not fit %s, which would store %q", sqlwrite.Shown(v.Vector, row), c.SourceType, sqlconn.Text(r[1]))})
 	}
 	return nil
 }
