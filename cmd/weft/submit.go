@@ -323,7 +323,7 @@ const withdrawDeadline = 5 * time.Second
 func (s *submission) announce(ctx context.Context, reserved yarnid.Application) (other *rm.Report, err error) {
 	ticker := time.NewTicker(reportPause)
 	defer ticker.Stop()
-	start := time.Now()
+	start, saidWaiting := time.Now(), false
 	for {
 		n, last, err := s.folder.NewestSubmission(ctx)
 		if err != nil || last != nil && last.Killed != "" && n > s.begun {
@@ -340,6 +340,9 @@ func (s *submission) announce(ctx context.Context, reserved yarnid.Application) 
 			if !errors.Is(err, fs.ErrExist) {
 				return nil, err
 			}
+		} else if !saidWaiting {
+			fmt.Fprintf(s.env.stderr, "another client is submitting run %s; waiting for it, at most %v\n", s.run, announceGrace)
+			saidWaiting = true
 		}
 		select {
 		case <-ticker.C:

@@ -47,7 +47,7 @@ func TestF30ClientWithAFastClock(t *testing.T) {
 	first := r.Start(t, call)
 	first.AwaitStopped(t)
 	second := r.Start(t, call)
-	waitFor(5 * time.Second) // enough time for the second client to submit
+	second.AwaitMessage(t, "another client is submitting")
 	first.Signal(t, syscall.SIGCONT)
 	one, other := first.Wait(t).Result(t), second.Wait(t).Result(t)
 	if one.State != "SUCCEEDED" || one.ApplicationID != other.ApplicationID {
