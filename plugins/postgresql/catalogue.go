@@ -168,11 +168,18 @@ type step struct {
 // isOverRows reports whether a step combines or multiplies table rows. Subqueries in expressions
 // do not count.
 func (s step) isOverRows() bool {
+	inputs := slices.DeleteFunc(slices.Clone(s.Plans), func(p step) bool { return p.Parent == "InitPlan" || p.Parent == "SubPlan" })
 	switch s.Type {
 	case "Aggregate", "Group", "WindowAgg", "Unique", "ProjectSet":
 		return true
+	case "Limit": // since version 16: DISTINCT of columns that have one value
+		return true
+	case "Result": // without input: min and max by an index
+		if len(inputs) == 0 && len(s.Plans) > 0 {
+			return true
+		}
 	}
-	return slices.ContainsFunc(s.Plans, func(p step) bool { return p.Parent != "InitPlan" && p.Parent != "SubPlan" && p.isOverRows() })
+	return slices.ContainsFunc(inputs, step.isOverRows)
 }
 
 // IsOverRows implements sqlread.Planner. A function that makes several rows of one,

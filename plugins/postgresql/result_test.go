@@ -49,6 +49,7 @@ func TestResultIsThatOfTheSQL(t *testing.T) {
 		{"all of a table and more", `"column": ["users.*", "id*2"]`, dataX, nil,
 			[]string{"138|2024-05-06 07:08:09.000000|1|ann|{a,b}|2", "139|2024-06-07 00:00:00.000000|2|bob|{c}|4", "140|2024-07-08 00:00:00.000000|3|cyd|NULL|6"}},
 		{"count", `"column": ["count(*) as phone", "max(id)"]`, dataX, nil, []string{"3|3"}},
+		{"distinct of one value", `"column": ["distinct id"], "where": "id = 2"`, dataX, nil, []string{"2"}},
 		{"distinct", `"column": ["distinct 7"]`, dataX, nil, []string{"7"}},
 		{"numbers of rows", `"column": ["row_number() over (order by phone desc)"]`, dataX, nil, []string{"1", "2", "3"}},
 		{"several rows of one", `"column": ["phone", "unnest(tags || 'z'::text)"]`, dataX, nil, []string{"138|a", "138|b", "138|z", "139|c", "139|z", "140|z"}},
@@ -75,6 +76,17 @@ func TestResultIsThatOfTheSQL(t *testing.T) {
 				t.Error(diff, refused)
 			}
 		})
+	}
+}
+
+// The server finds min and max in an index. Its plan then has no step that aggregates.
+func TestMaximumByAnIndex(t *testing.T) {
+	s := newSchema(t)
+	s.exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t SELECT generate_series(1, 10000)", "ANALYZE t")
+	r := s.reader(`{"table": ["t"], "column": ["min(id)", "max(id)"]}`, dataX)
+	r.MinRows, r.FullRows = 1, 1
+	if rows, _ := readAll(t, r, splitsOf(t, r, 8)); !slices.Equal(rows, []string{"1|10000"}) {
+		t.Errorf("rows %q, want 1|10000", rows)
 	}
 }
 
