@@ -162,8 +162,10 @@ func TestNothingIsWritten(t *testing.T) {
 // program does not know is met by reading on.
 func TestServerLimitsAreLifted(t *testing.T) {
 	s := newSchema(t)
-	s.exec("CREATE TABLE t (id int PRIMARY KEY)", fmt.Sprintf("ALTER DATABASE %s SET statement_timeout = 5000", s.name),
-		fmt.Sprintf("ALTER DATABASE %s SET idle_session_timeout = 5000", s.name), fmt.Sprintf("ALTER DATABASE %s SET idle_in_transaction_session_timeout = 5000", s.name))
+	s.exec("CREATE TABLE t (id int PRIMARY KEY)")
+	for _, limit := range s.column("SELECT name FROM pg_settings WHERE name ~ '^(statement|transaction|idle_.*session)_timeout$'") { // transaction: since 17
+		s.exec(fmt.Sprintf("ALTER DATABASE %s SET %s = 5000", s.name, limit))
+	}
 	r := s.reader(`{"table": ["t"]}`)
 	rows, err := r.sessions[0].rows(t.Context(), "SELECT name FROM pg_settings WHERE name LIKE '%timeout' AND setting = '5000'")
 	if err != nil || len(rows) > 0 {

@@ -85,9 +85,13 @@ func readWithBreak(t *testing.T, r *Reader, split plugins.Split) []string {
 // rows may have the same key, or none.
 func TestKeysOfInheritedTables(t *testing.T) {
 	s := newSchema(t)
-	s.exec("CREATE TABLE t (a int, b int, v int, PRIMARY KEY (a, b))", "CREATE TABLE child () INHERITS (t)",
-		"ALTER TABLE child ALTER a DROP NOT NULL, ALTER b DROP NOT NULL",
-		"INSERT INTO t SELECT i, i, i FROM generate_series(1, 2000) i",
+	nullable := []string{"CREATE TABLE t (a int, b int, v int, PRIMARY KEY (a, b))", "CREATE TABLE child () INHERITS (t)",
+		"ALTER TABLE child ALTER a DROP NOT NULL, ALTER b DROP NOT NULL"}
+	if s.column("SELECT current_setting('server_version_num')::int >= 180000")[0] == "t" { // a child cannot drop NOT NULL any more
+		nullable = []string{"CREATE TABLE t (a int NOT NULL NO INHERIT, b int NOT NULL NO INHERIT, v int, UNIQUE (a, b))", "CREATE TABLE child () INHERITS (t)"}
+	}
+	s.exec(nullable...)
+	s.exec("INSERT INTO t SELECT i, i, i FROM generate_series(1, 2000) i",
 		"INSERT INTO child SELECT nullif(i / 4, 100), nullif(i % 3, 2), -i FROM generate_series(1, 2000) i")
 	for _, want := range []int{1, 8} {
 		r := s.reader(`{"table": "t", "column": ["v"]}`)

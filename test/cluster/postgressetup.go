@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,9 +14,10 @@ import (
 	"strings"
 )
 
-// The PostgreSQL server, and the client that benchmarks compare with.
+// The PostgreSQL server, and the client that benchmarks compare with. WEFT_POSTGRES names the program
+// postgres of another version.
 var (
-	postgresServer = tool{"/usr/lib/postgresql/*/bin/postgres", "postgresql"}
+	postgresServer = tool{cmp.Or(os.Getenv("WEFT_POSTGRES"), "/usr/lib/postgresql/*/bin/postgres"), "postgresql"}
 	postgresClient = tool{"psql", "postgresql-client"}
 )
 
