@@ -281,3 +281,20 @@ func TestDirtyRowsAreEscapedOnce(t *testing.T) {
 	weft(t, nil, "dirty", strings.Fields(r.stdout)[1], "--state-dir", filepath.Join(l.dir, "state")).
 		want(t, 0, `"C:\\AT&T\t\x1b[2J" is no long`, `  C:\AT&T\t\u001b[2J`)
 }
+
+// The number of columns comes from the first rows. If none can be read, the error says why.
+func TestFileWithoutAReadableRow(t *testing.T) {
+	dir := t.TempDir()
+	write(t, filepath.Join(dir, "in"), strings.Repeat("x", 3<<20)+"\n")
+	for _, reader := range []string{"csv", "hdfs"} {
+		file := jobFile(t, `{"weft": 1, "job": {"setting": {"maxRowBytes": 2097152}, "content": [{"reader": `+
+			side(reader, `"column": ["*"], "path": ["file://`+dir+`/in"]`)+`, "writer": `+side("null", "")+`}]}}`)
+		weft(t, nil, "run", file, "--state-dir", filepath.Join(dir, "state")).want(t, errcode.ExitUsage, "can be read", "maxRowBytes")
+	}
+}
+
+func TestHugeNameInAHeader(t *testing.T) {
+	l := newLocalJobs(t)
+	write(t, filepath.Join(l.dir, "in"), "id,"+strings.Repeat("x", 3<<20)+"\n1,2\n")
+	l.run(side("csv", `"path": ["${dir}/in"], "header": true`), side("null", "")).want(t, errcode.ExitUsage, "column 2 has 3145728 bytes", "set header to false")
+}

@@ -84,6 +84,9 @@ func (l *layout) open(raw io.Reader, p fileformat.Piece) (*file, error) {
 	return l.start(text, p.Path)
 }
 
+// maxNameBytes limits a name in a header. Names are copied into the plan and into each dirty row.
+const maxNameBytes = 1 << 20
+
 // start finds out how a file is written, and reads its header.
 func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 	f := &file{charset: text.Charset}
@@ -115,7 +118,12 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 	}
 	f.header = make([]string, len(row.Fields))
 	for i, name := range row.Fields {
-		f.header[i] = string(trim(name))
+		if len(name) > maxNameBytes && namesCount {
+			return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "read the header of " + path,
+				Err:  fmt.Errorf("the name of column %d has %d bytes, more than %d", i+1, len(name), maxNameBytes),
+				Hint: "check fieldDelimiter; if the first line is not a header, set header to false"}
+		}
+		f.header[i] = string(trim(name[:min(len(name), maxNameBytes)]))
 	}
 	if namesCount {
 		f.width = len(f.header)

@@ -3,6 +3,7 @@ package csvfiles
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
@@ -73,9 +74,12 @@ func (r *Reader) discover(ctx context.Context) ([]plugins.Column, error) {
 	if err != nil {
 		return nil, err
 	}
+	cause := errors.New("no file has a row, and the job lists no columns")
 	for s := range files.All() {
 		names, err := r.namesOf(ctx, s)
-		if err != nil {
+		if broken, ok := errors.AsType[*textfile.LineError](err); ok && !r.config.Header {
+			cause = fmt.Errorf("the job lists no columns, and no row can be read: %s: %w", s.Path(), broken)
+		} else if err != nil {
 			return nil, err
 		}
 		if len(names) == 0 {
@@ -87,7 +91,7 @@ func (r *Reader) discover(ctx context.Context) ([]plugins.Column, error) {
 		}
 		return columns, nil
 	}
-	return nil, filesource.Fatal(plugins.ReasonSchema, "describe columns", "", errors.New("no file has a row, and the job lists no columns"))
+	return nil, filesource.Fatal(plugins.ReasonSchema, "describe columns", "", cause)
 }
 
 // namesOf returns the names of a file's columns; none if it is empty.

@@ -128,15 +128,16 @@ func (r *Reader) width(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	cause := errors.New("no file has a line")
 	for f := range files.All() {
 		width, err := r.widthOf(ctx, f)
-		if err == nil && width == 0 {
-			continue
+		if broken, ok := errors.AsType[*textfile.LineError](err); ok {
+			cause = fmt.Errorf("no line can be read: %s: %w", f.Path(), broken)
+		} else if err != nil || width > 0 {
+			return width, filesource.Classed("describe columns", err)
 		}
-		return width, filesource.Classed("describe columns", err)
 	}
-	return 0, filesource.Fatal(plugins.ReasonSchema, "describe columns", `name the columns instead of "*"`,
-		errors.New("no file has a line"))
+	return 0, filesource.Fatal(plugins.ReasonSchema, "describe columns", `name the columns instead of "*"`, cause)
 }
 
 // widthOf returns the number of fields that the lines of a file have, 0 if it has none.
