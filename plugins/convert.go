@@ -153,6 +153,9 @@ func (c *Converter) parseTextForm(v *Vector, refused *Refusals) {
 // adjust converts value i of src as FlinkX or DataX does, and appends it to dst. It returns
 // false if that tool refuses the value too.
 func (c *Converter) adjust(fallback lenient, dst, src *Vector, i int, p problem, refused *Refusals) bool {
+	if src.Kind == KindString && len(src.Bytes(i)) > maxNumberBytes {
+		return false
+	}
 	change := fallback(c, dst, src, i, p)
 	if change == "" {
 		return false

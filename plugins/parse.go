@@ -97,6 +97,9 @@ func parseInto(v *Vector, text []byte) error {
 }
 
 func parseFixed(kind Kind, text []byte) (int64, error) {
+	if len(text) > maxNumberBytes {
+		return 0, errSyntax
+	}
 	switch kind {
 	case KindInt64:
 		return parseInt(text)
@@ -124,6 +127,9 @@ func parseFixed(kind Kind, text []byte) (int64, error) {
 	return 0, errSyntax
 }
 
+// maxNumberBytes limits the text of an integer, a float or a time. strconv copies a text twice to refuse it.
+const maxNumberBytes = 1 << 20
+
 // parseInt is strconv.ParseInt in base 10, with a fast path for up to 18 digits, which cannot
 // overflow.
 func parseInt(text []byte) (int64, error) {
@@ -133,6 +139,9 @@ func parseInt(text []byte) (int64, error) {
 		number = number[1:]
 	}
 	if len(number) == 0 || len(number) > certain {
+		if len(text) > maxNumberBytes {
+			return 0, errSyntax
+		}
 		return strconv.ParseInt(string(text), 10, 64)
 	}
 	var x int64
@@ -152,6 +161,9 @@ func parseFloat(v *Vector, text []byte) error {
 	bitSize := 64
 	if v.Kind == KindFloat32 {
 		bitSize = 32
+	}
+	if len(text) > maxNumberBytes {
+		return errSyntax
 	}
 	if bytes.ContainsAny(text, "xX_") {
 		return errSyntax // strconv reads hexadecimal floats and 1_000 as Go has them; no database writes them

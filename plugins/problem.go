@@ -60,7 +60,7 @@ const quoteBytes = 60
 
 // explain says what is wrong with value i, naming value and limit.
 func (c *Converter) explain(v *Vector, i int, p problem) string {
-	value := AppendText(nil, v, i, 6)
+	value := textOf(v, i, 6)
 	length := utf8.RuneCount(value)
 	if v.Kind == KindBytes && !v.Text {
 		length = len(v.Bytes(i))

@@ -24,7 +24,8 @@ func RawOf(columns []Column, vectors []Vector, i int) string {
 		if v := &vectors[c]; v.IsNull(i) {
 			dst = append(dst, "null"...)
 		} else {
-			dst = appendJSONText(dst, CutRaw(string(rawText(v, i, columns[c].Scale))))
+			text := rawText(v, i, columns[c].Scale)
+			dst = appendJSONText(dst, CutRaw(string(text[:min(len(text), MaxRawValueBytes+1)])))
 		}
 	}
 	return string(append(dst, '}'))
@@ -34,6 +35,14 @@ func RawOf(columns []Column, vectors []Vector, i int) string {
 func rawText(v *Vector, i, scale int) []byte {
 	if !v.Text && isFractional(v.Kind) {
 		scale = textScale(v.Ints[i], scale)
+	}
+	return textOf(v, i, scale)
+}
+
+// textOf is AppendText, but does not copy a string, which may be huge.
+func textOf(v *Vector, i, scale int) []byte {
+	if v.Kind == KindString || v.Kind == KindJSON {
+		return v.Bytes(i)
 	}
 	return AppendText(nil, v, i, scale)
 }

@@ -227,7 +227,7 @@ func (d *BatchDecoder) Next(b *plugins.Batch) error {
 // refuse refuses the row that was read last, which begins at start.
 func (d *BatchDecoder) refuse(b *plugins.Batch, e plugins.RowError, raw []byte, start int64) {
 	e.Cause = fmt.Sprintf("%s at byte %d: %s", d.piece.Path, start, e.Cause)
-	e.Raw = string(raw)
+	e.Raw = rawLine(raw)
 	b.Refuse(e, int(d.offset-start))
 }
 
@@ -241,4 +241,5 @@ func (d *BatchDecoder) Finish(b *plugins.Batch) {
 		return
 	}
 	d.typing.Finish(b)
+	d.rows.shrink()
 }

@@ -59,7 +59,7 @@ func (d *Decoder) nextQuoted() (Row, error) {
 			if until := d.base + int64(end); until > d.brokenUntil {
 				d.brokenUntil, d.brokenBy = until, problem
 			}
-			e := &LineError{Code: plugins.RowFormat, Cause: problem, Raw: append([]byte(nil), line...), Offset: d.Offset()}
+			e := &LineError{Code: plugins.RowFormat, Cause: problem, Raw: bytes.Clone(line[:min(len(line), keepRaw)]), Offset: d.Offset()}
 			d.start = next
 			return Row{}, e
 		}

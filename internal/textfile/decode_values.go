@@ -86,9 +86,15 @@ func (t *Typing) line(row int) []byte {
 	return t.lines[t.spans[row].From:t.spans[row].To]
 }
 
+// rawLine returns enough of a refused line for plugins.CutRaw.
+func rawLine(line []byte) string {
+	return string(line[:min(len(line), plugins.MaxRawValueBytes+1)])
+}
+
 // Finish converts the columns of b in place. Rows that have no value there leave
 // the batch for b.Refused.
 func (t *Typing) Finish(b *plugins.Batch) {
+	defer func() { t.last = nil }() // it points into the decoder's buffer
 	t.refused.ResetFor(b)
 	for i, c := range t.columns {
 		c.Convert(&b.Columns[i], &t.refused)
@@ -99,7 +105,7 @@ func (t *Typing) Finish(b *plugins.Batch) {
 	b.Adjusted.Leave(t.refused.Rows())
 	earlier := len(b.Refused)
 	for _, e := range t.refused.Rows() {
-		e.Raw = string(t.line(e.Index))
+		e.Raw = rawLine(t.line(e.Index))
 		e.Index = (&plugins.Batch{Refused: b.Refused[:earlier]}).RowNumber(e.Index)
 		b.Refused = append(b.Refused, e)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"runtime/debug"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -25,7 +26,7 @@ type LineError struct {
 	Code plugins.RowCode
 	// Cause says what is wrong.
 	Cause string
-	// Raw is the row as far as it was kept: its first 4 KiB if too large.
+	// Raw is the row as far as it was kept: about its first 4 KiB.
 	Raw []byte
 	// Offset is where the row starts, in bytes of the (decompressed) stream.
 	Offset int64
@@ -73,7 +74,7 @@ type Decoder struct {
 const (
 	bufferBytes = 256 << 10
 	hugeBytes   = 16 << 20
-	keepRaw     = 4 << 10
+	keepRaw     = plugins.MaxRawValueBytes + 1 // the dirty row then says that it is cut
 )
 
 // MaxFields limits the fields of a row, because even an empty one takes 24 bytes. TooManyFields is the
@@ -287,20 +288,9 @@ func (d *Decoder) skipLarge() error {
 // fill reads more of the stream into the buffer, having made room; it sets eof
 // at the end of the stream.
 func (d *Decoder) fill() error {
-	if d.start > 0 {
-		copy(d.buf, d.buf[d.start:d.end])
-		d.base += int64(d.start)
-		d.scanned -= d.start
-		d.end -= d.start
-		for _, f := range d.finders() {
-			f.shift(d.start)
-		}
-		d.start = 0
-	}
+	d.compact()
 	if d.end == len(d.buf) {
 		d.resize(d.larger())
-	} else if len(d.buf) > hugeBytes && d.end < bufferBytes/2 {
-		d.resize(min(bufferBytes, d.limit+2)) // the huge row has been consumed
 	}
 	n, err := readSome(d.r, d.buf[d.end:min(len(d.buf), d.end+bufferBytes)])
 	for _, f := range d.finders() {
@@ -311,6 +301,33 @@ func (d *Decoder) fill() error {
 		d.eof, err = true, nil
 	}
 	return err
+}
+
+// compact moves the unread data to the start of the buffer.
+func (d *Decoder) compact() {
+	if d.start == 0 {
+		return
+	}
+	copy(d.buf, d.buf[d.start:d.end])
+	d.base += int64(d.start)
+	d.scanned -= d.start
+	d.end -= d.start
+	for _, f := range d.finders() {
+		f.shift(d.start)
+	}
+	d.start = 0
+}
+
+// shrink frees the buffer of a huge row, before the writer makes its copy of the row.
+// The last row becomes invalid.
+func (d *Decoder) shrink() {
+	if len(d.buf) <= hugeBytes || d.end-d.start > hugeBytes/2 {
+		return
+	}
+	d.compact()
+	d.resize(d.end + bufferBytes)
+	d.fields, d.scratch, d.oneLine = nil, nil, nil
+	debug.FreeOSMemory()
 }
 
 // larger returns the next buffer size. It grows in few large steps: unused pages take no memory,
@@ -328,6 +345,9 @@ func (d *Decoder) larger() int {
 }
 
 func (d *Decoder) resize(size int) {
+	if size > hugeBytes {
+		debug.FreeOSMemory() // planning may have left a buffer of this size
+	}
 	buf := make([]byte, size)
 	copy(buf, d.buf[:d.end])
 	d.buf = buf

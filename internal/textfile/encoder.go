@@ -238,7 +238,11 @@ func (e *Encoder) appendValue(dst []byte, c *outputColumn, row int) []byte {
 	case c.v.IsNull(row):
 		return append(dst, c.null...)
 	case c.writeMethod == copied:
-		dst = append(dst, c.v.Bytes(row)...)
+		value := c.v.Bytes(row)
+		if len(value) > hugeBytes {
+			dst = slices.Grow(dst, len(value)+bufferBytes) // the rest of the row must not copy it again
+		}
+		dst = append(dst, value...)
 	case c.writeMethod == dated:
 		dst = e.dates.AppendTime(dst, instantOf(c.v, row))
 	case c.writeMethod == escaped && c.marks[row]:
