@@ -113,8 +113,8 @@ func (r *Reader) cutBlocks(whole Split, t Table, pieces int) []Split {
 }
 
 // overRows finds expressions whose value depends on more rows than one.
-var overRows = lazyregexp.New(`(?i)(^|,)\s*distinct\b|\bover\s*\(|@\w+\s*:=|` +
-	`\b(count|sum|avg|min|max|any_value|group_concat|\w*agg|bit_(and|or|xor)|std|stddev\w*|variance|var_pop|var_samp)\s*\(`)
+var overRows = lazyregexp.New(`(?i)(^|,|\*/|\bsql_\w+)\s*(distinct(row)?\b|top\b\s*[\d(])|\bover\s*(\(|/\*)|@\w+\s*:=|` +
+	`\b(count|count_big|sum|total|avg|min|max|any_value|group_concat|\w*agg|bit_(and|or|xor)|std|stddev\w*|variance|var_pop|var_samp)\s*\(`)
 
 // isOverRows reports whether the job's columns depend on several rows, as aggregates, DISTINCT and
 // row numbers do. One query must then read the whole table.

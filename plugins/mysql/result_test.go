@@ -46,6 +46,8 @@ func testResultIsThatOfTheSQL(t *testing.T, s *schema, _ bool) {
 			[]string{"id int64", "id_2 int64", "k string 0", "k_2 string 0"}, []string{"1|1|x|x", "2|2|x|x"}},
 		{"native, twice", `"column": ["name", "name", "phone"]`, nil, []string{"name string 5", "name_2 string 5", "phone string 20"}, []string{"ann|ann|138", "bob|bob|139"}},
 		{"count", `"column": ["count(*) as id", "max(phone)"]`, dataX, nil, []string{"2|139"}},
+		{"distinct after a hint", `"column": ["/* hint */ distinct 7"]`, dataX, nil, []string{"7"}},
+		{"distinctrow", `"column": ["sql_no_cache distinctrow 7"]`, dataX, nil, []string{"7"}},
 		{"distinct", `"column": ["distinct 7"]`, dataX, nil, []string{"7"}},
 		{"text protocol", `"protocol": "text", "column": ["id", "''", "''", "id*2 as id"]`, dataX, []string{"id int64", "column_2 string 0", "column_3 string 0", "id_2 int64"},
 			[]string{"1|||2", "2|||4"}},
