@@ -50,7 +50,7 @@ func NewConverter(from, to Column, zone *time.Location) (*Converter, error) {
 	}
 	rule, ok := ruleOf(from.Kind, to.Kind)
 	rule, ok = bitRule(from, to, rule, ok)
-	rule, ok = foreignRule(from, to, rule, ok)
+	rule, ok = extraPairRule(from, to, rule, ok)
 	if !ok {
 		return nil, &Error{
 			Class:  Fatal,

@@ -7,7 +7,7 @@ import "strings"
 //
 //   - a value that those refuse is converted as the job's tool and its target do it,
 //     and noted as changed (lenient);
-//   - some pairs of kinds that a native job refuses are converted too (foreignRule);
+//   - some pairs of kinds that a native job refuses are converted too (extraPairRule);
 //   - some values become another text of the same meaning (ownText).
 //
 // Sources: FlinkX 1.10 HdfsTextOutputFormat, JdbcOutputFormat, PostgresqlTypeConverter,

@@ -8,7 +8,7 @@ import (
 // applyRules sets up the conversions of to.Rules.
 func (c *Converter) applyRules(from, to Column) {
 	if _, native := ruleOf(from.Kind, to.Kind); !native {
-		c.lenient = lenientForeign(from, to)
+		c.lenient = lenientOfExtraPair(from, to)
 	}
 	if c.lenient == nil {
 		c.lenient = lenientOf(from, to)
