@@ -46,7 +46,7 @@ func (m *Master) position(ctx context.Context) (*plan.StartPoint, error) {
 		m.o.Log.Info("incremental run", "begins", found.Why)
 		if found.IgnoredStart != "" {
 			m.o.Log.Warn("startLocation has no effect, because the job has a position", "startLocation", found.IgnoredStart, "position", found.Location,
-				"hint", `a new "positionName" in the reader starts at startLocation`)
+				"hint", `with a new "positionName" in the reader, the run moves all rows after startLocation, even those that were moved before`)
 		}
 		begun := checkpoint.Position{Location: found.Location, Run: found.By, Stream: found.Stream}
 		if err := m.o.Root.BeginStream(ctx, m.o.Spec.Name, found.Grows, begun); err != nil {

@@ -24,7 +24,8 @@ type Stream struct {
 	Query     string `json:"query,omitempty"`
 	Condition string `json:"condition,omitempty"`
 	// Start is where the job wants its first run to start, as the job writes it; empty for all rows.
-	Start string `json:"start,omitempty"`
+	// It is nil if it is unknown, as in positions of earlier versions.
+	Start *string `json:"start,omitempty"`
 }
 
 // Relation says how the rows of one Stream relate to those of another.

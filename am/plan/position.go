@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -155,7 +156,7 @@ func targetOf(ctx context.Context, w plugins.Writer) (plugins.Target, error) {
 
 // nameOf returns the name of a position if the job does not give one.
 func nameOf(s job.Stream) string {
-	s.Source.Start = "" // it does not tell positions apart
+	s.Source.Start = nil // it does not tell positions apart
 	text, err := json.Marshal(s)
 	if err != nil {
 		panic(err) // strings always marshal
@@ -190,9 +191,9 @@ func (s *search) continueAfter(p checkpoint.Position, id string) {
 		s.Stream.Earlier = steps
 	}
 	s.Why = fmt.Sprintf("position %s: continues after %s", id, p.Location)
-	if start := s.Stream.Source.Start; p.Location != "" && start != "" && start != p.Location && start != p.Stream.Source.Start {
-		s.IgnoredStart = start
-		s.Why += fmt.Sprintf("; startLocation %s has no effect, because it is only for the first run", start)
+	if was, is := p.Stream.Source.Start, s.Stream.Source.Start; was != nil && is != nil && p.Location != "" && !slices.Contains([]string{"", *was, p.Location}, *is) {
+		s.IgnoredStart = *is
+		s.Why += fmt.Sprintf("; startLocation %s has no effect, because it is only for the first run", *is)
 	}
 	if p.Location == "" {
 		s.Why = fmt.Sprintf("position %s: no run has succeeded yet; it reads all rows, or those from startLocation on", id)
@@ -291,26 +292,38 @@ func (s *search) named(ctx context.Context) error {
 	return nil
 }
 
-// withoutName returns where the run would start without its positionName. It returns nil if the
-// name begins a new position: such a run would be refused or read all rows, or the job has had
-// another name since.
+// withoutName returns where the run would start without its positionName, if the name is the only
+// change of the job. It returns nil if the name begins a new position.
 func (s *search) withoutName(ctx context.Context) (*StartPoint, error) {
 	all, err := s.overlapping(ctx)
-	if err != nil || slices.ContainsFunc(all, func(p progress) bool { return p.isNamed() && p.last && p.includes() }) {
+	if err != nil || !slices.ContainsFunc(all, func(p progress) bool { return !p.isNamed() && s.isSameJob(p) }) {
 		return nil, err
 	}
 	stream := *s.Stream
 	stream.Source.Name = ""
 	trial := *s
 	trial.StartPoint = &StartPoint{Grows: s.Grows, Stream: &stream}
-	err = trial.choose(ctx, slices.DeleteFunc(all, progress.isNamed))
+	err = trial.choose(ctx, slices.DeleteFunc(slices.Clone(all), progress.isNamed))
 	if plugins.ReasonOf(err) == plugins.ReasonPosition {
 		return nil, nil
 	}
-	if err != nil || trial.Location == "" || s.countsAgain(ctx, trial.Location) {
+	if err != nil || trial.Location == "" || trial.IgnoredStart != "" || s.countsAgain(ctx, trial.Location) {
 		return nil, err
 	}
+	start := endsOf(trial.Location, s.Stream)
+	if slices.ContainsFunc(all, func(p progress) bool { return p.isNamed() && s.isSameJob(p) && !start.exceeds(p.ends) }) {
+		return nil, nil // the job has had another name since
+	}
 	return trial.StartPoint, nil
+}
+
+// isSameJob reports whether the last run of a position had the condition of this run, except for
+// digits such as those of a date.
+func (s *search) isSameJob(p progress) bool {
+	shape := func(s plugins.Stream) []string {
+		return strings.FieldsFunc(s.Query+"\n"+s.Condition, unicode.IsDigit)
+	}
+	return p.last && p.sameList && !p.doubtful && (p.relation == plugins.Same || slices.Equal(shape(p.Source), shape(s.Stream.Source)))
 }
 
 // shared returns a position that continued the one that weft 9dbf081 kept for all streams of

@@ -10,7 +10,7 @@ import (
 
 // Stream implements plugins.Follower for a reader.
 func (j Job) Stream() plugins.Stream {
-	s := plugins.Stream{Name: j.PositionName, Query: j.CustomSQL, Condition: j.Where, Column: j.IncrementName(), Start: string(j.StartLocation)}
+	s := plugins.Stream{Name: j.PositionName, Query: j.CustomSQL, Condition: j.Where, Column: j.IncrementName(), Start: new(string(j.StartLocation))}
 	if j.CustomSQL == "" {
 		for t := range j.tables() {
 			s.Tables = append(s.Tables, j.sourceName(t))
