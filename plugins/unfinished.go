@@ -19,8 +19,8 @@ type Unfinished interface {
 // settings may differ. A target then refuses the run if an unfinished one has written some of its
 // rows. The methods are called before Open, on a separate value.
 type Selector interface {
-	// SelectedRows describes which rows of which source are read. It is stored in the target, so it has
-	// no secret, and later versions must understand it. It is empty if the rows are unknown.
+	// SelectedRows describes which rows of which source are read. It is stored in the target, so it must
+	// have no secret, and later versions must understand it. It is empty if the rows are unknown.
 	SelectedRows() string
 	// Overlap compares the rows with the SelectedRows of another reader of the same plugin. It does
 	// not connect to the source.

@@ -18,6 +18,9 @@ func TestChangedJobBesideAnUnfinishedRun(t *testing.T) {
 	)
 	table := func(settings string) string { return sqliteSide(`"table": "a", ` + settings) }
 	increment := func(where string) string { return table(`"increColumn": "id", "where": "` + where + `"`) }
+	snapshot := func(day string) string {
+		return `"column": ["id", {"name": "day", "type": "long", "value": "` + day + `"}]`
+	}
 	query := func(texts ...string) string {
 		return side("sqlite", `"connection": [{"jdbcUrl": ["sqlite:${dir}/db"], "querySql": ["`+strings.Join(texts, `", "`)+`"]}]`)
 	}
@@ -40,16 +43,26 @@ func TestChangedJobBesideAnUnfinishedRun(t *testing.T) {
 			sqliteSide(`"table": "b"`):                                   allowed,
 			side("sqlite", `"url": "sqlite:${dir}/other", "table": "a"`): allowed,
 		}},
+		"snapshot of a day": {table(snapshot("1")), map[string]string{
+			table(snapshot("1") + `, "where": "id > 0"`): refused,
+			table(snapshot("2")):                         warned,
+		}},
+		"texts": {table(`"where": "typeof(day) = 'integer' AND 'hunter2' <> ''"`), map[string]string{
+			table(`"where": "typeof(day) IN ('integer', 'text')"`): refused,
+			table(`"where": "typeof(day) = 'text'"`):               allowed,
+		}},
 		"increment": {increment("day BETWEEN 4 AND 5"), map[string]string{
-			increment("day BETWEEN 5 AND 6"): refused,
-			increment("day BETWEEN 6 AND 7"): allowed,
+			increment("day BETWEEN 5 AND 6"):                                    refused,
+			table(snapshot("2") + `, "increColumn": "id", "where": "day >= 5"`): refused,
+			increment("day BETWEEN 6 AND 7"):                                    allowed,
 		}},
 		"query": {query(row(1), row(2), row(3), "SELECT id, day FROM a WHERE day = 5 AND id > 3"), map[string]string{
-			query("SELECT id, day + 0 AS day FROM a WHERE day = 5"): refused,
-			query("SELECT id, day FROM a WHERE day = 6"):            allowed,
+			query("SELECT id, abs(day) AS day FROM a WHERE day = 5"): refused,
+			query("SELECT id, day FROM a WHERE day = 6"):             allowed,
 		}},
 		"files": {files("in/1.csv", ""), map[string]string{
 			files("in/1.csv", `, "encoding": "GBK"`): refused,
+			files("in/*.csv", ""):                    warned,
 			files("in", ""):                          warned,
 			files("in/2.csv", ""):                    allowed,
 		}},
@@ -78,6 +91,9 @@ func TestChangedJobBesideAnUnfinishedRun(t *testing.T) {
 				t.Fatal(err)
 			}
 			_ = slow.Wait() // killed
+			if strings.Contains(l.contents(".", "db*"), "hunter2") {
+				t.Error("the target has a text of the job's condition")
+			}
 			for reader, want := range tt.next {
 				r, got := weft(t, nil, args(reader, 0)...), allowed
 				if r.code == errcode.ExitFailed && strings.Contains(r.stderr, errcode.Unfinished) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,11 +18,13 @@ var (
 )
 
 // SelectedRows implements plugins.Selector.
-func (r *Reader) SelectedRows() string { return r.search().SelectedRows("") }
+func (r *Reader) SelectedRows() string {
+	return r.search().SelectedRows(textfile.Constants(r.config.Column))
+}
 
 // Overlap implements plugins.Selector.
 func (r *Reader) Overlap(_ context.Context, selection string) plugins.Overlap {
-	return r.search().Overlap("", selection)
+	return r.search().Overlap(textfile.Constants(r.config.Column), selection)
 }
 
 // SourceName implements plugins.SourceNamer.

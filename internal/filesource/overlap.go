@@ -1,7 +1,11 @@
 package filesource
 
 import (
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -10,8 +14,8 @@ import (
 // selectedFiles is the stored form of plugins.Selector.SelectedRows.
 type selectedFiles struct {
 	Paths []string `json:"paths"`
-	// Filter is the text from which Search.Accept was made.
-	Filter string `json:"filter,omitempty"`
+	// Variant is a digest of the other settings that decide which rows the target gets.
+	Variant string `json:"variant"`
 }
 
 // locations returns the paths with their file systems; nil if one of them is invalid.
@@ -30,9 +34,10 @@ func (s Search) locations() (list []string) {
 	return list
 }
 
-// SelectedRows implements plugins.Selector for a reader. filter is the text from which Accept was made.
-func (s Search) SelectedRows(filter string) string {
-	text, err := json.Marshal(selectedFiles{Paths: s.locations(), Filter: filter})
+// SelectedRows implements plugins.Selector for a reader. variant has the other settings that
+// decide which rows the target gets: the filter of names, and the values of constant columns.
+func (s Search) SelectedRows(variant []string) string {
+	text, err := json.Marshal(selectedFiles{Paths: s.locations(), Variant: digest(variant)})
 	if err != nil {
 		panic(err) // strings always marshal
 	}
@@ -40,7 +45,7 @@ func (s Search) SelectedRows(filter string) string {
 }
 
 // Overlap implements plugins.Selector for a reader. It compares paths, and lists no files.
-func (s Search) Overlap(filter, selection string) (overlap plugins.Overlap) {
+func (s Search) Overlap(variant []string, selection string) plugins.Overlap {
 	var other selectedFiles
 	if json.Unmarshal([]byte(selection), &other) != nil {
 		return plugins.PossibleOverlap
@@ -48,14 +53,32 @@ func (s Search) Overlap(filter, selection string) (overlap plugins.Overlap) {
 	own := s.locations()
 	paths, otherPaths := setOf(own), setOf(other.Paths)
 	for _, location := range own {
-		if otherPaths[location] && filter == other.Filter {
+		if otherPaths[location] && digest(variant) == other.Variant {
 			return plugins.LikelyOverlap
 		}
 	}
-	if anyBelow(own, otherPaths) || anyBelow(other.Paths, paths) {
+	if anyBelow(own, otherPaths) || anyBelow(other.Paths, paths) || anyMatches(own, other.Paths) || anyMatches(other.Paths, own) {
 		return plugins.PossibleOverlap
 	}
 	return plugins.NoOverlap
+}
+
+func digest(texts []string) string {
+	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", texts)))
+}
+
+// anyMatches reports whether one of the locations matches one of the paths that are patterns.
+func anyMatches(locations, paths []string) bool {
+	for _, pattern := range paths {
+		matches := func(location string) bool {
+			ok, _ := path.Match(pattern, location) // a broken pattern is a plain name
+			return ok
+		}
+		if strings.ContainsAny(pattern, "*?[") && slices.ContainsFunc(locations, matches) {
+			return true
+		}
+	}
+	return false
 }
 
 func setOf(list []string) map[string]bool {

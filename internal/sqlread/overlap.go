@@ -2,15 +2,19 @@ package sqlread
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// selectedRows is the stored form of plugins.Selector.SelectedRows.
+// selectedRows is the stored form of plugins.Selector.SelectedRows. Its SQL is masked.
 type selectedRows struct {
+	// Labels is a digest of the constants among the columns, such as the day of a snapshot.
+	Labels       string           `json:"labels,omitempty"`
 	Condition    string           `json:"condition,omitempty"`
 	PositionName string           `json:"position,omitempty"`
 	Servers      []selectedServer `json:"servers"`
@@ -38,9 +42,9 @@ var unquoter = strings.NewReplacer("`", "", `"`, "", "[", "", "]", "", ";", "")
 
 func (r *Reader) selectedRows() selectedRows {
 	j := r.Job
-	rows := selectedRows{PositionName: j.PositionName}
+	rows, names := selectedRows{PositionName: j.PositionName, Labels: j.labels()}, byte(j.Quotes)
 	if !j.HasQueries() {
-		rows.Condition = j.Where
+		rows.Condition = masked(j.Where, names)
 	}
 	for _, e := range j.Ends {
 		rows.Servers = append(rows.Servers, selectedServer{Addresses: e.Addresses(), Scope: e.Scope(j.Session)})
@@ -49,7 +53,7 @@ func (r *Reader) selectedRows() selectedRows {
 	for s := range j.tables() {
 		source := selectedSource{Name: j.sourceName(s)}
 		if len(j.Ends[s.Endpoint].Queries) > 0 {
-			source.Query = j.RawQuery(s)
+			source.Query = masked(j.RawQuery(s), names)
 		}
 		if len(starts) > 0 {
 			source.From, starts = starts[0], starts[1:]
@@ -57,6 +61,58 @@ func (r *Reader) selectedRows() selectedRows {
 		rows.Servers[s.Endpoint].Sources = append(rows.Servers[s.Endpoint].Sources, source)
 	}
 	return rows
+}
+
+// labels returns a digest of the constant columns, and of the literals in the select lists.
+func (j Job) labels() string {
+	var literals []string
+	for _, spec := range j.Column {
+		if spec.Value != nil {
+			literals = append(literals, string(*spec.Value))
+		}
+	}
+	lists := []string{j.Computed()}
+	for _, e := range j.Ends {
+		lists = append(lists, e.Queries...)
+	}
+	for _, sql := range lists {
+		tokens, ok := lex(sql, byte(j.Quotes))
+		if !ok {
+			literals = append(literals, sql)
+		}
+		for _, t := range cut(tokens, "from")[0] {
+			if t.kind == textKind || t.kind == numberKind {
+				literals = append(literals, t.text)
+			}
+		}
+	}
+	slices.Sort(literals)
+	return digest(strings.Join(slices.Compact(literals), "\n"))
+}
+
+// masked replaces the texts in SQL by digests, because they may be keys or passwords. Numbers and
+// dates stay, so that ranges can be compared.
+func masked(sql string, names byte) string {
+	tokens, ok := lex(sql, names)
+	if !ok {
+		return digest(sql)
+	}
+	for i, t := range tokens {
+		if text := strings.ToLower(strings.TrimSpace(t.text)); t.kind == textKind && !isNumber(text) && !moment().MatchString(t.text) && !slices.Contains(ambiguous, text) {
+			tokens[i].text = digest(text)
+		}
+	}
+	return spell(tokens)
+}
+
+// digest returns a hash as a word of letters.
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	word := sum[:12]
+	for i, b := range word {
+		word[i] = 'a' + b%26
+	}
+	return string(word)
 }
 
 // SelectedRows implements plugins.Selector.
@@ -84,7 +140,8 @@ func (r *Reader) Overlap(ctx context.Context, selection string) plugins.Overlap 
 				continue
 			}
 			found := r.overlapOn(server, otherServer, own.Condition, other.Condition)
-			if server.Scope != otherServer.Scope { // one name may mean two tables
+			// In another scope one name may mean another table. Other labels make other rows of the target.
+			if server.Scope != otherServer.Scope || own.Labels != other.Labels && r.Grows() == "" {
 				found = min(found, plugins.PossibleOverlap)
 			}
 			overlap = max(overlap, found)

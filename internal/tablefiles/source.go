@@ -16,11 +16,16 @@ var (
 )
 
 // SelectedRows implements plugins.Selector.
-func (r *Reader) SelectedRows() string { return r.search().SelectedRows(r.config.FilterRegex) }
+func (r *Reader) SelectedRows() string { return r.search().SelectedRows(r.variant()) }
 
 // Overlap implements plugins.Selector.
 func (r *Reader) Overlap(_ context.Context, selection string) plugins.Overlap {
-	return r.search().Overlap(r.config.FilterRegex, selection)
+	return r.search().Overlap(r.variant(), selection)
+}
+
+// variant is that of filesource.Search.SelectedRows.
+func (r *Reader) variant() []string {
+	return append(textfile.Constants(r.config.Column), r.config.FilterRegex)
 }
 
 // SourceName implements plugins.SourceNamer.

@@ -83,3 +83,13 @@ func scalar(value any) string {
 	}
 	return ""
 }
+
+// Constants returns the values of the columns that have one.
+func Constants(columns []ColumnSpec) (values []string) {
+	for _, c := range columns {
+		if c.Value != nil {
+			values = append(values, *c.Value)
+		}
+	}
+	return values
+}
