@@ -134,9 +134,16 @@ func (r *Reader) Overlap(ctx context.Context, selection string) plugins.Overlap 
 	if own.PositionName != other.PositionName && own.PositionName != "" && other.PositionName != "" {
 		return plugins.NoOverlap // the user has set them apart
 	}
+	sameServer := func(a, b []string) bool {
+		if len(own.Servers) == 1 && len(other.Servers) == 1 {
+			return len(a) == 0 || sqlconn.SameServer(ctx, a, b)
+		}
+		// The names of many shards are not looked up: that would take two lookups for each pair.
+		return len(a) == 0 || slices.ContainsFunc(a, func(address string) bool { return slices.Contains(b, address) })
+	}
 	for _, server := range own.Servers {
 		for _, otherServer := range other.Servers {
-			if len(server.Addresses) > 0 && !sqlconn.SameServer(ctx, server.Addresses, otherServer.Addresses) {
+			if overlap == plugins.LikelyOverlap || !sameServer(server.Addresses, otherServer.Addresses) {
 				continue
 			}
 			found := r.overlapOn(server, otherServer, own.Condition, other.Condition)

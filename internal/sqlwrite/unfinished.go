@@ -137,7 +137,7 @@ func (w *Writer) unfinishedFinding(o other, overlap plugins.Overlap, past writte
 	case o.legacy:
 		reads = "of this job, made by an earlier weft, may read the same rows"
 	case overlap == plugins.PossibleOverlap:
-		reads = "of this job has other settings, may read some of the same rows"
+		reads = "of this job may read some of the same rows"
 	case past.sample != nil && past.sample.Unique:
 		effect = "rows that it has written are refused as duplicates"
 	default:
