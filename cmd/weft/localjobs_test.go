@@ -300,3 +300,11 @@ func TestHugeNameInAHeader(t *testing.T) {
 	write(t, filepath.Join(l.dir, "in"), "id,"+strings.Repeat("x", 3<<20)+"\n1,2\n")
 	l.run(side("csv", `"path": ["${dir}/in"], "header": true`), side("null", "")).want(t, errcode.ExitUsage, "column 2 has 3145728 bytes", "set header to false")
 }
+
+func TestSequenceFileIsRead(t *testing.T) {
+	l := newLocalJobs(t)
+	const header = "SEQ\x06\x03key\x19org.apache.hadoop.io.Text\x00\x00\x00\x00\x00\x000123456789abcdef"
+	write(t, filepath.Join(l.dir, "in"), header+"\x00\x00\x00\x05\x00\x00\x00\x01k\x031,a")
+	l.run(side("hdfs", `"path": "file://${dir}/in", "fileType": "sequence", "fieldDelimiter": ",", "column": ["*"]`),
+		side("print", `"fieldDelimiter": "|"`)).want(t, 0, "1|a")
+}

@@ -241,5 +241,7 @@ func (d *BatchDecoder) Finish(b *plugins.Batch) {
 		return
 	}
 	d.typing.Finish(b)
-	d.rows.shrink()
+	if d.rows != nil { // a sequenceDecoder has none
+		d.rows.shrink()
+	}
 }

@@ -75,7 +75,7 @@ func (d *sequenceDecoder) Next(b *plugins.Batch) error {
 			d.typing.EndRow(b, row.Raw, len(row.Raw))
 			continue
 		}
-		refusal.Raw = string(row.Raw)
+		refusal.Raw = rawLine(row.Raw)
 		refusal.Cause = fmt.Sprintf("%s at byte %d: %s", d.records.values.name, d.records.values.start, refusal.Cause)
 		b.Refuse(*refusal, len(row.Raw))
 	}
