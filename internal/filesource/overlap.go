@@ -52,10 +52,8 @@ func (s Search) Overlap(variant []string, selection string) plugins.Overlap {
 	}
 	own := s.locations()
 	paths, otherPaths := setOf(own), setOf(other.Paths)
-	for _, location := range own {
-		if otherPaths[location] && digest(variant) == other.Variant {
-			return plugins.LikelyOverlap
-		}
+	if digest(variant) == other.Variant && slices.ContainsFunc(own, func(location string) bool { return otherPaths[location] }) {
+		return plugins.LikelyOverlap
 	}
 	if anyBelow(own, otherPaths) || anyBelow(other.Paths, paths) || anyMatches(own, other.Paths) || anyMatches(other.Paths, own) {
 		return plugins.PossibleOverlap

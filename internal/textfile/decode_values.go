@@ -88,7 +88,7 @@ func (t *Typing) line(row int) []byte {
 
 // rawLine returns enough of a refused line for plugins.CutRaw.
 func rawLine(line []byte) string {
-	return string(line[:min(len(line), plugins.MaxRawValueBytes+1)])
+	return string(line[:min(len(line), keepRaw)])
 }
 
 // Finish converts the columns of b in place. Rows that have no value there leave
