@@ -7,7 +7,7 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(strip $(filter-out -trimpath,$(GOFLAGS)) -trimpath)
 
 .DEFAULT_GOAL := help
-.PHONY: help build install package test race fault matrix soak fuzz lint generate check demo bench profile clean
+.PHONY: help build install package test test-all test-long race fault matrix soak fuzz lint generate check demo bench profile clean
 
 help: ## print this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F'\t' '{printf "  make %-11s %s\n", $$1, $$2}'
@@ -32,26 +32,32 @@ package: ## build tar.gz, deb, rpm and the Airflow wheel in dist/
 	scripts/package $(VERSION)
 
 # The slowest packages start first. Three run at a time, because they mostly wait. internal/lint vets all packages.
-PACKAGES = $(if $(PKG),./$(PKG)/...,-vet=off ./test/fault ./test/secure ./test/e2e ./plugins/hive ./test/cluster ./plugins/... ./...)
-test: ## run all tests, with real servers (PKG=plugins/mysql: one system)
-	$(GO) test -timeout 80m -p 3 $(PACKAGES)
+packages = $(if $(PKG),./$(PKG)/...,-vet=off $(1) ./plugins/hive ./test/mainjob ./internal/lint ./plugins/... ./...)
+test: ## run lint and the short tests, with real servers (PKG=plugins/mysql: one folder; TESTFLAGS=-count=1: more flags)
+	$(GO) test -timeout 80m -p 3 $(TESTFLAGS) $(call packages)
+
+test-all: ## run the short and the long tests (PKG and TESTFLAGS as above)
+	$(GO) test -tags long -timeout 80m -p 3 $(TESTFLAGS) $(call packages,./test/fault ./test/secure ./test/e2e)
+
+test-long: ## run only the long tests (MINUTES=40: the suites that fit into this time)
+	GO='$(GO)' scripts/test-long $(MINUTES)
 
 race: ## run tests with the race detector (needs gcc)
-	CGO_ENABLED=1 $(GO) test -race -timeout 30m -p 2 ./am/... ./container/... ./internal/... ./plugins/... ./yarnrpc/...
+	CGO_ENABLED=1 $(GO) test -race -tags long -timeout 30m -p 2 ./am/... ./container/... ./internal/... ./plugins/... ./yarnrpc/...
 
 fault: ## run the long fault tests: simulations (SEEDS=10000), random kills (KILLS=100), ApplicationMaster kills (MASTERS=30); SECURE=1 runs all fault tests with Kerberos
 ifdef SECURE
-	$(GO) test -count=1 -timeout 0 -v ./test/fault -kerberos -skip WithKerberos
+	$(GO) test -tags long -count=1 -timeout 0 -v ./test/fault -kerberos -skip WithKerberos
 else
 	$(GO) test -count=1 -timeout 0 -run TestSimulation ./am -seeds $(or $(SEEDS),10000)
-	$(GO) test -count=1 -timeout 0 -v -run 'TestKilledRuns|TestF05' ./test/fault -kills $(or $(KILLS),100) -masters $(or $(MASTERS),30)
+	$(GO) test -tags long -count=1 -timeout 0 -v -run 'TestKilledRuns|TestF05' ./test/fault -kills $(or $(KILLS),100) -masters $(or $(MASTERS),30)
 endif
 
 matrix: ## copy a table with all types from every reader to every writer
 	$(GO) test -count=1 -timeout 0 -v ./test/matrix -systems 0
 
 soak: ## run jobs and inject a fault every 20 to 90 s (MINUTES=60)
-	$(GO) test -count=1 -timeout 0 -v -run TestSoak ./test/fault -soak $(or $(MINUTES),60)m
+	$(GO) test -tags long -count=1 -timeout 0 -v -run TestSoak ./test/fault -soak $(or $(MINUTES),60)m
 
 fuzz: ## run every fuzz target (SECONDS_EACH=5)
 	scripts/fuzz $(or $(SECONDS_EACH),5)
@@ -62,7 +68,7 @@ lint: ## check the coding rules, and run vet and staticcheck
 generate: ## update the generated files
 	$(GO) generate ./...
 
-check: build lint test race ## run build, lint, test and race before a release
+check: build lint test-all race ## run build, lint, test-all and race before a release
 
 demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: keep the servers running)
 	scripts/demo

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -189,4 +190,14 @@ func answerOne(conn net.Conn, answer func(string, thrift.Struct) (thrift.Struct,
 	}
 	_, err = conn.Write(out)
 	return err
+}
+
+func open(t *testing.T, uris ...string) *Client {
+	t.Helper()
+	c, err := New(Options{URIs: uris, User: "tester", CallTimeout: 20 * time.Second})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close() })
+	return c
 }

@@ -1,3 +1,5 @@
+//go:build long
+
 package metastore
 
 import (
@@ -23,16 +25,6 @@ func each(t *testing.T, test func(t *testing.T, h *cluster.Hive)) {
 	for _, version := range []cluster.HiveVersion{cluster.Hive4, cluster.Hive3} {
 		t.Run(string(version), func(t *testing.T) { test(t, shared.Hive(t, version)) })
 	}
-}
-
-func open(t *testing.T, uris ...string) *Client {
-	t.Helper()
-	c, err := New(Options{URIs: uris, User: "tester", CallTimeout: 20 * time.Second})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { c.Close() })
-	return c
 }
 
 var eventColumns = []Column{{"id", "bigint", ""}, {"note", "string", "free text"}}

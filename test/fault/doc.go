@@ -5,5 +5,5 @@
 //
 // The moments of the faults are random. A test logs its seed, and WEFT_SEED=n repeats it:
 //
-//	WEFT_SEED=42 go test ./test/fault -run KilledContainers -v
+//	WEFT_SEED=42 go test -tags long ./test/fault -run KilledContainers -v
 package fault

@@ -6,5 +6,5 @@
 //
 // Hive 3.1 and pyspark, which has 430 MB, take part only on request:
 //
-//	go test ./test/formats -run TestPeers -hive3 -spark venv/bin/python
+//	go test -tags long ./test/formats -run TestPeers -hive3 -spark venv/bin/python
 package formats

@@ -134,3 +134,7 @@ func readAsJSON(t *testing.T, reader, setting settings) []byte {
 	run(t, reader, files(out, jsonLines), setting).verified(t)
 	return contentOf(t, out)
 }
+
+func compress(codec string) settings { return settings{"compress": codec} }
+
+var nestedText = settings{"collectionDelimiter": `\002`}

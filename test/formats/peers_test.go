@@ -1,3 +1,5 @@
+//go:build long
+
 package formats
 
 import (
@@ -120,8 +122,6 @@ func (e exchange) read(t *testing.T, path string) []byte {
 	return readAsJSON(t, files(path, e.both), settings{"speed": settings{"channel": 2}})
 }
 
-func compress(codec string) settings { return settings{"compress": codec} }
-
 var int64Times = settings{"parquet": settings{"timestamps": "int64"}}
 
 func hiveColumnar(version cluster.HiveVersion) (all []exchange) {
@@ -154,10 +154,7 @@ func hadoopCodec(class string) settings {
 	return settings{"mapreduce.output.fileoutputformat.compress.codec": "org.apache.hadoop.io.compress." + class + "Codec"}
 }
 
-var (
-	nestedText = settings{"collectionDelimiter": `\002`}
-	plainText  = limits{without: "\r\n\x01\x02\x03\\", fullElements: true}
-)
+var plainText = limits{without: "\r\n\x01\x02\x03\\", fullElements: true}
 
 func hiveText(version cluster.HiveVersion) []exchange {
 	texts := limits{types: []string{"string", "string", "string"}, flat: true, noNull: true, without: "\r\n", stringID: true}

@@ -11,6 +11,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 )
 
@@ -83,10 +84,13 @@ func (r *Rig) Visible(t testing.TB, dir string) []string {
 	})
 }
 
-// Target returns a unique HDFS path for a test. Neither the folder nor its parent exists.
+// targets counts the calls of Target.
+var targets atomic.Int64
+
+// Target returns a new HDFS path, also if a test is repeated. Neither the folder nor its parent exists.
 func (r *Rig) Target(t testing.TB) string {
 	name := strings.NewReplacer("/", "-", " ", "-", "#", "-").Replace(t.Name())
-	return "/user/" + r.Hadoop.Superuser() + "/" + name + "/out"
+	return fmt.Sprintf("/user/%s/%s-%d/out", r.Hadoop.Superuser(), name, targets.Add(1))
 }
 
 // Quota limits the space below an HDFS folder, including replicas.

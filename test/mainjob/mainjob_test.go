@@ -1,0 +1,73 @@
+package mainjob
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/cluster/dataset"
+	"github.com/weft-hadoop/weft/test/rig"
+)
+
+var (
+	database cluster.Shared
+	program  = rig.Program{Points: true}
+)
+
+func TestMain(m *testing.M) {
+	code := database.Run(m)
+	if err := program.Close(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		code = 1
+	}
+	os.Exit(code)
+}
+
+func TestMainJob(t *testing.T) { onCluster(t, false) }
+
+func TestMainJobWithKerberos(t *testing.T) { onCluster(t, true) }
+
+// onCluster starts a Hadoop and submits the job twice: undisturbed, and with a killed ApplicationMaster.
+func onCluster(t *testing.T, kerberos bool) {
+	servers := cluster.Shared{Secure: kerberos, Options: cluster.HadoopOptions{NodeManagers: 1, AMExpiry: rig.Patience, NodeExpiry: rig.Patience}}
+	t.Cleanup(func() {
+		if err := servers.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	r := rig.New(t, servers.Hadoop(t), database.MariaDB(t), &program)
+	table := r.Table(t, dataset.Wide(), 6000)
+	submit := func(t *testing.T, run, target string) *rig.Running {
+		job := table.Job(target, 2, nil)
+		job.Setting["unitBytes"] = 300_000
+		return r.Start(t, rig.Call{Args: []string{"submit", job.File(t), "--run-id", run, "-o", "json"}})
+	}
+	succeeds := func(t *testing.T, weft *rig.Running, target string, masters int) {
+		if result := r.Succeeded(t, weft.Wait(t), target, table.Rows); result.AMAttempts != masters {
+			t.Errorf("%d ApplicationMasters, want %d", result.AMAttempts, masters)
+		}
+		table.Equal(t, r.Folder(target))
+	}
+	t.Run("undisturbed", func(t *testing.T) {
+		target := r.Target(t)
+		succeeds(t, submit(t, "undisturbed", target), target, 1)
+	})
+	t.Run("killed ApplicationMaster", func(t *testing.T) {
+		r.Hold(t)
+		target := r.Target(t)
+		weft := submit(t, "killed", target)
+		app := weft.Application(t, r, "killed")
+		weft.Until(t, rig.Patience, "the kill of the ApplicationMaster of "+app, func(context.Context) error {
+			containers, masters, err := r.Programs(app)
+			if err != nil || len(containers) == 0 || len(masters) == 0 {
+				return errors.Join(err, errors.New("it has no container yet"))
+			}
+			return masters[0].Kill()
+		})
+		r.Release(t)
+		succeeds(t, weft, target, 2)
+	})
+}
