@@ -63,7 +63,7 @@ func (d *decoder) Open(_ context.Context, file io.Reader, p fileformat.Piece, of
 	}
 	d.groups = d.file.Groups()
 	if d.bound, err = d.source.bind(d.fields, d.file.Columns(), p.Path, d.isStar); err != nil && len(d.groups) > 0 {
-		return filesource.Fatal(plugins.ReasonSchema, "open "+p.Path, "", err)
+		return d.source.mismatch("open "+p.Path, err)
 	}
 	d.row, d.group = 0, 0
 	for d.group < len(d.groups) && !p.IsWhole() && d.groups[d.group].Offset < p.Start {

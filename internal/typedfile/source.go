@@ -48,6 +48,13 @@ type Field struct {
 	Part     string
 	// DateFormat is the pattern of dates that the file has as text.
 	DateFormat string
+	// Cast, if not nil, converts the values of a column of a file as Hive does.
+	Cast func(from plugins.Column) (Caster, error)
+}
+
+// Caster converts the values of one column in place, as plugins.Converter does.
+type Caster interface {
+	Convert(v *plugins.Vector, refused *plugins.Refusals)
 }
 
 // everything says that all columns are wanted.
@@ -196,7 +203,18 @@ func missing(f *Field, columns []plugins.Column) error {
 	if f.In == "" {
 		what = fmt.Sprintf("number %d", f.Index)
 	}
-	return fmt.Errorf("the file has no column %s; it has %.300s", what, strings.Join(names, ", "))
+	return fmt.Errorf("%w %s; it has %.300s", errNoColumn, what, strings.Join(names, ", "))
+}
+
+var errNoColumn = errors.New("the file has no column")
+
+// mismatch is the error of a file whose columns do not fit the job.
+func (s *Source) mismatch(op string, err error) error {
+	hint := ""
+	if errors.Is(err, errNoColumn) && !s.MissingIsNull {
+		hint = `if the file is older than the column, give the reader "missingColumns": "null"`
+	}
+	return filesource.Fatal(plugins.ReasonSchema, op, hint, err)
 }
 
 // open reads the footer of a file.
@@ -317,7 +335,7 @@ func (s *Source) inspect(ctx context.Context, f filesource.File, fields []Field)
 		bound, err = s.bind(fields, typed.Columns(), f.Path(), s.everything())
 	}
 	if err != nil {
-		return nil, filesource.Fatal(plugins.ReasonSchema, "read "+f.Path(), "", err)
+		return nil, s.mismatch("read "+f.Path(), err)
 	}
 	if len(typed.Groups()) > 0 {
 		err = named("read "+f.Path(), typed.Seek(bound.places, 0, 0))

@@ -66,7 +66,8 @@ type ReaderConfig struct {
 	Address
 	Column          []Column `json:"column" doc:"names of columns, partition columns too; all if left out"`
 	PartitionFilter string   `json:"partitionFilter" weft:"alias=where" doc:"a condition on partition columns: dt >= '2026-03-01' and region in ('cn','us')"`
-	TruncateNanos   bool     `json:"truncateNanos" doc:"cut times in ORC, Parquet and Avro files to microseconds; else rows with nanoseconds are dirty"`
+	TruncateNanos   bool     `json:"truncateNanos" doc:"cut times to microseconds; else rows with nanoseconds are dirty"`
+	InvalidAsNull   bool     `json:"invalidAsNull" doc:"read NULL, as Hive does, for a value that is not of its column's type; else the row is dirty"`
 }
 
 // Validate implements plugins.Config.
