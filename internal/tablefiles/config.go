@@ -316,6 +316,7 @@ type ReaderConfig struct {
 	Column      []textfile.ColumnSpec `json:"column" doc:"fields by index, constants by value, folder names by isPart; [\"*\"] for all as texts"`
 	Compress    string                `json:"compress" doc:"the compression of text files whose names do not tell"`
 
+	SkipHeader     bool   `json:"skipHeader" doc:"DataX's name for headerLines 1"`
 	HeaderLines    int    `json:"headerLines" doc:"lines to skip at the start of each text file"`
 	MissingColumns string `json:"missingColumns" doc:"null: a column that a file or a line does not have is NULL; else that is an error, or the row is dirty"`
 
@@ -329,13 +330,21 @@ type ReaderConfig struct {
 // NewReaderConfig returns the defaults, which are those of a Hive table.
 func NewReaderConfig() *ReaderConfig { return &ReaderConfig{Place: newPlace()} }
 
-// DefaultsOf implements plugins.DialectConfig.
-func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) { c.dialect = d }
+// DefaultsOf implements plugins.DialectConfig. DataX's hdfsreader splits at commas.
+func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
+	c.dialect = d
+	if d == plugins.DialectDataX {
+		c.FieldDelimiter = ","
+	}
+}
 
 // Validate implements plugins.Config.
 func (c *ReaderConfig) Validate() []plugins.Finding {
 	if c.dialect == plugins.DialectDataX && strings.EqualFold(c.FileType, "csv") {
 		c.FileType = "text" // HdfsReader reads both with the same code
+	}
+	if c.SkipHeader {
+		c.HeaderLines = max(c.HeaderLines, 1)
 	}
 	findings := c.validate(nil)
 	bad := func(key, hint, format string, args ...any) {

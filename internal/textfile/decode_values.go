@@ -32,7 +32,7 @@ func Typed(c plugins.Column, d plugins.Dialect) plugins.Column {
 //
 // Not safe for concurrent use.
 type Typing struct {
-	columns []*plugins.Converter
+	columns []Converter
 	refused plugins.Refusals
 	spare   plugins.Vector
 	// lines holds the lines of the batch, spans where each of them is; last is the
@@ -49,8 +49,20 @@ func NewTyping(texts, columns []plugins.Column, zone *time.Location) (*Typing, e
 	if err != nil {
 		return nil, err
 	}
-	return &Typing{columns: c.Columns()}, nil
+	t := &Typing{}
+	for _, column := range c.Columns() {
+		t.columns = append(t.columns, column)
+	}
+	return t, nil
 }
+
+// Converter converts the texts of one column in place, as plugins.Converter does.
+type Converter interface {
+	Convert(v *plugins.Vector, refused *plugins.Refusals)
+}
+
+// ConvertWith replaces the converter of a column.
+func (d *BatchDecoder) ConvertWith(column int, c Converter) { d.typing.columns[column] = c }
 
 // Begin forgets the lines of the batch before.
 func (t *Typing) Begin() { t.lines, t.spans, t.last = t.lines[:0], t.spans[:0], nil }
