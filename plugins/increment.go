@@ -26,6 +26,11 @@ type Stream struct {
 	// Start is where the job wants its first run to start, as the job writes it; empty for all rows.
 	// It is nil if it is unknown, as in positions of earlier versions.
 	Start *string `json:"start,omitempty"`
+	// Inclusive says that the first run also reads the rows at Start.
+	Inclusive bool `json:"inclusive,omitempty"`
+	// Reread is the job's answer to whether a run reads the rows again that its writer removes. It is
+	// nil if the job gives none.
+	Reread *bool `json:"reread,omitempty"`
 }
 
 // Relation says how the rows of one Stream relate to those of another.
@@ -60,6 +65,14 @@ type Follower interface {
 type Widener interface {
 	// Widen returns a stream that has all rows of a and b, and maybe more. It does no I/O.
 	Widen(a, b Stream) Stream
+}
+
+// Locator is a Follower that can read a range of its column, for a back-fill or to load a window
+// again. It obeys Setup.Until.
+type Locator interface {
+	// Locate converts a value, written like the job's start, to the location that has this value in
+	// all tables.
+	Locate(ctx context.Context, value string) (string, error)
 }
 
 // Target says where a writer writes.

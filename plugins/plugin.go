@@ -101,6 +101,9 @@ type Setup struct {
 	// StartLocation is where an incremental reader continues, exclusive; empty
 	// at the first run.
 	StartLocation string
+	// Until is the location beyond which a Locator must not read; nil if there is none. An empty
+	// location selects no row.
+	Until *string
 	// Consistency is what the job asks of the source; "" is ConsistencySplit.
 	Consistency Consistency
 	// Survey is the answer of Surveyor.Survey, from the plan.

@@ -24,6 +24,12 @@ type Spec struct {
 	// and Writer that must not be shown, "/reader/password": what Resolve,
 	// Seal and Masked work on.
 	Secrets []string `json:"secrets,omitempty"`
+	// Variables has the values of the variables in Reader and Writer, except those in secrets.
+	Variables map[string]string `json:"variables,omitempty"`
+	// Range is set if the run is a back-fill.
+	Range *Range `json:"range,omitempty"`
+	// AcceptDeleted says that the operator has removed the rows of earlier runs that this run would write again.
+	AcceptDeleted bool `json:"accept_deleted,omitempty"`
 	// Resolved is true after Resolve and Unseal. The secrets are then values, even those that
 	// look like references.
 	Resolved bool `json:"-"`

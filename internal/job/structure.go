@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -41,6 +40,7 @@ func (l *loader) skeleton(root *jsontree.Node) {
 		l.spec.Reader = l.side(content, "reader")
 		l.spec.Writer = l.side(content, "writer")
 		l.checkIncrementalOverwrite(content)
+		l.noteVariables()
 	}
 }
 
@@ -325,46 +325,4 @@ func (l *loader) transformers(m *jsontree.Member) {
 		}
 		l.fail(at, CodeUnsupported, fmt.Sprintf("%s[%d]", path, i), fmt.Sprintf("transformer %q is not supported", name), hint)
 	}
-}
-
-// checkIncrementalOverwrite checks for an incremental reader with a writer that overwrites. Each run then
-// leaves only the new rows. That suits a table of changes. But it loses rows in a job that
-// relied on FlinkX, which stores no position and reads the whole table each time.
-func (l *loader) checkIncrementalOverwrite(content *jsontree.Node) {
-	column := content.At("reader.parameter.increColumn")
-	mode, key := overwriteSetting(content.At("writer.parameter"))
-	if column == nil || column.Text == "" || mode == nil {
-		return
-	}
-	path := contentPath + "writer.parameter." + key
-	start := content.At("reader.parameter.startLocation")
-	if l.Dialect == plugins.DialectFlinkX && key != "mode" && (start == nil || start.Text == "") {
-		l.fail(whole(mode), CodeUnsupported, path, "later runs would replace the whole table by the new rows alone: without startLocation, FlinkX reads all rows in every run, and weft only in the first",
-			"remove increColumn to load the whole table each time, or set startLocation to keep only the new rows in the target")
-		return
-	}
-	l.note(whole(mode), CodeApproximated, plugins.Warn, path, "after each run the target holds only the rows that are new since the previous run", "to keep the older rows, use a mode that does not delete them")
-}
-
-// emptying matches statements that empty a table.
-var emptying = lazyregexp.New(`(?i)^\s*(truncate\s|delete\s+from\s+\S+\s*;?\s*$)`)
-
-// overwriteSetting returns the writer's setting that deletes the old rows of the target.
-func overwriteSetting(writer *jsontree.Node) (n *jsontree.Node, key string) {
-	if mode := writer.Get("writeMode"); isOneOf(mode, "overwrite", "truncate") {
-		return mode, "writeMode"
-	}
-	if mode := writer.Get("mode"); isOneOf(mode, "staging") {
-		return mode, "mode" // the staging table takes the target's place
-	}
-	statements := writer.Get("preSql")
-	if statements == nil {
-		return nil, ""
-	}
-	for _, s := range append([]*jsontree.Node{statements}, statements.Items...) {
-		if emptying().MatchString(s.Text) {
-			return s, "preSql"
-		}
-	}
-	return nil, ""
 }

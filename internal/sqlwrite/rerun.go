@@ -4,17 +4,15 @@ import (
 	"context"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 var _ plugins.Repeater = (*Writer)(nil)
 
-// deletes matches a preSql that deletes rows. Jobs use it to load the same day again.
-var deletes = lazyregexp.New(`(?i)\b(delete|truncate)\b`)
-
+// deletesFirst reports whether preSql deletes rows of the target. Jobs use it to load the same day again.
 func (w *Writer) deletesFirst() bool {
-	return slices.ContainsFunc(w.Config.PreSQL.For(w.quoted(w.Target)), deletes().MatchString)
+	extent := w.Removes().Extent
+	return extent == plugins.RemovesAll || extent == plugins.RemovesSome
 }
 
 // Doubled implements plugins.Repeater. Inserted rows cannot be identified, so it assumes that they
