@@ -19,6 +19,8 @@ type Plan struct {
 	// Columns are the reader's columns, and Target the matching columns of the writer.
 	Columns []plugins.Column `json:"columns"`
 	Target  []plugins.Column `json:"target"`
+	// ToolSessions is that of plugins.Setup.
+	ToolSessions bool `json:"tool_sessions,omitempty"`
 	// Survey is what the writer has noted about its target; see plugins.Surveyor.
 	Survey string `json:"survey,omitempty"`
 	// Splits in the order of their ids.
@@ -32,6 +34,11 @@ type Plan struct {
 	// Stream is the stream that the run reads. It is nil if the reader has no streams, and in
 	// plans of weft 9dbf081.
 	Stream *Stream `json:"stream,omitempty"`
+}
+
+// toolSessions returns plugins.Setup.ToolSessions. A plan without columns is still being made.
+func (p *Plan) toolSessions(d plugins.Dialect) bool {
+	return p.ToolSessions || len(p.Columns) == 0 && plugins.RulesOf(d, "") != ""
 }
 
 // Stream identifies the source rows and the target of an incremental job. Each stream has
