@@ -15,6 +15,9 @@ import (
 // hiveLimit is how long a Hive may take to start. It needs 14 s on an idle machine, nearly all of it CPU time.
 const hiveLimit = 5 * time.Minute
 
+// HiveZone is the time zone of every Hive. It is not UTC, so that a wrong conversion shows. It had summer time from 1986 to 1991.
+const HiveZone = "Asia/Shanghai"
+
 // HiveOptions says what StartHive starts. The zero value is Hive 4 on the local file system.
 type HiveOptions struct {
 	// Version is Hive4 or Hive3; empty means Hive4.

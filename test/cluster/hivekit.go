@@ -189,6 +189,6 @@ func (k hiveKit) argv(dir, class string, args ...string) []string {
 
 // env is the whole environment of a Java program of Hive.
 func (k hiveKit) env(dir string) []string {
-	return []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC", "HOME=" + dir, "JAVA_HOME=" + k.jvm.home,
+	return []string{"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=" + HiveZone, "HOME=" + dir, "JAVA_HOME=" + k.jvm.home,
 		"HIVE_CONF_DIR=" + dir + "/conf", "METASTORE_CONF_DIR=" + dir + "/conf"}
 }

@@ -16,6 +16,22 @@ const queryLimit = 10 * time.Minute
 // Query runs statements in one session of HiveServer2 and returns the rows of the last one. Values are text, and NULL
 // is "NULL". Cast columns of other types to string.
 func (h *Hive) Query(ctx context.Context, statements ...string) ([][]string, error) {
+	values, err := h.Values(ctx, statements...)
+	var rows [][]string
+	for _, row := range values {
+		texts := make([]string, len(row))
+		for i, value := range row {
+			if texts[i] = "NULL"; value != nil {
+				texts[i] = *value
+			}
+		}
+		rows = append(rows, texts)
+	}
+	return rows, err
+}
+
+// Values is Query with nil for NULL.
+func (h *Hive) Values(ctx context.Context, statements ...string) ([][]*string, error) {
 	if h.ServerAddr == "" {
 		return nil, errors.New("query hive: it was started without HiveOptions.Queries")
 	}
@@ -33,7 +49,7 @@ func (h *Hive) Query(ctx context.Context, statements ...string) ([][]string, err
 		return nil, err
 	}
 	s.handle = open.Struct(3)
-	var rows [][]string
+	var rows [][]*string
 	for _, statement := range statements {
 		if rows, err = s.run(ctx, statement); err != nil {
 			return nil, fmt.Errorf("query hive: %q: %w", statement, err)
@@ -61,13 +77,13 @@ func (s *hiveSession) call(ctx context.Context, method string, request thrift.St
 }
 
 // run executes a statement synchronously and fetches its rows.
-func (s *hiveSession) run(ctx context.Context, statement string) ([][]string, error) {
+func (s *hiveSession) run(ctx context.Context, statement string) ([][]*string, error) {
 	done, err := s.call(ctx, "ExecuteStatement", thrift.Struct{{ID: 1, Value: s.handle}, {ID: 2, Value: statement}, {ID: 4, Value: false}})
 	if err != nil {
 		return nil, err
 	}
 	operation := done.Struct(2)
-	var rows [][]string
+	var rows [][]*string
 	if has, _ := operation.Get(3).(bool); has && !strings.HasPrefix(strings.ToUpper(statement), "SET ") {
 		for {
 			page, err := s.call(ctx, "FetchResults", thrift.Struct{{ID: 1, Value: operation}, {ID: 2, Value: int32(0)}, {ID: 3, Value: int64(10_000)}})
@@ -86,8 +102,8 @@ func (s *hiveSession) run(ctx context.Context, statement string) ([][]string, er
 }
 
 // rowsOf turns a TRowSet of columns into rows. A TColumn is a union of one field per type, each {values, bitmap of NULLs}.
-func rowsOf(set thrift.Struct) [][]string {
-	var rows [][]string
+func rowsOf(set thrift.Struct) [][]*string {
+	var rows [][]*string
 	for c, column := range set.Structs(3) {
 		if len(column) == 0 {
 			continue
@@ -102,9 +118,9 @@ func rowsOf(set thrift.Struct) [][]string {
 			if c == 0 {
 				rows = append(rows, nil)
 			}
-			text := fmt.Sprint(v)
+			text := new(fmt.Sprint(v))
 			if i/8 < len(nulls) && nulls[i/8]>>(i%8)&1 == 1 {
-				text = "NULL"
+				text = nil
 			}
 			rows[i] = append(rows[i], text)
 		}

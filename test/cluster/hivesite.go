@@ -87,6 +87,7 @@ func (l hiveLayout) hive() props {
 		"hive.support.concurrency": "false", "hive.txn.manager": "org.apache.hadoop.hive.ql.lockmgr.DummyTxnManager",
 		"hive.security.authorization.enabled": "false", "hive.stats.autogather": "false", "hive.stats.column.autogather": "false",
 		"hive.fetch.task.conversion": "more", "hive.fetch.task.aggr": "true", "hive.exec.submit.local.task.via.child": "false",
+		"hive.merge.mapfiles": "false", "mapreduce.client.completion.pollinterval": "50",
 		"hive.auto.convert.join": "false", "hive.exec.scratchdir": l.dir + "/scratch", "hive.exec.local.scratchdir": l.dir + "/tmp",
 		// Each session needs its own folder, because it deletes the folder when it ends.
 		"hive.downloaded.resources.dir": l.dir + "/tmp/${hive.session.id}_resources", "hive.querylog.location": l.dir + "/tmp",
@@ -103,7 +104,7 @@ appender.console.name = console
 appender.console.target = SYSTEM_ERR
 appender.console.layout.type = PatternLayout
 appender.console.layout.pattern = %d{ISO8601} %p %c{1}: %m%n
-rootLogger.level = INFO
+rootLogger.level = WARN
 rootLogger.appenderRefs = console
 rootLogger.appenderRef.console.ref = console
 logger.dn.name = DataNucleus
