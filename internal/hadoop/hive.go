@@ -41,7 +41,7 @@ var hiveKeys = map[string]string{
 }
 
 // addHive adds these settings to conf, from the hive-site.xml in HIVE_CONF_DIR or beside Hadoop's files.
-// Existing values win.
+// Existing values win. It also adds those that change how Hive reads tables.
 func addHive(conf *hadoopconf.Conf, lookup hadoopconf.LookupEnv) error {
 	for _, name := range []string{"HIVE_CONF_DIR", "HADOOP_CONF_DIR", "YARN_CONF_DIR"} {
 		dir, ok := lookup(name)
@@ -63,6 +63,11 @@ func addHive(conf *hadoopconf.Conf, lookup hadoopconf.LookupEnv) error {
 				value, ok = site.Lookup(newer)
 			}
 			if _, set := conf.Lookup(key); ok && !set {
+				conf.Set(key, value, file)
+			}
+		}
+		for _, key := range metastore.SiteKeys {
+			if value, ok := site.Lookup(key); ok {
 				conf.Set(key, value, file)
 			}
 		}
@@ -122,7 +127,10 @@ func openMetastore(conf *hadoopconf.Conf, who *login.Identity, user, uris string
 	if err != nil {
 		return nil, err
 	}
-	o := metastore.Options{URIs: addresses, User: user}
+	o := metastore.Options{URIs: addresses, User: user, Site: map[string]string{}}
+	for _, key := range metastore.SiteKeys {
+		o.Site[key] = conf.String(key, "")
+	}
 	if !secured {
 		return metastore.New(o)
 	}

@@ -29,6 +29,8 @@ type Options struct {
 	CallTimeout time.Duration
 	// Secure authenticates new connections, see thrift.SASL; nil for none.
 	Secure thrift.Secure
+	// Site has the values of SiteKeys that hive-site.xml or the job sets.
+	Site map[string]string
 }
 
 // Client calls a metastore. Many goroutines may use it. It makes one call at a time.
@@ -58,6 +60,20 @@ func New(o Options) (*Client, error) {
 
 // User is Options.User.
 func (c *Client) User() string { return c.o.User }
+
+// The settings of a site that change how Hive reads tables.
+const (
+	ORCByPosition    = "orc.force.positional.evolution"
+	ORCCaseSensitive = "orc.schema.evolution.case.sensitive"
+	ORCProleptic     = "orc.proleptic.gregorian.default"
+	ShortBooleans    = "hive.lazysimple.extended_boolean_literal"
+)
+
+// SiteKeys lists these settings.
+var SiteKeys = []string{ORCByPosition, ORCCaseSensitive, ORCProleptic, ShortBooleans}
+
+// Site is Options.Site.
+func (c *Client) Site() map[string]string { return c.o.Site }
 
 // Close closes the connection. The client may be used again.
 func (c *Client) Close() error {

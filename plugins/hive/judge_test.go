@@ -13,8 +13,10 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/hivetype"
+	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig"
 )
 
 // These functions bring the rows of SELECT * and those of the reader into one form.
@@ -58,7 +60,9 @@ func (w *world) readAll(table string, config ReaderConfig) (d delivery, _ error)
 	zone, err := time.LoadLocation(cluster.HiveZone)
 	must(w.t, err)
 	files := hadoop.NewFileSystems(func(string) (string, bool) { return "", false }, nil)
-	site := warehouse{Address: &config.Address, find: files.Opener, connect: files.Metastore}
+	site := warehouse{Address: &config.Address, find: files.Opener, connect: func(uris string, settings map[string]string) (*metastore.Client, error) {
+		return metastore.New(metastore.Options{URIs: []string{uris}, CallTimeout: rig.Patience, Site: settings})
+	}}
 	setup := plugins.Setup{Run: "run", Zone: zone, Log: slog.New(slog.DiscardHandler)}
 	planner := newReader(&config, setup, site)
 	defer planner.Close()
