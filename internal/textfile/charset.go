@@ -1,6 +1,7 @@
 package textfile
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -27,6 +28,12 @@ type Charset struct {
 	mark string
 	// open says that the name leaves the byte order to the file, as UTF-16 does.
 	open bool
+	// isASCII limits what is written. Such files are read as UTF-8.
+	isASCII bool
+	// wider names a related character set with more characters.
+	wider string
+	// isNotJavas says that Java has no character set of the name, or another one.
+	isNotJavas bool
 }
 
 // The character sets with a fixed byte order, which a byte order mark names.
@@ -46,7 +53,8 @@ var charsets = func() map[string]Charset {
 			all[name] = c
 		}
 	}
-	add(Charset{}, "utf8 cp65001 ascii usascii ansix341968 646 default")
+	add(Charset{}, "utf8 cp65001 default")
+	add(Charset{name: "US-ASCII", isASCII: true}, "ascii usascii ansix341968 646")
 	add(Charset{name: "UTF-8 with byte order mark", mark: "\xef\xbb\xbf"}, "utf8sig utf8bom")
 	// Java writes UTF-16 with the high byte first, and with a mark.
 	utf16 := utf16BE
@@ -62,26 +70,41 @@ var charsets = func() map[string]Charset {
 	add(utf32, "utf32 u32 ucs4 iso10646ucs4")
 	add(utf32LE, "utf32le")
 	add(utf32BE, "utf32be")
-	add(Charset{name: "GB18030", encoding: simplifiedchinese.GB18030}, "gb18030")
-	add(Charset{name: "GBK", encoding: simplifiedchinese.GBK}, "gbk gb2312 euccn cp936 ms936 936 windows936 mswin936 gb231280 chinese")
-	add(Charset{name: "HZ-GB-2312", encoding: simplifiedchinese.HZGB2312}, "hz hzgb hzgb2312")
-	add(Charset{name: "Big5", encoding: traditionalchinese.Big5}, "big5 big5hkscs big5tw csbig5 cp950 ms950 950 windows950 ms950hkscs")
-	add(Charset{name: "Shift_JIS", encoding: japanese.ShiftJIS}, "shiftjis sjis csshiftjis mskanji cp932 ms932 932 windows932 windows31j cswindows31j")
-	add(Charset{name: "EUC-JP", encoding: japanese.EUCJP}, "eucjp ujis cseucpkdfmtjapanese")
-	add(Charset{name: "ISO-2022-JP", encoding: japanese.ISO2022JP}, "iso2022jp csiso2022jp jis")
-	add(Charset{name: "EUC-KR", encoding: korean.EUCKR}, "euckr cp949 ms949 949 windows949 uhc korean ksc5601 ksc56011987 ksx1001")
-	add(Charset{name: "Windows-874", encoding: charmap.Windows874}, "tis620 cp874 ms874 874 windows874")
+	add(Charset{name: "GB18030", encoding: gb18030}, "gb18030 gb180302000 gb180302022")
+	add(Charset{name: "GB2312", encoding: gb2312, wider: "GB18030"}, "gb2312 euccn gb231280 gb23121980 chinese")
+	add(Charset{name: "GBK", encoding: gbk, wider: "GB18030"}, "gbk cp936 936 windows936")
+	add(Charset{name: "MS936", encoding: ms936, wider: "GB18030"}, "ms936 mswin936")
+	add(Charset{name: "HZ-GB-2312", encoding: simplifiedchinese.HZGB2312, isNotJavas: true}, "hz hzgb hzgb2312")
+	add(Charset{name: "Big5", encoding: big5, wider: "MS950_HKSCS"}, "big5 big5tw csbig5")
+	add(Charset{name: "Big5-HKSCS", encoding: big5HKSCS}, "big5hkscs big5hk")
+	add(Charset{name: "MS950", encoding: ms950, wider: "MS950_HKSCS"}, "ms950 windows950")
+	add(Charset{name: "MS950_HKSCS", encoding: ms950HKSCS}, "ms950hkscs")
+	add(Charset{name: "Shift_JIS", encoding: shiftJIS, wider: "Windows-31J"}, "shiftjis sjis csshiftjis mskanji")
+	add(Charset{name: "Windows-31J", encoding: ms932}, "ms932 windows932 windows31j cswindows31j")
+	add(Charset{name: "EUC-JP", encoding: eucJP}, "eucjp ujis cseucpkdfmtjapanese")
+	add(Charset{name: "ISO-2022-JP", encoding: iso2022JP{}}, "iso2022jp csiso2022jp jis")
+	add(Charset{name: "EUC-KR", encoding: eucKR, wider: "MS949"}, "euckr korean ksc5601 ksc56011987 ksx1001")
+	add(Charset{name: "MS949", encoding: korean.EUCKR}, "ms949 windows949 uhc")
+	add(Charset{name: "TIS-620", encoding: tis620, wider: "Windows-874"}, "tis620 iso885911")
+	add(Charset{name: "Windows-874", encoding: charmap.Windows874}, "ms874 windows874")
+	add(Charset{name: "IBM874", encoding: ibm874}, "ibm874")
+	for _, page := range []string{"874", "932", "949", "950"} { // Python means the code pages of Microsoft, Java those of IBM
+		c := all["ms"+page]
+		c.isNotJavas = true
+		add(c, page+" cp"+page)
+	}
 	add(Charset{name: "Macintosh", encoding: charmap.Macintosh}, "macroman macintosh mac")
-	add(Charset{name: "x-mac-cyrillic", encoding: charmap.MacintoshCyrillic}, "maccyrillic")
+	add(Charset{name: "x-mac-cyrillic", encoding: macCyrillic}, "maccyrillic")
 	add(Charset{name: "ISO-8859-1", encoding: charmap.ISO8859_1}, "latin1 latin l1 iso88591 88591 cp819 ibm819 819")
 	for _, e := range charmap.All { // ISO 8859-2, Windows 1252, IBM Code Page 437, KOI8-R
 		name := fmt.Sprint(e)
 		key := plainName(name)
+		e = asInJava(e)
 		if _, ok := all[key]; !ok {
 			add(Charset{name: name, encoding: e}, key)
 		}
 		for _, prefix := range []string{"windows", "ibmcodepage", "iso"} {
-			if number, ok := strings.CutPrefix(key, prefix); ok && number != "" && strings.Trim(number, "0123456789") == "" {
+			if number, ok := strings.CutPrefix(key, prefix); ok && number != "" && all[number].name == "" && strings.Trim(number, "0123456789") == "" {
 				add(Charset{name: name, encoding: e}, number+" cp"+number+" ibm"+number+" windows"+number)
 			}
 		}
@@ -91,6 +114,16 @@ var charsets = func() map[string]Charset {
 	}
 	return all
 }()
+
+// asInJava returns the character set that Java has for one of x/text.
+func asInJava(e encoding.Encoding) encoding.Encoding {
+	others := map[encoding.Encoding]encoding.Encoding{
+		simplifiedchinese.GBK: gbk, simplifiedchinese.GB18030: gb18030, traditionalchinese.Big5: big5,
+		japanese.ShiftJIS: shiftJIS, japanese.EUCJP: eucJP, japanese.ISO2022JP: iso2022JP{}, korean.EUCKR: eucKR,
+		charmap.KOI8U: koi8U, charmap.Windows1255: windows1255, charmap.MacintoshCyrillic: macCyrillic,
+	}
+	return cmp.Or(others[e], e)
+}
 
 // plainName normalizes a name: it removes case, punctuation and the prefix x-.
 func plainName(name string) string {
@@ -111,7 +144,7 @@ func FindCharset(name string) (Charset, error) {
 	}
 	for _, find := range []func(string) (encoding.Encoding, error){ianaindex.IANA.Encoding, ianaindex.MIME.Encoding, htmlindex.Get} {
 		if e, err := find(name); err == nil && e != nil && e != encoding.Replacement {
-			return Charset{name: name, encoding: e}, nil
+			return Charset{name: name, encoding: asInJava(e)}, nil
 		}
 	}
 	return Charset{}, fmt.Errorf("character set %q is not known: use a name such as UTF-8, UTF-16, GB18030, Big5, Shift_JIS, ISO-8859-1 or Windows-1252", name)
@@ -140,12 +173,21 @@ func (c Charset) width() int {
 	return len(feed)
 }
 
-// decoding returns the encoding for reading. Files declared as GBK often use its superset GB18030.
-func (c Charset) decoding() encoding.Encoding {
-	if c.encoding == simplifiedchinese.GBK {
-		return simplifiedchinese.GB18030
+// SuitsHive reports whether Hive reads text files of the character set. It finds their line ends before it decodes them.
+func (c Charset) SuitsHive() bool {
+	feed, err := c.Append(nil, []byte("\n"))
+	return err == nil && string(feed) == "\n" && c.mark == "" && !c.isNotJavas
+}
+
+// newEncoder returns nil if every text is written as it is.
+func (c Charset) newEncoder() *encoding.Encoder {
+	switch {
+	case c.isASCII:
+		return ascii.NewEncoder()
+	case c.encoding == nil:
+		return nil
 	}
-	return c.encoding
+	return c.encoding.NewEncoder()
 }
 
 // Mark returns the bytes that a written file begins with; usually none.
@@ -154,10 +196,11 @@ func (c Charset) Mark() string { return c.mark }
 // Append appends text, which is UTF-8, to dst in the character set. Characters that do
 // not exist there are an error; see Refuse.
 func (c Charset) Append(dst, text []byte) ([]byte, error) {
-	if c.encoding == nil {
+	encoder := c.newEncoder()
+	if encoder == nil {
 		return append(dst, text...), nil
 	}
-	encoded, err := c.encoding.NewEncoder().Bytes(text)
+	encoded, err := encoder.Bytes(text)
 	if err != nil {
 		return dst, fmt.Errorf("write in %s: %w", c, err)
 	}
@@ -166,10 +209,14 @@ func (c Charset) Append(dst, text []byte) ([]byte, error) {
 
 // Refuse refuses the rows of b that hold a character which does not exist in c.
 func (c Charset) Refuse(b *plugins.Batch, columns []plugins.Column, refused *plugins.Refusals) {
-	if c.encoding == nil {
+	encoder := c.newEncoder()
+	if encoder == nil {
 		return
 	}
-	encoder := c.encoding.NewEncoder()
+	way := "UTF-8"
+	if c.wider != "" {
+		way = c.wider + " or UTF-8"
+	}
 	for i := range b.Columns {
 		v := &b.Columns[i]
 		if v.Kind != plugins.KindString && v.Kind != plugins.KindJSON {
@@ -181,7 +228,7 @@ func (c Charset) Refuse(b *plugins.Batch, columns []plugins.Column, refused *plu
 		for row := range b.Rows {
 			if _, err := encoder.Bytes(v.Bytes(row)); err != nil {
 				refused.Add(plugins.RowError{Index: row, Column: columns[i].Name, Code: plugins.RowEncoding,
-					Cause: fmt.Sprintf("%.60q holds a character that does not exist in %s: write UTF-8", v.Bytes(row), c)})
+					Cause: fmt.Sprintf("%.60q holds a character that does not exist in %s: write %s", v.Bytes(row), c, way)})
 			}
 		}
 	}

@@ -13,6 +13,6 @@ func (c Charset) Decode(text []byte) (decoded []byte, ok bool) {
 	if c.encoding == nil {
 		return text, plugins.ValidUTF8(text)
 	}
-	decoded, err := c.decoding().NewDecoder().Bytes(text)
+	decoded, err := c.encoding.NewDecoder().Bytes(text)
 	return decoded, err == nil && !bytes.ContainsRune(decoded, utf8.RuneError)
 }

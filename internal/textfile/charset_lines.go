@@ -46,7 +46,7 @@ const lineDecoderBytes = 64 << 10
 // newLineDecoder returns a decoder of r. source and text are the start offsets of its input and
 // output.
 func newLineDecoder(r io.Reader, c Charset, text, source int64, places bool) (*lineDecoder, error) {
-	e := c.decoding()
+	e := c.encoding
 	d := &lineDecoder{r: r, decoder: e.NewDecoder(), encoder: e.NewEncoder(),
 		raw: make([]byte, lineDecoderBytes), text: text, source: source}
 	var ferr, berr error

@@ -55,7 +55,7 @@ func TestFindCharset(t *testing.T) {
 			if want == "" {
 				continue
 			}
-			if got, err := c.decoding().NewDecoder().String(text); got != want || err != nil {
+			if got, err := c.encoding.NewDecoder().String(text); got != want || err != nil {
 				t.Errorf("%s reads %q, %v; want %q", name, got, err, want)
 			}
 		}
