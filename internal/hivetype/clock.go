@@ -1,6 +1,7 @@
 package hivetype
 
 import (
+	"math"
 	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -30,6 +31,28 @@ func WriterZone(name string) *time.Location {
 	return nil
 }
 
+// IsUTC says that a zone never differs from UTC.
+func IsUTC(zone *time.Location) bool {
+	if zone == nil {
+		return true
+	}
+	t := time.Unix(0, 0).In(zone)
+	_, offset := t.Zone()
+	start, end := t.ZoneBounds()
+	return offset == 0 && start.IsZero() && end.IsZero()
+}
+
+// NamedInJava returns the zone under a name that Java knows; UTC for the zone of the machine, which has no name.
+func NamedInJava(zone *time.Location) *time.Location {
+	if zone == nil || zone == time.Local {
+		return time.UTC
+	}
+	if name, ok := map[string]string{"EST": "-05:00", "MST": "-07:00", "HST": "-10:00", "ROC": "Asia/Taipei"}[zone.String()]; ok {
+		return WriterZone(name)
+	}
+	return zone
+}
+
 // FirstGregorianDay is 1582-10-15 in days since 1970.
 const FirstGregorianDay = -141_427
 
@@ -50,14 +73,55 @@ func (c Clock) Date(days int64) int64 {
 // Time returns the time that the writer meant by a number of microseconds since 1970.
 func (c Clock) Time(micros int64) int64 {
 	if c.Zone != nil && c.Zone != time.UTC {
-		_, offset := time.UnixMicro(micros).In(c.Zone).Zone()
-		micros += int64(offset) * 1e6
+		_, offset := time.UnixMicro(c.gregorian(micros)).In(c.Zone).Zone()
+		return c.gregorian(micros) + int64(offset)*1e6
 	}
+	return c.gregorian(micros)
+}
+
+// gregorian returns the time that has the same date in the Gregorian calendar.
+func (c Clock) gregorian(micros int64) int64 {
 	if !c.IsJulian || micros >= FirstGregorianDay*microsPerDay {
 		return micros
 	}
 	days := (micros+1)/microsPerDay - 1
 	return micros + (c.Date(days)-days)*microsPerDay
+}
+
+// Stamper is the opposite of Clock.Time, for a clock with a zone. One goroutine uses it at a time.
+type Stamper struct {
+	Clock
+	// The times in [from, until) have the offset. Neighbouring rows are close in time.
+	from, until, offset int64
+}
+
+// Stamp returns the number that stands for a time. There is none for a time that the zone or the calendar skips.
+func (s *Stamper) Stamp(wall int64) (micros int64, ok bool) {
+	if wall >= s.from && wall < s.until {
+		return wall - s.offset, true
+	}
+	w := time.UnixMicro(wall).UTC()
+	t := time.Date(w.Year(), w.Month(), w.Day(), w.Hour(), w.Minute(), w.Second(), w.Nanosecond(), s.Zone)
+	if micros = t.UnixMicro(); s.IsJulian && micros < FirstGregorianDay*microsPerDay {
+		// The calendars drift apart so slowly that a guess is at most a day off.
+		guess := 2*micros - s.gregorian(micros)
+		for _, candidate := range [...]int64{guess + microsPerDay, guess, guess - microsPerDay} {
+			if s.Time(candidate) == wall {
+				return candidate, true
+			}
+		}
+		return 0, false
+	}
+	if s.Time(micros) != wall {
+		return 0, false
+	}
+	if start, end := t.ZoneBounds(); !start.IsZero() {
+		s.from, s.until, s.offset = start.UnixMicro()+2*microsPerDay, math.MaxInt64, wall-micros
+		if !end.IsZero() {
+			s.until = end.UnixMicro() - 2*microsPerDay
+		}
+	}
+	return micros, true
 }
 
 // Kind returns the kind of the results of Time. Without a zone they are still instants.

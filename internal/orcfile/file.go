@@ -32,6 +32,9 @@ func classed(err error) error {
 	if errors.As(err, &damage) {
 		return &plugins.Error{Class: plugins.Fatal, Err: err, Hint: "copy or make the file again"}
 	}
+	if errors.Is(err, errors.ErrUnsupported) {
+		return &plugins.Error{Class: plugins.Fatal, Err: err, Hint: "let the program that wrote the file make a copy with orc.write.format=0.12, zlib and the types of Hive"}
+	}
 	return err
 }
 

@@ -178,3 +178,21 @@ func TestOptions(t *testing.T) {
 		}
 	}
 }
+
+// Hive 3.1 shows NULL for a column whose name has capitals in the file.
+func TestNamesAreInLowerCase(t *testing.T) {
+	var columns []plugins.Column
+	for _, name := range []string{"ID", "userName", "a", "A"} {
+		columns = append(columns, plugins.Column{Name: name, Kind: plugins.KindString})
+	}
+	var out bytes.Buffer
+	w, err := Format.Create(&out, columns, fileformat.TypedOptions{})
+	if err != nil || w.Close() != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []string{"id", "username", "a", "A"} {
+		if got := openBytes(t, out.Bytes()).Columns()[i].Name; got != want {
+			t.Errorf("column %d is %q, want %q", i, got, want)
+		}
+	}
+}

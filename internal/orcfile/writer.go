@@ -39,6 +39,7 @@ func create(file io.Writer, columns []plugins.Column, o fileformat.TypedOptions)
 	w := &writer{vectors: make([]orc.Vector, len(columns))}
 	rows := &orc.Type{Kind: orc.Struct}
 	settings := orc.WriterOptions{Compression: options.compression, StripeBytes: stripeBytes}
+	rows.Names = namesInFile(columns)
 	number := 1
 	for _, c := range columns {
 		t, err := hivetype.TypeOf(c)
@@ -56,7 +57,7 @@ func create(file io.Writer, columns []plugins.Column, o fileformat.TypedOptions)
 			}
 		}
 		w.columns = append(w.columns, column{typ: typ, nested: values})
-		rows.Names, rows.Children = append(rows.Names, c.Name), append(rows.Children, typ)
+		rows.Children = append(rows.Children, typ)
 		isSame := func(name string) bool { return strings.EqualFold(name, c.Name) }
 		if i := slices.IndexFunc(options.bloom, isSame); i >= 0 {
 			settings.BloomFilters = append(settings.BloomFilters, number)
@@ -69,6 +70,22 @@ func create(file io.Writer, columns []plugins.Column, o fileformat.TypedOptions)
 	}
 	w.Writer, err = orc.NewWriter(file, rows, settings)
 	return w, err
+}
+
+// namesInFile returns the names in lower case, because Hive 3.1 finds no others. Names that differ only in
+// their case stay as they are.
+func namesInFile(columns []plugins.Column) []string {
+	names, uses := make([]string, len(columns)), map[string]int{}
+	for i, c := range columns {
+		names[i] = strings.ToLower(c.Name)
+		uses[names[i]]++
+	}
+	for i, c := range columns {
+		if uses[names[i]] > 1 {
+			names[i] = c.Name
+		}
+	}
+	return names
 }
 
 // Write implements fileformat.TypedWriter.
@@ -151,7 +168,7 @@ func (c *column) decimal(source *plugins.Vector, i int) (low, high int64, err er
 }
 
 // refuse implements TypedFormat.Refuse.
-func refuse(c plugins.Column, v *plugins.Vector, refused *plugins.Refusals) {
+func refuse(_ fileformat.TypedOptions, c plugins.Column, v *plugins.Vector, refused *plugins.Refusals) {
 	const lastSecond = `"1969-12-31 23:59:59.`
 	var isBad func(row int) bool
 	switch {

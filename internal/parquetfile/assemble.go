@@ -16,7 +16,9 @@ type assembler struct {
 	chunks []*chunk
 }
 
-var errTooLarge = errors.New("a nested value is too large")
+func tooLarge() error {
+	return unsupported("with smaller values", "a nested value has more than %d elements or %d bytes", maxValues, maxPartBytes)
+}
 
 // assembly is a part of the column.
 type assembly struct {
@@ -82,7 +84,7 @@ func (a *assembler) read(dst *plugins.Vector) (int, error) {
 	}
 	before := len(dst.Data)
 	if dst.Data = a.text.Append(dst.Data); len(dst.Data) > math.MaxInt32 {
-		return 0, a.root.first.where(a.root.first.at, errTooLarge)
+		return 0, a.root.first.where(a.root.first.at, tooLarge())
 	}
 	dst.EndValue()
 	return len(dst.Data) - before, nil
@@ -104,7 +106,7 @@ func (s *assembly) read() error {
 			s.chunk.append(&s.values.Leaf, 1)
 		}
 		if len(s.values.Leaf.Data) > maxPartBytes {
-			return s.chunk.where(s.chunk.at, errTooLarge)
+			return s.chunk.where(s.chunk.at, tooLarge())
 		}
 		s.chunk.pass()
 		return nil
@@ -128,7 +130,7 @@ func (s *assembly) read() error {
 		}
 		s.values.Lengths[place]++
 		if s.values.Parts[0].Len() > maxValues {
-			return s.first.where(s.first.at, errTooLarge)
+			return s.first.where(s.first.at, tooLarge())
 		}
 		repetition, _, more, err := s.first.peek()
 		if err != nil {

@@ -73,8 +73,7 @@ func (c *chunk) bytes(n int) ([]byte, error) {
 // where adds the place of the page to an error.
 func (c *chunk) where(at int64, err error) error {
 	err = fmt.Errorf("row group %d, column %q, page at byte %d: %w", c.group, c.name, at, err)
-	var unread readError
-	if errors.As(err, &unread) {
+	if errors.As(err, new(readError)) || errors.As(err, new(*plugins.Error)) {
 		return err
 	}
 	return damaged(err)
@@ -149,7 +148,7 @@ func (c *chunk) nextPage(skip int64) (skipped int64, err error) {
 			return skipped, c.where(start, fmt.Errorf("%d values, of %d that are left", count, c.left))
 		}
 		if size := max(h.CompressedPageSize, h.UncompressedPageSize); count > maxValues || size > maxPartBytes {
-			return skipped, c.where(start, fmt.Errorf("it has %d values in %d bytes; the limits are %d and %d", count, size, maxValues, maxPartBytes))
+			return skipped, c.where(start, unsupported("with smaller pages and values", "it has more than %d values or %d bytes", maxValues, maxPartBytes))
 		}
 		c.left -= count
 		if h.Type != format.DictionaryPage && count <= skip-skipped {
@@ -182,7 +181,7 @@ func (c *chunk) nextPage(skip int64) (skipped int64, err error) {
 // checkEncodings compares the header of a page, which has no checksum, with the footer. It does
 // that only for files of weft, whose footers are known to list every encoding.
 func (c *chunk) checkEncodings(h format.DataPageHeader) error {
-	if c.file.meta.CreatedBy != createdBy {
+	if !isOwn(&c.file.meta) {
 		return nil
 	}
 	for _, s := range c.file.meta.RowGroups[c.group].Columns[c.leaf].MetaData.EncodingStats {

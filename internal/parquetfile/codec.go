@@ -157,7 +157,7 @@ func (d *decompressor) stream(id format.CompressionCodec, dst, src []byte, size 
 		}
 		r = d.brotli
 	default:
-		err = errors.New("this compression is not supported")
+		err = unsupported("with snappy, gzip or zstd", "the file has this compression")
 	}
 	if err != nil {
 		return dst, err

@@ -13,6 +13,7 @@ import (
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
 
+	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -27,6 +28,8 @@ type column struct {
 	physical format.Type
 	// size of a value in bytes; 0 for byte arrays, which have their length before them.
 	size int
+	// stamper converts the values of INT96, if it has a zone.
+	stamper hivetype.Stamper
 
 	// The open page: levels of all values, and those that are not NULL in PLAIN encoding. Bits
 	// are bytes until the page ends.
@@ -76,7 +79,7 @@ func (w *writer) newColumn(e format.SchemaElement, c plugins.Column, l levels, p
 	case format.Int64, format.Double:
 		result.size = 8
 	case format.Int96:
-		result.size = 12
+		result.size, result.stamper.Clock = 12, w.options.clock
 	case format.FixedLenByteArray:
 		result.size = int(e.TypeLength.V)
 	}
@@ -125,6 +128,9 @@ func (c *column) append(v *plugins.Vector, from, to int) {
 		}
 	case format.Int96:
 		for _, x := range v.Ints[from:to] {
+			if c.stamper.Zone != nil {
+				x, _ = c.stamper.Stamp(x) // refuse has looked at it
+			}
 			dst = appendInt96(dst, x)
 		}
 	case format.Float:

@@ -43,9 +43,13 @@ func damaged(err error) error {
 	return &plugins.Error{Class: plugins.Fatal, Err: err, Hint: "copy or make the file again"}
 }
 
-func encrypted(what string) error {
-	return &plugins.Error{Class: plugins.Fatal, Err: fmt.Errorf("%s is encrypted", what), Hint: "write a copy without encryption, for example with Spark"}
+// unsupported is the error of an intact file that weft cannot read. copy says how a readable copy differs.
+func unsupported(copy, format string, args ...any) error {
+	return &plugins.Error{Class: plugins.Fatal, Err: fmt.Errorf(format+", which is not supported", args...),
+		Hint: "write a copy " + copy + ", for example with Spark"}
 }
+
+func encrypted(what string) error { return unsupported("without encryption", "%s is encrypted", what) }
 
 func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.TypedFile, error) {
 	f := &file{r: r, size: size}
@@ -53,7 +57,11 @@ func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.Type
 	if err != nil {
 		return nil, err
 	}
-	if err := guard(func() error { return thrift.Unmarshal(new(thrift.CompactProtocol), footer, &f.meta) }); err != nil {
+	err = guard(func() error { return thrift.Unmarshal(new(thrift.CompactProtocol), footer, &f.meta) })
+	if err != nil && f.meta.EncryptionAlgorithm.Value != nil { // a signature follows the footer
+		return nil, encrypted("the file")
+	}
+	if err != nil {
 		return nil, damaged(fmt.Errorf("the footer at byte %d is broken: %w", size-8-int64(len(footer)), err))
 	}
 	for _, e := range f.meta.Schema {
@@ -67,7 +75,7 @@ func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.Type
 	}
 	f.leaves = tree.leaves
 	for _, leaf := range f.leaves {
-		if leaf.definition == 0 && f.meta.CreatedBy == createdBy { // weft writes only optional columns
+		if leaf.definition == 0 && isOwn(&f.meta) { // weft writes only optional columns
 			return nil, damaged(fmt.Errorf("the footer wrongly says that the column %q is required", leaf.name))
 		}
 	}
@@ -94,8 +102,10 @@ func (f *file) footer() ([]byte, error) {
 		return nil, encrypted("the file")
 	case string(end[4:]) != magic:
 		return nil, damaged(fmt.Errorf("it is not a Parquet file, or its end is missing: the last bytes are %q", end[4:]))
-	case length > min(f.size-12, maxPartBytes):
-		return nil, damaged(fmt.Errorf("a footer of %d bytes is larger than the file or than %d", length, maxPartBytes))
+	case length > f.size-12:
+		return nil, damaged(fmt.Errorf("a footer of %d bytes is larger than the file", length))
+	case length > maxPartBytes:
+		return nil, unsupported("in smaller files", "the footer has more than %d bytes", maxPartBytes)
 	}
 	footer := make([]byte, length)
 	return footer, f.readAt(footer, f.size-8-length)
@@ -139,7 +149,7 @@ func (f *file) checkGroups() error {
 				return encrypted(fmt.Sprintf("column %q", f.leaves[j].name))
 			}
 			if c.FilePath != "" {
-				return damaged(fmt.Errorf("column %q is in another file, %s", f.leaves[j].name, c.FilePath))
+				return unsupported("with all columns in one file", "column %q is in the other file %s", f.leaves[j].name, c.FilePath)
 			}
 			start := chunkStart(&c.MetaData)
 			if start < 0 || c.MetaData.TotalCompressedSize < 0 || start > f.size-c.MetaData.TotalCompressedSize {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
+	"github.com/weft-hadoop/weft/internal/hivetype"
 )
 
 // Format is Parquet, for the list of package typedfile.
@@ -17,6 +18,7 @@ var Format = fileformat.TypedFormat{
 		_, err := parseOptions(o)
 		return err
 	},
+	Refuse: refuse,
 	Create: create,
 	Open:   open,
 }
@@ -26,6 +28,8 @@ type options struct {
 	codec codec
 	// int64Times stores TIMESTAMP as INT64, not as INT96.
 	int64Times bool
+	// clock turns TIMESTAMP into INT96. The zero Clock stores the wall clock.
+	clock hivetype.Clock
 	// isPlain leaves out dictionaries.
 	isPlain bool
 }
@@ -36,6 +40,7 @@ func parseOptions(o fileformat.TypedOptions) (options, error) {
 	if result.codec, ok = codecs[o.Compress]; !ok {
 		return result, fmt.Errorf("compression %q does not exist in Parquet: use snappy, gzip, zstd, lz4 or none", o.Compress)
 	}
+	zone := o.Zone
 	for key, value := range o.Settings {
 		text := strings.ToLower(fmt.Sprint(value))
 		allowed := []string{"true", "false"}
@@ -45,12 +50,24 @@ func parseOptions(o fileformat.TypedOptions) (options, error) {
 			result.int64Times = text == "int64"
 		case "dictionary":
 			result.isPlain = text == "false"
+		case "julian":
+			result.clock.IsJulian = text == "true"
+		case "timezone":
+			if zone = hivetype.WriterZone(fmt.Sprint(value)); zone == nil {
+				return result, fmt.Errorf("parquet.timezone is %q: use a name such as UTC or Asia/Shanghai", value)
+			}
+			continue
 		default:
-			return result, fmt.Errorf("a writer of parquet has no setting %q: it has timestamps and dictionary", key)
+			return result, fmt.Errorf("a writer of parquet has no setting %q: it has timestamps, timezone, julian and dictionary", key)
 		}
 		if !slices.Contains(allowed, text) {
 			return result, fmt.Errorf("parquet.%s is %q: use %s", key, text, strings.Join(allowed, " or "))
 		}
+	}
+	if result.int64Times {
+		result.clock = hivetype.Clock{}
+	} else if !hivetype.IsUTC(zone) || result.clock.IsJulian {
+		result.clock.Zone = hivetype.NamedInJava(zone)
 	}
 	return result, nil
 }

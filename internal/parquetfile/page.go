@@ -185,7 +185,7 @@ func (p *page) decodePlain(v *plugins.Vector, b *branch, encoding format.Encodin
 	case encoding == format.ALP && (physical == format.Float || physical == format.Double):
 		return decodeALP(v, physical, data, count)
 	default:
-		return fmt.Errorf("the encoding %s of %s is not supported", encoding, physical)
+		return unsupported("with parquet.writer.version=v1", "%s has the encoding %s", physical, encoding)
 	}
 	return nil
 }

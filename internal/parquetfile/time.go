@@ -2,7 +2,10 @@ package parquetfile
 
 import (
 	"encoding/binary"
+	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
@@ -31,6 +34,51 @@ func appendInt96(dst []byte, micros int64) []byte {
 	day, rest := divide(micros, microsPerDay)
 	dst = binary.LittleEndian.AppendUint64(dst, uint64(rest)*1000)
 	return binary.LittleEndian.AppendUint32(dst, uint32(day+julianEpoch))
+}
+
+// refuse implements TypedFormat.Refuse. It refuses the times that INT96 has no instant for.
+func refuse(settings fileformat.TypedOptions, c plugins.Column, v *plugins.Vector, refused *plugins.Refusals) {
+	if c.Kind != plugins.KindDatetime && !strings.Contains(c.Nested, "timestamp") {
+		return
+	}
+	o, err := parseOptions(settings)
+	if err != nil || o.clock.Zone == nil {
+		return // create reports the error
+	}
+	stamper := hivetype.Stamper{Clock: o.clock}
+	isSkipped := func(v *plugins.Vector, i int) bool {
+		if v.Kind != plugins.KindDatetime || v.IsNull(i) {
+			return false
+		}
+		_, ok := stamper.Stamp(v.Ints[i])
+		return !ok
+	}
+	values, err := hivetype.ValuesOf(c)
+	if err != nil {
+		return
+	}
+	for row := range v.Len() {
+		isBad := isSkipped(v, row)
+		if c.Nested != "" && !v.IsNull(row) {
+			values.Reset()
+			isBad = values.Parse(v.Bytes(row)) == nil && hasLeaf(values, isSkipped)
+		}
+		if isBad {
+			refused.Add(plugins.RowError{Index: row, Column: c.Name, Code: plugins.RowConversion,
+				Cause: fmt.Sprintf(`%.60q has a time that does not exist in %s, so Hive and Spark cannot both show it: "parquet": {"timezone": "UTC"} keeps it for Hive`,
+					plugins.AppendText(nil, v, row, plugins.AnyScale), o.clock.Zone)})
+		}
+	}
+}
+
+// hasLeaf says that a primitive value at any depth is one that is searched.
+func hasLeaf(v *hivetype.Values, isSearched func(*plugins.Vector, int) bool) bool {
+	for i := range v.Leaf.Len() {
+		if isSearched(&v.Leaf, i) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(v.Parts, func(part *hivetype.Values) bool { return hasLeaf(part, isSearched) })
 }
 
 // int96Decoder returns the decoder of INT96. Spark's writer overflows after the year 287,000 and

@@ -3,6 +3,7 @@ package parquetfile
 import (
 	"encoding/binary"
 	"io"
+	"slices"
 
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
@@ -154,7 +155,12 @@ func (w *writer) Close() error {
 	if err := w.endGroup(); err != nil {
 		return err
 	}
-	meta := format.FileMetaData{Version: 1, Schema: w.schema, RowGroups: w.groups, CreatedBy: createdBy, KeyValueMetadata: metadata}
+	meta := format.FileMetaData{Version: 1, Schema: w.schema, RowGroups: w.groups}
+	var clock hivetype.Clock
+	if slices.ContainsFunc(w.columns, func(c *column) bool { return c.physical == format.Int96 }) {
+		clock = w.options.clock
+	}
+	sign(&meta, clock)
 	for _, g := range w.groups {
 		meta.NumRows += g.NumRows
 	}
@@ -169,10 +175,3 @@ func (w *writer) Close() error {
 	_, err = w.out.Write(append(footer, magic...))
 	return err
 }
-
-// createdBy has the format that readers parse to detect old writers with defects.
-const createdBy = "weft version 1.0.0 (build 0)"
-
-// metadata tell Hive 4 that dates and times are not those of the Julian calendar, and that
-// TIMESTAMP is not in the time zone of a writer.
-var metadata = []format.KeyValue{{Key: "writer.date.proleptic", Value: "true"}, {Key: "writer.time.zone", Value: "UTC"}, {Key: "writer.zone.conversion.legacy", Value: "false"}}

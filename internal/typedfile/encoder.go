@@ -124,7 +124,7 @@ func (e *encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 	for i, from := range e.from {
 		if from >= 0 {
 			if e.format.Refuse != nil {
-				e.format.Refuse(e.target[from], &b.Columns[from], refused)
+				e.format.Refuse(e.format.Options, e.target[from], &b.Columns[from], refused)
 			}
 			e.vectors = append(e.vectors, b.Columns[from])
 			continue

@@ -22,7 +22,7 @@ var formats = []*fileformat.TypedFormat{
 // Settings are the job's settings of the formats, by the name of the format.
 type Settings struct {
 	ORC     map[string]any `json:"orc" doc:"of ORC files. Writers: bloomFilters (names of columns). Readers: truncateNanos, prolepticDefault (true or false)"`
-	Parquet map[string]any `json:"parquet" doc:"of Parquet files. Writers: timestamps (int96 or int64), dictionary (true or false). Readers: truncateNanos (true or false)"`
+	Parquet map[string]any `json:"parquet" doc:"of Parquet files. Writers: timestamps (int96 or int64), timezone (a name), julian, dictionary (true or false). Readers: truncateNanos (true or false)"`
 	Avro    map[string]any `json:"avro" doc:"of Avro files. Readers: truncateNanos (true or false)"`
 }
 

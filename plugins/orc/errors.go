@@ -1,6 +1,19 @@
 package orc
 
-import "fmt"
+import (
+	"errors"
+	"fmt"
+)
+
+// unsupported is the error of an intact file with something that this package does not know.
+func unsupported(format string, args ...any) error {
+	return unsupportedError(fmt.Sprintf(format, args...) + ", which is not supported")
+}
+
+type unsupportedError string
+
+func (e unsupportedError) Error() string { return string(e) }
+func (unsupportedError) Unwrap() error   { return errors.ErrUnsupported }
 
 // DamagedError says that a file contradicts itself or the format, and where.
 type DamagedError struct {

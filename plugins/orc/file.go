@@ -44,7 +44,8 @@ type Stripe struct {
 	Rows           int64
 }
 
-// Open reads the footer of a file of the given size.
+// Open reads the footer of a file of the given size. The error is a [DamagedError], or wraps
+// [errors.ErrUnsupported] for a file of a later version of the format.
 func Open(from io.ReaderAt, size int64, o ReaderOptions) (*File, error) {
 	if o.Zone == nil {
 		o.Zone = time.UTC
@@ -111,7 +112,10 @@ func (f *File) readTail() error {
 		}
 	}
 	if len(script.version) > 0 && script.version[0] > 0 {
-		return f.damaged(begin, "the file has version %d of the format; weft reads version 0", script.version[0])
+		return unsupported("the file has version %d of the format", script.version[0])
+	}
+	if script.compression > Brotli {
+		return unsupported("the file has a newer compression than Brotli")
 	}
 	f.compression, f.chunk = script.compression, script.chunk
 	if f.chunk < 0 || f.chunk > 1<<28 {
@@ -125,7 +129,9 @@ func (f *File) readTail() error {
 	if err != nil {
 		return err
 	}
-	if err := f.footer.read(message); err != nil {
+	if err := f.footer.read(message); errors.Is(err, errors.ErrUnsupported) {
+		return err
+	} else if err != nil {
 		return f.damaged(begin-script.footer, "the footer cannot be read: %v", err)
 	}
 	// Java writers that name no calendar use the Julian one before 1582.
@@ -201,6 +207,9 @@ func (f *File) check(limit int64) error {
 		if rows < 0 {
 			return f.damaged(at, "the stripes have too many rows")
 		}
+	}
+	if f.footer.rows == 0 { // the number is optional
+		f.footer.rows = rows
 	}
 	if rows != f.footer.rows {
 		return f.damaged(at, "the stripes have %d rows, but the file should have %d", rows, f.footer.rows)

@@ -1,6 +1,8 @@
 package orc
 
 import (
+	"bytes"
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -69,4 +71,25 @@ func firstRows(t *testing.T, f *File) (Vector, error) {
 	got := make([]Vector, 1)
 	_, err = rows.Next(got, 100)
 	return got[0], err
+}
+
+func TestLaterVersionsAreNotDamaged(t *testing.T) {
+	data, _ := smallFile(t, None)
+	data[bytes.LastIndex(data, []byte("\x22\x02\x00\x0c"))+2] = 1
+	_, err := Open(bytes.NewReader(data), int64(len(data)), ReaderOptions{})
+	if !errors.Is(err, errors.ErrUnsupported) || errors.As(err, new(*DamagedError)) {
+		t.Error(err)
+	}
+}
+
+func TestFooterWithoutNumberOfRows(t *testing.T) {
+	data, rows := smallFile(t, None)
+	f := open(t, data)
+	f.footer.rows = 0
+	for _, typ := range f.footer.types {
+		typ.Children = nil
+	}
+	if err := f.check(f.size); err != nil || f.NumRows() != int64(len(rows)) {
+		t.Errorf("%d rows, %v", f.NumRows(), err)
+	}
 }

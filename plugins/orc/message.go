@@ -1,7 +1,6 @@
 package orc
 
 import (
-	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -142,9 +141,7 @@ func (m *postscript) read(p []byte) error {
 		case 1:
 			m.footer = f.int()
 		case 2:
-			if m.compression = Compression(f.value); f.value > uint64(Brotli) {
-				err = fmt.Errorf("unknown compression %d", f.value)
-			}
+			m.compression = Compression(min(f.value, uint64(Brotli)+1))
 		case 3:
 			m.chunk = f.int()
 		case 4:
@@ -304,7 +301,7 @@ func (m *footer) readType(p []byte) error {
 		case 1:
 			t.Kind = Kind(min(f.value, uint64(kindEnd)))
 			if t.Kind == kindEnd {
-				err = fmt.Errorf("column %d has the unknown type %d", t.id, f.value)
+				err = unsupported("column %d has the type number %d", t.id, f.value)
 			}
 		case 2:
 			children, err = f.numbers(children)
