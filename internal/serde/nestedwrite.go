@@ -31,7 +31,15 @@ func (c *cursor) rewind() {
 	}
 }
 
-func (f *nested) forbidden() string { return "\r\n" + f.Delimiter }
+func (f *nested) forbidden() string {
+	switch {
+	case f.Escape == 0:
+		return "\r\n" + f.Delimiter
+	case f.EscapeCRLF:
+		return ""
+	}
+	return "\r\n"
+}
 
 func (f *nested) appendField(dst []byte, column int, v *plugins.Vector, i int) ([]byte, *plugins.RowError) {
 	if column > 0 {

@@ -107,7 +107,11 @@ func (c *WriterConfig) headOf(names []string) ([]byte, error) {
 	for i := range columns {
 		columns[i] = plugins.Column{Name: names[i], Kind: plugins.KindString}
 	}
-	e, err := textfile.NewEncoder(textfile.EncoderOptions{Format: c.text(), Columns: columns})
+	o := textfile.EncoderOptions{Format: c.text(), Columns: columns}
+	if o.Format.Escape != 0 {
+		o.OnDelimiter = textfile.Escape
+	}
+	e, err := textfile.NewEncoder(o)
 	if err != nil {
 		return nil, err
 	}

@@ -89,6 +89,8 @@ func (g *delimiterCheck) rewrite(c *outputColumn, refused *plugins.Refusals) {
 			c.spare.AppendBytes(text)
 		case found == marker && len(text) == 0:
 			c.spare.AppendNull()
+		case g.format.Escape != 0 && g.escapable(text, found):
+			c.spare.AppendBytes(text)
 		case g.policy == Replace && replaceable(v.Kind):
 			c.spare.Data = g.appendReplaced(c.spare.Data, text)
 			g.endReplaced(c, i, refused)
@@ -100,7 +102,7 @@ func (g *delimiterCheck) rewrite(c *outputColumn, refused *plugins.Refusals) {
 }
 
 // appendReplaced appends text with the replacement for every delimiter and line
-// end (CR LF is one), or for the whole of it if it is the NULL marker.
+// end (CR LF is one), or for the whole of it if it is the NULL marker. A delimiter that can be escaped stays.
 func (g *delimiterCheck) appendReplaced(dst, text []byte) []byte {
 	if string(text) == g.format.Null {
 		return append(dst, g.replacement...)
@@ -111,7 +113,7 @@ func (g *delimiterCheck) appendReplaced(dst, text []byte) []byte {
 		case b == '\r' && i+1 < len(text) && text[i+1] == '\n':
 			i++
 		case b == '\r' || b == '\n':
-		case g.special[b] && g.delimits(text[i:]):
+		case g.special[b] && g.format.Escape == 0 && g.delimits(text[i:]):
 			i += min(len(g.format.Delimiter), len(text)-i) - 1
 		default:
 			dst = append(dst, b)
@@ -132,7 +134,7 @@ func (g *delimiterCheck) endReplaced(c *outputColumn, row int, refused *plugins.
 		c.spare.AppendNull()
 		return
 	}
-	if found != noConflict {
+	if found != noConflict && (g.format.Escape == 0 || !g.escapable(text, found)) {
 		refused.Add(plugins.RowError{Index: row, Column: c.Name, Code: plugins.RowDelimiter, Cause: g.explain(text, found)})
 	}
 	c.spare.EndValue()

@@ -19,7 +19,8 @@ const (
 	Escape
 	// Replace puts EncoderOptions.Replacement in the place of each special
 	// character, and of a value that is the NULL marker as a whole. The value
-	// in the batch changes too, so that hashes tell what was written.
+	// in the batch changes too, so that hashes tell what was written. With
+	// Format.Escape only what cannot be escaped is replaced.
 	Replace
 	// Keep writes the value unchanged, as FlinkX and DataX do, so readers may see extra fields or rows.
 	// The value counts as adjusted. Jobs cannot select this policy by name.
