@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 
 	"github.com/parquet-go/parquet-go/encoding/thrift"
 	"github.com/parquet-go/parquet-go/format"
@@ -69,6 +71,9 @@ func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.Type
 			return nil, damaged(fmt.Errorf("the footer gives the column %q the unknown repetition %d", e.Name, r))
 		}
 	}
+	if names, ok := o.Settings["integers"].([]string); ok {
+		dropTimeTypes(f.meta.Schema, names)
+	}
 	tree := treeReader{elements: f.meta.Schema, made: originOf(&f.meta), zone: o.Zone}
 	if f.branches, err = tree.columns(); err != nil {
 		return nil, damaged(err)
@@ -85,6 +90,22 @@ func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.Type
 		f.columns = append(f.columns, c)
 	}
 	return f, f.checkGroups()
+}
+
+// dropTimeTypes makes the named columns of dates and times the integers that are stored for them.
+func dropTimeTypes(schema []format.SchemaElement, names []string) {
+	below := int32(0) // elements that are still to come of a nested column
+	for i := 1; i < len(schema); i++ {
+		e := &schema[i]
+		isNamed := below == 0 && slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, e.Name) })
+		below = max(0, below-1) + e.NumChildren.V
+		switch logicalType(*e).(type) {
+		case *format.DateType, *format.TimeType, *format.TimestampType:
+			if isNamed {
+				e.LogicalType.Value, e.ConvertedType.Valid = nil, false
+			}
+		}
+	}
 }
 
 // footer returns the metadata at the end of the file.

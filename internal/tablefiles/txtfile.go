@@ -142,5 +142,12 @@ func (c *WriterConfig) head(columns []plugins.Column) ([]byte, error) {
 	for i, column := range columns {
 		names[i] = column.Name
 	}
-	return c.headOf(names)
+	head, err := c.headOf(names)
+	if err == nil {
+		_, err = c.charset.Append(nil, head)
+	}
+	if err != nil && !c.form.plain { // Hive skips the line, whatever it holds
+		return []byte("header\n"), nil
+	}
+	return head, err
 }

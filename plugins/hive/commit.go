@@ -32,7 +32,7 @@ func (w *writer) Prepare(ctx context.Context) error {
 	}
 	if d := w.planned; d.IsNew {
 		err := w.ask(func(client *metastore.Client) error {
-			want := w.newTable(d.Location, d.Columns, d.Keys)
+			want := w.newTable(d)
 			want.Owner = client.User()
 			t, err := client.EnsureTable(ctx, want)
 			if err != nil {

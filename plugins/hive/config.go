@@ -161,7 +161,7 @@ type WriterConfig struct {
 	MaxFileSize   int64         `json:"maxFileSize" doc:"bytes after which the next file is begun"`
 	MaxPartitions int           `json:"maxPartitions" doc:"a run that would load more partitions fails"`
 	MaxOpenFiles  int           `json:"maxOpenFiles" doc:"open files of a slot; rows of further partitions wait on the local disk"`
-	OnDelimiter   string        `json:"onDelimiter" doc:"dirty or replace: for values that a text table without an escape character cannot hold"`
+	OnDelimiter   string        `json:"onDelimiter" doc:"dirty or replace: for values with a delimiter or line end that a text table does not escape"`
 	Replacement   string        `json:"replacement" doc:"what replace puts in"`
 	typedfile.Settings
 

@@ -86,9 +86,9 @@ func respell(t *hivetype.Type) {
 }
 
 // newTable returns the table that the job creates.
-func (w *writer) newTable(location string, columns, keys []metastore.Column) *metastore.Table {
-	c := w.config
-	t := &metastore.Table{Database: w.database, Name: w.name, Kind: metastore.External, PartitionKeys: keys, Parameters: map[string]string{}}
+func (w *writer) newTable(d *definition) *metastore.Table {
+	c, location, columns := w.config, d.Location, d.Columns
+	t := &metastore.Table{Database: w.database, Name: w.name, Kind: metastore.External, PartitionKeys: d.Keys, Parameters: map[string]string{}}
 	if c.Create == createManaged { // some sites make managed tables transactional unless they say otherwise
 		t.Kind, t.Parameters["transactional"] = metastore.Managed, "false"
 	}
@@ -96,6 +96,7 @@ func (w *writer) newTable(location string, columns, keys []metastore.Column) *me
 		t.Parameters["comment"] = c.Comment
 	}
 	maps.Copy(t.Parameters, c.Properties)
+	maps.Copy(t.Parameters, d.Properties)
 	const classes = "org.apache.hadoop.hive.ql.io."
 	s := &t.Storage
 	*s = metastore.Storage{Location: location, Columns: columns, Parameters: map[string]string{"serialization.format": "1"}}

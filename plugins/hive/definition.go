@@ -10,8 +10,10 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/filetarget"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/internal/spelling"
+	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -32,7 +34,16 @@ type definition struct {
 	// Static has the value of each key; "" for a dynamic one.
 	Static []string `json:"static,omitempty"`
 	// Written has the column or key for each column of the reader.
-	Written []metastore.Column `json:"written"`
+	Written  []metastore.Column `json:"written"`
+	Defaults []defaulted        `json:"defaults,omitempty"`
+	// IsJulian is the default of parquet.julian.
+	IsJulian bool `json:"julian,omitempty"`
+	// Properties are those that a new table gets beside the job's.
+	Properties map[string]string `json:"properties,omitempty"`
+
+	// The rest is known only while the run is planned.
+	isHive4     bool
+	constraints metastore.Constraints
 }
 
 func (d *definition) isDynamic() bool { return slices.Contains(d.Static, "") }
@@ -47,19 +58,18 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 	}
 	d := &definition{}
 	var t *metastore.Table
-	var isHive4 bool
 	err := w.ask(func(client *metastore.Client) (err error) {
 		t, err = client.Table(ctx, w.database, w.name)
 		if d.IsNew = errors.Is(err, metastore.ErrNotFound) && w.config.Create != createNever; d.IsNew {
-			d.Location, isHive4, err = w.newLocation(ctx, client)
+			d.Location, d.isHive4, err = w.newLocation(ctx, client)
 		} else if err == nil {
-			isHive4 = t.IsOfHive4()
+			d.isHive4 = t.IsOfHive4()
 		}
 		return err
 	})
 	if err == nil && d.IsNew {
 		d.Columns, d.Keys, err = w.newColumns(source)
-		t = w.newTable(d.Location, d.Columns, d.Keys)
+		t = w.newTable(d)
 	}
 	if err != nil {
 		return nil, err
@@ -74,14 +84,21 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 		d.Compress, d.BloomFilters = t.Parameters["orc.compress"], t.Parameters["orc.bloom.filter.columns"]
 	case parquet:
 		d.Compress = strings.Replace(strings.ToLower(t.Parameters["parquet.compression"]), "uncompressed", "none", 1)
-		if isHive4 { // it misreads INT96 before 1582, and Hive 3 cannot read INT64
+		// Hive 4 takes INT96 for Julian before 1582. Hive 3 cannot read INT64, and Spark takes it for UTC.
+		if d.IsJulian = d.isHive4; d.isHive4 && hivetype.IsUTC(w.setup.Zone) && w.config.Parquet["timezone"] == nil {
 			d.Timestamps = "int64"
 		}
+	}
+	if err := w.keepReadable(d, t); err != nil {
+		return nil, err
 	}
 	if d.Static, err = w.staticValues(d.Keys); err != nil || source == nil {
 		return d, err
 	}
-	return d, w.matchColumns(d, source)
+	if err := w.matchColumns(d, source); err != nil || d.IsNew {
+		return d, err
+	}
+	return d, w.constrain(ctx, d, t)
 }
 
 // writableFormat returns the format of a table into which weft may put files.
@@ -102,12 +119,20 @@ func (w *writer) writableFormat(t *metastore.Table) (format, error) {
 		why = "it keeps skewed values in their own folders"
 	case f.FileType == avro || f.FileType == sequence:
 		why = "weft does not write " + f.FileType + " files"
+	case !suitsHive(f.Encoding):
+		why = "Hive does not read " + f.Encoding + " as weft writes it (serialization.encoding)"
 	case f.HeaderLines > 1, f.HeaderLines == 1 && f.Rows == jsonRows:
 		why = "Hive would skip the first rows of each file (skip.header.line.count)"
 	default:
 		return f, nil
 	}
 	return f, w.fatal(plugins.ReasonConfig, "", "%s; %s", why, loadDetour(t))
+}
+
+// suitsHive is false for a known character set whose files Hive would misread.
+func suitsHive(encoding string) bool {
+	charset, err := textfile.FindCharset(encoding)
+	return err != nil || charset.SuitsHive()
 }
 
 // staticValues returns the job's value for each key.

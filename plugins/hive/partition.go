@@ -125,7 +125,7 @@ func (w *writer) newPartitioner() (_ *partitioner, err error) {
 		p.columns = append(p.columns, indexOf(w.planned.Written, key.Name))
 	}
 	if d := w.planned; d.Buckets.Count > 0 {
-		p.buckets, err = newBucketer(d.Buckets, d.Columns, d.Written)
+		p.buckets, err = newBucketer(d.Buckets, d.Columns, d.filled())
 	}
 	return p, err
 }

@@ -87,7 +87,7 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 	d.Format.configure(&c.Place, w.Address)
 	c.Path, c.WriteMode, c.MaxFileSize = d.Location, string(job.mode), job.MaxFileSize
 	c.Compress, c.Settings = cmp.Or(job.Compress, d.Compress), job.Settings
-	if d.Format.Rows == "" && d.Format.Escape != "" {
+	if f := d.Format; f.Rows == "" && f.Escape != "" && (f.EscapeCRLF || job.OnDelimiter != "replace") {
 		c.OnDelimiter = "escape"
 	} else {
 		c.OnDelimiter, c.Replacement = job.OnDelimiter, job.Replacement
@@ -102,8 +102,8 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 		c.ORC = map[string]any{"bloomFilters": filtered}
 		maps.Copy(c.ORC, job.ORC)
 	}
-	if d.Timestamps != "" {
-		c.Parquet = map[string]any{"timestamps": d.Timestamps}
+	if d.Format.FileType == parquet {
+		c.Parquet = map[string]any{"timestamps": cmp.Or(d.Timestamps, "int96"), "julian": d.IsJulian}
 		maps.Copy(c.Parquet, job.Parquet)
 	}
 	if err := w.valid(c); err != nil {
@@ -120,13 +120,15 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 			if err != nil {
 				return nil, w.fatal(plugins.ReasonSchema, "", "%w", err)
 			}
-			types[column.Name] = typed.SourceType
+			if types[column.Name] = typed.SourceType; d.Format.Rows == jsonRows { // Hive 3 finds only fields in lower case
+				types[column.Name] = strings.ToLower(typed.SourceType)
+			}
 		}
 	}
 	for _, column := range d.Columns {
 		c.FullColumnName, c.FullColumnType = append(c.FullColumnName, column.Name), append(c.FullColumnType, types[column.Name])
 	}
-	for _, column := range d.Written {
+	for _, column := range d.filled() {
 		c.Column = append(c.Column, textfile.ColumnSpec{Name: column.Name, Type: types[column.Name], Index: -1})
 	}
 	return c, nil
@@ -141,20 +143,26 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err != nil {
 		return nil, nil, err
 	}
-	target, found, err := w.files.Map(ctx, source)
-	for _, c := range d.Columns {
-		if indexOf(d.Written, c.Name) < 0 {
-			found = append(found, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "column",
-				Text: fmt.Sprintf("column %q of %s gets NULL: the reader has no such column", c.Name, w.fullName())})
-		}
+	all, err := d.withDefaults(plugins.Attempt{Columns: source})
+	if err != nil {
+		return nil, nil, err
 	}
+	target, found, err := w.files.Map(ctx, all.Columns)
+	if err != nil {
+		return nil, nil, err
+	}
+	found = slices.DeleteFunc(found, func(f plugins.Finding) bool { // about the conversion of a default
+		return slices.ContainsFunc(d.Defaults, func(c defaulted) bool { return strings.HasPrefix(f.Text, fmt.Sprintf("column %q:", c.Name)) })
+	})
+	target, found = target[:len(source)], slices.Concat(found, w.constraintFindings(), w.readerFindings())
 	for i, c := range target {
+		target[i].Nullable = c.Nullable && !slices.Contains(d.constraints.NotNull, d.Written[i].Name)
 		if c.Kind == plugins.KindString && indexOf(d.Keys, d.Written[i].Name) >= 0 {
 			found = append(found, plugins.Finding{Severity: plugins.Note, Reason: plugins.ReasonSchema, Key: "partition",
 				Text: fmt.Sprintf("column %q: an empty partition value becomes NULL, as in Hive", c.Name)})
 		}
 	}
-	return target, found, err
+	return target, found, nil
 }
 
 // Survey implements plugins.Surveyor. It returns the definition that Map has found.
@@ -192,7 +200,7 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 	case d.IsNew && d.Written == nil:
 		say(plugins.Note, "table", "%s will be created; weft plan prints the DDL", w.fullName())
 	case d.IsNew:
-		say(plugins.Note, "table", "%s will be created as by:\n%s", w.fullName(), createStatement(w.newTable(d.Location, d.Columns, d.Keys), d.Format.FileType))
+		say(plugins.Note, "table", "%s will be created as by:\n%s", w.fullName(), createStatement(w.newTable(d), d.Format.FileType))
 	case w.config.FileType != "" && w.config.FileType != d.Format.FileType:
 		say(plugins.Warn, "fileType", "%s exists and has %s files, so fileType %s has no effect", w.fullName(), d.Format.FileType, w.config.FileType)
 	default:
@@ -225,11 +233,20 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (*plugins.Manifest
 	if err := w.load(ctx); err != nil {
 		return nil, err
 	}
+	a, err := w.planned.withDefaults(a)
+	if err != nil {
+		return nil, err
+	}
 	return w.rows.Open(ctx, a)
 }
 
 // Write implements plugins.Writer.
-func (w *writer) Write(ctx context.Context, b *plugins.Batch) error { return w.rows.Write(ctx, b) }
+func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
+	if len(w.planned.Defaults) > 0 {
+		return w.writeWithDefaults(ctx, b)
+	}
+	return w.rows.Write(ctx, b)
+}
 
 // UnitBytes implements plugins.Sizer.
 func (w *writer) UnitBytes() int64 { return w.rows.UnitBytes() }

@@ -1,0 +1,49 @@
+package metastore
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+)
+
+// Constraints are the rules that Hive's INSERT applies to a table. Those that are disabled are left out.
+type Constraints struct {
+	// Defaults has the HiveQL of each DEFAULT, by the name of its column.
+	Defaults map[string]string
+	NotNull  []string
+	// Checks are the conditions of CHECK.
+	Checks []string
+}
+
+// Constraints returns the constraints of a table. Servers before Hive 3 have none.
+func (c *Client) Constraints(ctx context.Context, t *Table) (Constraints, error) {
+	const tableCatalog, column, expression = 17, 4, 5
+	request := thrift.Struct{{ID: 1, Value: t.raw.String(tableCatalog)}, {ID: 2, Value: t.Database}, {ID: 3, Value: t.Name}}
+	found := Constraints{Defaults: map[string]string{}}
+	for _, kind := range []struct {
+		method  string
+		enabled int16
+		add     func(column, expression string)
+	}{
+		{"get_default_constraints", 7, func(column, value string) { found.Defaults[column] = value }},
+		{"get_not_null_constraints", 6, func(column, _ string) { found.NotNull = append(found.NotNull, column) }},
+		{"get_check_constraints", 7, func(_, condition string) { found.Checks = append(found.Checks, condition) }},
+	} {
+		r, err := c.call(ctx, "get the constraints of "+t.String(), method{kind.method, []string{metaException, noSuchObject}}, thrift.Struct{{ID: 1, Value: request}})
+		var refused *thrift.Exception
+		if errors.As(err, &refused) && refused.Kind == thrift.ExceptionUnknownMethod {
+			continue
+		}
+		if err != nil {
+			return found, err
+		}
+		for _, s := range r.Struct(0).Structs(1) {
+			if s.Get(kind.enabled) == true {
+				kind.add(strings.ToLower(s.String(column)), s.String(expression))
+			}
+		}
+	}
+	return found, nil
+}
