@@ -1,6 +1,7 @@
 package job
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"strconv"
@@ -20,8 +21,8 @@ type detection struct {
 	guessed bool
 }
 
-// detect compares the weights of the signs in the file. A tie means DataX, because FlinkX's
-// signs may be leftovers of other programs. A file without signs is read as FlinkX.
+// detect compares the weights of the evidence in the file: keys that only one tool reads, and signs
+// in the values. A tie means DataX, because FlinkX's keys may be leftovers of other programs.
 func (l *loader) detect(root *jsontree.Node) detection {
 	if l.Dialect != "" {
 		return detection{dialect: l.Dialect}
@@ -30,17 +31,59 @@ func (l *loader) detect(root *jsontree.Node) detection {
 		return detection{dialect: plugins.DialectNative}
 	}
 	found, weights := make(map[plugins.Dialect][]string), make(map[plugins.Dialect]int)
-	for _, s := range append([]sign{{datax, unread, l.bareVariable}}, signs...) {
+	for _, s := range slices.Concat([]sign{{datax, unread, l.bareVariable}}, l.keySigns(root), signs) {
 		if text := s.find(root); text != "" {
 			found[s.dialect] = append(found[s.dialect], text)
 			weights[s.dialect] += s.weight
 		}
 	}
-	own, other := flinkx, datax
-	if weights[datax] > 0 && weights[datax] >= weights[flinkx] {
-		own, other = datax, flinkx
+	if len(found) == 0 && root.At("job.setting.speed.channel") == nil {
+		return detection{dialect: flinkx, guessed: true} // DataX runs no job without a speed
+	}
+	own, other := datax, flinkx
+	if weights[flinkx] > weights[datax] {
+		own, other = other, own
 	}
 	return detection{dialect: own, signs: found[own], guessed: weights[own] < unread || weights[own] < certainRatio*weights[other]}
+}
+
+// keySigns makes a sign of each key in the file that the tools of only one dialect read. An object
+// counts once, and so does a key that every column has.
+func (l *loader) keySigns(root *jsontree.Node) []sign {
+	var list []sign
+	counted := make(map[string]bool)
+	for _, u := range l.usedKeys(root) {
+		id, d, weight := u.scope.Side+" "+u.path, flinkx, unread
+		isInside := counted[id[:max(strings.LastIndexByte(id, '.'), 0)]]
+		if counted[id] || u.readIn(datax) == u.readIn(flinkx) {
+			continue
+		}
+		if counted[id] = true; isInside {
+			continue
+		}
+		if u.readIn(datax) {
+			d = datax
+		}
+		if strings.HasPrefix(u.path, "column.") { // job editors add keys to columns
+			weight = usual
+		}
+		list = append(list, sign{d, weight, func(*jsontree.Node) string { return strings.TrimPrefix(u.path, "job.setting.") }})
+	}
+	return list
+}
+
+func otherDialect(d plugins.Dialect) plugins.Dialect {
+	if d == datax {
+		return flinkx
+	}
+	return datax
+}
+
+func toolName(d plugins.Dialect) string {
+	if d == datax {
+		return "DataX"
+	}
+	return "FlinkX"
 }
 
 // certainRatio is the ratio of weights from which the dialect is certain.
@@ -54,41 +97,6 @@ func (l *loader) bareVariable(*jsontree.Node) string {
 		}
 	}
 	return ""
-}
-
-// reportGuess reports a guessed dialect, what the other one would change in this job, and how
-// to choose.
-func (l *loader) reportGuess(root *jsontree.Node) []issue {
-	if !l.detection.guessed || contentOf(root) == nil {
-		return nil
-	}
-	own, other := "FlinkX", "DataX"
-	if l.Dialect == datax {
-		own, other = other, own
-	}
-	text := "read by the rules of " + own + ", since "
-	if len(l.detection.signs) > 0 {
-		text += "it has " + strings.Join(l.detection.signs, ", ")
-	} else {
-		text += "nothing in the file belongs to one tool alone"
-	}
-	at, severity := noPlace, plugins.Note
-	var changes []string
-	if name := contentOf(root).At("writer.parameter.fileName"); name != nil && name.Text != "" && stemOf(l.spec.Writer.Plugin, "writer") == "hdfs" {
-		at, severity = whole(name), plugins.Warn
-		changes = append(changes, "fileName is the beginning of file names for DataX, a folder below path for FlinkX")
-	}
-	limit := root.At("job.setting.errorLimit")
-	if limit == nil {
-		changes = append(changes, "without errorLimit DataX tolerates every dirty row, FlinkX none")
-	} else if percent := limit.Get("percentage"); percent != nil && percent.Text != "0" && limit.Get("record") == nil {
-		changes = append(changes, "errorLimit.percentage is a fraction for DataX, percent for FlinkX")
-	}
-	if len(changes) > 0 {
-		text += ". " + other + " has other rules: " + strings.Join(changes, "; ")
-	}
-	return []issue{{at: at, code: CodeApproximated, severity: severity, text: text,
-		hint: "--dialect " + strings.ToLower(own) + " confirms this, --dialect " + strings.ToLower(other) + " changes it"}}
 }
 
 // contentOf returns the content object, which may or may not be in a list.
@@ -135,74 +143,58 @@ const (
 	datax  = plugins.DialectDataX
 )
 
-// signs distinguish the two tools. Each comment names the source class in FlinkX 1.10 or
-// ChunJun 1.12 (DTStack/chunjun), DataX of 2025 (alibaba/DataX), or Addax, a fork of DataX.
+// signs distinguish the two tools by values; package oldkeys has their keys. Each comment names the
+// source class in FlinkX 1.10 or ChunJun 1.12 (DTStack/chunjun), DataX of 2025 (alibaba/DataX), or
+// Addax, a fork of DataX.
 var signs = []sign{
 	// The whole file, and its setting.
-	{datax, unread, keyAt("", "core")},                                                                   // DataX ConfigParser
-	{datax, unread, keyAt("job.setting", "dryRun", "keyVersion")},                                        // DataX CoreConstant
-	{datax, unread, keyAt("job.setting.speed", "byte", "record")},                                        // DataX CoreConstant
-	{flinkx, unread, keyAt("job.setting.speed", "bytes", "readerChannel", "writerChannel", "rebalance")}, // FlinkX SpeedConfig
-	{flinkx, unread, keyAt("job.setting", "restore", "dirty", "restart", "log", "metricPluginConf")},     // FlinkX SettingConfig
-	{flinkx, refused, percentage(func(p float64) bool { return p > 1 })},                                 // DataX ErrorRecordChecker
-	{datax, refused, transformerList},                                                                    // ChunJun has an object
-	{datax, refused, pluginIn(dataxOnly)},                                                                // plugin folders of both
-	{flinkx, refused, pluginIn(flinkxOnly)},                                                              // plugin folders of both
-	{flinkx, refused, pluginIn(isSourceOrSink)},                                                          // ChunJun PluginUtil
-	{flinkx, unread, either("dtCenterSourceId", "sourceIds", "dataSourceInfo", "customConverterType")},   // DTStack's user interface
+	{datax, refused, objectAt("job.content")},                                                          // FlinkX JobConfig: a list
+	{flinkx, refused, percentage(func(p float64) bool { return p > 1 })},                               // DataX ErrorRecordChecker
+	{datax, refused, transformerList},                                                                  // ChunJun has an object
+	{datax, refused, pluginIn(dataxOnly)},                                                              // plugin folders of both
+	{flinkx, refused, pluginIn(flinkxOnly)},                                                            // plugin folders of both
+	{flinkx, refused, pluginIn(isSourceOrSink)},                                                        // ChunJun PluginUtil
+	{flinkx, unread, either("dtCenterSourceId", "sourceIds", "dataSourceInfo", "customConverterType")}, // DTStack's user interface
 
 	// Databases.
-	{datax, refused, reader("", keyAt("connection[0]", "querySql"))},                                          // FlinkX JdbcDataReader: wants a table
-	{datax, refused, reader("", sqlColumn)},                                                                   // FlinkX QuerySqlBuilder: quotes columns
-	{datax, unread, either("splitFactor", "mandatoryEncoding", "checkSlave", "emptyAsNull", "batchByteSize")}, // DataX rdbms Key
-	{datax, usual, reader("", urlOf(jsontree.String))},                                                        // both want a list, Addax does not
-	{flinkx, refused, writer("", urlOf(jsontree.Array))},                                                      // DataX OriginalConfPretreatmentUtil
-	{flinkx, refused, reader("", objectColumn)},                                                               // DataX OriginalConfPretreatmentUtil
-	{flinkx, refused, writer("", objectColumn)},                                                               // DataX OriginalConfPretreatmentUtil
-	{flinkx, refused, writer("postgresql", keyAt("", "writeMode"))},                                           // DataX PostgresqlWriter
-	{flinkx, unread, either("customSql", "increColumn", "startLocation", "useMaxFunc", "orderByColumn")},      // FlinkX JdbcConfigKeys
-	{flinkx, unread, either("queryTimeOut", "polling", "pollingInterval", "requestAccumulatorInterval")},      // FlinkX JdbcConfigKeys
-	{flinkx, unread, either("updateKey", "fullColumn", "insertSqlMode", "withNoLock")},                        // FlinkX JdbcConfigKeys
-	{flinkx, unread, either("splitStrategy", "uniqueKey", "allReplace", "flushIntervalMills", "semantic")},    // ChunJun JdbcConf
-
-	// Oracle.
-	{datax, usual, reader("oracle", lowerCaseName)},                          // FlinkX OracleDatabaseMeta: quotes names
-	{datax, usual, writer("oracle", lowerCaseName)},                          // FlinkX OracleDatabaseMeta
-	{datax, unread, reader("oracle", keyAt("", "hint", "samplePercentage"))}, // DataX rdbms Key
+	{datax, refused, reader("", queryWithoutTable)},                 // FlinkX JdbcDataReader: wants a table
+	{datax, refused, reader("", objectAt("connection"))},            // FlinkX ReaderConfig: a list
+	{datax, refused, writer("", objectAt("connection"))},            // FlinkX WriterConfig: a list
+	{datax, refused, reader("", sqlColumn)},                         // FlinkX QuerySqlBuilder: quotes columns
+	{datax, usual, reader("", urlOf(jsontree.String))},              // both want a list, Addax does not
+	{flinkx, refused, writer("", urlOf(jsontree.Array))},            // DataX OriginalConfPretreatmentUtil
+	{flinkx, refused, reader("", objectColumn)},                     // DataX OriginalConfPretreatmentUtil
+	{flinkx, refused, writer("", objectColumn)},                     // DataX OriginalConfPretreatmentUtil
+	{flinkx, refused, writer("postgresql", keyAt("", "writeMode"))}, // DataX PostgresqlWriter
+	{datax, unread, writer("", tableInStatement)},                   // DataX WriterUtil
+	{datax, usual, reader("oracle", lowerCaseName)},                 // FlinkX OracleDatabaseMeta: quotes names
+	{datax, usual, writer("oracle", lowerCaseName)},                 // FlinkX OracleDatabaseMeta
 
 	// Files on HDFS.
-	{flinkx, refused, writer("hdfs", longDelimiter)},                                                      // DataX HdfsWriter: one character
-	{flinkx, refused, writer("hdfs", addressAsPath)},                                                      // DataX HdfsWriter: an absolute path
-	{flinkx, unread, writer("hdfs", leftOut("fileName", "fileType", "writeMode", "fieldDelimiter"))},      // DataX HdfsWriter: wants all
-	{flinkx, unread, writer("hdfs", valueIn("writeMode", "overwrite"))},                                   // DataX HdfsWriter; Addax has it
-	{datax, refused, writer("hdfs", valueIn("writeMode", "truncate", "nonconflict"))},                     // FlinkX WriteMode
-	{flinkx, unread, writer("hdfs", typeBeyond(dataxHiveTypes))},                                          // DataX SupportHiveDataType; Addax has more
-	{flinkx, refused, reader("hdfs", typeBeyond(dataxFileTypes))},                                         // DataX DFSUtil
-	{flinkx, refused, reader("hdfs", columnWithout("index", "value"))},                                    // DataX HdfsReader
-	{flinkx, unread, reader("hdfs", keyAt("", "fileName", "filterRegex"))},                                // FlinkX HdfsConfigKeys
-	{flinkx, unread, either("fullColumnName", "fullColumnType", "maxFileSize", "rowGroupSize")},           // FlinkX HdfsConfigKeys
-	{flinkx, unread, either("enableDictionary", "charsetName", "nextCheckRows", "jobIdentifier")},         // FlinkX HdfsConfigKeys, ChunJun HdfsConf
-	{flinkx, unread, hadoopSetting("principalFile", "hadoop.user.name")},                                  // FlinkX KerberosUtil, FileSystemUtil
-	{datax, unread, either("haveKerberos", "kerberosKeytabFilePath", "csvReaderConfig", "parquetSchema")}, // DataX hdfs Key
-	{datax, unread, either("nullFormat")},                                                                 // DataX unstructuredstorage Key
-	{datax, unread, either("hdfsSitePath", "preShell", "postShell")},                                      // Addax HdfsWriter
-	{flinkx, usual, writer("hdfs", folderAsFileName)},                                                     // FlinkX HdfsOutputFormat: a partition
-	{datax, usual, writer("hdfs", prefixAsFileName)},                                                      // DataX HdfsWriter
+	{flinkx, refused, writer("hdfs", longDelimiter)},                                                 // DataX HdfsWriter: one character
+	{flinkx, refused, writer("hdfs", addressAsPath)},                                                 // DataX HdfsWriter: an absolute path
+	{flinkx, unread, writer("hdfs", leftOut("fileName", "fileType", "writeMode", "fieldDelimiter"))}, // DataX HdfsWriter: wants all
+	{flinkx, unread, writer("hdfs", valueIn("writeMode", "overwrite"))},                              // DataX HdfsWriter; Addax has it
+	{datax, refused, writer("hdfs", valueIn("writeMode", "truncate", "nonconflict"))},                // FlinkX WriteMode
+	{flinkx, unread, writer("hdfs", typeBeyond(dataxHiveTypes))},                                     // DataX SupportHiveDataType; Addax has more
+	{flinkx, refused, reader("hdfs", typeBeyond(dataxFileTypes))},                                    // DataX DFSUtil
+	{flinkx, refused, reader("hdfs", columnWithout("index", "value"))},                               // DataX HdfsReader
+	{datax, refused, reader("hdfs", valueIn("fileType", "csv", "seq", "rc"))},                        // FlinkX HdfsInputFormatBuilder
+	{datax, unread, reader("hdfs", keyAt("path", "[0]"))},                                            // FlinkX HdfsReader: one text
+	{flinkx, unread, hadoopSetting("hadoop.user.name")},                                              // FlinkX FileSystemUtil
+	{flinkx, usual, writer("hdfs", folderAsFileName)},                                                // FlinkX HdfsOutputFormat: a partition
+	{datax, usual, writer("hdfs", prefixAsFileName)},                                                 // DataX HdfsWriter
 
 	// Files on servers for FTP and SFTP.
-	{datax, unread, reader("ftp", keyAt("", "skipHeader", "maxTraversalLevel", "compress"))},    // DataX ftpreader Key
-	{datax, unread, reader("ftp", keyAt("path", "[0]"))},                                        // FlinkX FtpConfig: one text
-	{datax, unread, writer("ftp", keyAt("", "fileName", "fileFormat", "dateFormat", "header"))}, // DataX unstructuredstorage Key
-	{datax, refused, writer("ftp", valueIn("writeMode", "truncate", "nonconflict"))},            // FlinkX WriteMode
-	{flinkx, refused, writer("ftp", leftOut("fileName"))},                                       // DataX FtpWriter
-	{flinkx, unread, either("isFirstLineHeader", "listHiddenFiles")},                            // FlinkX FtpConfig
+	{datax, unread, reader("ftp", keyAt("path", "[0]"))},                             // FlinkX FtpConfig: one text
+	{datax, refused, writer("ftp", valueIn("writeMode", "truncate", "nonconflict"))}, // FlinkX WriteMode
+	{flinkx, refused, writer("ftp", leftOut("fileName"))},                            // DataX FtpWriter
 
 	// Generated rows.
 	{flinkx, refused, reader("stream", typeBeyond(dataxStreamTypes))},     // DataX StreamReader
 	{flinkx, refused, reader("stream", columnWithout("value", "random"))}, // DataX StreamReader
 	{flinkx, refused, reader("stream", keyAt("sliceRecordCount", "[0]"))}, // DataX StreamReader
 	{datax, unread, reader("stream", scalarAt("sliceRecordCount"))},       // FlinkX StreamReader: a list
-	{flinkx, unread, either("permitsPerSecond")},                          // ChunJun StreamConf
 }
 
 // The types that DataX accepts. Others fail its jobs.
@@ -280,6 +272,33 @@ func keyAt(path string, keys ...string) finder {
 		}
 		return ""
 	}
+}
+
+// objectAt finds an object at a path.
+func objectAt(path string) finder {
+	return func(n *jsontree.Node) string {
+		if value := n.At(path); value != nil && value.Kind == jsontree.Object {
+			return "an object as " + strings.TrimPrefix(path, "job.")
+		}
+		return ""
+	}
+}
+
+func queryWithoutTable(n *jsontree.Node) string {
+	if n.At("connection[0].querySql") != nil && n.At("connection[0].table") == nil {
+		return "no table"
+	}
+	return ""
+}
+
+// tableInStatement finds @table, for which DataX puts the name of the table.
+func tableInStatement(n *jsontree.Node) string {
+	for _, key := range []string{"preSql", "postSql"} {
+		if statements := n.Get(key); statements != nil && bytes.Contains(statements.JSON(), []byte("@table")) {
+			return "@table in " + key
+		}
+	}
+	return ""
 }
 
 // scalarAt finds a key with a scalar value.

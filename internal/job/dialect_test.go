@@ -42,8 +42,8 @@ func TestSignsOfADialect(t *testing.T) {
 		{``, hdfs + `"fileName": "orders", "column": [{"name": "a", "type": "BIGINT"}]`, datax, "fileName orders", true},
 		{``, hdfs + `"fileName": "orders", "maxFileSize": 1`, flinkx, "maxFileSize", false},
 		{``, hdfs + `"fileName": "orders", "hadoopConfig": {"hadoop.user.name": "x"}`, flinkx, "hadoop.user.name", false},
-		{`"connection": [{"table": ["t"]}], "column": [{"name": "id"}]`, hdfs + `"fileName": "orders"`, flinkx, "an object in column", false},
-		{`"connection": [{"querySql": ["SELECT 1"]}]`, hdfs + `"fileName": "a"`, datax, "connection[0].querySql, fileName a", false},
+		{`"connection": [{"table": ["t"]}], "column": [{"name": "id"}]`, hdfs + `"fileName": "orders"`, flinkx, "column.name, an object in column", false},
+		{`"connection": [{"querySql": ["SELECT 1"]}]`, hdfs + `"fileName": "a"`, datax, "connection.querySql, no table, fileName a", false},
 		{`"where": "d > $day"`, hdfs + `"fileName": "a"`, datax, "$day, fileName a", false},
 		{`"where": "d > $days"`, hdfs + `"fileName": "a"`, datax, "fileName a", true},
 		{`mysqlreader`, `{"name": "mysqlwriter", "parameter": {"connection": [{"jdbcUrl": ["a"]}]}}`, flinkx, "a list as jdbcUrl", false},
@@ -53,9 +53,11 @@ func TestSignsOfADialect(t *testing.T) {
 		{`mysqlreader`, `{"name": "txtfilewriter"}`, datax, "txtfilewriter", false},
 		{`{"name": "streamreader", "parameter": {"sliceRecordCount": ["3"]}}`, `{}`, flinkx, "sliceRecordCount.[0]", false},
 		{`{"name": "streamreader", "parameter": {"sliceRecordCount": "3"}}`, `{}`, datax, "sliceRecordCount 3", false},
-		{`{"name": "streamreader", "parameter": {"column": [{"name": "a", "type": "long"}]}}`, `{}`, flinkx, "a column without value and random", false},
+		{`{"name": "streamreader", "parameter": {"column": [{"name": "a", "type": "long"}]}}`, `{}`, flinkx, "column.name, a column without value and random", false},
 		{`{"name": "hdfsreader", "parameter": {"column": [{"index": 0, "type": "bigint"}]}}`, `{}`, flinkx, "type bigint", false},
 		{`{"name": "hdfsreader", "parameter": {"column": [{"index": 0, "type": "long"}], "nullFormat": "x"}}`, `{}`, datax, "nullFormat", false},
+		{`{"name": "hdfsreader", "parameter": {"fileType": "csv"}}`, `{}`, datax, "fileType csv", false},
+		{`{"name": "hdfsreader", "parameter": {"skipHeader": true}}`, `{}`, datax, "skipHeader", false},
 	} {
 		reader, writer := c.reader, c.writer
 		switch {
@@ -64,27 +66,61 @@ func TestSignsOfADialect(t *testing.T) {
 		case !strings.HasPrefix(reader, "{"):
 			reader, writer = `{"name": "mysqlreader", "parameter": {`+reader+`}}`, `{"name": "hdfswriter", "parameter": {`+writer+`}}`
 		}
-		for _, form := range []string{`{"job": {"content": [%s]}}`, `{"job": {"content": %s}}`} {
-			text := fmt.Sprintf(form, fmt.Sprintf(`{"reader": %s, "writer": %s}`, reader, writer))
-			l := &loader{origin: &origin{text: []byte(text)}, LoadOptions: LoadOptions{Params: map[string]string{"day": "1"}}}
-			root, _ := jsontree.Parse([]byte(text), jsontree.Lenient)
-			got := l.detect(root)
-			if signs := strings.Join(got.signs, ", "); got.dialect != c.want || signs != c.signs || got.guessed != c.guessed {
-				t.Errorf("%s\nis a %s job (guessed %v) by %q, want %s (%v) by %q", text, got.dialect, got.guessed, signs, c.want, c.guessed, c.signs)
-			}
-		}
+		checkDetection(t, fmt.Sprintf(`{"job": {"content": [{"reader": %s, "writer": %s}]}}`, reader, writer), c.want, c.signs, c.guessed)
 	}
+}
+
+func checkDetection(t *testing.T, text string, want plugins.Dialect, wantSigns string, guessed bool) {
+	t.Helper()
+	l := &loader{origin: &origin{text: []byte(text)}, LoadOptions: LoadOptions{Params: map[string]string{"day": "1"}}}
+	root, _ := jsontree.Parse([]byte(text), jsontree.Lenient)
+	got := l.detect(root)
+	if signs := strings.Join(got.signs, ", "); got.dialect != want || signs != wantSigns || got.guessed != guessed {
+		t.Errorf("%s\nis a %s job (guessed %v) by %q, want %s (%v) by %q", text, got.dialect, got.guessed, signs, want, guessed, wantSigns)
+	}
+}
+
+// A job between two databases has the same keys in both tools. FlinkX's jobs nearly always have one
+// of its own too.
+func TestDialectOfJobsBetweenDatabases(t *testing.T) {
+	const channel = `"speed": {"channel": 1}`
+	for _, c := range []struct {
+		setting, writer string
+		want            plugins.Dialect
+		signs           string
+		guessed         bool
+	}{
+		{channel, `"writeMode": "insert"`, datax, "", true},
+		{channel, `"session": []`, datax, "session", false},
+		{channel, `"preSql": ["DELETE FROM @table"]`, datax, "@table in preSql", false},
+		{channel, `"updateKey": {}`, flinkx, "updateKey", false},
+		{channel + `, "restore": {"isRestore": false, "isStream": false}`, ``, flinkx, "restore", false},
+		{`"speed": {"channel": 1, "bytes": 0}`, ``, flinkx, "speed.bytes", false},
+		{``, ``, flinkx, "", true},
+	} {
+		checkDetection(t, `{"job": {"setting": {`+c.setting+`}, "content": [{
+			"reader": {"name": "postgresqlreader", "parameter": {"username": "u", "column": ["id"], "connection": [{"jdbcUrl": ["a"], "table": ["t"]}]}},
+			"writer": {"name": "mysqlwriter", "parameter": {`+c.writer+`}}}]}}`, c.want, c.signs, c.guessed)
+	}
+	checkDetection(t, `{"job": {"setting": {"speed": {"bytes": -1}}, "content": {
+		"reader": {"name": "mysqlreader", "parameter": {"connection": {"table": ["t"]}}},
+		"writer": {"name": "hdfswriter", "parameter": {"fileName": "a", "fileType": "orc", "fieldDelimiter": ",", "writeMode": "overwrite"}}}}}`,
+		datax, "an object as content, an object as connection, fileName a", false) // Addax
 }
 
 // Where nothing settles the dialect, check says so, what it changes in this job, and how to settle it.
 func TestGuessedDialect(t *testing.T) {
 	const other = `{"name": "b"}`
 	const files = `{"name": "hdfswriter", "parameter": {"path": "/x", "fileName": "a", "fileType": "text", "writeMode": "append", "fieldDelimiter": ","}}`
+	const values = "each tool converts numbers and times in its own way"
 	for _, c := range []struct{ setting, writer, want string }{
-		{`{}`, other, "note: read by the rules of FlinkX, since nothing in the file belongs to one tool alone. DataX has other rules: without errorLimit DataX tolerates every dirty row, FlinkX none"},
-		{`{"errorLimit": {"percentage": 0.5}}`, other, "note: read by the rules of FlinkX, since nothing in the file belongs to one tool alone. DataX has other rules: errorLimit.percentage is a fraction for DataX, percent for FlinkX"},
-		{`{"errorLimit": {"record": 5}}`, other, "note: read by the rules of FlinkX, since nothing in the file belongs to one tool alone"},
-		{`{"errorLimit": {"record": 5}}`, files, "warning: read by the rules of DataX, since it has fileName a. FlinkX has other rules: fileName is the beginning of file names for DataX, a folder below path for FlinkX"},
+		{`{}`, other, "note: read by the rules of FlinkX, since nothing in the file belongs to one tool alone. DataX has other rules: without errorLimit DataX tolerates every dirty row, FlinkX none; " + values},
+		{`{"errorLimit": {"percentage": 0.5}}`, other, "note: read by the rules of FlinkX, since nothing in the file belongs to one tool alone. DataX has other rules: errorLimit.percentage is a fraction for DataX, percent for FlinkX; " + values},
+		{`{"errorLimit": {"record": 5}}`, other, "note: read by the rules of FlinkX, since nothing in the file belongs to one tool alone. DataX has other rules: " + values},
+		{`{"errorLimit": {"record": 5}}`, files, "warning: read by the rules of DataX, since it has fileName a. FlinkX has other rules: fileName is the beginning of file names for DataX, a folder below path for FlinkX; " + values},
+		{`{"speed": {"channel": 1}}`, other, "warning: read by the rules of DataX, since nothing in the file belongs to one tool alone. FlinkX has other rules: without errorLimit DataX tolerates every dirty row, FlinkX none; " + values},
+		{`{"speed": {"channel": 1}, "errorLimit": {"record": 0}}`, other, "note: read by the rules of DataX, since nothing in the file belongs to one tool alone. FlinkX has other rules: " + values},
+		{`{"errorLimit": {"record": 5}}`, `{"name": "streamwriter"}`, "warning: read by the rules of FlinkX, since nothing in the file belongs to one tool alone. DataX has other rules: the writer's print is true for DataX, false for FlinkX; " + values},
 		{`{"speed": {"byte": 1, "channel": 1}}`, other, ""},
 	} {
 		_, list := Parse("x.json", []byte(`{"job": {"setting": `+c.setting+`, "content": [{"reader": {"name": "a"}, "writer": `+c.writer+`}]}}`), LoadOptions{Strict: true})

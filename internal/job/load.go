@@ -2,6 +2,7 @@ package job
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -95,7 +97,7 @@ func hintForFile(path string, err error) string {
 // Parse is Load for a text in memory. file is used in diagnostics and as the default job name.
 func Parse(file string, text []byte, o LoadOptions) (*Spec, []Diagnostic) {
 	text = plainText(text)
-	l := &loader{LoadOptions: o, origin: &origin{file: file, text: text}}
+	l := &loader{LoadOptions: o, origin: &origin{file: file, text: text}, configs: make(map[string]reflect.Type)}
 	l.setDefaults()
 	raw, _ := jsontree.Parse(text, jsontree.Lenient)
 	l.detection = l.detect(raw)
@@ -111,6 +113,7 @@ func Parse(file string, text []byte, o LoadOptions) (*Spec, []Diagnostic) {
 	if !fatal(problems) {
 		l.spec = &Spec{Name: nameOf(file), Dialect: l.Dialect}
 		l.skeleton(root)
+		l.applyKeyList(root)
 		l.guess = l.reportGuess(root)
 	}
 	return l.finish()
@@ -139,8 +142,9 @@ type loader struct {
 	early        []Diagnostic
 	badVariables []place // variables without a value, in the original text
 	issues       []issue
-	guess        []issue        // the note about a guessed dialect
-	core         *jsontree.Node // settings of DataX's engine; nil without
+	guess        []issue                 // the note about a guessed dialect
+	core         *jsontree.Node          // settings of DataX's engine; nil without
+	configs      map[string]reflect.Type // of "reader" and "writer"
 	spec         *Spec
 }
 
@@ -168,12 +172,17 @@ func (l *loader) expand(raw *jsontree.Node) {
 		l.early = append(l.early, Diagnostic{Code: CodeIgnored, Severity: plugins.Note, File: l.origin.file,
 			Text: fmt.Sprintf("the job does not use the variable %s", name)})
 	}
+	if l.Dialect == plugins.DialectDataX || l.detection.guessed {
+		for _, f := range e.unsetBareNames(raw) {
+			l.early = append(l.early, l.origin.diagnostic(f.diagnostic(), f.at))
+		}
+	}
 	l.text, l.origin.segments = e.out, e.segments
 }
 
 // zone returns the job's time zone, for date variables.
 func (l *loader) zone(raw *jsontree.Node) *time.Location {
-	name := l.Site.Job.Timezone
+	name := cmp.Or(l.commonZone(raw), l.Site.Job.Timezone)
 	if n := raw.At("job.setting.timezone"); n != nil && n.Kind == jsontree.String {
 		name = n.Text
 	}

@@ -65,7 +65,7 @@ func stand(name string, config func() plugins.Config) plugins.Plugin {
 	return plugins.Plugin{
 		Name: name, NewReaderConfig: config, NewWriterConfig: config,
 		NewReader: func(plugins.Config, plugins.Setup) (plugins.Reader, error) { return nil, nil },
-		NewWriter: func(plugins.Config, plugins.Setup) (plugins.Writer, error) { return nil, nil },
+		NewWriter: func(plugins.Config, plugins.Setup) (plugins.Writer, error) { return nil, os.ErrInvalid },
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -78,10 +79,13 @@ type oldRestart struct {
 const settingPath = "job.setting"
 
 // setting fills in the spec's Setting: weft's defaults, the site's, the job's,
-// and what environment and command line override.
-func (l *loader) setting(n *jsontree.Node) {
+// and what environment and command line override. zone is the result of commonZone.
+func (l *loader) setting(n *jsontree.Node, zone string) {
 	s := &l.spec.Setting
 	*s = l.Site.defaults(l.Dialect)
+	if zone != "" && l.mayDerive("job.timezone", n, "timezone") {
+		s.Zone = zone
+	}
 	if n == nil || n.Kind == jsontree.Null {
 		n = &jsontree.Node{Kind: jsontree.Object}
 	}
@@ -105,6 +109,24 @@ func (l *loader) setting(n *jsontree.Node) {
 	l.Site.override(s)
 	l.checkSetting(n)
 }
+
+// commonZone returns the zone that a DataX job names in common.column.timeZone, or "".
+func (l *loader) commonZone(root *jsontree.Node) string {
+	n := root.At("common.column.timeZone")
+	if n == nil || l.Dialect != plugins.DialectDataX {
+		return ""
+	}
+	m := wholeHours().FindStringSubmatch(n.Text)
+	switch {
+	case m == nil:
+		return n.Text
+	case m[1] == "+":
+		return "Etc/GMT-" + m[2] // the zone database has the opposite sign
+	}
+	return "Etc/GMT+" + m[2]
+}
+
+var wholeHours = lazyregexp.New(`^GMT([+-])0?(\d\d??)(?::?00)?$`)
 
 func (l *loader) speed(n *jsontree.Node, speed *oldSpeed) {
 	s := &l.spec.Setting

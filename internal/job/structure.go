@@ -35,7 +35,7 @@ func (l *loader) skeleton(root *jsontree.Node) {
 		return
 	}
 	l.jobLevel(jobNode)
-	l.setting(jobNode.Get("setting"))
+	l.setting(jobNode.Get("setting"), l.commonZone(root))
 	if content := l.content(jobNode); content != nil {
 		l.spec.Reader = l.side(content, "reader")
 		l.spec.Writer = l.side(content, "writer")
@@ -72,6 +72,10 @@ func (l *loader) topLevel(root *jsontree.Node) {
 		case "core":
 			l.core = m.Value
 			l.note(keyPlace(m), CodeIgnored, plugins.Note, "core", `"core" has no effect, except for the speed of a channel`, "these are settings of DataX's engine")
+		case "common":
+			if l.Dialect != plugins.DialectDataX {
+				l.unknownKey(m, m.Key, known)
+			}
 		case "entry":
 			l.note(keyPlace(m), CodeIgnored, plugins.Note, "entry", `"entry" has no effect`, "there is no JVM")
 		default:
@@ -187,7 +191,7 @@ func (l *loader) contentKeys(content *jsontree.Node) {
 		switch m.Key {
 		case "reader", "writer":
 		case "transformer":
-			l.transformers(m)
+			l.transformers(m, content.Get("reader"))
 		default:
 			l.unknownKey(m, contentPath+m.Key, []string{"reader", "writer"})
 		}
@@ -228,6 +232,7 @@ func (l *loader) settings(which string, name, parameter *jsontree.Node) Side {
 		config = p.NewWriterConfig
 	}
 	fresh := config()
+	l.configs[which] = reflect.TypeOf(fresh)
 	l.dropTransformerTable(parameter, prefix)
 	l.secrets(which, parameter, reflect.TypeOf(fresh), prefix)
 	if which == "reader" {
@@ -269,16 +274,26 @@ func (l *loader) warnOfExtraTables(name, parameter *jsontree.Node, prefix string
 // many servers.
 var aliases = map[string]string{"tidb": "mysql", "mysqld": "mysql", "adbpostgresql": "postgresql"}
 
-func (l *loader) plugin(which string, name *jsontree.Node) (plugins.Plugin, bool) {
+// findPlugin returns the plugin of a name, and whether it has this side.
+func (l *loader) findPlugin(which, name string) (plugins.Plugin, bool) {
+	if l.Registry == nil {
+		return plugins.Plugin{}, false
+	}
 	find := l.Registry.Reader
 	if which == "writer" {
 		find = l.Registry.Writer
 	}
-	stem := stemOf(name.Text, which)
-	p, ok := find(cmp.Or(aliases[stem], stem))
+	stem := stemOf(name, which)
+	return find(cmp.Or(aliases[stem], stem))
+}
+
+// plugin is findPlugin, and reports a name that weft does not have.
+func (l *loader) plugin(which string, name *jsontree.Node) (plugins.Plugin, bool) {
+	p, ok := l.findPlugin(which, name.Text)
 	if ok {
 		return p, true
 	}
+	stem := stemOf(name.Text, which)
 	path := contentPath + which + ".name"
 	if p.Name != "" {
 		l.fail(whole(name), CodeUnknownPlugin, path, fmt.Sprintf("plugin %s has no %s", p.Name, which), cmp.Or(p.Instead, l.nameHint(which)))
@@ -294,35 +309,4 @@ func (l *loader) plugin(which string, name *jsontree.Node) (plugins.Plugin, bool
 	}
 	l.fail(whole(name), CodeUnknownPlugin, path, fmt.Sprintf("unknown %s %q", which, name.Text), hint)
 	return plugins.Plugin{}, false
-}
-
-// transformerHints holds an alternative to each DataX transformer. Database readers accept SQL in column.
-var transformerHints = map[string]string{
-	"dx_substr":  "in the reader's column: SUBSTRING(name, start + 1, length)",
-	"dx_pad":     "in the reader's column: LPAD(name, length, 'char') or RPAD",
-	"dx_replace": "in the reader's column: CONCAT(LEFT(name, start), 'text', SUBSTRING(name, start + length + 1))",
-	"dx_filter":  "in the reader's where: NOT (condition), since the transformer drops the rows that match",
-	"dx_digest":  "in the reader's column: MD5(name) or SHA1(name)",
-	"dx_groovy":  "weft does not run code from a job file; change the rows in the reader's query",
-}
-
-// transformers rejects each transformer and suggests an alternative.
-func (l *loader) transformers(m *jsontree.Member) {
-	path := contentPath + m.Key
-	if len(m.Value.Items) == 0 && len(m.Value.Members) > 0 {
-		if sql := m.Value.Get("transformSql"); sql == nil || sql.Text != "" {
-			l.fail(keyPlace(m), CodeUnsupported, path, "weft does not run transformers", "put the query into the reader's customSql")
-		}
-	}
-	for i, item := range m.Value.Items {
-		name, at := "", begin(item)
-		if n := item.Get("name"); n != nil {
-			name, at = n.Text, whole(n)
-		}
-		hint := transformerHints[name]
-		if hint == "" {
-			hint = "change the rows in the reader's query"
-		}
-		l.fail(at, CodeUnsupported, fmt.Sprintf("%s[%d]", path, i), fmt.Sprintf("transformer %q is not supported", name), hint)
-	}
 }

@@ -168,6 +168,39 @@ func (e *expansion) dataxVariable(at int, name string) int {
 	return at + 1 + len(name)
 }
 
+// bareNames matches $name and $year$month, but not v$session of Oracle or \$name of a pattern.
+var bareNames = lazyregexp.New(`(?:^|[^A-Za-z0-9$\\])((?:\$[A-Za-z_]\w*)+)`)
+
+// unsetBareNames warns of each $name without a value in the strings of the unexpanded file. DataX
+// leaves it in the text, and so does weft. Secrets are skipped, because the warning would show a part.
+func (e *expansion) unsetBareNames(root *jsontree.Node) []issue {
+	var list []issue
+	told := make(map[string]bool)
+	visit(root, jsontree.String, "", "", func(n *jsontree.Node, _, key string) {
+		if !strings.Contains(n.Text, "$") || isSecret(key, n.Text) {
+			return
+		}
+		var names []string
+		for _, m := range bareNames().FindAllStringSubmatch(n.Text, -1) {
+			names = append(names, strings.Split(m[1], "$")[1:]...)
+		}
+		for _, name := range names {
+			if _, given := e.params[name]; given || told[name] || strings.Count(n.Text, "$"+name+"$") > 1 { // PostgreSQL quotes with $tag$
+				continue
+			}
+			told[name] = true
+			i := bytes.Index(e.text[n.Start:n.End], []byte("$"+name))
+			if i < 0 {
+				continue // the file has \u0024
+			}
+			list = append(list, issue{at: place{n.Start + i, n.Start + i + 1 + len(name)}, code: CodeMissingVariable, severity: plugins.Warn,
+				text: fmt.Sprintf("variable %s has no value, so the text $%s stays in the job", name, name),
+				hint: fmt.Sprintf(`set it with -p %s=...; if it is no variable, write \u0024 for the $`, name)})
+		}
+	})
+	return list
+}
+
 var reference = lazyregexp.New(`^(env|file|sealed|secret|exec):`)
 
 // variable replaces ${expr}, which is length bytes long.

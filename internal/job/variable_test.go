@@ -116,3 +116,33 @@ func TestParseParams(t *testing.T) {
 		}
 	}
 }
+
+// DataX leaves $name in the job if it has no value. weft warns, unless the $ has another meaning.
+func TestBareVariableWithoutValue(t *testing.T) {
+	for parameter, want := range map[string]string{
+		`"where": "dt = '$day'"`:                        "$day",
+		`"path": "/x/dt=$day/$day"`:                     "$day",
+		`"table": ["orders_$month"]`:                    "$month",
+		`"path": "/x/$year$month"`:                      "$year$month",
+		`"where": "dt = '$given'"`:                      "",
+		`"where": "unit = '\u0024US'"`:                  "",
+		`"where": "doc->>'$.a' = '$' AND price = $1"`:   "",
+		`"where": "a = $tag$it's$tag$"`:                 "",
+		`"table": ["v$session"]`:                        "",
+		`"filterRegex": "^a\\$b$"`:                      "",
+		`"password": "$ecret"`:                          "",
+		`"jdbcUrl": "jdbc:mysql://h/d?password=$ecret"`: "",
+	} {
+		text := `{"job": {"content": [{"reader": {"name": "a", "parameter": {` + parameter + `}}, "writer": {"name": "b"}}]}}`
+		spec, list := Parse("x.json", []byte(text), LoadOptions{Dialect: plugins.DialectDataX, Params: map[string]string{"given": "1"}})
+		got := ""
+		for _, d := range list {
+			if d.Code == CodeMissingVariable {
+				got += string([]rune(d.Source)[d.Mark:][:d.MarkLength])
+			}
+		}
+		if spec == nil || got != want {
+			t.Errorf("%s: warned of %q, want %q\n%s", parameter, got, want, show(list))
+		}
+	}
+}

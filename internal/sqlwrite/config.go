@@ -102,12 +102,22 @@ func (c *Config) applyChunJun() {
 	}
 }
 
+// applyAddax accepts "update(id, day)" as writeMode.
+func (c *Config) applyAddax() {
+	mode, key, _ := strings.Cut(strings.TrimSpace(c.WriteMode), "(")
+	if key, ok := strings.CutSuffix(key, ")"); ok && strings.EqualFold(strings.TrimSpace(mode), "update") {
+		c.WriteMode, c.UniqueKey = "update", strings.FieldsFunc(key, func(r rune) bool { return r == ',' || r == ' ' })
+		c.AllReplace = cmp.Or(c.AllReplace, new(true))
+	}
+}
+
 // Staging reports whether rows are loaded into a table of the run's own.
 func (c *Config) Staging() bool { return c.Mode == modeStaging }
 
 // Validate checks the settings. ends are the servers, and found are the findings about them.
 // nameLimit is the maximum length of a name.
 func (c *Config) Validate(ends []sqlconn.Endpoint, found []plugins.Finding, nameLimit int) []plugins.Finding {
+	c.applyAddax()
 	c.applyChunJun()
 	found = append(found, c.Column.Validate("column")...)
 	if !slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail }) {
