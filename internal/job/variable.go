@@ -171,6 +171,9 @@ func (e *expansion) dataxVariable(at int, name string) int {
 // bareNames matches $name and $year$month, but not v$session of Oracle or \$name of a pattern.
 var bareNames = lazyregexp.New(`(?:^|[^A-Za-z0-9$\\])((?:\$[A-Za-z_]\w*)+)`)
 
+// closingTag matches the end of a text that PostgreSQL quotes as $tag$text$tag$.
+var closingTag = lazyregexp.New(`(\$\w+\$)(?:\W|$)`)
+
 // unsetBareNames warns of each $name without a value in the strings of the unexpanded file. DataX
 // leaves it in the text, and so does weft. Secrets are skipped, because the warning would show a part.
 func (e *expansion) unsetBareNames(root *jsontree.Node) []issue {
@@ -180,12 +183,19 @@ func (e *expansion) unsetBareNames(root *jsontree.Node) []issue {
 		if !strings.Contains(n.Text, "$") || isSecret(key, n.Text) {
 			return
 		}
+		tags := make(map[string]bool)
+		for _, m := range closingTag().FindAllStringSubmatch(n.Text, -1) {
+			tags[m[1]] = true
+		}
 		var names []string
 		for _, m := range bareNames().FindAllStringSubmatch(n.Text, -1) {
-			names = append(names, strings.Split(m[1], "$")[1:]...)
+			chain := strings.Split(m[1], "$")[1:]
+			if !tags["$"+chain[0]+"$"] {
+				names = append(names, chain...)
+			}
 		}
 		for _, name := range names {
-			if _, given := e.params[name]; given || told[name] || strings.Count(n.Text, "$"+name+"$") > 1 { // PostgreSQL quotes with $tag$
+			if _, given := e.params[name]; given || told[name] {
 				continue
 			}
 			told[name] = true
