@@ -20,6 +20,9 @@ func (m *Master) end(ctx context.Context) (*job.Result, error) {
 		return nil, fmt.Errorf("run %s: %s: %w", m.o.Run, m.final.Failure.Cause, ErrNotCurrent)
 	}
 	ctx = context.WithoutCancel(ctx)
+	if m.final.State == job.StateSucceeded {
+		m.warnOfEmptyRun(m.machine.Status().Accepted)
+	}
 	r := m.result()
 	if err := m.storeResult(ctx, r); err != nil {
 		m.o.Log.Error("result not stored", "err", err)
@@ -77,6 +80,7 @@ func (m *Master) result() *job.Result {
 	m.mu.Unlock()
 	r.Verify, r.VerifyNote, r.Hash = m.verification(state)
 	m.addConsistency(r)
+	r.Warnings = m.o.Warnings.List()
 	return r
 }
 

@@ -54,6 +54,9 @@ type Options struct {
 	Tick time.Duration
 	// Log receives lifecycle events; default none.
 	Log *slog.Logger
+	// Warnings go into the status and the result. The caller fills it from Log, and the master adds
+	// those of containers. Default: an empty list.
+	Warnings *job.Warnings
 }
 
 // Master runs one generation of a run. Run may be called once. Kill and Snapshot are safe
@@ -70,6 +73,7 @@ type Master struct {
 	plan      *job.Plan
 	guarantee string // the delivery guarantee of the writer
 	committer plugins.Writer
+	removed   int64      // rows or files that the run removes, counted up to 1; -1 if unknown
 	held      *hold.Hold // the position of an incremental run; nil for any other
 
 	// Set by verifyTarget, read when it has ended.
@@ -107,8 +111,11 @@ func New(o Options) *Master {
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
 	}
+	if o.Warnings == nil {
+		o.Warnings = new(job.Warnings)
+	}
 	m := &Master{o: o, start: time.Now(), folder: o.Root.Run(o.Run), events: newQueue[sched.Event](),
-		records: newQueue[journalEntry](), units: map[int][]plugins.Manifest{}}
+		records: newQueue[journalEntry](), units: map[int][]plugins.Manifest{}, removed: -1}
 	m.snap = snapshotState{coordinator: &snapshot.Coordinator{}, calls: newQueue[func() []snapshot.Action]()}
 	m.heartbeat.kick = make(chan struct{}, 1)
 	m.snapshot = tracker.Snapshot{RunID: o.Run, Job: o.Spec.Name, State: string(job.StateAccepted), Percent: -1, ETASeconds: -1}
@@ -250,20 +257,28 @@ func (m *Master) eventOf(r umbilical.Request) sched.Event {
 	switch {
 	case r.Progress != nil:
 		m.tracker.Report(*r.Progress)
+		m.addWarnings(r.Progress.Warnings)
 		return sched.Reported{ID: r.ID, Progress: *r.Progress}
 	case r.SealedUnit != nil:
 		return sched.UnitOffered{ID: r.ID, SealedUnit: *r.SealedUnit}
 	case r.AttemptEnd != nil:
+		m.addWarnings(r.AttemptEnd.Warnings)
 		return sched.AttemptEnded{ID: r.ID, AttemptEnd: *r.AttemptEnd}
 	}
 	return sched.Tick{}
+}
+
+func (m *Master) addWarnings(list []job.Warning) {
+	for _, w := range list {
+		m.o.Warnings.Add(w)
+	}
 }
 
 // publish updates the value that Snapshot returns.
 func (m *Master) publish() {
 	status := m.machine.Status()
 	snap := m.tracker.Observe(time.Now(), string(m.state(status)), status)
-	snap.Beginning, snap.Waiting = m.begins, m.waiting
+	snap.Beginning, snap.Waiting, snap.Warnings = m.begins, m.waiting, m.o.Warnings.List()
 	m.heartbeat.setProgress(max(snap.Percent, 0) / 100)
 	m.mu.Lock()
 	m.snapshot = snap

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/plan"
@@ -57,6 +58,7 @@ func (m *Master) prepareTarget(ctx context.Context, target plugins.Committer, st
 	if state.Prepared {
 		return m.audit(ctx, target, state)
 	}
+	m.lookForRemoval(ctx)
 	err := retry.Insist(ctx, m.o.Log, prepareDeadline, "prepare target", func(ctx context.Context) error {
 		// While the target was unreachable, a successor may have completed the run and removed its
 		// state there. preSql would delete its rows.
@@ -108,7 +110,11 @@ func (m *Master) makePlan(ctx context.Context) (*job.Plan, error) {
 		return nil, err
 	}
 	for _, f := range made.Findings {
-		m.o.Log.Info("column mapping", "severity", f.Severity, "key", f.Key, "text", f.Text)
+		level := slog.LevelInfo
+		if f.Severity == plugins.Warn {
+			level = slog.LevelWarn
+		}
+		m.o.Log.Log(ctx, level, job.MessageOf(f), "subject", "plan", "hint", f.Hint)
 	}
 	_, submission, err := m.folder.NewestSubmission(ctx)
 	if err != nil {

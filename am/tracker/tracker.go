@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/internal/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -60,6 +61,8 @@ type Snapshot struct {
 	Waiting string `json:"waiting,omitempty"`
 	// ElapsedSeconds is the time since this generation began.
 	ElapsedSeconds float64 `json:"elapsed_seconds"`
+	// Warnings are those of this generation so far. Progress lines omit them.
+	Warnings []job.Warning `json:"warnings,omitempty"`
 	// Detail lists the splits. Progress lines omit it.
 	Detail []Split `json:"splits_detail,omitempty"`
 }

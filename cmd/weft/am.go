@@ -77,7 +77,7 @@ func (p *process) runMaster(ctx context.Context) error {
 	master = am.New(am.Options{Run: p.run, Spec: p.spec, Registry: p.env.registry, Root: p.root, Inbox: s.inbox,
 		Resources: s.driver, Launcher: s.launcher, Owner: p.id.String(), SlotsPerContainer: s.size.SlotsPerContainer,
 		Registration: am.Registration{Address: s.calls.Addr().String(), TrackingURL: tracking},
-		Application:  p.id.Attempt.App.String(), Room: s.room, Dirty: p.env.dirtyOptions(), Log: p.env.log})
+		Application:  p.id.Attempt.App.String(), Room: s.room, Dirty: p.env.dirtyOptions(), Log: p.env.log, Warnings: &p.env.warnings})
 
 	serving, stop := context.WithCancel(ctx)
 	calls, pages := make(chan error, 1), make(chan error, 1) // one value each

@@ -158,14 +158,7 @@ func (c *jobCheck) show(exit int) error {
 		b.WriteByte('\n')
 	}
 	for _, l := range c.lines {
-		code := ""
-		if l.Code != "" {
-			code = l.Code + " "
-		}
-		fmt.Fprintf(&b, "%-4s  %-8s %s%s\n", l.Grade, l.Subject, code, l.shownText())
-		if l.Hint != "" {
-			fmt.Fprintf(&b, "%-15s = %s\n", "", l.Hint)
-		}
+		b.WriteString(l.String())
 	}
 	if _, err := out.Write([]byte(b.String())); err != nil {
 		return fmt.Errorf("print checks: %w", err)

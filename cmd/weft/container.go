@@ -31,7 +31,7 @@ func (p *process) moveRows(ctx context.Context) error {
 	link := umbilical.NewClient(umbilical.ClientOptions{Name: p.id.String(), Key: key, Address: (&masterFinder{folder: p.folder}).address,
 		OnTokens: p.useTokens})
 	size := plan.SizeOf(p.spec.Setting, p.spec.Setting.Channel)
-	err = container.Run(ctx, container.Options{ID: p.id.String(), Run: p.run, Slots: size.SlotsPerContainer, Link: link,
+	err = container.Run(ctx, container.Options{ID: p.id.String(), Run: p.run, Slots: size.SlotsPerContainer, Link: warningLink{link, &p.env.warnings},
 		Spec: p.spec, Registry: p.env.registry, Folder: p.folder, Missing: p.missingFile, MemoryBytes: p.memoryMiB << 20, Log: p.env.log})
 	return errors.Join(err, link.Close())
 }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/spf13/cobra"
@@ -45,6 +46,12 @@ type env struct {
 	login    *login.Source // who this process is on secured clusters
 	mask     *secretmask.Masker
 	log      *slog.Logger
+	// onLog is called with the log of the process; it may be nil.
+	onLog func(*slog.Logger)
+
+	warnings job.Warnings // of this command so far
+	screen   sync.Mutex   // guards block
+	block    liveBlock    // the progress on a terminal
 
 	localMaster atomic.Pointer[am.Master] // of the run in this process, for reportSignal
 }
@@ -120,11 +127,7 @@ func (e *env) prepare(cmd *cobra.Command, _ []string) error {
 	if err := checkOutput(e.output, cmd.Name()); err != nil {
 		return err
 	}
-	level := slog.LevelInfo
-	if e.verbose {
-		level = slog.LevelDebug
-	}
-	e.log = slog.New(e.mask.Handler(slog.NewTextHandler(e.stderr, &slog.HandlerOptions{Level: level})))
+	e.setLog(e.newLog(slog.LevelInfo))
 	home, _ := os.UserHomeDir() // without one there is no user's file
 	var found []job.Diagnostic
 	e.site, found = job.LoadSite(job.SiteOptions{Environ: e.environ, Home: e.home(home), Defines: e.defines})
@@ -139,6 +142,13 @@ func (e *env) prepare(cmd *cobra.Command, _ []string) error {
 	var err error
 	e.registry, err = plugins.NewRegistry(e.builtIns()...)
 	return err
+}
+
+func (e *env) setLog(log *slog.Logger) {
+	e.log = log
+	if e.onLog != nil {
+		e.onLog(log)
+	}
 }
 
 // home prefers HOME of the given environment, which tests set.
@@ -169,6 +179,11 @@ func (e *env) printDiagnostics(what string, list []job.Diagnostic) error {
 		return fmt.Errorf("print diagnostics: %w", err)
 	}
 	if !job.Failed(list) {
+		for _, d := range list {
+			if d.Severity == plugins.Warn {
+				e.keepWarning(job.Warning{Code: d.Code, Subject: "job", Message: d.Error(), Hint: d.Hint})
+			}
+		}
 		return nil
 	}
 	var err error

@@ -53,7 +53,11 @@ func (s *submission) follow(ctx context.Context, report *rm.Report) (err error) 
 func (s *submission) printDetached(report *rm.Report) error {
 	fmt.Fprintf(s.env.stderr, "Submitted application %s\n", report.ID)
 	if s.env.output != "text" {
-		return s.env.printObject(map[string]any{"run_id": s.run, "application_id": report.ID.String(), "tracking_url": report.TrackingURL})
+		object := map[string]any{"run_id": s.run, "application_id": report.ID.String(), "tracking_url": report.TrackingURL}
+		if warnings := s.env.warnings.List(); len(warnings) > 0 {
+			object["warnings"] = warnings
+		}
+		return s.env.printObject(object)
 	}
 	if _, err := fmt.Fprintln(s.env.stdout, report.ID); err != nil {
 		return fmt.Errorf("print application id: %w", err)
@@ -84,7 +88,11 @@ func (s *session) followToEnd(ctx context.Context, f *clusterRun, progress strin
 // f.report.
 func (s *session) waitForEnd(ctx context.Context, f *clusterRun, progress string) (err error) {
 	master := &masterClient{folder: f.folder}
-	watch := newRunProgress(f.run, master.status)
+	watch := newRunProgress(f.run, func(ctx context.Context, status *tracker.Snapshot) error {
+		err := master.status(ctx, status)
+		s.env.warn(status.Warnings...)
+		return err
+	})
 	watch.setReport(f.report)
 	stop := watch.start(ctx)
 	show := s.env.showProgress(watch, progress)
@@ -373,7 +381,7 @@ func (s *session) killApplication(ctx context.Context, f *clusterRun, why string
 // not. It first waits until a killed ApplicationMaster exits, which may still store a success.
 func (s *session) finalResult(ctx context.Context, f *clusterRun) (*job.Result, error) {
 	if err := s.cluster.RemoveKeytab(ctx, f.folder.FS, f.folder.Dir, f.report.ID); ignoreForeign(err) != nil {
-		s.env.log.Warn("weft clean removes it later", "err", err)
+		s.env.log.Warn("the keytab of the run is still in its folder", "err", err, "hint", "weft clean removes it")
 	}
 	result, stored, err := s.resultOf(ctx, f)
 	if err != nil || stored {

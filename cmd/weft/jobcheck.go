@@ -28,19 +28,30 @@ import (
 type checkResult struct {
 	Severity plugins.Severity `json:"-"`
 	Grade    string           `json:"grade"`
-	Code     string           `json:"code,omitempty"`
-	Subject  string           `json:"subject"`
-	Text     string           `json:"message"`
-	Hint     string           `json:"hint,omitempty"`
+	job.Warning
+}
+
+// lineOf grades a warning.
+func lineOf(severity plugins.Severity, w job.Warning) checkResult {
+	return checkResult{severity, severity.String(), w}
+}
+
+// String formats the result as a line of `weft check`, and its hint as another.
+func (l checkResult) String() string {
+	text := fmt.Sprintf("%-4s  %-8s %s\n", l.Grade, l.Subject, strings.TrimPrefix(l.Code+" "+l.shownText(), " "))
+	if l.Hint != "" {
+		text += fmt.Sprintf("%-15s = %s\n", "", l.Hint)
+	}
+	return text
 }
 
 // shownText indents further lines of a problem, so that a name with a line end cannot look like another
 // result. Notes contain statements to copy.
 func (l checkResult) shownText() string {
 	if l.Severity == plugins.Note {
-		return l.Text
+		return l.Message
 	}
-	return strings.ReplaceAll(l.Text, "\n", "\n      ")
+	return strings.ReplaceAll(l.Message, "\n", "\n      ")
 }
 
 // jobCheck collects what `check` finds.
@@ -56,7 +67,7 @@ type jobCheck struct {
 }
 
 func (c *jobCheck) add(severity plugins.Severity, code, subject, text, hint string) {
-	c.lines = append(c.lines, checkResult{severity, severity.String(), code, subject, text, hint})
+	c.lines = append(c.lines, lineOf(severity, job.Warning{Code: code, Subject: subject, Message: text, Hint: hint}))
 }
 
 func (c *jobCheck) addFinding(subject string, f plugins.Finding) {
@@ -67,16 +78,22 @@ func (c *jobCheck) addFinding(subject string, f plugins.Finding) {
 	if f.Severity == plugins.Fail {
 		code = errcode.OfReason(f.Reason)
 	}
-	text := f.Text
-	if f.Key != "" && !strings.Contains(text, f.Key) {
-		text = f.Key + ": " + text
-	}
-	c.add(f.Severity, code, subject, text, f.Hint)
+	c.add(f.Severity, code, subject, job.MessageOf(f), f.Hint)
 }
 
 func (c *jobCheck) addFailure(subject string, err error) {
 	report := errcode.ReportOf(err)
 	c.add(plugins.Fail, report.Code, subject, report.Message, report.Hint)
+}
+
+// graded returns the results of one severity.
+func (c *jobCheck) graded(severity plugins.Severity) (list []job.Warning) {
+	for _, l := range c.lines {
+		if l.Severity == severity {
+			list = append(list, l.Warning)
+		}
+	}
+	return list
 }
 
 func (c *jobCheck) failed() bool {
@@ -236,18 +253,23 @@ func stagingDenied(uri, dir, user string, err error) error {
 	return problem
 }
 
-// checkPlugins checks source and target, as `weft check --connect` does.
+// checkPlugins checks source, target and plan, as `weft check --connect` does.
 func (c *jobCheck) checkPlugins(ctx context.Context, open *job.Spec) error {
+	c.checkEnds(ctx, open)
+	if !c.failed() {
+		c.checkPlan(ctx, open)
+	}
+	return ctx.Err()
+}
+
+// checkEnds checks the source, the target and the place of dirty rows.
+func (c *jobCheck) checkEnds(ctx context.Context, open *job.Spec) {
 	run := cmp.Or(c.run, "check")
 	c.checkPlugin(ctx, "reader", open, func() (io.Closer, error) { return open.NewReader(c.env.registry, run, nil, c.env.log) })
 	c.checkPlugin(ctx, "writer", open, func() (io.Closer, error) {
 		return open.NewWriter(c.env.registry, run, &job.Plan{Earlier: c.earlier}, c.env.log)
 	})
 	c.checkDirtyTable(ctx, open)
-	if !c.failed() {
-		c.checkPlan(ctx, open)
-	}
-	return ctx.Err()
 }
 
 // addStoredPasswordHint explains how to replace a stored password that was refused.
@@ -263,30 +285,25 @@ func (c *jobCheck) addStoredPasswordHint(run string) {
 // refuse prints warnings and failures on standard error. If there is a failure, it returns the exit
 // code of the first one.
 func (c *jobCheck) refuse() error {
-	exit := errcode.ExitOK
-	var first checkResult // failure
+	c.env.warn(c.graded(plugins.Warn)...)
+	failures := c.graded(plugins.Fail)
+	if len(failures) == 0 {
+		return nil
+	}
+	first, exit := failures[0], errcode.ExitOf(failures[0].Code)
 	var b strings.Builder
-	for _, l := range c.lines {
-		if l.Severity < plugins.Warn {
-			continue
-		}
-		if l.Severity == plugins.Fail && exit == errcode.ExitOK {
-			exit, first = errcode.ExitOf(l.Code), l
-		}
-		b.WriteString(l.problem())
+	for _, w := range failures {
+		b.WriteString(lineOf(plugins.Fail, w).problem())
 	}
 	if _, err := c.env.mask.Writer(c.env.stderr).Write([]byte(b.String())); err != nil {
 		return fmt.Errorf("print checks: %w", err)
-	}
-	if exit == errcode.ExitOK {
-		return nil
 	}
 	var err error
 	switch c.env.output {
 	case "json":
 		err = c.env.printJSON(map[string]any{"ok": false, "exit_code": exit, "checks": c.lines})
 	case "properties":
-		err = c.env.printFailure(exit, first.Code, first.Subject+": "+first.Text, first.Hint)
+		err = c.env.printFailure(exit, first.Code, first.Subject+": "+first.Message, first.Hint)
 	}
 	if err != nil {
 		return err
@@ -294,12 +311,9 @@ func (c *jobCheck) refuse() error {
 	return reportedExit(exit)
 }
 
-// problem formats the result as an error message.
+// problem formats a failure as an error message.
 func (l checkResult) problem() string {
-	word := "warning"
-	if l.Severity == plugins.Fail {
-		word = "error"
-	}
+	word := "error"
 	if l.Code != "" {
 		word += "[" + l.Code + "]"
 	}

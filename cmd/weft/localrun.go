@@ -23,11 +23,12 @@ import (
 
 // localRun is a run whose master and container are this process.
 type localRun struct {
-	env    *env
-	root   checkpoint.Root
-	id     string
-	spec   *job.Spec // secrets in clear
-	follow followFlags
+	env     *env
+	root    checkpoint.Root
+	id      string
+	spec    *job.Spec // secrets in clear
+	follow  followFlags
+	noCheck bool
 }
 
 func (l *localRun) folder() checkpoint.Folder { return l.root.Run(l.id) }
@@ -54,10 +55,40 @@ func (l *localRun) resume(ctx context.Context, fresh bool) error {
 	if err := l.reportResumePoint(ctx, fresh); err != nil {
 		return err
 	}
+	failures, err := l.check(ctx)
+	if err != nil {
+		return err
+	}
 	if result, err = l.runMaster(ctx); err != nil {
 		return err
 	}
+	if result.State == job.StateSucceeded { // else the run has its own error
+		l.env.warn(failures...)
+	}
 	return l.env.reportEnd(ctx, result, l.follow.failOnEmpty)
+}
+
+// check prints the warnings of source and target. Those of the plan follow when the master makes it. A failed
+// check is returned as a warning and does not stop the run, which waits for servers and finds the same mistakes.
+func (l *localRun) check(ctx context.Context) (failures []job.Warning, err error) {
+	if l.noCheck {
+		return nil, nil
+	}
+	_, last, err := l.folder().NewestSubmission(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c := &jobCheck{env: l.env, spec: l.spec, run: l.id, earlier: last.Next().Earlier}
+	c.checkEnds(ctx, l.spec)
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+	l.env.warn(c.graded(plugins.Warn)...)
+	failures = c.graded(plugins.Fail)
+	for i := range failures {
+		failures[i].Message = "the run has succeeded, but weft check and weft submit refuse it: " + failures[i].Message
+	}
+	return failures, nil
 }
 
 // reportResumePoint says where the run begins, unless another process is running it.
@@ -95,15 +126,13 @@ func (l *localRun) runMaster(ctx context.Context) (*job.Result, error) {
 		return nil, err
 	}
 	e, spec := l.env, changes.Over(l.spec)
-	log := e.log
-	if !e.verbose {
-		log = slog.New(e.mask.Handler(slog.NewTextHandler(e.stderr, &slog.HandlerOptions{Level: slog.LevelWarn})))
-	}
+	log := e.newLog(slog.LevelWarn)
 	e.files.Wait(time.Duration(spec.Setting.Timeout.Cluster), log)
 	inbox := umbilical.NewInbox()
 	host := newLocalCluster(localClusterOptions{run: l.id, spec: spec, registry: e.registry, folder: l.folder(), inbox: inbox, log: log})
 	master := am.New(am.Options{Run: l.id, Spec: spec, Registry: e.registry, Root: l.root, Inbox: inbox,
-		Resources: host, Launcher: host, SlotsPerContainer: localSlots(spec), Owner: thisProcess(), Dirty: e.dirtyOptions(), Log: log})
+		Resources: host, Launcher: host, SlotsPerContainer: localSlots(spec), Owner: thisProcess(), Dirty: e.dirtyOptions(),
+		Log: log, Warnings: &e.warnings})
 
 	// The signal asks for a clean end; the second one ends the program.
 	uncancelled, cancel := context.WithCancel(context.WithoutCancel(ctx))

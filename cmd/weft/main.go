@@ -14,6 +14,7 @@ package main
 
 import (
 	"context"
+	"log/slog"
 	"os"
 	_ "time/tzdata" // container hosts may lack a zone database
 )
@@ -22,7 +23,7 @@ func main() {
 	setTimerSlack()
 	stopProfile := startProfile()
 	stderr := newStderrWriter(os.Stderr)
-	e := &env{stdin: os.Stdin, stdout: stdoutWriter{os.Stdout, stderr}, stderr: stderr, environ: os.Environ()}
+	e := &env{stdin: os.Stdin, stdout: stdoutWriter{os.Stdout, stderr}, stderr: stderr, environ: os.Environ(), onLog: logLibraries}
 	if dir, err := os.Getwd(); err == nil && os.Getenv("PWD") == "" {
 		e.environ = append(e.environ, "PWD="+dir) // only a shell sets it, and the quickstart job uses it
 	}
@@ -33,4 +34,10 @@ func main() {
 	stop()
 	stopProfile()
 	os.Exit(code)
+}
+
+// logLibraries catches what libraries write to the default logs. They use package log only for problems.
+func logLibraries(log *slog.Logger) {
+	slog.SetLogLoggerLevel(slog.LevelWarn)
+	slog.SetDefault(log)
 }

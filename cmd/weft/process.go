@@ -60,7 +60,7 @@ func newProcessCommand(e *env, role hadoop.Role, short string, run func(context.
 // prepareProcess makes log and plugins without any settings of the node: a run
 // has the settings it was submitted with.
 func (e *env) prepareProcess(*cobra.Command, []string) error {
-	e.log = slog.New(e.mask.Handler(slog.NewTextHandler(e.stderr, nil)))
+	e.setLog(slog.New(e.mask.Handler(slog.NewMultiHandler(slog.NewTextHandler(e.stderr, nil), e.warnings.Handler()))))
 	patience, err := e.patience()
 	if err != nil {
 		return err

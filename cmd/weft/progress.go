@@ -33,7 +33,10 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 	w := e.mask.Writer(e.stderr)
 	// Write errors are ignored: they must not end the run.
 	pause, show := linePause, func(s tracker.Snapshot) { _, _ = io.WriteString(w, progressLine(s)+"\n") }
-	block := &liveBlock{w: e.mask.Writer(unescaped(e.stderr)), columns: func() int { return terminalWidth(e.stderr) }}
+	block := &e.block
+	e.screen.Lock()
+	*block = liveBlock{w: e.mask.Writer(unescaped(e.stderr)), columns: func() int { return terminalWidth(e.stderr) }}
+	e.screen.Unlock()
 	switch {
 	case how == "json":
 		pause, show = jsonPause, func(s tracker.Snapshot) { progressJSON(w, s) }
@@ -42,6 +45,12 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 	}
 	if how != "json" { // JSON has the attempt in each line
 		show = (&masterRestarts{w: w, block: block}).before(show)
+	}
+	update := func() {
+		s := of.Snapshot()
+		e.screen.Lock()
+		defer e.screen.Unlock()
+		show(s)
 	}
 	var first <-chan struct{}
 	if a, ok := of.(progressStart); ok {
@@ -57,9 +66,9 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 			case <-first:
 				first = nil
 				ticker.Reset(pause)
-				show(of.Snapshot())
+				update()
 			case <-ticker.C:
-				show(of.Snapshot())
+				update()
 			case <-done:
 				return
 			}
@@ -69,8 +78,10 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 		close(done)
 		<-ended
 		if how == "json" {
-			show(of.Snapshot())
+			update()
 		}
+		e.screen.Lock()
+		defer e.screen.Unlock()
 		block.clear()
 	}
 }
@@ -96,9 +107,9 @@ func (n *masterRestarts) before(show func(tracker.Snapshot)) func(tracker.Snapsh
 	}
 }
 
-// progressJSON prints one line, without the details of splits.
+// progressJSON prints one line, without warnings and the details of splits.
 func progressJSON(w io.Writer, s tracker.Snapshot) {
-	s.Detail = nil
+	s.Detail, s.Warnings = nil, nil
 	line, err := json.Marshal(s)
 	if err != nil {
 		return // cannot be: a Snapshot always has a JSON form

@@ -160,7 +160,7 @@ func (e *env) resumeLocal(ctx context.Context, root checkpoint.Root, word string
 		return errcode.New(errcode.Usage, "resume "+word,
 			errors.New("it is a local run, of weft run: --memory and --detach have no effect"))
 	}
-	l := &localRun{env: e, root: root, id: job.ID(word), follow: f.followFlags}
+	l := &localRun{env: e, root: root, id: job.ID(word), follow: f.followFlags, noCheck: f.noCheck}
 	var err error
 	if l.spec, err = e.storedSpec(ctx, l.folder(), l.id); err != nil {
 		return err

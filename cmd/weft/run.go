@@ -16,6 +16,7 @@ type runFlags struct {
 	followFlags
 	stateDir string
 	giveUp   string
+	noCheck  bool
 }
 
 func newRunCommand(e *env) *cobra.Command {
@@ -47,6 +48,7 @@ it had succeeded, its result is printed again, unless --again KEY has a new KEY.
 	f.runIDFlags.add(cmd)
 	f.followFlags.add(cmd)
 	cmd.Flags().StringVar(&f.stateDir, "state-dir", "", "folder for the state of runs (default ~/.weft)")
+	cmd.Flags().BoolVar(&f.noCheck, "no-check", false, "skip the check of source and target, and its warnings")
 	addGiveUp(cmd, &f.giveUp)
 	return cmd
 }
@@ -60,7 +62,7 @@ func (e *env) run(ctx context.Context, spec *job.Spec, f *runFlags) error {
 	if err != nil {
 		return err
 	}
-	here := &localRun{env: e, root: root, id: job.ID(f.runID), follow: f.followFlags}
+	here := &localRun{env: e, root: root, id: job.ID(f.runID), follow: f.followFlags, noCheck: f.noCheck}
 	if f.runID == "" {
 		here.id = job.NewRunID(spec.Name, time.Now())
 	}

@@ -218,6 +218,11 @@ func (s *submission) checkJob(ctx context.Context, largest record.Resource) erro
 		if err := c.checkPlugins(ctx, s.open); err != nil {
 			return err
 		}
+		if !c.failed() && !s.resumed {
+			positions := &jobCheck{env: s.env}
+			positions.checkPositions(ctx, s.open)
+			s.env.warn(positions.graded(plugins.Warn)...) // the ApplicationMaster decides whether it refuses the position
+		}
 	}
 	if s.resumed {
 		c.addStoredPasswordHint(s.run)

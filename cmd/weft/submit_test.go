@@ -116,7 +116,7 @@ func TestSubmitToAQueueThatDoesNotExist(t *testing.T) {
 		y := newFakeYARN(t)
 		y.AddNode(8192, 8)
 		y.CreateQueues(creates)
-		code, texts := errcode.ExitUsage, []string{"warning: yarn", `queue "team" does not exist yet`, "error[E6003]", "unknown queue: team"}
+		code, texts := errcode.ExitUsage, []string{"WARN  yarn ", `queue "team" does not exist yet`, "error[E6003]", "unknown queue: team"}
 		if creates {
 			code, texts = errcode.ExitOK, texts[:2]
 		}
@@ -131,7 +131,7 @@ func TestSubmitToAQueueThatDoesNotExist(t *testing.T) {
 func TestSubmitWithoutANodeForTheMaster(t *testing.T) {
 	y := newFakeYARN(t)
 	y.AddNode(512, 8)
-	y.weft(t, "submit", filesJob(t, `{"timeout": {"cluster": "1s"}}`), "--run-id", "orders-1").want(t, errcode.ExitUsage, "warning: yarn",
+	y.weft(t, "submit", filesJob(t, `{"timeout": {"cluster": "1s"}}`), "--run-id", "orders-1").want(t, errcode.ExitUsage, "WARN  yarn ",
 		"error[E6003]: run orders-1: no ApplicationMaster within 1s", "a container of 1024 MiB", "has 512 MiB", "yarn.masterMemoryMiB")
 	y.noneLives(t)
 }
@@ -324,7 +324,8 @@ func TestSubmitWaitsForTheEnd(t *testing.T) {
 
 // Who resumes a run whose password was changed is told how it gets the new one.
 func TestKeptPasswordIsTold(t *testing.T) {
-	c := &jobCheck{lines: []checkResult{{Code: errcode.Auth, Hint: "check username and password"}, {Code: errcode.NotFound, Hint: "h"}}}
+	c := &jobCheck{lines: []checkResult{{Warning: job.Warning{Code: errcode.Auth, Hint: "check username and password"}},
+		{Warning: job.Warning{Code: errcode.NotFound, Hint: "h"}}}}
 	c.addStoredPasswordHint("orders-1")
 	if !strings.Contains(c.lines[0].Hint, "weft submit JOB --run-id orders-1") || c.lines[1].Hint != "h" {
 		t.Errorf("hints %q and %q", c.lines[0].Hint, c.lines[1].Hint)
@@ -350,5 +351,5 @@ func TestSubmitAndLocalFiles(t *testing.T) {
 	if err := os.WriteFile(shared, []byte("id\n1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	y.weft(t, "submit", csvJob(shared), "--run-id", "shared", "--detach").want(t, errcode.ExitOK, "warning: files: "+shared+" is on this machine")
+	y.weft(t, "submit", csvJob(shared), "--run-id", "shared", "--detach").want(t, errcode.ExitOK, "WARN  files    "+shared+" is on this machine")
 }

@@ -33,6 +33,8 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 	case hint != "" && !strings.Contains(r.Hint, "weft resume"):
 		r.Hint += "; " + hint
 	}
+	e.warn(r.Warnings...)
+	r.Warnings = e.warnings.List()
 	printErr := e.printResult(r) // print the cause even if this fails
 	if r.Cause != "" {
 		report := errcode.ReportOfEnd(plugins.Permanent, r.Reason, r.Cause, r.Hint)

@@ -53,6 +53,9 @@ type Result struct {
 	Adjusted       []plugins.Adjustment `json:"adjusted,omitempty"`
 	// Dirty says where the dirty rows were exported; nil if none were.
 	Dirty *DirtyPlace `json:"dirty,omitempty"`
+	// Warnings are those of the job file, of the checks and of the run. The stored result of a run on
+	// YARN has only those of its last ApplicationMaster and its containers.
+	Warnings []Warning `json:"warnings,omitempty"`
 	// Outputs names what became visible.
 	Outputs []string `json:"outputs"`
 	// ApplicationID and TrackingURL are YARN's; empty after `weft run`.

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"strings"
@@ -52,10 +53,10 @@ func idByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '.' || c == '_' || c == '-'
 }
 
-// NewRunID returns the default run id: the job's name and the time. It includes
-// milliseconds, so that consecutive runs differ.
+// NewRunID returns the default run id: the job's name, the time, and 40 random bits. They tell apart the
+// runs that start in the same millisecond, on any machine.
 func NewRunID(job string, now time.Time) string {
 	name := ID(job)
-	stamp := now.UTC().Format("20060102-150405.000")
+	stamp := now.UTC().Format("20060102-150405.000") + "-" + strings.ToLower(rand.Text()[:8])
 	return strings.TrimRight(name[:min(len(name), maxIDBytes-1-len(stamp))], ".-_") + "-" + stamp
 }

@@ -35,8 +35,13 @@ func TestID(t *testing.T) {
 
 func TestNewRunID(t *testing.T) {
 	now := time.Date(2026, 1, 2, 3, 4, 5, 6e6, time.UTC)
-	if got, want := NewRunID("orders", now), "orders-20260102-030405.006"; got != want {
-		t.Errorf("NewRunID = %q, want %q", got, want)
+	seen := map[string]bool{}
+	for range 100 {
+		got := NewRunID("orders", now)
+		if !strings.HasPrefix(got, "orders-20260102-030405.006-") || !isID(got) || seen[got] {
+			t.Fatalf("NewRunID = %q, after %v", got, seen)
+		}
+		seen[got] = true
 	}
 	if got := NewRunID(strings.Repeat("x", 200), now); !isID(got) {
 		t.Errorf("NewRunID of a long name = %q, which is no id", got)

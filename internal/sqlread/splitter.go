@@ -81,7 +81,6 @@ func (r *Reader) cut(ctx context.Context, whole Split, pieces int) ([]Split, err
 		return []Split{whole}, nil
 	}
 	if !key.Indexed {
-		r.Setup.Log.Warn("splitPk has no index: every split scans the whole table", "table", table.String(), "splitPk", key.Columns[0].Name)
 		return r.Job.cutByMinMax(ctx, r.db, whole, key.Values[0], key.Nullable, pieces)
 	}
 	cut := r.cutByIndex

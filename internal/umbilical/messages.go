@@ -111,6 +111,8 @@ type Progress struct {
 	Dirty map[plugins.RowCode]int64 `json:"dirty,omitempty"`
 	// Sample describes one dirty row; empty if there is none.
 	Sample string `json:"sample,omitempty"`
+	// Warnings are all that the container has logged so far.
+	Warnings []job.Warning `json:"warnings,omitempty"`
 }
 
 // UnitStart is the place in a split where a unit begins.
@@ -182,6 +184,8 @@ type AttemptEnd struct {
 	// one of them.
 	Dirty  map[plugins.RowCode]int64 `json:"dirty,omitempty"`
 	Sample string                    `json:"sample,omitempty"`
+	// Warnings are all that the container has logged so far.
+	Warnings []job.Warning `json:"warnings,omitempty"`
 }
 
 // Outcome is how an attempt ended.

@@ -1,0 +1,46 @@
+package am
+
+import (
+	"context"
+	"time"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// countDeadline limits the look at the target. Its answer only decides a warning.
+const countDeadline = 30 * time.Second
+
+// lookForRemoval notes whether the target has anything that the run removes. It must precede Prepare, which
+// may remove it.
+func (m *Master) lookForRemoval(ctx context.Context) {
+	target, ok := m.committer.(plugins.Remover)
+	if !ok || target.Removes().Extent == "" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, countDeadline)
+	defer cancel()
+	if n, err := target.CountRemoved(ctx, 1); err == nil {
+		m.removed = n
+	}
+}
+
+// warnOfEmptyRun says that a successful run has removed rows and has put none in their place.
+func (m *Master) warnOfEmptyRun(rows plugins.Counters) {
+	removal := plugins.RemovalOf(m.committer)
+	if rows.RowsWritten > 0 || m.removed == 0 || removal.Extent == "" || removal.Extent == plugins.RemovesPartitions {
+		return
+	}
+	text := "the run has read 0 rows, and "
+	if rows.RowsRead > 0 {
+		text = "the run has written 0 rows, and "
+	}
+	switch {
+	case removal.Extent == plugins.RemovesOthers:
+		text += removal.Key + " has put the target in the place of others"
+	case m.removed < 0:
+		text += removal.Key + " may have removed existing rows or files from the target"
+	default:
+		text += removal.Key + " has removed existing rows or files from the target"
+	}
+	m.o.Log.Warn(text, "subject", "writer", "hint", "check the source and the reader's condition; with --fail-on-empty such a run has exit code 9")
+}

@@ -1,0 +1,126 @@
+package job
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Warning is something that the user should know, and that does not end the run.
+type Warning struct {
+	Code string `json:"code,omitempty"`
+	// Subject is the part that was checked, such as "reader" or "plan". It is SubjectLog for an event.
+	Subject string `json:"subject"`
+	Message string `json:"message"`
+	Hint    string `json:"hint,omitempty"`
+}
+
+// SubjectLog is the subject of warnings that come from the log.
+const SubjectLog = "weft"
+
+// MessageOf returns the text of a finding, with the setting that it is about.
+func MessageOf(f plugins.Finding) string {
+	if f.Key == "" || strings.Contains(f.Text, f.Key) {
+		return f.Text
+	}
+	return f.Key + ": " + f.Text
+}
+
+// Events can repeat for as long as a run lasts, so only the first of each kind are kept.
+const (
+	maxEventsOfAKind = 5
+	maxEventBytes    = 4 << 10
+)
+
+// Warnings collects warnings, each once. It is safe for concurrent use. The zero value is ready to use.
+type Warnings struct {
+	mu     sync.Mutex
+	list   []Warning
+	known  map[Warning]bool
+	events map[string]int // by kind
+}
+
+// Add keeps a warning, and reports whether it is new. An event is not new if an earlier warning contains
+// its message: plugins log some of what their checks find.
+func (l *Warnings) Add(w Warning) (isNew bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.known == nil {
+		l.known, l.events = map[Warning]bool{}, map[string]int{}
+	}
+	if l.known[w] {
+		return false
+	}
+	if w.Subject == SubjectLog {
+		if slices.ContainsFunc(l.list, func(old Warning) bool { return strings.Contains(old.Message, w.Message) }) {
+			return false
+		}
+		kind := w.Message[:strings.IndexAny(w.Message+":", ":(")]
+		if l.events[kind] == maxEventsOfAKind {
+			return true
+		}
+		l.events[kind]++
+	}
+	l.known[w], l.list = true, append(l.list, w)
+	return true
+}
+
+// List returns the warnings in their order.
+func (l *Warnings) List() []Warning {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.Clip(l.list) // the elements never change
+}
+
+// WarningHandler is a slog.Handler that turns each record of at least Level into a Warning. The attribute
+// "err" follows the message, "hint" and "subject" fill their fields, and the others are added in brackets.
+type WarningHandler struct {
+	Level slog.Level
+	Found func(slog.Level, Warning)
+}
+
+// Handler returns a handler that adds the warnings and errors of a log.
+func (l *Warnings) Handler() slog.Handler {
+	return WarningHandler{Level: slog.LevelWarn, Found: func(_ slog.Level, w Warning) { l.Add(w) }}
+}
+
+// Enabled implements slog.Handler.
+func (h WarningHandler) Enabled(_ context.Context, level slog.Level) bool { return level >= h.Level }
+
+// Handle implements slog.Handler.
+func (h WarningHandler) Handle(_ context.Context, r slog.Record) error {
+	w := Warning{Subject: SubjectLog, Message: r.Message}
+	var details []string
+	for a := range r.Attrs {
+		switch text := a.Value.Resolve().String(); {
+		case text == "":
+		case a.Key == "err":
+			w.Message += ": " + text
+		case a.Key == "hint":
+			w.Hint = text
+		case a.Key == "subject":
+			w.Subject = text
+		default:
+			details = append(details, a.Key+": "+text)
+		}
+	}
+	if len(details) > 0 {
+		w.Message += " (" + strings.Join(details, ", ") + ")"
+	}
+	if w.Subject == SubjectLog && len(w.Message) > maxEventBytes {
+		w.Message = w.Message[:maxEventBytes] + "..."
+	}
+	w.Message = strings.ToValidUTF8(w.Message, "\ufffd") // as it comes back from JSON
+	h.Found(r.Level, w)
+	return nil
+}
+
+// WithAttrs implements slog.Handler. It drops the attributes, which only tell the lines of a log apart.
+func (h WarningHandler) WithAttrs([]slog.Attr) slog.Handler { return h }
+
+// WithGroup implements slog.Handler.
+func (h WarningHandler) WithGroup(string) slog.Handler { return h }
