@@ -1,6 +1,13 @@
 package plugins
 
-import "context"
+import (
+	"context"
+	"errors"
+)
+
+// ErrNoRows is wrapped by the error of a Describer that takes its columns from the rows, and has
+// none. A job of FlinkX or DataX then gets as many columns as its writer takes.
+var ErrNoRows = errors.New("no file has a row")
 
 // FileReader is a Reader that names its files, so that a job that writes into its own source can be
 // refused. Its methods do no I/O. Locations include scheme and authority.

@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -61,13 +62,20 @@ func (f *file) bind(c *Config, columns []plugins.Column) ([]field, error) {
 		}
 		trim := column.Kind != plugins.KindString && column.Kind != plugins.KindBytes && column.Kind != plugins.KindJSON
 		fields[i] = field{Column: column, index: index, trim: trim, charset: f.charset}
-		if c.isFlinkX && !c.everything() {
-			fields[i].mayMiss = true
-			if value := c.Column[i].Value; value != nil {
-				fields[i].fallback = []byte(*value)
-			}
+		if c.Fallback != nil {
+			fields[i].fallback = []byte(*c.Fallback)
 		}
-		if dated(column.Kind) && !c.everything() {
+		if c.everything() {
+			continue
+		}
+		if part := c.Column[i].Part(); part != "" {
+			value, _, _ := filesource.Partition(f.path, part)
+			fields[i].Constant = &value
+		}
+		if fields[i].mayMiss = c.isFlinkX; c.isFlinkX && c.Column[i].Value != nil {
+			fields[i].fallback = []byte(*c.Column[i].Value)
+		}
+		if dated(column.Kind) {
 			if fields[i].pattern, err = pattern(c.Column[i]); err != nil {
 				return nil, err
 			}
@@ -81,7 +89,7 @@ func (f *file) bind(c *Config, columns []plugins.Column) ([]field, error) {
 func (c *Config) place(i int, column plugins.Column, names *header) (int, error) {
 	if !c.everything() {
 		switch {
-		case column.Constant != nil:
+		case column.Constant != nil, c.Column[i].Part() != "":
 			return -1, nil
 		case c.Column[i].Index >= 0:
 			return c.Column[i].Index, nil
@@ -89,7 +97,7 @@ func (c *Config) place(i int, column plugins.Column, names *header) (int, error)
 			return i, nil
 		}
 	}
-	if names == nil {
+	if names == nil || c.isFlinkX || c.isDataX && c.everything() { // only Addax looks for names
 		return i, nil
 	}
 	places := names.places(column.Name)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
+	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/internal/typedfile"
@@ -24,15 +25,23 @@ type Config struct {
 	Quote          string                `json:"quote" doc:"encloses fields that hold delimiters; empty for none"`
 	Escape         string                `json:"escapeChar" doc:"takes the meaning from the character behind it, as in files of MySQL's INTO OUTFILE; usually \\\\"`
 	NullFormat     string                `json:"nullFormat" doc:"an unquoted field of this text is NULL"`
-	Compress       string                `json:"compress" doc:"gzip, bzip2, deflate, snappy, lz4 or zstd; by the ending of the name if empty"`
+	Compress       string                `json:"compress" doc:"gzip, bzip2, deflate, snappy, lz4, zstd or zip; by name and content if empty"`
 	Encoding       string                `json:"encoding" doc:"character set of files without a byte order mark: UTF-8, GB18030, Windows-1252 ..."`
 	DefaultFS      string                `json:"defaultFS" doc:"file system of hdfs:/// paths; the site's fs.defaultFS if empty"`
 	HadoopConfig   map[string]any        `json:"hadoopConfig" doc:"Hadoop settings laid over those of the site"`
-	CSVReader      map[string]any        `json:"csvReaderConfig" doc:"DataX's: useTextQualifier false is an empty quote, textQualifier is quote"`
+	CSVReader      map[string]any        `json:"csvReaderConfig" doc:"DataX's: useTextQualifier, textQualifier, escapeMode, delimiter, trimWhitespace, skipEmptyRecords"`
+	MissingColumns string                `json:"missingColumns" doc:"null: a column that an ORC, Parquet or Avro file does not have is NULL"`
 	typedfile.Settings
+	filesource.Selection
 
-	// SkipsHidden leaves out files whose names begin with a dot, whatever the dialect.
-	SkipsHidden bool `json:"-"`
+	// Rule, if not nil, says what the paths mean.
+	Rule filesource.PathRule `json:"-"`
+	// Fallback, if not nil, replaces the empty fields of a FlinkX job.
+	Fallback *string `json:"-"`
+
+	trims      bool // blanks around fields do not count
+	skipsEmpty bool // an empty line is no row, even if rows have one field
+	keepsEmpty bool // an empty line is a row, even if rows have several fields
 
 	isFlinkX bool     // Path, Header and values of columns mean what they do in FlinkX's ftpreader
 	local    []string // entries of Path that are on this machine, as the job has them
@@ -48,6 +57,7 @@ func NewConfig(rfc bool) *Config {
 	c := &Config{FieldDelimiter: f.Delimiter, Quote: string(f.Quote), NullFormat: f.Null}
 	if !rfc {
 		c.NullFormat, c.isDataX = `\N`, true
+		c.trims, c.skipsEmpty = true, true
 	}
 	return c
 }
@@ -74,13 +84,13 @@ func (c *Config) format() textfile.Format {
 	if escape := textfile.ParseDelimiter(c.Escape); escape != "" {
 		f.Backslash = escape[0]
 	}
-	f.Loose = c.isDataX
+	f.Loose = c.trims
 	return f
 }
 
 // codec returns the compression of a file.
 func (c *Config) codec(name string) (textfile.Codec, error) {
-	if codec, err := textfile.ParseCodec(c.Compress); codec != textfile.Plain || err != nil {
+	if codec, err := textfile.ParseReaderCodec(c.Compress); codec != textfile.Plain || err != nil {
 		return codec, err
 	}
 	return textfile.CodecOf(name)
@@ -132,15 +142,23 @@ func (c *Config) Validate() []plugins.Finding {
 	if c.charset, err = textfile.FindCharset(c.Encoding); err != nil {
 		bad("encoding", "", "%v", err)
 	}
-	if _, err := textfile.ParseCodec(c.Compress); err != nil {
-		bad("compress", textfile.CodecHint, "%v", err)
+	if _, err := textfile.ParseReaderCodec(c.Compress); err != nil {
+		bad("compress", textfile.CodecHint+", or zip", "%v", err)
+	}
+	switch {
+	case c.MissingColumns == "":
+	case !strings.EqualFold(c.MissingColumns, "null"):
+		bad("missingColumns", `use "null", or leave it out`, "missingColumns %q is unknown", c.MissingColumns)
+	case c.typed == nil:
+		bad("missingColumns", "leave it out, or read the files with the hdfs plugin", "here missingColumns is only for ORC, Parquet and Avro")
+	case slices.ContainsFunc(c.Column, func(s textfile.ColumnSpec) bool { return s.Name == "" && s.Value == nil && s.FromFile == "" }):
+		bad("column", "", "each column needs a name: with missingColumns columns are found by their names")
 	}
 	c.validateColumns(bad)
 	return findings
 }
 
-// applyReader applies the quote settings of csvReaderConfig. It reports settings that change rows in DataX but have no
-// effect in weft.
+// applyReader applies csvReaderConfig. It reports settings that have no effect in weft.
 func (c *Config) applyReader() []plugins.Finding {
 	var findings []plugins.Finding
 	for _, key := range slices.Sorted(maps.Keys(c.CSVReader)) {
@@ -151,7 +169,13 @@ func (c *Config) applyReader() []plugins.Finding {
 			if value == "2" { // CsvReader.ESCAPE_MODE_BACKSLASH
 				c.Escape = `\\`
 			}
-		case "useTextQualifier", "safetySwitch", "skipEmptyRecords", "caseSensitive":
+		case "delimiter":
+			c.FieldDelimiter = value
+		case "trimWhitespace":
+			c.trims = value == "true"
+		case "skipEmptyRecords":
+			c.skipsEmpty, c.keepsEmpty = value == "true", value != "true"
+		case "useTextQualifier", "safetySwitch", "caseSensitive":
 		default:
 			findings = append(findings, plugins.Finding{Severity: plugins.Warn, Key: "csvReaderConfig." + key, Text: key + " has no effect"})
 		}

@@ -21,6 +21,11 @@ type file struct {
 	// header are the names in the first line; nil without header, or if the
 	// file is empty.
 	header []string
+	// isEmpty says that the file ends where its header should be.
+	isEmpty bool
+	// path is the full location of the file.
+	path string
+	text *textfile.Text
 	// width is the number of fields a row must have; 0 for as many as the columns need.
 	width int
 }
@@ -89,7 +94,7 @@ const maxNameBytes = 1 << 20
 
 // start finds out how a file is written, and reads its header.
 func (l *layout) start(text *textfile.Text, path string) (*file, error) {
-	f := &file{charset: text.Charset}
+	f := &file{charset: text.Charset, path: path, text: text}
 	format := l.config.format()
 	if l.config.isNative() {
 		separator, err := text.Separator()
@@ -101,14 +106,16 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 		}
 	}
 	f.rows = textfile.NewDecoder(text, format, text.Start(), l.maxRowBytes)
-	if !l.config.Header {
+	// DataX reads an archive as one text with one header. weft also skips the repetitions of that header.
+	if !l.config.Header || l.config.isDataX && text.ContinuesArchive() {
 		return f, nil
 	}
-	namesCount := l.config.isNative() || l.config.everything() // otherwise the header line is only skipped
+	namesCount := l.config.isNative() // otherwise the header line is only skipped
 	row, err := f.rows.Next()
 	var broken *textfile.LineError
 	switch {
 	case err == io.EOF:
+		f.isEmpty = true
 		return f, nil
 	case errors.As(err, &broken) && namesCount:
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "read the header of " + path, Err: err,
@@ -137,22 +144,28 @@ func (l *layout) Begin(text *textfile.Text, p fileformat.Piece) (*textfile.Decod
 	if err != nil {
 		return nil, err
 	}
-	if l.config.Header && f.header == nil {
-		return f.rows, nil // empty: there is no row to look for
+	if f.isEmpty {
+		return f.rows, nil // there is no row to look for
 	}
-	if f.header == nil && l.config.everything() {
+	if f.width == 0 && l.config.everything() {
 		f.width = len(l.columns)
 	}
 	l.width = f.width
 	if l.fields, err = f.bind(l.config, l.columns); err != nil {
-		return nil, filesource.Fatal(plugins.ReasonSchema, "open "+p.Path, "", err)
+		return nil, filesource.Fatal(plugins.ReasonSchema, "open "+text.Name, "", err)
 	}
 	return f.rows, nil
 }
 
 // IsBlank implements textfile.Layout.
 func (l *layout) IsBlank(row textfile.Row) bool {
-	return len(row.Fields) == 1 && (len(l.fields) > 1 || l.width > 1) && len(trim(row.Raw)) == 0
+	switch {
+	case len(row.Fields) != 1 || l.config.keepsEmpty:
+		return false
+	case len(l.fields) > 1 || l.width > 1:
+		return len(trim(row.Raw)) == 0
+	}
+	return l.config.skipsEmpty && len(row.Raw) == 0
 }
 
 // Plain implements textfile.Layout.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
@@ -37,7 +38,7 @@ func NewReader(config *Config, setup plugins.Setup, find fsys.Find) *Reader {
 		Settings: fsys.Settings{DefaultFS: config.DefaultFS, Hadoop: hadoopconfig.Flatten(config.HadoopConfig)}}, r.newDecoder)
 	if config.typed != nil {
 		r.typed = &typedfile.Source{TypedFormat: config.typed, Options: config.Options(config.typed, "", setup.Zone), Files: &r.Source, Columns: config.Column,
-			ParseType: plugins.ParseType, Dialect: setup.Dialect, Zone: setup.Zone}
+			ParseType: plugins.ParseType, Dialect: setup.Dialect, Zone: setup.Zone, MissingIsNull: config.MissingColumns != ""}
 	}
 	return r
 }
@@ -74,7 +75,7 @@ func (r *Reader) discover(ctx context.Context) ([]plugins.Column, error) {
 	if err != nil {
 		return nil, err
 	}
-	cause := errors.New("no file has a row, and the job lists no columns")
+	cause := fmt.Errorf("%w, and the job lists no columns", plugins.ErrNoRows)
 	for s := range files.All() {
 		names, err := r.namesOf(ctx, s)
 		if broken, ok := errors.AsType[*textfile.LineError](err); ok && !r.config.Header {
@@ -91,7 +92,7 @@ func (r *Reader) discover(ctx context.Context) ([]plugins.Column, error) {
 		}
 		return columns, nil
 	}
-	return nil, filesource.Fatal(plugins.ReasonSchema, "describe columns", "", cause)
+	return nil, filesource.Fatal(plugins.ReasonSchema, "describe columns", "list the columns in column", cause)
 }
 
 // namesOf returns the names of a file's columns; none if it is empty.
@@ -101,10 +102,26 @@ func (r *Reader) namesOf(ctx context.Context, s filesource.File) (names []string
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
-	if f.header != nil {
+	if f.width > 0 {
 		return f.header, nil
 	}
-	_, width, err := textfile.Widths(f.rows.Next, func(row textfile.Row) int { return len(row.Fields) })
+	width := 0
+	l := &layout{config: r.config, maxRowBytes: textfile.MaxRowBytes(r.setup)}
+	for entry := f; err == nil; {
+		if _, width, err = textfile.Widths(entry.rows.Next, func(row textfile.Row) int { return len(row.Fields) }); width > 0 || err != nil {
+			break
+		}
+		var text *textfile.Text
+		if text, err = entry.text.NextEntry(); err == nil {
+			entry, err = l.start(text, s.Path())
+		}
+	}
+	if err == io.EOF {
+		return nil, nil
+	}
+	if len(f.header) == width { // else the skipped line was a title
+		return f.header, filesource.Classed("read "+s.Path(), err)
+	}
 	for i := range width {
 		names = append(names, "c"+strconv.Itoa(i))
 	}

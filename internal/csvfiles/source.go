@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/textfile"
@@ -32,12 +31,13 @@ func (r *Reader) SourceName() string { return r.config.named }
 
 // search finds the job's files.
 func (r *Reader) search() filesource.Search {
-	s := filesource.Search{Source: &r.Source, Paths: r.config.Path, Rule: filesource.FlatPaths{}}
-	if !r.config.isNative() {
+	s := filesource.Search{Source: &r.Source, Paths: r.config.Path, Rule: r.config.Rule, Screens: !r.config.AllFiles}
+	switch {
+	case s.Rule != nil:
+	case r.config.isNative():
+		s.Rule = filesource.FlatPaths{}
+	default:
 		s.Rule = filesource.DataXPaths{}
-	}
-	if r.config.SkipsHidden {
-		s.Accept = func(name string) bool { return !strings.HasPrefix(name, ".") }
 	}
 	return s
 }
@@ -59,6 +59,7 @@ func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 	if err != nil {
 		return nil, err
 	}
+	r.LogLeftOut(r.setup.Log)
 	if r.typed != nil {
 		return r.typed.Splits(files, want)
 	}
@@ -73,6 +74,9 @@ func (r *Reader) inspect(ctx context.Context, files *filesource.FileList) error 
 		return r.typed.Inspect(ctx, files)
 	}
 	columns, err := r.columns(ctx)
+	if errors.Is(err, plugins.ErrNoRows) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -81,7 +85,7 @@ func (r *Reader) inspect(ctx context.Context, files *filesource.FileList) error 
 		if err != nil {
 			return err
 		}
-		if f.header != nil || !r.config.Header {
+		if !f.isEmpty {
 			_, err = f.bind(r.config, columns)
 		}
 		if err = errors.Join(err, f.Close()); err != nil {
@@ -100,5 +104,6 @@ func (r *Reader) Check(ctx context.Context) []plugins.Finding {
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf("path", err)}
 	}
-	return []plugins.Finding{{Severity: plugins.OK, Key: "path", Text: fmt.Sprintf("%d files of %d bytes", files.Count, files.Bytes)}}
+	found := plugins.Finding{Severity: plugins.OK, Key: "path", Text: fmt.Sprintf("%d files of %d bytes", files.Count, files.Bytes)}
+	return append([]plugins.Finding{found}, r.LeftOut()...)
 }

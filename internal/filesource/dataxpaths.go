@@ -10,8 +10,12 @@ import (
 )
 
 // DataXPaths are paths of DataX's txtfilereader: a folder means every file below it, * and ?
-// stand for slashes too, and no name is hidden. Source: DataX's TxtFileReader.
+// stand for slashes too, and no name is hidden. The rest of a path with a wildcard is a regular
+// expression, or else plain text. Source: DataX's TxtFileReader.
 type DataXPaths struct{}
+
+// runFolderPrefix begins the names of the folders in which runs keep what is not committed.
+const runFolderPrefix = ".weft-"
 
 // dataxPath is a parsed path of DataXPaths.
 type dataxPath struct {
@@ -24,13 +28,19 @@ func parseDataXPath(name string) dataxPath {
 	if wild < 0 {
 		return dataxPath{root: path.Clean(name)}
 	}
+	root := name[:strings.LastIndexByte(name[:wild], '/')+1]
 	pattern := strings.NewReplacer(`\*`, ".*", `\?`, ".?").Replace(regexp.QuoteMeta(name))
-	return dataxPath{root: path.Clean(name[:strings.LastIndexByte(name[:wild], '/')+1]), match: regexp.MustCompile("^(?s:" + pattern + ")$")}
+	expression := strings.NewReplacer("*", ".*", "?", ".?").Replace(name[len(root):])
+	match, err := regexp.Compile("^(?s:" + pattern + "|" + regexp.QuoteMeta(root) + "(?:" + expression + "))$")
+	if err != nil {
+		match = regexp.MustCompile("^(?s:" + pattern + ")$")
+	}
+	return dataxPath{root: path.Clean(root), match: match}
 }
 
 // has reports whether the path selects the named file.
 func (d dataxPath) has(name string) bool {
-	if strings.Contains(name, "/.weft-") { // what a run is still writing
+	if strings.Contains(name, "/"+runFolderPrefix) {
 		return false
 	}
 	if d.match != nil {

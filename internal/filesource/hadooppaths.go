@@ -10,9 +10,12 @@ import (
 
 // HadoopPaths are files, folders with all that lies below them, and patterns as in Glob.
 // Hidden names are left out.
-type HadoopPaths struct{}
+type HadoopPaths struct {
+	// Enters, if not nil, says whether a folder of this name, below the folder of a path, is read.
+	Enters func(name string) bool
+}
 
-func (HadoopPaths) find(ctx context.Context, store fsys.FS, pattern string, found foundFile) (exists bool, _ error) {
+func (h HadoopPaths) find(ctx context.Context, store fsys.FS, pattern string, found foundFile) (exists bool, _ error) {
 	err := Glob(ctx, store, pattern, func(name string, info *fsys.Info) error {
 		exists = true
 		if info == nil {
@@ -22,12 +25,12 @@ func (HadoopPaths) find(ctx context.Context, store fsys.FS, pattern string, foun
 			}
 			info = &known
 		}
-		return visit(ctx, store, name, *info, found)
+		return h.visit(ctx, store, name, *info, found)
 	})
 	return exists, err
 }
 
-func visit(ctx context.Context, store fsys.FS, name string, info fsys.Info, found foundFile) error {
+func (h HadoopPaths) visit(ctx context.Context, store fsys.FS, name string, info fsys.Info, found foundFile) error {
 	if !info.Dir {
 		return found(name, info)
 	}
@@ -36,10 +39,10 @@ func visit(ctx context.Context, store fsys.FS, name string, info fsys.Info, foun
 		return err
 	}
 	for _, e := range entries {
-		if Hidden(e.Name) {
+		if Hidden(e.Name) || e.Dir && h.Enters != nil && !h.Enters(e.Name) {
 			continue
 		}
-		if err := visit(ctx, store, path.Join(name, e.Name), e, found); err != nil {
+		if err := h.visit(ctx, store, path.Join(name, e.Name), e, found); err != nil {
 			return err
 		}
 	}

@@ -4,12 +4,22 @@ import (
 	"path"
 	"strconv"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/fileformat"
+	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
 // Partition returns the value of a folder key=value in a path, decoded as
 // org.apache.hadoop.hive.common.FileUtils.unescapePathName does; null is Hive's
-// name for the partition of NULL.
+// name for the partition of NULL. The keys of fileformat stand for the file itself.
 func Partition(name, key string) (value string, null, ok bool) {
+	switch key {
+	case fileformat.FileName:
+		return path.Base(name), false, true
+	case fileformat.FilePath:
+		at, err := fsys.Parse(name)
+		return at.Name, false, err == nil
+	}
 	for part := range strings.SplitSeq(path.Dir(name), "/") {
 		k, v, found := strings.Cut(part, "=")
 		if found && strings.EqualFold(k, key) {

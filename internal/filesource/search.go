@@ -20,6 +20,14 @@ type Search struct {
 	Accept func(name string) bool
 	// Codec, if not nil, tells from its name how a file is compressed.
 	Codec func(name string) (string, error)
+	// Screens leaves out unfinished uploads, and refuses the folders of tables that are more than
+	// their files.
+	Screens bool
+}
+
+// Selection has the setting of readers that turns Search.Screens off.
+type Selection struct {
+	AllFiles bool `json:"allFiles" doc:"also read unfinished uploads (.part, .tmp), and the files of ACID, Delta, Hudi and Iceberg tables"`
 }
 
 // PathRule defines which files a path selects.
@@ -38,12 +46,12 @@ func (s Search) rule() PathRule {
 	if s.Source.Markers == (Markers{}) {
 		return s.Rule
 	}
-	return markedPaths{Rule: s.Rule, Markers: s.Source.Markers, LeftOut: func(name string) { s.Source.Unmarked = append(s.Source.Unmarked, name) }}
+	return markedPaths{Rule: s.Rule, Markers: s.Source.Markers, LeftOut: func(name string) { s.Source.unmarked = append(s.Source.unmarked, name) }}
 }
 
 // Files lists the files, in the order of the paths.
 func (s Search) Files(ctx context.Context) (*FileList, error) {
-	s.Source.Unmarked = nil
+	s.Source.unmarked, s.Source.uploads = nil, nil
 	list := &FileList{}
 	var seen FileSet                                           // nil if no file can be found twice
 	if len(s.Paths) > 1 || strings.Contains(s.Paths[0], "{") { // they may overlap
@@ -64,21 +72,49 @@ func (s Search) Files(ctx context.Context) (*FileList, error) {
 			return nil, ClassedSource(op, err)
 		}
 		root := strings.TrimSuffix(p.String(), p.Name) // scheme and authority
-		exists, err := s.rule().find(ctx, store, name, func(name string, info fsys.Info) error {
-			f, accepted, err := s.file(root, name, info)
-			if accepted && (seen == nil || seen.Add(f.Path())) {
+		err = s.find(ctx, store, root, name, func(f File) {
+			if seen == nil || seen.Add(f.Path()) {
 				list.Add(f)
 			}
-			return err
 		})
-		if err == nil && !exists {
-			err = Fatal(plugins.ReasonNotFound, op, "", errors.New("no files are there"))
-		}
 		if err != nil {
 			return nil, ClassedSource(op, err)
 		}
 	}
 	return list, nil
+}
+
+// find calls add for the files of one path. root is the scheme and authority of store.
+func (s Search) find(ctx context.Context, store fsys.FS, root, pattern string, add func(File)) error {
+	tables := &tableWatch{FS: store, kinds: map[string]string{}}
+	if s.Screens {
+		store = tables
+	}
+	added, upload := false, ""
+	exists, err := s.rule().find(ctx, store, pattern, func(name string, info fsys.Info) error {
+		f, accepted, err := s.file(root, name, info)
+		if !accepted {
+			return err
+		}
+		if s.Screens && isUpload(pattern, name) {
+			upload, s.Source.uploads = name, append(s.Source.uploads, name)
+			return nil
+		}
+		add(f)
+		if added = true; !s.Screens {
+			return nil
+		}
+		return tables.refuse(ctx, pattern, name)
+	})
+	switch op := "list " + root + pattern; {
+	case err != nil:
+		return err
+	case !exists:
+		return Fatal(plugins.ReasonNotFound, op, "", errors.New("no files are there"))
+	case !added && upload != "":
+		return Fatal(plugins.ReasonNotFound, op, uploadHint, errors.New("only unfinished uploads are there, such as "+upload))
+	}
+	return nil
 }
 
 // unreadableHint says what to do about a file that its back end cannot read.

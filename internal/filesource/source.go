@@ -2,6 +2,8 @@ package filesource
 
 import (
 	"context"
+	"fmt"
+	"log/slog"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
@@ -13,12 +15,34 @@ type Source struct {
 	Settings fsys.Settings
 	// Run is the run's id, for messages.
 	Run string
-	// Markers, if set, must be there for a file to be read. Unmarked are the files that the last
-	// search has left out.
-	Markers  Markers
-	Unmarked []string
+	// Markers, if set, must be there for a file to be read.
+	Markers Markers
 
 	opener *fsys.Opener
+	// unmarked and uploads are the files that the last search has left out.
+	unmarked, uploads []string
+}
+
+// LeftOut warns of the files that the last search has left out.
+func (s *Source) LeftOut() (found []plugins.Finding) {
+	if len(s.unmarked) > 0 {
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "markerSuffix",
+			Text: fmt.Sprintf("%d files have no marker and are not read, such as %s", len(s.unmarked), s.unmarked[0])})
+	}
+	if len(s.uploads) > 0 {
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "path", Hint: uploadHint,
+			Text: fmt.Sprintf("%d files have the names of unfinished uploads and are not read, such as %s", len(s.uploads), s.uploads[0])})
+	}
+	return found
+}
+
+const uploadHint = `start the job when the sender has finished; "allFiles": true reads such files too`
+
+// LogLeftOut logs the warnings of LeftOut.
+func (s *Source) LogLeftOut(log *slog.Logger) {
+	for _, f := range s.LeftOut() {
+		log.Warn(f.Text)
+	}
 }
 
 // Opener returns the opener of the job's file systems. It does no I/O.

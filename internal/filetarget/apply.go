@@ -151,6 +151,11 @@ func (t *Target) mergeIntoTarget(ctx context.Context, s step) error {
 // applyReplace moves an old file away. A missing file counts as moved. If a file of that name was
 // already moved, the current one is newer than the plan, and stays.
 func (t *Target) applyReplace(ctx context.Context, s step) error {
+	if s.While != "" {
+		if waits, err := t.exists(ctx, s.While); !waits {
+			return err
+		}
+	}
 	err := t.fs.RenameNoReplace(ctx, s.From, s.To)
 	switch {
 	case errors.Is(err, fsys.ErrOutcomeUnknown):

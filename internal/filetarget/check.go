@@ -41,7 +41,7 @@ func (t *Target) Check(ctx context.Context) []plugins.Finding {
 			Text: fmt.Sprintf("%d files of %d bytes will be moved to %s when the new ones are visible",
 				len(old), bytes, path.Join(t.inside(), replacedName))})
 	}
-	if t.Mode == Append {
+	if t.Mode == Append && t.Single.Name == "" {
 		findings = append(findings, t.checkAppend(ctx)...)
 	}
 	return append(findings, t.checkSpace(ctx, t.at.Name)...)

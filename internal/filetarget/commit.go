@@ -17,11 +17,11 @@ import (
 
 // The operations of a commit plan, in their order:
 //
-//	unmark    removes the old marker of the folder
+//	unmark    removes the old marker of the folder, or of a file with a fixed name
 //	mkdir     creates a folder of the run: "out" or "replaced"
 //	move      gives a sealed file its final name
 //	publish   renames "out" to the new target, or moves its files if the target now exists
-//	replace   moves a listed old file into "replaced" (overwrite)
+//	replace   moves a listed old file into "replaced" (overwrite); before the moves if they need its name
 //	mark      writes the marker of a file or of the folder
 //	success   writes a small file, such as _SUCCESS
 //	clean     removes the folder of the run, except for "replaced"
@@ -48,6 +48,8 @@ type step struct {
 	Bytes int64 `json:"bytes"`
 	// Unless is the published folder. If it exists and the run's folder is gone, mkdir does nothing.
 	Unless string `json:"unless,omitempty"`
+	// While is the sealed file that needs the name of a replaced file. Once it has moved, the name is its own.
+	While string `json:"while,omitempty"`
 	// Withheld are the permission bits that a new folder does not get, because the folder that it replaces lacks them.
 	Withheld fs.FileMode `json:"withheld,omitempty"`
 	// Text is the content of a small file.
@@ -107,7 +109,7 @@ func (t *Target) replaced(ctx context.Context) ([]fsys.Info, error) {
 		}
 	}
 	if t.Mode == Append {
-		return own, nil
+		return own, t.refuseTakenName(ctx)
 	}
 	files, folders, err := t.listExisting(ctx)
 	if err != nil {
@@ -118,8 +120,11 @@ func (t *Target) replaced(ctx context.Context) ([]fsys.Info, error) {
 	}
 	op := t.at.String()
 	if t.Mode == NonConflict && len(files)+len(folders) > 0 {
-		first := append(files, folders...)[0].Name
-		return nil, filesource.Fatal(plugins.ReasonExists, op, `set writeMode to "append" or "overwrite", or choose another path`,
+		first, hint := append(files, folders...)[0].Name, `set writeMode to "append" or "overwrite", or choose another path`
+		if t.Single.Name != "" {
+			hint = `move the file away, or set writeMode to "overwrite"`
+		}
+		return nil, filesource.Fatal(plugins.ReasonExists, op, hint,
 			fmt.Errorf("it holds %d files and %d folders (%s ...), and writeMode is nonConflict", len(files), len(folders), first))
 	}
 	if t.Mode == Overwrite && len(folders) > 0 {
@@ -135,9 +140,6 @@ func (t *Target) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 	if err := t.Audit(ctx, units); err != nil {
 		return nil, err
 	}
-	if err := t.own(ctx); err != nil {
-		return nil, err
-	}
 	staging, err := t.staging(ctx)
 	if err != nil {
 		return nil, filesource.Classed(t.at.String(), err)
@@ -147,28 +149,41 @@ func (t *Target) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 	slices.SortFunc(units, func(a, b plugins.Manifest) int {
 		return cmp.Or(cmp.Compare(a.Split, b.Split), cmp.Compare(a.Sequence, b.Sequence))
 	})
-	if t.Markers.File != "" {
-		p.add(doUnmark, "remove the marker "+t.Markers.File, step{From: path.Join(t.at.Name, t.Markers.File)})
+	files, err := t.outputFiles(ctx, units, staging)
+	if err != nil {
+		return nil, filesource.Classed(t.at.String(), err)
+	}
+	if err := t.own(ctx); err != nil {
+		return nil, err
+	}
+	markers := t.markerNames(files)
+	for _, name := range slices.Backward(markers) {
+		if name == t.Markers.File || t.Single.Name != "" {
+			p.add(doUnmark, "remove the marker "+name, step{From: path.Join(t.at.Name, name)})
+		}
 	}
 	info, err := t.fs.Stat(ctx, t.at.Name)
 	switch {
 	case errors.Is(err, errNotExist):
-		err = p.newFolder(units, fsys.IsExclusive(t.fs))
+		err = nil
+		p.newFolder(files, fsys.IsExclusive(t.fs))
 	case err != nil:
 	case !info.Dir:
 		err = fmt.Errorf("%s has become a file", t.at)
 	default:
 		var old []fsys.Info
 		if old, err = t.replaced(ctx); err == nil {
-			err = p.oldFolder(units, old)
+			p.oldFolder(files, old)
 		}
 	}
 	if err != nil {
 		return nil, filesource.Classed(t.at.String(), err)
 	}
-	p.markers(units)
+	for _, name := range markers { // after all moves, because a receiver may take a file away when it sees its marker
+		p.add(doMark, "write the marker "+name, step{To: path.Join(t.at.Name, name)})
+	}
 	if t.SuccessFile {
-		p.success(units)
+		p.success(units, len(files))
 	}
 	p.add(doClean, "remove the folder of the run", step{From: t.inside(), To: t.beside()})
 	return p.ops, p.err
@@ -195,38 +210,47 @@ func (p *planner) add(do, label string, s step) {
 // newFolder fills the folder "out" and renames it to the target. On some file systems this rename
 // could replace a target that another run has just created. There, newFolder creates the target and
 // moves the files into it.
-func (p *planner) newFolder(units []plugins.Manifest, exclusive bool) error {
+func (p *planner) newFolder(files []sealedFile, exclusive bool) {
 	if !exclusive {
 		p.add(doMkdir, "make "+p.at.Name, step{To: p.at.Name})
-		return p.moves(units, p.at.Name)
+		p.moveAll(files, p.at.Name, p.at.Name)
+		return
 	}
 	out := path.Join(p.staging, outName)
 	p.add(doMkdir, "make "+out, step{To: out, Unless: p.at.Name})
-	if err := p.moves(units, out); err != nil {
-		return err
-	}
+	p.moveAll(files, out, p.at.Name)
 	p.add(doPublish, fmt.Sprintf("rename %s to %s", out, p.at.Name), step{From: out, To: p.at.Name})
-	return nil
 }
 
-// oldFolder moves the new files in, and then the old ones away.
-func (p *planner) oldFolder(units []plugins.Manifest, old []fsys.Info) error {
-	if err := p.moves(units, p.at.Name); err != nil || len(old) == 0 {
-		return err
+// oldFolder moves the new files in, and then the old ones away. An old file with the name of a new one
+// goes first.
+func (p *planner) oldFolder(files []sealedFile, old []fsys.Info) {
+	sealed := make(map[string]string, len(files))
+	for _, f := range files {
+		sealed[f.name] = f.from
 	}
+	var first, last []step
 	away := path.Join(p.staging, replacedName)
-	p.add(doMkdir, "make "+away, step{To: away})
 	for _, f := range old {
-		s := step{From: path.Join(p.at.Name, f.Name), To: path.Join(away, f.Name), Bytes: f.Size}
-		p.add(doReplace, fmt.Sprintf("move away %s", s.From), s)
+		s := step{From: path.Join(p.at.Name, f.Name), To: path.Join(away, f.Name), Bytes: f.Size, While: sealed[f.Name]}
+		if s.While == "" {
+			last = append(last, s)
+			continue
+		}
+		s.To += "." + p.hash() // an earlier run with this id may have moved a file of this name
+		first = append(first, s)
 	}
-	return nil
-}
-
-func (p *planner) moves(units []plugins.Manifest, folder string) error {
-	files, err := p.sealedFiles(units, p.staging)
-	p.moveAll(files, folder, p.at.Name)
-	return err
+	replace := func(steps []step) {
+		if len(steps) > 0 {
+			p.add(doMkdir, "make "+away, step{To: away})
+		}
+		for _, s := range steps {
+			p.add(doReplace, fmt.Sprintf("move away %s", s.From), s)
+		}
+	}
+	replace(first)
+	p.moveAll(files, p.at.Name, p.at.Name)
+	replace(last)
 }
 
 // moveAll moves files into dir. finalDir is the name of that folder after the commit.
@@ -263,27 +287,23 @@ func (t *Target) sealedFiles(units []plugins.Manifest, staging string) (files []
 	return files, nil
 }
 
-// markers come after all moves, because a receiver may take a file away when it sees its marker.
-func (p *planner) markers(units []plugins.Manifest) {
-	mark := func(name string) { p.add(doMark, "write the marker "+name, step{To: path.Join(p.at.Name, name)}) }
-	if p.Markers.Suffix != "" {
-		for _, unit := range units {
-			for roll := range unit.Files {
-				mark(p.finalName(unit, roll) + p.Markers.Suffix)
-			}
+// markerNames returns the markers of the files, and then that of the folder.
+func (t *Target) markerNames(files []sealedFile) (names []string) {
+	if t.Markers.Suffix != "" {
+		for _, f := range files {
+			names = append(names, f.name+t.Markers.Suffix)
 		}
 	}
-	if p.Markers.File != "" {
-		mark(p.Markers.File)
+	if t.Markers.File != "" {
+		names = append(names, t.Markers.File)
 	}
+	return names
 }
 
-func (p *planner) success(units []plugins.Manifest) {
+func (p *planner) success(units []plugins.Manifest, files int) {
 	var total plugins.Counters
-	files := 0
 	for _, unit := range units {
 		total.Add(unit.Counters)
-		files += len(unit.Files)
 	}
 	text := fmt.Sprintf("{\"run\":%q,\"rows\":%d,\"bytes\":%d,\"files\":%d}\n", p.Run, total.RowsWritten, total.BytesWritten, files)
 	to := path.Join(p.at.Name, "_SUCCESS")

@@ -14,6 +14,9 @@
 //   - NonConflict: refused unless the target is empty, at the start and again
 //     before the commit.
 //
+// A file with a fixed name ([Single]) is joined from the sealed files, and an old file of that name
+// is moved away first.
+//
 // On a file system without exclusive create (FTP; see fsys.IsExclusive) files are always moved
 // one after the other, and runs that replace files cannot keep each other out; see
 // [Target.Guarantee].

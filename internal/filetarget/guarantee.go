@@ -16,6 +16,8 @@ func (t *Target) Guarantee() (plugins.Guarantee, string) {
 	switch {
 	case err != nil || fsys.IsExclusive(t.fs): // the next use of the target reports the error
 		return plugins.ExactlyOnce, "the output becomes visible in one commit of the units that were accepted"
+	case t.Single.Name != "":
+		return plugins.ExactlyOnce, "the file gets its name when it is complete; this file system cannot keep another run from replacing it at the same moment"
 	case t.Mode == Append:
 		return plugins.ExactlyOnce, "when all units are accepted, their files become visible one after the other"
 	}

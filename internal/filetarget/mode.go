@@ -8,8 +8,8 @@ import (
 // Mode says what happens to the existing files of the target.
 type Mode string
 
-// The write modes. DataX calls Overwrite "truncate". With DataX's fileName, Overwrite and NonConflict
-// apply only to files with that prefix.
+// The write modes. DataX calls Overwrite "truncate". Settings.Scope and Settings.Single limit the
+// files that a mode applies to.
 const (
 	// Append keeps existing files.
 	Append Mode = "append"

@@ -1,10 +1,12 @@
 package filetarget
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"path"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -36,8 +38,11 @@ func (t *Target) sealed(ctx context.Context, unit plugins.Manifest, roll int, f 
 	if err != nil {
 		return filesource.File{}, err
 	}
-	final := t.finalName(unit, roll)
+	final := cmp.Or(t.Single.Name, t.finalName(unit, roll))
 	places := []string{sealed.Name, path.Join(t.inside(), outName, final), path.Join(t.beside(), outName, final), path.Join(t.at.Name, final)}
+	if t.OlderEnding != t.Ending && t.Single.Name == "" {
+		places = append(places, path.Join(t.at.Name, strings.TrimSuffix(final, t.Ending)+t.OlderEnding))
+	}
 	for _, name := range places {
 		info, err := t.fs.Stat(ctx, name)
 		if errors.Is(err, errNotExist) || errors.Is(err, fsys.ErrNotDir) {
@@ -46,12 +51,18 @@ func (t *Target) sealed(ctx context.Context, unit plugins.Manifest, roll int, f 
 		if err != nil {
 			return filesource.File{}, filesource.Classed("read back "+name, err)
 		}
+		if t.Single.Name != "" && name != sealed.Name && (info.Size != f.Bytes || t.Single.Evades) {
+			break
+		}
 		if info.Size != f.Bytes {
 			return filesource.File{}, filesource.Fatal(plugins.ReasonMismatch, "read back "+t.location(name), "",
 				fmt.Errorf("the file has %d bytes, %d were written", info.Size, f.Bytes))
 		}
 		folder, base := path.Split(t.location(name))
 		return filesource.File{Folder: folder, Name: base, End: info.Size, Size: info.Size, ModTime: info.ModTime.UnixMilli()}, nil
+	}
+	if t.Single.Name != "" {
+		return filesource.File{}, fmt.Errorf("%s is not the file that the unit wrote; it may have been joined with others: %w", final, plugins.ErrNotReadable)
 	}
 	return filesource.File{}, filesource.Fatal(plugins.ReasonGone, "read back "+f.Path, "", errors.New("the file is gone"))
 }

@@ -24,10 +24,18 @@ type Settings struct {
 	Files fsys.Settings
 	// Location is the folder that receives the files.
 	Location string
-	// Prefix starts every file name. NonConflict and Overwrite apply only to files with this prefix.
-	Prefix string
-	// Ending is the suffix of the file names, such as ".gz".
-	Ending string
+	// Prefix starts every file name. NonConflict and Overwrite apply only to files whose names begin with
+	// Scope, which is Prefix or its beginning.
+	Prefix, Scope string
+	// Ending is the suffix of the file names, such as ".gz". OlderEnding is the one that older versions
+	// gave the files of the same job.
+	Ending, OlderEnding string
+	// Single replaces Prefix, Scope and Ending, if it has a name.
+	Single Single
+	// EmptyFile asks for a file without rows, if the run has no other.
+	EmptyFile bool
+	// Compose makes the files that Single and EmptyFile ask for.
+	Compose Compose
 	// Mode says what happens to existing files.
 	Mode Mode
 	// Versioned makes a Table put the files of each partition into a new folder.
@@ -152,7 +160,15 @@ func (t *Target) Place(ctx context.Context) (string, error) {
 	if err := t.openFS(ctx); err != nil {
 		return "", err
 	}
-	return strings.TrimSuffix(t.at.String(), "/") + "/" + t.Prefix, nil
+	return strings.TrimSuffix(t.at.String(), "/") + "/" + t.scope(), nil
+}
+
+// scope returns the beginning of all names that the mode applies to.
+func (t *Target) scope() string {
+	if t.Single.Name == "" || t.Single.ClearsFolder || t.Single.Channels > 1 {
+		return t.Scope
+	}
+	return t.Single.Name
 }
 
 // staging finds the folder of the run; fs.ErrNotExist before Prepare, and after
@@ -201,11 +217,11 @@ func hashOf(run string, planned time.Time) string {
 // after an interrupted commit.
 func (t *Target) isFromThisRun(name string) bool {
 	name, hasPrefix := strings.CutPrefix(strings.TrimSuffix(name, t.Markers.Suffix), t.Prefix)
-	return hasPrefix && strings.HasPrefix(name, groupPrefixOf(name)+"part-") && strings.HasSuffix(name, "-"+t.hash()+t.Ending)
+	return hasPrefix && strings.HasPrefix(name, groupPrefixOf(name)+"part-") && strings.Contains(name, "-"+t.hash())
 }
 
-// listExisting lists the visible files and folders that the mode applies to. They have the prefix.
-// Files of this run are left out.
+// listExisting lists the visible files and folders that the mode applies to. Files of this run are
+// left out.
 func (t *Target) listExisting(ctx context.Context) (files, folders []fsys.Info, err error) {
 	entries, err := t.fs.List(ctx, t.at.Name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -213,7 +229,7 @@ func (t *Target) listExisting(ctx context.Context) (files, folders []fsys.Info, 
 	}
 	for _, e := range entries {
 		switch {
-		case filesource.Hidden(e.Name), e.Name == t.Markers.File, !strings.HasPrefix(e.Name, t.Prefix), !e.Dir && t.isFromThisRun(e.Name):
+		case filesource.Hidden(e.Name), e.Name == t.Markers.File, !t.concerns(e), !e.Dir && t.isFromThisRun(e.Name):
 		case e.Dir:
 			folders = append(folders, e)
 		default:

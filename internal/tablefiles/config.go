@@ -124,6 +124,7 @@ type WriterConfig struct {
 	OnDelimiter      string                `json:"onDelimiter" doc:"dirty, escape or replace: what happens to values with a delimiter, line end or NULL marker inside"`
 	Replacement      string                `json:"replacement" doc:"what replace puts in"`
 	WriteSuccessFile bool                  `json:"writeSuccessFile" doc:"write _SUCCESS when all files are visible"`
+	NameSettings
 
 	RowGroupSize     any `json:"rowGroupSize" weft:"ignored,alias=rowGroupSIze" doc:"a row group has 32 MiB, which bounds the memory"`
 	EnableDictionary any `json:"enableDictionary" weft:"ignored" doc:"see parquet.dictionary"`
@@ -132,7 +133,6 @@ type WriterConfig struct {
 	NextCheckRows    any `json:"nextCheckRows" weft:"ignored" doc:"the size of a file is known exactly"`
 	Semantic         any `json:"semantic" weft:"ignored" doc:"files become visible at the commit, all at once"`
 	JobIdentifier    any `json:"jobIdentifier" weft:"ignored" doc:"every run has a folder of its own"`
-	FinishedFileName any `json:"finishedFileName" weft:"ignored" doc:"see writeSuccessFile"`
 
 	// Naming is set by plugins whose jobs say more about the names of files.
 	Naming Naming `json:"-"`
@@ -143,13 +143,6 @@ type WriterConfig struct {
 	policy  textfile.Policy
 	codec   textfile.Codec
 	form    form
-}
-
-// Naming says how written files are named.
-type Naming struct {
-	// Prefix begins each name. Suffix stands before the ending of the compression or the format.
-	Prefix, Suffix string
-	Markers        filesource.Markers
 }
 
 // form says how the text differs from a Hive table. The zero value means no difference.
@@ -191,6 +184,7 @@ func (c *WriterConfig) DefaultsOf(d plugins.Dialect) {
 // Validate implements plugins.Config.
 func (c *WriterConfig) Validate() []plugins.Finding {
 	findings := c.validate(nil)
+	findings = append(findings, c.validateNames()...)
 	bad := func(key, hint, format string, args ...any) {
 		findings = append(findings, fail(key, hint, format, args...))
 	}
@@ -322,6 +316,8 @@ type ReaderConfig struct {
 
 	CSVReaderConfig map[string]any `json:"csvReaderConfig" doc:"in DataX jobs: useTextQualifier false leaves quotes in the values"`
 
+	filesource.Selection
+
 	filter  *regexp.Regexp
 	codec   textfile.Codec
 	dialect plugins.Dialect
@@ -363,7 +359,7 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 		}
 	}
 	var err error
-	if c.codec, err = textfile.ParseCodec(c.Compress); err != nil && c.typed == nil && !c.isUnknown { // a typed file names its own codec
+	if c.codec, err = textfile.ParseReaderCodec(c.Compress); err != nil && c.typed == nil && !c.isUnknown { // a typed file names its own codec
 		bad("compress", "", "%v", err)
 	}
 	if len(c.Column) == 0 {

@@ -80,8 +80,8 @@ func resolveOne(s textfile.ColumnSpec, position int, byPosition bool) (field, er
 	}
 	switch {
 	case s.Value != nil:
-	case s.IsPart:
-		f.part = s.Name
+	case s.Part() != "":
+		f.part = s.Part()
 	case s.Index < 0 && byPosition:
 		f.index = position
 	case s.Index < 0:
@@ -128,7 +128,7 @@ func (r *Reader) width(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	cause := errors.New("no file has a line")
+	cause := plugins.ErrNoRows
 	for f := range files.All() {
 		width, err := r.widthOf(ctx, f)
 		if broken, ok := errors.AsType[*textfile.LineError](err); ok {

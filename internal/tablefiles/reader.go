@@ -86,5 +86,5 @@ func (r *Reader) Check(ctx context.Context) []plugins.Finding {
 	if files.Count == 0 {
 		found.Severity = plugins.Warn
 	}
-	return []plugins.Finding{found}
+	return append([]plugins.Finding{found}, r.LeftOut()...)
 }

@@ -38,12 +38,16 @@ func (r *Reader) SourceName() string {
 
 // search finds the job's files.
 func (r *Reader) search() filesource.Search {
-	s := filesource.Search{Source: &r.Source, Paths: r.config.Path, Rule: filesource.HadoopPaths{}, Codec: r.config.codecOf}
+	s := filesource.Search{Source: &r.Source, Paths: r.config.Path, Rule: filesource.HadoopPaths{}, Codec: r.config.codecOf,
+		Screens: !r.config.AllFiles}
 	if r.typed != nil || r.config.isSequence() {
 		s.Codec = nil
 	}
 	if r.config.filter != nil {
 		s.Accept = r.config.filter.MatchString
+		if r.config.dialect == plugins.DialectFlinkX && r.typed == nil { // FlinkX filters the folders of text files too
+			s.Rule = filesource.HadoopPaths{Enters: s.Accept}
+		}
 	}
 	if r.config.FileName != "" {
 		s.Paths = make([]string, len(r.config.Path))

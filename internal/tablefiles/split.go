@@ -21,6 +21,7 @@ func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 	if err := r.inspect(ctx, files); err != nil {
 		return nil, err
 	}
+	r.LogLeftOut(r.setup.Log)
 	if r.typed != nil {
 		return r.typed.Splits(files, want)
 	}

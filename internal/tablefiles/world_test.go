@@ -139,7 +139,7 @@ func (w *world) writer(c *WriterConfig) *Writer {
 func (w *world) writerOn(f fsys.FS, c *WriterConfig) *Writer {
 	w.t.Helper()
 	own := setup()
-	own.Run = w.run
+	own.Run, own.Columns = w.run, twoColumns
 	if w.dialect != "" {
 		own.Dialect = w.dialect
 	}

@@ -1,8 +1,6 @@
 package tablefiles
 
 import (
-	"strings"
-
 	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/filetarget"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -30,6 +28,7 @@ var (
 func NewWriter(config *WriterConfig, setup plugins.Setup, find fsys.Find) (*Writer, error) {
 	w := &Writer{config: config, setup: setup, find: find}
 	w.Writer = filetarget.NewWriter(config.target(setup, find), w.Format())
+	w.Compose = w.compose
 	return w, nil
 }
 
@@ -49,33 +48,22 @@ func (w *Writer) Local() []string {
 	return w.config.local(w.config.Path)
 }
 
-// target says where the files go. DataX's fileName is the beginning of file names.
+// target says where the files go.
 func (c *WriterConfig) target(setup plugins.Setup, find fsys.Find) filetarget.Settings {
 	t := filetarget.Settings{
 		Find:         find,
 		Files:        fsys.Settings{DefaultFS: c.DefaultFS, Hadoop: hadoopconfig.Flatten(c.HadoopConfig)},
 		Location:     c.Path,
-		Ending:       c.codec.Extension(),
 		Mode:         c.mode,
 		SuccessFile:  c.WriteSuccessFile,
 		MaxFileBytes: c.MaxFileSize,
-		Compressed:   c.codec != textfile.Plain,
+		Compressed:   c.typed == nil && c.codec != textfile.Plain,
 		Run:          setup.Run,
 		Planned:      setup.Planned,
 		Earlier:      setup.Earlier,
 		Continues:    setup.StartLocation != "",
 		Log:          setup.Log,
 	}
-	if c.typed != nil {
-		t.Ending, t.Compressed = c.typed.Ending, false
-	}
-	t.Prefix, t.Markers = c.Naming.Prefix, c.Naming.Markers
-	t.Ending = strings.TrimSuffix(c.Naming.Suffix, t.Ending) + t.Ending
-	switch {
-	case c.FileName != "" && setup.Dialect == plugins.DialectDataX:
-		t.Prefix = c.FileName + "__"
-	case c.FileName != "":
-		t.Location = strings.TrimRight(c.Path, "/") + "/" + c.FileName
-	}
+	c.name(&t, setup.Dialect)
 	return t
 }

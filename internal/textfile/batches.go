@@ -35,7 +35,7 @@ type Layout interface {
 //
 // With Options.Lines, offsets count bytes of the decompressed file. Otherwise they count bytes of
 // the text in UTF-8. To resume, a file that is compressed or not in UTF-8 is read again up to the
-// offset.
+// offset. In a zip archive, the high bits of an offset are the number of the entry.
 type BatchDecoder struct {
 	Layout
 	texts, columns []plugins.Column
@@ -107,6 +107,19 @@ func (d *BatchDecoder) Open(ctx context.Context, file io.Reader, p fileformat.Pi
 		}
 		d.end = p.End
 	}
+	if entry := int(offset >> entryShift); d.text.archive != nil && entry > 0 {
+		if d.text, err = d.text.archive.open(entry); err != nil {
+			return err
+		}
+		offset -= int64(entry) << entryShift
+	}
+	return d.begin(ctx, offset, header)
+}
+
+// begin goes to the first row of the open text, or to the row at offset. header is the result of
+// headerEnd, or 0.
+func (d *BatchDecoder) begin(ctx context.Context, offset, header int64) (err error) {
+	p := d.piece
 	start := max(offset, p.Start, header)
 	if start > 0 && d.text.Lines {
 		if err := d.text.SkipTo(start); err != nil {
@@ -126,7 +139,7 @@ func (d *BatchDecoder) Open(ctx context.Context, file io.Reader, p fileformat.Pi
 	case p.Start > 0: // the row at Start, or its rest, belongs to the piece before
 		err = d.rows.SkipLines(1)
 	default:
-		err = d.rows.SkipLines(o.HeaderLines)
+		err = d.rows.SkipLines(d.text.HeaderLines)
 	}
 	d.offset = d.text.SourceOf(d.rows.Offset())
 	return err
@@ -193,6 +206,23 @@ func (d *BatchDecoder) readAgain(ctx context.Context, offset int64) error {
 
 // Next implements fileformat.Decoder.
 func (d *BatchDecoder) Next(b *plugins.Batch) error {
+	for {
+		if err := d.next(b); err != io.EOF {
+			return err
+		}
+		text, err := d.text.NextEntry()
+		if err != nil {
+			return err
+		}
+		d.text = text
+		if err := d.begin(context.Background(), 0, 0); err != nil { // at offset 0 it waits for nothing
+			return err
+		}
+	}
+}
+
+// next adds rows of the open text to b.
+func (d *BatchDecoder) next(b *plugins.Batch) error {
 	for !b.Full() {
 		start := d.offset
 		if start > d.end {
@@ -226,13 +256,26 @@ func (d *BatchDecoder) Next(b *plugins.Batch) error {
 
 // refuse refuses the row that was read last, which begins at start.
 func (d *BatchDecoder) refuse(b *plugins.Batch, e plugins.RowError, raw []byte, start int64) {
-	e.Cause = fmt.Sprintf("%s at byte %d: %s", d.piece.Path, start, e.Cause)
+	e.Cause = fmt.Sprintf("%s at byte %d: %s", d.name(), start, e.Cause)
 	e.Raw = rawLine(raw)
 	b.Refuse(e, int(d.offset-start))
 }
 
+// name returns the name of the open file for messages, with the entry if it is an archive.
+func (d *BatchDecoder) name() string {
+	if d.text != nil && d.text.archive != nil {
+		return d.text.Name
+	}
+	return d.piece.Path
+}
+
 // Offset implements fileformat.Decoder.
-func (d *BatchDecoder) Offset() int64 { return d.offset }
+func (d *BatchDecoder) Offset() int64 {
+	if d.text == nil { // a sequenceDecoder has none
+		return d.offset
+	}
+	return int64(d.text.entry)<<entryShift + d.offset
+}
 
 // Finish implements fileformat.Decoder.
 func (d *BatchDecoder) Finish(b *plugins.Batch) {

@@ -3,8 +3,11 @@ package textfile
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
+
+	"github.com/weft-hadoop/weft/internal/fileformat"
 )
 
 // ColumnSpec is one element of the setting column of plugins that read or write
@@ -23,9 +26,25 @@ type ColumnSpec struct {
 	Format string `json:"format"`
 	// IsPart takes the value from a folder name=value of the file's path.
 	IsPart bool `json:"isPart"`
+	// FromFile takes the value from the file that is read: its "name" or its "path".
+	FromFile string `json:"fromFile"`
 }
 
-// UnmarshalJSON takes "name", 3 or {"name","type","index","value","format","isPart"}.
+// Part returns the key of the part of the file's location that is the column's value, as
+// filesource.Partition takes it; "" for other columns.
+func (c ColumnSpec) Part() string {
+	switch {
+	case c.FromFile == "name":
+		return fileformat.FileName
+	case c.FromFile == "path":
+		return fileformat.FilePath
+	case c.IsPart:
+		return c.Name
+	}
+	return ""
+}
+
+// UnmarshalJSON takes "name", 3 or {"name","type","index","value","format","isPart","fromFile"}.
 func (c *ColumnSpec) UnmarshalJSON(data []byte) error {
 	*c = ColumnSpec{Index: -1}
 	d := json.NewDecoder(bytes.NewReader(data))
@@ -53,6 +72,12 @@ func (c *ColumnSpec) fromObject(object map[string]any) error {
 		c.Value = &text
 	}
 	c.IsPart = scalar(object["isPart"]) == "true"
+	if c.FromFile = scalar(object["fromFile"]); c.FromFile != "" && c.FromFile != "name" && c.FromFile != "path" {
+		return fmt.Errorf(`fromFile is "name" or "path", not %q`, c.FromFile)
+	}
+	if c.FromFile != "" && c.Value != nil {
+		return errors.New("a column has either fromFile or value")
+	}
 	if index, ok := object["index"]; ok && scalar(index) != "" {
 		return c.setIndex(json.Number(scalar(index)))
 	}

@@ -26,6 +26,8 @@ const (
 	Snappy  Codec = "snappy"
 	LZ4     Codec = "lz4"
 	Zstd    Codec = "zstd"
+	// Zip is an archive of text files. It can only be read.
+	Zip Codec = "zip"
 )
 
 // CodecHint tells the user which codecs there are.
@@ -59,6 +61,14 @@ func ParseCodec(name string) (Codec, error) {
 		}
 	}
 	return Plain, fmt.Errorf("compression %q is not supported", name)
+}
+
+// ParseReaderCodec is ParseCodec for readers, which also take Zip.
+func ParseReaderCodec(name string) (Codec, error) {
+	if strings.EqualFold(strings.TrimSpace(name), string(Zip)) {
+		return Zip, nil
+	}
+	return ParseCodec(name)
 }
 
 // Extension returns the ending of the names of files that the codec writes, ".gz".

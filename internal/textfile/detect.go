@@ -31,9 +31,9 @@ const (
 )
 
 var signatures = []signature{
-	{"PK\x03\x04", hasEntry("xl/"), "an Excel workbook", "save it as CSV"},
-	{"PK\x03\x04", nil, "a zip archive", unpack},
-	{"PK\x05\x06", nil, "an empty zip archive", unpack},
+	{zipMagic, hasEntry("xl/"), "an Excel workbook", "save it as CSV"},
+	{zipMagic, nil, "a zip archive", unpack},
+	{emptyZipMagic, nil, "an empty zip archive", unpack},
 	{"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", nil, "an old Excel workbook or another Office file", "save it as CSV"},
 	{"PAR1", hasNUL, "a Parquet file", `set "fileType" to "parquet"`},
 	{"PARE", hasNUL, "an encrypted Parquet file", convert},
@@ -92,6 +92,8 @@ func codecOfContent(head []byte) Codec {
 		return Gzip
 	case len(head) >= 10 && bytes.HasPrefix(head, []byte("BZh")) && (string(head[4:10]) == "1AY&SY" || string(head[4:10]) == "\x17rE8P\x90"):
 		return Bzip2
+	case bytes.HasPrefix(head, []byte(zipMagic)), bytes.HasPrefix(head, []byte(emptyZipMagic)):
+		return Zip
 	case bytes.HasPrefix(head, []byte(zstdMagic)):
 		return Zstd
 	case bytes.HasPrefix(head, []byte(lz4FrameMagic)):

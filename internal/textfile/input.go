@@ -37,11 +37,15 @@ type Text struct {
 	text    io.Reader
 	// mark is the length of the byte order mark in the file, start what Start returns.
 	mark, start int64
+	// archive is the zip file of which the text is entry number entry; nil for other files.
+	archive *archive
+	entry   int
 }
 
 // Open looks at the first bytes of file and returns the text after its byte order
 // mark. A file that is not text is a fatal error that names its kind. Files whose first
-// bytes show a compression are decompressed, whatever they are called.
+// bytes show a compression are decompressed, whatever they are called. Of a zip archive
+// Open returns the first entry; see Text.NextEntry.
 func Open(file io.Reader, o Options) (*Text, error) {
 	t := &Text{Options: o, file: &countingReader{r: file}}
 	t.head = bufio.NewReaderSize(t.file, headBytes) // larger reads go past its buffer
@@ -54,6 +58,12 @@ func Open(file io.Reader, o Options) (*Text, error) {
 	}
 	if len(head) == 0 {
 		t.Codec = Plain // an empty file has no rows, whatever its codec
+	}
+	if t.Codec == Zip {
+		if at, ok := file.(randomFile); ok && !bytes.Contains(head, []byte(workbookEntry)) {
+			return openArchive(at, o)
+		}
+		t.Codec = Plain // a workbook, or an archive inside another; it is refused below
 	}
 	if t.Codec != Plain {
 		if err := t.decompress(); err != nil {

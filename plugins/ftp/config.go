@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/csvfiles"
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/filetarget"
 	"github.com/weft-hadoop/weft/internal/tablefiles"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/internal/typedfile"
@@ -20,9 +21,10 @@ import (
 // Files has the file settings that reader and writer share.
 type Files struct {
 	FileType       string `json:"fileType" weft:"alias=fileFormat" doc:"csv, text (without quotes), json (lines), orc, parquet; for reading also avro, sequence"`
-	FieldDelimiter string `json:"fieldDelimiter" weft:"filled,alias=columnDelimiter" doc:"one literal string; \\t and \\u0001 are understood"`
+	FieldDelimiter string `json:"fieldDelimiter" weft:"filled" doc:"one literal string; \\t and \\u0001 are understood"`
 	NullFormat     string `json:"nullFormat" doc:"the text of NULL"`
 	Encoding       string `json:"encoding" doc:"character set of the content: UTF-8, GBK, Windows-1252 ..."`
+	LineDelimiter  string `json:"columnDelimiter" doc:"in ChunJun jobs the line end, which must be \\n; else another name of fieldDelimiter"`
 	Compress       string `json:"compress" weft:"alias=compressType" doc:"such as gzip; a reader finds it out by itself"`
 	MarkerSuffix   string `json:"markerSuffix" doc:"each complete file has a marker with this ending, such as .ok"`
 	MarkerFile     string `json:"markerFile" weft:"alias=markDoneFileName" doc:"a complete folder has a marker of this name"`
@@ -31,7 +33,13 @@ type Files struct {
 func newFiles() Files { return Files{FileType: "csv", FieldDelimiter: ","} }
 
 // validate returns the markers.
-func (c *Files) validate(f *findings) filesource.Markers {
+func (c *Files) validate(f *findings, dialect plugins.Dialect) filesource.Markers {
+	switch end := textfile.ParseDelimiter(c.LineDelimiter); {
+	case dialect != plugins.DialectFlinkX:
+		c.FieldDelimiter = cmp.Or(c.LineDelimiter, c.FieldDelimiter)
+	case end != "" && end != "\n" && end != "\r\n":
+		f.fail("columnDelimiter", "remove it; fieldDelimiter stands between the fields", "in ChunJun columnDelimiter ends a line, and weft takes only LF or CR LF, not %q", end)
+	}
 	if c.FileType = strings.ToLower(c.FileType); c.FileType == "txt" || c.FileType == "" {
 		c.FileType = "text"
 	}
@@ -56,13 +64,16 @@ type ReaderConfig struct {
 	Server
 	Path tablefiles.Paths `json:"path" doc:"files, folders or patterns on the server: one, several with commas, or a list"`
 	Files
-	Column     []textfile.ColumnSpec `json:"column" doc:"what to read; all columns if empty"`
-	Header     bool                  `json:"header" weft:"alias=skipHeader,isFirstLineHeader" doc:"the first line of each file names its columns"`
-	Quote      string                `json:"quote" doc:"encloses fields of csv that hold delimiters"`
-	Escape     string                `json:"escapeChar" doc:"takes the meaning from the character behind it"`
-	CSVReader  map[string]any        `json:"csvReaderConfig" doc:"DataX's: useTextQualifier, textQualifier, escapeMode"`
-	ListHidden bool                  `json:"listHiddenFiles" doc:"in FlinkX and DataX jobs: false leaves out files whose names begin with a dot"`
+	Column         []textfile.ColumnSpec `json:"column" doc:"what to read; all columns if empty"`
+	Header         bool                  `json:"header" weft:"alias=skipHeader,isFirstLineHeader" doc:"the first line of each file names its columns"`
+	Quote          string                `json:"quote" doc:"encloses fields of csv that hold delimiters"`
+	Escape         string                `json:"escapeChar" doc:"takes the meaning from the character behind it"`
+	CSVReader      map[string]any        `json:"csvReaderConfig" weft:"alias=fileConfig" doc:"DataX's and ChunJun's: useTextQualifier, textQualifier, escapeMode, delimiter, trimWhitespace, skipEmptyRecords"`
+	Fallback       *string               `json:"nullIsReplacedWithValue" doc:"ChunJun's: the value of empty fields"`
+	ListHidden     bool                  `json:"listHiddenFiles" doc:"in FlinkX and DataX jobs: false leaves out names that begin with a dot"`
+	MissingColumns string                `json:"missingColumns" doc:"null: a column that an ORC, Parquet or Avro file does not have is NULL"`
 	typedfile.Settings
+	filesource.Selection
 
 	MaxTraversalLevel any `json:"maxTraversalLevel" weft:"ignored" doc:"folders are read to any depth"`
 
@@ -90,7 +101,7 @@ func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
 func (c *ReaderConfig) Validate() []plugins.Finding {
 	var f findings
 	c.Server.validate(&f)
-	c.markers = c.Files.validate(&f)
+	c.markers = c.Files.validate(&f, c.dialect)
 	var locations []string
 	for _, name := range c.Path {
 		locations = append(locations, c.location(&f, name))
@@ -106,7 +117,17 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	files.FileType, files.Compress, files.Encoding = c.FileType, c.Compress, c.Encoding
 	files.FieldDelimiter, files.NullFormat, files.Quote, files.Escape = delimiter, c.NullFormat, c.Quote, c.Escape
 	files.Column, files.Header, files.CSVReader = c.Column, c.Header, c.CSVReader
-	files.SkipsHidden, files.Settings = !c.ListHidden, c.Settings
+	files.MissingColumns = c.MissingColumns
+	files.Settings, files.Selection, files.Fallback = c.Settings, c.Selection, c.Fallback
+	if c.dialect == plugins.DialectFlinkX || c.dialect == plugins.DialectDataX {
+		files.Rule = c.pathRule(&f)
+	}
+	if c.dialect == plugins.DialectFlinkX {
+		files.Column = withFileName(c.Column)
+		if c.FileType == "text" {
+			files.CSVReader = nil // ChunJun uses it only for csv
+		}
+	}
 	if c.FileType == "text" && c.dialect != plugins.DialectDataX { // DataX reads quotes in both
 		files.Quote = ""
 	}
@@ -114,9 +135,33 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	return append(f, files.Validate()...)
 }
 
+// pathRule returns what paths mean in the job's tool. DataX lists folders on an FTP server without
+// asking for hidden names.
+func (c *ReaderConfig) pathRule(f *findings) filesource.ServerPaths {
+	rule := filesource.ServerPaths{Regexp: c.dialect == plugins.DialectFlinkX,
+		SkipsDotNames: !c.ListHidden || c.dialect == plugins.DialectDataX && c.Protocol != "sftp"}
+	for _, name := range c.Path {
+		if rule.LooksLikeWildcard(name) {
+			*f = append(*f, plugins.Finding{Severity: plugins.Warn, Key: "path", Hint: "any text is .* and any character is .",
+				Text: fmt.Sprintf("the last part of %q is a regular expression, as in ChunJun: * and ? repeat the character before them", name)})
+		}
+	}
+	return rule
+}
+
+// withFileName gives ChunJun's column internal_file_name the path of the file.
+func withFileName(columns []textfile.ColumnSpec) []textfile.ColumnSpec {
+	columns = slices.Clone(columns)
+	if at := slices.IndexFunc(columns, func(c textfile.ColumnSpec) bool { return c.Name == "internal_file_name" }); at >= 0 {
+		columns[at].FromFile, columns[at].Value = "path", nil
+	}
+	return columns
+}
+
 func (c *ReaderConfig) validateTable(f findings, locations []string) []plugins.Finding {
 	t := tablefiles.NewReaderConfig()
 	t.Path, t.Column, t.Compress, t.Encoding = locations, c.Column, c.Compress, c.Encoding
+	t.Selection, t.MissingColumns = c.Selection, c.MissingColumns
 	if c.FileType == "json" {
 		t.RowFormat = "json"
 	} else {
@@ -166,10 +211,12 @@ func (h *Header) UnmarshalJSON(data []byte) error {
 // WriterConfig is the writer's side of a job.
 type WriterConfig struct {
 	Server
-	Path      string `json:"path" doc:"the folder on the server that receives the files"`
-	FileName  string `json:"fileName" doc:"the beginning of file names; writeMode concerns only such files"`
-	Suffix    string `json:"suffix" doc:"the ending of file names; for csv and json, .csv and .json if empty"`
-	WriteMode string `json:"writeMode" doc:"append, overwrite or nonConflict"`
+	Path        string `json:"path" doc:"the folder on the server that receives the files"`
+	FileName    string `json:"fileName" doc:"the beginning of file names; writeMode concerns only such files"`
+	Suffix      string `json:"suffix" doc:"the ending of file names; for csv and json, .csv and .json if empty"`
+	SingleFile  string `json:"singleFile" doc:"all rows go into one text file of this name, which is written even without rows"`
+	FTPFileName string `json:"ftpFileName" doc:"ChunJun's name of the file; with several channels a_0_0.csv, a_1_0.csv ... for a.csv"`
+	WriteMode   string `json:"writeMode" doc:"append, overwrite or nonConflict"`
 	Files
 	Column      []textfile.ColumnSpec `json:"column" doc:"names and Hive types; the reader's if left out"`
 	Header      Header                `json:"header" doc:"the first line of each file: true for the names of the columns, or a list"`
@@ -194,7 +241,7 @@ func newWriterConfig(protocol string) *WriterConfig {
 func (c *WriterConfig) DefaultsOf(d plugins.Dialect) {
 	switch c.dialect = d; d {
 	case plugins.DialectFlinkX:
-		c.FileType, c.Path, c.Suffix = "text", "/", ".csv"
+		c.FileType, c.Path = "text", "/"
 	case plugins.DialectDataX:
 		c.FileType, c.NullFormat = "text", "null"
 	}
@@ -207,7 +254,8 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	files := &tablefiles.TxtfileConfig{WriterConfig: *tablefiles.NewWriterConfig(),
 		DateFormat: c.DateFormat, ByteCoding: c.ByteCoding, Header: c.Header.names, HeaderOfNames: c.Header.ofColumns}
 	files.DefaultsOf(c.dialect)
-	files.Naming = c.naming(&f, c.Files.validate(&f))
+	files.Naming = c.naming(&f, c.Files.validate(&f, c.dialect))
+	files.SingleFile = c.SingleFile
 	files.Path, files.WriteMode, files.MaxFileSize = c.location(&f, c.Path), c.WriteMode, c.MaxFileSize
 	files.FileType, files.Compress, files.Encoding, files.Settings = c.FileType, c.Compress, c.Encoding, c.Settings
 	files.FieldDelimiter, files.NullFormat, files.Column = c.FieldDelimiter, c.NullFormat, c.Column
@@ -245,7 +293,15 @@ func withDistinctNames(columns []textfile.ColumnSpec) []textfile.ColumnSpec {
 }
 
 func (c *WriterConfig) naming(f *findings, markers filesource.Markers) tablefiles.Naming {
-	n := tablefiles.Naming{Suffix: c.Suffix, Markers: markers}
+	n := tablefiles.Naming{Suffix: strings.TrimSpace(c.Suffix), Markers: markers}
+	if name := strings.TrimSpace(c.FTPFileName); name != "" {
+		f.checkName("ftpFileName", name)
+		n.Single = filetarget.Single{Name: name, ClearsFolder: c.dialect == plugins.DialectFlinkX && c.FileName == "",
+			Evades: strings.EqualFold(c.WriteMode, "insert"), Evasion: n.Suffix}
+	}
+	if c.dialect == plugins.DialectFlinkX {
+		n.Suffix = cmp.Or(n.Suffix, ".csv")
+	}
 	if (c.FileType == "csv" || c.FileType == "json") && c.dialect == plugins.DialectNative {
 		n.Suffix = cmp.Or(n.Suffix, "."+c.FileType)
 	}
@@ -255,7 +311,7 @@ func (c *WriterConfig) naming(f *findings, markers filesource.Markers) tablefile
 		f.fail("fileName", "", "fileName, suffix and markerSuffix together are longer than %d bytes", maxNameBytes)
 	}
 	if c.names != nil {
-		if _, err := c.names.NewEncoder().String(c.FileName + c.Suffix + c.MarkerSuffix + c.MarkerFile); err != nil {
+		if _, err := c.names.NewEncoder().String(c.FileName + c.Suffix + c.MarkerSuffix + c.MarkerFile + c.SingleFile + c.FTPFileName); err != nil {
 			f.fail("controlEncoding", "", "fileName, suffix or a marker has a character that does not exist in %s", c.ControlEncoding)
 		}
 	}
@@ -264,7 +320,7 @@ func (c *WriterConfig) naming(f *findings, markers filesource.Markers) tablefile
 			f.fail("fileName", "do not begin it with . or _", "%q is no name of visible files", c.FileName)
 		}
 	}
-	if markers.Suffix != "" && strings.HasSuffix(n.Suffix, markers.Suffix) {
+	if markers.Suffix != "" && strings.HasSuffix(cmp.Or(c.SingleFile, c.FTPFileName, n.Suffix), markers.Suffix) {
 		f.fail("markerSuffix", "", "data files end in %q too", markers.Suffix)
 	}
 	return n

@@ -44,6 +44,9 @@ func plugin(name, summary, sample string, find fsys.Find) plugins.Plugin {
 			if !ok || config.files == nil {
 				return nil, fmt.Errorf("make %s writer: the %T is not a validated WriterConfig", name, c)
 			}
+			if s.Dialect == plugins.DialectFlinkX {
+				config.files.Naming.Single.Channels = s.Channel
+			}
 			files, err := tablefiles.NewWriter(&config.files.WriterConfig, s, config.loggedIn(find))
 			if err != nil {
 				return nil, err

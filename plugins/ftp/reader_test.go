@@ -159,6 +159,7 @@ func TestReadersOfOldJobs(t *testing.T) {
 	}
 	s.wantRows(flinkx.And(params{"listHiddenFiles": false}), last)
 	s.dialect = plugins.DialectDataX
+	s.put("x/deep/a", "title\n1|\"q\"|z\n2||\n") // DataX does not see .a on an FTP server
 	s.wantRows(params{"path": []string{s.dir + "/x/*"}, "fieldDelimiter": "|", "skipHeader": "true", "maxTraversalLevel": 100,
 		"column": []params{{"index": 0, "type": "long"}, {"index": 1, "type": "string"}}}, row("1", "q"), row("2", ""))
 }

@@ -1,0 +1,78 @@
+package tablefiles
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+
+	"github.com/weft-hadoop/weft/internal/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// compose is a filetarget.Compose. Each part begins with the byte order mark and the header, which the
+// joined file has only once. It is one compressed stream, because some readers stop after the first.
+func (w *Writer) compose(ctx context.Context, file io.Writer, parts []func() (io.ReadCloser, error)) error {
+	empty, err := w.emptyFile(ctx)
+	if err != nil {
+		return err
+	}
+	if len(parts) == 0 {
+		_, err := file.Write(empty)
+		return err
+	}
+	var head bytes.Buffer
+	if err := w.copyText(&head, bytes.NewReader(empty), 0); err != nil {
+		return err
+	}
+	zip, err := textfile.NewCompressor(w.config.codec)
+	if err != nil {
+		return err
+	}
+	out, err := textfile.NewOutput(file, textfile.Charset{}, zip, head.Bytes()) // the bytes are already encoded
+	if err != nil {
+		return err
+	}
+	for _, open := range parts {
+		part, err := open()
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(w.copyText(out, part, int64(head.Len())), part.Close()); err != nil {
+			return err
+		}
+	}
+	return out.Close()
+}
+
+// emptyFile returns the content of a file without rows.
+func (w *Writer) emptyFile(ctx context.Context) ([]byte, error) {
+	target, _, err := w.Map(ctx, w.setup.Columns)
+	if err != nil {
+		return nil, err
+	}
+	encoder, err := w.Format().NewEncoder(plugins.Attempt{Columns: w.setup.Columns, Target: target})
+	if err != nil {
+		return nil, err
+	}
+	var content bytes.Buffer
+	file, err := encoder.File(&content)
+	if err == nil {
+		err = file.Close()
+	}
+	return content.Bytes(), err
+}
+
+// copyText copies the decompressed content of a written file, without its first bytes.
+func (w *Writer) copyText(to io.Writer, file io.Reader, skipBytes int64) error {
+	text, err := textfile.Decompress(file, w.config.codec)
+	if err != nil {
+		return err
+	}
+	if _, err := io.CopyN(io.Discard, text, skipBytes); err != nil {
+		return err
+	}
+	const bufferBytes = 1 << 20
+	_, err = io.CopyBuffer(struct{ io.Writer }{to}, struct{ io.Reader }{text}, make([]byte, bufferBytes))
+	return err
+}
