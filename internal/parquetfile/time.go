@@ -45,13 +45,13 @@ func refuse(settings fileformat.TypedOptions, c plugins.Column, v *plugins.Vecto
 	if err != nil || o.clock.Zone == nil {
 		return // create reports the error
 	}
-	stamper := hivetype.Stamper{Clock: o.clock}
+	stamper, firstInstant := hivetype.Stamper{Clock: o.clock}, plugins.DaysOf(1, 1, 1)*microsPerDay
 	isSkipped := func(v *plugins.Vector, i int) bool {
 		if v.Kind != plugins.KindDatetime || v.IsNull(i) {
 			return false
 		}
-		_, ok := stamper.Stamp(v.Ints[i])
-		return !ok
+		micros, ok := stamper.Stamp(v.Ints[i])
+		return !ok || micros < firstInstant && !o.clock.IsJulian // Hive 3 would show it a year later
 	}
 	values, err := hivetype.ValuesOf(c)
 	if err != nil {
@@ -65,7 +65,7 @@ func refuse(settings fileformat.TypedOptions, c plugins.Column, v *plugins.Vecto
 		}
 		if isBad {
 			refused.Add(plugins.RowError{Index: row, Column: c.Name, Code: plugins.RowConversion,
-				Cause: fmt.Sprintf(`%.60q has a time that does not exist in %s, so Hive and Spark cannot both show it: "parquet": {"timezone": "UTC"} keeps it for Hive`,
+				Cause: fmt.Sprintf(`%.60q has a time without an instant in %s, so Hive and Spark cannot both show it: "parquet": {"timezone": "UTC"} keeps it for Hive`,
 					plugins.AppendText(nil, v, row, plugins.AnyScale), o.clock.Zone)})
 		}
 	}

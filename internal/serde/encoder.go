@@ -2,6 +2,8 @@ package serde
 
 import (
 	"bytes"
+	"math"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hivetype"
@@ -31,6 +33,8 @@ type EncoderOptions struct {
 	From []int
 	// Replacement takes the place of characters that the format cannot hold; nil makes the row dirty.
 	Replacement *string
+	// OnlyFinite makes rows with NaN or infinity dirty.
+	OnlyFinite bool
 }
 
 // Encoder turns batches into lines. It has the methods of textfile.Encoder.
@@ -72,6 +76,9 @@ func NewEncoder(o EncoderOptions) (*Encoder, error) {
 func (e *Encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 	const keepBytes = 16 << 20 // one huge row must not hold its memory
 	e.nested.Normalize(b, refused)
+	if e.OnlyFinite {
+		e.refuseNotFinite(b, refused)
+	}
 	if e.replacer != nil {
 		e.replace(b)
 	}
@@ -102,6 +109,44 @@ func (e *Encoder) addLine(b *plugins.Batch, row int, refused *plugins.Refusals) 
 		}
 	}
 	e.lines = append(lines, '\n')
+}
+
+// refuseNotFinite refuses the rows that have NaN or infinity at any depth.
+func (e *Encoder) refuseNotFinite(b *plugins.Batch, refused *plugins.Refusals) {
+	for i, c := range e.Target {
+		v := &b.Columns[i]
+		isFloat := c.Kind == plugins.KindFloat32 || c.Kind == plugins.KindFloat64
+		if !isFloat && (c.Nested == "" || !hasSpecialNumber(v.Data)) {
+			continue
+		}
+		values, err := hivetype.ValuesOf(c)
+		for row := 0; row < b.Rows && err == nil; row++ {
+			var isBad bool
+			switch {
+			case v.IsNull(row):
+			case !isFloat:
+				values.Reset()
+				isBad = values.Parse(v.Bytes(row)) == nil && hasNotFinite(values)
+			case v.Text:
+				isBad = hasSpecialNumber(v.Bytes(row))
+			default:
+				isBad = isNotFinite(v.Floats[row])
+			}
+			if isBad {
+				refused.Add(plugins.RowError{Index: row, Column: c.Name, Code: plugins.RowOverflow, Cause: "the JsonSerDe of Hive 3 cannot read a file with NaN or infinity"})
+			}
+		}
+	}
+}
+
+func hasSpecialNumber(text []byte) bool {
+	return bytes.Contains(text, []byte("NaN")) || bytes.Contains(text, []byte("Inf"))
+}
+
+func isNotFinite(x float64) bool { return math.IsNaN(x) || math.IsInf(x, 0) }
+
+func hasNotFinite(v *hivetype.Values) bool {
+	return slices.ContainsFunc(v.Leaf.Floats, isNotFinite) || slices.ContainsFunc(v.Parts, hasNotFinite)
 }
 
 // replace replaces the forbidden characters in columns of text.

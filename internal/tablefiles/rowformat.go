@@ -18,6 +18,8 @@ type RowSettings struct {
 	JSONBinary          string `json:"jsonBinary" doc:"base64 or text: how rowFormat json stores bytes"`
 	CollectionDelimiter string `json:"collectionDelimiter" doc:"between the elements of arrays, maps and structs, usually \\002; without it they are JSON"`
 	MapKeyDelimiter     string `json:"mapKeyDelimiter" doc:"between a key of a map and its value; \\003 if empty"`
+	// OnlyFinite is set by writers whose JSON rows cannot have NaN or infinity.
+	OnlyFinite bool `json:"-"`
 }
 
 const (
@@ -153,7 +155,7 @@ func (c *WriterConfig) newLineEncoder(target []plugins.Column, o textfile.Encode
 	if rows == nil {
 		return textfile.NewEncoder(o)
 	}
-	options := serde.EncoderOptions{Format: rows, Target: target, From: o.From}
+	options := serde.EncoderOptions{Format: rows, Target: target, From: o.From, OnlyFinite: c.OnlyFinite}
 	if o.OnDelimiter == textfile.Replace {
 		options.Replacement = &o.Replacement
 	}

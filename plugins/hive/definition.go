@@ -38,11 +38,14 @@ type definition struct {
 	Defaults []defaulted        `json:"defaults,omitempty"`
 	// IsJulian is the default of parquet.julian.
 	IsJulian bool `json:"julian,omitempty"`
+	// OnlyFinite says that Hive cannot read NaN and infinity.
+	OnlyFinite bool `json:"onlyFinite,omitempty"`
 	// Properties are those that a new table gets beside the job's.
 	Properties map[string]string `json:"properties,omitempty"`
 
 	// The rest is known only while the run is planned.
 	isHive4     bool
+	serde       string
 	constraints metastore.Constraints
 }
 
@@ -78,7 +81,8 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 		return nil, err
 	}
 	d.Location, d.Columns, d.Keys = filetarget.TableFolder(t.Storage.Location), t.Storage.Columns, t.PartitionKeys
-	d.Buckets = bucketingOf(t, t.Storage)
+	d.Buckets, d.serde = bucketingOf(t, t.Storage), t.Storage.Serializer
+	d.OnlyFinite = d.Format.Rows == jsonRows && !d.isHive4
 	switch d.Format.FileType {
 	case orc:
 		d.Compress, d.BloomFilters = t.Parameters["orc.compress"], t.Parameters["orc.bloom.filter.columns"]

@@ -81,8 +81,9 @@ func describeProperty(key, value string) string {
 	return "compress is " + strings.ToLower(value)
 }
 
-// whyUnreadable says why SELECT * fails for a column; "" if it does not.
-func whyUnreadable(c metastore.Column, f format) string {
+// whyUnreadable says why SELECT * does not show a column; "" if it does.
+func (d *definition) whyUnreadable(c metastore.Column) string {
+	f := d.Format
 	hasField := func(isBad func(rune) bool) bool {
 		return contains(c, func(t *hivetype.Type) bool {
 			return slices.ContainsFunc(t.Names, func(name string) bool { return strings.ContainsFunc(name, isBad) })
@@ -98,6 +99,8 @@ func whyUnreadable(c metastore.Column, f format) string {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_.$ ", r)
 	}):
 		return "the name of a field has other characters than letters, digits and _"
+	case !d.isHive4 && strings.HasSuffix(d.serde, "serde2.JsonSerDe") && hasField(unicode.IsUpper):
+		return "the JsonSerDe of Hive 3 shows NULL for a field with capitals in its name"
 	case f.isTyped() && contains(c, func(t *hivetype.Type) bool { return t.Value.Kind == plugins.KindTimestamp }):
 		return "it has no " + localZoneType + " in " + f.FileType + " files"
 	}
@@ -111,7 +114,7 @@ func (w *writer) readerFindings() (found []plugins.Finding) {
 		found = append(found, plugins.Finding{Severity: severity, Key: key, Hint: hint, Text: fmt.Sprintf(format, args...)})
 	}
 	for _, c := range d.Columns {
-		if why := whyUnreadable(c, d.Format); why != "" {
+		if why := d.whyUnreadable(c); why != "" {
 			hint := ""
 			if d.IsNew {
 				hint = "give the column another name or type in the writer's column list"

@@ -86,7 +86,7 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 	job, c := w.config, tablefiles.NewWriterConfig()
 	d.Format.configure(&c.Place, w.Address)
 	c.Path, c.WriteMode, c.MaxFileSize = d.Location, string(job.mode), job.MaxFileSize
-	c.Compress, c.Settings = cmp.Or(job.Compress, d.Compress), job.Settings
+	c.Compress, c.Settings, c.OnlyFinite = cmp.Or(job.Compress, d.Compress), job.Settings, d.OnlyFinite
 	if f := d.Format; f.Rows == "" && f.Escape != "" && (f.EscapeCRLF || job.OnDelimiter != "replace") {
 		c.OnDelimiter = "escape"
 	} else {
@@ -120,9 +120,7 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 			if err != nil {
 				return nil, w.fatal(plugins.ReasonSchema, "", "%w", err)
 			}
-			if types[column.Name] = typed.SourceType; d.Format.Rows == jsonRows { // Hive 3 finds only fields in lower case
-				types[column.Name] = strings.ToLower(typed.SourceType)
-			}
+			types[column.Name] = typed.SourceType
 		}
 	}
 	for _, column := range d.Columns {
