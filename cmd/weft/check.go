@@ -73,6 +73,7 @@ func (c *jobCheck) checkFile(cmd *cobra.Command, flags *jobFlags) error {
 	if spec.Dialect != plugins.DialectNative {
 		c.add(plugins.Note, "", "job", valuesText(spec.Dialect), "")
 	}
+	c.env.offerKeytabs(spec)
 	if err := c.env.completeDirty(spec); err != nil {
 		c.addFailure("job", err)
 	}

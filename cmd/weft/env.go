@@ -120,7 +120,7 @@ func (e *env) printJSON(value any) error {
 
 // prepare reads the site's settings and creates the log and the plugins. Commands that need no
 // settings skip it.
-func (e *env) prepare(cmd *cobra.Command, _ []string) error {
+func (e *env) prepare(cmd *cobra.Command, list []string) error {
 	if !cmd.HasParent() {
 		return nil // weft alone only prints its help
 	}
@@ -138,6 +138,9 @@ func (e *env) prepare(cmd *cobra.Command, _ []string) error {
 		e.principal, e.keytab = e.site.Kerberos.Principal, e.site.Kerberos.Keytab
 	}
 	e.login = login.NewSource(login.Options{Env: e.lookup, Principal: e.principal, Keytab: e.keytab, ProxyUser: e.proxyUser})
+	if len(list) == 1 && strings.Contains(cmd.Use, "RUN") {
+		e.offerNotedKeytabs(list[0])
+	}
 	e.files = hadoop.NewFileSystems(e.lookup, e.login)
 	var err error
 	e.registry, err = plugins.NewRegistry(e.builtIns()...)

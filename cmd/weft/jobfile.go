@@ -39,6 +39,7 @@ func (e *env) loadJob(cmd *cobra.Command, path string, f *jobFlags) (*job.Spec, 
 	if err := e.printDiagnostics(path, found); err != nil {
 		return nil, err
 	}
+	e.offerKeytabs(spec)
 	return spec, e.completeDirty(spec)
 }
 

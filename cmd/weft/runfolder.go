@@ -67,6 +67,9 @@ func (e *env) storedSpec(ctx context.Context, folder checkpoint.Folder, run stri
 	if err != nil {
 		return nil, errcode.New(job.CodeSealed, "run "+run, err)
 	}
+	if e.login != nil {
+		e.offerKeytabs(clear)
+	}
 	changes, err := folder.Changes(ctx)
 	if err != nil || changes.Secrets == nil {
 		return clear, err

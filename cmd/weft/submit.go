@@ -158,6 +158,7 @@ func (s *submission) submitRun(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	s.env.noteKeytabs(s.run)
 	report, err := s.announce(ctx, reserved.ID)
 	if err != nil {
 		return err

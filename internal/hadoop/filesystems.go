@@ -51,6 +51,7 @@ type FileSystems struct {
 	mu      sync.Mutex
 	conf    *hadoopconf.Conf // set by Use; nil: read on demand
 	openers map[string]*fsys.Opener
+	secured []string // set by AssumeKerberos
 }
 
 // NewFileSystems returns the file systems of a process with the given environment. who provides its
@@ -72,6 +73,25 @@ func (f *FileSystems) Use(conf *hadoopconf.Conf) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.conf = conf
+}
+
+// AssumeKerberos says that the file systems of a job with this defaultFS require Kerberos, unless Hadoop's
+// settings decide it. DataX's haveKerberos needs no site files.
+func (f *FileSystems) AssumeKerberos(defaultFS string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.secured = append(f.secured, defaultFS)
+}
+
+// assumeKerberos adds the missing settings of a client with Kerberos. The pattern is Hadoop's default.
+func assumeKerberos(conf *hadoopconf.Conf) {
+	const origin, principal = "the job's haveKerberos", "dfs.namenode.kerberos.principal"
+	if conf.String("hadoop.security.authentication", "") == "" {
+		conf.Set("hadoop.security.authentication", "kerberos", origin)
+	}
+	if conf.String(principal, "") == "" && conf.String(principal+".pattern", "") == "" {
+		conf.Set(principal+".pattern", "*", origin)
+	}
 }
 
 // hadoop reads Hadoop's configuration from the environment. Without any it is
@@ -114,6 +134,9 @@ func (f *FileSystems) Opener(s fsys.Settings) (*fsys.Opener, error) {
 	if err == nil {
 		for _, name := range slices.Sorted(maps.Keys(s.Hadoop)) {
 			conf.Set(name, s.Hadoop[name], "the job's hadoopConfig")
+		}
+		if slices.Contains(f.secured, s.DefaultFS) {
+			assumeKerberos(conf)
 		}
 		if s.DefaultFS == "" {
 			s.DefaultFS = conf.DefaultFS()

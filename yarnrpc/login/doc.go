@@ -9,7 +9,8 @@
 //
 //  1. the principal and keytab of the options
 //  2. the token file that HADOOP_TOKEN_FILE_LOCATION names: in YARN's containers, and in actions of Oozie
-//  3. the ticket cache of kinit
+//  3. the ticket cache of kinit, if its ticket is valid
+//  4. the keytabs of [Source.Offer]
 //
 // # Guarantees
 //

@@ -30,8 +30,10 @@ type Options struct {
 type Source struct {
 	opts Options
 
-	mu    sync.Mutex
-	ready *Identity
+	mu      sync.Mutex
+	ready   *Identity
+	offered []Keytab
+	taken   bool // the identity is that of offered
 }
 
 // NewSource returns a source that has read nothing yet.
@@ -92,7 +94,7 @@ func (s *Source) identity(conf *hadoopconf.Conf) (*Identity, error) {
 		_, realm, _ = strings.Cut(principal, "@")
 	} else {
 		var err error
-		if i.kerberos, err = krb.New(krb.Options{Env: s.opts.Env, Principal: s.opts.Principal, Keytab: s.opts.Keytab}); err != nil {
+		if i.kerberos, err = s.kerberos(); err != nil {
 			return nil, err
 		}
 		principal, realm = i.kerberos.Principal(), i.kerberos.DefaultRealm()

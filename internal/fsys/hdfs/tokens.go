@@ -2,10 +2,14 @@ package hdfs
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"os"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
+	"github.com/weft-hadoop/weft/yarnrpc/krb"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
@@ -16,6 +20,9 @@ func secured(conf *hadoopconf.Conf, authority string, o Options) (Options, error
 		o.Login = login.NewSource(login.Options{Env: os.LookupEnv})
 	}
 	who, err := o.Login.For(conf)
+	if refused := (*krb.Error)(nil); errors.As(err, &refused) {
+		return o, fmt.Errorf("%w: %w; %s", fsys.ErrLogin, err, refused.Hint)
+	}
 	if err != nil || who == nil {
 		return o, err
 	}
