@@ -133,7 +133,7 @@ func (l *loader) judge(u *usedKey, isUnknown bool) (issue, bool) {
 	}
 	// The keys inside an object are judged one by one.
 	hasVerdict := k != nil && k.Reason != "" && (u.below == "" || u.member.Value.Kind != jsontree.Object)
-	if hasVerdict && k.Matters(u.member.Value, u.around...) && (k.IfKey != "" || !l.isDecoded(u)) {
+	if hasVerdict && k.Matters(u.member.Value, u.around...) && (k.IfKey != "" || !l.isDecoded(u)) && !restatesColumns(u) {
 		switch k.Verdict {
 		case oldkeys.Refused:
 			return issue{code: CodeUnsupported, severity: plugins.Fail, text: fmt.Sprintf("option %q is not supported: %s", key, k.Reason), hint: k.Hint}, true

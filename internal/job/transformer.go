@@ -59,7 +59,7 @@ func (t *transformerSQL) hint(name string, parameter *jsontree.Node) string {
 	case name == "dx_digest" && len(paras) == 2:
 		value, rule = t.digest(column, paras), `NULL counts as an empty text, and every name but "md5" means SHA-1`
 	case name == "dx_filter" && len(paras) == 2:
-		condition, rule = t.filter(column, strings.ToLower(paras[0]), paras[1]), "it selects the rows that DataX keeps, those with NULL too"
+		condition, rule = t.filter(column, strings.ToLower(paras[0]), paras[1]), "it keeps the rows that DataX keeps, and treats NULL as DataX does"
 	}
 	var parts []string
 	if value != "" {

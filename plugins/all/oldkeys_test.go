@@ -246,6 +246,7 @@ func (c trial) checkDefault(plain *job.Spec) {
 // then. The plugins' own tests show them at work.
 var unsetMeans = map[string][]string{
 	"encoding": {`"UTF-8"`}, "writeMode": {`"append"`, `"insert"`, `"index"`}, "fileFormat": {`"text"`}, "emptyAsNull": {"true"},
+	"columnDelimiter": {`"\n"`},
 }
 
 // meaning returns the value of the key's setting, or of all others for a key inside an object.
