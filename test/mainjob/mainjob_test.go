@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
@@ -30,7 +31,7 @@ func TestMainJob(t *testing.T) { onCluster(t, false) }
 
 func TestMainJobWithKerberos(t *testing.T) { onCluster(t, true) }
 
-// onCluster starts a Hadoop and submits the job twice: undisturbed, and with a killed ApplicationMaster.
+// onCluster starts a Hadoop and submits the job undisturbed, without rows, and with a killed ApplicationMaster.
 func onCluster(t *testing.T, kerberos bool) {
 	servers := cluster.Shared{Secure: kerberos, Options: cluster.HadoopOptions{NodeManagers: 1, AMExpiry: rig.Patience, NodeExpiry: rig.Patience}}
 	t.Cleanup(func() {
@@ -54,6 +55,16 @@ func onCluster(t *testing.T, kerberos bool) {
 	t.Run("undisturbed", func(t *testing.T) {
 		target := r.Target(t)
 		succeeds(t, submit(t, "undisturbed", target), target, 1)
+
+		// Only the ApplicationMaster knows this warning.
+		const warning = "the run has read 0 rows, and writeMode has removed existing rows or files"
+		empty := table.Job(target, 1, rig.Params{"writeMode": "overwrite"})
+		empty.Reader = table.Reader(rig.Params{"where": "1 = 0"})
+		got := r.Weft(t, "submit", empty.File(t), "-o", "json")
+		got.Want(t, 0, "WARN  writer   "+warning, `"message":"`+warning)
+		if strings.Count(got.Stderr, warning) != 1 || strings.Contains(got.Stderr, "level=") {
+			t.Errorf("want the warning once, and no log:\n%s", got.Stderr)
+		}
 	})
 	t.Run("killed ApplicationMaster", func(t *testing.T) {
 		r.Hold(t)
