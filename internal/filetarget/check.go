@@ -28,6 +28,9 @@ func (t *Target) Check(ctx context.Context) []plugins.Finding {
 		return []plugins.Finding{isFile(t.at.String(), "name a folder")}
 	}
 	findings := []plugins.Finding{t.checkWritable(ctx, t.at.Name, info)}
+	if err := t.refuseTable(ctx); err != nil {
+		return append(findings, plugins.FindingOf("path", err))
+	}
 	old, err := t.replaced(ctx)
 	if err != nil {
 		findings = append(findings, plugins.FindingOf("writeMode", err))
@@ -45,6 +48,23 @@ func (t *Target) Check(ctx context.Context) []plugins.Finding {
 		findings = append(findings, t.checkAppend(ctx)...)
 	}
 	return append(findings, t.checkSpace(ctx, t.at.Name)...)
+}
+
+// refuseTable fails if the target is a table that shows only the files in its log.
+func (t *Target) refuseTable(ctx context.Context) error {
+	entries, err := t.fs.List(ctx, t.at.Name)
+	if errors.Is(err, fs.ErrPermission) { // one may write into a folder without reading it
+		return nil
+	}
+	kind := ""
+	if err == nil {
+		kind, err = filesource.TableKind(ctx, t.fs, t.at.Name, entries)
+	}
+	if kind == "" {
+		return filesource.Classed("list target", err)
+	}
+	return filesource.Fatal(plugins.ReasonConfig, "write to "+t.at.String(), "write into a plain table, and let Hive or Spark insert its rows",
+		fmt.Errorf("the folder is %s, which would not show the new files", kind))
 }
 
 // checkAppend reports the files that the target already has.

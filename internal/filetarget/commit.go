@@ -77,6 +77,9 @@ func (t *Target) Prepare(ctx context.Context) error {
 	case !info.Dir:
 		return filesource.Fatal(plugins.ReasonConfig, "", "name a folder", fmt.Errorf("%s is a file", t.at))
 	}
+	if err := t.refuseTable(ctx); err != nil {
+		return err
+	}
 	if _, err := t.replaced(ctx); err != nil {
 		return err
 	}
