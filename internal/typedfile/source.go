@@ -83,9 +83,7 @@ func (s *Source) Fields(known []plugins.Column, isPlan bool) ([]Field, error) {
 		if byPosition {
 			f.Index = i
 		}
-		if spec.IsPart {
-			f.Part = spec.Name
-		}
+		f.Part = spec.Part()
 		if isPlan {
 			f.Column = known[i]
 			fields[i] = f

@@ -163,3 +163,20 @@ func TestReadersOfOldJobs(t *testing.T) {
 	s.wantRows(params{"path": []string{s.dir + "/x/*"}, "fieldDelimiter": "|", "skipHeader": "true", "maxTraversalLevel": 100,
 		"column": []params{{"index": 0, "type": "long"}, {"index": 1, "type": "string"}}}, row("1", "q"), row("2", ""))
 }
+
+func TestFilesOfChunJun(t *testing.T) {
+	s := newSite(t, cluster.Vsftpd)
+	s.dialect = plugins.DialectFlinkX
+	s.put("in/area1.csv", "name,id\n\"1\",\n")
+	chunjun := params{"path": s.dir + "/in/area.*", "fileType": "csv", "isFirstLineHeader": true, "columnDelimiter": "\n",
+		"column": []params{{"name": "id"}, {"name": "name"}, {"name": "internal_file_name"}}}
+	file := s.dir + "/in/area1.csv"
+	s.wantRows(chunjun, plugintest.Row("1", plugintest.Null, file))
+	s.wantRows(chunjun.And(params{"nullIsReplacedWithValue": "-", "fileConfig": params{"useTextQualifier": false}}), plugintest.Row(`"1"`, "-", file))
+	must(t, os.RemoveAll(s.dir+"/in"))
+	s.write(params{"ftpFileName": "orders.csv"}, "a")
+	s.write(params{"ftpFileName": "orders.csv", "writeMode": "insert", "suffix": "2"}, "b")
+	s.wantNames("orders.csv", "orders_2.csv")
+	s.write(params{"ftpFileName": "orders.csv", "writeMode": "overwrite"}, "c")
+	s.wantRows(nil, "c")
+}
