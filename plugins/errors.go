@@ -185,6 +185,9 @@ type RowError struct {
 	// JSON object of column texts. A writer sets it with RawOf if it changed the row before refusing
 	// it; BatchConverter and Refusals do that. Empty means that the row in the batch is unchanged.
 	Raw string
+	// Filtered, set by a writer, says that the job asks to leave the row out. It is counted as
+	// filtered, not as dirty.
+	Filtered bool
 }
 
 // RowErrors is the error of a Write that refused rows. The listed rows are dirty, and all

@@ -98,6 +98,9 @@ type Setup struct {
 	Reads string
 	// Source is the job's reader, for a writer that records unfinished runs. It may be nil.
 	Source Selector
+	// Peer has the validated settings of the job's other side, if that is the same plugin; otherwise it is
+	// nil. With it a plugin can copy what columns do not carry, such as the mapping of an index.
+	Peer Config
 	// StartLocation is where an incremental reader continues, exclusive; empty
 	// at the first run.
 	StartLocation string

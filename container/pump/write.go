@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/dirty"
@@ -142,7 +143,8 @@ func (p *pump) writeBatch(ctx context.Context, b *plugins.Batch) error {
 	if err != nil {
 		return err
 	}
-	if err := p.writeDirty(ctx, b, refused); err != nil {
+	bad := slices.DeleteFunc(slices.Clone(refused), func(r plugins.RowError) bool { return r.Filtered })
+	if err := p.writeDirty(ctx, b, bad); err != nil {
 		return err
 	}
 	if p.o.Checksum {
@@ -156,12 +158,12 @@ func (p *pump) writeBatch(ctx context.Context, b *plugins.Batch) error {
 	u.counters.Add(plugins.Counters{
 		RowsRead:     b.RowsRead(),
 		RowsWritten:  int64(b.Rows - len(refused)),
-		RowsDirty:    int64(len(refused) + len(b.Refused)),
-		RowsFiltered: b.Filtered,
+		RowsDirty:    int64(len(bad) + len(b.Refused)),
+		RowsFiltered: b.Filtered + int64(len(refused)-len(bad)),
 		BytesRead:    b.BytesRead,
 	})
 	p.progress.count(u.counters)
-	if len(refused)+len(b.Refused) > 0 {
+	if len(bad)+len(b.Refused) > 0 {
 		wake(p.nudge) // after the counters have changed
 	}
 	return nil

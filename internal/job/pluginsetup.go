@@ -21,6 +21,9 @@ func (s *Spec) NewReader(registry *plugins.Registry, run string, plan *Plan, log
 	if err != nil {
 		return nil, err
 	}
+	if setup.Peer, err = s.peer(s.Writer, p.NewWriterConfig); err != nil {
+		return nil, err
+	}
 	return p.NewReader(config, setup)
 }
 
@@ -37,7 +40,19 @@ func (s *Spec) NewWriter(registry *plugins.Registry, run string, plan *Plan, log
 	}
 	setup.Source = selector{plugin: s.Reader.Plugin, job: s.Name,
 		newReader: func() (plugins.Reader, error) { return s.NewReader(registry, run, plan, log) }}
+	if setup.Peer, err = s.peer(s.Reader, p.NewReaderConfig); err != nil {
+		return nil, err
+	}
 	return p.NewWriter(config, setup)
+}
+
+// peer returns the settings of a side if both sides have the same plugin, and otherwise nil.
+func (s *Spec) peer(side Side, newConfig func() plugins.Config) (plugins.Config, error) {
+	if s.Reader.Plugin != s.Writer.Plugin || newConfig == nil {
+		return nil, nil
+	}
+	config := newConfig()
+	return config, side.decode(config, s.Dialect)
 }
 
 func (s Side) unknown(does string) error {
