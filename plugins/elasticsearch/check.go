@@ -45,11 +45,17 @@ func (r *reader) Check(ctx context.Context) []plugins.Finding {
 		storesUnmapped := func(x *index) bool {
 			return slices.Contains([]string{"false", "runtime"}, x.mapping.Get("dynamic").String())
 		}
-		if i := slices.IndexFunc(list, storesUnmapped); i >= 0 && len(r.config.Column) == 0 {
+		if i := slices.IndexFunc(list, storesUnmapped); i >= 0 && len(r.config.Column) == 0 && !r.readsDocuments(ctx) {
 			found.add(plugins.Warn, "column", "documents of index %s can have fields that its mapping lacks; to read them, name them or _source in column", list[i].name)
 		}
 		return "", nil
 	})
+}
+
+// readsDocuments says that the reader delivers whole documents.
+func (r *reader) readsDocuments(ctx context.Context) bool {
+	columns, _ := r.Describe(ctx) // the plan reports its error
+	return slices.ContainsFunc(columns, func(c plugins.Column) bool { return c.Name == metaSource })
 }
 
 // Check implements plugins.Checker.

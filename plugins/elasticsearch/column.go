@@ -26,7 +26,7 @@ type Column struct {
 	// JSONArray says that the text is JSON.
 	JSONArray bool `json:"json_array"`
 	// Mapping has further parameters of the field. DataX has some of them beside the name.
-	Mapping map[string]any `json:"mapping" weft:"alias=other_params,analyzer,norms,index_options,doc_values,eager_global_ordinals,ignore_above,fields,dynamic,dstFormat"`
+	Mapping map[string]any `json:"mapping" weft:"alias=other_params,analyzer,norms,index_options,doc_values,eager_global_ordinals,ignore_above,fields,dynamic,dstFormat,tree,precision"`
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -52,6 +52,10 @@ func (c *Column) UnmarshalJSON(data []byte) error {
 			}
 		case "analyzer", "norms", "index_options", "doc_values", "eager_global_ordinals", "ignore_above", "fields", "dynamic":
 			c.Mapping[key] = value.Value()
+		case "tree", "precision":
+			if c.Type == "geo_shape" {
+				c.Mapping[key] = value.Value()
+			}
 		case "dstFormat":
 			if c.Origin {
 				c.Format = value.Str
@@ -72,7 +76,10 @@ func (c Column) validate() error {
 	if _, err := fieldTypeNamed(c.Type); err != nil && c.role() == "" {
 		return err
 	}
-	_, _, err := c.dateInput(time.UTC)
+	if !c.readsDates() {
+		return nil
+	}
+	_, err := c.zone(time.UTC)
 	return err
 }
 
@@ -86,19 +93,32 @@ func (c Column) role() string {
 	return ""
 }
 
-// dateInput returns how texts of the column are read as dates; no pattern if they are not.
-func (c Column) dateInput(zone *time.Location) (*textfile.DatePattern, *time.Location, error) {
-	if c.Type != "date" || c.Format == "" || c.Origin || c.Array {
-		return nil, nil, nil
+// readsDates says that texts and numbers of the column are read as dates with its format.
+func (c Column) readsDates() bool { return c.Type == "date" && c.Format != "" && !c.Origin && !c.Array }
+
+// dateInput returns the alternatives of the column's format. all says that weft knows each of them.
+func (c Column) dateInput() (formats dateFormats, all bool) {
+	alternatives := strings.Split(c.Format, "||")
+	for i, name := range alternatives {
+		if strings.HasPrefix(name, "yyyy-MM-dd'T'HH:mm:ss") && strings.ContainsAny(name[len(name)-1:], "ZX") {
+			alternatives[i] = "iso8601"
+		}
+	}
+	formats, all = parseDateFormats(strings.Join(alternatives, "||"))
+	if pattern, err := textfile.NewDatePattern(c.Format); !all && err == nil { // such as yyyyMM, which no field has
+		return dateFormats{{pattern: pattern}}, true
+	}
+	return formats, all
+}
+
+// zone returns the column's own time zone, or else that of the job.
+func (c Column) zone(job *time.Location) (*time.Location, error) {
+	if c.Type != "date" || c.Timezone == "" || c.Origin {
+		return job, nil
 	}
 	if offset, err := time.Parse("-07:00", c.Timezone); err == nil {
 		_, seconds := offset.Zone()
-		zone = time.FixedZone(c.Timezone, seconds)
-	} else if c.Timezone != "" {
-		if zone, err = time.LoadLocation(c.Timezone); err != nil {
-			return nil, nil, err
-		}
+		return time.FixedZone(c.Timezone, seconds), nil
 	}
-	pattern, err := textfile.NewDatePattern(c.Format)
-	return pattern, zone, err
+	return time.LoadLocation(c.Timezone)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,13 +18,14 @@ import (
 
 // Connection has the settings that reader and writer share.
 type Connection struct {
-	Address    Names          `json:"address" weft:"alias=endpoint,hosts" doc:"nodes of the cluster: host:port, http://host:port or https://host:port"`
+	Address    Names          `json:"address" weft:"alias=endpoint" doc:"nodes of the cluster: host:port, http://host:port or https://host:port"`
+	Hosts      Names          `json:"hosts" doc:"ChunJun's name for address"`
 	PathPrefix string         `json:"pathPrefix" doc:"path of the cluster behind a proxy"`
 	Username   string         `json:"username" weft:"alias=accessId" doc:"user for basic authentication"`
 	Password   plugins.Secret `json:"password" weft:"alias=accessKey"`
 	APIKey     plugins.Secret `json:"apiKey" doc:"API key, encoded or as id:key"`
 	TLS        sqlconn.TLS    `json:"tls" doc:"certificates for https"`
-	Timeout    int            `json:"timeout" doc:"seconds that one request may take; milliseconds in DataX jobs"`
+	Timeout    int            `json:"timeout" doc:"seconds that one request may take; milliseconds in the writer of DataX jobs"`
 	RetryFor   int            `json:"retryFor" doc:"seconds for which a request is repeated while the cluster is unavailable"`
 
 	SSLConfig   map[string]any `json:"sslConfig" doc:"not supported: use https:// and tls"`
@@ -31,6 +33,7 @@ type Connection struct {
 
 	dialect plugins.Dialect
 	nodes   []*url.URL
+	millis  bool // Timeout counts milliseconds
 }
 
 func defaultConnection() Connection {
@@ -38,15 +41,13 @@ func defaultConnection() Connection {
 }
 
 // DefaultsOf implements plugins.DialectConfig.
-func (c *Connection) DefaultsOf(d plugins.Dialect) {
-	c.dialect = d
-	if d == plugins.DialectDataX {
-		c.Timeout = 600_000
-	}
-}
+func (c *Connection) DefaultsOf(d plugins.Dialect) { c.dialect = d }
+
+// isFlinkX tells FlinkX from ChunJun, which has the same dialect but reads only hosts.
+func (c *Connection) isFlinkX() bool { return c.dialect == plugins.DialectFlinkX && len(c.Hosts) == 0 }
 
 func (c *Connection) timeout() time.Duration {
-	if c.dialect == plugins.DialectDataX {
+	if c.millis {
 		return time.Duration(c.Timeout) * time.Millisecond
 	}
 	return time.Duration(c.Timeout) * time.Second
@@ -68,9 +69,10 @@ func (f *findings) add(severity plugins.Severity, key, format string, args ...an
 
 func (c *Connection) validate() findings {
 	f := findings(c.TLS.Validate("tls.mode"))
-	f.refuse(len(c.Address) == 0, "address", "address is missing", `name a node: "address": "http://host:9200"`)
+	addresses := slices.Concat(c.Address, c.Hosts)
+	f.refuse(len(addresses) == 0, "address", "address is missing", `name a node: "address": "http://host:9200"`)
 	c.nodes = nil
-	for i, address := range c.Address {
+	for i, address := range addresses {
 		node, err := c.parseAddress(address)
 		if err != nil {
 			f.refuse(true, "address", fmt.Sprintf("address %d %v", i+1, err), "")

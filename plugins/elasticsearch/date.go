@@ -18,7 +18,10 @@ const (
 	day         = 86400 * second
 )
 
-const defaultDateFormat = "strict_date_optional_time||epoch_millis"
+const (
+	defaultDateFormat = "strict_date_optional_time||epoch_millis"
+	isoMillis         = "2006-01-02T15:04:05.000Z07:00"
+)
 
 // dateFormat is one alternative in the format of a date field: a pattern, a number since
 // 1970, or ISO 8601.
@@ -48,7 +51,7 @@ func parseDateFormat(name string) (dateFormat, bool) {
 	case "date_optional_time", "date_optional_time_nanos", "dateOptionalTime", "iso8601":
 		return dateFormat{layout: time.RFC3339Nano, unit: 1}, true
 	case "date_time", "yyyy-MM-dd'T'HH:mm:ss.SSSXXX", "yyyy-MM-dd'T'HH:mm:ss.SSSX":
-		return dateFormat{layout: "2006-01-02T15:04:05.000Z07:00", unit: millisecond}, true
+		return dateFormat{layout: isoMillis, unit: millisecond}, true
 	case "date_time_no_millis", "yyyy-MM-dd'T'HH:mm:ssXXX":
 		return dateFormat{layout: time.RFC3339, unit: second}, true
 	case "epoch_millis":
@@ -121,16 +124,16 @@ func (formats dateFormats) append(dst []byte, t time.Time, dateOnly bool) (_ []b
 	return dst, false
 }
 
-// parse reads a date as the server does: a text without a zone is in UTC.
-func (formats dateFormats) parse(text string) (t time.Time, ok bool) {
+// parse reads a date. A text without a zone is in the given one; for the server that is UTC.
+func (formats dateFormats) parse(text string, zone *time.Location) (t time.Time, ok bool) {
 	for _, f := range formats {
 		switch {
 		case f.epoch:
 			t, ok = parseEpoch(text, f.unit)
 		case f.pattern != nil:
-			t, ok = parsePattern(f.pattern, []byte(text), time.UTC)
+			t, ok = parsePattern(f.pattern, []byte(text), zone)
 		default:
-			t, ok = parseISO(text)
+			t, ok = parseISO(text, zone)
 		}
 		if ok {
 			break
@@ -152,16 +155,16 @@ func parsePattern(pattern *textfile.DatePattern, text []byte, zone *time.Locatio
 var isoLayouts = []string{time.RFC3339, "2006-01-02T15:04:05", time.DateTime, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05Z07",
 	"2006-01-02T15:04Z07:00", "2006-01-02T15:04", "2006-01-02T15"}
 
-func parseISO(text string) (time.Time, bool) {
+func parseISO(text string, zone *time.Location) (time.Time, bool) {
 	switch n := len(text); {
 	case n < 4 || n > 4 && text[4] != '-':
 		return time.Time{}, false
 	case n == 4 || n == 7 || n == 10:
-		t, err := time.Parse(time.DateOnly[:n], text)
+		t, err := time.ParseInLocation(time.DateOnly[:n], text, zone)
 		return t, err == nil
 	}
 	for _, layout := range isoLayouts {
-		if t, err := time.Parse(layout, text); err == nil {
+		if t, err := time.ParseInLocation(layout, text, zone); err == nil {
 			return t, true
 		}
 	}

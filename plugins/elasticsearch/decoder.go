@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -16,8 +17,10 @@ import (
 type decoder struct {
 	columns      []valueDecoder
 	fields, meta pathNode
-	source       any // the parameter _source of searches
-	maxRowBytes  int
+	// source says that searches ask for _source. They ask for all of it: to select fields, the server parses
+	// the document and rounds each fraction to a double.
+	source      bool
+	maxRowBytes int
 }
 
 // pathNode is a step in the paths of the columns.
@@ -41,15 +44,14 @@ func (n *pathNode) add(path string, column int) {
 
 func newDecoder(setup plugins.Setup, specs []textfile.ColumnSpec, x *index) (_ *decoder, err error) {
 	d := &decoder{columns: make([]valueDecoder, len(setup.Columns)), maxRowBytes: setup.MaxRowBytes}
-	// To select fields, the server parses the document and rounds each fraction to a double.
-	whole := len(specs) == 0
-	var paths []string
 	for i, column := range setup.Columns {
 		c, f := &d.columns[i], x.field(column.Name)
 		if len(specs) > 0 {
 			f.format = cmp.Or(specs[i].Format, f.format)
 		}
-		c.Column = column
+		if c.Column, c.zone = column, time.UTC; setup.Dialect != plugins.DialectNative && c.Kind == plugins.KindTimestamp {
+			c.zone = setup.Zone // the old tools pass a time without a zone on as it is
+		}
 		c.dates, _ = parseDateFormats(f.format)
 		if isNumber(c.Kind) {
 			if c.exact, err = plugins.NewConverter(plugins.Column{Kind: plugins.KindString}, column, nil); err != nil {
@@ -60,15 +62,11 @@ func newDecoder(setup plugins.Setup, specs []textfile.ColumnSpec, x *index) (_ *
 		case c.Constant != nil:
 		case c.Name == metaID, c.Name == metaIndex, c.Name == metaRouting, c.Name == metaSource:
 			d.meta.add(c.Name, i)
-			whole = whole || c.Name == metaSource
+			d.source = d.source || c.Name == metaSource
 		default:
 			d.fields.add(c.Name, i)
-			paths = append(paths, c.Name)
-			whole = whole || holdsJSON(f.typ) || c.Kind == plugins.KindDecimal || f.isDate() && f.format != "" || f.isFloat() && c.Kind != plugins.KindFloat64
+			d.source = true
 		}
-	}
-	if d.source = whole; !whole && len(paths) > 0 {
-		d.source = paths
 	}
 	return d, nil
 }
@@ -84,16 +82,20 @@ func (d *decoder) decode(b *plugins.Batch, hit string) (sequence int64) {
 		case "sort":
 			sequence = gjson.Parse(strings.TrimPrefix(value.Raw, "[")).Int()
 		case metaSource:
-			size = len(value.Raw)
 			d.collect(&d.fields, value)
 		}
 		if n := d.meta.children[key.Str]; n != nil {
 			d.collect(n, value)
 		}
 	}
+	for i := range d.columns {
+		for _, f := range d.columns[i].found {
+			size += len(f.value.Raw)
+		}
+	}
 	var refusal *plugins.RowError
 	if size > d.maxRowBytes {
-		refusal = &plugins.RowError{Code: plugins.RowTooLarge, Cause: fmt.Sprintf("the document has %d bytes; maxRowBytes is %d", size, d.maxRowBytes)}
+		refusal = &plugins.RowError{Code: plugins.RowTooLarge, Cause: fmt.Sprintf("the columns have %d bytes; maxRowBytes is %d", size, d.maxRowBytes)}
 	}
 	for i := 0; i < len(d.columns) && refusal == nil; i++ {
 		refusal = d.columns[i].appendTo(&b.Columns[i])
@@ -154,6 +156,7 @@ type valueDecoder struct {
 	plugins.Column
 	found []foundValue // in the current document
 	dates dateFormats
+	zone  *time.Location // of dates that have none
 	text  []byte
 	// exact checks width, precision and scale of numbers. It converts the vector one.
 	exact   *plugins.Converter
@@ -243,7 +246,7 @@ func (c *valueDecoder) appendExact(v *plugins.Vector, text string) *plugins.RowE
 }
 
 func (c *valueDecoder) appendDate(v *plugins.Vector, text string) *plugins.RowError {
-	switch t, ok := c.dates.parse(text); {
+	switch t, ok := c.dates.parse(text, c.zone); {
 	case !ok:
 		return c.refuse(plugins.RowConversion, "%.60q is no date in the format of the field", text)
 	case t.Nanosecond()%1000 != 0:

@@ -34,9 +34,13 @@ func (r *reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 	if err != nil {
 		return nil, err
 	}
-	specs := r.config.Column
+	specs, target := r.config.Column, r.copyTarget(ctx)
 	if len(specs) == 0 {
-		for _, name := range append([]string{metaID}, allFieldNames(list)...) {
+		names := append([]string{metaID}, allFieldNames(list)...)
+		if target != nil && len(target.config.Column) == 0 {
+			names = target.defaultNames(list)
+		}
+		for _, name := range names {
 			specs = append(specs, textfile.ColumnSpec{Name: name})
 		}
 	}
@@ -46,6 +50,9 @@ func (r *reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 			return nil, err
 		}
 		columns[i].Name = cmp.Or(spec.Name, fmt.Sprintf("c%d", i))
+		if target != nil && r.config.dialect == plugins.DialectNative && spec.Type == "" && target.takesJSON(i, columns[i]) {
+			columns[i].Kind = plugins.KindJSON
+		}
 	}
 	return columns, nil
 }
@@ -97,17 +104,27 @@ func (r *reader) describeColumn(spec textfile.ColumnSpec, list []*index) (column
 	return readColumn(spec, field{}, r.config.dialect)
 }
 
-// readColumn returns the column for a field. In native jobs the job's type wins. FlinkX
-// delivers what the document has, so there the mapping wins, unless it would round a decimal.
+// readColumn returns the column for a field. In native jobs the job's type wins. The old tools
+// deliver what the document has, so there the type wins only if that changes less than the mapping would.
 func readColumn(spec textfile.ColumnSpec, f field, dialect plugins.Dialect) (plugins.Column, error) {
 	c, typ := f.column(), strings.ToLower(spec.Type)
-	if typ != "" && (dialect == plugins.DialectNative || f.typ == "" || f.isFloat() && typ == "decimal") {
-		var err error
-		if c, err = plugins.ParseType(typ); err != nil && !isFieldType(typ) {
+	if typ == "" && f.isDate() && dialect == plugins.DialectDataX { // Addax has no types
+		typ = "string"
+	}
+	declared, err := plugins.ParseType(typ)
+	if err != nil && isFieldType(typ) {
+		declared, err = field{typ: typ}.column(), nil
+	}
+	switch {
+	case typ == "":
+	case dialect == plugins.DialectNative, f.typ == "":
+		if c = declared; err != nil {
 			return c, err
-		} else if err != nil {
-			c = field{typ: typ}.column()
 		}
+	case err != nil:
+	case declared.Kind == plugins.KindString && !holdsJSON(f.typ) && c.Kind != plugins.KindBool,
+		declared.Kind == plugins.KindDecimal && f.isFloat(), isNumber(declared.Kind) && f.isDate():
+		c = declared
 	}
 	switch c.Kind {
 	case plugins.KindString, plugins.KindBytes, plugins.KindUint64:

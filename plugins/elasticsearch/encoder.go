@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,6 +25,7 @@ type encoder struct {
 	zone   *time.Location
 	fields []fieldEncoder // one for each column
 	action string
+	split  func([]byte) [][]byte // cuts the text of a list
 
 	// indices are the names with a date that rows have had; true once the index exists.
 	indices map[string]bool
@@ -44,8 +44,9 @@ type fieldEncoder struct {
 	plugins.Column
 	keyScale   int // digits of a second in an id
 	dates      dateFormats
-	input      *textfile.DatePattern // reads texts as dates in inputZone
-	inputZone  *time.Location
+	input      dateFormats    // read texts as dates
+	zone       *time.Location // of the input, and of dates that are sent
+	sqlTimes   bool           // a text such as 2024-01-02 03:04:05 is read as a date; others are sent as they are
 	textOrJSON bool
 	bareItems  bool // numbers in a list get no quotes
 }
@@ -60,19 +61,49 @@ func newEncoder(w *writer, a plugins.Attempt, x *index) (*encoder, error) {
 		e.action = `{"update":{"retry_on_conflict":3,`
 	}
 	for i, spec := range l.columns {
-		f := x.field(spec.Name)
-		if f.typ == "" {
-			f, _ = newField(spec, a.Columns[i])
-		}
+		f := w.config.fieldFor(spec, a.Columns[i], x.field(spec.Name))
+		f.day, f.sqlText = f.day && a.Target[i].Kind == plugins.KindDate, f.sqlText && a.Target[i].Kind == plugins.KindDatetime // the plan decides
 		c := fieldEncoder{Column: a.Target[i], keyScale: a.Columns[i].Scale, textOrJSON: slices.Contains(textOrJSONTypes, f.typ),
 			bareItems: spec.DstArray && isNumber(f.column().Kind)}
-		c.dates, _ = parseDateFormats(f.format)
-		if c.input, c.inputZone, err = spec.dateInput(e.zone); err != nil {
-			return nil, err
+		c.dates, c.sqlTimes = w.config.dateOutput(spec, f), f.isDate() && f.hasDefaultFormat() && w.config.sendsDateText(spec)
+		if spec.readsDates() {
+			c.input, _ = spec.dateInput()
+		}
+		if c.zone, err = spec.zone(e.zone); err != nil {
+			c.zone = e.zone // Validate has refused it if the column needs it
 		}
 		e.fields = append(e.fields, c)
 	}
+	e.split = w.config.itemSplitter()
+	e.document.members = e.shape(e.document.members, x, "")
 	return e, nil
+}
+
+// shape finds the objects that are points. For DataX and ChunJun it dissolves the others into names with dots.
+func (e *encoder) shape(members []*member, x *index, prefix string) (shaped []*member) {
+	flat := e.config.dialect != plugins.DialectNative && !e.config.isFlinkX()
+	for _, m := range members {
+		path := prefix + m.name
+		if m.point = x.field(path).typ == "geo_point"; !m.point && m.members != nil {
+			if m.members = e.shape(m.members, x, path+"."); flat {
+				shaped = append(shaped, m.members...)
+				continue
+			}
+		}
+		if flat {
+			m.key = append(appendString(nil, []byte(path)), ':')
+		}
+		shaped = append(shaped, m)
+	}
+	return shaped
+}
+
+// isNull says that all columns of a member are NULL.
+func (e *encoder) isNull(m *member) bool {
+	if m.members == nil {
+		return e.batch.Columns[m.column].IsNull(e.row)
+	}
+	return !slices.ContainsFunc(m.members, func(m *member) bool { return !e.isNull(m) })
 }
 
 func (e *encoder) updates() bool {
@@ -158,6 +189,8 @@ func (e *encoder) joinKey(parts []keyPart, delimiter string) (column int, null b
 		switch column = p.column; {
 		case v.IsNull(e.row):
 			return column, true
+		case p.day && isDated(v.Kind):
+			e.part = e.time(column).AppendFormat(e.part[:0], time.DateOnly)
 		case v.Kind == plugins.KindTimestamp && e.config.dialect != plugins.DialectNative:
 			e.part = e.time(column).AppendFormat(e.part[:0], "2006-01-02 15:04:05.999999")
 		default:
@@ -187,10 +220,10 @@ func (e *encoder) appendDocument(dst []byte) []byte {
 func (e *encoder) appendObject(dst []byte, o *member) []byte {
 	dst = append(dst, '{')
 	for _, m := range o.members {
-		switch {
-		case m.members != nil:
+		switch null := e.isNull(m); {
+		case m.members != nil && (!null || e.config.WriteNull && !m.point):
 			dst = append(e.appendObject(append(dst, m.key...), m), ',')
-		case !e.batch.Columns[m.column].IsNull(e.row):
+		case !null:
 			dst = append(e.appendValue(append(dst, m.key...), m.column), ',')
 		case e.config.WriteNull:
 			dst = append(append(dst, m.key...), "null,"...)
@@ -219,6 +252,11 @@ func (e *encoder) appendValue(dst []byte, column int) []byte {
 func (e *encoder) appendFraction(dst []byte, column int) []byte {
 	v := &e.batch.Columns[column]
 	e.part = plugins.AppendText(e.part[:0], v, e.row, 0)
+	if e.config.dialect != plugins.DialectNative && e.part[len(e.part)-1] <= '9' && (v.Kind != plugins.KindDecimal || e.fields[column].Precision > 0 && e.columns[column].Type != "decimal") {
+		if dst, ok := appendJavaNumber(dst, e.part, v.Kind != plugins.KindDecimal); ok {
+			return dst
+		}
+	}
 	switch text := e.part; {
 	case text[len(text)-1] > '9':
 		e.refuse(column, plugins.RowConversion, "%s is not a number that a document can hold", text)
@@ -233,25 +271,41 @@ func (e *encoder) appendFraction(dst []byte, column int) []byte {
 func (e *encoder) appendText(dst []byte, column int, text []byte) []byte {
 	switch f := &e.fields[column]; {
 	case e.columns[column].Array:
-		dst = append(dst, '[')
-		for item := range bytes.SplitSeq(text, []byte(e.config.Splitter)) {
-			if number := bytes.TrimSpace(item); f.bareItems && isJSONNumber(number) {
-				dst = append(append(dst, number...), ',')
-			} else {
-				dst = append(appendString(dst, item), ',')
-			}
-		}
-		return closeWith(dst, ']')
+		return e.appendList(dst, f, text)
 	case f.input != nil:
-		t, ok := parsePattern(f.input, text, f.inputZone)
+		t, ok := f.input.parse(string(text), f.zone)
 		if !ok {
 			e.refuse(column, plugins.RowConversion, "%.60q is no date of the format %s", text, e.columns[column].Format)
 		}
-		return e.appendTime(dst, column, t)
+		return e.appendTime(dst, column, t.In(f.zone))
+	case f.sqlTimes:
+		if t, ok := parseSQLTime(text, f.zone); ok {
+			return e.appendTime(dst, column, t)
+		} else if len(bytes.TrimSpace(text)) == 0 {
+			return append(dst, "null"...)
+		}
 	case f.textOrJSON && len(text) > 0 && (text[0] == '{' || text[0] == '['):
 		return e.appendJSON(dst, column, text)
 	}
 	return appendString(dst, text)
+}
+
+func (e *encoder) appendList(dst []byte, f *fieldEncoder, text []byte) []byte {
+	if f.bareItems && len(bytes.TrimSpace(text)) == 0 {
+		return append(dst, "null"...)
+	}
+	dst = append(dst, '[')
+	for _, item := range e.split(text) {
+		switch number := bytes.TrimSpace(item); {
+		case f.bareItems && len(number) == 0:
+			dst = append(dst, "null,"...)
+		case f.bareItems && isJSONNumber(number):
+			dst = append(append(dst, number...), ',')
+		default:
+			dst = append(appendString(dst, item), ',')
+		}
+	}
+	return closeWith(dst, ']')
 }
 
 // appendJSON checks the text: one that is not a single value could add fields or actions.
@@ -263,7 +317,15 @@ func (e *encoder) appendJSON(dst []byte, column int, text []byte) []byte {
 }
 
 func (e *encoder) appendTime(dst []byte, column int, t time.Time) []byte {
-	dst, ok := e.fields[column].dates.append(dst, t, e.fields[column].Kind == plugins.KindDate)
+	f := &e.fields[column]
+	switch {
+	case f.Kind == plugins.KindString && f.dates.column().Kind != plugins.KindTimestamp: // the field has wall-clock times
+		_, offset := t.Zone()
+		t = t.Add(time.Duration(offset) * time.Second).UTC()
+	case f.Kind == plugins.KindTimestamp:
+		t = t.In(f.zone)
+	}
+	dst, ok := f.dates.append(dst, t, f.Kind == plugins.KindDate)
 	if !ok {
 		e.refuse(column, plugins.RowPrecision, "the date format of the field cannot hold %s", t.Format(time.RFC3339Nano))
 	}

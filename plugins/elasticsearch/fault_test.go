@@ -1,3 +1,5 @@
+//go:build long
+
 package elasticsearch
 
 import (
@@ -24,25 +26,6 @@ func cutAnswer(w http.ResponseWriter, r *http.Request, node http.Handler) {
 	w.Write(answer.Body.Bytes()[:answer.Body.Len()/2])
 	w.(http.Flusher).Flush()
 	panic(http.ErrAbortHandler)
-}
-
-func neverAnswer(_ http.ResponseWriter, r *http.Request, _ http.Handler) { <-r.Context().Done() }
-
-// after returns a fault that does something before the request goes to the node.
-func (s server) after(action func() error) fault {
-	return func(w http.ResponseWriter, r *http.Request, node http.Handler) {
-		if err := action(); err != nil {
-			s.t.Error(err)
-		}
-		node.ServeHTTP(w, r)
-	}
-}
-
-func (s server) afterCall(method, path, body string) fault {
-	return s.after(func() error {
-		_, err := s.Call(context.Background(), method, path, body)
-		return err
-	})
 }
 
 // inSteps writes 10 documents with each request.

@@ -41,6 +41,11 @@ func holdsJSON(typ string) bool {
 	return !scalar
 }
 
+func holdsText(typ string) bool {
+	c, _ := scalarColumn(typ)
+	return c.Kind == plugins.KindString
+}
+
 var (
 	// textOrJSONTypes take a text, such as "52.5,13.4", as well as an object or a list.
 	textOrJSONTypes = []string{"geo_point", "geo_shape", "ip_range", "completion", "join"}
@@ -98,7 +103,14 @@ func fieldTypeOf(c plugins.Column) string {
 
 func (f field) isDate() bool { return f.typ == "date" || f.typ == "date_nanos" }
 
+func (f field) hasDefaultFormat() bool { return f.format == "" || f.format == defaultDateFormat }
+
 func (f field) isFloat() bool { return f.typ == "double" || strings.HasSuffix(f.typ, "float") }
+
+func isDateType(name string) bool {
+	typ, _ := fieldTypeNamed(name)
+	return field{typ: typ}.isDate()
+}
 
 func isDated(k plugins.Kind) bool {
 	return k == plugins.KindDate || k == plugins.KindDatetime || k == plugins.KindTimestamp

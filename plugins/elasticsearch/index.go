@@ -66,6 +66,8 @@ type field struct {
 	dynamic string
 	// disabled says that an object is only stored, and so may be any JSON value.
 	disabled bool
+	// FlinkX sends its type date as a day, and other times as the text 2024-01-02 03:04:05.0.
+	day, sqlText bool
 }
 
 // field looks up a path with dots.

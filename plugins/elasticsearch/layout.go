@@ -22,6 +22,7 @@ type layout struct {
 type keyPart struct {
 	column   int
 	constant string
+	day      bool // only the day of a time counts
 }
 
 // member is a field of the document: a column, or an object of further members.
@@ -30,6 +31,7 @@ type member struct {
 	key     []byte // "name":
 	column  int
 	members []*member
+	point   bool // the object is a geo_point, which cannot have NULL as its members
 }
 
 // add returns false if the path collides with an earlier one.
@@ -67,16 +69,21 @@ func newLayout(c *WriterConfig, source []plugins.Column) (*layout, error) {
 		case metaSource:
 			l.source = i
 		default:
-			if column.Name == metaIndex || !l.document.add(column.Name, i) {
+			if !l.document.add(column.Name, i) {
 				return nil, fatal(plugins.ReasonSchema, `give it another name in the writer's "column"`,
-					"column %q cannot be a field: the name is reserved, has an empty part, or collides with another column", column.Name)
+					"column %q cannot be a field: the name has an empty part, or collides with another column", column.Name)
 			}
 		}
 	}
 	if err := l.findKeys(c); err != nil {
 		return nil, err
 	}
+	if l.source >= 0 { // the document has these fields already
+		l.document.members = slices.DeleteFunc(l.document.members, func(m *member) bool { return l.isKey(m.column) })
+	}
 	switch {
+	case slices.ContainsFunc(l.document.members, func(m *member) bool { return m.name == metaIndex }):
+		return nil, fatal(plugins.ReasonSchema, `give it another name in the writer's "column"`, "column _index cannot be a field: the name is reserved")
 	case l.source >= 0 && len(l.document.members) > 0:
 		return nil, fatal(plugins.ReasonSchema, "", "column _source is the whole document, so %q cannot be a field", l.document.members[0].name)
 	case len(l.id) == 0 && !c.replaces():
@@ -89,11 +96,22 @@ func newLayout(c *WriterConfig, source []plugins.Column) (*layout, error) {
 	return l, nil
 }
 
+// isKey says that a column is part of the id, the routing or the index name.
+func (l *layout) isKey(column int) bool {
+	return column == l.date || slices.Contains(l.id, keyPart{column: column}) || slices.Contains(l.routing, keyPart{column: column})
+}
+
+// isField says that a column is written as a field of its own.
+func (l *layout) isField(column int) bool { return l.source < 0 && l.columns[column].role() == "" }
+
 // findKeys finds the columns that other settings name.
 func (l *layout) findKeys(c *WriterConfig) (err error) {
 	if len(c.IDColumn) > 0 {
 		if l.id, err = l.parts("idColumn", c.IDColumn); err != nil {
 			return err
+		}
+		for i, spec := range c.IDColumn {
+			l.id[i].day = c.isFlinkX() && strings.EqualFold(spec.Type, "date")
 		}
 	}
 	if len(c.RoutingColumn) > 0 {

@@ -24,12 +24,19 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err == nil {
 		err = w.simulateCreation(ctx, l, x)
 	}
+	var found findings
+	if err == nil {
+		err = w.checkIDs(ctx, &found, l, source, x)
+	}
 	if err != nil {
 		return nil, nil, err
 	}
-	var found findings
 	target := make([]plugins.Column, len(source))
 	for i, spec := range l.columns {
+		if spec.role() == "" && !l.isField(i) {
+			target[i] = source[i]
+			continue
+		}
 		target[i] = w.mapColumn(&found, fmt.Sprintf("column[%d]", i), spec, source[i], x.field(spec.Name))
 	}
 	if l.date >= 0 && !isDated(target[l.date].Kind) {
@@ -52,20 +59,30 @@ func (w *writer) mapColumn(found *findings, key string, spec Column, from plugin
 		case f.dynamic == "false":
 			found.add(plugins.Note, key, "column %q is stored but cannot be searched: the mapping takes no new fields", spec.Name)
 		}
-		f, _ = newField(spec, from)
 	}
-	to := w.targetColumn(spec, from, f)
+	if f.typ != "" || spec.role() == "" && w.config.WriteMode != modeDelete {
+		f = w.config.fieldFor(spec, from, f)
+	}
+	to, old := w.config.oldColumn(spec, from, f)
+	if !old {
+		to = w.targetColumn(spec, from, f)
+	}
 	to.Name, to.Nullable, to.SourceType = spec.Name, true, cmp.Or(spec.role(), f.typ)
-	to.Rules = plugins.RulesOf(w.setup.Dialect, "elasticsearch")
+	to.Rules = cmp.Or(to.Rules, plugins.RulesOf(w.setup.Dialect, "elasticsearch"))
 	converter, err := plugins.NewConverter(from, to, w.setup.Zone)
+	input, _ := spec.dateInput()
 	switch formats, _ := parseDateFormats(f.format); {
 	case err != nil, to.Kind == plugins.KindJSON && from.Kind != plugins.KindJSON && from.Kind != plugins.KindString:
 		found.add(plugins.Fail, key, "column %q: a field of type %s cannot hold %s", spec.Name, to.SourceType, cmp.Or(from.SourceType, from.Kind.String()))
 	case isDated(to.Kind) && len(formats) == 0:
 		found.add(plugins.Fail, key, "column %q: weft cannot write the date format %q; let the reader deliver the text", spec.Name, f.format)
+	case to.Kind == plugins.KindString && spec.readsDates() && len(input) == 0:
+		found.add(plugins.Fail, key, "column %q: weft cannot read texts with the date format %q; let the reader deliver a date", spec.Name, spec.Format)
+	case from.Kind == plugins.KindJSON && holdsText(to.SourceType) && to.Kind == plugins.KindString && !spec.Array && w.config.dialect == plugins.DialectNative:
+		found.add(plugins.Warn, key, `column %q: a JSON list becomes one text; to store its items, give the column "json_array": true`, spec.Name)
 	case converter.Lossy() != "" && (to.Kind != plugins.KindTimestamp || !isDated(from.Kind) || to.Scale < 6 || w.setup.Zone.String() != "UTC"):
 		found.add(plugins.Warn, key, "column %q: %s", spec.Name, converter.Lossy())
-	case to.Kind == plugins.KindJSON && spec.role() == "":
+	case to.Kind == plugins.KindJSON && spec.role() == "" && !isCopiedText(from):
 		found.add(plugins.Note, key, "column %q: the JSON value null becomes NULL, and line ends between values become spaces", spec.Name)
 	case to.Kind == plugins.KindDecimal && f.isFloat() && (from.Precision == 0 || from.Precision > doubleDigits):
 		found.add(plugins.Note, key, "column %q: documents keep all digits, but searches use the nearest %s", spec.Name, f.typ)
@@ -84,7 +101,7 @@ func (w *writer) targetColumn(spec Column, from plugins.Column, f field) plugins
 	text, isText := plugins.Column{Kind: plugins.KindString}, from.Kind == plugins.KindString
 	to, scalar := scalarColumn(f.typ)
 	switch {
-	case spec.role() == metaSource, spec.JSONArray, from.Kind == plugins.KindJSON && (from.Nested != "" || to.Kind != plugins.KindString):
+	case spec.role() == metaSource, spec.JSONArray, isCopiedText(from), from.Kind == plugins.KindJSON && (from.Nested != "" || to.Kind != plugins.KindString):
 		return plugins.Column{Kind: plugins.KindJSON}
 	case spec.role() == metaVersion:
 		return plugins.Column{Kind: plugins.KindInt64}
@@ -96,16 +113,18 @@ func (w *writer) targetColumn(spec Column, from plugins.Column, f field) plugins
 		return text
 	case !scalar:
 		return plugins.Column{Kind: plugins.KindJSON}
+	case f.isDate() && isNumber(from.Kind) && spec.readsDates():
+		return text
 	case (f.isFloat() || f.isDate()) && isNumber(from.Kind):
 		return same
 	case !f.isDate():
 		return to
-	case isText && (f.format != "" && f.format != defaultDateFormat || spec.Format != ""):
+	case isText && (!f.hasDefaultFormat() || spec.Format != "" || w.config.sendsDateText(spec)):
 		return text
 	case from.Kind == plugins.KindDate && w.config.dialect == plugins.DialectNative:
 		return same
 	}
-	formats, _ := parseDateFormats(f.format)
+	formats := w.config.dateOutput(spec, f)
 	to = formats.column()
 	to.Scale = formats.scale()
 	return to
@@ -113,6 +132,9 @@ func (w *writer) targetColumn(spec Column, from plugins.Column, f field) plugins
 
 // newField returns the field that weft creates for a column, and its mapping.
 func newField(spec Column, from plugins.Column) (field, object) {
+	if isCopiedText(from) {
+		from.Kind = plugins.KindString
+	}
 	typ, _ := fieldTypeNamed(spec.Type) // Validate has refused unknown types
 	f := field{typ: cmp.Or(typ, fieldTypeOf(from))}
 	if typ == "" && slices.Contains([]string{"keyword", "ip", "geo_point", "geo_shape", "nested"}, from.SourceType) {
@@ -132,19 +154,26 @@ func newField(spec Column, from plugins.Column) (field, object) {
 	return f, mapping
 }
 
-// missingFields returns the mappings of the columns that an index does not have and would
+// missingMapping returns the mapping of the fields that an index does not have and would
 // otherwise guess from the first value. Paths with dots stand for objects.
-func (w *writer) missingFields(l *layout, x *index) object {
+func (w *writer) missingMapping(l *layout, x *index) object {
 	properties := object{}
+	mapping := object{"properties": properties}
 	if w.config.Dynamic || w.config.WriteMode == modeDelete {
-		return properties
+		return mapping
 	}
 	// Dynamic templates and pipelines know better than the reader's types.
 	guided := x.mapping.Get("dynamic_templates.0").Exists() || w.config.Pipeline != ""
+	if w.original.fields != nil && !guided {
+		return w.original.missingIn(x)
+	}
+	if w.config.MappingDynamic != "" && !x.mapping.Get("properties").Exists() {
+		mapping["dynamic"] = w.config.MappingDynamic
+	}
 	for i, spec := range l.columns {
-		if f := x.field(spec.Name); spec.role() == "" && f.typ == "" && f.dynamic == "true" && (!guided || spec.Type != "") {
+		if f := x.field(spec.Name); l.isField(i) && f.typ == "" && f.dynamic == "true" && (!guided || spec.Type != "") {
 			_, properties[spec.Name] = newField(spec, w.setup.Columns[i])
 		}
 	}
-	return properties
+	return mapping
 }

@@ -22,8 +22,7 @@ func Plugin() plugins.Plugin {
 			return newReader(c.(*ReaderConfig), setup), nil
 		},
 		NewWriter: func(c plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
-			config := c.(*WriterConfig)
-			return &writer{config: config, setup: setup, client: newClient(&config.Connection, setup), secondClient: newClient(&config.Connection, setup)}, nil
+			return newWriter(c.(*WriterConfig), setup), nil
 		},
 	}
 }

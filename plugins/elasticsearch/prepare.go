@@ -2,8 +2,9 @@ package elasticsearch
 
 import (
 	"context"
-	"encoding/json"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 )
 
@@ -17,16 +18,19 @@ func (w *writer) Prepare(ctx context.Context) error {
 	if err := w.client.connect(ctx); err != nil {
 		return err
 	}
+	if err := w.loadOriginal(ctx); err != nil {
+		return err
+	}
 	if err := w.ensureTemplate(ctx, l); err != nil || w.config.name.dated() {
 		return err
 	}
-	settings := w.config.Settings
+	var kept object
 	if w.config.Cleanup {
-		if settings, err = w.deleteIndex(ctx); err != nil {
+		if kept, err = w.deleteIndex(ctx); err != nil {
 			return err
 		}
 	}
-	return w.ensureIndex(ctx, w.config.Index, l, settings)
+	return w.ensureIndex(ctx, w.config.Index, l, kept)
 }
 
 // Deletes implements plugins.StoreDeleter.
@@ -41,59 +45,81 @@ func (w *writer) Deletes(ctx context.Context) (string, error) {
 	return x.uuid(), nil
 }
 
-// deleteIndex returns the settings for the new index: those of the job, and the old numbers
-// of shards and replicas unless the job has its own.
-func (w *writer) deleteIndex(ctx context.Context) (Object, error) {
+// deleteIndex returns the settings that the new index keeps.
+func (w *writer) deleteIndex(ctx context.Context) (object, error) {
 	if err := w.Restore(ctx); err != nil {
 		return nil, err
 	}
 	x, err := w.findIndex(ctx, w.config.Index)
 	if x == nil {
-		return w.config.Settings, err
+		return nil, err
 	}
-	settings := map[string]json.RawMessage{}
-	if len(w.config.Settings) > 0 {
-		if err := json.Unmarshal(w.config.Settings, &settings); err != nil {
-			return nil, err
-		}
-	}
-	for _, key := range []string{"number_of_shards", "number_of_replicas"} {
-		if old := x.settings.Get(key); old.Exists() && !strings.Contains(string(w.config.Settings), key) {
-			settings[key] = json.RawMessage(old.Raw)
-		}
-	}
+	kept := flatSettings(x.settings)
+	maps.DeleteFunc(kept, func(key string, _ any) bool {
+		group, _, _ := strings.Cut(key, ".")
+		return !slices.Contains(w.config.KeptSettings, group)
+	})
 	_, err = w.client.call(ctx, "delete index "+w.config.Index, "DELETE", pathOf(w.config.Index), nil)
 	if err != nil && statusOf(err) != http.StatusNotFound {
 		return nil, err
 	}
-	return json.Marshal(settings)
+	return kept, nil
 }
 
-// ensureIndex creates the index without a mapping and adds fields afterwards. So the
+// ensureIndex creates the index without fields and adds them afterwards. So the
 // server's templates win over weft's choice of types.
-func (w *writer) ensureIndex(ctx context.Context, name string, l *layout, settings Object) error {
+func (w *writer) ensureIndex(ctx context.Context, name string, l *layout, kept object) error {
+	if err := w.loadOriginal(ctx); err != nil {
+		return err
+	}
 	x, err := w.findIndex(ctx, name)
 	if err == nil && x == nil {
-		path, body := pathOf(name), object{"settings": settings}
-		if w.config.DataStream {
-			path, body = "/_data_stream"+path, nil
-		}
-		if _, err = w.client.call(ctx, "create index "+name, "PUT", path, body); err == nil || isKind(err, "resource_already_exists_exception") {
+		if err = w.createIndex(ctx, name, kept); err == nil || isKind(err, "resource_already_exists_exception") {
 			x, err = w.findIndex(ctx, name)
 		}
 	}
 	if x == nil {
 		return err
 	}
-	fields := w.missingFields(l, x)
-	if len(fields) == 0 {
+	mapping := w.missingMapping(l, x)
+	if len(mapping) == 1 && len(mapping["properties"].(object)) == 0 {
 		return nil
 	}
-	err = w.putMapping(ctx, x, object{"properties": fields})
-	if statusOf(err) == http.StatusForbidden {
+	switch err = w.putMapping(ctx, x, mapping); statusOf(err) {
+	case http.StatusForbidden:
 		w.setup.Log.Warn("the server chooses the types of new fields", "err", err)
+	case http.StatusBadRequest:
+		return w.errMapping(err)
 	}
 	return unlessForbidden(err)
+}
+
+func (w *writer) createIndex(ctx context.Context, name string, kept object) (err error) {
+	op := "create index " + name
+	if w.config.DataStream {
+		_, err = w.client.call(ctx, op, "PUT", "/_data_stream"+pathOf(name), nil)
+		return err
+	}
+	expected := &index{}
+	if w.original.fields != nil {
+		if expected, err = w.templatedIndex(ctx, name); err != nil {
+			return err
+		}
+	}
+	body := object{"settings": w.newSettings(expected, kept)}
+	if routing := w.original.mapping[metaRouting]; routing != nil { // routing_partition_size needs it from the start
+		body["mappings"] = w.typed(object{metaRouting: routing})
+	}
+	_, err = w.client.call(ctx, op, "PUT", pathOf(name), body)
+	return err
+}
+
+// typed returns the mapping of a new index or template in the form of the server's version.
+func (w *writer) typed(mapping object) object {
+	if w.client.version.hasTypes() {
+		return object{w.mappingType(&index{}): mapping}
+	}
+	return mapping
 }
 
 // templatePriority is above that of the templates that come with Elasticsearch.
@@ -103,11 +129,7 @@ func (w *writer) ensureTemplate(ctx context.Context, l *layout) error {
 	if w.config.Template == "" {
 		return nil
 	}
-	mapping := object{"properties": w.missingFields(l, &index{})}
-	if w.client.version.hasTypes() {
-		mapping = object{w.mappingType(&index{}): mapping}
-	}
-	path, body := "/_template", object{"settings": w.config.Settings, "mappings": mapping}
+	path, body := "/_template", object{"settings": w.newSettings(&index{}, nil), "mappings": w.typed(w.missingMapping(l, &index{}))}
 	if w.client.version.hasComposableTemplates() {
 		path, body = "/_index_template", object{"template": body, "priority": templatePriority}
 	}

@@ -2,6 +2,7 @@ package elasticsearch
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"log"
@@ -147,3 +148,22 @@ func answerWith(status int, body string) fault {
 }
 
 var forbid = answerWith(403, `{"error":{"type":"security_exception","reason":"the action is unauthorized for user [etl]"},"status":403}`)
+
+func neverAnswer(_ http.ResponseWriter, r *http.Request, _ http.Handler) { <-r.Context().Done() }
+
+// after returns a fault that does something before the request goes to the node.
+func (s server) after(action func() error) fault {
+	return func(w http.ResponseWriter, r *http.Request, node http.Handler) {
+		if err := action(); err != nil {
+			s.t.Error(err)
+		}
+		node.ServeHTTP(w, r)
+	}
+}
+
+func (s server) afterCall(method, path, body string) fault {
+	return s.after(func() error {
+		_, err := s.Call(context.Background(), method, path, body)
+		return err
+	})
+}

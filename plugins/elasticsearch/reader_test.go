@@ -70,6 +70,8 @@ func TestReadValues(t *testing.T) {
 		{`"type":"date","format":"dd.MM.yyyy||epoch_second"`, "v", map[string]string{`{"v":"29.02.2024"}`: "2024-02-29 00:00:00.000000", `{"v":60}`: "1970-01-01 00:01:00.000000"}},
 		{`"properties":{"w":{"type":"keyword"}}`, "v.w", map[string]string{`{"v":{"w":"\ud83d\ude00\n"}}`: "😀\n", `{"v.w":"flat"}`: "flat",
 			`{"v":[{"w":"a"},{"w":"b"}]}`: `["a","b"]`, `{"v":{"w":""}}`: "", `{"v":null}`: `\N`}},
+		{`"type":"keyword"`, "v", map[string]string{`{"v":12345678901234567.891}`: "12345678901234567.891", `{"v":1.10}`: "1.10"}},
+		{`"type":"long"`, "v", map[string]string{`{"v":9007199254740993.0}`: "9007199254740993"}},
 		{`"type":"object"`, "v", map[string]string{`{"v":{"a": 1.10}}`: `{"a": 1.10}`, `{"v.a":1.5,"v.b":2}`: `{"a":1.5,"b":2}`}},
 	} {
 		index := s.create(1, `{"properties":{"v":{`+c.mapping+`}}}`)
@@ -172,4 +174,18 @@ func TestDecimalOfAnOldJobKeepsItsDigits(t *testing.T) {
 	u := newUser(t, fmt.Sprintf(`{"job":{"content":[{"writer":{"name":"streamwriter","parameter":{"print":true}},
 		"reader":{"name":"essource","parameter":{"hosts":[%q],"index":%q,"column":[{"name":"v","type":"decimal"}]}}}]}}`, s.Addr, index))
 	u.Weft(t, "run", u.file).Want(t, 0, "12345678901234567890.12")
+}
+
+func TestSearchOfAddax(t *testing.T) {
+	s := firstServer(t)
+	index := s.create(1, `{}`)
+	s.put(index, `{"n":1,"at":"2024-04-18"}`, `{"n":2,"at":"2024-04-19"}`)
+	job := func(settings string) rig.Ran {
+		u := newUser(t, fmt.Sprintf(`{"job":{"content":[{"writer":{"name":"streamwriter","parameter":{"print":true}},
+			"reader":{"name":"elasticsearchreader","parameter":{"endpoint":"http://%s","index":%q,"column":["at","n"],"timeout":60,%s}}}]}}`, s.Addr, index, settings))
+		return u.Weft(t, "run", u.file, "--dialect", "datax")
+	}
+	job(`"search":[{"size":1,"query":{"term":{"n":2}}}],"scroll":"3m"`).Want(t, 0, "2024-04-19\t2", "1 read")
+	job(`"search":[{"query":{"term":{"n":2}}}]`).Want(t, 2, "only the first page")
+	job(`"search":[{"collapse":{"field":"n"}}],"scroll":"3m"`).Want(t, 2, `"collapse" in search`)
 }

@@ -54,13 +54,13 @@ func (w *writer) RereadRun(_ context.Context, columns []plugins.Column) (plugins
 		return nil, err
 	}
 	setup := w.setup
-	setup.Columns, setup.MaxRowBytes = slices.Clone(columns), math.MaxInt32
+	setup.Columns, setup.MaxRowBytes, setup.Peer = slices.Clone(columns), math.MaxInt32, nil
 	for i, spec := range l.columns {
 		c, alone := &setup.Columns[i], []keyPart{{column: i}}
 		switch role := spec.role(); {
 		case role == metaSource, !isDated(c.Kind) && (role == metaID && slices.Equal(l.id, alone) || role == metaRouting && slices.Equal(l.routing, alone)):
 			c.Name = role
-		case role != "", spec.Array, c.Kind == plugins.KindString && spec.Format != "" && !spec.Origin:
+		case role != "", spec.Array, c.Kind == plugins.KindString && !spec.Origin && (spec.Format != "" || isDateType(spec.Type) && w.config.sendsDateText(spec)):
 			return nil, fmt.Errorf("the documents do not contain column %q as it was read: %w", spec.Name, plugins.ErrNotReadable)
 		}
 	}

@@ -15,6 +15,9 @@ func (w *writer) simulateCreation(ctx context.Context, l *layout, x *index) erro
 	if x.uuid() != "" || w.config.DataStream || !w.client.version.hasComposableTemplates() {
 		return nil
 	}
+	if err := w.loadOriginal(ctx); err != nil {
+		return err
+	}
 	op, path := "try the settings and fields of index "+w.config.Index, "/_index_template/_simulate"
 	body := object{"index_patterns": []string{x.name}, "priority": math.MaxInt32}
 	answer, err := w.client.call(ctx, op, "POST", path, body)
@@ -24,9 +27,17 @@ func (w *writer) simulateCreation(ctx context.Context, l *layout, x *index) erro
 	if err != nil {
 		return err
 	}
-	body["template"] = object{"settings": w.config.Settings, "mappings": object{"properties": w.missingFields(l, x)}}
+	body["template"] = object{"settings": w.newSettings(x, nil), "mappings": w.missingMapping(l, x)}
 	if _, err = w.client.call(ctx, op, "POST", path, body); statusOf(err) == http.StatusBadRequest {
-		return fatal(plugins.ReasonSchema, `correct "settings", or the type and mapping of the column`, "%w", err)
+		return w.errMapping(err)
 	}
 	return err
+}
+
+// errMapping explains that the server has refused the settings or fields of the target.
+func (w *writer) errMapping(err error) error {
+	if w.original.fields != nil {
+		return fatal(plugins.ReasonSchema, `create the index with all its fields before the run, or set "dynamic": true`, "copy the mapping of the source: %w", err)
+	}
+	return fatal(plugins.ReasonSchema, `correct "settings", or the type and mapping of the column`, "%w", err)
 }

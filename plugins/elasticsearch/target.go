@@ -55,6 +55,12 @@ func (w *writer) expectedIndex(ctx context.Context) (*index, error) {
 	case !c.Cleanup:
 		return x, nil
 	}
+	return w.templatedIndex(ctx, name)
+}
+
+// templatedIndex returns what the server's templates would give a new index, as far as it tells.
+func (w *writer) templatedIndex(ctx context.Context, name string) (*index, error) {
+	c := w.config
 	if !w.client.version.hasComposableTemplates() {
 		if c.DataStream {
 			return nil, fatal(plugins.ReasonConfig, "", "weft cannot create a data stream on %s", w.client.version.name)

@@ -17,6 +17,7 @@ type writer struct {
 	client *client
 	// secondClient is for the second request of a batch.
 	secondClient *client
+	original     original
 
 	attempt   plugins.Attempt
 	index     *index // as Open found it
@@ -40,6 +41,10 @@ var _ interface {
 	plugins.Auditor
 	plugins.Targeter
 } = (*writer)(nil)
+
+func newWriter(config *WriterConfig, setup plugins.Setup) *writer {
+	return &writer{config: config, setup: setup, client: newClient(&config.Connection, setup), secondClient: newClient(&config.Connection, setup)}
+}
 
 // Open implements plugins.Writer.
 func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manifest, err error) {
@@ -95,7 +100,7 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 func (w *writer) flush(ctx context.Context) error {
 	for name, exists := range w.encoder.indices {
 		if !exists && w.config.creates() {
-			if err := w.ensureIndex(ctx, name, w.encoder.layout, w.config.Settings); err != nil {
+			if err := w.ensureIndex(ctx, name, w.encoder.layout, nil); err != nil {
 				return err
 			}
 			w.encoder.indices[name] = true

@@ -123,10 +123,10 @@ func TestOldJobs(t *testing.T) {
 				"column":[{"name":"pk","type":"id"},{"name":"n","type":"integer"},{"name":"tags","type":"text","analyzer":"standard","array":true},
 					{"name":"day","type":"date","format":"dd.MM.yyyy","timezone":"+08:00"},{"name":"at","type":"geo_point"},{"name":"o","type":"nested"}]}}}]}}`,
 			s.Addr, index, alias)).moves(1, 0)
-		s.has(alias, `k {"n":7,"tags":["a","b"],"day":"2024-02-29T00:00:00+08:00","at":"41.1,-71.3","o":{"x":1}}`)
+		s.has(alias, `k {"n":7,"tags":["a","b"],"day":"2024-02-29T00:00:00.000+08:00","at":"41.1,-71.3","o":{"x":1}}`)
 		newUser(t, fmt.Sprintf(`{"job":{"setting":{"speed":{"channel":2,"bytes":0}},"content":[{
 			"reader":{"name":"esreader","parameter":{"address":%q,"index":%q,"type":"default","query":{"match_all":{}},"batchSize":10,"timeout":300,
-				"column":[{"name":"n","type":"integer"},{"name":"o.x","type":"long","value":""},{"name":"c","type":"text","value":"fixed"}]}},
+				"column":[{"name":"n","type":"integer"},{"name":"o.x","type":"long","value":""},{"type":"text","value":"fixed"}]}},
 			"writer":{"name":"eswriter","parameter":{"address":%[1]q,"index":%[3]q,"type":"t","bulkAction":100,
 				"idColumn":[{"value":"id-","type":"string"},{"index":0,"type":"integer"}],
 				"column":[{"name":"a.n","type":"integer"},{"name":"x","type":"bigint"},{"name":"a.c","type":"varchar"}]}}}]}}`,
@@ -140,6 +140,9 @@ func TestIDsOfOldJobs(t *testing.T) {
 	for _, c := range []struct{ plugin, settings, id string }{
 		{"elasticsearchwriter", `"fieldDelimiter":"#","primaryKeyInfo":{"column":["a","b"]}`, "1#2"},
 		{"elasticsearchwriter", `"fieldDelimiter":"#","primaryKeyInfo":{"column":["a","b"],"fieldDelimiter":""}`, "12"},
+		{"elasticsearchwriter", `"idDelimiter":"_","primaryKeyInfo":{"column":["a","b"]}`, "1_2"},
+		{"eswriter", `"idColumn":[{"index":0},{"index":1}]`, "12"},
+		{"eswriter", `"idColumn":[{"index":0},{"index":1}],"idDelimiter":"_"`, "1_2"},
 		{"elasticsearch7writer", `"ids":["a","b"],"writeMode":"APPEND"`, "1_2"},
 		{"elasticsearch7writer", `"ids":["a"],"writeMode":"update"`, "1"},
 	} {
@@ -153,6 +156,31 @@ func TestIDsOfOldJobs(t *testing.T) {
 			t.Errorf("the mapping is %s", mapping)
 		}
 	}
+}
+
+// Each job writes the rows 1 and 2. The first has values, the second has NULL.
+func TestWriteValues(t *testing.T) {
+	s := firstServer(t)
+	const point, wallClock = `"v":{"type":"geo_point"}`, `"v":{"type":"date","format":"yyyy-MM-dd HH:mm:ss"}`
+	for _, c := range []struct {
+		mapping, columns, row string
+		settings              rig.Params
+		want, null            string
+	}{
+		{point, "_id v.lat:double v.lon:double", "31.2|121.4", nil, `{"v":{"lat":31.2,"lon":121.4}}`, `{"v":null}`},
+		{point, "_id v.lat:double v.lon:double", "31.2|121.4", rig.Params{"writeNull": false}, `{"v":{"lat":31.2,"lon":121.4}}`, `{}`},
+		{"", "_id a.b.c:long", "5", nil, `{"a":{"b":{"c":5}}}`, `{"a":{"b":{"c":null}}}`},
+		{wallClock, "_id v:long", "20240419104336", rig.Params{"column": []any{"_id", rig.Params{"name": "v", "type": "date", "format": "yyyyMMddHHmmss", "timezone": "+08:00"}}},
+			`{"v":"2024-04-19 10:43:36"}`, `{"v":null}`},
+		{`"v":{"type":"keyword"}`, "_id v:json", `["p","q"]`, rig.Params{"column": []any{"_id", rig.Params{"name": "v", "json_array": true}}}, `{"v":["p","q"]}`, `{"v":null}`},
+	} {
+		index := s.create(1, `{"properties":{`+c.mapping+`}}`)
+		rows := csvRows(t, c.columns, "1|"+c.row, "2"+strings.Repeat("|", strings.Count(c.columns, " ")))
+		copying(t, rows, s.side(index, c.settings), rig.Params{"verify": "count"}).moves(2, 0)
+		s.has(index, "1 "+c.want, "2 "+c.null)
+	}
+	u := copying(t, csvRows(t, "v:json", "[1]"), s.side(s.create(1, `{"properties":{"v":{"type":"keyword"}}}`), nil), nil)
+	u.Weft(t, "check", "--connect", u.file).Want(t, 0, "a JSON list becomes one text")
 }
 
 func TestWrongMappingIsFoundBeforeCleanup(t *testing.T) {

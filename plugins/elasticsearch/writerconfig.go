@@ -1,6 +1,7 @@
 package elasticsearch
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -47,6 +48,8 @@ type WriterConfig struct {
 	PrimaryKeyInfo Object                `json:"primaryKeyInfo" doc:"DataX's form of idColumn and idDelimiter"`
 	FieldDelimiter string                `json:"fieldDelimiter" doc:"DataX's default for primaryKeyInfo.fieldDelimiter"`
 	URLParams      map[string]string     `json:"urlParams" doc:"further parameters of bulk requests"`
+	KeptSettings   Names                 `json:"includeSettingKeys" doc:"settings that cleanup takes over from the deleted index"`
+	MappingDynamic string                `json:"dstDynamic" doc:"the parameter dynamic of the mapping: true, false or strict"`
 	DeleteBy       any                   `json:"deleteBy" doc:"not supported: use a second job with writeMode delete"`
 
 	OldClient  any `json:"discovery" weft:"ignored,alias=discoveryFilter,compression,multiThread,esVersion,masterTimeout"`
@@ -58,13 +61,19 @@ type WriterConfig struct {
 
 func defaultWriterConfig() *WriterConfig {
 	return &WriterConfig{Connection: defaultConnection(), IDDelimiter: "_", WriteNull: true, AliasMode: "append",
-		BatchSize: plugins.DefaultBatchRows, Splitter: "-,-"}
+		BatchSize: plugins.DefaultBatchRows, Splitter: "-,-", KeptSettings: Names{"number_of_shards", "number_of_replicas"}}
 }
 
 // DefaultsOf implements plugins.DialectConfig.
 func (c *WriterConfig) DefaultsOf(d plugins.Dialect) {
 	c.Connection.DefaultsOf(d)
 	c.Dynamic = d == plugins.DialectFlinkX
+	if d != plugins.DialectNative {
+		c.IDDelimiter = ""
+	}
+	if d == plugins.DialectDataX {
+		c.Timeout, c.millis = 600_000, true
+	}
 }
 
 // Validate implements plugins.Config.
@@ -95,6 +104,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 		f.refuse(true, "template", fmt.Sprintf("template %q %v", c.Template, err), "")
 	}
 	f.refuse(!slices.Contains([]string{"", "append", "exclusive"}, c.AliasMode), "aliasMode", "aliasMode must be append or exclusive", "")
+	f.refuse(!slices.Contains([]string{"", "true", "false", "strict", "runtime"}, c.MappingDynamic), "dstDynamic", "dstDynamic must be true, false, strict or runtime", "")
 	f.refuse(c.BatchSize < 1, "batchSize", "batchSize must be at least 1", "")
 	f.refuse(c.DeleteBy != nil, "deleteBy", "deleteBy is not supported", `delete these rows in a second job with "writeMode": "delete"`)
 	f.refuse(c.dialect == plugins.DialectNative && len(c.IDColumn) > 1 && (c.IDDelimiter == "" || strings.Contains(c.IDDelimiter, `\`)),
@@ -113,10 +123,15 @@ func (c *WriterConfig) translateOldKeys() {
 	if len(c.Column) == 1 && c.Column[0].Name == "*" {
 		c.Column = nil
 	}
+	for i, column := range c.Column {
+		if column.Name == "pk" && c.dialect == plugins.DialectDataX {
+			c.Column[i].Type = "id"
+		}
+	}
 	info := gjson.ParseBytes(c.PrimaryKeyInfo)
 	switch columns := info.Get("column").Array(); {
 	case len(columns) > 0:
-		c.IDColumn, c.IDDelimiter = nil, c.FieldDelimiter
+		c.IDColumn, c.IDDelimiter = nil, cmp.Or(c.FieldDelimiter, c.IDDelimiter)
 		if own := info.Get("fieldDelimiter"); own.Type == gjson.String {
 			c.IDDelimiter = own.Str
 		}
@@ -124,9 +139,7 @@ func (c *WriterConfig) translateOldKeys() {
 			c.IDColumn = append(c.IDColumn, textfile.ColumnSpec{Name: name.Str, Index: -1})
 		}
 	case len(c.IDs) > 0:
-		c.IDColumn = c.IDs
-	case c.dialect != plugins.DialectNative && c.IDDelimiter == "_":
-		c.IDDelimiter = ""
+		c.IDColumn, c.IDDelimiter = c.IDs, cmp.Or(c.IDDelimiter, "_")
 	}
 	if c.WriteMode = strings.ToLower(c.WriteMode); c.dialect == plugins.DialectFlinkX && (c.WriteMode == "append" || c.WriteMode == "insert") {
 		c.WriteMode = "" // ChunJun decides by ids

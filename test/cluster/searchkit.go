@@ -33,6 +33,7 @@ type searchRelease struct {
 	arguments              string // of the constructor of Node
 	modular                bool   // the server is a Java module and loads its transport from a folder
 	newJava                bool
+	joins                  bool // the node has the module for join fields
 }
 
 const withNetty = "env, List.of(org.elasticsearch.transport.Netty4Plugin.class), true"
@@ -45,7 +46,8 @@ var searchReleases = map[SearchVersion]searchRelease{
 		arguments: `env, org.elasticsearch.plugins.PluginsLoader.createPluginsLoader(
 			org.elasticsearch.plugins.PluginsLoader.loadModulesBundles(env.modulesDir()), java.util.Set.of(), Map.of())`},
 	OpenSearch1: {product: "opensearch", number: "1.3.20", log4j: "2.17.1", arguments: withNetty},
-	OpenSearch2: {product: "opensearch", number: "2.19.1", log4j: "2.21.0", arguments: withNetty},
+	OpenSearch2: {product: "opensearch", number: "2.19.1", log4j: "2.21.0", joins: true,
+		arguments: "env, List.of(org.opensearch.transport.Netty4Plugin.class, org.opensearch.join.ParentJoinPlugin.class), true"},
 	OpenSearch3: {product: "opensearch", number: "3.2.0", log4j: "2.21.0", newJava: true,
 		arguments: `env, List.of(new org.opensearch.plugins.PluginInfo("netty", "", "1", org.opensearch.Version.CURRENT, "21",
 			"org.opensearch.transport.Netty4ModulePlugin", null, List.of(), false)), true`},
@@ -87,8 +89,12 @@ func (r searchRelease) pom() string {
 	if r.modular {
 		transport = "transport-netty4"
 	}
+	joins := ""
+	if r.joins {
+		joins = fmt.Sprintf(dependency, "org."+r.product+".plugin", "parent-join-client", r.number)
+	}
 	return fmt.Sprintf("<project><modelVersion>4.0.0</modelVersion><groupId>weft.test</groupId><artifactId>search</artifactId>"+
-		"<version>1</version><packaging>pom</packaging><dependencies>"+dependency+dependency+dependency+"</dependencies></project>",
+		"<version>1</version><packaging>pom</packaging><dependencies>"+dependency+dependency+dependency+joins+"</dependencies></project>",
 		"org."+r.product, r.product, r.number, "org."+r.product+".plugin", transport, r.number, "org.apache.logging.log4j", "log4j-core", r.log4j)
 }
 

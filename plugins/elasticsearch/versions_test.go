@@ -1,0 +1,5 @@
+//go:build long
+
+package elasticsearch
+
+func init() { *versions = "opensearch2,elasticsearch8" }
