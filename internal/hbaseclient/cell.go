@@ -8,6 +8,7 @@ import (
 )
 
 // Column is a family and a qualifier as a cell has them: the length of the family in one byte, then both names.
+// The length 0 and then a name stand for all columns of that family.
 type Column string
 
 // ParseColumn reads "family:qualifier". The qualifier may be empty and may contain colons.
@@ -20,12 +21,35 @@ func ParseColumn(text string) (Column, error) {
 }
 
 // Family returns the name of the column family.
-func (c Column) Family() string { return string(c[1 : 1+c[0]]) }
+func (c Column) Family() string {
+	if c.IsFamily() {
+		return string(c[1:])
+	}
+	return string(c[1 : 1+c[0]])
+}
 
-func (c Column) qualifier() string { return string(c[1+c[0]:]) }
+// Qualifier returns the name within the family; "*" for a whole family.
+func (c Column) Qualifier() string {
+	if c.IsFamily() {
+		return "*"
+	}
+	return string(c[1+c[0]:])
+}
+
+// WholeFamily returns the Column that stands for all columns of c's family.
+func (c Column) WholeFamily() Column { return Column("\x00" + c.Family()) }
+
+// IsFamily says that c stands for all columns of its family.
+func (c Column) IsFamily() bool { return c != "" && c[0] == 0 }
+
+// With returns another column of c's family.
+func (c Column) With(qualifier string) Column {
+	family := c.Family()
+	return Column(string([]byte{byte(len(family))}) + family + qualifier)
+}
 
 // String returns "family:qualifier".
-func (c Column) String() string { return c.Family() + ":" + c.qualifier() }
+func (c Column) String() string { return c.Family() + ":" + c.Qualifier() }
 
 // Cell is one version of one value.
 type Cell struct {

@@ -35,7 +35,7 @@ func (c *Client) CheckWrite(ctx context.Context, table Table, columns []Column) 
 		if err := c.checkFamilies(ctx, r, columns); err != nil {
 			return err
 		}
-		if err := c.checkPermission(ctx, r, actionWrite, columns); err != nil {
+		if err := c.checkPermission(ctx, r, actionWrite, columns); err != nil || len(columns) == 0 {
 			return err
 		}
 		if err := c.putNothing(ctx, r, columns[0]); !isException(err, accessDenied) { // it needs the permission to read, too
@@ -94,7 +94,11 @@ func (c *Client) checkPermission(ctx context.Context, r *Region, action uint64, 
 		request = appendField(request, 1, appendField(appendNumber(nil, 1, ofTable), 4, tablePermission))
 	}
 	for _, column := range columns {
-		add(appendField(appendField(nil, 2, []byte(column.Family())), 3, []byte(column.qualifier())))
+		scope := appendField(nil, 2, []byte(column.Family()))
+		if !column.IsFamily() {
+			scope = appendField(scope, 3, []byte(column.Qualifier()))
+		}
+		add(scope)
 	}
 	if len(columns) == 0 {
 		add(nil)
@@ -110,7 +114,7 @@ func (c *Client) checkPermission(ctx context.Context, r *Region, action uint64, 
 
 // putNothing sends a Put under a condition that is false. A table that is read-only or over its quota refuses it anyway.
 func (c *Client) putNothing(ctx context.Context, r *Region, column Column) error {
-	family, qualifier := []byte(column.Family()), []byte(column.qualifier())
+	family, qualifier := []byte(column.Family()), []byte(column.Qualifier())
 	unique := &pb.Comparator{Name: new("org.apache.hadoop.hbase.filter.BinaryComparator"),
 		SerializedComparator: appendField(nil, 1, appendField(nil, 1, []byte(rand.Text())))}
 	_, err := c.sendTo(ctx, r, call{method: "Mutate", response: new(pb.MutateResponse), request: &pb.MutateRequest{

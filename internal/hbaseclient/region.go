@@ -143,9 +143,13 @@ func (c *Client) get(ctx context.Context, r *Region, key []byte, columns ...Colu
 }
 
 func columnsOf(columns []Column) []*pb.Column {
-	list := make([]*pb.Column, len(columns))
-	for i, c := range columns {
-		list[i] = &pb.Column{Family: []byte(c.Family()), Qualifier: [][]byte{[]byte(c.qualifier())}}
+	var named, families []*pb.Column
+	for _, c := range columns {
+		if c.IsFamily() {
+			families = append(families, &pb.Column{Family: []byte(c.Family())})
+		} else {
+			named = append(named, &pb.Column{Family: []byte(c.Family()), Qualifier: [][]byte{[]byte(c.Qualifier())}})
+		}
 	}
-	return list
+	return append(named, families...) // for a server, a family replaces its columns that come before it
 }

@@ -115,7 +115,7 @@ func (s *Scanner) addPart() {
 		s.parts.Key, s.size = bytes.Clone(s.row.Key), 0
 	}
 	for _, cell := range s.row.Cells {
-		if !s.wanted[Column(cell.Column)] {
+		if column := Column(cell.Column); !s.wanted[column] && !s.wanted[column.WholeFamily()] {
 			continue
 		}
 		if s.size += max(len(cell.Value), 1); s.size > s.scan.MaxRowBytes {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -82,4 +83,11 @@ func TestPermissionToWriteIsEnough(t *testing.T) {
 	}
 	must(t, failsWith(f.mapError(t, keyAndValue+`, "truncate": true`), plugins.Fatal, plugins.ReasonPermission, "truncate"))
 	equal(t, f.cells(t, ""), []string{"k a:v=v"})
+}
+
+func failsWith(err error, class plugins.Class, reason plugins.Reason, text string) error {
+	if err == nil || plugins.ClassOf(err) != class || plugins.ReasonOf(err) != reason || !strings.Contains(err.Error(), text) {
+		return fmt.Errorf("got %v (%s, %s), want %q (%s, %s)", err, plugins.ClassOf(err), plugins.ReasonOf(err), text, class, reason)
+	}
+	return nil
 }

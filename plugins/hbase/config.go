@@ -17,8 +17,8 @@ type Config struct {
 	Encoding     string         `json:"encoding" doc:"character set of the text in cells; UTF-8 if not set"`
 	Binary       bool           `json:"binary" doc:"numbers and booleans are stored as Java's Bytes.toBytes does, not as text; a column can override it"`
 	HaveKerberos bool           `json:"haveKerberos" weft:"ignored" doc:"hbase.security.authentication says whether HBase requires Kerberos"`
-	Keytab       string         `json:"kerberosKeytabFilePath" weft:"ignored" doc:"weft logs in with the credentials of its caller, see docs/operations.md"`
-	Principal    string         `json:"kerberosPrincipal" weft:"ignored" doc:"weft logs in with the credentials of its caller, see docs/operations.md"`
+	Keytab       string         `json:"kerberosKeytabFilePath" doc:"keytab to log in with if the caller gives no credentials"`
+	Principal    string         `json:"kerberosPrincipal" doc:"principal of that keytab"`
 
 	dialect plugins.Dialect
 	table   hbaseclient.Table
@@ -46,9 +46,6 @@ func (c *Config) validate(f *findings) {
 	f.check("encoding", err)
 	if digit, err := c.charset.Append(nil, []byte("0")); err != nil || string(digit) != "0" {
 		f.fail("encoding", "%s is not supported for cells: use a character set that contains ASCII, such as UTF-8 or GBK", c.charset)
-	}
-	if _, named := c.HBaseConfig["principalFile"]; named {
-		f.warn("hbaseConfig", "the Kerberos identity in it has no effect: weft logs in with the credentials of its caller (--principal and --keytab, or kinit)")
 	}
 }
 

@@ -28,6 +28,9 @@ func (e *encoder) encode(b *plugins.Batch, refused *plugins.Refusals) {
 		}
 		e.stored.Columns = append(e.stored.Columns, values)
 	}
+	if e.column != nil {
+		e.column.encode(&b.Columns[e.column.source], refused)
+	}
 	if e.version != nil {
 		e.encodeTimestamps(b, refused)
 	}
@@ -64,6 +67,29 @@ func (e *encoder) encodeTimestamps(b *plugins.Batch, refused *plugins.Refusals) 
 		}
 		e.timestamps = append(e.timestamps, millis)
 	}
+}
+
+// appendCells appends the cells of an encoded row. If one of them is wrong, it returns the field to blame.
+func (e *encoder) appendCells(cells []rowCell, row int) (_ []rowCell, blamed *writeField, err error) {
+	for n, f := range e.cells {
+		values, column := &e.stored.Columns[1+n], f.cell
+		if e.column != nil {
+			if column, err = hbaseclient.ParseColumn(string(e.column.encoded.Bytes(row))); err != nil {
+				return cells, e.column, err
+			}
+			column = column.With(parseQualifier(column.Qualifier()))
+		}
+		switch {
+		case values.IsNull(row):
+		case column.IsFamily():
+			if cells, err = e.appendFamily(cells, f, values.Bytes(row)); err != nil {
+				return cells, f, err
+			}
+		default:
+			cells = append(cells, rowCell{column, values.Bytes(row)})
+		}
+	}
+	return cells, nil, nil
 }
 
 func (f *writeField) refuseNulls(refused *plugins.Refusals, cause string) {

@@ -1,45 +1,19 @@
+//go:build long
+
 package hbase
 
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/proxy"
 	"github.com/weft-hadoop/weft/test/rig"
 )
-
-const keyAndValue = `"column": [{"name": "rowkey"}, {"name": "a:v"}]`
-
-// fatRows returns rows of 4 KiB, and their cells. A batch has 256 of them, an answer of a scan about 500.
-func fatRows(n int) (rows, cells []string) {
-	for i := range n {
-		key := fmt.Sprintf("%04d", i)
-		rows, cells = append(rows, key+"|"+strings.Repeat(key, 1024)), append(cells, key+" a:v="+strings.Repeat(key, 1024))
-	}
-	return rows, cells
-}
-
-func (f fixture) openKeyAndValue(t testing.TB) *writer {
-	t.Helper()
-	return f.open(t, keyAndValue, columnsOf(t, "k string; v string"))
-}
-
-// behindProxy returns the fixture with a proxy before the only region server.
-func (f fixture) behindProxy(t testing.TB) (fixture, *proxy.Proxy) {
-	t.Helper()
-	p, err := proxy.Listen(server(t).RegionServer)
-	must(t, err)
-	t.Cleanup(func() { p.Close() })
-	return f.through(func(string) string { return p.Addr() }), p
-}
 
 // A reader is in the middle of a region and a writer knows the old regions when each fault happens.
 func TestF39RegionsMoveAndServerDies(t *testing.T) {
@@ -149,13 +123,6 @@ func TestF39AnswerToAWriteIsLate(t *testing.T) {
 	equal(t, write(t, w, rows[10:]...), nil)
 	equal(t, f.cells(t, ""), cells)
 	equal(t, hasReconnected.Load(), true)
-}
-
-func failsWith(err error, class plugins.Class, reason plugins.Reason, text string) error {
-	if err == nil || plugins.ClassOf(err) != class || plugins.ReasonOf(err) != reason || !strings.Contains(err.Error(), text) {
-		return fmt.Errorf("got %v (%s, %s), want %q (%s, %s)", err, plugins.ClassOf(err), plugins.ReasonOf(err), text, class, reason)
-	}
-	return nil
 }
 
 // A table that stops taking rows ends the run and makes no row dirty. The check of the next run says the same.

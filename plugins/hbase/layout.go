@@ -24,6 +24,7 @@ type layout struct {
 	keyFields []*writeField
 	version   *writeField // nil if all cells have one timestamp
 	cells     []*writeField
+	column    *writeField // names the only cell of a row in the mode of versions; otherwise nil
 	// target has one column for each source column. A column that is used with several types is
 	// unchanged here; each field converts it.
 	target   []plugins.Column
@@ -32,7 +33,11 @@ type layout struct {
 
 func newLayout(c *WriterConfig, source []plugins.Column, zone *time.Location) (*layout, error) {
 	l := &layout{config: c, zone: zone, source: source}
-	for _, step := range []func() error{l.matchColumns, l.findKey, l.findVersion, l.findCells, l.fixTarget} {
+	steps := []func() error{l.matchColumns, l.findKey, l.findVersion, l.findCells, l.fixTarget}
+	if c.writesVersions() {
+		steps = []func() error{l.matchVersions, l.findKey, l.fixTarget}
+	}
+	for _, step := range steps {
 		if err := step(); err != nil {
 			return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "match columns", Err: err}
 		}
@@ -57,6 +62,18 @@ func (l *layout) matchColumns() error {
 		l.specs[i].Index = &i
 	}
 	return nil
+}
+
+// matchVersions takes the four columns that a reader delivers in the mode of versions.
+func (l *layout) matchVersions() error {
+	if len(l.source) != 4 || l.source[1].Kind != plugins.KindString {
+		return fmt.Errorf("the mode %s needs four columns: row key, family:qualifier as text, timestamp and value", modeVersions)
+	}
+	l.specs = []WriterColumn{{Name: rowKeyName, Index: new(0)}}
+	l.column = &writeField{source: 1, column: unconverted(l.source[1])}
+	value, err := l.fieldOf(WriterColumn{Index: new(3)})
+	l.cells = []*writeField{value}
+	return cmp.Or(err, l.takeVersionFrom(2))
 }
 
 // sourceAt returns a column of the reader.
@@ -141,7 +158,10 @@ func (l *layout) bind(terms []keyTerm) (bound []keyTerm, err error) {
 		case t.md5 != nil:
 			t.md5, err = l.bind(t.md5)
 		case t.name != "":
-			t.field, err = l.textOf(t.name)
+			if t.field, err = l.textOf(t.name); err == nil && l.config.keyHasNoCells { // FlinkX, not ChunJun
+				kind := l.source[t.field.source].Kind
+				t.javaTime = kind == plugins.KindDatetime || kind == plugins.KindTimestamp
+			}
 		case t.part != nil && t.index >= 0:
 			t.field, err = l.fieldOf(WriterColumn{Index: &t.index, Type: t.part.Type, Binary: t.part.Binary})
 		case t.part != nil:
@@ -196,6 +216,10 @@ func (l *layout) findVersion() (err error) {
 	if err != nil {
 		return fmt.Errorf("versionColumn: %w", err)
 	}
+	return l.takeVersionFrom(index)
+}
+
+func (l *layout) takeVersionFrom(index int) (err error) {
 	spec := WriterColumn{Index: &index, Binary: new(false)}
 	switch c := l.source[index]; {
 	case isFloat(c.Kind), c.Kind == plugins.KindDecimal:
@@ -210,14 +234,20 @@ func (l *layout) findVersion() (err error) {
 func (l *layout) findCells() error {
 	seen := map[hbaseclient.Column]bool{}
 	for _, spec := range l.specs {
-		f, err := l.fieldOf(spec)
+		cell, err := l.config.cellOf(spec.Name)
+		if err != nil {
+			return err
+		}
+		fieldOf := l.fieldOf
+		if cell.IsFamily() {
+			fieldOf = l.familyField
+		}
+		f, err := fieldOf(spec)
 		if err != nil {
 			return err
 		}
 		inKey := slices.ContainsFunc(l.keyFields, func(k *writeField) bool { return k.source == f.source })
-		switch f.cell, err = l.config.cellOf(spec.Name); {
-		case err != nil:
-			return err
+		switch f.cell = cell; {
 		case inKey && (l.config.keyHasNoCells || isRowKeyColumn(spec)), f.cell == "" && (inKey || l.version != nil && l.version.source == f.source):
 		case f.cell == "":
 			return fmt.Errorf("column %q has no family: name it family:qualifier in the writer's column, or set family", spec.Name)
@@ -237,7 +267,7 @@ func (l *layout) findCells() error {
 // uses returns the fields of each of the reader's columns, cells first.
 func (l *layout) uses() [][]*writeField {
 	uses := make([][]*writeField, len(l.source))
-	for _, f := range slices.Concat(l.cells, l.keyFields, []*writeField{l.version}) {
+	for _, f := range slices.Concat(l.cells, l.keyFields, []*writeField{l.version, l.column}) {
 		if f != nil {
 			uses[f.source] = append(uses[f.source], f)
 		}
@@ -292,7 +322,11 @@ func (l *layout) versionZone() *time.Location {
 	return l.zone
 }
 
+// cellColumns returns the columns that are written, as far as the job names them.
 func (l *layout) cellColumns() []hbaseclient.Column {
+	if l.column != nil {
+		return nil
+	}
 	columns := make([]hbaseclient.Column, len(l.cells))
 	for i, f := range l.cells {
 		columns[i] = f.cell

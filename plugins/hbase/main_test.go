@@ -24,6 +24,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/proxy"
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
@@ -259,4 +260,29 @@ func (f fixture) read(t testing.TB, settings string) (rows []string) {
 		rows = append(rows, readSplit(t, r, split)...)
 	}
 	return rows
+}
+
+const keyAndValue = `"column": [{"name": "rowkey"}, {"name": "a:v"}]`
+
+// fatRows returns rows of 4 KiB, and their cells. A batch has 256 of them, an answer of a scan about 500.
+func fatRows(n int) (rows, cells []string) {
+	for i := range n {
+		key := fmt.Sprintf("%04d", i)
+		rows, cells = append(rows, key+"|"+strings.Repeat(key, 1024)), append(cells, key+" a:v="+strings.Repeat(key, 1024))
+	}
+	return rows, cells
+}
+
+func (f fixture) openKeyAndValue(t testing.TB) *writer {
+	t.Helper()
+	return f.open(t, keyAndValue, columnsOf(t, "k string; v string"))
+}
+
+// behindProxy returns the fixture with a proxy before the only region server.
+func (f fixture) behindProxy(t testing.TB) (fixture, *proxy.Proxy) {
+	t.Helper()
+	p, err := proxy.Listen(server(t).RegionServer)
+	must(t, err)
+	t.Cleanup(func() { p.Close() })
+	return f.through(func(string) string { return p.Addr() }), p
 }

@@ -18,7 +18,7 @@ var sample string
 func Plugin(find hbaseclient.Find) plugins.Plugin {
 	return plugins.Plugin{
 		Name:            "hbase",
-		Aliases:         []string{"hbase11x", "hbase14", "hbase2"},
+		Aliases:         []string{"hbase11x", "hbase20x", "hbase14", "hbase2"},
 		Summary:         "reads and writes tables of HBase",
 		Sample:          sample,
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{Mode: modeNormal} },

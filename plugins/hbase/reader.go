@@ -28,6 +28,7 @@ type reader struct {
 	typing           *textfile.Typing
 	scanner          *hbaseclient.Scanner
 	lastKey          []byte
+	scratch          plugins.Vector
 }
 
 var _ interface {
@@ -172,15 +173,21 @@ func (r *reader) fill(ctx context.Context, b *plugins.Batch) error {
 		case r.versions != nil:
 			r.versions.begin(row)
 		default:
-			r.endRow(b, size+len(b.Columns), r.appendRow(b, row.Key, values)) // a NULL takes memory, too
+			r.endRow(b, size+len(b.Columns), r.appendRow(b, row, values)) // a NULL takes memory, too
 		}
 	}
 	return nil
 }
 
-func (r *reader) appendRow(b *plugins.Batch, key []byte, values [][]byte) *plugins.RowError {
+func (r *reader) appendRow(b *plugins.Batch, row *hbaseclient.Row, values [][]byte) *plugins.RowError {
 	for i := range r.config.fields {
-		f, raw := &r.config.fields[i], key
+		f, raw := &r.config.fields[i], row.Key
+		if f.item != nil {
+			if refusal := f.decodeFamily(&b.Columns[i], &r.scratch, row.Cells); refusal != nil {
+				return refusal
+			}
+			continue
+		}
 		if f.cell != "" {
 			raw = values[r.numbers[i]]
 		} else if f.constant != nil {

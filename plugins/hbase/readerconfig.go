@@ -34,7 +34,7 @@ type ReaderConfig struct {
 
 // ReaderColumn is one column of a reader.
 type ReaderColumn struct {
-	Name   string  `json:"name" doc:"rowkey, or family:qualifier"`
+	Name   string  `json:"name" doc:"rowkey, family:qualifier, or family:* for all cells of a family"`
 	Type   string  `json:"type" doc:"string if not set"`
 	Binary *bool   `json:"binary" doc:"overrides binary for this column"`
 	Format string  `json:"format" doc:"pattern of a date, such as yyyyMMdd"`
@@ -77,6 +77,9 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	for i, column := range c.Column {
 		c.fields[i], err = c.fieldOf(column, i)
 		f.check(columnKey(i), err)
+		if cell := c.fields[i].cell; err == nil && cell != "" && !cell.IsFamily() && (cell.Qualifier() == "" || strings.HasSuffix(column.Name, "*")) {
+			f.warn(columnKey(i), "%s is the one cell with the qualifier %q; %s reads the whole family", column.Name, cell.Qualifier(), cell.WholeFamily())
+		}
 	}
 	c.Range.Start, c.Range.End = cmp.Or(c.Range.Start, c.Start), cmp.Or(c.Range.End, c.End)
 	c.Range.IsBinary = c.Range.IsBinary || c.IsBinaryKey
@@ -120,7 +123,7 @@ func (c *ReaderConfig) fieldOf(spec ReaderColumn, position int) (f readField, er
 		return f, errors.New("format needs the type date, datetime or timestamp")
 	}
 	switch {
-	case spec.Value != nil:
+	case spec.Value != nil && (*spec.Value != "" || spec.Name == "" || !c.isOld()): // user interfaces write "value": "" for a cell
 		f.column.Name = cmp.Or(spec.Name, fmt.Sprintf("c%d", position))
 		f.constant, f.binary, f.charset = append([]byte{}, *spec.Value...), false, textfile.Charset{}
 		return f, f.checkConstant()
@@ -131,7 +134,9 @@ func (c *ReaderConfig) fieldOf(spec ReaderColumn, position int) (f readField, er
 	if family, qualifier, ok := strings.Cut(spec.Name, ":"); ok && c.isOld() { // the manual of DataX has "info: age"
 		f.column.Name = strings.TrimSpace(family) + ":" + strings.TrimSpace(qualifier)
 	}
-	f.cell, err = hbaseclient.ParseColumn(f.column.Name)
+	if f.cell, err = parseColumn(f.column.Name, !c.isOld()); f.cell.IsFamily() && !c.readsVersions() {
+		err = f.asFamily()
+	}
 	return f, err
 }
 

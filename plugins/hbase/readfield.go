@@ -22,6 +22,7 @@ type readField struct {
 	emptyIsNull bool
 	charset     textfile.Charset
 	pattern     *textfile.DatePattern // nil for dates in the usual form
+	item        *readField            // of the cells, if the field is the JSON object of a family
 }
 
 func (f *readField) isRowKey() bool { return f.cell == "" && f.constant == nil }

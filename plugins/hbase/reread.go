@@ -42,11 +42,14 @@ type rereader struct {
 // RereadRun implements plugins.RunRereader.
 func (w *writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugins.RunReader, error) {
 	if !w.usesRunTime() {
-		return nil, fmt.Errorf("%w: with versionColumn the cells of the run cannot be told from others", plugins.ErrNotReadable)
+		return nil, fmt.Errorf("%w: with timestamps from the job the cells of the run cannot be told from others", plugins.ErrNotReadable)
 	}
 	l, err := newLayout(w.config, w.setup.Columns, w.setup.Zone)
 	if err != nil {
 		return nil, err
+	}
+	if slices.ContainsFunc(l.cellColumns(), hbaseclient.Column.IsFamily) {
+		return nil, fmt.Errorf("%w: the job writes a whole family", plugins.ErrNotReadable)
 	}
 	config := &ReaderConfig{Config: w.config.Config, SkipEmptyRows: true}
 	for _, cell := range append([]hbaseclient.Column{""}, l.cellColumns()...) {

@@ -1,6 +1,7 @@
 package hbase
 
 import (
+	"bytes"
 	"crypto/md5"
 	"encoding/hex"
 	"errors"
@@ -17,12 +18,20 @@ type keyTerm struct {
 	part  *KeyPart
 	index int
 	field *writeField
+	// javaTime says that the field is a time whose fraction has at least one digit and no other zeros at its end.
+	javaTime bool
 }
 
 // appendKey appends the key of a row whose fields are encoded.
 func appendKey(dst []byte, terms []keyTerm, row int) []byte {
 	for i := range terms {
 		switch t := &terms[i]; {
+		case t.javaTime:
+			whole, fraction, _ := bytes.Cut(t.field.encoded.Bytes(row), []byte("."))
+			if fraction = bytes.TrimRight(fraction, "0"); len(fraction) == 0 {
+				fraction = []byte("0")
+			}
+			dst = append(append(append(dst, whole...), '.'), fraction...)
 		case t.field != nil:
 			dst = append(dst, t.field.encoded.Bytes(row)...)
 		case t.md5 != nil:

@@ -2,9 +2,12 @@ package hbase
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hbaseclient"
 	"github.com/weft-hadoop/weft/plugins"
@@ -22,7 +25,7 @@ type versions struct {
 	rest []hbaseclient.Cell // of the current row
 	// The last cell that was delivered. resumedKey is its row if that was before Open.
 	resumedKey []byte
-	number     int
+	column     hbaseclient.Column
 	timestamp  int64
 }
 
@@ -65,15 +68,29 @@ func (v *versions) delivered() []readField {
 }
 
 // position names the last cell.
-func (v *versions) position() string { return fmt.Sprintf("%d %d", v.number, v.timestamp) }
+// A column that the job does not name has the number of its family, and its qualifier follows in hexadecimal.
+func (v *versions) position() string {
+	if number, named := v.cells.numbers[v.column]; named {
+		return fmt.Sprintf("%d %d", number, v.timestamp)
+	}
+	return fmt.Sprintf("%d %d %x", v.cells.numbers[v.column.WholeFamily()], v.timestamp, v.column.Qualifier())
+}
 
 // resume continues after a position in the row with this key. With an empty position it
 // starts at the next row.
 func (v *versions) resume(key []byte, position string) (err error) {
 	v.rest, v.resumedKey = nil, nil
-	if position != "" {
-		v.resumedKey = key
-		_, err = fmt.Sscan(position, &v.number, &v.timestamp)
+	if position == "" {
+		return nil
+	}
+	var number uint
+	if _, err = fmt.Sscan(position, &number, &v.timestamp); err != nil || number >= uint(len(v.cells.columns)) {
+		return errors.New("the position names no cell")
+	}
+	if v.resumedKey, v.column = key, v.cells.columns[number]; v.column.IsFamily() {
+		var qualifier []byte
+		qualifier, err = hex.DecodeString(position[strings.LastIndexByte(position, ' ')+1:])
+		v.column = v.column.With(string(qualifier))
 	}
 	return err
 }
@@ -81,8 +98,8 @@ func (v *versions) resume(key []byte, position string) (err error) {
 func (v *versions) begin(row *hbaseclient.Row) {
 	resumed := bytes.Equal(row.Key, v.resumedKey)
 	v.rest = slices.DeleteFunc(row.Cells, func(cell hbaseclient.Cell) bool {
-		number, wanted := v.cells.numbers[hbaseclient.Column(cell.Column)]
-		return !wanted || resumed && (number < v.number || number == v.number && cell.Timestamp >= v.timestamp)
+		_, wanted := v.cells.numberOf(&cell)
+		return !wanted || resumed && cmp.Or(compareColumns(hbaseclient.Column(cell.Column), v.column), cmp.Compare(v.timestamp, cell.Timestamp)) <= 0
 	})
 }
 
@@ -91,9 +108,14 @@ func (v *versions) hasMore() bool { return len(v.rest) > 0 }
 // appendNext appends the next cell of the current row to the columns of b.
 func (v *versions) appendNext(b *plugins.Batch, key []byte) (size int, refusal *plugins.RowError) {
 	cell := v.rest[0]
-	v.rest, v.number, v.timestamp = v.rest[1:], v.cells.numbers[hbaseclient.Column(cell.Column)], cell.Timestamp
-	f := &v.fields[v.number]
-	b.Columns[1].AppendString(f.column.Name)
+	number, _ := v.cells.numberOf(&cell)
+	f := &v.fields[number]
+	if v.rest, v.column, v.timestamp = v.rest[1:], f.cell, cell.Timestamp; f.cell.IsFamily() {
+		v.column = hbaseclient.Column(cell.Column)
+		b.Columns[1].AppendString(v.column.Family() + ":" + qualifierText(v.column.Qualifier()))
+	} else {
+		b.Columns[1].AppendString(f.column.Name)
+	}
 	b.Columns[2].AppendInt(cell.Timestamp)
 	if refusal = v.key.decode(&b.Columns[0], key); refusal == nil {
 		refusal = v.appendValue(&b.Columns[3], f, cell.Value)

@@ -17,6 +17,7 @@ type writeField struct {
 	column  plugins.Column
 	cell    hbaseclient.Column // "" if the field is no cell
 	binary  bool
+	base64  bool // of the members of a family
 	charset textfile.Charset
 
 	steps []*plugins.Converter

@@ -20,6 +20,7 @@ type writer struct {
 	encoder   encoder
 	timestamp int64 // of all cells, unless it comes from a column
 	puts      hbaseclient.Puts
+	cells     []rowCell
 	refused   plugins.Refusals
 	digests   digests
 	unitBytes int64
@@ -80,7 +81,11 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err != nil {
 		return nil, nil, err
 	}
-	err = client.CheckWrite(ctx, w.config.table, l.cellColumns())
+	columns := l.cellColumns()
+	if source, ok := w.setup.Peer.(*ReaderConfig); ok && w.config.writesVersions() {
+		columns = newCellIndex(source.fields).columns
+	}
+	err = client.CheckWrite(ctx, w.config.table, columns)
 	if w.config.Truncate && (err == nil || plugins.ReasonOf(err) == plugins.ReasonSpace) {
 		err = client.CheckTruncate(ctx, w.config.table)
 	}
@@ -107,7 +112,7 @@ func (w *writer) Open(_ context.Context, a plugins.Attempt) (_ *plugins.Manifest
 // row then adds no version, and a leftover process of this run cannot overwrite the rows of
 // a later run.
 func (w *writer) usesRunTime() bool {
-	return w.config.Version == Version{} && !w.setup.Planned.IsZero()
+	return w.config.Version == Version{} && !w.config.writesVersions() && !w.setup.Planned.IsZero()
 }
 
 func (w *writer) fixedTimestamp() (int64, error) {
@@ -153,13 +158,16 @@ func (w *writer) addRow(i int) {
 	if e.version != nil {
 		timestamp = e.timestamps[i]
 	}
-	for n, f := range e.cells {
-		if values := &e.stored.Columns[1+n]; !values.IsNull(i) {
-			w.puts.Add(key, f.cell, timestamp, values.Bytes(i))
-		}
+	cells, blamed, err := e.appendCells(w.cells[:0], i)
+	if w.cells = cells; err != nil {
+		blamed.refuse(&w.refused, i, plugins.RowConversion, err.Error())
+		return
 	}
-	if !w.puts.EndRow(i) {
-		w.refused.Add(plugins.RowError{Index: i, Code: plugins.RowNull, Cause: `all cells are NULL, and HBase cannot store a row key alone: set nullMode to "empty" to keep such rows`})
+	for _, cell := range cells {
+		w.puts.Add(key, cell.column, timestamp, cell.value)
+	}
+	if !w.puts.EndRow(i) { // DataX leaves such a row out
+		w.refused.Add(plugins.RowError{Index: i, Filtered: w.config.dialect == plugins.DialectDataX, Code: plugins.RowNull, Cause: `all cells are NULL, and HBase cannot store a row key alone: set nullMode to "empty" to keep such rows`})
 	}
 }
 

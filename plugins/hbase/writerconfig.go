@@ -29,7 +29,7 @@ type WriterConfig struct {
 	WAL             bool           `json:"walFlag" doc:"servers write their log before they answer"`
 	TTL             int64          `json:"ttl" doc:"milliseconds after which the written cells expire; the TTL of their family if not set"`
 	Truncate        bool           `json:"truncate" doc:"delete all rows of the table before the load"`
-	Mode            string         `json:"mode" doc:"only normal"`
+	Mode            string         `json:"mode" doc:"normal, or multiVersionFixedColumn: each row is one version of a cell"`
 	WriteBufferSize int64          `json:"writeBufferSize" weft:"ignored" doc:"weft sends each batch and waits for the result of each row"`
 
 	key []keyTerm
@@ -39,7 +39,7 @@ type WriterConfig struct {
 
 // WriterColumn is one column of a writer.
 type WriterColumn struct {
-	Name   string `json:"name" doc:"family:qualifier, or rowkey"`
+	Name   string `json:"name" doc:"family:qualifier, rowkey, or family:* for a JSON object of cells"`
 	Type   string `json:"type" doc:"that of the reader's column if not set"`
 	Binary *bool  `json:"binary" doc:"overrides binary for this column"`
 	Index  *int   `json:"index" doc:"the reader's column, from 0; the one at the same position if not set"`
@@ -103,8 +103,11 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	if c.NullMode = strings.ToLower(cmp.Or(c.NullMode, nullSkip)); c.NullMode != nullSkip && c.NullMode != nullEmpty {
 		f.fail("nullMode", "nullMode %q is not known: use skip or empty", c.NullMode)
 	}
-	if c.Mode != "" && !strings.EqualFold(c.Mode, modeNormal) {
-		f.fail("mode", "mode %q is not supported for a writer: use normal, with versionColumn for timestamps", c.Mode)
+	switch {
+	case c.writesVersions() && (len(c.Column) > 0 || c.key != nil || c.Version != Version{} || c.Family != ""):
+		f.fail("mode", "the mode %s takes row key, column and timestamp from each row: remove column, family, rowkeyColumn and versionColumn", modeVersions)
+	case c.Mode != "" && !strings.EqualFold(c.Mode, modeNormal) && !c.writesVersions():
+		f.fail("mode", "mode %q is not known: use %s or %s", c.Mode, modeNormal, modeVersions)
 	}
 	if c.TTL < 0 || c.TTL > maxTTL {
 		f.fail("ttl", "ttl is %d: write from 1 to %d milliseconds", c.TTL, int64(maxTTL))
@@ -115,11 +118,13 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	return f
 }
 
+func (c *WriterConfig) writesVersions() bool { return strings.EqualFold(c.Mode, modeVersions) }
+
 // cellOf returns the cell that a column's name means; "" if the name has no family.
 func (c *WriterConfig) cellOf(name string) (hbaseclient.Column, error) {
 	switch {
 	case strings.Contains(name, ":"):
-		return hbaseclient.ParseColumn(name)
+		return parseColumn(name, !c.isOld())
 	case c.Family == "":
 		return "", nil
 	}
@@ -178,6 +183,14 @@ func (c *WriterConfig) validateKey(f *findings) {
 		c.key, err = parseKeyExpression(parts[0].expression, c.dialect == plugins.DialectFlinkX)
 		f.check(setting, err)
 		return
+	case c.dialect == plugins.DialectFlinkX:
+		c.keyHasNoCells = len(c.RowKey) > 0
+		expression, err := c.keyExpressionOf(parts)
+		if err == nil {
+			c.key, err = parseKeyExpression(expression, true)
+		}
+		f.check(setting, err)
+		return
 	}
 	for i, part := range parts {
 		index, err := strconv.Atoi(cmp.Or(string(part.Index), "-1"))
@@ -188,9 +201,29 @@ func (c *WriterConfig) validateKey(f *findings) {
 		c.key = append(c.key, keyTerm{part: &parts[i], index: index})
 	}
 	if !slices.ContainsFunc(c.key, func(t keyTerm) bool { return t.index >= 0 }) {
-		f.fail(setting, "the row key has no column, so each row would replace the one before")
+		f.check(setting, errConstantKey)
 	}
 }
+
+// keyExpressionOf turns a list of parts into an expression, as FlinkX does. Their types have no effect.
+func (c *WriterConfig) keyExpressionOf(parts RowKey) (expression string, _ error) {
+	for _, part := range parts {
+		switch index, err := strconv.Atoi(cmp.Or(string(part.Index), "-1")); {
+		case err != nil || index < -1 || index >= len(c.Column):
+			return "", fmt.Errorf("index %s is none of the %d entries of column", part.Index, len(c.Column))
+		case index >= 0:
+			expression += "$(" + c.Column[index].Name + ")"
+		case part.Value != nil:
+			expression += string(*part.Value)
+		}
+	}
+	if !strings.Contains(expression, "$(") {
+		return "", errConstantKey
+	}
+	return expression, nil
+}
+
+var errConstantKey = errors.New("the row key has no column, so each row would replace the one before")
 
 var errNoRowKey = errors.New(`the row key is missing: set rowkeyColumn, such as "$(id)", or name a column rowkey`)
 
