@@ -26,7 +26,7 @@ type Column struct {
 	// JSONArray says that the text is JSON.
 	JSONArray bool `json:"json_array"`
 	// Mapping has further parameters of the field. DataX has some of them beside the name.
-	Mapping map[string]any `json:"mapping" weft:"alias=other_params,analyzer,norms,index_options,doc_values,eager_global_ordinals,ignore_above,fields,dynamic,dstFormat,tree,precision"`
+	Mapping map[string]any `json:"mapping" weft:"alias=other_params,analyzer,norms,index_options,doc_values,eager_global_ordinals,ignore_above,fields,dynamic,dstFormat"`
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -52,10 +52,6 @@ func (c *Column) UnmarshalJSON(data []byte) error {
 			}
 		case "analyzer", "norms", "index_options", "doc_values", "eager_global_ordinals", "ignore_above", "fields", "dynamic":
 			c.Mapping[key] = value.Value()
-		case "tree", "precision":
-			if c.Type == "geo_shape" {
-				c.Mapping[key] = value.Value()
-			}
 		case "dstFormat":
 			if c.Origin {
 				c.Format = value.Str

@@ -1,0 +1,5 @@
+//go:build !long
+
+package elasticsearch
+
+const defaultVersions = "opensearch2"

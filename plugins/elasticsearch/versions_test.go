@@ -1,5 +1,0 @@
-//go:build long
-
-package elasticsearch
-
-func init() { *versions = "opensearch2,elasticsearch8" }
