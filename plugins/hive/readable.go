@@ -60,6 +60,11 @@ func contains(c metastore.Column, isSearched func(*hivetype.Type) bool) bool {
 
 // keepReadable refuses to add files to a table after which Hive could not read it. A new table notes that its files are such.
 func (w *writer) keepReadable(d *definition, t *metastore.Table) error {
+	for _, key := range []string{"skip.header.line.count", "skip.footer.line.count"} {
+		if count := cmp.Or(t.Parameters[key], t.Storage.Parameters[key], "0"); count != "0" && d.Format.isTyped() && !d.isHive4 {
+			return w.fatal(plugins.ReasonConfig, "set the table's property to 0", "Hive 3 would skip rows of each %s file (%s)", d.Format.FileType, key)
+		}
+	}
 	beyond := w.beyondHive3(d)
 	if d.IsNew {
 		d.Properties = beyond

@@ -1,0 +1,55 @@
+package hive
+
+import (
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/rig"
+)
+
+func TestDefaultsAreThoseOfInsert(t *testing.T) {
+	inBothHives(t, func(t *testing.T, w *world) {
+		for _, stored := range []string{"ORC", "TEXTFILE"} {
+			w.query("DROP TABLE IF EXISTS t", `CREATE TABLE t (a string DEFAULT 'it\'s', id int, b bigint DEFAULT 5L, c date DEFAULT DATE'2020-01-02',
+				d double DEFAULT CAST(1.5 AS double), e boolean DEFAULT TRUE, f int DEFAULT 3 DISABLE, g int) PARTITIONED BY (p string) STORED AS `+stored,
+				"INSERT INTO t PARTITION (p='a') (id) VALUES (1)")
+			byHive := w.query("SELECT * FROM t")
+			w.move(w.lines(idAndP, "1|a"), w.side("t", nil))
+			w.want(w.query("SELECT * FROM t"), byHive[0], byHive[0])
+		}
+	})
+}
+
+func TestNotNull(t *testing.T) {
+	inHive3(t, func(t *testing.T, w *world) {
+		w.query("CREATE TABLE t (id int NOT NULL, a string) STORED AS ORC")
+		w.refused(w.try(w.lines("a string", "x"), w.side("t", nil)), `column "id" is NOT NULL`)
+		w.refused(w.try(w.lines("id int", "1", "NULL"), w.side("t", nil)), "dirty")
+		w.want(w.query("SELECT * FROM t"))
+	})
+}
+
+func TestTablesThatHiveCannotRead(t *testing.T) {
+	w := newWorld(t, cluster.Hive3)
+	check := func(table string, more params, warning string) {
+		t.Helper()
+		w.Run(t, rig.Call{Args: []string{"check", "--connect", jobOf(w.lines("id int", "1"), w.side(table, more)).File(t)}}).Want(t, 0, warning)
+	}
+	check("blank", params{"fileType": parquet, "column": []string{"order date"}}, `Hive cannot read column "order date"`)
+	zstd := params{"compress": "zstd"}
+	check("others", zstd, "Hive 3 cannot read")
+	w.move(w.lines("id int", "1"), w.side("others", zstd))
+	w.move(w.lines("id int", "2"), w.side("others", zstd))
+
+	w.move(w.lines("id int", "1"), w.side("t", nil))
+	w.refused(w.try(w.lines("id int", "2"), w.side("t", zstd)), "could no longer read", "SET TBLPROPERTIES ('orc.compress'='ZSTD')")
+	w.want(w.query("SELECT * FROM t"), "1")
+	w.query("ALTER TABLE t SET TBLPROPERTIES ('orc.compress'='ZSTD')")
+	w.move(w.lines("id int", "2"), w.side("t", zstd))
+
+	w.query("CREATE TABLE headed (id int) STORED AS PARQUET TBLPROPERTIES ('skip.header.line.count'='1')")
+	w.refused(w.try(w.lines("id int", "1"), w.side("headed", nil)), "skip.header.line.count")
+
+	w.query("CREATE TABLE wide (id int) TBLPROPERTIES ('serialization.encoding'='UTF-16')")
+	w.refused(w.try(w.lines("id int", "1"), w.side("wide", nil)), "serialization.encoding")
+}
