@@ -42,7 +42,7 @@ func unsupported(err error) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Err: err}
 }
 
-func open(r io.ReaderAt, size int64, _ fileformat.TypedOptions) (fileformat.TypedFile, error) {
+func open(r io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.TypedFile, error) {
 	f := &file{blocks: blocks{source: source{file: r, size: size}}}
 	f.in = bufio.NewReaderSize(&f.source, int(min(size+2*syncBytes, 512<<10)))
 	meta, err := f.readHeader()
@@ -58,6 +58,11 @@ func open(r io.ReaderAt, size int64, _ fileformat.TypedOptions) (fileformat.Type
 	root := f.schema.Root().ExpandReferences()
 	if len(root.Fields) == 0 {
 		return nil, unsupported(fmt.Errorf("the file has values of the type %s, and not records with fields", root.Type))
+	}
+	if schema, _ := o.Settings[TableSchema].(string); schema != "" {
+		if f.schema, root, err = resolve(f.schema, schema); err != nil {
+			return nil, unsupported(err)
+		}
 	}
 	_, isLegacy := meta["org.apache.spark.legacyDateTime"]
 	clock := hivetype.Clock{Zone: hivetype.WriterZone(meta["writer.time.zone"]), IsJulian: isLegacy || meta["writer.proleptic"] == "false"}

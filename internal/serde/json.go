@@ -20,6 +20,23 @@ type jsonLines struct {
 	fields [][]byte
 	// decimals rewrite the nested columns that have decimals; nil for other columns.
 	decimals []*hivetype.Appender
+	// projections are nil for columns without a struct.
+	projections []*hivetype.Projection
+	// keepsJSON makes Split return each value as it stands in the line.
+	keepsJSON bool
+}
+
+// NewJSONValues returns the format of JsonSerDe for a reader that converts values itself: its fields are JSON.
+// As in Hive, the key _col0 also means the first column.
+func NewJSONValues(names []string) RowFormat {
+	f := &jsonLines{places: map[string]int{}, fields: make([][]byte, len(names)), keepsJSON: true}
+	for i := range names {
+		f.places[fmt.Sprint("_col", i)] = i
+	}
+	for i, name := range names {
+		f.places[name] = i
+	}
+	return f
 }
 
 // NewJSON returns the format of JsonSerDe. Columns without a name are not read. With bytesAsText a
@@ -31,7 +48,7 @@ func NewJSON(columns []plugins.Column, bytesAsText bool) RowFormat {
 		if name != "" {
 			f.places[name] = i
 		}
-		f.decimals = append(f.decimals, nil)
+		f.decimals, f.projections = append(f.decimals, nil), append(f.projections, hivetype.NewProjection(c))
 		if values, err := hivetype.ValuesOf(c); err == nil && strings.Contains(c.Nested, "decimal") {
 			f.decimals[i] = hivetype.NewAppender(values)
 		}
@@ -60,10 +77,15 @@ func (f *jsonLines) Split(line []byte) ([][]byte, *plugins.RowError) {
 		if !ok {
 			i, ok = f.places[string(bytes.ToLower(name))]
 		}
+		if ok && !f.keepsJSON && f.projections[i] != nil {
+			value = f.projections[i].Apply(value)
+		}
 		switch {
 		case !ok:
 		case value[0] == 'n':
 			f.fields[i] = nil
+		case f.keepsJSON:
+			f.fields[i] = value
 		case f.bytesAsText && f.columns[i].Kind == plugins.KindBytes:
 			f.fields[i] = base64.StdEncoding.AppendEncode([]byte{}, hivetype.Unquote(value))
 		case f.decimals[i] != nil && f.decimals[i].Load(value) == nil:

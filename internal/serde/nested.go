@@ -23,6 +23,9 @@ type nested struct {
 	cursors   []*cursor
 	appenders []*hivetype.Appender
 
+	// keepsTexts takes the bytes of primitive values unchecked, and leaves out entries whose key is NULL.
+	keepsTexts bool
+
 	fields     [][]byte
 	text, leaf []byte
 }
@@ -48,6 +51,35 @@ func NewNested(columns []plugins.Column, text textfile.Format, collection, mapKe
 		f.cursors[i], f.appenders[i] = newCursor(values), hivetype.NewAppender(values)
 	}
 	return f, nil
+}
+
+// NewNestedTexts is NewNested for a reader that converts values itself. The fields have the types that OfTexts returns.
+func NewNestedTexts(columns []plugins.Column, text textfile.Format, collection, mapKey byte) (RowFormat, error) {
+	texts := make([]plugins.Column, len(columns))
+	for i, c := range columns {
+		texts[i] = OfTexts(c)
+	}
+	f, err := NewNested(texts, text, collection, mapKey)
+	if err == nil {
+		f.(*nested).keepsTexts = true
+	}
+	return f, err
+}
+
+// OfTexts returns a nested column with strings in place of its primitive types.
+func OfTexts(c plugins.Column) plugins.Column {
+	var replace func(*hivetype.Type)
+	replace = func(t *hivetype.Type) {
+		t.Value = plugins.Column{Kind: plugins.KindString}
+		for _, part := range t.Parts {
+			replace(part)
+		}
+	}
+	if t, err := hivetype.TypeOf(c); err == nil && c.Nested != "" {
+		replace(t)
+		c.Nested = t.String()
+	}
+	return c
 }
 
 // inner returns the level of the parts of a type that is at level.
@@ -138,16 +170,25 @@ func (f *nested) parse(v *hivetype.Values, text []byte, level int) error {
 		v.AppendNull()
 		return nil
 	case isLeaf:
-		f.leaf = f.appendUnescaped(f.leaf[:0], text)
+		if f.leaf = f.appendUnescaped(f.leaf[:0], text); f.keepsTexts {
+			v.Leaf.AppendBytes(f.leaf)
+			return nil
+		}
 		return v.ParseLeaf(f.leaf)
 	case v.Type.Nesting == hivetype.Struct:
 		v.Lengths = append(v.Lengths, 1)
 		return f.parseFields(v, text, level)
 	}
 	var count int32
-	for rest := text; rest != nil && len(text) > 0; count++ {
+	for rest := text; rest != nil && len(text) > 0; {
 		var element []byte
 		element, rest = f.cut(rest, level)
+		if f.keepsTexts && v.Type.Nesting == hivetype.Map {
+			if key, _ := f.cut(element, level+1); string(key) == f.Null {
+				continue
+			}
+		}
+		count++
 		if err := f.parseElement(v, element, level+1); err != nil {
 			return err
 		}

@@ -2,8 +2,8 @@ package typedfile
 
 import (
 	"slices"
-	"unicode/utf8"
 
+	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -16,18 +16,28 @@ type conversion struct {
 	declared, anyDigits *plugins.BatchConverter
 	dates               []dateTexts
 	times               []timeColumn
+	// casts has the Caster of each field that has one, and projections likewise.
+	casts       []Caster
+	projections []*hivetype.Projection
 	// original are the vectors of the chunk as the file returned them, for dirty rows.
 	original []plugins.Vector
 }
 
 // newConversion returns the conversion of columns of a file to as many fields.
 func (s *Source) newConversion(from []plugins.Column, fields []*Field) (c *conversion, err error) {
-	c = &conversion{from: from}
-	unlimited := slices.Clone(from)
+	c = &conversion{from: from, casts: make([]Caster, len(from)), projections: make([]*hivetype.Projection, len(from))}
+	limited, unlimited := slices.Clone(from), slices.Clone(from)
 	truncates := s.Options.Settings[truncateNanos] == true || plugins.RulesOf(s.Dialect, "") != ""
 	for i, f := range fields {
 		c.to = append(c.to, f.Column)
 		switch kind := from[i].Kind; {
+		case f.Cast != nil:
+			if c.casts[i], err = f.Cast(from[i]); err != nil {
+				return nil, err
+			}
+			limited[i], unlimited[i] = f.Column, f.Column
+		case from[i].Nested != "" && from[i].Nested != f.Nested:
+			c.projections[i] = hivetype.NewProjection(f.Column)
 		case kind == plugins.KindDecimal:
 			unlimited[i].Precision, unlimited[i].Scale = 0, 0
 		case kind == plugins.KindTime || kind == plugins.KindDatetime || kind == plugins.KindTimestamp:
@@ -40,7 +50,7 @@ func (s *Source) newConversion(from []plugins.Column, fields []*Field) (c *conve
 			c.dates = append(c.dates, dateTexts{name: f.Name, column: i, pattern: pattern})
 		}
 	}
-	if c.declared, err = plugins.NewBatchConverter(from, c.to, s.Zone); err == nil {
+	if c.declared, err = plugins.NewBatchConverter(limited, c.to, s.Zone); err == nil {
 		c.anyDigits, err = plugins.NewBatchConverter(unlimited, c.to, s.Zone)
 	}
 	return c, err
@@ -50,12 +60,17 @@ func (s *Source) newConversion(from []plugins.Column, fields []*Field) (c *conve
 func (c *conversion) apply(chunk *plugins.Batch, refused *plugins.Refusals) {
 	c.original = append(c.original[:0], chunk.Columns...)
 	converter := c.declared
+	refused.ResetFor(chunk)
 	for i := range chunk.Columns {
 		switch v := &chunk.Columns[i]; {
+		case c.casts[i] != nil:
+			c.casts[i].Convert(v, refused)
 		case v.Kind == plugins.KindDecimal && v.Text:
 			v.Text, converter = false, c.anyDigits
 		case (v.Kind == plugins.KindString || v.Kind == plugins.KindJSON) && c.to[i].Kind != plugins.KindBytes:
-			refuseInvalidUTF8(v, c.to[i].Name, refused)
+			if refuseInvalidUTF8(v, c.to[i].Name, refused); c.projections[i] != nil {
+				c.projections[i].ApplyToAll(v)
+			}
 		}
 	}
 	for i := range c.dates {
@@ -75,8 +90,7 @@ func (c *conversion) apply(chunk *plugins.Batch, refused *plugins.Refusals) {
 
 // refuseInvalidUTF8 checks all texts at once, and single ones only if that fails.
 func refuseInvalidUTF8(v *plugins.Vector, column string, refused *plugins.Refusals) {
-	splitsRune := func(at int32) bool { return int(at) < len(v.Data) && !utf8.RuneStart(v.Data[at]) }
-	if utf8.Valid(v.Data) && !slices.ContainsFunc(v.Offsets, splitsRune) {
+	if hivetype.IsUTF8(v) {
 		return
 	}
 	for i := range v.Len() {

@@ -128,7 +128,7 @@ func (w *writer) writableFormat(t *metastore.Table) (format, error) {
 	case f.HeaderLines > 1, f.HeaderLines == 1 && f.Rows == jsonRows:
 		why = "Hive would skip the first rows of each file (skip.header.line.count)"
 	default:
-		return f, nil
+		return f, w.refuseWriting(t, f)
 	}
 	return f, w.fatal(plugins.ReasonConfig, "", "%s; %s", why, loadDetour(t))
 }

@@ -40,6 +40,16 @@ func copyStatement(t *metastore.Table) string {
 // readDetour says how to get the rows of a table that weft cannot read.
 func readDetour(t *metastore.Table) string { return "read a copy that Hive makes: " + copyStatement(t) }
 
+// sparkDetour says how to use a table of Spark, of which Hive shows no rows.
+func sparkDetour(t *metastore.Table, provider string) string {
+	detour := fmt.Sprintf("Hive cannot read it either: read a copy that Spark makes, with TIMESTAMP in place of TIMESTAMP_NTZ: CREATE TABLE %s STORED AS PARQUET AS SELECT * FROM %s",
+		quoteTable(t, "_copy"), quoteTable(t, ""))
+	if path := t.Storage.Parameters["path"]; path != "" && slices.Contains([]string{orc, parquet, avro}, provider) {
+		return fmt.Sprintf(`%s; or use its folder with the hdfs plugin: "path": %q, "fileType": %q`, detour, path, provider)
+	}
+	return detour
+}
+
 // loadDetour says how to fill a table that weft cannot write.
 func loadDetour(t *metastore.Table) string {
 	return fmt.Sprintf("load %s_load instead, and run in Hive: INSERT INTO %s SELECT * FROM %s", t, quoteTable(t, ""), quoteTable(t, "_load"))

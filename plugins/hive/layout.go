@@ -1,132 +1,41 @@
 package hive
 
 import (
-	"context"
-	"fmt"
-	"io"
+	"cmp"
+	"maps"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
-	"github.com/weft-hadoop/weft/internal/filesource"
-	"github.com/weft-hadoop/weft/internal/tablefiles"
-	"github.com/weft-hadoop/weft/internal/textfile"
-	"github.com/weft-hadoop/weft/internal/typedfile"
+	"github.com/weft-hadoop/weft/internal/hivetype"
+	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// layout is how the files of a partition were written.
+// layout is how Hive reads the files of a partition. It is stored in splits.
 type layout struct {
 	Format format `json:"format"`
-	// Columns are in the order of the partition, and have the names that the table has now.
+	// Columns are the table's names for the columns of the partition. The table's other columns are NULL.
 	Columns []string `json:"columns"`
+	// Stored are the partition's own names and types of Columns, for lines.
+	Stored  []metastore.Column `json:"stored,omitempty"`
+	Reading reading            `json:"reading,omitzero"`
+}
+
+// reading has the settings that only the reader needs.
+type reading struct {
+	// Hive is 3 or 4. Splits of older versions of weft have 0.
+	Hive           int    `json:"hive"`
+	TimeFormats    string `json:"timeFormats,omitempty"`
+	ShortBooleans  bool   `json:"shortBooleans,omitempty"`
+	RawBytes       bool   `json:"rawBytes,omitempty"`
+	EmptyLineIsRow bool   `json:"emptyLineIsRow,omitempty"`
+	// CaseMatters says that Hive misses a name in a file that differs only in case.
+	CaseMatters bool   `json:"caseMatters,omitempty"`
+	AvroSchema  string `json:"avroSchema,omitempty"`
 }
 
 func (l layout) equal(m layout) bool {
-	return l.Format == m.Format && slices.Equal(l.Columns, m.Columns)
-}
-
-// renamed returns the present names of old columns. A column was renamed if its name is gone and a new
-// name stands in its place.
-func renamed(old, present []string) []string {
-	names := slices.Clone(old)
-	for i := range min(len(old), len(present)) {
-		if old[i] != present[i] && !slices.Contains(present, old[i]) && !slices.Contains(old, present[i]) {
-			names[i] = present[i]
-		}
-	}
-	return names
-}
-
-// newDecoder returns the decoder of a layout and the columns that it reads.
-func (r *reader) newDecoder(ctx context.Context, l layout, keys []string) (fileformat.Decoder, []plugins.Column, error) {
-	hasNames := l.Format.isTyped() || l.Format.Rows == jsonRows
-	columns := slices.DeleteFunc(slices.Clone(r.columns), func(c plugins.Column) bool {
-		return slices.Contains(keys, c.Name) || !hasNames && !slices.Contains(l.Columns, c.Name)
-	})
-	if l.Format.isTyped() {
-		decoder, err := r.typedDecoder(l, columns)
-		return decoder, columns, err
-	}
-	c := tablefiles.NewReaderConfig()
-	l.Format.configure(&c.Place, r.Address)
-	c.Path, c.HeaderLines, c.MissingColumns = tablefiles.Paths{"/"}, l.Format.HeaderLines, "null" // splits name the files
-	for at, column := range columns {
-		if !hasNames {
-			at = slices.Index(l.Columns, column.Name)
-		}
-		c.Column = append(c.Column, textfile.ColumnSpec{Name: column.Name, Type: column.SourceType, Index: at})
-	}
-	if len(columns) == 0 { // the lines are only counted, by a constant
-		columns, c.Column = []plugins.Column{{Kind: plugins.KindString}}, []textfile.ColumnSpec{{Name: "line", Value: new(string)}}
-	}
-	if err := r.valid(c); err != nil {
-		return nil, nil, err
-	}
-	setup := r.setup
-	setup.Columns, setup.Dialect = columns, plugins.DialectNative
-	files, err := tablefiles.NewReader(c, setup, r.find)
-	if err != nil {
-		return nil, nil, err
-	}
-	decoder, err := files.NewDecoder(ctx)
-	return decoder, columns, err
-}
-
-func (r *reader) typedDecoder(l layout, columns []plugins.Column) (fileformat.Decoder, error) {
-	typed, hint, err := typedfile.Find(l.Format.FileType)
-	if err != nil {
-		return nil, r.fatal(plugins.ReasonConfig, hint, "%w", err)
-	}
-	renaming := *typed
-	renaming.Open = func(raw io.ReaderAt, size int64, o fileformat.TypedOptions) (fileformat.TypedFile, error) {
-		file, err := typed.Open(raw, size, o)
-		if err != nil {
-			return nil, err
-		}
-		return l.rename(file)
-	}
-	fields := make([]typedfile.Field, len(columns))
-	for i, c := range columns {
-		fields[i] = typedfile.Field{Column: c, In: c.Name, Index: 1 << 30} // never found by position
-	}
-	source := &typedfile.Source{TypedFormat: &renaming, Options: fileformat.TypedOptions{Zone: r.setup.Zone}, Zone: r.setup.Zone, MissingIsNull: true}
-	source.Options.Settings = map[string]any{"truncateNanos": r.config.TruncateNanos}
-	if l.Format.IsProleptic {
-		source.Options.Settings["prolepticDefault"] = true
-	}
-	return source.NewDecoder(fields), nil
-}
-
-// renamedFile is a file whose columns have the names of the table.
-type renamedFile struct {
-	fileformat.TypedFile
-	columns []plugins.Column
-}
-
-// Columns implements fileformat.TypedFile.
-func (f renamedFile) Columns() []plugins.Column { return f.columns }
-
-// rename refuses a file that has no column of the table: all its rows would be NULL.
-func (l layout) rename(file fileformat.TypedFile) (fileformat.TypedFile, error) {
-	columns := slices.Clone(file.Columns())
-	names := make([]string, len(columns))
-	for i, c := range columns {
-		names[i] = strings.ToLower(c.Name)
-	}
-	if l.Format.ByPosition {
-		copy(names, l.Columns)
-	} else if l.Format.followsRenames() {
-		names = renamed(names, l.Columns)
-	}
-	if len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return slices.Contains(l.Columns, name) }) {
-		return nil, filesource.Fatal(plugins.ReasonSchema, "", "move the file out of the table",
-			fmt.Errorf("the file has none of the table's columns; it has %.300s", strings.Join(names, ", ")))
-	}
-	for i := range columns {
-		columns[i].Name = names[i]
-	}
-	return renamedFile{file, columns}, nil
+	return l.Format == m.Format && l.Reading == m.Reading && slices.Equal(l.Columns, m.Columns) && slices.Equal(l.Stored, m.Stored)
 }
 
 // intern returns the place of a layout in a list, and adds it if it is new.
@@ -136,4 +45,101 @@ func intern(list *[]layout, l layout) int {
 	}
 	*list = append(*list, l)
 	return len(*list) - 1
+}
+
+// layoutOf returns the layout of a partition. site has the values of metastore.SiteKeys.
+func (r *reader) layoutOf(t *table, name string, partition *metastore.Partition, site properties) (l layout, err error) {
+	if properties(partition.Parameters).isTrue("is_archived") {
+		return l, r.fatal(plugins.ReasonConfig, "", "partition %s is in an archive (is_archived), which is not supported; %s", name, readDetour(t.Table))
+	}
+	s := partition.Storage
+	s.Parameters = properties{}
+	maps.Copy(s.Parameters, partition.Storage.Parameters)
+	maps.Copy(s.Parameters, partition.Parameters)
+	if l.Format, err = r.formatOf(t.Table, s, readDetour(t.Table)); err != nil {
+		return l, err
+	}
+	p := propertiesOf(t.Table, s)
+	l.Columns, l.Reading.Hive = namesOf(t.Storage.Columns), 3
+	if t.IsOfHive4() {
+		l.Reading.Hive = 4
+	}
+	switch l.Format.FileType {
+	case orc:
+		l.followORC(p, site)
+		return l, nil
+	case avro:
+		l.Reading.AvroSchema, l.Reading.CaseMatters = t.avroSchema, t.avroSchema == ""
+		return l, nil
+	}
+	// Hive reads the columns that the partition has, and gives them to those of the table by position.
+	own := s.Columns
+	if len(own) == 0 {
+		own = t.Storage.Columns
+	}
+	if l.Columns = l.Columns[:min(len(own), len(l.Columns))]; l.Format.FileType == parquet {
+		return l, nil
+	}
+	for _, c := range own {
+		l.Stored = append(l.Stored, metastore.Column{Name: c.Name, Type: c.Type})
+	}
+	if l.Format.parsesTexts() && hasType(own, plugins.KindDatetime) {
+		l.Reading.TimeFormats = p[timestampFormats]
+	}
+	l.Reading.ShortBooleans, l.Reading.EmptyLineIsRow = site.isTrue(metastore.ShortBooleans), t.IsOfHive4() && p.isTrue("text.null.empty.line")
+	l.Reading.RawBytes = l.Format.Binary == "text" || l.Format.Rows == "" && t.IsOfHive4() && p.isFalse(decodesBase64)
+	return l, nil
+}
+
+// followORC sets how columns are found, and the calendar. Hive 3 goes by name and has only the Gregorian calendar. Hive 4 goes by position.
+func (l *layout) followORC(table, site properties) {
+	p := properties{metastore.ORCByPosition: table[metastore.ORCByPosition], metastore.ORCProleptic: "true"}
+	if l.Reading.Hive == 4 {
+		p = properties{metastore.ORCByPosition: "true"}
+	}
+	p[metastore.ORCByPosition] = cmp.Or(site[metastore.ORCByPosition], p[metastore.ORCByPosition])
+	p[metastore.ORCProleptic] = cmp.Or(table[metastore.ORCProleptic], site[metastore.ORCProleptic], p[metastore.ORCProleptic])
+	p[metastore.ORCCaseSensitive] = cmp.Or(site[metastore.ORCCaseSensitive], table[metastore.ORCCaseSensitive])
+	l.Format.ByPosition, l.Format.IsProleptic = p.isTrue(metastore.ORCByPosition), p.isTrue(metastore.ORCProleptic)
+	l.Reading.CaseMatters = !p.isFalse(metastore.ORCCaseSensitive)
+}
+
+// newDecoder returns the decoder of a layout and the columns that it reads.
+func (r *reader) newDecoder(l layout, keys []string) (fileformat.Decoder, []plugins.Column, error) {
+	columns := slices.DeleteFunc(slices.Clone(r.columns), func(c plugins.Column) bool {
+		isOlder := l.Reading.Hive == 0 && (l.Format.isTyped() || l.Format.Rows == jsonRows) // it lists only the names of the partition
+		return slices.Contains(keys, c.Name) || !isOlder && !slices.Contains(l.Columns, c.Name)
+	})
+	rules := &hivetype.Rules{IsHive3: l.Reading.Hive == 3, Zone: r.setup.Zone, ShortBooleans: l.Reading.ShortBooleans, RawBytes: l.Reading.RawBytes || l.Format.Binary == "text",
+		InvalidAsNull: r.config.InvalidAsNull, TruncateNanos: r.config.TruncateNanos}
+	var err error
+	if rules.TimeFormats, err = hivetype.ParseTimeFormats(l.Reading.TimeFormats); err != nil && r.readsTimes() {
+		return nil, nil, r.fatal(plugins.ReasonConfig, `read the times as texts: {"name": "...", "type": "string"}`,
+			"the property %s=%q is not supported: %w", timestampFormats, l.Reading.TimeFormats, err)
+	}
+	var decoder fileformat.Decoder
+	if l.Format.isTyped() {
+		decoder, err = r.typedDecoder(l, columns, rules)
+	} else {
+		decoder, columns, err = r.lineDecoder(l, columns, rules)
+	}
+	return decoder, columns, err
+}
+
+func (r *reader) readsTimes() bool {
+	return slices.ContainsFunc(r.columns, func(c plugins.Column) bool {
+		return hasType([]metastore.Column{{Type: c.SourceType}}, plugins.KindDatetime)
+	})
+}
+
+// declared returns a column with the length that the table declares. isOfJob says that the job chose the
+// type instead; then weft's own rules convert the values.
+func (r *reader) declared(c plugins.Column) (_ plugins.Column, isOfJob bool) {
+	if slices.ContainsFunc(r.config.Column, func(given Column) bool { return given.Name == c.Name && given.Type != "" }) {
+		return c, true
+	}
+	if full, err := hivetype.Parse(c.SourceType); err == nil {
+		c.Length = full.Length
+	}
+	return c, false
 }

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"strings"
 
 	"golang.org/x/sync/errgroup"
 
@@ -36,8 +37,8 @@ var (
 func newReader(config *ReaderConfig, setup plugins.Setup, w warehouse) *reader {
 	r := &reader{warehouse: w, config: config, setup: setup}
 	r.columns = setup.Columns
-	r.newFiles = func(ctx context.Context, layout int) (fileReader, error) {
-		decoder, columns, err := r.newDecoder(ctx, r.split.Layouts[layout], r.split.Keys)
+	r.newFiles = func(_ context.Context, layout int) (fileReader, error) {
+		decoder, columns, err := r.newDecoder(r.split.Layouts[layout], r.split.Keys)
 		return fileReader{filesource.NewReader(r.source(setup.Run), func(context.Context) (fileformat.Decoder, error) { return decoder, nil }), columns}, err
 	}
 	return r
@@ -54,21 +55,18 @@ func (r *reader) Close() error {
 
 // Describe implements plugins.Describer.
 func (r *reader) Describe(ctx context.Context) (columns []plugins.Column, _ error) {
-	err := r.askAbout(ctx, func(_ *metastore.Client, t *metastore.Table) (err error) {
-		columns, err = r.columnsOf(t)
+	err := r.askAbout(ctx, func(_ *metastore.Client, stored *metastore.Table) error {
+		t, err := r.readable(ctx, stored)
+		if err == nil {
+			columns, err = r.columnsOf(t)
+		}
 		return err
 	})
 	return columns, err
 }
 
 // columnsOf returns the columns that the job reads.
-func (r *reader) columnsOf(t *metastore.Table) ([]plugins.Column, error) {
-	if err := r.refuseSpecial(t, readDetour(t)); err != nil {
-		return nil, err
-	}
-	if len(t.Storage.Columns) == 0 {
-		return nil, r.fatal(plugins.ReasonSchema, "", "the metastore does not know its columns; %s", readDetour(t))
-	}
+func (r *reader) columnsOf(t *table) ([]plugins.Column, error) {
 	all := slices.Concat(t.Storage.Columns, t.PartitionKeys)
 	names := namesOf(all)
 	if r.config.Column != nil {
@@ -92,7 +90,7 @@ func (r *reader) columnsOf(t *metastore.Table) ([]plugins.Column, error) {
 			return nil, r.fatal(plugins.ReasonSchema, "leave it out of the column list", "%w", err)
 		}
 		if c.Name = name; c.Kind == plugins.KindString {
-			c.Length = 0 // files may hold longer texts than the table declares
+			c.Length = 0 // see declared
 		}
 		columns[i] = c
 	}
@@ -155,12 +153,19 @@ func (f format) codecOf(name string) (string, error) {
 	if f.FileType != text {
 		return "", nil
 	}
+	if strings.HasSuffix(strings.ToLower(name), ".zip") {
+		return "", fmt.Errorf("%s is a zip archive, which Hive cannot read: unpack it", name)
+	}
 	codec, err := textfile.CodecOf(name)
 	return string(codec), err
 }
 
 // choose adds the partitions that pass the filter to l.
-func (r *reader) choose(ctx context.Context, client *metastore.Client, t *metastore.Table, l *listing) error {
+func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *metastore.Table, l *listing) error {
+	t, err := r.readable(ctx, stored)
+	if err != nil {
+		return err
+	}
 	columns, err := r.columnsOf(t)
 	if err != nil {
 		return err
@@ -172,7 +177,7 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, t *metast
 	if err != nil {
 		return r.fatal(plugins.ReasonConfig, filterHint, "partitionFilter: %w", err)
 	}
-	names, err := partitionNames(ctx, client, t)
+	names, err := partitionNames(ctx, client, t.Table)
 	if err != nil {
 		return err
 	}
@@ -180,26 +185,19 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, t *metast
 	names = slices.DeleteFunc(names, func(name string) bool { return passes(canonicalValues(t.PartitionKeys, name)) != yes })
 	slices.Sort(names)
 	for some := range slices.Chunk(names, metastore.PartitionsPerCall) { // a partition with its columns is large
-		stored, err := partitionsOf(ctx, client, t, some)
+		partitions, err := partitionsOf(ctx, client, t.Table, some)
 		if err != nil {
 			return err
 		}
-		if len(stored) != len(some) {
+		if len(partitions) != len(some) {
 			return r.fatal(plugins.ReasonChanged, "start the job again", "partitions were dropped while the run was planned")
 		}
-		for _, name := range slices.Sorted(maps.Keys(stored)) {
-			s := stored[name].Storage
-			own := layout{Columns: namesOf(s.Columns)}
-			if len(own.Columns) == 0 {
-				own.Columns = namesOf(t.Storage.Columns)
-			}
-			if own.Format, err = r.formatOf(t, s, readDetour(t)); err != nil {
+		for _, name := range slices.Sorted(maps.Keys(partitions)) {
+			own, err := r.layoutOf(t, name, partitions[name], client.Site())
+			if err != nil {
 				return err
 			}
-			if own.Format.followsRenames() {
-				own.Columns = renamed(own.Columns, namesOf(t.Storage.Columns))
-			}
-			l.partitions = append(l.partitions, &listedPartition{name: name, location: s.Location, layout: intern(&l.layouts, own)})
+			l.partitions = append(l.partitions, &listedPartition{name: name, location: partitions[name].Storage.Location, layout: intern(&l.layouts, own)})
 		}
 	}
 	return nil
@@ -229,5 +227,5 @@ func (r *reader) Check(ctx context.Context) []plugins.Finding {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "table",
 			Text: fmt.Sprintf("%d folders do not exist and give no rows, such as %s", len(missing), missing[0])})
 	}
-	return found
+	return append(found, r.checkInstants(ctx, l)...)
 }

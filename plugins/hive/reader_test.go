@@ -25,7 +25,9 @@ func TestPartitionsAsTheyWereWritten(t *testing.T) {
 		present := w.lines("added int, id bigint, a string", "7|5000000000|x")
 		w.move(present, w.side("t", params{"partition": "p=new"}), "--run-id", "elsewhere")
 		w.Weft(t, "verify", "elsewhere", "--state-dir", w.state).Want(t, 0)
-		w.want(w.read("t", nil), "1|b|a|c|NULL|text", "1|b|a|c|NULL|orc", "1|b|a|NULL|NULL|parquet", "5000000000|NULL|x|NULL|7|new")
+		orcRow := map[cluster.HiveVersion]string{cluster.Hive3: "1|b|a|NULL|NULL|orc", cluster.Hive4: "1|a|b|c|NULL|orc"}[w.hive.Version]
+		w.want(w.query("SELECT * FROM t WHERE p IN ('text', 'orc')"), "1|a|b|c|NULL|text", orcRow)
+		w.want(w.read("t", nil), "1|a|b|c|NULL|text", orcRow, "1|b|a|NULL|NULL|parquet", "5000000000|NULL|x|NULL|7|new")
 		w.want(w.read("t", params{"column": []string{"P"}, "partitionFilter": "p > 'new'"}), "orc", "parquet", "text")
 		w.want(w.read("t", params{"partitionFilter": "p = 'none'"}))
 

@@ -20,7 +20,7 @@ func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 	}
 	splitters := make([]filesource.Splitter, len(l.layouts))
 	for i, layout := range l.layouts {
-		decoder, _, err := r.newDecoder(ctx, layout, l.keys)
+		decoder, _, err := r.newDecoder(layout, l.keys)
 		if err != nil {
 			return nil, err
 		}

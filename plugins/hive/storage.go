@@ -3,7 +3,6 @@ package hive
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -53,47 +52,35 @@ type format struct {
 // isTyped says that the files name their columns and types.
 func (f format) isTyped() bool { return f.FileType != text && f.FileType != sequence }
 
-// followsRenames says that Hive still finds the values of a column that was renamed.
-func (f format) followsRenames() bool {
-	return f.ByPosition || f.FileType == orc || !f.isTyped() && f.Rows != jsonRows
-}
-
 func simpleName(class string) string { return class[strings.LastIndexByte(class, '.')+1:] }
+
+// fileTypes has the file type of each input format.
+var fileTypes = map[string]string{"TextInputFormat": text, "SequenceFileInputFormat": sequence, "OrcInputFormat": orc,
+	"MapredParquetInputFormat": parquet, "DeprecatedParquetInputFormat": parquet, "AvroContainerInputFormat": avro}
 
 // formatOf returns the format of a table, or of one of its partitions.
 func (w *warehouse) formatOf(t *metastore.Table, s metastore.Storage, detour string) (format, error) {
-	p := map[string]string{}
-	maps.Copy(p, s.Parameters)
-	maps.Copy(p, t.Parameters) // they win in Hive, too
-	isSet := func(key string) bool { return strings.EqualFold(p[key], "true") }
+	p := propertiesOf(t, s)
 	refuse := func(what string) (format, error) {
 		return format{}, w.fatal(plugins.ReasonConfig, "", "%s is not supported; %s", what, detour)
 	}
-	f := format{FileType: text}
-	switch simpleName(s.InputFormat) {
-	case "OrcInputFormat":
-		const proleptic = "orc.proleptic.gregorian.default"
-		p[proleptic] = cmp.Or(p[proleptic], hadoopconfig.Flatten(w.HadoopConfig)[proleptic])
-		return format{FileType: orc, IsProleptic: isSet(proleptic), ByPosition: isSet("orc.force.positional.evolution")}, nil
-	case "MapredParquetInputFormat", "DeprecatedParquetInputFormat":
-		return format{FileType: parquet, ByPosition: isSet("parquet.column.index.access")}, nil
-	case "AvroContainerInputFormat":
-		return format{FileType: avro}, nil
-	case "SequenceFileInputFormat":
-		f.FileType = sequence
-	case "TextInputFormat":
-	default:
+	f := format{FileType: fileTypes[simpleName(s.InputFormat)]}
+	var what string
+	if f.FileType == "" {
 		return refuse("the input format " + s.InputFormat)
 	}
-	for key, usual := range map[string]string{"skip.footer.line.count": "0", "serialization.last.column.takes.rest": "false",
-		"textinputformat.record.delimiter": "\n", "hive.serialization.decode.binary.as.base64": "true"} {
-		if !strings.EqualFold(cmp.Or(p[key], usual), usual) {
-			return refuse(fmt.Sprintf("the property %s=%q", key, p[key]))
-		}
+	f.HeaderLines, what = headerLines(t, f.FileType)
+	if what = cmp.Or(what, p.firstUnsupported(f.FileType)); what != "" {
+		return refuse(what)
 	}
-	var err error
-	if f.HeaderLines, err = strconv.Atoi(cmp.Or(p["skip.header.line.count"], "0")); err != nil {
-		return refuse(fmt.Sprintf("the property skip.header.line.count=%q", p["skip.header.line.count"]))
+	switch f.FileType {
+	case orc:
+		p[metastore.ORCProleptic] = cmp.Or(p[metastore.ORCProleptic], hadoopconfig.Flatten(w.HadoopConfig)[metastore.ORCProleptic])
+		return format{FileType: orc, IsProleptic: p.isTrue(metastore.ORCProleptic), ByPosition: p.isTrue(metastore.ORCByPosition)}, nil
+	case parquet:
+		return format{FileType: parquet, ByPosition: tableProperties(t).isTrue("parquet.column.index.access")}, nil
+	case avro:
+		return f, nil
 	}
 	switch serde := simpleName(s.Serializer); {
 	case serde == "LazySimpleSerDe", serde == "MultiDelimitSerDe":
@@ -101,7 +88,7 @@ func (w *warehouse) formatOf(t *metastore.Table, s metastore.Storage, detour str
 		f.Collection = cmp.Or(p["collection.delim"], p["colelction.delim"], "2") // Hive 2 spells it so
 		f.MapKey, f.Encoding = cmp.Or(p["mapkey.delim"], "3"), p["serialization.encoding"]
 		if escape, ok := p["escape.delim"]; ok {
-			f.Escape, f.EscapeCRLF = cmp.Or(escape, `\`), isSet("serialization.escape.crlf")
+			f.Escape, f.EscapeCRLF = cmp.Or(escape, `\`), p.isTrue("serialization.escape.crlf")
 		}
 		var ok bool
 		if f.Null, ok = p["serialization.null.format"]; !ok {
@@ -109,6 +96,9 @@ func (w *warehouse) formatOf(t *metastore.Table, s metastore.Storage, detour str
 		}
 	case serde == "OpenCSVSerde":
 		f.Rows, f.Delimiter, f.Quote, f.Escape = csvRows, p["separatorChar"], p["quoteChar"], p["escapeChar"]
+		if t.IsOfHive4() { // Hive 3 ignores it
+			f.Encoding = p["serialization.encoding"]
+		}
 	case serde == "JsonSerDe" && strings.HasPrefix(s.Serializer, "org.apache."):
 		f.Rows = jsonRows
 		if !t.IsOfHive4() || strings.Contains(s.Serializer, "hcatalog") || strings.EqualFold(p["json.binary.format"], "rawstring") {
@@ -175,9 +165,9 @@ func (w *warehouse) refuseSpecial(t *metastore.Table, detour string) error {
 	case t.Parameters["storage_handler"] != "":
 		what = "it is stored by " + t.Parameters["storage_handler"]
 	case !slices.Contains([]string{"", "hive", orc, parquet, avro}, provider):
-		what = "it is stored by " + provider
+		what, detour = "it is stored by "+provider, sparkDetour(t, provider)
 	case strings.HasSuffix(t.Storage.Location, "__PLACEHOLDER__"):
-		what = "the metastore does not know its columns"
+		what, detour = "only Spark knows its columns", sparkDetour(t, provider)
 	default:
 		return nil
 	}

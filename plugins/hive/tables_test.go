@@ -129,8 +129,8 @@ func (r *randomTable) newType(depth int) string {
 			}
 			return "map<" + pick(r, "string", "int") + "," + r.newType(depth+1) + ">"
 		}
-		return fmt.Sprintf("struct<a:%s,%s:%s>", r.newType(depth+1), pick(r, "b", "userId"), r.newType(depth+1))
-	case depth == 0 && r.kind == text && r.oneIn(15):
+		return fmt.Sprintf("struct<a:%s,%s:%s>", r.newType(depth+1), pick(r, "b", "b", "b", "userId"), r.newType(depth+1))
+	case depth == 0 && r.kind == text && r.isHive4 && r.oneIn(15): // Hive 3 shows 1970 for them after ALTER TABLE
 		return localZoneType
 	}
 	return pick(r, "string", "string", "string", "int", "int", "tinyint", "smallint", "bigint", "float", "double", "boolean",

@@ -1,0 +1,165 @@
+package hivetype
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// TimeFormat is an entry of the property timestamp.formats: "millis", or a pattern of Java.
+type TimeFormat struct {
+	isMillis bool
+	parts    []timePart
+}
+
+// timePart is a run of one letter of a pattern, or with letter 0 a literal.
+type timePart struct {
+	letter  byte
+	width   int
+	literal string
+}
+
+// ParseTimeFormats reads the property. Commas separate the formats, unless a backslash stands before them.
+func ParseTimeFormats(property string) (formats []*TimeFormat, _ error) {
+	for pattern := range strings.SplitSeq(strings.ReplaceAll(property, `\,`, "\x00"), ",") {
+		if pattern == "" {
+			continue
+		}
+		f, err := parseTimeFormat(strings.ReplaceAll(pattern, "\x00", ","))
+		if err != nil {
+			return nil, err
+		}
+		formats = append(formats, f)
+	}
+	return formats, nil
+}
+
+func parseTimeFormat(pattern string) (*TimeFormat, error) {
+	switch pattern {
+	case "millis":
+		return &TimeFormat{isMillis: true}, nil
+	case "iso8601":
+		return &TimeFormat{parts: []timePart{{letter: 'I'}, {letter: 'X'}}}, nil
+	}
+	f := &TimeFormat{}
+	for pattern != "" {
+		c := pattern[0]
+		part := timePart{letter: c, width: len(pattern) - len(strings.TrimLeft(pattern, pattern[:1]))}
+		switch {
+		case c == '\'':
+			literal, _, isClosed := strings.Cut(pattern[1:], "'")
+			if !isClosed || literal == "" {
+				return nil, errors.New("weft does not know this use of quotes")
+			}
+			part = timePart{literal: literal, width: len(literal) + 2}
+		case (c|0x20 < 'a' || c|0x20 > 'z') && c != '[' && c != ']':
+			part = timePart{literal: pattern[:1], width: 1}
+		case strings.IndexByte("yu", c) >= 0 && part.width == 4, strings.IndexByte("MEXZ", c) >= 0 && part.width <= 3,
+			strings.IndexByte("dHms", c) >= 0 && part.width <= 2, c == 'S' && part.width <= 9:
+		default:
+			return nil, fmt.Errorf("weft does not know the field %s", pattern[:part.width])
+		}
+		f.parts, pattern = append(f.parts, part), pattern[part.width:]
+	}
+	return f, nil
+}
+
+// parseWithFormats returns the time of the first format that matches. Hive 4 tries them in no fixed order, so ok
+// is false there if two of them disagree.
+func parseWithFormats(formats []*TimeFormat, text []byte, isHive3 bool) (t time.Time, matches, ok bool) {
+	for _, f := range formats {
+		got, fits := f.parse(text, isHive3)
+		switch {
+		case !fits:
+		case isHive3:
+			return got, true, true
+		case matches && !got.Equal(t):
+			return t, true, false
+		default:
+			t, matches = got, true
+		}
+	}
+	return t, matches, matches
+}
+
+// Misreads says that Hive would take the usual text of a time for another time.
+func (f *TimeFormat) Misreads(isHive3 bool) bool {
+	for _, fraction := range []string{"", ".123", ".123456"} {
+		text := "2024-01-02 03:04:05" + fraction
+		want, _ := time.Parse(time.DateTime, text)
+		if got, fits := f.parse([]byte(text), isHive3); fits && !got.Equal(want) {
+			return true
+		}
+	}
+	return false
+}
+
+// parse returns the time in UTC, cut to milliseconds. Hive 3 also takes fewer digits than the pattern has.
+func (f *TimeFormat) parse(text []byte, isHive3 bool) (time.Time, bool) {
+	if f.isMillis {
+		var d number
+		if !d.parse(text, !isHive3) || d.point > 18 {
+			return time.Time{}, false
+		}
+		d.shorten(0, false)
+		millis, _ := strconv.ParseInt(string(d.append(nil, 0)), 10, 64) // 18 digits fit
+		return time.UnixMilli(millis).UTC(), true
+	}
+	c, t, offset := cursor{rest: text}, civil{year: 1970, month: 1, day: 1}, 0
+	fields := map[byte]*int{'y': &t.year, 'u': &t.year, 'M': &t.month, 'd': &t.day, 'H': &t.hour, 'm': &t.minute, 's': &t.second}
+	for _, p := range f.parts {
+		least := p.width
+		if isHive3 {
+			least = 1
+		}
+		switch {
+		case p.letter == 0:
+			c.name(p.literal, len(p.literal))
+		case p.letter == 'E':
+			c.name("MonTueWedThuFriSatSun", 3)
+		case p.letter == 'M' && p.width == 3:
+			t.month = 1 + c.name("JanFebMarAprMayJunJulAugSepOctNovDec", 3)
+		case p.letter == 'S':
+			t.nanos = c.fraction(least, p.width)
+		case p.letter == 'I':
+			t, _ = c.dateTime()
+		case p.letter == 'X' || p.letter == 'Z':
+			offset = c.offset()
+		default:
+			*fields[p.letter] = c.number(0, least, max(p.width, 2))
+		}
+	}
+	if !isHive3 && t.month >= 1 && t.month <= 12 && t.day <= 31 {
+		t.day = min(t.day, plugins.DaysIn(t.year, t.month))
+	}
+	t.nanos -= t.nanos % 1e6
+	return t.time().Add(time.Duration(-offset) * time.Minute), !c.isBroken && len(c.rest) == 0 && t.isValid()
+}
+
+// name reads one of some names of equal size, and returns its place.
+func (c *cursor) name(names string, size int) int {
+	for i := 0; i < len(names); i += size {
+		if rest, ok := bytes.CutPrefix(c.rest, []byte(names[i:i+size])); ok {
+			c.rest = rest
+			return i / size
+		}
+	}
+	c.isBroken = true
+	return 0
+}
+
+// offset reads Z, +01, +0100 or +01:00 as minutes.
+func (c *cursor) offset() int {
+	if c.skip('Z') {
+		return 0
+	}
+	sign := 1 - 2*c.name("+-", 1)
+	hours := c.number(0, 2, 2)
+	c.skip(':')
+	return sign * (60*hours + c.number(0, 0, 2))
+}
