@@ -4,4 +4,4 @@ package hive
 
 import "github.com/weft-hadoop/weft/test/cluster"
 
-func init() { versions = append(versions, cluster.Hive4) }
+var versions = []cluster.HiveVersion{cluster.Hive3, cluster.Hive4}

@@ -79,9 +79,6 @@ func newWorld(t *testing.T, version cluster.HiveVersion) *world {
 	return w
 }
 
-// versions has Hive 4 too with the build tag long.
-var versions = []cluster.HiveVersion{cluster.Hive3}
-
 func inBothHives(t *testing.T, test func(*testing.T, *world)) {
 	for _, version := range versions {
 		t.Run(string(version), func(t *testing.T) { test(t, newWorld(t, version)) })
