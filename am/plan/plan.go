@@ -2,6 +2,7 @@ package plan
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -49,6 +50,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	plan := &job.Plan{Run: o.Run, StartLocation: o.StartLocation}
 	made := &Result{Plan: plan}
 	columns, err := describe(ctx, o, plan)
+	if errors.Is(err, plugins.ErrNoRows) {
+		columns, err = columnsWithoutRows(ctx, o, plan, err)
+	}
 	if err != nil {
 		return nil, err
 	}
