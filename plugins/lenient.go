@@ -28,6 +28,14 @@ const (
 	postgresqlSystem = "postgresql"
 )
 
+// Rules of the string columns that the file readers of DataX deliver.
+const (
+	// DataXField writes the values of ORC and Parquet files as Hive's classes do.
+	DataXField Rules = "datax/field"
+	// DataXNumber is DataXField for the type double, which takes only the texts of numbers.
+	DataXNumber Rules = "datax/number"
+)
+
 // parts returns dialect and system of the rules.
 func (r Rules) parts() (Dialect, string) {
 	dialect, system, _ := strings.Cut(string(r), "/")

@@ -16,6 +16,9 @@ func (c *Converter) applyRules(from, to Column) {
 	if text := ownText(from, to); text != nil {
 		c.convert, c.own = text, true
 	}
+	if from.Kind == KindFloat32 && to.Kind == KindFloat64 {
+		c.convert = widenByText
+	}
 	if c.convert == nil && c.limited && isFractional(to.Kind) {
 		c.convert = keepInt // fractions are rounded in a copy: the original may have to be shown
 	}

@@ -14,7 +14,7 @@ func otherThanZero(_ *Converter, dst, _ *Vector, _ int, _ problem) string {
 }
 
 // looseBool takes true and false in any case, with spaces around them.
-func looseBool(_ *Converter, dst, src *Vector, i int, _ problem) string {
+func looseBool(c *Converter, dst, src *Vector, i int, _ problem) string {
 	text := bytes.TrimSpace(src.Bytes(i))
 	switch {
 	case bytes.EqualFold(text, []byte("true")), string(text) == "1":
@@ -22,9 +22,24 @@ func looseBool(_ *Converter, dst, src *Vector, i int, _ problem) string {
 	case bytes.EqualFold(text, []byte("false")), string(text) == "0":
 		dst.AppendInt(0)
 	default:
-		return ""
+		x, known := postgresqlBools[string(bytes.ToLower(text))]
+		if _, system := c.to.Rules.parts(); !known || system != postgresqlSystem {
+			return ""
+		}
+		dst.AppendInt(x)
 	}
 	return "read as true or false"
+}
+
+// postgresqlBools are the other words that PostgreSQL takes.
+var postgresqlBools = map[string]int64{"t": 1, "y": 1, "yes": 1, "on": 1, "f": 0, "n": 0, "no": 0, "off": 0}
+
+// widenByText makes the double that has the text of a float, as the tools do: 19.99 stays 19.99.
+func widenByText(c *Converter, dst, src *Vector, i int) problem {
+	c.scratch = strconv.AppendFloat(c.scratch[:0], src.Floats[i], 'e', -1, 32)
+	x, _ := strconv.ParseFloat(string(c.scratch), 64) // strconv wrote it
+	dst.AppendFloat(x)
+	return fine
 }
 
 // numberOf parses value i, a number or a text. It ignores surrounding spaces.

@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"bytes"
 	"math"
 	"strconv"
 )
@@ -9,8 +10,13 @@ import (
 // canonical text; nil if it does not.
 func ownText(from, to Column) func(c *Converter, dst, src *Vector, i int) problem {
 	dialect, system := to.Rules.parts()
+	_, source := from.Rules.parts()
+	isFloat, isField := from.Kind == KindFloat32 || from.Kind == KindFloat64, to.Rules == DataXField || to.Rules == DataXNumber
+	flinkXToMySQL := dialect == DialectFlinkX && (system == mysqlSystem || system == mariadbSystem)
 	switch {
 	case to.Rules == "" || to.Kind != KindString || to.Bits != 0:
+	case from.Kind == KindString && to.Rules == DataXNumber:
+		return numberText
 	case from.Bits == 1 && dialect == DialectDataX:
 		return bitToText
 	case from.Kind == KindDatetime || from.Kind == KindTimestamp:
@@ -22,8 +28,13 @@ func ownText(from, to Column) func(c *Converter, dst, src *Vector, i int) proble
 			scale := neededScale(wall)
 			if dialect == DialectFlinkX && system == textSystem {
 				scale = max(scale, 3)
+			} else if flinkXToMySQL && scale > 0 {
+				scale = 6
 			}
 			dst.Data = appendDatetime(dst.Data, wall, scale)
+			if isField && scale > 0 {
+				dst.Data = bytes.TrimRight(dst.Data, "0")
+			}
 			dst.EndValue()
 			return fine
 		}
@@ -33,8 +44,19 @@ func ownText(from, to Column) func(c *Converter, dst, src *Vector, i int) proble
 			dst.EndValue()
 			return fine
 		}
-	case (from.Kind == KindFloat32 || from.Kind == KindFloat64) && dialect == DialectFlinkX && system == textSystem:
-		return javaFloat
+	case isFloat && dialect == DialectFlinkX && system == postgresqlSystem:
+		return serverFloat(system, Column{Kind: from.Kind})
+	case isFloat && flinkXToMySQL:
+		return serverFloat(mysqlSystem, Column{Kind: from.Kind})
+	case from.Kind == KindBool && flinkXToMySQL:
+		return func(_ *Converter, dst, src *Vector, i int) problem {
+			dst.AppendString(strconv.FormatInt(src.Ints[i], 10))
+			return fine
+		}
+	case isFloat && dialect == DialectDataX && (source == mysqlSystem || source == postgresqlSystem):
+		return serverFloat(source, from)
+	case isFloat && (isField || dialect == DialectFlinkX && system == textSystem), from.Kind == KindDecimal && isField:
+		return javaNumber
 	}
 	return nil
 }
@@ -52,15 +74,69 @@ func bitToText(_ *Converter, dst, src *Vector, i int) problem {
 	return fine
 }
 
-// javaFloat writes a float as Java's Double.toString and Float.toString do: 100.0 and
-// 1.0E10.
-func javaFloat(_ *Converter, dst, src *Vector, i int) problem {
-	bits := 64
-	if src.Kind == KindFloat32 {
-		bits = 32
-	}
-	dst.Data = appendJavaFloat(dst.Data, src.Floats[i], bits)
+// javaNumber writes floats and decimals with AppendJavaNumber.
+func javaNumber(_ *Converter, dst, src *Vector, i int) problem {
+	dst.Data = AppendJavaNumber(dst.Data, src, i)
 	dst.EndValue()
+	return fine
+}
+
+// AppendJavaNumber appends a float as Java writes it (100.0, 1.0E10), or a decimal as Hive does, without zeros at its end.
+func AppendJavaNumber(dst []byte, v *Vector, i int) []byte {
+	if v.InData() {
+		text := v.Bytes(i)
+		if v.Kind == KindDecimal && bytes.IndexByte(text, '.') >= 0 {
+			text = bytes.TrimSuffix(bytes.TrimRight(text, "0"), []byte("."))
+		}
+		return append(dst, text...)
+	}
+	return appendJavaFloat(dst, v.Floats[i], bitSizeOf(v.Kind))
+}
+
+func bitSizeOf(kind Kind) int {
+	if kind == KindFloat32 {
+		return 32
+	}
+	return 64
+}
+
+// serverFloat returns how a database prints a column of floats.
+func serverFloat(system string, from Column) func(c *Converter, dst, src *Vector, i int) problem {
+	bits := bitSizeOf(from.Kind)
+	return func(_ *Converter, dst, src *Vector, i int) problem {
+		x := src.Floats[i]
+		switch abs := math.Abs(x); {
+		case math.IsNaN(x) || math.IsInf(x, 0):
+			dst.Data = appendFloat(dst.Data, x, bits)
+		case from.Precision > 0: // DOUBLE(10,2) of MySQL
+			dst.Data = strconv.AppendFloat(dst.Data, x, 'f', from.Scale, 64)
+		case system == postgresqlSystem && abs != 0 && (abs < 1e-4 && float32(abs) != 1e-4 || abs >= 1e15 || bits == 32 && abs >= 1e6):
+			dst.Data = strconv.AppendFloat(dst.Data, x, 'e', -1, bits)
+		case system == mysqlSystem && abs != 0 && (abs < 1e-15 || abs >= 1e15 && x == math.Trunc(x)):
+			mantissa, exponent, _ := bytes.Cut(strconv.AppendFloat(nil, x, 'e', -1, bits), []byte("e"))
+			dst.Data = append(append(append(dst.Data, mantissa...), 'e'), bytes.TrimPrefix(exponent, []byte("+"))...)
+		default:
+			dst.Data = strconv.AppendFloat(dst.Data, x, 'f', -1, bits)
+		}
+		dst.EndValue()
+		return fine
+	}
+}
+
+// numberText keeps the text of a number as it is. An empty text is NULL.
+func numberText(c *Converter, dst, src *Vector, i int) problem {
+	text := bytes.TrimSpace(src.Bytes(i))
+	if len(text) == 0 {
+		dst.AppendNull()
+		return fine
+	}
+	if _, ok := splitDecimal(text, &c.digits); !ok {
+		c.parsed.Reset(KindFloat64)
+		if p := problemOf(parseInto(&c.parsed, text)); p != fine {
+			return p
+		}
+	}
+	dst.AppendBytes(text)
 	return fine
 }
 

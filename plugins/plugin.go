@@ -90,6 +90,9 @@ type Setup struct {
 	Dialect Dialect
 	// Zone renders instants as text; never nil, UTC for native jobs.
 	Zone *time.Location
+	// ToolSessions asks for database sessions in the time zone that the driver of FlinkX or DataX has.
+	// It is false in native jobs, and in runs that were planned with sessions in UTC.
+	ToolSessions bool
 	// MaxRowBytes is the largest row, in bytes as the source delivers it;
 	// larger ones are refused. Always above 0.
 	MaxRowBytes int

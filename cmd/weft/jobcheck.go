@@ -154,6 +154,7 @@ func (c *jobCheck) checkPlan(ctx context.Context, open *job.Spec) {
 		for _, f := range made.Findings {
 			c.addFinding("plan", f)
 		}
+		c.addDifferences(open.Dialect, made.Plan)
 		c.add(plugins.OK, "", "plan", plural(len(made.Plan.Columns), "column")+", "+plural(len(made.Plan.Splits), "split"), "")
 		return nil
 	})

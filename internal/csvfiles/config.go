@@ -62,6 +62,13 @@ func NewConfig(rfc bool) *Config {
 	return c
 }
 
+// DefaultsOf implements plugins.DialectConfig. The readers of DataX have no text for NULL.
+func (c *Config) DefaultsOf(d plugins.Dialect) {
+	if c.isDataX && d == plugins.DialectDataX {
+		c.NullFormat = textfile.NoNull
+	}
+}
+
 // NewFlinkXConfig returns the defaults of FlinkX's ftpreader. It has no quotes, and the value of a
 // column with an index is the default for empty or missing fields.
 func NewFlinkXConfig() *Config { return &Config{FieldDelimiter: ",", isFlinkX: true} }

@@ -24,6 +24,8 @@ type SQL struct {
 	// It is for databases in which the type of a literal changes the comparison. operator is
 	// one of = < <= > >=.
 	Bound func(k KeyColumn, operator, text string) string
+	// Compare, if not nil, may return the whole comparison of a column with a value, or else "".
+	Compare func(k KeyColumn, operator, text string) string
 	// Text returns SQL that formats an expression for a Tuple.
 	Text func(kind plugins.Kind, expression string) string
 	// ByRow says that a comparison of rows, (a, b) > (1, 'x'), becomes a range of
@@ -84,6 +86,11 @@ func (s SQL) beyond(key []KeyColumn, t Tuple, inner, last string) string {
 
 // compare returns the comparison of one column with a value.
 func (s SQL) compare(k KeyColumn, op, text string) string {
+	if s.Compare != nil {
+		if own := s.Compare(k, strings.TrimSpace(op), text); own != "" {
+			return own
+		}
+	}
 	if s.Bound != nil {
 		return s.Quote(k.Name) + op + s.Bound(k, strings.TrimSpace(op), text)
 	}

@@ -26,9 +26,10 @@ type Place struct {
 	HadoopConfig   map[string]any `json:"hadoopConfig" doc:"Hadoop settings laid over those of the site"`
 	EscapeChar     string         `json:"escapeChar" doc:"the escape.delim of the Hive table"`
 	EscapeCRLF     bool           `json:"escapeCrlf" doc:"the serialization.escape.crlf of the Hive table"`
-	HaveKerberos   bool           `json:"haveKerberos" doc:"no effect: weft logs in with the credentials of its caller, see docs/operations.md"`
-	Keytab         string         `json:"kerberosKeytabFilePath" weft:"ignored" doc:"weft logs in with the credentials of its caller, see docs/operations.md"`
-	Principal      string         `json:"kerberosPrincipal" weft:"ignored" doc:"weft logs in with the credentials of its caller, see docs/operations.md"`
+	HaveKerberos   bool           `json:"haveKerberos" doc:"the cluster requires Kerberos"`
+	Keytab         string         `json:"kerberosKeytabFilePath" doc:"keytab to log in with if the caller gives no credentials"`
+	Principal      string         `json:"kerberosPrincipal" doc:"principal of that keytab"`
+	KerberosConf   string         `json:"kerberosConfFilePath" doc:"krb5.conf for that keytab"`
 	RemoteDir      any            `json:"remoteDir" weft:"ignored" doc:"keytabs are not fetched from elsewhere"`
 	SftpConf       any            `json:"sftpConf" weft:"ignored" doc:"keytabs are not fetched from elsewhere"`
 
@@ -90,10 +91,6 @@ func (p *Place) validate(findings []plugins.Finding) []plugins.Finding {
 	}
 	if p.charset, err = textfile.FindCharset(p.Encoding); err != nil {
 		bad("encoding", "", "%v", err)
-	}
-	if _, named := p.HadoopConfig["principalFile"]; named || strings.EqualFold(fmt.Sprint(p.HadoopConfig["hadoop.security.authentication"]), "kerberos") {
-		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Key: "hadoopConfig",
-			Text: "the Kerberos identity in it has no effect: weft logs in with the credentials of its caller (--principal and --keytab, or kinit)"})
 	}
 	if len(textfile.ParseDelimiter(p.EscapeChar)) > 1 {
 		bad("escapeChar", "", "the escape character %q is more than one byte", p.EscapeChar)
@@ -231,7 +228,7 @@ func (c *WriterConfig) validateText(findings []plugins.Finding) []plugins.Findin
 	if c.policy == textfile.Escape && c.EscapeChar == "" {
 		c.EscapeChar = `\\`
 	}
-	if c.policy != textfile.Escape && c.EscapeChar != "" {
+	if c.policy != textfile.Escape && c.policy != textfile.Replace && c.EscapeChar != "" {
 		return append(findings, fail("escapeChar", `set onDelimiter to "escape"`, "an escape character needs onDelimiter escape"))
 	}
 	_, err = textfile.NewEncoder(textfile.EncoderOptions{Format: c.format(), OnDelimiter: c.policy, Replacement: c.Replacement,
@@ -326,11 +323,11 @@ type ReaderConfig struct {
 // NewReaderConfig returns the defaults, which are those of a Hive table.
 func NewReaderConfig() *ReaderConfig { return &ReaderConfig{Place: newPlace()} }
 
-// DefaultsOf implements plugins.DialectConfig. DataX's hdfsreader splits at commas.
+// DefaultsOf implements plugins.DialectConfig. DataX's hdfsreader splits at commas, and has no text for NULL.
 func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
 	c.dialect = d
 	if d == plugins.DialectDataX {
-		c.FieldDelimiter = ","
+		c.FieldDelimiter, c.NullFormat = ",", textfile.NoNull
 	}
 }
 
@@ -376,8 +373,8 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	}
 	if c.typed != nil && c.missingIsNull() {
 		for i, column := range c.Column {
-			if column.Name == "" && column.Value == nil {
-				bad(fmt.Sprintf("column[%d]", i), "", "the column needs a name: with missingColumns columns are found by their names")
+			if column.Name == "" && column.Index < 0 && column.Value == nil {
+				bad(fmt.Sprintf("column[%d]", i), "", "the column needs a name or an index")
 			}
 		}
 	}

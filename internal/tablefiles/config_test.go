@@ -133,20 +133,6 @@ func TestWriterConfigRefuses(t *testing.T) {
 	}
 }
 
-// weft logs in by itself: an identity in a job of FlinkX has no effect, and is no mistake.
-func TestKerberosOfFlinkX(t *testing.T) {
-	for settings, want := range map[string]string{
-		`{"principalFile": "a.keytab"}`:                  "WARN hadoopConfig",
-		`{"hadoop.security.authentication": "Kerberos"}`: "WARN hadoopConfig",
-		`{"hadoop.security.authentication": "simple"}`:   "",
-	} {
-		found := decode(t, `{"path": "/x", "column": ["a"], "haveKerberos": true, "hadoopConfig": `+settings+`}`, NewWriterConfig(), plugins.DialectFlinkX)
-		if !strings.HasPrefix(found, want) || want == "" && found != "" {
-			t.Errorf("%s: %s, want %s", settings, found, want)
-		}
-	}
-}
-
 // The compression of a format that is refused is no second mistake.
 func TestAnotherFormatIsToldOnce(t *testing.T) {
 	const settings = `{"path": "/x", "column": ["*"], "fileType": "RC", "compress": "SNAPPY"}`

@@ -73,6 +73,8 @@ func (w *Writer) typeOf(c plugins.Column) (text, remark string) {
 		return "STRING", ""
 	case c.Bits == 1 && w.setup.Dialect == plugins.DialectDataX:
 		return "BOOLEAN", ""
+	case (c.Kind == plugins.KindFloat32 || c.Kind == plugins.KindFloat64) && w.setup.Dialect == plugins.DialectDataX && w.config.typed == nil:
+		return "STRING", "" // DataX passes on the text that its reader got
 	}
 	return hivetype.Of(c)
 }

@@ -66,6 +66,9 @@ func (r *Reader) NewDecoder(context.Context) (fileformat.Decoder, error) {
 	if err != nil {
 		return nil, filesource.Fatal(plugins.ReasonConfig, "open source", "", err)
 	}
+	for i := range min(len(fields), len(r.setup.Columns)) {
+		fields[i].Kind, fields[i].Rules = r.setup.Columns[i].Kind, r.setup.Columns[i].Rules // an older weft may have planned others
+	}
 	l := r.layout()
 	if r.config.everything() {
 		l.most = len(fields)

@@ -9,7 +9,7 @@ import (
 )
 
 // Typed returns the column of a text file as the dialect means it: DataX has one
-// type for dates and times, and calls it date. Digits after the second are as many
+// type for dates and times, and calls it date. Its double is a text. Digits after the second are as many
 // as a value has, unless the job says how many. Texts become values by the dialect's
 // rules.
 func Typed(c plugins.Column, d plugins.Dialect) plugins.Column {
@@ -17,11 +17,30 @@ func Typed(c plugins.Column, d plugins.Dialect) plugins.Column {
 	switch {
 	case d == plugins.DialectDataX && c.Kind == plugins.KindDate:
 		c.Kind, c.Scale = plugins.KindDatetime, plugins.AnyScale
+	case d == plugins.DialectDataX && c.Kind == plugins.KindFloat64:
+		c.Kind, c.Rules = plugins.KindString, plugins.DataXNumber
+	case d == plugins.DialectDataX && c.Kind == plugins.KindString:
+		c.Rules = plugins.DataXField
 	case c.Scale == 6 && (c.Kind == plugins.KindDatetime || c.Kind == plugins.KindTimestamp):
 		c.Scale = plugins.AnyScale
 	}
 	return c
 }
+
+// Starred returns a column of an ORC or Parquet file as a job reads it with "*". DataX passes on
+// the texts of Hive's classes. That matters only for kinds that have more than one text.
+func Starred(c plugins.Column, d plugins.Dialect) plugins.Column {
+	switch c.Kind {
+	case plugins.KindFloat32, plugins.KindFloat64, plugins.KindDecimal, plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp:
+		if d == plugins.DialectDataX {
+			return plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true, SourceType: c.SourceType, Rules: plugins.DataXField}
+		}
+	}
+	return c
+}
+
+// NoNull is a NULL marker that no text equals, because it is not UTF-8.
+const NoNull = "\xff\xff\xff"
 
 // Typing converts rows that were read as texts to the kinds of their columns. It keeps the lines of
 // a batch, to report a refused row with its original line.

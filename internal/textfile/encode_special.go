@@ -198,9 +198,9 @@ func (g *delimiterCheck) inspect(c *outputColumn, refused *plugins.Refusals) wri
 			if a := refused.Adjust(i, c.Name, kept[found]); a != nil {
 				a.Show(text, nil)
 			}
+		case g.format.Escape != 0 && g.escapable(text, found):
 		case g.policy == Replace && replaceable(c.v.Kind):
 			changed = true
-		case g.policy == Escape && g.escapable(text, found):
 		default:
 			refused.Add(plugins.RowError{Index: i, Column: c.Name, Code: plugins.RowDelimiter, Cause: g.explain(text, found)})
 		}
@@ -208,7 +208,7 @@ func (g *delimiterCheck) inspect(c *outputColumn, refused *plugins.Refusals) wri
 	if changed {
 		g.rewrite(c, refused)
 	}
-	if g.format.Quote != 0 || g.policy == Escape {
+	if g.format.Quote != 0 || g.format.Escape != 0 {
 		return escaped
 	}
 	if plain(c.v) {

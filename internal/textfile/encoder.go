@@ -54,6 +54,7 @@ const (
 	rendered                    // AppendText
 	escaped                     // escaped or quoted where needed
 	dated                       // Ints, by the pattern of dates
+	asJava                      // floats and decimals, as the hdfswriter of FlinkX and DataX has them
 )
 
 // outputColumn is one column of the output.
@@ -77,7 +78,7 @@ type outputColumn struct {
 	// spare takes the rewritten values and is then swapped with the vector.
 	// Each column has its own: the old values are looked at again when a later
 	// column refuses a row (plugins.Refusals).
-	spare plugins.Vector
+	spare, trimmed plugins.Vector
 }
 
 // NewEncoder returns an Encoder, or says what is wrong with the options.
@@ -114,7 +115,7 @@ func (o EncoderOptions) validate() error {
 	if o.From != nil && len(o.From) != len(o.Columns) {
 		errs = append(errs, fmt.Errorf("%d columns come from %d", len(o.Columns), len(o.From)))
 	}
-	if o.Format.Quote == 0 && (o.OnDelimiter == Escape) != (o.Format.Escape != 0) {
+	if o.Format.Quote == 0 && o.OnDelimiter != Replace && (o.OnDelimiter == Escape) != (o.Format.Escape != 0) {
 		errs = append(errs, errors.New("the policy escape and an escape character need each other"))
 	}
 	if o.OnDelimiter == Replace && (strings.ContainsAny(o.Replacement, "\r\n"+o.Format.Delimiter) ||
@@ -146,6 +147,10 @@ func (e *Encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 
 // prepare chooses how the column is written.
 func (e *Encoder) prepare(c *outputColumn, refused *plugins.Refusals) {
+	if e.format.Quote != 0 && c.v.Kind == plugins.KindString && c.Rules == plugins.RulesOf(plugins.DialectDataX, "text") {
+		e.trim(c, refused)
+	}
+	defer c.useToolForm()
 	switch {
 	case e.dates != nil && isDated(c.v.Kind):
 		c.writeMethod = dated
@@ -243,6 +248,8 @@ func (e *Encoder) appendValue(dst []byte, c *outputColumn, row int) []byte {
 			dst = slices.Grow(dst, len(value)+bufferBytes) // the rest of the row must not copy it again
 		}
 		dst = append(dst, value...)
+	case c.writeMethod == asJava:
+		dst = plugins.AppendJavaNumber(dst, c.v, row)
 	case c.writeMethod == dated:
 		dst = e.dates.AppendTime(dst, instantOf(c.v, row))
 	case c.writeMethod == escaped && c.marks[row]:

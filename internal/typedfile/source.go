@@ -68,6 +68,9 @@ func (s *Source) Fields(known []plugins.Column, isPlan bool) ([]Field, error) {
 	if s.everything() {
 		fields := make([]Field, len(known))
 		for i, c := range known {
+			if !isPlan {
+				c = textfile.Starred(c, s.Dialect)
+			}
 			fields[i] = Field{Column: withHiveType(c), In: c.Name, Index: i}
 		}
 		return fields, nil

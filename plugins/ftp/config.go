@@ -93,7 +93,7 @@ func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
 	case plugins.DialectFlinkX:
 		c.FileType, c.Path = "text", tablefiles.Paths{"/"}
 	case plugins.DialectDataX:
-		c.NullFormat = `\N`
+		c.NullFormat = textfile.NoNull
 	}
 }
 

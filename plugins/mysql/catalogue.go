@@ -100,7 +100,9 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 		if base == "bit" || strings.Contains(c.Type, "zerofill") {
 			c.Value = quote(c.Name) + "+0"
 		}
-		c.KeyKind = keyKind(base, c.Type)
+		if c.KeyKind, err = zoneOf(r.Setup).keyKind(ctx, m, keyKind(base, c.Type)); err != nil {
+			return nil, err
+		}
 		c.BecomesNull = r.zero() == zeroNull && (base == "date" || base == "datetime" || base == "timestamp")
 		list[i] = c
 	}

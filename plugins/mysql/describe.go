@@ -9,22 +9,22 @@ import (
 
 // Columns implements sqlread.Asker.
 func (r *Reader) Columns(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	return r.columns(ctx, end, query, zeroNull)
+	return r.columns(ctx, end, query, func(d definition) plugins.Column { return columnOf(d, zeroNull) })
 }
 
 // Result implements sqlread.Catalogue.
 func (r *Reader) Result(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	return r.columns(ctx, end, query, r.zero())
+	return r.columns(ctx, end, query, r.delivered)
 }
 
 // Parse implements sqlread.Catalogue.
 func (r *Reader) Parse(ctx context.Context, end int, query string) error {
-	_, err := r.columns(ctx, end, query, r.zero())
+	_, err := r.columns(ctx, end, query, r.delivered)
 	return err
 }
 
 // columns says what columns a query gives.
-func (r *Reader) columns(ctx context.Context, end int, query string, zero zeroPolicy) ([]plugins.Column, error) {
+func (r *Reader) columns(ctx context.Context, end int, query string, as func(definition) plugins.Column) ([]plugins.Column, error) {
 	if err := r.connect(ctx, end); err != nil {
 		return nil, err
 	}
@@ -34,7 +34,7 @@ func (r *Reader) columns(ctx context.Context, end int, query string, zero zeroPo
 	}
 	columns := make([]plugins.Column, len(defs))
 	for i, d := range defs {
-		columns[i] = columnOf(d, zero)
+		columns[i] = as(d)
 	}
 	return columns, nil
 }

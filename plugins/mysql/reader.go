@@ -49,7 +49,7 @@ func NewReader(config plugins.Config, setup plugins.Setup) (plugins.Reader, erro
 		return nil, fmt.Errorf("make mysql reader: a config of type %T", config)
 	}
 	ends, found := c.endpoints()
-	job, err := sqlread.NewJob(&c.Config, dialect(), setup, ends, found)
+	job, err := sqlread.NewJob(&c.Config, zoneOf(setup).dialect(), setup, ends, found)
 	if err != nil {
 		return nil, fault("make mysql reader", err)
 	}
@@ -274,7 +274,7 @@ func (r *Reader) sessionSetup(end int) []setup {
 			break
 		}
 	}
-	return sessionSetup(own)
+	return sessionSetup(zoneOf(r.Setup), own)
 }
 
 // address names the endpoint in messages.

@@ -117,6 +117,19 @@ func columnOf(d definition, zero zeroPolicy) plugins.Column {
 	return c
 }
 
+// delivered returns the column in which the reader delivers the values of a result column.
+func (r *Reader) delivered(d definition) plugins.Column {
+	c := columnOf(d, r.zero())
+	c.Kind, c.Rules = zoneOf(r.Setup).kindOf(c.Kind), plugins.RulesOf(r.Setup.Dialect, "mysql")
+	if isFixed := (d.typ == typeFloat || d.typ == typeDouble) && d.decimals < anyDecimals; isFixed && c.Rules != "" {
+		c.Precision, c.Scale = int(d.length), d.decimals
+	}
+	return c
+}
+
+// anyDecimals is the decimals of a FLOAT or DOUBLE that was declared without (M,D).
+const anyDecimals = 31
+
 func clockKind(d definition) plugins.Kind {
 	switch d.typ {
 	case typeDate:
@@ -209,7 +222,7 @@ func (r *Reader) match(defs []definition, outs []int) ([]resultColumn, error) {
 	}
 	columns := make([]resultColumn, len(defs))
 	for i, d := range defs {
-		c := resultColumn{definition: d, column: columnOf(d, r.zero()), out: outs[i], zero: r.zero()}
+		c := resultColumn{definition: d, column: r.delivered(d), out: outs[i], zero: r.zero()}
 		if c.out >= 0 {
 			want := r.Setup.Columns[c.out]
 			if err := sameColumn(c.column, want); err != nil {

@@ -130,21 +130,18 @@ func sessionStatements(must, rest []setup, own []string, again ...setup) []setup
 	return list
 }
 
-// inUTF8 and inUTC keep text and TIMESTAMP values unchanged.
-var (
-	inUTF8 = setup{statement: "SET NAMES utf8mb4"}
-	inUTC  = setup{statement: "SET SESSION time_zone = '+00:00'"}
-)
+// inUTF8 keeps texts unchanged.
+var inUTF8 = setup{statement: "SET NAMES utf8mb4"}
 
 // sessionSetup returns the first statements of a reader's session. They allow zero dates in
 // literals, because a position can be one. They lift timeouts for slow writers and long reads.
 // REPEATABLE READ gives all queries of a transaction one view without blocking. Estimate needs
 // current statistics and the traditional EXPLAIN format.
-func sessionSetup(own []string) []setup {
-	return sessionStatements([]setup{inUTF8, inUTC, allRows,
-		{statement: "SET SESSION sql_mode = REPLACE(REPLACE(REPLACE(@@SESSION.sql_mode, 'NO_ZERO_DATE', ''), " +
+func sessionSetup(zone sessionZone, own []string) []setup {
+	return sessionStatements(append(zone.statements(), inUTF8, allRows,
+		setup{statement: "SET SESSION sql_mode = REPLACE(REPLACE(REPLACE(@@SESSION.sql_mode, 'NO_ZERO_DATE', ''), " +
 			"'NO_ZERO_IN_DATE', ''), 'PAD_CHAR_TO_FULL_LENGTH', '')", optional: true},
-	}, []setup{
+	), []setup{
 		{statement: "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ", optional: true},
 		{statement: "SET SESSION wait_timeout = 86400 /*M!100101 , max_statement_time = 0 */ /*!50708 , max_execution_time = 0 */ " +
 			"/*!80003 , information_schema_stats_expiry = 0 */ /*!80032 , explain_format = 'TRADITIONAL' */", optional: true},

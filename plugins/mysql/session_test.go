@@ -17,7 +17,7 @@ func TestSessionSetup(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, statement := range sessionSetup(nil) {
+		for _, statement := range sessionSetup(inUTC, nil) {
 			if _, err := m.conn.ExecContext(t.Context(), statement.statement); err != nil {
 				t.Errorf("%s: %v", statement.statement, err)
 			}

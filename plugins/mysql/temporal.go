@@ -28,7 +28,7 @@ const (
 )
 
 // clock is a DATE, DATETIME or TIMESTAMP as the wire has it. TIMESTAMP comes
-// in UTC because the session's time zone is set so.
+// in the zone of the session.
 type clock struct {
 	year, month, day     int
 	hour, minute, second int

@@ -11,7 +11,9 @@ import (
 
 // NewWriter returns the writer of a validated config. It does no I/O.
 func NewWriter(config plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
-	return sqlwrite.Make("mysql", writerSystem, config, setup, func(c *WriterConfig, end sqlconn.Endpoint) sqlwrite.Database { return &target{config: c, end: end} })
+	return sqlwrite.Make("mysql", writerSystem, config, setup, func(c *WriterConfig, end sqlconn.Endpoint) sqlwrite.Database {
+		return &target{config: c, end: end, zone: zoneOf(setup)}
+	})
 }
 
 // sender sends rows by LOAD DATA under a savepoint, or by INSERTs.

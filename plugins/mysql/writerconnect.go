@@ -14,6 +14,7 @@ import (
 type target struct {
 	config *WriterConfig
 	end    sqlconn.Endpoint
+	zone   sessionZone
 }
 
 // Name implements sqlwrite.Database.
@@ -32,11 +33,11 @@ func (d *target) Dial(ctx context.Context, t sqlconn.Target, address string) (sq
 		own = append(own, "SET SESSION "+variables)
 	}
 	several := strings.EqualFold(t.Parameters["allowmultiqueries"], "true")
-	s, err := dialSession(ctx, login, writeSession(own), d.config.LoadData == loadAuto, several)
+	s, err := dialSession(ctx, login, writeSession(d.zone, own), d.config.LoadData == loadAuto, several)
 	if err != nil {
 		return nil, err
 	}
-	s.config = d.config
+	s.config, s.zone = d.config, d.zone
 	if err := s.askServer(ctx); err != nil {
 		s.Close()
 		return nil, err
@@ -50,8 +51,8 @@ const strict = "STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION,E
 
 // writeSession returns the first statements of a writer's session. They enable autocommit and
 // limit lock waits. The job's SQL modes stay unless they change values.
-func writeSession(own []string) []setup {
-	return sessionStatements([]setup{inUTF8, inUTC, allRows, {statement: "SET SESSION autocommit = 1"}}, []setup{
+func writeSession(zone sessionZone, own []string) []setup {
+	return sessionStatements(append(zone.statements(), inUTF8, allRows, setup{statement: "SET SESSION autocommit = 1"}), []setup{
 		{statement: "SET SESSION sql_mode = '" + strict + "'"},
 		{statement: "SET SESSION net_read_timeout = 3600, net_write_timeout = 3600, wait_timeout = 28800", optional: true},
 		{statement: "SET SESSION lock_wait_timeout = 300", optional: true},

@@ -31,6 +31,7 @@ type session struct {
 	statements    map[int]prepared // by rows
 	several       bool             // one text may hold several statements
 	config        *WriterConfig
+	zone          sessionZone
 	serverLimits
 }
 

@@ -119,7 +119,9 @@ func (s *session) readColumns(ctx context.Context, t sqlconn.Table) ([]columnInf
 	}
 	list := make([]columnInfo, 0, len(rows))
 	for _, r := range rows {
-		list = append(list, parseColumnInfo(r))
+		c := parseColumnInfo(r)
+		c.Kind = s.zone.kindOf(c.Kind)
+		list = append(list, c)
 	}
 	return list, nil
 }

@@ -30,7 +30,11 @@ func (r *Reader) Result(ctx context.Context, end int, query string) ([]plugins.C
 	if err := r.nameTypes(ctx, end, fields); err != nil {
 		return nil, err
 	}
-	return columnsOf(fields, r.special()), nil
+	columns := columnsOf(fields, r.special())
+	for i := range columns {
+		columns[i].Rules = plugins.RulesOf(r.Setup.Dialect, "postgresql")
+	}
+	return columns, nil
 }
 
 // Parse implements sqlread.Catalogue. It uses EXPLAIN, which also checks permissions.

@@ -31,7 +31,11 @@ func literal(kind plugins.Kind, text string) string {
 		}
 	case plugins.KindBytes:
 		return `'\x` + text + "'"
-	case plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp:
+	case plugins.KindTimestamp: // in UTC, whatever the zone of the session
+		if day, isBC := strings.CutSuffix(farYear(text), " BC"); strings.Contains(day, ":") {
+			return sqlconn.QuoteText(day + "+00" + pick(isBC, " BC", ""))
+		}
+	case plugins.KindDate, plugins.KindDatetime:
 		return sqlconn.QuoteText(farYear(text))
 	}
 	return sqlconn.QuoteText(text)

@@ -260,7 +260,7 @@ func (r *Reader) connectNew(ctx context.Context, end int) (*session, error) {
 		if err != nil {
 			return nil, err
 		}
-		n, err := dial(ctx, login, readSetup(append(ofURL(t), r.config.Session...)))
+		n, err := dial(ctx, login, readSetup(sessionZone(r.Setup), append(ofURL(t), r.config.Session...)))
 		return n, fault("connect to "+address, err)
 	})
 }

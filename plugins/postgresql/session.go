@@ -30,8 +30,17 @@ type session struct {
 // sqlconn.QuoteText relies on standard_conforming_strings.
 const (
 	textForm = "SET client_encoding = 'UTF8'; SET standard_conforming_strings = on"
-	timeForm = "SET TimeZone = 'UTC'; SET DateStyle = 'ISO, YMD'; SET IntervalStyle = 'postgres'"
+	timeForm = "SET DateStyle = 'ISO, YMD'; SET IntervalStyle = 'postgres'"
 )
+
+// sessionZone returns the statement that sets the time zone, in which the server runs the job's SQL and
+// computes defaults. The JDBC driver sets the zone of its machine, for which the job's zone stands.
+func sessionZone(setup plugins.Setup) string {
+	if setup.ToolSessions {
+		return "SET TimeZone = " + sqlconn.QuoteText(setup.Zone.String())
+	}
+	return "SET TimeZone = 'UTC'"
+}
 
 // noLimits disables session and transaction timeouts, because reads may be long or slow. The
 // available settings depend on the version.
@@ -49,11 +58,11 @@ func sessionStatements(form, rest string, own []string) []string {
 }
 
 // readSetup returns the first statements of a reader's session, followed by the job's own. They
-// set UTC and fixed value formats. A policy that hides rows (since 9.5) becomes an error, as in
+// set the zone and fixed value formats. A policy that hides rows (since 9.5) becomes an error, as in
 // pg_dump. PgBouncer would refuse them as start-up parameters. Read-only is set per transaction,
 // because a pooler may pass the connection to a writer.
-func readSetup(own []string) []string {
-	return sessionStatements(textForm, timeForm+"; SET extra_float_digits = 3; SET bytea_output = 'hex'; SET statement_timeout = 0; "+
+func readSetup(zone string, own []string) []string {
+	return sessionStatements(textForm, zone+"; "+timeForm+"; SET extra_float_digits = 3; SET bytea_output = 'hex'; SET statement_timeout = 0; "+
 		"SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'row_security'", own)
 }
 

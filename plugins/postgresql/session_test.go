@@ -107,7 +107,7 @@ func TestRowsAfterASlowWrite(t *testing.T) {
 		slow = &slowWrites{Conn: conn, reads: make(chan struct{}, 100)}
 		return slow, err
 	}
-	n, err := open(t.Context(), config, login, readSetup(nil))
+	n, err := open(t.Context(), config, login, readSetup(sessionZone(plugins.Setup{}), nil))
 	if err != nil {
 		t.Fatal(err)
 	}

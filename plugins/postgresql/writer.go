@@ -10,7 +10,9 @@ import (
 
 // NewWriter returns the writer of a validated config. It does no I/O.
 func NewWriter(config plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
-	return sqlwrite.Make("postgresql", writerSystem, config, setup, func(c *WriterConfig, end sqlconn.Endpoint) sqlwrite.Database { return &target{config: c, end: end} })
+	return sqlwrite.Make("postgresql", writerSystem, config, setup, func(c *WriterConfig, end sqlconn.Endpoint) sqlwrite.Database {
+		return &target{config: c, end: end, zone: sessionZone(setup)}
+	})
 }
 
 // sender sends rows by COPY FROM STDIN under a savepoint.

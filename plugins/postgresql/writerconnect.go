@@ -12,6 +12,7 @@ import (
 type target struct {
 	config *WriterConfig
 	end    sqlconn.Endpoint
+	zone   string // the result of sessionZone
 }
 
 // Name implements sqlwrite.Database.
@@ -26,7 +27,7 @@ func (d *target) Dial(ctx context.Context, t sqlconn.Target, address string) (sq
 	if err != nil {
 		return nil, err
 	}
-	n, err := dial(ctx, s, writeSetup(append(ofURL(t), d.config.Session...)))
+	n, err := dial(ctx, s, writeSetup(d.zone, append(ofURL(t), d.config.Session...)))
 	if err != nil {
 		return nil, err
 	}
@@ -35,8 +36,8 @@ func (d *target) Dial(ctx context.Context, t sqlconn.Target, address string) (sq
 
 // writeSetup returns the first statements of a writer's session. An accepted unit must be on disk,
 // so synchronous_commit is raised if it is off. Lock waits are limited.
-func writeSetup(own []string) []string {
-	return sessionStatements(textForm+"; "+timeForm, "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = '30s'; "+
+func writeSetup(zone string, own []string) []string {
+	return sessionStatements(textForm+"; "+zone+"; "+timeForm, "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = '30s'; "+
 		"SET default_transaction_isolation = 'read committed'; SET client_min_messages = 'warning'; "+
 		"SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'", own)
 }

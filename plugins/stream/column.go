@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
@@ -64,6 +65,9 @@ func newColumn(config *ReaderConfig, i int, setup plugins.Setup) (*column, error
 	if kind.Kind == plugins.KindDate && (setup.Dialect == plugins.DialectDataX || settings.hasTime()) {
 		kind.Kind = plugins.KindDatetime // the old tools' date is java.util.Date
 	}
+	if kind.Kind == plugins.KindFloat64 && setup.Dialect == plugins.DialectDataX && settings.Value != nil {
+		kind.Kind, kind.Rules = plugins.KindString, plugins.DataXNumber
+	}
 	c := &column{Column: kind, seed: mix(config.Seed + uint64(i)*0x9e3779b97f4a7c15 + 1)}
 	c.Name = settings.Name
 	if c.Name == "" {
@@ -108,7 +112,7 @@ func (c *column) constant(text string, setup plugins.Setup) error {
 		return nil
 	}
 	to := c.Column
-	to.Rules = plugins.RulesOf(setup.Dialect, "text")
+	to.Rules = cmp.Or(to.Rules, plugins.RulesOf(setup.Dialect, "text"))
 	converter, err := plugins.NewConverter(plugins.Column{Kind: plugins.KindString}, to, setup.Zone)
 	if err != nil {
 		return err

@@ -16,6 +16,9 @@ type writer struct {
 	null      string
 	zone      *time.Location
 
+	// asDataX has the converters to the texts of DataX by column; nil in other jobs.
+	asDataX map[int]*plugins.Converter
+
 	attempt plugins.Attempt
 	line    []byte
 	// written counts the bytes printed of the unit.
@@ -34,6 +37,9 @@ func newWriter(config *WriterConfig, setup plugins.Setup, out io.Writer) *writer
 	}
 	if setup.Dialect == plugins.DialectFlinkX {
 		w.delimiter = "|"
+	}
+	if setup.Dialect == plugins.DialectDataX {
+		w.null, w.asDataX = "null", map[int]*plugins.Converter{}
 	}
 	if config.FieldDelimiter != "" {
 		w.delimiter = config.FieldDelimiter
@@ -57,6 +63,15 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (*plugins.Manifest
 		return nil, context.Cause(ctx)
 	}
 	w.attempt, w.written = a, 0
+	for i, from := range a.Columns {
+		if w.asDataX != nil && from.Kind != plugins.KindBytes {
+			text := plugins.Column{Kind: plugins.KindString, Nullable: true, Rules: plugins.RulesOf(plugins.DialectDataX, "text")}
+			var err error
+			if w.asDataX[i], err = plugins.NewConverter(from, text, w.zone); err != nil {
+				return nil, err
+			}
+		}
+	}
 	return nil, nil
 }
 
@@ -67,6 +82,11 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 	}
 	if w.out == nil {
 		return nil
+	}
+	for i, c := range w.asDataX {
+		var none plugins.Refusals // every value has a text
+		none.Reset(b.Rows)
+		c.Convert(&b.Columns[i], &none)
 	}
 	w.line = w.line[:0]
 	for i := range b.Rows {
@@ -94,6 +114,8 @@ func (w *writer) appendValue(dst []byte, v *plugins.Vector, i, column int) []byt
 	switch {
 	case v.IsNull(i):
 		return append(dst, w.null...)
+	case v.Kind == plugins.KindBytes && w.asDataX != nil:
+		return append(dst, v.Bytes(i)...)
 	case v.Kind == plugins.KindTimestamp && !v.Text:
 		layout := "2006-01-02 15:04:05.000000Z07:00"
 		if scale == plugins.AnyScale {
