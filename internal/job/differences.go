@@ -41,6 +41,10 @@ var differences = []difference{
 	{"orc-date", plugins.DialectDataX, func(c conversion) bool { return c.isTo("text") && c.to.Kind == plugins.KindDate }},
 	{"decimal-places", plugins.DialectFlinkX, func(c conversion) bool { return c.isTo("text") && c.to.Kind == plugins.KindDecimal }},
 	{"parquet-times", plugins.DialectFlinkX, func(c conversion) bool { return c.isTo("text") && c.hasTime() }},
+	{"parquet-null", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text") }},
+	{"date-type", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text") && c.from.Kind == plugins.KindDate }},
+	{"halves", plugins.DialectFlinkX, func(c conversion) bool { return (c.isTo("mysql") || c.isTo("mariadb")) && isFloat(c.from) && c.to.Kind == plugins.KindInt64 }},
+	{"empty-number", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text") && c.from.Kind != plugins.KindString }},
 	{"other-text", "", func(c conversion) bool { return c.isTo("text") || c.to.Kind == plugins.KindString }},
 }
 
