@@ -47,7 +47,7 @@ var toolConversions = []struct {
 	{"flinkx text", "float64", "int64", "5.9 -> !"},
 	// LongColumn.asBoolean. FlinkX writes false for every number, which loses 1.
 	{"* *", "int64", "bool", "2 -> true | -1 -> true | 0 -> =false | 1 -> =true"},
-	{"* *", "string", "bool", "TrUe -> true | false -> =false | yes -> !"},
+	{"* *", "string", "bool", "TrUe -> true | false -> =false | maybe -> !"},
 	// HdfsTextOutputFormat: getDateTimeFormatterForMillisencond, for columns of texts
 	// alone. Microseconds are kept, where both tools lose them.
 	{"flinkx text", "datetime(0)", "string", "2024-01-02 03:04:05 -> =2024-01-02 03:04:05.000"},

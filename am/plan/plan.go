@@ -47,7 +47,7 @@ const splitsPerSlot = 4
 // Make creates the plan. Its error has a class and a reason, and lists all findings
 // with severity Fail.
 func Make(ctx context.Context, o Options) (*Result, error) {
-	plan := &job.Plan{Run: o.Run, ToolSessions: plugins.RulesOf(o.Spec.Dialect, "") != "", StartLocation: o.StartLocation}
+	plan := &job.Plan{Run: o.Run, StartLocation: o.StartLocation}
 	made := &Result{Plan: plan}
 	columns, err := describe(ctx, o, plan)
 	if errors.Is(err, plugins.ErrNoRows) {

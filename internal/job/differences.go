@@ -30,7 +30,9 @@ var differences = []difference{
 	{"bits", "", func(c conversion) bool { return c.from.Bits > 1 }},
 	{"tinyint", plugins.DialectFlinkX, func(c conversion) bool { return strings.HasPrefix(c.from.SourceType, "tinyint(1)") }},
 	{"false-boolean", plugins.DialectFlinkX, func(c conversion) bool { return c.to.Kind == plugins.KindBool || c.from.Kind == plugins.KindBool }},
-	{"float-digits", "", func(c conversion) bool { return c.from.Kind == plugins.KindFloat32 }},
+	{"float-digits", "", func(c conversion) bool {
+		return c.from.Kind == plugins.KindFloat32 || c.isFrom("text") && isFloat(c.from)
+	}},
 	{"nan", "", func(c conversion) bool {
 		return c.to.Kind == plugins.KindDecimal && (c.from.Kind == plugins.KindString || isFloat(c.from))
 	}},
@@ -43,7 +45,9 @@ var differences = []difference{
 	{"parquet-times", plugins.DialectFlinkX, func(c conversion) bool { return c.isTo("text") && c.hasTime() }},
 	{"parquet-null", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text") }},
 	{"date-type", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text") && c.from.Kind == plugins.KindDate }},
-	{"halves", plugins.DialectFlinkX, func(c conversion) bool { return (c.isTo("mysql") || c.isTo("mariadb")) && isFloat(c.from) && c.to.Kind == plugins.KindInt64 }},
+	{"halves", plugins.DialectFlinkX, func(c conversion) bool {
+		return (c.isTo("mysql") || c.isTo("mariadb")) && isFloat(c.from) && c.to.Kind == plugins.KindInt64
+	}},
 	{"empty-number", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text") && c.from.Kind != plugins.KindString }},
 	{"other-text", "", func(c conversion) bool { return c.isTo("text") || c.to.Kind == plugins.KindString }},
 }

@@ -36,9 +36,13 @@ type Plan struct {
 	Stream *Stream `json:"stream,omitempty"`
 }
 
-// toolSessions returns plugins.Setup.ToolSessions. A plan without columns is still being made.
+// toolSessions returns plugins.Setup.ToolSessions. A plan without columns is still being made,
+// and gets the answer recorded.
 func (p *Plan) toolSessions(d plugins.Dialect) bool {
-	return p.ToolSessions || len(p.Columns) == 0 && plugins.RulesOf(d, "") != ""
+	if len(p.Columns) == 0 && plugins.RulesOf(d, "") != "" {
+		p.ToolSessions = true
+	}
+	return p.ToolSessions
 }
 
 // Stream identifies the source rows and the target of an incremental job. Each stream has
