@@ -22,7 +22,7 @@ type randomField struct {
 
 var randomFields = []randomField{
 	{"tags", `{"type":"keyword"}`, `{"term":{"tags":"p"}}`, []string{`"p"`, `"P"`, `"[\"p\"]"`, `""`, `"null"`, `1.10`, `12345678901234567.891`, `true`, `"\ud83d\ude00\n"`}, false},
-	{"words", `{"type":"text","analyzer":"own","fields":{"raw":{"type":"keyword"}}}`, `{"match":{"words":"A-b"}}`, []string{`"A-b c"`, `"a b"`, `"中 文"`}, false},
+	{"words", `{"type":"text","analyzer":"own","fields":{"raw":{"type":"keyword"}}}`, `{"match":{"words":"a c"}}`, []string{`"A-b c"`, `"a b"`, `"中 文"`}, false},
 	{"n", `{"type":"long"}`, `{"term":{"n":9007199254740993}}`, []string{`9007199254740993`, `9007199254740992`, `"007"`, `1.5`, `-9223372036854775808`, `""`}, false},
 	{"x", `{"type":"float"}`, `{"term":{"x":0.1}}`, []string{`0.1`, `0.10000000001`, `1e3`, `1.500`, `-0.0`, `"2"`, `0.12345678901234567890123`}, false},
 	{"on", `{"type":"boolean"}`, `{"term":{"on":false}}`, []string{`true`, `false`, `"false"`, `""`}, false},
@@ -82,7 +82,7 @@ func (s server) randomIndex(r *rand.Rand) (index string, queries []string) {
 		mapping = `{"_doc":` + mapping + `}`
 	}
 	index = s.name()
-	s.call("PUT", "/"+index, fmt.Sprintf(`{"settings":{"number_of_shards":%d,"analysis.analyzer.own.type":"whitespace"},"mappings":%s}`, 1+r.IntN(3), mapping))
+	s.call("PUT", "/"+index, fmt.Sprintf(`{"settings":{"number_of_shards":%d,"analysis.analyzer.own":{"type":"standard","stopwords":["a"]}},"mappings":%s}`, 1+r.IntN(3), mapping))
 	var body strings.Builder
 	for range 80 {
 		var members []string
