@@ -115,7 +115,7 @@ func (s server) gateway(intercept func(w http.ResponseWriter, r *http.Request, n
 type fault func(w http.ResponseWriter, r *http.Request, node http.Handler)
 
 // faulty returns the setting address of a gateway with faults at some of the requests
-// whose path contains a text. They count from 1. The test fails if a fault does not happen.
+// whose path contains a text. They count from 1, without the probe of a check. The test fails if a fault does not happen.
 func (s server) faulty(path string, faults map[int]fault) rig.Params {
 	var mu sync.Mutex
 	seen := 0
@@ -127,7 +127,9 @@ func (s server) faulty(path string, faults map[int]fault) rig.Params {
 		}
 	})
 	g := s.gateway(func(w http.ResponseWriter, r *http.Request, node http.Handler) bool {
-		if !strings.Contains(r.URL.Path, path) {
+		body, _ := io.ReadAll(r.Body)
+		r.Body = io.NopCloser(strings.NewReader(string(body)))
+		if !strings.Contains(r.URL.Path, path) || strings.Contains(string(body), "weft-check-") {
 			return false
 		}
 		mu.Lock()
