@@ -27,7 +27,6 @@ type reading struct {
 	Hive           int    `json:"hive"`
 	TimeFormats    string `json:"timeFormats,omitempty"`
 	ShortBooleans  bool   `json:"shortBooleans,omitempty"`
-	RawBytes       bool   `json:"rawBytes,omitempty"`
 	EmptyLineIsRow bool   `json:"emptyLineIsRow,omitempty"`
 	// CaseMatters says that Hive misses a name in a file that differs only in case.
 	CaseMatters bool   `json:"caseMatters,omitempty"`
@@ -87,7 +86,6 @@ func (r *reader) layoutOf(t *table, name string, partition *metastore.Partition,
 		l.Reading.TimeFormats = p[timestampFormats]
 	}
 	l.Reading.ShortBooleans, l.Reading.EmptyLineIsRow = site.isTrue(metastore.ShortBooleans), t.IsOfHive4() && p.isTrue("text.null.empty.line")
-	l.Reading.RawBytes = l.Format.Binary == "text" || l.Format.Rows == "" && t.IsOfHive4() && p.isFalse(decodesBase64)
 	return l, nil
 }
 
@@ -110,7 +108,7 @@ func (r *reader) newDecoder(l layout, keys []string) (fileformat.Decoder, []plug
 		isOlder := l.Reading.Hive == 0 && (l.Format.isTyped() || l.Format.Rows == jsonRows) // it lists only the names of the partition
 		return slices.Contains(keys, c.Name) || !isOlder && !slices.Contains(l.Columns, c.Name)
 	})
-	rules := &hivetype.Rules{IsHive3: l.Reading.Hive == 3, Zone: r.setup.Zone, ShortBooleans: l.Reading.ShortBooleans, RawBytes: l.Reading.RawBytes || l.Format.Binary == "text",
+	rules := &hivetype.Rules{IsHive3: l.Reading.Hive == 3, Zone: r.setup.Zone, ShortBooleans: l.Reading.ShortBooleans, RawBytes: l.Format.Binary == "text",
 		InvalidAsNull: r.config.InvalidAsNull, TruncateNanos: r.config.TruncateNanos}
 	var err error
 	if rules.TimeFormats, err = hivetype.ParseTimeFormats(l.Reading.TimeFormats); err != nil && r.readsTimes() {

@@ -47,6 +47,7 @@ var unsupported = []struct {
 }{
 	{"textinputformat.record.delimiter", "\n", []string{text}},
 	{"serialization.last.column.takes.rest", "false", []string{text, sequence}},
+	{"hive.serialization.decode.binary.as.base64", "true", []string{text, sequence}},
 	{"orc.force.positional.evolution.level", "1", []string{orc}},
 	{"orc.encrypt", "", []string{orc}},
 	{"parquet.encryption.column.keys", "", []string{parquet}},
@@ -84,10 +85,7 @@ func headerLines(t *metastore.Table, fileType string) (lines int, refused string
 	}
 }
 
-const (
-	timestampFormats = "timestamp.formats"
-	decodesBase64    = "hive.serialization.decode.binary.as.base64"
-)
+const timestampFormats = "timestamp.formats"
 
 // hasType says that one of the columns has values of a primitive type, at any depth.
 func hasType(columns []metastore.Column, kind plugins.Kind) bool {
@@ -107,14 +105,8 @@ func (w *warehouse) refuseWriting(t *metastore.Table, f format) error {
 	p := propertiesOf(t, t.Storage)
 	formats, err := hivetype.ParseTimeFormats(p[timestampFormats])
 	misreads := err != nil || slices.ContainsFunc(formats, func(f *hivetype.TimeFormat) bool { return f.Misreads(!t.IsOfHive4()) })
-	var key string
-	switch {
-	case f.parsesTexts() && misreads && hasType(t.Storage.Columns, plugins.KindDatetime):
-		key = timestampFormats
-	case f.Delimiter != "" && f.Rows == "" && t.IsOfHive4() && p.isFalse(decodesBase64) && hasType(t.Storage.Columns, plugins.KindBytes):
-		key = decodesBase64
-	default:
+	if !f.parsesTexts() || !misreads || !hasType(t.Storage.Columns, plugins.KindDatetime) {
 		return nil
 	}
-	return w.fatal(plugins.ReasonConfig, "", "%s is not supported for writing; %s", p.name(key), loadDetour(t))
+	return w.fatal(plugins.ReasonConfig, "", "%s is not supported for writing; %s", p.name(timestampFormats), loadDetour(t))
 }
