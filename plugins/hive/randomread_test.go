@@ -175,7 +175,10 @@ func (r *randomTable) looseField(t *hivetype.Type, delimiters []string, isNested
 func (r *randomTable) looseLeaf(t *hivetype.Type, isNested bool) string {
 	switch kind := t.Value.Kind; {
 	case kind == plugins.KindBytes:
-		return pick(r, "YWJj", "YQ==", "YWI", "a!", "YW-j")
+		if value := pick(r, "YWJj", "YQ==", "YWI", "a!", "YW-j"); value != "YW-j" || !isNested { // HiveServer2 shows nested bytes as text
+			return value
+		}
+		return "YWJj"
 	case kind == plugins.KindBool:
 		return pick(r, "true", "FALSE", "tRue", "1", "0", "t", " true", "yes")
 	case kind == plugins.KindString || r.oneIn(3):

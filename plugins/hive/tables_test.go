@@ -129,7 +129,11 @@ func (r *randomTable) newType(depth int) string {
 			}
 			return "map<" + pick(r, "string", "int") + "," + r.newType(depth+1) + ">"
 		}
-		return fmt.Sprintf("struct<a:%s,%s:%s>", r.newType(depth+1), pick(r, "b", "b", "b", "userId"), r.newType(depth+1))
+		name := fmt.Sprintf("struct<a:%s,%s:%s>", r.newType(depth+1), pick(r, "b", "b", "b", "userId"), r.newType(depth+1))
+		if r.kind == avro { // Hive loses fields with capitals after ALTER TABLE
+			return strings.ToLower(name)
+		}
+		return name
 	case depth == 0 && r.kind == text && r.isHive4 && r.oneIn(15): // Hive 3 shows 1970 for them after ALTER TABLE
 		return localZoneType
 	}
