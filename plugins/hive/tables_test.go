@@ -239,6 +239,9 @@ func (r *randomTable) retype(t *hivetype.Type) *hivetype.Type {
 		"bigint": {"decimal(20,0)", "double", "string", "int"}, "float": {"double", "string"}, "double": {"string", "decimal(10,2)", "float"},
 		"decimal": {"decimal(20,4)", "decimal(8,1)", "double", "string"}, "string": {"varchar(3)", "double", "int"}, "varchar": {"string", "varchar(2)"},
 		"char": {"string", "varchar(9)"}, "date": {"string", "timestamp"}, "timestamp": {"string", "date"}, "boolean": {"string"}}[name]
+	if r.kind == avro && name == "decimal" { // as a string, Hive shows its bytes
+		wider = wider[:2]
+	}
 	// Hive 3 shifts these by the zone of the server when it converts them in ORC.
 	if wider == nil || r.kind == csvRows || r.kind == orc && !r.isHive4 && (name == "timestamp" || name == "date") {
 		return t
