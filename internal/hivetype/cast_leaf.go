@@ -123,6 +123,8 @@ func (l *leaf) toString(dst *plugins.Vector, text []byte, n *note) bool {
 	switch kind := l.from.Kind; {
 	case kind == plugins.KindBool:
 		text = bytes.ToUpper(text)
+	case isFloat(kind) && l.rules.Storage == ORC && string(text) == "NaN":
+		return false
 	case isFloat(kind):
 		bits := floatBits(kind)
 		if l.rules.Storage == ORC { // a float becomes a double first
