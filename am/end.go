@@ -63,7 +63,7 @@ func (m *Master) result() *job.Result {
 	r := &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: state, ExitCode: job.ExitCode(state, failure.Reason),
 		Cause: failure.Cause, Reason: failure.Reason, Hint: failure.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
 		Counters: status.Accepted, Splits: len(status.Splits), MasterAttempts: m.journal.Generation(),
-		Guarantee: m.guarantee, Outputs: m.outputs, ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}
+		Guarantee: m.guarantee, Range: m.plan.Range(), Outputs: m.outputs, ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}
 	for _, s := range status.Splits {
 		r.Attempts += s.Attempt
 	}

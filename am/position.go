@@ -48,7 +48,10 @@ func (m *Master) position(ctx context.Context) (*plan.StartPoint, error) {
 			m.o.Log.Warn("startLocation has no effect, because the job has a position", "startLocation", found.IgnoredStart, "position", found.Location,
 				"hint", `with a new "positionName" in the reader, the run moves all rows after startLocation, even those that were moved before`)
 		}
-		begun := checkpoint.Position{Location: found.Location, Run: found.By, Stream: found.Stream}
+		for _, w := range found.Warnings {
+			m.o.Log.Warn(w.Text, "hint", w.Hint)
+		}
+		begun := checkpoint.Position{Location: found.Location, Run: found.By, Stream: found.Stream, History: found.History, Recorded: true}
 		if err := m.o.Root.BeginStream(ctx, m.o.Spec.Name, found.Grows, begun); err != nil {
 			return nil, err
 		}
@@ -57,7 +60,7 @@ func (m *Master) position(ctx context.Context) (*plan.StartPoint, error) {
 }
 
 func (m *Master) positionOptions() plan.Options {
-	return plan.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Root: m.o.Root, Log: m.o.Log}
+	return plan.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Root: m.o.Root, OnCluster: m.o.Application != "", Log: m.o.Log}
 }
 
 func (m *Master) findStart(ctx context.Context) (b *plan.StartPoint, err error) {
@@ -78,8 +81,7 @@ func (m *Master) claimRows(ctx context.Context) error {
 		if err := m.holdPosition(ctx, m.plan.Grows, m.plan.Stream); err != nil {
 			return err
 		}
-		start := &plan.StartPoint{Grows: m.plan.Grows, Stream: m.plan.Stream, Location: m.plan.StartLocation}
-		if err := plan.CheckOtherPositions(ctx, m.positionOptions(), start); err != nil {
+		if err := plan.CheckOtherPositions(ctx, m.positionOptions(), plan.StartOf(m.plan)); err != nil {
 			return err
 		}
 	}

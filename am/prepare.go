@@ -103,7 +103,7 @@ func (m *Master) makePlan(ctx context.Context) (*job.Plan, error) {
 	var made *plan.Result
 	err = retry.Insist(ctx, m.o.Log, planDeadline, "make plan", func(ctx context.Context) (err error) {
 		made, err = plan.Make(ctx, plan.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry,
-			StartLocation: begins.Location, Log: m.o.Log})
+			Start: begins, Log: m.o.Log})
 		return err
 	})
 	if err != nil {
@@ -121,7 +121,10 @@ func (m *Master) makePlan(ctx context.Context) (*job.Plan, error) {
 		return nil, err
 	}
 	made.Plan.Earlier = submission.Next().Earlier
-	made.Plan.Created, made.Plan.Grows, made.Plan.Stream = time.Now().UTC(), begins.Grows, begins.Stream
+	made.Plan.Created = time.Now().UTC()
+	if n := made.Plan.Increment; n != nil {
+		n.Planned = made.Plan.Created
+	}
 	err = m.folder.PutPlan(ctx, made.Plan)
 	if errors.Is(err, fs.ErrExist) {
 		return m.folder.Plan(ctx)

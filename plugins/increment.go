@@ -28,10 +28,22 @@ type Stream struct {
 	Start *string `json:"start,omitempty"`
 	// Inclusive says that the first run also reads the rows at Start.
 	Inclusive bool `json:"inclusive,omitempty"`
-	// Reread is the job's answer to whether a run reads the rows again that its writer removes. It is
-	// nil if the job gives none.
-	Reread *bool `json:"reread,omitempty"`
+	// Reread is empty if the job does not set it.
+	Reread Reread `json:"reread,omitempty"`
 }
+
+// Reread says which rows an incremental run reads again because its writer removes them.
+type Reread string
+
+// The values of Reread.
+const (
+	// RereadWindow: the rows of earlier runs with the same target and the same removing statements.
+	RereadWindow Reread = "window"
+	// RereadAll: all rows that the job selects.
+	RereadAll Reread = "all"
+	// RereadNothing: the removed rows are not needed any more.
+	RereadNothing Reread = "nothing"
+)
 
 // Relation says how the rows of one Stream relate to those of another.
 type Relation string
@@ -73,6 +85,11 @@ type Locator interface {
 	// Locate converts a value, written like the job's start, to the location that has this value in
 	// all tables.
 	Locate(ctx context.Context, value string) (string, error)
+	// Shares reports whether this reader and earlier runs select a common row between two locations.
+	// An empty from is the beginning. If that is unknown, it returns true.
+	Shares(ctx context.Context, earlier Stream, from, until string) (bool, error)
+	// Compare is Relate for any two streams, without I/O.
+	Compare(a, b Stream) Relation
 }
 
 // Target says where a writer writes.

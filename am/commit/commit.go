@@ -101,6 +101,14 @@ func advancePosition(ctx context.Context, o Options, c *checkpoint.Commit) error
 	if c.Location == "" {
 		return nil
 	}
+	if n := o.Plan.Increment; n != nil {
+		done := *n
+		done.Rows, done.Partitions = c.Counters.RowsWritten, replacedPartitions(o)
+		if done.Partitions != nil {
+			done.Removal.Extent = plugins.RemovesPartitions
+		}
+		return o.Root.Record(ctx, o.Job, o.Plan, done)
+	}
 	err := o.Root.Overtaken(ctx, o.Job, o.Plan)
 	if errors.Is(err, checkpoint.ErrOvertaken) {
 		o.Log.Warn("the position of the job stays", "err", err)
@@ -110,6 +118,36 @@ func advancePosition(ctx context.Context, o Options, c *checkpoint.Commit) error
 		return err
 	}
 	return o.Root.SetPosition(ctx, o.Job, o.Plan.Grows, checkpoint.Position{Location: c.Location, Run: o.Plan.Run, Stream: o.Plan.Stream})
+}
+
+// replacedPartitions returns the partitions that the run overwrites because they get rows.
+func replacedPartitions(o Options) (names []string) {
+	if target, ok := o.Committer.(plugins.Remover); !ok || target.Removes().Extent != plugins.RemovesPartitions {
+		return nil
+	}
+	for _, u := range o.Units {
+		for _, f := range u.Files {
+			names = append(names, f.Partition)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// refuseProtected refuses to overwrite a partition whose rows the run has not read again.
+func refuseProtected(o Options) error {
+	if len(o.Plan.Protected) == 0 {
+		return nil
+	}
+	for _, name := range replacedPartitions(o) {
+		if run, found := o.Plan.Protected[name]; found {
+			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "commit",
+				Err: fmt.Errorf("the new rows would replace partition %s, and the rows that run %s has put there would be lost", name, run),
+				Hint: `the target is unchanged; change the job and start a new run. "writeMode": "append" adds the new rows to the partition. ` +
+					`In the reader, "reread": "all" loads all rows in each run, and "reread": "nothing" gives up the old rows`}
+		}
+	}
+	return nil
 }
 
 // checkResumable checks that the commit plan of an earlier generation can be completed.
@@ -128,6 +166,9 @@ func plan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 		return c, err
 	}
 	if err := o.Root.Overtaken(ctx, o.Job, o.Plan); err != nil {
+		return nil, err
+	}
+	if err := refuseProtected(o); err != nil {
 		return nil, err
 	}
 	c, err = newPlan(ctx, o)

@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/checkpoint"
@@ -75,17 +76,33 @@ func (s *search) choose(ctx context.Context, all []progress) error {
 	var chosen *progress
 	for _, p := range slices.Backward(all) {
 		if p.ends.exceeds(start) {
-			return s.refuse(p)
+			shares, err := s.hasMovedAbove(ctx, p, start)
+			if err != nil {
+				return err
+			}
+			if shares {
+				return s.refuse(p)
+			}
+			continue
 		}
 		if p.last && p.sameList && !p.doubtful && (chosen == nil || p.relation == plugins.Same && !chosen.ends.exceeds(p.ends)) {
 			chosen = &p
 		}
 	}
 	if chosen != nil {
-		s.continueAfter(chosen.position, chosen.position.Stream.ID)
+		s.continueAfter(ctx, chosen.position, chosen.position.Stream.ID)
 	}
 	s.advance(start)
 	return nil
+}
+
+// hasMovedAbove reports whether a step that ends above start may have moved a row of this run there. If only
+// the conditions differ, the source knows it.
+func (s *search) hasMovedAbove(ctx context.Context, p progress, start ends) (bool, error) {
+	if p.doubtful || !p.sameList || s.locator == nil {
+		return true, nil
+	}
+	return s.locator.Shares(ctx, p.Source, start.location(), p.Location)
 }
 
 // completeUpTo returns up to where the target has all rows of this run. If the text of a condition
@@ -128,8 +145,23 @@ func (s *search) advance(to ends) {
 }
 
 // overlapping returns the progress of all runs that may have moved rows of this run to its target.
-// The furthest comes last.
+// The furthest comes last. Positions that an operator has overruled are left out.
 func (s *search) overlapping(ctx context.Context) ([]progress, error) {
+	all, err := s.allProgress(ctx)
+	overruled := map[string]string{}
+	for _, p := range all {
+		if p.includes() || p.last && !p.doubtful {
+			maps.Copy(overruled, p.position.Stream.Overruled)
+		}
+	}
+	return slices.DeleteFunc(all, func(p progress) bool {
+		location, found := overruled[p.position.Stream.Key()]
+		return found && location == p.position.Location
+	}), err
+}
+
+// allProgress is overlapping with the overruled positions.
+func (s *search) allProgress(ctx context.Context) ([]progress, error) {
 	positions, err := s.positionsOfTables(ctx)
 	if err != nil {
 		return nil, err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 
 	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/job"
@@ -22,13 +23,12 @@ func CheckOtherPositions(ctx context.Context, o Options, start *StartPoint) (err
 		return err
 	}
 	defer func() { err = closing(reader, err) }()
-	follower, ok := reader.(plugins.Follower)
-	if !ok {
+	s := searchOf(o, start, reader)
+	if s.reader == nil {
 		return nil
 	}
-	s := search{Options: o, StartPoint: start, reader: follower}
 	steps, err := s.stepsOfOtherPositions(ctx)
-	if err != nil || len(steps) == 0 {
+	if err != nil {
 		return err
 	}
 	for _, p := range steps {
@@ -38,14 +38,69 @@ func CheckOtherPositions(ctx context.Context, o Options, start *StartPoint) (err
 			}
 		}
 	}
-	steps, err = s.stepsOfOtherPositions(ctx) // a run may have ended meanwhile
-	from := endsOf(start.Location, start.Stream)
-	for _, p := range steps {
-		if p.ends.exceeds(from) {
-			return fmt.Errorf("run %s has moved rows of job %s up to %s: %w", p.position.Run, o.Spec.Name, p.Location, checkpoint.ErrOvertaken)
+	if len(steps) > 0 { // a run may have ended meanwhile
+		if steps, err = s.stepsOfOtherPositions(ctx); err != nil {
+			return err
 		}
 	}
-	return err
+	if start.Increment == nil || !start.Increment.KeepsPosition {
+		if err := s.refuseProgress(ctx, steps); err != nil {
+			return err
+		}
+	}
+	return s.refuseNewLoads(ctx)
+}
+
+// refuseProgress fails if another position has moved rows of this run beyond its own position.
+func (s *search) refuseProgress(ctx context.Context, steps []progress) error {
+	from := endsOf(s.Location, s.Stream)
+	for _, p := range steps {
+		if !p.ends.exceeds(from) {
+			continue
+		}
+		if moved, err := s.hasMovedAbove(ctx, p, from); moved || err != nil {
+			return cmp.Or(err, fmt.Errorf("run %s has moved rows of job %s up to %s: %w", p.position.Run, s.Spec.Name, p.Location, checkpoint.ErrOvertaken))
+		}
+	}
+	return nil
+}
+
+// refuseNewLoads fails if a run that has succeeded since the planning of this one has moved some of its
+// rows, or has loaded the window that this one removes.
+func (s *search) refuseNewLoads(ctx context.Context) error {
+	own := s.Increment
+	if own == nil {
+		return nil
+	}
+	known := map[string]int{}
+	maps.Copy(known, s.Known)
+	loads, err := s.loads(ctx, known)
+	s.Known = known
+	if err != nil {
+		return err
+	}
+	var until ends
+	if s.Limit != nil {
+		until = endsOf(*s.Limit, s.Stream)
+	}
+	for _, l := range loads {
+		if !l.isNew || l.doubtful || l.Kind == job.SetByHand {
+			continue
+		}
+		r, err := s.spanOf(ctx, endsOf(own.From, s.Stream), until, own.Source)
+		if err != nil {
+			return err
+		}
+		shares, err := s.shares(ctx, l, r)
+		if err != nil {
+			return err
+		}
+		sameWindow := l.here && own.Removal.Statements == l.Removal.Statements && (own.Removal.Extent == plugins.RemovesAll && hasTime(placeOf(l.Target)) || own.Kind == job.WindowAgain && l.Kind == job.WindowAgain && l.relation == plugins.Same)
+		if shares || sameWindow {
+			return fmt.Errorf("%s has moved rows of job %s since this run began: %w", l.describe(), s.Spec.Name, checkpoint.ErrOvertaken)
+		}
+	}
+	return nil
 }
 
 // stepsOfOtherPositions returns the steps that may share rows with this run, and have its source, its
@@ -59,7 +114,7 @@ func (s *search) stepsOfOtherPositions(ctx context.Context) (found []progress, e
 		return nil, err
 	}
 	for _, p := range positions {
-		if p.Stream == nil || p.Stream.Source.Name != s.Stream.Source.Name || s.isOwn(p.Stream) {
+		if p.Stream == nil || p.Stream.Source.Name != s.Stream.Source.Name || s.isOwn(p.Stream) || s.overrules(p.Position) {
 			continue
 		}
 		steps, err := s.stepsOf(ctx, p)

@@ -21,9 +21,10 @@ type Options struct {
 	Registry *plugins.Registry
 	// Root holds the positions of incremental jobs; only FindStart needs it.
 	Root checkpoint.Root
-	// StartLocation is where an incremental run starts, exclusive; empty for
-	// the first one.
-	StartLocation string
+	// OnCluster says that Root is the staging folder, for hints.
+	OnCluster bool
+	// Start is the answer of FindStart; nil for a job that is not incremental.
+	Start *StartPoint
 	// Log takes lifecycle events; nil for none.
 	Log *slog.Logger
 }
@@ -47,7 +48,7 @@ const splitsPerSlot = 4
 // Make creates the plan. Its error has a class and a reason, and lists all findings
 // with severity Fail.
 func Make(ctx context.Context, o Options) (*Result, error) {
-	plan := &job.Plan{Run: o.Run, StartLocation: o.StartLocation}
+	plan := o.Start.plan(o.Run)
 	made := &Result{Plan: plan}
 	columns, err := describe(ctx, o, plan)
 	if errors.Is(err, plugins.ErrNoRows) {
@@ -78,6 +79,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err := refuseOwnSource(ctx, o, plan); err != nil {
 		return nil, err
 	}
+	o.Start.complete(plan)
 	made.Size = SizeOf(o.Spec.Setting, len(plan.Splits))
 	return made, nil
 }

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -19,26 +20,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
-
-// StartPoint is where an incremental run starts.
-type StartPoint struct {
-	// Grows is the column that increases. Stream is what the job reads and writes; nil if
-	// the reader cannot tell. Both identify the position.
-	Grows  string
-	Stream *job.Stream
-	// Location is the last value that was read; empty for the first run. By is the run that
-	// read it.
-	Location, By string
-	// Why is the explanation for the user.
-	Why string
-	// IgnoredStart is the job's startLocation if it has changed since the last run and has no effect.
-	IgnoredStart string
-	// Seen are the positions among which this one was found.
-	Seen Seen
-	// Adopted is the position of weft 9dbf081 with its stream; nil if there is none. A run of
-	// another stream must store it, because its commit replaces the old file.
-	Adopted *checkpoint.Position
-}
 
 // Seen are the positions of a job at one time. It changes when one of them does.
 type Seen string
@@ -56,7 +37,7 @@ func seen(list []checkpoint.Position) Seen {
 		if p.Stream != nil {
 			id = p.Stream.ID
 		}
-		fmt.Fprintf(&b, "%q %q %q\n", id, p.Location, p.Run)
+		fmt.Fprintf(&b, "%q %q %q %d\n", id, p.Location, p.Run, p.Newest())
 	}
 	return Seen(b.String())
 }
@@ -71,7 +52,40 @@ func seen(list []checkpoint.Position) Seen {
 //	another target, or other rows            the run gets a position of its own
 //	rows that a stored position includes     the run continues after that position
 //	anything else                            the run is refused; positionName decides
+//
+// chooseRange then decides whether the run reads another range than the rows above that position.
 func FindStart(ctx context.Context, o Options) (b *StartPoint, err error) {
+	s, err := newSearch(ctx, o)
+	if err == nil && s == nil && o.Spec.Range != nil {
+		return nil, fmt.Errorf("--from, --until: %w", ErrNotIncremental)
+	}
+	if err != nil || s == nil {
+		return nil, err
+	}
+	defer func() { err = closing(s.source, err) }()
+	if s.Stream == nil {
+		if o.Spec.Range != nil {
+			return nil, fatal(plugins.ReasonConfig, "--from, --until: plugin %s cannot read a range", o.Spec.Reader.Plugin)
+		}
+		p, err := o.Root.Position(ctx, o.Spec.Name, s.Grows)
+		s.Location, s.By = p.Location, p.Run
+		return s.StartPoint, err
+	}
+	refusal := s.findPosition(ctx)
+	if refusal != nil && (plugins.ReasonOf(refusal) != plugins.ReasonPosition || s.Stream.Source.Name != "") {
+		return nil, refusal
+	}
+	if refusal == nil {
+		if err := s.refuseTwins(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return s.StartPoint, s.chooseRange(ctx, refusal)
+}
+
+// newSearch reads the positions of a job. It returns nil if the job is not incremental. The caller closes
+// the source.
+func newSearch(ctx context.Context, o Options) (*search, error) {
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
 	}
@@ -79,28 +93,33 @@ func FindStart(ctx context.Context, o Options) (b *StartPoint, err error) {
 	if err != nil || b == nil {
 		return nil, err
 	}
-	defer func() { err = closing(reader, err) }()
-	list, err := o.Root.Positions(ctx, o.Spec.Name, b.Grows)
-	if err != nil {
-		return nil, err
+	s := searchOf(o, b, reader)
+	if s.list, err = o.Root.Positions(ctx, o.Spec.Name, b.Grows); err != nil {
+		return nil, closing(reader, err)
 	}
-	b.Seen = seen(list)
-	if b.Stream == nil {
-		p, err := o.Root.Position(ctx, o.Spec.Name, b.Grows)
-		b.Location, b.By = p.Location, p.Run
-		return b, err
-	}
-	s := search{Options: o, StartPoint: b, reader: reader.(plugins.Follower), list: list}
+	b.Seen = seen(s.list)
+	return s, nil
+}
+
+func searchOf(o Options, b *StartPoint, reader plugins.Reader) *search {
+	s := &search{Options: o, StartPoint: b, source: reader, starts: map[string]ends{}}
+	s.reader, _ = reader.(plugins.Follower)
+	s.locator, _ = reader.(plugins.Locator)
+	return s
+}
+
+// findPosition chooses the position of a stream.
+func (s *search) findPosition(ctx context.Context) error {
 	if err := s.adoptOld(ctx); err != nil {
-		return nil, err
+		return err
 	}
-	if b.Stream.Source.Name == "" {
-		return b, s.unnamed(ctx)
+	if s.Stream.Source.Name == "" {
+		return s.unnamed(ctx)
 	}
 	if err := s.named(ctx); err != nil {
-		return nil, err
+		return err
 	}
-	return b, s.followName(ctx)
+	return s.followName(ctx)
 }
 
 // identify returns what the runs of a job read and write. The reader is nil if the job is not
@@ -125,6 +144,8 @@ func identify(ctx context.Context, o Options, spec *job.Spec) (*StartPoint, plug
 		return nil, nil, closing(reader, err)
 	}
 	b.Stream.Target, err = targetOf(ctx, writer)
+	level, _ := GuaranteeOf(writer)
+	b.Removal, b.writesByKey = plugins.RemovalOf(writer), level == plugins.EffectivelyOnce
 	if cerr := writer.Close(); err == nil && cerr != nil {
 		err = fmt.Errorf("close writer: %w", cerr)
 	}
@@ -156,7 +177,7 @@ func targetOf(ctx context.Context, w plugins.Writer) (plugins.Target, error) {
 
 // nameOf returns the name of a position if the job does not give one.
 func nameOf(s job.Stream) string {
-	s.Source.Start = nil // it does not tell positions apart
+	s.Source.Start, s.Source.Inclusive, s.Source.Reread = nil, false, "" // they do not tell positions apart
 	text, err := json.Marshal(s)
 	if err != nil {
 		panic(err) // strings always marshal
@@ -169,9 +190,13 @@ func nameOf(s job.Stream) string {
 type search struct {
 	Options
 	*StartPoint
-	reader plugins.Follower
-	list   []checkpoint.Position
-	old    *checkpoint.Position // set by weft 9dbf081, if it is unknown which rows were read
+	// source is the job's reader. reader and locator are the same value, or nil if it lacks that interface.
+	source  plugins.Reader
+	reader  plugins.Follower
+	locator plugins.Locator
+	starts  map[string]ends // values of startLocation as locations
+	list    []checkpoint.Position
+	old     *checkpoint.Position // set by weft 9dbf081, if it is unknown which rows were read
 }
 
 // maxSteps limits the history of a position whose condition changes every day. The first step
@@ -179,7 +204,8 @@ type search struct {
 const maxSteps = 40
 
 // continueAfter chooses a stored position.
-func (s *search) continueAfter(p checkpoint.Position, id string) {
+func (s *search) continueAfter(ctx context.Context, p checkpoint.Position, id string) {
+	s.History, s.Stream.Overruled = s.historyOf(ctx, p, true), p.Stream.Overruled
 	s.Location, s.By, s.Stream.ID, s.Stream.Shared = p.Location, p.Run, id, p.Stream.Shared
 	s.Stream.Earlier, s.Stream.Dropped = p.Stream.Earlier, p.Stream.Dropped
 	if was := p.Stream.Source; p.Location != "" && (was.Condition != s.Stream.Source.Condition || was.Query != s.Stream.Source.Query) {
@@ -244,14 +270,14 @@ func (s *search) adoptOld(ctx context.Context) (err error) {
 		old.Stream.Shared = old.Location // otherwise it was the first run, and no other stream was read
 	}
 	// That run may have continued after a position that this version had set before.
-	was := search{Options: s.Options, StartPoint: b, reader: reader.(plugins.Follower)}
+	was := searchOf(s.Options, b, reader)
 	for i, p := range s.list {
 		steps, err := was.progressOf(ctx, tablePosition{Position: p, exact: true})
 		if err != nil {
 			return err
 		}
 		if p.Stream.ID == old.Stream.ID || slices.ContainsFunc(steps, func(p progress) bool { return p.last && !p.doubtful }) {
-			was.continueAfter(p, p.Stream.ID)
+			was.continueAfter(ctx, p, p.Stream.ID)
 			s.list = slices.Delete(s.list, i, i+1)
 			break
 		}
@@ -265,8 +291,8 @@ func (s *search) adoptOld(ctx context.Context) (err error) {
 func (s *search) named(ctx context.Context) error {
 	for _, p := range s.list {
 		if job.ID(p.Stream.ID) == job.ID(s.Stream.ID) {
-			s.continueAfter(p, s.Stream.ID)
-			return nil
+			s.continueAfter(ctx, p, s.Stream.ID)
+			return s.refuseOtherTarget(ctx, p)
 		}
 	}
 	shared := s.shared()
@@ -280,7 +306,7 @@ func (s *search) named(ctx context.Context) error {
 	}
 	if was != nil {
 		was.Stream.ID, was.Stream.Source = s.Stream.ID, s.Stream.Source
-		s.Location, s.By, s.Stream = was.Location, was.By, was.Stream
+		s.Location, s.By, s.Stream, s.History = was.Location, was.By, was.Stream, was.History
 		s.Why = fmt.Sprintf("position %s: continues after %s, where the runs without this name ended", s.Stream.ID, s.Location)
 		return nil
 	}
@@ -341,14 +367,14 @@ func (s *search) shared() *checkpoint.Position {
 // the position was set. The user then gives a name to get a new position.
 func (s *search) countsAgain(ctx context.Context, location string) bool {
 	o := s.Options
-	o.StartLocation = location
+	o.Start = &StartPoint{Location: location}
 	_, err := NewestValue(ctx, o)
 	return plugins.ReasonOf(err) == plugins.ReasonPosition
 }
 
-// NewestValue returns the newest value that an incremental run from o.StartLocation would read.
+// NewestValue returns the newest value that an incremental run from o.Start would read.
 func NewestValue(ctx context.Context, o Options) (until string, err error) {
-	reader, err := o.Spec.NewReader(o.Registry, o.Run, &job.Plan{StartLocation: o.StartLocation}, o.Log)
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, o.Start.plan(o.Run), o.Log)
 	if err != nil {
 		return "", err
 	}
@@ -362,19 +388,23 @@ func NewestValue(ctx context.Context, o Options) (until string, err error) {
 // claimOld chooses the position of weft 9dbf081 although it is unknown which rows were read.
 func (s *search) claimOld() {
 	s.Location, s.By, s.Stream.Shared = s.old.Location, s.old.Run, s.old.Location
+	s.History = []job.Increment{{Number: 1, Kind: job.EarlierRuns, Run: s.old.Run, Until: s.old.Location}}
 	s.Why = fmt.Sprintf("position %s: continues after %s, where run %s of an earlier version of weft ended", s.Stream.ID, s.Location, s.old.Run)
 }
 
 // otherTarget reports whether a stream certainly has another target than this run.
 func (s *search) otherTarget(was *job.Stream) bool {
-	return was.Writer != s.Stream.Writer || namePattern(was.Target.Name) != namePattern(s.Stream.Target.Name)
+	a, b := namePattern(was.Target.Name), namePattern(s.Stream.Target.Name)
+	if strings.HasPrefix(b, "/") && !strings.Contains(path.Base(b), ".") || strings.Contains(b, "://") {
+		return a != b // a folder is the same for every plugin, and its case matters
+	}
+	return was.Writer != s.Stream.Writer || !strings.EqualFold(a, b)
 }
 
 // samePlaces reports whether a position certainly has the servers, scopes and target of this run.
 func (s *search) samePlaces(ctx context.Context, p checkpoint.Position) (same bool, err error) {
 	was, is := p.Stream, s.Stream
-	if !sameServers(ctx, was.Source.Servers, is.Source.Servers) ||
-		len(was.Target.Servers) > 0 && len(is.Target.Servers) > 0 && !sqlconn.SameServer(ctx, was.Target.Servers, is.Target.Servers) {
+	if !s.sameServers(ctx, was) {
 		return false, nil
 	}
 	if otherScope(was.Source.Scope, is.Source.Scope) || otherScope(was.Target.Scope, is.Target.Scope) ||
@@ -423,8 +453,14 @@ func (s *search) partitionOf(ctx context.Context, run string) (string, error) {
 // otherScope reports whether a stored scope is known and differs.
 func otherScope(was, is string) bool { return was != "" && was != is }
 
-func sameServers(ctx context.Context, a, b [][]string) bool {
-	if len(a) != len(b) {
+func sameTargetServer(ctx context.Context, a, b plugins.Target) bool {
+	return len(a.Servers) == 0 || len(b.Servers) == 0 || sqlconn.SameServer(ctx, a.Servers, b.Servers)
+}
+
+// sameServers reports whether a stream has the source and target servers of this run.
+func (s *search) sameServers(ctx context.Context, was *job.Stream) bool {
+	a, b := was.Source.Servers, s.Stream.Source.Servers
+	if len(a) != len(b) || !sameTargetServer(ctx, was.Target, s.Stream.Target) {
 		return false
 	}
 	for i := range a {
@@ -435,7 +471,11 @@ func sameServers(ctx context.Context, a, b [][]string) bool {
 	return true
 }
 
-const newNameHint = `set "positionName" in the reader: a new name begins a position, at startLocation if that is set, else with all rows`
+// decideHint says how to answer the doubt about a position that is at a location.
+func (s *search) decideHint(location string) string {
+	return fmt.Sprintf("nothing was changed; if the target has the rows of this run up to %s, %s continues there. If it has none of them, %s reads them all. "+
+		`A variable in "positionName" gives each of its values a position`, location, s.setCommand(location), s.resetCommand())
+}
 
 // undecided returns the error for a run whose position is not clear.
 func (s *search) undecided(hint, format string, args ...any) error {
@@ -448,15 +488,15 @@ func (s *search) refuse(step progress) error {
 	if !step.last || !step.sameList && !s.hasOneServer() { // no name continues after it
 		was := *p.Stream
 		was.Source = step.Source
-		return s.undecided(newNameHint,
+		return s.undecided(s.decideHint(step.ends.location()),
 			"earlier runs have read %s up to %s; this run reads %s: rows could be lost or moved twice", differences(&was, s.Stream), step.Location, differences(s.Stream, &was))
 	}
-	return s.undecided(fmt.Sprintf(`set "positionName" in the reader: %q continues after %s, any other name begins a position of its own; a variable in it gives each of its values one`, p.Stream.ID, p.Location),
+	return s.undecided(s.decideHint(step.ends.location()),
 		"position %s is at %s for %s; this run reads %s: rows could be lost or moved twice", p.Stream.ID, p.Location, differences(p.Stream, s.Stream), differences(s.Stream, p.Stream))
 }
 
 func (s *search) refuseShared(p checkpoint.Position) error {
-	return s.undecided(newNameHint,
+	return s.undecided(s.decideHint(p.Stream.Shared),
 		"an earlier version of weft had one position for all runs of the job, %s; it is not known whether it has moved the rows of this run (%s) up to there", p.Stream.Shared, differences(s.Stream, p.Stream))
 }
 

@@ -55,11 +55,11 @@ func (s *search) followName(ctx context.Context) error {
 	list, err := s.otherLists(ctx)
 	for _, p := range list {
 		switch {
-		case job.ID(p.Stream.ID) != job.ID(s.Stream.ID) || p.Location == "":
+		case job.ID(p.Stream.ID) != job.ID(s.Stream.ID) || p.Location == "" || s.overrules(p.Position):
 		case s.hasOneServer():
 			s.advance(p.endsFor(p.Location, s.Stream))
 		case s.Location == "":
-			return s.refuse(progress{Step: job.Step{Source: p.Stream.Source, Location: p.Location}, position: p.Position})
+			return s.refuse(progress{Step: job.Step{Source: p.Stream.Source, Location: p.Location}, position: p.Position, ends: p.endsFor(p.Location, s.Stream)})
 		}
 	}
 	return err
@@ -122,6 +122,9 @@ func (e ends) raise(other ends) {
 
 // compareValues orders two values of one column, given as canonical text.
 func compareValues(a, b string) int {
+	if a == "" || b == "" { // no value is below all values
+		return strings.Compare(a, b)
+	}
 	x, ok1 := new(big.Rat).SetString(a)
 	y, ok2 := new(big.Rat).SetString(b)
 	if ok1 && ok2 {

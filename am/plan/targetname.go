@@ -2,8 +2,10 @@ package plan
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/lazyregexp"
 )
@@ -63,4 +65,22 @@ func followsCalendar(a, b string, then, now time.Time) bool {
 		}
 	}
 	return false
+}
+
+// hasTime reports whether a text has a month or a day of the last decades, or a partition with such a year.
+func hasTime(text string) bool {
+	times := timePartition().FindAllString(text, -1)
+	for _, match := range dateLike().FindAllStringSubmatch(text, -1) {
+		times = append(times, match[2])
+	}
+	return slices.ContainsFunc(times, func(text string) bool {
+		digits := nonDigits().ReplaceAllString(text, "")
+		year, err := strconv.Atoi(digits[:min(len(digits), len("2006"))])
+		return err == nil && year >= 1990 && year <= time.Now().Year()+1
+	})
+}
+
+// withoutDigits returns a text without its digits.
+func withoutDigits(text string) string {
+	return strings.Join(strings.FieldsFunc(text, unicode.IsDigit), "")
 }

@@ -231,6 +231,11 @@ func (c *jobCheck) checkPositions(ctx context.Context, open *job.Spec) {
 				continue
 			}
 			c.add(plugins.OK, "", "position", "weft "+b.Verb+": "+b.Text, "")
+			if b.start != nil {
+				for _, w := range b.start.Warnings {
+					c.add(w.Severity, "", "position", w.Text, w.Hint)
+				}
+			}
 		}
 		if len(list) == 2 && list[0].err == nil && list[1].err == nil && list[0].Location != "" && list[1].Location == "" {
 			c.add(plugins.Warn, "", "position", fmt.Sprintf("weft submit reads all rows again: weft run has moved those up to %s, but its positions are on this machine", list[0].Location),

@@ -21,9 +21,22 @@ type jobFlags struct {
 	params  []string
 	dialect string
 	strict  bool
+	// backFill and acceptDeleted are set only by the commands that call add.
+	backFill      job.Range
+	acceptDeleted bool
 }
 
+// add adds all flags.
 func (f *jobFlags) add(cmd *cobra.Command) {
+	f.addFileFlags(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.backFill.From, "from", "", "back-fill an incremental job: read the rows above this `VALUE` of increColumn, and keep the position")
+	flags.StringVar(&f.backFill.Until, "until", "", "back-fill an incremental job: read the rows up to and including this `VALUE` (default: the position)")
+	flags.BoolVar(&f.acceptDeleted, "accept-deleted", false, "with --from, --until or --again: you have removed the rows from the target that the run would write twice")
+}
+
+// addFileFlags adds the flags that say how the file is read.
+func (f *jobFlags) addFileFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringArrayVarP(&f.params, "param", "p", nil, "value of a variable, as name=value")
 	flags.StringVar(&f.dialect, "dialect", "", "read the file as native, flinkx or datax job (default: detected)")
@@ -53,6 +66,26 @@ func exists(path string) bool {
 
 // readJob is loadJob without the printing.
 func (e *env) readJob(cmd *cobra.Command, path string, f *jobFlags) (*job.Spec, []job.Diagnostic, error) {
+	for name, value := range map[string]string{"from": f.backFill.From, "until": f.backFill.Until} {
+		if value == "" && cmd.Flags().Changed(name) { // an unset variable of a script
+			return nil, nil, usage(cmd, errors.New("--"+name+" is empty"))
+		}
+	}
+	isBackFill := f.backFill != job.Range{}
+	if f.acceptDeleted && !isBackFill && !cmd.Flags().Changed("again") {
+		return nil, nil, usage(cmd, errors.New("--accept-deleted needs --from, --until or --again"))
+	}
+	spec, found, err := e.parseJob(cmd, path, f)
+	if spec != nil {
+		spec.AcceptDeleted = f.acceptDeleted
+		if isBackFill {
+			spec.Range = &f.backFill
+		}
+	}
+	return spec, found, err
+}
+
+func (e *env) parseJob(cmd *cobra.Command, path string, f *jobFlags) (*job.Spec, []job.Diagnostic, error) {
 	params, err := job.ParseParams(f.params)
 	if err != nil {
 		return nil, nil, usage(cmd, err)

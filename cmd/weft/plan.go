@@ -111,7 +111,7 @@ func (e *env) makePlan(ctx context.Context, open *job.Spec, stateDir string) (*s
 	if err != nil {
 		return nil, err
 	}
-	made, err := plan.Make(ctx, plan.Options{Spec: open, Run: "plan", Registry: e.registry, StartLocation: start, Log: e.log})
+	made, err := plan.Make(ctx, plan.Options{Spec: open, Run: "plan", Registry: e.registry, Start: start, Log: e.log})
 	if err != nil {
 		if ctx.Err() != nil {
 			err = errcode.New(errcode.Deadline, "plan job "+open.Name, fmt.Errorf("%w: %w", context.Cause(ctx), err))
@@ -128,15 +128,15 @@ func (e *env) makePlan(ctx context.Context, open *job.Spec, stateDir string) (*s
 	return shown, err
 }
 
-// startOf returns the first stored location in list, or the error of a refused position.
-func startOf(list []startPosition) (string, error) {
-	start := ""
+// startOf returns the first start point in list that has a location, or else the last one. It returns the error
+// of a refused position.
+func startOf(list []startPosition) (start *plan.StartPoint, err error) {
 	for _, b := range list {
 		if b.err != nil && plugins.ReasonOf(b.err) == plugins.ReasonPosition {
-			return "", b.err
+			return nil, b.err
 		}
-		if start == "" {
-			start = b.Location
+		if b.start != nil && (start == nil || start.Location == "") {
+			start = b.start
 		}
 	}
 	return start, nil

@@ -124,8 +124,8 @@ func sameJob(stored, open *job.Spec) bool {
 }
 
 func sameSides(a, b *job.Spec) bool {
-	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer})
-	right, err2 := json.Marshal([]any{b.Name, b.Reader, b.Writer})
+	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer, a.Range})
+	right, err2 := json.Marshal([]any{b.Name, b.Reader, b.Writer, b.Range})
 	return err1 == nil && err2 == nil && string(left) == string(right)
 }
 
@@ -226,6 +226,9 @@ func (n *newStart) checkAgain(ctx context.Context, changed bool) error {
 			return err
 		}
 	}
+	if n.open.AcceptDeleted {
+		return nil
+	}
 	commit, err := n.folder().Commit(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
 		commit, err = &checkpoint.Commit{}, nil
@@ -246,7 +249,7 @@ func (n *newStart) checkAgain(ctx context.Context, changed bool) error {
 		return err
 	}
 	problem := errcode.New(errcode.Checkpoint, "run "+n.run+" again", fmt.Errorf("%s would be duplicated", doubled))
-	problem.Hint = "nothing was changed; delete these rows from the target, then repeat this command. A new --run-id adds the rows once more"
+	problem.Hint = "nothing was changed; remove these rows from the target, and repeat this command with --accept-deleted. A new --run-id adds the rows once more"
 	return problem
 }
 

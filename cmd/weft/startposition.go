@@ -19,6 +19,7 @@ type startPosition struct {
 	Position string `json:"position,omitempty"`
 	Location string `json:"location"`
 	Text     string `json:"message"`
+	start    *plan.StartPoint
 	err      error
 }
 
@@ -53,10 +54,10 @@ func (e *env) startPositions(ctx context.Context, open *job.Spec, stateDir strin
 // startPositionIn looks up the position below root. A refused position is returned in the result's
 // err.
 func (e *env) startPositionIn(ctx context.Context, open *job.Spec, verb string, root checkpoint.Root) (*startPosition, error) {
-	o := plan.Options{Spec: open, Run: "plan", Registry: e.registry, Root: root, Log: e.log}
+	o := plan.Options{Spec: open, Run: "plan", Registry: e.registry, Root: root, OnCluster: verb == "submit", Log: e.log}
 	found, err := plan.FindStart(ctx, o)
 	if err == nil && found != nil && found.Location != "" {
-		o.StartLocation = found.Location
+		o.Start = found
 		_, err = plan.NewestValue(ctx, o)
 	}
 	if plugins.ReasonOf(err) == plugins.ReasonPosition {
@@ -65,7 +66,7 @@ func (e *env) startPositionIn(ctx context.Context, open *job.Spec, verb string, 
 	if found == nil || err != nil {
 		return nil, err
 	}
-	b := &startPosition{Verb: verb, Location: found.Location, Text: found.Why}
+	b := &startPosition{Verb: verb, Location: found.Location, Text: found.Why, start: found}
 	if found.Stream != nil {
 		b.Position = found.Stream.ID
 	}

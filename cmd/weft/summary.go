@@ -97,6 +97,9 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	took := time.Duration(r.DurationMillis) * time.Millisecond
 	fmt.Fprintf(&b, "%s  %s in %s\n", r.State, r.RunID, took)
 	writeCounts(&b, r, took)
+	if r.Range != nil {
+		fmt.Fprintf(&b, "range      %s\n", escapeLineFeeds(r.Range.String()))
+	}
 	if r.Guarantee != "" {
 		fmt.Fprintf(&b, "guarantee  %s\n", r.Guarantee)
 	}

@@ -28,6 +28,10 @@ type Position struct {
 	Run string `json:"run"`
 	// Stream is what was read up to Location; nil if weft 9dbf081 set it.
 	Stream *job.Stream `json:"stream,omitempty"`
+	// History lists the successful runs, oldest first. Recorded is false if an earlier version of weft
+	// has set the position, and has kept no history.
+	History  []job.Increment `json:"history,omitempty"`
+	Recorded bool            `json:"recorded,omitempty"`
 }
 
 const (
@@ -118,9 +122,34 @@ func (r Root) AllPositions(ctx context.Context, name string) ([]Position, error)
 	return all, nil
 }
 
+// Jobs returns the names of the folders of all jobs that have positions. Each can stand for the name of its job.
+func (r Root) Jobs(ctx context.Context) (names []string, err error) {
+	entries, err := r.FS.List(ctx, path.Join(r.Dir, "jobs"))
+	for _, e := range entries {
+		names = append(names, e.Name)
+	}
+	return names, ignoreAbsent(err)
+}
+
+// NewestPositions returns the position that was set last for each source of a job.
+func (r Root) NewestPositions(ctx context.Context, name string) (list []Position, err error) {
+	dir := path.Join(r.Dir, "jobs", job.ID(name))
+	entries, err := r.FS.List(ctx, dir)
+	for _, e := range entries {
+		p, err := r.position(ctx, name, Folder{FS: r.FS, Dir: path.Join(dir, e.Name)})
+		if err != nil {
+			return nil, err
+		}
+		if p.Location != "" {
+			list = append(list, p)
+		}
+	}
+	return list, ignoreAbsent(err)
+}
+
 // ErrOvertaken: another run of an incremental job has moved the rows of this one.
 var ErrOvertaken error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("they include the rows of this run"),
-	Hint: "nothing more was written; do not resume this run, the next run of the job continues from there"}
+	Hint: "nothing more was written; do not resume this run, the next run of the job continues from there. If this run has deleted a day from the target, run that day again with a new run id"}
 
 // Overtaken returns ErrOvertaken if another run has advanced the position since this
 // incremental run was planned. It ignores a position that this run has set, or that was
@@ -129,11 +158,23 @@ func (r Root) Overtaken(ctx context.Context, name string, p *job.Plan) error {
 	if p.Until == "" {
 		return nil
 	}
-	now, err := r.position(ctx, name, r.streamFolder(name, p.Grows, p.Stream))
-	if err != nil || now.Run == p.Run || now.Run == "" || now.Location == p.StartLocation {
+	now, err := r.StreamPosition(ctx, name, p.Grows, p.Stream)
+	if err != nil {
 		return err
 	}
-	return fmt.Errorf("resume run %s: run %s has moved the rows of job %s up to %s: %w", p.Run, now.Run, name, now.Location, ErrOvertaken)
+	return now.overtakes(name, p)
+}
+
+func (p Position) overtakes(name string, plan *job.Plan) error {
+	if p.Run == plan.Run || p.Run == "" || p.Location == plan.PositionBefore() || plan.Increment != nil && plan.Increment.KeepsPosition {
+		return nil
+	}
+	return fmt.Errorf("resume run %s: run %s has moved the rows of job %s up to %s: %w", plan.Run, p.Run, name, p.Location, ErrOvertaken)
+}
+
+// StreamPosition returns the position of a stream, or the zero value.
+func (r Root) StreamPosition(ctx context.Context, name, grows string, s *job.Stream) (Position, error) {
+	return r.position(ctx, name, r.streamFolder(name, grows, s))
 }
 
 // SetPosition replaces the position of a stream, and the one that weft 9dbf081 reads. It may
@@ -144,6 +185,7 @@ func (r Root) SetPosition(ctx context.Context, name, grows string, p Position) e
 			return err
 		}
 	}
+	p.History, p.Recorded = nil, false
 	return r.setPosition(ctx, name, r.positions(name, grows), p)
 }
 
@@ -155,12 +197,18 @@ func (r Root) setPosition(ctx context.Context, name string, f Folder, p Position
 }
 
 // BeginStream stores the start position of a run that holds its stream. This is needed if
-// the stream is new, or if weft 9dbf081 read it last.
+// the stream is new, or if an earlier version of weft read it last.
 func (r Root) BeginStream(ctx context.Context, name, grows string, p Position) error {
 	f := r.streamFolder(name, grows, p.Stream)
 	known, err := r.position(ctx, name, f)
-	if err != nil || known.Stream != nil && known.Location == p.Location {
+	if err != nil {
 		return err
+	}
+	if known.Stream != nil && known.Location == p.Location {
+		if known.Recorded || !p.Recorded {
+			return nil
+		}
+		p.Run, p.Stream = known.Run, known.Stream
 	}
 	return r.setPosition(ctx, name, f, p)
 }

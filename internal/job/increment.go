@@ -1,9 +1,7 @@
 package job
 
 import (
-	"bytes"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
 	"github.com/weft-hadoop/weft/plugins"
@@ -40,7 +38,7 @@ func (l *loader) checkIncrementalOverwrite(content *jsontree.Node) {
 		return
 	}
 	l.note(at, CodeApproximated, plugins.Warn, path, "each run overwrites its target with new rows, so older rows remain only in the targets of other days",
-		`to keep all rows in one target, use a mode that does not delete them; "reread": false in the reader says that one fixed target needs only the new rows`)
+		`to keep all rows in one target, use a mode that does not delete them; "reread": "nothing" in the reader says that one fixed target needs only the new rows`)
 }
 
 // removal asks the job's writer what it removes. A writer with wrong settings removes nothing.
@@ -49,31 +47,46 @@ func (l *loader) removal() plugins.Removal {
 		return plugins.Removal{}
 	}
 	writer, err := l.spec.NewWriter(l.Registry, "check", nil, nil)
-	if err != nil {
+	if err != nil || writer == nil {
 		return plugins.Removal{}
 	}
 	defer func() { _ = writer.Close() }() // it has opened nothing
 	return plugins.RemovalOf(writer)
 }
 
-// noteVariables stores the values that were put into reader and writer. It leaves out each value
-// that also occurs in a secret.
-func (l *loader) noteVariables() {
-	sides := func(s *Spec) []byte { return slices.Concat(s.Reader.Config, s.Writer.Config) }
-	var clear, masked []byte
-	seen := map[string]bool{}
-	for i, s := range l.origin.segments {
-		name := strings.Trim(string(l.origin.text[s.in:s.in+s.length]), "${}")
-		if !s.variable || name == "" || seen[name] || secretKey().MatchString(name) {
-			continue
-		}
-		if seen[name] = true; clear == nil {
-			clear, masked = sides(l.spec), sides(l.spec.Masked())
-			l.spec.Variables = map[string]string{}
-		}
-		value := l.text[s.out:l.origin.segments[i+1].out]
-		if n := bytes.Count(masked, value); n > 0 && n == bytes.Count(clear, value) {
-			l.spec.Variables[name] = string(value)
-		}
+// Range returns what an incremental run reads; nil for other runs.
+func (p *Plan) Range() *ReadRange {
+	if p == nil || p.Increment == nil {
+		return nil
 	}
+	n := p.Increment
+	r := &ReadRange{Column: p.Stream.Source.Column, From: n.From, Until: n.Until, Kind: n.Kind, Position: p.Stream.ID, KeepsPosition: n.KeepsPosition}
+	if r.From == "" && n.Source.Start != nil {
+		r.From = *n.Source.Start
+	}
+	return r
+}
+
+// String describes the range for people.
+func (r *ReadRange) String() string {
+	text := r.Column + " up to " + r.Until
+	switch {
+	case r.Until == "" || r.Until == r.From:
+		text = "no " + r.Column + " is new"
+		if r.From != "" {
+			text += " after " + r.From
+		}
+	case r.From != "":
+		text = r.Column + " after " + r.From + " up to " + r.Until
+	}
+	switch r.Kind {
+	case WindowAgain:
+		text += ", again, because the run removes these rows from the target"
+	case BackFill:
+		text += ", as a back-fill"
+	}
+	if r.KeepsPosition {
+		return text + "; position " + r.Position + " stays"
+	}
+	return text + "; position " + r.Position
 }

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -34,6 +35,25 @@ type Plan struct {
 	// Stream is the stream that the run reads. It is nil if the reader has no streams, and in
 	// plans of weft 9dbf081.
 	Stream *Stream `json:"stream,omitempty"`
+	// Increment is the run's entry for the history of its position. It is nil without a Stream, and
+	// in plans of weft ff744a1, which also lack the following fields.
+	Increment *Increment `json:"increment,omitempty"`
+	// Position is where the position was. A window or a back-fill starts elsewhere, and has a Limit: see
+	// plugins.Setup.Until.
+	Position string  `json:"position,omitempty"`
+	Limit    *string `json:"limit,omitempty"`
+	// Known has the number of the newest entry that the planner has seen in each history, by Stream.Key.
+	Known map[string]int `json:"known,omitempty"`
+	// Protected names the run that has loaded each partition which this run must not overwrite.
+	Protected map[string]string `json:"protected,omitempty"`
+}
+
+// PositionBefore returns where the position was when the run was planned.
+func (p *Plan) PositionBefore() string {
+	if p.Increment == nil {
+		return p.StartLocation
+	}
+	return p.Position
 }
 
 // toolSessions returns plugins.Setup.ToolSessions. A plan without columns is still being made,
@@ -64,6 +84,14 @@ type Stream struct {
 	// Dropped has all rows of the first step and of those that were dropped from Earlier; see
 	// plugins.Widener. It is nil if none was dropped, and in positions of earlier versions.
 	Dropped *plugins.Stream `json:"dropped,omitempty"`
+	// Overruled has the locations of the other positions that overlapped when an operator set this
+	// one, by Key. They do not count while they stay there.
+	Overruled map[string]string `json:"overruled,omitempty"`
+}
+
+// Key identifies the position of a stream among those of its job.
+func (s *Stream) Key() string {
+	return ID(strings.Join(s.Source.Tables, ",")+"."+s.Source.Column) + "/" + ID(s.ID)
 }
 
 // Step records what was read between the previous step and Location.

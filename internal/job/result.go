@@ -56,11 +56,25 @@ type Result struct {
 	// Warnings are those of the job file, of the checks and of the run. The stored result of a run on
 	// YARN has only those of its last ApplicationMaster and its containers.
 	Warnings []Warning `json:"warnings,omitempty"`
+	// Range is what an incremental run reads; nil for other jobs.
+	Range *ReadRange `json:"range,omitempty"`
 	// Outputs names what became visible.
 	Outputs []string `json:"outputs"`
 	// ApplicationID and TrackingURL are YARN's; empty after `weft run`.
 	ApplicationID string `json:"application_id"`
 	TrackingURL   string `json:"tracking_url"`
+}
+
+// ReadRange is the part of its column that an incremental run reads. From is exclusive, and empty for the
+// beginning. Until is inclusive.
+type ReadRange struct {
+	Column   string        `json:"column"`
+	From     string        `json:"from"`
+	Until    string        `json:"until"`
+	Kind     IncrementKind `json:"kind"`
+	Position string        `json:"position"`
+	// KeepsPosition says that the position does not move.
+	KeepsPosition bool `json:"keeps_position"`
 }
 
 // State is the state of a run.

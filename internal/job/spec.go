@@ -26,6 +26,8 @@ type Spec struct {
 	Secrets []string `json:"secrets,omitempty"`
 	// Variables has the values of the variables in Reader and Writer, except those in secrets.
 	Variables map[string]string `json:"variables,omitempty"`
+	// Arguments name the job on a command line, for hints: its file and its variables, without secrets.
+	Arguments string `json:"arguments,omitempty"`
 	// Range is set if the run is a back-fill.
 	Range *Range `json:"range,omitempty"`
 	// AcceptDeleted says that the operator has removed the rows of earlier runs that this run would write again.

@@ -30,6 +30,8 @@ type Config struct {
 	// PositionName names the position of an incremental job: runs with the same name
 	// share one, others have their own. Without it weft tells them apart by itself.
 	PositionName string `json:"positionName" doc:"incremental jobs: runs with the same name go on where the last of them ended"`
+	// Reread says which rows a run reads again because the writer removes them. Without it weft finds out, or refuses.
+	Reread plugins.Reread `json:"reread" doc:"incremental jobs: what a run reads again after the writer has removed rows: window, all or nothing"`
 	// UseMaxFunc leaves the rows with the newest value of IncreColumn to the
 	// next run, when all of them are there; startLocation is then inclusive.
 	UseMaxFunc bool `json:"useMaxFunc"`
@@ -107,6 +109,10 @@ func (c *Config) Validate(unbalanced func(condition string) string) []plugins.Fi
 
 func (c *Config) validateIncrement() []plugins.Finding {
 	switch {
+	case c.Reread != "" && c.Reread != plugins.RereadWindow && c.Reread != plugins.RereadAll && c.Reread != plugins.RereadNothing:
+		return []plugins.Finding{plugins.Misconfigured("reread", "reread must be window, all or nothing", "")}
+	case c.IncreColumn == "" && c.Reread != "":
+		return []plugins.Finding{plugins.Misconfigured("reread", "reread without increColumn", "name the column that grows in increColumn")}
 	case c.IncreColumn == "" && c.StartLocation != "" && (c.Dialect() == plugins.DialectFlinkX || c.Dialect() == plugins.DialectDataX):
 		c.StartLocation = ""
 		return []plugins.Finding{{Severity: plugins.Warn, Key: "startLocation", Text: "startLocation has no effect without increColumn: all rows are read"}}

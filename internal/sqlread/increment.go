@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -44,7 +45,12 @@ func (n Increment) lower(s SQL) []string {
 }
 
 // Location is where the next run starts.
-func (n Increment) Location() string { return cmp.Or(n.Until, n.From) }
+func (n Increment) Location() string {
+	if n.Inclusive { // a location is exclusive
+		return n.Until
+	}
+	return cmp.Or(n.Until, n.From)
+}
 
 // IncrementName returns the name of increColumn, which may be given by its
 // place in column, from 0; empty without one.
@@ -120,8 +126,8 @@ func (j Job) sourceName(s Split) string {
 }
 
 // Increments returns the ranges that a run reads, or nil if the job is not incremental. They end
-// at the largest value. With useMaxFunc they end at the second largest, because rows with the
-// largest may still arrive. Without new rows the location is unchanged.
+// at the largest value. With useMaxFunc they end below the largest value of the whole table, because
+// rows with that value may still arrive. Without new rows the location is unchanged.
 func (j Job) Increments(ctx context.Context, a Asker, setup plugins.Setup) (Increments, error) {
 	name := j.IncrementName()
 	if name == "" || j.HasQueries() {
@@ -135,16 +141,28 @@ func (j Job) Increments(ctx context.Context, a Asker, setup plugins.Setup) (Incr
 	if err != nil {
 		return nil, err
 	}
+	var limits []string
+	if setup.Until != nil {
+		if limits, err = endsOf(*setup.Until, j.count()); err != nil {
+			return nil, err
+		}
+	}
+	holdsBack := j.UseMaxFunc && !j.isPastWindow(time.Now().In(cmp.Or(setup.Zone, time.UTC)))
 	var list Increments
 	for s := range j.tables() {
 		n := lowest
 		if end := ends[len(list)]; end != "" {
 			n.From, n.Inclusive = end, false
 		}
-		if n.Until, err = j.newest(ctx, a, s, n); err != nil {
+		if limits != nil {
+			n.Until, err = j.newestUpTo(ctx, a, s, n, limits[len(list)])
+		} else {
+			n.Until, err = j.newest(ctx, a, s, n, holdsBack)
+		}
+		if err != nil {
 			return nil, a.Fault("find the newest "+name+" of "+j.Subject(s), err)
 		}
-		if n.Until == "" && ends[len(list)] != "" {
+		if n.Until == "" && ends[len(list)] != "" && limits == nil {
 			if err := j.refuseRestart(ctx, a, s, n); err != nil {
 				return nil, a.Fault("read the rows of "+j.Subject(s)+" that are new", err)
 			}
@@ -174,10 +192,46 @@ func (j Job) lowerEnd(ctx context.Context, a Asker, setup plugins.Setup, name st
 	if err != nil {
 		return n, err
 	}
-	if n.From, err = startOf(column.Kind, string(j.StartLocation), setup.Zone); err != nil {
-		return n, fatal(plugins.ReasonConfig, "give a number, or 2006-01-02 15:04:05", "startLocation: %w", err)
+	if n.From, err = j.valueOf(ctx, a, column, string(j.StartLocation), setup.Zone); err != nil {
+		return n, fmt.Errorf("startLocation: %w", err)
 	}
 	return n, nil
+}
+
+// valueOf converts a value that is written like startLocation to the text of a location.
+func (j Job) valueOf(ctx context.Context, a Asker, column KeyColumn, text string, zone *time.Location) (string, error) {
+	value, err := startOf(column.Kind, text, zone)
+	if err != nil {
+		return "", fatal(plugins.ReasonConfig, "give a number, or 2006-01-02 15:04:05", "%w", err)
+	}
+	if !j.TimesAreText || !strings.Contains(value, " ") {
+		return value, nil
+	}
+	// The value must be spelled like those of the column.
+	name := j.Quote(column.Name)
+	row, err := a.Row(ctx, 0, j.First("SELECT "+name+" FROM "+j.Relation(Split{})+" WHERE "+name+" IS NOT NULL", 1))
+	if strings.Contains(cell(row), "T") {
+		value = strings.Replace(value, " ", "T", 1)
+	}
+	if strings.HasSuffix(cell(row), "Z") {
+		value += "Z"
+	}
+	return value, err
+}
+
+// Locate implements plugins.Locator for a reader. A location of several tables stays as it is.
+func (j Job) Locate(ctx context.Context, a Asker, text string, zone *time.Location) (string, error) {
+	if _, err := endsOf(text, j.count()); err == nil && j.count() > 1 {
+		return text, nil
+	}
+	column, err := j.incrementColumn(ctx, a, j.IncrementName())
+	if err == nil {
+		text, err = j.valueOf(ctx, a, column, text, zone)
+	}
+	if err != nil {
+		return "", a.Fault("read increColumn "+j.IncrementName(), err)
+	}
+	return Increments(slices.Repeat([]Increment{{Until: text}}, j.count())).Location(), nil
 }
 
 // incrementColumn returns increColumn with its kind.
@@ -188,6 +242,11 @@ func (j Job) incrementColumn(ctx context.Context, a Asker, name string) (KeyColu
 	}
 	c := columns[0]
 	switch c.Kind {
+	case plugins.KindString:
+		if j.Dialect() != plugins.DialectFlinkX { // FlinkX compares texts, and refuseFuture accepts only times
+			break
+		}
+		fallthrough
 	case plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal, plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp:
 		k := KeyColumn{Name: name, Kind: c.Kind}
 		if j.Bound != nil {
@@ -198,23 +257,93 @@ func (j Job) incrementColumn(ctx context.Context, a Asker, name string) (KeyColu
 	return KeyColumn{}, fatal(plugins.ReasonConfig, "use a number, date or time that only grows", "%s does not count up", c.SourceType)
 }
 
-// newest returns the largest value of the column above n's lower end, "" if
-// there is none.
-func (j Job) newest(ctx context.Context, a Asker, s Split, n Increment) (string, error) {
-	query := "SELECT " + j.Text(n.Column.Kind, "MAX("+j.Quote(n.Column.Name)+")") + " FROM " + j.Relation(s)
+// newest returns the largest value of the column above n's lower end, "" if there is none. holdsBack
+// leaves out the largest value of the whole table.
+func (j Job) newest(ctx context.Context, a Asker, s Split, n Increment, holdsBack bool) (string, error) {
+	key, among := []KeyColumn{n.Column}, j.selectedAbove(n)
+	value, err := j.largest(ctx, a, s, n.Column, among)
+	if err != nil || value == "" {
+		return "", err
+	}
+	if holdsBack {
+		later, err := a.Row(ctx, s.Endpoint, j.First("SELECT 1 FROM "+j.Relation(s)+" WHERE "+j.After(key, Tuple{value}), 1))
+		if err == nil && later == nil {
+			value, err = j.largest(ctx, a, s, n.Column, append(among, j.Before(key, Tuple{value})))
+		}
+		if err != nil {
+			return "", err
+		}
+	}
+	return value, refuseFuture(n.Column.Kind, value)
+}
+
+// newestUpTo is newest with a limit. It returns the limit itself if the table has gone beyond it, so that
+// neighbouring ranges leave no gap.
+func (j Job) newestUpTo(ctx context.Context, a Asker, s Split, n Increment, limit string) (string, error) {
+	if limit == "" {
+		return "", nil
+	}
+	later, err := a.Row(ctx, s.Endpoint, j.First("SELECT 1 FROM "+j.Relation(s)+where(append(j.selectedAbove(n), j.After([]KeyColumn{n.Column}, Tuple{limit}))), 1))
+	if err != nil || later != nil {
+		return limit, err
+	}
+	return j.largest(ctx, a, s, n.Column, append(j.selectedAbove(n), j.UpTo([]KeyColumn{n.Column}, Tuple{limit})))
+}
+
+// selectedAbove returns the predicates of the job's rows above n's lower end.
+func (j Job) selectedAbove(n Increment) []string {
 	among := n.lower(j.SQL)
 	if own := strings.TrimSpace(j.Where); own != "" {
 		among = append(among, Enclosed(own))
 	}
-	row, err := a.Row(ctx, s.Endpoint, query+where(among))
-	if err == nil && cell(row) != "" && j.UseMaxFunc {
-		row, err = a.Row(ctx, s.Endpoint, query+where(append(among, j.Before([]KeyColumn{n.Column}, Tuple{*row[0]}))))
-	}
-	if err != nil {
-		return "", err
-	}
-	return cell(row), refuseFuture(n.Column.Kind, cell(row))
+	return among
 }
+
+func (j Job) largest(ctx context.Context, a Asker, s Split, column KeyColumn, among []string) (string, error) {
+	row, err := a.Row(ctx, s.Endpoint, "SELECT "+j.Text(column.Kind, "MAX("+j.Quote(column.Name)+")")+" FROM "+j.Relation(s)+where(among))
+	return cell(row), err
+}
+
+// isPastWindow reports whether the job selects a period that is over, such as yesterday. No later run will
+// read that period, so none of its rows may be held back.
+func (j Job) isPastWindow(now time.Time) bool {
+	condition := j.Where
+	if p, ok := partQuery(j.CustomSQL, byte(j.Quotes)); ok && condition == "" {
+		condition = p.condition
+	}
+	tokens, _ := lex(condition, byte(j.Quotes))
+	if len(tokens) == 0 {
+		return false
+	}
+	isPast := func(o operand, inclusive bool) bool {
+		digits := strings.Map(func(r rune) rune {
+			if r < '0' || r > '9' {
+				return -1
+			}
+			return r
+		}, o.text)
+		order := strings.Compare(digits, now.Format("20060102150405.000000")[:min(len(digits), len("20060102150405"))])
+		return moment().MatchString(o.text) && (order < 0 || order == 0 && !inclusive && o.around == "")
+	}
+	begins, ended := map[string]bool{}, map[string]bool{}
+	for _, t := range termsOf(tokens) {
+		if len(t.values) > 0 && !slices.ContainsFunc(t.values, func(o operand) bool { return !isPast(o, true) }) {
+			return true
+		}
+		begins[t.expression] = begins[t.expression] || t.low != nil
+		ended[t.expression] = ended[t.expression] || t.high != nil && isPast(t.high.operand, t.high.inclusive)
+		if begins[t.expression] && ended[t.expression] {
+			return true
+		}
+		if day := likeDay().FindStringSubmatch(t.text); day != nil && isPast(operand{token: token{text: day[1]}}, true) {
+			return true
+		}
+	}
+	return false
+}
+
+// likeDay matches a term that selects the texts which begin with a day.
+var likeDay = lazyregexp.New(`^\S+ like '([\d/-]{8,10}) ?%'$`)
 
 // ahead is how far the source's clock may be ahead, including time zones.
 const ahead = 48 * time.Hour
@@ -222,12 +351,21 @@ const ahead = 48 * time.Hour
 // refuseFuture returns an error if the newest value is in the future, infinite or not a number.
 // Later rows would be below the position and never be read.
 func refuseFuture(kind plugins.Kind, text string) error {
-	var v plugins.Vector
-	v.Reset(kind)
 	if text == "" {
 		return nil
 	}
-	good := plugins.ParseText(&v, []byte(text)) == nil // else infinity, or no number
+	if kind == plugins.KindString {
+		if !moment().MatchString(text) {
+			return fatal(plugins.ReasonConfig, "use a number, date or time that only grows", "it is the text %q: only texts of times count up", text)
+		}
+		if year, err := strconv.Atoi(text[:len("2006")]); err == nil && year <= time.Now().Add(ahead).Year() {
+			return nil
+		}
+		kind = plugins.KindDatetime
+	}
+	var v plugins.Vector
+	v.Reset(kind)
+	good := plugins.ParseText(&v, []byte(plainTime(kind, text))) == nil // else infinity, or no number
 	limit := time.Now().Add(ahead)
 	switch kind {
 	case plugins.KindDate:
@@ -240,6 +378,14 @@ func refuseFuture(kind plugins.Kind, text string) error {
 	}
 	return fatal(plugins.ReasonConfig, "correct the rows that have it, or leave them out by where",
 		"it is %s: rows that are added later would lie below it, and never be read", text)
+}
+
+// plainTime returns the text of a time without the T and the Z of ISO 8601.
+func plainTime(kind plugins.Kind, text string) string {
+	if kind != plugins.KindDatetime && kind != plugins.KindTimestamp {
+		return text
+	}
+	return strings.Replace(strings.TrimSuffix(text, "Z"), "T", " ", 1)
 }
 
 // cell returns the first text of a row, "" for none.
@@ -263,7 +409,7 @@ func startOf(kind plugins.Kind, text string, zone *time.Location) (string, error
 	}
 	var v plugins.Vector
 	v.Reset(kind)
-	if err := plugins.ParseText(&v, []byte(text)); err != nil {
+	if err := plugins.ParseText(&v, []byte(plainTime(kind, text))); err != nil {
 		return "", err
 	}
 	if kind == plugins.KindTimestamp && zone != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"math/big"
 	"slices"
 	"strings"
 
@@ -31,6 +32,21 @@ type selectedSource struct {
 	Name  string `json:"name"`
 	Query string `json:"query,omitempty"`
 	From  string `json:"from,omitempty"`
+	// Until is where a back-fill or a repeated window ends; nil for other runs.
+	Until *string `json:"until,omitempty"`
+}
+
+// endsBefore reports whether the range of s lies below that of other.
+func (s selectedSource) endsBefore(other selectedSource) bool {
+	if s.Until == nil || other.From == "" {
+		return false
+	}
+	x, ok1 := new(big.Rat).SetString(*s.Until)
+	y, ok2 := new(big.Rat).SetString(other.From)
+	if ok1 && ok2 {
+		return x.Cmp(y) <= 0
+	}
+	return *s.Until <= other.From
 }
 
 // looseName is the same for a table, its other spellings, and queries of that table.
@@ -50,8 +66,15 @@ func (r *Reader) selectedRows() selectedRows {
 		rows.Servers = append(rows.Servers, selectedServer{Addresses: e.Addresses(), Scope: e.Scope(j.Session)})
 	}
 	starts, _ := endsOf(r.Setup.StartLocation, j.count()) // the run reports a wrong location
+	var limits []string
+	if r.Setup.Until != nil {
+		limits, _ = endsOf(*r.Setup.Until, j.count())
+	}
 	for s := range j.tables() {
 		source := selectedSource{Name: j.sourceName(s)}
+		if len(limits) > 0 {
+			source.Until, limits = &limits[0], limits[1:]
+		}
 		if len(j.Ends[s.Endpoint].Queries) > 0 {
 			source.Query = masked(j.RawQuery(s), names)
 		}
@@ -169,8 +192,8 @@ func (r *Reader) overlapOn(own, other selectedServer, condition, otherCondition 
 			a, b := plugins.Stream{Query: s.Query, Condition: condition}, plugins.Stream{Query: o.Query, Condition: otherCondition}
 			relation := relateStreams(a, b, names)
 			switch {
-			case relation == plugins.Apart:
-			case s.Name != o.Name || s.From != o.From:
+			case relation == plugins.Apart, s.Name == o.Name && (s.endsBefore(o) || o.endsBefore(s)):
+			case s.Name != o.Name || s.From != o.From && s.Until == nil && o.Until == nil:
 				overlap = plugins.PossibleOverlap
 			// An incremental job promises to move no row twice, so it takes no risk.
 			case r.Grows() != "", relation != plugins.Unclear, relateStreams(b, a, names) != plugins.Unclear:

@@ -37,6 +37,7 @@ var (
 	_ plugins.Keyed       = (*Reader)(nil)
 	_ plugins.SourceNamer = (*Reader)(nil)
 	_ plugins.Follower    = (*Reader)(nil)
+	_ plugins.Locator     = (*Reader)(nil)
 	_ plugins.Widener     = (*Reader)(nil)
 	_ plugins.Selector    = (*Reader)(nil)
 )
@@ -97,4 +98,19 @@ func (r *Reader) Stream() plugins.Stream { return r.Job.Stream() }
 // Relate implements plugins.Follower.
 func (r *Reader) Relate(ctx context.Context, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
 	return r.Job.Relate(ctx, r.db, earlier, from, until)
+}
+
+// Locate implements plugins.Locator.
+func (r *Reader) Locate(ctx context.Context, value string) (string, error) {
+	return r.Job.Locate(ctx, r.db, value, r.Setup.Zone)
+}
+
+// Shares implements plugins.Locator.
+func (r *Reader) Shares(ctx context.Context, earlier plugins.Stream, from, until string) (bool, error) {
+	return r.Job.Shares(ctx, r.db, earlier, from, until)
+}
+
+// Compare implements plugins.Locator.
+func (r *Reader) Compare(a, b plugins.Stream) plugins.Relation {
+	return relateStreams(a, b, byte(r.Job.Quotes))
 }

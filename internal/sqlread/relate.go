@@ -336,14 +336,16 @@ func order(a, b operand) (n int, ok bool) {
 		n = x.Cmp(y)
 	}
 	isMoment := moment().MatchString(a.text) && moment().MatchString(b.text) && shape(a.text) == shape(b.text)
-	if a.around != "" { // which may cut the time off
-		day := len("20060102")
-		if strings.ContainsAny(a.text, "-/") {
-			day = len("2006-01-02")
-		}
-		return n, isMoment && a.text[:day] != b.text[:day]
+	day := len("20060102")
+	if strings.ContainsAny(a.text, "-/") {
+		day = len("2006-01-02")
 	}
-	return n, a.kind == numberKind || isMoment || isNumber(a.text) && isNumber(b.text) && len(a.text) == len(b.text)
+	otherDay := moment().MatchString(a.text) && moment().MatchString(b.text) && min(len(a.text), len(b.text)) >= day &&
+		shape(a.text[:day]) == shape(b.text[:day]) && a.text[:day] != b.text[:day]
+	if a.around != "" { // which may cut the time off
+		return n, isMoment && otherDay
+	}
+	return n, a.kind == numberKind || otherDay && day == len("2006-01-02") || isMoment || isNumber(a.text) && isNumber(b.text) && len(a.text) == len(b.text)
 }
 
 // shape replaces digits with 0 and letters with a.

@@ -28,6 +28,8 @@ type SQL struct {
 	Compare func(k KeyColumn, operator, text string) string
 	// Text returns SQL that formats an expression for a Tuple.
 	Text func(kind plugins.Kind, expression string) string
+	// TimesAreText says that the database stores times as they were written, and compares their texts.
+	TimesAreText bool
 	// ByRow says that a comparison of rows, (a, b) > (1, 'x'), becomes a range of
 	// the index; else it is written out.
 	ByRow bool

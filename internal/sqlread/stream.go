@@ -10,7 +10,8 @@ import (
 
 // Stream implements plugins.Follower for a reader.
 func (j Job) Stream() plugins.Stream {
-	s := plugins.Stream{Name: j.PositionName, Query: j.CustomSQL, Condition: j.Where, Column: j.IncrementName(), Start: new(string(j.StartLocation))}
+	s := plugins.Stream{Name: j.PositionName, Query: j.CustomSQL, Condition: j.Where, Column: j.IncrementName(), Start: new(string(j.StartLocation)),
+		Inclusive: j.UseMaxFunc, Reread: j.Reread}
 	if j.CustomSQL == "" {
 		for t := range j.tables() {
 			s.Tables = append(s.Tables, j.sourceName(t))
@@ -36,7 +37,7 @@ func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, 
 	if relation != plugins.Unclear || until == "" {
 		return relation, nil
 	}
-	some, err := j.hasSkipped(ctx, a, p, from, until)
+	some, err := j.hasRow(ctx, a, p, false, from, until)
 	switch {
 	case err != nil && plugins.ClassOf(a.Fault("", err)) == plugins.Transient:
 		return "", a.Fault("compare the job's condition with that of its last run", err)
@@ -44,6 +45,22 @@ func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, 
 		return plugins.Unclear, nil
 	}
 	return plugins.Within, nil
+}
+
+// Shares implements plugins.Locator for a reader. A condition that depends on the clock may have selected any row.
+func (j Job) Shares(ctx context.Context, a Asker, earlier plugins.Stream, from, until string) (bool, error) {
+	p, ok := conditionsOf(plugins.Stream{Query: j.CustomSQL, Condition: j.Where}, earlier, byte(j.Quotes))
+	if !ok {
+		p = conditionPair{condition: j.Where}
+	}
+	if tokens, ok := lex(p.other, byte(j.Quotes)); !ok || len(tokens) == 0 || changing().MatchString(strings.ReplaceAll(spell(tokens), "not ", "")) {
+		p.other = "1 = 1"
+	}
+	some, err := j.hasRow(ctx, a, p, true, from, until)
+	if err != nil && plugins.ClassOf(a.Fault("", err)) == plugins.Transient {
+		return false, a.Fault("compare the job's condition with that of an earlier run", err)
+	}
+	return some || err != nil, nil
 }
 
 // relateStreams compares the rows of two streams by their text.
@@ -70,9 +87,13 @@ func conditionsOf(a, b plugins.Stream, names byte) (p conditionPair, ok bool) {
 	return conditionPair{head: these.head, condition: these.condition, other: those.condition}, ok
 }
 
-// skipped returns the FROM item and the predicates of the rows that match condition but not other.
-func (p conditionPair) skipped(j Job, s Split) (relation string, among []string) {
-	among = []string{"CASE WHEN " + Enclosed(p.other) + " THEN 1 ELSE 0 END = 0"} // IS NOT TRUE, in the SQL of all databases
+// rows returns the FROM item and the predicates of the rows that match condition, and that match other or
+// do not.
+func (p conditionPair) rows(j Job, s Split, matchOther bool) (relation string, among []string) {
+	among = []string{Enclosed(p.other)}
+	if !matchOther {
+		among[0] = "CASE WHEN " + among[0] + " THEN 1 ELSE 0 END = 0" // IS NOT TRUE, in the SQL of all databases
+	}
 	if strings.TrimSpace(p.condition) != "" {
 		among = append(among, Enclosed(p.condition))
 	}
@@ -86,8 +107,8 @@ func (p conditionPair) skipped(j Job, s Split) (relation string, among []string)
 	return relation, []string{Enclosed(j.Where)}
 }
 
-// hasSkipped reports whether there are skipped rows between two locations.
-func (j Job) hasSkipped(ctx context.Context, a Asker, p conditionPair, from, until string) (bool, error) {
+// hasRow reports whether one of p.rows lies between two locations.
+func (j Job) hasRow(ctx context.Context, a Asker, p conditionPair, matchOther bool, from, until string) (bool, error) {
 	column, err := j.incrementColumn(ctx, a, j.IncrementName())
 	if err != nil {
 		return false, err
@@ -103,7 +124,7 @@ func (j Job) hasSkipped(ctx context.Context, a Asker, p conditionPair, from, unt
 		if i++; ends[i] == "" {
 			continue
 		}
-		relation, among := p.skipped(j, s)
+		relation, among := p.rows(j, s, matchOther)
 		if begins[i] != "" {
 			among = append(among, j.After(key, Tuple{begins[i]}))
 		}

@@ -105,6 +105,9 @@ func (w *Writer) Prepare(ctx context.Context) error {
 		if err := w.refuseUnfinished(ctx, s); err != nil { // after preSql, which may have deleted its rows
 			return w.System.Class("look for unfinished runs", err)
 		}
+		if err := w.giveUpReplaced(ctx, s); err != nil {
+			return w.System.Class("give up the runs whose rows preSql has deleted", err)
+		}
 	default:
 		if err := w.System.Create(ctx, s, w.Target, w.Into()); err != nil {
 			return w.System.Class("create staging table "+w.Into().String(), err)

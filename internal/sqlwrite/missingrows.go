@@ -108,7 +108,41 @@ func (w *Writer) remains(ctx context.Context, s Session, past written) (found, s
 	if err != nil || len(rows) == 0 {
 		return false, err == nil
 	}
-	return w.anyOf(ctx, s, past.sample, nil)
+	if found, sure = w.anyOf(ctx, s, past.sample, nil); found || !sure || past.sample.Unique || w.deletesFirst() {
+		return found, sure
+	}
+	return false, w.provesAbsence(ctx, s, past.sample)
+}
+
+// provesAbsence reports whether the rows of a sample without a key are certainly gone, after a search has
+// not found them. A trigger may have changed them, and a server may store a time or a decimal in another
+// form than the sample has. So the other columns alone must match no row either.
+func (w *Writer) provesAbsence(ctx context.Context, s Session, whole *sample) bool {
+	t, err := s.LookUp(ctx, w.Into())
+	if err != nil {
+		return false
+	}
+	if w.System.Trigger != nil {
+		if trigger, err := w.System.Trigger(ctx, s, w.Into()); err != nil || trigger != "" {
+			return false
+		}
+	}
+	exact := &sample{Rows: make([][]*string, len(whole.Rows))}
+	for i, name := range whole.Columns {
+		switch c, _ := t.Column(name); c.Kind {
+		case plugins.KindDatetime, plugins.KindTimestamp, plugins.KindTime, plugins.KindDecimal:
+			continue
+		}
+		exact.Columns = append(exact.Columns, name)
+		for n, row := range whole.Rows {
+			exact.Rows[n] = append(exact.Rows[n], row[i])
+		}
+	}
+	if len(exact.Columns) == len(whole.Columns) {
+		return true
+	}
+	found, sure := w.anyOf(ctx, s, exact, nil)
+	return sure && !found
 }
 
 // checkRowsExist returns an error with ReasonGone if the table was emptied after the run committed rows.

@@ -120,14 +120,14 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 			past.sample = nil // a warning is not worth a scan of the table
 		}
 		if there, sure := w.remains(ctx, s, past); there || !sure {
-			found = append(found, w.unfinishedFinding(one, overlap, past))
+			found = append(found, w.unfinishedFinding(one, overlap, past, there))
 		}
 	}
 	return found
 }
 
 // unfinishedFinding describes an unfinished run whose rows are in the table.
-func (w *Writer) unfinishedFinding(o other, overlap plugins.Overlap, past written) plugins.Finding {
+func (w *Writer) unfinishedFinding(o other, overlap plugins.Overlap, past written, isSure bool) plugins.Finding {
 	reads := "reads the same rows"
 	if !w.readsTheSame(o) {
 		reads = "of this job reads some of the same rows"
@@ -140,12 +140,15 @@ func (w *Writer) unfinishedFinding(o other, overlap plugins.Overlap, past writte
 		reads = "of this job may read some of the same rows"
 	case past.sample != nil && past.sample.Unique:
 		effect = "rows that it has written are refused as duplicates"
+	case !isSure && past.sample != nil:
+		severity, effect = plugins.Fail, "what it has written may still be there, and would be there twice"
 	default:
 		severity, effect = plugins.Fail, "what it has written is there, and would be there twice"
 	}
 	return plugins.Finding{Severity: severity, Reason: plugins.ReasonUnfinished, Key: "table",
 		Text: fmt.Sprintf("run %s %s into %s and has not ended: %s", o.run, reads, w.Target, effect),
-		Hint: fmt.Sprintf("weft resume %[1]s continues it. To start again instead, delete its rows from the table, or add --give-up %[1]s and keep them", o.run)}
+		Hint: fmt.Sprintf("weft resume %[1]s continues it. To start again instead, delete its rows from the table, or add --give-up %[1]s and keep them. "+
+			"If weft refuses although you have deleted them, add --give-up %[1]s, too", o.run)}
 }
 
 // refuseUnfinished returns an error if an unfinished run has already written rows of this run. It then
@@ -159,6 +162,28 @@ func (w *Writer) refuseUnfinished(ctx context.Context, s Session) error {
 		return errors.Join(errorOf(f), w.Checkpoints().undoBegin(ctx, s))
 	}
 	return nil
+}
+
+// giveUpReplaced forgets the unfinished runs whose rows the preSql of this run has deleted. If one of them
+// were resumed, it would take the rows of this run for its own, and add the rest twice.
+func (w *Writer) giveUpReplaced(ctx context.Context, s Session) error {
+	if !w.doubles() || !w.deletesFirst() {
+		return nil
+	}
+	others, err := w.otherRuns(ctx, s)
+	for _, one := range others {
+		if err != nil || one.row.generation == 0 || w.overlap(ctx, s, one) != plugins.LikelyOverlap {
+			continue
+		}
+		var past written
+		if past, err = w.Checkpoints().written(ctx, s, one.run); err != nil {
+			continue
+		}
+		if there, sure := w.remains(ctx, s, past); sure && !there {
+			err = w.GiveUp(ctx, one.run)
+		}
+	}
+	return err
 }
 
 // refuseActive returns an error if an active run reads the same rows into the table, because this

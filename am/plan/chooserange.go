@@ -1,0 +1,249 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// chooseRange decides which range the run reads, after the search for its position. refusal is the error
+// of that search. It stops only a run that needs the position.
+//
+//	the job has --from or --until              that range; the position stays
+//	the writer removes rows of earlier runs    their range again
+//	otherwise                                  the rows above the position, after any back-fills there
+func (s *search) chooseRange(ctx context.Context, refusal error) error {
+	s.Increment = &job.Increment{Kind: job.NewRows, From: s.Location, Source: varying(s.Stream.Source), Target: s.Stream.Target, Variables: s.Spec.Variables}
+	s.Increment.Target.Servers, s.Increment.Target.Scope = nil, ""
+	if s.locator == nil {
+		if s.Spec.Range != nil {
+			return fatal(plugins.ReasonConfig, "--from, --until: plugin %s cannot read a range", s.Spec.Reader.Plugin)
+		}
+		return refusal
+	}
+	loads, err := s.loads(ctx, nil)
+	if err != nil {
+		return err
+	}
+	if refusal == nil { // the search has set the doubtful ones apart
+		loads = those(loads, func(l load) bool { return !l.doubtful })
+	}
+	r, err := s.removedRows(ctx, loads)
+	if err != nil && (s.Spec.Range == nil || !s.Spec.AcceptDeleted || plugins.ReasonOf(err) != plugins.ReasonPosition) {
+		return err
+	}
+	s.protect(loads, r)
+	s.Increment.Removal = s.Removal
+	for _, l := range r.gone {
+		s.Increment.Replaces = append(s.Increment.Replaces, l.ID())
+	}
+	staying := those(without(without(loads, r.window), r.gone), load.hasRows)
+	if s.writesByKey || s.Stream.Source.Reread == plugins.RereadAll { // a row may come twice
+		staying = nil
+	}
+	switch {
+	case s.Spec.Range != nil:
+		return s.backFill(ctx, r.window, staying)
+	case len(r.window) > 0:
+		return s.readAgain(ctx, r.window, without(loads, r.window), staying, refusal != nil)
+	case refusal != nil:
+		return refusal
+	}
+	return s.skipBackFills(ctx, staying)
+}
+
+// readAgain chooses the range of a window. The newest window also gets the new rows, and moves the
+// position. An older one ends where it ended, because the rows above it have gone to other targets.
+func (s *search) readAgain(ctx context.Context, window, others, staying []load, hasNoPosition bool) error {
+	from, until, err := s.rangeOf(ctx, window)
+	if err != nil {
+		return err
+	}
+	others = those(others, func(l load) bool {
+		return s.Stream.Source.Reread != plugins.RereadAll && (!l.gone || l.here && s.Removal.Extent == plugins.RemovesAll)
+	})
+	later, err := s.firstSharing(ctx, others, span{from: until})
+	if err != nil {
+		return err
+	}
+	s.Increment.Kind, s.Increment.From, s.Increment.KeepsPosition = job.WindowAgain, from.location(), later != nil || hasNoPosition
+	r, err := s.spanOf(ctx, from, nil, s.Stream.Source)
+	if err != nil {
+		return err
+	}
+	if later != nil {
+		r.until, s.Limit = until, new(until.location())
+	}
+	between, err := s.firstSharing(ctx, staying, r)
+	if err != nil {
+		return err
+	}
+	if between != nil {
+		return s.undecided(s.byHand(), "this run removes the rows of %s, but cannot read them again without those of %s, which stay in %s",
+			window[0].describe(), between.describe(), placeOf(between.Target))
+	}
+	s.Why = fmt.Sprintf("position %s: %s removes the rows of %s, so the run reads them again", s.Stream.ID, cmp.Or(s.Removal.Key, "the job"), window[len(window)-1].describe())
+	return nil
+}
+
+// rangeOf returns the range that covers a window. from is empty where it begins at the job's start.
+func (s *search) rangeOf(ctx context.Context, window []load) (from, until ends, err error) {
+	var lowest ends
+	from, until = endsOf("", s.Stream), endsOf("", s.Stream)
+	for n, l := range window {
+		r, err := s.spanOf(ctx, l.from, l.until, l.Source)
+		if err != nil {
+			return nil, nil, err
+		}
+		if n == 0 {
+			lowest = slices.Clone(r.from)
+		}
+		was, is := l.Source.Start, s.Stream.Source.Start
+		for i, value := range r.from {
+			switch order := compareValues(value, lowest[i]); {
+			case order > 0, order == 0 && n > 0 && (l.from[i] != "" || from[i] == ""):
+			case l.from[i] != "":
+				lowest[i], from[i] = value, value
+			case was == nil || is == nil || *was == *is:
+				lowest[i], from[i] = value, ""
+			case value != "" && !r.inclusive:
+				lowest[i], from[i] = value, value
+			default:
+				return nil, nil, s.undecided(s.byHand(), "this run removes the rows of %s, which had another startLocation", l.describe())
+			}
+		}
+		until.raise(l.until)
+	}
+	return from, until, nil
+}
+
+// backFill chooses the range that the operator has named. It must cover the window that the run removes,
+// and leave out the rows that stay in the target.
+func (s *search) backFill(ctx context.Context, window, staying []load) error {
+	from, err := s.locate(ctx, "--from", s.Spec.Range.From)
+	if err != nil {
+		return err
+	}
+	until, err := s.locate(ctx, "--until", s.Spec.Range.Until)
+	if err != nil {
+		return err
+	}
+	s.Increment.Kind, s.Increment.From, s.Increment.KeepsPosition = job.BackFill, from, true
+	r, err := s.spanOf(ctx, endsOf(from, s.Stream), nil, s.Stream.Source)
+	if err != nil {
+		return err
+	}
+	if until = cmp.Or(until, s.Location); until != "" {
+		r.until, s.Limit = endsOf(until, s.Stream), &until
+		if _, _, ok := r.common(r); !ok {
+			return s.undecided("nothing was changed; --from is exclusive and --until inclusive. Without them a back-fill begins at startLocation and ends at the position",
+				"no value is above %s and at most %s", r.from.location(), until)
+		}
+	}
+	s.Why = fmt.Sprintf("position %s: a back-fill does not move it", s.Stream.ID)
+	if s.Spec.AcceptDeleted {
+		return nil
+	}
+	for _, l := range window {
+		outside, err := s.reachesOutside(ctx, l, r)
+		if err != nil {
+			return err
+		}
+		if outside {
+			return s.undecided("nothing was changed; without --from and --until the run reads all of these rows again. --accept-deleted gives up those outside of the range",
+				"%s removes the rows of %s, and the range does not cover all of them", s.Removal.Key, l.describe())
+		}
+	}
+	l, err := s.firstSharing(ctx, staying, r)
+	if l == nil || err != nil {
+		return err
+	}
+	return s.undecided("nothing was changed; choose another range, or remove the rows of this range from the target and add --accept-deleted",
+		"%s has already moved rows of this range to %s: they would be there twice", l.describe(), placeOf(l.Target))
+}
+
+// reachesOutside reports whether a load has rows below or above a range.
+func (s *search) reachesOutside(ctx context.Context, l load, r span) (bool, error) {
+	outside := []span{{from: endsOf("", s.Stream), until: r.from}}
+	if r.inclusive {
+		outside = nil // it begins at the job's start
+	}
+	if r.until != nil {
+		outside = append(outside, span{from: r.until})
+	}
+	for _, part := range outside {
+		if shares, err := s.shares(ctx, l, part); shares || err != nil {
+			return shares, err
+		}
+	}
+	return false, nil
+}
+
+// locate converts the value of an option to a location; "" stays.
+func (s *search) locate(ctx context.Context, option, value string) (string, error) {
+	if value == "" {
+		return "", nil
+	}
+	location, err := s.locator.Locate(ctx, value)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", option, err)
+	}
+	return location, nil
+}
+
+// skipBackFills lets the run start after the back-fills that follow the position without a gap. It refuses
+// the run if any other back-fill has moved some of its rows.
+func (s *search) skipBackFills(ctx context.Context, staying []load) error {
+	ahead := those(staying, func(l load) bool { return l.KeepsPosition })
+	slices.SortStableFunc(ahead, func(a, b load) int { return slices.CompareFunc(a.from, b.from, compareValues) })
+	for _, l := range ahead {
+		start := endsOf(s.Location, s.Stream)
+		r, err := s.spanOf(ctx, start, nil, s.Stream.Source)
+		if err != nil {
+			return err
+		}
+		shares, err := s.shares(ctx, l, r)
+		if err != nil {
+			return err
+		}
+		if !shares {
+			continue
+		}
+		if !includes(l.relation) {
+			return s.undecided("nothing was changed; back-fill the missing rows with a condition that selects only them. Then "+s.setCommand(l.until.location())+" continues after all of them",
+				"%s had another condition, and has moved some of the rows of this run", l.describe())
+		}
+		loaded, err := s.spanOf(ctx, l.from, l.until, l.Source)
+		if err != nil {
+			return err
+		}
+		if l.From != "" || loaded.from.exceeds(r.from) {
+			gap, err := s.shares(ctx, load{Increment: *s.Increment, from: start, until: loaded.from}, r)
+			if err != nil {
+				return err
+			}
+			if gap {
+				return s.refuseGap(l, loaded.from)
+			}
+		}
+		start.raise(l.until)
+		s.Location = start.location()
+		s.Increment.From = s.Location
+		s.Why = fmt.Sprintf("position %s: continues after %s, where the back-fill %s ended", s.Stream.ID, s.Location, l.Run)
+	}
+	return nil
+}
+
+// refuseGap returns the error for a back-fill that begins above the position.
+func (s *search) refuseGap(l load, begin ends) error {
+	options := "--until " + job.ShellWord(begin.location())
+	if s.Location != "" {
+		options = "--from " + job.ShellWord(s.Location) + " " + options
+	}
+	return s.undecided("nothing was changed; load the gap first: add "+options+" and take a new run id. Then repeat this command",
+		"the back-fill of %s lies above the position, and there are rows between them", l.describe())
+}

@@ -1,0 +1,127 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/checkpoint"
+	"github.com/weft-hadoop/weft/internal/fsys/hold"
+	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// ErrNotIncremental is the error for a job without positions.
+var ErrNotIncremental = fatal(plugins.ReasonConfig, "the job is not incremental: its reader has no increColumn")
+
+// setBy stands for the operator where a position names a run.
+const setBy = "weft-position"
+
+// SetPosition makes the next run of a job start after a value, or at the job's start if the value is
+// empty. The operator thereby answers every doubt about the job's position, so other positions that overlap
+// stop counting. It returns the position before and after.
+func SetPosition(ctx context.Context, o Options, value string) (was string, p checkpoint.Position, err error) {
+	s, err := newSearch(ctx, o)
+	if err != nil || s == nil {
+		return "", p, cmp.Or(err, ErrNotIncremental)
+	}
+	defer func() { err = closing(s.source, err) }()
+	if s.locator == nil {
+		return "", p, fatal(plugins.ReasonConfig, "plugin %s cannot set a position", o.Spec.Reader.Plugin)
+	}
+	if p.Location, err = s.locate(ctx, "--at", value); err != nil {
+		return "", p, err
+	}
+	if err := s.findPosition(ctx); err != nil && plugins.ReasonOf(err) != plugins.ReasonPosition {
+		return "", p, err
+	}
+	held, err := o.Root.Hold(ctx, o.Spec.Name, s.Grows, s.Stream, hold.Owner{Run: setBy})
+	if err != nil {
+		return "", p, err
+	}
+	defer func() { err = errors.Join(err, held.Release(context.WithoutCancel(ctx))) }()
+	if now, err := Positions(ctx, o.Root, o.Spec.Name, s.Grows); err != nil || now != s.Seen {
+		return "", p, cmp.Or(err, fatal(job.ReasonRunning, "a run has just moved a position of the job; repeat the command"))
+	}
+	if err := s.overrule(ctx, p.Location); err != nil {
+		return "", p, err
+	}
+	to := endsOf(p.Location, s.Stream)
+	s.Stream.Earlier = slices.DeleteFunc(slices.Clone(s.Stream.Earlier), func(step job.Step) bool { return endsOf(step.Location, s.Stream).exceeds(to) })
+	p.Run, p.Stream, p.History = setBy, s.Stream, s.historyUpTo(to)
+	p.Append(job.Increment{Kind: job.SetByHand, Planned: time.Now().UTC(), From: s.Location, Until: p.Location, Source: varying(s.Stream.Source)})
+	return s.Location, p, o.Root.SetPosition(ctx, o.Spec.Name, s.Grows, p)
+}
+
+// overrule notes all other positions that could stop or advance the job. A new position takes over the
+// history of one that is at its location, so that its days can be run again.
+func (s *search) overrule(ctx context.Context, location string) error {
+	s.Stream.Overruled = nil
+	steps, err := s.allProgress(ctx)
+	if err != nil {
+		return err
+	}
+	twins, err := s.findTwins(ctx)
+	if err != nil {
+		return err
+	}
+	s.Stream.Overruled = map[string]string{}
+	note := func(key string, p checkpoint.Position) {
+		s.Stream.Overruled[key] = p.Location
+		if s.History == nil && p.Location == location && len(sourcesOf(p.Stream)) == len(sourcesOf(s.Stream)) {
+			s.History = s.historyOf(ctx, p, true)
+		}
+	}
+	for _, step := range steps {
+		if !s.isOwn(step.position.Stream) {
+			note(step.position.Stream.Key(), step.position)
+		}
+	}
+	for _, t := range twins {
+		note(t.key(), t.Position)
+	}
+	return nil
+}
+
+// overrules reports whether an operator has set the position of this run in spite of p.
+func (s *search) overrules(p checkpoint.Position) bool {
+	location, found := s.Stream.Overruled[p.Stream.Key()]
+	return found && location == p.Location
+}
+
+// historyUpTo returns the history without the rows above a location, which the next run reads again.
+func (s *search) historyUpTo(to ends) (kept []job.Increment) {
+	for _, n := range s.History {
+		until := endsOf(n.Until, s.Stream)
+		for i := range until {
+			until[i] = slices.MinFunc([]string{until[i], to[i]}, compareValues)
+		}
+		if until.location() != n.Until {
+			from := endsOf(n.From, s.Stream)
+			until.raise(from)
+			if n.Until = until.location(); n.Until == n.From {
+				n.Rows, n.Partitions, n.Target, n.Removal = 0, nil, plugins.Target{}, plugins.Removal{}
+				n.Kind = job.SetByHand
+			}
+		}
+		kept = append(kept, n)
+	}
+	return kept
+}
+
+// setCommand returns the command that lets the job continue after a location.
+func (s *search) setCommand(location string) string {
+	return s.Spec.Command("position set", "--at", job.ShellWord(location), s.rootOption())
+}
+
+// resetCommand returns the command that lets the job begin again.
+func (s *search) resetCommand() string { return s.Spec.Command("position reset", s.rootOption()) }
+
+func (s *search) rootOption() string {
+	if s.OnCluster {
+		return "--cluster"
+	}
+	return "--state-dir " + job.ShellWord(s.Root.Dir)
+}

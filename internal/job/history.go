@@ -1,0 +1,55 @@
+package job
+
+import (
+	"strconv"
+	"time"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Increment is one entry in the history of a position: which rows a run has moved, and where to.
+// The plan of a run holds its entry, and the commit adds it to the history.
+type Increment struct {
+	// Number counts the entries of a position from 1.
+	Number int           `json:"number,omitempty"`
+	Kind   IncrementKind `json:"kind"`
+	Run    string        `json:"run,omitempty"`
+	// Planned is the time of the run's plan.
+	Planned time.Time `json:"planned,omitzero"`
+	// From is exclusive and Until inclusive. A table that has no value in From was read from Source.Start on.
+	From  string `json:"from"`
+	Until string `json:"until"`
+	// KeepsPosition says that the run does not move the position.
+	KeepsPosition bool `json:"keeps_position,omitempty"`
+	// Source has only what may differ between the runs of a position: query, condition and start.
+	Source    plugins.Stream    `json:"source,omitzero"`
+	Target    plugins.Target    `json:"target,omitzero"`
+	Variables map[string]string `json:"variables,omitempty"`
+	// Removal is what the run has removed from its target. Replaces has the IDs of the entries whose
+	// rows are gone with it.
+	Removal  plugins.Removal `json:"removal,omitzero"`
+	Replaces []string        `json:"replaces,omitempty"`
+	// Rows were written. Partitions got them; they are listed only for plugins.RemovesPartitions.
+	Rows       int64    `json:"rows"`
+	Partitions []string `json:"partitions,omitempty"`
+}
+
+// ID identifies an entry among those of a job.
+func (n Increment) ID() string { return n.Run + "#" + strconv.Itoa(n.Number) }
+
+// IncrementKind says how an entry of a history came about.
+type IncrementKind string
+
+// The kinds.
+const (
+	// NewRows: the run has read the rows above the position.
+	NewRows IncrementKind = "new rows"
+	// WindowAgain: the run has removed rows of earlier runs, and has read them again.
+	WindowAgain IncrementKind = "window again"
+	// BackFill: the run has read the range of --from and --until.
+	BackFill IncrementKind = "back-fill"
+	// EarlierRuns stands for runs that are not known one by one. Target is the greatest of their targets.
+	EarlierRuns IncrementKind = "earlier runs"
+	// SetByHand: weft position has moved the position from From to Until.
+	SetByHand IncrementKind = "set by hand"
+)
