@@ -55,7 +55,7 @@ func jobFile(t *testing.T, text string) string {
 	return write(t, filepath.Join(t.TempDir(), "job.json"), text)
 }
 
-func (r ran) want(t *testing.T, code int, texts ...string) {
+func (r ran) want(t *testing.T, code int, texts ...string) ran {
 	t.Helper()
 	if r.code != code {
 		t.Errorf("exit code %d, want %d", r.code, code)
@@ -68,6 +68,7 @@ func (r ran) want(t *testing.T, code int, texts ...string) {
 	if t.Failed() {
 		t.Logf("stdout:\n%s\nstderr:\n%s", r.stdout, r.stderr)
 	}
+	return r
 }
 
 // object is standard output as the one JSON object it must be.

@@ -71,6 +71,12 @@ func ended(t *testing.T, cmd *exec.Cmd) (int, job.Result) {
 // afterUnits waits until the run's journal holds some units.
 func afterUnits(t *testing.T, home, run string) {
 	t.Helper()
+	afterUnitsOrEnd(t, home, run, nil)
+}
+
+// afterUnitsOrEnd also returns when ended is closed.
+func afterUnitsOrEnd(t *testing.T, home, run string, ended <-chan struct{}) {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	tick := time.NewTicker(5 * time.Millisecond)
@@ -85,6 +91,8 @@ func afterUnits(t *testing.T, home, run string) {
 		}
 		select {
 		case <-tick.C:
+		case <-ended:
+			return
 		case <-ctx.Done():
 			t.Fatal("no unit was accepted within 30 s")
 		}
