@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"log/slog"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -125,7 +126,7 @@ func (r *run) complete(t *testing.T) {
 		t.Errorf("applied %q, want a, b and clean at last", r.target.shown)
 	}
 	p, err := checkpoint.Root{FS: r.store, Dir: "/weft"}.Position(t.Context(), "orders", "")
-	if want := (checkpoint.Position{Location: "u9", Run: "r1"}); err != nil || p != want {
+	if want := (checkpoint.Position{Location: "u9", Run: "r1"}); err != nil || !reflect.DeepEqual(p, want) {
 		t.Errorf("position %+v, %v; want %+v", p, err, want)
 	}
 }
@@ -306,7 +307,7 @@ func TestPositionIsSetBeforeTheFirstOperation(t *testing.T) {
 		t.Fatalf("error %v, want the target's", err)
 	}
 	p, err := o.Root.Position(t.Context(), o.Job, o.Plan.Grows)
-	if want := (checkpoint.Position{Location: "u9", Run: "r1"}); err != nil || p != want {
+	if want := (checkpoint.Position{Location: "u9", Run: "r1"}); err != nil || !reflect.DeepEqual(p, want) {
 		t.Errorf("position %+v, %v; want %+v", p, err, want)
 	}
 	later := checkpoint.Position{Location: "u12", Run: "r2"}
@@ -318,7 +319,7 @@ func TestPositionIsSetBeforeTheFirstOperation(t *testing.T) {
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	if p, err := o.Root.Position(t.Context(), o.Job, o.Plan.Grows); err != nil || p != later {
+	if p, err := o.Root.Position(t.Context(), o.Job, o.Plan.Grows); err != nil || !reflect.DeepEqual(p, later) {
 		t.Errorf("position %+v, %v; want that of the later run", p, err)
 	}
 }
@@ -462,7 +463,7 @@ func TestNothingToCommit(t *testing.T) {
 	if _, err := o.Folder.Commit(t.Context()); !errors.Is(err, fs.ErrNotExist) || len(j.records) != 0 {
 		t.Errorf("commit.json: %v, journalled %+v; want neither", err, j.records)
 	}
-	if p, err := o.Root.Position(t.Context(), "orders", o.Plan.Grows); err != nil || p != (checkpoint.Position{}) {
+	if p, err := o.Root.Position(t.Context(), "orders", o.Plan.Grows); err != nil || !reflect.DeepEqual(p, checkpoint.Position{}) {
 		t.Errorf("position %+v, %v; want none", p, err)
 	}
 }

@@ -142,7 +142,7 @@ func (w *fixture) make(t *testing.T) (*Result, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	made, err := Make(t.Context(), Options{Spec: w.spec, Run: "r1", Registry: registry, StartLocation: "u1"})
+	made, err := Make(t.Context(), Options{Spec: w.spec, Run: "r1", Registry: registry, Start: &StartPoint{Location: "u1"}})
 	if w.open != 0 {
 		t.Errorf("%d readers and writers were left open", w.open)
 	}

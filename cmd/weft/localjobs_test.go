@@ -160,7 +160,7 @@ func TestPositionOfAnotherListOnTwoConnections(t *testing.T) {
 			return l.run(side("sqlite", fmt.Sprintf(`"increColumn": "id", "positionName": %q, "connection": [`+connection+", "+connection+"]", name, `"a"`, tables)), side("null", ""))
 		}
 		run(`"b"`).want(t, 0, " 5 read")
-		run(`"b", "c"`).want(t, errcode.ExitUsage, errcode.Position, "a new name")
+		run(`"b", "c"`).want(t, errcode.ExitUsage, errcode.Position, "weft position set", `'["2","9",""]'`)
 		run(`"b"`).want(t, 0, " 0 read")
 	}
 }

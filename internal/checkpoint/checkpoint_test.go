@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"math/rand/v2"
 	"path"
+	"reflect"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -326,17 +327,17 @@ func TestPutInPlace(t *testing.T) {
 
 func TestPosition(t *testing.T) {
 	root := Root{FS: mem.New(mem.Options{}), Dir: "/weft"}
-	if p, err := root.Position(t.Context(), "Orders/1", "a"); err != nil || p != (Position{}) {
+	if p, err := root.Position(t.Context(), "Orders/1", "a"); err != nil || !reflect.DeepEqual(p, Position{}) {
 		t.Errorf("position before the first run: %+v, %v", p, err)
 	}
 	for _, want := range []Position{{Location: "10", Run: "r1"}, {Location: "20", Run: "r2"}} {
 		if err := root.SetPosition(t.Context(), "Orders/1", "a", want); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := root.Position(t.Context(), "Orders/1", "a"); err != nil || got != want {
+		if got, err := root.Position(t.Context(), "Orders/1", "a"); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("position %+v, %v; want %+v", got, err, want)
 		}
-		if got, err := root.Position(t.Context(), "Orders/1", "b"); err != nil || got != (Position{}) {
+		if got, err := root.Position(t.Context(), "Orders/1", "b"); err != nil || !reflect.DeepEqual(got, Position{}) {
 			t.Errorf("position in something else: %+v, %v", got, err)
 		}
 	}
