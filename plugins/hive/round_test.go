@@ -99,6 +99,9 @@ func TestHiveReadsFilesOfWeft(t *testing.T) {
 		must(t, source.Pool.QueryRow("SELECT id FROM orders ORDER BY id LIMIT 199, 1").Scan(&last))
 		where := fmt.Sprintf(" WHERE id <= %d OR (tiny = -7 AND small = 300 AND whole = -70000 AND ubig = 18446744073709551615BD AND twice = 0.25 AND price = -12.5BD"+
 			" AND `day` = DATE '2026-03-01' AND wall = TIMESTAMP '2026-03-01 12:00:00' AND title = 'Zürich 中文' AND note IS NULL)", last)
+		if w.hive.Version == cluster.Hive3 { // outside UTC it compares times wrongly with the index of ORC, also in its own files
+			where = strings.Replace(where, " AND wall = TIMESTAMP '2026-03-01 12:00:00'", "", 1)
+		}
 		for _, fileType := range []string{text, orc, parquet} {
 			job := jobOf(d.side("orders"), w.side("as_"+fileType, params{"fileType": fileType,
 				"properties": params{"orc.bloom.filter.columns": "tiny,small,whole,ubig,twice,price,day,wall,title"}}))
