@@ -87,7 +87,7 @@ func (c *WriterConfig) nameAsDataX(t *filetarget.Settings) {
 		return
 	case c.typed == nil:
 	case t.Ending == ".orc":
-		t.Ending, t.EmptyFile = "", false
+		t.EmptyFile = false
 	case strings.TrimSpace(c.Compress) != "":
 		t.Ending = "." + strings.ToLower(strings.TrimSpace(c.Compress)) + t.Ending
 	}
@@ -102,7 +102,8 @@ func (c *WriterConfig) nameAsFlinkX(t *filetarget.Settings) {
 	if c.form.plain {
 		return
 	}
-	if t.EmptyFile = t.Ending != ".orc"; c.typed != nil {
-		t.Ending = map[string]string{"snappy": ".snappy", "gzip": ".gz", "lz4": ".lz4"}[strings.ToLower(c.Compress)]
+	t.EmptyFile = t.Ending != ".orc"
+	if ending := map[string]string{"snappy": ".snappy", "gzip": ".gz", "lz4": ".lz4"}[strings.ToLower(c.Compress)]; c.typed != nil && ending != "" {
+		t.Ending = ending
 	}
 }
