@@ -11,6 +11,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 )
@@ -84,13 +85,17 @@ func (r *Rig) Visible(t testing.TB, dir string) []string {
 	})
 }
 
-// targets counts the calls of Target.
-var targets atomic.Int64
+var (
+	// targets has the number of each test that has called Target. A repeated test gets a new one.
+	targets     sync.Map
+	targetCount atomic.Int64
+)
 
-// Target returns a new HDFS path, also if a test is repeated. Neither the folder nor its parent exists.
+// Target returns the HDFS path of a test, which no other test and no other pass has. Neither the folder nor its parent exists.
 func (r *Rig) Target(t testing.TB) string {
 	name := strings.NewReplacer("/", "-", " ", "-", "#", "-").Replace(t.Name())
-	return fmt.Sprintf("/user/%s/%s-%d/out", r.Hadoop.Superuser(), name, targets.Add(1))
+	number, _ := targets.LoadOrStore(t, targetCount.Add(1))
+	return fmt.Sprintf("/user/%s/%s-%d/out", r.Hadoop.Superuser(), name, number)
 }
 
 // Quota limits the space below an HDFS folder, including replicas.
