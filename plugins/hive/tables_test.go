@@ -63,10 +63,6 @@ func newRandomTable(seed uint64, version cluster.HiveVersion) *randomTable {
 	return r
 }
 
-func (r *randomTable) isDelimited() bool {
-	return r.kind == text || r.kind == sequence || r.kind == multiDelimited
-}
-
 // property returns a setting of the table's format.
 func (r *randomTable) property() (key, value string) {
 	encoding := []string{"serialization.encoding", "GBK", "ISO-8859-1", "UTF-8", "windows-1252"}
