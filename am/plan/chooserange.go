@@ -78,6 +78,9 @@ func (s *search) readAgain(ctx context.Context, window, others, staying []load, 
 	if later != nil {
 		r.until, s.Limit = until, new(until.location())
 	}
+	// An entry for earlier runs may cover the range of a window that a back-fill has made known since.
+	isKnown := slices.ContainsFunc(window, func(l load) bool { return l.KeepsPosition })
+	staying = those(staying, func(l load) bool { return l.Kind != job.EarlierRuns || !isKnown })
 	between, err := s.firstSharing(ctx, staying, r)
 	if err != nil {
 		return err
@@ -86,7 +89,7 @@ func (s *search) readAgain(ctx context.Context, window, others, staying []load, 
 		return s.undecided(s.byHand(), "this run removes the rows of %s, but cannot read them again without those of %s, which stay in %s",
 			window[0].describe(), between.describe(), placeOf(between.Target))
 	}
-	s.Why = fmt.Sprintf("position %s: %s removes the rows of %s, so the run reads them again", s.Stream.ID, cmp.Or(s.Removal.Key, "the job"), window[len(window)-1].describe())
+	s.Why = fmt.Sprintf("position %s: the target loses the rows of %s, so the run reads them again", s.Stream.ID, window[len(window)-1].describe())
 	return nil
 }
 

@@ -20,9 +20,10 @@ type twin struct {
 
 func (t twin) key() string { return t.job + "/" + t.Stream.Key() }
 
-// findTwins returns the twins that may have moved rows of this run. It reads one file for each source of
-// each job, and all positions only of a job with such a source.
-func (s *search) findTwins(ctx context.Context) (twins []twin, err error) {
+// findTwins returns the twins that may have moved rows of this run above a location. Above the beginning
+// only those count that weft position set has tied to this job. It reads one file for each source of each
+// job, and all positions only of a job with such a source.
+func (s *search) findTwins(ctx context.Context, above string) (twins []twin, err error) {
 	if s.Stream.Target.Name == "" {
 		return nil, nil
 	}
@@ -55,7 +56,10 @@ func (s *search) findTwins(ctx context.Context) (twins []twin, err error) {
 			}
 			matches, _ := matchSources(sourcesOf(s.Stream), sourcesOf(p.Stream))
 			t := twin{tablePosition{p, matches, true}, name}
-			moved, err := s.hasMovedRows(ctx, t)
+			if above != "" && !slices.Contains(s.Stream.Follows, t.key()) && !slices.Contains(p.Stream.Follows, job.ID(s.Spec.Name)+"/"+s.Stream.Key()) {
+				continue
+			}
+			moved, err := s.hasMovedRows(ctx, t, above)
 			if err != nil {
 				return nil, err
 			}
@@ -68,7 +72,7 @@ func (s *search) findTwins(ctx context.Context) (twins []twin, err error) {
 }
 
 // hasMovedRows reports whether a twin has moved a row of this run to its target.
-func (s *search) hasMovedRows(ctx context.Context, t twin) (bool, error) {
+func (s *search) hasMovedRows(ctx context.Context, t twin, above string) (bool, error) {
 	steps, err := s.stepsOf(ctx, t.tablePosition)
 	if err != nil || len(steps) == 0 || !s.sameTarget(ctx, t.Position, strings.ToLower(placeOf(t.Stream.Target)), strings.ToLower(placeOf(s.Stream.Target))) {
 		return false, err
@@ -76,7 +80,7 @@ func (s *search) hasMovedRows(ctx context.Context, t twin) (bool, error) {
 	if !t.hasColumn(s.Stream) {
 		return s.Stream.Source.Start == nil || *s.Stream.Source.Start == "", nil // a startLocation says where to go on
 	}
-	r, err := s.spanOf(ctx, endsOf("", s.Stream), nil, s.Stream.Source)
+	r, err := s.spanOf(ctx, endsOf(above, s.Stream), nil, s.Stream.Source)
 	if err != nil {
 		return false, err
 	}
@@ -92,13 +96,13 @@ func (t twin) hasColumn(s *job.Stream) bool {
 	return strings.EqualFold(t.Stream.Source.Column, s.Source.Column)
 }
 
-// refuseTwins refuses a run that begins a position, if the job file was renamed or copied. A writer that
+// refuseTwins refuses a run of a renamed or copied job file that would move rows of the other file. A writer that
 // cannot double rows gets a warning.
 func (s *search) refuseTwins(ctx context.Context) error {
-	if s.Location != "" || s.Stream.Source.Reread == plugins.RereadAll || s.Spec.AcceptDeleted && s.Spec.Range != nil {
+	if s.Stream.Source.Reread == plugins.RereadAll || s.Spec.AcceptDeleted && s.Spec.Range != nil {
 		return nil
 	}
-	twins, err := s.findTwins(ctx)
+	twins, err := s.findTwins(ctx, s.Location)
 	twins = slices.DeleteFunc(twins, func(t twin) bool { return s.Stream.Overruled[t.key()] == t.Location })
 	if err != nil || len(twins) == 0 {
 		return err

@@ -97,7 +97,7 @@ func (s *search) refuseNewLoads(ctx context.Context) error {
 		}
 		sameWindow := l.here && own.Removal.Statements == l.Removal.Statements && (own.Removal.Extent == plugins.RemovesAll && hasTime(placeOf(l.Target)) || own.Kind == job.WindowAgain && l.Kind == job.WindowAgain && l.relation == plugins.Same)
 		if shares || sameWindow {
-			return fmt.Errorf("%s has moved rows of job %s since this run began: %w", l.describe(), s.Spec.Name, checkpoint.ErrOvertaken)
+			return fmt.Errorf("run %s has moved the rows of job %s up to %s since this run began: %w", l.Run, s.Spec.Name, l.Until, checkpoint.ErrOvertaken)
 		}
 	}
 	return nil

@@ -205,7 +205,7 @@ const maxSteps = 40
 
 // continueAfter chooses a stored position.
 func (s *search) continueAfter(ctx context.Context, p checkpoint.Position, id string) {
-	s.History, s.Stream.Overruled = s.historyOf(ctx, p, true), p.Stream.Overruled
+	s.History, s.Stream.Overruled, s.Stream.Follows = s.historyOf(ctx, p, true), p.Stream.Overruled, p.Stream.Follows
 	s.Location, s.By, s.Stream.ID, s.Stream.Shared = p.Location, p.Run, id, p.Stream.Shared
 	s.Stream.Earlier, s.Stream.Dropped = p.Stream.Earlier, p.Stream.Dropped
 	if was := p.Stream.Source; p.Location != "" && (was.Condition != s.Stream.Source.Condition || was.Query != s.Stream.Source.Query) {
@@ -474,7 +474,7 @@ func (s *search) sameServers(ctx context.Context, was *job.Stream) bool {
 // decideHint says how to answer the doubt about a position that is at a location.
 func (s *search) decideHint(location string) string {
 	return fmt.Sprintf("nothing was changed; if the target has the rows of this run up to %s, %s continues there. If it has none of them, %s reads them all. "+
-		`A variable in "positionName" gives each of its values a position`, location, s.setCommand(location), s.resetCommand())
+		`Runs with the same "positionName" share a position, and a variable in it gives each of its values one`, location, s.setCommand(location), s.resetCommand())
 }
 
 // undecided returns the error for a run whose position is not clear.

@@ -43,6 +43,9 @@ func (s *search) removedRows(ctx context.Context, loads []load) (removed, error)
 	case s.Removal.Extent == plugins.RemovesSome, s.Removal.Extent == plugins.MayRemove:
 		r.window, err = s.windowOfStatements(ctx, loads, here)
 	}
+	if s.Spec.AcceptDeleted && s.Spec.Range == nil && len(r.window) == 0 && err == nil { // --again, after the operator has removed the rows
+		r.window = those(here, func(l load) bool { return l.Run == s.Run && l.Kind != job.EarlierRuns })
+	}
 	if s.Removal.Extent != plugins.RemovesAll {
 		r.gone = those(r.window, func(l load) bool { return l.here && l.relation == plugins.Same && !l.hasMoreTables })
 	}
@@ -199,7 +202,7 @@ const rereadHint = `say in the reader which rows are removed: "reread": "window"
 	`"all" reads all rows that the job selects, and "nothing" reads only new rows`
 
 func (s *search) unclearRemoval(format string, args ...any) error {
-	return s.undecided("nothing was changed; "+rereadHint, format, args...)
+	return s.undecided("nothing was changed. If the writer removes rows that this job does not read, give it a narrower statement or a target of its own. Otherwise "+rereadHint, format, args...)
 }
 
 // byHand is the hint for a window whose range only the operator knows.

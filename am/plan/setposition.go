@@ -58,12 +58,14 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 // overrule notes all other positions that could stop or advance the job. A new position takes over the
 // history of one that is at its location, so that its days can be run again.
 func (s *search) overrule(ctx context.Context, location string) error {
-	s.Stream.Overruled = nil
+	if s.Stream.Overruled = nil; location == "" {
+		s.Stream.Follows = nil
+	}
 	steps, err := s.allProgress(ctx)
 	if err != nil {
 		return err
 	}
-	twins, err := s.findTwins(ctx)
+	twins, err := s.findTwins(ctx, "")
 	if err != nil {
 		return err
 	}
@@ -81,6 +83,9 @@ func (s *search) overrule(ctx context.Context, location string) error {
 	}
 	for _, t := range twins {
 		note(t.key(), t.Position)
+		if location != "" && t.hasColumn(s.Stream) && !slices.Contains(s.Stream.Follows, t.key()) {
+			s.Stream.Follows = append(slices.Clone(s.Stream.Follows), t.key())
+		}
 	}
 	return nil
 }

@@ -17,13 +17,16 @@ var (
 	partitionValue = lazyregexp.New(`=[^/]*`)
 	// timePartition matches a partition whose key names a time and whose value has digits.
 	timePartition = lazyregexp.New(`(?i)([/_](?:[ymdh]|dt|ds|pt|ts|yyyy|mm|dd|hh|hr|mi|min|ym|ymd)|year|quarter|month|week|day|date|hour|minute|time|timestamp)=[^/\d]*\d[^/]*`)
-	nonDigits     = lazyregexp.New(`\D+`)
+	// mayBeTime matches what may be an hour in a folder below a date, and a date that begins with the day.
+	mayBeTime = lazyregexp.New(`(?:\*(?:/[0-5]?\d){1,2}|\d\d[-.]\d\d[-.](?:19|20)\d\d)($|\D)`)
+	nonDigits = lazyregexp.New(`\D+`)
 )
 
 // namePattern returns the name of a target without partition values and possible dates. Names with
 // different patterns are different targets.
 func namePattern(target string) string {
-	return dateLike().ReplaceAllString(partitionValue().ReplaceAllString(strings.TrimRight(target, "/"), "="), "$1*$3")
+	pattern := dateLike().ReplaceAllString(partitionValue().ReplaceAllString(strings.TrimRight(target, "/"), "="), "$1*$3")
+	return mayBeTime().ReplaceAllString(pattern, "*$1")
 }
 
 // sameButForTimes reports whether two names differ only in times. Increments often go to one folder,

@@ -354,6 +354,23 @@ func TestHintsOfPositionsWork(t *testing.T) {
 		j.runDay(1).want(t, 0, " 2 read", "again")
 		j.wantLoaded("1 2 3")
 	})
+	t.Run("a copy continues, and the original runs once more", func(t *testing.T) {
+		j := begin(t, "", toTable(""))
+		j.name = "copy"
+		j.follow(j.runDay(2).want(t, refused), "position set")
+		j.runDay(2).want(t, 0, " 1 read")
+		j.name = "orders"
+		j.follow(j.runDay(2).want(t, refused, "job copy has a position"), "position set")
+		j.runDay(2).want(t, 0, " 0 read")
+		j.wantLoaded("1 2 3")
+	})
+	t.Run("an increment again, after its rows were deleted", func(t *testing.T) {
+		j := begin(t, "", toTable(""))
+		j.runDay(2).want(t, 0)
+		j.exec("DELETE FROM dst WHERE id <= 2")
+		j.runDay(1, "--run-id", "first", "--again", "1", "--accept-deleted").want(t, 0, " 2 read")
+		j.wantLoaded("1 2 3")
+	})
 	t.Run("a renamed file begins again", func(t *testing.T) {
 		j := begin(t, "", toTable(""))
 		j.name = "orders_v2"
@@ -448,6 +465,7 @@ func TestWindowsOfAnEarlierVersion(t *testing.T) {
 	j.runDay(1).want(t, errcode.ExitUsage, "--from VALUE --until VALUE --accept-deleted")
 	j.runDay(2).want(t, 0, " 1 read")
 	j.runDay(1, "--from", "0", "--until", "1", "--accept-deleted").want(t, 0)
+	j.runDay(1).want(t, 0, " 1 read")
 	j.wantLoaded("1 2")
 }
 
@@ -460,12 +478,34 @@ func TestUseMaxFuncHoldsBackOnlyForALaterRun(t *testing.T) {
 	}
 }
 
-func TestTimesOfSQLiteWithZ(t *testing.T) {
-	l := newLocalJobs(t)
-	l.exec("CREATE TABLE z (at DATETIME); INSERT INTO z VALUES ('2026-03-01T09:00:00Z'), ('2026-03-01T10:00:00Z'), ('2026-03-01T11:00:00Z')")
-	reader := sqliteSide(`"table": "z", "increColumn": "at", "startLocation": "2026-03-01 10:00:00"`)
-	l.run(reader, side("null", "")).want(t, 0, " 1 read")
-	l.run(reader, side("null", "")).want(t, 0, " 0 read")
+// SQLite compares times as texts, so startLocation must be spelled like the column.
+func TestStartLocationInTimesOfSQLite(t *testing.T) {
+	for _, form := range []string{"2026-03-01T%s:00:00Z", "2026-03-01T%s:00:00", "2026-03-01 %s:00:00"} {
+		l := newLocalJobs(t)
+		l.exec(fmt.Sprintf("CREATE TABLE z (at DATETIME); INSERT INTO z VALUES ('"+form+"'), ('"+form+"'), ('"+form+"')", "09", "10", "11"))
+		reader := sqliteSide(`"table": "z", "increColumn": "at", "startLocation": "2026-03-01 10:00:00"`)
+		l.run(reader, side("null", "")).want(t, 0, " 1 read")
+		l.run(reader, side("null", "")).want(t, 0, " 0 read")
+	}
+}
+
+func TestBackFillHoldsBackTheNewestValue(t *testing.T) {
+	j := newDailyJob(t, `, "useMaxFunc": true`, toTable(""))
+	j.insert(1, 3)
+	j.runDay(1, "--until", "9").want(t, 0)
+	j.wantLoaded("1 2")
+}
+
+// A number below a date may be an hour or a shard.
+func TestFoldersOfHoursNeedAPositionName(t *testing.T) {
+	j := newDailyJob(t, "", toFolder("out/${d}/${h}", "append"))
+	j.insert(1, 2)
+	j.runDay(1, "-p", "h=22").want(t, 0, " 2 read")
+	j.runDay(1, "-p", "h=23").want(t, errcode.ExitUsage, `the same "positionName"`)
+	j.reader = `, "positionName": "hours"`
+	j.runDay(1, "-p", "h=22").want(t, 0, " 0 read")
+	j.insert(1, 1)
+	j.runDay(1, "-p", "h=23").want(t, 0, " 1 read")
 }
 
 // SQLite stores a time in another form than the sample of an unfinished run has.

@@ -62,7 +62,7 @@ func (p *Plan) Range() *ReadRange {
 	n := p.Increment
 	r := &ReadRange{Column: p.Stream.Source.Column, From: n.From, Until: n.Until, Kind: n.Kind, Position: p.Stream.ID, KeepsPosition: n.KeepsPosition}
 	if r.From == "" && n.Source.Start != nil {
-		r.From = *n.Source.Start
+		r.From, r.Inclusive = *n.Source.Start, n.Source.Inclusive && *n.Source.Start != ""
 	}
 	return r
 }
@@ -71,6 +71,8 @@ func (p *Plan) Range() *ReadRange {
 func (r *ReadRange) String() string {
 	text := r.Column + " up to " + r.Until
 	switch {
+	case r.Inclusive && r.Until != "":
+		text = r.Column + " from " + r.From + " up to " + r.Until
 	case r.Until == "" || r.Until == r.From:
 		text = "no " + r.Column + " is new"
 		if r.From != "" {
@@ -81,7 +83,7 @@ func (r *ReadRange) String() string {
 	}
 	switch r.Kind {
 	case WindowAgain:
-		text += ", again, because the run removes these rows from the target"
+		text += ", again, because the target loses these rows"
 	case BackFill:
 		text += ", as a back-fill"
 	}

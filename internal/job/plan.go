@@ -87,6 +87,9 @@ type Stream struct {
 	// Overruled has the locations of the other positions that overlapped when an operator set this
 	// one, by Key. They do not count while they stay there.
 	Overruled map[string]string `json:"overruled,omitempty"`
+	// Follows names the positions of other jobs whose rows this one continues, as job/Key. Neither job may
+	// move rows that the other has moved since.
+	Follows []string `json:"follows,omitempty"`
 }
 
 // Key identifies the position of a stream among those of its job.

@@ -73,6 +73,8 @@ type ReadRange struct {
 	Until    string        `json:"until"`
 	Kind     IncrementKind `json:"kind"`
 	Position string        `json:"position"`
+	// Inclusive says that the rows at From are read, too.
+	Inclusive bool `json:"inclusive,omitempty"`
 	// KeepsPosition says that the position does not move.
 	KeepsPosition bool `json:"keeps_position"`
 }

@@ -155,7 +155,7 @@ func (j Job) Increments(ctx context.Context, a Asker, setup plugins.Setup) (Incr
 			n.From, n.Inclusive = end, false
 		}
 		if limits != nil {
-			n.Until, err = j.newestUpTo(ctx, a, s, n, limits[len(list)])
+			n.Until, err = j.newestUpTo(ctx, a, s, n, limits[len(list)], holdsBack)
 		} else {
 			n.Until, err = j.newest(ctx, a, s, n, holdsBack)
 		}
@@ -207,9 +207,9 @@ func (j Job) valueOf(ctx context.Context, a Asker, column KeyColumn, text string
 	if !j.TimesAreText || !strings.Contains(value, " ") {
 		return value, nil
 	}
-	// The value must be spelled like those of the column.
+	// The value must be spelled like those of the column. Without the CAST the driver respells them.
 	name := j.Quote(column.Name)
-	row, err := a.Row(ctx, 0, j.First("SELECT "+name+" FROM "+j.Relation(Split{})+" WHERE "+name+" IS NOT NULL", 1))
+	row, err := a.Row(ctx, 0, j.First("SELECT CAST("+name+" AS TEXT) FROM "+j.Relation(Split{})+" WHERE "+name+" IS NOT NULL", 1))
 	if strings.Contains(cell(row), "T") {
 		value = strings.Replace(value, " ", "T", 1)
 	}
@@ -277,17 +277,22 @@ func (j Job) newest(ctx context.Context, a Asker, s Split, n Increment, holdsBac
 	return value, refuseFuture(n.Column.Kind, value)
 }
 
-// newestUpTo is newest with a limit. It returns the limit itself if the table has gone beyond it, so that
+// newestUpTo is newest with a limit. It returns the limit itself if the selected rows have reached it, so that
 // neighbouring ranges leave no gap.
-func (j Job) newestUpTo(ctx context.Context, a Asker, s Split, n Increment, limit string) (string, error) {
+func (j Job) newestUpTo(ctx context.Context, a Asker, s Split, n Increment, limit string, holdsBack bool) (string, error) {
 	if limit == "" {
 		return "", nil
 	}
-	later, err := a.Row(ctx, s.Endpoint, j.First("SELECT 1 FROM "+j.Relation(s)+where(append(j.selectedAbove(n), j.After([]KeyColumn{n.Column}, Tuple{limit}))), 1))
-	if err != nil || later != nil {
+	atLimit, err := a.Row(ctx, s.Endpoint, j.First("SELECT 1 FROM "+j.Relation(s)+where(append(j.selectedAbove(n), j.From([]KeyColumn{n.Column}, Tuple{limit}))), 1))
+	if err != nil || atLimit != nil {
 		return limit, err
 	}
-	return j.largest(ctx, a, s, n.Column, append(j.selectedAbove(n), j.UpTo([]KeyColumn{n.Column}, Tuple{limit})))
+	value, err := j.newest(ctx, a, s, n, holdsBack)
+	if err != nil || value == "" {
+		return "", err
+	}
+	// A row beyond the limit may have arrived since the first question.
+	return j.largest(ctx, a, s, n.Column, append(j.selectedAbove(n), j.UpTo([]KeyColumn{n.Column}, Tuple{limit}), j.UpTo([]KeyColumn{n.Column}, Tuple{value})))
 }
 
 // selectedAbove returns the predicates of the job's rows above n's lower end.

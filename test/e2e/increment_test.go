@@ -47,4 +47,7 @@ func TestIncrementsOnYARN(t *testing.T) {
 	if result := got.Result(t); result.RowsRead != 0 {
 		t.Errorf("%+v; want that nothing is new", result)
 	}
+	r.Weft(t, "position", "list", "increments-"+table.Schema, "--cluster").Want(t, 0, id("d"))
+	r.Weft(t, "position", "set", job(1), "--at", "7", "--cluster").Want(t, 0)
+	r.Weft(t, "position", "show", job(1), "--cluster").Want(t, 0, "continues after 7", id("c"))
 }

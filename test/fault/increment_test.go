@@ -49,7 +49,7 @@ func TestIncrementsDoNotOverlap(t *testing.T) {
 func TestPositionsOfOneJob(t *testing.T) {
 	r := noCluster.rig(t)
 	server := r.Table(t, dataset.Bench(), 1)
-	server.Exec(t, "CREATE TABLE source (id int PRIMARY KEY, region varchar(5), day date)", "CREATE TABLE a (id int, region varchar(5), day date)", "CREATE TABLE b LIKE a", "CREATE TABLE c LIKE a",
+	server.Exec(t, "CREATE TABLE source (id int PRIMARY KEY, region varchar(5), day date)", "CREATE TABLE a (id int, region varchar(5), day date)", "CREATE TABLE b LIKE a", "CREATE TABLE c LIKE a", "CREATE TABLE d LIKE a", "CREATE TABLE e LIKE a",
 		"CREATE TABLE more LIKE source", "INSERT INTO more VALUES (1, 'x', NULL)",
 		"INSERT INTO source VALUES (1, 'us', '2026-03-01'), (2, 'us', '2026-03-01'), (3, 'cn', '2026-03-02')")
 	state := t.TempDir()
@@ -70,13 +70,18 @@ func TestPositionsOfOneJob(t *testing.T) {
 		{job: "regions", insert: "(4, 'us', '2026-03-02'), (5, 'cn', '2026-03-02')", where: "region = 'cn'", target: "a", ids: "1,2,3,5"},
 		{job: "regions", where: "region  =  'us'", target: "a", ids: "1,2,3,4,5"},
 		{job: "regions", where: "region = 'us'", target: "b", ids: "1,2,4"},
-		{job: "regions", where: "region < 'd'", target: "b", ids: "1,2,4", refused: true},
+		{job: "regions", where: "region < 'z'", target: "b", ids: "1,2,4", refused: true},
 		{job: "regions", where: "region < 'd'", name: "others", target: "b", ids: "1,2,3,4,5"},
+		// Only the server knows that these conditions share no row.
+		{job: "regions", where: "region = 'us'", target: "e", ids: "1,2,4"},
+		{job: "regions", where: "region < 'd'", target: "e", ids: "1,2,3,4,5"},
+		// Another job must not move the same rows to the same table.
+		{job: "days", where: "day >= '2026-03-01'", target: "a", ids: "1,2,3,4,5", refused: true},
 		// Another day each time, and yesterday's run again.
-		{job: "days", where: "day >= '2026-03-01'", target: "a", ids: "1,1,2,2,3,3,4,4,5,5"},
-		{job: "days", insert: "(6, 'us', '2026-03-03')", where: "day >= '2026-03-02'", target: "a", ids: "1,1,2,2,3,3,4,4,5,5,6"},
-		{job: "days", where: "day >= '2026-03-01'", target: "a", ids: "1,1,2,2,3,3,4,4,5,5,6"},
-		{job: "days", url: elsewhere, insert: "(7, 'us', '2026-03-03')", where: "day >= '2026-03-03'", target: "a", ids: "1,1,2,2,3,3,4,4,5,5,6,7"},
+		{job: "days", where: "day >= '2026-03-01'", target: "d", ids: "1,2,3,4,5"},
+		{job: "days", insert: "(6, 'us', '2026-03-03')", where: "day >= '2026-03-02'", target: "d", ids: "1,2,3,4,5,6"},
+		{job: "days", where: "day >= '2026-03-01'", target: "d", ids: "1,2,3,4,5,6"},
+		{job: "days", url: elsewhere, insert: "(7, 'us', '2026-03-03')", where: "day >= '2026-03-03'", target: "d", ids: "1,2,3,4,5,6,7"},
 		// A list of tables that grows.
 		{job: "lists", where: "id < 3", target: "c", ids: "1,2"},
 		{job: "lists", where: "id < 3", tables: "more,source", target: "c", ids: "1,1,2"},
@@ -98,7 +103,7 @@ func TestPositionsOfOneJob(t *testing.T) {
 		job := rig.Job{Name: step.job, Reader: side(step.url, step.tables, more), Writer: side(server.JDBC(), step.target, nil)}
 		got := r.Weft(t, "run", job.File(t), "--state-dir", state)
 		if step.refused {
-			got.Want(t, 2, "E7013", "positionName")
+			got.Want(t, 2, "E7013", "weft position set")
 		} else {
 			got.Want(t, 0)
 		}
