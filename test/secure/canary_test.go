@@ -179,8 +179,19 @@ func TestSecretsAreNowhere(t *testing.T) {
 		"plugins list", "completion bash", "version", "help"} {
 		h.call(t, 0, strings.Fields(args)...)
 	}
+	h.positions(t)
 	h.everyVerb(t)
 	h.files(t)
+}
+
+// positions sets and shows the position of a job that gets its password from a variable.
+func (h *hunt) positions(t *testing.T) {
+	t.Helper()
+	job := rig.Job{Name: "positions", Reader: h.table.Reader(rig.Params{"username": "byurl", "password": "${login}", "increColumn": "id"}),
+		Writer: rig.Side{Name: "null", Parameter: rig.Params{}}}.File(t)
+	for _, verb := range []string{"position set --at 5", "run", "position show"} {
+		h.call(t, 0, append(strings.Fields(verb), job, "-p", "login="+h.passwords[3].text, "--state-dir", "state")...)
+	}
 }
 
 // staging is where alice's runs on the cluster have their folders.
