@@ -106,6 +106,8 @@ func TestFlinkXJob(t *testing.T) {
 	table, target := r.Table(t, dataset.Bench(), 3000), r.Target(t)
 	got := r.Weft(t, "submit", unchanged(t, r, table, flinkX, target), "-o", "json")
 	r.Succeeded(t, got, target, table.Rows-10)
+	// FlinkX writes a decimal without the zeros at its end, as test/oldjobs has recorded.
+	table.Exec(t, "ALTER TABLE orders MODIFY amount VARCHAR(20)", "UPDATE orders SET amount = TRIM(TRAILING '.' FROM TRIM(TRAILING '0' FROM amount))")
 	table.Compare(t, compare.Options{Folder: r.Folder(target + "/pt=1"), Columns: oldColumns, Where: "id > 10", Delimiter: "\x01"})
 }
 
