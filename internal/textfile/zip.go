@@ -166,7 +166,7 @@ func (a *archive) explain(name string, err error) error {
 	if a.fileErr != nil {
 		return a.fileErr
 	}
-	return &plugins.Error{Class: plugins.Fatal, Op: "read " + name, Hint: "copy or make the file again",
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read " + name, Hint: "copy or make the file again",
 		Err: fmt.Errorf("the file is not a complete zip archive, or it is broken: %w", err)}
 }
 
