@@ -42,11 +42,12 @@ positions in --state-dir, weft submit in the staging folder of the cluster (--cl
 	}
 	var f positionFlags
 	list := &cobra.Command{Use: "list [JOB NAME]", Short: "List the positions of all jobs, or of one", Args: args(cobra.MaximumNArgs(1)),
+		Example: "  weft position list\n  weft position list orders --cluster",
 		RunE: func(cmd *cobra.Command, names []string) error {
 			return e.withPositions(cmd, &f, e.site.YARN.Staging, func(root checkpoint.Root) error { return e.listPositions(cmd.Context(), root, names) })
 		}}
-	onJob := func(use, short string, do func(context.Context, plan.Options) error) *cobra.Command {
-		sub := &cobra.Command{Use: use, Short: short, Args: oneArg(jobName), RunE: func(cmd *cobra.Command, list []string) error {
+	onJob := func(use, short, example string, do func(context.Context, plan.Options) error) *cobra.Command {
+		sub := &cobra.Command{Use: use, Short: short, Example: "  weft position " + example, Args: oneArg(jobName), RunE: func(cmd *cobra.Command, list []string) error {
 			if cmd.Name() == "set" && f.at == "" {
 				return usage(cmd, errors.New("--at names the value after which the next run starts"))
 			}
@@ -65,10 +66,11 @@ positions in --state-dir, weft submit in the staging folder of the cluster (--cl
 		return sub
 	}
 	move := func(ctx context.Context, o plan.Options) error { return e.setPosition(ctx, o, f.at) }
-	set := onJob("set JOB --at VALUE", "Let the next run of a job start after a value", move)
+	set := onJob("set JOB --at VALUE", "Let the next run of a job start after a value", "set orders.json --at 4711", move)
 	set.Flags().StringVar(&f.at, "at", "", "a `VALUE` of increColumn, written like startLocation")
-	cmd.AddCommand(list, onJob("show JOB", "Show where the next run of a job starts, and the history of its position", e.showPosition), set,
-		onJob("reset JOB", "Let the next run of a job start at startLocation, or with all rows", move))
+	cmd.AddCommand(list, set,
+		onJob("show JOB", "Show where the next run of a job starts, and the history of its position", "show orders.json -p day=2026-03-01", e.showPosition),
+		onJob("reset JOB", "Let the next run of a job start at startLocation, or with all rows", "reset orders.json --cluster", move))
 	cmd.PersistentFlags().StringVar(&f.stateDir, "state-dir", "", "folder for the state of runs (default ~/.weft)")
 	cmd.PersistentFlags().BoolVar(&f.cluster, "cluster", false, "use the positions of weft submit, in the staging folder")
 	return cmd
