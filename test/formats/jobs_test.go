@@ -67,7 +67,7 @@ func TestOldJobs(t *testing.T) {
 		named   = `[{"name":"id","type":"BIGINT"},{"name":"name","type":"VARCHAR"},{"name":"x","type":"DOUBLE"},{"name":"ok","type":"BOOLEAN"},{"name":"at","type":"TIMESTAMP"}]`
 		indexed = `[{"index":0,"type":"long"},{"index":1,"type":"string"},{"index":2,"type":"double"},{"index":3,"type":"boolean"},{"index":4,"type":"%s"}]`
 		job     = `{"job":{"setting":{"speed":{"channel":1}},"content":[{
-			"reader":{"name":"hdfsreader","parameter":{"defaultFS":"file:///","path":%q,"fileType":%q,"fieldDelimiter":",","column":%s}},
+			"reader":{"name":"hdfsreader","parameter":{"defaultFS":"file:///","path":%q,"fileType":%q,"fieldDelimiter":",","nullFormat":"\\N","column":%s}},
 			"writer":{"name":"hdfswriter","parameter":{"defaultFS":"file:///","path":%q,"fileType":%q,"fieldDelimiter":",","nullFormat":"\\N",
 				"writeMode":"append","column":` + named + `,%s}}}]}}`
 	)
