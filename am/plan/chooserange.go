@@ -70,6 +70,11 @@ func (s *search) readAgain(ctx context.Context, window, others, staying []load, 
 	if err != nil {
 		return err
 	}
+	if later == nil && !hasNoPosition {
+		if from, err = s.notAbovePosition(ctx, from); err != nil {
+			return err
+		}
+	}
 	s.Increment.Kind, s.Increment.From, s.Increment.KeepsPosition = job.WindowAgain, from.location(), later != nil || hasNoPosition
 	r, err := s.spanOf(ctx, from, nil, s.Stream.Source)
 	if err != nil {
@@ -91,6 +96,18 @@ func (s *search) readAgain(ctx context.Context, window, others, staying []load, 
 	}
 	s.Why = fmt.Sprintf("position %s: the target loses the rows of %s, so the run reads them again", s.Stream.ID, window[len(window)-1].describe())
 	return nil
+}
+
+// notAbovePosition lowers the start of a run that moves the position. Its window may be a back-fill above a gap.
+func (s *search) notAbovePosition(ctx context.Context, from ends) (ends, error) {
+	position := endsOf(s.Location, s.Stream)
+	next, err := s.spanOf(ctx, position, nil, s.Stream.Source)
+	for i, value := range next.from {
+		if compareValues(value, from[i]) < 0 {
+			from[i] = position[i]
+		}
+	}
+	return from, err
 }
 
 // rangeOf returns the range that covers a window. from is empty where it begins at the job's start.

@@ -153,7 +153,11 @@ func (o *operator) step() {
 		until := from + 1 + o.r.IntN(4)
 		before := o.loaded()
 		if r := o.try(day, "--from", fmt.Sprint(from), "--until", fmt.Sprint(until)); r.code == 0 {
-			o.owe(day, fmt.Sprintf("id > %d AND id <= %d", from, until))
+			owed := fmt.Sprintf("id > %d AND id <= %d", from, until)
+			if o.holdsBack() { // unless the range ends at the newest row
+				owed += fmt.Sprintf(" AND (id < (SELECT max(id) FROM src) OR id = %d)", until)
+			}
+			o.owe(day, owed)
 			o.verify()
 		} else {
 			o.check(day, before, false, r)
@@ -200,7 +204,7 @@ func (o *operator) check(day int, before []string, owesDay bool, r ran) {
 		o.succeeded++
 		o.oweDay(day, strings.Contains(r.stdout, " stays"))
 		o.verify()
-	case !regexp.MustCompile(errcode.Position + "|" + errcode.Exists + "|" + errcode.Unfinished).MatchString(r.stderr):
+	case !regexp.MustCompile(strings.Join([]string{errcode.Position, errcode.Exists, errcode.Unfinished, errcode.Checkpoint}, "|")).MatchString(r.stderr):
 		o.fail("exit code %d: %s", r.code, r.stderr)
 	case !slices.Equal(o.loaded(), before):
 		o.fail("a refused run has changed the target from %v to %v", before, o.loaded())
@@ -212,11 +216,15 @@ func (o *operator) check(day int, before []string, owesDay bool, r ran) {
 func (o *operator) oweDay(day int, positionStays bool) {
 	switch hasWindow := strings.Contains(o.reader, "where"); {
 	case !hasWindow && positionStays:
-	case !hasWindow && strings.Contains(o.reader, "useMaxFunc"):
+	case o.holdsBack():
 		o.owe(day, "id < (SELECT max(id) FROM src)")
 	default:
 		o.owe(day, "1")
 	}
+}
+
+func (o *operator) holdsBack() bool {
+	return strings.Contains(o.reader, "useMaxFunc") && !strings.Contains(o.reader, "where")
 }
 
 func (o *operator) owe(day int, condition string) {
@@ -494,6 +502,14 @@ func TestBackFillHoldsBackTheNewestValue(t *testing.T) {
 	j.insert(1, 3)
 	j.runDay(1, "--until", "9").want(t, 0)
 	j.wantLoaded("1 2")
+}
+
+func TestWindowOfABackFillAboveAGap(t *testing.T) {
+	j := newDailyJob(t, "", toFolder("out/dt=${d}", "overwrite"))
+	j.insert(1, 4)
+	j.runDay(1, "--from", "2", "--until", "3").want(t, 0)
+	j.runDay(1).want(t, 0)
+	j.wantLoaded("1 2 3 4")
 }
 
 // A number below a date may be an hour or a shard.
