@@ -44,3 +44,24 @@ func TestPositionOfATarget(t *testing.T) {
 		w.want(w.query("SELECT dt, region FROM shop_200101"), "1|cn", "1|cn", "1|cn", "2|us", "2|us", "2|us")
 	})
 }
+
+// An overwrite with a dynamic key replaces the partitions that get new rows. Their old rows must not be lost.
+func TestIncrementsIntoDynamicPartitions(t *testing.T) {
+	inHive3(t, func(t *testing.T, w *world) {
+		source := w.Table(t, dataset.Bench(), 1)
+		source.Exec(t, "CREATE TABLE events (id int PRIMARY KEY, dt varchar(10))", "INSERT INTO events VALUES (1, 'a')")
+		run := func(reread string) rig.Ran {
+			reader := rig.Side{Name: "mysql", Parameter: params{"url": source.JDBC(), "username": "test", "password": "test",
+				"table": "events", "increColumn": "id", "reread": reread}}
+			return w.try(reader, w.side("events", params{"partition": []string{"dt"}, "writeMode": "overwrite"}))
+		}
+		run("").Want(t, 0)
+		source.Exec(t, "INSERT INTO events VALUES (2, 'b')")
+		run("").Want(t, 0)
+		source.Exec(t, "INSERT INTO events VALUES (3, 'a')")
+		run("").Want(t, 1, "E7013", "would replace partition dt=a", `"reread": "all"`)
+		w.want(w.query("SELECT id, dt FROM events"), "1|a", "2|b")
+		run("all").Want(t, 0)
+		w.want(w.query("SELECT id, dt FROM events"), "1|a", "2|b", "3|a")
+	})
+}
