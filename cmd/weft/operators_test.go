@@ -2,15 +2,19 @@ package main
 
 import (
 	"database/sql"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/errcode"
+	"github.com/weft-hadoop/weft/internal/job"
 )
 
 // dailyJob is an incremental job on the table src, which gets rows for one day after the other.
@@ -461,15 +465,27 @@ func TestPositionCommands(t *testing.T) {
 // The position of weft ff744a1 has no history. Its last run is known from the run folder, older ones are not.
 func TestWindowsOfAnEarlierVersion(t *testing.T) {
 	j := newDailyJob(t, "", toFolder("out/dt=${d}", "overwrite"))
-	for day := 1; day <= 2; day++ {
-		j.insert(day, 1)
-		j.runDay(day).want(t, 0)
+	j.insert(1, 1)
+	j.insert(2, 1)
+	// That release has run the days 1 and 2 in the folder /DIR.
+	stored := func(name string) string {
+		return strings.ReplaceAll(readText(t, "testdata/ff744a1/"+name), "/DIR", j.dir)
 	}
-	files, err := filepath.Glob(j.dir + "/.weft/jobs/*/*/streams/*/position.json")
-	if err != nil || len(files) != 1 {
-		t.Fatal(files, err)
+	var p checkpoint.Position
+	if err := json.Unmarshal([]byte(stored("position.json")), &p); err != nil {
+		t.Fatal(err)
 	}
-	write(t, files[0], strings.NewReplacer(`"history"`, `"unknown"`, `"recorded"`, `"unread"`).Replace(readText(t, files[0])))
+	files := map[string]string{"out/dt=2026-03-01/part-0": "1\n", "out/dt=2026-03-02/part-0": "2\n",
+		".weft/jobs/orders/" + job.ID(p.Stream.Grows) + "/streams/" + p.Stream.ID + "/position.json": stored("position.json")}
+	for _, name := range []string{"plan.json", "commit.json", "spec.json"} {
+		files[".weft/runs/day2/"+name] = stored(name)
+	}
+	for name, text := range files {
+		if err := os.MkdirAll(filepath.Dir(filepath.Join(j.dir, name)), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		write(t, filepath.Join(j.dir, name), text)
+	}
 	j.runDay(1).want(t, errcode.ExitUsage, "--from VALUE --until VALUE --accept-deleted")
 	j.runDay(2).want(t, 0, " 1 read")
 	j.runDay(1, "--from", "0", "--until", "1", "--accept-deleted").want(t, 0)
