@@ -20,9 +20,6 @@ func (s *search) chooseRange(ctx context.Context, refusal error) error {
 	s.Increment = &job.Increment{Kind: job.NewRows, From: s.Location, Source: varying(s.Stream.Source), Target: s.Stream.Target, Variables: s.Spec.Variables}
 	s.Increment.Target.Servers, s.Increment.Target.Scope = nil, ""
 	if s.locator == nil {
-		if s.Spec.Range != nil {
-			return fatal(plugins.ReasonConfig, "--from, --until: plugin %s cannot read a range", s.Spec.Reader.Plugin)
-		}
 		return refusal
 	}
 	loads, err := s.loads(ctx, nil)

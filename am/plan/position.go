@@ -63,10 +63,10 @@ func FindStart(ctx context.Context, o Options) (b *StartPoint, err error) {
 		return nil, err
 	}
 	defer func() { err = closing(s.source, err) }()
+	if o.Spec.Range != nil && (s.Stream == nil || s.locator == nil) {
+		return nil, fatal(plugins.ReasonConfig, "--from, --until: plugin %s cannot read a range", o.Spec.Reader.Plugin)
+	}
 	if s.Stream == nil {
-		if o.Spec.Range != nil {
-			return nil, fatal(plugins.ReasonConfig, "--from, --until: plugin %s cannot read a range", o.Spec.Reader.Plugin)
-		}
 		p, err := o.Root.Position(ctx, o.Spec.Name, s.Grows)
 		s.Location, s.By = p.Location, p.Run
 		return s.StartPoint, err
