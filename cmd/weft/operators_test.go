@@ -21,10 +21,12 @@ import (
 type dailyJob struct {
 	localJobs
 	name, reader, writer string
+	// remote returns the ids in a target on a server; it may be nil.
+	remote func() []string
 }
 
 func newDailyJob(t *testing.T, reader, writer string) *dailyJob {
-	j := &dailyJob{localJobs{t, t.TempDir()}, "orders", reader, writer}
+	j := &dailyJob{localJobs: localJobs{t, t.TempDir()}, name: "orders", reader: reader, writer: writer}
 	j.exec(`PRAGMA journal_mode = WAL; CREATE TABLE src (id INTEGER PRIMARY KEY, dt TEXT);
 		CREATE TABLE dst (id INT, dt TEXT); CREATE TABLE keyed (id INT PRIMARY KEY, dt TEXT)`)
 	return j
@@ -65,6 +67,9 @@ func (j *dailyJob) ids(query string) []string {
 // loaded returns the ids in all targets, sorted.
 func (j *dailyJob) loaded() []string {
 	ids := j.ids("SELECT id FROM dst UNION ALL SELECT id FROM keyed")
+	if j.remote != nil {
+		ids = append(ids, j.remote()...)
+	}
 	for _, pattern := range []string{"/out/part-*", "/out/dt=*/part-*"} {
 		files, err := filepath.Glob(j.dir + pattern)
 		if err != nil {
@@ -120,20 +125,30 @@ type operator struct {
 	all, succeeded int
 }
 
-func newOperator(t *testing.T, seed uint64) *operator {
+// jobKind is a writer, in several spellings. needsWindow says that its reader must select one day.
+type jobKind struct {
+	writers     []string
+	needsWindow bool
+}
+
+var localKinds = []jobKind{
+	{writers: []string{toFolder("out/dt=${d}", "overwrite")}},
+	{writers: []string{toTable(deleteDay)}, needsWindow: true},
+	{writers: []string{toFolder("out/dt=${d}", "append"), toFolder("out/dt=${d}", "nonConflict")}},
+	{writers: []string{toTable("")}},
+	{writers: []string{toFolder("out", "append")}},
+	{writers: []string{sqliteSide(`"table": "keyed", "writeMode": "update"`), sqliteSide(`"table": "keyed", "writeMode": "replace"`)}},
+}
+
+func newOperator(t *testing.T, seed uint64, kinds []jobKind) *operator {
 	r := rand.New(rand.NewPCG(seed, 1))
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
-	window := pick(byDay, `, "where": "dt LIKE '${d}%'"`, `, "where": "dt >= '${d}' AND dt <= '${d} 23:59:59'"`)
-	kinds := [][2]string{
-		{pick("", window), toFolder("out/dt=${d}", "overwrite")},
-		{window, toTable(deleteDay)},
-		{pick("", window), toFolder("out/dt=${d}", pick("append", "nonConflict"))},
-		{pick("", window), toTable("")},
-		{pick("", window), toFolder("out", "append")},
-		{pick("", window), sqliteSide(`"table": "keyed", "writeMode": "` + pick("update", "replace") + `"`)},
-	}
 	kind := kinds[seed%uint64(len(kinds))]
-	j := newDailyJob(t, kind[0]+pick("", "", `, "useMaxFunc": true`), kind[1])
+	window := pick(byDay, `, "where": "dt LIKE '${d}%'"`, `, "where": "dt >= '${d}' AND dt <= '${d} 23:59:59'"`)
+	if !kind.needsWindow {
+		window = pick("", window)
+	}
+	j := newDailyJob(t, window+pick("", "", `, "useMaxFunc": true`), pick(kind.writers...))
 	return &operator{dailyJob: j, r: r, lastRun: map[int]string{}, owed: map[string]bool{}, log: []string{j.reader, j.writer}}
 }
 
@@ -309,10 +324,15 @@ func (o *operator) killAndGoOn(day int) {
 
 // One job runs day after day, with re-runs, back-fills, renamed files, parallel runs and kills.
 func TestRandomOperators(t *testing.T) {
+	operate(t, func(t *testing.T, seed uint64) *operator { return newOperator(t, seed, localKinds) })
+}
+
+// operate lets the operator of each seed work for a while.
+func operate(t *testing.T, operatorOf func(t *testing.T, seed uint64) *operator) {
 	all, succeeded := 0, 0
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			o := newOperator(t, seed)
+			o := operatorOf(t, seed)
 			for range 14 {
 				o.step()
 			}
