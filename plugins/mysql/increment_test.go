@@ -109,6 +109,25 @@ func TestIncrementColumnThatCannotCount(t *testing.T) {
 	}
 }
 
+// FlinkX compares a text column as text, so jobs keep times in one.
+func TestIncrementOfTextInFlinkX(t *testing.T) {
+	s := newSchema(t)
+	s.exec("CREATE TABLE i (id int PRIMARY KEY, at varchar(19))", "INSERT INTO i VALUES (1, '2024-01-01 09:00:00'), (2, '2024-01-01 11:00:00')")
+	after := func(at string) *Reader {
+		c := s.config(`{"table": "i", "column": ["id"], "increColumn": "at", "startLocation": "2024-01-01 10:00:00"}`)
+		c.DefaultsOf(plugins.DialectFlinkX)
+		return s.readerOf(c, flinkX, func(u *plugins.Setup) { u.StartLocation = at })
+	}
+	at, rows := untilAndRows(t, after(""))
+	if at != "2024-01-01 11:00:00" || !cmp.Equal(rows, []string{"2"}) {
+		t.Fatalf("%s %v", at, rows)
+	}
+	s.exec("INSERT INTO i VALUES (3, '2024-01-02 08:00:00')")
+	if at, rows = untilAndRows(t, after(at)); at != "2024-01-02 08:00:00" || !cmp.Equal(rows, []string{"3"}) {
+		t.Errorf("%s %v", at, rows)
+	}
+}
+
 // A table that counts from a lower number again is no table without news; one that was
 // emptied, or whose newest rows were deleted, is.
 func TestIncrementOfTableThatCountsAgain(t *testing.T) {

@@ -91,11 +91,16 @@ func (s *schema) setup() plugins.Setup {
 // reader returns a described reader; it is closed at the end of the test.
 func (s *schema) reader(settings string, change ...func(*plugins.Setup)) *Reader {
 	s.t.Helper()
+	return s.readerOf(s.config(settings), change...)
+}
+
+func (s *schema) readerOf(c *Config, change ...func(*plugins.Setup)) *Reader {
+	s.t.Helper()
 	setup := s.setup()
 	for _, f := range change {
 		f(&setup)
 	}
-	made, err := NewReader(s.config(settings), setup)
+	made, err := NewReader(c, setup)
 	if err != nil {
 		s.t.Fatal(err)
 	}
