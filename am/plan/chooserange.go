@@ -22,10 +22,11 @@ func (s *search) chooseRange(ctx context.Context, refusal error) error {
 	if s.locator == nil {
 		return refusal
 	}
-	loads, err := s.loads(ctx, nil)
+	loads, newest, err := s.loads(ctx, nil)
 	if err != nil {
 		return err
 	}
+	s.Known = newest
 	if refusal == nil { // the search has set the doubtful ones apart
 		loads = those(loads, func(l load) bool { return !l.doubtful })
 	}

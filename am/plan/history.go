@@ -33,13 +33,14 @@ type load struct {
 func (l load) hasRows() bool { return !l.gone && l.Kind != job.SetByHand }
 
 // loads returns the entries of all histories that concern the target of this run, oldest first. known is
-// nil for a new run. For a planned run it says which entries the planner has seen.
-func (s *search) loads(ctx context.Context, known map[string]int) (list []load, err error) {
+// nil for a new run. For a planned run it says which entries the planner has seen. newest is the number of
+// the last entry of each history.
+func (s *search) loads(ctx context.Context, known map[string]int) (list []load, newest map[string]int, err error) {
 	positions, err := s.positionsOfTables(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	s.Known = map[string]int{}
+	newest = map[string]int{}
 	for _, p := range positions {
 		if p.Stream == nil {
 			continue
@@ -51,15 +52,16 @@ func (s *search) loads(ctx context.Context, known map[string]int) (list []load, 
 		same := own
 		if !own {
 			if same, err = s.samePlaces(ctx, p.Position); err != nil {
-				return nil, err
+				return nil, nil, err
 			}
 		}
 		if own && known == nil {
 			p.History = s.History
 		} else {
-			p.History = s.historyOf(ctx, p.Position, s.isHere(p.Stream.Target) && s.compare(p.Stream.Source) != plugins.Apart || s.isHere(p.Stream.Target) && s.Removal.Extent == plugins.RemovesAll)
+			mayLoseRows := s.compare(p.Stream.Source) != plugins.Apart || s.Removal.Extent == plugins.RemovesAll
+			p.History = s.historyOf(ctx, p.Position, s.isHere(p.Stream.Target) && mayLoseRows)
 		}
-		s.Known[p.Stream.Key()] = p.Newest()
+		newest[p.Stream.Key()] = p.Newest()
 		for _, n := range p.History {
 			list = append(list, load{Increment: n, from: p.endsFor(n.From, s.Stream), until: p.endsFor(n.Until, s.Stream),
 				relation: s.compare(n.Source), here: s.isHere(n.Target), doubtful: !same || !p.exact,
@@ -77,7 +79,7 @@ func (s *search) loads(ctx context.Context, known map[string]int) (list []load, 
 		list[i].gone = replaced[l.ID()]
 	}
 	slices.SortStableFunc(list, func(a, b load) int { return a.Planned.Compare(b.Planned) })
-	return list, nil
+	return list, newest, nil
 }
 
 // compare relates the rows of this run to those of another stream, by the text.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 
 	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/job"
@@ -72,10 +71,11 @@ func (s *search) refuseNewLoads(ctx context.Context) error {
 	if own == nil {
 		return nil
 	}
-	known := map[string]int{}
-	maps.Copy(known, s.Known)
-	loads, err := s.loads(ctx, known)
-	s.Known = known
+	known := s.Known
+	if known == nil { // the planner has seen no history
+		known = map[string]int{}
+	}
+	loads, _, err := s.loads(ctx, known)
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,9 @@ func (s *search) refuseNewLoads(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		sameWindow := l.here && own.Removal.Statements == l.Removal.Statements && (own.Removal.Extent == plugins.RemovesAll && hasTime(placeOf(l.Target)) || own.Kind == job.WindowAgain && l.Kind == job.WindowAgain && l.relation == plugins.Same)
+		emptiesDay := own.Removal.Extent == plugins.RemovesAll && hasTime(placeOf(l.Target))
+		bothRepeat := own.Kind == job.WindowAgain && l.Kind == job.WindowAgain && l.relation == plugins.Same
+		sameWindow := l.here && own.Removal.Statements == l.Removal.Statements && (emptiesDay || bothRepeat)
 		if shares || sameWindow {
 			return fmt.Errorf("run %s has moved the rows of job %s up to %s since this run began: %w", l.Run, s.Spec.Name, l.Until, checkpoint.ErrOvertaken)
 		}

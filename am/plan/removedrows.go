@@ -92,9 +92,11 @@ func (s *search) windowOfTarget(loads, here []load) ([]load, error) {
 // its id or its dates. The commit refuses to replace a partition of any other run.
 func (s *search) windowOfVariables(here []load) []load {
 	isDated := s.Stream.Source.Reread == plugins.RereadWindow || slices.ContainsFunc(slices.Collect(maps.Values(s.Spec.Variables)), hasTime)
+	selectsDay := s.Stream.Source.Reread == "" && s.hasTimeOfVariable(s.Stream.Source.Condition)
 	return those(here, func(l load) bool {
-		return l.relation == plugins.Same && l.Kind != job.EarlierRuns && (l.Run == s.Run || isDated && maps.Equal(l.Variables, s.Spec.Variables)) ||
-			l.relation == plugins.Same && l.Variables == nil && s.hasTimeOfVariable(s.Stream.Source.Condition) && s.Stream.Source.Reread == "" && l.From == ""
+		repeats := l.Kind != job.EarlierRuns && (l.Run == s.Run || isDated && maps.Equal(l.Variables, s.Spec.Variables))
+		beganDay := selectsDay && l.Variables == nil && l.From == "" // earlier versions kept no variables
+		return l.relation == plugins.Same && (repeats || beganDay)
 	})
 }
 
@@ -123,11 +125,8 @@ func (s *search) windowOfStatements(ctx context.Context, loads, here []load) ([]
 		case relation == plugins.Apart:
 			return nil, nil
 		case includes(relation):
-			for _, l := range here {
-				if l.Rows > 0 && s.Stream.Source.Reread == "" && !s.Removal.OnlyOld && (l.relation == plugins.Apart && includes(s.locator.Compare(l.Source, deleted)) || l.hasMoreTables && l.relation != plugins.Apart) {
-					return nil, s.undecided(`let the statement delete only the rows that the reader selects, or accept the loss by "reread": "all" in the reader`,
-						"%s would also remove rows of %s, which this run does not read", s.Removal.Key, l.describe())
-				}
+			if err := s.refuseUnreadLoss(here, deleted); err != nil {
+				return nil, err
 			}
 			return related, nil
 		}
@@ -152,6 +151,9 @@ func (s *search) windowOfStatements(ctx context.Context, loads, here []load) ([]
 		rows += l.Rows
 	}
 	count, err := s.countRemoved(ctx, rows+1)
+	oldest := related[0]
+	mayRepeatOldDay := s.Removal.Extent == plugins.RemovesSome && oldest.Kind == job.EarlierRuns && oldest.relation == plugins.Same &&
+		s.hasTimeOfVariable(s.Stream.Source.Condition)
 	switch {
 	case err != nil:
 		return nil, err
@@ -159,21 +161,40 @@ func (s *search) windowOfStatements(ctx context.Context, loads, here []load) ([]
 		return same, nil
 	case len(same) > 0:
 		return nil, s.unclearRemoval("%s has run before, in %s, and weft cannot tell whether it removes exactly the %d rows of that run", s.Removal.Key, same[0].describe(), rows)
-	case count > 0, count < 0 && s.Removal.Extent == plugins.RemovesSome && related[0].Kind == job.EarlierRuns && related[0].relation == plugins.Same && s.hasTimeOfVariable(s.Stream.Source.Condition):
+	case count > 0, count < 0 && mayRepeatOldDay:
 		return nil, s.unclearRemoval("%s removes rows that may be those of %s", s.Removal.Key, related[len(related)-1].describe())
 	}
 	return nil, nil
+}
+
+// refuseUnreadLoss fails if a statement deletes rows of a load that this run does not read again.
+func (s *search) refuseUnreadLoss(here []load, deleted plugins.Stream) error {
+	if s.Stream.Source.Reread != "" || s.Removal.OnlyOld {
+		return nil
+	}
+	for _, l := range here {
+		losesRows := l.hasMoreTables
+		if l.relation == plugins.Apart {
+			losesRows = includes(s.locator.Compare(l.Source, deleted))
+		}
+		if l.Rows > 0 && losesRows {
+			return s.undecided(`let the statement delete only the rows that the reader selects, or accept the loss by "reread": "all" in the reader`,
+				"%s would also remove rows of %s, which this run does not read", s.Removal.Key, l.describe())
+		}
+	}
+	return nil
 }
 
 // statementsVary reports whether the removing statements are about a window, and not the same clean-up in
 // every run. Without a startLocation, FlinkX reads all rows again whatever they remove.
 func (s *search) statementsVary(loads []load) bool {
 	start := s.Stream.Source.Start
-	return s.hasTimeOfVariable(s.Removal.Statements) ||
-		s.Spec.Dialect == plugins.DialectFlinkX && start != nil && *start == "" && s.Removal.Extent == plugins.RemovesSome ||
-		slices.ContainsFunc(loads, func(l load) bool {
-			return l.Kind != job.EarlierRuns && l.Removal.Statements != "" && (l.Run == s.Run || l.Removal.Statements != s.Removal.Statements && withoutDigits(l.Removal.Statements) == withoutDigits(s.Removal.Statements))
-		})
+	readsAllInFlinkX := s.Spec.Dialect == plugins.DialectFlinkX && start != nil && *start == "" && s.Removal.Extent == plugins.RemovesSome
+	return readsAllInFlinkX || s.hasTimeOfVariable(s.Removal.Statements) || slices.ContainsFunc(loads, func(l load) bool {
+		was, is := l.Removal.Statements, s.Removal.Statements
+		hadOtherDigits := was != is && withoutDigits(was) == withoutDigits(is)
+		return l.Kind != job.EarlierRuns && was != "" && (l.Run == s.Run || hadOtherDigits)
+	})
 }
 
 // hasTimeOfVariable reports whether a variable has put a time into a text.
