@@ -53,6 +53,7 @@ type Cast struct {
 	isSame bool
 	spare  plugins.Vector
 	text   []byte
+	note   note // a local variable would be allocated for each value
 }
 
 // NewCast returns the conversion from a column of a file to one of a table. A text column from holds JSON if
@@ -96,13 +97,13 @@ func (c *Cast) Convert(v *plugins.Vector, refused *plugins.Refusals) {
 			c.text = plugins.AppendText(c.text[:0], v, i, plugins.AnyScale)
 			text = c.text
 		}
-		var note note
-		if err := c.root.appendValue(&c.spare, text, &note); err != nil {
+		c.note = note{}
+		if err := c.root.appendValue(&c.spare, text, &c.note); err != nil {
 			c.spare.Truncate(i)
 			c.spare.AppendNull()
 			refused.Add(rowError(err, i, c.to.Name))
-		} else if note.change != "" {
-			if a := refused.Adjust(i, c.to.Name, note.change); a != nil {
+		} else if c.note.change != "" {
+			if a := refused.Adjust(i, c.to.Name, c.note.change); a != nil {
 				a.Show(text, c.lastText())
 			}
 		}
@@ -153,7 +154,7 @@ func (c *Cast) mayDisagree(v *plugins.Vector) bool {
 	if v.Kind == plugins.KindString && c.to.Kind == plugins.KindDatetime {
 		return bytes.Count(v.Data, []byte(":")) != 2*(v.Len()-v.Nulls)
 	}
-	return isFloat(c.to.Kind) && bytes.ContainsAny(v.Data, "nN")
+	return isFloat(c.to.Kind) && (bytes.IndexByte(v.Data, 'n') >= 0 || bytes.IndexByte(v.Data, 'N') >= 0) // much faster than ContainsAny
 }
 
 // IsUTF8 says that all values of a vector of texts are valid UTF-8.
