@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -48,8 +49,38 @@ func (r *reader) Check(ctx context.Context) []plugins.Finding {
 		if i := slices.IndexFunc(list, storesUnmapped); i >= 0 && len(r.config.Column) == 0 && !r.readsDocuments(ctx) {
 			found.add(plugins.Warn, "column", "documents of index %s can have fields that its mapping lacks; to read them, name them or _source in column", list[i].name)
 		}
-		return "", nil
+		r.checkDerived(found, list)
+		return "index", r.checkClosed(ctx, found, list)
 	})
+}
+
+// checkDerived warns of columns whose values a search shows, but the documents lack.
+func (r *reader) checkDerived(found *findings, list []*index) {
+	for _, spec := range r.config.Column {
+		for _, x := range list {
+			if how := x.derivation(spec.Name); how != "" && spec.Value == nil {
+				found.add(plugins.Warn, "column", "field %q of index %s %s; weft reads _source, and so NULL where a document lacks the field", spec.Name, x.name, how)
+				break
+			}
+		}
+	}
+}
+
+// checkClosed warns of closed indices that a pattern matches. The server leaves them out without a word.
+func (r *reader) checkClosed(ctx context.Context, found *findings, open []*index) error {
+	names := strings.Join(r.config.Index, ",")
+	if !strings.Contains(names, "*") && names != "_all" {
+		return nil
+	}
+	answer, err := r.client.call(ctx, "look up index "+names, "GET", pathOf(names)+"/_settings/index.uuid?expand_wildcards=open,closed", nil)
+	closed := answer.Map()
+	for _, x := range open {
+		delete(closed, x.name)
+	}
+	if len(closed) > 0 {
+		found.add(plugins.Warn, "index", "closed indices are not read: %.300s; open them, or leave them out of index", strings.Join(slices.Sorted(maps.Keys(closed)), ", "))
+	}
+	return unlessForbidden(err)
 }
 
 // readsDocuments says that the reader delivers whole documents.

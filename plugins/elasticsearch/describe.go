@@ -97,9 +97,13 @@ func (r *reader) describeColumn(spec textfile.ColumnSpec, list []*index) (column
 	switch {
 	case first != "":
 		return column, nil
-	case spec.Type == "" && r.config.dialect == plugins.DialectNative:
-		return column, fatal(plugins.ReasonNotFound, cmp.Or(spelling.DidYouMean(spec.Name, allFieldNames(list)), "if documents have it nevertheless, "+hint),
-			"the mapping of %s has no field %q", strings.Join(r.config.Index, ","), spec.Name)
+	case r.config.dialect != plugins.DialectNative: // the old tools read NULL
+	case list[0].multiFieldParent(spec.Name) != "":
+		return column, fatal(plugins.ReasonSchema, fmt.Sprintf("read %q", list[0].multiFieldParent(spec.Name)),
+			"field %q of index %s is a multi-field, which documents do not contain", spec.Name, list[0].name)
+	case spec.Type == "":
+		help := strings.TrimSpace(spelling.DidYouMean(spec.Name, allFieldNames(list)) + " if documents have it nevertheless, " + hint)
+		return column, fatal(plugins.ReasonNotFound, help, "the mapping of %s has no field %q", strings.Join(r.config.Index, ","), spec.Name)
 	}
 	return readColumn(spec, field{}, r.config.dialect)
 }

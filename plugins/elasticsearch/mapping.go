@@ -28,6 +28,9 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if err == nil {
 		err = w.checkIDs(ctx, &found, l, source, x)
 	}
+	if err == nil {
+		err = w.checkCopiedFields(ctx, &found, l, source, x)
+	}
 	if err != nil {
 		return nil, nil, err
 	}
