@@ -1,6 +1,7 @@
 package hbase
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,6 +33,20 @@ func TestBadReaderSettings(t *testing.T) {
 		keyAndValue + `, "timeRange": {"start": "yesterday"}`:                 "not a timestamp",
 	} {
 		wantError(t, settings, fixture{}.decode(Plugin(nil).NewReaderConfig(), settings), want)
+	}
+}
+
+// A key from the HBase shell selects other rows, or none, if it is taken as text.
+func TestEscapedKeyNeedsIsBinaryRowkey(t *testing.T) {
+	for keys, warns := range map[KeyRange]bool{
+		{Prefix: `\x10`}: true, {Start: `a\x00`}: true, {End: `a\xFF`}: true,
+		{Prefix: `\x10`, IsBinary: true}: false, {Prefix: `c:\xml`}: false, {Start: "a"}: false,
+	} {
+		config := Plugin(nil).NewReaderConfig().(*ReaderConfig)
+		config.Range = keys
+		if got := slices.ContainsFunc(config.Validate(), func(f plugins.Finding) bool { return strings.Contains(f.Text, "isBinaryRowkey") }); got != warns {
+			t.Errorf("%+v: warns is %t", keys, got)
+		}
 	}
 }
 

@@ -85,6 +85,11 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	c.Range.IsBinary = c.Range.IsBinary || c.IsBinaryKey
 	c.keys, err = c.Range.keys()
 	f.check("range", err)
+	for _, key := range []string{c.Range.Start, c.Range.End, c.Range.Prefix} {
+		if raw, err := unescape(key); err == nil && string(raw) != key && !c.Range.IsBinary {
+			f.warn("range", `the key %.60s is taken as text; to read \xNN as a byte, set "isBinaryRowkey": true`, key)
+		}
+	}
 	if _, _, err := c.TimeRange.millis(time.UTC); !errors.Is(err, errEmptyTimeRange) { // that depends on the zone
 		f.check("timeRange", err)
 	}

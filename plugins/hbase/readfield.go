@@ -65,7 +65,7 @@ func (f *readField) decodeText(v *plugins.Vector, raw []byte) *plugins.RowError 
 	case f.column.Kind != plugins.KindString && (!ok || bytes.HasPrefix(raw, []byte{0})):
 		return f.refusal(plugins.RowConversion, `%.60q is not text: set "binary": true if it is a binary %s`, raw, f.column.SourceType)
 	case !ok:
-		return f.refusal(plugins.RowEncoding, "%.60q is not %s: set encoding, or use the type bytes or binary_string", raw, f.charset)
+		return f.refusal(plugins.RowEncoding, "%.60q is not %s: set encoding, or use the type bytes; binary_string makes a text with \\xNN", raw, f.charset)
 	case f.pattern == nil:
 		v.AppendBytes(text)
 		return nil
