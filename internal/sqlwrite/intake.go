@@ -74,6 +74,20 @@ func (n *Intake) Take(b *plugins.Batch) {
 			n.nulls(&b.Columns[c], &n.spare[c], b.Rows, func(text []byte) bool { return len(text) == 0 })
 		}
 		n.inspect(&b.Columns[c], n.columns[c], n.rules[c], b.Rows)
+		n.countReplaced(&b.Columns[c], &n.columns[c], b.Rows)
+	}
+}
+
+// countReplaced counts the NULLs that the server will replace.
+func (n *Intake) countReplaced(v *plugins.Vector, c *TargetColumn, rows int) {
+	if c.ForNull == "" || v.Nulls == 0 {
+		return
+	}
+	change := "NULL replaced by " + c.ForNull
+	for i := range rows {
+		if v.IsNull(i) && !n.refused.Has(i) {
+			n.refused.Adjust(i, c.Name, change)
+		}
 	}
 }
 

@@ -44,6 +44,9 @@ type TargetColumn struct {
 	Invisible bool
 	// Own: if omitted, the column is NULL or auto-incremented, so it matches no row.
 	Own bool
+	// ForNull names what the server stores in place of NULL: "the next number". It is empty if the
+	// server does not replace NULL. Only jobs of FlinkX and DataX send NULL to such a column.
+	ForNull string
 
 	// Form is the part of a value that can be read back.
 	Form Form

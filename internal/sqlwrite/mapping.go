@@ -39,9 +39,15 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 	for i, at := range chosen {
 		c := m.Columns[at].Column
 		c.Rules = m.Rules
+		c.Nullable = c.Nullable || m.Rules != "" && m.Columns[at].ForNull != ""
 		target[i] = c
 		if m.Columns[at].Generated {
 			continue
+		}
+		if m.Rules != "" && m.Columns[at].ForNull == NextNumber && isZero(source[i]) {
+			found = append(found, schemaFinding(fmt.Sprintf("column[%d]", i),
+				fmt.Sprintf("column %q gets the constant 0: the old tool lets the server number the rows, but weft stores 0 as 0", c.Name),
+				"leave the column out in the reader and in the writer"))
 		}
 		converter, err := plugins.NewConverter(source[i], c, m.Zone)
 		if err != nil {
@@ -57,6 +63,17 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 		}
 	}
 	return target, append(found, m.leftOut(chosen)...), nil
+}
+
+// NextNumber is the TargetColumn.ForNull of an auto-incremented column.
+const NextNumber = "the next number"
+
+// isZero reports whether a reader's column is the constant 0. A database names a literal after its text.
+func isZero(c plugins.Column) bool {
+	if c.Constant != nil {
+		return *c.Constant == "0"
+	}
+	return c.Name == "0" && c.Kind == plugins.KindInt64
 }
 
 // choose finds the table's column for each of the source's.

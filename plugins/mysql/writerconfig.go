@@ -3,7 +3,10 @@ package mysql
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
@@ -52,7 +55,21 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	if c.BatchByteSize < 0 {
 		found = append(found, plugins.Misconfigured("batchByteSize", fmt.Sprintf("%d is no number of bytes", c.BatchByteSize), ""))
 	}
+	if slices.ContainsFunc(c.Session, endsStrictMode) {
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "session",
+			Text: "the session stays strict, whatever sql_mode says: a value that does not fit its column makes a dirty row, and is not cut or replaced",
+			Hint: "cut or replace such values in the reader's SQL: LEFT(name, 20), COALESCE(n, 0)"})
+	}
 	return append(found, sqlread.OneOf("loadData", c.LoadData, loadAuto, loadNever)...)
+}
+
+// assignedMode finds the modes that a statement assigns as a text.
+var assignedMode = lazyregexp.New(`\bSQL_MODE\s*:?=\s*['"]([^'"]*)`)
+
+// endsStrictMode reports whether a statement sets a sql_mode in which the server cuts values.
+func endsStrictMode(statement string) bool {
+	m := assignedMode().FindStringSubmatch(strings.ToUpper(statement))
+	return m != nil && !strings.Contains(m[1], "STRICT_") && !strings.Contains(m[1], "TRADITIONAL")
 }
 
 // Endpoint implements sqlwrite.Settings: it returns the server with its one table.

@@ -25,7 +25,7 @@ func TestWriterConfigOfOldJobs(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, f := range c.Validate() {
-			if f.Severity >= plugins.Warn {
+			if f.Severity >= plugins.Warn && f.Key != "session" { // see TestWarningOfALaxSession
 				t.Errorf("%s: %s: %s", name, f.Key, f.Text)
 			}
 		}

@@ -74,6 +74,7 @@ type serverLimits struct {
 	packetBytes       int    // the most that we put into one INSERT
 	rollbackOnTimeout bool
 	canLoad           bool
+	stampsNull        bool // an INSERT stores the current time for NULL in a TIMESTAMP NOT NULL
 }
 
 // askServer reads the serverLimits. It tests whether fractional seconds are rounded (MySQL) or cut
@@ -81,7 +82,7 @@ type serverLimits struct {
 // statement-based binlog needs them.
 func (s *session) askServer(ctx context.Context) error {
 	rows, err := s.Query(ctx, "SELECT @@max_allowed_packet, @@local_infile, @@innodb_rollback_on_timeout, @@log_bin, @@binlog_format, "+
-		"CAST('2000-01-01 00:00:00.9' AS DATETIME)")
+		"CAST('2000-01-01 00:00:00.9' AS DATETIME), 1 /*!50700 AND NOT @@explicit_defaults_for_timestamp */") // MariaDB skips the comment
 	if err != nil || len(rows) != 1 {
 		return writeFault("ask "+s.address+" for its settings", err)
 	}
@@ -95,6 +96,7 @@ func (s *session) askServer(ctx context.Context) error {
 	}
 	s.canLoad = sqlconn.Text(rows[0][1]) == "1" && s.config.LoadData == loadAuto && s.config.Writes() != sqlwrite.Upsert
 	s.rollbackOnTimeout = sqlconn.Text(rows[0][2]) == "1"
+	s.stampsNull = sqlconn.Text(rows[0][6]) == "1"
 	s.name = pick(strings.HasSuffix(sqlconn.Text(rows[0][5]), "00"), "mariadb", "mysql")
 	if sqlconn.Text(rows[0][3]) == "1" && strings.EqualFold(sqlconn.Text(rows[0][4]), "STATEMENT") {
 		return nil

@@ -120,6 +120,9 @@ func (s *session) readColumns(ctx context.Context, t sqlconn.Table) ([]columnInf
 	list := make([]columnInfo, 0, len(rows))
 	for _, r := range rows {
 		c := parseColumnInfo(r)
+		if s.stampsNull && c.Kind == plugins.KindTimestamp && !c.Nullable && !c.Generated {
+			c.ForNull = "the current time"
+		}
 		c.Kind = s.zone.kindOf(c.Kind)
 		list = append(list, c)
 	}
@@ -152,6 +155,9 @@ func parseColumnInfo(r []*string) columnInfo {
 	c.Invisible = strings.Contains(extra, "invisible")
 	c.Optional = c.Nullable || sqlconn.Text(r[10]) == "1" || strings.Contains(extra, "auto_increment") || strings.Contains(extra, "default_generated")
 	c.Own = strings.Contains(extra, "auto_increment") || c.Nullable && sqlconn.Text(r[10]) != "1"
+	if strings.Contains(extra, "auto_increment") {
+		c.ForNull = sqlwrite.NextNumber
+	}
 	c.setKind(number(4), number(7), number(8), number(9))
 	return c
 }

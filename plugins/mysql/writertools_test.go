@@ -2,6 +2,8 @@ package mysql
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -56,6 +58,65 @@ func testToolsConvertAsTheServer(t *testing.T, s *schema, _ bool) {
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s into %s: %q (-server +weft):\n%s", source.column.Kind, kind, source.values, diff)
 			}
+		}
+	}
+}
+
+// Connector/J sends NULL to every column, and the server fills in numbers and times.
+func TestToolsLetTheServerReplaceNull(t *testing.T) { onServers(t, testToolsLetTheServerReplaceNull) }
+
+func testToolsLetTheServerReplaceNull(t *testing.T, s *schema, _ bool) {
+	for i, c := range []struct {
+		column string
+		kind   plugins.Kind
+	}{{"bigint AUTO_INCREMENT PRIMARY KEY", plugins.KindInt64}, {"timestamp NOT NULL DEFAULT CURRENT_TIMESTAMP", plugins.KindDatetime}} {
+		for _, rows := range []int{2, 16, 40} { // INSERT as text, prepared INSERT, LOAD DATA
+			s.exec("DROP TABLE IF EXISTS told, moved", "CREATE TABLE told (c "+c.column+")", "CREATE TABLE moved LIKE told")
+			_ = s.do("SET SESSION sql_mode = 'STRICT_TRANS_TABLES'", "INSERT INTO told VALUES (NULL)"+strings.Repeat(", (NULL)", rows-1)) // MySQL refuses the times
+			columns := []plugins.Column{{Name: "c", Kind: c.kind, Nullable: true}}
+			b := plugins.NewBatch(columns)
+			for range rows {
+				b.Columns[0].AppendNull()
+				b.EndRow(8)
+			}
+			refused := sqlwritetest.Move(t, s.dataXWriter(t, fmt.Sprint("null-", i, "-", rows)), columns, b)
+			count := "SELECT COUNT(*) FROM " + s.name + ".%s WHERE c > 0"
+			if diff := cmp.Diff(s.rows(fmt.Sprintf(count, "told")), s.rows(fmt.Sprintf(count, "moved"))); diff != "" {
+				t.Errorf("%d rows into %s, refused %v (-server +weft):\n%s", rows, c.column, refused, diff)
+			}
+		}
+	}
+	s.exec("DROP TABLE moved", "CREATE TABLE moved (c int AUTO_INCREMENT PRIMARY KEY)")
+	w, zero := s.dataXWriter(t, "zero"), "0"
+	defer w.Close()
+	for _, c := range []plugins.Column{{Name: "0", Kind: plugins.KindInt64}, {Name: "c0", Kind: plugins.KindString, Constant: &zero}} {
+		_, found, err := w.Map(t.Context(), []plugins.Column{c})
+		if err != nil || len(found) == 0 || found[0].Severity != plugins.Fail || !strings.Contains(found[0].Text, "constant 0") {
+			t.Errorf("the constant 0 in column %s: %+v, %v", c.Name, found, err)
+		}
+	}
+}
+
+// dataXWriter returns the writer of a DataX job into the table moved.
+func (s *schema) dataXWriter(t *testing.T, run string) *sqlwrite.Writer {
+	setup := s.setup()
+	setup.Run, setup.Dialect = run, plugins.DialectDataX
+	made, err := NewWriter(s.writerConfig(`{"table": "moved"}`), setup)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return made.(*sqlwrite.Writer)
+}
+
+func TestWarningOfALaxSession(t *testing.T) {
+	for statement, warns := range map[string]bool{
+		"set session sql_mode='ANSI'": true, `SET @@sql_mode = ""`: true,
+		"set sql_mode='ansi,strict_trans_tables'": false, "SET sql_mode = 'TRADITIONAL'": false, "SET names utf8": false,
+	} {
+		c := newWriterConfig().(*WriterConfig)
+		c.Session = append(c.Session, statement)
+		if got := slices.ContainsFunc(c.Validate(), func(f plugins.Finding) bool { return f.Key == "session" && f.Severity == plugins.Warn }); got != warns {
+			t.Errorf("%s: warns %t", statement, got)
 		}
 	}
 }
