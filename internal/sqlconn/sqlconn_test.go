@@ -89,6 +89,9 @@ func TestParseTables(t *testing.T) {
 			t.Errorf("%s: %s, %v; want %s", text, line, err, want)
 		}
 	}
+	if _, err := testSystem.ParseTables("t a join u b on a.id = b.id", ""); err == nil || !strings.Contains(err.Error(), "querySql") {
+		t.Errorf("a join: %v", err)
+	}
 	for _, text := range []string{"a.b.c", "`a", ".t", "t_[0-999999]", "t_[0-9223372036854775807]"} {
 		if names, err := testSystem.ParseTables(text, ""); err == nil {
 			t.Errorf("%s: %v, want an error", text, names)
