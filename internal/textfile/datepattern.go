@@ -71,8 +71,12 @@ func cutDatePart(s string) (part datePart, n int, err error) {
 		return datePart{literal: s[1 : end+1]}, end + 2, nil
 	case c|0x20 < 'a' || c|0x20 > 'z':
 		return datePart{literal: s[:1]}, 1, nil
+	case c == 'h':
+		return part, 0, fmt.Errorf("the letter h, the hour from 1 to 12, is not supported: write HH for the hour from 0 to 23")
+	case c == 'Y':
+		return part, 0, fmt.Errorf("the letter Y, the year of the week, is not supported: write yyyy for the year")
 	case strings.IndexByte(dateFields, c) < 0:
-		return part, 0, fmt.Errorf("the letter %c is not supported", c)
+		return part, 0, fmt.Errorf("the letter %c is not supported: a pattern has yyyy MM dd HH mm ss SSS, and other letters in single quotes", c)
 	}
 	for n < len(s) && s[n] == c {
 		n++

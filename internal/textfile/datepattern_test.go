@@ -43,7 +43,7 @@ func TestDatePattern(t *testing.T) {
 func TestNewDatePatternRefuses(t *testing.T) {
 	for pattern, want := range map[string]string{
 		"yy-MM-dd": "four digits", "yyyy-MMM": "no number", "yyyy EEE": "letter E", "HH:mm": "no year", "yyyy'": "not closed", "yyyy yyyy": "twice",
-		"yyyySSSSSSSSSSSSS": "no number",
+		"yyyySSSSSSSSSSSSS": "no number", "yyyy-MM-dd hh:mm": "write HH", "YYYY-MM-dd": "write yyyy",
 	} {
 		if _, err := NewDatePattern(pattern); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v; want %q in it", pattern, err, want)

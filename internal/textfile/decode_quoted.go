@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -58,6 +57,11 @@ func (d *Decoder) nextQuoted() (Row, error) {
 			}
 			if until := d.base + int64(end); until > d.brokenUntil {
 				d.brokenUntil, d.brokenBy = until, problem
+			}
+			if d.format.LineQuote != 0 {
+				row, err := d.rowOf(line, false)
+				d.start = next
+				return row, err
 			}
 			e := &LineError{Code: plugins.RowFormat, Cause: problem, Raw: bytes.Clone(line[:min(len(line), keepRaw)]), Offset: d.Offset()}
 			d.start = next
@@ -251,7 +255,7 @@ func (d *Decoder) lineEndAt(at int) (size int, known bool) {
 // plainField adds the unquoted field that begins at a place, and returns where it ends;
 // notClosed if the buffer ends first and more may come.
 func (d *Decoder) plainField(at int) (end int) {
-	if d.format.Backslash != 0 {
+	if d.format.Backslash != 0 && (!d.format.JavaEscapes || d.format.Quote == 0) {
 		return d.escapedField(at)
 	}
 	end, _ = d.lineEnd(at)
@@ -285,8 +289,8 @@ func (d *Decoder) quotedField(at int) (field []byte, end int) {
 				if escape+1 >= d.end {
 					return nil, notClosed
 				}
-				d.scratch = append(append(d.scratch, window[from:escape]...), outfileByte(window[escape+1]))
-				at, from, copied = escape+2, escape+2, true
+				at = d.unescape(from, escape)
+				from, copied = at, true
 				continue
 			}
 		}
@@ -328,13 +332,14 @@ func (d *Decoder) escapedField(at int) (end int) {
 			}
 			continue
 		}
-		d.scratch = append(append(d.scratch, d.buf[from:end]...), outfileByte(d.buf[end+1]))
-		from = end + 2
-		end++
+		from = d.unescape(from, end)
+		end = from - 1
 	}
 	switch {
 	case end-at == 2 && d.buf[at] == d.format.Backslash && d.buf[at+1] == 'N':
 		d.fields = append(d.fields, nil)
+	case from == at && d.format.Loose && d.format.JavaEscapes:
+		d.fields = append(d.fields, d.loosen(d.buf[at:end]))
 	case from == at:
 		d.addField(d.buf[at:end])
 	default:
@@ -342,12 +347,4 @@ func (d *Decoder) escapedField(at int) (end int) {
 		d.fields = append(d.fields, d.scratch[begin:])
 	}
 	return end
-}
-
-// outfileByte returns what b means after the escape character of MySQL's LOAD DATA.
-func outfileByte(b byte) byte {
-	if at := strings.IndexByte("0bnrtZ", b); at >= 0 {
-		return "\x00\b\n\r\t\x1a"[at]
-	}
-	return b
 }

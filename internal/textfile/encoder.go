@@ -67,6 +67,8 @@ type outputColumn struct {
 	trailer string
 	// last is the trailer if it is a single byte.
 	last byte
+	// leads means that the column is the first of DataX's CSV writer; see quoteLead.
+	leads bool
 	// from is the column's place in the batch, or -1.
 	from int
 	// null is the NULL marker with the trailer.
@@ -99,6 +101,9 @@ func NewEncoder(o EncoderOptions) (*Encoder, error) {
 			c.last = c.trailer[0]
 		}
 		c.null = o.Format.Null + c.trailer
+		if i == 0 && e.isDataXCSV(column) {
+			c.lead(o.Format)
+		}
 		e.outputs[i] = c
 	}
 	return e, nil
@@ -147,8 +152,11 @@ func (e *Encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 
 // prepare chooses how the column is written.
 func (e *Encoder) prepare(c *outputColumn, refused *plugins.Refusals) {
-	if e.format.Quote != 0 && c.v.Kind == plugins.KindString && c.Rules == plugins.RulesOf(plugins.DialectDataX, "text") {
+	if c.v.Kind == plugins.KindString && e.isDataXCSV(c.Column) {
 		e.trim(c, refused)
+		if c.leads && e.format.Null == "" {
+			c.v.Nulls, c.v.Valid = 0, c.v.Valid[:0] // two quotes are read back as an empty text
+		}
 	}
 	defer c.useToolForm()
 	switch {
@@ -239,6 +247,7 @@ func (e *Encoder) AppendRow(dst []byte, row int) []byte {
 
 // appendValue appends any value with its trailer.
 func (e *Encoder) appendValue(dst []byte, c *outputColumn, row int) []byte {
+	start := len(dst)
 	switch {
 	case c.v.IsNull(row):
 		return append(dst, c.null...)
@@ -258,6 +267,9 @@ func (e *Encoder) appendValue(dst []byte, c *outputColumn, row int) []byte {
 		dst = plugins.AppendText(dst, c.v, row, c.Scale)
 	}
 	if c.last == 0 {
+		if c.leads {
+			dst = quoteLead(dst, start, e.format.Quote)
+		}
 		return append(dst, c.trailer...)
 	}
 	return append(dst, c.last)

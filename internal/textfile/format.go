@@ -39,8 +39,12 @@ type Format struct {
 	// Backslash is the ESCAPED BY of MySQL's SELECT INTO OUTFILE; 0 for none. It escapes quotes,
 	// delimiters and line ends, inside quotes and outside.
 	Backslash byte
+	// JavaEscapes makes Backslash the escapeMode 2 of DataX. It knows escapes by number. If there
+	// is a Quote, it escapes only inside quotes.
+	JavaEscapes bool
 	// LineQuote encloses fields of a plain format, whose files can be split anywhere; 0 for none. A
-	// quote that is not closed on its line is part of the value.
+	// quote that is not closed on its line is part of the value. Beside Quote, it makes a broken
+	// CSV row a plain line.
 	LineQuote byte
 	// Loose reads as DataX does: blanks and tabs around a field do not count, unless
 	// they are quoted, and a quoted field may be NULL.
