@@ -195,6 +195,9 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if specs := w.Config.Column; !specs.All() {
 		m.Listed = make([]string, len(specs))
 		for i, s := range specs {
+			if w.Setup.Dialect == plugins.DialectDataX { // it puts the name into SQL as it is
+				s.Name = strings.TrimSpace(s.Name)
+			}
 			m.Listed[i], _ = w.System.Unquote(s.Name)
 		}
 	}

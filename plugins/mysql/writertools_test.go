@@ -97,11 +97,11 @@ func testToolsLetTheServerReplaceNull(t *testing.T, s *schema, _ bool) {
 	}
 }
 
-// dataXWriter returns the writer of a DataX job into the table moved.
+// dataXWriter returns the writer of a DataX job into the table moved. DataX ignores blanks around names.
 func (s *schema) dataXWriter(t *testing.T, run string) *sqlwrite.Writer {
 	setup := s.setup()
 	setup.Run, setup.Dialect = run, plugins.DialectDataX
-	made, err := NewWriter(s.writerConfig(`{"table": "moved"}`), setup)
+	made, err := NewWriter(s.writerConfig(`{"table": "moved", "column": [" c "]}`), setup)
 	if err != nil {
 		t.Fatal(err)
 	}
