@@ -40,6 +40,11 @@ type Column struct {
 	// Rules say how values are converted into this column of a target; "" is
 	// weft's own way, which changes none.
 	Rules Rules `json:"rules,omitempty"`
+	// ReadAs, if not nil, is the type of a string column of a source. A Converter reads each text
+	// as that type before it converts it, but keeps an empty text. Only FitSource sets it.
+	ReadAs *Column `json:"readAs,omitempty"`
+	// KeepsEmpty says that a column of a target takes an empty text, although it is no string.
+	KeepsEmpty bool `json:"keepsEmpty,omitempty"`
 }
 
 // Rules name the conversions of another tool for one kind of target. They are part

@@ -26,6 +26,8 @@ type Converter struct {
 	// own says that texts are written in the tool's own form, not in the canonical one.
 	own   bool
 	lossy string
+	// detour, if not nil, does all the work for a source with ReadAs.
+	detour *detour
 
 	clock zoneClock
 	// parsed and spare receive the parsed and the converted values, and are then swapped with the
@@ -47,6 +49,9 @@ type Converter struct {
 func NewConverter(from, to Column, zone *time.Location) (*Converter, error) {
 	if zone == nil {
 		zone = time.UTC
+	}
+	if from.ReadAs != nil && to.ReadAs == nil {
+		return newDetour(from, to, zone)
 	}
 	rule, ok := ruleOf(from.Kind, to.Kind)
 	rule, ok = bitRule(from, to, rule, ok)
@@ -94,7 +99,7 @@ func (c *Converter) Lossy() string { return c.lossy }
 // Identity reports whether Convert does nothing: the kinds are equal, and the target has no
 // stricter limit.
 func (c *Converter) Identity() bool {
-	return c.convert == nil && !c.limited && (c.to.Nullable || !c.from.Nullable)
+	return c.convert == nil && c.detour == nil && !c.limited && (c.to.Nullable || !c.from.Nullable)
 }
 
 // Convert converts the values of v in place. They must have the source's kind. It adds
@@ -107,6 +112,10 @@ func (c *Converter) Convert(v *Vector, refused *Refusals) {
 	}
 	if v.Nulls > 0 && !c.to.Nullable {
 		c.refuseNulls(v, refused)
+	}
+	if c.detour != nil {
+		c.detour.apply(v, refused)
+		return
 	}
 	if v.Text {
 		c.parseTextForm(v, refused)

@@ -26,6 +26,7 @@ const (
 	mysqlSystem      = "mysql"
 	mariadbSystem    = "mariadb"
 	postgresqlSystem = "postgresql"
+	hbaseSystem      = "hbase"
 )
 
 // Rules of the string columns that the file readers of DataX deliver.
@@ -49,8 +50,11 @@ func (r Rules) roundsNumbers() bool {
 }
 
 // cutsNumbers reports whether the tool writes 5.6 as 5 into the column.
-func (r Rules) cutsNumbers(to Column) bool {
+func (r Rules) cutsNumbers(from, to Column) bool {
 	dialect, system := r.parts()
+	if system == hbaseSystem {
+		return dialect == DialectDataX || isFloat(from.Kind)
+	}
 	return dialect == DialectDataX && system == textSystem && width(to) == 8
 }
 
@@ -103,7 +107,7 @@ func lenientOf(from, to Column) lenient {
 // imply no change.
 func changes(from, to Column) string {
 	fraction := from.Scale
-	if from.Kind == KindFloat32 || from.Kind == KindFloat64 || from.Kind == KindDecimal && from.Precision == 0 {
+	if isFloat(from.Kind) || from.Kind == KindDecimal && from.Precision == 0 {
 		fraction = maxExponent
 	}
 	_, native := ruleOf(from.Kind, to.Kind)
@@ -119,7 +123,7 @@ func changes(from, to Column) string {
 		return "takes numbers other than 0 for true"
 	case isInteger(to.Kind) && !isInteger(from.Kind) && to.Rules.roundsNumbers():
 		return "rounds to whole numbers"
-	case isInteger(to.Kind) && !isInteger(from.Kind) && to.Rules.cutsNumbers(to):
+	case isInteger(to.Kind) && !isInteger(from.Kind) && to.Rules.cutsNumbers(from, to):
 		return "cuts to whole numbers"
 	case isInteger(from.Kind) && inexactInt(from, to) == "":
 	case to.Kind == KindFloat32 && from.Kind != KindFloat32, to.Kind == KindFloat64 && from.Kind != KindFloat32:

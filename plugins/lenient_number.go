@@ -7,6 +7,8 @@ import (
 	"strconv"
 )
 
+func isFloat(k Kind) bool { return k == KindFloat32 || k == KindFloat64 }
+
 // otherThanZero takes every number but 0 for true, as DataX and MySQL do.
 func otherThanZero(_ *Converter, dst, _ *Vector, _ int, _ problem) string {
 	dst.AppendInt(1)
@@ -60,8 +62,12 @@ func wholeNumber(c *Converter, dst, src *Vector, i int, _ problem) string {
 	case len(d.significant()) == 0:
 		text = d.append(nil, 0)
 	case c.to.Rules.roundsNumbers():
+		if dialect, _ := c.to.Rules.parts(); dialect == DialectFlinkX && isFloat(src.Kind) {
+			// FlinkX sends a binary float, and the server rounds its halves to the even number.
+			d, _ = splitDecimal(strconv.AppendFloat(nil, math.RoundToEven(src.Floats[i]), 'f', 0, 64), &c.digits)
+		}
 		change, text = "rounded to a whole number", d.rounded(0).append(nil, 0)
-	case c.to.Rules.cutsNumbers(c.to):
+	case c.to.Rules.cutsNumbers(c.from, c.to):
 		change, text = "cut to a whole number", d.append(nil, 0)
 	default:
 		return ""

@@ -29,7 +29,7 @@ func lenientOfExtraPair(from, to Column) lenient {
 	case dated && isInteger(to.Kind) && width(to) == 8:
 		// DataX sends a text to databases, which they refuse; FlinkX's text files
 		// take no DATE.
-		if dialect == DialectDataX && system == textSystem || dialect == DialectFlinkX && (system != textSystem || from.Kind != KindDate) {
+		if dialect == DialectDataX && (system == textSystem || system == hbaseSystem) || dialect == DialectFlinkX && (system != textSystem || from.Kind != KindDate) {
 			return millisOf
 		}
 	case dated && from.Kind != KindDate && to.Kind == KindTime:

@@ -37,7 +37,12 @@ var toolConversions = []struct {
 	{"* *", "string", "int64", "5.0 -> 5 |  7  -> 7 | 12 -> =12 | 1e2 -> 100 | abc -> ! | 5abc -> !"},
 	{"* mysql,* mariadb", "string", "int64", "5.6 -> 6 | 2.5 -> 3 | -2.5 -> -3"},
 	{"* mysql,* mariadb", "decimal(10,2)", "int32", "5.60 -> 6 | 2.50 -> 3 | -2.50 -> -3 | 5.00 -> =5 | 99999999.90 -> 100000000"},
-	{"* mysql,* mariadb", "float64", "int64", "2.5 -> 3"},
+	{"datax mysql,datax mariadb", "float64", "int64", "2.5 -> 3"},
+	{"flinkx mysql,flinkx mariadb", "float64", "int64", "2.5 -> 2 | 3.5 -> 4 | -0.5 -> 0 | -2.6 -> -3 | 1e+300 -> !"},
+	// The HBase writers: asLong of DataX, intValue of a Double in FlinkX. Both wrap large numbers around.
+	{"* hbase", "float64", "int32", "19.9 -> 19 | -1.5 -> -1 | 3000000000.5 -> !"},
+	{"datax hbase", "decimal(10,2)", "int32", "19.90 -> 19"},
+	{"flinkx hbase", "decimal(10,2)", "int32", "19.90 -> !"},
 	// PostgresqlTypeConverter: Long.parseLong("5.6") fails; '5.6'::int4 does.
 	{"* postgresql", "float64", "int64", "5.6 -> ! | 5 -> =5"},
 	{"* postgresql", "string", "int64", "5.6 -> !"},
@@ -56,7 +61,9 @@ var toolConversions = []struct {
 	// DateCast.asString: yyyy-MM-dd HH:mm:ss; PreparedStatement.setTimestamp.
 	{"datax *,flinkx mysql", "datetime(6)", "string", "2024-01-02 03:04:05 -> =2024-01-02 03:04:05"},
 	// Time.toString, DateCast.asString: HH:mm:ss, whatever the column's precision.
-	{"* *", "time(6)", "string", "01:02:03 -> =01:02:03 | 01:02:03.5 -> =01:02:03.500"},
+	{"datax *,* text,* mysql,* mariadb", "time(6)", "string", "01:02:03 -> =01:02:03 | 01:02:03.5 -> =01:02:03.500"},
+	{"flinkx postgresql", "time(6)", "string", "01:02:03 -> =01:02:03+08 | 01:02:03.5 -> =01:02:03.5+08"},
+	{"flinkx postgresql", "date", "string(10)", "2024-01-02 -> =2024-01-02"},
 	// Double.toString.
 	{"flinkx text", "float64", "string", "100 -> =100.0 | 0.1 -> =0.1 | 10000000 -> =1.0E7 | 12345678.5 -> =1.23456785E7 | 0.0001 -> =1.0E-4 | -0.5 -> =-0.5 | 0 -> =0.0"},
 	{"flinkx text", "float32", "string", "1.5 -> =1.5 | 3.4028235e+38 -> =3.4028235E38"},

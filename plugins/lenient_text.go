@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"math"
 	"strconv"
+	"time"
 )
 
 // ownText returns how the tool writes values as text where that differs from the
@@ -11,7 +12,7 @@ import (
 func ownText(from, to Column) func(c *Converter, dst, src *Vector, i int) problem {
 	dialect, system := to.Rules.parts()
 	_, source := from.Rules.parts()
-	isFloat, isField := from.Kind == KindFloat32 || from.Kind == KindFloat64, to.Rules == DataXField || to.Rules == DataXNumber
+	isFloat, isField := isFloat(from.Kind), to.Rules == DataXField || to.Rules == DataXNumber
 	flinkXToMySQL := dialect == DialectFlinkX && (system == mysqlSystem || system == mariadbSystem)
 	switch {
 	case to.Rules == "" || to.Kind != KindString || to.Bits != 0:
@@ -19,6 +20,8 @@ func ownText(from, to Column) func(c *Converter, dst, src *Vector, i int) proble
 		return numberText
 	case from.Bits == 1 && dialect == DialectDataX:
 		return bitToText
+	case (from.Kind == KindDate || isFractional(from.Kind)) && dialect == DialectFlinkX && system == postgresqlSystem && from.Rules != FlinkXConstant:
+		return withOffset
 	case from.Kind == KindDatetime || from.Kind == KindTimestamp:
 		return func(c *Converter, dst, src *Vector, i int) problem {
 			wall := src.Ints[i]
@@ -55,10 +58,80 @@ func ownText(from, to Column) func(c *Converter, dst, src *Vector, i int) proble
 		}
 	case isFloat && dialect == DialectDataX && (source == mysqlSystem || source == postgresqlSystem):
 		return serverFloat(source, from)
-	case isFloat && (isField || dialect == DialectFlinkX && system == textSystem), from.Kind == KindDecimal && isField:
+	case isFloat && (isField || dialect == DialectFlinkX && system == textSystem), from.Kind == KindDecimal && (isField || from.Rules == FlinkXHiveDecimal):
 		return javaNumber
+	case from.Kind == KindDecimal && dialect == DialectFlinkX && system == textSystem && mayNeedExponent(from):
+		return bigDecimal
 	}
 	return nil
+}
+
+// withOffset writes dates and times as PostgreSQL's JDBC driver sends them: 2024-01-02 +08 and
+// 03:04:05.5+08. It leaves out an offset for which the column is too short; FlinkX loses that row.
+func withOffset(c *Converter, dst, src *Vector, i int) problem {
+	start, wall, p := len(dst.Data), src.Ints[i], fine
+	switch src.Kind {
+	case KindDate:
+		if wall, p = midnight(wall); p != fine {
+			return p
+		}
+		dst.Data = AppendText(dst.Data, src, i, 0)
+	case KindTime:
+		dst.Data = appendTime(dst.Data, wall, neededScale(wall))
+	case KindTimestamp:
+		wall = c.clock.wall(wall)
+		fallthrough
+	default:
+		dst.Data = appendDatetime(dst.Data, wall, neededScale(wall))
+	}
+	if neededScale(wall) > 0 {
+		dst.Data = bytes.TrimRight(dst.Data, "0")
+	}
+	end, instant := len(dst.Data), src.Ints[i]
+	if src.Kind != KindTimestamp {
+		var exists bool
+		if instant, exists = c.clock.instant(wall); !exists { // the clock skips this time
+			instant = wall - microsPerDay
+		}
+	}
+	if src.Kind == KindDate {
+		dst.Data = append(dst.Data, ' ')
+	}
+	dst.Data = time.UnixMicro(instant).In(c.clock.zone).AppendFormat(dst.Data, "-07:00")
+	if dst.Data = bytes.TrimSuffix(dst.Data, []byte(":00")); c.to.Length > 0 && len(dst.Data)-start > c.to.Length {
+		dst.Data = dst.Data[:end]
+	}
+	dst.EndValue()
+	return fine
+}
+
+// plainPlaces is the last place at which the first digit of a BigDecimal needs no exponent.
+const plainPlaces = 6
+
+// mayNeedExponent reports whether FlinkX has a BigDecimal with more than plainPlaces for the column.
+// It keeps the decimals of files and constants as texts.
+func mayNeedExponent(c Column) bool {
+	isText := c.Rules == FlinkXField || c.Rules == FlinkXConstant || c.Rules == RulesOf(DialectFlinkX, textSystem)
+	return !isText && (c.Precision == 0 || c.Scale > plainPlaces)
+}
+
+// bigDecimal writes a decimal as Java does: 0.0000001200 is 1.200E-7, and 0.0000000000 is 0E-10.
+func bigDecimal(_ *Converter, dst, src *Vector, i int) problem {
+	text := src.Bytes(i)
+	unsigned := bytes.TrimPrefix(text, []byte("-"))
+	fraction, isSmall := bytes.CutPrefix(unsigned, []byte("0."))
+	place := min(len(fraction)-len(bytes.TrimLeft(fraction, "0"))+1, len(fraction))
+	if !isSmall || place <= plainPlaces {
+		dst.AppendBytes(text)
+		return fine
+	}
+	dst.Data = append(append(dst.Data, text[:len(text)-len(unsigned)]...), fraction[place-1])
+	if place < len(fraction) {
+		dst.Data = append(append(dst.Data, '.'), fraction[place:]...)
+	}
+	dst.Data = strconv.AppendInt(append(dst.Data, 'E'), int64(-place), 10)
+	dst.EndValue()
+	return fine
 }
 
 // bitToText writes a BIT(1) as true or false.
@@ -155,6 +228,9 @@ func appendJavaFloat(dst []byte, x float64, bits int) []byte {
 		}
 		return append(dst, ".0"...)
 	}
+	if abs >= 1e7 && abs < 1<<63 && x == math.Trunc(x) {
+		return appendJavaWhole(dst, x, bits)
+	}
 	// 1.5e+10 becomes 1.5E10, 1e-05 becomes 1.0E-5.
 	text := strconv.AppendFloat(nil, x, 'e', -1, bits)
 	mantissa, point := 0, false
@@ -169,4 +245,25 @@ func appendJavaFloat(dst []byte, x float64, bits int) []byte {
 	dst = append(dst, 'E')
 	exponent, _ := strconv.Atoi(string(text[mantissa+1:])) // strconv wrote it
 	return strconv.AppendInt(dst, int64(exponent), 10)
+}
+
+// appendJavaWhole writes a large whole float as Java 8 does. That is not always the shortest text:
+// Java rounds the exact value, and only drops the digits that are below a quarter of the float's step.
+func appendJavaWhole(dst []byte, x float64, bits int) []byte {
+	if x < 0 {
+		dst, x = append(dst, '-'), -x
+	}
+	significant := 53
+	if bits == 32 {
+		significant = 24
+	}
+	unit := uint64(1)
+	for quarter := math.Ldexp(1, math.Ilogb(x)-significant-1); float64(unit*10) <= quarter; {
+		unit *= 10
+	}
+	var buffer [20]byte
+	digits := strconv.AppendUint(buffer[:0], (uint64(x)+unit/2)/unit*unit, 10)
+	dst = append(dst, digits[0], '.', digits[1])
+	dst = append(append(dst, bytes.TrimRight(digits[2:], "0")...), 'E')
+	return strconv.AppendInt(dst, int64(len(digits)-1), 10)
 }

@@ -73,6 +73,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	plugins.FitSource(plan.Columns, plan.Target)
 	if err := planSplits(ctx, o, plan); err != nil {
 		return nil, err
 	}

@@ -31,7 +31,7 @@ var differences = []difference{
 	{"tinyint", plugins.DialectFlinkX, func(c conversion) bool { return strings.HasPrefix(c.from.SourceType, "tinyint(1)") }},
 	{"false-boolean", plugins.DialectFlinkX, func(c conversion) bool { return c.to.Kind == plugins.KindBool || c.from.Kind == plugins.KindBool }},
 	{"float-digits", "", func(c conversion) bool {
-		return c.from.Kind == plugins.KindFloat32 || c.isFrom("text") && isFloat(c.from)
+		return c.from.Kind == plugins.KindFloat32 || c.isFrom("text", "field") && isFloat(c.from)
 	}},
 	{"nan", "", func(c conversion) bool {
 		return c.to.Kind == plugins.KindDecimal && (c.from.Kind == plugins.KindString || isFloat(c.from))
@@ -42,14 +42,8 @@ var differences = []difference{
 	{"null-format", plugins.DialectDataX, func(c conversion) bool { return c.isTo("text") }},
 	{"orc-date", plugins.DialectDataX, func(c conversion) bool { return c.isTo("text") && c.to.Kind == plugins.KindDate }},
 	{"decimal-places", plugins.DialectFlinkX, func(c conversion) bool { return c.isTo("text") && c.to.Kind == plugins.KindDecimal }},
-	{"parquet-times", plugins.DialectFlinkX, func(c conversion) bool { return c.isTo("text") && c.hasTime() }},
-	{"parquet-null", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text") }},
-	{"date-type", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text") && c.from.Kind == plugins.KindDate }},
-	{"halves", plugins.DialectFlinkX, func(c conversion) bool {
-		return (c.isTo("mysql") || c.isTo("mariadb")) && isFloat(c.from) && c.to.Kind == plugins.KindInt64
-	}},
-	{"empty-number", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text") && c.from.Kind != plugins.KindString }},
-	{"other-text", "", func(c conversion) bool { return c.isTo("text") || c.to.Kind == plugins.KindString }},
+	{"parquet-null", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text", "field") }},
+	{"java-digits", "", func(c conversion) bool { return c.isTo("text") && (isFloat(c.from) || isFloat(c.to)) }},
 }
 
 // conversion is a column of the source with its column in the target.
@@ -80,7 +74,7 @@ func Differences(d plugins.Dialect, from, to []plugins.Column) (names []string) 
 	}
 	for _, known := range differences {
 		for i := range min(len(from), len(to)) {
-			if (known.tool == "" || known.tool == d) && known.meets(conversion{from[i], to[i]}) {
+			if (known.tool == "" || known.tool == d) && known.meets(conversion{from[i].Typed(), to[i]}) {
 				names = append(names, known.name)
 				break
 			}

@@ -192,7 +192,7 @@ func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 func (f *boundField) append(v *plugins.Vector, text []byte) *plugins.RowError {
 	if f.pattern != nil && len(text) > 0 && !f.fixed {
 		var ok bool
-		if v.Data, ok = f.pattern.Append(v.Data, bytes.TrimSpace(text), f.Kind == plugins.KindString); !ok {
+		if v.Data, ok = f.pattern.Append(v.Data, bytes.TrimSpace(text), f.Kind == plugins.KindString && f.ReadAs == nil); !ok {
 			return &plugins.RowError{Column: f.Name, Code: plugins.RowConversion, Cause: fmt.Sprintf("%.60q does not match the format", text)}
 		}
 		v.EndValue()

@@ -43,7 +43,7 @@ func (f *format) NewEncoder(a plugins.Attempt) (fileformat.Encoder, error) {
 		converter.BlankIsNull()
 	}
 	order, columns := f.config.order(a.Target)
-	e := &encoder{format: f, target: a.Target, converter: converter}
+	e := &encoder{format: f, target: a.Target, converter: converter, empty: newEmptyFields(a)}
 	e.lineEncoder, err = f.config.newLineEncoder(a.Target, textfile.EncoderOptions{
 		Format:      text,
 		OnDelimiter: policy,
@@ -70,17 +70,19 @@ type encoder struct {
 	format    *format
 	target    []plugins.Column
 	converter *plugins.BatchConverter
+	empty     emptyFields
 	head      []byte
 }
 
 // Begin implements fileformat.Encoder.
 func (e *encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
+	e.empty.find(b)
 	e.converter.Convert(b, refused)
 	if !e.format.config.form.plain {
 		hivetype.CheckYears(e.target, b, refused)
 	}
 	e.format.config.charset.Refuse(b, e.target, refused)
-	e.lineEncoder.Begin(b, refused)
+	e.lineEncoder.Begin(e.empty.restore(b), refused)
 }
 
 // File implements fileformat.Encoder.

@@ -51,7 +51,7 @@ func resolve(specs []textfile.ColumnSpec, width int) ([]field, error) {
 func (r *Reader) resolve(width int) ([]field, error) {
 	fields, err := resolve(r.config.Column, width)
 	for i := range fields {
-		fields[i].Column = textfile.Typed(fields[i].Column, r.setup.Dialect)
+		fields[i].Column = textfile.OfText(textfile.Typed(fields[i].Column, r.setup.Dialect))
 	}
 	return fields, err
 }

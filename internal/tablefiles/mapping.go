@@ -55,8 +55,14 @@ func (w *Writer) Map(_ context.Context, source []plugins.Column) ([]plugins.Colu
 	if w.config.typed != nil {
 		return target, findings, w.typed().Accepts(target)
 	}
-	if _, err := w.config.rowFormat(target, true); err != nil {
+	rows, err := w.config.rowFormat(target, true)
+	if err != nil {
 		return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "match columns", Err: err}
+	}
+	if w.setup.Dialect == plugins.DialectFlinkX && rows == nil && w.config.form.dates == nil && w.config.form.quote == 0 && w.config.text().Null != "" {
+		for i, c := range target {
+			target[i].KeepsEmpty = c.Kind != plugins.KindString && c.Kind != plugins.KindBytes && c.Kind != plugins.KindJSON
+		}
 	}
 	isText := func(c plugins.Column) bool { return c.Kind == plugins.KindString }
 	if w.config.policy == textfile.Keep && w.config.form.quote == 0 && slices.ContainsFunc(source, isText) {
@@ -80,7 +86,7 @@ func (w *Writer) typeOf(c plugins.Column) (text, remark string) {
 }
 
 // fit sets length and scale of the target column. FlinkX and DataX write texts of any length, and
-// times with the digits that each value needs.
+// times with the digits that each value needs. FlinkX writes all places of a decimal into text files.
 func (w *Writer) fit(to, from plugins.Column) plugins.Column {
 	if to.Rules == "" {
 		return fitScale(to, from)
@@ -90,8 +96,25 @@ func (w *Writer) fit(to, from plugins.Column) plugins.Column {
 		to.Length = 0
 	case plugins.KindDatetime:
 		to.Scale = plugins.AnyScale
+	case plugins.KindDecimal:
+		if w.setup.Dialect == plugins.DialectFlinkX && w.config.typed == nil && to.Precision > 0 {
+			more := max(placesOf(from)-to.Scale, 0) // Hive rounds when it reads the file
+			to.Precision, to.Scale = to.Precision+more, to.Scale+more
+		}
 	}
 	return to
+}
+
+// placesOf returns how many digits after the point a HiveDecimal keeps of the values of c.
+func placesOf(c plugins.Column) int {
+	const most = 38
+	switch {
+	case c.Kind == plugins.KindInt64, c.Kind == plugins.KindUint64:
+		return 0
+	case c.Kind == plugins.KindDecimal && c.Precision > 0:
+		return min(c.Scale, most)
+	}
+	return most
 }
 
 // fitScale limits the fractional seconds to those of the source, to avoid trailing zeros.

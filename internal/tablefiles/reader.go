@@ -67,7 +67,10 @@ func (r *Reader) NewDecoder(context.Context) (fileformat.Decoder, error) {
 		return nil, filesource.Fatal(plugins.ReasonConfig, "open source", "", err)
 	}
 	for i := range min(len(fields), len(r.setup.Columns)) {
-		fields[i].Kind, fields[i].Rules = r.setup.Columns[i].Kind, r.setup.Columns[i].Rules // an older weft may have planned others
+		planned := r.setup.Columns[i] // plugins.FitSource or an older weft may have chosen another kind
+		if fields[i].Rules = planned.Rules; fields[i].Kind != planned.Kind {
+			fields[i].Column = planned
+		}
 	}
 	l := r.layout()
 	if r.config.everything() {

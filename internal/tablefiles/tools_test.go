@@ -92,7 +92,7 @@ const hiveColumns = `"fieldDelimiter": "|", "column": [{"name": "id", "type": "I
 
 // The files that FlinkX's HdfsTextOutputFormat and DataX's HdfsHelper and
 // UnstructuredStorageWriterUtil write of these rows, worked out from their sources; the
-// DECIMAL as Hive reads it.
+// DECIMAL of DataX as Hive reads it.
 func TestFilesAreThoseOfTheTool(t *testing.T) {
 	kept := []string{
 		`note written with the field delimiter in it, see onDelimiter (a|b)`,
@@ -107,7 +107,7 @@ func TestFilesAreThoseOfTheTool(t *testing.T) {
 		changes        []string
 	}{
 		{"hdfswriter of FlinkX", hiveColumns, plugins.DialectFlinkX, false,
-			"1|2024-01-02 03:04:05.000|1|1.01|plain|abc\n2|\\N|0|\\N|a|b|\\N\n3|2024-01-02 00:00:00.000|\\N|2.5|two\nlines|中\n", rounded},
+			"1|2024-01-02 03:04:05.000|1|1.005|plain|abc\n2|\\N|0|\\N|a|b|\\N\n3|2024-01-02 00:00:00.000|\\N|2.5|two\nlines|中\n", kept},
 		{"hdfswriter of DataX", hiveColumns, plugins.DialectDataX, false,
 			"1|2024-01-02 03:04:05|true|1.01|plain|abc\n2||false||a|b|\n3|2024-01-02 00:00:00||2.50|two\nlines|中\n", rounded},
 		{"txtfilewriter", `"fieldDelimiter": "|"`, plugins.DialectDataX, true,

@@ -27,6 +27,15 @@ func Typed(c plugins.Column, d plugins.Dialect) plugins.Column {
 	return c
 }
 
+// OfText marks a result of Typed whose values the file has as texts that may be empty.
+func OfText(c plugins.Column) plugins.Column {
+	isText := c.Kind == plugins.KindString || c.Kind == plugins.KindBytes || c.Kind == plugins.KindJSON
+	if !isText && c.Rules == plugins.RulesOf(plugins.DialectFlinkX, "text") {
+		c.Rules = plugins.FlinkXField
+	}
+	return c
+}
+
 // Starred returns a column of an ORC or Parquet file as a job reads it with "*". DataX passes on
 // the texts of Hive's classes. That matters only for kinds that have more than one text.
 func Starred(c plugins.Column, d plugins.Dialect) plugins.Column {

@@ -42,16 +42,20 @@ func (s *Source) newConversion(from []plugins.Column, fields []*Field) (c *conve
 			unlimited[i].Precision, unlimited[i].Scale = 0, 0
 		case kind == plugins.KindTime || kind == plugins.KindDatetime || kind == plugins.KindTimestamp:
 			c.times = append(c.times, timeColumn{field: f, column: i, truncates: truncates || f.Rules != ""})
-		case kind == plugins.KindString && f.DateFormat != "" && (f.Kind == plugins.KindDate || f.Kind == plugins.KindDatetime):
+		case kind == plugins.KindString && f.DateFormat != "" && (f.Typed().Kind == plugins.KindDate || f.Typed().Kind == plugins.KindDatetime):
 			pattern, err := textfile.NewDatePattern(f.DateFormat)
 			if err != nil {
 				return nil, err
 			}
-			c.dates = append(c.dates, dateTexts{name: f.Name, column: i, pattern: pattern})
+			c.dates = append(c.dates, dateTexts{name: f.Name, column: i, pattern: pattern, keepsEmpty: f.ReadAs != nil})
 		}
 	}
 	if c.declared, err = plugins.NewBatchConverter(limited, c.to, s.Zone); err == nil {
 		c.anyDigits, err = plugins.NewBatchConverter(unlimited, c.to, s.Zone)
+	}
+	if err == nil && s.Dialect == plugins.DialectFlinkX {
+		c.declared.BlankIsNull()
+		c.anyDigits.BlankIsNull()
 	}
 	return c, err
 }

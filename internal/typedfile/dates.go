@@ -13,7 +13,9 @@ type dateTexts struct {
 	name    string
 	column  int // of the chunk
 	pattern *textfile.DatePattern
-	spare   plugins.Vector
+	// keepsEmpty says that an empty text does not become NULL.
+	keepsEmpty bool
+	spare      plugins.Vector
 }
 
 // rewrite brings the texts into the canonical form, and refuses those that do not match.
@@ -21,7 +23,9 @@ func (d *dateTexts) rewrite(v *plugins.Vector, refused *plugins.Refusals) {
 	d.spare.Reset(v.Kind)
 	for i := range v.Len() {
 		text := bytes.TrimSpace(v.Bytes(i))
-		if len(text) == 0 {
+		if len(text) == 0 && d.keepsEmpty {
+			d.spare.Append(v, i)
+		} else if len(text) == 0 {
 			d.spare.AppendNull()
 		} else if data, ok := d.pattern.Append(d.spare.Data, text, false); ok {
 			d.spare.Data = data

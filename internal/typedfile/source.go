@@ -69,7 +69,7 @@ func (s *Source) Fields(known []plugins.Column, isPlan bool) ([]Field, error) {
 		fields := make([]Field, len(known))
 		for i, c := range known {
 			if !isPlan {
-				c = textfile.Starred(c, s.Dialect)
+				c = s.withToolType(textfile.Starred(c, s.Dialect), c)
 			}
 			fields[i] = Field{Column: withHiveType(c), In: c.Name, Index: i}
 		}
@@ -121,14 +121,17 @@ func (s *Source) typeOf(spec textfile.ColumnSpec, f *Field, known *fileColumns) 
 	if text == "" && (f.Constant != nil || f.Part != "") {
 		text = "string"
 	}
+	at := s.place(f, known)
 	if text != "" {
 		c, err := s.ParseType(text)
 		if c.Kind == plugins.KindString {
 			c.Length = 0 // what is in the file is read, whatever a table declares
 		}
-		return textfile.Typed(c, s.Dialect), err
+		if c = textfile.Typed(c, s.Dialect); at >= 0 && f.Constant == nil && f.Part == "" {
+			c = s.withToolType(c, known.list[at])
+		}
+		return c, err
 	}
-	at := s.place(f, known)
 	if at < 0 {
 		err := missing(f, known.list)
 		if s.MissingIsNull {
@@ -136,7 +139,33 @@ func (s *Source) typeOf(spec textfile.ColumnSpec, f *Field, known *fileColumns) 
 		}
 		return plugins.Column{}, err
 	}
-	return withHiveType(known.list[at]), nil
+	return s.withToolType(withHiveType(known.list[at]), known.list[at]), nil
+}
+
+// withToolType returns c, or the column of the file if the tool delivers that. The ORC reader of
+// FlinkX applies the type in the job only to texts.
+func (s *Source) withToolType(c, inFile plugins.Column) plugins.Column {
+	if inFile.Kind == plugins.KindString {
+		return textfile.OfText(c)
+	}
+	if s.Dialect != plugins.DialectFlinkX || s.Name != "orc" {
+		return c
+	}
+	switch inFile.Kind {
+	case plugins.KindBytes, plugins.KindJSON:
+		return c
+	case plugins.KindDecimal:
+		if c.Kind != inFile.Kind {
+			c = plugins.Column{Kind: plugins.KindDecimal, SourceType: inFile.SourceType} // other files may have more digits
+		}
+		c.Rules = plugins.FlinkXHiveDecimal
+	case plugins.KindInt64:
+		inFile.Length = 0 // other files may have wider integers
+	}
+	if c.Kind == inFile.Kind {
+		return c
+	}
+	return textfile.Typed(inFile, s.Dialect)
 }
 
 // fileColumns are the columns of a file, with an index of their names.

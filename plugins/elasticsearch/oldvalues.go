@@ -6,12 +6,16 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // The old tools do not look at the mapping. They send each value as the type in the job says.
+
+// sentAsText are the types of numbers that FlinkX does not convert.
+var sentAsText = []string{"integer", "short", "decimal"}
 
 // fieldFor returns the field as which a column is sent. mapped has no type if the index lacks the field.
 func (c *WriterConfig) fieldFor(spec Column, from plugins.Column, mapped field) field {
@@ -23,7 +27,8 @@ func (c *WriterConfig) fieldFor(spec Column, from plugins.Column, mapped field) 
 		return f
 	}
 	typ, _ := fieldTypeNamed(spec.Type)
-	if typ == "byte" && c.dialect == plugins.DialectDataX {
+	name, _, _ := strings.Cut(strings.ToLower(spec.Type), "(")
+	if typ == "byte" && c.dialect == plugins.DialectDataX || c.isFlinkX() && slices.Contains(sentAsText, name) {
 		typ = "keyword"
 	}
 	declared := field{typ: typ}
@@ -73,7 +78,7 @@ func (c *WriterConfig) oldColumn(spec Column, from plugins.Column, f field) (to 
 		return plugins.Column{Kind: plugins.KindTimestamp, Scale: 3}, true
 	case datax && f.column().Kind == plugins.KindInt64: // it cuts fractions; the server checks the range
 		return plugins.Column{Kind: plugins.KindInt64, Rules: text}, true
-	case c.isFlinkX() && holdsText(f.typ) && (from.Kind == plugins.KindFloat32 || from.Kind == plugins.KindFloat64):
+	case c.isFlinkX() && holdsText(f.typ) && (from.Kind == plugins.KindFloat32 || from.Kind == plugins.KindFloat64 || from.Kind == plugins.KindDecimal):
 		return plugins.Column{Kind: plugins.KindString, Rules: text}, true
 	case f.isFloat() && (from.Kind == plugins.KindInt64 || from.Kind == plugins.KindUint64):
 		return plugins.Column{Kind: plugins.KindDecimal, Precision: 20}, true

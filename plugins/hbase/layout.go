@@ -116,7 +116,8 @@ func (l *layout) fieldOf(spec WriterColumn) (f *writeField, err error) {
 			return nil, err
 		}
 	}
-	if l.config.dialect == plugins.DialectFlinkX && isDated(from.Kind) { // only its text files have ".000"
+	// Only the text files of FlinkX have ".000", and only those of DataX refuse a fraction for an int.
+	if l.config.dialect == plugins.DialectFlinkX && isDated(from.Kind) || spec.Type != "" && f.column.Kind == plugins.KindInt64 {
 		f.column.Rules = plugins.RulesOf(l.config.dialect, "hbase")
 	}
 	f.column.Name = cmp.Or(spec.Name, from.Name)

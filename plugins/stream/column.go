@@ -68,6 +68,9 @@ func newColumn(config *ReaderConfig, i int, setup plugins.Setup) (*column, error
 	if kind.Kind == plugins.KindFloat64 && setup.Dialect == plugins.DialectDataX && settings.Value != nil {
 		kind.Kind, kind.Rules = plugins.KindString, plugins.DataXNumber
 	}
+	if setup.Dialect == plugins.DialectFlinkX && settings.Value != nil {
+		kind.Rules = plugins.FlinkXConstant
+	}
 	c := &column{Column: kind, seed: mix(config.Seed + uint64(i)*0x9e3779b97f4a7c15 + 1)}
 	c.Name = settings.Name
 	if c.Name == "" {

@@ -6,10 +6,12 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/weft-hadoop/weft/test/rig"
 )
@@ -272,6 +274,19 @@ func streamReader(j *job, types []string, rows table) rig.Side {
 	return rig.Side{Name: "streamreader", Parameter: rig.Params{"column": columns, "sliceRecordCount": count}}
 }
 
+var instant = regexp.MustCompile(`\d{4,}-\d\d-\d\d [\d:.]{15}Z`)
+
+// inToolZone shows the instants in a text as wall-clock times of the tools. FlinkX converts INT96 to
+// UTC as weft does, but its files do not say from which zone.
+func inToolZone(t *testing.T, text string) string {
+	const layout = "2006-01-02 15:04:05.000000"
+	return instant.ReplaceAllStringFunc(text, func(utc string) string {
+		at, err := time.Parse(layout+"Z", utc)
+		must(t, err)
+		return at.Add(8 * time.Hour).Format(layout)
+	})
+}
+
 func fileWriter(plugin string, more rig.Params) func(*job, []string) (rig.Side, func(string) table) {
 	return func(j *job, types []string) (rig.Side, func(string) table) {
 		dir, settings := j.folder(plugin)
@@ -286,9 +301,9 @@ func fileWriter(plugin string, more rig.Params) func(*job, []string) (rig.Side, 
 					return err
 				}
 				if format := settings["fileType"]; format == "orc" || format == "parquet" {
-					rows = append(rows, split(j.native(
+					rows = append(rows, split(inToolZone(j.t, j.native(
 						rig.Side{Name: "hdfs", Parameter: rig.Params{"path": "file://" + path, "fileType": format, "column": []string{"*"}}},
-						rig.Side{Name: "print", Parameter: rig.Params{"fieldDelimiter": delimiter, "nullFormat": null}}))...)
+						rig.Side{Name: "print", Parameter: rig.Params{"fieldDelimiter": delimiter, "nullFormat": null}})))...)
 					return nil
 				}
 				text, err := os.ReadFile(path)
