@@ -167,7 +167,7 @@ func writeAdjusted(b *strings.Builder, r *job.Result) {
 // "" if none would.
 func dirtyAdvice(code plugins.RowCode) string {
 	if code == plugins.RowDelimiter {
-		return `the writer's onDelimiter "escape" or "replace" writes texts with a delimiter in them; to escape line ends it needs escapeCrlf, too`
+		return `the writer's onDelimiter "replace" writes a blank for each delimiter; hdfs and txtfile can keep delimiters with "escape", and line ends with escapeCrlf, too`
 	}
 	return ""
 }
