@@ -27,7 +27,7 @@ func testToolsConvertAsTheServer(t *testing.T, s *schema, _ bool) {
 		values  []string
 		targets []string
 	}{
-		{plugins.Column{Name: "c", Kind: plugins.KindFloat64}, "%s", numbers, []string{"tinyint", "int", "bigint", "decimal(4,2)", "decimal(10,1)", "decimal(5)", "double"}},
+		{plugins.Column{Name: "c", Kind: plugins.KindFloat64}, "%se0", numbers, []string{"tinyint", "int", "bigint", "decimal(4,2)", "decimal(10,1)", "decimal(5)", "double"}},
 		{plugins.Column{Name: "c", Kind: plugins.KindDecimal, Precision: 20, Scale: 6}, "%s", numbers, []string{"tinyint", "int", "bigint", "decimal(4,2)", "decimal(10,1)", "decimal(5)", "double"}},
 		{plugins.Column{Name: "c", Kind: plugins.KindString}, "'%s'", append([]string{" 7 ", "5.0", "1e2", "abc", "5abc"}, numbers...), []string{"tinyint", "int", "bigint", "decimal(4,2)", "decimal(10,1)"}},
 		{plugins.Column{Name: "c", Kind: plugins.KindString}, "'%s'", []string{"abc", "abcde   ", "abcdef", "中文字符中 ", "中文字符中文"}, []string{"varchar(5)"}},
