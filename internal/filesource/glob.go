@@ -11,11 +11,11 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
-// Glob calls found for the names that match a pattern, sorted within each alternative of its
+// glob calls found for the names that match a pattern, sorted within each alternative of its
 // braces. Patterns are those of Hadoop's FileSystem.globStatus: * ? [abc] [a-z] [^a] {a,b}; none
 // matches a slash. An existing name is taken literally. A name without wildcards is passed on even
 // if it does not exist. info may be nil.
-func Glob(ctx context.Context, f fsys.Reader, pattern string, found func(name string, info *fsys.Info) error) error {
+func (h HadoopPaths) glob(ctx context.Context, f fsys.Reader, pattern string, found func(name string, info *fsys.Info) error) error {
 	dir, rest, err := literal(ctx, f, pattern)
 	if err != nil {
 		return err
@@ -29,7 +29,7 @@ func Glob(ctx context.Context, f fsys.Reader, pattern string, found func(name st
 	}
 	for _, p := range alternatives {
 		if strings.ContainsAny(p, `*?[`) {
-			err = globBelow(ctx, f, dir, nil, strings.Split(p, "/"), found)
+			err = h.globBelow(ctx, f, dir, nil, strings.Split(p, "/"), found)
 		} else {
 			err = found(path.Join(dir, p), nil)
 		}
@@ -57,7 +57,7 @@ func literal(ctx context.Context, f fsys.Reader, pattern string) (dir, rest stri
 }
 
 // globBelow matches the parts of a pattern with what lies below dir.
-func globBelow(ctx context.Context, f fsys.Reader, dir string, info *fsys.Info, parts []string, found func(string, *fsys.Info) error) error {
+func (h HadoopPaths) globBelow(ctx context.Context, f fsys.Reader, dir string, info *fsys.Info, parts []string, found func(string, *fsys.Info) error) error {
 	if len(parts) == 0 {
 		return found(dir, info)
 	}
@@ -66,7 +66,7 @@ func globBelow(ctx context.Context, f fsys.Reader, dir string, info *fsys.Info, 
 		name := path.Join(dir, parts[0])
 		info, err := f.Stat(ctx, name)
 		if err == nil {
-			return globBelow(ctx, f, name, &info, parts[1:], found)
+			return h.globBelow(ctx, f, name, &info, parts[1:], found)
 		}
 		if err := ignoreAbsent(err); err != nil || !isPattern {
 			return err
@@ -81,10 +81,10 @@ func globBelow(ctx context.Context, f fsys.Reader, dir string, info *fsys.Info, 
 		if err != nil {
 			return fmt.Errorf("pattern %q: %w", parts[0], err)
 		}
-		if !match || Hidden(e.Name) && !Hidden(parts[0]) {
+		if !match || isInternal(e.Name) && !isInternal(parts[0]) || !Hidden(parts[0]) && h.skips(dir, e) {
 			continue
 		}
-		if err := globBelow(ctx, f, path.Join(dir, e.Name), &entries[i], parts[1:], found); err != nil {
+		if err := h.globBelow(ctx, f, path.Join(dir, e.Name), &entries[i], parts[1:], found); err != nil {
 			return err
 		}
 	}

@@ -8,15 +8,40 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
-// HadoopPaths are files, folders with all that lies below them, and patterns as in Glob.
-// Hidden names are left out.
+// HadoopPaths are files, folders with all that lies below them, and patterns as in glob.
+// Hidden names are left out, except by Source.WithHiddenNames.
 type HadoopPaths struct {
 	// Enters, if not nil, says whether a folder of this name, below the folder of a path, is read.
 	Enters func(name string) bool
+
+	// leftOut, if not nil, lets hidden names be read. It gets those for which isWork holds.
+	leftOut func(name string)
+}
+
+// WithHiddenNames returns the rule of DataX's hdfsreader, which reads hidden names too. The work files
+// of Hadoop's tools are still left out, and LeftOut warns of them.
+func (s *Source) WithHiddenNames() HadoopPaths {
+	return HadoopPaths{leftOut: func(name string) { s.work = append(s.work, name) }}
+}
+
+// hides reports whether a name is left out where the path does not spell it.
+func (h HadoopPaths) hides(name string) bool {
+	return Hidden(name) && (h.leftOut == nil || isInternal(name) || isWork(name))
+}
+
+// skips is hides for an entry of the folder dir. An empty file with a hidden name is a marker.
+func (h HadoopPaths) skips(dir string, e fsys.Info) bool {
+	if !e.Dir && e.Size == 0 {
+		return Hidden(e.Name)
+	}
+	if h.leftOut != nil && isWork(e.Name) {
+		h.leftOut(path.Join(dir, e.Name))
+	}
+	return h.hides(e.Name)
 }
 
 func (h HadoopPaths) find(ctx context.Context, store fsys.FS, pattern string, found foundFile) (exists bool, _ error) {
-	err := Glob(ctx, store, pattern, func(name string, info *fsys.Info) error {
+	err := h.glob(ctx, store, pattern, func(name string, info *fsys.Info) error {
 		exists = true
 		if info == nil {
 			known, err := store.Stat(ctx, name)
@@ -39,7 +64,7 @@ func (h HadoopPaths) visit(ctx context.Context, store fsys.FS, name string, info
 		return err
 	}
 	for _, e := range entries {
-		if Hidden(e.Name) || e.Dir && h.Enters != nil && !h.Enters(e.Name) {
+		if h.skips(name, e) || e.Dir && h.Enters != nil && !h.Enters(e.Name) {
 			continue
 		}
 		if err := h.visit(ctx, store, path.Join(name, e.Name), e, found); err != nil {
@@ -49,13 +74,13 @@ func (h HadoopPaths) visit(ctx context.Context, store fsys.FS, name string, info
 	return nil
 }
 
-func (HadoopPaths) covers(pattern, name string) bool {
+func (h HadoopPaths) covers(pattern, name string) bool {
 	alternatives, err := Braces(pattern)
 	if err != nil { // a bad pattern is a plain name, or find reports it
 		alternatives = nil
 	}
 	for _, a := range append(alternatives, pattern) {
-		if coversOne(a, name) {
+		if h.coversOne(a, name) {
 			return true
 		}
 	}
@@ -63,7 +88,7 @@ func (HadoopPaths) covers(pattern, name string) bool {
 }
 
 // coversOne reports whether a name matches the pattern, or is a visible name below a match.
-func coversOne(pattern, name string) bool {
+func (h HadoopPaths) coversOne(pattern, name string) bool {
 	parts, names := strings.Split(strings.Trim(pattern, "/"), "/"), strings.Split(strings.Trim(name, "/"), "/")
 	if pattern == "/" {
 		parts = nil
@@ -73,7 +98,7 @@ func coversOne(pattern, name string) bool {
 	}
 	for i, n := range names {
 		if i >= len(parts) {
-			if Hidden(n) {
+			if h.hides(n) {
 				return false
 			}
 			continue

@@ -51,7 +51,7 @@ func (s Search) rule() PathRule {
 
 // Files lists the files, in the order of the paths.
 func (s Search) Files(ctx context.Context) (*FileList, error) {
-	s.Source.unmarked, s.Source.uploads = nil, nil
+	s.Source.unmarked, s.Source.uploads, s.Source.work = nil, nil, nil
 	list := &FileList{}
 	var seen FileSet                                           // nil if no file can be found twice
 	if len(s.Paths) > 1 || strings.Contains(s.Paths[0], "{") { // they may overlap

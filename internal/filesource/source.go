@@ -19,8 +19,8 @@ type Source struct {
 	Markers Markers
 
 	opener *fsys.Opener
-	// unmarked and uploads are the files that the last search has left out.
-	unmarked, uploads []string
+	// unmarked, uploads and work are the names that the last search has left out.
+	unmarked, uploads, work []string
 }
 
 // LeftOut warns of the files that the last search has left out.
@@ -32,6 +32,10 @@ func (s *Source) LeftOut() (found []plugins.Finding) {
 	if len(s.uploads) > 0 {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "path", Hint: uploadHint,
 			Text: fmt.Sprintf("%d files have the names of unfinished uploads and are not read, such as %s", len(s.uploads), s.uploads[0])})
+	}
+	if len(s.work) > 0 {
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "path", Hint: "to read such a file or folder, add it to path",
+			Text: fmt.Sprintf("%d files or folders hold uncommitted output or metadata and are not read, such as %s; DataX would read them", len(s.work), s.work[0])})
 	}
 	return found
 }

@@ -43,6 +43,9 @@ func (r *Reader) search() filesource.Search {
 	if r.typed != nil || r.config.isSequence() {
 		s.Codec = nil
 	}
+	if r.config.dialect == plugins.DialectDataX {
+		s.Rule = r.Source.WithHiddenNames()
+	}
 	if r.config.filter != nil {
 		s.Accept = r.config.filter.MatchString
 		if r.config.dialect == plugins.DialectFlinkX && r.typed == nil { // FlinkX filters the folders of text files too
