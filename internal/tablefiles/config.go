@@ -148,6 +148,8 @@ type form struct {
 	quote byte                  // encloses values with something special in them; 0 for none
 	head  []byte                // stands at the beginning of each file
 	plain bool                  // nobody reads the files as a Hive table
+	// crlf ends rows with CR LF; else with LF.
+	crlf bool
 	// headOfNames builds the header from the column names.
 	headOfNames bool
 	// bytesAsText writes bytes as the text that they are; else as base64.
@@ -158,6 +160,9 @@ type form struct {
 func (c *WriterConfig) text() textfile.Format {
 	f := c.format()
 	f.Quote = c.form.quote
+	if c.form.crlf {
+		f.LineEnd = "\r\n"
+	}
 	return f
 }
 

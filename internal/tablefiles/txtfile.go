@@ -21,6 +21,7 @@ type TxtfileConfig struct {
 	Header     []string `json:"header" doc:"names in the first line of each file"`
 	Suffix     any      `json:"suffix" weft:"ignored" doc:"the ending of a name says how the file is compressed"`
 	ByteCoding string   `json:"byteEncoding" doc:"base64: how bytes are written; as text if empty"`
+	LineEnd    string   `json:"lineDelimiter" doc:"ends each row: LF or CR LF"`
 	// HeaderOfNames asks for a header with the names of the columns.
 	HeaderOfNames bool `json:"-"`
 }
@@ -31,7 +32,7 @@ func (c *TxtfileConfig) DefaultsOf(d plugins.Dialect) { c.dialect = d }
 // Txtfile gives a plugin the writer that DataX calls txtfilewriter.
 func Txtfile(p *plugins.Plugin, find fsys.Find) {
 	p.NewWriterConfig = func() plugins.Config {
-		c := &TxtfileConfig{WriterConfig: *NewWriterConfig()}
+		c := &TxtfileConfig{WriterConfig: *NewWriterConfig(), LineEnd: "\n"}
 		c.DefaultFS, c.FieldDelimiter, c.NullFormat = "file:///", ",", "null"
 		return c
 	}
@@ -57,6 +58,7 @@ func (c *TxtfileConfig) Validate() []plugins.Finding {
 	default:
 		findings = append(findings, fail("fileFormat", "use text or csv", "file format %q is unknown", c.FileFormat))
 	}
+	findings = append(findings, c.validateLineEnd()...)
 	findings = append(c.WriterConfig.Validate(), findings...)
 	c.form.plain, c.form.headOfNames = true, c.HeaderOfNames
 	switch strings.ToLower(c.ByteCoding) {
@@ -85,6 +87,24 @@ func (c *TxtfileConfig) Validate() []plugins.Finding {
 		}
 	}
 	return findings
+}
+
+func (c *TxtfileConfig) validateLineEnd() []plugins.Finding {
+	const key = "lineDelimiter"
+	switch {
+	case c.LineEnd == "" || c.LineEnd == "\n":
+	case c.dialect == plugins.DialectFlinkX:
+		return []plugins.Finding{{Severity: plugins.Warn, Key: key, Text: "lineDelimiter has no effect: FlinkX ends each row with a line feed", Hint: "remove it"}}
+	case c.LineEnd != "\r\n":
+		return []plugins.Finding{fail(key, `remove it, or write "\r\n"`, "rows end with LF or CR LF, not with %q", c.LineEnd)}
+	case c.RowFormat != "" || !strings.EqualFold(c.FileType, "text"):
+		return []plugins.Finding{fail(key, "remove it", "lineDelimiter needs delimited rows")}
+	case c.dialect == plugins.DialectDataX && c.form.quote != 0:
+		return []plugins.Finding{fail(key, `remove it, or set fileFormat to "text"`, "with fileFormat csv, DataX ends each row with CR alone")}
+	default:
+		c.form.crlf = true
+	}
+	return nil
 }
 
 func (c *TxtfileConfig) validateDates() []plugins.Finding {

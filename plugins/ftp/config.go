@@ -222,6 +222,7 @@ type WriterConfig struct {
 	Header      Header                `json:"header" doc:"the first line of each file: true for the names of the columns, or a list"`
 	DateFormat  string                `json:"dateFormat" weft:"alias=format" doc:"how dates and times are written: yyyy MM dd HH mm ss SSS"`
 	ByteCoding  string                `json:"byteEncoding" doc:"in DataX jobs: base64, else bytes are written as text"`
+	LineEnd     string                `json:"lineDelimiter" doc:"ends each row: LF or CR LF"`
 	MaxFileSize int64                 `json:"maxFileSize" doc:"bytes after which the next file is begun"`
 	OnDelimiter string                `json:"onDelimiter" doc:"for text: dirty, escape or replace values with a delimiter or line end"`
 	Replacement string                `json:"replacement" doc:"what replace puts in"`
@@ -234,7 +235,7 @@ type WriterConfig struct {
 
 func newWriterConfig(protocol string) *WriterConfig {
 	usual := tablefiles.NewWriterConfig()
-	return &WriterConfig{Server: newServer(protocol), Files: newFiles(), MaxFileSize: usual.MaxFileSize, Replacement: usual.Replacement}
+	return &WriterConfig{Server: newServer(protocol), Files: newFiles(), LineEnd: "\n", MaxFileSize: usual.MaxFileSize, Replacement: usual.Replacement}
 }
 
 // DefaultsOf implements plugins.DialectConfig.
@@ -252,7 +253,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	var f findings
 	c.Server.validate(&f)
 	files := &tablefiles.TxtfileConfig{WriterConfig: *tablefiles.NewWriterConfig(),
-		DateFormat: c.DateFormat, ByteCoding: c.ByteCoding, Header: c.Header.names, HeaderOfNames: c.Header.ofColumns}
+		DateFormat: c.DateFormat, LineEnd: c.LineEnd, ByteCoding: c.ByteCoding, Header: c.Header.names, HeaderOfNames: c.Header.ofColumns}
 	files.DefaultsOf(c.dialect)
 	files.Naming = c.naming(&f, c.Files.validate(&f, c.dialect))
 	files.SingleFile = c.SingleFile
