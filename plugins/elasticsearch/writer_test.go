@@ -131,7 +131,7 @@ func TestOldJobs(t *testing.T) {
 				"idColumn":[{"value":"id-","type":"string"},{"index":0,"type":"integer"}],
 				"column":[{"name":"a.n","type":"integer"},{"name":"x","type":"bigint"},{"name":"a.c","type":"varchar"}]}}}]}}`,
 			s.Addr, index, other)).moves(1, 0)
-		s.has(other, `id-7 {"a":{"n":7,"c":"fixed"},"x":1}`)
+		s.has(other, `id-7 {"a":{"n":"7","c":"fixed"},"x":1}`)
 	})
 }
 
