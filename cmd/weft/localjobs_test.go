@@ -308,3 +308,15 @@ func TestSequenceFileIsRead(t *testing.T) {
 	l.run(side("hdfs", `"path": "file://${dir}/in", "fileType": "sequence", "fieldDelimiter": ",", "column": ["*"]`),
 		side("print", `"fieldDelimiter": "|"`)).want(t, 0, "1|a")
 }
+
+// A constraint that postSql breaks has nothing to do with other slots, and no further try helps.
+func TestPostSQLBreaksAConstraint(t *testing.T) {
+	for _, statement := range []string{"UPDATE c SET day = -1", "UPDATE c SET id = 1"} {
+		l := newLocalJobs(t)
+		l.exec("CREATE TABLE c (id INTEGER PRIMARY KEY, day INT CHECK (day > 0))")
+		r := l.run(sqliteSide(`"table": "a"`), sqliteSide(`"table": "c", "postSql": "`+statement+`"`))
+		if out := r.stdout + r.stderr; r.code == 0 || !strings.Contains(out, "all rows are in the table") || strings.Contains(out, "another slot") {
+			t.Errorf("%s: exit code %d\n%s", statement, r.code, out)
+		}
+	}
+}

@@ -24,9 +24,8 @@ var meanings = map[int]sqlrows.Meaning{
 	13:         {Class: plugins.Transient, Reason: plugins.ReasonSpace, Hint: "the disk is full"},
 	14: {Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Hint: "check the path. With weft submit it is one of the node on which a container runs: " +
 		"use weft run, or a folder that all nodes share"},
-	17:             {Class: plugins.Transient, Reason: plugins.ReasonChanged},
-	codeConstraint: {Class: plugins.Transient, Hint: "another slot wrote the same key meanwhile; the unit is written again"},
-	26:             {Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "the file is no SQLite database, or an encrypted one"},
+	17: {Class: plugins.Transient, Reason: plugins.ReasonChanged},
+	26: {Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "the file is no SQLite database, or an encrypted one"},
 }
 
 // Result codes that are looked for.

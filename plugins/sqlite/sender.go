@@ -115,7 +115,11 @@ func (s *sender) Store(ctx context.Context) error {
 	n.Into = s.Into.Quoted(quotes)
 	n.From = "SELECT " + strings.Join(n.Columns, ", ") + " FROM temp." + unitTable + " WHERE true"
 	for _, statement := range []string{sqlwrite.OnConflict(n), "DELETE FROM temp." + unitTable} {
-		if _, err := s.db.Exec(ctx, statement); err != nil {
+		_, err := s.db.Exec(ctx, statement)
+		if rowFaults[codeOf(err)] == plugins.RowDuplicate { // Examine had not found the key
+			return &plugins.Error{Class: plugins.Transient, Hint: "another slot wrote the same key meanwhile; the unit is written again", Err: err}
+		}
+		if err != nil {
 			return err
 		}
 	}
