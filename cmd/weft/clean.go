@@ -63,7 +63,7 @@ func (s *session) clean(ctx context.Context, c *cleaner) error {
 	if err != nil {
 		return err
 	}
-	c.root = root
+	c.root, c.forget = root, c.env.forgetKeytabs
 	c.activeOwner = func(ctx context.Context, _ checkpoint.Folder, run string) (string, io.Closer, error) {
 		report, err := s.applicationOf(ctx, run, rm.LiveStates())
 		if report == nil || err != nil {
@@ -173,6 +173,8 @@ type cleaner struct {
 	activeOwner func(ctx context.Context, folder checkpoint.Folder, run string) (who string, free io.Closer, err error)
 	// left knows what runs leave in their targets.
 	left leftovers
+	// forget, if not nil, removes what this machine has noted about a run.
+	forget func(run string) error
 
 	report cleanReport
 }
@@ -259,6 +261,11 @@ func (c *cleaner) cleanRun(ctx context.Context, r *oldRun) error {
 	}
 	if r.result != nil {
 		it.Why = string(r.result.State)
+	}
+	if c.yes && c.forget != nil {
+		if err := c.forget(r.id); err != nil {
+			return err
+		}
 	}
 	return c.remove(ctx, it)
 }

@@ -109,6 +109,11 @@ func (e *env) noteKeytabs(run string) {
 	}
 }
 
+// forgetKeytabs removes the note of a run. The note is needed as long as the run has its folder.
+func (e *env) forgetKeytabs(run string) error {
+	return ignoreMissing(os.Remove(e.keytabNote(run)))
+}
+
 // offerNotedKeytabs offers the keytabs that a run was submitted with from this account.
 func (e *env) offerNotedKeytabs(run string) {
 	var noted []login.Keytab

@@ -25,8 +25,13 @@ type ran struct {
 // HOME, PWD and what is given.
 func weft(t *testing.T, environ []string, args ...string) ran {
 	t.Helper()
+	return weftAt(t, t.TempDir(), environ, args...)
+}
+
+// weftAt is weft with a given home folder.
+func weftAt(t *testing.T, dir string, environ []string, args ...string) ran {
+	t.Helper()
 	var stdout, stderr bytes.Buffer
-	dir := t.TempDir()
 	e := &env{stdin: strings.NewReader(""), stdout: &stdout, stderr: &stderr,
 		environ: append(slices.Clone(environ), "HOME="+dir, "PWD="+dir, "WEFT_CONF_DIR="+confDir(t, "{}"))}
 	code := e.main(t.Context(), args)
