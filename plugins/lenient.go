@@ -39,7 +39,7 @@ const (
 
 // parts returns dialect and system of the rules.
 func (r Rules) parts() (Dialect, string) {
-	dialect, system, _ := strings.Cut(string(r), "/")
+	dialect, system, _ := strings.Cut(strings.TrimSuffix(string(r), olderSuffix), "/")
 	return Dialect(dialect), system
 }
 

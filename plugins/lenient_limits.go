@@ -16,7 +16,7 @@ func (c *Converter) applyRules(from, to Column) {
 	if text := ownText(from, to); text != nil {
 		c.convert, c.own = text, true
 	}
-	if from.Kind == KindFloat32 && to.Kind == KindFloat64 {
+	if from.Kind == KindFloat32 && to.Kind == KindFloat64 && !to.Rules.IsOlder() {
 		c.convert = widenByText
 	}
 	if c.convert == nil && c.limited && isFractional(to.Kind) {

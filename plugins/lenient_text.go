@@ -13,7 +13,7 @@ func ownText(from, to Column) func(c *Converter, dst, src *Vector, i int) proble
 	dialect, system := to.Rules.parts()
 	_, source := from.Rules.parts()
 	isFloat, isField := isFloat(from.Kind), to.Rules == DataXField || to.Rules == DataXNumber
-	flinkXToMySQL := dialect == DialectFlinkX && (system == mysqlSystem || system == mariadbSystem)
+	flinkXToMySQL := dialect == DialectFlinkX && (system == mysqlSystem || system == mariadbSystem) && !to.Rules.IsOlder()
 	switch {
 	case to.Rules == "" || to.Kind != KindString || to.Bits != 0:
 	case from.Kind == KindString && to.Rules == DataXNumber:
@@ -47,7 +47,7 @@ func ownText(from, to Column) func(c *Converter, dst, src *Vector, i int) proble
 			dst.EndValue()
 			return fine
 		}
-	case isFloat && dialect == DialectFlinkX && system == postgresqlSystem:
+	case isFloat && dialect == DialectFlinkX && system == postgresqlSystem && !to.Rules.IsOlder():
 		return serverFloat(system, Column{Kind: from.Kind})
 	case isFloat && flinkXToMySQL:
 		return serverFloat(mysqlSystem, Column{Kind: from.Kind})

@@ -50,6 +50,8 @@ func (s *submission) useExisting(ctx context.Context) (handled bool, err error) 
 	if handled, err := s.reportSuccess(ctx); handled || err != nil {
 		return handled, err
 	}
+	s.env.keepRules(s.spec, stored)
+	s.env.keepRules(s.open, stored)
 	s.changes, err = changesOfJob(ctx, s.folder, stored, s.open)
 	return false, err
 }
@@ -114,8 +116,19 @@ func (l *localRun) useExisting(ctx context.Context, f *runIDFlags) (renewed job.
 	if restart != nil {
 		return renewed, restart.begin(ctx)
 	}
-	l.spec.Setting.Zone = stored.Setting.Zone // all rows of a run must have the same zone
+	l.env.keepRules(l.spec, stored)
 	return changesOfJob(ctx, l.folder(), stored, l.spec)
+}
+
+// keepRules gives the job of a run that continues the zone and the dialect with which it has begun, because
+// they decide what a value means. Another version of weft may detect another dialect in the same file.
+func (e *env) keepRules(spec, stored *job.Spec) {
+	if spec.Dialect != stored.Dialect {
+		e.warn(job.Warning{Subject: "dialect", Message: fmt.Sprintf("the run has begun with the dialect %s; it keeps that and its errorLimit", stored.Dialect),
+			Hint: fmt.Sprintf("with --dialect %s it takes the errorLimit of the job file; a new --run-id starts a run as %s", stored.Dialect, spec.Dialect)})
+		spec.Setting.ErrorLimit = stored.Setting.ErrorLimit
+	}
+	spec.Setting.Zone, spec.Dialect = stored.Setting.Zone, stored.Dialect
 }
 
 // sameJob reports whether two specs move the same rows. Settings and secrets may differ.

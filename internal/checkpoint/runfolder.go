@@ -69,7 +69,13 @@ func (f Folder) ReplaceSpec(ctx context.Context, s *job.Spec) error {
 func (f Folder) PutPlan(ctx context.Context, p *job.Plan) error { return f.putNew(ctx, planName, p) }
 
 // Plan returns the run's plan; fs.ErrNotExist if there is none yet.
-func (f Folder) Plan(ctx context.Context) (*job.Plan, error) { return get[job.Plan](ctx, f, planName) }
+func (f Folder) Plan(ctx context.Context) (*job.Plan, error) {
+	p, err := get[job.Plan](ctx, f, planName)
+	if err == nil {
+		p.UseOlderRules()
+	}
+	return p, err
+}
 
 // PutCommit writes the commit plan in the journal's folder and renames it into the run
 // folder; see Journal.PutCommit. It returns fs.ErrExist if there is one.

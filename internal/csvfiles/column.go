@@ -97,7 +97,7 @@ func (c *Config) place(i int, column plugins.Column, names *header) (int, error)
 			return i, nil
 		}
 	}
-	if names == nil || c.isFlinkX || c.isDataX && c.everything() { // only Addax looks for names
+	if names == nil || !c.isOlder && (c.isFlinkX || c.isDataX && c.everything()) { // only Addax looks for names
 		return i, nil
 	}
 	places := names.places(column.Name)

@@ -39,6 +39,7 @@ type Config struct {
 	// Fallback, if not nil, replaces the empty fields of a FlinkX job.
 	Fallback *string `json:"-"`
 
+	isOlder    bool // see plugins.OlderConfig
 	trims      bool // blanks around fields do not count
 	skipsEmpty bool // an empty line is no row, even if rows have one field
 	keepsEmpty bool // an empty line is a row, even if rows have several fields
@@ -64,10 +65,13 @@ func NewConfig(rfc bool) *Config {
 
 // DefaultsOf implements plugins.DialectConfig. The readers of DataX have no text for NULL.
 func (c *Config) DefaultsOf(d plugins.Dialect) {
-	if c.isDataX && d == plugins.DialectDataX {
+	if c.isDataX && d == plugins.DialectDataX && !c.isOlder {
 		c.NullFormat = textfile.NoNull
 	}
 }
+
+// UseOlderRules implements plugins.OlderConfig.
+func (c *Config) UseOlderRules() { c.isOlder = true }
 
 // NewFlinkXConfig returns the defaults of FlinkX's ftpreader. It has no quotes, and the value of a
 // column with an index is the default for empty or missing fields.
@@ -169,6 +173,9 @@ func (c *Config) Validate() []plugins.Finding {
 func (c *Config) applyReader() []plugins.Finding {
 	var findings []plugins.Finding
 	for _, key := range slices.Sorted(maps.Keys(c.CSVReader)) {
+		if c.isOlder && key != "textQualifier" && key != "escapeMode" {
+			continue
+		}
 		switch value := fmt.Sprint(c.CSVReader[key]); key {
 		case "textQualifier":
 			c.Quote = value

@@ -20,7 +20,7 @@ type Plan struct {
 	// Columns are the reader's columns, and Target the matching columns of the writer.
 	Columns []plugins.Column `json:"columns"`
 	Target  []plugins.Column `json:"target"`
-	// ToolSessions is that of plugins.Setup.
+	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the older rules.
 	ToolSessions bool `json:"tool_sessions,omitempty"`
 	// Survey is what the writer has noted about its target; see plugins.Surveyor.
 	Survey string `json:"survey,omitempty"`
@@ -54,6 +54,24 @@ func (p *Plan) PositionBefore() string {
 		return p.StartLocation
 	}
 	return p.Position
+}
+
+// isOlder reports whether weft ff744a1 or an earlier one has made the plan of a FlinkX or DataX job.
+func (p *Plan) isOlder(d plugins.Dialect) bool {
+	return plugins.RulesOf(d, "") != "" && !p.toolSessions(d)
+}
+
+// UseOlderRules gives the columns of a stored plan the conversions with which its run has begun. Only
+// the plans of FlinkX and DataX jobs have rules.
+func (p *Plan) UseOlderRules() {
+	if p.ToolSessions {
+		return
+	}
+	for _, columns := range [][]plugins.Column{p.Columns, p.Target} {
+		for i := range columns {
+			columns[i].Rules = columns[i].Rules.Older()
+		}
+	}
 }
 
 // toolSessions returns plugins.Setup.ToolSessions. A plan without columns is still being made,

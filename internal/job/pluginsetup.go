@@ -82,11 +82,14 @@ func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, l
 		return plugins.Setup{}, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
 			Op: "time zone " + s.Setting.Zone, Err: err}
 	}
-	if err := side.decode(config, s.Dialect); err != nil {
-		return plugins.Setup{}, err
-	}
 	if plan == nil {
 		plan = &Plan{}
+	}
+	if c, ok := config.(plugins.OlderConfig); ok && plan.isOlder(s.Dialect) {
+		c.UseOlderRules()
+	}
+	if err := side.decode(config, s.Dialect); err != nil {
+		return plugins.Setup{}, err
 	}
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)

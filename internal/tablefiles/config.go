@@ -323,6 +323,7 @@ type ReaderConfig struct {
 	filter  *regexp.Regexp
 	codec   textfile.Codec
 	dialect plugins.Dialect
+	isOlder bool // see plugins.OlderConfig
 }
 
 // NewReaderConfig returns the defaults, which are those of a Hive table.
@@ -331,17 +332,20 @@ func NewReaderConfig() *ReaderConfig { return &ReaderConfig{Place: newPlace()} }
 // DefaultsOf implements plugins.DialectConfig. DataX's hdfsreader splits at commas, and has no text for NULL.
 func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
 	c.dialect = d
-	if d == plugins.DialectDataX {
+	if d == plugins.DialectDataX && !c.isOlder {
 		c.FieldDelimiter, c.NullFormat = ",", textfile.NoNull
 	}
 }
+
+// UseOlderRules implements plugins.OlderConfig.
+func (c *ReaderConfig) UseOlderRules() { c.isOlder = true }
 
 // Validate implements plugins.Config.
 func (c *ReaderConfig) Validate() []plugins.Finding {
 	if c.dialect == plugins.DialectDataX && strings.EqualFold(c.FileType, "csv") {
 		c.FileType = "text" // HdfsReader reads both with the same code
 	}
-	if c.SkipHeader {
+	if c.SkipHeader && !c.isOlder {
 		c.HeaderLines = max(c.HeaderLines, 1)
 	}
 	findings := c.validate(nil)

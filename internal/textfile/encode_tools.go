@@ -12,7 +12,7 @@ import (
 func (c *outputColumn) useToolForm() {
 	isNumber := c.v.Kind == plugins.KindFloat32 || c.v.Kind == plugins.KindFloat64 ||
 		c.v.Kind == plugins.KindDecimal && c.Rules == plugins.RulesOf(plugins.DialectFlinkX, "text")
-	if isNumber && c.Rules != "" && (c.writeMethod == rendered || c.writeMethod == copied) {
+	if isNumber && c.Rules != "" && !c.Rules.IsOlder() && (c.writeMethod == rendered || c.writeMethod == copied) {
 		c.writeMethod = asJava
 	}
 }

@@ -28,14 +28,19 @@ type Files struct {
 	Compress       string `json:"compress" weft:"alias=compressType" doc:"such as gzip; a reader finds it out by itself"`
 	MarkerSuffix   string `json:"markerSuffix" doc:"each complete file has a marker with this ending, such as .ok"`
 	MarkerFile     string `json:"markerFile" weft:"alias=markDoneFileName" doc:"a complete folder has a marker of this name"`
+
+	isOlder bool // see plugins.OlderConfig
 }
+
+// UseOlderRules implements plugins.OlderConfig.
+func (c *Files) UseOlderRules() { c.isOlder = true }
 
 func newFiles() Files { return Files{FileType: "csv", FieldDelimiter: ","} }
 
 // validate returns the markers.
 func (c *Files) validate(f *findings, dialect plugins.Dialect) filesource.Markers {
 	switch end := textfile.ParseDelimiter(c.LineDelimiter); {
-	case dialect != plugins.DialectFlinkX:
+	case dialect != plugins.DialectFlinkX || c.isOlder:
 		c.FieldDelimiter = cmp.Or(c.LineDelimiter, c.FieldDelimiter)
 	case end != "" && end != "\n" && end != "\r\n":
 		f.fail("columnDelimiter", "remove it; fieldDelimiter stands between the fields", "in ChunJun columnDelimiter ends a line, and weft takes only LF or CR LF, not %q", end)
@@ -93,7 +98,9 @@ func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
 	case plugins.DialectFlinkX:
 		c.FileType, c.Path = "text", tablefiles.Paths{"/"}
 	case plugins.DialectDataX:
-		c.NullFormat = textfile.NoNull
+		if c.NullFormat = textfile.NoNull; c.isOlder {
+			c.NullFormat = `\N`
+		}
 	}
 }
 
@@ -112,6 +119,9 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	files, delimiter := csvfiles.NewConfig(c.dialect != plugins.DialectDataX), c.FieldDelimiter
 	if c.dialect == plugins.DialectFlinkX {
 		files, delimiter = csvfiles.NewFlinkXConfig(), literalOf(&f, delimiter)
+	}
+	if c.isOlder {
+		files.UseOlderRules()
 	}
 	files.Path = locations
 	files.FileType, files.Compress, files.Encoding = c.FileType, c.Compress, c.Encoding

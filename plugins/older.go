@@ -1,0 +1,25 @@
+package plugins
+
+import "strings"
+
+// A run gives a value one meaning from its first row to its last. Some rules of FlinkX and DataX jobs
+// were corrected after weft ff744a1. A run that this release has planned ends with the older rules.
+
+const olderSuffix = "/older"
+
+// Older returns the rules as weft ff744a1 had them.
+func (r Rules) Older() Rules {
+	if r == "" || r.IsOlder() {
+		return r
+	}
+	return r + olderSuffix
+}
+
+// IsOlder reports whether the rules are a result of Older.
+func (r Rules) IsOlder() bool { return strings.HasSuffix(string(r), olderSuffix) }
+
+// OlderConfig is a Config whose settings had other defaults or effects in weft ff744a1.
+type OlderConfig interface {
+	// UseOlderRules is called before DefaultsOf, in a FlinkX or DataX run that this release has planned.
+	UseOlderRules()
+}
