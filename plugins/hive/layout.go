@@ -131,9 +131,9 @@ func (r *reader) readsTimes() bool {
 }
 
 // declared returns a column with the length that the table declares. isOfJob says that the job chose the
-// type instead; then weft's own rules convert the values.
-func (r *reader) declared(c plugins.Column) (_ plugins.Column, isOfJob bool) {
-	if slices.ContainsFunc(r.config.Column, func(given Column) bool { return given.Name == c.Name && given.Type != "" }) {
+// type instead; then weft's own rules convert the values. Older versions of weft had only these rules.
+func (r *reader) declared(l layout, c plugins.Column) (_ plugins.Column, isOfJob bool) {
+	if l.Reading.Hive == 0 || slices.ContainsFunc(r.config.Column, func(given Column) bool { return given.Name == c.Name && given.Type != "" }) {
 		return c, true
 	}
 	if full, err := hivetype.Parse(c.SourceType); err == nil {

@@ -50,7 +50,7 @@ func (r *reader) lineDecoder(l layout, columns []plugins.Column, rules *hivetype
 	casts := make([]textfile.Converter, len(columns))
 	for i, c := range columns {
 		texts[i] = plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true}
-		to, isOfJob := r.declared(c)
+		to, isOfJob := r.declared(l, c)
 		var err error
 		if casts[i], err = s.addField(texts[i], to, isOfJob, rules); err != nil {
 			return nil, nil, r.fatal(plugins.ReasonSchema, "", "%w", err)

@@ -36,7 +36,7 @@ func (r *reader) typedDecoder(l layout, columns []plugins.Column, rules *hivetyp
 	var integers []string
 	for i, c := range columns {
 		fields[i] = typedfile.Field{Column: c, In: c.Name, Index: 1 << 30} // never found by position
-		if to, isOfJob := r.declared(c); !isOfJob {
+		if to, isOfJob := r.declared(l, c); !isOfJob {
 			fields[i].Cast = func(from plugins.Column) (typedfile.Caster, error) { return hivetype.NewCast(from, to, rules) }
 		}
 		if c.Kind == plugins.KindInt64 {

@@ -3,16 +3,12 @@
 package fault
 
 import (
-	"archive/tar"
 	"bytes"
-	"compress/gzip"
 	"errors"
-	"io"
 	"net"
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
@@ -21,47 +17,6 @@ import (
 
 // format1Folder is the folder of the runs in testdata/format-1.tar.gz. It is fixed, because journals store absolute paths.
 const format1Folder = "/tmp/weft-format-1"
-
-// unpack extracts the data that weft 9dbf081 stored, and inserts the address of this test's server.
-func unpack(t *testing.T, address string) (state string) {
-	t.Helper()
-	lock, err := os.Create(format1Folder + ".lock") // tests of another checkout use the same folder
-	must(t, err)
-	t.Cleanup(func() { lock.Close() })
-	must(t, syscall.Flock(int(lock.Fd()), syscall.LOCK_EX))
-	must(t, os.RemoveAll(format1Folder)) // a test that was killed leaves it
-	must(t, os.Mkdir(format1Folder, 0o755))
-	t.Cleanup(func() { os.RemoveAll(format1Folder) })
-	archive, err := os.Open("testdata/format-1.tar.gz")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer archive.Close()
-	zip, err := gzip.NewReader(archive)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for files := tar.NewReader(zip); ; {
-		h, err := files.Next()
-		if errors.Is(err, io.EOF) {
-			return filepath.Join(format1Folder, "state")
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		name := filepath.Join(format1Folder, h.Name)
-		if h.FileInfo().IsDir() {
-			err = os.MkdirAll(name, h.FileInfo().Mode())
-		} else {
-			var data []byte
-			data, err = io.ReadAll(files)
-			err = errors.Join(err, os.WriteFile(name, bytes.ReplaceAll(data, []byte("127.0.0.1:17664"), []byte(address)), h.FileInfo().Mode()))
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-}
 
 // Runs that were killed under weft 9dbf081 are resumed, into files and into a table, and an incremental job continues after its
 // position. docs/design/formats.md says how the data was made.
@@ -88,7 +43,8 @@ func TestDataOfFormat1(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	state := unpack(t, address)
+	rig.Unpack(t, "testdata/format-1.tar.gz", format1Folder, "127.0.0.1:17664", address)
+	state := filepath.Join(format1Folder, "state")
 	for _, run := range []string{"files", "table"} {
 		got := r.Weft(t, "resume", run, "--state-dir", state, "-o", "json")
 		got.Want(t, 0, "200 rows accepted")
