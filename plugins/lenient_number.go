@@ -62,7 +62,7 @@ func wholeNumber(c *Converter, dst, src *Vector, i int, _ problem) string {
 	case len(d.significant()) == 0:
 		text = d.append(nil, 0)
 	case c.to.Rules.roundsNumbers():
-		if dialect, _ := c.to.Rules.parts(); dialect == DialectFlinkX && isFloat(src.Kind) {
+		if dialect, _ := c.to.Rules.parts(); dialect == DialectFlinkX && isFloat(src.Kind) && !c.to.Rules.IsOlder() {
 			// FlinkX sends a binary float, and the server rounds its halves to the even number.
 			d, _ = splitDecimal(strconv.AppendFloat(nil, math.RoundToEven(src.Floats[i]), 'f', 0, 64), &c.digits)
 		}

@@ -20,7 +20,7 @@ func ownText(from, to Column) func(c *Converter, dst, src *Vector, i int) proble
 		return numberText
 	case from.Bits == 1 && dialect == DialectDataX:
 		return bitToText
-	case (from.Kind == KindDate || isFractional(from.Kind)) && dialect == DialectFlinkX && system == postgresqlSystem && from.Rules != FlinkXConstant:
+	case (from.Kind == KindDate || isFractional(from.Kind)) && dialect == DialectFlinkX && system == postgresqlSystem && from.Rules != FlinkXConstant && !to.Rules.IsOlder():
 		return withOffset
 	case from.Kind == KindDatetime || from.Kind == KindTimestamp:
 		return func(c *Converter, dst, src *Vector, i int) problem {
@@ -60,7 +60,7 @@ func ownText(from, to Column) func(c *Converter, dst, src *Vector, i int) proble
 		return serverFloat(source, from)
 	case isFloat && (isField || dialect == DialectFlinkX && system == textSystem), from.Kind == KindDecimal && (isField || from.Rules == FlinkXHiveDecimal):
 		return javaNumber
-	case from.Kind == KindDecimal && dialect == DialectFlinkX && system == textSystem && mayNeedExponent(from):
+	case from.Kind == KindDecimal && dialect == DialectFlinkX && system == textSystem && mayNeedExponent(from) && !to.Rules.IsOlder():
 		return bigDecimal
 	}
 	return nil
