@@ -24,7 +24,12 @@ type TxtfileConfig struct {
 	LineEnd    string   `json:"lineDelimiter" doc:"ends each row: LF or CR LF"`
 	// HeaderOfNames asks for a header with the names of the columns.
 	HeaderOfNames bool `json:"-"`
+
+	isOlder bool // see plugins.OlderConfig
 }
+
+// UseOlderRules implements plugins.OlderConfig.
+func (c *TxtfileConfig) UseOlderRules() { c.isOlder = true }
 
 // DefaultsOf implements plugins.DialectConfig.
 func (c *TxtfileConfig) DefaultsOf(d plugins.Dialect) { c.dialect = d }
@@ -92,7 +97,7 @@ func (c *TxtfileConfig) Validate() []plugins.Finding {
 func (c *TxtfileConfig) validateLineEnd() []plugins.Finding {
 	const key = "lineDelimiter"
 	switch {
-	case c.LineEnd == "" || c.LineEnd == "\n":
+	case c.LineEnd == "" || c.LineEnd == "\n" || c.isOlder:
 	case c.dialect == plugins.DialectFlinkX:
 		return []plugins.Finding{{Severity: plugins.Warn, Key: key, Text: "lineDelimiter has no effect: FlinkX ends each row with a line feed", Hint: "remove it"}}
 	case c.LineEnd != "\r\n":

@@ -264,6 +264,9 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	c.Server.validate(&f)
 	files := &tablefiles.TxtfileConfig{WriterConfig: *tablefiles.NewWriterConfig(),
 		DateFormat: c.DateFormat, LineEnd: c.LineEnd, ByteCoding: c.ByteCoding, Header: c.Header.names, HeaderOfNames: c.Header.ofColumns}
+	if c.isOlder {
+		files.UseOlderRules()
+	}
 	files.DefaultsOf(c.dialect)
 	files.Naming = c.naming(&f, c.Files.validate(&f, c.dialect))
 	files.SingleFile = c.SingleFile
