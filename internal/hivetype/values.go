@@ -27,6 +27,8 @@ type Values struct {
 	convert *plugins.Converter
 	text    plugins.Vector
 	refused plugins.Refusals
+	// isRaw says that the text of a BINARY is its bytes.
+	isRaw bool
 }
 
 // Null is the length of NULL.
@@ -62,6 +64,14 @@ func ValuesOf(c plugins.Column) (*Values, error) {
 		return nil, err
 	}
 	return NewValues(t)
+}
+
+// ParseRawBytes makes Parse take the text of a BINARY at any depth as it is, and not as base64.
+func (v *Values) ParseRawBytes() {
+	v.isRaw = v.Type.Value.Kind == plugins.KindBytes
+	for _, part := range v.Parts {
+		part.ParseRawBytes()
+	}
 }
 
 // Reset empties v.
@@ -216,6 +226,10 @@ func (t *Type) field(name string) int {
 
 // ParseLeaf appends the value of a primitive type that has this text.
 func (v *Values) ParseLeaf(text []byte) error {
+	if v.isRaw {
+		v.Leaf.AppendBytes(text)
+		return nil
+	}
 	if v.convert == nil {
 		return ParseBinary(&v.Leaf, text)
 	}
@@ -304,7 +318,7 @@ func (a *Appender) AppendWith(dst []byte, leaf func(dst []byte, v *plugins.Vecto
 			dst = a.parts[0].AppendWith(append(dst, '['), leaf)
 			dst = append(a.parts[1].AppendWith(append(dst, ','), leaf), ']')
 		case v.Type.Nesting == Map:
-			dst = a.parts[0].appendKey(dst)
+			dst = a.parts[0].appendKey(dst, leaf)
 			dst = a.parts[1].AppendWith(append(dst, ':'), leaf)
 		case v.Type.Nesting == Array:
 			dst = a.parts[0].AppendWith(dst, leaf)
@@ -321,9 +335,9 @@ func (a *Appender) AppendWith(dst []byte, leaf func(dst []byte, v *plugins.Vecto
 }
 
 // appendKey appends the next value as a key of an object.
-func (a *Appender) appendKey(dst []byte) []byte {
+func (a *Appender) appendKey(dst []byte, leaf func([]byte, *plugins.Vector, int) []byte) []byte {
 	start := len(dst)
-	dst = a.Append(dst)
+	dst = a.AppendWith(dst, leaf)
 	if dst[start] == '"' {
 		return dst
 	}

@@ -18,8 +18,10 @@ type jsonLines struct {
 	places map[string]int
 	keys   [][]byte
 	fields [][]byte
-	// decimals rewrite the nested columns that have decimals; nil for other columns.
-	decimals []*hivetype.Appender
+	// readers and writers rewrite the nested columns that have decimals, or bytes as text; nil for other columns.
+	readers, writers []*hivetype.Appender
+	// hasBadBytes says that appendLeaf has met bytes that are no text.
+	hasBadBytes bool
 	// projections are nil for columns without a struct.
 	projections []*hivetype.Projection
 	// keepsJSON makes Split return each value as it stands in the line.
@@ -40,7 +42,7 @@ func NewJSONValues(names []string) RowFormat {
 }
 
 // NewJSON returns the format of JsonSerDe. Columns without a name are not read. With bytesAsText a
-// BINARY column is a string of its bytes, and not base64.
+// BINARY at any depth is a string of its bytes, and not base64.
 func NewJSON(columns []plugins.Column, bytesAsText bool) RowFormat {
 	f := &jsonLines{columns: columns, bytesAsText: bytesAsText, places: map[string]int{}, fields: make([][]byte, len(columns))}
 	for i, c := range columns {
@@ -48,9 +50,9 @@ func NewJSON(columns []plugins.Column, bytesAsText bool) RowFormat {
 		if name != "" {
 			f.places[name] = i
 		}
-		f.decimals, f.projections = append(f.decimals, nil), append(f.projections, hivetype.NewProjection(c))
-		if values, err := hivetype.ValuesOf(c); err == nil && strings.Contains(c.Nested, "decimal") {
-			f.decimals[i] = hivetype.NewAppender(values)
+		f.readers, f.writers, f.projections = append(f.readers, nil), append(f.writers, nil), append(f.projections, hivetype.NewProjection(c))
+		if strings.Contains(c.Nested, "decimal") || bytesAsText && strings.Contains(c.Nested, "binary") {
+			f.readers[i], f.writers[i] = newRewriter(c, bytesAsText), newRewriter(c, false)
 		}
 		key := []byte{','}
 		if i == 0 {
@@ -59,6 +61,18 @@ func NewJSON(columns []plugins.Column, bytesAsText bool) RowFormat {
 		f.keys = append(f.keys, append(hivetype.AppendString(key, name), ':'))
 	}
 	return f
+}
+
+// newRewriter returns nil for a column whose type is unknown.
+func newRewriter(c plugins.Column, parsesRawBytes bool) *hivetype.Appender {
+	values, err := hivetype.ValuesOf(c)
+	if err != nil {
+		return nil
+	}
+	if parsesRawBytes {
+		values.ParseRawBytes()
+	}
+	return hivetype.NewAppender(values)
 }
 
 // Split implements RowFormat. Keys that are not columns are ignored, and missing ones are NULL.
@@ -88,8 +102,8 @@ func (f *jsonLines) Split(line []byte) ([][]byte, *plugins.RowError) {
 			f.fields[i] = value
 		case f.bytesAsText && f.columns[i].Kind == plugins.KindBytes:
 			f.fields[i] = base64.StdEncoding.AppendEncode([]byte{}, hivetype.Unquote(value))
-		case f.decimals[i] != nil && f.decimals[i].Load(value) == nil:
-			f.fields[i] = f.decimals[i].Append(nil)
+		case f.readers[i] != nil && f.readers[i].Load(value) == nil:
+			f.fields[i] = f.readers[i].Append(nil)
 		default:
 			f.fields[i] = hivetype.Unquote(value)
 		}
@@ -100,15 +114,13 @@ func (f *jsonLines) Split(line []byte) ([][]byte, *plugins.RowError) {
 func (f *jsonLines) forbidden() string { return "" }
 
 func (f *jsonLines) appendField(dst []byte, column int, v *plugins.Vector, i int) ([]byte, *plugins.RowError) {
-	dst = append(dst, f.keys[column]...)
-	switch {
-	case f.decimals[column] != nil && !v.IsNull(i) && f.decimals[column].Load(v.Bytes(i)) == nil:
-		dst = f.decimals[column].AppendWith(dst, appendExactly)
-	case !f.bytesAsText || v.Kind != plugins.KindBytes || v.IsNull(i):
-		dst = appendExactly(dst, v, i)
-	case plugins.ValidUTF8(v.Bytes(i)):
-		dst = hivetype.AppendString(dst, v.Bytes(i))
-	default:
+	dst, f.hasBadBytes = append(dst, f.keys[column]...), false
+	if w := f.writers[column]; w != nil && !v.IsNull(i) && w.Load(v.Bytes(i)) == nil {
+		dst = w.AppendWith(dst, f.appendLeaf)
+	} else {
+		dst = f.appendLeaf(dst, v, i)
+	}
+	if f.hasBadBytes {
 		return dst, &plugins.RowError{Code: plugins.RowEncoding, Cause: "the table stores bytes as text, and these are not valid UTF-8"}
 	}
 	if column == len(f.columns)-1 {
@@ -117,10 +129,15 @@ func (f *jsonLines) appendField(dst []byte, column int, v *plugins.Vector, i int
 	return dst, nil
 }
 
-// appendExactly writes a long decimal as a string. Hive 4 reads numbers with a point as doubles.
-func appendExactly(dst []byte, v *plugins.Vector, i int) []byte {
+// appendLeaf writes a long decimal as a string, because Hive 4 reads numbers with a point as doubles.
+func (f *jsonLines) appendLeaf(dst []byte, v *plugins.Vector, i int) []byte {
 	const exactDigits = 15
-	if v.Kind == plugins.KindDecimal && len(bytes.Trim(v.Bytes(i), "-0.")) > exactDigits {
+	switch {
+	case v.IsNull(i):
+	case v.Kind == plugins.KindDecimal && len(bytes.Trim(v.Bytes(i), "-0.")) > exactDigits:
+		return hivetype.AppendString(dst, v.Bytes(i))
+	case v.Kind == plugins.KindBytes && f.bytesAsText:
+		f.hasBadBytes = f.hasBadBytes || !plugins.ValidUTF8(v.Bytes(i))
 		return hivetype.AppendString(dst, v.Bytes(i))
 	}
 	return hivetype.AppendJSON(dst, v, i)

@@ -67,6 +67,21 @@ func TestSplit(t *testing.T) {
 	}
 }
 
+func TestNestedBytesAsText(t *testing.T) {
+	format := NewJSON([]plugins.Column{{Name: "a", Kind: plugins.KindJSON, Nested: "array<binary>"}}, true)
+	var v plugins.Vector
+	v.Reset(plugins.KindJSON)
+	v.AppendString(`["/w=="]`)
+	v.AppendString(`["YWJjZA==",null]`)
+	if line, refusal := format.appendField(nil, 0, &v, 0); refusal == nil {
+		t.Errorf("bytes that are no text became %q", line)
+	}
+	line, refusal := format.appendField(nil, 0, &v, 1)
+	if string(line) != `{"a":["abcd",null]}` || refusal != nil || split(format, line) != `<["YWJjZA==",null]>` {
+		t.Errorf("the line is %s (%v), and is read as %s", line, refusal, split(format, line))
+	}
+}
+
 func TestLevelsNeedDifferentDelimiters(t *testing.T) {
 	if _, err := NewNested(columns, textfile.Format{Delimiter: ","}, ',', ':'); err == nil {
 		t.Error("fields and collections may have the same delimiter")

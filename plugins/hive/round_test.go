@@ -152,7 +152,7 @@ func TestWeftReadsFilesOfHive(t *testing.T) {
 // Tables that Hive has created with other SerDes and with nested types: each side reads what the other one writes.
 func TestRowFormats(t *testing.T) {
 	inHive3(t, func(t *testing.T, w *world) {
-		const columns = "(id int, name string, raw binary, tags array<string>, sizes map<string,int>, place struct<x:int,y:string>) "
+		const columns = "(id int, name string, raw binary, blobs array<binary>, tags array<string>, sizes map<string,int>, place struct<x:int,y:string>) "
 		formats := map[string]string{"as_orc": "STORED AS ORC", "as_parquet": "STORED AS PARQUET", "as_avro": "STORED AS AVRO",
 			"as_text": "ROW FORMAT DELIMITED FIELDS TERMINATED BY '59' COLLECTION ITEMS TERMINATED BY '#' MAP KEYS TERMINATED BY '=' NULL DEFINED AS 'nil'",
 			"as_json": "ROW FORMAT SERDE 'org.apache.hadoop.hive.serde2.JsonSerDe'"}
@@ -162,16 +162,16 @@ func TestRowFormats(t *testing.T) {
 		insert := "FROM seed INSERT INTO as_csv SELECT *"
 		for name, clause := range formats {
 			statements = append(statements, "CREATE TABLE "+name+columns+clause)
-			insert += " INSERT INTO " + name + " SELECT id, name, binary('abcd'), array('p', 'q'), map('k', 2), named_struct('x', 3, 'y', string(NULL))"
+			insert += " INSERT INTO " + name + " SELECT id, name, binary('abcd'), array(binary('xyz')), array('p', 'q'), map('k', 2), named_struct('x', 3, 'y', string(NULL))"
 		}
 		w.query(append(statements, insert)...)
 		const nested = `|["p","q"]|{"k":2}|{"x":3,"y":null}`
 		for name := range formats {
 			t.Log(name)
-			w.want(w.read(name, nil), `1|a, "b"|YWJjZA==`+nested)
+			w.want(w.read(name, nil), `1|a, "b"|YWJjZA==|["eHl6"]`+nested)
 			if name != "as_avro" {
 				w.move(w.side("as_avro", nil), w.side(name, params{"writeMode": "overwrite"}))
-				w.want(w.query("SELECT * FROM "+name), `1|a, "b"|abcd`+nested)
+				w.want(w.query("SELECT * FROM "+name), `1|a, "b"|abcd|[xyz]`+nested)
 			}
 		}
 		w.move(w.side("as_csv", nil), w.side("as_csv", nil))
