@@ -37,6 +37,9 @@ type Rules struct {
 	ShortBooleans bool
 	// RawBytes says that the text of a BINARY is not base64.
 	RawBytes bool
+	// IsRecoded says that texts were decoded from another character set. They have one or three bytes 0xff for
+	// each broken character.
+	IsRecoded bool
 	// InvalidAsNull and TruncateNanos are the settings of the job.
 	InvalidAsNull, TruncateNanos bool
 }

@@ -87,6 +87,9 @@ func (l *leaf) parses(s Storage) bool {
 // append appends a value to dst. A text that only means NULL becomes NULL. Any other for which Hive shows NULL
 // is refused, unless the job wants NULL.
 func (l *leaf) append(dst *plugins.Vector, text []byte, n *note) error {
+	if l.rules.IsRecoded && bytes.IndexByte(text, 0xff) >= 0 {
+		text, n.change = replaceInvalid(bytes.ReplaceAll(text, []byte("\xff\xff\xff"), []byte("\ufffd"))), replacedBytes
+	}
 	if l.nanos = 0; l.convert(l, dst, text, n) {
 		return nil
 	}

@@ -59,6 +59,7 @@ func (r *reader) lineDecoder(l layout, columns []plugins.Column, rules *hivetype
 	if err := s.setFormat(); err != nil {
 		return nil, nil, r.fatal(plugins.ReasonConfig, "", "%w; %s", err, readDetour(&metastore.Table{Database: r.database, Name: r.name}))
 	}
+	rules.IsRecoded = !s.charset.IsUTF8()
 	d, err := textfile.NewBatchDecoder(s, texts, columns, r.setup.Zone)
 	if err != nil {
 		return nil, nil, err

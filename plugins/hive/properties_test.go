@@ -95,9 +95,10 @@ func TestTablesAsHiveShowsThem(t *testing.T) {
 			lines("loose", "m decimal(10,2), n int, d date, v varchar(2)", commas, "0.30000000000000004,1.0,2024-01-02 03:04:05,abc\nnull,null,null,a\n"),
 			lines("formats", "t timestamp", lazy+"WITH SERDEPROPERTIES ('timestamp.formats'='yyyy/MM/dd HH:mm:ss,millis')", "2024/01/02 03:04:05\n1704164645123\n"),
 			lines("backslash", "a string, b int", `ROW FORMAT DELIMITED FIELDS TERMINATED BY '\\'`, "a\\1\n"),
+			lines("broken", "s string, b binary", lazy+"WITH SERDEPROPERTIES ('serialization.encoding'='GBK')", "a\xe9 b\x01a\xe9 b!\nc\xe9\n"),
 			lines("zoned", "t "+localZoneType, "", "2024-01-02 03:04:05.0 Asia/Shanghai\n"),
 			lines("latin", "a string", "ROW FORMAT SERDE 'org.apache.hadoop.hive.serde2.OpenCSVSerde' WITH SERDEPROPERTIES ('serialization.encoding'='ISO-8859-1')", "caf\xe9\n"))
-		for _, table := range []string{"grown", "replaced", "later", "loose", "formats", "backslash", "zoned", "latin"} {
+		for _, table := range []string{"grown", "replaced", "later", "loose", "formats", "backslash", "broken", "zoned", "latin"} {
 			if outcome, details := w.judge(table, ReaderConfig{}); outcome != equal {
 				t.Errorf("%s: %s: %s", table, outcome, details)
 			}
