@@ -162,7 +162,11 @@ func (n *nestedText) next(t *hivetype.Type, ends string) string {
 		return "null"
 	}
 	if t.Nesting == hivetype.Primitive {
-		return comparableLeaf(t, n.token(ends), n.isOfHive)
+		value := comparableLeaf(t, n.token(ends), n.isOfHive)
+		if data, err := strconv.Unquote(value); err == nil && t.Value.Kind == plugins.KindBytes { // HiveServer2 decodes them as UTF-8
+			value = strconv.Quote(strings.ToValidUTF8(strings.ReplaceAll(data, "\ufffd", "\xff"), "\ufffd"))
+		}
+		return value
 	}
 	if !n.cut("[") && !n.cut("{") {
 		return "not nested: " + n.token(ends)

@@ -282,7 +282,11 @@ func (r *randomTable) expression(t *hivetype.Type, isNested bool) string {
 		if r.oneIn(7) {
 			return "CAST(NULL AS " + t.String() + ")"
 		}
-		return "CAST(" + quoteText(r.leaf(t, isNested)) + " AS " + t.String() + ")"
+		value := r.leaf(t, isNested)
+		if r.kind == parquet && value == "2147483647" { // Hive rounds an INT to a FLOAT when its column has become a DOUBLE
+			value = "2147483520"
+		}
+		return "CAST(" + quoteText(value) + " AS " + t.String() + ")"
 	case hivetype.Array:
 		for range 1 + r.IntN(2) {
 			parts = append(parts, r.expression(t.Parts[0], true))
