@@ -21,6 +21,8 @@ type Change struct {
 	// Kept are the old files that stay. Added are the new ones, with Rows rows.
 	Kept, Added Content
 	Rows        int64
+	// KeptFolders are the names of the subfolders that stay.
+	KeptFolders []string
 	// Replaces says that old files leave the partition.
 	Replaces bool
 	// Version is the new location in a versioned Table.
@@ -82,6 +84,9 @@ func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool
 			return s, filesource.Fatal(plugins.ReasonExists, "write to "+p.Location, `set writeMode to "append" or "overwrite"`,
 				fmt.Errorf("it holds %s, and writeMode is nonConflict", e.Name))
 		default:
+			if e.Dir {
+				s.KeptFolders = append(s.KeptFolders, e.Name)
+			}
 			if err := t.walk(ctx, s.dir, e, func(f fsys.Info) { s.Kept.add(f.Size) }); err != nil {
 				return s, err
 			}

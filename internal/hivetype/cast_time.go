@@ -87,7 +87,7 @@ func (l *leaf) parseTime(text []byte, n *note) (time.Time, bool) {
 		return time.Time{}, false
 	}
 	if isText && l.to.Kind != plugins.KindDate {
-		if t, matches, ok := parseWithFormats(l.rules.TimeFormats, text, l.rules.IsHive3); matches {
+		if t, decide, ok := parseWithFormats(l.rules.TimeFormats, text, l.rules.IsHive3); decide {
 			return t, ok
 		}
 	}

@@ -69,51 +69,59 @@ func parseTimeFormat(pattern string) (*TimeFormat, error) {
 	return f, nil
 }
 
-// parseWithFormats returns the time of the first format that matches. Hive 4 tries them in no fixed order, so ok
-// is false there if two of them disagree.
-func parseWithFormats(formats []*TimeFormat, text []byte, isHive3 bool) (t time.Time, matches, ok bool) {
-	for _, f := range formats {
-		got, fits := f.parse(text, isHive3)
-		switch {
-		case !fits:
-		case isHive3:
-			return got, true, true
-		case matches && !got.Equal(t):
+// parseWithFormats returns the time that the formats give a text. If they do not decide, Hive reads the text as
+// usual. If they decide and ok is false, Hive shows NULL.
+func parseWithFormats(formats []*TimeFormat, text []byte, isHive3 bool) (t time.Time, decide, ok bool) {
+	if isHive3 {
+		// The format that reads most of the text decides. A single format also checks the fields before a mismatch.
+		best := match{rest: len(text) + 1, isValid: true}
+		for _, f := range formats {
+			if m := f.parse(text, true); len(formats) == 1 || m.hasAllParts && m.rest < best.rest {
+				best = m
+			}
+		}
+		return best.time, best.fits() || !best.isValid, best.fits()
+	}
+	for _, f := range formats { // Hive 4 tries them in no fixed order, so they must agree
+		switch m := f.parse(text, false); {
+		case !m.fits():
+		case decide && !m.time.Equal(t):
 			return t, true, false
 		default:
-			t, matches = got, true
+			t, decide = m.time, true
 		}
 	}
-	return t, matches, matches
+	return t, decide, decide
 }
 
-// Misreads says that Hive would take the usual text of a time for another time.
-func (f *TimeFormat) Misreads(isHive3 bool) bool {
-	for _, fraction := range []string{"", ".123", ".123456"} {
-		text := "2024-01-02 03:04:05" + fraction
-		want, _ := time.Parse(time.DateTime, text)
-		if got, fits := f.parse([]byte(text), isHive3); fits && !got.Equal(want) {
-			return true
-		}
-	}
-	return false
+// match is how far a format agrees with a text.
+type match struct {
+	// time is in UTC, and cut to milliseconds.
+	time        time.Time
+	hasAllParts bool
+	// rest counts the bytes behind the last part.
+	rest int
+	// isValid says that the fields that were read are in their ranges.
+	isValid bool
 }
 
-// parse returns the time in UTC, cut to milliseconds. Hive 3 also takes fewer digits than the pattern has.
-func (f *TimeFormat) parse(text []byte, isHive3 bool) (time.Time, bool) {
+func (m match) fits() bool { return m.hasAllParts && m.rest == 0 && m.isValid }
+
+// parse reads a text up to the first mismatch. Hive 3 also takes fewer digits than the pattern has.
+func (f *TimeFormat) parse(text []byte, isHive3 bool) match {
 	if f.isMillis {
 		var d number
 		if !d.parse(text, !isHive3) || d.point > 18 {
-			return time.Time{}, false
+			return match{isValid: true}
 		}
 		d.shorten(0, false)
 		millis, _ := strconv.ParseInt(string(d.append(nil, 0)), 10, 64) // 18 digits fit
-		return time.UnixMilli(millis).UTC(), true
+		return match{time: time.UnixMilli(millis).UTC(), hasAllParts: true, isValid: true}
 	}
 	c, t, offset := cursor{rest: text}, civil{year: 1970, month: 1, day: 1}, 0
 	fields := map[byte]*int{'y': &t.year, 'u': &t.year, 'M': &t.month, 'd': &t.day, 'H': &t.hour, 'm': &t.minute, 's': &t.second}
 	for _, p := range f.parts {
-		least := p.width
+		least, before := p.width, t
 		if isHive3 {
 			least = 1
 		}
@@ -133,12 +141,20 @@ func (f *TimeFormat) parse(text []byte, isHive3 bool) (time.Time, bool) {
 		default:
 			*fields[p.letter] = c.number(0, least, max(p.width, 2))
 		}
+		if c.isBroken {
+			return match{isValid: before.isValid()}
+		}
 	}
-	if !isHive3 && t.month >= 1 && t.month <= 12 && t.day <= 31 {
-		t.day = min(t.day, plugins.DaysIn(t.year, t.month))
+	if !isHive3 { // it takes 31 February for the end of the month, and 24:00 for the end of the day
+		if t.month >= 1 && t.month <= 12 && t.day <= 31 {
+			t.day = min(t.day, plugins.DaysIn(t.year, t.month))
+		}
+		if t.hour == 24 && t.minute|t.second|t.nanos == 0 && f.parts[0].letter != 'I' {
+			t.hour, offset = 0, offset-24*60
+		}
 	}
 	t.nanos -= t.nanos % 1e6
-	return t.time().Add(time.Duration(-offset) * time.Minute), !c.isBroken && len(c.rest) == 0 && t.isValid()
+	return match{time: t.time().Add(time.Duration(-offset) * time.Minute), hasAllParts: true, rest: len(c.rest), isValid: t.isValid()}
 }
 
 // name reads one of some names of equal size, and returns its place.

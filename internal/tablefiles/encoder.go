@@ -81,6 +81,9 @@ func (e *encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 	if !e.format.config.form.plain {
 		hivetype.CheckYears(e.target, b, refused)
 	}
+	if times := e.format.config.Times; times != nil {
+		times.Check(e.target, b, refused)
+	}
 	e.format.config.charset.Refuse(b, e.target, refused)
 	e.lineEncoder.Begin(e.empty.restore(b), refused)
 }

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/serde"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
@@ -20,6 +21,8 @@ type RowSettings struct {
 	MapKeyDelimiter     string `json:"mapKeyDelimiter" doc:"between a key of a map and its value; \\003 if empty"`
 	// OnlyFinite is set by writers whose JSON rows cannot have NaN or infinity.
 	OnlyFinite bool `json:"-"`
+	// Times is set by writers whose table has the property timestamp.formats.
+	Times *hivetype.TimeScreen `json:"-"`
 }
 
 const (

@@ -78,7 +78,11 @@ func (w *writer) foretell(ctx context.Context) (filetarget.Change, error) {
 			return filetarget.Change{}, err
 		}
 	}
-	return w.folder.Preview(ctx, filetarget.Partition{Name: name, Location: w.locationOf(name, stored), IsLoaded: true})
+	change, err := w.folder.Preview(ctx, filetarget.Partition{Name: name, Location: w.locationOf(name, stored), IsLoaded: true})
+	if err != nil {
+		return change, err
+	}
+	return change, w.checkKeptFolders(change)
 }
 
 // locationOf returns the folder of a partition, which may be a new one.
@@ -100,10 +104,14 @@ func (w *writer) loadable(ctx context.Context, loaded map[string]bool, withOther
 			return err
 		}
 		for name, p := range stored {
-			if loaded[name] {
-				if err := w.checkAppend(t, name, p); err != nil {
-					return err
-				}
+			if !loaded[name] {
+				continue
+			}
+			if isPattern(p.Storage.Location) {
+				return w.fatal(plugins.ReasonConfig, patternHint, "partition %s: %s", name, patternProblem(p.Storage.Location))
+			}
+			if err := w.checkAppend(t, name, p); err != nil {
+				return err
 			}
 		}
 		return nil
@@ -122,7 +130,7 @@ func (w *writer) checkAppend(t *metastore.Table, name string, p *metastore.Parti
 	case w.planned.Buckets.Count > 0 && bucketingOf(t, p.Storage) != w.planned.Buckets:
 		difference = "other buckets"
 	case p.Storage.IsSkewed:
-		difference = "other folders"
+		return w.fatal(plugins.ReasonSchema, "", "partition %s keeps skewed values in their own folders; %s", name, loadDetour(t))
 	default:
 		return nil
 	}
@@ -184,6 +192,9 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 	}
 	plan, err := w.folder.PlanPartitions(ctx, units, partitions)
 	if err != nil {
+		return nil, err
+	}
+	if err := w.checkKeptFolders(plan.Changes...); err != nil {
 		return nil, err
 	}
 	var uncount, register []plugins.Op

@@ -40,6 +40,8 @@ type definition struct {
 	IsJulian bool `json:"julian,omitempty"`
 	// OnlyFinite says that Hive cannot read NaN and infinity.
 	OnlyFinite bool `json:"onlyFinite,omitempty"`
+	// TimeFormats is the property timestamp.formats, if Hive 3 reads the times with it.
+	TimeFormats string `json:"timeFormats,omitempty"`
 	// Properties are those that a new table gets beside the job's.
 	Properties map[string]string `json:"properties,omitempty"`
 
@@ -83,6 +85,9 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 	d.Location, d.Columns, d.Keys = filetarget.TableFolder(t.Storage.Location), t.Storage.Columns, t.PartitionKeys
 	d.Buckets, d.serde = bucketingOf(t, t.Storage), t.Storage.Serializer
 	d.OnlyFinite = d.Format.Rows == jsonRows && !d.isHive4
+	if d.Format.parsesTexts() && !d.isHive4 && hasType(d.Columns, plugins.KindDatetime) {
+		d.TimeFormats = tableProperties(t)[timestampFormats]
+	}
 	switch d.Format.FileType {
 	case orc:
 		d.Compress, d.BloomFilters = t.Parameters["orc.compress"], t.Parameters["orc.bloom.filter.columns"]
@@ -121,6 +126,8 @@ func (w *writer) writableFormat(t *metastore.Table) (format, error) {
 		why = bucketErr.Error()
 	case t.Storage.IsSkewed:
 		why = "it keeps skewed values in their own folders"
+	case isPattern(t.Storage.Location):
+		return f, w.fatal(plugins.ReasonConfig, patternHint, "%s", patternProblem(t.Storage.Location))
 	case f.FileType == avro || f.FileType == sequence:
 		why = "weft does not write " + f.FileType + " files"
 	case !suitsHive(f.Encoding):

@@ -104,7 +104,7 @@ func (f format) parsesTexts() bool { return !f.isTyped() && f.Rows != csvRows }
 func (w *warehouse) refuseWriting(t *metastore.Table, f format) error {
 	p := propertiesOf(t, t.Storage)
 	formats, err := hivetype.ParseTimeFormats(p[timestampFormats])
-	misreads := err != nil || slices.ContainsFunc(formats, func(f *hivetype.TimeFormat) bool { return f.Misreads(!t.IsOfHive4()) })
+	misreads := err != nil || hivetype.MisreadsTimes(formats, !t.IsOfHive4())
 	if !f.parsesTexts() || !misreads || !hasType(t.Storage.Columns, plugins.KindDatetime) {
 		return nil
 	}

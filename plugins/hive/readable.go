@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"time"
 	"unicode"
 
+	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
@@ -126,6 +128,10 @@ func (w *writer) readerFindings() (found []plugins.Finding) {
 			}
 			say(plugins.Warn, "column", hint, "Hive cannot read column %q of %s, although other engines may: %s", c.Name, w.fullName(), why)
 		}
+	}
+	if folder := path.Base(d.Location + "/" + d.staticName()); filesource.Hidden(folder) && d.Format.FileType != orc {
+		say(plugins.Warn, "table", "give the table's folder or its last partition key another name",
+			"Hive cannot read the folder %s of %s, although other engines may: Hadoop hides names that begin with _ or a dot", folder, w.fullName())
 	}
 	beyond := w.beyondHive3(d)
 	for _, key := range slices.Sorted(maps.Keys(beyond)) {

@@ -140,9 +140,14 @@ func (r *reader) list(ctx context.Context) (*listing, error) {
 				p.files, p.isMissing = &filesource.FileList{}, true
 				return nil
 			}
-			search := filesource.Search{Source: &source, Paths: []string{p.location}, Rule: filesource.HadoopPaths{}, Codec: l.layouts[p.layout].Format.codecOf}
-			p.files, err = search.Files(ctx)
-			return err
+			var subfolders []string
+			all := filesource.HadoopPaths{Enters: func(name string) bool { subfolders = append(subfolders, name); return true }}
+			f := l.layouts[p.layout].Format
+			search := filesource.Search{Source: &source, Paths: []string{p.location}, Rule: all, Codec: f.codecOf}
+			if p.files, err = search.Files(ctx); err != nil {
+				return err
+			}
+			return r.refuseACIDFolders(f, p.location, subfolders)
 		})
 	}
 	return l, group.Wait()
@@ -193,11 +198,15 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *m
 			return r.fatal(plugins.ReasonChanged, "start the job again", "partitions were dropped while the run was planned")
 		}
 		for _, name := range slices.Sorted(maps.Keys(partitions)) {
+			location := partitions[name].Storage.Location
+			if isPattern(location) {
+				return r.fatal(plugins.ReasonConfig, "", "%s; %s", patternProblem(location), readDetour(t.Table))
+			}
 			own, err := r.layoutOf(t, name, partitions[name], client.Site())
 			if err != nil {
 				return err
 			}
-			l.partitions = append(l.partitions, &listedPartition{name: name, location: partitions[name].Storage.Location, layout: intern(&l.layouts, own)})
+			l.partitions = append(l.partitions, &listedPartition{name: name, location: location, layout: intern(&l.layouts, own)})
 		}
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/filetarget"
+	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/internal/tablefiles"
 	"github.com/weft-hadoop/weft/internal/textfile"
@@ -108,6 +109,9 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 	}
 	if err := w.valid(c); err != nil {
 		return nil, err
+	}
+	if formats, _ := hivetype.ParseTimeFormats(d.TimeFormats); formats != nil { // refuseWriting has checked them
+		c.Times = &hivetype.TimeScreen{Formats: formats, Keys: namesOf(d.Keys)}
 	}
 	if d.Format.HeaderLines > 0 {
 		c.BeginWithNames()
