@@ -39,10 +39,11 @@ type Config struct {
 	// Fallback, if not nil, replaces the empty fields of a FlinkX job.
 	Fallback *string `json:"-"`
 
-	isOlder    bool // see plugins.OlderConfig
-	trims      bool // blanks around fields do not count
-	skipsEmpty bool // an empty line is no row, even if rows have one field
-	keepsEmpty bool // an empty line is a row, even if rows have several fields
+	isOlder     bool // see plugins.OlderConfig
+	trims       bool // blanks around fields do not count
+	skipsEmpty  bool // an empty line is no row, even if rows have one field
+	javaEscapes bool // see textfile.Format
+	keepsEmpty  bool // an empty line is a row, even if rows have several fields
 
 	isFlinkX bool     // Path, Header and values of columns mean what they do in FlinkX's ftpreader
 	local    []string // entries of Path that are on this machine, as the job has them
@@ -95,7 +96,7 @@ func (c *Config) format() textfile.Format {
 	if escape := textfile.ParseDelimiter(c.Escape); escape != "" {
 		f.Backslash = escape[0]
 	}
-	f.Loose = c.trims
+	f.Loose, f.JavaEscapes = c.trims, c.javaEscapes
 	return f
 }
 
@@ -181,7 +182,7 @@ func (c *Config) applyReader() []plugins.Finding {
 			c.Quote = value
 		case "escapeMode":
 			if value == "2" { // CsvReader.ESCAPE_MODE_BACKSLASH
-				c.Escape = `\\`
+				c.Escape, c.javaEscapes = `\\`, c.isDataX && !c.isOlder
 			}
 		case "delimiter":
 			c.FieldDelimiter = value

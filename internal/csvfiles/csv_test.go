@@ -255,6 +255,15 @@ func TestQuotesOfDataX(t *testing.T) {
 			t.Errorf("%s: %s %v", settings, diff, err)
 		}
 	}
+	escapes := NewConfig(false)
+	escapes.Path, escapes.CSVReader = []string{write(t, map[string]string{"a.txt": `C:\new,"a\"b"` + "\n"})}, map[string]any{"escapeMode": 2}
+	if found := escapes.Validate(); len(found) > 0 {
+		t.Fatal(found)
+	}
+	got, err := read(t, NewReader(escapes, plugins.Setup{}, onDisk))
+	if diff := cmp.Diff(result{Rows: []string{`C:\new|a"b`}}, got); diff != "" || err != nil {
+		t.Errorf("escapeMode 2: %s %v", diff, err)
+	}
 	c := NewConfig(false)
 	c.Path, c.CSVReader = []string{"/x"}, map[string]any{"comment": "#"}
 	if found := c.Validate(); len(found) != 1 || found[0].Severity != plugins.Warn || found[0].Key != "csvReaderConfig.comment" {
