@@ -41,6 +41,8 @@ type Place struct {
 	typed *fileformat.TypedFormat
 	// isUnknown says that FileType is wrong.
 	isUnknown bool
+	// isCSV is the fileType csv of DataX's hdfsreader: text whose quoted fields may have line ends.
+	isCSV bool
 }
 
 func newPlace() Place {
@@ -82,7 +84,7 @@ func (p *Place) validate(findings []plugins.Finding) []plugins.Finding {
 	}
 	var hint string
 	var err error
-	if p.typed, hint, err = typedfile.Find(p.FileType); err != nil && !p.isSequence() {
+	if p.typed, hint, err = typedfile.Find(p.FileType); err != nil && !p.isSequence() && !p.isCSV {
 		if strings.EqualFold(p.FileType, "csv") {
 			hint = "text takes fields without quotes; the csv plugin reads quoted ones, on HDFS too"
 		}
@@ -342,8 +344,9 @@ func (c *ReaderConfig) UseOlderRules() { c.isOlder = true }
 
 // Validate implements plugins.Config.
 func (c *ReaderConfig) Validate() []plugins.Finding {
-	if c.dialect == plugins.DialectDataX && strings.EqualFold(c.FileType, "csv") {
-		c.FileType = "text" // HdfsReader reads both with the same code
+	c.isCSV = c.dialect == plugins.DialectDataX && strings.EqualFold(c.FileType, "csv")
+	if c.isCSV && c.isOlder {
+		c.FileType, c.isCSV = "text", false
 	}
 	if c.SkipHeader && !c.isOlder {
 		c.HeaderLines = max(c.HeaderLines, 1)

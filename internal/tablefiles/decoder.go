@@ -93,6 +93,9 @@ func (l *layout) format() textfile.Format {
 		if l.hasQuotes {
 			f.LineQuote = '"'
 		}
+		if l.hasQuotes && l.place.isCSV && f.Escape == 0 && l.place.RowFormat == "" {
+			f.Quote = '"'
+		}
 	}
 	return f
 }

@@ -200,6 +200,21 @@ func TestDataXQuotes(t *testing.T) {
 	}
 }
 
+// With fileType csv a quoted field may have line ends, as in DataX. A row with broken quotes stays a line.
+func TestDataXQuotedLineEnds(t *testing.T) {
+	w := newWorld(t)
+	w.put("/t/in/f", "id,a,b\n1,\"a\nb\",x\n2,\"c,d\",y\n3,\"a\" b,c\n4,\"5 inch,x\n5,e,z\n")
+	r := w.reader("/t/in", func(c *ReaderConfig) {
+		c.DefaultsOf(plugins.DialectDataX)
+		c.FileType, c.SkipHeader = "CSV", true
+	})
+	r.setup.Dialect, r.minPiece = plugins.DialectDataX, 4
+	want := []string{"1/a\nb/x", "2/c,d/y", `3/"a" b/c`, `4/"5 inch/x`, "5/e/z"}
+	if diff := cmp.Diff(want, w.readAll(r, 4)); diff != "" {
+		t.Errorf("rows (-want +got):\n%s", diff)
+	}
+}
+
 // Only the NULL marker is NULL: an empty field is an empty text, quoted, blank or not.
 func TestDataXEmptyFields(t *testing.T) {
 	w := newWorld(t)
