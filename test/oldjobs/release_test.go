@@ -138,6 +138,7 @@ func TestRunsOfTheRelease(t *testing.T) {
 				j := &job{servers, t, s.dialect}
 				rig.Unpack(t, archive, storedFolder, "MYSQL-ADDRESS", j.mysql.address(), "POSTGRES-ADDRESS", j.postgres.address())
 				args, into, read := s.prepare(j, rig.Params{})
+				must(t, j.postgres.execute("SELECT pg_switch_wal()")) // a new server is behind the place in the log that the plan has
 				if command == "resume" {
 					args = []string{"resume", "stored", "--state-dir", storedState}
 				}
