@@ -220,5 +220,5 @@ func (e *env) builtIns() []plugins.Plugin {
 	if isTerminal(out) {
 		out = controlEscaper{w: out, tabs: true}
 	}
-	return all.List(all.Needs{Files: files.Opener, Metastore: files.Metastore, HBase: files.HBase, Printed: out})
+	return all.List(all.Needs{Files: files.Opener, Metastore: files.Metastore, HiveServer: files.HiveServer, HBase: files.HBase, Printed: out})
 }

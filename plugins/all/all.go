@@ -31,6 +31,8 @@ type Needs struct {
 	HBase hbaseclient.Find
 	// Metastore connects to the Hive metastore of a job.
 	Metastore hive.Connect
+	// HiveServer opens a session of the HiveServer2 of a job.
+	HiveServer hive.OpenSession
 	// Printed gets the rows that the writer "stream" prints.
 	Printed io.Writer
 }
@@ -41,7 +43,7 @@ func List(n Needs) []plugins.Plugin {
 	hdfs.Txtfile(&txtfile, n.Files)
 	return slices.Concat(
 		[]plugins.Plugin{csv.Plugin(n.Files), txtfile},
-		[]plugins.Plugin{hdfs.New(n.Files), hive.Plugin(n.Files, n.Metastore)},
+		[]plugins.Plugin{hdfs.New(n.Files), hive.Plugin(n.Files, n.Metastore, n.HiveServer)},
 		[]plugins.Plugin{mysql.Plugin(), oracle.Plugin(), postgresql.Plugin(), sqlite.Plugin(), sqlserver.Plugin()},
 		ftp.Plugins(n.Files),
 		[]plugins.Plugin{hbase.Plugin(n.HBase)},

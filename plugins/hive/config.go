@@ -23,6 +23,9 @@ type Address struct {
 	Metastore    string         `json:"metastore" doc:"thrift://host:9083, several with commas; hive.metastore.uris of the site if empty"`
 	DefaultFS    string         `json:"defaultFS" doc:"the HDFS of the table, if it is not the site's: with Kerberos the run needs its token"`
 	HadoopConfig map[string]any `json:"hadoopConfig" doc:"Hadoop and Hive settings laid over those of the site"`
+	JDBCURL      string         `json:"jdbcUrl" doc:"jdbc:hive2://host:10000: HiveServer2, for what files cannot do; that of the site if empty"`
+	Username     string         `json:"username" doc:"the user of HiveServer2"`
+	Password     plugins.Secret `json:"password" doc:"the password of that user"`
 
 	database, name string
 }

@@ -22,7 +22,7 @@ func TestConformance(t *testing.T) {
 	files := hadoop.NewFileSystems(func(string) (string, bool) { return "", false }, nil)
 	plugin := Plugin(files.Opener, func(string, map[string]string) (*metastore.Client, error) {
 		return metastore.New(metastore.Options{URIs: []string{w.hive.MetastoreURI()}, CallTimeout: rig.Patience})
-	})
+	}, files.HiveServer)
 	setup := plugins.Setup{Run: "run", Zone: time.UTC, MaxRowBytes: 1 << 20, Log: slog.New(slog.DiscardHandler)}
 
 	var rows, want []string

@@ -6,26 +6,21 @@ import (
 	"fmt"
 	"strings"
 	"time"
-
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // FlinkX are the settings that only the hivewriter of FlinkX has.
 type FlinkX struct {
-	JDBCURL         string `json:"jdbcUrl" doc:"FlinkX: names the database; weft does not connect to HiveServer2"`
 	TablesColumn    any    `json:"tablesColumn" doc:"FlinkX: the table and its columns, {\"orders\": [{\"key\": \"id\", \"type\": \"int\"}]}"`
 	PartitionType   string `json:"partitionType" doc:"FlinkX: DAY, HOUR or MINUTE; the partition is the start of the run in GMT+8"`
 	Encoding        string `json:"encoding" weft:"alias=charsetName" doc:"FlinkX: character set of a new text table"`
 	AnalyticalRules string `json:"analyticalRules" doc:"FlinkX: refused, because it is for streams of changes"`
 
-	Username        string         `json:"username" weft:"ignored" doc:"weft does not connect to HiveServer2"`
-	Password        plugins.Secret `json:"password" weft:"ignored" doc:"weft does not connect to HiveServer2"`
-	DistributeTable any            `json:"distributeTable" weft:"ignored" doc:"concerns analyticalRules"`
-	Schema          any            `json:"schema" weft:"ignored" doc:"concerns analyticalRules"`
-	Path            any            `json:"path" weft:"ignored" doc:"the metastore says where the table is"`
-	FileName        any            `json:"fileName" weft:"ignored" doc:"the metastore says where the table is"`
-	BufferSize      any            `json:"bufferSize" weft:"ignored" doc:"FlinkX does not use it either"`
-	RowGroupSize    any            `json:"rowGroupSize" weft:"ignored,alias=rowGroupSIze" doc:"row groups are limited by memory"`
+	DistributeTable any `json:"distributeTable" weft:"ignored" doc:"concerns analyticalRules"`
+	Schema          any `json:"schema" weft:"ignored" doc:"concerns analyticalRules"`
+	Path            any `json:"path" weft:"ignored" doc:"the metastore says where the table is"`
+	FileName        any `json:"fileName" weft:"ignored" doc:"the metastore says where the table is"`
+	BufferSize      any `json:"bufferSize" weft:"ignored" doc:"FlinkX does not use it either"`
+	RowGroupSize    any `json:"rowGroupSize" weft:"ignored,alias=rowGroupSIze" doc:"row groups are limited by memory"`
 }
 
 // translateFlinkX fills in the native settings that a job with tablesColumn means.

@@ -23,7 +23,7 @@ func quoteText(s string) string {
 		switch {
 		case c == '\'' || c == '\\':
 			b.WriteString(`\` + string(c))
-		case c < ' ' || c == ';':
+		case c < ' ' || c == ';' || c == '$': // Hive replaces ${name} even in a literal
 			fmt.Fprintf(&b, `\%03o`, c)
 		default:
 			b.WriteRune(c)

@@ -20,7 +20,7 @@ var sample string
 type Connect func(uris string, settings map[string]string) (*metastore.Client, error)
 
 // Plugin returns the plugin "hive".
-func Plugin(find fsys.Find, connect Connect) plugins.Plugin {
+func Plugin(find fsys.Find, connect Connect, open OpenSession) plugins.Plugin {
 	return plugins.Plugin{
 		Name:            "hive",
 		Summary:         "reads and writes Hive tables through the metastore",
@@ -32,14 +32,14 @@ func Plugin(find fsys.Find, connect Connect) plugins.Plugin {
 			if !ok {
 				return nil, fmt.Errorf("make hive reader: config is a %T", c)
 			}
-			return newReader(config, s, warehouse{Address: &config.Address, find: find, connect: connect}), nil
+			return newReader(config, s, warehouse{Address: &config.Address, find: find, connect: connect, open: open}), nil
 		},
 		NewWriter: func(c plugins.Config, s plugins.Setup) (plugins.Writer, error) {
 			config, ok := c.(*WriterConfig)
 			if !ok {
 				return nil, fmt.Errorf("make hive writer: config is a %T", c)
 			}
-			return &writer{config: config, setup: s, warehouse: warehouse{Address: &config.Address, find: find, connect: connect}}, nil
+			return &writer{config: config, setup: s, warehouse: warehouse{Address: &config.Address, find: find, connect: connect, open: open}}, nil
 		},
 	}
 }
@@ -49,6 +49,7 @@ type warehouse struct {
 	*Address
 	find    fsys.Find
 	connect Connect
+	open    OpenSession
 	client  *metastore.Client // nil until the first question
 }
 

@@ -85,7 +85,7 @@ func (c *steppedCommit) newWriter() *writer {
 		return metastore.New(metastore.Options{URIs: []string{c.hive.MetastoreURI()}, CallTimeout: rig.Patience,
 			Secure: func(_ context.Context, conn net.Conn, _ string) (net.Conn, error) { return steppedConn{conn, c}, nil }})
 	}
-	to, err := Plugin(find, connect).NewWriter(c.config, c.setup)
+	to, err := Plugin(find, connect, nil).NewWriter(c.config, c.setup)
 	must(c.t, err)
 	return to.(*writer)
 }

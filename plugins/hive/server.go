@@ -1,0 +1,26 @@
+package hive
+
+import (
+	"context"
+	"errors"
+
+	"github.com/weft-hadoop/weft/internal/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/hiveserver"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// OpenSession opens a session of HiveServer2, logged in as the process is unless there is a password. An empty url
+// means the server of the site; without one the error is hiveserver.ErrNoAddress. settings are the job's hadoopConfig.
+type OpenSession func(ctx context.Context, url, user string, password plugins.Secret, settings map[string]string) (*hiveserver.Session, error)
+
+const serverHint = `name HiveServer2 in the job, "jdbcUrl": "jdbc:hive2://host:10000", or in the site key hive.jdbcUrl`
+
+// session opens a session of HiveServer2, which the caller closes. why says what needs it, for the refusal
+// if no server is known: "it is a view".
+func (w *warehouse) session(ctx context.Context, why string) (*hiveserver.Session, error) {
+	s, err := w.open(ctx, w.JDBCURL, w.Username, w.Password, hadoopconfig.Flatten(w.HadoopConfig))
+	if errors.Is(err, hiveserver.ErrNoAddress) {
+		return nil, w.fatal(plugins.ReasonConfig, serverHint, "%s; that needs HiveServer2, but %w (jdbcUrl)", why, err)
+	}
+	return s, err
+}
