@@ -60,7 +60,7 @@ func (l hiveLayout) expressionProxy() string {
 }
 
 // hive is hive-site.xml and metastore-site.xml: one metastore on embedded Derby without housekeeping, one HiveServer2
-// that runs queries inside its own JVM.
+// that runs queries inside its own JVM. It has transactions, but a table is transactional only if it says so.
 func (l hiveLayout) hive() props {
 	return props{
 		"hive.metastore.uris": fmt.Sprintf("thrift://127.0.0.1:%d", l.metastore), "metastore.thrift.uris": fmt.Sprintf("thrift://127.0.0.1:%d", l.metastore),
@@ -84,7 +84,8 @@ func (l hiveLayout) hive() props {
 		"hive.server2.materializedviews.registry.impl": "DUMMY", "hive.server2.tez.initialize.default.sessions": "false",
 		"hive.server2.logging.operation.enabled": "false", "hive.server2.session.hook": "",
 		"hive.execution.engine": "mr", "mapreduce.framework.name": "local", "hive.exec.counters.pull.interval": "50",
-		"hive.support.concurrency": "false", "hive.txn.manager": "org.apache.hadoop.hive.ql.lockmgr.DummyTxnManager",
+		"hive.support.concurrency": "true", "hive.txn.manager": "org.apache.hadoop.hive.ql.lockmgr.DbTxnManager",
+		"hive.lock.sleep.between.retries": "1s", "hive.lock.numretries": "600",
 		"hive.security.authorization.enabled": "false", "hive.stats.autogather": "false", "hive.stats.column.autogather": "false",
 		"hive.fetch.task.conversion": "more", "hive.fetch.task.aggr": "true", "hive.exec.submit.local.task.via.child": "false",
 		"hive.merge.mapfiles": "false", "mapreduce.client.completion.pollinterval": "50",
