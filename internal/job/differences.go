@@ -18,7 +18,7 @@ type difference struct {
 
 var differences = []difference{
 	{"fractions", "", func(c conversion) bool { return c.hasTime() }},
-	{"shifted-times", "", func(c conversion) bool { return c.hasTime() }},
+	{"shifted-times", "", func(c conversion) bool { return c.hasTime() || c.from.Rules == plugins.DataXField }}, // "*" hides the types
 	{"wrong-dates", "", func(c conversion) bool { return c.hasTime() }},
 	{"dirty-rows", "", func(c conversion) bool {
 		return c.from.Kind != c.to.Kind || !c.isFrom("mysql", "postgresql") || c.isTo("text")
@@ -29,7 +29,12 @@ var differences = []difference{
 	{"null-year", plugins.DialectDataX, func(c conversion) bool { return strings.HasPrefix(c.from.SourceType, "year") }},
 	{"bits", "", func(c conversion) bool { return c.from.Bits > 1 }},
 	{"tinyint", plugins.DialectFlinkX, func(c conversion) bool { return strings.HasPrefix(c.from.SourceType, "tinyint(1)") }},
-	{"false-boolean", plugins.DialectFlinkX, func(c conversion) bool { return c.to.Kind == plugins.KindBool || c.from.Kind == plugins.KindBool }},
+	{"false-boolean", "", func(c conversion) bool {
+		if strings.HasPrefix(string(c.to.Rules), "datax/") {
+			return c.isTo("text") && c.to.Kind == plugins.KindBool
+		}
+		return c.to.Kind == plugins.KindBool || c.from.Kind == plugins.KindBool
+	}},
 	{"float-digits", "", func(c conversion) bool {
 		return c.from.Kind == plugins.KindFloat32 || c.isFrom("text", "field") && isFloat(c.from)
 	}},
@@ -44,6 +49,10 @@ var differences = []difference{
 	{"decimal-places", plugins.DialectFlinkX, func(c conversion) bool { return c.isTo("text") && c.to.Kind == plugins.KindDecimal }},
 	{"parquet-null", plugins.DialectFlinkX, func(c conversion) bool { return c.isFrom("text", "field") }},
 	{"java-digits", "", func(c conversion) bool { return c.isTo("text") && (isFloat(c.from) || isFloat(c.to)) }},
+	{"parquet-millis", plugins.DialectDataX, func(c conversion) bool { return c.isTo("text") && c.hasTime() && c.to.Kind == plugins.KindString }},
+	{"other-text", plugins.DialectFlinkX, func(c conversion) bool {
+		return c.isTo("ftp") && c.from.Kind == plugins.KindString || c.to.Rules == c.from.Rules && c.isFrom("field") && c.from.Kind != plugins.KindString
+	}},
 }
 
 // conversion is a column of the source with its column in the target.

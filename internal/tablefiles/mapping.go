@@ -91,6 +91,9 @@ func (w *Writer) fit(to, from plugins.Column) plugins.Column {
 	if to.Rules == "" {
 		return fitScale(to, from)
 	}
+	if c := w.config; w.setup.Dialect == plugins.DialectFlinkX && c.form.plain && c.typed == nil && c.RowFormat == "" && c.form.dates == nil {
+		to = asFlinkXFTP(to, from.Typed())
+	}
 	switch to.Kind {
 	case plugins.KindString:
 		to.Length = 0
@@ -101,6 +104,23 @@ func (w *Writer) fit(to, from plugins.Column) plugins.Column {
 			more := max(placesOf(from)-to.Scale, 0) // Hive rounds when it reads the file
 			to.Precision, to.Scale = to.Precision+more, to.Scale+more
 		}
+	}
+	return to
+}
+
+// asFlinkXFTP returns the type that gives the text of FlinkX's ftpwriter. Unlike hdfswriter, it adds no
+// milliseconds to a time in a string, and writes a decimal with the places that the value has.
+func asFlinkXFTP(to, from plugins.Column) plugins.Column {
+	switch {
+	case to.Kind == plugins.KindString && (from.Kind == plugins.KindDatetime || from.Kind == plugins.KindTimestamp):
+		to.Kind, to.Length = plugins.KindDatetime, 0
+	case to.Kind != plugins.KindDecimal:
+	case from.Kind == plugins.KindDecimal:
+		to.Kind, to.Precision, to.Scale = plugins.KindString, 0, 0
+	case from.Kind == plugins.KindFloat32 || from.Kind == plugins.KindFloat64:
+		to.Kind, to.Precision, to.Scale, to.Rules = from.Kind, 0, 0, textfile.BigDecimalRules
+	default:
+		to.Precision, to.Scale, to.Rules = 0, 0, textfile.BigDecimalRules
 	}
 	return to
 }

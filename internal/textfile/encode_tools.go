@@ -2,11 +2,16 @@ package textfile
 
 import (
 	"bytes"
+	"slices"
+	"strconv"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // How the writers of FlinkX and DataX write values, where that is not the canonical text.
+
+// BigDecimalRules are those of a decimal in FlinkX's ftpwriter. It keeps the places of each value.
+const BigDecimalRules plugins.Rules = "flinkx/ftp"
 
 // useToolForm makes a column of floats or decimals use the texts of Java and Hive.
 func (c *outputColumn) useToolForm() {
@@ -14,7 +19,36 @@ func (c *outputColumn) useToolForm() {
 		c.v.Kind == plugins.KindDecimal && c.Rules == plugins.RulesOf(plugins.DialectFlinkX, "text")
 	if isNumber && c.Rules != "" && !c.Rules.IsOlder() && (c.writeMethod == rendered || c.writeMethod == copied) {
 		c.writeMethod = asJava
+		if c.Rules == BigDecimalRules {
+			c.writeMethod = asBigDecimal
+		}
 	}
+}
+
+// appendBigDecimal appends a float as a BigDecimal of its Java text: 1.23456789E7 is 12345678.9, and
+// 1.0E10 is 1.0E+10.
+func appendBigDecimal(dst []byte, v *plugins.Vector, row int) []byte {
+	const smallestPlain = -6
+	start := len(dst)
+	dst = plugins.AppendJavaNumber(dst, v, row)
+	mantissa, power, found := bytes.Cut(dst[start:], []byte("E"))
+	exponent, _ := strconv.Atoi(string(power)) // 0 if there is none
+	places := len(mantissa) - bytes.IndexByte(mantissa, '.') - 1 - exponent
+	switch {
+	case !found || exponent < smallestPlain:
+		return dst
+	case places < 0:
+		return slices.Insert(dst, len(dst)-len(power), '+')
+	}
+	point := start + bytes.IndexByte(mantissa, '.')
+	dst = slices.Delete(dst[:start+len(mantissa)], point, point+1)
+	switch {
+	case exponent < 0:
+		return slices.Insert(dst, point-1, []byte("0.00000"[:1-exponent])...)
+	case places > 0:
+		return slices.Insert(dst, point+exponent, '.')
+	}
+	return dst
 }
 
 // trim removes spaces and control characters around texts, as the CSV writer of DataX does. That

@@ -47,14 +47,15 @@ type Encoder struct {
 type writeMethod uint8
 
 const (
-	copied   writeMethod = iota // bytes of the arena as they are
-	signed                      // Ints, in decimal
-	day                         // Ints, as a date
-	datetime                    // Ints, as date and time
-	rendered                    // AppendText
-	escaped                     // escaped or quoted where needed
-	dated                       // Ints, by the pattern of dates
-	asJava                      // floats and decimals, as the hdfswriter of FlinkX and DataX has them
+	copied       writeMethod = iota // bytes of the arena as they are
+	signed                          // Ints, in decimal
+	day                             // Ints, as a date
+	datetime                        // Ints, as date and time
+	rendered                        // AppendText
+	escaped                         // escaped or quoted where needed
+	dated                           // Ints, by the pattern of dates
+	asJava                          // floats and decimals, as the hdfswriter of FlinkX and DataX has them
+	asBigDecimal                    // floats, as the ftpwriter of FlinkX has them in a decimal
 )
 
 // outputColumn is one column of the output.
@@ -257,6 +258,8 @@ func (e *Encoder) appendValue(dst []byte, c *outputColumn, row int) []byte {
 			dst = slices.Grow(dst, len(value)+bufferBytes) // the rest of the row must not copy it again
 		}
 		dst = append(dst, value...)
+	case c.writeMethod == asBigDecimal:
+		dst = appendBigDecimal(dst, c.v, row)
 	case c.writeMethod == asJava:
 		dst = plugins.AppendJavaNumber(dst, c.v, row)
 	case c.writeMethod == dated:

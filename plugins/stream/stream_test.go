@@ -279,7 +279,7 @@ func TestPrint(t *testing.T) {
 	}{
 		{WriterConfig{}, plugins.DialectNative, ""},
 		{WriterConfig{}, plugins.DialectDataX, "7\tnull\t1970-01-01 00:00:01\t1970-01-01 00:00:02\n"},
-		{WriterConfig{Print: &yes}, plugins.DialectFlinkX, "7|NULL|1970-01-01 00:00:01.000Z|1970-01-01 00:00:02\n"},
+		{WriterConfig{Print: &yes}, plugins.DialectFlinkX, "7|null|1970-01-01 00:00:01.0|1970-01-01 00:00:02.0\n"},
 		{WriterConfig{Print: &yes, FieldDelimiter: ", ", NullFormat: &null}, plugins.DialectNative, "7, \\N, 1970-01-01 00:00:01.000Z, 1970-01-01 00:00:02\n"},
 	}
 	for _, c := range cases {

@@ -1,9 +1,11 @@
 package stream
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
+	"strconv"
 	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -16,8 +18,9 @@ type writer struct {
 	null      string
 	zone      *time.Location
 
-	// asDataX has the converters to the texts of DataX by column; nil in other jobs.
-	asDataX map[int]*plugins.Converter
+	dialect plugins.Dialect
+	// asTool has the converters to the texts of FlinkX or DataX by column; nil in native jobs.
+	asTool map[int]*plugins.Converter
 
 	attempt plugins.Attempt
 	line    []byte
@@ -31,15 +34,15 @@ var (
 )
 
 func newWriter(config *WriterConfig, setup plugins.Setup, out io.Writer) *writer {
-	w := &writer{delimiter: "\t", null: "NULL", zone: time.UTC}
+	w := &writer{delimiter: "\t", null: "NULL", zone: time.UTC, dialect: setup.Dialect}
 	if setup.Zone != nil {
 		w.zone = setup.Zone
 	}
 	if setup.Dialect == plugins.DialectFlinkX {
 		w.delimiter = "|"
 	}
-	if setup.Dialect == plugins.DialectDataX {
-		w.null, w.asDataX = "null", map[int]*plugins.Converter{}
+	if setup.Dialect == plugins.DialectDataX || setup.Dialect == plugins.DialectFlinkX {
+		w.null, w.asTool = "null", map[int]*plugins.Converter{}
 	}
 	if config.FieldDelimiter != "" {
 		w.delimiter = config.FieldDelimiter
@@ -64,10 +67,10 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (*plugins.Manifest
 	}
 	w.attempt, w.written = a, 0
 	for i, from := range a.Columns {
-		if w.asDataX != nil && from.Kind != plugins.KindBytes {
-			text := plugins.Column{Kind: plugins.KindString, Nullable: true, Rules: plugins.RulesOf(plugins.DialectDataX, "text")}
+		if w.asTool != nil && from.Kind != plugins.KindBytes {
+			text := plugins.Column{Kind: plugins.KindString, Nullable: true, Rules: plugins.RulesOf(w.dialect, "text")}
 			var err error
-			if w.asDataX[i], err = plugins.NewConverter(from, text, w.zone); err != nil {
+			if w.asTool[i], err = plugins.NewConverter(from, text, w.zone); err != nil {
 				return nil, err
 			}
 		}
@@ -83,7 +86,7 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 	if w.out == nil {
 		return nil
 	}
-	for i, c := range w.asDataX {
+	for i, c := range w.asTool {
 		var none plugins.Refusals // every value has a text
 		none.Reset(b.Rows)
 		c.Convert(&b.Columns[i], &none)
@@ -107,15 +110,20 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 
 // appendValue appends value i: the canonical text, instants in the job's zone.
 func (w *writer) appendValue(dst []byte, v *plugins.Vector, i, column int) []byte {
-	scale := 0
+	var from plugins.Column
 	if column < len(w.attempt.Columns) {
-		scale = w.attempt.Columns[column].Scale
+		from = w.attempt.Columns[column]
 	}
+	scale, isFlinkX := from.Scale, w.dialect == plugins.DialectFlinkX
 	switch {
 	case v.IsNull(i):
 		return append(dst, w.null...)
-	case v.Kind == plugins.KindBytes && w.asDataX != nil:
+	case v.Kind == plugins.KindBytes && isFlinkX:
+		return appendJavaBytes(dst, v.Bytes(i))
+	case v.Kind == plugins.KindBytes && w.asTool != nil:
 		return append(dst, v.Bytes(i)...)
+	case isFlinkX && (from.Kind == plugins.KindDatetime || from.Kind == plugins.KindTimestamp):
+		return appendJavaTimestamp(dst, v.Bytes(i))
 	case v.Kind == plugins.KindTimestamp && !v.Text:
 		layout := "2006-01-02 15:04:05.000000Z07:00"
 		if scale == plugins.AnyScale {
@@ -126,6 +134,27 @@ func (w *writer) appendValue(dst []byte, v *plugins.Vector, i, column int) []byt
 		return time.UnixMicro(v.Ints[i]).In(w.zone).AppendFormat(dst, layout)
 	}
 	return plugins.AppendText(dst, v, i, scale)
+}
+
+// appendJavaBytes appends bytes as Java prints an array: [97, -1].
+func appendJavaBytes(dst, value []byte) []byte {
+	dst = append(dst, '[')
+	for i, b := range value {
+		if i > 0 {
+			dst = append(dst, ", "...)
+		}
+		dst = strconv.AppendInt(dst, int64(int8(b)), 10)
+	}
+	return append(dst, ']')
+}
+
+// appendJavaTimestamp appends a time without the zeros at the end of its fraction. One digit stays.
+func appendJavaTimestamp(dst, text []byte) []byte {
+	end := len(text)
+	if point := bytes.IndexByte(text, '.'); point >= 0 {
+		end = min(end, max(len(bytes.TrimRight(text, "0")), point+2))
+	}
+	return append(dst, text[:end]...)
 }
 
 // fraction is the length of a point and scale digits.
