@@ -120,6 +120,11 @@ func hasAllDigits(text []byte) bool {
 
 // parseInstant reads the text of a TIMESTAMP WITH LOCAL TIME ZONE. Without a zone it has that of the server.
 func (l *leaf) parseInstant(text []byte) (time.Time, bool) {
+	if !l.rules.IsHive3 && l.parses(Delimited) {
+		if t, fits := instantWithFormats(l.rules.TimeFormats, text, l.zone()); fits {
+			return t, true
+		}
+	}
 	c := cursor{rest: text}
 	t, _ := c.dateTime()
 	zone := l.zone()

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -92,6 +93,22 @@ func parseWithFormats(formats []*TimeFormat, text []byte, isHive3 bool) (t time.
 		}
 	}
 	return t, decide, decide
+}
+
+// instantWithFormats returns the instant of the first pattern that fits. A text without an offset is in zone.
+func instantWithFormats(formats []*TimeFormat, text []byte, zone *time.Location) (time.Time, bool) {
+	for _, f := range formats {
+		m := f.parse(text, false)
+		if f.isMillis || !m.fits() {
+			continue
+		}
+		if slices.ContainsFunc(f.parts, func(p timePart) bool { return p.letter == 'X' || p.letter == 'Z' }) {
+			return m.time, true
+		}
+		t := m.time
+		return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), zone), true
+	}
+	return time.Time{}, false
 }
 
 // match is how far a format agrees with a text.

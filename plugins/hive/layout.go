@@ -82,7 +82,7 @@ func (r *reader) layoutOf(t *table, name string, partition *metastore.Partition,
 	for _, c := range own {
 		l.Stored = append(l.Stored, metastore.Column{Name: c.Name, Type: c.Type})
 	}
-	if l.Format.parsesTexts() && hasType(own, plugins.KindDatetime) {
+	if l.Format.parsesTexts() && (hasType(own, plugins.KindDatetime) || t.IsOfHive4() && hasType(own, plugins.KindTimestamp)) {
 		l.Reading.TimeFormats = p[timestampFormats]
 	}
 	l.Reading.ShortBooleans, l.Reading.EmptyLineIsRow = site.isTrue(metastore.ShortBooleans), t.IsOfHive4() && p.isTrue("text.null.empty.line")
@@ -126,7 +126,8 @@ func (r *reader) newDecoder(l layout, keys []string) (fileformat.Decoder, []plug
 
 func (r *reader) readsTimes() bool {
 	return slices.ContainsFunc(r.columns, func(c plugins.Column) bool {
-		return hasType([]metastore.Column{{Type: c.SourceType}}, plugins.KindDatetime)
+		declared := []metastore.Column{{Type: c.SourceType}}
+		return hasType(declared, plugins.KindDatetime) || hasType(declared, plugins.KindTimestamp)
 	})
 }
 

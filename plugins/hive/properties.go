@@ -23,6 +23,17 @@ func propertiesOf(t *metastore.Table, s metastore.Storage) properties {
 	if len(t.PartitionKeys) > 0 {
 		maps.Copy(p, s.Parameters)
 	}
+	if t.IsOfHive4() && simpleName(s.Serializer) == "MultiDelimitSerDe" { // it has no time formats, and takes these only from the table
+		ofTable := tableProperties(t)
+		delete(p, timestampFormats)
+		for _, key := range []string{"serialization.null.format", "escape.delim"} {
+			if value, isSet := ofTable[key]; isSet {
+				p[key] = value
+			} else {
+				delete(p, key)
+			}
+		}
+	}
 	return p
 }
 
