@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/textfile"
@@ -96,12 +97,12 @@ func (f *openCSV) field(line []byte, start int) (value []byte, end int, isClosed
 
 // strayQuote handles a quote that is not at an edge of its field. If only blanks precede it, they
 // are removed. Otherwise the quote is part of the value. opencsv skips this rule in the first three
-// characters of a line.
+// UTF-16 units of a line.
 func (f *openCSV) strayQuote(value, line []byte, i int) []byte {
 	switch {
 	case i == 0 || i+1 == len(line) || line[i-1] == f.Separator || line[i+1] == f.Separator:
 		return value
-	case i < 3*utf8.UTFMax && utf8.RuneCount(line[:i]) < 3:
+	case i < 3*utf8.UTFMax && len(utf16.Encode(bytes.Runes(line[:i]))) < 3:
 		return value
 	case len(value) > 0 && len(bytes.TrimRight(value, " \t\v\f")) == 0:
 		return value[:0]

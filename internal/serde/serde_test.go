@@ -50,6 +50,7 @@ func TestSplit(t *testing.T) {
 		{"csv", `"a,""b""","c\"\\"`, `<a,"b"><c"\>`},
 		{"csv", `abc,  "d"`, `<abc><d>`},
 		{"csv", `c:\dir,ab"c"d`, `<c:dir><ab"c"d>`},
+		{"csv", `"😀";"12";""`, `<😀";"12";">`},
 		{"csv", `a,"b`, `the quote in field 2 is not closed on its line`},
 		{"json", ` {"x": [{"name": "]"}], "NAME" : "\u00e9\n", "tags": {"a": []}} `, "<é\n>" + `<{"a": []}>`},
 		{"json", `{"name":""}`, `<>NULL`},
