@@ -49,7 +49,7 @@ func StartHadoop(ctx context.Context, opts HadoopOptions) (*Hadoop, error) {
 	if err != nil {
 		return nil, err
 	}
-	kit, err := prepareKit(ctx, cache, opts.HA)
+	kit, err := kitFor(ctx, cache, opts)
 	if err != nil {
 		return nil, fmt.Errorf("start hadoop: %w", err)
 	}

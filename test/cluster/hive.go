@@ -20,9 +20,9 @@ const HiveZone = "Asia/Shanghai"
 
 // HiveOptions says what StartHive starts. The zero value is Hive 4 on the local file system.
 type HiveOptions struct {
-	// Version is Hive4 or Hive3; empty means Hive4.
+	// Version is Hive4, Hive3 or Hive1; empty means Hive4.
 	Version HiveVersion
-	// Queries gives Hive 3 a HiveServer2. Hive 4 always has one.
+	// Queries gives Hive 1 or 3 a HiveServer2. Hive 4 always has one.
 	Queries bool
 	// DefaultFS is a running file system for tables, such as "hdfs://localhost:9000". Empty means the local one.
 	DefaultFS string
@@ -90,7 +90,12 @@ func (h *Hive) bringUp(ctx context.Context, opts HiveOptions, kit hiveKit) (err 
 			return err
 		}
 	}
-	if err := errors.Join(lay.write(), copyTree(kit.db, lay.db)); err != nil {
+	if opts.Version == Hive1 {
+		err = lay.writeHive1()
+	} else {
+		err = errors.Join(lay.write(), copyTree(kit.db, lay.db))
+	}
+	if err != nil {
 		return err
 	}
 	h.MetastoreAddr = net.JoinHostPort("127.0.0.1", strconv.Itoa(lay.metastore))

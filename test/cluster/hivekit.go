@@ -27,6 +27,8 @@ const (
 	Hive4 HiveVersion = "4.0.1"
 	// Hive3 runs on Java 8: its queries fail on later versions.
 	Hive3 HiveVersion = "3.1.3"
+	// Hive1 runs on Java 8, with the libraries of Hadoop 2.7.
+	Hive1 HiveVersion = "1.2.2"
 )
 
 // hiveKit names the cached files that a Hive needs to start.
@@ -51,6 +53,9 @@ func prepareHive(ctx context.Context, cache string, version HiveVersion) (hiveKi
 	j, err := findJVM(ctx, cache)
 	if err != nil {
 		return hiveKit{}, err
+	}
+	if version == Hive1 {
+		return prepareHive1(ctx, cache, j)
 	}
 	pom, kit := hive4Pom, hiveKit{jvm: j, flags: hiveOpens()}
 	if version == Hive3 {
@@ -88,7 +93,7 @@ func java8(ctx context.Context, cache string) (jvm, error) {
 	dir, err := cachedFolder(ctx, cache, "java-"+shortHash(java8Package), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		micromamba := tool{program: "micromamba"}.find()
 		if micromamba == "" {
-			return errors.New("the tests with Hive 3 fetch Java 8 with micromamba: put that program into PATH")
+			return errors.New("the tests with old servers fetch Java 8 with micromamba: put that program into PATH")
 		}
 		return retryDownload(ctx, func(ctx context.Context) error {
 			_, err := commandOutput(ctx, dir, os.Environ(), micromamba, "create", "-y", "-q", "-p", filepath.Join(dir, "jdk"), "-c", "conda-forge", java8Package)
@@ -96,7 +101,7 @@ func java8(ctx context.Context, cache string) (jvm, error) {
 		})
 	})
 	home := filepath.Join(dir, "jdk")
-	return jvm{home: home, java: filepath.Join(home, "bin", "java")}, err
+	return jvm{home: home, java: filepath.Join(home, "bin", "java"), isJava8: true}, err
 }
 
 // buildHiveKit compiles the launcher, and makes the database with the scripts of the distribution.

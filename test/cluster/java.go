@@ -27,6 +27,8 @@ type jvm struct {
 	home  string // JAVA_HOME
 	java  string // the program
 	build string // first 12 hex digits of the hash of what java -version prints; an AppCDS archive fits one build only
+
+	isJava8 bool // it has no modules
 }
 
 // quickStartFlags returns JVM flags for servers that live for minutes and share few cores. They leave out the optimising compiler,

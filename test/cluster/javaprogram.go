@@ -2,40 +2,55 @@ package cluster
 
 import (
 	"context"
-	"os"
-	"path/filepath"
+	"slices"
 )
 
 // JavaProgram compiles one class against the jars of a pom, and returns the command that runs it.
 // The cache keeps jars and classes.
 func JavaProgram(ctx context.Context, pom, class, source string) ([]string, error) {
+	return javaProgram(ctx, findJVM, pom, class, source, "--add-opens=java.base/java.net=ALL-UNNAMED", "--add-opens=java.base/java.nio=ALL-UNNAMED")
+}
+
+// Java8Program is JavaProgram on Java 8.
+func Java8Program(ctx context.Context, pom, class, source string) ([]string, error) {
+	return javaProgram(ctx, java8, pom, class, source)
+}
+
+func javaProgram(ctx context.Context, find func(context.Context, string) (jvm, error), pom, class, source string, flags ...string) ([]string, error) {
 	cache, err := cacheDir()
 	if err != nil {
 		return nil, err
 	}
-	j, err := findJVM(ctx, cache)
+	forMaven, err := findJVM(ctx, cache)
 	if err != nil {
 		return nil, err
 	}
+	jars, err := pomClassPath(ctx, cache, forMaven, pom)
+	if err != nil {
+		return nil, err
+	}
+	j, err := find(ctx, cache)
+	if err != nil {
+		return nil, err
+	}
+	classes, err := j.cachedClass(ctx, cache, jars, class, source)
+	return slices.Concat([]string{j.java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx1g"}, flags, []string{"-cp", classes + ":" + jars, class}), err
+}
+
+// pomClassPath fetches the jars of a pom once, and lists them.
+func pomClassPath(ctx context.Context, cache string, j jvm, pom string) (string, error) {
 	dir, err := cachedFolder(ctx, cache, "jars-"+shortHash(pom), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		return mavenJars(ctx, cache, j, pom, dir)
 	})
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	jars, err := classPath(dir)
-	if err != nil {
-		return nil, err
-	}
-	java := func(args ...string) []string {
-		return append([]string{j.java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx1g"}, args...)
-	}
-	classes, err := cachedFolder(ctx, cache, class+"-"+shortHash(pom+source+j.build), fetchLimit, func(ctx context.Context, dir string) error {
-		if err := os.WriteFile(filepath.Join(dir, class+".java"), []byte(source), 0o644); err != nil {
-			return err
-		}
-		_, err := commandOutput(ctx, dir, os.Environ(), java("-m", "jdk.compiler/com.sun.tools.javac.Main", "-proc:none", "-cp", jars, class+".java")...)
-		return err
+	return classPath(dir)
+}
+
+// cachedClass compiles one class once, and returns its folder.
+func (j jvm) cachedClass(ctx context.Context, cache, classPath, class, source string) (string, error) {
+	return cachedFolder(ctx, cache, class+"-"+shortHash(classPath+source+j.build), prepareLimit, func(ctx context.Context, dir string) error {
+		return j.compile(ctx, dir, classPath, class+".java", source)
 	})
-	return java("--add-opens=java.base/java.net=ALL-UNNAMED", "--add-opens=java.base/java.nio=ALL-UNNAMED", "-cp", classes+":"+jars, class), err
 }

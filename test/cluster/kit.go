@@ -86,6 +86,9 @@ func (k kit) format(ctx context.Context, cache, name string, ha bool) (string, e
 // serverArgv begins the command line of a server that works in dir.
 func (j jvm) serverArgv(dir string, heapMiB int) []string {
 	argv := append([]string{j.java, fmt.Sprintf("-Xmx%dm", heapMiB), "-Djava.io.tmpdir=" + dir + "/tmp"}, quickStartFlags()...)
+	if j.isJava8 {
+		return argv
+	}
 	for _, pkg := range []string{"java.lang", "java.util", "java.io"} {
 		argv = append(argv, "--add-opens", "java.base/"+pkg+"=ALL-UNNAMED")
 	}

@@ -15,6 +15,8 @@ const (
 
 // HadoopOptions configures StartHadoop. The zero value is a typical cluster with one NodeManager.
 type HadoopOptions struct {
+	// Hadoop2 runs Hadoop 2.7 on Java 8 in place of Hadoop 3.4. It has no HA and no KMS, and always enforces memory limits.
+	Hadoop2 bool
 	// HDFSOnly leaves out ResourceManager and NodeManagers, which take most of the time and memory of a start.
 	HDFSOnly bool
 	// NodeManagers is their number, 1 to 8; 0 means 1.
@@ -47,6 +49,8 @@ type HadoopOptions struct {
 	FastDataNodes bool
 	// NodeSite are properties for the NodeManagers alone.
 	NodeSite map[string]string
+	// KDC is the KDC of a Hadoop with Kerberos, which closes it. nil starts one.
+	KDC *KDC
 	// KMS adds a key management server to a Hadoop with Kerberos. KMSSite are more properties for it.
 	KMS     bool
 	KMSSite map[string]string

@@ -41,16 +41,18 @@ func StartSecureHadoop(ctx context.Context, opts HadoopOptions, rpc, data string
 	if err != nil {
 		return nil, err
 	}
-	kit, err := prepareKit(ctx, cache, opts.HA)
+	kit, err := kitFor(ctx, cache, opts)
 	if err != nil {
 		return nil, fmt.Errorf("start secure hadoop: %w", err)
 	}
-	if kit.nodeFirst, err = compileSecureIO(ctx, cache, kit); err != nil {
+	if kit.nodeFirst, err = kit.jvm.cachedClass(ctx, cache, kit.classPath, "SecureIOUtils", secureIOUtils); err != nil {
 		return nil, fmt.Errorf("start secure hadoop: %w", err)
 	}
-	kdc, err := StartKDC(ctx)
-	if err != nil {
-		return nil, err
+	kdc := opts.KDC
+	if kdc == nil {
+		if kdc, err = StartKDC(ctx); err != nil {
+			return nil, err
+		}
 	}
 	s := &SecureHadoop{KDC: kdc}
 	if err := s.bringUp(ctx, opts, kit, rpc, data); err != nil {
@@ -59,20 +61,17 @@ func StartSecureHadoop(ctx context.Context, opts HadoopOptions, rpc, data string
 	return s, nil
 }
 
-// compileSecureIO returns a folder with the class that replaces Hadoop's own in NodeManagers.
-func compileSecureIO(ctx context.Context, cache string, k kit) (string, error) {
-	return cachedFolder(ctx, cache, "secureio-"+shortHash(secureIOUtils+hadoopPom+k.jvm.build), prepareLimit, func(ctx context.Context, dir string) error {
-		return k.jvm.compile(ctx, dir, k.classPath, "SecureIOUtils.java", secureIOUtils)
-	})
-}
-
 // compile compiles one source file into dir.
 func (j jvm) compile(ctx context.Context, dir, classPath, name, text string) error {
 	source := filepath.Join(dir, name)
 	if err := os.WriteFile(source, []byte(text), 0o644); err != nil {
 		return err
 	}
-	_, err := commandOutput(ctx, dir, os.Environ(), j.java, "-m", "jdk.compiler/com.sun.tools.javac.Main", "-proc:none", "-cp", classPath, "-d", dir, source)
+	compiler := []string{j.java, "-XX:TieredStopAtLevel=1", "-m", "jdk.compiler/com.sun.tools.javac.Main"}
+	if j.isJava8 {
+		compiler = []string{filepath.Join(j.home, "bin", "javac"), "-J-XX:TieredStopAtLevel=1"}
+	}
+	_, err := commandOutput(ctx, dir, os.Environ(), append(compiler, "-proc:none", "-cp", classPath, "-d", dir, source)...)
 	return err
 }
 
@@ -90,6 +89,9 @@ func (s *SecureHadoop) bringUp(ctx context.Context, opts HadoopOptions, kit kit,
 	}
 	opts.CoreSite = withOverrides(secureCore(rpc, secret), opts.CoreSite)
 	opts.HDFSSite = withOverrides(secureHDFS(services, data), opts.HDFSSite)
+	if opts.Hadoop2 {
+		opts.HDFSSite["dfs.web.authentication.filter"] = "WebWithoutLogin"
+	}
 	opts.YarnSite = withOverrides(secureYARN(services), opts.YarnSite)
 	opts.Scheduler = withOverrides(map[string]string{"yarn.scheduler.capacity.root.acl_administer_queue": new(Hadoop).Superuser()}, opts.Scheduler)
 	if opts.auth, err = s.superuser(services); err != nil {

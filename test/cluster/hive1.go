@@ -1,0 +1,53 @@
+package cluster
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+)
+
+var (
+	//go:embed hive1.xml
+	hive1Pom string
+	//go:embed TServerSocketKeepAlive.java
+	loopbackSocket string
+)
+
+// prepareHive1 returns a kit without a database, because no artifact on Maven Central has the SQL scripts of Hive 1.
+func prepareHive1(ctx context.Context, cache string, compiler jvm) (hiveKit, error) {
+	j, err := java8(ctx, cache)
+	if err != nil {
+		return hiveKit{}, err
+	}
+	jars, err := pomClassPath(ctx, cache, compiler, hive1Pom)
+	if err != nil {
+		return hiveKit{}, err
+	}
+	kit := hiveKit{jvm: j, classPath: jars}
+	for class, source := range map[string]string{"HiveServers": hiveServers, "TServerSocketKeepAlive": loopbackSocket, "SecureIOUtils": secureIOUtils} {
+		folder, err := j.cachedClass(ctx, cache, jars, class, source)
+		if err != nil {
+			return hiveKit{}, err
+		}
+		kit.classPath = folder + ":" + kit.classPath
+	}
+	return kit, nil
+}
+
+// writeHive1 is write for Hive 1, whose metastore makes its own tables.
+func (l hiveLayout) writeHive1() error {
+	if err := l.write(); err != nil {
+		return err
+	}
+	conf := filepath.Join(l.dir, "conf")
+	site := l.hive().with(props{
+		"datanucleus.autoCreateSchema": "true", "hive.metastore.schema.verification": "false",
+		"hive.metastore.server.min.threads": "2", "hive.cbo.enable": "false",
+		"hive.cluster.delegation.token.store.class": "org.apache.hadoop.hive.thrift.MemoryTokenStore",
+	})
+	return errors.Join(writeSites(conf, map[string]props{"hive-site.xml": site}),
+		os.WriteFile(filepath.Join(conf, "hive-log4j.properties"), fmt.Appendf(nil, log4j, "WARN"), 0o644))
+}
