@@ -60,6 +60,10 @@ func newProcessCommand(e *env, role hadoop.Role, short string, run func(context.
 // prepareProcess makes log and plugins without any settings of the node: a run
 // has the settings it was submitted with.
 func (e *env) prepareProcess(*cobra.Command, []string) error {
+	// NodeManagers may set these variables, and those before Hadoop 2.8 overwrite the value of the launch. The first value counts.
+	for _, name := range []string{hadoop.EnvConf, "YARN_CONF_DIR", "HIVE_CONF_DIR", "HBASE_CONF_DIR"} {
+		e.environ = append([]string{name + "=" + hadoop.ConfFolder}, e.environ...)
+	}
 	e.setLog(slog.New(e.mask.Handler(slog.NewMultiHandler(slog.NewTextHandler(e.stderr, nil), e.warnings.Handler()))))
 	patience, err := e.patience()
 	if err != nil {
