@@ -106,12 +106,6 @@ func (s *session) aggregatedLogs(ctx context.Context, f *clusterRun, printer *lo
 	if err != nil {
 		return err
 	}
-	status := rm.LogSucceeded
-	if f.report != nil {
-		if status, err = s.awaitAggregation(ctx, f.report, wait); err != nil {
-			return err
-		}
-	}
 	conf := s.cluster.Conf
 	files, root, err := s.cluster.Files.Open(ctx, conf.String("yarn.nodemanager.remote-app-log-dir", defaultLogDir))
 	if err != nil {
@@ -119,6 +113,12 @@ func (s *session) aggregatedLogs(ctx context.Context, f *clusterRun, printer *lo
 	}
 	gathered := containerlog.Aggregated{FS: files, Root: root, User: user,
 		Suffix: conf.String("yarn.nodemanager.remote-app-log-dir-suffix", defaultLogSuffix)}
+	status := rm.LogSucceeded
+	if f.report != nil {
+		if status, err = s.awaitAggregation(ctx, f.report, gathered, wait); err != nil {
+			return err
+		}
+	}
 	unfinished, err := gathered.Walk(ctx, application, printer.visit)
 	if errors.Is(err, containerlog.ErrNoLogs) {
 		return noLogsError(application, status, wait, err)
@@ -146,7 +146,13 @@ func (s *session) applicationAndUser(ctx context.Context, f *clusterRun) (applic
 
 // awaitAggregation waits until no more logs will come, or the time is up, and
 // returns how far aggregation is.
-func (s *session) awaitAggregation(ctx context.Context, report *rm.Report, wait time.Duration) (rm.LogStatus, error) {
+func (s *session) awaitAggregation(ctx context.Context, report *rm.Report, gathered containerlog.Aggregated, wait time.Duration) (rm.LogStatus, error) {
+	if report.Logs == 0 { // before Hadoop 2.8
+		if settled, err := gathered.Settle(ctx, report.ID.String(), wait); !settled {
+			return rm.LogRunning, err
+		}
+		return rm.LogSucceeded, nil
+	}
 	up := time.NewTimer(wait)
 	defer up.Stop()
 	ticker := time.NewTicker(aggregationPause)

@@ -3,6 +3,7 @@ package containerlog
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -18,11 +19,26 @@ const maxListBytes = 4 << 20
 // that service, with or without http:// or https://.
 func WalkRunning(ctx context.Context, client *http.Client, address, container string, visit Visit) error {
 	names, err := listRunning(ctx, client, address, container)
+	if errors.Is(err, errNotFound) { // before Hadoop 2.9 a NodeManager has no list, and another address for the logs
+		return walkNamed(ctx, client, address, container, "/ws/v1/node/containerlogs/"+url.PathEscape(container), []string{"stderr", "stdout"}, visit)
+	}
 	if err != nil {
 		return fmt.Errorf("list logs of %s on %s: %w", container, address, err)
 	}
+	return walkNamed(ctx, client, address, container, listPath(container), names, visit)
+}
+
+// errNotFound is the status 404.
+var errNotFound = errors.New("404 Not Found")
+
+func listPath(container string) string {
+	return "/ws/v1/node/containers/" + url.PathEscape(container) + "/logs"
+}
+
+// walkNamed visits the logs with these names below a path of the web service.
+func walkNamed(ctx context.Context, client *http.Client, address, container, folder string, names []string, visit Visit) error {
 	for _, name := range names {
-		if err := fetchRunning(ctx, client, address, container, name, visit); err != nil {
+		if err := fetchRunning(ctx, client, address, folder, container, name, visit); err != nil {
 			return fmt.Errorf("read log %s of %s on %s: %w", name, container, address, err)
 		}
 	}
@@ -30,7 +46,7 @@ func WalkRunning(ctx context.Context, client *http.Client, address, container st
 }
 
 func listRunning(ctx context.Context, client *http.Client, address, container string) ([]string, error) {
-	body, err := get(ctx, client, address, "/ws/v1/node/containers/"+url.PathEscape(container)+"/logs", "application/json")
+	body, err := get(ctx, client, address, listPath(container), "application/json")
 	if err != nil {
 		return nil, err
 	}
@@ -91,9 +107,8 @@ func oneOrMany[T any](data json.RawMessage) ([]T, error) {
 	return many, nil
 }
 
-func fetchRunning(ctx context.Context, client *http.Client, address, container, name string, visit Visit) error {
-	body, err := get(ctx, client, address,
-		"/ws/v1/node/containers/"+url.PathEscape(container)+"/logs/"+url.PathEscape(name), "text/plain")
+func fetchRunning(ctx context.Context, client *http.Client, address, folder, container, name string, visit Visit) error {
+	body, err := get(ctx, client, address, folder+"/"+url.PathEscape(name), "text/plain")
 	if err != nil {
 		return err
 	}
@@ -122,7 +137,11 @@ func get(ctx context.Context, client *http.Client, address, path, accept string)
 	if response.StatusCode != http.StatusOK {
 		text, _ := io.ReadAll(io.LimitReader(response.Body, 300)) // only for the message
 		response.Body.Close()
-		return nil, fmt.Errorf("%s: %s", response.Status, strings.Join(strings.Fields(string(text)), " "))
+		status := errors.New(response.Status)
+		if response.StatusCode == http.StatusNotFound {
+			status = errNotFound
+		}
+		return nil, fmt.Errorf("%w: %s", status, strings.Join(strings.Fields(string(text)), " "))
 	}
 	return response.Body, nil
 }
