@@ -10,8 +10,23 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 )
 
-// checkQueue checks that the queue exists, accepts applications and may use the label.
+// placedQueue is the name for which the placement rules of both schedulers choose the queue.
+const placedQueue = "default"
+
+// checkQueue checks the queue of the run. It only warns of placedQueue, because the run may get another one.
 func checkQueue(ctx context.Context, cluster ResourceManager, r Requirements) ([]plugins.Finding, error) {
+	findings, err := checkNamedQueue(ctx, cluster, r)
+	for i, f := range findings {
+		if r.Queue == placedQueue && f.Severity == plugins.Fail {
+			findings[i] = plugins.Finding{Severity: plugins.Warn, Key: f.Key, Hint: f.Hint,
+				Text: f.Text + "; the run starts only if a placement rule of YARN chooses another queue"}
+		}
+	}
+	return findings, err
+}
+
+// checkNamedQueue checks that the queue exists, accepts applications and may use the label.
+func checkNamedQueue(ctx context.Context, cluster ResourceManager, r Requirements) ([]plugins.Finding, error) {
 	queue, found, err := cluster.Queue(ctx, r.Queue)
 	if err != nil {
 		return nil, fmt.Errorf("ask for queue %s: %w", r.Queue, err)

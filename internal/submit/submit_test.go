@@ -149,7 +149,9 @@ func TestCheckCluster(t *testing.T) {
 		"others": {func(w *Requirements) { w.Queue = "others" }, 1, []string{`FAIL user ann may not run applications in queue "others" | ` +
 			"-D yarn.queue=default selects a queue that ann may use; or ask the administrator for acl_submit_applications of queue others"}},
 		"parent": {func(w *Requirements) { w.Queue = "root" }, 1, []string{`FAIL queue "root" holds other queues and takes no applications itself | name one of its leaves`}},
-		"label":  {func(w *Requirements) { w.Label = "ssd" }, 1, []string{`FAIL queue "default" may not use nodes labelled "ssd" | labels it may use: gpu`}},
+		"label":  {func(w *Requirements) { w.Queue, w.Label = "others", "ssd" }, 1, []string{`FAIL queue "others" may not use nodes labelled "ssd" | labels it may use: gpu`}},
+		"placement rules": {func(w *Requirements) { w.Label = "ssd" }, 1, []string{`WARN queue "default" may not use nodes labelled "ssd"; ` +
+			"the run starts only if a placement rule of YARN chooses another queue | labels it may use: gpu"}},
 		"too large": {func(w *Requirements) { w.Container = gib(9) }, 1,
 			[]string{"FAIL a container of 9216 MiB, 1 vcores is larger than this cluster allows, 8192 MiB, 1 vcores | set a smaller yarn.containerMemoryMiB, or fewer yarn.slots"}},
 		"no node is large enough": {func(w *Requirements) { w.Container = gib(7) }, 1, []string{"WARN no node that is up can hold a container of 7168 MiB: " +
