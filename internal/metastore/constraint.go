@@ -2,7 +2,6 @@ package metastore
 
 import (
 	"context"
-	"errors"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/metastore/thrift"
@@ -32,8 +31,7 @@ func (c *Client) Constraints(ctx context.Context, t *Table) (Constraints, error)
 		{"get_check_constraints", 7, func(_, condition string) { found.Checks = append(found.Checks, condition) }},
 	} {
 		r, err := c.call(ctx, "get the constraints of "+t.String(), method{kind.method, []string{metaException, noSuchObject}}, thrift.Struct{{ID: 1, Value: request}})
-		var refused *thrift.Exception
-		if errors.As(err, &refused) && refused.Kind == thrift.ExceptionUnknownMethod {
+		if lacksMethod(err) {
 			continue
 		}
 		if err != nil {

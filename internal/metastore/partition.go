@@ -132,8 +132,13 @@ func (c *Client) AlterPartitions(ctx context.Context, t *Table, partitions ...*P
 		list.Items = append(list.Items, p.encode(t))
 	}
 	m := method{"alter_partitions_with_environment_context", []string{invalidOperation, metaException}}
-	_, err := c.callWithin(ctx, c.timeFor(partitions), fmt.Sprintf("alter %d partitions of %s", len(partitions), t), m,
-		thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: list}, {ID: 4, Value: keepStatistics()}})
+	op := fmt.Sprintf("alter %d partitions of %s", len(partitions), t)
+	args := thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: list}}
+	_, err := c.callWithin(ctx, c.timeFor(partitions), op, m, args.With(4, keepStatistics()))
+	if lacksMethod(err) { // before Hive 2.1
+		m.name = "alter_partitions"
+		_, err = c.callWithin(ctx, c.timeFor(partitions), op, m, args)
+	}
 	return err
 }
 

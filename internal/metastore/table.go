@@ -49,7 +49,8 @@ func (t *Table) String() string { return t.Database + "." + t.Name }
 // Transactional reports whether only Hive may write the files of the table (ACID).
 func (t *Table) Transactional() bool { return strings.EqualFold(t.Parameters["transactional"], "true") }
 
-// IsOfHive4 reports whether the server is Hive 4 or later. Only these send the id of a table.
+// IsOfHive4 reports whether the server is Hive 4 or later, or CDP, which has most of its changes. Only these send the
+// id of a table.
 func (t *Table) IsOfHive4() bool { return t.raw.Has(tableID) }
 
 func tableOf(s thrift.Struct) *Table {
@@ -97,8 +98,7 @@ func (c *Client) Table(ctx context.Context, database, name string) (*Table, erro
 	if err == nil {
 		return tableOf(r.Struct(0).Struct(1)), nil
 	}
-	var refused *thrift.Exception
-	if !errors.As(err, &refused) || refused.Kind != thrift.ExceptionUnknownMethod {
+	if !lacksMethod(err) {
 		return nil, err
 	}
 	if r, err = c.call(ctx, op, method{"get_table", exceptions}, request); err != nil {

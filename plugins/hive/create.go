@@ -104,7 +104,10 @@ func (w *writer) newTable(d *definition) *metastore.Table {
 	case text:
 		*s = metastore.Text(location, cmp.Or(textfile.ParseDelimiter(c.FieldDelimiter), "\x01"), columns, nil)
 		if c.TablesColumn == nil && c.OnDelimiter == "" { // so the table holds every text
-			s.Parameters["escape.delim"], s.Parameters["serialization.escape.crlf"] = `\`, "true"
+			s.Parameters["escape.delim"] = `\`
+			if !d.IsHive1 {
+				s.Parameters["serialization.escape.crlf"] = "true"
+			}
 		}
 		if c.Encoding != "" {
 			s.Parameters["serialization.encoding"] = c.Encoding

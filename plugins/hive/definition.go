@@ -42,6 +42,8 @@ type definition struct {
 	OnlyFinite bool `json:"onlyFinite,omitempty"`
 	// TimeFormats is the property timestamp.formats, if Hive 3 reads the times with it.
 	TimeFormats string `json:"timeFormats,omitempty"`
+	// IsHive1 says that Hive ignores serialization.escape.crlf, so that no value in a text table may have a line end.
+	IsHive1 bool `json:"hive1,omitempty"`
 	// Properties are those that a new table gets beside the job's.
 	Properties map[string]string `json:"properties,omitempty"`
 
@@ -63,7 +65,12 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 	}
 	d := &definition{}
 	var t *metastore.Table
+	var release int
 	err := w.ask(func(client *metastore.Client) (err error) {
+		if release, err = client.Release(ctx); err != nil {
+			return err
+		}
+		d.IsHive1 = release < 2
 		t, err = client.Table(ctx, w.database, w.name)
 		if d.IsNew = errors.Is(err, metastore.ErrNotFound) && w.config.Create != createNever; d.IsNew {
 			d.Location, d.isHive4, err = w.newLocation(ctx, client)
@@ -94,7 +101,8 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 	case parquet:
 		d.Compress = strings.Replace(strings.ToLower(t.Parameters["parquet.compression"]), "uncompressed", "none", 1)
 		// Hive 4 takes INT96 for Julian before 1582. Hive 3 cannot read INT64, and Spark takes it for UTC.
-		if d.IsJulian = d.isHive4; d.isHive4 && hivetype.IsUTC(w.setup.Zone) && w.config.Parquet["timezone"] == nil {
+		// CDP looks like Hive 4, but has engines of the time of Hive 3.
+		if d.IsJulian = d.isHive4; release >= 4 && hivetype.IsUTC(w.setup.Zone) && w.config.Parquet["timezone"] == nil {
 			d.Timestamps = "int64"
 		}
 	}

@@ -85,10 +85,12 @@ func (w *writer) adopt(d *definition) error {
 // filesConfig returns the settings of the table's files.
 func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 	job, c := w.config, tablefiles.NewWriterConfig()
-	d.Format.configure(&c.Place, w.Address)
+	f := d.Format
+	f.EscapeCRLF = f.EscapeCRLF && !d.IsHive1
+	f.configure(&c.Place, w.Address)
 	c.Path, c.WriteMode, c.MaxFileSize = d.Location, string(job.mode), job.MaxFileSize
 	c.Compress, c.Settings, c.OnlyFinite = cmp.Or(job.Compress, d.Compress), job.Settings, d.OnlyFinite
-	if f := d.Format; f.Rows == "" && f.Escape != "" && (f.EscapeCRLF || job.OnDelimiter != "replace") {
+	if f.Rows == "" && f.Escape != "" && (f.EscapeCRLF || job.OnDelimiter != "replace") {
 		c.OnDelimiter = "escape"
 	} else {
 		c.OnDelimiter, c.Replacement = job.OnDelimiter, job.Replacement
