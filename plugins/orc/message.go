@@ -385,7 +385,13 @@ type stripeFooter struct {
 func (m *stripeFooter) append(to []byte) []byte {
 	var part []byte
 	for _, s := range m.streams {
-		part = appendVarint(part[:0], 1, s.kind)
+		part = part[:0]
+		if s.kind == streamBloomUTF8 {
+			// Hive before 2.3 does not know this kind, and would take the stream for data. Protobuf keeps the last value that
+			// it knows, so that Hive sees a kind of index that it skips.
+			part = appendVarint(part, 1, streamDictionaryCount)
+		}
+		part = appendVarint(part, 1, s.kind)
 		part = appendVarint(part, 2, s.column)
 		part = appendVarint(part, 3, uint64(s.length))
 		to = appendBytes(to, 1, part)

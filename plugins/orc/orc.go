@@ -59,6 +59,7 @@ const (
 	magic = "ORC"
 	// writerCode identifies an unregistered writer, so readers do not apply workarounds for other programs.
 	writerCode = 0x77656674
-	// writerVersion is the first version number that a new writer program may use.
-	writerVersion = 6
+	// writerVersion says that the writer has none of the known bugs (FUTURE). Hive 2.1 fails on all other numbers above 4,
+	// and readers distrust the statistics of files with lower ones.
+	writerVersion = 1<<31 - 1
 )

@@ -271,8 +271,12 @@ func (c *collector) append(to []byte) []byte {
 		number = statisticsTimestamp
 		if c.some {
 			// Milliseconds: older readers compare them without the digits beyond.
-			part = appendSigned(part, 3, floorDiv(c.minInt, 1000))
-			part = appendSigned(part, 4, -floorDiv(-c.maxInt, 1000))
+			low, high := floorDiv(c.minInt, 1000), -floorDiv(-c.maxInt, 1000)
+			// Hive before 2.3 knows only the first pair, and skips all rows if it is missing. It takes that pair for
+			// instants in its own zone, so the range is wide enough for every zone.
+			const day = 24 * 60 * 60 * 1000
+			part = appendSigned(appendSigned(part, fieldMin, low-day), fieldMax, high+day)
+			part = appendSigned(appendSigned(part, 3, low), 4, high)
 		}
 	case List, Map:
 		number = statisticsCollection
