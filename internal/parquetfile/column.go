@@ -258,11 +258,11 @@ func (c *column) writePage(w io.Writer, body []byte, header format.PageHeader) e
 }
 
 // endChunk writes the column's part of a row group to the file, and begins the next one.
-func (c *column) endChunk(w *output) (format.ColumnChunk, error) {
+func (c *column) endChunk(w *output) (chunkPlace, error) {
 	if err := c.endPage(); err != nil {
-		return format.ColumnChunk{}, err
+		return chunkPlace{}, err
 	}
-	meta := format.ColumnMetaData{Type: c.physical, Encoding: []format.Encoding{format.RLE, format.Plain}, PathInSchema: c.path,
+	meta := chunkMeta{Type: c.physical, Encoding: []format.Encoding{format.RLE, format.Plain}, PathInSchema: c.path,
 		Codec: c.codec, NumValues: c.count}
 	start := w.offset
 	if n := c.dictionary.len(); n > 0 {
@@ -272,7 +272,7 @@ func (c *column) endChunk(w *output) (format.ColumnChunk, error) {
 		err := c.writePage(w, c.dictionary.values, format.PageHeader{Type: format.DictionaryPage,
 			DictionaryPageHeader: thrift.New(format.DictionaryPageHeader{NumValues: int32(n), Encoding: plainDictionary})})
 		if err != nil {
-			return format.ColumnChunk{}, err
+			return chunkPlace{}, err
 		}
 		meta.EncodingStats = []format.PageEncodingStats{{PageType: format.DictionaryPage, Encoding: plainDictionary, Count: 1}}
 		if coded := c.pages - c.plainPages; coded > 0 {
@@ -284,11 +284,11 @@ func (c *column) endChunk(w *output) (format.ColumnChunk, error) {
 	}
 	meta.DataPageOffset = w.offset
 	if err := c.chunk.moveTo(w); err != nil {
-		return format.ColumnChunk{}, err
+		return chunkPlace{}, err
 	}
 	meta.TotalCompressedSize, meta.TotalUncompressedSize = w.offset-start, c.rawBytes
 	meta.Statistics = c.statistics.end(c.nulls)
 	c.dictionary.reset()
 	c.pages, c.plainPages, c.count, c.nulls, c.rawBytes = 0, 0, 0, 0, 0
-	return format.ColumnChunk{FileOffset: start, MetaData: meta}, nil
+	return chunkPlace{FileOffset: start, MetaData: meta}, nil
 }

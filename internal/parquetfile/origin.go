@@ -31,7 +31,7 @@ func isOwn(meta *format.FileMetaData) bool {
 }
 
 // sign notes in a footer that weft wrote the file, and which clock its INT96 has. Dates are never Julian.
-func sign(meta *format.FileMetaData, int96 hivetype.Clock) {
+func sign(meta *fileMeta, int96 hivetype.Clock) {
 	meta.CreatedBy = createdBy
 	if int96.Zone != nil {
 		meta.CreatedBy = convertingPrefix + createdBy

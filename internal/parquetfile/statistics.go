@@ -142,8 +142,12 @@ func (s *statistics) compare(a, b []byte) int {
 }
 
 // end returns the statistics of the chunk and begins those of the next one.
-func (s *statistics) end(nulls int64) format.Statistics {
-	result := format.Statistics{NullCount: nulls}
+//
+// The Parquet library of Hive 1 and 2 knows only Min and Max. If it finds a count of NULLs without them, it takes the range for
+// empty and skips the rows. Numbers get both ranges. The old one orders texts in another way, so such a chunk gets no
+// statistics at all. Those releases never look up decimals.
+func (s *statistics) end(nulls int64) *format.Statistics {
+	result := &format.Statistics{NullCount: nulls}
 	if s.isKnown && !s.isUseless {
 		switch s.order {
 		case signed:
@@ -153,6 +157,13 @@ func (s *statistics) end(nulls int64) format.Statistics {
 		default:
 			result.MinValue, result.MaxValue = append([]byte{}, s.lowBytes...), append([]byte{}, s.highBytes...)
 		}
+	}
+	switch {
+	case s.order == signedBytes:
+	case s.order != unsignedBytes && result.MinValue != nil:
+		result.Min, result.Max = result.MinValue, result.MaxValue
+	case nulls > 0:
+		result = nil
 	}
 	s.isKnown, s.isUseless = false, false
 	return result

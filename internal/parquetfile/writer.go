@@ -37,7 +37,7 @@ type writer struct {
 	pageBytes int
 
 	rows   int64 // of the open row group
-	groups []format.RowGroup
+	groups []groupMeta
 }
 
 // node is a column of the table, or a part of one that is nested.
@@ -136,7 +136,7 @@ func (w *writer) endGroup() error {
 	if w.rows == 0 {
 		return nil
 	}
-	g := format.RowGroup{NumRows: w.rows, FileOffset: w.out.offset, Ordinal: int16(len(w.groups))}
+	g := groupMeta{NumRows: w.rows, FileOffset: w.out.offset, Ordinal: int16(len(w.groups))}
 	for _, c := range w.columns {
 		chunk, err := c.endChunk(&w.out)
 		if err != nil {
@@ -155,7 +155,7 @@ func (w *writer) Close() error {
 	if err := w.endGroup(); err != nil {
 		return err
 	}
-	meta := format.FileMetaData{Version: 1, Schema: w.schema, RowGroups: w.groups}
+	meta := fileMeta{Version: 1, Schema: w.schema, RowGroups: w.groups}
 	var clock hivetype.Clock
 	if slices.ContainsFunc(w.columns, func(c *column) bool { return c.physical == format.Int96 }) {
 		clock = w.options.clock
