@@ -1,10 +1,6 @@
 // Package formats tests weft's file formats against other programs, the peers: the libraries of
-// Hive 3.1 and 4.0 (with orc-core, parquet-java, Avro and Hadoop's codecs), pyarrow and pyspark.
+// Hive 1.2, 2.1, 2.3, 3.1 and 4.0 (with orc-core, parquet-java, Avro and Hadoop's codecs), pyarrow and pyspark.
 //
 // The tests make tables with random types and values, as JSON lines. weft turns them into files
 // that a peer reads, and a peer turns them into files that weft reads. WEFT_SEED chooses other tables.
-//
-// Hive 3.1 and pyspark, which has 430 MB, take part only on request:
-//
-//	go test -tags long ./test/formats -run TestPeers -hive3 -spark venv/bin/python
 package formats

@@ -16,6 +16,8 @@ var (
 	hiveSource string
 	//go:embed peers/pom.xml
 	hivePom string
+	//go:embed peers/old.xml
+	oldHivePom string
 	//go:embed peers/peer.py
 	pythonSource string
 	//go:embed peers/requirements.txt
@@ -28,7 +30,8 @@ type Task struct {
 	//
 	//	write   turns the JSON lines at From into the file To
 	//	read    turns the file From into JSON lines at To
-	//	search  looks up values of the ORC file From through its indexes, and fails if it misses one (Hive)
+	//	search  looks up values of the ORC file From through its indexes, and fails if it misses one (OrcSearch)
+	//	filter  looks up each value of the file From as a query does, and fails if it misses one; To is a free name (Hive)
 	//	copy    reads the file From and writes it again as To (Hive)
 	//	convert turns the Parquet files in From into the file To (pyarrow)
 	Action string `json:"action"`
@@ -61,7 +64,16 @@ func WriteTasks(path string, tasks ...Task) error {
 
 // Hive returns the command of the peer that has the libraries of a release of Hive.
 func Hive(ctx context.Context, version cluster.HiveVersion) ([]string, error) {
-	return cluster.JavaProgram(ctx, strings.ReplaceAll(hivePom, "${hive.version}", string(version)), "HivePeer", hiveSource)
+	return withHive(ctx, version, "HivePeer", hiveSource)
+}
+
+// withHive returns the command of a Java program. The releases before Hive 3 get Java 8 and Hadoop 2.7.
+func withHive(ctx context.Context, version cluster.HiveVersion, class, source string) ([]string, error) {
+	program, pom := cluster.JavaProgram, hivePom
+	if version < cluster.Hive3 {
+		program, pom = cluster.Java8Program, oldHivePom
+	}
+	return program(ctx, strings.ReplaceAll(pom, "${hive.version}", string(version)), class, source)
 }
 
 // PyArrow returns the command of the peer that has pyarrow. It writes a file into dir.

@@ -4,7 +4,7 @@ package formats
 
 import (
 	"cmp"
-	"flag"
+	_ "embed"
 	"fmt"
 	"maps"
 	"os"
@@ -16,10 +16,11 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-var (
-	sparkPython = flag.String("spark", "", "a Python that has pyspark")
-	withHive3   = flag.Bool("hive3", false, "also exchange files with Hive 3.1")
-)
+//go:embed peers/OrcSearch.java
+var orcSearch string
+
+// sparkPackages are those of the tests of the Hive plugin, so that they are installed once.
+const sparkPackages = "../../plugins/hive/testdata/spark.txt"
 
 // exchange is a kind of file that weft and a peer write for each other.
 type exchange struct {
@@ -30,20 +31,27 @@ type exchange struct {
 	both, writer, peer settings
 	// ending is that of the peer's file.
 	ending string
-	// search makes the peer look up rows through the indexes, and nothing else.
-	search bool
+	// oneWay says that the peer only reads.
+	oneWay bool
+	// lookUp is the action with which the peer looks up rows through statistics and Bloom filters. It then does nothing else.
+	lookUp string
 }
 
 func TestPeers(t *testing.T) {
-	versions := []cluster.HiveVersion{cluster.Hive4}
-	if *withHive3 {
-		versions = append(versions, cluster.Hive3)
-	}
-	for _, version := range versions {
+	for _, version := range []cluster.HiveVersion{cluster.Hive1, "2.1.1", "2.3.9", cluster.Hive3, cluster.Hive4} {
 		t.Run("hive-"+string(version), func(t *testing.T) {
+			exchanges := hiveDefaults(version)
+			if version >= cluster.Hive3 {
+				exchanges = slices.Concat(exchanges, hiveColumnar(version), hiveText(version), hiveReadOnly(version))
+				command, err := withHive(t.Context(), version, "OrcSearch", orcSearch)
+				must(t, err)
+				codec := map[cluster.HiveVersion]string{cluster.Hive3: "none", cluster.Hive4: "zlib"}[version]
+				exchangeFiles(t, command, cluster.HiveZone, []exchange{{format: "orc", name: "index", lookUp: "search", writer: compress(codec),
+					limits: limits{rows: 20_100, firstYear: 1970, firstDateYear: 1970}}})
+			}
 			command, err := Hive(t.Context(), version)
 			must(t, err)
-			exchangeFiles(t, command, "Asia/Shanghai", slices.Concat(hiveColumnar(version), hiveText(version), hiveReadOnly(version)))
+			exchangeFiles(t, command, cluster.HiveZone, exchanges)
 		})
 	}
 	t.Run("pyarrow", func(t *testing.T) {
@@ -51,11 +59,11 @@ func TestPeers(t *testing.T) {
 		must(t, err)
 		exchangeFiles(t, command, "UTC", arrowExchanges())
 	})
-	if *sparkPython != "" {
-		t.Run("spark", func(t *testing.T) {
-			exchangeFiles(t, []string{*sparkPython, "-c", pythonSource, "spark"}, "UTC", sparkExchanges())
-		})
-	}
+	t.Run("spark", func(t *testing.T) {
+		python, err := cluster.Python(t.Context(), sparkPackages)
+		must(t, err)
+		exchangeFiles(t, []string{python, "-c", pythonSource, "spark"}, "UTC", sparkExchanges())
+	})
 }
 
 // exchangeFiles lets weft write, runs the peer once for all files, and lets weft read.
@@ -73,13 +81,17 @@ func exchangeFiles(t *testing.T, command []string, zone string, exchanges []exch
 			add := func(action, from, to string) {
 				tasks = append(tasks, Task{Action: action, From: from, To: to, Format: e.format, Type: tb.Type, Settings: e.peer})
 			}
-			if e.search {
-				e.writer = merge(e.writer, settings{"orc": settings{"bloomFilters": tb.Fields}})
-				add("search", e.write(t, tb, base), name)
+			if e.lookUp != "" {
+				if e.format == "orc" {
+					e.writer = merge(e.writer, settings{"orc": settings{"bloomFilters": tb.Fields}})
+				}
+				add(e.lookUp, e.write(t, tb, base), base+"-peer")
 				return
 			}
-			add("write", base+".json", base+"-peer"+e.ending)
-			checks[name+"-read-by-weft"] = func(t *testing.T) { tb.expect(t, e.read(t, base+"-peer"+e.ending)) }
+			if !e.oneWay {
+				add("write", base+".json", base+"-peer"+e.ending)
+				checks[name+"-read-by-weft"] = func(t *testing.T) { tb.expect(t, e.read(t, base+"-peer"+e.ending)) }
+			}
 			if e.writer != nil {
 				must(t, os.Mkdir(base+"-read", 0o755))
 				add("read", e.write(t, tb, base), base+"-read/rows")
@@ -124,6 +136,32 @@ func (e exchange) read(t *testing.T, path string) []byte {
 
 var int64Times = settings{"parquet": settings{"timestamps": "int64"}}
 
+// hiveDefaults are the files that weft writes if a job names only the format.
+func hiveDefaults(version cluster.HiveVersion) []exchange {
+	all := limits{firstYear: 1583, firstDateYear: 1583}
+	if version == cluster.Hive1 { // it has no 0 in a decimal(2,2)
+		all.types = append(primitivesBut("decimal"), "decimal(9,2)", "decimal(18,4)")
+	}
+	flat, nested, text := all, all, all
+	flat.flat, nested.noEmpty = true, true
+	text.flat, text.without = true, plainText.without
+	if version == cluster.Hive1 { // it fails on times inside nested types of Parquet
+		nested.types = slices.DeleteFunc(slices.Clone(all.types), func(name string) bool { return name == "timestamp" })
+	}
+	few := limits{rows: 5, flat: true, types: all.types, firstYear: 1970, firstDateYear: 1970, someNull: true}
+	full := few
+	full.someNull, full.noNull = false, true
+	return []exchange{
+		{format: "orc", name: "default", limits: all, writer: settings{}, oneWay: true},
+		{format: "parquet", name: "default", limits: flat, writer: settings{}, oneWay: true},
+		{format: "parquet", name: "default-nested", limits: nested, writer: settings{}, oneWay: true},
+		{format: "text", name: "default", limits: text, writer: settings{}, oneWay: true},
+		{format: "orc", name: "filter", limits: few, lookUp: "filter"},
+		{format: "parquet", name: "filter", limits: few, lookUp: "filter"},
+		{format: "parquet", name: "filter-no-null", limits: full, lookUp: "filter"},
+	}
+}
+
 func hiveColumnar(version cluster.HiveVersion) (all []exchange) {
 	orc, parquet := limits{}, limits{noEmpty: true} // Hive writes no empty arrays to Parquet
 	orcCodecs, parquetCodecs := []string{"NONE", "ZLIB", "SNAPPY", "LZ4"}, []string{"UNCOMPRESSED", "SNAPPY", "GZIP", "LZ4"}
@@ -141,10 +179,8 @@ func hiveColumnar(version cluster.HiveVersion) (all []exchange) {
 	for _, codec := range parquetCodecs {
 		all = append(all, exchange{format: "parquet", name: codec, limits: parquet, writer: compress(codec), peer: settings{"parquet.compression": codec}})
 	}
-	long := limits{rows: 20_100, firstYear: 1970, firstDateYear: 1970}
 	return append(all,
 		exchange{format: "orc", name: "0.11-lzo", limits: orc, peer: settings{"orc.write.format": "0.11", "orc.compress": "LZO"}},
-		exchange{format: "orc", name: "index", limits: long, search: true, writer: compress(map[cluster.HiveVersion]string{cluster.Hive3: "none", cluster.Hive4: "zlib"}[version])},
 		exchange{format: "parquet", name: "v2", limits: limits{noEmpty: true}, peer: settings{"parquet.writer.version": "v2", "parquet.block.size": 4096}},
 		exchange{format: "parquet", name: "long-pages", limits: limits{rows: 20_000, flat: true, types: []string{"string"}},
 			writer: compress("lz4"), peer: settings{"parquet.compression": "LZ4"}})
@@ -232,6 +268,7 @@ func arrowExchanges() (all []exchange) {
 
 func sparkExchanges() (all []exchange) {
 	for _, format := range []string{"orc", "parquet"} {
+		all = append(all, exchange{format: format, name: "default", writer: settings{}, oneWay: true})
 		for i, codec := range []string{"none", "snappy", "zstd", "lz4"} {
 			prefix := fmt.Sprintf("spark.sql.%s.", format)
 			all = append(all, exchange{format: format, name: codec, writer: compress(codec),

@@ -39,6 +39,8 @@ type limits struct {
 	without string
 
 	flat, noNull, noNaN, millis, stringKeys, stringID bool
+	// someNull makes every column have NULL and other values.
+	someNull bool
 	// noInnerStruct leaves out structs in other nested types.
 	noInnerStruct bool
 	// noEmpty leaves out empty arrays and maps. fullElements leaves out empty and NULL values in them.
@@ -137,6 +139,9 @@ func (g generator) column(t *Type, rows int) []any {
 	isSmall := strings.HasSuffix(t.Name, "int") && g.IntN(2) == 0
 	for i := range values {
 		switch {
+		case g.someNull && i == 0:
+			values[i] = g.value(t)
+		case g.someNull && i == rows-1:
 		case i > 0 && g.Float64() < repeats:
 			values[i] = values[i-1]
 		case !g.noNull && g.Float64() < nulls:

@@ -2,25 +2,23 @@ import com.fasterxml.jackson.databind.*;
 import java.io.*;
 import java.nio.file.Files;
 import java.nio.file.Paths;
-import java.time.*;
 import java.util.*;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.hive.common.type.*;
-import org.apache.hadoop.hive.common.type.Date;
 import org.apache.hadoop.hive.ql.exec.FileSinkOperator;
-import org.apache.hadoop.hive.ql.exec.vector.*;
 import org.apache.hadoop.hive.ql.io.HiveOutputFormat;
-import org.apache.hadoop.hive.ql.io.sarg.*;
+import org.apache.hadoop.hive.ql.plan.*;
+import org.apache.hadoop.hive.ql.udf.generic.GenericUDFOPEqual;
 import org.apache.hadoop.hive.serde2.AbstractSerDe;
-import org.apache.hadoop.hive.serde2.io.HiveDecimalWritable;
+import org.apache.hadoop.hive.serde2.Deserializer;
+import org.apache.hadoop.hive.serde2.Serializer;
 import org.apache.hadoop.hive.serde2.objectinspector.*;
 import org.apache.hadoop.hive.serde2.typeinfo.*;
 import org.apache.hadoop.io.Writable;
 import org.apache.hadoop.mapred.*;
-import org.apache.orc.OrcFile;
-import org.apache.orc.TypeDescription;
 
-/** Reads and writes files with the classes that Hive uses for a table. See Task in peer.go. */
+/** Reads and writes files with the classes that Hive uses for a table, from Hive 1.2 on Java 8 to Hive 4. See Task in peer.go. */
 @SuppressWarnings({"unchecked", "rawtypes"})
 public class HivePeer {
   static final ObjectMapper JSON = new ObjectMapper();
@@ -28,13 +26,16 @@ public class HivePeer {
   static final String LAZY = "hive.serde2.lazy.LazySimpleSerDe";
 
   /** SerDe, input format and output format, below org.apache.hadoop. */
-  static final Map<String, List<String>> CLASSES = Map.of(
-      "orc", List.of("hive.ql.io.orc.OrcSerde", "hive.ql.io.orc.OrcInputFormat", "hive.ql.io.orc.OrcOutputFormat"),
-      "parquet", List.of("hive.ql.io.parquet.serde.ParquetHiveSerDe", "hive.ql.io.parquet.MapredParquetInputFormat",
-          "hive.ql.io.parquet.MapredParquetOutputFormat"),
-      "avro", List.of("hive.serde2.avro.AvroSerDe", "", "hive.ql.io.avro.AvroContainerOutputFormat"),
-      "sequence", List.of(LAZY, "", "hive.ql.io.HiveSequenceFileOutputFormat"),
-      "text", List.of(LAZY, "mapred.TextInputFormat", "hive.ql.io.HiveIgnoreKeyTextOutputFormat"));
+  static final Map<String, List<String>> CLASSES = new HashMap<>();
+
+  static {
+    CLASSES.put("orc", Arrays.asList("hive.ql.io.orc.OrcSerde", "hive.ql.io.orc.OrcInputFormat", "hive.ql.io.orc.OrcOutputFormat"));
+    CLASSES.put("parquet", Arrays.asList("hive.ql.io.parquet.serde.ParquetHiveSerDe", "hive.ql.io.parquet.MapredParquetInputFormat",
+        "hive.ql.io.parquet.MapredParquetOutputFormat"));
+    CLASSES.put("avro", Arrays.asList("hive.serde2.avro.AvroSerDe", "", "hive.ql.io.avro.AvroContainerOutputFormat"));
+    CLASSES.put("sequence", Arrays.asList(LAZY, "", "hive.ql.io.HiveSequenceFileOutputFormat"));
+    CLASSES.put("text", Arrays.asList(LAZY, "mapred.TextInputFormat", "hive.ql.io.HiveIgnoreKeyTextOutputFormat"));
+  }
 
   interface RowConsumer {
     void accept(Object row) throws Exception;
@@ -88,27 +89,28 @@ public class HivePeer {
   }
 
   void run(String action) throws Exception {
-    if (action.equals("search")) {
-      search();
+    if (action.equals("filter")) {
+      filter();
       return;
     }
-    AbstractSerDe serde = newSerDe();
+    Deserializer serde = newSerDe();
+    Serializer serializer = (Serializer) serde;
     ObjectInspector stored = serde.getObjectInspector();
     if (action.equals("read")) {
       try (Writer out = Files.newBufferedWriter(Paths.get(to))) {
-        read(serde, row -> out.write(JSON.writeValueAsString(toJson(row, stored)) + "\n"));
+        read(from, serde, row -> out.write(JSON.writeValueAsString(toJson(row, stored)) + "\n"));
       }
       return;
     }
     boolean compress = table.containsKey("mapreduce.output.fileoutputformat.compress.codec") || table.containsKey("avro.output.codec");
     FileSinkOperator.RecordWriter out = ((HiveOutputFormat) instance(classes.get(2)))
-        .getHiveRecordWriter(conf, new Path(to), serde.getSerializedClass(), compress, table, Reporter.NULL);
+        .getHiveRecordWriter(conf, new Path(to), serializer.getSerializedClass(), compress, table, Reporter.NULL);
     if (action.equals("copy")) {
-      read(newSerDe(), row -> out.write(serde.serialize(row, stored)));
+      read(from, newSerDe(), row -> out.write(serializer.serialize(row, stored)));
     } else {
       ObjectInspector given = TypeInfoUtils.getStandardJavaObjectInspectorFromTypeInfo(rowType);
       for (String line : Files.readAllLines(Paths.get(from))) {
-        out.write(serde.serialize(fromJson(JSON.readTree(line), rowType), given));
+        out.write(serializer.serialize(fromJson(JSON.readTree(line), rowType), given));
       }
     }
     out.close(false);
@@ -118,14 +120,18 @@ public class HivePeer {
     return org.apache.hadoop.util.ReflectionUtils.newInstance(Class.forName("org.apache.hadoop." + name), conf);
   }
 
-  AbstractSerDe newSerDe() throws Exception {
-    AbstractSerDe serde = (AbstractSerDe) instance(table.getProperty("serde", classes.get(0)));
-    serde.initialize(conf, table, null);
+  Deserializer newSerDe() throws Exception {
+    Deserializer serde = (Deserializer) instance(table.getProperty("serde", classes.get(0)));
+    if (serde instanceof AbstractSerDe) {
+      ((AbstractSerDe) serde).initialize(conf, table, null);
+    } else { // OrcSerde before Hive 2.3
+      serde.getClass().getMethod("initialize", Configuration.class, Properties.class).invoke(serde, conf, table);
+    }
     return serde;
   }
 
-  void read(AbstractSerDe serde, RowConsumer rows) throws Exception {
-    FileSplit split = new FileSplit(new Path("file://" + from), 0, new File(from).length(), new String[0]);
+  void read(String file, Deserializer serde, RowConsumer rows) throws Exception {
+    FileSplit split = new FileSplit(new Path("file://" + file), 0, new File(file).length(), new String[0]);
     RecordReader in = ((InputFormat) instance(classes.get(1))).getRecordReader(split, conf, Reporter.NULL);
     for (Object key = in.createKey(), value = in.createValue(); in.next(key, value); ) {
       rows.accept(serde.deserialize((Writable) value));
@@ -170,8 +176,8 @@ public class HivePeer {
       case CHAR: return new HiveChar(text, ((BaseCharTypeInfo) type).getLength());
       case VARCHAR: return new HiveVarchar(text, ((BaseCharTypeInfo) type).getLength());
       case BINARY: return Base64.getDecoder().decode(text);
-      case DATE: return Date.valueOf(text);
-      case TIMESTAMP: return Timestamp.valueOf(text);
+      case DATE: return parseTime("Date", text);
+      case TIMESTAMP: return parseTime("Timestamp", text);
       default: return text;
     }
   }
@@ -201,71 +207,62 @@ public class HivePeer {
     }
   }
 
-  /** Looks up the values of some rows, column by column, with the vectorised reader of orc-core. */
-  void search() throws Exception {
-    org.apache.orc.Reader file = OrcFile.createReader(new Path(from), OrcFile.readerOptions(conf));
-    TypeDescription schema = file.getSchema();
-    String[] names = new String[schema.getMaximumId() + 1];
-    for (int c = 0; c < schema.getChildren().size(); c++) {
-      names[schema.getChildren().get(c).getId()] = schema.getFieldNames().get(c);
+  /** Hive 3 replaced the times of java.sql with classes of its own. */
+  static Object parseTime(String name, String text) {
+    try {
+      boolean isOwn = HivePeer.class.getResource("/org/apache/hadoop/hive/common/type/Date.class") != null;
+      return Class.forName((isOwn ? "org.apache.hadoop.hive.common.type." : "java.sql.") + name).getMethod("valueOf", String.class).invoke(null, text);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalArgumentException(text, e);
     }
-    VectorizedRowBatch batch = schema.createRowBatch(5000);
-    for (org.apache.orc.RecordReader all = file.rows(); all.nextBatch(batch); ) {
-      for (int c = 0; c < batch.numCols && batch.size > 0; c++) {
-        TypeDescription type = schema.getChildren().get(c);
-        if (!type.getCategory().isPrimitive() || type.getCategory() == TypeDescription.Category.BINARY) {
-          continue;
+  }
+
+  /**
+   * Pushes "column = value" down to the reader, for each value of the file. Old releases have faults of their own, so a
+   * missed row counts only if Hive finds it in its copy of the file.
+   */
+  void filter() throws Exception {
+    run("copy");
+    Deserializer serde = newSerDe();
+    StructObjectInspector stored = (StructObjectInspector) serde.getObjectInspector();
+    List<Map<?, ?>> rows = new ArrayList<>();
+    read(from, serde, row -> rows.add((Map<?, ?>) toJson(row, stored)));
+    if (finds(from, "id", -1, null)) {
+      throw new IOException("the reader ignores the predicate");
+    }
+    for (Map<?, ?> row : rows) {
+      for (String name : rowType.getAllStructFieldNames()) {
+        Object value = row.get(name), id = row.get("id");
+        if (value instanceof String && findsInCopy(name, value, id) && !finds(from, name, value, id)) {
+          throw new IOException(rowType.getStructFieldTypeInfo(name) + " = " + value + " does not find row " + id);
         }
-        SearchArgument filter = equalsFirst(names[type.getId()], type, batch.cols[c]);
-        org.apache.orc.RecordReader some = file.rows(file.options().searchArgument(filter, names));
-        if (c == 0 && id(batch) - some.getRowNumber() >= file.getRowIndexStride()) {
-          throw new IOException("no row group is skipped for " + filter);
-        }
-        some.seekToRow(id(batch));
-        VectorizedRowBatch found = schema.createRowBatch(1);
-        if (!some.nextBatch(found) || !firstRow(found).equals(firstRow(batch))) {
-          throw new IOException(filter + " does not find " + firstRow(batch));
-        }
-        some.close();
       }
     }
   }
 
-  /** The first column has the numbers of the rows. */
-  static long id(VectorizedRowBatch batch) {
-    return ((LongColumnVector) batch.cols[0]).vector[0];
+  boolean findsInCopy(String column, Object value, Object id) throws Exception {
+    try {
+      return finds(to, column, value, id);
+    } catch (IllegalArgumentException e) { // Hive 1.2 has no predicates for floats in Parquet
+      return false;
+    }
   }
 
-  static String firstRow(VectorizedRowBatch batch) {
-    StringBuilder text = new StringBuilder();
-    for (ColumnVector column : batch.cols) {
-      column.stringifyValue(text.append('|'), 0);
-    }
-    return text.toString();
-  }
-
-  /** Returns the predicate that a column has the first value of v. */
-  static SearchArgument equalsFirst(String name, TypeDescription type, ColumnVector v) {
-    SearchArgument.Builder and = SearchArgumentFactory.newBuilder().startAnd();
-    if (!v.noNulls && v.isNull[0]) {
-      and.isNull(name, PredicateLeaf.Type.STRING);
-    } else if (v instanceof DoubleColumnVector) {
-      and.equals(name, PredicateLeaf.Type.FLOAT, ((DoubleColumnVector) v).vector[0]);
-    } else if (v instanceof DecimalColumnVector) {
-      and.equals(name, PredicateLeaf.Type.DECIMAL, new HiveDecimalWritable(((DecimalColumnVector) v).vector[0]));
-    } else if (v instanceof TimestampColumnVector) {
-      and.equals(name, PredicateLeaf.Type.TIMESTAMP, ((TimestampColumnVector) v).asScratchTimestamp(0).clone());
-    } else if (v instanceof BytesColumnVector) {
-      String text = ((BytesColumnVector) v).toString(0);
-      boolean padded = type.getCategory() == TypeDescription.Category.CHAR;
-      and.equals(name, PredicateLeaf.Type.STRING, padded ? new HiveChar(text, type.getMaxLength()).getPaddedValue() : text);
-    } else if (type.getCategory() == TypeDescription.Category.BOOLEAN) {
-      and.equals(name, PredicateLeaf.Type.BOOLEAN, ((LongColumnVector) v).vector[0] != 0);
-    } else if (type.getCategory() == TypeDescription.Category.DATE) {
-      and.equals(name, PredicateLeaf.Type.DATE, java.sql.Date.valueOf(LocalDate.ofEpochDay(((LongColumnVector) v).vector[0])));
-    } else {
-      and.equals(name, PredicateLeaf.Type.LONG, ((LongColumnVector) v).vector[0]);
-    }
-    return and.end().build();
+  /** Reports whether the reader delivers the row with an id, or any row if id is null. */
+  boolean finds(String file, String column, Object value, Object id) throws Exception {
+    TypeInfo type = rowType.getStructFieldTypeInfo(column);
+    List<ExprNodeDesc> sides = new ArrayList<>();
+    sides.add(new ExprNodeColumnDesc(type, column, "peer", false));
+    sides.add(new ExprNodeConstantDesc(type, parse(value.toString(), type)));
+    boolean isHive1 = HivePeer.class.getResource("/org/apache/hadoop/hive/ql/exec/SerializationUtilities.class") == null;
+    conf.set(TableScanDesc.FILTER_EXPR_CONF_STR, (String) Class.forName("org.apache.hadoop.hive.ql.exec." + (isHive1 ? "" : "Serialization") + "Utilities")
+        .getMethod("serializeExpression", ExprNodeGenericFuncDesc.class)
+        .invoke(null, new ExprNodeGenericFuncDesc(TypeInfoFactory.booleanTypeInfo, new GenericUDFOPEqual(), sides)));
+    conf.set("hive.io.file.readcolumn.names", table.getProperty("columns"));
+    conf.set("hive.io.file.read.all.columns", "false");
+    Deserializer serde = newSerDe();
+    List<Object> ids = new ArrayList<>();
+    read(file, serde, row -> ids.add(((Map<?, ?>) toJson(row, serde.getObjectInspector())).get("id")));
+    return id == null ? !ids.isEmpty() : ids.contains(id);
   }
 }
