@@ -1,12 +1,12 @@
 package krb
 
 import (
+	"context"
+	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
-	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
+	"github.com/jcmturner/gokrb5/v8/iana/errorcode"
 )
 
 // Error is a login failure: missing, expired or wrong credentials, or a KDC that does not answer.
@@ -23,79 +23,78 @@ func (e *Error) Error() string { return e.Text }
 // formatTime formats a time for messages.
 func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
 
-// failure converts an error of gokrb5 to a cause and a hint. It matches the name of the error code, because gokrb5 keeps
-// only the text of a KDC's answer.
-func (l *Login) failure(service string, err error) *Error {
-	text := err.Error()
-	is := func(code string) bool { return strings.Contains(text, code) }
+func isUnreachable(err error) bool { return errors.As(err, new(*unreachable)) }
+
+// failure converts the error of an exchange to an *Error. service is empty for the login itself.
+func (l *Login) failure(ctx context.Context, service string, err error) error {
+	if err == nil || errors.As(err, new(*Error)) {
+		return err
+	}
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
 	e := &Error{}
 	var cause string
+	var down *unreachable
 	switch {
-	case is("KRB_AP_ERR_SKEW"), is("clock skew"):
-		cause = "the clocks differ too much: here it is " + formatTime(time.Now()) + l.kdcClock()
-		e.Hint = "set the clock of this machine, for instance with chronyc makestep"
-	case is("KDC_ERR_C_PRINCIPAL_UNKNOWN"):
-		cause = "the KDC does not know this principal"
-		e.Hint = "check the name and the realm; klist shows both"
-		if l.keytab != "" {
-			e.Hint = "klist -k -t " + l.keytab + " shows which principals the keytab is for"
-		}
-	case is("KDC_ERR_S_PRINCIPAL_UNKNOWN"):
-		cause = fmt.Sprintf("the KDC does not know the service %s", service)
-		e.Hint = "check the principal in Hadoop's site files and the host name of the server: kvno " + service
-	case is("KDC_ERR_PREAUTH_FAILED"), is("KDC_ERR_KEY_EXPIRED"), is("keytab incorrect"):
-		cause = "the KDC refuses the key: it was replaced, or it has expired"
-		e.Hint = "ask for a new keytab; kinit -k -t " + l.keytab + " " + l.principal + " tests it"
-	case is("KDC_ERR_CLIENT_REVOKED"):
-		cause = "the KDC has locked this principal"
-		e.Hint = "ask the administrator of " + l.realm() + " to unlock it"
-	case is("KDC_ERR_ETYPE_NOSUPP"), is("matching key not found in keytab"):
-		allowed := l.conf.LibDefaults.DefaultTktEnctypes
-		if is("TGS Exchange") {
-			allowed = l.conf.LibDefaults.DefaultTGSEnctypes
-		}
-		cause = fmt.Sprintf("no encryption type suits both sides: %s allows %s", l.conf.path, strings.Join(allowed, ", "))
-		e.Hint = "allow one that klist -e shows in permitted_enctypes and default_tgs_enctypes of " + l.conf.path
-		if l.keytab != "" {
-			cause += "; the keytab has keys of type " + strings.Join(l.keyTypes(), ", ")
-			e.Hint = "allow a type of the keytab in default_tkt_enctypes of " + l.conf.path + ", or ask for a keytab with a type that the KDC supports; klist -k -e " + l.keytab + " shows its types"
-		}
-	case is("KRB_AP_ERR_TKT_EXPIRED"), is("no valid existing session"):
-		cause = "the ticket has expired; now it is " + formatTime(time.Now())
-		e.Hint = "kinit " + l.principal
-	case is("no KDC"), is("not have any defined KDCs"):
-		cause = "no KDC is known for realm " + l.realm()
-		e.Hint = "add the realm to " + l.conf.path + ", or name another file with KRB5_CONFIG"
-	case is("Networking_Error"), is("communicat"), is("error sending to a KDC"):
-		cause = "no KDC of realm " + l.realm() + " answers: " + strings.Join(l.kdcs(), ", ")
-		e.Hint = "check that the addresses in " + l.conf.path + " are right and can be reached"
-		e.Temporary = true
+	case !errors.As(err, &down):
+		cause, e.Hint = l.explain(service, err)
+	case len(down.addresses) == 0:
+		cause, e.Hint = down.Error(), "add the realm with its kdc to [realms] of "+l.conf.path+", or name another file with KRB5_CONFIG"
+		e.Temporary = down.dnsFailed()
 	default:
-		cause = text
-		e.Hint = "KRB5_TRACE=/dev/stderr kinit shows more"
+		cause, e.Hint = down.Error(), "check that the addresses in "+l.conf.path+" or in DNS are right and can be reached"
+		e.Temporary = true
 	}
-	e.Text = fmt.Sprintf("Kerberos login of %s by %s (%s): %s", l.principal, l.source(), l.conf.path, cause)
+	e.Text = fmt.Sprintf("Kerberos login of %s (%s): %s", l, l.conf.path, cause)
 	return e
 }
 
-// keyTypes are the encryption types of the principal's keys in the keytab.
-func (l *Login) keyTypes() []string {
-	kt, err := loadKeytab(l.keytab)
-	if err != nil {
-		return nil // another error says so
+// explain returns the cause and the hint for an answer of a KDC.
+func (l *Login) explain(service string, err error) (cause, hint string) {
+	r := &refusal{}
+	refused := errors.As(err, &r)
+	var trust *noTrust
+	switch code := r.ErrorCode; {
+	case code == errorcode.KRB_AP_ERR_SKEW, refused && time.Since(r.STime).Abs() > l.conf.duration("clockskew", 5*time.Minute):
+		return fmt.Sprintf("the clocks differ too much: here it is %s, at the KDC %s %s", formatTime(time.Now()), r.kdc, formatTime(r.STime)),
+			"set the clock of this machine, for instance with chronyc makestep"
+	case code == errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN && l.keytab != "":
+		return "the KDC does not know this principal", "klist -k -t " + l.keytab + " shows which principals the keytab is for"
+	case code == errorcode.KDC_ERR_C_PRINCIPAL_UNKNOWN:
+		return "the KDC does not know this principal", "check the name and the realm; klist shows both"
+	case errors.As(err, &trust):
+		return fmt.Sprintf("the service %s is in realm %s, and the KDC of %s has no ticket for that realm", service, trust.to, trust.from),
+			"check the realm of the host in [domain_realm] of " + l.conf.path + ", and name the realms between the two in [capaths]"
+	case code == errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN && service != "":
+		return "the KDC does not know the service " + service,
+			"check the principal in Hadoop's site files and the host name of the server: kvno " + service
+	case code == errorcode.KDC_ERR_PREAUTH_FAILED, code == errorcode.KDC_ERR_KEY_EXPIRED, errors.Is(err, errWrongKey) && service == "":
+		return "the KDC refuses the key: it was replaced, or it has expired",
+			"ask for a new keytab; kinit -k -t " + l.keytab + " " + l.Principal() + " tests it"
+	case code == errorcode.KDC_ERR_CLIENT_REVOKED:
+		return "the KDC has locked this principal", "ask the administrator of " + l.realm + " to unlock it"
+	case code == errorcode.KDC_ERR_ETYPE_NOSUPP, errors.Is(err, errNoKey):
+		return l.explainTypes(service)
+	case code == errorcode.KRB_AP_ERR_TKT_EXPIRED:
+		return "the ticket has expired; now it is " + formatTime(time.Now()), "kinit " + l.Principal()
+	case service != "":
+		return err.Error(), "after kinit, KRB5_TRACE=/dev/stderr kvno " + service + " shows more"
 	}
-	names := make(map[int32]string) // several names mean one type: the longest is that of krb5.conf
-	for name, id := range etypeID.ETypesByName {
-		if old := names[id]; len(name) > len(old) || len(name) == len(old) && name < old {
-			names[id] = name
+	return err.Error(), "KRB5_TRACE=/dev/stderr kinit shows more"
+}
+
+func (l *Login) explainTypes(service string) (cause, hint string) {
+	cause = "no encryption type suits both sides: " + l.conf.path + " allows "
+	if service != "" {
+		return cause + enctypeNames(l.conf.enctypes(serviceTypes)), "allow a type of " + service + " in " + serviceTypes + " of " + l.conf.path
+	}
+	var own []int32
+	if keys, err := l.readKeytab(); err == nil { // else the next login says why
+		for _, e := range keys.Entries {
+			own = append(own, e.Key.KeyType)
 		}
 	}
-	var types []string
-	for _, e := range kt.Entries {
-		if principalName(e.Principal.Components, e.Principal.Realm) == l.principal {
-			types = append(types, names[e.Key.KeyType])
-		}
-	}
-	slices.Sort(types)
-	return slices.Compact(types)
+	return cause + enctypeNames(l.conf.enctypes(loginTypes)) + "; the keytab has keys of type " + enctypeNames(own),
+		"allow a type of the keytab in " + loginTypes + " of " + l.conf.path + ", or ask for a keytab with a type that the KDC supports; klist -k -e " + l.keytab + " shows its types"
 }

@@ -16,6 +16,7 @@ const krb5conf = `
 [libdefaults]
   default_realm = TEST.LOCAL
   udp_preference_limit = 1465
+  dns_lookup_kdc = false
   default_tkt_enctypes = aes
 [realms]
   TEST.LOCAL = {
@@ -56,16 +57,14 @@ func TestConfigurationWithIncludes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c.LibDefaults.DefaultRealm != "FIRST.LOCAL" || c.cache != "KEYRING:persistent:%{uid}" || c.ResolveRealm("nn1.example.com") != "OTHER" {
-		t.Errorf("realm %s, cache %s, realm of a host %s", c.LibDefaults.DefaultRealm, c.cache, c.ResolveRealm("nn1.example.com"))
+	cache := c.value("libdefaults", "default_ccache_name")
+	if c.defaultRealm() != "FIRST.LOCAL" || cache != "KEYRING:persistent:%{uid}" || c.mappedRealm("nn1.example.com") != "OTHER" {
+		t.Errorf("realm %s, cache %s, realm of a host %s", c.defaultRealm(), cache, c.mappedRealm("nn1.example.com"))
 	}
-	for _, realm := range []string{"OTHER", "TEST.LOCAL"} {
-		if n, _, err := c.GetKDCs(realm, true); n != 1 || err != nil {
-			t.Errorf("%s has %d KDCs, %v", realm, n, err)
+	for realm, want := range map[string]string{"OTHER": "127.0.0.1:88", "TEST.LOCAL": "127.0.0.1:1"} {
+		if got, err := (&kdcs{conf: c}).locate(t.Context(), realm); strings.Join(got, " ") != want || err != nil {
+			t.Errorf("%s has the KDCs %v, %v", realm, got, err)
 		}
-	}
-	if len(c.LibDefaults.DefaultTktEnctypeIDs) == 0 || c.LibDefaults.UDPPreferenceLimit > 2 {
-		t.Errorf("types %v, UDP up to %d bytes", c.LibDefaults.DefaultTktEnctypeIDs, c.LibDefaults.UDPPreferenceLimit)
 	}
 }
 
@@ -89,8 +88,9 @@ func TestCredentialsThatCannotWork(t *testing.T) {
 		"no ticket":     {krb5conf, []string{"KRB5CCNAME", "FILE:HERE/none"}, Options{}, "no Kerberos ticket|/none|krb5.conf", "kinit"},
 		"damaged cache": {krb5conf, []string{"KRB5CCNAME", "HERE/damaged"}, Options{}, "/damaged|damaged", "kinit"},
 		"empty cache":   {krb5conf, []string{"KRB5CCNAME", "HERE/empty"}, Options{}, "/empty|damaged", "kinit"},
-		"keyring":       {krb5conf, []string{"KRB5CCNAME", "KEYRING:persistent:0"}, Options{}, "KEYRING:persistent:0|KRB5CCNAME", "export KRB5CCNAME=FILE:"},
-		"folder":        {krb5conf, []string{"KRB5CCNAME", "DIR:HERE/caches"}, Options{}, "caches/tkt1", "kinit"},
+		"other type":    {krb5conf, []string{"KRB5CCNAME", "MEMORY:a"}, Options{}, "MEMORY:a|KEYRING and KCM", "export KRB5CCNAME=FILE:"},
+		"no KCM server": {"[libdefaults]\nkcm_socket = HERE/kcm\n", []string{"KRB5CCNAME", "KCM:"}, Options{}, "KCM:|/kcm", "sssd-kcm"},
+		"folder":        {krb5conf, []string{"KRB5CCNAME", "DIR:HERE/caches"}, Options{}, "no Kerberos ticket|/caches", "kinit"},
 		"no realm":      {"[libdefaults]\n", nil, Options{Principal: "alice", Keytab: "HERE/alice.keytab"}, "alice has no realm", "alice@REALM"},
 		"no keytab":     {krb5conf, nil, Options{Principal: "alice"}, "only one of both", "both"},
 		"missing":       {krb5conf, nil, Options{Principal: "alice", Keytab: "HERE/none"}, "keytab|/none", "klist"},
@@ -240,8 +240,8 @@ func TestExport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n, _, err := l.conf.GetKDCs("OTHER", true); n != 1 || err != nil || l.DefaultRealm() != "TEST.LOCAL" {
-		t.Errorf("%d KDCs of the included realm, %v; default realm %s", n, err, l.DefaultRealm())
+	if got, err := l.kdcs.locate(t.Context(), "OTHER"); len(got) != 1 || err != nil || l.DefaultRealm() != "TEST.LOCAL" {
+		t.Errorf("KDCs of the included realm: %v, %v; default realm %s", got, err, l.DefaultRealm())
 	}
 	if _, err := New(Options{Env: there, Principal: "bob@TEST.LOCAL", Keytab: dir + "/there/keytab"}); err == nil {
 		t.Error("the key of bob was exported")

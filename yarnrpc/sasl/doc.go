@@ -20,7 +20,7 @@
 // Layer keeps running cipher state, so packets must be wrapped and unwrapped in order.
 //
 // DIGEST-MD5 and its ciphers are weak, but Hadoop requires them. Use TLS or an isolated network if that matters. GSSAPI
-// uses only AES.
+// protects packets with AES, also if the ticket has an RC4 key.
 //
 // Sources: org.apache.hadoop.security.{SaslRpcClient,SaslRpcServer}, RFC 2831, RFC 4121, RFC 4752, and the JDK's DIGEST-MD5 provider, which
 // Hadoop servers run and against whose output the tests compare.

@@ -49,9 +49,6 @@ type gssLayer struct {
 var _ Layer = (*gssLayer)(nil)
 
 func newGSSLayer(key types.EncryptionKey, sequence uint64) (*gssLayer, error) {
-	if err := aesKey(key); err != nil {
-		return nil, err
-	}
 	et, err := crypto.GetEtype(key.KeyType)
 	return &gssLayer{key: key, etype: et, out: sequence}, err
 }

@@ -3,12 +3,11 @@ package sasl
 import (
 	"crypto/rand"
 	"encoding/binary"
-	"errors"
 	"fmt"
 
 	"github.com/jcmturner/gokrb5/v8/asn1tools"
-	"github.com/jcmturner/gokrb5/v8/crypto"
 	"github.com/jcmturner/gokrb5/v8/iana/chksumtype"
+	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
 	"github.com/jcmturner/gokrb5/v8/messages"
 	"github.com/jcmturner/gokrb5/v8/types"
 
@@ -64,7 +63,8 @@ func (k *Kerberos) Start(o Offer) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	request, subkey, sequence, err := apRequest(ticket)
+	subkey := freshKey(ticket.Key)
+	request, sequence, err := apRequest(ticket, subkey)
 	if err != nil {
 		return nil, fmt.Errorf("make a Kerberos request for %s: %w", service, err)
 	}
@@ -80,18 +80,27 @@ var krb5OID = []byte{0x06, 0x09, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 0x01, 0x02,
 
 // InitialToken returns the only token of a login to a web server.
 func InitialToken(t *krb.Ticket) ([]byte, error) {
-	request, _, _, err := apRequest(t)
+	request, _, err := apRequest(t, types.EncryptionKey{})
 	return request, err
 }
 
-// apRequest makes the first token of the exchange. It holds a fresh key for this connection alone.
-func apRequest(t *krb.Ticket) (request []byte, subkey types.EncryptionKey, sequence uint64, err error) {
+// freshKey returns an AES key for one connection. If the session key is RC4 or 3DES, it has 128 bits, which even a Java
+// without the unlimited policy supports. Java's servers accept it whatever their krb5.conf permits.
+func freshKey(session types.EncryptionKey) types.EncryptionKey {
+	key := types.EncryptionKey{KeyType: session.KeyType, KeyValue: make([]byte, len(session.KeyValue))}
+	if key.KeyType == etypeID.RC4_HMAC || key.KeyType == etypeID.DES3_CBC_SHA1_KD {
+		key = types.EncryptionKey{KeyType: etypeID.AES128_CTS_HMAC_SHA1_96, KeyValue: make([]byte, 16)}
+	}
+	rand.Read(key.KeyValue) // never fails, see crypto/rand
+	return key
+}
+
+// apRequest makes the first token of the exchange. subkey protects the later ones; it is empty if none follow.
+func apRequest(t *krb.Ticket, subkey types.EncryptionKey) (request []byte, sequence uint64, err error) {
 	auth, err := types.NewAuthenticator(t.Realm, t.Client)
 	if err != nil {
-		return nil, subkey, 0, err
+		return nil, 0, err
 	}
-	subkey = types.EncryptionKey{KeyType: t.Key.KeyType, KeyValue: make([]byte, len(t.Key.KeyValue))}
-	rand.Read(subkey.KeyValue) // never fails, see crypto/rand
 	auth.SubKey = subkey
 	checksum := make([]byte, 24) // length of the channel bindings, which are absent; flags
 	binary.LittleEndian.PutUint32(checksum, 16)
@@ -99,13 +108,13 @@ func apRequest(t *krb.Ticket) (request []byte, subkey types.EncryptionKey, seque
 	auth.Cksum = types.Checksum{CksumType: chksumtype.GSSAPI, Checksum: checksum}
 	req, err := messages.NewAPReq(t.Ticket, t.Key, auth)
 	if err != nil {
-		return nil, subkey, 0, err
+		return nil, 0, err
 	}
 	body, err := req.Marshal()
 	if err != nil {
-		return nil, subkey, 0, err
+		return nil, 0, err
 	}
-	return asn1tools.AddASNAppTag(append(append([]byte{}, krb5OID...), body...), 0), subkey, uint64(auth.SeqNumber), nil
+	return asn1tools.AddASNAppTag(append(append([]byte{}, krb5OID...), body...), 0), uint64(auth.SeqNumber), nil
 }
 
 // Bits of the layers in the server's offer and in our choice.
@@ -165,17 +174,4 @@ func (k *Kerberos) Finish(final []byte) (Layer, error) {
 	}
 	k.gss.seal = k.qop == QOPConf
 	return k.gss, nil
-}
-
-// errEncryptionType means that the session key is not AES.
-var errEncryptionType = errors.New("only AES keys protect GSSAPI packets")
-
-// aesKey refuses keys of other encryption types: their tokens have another form (RFC 4757).
-func aesKey(key types.EncryptionKey) error {
-	switch key.KeyType {
-	case 17, 18, 19, 20: // aes128 and aes256, with SHA-1 and with SHA-2
-		_, err := crypto.GetEtype(key.KeyType)
-		return err
-	}
-	return fmt.Errorf("%w: %w; the ticket's has type %d", ErrNoMechanism, errEncryptionType, key.KeyType)
 }

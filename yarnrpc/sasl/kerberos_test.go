@@ -95,7 +95,7 @@ func exchange(t testing.TB, encryption int32, offer uint32, qops ...QOP) (*Kerbe
 
 func TestKerberosProtectsAsAgreed(t *testing.T) {
 	const all = 7<<24 | 1<<16
-	for _, encryption := range []int32{17, 18, 19} { // gokrb5 makes tickets of type 20 with keys of a wrong size
+	for _, encryption := range []int32{17, 18, 19, 23} { // gokrb5 makes tickets of type 20 with keys of a wrong size
 		for qop, want := range map[QOP]uint32{QOPAuth: 1 << 24, QOPInt: 2<<24 | 0xffff, QOPConf: 4<<24 | 0xffff} {
 			name := fmt.Sprint(encryption, " ", qop)
 			k, s, choice, err := exchange(t, encryption, all, qop)
@@ -197,9 +197,6 @@ func TestAlteredGSSPacketIsRefused(t *testing.T) {
 func TestKerberosExchangesThatMustFail(t *testing.T) {
 	if _, _, _, err := exchange(t, 18, 1<<24, QOPConf, QOPInt); !errors.Is(err, ErrNoMechanism) {
 		t.Errorf("no protection in common: %v", err)
-	}
-	if _, _, _, err := exchange(t, 23, 7<<24|1<<16, QOPAuth); !errors.Is(err, ErrNoMechanism) {
-		t.Errorf("a key of RC4: %v", err)
 	}
 	k := NewKerberos(KerberosOptions{})
 	if _, err := k.Finish(nil); !errors.Is(err, ErrProtocol) {
