@@ -27,20 +27,37 @@ var (
 	faketime = tool{"/usr/lib/*/faketime/libfaketime.so.1", "libfaketime"}
 )
 
-// KDC is a private MIT Kerberos server on loopback. It needs neither root nor /etc/krb5.conf.
+// KDC is a private Kerberos server on loopback: MIT's, or that of StartActiveDirectory. It needs neither root nor
+// /etc/krb5.conf.
 type KDC struct {
 	// Conf is the krb5.conf of its clients, for KRB5_CONFIG and java.security.krb5.conf.
 	Conf string
 
-	box    *sandbox
-	server *process
-	addr   string
-	realm  string
+	opts    KDCOptions
+	box     *sandbox
+	server  *process
+	addr    string
+	isSamba bool
 }
 
-// krb5Conf is for clients and for the KDC's own tools. No name is looked up in DNS.
+// KDCOptions configures StartKDCWith.
+type KDCOptions struct {
+	// Realm defaults to the constant Realm. It is also the default realm of Conf.
+	Realm string
+	// Enctypes are the only encryption types of the KDC and of Conf, separated by spaces. The default is AES with SHA-1.
+	Enctypes string
+	// Preauth makes new principals prove their key before they get a ticket.
+	Preauth bool
+	// UDPOnly leaves out TCP.
+	UDPOnly bool
+
+	defaultRealm string
+	moreConf     string // continues the section "realms" of Conf
+}
+
+// krb5Conf is for clients and for the KDC's own tools. No name is looked up in DNS. Java needs allow_weak_crypto for RC4.
 const krb5Conf = `[libdefaults]
-  default_realm = TEST.LOCAL
+  default_realm = {default}
   dns_lookup_kdc = false
   dns_lookup_realm = false
   dns_canonicalize_hostname = false
@@ -49,88 +66,132 @@ const krb5Conf = `[libdefaults]
   ticket_lifetime = 24h
   renew_lifetime = 7d
   forwardable = true
-  permitted_enctypes = aes256-cts-hmac-sha1-96 aes128-cts-hmac-sha1-96
+  allow_weak_crypto = true
+  permitted_enctypes = {enctypes}
 [realms]
-  %[3]s = {
-    kdc = %[2]s
+  {realm} = {
+    kdc = {address}
   }
-%[4]s`
+{more}`
 
-const kdcConf = `[kdcdefaults]
-  kdc_listen = %[2]s
-  kdc_tcp_listen = %[2]s
+const kdcConf = `[libdefaults]
+  allow_rc4 = true
+  allow_des3 = true
+[kdcdefaults]
+  kdc_listen = {address}
+  kdc_tcp_listen = "{tcp}"
 [realms]
-  %[3]s = {
-    database_name = %[1]s/principal
-    key_stash_file = %[1]s/stash
-    acl_file = %[1]s/kadm5.acl
+  {realm} = {
+    database_name = {dir}/principal
+    key_stash_file = {dir}/stash
+    acl_file = {dir}/kadm5.acl
     max_life = 24h
     max_renewable_life = 7d
-    supported_enctypes = aes256-cts-hmac-sha1-96:normal aes128-cts-hmac-sha1-96:normal
+    supported_enctypes = {enctypes}
+    default_principal_flags = {preauth}
   }
 [logging]
-  kdc = FILE:%[1]s/log/kdc-requests.log
+  kdc = FILE:{dir}/log/kdc-requests.log
 `
 
 // StartKDC starts a KDC without principals. The caller must call Close.
 func StartKDC(ctx context.Context) (*KDC, error) {
-	return startKDC(ctx, Realm, "[domain_realm]\n  localhost = "+Realm+"\n")
+	return StartKDCWith(ctx, KDCOptions{moreConf: "[domain_realm]\n  localhost = " + Realm + "\n"})
 }
 
 // StartPartner starts a KDC of PartnerRealm, whose users may use the services of k. Its Conf names both realms, with Realm as the
 // default, and does not say to which of them a host belongs. The caller must call Close.
 func (k *KDC) StartPartner(ctx context.Context) (*KDC, error) {
-	partner, err := startKDC(ctx, PartnerRealm, "  "+Realm+" = {\n    kdc = "+k.addr+"\n  }\n")
+	partner, err := StartKDCWith(ctx, KDCOptions{Realm: PartnerRealm, defaultRealm: Realm, moreConf: "  " + Realm + " = {\n    kdc = " + k.addr + "\n  }\n"})
 	if err != nil {
 		return nil, err
 	}
-	const trust = "addprinc -pw trust krbtgt/" + Realm + "@" + PartnerRealm
-	if err := errors.Join(k.admin(ctx, trust), partner.admin(ctx, trust)); err != nil {
+	if err := k.Trust(ctx, partner); err != nil {
 		return nil, errors.Join(err, partner.Close())
 	}
 	return partner, nil
 }
 
-// startKDC starts the KDC of a realm. moreConf continues the section "realms" of its krb5.conf.
-func startKDC(ctx context.Context, realm, moreConf string) (*KDC, error) {
-	cache, err := cacheDir()
-	if err != nil {
-		return nil, err
-	}
-	if err := install(ctx, cache, krb5kdc, kdbUtil, kadmin, kinit, faketime); err != nil {
+// Trust lets the users of another KDC use the services of k.
+func (k *KDC) Trust(ctx context.Context, other *KDC) error {
+	trust := "addprinc -pw trust -requires_preauth krbtgt/" + k.opts.Realm + "@" + other.opts.Realm
+	return errors.Join(k.Admin(ctx, trust), other.Admin(ctx, trust))
+}
+
+// StartKDCWith starts a KDC without principals. The caller must call Close.
+func StartKDCWith(ctx context.Context, opts KDCOptions) (*KDC, error) {
+	return startKDC(ctx, opts, (*KDC).createMIT)
+}
+
+// startKDC starts a KDC. create makes its database and returns its command line.
+func startKDC(ctx context.Context, opts KDCOptions, create func(*KDC, context.Context) ([]string, error)) (*KDC, error) {
+	if err := installKDC(ctx); err != nil {
 		return nil, fmt.Errorf("start kdc: %w", err)
 	}
 	box, err := newSandbox("kdc")
 	if err != nil {
 		return nil, fmt.Errorf("start kdc: %w", err)
 	}
-	k := &KDC{Conf: box.path("krb5.conf"), box: box, realm: realm}
-	if err := k.bringUp(ctx, moreConf); err != nil {
+	setDefault(&opts.Realm, Realm)
+	setDefault(&opts.defaultRealm, opts.Realm)
+	setDefault(&opts.Enctypes, "aes256-cts-hmac-sha1-96 aes128-cts-hmac-sha1-96")
+	k := &KDC{Conf: box.path("krb5.conf"), box: box, opts: opts}
+	if err := k.bringUp(ctx, create); err != nil {
 		return nil, fmt.Errorf("start kdc: %w", errors.Join(err, k.Close()))
 	}
 	return k, nil
 }
 
-func (k *KDC) bringUp(ctx context.Context, moreConf string) error {
+func installKDC(ctx context.Context) error {
+	cache, err := cacheDir()
+	if err != nil {
+		return err
+	}
+	return install(ctx, cache, krb5kdc, kdbUtil, kadmin, kinit, faketime)
+}
+
+func (k *KDC) bringUp(ctx context.Context, create func(*KDC, context.Context) ([]string, error)) error {
 	port, err := k.box.ports.take()
 	if err != nil {
 		return err
 	}
 	k.addr = fmt.Sprintf("127.0.0.1:%d", port)
-	if err := k.box.mkdirs("log"); err != nil {
+	if err := errors.Join(k.box.mkdirs("log"), k.writeConf("krb5.conf", krb5Conf)); err != nil {
 		return err
 	}
-	for name, text := range map[string]string{"krb5.conf": krb5Conf, "kdc.conf": kdcConf} {
-		if err := os.WriteFile(k.box.path(name), fmt.Appendf(nil, text, k.box.dir, k.addr, k.realm, moreConf), 0o644); err != nil {
-			return err
-		}
-	}
-	if _, err := commandOutput(ctx, k.box.dir, k.env(), kdbUtil.find(), "create", "-s", "-r", k.realm, "-P", "master"); err != nil {
+	argv, err := create(k, ctx)
+	if err != nil {
 		return err
 	}
-	k.server = k.box.newProcess("krb5kdc", []string{krb5kdc.find(), "-n", "-r", k.realm, "-P", k.box.path("kdc.pid")}, k.env())
+	k.server = k.box.newProcess(filepath.Base(argv[0]), argv, k.env())
 	return k.Start(ctx)
 }
+
+func (k *KDC) createMIT(ctx context.Context) ([]string, error) {
+	if err := k.writeConf("kdc.conf", kdcConf); err != nil {
+		return nil, err
+	}
+	_, err := commandOutput(ctx, k.box.dir, k.env(), kdbUtil.find(), "create", "-s", "-r", k.opts.Realm, "-P", "master")
+	return []string{krb5kdc.find(), "-n", "-r", k.opts.Realm, "-P", k.box.path("kdc.pid")}, err
+}
+
+// writeConf fills in a template and writes it into the work folder.
+func (k *KDC) writeConf(name, template string) error {
+	tcp, preauth := k.addr, "-preauth"
+	if k.opts.UDPOnly {
+		tcp = ""
+	}
+	if k.opts.Preauth {
+		preauth = "+preauth"
+	}
+	_, port, _ := strings.Cut(k.addr, ":")
+	text := strings.NewReplacer("{dir}", k.box.dir, "{address}", k.addr, "{port}", port, "{tcp}", tcp, "{realm}", k.opts.Realm, "{default}", k.opts.defaultRealm,
+		"{enctypes}", k.opts.Enctypes, "{preauth}", preauth, "{more}", k.opts.moreConf).Replace(template)
+	return os.WriteFile(k.box.path(name), []byte(text), 0o644)
+}
+
+// Addr returns the IP address and port of the KDC.
+func (k *KDC) Addr() string { return k.addr }
 
 func (k *KDC) env() []string {
 	return []string{"PATH=" + os.Getenv("PATH"), "KRB5_CONFIG=" + k.Conf, "KRB5_KDC_PROFILE=" + k.box.path("kdc.conf")}
@@ -138,12 +199,15 @@ func (k *KDC) env() []string {
 
 // Start starts the KDC again after Stop, at the same address.
 func (k *KDC) Start(ctx context.Context) error {
-	if err := k.server.start(); err != nil {
+	if err := errors.Join(os.RemoveAll(k.box.path("log", "kdc-requests.log")), k.server.start()); err != nil {
 		return err
 	}
 	return Await(ctx, readyLimit, "kdc", func(ctx context.Context) error {
 		if err := k.server.alive(); err != nil {
 			return err
+		}
+		if k.opts.UDPOnly {
+			return k.hasLogged("commencing operation")
 		}
 		conn, err := new(net.Dialer).DialContext(ctx, "tcp", k.addr)
 		if err != nil {
@@ -151,6 +215,14 @@ func (k *KDC) Start(ctx context.Context) error {
 		}
 		return conn.Close()
 	})
+}
+
+func (k *KDC) hasLogged(text string) error {
+	log, err := os.ReadFile(k.box.path("log", "kdc-requests.log"))
+	if err == nil && !strings.Contains(string(log), text) {
+		return fmt.Errorf("the log does not say %q", text)
+	}
+	return err
 }
 
 // Stop ends the KDC. Its principals stay.
@@ -175,11 +247,11 @@ func (k *KDC) Keytab(ctx context.Context, name string, principals ...string) (st
 	if err := os.Remove(file); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return "", err
 	}
-	commands := []string{}
-	for _, p := range principals {
-		commands = append(commands, "addprinc -randkey "+p, "ktadd -k "+file+" "+p)
+	add := k.addPrincipals
+	if k.isSamba {
+		add = k.addAccounts
 	}
-	if err := k.admin(ctx, commands...); err != nil {
+	if err := add(ctx, file, principals); err != nil {
 		return "", fmt.Errorf("make keytab of %s: %w", strings.Join(principals, ", "), err)
 	}
 	if _, err := os.Stat(file); err != nil {
@@ -188,18 +260,41 @@ func (k *KDC) Keytab(ctx context.Context, name string, principals ...string) (st
 	return file, nil
 }
 
-// Remove deletes a principal.
-func (k *KDC) Remove(ctx context.Context, principal string) error {
-	return k.admin(ctx, "delprinc -force "+principal)
+func (k *KDC) addPrincipals(ctx context.Context, keytab string, principals []string) error {
+	var commands []string
+	for _, p := range principals {
+		commands = append(commands, "addprinc -randkey "+p, "ktadd -k "+keytab+" "+p)
+	}
+	return k.Admin(ctx, commands...)
 }
 
-// admin runs commands of kadmin, one after the other in one process.
-func (k *KDC) admin(ctx context.Context, commands ...string) error {
-	script := k.box.path("kadmin.commands")
+// AddPasswordKeys adds the keys of a password to a keytab, as users do with ktutil. The KDC is not asked, so version may
+// differ from its own.
+func (k *KDC) AddPasswordKeys(ctx context.Context, keytab, principal, password string, version int) error {
+	var commands []string
+	for enctype := range strings.FieldsSeq(k.opts.Enctypes) {
+		commands = append(commands, fmt.Sprintf("addent -password -p %s -k %d -e %s", principal, version, enctype), password)
+	}
+	return k.runScript(ctx, append(commands, "wkt "+keytab), "ktutil")
+}
+
+// Remove deletes a principal.
+func (k *KDC) Remove(ctx context.Context, principal string) error {
+	return k.Admin(ctx, "delprinc -force "+principal)
+}
+
+// Admin runs commands of kadmin, one after the other in one process.
+func (k *KDC) Admin(ctx context.Context, commands ...string) error {
+	return k.runScript(ctx, commands, kadmin.find(), "-r", k.opts.Realm)
+}
+
+// runScript runs a program with lines on its standard input.
+func (k *KDC) runScript(ctx context.Context, commands []string, argv ...string) error {
+	script := k.box.path("commands")
 	if err := os.WriteFile(script, []byte(strings.Join(commands, "\n")+"\n"), 0o600); err != nil {
 		return err
 	}
-	_, err := commandOutput(ctx, k.box.dir, k.env(), "/bin/sh", "-c", `exec "$0" -r `+k.realm+` < "$1"`, kadmin.find(), script)
+	_, err := commandOutput(ctx, k.box.dir, k.env(), append([]string{"/bin/sh", "-c", `exec "$@" < "$0"`, script}, argv...)...)
 	return err
 }
 
@@ -215,6 +310,17 @@ func (k *KDC) Ticket(ctx context.Context, principal, keytab string, life time.Du
 		return "", fmt.Errorf("get ticket of %s: %w", principal, err)
 	}
 	return file, nil
+}
+
+// KinitAndKvno logs in with a keytab and gets a ticket for a service, by the programs of MIT. env has KRB5_CONFIG
+// and KRB5CCNAME.
+func KinitAndKvno(ctx context.Context, env []string, principal, keytab, service string) error {
+	name, host, _ := strings.Cut(service, "/")
+	_, err := commandOutput(ctx, "/", env, kinit.find(), "-k", "-t", keytab, principal)
+	if err == nil {
+		_, err = commandOutput(ctx, "/", env, "kvno", "-S", name, host)
+	}
+	return err
 }
 
 // Close ends the KDC and removes its files.

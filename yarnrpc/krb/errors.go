@@ -55,6 +55,7 @@ func (l *Login) explain(service string, err error) (cause, hint string) {
 	r := &refusal{}
 	refused := errors.As(err, &r)
 	var trust *noTrust
+	wrongKey := r.ErrorCode == errorcode.KDC_ERR_PREAUTH_FAILED || r.ErrorCode == errorcode.KDC_ERR_KEY_EXPIRED || errors.Is(err, errWrongKey) && service == ""
 	switch code := r.ErrorCode; {
 	case code == errorcode.KRB_AP_ERR_SKEW, refused && time.Since(r.STime).Abs() > l.conf.duration("clockskew", 5*time.Minute):
 		return fmt.Sprintf("the clocks differ too much: here it is %s, at the KDC %s %s", formatTime(time.Now()), r.kdc, formatTime(r.STime)),
@@ -69,7 +70,9 @@ func (l *Login) explain(service string, err error) (cause, hint string) {
 	case code == errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN && service != "":
 		return "the KDC does not know the service " + service,
 			"check the principal in Hadoop's site files and the host name of the server: kvno " + service
-	case code == errorcode.KDC_ERR_PREAUTH_FAILED, code == errorcode.KDC_ERR_KEY_EXPIRED, errors.Is(err, errWrongKey) && service == "":
+	case wrongKey && l.password != nil:
+		return "the KDC refuses the password: it is wrong, or it has expired", "kinit " + l.Principal() + " tests it"
+	case wrongKey:
 		return "the KDC refuses the key: it was replaced, or it has expired",
 			"ask for a new keytab; kinit -k -t " + l.keytab + " " + l.Principal() + " tests it"
 	case code == errorcode.KDC_ERR_CLIENT_REVOKED:
@@ -88,6 +91,9 @@ func (l *Login) explainTypes(service string) (cause, hint string) {
 	cause = "no encryption type suits both sides: " + l.conf.path + " allows "
 	if service != "" {
 		return cause + enctypeNames(l.conf.enctypes(serviceTypes)), "allow a type of " + service + " in " + serviceTypes + " of " + l.conf.path
+	}
+	if l.password != nil {
+		return cause + enctypeNames(l.conf.enctypes(loginTypes)), "allow a type of the account in " + loginTypes + " of " + l.conf.path
 	}
 	var own []int32
 	if keys, err := l.readKeytab(); err == nil { // else the next login says why

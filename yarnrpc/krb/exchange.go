@@ -61,7 +61,7 @@ func (l *Login) askAS(ctx context.Context, s secret) (*Ticket, error) {
 		return nil, errNoKey
 	}
 	// The KDC answers in the first type for which it has a key. The others are candidates for the session key.
-	others := slices.DeleteFunc(allowed, func(id int32) bool { return slices.Contains(own, id) })
+	others := slices.DeleteFunc(slices.Clone(allowed), func(id int32) bool { return slices.Contains(own, id) })
 	req := messages.ASReq{KDCReqFields: l.newRequest(msgtype.KRB_AS_REQ, l.realm, tgtName(l.realm), slices.Concat(own, others))}
 	req.ReqBody.CName = l.name
 	answer, hints, err := l.preauthenticate(ctx, req, s, own)
@@ -98,11 +98,14 @@ func (l *Login) preauthenticate(ctx context.Context, req messages.ASReq, s secre
 		}
 	}
 	offered := offeredTypes(hints)
-	i := slices.IndexFunc(own, func(id int32) bool { return len(offered) == 0 || slices.Contains(offered, id) })
+	if len(offered) == 0 {
+		offered = own
+	}
+	i := slices.IndexFunc(offered, func(id int32) bool { return slices.Contains(own, id) })
 	if i < 0 {
 		return nil, nil, errNoKey
 	}
-	keys := s.keys(own[i], hints)
+	keys := s.keys(offered[i], hints)
 	err = errNoKey
 	for _, key := range keys[:min(len(keys), maxGuesses)] {
 		stamp, stampErr := encryptedTimestamp(key)

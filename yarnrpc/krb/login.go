@@ -19,16 +19,21 @@ type Options struct {
 	// Principal and Keytab select a keytab login. The realm defaults to default_realm. If both are empty, the ticket cache is
 	// used.
 	Principal, Keytab string
+	// Password takes the place of Keytab.
+	Password string
 }
 
 // Login is one identity. It is safe for concurrent use.
 type Login struct {
-	conf   *conf
-	name   types.PrincipalName
-	realm  string
-	keytab string   // file; empty for a ticket cache
-	cache  string   // name; empty for a keytab
-	found  sync.Map // the realm in which each service was found
+	conf  *conf
+	name  types.PrincipalName
+	realm string
+	found sync.Map // the realm in which each service was found
+
+	// The credentials are one of these.
+	keytab   string // file
+	cache    string // name
+	password *password
 
 	turn    chan struct{} // a lock for the rest
 	kdcs    kdcs
@@ -39,7 +44,7 @@ type Login struct {
 
 // New reads the configuration and the credentials, without contacting a KDC. Errors are of type *Error.
 func New(o Options) (*Login, error) {
-	if (o.Principal == "") != (o.Keytab == "") {
+	if (o.Principal == "") != (o.Keytab == "" && o.Password == "") {
 		return nil, &Error{Text: "a keytab needs its principal, and a principal its keytab; only one of both is given", Hint: "give both, or none of them to use the tickets of kinit"}
 	}
 	c, err := loadConf(o.Env)
@@ -59,7 +64,10 @@ func New(o Options) (*Login, error) {
 		return nil, &Error{Text: fmt.Sprintf("principal %s has no realm, and %s names no default_realm", name, c.path), Hint: "write it as " + name + "@REALM"}
 	}
 	l.name, l.realm = types.NewPrincipalName(nametype.KRB_NT_PRINCIPAL, name), realm
-	_, err = l.readKeytab()
+	if o.Password != "" {
+		l.keytab, l.password = "", &password{text: o.Password, name: l.name, realm: realm}
+	}
+	_, err = l.secret()
 	return l, err
 }
 
@@ -85,6 +93,9 @@ func (l *Login) RealmOf(service string) string {
 func (l *Login) String() string {
 	if l.keytab != "" {
 		return l.Principal() + " by keytab " + l.keytab
+	}
+	if l.password != nil {
+		return l.Principal() + " by password"
 	}
 	return l.Principal() + " by ticket cache " + l.cache
 }
@@ -136,7 +147,7 @@ func (l *Login) logIn(ctx context.Context) error {
 		}
 		return err
 	}
-	keys, err := l.readKeytab()
+	keys, err := l.secret()
 	if err != nil {
 		return err
 	}
@@ -145,6 +156,13 @@ func (l *Login) logIn(ctx context.Context) error {
 		l.tgts = map[string]*Ticket{l.realm: tgt}
 	}
 	return err
+}
+
+func (l *Login) secret() (secret, error) {
+	if l.password != nil {
+		return l.password, nil
+	}
+	return l.readKeytab()
 }
 
 // renew extends the TGT of a ticket cache in the second half of its life, as kinit -R does. After a failure the old one is

@@ -26,7 +26,7 @@ func (l *Login) serviceTicket(ctx context.Context, service string) (*Ticket, err
 			continue
 		}
 		tried = append(tried, realm)
-		t, err := l.ticketIn(ctx, realm, types.NewPrincipalName(nametype.KRB_NT_PRINCIPAL, service))
+		t, err := l.ticketIn(ctx, realm, types.NewPrincipalName(nametype.KRB_NT_SRV_HST, service))
 		if !isRefusal(err, errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN) {
 			return t, err
 		}
