@@ -15,7 +15,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
-	"github.com/weft-hadoop/weft/yarnrpc/rm"
 )
 
 func newCheckCommand(e *env) *cobra.Command {
@@ -182,7 +181,9 @@ func (c *jobCheck) checkCluster(ctx context.Context, open *job.Spec) {
 	}
 	c.checkLocal(open, plugins.Note)
 	limit := open.Setting.Timeout.Call
-	c.withDeadline(ctx, "yarn", limit, func(ctx context.Context) error { return c.checkYARN(ctx, cluster, open) })
+	c.withDeadline(ctx, "yarn", limit, func(ctx context.Context) error {
+		return c.checkRoom(ctx, cluster, open.Setting.YARN, plan.SizeOf(open.Setting, open.Setting.Channel))
+	})
 	c.withDeadline(ctx, "staging", limit, func(ctx context.Context) error {
 		return c.checkStaging(ctx, cluster, open.Setting.YARN.Staging)
 	})
@@ -191,28 +192,24 @@ func (c *jobCheck) checkCluster(ctx context.Context, open *job.Spec) {
 	}
 }
 
-func (c *jobCheck) checkYARN(ctx context.Context, cluster *hadoop.Cluster, open *job.Spec) error {
+// checkRoom checks that the queue and the nodes take containers of a size.
+func (c *jobCheck) checkRoom(ctx context.Context, cluster *hadoop.Cluster, y job.YARN, size plan.Size) (err error) {
 	client, err := cluster.RM()
 	if err != nil {
 		return err
 	}
-	err = c.checkQueue(ctx, client, cluster.User, open)
-	return errors.Join(err, client.Close())
-}
-
-func (c *jobCheck) checkQueue(ctx context.Context, client *rm.Client, user string, open *job.Spec) error {
+	defer func() { err = errors.Join(err, client.Close()) }()
 	reserved, err := client.NewApplication(ctx)
 	if err != nil {
 		return err
 	}
 	before := len(c.lines)
-	size := plan.SizeOf(open.Setting, open.Setting.Channel)
-	if err := c.preflight(ctx, client, user, open.Setting.YARN, size, reserved.Max); err != nil {
+	if err := c.preflight(ctx, client, cluster.User, y, size, reserved.Max); err != nil {
 		return err
 	}
 	if len(c.lines) == before {
 		c.add(plugins.OK, "", "yarn", fmt.Sprintf("%s: queue %q accepts applications, and the cluster accepts containers of %d MiB",
-			client.Address(), open.Setting.YARN.Queue, max(size.ContainerMiB, size.MasterMiB)), "")
+			client.Address(), y.Queue, max(size.ContainerMiB, size.MasterMiB)), "")
 	}
 	return nil
 }

@@ -236,44 +236,48 @@ func (s *submission) prepareApplication(ctx context.Context, id yarnid.Applicati
 	if err := s.env.reportResumePoint(ctx, s.folder, s.run, fresh); err != nil {
 		return a, err
 	}
-	self, err := os.Executable()
-	if err != nil {
-		return a, fmt.Errorf("find this program: %w", err)
-	}
-	binary, err := submit.UploadBinary(ctx, s.cluster.Files, s.uri, self, strconv.Itoa(os.Getpid())+"-"+s.run)
-	if err != nil {
-		return a, err
-	}
-	if err := s.folder.PutBinary(ctx, checkpoint.Binary{URI: binary.String()}); err != nil {
-		return a, err
-	}
-	if err := s.cluster.UploadConf(ctx, s.folderURI); err != nil {
-		return a, err
-	}
-	files, err := s.cluster.LocalResources(ctx, binary.String(), s.folderURI)
-	if err != nil {
-		return a, err
-	}
-	keytab, err := s.cluster.UploadKeytab(ctx, s.folderURI, id)
-	if err != nil {
-		return a, err
-	}
-	issuers, err := s.cluster.Issuers(ctx, submit.Locations(s.open)...)
-	if err != nil {
-		return a, err
-	}
-	tokens, err := s.cluster.DelegationTokens(ctx, issuers)
-	if err != nil {
-		return a, err
-	}
-	if len(keytab) == 0 {
-		s.warnOfTokenExpiry(tokens)
-	}
 	spec := *s.spec
 	spec.Setting.YARN.MasterMemoryMiB = s.size.MasterMiB
 	spec.Setting.YARN.Tags = slices.Concat(s.env.actionTags(), spec.Setting.YARN.Tags)
-	return submit.Application{ID: id, Run: s.run, Folder: s.folderURI, Binary: binary.String(), Spec: &spec,
-		Secret: job.NewKey(), Files: files, Keytab: keytab, User: s.cluster.User, Tokens: tokens}, context.Cause(ctx)
+	a = submit.Application{ID: id, Run: s.run, Folder: s.folderURI, Spec: &spec}
+	if err := stageApplication(ctx, s.cluster, &a, s.uri, submit.Locations(s.open)); err != nil {
+		return a, err
+	}
+	if err := s.folder.PutBinary(ctx, checkpoint.Binary{URI: a.Binary}); err != nil {
+		return a, err
+	}
+	if a.Keytab, err = s.cluster.UploadKeytab(ctx, s.folderURI, id); err != nil {
+		return a, err
+	}
+	if len(a.Keytab) == 0 {
+		s.warnOfTokenExpiry(a.Tokens)
+	}
+	return a, context.Cause(ctx)
+}
+
+// stageApplication uploads the program and the site files of an application, and gets its tokens.
+func stageApplication(ctx context.Context, cluster *hadoop.Cluster, a *submit.Application, staging string, services []hadoop.Location) error {
+	self, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("find this program: %w", err)
+	}
+	binary, err := submit.UploadBinary(ctx, cluster.Files, staging, self, strconv.Itoa(os.Getpid())+"-"+a.Run)
+	if err != nil {
+		return err
+	}
+	a.Binary, a.User, a.Secret = binary.String(), cluster.User, job.NewKey()
+	if err := cluster.UploadConf(ctx, a.Folder); err != nil {
+		return err
+	}
+	if a.Files, err = cluster.LocalResources(ctx, a.Binary, a.Folder); err != nil {
+		return err
+	}
+	issuers, err := cluster.Issuers(ctx, services...)
+	if err != nil {
+		return err
+	}
+	a.Tokens, err = cluster.DelegationTokens(ctx, issuers)
+	return err
 }
 
 // longRun is the longest usual duration of a run.
