@@ -24,6 +24,8 @@ const (
 	RoleMaster Role = "am"
 	// RoleContainer is a process that moves rows.
 	RoleContainer Role = "container"
+	// RoleDoctor is the ApplicationMaster of weft doctor, which only checks its node.
+	RoleDoctor Role = "doctor-node"
 )
 
 // Environment variables of a launched process. None is secret: secrets are passed in the

@@ -1,6 +1,7 @@
 package submit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,8 @@ import (
 type Application struct {
 	// ID comes from rm.NewApplication.
 	ID yarnid.Application
+	// Role is that of the ApplicationMaster; empty for a run.
+	Role hadoop.Role
 	// Run is the run id, Folder the URI of the run folder, and Binary that of the
 	// program.
 	Run, Folder, Binary string
@@ -43,14 +46,17 @@ func (a Application) Submission() rm.Submission {
 	files := maps.Clone(a.Files)
 	maps.Copy(files, a.Keytab)
 	launch := hadoop.Launch{
-		Role: hadoop.RoleMaster, Run: a.Folder, Binary: a.Binary, User: a.User,
+		Role: cmp.Or(a.Role, hadoop.RoleMaster), Run: a.Folder, Binary: a.Binary, User: a.User,
 		MemoryMiB: int64(y.MasterMemoryMiB), Files: files, Credentials: credentials,
 		Patience: time.Duration(a.Spec.Setting.Timeout.Cluster), Renewed: len(a.Keytab) > 0,
 		ViewACL: y.ViewACL, ModifyACL: y.ModifyACL,
 	}
-	priority := int32(y.Priority)
+	priority, kind := int32(y.Priority), ApplicationType
+	if a.Role == hadoop.RoleDoctor { // it is no run, so weft list must not find it
+		kind += "-DOCTOR"
+	}
 	return rm.Submission{
-		ID: a.ID, Name: a.Spec.Name, Queue: y.Queue, Type: ApplicationType,
+		ID: a.ID, Name: a.Spec.Name, Queue: y.Queue, Type: kind,
 		Tags: Tags(a.Run, a.Spec.Name, y.Tags), Priority: &priority,
 		Resource:  record.Resource{MemoryMB: int64(y.MasterMemoryMiB), VCores: 1},
 		Launch:    launch.Context(),

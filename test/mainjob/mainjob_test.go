@@ -66,6 +66,7 @@ func onCluster(t *testing.T, kerberos bool) {
 			t.Errorf("want the warning once, and no log:\n%s", got.Stderr)
 		}
 	})
+	t.Run("doctor", func(t *testing.T) { checkDoctor(t, r, kerberos) })
 	t.Run("killed ApplicationMaster", func(t *testing.T) {
 		r.Hold(t)
 		target := r.Target(t)
