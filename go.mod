@@ -37,6 +37,7 @@ require (
 	golang.org/x/text v0.43.0
 	google.golang.org/protobuf v1.36.12
 	modernc.org/sqlite v1.64.0
+	software.sslmate.com/src/go-pkcs12 v0.7.4
 )
 
 require (

@@ -17,7 +17,7 @@ func (e *env) cluster() (*hadoop.Cluster, error) { return e.clusterFor(hadoop.Pa
 
 // clusterFor is cluster with a given time limit for retries.
 func (e *env) clusterFor(patience time.Duration) (*hadoop.Cluster, error) {
-	c, err := hadoop.Open(hadoop.Options{Env: e.lookup, Login: e.login, RetryFor: patience, Log: e.log})
+	c, err := hadoop.Open(hadoop.Options{Env: e.lookup, Login: e.login, RetryFor: patience, HiveServer: e.site.Hive.JDBCURL, Log: e.log})
 	if errors.Is(err, hadoopconf.ErrNotConfigured) {
 		problem := errcode.New(errcode.NoHadoopConf, "", err)
 		problem.Hint = "this command asks a cluster; weft verify and weft resume find the runs of weft run without one"

@@ -329,7 +329,8 @@ func (d *doctor) checkHiveServer(ctx context.Context) error {
 	}
 	version, err := session.Version(ctx)
 	if err == nil {
-		d.ok("hive", "HiveServer2: Hive %s", version)
+		d.ok("hive", "HiveServer2 %s: Hive %s", session.Address(), version)
+		d.services = append(d.services, hadoop.HiveServerLocation("", nil))
 	}
 	return errors.Join(err, session.Close())
 }

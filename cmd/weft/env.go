@@ -142,6 +142,7 @@ func (e *env) prepare(cmd *cobra.Command, list []string) error {
 		e.offerNotedKeytabs(list[0])
 	}
 	e.files = hadoop.NewFileSystems(e.lookup, e.login)
+	e.files.UseHiveServer(e.site.Hive.JDBCURL)
 	var err error
 	e.registry, err = plugins.NewRegistry(e.builtIns()...)
 	return err

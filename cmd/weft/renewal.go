@@ -70,7 +70,7 @@ func (p *process) replaceTokens(tokens *token.Credentials) {
 func (p *process) renewTokens(ctx context.Context) *sync.WaitGroup {
 	var running sync.WaitGroup
 	if p.renewal.keeper == nil {
-		running.Go(func() { p.cluster.RenewMetastoreTokens(ctx, submit.Locations(p.spec)...) })
+		running.Go(func() { p.cluster.RenewHiveTokens(ctx, submit.Locations(p.spec)...) })
 		return &running
 	}
 	running.Go(func() {

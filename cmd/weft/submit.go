@@ -240,7 +240,12 @@ func (s *submission) prepareApplication(ctx context.Context, id yarnid.Applicati
 	spec.Setting.YARN.MasterMemoryMiB = s.size.MasterMiB
 	spec.Setting.YARN.Tags = slices.Concat(s.env.actionTags(), spec.Setting.YARN.Tags)
 	a = submit.Application{ID: id, Run: s.run, Folder: s.folderURI, Spec: &spec}
-	if err := stageApplication(ctx, s.cluster, &a, s.uri, submit.Locations(s.open)); err != nil {
+	services := submit.Locations(s.open)
+	s.cluster.KeepCertificates(services)
+	if !s.flags.noCheck {
+		services = s.env.files.Needed(services)
+	}
+	if err := stageApplication(ctx, s.cluster, &a, s.uri, services); err != nil {
 		return a, err
 	}
 	if err := s.folder.PutBinary(ctx, checkpoint.Binary{URI: a.Binary}); err != nil {

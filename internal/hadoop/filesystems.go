@@ -52,6 +52,9 @@ type FileSystems struct {
 	conf    *hadoopconf.Conf // set by Use; nil: read on demand
 	openers map[string]*fsys.Opener
 	secured []string // set by AssumeKerberos
+
+	hiveServer string   // set by UseHiveServer
+	needToken  []string // the HiveServer2 locations to which this process has logged in by Kerberos or token
 }
 
 // NewFileSystems returns the file systems of a process with the given environment. who provides its

@@ -10,6 +10,7 @@
 package hadoop
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"path"
@@ -37,6 +38,8 @@ type Options struct {
 	// RetryFor limits how long one call retries a NameNode or ResourceManager; 0 means the limit of
 	// the site files, for processes that must survive a restart.
 	RetryFor time.Duration
+	// HiveServer is the site key hive.jdbcUrl.
+	HiveServer string
 	// Log receives connection events; may be nil.
 	Log *slog.Logger
 }
@@ -72,7 +75,7 @@ func Open(o Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := addHive(conf, o.Env); err != nil && o.Log != nil { // a job that needs them is refused
+	if err := errors.Join(addHive(conf, o.Env), addHiveServer(conf, o.Env, o.HiveServer)); err != nil && o.Log != nil { // a job that needs them is refused
 		o.Log.Warn("the settings of Hive are not used", "err", err)
 	}
 	if err := addHBase(conf, o.Env); err != nil && o.Log != nil {

@@ -2,6 +2,7 @@ package hadoop
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -26,16 +27,22 @@ import (
 // The settings of hive-site.xml that a client of the metastore needs. The file has others that must not
 // leave the machine, such as the password of the metastore's database.
 const (
-	metastoreURIs = "hive.metastore.uris"
-	metastoreSASL = "hive.metastore.sasl.enabled"
-	metastoreTLS  = "hive.metastore.use.SSL"
+	metastoreURIs       = "hive.metastore.uris"
+	metastoreSASL       = "hive.metastore.sasl.enabled"
+	metastoreTLS        = "hive.metastore.use.SSL"
+	metastoreTruststore = "hive.metastore.truststore.path"
 )
+
+// metastoreTrustPassword stays on this machine, see keepCertificates.
+const metastoreTrustPassword = "hive.metastore.truststore.password"
 
 // hiveKeys maps these settings to their names in Hive 3 and later.
 var hiveKeys = map[string]string{
 	metastoreURIs:                       "metastore.thrift.uris",
 	metastoreSASL:                       "metastore.sasl.enabled",
 	metastoreTLS:                        "metastore.use.SSL",
+	metastoreTruststore:                 "metastore.truststore.path",
+	serverPrincipal:                     serverPrincipal,
 	"hive.metastore.kerberos.principal": "metastore.kerberos.principal",
 	"hive.metastore.token.signature":    "metastore.token.signature",
 }
@@ -70,6 +77,9 @@ func addHive(conf *hadoopconf.Conf, lookup hadoopconf.LookupEnv) error {
 			if value, ok := site.Lookup(key); ok {
 				conf.Set(key, value, file)
 			}
+		}
+		if encrypted, _ := conf.Bool(metastoreTLS, false); encrypted { // metastoreOf reports a bad value
+			keepCertificates(conf, conf.String(metastoreTruststore, ""), site.String(metastoreTrustPassword, site.String("metastore.truststore.password", "")))
 		}
 		return nil
 	}
@@ -123,11 +133,11 @@ func (f *FileSystems) Metastore(uris string, settings map[string]string) (*metas
 
 // openMetastore returns a client that logs in as who, or without Kerberos as user.
 func openMetastore(conf *hadoopconf.Conf, who *login.Identity, user, uris string) (*metastore.Client, error) {
-	addresses, secured, err := metastoreOf(conf, uris)
+	o, secured, err := metastoreOf(conf, uris)
 	if err != nil {
 		return nil, err
 	}
-	o := metastore.Options{URIs: addresses, User: user, Site: map[string]string{}}
+	o.User, o.Site = user, map[string]string{}
 	for _, key := range metastore.SiteKeys {
 		o.Site[key] = conf.String(key, "")
 	}
@@ -138,46 +148,50 @@ func openMetastore(conf *hadoopconf.Conf, who *login.Identity, user, uris string
 		return nil, &krb.Error{Text: fmt.Sprintf("%s: the metastore requires Kerberos (%s), and hadoop.security.authentication is not kerberos", conf.Origin(metastoreSASL), metastoreSASL),
 			Hint: "use the site files of the cluster"}
 	}
-	how, err := who.Metastore(conf, addresses)
+	how, err := who.Metastore(conf, o.URIs)
 	if err != nil {
 		return nil, err
 	}
 	o.User, o.Secure = who.User(), thrift.SASL(how.Login)
 	if who.RealUser() != "" {
-		o.Secure = actAs(how, who.User())
+		o.Secure = actAs(how, o.TLS, who.User())
 	}
 	return metastore.New(o)
 }
 
-// metastoreOf returns the addresses of a metastore, and whether it requires Kerberos.
-func metastoreOf(conf *hadoopconf.Conf, uris string) (addresses []string, secured bool, err error) {
+// metastoreOf returns the addresses and the TLS of a metastore, and whether it requires Kerberos. It may change conf.
+func metastoreOf(conf *hadoopconf.Conf, uris string) (o metastore.Options, secured bool, err error) {
 	if uris == "" {
 		uris = conf.String(metastoreURIs, "")
 	}
-	addresses, err = metastore.ParseURIs(uris)
-	if err != nil {
-		return nil, false, err
+	if o.URIs, err = metastore.ParseURIs(uris); err != nil {
+		return o, false, err
 	}
-	if len(addresses) == 0 {
-		return nil, false, fmt.Errorf("%s is not set: HIVE_CONF_DIR names the folder of hive-site.xml", metastoreURIs)
+	if len(o.URIs) == 0 {
+		return o, false, fmt.Errorf("%s is not set: HIVE_CONF_DIR names the folder of hive-site.xml", metastoreURIs)
 	}
-	tls, tlsErr := conf.Bool(metastoreTLS, false)
+	encrypted, tlsErr := conf.Bool(metastoreTLS, false)
 	secured, err = conf.Bool(metastoreSASL, false)
-	if err := errors.Join(tlsErr, err); err != nil {
-		return nil, false, err
+	if err := errors.Join(tlsErr, err); err != nil || !encrypted {
+		return o, secured, err
 	}
-	if tls {
-		return nil, false, fmt.Errorf("%s: weft cannot use TLS to a metastore (%s)", conf.Origin(metastoreTLS), metastoreTLS)
+	conf.Set("hadoop.rpc.protection", "authentication,integrity,privacy", metastoreTLS) // with TLS, newer servers offer only the first
+	if o.TLS, err = trust(conf, conf.String(metastoreTruststore, ""), conf.String(metastoreTrustPassword, "")); err != nil {
+		return o, false, fmt.Errorf("%s: %w", metastoreTruststore, err)
 	}
-	return addresses, secured, nil
+	return o, secured, nil
 }
 
 // actAs logs in as a proxy user. The metastore accepts only a token for that, so actAs first fetches one from the
 // same server over a second connection.
-func actAs(how *login.Metastore, user string) thrift.Secure {
+func actAs(how *login.Hive, encrypted *tls.Config, user string) thrift.Secure {
 	return func(ctx context.Context, conn net.Conn, host string) (net.Conn, error) {
 		itself := func(ctx context.Context, _ string) (sasl.Mechanism, sasl.Offer, error) { return how.Login(ctx, host) }
-		client, err := metastore.New(metastore.Options{URIs: []string{conn.RemoteAddr().String()}, Secure: thrift.SASL(itself)})
+		o := metastore.Options{URIs: []string{conn.RemoteAddr().String()}, Secure: thrift.SASL(itself), TLS: encrypted.Clone()}
+		if o.TLS != nil {
+			o.TLS.ServerName = host
+		}
+		client, err := metastore.New(o)
 		if err != nil {
 			return nil, err
 		}
@@ -195,10 +209,9 @@ func actAs(how *login.Metastore, user string) thrift.Secure {
 
 // metastoreTokens issues the tokens of a Hive metastore.
 type metastoreTokens struct {
-	how       *login.Metastore
-	addresses []string
-	service   string
-	user      string
+	options metastore.Options
+	service string
+	user    string
 }
 
 var _ login.Issuer = metastoreTokens{}
@@ -209,16 +222,20 @@ func (c *Cluster) metastore(uris string, settings map[string]string) (i metastor
 	for key, value := range settings {
 		conf.Set(key, value, "the job's hadoopConfig")
 	}
-	addresses, secured, err := metastoreOf(conf, uris)
+	o, secured, err := metastoreOf(conf, uris)
 	if err != nil || !secured {
 		return i, false, err
 	}
-	how, err := c.identity.Metastore(conf, addresses)
-	return metastoreTokens{how: how, addresses: addresses, service: login.MetastoreService(conf, addresses), user: c.User}, true, err
+	how, err := c.identity.Metastore(conf, o.URIs)
+	if err != nil {
+		return i, true, err
+	}
+	o.Secure = thrift.SASL(how.Login)
+	return metastoreTokens{options: o, service: login.MetastoreService(conf, o.URIs), user: c.User}, true, nil
 }
 
 // Name implements login.Issuer.
-func (m metastoreTokens) Name() string { return "thrift://" + strings.Join(m.addresses, ",") }
+func (m metastoreTokens) Name() string { return "thrift://" + strings.Join(m.options.URIs, ",") }
 
 // Kind implements login.Issuer.
 func (m metastoreTokens) Kind() string { return token.KindHiveDelegation }
@@ -231,7 +248,7 @@ func (m metastoreTokens) Service() string { return m.service }
 func (m metastoreTokens) Fetch(ctx context.Context, _ string) (t token.Token, err error) {
 	err = m.withClient(func(client *metastore.Client) (err error) {
 		t, err = client.DelegationToken(ctx, m.user, m.user)
-		t.Service = strings.Join(m.addresses, ",")
+		t.Service = strings.Join(m.options.URIs, ",")
 		return err
 	})
 	return t, err
@@ -247,24 +264,24 @@ func (m metastoreTokens) Renew(ctx context.Context, t token.Token) (until time.T
 }
 
 func (m metastoreTokens) withClient(call func(*metastore.Client) error) error {
-	client, err := metastore.New(metastore.Options{URIs: m.addresses, Secure: thrift.SASL(m.how.Login)})
+	client, err := metastore.New(m.options)
 	if err != nil {
 		return err
 	}
 	return errors.Join(call(client), client.Close())
 }
 
-// RenewMetastoreTokens renews the metastore tokens of a run until ctx ends. Each token authenticates its own renewal. YARN
+// RenewHiveTokens renews the tokens of metastores and HiveServer2 until ctx ends. Each token authenticates its own renewal. YARN
 // renews the others. An ApplicationMaster with a keytab uses a Keeper instead.
-func (c *Cluster) RenewMetastoreTokens(ctx context.Context, named ...Location) {
+func (c *Cluster) RenewHiveTokens(ctx context.Context, named ...Location) {
 	issuers, err := c.Issuers(ctx, named...)
 	if err != nil {
-		c.log.Warn("the tokens of the metastore are not renewed", "err", err)
+		c.log.Warn("the tokens of Hive are not renewed", "err", err)
 		return
 	}
 	var running sync.WaitGroup
 	for _, i := range issuers {
-		if i.Kind() != token.KindHiveDelegation {
+		if i.Kind() != token.KindHiveDelegation || unused(i, c.identity.Tokens()) {
 			continue
 		}
 		running.Go(func() {

@@ -66,15 +66,15 @@ func TestSettingsOfHive(t *testing.T) {
 	if err != nil || strings.Contains(string(document), "tiger") {
 		t.Errorf("%s, %v", document, err)
 	}
-	addresses, secured, err := metastoreOf(conf, "")
-	if diff := cmp.Diff([]string{"hms1:9083"}, addresses); diff != "" || !secured || err != nil {
-		t.Errorf("addresses %v, secured %t, %v", addresses, secured, err)
+	o, secured, err := metastoreOf(conf, "")
+	if diff := cmp.Diff([]string{"hms1:9083"}, o.URIs); diff != "" || o.TLS != nil || !secured || err != nil {
+		t.Errorf("addresses %v, secured %t, %v", o.URIs, secured, err)
 	}
 	if got := conf.String("hive.metastore.kerberos.principal", ""); got != "hive/_HOST@B" {
 		t.Errorf("principal %s", got)
 	}
 	conf.Set(metastoreTLS, "true", "hive-site.xml")
-	if _, _, err := metastoreOf(conf, ""); err == nil || !strings.Contains(err.Error(), metastoreTLS) {
+	if o, _, err := metastoreOf(conf, ""); err != nil || o.TLS == nil {
 		t.Errorf("a metastore with TLS: %v", err)
 	}
 }

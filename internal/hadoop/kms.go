@@ -16,10 +16,6 @@ type kmsTokens struct{ hdfs hdfsTokens }
 
 var _ login.Issuer = kmsTokens{}
 
-// optional reports whether a run may start without the token of an issuer. Only files in encryption zones need the KMS, and
-// the check of such a target fails without it.
-func optional(i login.Issuer) bool { return i.Kind() == token.KindKMSDelegation }
-
 // Name implements login.Issuer.
 func (k kmsTokens) Name() string { return "the KMS of " + k.hdfs.Name() }
 

@@ -78,7 +78,7 @@ func (k *Keeper) Serve(ctx context.Context, locations ...Location) {
 // add adds services and fetches a token from each new one. If that fails, the old token stays in use and Run retries.
 func (k *Keeper) add(ctx context.Context, issuers []login.Issuer) {
 	for _, i := range issuers {
-		if !slices.ContainsFunc(k.issuers, func(have *issuerState) bool { return have.Kind() == i.Kind() && have.Service() == i.Service() }) {
+		if !unused(i, k.tokens) && !slices.ContainsFunc(k.issuers, func(have *issuerState) bool { return have.Kind() == i.Kind() && have.Service() == i.Service() }) {
 			k.issuers = append(k.issuers, &issuerState{Issuer: i})
 		}
 	}

@@ -46,10 +46,13 @@ func (t Tokens) End() (end time.Time, service string) {
 }
 
 // Location is a service that a job uses, with the job's settings for it. URI is an HDFS (hdfs://ns1), a Hive metastore
-// (thrift://hms1:9083,hms2:9083), the metastore of the site (thrift://), or HBaseLocation.
+// (thrift://hms1:9083,hms2:9083), the metastore of the site (thrift://), HBaseLocation, or the URI
+// of a HiveServerLocation, which may hold a password.
 type Location struct {
 	URI      string
 	Settings map[string]string
+
+	needed bool // see FileSystems.Needed
 }
 
 // Issuers returns the services whose tokens a run needs: YARN, the default file system and those that the job names. It
@@ -75,6 +78,12 @@ func (c *Cluster) Issuers(ctx context.Context, named ...Location) ([]login.Issue
 				return nil, err
 			}
 			if secured {
+				add(i)
+			}
+			continue
+		}
+		if strings.HasPrefix(l.URI, serverPrefix) {
+			if i, ok := c.hiveServer(l); ok {
 				add(i)
 			}
 			continue
@@ -117,7 +126,7 @@ func (c *Cluster) DelegationTokens(ctx context.Context, issuers []login.Issuer) 
 	}
 	if given := c.identity.Tokens(); given != nil {
 		for _, i := range issuers {
-			if _, err := c.identity.Token(i.Kind(), i.Name(), i.Service()); err != nil && !optional(i) { // says which one is missing
+			if _, err := c.identity.Token(i.Kind(), i.Name(), i.Service()); err != nil && optionalFor(i) == "" { // says which one is missing
 				return Tokens{}, err
 			}
 		}
@@ -130,8 +139,8 @@ func (c *Cluster) DelegationTokens(ctx context.Context, issuers []login.Issuer) 
 	all := &token.Credentials{}
 	for _, i := range issuers {
 		t, err := i.Fetch(ctx, renewer)
-		if err != nil && optional(i) && ctx.Err() == nil {
-			cmp.Or(c.log, slog.Default()).Warn("no token: the run cannot use files in encryption zones", "service", i.Name(), "err", err)
+		if err != nil && optionalFor(i) != "" && ctx.Err() == nil {
+			cmp.Or(c.log, slog.Default()).Warn("no token: the run cannot use "+optionalFor(i), "service", i.Name(), "err", err)
 			continue
 		}
 		if err != nil {
@@ -142,6 +151,18 @@ func (c *Cluster) DelegationTokens(ctx context.Context, issuers []login.Issuer) 
 		}
 	}
 	return Tokens{tokens: all.Tokens}, nil
+}
+
+// optionalFor says what needs the token of an issuer, if a run may start without it. Only files in encryption zones need
+// the KMS, and the check of such a target fails without it.
+func optionalFor(i login.Issuer) string {
+	if server, ok := i.(hiveServerTokens); ok && !server.needed {
+		return "HiveServer2"
+	}
+	if i.Kind() == token.KindKMSDelegation {
+		return "files in encryption zones"
+	}
+	return ""
 }
 
 // renewer returns the principal of the first ResourceManager. All of them have the same short name.

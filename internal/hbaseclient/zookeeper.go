@@ -6,22 +6,18 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
-	"log"
 	"math/rand/v2"
 	"net"
 	"path"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/go-zookeeper/zk"
 	"github.com/tsuna/gohbase/pb"
 	"google.golang.org/protobuf/proto"
-)
 
-// zooKeeperTimeout is how long one server of ZooKeeper may take before the next one is asked.
-const zooKeeperTimeout = 15 * time.Second
+	"github.com/weft-hadoop/weft/internal/zookeeper"
+)
 
 // ClusterID returns the id of the HBase, which is the service of its tokens.
 func (c *Client) ClusterID(ctx context.Context) (string, error) {
@@ -49,7 +45,7 @@ func addressOf(s *pb.ServerName) string {
 func (c *Client) readNode(ctx context.Context, name string, into proto.Message) error {
 	var failures []string
 	for _, i := range rand.Perm(len(c.o.Quorum)) {
-		err := withZooKeeper(ctx, c.o.Quorum[i], func(session *zk.Conn) error { return c.readIn(session, name, into) })
+		err := zookeeper.With(ctx, c.o.Quorum[i], func(session *zk.Conn) error { return c.readIn(session, name, into) })
 		if err == nil {
 			return nil
 		}
@@ -103,48 +99,4 @@ func decodeStored(data []byte, into proto.Message) error {
 		return errTooOld
 	}
 	return unmarshal(data, into)
-}
-
-// withZooKeeper calls use with a new session. The library gets one socket and cannot connect again, so a failure comes back at once.
-func withZooKeeper(ctx context.Context, address string, use func(*zk.Conn) error) error {
-	ctx, cancel := context.WithTimeout(ctx, zooKeeperTimeout)
-	defer cancel()
-	socket, err := new(net.Dialer).DialContext(ctx, "tcp", address)
-	if err != nil {
-		return err
-	}
-	defer socket.Close()
-	defer context.AfterFunc(ctx, func() { socket.Close() })()
-	used := false
-	dial := func(string, string, time.Duration) (net.Conn, error) {
-		if used {
-			return nil, net.ErrClosed
-		}
-		used = true
-		return &zooKeeperSocket{Conn: socket}, nil
-	}
-	session, _, err := zk.Connect([]string{socket.RemoteAddr().String()}, 2*zooKeeperTimeout, zk.WithDialer(dial),
-		zk.WithLogger(log.New(io.Discard, "", 0)), zk.WithMaxBufferSize(1<<20), zk.WithMaxConnBufferSize(64<<10))
-	if err != nil {
-		return err
-	}
-	defer session.Close()
-	return use(session)
-}
-
-// zooKeeperSocket refuses a server of another protocol. The library would take "HTTP" for a length and allocate a gigabyte.
-type zooKeeperSocket struct {
-	net.Conn
-	received int
-}
-
-func (s *zooKeeperSocket) Read(p []byte) (int, error) {
-	n, err := s.Conn.Read(p)
-	for i := 0; i < n && s.received+i < 2; i++ {
-		if p[i] != 0 {
-			return 0, errMalformed
-		}
-	}
-	s.received += n
-	return n, err
 }

@@ -2,6 +2,7 @@ package hiveserver
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"strings"
@@ -96,9 +97,10 @@ func (e *Error) class() (plugins.Class, plugins.Reason) {
 	case containsAny(e.Message, "AccessControlException", "Permission denied", "not allowed to impersonate", "Failed to validate proxy privilege", "No valid privileges"):
 		return plugins.Fatal, plugins.ReasonPermission
 	case containsAny(e.Message, "LockException", "Error in acquiring locks", "ConnectException", "SocketTimeoutException", "TTransportException", "StandbyException",
-		"SafeModeException", "RetriableException", "background threadpool cannot accept", "Connection limit", "passive Hive Server", "SessionHiveMetaStoreClient"), e.Code/10000 == 3:
+		"SafeModeException", "RetriableException", "background threadpool cannot accept", "Connection limit", "inactive HS2"), e.Code/10000 == 3:
 		return plugins.Transient, plugins.ReasonUnreachable
-	case e.State == "42S02", e.Code == 10001, e.Code == 10004, e.Code == 10006, e.Code == 10072, containsAny(e.Message, "Database does not exist", "Table not found"):
+	case e.State == "42S02", e.Code == 10001, e.Code == 10004, e.Code == 10006, e.Code == 10072, containsAny(e.Message, "Database does not exist", "Table not found"),
+		strings.Contains(e.Message, "Failed to open new session: Database "):
 		return plugins.Fatal, plugins.ReasonNotFound
 	case containsAny(e.Message, "AlreadyExistsException", "already exists"):
 		return plugins.Fatal, plugins.ReasonExists
@@ -135,6 +137,9 @@ func classified(op string, err error) error {
 		if !login.Temporary {
 			e.Class, e.Reason = plugins.Fatal, plugins.ReasonAuth
 		}
+	case errors.As(err, new(*tls.CertificateVerificationError)):
+		e.Class, e.Reason = plugins.Fatal, plugins.ReasonConfig
+		e.Hint = "sslTrustStore in the URL must name a file with the authority of the certificate, and the URL must have a host name of the certificate"
 	case errors.Is(err, sasl.ErrNoMechanism), errors.Is(err, sasl.ErrProof):
 		e.Class, e.Reason = plugins.Fatal, plugins.ReasonAuth
 	case errors.Is(err, context.Canceled), errors.As(err, &exception):

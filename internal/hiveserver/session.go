@@ -1,8 +1,8 @@
 package hiveserver
 
 import (
-	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"time"
@@ -10,6 +10,7 @@ import (
 	tcli "github.com/beltran/gohive/hiveserver"
 
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/yarnrpc/login"
 )
 
 // Options say how to reach HiveServer2.
@@ -21,6 +22,12 @@ type Options struct {
 	Password plugins.Secret
 	// DefaultUser acts if neither User nor the URL names one.
 	DefaultUser string
+	// Identity has the tickets or tokens of the process; nil on a cluster without Kerberos.
+	Identity *login.Identity
+	// DefaultPrincipal is that of the site's servers. With an Identity, it means Kerberos if nothing else names a login.
+	DefaultPrincipal string
+	// Trust returns the TLS settings for a truststore, whose name may be empty. It is required for a server with TLS.
+	Trust func(file, password string) (*tls.Config, error)
 	// ConnectTimeout limits connecting and logging in to one server; default 30 s.
 	ConnectTimeout time.Duration
 }
@@ -35,46 +42,25 @@ const (
 
 // Session is a session of one server. It is not safe for concurrent use.
 type Session struct {
-	address string
-	link    link
-	client  *tcli.TCLIServiceClient
-	handle  *tcli.TSessionHandle // nil after Close
+	server *server
+	link   link
+	client *tcli.TCLIServiceClient
+	handle *tcli.TSessionHandle // nil after Close
 }
 
-// Open opens a session at the first server that answers. The caller closes it.
+// Open opens a session at the first server that accepts it. The caller closes the session.
 func Open(ctx context.Context, o Options) (*Session, error) {
-	o.ConnectTimeout = cmp.Or(o.ConnectTimeout, defaultConnectTimeout)
-	op := "connect to " + o.URL.String()
-	var failures []error
-	for _, host := range o.URL.hosts {
-		at := &server{Options: o, address: withPort(host, "10000"), settings: o.URL.settings}
-		s, err := at.open(ctx)
-		if err == nil {
-			return s, nil
-		}
-		failures = append(failures, err)
-	}
-	return nil, classified(op, errors.Join(failures...))
-}
-
-// server is one HiveServer2 and the way to it.
-type server struct {
-	Options
-	address  string
-	settings settings
-}
-
-func (v *server) user() string {
-	return cmp.Or(v.User, v.settings[keyUser], v.DefaultUser, "anonymous")
-}
-
-// password is never empty, because the server refuses that even if it checks no passwords.
-func (v *server) password() string {
-	return cmp.Or(v.Password.Reveal(), v.settings[keyPassword], "anonymous")
+	return firstOf(ctx, o, func(v *server) (*Session, error) { return v.open(ctx) })
 }
 
 func (v *server) open(ctx context.Context) (*Session, error) {
-	s := &Session{address: v.address, link: &socketLink{server: v}}
+	if err := v.prepare(); err != nil {
+		return nil, err
+	}
+	s := &Session{server: v, link: &socketLink{server: v}}
+	if v.settings.isHTTP() {
+		s.link = newHTTPLink(v)
+	}
 	s.client = tcli.NewTCLIServiceClient(&caller{link: s.link})
 	request := &tcli.TOpenSessionReq{ClientProtocol: tcli.TProtocolVersion_HIVE_CLI_SERVICE_PROTOCOL_V8, // of Hive 1.2; a server refuses a version that it does not know
 		Configuration: map[string]string{"use:database": v.URL.Database}}
@@ -84,10 +70,10 @@ func (v *server) open(ctx context.Context) (*Session, error) {
 	for key, value := range v.URL.variables {
 		request.Configuration["set:hivevar:"+key] = value
 	}
-	if user := v.settings[keyProxyUser]; user != "" {
+	if user := v.proxyUser(); user != "" {
 		request.Configuration[keyProxyUser] = user
 	}
-	if v.settings.auth() == authNoSASL {
+	if v.auth == authNoSASL {
 		request.Username = new(v.user())
 	}
 	ctx, cancel := within(ctx, callTimeout)
@@ -98,7 +84,7 @@ func (v *server) open(ctx context.Context) (*Session, error) {
 	}
 	if err != nil {
 		s.link.close()
-		return nil, fmt.Errorf("%s: %w", v.address, err)
+		return nil, v.explain(err)
 	}
 	s.handle = opened.SessionHandle
 	return s, nil
@@ -109,7 +95,10 @@ func within(ctx context.Context, limit time.Duration) (context.Context, context.
 }
 
 // Address returns host:port of the server.
-func (s *Session) Address() string { return s.address }
+func (s *Session) Address() string { return s.server.address }
+
+// ByIdentity reports whether the login was by ticket or token. Processes on YARN then need a token.
+func (s *Session) ByIdentity() bool { return s.server.login != nil }
 
 // Version returns the server's release, such as "3.1.3000.7.1.7.0-551".
 func (s *Session) Version(ctx context.Context) (string, error) {
@@ -122,7 +111,7 @@ func (s *Session) Version(ctx context.Context) (string, error) {
 	return info.InfoValue.GetStringValue(), nil
 }
 
-func (s *Session) failed(err error) error { return classified("HiveServer2 "+s.address, err) }
+func (s *Session) failed(err error) error { return classified("HiveServer2 "+s.server.address, err) }
 
 // Close ends the session, which drops its temporary tables. It may be called twice.
 func (s *Session) Close() error {

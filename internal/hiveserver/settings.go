@@ -26,10 +26,9 @@ const (
 	keyDiscovery     = "serviceDiscoveryMode"
 	keyNamespace     = "zooKeeperNamespace"
 
-	// Cloudera's driver has the principal in three parts.
+	// Cloudera's driver has the principal in parts.
 	keyService = "KrbServiceName"
 	keyHost    = "KrbHostFQDN"
-	keyRealm   = "KrbRealm"
 
 	prefixHeader = "http.header."
 	prefixCookie = "http.cookie."
@@ -64,7 +63,7 @@ func canonical(key string) string {
 		return keyTrustPassword
 	}
 	for _, name := range []string{keyUser, keyPassword, keyAuth, keyPrincipal, keyQOP, keyProxyUser, keyTransport, keyHTTPPath, keyCookies,
-		keyTLS, keyTrustStore, keyTrustPassword, keyDiscovery, keyNamespace, keyService, keyHost, keyRealm} {
+		keyTLS, keyTrustStore, keyTrustPassword, keyDiscovery, keyNamespace, keyService, keyHost} {
 		if strings.EqualFold(key, name) {
 			return name
 		}
@@ -72,11 +71,12 @@ func canonical(key string) string {
 	return ""
 }
 
-// harmless lists, in lower case, the settings that only tune a Java driver. weft finds the type of a trust store itself.
+// harmless lists, in lower case, the settings that only tune a Java driver. weft finds the type of a truststore itself,
+// and krb5.conf gives the realm of a host.
 const harmless = ` fetchsize fetchthreads retries retryinterval sockettimeout connecttimeout logintimeout applicationname cookiename
 	kerberosauthtype kerberosenablecanonicalhostnamecheck truststoretype trustmanagerfactoryalgorithm ssltruststoretype ssltruststoreprovider
 	hivecreateasexternallegacy requesttrack useunicode characterencoding
-	krbauthtype usenativequery loglevel logpath rowsfetchedperblock defaultstringcolumnlength decimalcolumnscale binarycolumnlength
+	krbrealm krbauthtype usenativequery loglevel logpath rowsfetchedperblock defaultstringcolumnlength decimalcolumnscale binarycolumnlength
 	preparedmetalimitzero asyncexecpollinterval catalogschemaswitch fastconnection ignoretransactions `
 
 func isHarmless(key string) bool {
@@ -92,6 +92,8 @@ func refusal(key string) string {
 		return "is not supported: weft has no client certificates"
 	case "allowselfsignedcerts", "caissuedcertsmismatch", "caissuedcertnamesmismatch", "allowallhostnames":
 		return "is not supported: weft always checks the server's certificate; name it in sslTrustStore"
+	case "zookeepersslenable", "zookeeperssl":
+		return "is not supported: name the hosts of HiveServer2 instead of ZooKeeper"
 	case "storepasswordpath":
 		return "is not supported: write trustStorePassword=${secret:ALIAS}"
 	}
@@ -100,9 +102,9 @@ func refusal(key string) string {
 
 func isKnown(key string) bool { return canonical(key) != "" || isHarmless(key) || refusal(key) != "" }
 
-func isSecret(key string) bool {
+func isPassword(key string) bool {
 	key = strings.ToLower(key)
-	return strings.Contains(key, "password") || strings.Contains(key, "pwd") || strings.HasPrefix(key, "http.")
+	return strings.Contains(key, "password") || strings.Contains(key, "pwd")
 }
 
 // choices returns the values that a setting takes, in lower case, each with its meaning; nil for free text.
@@ -173,18 +175,3 @@ func (s settings) check() error {
 }
 
 func (s settings) isHTTP() bool { return s[keyTransport] == "http" }
-
-// auth returns how to log in. As in Hive's driver, a principal means Kerberos unless SASL is switched off.
-func (s settings) auth() string {
-	switch auth := s[keyAuth]; {
-	case auth == authNoSASL:
-		return auth
-	case s[keyPrincipal] != "" && auth != authToken:
-		return authKerberos
-	case auth != "":
-		return auth
-	case s[keyService] != "":
-		return authKerberos
-	}
-	return authPlain
-}

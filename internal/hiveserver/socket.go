@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/metastore/thrift"
-	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
 )
 
@@ -51,19 +50,29 @@ func (l *socketLink) connect(ctx context.Context) (net.Conn, error) {
 	defer cancel()
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", v.address)
-	if err != nil || v.settings.auth() == authNoSASL {
-		return conn, err
+	if err != nil {
+		return nil, err
 	}
-	framed, err := thrift.SASL(func(context.Context, string) (sasl.Mechanism, sasl.Offer, error) {
-		return plain{user: v.user(), password: v.password()}, sasl.Offer{}, nil
-	})(ctx, conn, "")
-	if refused := new(thrift.RefusedError); errors.As(err, &refused) {
-		err = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonAuth, Err: err}
+	var secure thrift.Secure
+	switch {
+	case v.login != nil:
+		secure = thrift.SASL(v.login.Login)
+	case v.auth == authPlain:
+		secure = thrift.SASL(func(context.Context, string) (sasl.Mechanism, sasl.Offer, error) {
+			return plain{user: v.user(), password: v.password()}, sasl.Offer{}, nil
+		})
 	}
+	if v.tls != nil {
+		secure = thrift.TLS(v.tls, secure)
+	}
+	if secure == nil {
+		return conn, nil
+	}
+	secured, err := secure(ctx, conn, v.host())
 	if err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
-	return framed, nil
+	return secured, nil
 }
 
 // plain is the SASL mechanism PLAIN (RFC 4616).

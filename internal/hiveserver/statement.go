@@ -9,6 +9,7 @@ import (
 	tcli "github.com/beltran/gohive/hiveserver"
 
 	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // polling sets the pauses between questions about a statement. The server also holds each question for up to 5 s.
@@ -55,13 +56,12 @@ func (s *Session) run(ctx context.Context, statement string, finished func(*tcli
 	if err == nil {
 		err = finished(operation, end)
 	}
-	// The outcome is settled, so errors no longer count. Close ends what is left.
 	farewell, cancel := within(context.WithoutCancel(ctx), farewellTimeout)
 	defer cancel()
 	if end == nil {
-		_, _ = s.client.CancelOperation(farewell, &tcli.TCancelOperationReq{OperationHandle: operation})
+		_, _ = s.client.CancelOperation(farewell, &tcli.TCancelOperationReq{OperationHandle: operation}) // Close ends what is left
 	}
-	_, _ = s.client.CloseOperation(farewell, &tcli.TCloseOperationReq{OperationHandle: operation})
+	_, _ = s.client.CloseOperation(farewell, &tcli.TCloseOperationReq{OperationHandle: operation}) // the outcome is settled
 	return s.failed(err)
 }
 
@@ -83,9 +83,9 @@ func (s *Session) await(ctx context.Context, operation *tcli.TOperationHandle) (
 		case tcli.TOperationState_ERROR_STATE:
 			return now, reported(now.GetErrorMessage(), now.GetSqlState(), now.GetErrorCode())
 		case tcli.TOperationState_TIMEDOUT_STATE:
-			return now, reported("the server cancelled the statement after hive.query.timeout.seconds", "", 0)
+			return now, cancelled(plugins.ReasonTimeout, "the server cancelled the statement after hive.query.timeout.seconds")
 		case tcli.TOperationState_CANCELED_STATE, tcli.TOperationState_CLOSED_STATE:
-			return now, reported("the statement was cancelled on the server", "", 0)
+			return now, cancelled(plugins.ReasonUnknown, "the statement was cancelled on the server")
 		case tcli.TOperationState_INITIALIZED_STATE, tcli.TOperationState_PENDING_STATE, tcli.TOperationState_RUNNING_STATE:
 		default:
 			return nil, fmt.Errorf("the server does not know the state of the statement (%d)", state)
@@ -94,4 +94,9 @@ func (s *Session) await(ctx context.Context, operation *tcli.TOperationHandle) (
 			return nil, err
 		}
 	}
+}
+
+// cancelled is no *Error, because the statement may have committed just before.
+func cancelled(reason plugins.Reason, text string) error {
+	return &plugins.Error{Class: plugins.Permanent, Reason: reason, Err: errors.New(text)}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -94,6 +95,22 @@ func withPort(host, port string) string {
 // String returns the hosts and the database.
 func (u *URL) String() string { return urlScheme + strings.Join(u.hosts, ",") + "/" + u.Database }
 
+// Truststore returns sslTrustStore and its password.
+func (u *URL) Truststore() (file, password string) {
+	return u.settings[keyTrustStore], u.settings[keyTrustPassword]
+}
+
+// WithoutLogin removes the user and all passwords from the text of a URL.
+func WithoutLogin(text string) string {
+	end := strings.IndexAny(text+"?", "?#")
+	kept := slices.DeleteFunc(strings.Split(text[:end], ";"), func(pair string) bool {
+		key, _, ok := strings.Cut(pair, "=")
+		key = strings.TrimSpace(key)
+		return ok && (canonical(key) == keyUser || isPassword(key))
+	})
+	return strings.Join(kept, ";") + text[end:]
+}
+
 // pairs reads the lists of key=value of one URL.
 type pairs struct {
 	count int
@@ -117,7 +134,7 @@ func (p *pairs) each(list string, take func(key, value string) error) error {
 		} else if err != nil {
 			return fmt.Errorf("%.100q %w", key, err)
 		}
-		p.afterSecret = p.afterSecret || isSecret(key)
+		p.afterSecret = p.afterSecret || isPassword(key) || strings.HasPrefix(key, "http.")
 	}
 	return nil
 }

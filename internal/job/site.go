@@ -34,6 +34,8 @@ type Site struct {
 	Clean Clean `json:"clean"`
 	// Kerberos says who logs in.
 	Kerberos Kerberos `json:"kerberos"`
+	// Hive says where HiveServer2 is.
+	Hive Hive `json:"hive"`
 
 	files  []string
 	layers []layer
@@ -75,6 +77,12 @@ type Kerberos struct {
 	// Principal and Keytab log in by a keytab; both or none.
 	Principal string `json:"principal"`
 	Keytab    string `json:"keytab"`
+}
+
+// Hive has the defaults of the hive plugin.
+type Hive struct {
+	// JDBCURL is the HiveServer2 of jobs that name none; empty for that of beeline-site.xml.
+	JDBCURL string `json:"jdbcUrl"`
 }
 
 // layer is a value from the environment or -D, which overrides the job.
@@ -449,6 +457,9 @@ func (l *siteLoader) check() {
 			key = "job." + key
 		}
 		l.fail(CodeSiteValue, fmt.Sprintf("%s: %s", l.site.origin[key], problem.text), "")
+	}
+	if url := strings.ToLower(l.site.Hive.JDBCURL); strings.Contains(url, ";password=") || strings.Contains(url, ";pwd=") {
+		l.fail(CodeSiteValue, l.site.origin["hive.jdbcUrl"]+": hive.jdbcUrl has the password of a user", "set username and password in the job")
 	}
 	for key, d := range map[string]Duration{"clean.runs": l.site.Clean.Runs, "clean.binaries": l.site.Clean.Binaries} {
 		if d < 0 {

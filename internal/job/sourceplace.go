@@ -129,8 +129,8 @@ var (
 	secretKey = lazyregexp.New(`(?i)(` + secretWords + `)`)
 	secretKV  = lazyregexp.New(`(?i)((?:` + secretWords + `)[\w.-]*["']?\s*[:=]\s*)("(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|[^\s,}&;"']+)`)
 	userInfo  = lazyregexp.New(`(//[^\s/:@"']*):([^\s/@"']+)@`)
-	// propertyPassword is ;password=value in a URL of SQL Server. The value may hold spaces and &, and ; within braces.
-	propertyPassword = lazyregexp.New(`(?i)(;\s*\w*password\s*=\s*)(\{(?:[^}]|\}\})*\}|(?:[^;"]|"[^\s,;\]}])+)`)
+	// propertyPassword is ;password=value in a URL of SQL Server or Hive. The value may hold spaces and &, and ; within braces.
+	propertyPassword = lazyregexp.New(`(?i)(;\s*(?:\w*(?:password|pwd)|http\.header\.authorization)\s*=\s*)(\{(?:[^}]|\}\})*\}|(?:[^;"]|"[^\s,;\]}])+)`)
 	// oracleLogin is jdbc:oracle:thin:user/password@. The password may be in quotes and hold an @.
 	oracleLogin = lazyregexp.New(`(?i)(jdbc:oracle:\w+:[^\s/@]*/)(\\?"[^"]*"|[^"]+)@`)
 )

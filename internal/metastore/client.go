@@ -2,6 +2,7 @@ package metastore
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -29,6 +30,8 @@ type Options struct {
 	CallTimeout time.Duration
 	// Secure authenticates new connections, see thrift.SASL; nil for none.
 	Secure thrift.Secure
+	// TLS encrypts new connections; nil for none.
+	TLS *tls.Config
 	// Site has the values of SiteKeys that hive-site.xml or the job sets.
 	Site map[string]string
 }
@@ -159,8 +162,11 @@ func (c *Client) callOnce(ctx context.Context, timeout time.Duration, name strin
 	return result, err
 }
 
-// explain says why a server may have closed a new connection at once.
+// explain says why a server may have closed a new connection at once, or does not answer.
 func (c *Client) explain(err error) error {
+	if errors.Is(err, thrift.ErrSilent) {
+		return fmt.Errorf("%w (hive.metastore.sasl.enabled)", err)
+	}
 	if c.o.Secure != nil || !errors.Is(err, io.ErrUnexpectedEOF) {
 		return err
 	}
@@ -169,7 +175,11 @@ func (c *Client) explain(err error) error {
 
 // connect opens a connection and sends the user name.
 func (c *Client) connect(ctx context.Context, address string) error {
-	conn, err := thrift.Dial(ctx, address, c.o.Secure)
+	secure := c.o.Secure
+	if c.o.TLS != nil {
+		secure = thrift.TLS(c.o.TLS, secure)
+	}
+	conn, err := thrift.Dial(ctx, address, secure)
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package metastore
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"strings"
@@ -80,6 +81,9 @@ func transport(op string, err error) error {
 		if !login.Temporary {
 			e.Class, e.Reason = plugins.Fatal, plugins.ReasonAuth
 		}
+	case errors.As(err, new(*tls.CertificateVerificationError)):
+		e.Class, e.Reason = plugins.Fatal, plugins.ReasonConfig
+		e.Hint = "hive.metastore.truststore.path must name a file with the authority of the certificate, and the address must have a host name of the certificate"
 	case errors.As(err, &denied): // a token may be refused by one server only, and a new one may be on its way
 		e.Reason = plugins.ReasonAuth
 	case errors.Is(err, sasl.ErrNoMechanism), errors.Is(err, sasl.ErrProof):
@@ -97,7 +101,7 @@ func transport(op string, err error) error {
 		e.Reason = plugins.ReasonTimeout
 	case errors.Is(err, thrift.ErrMalformed), errors.Is(err, sasl.ErrProtocol):
 		e.Class, e.Reason = plugins.Fatal, plugins.ReasonConfig
-		e.Hint = "check that the address is the metastore's Thrift port, and that hive.metastore.sasl.enabled says whether it requires Kerberos"
+		e.Hint = "check that the address is the metastore's Thrift port, and that hive.metastore.sasl.enabled says whether it requires Kerberos, and hive.metastore.use.SSL whether it requires TLS"
 	}
 	return e
 }

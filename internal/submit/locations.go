@@ -14,7 +14,7 @@ import (
 // hdfsLocation matches the scheme and authority of an HDFS URI in a job.
 var hdfsLocation = lazyregexp.New(`hdfs://[A-Za-z0-9_.:-]+`)
 
-// Locations returns the file systems, metastores and HBase clusters that a job names. The run needs a token for each. Those
+// Locations returns the file systems, servers of Hive and HBase clusters that a job names. The run needs a token for each. Those
 // of the reader and the writer include their settings.
 func Locations(spec *job.Spec) []hadoop.Location {
 	var found []hadoop.Location
@@ -23,6 +23,7 @@ func Locations(spec *job.Spec) []hadoop.Location {
 			HadoopConfig map[string]any `json:"hadoopConfig"`
 			HBaseConfig  map[string]any `json:"hbaseConfig"`
 			Metastore    string         `json:"metastore"`
+			JDBCURL      any            `json:"jdbcUrl"` // a list in some plugins
 		}
 		if json.Unmarshal(s.Config, &side) != nil {
 			side.HadoopConfig = nil // the plugin says what is wrong with it
@@ -34,7 +35,8 @@ func Locations(spec *job.Spec) []hadoop.Location {
 		settings := hadoopconfig.Flatten(side.HadoopConfig)
 		found = append(found, locationsIn(s.Config, settings)...)
 		if s.Plugin == "hive" {
-			found = append(found, metastore(side.Metastore, settings))
+			url, _ := side.JDBCURL.(string)
+			found = append(found, metastore(side.Metastore, settings), hadoop.HiveServerLocation(url, settings))
 		}
 	}
 	setting, err := json.Marshal(spec.Setting)

@@ -3,6 +3,7 @@ package hive
 import (
 	"context"
 	"errors"
+	"maps"
 
 	"github.com/weft-hadoop/weft/internal/hadoopconfig"
 	"github.com/weft-hadoop/weft/internal/hiveserver"
@@ -18,7 +19,12 @@ const serverHint = `name HiveServer2 in the job, "jdbcUrl": "jdbc:hive2://host:1
 // session opens a session of HiveServer2, which the caller closes. why says what needs it, for the refusal
 // if no server is known: "it is a view".
 func (w *warehouse) session(ctx context.Context, why string) (*hiveserver.Session, error) {
-	s, err := w.open(ctx, w.JDBCURL, w.Username, w.Password, hadoopconfig.Flatten(w.HadoopConfig))
+	settings := map[string]string{}
+	maps.Copy(settings, hadoopconfig.Flatten(w.HadoopConfig))
+	if w.Metastore != "" { // the server of the site may have other tables
+		settings["hive.metastore.uris"] = w.Metastore
+	}
+	s, err := w.open(ctx, w.JDBCURL, w.Username, w.Password, settings)
 	if errors.Is(err, hiveserver.ErrNoAddress) {
 		return nil, w.fatal(plugins.ReasonConfig, serverHint, "%s; that needs HiveServer2, but %w (jdbcUrl)", why, err)
 	}

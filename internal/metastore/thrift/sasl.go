@@ -25,6 +25,9 @@ const (
 // up to 64 KB.
 const maxLoginBytes = 1 << 20
 
+// ErrSilent explains why a login may have timed out.
+var ErrSilent = errors.New("a server without SASL does not answer a login")
+
 // RefusedError says that the server has refused the login.
 type RefusedError struct{ Text string }
 
@@ -56,7 +59,7 @@ func SASL(login Login) Secure {
 		defer stop()
 		layer, err := negotiate(conn, mechanism, service)
 		if err != nil && ctx.Err() != nil {
-			return nil, fmt.Errorf("%w; a metastore without Kerberos does not answer a login (hive.metastore.sasl.enabled)", context.Cause(ctx))
+			return nil, fmt.Errorf("%w; %w", context.Cause(ctx), ErrSilent)
 		}
 		if err != nil {
 			return nil, err

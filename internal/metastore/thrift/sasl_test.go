@@ -128,7 +128,7 @@ func TestSASLWithoutAnswer(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Millisecond)
 	defer cancel()
 	_, err := Dial(ctx, serve(t, func([]byte) []byte { return []byte{} }), byToken())
-	if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "hive.metastore.sasl.enabled") {
+	if !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, ErrSilent) {
 		t.Errorf("error %v", err)
 	}
 }
