@@ -22,11 +22,12 @@ func TestLocations(t *testing.T) {
 	reader := map[string]string{"dfs.nameservices": "ns2", "n": "1"}
 	want := []hadoop.Location{{URI: "hdfs://nn.example.com:8020", Settings: reader}, {URI: "hdfs://ns2", Settings: reader},
 		{URI: "hdfs://ns1", Settings: map[string]string{}}, {URI: "hdfs://ns3"}, {URI: "thrift://hms1:9083, hms2"}}
-	if diff := cmp.Diff(want, Locations(spec)); diff != "" {
+	if diff := cmp.Diff(want, Locations(spec), cmp.AllowUnexported(hadoop.Location{})); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	tables := &job.Spec{Reader: job.Side{Plugin: "hive", Config: json.RawMessage(`{"metastore": "thrift://hms1:9083"}`)}, Writer: job.Side{Plugin: "hive"}}
-	if diff := cmp.Diff([]hadoop.Location{{URI: "thrift://hms1:9083", Settings: map[string]string{}}, {URI: "thrift://"}}, Locations(tables), cmpopts.EquateEmpty()); diff != "" {
+	tables := &job.Spec{Reader: job.Side{Plugin: "hive", Config: json.RawMessage(`{"metastore": "thrift://hms1:9083", "jdbcUrl": "jdbc:hive2://hs2"}`)}, Writer: job.Side{Plugin: "hive"}}
+	want = []hadoop.Location{{URI: "thrift://hms1:9083"}, hadoop.HiveServerLocation("jdbc:hive2://hs2", nil), {URI: "thrift://"}, hadoop.HiveServerLocation("", nil)}
+	if diff := cmp.Diff(want, Locations(tables), cmpopts.EquateEmpty(), cmp.AllowUnexported(hadoop.Location{})); diff != "" {
 		t.Errorf("tables of Hive (-want +got):\n%s", diff)
 	}
 	if got := Locations(&job.Spec{Reader: side(`{}`), Writer: side(`{"path": "file:///x"}`)}); len(got) > 0 {
