@@ -47,13 +47,29 @@ func (s stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sq
 			}
 		}
 		list, into, from := strings.Join(names, ", "), target.Quoted(s.SQL.Quotes), staging.Quoted(s.SQL.Quotes)
-		for _, statement := range []string{"DELETE FROM " + into, "INSERT INTO " + into + " (" + list + ") SELECT " + list + " FROM " + from, s.Writes.DropTable(from)} {
-			if _, err := c.Exec(ctx, statement); err != nil {
-				return err
-			}
+		if err := s.empty(ctx, c, target); err != nil {
+			return err
 		}
-		return nil
+		if err := s.Writes.MoveAll(ctx, c, "SELECT COUNT(*) FROM "+from, "INSERT INTO "+into+" ("+list+") SELECT "+list+" FROM "+from); err != nil {
+			return err
+		}
+		_, err = c.Exec(ctx, s.Writes.DropTable(from))
+		return err
 	})
+}
+
+// empty deletes the rows of a table. A trigger may keep some of them on purpose.
+func (s stager) empty(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
+	from := " FROM " + t.Quoted(s.SQL.Quotes)
+	trigger, err := s.Writes.Trigger(ctx, c, t)
+	switch {
+	case err != nil:
+		return err
+	case trigger == "":
+		return s.Writes.MoveAll(ctx, c, "SELECT COUNT(*)"+from, "DELETE"+from)
+	}
+	_, err = c.Exec(ctx, "DELETE"+from)
+	return err
 }
 
 // watcher is the sqlwrite.Watcher of a System without one of its own.

@@ -42,6 +42,9 @@ type Dialect struct {
 	// their number. Other Senders need neither.
 	Insert         func(Insertion) string
 	MostParameters int
+	// Changes is the query for the number of rows that the session and its triggers have changed. A row
+	// that a trigger stores elsewhere then counts as written. It is optional, and needs AnyOrder.
+	Changes string
 	// Drop is the statement that drops table %s; "" for DROP TABLE IF EXISTS.
 	Drop string
 	// Equals returns the condition that a column has a value, which is given as its text
@@ -95,6 +98,9 @@ type Insertion struct {
 	// Placeholder is the Dialect's.
 	Placeholder func(n int) string
 }
+
+// Counted says that the server's count includes every row. It does not if an existing row has nothing to update.
+func (i Insertion) Counted() bool { return i.Writes != Upsert || len(i.Key) < len(i.Columns) }
 
 // Source returns the query, or a list such as "VALUES (?, ?), (?, ?)".
 func (i Insertion) Source() string {

@@ -2,6 +2,7 @@ package sqlwrite
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -10,7 +11,7 @@ import (
 )
 
 // Inserts is a Sender for any database/sql driver. It sends multi-row INSERTs with one parameter
-// per value. A failed statement must insert no rows.
+// per value. The database must have savepoints.
 type Inserts struct {
 	*Load
 	// Insertion is the statement without its rows.
@@ -54,7 +55,34 @@ func (n *Inserts) Send(ctx context.Context, b *plugins.Batch, rows []int32) erro
 	return nil
 }
 
+// insert stores all rows or none.
 func (n *Inserts) insert(ctx context.Context, b *plugins.Batch, rows []int32) error {
+	if _, err := n.db.Exec(ctx, "SAVEPOINT weft_rows"); err != nil {
+		return err
+	}
+	own, all, refused := n.System.change(ctx, n.db, func() (int64, error) { return n.execute(ctx, b, rows) })
+	passedOn := own == 0 && all >= int64(len(rows))
+	if refused == nil && own < int64(len(rows)) && !passedOn && n.Insertion.Counted() {
+		refused = ErrKeptOut
+	}
+	if refused != nil {
+		if !n.Faulty(refused) { // the session is closed
+			return refused
+		}
+		switch _, err := n.db.Exec(ctx, "ROLLBACK TO SAVEPOINT weft_rows"); {
+		case err != nil && n.storer != nil && refused != ErrKeptOut: // the server has rolled back, and the transaction had only this statement
+			return refused
+		case err != nil:
+			return &plugins.Error{Class: plugins.Permanent, Hint: "correct the row", Err: fmt.Errorf("the transaction has ended because of one row (%v): %w", refused, err)}
+		}
+	}
+	if _, err := n.db.Exec(ctx, "RELEASE SAVEPOINT weft_rows"); err != nil {
+		return err
+	}
+	return refused
+}
+
+func (n *Inserts) execute(ctx context.Context, b *plugins.Batch, rows []int32) (int64, error) {
 	n.args = n.args[:0]
 	for _, i := range rows {
 		for at := range n.Columns {
@@ -67,14 +95,12 @@ func (n *Inserts) insert(ctx context.Context, b *plugins.Batch, rows []int32) er
 		}
 	}
 	if len(rows) < n.most {
-		_, err := n.db.Exec(ctx, n.statement(len(rows)), n.args...)
-		return err
+		return n.db.Exec(ctx, n.statement(len(rows)), n.args...)
 	}
 	if n.full == "" {
 		n.full = n.statement(n.most)
 	}
-	_, err := n.db.execPrepared(ctx, n.full, n.args)
-	return err
+	return n.db.execPrepared(ctx, n.full, n.args)
 }
 
 func (n *Inserts) statement(rows int) string {

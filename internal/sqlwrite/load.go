@@ -23,6 +23,8 @@ type Table struct {
 	System string
 	// Refused says why the job cannot write the table: it is a view, it lacks a key.
 	Refused error
+	// Deadlocks names what makes two open units wait for each other, such as a bitmap index. It may be empty.
+	Deadlocks string
 	// Sender prepares to send rows in the fastest way that the database has.
 	Sender func(ctx context.Context, l *Load) (Sender, error)
 	// Check checks that the server and the account allow writing the table and its checkpoints. key is
@@ -178,12 +180,15 @@ func (l *Load) Halve(ctx context.Context, rows []int32, cause error, insert func
 // Faulty reports whether a row caused the error.
 func (l *Load) Faulty(err error) bool {
 	_, faulty := l.System.Row(l, err)
-	return faulty
+	return faulty || errors.Is(err, ErrKeptOut)
 }
 
 // RefuseFor refuses a row because of a server error.
 func (l *Load) RefuseFor(index int, err error) {
 	e, _ := l.System.Row(l, err)
+	if errors.Is(err, ErrKeptOut) {
+		e = plugins.RowError{Code: plugins.RowConstraint, Cause: err.Error()}
+	}
 	e.Index = index
 	l.Refuse(e)
 }

@@ -119,7 +119,7 @@ func (w *sender) insertPrepared(ctx context.Context, b *plugins.Batch, rows []in
 	w.packet = w.appendExecute(append(w.packet[:0], 0, 0, 0, 0), p, b, rows)
 	p.bound = true
 	w.session.statements[len(rows)] = p
-	return w.send(ctx, w.packet)
+	return w.send(ctx, w.packet, len(rows))
 }
 
 func (w *sender) preparedSQL(rows int) string {
@@ -147,12 +147,12 @@ func (w *sender) insertText(ctx context.Context, b *plugins.Batch, rows []int32)
 		dst = append(dst, ')')
 	}
 	w.packet = append(dst, tail...)
-	return w.send(ctx, w.packet)
+	return w.send(ctx, w.packet, len(rows))
 }
 
-// send sends a command and reads its answer. It retries after a lock timeout. A deadlock ends the
-// transaction, so it is retried only for the first command.
-func (w *sender) send(ctx context.Context, packet []byte) error {
+// send sends a command with some rows and reads its answer. It retries after a lock timeout. A deadlock
+// ends the transaction, so it is retried only for the first command.
+func (w *sender) send(ctx context.Context, packet []byte, rows int) error {
 	w.UnitBytes += int64(len(packet))
 	first := !w.session.inTransaction
 	again := func(err error) bool {
@@ -168,15 +168,18 @@ func (w *sender) send(ctx context.Context, packet []byte) error {
 		if err != nil {
 			return err
 		}
-		err = w.session.begin(packet)
-		if err == nil {
-			_, err = w.session.answer()
+		var got okPacket
+		if err = w.session.begin(packet); err == nil {
+			got, err = w.session.answer()
 		}
 		err = end(err)
 		if isServerError(err, errDeadlock) {
 			w.session.inTransaction = false
 		}
-		return err
+		if err != nil || w.config.Writes() == sqlwrite.Upsert { // an update to the same values counts as 0
+			return err
+		}
+		return sqlwrite.Confirm(int64(got.rows), int64(rows))
 	})
 }
 

@@ -144,7 +144,7 @@ func (w *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error
 	}
 	next := w.rowsOf(b, rows)
 	n, taken, err := w.session.copyIn(ctx, statements, next)
-	if err == nil && taken < int64(len(rows)) && w.tableInfo.triggers && !w.tableInfo.parent {
+	if err == nil && taken < int64(len(rows)) && !w.tableInfo.passesOn {
 		err = w.keptOut(ctx, taken)
 	}
 	if err == nil {
@@ -165,12 +165,12 @@ func (w *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error
 	return err
 }
 
-// keptOut is called if the table took fewer rows than were sent. It returns errKeptOut if a
+// keptOut is called if the table took fewer rows than were sent. It returns sqlwrite.ErrKeptOut if a
 // trigger dropped them. In a merge, duplicate keys also lower the count.
 func (w *sender) keptOut(ctx context.Context, taken int64) error {
 	switch {
 	case w.mergeSQL == "":
-		return errKeptOut
+		return sqlwrite.ErrKeptOut
 	case w.keptOutSQL == "":
 		return nil
 	}
@@ -181,7 +181,7 @@ func (w *sender) keptOut(ctx context.Context, taken int64) error {
 	if sqlconn.Text(rows[0][0]) == strconv.FormatInt(taken, 10) {
 		return nil
 	}
-	return errKeptOut
+	return sqlwrite.ErrKeptOut
 }
 
 // rowsOf returns a function for copyIn that appends the next row, with header and trailer.

@@ -64,9 +64,6 @@ func rowFault(err error) plugins.RowCode {
 	return rowFaults[state[:2]]
 }
 
-// errKeptOut means that a trigger dropped a row. The server only reports a lower count.
-var errKeptOut = errors.New("a trigger of the table kept the row out")
-
 // copiedRow matches the row in the context of an error, in any server language. If it is the first
 // line, a value caused the error and not a trigger:
 //
@@ -96,9 +93,6 @@ func columnIn(where string, columns []sqlwrite.Sent) string {
 
 // rowError converts a server error to a refused row.
 func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, faulty bool) {
-	if errors.Is(err, errKeptOut) {
-		return plugins.RowError{Code: plugins.RowConstraint, Cause: err.Error()}, true
-	}
 	code := rowFault(err)
 	if code == "" {
 		return row, false

@@ -16,8 +16,8 @@ import (
 type tableInfo struct {
 	table    sqlconn.Table // with its schema
 	kind     string        // pg_class.relkind
-	parent   bool          // tables inherit from it: its triggers may pass rows on to them
-	triggers bool          // also those of foreign keys
+	passesOn bool          // triggers may store rows uncounted: in tables that inherit from it, or on the server of a foreign partition
+	triggers bool          // also those of partitions and of foreign keys
 	columns  []columnInfo
 	keys     [][]string // unique keys without NULLs, the primary one first
 }
@@ -44,7 +44,9 @@ func (c columnInfo) fromText() columnInfo {
 // lookUp reads a table from the catalogue. If it is missing, the error suggests a similar name.
 func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
 	op := "look up table " + t.String()
-	rows, err := s.Query(ctx, "SELECT c.relkind, n.nspname, c.relhassubclass, c.relhastriggers FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = "+regclass(t))
+	rows, err := s.Query(ctx, "WITH RECURSIVE part (id) AS (SELECT "+regclass(t)+"::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id) "+
+		"SELECT c.relkind, n.nspname, bool_or(p.relkind = 'f' OR p.relkind = 'r' AND p.relhassubclass), bool_or(p.relhastriggers) "+
+		"FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace, part JOIN pg_class p ON p.oid = id WHERE c.oid = "+regclass(t)+" GROUP BY 1, 2")
 	if err != nil {
 		return nil, writeFault(op, err)
 	}
@@ -52,7 +54,7 @@ func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo,
 		return nil, s.noTable(ctx, op, t)
 	}
 	g := &tableInfo{table: sqlconn.Table{Schema: sqlconn.Text(rows[0][1]), Name: t.Name}, kind: sqlconn.Text(rows[0][0])}
-	g.parent, g.triggers = g.kind == "r" && sqlconn.Text(rows[0][2]) == "t", sqlconn.Text(rows[0][3]) == "t"
+	g.passesOn, g.triggers = sqlconn.Text(rows[0][2]) == "t", sqlconn.Text(rows[0][3]) == "t"
 	if g.columns, err = s.readColumns(ctx, regclass(t)); err != nil {
 		return nil, writeFault(op, err)
 	}

@@ -33,7 +33,7 @@ var system = &sqlrows.System{
 	SQL: sqlread.SQL{Quotes: quotes, Lexis: sqlread.Lexis{Quotes: "'\"`"}, AnyCase: true, Bare: true, ByRow: true, TimesAreText: true, Literal: sqlread.StandardLiteral, Text: textSQL},
 	Writes: sqlwrite.System{
 		Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 128, WholeKey: true,
-			CreateCheckpoints: createCheckpoints, Insert: sqlwrite.OnConflict, MostParameters: 32_766},
+			CreateCheckpoints: createCheckpoints, Insert: sqlwrite.OnConflict, MostParameters: 32_766, Changes: "SELECT total_changes()", AnyOrder: true},
 		Trigger: triggerOf,
 		Faults: sqlwrite.Faults{Contended: isBusy, Clashed: isBusy, Missing: isMissing, Row: rowError, Class: fault,
 			Unsure: func(err error) bool { return codeOf(err)&0xff == codeDisk }},

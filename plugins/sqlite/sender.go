@@ -114,14 +114,16 @@ func (s *sender) Store(ctx context.Context) error {
 	n := s.Insertion
 	n.Into = s.Into.Quoted(quotes)
 	n.From = "SELECT " + strings.Join(n.Columns, ", ") + " FROM temp." + unitTable + " WHERE true"
-	for _, statement := range []string{sqlwrite.OnConflict(n), "DELETE FROM temp." + unitTable} {
-		_, err := s.db.Exec(ctx, statement)
-		if rowFaults[codeOf(err)] == plugins.RowDuplicate { // Examine had not found the key
-			return &plugins.Error{Class: plugins.Transient, Hint: "another slot wrote the same key meanwhile; the unit is written again", Err: err}
-		}
-		if err != nil {
-			return err
-		}
+	const raced = "another slot wrote the same key meanwhile; the unit is written again" // Examine had not found it
+	stored, err := s.db.Exec(ctx, sqlwrite.OnConflict(n))
+	if rowFaults[codeOf(err)] == plugins.RowDuplicate {
+		return &plugins.Error{Class: plugins.Transient, Hint: raced, Err: err}
+	} else if err != nil {
+		return err
 	}
-	return nil
+	rows, err := s.db.Exec(ctx, "DELETE FROM temp."+unitTable)
+	if err == nil && stored < rows && n.Counted() { // ON CONFLICT IGNORE
+		return &plugins.Error{Class: plugins.Transient, Hint: raced, Err: fmt.Errorf("the table took %d of %d rows", stored, rows)}
+	}
+	return err
 }
