@@ -10,7 +10,8 @@
 //   - Names are case-sensitive, as on a server with a binary collation.
 //   - Readers never wait for writers, and hints other than UPDLOCK have no effect.
 //   - Tables keep six digits of a second and no offset. Only a literal in a select list has seven.
-//   - uniqueidentifier is sorted like its text. A sql_variant is always a text.
+//   - uniqueidentifier is sorted like its text. A sql_variant is a text, unless it has the form
+//     of a time (10:20:30) or of bytes (\x31).
 //   - A batch ends at its first error, and a cancelled statement runs to its end.
 //
 // # Example

@@ -2,9 +2,11 @@ package tds
 
 import (
 	"bufio"
+	"cmp"
 	"crypto/tls"
 	"encoding/binary"
 	"net"
+	"slices"
 )
 
 // What PRELOGIN says about encryption.
@@ -36,6 +38,9 @@ func (s *Server) prelogin(client net.Conn) (login, later net.Conn, err error) {
 	if own := s.behaviour.Load().Certificate; own != nil {
 		config.Certificates = []tls.Certificate{*own}
 	}
+	if s.behaviour.Load().SHA1 {
+		signWithSHA1(config, client)
+	}
 	config.DynamicRecordSizingDisabled, config.SessionTicketsDisabled = true, true
 	if client = buffered; strict {
 		config.NextProtos = []string{"tds/8.0"}
@@ -63,6 +68,18 @@ func (s *Server) prelogin(client net.Conn) (login, later net.Conn, err error) {
 		return secure, client, err
 	}
 	return secure, secure, err
+}
+
+func signWithSHA1(config *tls.Config, client net.Conn) {
+	own := config.Certificates[0]
+	own.SupportedSignatureAlgorithms = []tls.SignatureScheme{tls.PKCS1WithSHA1, tls.ECDSAWithSHA1}
+	config.Certificates = nil
+	config.GetCertificate = func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+		if !slices.Contains(hello.SignatureSchemes, tls.PKCS1WithSHA1) {
+			return nil, cmp.Or(client.Close(), net.ErrClosed)
+		}
+		return &own, nil
+	}
 }
 
 func wantedEncryption(data []byte) byte {

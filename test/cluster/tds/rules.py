@@ -170,6 +170,8 @@ def select(sql: str) -> Step:
         raise SyntaxError("ORDER BY is invalid in derived tables unless TOP is also specified")
     for i, entry in enumerate(tree.selects):
         value = entry.unalias()
+        if isinstance(value, exp.Case) and isinstance(first := value.args["ifs"][0].args["true"], exp.Cast):
+            types[i] = declared(first.to)
         if isinstance(value, exp.Cast):
             types[i] = declared(value.to)
             if types[i]["name"] in FRACTIONAL and value.this.is_string:

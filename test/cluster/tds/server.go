@@ -47,6 +47,8 @@ type Behaviour struct {
 	NoTLS bool
 	// Certificate replaces the one that CAFile has signed.
 	Certificate *tls.Certificate
+	// SHA1 makes it an old server, which closes the connection if the client takes no SHA-1 signatures.
+	SHA1 bool
 	// ReadOnly refuses all changes with error 3906, and Full with error 9002.
 	ReadOnly, Full bool
 	// Keytab has the server's key for Kerberos logins.

@@ -6,6 +6,12 @@ SET search_path = sys;
 
 CREATE COLLATION "Latin1_General_BIN2" FROM "C";
 CREATE COLLATION "Chinese_PRC_BIN2" FROM "C";
+CREATE COLLATION "Chinese_Taiwan_Stroke_BIN2" FROM "C";
+CREATE COLLATION "Japanese_BIN2" FROM "C";
+CREATE COLLATION "Korean_Wansung_BIN2" FROM "C";
+CREATE COLLATION "SQL_Latin1_General_Pref_CP850_CI_AS" FROM "C";
+CREATE COLLATION "SQL_MixDiction_CP1253_CS_AS" FROM "C";
+CREATE COLLATION "SQL_AltDiction2_CP1253_CS_AS" FROM "C";
 CREATE COLLATION "Latin1_General_100_BIN2_UTF8" FROM "C";
 CREATE COLLATION "Latin1_General_CI_AI" (provider = icu, locale = 'und-u-ks-level1', deterministic = false);
 CREATE SEQUENCE rowversion;
@@ -100,7 +106,11 @@ CREATE FUNCTION has_perms_by_name(name text, text, permission text, part text, t
 CREATE FUNCTION datetime(t timestamp) RETURNS timestamp IMMUTABLE
   RETURN date_trunc('minute', t) + round(extract(second FROM t) * 300) / 300 * interval '1 second';
 CREATE FUNCTION switchoffset(t timestamptz, zone interval) RETURNS timestamp IMMUTABLE RETURN t AT TIME ZONE zone;
-CREATE FUNCTION styled(v bytea, style int) RETURNS text RETURN CASE style WHEN 2 THEN upper(encode(v, 'hex')) END;
+CREATE FUNCTION styled(v bytea, style int) RETURNS text RETURN CASE style WHEN 1 THEN '0x' WHEN 2 THEN '' END || upper(encode(v, 'hex'));
+CREATE FUNCTION styled(v time, style int) RETURNS text RETURN to_char(v, CASE style WHEN 121 THEN 'HH24:MI:SS.US0' END);
+CREATE FUNCTION sql_variant_property(v text, text) RETURNS text
+  RETURN CASE WHEN v ~ '^\d\d:\d\d:\d\d$' THEN 'time' WHEN starts_with(v, '\x') THEN 'varbinary' ELSE 'nvarchar' END;
+CREATE FUNCTION datalength(v text) RETURNS int RETURN CASE WHEN starts_with(v, '\x') THEN length(v) / 2 - 1 ELSE 2 * length(v) END;
 CREATE FUNCTION styled(v timestamp, style int) RETURNS text
   RETURN to_char(v, CASE style WHEN 23 THEN 'YYYY-MM-DD' WHEN 121 THEN 'YYYY-MM-DD HH24:MI:SS.US0' END);
 

@@ -63,11 +63,17 @@ var wireTypes = []wireType{
 	{"geometry", 0xf0, 0, 0, chunked, pgtype.ByteaOID}, {"geography", 0xf0, 0, 0, chunked, pgtype.ByteaOID},
 }
 
-// The collations Latin1_General_BIN2 and Chinese_PRC_BIN2 on the wire.
-var (
-	latin1  = []byte{0x09, 0x04, 0x00, 0x02, 0x00}
-	chinese = []byte{0x04, 0x08, 0x00, 0x02, 0x00}
-)
+// latin1 is the collation Latin1_General_BIN2 on the wire: locale, flags and sort order.
+var latin1 = []byte{0x09, 0x04, 0x00, 0x02, 0x00}
+
+// collations are those with another code page. Only Chinese_PRC_BIN2 can encode texts; tests store
+// those of the others with sqlfront.Bytes.
+var collations = map[string][]byte{
+	"Chinese_PRC_BIN2": {0x04, 0x08, 0x00, 0x02, 0x00}, "Chinese_Taiwan_Stroke_BIN2": {0x04, 0x04, 0x00, 0x02, 0x00},
+	"Japanese_BIN2": {0x11, 0x04, 0x00, 0x02, 0x00}, "Korean_Wansung_BIN2": {0x12, 0x04, 0x00, 0x02, 0x00},
+	"SQL_Latin1_General_Pref_CP850_CI_AS": {0x09, 0x04, 0xd0, 0x00, 43},
+	"SQL_MixDiction_CP1253_CS_AS":         {0x09, 0x04, 0xc0, 0x00, 120}, "SQL_AltDiction2_CP1253_CS_AS": {0x09, 0x04, 0xc0, 0x00, 122},
+}
 
 func (c *column) is(names ...string) bool { return slices.Contains(names, c.Name) }
 
@@ -111,8 +117,8 @@ func (c *column) appendInfo(dst []byte) []byte {
 	case c.wire.framing == variant:
 		dst = appendNumber(dst, 4, 8009)
 	}
-	if c.isText() && c.isChinese() {
-		dst = append(dst, chinese...)
+	if own := collations[c.Collation]; c.isText() && own != nil {
+		dst = append(dst, own...)
 	} else if c.isText() {
 		dst = append(dst, latin1...)
 	}
@@ -142,7 +148,7 @@ func (c *column) appendValue(dst, data []byte) []byte {
 	case framing == variant && data == nil:
 		return appendNumber(dst, 4, 0)
 	case framing == variant:
-		return appendSized(dst, 4, slices.Concat([]byte{0xe7, 7}, latin1, appendNumber(nil, 2, 8000), data)) // nvarchar(4000)
+		return appendSized(dst, 4, data)
 	case framing == textPointer && data != nil:
 		return appendSized(appendNumber(appendSized(dst, 1, make([]byte, 16)), 8, 0), 4, data)
 	}

@@ -14,6 +14,8 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/simplifiedchinese"
+
+	"github.com/weft-hadoop/weft/test/cluster/sqlfront"
 )
 
 const (
@@ -58,13 +60,28 @@ func (c *column) encode(value []byte) ([]byte, error) {
 		data, err := hex.DecodeString(strings.ReplaceAll(text, "-", ""))
 		return turnGUID(data), err
 	case "char", "varchar", "text":
-		data, err := encoding.ReplaceUnsupported(c.codePage().NewEncoder()).Bytes(value)
+		data, err := sqlfront.Encode(c.codePage(), value)
 		return c.fit(data), err
-	case "nchar", "nvarchar", "ntext", "xml", "sql_variant":
+	case "sql_variant":
+		return encodeVariant(value)
+	case "nchar", "nvarchar", "ntext", "xml":
 		return c.fit(toUTF16(text)), nil
 	}
 	data, err := hex.AppendDecode(nil, value[len(`\x`):])
 	return c.fit(data), err
+}
+
+// encodeVariant returns the base type of a sql_variant, its properties and its value. The form of
+// the text decides the type, as in the function sql_variant_property of sys.sql.
+func encodeVariant(value []byte) ([]byte, error) {
+	base, head := column{Name: "nvarchar"}, slices.Concat([]byte{0xe7, 7}, latin1, appendNumber(nil, 2, 8000))
+	if _, err := time.Parse(time.TimeOnly, string(value)); err == nil && len(value) == len(time.TimeOnly) {
+		base, head = column{Name: "time", Scale: 7}, []byte{0x29, 1, 7}
+	} else if strings.HasPrefix(string(value), `\x`) {
+		base, head = column{Name: "varbinary"}, appendNumber([]byte{0xa5, 2}, 2, 8000)
+	}
+	data, err := base.encode(value)
+	return append(head, data...), err
 }
 
 // fit gives a value of a type with a fixed length that length in bytes. PostgreSQL pads by characters.

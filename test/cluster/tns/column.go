@@ -97,7 +97,7 @@ func (s *session) describe(columns []column) {
 		case c.national:
 			charset, form, characters = al16utf16, 2, c.size
 		case c.kind == typeVarchar || c.kind == typeChar || c.kind == typeLong || c.kind == typeClob:
-			charset, form, characters = al32utf8, 1, c.size
+			charset, form, characters = s.Charset, 1, c.size
 		}
 		w.numbers(max(c.size, 4*characters), 0, 0, 0, 0, charset)
 		w.raw(form)

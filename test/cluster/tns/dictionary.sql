@@ -23,8 +23,15 @@ SELECT "OWNER", "TABLE_NAME" AS "OBJECT_NAME", CASE relkind WHEN 'r' THEN 'TABLE
 FROM visible
 UNION ALL SELECT owner, name, 'TABLE PARTITION', object_id, data_object_id FROM partitions;
 
+-- Server.Declare fills this table.
+CREATE TABLE facts (owner text, name text, fact text, value text);
+CREATE FUNCTION fact(text, text, text) RETURNS text STABLE RETURN (SELECT value FROM facts WHERE (owner, name, fact) = ($1, $2, $3));
+CREATE VIEW "ALL_TAB_PARTITIONS" AS SELECT owner AS "TABLE_OWNER", name AS "TABLE_NAME", value AS "COMPRESS_FOR" FROM facts WHERE fact = 'PARTITION';
+CREATE VIEW "ALL_TAB_SUBPARTITIONS" AS SELECT owner AS "TABLE_OWNER", name AS "TABLE_NAME", value AS "COMPRESS_FOR" FROM facts WHERE fact = 'SUBPARTITION';
+
 CREATE VIEW "ALL_TABLES" AS
-SELECT "OWNER", "TABLE_NAME", nullif(reltuples::bigint, -1) AS "NUM_ROWS", NULL::text AS "IOT_TYPE", 'N'::text AS "TEMPORARY",
+SELECT "OWNER", "TABLE_NAME", coalesce(fact("OWNER", "TABLE_NAME", 'NUM_ROWS')::bigint, nullif(reltuples::bigint, -1)) AS "NUM_ROWS",
+  fact("OWNER", "TABLE_NAME", 'TABLE') AS "COMPRESS_FOR", NULL::text AS "IOT_TYPE", 'N'::text AS "TEMPORARY",
   coalesce(obj_description(oid, 'pg_class'), 'DISABLED') AS "ROW_MOVEMENT"
 FROM visible WHERE relkind = 'r';
 
@@ -34,13 +41,14 @@ SELECT "OWNER", "TABLE_NAME", attname AS "COLUMN_NAME", attnum AS "COLUMN_ID", a
   coalesce((d->>'bytes')::int, 4000) AS "DATA_LENGTH", coalesce((d->>'length')::int, 0) AS "CHAR_LENGTH", d->>'unit' AS "CHAR_USED",
   (d->>'precision')::int AS "DATA_PRECISION", (d->>'scale')::int AS "DATA_SCALE",
   CASE WHEN attnotnull THEN 'N' ELSE 'Y' END AS "NULLABLE", length(d->>'default') AS "DEFAULT_LENGTH", d->>'default' AS "DATA_DEFAULT",
-  CASE attgenerated WHEN '' THEN 'NO' ELSE 'YES' END AS "VIRTUAL_COLUMN", 'NO'::text AS "HIDDEN_COLUMN"
+  CASE attgenerated WHEN '' THEN 'NO' ELSE 'YES' END AS "VIRTUAL_COLUMN", 'NO'::text AS "HIDDEN_COLUMN", coalesce(d->>'on_null', 'NO') AS "DEFAULT_ON_NULL"
 FROM visible JOIN pg_attribute ON attrelid = oid AND attnum > 0 AND NOT attisdropped, CAST(col_description(oid, attnum) AS jsonb) d;
 COMMENT ON COLUMN "ALL_TAB_COLS"."DATA_DEFAULT" IS '{"type": "LONG"}';
 
 CREATE VIEW "ALL_INDEXES" AS
 SELECT "OWNER", indexrelid::text AS "INDEX_NAME", "OWNER" AS "TABLE_OWNER", "TABLE_NAME", 'VALID'::text AS "STATUS",
-  CASE WHEN indexprs IS NULL THEN 'NORMAL' ELSE 'FUNCTION-BASED NORMAL' END AS "INDEX_TYPE",
+  coalesce(fact("OWNER", "TABLE_NAME", 'INDEX_TYPE'), CASE WHEN indexprs IS NULL THEN 'NORMAL' ELSE 'FUNCTION-BASED NORMAL' END) AS "INDEX_TYPE",
+  fact("OWNER", "TABLE_NAME", 'CLUSTERING_FACTOR')::bigint AS "CLUSTERING_FACTOR",
   CASE WHEN indisunique THEN 'UNIQUE' ELSE 'NONUNIQUE' END AS "UNIQUENESS"
 FROM visible JOIN pg_index ON indrelid = oid;
 
@@ -62,7 +70,7 @@ SELECT "INDEX_OWNER" AS "OWNER", "TABLE_NAME", "INDEX_NAME" AS "CONSTRAINT_NAME"
 
 CREATE VIEW "ALL_TRIGGERS" AS
 SELECT "OWNER" AS "TABLE_OWNER", "TABLE_NAME", tgname AS "TRIGGER_NAME", 'ENABLED'::text AS "STATUS"
-FROM visible v JOIN pg_trigger ON tgrelid = v.oid AND NOT tgisinternal;
+FROM visible v JOIN pg_trigger ON tgrelid = v.oid AND NOT tgisinternal AND tgname NOT LIKE 'on null %';
 
 CREATE VIEW "V$DATABASE" AS SELECT current_setting('ora.scn')::numeric AS "CURRENT_SCN";
 CREATE VIEW "GV$SESSION" AS
@@ -77,12 +85,21 @@ GRANT INSERT ON "ALL_SYNONYMS" TO PUBLIC;
 CREATE FUNCTION ora_kill(int) RETURNS bool SECURITY DEFINER RETURN pg_terminate_backend($1, 10000);
 CREATE FUNCTION ora_set_client_info(text) RETURNS text RETURN set_config('application_name', concat(current_user, '/', $1), false);
 CREATE FUNCTION ora_time_zone() RETURNS text RETURN '+00:00';
+CREATE FUNCTION ora_db_time_zone() RETURNS text RETURN current_setting('ora.zone');
 CREATE FUNCTION ora_scn() RETURNS numeric RETURN current_setting('ora.scn')::numeric;
-CREATE FUNCTION ora_nls_charset_id(text) RETURNS int RETURN CASE $1 WHEN 'CHAR_CS' THEN 873 WHEN 'NCHAR_CS' THEN 2000 END;
+CREATE FUNCTION ora_nls_charset_id(text) RETURNS int RETURN CASE $1 WHEN 'CHAR_CS' THEN current_setting('ora.charset')::int WHEN 'NCHAR_CS' THEN 2000 END;
 CREATE FUNCTION ora_sys_context(text, text) RETURNS text STABLE RETURN CASE $2
   WHEN 'CURRENT_SCHEMA' THEN current_schema::text WHEN 'SESSION_USER' THEN current_user::text WHEN 'DB_NAME' THEN 'ORCL'
   WHEN 'SID' THEN pg_backend_pid()::text WHEN 'INSTANCE' THEN '1'
   WHEN 'DATABASE_ROLE' THEN CASE current_setting('transaction_read_only') WHEN 'on' THEN 'PHYSICAL STANDBY' ELSE 'PRIMARY' END END;
+
+-- The trigger for DEFAULT ON NULL. Its arguments are the column and the default.
+CREATE FUNCTION ora_on_null() RETURNS trigger LANGUAGE plpgsql AS $$
+  DECLARE value jsonb;
+  BEGIN
+    EXECUTE format('SELECT jsonb_build_object(%L, %s)', TG_ARGV[0], TG_ARGV[1]) INTO value;
+    RETURN jsonb_populate_record(NEW, value);
+  END $$;
 
 CREATE FUNCTION ora_to_number(text) RETURNS numeric RETURN $1::numeric;
 CREATE FUNCTION ora_to_binary_float(text) RETURNS real RETURN $1::real;

@@ -8,6 +8,9 @@
 //   - Names without quotes are upper case, an empty text is NULL, and a DATE has a time.
 //   - A failed statement leaves its transaction open. DDL commits.
 //   - An array of binds in batch error mode keeps its good rows.
+//   - A trigger's SELECT INTO without a row gives ORA-01403, the code that also ends a fetch.
+//   - A statement ends if the client sends a break, but not if it closes the connection.
+//   - A TIMESTAMP WITH LOCAL TIME ZONE is sent in the zone of the database.
 //   - AS OF SCN shows the database as it was when that SCN was asked for.
 //   - LOBs are sent as locators, with prefetched data, or as LONG.
 //

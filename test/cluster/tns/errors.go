@@ -24,6 +24,9 @@ type rowError struct {
 	row int
 }
 
+// noDataFound ends a fetch. It is also the error of a SELECT INTO that finds no row.
+const noDataFound = 1403
+
 var (
 	success   = &oraError{}
 	errLogin  = &oraError{1017, "invalid username/password; logon denied"}
@@ -34,7 +37,7 @@ var (
 // oraCodes are Oracle's numbers for the states of PostgreSQL.
 var oraCodes = map[string]int{"22001": 12899, "22003": 1438, "22007": 1867, "22008": 1841, "22012": 1476, "22P02": 1722, "2200M": 31011, "2200N": 31011,
 	"23502": 1400, "23503": 2291, "23505": 1, "23514": 2290, "25006": 16000, "3F000": 1918, "40P01": 60, "42501": 1031, "42601": 933,
-	"42702": 918, "42703": 904, "42804": 932, "42883": 904, "42P01": 942, "42P07": 955, "55P03": 30006}
+	"42702": 918, "42703": 904, "42804": 932, "42883": 904, "42P01": 942, "42P07": 955, "55P03": 30006, "57014": 1013, "P0002": noDataFound}
 
 func oraErrorOf(err error) *oraError {
 	var own *oraError
@@ -53,5 +56,5 @@ func oraErrorOf(err error) *oraError {
 // isOfRow says that the values of a row caused an error.
 func isOfRow(err error) bool {
 	var pg *pgconn.PgError
-	return errors.As(err, &pg) && (strings.HasPrefix(pg.Code, "22") || strings.HasPrefix(pg.Code, "23"))
+	return errors.As(err, &pg) && (strings.HasPrefix(pg.Code, "22") || strings.HasPrefix(pg.Code, "23") || pg.Code == "P0002")
 }

@@ -87,7 +87,7 @@ func (s *session) execute() (err error) {
 	r.skip("nbbbnbnn") // change notification
 	e.wantsCounts = r.byte() != 0
 	r.skip("nbbnbnbbn") // row counts, signature, sharding
-	text := r.text(size)
+	text := s.decode(r.text(size))
 	for i := range vector {
 		vector[i] = r.number()
 	}
@@ -159,6 +159,9 @@ func (s *session) bindValue(v variable) []byte {
 	}
 	if len(data) == 0 {
 		return nil
+	}
+	if v.kind != typeClob && s.converts(v) {
+		return []byte(s.decode(string(data)))
 	}
 	return []byte(decode(v, data))
 }
@@ -232,6 +235,11 @@ func (s *session) query(c *cursor, e execution) (err error) {
 	} else if e.options&optionFetch == 0 {
 		e.fetch = 0
 	}
+	for i, wanted := range c.defines {
+		if s.NoInlineLOBs && wanted.isLong() && !c.columns[i].isLong() {
+			return &oraError{3120, "two-task conversion routine: integer overflow"}
+		}
+	}
 	end, err := s.sendRows(c, e.fetch)
 	s.parameters(c)
 	s.summary(c, end, nil)
@@ -259,7 +267,7 @@ func (s *session) sendRows(c *cursor, n int) (end *oraError, err error) {
 		_, c.rows, err = s.backend.query(c.statement, c.binds, c.values, false)
 	}
 	if end = success; len(c.rows) < n {
-		end, n = &oraError{1403, "no data found"}, len(c.rows)
+		end, n = &oraError{noDataFound, "no data found"}, len(c.rows)
 	}
 	if n > 0 {
 		s.out.raw(messageRowHeader, 2)
@@ -285,7 +293,7 @@ func (s *session) sendValue(c *column, wanted variable, text []byte) {
 	case isLong && len(text) == 0:
 		w.numbers(0, -1, 1405)
 	case isLong:
-		w.chunks(encode(c.variable, string(text)))
+		w.chunks(s.encode(c.variable, text))
 		w.numbers(0, 0)
 	case text == nil:
 		w.raw(0)
@@ -296,6 +304,6 @@ func (s *session) sendValue(c *column, wanted variable, text []byte) {
 		w.raw(14)
 		w.numbers(1, 1, 0, parts[0], parts[1]) // object, file, block, slot
 	default:
-		w.bytes(encode(c.variable, string(text)))
+		w.bytes(s.encode(c.variable, text))
 	}
 }

@@ -52,8 +52,8 @@ func (s *session) protocol() {
 	w := &s.out
 	w.raw(messageProtocol, 6, 0)
 	w.raw([]byte("x86_64/Linux 2.4.xx\x00")...)
-	w.raw(al32utf8&0xFF, al32utf8>>8, 1, 0, 0)
-	format := []byte{7: al32utf8 >> 8, al32utf8 & 0xFF, al16utf16 >> 8, al16utf16 & 0xFF}
+	w.raw(byte(s.Charset), byte(s.Charset>>8), 1, 0, 0)
+	format := []byte{7: byte(s.Charset >> 8), byte(s.Charset), al16utf16 >> 8, al16utf16 & 0xFF}
 	w.raw(0, byte(len(format)))
 	w.raw(format...)
 	w.bytes(compileCaps)
@@ -68,7 +68,7 @@ func (s *session) dataTypes() {
 	s.in.data = nil
 	s.out.raw(messageDataTypes)
 	if len(runtime) > runTimeZone && runtime[runTimeZone]&1 != 0 {
-		s.out.raw(encodeDaySecond("0")...) // the time zone of the database
+		s.out.raw(s.offset()...)
 		if len(compile) > capTTC3 && compile[capTTC3]&2 != 0 {
 			s.out.raw(0, 0, 0, 32)
 		}
@@ -151,6 +151,7 @@ func (s *session) authenticate() error {
 	if s.backend, err = s.server.newBackend(s.ctx, user); err != nil {
 		return err
 	}
+	s.running.Store(s.backend.pg)
 	s.sendPairs(map[string]any{"AUTH_SVR_RESPONSE": encrypt(key, padded(salt+"SERVER_TO_CLIENT")),
 		"AUTH_VERSION_NO": s.versionNumber(), "AUTH_VERSION_STRING": "- Production", "AUTH_VERSION_SQL": 24, "AUTH_VERSION_STATUS": 0,
 		"AUTH_XACTION_TRAITS": 3, "AUTH_SESSION_ID": s.backend.pg.PID(), "AUTH_SERIAL_NUM": 1, "AUTH_INSTANCE_NO": 1, "AUTH_INSTANCENAME": SID,

@@ -2,6 +2,7 @@ package tns
 
 import (
 	"bufio"
+	"cmp"
 	"crypto/tls"
 	"encoding/binary"
 	"fmt"
@@ -34,6 +35,8 @@ type transport struct {
 	in *bufio.Reader
 	// accepted says that the handshake is over: lengths have four bytes from then on.
 	accepted bool
+	// ahead has the packets after readAhead, each as its body and its type.
+	ahead chan []byte
 }
 
 // newTransport begins TLS if the client does.
@@ -50,7 +53,41 @@ func newTransport(c net.Conn, config *tls.Config) *transport {
 // Read implements net.Conn.
 func (t *transport) Read(p []byte) (int, error) { return t.in.Read(p) }
 
+// readAhead reads packets while statements run, and calls onBreak if the client asks for a break. As in
+// Oracle, a statement goes on if the client only closes its connection.
+func (t *transport) readAhead(onBreak func()) (stop func()) {
+	const interrupt = 3
+	t.ahead = make(chan []byte)
+	stopped := make(chan struct{})
+	go func() {
+		defer close(t.ahead)
+		for kind, body, err := t.readPacket(); err == nil; kind, body, err = t.readPacket() {
+			if kind == packetMarker && body[len(body)-1] == interrupt {
+				onBreak()
+				continue
+			}
+			select {
+			case t.ahead <- append(body, kind):
+			case <-stopped:
+				return
+			}
+		}
+	}()
+	return func() { close(stopped) }
+}
+
 func (t *transport) receive() (kind byte, body []byte, err error) {
+	if t.ahead == nil {
+		return t.readPacket()
+	}
+	packet, ok := <-t.ahead
+	if !ok {
+		return 0, nil, io.EOF
+	}
+	return packet[len(packet)-1], packet[:len(packet)-1], nil
+}
+
+func (t *transport) readPacket() (kind byte, body []byte, err error) {
 	var header [headerSize]byte
 	if _, err := io.ReadFull(t, header[:]); err != nil {
 		return 0, nil, err
@@ -116,7 +153,7 @@ func (t *transport) interrupt() error {
 }
 
 // accept does the work of the listener.
-func (t *transport) accept() error {
+func (t *transport) accept(strongCrypto bool) error {
 	kind, body, err := t.receive()
 	if err != nil || kind != packetConnect || len(body) < 20 {
 		return fmt.Errorf("no connect packet: %w", err)
@@ -139,11 +176,26 @@ func (t *transport) accept() error {
 	big.PutUint16(answer[8:], 0x100) // the number 1 in the server's byte order
 	big.PutUint16(answer[12:], uint16(headerSize+len(answer)))
 	answer[14], answer[15] = 4, 8 // no negotiation of encryption
+	if strongCrypto {
+		answer[14], answer[15] = 1, 1
+	}
 	big.PutUint32(answer[24:], dataUnit)
 	big.PutUint32(answer[28:], dataUnit)
 	err = t.send(packetAccept, answer...)
-	t.accepted = true
+	if t.accepted = true; err == nil && strongCrypto {
+		return t.refuseWeakCrypto()
+	}
 	return err
+}
+
+// refuseWeakCrypto answers the negotiation of services with ORA-12269.
+func (t *transport) refuseWeakCrypto() error {
+	if _, err := t.receiveData(); err != nil {
+		return err
+	}
+	// Magic, length, version, one service, flags; the service of encryption, no parts, the error.
+	answer := []byte{0xDE, 0xAD, 0xBE, 0xEF, 0, 21, 0, 0, 0, 0, 0, 1, 0, 0, 2, 0, 0}
+	return cmp.Or(t.sendData(big.AppendUint32(answer, 12269)), io.EOF)
 }
 
 // refusal returns the listener's error for a descriptor; 0 if it names this database.

@@ -29,7 +29,8 @@ REWRITES = [
     (r"\bDBMS_FLASHBACK\.GET_SYSTEM_CHANGE_NUMBER\b", "ORA_SCN()"),
     (r"^BEGIN DBMS_APPLICATION_INFO\.(.*); END;$", r"SELECT ORA_\1 FROM DUAL"),
     (r"\b(?:DATE|TIMESTAMP) ('\d+')", r"CAST(\1 AS TIMESTAMP)"),
-    (r"\b(DB|SESSION)TIMEZONE\b", "ORA_TIME_ZONE()"),
+    (r"\bDBTIMEZONE\b", "ORA_DB_TIME_ZONE()"),
+    (r"\bSESSIONTIMEZONE\b", "ORA_TIME_ZONE()"),
     (r"\bSYSTIMESTAMP\b", "CURRENT_TIMESTAMP"),
     (r"(\d) (?:BYTE|CHAR)\)", r"\1)"),
     (r"\bSAMPLE BLOCK\b", "TABLESAMPLE SYSTEM"),
@@ -210,9 +211,16 @@ def create_table(source: Source, table: str, body: str) -> str:
             rest = f" GENERATED ALWAYS AS ({source.translated(computed[1])}) STORED"
         elif column[3] == " GENERATED ALWAYS AS IDENTITY":
             stored, rest, facts["default"] = "bigint", column[3], '"ISEQ$$_1".nextval'
+        elif on_null := re.fullmatch(r" DEFAULT ON NULL (.*?)( NOT NULL)?", column[3]):
+            name, value = quoted(column[1]), source.translated(on_null[1])
+            rest, facts["default"], facts["on_null"] = f" DEFAULT {value} NOT NULL", source.restored(on_null[1]), "YES"
+            comments.append(
+                f'CREATE TRIGGER "on null {name[1:]} BEFORE INSERT ON {table} FOR EACH ROW WHEN (NEW.{name} IS NULL)'
+                f" EXECUTE FUNCTION ora_on_null({name}, $sql${value}$sql$)"
+            )
         else:
             rest = definition("C INT" + column[3]).removeprefix('"C" INT')
-        if default := computed or re.match(r" DEFAULT (.*?)( NOT NULL.*| CHECK.*)?$", column[3]):
+        if default := computed or re.match(r" DEFAULT (?!ON NULL)(.*?)( NOT NULL.*| CHECK.*)?$", column[3]):
             facts["default"] = source.restored(default[1])
         parts.append(f"{quoted(column[1])} {stored}{rest}")
         comments.append(f"COMMENT ON COLUMN {table}.{quoted(column[1])} IS $json${json.dumps(facts)}$json$")

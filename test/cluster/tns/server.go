@@ -32,6 +32,7 @@ type Server struct {
 	Release atomic.Int64
 
 	users     atomic.Int64
+	behaviour atomic.Pointer[Behaviour]
 	intercept atomic.Pointer[func(string) int]
 	moments   moments
 }
@@ -44,6 +45,7 @@ func Start(ctx context.Context) (*Server, error) {
 	}
 	s := &Server{}
 	s.Release.Store(19)
+	s.Behave(Behaviour{})
 	s.Front, err = sqlfront.Start(ctx, sqlfront.Options{Rules: rules, Serve: s.serve,
 		Postgres: map[string]string{"intervalstyle": "sql_standard", "jit": "off", "search_path": `'"$user", "SYS", oracle, public'`}})
 	if err != nil {
@@ -81,6 +83,12 @@ func (s *Server) Exec(ctx context.Context, user string, statements ...string) er
 		}
 	}
 	return b.end("COMMIT")
+}
+
+// Declare makes the dictionary say something about a table and its indexes, without any other effect.
+// fact is NUM_ROWS, INDEX_TYPE, CLUSTERING_FACTOR, or the level of a COMPRESS_FOR: TABLE, PARTITION or SUBPARTITION.
+func (s *Server) Declare(ctx context.Context, user, table, fact, value string) error {
+	return s.Postgres.Exec(ctx, "", fmt.Sprintf(`INSERT INTO "SYS".facts VALUES ('%s', '%s', '%s', '%s')`, user, table, fact, value))
 }
 
 // Intercept makes the server call f with the text of each statement, or with "COMMIT" or "FETCH". If f returns a number

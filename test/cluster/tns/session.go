@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"sync/atomic"
+
+	"github.com/jackc/pgx/v5/pgconn"
 )
 
 // Types of TTC messages.
@@ -49,9 +52,11 @@ type session struct {
 	in     request
 	out    response
 	login
+	*Behaviour
 
-	backend    *backend // nil before the login
-	sequence   byte     // of the current call
+	running    atomic.Pointer[pgconn.PgConn] // what a break of the client cancels
+	backend    *backend                      // nil before the login
+	sequence   byte                          // of the current call
 	cursors    map[int]*cursor
 	lastCursor int
 	lobs       [][]byte // by the number in their locator
@@ -59,10 +64,15 @@ type session struct {
 
 func (server *Server) serve(ctx context.Context, client net.Conn) {
 	t := newTransport(client, server.TLS)
-	if t.accept() != nil {
+	s := &session{ctx: ctx, server: server, Behaviour: server.behaviour.Load(), in: request{from: t}, cursors: make(map[int]*cursor)}
+	if t.accept(s.StrongCrypto) != nil {
 		return
 	}
-	s := &session{ctx: ctx, server: server, in: request{from: t}, cursors: make(map[int]*cursor)}
+	defer t.readAhead(func() {
+		if pg := s.running.Load(); pg != nil {
+			_ = pg.CancelRequest(ctx) // the statement may have ended
+		}
+	})()
 	defer func() { s.backend.close() }()
 	for {
 		s.out = s.out[:0]
@@ -71,11 +81,12 @@ func (server *Server) serve(ctx context.Context, client net.Conn) {
 			return
 		}
 		if err != nil {
-			if t.interrupt() != nil {
+			e := oraErrorOf(err)
+			if marked := e.code != noDataFound || !s.Unmarked; marked && t.interrupt() != nil {
 				return
 			}
 			s.out, s.in.data = s.out[:0], nil
-			s.summary(&cursor{}, oraErrorOf(err), nil)
+			s.summary(&cursor{}, e, nil)
 		}
 		if t.sendData(s.out) != nil {
 			return
