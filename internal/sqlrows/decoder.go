@@ -23,6 +23,8 @@ type decoder struct {
 	keys    int // the first keys columns are the key
 	// discreet hides columns that the job did not ask for from dirty rows.
 	discreet bool
+	// lenient delivers Damaged texts.
+	lenient bool
 
 	values   []any
 	pointers []any
@@ -87,6 +89,9 @@ func (d *decoder) append(v *plugins.Vector, i int, value any) (plugins.RowCode, 
 	c := &d.columns[i].Column
 	if appendDirect(v, c, value) {
 		return "", ""
+	}
+	if text, ok := value.(Damaged); ok && !d.lenient {
+		return plugins.RowEncoding, fmt.Sprintf("%.60q had bytes that its character set lacks; select the column as bytes to keep them", text)
 	}
 	kind := kindOf(value, c.Kind)
 	if code, cause := doubtful(value, kind); code != "" {

@@ -217,6 +217,7 @@ func (s *source) Send(ctx context.Context, split sqlread.Split, behind sqlread.T
 		query = s.reader.Job.First(query, rows)
 	}
 	d := newDecoder(s.columns, s.keys, s.reader.Job.Computed() != "")
+	d.lenient = plugins.RulesOf(s.reader.Setup.Dialect, rulesOf) != ""
 	return within(ctx, s.login.QueryTimeout, func(ctx context.Context) (err error) {
 		s.answer, err = send(ctx, s.open.Conn, query, d, s.constants, s.reader.Setup.MaxRowBytes)
 		return err

@@ -115,6 +115,8 @@ type Table struct {
 	Columns []sqlwrite.TargetColumn
 	Keys    [][]string
 	Refused error
+	// Deadlocks is that of a sqlwrite.Table.
+	Deadlocks string
 	// Version changes when the bounds of splits lose their meaning; "" if they never do.
 	Version string
 }

@@ -8,6 +8,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// Damaged is a driver's value for a text with bytes that its character set lacks. Each of them has
+// become U+FFFD. FlinkX and DataX deliver such a text. In native jobs it makes the row dirty.
+type Damaged string
+
 // kindOf returns the kind of a driver's value in a column of the kind want.
 func kindOf(value any, want plugins.Kind) plugins.Kind {
 	switch value.(type) {
@@ -99,6 +103,8 @@ func sizeOf(value any) int {
 	case nil:
 		return 1
 	case string:
+		return len(x)
+	case Damaged:
 		return len(x)
 	case []byte:
 		return len(x)

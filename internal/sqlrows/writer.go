@@ -143,7 +143,7 @@ func (s *session) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table,
 		hint := cmp.Or(spelling.DidYouMean(t.Name, list), "create it; if it is there, the account may not see it")
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: op, Hint: hint, Err: errors.New("there is no such table")}
 	}
-	table := &sqlwrite.Table{Table: t, Columns: f.Columns, Keys: f.Keys, Refused: f.Refused, System: rulesOf, Sender: s.sender}
+	table := &sqlwrite.Table{Table: t, Columns: f.Columns, Keys: f.Keys, Refused: f.Refused, Deadlocks: f.Deadlocks, System: rulesOf, Sender: s.sender}
 	table.Check = func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
 		return s.check(ctx, w, table, key)
 	}

@@ -108,7 +108,26 @@ func (o object) storage(ctx context.Context) (storage, error) {
 		rowsMove: sqlconn.Text(row[2]) != "DISABLED", isTemporary: sqlconn.Text(row[3]) == "Y"}, nil
 }
 
-// lookUp asks the dictionary about a table. It uses only views and columns that Oracle 11.2
+// isColumnar finds Hybrid Columnar Compression, with which an update gives a row a new ROWID.
+func (o object) isColumnar(ctx context.Context) (bool, error) {
+	rows, err := o.ask(ctx, "SELECT compress_for FROM all_tables WHERE owner = :b1 AND table_name = :b2 "+
+		"UNION SELECT compress_for FROM all_tab_partitions WHERE table_owner = :b3 AND table_name = :b4 "+
+		"UNION SELECT compress_for FROM all_tab_subpartitions WHERE table_owner = :b5 AND table_name = :b6", o.Schema, o.Name, o.Schema, o.Name, o.Schema, o.Name)
+	return slices.ContainsFunc(rows, func(row []*string) bool { return mentions(sqlconn.Text(row[0]), "QUERY", "ARCHIVE") }), err
+}
+
+// isScattered says that a table is large, and that in the order of each unique index most rows are in
+// another block than the row before. A range of such a key costs a read for each row, or a full scan.
+func (o object) isScattered(ctx context.Context, rows int64) (bool, error) {
+	const large = 1_000_000
+	if rows < large {
+		return false, nil
+	}
+	found, err := o.rows(ctx, "SELECT MIN(clustering_factor) FROM all_indexes WHERE table_owner = :b1 AND table_name = :b2 AND uniqueness = 'UNIQUE' AND index_type = 'NORMAL'")
+	return err == nil && int64(number(found[0][0], 0)) > rows/2, err
+}
+
+// lookUp asks the dictionary about a table. It needs only views and columns that Oracle 11.2
 // shows to every account.
 func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Table, error) {
 	f := &sqlrows.Table{Read: sqlread.Table{Rows: -1}}
@@ -127,7 +146,27 @@ func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Tab
 	if f.Read.Rows = s.rows; s.isHeap {
 		f.Read.Columns = append(f.Read.Columns, sqlread.TableColumn{Name: rowid, Type: rowid, Hidden: true})
 	}
+	if err := o.addDefaultsOnNull(ctx, f); err != nil {
+		return f, err
+	}
 	return f, o.addIndexes(ctx, f)
+}
+
+// addDefaultsOnNull marks the columns with DEFAULT ON NULL. The dictionary lists them as NOT NULL.
+func (o object) addDefaultsOnNull(ctx context.Context, f *sqlrows.Table) error {
+	if !slices.ContainsFunc(f.Columns, func(c sqlwrite.TargetColumn) bool { return c.Optional && !c.Nullable }) {
+		return nil
+	}
+	names, err := sqlconn.FirstColumn(o.rows(ctx, "SELECT column_name FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 AND default_on_null = 'YES'"))
+	if hasCode(err, oraIdentifier) { // Oracle 11 has none
+		return nil
+	}
+	for i, c := range f.Columns {
+		if slices.Contains(names, c.Name) {
+			f.Columns[i].ForNull = "its default"
+		}
+	}
+	return err
 }
 
 func (o object) addColumns(ctx context.Context, f *sqlrows.Table) error {
@@ -157,7 +196,7 @@ func (o object) addColumns(ctx context.Context, f *sqlrows.Table) error {
 }
 
 // addIndexes adds keys and indexes, the primary key first. A key that is not validated may have
-// duplicates, and a key may have an index that is not unique.
+// duplicates, and a key may have an index that is not unique. A reverse-key index cannot serve a range.
 func (o object) addIndexes(ctx context.Context, f *sqlrows.Table) error {
 	keys, err := o.rows(ctx, `SELECT k.constraint_name, c.column_name, CASE k.validated WHEN 'VALIDATED' THEN 'UNIQUE' END
 		FROM all_constraints k JOIN all_cons_columns c ON c.owner = k.owner AND c.table_name = k.table_name AND c.constraint_name = k.constraint_name
@@ -166,17 +205,26 @@ func (o object) addIndexes(ctx context.Context, f *sqlrows.Table) error {
 	if err != nil {
 		return err
 	}
-	indexes, err := o.rows(ctx, `SELECT i.owner || '.' || i.index_name, c.column_name, i.uniqueness
+	indexes, err := o.rows(ctx, `SELECT i.owner || '.' || i.index_name, c.column_name, i.uniqueness, i.index_type
 		FROM all_indexes i JOIN all_ind_columns c ON c.index_owner = i.owner AND c.index_name = i.index_name AND c.table_name = i.table_name
-		WHERE i.table_owner = :b1 AND i.table_name = :b2 AND i.index_type IN ('NORMAL', 'NORMAL/REV', 'IOT - TOP') AND i.status <> 'UNUSABLE'
+		WHERE i.table_owner = :b1 AND i.table_name = :b2 AND i.index_type IN ('NORMAL', 'NORMAL/REV', 'IOT - TOP', 'BITMAP', 'FUNCTION-BASED BITMAP') AND i.status <> 'UNUSABLE'
 		ORDER BY i.owner, i.index_name, c.column_position`)
-	rows, at := append(keys, indexes...), 0
+	ofType := func(word string) func([]*string) bool {
+		return func(row []*string) bool { return mentions(sqlconn.Text(row[3]), word) }
+	}
+	if at := slices.IndexFunc(indexes, ofType("BITMAP")); at >= 0 {
+		f.Deadlocks = "the bitmap index " + sqlconn.Text(indexes[at][0])
+	}
+	reversed := sqlwrite.ParseKeys(slices.DeleteFunc(slices.Clone(indexes), func(row []*string) bool { return !ofType("REV")(row) }))
+	rows, at := append(keys, slices.DeleteFunc(indexes, ofType("BITMAP"))...), 0
 	for _, names := range sqlwrite.ParseKeys(rows) {
 		unique := sqlconn.Text(rows[at][2]) == "UNIQUE"
 		if (unique || at < len(keys)) && !slices.ContainsFunc(f.Keys, func(key []string) bool { return slices.Equal(key, names) }) {
 			f.Keys = append(f.Keys, names)
 		}
-		at += len(names)
+		if at += len(names); slices.ContainsFunc(reversed, func(index []string) bool { return slices.Equal(index, names) }) {
+			continue
+		}
 		unique = unique && !slices.ContainsFunc(f.Read.Columns, func(c sqlread.TableColumn) bool { return c.Nullable && slices.Contains(names, c.Name) })
 		f.Read.Indexes = append(f.Read.Indexes, sqlread.Index{Columns: names, Usable: slices.Repeat([]bool{true}, len(names)), Unique: unique, Ordered: unique})
 	}

@@ -9,6 +9,9 @@ import (
 	"time"
 
 	ora "github.com/sijms/go-ora/v2"
+	"github.com/sijms/go-ora/v2/network"
+
+	"github.com/weft-hadoop/weft/internal/lazyregexp"
 )
 
 // begin is not sent to Oracle. It turns off the autocommit of a conn.
@@ -17,20 +20,34 @@ const begin = "BEGIN"
 // closeLimit bounds the closing of a cursor or a session.
 const closeLimit = 30 * time.Second
 
-// conn is a connection of go-ora that can be cancelled at any time: its socket is closed then.
-// The driver itself only sends a marker and waits for the answer.
+// breakLimit is the time that a cancelled call has to send its break.
+const breakLimit = time.Second
+
+// conn is a connection of go-ora that can be cancelled at any time. It then sends a break, so that
+// the server ends the statement, and closes its socket. The driver itself would wait for an answer.
 type conn struct {
 	driver *ora.Connection
-	tx     driver.Tx // nil if no transaction is open
+	server string
+	tx     driver.Tx      // nil if no transaction is open
+	zone   *time.Location // DBTIMEZONE; nil until a query needs it
 	// life is cancelled by cut, which also closes the socket.
 	life context.Context
 	cut  context.CancelFunc
 	intake
 }
 
-func newConn() *conn {
-	life, cut := context.WithCancel(context.Background())
-	return &conn{life: life, cut: cut}
+func newConn(server string) *conn {
+	c := &conn{server: server}
+	c.life, c.cut = context.WithCancel(context.Background())
+	c.reading, c.stopReading = context.WithCancel(c.life)
+	return c
+}
+
+// interrupt makes the running call fail, and failure then sends the break. Another goroutine must
+// not use the driver.
+func (c *conn) interrupt() {
+	c.stopReading()
+	time.AfterFunc(breakLimit, c.cut)
 }
 
 // recovered turns a panic into an error. The driver trusts the lengths in answers and wallets.
@@ -48,10 +65,10 @@ func (c *conn) call(ctx context.Context, f func() error) error {
 	if c.beforeRead != nil { // the driver is in the middle of a fetch
 		c.cut()
 	}
-	if c.life.Err() != nil {
+	if !c.IsValid() {
 		return errLost
 	}
-	defer context.AfterFunc(ctx, c.cut)()
+	defer context.AfterFunc(ctx, c.interrupt)()
 	return c.failure(ctx, recovered(f))
 }
 
@@ -61,8 +78,14 @@ func (c *conn) failure(ctx context.Context, err error) error {
 	if code != 0 {
 		err = shortened{err}
 	}
+	if code == oraConversion {
+		noInlineLOBs.Store(c.server, true)
+	}
 	if err == nil || code != 0 && !endsSession(code) {
 		return err
+	}
+	if !c.IsValid() && c.life.Err() == nil {
+		_ = recovered(func() error { return sessionOf(c.driver).BreakConnection() }) // best effort
 	}
 	c.cut()
 	switch {
@@ -106,9 +129,10 @@ func (c *conn) ExecContext(ctx context.Context, statement string, args []driver.
 		case statement == "ROLLBACK" && c.tx != nil:
 			err = c.end(c.tx.Rollback)
 		default:
-			result, err = c.driver.ExecContext(context.Background(), statement, args)
+			statement = withoutLeadingComments(statement)
+			result, err = c.exec(statement, args)
 			if err == nil && c.tx == nil && isCall(statement) {
-				_, err = c.driver.Exec("COMMIT")
+				_, err = c.exec("COMMIT", nil)
 			}
 		}
 		return err
@@ -116,14 +140,47 @@ func (c *conn) ExecContext(ctx context.Context, statement string, args []driver.
 	return result, err
 }
 
+func (c *conn) exec(statement string, args []driver.NamedValue) (driver.Result, error) {
+	s := ora.NewStmt(statement, c.driver)
+	result, err := s.ExecContext(context.Background(), args)
+	if err == nil && !isQuery(s) {
+		err = c.missedError()
+	}
+	if closeErr := s.Close(); err == nil {
+		err = closeErr
+	}
+	return result, err
+}
+
+// missedError returns ORA-01403 if that was the last answer. The driver takes it for the end of a
+// fetch, but it is also the error of a SELECT INTO in PL/SQL.
+func (c *conn) missedError() error {
+	s := sessionOf(c.driver).Summary
+	if s == nil || s.RetCode != oraNoData {
+		return nil
+	}
+	return &network.OracleError{ErrCode: oraNoData, ErrMsg: converterOf(charsetsOf(c.driver).database).Decode(s.ErrorMessage)}
+}
+
+var leadingComments = lazyregexp.New(`^(?s:\s+|--[^\n]*|/\*.*?\*/)*`)
+
+// withoutLeadingComments lets the driver see the first word, which decides whether it fetches and
+// commits. A quote in a comment would hide it.
+func withoutLeadingComments(statement string) string {
+	return statement[len(leadingComments().FindString(statement)):]
+}
+
 // isCall finds CALL, which the driver does not commit by itself.
 func isCall(statement string) bool {
-	return strings.HasPrefix(strings.ToUpper(strings.TrimSpace(statement)), "CALL")
+	return strings.HasPrefix(strings.ToUpper(statement), "CALL")
 }
 
 // end ends the transaction. After an error it counts as open.
 func (c *conn) end(how func() error) error {
 	err := how()
+	if err == nil {
+		err = c.missedError()
+	}
 	if err == nil {
 		c.tx = nil
 	}
@@ -133,14 +190,14 @@ func (c *conn) end(how func() error) error {
 // Close implements driver.Conn. It does not log off within a transaction: Oracle may commit then.
 func (c *conn) Close() error {
 	defer c.cut()
-	if c.tx != nil || c.life.Err() != nil {
+	if c.tx != nil || !c.IsValid() {
 		return nil
 	}
 	return c.closing(c.driver.Close)
 }
 
 // IsValid implements driver.Validator.
-func (c *conn) IsValid() bool { return c.life.Err() == nil }
+func (c *conn) IsValid() bool { return c.reading.Err() == nil }
 
 // Prepare implements driver.Conn. Nothing calls it.
 func (c *conn) Prepare(string) (driver.Stmt, error) { return nil, errors.ErrUnsupported }

@@ -30,7 +30,7 @@ func open(t sqlconn.Target, l sqlconn.Login, writes bool) (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	return sql.OpenDB(connector{config, writes}), nil
+	return sql.OpenDB(connector{config, l.Address + "/" + t.Database, writes}), nil
 }
 
 // configOf returns the driver's settings for one address.
@@ -78,6 +78,7 @@ func configOf(t sqlconn.Target, l sqlconn.Login) (config *configurations.Connect
 // connector logs in and sets up the session.
 type connector struct {
 	config *configurations.ConnectionConfig
+	server string // its address and service
 	writes bool
 }
 
@@ -86,7 +87,7 @@ func (connector) Driver() driver.Driver { return nil }
 
 // Connect implements driver.Connector.
 func (n connector) Connect(ctx context.Context) (_ driver.Conn, err error) {
-	c, config := newConn(), *n.config
+	c, config := newConn(n.server), *n.config
 	defer func() {
 		if err != nil {
 			c.cut()
@@ -96,13 +97,18 @@ func (n connector) Connect(ctx context.Context) (_ driver.Conn, err error) {
 	if c.driver, err = ora.NewConnection("", &config); err != nil {
 		return nil, err
 	}
+	setConverters(c.driver, loginConverter{converterOf(al32utf8), c.driver}, nil)
 	if err := c.call(ctx, func() error { return c.driver.Open() }); err != nil {
 		return nil, err
 	}
 	if version, err := strconv.Atoi(c.driver.SessionProperties["AUTH_VERSION_NO"]); err == nil && version < oldestVersion {
 		return nil, misconfigured("use Oracle 11.2 or later", "Oracle %d.%d is not supported", version>>24, version>>20&15)
 	}
-	useLeanConverters(c.driver)
+	sets := charsetsOf(c.driver)
+	if converterOf(sets.database) == nil {
+		return nil, misconfigured("reach the tables by a database link from a database with AL32UTF8", "the database has the character set %d, which weft does not know", sets.database)
+	}
+	setConverters(c.driver, converterOf(sets.database), converterOf(sets.national))
 	const required = 3
 	if config.EncServiceLevel == required && !isEncrypted(c.driver) { // the driver goes on if the server offers none
 		return nil, misconfigured("set SQLNET.ENCRYPTION_SERVER, or use tcps", "the URL requires native encryption, but the server does not encrypt")

@@ -10,8 +10,8 @@ import (
 )
 
 // go-ora has no API for the size and the progress of a fetch, the whole description of a column,
-// encryption, or the logins in a wallet. This file reaches the fields by name. Tests fail if a new
-// version of the driver changes one of them.
+// character sets, encryption, or the logins in a wallet. This file reaches the fields by name. Tests
+// fail if a new version of the driver changes one of them.
 
 func field[T any](of any, name string) *T {
 	f := reflect.ValueOf(of).Elem().FieldByName(name)
@@ -24,14 +24,18 @@ func optionsOf(c *ora.Connection) *configurations.ConnectionConfig {
 
 func sessionOf(c *ora.Connection) *network.Session { return *field[*network.Session](c, "session") }
 
-// useLeanConverters sets the converters of the database's two character sets, after the login.
-func useLeanConverters(c *ora.Connection) {
-	for _, name := range []string{"sStrConv", "nStrConv"} {
-		if converter := field[converters.IStringConverter](c, name); *converter != nil {
-			*converter = leanConverter(*converter)
-		}
-	}
+func charsetsOf(c *ora.Connection) charsets {
+	n := *field[*ora.TCPNego](c, "tcpNego")
+	return charsets{n.ServerCharset, n.ServernCharset}
 }
+
+// setConverters sets the converters of the database's two character sets.
+func setConverters(c *ora.Connection, database, national converters.IStringConverter) {
+	*field[converters.IStringConverter](c, "sStrConv"), *field[converters.IStringConverter](c, "nStrConv") = database, national
+}
+
+// replacementOf returns the character that the driver makes of unknown bytes.
+func replacementOf(c converters.IStringConverter) *int { return field[int](c, "dReplace") }
 
 func isEncrypted(c *ora.Connection) bool {
 	return sessionOf(c).Context.AdvancedService.CryptAlgo != nil

@@ -23,9 +23,11 @@ const (
 	oraNoTable     = 942
 	oraNameInUse   = 955
 	oraPrivileges  = 1031
+	oraNoData      = 1403
 	oraRedefined   = 1466
 	oraTooOld      = 1555
 	oraRolledBack  = 2091
+	oraConversion  = 3120
 	oraNoSnapshot  = 8180
 	oraBadSCN      = 8181
 	oraArrayErrors = 24381
@@ -34,7 +36,9 @@ const (
 
 var (
 	sessionEnded = []int{28, 603, 1012, 1089, 1090, 1092, 2396, 2399, 3113, 3114, 3135, 25402, 25405, 25408}
-	lockErrors   = []int{54, 60, 2049, 4020, 4021, 8177, 30006}
+	// After these, driver and server no longer understand each other.
+	protocolErrors = []int{3106, oraConversion, 3137, 3146}
+	lockErrors     = []int{54, 60, 2049, 4020, 4021, 8177, 30006}
 )
 
 // meanings of errors (Oracle, "Database Error Messages"). What is not here is Permanent.
@@ -45,6 +49,7 @@ var meanings = []struct {
 	hint   string
 }{
 	{sessionEnded, plugins.Transient, plugins.ReasonUnreachable, ""},
+	{protocolErrors, plugins.Transient, plugins.ReasonUnreachable, "the server did not understand the driver; if that repeats while writing, set batchSize to 1"},
 	{[]int{1033, 1034, 1109, 12521, 12526, 12527, 12528, 12537, 12564, 27101}, plugins.Transient, plugins.ReasonUnreachable, "the database is not open"},
 	{[]int{12505, 12514}, plugins.Transient, plugins.ReasonUnreachable,
 		"the listener does not know this name, or the database is down; a service is written host:port/service, a SID host:port:SID"},
@@ -91,6 +96,9 @@ func meaningOf(err error) (m sqlrows.Meaning) {
 	switch {
 	case code >= 900 && code < 1000 || code == 6550: // syntax
 		return sqlrows.Meaning{Class: plugins.Fatal, Reason: plugins.ReasonConfig}
+	case strings.Contains(err.Error(), "ora-12269"): // the driver gives only a text
+		return sqlrows.Meaning{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
+			Hint: "the server refuses the driver's version of native encryption: use a tcps address, or set SQLNET.ALLOW_WEAK_CRYPTO_CLIENTS=TRUE on the server"}
 	case errors.As(err, new(*tls.CertificateVerificationError)), errors.As(err, new(x509.UnknownAuthorityError)),
 		errors.As(err, new(x509.HostnameError)), errors.As(err, new(x509.CertificateInvalidError)):
 		return sqlrows.Meaning{Class: plugins.Fatal, Reason: plugins.ReasonAuth,
@@ -115,7 +123,9 @@ func codeOf(err error) int {
 
 func hasCode(err error, codes ...int) bool { return slices.Contains(codes, codeOf(err)) }
 
-func endsSession(code int) bool { return slices.Contains(sessionEnded, code) }
+func endsSession(code int) bool {
+	return slices.Contains(sessionEnded, code) || slices.Contains(protocolErrors, code)
+}
 
 func isContended(err error) bool { return hasCode(err, lockErrors...) }
 
@@ -132,7 +142,7 @@ var rowFaults = map[plugins.RowCode][]int{
 	plugins.RowNull:       {1400, 1407},
 	plugins.RowOverflow:   {1426, 1438, 1873},
 	plugins.RowTooLong:    {1401, 1461, 12899},
-	plugins.RowConstraint: {2290, 2291, 2292, 14300, 14400, 14402, oraArrayErrors},
+	plugins.RowConstraint: {oraNoData, 2290, 2291, 2292, 14300, 14400, 14402, oraArrayErrors},
 	plugins.RowConversion: {1410, 1476, 1839, 1841, 1843, 1847, 1850, 1851, 1852, 1867, 19032, 31011, 40441, 40587, 64464},
 }
 

@@ -37,7 +37,7 @@ func (r *rows) fetch(yield func([]driver.Value, error) bool) {
 	if r.lobs == configurations.INLINE {
 		*fetchSizeOf(r.statement) = fetchRows
 	}
-	row, options := make([]driver.Value, len(r.isInteger)), optionsOf(c.driver)
+	row, options := make([]driver.Value, len(r.traits)), optionsOf(c.driver)
 	for {
 		options.Lob = r.lobs // another query may have changed it
 		c.beforeRead = drain

@@ -105,7 +105,7 @@ func TestValuesThatWouldChange(t *testing.T) {
 		{short, al32utf8, "中a", "中文", plugins.RowTooLong},
 		{short, gbk, "中文", "😀", plugins.RowEncoding},
 		{short, latin1, "éééé", "中", plugins.RowEncoding},
-		{short, cesu8, "中", "😀", plugins.RowEncoding},
+		{short, cesu8, "中", "😀", plugins.RowTooLong},
 	} {
 		column := c.column("A", true)
 		check := written(column, c.declaration, charsets{c.charset, al16utf16}, false, false).Checks[0]

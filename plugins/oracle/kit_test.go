@@ -58,6 +58,7 @@ func newSchema(t *testing.T, statements ...string) *schema {
 		must(t, err)
 	}
 	s := &schema{t: t, setup: plugins.Setup{Run: "test", Job: "test", Dialect: plugins.DialectNative, Zone: time.UTC, MaxRowBytes: 8 << 20, Log: slog.New(slog.DiscardHandler)}}
+	server.Behave(tns.Behaviour{Zone: "+08:00"})
 	s.user, err = server.NewUser(t.Context())
 	must(t, err)
 	s.exec(statements...)

@@ -43,8 +43,8 @@ func (r *reader) isNamed(end int, name string) bool {
 		slices.ContainsFunc(r.Job.Column, func(c sqlread.ColumnSpec) bool { return c.Name == name || c.Name == quotes.Quote(name) }))
 }
 
-// Table implements sqlread.Catalogue. ROWID is the key of last resort. Rows are not read in its
-// order, which would cost a sort. If rows can move, its ranges are only sound in a snapshot.
+// Table implements sqlread.Catalogue. ROWID is the key of last resort, and the first choice for a
+// scattered table. Rows are not read in its order, which would cost a sort.
 func (r *reader) Table(ctx context.Context, end int, name sqlconn.Table) (sqlread.Table, error) {
 	t, err := r.Reader.Table(ctx, end, name)
 	if err != nil {
@@ -64,12 +64,30 @@ func (r *reader) Table(ctx context.Context, end int, name sqlconn.Table) (sqlrea
 	if err != nil || counts || last < 0 || t.Columns[last].Name != rowid {
 		return t, err
 	}
-	s, err := o.storage(ctx)
-	if !s.rowsMove || r.Setup.Consistency == plugins.ConsistencySnapshot {
-		t.Columns[last].KeyKind = plugins.KindString
-		t.Indexes = append(t.Indexes, sqlread.Index{Columns: []string{rowid}, Usable: []bool{true}, Unique: true})
+	if stable, err := r.hasStableROWIDs(ctx, o); err != nil || !stable {
+		return t, err
 	}
+	at := len(t.Indexes)
+	scattered, err := o.isScattered(ctx, t.Rows)
+	if scattered {
+		at = 0
+	}
+	t.Columns[last].KeyKind = plugins.KindString
+	t.Indexes = slices.Insert(t.Indexes, at, sqlread.Index{Columns: []string{rowid}, Usable: []bool{true}, Unique: true})
 	return t, err
+}
+
+// hasStableROWIDs says that no update moves a row into another range. In a snapshot none does.
+func (r *reader) hasStableROWIDs(ctx context.Context, o object) (bool, error) {
+	if r.Setup.Consistency == plugins.ConsistencySnapshot {
+		return true, nil
+	}
+	s, err := o.storage(ctx)
+	if err != nil || s.rowsMove {
+		return false, err
+	}
+	columnar, err := o.isColumnar(ctx)
+	return !columnar, err
 }
 
 func mentions(sql string, words ...string) bool {
@@ -110,7 +128,7 @@ func (r *reader) Send(ctx context.Context, s sqlread.Split, behind sqlread.Tuple
 	if err := r.Stamp(ctx, &s); err != nil || s.Shape == planned {
 		return err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start a new run; a table with a primary key has no such limit",
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start a new run; with the first column of a unique key in splitPk there is no such limit",
 		Err: errors.New("the table or a partition was moved, truncated or dropped after the table was split by ROWID")}
 }
 

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"context"
 	"database/sql/driver"
 	"errors"
@@ -9,11 +10,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
+	"unicode/utf8"
 
 	ora "github.com/sijms/go-ora/v2"
 	"github.com/sijms/go-ora/v2/configurations"
 
+	"github.com/weft-hadoop/weft/internal/sqlrows"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,26 +28,62 @@ type rows struct {
 	conn      *conn
 	statement *ora.Stmt
 	release   func() bool // from ctx
-	isInteger []bool
+	traits    []traits
 	lobs      configurations.LobFetch
 	// next and stop pull the rows of fetch.
 	next func() ([]driver.Value, error, bool)
 	stop func()
 }
 
+// traits say what the values of a column need.
+type traits struct {
+	isInteger, isLocalTime bool
+	// isLossy says that U+FFFD stands for bytes that the character set lacks.
+	isLossy bool
+}
+
+// noInlineLOBs has the servers that have answered ORA-03120. Some do so if LOBs are fetched within
+// their rows. The error ends the session, and the next one fetches locators.
+var noInlineLOBs sync.Map
+
 // QueryContext implements driver.QueryerContext. The connection is cut if ctx ends before the result.
 func (c *conn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
-	r, err := c.query(ctx, query, args, 1, configurations.INLINE)
-	if err == nil && slices.ContainsFunc(columnsOf(r.statement), isLocator) {
-		// The driver does not inline a LOB that holds JSON. It would return its first 32768 characters.
-		if err = r.Close(); err == nil {
-			r, err = c.query(ctx, query, args, 1, configurations.STREAM)
-		}
-	}
+	r, err := c.open(ctx, query, args)
 	if err != nil {
 		return nil, err
 	}
+	if slices.ContainsFunc(r.traits, func(t traits) bool { return t.isLocalTime }) {
+		if err := c.learnZone(ctx); err != nil {
+			_ = r.Close() // the first error counts
+			return nil, err
+		}
+	}
 	return r, nil
+}
+
+// open runs a query with inline LOBs, if that works.
+func (c *conn) open(ctx context.Context, query string, args []driver.NamedValue) (*rows, error) {
+	_, avoids := noInlineLOBs.Load(c.server)
+	prefetch, lobs := 1, configurations.INLINE
+	if avoids { // only look at the columns
+		prefetch, lobs = 0, configurations.STREAM
+	}
+	r, err := c.query(ctx, query, args, prefetch, lobs)
+	switch {
+	case err != nil:
+		return nil, err
+	case slices.ContainsFunc(columnsOf(r.statement), isLocator):
+		// The driver does not inline a LOB that holds JSON. It would return its first 32768 characters.
+		lobs = configurations.STREAM
+	case avoids:
+		lobs = configurations.INLINE
+	default:
+		return r, nil
+	}
+	if err := r.Close(); err != nil {
+		return nil, err
+	}
+	return c.query(ctx, query, args, 1, lobs)
 }
 
 func isLocator(c ora.ParameterInfo) bool {
@@ -51,7 +91,7 @@ func isLocator(c ora.ParameterInfo) bool {
 }
 
 func (c *conn) query(ctx context.Context, query string, args []driver.NamedValue, prefetch int, lobs configurations.LobFetch) (*rows, error) {
-	r := &rows{ctx: ctx, conn: c, statement: ora.NewStmt(query, c.driver), lobs: lobs}
+	r := &rows{ctx: ctx, conn: c, statement: ora.NewStmt(withoutLeadingComments(query), c.driver), lobs: lobs}
 	if !isQuery(r.statement) {
 		return nil, misconfigured("a query begins with SELECT or WITH", "the statement is no query")
 	}
@@ -59,15 +99,21 @@ func (c *conn) query(ctx context.Context, query string, args []driver.NamedValue
 	options.PrefetchRows, options.Lob = prefetch, lobs
 	err := c.call(ctx, func() (err error) {
 		r.Rows, err = r.statement.QueryContext(context.Background(), args)
+		if result, _ := r.Rows.(*ora.DataSet); err == nil && result == nil {
+			return cmp.Or(c.missedError(), errors.New("the server gave no result"))
+		}
 		return err
 	})
 	if err != nil {
 		_ = c.closing(r.statement.Close) // the first error counts
 		return nil, err
 	}
-	r.release = context.AfterFunc(ctx, c.cut)
+	r.release = context.AfterFunc(ctx, c.interrupt)
+	const national = 2
+	isLossy := !isUnicode(charsetsOf(c.driver).database)
 	for _, info := range columnsOf(r.statement) {
-		r.isInteger = append(r.isInteger, columnOf(info).Kind == plugins.KindInt64)
+		r.traits = append(r.traits, traits{isInteger: columnOf(info).Kind == plugins.KindInt64, isLocalTime: info.DataType == ora.TimeStampLTZ_DTY,
+			isLossy: isLossy && info.CharsetForm != national})
 	}
 	r.next, r.stop = iter.Pull2(r.fetch)
 	return r, nil
@@ -91,11 +137,12 @@ func (r *rows) Next(values []driver.Value) error {
 	for i, value := range values {
 		switch x := value.(type) {
 		case string:
-			if !r.isInteger[i] {
-				continue
-			}
-			if n, err := strconv.ParseInt(x, 10, 64); err == nil {
-				values[i] = n
+			if r.traits[i].isInteger {
+				if n, err := strconv.ParseInt(x, 10, 64); err == nil {
+					values[i] = n
+				}
+			} else if r.traits[i].isLossy && strings.Contains(x, string(utf8.RuneError)) {
+				values[i] = sqlrows.Damaged(x)
 			}
 		case []byte:
 			if len(x) == 0 {
@@ -106,6 +153,8 @@ func (r *rows) Next(values []driver.Value) error {
 		case time.Time:
 			if x.Before(time.Time{}) { // Oracle has no year 0, unlike weft; this text makes the row dirty
 				values[i] = strings.TrimPrefix(x.Format(time.DateTime), "-") + " BC"
+			} else if r.traits[i].isLocalTime {
+				values[i] = instantOf(x, r.conn.zone)
 			}
 		}
 	}

@@ -2,8 +2,8 @@ package oracle
 
 import (
 	"context"
-	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
@@ -120,8 +120,8 @@ func (s *sender) execute(ctx context.Context, statement string, b *plugins.Batch
 	if err != nil {
 		return err
 	}
-	if s.UnitBytes += int64(total); s.Key == nil && n != int64(len(rows)) {
-		return fmt.Errorf("the server inserted %d of %d rows and reported no error", n, len(rows))
+	if s.UnitBytes += int64(total); s.Key != nil && !strings.Contains(statement, whenMatched) { // existing rows are not counted
+		return nil
 	}
-	return nil
+	return sqlwrite.Confirm(n, int64(len(rows)))
 }

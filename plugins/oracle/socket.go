@@ -24,6 +24,9 @@ type intake struct {
 	rowBytes, rowLimit int
 	// readErr is the error of all further reads.
 	readErr error
+	// After stopReading all reads fail, also one that is waiting.
+	reading     context.Context
+	stopReading context.CancelFunc
 }
 
 var _ sqlrows.RowLimiter = (*conn)(nil)
@@ -39,7 +42,7 @@ func (in *intake) LimitRows(_ context.Context, maxRowBytes int) error {
 func (in *intake) admit() error {
 	switch {
 	case in.readErr != nil:
-	case in.beforeRead != nil && !in.beforeRead():
+	case in.reading.Err() != nil, in.beforeRead != nil && !in.beforeRead():
 		in.readErr = errLost
 	case in.rowLimit > 0 && in.rowBytes > in.rowLimit:
 		in.readErr = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
@@ -50,10 +53,11 @@ func (in *intake) admit() error {
 }
 
 func (c *conn) dial(_ context.Context, network, address string) (net.Conn, error) {
-	n, err := new(net.Dialer).DialContext(c.life, network, address)
+	n, err := new(net.Dialer).DialContext(c.reading, network, address)
 	if err != nil {
 		return nil, err
 	}
+	context.AfterFunc(c.reading, func() { _ = n.(*net.TCPConn).CloseRead() }) // it may be closed
 	context.AfterFunc(c.life, func() { n.Close() })
 	return socket{n, &c.intake}, nil
 }

@@ -53,6 +53,8 @@ func (o object) definitions(ctx context.Context) (parts []string, err error) {
 		part := quotes.Quote(c.Name) + " " + c.SourceType
 		if sql := defaults[c.Name]; c.Generated {
 			part += " AS (" + sql + ")"
+		} else if c.ForNull != "" {
+			part += " DEFAULT ON NULL " + sql
 		} else if sql != "" {
 			part += " DEFAULT " + sql
 		}

@@ -30,6 +30,9 @@ func (s *sender) statement(isLong func(column int) bool) string {
 	return s.merge(names, values)
 }
 
+// whenMatched is missing in a MERGE that has nothing to update.
+const whenMatched = " WHEN MATCHED THEN UPDATE SET "
+
 func (s *sender) merge(names, values []string) string {
 	var selected, on, set []string
 	for i, name := range names {
@@ -51,7 +54,7 @@ func (s *sender) merge(names, values []string) string {
 	}
 	statement := "MERGE INTO " + s.Into.Quoted(quotes) + " t USING (SELECT " + strings.Join(selected, ", ") + " FROM DUAL) s ON (" + strings.Join(on, " AND ") + ")"
 	if len(set) > 0 {
-		statement += " WHEN MATCHED THEN UPDATE SET " + strings.Join(set, ", ")
+		statement += whenMatched + strings.Join(set, ", ")
 	}
 	return statement + " WHEN NOT MATCHED THEN INSERT (" + strings.Join(names, ", ") + ") VALUES (s." + strings.Join(names, ", s.") + ")"
 }

@@ -9,17 +9,8 @@ import (
 	"github.com/sijms/go-ora/v2/converters"
 )
 
-// leanConverter replaces the driver's converters for Unicode. Those make a list of runes of each
+// These types replace the driver's converters for Unicode. Those make a list of runes of each
 // text, which takes many times its size.
-func leanConverter(c converters.IStringConverter) converters.IStringConverter {
-	switch c.GetLangID() {
-	case al32utf8:
-		return utf8Converter{c}
-	case al16utf16:
-		return utf16Converter{c}
-	}
-	return c
-}
 
 type utf8Converter struct{ converters.IStringConverter }
 

@@ -15,7 +15,7 @@ func FuzzConvertersAgreeWithTheDriver(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, id := range []int{al32utf8, al16utf16} {
 			driver := converters.NewStringConverter(id)
-			lean := leanConverter(driver)
+			lean := converterOf(id)
 			if got, want := lean.Encode(text), driver.Encode(text); !reflect.DeepEqual(got, want) {
 				t.Errorf("%T encodes %#v, want %#v", lean, got, want)
 			}

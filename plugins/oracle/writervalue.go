@@ -5,21 +5,11 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"sync"
 	"time"
 	"unicode/utf8"
 
-	"github.com/sijms/go-ora/v2/converters"
-
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
-)
-
-// Oracle's numbers of character sets. The one that Oracle calls UTF8 is CESU-8.
-const (
-	cesu8     = 871
-	al32utf8  = 873
-	al16utf16 = 2000
 )
 
 // charsets are the character sets of a database.
@@ -103,17 +93,6 @@ func (d declaration) rounds(v *plugins.Vector, i int) (plugins.RowCode, string) 
 	return plugins.RowPrecision, fmt.Sprintf("%s has more digits than %s keeps", sqlwrite.Shown(v, i), d)
 }
 
-// converterCache has the driver's tables by the number of their character set; some take megabytes.
-var converterCache sync.Map
-
-func converterOf(charset int) converters.IStringConverter {
-	c, ok := converterCache.Load(charset)
-	if !ok {
-		c, _ = converterCache.LoadOrStore(charset, converters.NewStringConverter(charset))
-	}
-	return c.(converters.IStringConverter) // the login fails if the driver has none
-}
-
 // textCheck refuses texts that have too many bytes, and characters that the driver would
 // replace by a question mark.
 func (d declaration) textCheck(sets charsets) sqlwrite.Check {
@@ -130,8 +109,8 @@ func (d declaration) textCheck(sets charsets) sqlwrite.Check {
 			return "", ""
 		}
 		if charset == al16utf16 || charset != al32utf8 && utf8.RuneCount(stored) < len(stored) {
-			text, c := string(stored), leanConverter(converterOf(charset))
-			if stored = c.Encode(text); c.Decode(stored) != text || charset == cesu8 && strings.ContainsFunc(text, func(r rune) bool { return r > 0xFFFF }) {
+			text, c := string(stored), converterOf(charset) // the login fails if there is none
+			if stored = c.Encode(text); c.Decode(stored) != text || !isUnicode(charset) && strings.ContainsRune(text, utf8.RuneError) {
 				return plugins.RowEncoding, sqlwrite.Shown(v, i) + " has characters that the character set of the database lacks"
 			}
 		}
