@@ -2,7 +2,6 @@ package sqlserver
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	mssql "github.com/microsoft/go-mssqldb"
@@ -63,9 +62,8 @@ func (b *bulkCopy) run(ctx context.Context, c *mssql.Conn, table string) (int64,
 		}
 	}
 	stored, err := bulk.Done()
-	if err == nil && stored < int64(len(b.rows)) {
-		err = &plugins.Error{Class: plugins.Permanent, Err: fmt.Errorf("the server confirmed %d of %d rows", stored, len(b.rows)),
-			Hint: "session and preSql must not SET NOCOUNT ON or SET ROWCOUNT"}
+	if err == nil {
+		err = sqlwrite.Confirm(stored, int64(len(b.rows)))
 	}
 	return stored, err
 }

@@ -52,9 +52,24 @@ func (p *codePage) encode(text []byte) (encoded []byte, ok bool) {
 	if p.encoder == nil {
 		return nil, false
 	}
-	var err error
-	p.buffer, _, err = transform.Append(p.encoder, p.buffer[:0], text)
-	return p.buffer, err == nil && (p.number != codePageBig5 || isPlainBig5(p.buffer))
+	for p.buffer = p.buffer[:0]; ; {
+		start := len(p.buffer)
+		var n int
+		var err error
+		p.buffer, n, err = transform.Append(p.encoder, p.buffer, text)
+		if p.number == codePageBig5 && !isPlainBig5(p.buffer[start:]) {
+			return nil, false
+		}
+		if err == nil {
+			return p.buffer, true
+		}
+		r, size := utf8.DecodeRune(text[n:])
+		code, ok := privateCodes()[p.number][r]
+		if !ok {
+			return nil, false
+		}
+		p.buffer, text = binary.BigEndian.AppendUint16(p.buffer, code), text[n+size:]
+	}
 }
 
 // isPlainBig5 says that a text has none of the extensions that Go's Big5 has and Windows lacks.

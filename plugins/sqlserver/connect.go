@@ -48,6 +48,7 @@ func (connector) Driver() driver.Driver { return &mssql.Driver{} }
 
 // Connect implements driver.Connector.
 func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
+	completeTables()
 	config, err := c.config()
 	if err != nil {
 		return nil, err
@@ -92,6 +93,9 @@ func (c connector) explain(err error, s *socket) error {
 	case strings.Contains(text, "no instance matching"):
 		e.Class, e.Reason = plugins.Transient, plugins.ReasonUnreachable
 		e.Hint = "check the name of the instance and that SQL Server Browser answers on UDP port 1434, or give the port"
+	case strings.Contains(text, "TLS Handshake failed") && s.failure() != nil:
+		e.Class, e.Reason, e.Err = plugins.Transient, plugins.ReasonUnreachable, fmt.Errorf("during the TLS handshake: %w", s.failure())
+		e.Hint = "an old server does that if it shares no algorithm with weft: update it, or add sslProtocol=TLSv1; encrypt=disable needs no TLS, but sends the password unencrypted"
 	case len(serverErrors(err)) > 0 || s.failure() != nil:
 		return err
 	case c.target.Integrated && strings.Contains(text, "Networking_Error"):

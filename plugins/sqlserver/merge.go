@@ -88,15 +88,16 @@ func withIdentity(table string, columns []column, statement string) string {
 }
 
 // moveStatement returns the INSERT or MERGE that brings the rows of rowsTable into the target.
-// written are the columns of l.Columns, all those of the table.
+// written are the columns of l.Columns, all those of the table. counted is false for a MERGE that has
+// nothing to update.
 //
 // MERGE uses a loop join, which reads only the rows of the target that it changes. A scan, or
 // the range locks of HOLDLOCK, would wait for the open units of other slots. If another slot
 // inserts the same key at the same moment, the sender tries again.
-func moveStatement(l *sqlwrite.Load, written, all []column) string {
+func moveStatement(l *sqlwrite.Load, written, all []column) (statement string, counted bool) {
 	into, names, values := l.Into.Quoted(quotes), namesOf(written), carriedValues(written)
 	if l.Config.Writes() == sqlwrite.Insert {
-		return withIdentity(into, written, "INSERT INTO "+into+" ("+quotes.QuoteAll(names)+") SELECT "+strings.Join(values, ", ")+" FROM "+rowsTable+" AS s;")
+		return withIdentity(into, written, "INSERT INTO "+into+" ("+quotes.QuoteAll(names)+") SELECT "+strings.Join(values, ", ")+" FROM "+rowsTable+" AS s;"), true
 	}
 	var on, set []string
 	for i, c := range written {
@@ -122,7 +123,7 @@ func moveStatement(l *sqlwrite.Load, written, all []column) string {
 	if len(set) > 0 {
 		merge += " WHEN MATCHED THEN UPDATE SET " + strings.Join(set, ", ")
 	}
-	return withIdentity(into, written, merge+" WHEN NOT MATCHED THEN INSERT ("+quotes.QuoteAll(names)+") VALUES ("+strings.Join(values, ", ")+") OPTION (LOOP JOIN);")
+	return withIdentity(into, written, merge+" WHEN NOT MATCHED THEN INSERT ("+quotes.QuoteAll(names)+") VALUES ("+strings.Join(values, ", ")+") OPTION (LOOP JOIN);"), len(set) > 0
 }
 
 // rounds divides rows so that no key occurs twice in one MERGE. Later rows of a key come in later

@@ -42,7 +42,7 @@ func newSystem(o ReadOptions) *sqlrows.System {
 	s := &sqlrows.System{
 		URLs: urls, Parameters: parameters, SQL: dialect, Writes: writes,
 		Begin: beginTransaction, BeginView: beginView, EndView: "IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION",
-		Open: o.open, Greet: greet, Columns: describeResult, Tables: tables, LookUp: lookUp,
+		Open: o.open, Greet: greet, Columns: describeResult, Tables: tables, LookUp: lookUp, Form: asFetched,
 		Sender: newSender, ReadOnly: isReadOnly, Check: checkPermissions,
 		Extend: func(r *sqlrows.Reader) sqlrows.Extended { return &reader{Reader: r, options: o} },
 	}

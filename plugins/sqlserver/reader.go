@@ -99,7 +99,7 @@ func (r *reader) Check(ctx context.Context) []plugins.Finding {
 	if slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail }) {
 		return found
 	}
-	return slices.Concat(found, r.checkIsolation(ctx), r.checkDigits(ctx))
+	return slices.Concat(found, r.checkIsolation(ctx), r.checkTypes(ctx))
 }
 
 func (r *reader) checkIsolation(ctx context.Context) (found []plugins.Finding) {
@@ -115,12 +115,16 @@ func (r *reader) checkIsolation(ctx context.Context) (found []plugins.Finding) {
 	return found
 }
 
-func (r *reader) checkDigits(ctx context.Context) (found []plugins.Finding) {
+func (r *reader) checkTypes(ctx context.Context) (found []plugins.Finding) {
 	columns, err := r.Describe(ctx)
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf("column", err)}
 	}
 	for _, c := range columns {
+		if c.SourceType == "sql_variant" && (len(r.Job.Ends[0].Queries) > 0 || r.Job.Computed() != "") {
+			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "column", Hint: "CAST it to the type of its values, or to nvarchar",
+				Text: fmt.Sprintf("column %q is a sql_variant: in a query, a time gets the date 0001-01-01, and bytes that are digits in ASCII become a number", c.Name)})
+		}
 		if !hasSevenDigits(c.SourceType) || r.options.SeventhDigit == digitText {
 			continue
 		}

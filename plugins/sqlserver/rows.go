@@ -8,6 +8,9 @@ import (
 	"time"
 
 	mssql "github.com/microsoft/go-mssqldb"
+
+	"github.com/weft-hadoop/weft/internal/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // rows is a result with its values in the forms that package sqlrows decodes.
@@ -34,6 +37,8 @@ func newRows(inner *mssql.Rows, c *conn) *rows {
 		switch name := strings.ToLower(inner.ColumnTypeDatabaseTypeName(i)); name {
 		case "uniqueidentifier":
 			convert = guidText
+		case "char", "varchar", "text":
+			convert = codePageText(inner, i)
 		case "sql_variant":
 			convert = variantText
 		case "time", "datetime2", "datetimeoffset":
@@ -89,6 +94,20 @@ func guidText(v driver.Value) driver.Value {
 	return id.String()
 }
 
+// longestDecimal is the length of the longest text of a decimal.
+const longestDecimal = 41
+
+// asFetched returns the SQL that reads a column. In a sql_variant the driver gives a time as a datetime,
+// and bytes like the text of a decimal. So the server makes texts of these.
+func asFetched(_ sqlconn.Target, c plugins.Column, name string) string {
+	if c.SourceType != "sql_variant" {
+		return name
+	}
+	return fmt.Sprintf("CASE WHEN %[2]s = N'time' THEN CAST(CONVERT(varchar(16), CAST(%[1]s AS time(7)), 121) AS sql_variant) "+
+		"WHEN %[2]s IN (N'binary', N'varbinary') AND DATALENGTH(%[1]s) <= %[3]d THEN CAST(CONVERT(varchar(100), CAST(%[1]s AS varbinary(%[3]d)), 1) AS sql_variant) "+
+		"ELSE %[1]s END", name, cast("SQL_VARIANT_PROPERTY("+name+", 'BaseType')", "nvarchar(128)"), longestDecimal)
+}
+
 // variantText returns the text of a sql_variant. The driver gives decimals, binary values and
 // GUIDs alike as bytes.
 func variantText(v driver.Value) driver.Value {
@@ -99,7 +118,7 @@ func variantText(v driver.Value) driver.Value {
 		}
 		return x.Format("2006-01-02 15:04:05.9999999 -07:00")
 	case []byte:
-		if len(x) == 0 || len(bytes.Trim(x, "-.0123456789")) > 0 {
+		if len(x) == 0 || len(x) > longestDecimal || len(bytes.Trim(x, "-.0123456789")) > 0 {
 			return fmt.Sprintf("0x%X", x)
 		}
 	}

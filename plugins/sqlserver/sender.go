@@ -17,8 +17,9 @@ type sender struct {
 	bulk *bulkCopy
 	// move brings the rows from rowsTable into the target; "" if bulk copy writes the target itself.
 	move string
-	// ignoresDuplicates says that INSERT drops rows whose key exists.
-	ignoresDuplicates bool
+	// ignoresDuplicates says that INSERT drops rows whose key exists. counted says that the count of
+	// move includes every row.
+	ignoresDuplicates, counted bool
 }
 
 var errAltered = &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonChanged, Err: errors.New("the columns of the table were changed just now")}
@@ -52,7 +53,7 @@ func (s *sender) prepare(ctx context.Context) error {
 	if s.bulk = newBulkCopy(s.Columns, written, direct); direct {
 		return nil
 	}
-	s.move = moveStatement(s.Load, written, all)
+	s.move, s.counted = moveStatement(s.Load, written, all)
 	return execAll(ctx, s.Session, "IF OBJECT_ID(N'tempdb.."+rowsTable+"') IS NOT NULL DROP TABLE "+rowsTable, createRowsTable(written))
 }
 
@@ -128,8 +129,11 @@ func (s *sender) store(ctx context.Context, rows []int32) error {
 		return err
 	}
 	stored, err := s.Session.Exec(ctx, s.move)
-	if err == nil && s.ignoresDuplicates && stored < int64(len(rows)) {
+	switch {
+	case err != nil || !s.counted:
+		return err
+	case s.ignoresDuplicates && stored < int64(len(rows)):
 		return errIgnored
 	}
-	return err
+	return sqlwrite.Confirm(stored, int64(len(rows)))
 }

@@ -127,8 +127,15 @@ func (stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sqlc
 		}
 		columns = slices.DeleteFunc(columns, func(c column) bool { return c.generated })
 		into, from, list := target.Quoted(quotes), staging.Quoted(quotes), quotes.QuoteAll(namesOf(columns))
-		return execAll(ctx, c, "DELETE FROM "+into+" WITH (TABLOCKX)",
-			withIdentity(into, columns, "INSERT INTO "+into+" WITH (TABLOCK) ("+list+") SELECT "+list+" FROM "+from+";"), "DROP TABLE "+from)
+		const count, counts = "SELECT COUNT_BIG(*) FROM ", "SET NOCOUNT OFF; " // preSql may have turned it on
+		if err := writes.MoveAll(ctx, c, count+into+" WITH (TABLOCKX)", counts+"DELETE FROM "+into+" WITH (TABLOCKX)"); err != nil {
+			return err
+		}
+		insert := withIdentity(into, columns, "INSERT INTO "+into+" WITH (TABLOCK) ("+list+") SELECT "+list+" FROM "+from+";")
+		if err := writes.MoveAll(ctx, c, count+from, insert); err != nil {
+			return err
+		}
+		return execAll(ctx, c, "DROP TABLE "+from)
 	})
 }
 
