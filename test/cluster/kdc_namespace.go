@@ -51,7 +51,7 @@ func restartIsolated(hadoops []HadoopOptions) error {
 		return err
 	}
 	for _, opts := range hadoops {
-		if _, err := prepareKit(ctx, cache, opts.HA); err != nil {
+		if _, err := kitFor(ctx, cache, opts); err != nil {
 			return err
 		}
 	}

@@ -31,6 +31,8 @@ func (l *Login) findCache(env func(string) (string, bool)) error {
 	if err == nil || named != "" || !isOwnFile(file) {
 		return err
 	}
+	clear(l.tgts) // the file may be of another principal
+	clear(l.tickets)
 	if l.cache, l.realm = file, ""; l.readCache() == nil {
 		return nil
 	}

@@ -97,15 +97,14 @@ func (l *Login) preauthenticate(ctx context.Context, req messages.ASReq, s secre
 			return nil, nil, err
 		}
 	}
-	offered := offeredTypes(hints)
-	if len(offered) == 0 {
-		offered = own
-	}
-	i := slices.IndexFunc(offered, func(id int32) bool { return slices.Contains(own, id) })
+	known := keysOfKDC(hints)
+	i := slices.IndexFunc(own, func(id int32) bool {
+		return len(known) == 0 || slices.ContainsFunc(known, func(k types.ETypeInfo2Entry) bool { return k.EType == id })
+	})
 	if i < 0 {
 		return nil, nil, errNoKey
 	}
-	keys := s.keys(offered[i], hints)
+	keys := s.keys(own[i], hints)
 	err = errNoKey
 	for _, key := range keys[:min(len(keys), maxGuesses)] {
 		stamp, stampErr := encryptedTimestamp(key)
@@ -125,21 +124,14 @@ func (l *Login) preauthenticate(ctx context.Context, req messages.ASReq, s secre
 	return answer, hints, err
 }
 
-// offeredTypes returns the types in which the KDC accepts a timestamp; none if it does not say.
-func offeredTypes(hints types.PADataSequence) (ids []int32) {
+// keysOfKDC returns the types and salts of the client's keys, as far as the KDC has named them.
+func keysOfKDC(hints types.PADataSequence) (keys types.ETypeInfo2) {
 	for _, pa := range hints {
 		if info, err := pa.GetETypeInfo2(); err == nil {
-			for _, entry := range info {
-				ids = append(ids, entry.EType)
-			}
-		}
-		if info, err := pa.GetETypeInfo(); err == nil {
-			for _, entry := range info {
-				ids = append(ids, entry.EType)
-			}
+			keys = append(keys, info...)
 		}
 	}
-	return ids
+	return keys
 }
 
 func encryptedTimestamp(key types.EncryptionKey) ([]byte, error) {

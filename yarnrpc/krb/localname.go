@@ -15,6 +15,10 @@ import (
 // in parentheses. s/pattern/replacement/ then replaces the first match, or all with g. A final /L converts to lower case.
 // The first matching rule wins. DEFAULT takes the first component of principals of the default realm.
 type Rules struct {
+	// KeepRealms allows names with @ and /, and makes a principal without a rule its own name. That is the mechanism MIT of
+	// hadoop.security.auth_to_local.mechanism.
+	KeepRealms bool
+
 	rules []rule
 	realm string // default realm
 }
@@ -79,10 +83,13 @@ func (r *Rules) Short(principal string) (string, error) {
 		if !ok {
 			continue
 		}
-		if strings.ContainsAny(short, "/@") {
+		if strings.ContainsAny(short, "/@") && !r.KeepRealms {
 			return "", fmt.Errorf("hadoop.security.auth_to_local makes %q of %s, which is not a short name", short, principal)
 		}
 		return short, nil
+	}
+	if r.KeepRealms {
+		return principal, nil
 	}
 	return "", fmt.Errorf("no rule of hadoop.security.auth_to_local names a user for %s", principal)
 }

@@ -65,7 +65,7 @@ func New(o Options) (*Login, error) {
 	}
 	l.name, l.realm = types.NewPrincipalName(nametype.KRB_NT_PRINCIPAL, name), realm
 	if o.Password != "" {
-		l.keytab, l.password = "", &password{text: o.Password, name: l.name, realm: realm}
+		l.keytab, l.password = "", &password{text: o.Password, salt: l.name.GetSalt(realm)}
 	}
 	_, err = l.secret()
 	return l, err

@@ -72,7 +72,7 @@ func includable(name string) bool {
 }
 
 // addFile reads one file. It accepts more than MIT's parser, because files that only Java reads are often less exact: names
-// in any case, indented directives, and faulty lines outside of [realms].
+// in any case, indented directives, and faulty lines outside of a realm.
 func (p *profile) addFile(file string, depth int) error {
 	if depth > maxInclude {
 		return fmt.Errorf("%s: files include each other", file)
@@ -82,10 +82,14 @@ func (p *profile) addFile(file string, depth int) error {
 		return err
 	}
 	var at []string // the section and its open subsections
-	for i, line := range strings.Split(strings.TrimPrefix(string(text), "\ufeff"), "\n") {
+	lines := strings.Split(strings.TrimPrefix(string(text), "\ufeff"), "\n")
+	for i, line := range lines {
 		line = strings.TrimSpace(line)
 		if line == "" || strings.ContainsAny(line[:1], "#;{") {
 			continue // the line before a lone { has opened the subsection
+		}
+		if i+1 < len(lines) && strings.HasSuffix(line, "=") && strings.HasPrefix(strings.TrimSpace(lines[i+1]), "{") {
+			line += "{"
 		}
 		word := strings.Fields(line)[0]
 		rest := strings.TrimSpace(line[len(word):])
@@ -106,7 +110,7 @@ func (p *profile) addFile(file string, depth int) error {
 			at = at[:len(at)-1]
 		case isSetting:
 			at = p.add(at, strings.TrimSpace(key), strings.TrimSpace(value))
-		case at[0] == "realms":
+		case at[0] == "realms" && (len(at) > 1 || strings.Contains(line, "}")):
 			err = fmt.Errorf("line %d of %s is not of the form name = value", i+1, file)
 		}
 		if err != nil {
@@ -119,7 +123,7 @@ func (p *profile) addFile(file string, depth int) error {
 // add adds a setting, or opens a subsection. It returns the open sections.
 func (p *profile) add(at []string, key, value string) []string {
 	key, _, final := strings.Cut(key, "*")
-	isSection := uncommented(value) == "{" || value == "" && len(at) == 1 && (at[0] == "realms" || at[0] == "capaths")
+	isSection := uncommented(value) == "{"
 	if !isSection && at[0] != "capaths" { // the other keys are realms
 		key = strings.ToLower(key)
 	}

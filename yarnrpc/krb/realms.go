@@ -17,7 +17,7 @@ import (
 const maxHops = 10
 
 // serviceTicket looks for a service in the realms that its host may be in. It returns the error of the first realm, unless
-// a later one has more to say than that it does not know the service.
+// the default realm has more to say than that it does not know the service.
 func (l *Login) serviceTicket(ctx context.Context, service string) (*Ticket, error) {
 	var first error
 	var tried []string
@@ -27,7 +27,8 @@ func (l *Login) serviceTicket(ctx context.Context, service string) (*Ticket, err
 		}
 		tried = append(tried, realm)
 		t, err := l.ticketIn(ctx, realm, types.NewPrincipalName(nametype.KRB_NT_SRV_HST, service))
-		if !isRefusal(err, errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN) {
+		isGuess := first != nil && realm != l.conf.defaultRealm()
+		if err == nil || !isGuess && !isRefusal(err, errorcode.KDC_ERR_S_PRINCIPAL_UNKNOWN) {
 			return t, err
 		}
 		if first == nil {

@@ -103,7 +103,7 @@ func TestSyntaxThatMITAccepts(t *testing.T) {
 		"text on top":       "Managed by Puppet\nkdc = {\n" + realm + realms,
 		"CR LF and tabs":    strings.ReplaceAll("[libdefaults]\n\tdefault_realm\t=\tTEST.LOCAL \n"+realms, "\n", "\r\n"),
 		"quotes":            "[libdefaults]\ndefault_realm = \"TEST.LOCAL\"\n[realms]\nTEST.LOCAL = {\nkdc = \"ADDRESS\"\n}\n",
-		"brace on own line": realm + "[realms]\nTEST.LOCAL =\n{\nkdc = ADDRESS\n}\n",
+		"brace on own line": realm + "[realms]\nTEST.LOCAL =\n{\nauth_to_local_names =\n{\na = b\n}\nkdc = ADDRESS\n}\n",
 		"final marks":       realm + "[realms]*\nTEST.LOCAL* = {\nkdc* = ADDRESS\n}*\n",
 		"subsections":       realm + "OTHER = {\ndefault_realm = WRONG\n}\n[realms]\nTEST.LOCAL = {\nauth_to_local = RULE:[1:$1@$0](.{3}@A)s/@.*//\nv4_instance_convert = {\nkdc = wrong\n}\nkdc = ADDRESS\n}\n",
 		"realm twice":       realm + "[realms]\nTEST.LOCAL = {\nadmin_server = none\n}\n" + realms,
@@ -145,6 +145,11 @@ func TestEveryEncryptionType(t *testing.T) {
 			if ticket := worksLikeMIT(t, k.Conf, "alice", keysOf(t, k, "alice", "nn/types"), "nn/types"); ticket.Key.KeyType != id {
 				t.Errorf("the session key has type %d", ticket.Key.KeyType)
 			}
+			must(t, k.Admin(t.Context(), "addprinc -pw secret -e "+name+":special bob")) // with a random salt
+			l, err := krb.New(krb.Options{Env: variables(k.Conf, ""), Principal: "bob", Password: "secret"})
+			must(t, err)
+			_, err = l.Ticket(t.Context(), "nn/types")
+			must(t, err)
 		})
 	}
 }

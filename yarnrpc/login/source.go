@@ -101,10 +101,12 @@ func (s *Source) identity(conf *hadoopconf.Conf) (*Identity, error) {
 	}
 	rules, err := krb.ParseRules(conf.String("hadoop.security.auth_to_local", ""), realm)
 	if err == nil {
+		rules.KeepRealms = strings.EqualFold(conf.String("hadoop.security.auth_to_local.mechanism", ""), "MIT")
 		i.user, err = rules.Short(principal)
 	}
 	if err != nil {
-		return nil, &krb.Error{Text: err.Error(), Hint: "correct hadoop.security.auth_to_local in " + conf.Origin("hadoop.security.auth_to_local") + ", or default_realm in krb5.conf"}
+		return nil, &krb.Error{Text: err.Error(), Hint: "correct hadoop.security.auth_to_local in " + conf.Origin("hadoop.security.auth_to_local") + ", or default_realm in krb5.conf; " +
+			"if the cluster's users have names with a realm, set hadoop.security.auth_to_local.mechanism to MIT"}
 	}
 	if s.opts.ProxyUser != "" {
 		i.user, i.realUser = s.opts.ProxyUser, principal
