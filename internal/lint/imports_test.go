@@ -34,7 +34,7 @@ var may = []struct {
 	{"plugins/all", []string{"plugins", "internal/fsys", "internal/hbaseclient"}},
 	{"plugins/plugintest", []string{"plugins"}},
 	{"plugins/orc", nil},
-	{"plugins/", []string{"plugins", "internal/fsys", "internal/fileformat", "internal/filesource", "internal/filetarget", "internal/csvfiles", "internal/tablefiles", "internal/hivetype", "internal/textfile", "internal/typedfile", "internal/sqlconn", "internal/sqlread", "internal/sqlrows", "internal/sqlwrite", "internal/faultpoint", "internal/metastore", "internal/hiveserver", "internal/retry", "internal/spelling", "internal/hadoopconfig", "internal/hbaseclient", "internal/rowblock", "internal/serde", "internal/avrofile"}},
+	{"plugins/", []string{"plugins", "yarnrpc/krb", "yarnrpc/sasl", "internal/fsys", "internal/fileformat", "internal/filesource", "internal/filetarget", "internal/csvfiles", "internal/tablefiles", "internal/hivetype", "internal/textfile", "internal/typedfile", "internal/sqlconn", "internal/sqlread", "internal/sqlrows", "internal/sqlwrite", "internal/faultpoint", "internal/metastore", "internal/hiveserver", "internal/retry", "internal/spelling", "internal/hadoopconfig", "internal/hbaseclient", "internal/rowblock", "internal/serde", "internal/avrofile"}},
 	{"plugins", nil},
 	{"internal/lint", nil},
 	{"internal/fileformat", []string{"plugins"}},

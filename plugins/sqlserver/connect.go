@@ -15,7 +15,6 @@ import (
 	"strings"
 
 	mssql "github.com/microsoft/go-mssqldb"
-	_ "github.com/microsoft/go-mssqldb/integratedauth/krb5" // registers the authenticator krb5
 	"github.com/microsoft/go-mssqldb/msdsn"
 
 	"github.com/weft-hadoop/weft/internal/sqlconn"
@@ -62,6 +61,11 @@ func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 }
 
 func (c connector) connect(ctx context.Context, config msdsn.Config) (driver.Conn, error) {
+	if c.target.Integrated {
+		if err := c.useKerberos(ctx, &config); err != nil {
+			return nil, err
+		}
+	}
 	opened := &conn{socket: &socket{host: config.Host}, seventhDigit: c.options.SeventhDigit}
 	inner := mssql.NewConnectorConfig(config)
 	inner.Dialer = opened.socket
@@ -98,10 +102,6 @@ func (c connector) explain(err error, s *socket) error {
 		e.Hint = "an old server does that if it shares no algorithm with weft: update it, or add sslProtocol=TLSv1; encrypt=disable needs no TLS, but sends the password unencrypted"
 	case len(serverErrors(err)) > 0 || s.failure() != nil:
 		return err
-	case c.target.Integrated && strings.Contains(text, "Networking_Error"):
-		e.Class, e.Reason, e.Hint = plugins.Transient, plugins.ReasonUnreachable, "no KDC of the Kerberos realm answers"
-	case c.target.Integrated:
-		e.Reason, e.Hint = plugins.ReasonAuth, "Kerberos needs a password, the property keytab or a ticket from kinit, and the server's name in serverSpn"
 	default:
 		e.Class, e.Reason, e.Hint = plugins.Permanent, plugins.ReasonUnreachable, "is this the port of a SQL Server?"
 	}
@@ -156,9 +156,7 @@ func (c connector) config() (msdsn.Config, error) {
 		config.Port, config.Instance = 0, port
 	}
 	c.encrypt(&config)
-	if c.target.Integrated {
-		useKerberos(&config, p, port)
-	} else if p["domain"] != "" && !strings.Contains(config.User, `\`) {
+	if !c.target.Integrated && p["domain"] != "" && !strings.Contains(config.User, `\`) {
 		config.User = p["domain"] + `\` + config.User // the driver uses NTLM for such names
 	}
 	return config, nil
@@ -185,16 +183,4 @@ func (c connector) encrypt(config *msdsn.Config) {
 	security.MinVersion = cmp.Or(versions[p["sslprotocol"]], security.MinVersion)
 	security.DynamicRecordSizingDisabled = true // the server wants one record for each packet
 	config.TLSConfig, config.HostInCertificateProvided = security, security.ServerName != config.Host
-}
-
-// useKerberos logs in with the password, else with the keytab, else with the ticket cache.
-func useKerberos(config *msdsn.Config, p map[string]string, portOrInstance string) {
-	cache := cmp.Or(strings.TrimPrefix(os.Getenv("KRB5CCNAME"), "FILE:"), "/tmp/krb5cc_"+strconv.Itoa(os.Getuid()))
-	user, realm, _ := strings.Cut(config.User, "@")
-	if config.User = user; config.Password == "" && p["keytab"] == "" {
-		config.User = "" // with a name the driver would try the keytab of the machine
-	}
-	config.ServerSPN, _, _ = strings.Cut(cmp.Or(p["serverspn"], "MSSQLSvc/"+config.Host+":"+portOrInstance), "@")
-	config.Parameters = map[string]string{"authenticator": "krb5", "krb5-configfile": p["krb5conf"], "krb5-keytabfile": p["keytab"],
-		"krb5-credcachefile": cache, "krb5-realm": cmp.Or(realm, p["realm"])}
 }

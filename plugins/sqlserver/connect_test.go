@@ -123,13 +123,14 @@ func TestKerberos(t *testing.T) {
 	ticket, err := kdc.Ticket(t.Context(), s.name, userKeys, time.Hour)
 	s.must(err)
 	s.behave(tds.Behaviour{Keytab: serverKeys})
+	conf := rig.File(t, "krb5.conf", "include "+kdc.Conf+"\n[libdefaults]\ndns_canonicalize_hostname = fallback\n") // as on RHEL 9
 	login := func(user, password, more string) *reader {
 		return s.reader(fmt.Sprintf(`"username": %q, "password": %q, `, user, password) +
-			withProperties("integratedSecurity=true;authenticationScheme=JavaKerberos;serverSpn=MSSQLSvc/localhost;krb5Conf="+kdc.Conf+more))
+			withProperties("integratedSecurity=true;authenticationScheme=JavaKerberos;serverSpn=MSSQLSvc/localhost;krb5Conf="+conf+more))
 	}
-	expect := func(r *reader, pattern string) { // the library gives the KDC only 5 s
+	expect := func(r *reader, pattern string) {
 		t.Helper()
-		s.must(cluster.Await(t.Context(), rig.Patience, "the check", func(ctx context.Context) error { return checkSays(ctx, r, pattern) }))
+		s.must(checkSays(t.Context(), r, pattern))
 	}
 	t.Setenv("KRB5CCNAME", filepath.Join(t.TempDir(), "none"))
 	expect(login("~@"+cluster.Realm, "", ";keytab="+userKeys), "")
@@ -137,6 +138,8 @@ func TestKerberos(t *testing.T) {
 	expect(login("", "", ""), "auth: .*kinit")
 	t.Setenv("KRB5CCNAME", "FILE:"+strings.TrimPrefix(ticket, "FILE:"))
 	expect(login("", "", ""), "")
+	s.must(kdc.Admin(t.Context(), "cpw -pw changed "+s.name))
+	expect(login("~", "changed", ""), "")
 }
 
 func TestNamedInstance(t *testing.T) {
