@@ -117,21 +117,13 @@ func (s Search) find(ctx context.Context, store fsys.FS, root, pattern string, a
 	return nil
 }
 
-// unreadableHint says what to do about a file that its back end cannot read.
-func unreadableHint(why string) string {
-	if strings.Contains(why, "erasure") {
-		return "copy it to a folder without an erasure coding policy: hdfs dfs -cp"
-	}
-	return "or choose a path that leaves the file out"
-}
-
 func (s Search) file(root, name string, info fsys.Info) (f File, accepted bool, err error) {
 	folder, base := path.Split(name)
 	if s.Accept != nil && !s.Accept(base) {
 		return f, false, nil
 	}
 	if info.Unreadable != "" {
-		return f, false, Fatal(plugins.ReasonConfig, "read "+root+name, unreadableHint(info.Unreadable), errors.New(info.Unreadable))
+		return f, false, Fatal(plugins.ReasonConfig, "read "+root+name, "or choose a path that leaves the file out", errors.New(info.Unreadable))
 	}
 	f = File{Folder: root + folder, Name: base, Size: info.Size, ModTime: info.ModTime.UnixMilli()}
 	if s.Codec != nil {

@@ -17,7 +17,7 @@ func (c coded) List(ctx context.Context, dir string) ([]fsys.Info, error) {
 	list, err := c.FS.List(ctx, dir)
 	for i := range list {
 		if list[i].Name == "coded" {
-			list[i].Unreadable = "the file is erasure-coded"
+			list[i].Unreadable = "it is a link that cannot be followed"
 		}
 	}
 	return list, err
@@ -35,7 +35,7 @@ func TestUnreadableFileIsRefusedByName(t *testing.T) {
 		"mem": func(context.Context, string, fsys.Login) (fsys.FS, error) { return store, nil }})
 	search := Search{Source: &Source{Find: func(fsys.Settings) (*fsys.Opener, error) { return opener, nil }}, Paths: []string{"/"}, Rule: HadoopPaths{}}
 	_, err := search.Files(t.Context())
-	if plugins.ClassOf(err) != plugins.Fatal || !strings.Contains(err.Error(), "/coded: the file is erasure-coded") {
+	if plugins.ClassOf(err) != plugins.Fatal || !strings.Contains(err.Error(), "/coded: it is a link that cannot be followed") {
 		t.Errorf("got %v", err)
 	}
 }

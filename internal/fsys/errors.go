@@ -33,7 +33,6 @@ var (
 	ErrLogin = errors.New("cannot log in")
 	// ErrLocked: Locker.Lock found the lock taken.
 	ErrLocked = errors.New("locked by another process")
-	// ErrUnsupported: this FS cannot do that here, for example read an
-	// erasure-coded file.
+	// ErrUnsupported: this FS cannot do that here, for example take a lock.
 	ErrUnsupported = errors.New("unsupported by this file system")
 )

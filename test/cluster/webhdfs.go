@@ -49,6 +49,12 @@ func (h *Hadoop) WriteFile(ctx context.Context, path string, content []byte) err
 	return err
 }
 
+// WriteBlocks is WriteFile with a block size.
+func (h *Hadoop) WriteBlocks(ctx context.Context, path string, content []byte, blockBytes int) error {
+	_, err := h.webHDFS(ctx, http.MethodPut, path, fmt.Sprint("op=CREATE&overwrite=true&blocksize=", blockBytes), content)
+	return err
+}
+
 // ReadFile returns the content of an HDFS file.
 func (h *Hadoop) ReadFile(ctx context.Context, path string) ([]byte, error) {
 	return h.webHDFS(ctx, http.MethodGet, path, "op=OPEN", nil)

@@ -1,4 +1,4 @@
-// Package dn speaks the data transfer protocol with DataNodes, as far as a writer needs it
+// Package dn speaks the data transfer protocol with DataNodes, to write a block and to read a range of one
 // (org.apache.hadoop.hdfs.protocol.datatransfer: Sender, PacketHeader, PipelineAck; DataTransferSaslUtil for the
 // handshake). It encodes and decodes messages and secures a connection. The caller makes the connections and handles
 // failures.
@@ -25,6 +25,7 @@
 //
 // # Guarantees
 //
+//   - A BlockReader returns only bytes whose checksum it has verified.
 //   - The size of each received message is checked before memory is allocated. No message causes a panic (fuzzed).
 //   - Filling and sealing packets and reading acknowledgements allocate no memory.
 package dn

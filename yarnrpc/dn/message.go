@@ -17,6 +17,7 @@ import (
 const (
 	version      = 28
 	opWriteBlock = 80
+	opReadBlock  = 81
 )
 
 // maxMessageBytes bounds the answers of a DataNode; stock ones are below 1 KiB.
@@ -110,8 +111,11 @@ func AppendWriteRequest(dst []byte, r WriteRequest) ([]byte, error) {
 
 // ReadResponse reads the answer to a request. It returns nil, a *Refusal or a read error.
 func ReadResponse(in *bufio.Reader) error {
-	var resp pb.BlockOpResponseProto
-	if err := readMessage(in, &resp); err != nil {
+	return readResponse(in, &pb.BlockOpResponseProto{})
+}
+
+func readResponse(in *bufio.Reader, resp *pb.BlockOpResponseProto) error {
+	if err := readMessage(in, resp); err != nil {
 		return err
 	}
 	if s := Status(resp.GetStatus()); s != StatusSuccess {

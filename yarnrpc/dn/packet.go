@@ -13,7 +13,9 @@ const (
 	// HeartbeatSeq is the sequence number of packets that carry nothing (DFSPacket.HEART_BEAT_SEQNO).
 	HeartbeatSeq = -1
 
-	checksumCRC32C = 2 // ChecksumTypeProto
+	checksumNone   = 0 // ChecksumTypeProto
+	checksumCRC32  = 1
+	checksumCRC32C = 2
 	checksumBytes  = 4
 	maxHeader      = 4 + 2 + 27
 	dataAt         = maxHeader + PacketBytes/ChunkBytes*checksumBytes

@@ -35,8 +35,8 @@ type Status struct {
 	Encrypted bool
 	// Encryption is set for such a file, and nil for folders.
 	Encryption *Encryption
-	// ErasureCoding is the name of the policy of an erasure-coded file, which only a striped reader understands; empty
-	// for replicated files.
+	// ErasureCoding is the name of the policy of an erasure-coded file, whose blocks BlockGroups returns; empty for
+	// replicated files.
 	ErasureCoding string
 }
 
@@ -55,21 +55,9 @@ func fromStatus(p *pb.HdfsFileStatusProto) Status {
 		Encrypted: p.FileEncryptionInfo != nil || p.GetFlags()&flagCrypt != 0, Encryption: encryptionOf(p.FileEncryptionInfo),
 	}
 	if p.EcPolicy != nil || p.GetFlags()&flagEC != 0 {
-		s.ErasureCoding = PolicyName(p.GetEcPolicy().GetName(), p.GetEcPolicy().GetId())
+		s.ErasureCoding = policyOf(p.EcPolicy).Name
 	}
 	return s
-}
-
-// PolicyName returns the name of an erasure coding policy. The NameNode sends names only for custom policies. The others
-// have fixed ids (SystemErasureCodingPolicies).
-func PolicyName(name string, id uint32) string {
-	if name != "" {
-		return name
-	}
-	if name = map[uint32]string{1: "RS-6-3-1024k", 2: "RS-3-2-1024k", 3: "RS-LEGACY-6-3-1024k", 4: "XOR-2-1-1024k", 5: "RS-10-4-1024k"}[id]; name != "" {
-		return name
-	}
-	return fmt.Sprintf("policy %d", id)
 }
 
 // Stat describes a path; errors.Is(err, fs.ErrNotExist) if there is nothing.

@@ -31,8 +31,8 @@
 //     themselves.
 //
 // Files in encryption zones are encrypted and decrypted here, with keys from the KMS
-// (zone.go). Erasure-coded files are refused with fsys.ErrUnsupported, because their
-// bytes would be wrong without an error. A name must not contain a colon
+// (zone.go). The library cannot read erasure-coded files, so a [stripedReader] does. New
+// files are always replicated. A name must not contain a colon
 // (DFSUtil.isValidName).
 //
 //	connect := hdfs.Connector(conf, hdfs.Options{})

@@ -3,7 +3,6 @@ package hdfs
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"path"
 	"slices"
@@ -58,20 +57,10 @@ func (f *FS) List(ctx context.Context, dir string) ([]fsys.Info, error) {
 }
 
 func info(s nn.Status, name string) fsys.Info {
-	i := fsys.Info{
+	return fsys.Info{
 		Name: name, Size: s.Length, Dir: s.Kind == nn.Dir, Perm: fs.FileMode(s.Perm).Perm(),
 		ModTime: s.ModTime, Owner: s.Owner, Group: s.Group,
 	}
-	if !i.Dir && s.ErasureCoding != "" {
-		i.Unreadable = erasureCoded(s.ErasureCoding)
-	}
-	return i
-}
-
-// erasureCoded returns the reason why such a file is unreadable. The library cannot read striped
-// blocks.
-func erasureCoded(policy string) string {
-	return fmt.Sprintf("the file is erasure-coded (%s), and weft reads only replicated files", policy)
 }
 
 // Mkdir implements fsys.Creator.

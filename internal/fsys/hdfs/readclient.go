@@ -3,10 +3,15 @@ package hdfs
 import (
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"sync"
 
 	lib "github.com/colinmarc/hdfs/v2"
+
+	"github.com/weft-hadoop/weft/yarnrpc/dn"
+	"github.com/weft-hadoop/weft/yarnrpc/nn"
+	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
 // maxIdleClients is the size of the pool. A process reads few files at a time.
@@ -18,14 +23,17 @@ type readClient struct {
 	client    *lib.Client
 	bridge    *bridge
 	connGroup *connGroup
+	fs        *FS
 }
 
 func (f *FS) newReadClient() (*readClient, error) {
-	l := &readClient{bridge: newBridge(f.rpc), connGroup: newConnGroup(f.opts.Dial, f.opts.IOTimeout)}
+	l := &readClient{bridge: newBridge(f.rpc), connGroup: newConnGroup(f.opts.Dial, f.opts.IOTimeout), fs: f}
 	client, err := lib.NewClient(lib.ClientOptions{
 		Addresses: []string{"namenode"}, User: f.opts.User, UseDatanodeHostname: f.byName(),
 		NamenodeDialFunc: func(context.Context, string, string) (net.Conn, error) { return l.bridge, nil },
-		DatanodeDialFunc: func(ctx context.Context, _, address string) (net.Conn, error) { return f.dialFor(ctx, l, address) },
+		DatanodeDialFunc: func(ctx context.Context, _, address string) (net.Conn, error) {
+			return l.dial(ctx, address, l.bridge.blockToken())
+		},
 	})
 	if err != nil {
 		return nil, err
@@ -34,19 +42,33 @@ func (f *FS) newReadClient() (*readClient, error) {
 	return l, nil
 }
 
-// dialFor connects to a DataNode. The handshake accepts any block token of the file. The read
+// dial connects to a DataNode. The handshake accepts any block token of the file. The read
 // request carries the token of its block.
-func (f *FS) dialFor(ctx context.Context, l *readClient, address string) (net.Conn, error) {
-	conn, err := l.connGroup.connectFor(ctx, address, f.opts.IOTimeout)
+func (l *readClient) dial(ctx context.Context, address string, t token.Token) (net.Conn, error) {
+	conn, err := l.connGroup.connectFor(ctx, address, l.fs.opts.IOTimeout)
 	if err != nil {
 		return nil, err
 	}
-	secured, err := f.secure(ctx, conn, l.bridge.blockToken())
+	secured, err := l.fs.secure(ctx, conn, t)
 	if err != nil {
 		conn.Close()
 		return nil, fmt.Errorf("datanode %s: %w", address, err)
 	}
 	return secured, nil
+}
+
+// readBlock implements blockOpener.
+func (l *readClient) readBlock(b nn.InternalBlock, offset, size int64) (io.ReadCloser, error) {
+	conn, err := l.dial(l.bridge.ctx, b.Node.Address(l.fs.byName()), b.Token)
+	if err != nil {
+		return nil, err
+	}
+	r, err := dn.ReadBlock(conn, dn.ReadRequest{Block: b.Block, Token: b.Token, Client: l.fs.holder, Offset: offset, Bytes: size})
+	if err != nil {
+		conn.Close()
+		return nil, err
+	}
+	return r, nil
 }
 
 // drop closes the client. Running calls fail.

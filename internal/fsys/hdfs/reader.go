@@ -71,57 +71,46 @@ func (f *FS) openOn(ctx context.Context, l *readClient, name string) (*readFile,
 	if err != nil {
 		return nil, err
 	}
-	return &readFile{fs: f, name: name, id: status.FileID, size: r.Stat().Size(), cipher: cipher, readClient: l, r: r}, nil
+	return &readFile{fs: f, name: name, id: status.FileID, size: status.Length, cipher: cipher, readClient: l, r: r}, nil
 }
 
 // open opens a file and fetches its block locations. The file id must be the same before and after
 // that, and equal to id unless id is 0. A path by inode would be safer, but a federation router sends
-// it to an arbitrary name service.
-func (l *readClient) open(name string, id uint64) (r *lib.FileReader, after nn.Status, err error) {
-	r, err = l.client.Open(name)
+// it to an arbitrary name service. The status has the length that the reader knows.
+func (l *readClient) open(name string, id uint64) (r io.ReadSeekCloser, after nn.Status, err error) {
+	file, err := l.client.Open(name)
 	if err != nil {
 		return nil, after, l.bridge.cause(err)
 	}
-	if err := readable(r); err != nil {
-		return nil, after, err
-	}
-	found := fileID(r.Stat())
-	if id != 0 && found != id {
+	before, ok := file.Stat().Sys().(*lib.FileStatus)
+	switch {
+	case !ok:
+		return nil, after, fmt.Errorf("status is a %T", file.Stat().Sys())
+	case file.Stat().IsDir():
+		return nil, after, fsys.ErrIsDir
+	case id != 0 && before.GetFileId() != id:
 		return nil, after, errReplaced
 	}
-	if err := l.bridge.locate(name, r.Stat().Size()); err != nil {
+	size, names := file.Stat().Size(), nn.NewWith(l.bridge.rpc)
+	if before.GetEcPolicy() == nil {
+		r, err = file, l.bridge.locate(name, size)
+	} else {
+		r, err = openStriped(l.bridge.ctx, names, name, size, l.readBlock)
+	}
+	if err != nil {
 		return nil, after, err
 	}
-	if after, err = nn.NewWith(l.bridge.rpc).Stat(l.bridge.ctx, name); err != nil {
+	if after, err = names.Stat(l.bridge.ctx, name); err != nil {
 		return nil, after, err
 	}
-	if after.FileID != found {
+	if after.FileID != before.GetFileId() {
 		return nil, after, errReplaced
 	}
+	after.Length = size
 	return r, after, nil
 }
 
 var errReplaced = errors.New("another file has taken its name meanwhile")
-
-// fileID returns the inode number, which a rename does not change.
-func fileID(info fs.FileInfo) uint64 {
-	status, _ := info.Sys().(*lib.FileStatus)
-	return status.GetFileId()
-}
-
-// readable refuses what the library would read wrongly.
-func readable(r *lib.FileReader) error {
-	status, ok := r.Stat().Sys().(*lib.FileStatus)
-	switch {
-	case !ok:
-		return fmt.Errorf("status is a %T", r.Stat().Sys())
-	case r.Stat().IsDir():
-		return fsys.ErrIsDir
-	case status.GetEcPolicy() != nil:
-		return fmt.Errorf("%w: %s", fsys.ErrUnsupported, erasureCoded(nn.PolicyName(status.GetEcPolicy().GetName(), status.GetEcPolicy().GetId())))
-	}
-	return nil
-}
 
 // readFile reads the bytes that a file had when it was opened. If the file is replaced, it reads
 // the old blocks while the DataNodes have them, and then fails.
@@ -134,7 +123,7 @@ type readFile struct {
 	mu         sync.Mutex  // io.ReaderAt allows concurrent calls
 	cipher     *fileCipher // nil outside of encryption zones
 	readClient *readClient
-	r          *lib.FileReader
+	r          io.ReadSeekCloser
 	at         int64 // offset of r
 	off        int64 // where the next Read starts
 	done       bool

@@ -1,6 +1,6 @@
-// Blocks: the part of ClientProtocol by which a writer gets them, and the messages that it sends to DataNodes
-// (DataTransferProtocol: datatransfer.proto, encryption of hdfs.proto). Packet headers and acknowledgements are
-// encoded by hand in yarnrpc/dn, because they are many.
+// Blocks: the part of ClientProtocol by which writers and readers get them, and the messages to DataNodes
+// (DataTransferProtocol: datatransfer.proto, encryption of hdfs.proto). The packet headers and acknowledgements
+// of a writer are encoded by hand in yarnrpc/dn, because they are many.
 // A subset: fields that nobody here reads are left out, which the wire format allows. Enumerations are plain
 // int32 so that values of newer servers survive decoding; their Go constants stand beside the typed clients.
 
@@ -185,6 +185,8 @@ type LocatedBlockProto struct {
 	BlockToken    *TokenProto            `protobuf:"bytes,5,req,name=blockToken" json:"blockToken,omitempty"`
 	StorageTypes  []int32                `protobuf:"varint,7,rep,name=storageTypes" json:"storageTypes,omitempty"` // StorageTypeProto
 	StorageIDs    []string               `protobuf:"bytes,8,rep,name=storageIDs" json:"storageIDs,omitempty"`
+	BlockIndices  []byte                 `protobuf:"bytes,9,opt,name=blockIndices" json:"blockIndices,omitempty"` // of a block group: one for each of locs
+	BlockTokens   []*TokenProto          `protobuf:"bytes,10,rep,name=blockTokens" json:"blockTokens,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -268,6 +270,176 @@ func (x *LocatedBlockProto) GetStorageIDs() []string {
 	return nil
 }
 
+func (x *LocatedBlockProto) GetBlockIndices() []byte {
+	if x != nil {
+		return x.BlockIndices
+	}
+	return nil
+}
+
+func (x *LocatedBlockProto) GetBlockTokens() []*TokenProto {
+	if x != nil {
+		return x.BlockTokens
+	}
+	return nil
+}
+
+type LocatedBlocksProto struct {
+	state         protoimpl.MessageState    `protogen:"open.v1"`
+	Blocks        []*LocatedBlockProto      `protobuf:"bytes,2,rep,name=blocks" json:"blocks,omitempty"`
+	EcPolicy      *ErasureCodingPolicyProto `protobuf:"bytes,7,opt,name=ecPolicy" json:"ecPolicy,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LocatedBlocksProto) Reset() {
+	*x = LocatedBlocksProto{}
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LocatedBlocksProto) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LocatedBlocksProto) ProtoMessage() {}
+
+func (x *LocatedBlocksProto) ProtoReflect() protoreflect.Message {
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LocatedBlocksProto.ProtoReflect.Descriptor instead.
+func (*LocatedBlocksProto) Descriptor() ([]byte, []int) {
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *LocatedBlocksProto) GetBlocks() []*LocatedBlockProto {
+	if x != nil {
+		return x.Blocks
+	}
+	return nil
+}
+
+func (x *LocatedBlocksProto) GetEcPolicy() *ErasureCodingPolicyProto {
+	if x != nil {
+		return x.EcPolicy
+	}
+	return nil
+}
+
+type GetBlockLocationsRequestProto struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Src           *string                `protobuf:"bytes,1,req,name=src" json:"src,omitempty"`
+	Offset        *uint64                `protobuf:"varint,2,req,name=offset" json:"offset,omitempty"`
+	Length        *uint64                `protobuf:"varint,3,req,name=length" json:"length,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetBlockLocationsRequestProto) Reset() {
+	*x = GetBlockLocationsRequestProto{}
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetBlockLocationsRequestProto) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetBlockLocationsRequestProto) ProtoMessage() {}
+
+func (x *GetBlockLocationsRequestProto) ProtoReflect() protoreflect.Message {
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetBlockLocationsRequestProto.ProtoReflect.Descriptor instead.
+func (*GetBlockLocationsRequestProto) Descriptor() ([]byte, []int) {
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *GetBlockLocationsRequestProto) GetSrc() string {
+	if x != nil && x.Src != nil {
+		return *x.Src
+	}
+	return ""
+}
+
+func (x *GetBlockLocationsRequestProto) GetOffset() uint64 {
+	if x != nil && x.Offset != nil {
+		return *x.Offset
+	}
+	return 0
+}
+
+func (x *GetBlockLocationsRequestProto) GetLength() uint64 {
+	if x != nil && x.Length != nil {
+		return *x.Length
+	}
+	return 0
+}
+
+type GetBlockLocationsResponseProto struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Locations     *LocatedBlocksProto    `protobuf:"bytes,1,opt,name=locations" json:"locations,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetBlockLocationsResponseProto) Reset() {
+	*x = GetBlockLocationsResponseProto{}
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetBlockLocationsResponseProto) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetBlockLocationsResponseProto) ProtoMessage() {}
+
+func (x *GetBlockLocationsResponseProto) ProtoReflect() protoreflect.Message {
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetBlockLocationsResponseProto.ProtoReflect.Descriptor instead.
+func (*GetBlockLocationsResponseProto) Descriptor() ([]byte, []int) {
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *GetBlockLocationsResponseProto) GetLocations() *LocatedBlocksProto {
+	if x != nil {
+		return x.Locations
+	}
+	return nil
+}
+
 type AddBlockRequestProto struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Src           *string                `protobuf:"bytes,1,req,name=src" json:"src,omitempty"`
@@ -286,7 +458,7 @@ const (
 
 func (x *AddBlockRequestProto) Reset() {
 	*x = AddBlockRequestProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[3]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -298,7 +470,7 @@ func (x *AddBlockRequestProto) String() string {
 func (*AddBlockRequestProto) ProtoMessage() {}
 
 func (x *AddBlockRequestProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[3]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -311,7 +483,7 @@ func (x *AddBlockRequestProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBlockRequestProto.ProtoReflect.Descriptor instead.
 func (*AddBlockRequestProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{3}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *AddBlockRequestProto) GetSrc() string {
@@ -358,7 +530,7 @@ type AddBlockResponseProto struct {
 
 func (x *AddBlockResponseProto) Reset() {
 	*x = AddBlockResponseProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[4]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -370,7 +542,7 @@ func (x *AddBlockResponseProto) String() string {
 func (*AddBlockResponseProto) ProtoMessage() {}
 
 func (x *AddBlockResponseProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[4]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -383,7 +555,7 @@ func (x *AddBlockResponseProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddBlockResponseProto.ProtoReflect.Descriptor instead.
 func (*AddBlockResponseProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{4}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *AddBlockResponseProto) GetBlock() *LocatedBlockProto {
@@ -410,7 +582,7 @@ const (
 
 func (x *AbandonBlockRequestProto) Reset() {
 	*x = AbandonBlockRequestProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[5]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -422,7 +594,7 @@ func (x *AbandonBlockRequestProto) String() string {
 func (*AbandonBlockRequestProto) ProtoMessage() {}
 
 func (x *AbandonBlockRequestProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[5]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -435,7 +607,7 @@ func (x *AbandonBlockRequestProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbandonBlockRequestProto.ProtoReflect.Descriptor instead.
 func (*AbandonBlockRequestProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{5}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *AbandonBlockRequestProto) GetB() *ExtendedBlockProto {
@@ -474,7 +646,7 @@ type AbandonBlockResponseProto struct {
 
 func (x *AbandonBlockResponseProto) Reset() {
 	*x = AbandonBlockResponseProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[6]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -486,7 +658,7 @@ func (x *AbandonBlockResponseProto) String() string {
 func (*AbandonBlockResponseProto) ProtoMessage() {}
 
 func (x *AbandonBlockResponseProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[6]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -499,7 +671,7 @@ func (x *AbandonBlockResponseProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbandonBlockResponseProto.ProtoReflect.Descriptor instead.
 func (*AbandonBlockResponseProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{6}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{9}
 }
 
 type UpdateBlockForPipelineRequestProto struct {
@@ -512,7 +684,7 @@ type UpdateBlockForPipelineRequestProto struct {
 
 func (x *UpdateBlockForPipelineRequestProto) Reset() {
 	*x = UpdateBlockForPipelineRequestProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[7]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -524,7 +696,7 @@ func (x *UpdateBlockForPipelineRequestProto) String() string {
 func (*UpdateBlockForPipelineRequestProto) ProtoMessage() {}
 
 func (x *UpdateBlockForPipelineRequestProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[7]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -537,7 +709,7 @@ func (x *UpdateBlockForPipelineRequestProto) ProtoReflect() protoreflect.Message
 
 // Deprecated: Use UpdateBlockForPipelineRequestProto.ProtoReflect.Descriptor instead.
 func (*UpdateBlockForPipelineRequestProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{7}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *UpdateBlockForPipelineRequestProto) GetBlock() *ExtendedBlockProto {
@@ -563,7 +735,7 @@ type UpdateBlockForPipelineResponseProto struct {
 
 func (x *UpdateBlockForPipelineResponseProto) Reset() {
 	*x = UpdateBlockForPipelineResponseProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[8]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -575,7 +747,7 @@ func (x *UpdateBlockForPipelineResponseProto) String() string {
 func (*UpdateBlockForPipelineResponseProto) ProtoMessage() {}
 
 func (x *UpdateBlockForPipelineResponseProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[8]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -588,7 +760,7 @@ func (x *UpdateBlockForPipelineResponseProto) ProtoReflect() protoreflect.Messag
 
 // Deprecated: Use UpdateBlockForPipelineResponseProto.ProtoReflect.Descriptor instead.
 func (*UpdateBlockForPipelineResponseProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{8}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *UpdateBlockForPipelineResponseProto) GetBlock() *LocatedBlockProto {
@@ -611,7 +783,7 @@ type UpdatePipelineRequestProto struct {
 
 func (x *UpdatePipelineRequestProto) Reset() {
 	*x = UpdatePipelineRequestProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[9]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -623,7 +795,7 @@ func (x *UpdatePipelineRequestProto) String() string {
 func (*UpdatePipelineRequestProto) ProtoMessage() {}
 
 func (x *UpdatePipelineRequestProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[9]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -636,7 +808,7 @@ func (x *UpdatePipelineRequestProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdatePipelineRequestProto.ProtoReflect.Descriptor instead.
 func (*UpdatePipelineRequestProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{9}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *UpdatePipelineRequestProto) GetClientName() string {
@@ -682,7 +854,7 @@ type UpdatePipelineResponseProto struct {
 
 func (x *UpdatePipelineResponseProto) Reset() {
 	*x = UpdatePipelineResponseProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[10]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -694,7 +866,7 @@ func (x *UpdatePipelineResponseProto) String() string {
 func (*UpdatePipelineResponseProto) ProtoMessage() {}
 
 func (x *UpdatePipelineResponseProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[10]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -707,7 +879,7 @@ func (x *UpdatePipelineResponseProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdatePipelineResponseProto.ProtoReflect.Descriptor instead.
 func (*UpdatePipelineResponseProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{10}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{13}
 }
 
 type GetDataEncryptionKeyRequestProto struct {
@@ -718,7 +890,7 @@ type GetDataEncryptionKeyRequestProto struct {
 
 func (x *GetDataEncryptionKeyRequestProto) Reset() {
 	*x = GetDataEncryptionKeyRequestProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[11]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -730,7 +902,7 @@ func (x *GetDataEncryptionKeyRequestProto) String() string {
 func (*GetDataEncryptionKeyRequestProto) ProtoMessage() {}
 
 func (x *GetDataEncryptionKeyRequestProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[11]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -743,7 +915,7 @@ func (x *GetDataEncryptionKeyRequestProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetDataEncryptionKeyRequestProto.ProtoReflect.Descriptor instead.
 func (*GetDataEncryptionKeyRequestProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{11}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{14}
 }
 
 type GetDataEncryptionKeyResponseProto struct {
@@ -755,7 +927,7 @@ type GetDataEncryptionKeyResponseProto struct {
 
 func (x *GetDataEncryptionKeyResponseProto) Reset() {
 	*x = GetDataEncryptionKeyResponseProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[12]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -767,7 +939,7 @@ func (x *GetDataEncryptionKeyResponseProto) String() string {
 func (*GetDataEncryptionKeyResponseProto) ProtoMessage() {}
 
 func (x *GetDataEncryptionKeyResponseProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[12]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -780,7 +952,7 @@ func (x *GetDataEncryptionKeyResponseProto) ProtoReflect() protoreflect.Message 
 
 // Deprecated: Use GetDataEncryptionKeyResponseProto.ProtoReflect.Descriptor instead.
 func (*GetDataEncryptionKeyResponseProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{12}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *GetDataEncryptionKeyResponseProto) GetDataEncryptionKey() *DataEncryptionKeyProto {
@@ -804,7 +976,7 @@ type DataEncryptionKeyProto struct {
 
 func (x *DataEncryptionKeyProto) Reset() {
 	*x = DataEncryptionKeyProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[13]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -816,7 +988,7 @@ func (x *DataEncryptionKeyProto) String() string {
 func (*DataEncryptionKeyProto) ProtoMessage() {}
 
 func (x *DataEncryptionKeyProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[13]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -829,7 +1001,7 @@ func (x *DataEncryptionKeyProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataEncryptionKeyProto.ProtoReflect.Descriptor instead.
 func (*DataEncryptionKeyProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{13}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *DataEncryptionKeyProto) GetKeyId() uint32 {
@@ -884,7 +1056,7 @@ type BaseHeaderProto struct {
 
 func (x *BaseHeaderProto) Reset() {
 	*x = BaseHeaderProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[14]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -896,7 +1068,7 @@ func (x *BaseHeaderProto) String() string {
 func (*BaseHeaderProto) ProtoMessage() {}
 
 func (x *BaseHeaderProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[14]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -909,7 +1081,7 @@ func (x *BaseHeaderProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BaseHeaderProto.ProtoReflect.Descriptor instead.
 func (*BaseHeaderProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{14}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *BaseHeaderProto) GetBlock() *ExtendedBlockProto {
@@ -936,7 +1108,7 @@ type ClientOperationHeaderProto struct {
 
 func (x *ClientOperationHeaderProto) Reset() {
 	*x = ClientOperationHeaderProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[15]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -948,7 +1120,7 @@ func (x *ClientOperationHeaderProto) String() string {
 func (*ClientOperationHeaderProto) ProtoMessage() {}
 
 func (x *ClientOperationHeaderProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[15]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -961,7 +1133,7 @@ func (x *ClientOperationHeaderProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClientOperationHeaderProto.ProtoReflect.Descriptor instead.
 func (*ClientOperationHeaderProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{15}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ClientOperationHeaderProto) GetBaseHeader() *BaseHeaderProto {
@@ -988,7 +1160,7 @@ type ChecksumProto struct {
 
 func (x *ChecksumProto) Reset() {
 	*x = ChecksumProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[16]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1000,7 +1172,7 @@ func (x *ChecksumProto) String() string {
 func (*ChecksumProto) ProtoMessage() {}
 
 func (x *ChecksumProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[16]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1013,7 +1185,7 @@ func (x *ChecksumProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChecksumProto.ProtoReflect.Descriptor instead.
 func (*ChecksumProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{16}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ChecksumProto) GetType() int32 {
@@ -1055,7 +1227,7 @@ const (
 
 func (x *OpWriteBlockProto) Reset() {
 	*x = OpWriteBlockProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[17]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1067,7 +1239,7 @@ func (x *OpWriteBlockProto) String() string {
 func (*OpWriteBlockProto) ProtoMessage() {}
 
 func (x *OpWriteBlockProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[17]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1080,7 +1252,7 @@ func (x *OpWriteBlockProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpWriteBlockProto.ProtoReflect.Descriptor instead.
 func (*OpWriteBlockProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{17}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *OpWriteBlockProto) GetHeader() *ClientOperationHeaderProto {
@@ -1167,18 +1339,183 @@ func (x *OpWriteBlockProto) GetTargetStorageIds() []string {
 	return nil
 }
 
-type BlockOpResponseProto struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Status        *int32                 `protobuf:"varint,1,req,name=status" json:"status,omitempty"` // Status
-	FirstBadLink  *string                `protobuf:"bytes,2,opt,name=firstBadLink" json:"firstBadLink,omitempty"`
-	Message       *string                `protobuf:"bytes,5,opt,name=message" json:"message,omitempty"`
+type OpReadBlockProto struct {
+	state         protoimpl.MessageState      `protogen:"open.v1"`
+	Header        *ClientOperationHeaderProto `protobuf:"bytes,1,req,name=header" json:"header,omitempty"`
+	Offset        *uint64                     `protobuf:"varint,2,req,name=offset" json:"offset,omitempty"`
+	Len           *uint64                     `protobuf:"varint,3,req,name=len" json:"len,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
+func (x *OpReadBlockProto) Reset() {
+	*x = OpReadBlockProto{}
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OpReadBlockProto) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OpReadBlockProto) ProtoMessage() {}
+
+func (x *OpReadBlockProto) ProtoReflect() protoreflect.Message {
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OpReadBlockProto.ProtoReflect.Descriptor instead.
+func (*OpReadBlockProto) Descriptor() ([]byte, []int) {
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *OpReadBlockProto) GetHeader() *ClientOperationHeaderProto {
+	if x != nil {
+		return x.Header
+	}
+	return nil
+}
+
+func (x *OpReadBlockProto) GetOffset() uint64 {
+	if x != nil && x.Offset != nil {
+		return *x.Offset
+	}
+	return 0
+}
+
+func (x *OpReadBlockProto) GetLen() uint64 {
+	if x != nil && x.Len != nil {
+		return *x.Len
+	}
+	return 0
+}
+
+type ReadOpChecksumInfoProto struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Checksum      *ChecksumProto         `protobuf:"bytes,1,req,name=checksum" json:"checksum,omitempty"`
+	ChunkOffset   *uint64                `protobuf:"varint,2,req,name=chunkOffset" json:"chunkOffset,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadOpChecksumInfoProto) Reset() {
+	*x = ReadOpChecksumInfoProto{}
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadOpChecksumInfoProto) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadOpChecksumInfoProto) ProtoMessage() {}
+
+func (x *ReadOpChecksumInfoProto) ProtoReflect() protoreflect.Message {
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadOpChecksumInfoProto.ProtoReflect.Descriptor instead.
+func (*ReadOpChecksumInfoProto) Descriptor() ([]byte, []int) {
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *ReadOpChecksumInfoProto) GetChecksum() *ChecksumProto {
+	if x != nil {
+		return x.Checksum
+	}
+	return nil
+}
+
+func (x *ReadOpChecksumInfoProto) GetChunkOffset() uint64 {
+	if x != nil && x.ChunkOffset != nil {
+		return *x.ChunkOffset
+	}
+	return 0
+}
+
+type PacketHeaderProto struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	OffsetInBlock *int64                 `protobuf:"fixed64,1,req,name=offsetInBlock" json:"offsetInBlock,omitempty"`
+	DataLen       *int32                 `protobuf:"fixed32,4,req,name=dataLen" json:"dataLen,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PacketHeaderProto) Reset() {
+	*x = PacketHeaderProto{}
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PacketHeaderProto) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PacketHeaderProto) ProtoMessage() {}
+
+func (x *PacketHeaderProto) ProtoReflect() protoreflect.Message {
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PacketHeaderProto.ProtoReflect.Descriptor instead.
+func (*PacketHeaderProto) Descriptor() ([]byte, []int) {
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *PacketHeaderProto) GetOffsetInBlock() int64 {
+	if x != nil && x.OffsetInBlock != nil {
+		return *x.OffsetInBlock
+	}
+	return 0
+}
+
+func (x *PacketHeaderProto) GetDataLen() int32 {
+	if x != nil && x.DataLen != nil {
+		return *x.DataLen
+	}
+	return 0
+}
+
+type BlockOpResponseProto struct {
+	state              protoimpl.MessageState   `protogen:"open.v1"`
+	Status             *int32                   `protobuf:"varint,1,req,name=status" json:"status,omitempty"` // Status
+	FirstBadLink       *string                  `protobuf:"bytes,2,opt,name=firstBadLink" json:"firstBadLink,omitempty"`
+	ReadOpChecksumInfo *ReadOpChecksumInfoProto `protobuf:"bytes,4,opt,name=readOpChecksumInfo" json:"readOpChecksumInfo,omitempty"`
+	Message            *string                  `protobuf:"bytes,5,opt,name=message" json:"message,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
 func (x *BlockOpResponseProto) Reset() {
 	*x = BlockOpResponseProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[18]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1190,7 +1527,7 @@ func (x *BlockOpResponseProto) String() string {
 func (*BlockOpResponseProto) ProtoMessage() {}
 
 func (x *BlockOpResponseProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[18]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1203,7 +1540,7 @@ func (x *BlockOpResponseProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BlockOpResponseProto.ProtoReflect.Descriptor instead.
 func (*BlockOpResponseProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{18}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *BlockOpResponseProto) GetStatus() int32 {
@@ -1218,6 +1555,13 @@ func (x *BlockOpResponseProto) GetFirstBadLink() string {
 		return *x.FirstBadLink
 	}
 	return ""
+}
+
+func (x *BlockOpResponseProto) GetReadOpChecksumInfo() *ReadOpChecksumInfoProto {
+	if x != nil {
+		return x.ReadOpChecksumInfo
+	}
+	return nil
 }
 
 func (x *BlockOpResponseProto) GetMessage() string {
@@ -1240,7 +1584,7 @@ type DataTransferEncryptorMessageProto struct {
 
 func (x *DataTransferEncryptorMessageProto) Reset() {
 	*x = DataTransferEncryptorMessageProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[19]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1252,7 +1596,7 @@ func (x *DataTransferEncryptorMessageProto) String() string {
 func (*DataTransferEncryptorMessageProto) ProtoMessage() {}
 
 func (x *DataTransferEncryptorMessageProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[19]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1265,7 +1609,7 @@ func (x *DataTransferEncryptorMessageProto) ProtoReflect() protoreflect.Message 
 
 // Deprecated: Use DataTransferEncryptorMessageProto.ProtoReflect.Descriptor instead.
 func (*DataTransferEncryptorMessageProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{19}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *DataTransferEncryptorMessageProto) GetStatus() int32 {
@@ -1316,7 +1660,7 @@ type CipherOptionProto struct {
 
 func (x *CipherOptionProto) Reset() {
 	*x = CipherOptionProto{}
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[20]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1328,7 +1672,7 @@ func (x *CipherOptionProto) String() string {
 func (*CipherOptionProto) ProtoMessage() {}
 
 func (x *CipherOptionProto) ProtoReflect() protoreflect.Message {
-	mi := &file_weft_hadoop_datanode_proto_msgTypes[20]
+	mi := &file_weft_hadoop_datanode_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1341,7 +1685,7 @@ func (x *CipherOptionProto) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CipherOptionProto.ProtoReflect.Descriptor instead.
 func (*CipherOptionProto) Descriptor() ([]byte, []int) {
-	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{20}
+	return file_weft_hadoop_datanode_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *CipherOptionProto) GetSuite() int32 {
@@ -1394,7 +1738,7 @@ const file_weft_hadoop_datanode_proto_rawDesc = "" +
 	"\x0einfoSecurePort\x18\a \x01(\r:\x010R\x0einfoSecurePort\"b\n" +
 	"\x11DatanodeInfoProto\x121\n" +
 	"\x02id\x18\x01 \x02(\v2!.weft.hadoop.hdfs.DatanodeIDProtoR\x02id\x12\x1a\n" +
-	"\blocation\x18\b \x01(\tR\blocation\"\xb6\x02\n" +
+	"\blocation\x18\b \x01(\tR\blocation\"\x9c\x03\n" +
 	"\x11LocatedBlockProto\x122\n" +
 	"\x01b\x18\x01 \x02(\v2$.weft.hadoop.hdfs.ExtendedBlockProtoR\x01b\x12\x16\n" +
 	"\x06offset\x18\x02 \x02(\x04R\x06offset\x127\n" +
@@ -1406,7 +1750,19 @@ const file_weft_hadoop_datanode_proto_rawDesc = "" +
 	"\fstorageTypes\x18\a \x03(\x05R\fstorageTypes\x12\x1e\n" +
 	"\n" +
 	"storageIDs\x18\b \x03(\tR\n" +
-	"storageIDs\"\xee\x01\n" +
+	"storageIDs\x12\"\n" +
+	"\fblockIndices\x18\t \x01(\fR\fblockIndices\x12@\n" +
+	"\vblockTokens\x18\n" +
+	" \x03(\v2\x1e.weft.hadoop.common.TokenProtoR\vblockTokens\"\x99\x01\n" +
+	"\x12LocatedBlocksProto\x12;\n" +
+	"\x06blocks\x18\x02 \x03(\v2#.weft.hadoop.hdfs.LocatedBlockProtoR\x06blocks\x12F\n" +
+	"\becPolicy\x18\a \x01(\v2*.weft.hadoop.hdfs.ErasureCodingPolicyProtoR\becPolicy\"a\n" +
+	"\x1dGetBlockLocationsRequestProto\x12\x10\n" +
+	"\x03src\x18\x01 \x02(\tR\x03src\x12\x16\n" +
+	"\x06offset\x18\x02 \x02(\x04R\x06offset\x12\x16\n" +
+	"\x06length\x18\x03 \x02(\x04R\x06length\"d\n" +
+	"\x1eGetBlockLocationsResponseProto\x12B\n" +
+	"\tlocations\x18\x01 \x01(\v2$.weft.hadoop.hdfs.LocatedBlocksProtoR\tlocations\"\xee\x01\n" +
 	"\x14AddBlockRequestProto\x12\x10\n" +
 	"\x03src\x18\x01 \x02(\tR\x03src\x12\x1e\n" +
 	"\n" +
@@ -1478,10 +1834,21 @@ const file_weft_hadoop_datanode_proto_rawDesc = "" +
 	"\vstorageType\x18\v \x01(\x05:\x011R\vstorageType\x12.\n" +
 	"\x12targetStorageTypes\x18\f \x03(\x05R\x12targetStorageTypes\x12\x1c\n" +
 	"\tstorageId\x18\x10 \x01(\tR\tstorageId\x12*\n" +
-	"\x10targetStorageIds\x18\x11 \x03(\tR\x10targetStorageIds\"l\n" +
+	"\x10targetStorageIds\x18\x11 \x03(\tR\x10targetStorageIds\"\x82\x01\n" +
+	"\x10OpReadBlockProto\x12D\n" +
+	"\x06header\x18\x01 \x02(\v2,.weft.hadoop.hdfs.ClientOperationHeaderProtoR\x06header\x12\x16\n" +
+	"\x06offset\x18\x02 \x02(\x04R\x06offset\x12\x10\n" +
+	"\x03len\x18\x03 \x02(\x04R\x03len\"x\n" +
+	"\x17ReadOpChecksumInfoProto\x12;\n" +
+	"\bchecksum\x18\x01 \x02(\v2\x1f.weft.hadoop.hdfs.ChecksumProtoR\bchecksum\x12 \n" +
+	"\vchunkOffset\x18\x02 \x02(\x04R\vchunkOffset\"S\n" +
+	"\x11PacketHeaderProto\x12$\n" +
+	"\roffsetInBlock\x18\x01 \x02(\x10R\roffsetInBlock\x12\x18\n" +
+	"\adataLen\x18\x04 \x02(\x0fR\adataLen\"\xc7\x01\n" +
 	"\x14BlockOpResponseProto\x12\x16\n" +
 	"\x06status\x18\x01 \x02(\x05R\x06status\x12\"\n" +
-	"\ffirstBadLink\x18\x02 \x01(\tR\ffirstBadLink\x12\x18\n" +
+	"\ffirstBadLink\x18\x02 \x01(\tR\ffirstBadLink\x12Y\n" +
+	"\x12readOpChecksumInfo\x18\x04 \x01(\v2).weft.hadoop.hdfs.ReadOpChecksumInfoProtoR\x12readOpChecksumInfo\x12\x18\n" +
 	"\amessage\x18\x05 \x01(\tR\amessage\"\xe4\x01\n" +
 	"!DataTransferEncryptorMessageProto\x12\x16\n" +
 	"\x06status\x18\x01 \x02(\x05R\x06status\x12\x18\n" +
@@ -1508,59 +1875,73 @@ func file_weft_hadoop_datanode_proto_rawDescGZIP() []byte {
 	return file_weft_hadoop_datanode_proto_rawDescData
 }
 
-var file_weft_hadoop_datanode_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_weft_hadoop_datanode_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_weft_hadoop_datanode_proto_goTypes = []any{
 	(*DatanodeIDProto)(nil),                     // 0: weft.hadoop.hdfs.DatanodeIDProto
 	(*DatanodeInfoProto)(nil),                   // 1: weft.hadoop.hdfs.DatanodeInfoProto
 	(*LocatedBlockProto)(nil),                   // 2: weft.hadoop.hdfs.LocatedBlockProto
-	(*AddBlockRequestProto)(nil),                // 3: weft.hadoop.hdfs.AddBlockRequestProto
-	(*AddBlockResponseProto)(nil),               // 4: weft.hadoop.hdfs.AddBlockResponseProto
-	(*AbandonBlockRequestProto)(nil),            // 5: weft.hadoop.hdfs.AbandonBlockRequestProto
-	(*AbandonBlockResponseProto)(nil),           // 6: weft.hadoop.hdfs.AbandonBlockResponseProto
-	(*UpdateBlockForPipelineRequestProto)(nil),  // 7: weft.hadoop.hdfs.UpdateBlockForPipelineRequestProto
-	(*UpdateBlockForPipelineResponseProto)(nil), // 8: weft.hadoop.hdfs.UpdateBlockForPipelineResponseProto
-	(*UpdatePipelineRequestProto)(nil),          // 9: weft.hadoop.hdfs.UpdatePipelineRequestProto
-	(*UpdatePipelineResponseProto)(nil),         // 10: weft.hadoop.hdfs.UpdatePipelineResponseProto
-	(*GetDataEncryptionKeyRequestProto)(nil),    // 11: weft.hadoop.hdfs.GetDataEncryptionKeyRequestProto
-	(*GetDataEncryptionKeyResponseProto)(nil),   // 12: weft.hadoop.hdfs.GetDataEncryptionKeyResponseProto
-	(*DataEncryptionKeyProto)(nil),              // 13: weft.hadoop.hdfs.DataEncryptionKeyProto
-	(*BaseHeaderProto)(nil),                     // 14: weft.hadoop.hdfs.BaseHeaderProto
-	(*ClientOperationHeaderProto)(nil),          // 15: weft.hadoop.hdfs.ClientOperationHeaderProto
-	(*ChecksumProto)(nil),                       // 16: weft.hadoop.hdfs.ChecksumProto
-	(*OpWriteBlockProto)(nil),                   // 17: weft.hadoop.hdfs.OpWriteBlockProto
-	(*BlockOpResponseProto)(nil),                // 18: weft.hadoop.hdfs.BlockOpResponseProto
-	(*DataTransferEncryptorMessageProto)(nil),   // 19: weft.hadoop.hdfs.DataTransferEncryptorMessageProto
-	(*CipherOptionProto)(nil),                   // 20: weft.hadoop.hdfs.CipherOptionProto
-	(*ExtendedBlockProto)(nil),                  // 21: weft.hadoop.hdfs.ExtendedBlockProto
-	(*TokenProto)(nil),                          // 22: weft.hadoop.common.TokenProto
+	(*LocatedBlocksProto)(nil),                  // 3: weft.hadoop.hdfs.LocatedBlocksProto
+	(*GetBlockLocationsRequestProto)(nil),       // 4: weft.hadoop.hdfs.GetBlockLocationsRequestProto
+	(*GetBlockLocationsResponseProto)(nil),      // 5: weft.hadoop.hdfs.GetBlockLocationsResponseProto
+	(*AddBlockRequestProto)(nil),                // 6: weft.hadoop.hdfs.AddBlockRequestProto
+	(*AddBlockResponseProto)(nil),               // 7: weft.hadoop.hdfs.AddBlockResponseProto
+	(*AbandonBlockRequestProto)(nil),            // 8: weft.hadoop.hdfs.AbandonBlockRequestProto
+	(*AbandonBlockResponseProto)(nil),           // 9: weft.hadoop.hdfs.AbandonBlockResponseProto
+	(*UpdateBlockForPipelineRequestProto)(nil),  // 10: weft.hadoop.hdfs.UpdateBlockForPipelineRequestProto
+	(*UpdateBlockForPipelineResponseProto)(nil), // 11: weft.hadoop.hdfs.UpdateBlockForPipelineResponseProto
+	(*UpdatePipelineRequestProto)(nil),          // 12: weft.hadoop.hdfs.UpdatePipelineRequestProto
+	(*UpdatePipelineResponseProto)(nil),         // 13: weft.hadoop.hdfs.UpdatePipelineResponseProto
+	(*GetDataEncryptionKeyRequestProto)(nil),    // 14: weft.hadoop.hdfs.GetDataEncryptionKeyRequestProto
+	(*GetDataEncryptionKeyResponseProto)(nil),   // 15: weft.hadoop.hdfs.GetDataEncryptionKeyResponseProto
+	(*DataEncryptionKeyProto)(nil),              // 16: weft.hadoop.hdfs.DataEncryptionKeyProto
+	(*BaseHeaderProto)(nil),                     // 17: weft.hadoop.hdfs.BaseHeaderProto
+	(*ClientOperationHeaderProto)(nil),          // 18: weft.hadoop.hdfs.ClientOperationHeaderProto
+	(*ChecksumProto)(nil),                       // 19: weft.hadoop.hdfs.ChecksumProto
+	(*OpWriteBlockProto)(nil),                   // 20: weft.hadoop.hdfs.OpWriteBlockProto
+	(*OpReadBlockProto)(nil),                    // 21: weft.hadoop.hdfs.OpReadBlockProto
+	(*ReadOpChecksumInfoProto)(nil),             // 22: weft.hadoop.hdfs.ReadOpChecksumInfoProto
+	(*PacketHeaderProto)(nil),                   // 23: weft.hadoop.hdfs.PacketHeaderProto
+	(*BlockOpResponseProto)(nil),                // 24: weft.hadoop.hdfs.BlockOpResponseProto
+	(*DataTransferEncryptorMessageProto)(nil),   // 25: weft.hadoop.hdfs.DataTransferEncryptorMessageProto
+	(*CipherOptionProto)(nil),                   // 26: weft.hadoop.hdfs.CipherOptionProto
+	(*ExtendedBlockProto)(nil),                  // 27: weft.hadoop.hdfs.ExtendedBlockProto
+	(*TokenProto)(nil),                          // 28: weft.hadoop.common.TokenProto
+	(*ErasureCodingPolicyProto)(nil),            // 29: weft.hadoop.hdfs.ErasureCodingPolicyProto
 }
 var file_weft_hadoop_datanode_proto_depIdxs = []int32{
 	0,  // 0: weft.hadoop.hdfs.DatanodeInfoProto.id:type_name -> weft.hadoop.hdfs.DatanodeIDProto
-	21, // 1: weft.hadoop.hdfs.LocatedBlockProto.b:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
+	27, // 1: weft.hadoop.hdfs.LocatedBlockProto.b:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
 	1,  // 2: weft.hadoop.hdfs.LocatedBlockProto.locs:type_name -> weft.hadoop.hdfs.DatanodeInfoProto
-	22, // 3: weft.hadoop.hdfs.LocatedBlockProto.blockToken:type_name -> weft.hadoop.common.TokenProto
-	21, // 4: weft.hadoop.hdfs.AddBlockRequestProto.previous:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
-	1,  // 5: weft.hadoop.hdfs.AddBlockRequestProto.excludeNodes:type_name -> weft.hadoop.hdfs.DatanodeInfoProto
-	2,  // 6: weft.hadoop.hdfs.AddBlockResponseProto.block:type_name -> weft.hadoop.hdfs.LocatedBlockProto
-	21, // 7: weft.hadoop.hdfs.AbandonBlockRequestProto.b:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
-	21, // 8: weft.hadoop.hdfs.UpdateBlockForPipelineRequestProto.block:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
-	2,  // 9: weft.hadoop.hdfs.UpdateBlockForPipelineResponseProto.block:type_name -> weft.hadoop.hdfs.LocatedBlockProto
-	21, // 10: weft.hadoop.hdfs.UpdatePipelineRequestProto.oldBlock:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
-	21, // 11: weft.hadoop.hdfs.UpdatePipelineRequestProto.newBlock:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
-	0,  // 12: weft.hadoop.hdfs.UpdatePipelineRequestProto.newNodes:type_name -> weft.hadoop.hdfs.DatanodeIDProto
-	13, // 13: weft.hadoop.hdfs.GetDataEncryptionKeyResponseProto.dataEncryptionKey:type_name -> weft.hadoop.hdfs.DataEncryptionKeyProto
-	21, // 14: weft.hadoop.hdfs.BaseHeaderProto.block:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
-	22, // 15: weft.hadoop.hdfs.BaseHeaderProto.token:type_name -> weft.hadoop.common.TokenProto
-	14, // 16: weft.hadoop.hdfs.ClientOperationHeaderProto.baseHeader:type_name -> weft.hadoop.hdfs.BaseHeaderProto
-	15, // 17: weft.hadoop.hdfs.OpWriteBlockProto.header:type_name -> weft.hadoop.hdfs.ClientOperationHeaderProto
-	1,  // 18: weft.hadoop.hdfs.OpWriteBlockProto.targets:type_name -> weft.hadoop.hdfs.DatanodeInfoProto
-	16, // 19: weft.hadoop.hdfs.OpWriteBlockProto.requestedChecksum:type_name -> weft.hadoop.hdfs.ChecksumProto
-	20, // 20: weft.hadoop.hdfs.DataTransferEncryptorMessageProto.cipherOption:type_name -> weft.hadoop.hdfs.CipherOptionProto
-	21, // [21:21] is the sub-list for method output_type
-	21, // [21:21] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	28, // 3: weft.hadoop.hdfs.LocatedBlockProto.blockToken:type_name -> weft.hadoop.common.TokenProto
+	28, // 4: weft.hadoop.hdfs.LocatedBlockProto.blockTokens:type_name -> weft.hadoop.common.TokenProto
+	2,  // 5: weft.hadoop.hdfs.LocatedBlocksProto.blocks:type_name -> weft.hadoop.hdfs.LocatedBlockProto
+	29, // 6: weft.hadoop.hdfs.LocatedBlocksProto.ecPolicy:type_name -> weft.hadoop.hdfs.ErasureCodingPolicyProto
+	3,  // 7: weft.hadoop.hdfs.GetBlockLocationsResponseProto.locations:type_name -> weft.hadoop.hdfs.LocatedBlocksProto
+	27, // 8: weft.hadoop.hdfs.AddBlockRequestProto.previous:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
+	1,  // 9: weft.hadoop.hdfs.AddBlockRequestProto.excludeNodes:type_name -> weft.hadoop.hdfs.DatanodeInfoProto
+	2,  // 10: weft.hadoop.hdfs.AddBlockResponseProto.block:type_name -> weft.hadoop.hdfs.LocatedBlockProto
+	27, // 11: weft.hadoop.hdfs.AbandonBlockRequestProto.b:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
+	27, // 12: weft.hadoop.hdfs.UpdateBlockForPipelineRequestProto.block:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
+	2,  // 13: weft.hadoop.hdfs.UpdateBlockForPipelineResponseProto.block:type_name -> weft.hadoop.hdfs.LocatedBlockProto
+	27, // 14: weft.hadoop.hdfs.UpdatePipelineRequestProto.oldBlock:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
+	27, // 15: weft.hadoop.hdfs.UpdatePipelineRequestProto.newBlock:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
+	0,  // 16: weft.hadoop.hdfs.UpdatePipelineRequestProto.newNodes:type_name -> weft.hadoop.hdfs.DatanodeIDProto
+	16, // 17: weft.hadoop.hdfs.GetDataEncryptionKeyResponseProto.dataEncryptionKey:type_name -> weft.hadoop.hdfs.DataEncryptionKeyProto
+	27, // 18: weft.hadoop.hdfs.BaseHeaderProto.block:type_name -> weft.hadoop.hdfs.ExtendedBlockProto
+	28, // 19: weft.hadoop.hdfs.BaseHeaderProto.token:type_name -> weft.hadoop.common.TokenProto
+	17, // 20: weft.hadoop.hdfs.ClientOperationHeaderProto.baseHeader:type_name -> weft.hadoop.hdfs.BaseHeaderProto
+	18, // 21: weft.hadoop.hdfs.OpWriteBlockProto.header:type_name -> weft.hadoop.hdfs.ClientOperationHeaderProto
+	1,  // 22: weft.hadoop.hdfs.OpWriteBlockProto.targets:type_name -> weft.hadoop.hdfs.DatanodeInfoProto
+	19, // 23: weft.hadoop.hdfs.OpWriteBlockProto.requestedChecksum:type_name -> weft.hadoop.hdfs.ChecksumProto
+	18, // 24: weft.hadoop.hdfs.OpReadBlockProto.header:type_name -> weft.hadoop.hdfs.ClientOperationHeaderProto
+	19, // 25: weft.hadoop.hdfs.ReadOpChecksumInfoProto.checksum:type_name -> weft.hadoop.hdfs.ChecksumProto
+	22, // 26: weft.hadoop.hdfs.BlockOpResponseProto.readOpChecksumInfo:type_name -> weft.hadoop.hdfs.ReadOpChecksumInfoProto
+	26, // 27: weft.hadoop.hdfs.DataTransferEncryptorMessageProto.cipherOption:type_name -> weft.hadoop.hdfs.CipherOptionProto
+	28, // [28:28] is the sub-list for method output_type
+	28, // [28:28] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_weft_hadoop_datanode_proto_init() }
@@ -1576,7 +1957,7 @@ func file_weft_hadoop_datanode_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_weft_hadoop_datanode_proto_rawDesc), len(file_weft_hadoop_datanode_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   21,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
