@@ -22,10 +22,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
-// Defaults of YARN's log aggregation (yarn-default.xml), and how weft waits for it.
+// How weft waits for log aggregation.
 const (
-	defaultLogDir    = "/tmp/logs"
-	defaultLogSuffix = "logs"
 	aggregationWait  = 30 * time.Second
 	aggregationPause = 300 * time.Millisecond
 )
@@ -106,13 +104,7 @@ func (s *session) aggregatedLogs(ctx context.Context, f *clusterRun, printer *lo
 	if err != nil {
 		return err
 	}
-	conf := s.cluster.Conf
-	files, root, err := s.cluster.Files.Open(ctx, conf.String("yarn.nodemanager.remote-app-log-dir", defaultLogDir))
-	if err != nil {
-		return err
-	}
-	gathered := containerlog.Aggregated{FS: files, Root: root, User: user,
-		Suffix: conf.String("yarn.nodemanager.remote-app-log-dir-suffix", defaultLogSuffix)}
+	gathered := containerlog.Aggregated{Files: s.cluster.Files, Conf: s.cluster.Conf, User: user}
 	status := rm.LogSucceeded
 	if f.report != nil {
 		if status, err = s.awaitAggregation(ctx, f.report, gathered, wait); err != nil {

@@ -7,20 +7,36 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 )
 
 func TestTrap28_FoldersOfAllReleases(t *testing.T) {
-	a := Aggregated{Root: "/tmp/logs", User: "ann"}
-	want := []string{"/tmp/logs/ann/bucket-logs-tfile/0042/application_1_10042",
-		"/tmp/logs/ann/logs-tfile/application_1_10042",
-		"/tmp/logs/ann/bucket-logs/0042/application_1_10042", "/tmp/logs/ann/logs/application_1_10042"}
-	if diff := cmp.Diff(want, a.candidates("application_1_10042")); diff != "" {
-		t.Error(diff)
+	const app, formats = "application_1_10042", "yarn.log-aggregation.file-formats"
+	for want, settings := range map[string][]string{
+		"/tmp/logs/ann/bucket-logs-tfile/0042/": nil,
+		"/tmp/logs/ann/logs-tfile/":             nil,
+		"/tmp/logs/ann/bucket-logs/0042/":       nil,
+		"/tmp/logs/ann/logs/":                   nil,
+		"/tmp/logs/ann/bucket-logs-ifile/0042/": {formats, "IFile,TFile"},
+		"/app-logs/ann/logs-ifile/":             {formats, "IndexedFormat,TFile", "yarn.nodemanager.remote-app-log-dir", "/app-logs"},
+		"hdfs://ns2/own/ann/bucket-x/0042/": {formats, "IFile", "yarn.log-aggregation.IFile.remote-app-log-dir", "hdfs://ns2/own/",
+			"yarn.log-aggregation.IFile.remote-app-log-dir-suffix", "x"},
+	} {
+		a := Aggregated{Conf: hadoopconf.New(os.LookupEnv), User: "ann"}
+		for pair := range slices.Chunk(settings, 2) {
+			a.Conf.Set(pair[0], pair[1], "the test")
+		}
+		if got := a.candidates(app); !slices.Contains(got, want+app) {
+			t.Errorf("%v: %s is not in %v", settings, want, got)
+		}
 	}
 }
 

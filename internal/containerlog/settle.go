@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/retry"
 )
 
@@ -20,16 +18,15 @@ const (
 // Settle waits until the application has logs, no node writes any, and no new ones have come for a moment. It is for Hadoop
 // before 2.8, whose ResourceManager does not know how far aggregation is. It returns false if the time is up first.
 func (a Aggregated) Settle(ctx context.Context, application string, limit time.Duration) (bool, error) {
-	isUnfinished := func(entry fsys.Info) bool { return strings.HasSuffix(entry.Name, ".tmp") }
 	began := time.Now()
 	for files, changed := 0, began; ; {
-		_, entries, err := a.find(ctx, application)
+		entries, err := a.find(ctx, application)
 		switch {
 		case errors.Is(err, ErrNoLogs): // a node makes the folder before it starts a container
 			return true, nil
 		case err != nil:
 			return false, err
-		case len(entries) == 0 || len(entries) != files || slices.ContainsFunc(entries, isUnfinished):
+		case len(entries) == 0 || len(entries) != files || slices.ContainsFunc(entries, nodeFile.isTemporary):
 			files, changed = len(entries), time.Now()
 		case time.Since(changed) >= settleTime:
 			return true, nil
