@@ -198,8 +198,12 @@ func (d *doctor) checkHDFS(ctx context.Context) bool {
 		if _, err := files.Stat(ctx, name); err != nil {
 			return err
 		}
-		text := d.cluster.Conf.DefaultFS()
-		if root.Scheme == "hdfs" {
+		text, mounted := d.cluster.Conf.DefaultFS(), d.cluster.MountedServices()
+		for _, authority := range mounted {
+			version, err := d.cluster.HDFSVersion(ctx, authority)
+			text += ", hdfs://" + authority + ": " + versionText("Hadoop", version, err)
+		}
+		if root.Scheme == "hdfs" && len(mounted) == 0 {
 			version, err := d.cluster.HDFSVersion(ctx, root.Authority)
 			text += ": " + versionText("Hadoop", version, err)
 		}

@@ -109,6 +109,9 @@ func (t Table) nameOf(ctx context.Context, location string) (string, error) {
 	if err == nil && (at.Scheme != "" && at.Scheme != t.at.Scheme || at.Authority != "" && !SameServer(at.Authority, t.at.Authority)) {
 		err = fmt.Errorf("it is on another file system than its table, %s", t.at)
 	}
+	if err == nil {
+		err = fsys.CheckOneMount(t.fs, t.at.Name, at.Name)
+	}
 	if err != nil {
 		return "", filesource.Fatal(plugins.ReasonConfig, "write to the partition at "+location, "drop the partition, or move it to the table", err)
 	}

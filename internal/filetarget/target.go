@@ -137,6 +137,9 @@ func (t *Target) openFS(ctx context.Context) error {
 	if err != nil {
 		return filesource.Classed("open target "+t.at.String(), err)
 	}
+	if err := fsys.CheckOneMount(f, t.at.Name); err != nil {
+		return filesource.Fatal(plugins.ReasonConfig, "open target "+t.at.String(), "choose a folder within one mount point", err)
+	}
 	t.fs = f
 	return nil
 }

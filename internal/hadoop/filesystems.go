@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
 	"github.com/weft-hadoop/weft/internal/fsys/sftp"
+	"github.com/weft-hadoop/weft/internal/fsys/viewfs"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 )
@@ -25,9 +26,14 @@ import (
 // schemes returns the connector of each URI scheme. The client, the ApplicationMaster and the
 // containers all use it.
 func schemes(conf *hadoopconf.Conf, o hdfs.Options) map[string]fsys.Connect {
-	return map[string]fsys.Connect{
+	plain := map[string]fsys.Connect{
 		"file": faultpoint.Connect(local.Connect),
 		"hdfs": faultpoint.Connect(hdfs.Connector(conf, o)),
+	}
+	return map[string]fsys.Connect{
+		"file":   plain["file"],
+		"hdfs":   viewfs.Connector(conf, "hdfs", plain),
+		"viewfs": viewfs.Connector(conf, "viewfs", plain),
 	}
 }
 
@@ -148,6 +154,7 @@ func (f *FileSystems) Opener(s fsys.Settings) (*fsys.Opener, error) {
 	} else {
 		known = schemes(hadoopconf.New(f.lookup), f.options)
 		known["hdfs"] = func(context.Context, string, fsys.Login) (fsys.FS, error) { return nil, err }
+		known["viewfs"] = known["hdfs"]
 	}
 	if s.Login.User != "" {
 		maps.Copy(known, loginSchemes())

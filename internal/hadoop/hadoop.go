@@ -146,7 +146,7 @@ func (c *Cluster) Close() error { return c.Files.Close() }
 // staging folders do.
 func (c *Cluster) Staging(user, location string) (string, error) {
 	if !path.IsAbs(location) && !strings.Contains(location, "://") {
-		location = path.Join("/user", user, location)
+		location = path.Join(c.homes(), user, location)
 	}
 	at, err := c.Files.Resolve(location)
 	if err != nil {

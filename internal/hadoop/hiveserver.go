@@ -188,11 +188,15 @@ func (c *Cluster) hiveServer(l Location) (hiveServerTokens, bool) {
 	return hiveServerTokens{options: o, needed: l.needed}, err == nil
 }
 
-// unused reports whether an issuer is a HiveServer2 for which the run got no token when it was submitted.
+// unused reports whether an issuer is a HiveServer2 or a mounted HDFS for which the run got no token when it was submitted.
 func unused(i login.Issuer, tokens *token.Credentials) bool {
+	if k, ok := i.(kmsTokens); ok {
+		i = k.hdfs
+	}
+	files, _ := i.(hdfsTokens)
 	_, isServer := i.(hiveServerTokens)
 	services := strings.Split(i.Service(), ",")
-	return isServer && !slices.ContainsFunc(tokens.Tokens, func(e token.Entry) bool { return slices.Contains(services, e.Token.Service) })
+	return (isServer || files.isMounted) && !slices.ContainsFunc(tokens.Tokens, func(e token.Entry) bool { return slices.Contains(services, e.Token.Service) })
 }
 
 // Name implements login.Issuer.

@@ -42,17 +42,16 @@ func (c *Cluster) UploadKeytab(ctx context.Context, run string, app yarnid.Appli
 	if err := fsys.MkdirAll(ctx, fs, keytabFolder(name, app), 0o700); err != nil {
 		return nil, fmt.Errorf("upload keytab: %w", err)
 	}
-	files := make(map[string]record.LocalResource)
 	for link, content := range map[string][]byte{keytabFile: keys, krb5File: conf} {
-		file := path.Join(keytabFolder("", app), path.Base(link))
-		if err := fsys.WriteFileExclusive(ctx, fs, path.Join(name, file), content, 0o600); err != nil {
+		if err := fsys.WriteFileExclusive(ctx, fs, path.Join(keytabFolder(name, app), path.Base(link)), content, 0o600); err != nil {
 			return nil, fmt.Errorf("upload keytab: %w", err)
 		}
-		if files[link], err = c.resource(ctx, run+"/"+file); err != nil {
-			return nil, err
-		}
 	}
-	return files, nil
+	files, err := c.resources(ctx, run+"/"+keytabFolder("", app))
+	if err != nil {
+		return nil, fmt.Errorf("upload keytab: %w", err)
+	}
+	return map[string]record.LocalResource{keytabFile: files[path.Base(keytabFile)], krb5File: files[path.Base(krb5File)]}, nil
 }
 
 // RemoveKeytab removes the keytab of an application from a run folder, if there is one.

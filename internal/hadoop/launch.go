@@ -1,6 +1,7 @@
 package hadoop
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"maps"
 	"path"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -109,51 +111,54 @@ func (l Launch) Context() record.LaunchContext {
 
 // LocalResources returns the files that every process of a run needs: the binary, which all runs of
 // the user share, and the site files of the run folder. It reads their size and modification time,
-// because the NodeManager refuses a file if they differ.
+// because the NodeManager refuses a file if they differ. A binary that only chooses the program for
+// the node's processor has these programs beside it, with names such as weft-aarch64.
 func (c *Cluster) LocalResources(ctx context.Context, binary, run string) (map[string]record.LocalResource, error) {
+	folder, base := path.Split(binary)
+	programs, err := c.resources(ctx, folder)
+	if _, ok := programs[base]; !ok {
+		return nil, fmt.Errorf("find %s: %w", binary, cmp.Or(err, iofs.ErrNotExist))
+	}
 	files := make(map[string]record.LocalResource)
-	resource, err := c.resource(ctx, binary)
-	if err != nil {
-		return nil, err
+	for name, resource := range programs {
+		if machine, ok := strings.CutPrefix(name, base); ok {
+			resource.Visibility = record.Private
+			files["weft"+machine] = resource
+		}
 	}
-	resource.Visibility = record.Private
-	files["weft"] = resource
-	fs, name, err := c.Files.Open(ctx, run)
-	if err != nil {
-		return nil, err
-	}
-	entries, err := fs.List(ctx, path.Join(name, ConfFolder))
+	site, err := c.resources(ctx, run+"/"+ConfFolder)
 	if err != nil {
 		return nil, fmt.Errorf("list site files of the run: %w", err)
 	}
-	base, err := c.Files.Resolve(run)
-	if err != nil {
-		return nil, err
-	}
-	for _, entry := range entries {
-		files[ConfFolder+"/"+entry.Name] = localResource(base.Join(ConfFolder, entry.Name), entry)
+	for name, resource := range site {
+		files[ConfFolder+"/"+name] = resource
 	}
 	return files, nil
 }
 
-func (c *Cluster) resource(ctx context.Context, uri string) (record.LocalResource, error) {
-	at, err := c.Files.Resolve(uri)
+// resources describes the files of a folder, by their names. Their locations need no mount table,
+// because that of the nodes may differ.
+func (c *Cluster) resources(ctx context.Context, folder string) (map[string]record.LocalResource, error) {
+	at, err := c.Files.Resolve(folder)
 	if err != nil {
-		return record.LocalResource{}, err
+		return nil, err
 	}
-	fs, name, err := c.Files.Open(ctx, uri)
+	fs, name, err := c.Files.Open(ctx, folder)
 	if err != nil {
-		return record.LocalResource{}, err
+		return nil, err
 	}
-	info, err := fs.Stat(ctx, name)
+	entries, err := fs.List(ctx, name)
 	if err != nil {
-		return record.LocalResource{}, fmt.Errorf("stat file to localize: %w", err)
+		return nil, err
 	}
-	return localResource(at, info), nil
-}
-
-func localResource(at fsys.Path, info fsys.Info) record.LocalResource {
-	return record.LocalResource{URL: at.String(), SizeBytes: info.Size, ModTime: info.ModTime}
+	if at, err = fsys.Stored(fs, at); err != nil {
+		return nil, err
+	}
+	files := make(map[string]record.LocalResource)
+	for _, e := range entries {
+		files[e.Name] = record.LocalResource{URL: at.Join(e.Name).String(), SizeBytes: e.Size, ModTime: e.ModTime}
+	}
+	return files, nil
 }
 
 // UploadConf writes the configuration of this process to "conf" in the run folder. It merges it

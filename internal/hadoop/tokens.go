@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
@@ -45,7 +44,7 @@ func (t Tokens) End() (end time.Time, service string) {
 	return end, service
 }
 
-// Location is a service that a job uses, with the job's settings for it. URI is an HDFS (hdfs://ns1), a Hive metastore
+// Location is a service that a job uses, with the job's settings for it. URI is a file system (hdfs://ns1, viewfs://c1), a Hive metastore
 // (thrift://hms1:9083,hms2:9083), the metastore of the site (thrift://), HBaseLocation, or the URI
 // of a HiveServerLocation, which may hold a password.
 type Location struct {
@@ -98,22 +97,13 @@ func (c *Cluster) Issuers(ctx context.Context, named ...Location) ([]login.Issue
 			}
 			continue
 		}
-		at, err := fsys.Parse(strings.TrimSuffix(l.URI, "/") + "/")
+		issuers, err := c.fileIssuers(l)
 		if err != nil {
 			return nil, err
 		}
-		if at.Scheme != "hdfs" {
-			continue
+		for _, i := range issuers {
+			add(i)
 		}
-		n := hdfsTokens{cluster: c, conf: c.Conf.Clone(), authority: at.Authority}
-		for key, value := range l.Settings {
-			n.conf.Set(key, value, "the job's hadoopConfig")
-		}
-		if n.service, err = login.NamenodeService(n.conf, n.authority); err != nil {
-			return nil, fmt.Errorf("find the NameNodes of %s: %w", n.Name(), err)
-		}
-		add(n)
-		add(kmsTokens{hdfs: n})
 	}
 	return all, nil
 }
@@ -159,6 +149,9 @@ func optionalFor(i login.Issuer) string {
 	if server, ok := i.(hiveServerTokens); ok && !server.needed {
 		return "HiveServer2"
 	}
+	if n, ok := i.(hdfsTokens); ok && n.isMounted {
+		return "its mount points"
+	}
 	if i.Kind() == token.KindKMSDelegation {
 		return "files in encryption zones"
 	}
@@ -188,6 +181,7 @@ type hdfsTokens struct {
 	cluster            *Cluster
 	conf               *hadoopconf.Conf
 	authority, service string
+	isMounted          bool // it is in a mount table, so the run may not need it
 }
 
 var _ login.Issuer = hdfsTokens{}

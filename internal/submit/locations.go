@@ -11,8 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/lazyregexp"
 )
 
-// hdfsLocation matches the scheme and authority of an HDFS URI in a job.
-var hdfsLocation = lazyregexp.New(`hdfs://[A-Za-z0-9_.:-]+`)
+// hdfsLocation matches the scheme and authority of an HDFS or ViewFS URI in a job.
+var hdfsLocation = lazyregexp.New(`hdfs://[A-Za-z0-9_.:-]+|viewfs://[A-Za-z0-9_.:-]*`)
 
 // Locations returns the file systems, servers of Hive and HBase clusters that a job names. The run needs a token for each. Those
 // of the reader and the writer include their settings.
