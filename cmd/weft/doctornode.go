@@ -56,7 +56,7 @@ func (d *doctor) runOnNode(ctx context.Context, yarn *rm.Client, folder string, 
 	staging, run := folder[:strings.LastIndex(folder, "/")], folder[strings.LastIndex(folder, "/")+1:]
 	a := submit.Application{ID: reserved.ID, Role: hadoop.RoleDoctor, Run: run, Folder: folder, Spec: &job.Spec{Name: "weft doctor", Setting: d.setting}}
 	a.Spec.Setting.YARN.MasterMemoryMiB, a.Spec.Setting.YARN.MaxMasterAttempts = plan.SizeOf(d.setting, 1).MasterMiB, 1
-	if err := stageApplication(ctx, d.cluster, &a, staging, d.services); err != nil {
+	if err := d.env.stageApplication(ctx, d.cluster, &a, staging, d.services); err != nil {
 		return err
 	}
 	defer d.endApplication(ctx, yarn, a.ID)

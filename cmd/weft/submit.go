@@ -205,6 +205,9 @@ func (s *submission) applyChanges(ctx context.Context) error {
 
 // checkJob finds what would go wrong before anything is written.
 func (s *submission) checkJob(ctx context.Context, largest record.Resource) error {
+	if _, err := s.env.programs(); err != nil {
+		return err
+	}
 	s.size = plan.SizeOf(s.spec.Setting, s.spec.Setting.Channel)
 	c := &jobCheck{env: s.env, path: s.spec.Name, spec: s.spec, run: s.run}
 	if s.restart != nil {
@@ -245,7 +248,7 @@ func (s *submission) prepareApplication(ctx context.Context, id yarnid.Applicati
 	if !s.flags.noCheck {
 		services = s.env.files.Needed(services)
 	}
-	if err := stageApplication(ctx, s.cluster, &a, s.uri, services); err != nil {
+	if err := s.env.stageApplication(ctx, s.cluster, &a, s.uri, services); err != nil {
 		return a, err
 	}
 	if err := s.folder.PutBinary(ctx, checkpoint.Binary{URI: a.Binary}); err != nil {
@@ -260,13 +263,26 @@ func (s *submission) prepareApplication(ctx context.Context, id yarnid.Applicati
 	return a, context.Cause(ctx)
 }
 
-// stageApplication uploads the program and the site files of an application, and gets its tokens.
-func stageApplication(ctx context.Context, cluster *hadoop.Cluster, a *submit.Application, staging string, services []hadoop.Location) error {
+// programs returns the files of weft that the nodes get.
+func (e *env) programs() (map[string]string, error) {
 	self, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("find this program: %w", err)
+		return nil, fmt.Errorf("find this program: %w", err)
 	}
-	binary, err := submit.UploadBinary(ctx, cluster.Files, staging, self, strconv.Itoa(os.Getpid())+"-"+a.Run)
+	programs, err := submit.FindPrograms(self, e.site.Programs)
+	if err != nil {
+		return nil, errcode.New(job.CodeSiteValue, "", err)
+	}
+	return programs, nil
+}
+
+// stageApplication uploads the program and the site files of an application, and gets its tokens.
+func (e *env) stageApplication(ctx context.Context, cluster *hadoop.Cluster, a *submit.Application, staging string, services []hadoop.Location) error {
+	programs, err := e.programs()
+	if err != nil {
+		return err
+	}
+	binary, err := submit.UploadPrograms(ctx, cluster.Files, staging, programs, strconv.Itoa(os.Getpid())+"-"+a.Run)
 	if err != nil {
 		return err
 	}

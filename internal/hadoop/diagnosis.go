@@ -121,8 +121,8 @@ func diagnoseOutput(lines []string) Diagnosis {
 func hintFor(cause string, after []string) string {
 	switch {
 	case !strings.HasPrefix(cause, shellErrorPrefix):
-	case strings.HasSuffix(cause, "Exec format error"):
-		return "this weft is built for other processors than the node has: submit with one that is built for them, or choose nodes with yarn.nodeLabel"
+	case strings.HasSuffix(cause, "Exec format error"), strings.HasSuffix(cause, "cannot execute binary file"): // the second by bash 4.2
+		return "this weft is built for other processors than the node has: set the site key programs.arm64 or programs.amd64 to the weft for that node, or choose nodes with yarn.nodeLabel"
 	case strings.HasSuffix(cause, "Permission denied"):
 		return "the node does not run programs in its local folders: see that none of yarn.nodemanager.local-dirs is mounted noexec"
 	}

@@ -59,7 +59,7 @@ func TestOneLineOfYARNsTells(t *testing.T) {
 			"weft resume r1 --memory N continues with containers of N MiB; fewer yarn.slots or a smaller maxRowBytes need less memory; " +
 				"yarn.nodemanager.vmem-check-enabled=false stops the nodes from counting addresses"}},
 		"other processor": {otherProcessor, Diagnosis{"/bin/bash: line 1: /nm/container_1_0006_02_000001/weft: cannot execute binary file: Exec format error",
-			"this weft is built for other processors than the node has: submit with one that is built for them, or choose nodes with yarn.nodeLabel"}},
+			"this weft is built for other processors than the node has: set the site key programs.arm64 or programs.amd64 to the weft for that node, or choose nodes with yarn.nodeLabel"}},
 		"noexec": {noexec, Diagnosis{"/bin/bash: line 1: /nm/container_1_0006_02_000001/weft: Permission denied",
 			"the node does not run programs in its local folders: see that none of yarn.nodemanager.local-dirs is mounted noexec"}},
 		"own words": {ownWords, Diagnosis{"error[E3004]: read spec of the run: open /runs/r2/spec.json: file does not exist", "weft resume r2 --from-scratch"}},

@@ -30,6 +30,8 @@ type Site struct {
 	Timeout Timeout `json:"timeout"`
 	// Dirty are the defaults of job.setting.dirty.
 	Dirty DirtyTable `json:"dirty"`
+	// Programs says which weft the nodes run.
+	Programs Programs `json:"programs"`
 	// Clean says what `weft clean` may remove.
 	Clean Clean `json:"clean"`
 	// Kerberos says who logs in.
@@ -62,6 +64,13 @@ type JobDefaults struct {
 	// Timezone is Setting's Zone; empty for the dialect's: UTC for native
 	// jobs, GMT+8 for those of FlinkX and DataX.
 	Timezone string `json:"timezone"`
+}
+
+// Programs has the file of weft for the nodes of each architecture. "" is this program if it fits, or
+// else weft-linux-<architecture> beside it if that exists. "none" leaves the architecture out.
+type Programs struct {
+	AMD64 string `json:"amd64"`
+	ARM64 string `json:"arm64"`
 }
 
 // Clean says what `weft clean` may remove.

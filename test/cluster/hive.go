@@ -26,6 +26,8 @@ type HiveOptions struct {
 	Queries bool
 	// DefaultFS is a running file system for tables, such as "hdfs://localhost:9000". Empty means the local one.
 	DefaultFS string
+	// CoreSite has more properties for core-site.xml, unless Secure is set.
+	CoreSite map[string]string
 	// Secure, if not nil, is the Hadoop that holds the tables. The metastore then requires Kerberos. HiveServer2 still has
 	// no authentication, and may read everything.
 	Secure *SecureHadoop
@@ -74,6 +76,7 @@ func StartHive(ctx context.Context, opts HiveOptions) (*Hive, error) {
 
 func (h *Hive) bringUp(ctx context.Context, opts HiveOptions, kit hiveKit) (err error) {
 	lay := hiveLayout{dir: h.box.dir, db: h.box.path("db"), defaultFS: opts.DefaultFS, warehouse: opts.DefaultFS + "/user/hive/warehouse"}
+	lay.hadoop = opts.CoreSite
 	if opts.Secure != nil {
 		if err := lay.secure(ctx, opts.Secure); err != nil {
 			return err
