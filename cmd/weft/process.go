@@ -69,6 +69,7 @@ func (e *env) prepareProcess(*cobra.Command, []string) error {
 	if err != nil {
 		return err
 	}
+	e.site = job.NewSite()
 	_, renewed := e.lookup(hadoop.EnvRenewed)
 	e.login = login.NewSource(login.Options{Env: e.lookup, Renewed: renewed})
 	e.files = hadoop.NewFileSystems(e.lookup, e.login)
