@@ -42,6 +42,9 @@ func TestDatabase(t *testing.T) {
 		if err != nil || got.Name != "default" || !strings.Contains(got.Location, "warehouse") {
 			t.Errorf("database %+v, %v", got, err)
 		}
+		if release, err := c.Release(t.Context()); err != nil || release != map[cluster.HiveVersion]int{cluster.Hive3: 2, cluster.Hive4: 4}[h.Version] {
+			t.Errorf("release %d, %v", release, err)
+		}
 		_, err = c.Database(t.Context(), "nowhere")
 		if !errors.Is(err, ErrNotFound) || plugins.ReasonOf(err) != plugins.ReasonNotFound || plugins.ClassOf(err) != plugins.Fatal {
 			t.Errorf("a database that is not there: %v", err)
