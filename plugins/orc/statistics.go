@@ -272,7 +272,7 @@ func (c *collector) append(to []byte) []byte {
 		if c.some {
 			// Milliseconds: older readers compare them without the digits beyond.
 			low, high := floorDiv(c.minInt, 1000), -floorDiv(-c.maxInt, 1000)
-			// Hive before 2.3 knows only the first pair, and skips all rows if it is missing. It takes that pair for
+			// Hive before 2.3 knows only the first pair, and cannot filter without it. It takes that pair for
 			// instants in its own zone, so the range is wide enough for every zone.
 			const day = 24 * 60 * 60 * 1000
 			part = appendSigned(appendSigned(part, fieldMin, low-day), fieldMax, high+day)

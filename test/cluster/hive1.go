@@ -37,7 +37,7 @@ func prepareHive1(ctx context.Context, cache string, compiler jvm) (hiveKit, err
 	return kit, nil
 }
 
-// writeHive1 is write for Hive 1, whose metastore makes its own tables.
+// writeHive1 is write for Hive 1, whose metastore makes its own tables, but not those for transactions.
 func (l hiveLayout) writeHive1() error {
 	if err := l.write(); err != nil {
 		return err
@@ -46,6 +46,7 @@ func (l hiveLayout) writeHive1() error {
 	site := l.hive().with(props{
 		"datanucleus.autoCreateSchema": "true", "hive.metastore.schema.verification": "false",
 		"hive.metastore.server.min.threads": "2", "hive.cbo.enable": "false",
+		"hive.support.concurrency": "false", "hive.txn.manager": "org.apache.hadoop.hive.ql.lockmgr.DummyTxnManager",
 		"hive.cluster.delegation.token.store.class": "org.apache.hadoop.hive.thrift.MemoryTokenStore",
 	})
 	return errors.Join(writeSites(conf, map[string]props{"hive-site.xml": site}),

@@ -8,7 +8,7 @@ import (
 // JavaProgram compiles one class against the jars of a pom, and returns the command that runs it.
 // The cache keeps jars and classes.
 func JavaProgram(ctx context.Context, pom, class, source string) ([]string, error) {
-	return javaProgram(ctx, findJVM, pom, class, source, "--add-opens=java.base/java.net=ALL-UNNAMED", "--add-opens=java.base/java.nio=ALL-UNNAMED")
+	return javaProgram(ctx, findJVM, pom, class, source, hiveOpens()...)
 }
 
 // Java8Program is JavaProgram on Java 8.

@@ -67,11 +67,14 @@ func Hive(ctx context.Context, version cluster.HiveVersion) ([]string, error) {
 	return withHive(ctx, version, "HivePeer", hiveSource)
 }
 
-// withHive returns the command of a Java program. The releases before Hive 3 get Java 8 and Hadoop 2.7.
+// withHive returns the command of a Java program. The releases before Hive 4 get Java 8, and those before 3 Hadoop 2.7.
 func withHive(ctx context.Context, version cluster.HiveVersion, class, source string) ([]string, error) {
 	program, pom := cluster.JavaProgram, hivePom
+	if version < cluster.Hive4 {
+		program = cluster.Java8Program
+	}
 	if version < cluster.Hive3 {
-		program, pom = cluster.Java8Program, oldHivePom
+		pom = oldHivePom
 	}
 	return program(ctx, strings.ReplaceAll(pom, "${hive.version}", string(version)), class, source)
 }

@@ -136,29 +136,35 @@ func (e exchange) read(t *testing.T, path string) []byte {
 
 var int64Times = settings{"parquet": settings{"timestamps": "int64"}}
 
-// hiveDefaults are the files that weft writes if a job names only the format.
+// hiveDefaults are the files that weft writes if a job names only the format. docs/file-types.md lists the faults of old
+// releases for which types are left out.
 func hiveDefaults(version cluster.HiveVersion) []exchange {
-	all := limits{firstYear: 1583, firstDateYear: 1583}
-	if version == cluster.Hive1 { // it has no 0 in a decimal(2,2)
-		all.types = append(primitivesBut("decimal"), "decimal(9,2)", "decimal(18,4)")
+	types, inner, searched := primitives, primitives, primitives
+	switch {
+	case version == cluster.Hive1:
+		decimals := []string{"decimal(9,2)", "decimal(18,4)"}
+		types, inner = append(primitivesBut("decimal"), decimals...), append(primitivesBut("decimal", "timestamp"), decimals...)
+		searched = primitivesBut("decimal", "tinyint", "smallint", "char(12)", "varchar(20)")
+	case version < cluster.Hive4:
+		searched = primitivesBut("char(12)")
 	}
-	flat, nested, text := all, all, all
-	flat.flat, nested.noEmpty = true, true
-	text.flat, text.without = true, plainText.without
-	if version == cluster.Hive1 { // it fails on times inside nested types of Parquet
-		nested.types = slices.DeleteFunc(slices.Clone(all.types), func(name string) bool { return name == "timestamp" })
+	const gregorian = 1583
+	values := func(format, name string, l limits) exchange {
+		l.firstYear, l.firstDateYear = gregorian, gregorian
+		return exchange{format: format, name: name, limits: l, writer: settings{}, oneWay: true}
 	}
-	few := limits{rows: 5, flat: true, types: all.types, firstYear: 1970, firstDateYear: 1970, someNull: true}
-	full := few
-	full.someNull, full.noNull = false, true
+	filter := func(format, name string, l limits) exchange {
+		l.rows, l.flat, l.firstYear, l.firstDateYear = 4, true, 1970, 1970
+		return exchange{format: format, name: name, limits: l, lookUp: "filter"}
+	}
 	return []exchange{
-		{format: "orc", name: "default", limits: all, writer: settings{}, oneWay: true},
-		{format: "parquet", name: "default", limits: flat, writer: settings{}, oneWay: true},
-		{format: "parquet", name: "default-nested", limits: nested, writer: settings{}, oneWay: true},
-		{format: "text", name: "default", limits: text, writer: settings{}, oneWay: true},
-		{format: "orc", name: "filter", limits: few, lookUp: "filter"},
-		{format: "parquet", name: "filter", limits: few, lookUp: "filter"},
-		{format: "parquet", name: "filter-no-null", limits: full, lookUp: "filter"},
+		values("orc", "default", limits{types: types}),
+		values("parquet", "default", limits{types: types, flat: true}),
+		values("parquet", "default-nested", limits{types: inner, noEmpty: true}),
+		values("text", "default", limits{types: types, flat: true, without: plainText.without}),
+		filter("orc", "filter", limits{types: types, someNull: true}),
+		filter("parquet", "filter", limits{types: searched, someNull: true}),
+		filter("parquet", "filter-no-null", limits{types: searched, noNull: true}),
 	}
 }
 

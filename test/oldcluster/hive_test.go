@@ -25,7 +25,7 @@ func orders(t *testing.T, r *rig.Rig, values string) *rig.Table {
 func load(t *testing.T, r *rig.Rig, verb string, from rig.Side, writer, setting rig.Params) rig.Result {
 	t.Helper()
 	job := rig.Job{Name: "orders", Reader: from, Writer: rig.Side{Name: "hivewriter", Parameter: writer}, Setting: setting}
-	got := r.Run(t, rig.Call{Args: []string{verb, job.File(t), "-o", "json"}, Env: []string{"HIVE_CONF_DIR=" + hive.ConfDir}})
+	got := r.Run(t, rig.Call{Args: []string{verb, job.File(t), "-o", "json"}, Env: []string{"HIVE_CONF_DIR=" + hive(t).ConfDir}})
 	got.Want(t, 0)
 	return got.Result(t)
 }
@@ -33,7 +33,7 @@ func load(t *testing.T, r *rig.Rig, verb string, from rig.Side, writer, setting 
 // expect checks the sorted rows that Hive answers to the last of the statements.
 func expect(t *testing.T, want [][]string, statements ...string) {
 	t.Helper()
-	got, err := hive.Query(t.Context(), statements...)
+	got, err := hive(t).Query(t.Context(), statements...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func TestPartitionedLoad(t *testing.T) {
 			load(t, r, verb, first.Reader(nil), writer, nil)
 			load(t, r, verb, second.Reader(nil), writer, nil) // one partition exists, and one is new
 			expect(t, all, query)
-			expect(t, all[:1], "SET hive.optimize.index.filter=true", query+" WHERE placed = TIMESTAMP '2026-03-01 10:00:00.125'")
+			expect(t, all[:1], "SET hive.optimize.index.filter=true", query+" WHERE dt = 'd1' AND placed = TIMESTAMP '2026-03-01 10:00:00.125'")
 			load(t, r, "run", second.Reader(nil), writer.And(rig.Params{"writeMode": "overwrite"}), nil)
 			expect(t, all[2:3], query+" WHERE dt = 'd2'")
 			expect(t, [][]string{{"1"}}, "SET hive.compute.query.using.stats=true", "SELECT count(*) FROM "+name+" WHERE dt = 'd2'")

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -25,7 +26,7 @@ const startLimit = 25 * time.Minute
 
 var (
 	hadoop    *cluster.Hadoop
-	hive      *cluster.Hive
+	hiveOpts  = cluster.HiveOptions{Version: cluster.Hive1, Queries: true}
 	databases cluster.Shared
 	program   = rig.Program{Points: true}
 	// running is what TestMain has to close.
@@ -54,7 +55,7 @@ type brokenSites string
 
 func (dir brokenSites) Close() error { return os.RemoveAll(string(dir)) }
 
-// start starts Hadoop and Hive. The NodeManager gives its containers its own HADOOP_CONF_DIR, which knows nothing of Hive, and
+// start starts Hadoop. The NodeManager gives its containers its own HADOOP_CONF_DIR, which knows nothing of Hive, and
 // folders with broken files for Hive and HBase.
 func start() error {
 	ctx, cancel := context.WithTimeout(context.Background(), startLimit)
@@ -72,7 +73,6 @@ func start() error {
 	opts := cluster.HadoopOptions{Hadoop2: true, AMExpiry: rig.Patience, NodeExpiry: rig.Patience,
 		HDFSSite: map[string]string{"dfs.encrypt.data.transfer.cipher.suites": "AES/CTR/NoPadding"}, // 3DES takes 30 s for the program
 		NodeSite: map[string]string{"yarn.nodemanager.admin-env": "HIVE_CONF_DIR=" + broken + ",HBASE_CONF_DIR=" + broken}}
-	hiveOpts := cluster.HiveOptions{Version: cluster.Hive1, Queries: true}
 	if *simple {
 		if hadoop, err = cluster.StartHadoop(ctx, opts); err != nil {
 			return err
@@ -84,10 +84,26 @@ func start() error {
 		}
 		running, hadoop = append(running, hiveOpts.Secure), hiveOpts.Secure.Hadoop
 	}
-	if hive, err = cluster.StartHive(ctx, hiveOpts); err == nil {
-		running = append(running, hive)
+	return nil
+}
+
+var sharedHive = sync.OnceValues(func() (*cluster.Hive, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), startLimit)
+	defer cancel()
+	h, err := cluster.StartHive(ctx, hiveOpts)
+	if err == nil {
+		running = append(running, h)
 	}
-	return err
+	return h, err
+})
+
+func hive(t *testing.T) *cluster.Hive {
+	t.Helper()
+	h, err := sharedHive()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h
 }
 
 func newRig(t *testing.T) *rig.Rig {

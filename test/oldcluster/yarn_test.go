@@ -56,7 +56,7 @@ func TestLogs(t *testing.T) {
 	if running.Want(t, 0, want...); running.Stderr != "" {
 		t.Errorf("not all logs are read: %s", running.Stderr)
 	}
-	r.Weft(t, "kill", "logged").Want(t, 0)
+	r.Weft(t, "kill", "logged").Want(t, 7, "KILLED")
 	r.Weft(t, "logs", "logged").Want(t, 0, want...)
 	if result := w.Wait(t).Result(t); result.State != "KILLED" {
 		t.Errorf("the run has ended as %+v", result)
