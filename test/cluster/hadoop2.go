@@ -3,6 +3,8 @@ package cluster
 import (
 	"context"
 	_ "embed"
+	"os"
+	"path/filepath"
 )
 
 var (
@@ -11,6 +13,12 @@ var (
 	//go:embed WebWithoutLogin.java
 	webWithoutLogin string
 )
+
+// groupKill replaces the program kill. A NodeManager of Hadoop 2.7 runs "kill -15 -1234" for a process group. The kill of
+// today's procps reads only the first digit of that, and so would signal group 1, which means every process.
+const groupKill = `#!/bin/bash
+kill "$1" -- "$2"
+`
 
 // kitFor returns the kit of the release that the options ask for.
 func kitFor(ctx context.Context, cache string, opts HadoopOptions) (kit, error) {
@@ -31,6 +39,13 @@ func kitFor(ctx context.Context, cache string, opts HadoopOptions) (kit, error) 
 	if k.nnImage, err = k.format(ctx, cache, "nn-"+shortHash(hadoop2Pom), false); err != nil {
 		return kit{}, err
 	}
+	programs, err := cachedFolder(ctx, cache, "kill-"+shortHash(groupKill), prepareLimit, func(_ context.Context, dir string) error {
+		return os.WriteFile(filepath.Join(dir, "kill"), []byte(groupKill), 0o755)
+	})
+	if err != nil {
+		return kit{}, err
+	}
+	k.pathFirst = programs + ":"
 	classes, err := k.jvm.cachedClass(ctx, cache, k.classPath, "WebWithoutLogin", webWithoutLogin)
 	k.classPath += ":" + classes
 	return k, err

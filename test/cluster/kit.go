@@ -17,6 +17,7 @@ type kit struct {
 	classList string   // when not "", daemons write the classes they load into files in this folder
 	flags     []string // further flags of the JVM
 	nodeFirst string   // goes before the jars in the class path of NodeManagers; "" for nothing
+	pathFirst string   // goes before PATH, with its colon
 }
 
 // prepareKit fetches and makes what is missing in the cache.
@@ -116,7 +117,7 @@ func (k kit) argv(dir string, d Daemon) []string {
 // env is the whole environment of a daemon or Java tool with the configuration folder conf/<conf>.
 func (k kit) env(dir, conf string) []string {
 	return []string{
-		"PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC", "HOME=" + dir,
+		"PATH=" + k.pathFirst + os.Getenv("PATH"), "LANG=C.UTF-8", "TZ=UTC", "HOME=" + dir,
 		"JAVA_HOME=" + k.jvm.home, "HADOOP_CONF_DIR=" + filepath.Join(dir, "conf", conf),
 	}
 }
