@@ -23,14 +23,11 @@ import (
 // ticket, and the driver only sends it. authenticator names that way, and the parameter with the token.
 const authenticator = "weft"
 
-func init() {
-	provider := func(c msdsn.Config) (integratedauth.IntegratedAuthenticator, error) {
+// errAuthenticator is the result of the registration, which must precede all connections.
+var errAuthenticator = integratedauth.SetIntegratedAuthenticationProvider(authenticator,
+	integratedauth.ProviderFunc(func(c msdsn.Config) (integratedauth.IntegratedAuthenticator, error) {
 		return readyToken(c.Parameters[authenticator]), nil
-	}
-	if err := integratedauth.SetIntegratedAuthenticationProvider(authenticator, integratedauth.ProviderFunc(provider)); err != nil {
-		panic(err) // only for an empty name
-	}
-}
+	}))
 
 // readyToken is a login of one step.
 type readyToken []byte
@@ -46,7 +43,7 @@ func (c connector) useKerberos(ctx context.Context, config *msdsn.Config) error 
 	switch {
 	case !errors.As(err, &failed):
 		config.Parameters = map[string]string{"authenticator": authenticator, authenticator: string(token)}
-		return err
+		return cmp.Or(err, errAuthenticator)
 	case failed.Temporary: // a *krb.Error would count as a fault of the Hadoop cluster
 		return &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonUnreachable, Err: errors.New(failed.Text), Hint: failed.Hint}
 	}

@@ -1,10 +1,8 @@
 package krb
 
 import (
-	"os"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -91,26 +89,3 @@ func TestExportedConfigurationIsTheSame(t *testing.T) {
 		t.Errorf("got %q, want %q", again.settings, c.settings)
 	}
 }
-
-// Java reads only the default file, so users of Hadoop fill that, whatever krb5.conf says.
-func TestDefaultFileFollowsAnEmptyDefaultCache(t *testing.T) {
-	const conf = "[libdefaults]\ndefault_ccache_name = DIR:HERE/%{uid}\n"
-	dir, env := machine(t, conf)
-	defer func(old string) { fileCache = old }(fileCache)
-	fileCache = dir + "/krb5cc_"
-	uid := strconv.Itoa(os.Getuid())
-	if _, err := New(Options{Env: env}); err == nil || !strings.Contains(err.Error(), "no ticket cache DIR:"+dir+"/"+uid) {
-		t.Errorf("without the file: %v", err)
-	}
-	write(t, fileCache+uid, string(CacheOfAlice(t)))
-	if l, err := New(Options{Env: env}); err != nil || l.String() != "alice@TEST.LOCAL by ticket cache "+fileCache+uid {
-		t.Errorf("with the file: %v, %v", l, err)
-	}
-	_, env = machine(t, conf, "KRB5CCNAME", "HERE/none")
-	if _, err := New(Options{Env: env}); err == nil {
-		t.Error("the file took the place of KRB5CCNAME")
-	}
-}
-
-// CacheOfAlice returns a ticket cache that kinit has filled. The tests with a KDC set it, because they alone may import one.
-var CacheOfAlice func(t *testing.T) []byte

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -15,16 +16,6 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 )
-
-func init() {
-	krb.CacheOfAlice = func(t *testing.T) []byte {
-		cache, err := kdc(t).Ticket(t.Context(), "alice", keytab(t, "default-file", "alice"), 0)
-		must(t, err)
-		content, err := os.ReadFile(cache)
-		must(t, err)
-		return content
-	}
-}
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -231,4 +222,21 @@ func TestTicketOfACacheIsRenewed(t *testing.T) {
 	}))
 	_, err = l.Ticket(t.Context(), "nn/renewed")
 	must(t, err)
+}
+
+// Java reads only the default file, so users of Hadoop fill that, whatever krb5.conf says.
+func TestDefaultFileFollowsAnEmptyDefaultCache(t *testing.T) {
+	dir, uid := t.TempDir(), strconv.Itoa(os.Getuid())
+	conf := file(t, "[libdefaults]\ndefault_ccache_name = DIR:"+dir+"/%{uid}\n")
+	defer func(old string) { *krb.FileCache = old }(*krb.FileCache)
+	*krb.FileCache = dir + "/krb5cc_"
+	_, err := krb.New(krb.Options{Env: variables(conf, "")})
+	wantError(t, err, "kinit", "no ticket cache DIR:"+dir+"/"+uid)
+	cache, err := kdc(t).Ticket(t.Context(), "lena", keytab(t, "lena", "lena"), 0)
+	must(t, errors.Join(err, os.Rename(cache, *krb.FileCache+uid)))
+	if l, err := krb.New(krb.Options{Env: variables(conf, "")}); err != nil || l.String() != "lena@TEST.LOCAL by ticket cache "+*krb.FileCache+uid {
+		t.Errorf("with the file: %v, %v", l, err)
+	}
+	_, err = krb.New(krb.Options{Env: variables(conf, dir+"/named")})
+	wantError(t, err, "kinit", "no ticket cache "+dir+"/named")
 }
