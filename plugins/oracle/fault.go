@@ -49,7 +49,7 @@ var meanings = []struct {
 	hint   string
 }{
 	{sessionEnded, plugins.Transient, plugins.ReasonUnreachable, ""},
-	{protocolErrors, plugins.Transient, plugins.ReasonUnreachable, "the server did not understand the driver; if that repeats while writing, set batchSize to 1"},
+	{protocolErrors, plugins.Transient, plugins.ReasonUnreachable, "the server did not understand the driver; its trace file has the details"},
 	{[]int{1033, 1034, 1109, 12521, 12526, 12527, 12528, 12537, 12564, 27101}, plugins.Transient, plugins.ReasonUnreachable, "the database is not open"},
 	{[]int{12505, 12514}, plugins.Transient, plugins.ReasonUnreachable,
 		"the listener does not know this name, or the database is down; a service is written host:port/service, a SID host:port:SID"},
