@@ -5,6 +5,9 @@ go 1.26.0
 // The certificate that SQL Server makes for itself may have a negative serial number.
 godebug x509negativeserial=1
 
+// Older SQL Servers sign the TLS handshake only with SHA-1, and they encrypt every login.
+godebug tlssha1=1
+
 require (
 	github.com/andybalholm/brotli v1.3.0
 	github.com/apache/thrift v0.25.0

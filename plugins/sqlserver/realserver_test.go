@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster/sqlfront"
+	"github.com/weft-hadoop/weft/test/cluster/tds"
 )
 
 // The texts of DataX are those of Java's character sets; see TestJudgeDecodesAlike.
@@ -29,6 +30,17 @@ func TestCharactersThatTheDriverLacks(t *testing.T) {
 			s.equal(s.read(s.reader(`"customSql": "SELECT * FROM ~.t"`)), want)
 		}
 	}
+}
+
+func TestServerThatSignsWithSHA1(t *testing.T) {
+	s := newSchema(t, "CREATE TABLE ~.t (id int)")
+	s.behave(tds.Behaviour{SHA1: true})
+	for _, keys := range []string{``, withProperties("encrypt=false"), withProperties("encrypt=true;trustServerCertificate=true")} {
+		s.expect(s.reader(keys), "")
+	}
+	t.Setenv("GODEBUG", "tlssha1=0")
+	s.expect(s.reader(``), "unreachable: .*TLS handshake.*encrypt=disable")
+	s.expect(s.reader(withProperties("encrypt=disable")), "")
 }
 
 func TestVariants(t *testing.T) {
