@@ -1,7 +1,6 @@
 package krb
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -26,12 +25,9 @@ func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05
 func isUnreachable(err error) bool { return errors.As(err, new(*unreachable)) }
 
 // failure converts the error of an exchange to an *Error. service is empty for the login itself.
-func (l *Login) failure(ctx context.Context, service string, err error) error {
+func (l *Login) failure(service string, err error) error {
 	if err == nil || errors.As(err, new(*Error)) {
 		return err
-	}
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
 	}
 	e := &Error{}
 	var cause string

@@ -72,8 +72,8 @@ var errTooBig = errors.New("the answer is too large for UDP, and TCP does not re
 
 // ask returns the first answer of a KDC of the realm. Errors are of type *refusal or *unreachable.
 func (k *kdcs) ask(ctx context.Context, realm string, request []byte) ([]byte, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel() // ends the other requests
 	type result struct {
 		from   endpoint
 		answer []byte
@@ -89,9 +89,6 @@ func (k *kdcs) ask(ctx context.Context, realm string, request []byte) ([]byte, e
 			pending--
 		case <-limit:
 			return false
-		case <-ctx.Done():
-			last = result{err: context.Cause(ctx)}
-			return true
 		}
 		if last.err == nil || errors.As(last.err, new(*refusal)) {
 			k.answered[realm] = last.from

@@ -101,14 +101,30 @@ func (l *Login) String() string {
 }
 
 // Ticket returns a ticket for a service such as nn/nn1.example.com, from the realm of its host. It returns an *Error or the
-// error of ctx.
+// error of ctx. The exchange with the KDCs goes on when ctx ends, so that a later call succeeds even if they are slow.
 func (l *Login) Ticket(ctx context.Context, service string) (*Ticket, error) {
 	select {
 	case l.turn <- struct{}{}:
-		defer func() { <-l.turn }()
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)
 	}
+	var t *Ticket
+	done := make(chan error, 1)
+	go func() { // each request has a time limit
+		defer func() { <-l.turn }()
+		var err error
+		t, err = l.ticket(context.WithoutCancel(ctx), service)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return t, err
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+}
+
+func (l *Login) ticket(ctx context.Context, service string) (*Ticket, error) {
 	l.renew(ctx)
 	t := l.tickets[service]
 	if !t.valid() {
@@ -125,15 +141,15 @@ func (l *Login) Ticket(ctx context.Context, service string) (*Ticket, error) {
 // newTicket tries the current TGT and then a new login, because a KDC may refuse a TGT that seems valid.
 func (l *Login) newTicket(ctx context.Context, service string) (*Ticket, error) {
 	if l.tgts[l.realm].valid() {
-		if t, err := l.serviceTicket(ctx, service); err == nil || isUnreachable(err) || ctx.Err() != nil {
-			return t, l.failure(ctx, service, err)
+		if t, err := l.serviceTicket(ctx, service); err == nil || isUnreachable(err) {
+			return t, l.failure(service, err)
 		}
 	}
 	if err := l.logIn(ctx); err != nil {
-		return nil, l.failure(ctx, "", err)
+		return nil, l.failure("", err)
 	}
 	t, err := l.serviceTicket(ctx, service)
-	return t, l.failure(ctx, service, err)
+	return t, l.failure(service, err)
 }
 
 // logIn reads the credentials again, and replaces the TGTs. It keeps the old ones if that fails.

@@ -115,7 +115,7 @@ func TestKDCWithoutTCP(t *testing.T) {
 	worksLikeMIT(t, k.Conf, "alice", keysOf(t, k, "alice", "nn/udp"), "nn/udp")
 }
 
-// A firewall lets a connection hang. The next KDC is asked long before the time-out.
+// A firewall lets a connection hang. The next KDC is asked long before the time-out, also if each caller waits only briefly.
 func TestKDCThatIsSilent(t *testing.T) {
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
@@ -123,10 +123,12 @@ func TestKDCThatIsSilent(t *testing.T) {
 	conf := file(t, fmt.Sprintf("[realms]\nTEST.LOCAL = {\nkdc = %s\n}\n", silent.Addr())) + ":" + kdc(t).Conf
 	l, err := krb.New(krb.Options{Env: variables(conf, ""), Principal: "judy", Keytab: keytab(t, "judy", "judy", "nn/silent")})
 	must(t, err)
-	ctx, cancel := context.WithTimeout(t.Context(), 14*time.Second)
-	defer cancel()
-	_, err = l.Ticket(ctx, "nn/silent")
-	must(t, err)
+	must(t, cluster.Await(t.Context(), 14*time.Second, "a ticket", func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
+		defer cancel()
+		_, err := l.Ticket(ctx, "nn/silent")
+		return err
+	}))
 }
 
 func TestEveryEncryptionType(t *testing.T) {
