@@ -143,6 +143,9 @@ func (m *Master) newWriter() (plugins.Writer, error) {
 	if err != nil {
 		return nil, err
 	}
+	if noter, ok := writer.(plugins.Noter); ok {
+		noter.UseNotebook(m.folder.Notebook())
+	}
 	level, _ := plan.GuaranteeOf(writer)
 	m.guarantee = string(level)
 	return writer, nil

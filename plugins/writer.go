@@ -79,6 +79,8 @@ type Op struct {
 	// Output names the folder or table that the operation makes visible, for the run's summary.
 	// It is empty for other operations.
 	Output string `json:"output,omitempty"`
+	// IsLong marks a statement whose time grows with the data. It gets a day, and a signal does not wait for it.
+	IsLong bool `json:"long,omitempty"`
 	// Data is the plugin's own description.
 	Data json.RawMessage `json:"data,omitempty"`
 }

@@ -35,6 +35,7 @@ import (
 const (
 	planDeadline  = 30 * time.Minute
 	applyDeadline = time.Hour
+	longDeadline  = 24 * time.Hour
 )
 
 // Journal is the part of a checkpoint.Journal that a commit needs.
@@ -62,6 +63,8 @@ type Options struct {
 	Unreadable string
 	// Window returns an error unless this master is certain to be the current one.
 	Window func() error
+	// Begins, if not nil, is called before each operation.
+	Begins func(plugins.Op)
 	// Log receives each operation.
 	Log *slog.Logger
 }
@@ -226,7 +229,14 @@ func apply(ctx context.Context, o Options, op plugins.Op) error {
 	if o.Committer == nil {
 		return errors.New("the target has no commit step")
 	}
-	err := retry.Insist(ctx, o.Log, applyDeadline, op.Label, func(ctx context.Context) error { return o.Committer.Apply(ctx, op) })
+	if o.Begins != nil {
+		o.Begins(op)
+	}
+	limit := applyDeadline
+	if op.IsLong {
+		limit = longDeadline
+	}
+	err := retry.Insist(ctx, o.Log, limit, op.Label, func(ctx context.Context) error { return o.Committer.Apply(ctx, op) })
 	if err == nil {
 		o.Log.Info("committed", "op", op.Label)
 	}

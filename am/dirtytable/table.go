@@ -74,6 +74,9 @@ func checkTable(t *metastore.Table) error {
 		}
 		return nil
 	}
+	if t.Transactional() {
+		return fmt.Errorf("table %s is transactional (ACID), and dirty rows need an external table", t)
+	}
 	if t.Storage.Parameters["field.delim"] != string(rune(delimiter)) || t.Storage.Parameters["escape.delim"] != string(rune(escape)) ||
 		!strings.HasSuffix(t.Storage.Serializer, ".LazySimpleSerDe") {
 		return fmt.Errorf("table %s is not text with fields separated by \\001 and escaped by a backslash", t)

@@ -14,6 +14,7 @@
 //	   fenced-000001/            a predecessor's journal, renamed away
 //	   am.json                   where the current ApplicationMaster listens
 //	   dirty/                    files of dirty rows
+//	   notes/                    steps that the writer has done; see plugins.Notebook
 //	   commit.json               the write-ahead commit plan
 //	   result.json               how the run ended last
 //	   scratch.json              a start from scratch is under way

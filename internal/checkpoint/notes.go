@@ -1,0 +1,35 @@
+package checkpoint
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"path"
+
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+const notesName = "notes"
+
+// Notebook returns the notes of the run's writer. Each is an empty file.
+func (f Folder) Notebook() plugins.Notebook { return notes{f} }
+
+type notes struct{ folder Folder }
+
+func (n notes) Path(name string) string { return path.Join(n.folder.Dir, notesName, name) }
+
+func (n notes) Add(ctx context.Context, name string) error {
+	if err := n.folder.FS.Mkdir(ctx, n.Path(""), dirPerm); err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return fsys.WriteFileExclusive(ctx, n.folder.FS, n.Path(name), nil, filePerm)
+}
+
+func (n notes) Has(ctx context.Context, name string) (bool, error) {
+	return n.folder.exists(ctx, path.Join(notesName, name))
+}
+
+func (n notes) Remove(ctx context.Context, name string) error {
+	return ignoreAbsent(n.folder.FS.Remove(ctx, n.Path(name)))
+}
