@@ -71,10 +71,14 @@ func (t *Table) encode() thrift.Struct {
 // Database is a database in the metastore.
 type Database struct {
 	Name string
-	// Location is the folder of its managed tables.
+	// Location is its folder. Before Hive 4 external tables may belong elsewhere; see ExternalFolder.
 	Location string
+	// IsOfHive3 says that the server is Hive 3 or later. Only these send the catalog of a database.
+	IsOfHive3 bool
 	// IsOfHive4 says that the server is Hive 4 or later. Only these send the type of a database.
 	IsOfHive4 bool
+	// HasManagedFolder says that managed tables have another folder, and Location is that of the external ones.
+	HasManagedFolder bool
 }
 
 // Database returns a database. The error wraps ErrNotFound if there is none.
@@ -84,7 +88,8 @@ func (c *Client) Database(ctx context.Context, name string) (Database, error) {
 	if err != nil {
 		return Database{}, err
 	}
-	return Database{Name: r.Struct(0).String(1), Location: r.Struct(0).String(3), IsOfHive4: r.Struct(0).Has(11)}, nil
+	s := r.Struct(0)
+	return Database{Name: s.String(1), Location: s.String(3), IsOfHive3: s.Has(8), IsOfHive4: s.Has(11), HasManagedFolder: s.Has(10)}, nil
 }
 
 // Table returns a table. The error wraps ErrNotFound if there is none.

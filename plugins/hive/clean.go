@@ -18,6 +18,9 @@ func (w *writer) Leftovers(ctx context.Context, ops []plugins.Op) ([]plugins.Lef
 	if err != nil {
 		return nil, err
 	}
+	if w.planned.IsStaged { // a process that was fenced may have made the folder again
+		return w.folder.Remains(ctx)
+	}
 	found, err := w.folder.Leftovers(ctx, ops)
 	for _, s := range superseded {
 		if s.Files > 0 {
@@ -32,6 +35,9 @@ func (w *writer) Clean(ctx context.Context, ops []plugins.Op) error {
 	superseded, err := w.superseded(ctx)
 	if err != nil {
 		return err
+	}
+	if w.planned.IsStaged {
+		return w.unstage(ctx)
 	}
 	for _, s := range superseded {
 		if err := w.folder.RemoveSuperseded(ctx, s); err != nil {

@@ -27,22 +27,28 @@ func (w *writer) Prepare(ctx context.Context) error {
 		return err
 	}
 	defer w.disconnect() // the commit may be hours away
-	if _, err := w.foretell(ctx); err != nil {
+	if _, err := w.foretell(ctx); err != nil && !w.deletesFirst() {
 		return err
 	}
-	if d := w.planned; d.IsNew {
-		err := w.ask(func(client *metastore.Client) error {
-			want := w.newTable(d)
-			want.Owner = client.User()
-			t, err := client.EnsureTable(ctx, want)
-			if err != nil {
-				return err
-			}
-			return w.unaltered(t)
-		})
-		if err != nil {
-			return err
-		}
+	if err := w.create(ctx); err != nil {
+		return err
+	}
+	// The folder comes first, so that preSql removes no rows that the run may not replace.
+	if err := w.prepareFolder(ctx); err != nil || len(w.config.PreSQL) == 0 {
+		return err
+	}
+	if err := w.runStatements(ctx, "preSql", w.config.PreSQL.For(w.quotedName())); err != nil {
+		return err
+	}
+	if _, err := w.foretell(ctx); err != nil || w.planned.IsStaged {
+		return err
+	}
+	return w.folder.Prepare(ctx) // a TRUNCATE has removed the folder
+}
+
+func (w *writer) prepareFolder(ctx context.Context) error {
+	if w.planned.IsStaged {
+		return w.prepareStaging(ctx)
 	}
 	return w.folder.Prepare(ctx)
 }
@@ -71,6 +77,11 @@ func (w *writer) foretell(ctx context.Context) (filetarget.Change, error) {
 		return filetarget.Change{}, nil
 	}
 	name := w.planned.staticName()
+	if w.planned.IsStaged && w.planned.IsNew {
+		return filetarget.Change{}, nil
+	} else if w.planned.IsStaged {
+		return filetarget.Change{}, w.refuseConflict(ctx, map[string]bool{name: true})
+	}
 	var stored map[string]*metastore.Partition
 	if !w.planned.IsNew {
 		var err error
@@ -176,6 +187,19 @@ func (w *writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 			}
 		}
 	}
+	plan := w.planFiles
+	if w.planned.IsStaged {
+		plan = w.planStaged
+	}
+	ops, err := plan(ctx, units, loaded)
+	if err != nil {
+		return nil, err
+	}
+	return w.withPostSQL(ops)
+}
+
+// planFiles returns the operations that put the files into the loaded partitions.
+func (w *writer) planFiles(ctx context.Context, units []plugins.Manifest, loaded map[string]bool) ([]plugins.Op, error) {
 	if err := w.folder.Own(ctx); err != nil {
 		return nil, err
 	}
@@ -222,6 +246,17 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	if err := w.load(ctx); err != nil {
 		return err
 	}
+	switch op.Do {
+	case doInsert:
+		return w.insert(ctx, op)
+	case doUnstage:
+		return w.unstage(ctx)
+	case doPostSQL:
+		return w.runPostSQL(ctx, op)
+	}
+	if isPlaced, err := w.isPlaced(ctx); isPlaced || err != nil {
+		return err
+	}
 	if op.Do != doUncount && op.Do != doRegister && op.Do != doSwitch {
 		return w.folder.Apply(ctx, op)
 	}
@@ -253,6 +288,9 @@ func (w *writer) Abort(ctx context.Context) error {
 	if err := w.load(ctx); err != nil {
 		return w.unlessUnplanned(err)
 	}
+	if w.planned.IsStaged {
+		return w.unstage(ctx)
+	}
 	return w.folder.Abort(ctx)
 }
 
@@ -277,13 +315,26 @@ func (w *writer) Foresee(ctx context.Context, ops []plugins.Op) error {
 	if err := w.load(ctx); err != nil {
 		return err
 	}
+	if isPlaced, err := w.isPlaced(ctx); isPlaced || err != nil {
+		return err
+	}
 	return w.folder.Foresee(ctx, ops)
 }
 
 // Doubled implements plugins.Repeater.
 func (w *writer) Doubled(ctx context.Context, ops []plugins.Op) (string, error) {
-	if err := w.load(ctx); err != nil {
+	if err := w.load(ctx); err != nil || w.deletesFirst() {
 		return "", err
 	}
-	return w.folder.Doubled(ctx, ops)
+	if !w.planned.IsStaged {
+		return w.folder.Doubled(ctx, ops)
+	}
+	if w.config.mode != filetarget.Append {
+		return "", nil
+	}
+	rows, err := w.countLoaded(ctx, 1)
+	if rows == 0 || err != nil {
+		return "", err
+	}
+	return "the rows that it has inserted into " + w.fullName() + ", which Hive cannot tell from others", nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/filetarget"
 	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/internal/typedfile"
 	"github.com/weft-hadoop/weft/plugins"
@@ -168,9 +169,13 @@ type WriterConfig struct {
 	Replacement   string        `json:"replacement" doc:"what replace puts in"`
 	typedfile.Settings
 
+	PreSQL      sqlwrite.Statements `json:"preSql" doc:"HiveQL that runs once, before the first row; @table is the table"`
+	PostSQL     sqlwrite.Statements `json:"postSql" doc:"HiveQL that runs once, after the commit"`
+	StagingPath string              `json:"stagingPath" doc:"of a transactional table: the folder in which its rows wait; that of the database's external tables if empty"`
+
 	Create         string            `json:"create" doc:"external, managed or never: how a table that does not exist is created"`
 	FileType       string            `json:"fileType" doc:"of a new table: orc, parquet or text"`
-	Location       string            `json:"location" doc:"of a new table: its folder; one in the folder of the database if empty"`
+	Location       string            `json:"location" doc:"of a new table: its folder; where Hive would put it if empty"`
 	FieldDelimiter string            `json:"fieldDelimiter" weft:"filled" doc:"of a new text table: one character"`
 	Comment        string            `json:"comment" doc:"of a new table"`
 	Properties     map[string]string `json:"properties" doc:"of a new table: its TBLPROPERTIES"`
@@ -245,12 +250,19 @@ func (c *WriterConfig) validatePartition(f *findings) {
 	}
 }
 
+func (c *WriterConfig) createsTransactional() bool {
+	return properties(c.Properties).isTrue("transactional")
+}
+
 func (c *WriterConfig) validateCreate(f *findings) {
 	if c.Create = strings.ToLower(c.Create); !slices.Contains([]string{"", createExternal, createManaged, createNever}, c.Create) {
 		f.fail("create", "", "create %q is unknown: external, managed or never", c.Create)
 	}
 	if c.FileType = strings.ToLower(c.FileType); !slices.Contains([]string{"", orc, parquet, text}, c.FileType) {
 		f.fail("fileType", "create a table of another format in Hive", "file type %q is unknown: orc, parquet or text", c.FileType)
+	}
+	if c.createsTransactional() && c.Create != createManaged && c.Create != createNever {
+		f.fail("properties", `add "create": "managed"`, "an external table cannot be transactional")
 	}
 	if d := textfile.ParseDelimiter(c.FieldDelimiter); len(d) > 1 && c.FileType == text && c.TablesColumn == nil {
 		f.fail("fieldDelimiter", "", "the delimiter %q has %d bytes; Hive uses only one", d, len(d))

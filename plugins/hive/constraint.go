@@ -119,7 +119,11 @@ func (w *writer) constraintFindings() (found []plugins.Finding) {
 		}
 	}
 	for _, condition := range d.constraints.Checks {
-		warn("%s has CHECK (%.200s), which weft does not test", w.fullName(), condition)
+		if d.IsStaged {
+			warn("%s has CHECK (%.200s); one row that violates it fails the commit of all rows", w.fullName(), condition)
+		} else {
+			warn("%s has CHECK (%.200s), which weft does not test", w.fullName(), condition)
+		}
 	}
 	return found
 }

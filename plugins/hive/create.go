@@ -10,31 +10,76 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// newLocation returns the folder of a table that does not exist yet, and the release of the server.
-func (w *writer) newLocation(ctx context.Context, client *metastore.Client) (_ string, isHive4 bool, _ error) {
+// placeNew chooses the kind and the folder of a table that does not exist yet.
+func (w *writer) placeNew(ctx context.Context, client *metastore.Client, d *definition) error {
 	database, err := client.Database(ctx, w.database)
 	if errors.Is(err, metastore.ErrNotFound) {
-		return "", false, w.fatal(plugins.ReasonNotFound, "create it in Hive: CREATE DATABASE "+quoteName(w.database), "the database %s does not exist", w.database)
+		return w.fatal(plugins.ReasonNotFound, "create it in Hive: CREATE DATABASE "+quoteName(w.database), "the database %s does not exist", w.database)
 	}
 	if err != nil {
-		return "", false, err
+		return err
 	}
+	isManaged, parent := w.config.Create == createManaged, database.Location
+	if d.isHive4 = database.IsOfHive4; isManaged && !w.config.createsTransactional() {
+		if d.IsPurged, err = client.HasStrictTables(ctx); err != nil {
+			return err
+		}
+	}
+	if !isManaged || d.IsPurged {
+		if parent, err = client.ExternalFolder(ctx, database); err != nil {
+			return err
+		}
+	}
+	d.Location, err = w.resolve(cmp.Or(w.config.Location, parent+"/"+w.name))
+	return err
+}
+
+// resolve returns a location with its file system.
+func (w *writer) resolve(location string) (string, error) {
 	source := w.source("")
 	opener, err := source.Opener()
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
-	at, err := opener.Resolve(cmp.Or(w.config.Location, database.Location+"/"+w.name))
+	at, err := opener.Resolve(location)
 	if err != nil {
-		return "", false, filesource.Fatal(plugins.ReasonConfig, "location of "+w.fullName(), "", err)
+		return "", filesource.Fatal(plugins.ReasonConfig, "location of "+w.fullName(), "", err)
 	}
-	return at.String(), database.IsOfHive4, nil
+	return at.String(), nil
+}
+
+// create creates the table if the plan says so. Only Hive can set up a transactional one.
+func (w *writer) create(ctx context.Context) error {
+	d := w.planned
+	switch {
+	case !d.IsNew:
+		return nil
+	case d.IsStaged:
+		return w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error {
+			return execAll(ctx, s, strings.Replace(w.createStatement(), "TABLE", "TABLE IF NOT EXISTS", 1))
+		})
+	}
+	return w.ask(func(client *metastore.Client) error {
+		want := w.newTable(d)
+		want.Owner = client.User()
+		t, err := client.EnsureTable(ctx, want)
+		if err != nil {
+			return err
+		}
+		return w.unaltered(t)
+	})
+}
+
+// createStatement is the DDL of the table that the job creates.
+func (w *writer) createStatement() string {
+	return createStatement(w.newTable(w.planned), cmp.Or(w.config.FileType, orc))
 }
 
 // newColumns returns the columns and partition keys of a new table for the reader's columns.
@@ -89,7 +134,12 @@ func respell(t *hivetype.Type) {
 func (w *writer) newTable(d *definition) *metastore.Table {
 	c, location, columns := w.config, d.Location, d.Columns
 	t := &metastore.Table{Database: w.database, Name: w.name, Kind: metastore.External, PartitionKeys: d.Keys, Parameters: map[string]string{}}
-	if c.Create == createManaged { // some sites make managed tables transactional unless they say otherwise
+	if d.IsStaged {
+		location = c.Location
+	}
+	if d.IsPurged {
+		t.Parameters["external.table.purge"] = "true"
+	} else if c.Create == createManaged { // some sites make managed tables transactional unless they say otherwise
 		t.Kind, t.Parameters["transactional"] = metastore.Managed, "false"
 	}
 	if c.Comment != "" {
@@ -97,9 +147,8 @@ func (w *writer) newTable(d *definition) *metastore.Table {
 	}
 	maps.Copy(t.Parameters, c.Properties)
 	maps.Copy(t.Parameters, d.Properties)
-	const classes = "org.apache.hadoop.hive.ql.io."
 	s := &t.Storage
-	*s = metastore.Storage{Location: location, Columns: columns, Parameters: map[string]string{"serialization.format": "1"}}
+	*s = orcStorage(location, columns)
 	switch c.FileType {
 	case text:
 		*s = metastore.Text(location, cmp.Or(textfile.ParseDelimiter(c.FieldDelimiter), "\x01"), columns, nil)
@@ -115,8 +164,14 @@ func (w *writer) newTable(d *definition) *metastore.Table {
 	case parquet:
 		s.InputFormat, s.OutputFormat = classes+"parquet.MapredParquetInputFormat", classes+"parquet.MapredParquetOutputFormat"
 		s.Serializer = classes + "parquet.serde.ParquetHiveSerDe"
-	default:
-		s.InputFormat, s.OutputFormat, s.Serializer = classes+"orc.OrcInputFormat", classes+"orc.OrcOutputFormat", classes+"orc.OrcSerde"
 	}
 	return t
+}
+
+// classes is the package of Hive's formats.
+const classes = "org.apache.hadoop.hive.ql.io."
+
+func orcStorage(location string, columns []metastore.Column) metastore.Storage {
+	return metastore.Storage{Location: location, Columns: columns, Parameters: map[string]string{"serialization.format": "1"},
+		InputFormat: classes + "orc.OrcInputFormat", OutputFormat: classes + "orc.OrcOutputFormat", Serializer: classes + "orc.OrcSerde"}
 }

@@ -44,6 +44,11 @@ type definition struct {
 	TimeFormats string `json:"timeFormats,omitempty"`
 	// IsHive1 says that Hive ignores serialization.escape.crlf, so that no value in a text table may have a line end.
 	IsHive1 bool `json:"hive1,omitempty"`
+	// IsStaged says that the table is transactional. Format is then that of the staging table, and Location
+	// is the folder in which the run makes its staging folder.
+	IsStaged bool `json:"staged,omitempty"`
+	// IsPurged says that the server allows no plain managed table. The new one is external, and DROP TABLE deletes its files.
+	IsPurged bool `json:"purged,omitempty"`
 	// Properties are those that a new table gets beside the job's.
 	Properties map[string]string `json:"properties,omitempty"`
 
@@ -73,7 +78,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 		d.IsHive1 = release < 2
 		t, err = client.Table(ctx, w.database, w.name)
 		if d.IsNew = errors.Is(err, metastore.ErrNotFound) && w.config.Create != createNever; d.IsNew {
-			d.Location, d.isHive4, err = w.newLocation(ctx, client)
+			err = cmp.Or(w.refuseCreating(), w.placeNew(ctx, client, d))
 		} else if err == nil {
 			d.isHive4 = t.IsOfHive4()
 		}
@@ -82,6 +87,13 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 	if err == nil && d.IsNew {
 		d.Columns, d.Keys, err = w.newColumns(source)
 		t = w.newTable(d)
+	}
+	if err == nil && t.Transactional() && t.Kind == metastore.Managed {
+		d.IsStaged = true
+		t, err = w.defineStaging(ctx, t)
+	}
+	if err == nil {
+		err = w.checkServer(ctx, d)
 	}
 	if err != nil {
 		return nil, err
@@ -222,8 +234,16 @@ func (w *warehouse) noColumn(name string, all []metastore.Column, hint string) e
 
 // unaltered returns an error if the files of the run do not fit the table any more. Columns that were
 // added at the end do no harm.
-func (w *writer) unaltered(t *metastore.Table) error {
+func (w *writer) unaltered(t *metastore.Table) (err error) {
 	d := w.planned
+	if d.IsStaged {
+		if !t.Transactional() {
+			return w.altered("it is not transactional any more")
+		}
+		if t, err = w.stagingTable(t, d.Location); err != nil {
+			return err
+		}
+	}
 	f, err := w.writableFormat(t)
 	var change string
 	switch {

@@ -13,6 +13,8 @@
 //	register  add the new partitions and set the statistics
 //	clean     remove the hidden folder, except for the replaced files
 //
+// The files of a transactional table go into a staging folder, from which HiveServer2 inserts the rows (insert.go).
+//
 // With "commit": "switch", gather fills a new folder for each partition. One change of the locations
 // in the metastore then takes the place of uncount, publish and register.
 package hive

@@ -69,7 +69,10 @@ func createStatement(t *metastore.Table, fileType string) string {
 		fileType = "textfile"
 		lines = append(lines, "ROW FORMAT SERDE "+quoteText(t.Storage.Serializer), "WITH SERDEPROPERTIES "+propertyList(t.Storage.Parameters))
 	}
-	lines = append(lines, "STORED AS "+strings.ToUpper(fileType), "LOCATION "+quoteText(t.Storage.Location))
+	lines = append(lines, "STORED AS "+strings.ToUpper(fileType))
+	if t.Storage.Location != "" {
+		lines = append(lines, "LOCATION "+quoteText(t.Storage.Location))
+	}
 	if len(t.Parameters) > 0 {
 		lines = append(lines, "TBLPROPERTIES "+propertyList(t.Parameters))
 	}

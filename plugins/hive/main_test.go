@@ -70,6 +70,12 @@ func newWorld(t *testing.T, version cluster.HiveVersion) *world {
 	t.Helper()
 	h, err := hives[version]()
 	must(t, err)
+	return worldIn(t, h)
+}
+
+func worldIn(t *testing.T, h *cluster.Hive) *world {
+	t.Helper()
+	var err error
 	w := &world{Rig: rig.New(t, nil, shared.MariaDB(t), &program), t: t, hive: h, database: fmt.Sprint("d", time.Now().UnixNano()), state: t.TempDir()}
 	w.client, err = metastore.New(metastore.Options{URIs: []string{h.MetastoreURI()}, CallTimeout: rig.Patience})
 	must(t, err)

@@ -40,6 +40,9 @@ func (w *writer) beyondHive3(d *definition) map[string]string {
 }
 
 func (w *writer) codec(d *definition) string {
+	if d.IsStaged {
+		return ""
+	}
 	return strings.ToLower(strings.TrimSpace(cmp.Or(w.config.Compress, d.Compress)))
 }
 

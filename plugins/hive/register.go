@@ -29,6 +29,8 @@ type entry struct {
 	Statistics metastore.Statistics `json:"statistics"`
 	// Version is the folder that a switch puts in the place of Location.
 	Version string `json:"version,omitempty"`
+	// Existed says that the metastore had the partition before the commit.
+	Existed bool `json:"existed,omitempty"`
 }
 
 // describe gives a partition its location and statistics. New files have the table's columns and format.
@@ -57,7 +59,7 @@ func (w *writer) entriesOf(changes []filetarget.Change, stored map[string]*metas
 			Statistics: metastore.Statistics{Rows: -1, Files: c.Kept.Files + c.Added.Files, Bytes: c.Kept.Bytes + c.Added.Bytes}}
 		old := metastore.Statistics{Rows: -1}
 		if p := stored[c.Name]; p != nil {
-			e.Name, old = metastore.Directory(w.planned.Keys, p.Values), metastore.StatisticsOf(p.Parameters)
+			e.Name, e.Existed, old = metastore.Directory(w.planned.Keys, p.Values), true, metastore.StatisticsOf(p.Parameters)
 		}
 		if c.Kept.Bytes == 0 {
 			e.Statistics.Rows = c.Rows
@@ -129,7 +131,29 @@ func (w *writer) register(ctx context.Context, client *metastore.Client, t *meta
 	if err := w.store(ctx, client, t, partitions); err != nil {
 		return err
 	}
-	return w.storeCorrections(ctx, client, t, partitions)
+	if err := w.storeCorrections(ctx, client, t, partitions); err != nil {
+		return err
+	}
+	w.announce(ctx, client, t, entries)
+	return nil
+}
+
+// announce sends an INSERT event for each partition that existed. Without it Impala keeps its list of the old files.
+// A new partition and a new location have their own events. The rows are visible, so a failure is only a warning.
+func (w *writer) announce(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry) {
+	for _, e := range entries {
+		if !e.Existed {
+			continue
+		}
+		var values []string
+		if e.Name != "" {
+			values = metastore.ValuesOf(e.Name)
+		}
+		if err := client.FireInsert(ctx, t, values, e.IsLoaded && w.config.mode == filetarget.Overwrite); err != nil {
+			w.setup.Log.Warn("Impala may not see the new files", "err", err, "hint", "run in Impala: REFRESH "+w.quotedName())
+			return
+		}
+	}
 }
 
 // addMissing creates the partitions that are not in stored, in one call, and adds them to stored.

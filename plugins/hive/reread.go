@@ -3,6 +3,7 @@ package hive
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
@@ -28,6 +29,9 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 		return nil, split, err
 	}
 	data.Parts, err = own.sealedParts(ctx, unit, nil)
+	if plugins.ReasonOf(err) == plugins.ReasonGone && own.planned.IsStaged {
+		return nil, split, fmt.Errorf("%s is transactional, and Hive has rewritten the rows after it had counted them: %w", own.fullName(), plugins.ErrNotReadable)
+	}
 	if plugins.ReasonOf(err) == plugins.ReasonGone { // a partition may have a custom location
 		err = own.askAbout(ctx, func(client *metastore.Client, t *metastore.Table) error {
 			loaded := map[string]bool{}

@@ -23,6 +23,7 @@ type writer struct {
 	warehouse
 	config *WriterConfig
 	setup  plugins.Setup
+	notes  plugins.Notebook // only in the ApplicationMaster
 
 	// The rest is set by adopt.
 	planned *definition
@@ -71,7 +72,7 @@ func (w *writer) adopt(d *definition) error {
 		return err
 	}
 	w.planned, w.folder, w.rows = d, filetarget.Table{Target: w.files.Target}, w.files
-	w.folder.Versioned = w.config.Commit == commitSwitch
+	w.folder.Versioned = w.config.Commit == commitSwitch && !d.IsStaged
 	if d.isDynamic() || d.Buckets.Count > 0 {
 		partitioner, err := w.newPartitioner()
 		if err != nil {
@@ -94,6 +95,10 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 		c.OnDelimiter = "escape"
 	} else {
 		c.OnDelimiter, c.Replacement = job.OnDelimiter, job.Replacement
+	}
+	if d.IsStaged {
+		c.Path, c.WriteMode = d.Location+"/"+w.stagingName(), string(filetarget.Append)
+		c.Compress, c.ORC, c.Parquet = "", nil, nil // Hive must be able to read them
 	}
 	var filtered []any
 	for name := range strings.SplitSeq(d.BloomFilters, ",") {
@@ -129,7 +134,7 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 			types[column.Name] = typed.SourceType
 		}
 	}
-	for _, column := range d.Columns {
+	for _, column := range d.inFiles() {
 		c.FullColumnName, c.FullColumnType = append(c.FullColumnName, column.Name), append(c.FullColumnType, types[column.Name])
 	}
 	for _, column := range d.filled() {
@@ -187,6 +192,9 @@ func (w *writer) WritesTo() plugins.Target {
 
 // Guarantee implements plugins.Guarantor.
 func (w *writer) Guarantee() (plugins.Guarantee, string) {
+	if w.planned != nil && w.planned.IsStaged {
+		return plugins.ExactlyOnce, "one transaction of Hive inserts the units that were accepted, and records that it did"
+	}
 	return plugins.ExactlyOnce, "files and partitions become visible in one commit of the units that were accepted"
 }
 
@@ -204,18 +212,23 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 	case d.IsNew && d.Written == nil:
 		say(plugins.Note, "table", "%s will be created; weft plan prints the DDL", w.fullName())
 	case d.IsNew:
-		say(plugins.Note, "table", "%s will be created as by:\n%s", w.fullName(), createStatement(w.newTable(d), d.Format.FileType))
+		say(plugins.Note, "table", "%s will be created as by:\n%s", w.fullName(), w.createStatement())
+	case d.IsStaged:
+		say(plugins.OK, "table", "%s has %d columns", w.fullName(), len(d.Columns))
 	case w.config.FileType != "" && w.config.FileType != d.Format.FileType:
 		say(plugins.Warn, "fileType", "%s exists and has %s files, so fileType %s has no effect", w.fullName(), d.Format.FileType, w.config.FileType)
 	default:
 		say(plugins.OK, "table", "%s has %d columns in %s files", w.fullName(), len(d.Columns), d.Format.FileType)
+	}
+	if d.IsStaged {
+		return slices.Concat(found, w.checkStaging(ctx))
 	}
 	if !d.IsNew && w.config.Location != "" && !strings.HasSuffix(d.Location, strings.TrimPrefix(strings.TrimRight(w.config.Location, "/"), "file://")) {
 		say(plugins.Warn, "location", "%s exists at %s, so location has no effect", w.fullName(), d.Location)
 	}
 	switch change, err := w.foretell(ctx); {
 	case err != nil:
-		found = append(found, plugins.FindingOf("writeMode", err))
+		found = append(found, w.modeFinding(err))
 	case d.isDynamic():
 		say(plugins.Note, "partition", "the rows decide the partitions, at most %d; writeMode %s applies to those that get rows", w.config.MaxPartitions, w.config.mode)
 	case w.folder.Versioned && change.Kept.Files == 0:
@@ -230,6 +243,20 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 		say(plugins.Note, "commit", "%s", w.commitNote())
 	}
 	return append(found, w.folder.Check(ctx)...)
+}
+
+// modeFinding reports a refusal of the old rows. It only warns if preSql may remove them, or if they may be those of a
+// commit that is being resumed. Prepare decides.
+func (w *writer) modeFinding(err error) plugins.Finding {
+	f := plugins.FindingOf("writeMode", err)
+	switch {
+	case f.Reason != plugins.ReasonExists:
+	case w.deletesFirst():
+		f.Severity, f.Text = plugins.Warn, f.Text+"; the run fails unless preSql removes them"
+	case w.planned.IsStaged, len(w.config.PostSQL) > 0:
+		f.Severity, f.Text = plugins.Warn, f.Text+"; a new run fails"
+	}
+	return f
 }
 
 // Open implements plugins.Writer.

@@ -16,6 +16,7 @@ type hiveLayout struct {
 	warehouse string
 	hadoop    props // of the Hadoop that holds the tables; nil if it is not secured
 	login     props // how a secured Hive logs in
+	more      props // over the usual settings
 }
 
 // write makes the configuration folder and those that Hive expects.
@@ -95,7 +96,7 @@ func (l hiveLayout) hive() props {
 		"hive.downloaded.resources.dir": l.dir + "/tmp/${hive.session.id}_resources", "hive.querylog.location": l.dir + "/tmp",
 		"hive.scheduled.queries.executor.enabled": "false", "hive.notification.event.poll.interval": "0s",
 		"hive.query.results.cache.enabled": "false", "hive.strict.managed.tables": "false", "hive.create.as.insert.only": "false",
-	}.with(l.login)
+	}.with(l.login, l.more)
 }
 
 // hiveLog4j sends everything to standard error, which is the log file of the process.

@@ -1,0 +1,252 @@
+package hive
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/filetarget"
+	"github.com/weft-hadoop/weft/internal/hiveserver"
+	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Only Hive may write the files of a transactional table. So the run writes the files of a staging table, and
+// its definition describes those. insert.go moves the rows. This file has what comes before and after.
+
+const whyStaged = "it is transactional (ACID), so only Hive can write its files"
+
+// stagingName names the run's staging folder and its checkpoint table.
+func (w *writer) stagingName() string {
+	sum := sha256.Sum256([]byte(w.fullName() + "\n" + w.setup.Run + "\n" + w.setup.Planned.UTC().Format(time.RFC3339Nano)))
+	return fmt.Sprintf("weft_%x", sum[:8])
+}
+
+// defineStaging returns the staging table of t. Its location is where the run makes its folder.
+func (w *writer) defineStaging(ctx context.Context, t *metastore.Table) (*metastore.Table, error) {
+	parent := w.config.StagingPath
+	err := w.ask(func(client *metastore.Client) error {
+		database, err := client.Database(ctx, w.database)
+		switch {
+		case err != nil:
+		case !database.IsOfHive3:
+			err = w.fatal(plugins.ReasonConfig, "", "%s, and weft needs Hive 3 or later for that; %s", whyStaged, loadDetour(t))
+		case parent == "":
+			parent, err = client.ExternalFolder(ctx, database)
+		}
+		return err
+	})
+	if err == nil {
+		parent, err = w.resolve(parent)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return w.stagingTable(t, parent)
+}
+
+const stagingHint = `"stagingPath" names another folder, which you may write and HiveServer2 may read`
+
+// stagingTable returns a plain table in location whose files hold the values that t can hold.
+func (w *writer) stagingTable(t *metastore.Table, location string) (*metastore.Table, error) {
+	staging := *t
+	staging.Kind, staging.Parameters = metastore.External, nil
+	staging.Storage = orcStorage(location, t.Storage.Columns)
+	p := tableProperties(t)
+	for _, key := range []string{"skip.header.line.count", "skip.footer.line.count"} {
+		if cmp.Or(p[key], "0") != "0" {
+			return nil, w.fatal(plugins.ReasonConfig, "set the table's property to 0", "Hive would skip rows that it has inserted, because of %s", p.name(key))
+		}
+	}
+	switch fileTypes[simpleName(t.Storage.InputFormat)] {
+	case orc, parquet:
+	case text: // Hive's INSERT would write a delimiter in a value as it is
+		maps.DeleteFunc(p, func(key, _ string) bool { return isTableState(key) })
+		s := &staging.Storage
+		s.InputFormat, s.OutputFormat, s.Serializer, s.Parameters = t.Storage.InputFormat, t.Storage.OutputFormat, t.Storage.Serializer, p
+	default:
+		return nil, w.fatal(plugins.ReasonConfig, "", "it is transactional, and has the input format %s instead of ORC, Parquet or text; %s", t.Storage.InputFormat, loadDetour(t))
+	}
+	return &staging, nil
+}
+
+// isTableState says that a property describes a table, and not the format of its files.
+func isTableState(key string) bool {
+	return slices.ContainsFunc([]string{"transactional", "num", "rawDataSize", "totalSize", "COLUMN_STATS", "transient_", "last_modified", "bucketing_", "comment"},
+		func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+}
+
+// inFiles returns the columns of the run's files. Those of a staging table begin with the dynamic keys.
+func (d *definition) inFiles() []metastore.Column {
+	var keys []metastore.Column
+	for i, key := range d.Keys {
+		if d.IsStaged && d.Static[i] == "" {
+			keys = append(keys, key)
+		}
+	}
+	return append(keys, d.Columns...)
+}
+
+// inSession calls use with a session of HiveServer2.
+func (w *writer) inSession(ctx context.Context, why string, use func(*hiveserver.Session) error) error {
+	s, err := w.session(ctx, why)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = s.Close() }() // only the answers count
+	return use(s)
+}
+
+func execAll(ctx context.Context, s *hiveserver.Session, statements ...string) error {
+	for _, statement := range statements {
+		if _, err := s.Exec(ctx, statement); err != nil {
+			return fmt.Errorf("%.200s: %w", strings.Join(strings.Fields(statement), " "), err)
+		}
+	}
+	return nil
+}
+
+// checkServer refuses a job that needs HiveServer2 and cannot log in to it.
+func (w *writer) checkServer(ctx context.Context, d *definition) error {
+	nothing := func(*hiveserver.Session) error { return nil }
+	switch {
+	case d.IsStaged:
+		return w.inSession(ctx, whyStaged, nothing)
+	case len(w.config.PreSQL)+len(w.config.PostSQL) > 0:
+		return w.inSession(ctx, whyStatements, nothing)
+	}
+	return nil
+}
+
+// checkStaging says how the rows get into the table, and what would stop them.
+func (w *writer) checkStaging(ctx context.Context) []plugins.Finding {
+	c := w.config
+	found := []plugins.Finding{{Severity: plugins.Note, Key: "commit",
+		Text: fmt.Sprintf("%s is loaded through HiveServer2: %s. The rows wait in a folder in %s, and one INSERT commits them", w.fullName(), whyStaged, w.planned.Location)}}
+	if c.Compress != "" || c.ORC != nil || c.Parquet != nil {
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "compress", Hint: "set the properties of the table",
+			Text: "Hive writes the files of " + w.fullName() + ", so compress, orc and parquet have no effect"})
+	}
+	if _, err := w.foretell(ctx); err != nil {
+		found = append(found, w.modeFinding(err))
+	}
+	for _, f := range w.folder.Check(ctx) {
+		if f.Severity == plugins.Fail {
+			f.Hint = stagingHint
+		}
+		found = append(found, f)
+	}
+	return found
+}
+
+// prepareStaging makes the folder and the checkpoint table. Hive then compiles the INSERT, so that a missing privilege
+// stops the run before any row moves.
+func (w *writer) prepareStaging(ctx context.Context) error {
+	if err := w.folder.PrepareHandover(ctx); err != nil {
+		return withHint(err, stagingHint)
+	}
+	return w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error {
+		err := execAll(ctx, s, fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s (inserted bigint) COMMENT %s STORED AS ORC TBLPROPERTIES ('transactional'='true', 'no_auto_compaction'='true')",
+			w.quotedStaging(""), quoteText("checkpoint of run "+w.setup.Run+" of weft")))
+		if err != nil {
+			return err
+		}
+		statement, err := w.prepareInsert(ctx, s, 0, insertion{})
+		if err != nil {
+			return err
+		}
+		return execAll(ctx, s, "EXPLAIN "+statement)
+	})
+}
+
+func (w *writer) quotedName() string { return quoteName(w.database) + "." + quoteName(w.name) }
+
+func (w *writer) quotedStaging(suffix string) string {
+	return quoteName(w.database) + "." + quoteName(w.stagingName()+suffix)
+}
+
+// hasCheckpoint reports whether the run's checkpoint table exists.
+func (w *writer) hasCheckpoint(ctx context.Context) (bool, error) {
+	err := w.ask(func(client *metastore.Client) error {
+		_, err := client.Table(ctx, w.database, w.stagingName())
+		return err
+	})
+	if errors.Is(err, metastore.ErrNotFound) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// planStaged returns the operations that load the partitions of a transactional table.
+func (w *writer) planStaged(ctx context.Context, units []plugins.Manifest, loaded map[string]bool) ([]plugins.Op, error) {
+	if err := w.refuseConflict(ctx, loaded); err != nil {
+		return nil, err
+	}
+	if there, err := w.hasCheckpoint(ctx); err != nil {
+		return nil, err
+	} else if !there {
+		return nil, w.fatal(plugins.ReasonGone, "nothing was changed; weft resume "+w.setup.Run+" --from-scratch begins anew", "the run's checkpoint table %s is gone", w.quotedStaging(""))
+	}
+	what := insertion{Partitions: len(loaded)}
+	units = slices.Clone(units)
+	for i := range units {
+		what.Rows += units[i].Counters.RowsWritten
+		units[i].Files = slices.Clone(units[i].Files)
+		for j := range units[i].Files {
+			units[i].Files[j].Partition = "" // all go into one folder
+		}
+	}
+	plan, err := w.folder.PlanPartitions(ctx, units, []filetarget.Partition{{Location: w.folder.TryFolder(0), IsLoaded: true}})
+	if err != nil {
+		return nil, err
+	}
+	ops := slices.Concat(plan.Gather, plan.Publish, plan.Clean)
+	for i := range ops {
+		ops[i].Output = ""
+	}
+	insert, err := w.insertOp(what)
+	return append(ops, insert, plugins.Op{Do: doUnstage, Label: "remove the staging folder and the checkpoint table"}), err
+}
+
+// refuseConflict applies nonConflict to partitions of a transactional table, whose files may hold only deleted rows.
+func (w *writer) refuseConflict(ctx context.Context, loaded map[string]bool) error {
+	var stored map[string]*metastore.Partition
+	err := w.askUnaltered(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
+		if w.config.mode == filetarget.NonConflict {
+			stored, err = w.findPartitions(ctx, client, t, func(name string) bool { return loaded[name] })
+		}
+		return err
+	})
+	if err != nil || len(stored) == 0 {
+		return err
+	}
+	return w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error {
+		for _, name := range slices.Sorted(maps.Keys(stored)) {
+			if rows, err := w.countRows(ctx, s, w.planned.conditionOf(stored[name].Values), 1); err != nil {
+				return err
+			} else if rows > 0 {
+				return w.fatal(plugins.ReasonExists, `set writeMode to "append" or "overwrite"`, "%s has rows, and writeMode is nonConflict", cmp.Or(name, "it"))
+			}
+		}
+		return nil
+	})
+}
+
+// unstage removes all that the run has made beside the table.
+func (w *writer) unstage(ctx context.Context) error {
+	if err := w.folder.RemoveAll(ctx); err != nil {
+		return err
+	}
+	if there, err := w.hasCheckpoint(ctx); !there {
+		return err
+	}
+	return w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error {
+		return execAll(ctx, s, "DROP TABLE IF EXISTS "+w.quotedStaging("")+" PURGE")
+	})
+}
