@@ -29,8 +29,8 @@
 //   - On HDFS a closed file survives the death of processes, not a power cut of
 //     all its replicas at once.
 //
-// The subfolders contain the back ends: local, hdfs, ftp, sftp, mem (can crash, and then loses
-// what was not durable), faulty (wraps any FS and injects errors). The suite in
+// The subfolders contain the back ends: local, hdfs, viewfs, ftp, sftp, mem (can crash, and then
+// loses what was not durable), faulty (wraps any FS and injects errors). The suite in
 // fsystest has a named test case for each sentence above and runs on all of them.
 //
 //	fs, name, err := opener.Open(ctx, "hdfs://ns1/tmp/x")

@@ -85,7 +85,7 @@ func TestFederatedSite(t *testing.T) {
 		t.Errorf("the staging folder has the programs %s", got)
 	}
 
-	call("logs", "load", "--wait", rig.Patience.String()).Want(t, 0, "_000001 stderr ===", "container granted", "_000002 stderr ===")
+	call("logs", "load", "--all", "--wait", rig.Patience.String()).Want(t, 0, "_000001 stderr ===", "container granted", "_000002 launch_container.sh ===")
 	if got := r.Names(t, "/tmp/indexed/"+second.Superuser()); fmt.Sprint(got) != "[bucket-own]" {
 		t.Errorf("the NodeManager has written its logs to %v", got)
 	}
@@ -96,7 +96,7 @@ func TestFederatedSite(t *testing.T) {
 	call("run", export.File(t)).Want(t, 0)
 	wantRows("copied", "[[1 a] [2 b] [3 b]]")
 
-	// A commit cannot rename between mount points, so these runs do not begin.
+	// A commit cannot rename between mount points, so these runs are refused.
 	export.Writer = rig.Text("/lake", nil)
 	call("run", export.File(t)).Want(t, errcode.ExitUsage, "/lake contains the mount point /lake/2025")
 	_, err = hive.Query(ctx, "ALTER TABLE loaded PARTITION (p = 'a') SET LOCATION 'viewfs://c1/user/elsewhere'")

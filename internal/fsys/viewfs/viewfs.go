@@ -75,7 +75,7 @@ func pass[T any](ctx context.Context, v *FS, op, name string, call func(fsys.FS,
 		return result, err
 	}
 	if p.mount == nil {
-		return result, &fs.PathError{Op: op, Path: name, Err: fmt.Errorf("%w: it belongs to no mount point of the mount table %q", fs.ErrNotExist, v.name)}
+		return result, v.unmounted(op, name, fs.ErrNotExist)
 	}
 	result, err = call(p.fs, p.stored)
 	if name == p.mount.point && errors.Is(err, fs.ErrNotExist) {
@@ -114,16 +114,18 @@ func (v *FS) changeable(ctx context.Context, op, name string) (place, error) {
 			cause = fs.ErrExist
 		}
 		return p, &fs.PathError{Op: op, Path: name, Err: fmt.Errorf("%w: it is a mount point, or contains one", cause)}
+	case p.mount == nil && op == "remove":
+		return p, v.unmounted(op, name, fs.ErrNotExist)
 	case p.mount == nil:
-		return p, v.readOnly(op, name)
-	case v.isAbove(path.Dir(name)): // the parent exists in the view, but perhaps not in the fallback
+		return p, v.unmounted(op, name, fs.ErrPermission)
+	case op != "remove" && v.isAbove(path.Dir(name)): // the parent exists in the view, but perhaps not in the fallback
 		return p, withName(fsys.MkdirAll(ctx, p.fs, path.Dir(p.stored), 0o777), name)
 	}
 	return p, nil
 }
 
-func (v *FS) readOnly(op, name string) error {
-	return &fs.PathError{Op: op, Path: name, Err: fmt.Errorf("%w: it belongs to no mount point of the mount table %q", fs.ErrPermission, v.name)}
+func (v *FS) unmounted(op, name string, cause error) error {
+	return &fs.PathError{Op: op, Path: name, Err: fmt.Errorf("%w: it belongs to no mount point of the mount table %q", cause, v.name)}
 }
 
 // Open implements fsys.Reader.
@@ -189,6 +191,9 @@ func (v *FS) Remove(ctx context.Context, name string) error {
 // RemoveAll implements fsys.Remover.
 func (v *FS) RemoveAll(ctx context.Context, name string) error {
 	_, err := change(ctx, v, "remove", name, func(f fsys.FS, stored string) (any, error) { return nil, f.RemoveAll(ctx, stored) })
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
 	return err
 }
 
@@ -249,7 +254,7 @@ func (v *FS) Access(ctx context.Context, name string, bits fs.FileMode) error {
 	case bits&write == 0:
 		return nil
 	case name == "/":
-		return v.readOnly("access", name)
+		return v.unmounted("access", name, fs.ErrPermission)
 	}
 	return withName(v.Access(ctx, path.Dir(name), bits), name) // the folder would be created there
 }

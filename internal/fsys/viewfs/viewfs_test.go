@@ -100,6 +100,9 @@ func TestMountPointsStay(t *testing.T) {
 	if _, err := store.Stat(ctx, "/a/f"); err != nil {
 		t.Error(err)
 	}
+	if err := v.RemoveAll(ctx, "/in/c"); err != nil {
+		t.Errorf("nothing to remove: %v", err)
+	}
 }
 
 func TestFolderAboveAMountPointIsCreatedInTheFallback(t *testing.T) {
