@@ -62,7 +62,7 @@ func (v *server) open(ctx context.Context) (*Session, error) {
 		s.link = newHTTPLink(v)
 	}
 	s.client = tcli.NewTCLIServiceClient(&caller{link: s.link})
-	request := &tcli.TOpenSessionReq{ClientProtocol: tcli.TProtocolVersion_HIVE_CLI_SERVICE_PROTOCOL_V8, // of Hive 1.2; a server refuses a version that it does not know
+	request := &tcli.TOpenSessionReq{ClientProtocol: tcli.TProtocolVersion_HIVE_CLI_SERVICE_PROTOCOL_V7, // of Hive 1.1; a server refuses a version that it does not know
 		Configuration: map[string]string{"use:database": v.URL.Database}}
 	for key, value := range v.URL.conf {
 		request.Configuration["set:hiveconf:"+key] = value
