@@ -71,7 +71,8 @@ func TestWriterConformance(t *testing.T) {
 			plugintest.Run(t, plugintest.Suite{Writer: &plugintest.Writer{Columns: columns, VisibleAtSeal: name != "staging",
 				NewTarget: func() (*plugintest.Target, error) {
 					staging, _ := sqlwrite.StagingNames(s.setup.Run, "t", writes.NameLimit)
-					s.exec("DELETE FROM ~.t; DROP TABLE IF EXISTS ~._weft_checkpoint; DROP TABLE IF EXISTS ~." + staging)
+					s.exec("DELETE FROM ~.t", "IF OBJECT_ID(N'~._weft_checkpoint') IS NOT NULL DROP TABLE ~._weft_checkpoint",
+						"IF OBJECT_ID(N'~."+staging+"') IS NOT NULL DROP TABLE ~."+staging)
 					return &plugintest.Target{
 						New: func() (plugins.Writer, error) { return s.writer(keys), nil },
 						Visible: func(context.Context) (rows []string, _ error) {
