@@ -22,6 +22,7 @@ func (m *Master) end(ctx context.Context) (*job.Result, error) {
 	ctx = context.WithoutCancel(ctx)
 	if m.final.State == job.StateSucceeded {
 		m.warnOfEmptyRun(m.machine.Status().Accepted)
+		m.removeExports(ctx)
 	}
 	r := m.result()
 	if err := m.storeResult(ctx, r); err != nil {

@@ -29,6 +29,7 @@ func newCleanCommand(e *env) *cobra.Command {
 
   - the folders of runs that ended longer ago than clean.runs, with what these runs
     left in their targets: unfinished output, and files that an overwrite replaced
+  - the rows that Hive has exported for these runs
   - uploaded weft programs older than clean.binaries that no run needs
 
 Active runs and runs with an unfinished commit are never touched. A run cannot be
@@ -99,7 +100,7 @@ type cleanReport struct {
 
 // cleanItem is one thing that is removed or kept.
 type cleanItem struct {
-	// What is the kind of the item: "run", "output", "replaced" or "program".
+	// What is the kind of the item: "run", "output", "replaced", "export" or "program".
 	What string `json:"what"`
 	// Run is the run id, of all but programs.
 	Run   string `json:"run,omitempty"`
@@ -392,14 +393,15 @@ func (t *targetCleaner) clean(ctx context.Context, r *oldRun) (found []cleanItem
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		found, err = t.abort(ctx, r)
-		return found, "", err
 	case err != nil:
 		return nil, "", err
 	case r.result == nil || r.result.State != job.StateSucceeded:
 		return nil, "its commit has begun and not ended; submitting it again with this --run-id ends it", nil
+	default:
+		found, err = t.replaced(ctx, r, commit)
 	}
-	found, err = t.replaced(ctx, r, commit)
-	return found, "", err
+	exports, exportErr := t.exports(ctx, r)
+	return append(found, exports...), "", errors.Join(err, exportErr)
 }
 
 // abort lets the writer remove what attempts of the run left.

@@ -190,6 +190,11 @@ func (f *FS) IsClosed(ctx context.Context, name string) (closed bool, err error)
 	return closed && err == nil, err
 }
 
+// Chmod implements fsys.Chmoder. No rule applies to it.
+func (f *FS) Chmod(ctx context.Context, name string, perm fs.FileMode) error {
+	return fsys.Chmod(ctx, f.inner, name, perm)
+}
+
 // NonExclusive implements fsys.NonExclusive.
 func (f *FS) NonExclusive() bool { return !fsys.IsExclusive(f.inner) }
 

@@ -1,0 +1,58 @@
+package am
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+const (
+	// exportDeadline is long, because the source copies all its rows in that time.
+	exportDeadline       = 24 * time.Hour
+	removeExportDeadline = 10 * time.Minute
+)
+
+// export lets the source copy its rows if the splits of a new plan say so, and replaces the splits.
+func (m *Master) export(ctx context.Context, plan *job.Plan) error {
+	return m.withExporter(plan, func(source plugins.Exporter) error {
+		return retry.Insist(ctx, m.o.Log, exportDeadline, "export the source", func(ctx context.Context) error {
+			splits, err := source.Export(ctx, plan.Splits, func(place string) error { return m.folder.PutExport(ctx, place) })
+			if err == nil {
+				plan.Splits = splits
+			}
+			return err
+		})
+	})
+}
+
+// removeExports removes the copies that all generations of a successful run have made.
+func (m *Master) removeExports(ctx context.Context) {
+	err := m.withExporter(m.plan, func(source plugins.Exporter) error {
+		return retry.Call(ctx, removeExportDeadline, "remove the export", func(ctx context.Context) error {
+			places, err := m.folder.Exports(ctx)
+			for _, place := range places {
+				err = errors.Join(err, source.RemoveExport(ctx, place))
+			}
+			return err
+		})
+	})
+	if err != nil {
+		m.o.Log.Warn("the export of the source is not removed: "+err.Error(), "subject", "reader", "hint", "weft clean tries again")
+	}
+}
+
+func (m *Master) withExporter(plan *job.Plan, do func(plugins.Exporter) error) error {
+	reader, err := m.o.Spec.NewReader(m.o.Registry, m.o.Run, plan, m.o.Log)
+	if err != nil {
+		return err
+	}
+	defer reader.Close() // it was never opened
+	if source, ok := reader.(plugins.Exporter); ok {
+		return do(source)
+	}
+	return nil
+}
