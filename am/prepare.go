@@ -116,6 +116,9 @@ func (m *Master) makePlan(ctx context.Context) (*job.Plan, error) {
 		}
 		m.o.Log.Log(ctx, level, job.MessageOf(f), "subject", "plan", "hint", f.Hint)
 	}
+	if err := m.export(ctx, made.Plan); err != nil {
+		return nil, err
+	}
 	_, submission, err := m.folder.NewestSubmission(ctx)
 	if err != nil {
 		return nil, err

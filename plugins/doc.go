@@ -40,7 +40,8 @@
 //
 //   - Config: [DialectConfig].
 //   - Reader: [Describer], [Splitter], [Explainer], [Pauser], [Snapshotter], [Incrementer],
-//     [Follower], [Widener], [Selector], [Keyed], [SourceNamer], [FileReader], [StoreReader].
+//     [Follower], [Widener], [Selector], [Keyed], [SourceNamer], [FileReader], [StoreReader],
+//     [Exporter].
 //   - Writer: [Mapper], [Sizer], [BulkWriter], [Guarantor], [Rereader], [RunRereader] (which
 //     returns a [RunReader]), [Targeter], [FileWriter], [StoreDeleter], [Surveyor], [Committer].
 //   - Committer: [Auditor], [Foreseer], [Keeper], [Repeater], [Unfinished], [Restorer], [Cleaner].

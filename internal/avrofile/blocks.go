@@ -59,15 +59,12 @@ type blocks struct {
 
 func (b *blocks) offset() int64 { return b.source.at - int64(b.in.Buffered()) }
 
-// errUnsupported is the error of an intact file that weft cannot read.
-var errUnsupported = errors.New("not supported")
-
 // explain adds class and position to an error.
 func (b *blocks) explain(err error) error {
 	if b.source.err != nil {
 		return b.source.err
 	}
-	if errors.Is(err, errUnsupported) {
+	if errors.Is(err, fileformat.ErrUnsupported) {
 		return &plugins.Error{Class: plugins.Fatal, Hint: "write a copy with deflate and smaller blocks, for example with avro-tools recodec", Err: err}
 	}
 	if err == io.EOF {
@@ -133,7 +130,7 @@ func (b *blocks) read(n int64) ([]byte, error) {
 		return nil, fmt.Errorf("%d bytes are more than the file has", n)
 	}
 	if n > maxBlockBytes {
-		return nil, fmt.Errorf("a block of more than %d bytes is %w", maxBlockBytes, errUnsupported)
+		return nil, fmt.Errorf("a block of more than %d bytes is %w", maxBlockBytes, fileformat.ErrUnsupported)
 	}
 	b.packed = slices.Grow(b.packed[:0], int(n))[:n]
 	_, err := io.ReadFull(b.in, b.packed)
@@ -192,7 +189,7 @@ func newCodec(name string) (_ ocf.BoundedDecompressor, err error) {
 	if bounded, ok := codec.(ocf.BoundedDecompressor); ok || err != nil {
 		return bounded, err
 	}
-	return nil, fmt.Errorf("compression %q is %w: weft reads deflate, snappy, zstandard and bzip2", name, errUnsupported)
+	return nil, fmt.Errorf("compression %q is %w: weft reads deflate, snappy, zstandard and bzip2", name, fileformat.ErrUnsupported)
 }
 
 type bzip2Codec struct{}

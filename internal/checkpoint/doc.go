@@ -15,6 +15,7 @@
 //	   am.json                   where the current ApplicationMaster listens
 //	   dirty/                    files of dirty rows
 //	   notes/                    steps that the writer has done; see plugins.Notebook
+//	   export-<random>.json      a place to which the source has copied its rows
 //	   commit.json               the write-ahead commit plan
 //	   result.json               how the run ended last
 //	   scratch.json              a start from scratch is under way

@@ -10,6 +10,7 @@ package fileformat
 
 import (
 	"context"
+	"errors"
 	"io"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -94,3 +95,6 @@ type Decoder interface {
 	// Finish brings the rows of b into the types of its columns.
 	Finish(b *plugins.Batch)
 }
+
+// ErrUnsupported is wrapped by the error of an intact file that weft cannot read, such as one with LZO.
+var ErrUnsupported = errors.New("not supported")

@@ -47,7 +47,7 @@ func damaged(err error) error {
 
 // unsupported is the error of an intact file that weft cannot read. copy says how a readable copy differs.
 func unsupported(copy, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Err: fmt.Errorf(format+", which is not supported", args...),
+	return &plugins.Error{Class: plugins.Fatal, Err: fmt.Errorf(format+", which is %w", append(args, fileformat.ErrUnsupported)...),
 		Hint: "write a copy " + copy + ", for example with Spark"}
 }
 

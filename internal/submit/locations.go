@@ -24,6 +24,8 @@ func Locations(spec *job.Spec) []hadoop.Location {
 			HBaseConfig  map[string]any `json:"hbaseConfig"`
 			Metastore    string         `json:"metastore"`
 			JDBCURL      any            `json:"jdbcUrl"` // a list in some plugins
+			Query        any            `json:"query"`
+			Via          any            `json:"via"`
 		}
 		if json.Unmarshal(s.Config, &side) != nil {
 			side.HadoopConfig = nil // the plugin says what is wrong with it
@@ -36,7 +38,11 @@ func Locations(spec *job.Spec) []hadoop.Location {
 		found = append(found, locationsIn(s.Config, settings)...)
 		if s.Plugin == "hive" {
 			url, _ := side.JDBCURL.(string)
-			found = append(found, metastore(side.Metastore, settings), hadoop.HiveServerLocation(url, settings))
+			query, _ := side.Query.(string)
+			if via, _ := side.Via.(string); query == "" && !strings.EqualFold(via, "hiveserver") {
+				found = append(found, metastore(side.Metastore, settings))
+			}
+			found = append(found, hadoop.HiveServerLocation(url, settings))
 		}
 	}
 	setting, err := json.Marshal(spec.Setting)

@@ -11,6 +11,8 @@ import (
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zlib"
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/weft-hadoop/weft/internal/fileformat"
 )
 
 // Codec is a compression of whole files, in the format of Hadoop's codec of that name.
@@ -60,7 +62,7 @@ func ParseCodec(name string) (Codec, error) {
 			return n.codec, nil
 		}
 	}
-	return Plain, fmt.Errorf("compression %q is not supported", name)
+	return Plain, fmt.Errorf("compression %q is %w", name, fileformat.ErrUnsupported)
 }
 
 // ParseReaderCodec is ParseCodec for readers, which also take Zip.
@@ -92,7 +94,7 @@ func CodecOf(name string) (Codec, error) {
 		}
 	}
 	if ending == ".lzo" || ending == ".lzo_deflate" || ending == ".xz" {
-		return Plain, fmt.Errorf("file %s: compression %s is not supported", name, ending)
+		return Plain, fmt.Errorf("file %s: compression %s is %w", name, ending, fileformat.ErrUnsupported)
 	}
 	return Plain, nil
 }

@@ -22,7 +22,11 @@ type table struct {
 
 // readable returns a table whose rows weft can read.
 func (r *reader) readable(ctx context.Context, stored *metastore.Table) (*table, error) {
-	if err := r.refuseSpecial(stored, readDetour(stored)); err != nil {
+	r.isFullACID = stored.Transactional() && fileTypes[simpleName(stored.Storage.InputFormat)] == orc
+	if why := whyOnlyHive(stored); why != "" {
+		return nil, needsHive("%s", why)
+	}
+	if err := r.refuseSpecial(stored, ""); err != nil {
 		return nil, err
 	}
 	t := &table{Table: stored}
@@ -32,7 +36,7 @@ func (r *reader) readable(ctx context.Context, stored *metastore.Table) (*table,
 		}
 	}
 	if len(t.Storage.Columns) == 0 {
-		return nil, r.fatal(plugins.ReasonSchema, "", "the metastore does not know its columns; %s", readDetour(stored))
+		return nil, needsHive("the metastore does not know its columns")
 	}
 	return t, nil
 }
@@ -45,7 +49,7 @@ func (r *reader) takeAvroSchema(ctx context.Context, t *table) (err error) {
 		case url == "" || url == "none":
 			return nil
 		case strings.HasPrefix(url, "http"):
-			return r.fatal(plugins.ReasonConfig, "", "%s is not supported: weft reads schemas only from file systems; %s", p.name(key), readDetour(t.Table))
+			return needsHive("%s is not supported: weft reads schemas only from file systems", p.name(key))
 		default:
 			if t.avroSchema, err = r.readSchema(ctx, url); err != nil {
 				return filesource.Classed("read "+p.name(key)+" of table "+r.fullName(), err)

@@ -31,7 +31,20 @@ type Address struct {
 	database, name string
 }
 
-func (a *Address) fullName() string { return a.database + "." + a.name }
+func (a *Address) fullName() string {
+	if a.name == "" && a.database == "" {
+		return "query"
+	}
+	return a.database + "." + a.name
+}
+
+// subject names the table, or the query of a reader, in messages.
+func (a *Address) subject() string {
+	if a.name == "" {
+		return a.fullName()
+	}
+	return "table " + a.fullName()
+}
 
 // findings collects what is wrong with the settings.
 type findings []plugins.Finding
@@ -63,26 +76,6 @@ func isNameChar(c rune) bool {
 
 func isPlainName(name string) bool {
 	return name != "" && len(name) < 256 && strings.TrimFunc(name, isNameChar) == ""
-}
-
-// ReaderConfig is the reader's side of a job.
-type ReaderConfig struct {
-	Address
-	Column          []Column `json:"column" doc:"names of columns, partition columns too; all if left out"`
-	PartitionFilter string   `json:"partitionFilter" weft:"alias=where" doc:"a condition on partition columns: dt >= '2026-03-01' and region in ('cn','us')"`
-	TruncateNanos   bool     `json:"truncateNanos" doc:"cut times to microseconds; else rows with nanoseconds are dirty"`
-	InvalidAsNull   bool     `json:"invalidAsNull" doc:"read NULL, as Hive does, for a value that is not of its column's type; else the row is dirty"`
-}
-
-// Validate implements plugins.Config.
-func (c *ReaderConfig) Validate() []plugins.Finding {
-	var f findings
-	c.validate(&f)
-	c.Column = validColumns(&f, c.Column)
-	if _, err := parseFilter(c.PartitionFilter, anyKey); err != nil {
-		f.fail("partitionFilter", filterHint, "%v", err)
-	}
-	return f
 }
 
 // Column is an entry of a column list: a name, or an object. The reader converts values to the type.

@@ -53,6 +53,9 @@ func (f filter) negated(isNegated bool) filter {
 // findKey returns the place and the type of a partition key.
 type findKey func(name string) (int, plugins.Column, error)
 
+// spellKey returns the expression of a key, in a comparison or before IS.
+type spellKey func(at int, isNullTest bool) string
+
 // anyKey lets the syntax be checked before the table is known.
 func anyKey(string) (int, plugins.Column, error) {
 	return 0, plugins.Column{Kind: plugins.KindString}, nil
@@ -64,11 +67,24 @@ type filterParser struct {
 	find  findKey
 	depth int
 	err   error
+	// hiveQL has what was read, in Hive's words. spell returns the expression of a key; it may be nil.
+	hiveQL []string
+	spell  spellKey
 }
 
 func parseFilter(condition string, find findKey) (filter, error) {
-	p := &filterParser{rest: strings.TrimSpace(condition), find: find}
-	if p.rest == "" {
+	return (&filterParser{find: find}).parse(condition)
+}
+
+// filterInHiveQL returns a filter for a WHERE clause. No text of the user gets there unquoted.
+func filterInHiveQL(condition string, spell spellKey, find findKey) (string, error) {
+	p := &filterParser{find: find, spell: spell}
+	_, err := p.parse(condition)
+	return strings.Join(p.hiveQL, " "), err
+}
+
+func (p *filterParser) parse(condition string) (filter, error) {
+	if p.rest = strings.TrimSpace(condition); p.rest == "" {
 		return func([]string) truth { return yes }, nil
 	}
 	if len(p.rest) > maxFilterBytes {
@@ -98,6 +114,15 @@ func (p *filterParser) skip(n int) { p.rest = strings.TrimSpace(p.rest[n:]) }
 
 // take reads a keyword or a sign if it comes next.
 func (p *filterParser) take(token string) bool {
+	found := p.drop(token)
+	if found {
+		p.hiveQL = append(p.hiveQL, token)
+	}
+	return found
+}
+
+// drop is take for a token that Hive does not get as it stands.
+func (p *filterParser) drop(token string) bool {
 	n := len(token)
 	if len(p.rest) < n || !strings.EqualFold(p.rest[:n], token) ||
 		isNameChar(rune(token[0])) && len(p.rest) > n && isNameChar(rune(p.rest[n])) {
@@ -150,7 +175,12 @@ func (p *filterParser) term() filter {
 		return f
 	}
 	at, key := p.key()
-	if p.take("IS") {
+	isNullTest := p.drop("IS")
+	if p.spell != nil && p.err == nil {
+		p.hiveQL = append(p.hiveQL, p.spell(at, isNullTest))
+	}
+	if isNullTest {
+		p.hiveQL = append(p.hiveQL, "IS")
 		isNegated := p.take("NOT")
 		p.need("NULL")
 		return filter(func(values []string) truth { return truthOf(values[at] == metastore.DefaultPartition) }).negated(isNegated)
@@ -165,13 +195,13 @@ func (p *filterParser) term() filter {
 }
 
 func (p *filterParser) key() (int, plugins.Column) {
-	isQuoted := p.take("`")
+	isQuoted := p.drop("`")
 	name := strings.TrimSuffix(p.rest, strings.TrimLeftFunc(p.rest, isNameChar))
 	if name == "" {
 		p.expected("a partition column")
 	}
-	if p.skip(len(name)); isQuoted {
-		p.need("`")
+	if p.skip(len(name)); isQuoted && !p.drop("`") {
+		p.expected("`")
 	}
 	at, key, err := p.find(strings.ToLower(name))
 	p.fail(err)
@@ -192,6 +222,7 @@ func (p *filterParser) predicate(at int, key plugins.Column) filter {
 		return func(values []string) truth { return min(low(values), high(values)) }
 	case p.take("LIKE"):
 		pattern, _ := p.value()
+		p.hiveQL = append(p.hiveQL, quoteText(pattern))
 		wildcards := strings.NewReplacer(`\\%`, "%", `\\_`, "_", "%", ".*", "_", ".")
 		like, err := regexp.Compile("(?s)^" + wildcards.Replace(regexp.QuoteMeta(pattern)) + "$")
 		p.fail(err)
@@ -231,6 +262,7 @@ func (p *filterParser) comparison(at int, key plugins.Column, accepted string) f
 		value, err = canonical(key, value)
 		p.fail(err)
 	}
+	p.hiveQL = append(p.hiveQL, literalOf(key, value, number))
 	return func(values []string) truth {
 		if values[at] == metastore.DefaultPartition {
 			return unknown
@@ -247,6 +279,24 @@ func (p *filterParser) comparison(at int, key plugins.Column, accepted string) f
 	}
 }
 
+// literalOf returns a value in HiveQL. number is not nil if it is compared as a number.
+func literalOf(key plugins.Column, value string, number *big.Rat) string {
+	switch {
+	case number != nil:
+		digits, _ := number.FloatPrec()
+		if text := number.FloatString(digits); key.Kind != plugins.KindFloat32 {
+			return text
+		}
+	case key.Kind == plugins.KindString:
+		return quoteText(value)
+	case key.Kind == plugins.KindBool && (value == "true" || value == "false"):
+		return value
+	case key.Kind == plugins.KindTimestamp:
+		value += " UTC"
+	}
+	return "CAST(" + quoteText(value) + " AS " + key.SourceType + ")"
+}
+
 const numberChars = "+-.0123456789"
 
 // numberOf returns nil if the text is no decimal number.
@@ -261,7 +311,7 @@ func numberOf(digits string) *big.Rat {
 // value reads a number, a truth value or a text in quotes.
 func (p *filterParser) value() (value string, isNumber bool) {
 	for _, word := range []string{"true", "false"} {
-		if p.take(word) {
+		if p.drop(word) {
 			return word, false
 		}
 	}
@@ -269,8 +319,8 @@ func (p *filterParser) value() (value string, isNumber bool) {
 		p.skip(len(digits))
 		return digits, true
 	}
-	if !p.take("DATE") {
-		p.take("TIMESTAMP")
+	if !p.drop("DATE") {
+		p.drop("TIMESTAMP")
 	}
 	if p.rest == "" || p.rest[0] != '\'' && p.rest[0] != '"' {
 		p.expected("a number or a text in quotes")

@@ -1,6 +1,7 @@
 package hive
 
 import (
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
@@ -56,11 +58,14 @@ type delivery struct {
 func (w *world) readAll(table string, config ReaderConfig) (d delivery, _ error) {
 	ctx := w.t.Context()
 	config.Table, config.Metastore = w.database+"."+table, w.hive.MetastoreURI()
+	if config.Query != "" {
+		config.Table, config.Database = "", w.database
+	}
 	config.Validate()
 	zone, err := time.LoadLocation(cluster.HiveZone)
 	must(w.t, err)
 	files := hadoop.NewFileSystems(func(string) (string, bool) { return "", false }, nil)
-	site := warehouse{Address: &config.Address, find: files.Opener, connect: func(uris string, settings map[string]string) (*metastore.Client, error) {
+	site := warehouse{Address: &config.Address, find: files.Opener, open: openSession, connect: func(uris string, settings map[string]string) (*metastore.Client, error) {
 		return metastore.New(metastore.Options{URIs: []string{uris}, CallTimeout: rig.Patience, Site: settings})
 	}}
 	setup := plugins.Setup{Run: "run", Zone: zone, Log: slog.New(slog.DiscardHandler)}
@@ -70,6 +75,9 @@ func (w *world) readAll(table string, config ReaderConfig) (d delivery, _ error)
 		return d, err
 	}
 	splits, err := planner.Splits(ctx, 2)
+	if err == nil {
+		splits, err = newReader(&config, setup, site).Export(ctx, splits, func(string) error { return nil })
+	}
 	if err != nil {
 		return d, err
 	}
@@ -88,6 +96,17 @@ func (w *world) readAll(table string, config ReaderConfig) (d delivery, _ error)
 	}
 	slices.Sort(d.rows)
 	return d, nil
+}
+
+func openSession(ctx context.Context, url, _ string, _ plugins.Secret, _ map[string]string) (*hiveserver.Session, error) {
+	if url == "" {
+		return nil, hiveserver.ErrNoAddress
+	}
+	address, err := hiveserver.ParseURL(url)
+	if err != nil {
+		return nil, err
+	}
+	return hiveserver.Open(ctx, hiveserver.Options{URL: address, ConnectTimeout: rig.Patience})
 }
 
 func (d *delivery) add(b *plugins.Batch, columns []plugins.Column) {

@@ -2,6 +2,7 @@ package hive
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -16,7 +17,7 @@ type layout struct {
 	Format format `json:"format"`
 	// Columns are the table's names for the columns of the partition. The table's other columns are NULL.
 	Columns []string `json:"columns"`
-	// Stored are the partition's own names and types of Columns, for lines.
+	// Stored are the partition's own names and types of Columns, for lines and exports.
 	Stored  []metastore.Column `json:"stored,omitempty"`
 	Reading reading            `json:"reading,omitzero"`
 }
@@ -31,6 +32,9 @@ type reading struct {
 	// CaseMatters says that Hive misses a name in a file that differs only in case.
 	CaseMatters bool   `json:"caseMatters,omitempty"`
 	AvroSchema  string `json:"avroSchema,omitempty"`
+	// IsExport says that HiveServer2 wrote the files; see exportedValue. IsFromORC says that it read ORC files.
+	IsExport  bool `json:"export,omitempty"`
+	IsFromORC bool `json:"fromOrc,omitempty"`
 }
 
 func (l layout) equal(m layout) bool {
@@ -47,16 +51,17 @@ func intern(list *[]layout, l layout) int {
 }
 
 // layoutOf returns the layout of a partition. site has the values of metastore.SiteKeys.
-func (r *reader) layoutOf(t *table, name string, partition *metastore.Partition, site properties) (l layout, err error) {
+func (r *reader) layoutOf(t *table, name string, partition *metastore.Partition, site properties) (l layout, _ error) {
 	if properties(partition.Parameters).isTrue("is_archived") {
-		return l, r.fatal(plugins.ReasonConfig, "", "partition %s is in an archive (is_archived), which is not supported; %s", name, readDetour(t.Table))
+		return l, needsHive("partition %s is in an archive (is_archived), which is not supported", name)
 	}
 	s := partition.Storage
 	s.Parameters = properties{}
 	maps.Copy(s.Parameters, partition.Storage.Parameters)
 	maps.Copy(s.Parameters, partition.Parameters)
-	if l.Format, err = r.formatOf(t.Table, s, readDetour(t.Table)); err != nil {
-		return l, err
+	var what string
+	if l.Format, what = r.findFormat(t.Table, s); what != "" {
+		return l, needsHive("%s is not supported", what)
 	}
 	p := propertiesOf(t.Table, s)
 	l.Columns, l.Reading.Hive = namesOf(t.Storage.Columns), 3
@@ -112,8 +117,8 @@ func (r *reader) newDecoder(l layout, keys []string) (fileformat.Decoder, []plug
 		InvalidAsNull: r.config.InvalidAsNull, TruncateNanos: r.config.TruncateNanos}
 	var err error
 	if rules.TimeFormats, err = hivetype.ParseTimeFormats(l.Reading.TimeFormats); err != nil && r.readsTimes() {
-		return nil, nil, r.fatal(plugins.ReasonConfig, `read the times as texts: {"name": "...", "type": "string"}`,
-			"the property %s=%q is not supported: %w", timestampFormats, l.Reading.TimeFormats, err)
+		return nil, nil, &onlyHive{hint: `read the times as texts: {"name": "...", "type": "string"}`,
+			why: fmt.Sprintf("the property %s=%q is not supported: %v", timestampFormats, l.Reading.TimeFormats, err)}
 	}
 	var decoder fileformat.Decoder
 	if l.Format.isTyped() {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/hivetype"
-	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/internal/serde"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
@@ -57,7 +56,7 @@ func (r *reader) lineDecoder(l layout, columns []plugins.Column, rules *hivetype
 		}
 	}
 	if err := s.setFormat(); err != nil {
-		return nil, nil, r.fatal(plugins.ReasonConfig, "", "%w; %s", err, readDetour(&metastore.Table{Database: r.database, Name: r.name}))
+		return nil, nil, needsHive("%v", err)
 	}
 	rules.IsRecoded = !s.charset.IsUTF8()
 	d, err := textfile.NewBatchDecoder(s, texts, columns, r.setup.Zone)
@@ -116,13 +115,14 @@ func (s *lines) addField(text, to plugins.Column, isOfJob bool, rules *hivetype.
 	return casts{parse, convert}, err
 }
 
-// casts parses a text as the type of its partition, and converts that to the type of the table.
-type casts [2]*hivetype.Cast
+// casts converts in steps: from a text to the type of its partition, say, and from that to the type of the table.
+type casts []textfile.Converter
 
 // Convert implements textfile.Converter.
 func (c casts) Convert(v *plugins.Vector, refused *plugins.Refusals) {
-	c[0].Convert(v, refused)
-	c[1].Convert(v, refused)
+	for _, step := range c {
+		step.Convert(v, refused)
+	}
 }
 
 // setFormat sets how lines are cut.

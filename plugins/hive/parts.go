@@ -3,8 +3,10 @@ package hive
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +22,8 @@ type splitData struct {
 	Keys    []string `json:"keys,omitempty"`
 	Layouts []layout `json:"layouts,omitempty"`
 	Parts   []part   `json:"parts"`
+	// Export is set in place of the others until the rows are exported. No stored plan has it.
+	Export *export `json:"export,omitempty"`
 }
 
 // part is some files of one partition.
@@ -67,6 +71,9 @@ func (r *partReader) Open(ctx context.Context, split plugins.Split, from plugins
 			err = fmt.Errorf("position %q is none of this split", from)
 		}
 	}
+	if r.split.Export != nil {
+		err = errors.New("the rows are not exported yet")
+	}
 	if err != nil {
 		return filesource.Fatal(plugins.ReasonConfig, "open "+split.String(), "", err)
 	}
@@ -104,7 +111,16 @@ func (r *partReader) openPart(ctx context.Context, from plugins.Position) (err e
 			return filesource.Fatal(plugins.ReasonSchema, "read partition "+p.Partition, "leave it out with partitionFilter", err)
 		}
 	}
-	return r.files.Open(ctx, plugins.Split{Label: p.Partition, Data: p.Files}, from)
+	return r.explained(r.files.Open(ctx, plugins.Split{Label: p.Partition, Data: p.Files}, from))
+}
+
+// explained says what a missing file of an export means.
+func (r *partReader) explained(err error) error {
+	if !errors.Is(err, fs.ErrNotExist) || !r.split.Layouts[r.layout].Reading.IsExport {
+		return err
+	}
+	return filesource.Fatal(plugins.ReasonGone, "the export of HiveServer2 was removed, as it is when the run succeeds",
+		"a run that has not succeeded exports again with: weft resume RUN --from-scratch", err)
 }
 
 // Read implements plugins.Reader. A batch has rows of one part.
@@ -128,7 +144,7 @@ func (r *partReader) readPart(ctx context.Context, b *plugins.Batch) error {
 	err := r.files.Read(ctx, b)
 	r.vectors, b.Columns = b.Columns, all
 	if err != nil {
-		return err
+		return r.explained(err)
 	}
 	for i, at := range r.from {
 		if at >= 0 {

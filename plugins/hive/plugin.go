@@ -88,5 +88,5 @@ func (w *warehouse) source(run string) filesource.Source {
 
 // fatal is an error about the table that no attempt can get around.
 func (w *warehouse) fatal(reason plugins.Reason, hint, format string, args ...any) error {
-	return filesource.Fatal(reason, "table "+w.fullName(), hint, fmt.Errorf(format, args...))
+	return filesource.Fatal(reason, w.subject(), hint, fmt.Errorf(format, args...))
 }

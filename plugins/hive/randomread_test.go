@@ -17,11 +17,12 @@ import (
 var (
 	firstReadSeed = flag.Uint64("read.seed", 0, "the first seed of TestRandomTablesAreReadAsInHive")
 	readSeeds     = flag.Uint64("read.seeds", 0, "how many seeds it tries; 0 for those of the suite")
+	readVia       = flag.String("read.via", "", "hiveserver lets it export every table")
 )
 
-// The reader delivers what SELECT * delivers, or refuses the table.
+// The reader delivers what SELECT * delivers, or refuses the table. Tables that need HiveServer2 get it.
 func TestRandomTablesAreReadAsInHive(t *testing.T) {
-	seeds := []uint64{1, 6, 8, 12, 13}
+	seeds := []uint64{1, 6, 8, 12, 13, 2, 4} // the last two need HiveServer2
 	if *readSeeds > 0 {
 		seeds = nil
 		for i := range *readSeeds {
@@ -33,7 +34,7 @@ func TestRandomTablesAreReadAsInHive(t *testing.T) {
 		for _, seed := range seeds {
 			r := newRandomTable(seed, w.hive.Version)
 			history := w.live(r)
-			outcome, details := w.judge(r.name, ReaderConfig{InvalidAsNull: true})
+			outcome, details := w.judge(r.name, w.serverConfig(ReaderConfig{InvalidAsNull: true, Via: *readVia}))
 			if outcomes[outcome]++; outcome == differs {
 				t.Errorf("seed %d (%s.%s, %s): %s\n%s", seed, w.database, r.name, r.kind, details, strings.Join(history, ";\n"))
 			} else if outcome != equal {

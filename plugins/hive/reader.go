@@ -14,6 +14,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/hiveserver"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
@@ -25,12 +26,15 @@ type reader struct {
 	warehouse
 	config *ReaderConfig
 	setup  plugins.Setup
+	// isFullACID says that the metastore has shown a transactional ORC table.
+	isFullACID bool
 }
 
 var (
 	_ plugins.Describer   = (*reader)(nil)
 	_ plugins.Splitter    = (*reader)(nil)
 	_ plugins.Checker     = (*reader)(nil)
+	_ plugins.Explainer   = (*reader)(nil)
 	_ plugins.SourceNamer = (*reader)(nil)
 )
 
@@ -55,10 +59,18 @@ func (r *reader) Close() error {
 
 // Describe implements plugins.Describer.
 func (r *reader) Describe(ctx context.Context) (columns []plugins.Column, _ error) {
-	err := r.askAbout(ctx, func(_ *metastore.Client, stored *metastore.Table) error {
-		t, err := r.readable(ctx, stored)
+	err := r.eitherWay(ctx, func() error {
+		return r.askAbout(ctx, func(_ *metastore.Client, stored *metastore.Table) error {
+			t, err := r.readable(ctx, stored)
+			if err == nil {
+				columns, err = r.columnsOf(slices.Concat(t.Storage.Columns, t.PartitionKeys))
+			}
+			return err
+		})
+	}, func(s *hiveserver.Session, _ string) error {
+		rel, err := r.relationOf(ctx, s)
 		if err == nil {
-			columns, err = r.columnsOf(t)
+			columns, err = r.columnsOf(rel.shown())
 		}
 		return err
 	})
@@ -66,8 +78,7 @@ func (r *reader) Describe(ctx context.Context) (columns []plugins.Column, _ erro
 }
 
 // columnsOf returns the columns that the job reads.
-func (r *reader) columnsOf(t *table) ([]plugins.Column, error) {
-	all := slices.Concat(t.Storage.Columns, t.PartitionKeys)
+func (r *reader) columnsOf(all []metastore.Column) ([]plugins.Column, error) {
 	names := namesOf(all)
 	if r.config.Column != nil {
 		names = nil
@@ -123,15 +134,23 @@ func (r *reader) list(ctx context.Context) (*listing, error) {
 	if err := r.askAbout(ctx, func(client *metastore.Client, t *metastore.Table) error { return r.choose(ctx, client, t, l) }); err != nil {
 		return nil, err
 	}
+	return l, r.listFiles(ctx, l)
+}
+
+// listFiles finds the files of the partitions.
+func (r *reader) listFiles(ctx context.Context, l *listing) error {
 	source := r.source(r.setup.Run)
 	opener, err := source.Opener()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(listedAtOnce)
 	for _, p := range l.partitions {
 		group.Go(func() error {
+			if _, err := opener.Resolve(p.location); err != nil { // weft lacks the file system
+				return needsHive("%v", err)
+			}
 			store, name, err := opener.Open(ctx, p.location)
 			if err != nil {
 				return filesource.Classed("list "+p.location, err)
@@ -150,7 +169,7 @@ func (r *reader) list(ctx context.Context) (*listing, error) {
 			return r.refuseACIDFolders(f, p.location, subfolders)
 		})
 	}
-	return l, group.Wait()
+	return group.Wait()
 }
 
 // codecOf tells from its name how a whole file is compressed, as Hive does.
@@ -171,7 +190,7 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *m
 	if err != nil {
 		return err
 	}
-	columns, err := r.columnsOf(t)
+	columns, err := r.columnsOf(slices.Concat(t.Storage.Columns, t.PartitionKeys))
 	if err != nil {
 		return err
 	}
@@ -200,7 +219,7 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *m
 		for _, name := range slices.Sorted(maps.Keys(partitions)) {
 			location := partitions[name].Storage.Location
 			if isPattern(location) {
-				return r.fatal(plugins.ReasonConfig, "", "%s; %s", patternProblem(location), readDetour(t.Table))
+				return needsHive("%s", patternProblem(location))
 			}
 			own, err := r.layoutOf(t, name, partitions[name], client.Site())
 			if err != nil {
@@ -213,11 +232,25 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *m
 }
 
 // Check implements plugins.Checker.
-func (r *reader) Check(ctx context.Context) []plugins.Finding {
-	l, err := r.list(ctx)
+func (r *reader) Check(ctx context.Context) (found []plugins.Finding) {
+	err := r.eitherWay(ctx, func() error {
+		l, err := r.list(ctx)
+		if err == nil {
+			found = r.checkFiles(ctx, l)
+		}
+		return err
+	}, func(s *hiveserver.Session, why string) error {
+		f, err := r.checkExport(ctx, s, why)
+		found = []plugins.Finding{f}
+		return err
+	})
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf("table", err)}
 	}
+	return found
+}
+
+func (r *reader) checkFiles(ctx context.Context, l *listing) []plugins.Finding {
 	var files, bytes int64
 	var missing []string
 	for _, p := range l.partitions {

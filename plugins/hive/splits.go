@@ -9,15 +9,30 @@ import (
 	"io"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/hiveserver"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Splits implements plugins.Splitter. Large partitions are cut, and small ones are put together.
-func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) {
-	l, err := r.list(ctx)
-	if err != nil {
-		return nil, err
-	}
+// Splits implements plugins.Splitter.
+func (r *reader) Splits(ctx context.Context, want int) (splits []plugins.Split, _ error) {
+	err := r.eitherWay(ctx, func() error {
+		l, err := r.list(ctx)
+		if err == nil {
+			splits, err = r.cut(ctx, l, want)
+		}
+		return err
+	}, func(s *hiveserver.Session, why string) error {
+		e, err := r.planExport(ctx, s, why)
+		if err == nil {
+			splits, err = exportSplits(e, want)
+		}
+		return err
+	})
+	return splits, err
+}
+
+// cut makes the splits of a listing. Large partitions are cut, and small ones are put together.
+func (r *reader) cut(ctx context.Context, l *listing, want int) (_ []plugins.Split, err error) {
 	splitters := make([]filesource.Splitter, len(l.layouts))
 	for i, layout := range l.layouts {
 		decoder, _, err := r.newDecoder(layout, l.keys)

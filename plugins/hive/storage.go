@@ -60,27 +60,32 @@ var fileTypes = map[string]string{"TextInputFormat": text, "SequenceFileInputFor
 
 // formatOf returns the format of a table, or of one of its partitions.
 func (w *warehouse) formatOf(t *metastore.Table, s metastore.Storage, detour string) (format, error) {
-	p := propertiesOf(t, s)
-	refuse := func(what string) (format, error) {
-		return format{}, w.fatal(plugins.ReasonConfig, "", "%s is not supported; %s", what, detour)
+	f, what := w.findFormat(t, s)
+	if what != "" {
+		return f, w.fatal(plugins.ReasonConfig, "", "%s is not supported; %s", what, detour)
 	}
+	return f, nil
+}
+
+// findFormat is formatOf. what names the thing that weft does not support.
+func (w *warehouse) findFormat(t *metastore.Table, s metastore.Storage) (_ format, what string) {
+	p := propertiesOf(t, s)
 	f := format{FileType: fileTypes[simpleName(s.InputFormat)]}
-	var what string
 	if f.FileType == "" {
-		return refuse("the input format " + s.InputFormat)
+		return format{}, "the input format " + s.InputFormat
 	}
 	f.HeaderLines, what = headerLines(t, f.FileType)
 	if what = cmp.Or(what, p.firstUnsupported(f.FileType)); what != "" {
-		return refuse(what)
+		return format{}, what
 	}
 	switch f.FileType {
 	case orc:
 		p[metastore.ORCProleptic] = cmp.Or(p[metastore.ORCProleptic], hadoopconfig.Flatten(w.HadoopConfig)[metastore.ORCProleptic])
-		return format{FileType: orc, IsProleptic: p.isTrue(metastore.ORCProleptic), ByPosition: p.isTrue(metastore.ORCByPosition)}, nil
+		return format{FileType: orc, IsProleptic: p.isTrue(metastore.ORCProleptic), ByPosition: p.isTrue(metastore.ORCByPosition)}, ""
 	case parquet:
-		return format{FileType: parquet, ByPosition: tableProperties(t).isTrue("parquet.column.index.access")}, nil
+		return format{FileType: parquet, ByPosition: tableProperties(t).isTrue("parquet.column.index.access")}, ""
 	case avro:
-		return f, nil
+		return f, ""
 	}
 	switch serde := simpleName(s.Serializer); {
 	case serde == "LazySimpleSerDe", serde == "MultiDelimitSerDe":
@@ -105,9 +110,9 @@ func (w *warehouse) formatOf(t *metastore.Table, s metastore.Storage, detour str
 			f.Binary = "text"
 		}
 	default:
-		return refuse("the SerDe " + s.Serializer)
+		return format{}, "the SerDe " + s.Serializer
 	}
-	return f, nil
+	return f, ""
 }
 
 // byteOf returns the byte that a delimiter of LazySimpleSerDe means: a number is its code, and of
@@ -152,18 +157,28 @@ func (w *warehouse) valid(c plugins.Config) error {
 	return nil
 }
 
+// whyOnlyHive says why only Hive knows the rows of a table; "" if its kind is no obstacle.
+func whyOnlyHive(t *metastore.Table) string {
+	switch {
+	case t.Kind == metastore.View:
+		return fmt.Sprintf("it is a view of: %.300s", t.Query)
+	case t.Transactional():
+		return "it is transactional (ACID)"
+	case t.Parameters["storage_handler"] != "":
+		return "it is stored by " + t.Parameters["storage_handler"]
+	}
+	return ""
+}
+
 // refuseSpecial refuses a table whose rows are not simply those in its files. detour is the HiveQL that
 // the user can run instead.
 func (w *warehouse) refuseSpecial(t *metastore.Table, detour string) error {
 	provider := strings.ToLower(cmp.Or(t.Parameters["table_type"], t.Parameters["spark.sql.sources.provider"]))
-	var what string
+	what := whyOnlyHive(t)
 	switch {
 	case t.Kind == metastore.View:
-		return w.fatal(plugins.ReasonConfig, "use a table; Hive makes one by: "+copyStatement(t), "it is a view of: %s", t.Query)
-	case t.Transactional():
-		what = "it is transactional (ACID), so only Hive can use its files"
-	case t.Parameters["storage_handler"] != "":
-		what = "it is stored by " + t.Parameters["storage_handler"]
+		return w.fatal(plugins.ReasonConfig, "use a table; Hive makes one by: "+copyStatement(t), "%s", what)
+	case what != "":
 	case !slices.Contains([]string{"", "hive", orc, parquet, avro}, provider):
 		what, detour = "it is stored by "+provider, sparkDetour(t, provider)
 	case strings.HasSuffix(t.Storage.Location, "__PLACEHOLDER__"):

@@ -36,7 +36,11 @@ func (r *reader) typedDecoder(l layout, columns []plugins.Column, rules *hivetyp
 	var integers []string
 	for i, c := range columns {
 		fields[i] = typedfile.Field{Column: c, In: c.Name, Index: 1 << 30} // never found by position
-		if to, isOfJob := r.declared(l, c); !isOfJob {
+		if to, isOfJob := r.declared(l, c); l.Reading.IsExport {
+			fields[i].Cast = func(from plugins.Column) (typedfile.Caster, error) {
+				return r.exportedCast(l, l.Stored[i], from, c, *rules)
+			}
+		} else if !isOfJob {
 			fields[i].Cast = func(from plugins.Column) (typedfile.Caster, error) { return hivetype.NewCast(from, to, rules) }
 		}
 		if c.Kind == plugins.KindInt64 {

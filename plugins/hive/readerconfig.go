@@ -1,0 +1,70 @@
+package hive
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The values of ReaderConfig.Via.
+const (
+	viaAuto   = "auto"
+	viaFiles  = "files"
+	viaServer = "hiveserver"
+)
+
+// ReaderConfig is the reader's side of a job.
+type ReaderConfig struct {
+	Address
+	Query           string   `json:"query" doc:"a SELECT in HiveQL, in place of table; HiveServer2 runs it"`
+	Column          []Column `json:"column" doc:"names of columns, partition columns too; all if left out"`
+	PartitionFilter string   `json:"partitionFilter" weft:"alias=where" doc:"a condition on partition columns: dt >= '2026-03-01' and region in ('cn','us')"`
+	TruncateNanos   bool     `json:"truncateNanos" doc:"cut times to microseconds; else rows with nanoseconds are dirty"`
+	InvalidAsNull   bool     `json:"invalidAsNull" doc:"read NULL, as Hive does, for a value that is not of its column's type; else the row is dirty"`
+	Via             string   `json:"via" doc:"files, hiveserver, or auto: the files where weft can read them, and else HiveServer2"`
+	ExportDir       string   `json:"exportDir" doc:"the folder below which HiveServer2 exports the rows; /tmp of the cluster if empty"`
+
+	query query
+}
+
+// Validate implements plugins.Config.
+func (c *ReaderConfig) Validate() []plugins.Finding {
+	var f findings
+	if c.Via = strings.ToLower(cmp.Or(c.Via, viaAuto)); !slices.Contains([]string{viaAuto, viaFiles, viaServer}, c.Via) {
+		f.fail("via", "", "via %q is unknown: auto, files or hiveserver", c.Via)
+	}
+	if c.Query == "" {
+		c.validate(&f)
+	} else {
+		c.validateQuery(&f)
+	}
+	c.Column = validColumns(&f, c.Column)
+	if _, err := parseFilter(c.PartitionFilter, anyKey); err != nil {
+		f.fail("partitionFilter", filterHint, "%v", err)
+	}
+	if _, err := fsys.Parse(cmp.Or(c.ExportDir, defaultExportDir)); err != nil {
+		f.fail("exportDir", "", "%v", err)
+	} else if isPattern(c.ExportDir) {
+		f.fail("exportDir", "", "%s", patternProblem(c.ExportDir))
+	}
+	return f
+}
+
+func (c *ReaderConfig) validateQuery(f *findings) {
+	if c.Table != "" {
+		f.fail("query", "leave out one of them", "the job has a table and a query")
+	}
+	if c.Via == viaFiles {
+		f.fail("via", "leave it out", "only HiveServer2 can run a query")
+	}
+	if c.Database != "" && !isPlainName(c.Database) {
+		f.fail("database", "", "%.300q is no name of a database", c.Database)
+	}
+	var err error
+	if c.query, err = parseQuery(c.Query); err != nil {
+		f.fail("query", "write one SELECT statement", "%v", err)
+	}
+}

@@ -1,0 +1,88 @@
+package hive
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/fileformat"
+	"github.com/weft-hadoop/weft/internal/hiveserver"
+	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The reader has two ways to the rows: the files of the table, and an export by HiveServer2.
+
+// onlyHive says why weft cannot get Hive's rows from the files of a table.
+type onlyHive struct {
+	why string
+	// hint is a way out that needs no HiveServer2; if it is empty, that is a copy of the table.
+	hint string
+}
+
+func (e *onlyHive) Error() string { return e.why }
+
+func needsHive(format string, args ...any) error { return &onlyHive{why: fmt.Sprintf(format, args...)} }
+
+// eitherWay calls withFiles. It calls withServer if the job asks for that, or if only Hive can read the table.
+func (r *reader) eitherWay(ctx context.Context, withFiles func() error, withServer func(s *hiveserver.Session, why string) error) error {
+	reason, need := plugins.ReasonConfig, &onlyHive{}
+	switch {
+	case r.config.Query != "":
+		need.why = "the job has a query"
+	case r.config.Via == viaServer:
+		need.why = `the job has "via": "hiveserver"`
+	default:
+		err := withFiles()
+		switch refusal, _ := errors.AsType[*plugins.Error](err); {
+		case errors.As(err, &need):
+			need.hint = cmp.Or(need.hint, readDetour(&metastore.Table{Database: r.database, Name: r.name}))
+		case refusal != nil && (refusal.Reason == plugins.ReasonPermission || errors.Is(err, fileformat.ErrUnsupported)):
+			reason, need.why, need.hint = refusal.Reason, err.Error(), refusal.Hint
+		default:
+			return err
+		}
+	}
+	refuse := func(hint, because string) error {
+		return r.fatal(reason, strings.TrimSuffix(hint+"; or "+need.hint, "; or "), "%s; that needs HiveServer2, but %s", need.why, because)
+	}
+	if r.config.Via == viaFiles {
+		return refuse("leave out via", `the job has "via": "files"`)
+	}
+	s, err := r.readingSession(ctx, need.why)
+	if errors.Is(err, hiveserver.ErrNoAddress) {
+		return refuse(serverHint, "none is known (jdbcUrl)")
+	}
+	if err != nil {
+		return fmt.Errorf("%s, so weft reads it through HiveServer2: %w", need.why, err)
+	}
+	defer s.Close()
+	return withServer(s, need.why)
+}
+
+// readingSession opens a session in the database of the job's query.
+func (r *reader) readingSession(ctx context.Context, why string) (*hiveserver.Session, error) {
+	s, err := r.session(ctx, why)
+	if err != nil || r.config.Query == "" || r.Database == "" {
+		return s, err
+	}
+	if _, err := s.Exec(ctx, "USE "+quoteName(r.Database)); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// Explain implements plugins.Explainer. The first split tells the way.
+func (r *reader) Explain(split plugins.Split) (string, error) {
+	var data splitData
+	if err := json.Unmarshal(split.Data, &data); err != nil || split.ID > 0 {
+		return "", err
+	}
+	if e := data.Export; e != nil {
+		return fmt.Sprintf("through HiveServer2, because %s: %s", e.Why, e.statement(e.Dir+"/"+exportPrefix+"...")), nil
+	}
+	return `from the files, because weft supports their format and properties; Ranger's row filters and masks apply only with "via": "hiveserver"`, nil
+}
