@@ -112,6 +112,9 @@ func (s *session) aggregatedLogs(ctx context.Context, f *clusterRun, printer *lo
 		}
 	}
 	unfinished, err := gathered.Walk(ctx, application, printer.visit)
+	if err == nil && printer.seen == 0 && !status.Done() { // no node has begun to write
+		err = containerlog.ErrNoLogs
+	}
 	if errors.Is(err, containerlog.ErrNoLogs) {
 		return noLogsError(application, status, wait, err)
 	}

@@ -155,7 +155,7 @@ func hiveDefaults(version cluster.HiveVersion) []exchange {
 	}
 	filter := func(format, name string, l limits) exchange {
 		l.rows, l.flat, l.firstYear, l.firstDateYear = 4, true, 1970, 1970
-		return exchange{format: format, name: name, limits: l, lookUp: "filter"}
+		return exchange{format: format, name: name, limits: l, lookUp: "filter", peer: settings{"orc.bloom.filter.columns": "*"}}
 	}
 	return []exchange{
 		values("orc", "default", limits{types: types}),
