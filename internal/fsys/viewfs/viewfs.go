@@ -268,3 +268,9 @@ func (v *FS) Lock(ctx context.Context, dir string) (io.Closer, error) {
 		return nil, fsys.ErrUnsupported
 	})
 }
+
+// Chmod implements fsys.Chmoder.
+func (v *FS) Chmod(ctx context.Context, name string, perm fs.FileMode) error {
+	_, err := pass(ctx, v, "chmod", name, func(f fsys.FS, stored string) (any, error) { return nil, fsys.Chmod(ctx, f, stored, perm) })
+	return err
+}
