@@ -54,7 +54,9 @@ func (k *KDC) createSamba(ctx context.Context) ([]string, error) {
 	if err := k.writeConf("smb.conf", sambaConf); err != nil {
 		return nil, err
 	}
-	return []string{"/usr/sbin/samba", "--interactive", "--model=single", "--configfile=" + k.box.path("smb.conf")}, k.samba(ctx, "provision", k.opts.Realm)
+	// Samba overwrites its environment, so the reaper does not find it. It ends with a shell that the reaper finds.
+	const start = `setpriv --pdeathsig KILL /usr/sbin/samba --interactive --model=single --configfile="$0"; exit`
+	return []string{"/bin/sh", "-c", start, k.box.path("smb.conf")}, k.samba(ctx, "provision", k.opts.Realm)
 }
 
 // samba runs a command of kdc_samba.py.
