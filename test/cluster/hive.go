@@ -24,6 +24,8 @@ type HiveOptions struct {
 	Version HiveVersion
 	// Queries gives Hive 1 or 3 a HiveServer2. Hive 4 always has one.
 	Queries bool
+	// LikeHDP gives Hive 3 strict managed tables and a notification log.
+	LikeHDP bool
 	// DefaultFS is a running file system for tables, such as "hdfs://localhost:9000". Empty means the local one.
 	DefaultFS string
 	// CoreSite has more properties for core-site.xml, unless Secure is set.
@@ -84,6 +86,11 @@ func (h *Hive) bringUp(ctx context.Context, opts HiveOptions, kit hiveKit) (err 
 		kit.flags = append(kit.flags, "-Djava.security.krb5.conf="+opts.Secure.KDC.Conf)
 	} else if opts.DefaultFS == "file:///" {
 		lay.warehouse = "file://" + h.box.path("warehouse")
+	}
+	if opts.LikeHDP {
+		if err := lay.likeHDP(ctx, &kit); err != nil {
+			return err
+		}
 	}
 	if lay.metastore, err = h.box.ports.take(); err != nil {
 		return err
