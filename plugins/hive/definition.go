@@ -121,7 +121,10 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 	if err := w.keepReadable(d, t); err != nil {
 		return nil, err
 	}
-	if d.Static, err = w.staticValues(d.Keys); err != nil || source == nil {
+	if d.Static, err = w.staticValues(d.Keys); err == nil && d.IsStaged {
+		err = w.checkPartitionClause(d)
+	}
+	if err != nil || source == nil {
 		return d, err
 	}
 	if err := w.matchColumns(d, source); err != nil || d.IsNew {

@@ -188,8 +188,9 @@ func (w *writer) prepareInsert(ctx context.Context, s *hiveserver.Session, try i
 		return "", err
 	}
 	staging.Name, staging.PartitionKeys, staging.Storage.Columns = w.stagingName()+"_rows", nil, d.inFiles()
-	// With predicate pushdown, an INSERT into two tables fails on a NOT NULL column.
-	first := []string{"CREATE TEMPORARY" + strings.TrimPrefix(createStatement(staging, d.Format.FileType), "CREATE"), "SET hive.optimize.ppd=false"}
+	// With predicate pushdown, an INSERT into two tables fails on a NOT NULL column. Vectorized, Hive damages binary values in text.
+	first := []string{"CREATE TEMPORARY" + strings.TrimPrefix(createStatement(staging, d.Format.FileType), "CREATE"),
+		"SET hive.optimize.ppd=false", "SET hive.vectorized.execution.enabled=false"}
 	if d.isDynamic() {
 		first = append(first, "SET hive.exec.dynamic.partition=true", "SET hive.exec.dynamic.partition.mode=nonstrict")
 	}
@@ -226,10 +227,34 @@ func (d *definition) partitionClause() string {
 	keys := make([]string, len(d.Keys))
 	for i, key := range d.Keys {
 		if keys[i] = quoteName(key.Name); i < d.staticKeys() {
-			keys[i] += "=" + quoteText(d.Static[i])
+			keys[i] += "=" + partitionLiteral(d.Static[i])
 		}
 	}
 	return " PARTITION (" + strings.Join(keys, ", ") + ")"
+}
+
+// partitionLiteral returns a value for a PARTITION clause; "" if there is none. Some statements ignore escapes there.
+func partitionLiteral(value string) string {
+	if strings.ContainsFunc(value, func(c rune) bool { return c < ' ' || c == '\\' }) || strings.Contains(value, "${") {
+		return ""
+	}
+	for _, quote := range []string{"'", `"`} {
+		if !strings.Contains(value, quote) {
+			return quote + value + quote
+		}
+	}
+	return ""
+}
+
+// checkPartitionClause refuses a static value that a PARTITION clause cannot hold.
+func (w *writer) checkPartitionClause(d *definition) error {
+	for i, value := range d.Static[:d.staticKeys()] {
+		if partitionLiteral(value) == "" {
+			return w.fatal(plugins.ReasonConfig, "let the reader deliver it as a column",
+				"Hive would misread the value %.100q of partition key %q: it has a backslash, a control character, ${ or both kinds of quotes", value, d.Keys[i].Name)
+		}
+	}
+	return nil
 }
 
 // conditionOf selects the rows of a partition; "" in a table without keys.
