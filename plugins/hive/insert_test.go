@@ -18,32 +18,12 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
-func TestModesOfTransactionalTables(t *testing.T) {
-	inBothHives(t, func(t *testing.T, w *world) {
-		const columns = "id int, p int"
-		overwrite := func(partition ...string) params { return params{"writeMode": "overwrite", "partition": partition} }
-		w.query("CREATE TABLE acid (id int NOT NULL) PARTITIONED BY (p int, q string) CLUSTERED BY (id) INTO 2 BUCKETS" + fullACID)
-		w.move(w.lines(columns, "1|1", "2|2", "3|3"), w.served("acid", params{"partition": "q=$'s", "writeMode": "nonConflict"}))
-		w.move(w.lines("id int, q string", "4|$'s", "5|y"), w.served("acid", overwrite("p=2")))
-		w.move(w.lines("id int"), w.served("acid", overwrite("p=3", "q=$'s")))
-		w.move(w.lines(columns), w.served("acid", overwrite("q=y")))
-		w.want(w.query("SELECT * FROM acid"), "1|1|$'s", "4|2|$'s", "5|2|y")
-
-		created := params{"create": createManaged, "fileType": parquet, "writeMode": "overwrite", "properties": params{"transactional": "true", "transactional_properties": "insert_only"}}
-		w.move(w.lines("id int", "1"), w.served("inserts", created))
-		w.move(w.lines("id int", "2"), w.served("inserts", created))
-		w.want(w.query("SELECT * FROM inserts"), "2")
-		w.move(w.lines("id int"), w.served("inserts", created))
-		w.want(w.query("SELECT * FROM inserts"))
-		w.wantNoStaging()
-	})
-}
-
 // A transactional table shows the same values as a plain one of its format.
 func TestTypesOfTransactionalTables(t *testing.T) {
 	inBothHives(t, func(t *testing.T, w *world) {
 		mysql, _ := w.mysql(300)
-		nested := w.lines("a array<int>, m map<string,decimal(5,2)>, s struct<x:date,y:string>, c char(3), t timestamp", "1\x022|k\x031.50|1500-01-01\x02z|ab|1500-01-02 03:04:05.123456", "NULL|NULL|NULL|NULL|NULL")
+		nested := w.lines("a array<int>, m map<string,decimal(5,2)>, s struct<x:date,y:string>, c char(3), t timestamp",
+			`[1,2]|{"k":1.50}|{"x":"1500-01-01","y":"z"}|ab|1500-01-02 03:04:05.123456`, "NULL|NULL|NULL|NULL|NULL")
 		for i, tt := range []struct {
 			from           rig.Side
 			fileType, kind string
@@ -53,30 +33,6 @@ func TestTypesOfTransactionalTables(t *testing.T) {
 			w.move(tt.from, w.served(acid, params{"fileType": tt.fileType, "create": createManaged, "properties": params{"transactional": "true", "transactional_properties": tt.kind}}))
 			w.want(w.query("SELECT * FROM "+acid), w.query("SELECT * FROM "+plain)...)
 		}
-	})
-}
-
-// Hive commits neither the rows nor the checkpoint if it finds other rows than were staged, or none.
-func TestInsertIsAtomic(t *testing.T) {
-	inBothHives(t, func(t *testing.T, w *world) {
-		w.query("CREATE TABLE t (id int)"+fullACID, "INSERT INTO t VALUES (1)")
-		call := w.call(jobOf(w.lines("id int", "2"), w.served("t", params{"writeMode": "overwrite"})), "--run-id", "atomic")
-		program.PointsFor(t).Kill(t, "run.insert.rows.before", 0)
-		w.Run(t, call).Want(t, -1)
-		file := func() string {
-			found, _ := filepath.Glob(w.stagingFolders()[0] + "/try-*/part-*")
-			return found[0]
-		}
-		data, err := os.ReadFile(file())
-		must(t, err)
-		must(t, os.WriteFile(file()+"-copy", data, 0o644))
-		w.refused(w.Run(t, call), "exactly 1 rows")
-		must(t, errors.Join(os.Remove(file()+"-copy"), os.Truncate(file(), 0)))
-		w.refused(w.Run(t, call), "exactly 1 rows")
-		w.want(w.query("SELECT * FROM t"), "1")
-		must(t, os.WriteFile(file(), data, 0o644))
-		w.Run(t, call).Want(t, 0)
-		w.want(w.query("SELECT * FROM t"), "2")
 	})
 }
 
@@ -93,7 +49,7 @@ func (w *world) awaitLock(state string) {
 // The process is killed while its statement runs, and the statement goes on.
 func TestKilledDuringTheInsert(t *testing.T) {
 	// With this setting Hive notices the end of a job late, and keeps its transaction open until then.
-	const late = "hive.exec.counters.pull.interval=15000"
+	const late = "hive.exec.counters.pull.interval=20000"
 	start := func(w *world, settings string) (rig.Call, *rig.Running) {
 		w.query("CREATE TABLE IF NOT EXISTS t (id int)" + fullACID)
 		url := w.hive.JDBCURL() + "?hive.server2.close.session.on.disconnect=false" + settings
@@ -136,6 +92,52 @@ func TestKilledDuringTheInsert(t *testing.T) {
 			must(t, <-blocker)
 			w.want(w.query("SELECT * FROM t"), "0", "1", "2")
 		})
+	})
+}
+
+// Hive commits neither the rows nor the checkpoint if it finds other rows than were staged, or none.
+func TestInsertIsAtomic(t *testing.T) {
+	inBothHives(t, func(t *testing.T, w *world) {
+		w.query("CREATE TABLE t (id int)"+fullACID, "INSERT INTO t VALUES (1)")
+		call := w.call(jobOf(w.lines("id int", "2"), w.served("t", params{"writeMode": "overwrite"})), "--run-id", "atomic")
+		program.PointsFor(t).Kill(t, "run.insert.rows.before", 0)
+		w.Run(t, call).Want(t, -1)
+		file := func() string {
+			found, _ := filepath.Glob(w.stagingFolders()[0] + "/try-*/part-*")
+			return found[0]
+		}
+		data, err := os.ReadFile(file())
+		must(t, err)
+		must(t, os.WriteFile(file()+"-copy", data, 0o644))
+		w.refused(w.Run(t, call), "exactly 1 rows")
+		must(t, errors.Join(os.Remove(file()+"-copy"), os.Truncate(file(), 0)))
+		w.refused(w.Run(t, call), "exactly 1 rows")
+		w.want(w.query("SELECT * FROM t"), "1")
+		must(t, os.WriteFile(file(), data, 0o644))
+		w.Run(t, call).Want(t, 0)
+		w.want(w.query("SELECT * FROM t"), "2")
+	})
+}
+
+func TestModesOfTransactionalTables(t *testing.T) {
+	inBothHives(t, func(t *testing.T, w *world) {
+		const columns = "id int, p int"
+		overwrite := func(partition ...string) params { return params{"writeMode": "overwrite", "partition": partition} }
+		w.query("CREATE TABLE acid (id int NOT NULL) PARTITIONED BY (p int, q string) CLUSTERED BY (id) INTO 2 BUCKETS" + fullACID)
+		w.move(w.lines(columns, "1|1", "2|2", "3|3"), w.served("acid", params{"partition": "q=$'s", "writeMode": "nonConflict"}))
+		w.move(w.lines("id int, q string", "4|$'s", "5|y"), w.served("acid", overwrite("p=2")))
+		w.move(w.lines("id int"), w.served("acid", overwrite("p=3", "q=$'s")))
+		w.move(w.lines(columns), w.served("acid", overwrite("q=y")))
+		w.refused(w.try(w.lines("id int"), w.served("acid", overwrite("p=1", `q=a\b`))), "would misread")
+		w.want(w.query("SELECT * FROM acid"), "1|1|$'s", "4|2|$'s", "5|2|y")
+
+		created := params{"create": createManaged, "fileType": parquet, "writeMode": "overwrite", "properties": params{"transactional": "true", "transactional_properties": "insert_only"}}
+		w.move(w.lines("id int", "1"), w.served("inserts", created))
+		w.move(w.lines("id int", "2"), w.served("inserts", created))
+		w.want(w.query("SELECT * FROM inserts"), "2")
+		w.move(w.lines("id int"), w.served("inserts", created))
+		w.want(w.query("SELECT * FROM inserts"))
+		w.wantNoStaging()
 	})
 }
 
