@@ -124,6 +124,7 @@ func (s *site) logins(t *testing.T) {
 }
 
 func (s *site) refusals(t *testing.T) {
+	// hive-site.xml has the password of {pkcs12}, but not of /.{pkcs12}.
 	const wrong = "user=lena;password=not-{password}"
 	files, _ := s.process(s.alice())
 	for url, want := range map[string]struct {
@@ -139,7 +140,7 @@ func (s *site) refusals(t *testing.T) {
 		"{auth}/;{principal};hive.server2.proxy.user=carol":         {plugins.ReasonPermission, "carol"},
 		"{auth}/nothing;{principal}":                                {plugins.ReasonNotFound, "nothing"},
 		"{ldap-tls}/;ssl=true;" + wrong:                             {plugins.ReasonConfig, "sslTrustStore in the URL"},
-		"{ldap-tls}/;ssl=true;sslTrustStore={pkcs12};" + wrong:      {plugins.ReasonConfig, "its password is wrong"},
+		"{ldap-tls}/;ssl=true;sslTrustStore=/.{pkcs12};" + wrong:    {plugins.ReasonConfig, "its password is wrong"},
 		"{ldap-http}/;transportMode=http;httpPath=other;" + wrong:   {plugins.ReasonConfig, "httpPath"},
 		"{zk}/;serviceDiscoveryMode=zooKeeper;zooKeeperNamespace=x": {plugins.ReasonConfig, "zooKeeperNamespace"},
 	} {

@@ -3,6 +3,7 @@ package hiveserver
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -29,13 +30,15 @@ func (u *URL) ownService() string {
 // TokenService lists the services that a token for these servers may have.
 func (u *URL) TokenService() string { return u.ownService() + "," + foreignService }
 
-// DelegationToken gets a token by which a process without a ticket logs in. It returns the zero Token if the login
-// is not by Kerberos.
+// DelegationToken gets a token by which a process without a ticket logs in. It returns the zero Token if no server's
+// login is by Kerberos.
 func DelegationToken(ctx context.Context, o Options) (token.Token, error) {
-	return firstOf(ctx, o, func(v *server) (t token.Token, err error) {
+	asked := false
+	t, err := firstOf(ctx, o, func(v *server) (t token.Token, err error) {
 		if auth := v.chooseAuth(); auth != authKerberos && auth != authToken {
-			return t, nil
+			return t, errNoKerberos // the next server may publish another login
 		}
+		asked = true
 		s, err := v.open(ctx)
 		if err != nil {
 			return t, err
@@ -56,7 +59,13 @@ func DelegationToken(ctx context.Context, o Options) (token.Token, error) {
 		t.Service = o.URL.ownService()
 		return t, err
 	})
+	if !asked && errors.Is(err, errNoKerberos) {
+		return t, nil
+	}
+	return t, err
 }
+
+var errNoKerberos = errors.New("the login is not by Kerberos")
 
 // renewer returns who renews a token when its owner asks for that: the user as whom the server runs sessions.
 func (s *Session) renewer(ctx context.Context, owner string) (string, error) {

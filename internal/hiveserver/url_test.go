@@ -64,3 +64,13 @@ func FuzzParseURL(f *testing.F) {
 		}
 	})
 }
+
+func TestNoTokenWithoutKerberos(t *testing.T) {
+	u, err := ParseURL("jdbc:hive2://127.0.0.1:1,127.0.0.1:2/;auth=noSasl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if given, err := DelegationToken(t.Context(), Options{URL: u}); err != nil || !given.IsZero() {
+		t.Errorf("got %v, %v", given, err)
+	}
+}
