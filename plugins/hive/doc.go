@@ -1,5 +1,6 @@
 // Package hive reads and writes Hive tables. It asks the metastore where and how a table is stored,
-// and reads and writes the files itself. It needs no HiveServer2.
+// and reads and writes the files itself. Where files cannot give the rows, the reader lets
+// HiveServer2 export them (way.go, export.go).
 //
 // What the metastore says is stored in the plan: in the splits of the reader, and in the
 // definition of the writer. Containers therefore move rows without the metastore.

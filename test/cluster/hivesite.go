@@ -47,7 +47,7 @@ func (l hiveLayout) core() props {
 	return props{
 		"fs.defaultFS": l.defaultFS, "hadoop.tmp.dir": l.dir + "/tmp", "mapreduce.framework.name": "local",
 		"mapreduce.jobtracker.staging.root.dir": l.dir + "/tmp/staging",
-		"mapreduce.local.map.tasks.maximum": "1", // with two in one JVM, Hive fails or returns wrong results
+		"mapreduce.local.map.tasks.maximum":     "1", // with two in one JVM, Hive fails or returns wrong results
 	}.with(l.hadoop)
 }
 
@@ -87,7 +87,7 @@ func (l hiveLayout) hive() props {
 		"hive.execution.engine": "mr", "mapreduce.framework.name": "local", "hive.exec.counters.pull.interval": "50",
 		"hive.support.concurrency": "true", "hive.txn.manager": "org.apache.hadoop.hive.ql.lockmgr.DbTxnManager",
 		"hive.lock.sleep.between.retries": "1s", "hive.lock.numretries": "600",
-		"mapreduce.task.io.sort.mb": "8", // here, because mapred-default.xml overrides core-site.xml
+		"mapreduce.task.io.sort.mb":           "8", // here, because mapred-default.xml overrides core-site.xml
 		"hive.security.authorization.enabled": "false", "hive.stats.autogather": "false", "hive.stats.column.autogather": "false",
 		"hive.fetch.task.conversion": "more", "hive.fetch.task.aggr": "true", "hive.exec.submit.local.task.via.child": "false",
 		"hive.merge.mapfiles": "false", "mapreduce.client.completion.pollinterval": "50",
