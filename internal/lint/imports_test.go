@@ -73,7 +73,7 @@ var may = []struct {
 	{"internal/checkpoint", []string{"plugins", "internal/job", "internal/fsys"}},
 	{"internal/credstore", nil},
 	{"internal/hadoop", []string{"plugins", "internal/hiveserver", "internal/credstore", "internal/faultpoint", "internal/fsys", "internal/metastore", "internal/spelling", "yarnrpc", "internal/hbaseclient", "internal/retry"}},
-	{"internal/containerlog", []string{"internal/fsys", "yarnrpc"}},
+	{"internal/containerlog", []string{"internal/fsys", "internal/retry", "yarnrpc"}},
 	{"internal/submit", []string{"plugins", "internal/job", "internal/fsys", "internal/hadoop", "internal/hadoopconfig", "yarnrpc"}},
 	{"container", []string{"container", "plugins", "internal", "yarnrpc/token"}},
 	{"am", []string{"am", "plugins", "internal", "yarnrpc"}},
