@@ -63,7 +63,7 @@ func TestReaderRefuses(t *testing.T) {
 		} {
 			w.refused(w.try(w.side(tt.table, tt.more), rig.Text("file://"+t.TempDir(), nil)), tt.want)
 		}
-		w.refused(w.try(w.side("t", nil), w.side("acid", nil)), "INSERT INTO")
+		w.refused(w.try(w.side("t", nil), w.side("acid", nil)), "only Hive can write its files", "hive.jdbcUrl")
 		w.query(copyStatement(&metastore.Table{Database: w.database, Name: "v"}))
 		w.want(w.read("v_copy", nil), "2")
 	})
