@@ -95,7 +95,7 @@ func TestResumeJumpsToTheOffset(t *testing.T) {
 			}
 		}
 		if resume(); s.Kind == cluster.Vsftpd {
-			s.reconfigure(cluster.FileServerOptions{Lines: "cmds_denied=REST,MDTM,EPSV"})
+			s.reconfigure(cluster.FileServerOptions{Lines: "cmds_denied=REST,MDTM,PASV"})
 			s.wantFinding(s.reader(nil), plugins.OK, "", "reads only from the start")
 			resume()
 		}

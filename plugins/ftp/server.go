@@ -46,6 +46,8 @@ type Server struct {
 	HostKey        sqlconn.Strings `json:"hostKey" doc:"SFTP: the server's fingerprint, SHA256:..., or a list of them"`
 	KnownHosts     string          `json:"knownHosts" doc:"SFTP without hostKey: a known_hosts file; those of OpenSSH if empty"`
 
+	LegacyAlgorithms bool `json:"legacyAlgorithms" doc:"SFTP: also allows CBC, RC4, DSA host keys and weak key exchanges"`
+
 	dialect plugins.Dialect
 	names   encoding.Encoding // nil for UTF-8
 }
@@ -161,7 +163,7 @@ func (s *Server) address() string { return net.JoinHostPort(s.Host, strconv.Itoa
 func (s *Server) location(f *findings, name string) string {
 	clean, err := fsys.Clean(name)
 	if err != nil {
-		f.fail("path", "give the whole path on the server, such as /data/in", "%v", err)
+		f.fail("path", `give the whole path on the server without "..", such as /data/in`, "%v", err)
 	} else if strings.ContainsAny(name, "\r\n") {
 		f.fail("path", "", "the path %q has a line end", name)
 	}
@@ -175,7 +177,7 @@ func (s *Server) login() (fsys.Login, fsys.Connect) {
 	timeout := time.Duration(s.Timeout) * time.Millisecond
 	if s.Protocol == "sftp" {
 		l.Options = sftp.Options{KeyFile: s.PrivateKeyPath, Key: s.PrivateKey.Reveal, Passphrase: s.Passphrase.Reveal,
-			HostKeys: s.HostKey, KnownHosts: s.KnownHosts, Names: s.names, Timeout: timeout}
+			HostKeys: s.HostKey, KnownHosts: s.KnownHosts, LegacyAlgorithms: s.LegacyAlgorithms, Names: s.names, Timeout: timeout}
 		return l, sftp.Connect
 	}
 	o := ftp.Options{Implicit: s.ImplicitTLS, Active: s.ConnectPattern == "PORT", Names: s.names, Timeout: timeout}

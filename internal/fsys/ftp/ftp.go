@@ -13,6 +13,7 @@ import (
 	"net"
 	"net/textproto"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/jlaffaye/ftp"
@@ -42,8 +43,9 @@ func Connect(_ context.Context, address string, login fsys.Login) (fsys.FS, erro
 	if !ok {
 		return nil, errors.New("only the plugin ftp can use an FTP server")
 	}
+	needsEPSV := new(atomic.Bool)
 	return remote.New(remote.Server{Address: address, Names: o.Names, Dial: func(ctx context.Context) (remote.Conn, error) {
-		c := &conn{options: o}
+		c := &conn{options: o, needsEPSV: needsEPSV}
 		c.life, c.end = context.WithCancel(context.Background())
 		defer context.AfterFunc(ctx, c.Close)()
 		if err := c.logIn(address, login); err != nil {
@@ -62,6 +64,8 @@ type conn struct {
 	tls     *tls.Config // nil for plain FTP
 	control *control
 	client  *ftp.ServerConn
+	// needsEPSV says that PASV has failed. The sessions with one server share it.
+	needsEPSV *atomic.Bool
 	// canResume says that the server accepts REST.
 	canResume bool
 	// listing, if not nil, gets a copy of what data connections read.
@@ -80,11 +84,11 @@ func (c *conn) logIn(address string, login fsys.Login) (err error) {
 		return err
 	}
 	c.client, err = ftp.Dial(address, ftp.DialWithTLS(c.tls), ftp.DialWithDisabledUTF8(c.options.Names != nil),
-		ftp.DialWithDialFunc(func(_, address string) (net.Conn, error) {
+		ftp.DialWithDialFunc(func(_, _ string) (net.Conn, error) {
 			if c.client == nil {
 				return c.control, nil
 			}
-			return c.openData(address)
+			return c.openData()
 		}))
 	if err != nil {
 		return err

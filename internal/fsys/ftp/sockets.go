@@ -62,12 +62,11 @@ func (s *socket) Close() error {
 }
 
 // control is the control connection as the library sees it, above TLS. The library has no
-// active mode. So in active mode control itself answers the library's EPSV, and openData sends
-// PORT when the library asks for the data connection.
+// active mode, and keeps to EPSV if its port cannot be reached. So control itself answers the
+// library's EPSV, and openData sends the real command when the library asks for the data connection.
 type control struct {
 	net.Conn
-	active bool
-	lines  *bufio.Reader
+	lines *bufio.Reader
 	// unread is the rest of the current line, received all replies to the last command.
 	unread, received []byte
 	// err is the first failure. Later commands fail too: they could get an earlier one's reply.
@@ -97,13 +96,16 @@ func (c *control) Read(p []byte) (int, error) {
 }
 
 func (c *control) Write(p []byte) (int, error) {
-	c.received = nil
-	switch {
-	case c.err != nil:
-		return 0, c.err
-	case c.active && string(p) == "EPSV\r\n":
+	if c.err == nil && string(p) == "EPSV\r\n" {
 		c.unread = []byte("229 (|||1|)\r\n")
 		return len(p), nil
+	}
+	return c.send(p)
+}
+
+func (c *control) send(p []byte) (int, error) {
+	if c.received = nil; c.err != nil {
+		return 0, c.err
 	}
 	return c.Conn.Write(p)
 }
@@ -121,7 +123,7 @@ func (c *control) expect(code int) error {
 
 // command sends a command that the library does not have.
 func (c *control) command(code int, line string) error {
-	if _, err := io.WriteString(c, line+"\r\n"); err != nil {
+	if _, err := c.send([]byte(line + "\r\n")); err != nil {
 		return err
 	}
 	return c.expect(code)
@@ -133,7 +135,7 @@ func (c *conn) openControl(address string) error {
 	if err != nil {
 		return err
 	}
-	c.control = &control{Conn: s, lines: bufio.NewReader(s), active: c.options.Active}
+	c.control = &control{Conn: s, lines: bufio.NewReader(s)}
 	if c.options.Implicit {
 		if err := c.startTLS(); err != nil {
 			return err
@@ -188,13 +190,12 @@ type data struct {
 	isUpload bool
 }
 
-// openData opens a data connection. The library takes only the port of address from the
-// server's reply; the host is that of the control connection.
-func (c *conn) openData(address string) (net.Conn, error) {
+// openData opens a data connection.
+func (c *conn) openData() (net.Conn, error) {
 	if !c.options.Active {
-		s, err := c.dial(address)
+		s, err := c.openPassive()
 		if err != nil {
-			return nil, fmt.Errorf("open a data connection (a firewall may block the server's passive ports): %w", err)
+			return nil, err
 		}
 		return &data{session: c, socket: s}, nil
 	}
@@ -230,7 +231,7 @@ func (d *data) accept() error {
 		if err != nil {
 			return fmt.Errorf("wait for the server's data connection (a firewall may block active mode): %w", err)
 		}
-		if raw.RemoteAddr().(*net.TCPAddr).IP.Equal(c.control.RemoteAddr().(*net.TCPAddr).IP) {
+		if raw.RemoteAddr().(*net.TCPAddr).IP.Equal(c.peer().IP) {
 			d.socket = c.newSocket(raw)
 			return nil
 		}

@@ -19,10 +19,6 @@ import (
 // AnyHostKey in Options.HostKeys turns the check off.
 const AnyHostKey = "any"
 
-// hostKeyAlgorithms have the order of OpenSSH, so the first key is the one that ssh shows.
-var hostKeyAlgorithms = []string{ssh.KeyAlgoED25519, ssh.KeyAlgoECDSA256, ssh.KeyAlgoECDSA384, ssh.KeyAlgoECDSA521,
-	ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSASHA256, ssh.KeyAlgoRSA}
-
 // withoutType removes the algorithms of a key type. It returns nil if there are none to remove.
 func withoutType(algorithms []string, keyType string) []string {
 	rest := slices.DeleteFunc(slices.Clone(algorithms), func(a string) bool {

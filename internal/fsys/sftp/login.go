@@ -32,6 +32,8 @@ type Options struct {
 	HostKeys []string
 	// KnownHosts is the file that is asked if there are no HostKeys; empty for those of OpenSSH.
 	KnownHosts string
+	// LegacyAlgorithms also offers weak algorithms, for a server that has no others.
+	LegacyAlgorithms bool
 	// Names is the character set of file names; nil for UTF-8.
 	Names encoding.Encoding
 	// Timeout is how long the server may be silent.
@@ -102,10 +104,13 @@ func (d *dialer) dial(ctx context.Context) (remote.Conn, error) {
 	if err != nil {
 		return nil, remote.Refuse(fsys.ErrLogin, "read the private key: %v", err)
 	}
-	algorithms := *cmp.Or(d.algorithms.Load(), &hostKeyAlgorithms)
+	offer := d.offer()
+	algorithms := *cmp.Or(d.algorithms.Load(), &offer.HostKeys)
 	var untrusted error // about the first key
 	for len(algorithms) > 0 {
-		c, err := d.open(ctx, &ssh.ClientConfig{User: d.login.User, Auth: methods, HostKeyAlgorithms: algorithms, HostKeyCallback: d.checkHostKey})
+		c, err := d.open(ctx, &ssh.ClientConfig{User: d.login.User, Auth: methods, HostKeyAlgorithms: algorithms, HostKeyCallback: d.checkHostKey,
+			Config: ssh.Config{KeyExchanges: offer.KeyExchanges, Ciphers: offer.Ciphers, MACs: offer.MACs}})
+		var mismatch *ssh.AlgorithmNegotiationError
 		var unknown *hostKeyError
 		switch {
 		case err == nil:
@@ -114,8 +119,8 @@ func (d *dialer) dial(ctx context.Context) (remote.Conn, error) {
 		case errors.As(err, &unknown):
 			untrusted = cmp.Or(untrusted, remote.Refuse(fsys.ErrLogin, "%v", unknown))
 			algorithms = withoutType(algorithms, unknown.key.Type())
-		case errors.As(err, new(*ssh.AlgorithmNegotiationError)):
-			return nil, cmp.Or(untrusted, remote.Refuse(fsys.ErrUnsupported, "%v", err))
+		case errors.As(err, &mismatch):
+			return nil, cmp.Or(untrusted, noCommonAlgorithm(mismatch))
 		case strings.Contains(err.Error(), "unable to authenticate"), strings.Contains(err.Error(), "authentication failures"):
 			return nil, remote.Refuse(fsys.ErrLogin, "the server refuses user %q: check username, and password or privateKey (%v)", d.login.User, err)
 		default:
