@@ -17,11 +17,17 @@ var probeKey = []byte{0}
 
 // CheckRead returns an error unless the table is online, has the families, and the user may read the columns.
 func (c *Client) CheckRead(ctx context.Context, table Table, columns []Column) error {
+	probe := columnProbe{columns}
 	return c.askRegion(ctx, "read", table, probeKey, func(r *Region) error {
 		if err := c.checkFamilies(ctx, r, columns); err != nil {
 			return err
 		}
-		if _, err := c.get(ctx, r, probeKey, columns...); err != nil {
+		if len(columns) == 0 {
+			if _, err := c.get(ctx, r, probeKey); err != nil {
+				return err
+			}
+		}
+		if err := probe.run(ctx, c, r); err != nil {
 			return err
 		}
 		return c.checkPermission(ctx, r, actionRead, columns)

@@ -42,6 +42,7 @@ type Client struct {
 	regions   map[Table][]*Region // those that were looked up, ordered by their first key
 
 	noAccessControl bool // the servers have no service that knows permissions
+	window          int  // the most rows that Put sends at once
 
 	mu    sync.Mutex // Put calls several servers at the same time
 	conns map[endpoint]*conn
@@ -55,7 +56,7 @@ func New(o Options) *Client {
 	if o.Dial == nil {
 		o.Dial = new(net.Dialer).DialContext
 	}
-	return &Client{o: o, regions: map[Table][]*Region{}, conns: map[endpoint]*conn{}}
+	return &Client{o: o, window: maxRows, regions: map[Table][]*Region{}, conns: map[endpoint]*conn{}}
 }
 
 // Close ends all connections. A later call makes new ones.

@@ -68,6 +68,11 @@ func isException(err error, class string) bool {
 	return ok && e.class == class
 }
 
+// isThrottled recognizes a request quota. HBase 1 throws ThrottlingException, and HBase 2 RpcThrottlingException.
+func isThrottled(err error) bool {
+	return isException(err, "ThrottlingException") || isException(err, "RpcThrottlingException")
+}
+
 // rowCode says why a row is dirty if the exception is about the content of a row; otherwise it returns "".
 func (e *exception) rowCode() plugins.RowCode {
 	switch {
@@ -88,7 +93,7 @@ var lastingExceptions = []struct {
 	reason      plugins.Reason
 	hint        string
 }{
-	{accessDenied, "", plugins.Fatal, plugins.ReasonPermission, "ask for the permission: `grant` in the HBase shell"},
+	{accessDenied, "", plugins.Fatal, plugins.ReasonPermission, "ask for the permission: `grant` in the HBase shell, or a policy in Ranger"},
 	{noFamily, "", plugins.Fatal, plugins.ReasonNotFound, "correct the column, or add the family to the table"},
 	{"TableNotFoundException", "", plugins.Fatal, plugins.ReasonNotFound, ""},
 	{"SpaceLimitingException", "", plugins.Fatal, plugins.ReasonSpace, "raise the space quota or delete data, then resume the run"},
@@ -154,6 +159,9 @@ func classify(op string, err error) *plugins.Error {
 }
 
 func (e *exception) classify(into *plugins.Error) {
+	if isThrottled(e) {
+		into.Hint = "use fewer channels, or ask for a higher request quota: `list_quotas` in the HBase shell"
+	}
 	for _, l := range lastingExceptions {
 		if (l.class == "" || l.class == e.class) && strings.Contains(e.message, l.text) {
 			into.Class, into.Reason, into.Hint = l.is, l.reason, l.hint

@@ -56,8 +56,11 @@ func (p *Puts) EndRow(id int) bool {
 // Bytes returns the size of all cells.
 func (p *Puts) Bytes() int { return len(p.cells) }
 
-// Full says that the rows should be sent. Servers may be set to reject more than 5000 rows in one call.
-func (p *Puts) Full() bool { return len(p.cells) >= 4<<20 || len(p.rows) >= 4096 }
+// maxRows is the most rows in one call. Servers may be set to reject more than 5000.
+const maxRows = 4096
+
+// Full says that the rows should be sent.
+func (p *Puts) Full() bool { return len(p.cells) >= 4<<20 || len(p.rows) >= maxRows }
 
 func (p *Puts) key(row put) []byte { return p.cells[row.from+14:][:row.keySize] }
 
@@ -74,31 +77,48 @@ func (c *Client) Put(ctx context.Context, p *Puts, refuse func(plugins.RowError)
 // put sends rows until all are stored. A server may blame all rows of a request for a single one, so refused rows are
 // halved until each is alone.
 func (c *Client) put(ctx context.Context, p *Puts, rows []put, refuse func(plugins.RowError)) error {
-	var refusal *exception
-	var alone bool
-	err := c.insist(ctx, "write", p.Table, func() error {
-		requests, err := c.group(ctx, p, rows)
-		if err != nil {
+	for len(rows) > 0 {
+		var sent, failed []put
+		var refusal *exception
+		err := c.insist(ctx, "write", p.Table, func() error {
+			sent = rows[:min(len(rows), c.window)]
+			requests, err := c.group(ctx, p, sent)
+			if err != nil {
+				return err
+			}
+			c.sendAll(ctx, p, requests)
+			failed, refusal, err = outcome(requests)
+			if rows = rows[len(sent):]; err != nil {
+				rows = slices.Concat(failed, rows) // they stay before later rows, which may have the same key
+			}
+			c.resize(len(sent), err)
 			return err
-		}
-		c.sendAll(ctx, p, requests)
-		alone = len(rows) == 1
-		rows, refusal, err = outcome(requests)
-		return err
-	})
-	if err != nil || len(rows) == 0 {
-		return err
-	}
-	if alone {
-		refuse(plugins.RowError{Index: rows[0].id, Code: refusal.rowCode(), Cause: refusal.Error()})
-		return nil
-	}
-	for half := range slices.Chunk(rows, (len(rows)+1)/2) {
-		if err := c.put(ctx, p, half, refuse); err != nil {
+		})
+		switch {
+		case err != nil:
 			return err
+		case len(failed) == 0:
+		case len(sent) == 1:
+			refuse(plugins.RowError{Index: failed[0].id, Code: refusal.rowCode(), Cause: refusal.Error()})
+		default:
+			for half := range slices.Chunk(failed, (len(failed)+1)/2) {
+				if err := c.put(ctx, p, half, refuse); err != nil {
+					return err
+				}
+			}
 		}
 	}
 	return nil
+}
+
+// resize halves the window after a throttled request, and lets it grow slowly after a success. A quota counts each row
+// as a request, and before HBase 2.6 a batch above the whole quota never passes.
+func (c *Client) resize(sent int, err error) {
+	if isThrottled(err) {
+		c.window = max(1, sent/2)
+	} else if err == nil {
+		c.window = min(maxRows, c.window+c.window/8+1)
+	}
 }
 
 // multi is the request to one server, and its result.
@@ -158,7 +178,7 @@ func (c *Client) sendAll(ctx context.Context, p *Puts, requests map[string]*mult
 				} else {
 					m.record(r.rows, response.RegionActionResult[i])
 				}
-				r.mayHaveMoved = m.err != nil && len(m.failed) > before
+				r.mayHaveMoved = m.err != nil && !isThrottled(m.err) && len(m.failed) > before
 			}
 		})
 	}

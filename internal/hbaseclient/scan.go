@@ -49,6 +49,7 @@ type Scanner struct {
 	region *Region // of the server's open scanner; nil without one
 	id     uint64
 	calls  uint64
+	probe  columnProbe // of the next region
 
 	buffer []byte
 	page   page
@@ -59,7 +60,7 @@ type Scanner struct {
 
 // Scan returns a scanner, which the caller closes. It does no I/O.
 func (c *Client) Scan(scan Scan) *Scanner {
-	s := &Scanner{client: c, scan: scan, wanted: map[Column]bool{}}
+	s := &Scanner{client: c, scan: scan, wanted: map[Column]bool{}, probe: columnProbe{scan.Columns}}
 	for _, column := range scan.Columns {
 		s.wanted[column] = true
 	}
@@ -167,7 +168,7 @@ func (s *Scanner) fetch(ctx context.Context) (err error) {
 		s.id, s.calls = response.GetScannerId(), 0
 	}
 	if !response.GetMoreResultsInRegion() {
-		s.scan.Range = s.scan.Range.behind(s.region.Range)
+		s.scan.Range, s.probe = s.scan.Range.behind(s.region.Range), columnProbe{s.scan.Columns}
 		s.Close(ctx)
 	}
 	return nil
@@ -188,6 +189,9 @@ func (s *Scanner) request(ctx context.Context) (request *pb.ScanRequest, err err
 		return nil, nil
 	}
 	if s.region, err = s.client.locate(ctx, s.scan.Table, s.scan.Range.Start); err != nil {
+		return nil, err
+	}
+	if err := s.probe.run(ctx, s.client, s.region); err != nil { // Ranger decides what it hides when a scanner is opened
 		return nil, err
 	}
 	request.Region, request.Scan = s.region.specifier(), s.scan.proto()

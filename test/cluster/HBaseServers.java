@@ -5,12 +5,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.*;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.hbase.*;
 import org.apache.hadoop.hbase.client.*;
 import org.apache.hadoop.hbase.master.HMaster;
 import org.apache.hadoop.hbase.quotas.QuotaSettingsFactory;
 import org.apache.hadoop.hbase.quotas.SpaceViolationPolicy;
+import org.apache.hadoop.hbase.quotas.ThrottleType;
 import org.apache.hadoop.hbase.regionserver.HRegionServer;
 import org.apache.hadoop.hbase.security.access.Permission;
 import org.apache.hadoop.hbase.security.access.UserPermission;
@@ -96,6 +98,11 @@ public class HBaseServers {
         break;
       case "readonly": admin.modifyTable(TableDescriptorBuilder.newBuilder(admin.getDescriptor(table)).setReadOnly(true).build()); break;
       case "quota": admin.setQuota(QuotaSettingsFactory.limitTableSpace(table, 1, SpaceViolationPolicy.NO_WRITES)); break;
+      case "throttle":
+        admin.setQuota(QuotaSettingsFactory.throttleUser(Bytes.toString(args.get(0)), table, ThrottleType.REQUEST_NUMBER, number(args.get(1)), TimeUnit.SECONDS));
+        break;
+      case "batches": HBasePolicies.batchLimits.put(table, number(args.get(0))); break;
+      case "hide": HBasePolicies.hidden.put(table, CellUtil.parseColumn(args.get(0))); break;
       case "grant": admin.grant(permission(table, args), false); break;
       case "revoke": admin.revoke(permission(table, args)); break;
       default: throw new IllegalArgumentException("unknown command " + command);

@@ -17,6 +17,9 @@ var hbasePom string
 //go:embed HBaseServers.java
 var hbaseServers string
 
+//go:embed HBasePolicies.java
+var hbasePolicies string
+
 // hbaseLimit is how long a server of HBase may take to start: 10 s on an idle machine.
 const hbaseLimit = 10 * time.Minute
 
@@ -106,8 +109,11 @@ func prepareHBase(ctx context.Context, cache string, j jvm) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	classes, err := cachedFolder(ctx, cache, "hbase-classes-"+shortHash(hbaseServers+hbasePom+j.build), hbaseLimit, func(ctx context.Context, dir string) error {
-		return compileForHBase(ctx, j.java, jars, dir, "HBaseServers", hbaseServers)
+	classes, err := cachedFolder(ctx, cache, "hbase-classes-"+shortHash(hbaseServers+hbasePolicies+hbasePom+j.build), hbaseLimit, func(ctx context.Context, dir string) error {
+		if err := os.WriteFile(filepath.Join(dir, "HBasePolicies.java"), []byte(hbasePolicies), 0o644); err != nil {
+			return err
+		}
+		return compileForHBase(ctx, j.java, dir+":"+jars, dir, "HBaseServers", hbaseServers)
 	})
 	return classes + ":" + jars, err
 }

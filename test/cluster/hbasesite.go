@@ -59,7 +59,7 @@ func (h *HBase) site() props {
 		"zookeeper.session.timeout":              "600000",
 		"hbase.security.authorization":           "true",
 		"hbase.coprocessor.master.classes":       permissions,
-		"hbase.coprocessor.region.classes":       permissions,
+		"hbase.coprocessor.region.classes":       permissions + ",HBasePolicies",
 		"hbase.coprocessor.regionserver.classes": permissions,
 		"hbase.server.keyvalue.maxsize":          strconv.Itoa(HBaseMaxCell),
 	}
@@ -79,6 +79,7 @@ func hbaseFastSettings() props {
 		"hbase.regionserver.metahandler.count":          "6",
 		"hbase.hregion.memstore.mslab.enabled":          "false",
 		"hbase.netty.worker.count":                      "2",
+		"hbase.quota.refresh.period":                    "1000",
 		"hfile.block.cache.size":                        "0.1",
 	}
 	for _, chore := range []string{"regionserver.quotas.fs.utilization", "regionserver.quotas.region.size.reporting",

@@ -107,6 +107,21 @@ func (t HBaseTable) SetReadOnly(ctx context.Context) error {
 // LimitSpace sets a quota of one byte, which needs hbase.quota.enabled. A table with files refuses writes some seconds later.
 func (t HBaseTable) LimitSpace(ctx context.Context) error { return t.hbase.do(ctx, "quota", t.Name) }
 
+// LimitRequests sets a quota of requests per second for a user, which needs hbase.quota.enabled. It binds a moment later.
+func (t HBaseTable) LimitRequests(ctx context.Context, user string, n int) error {
+	return t.hbase.do(ctx, "throttle", t.Name, user, strconv.Itoa(n))
+}
+
+// LimitBatches throttles each batch with more than n rows for one region, as a quota of HBase 2.1 does.
+func (t HBaseTable) LimitBatches(ctx context.Context, n int) error {
+	return t.hbase.do(ctx, "batches", t.Name, strconv.Itoa(n))
+}
+
+// HideAsRanger forbids all users to read a column. HBasePolicies.java says how.
+func (t HBaseTable) HideAsRanger(ctx context.Context, column string) error {
+	return t.hbase.do(ctx, "hide", t.Name, column)
+}
+
 // Grant gives a user permissions, such as "RW". Region servers learn of them a moment later.
 func (t HBaseTable) Grant(ctx context.Context, user, letters string) error {
 	return t.hbase.do(ctx, "grant", t.Name, user, letters)
