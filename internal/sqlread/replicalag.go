@@ -18,10 +18,10 @@ const catchUpLimit = time.Minute
 // ReasonBehind.
 func CatchUp(ctx context.Context, setup plugins.Setup, limit time.Duration, lacks func(context.Context) (string, error)) error {
 	limit = min(limit, catchUpLimit)
-	start, what := time.Now(), ""
+	var what string
 	done, err := retry.Backoff{First: 50 * time.Millisecond, Most: 2 * time.Second}.Poll(ctx, limit, func() (done bool, err error) {
 		if what, err = lacks(ctx); err == nil && what != "" {
-			setup.Log.Warn("the source is behind the plan of the run; waiting for it", "lacks", what, "waited", time.Since(start), "limit", limit)
+			setup.Log.Warn("the source is behind the plan of the run; waiting for it", "lacks", what, "limit", limit)
 		}
 		return what == "", err
 	})
