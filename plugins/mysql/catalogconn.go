@@ -28,6 +28,10 @@ type catalogConn struct {
 
 // dialCatalog connects and prepares the session as dialBulk does.
 func dialCatalog(ctx context.Context, s sqlconn.Login, session []setup) (*catalogConn, error) {
+	return orWithoutTLS(s, func(s sqlconn.Login) (*catalogConn, error) { return dialCatalogOnce(ctx, s, session) })
+}
+
+func dialCatalogOnce(ctx context.Context, s sqlconn.Login, session []setup) (*catalogConn, error) {
 	c := driver.NewConfig()
 	c.Net, c.Addr, c.DBName = "tcp", s.Address, s.Database
 	c.User, c.Passwd = s.User, s.Password.Reveal()

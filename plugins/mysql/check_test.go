@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/cluster"
 )
 
 // check returns the findings as lines of severity, key and the text up to the
@@ -55,7 +56,7 @@ func TestCheck(t *testing.T) {
 
 // TLS is used when the server has it, can be insisted on and verified; the
 // bulk connection and the other one alike.
-func TestTLS(t *testing.T) { onServers(t, testTLS) }
+func TestTLS(t *testing.T) { onServersFrom(t, cluster.MySQL80, testTLS) }
 
 func testTLS(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,18 +15,31 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 )
 
-// dial connects and logs in, for readers and writers. It tries again without TLS if the server has
-// none and the job allows that. The caller limits ctx to s.ConnectTimeout.
+// dial connects and logs in, for readers and writers. The caller limits ctx to s.ConnectTimeout.
 func dial(ctx context.Context, s sqlconn.Login, configure client.Option) (*client.Conn, error) {
-	conn, err := dialOnce(ctx, s, configure)
-	if err != nil && s.TLS != nil && s.PlainWillDo && strings.Contains(err.Error(), "does not support TLS") {
-		s.TLS = nil
-		conn, err = dialOnce(ctx, s, configure)
-	}
+	conn, err := orWithoutTLS(s, func(s sqlconn.Login) (*client.Conn, error) { return dialOnce(ctx, s, configure) })
 	if err != nil {
 		return nil, connectError(ctx, s, err)
 	}
 	return conn, nil
+}
+
+// orWithoutTLS connects again without TLS if the server lacks it and the job allows that.
+func orWithoutTLS[T any](s sqlconn.Login, connect func(sqlconn.Login) (T, error)) (T, error) {
+	conn, err := connect(s)
+	if err != nil && s.TLS != nil && s.PlainWillDo && lacksTLS(err) {
+		s.TLS = nil
+		return connect(s)
+	}
+	return conn, err
+}
+
+// lacksTLS recognizes a server without TLS 1.2. A MySQL with the library yaSSL, as most are before 5.7.28,
+// offers TLS and then answers the handshake with an error packet. The drivers do not keep the types of errors.
+func lacksTLS(err error) bool {
+	return slices.ContainsFunc([]string{"does not support TLS", "first record does not look like a TLS handshake",
+		"tls: server selected unsupported protocol version", "tls: protocol version not supported"},
+		func(text string) bool { return strings.Contains(err.Error(), text) })
 }
 
 // connectError returns an error that names s.ConnectTimeout if ctx has expired, and otherwise err.

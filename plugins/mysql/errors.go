@@ -152,6 +152,9 @@ func classify(err error) errorClass {
 	if e := serverErrorOf(err); e != nil {
 		return errorClasses[e.Number] // the zero meaning is Permanent
 	}
+	if lacksTLS(err) {
+		return errorClass{plugins.Fatal, plugins.ReasonConfig, `turn on TLS 1.2 in the server (MySQL has it from 5.7.28), or set tls.mode to "off"`}
+	}
 	class, reason, hint := sqlconn.NetworkFault(err, driver.ErrInvalidConn, library.ErrBadConn)
 	return errorClass{class, reason, hint}
 }

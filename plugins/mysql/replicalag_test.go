@@ -2,7 +2,6 @@ package mysql
 
 import (
 	"encoding/json"
-	"errors"
 	"strings"
 	"testing"
 
@@ -12,22 +11,12 @@ import (
 )
 
 // MySQL tells its transactions; a server that lacks one is waited for, and then refused.
-func TestMySQLBehindThePlan(t *testing.T) {
-	db, err := cluster.StartMySQL(t.Context(), cluster.DatabaseOptions{Server: map[string]string{
-		"skip-log-bin": "", "server-id": "1", "gtid-mode": "ON", "enforce-gtid-consistency": "ON"}})
-	if errors.Is(err, cluster.ErrNoMySQL) {
-		t.Log("NOT TESTED against MySQL:", err)
-		return
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := db.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	s := schemaOf(t, db)
+func TestMySQLBehindThePlan(t *testing.T) { onEachMySQL(t, testBehindThePlan) }
+
+func testBehindThePlan(t *testing.T, version cluster.MySQLVersion) {
+	db, err := cluster.StartMySQL(t.Context(), version, cluster.DatabaseOptions{Server: map[string]string{
+		"skip-log-bin": "", "log-bin": "binlog", "server-id": "1", "gtid-mode": "ON", "enforce-gtid-consistency": "ON"}})
+	s := schemaOf(t, ownServer(t, db, err))
 	s.exec("CREATE TABLE few (id int PRIMARY KEY)", "INSERT INTO few VALUES (1), (2)")
 	r := s.reader(`{"table": "few", "queryTimeOut": 1}`)
 	splits := splitsOf(t, r, 1)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/cluster"
 )
 
 // An account that may read the job's columns, but not the key, reads the table as one
@@ -43,7 +44,9 @@ func testKeyThatMayNotBeRead(t *testing.T, s *schema, _ bool) {
 }
 
 // An index that the optimizer may not use cannot be named in a query either.
-func TestIndexesThatAreNotUsed(t *testing.T) { onServers(t, testIndexesThatAreNotUsed) }
+func TestIndexesThatAreNotUsed(t *testing.T) {
+	onServersFrom(t, cluster.MySQL80, testIndexesThatAreNotUsed)
+}
 
 func testIndexesThatAreNotUsed(t *testing.T, s *schema, mariaDB bool) {
 	unused := pick(mariaDB, "IGNORED", "INVISIBLE")
@@ -62,7 +65,7 @@ func testIndexesThatAreNotUsed(t *testing.T, s *schema, mariaDB bool) {
 }
 
 // Columns that SELECT * leaves out are not delivered, and no change of the table.
-func TestInvisibleColumns(t *testing.T) { onServers(t, testInvisibleColumns) }
+func TestInvisibleColumns(t *testing.T) { onServersFrom(t, cluster.MySQL80, testInvisibleColumns) }
 
 func testInvisibleColumns(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE i (my_row_id BIGINT UNSIGNED NOT NULL AUTO_INCREMENT INVISIBLE PRIMARY KEY, a INT, twice INT AS (2*a))",

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,14 +40,41 @@ func schemaOf(t testing.TB, db *cluster.Database) *schema {
 	return &schema{t: t, name: name, db: db}
 }
 
-// onServers runs a test on MariaDB and, where it can be had, on MySQL.
+// onServers runs a test on MariaDB and on MySQL.
 func onServers(t *testing.T, test func(t *testing.T, s *schema, mariaDB bool)) {
+	onServersFrom(t, cluster.MySQL57, test)
+}
+
+// onServersFrom is for features that older versions of MySQL do not have.
+func onServersFrom(t *testing.T, oldest cluster.MySQLVersion, test func(t *testing.T, s *schema, mariaDB bool)) {
 	t.Run("mariadb", func(t *testing.T) { test(t, newSchema(t), true) })
-	t.Run("mysql", func(t *testing.T) {
-		if db := shared.MySQL(t); db != nil {
-			test(t, schemaOf(t, db), false)
+	for _, version := range mysqlVersions {
+		if version >= oldest {
+			t.Run(string(version), func(t *testing.T) { test(t, schemaOf(t, shared.MySQL(t, version)), false) })
+		}
+	}
+}
+
+func onEachMySQL(t *testing.T, test func(*testing.T, cluster.MySQLVersion)) {
+	for _, version := range mysqlVersions {
+		t.Run(string(version), func(t *testing.T) { test(t, version) })
+	}
+}
+
+func (s *schema) isMySQL57() bool { return strings.HasPrefix(s.db.Version, "5.7.") }
+
+// ownServer takes the result of a start. The server ends with the test.
+func ownServer(t *testing.T, db *cluster.Database, err error) *cluster.Database {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := db.Close(); err != nil {
+			t.Error(err)
 		}
 	})
+	return db
 }
 
 // on returns the schema for a subtest, which ends with its readers.

@@ -124,7 +124,7 @@ func testSplitsAreTheTable(t *testing.T, s *schema, mariaDB bool) {
 	}
 	for i, c := range keyCases {
 		if onlyMariaDB := c.name == "uuid" || c.name == "uca nopad"; onlyMariaDB && !mariaDB {
-			c.columns, c.values = "k varchar(20) COLLATE utf8mb4_0900_ai_ci", func(r *rand.Rand) string { return word(r, 8) }
+			c.columns, c.values = "k varchar(20) COLLATE "+pick(s.isMySQL57(), "utf8mb4_unicode_520_ci", "utf8mb4_0900_ai_ci"), func(r *rand.Rand) string { return word(r, 8) }
 		}
 		t.Run(c.name, func(t *testing.T) {
 			t.Logf("WEFT_SEED=%d", seed)

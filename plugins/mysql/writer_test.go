@@ -188,7 +188,7 @@ func (s *schema) suite(settings string, mariaDB bool) *plugintest.Writer {
 			last := len(values) - 1
 			values[last] = strings.NewReplacer("true", "1", "false", "0").Replace(values[last])
 			if !mariaDB {
-				values[last-1] = strings.Replace(values[last-1], "-1.5e3", "-1500.0", 1)
+				values[last-1] = strings.Replace(values[last-1], "-1.5e3", pick(s.isMySQL57(), "-1500", "-1500.0"), 1)
 			}
 			return plugintest.Row(values...)
 		},

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/test/cluster"
 )
 
 // F21: keys that are there already make dirty rows in insert mode, with the key,
@@ -240,12 +241,10 @@ func TestRefusedByTheServer(t *testing.T) {
 
 // A number in JSON is a double unless it is whole. A native job refuses a decimal with
 // more digits, a DataX job lets the server round it and counts that.
-func TestNumbersInJSON(t *testing.T) {
-	db := shared.MySQL(t)
-	if db == nil {
-		return // MariaDB's JSON is a text
-	}
-	s := schemaOf(t, db)
+func TestNumbersInJSON(t *testing.T) { onEachMySQL(t, testNumbersInJSON) } // MariaDB's JSON is a text
+
+func testNumbersInJSON(t *testing.T, version cluster.MySQLVersion) {
+	s := schemaOf(t, shared.MySQL(t, version))
 	s.exec("CREATE TABLE numbers (id bigint PRIMARY KEY, j json)")
 	source := []plugins.Column{{Name: "id", Kind: plugins.KindInt64}, {Name: "j", Kind: plugins.KindDecimal}}
 	for i, dialect := range []plugins.Dialect{plugins.DialectNative, plugins.DialectDataX} {

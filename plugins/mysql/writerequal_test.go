@@ -17,7 +17,8 @@ import (
 func TestCopyBetweenEqualTables(t *testing.T) { onServers(t, testCopyBetweenEqualTables) }
 
 func testCopyBetweenEqualTables(t *testing.T, s *schema, _ bool) {
-	s.exec("CREATE TABLE source (my_row_id bigint unsigned NOT NULL AUTO_INCREMENT INVISIBLE PRIMARY KEY, g int AS (a + 1) STORED, a int, v varchar(9) AS (CONCAT(b, '!')) VIRTUAL, b varchar(8), k int UNIQUE)",
+	invisible := pick(s.isMySQL57(), "", "my_row_id bigint unsigned NOT NULL AUTO_INCREMENT INVISIBLE PRIMARY KEY, ")
+	s.exec("CREATE TABLE source ("+invisible+"g int AS (a + 1) STORED, a int, v varchar(9) AS (CONCAT(b, '!')) VIRTUAL, b varchar(8), k int UNIQUE)",
 		"INSERT INTO source (a, b, k) VALUES (5, 'x', 1), (6, NULL, 2)")
 	want := s.rows("SELECT * FROM " + s.name + ".source ORDER BY k")
 	for _, dialect := range []plugins.Dialect{plugins.DialectNative, plugins.DialectFlinkX, plugins.DialectDataX} {

@@ -1,7 +1,6 @@
 package mysql
 
 import (
-	"errors"
 	"fmt"
 	"testing"
 
@@ -14,22 +13,18 @@ import (
 func TestRowsAsLargeAsTheServerTakes(t *testing.T) {
 	const limit = 1 << 20
 	options := cluster.DatabaseOptions{Server: map[string]string{"max_allowed_packet": fmt.Sprint(limit)}}
-	for name, start := range map[string]func() (*cluster.Database, error){
-		"mariadb": func() (*cluster.Database, error) { return cluster.StartMariaDB(t.Context(), options) },
-		"mysql":   func() (*cluster.Database, error) { return cluster.StartMySQL(t.Context(), options) },
-	} {
-		db, err := start()
-		if errors.Is(err, cluster.ErrNoMySQL) {
-			t.Log(err)
-			continue
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { db.Close() })
-		t.Run(name, func(t *testing.T) { testLargeRows(t, schemaOf(t, db), limit) })
-		t.Run(name+" beside a duplicate", func(t *testing.T) { testLargeRowBesideADuplicate(t, schemaOf(t, db), limit) })
+	test := func(t *testing.T, db *cluster.Database) {
+		t.Run("alone", func(t *testing.T) { testLargeRows(t, schemaOf(t, db), limit) })
+		t.Run("beside a duplicate", func(t *testing.T) { testLargeRowBesideADuplicate(t, schemaOf(t, db), limit) })
 	}
+	t.Run("mariadb", func(t *testing.T) {
+		db, err := cluster.StartMariaDB(t.Context(), options)
+		test(t, ownServer(t, db, err))
+	})
+	onEachMySQL(t, func(t *testing.T, version cluster.MySQLVersion) {
+		db, err := cluster.StartMySQL(t.Context(), version, options)
+		test(t, ownServer(t, db, err))
+	})
 }
 
 func testLargeRows(t *testing.T, s *schema, limit int) {

@@ -15,14 +15,10 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// servers returns every kind of database that is available.
+// servers returns a database of each kind.
 func servers(t *testing.T) map[string]*Database {
 	t.Helper()
-	all := map[string]*Database{"MariaDB": shared.MariaDB(t)}
-	if d := shared.MySQL(t); d != nil {
-		all["MySQL"] = d
-	}
-	return all
+	return map[string]*Database{"MariaDB": shared.MariaDB(t), "MySQL": shared.MySQL(t, MySQL80)}
 }
 
 func open(t *testing.T, dsn string) *sql.DB {

@@ -156,36 +156,6 @@ func TestMissingPackages(t *testing.T) {
 	}
 }
 
-func TestSidSource(t *testing.T) {
-	for name, c := range map[string]struct{ file, text, want string }{
-		"one line":  {"sources.list", "# deb x\ndeb http://mirror.test/debian/ bookworm main\n", "http://mirror.test/debian"},
-		"options":   {"sources.list.d/a.list", "deb [arch=amd64 signed-by=/k] https://m.test/debian bookworm main\n", "https://m.test/debian"},
-		"deb822":    {"sources.list.d/debian.sources", "Types: deb\nURIs: http://m.test/debian\nSuites: bookworm\n", "http://m.test/debian"},
-		"elsewhere": {"sources.list", "deb http://m.test/other-debian-like bookworm main\ndeb http://m.test/debian-security x main\n", ""},
-	} {
-		t.Run(name, func(t *testing.T) {
-			etc := t.TempDir()
-			path := filepath.Join(etc, c.file)
-			if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.WriteFile(path, []byte(c.text), 0o644); err != nil {
-				t.Fatal(err)
-			}
-			got, err := sidSource(etc)
-			if c.want == "" {
-				if err == nil {
-					t.Errorf("found a mirror where there is none: %q", got)
-				}
-				return
-			}
-			if err != nil || !strings.Contains(got, " "+c.want+" sid main\n") {
-				t.Errorf("%q, %v; want mirror %s", got, err, c.want)
-			}
-		})
-	}
-}
-
 func TestMergeClassLists(t *testing.T) {
 	dir := t.TempDir()
 	lists := map[string]string{
@@ -239,30 +209,5 @@ func TestCopyTree(t *testing.T) {
 	}
 	if err := copyTree(filepath.Join(from, "nothing"), to); err == nil {
 		t.Error("copied a folder that does not exist")
-	}
-}
-
-// The error of a failed download is cached for an hour. After that the download is retried.
-func TestFailedDownloadIsRemembered(t *testing.T) {
-	cache := t.TempDir()
-	mark := filepath.Join(cache, "mysql-sid.failed")
-	if err := os.WriteFile(mark, []byte("the network said no"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	cancel() // a new attempt would fail with this
-	_, err := mysqlRoot(ctx, cache)
-	if err == nil || !strings.Contains(err.Error(), "the network said no") || errors.Is(err, context.Canceled) {
-		t.Errorf("error is %v", err)
-	}
-	old := time.Now().Add(-2 * downloadRetryPause)
-	if err := os.Chtimes(mark, old, old); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := mysqlRoot(ctx, cache); !errors.Is(err, context.Canceled) {
-		t.Errorf("no new attempt: %v", err)
-	}
-	if st, err := os.Stat(mark); err != nil || time.Since(st.ModTime()) < downloadRetryPause {
-		t.Errorf("an attempt that the caller gave up counts as a failed download: %v", err)
 	}
 }

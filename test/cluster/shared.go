@@ -34,7 +34,7 @@ type Shared struct {
 	hadoop  lazy[*Hadoop]
 	secure  lazy[*SecureHadoop]
 	mariadb lazy[*Database]
-	mysql   lazy[*Database]
+	mysql   sync.Map // from MySQLVersion to *lazy[*Database]
 	pg      lazy[*Postgres]
 	hive4   lazy[*Hive]
 	hive3   lazy[*Hive]
@@ -100,14 +100,11 @@ func (s *Shared) MariaDB(t testing.TB) *Database {
 	return d
 }
 
-// MySQL returns the shared MySQL. It logs ErrNoMySQL and returns nil for it. Other errors fail the test.
-func (s *Shared) MySQL(t testing.TB) *Database {
+// MySQL returns the shared MySQL of a version.
+func (s *Shared) MySQL(t testing.TB, version MySQLVersion) *Database {
 	t.Helper()
-	d, err := s.mysql.get(func(ctx context.Context) (*Database, error) { return StartMySQL(ctx, DatabaseOptions{}) })
-	if errors.Is(err, ErrNoMySQL) {
-		t.Log("NOT TESTED against MySQL, only against MariaDB:", err)
-		return nil
-	}
+	server, _ := s.mysql.LoadOrStore(version, new(lazy[*Database]))
+	d, err := server.(*lazy[*Database]).get(func(ctx context.Context) (*Database, error) { return StartMySQL(ctx, version, DatabaseOptions{}) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,8 +134,11 @@ func (s *Shared) Run(m *testing.M) int {
 // Close stops the servers that were started, for a TestMain that has more to do than Run.
 func (s *Shared) Close() error {
 	var errs []error
-	for _, stop := range []func() error{s.hadoop.close, s.secure.close, s.mariadb.close, s.mysql.close, s.pg.close, s.hive4.close, s.hive3.close} {
+	for _, stop := range []func() error{s.hadoop.close, s.secure.close, s.mariadb.close, s.pg.close, s.hive4.close, s.hive3.close} {
 		errs = append(errs, stop())
+	}
+	for _, server := range s.mysql.Range {
+		errs = append(errs, server.(*lazy[*Database]).close())
 	}
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("stop shared servers: %w", err)

@@ -77,10 +77,7 @@ func TestTextForm(t *testing.T) {
 		{"BLOB", "x'00ff'", "AP8="},
 		{"INT", "NULL", "<null>"},
 	}
-	for name, server := range map[string]*cluster.Database{"mariadb": shared.MariaDB(t), "mysql": shared.MySQL(t)} {
-		if server == nil {
-			continue
-		}
+	for name, server := range map[string]*cluster.Database{"mariadb": shared.MariaDB(t), "mysql": shared.MySQL(t, cluster.MySQL80)} {
 		t.Run(name, func(t *testing.T) {
 			ctx := testContext(t)
 			dsn, pool := testSchema(ctx, t, server)

@@ -80,11 +80,8 @@ func testPool(t *testing.T, db *cluster.Database) *sql.DB {
 }
 
 func TestLoadWide(t *testing.T) {
-	servers := map[string]*cluster.Database{"mariadb": shared.MariaDB(t), "mysql": shared.MySQL(t)}
+	servers := map[string]*cluster.Database{"mariadb": shared.MariaDB(t), "mysql": shared.MySQL(t, cluster.MySQL80)}
 	for name, server := range servers {
-		if server == nil {
-			continue
-		}
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 			defer cancel()

@@ -105,7 +105,7 @@ func waitLock(ctx context.Context, h home) (held io.Closer, err error) {
 
 func startDatabase(ctx context.Context, kind string) (*cluster.Database, error) {
 	if kind == "mysql" {
-		return cluster.StartMySQL(ctx, cluster.DatabaseOptions{})
+		return cluster.StartMySQL(ctx, cluster.MySQL80, cluster.DatabaseOptions{})
 	}
 	return cluster.StartMariaDB(ctx, cluster.DatabaseOptions{})
 }
