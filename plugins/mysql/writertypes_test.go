@@ -66,7 +66,7 @@ func textOf(column, typ string) string {
 	case strings.HasPrefix(typ, "bit"):
 		return column + " + 0"
 	case typ == "float":
-		return "CAST(" + column + " AS DOUBLE)"
+		return column + " * 1e0" // a DOUBLE; MySQL 5.7 cannot cast to it
 	case strings.Contains(typ, "binary") || strings.HasSuffix(typ, "blob") || typ == "point" || typ == "geometry":
 		return "HEX(" + column + ")"
 	}
