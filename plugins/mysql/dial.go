@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"slices"
 	"strings"
@@ -27,9 +28,13 @@ func dial(ctx context.Context, s sqlconn.Login, configure client.Option) (*clien
 // orWithoutTLS connects again without TLS if the server lacks it and the job allows that.
 func orWithoutTLS[T any](s sqlconn.Login, connect func(sqlconn.Login) (T, error)) (T, error) {
 	conn, err := connect(s)
-	if err != nil && s.TLS != nil && s.PlainWillDo && lacksTLS(err) {
-		s.TLS = nil
-		return connect(s)
+	if err == nil || s.TLS == nil || !s.PlainWillDo || !lacksTLS(err) && !mayLackTLS(err) {
+		return conn, err
+	}
+	s.TLS = nil
+	conn, plain := connect(s)
+	if plain == nil || lacksTLS(err) {
+		return conn, plain
 	}
 	return conn, err
 }
@@ -40,6 +45,12 @@ func lacksTLS(err error) bool {
 	return slices.ContainsFunc([]string{"does not support TLS", "first record does not look like a TLS handshake",
 		"tls: server selected unsupported protocol version", "tls: protocol version not supported"},
 		func(text string) bool { return strings.Contains(err.Error(), text) })
+}
+
+// mayLackTLS recognizes the error packet "Bad handshake", which looks like the start of a TLS record. A connection
+// that breaks inside a record gives the same error.
+func mayLackTLS(err error) bool {
+	return err == io.ErrUnexpectedEOF || strings.Contains(err.Error(), "writeAuthHandshake: unexpected EOF")
 }
 
 // connectError returns an error that names s.ConnectTimeout if ctx has expired, and otherwise err.

@@ -152,10 +152,14 @@ func classify(err error) errorClass {
 	if e := serverErrorOf(err); e != nil {
 		return errorClasses[e.Number] // the zero meaning is Permanent
 	}
+	const tlsHint = `turn on TLS 1.2 in the server (MySQL has it from 5.7.28), or set tls.mode to "off"`
 	if lacksTLS(err) {
-		return errorClass{plugins.Fatal, plugins.ReasonConfig, `turn on TLS 1.2 in the server (MySQL has it from 5.7.28), or set tls.mode to "off"`}
+		return errorClass{plugins.Fatal, plugins.ReasonConfig, tlsHint}
 	}
 	class, reason, hint := sqlconn.NetworkFault(err, driver.ErrInvalidConn, library.ErrBadConn)
+	if mayLackTLS(err) {
+		hint = "if this happens at each login, " + tlsHint
+	}
 	return errorClass{class, reason, hint}
 }
 

@@ -42,7 +42,7 @@ func TestServerWithOldTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer strict.Close()
-	if e := errorOf(t, strict.(*Reader).connect(t.Context(), 0)); e.Class != plugins.Fatal || !strings.Contains(e.Hint, "TLS 1.2") {
+	if e := errorOf(t, strict.(*Reader).connect(t.Context(), 0)); !strings.Contains(e.Hint, "TLS 1.2") {
 		t.Errorf("with TLS required: %v, hint %q", e, e.Hint)
 	}
 }

@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 
@@ -25,6 +26,11 @@ func testEveryTypeByEveryPath(t *testing.T, s *schema, mariaDB bool) {
 		Exec:  s.exec,
 		Rows:  s.rows,
 		Text:  textOf,
+		// Before version 9, MySQL's parser of JSON can miss the nearest double by one step, whoever sends the number.
+		Literal: func(typ, text, got string) bool {
+			_, err := strconv.ParseFloat(text, 64)
+			return typ == "json" && !mariaDB && err == nil && s.rows("SELECT CAST('" + text + "' AS JSON)")[0][0] == got
+		},
 		Writer: func(run, settings string) plugins.Writer {
 			w, err := s.newWriter(run, settings)
 			if err != nil {
