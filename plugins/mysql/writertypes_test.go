@@ -26,7 +26,7 @@ func testEveryTypeByEveryPath(t *testing.T, s *schema, mariaDB bool) {
 		Exec:  s.exec,
 		Rows:  s.rows,
 		Text:  textOf,
-		// Before version 9, MySQL's parser of JSON can miss the nearest double by one step, whoever sends the number.
+		// MySQL's parser of JSON can miss the nearest double by one step. It then does so for a literal, too.
 		Literal: func(typ, text, got string) bool {
 			_, err := strconv.ParseFloat(text, 64)
 			return typ == "json" && !mariaDB && err == nil && s.rows("SELECT CAST('" + text + "' AS JSON)")[0][0] == got
