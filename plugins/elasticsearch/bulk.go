@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"github.com/tidwall/gjson"
 
@@ -33,7 +34,7 @@ func (w *writer) bulkPath(x *index) string {
 	for key, value := range w.config.URLParams {
 		query.Set(key, value)
 	}
-	query.Set("filter_path", "errors,items.*.status,items.*.error")
+	query.Set("filter_path", "errors,items.*.status,items.*.error,items.*.failure_store")
 	if w.config.Pipeline != "" {
 		query.Set("pipeline", w.config.Pipeline)
 	}
@@ -101,13 +102,17 @@ func (b *bulk) send(ctx context.Context, items []item) (again []item, err error)
 	if n := int(answer.Get("items.#").Int()); n != len(items) {
 		return items, classify(b.op(), fmt.Errorf("the server answered for %d of %d documents", n, len(items)))
 	}
-	if answer.Get("errors").Type == gjson.False {
+	if answer.Get("errors").Type == gjson.False && !strings.Contains(answer.Raw, "failure_store") {
 		return nil, nil
 	}
 	var conflicts []conflict
 	for i, result := range answer.Get("items").Array() {
 		cause := result.Get("*.error")
 		if !cause.Exists() {
+			if result.Get("*.failure_store").Str == "used" { // the status says success
+				b.refused = append(b.refused, plugins.RowError{Index: items[i].row, Code: plugins.RowConstraint,
+					Cause: "the server put the document into the failure store; search " + b.config.Index + "::failures for the reason"})
+			}
 			continue
 		}
 		refusal := newServerError(int(result.Get("*.status").Int()), cause)

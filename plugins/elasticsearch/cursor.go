@@ -50,8 +50,11 @@ func (r *reader) scrolls() bool { return bool(r.config.Scroll) || !r.client.vers
 func (r *reader) newCursor(s shardSlice, x *index, names []string, query object) *cursor {
 	window := cmp.Or(int(x.settings.Get("max_result_window").Int()), 10_000)
 	c := &cursor{client: r.client, op: "read index " + s.Index, path: pathOf(names...), shard: fmt.Sprintf("preference=_shards:%d", s.Shard),
-		search: object{"query": query, "_source": r.decoder.source}, scroll: r.scrolls() || s.Slices > 1,
+		search: object{"query": query, "_source": false}, scroll: r.scrolls() || s.Slices > 1,
 		maxSize: min(cmp.Or(r.config.BatchSize, window), window), maxRowBytes: r.setup.MaxRowBytes}
+	if r.decoder.source {
+		c.search["_source"] = x.wholeSource()
+	}
 	if c.scroll && r.config.BatchSize == 0 {
 		c.maxSize = min(c.maxSize, scrollSize)
 	}

@@ -76,7 +76,14 @@ type runReader struct {
 
 // Splits implements plugins.Splitter. If the index is missing, no rows are found.
 func (r *runReader) Splits(ctx context.Context, want int) (splits []plugins.Split, err error) {
+	var list []*index
 	if err = r.client.refresh(ctx, r.config.Index[0]); err == nil {
+		list, err = r.client.indices(ctx, r.config.Index[0])
+	}
+	if slices.ContainsFunc(list, (*index).rebuildsDocuments) { // the run may have added the vector fields
+		return nil, fmt.Errorf("an index with vectors does not keep documents as they were sent: %w", plugins.ErrNotReadable)
+	}
+	if err == nil {
 		splits, err = r.reader.Splits(ctx, want)
 	}
 	switch plugins.ReasonOf(err) {

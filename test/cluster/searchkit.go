@@ -16,8 +16,7 @@ var searchNodeSource string
 // SearchVersion names a major version of Elasticsearch or OpenSearch.
 type SearchVersion string
 
-// The versions. Elasticsearch9 and OpenSearch3 need Java 21 or later, which is not
-// installed automatically: the variable WEFT_NEW_JAVA must name its program java.
+// The versions.
 const (
 	Elasticsearch6 SearchVersion = "elasticsearch6"
 	Elasticsearch7 SearchVersion = "elasticsearch7"
@@ -32,9 +31,13 @@ type searchRelease struct {
 	product, number, log4j string
 	arguments              string // of the constructor of Node
 	modular                bool   // the server is a Java module and loads its transport from a folder
-	newJava                bool
-	joins                  bool // the node has the module for join fields
+	newJava                bool   // it needs Java 21
+	joins                  bool   // the node has the module for join fields
+	failureStore           bool   // data streams can have one
 }
+
+// java21Package is the build of conda-forge. Debian 12 has no Java 21.
+const java21Package = "openjdk=21.0.10"
 
 const withNetty = "env, List.of(org.elasticsearch.transport.Netty4Plugin.class), true"
 
@@ -42,7 +45,7 @@ var searchReleases = map[SearchVersion]searchRelease{
 	Elasticsearch6: {product: "elasticsearch", number: "6.8.23", log4j: "2.17.1", arguments: withNetty},
 	Elasticsearch7: {product: "elasticsearch", number: "7.17.28", log4j: "2.17.1", arguments: withNetty},
 	Elasticsearch8: {product: "elasticsearch", number: "8.17.0", log4j: "2.19.0", arguments: "env", modular: true},
-	Elasticsearch9: {product: "elasticsearch", number: "9.0.0", log4j: "2.19.0", modular: true, newJava: true,
+	Elasticsearch9: {product: "elasticsearch", number: "9.2.0", log4j: "2.19.0", modular: true, newJava: true, failureStore: true,
 		arguments: `env, org.elasticsearch.plugins.PluginsLoader.createPluginsLoader(
 			org.elasticsearch.plugins.PluginsLoader.loadModulesBundles(env.modulesDir()), java.util.Set.of(), Map.of())`},
 	OpenSearch1: {product: "opensearch", number: "1.3.20", log4j: "2.17.1", arguments: withNetty},
@@ -66,9 +69,11 @@ func searchKit(ctx context.Context, cache string, version SearchVersion) (dir st
 	}
 	java := j.java
 	if r.newJava {
-		if java = os.Getenv("WEFT_NEW_JAVA"); java == "" {
-			return "", nil, errors.New("set WEFT_NEW_JAVA to the program java of a JDK 21 or later")
+		home, err := condaFolder(ctx, cache, java21Package)
+		if err != nil {
+			return "", nil, err
 		}
+		java = filepath.Join(home, "bin", "java")
 	}
 	dir, err = cachedFolder(ctx, cache, string(version)+"-"+shortHash(r.pom()+r.source()), 3*fetchLimit, func(ctx context.Context, dir string) error {
 		if err := mavenJars(ctx, cache, j, r.pom(), dir); err != nil {
@@ -98,10 +103,21 @@ func (r searchRelease) pom() string {
 		"org."+r.product, r.product, r.number, "org."+r.product+".plugin", transport, r.number, "org.apache.logging.log4j", "log4j-core", r.log4j)
 }
 
+// failureStoreFeature turns the server's failure store on. The module for data streams does that, but the node lacks it.
+const failureStoreFeature = `public static class Features implements org.elasticsearch.features.FeatureSpecification {
+  public java.util.Set<org.elasticsearch.features.NodeFeature> getFeatures() {
+    return java.util.Set.of(org.elasticsearch.cluster.metadata.DataStream.DATA_STREAM_FAILURE_STORE_FEATURE);
+  }
+}
+`
+
 func (r searchRelease) source() string {
 	source := strings.Replace(searchNodeSource, "/* arguments */", r.arguments, 1)
 	if r.modular {
 		source = strings.Replace(source, "/* setup */", "org.elasticsearch.common.logging.LogConfigurator.configureESLogging();", 1)
+	}
+	if r.failureStore {
+		source = strings.Replace(source, "  /** Elasticsearch 6", failureStoreFeature+"  /** Elasticsearch 6", 1)
 	}
 	return strings.ReplaceAll(source, "org.elasticsearch", "org."+r.product)
 }
@@ -117,6 +133,14 @@ func (r searchRelease) build(ctx context.Context, java, dir string) error {
 		"-cp", jars, "-d", filepath.Join(dir, "classes"), source)
 	if err != nil || !r.modular {
 		return err
+	}
+	if r.failureStore {
+		services := filepath.Join(dir, "classes", "META-INF", "services")
+		err := errors.Join(os.MkdirAll(services, 0o755),
+			os.WriteFile(filepath.Join(services, "org.elasticsearch.features.FeatureSpecification"), []byte("SearchNode$Features\n"), 0o644))
+		if err != nil {
+			return err
+		}
 	}
 	module := filepath.Join(dir, "modules", "transport-netty4")
 	descriptor := fmt.Sprintf("name=transport-netty4\ndescription=HTTP\nversion=%[1]s\nelasticsearch.version=%[1]s\njava.version=17\n"+
