@@ -3,8 +3,13 @@
 package elasticsearch
 
 import (
+	"fmt"
 	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/weft-hadoop/weft/test/rig"
 )
@@ -34,16 +39,32 @@ func TestVectorsOfElasticsearch92(t *testing.T) {
 	copying(t, csvRows(t, "id:long v:json", "1|[0.123456789012,1]"), s.side(to, byID), nil).moves(1, 0)
 }
 
+// intoFailureStore gives the documented answer for a document in the failure store. The node tries
+// to put it there, but lacks a module with a field type of that store, and so answers "failed".
+func intoFailureStore(w http.ResponseWriter, r *http.Request, node http.Handler) {
+	answer := httptest.NewRecorder()
+	node.ServeHTTP(answer, r)
+	var items []string
+	for _, item := range gjson.Get(answer.Body.String(), "items").Array() {
+		if item.Get("create.failure_store").Str == "failed" {
+			item.Raw = `{"create":{"status":201,"failure_store":"used"}}`
+		}
+		items = append(items, item.Raw)
+	}
+	fmt.Fprintf(w, `{"errors":false,"items":[%s]}`, strings.Join(items, ","))
+}
+
 func TestFailureStoreMakesRowsDirty(t *testing.T) {
 	s := serverOf(t, "elasticsearch9")
 	name := s.name()
 	s.call("PUT", "/_index_template/"+name, `{"index_patterns":["`+name+`"],"data_stream":{},"template":{
 		"mappings":{"properties":{"n":{"type":"ip"}}},"data_stream_options":{"failure_store":{"enabled":true}}}}`)
+	s.call("POST", "/"+name+"/_doc", `{"@timestamp":"2024-01-30"}`) // creates the stream; the node lacks the call for that
 	rows := csvRows(t, "n @timestamp:timestamp", "10.0.0.1|2024-01-31 15:00:00Z", "none|2024-01-31 15:00:00Z", "10.0.0.3|2024-01-31 15:00:00Z")
-	u := copying(t, rows, s.side(name, rig.Params{"dataStream": true}), allowDirty)
+	u := copying(t, rows, s.side(name, s.faulty("_bulk", map[int]fault{1: intoFailureStore}).And(rig.Params{"dataStream": true})), allowDirty)
 	u.moves(2, 1)
 	u.on("dirty").Want(t, 0, "none", "failure store")
-	if n := len(s.hits(name)); n != 2 {
-		t.Errorf("%d documents, want 2", n)
+	if n := len(s.hits(name)); n != 3 {
+		t.Errorf("%d documents, want 3", n)
 	}
 }
