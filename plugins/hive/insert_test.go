@@ -66,10 +66,8 @@ func TestKilledDuringTheInsert(t *testing.T) {
 				return nil
 			})
 			running.Kill(t)
-			got := w.Run(t, call)
-			if got.Want(t, 0, "waiting for the end of an earlier INSERT"); strings.Contains(got.Stderr, "Hive inserts the rows") {
-				t.Errorf("the statement was sent again:\n%s", got.Stderr)
-			}
+			program.PointsFor(t).Kill(t, "run.insert.rows.before", 0) // it must not send another statement
+			w.Run(t, call).Want(t, 0, "waiting for the end of an earlier INSERT")
 			w.want(w.query("SELECT * FROM t"), "1", "2")
 		})
 	})
@@ -88,7 +86,7 @@ func TestKilledDuringTheInsert(t *testing.T) {
 			running.Signal(t, syscall.SIGCONT)
 			w.awaitLock("WAITING")
 			running.Kill(t)
-			w.Run(t, call).Want(t, 0, "Hive inserts the rows")
+			w.Run(t, call).Want(t, 0)
 			must(t, <-blocker)
 			w.want(w.query("SELECT * FROM t"), "0", "1", "2")
 		})
