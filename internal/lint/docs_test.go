@@ -177,7 +177,7 @@ func TestDocumentsNameTestsThatExist(t *testing.T) {
 			}
 		}
 	}
-	for _, page := range []string{"docs/guarantees.md", "docs/faults.md"} {
+	for _, page := range []string{"docs/guarantees.md", "docs/faults.md", "docs/compatibility.md"} {
 		text, err := os.ReadFile(root + "/" + page)
 		if err != nil {
 			t.Fatal(err)
