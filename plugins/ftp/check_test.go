@@ -140,7 +140,7 @@ func TestKeyWithPassphrase(t *testing.T) {
 	s.wantFailure(s.reader(nil), plugins.ReasonAuth, "passphrase is missing or wrong")
 	s.wantFailure(s.reader(params{"passphrase": "canary2"}), plugins.ReasonAuth, "passphrase is missing or wrong")
 	s.reconfigure(cluster.FileServerOptions{Lines: "KexAlgorithms diffie-hellman-group1-sha1"})
-	s.wantFailure(s.reader(params{"passphrase": "canary"}), plugins.ReasonConfig, "no common algorithm")
+	s.wantFailure(s.reader(params{"passphrase": "canary"}), plugins.ReasonConfig, "only weak algorithms (key exchange")
 }
 
 // behindProxy returns a proxy for the server, and the settings that use it.
