@@ -25,7 +25,7 @@ func (o Options) offer() ssh.Algorithms {
 	}
 	a.KeyExchanges = append(a.KeyExchanges, ssh.InsecureKeyExchangeDHGEXSHA1, ssh.InsecureKeyExchangeDH1SHA1)
 	a.Ciphers = append(a.Ciphers, ssh.InsecureAlgorithms().Ciphers...)
-	a.HostKeys = append(a.HostKeys, ssh.InsecureKeyAlgoDSA)
+	a.HostKeys = append(a.HostKeys, "ssh-dss")
 	// The library cannot combine CBC with encrypt-then-MAC.
 	isETM := func(name string) bool { return strings.Contains(name, "-etm@") }
 	a.MACs = append(slices.DeleteFunc(a.MACs, isETM), ssh.HMACSHA256ETM, ssh.HMACSHA512ETM)
