@@ -60,10 +60,13 @@ func TestKilledDuringTheInsert(t *testing.T) {
 		inBothHives(t, func(t *testing.T, w *world) {
 			call, running := start(w, ";"+late)
 			running.Until(t, rig.Patience, "the uncommitted checkpoint", func(context.Context) error {
-				if found, _ := filepath.Glob(filepath.Join(w.folder("t"), "../weft_*/*/*")); len(found) == 0 {
-					return errors.New("it has no file")
+				// Hive makes its folders before it reads a row. Only a data file shows that it has counted them.
+				for below := "../weft_*/"; strings.Count(below, "/") < 8; below += "*/" {
+					if found, _ := filepath.Glob(filepath.Join(w.folder("t"), below, "bucket_*")); len(found) > 0 {
+						return nil
+					}
 				}
-				return nil
+				return errors.New("it has no file")
 			})
 			running.Kill(t)
 			program.PointsFor(t).Kill(t, "run.insert.rows.before", 0) // it must not send another statement
