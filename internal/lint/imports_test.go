@@ -132,7 +132,8 @@ func TestContractImportsStandardLibraryOnly(t *testing.T) {
 func TestTopLevel(t *testing.T) {
 	want := map[string]bool{"am": true, "container": true, "yarnrpc": true, "plugins": true, "conf": true,
 		"scripts": true, "cmd": true, "internal": true, "test": true, "docs": true,
-		"go.mod": true, "go.sum": true, "Makefile": true, "README.md": true, "bin": true, "dist": true}
+		"go.mod": true, "go.sum": true, "Makefile": true, "README.md": true,
+		"bin": true, "dist": true, "weft-out": true} // the commands of the README make these
 	entries, err := os.ReadDir(root)
 	if err != nil {
 		t.Fatal(err)
