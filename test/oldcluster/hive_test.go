@@ -57,7 +57,8 @@ func TestPartitionedLoad(t *testing.T) {
 			load(t, r, verb, first.Reader(nil), writer, nil)
 			load(t, r, verb, second.Reader(nil), writer, nil) // one partition exists, and one is new
 			expect(t, all, query)
-			expect(t, all[:1], "SET hive.optimize.index.filter=true", query+" WHERE dt = 'd1' AND placed = TIMESTAMP '2026-03-01 10:00:00.125'")
+			// With this setting Hive 1.2 looks for a partition column in Parquet files, so the condition has none.
+			expect(t, all[:1], "SET hive.optimize.index.filter=true", query+" WHERE placed = TIMESTAMP '2026-03-01 10:00:00.125'")
 			load(t, r, "run", second.Reader(nil), writer.And(rig.Params{"writeMode": "overwrite"}), nil)
 			expect(t, all[2:3], query+" WHERE dt = 'd2'")
 			expect(t, [][]string{{"1"}}, "SET hive.compute.query.using.stats=true", "SELECT count(*) FROM "+name+" WHERE dt = 'd2'")
