@@ -153,6 +153,13 @@ func (s *Site) defaults(dialect plugins.Dialect) Setting {
 	}
 }
 
+// Setting returns the setting of a native job that has none of its own.
+func (s *Site) Setting() Setting {
+	setting := s.defaults(plugins.DialectNative)
+	s.override(&setting)
+	return setting
+}
+
 // override applies the environment and -D to a job's setting. LoadSite has checked their values.
 func (s *Site) override(to *Setting) {
 	for _, l := range s.layers {

@@ -35,6 +35,21 @@ func (c *Client) Release(ctx context.Context) (int, error) {
 	return 2, nil
 }
 
+// Version returns the release of Hive as exactly as the metastore tells it. All releases before 4 call
+// themselves 3.0, so a method that Hive 3 has added tells them apart.
+func (c *Client) Version(ctx context.Context) (string, error) {
+	const op = "get the version"
+	r, err := c.call(ctx, op, method{name: "getVersion"}, nil)
+	if err != nil || r.String(0) != unnamedRelease {
+		return r.String(0), err
+	}
+	_, err = c.call(ctx, op, method{"get_metastore_db_uuid", []string{metaException}}, nil)
+	if lacksMethod(err) {
+		return "1 or 2", nil
+	}
+	return "3", err
+}
+
 // isRefusal reports whether the server has answered a call with an exception that the method does not declare.
 func isRefusal(err error) bool {
 	var refused *thrift.Exception
