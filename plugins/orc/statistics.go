@@ -269,13 +269,16 @@ func (c *collector) append(to []byte) []byte {
 		}
 	case Timestamp, TimestampInstant:
 		number = statisticsTimestamp
+		var low, high int64
 		if c.some {
 			// Milliseconds: older readers compare them without the digits beyond.
-			low, high := floorDiv(c.minInt, 1000), -floorDiv(-c.maxInt, 1000)
-			// Hive before 2.3 knows only the first pair, and cannot filter without it. It takes that pair for
-			// instants in its own zone, so the range is wide enough for every zone.
-			const day = 24 * 60 * 60 * 1000
-			part = appendSigned(appendSigned(part, fieldMin, low-day), fieldMax, high+day)
+			low, high = floorDiv(c.minInt, 1000), -floorDiv(-c.maxInt, 1000)
+		}
+		// Hive before 2.3 knows only the first pair. Hive 1.2 fails to filter without it, even if all values
+		// are NULL. It takes that pair for instants in its own zone, so the range is wide enough for every zone.
+		const day = 24 * 60 * 60 * 1000
+		part = appendSigned(appendSigned(part, fieldMin, low-day), fieldMax, high+day)
+		if c.some {
 			part = appendSigned(appendSigned(part, 3, low), 4, high)
 		}
 	case List, Map:
