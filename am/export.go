@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

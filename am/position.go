@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/checkpoint"
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
 	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

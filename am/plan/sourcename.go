@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // sourcesOf names each source that has its own end in a location: the tables, or the one query.

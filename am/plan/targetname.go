@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 var (

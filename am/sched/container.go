@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 

@@ -14,7 +14,7 @@ import (
 // A job gets a password from the keystore of a Hadoop credential provider. It is shown as a
 // reference and stored encrypted. An unknown alias fails the job before it writes anything.
 func TestSecretOfACredentialProvider(t *testing.T) {
-	store, err := filepath.Abs("../../internal/credstore/testdata/default.jceks")
+	store, err := filepath.Abs("../../internal/support/credstore/testdata/default.jceks")
 	if err != nil {
 		t.Fatal(err)
 	}

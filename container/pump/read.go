@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/faultpoint"
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/faultpoint"
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/internal/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )

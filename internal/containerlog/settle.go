@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 // A node begins to copy its logs with its next heartbeat, which it sends every second by default.

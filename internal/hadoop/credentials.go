@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/credstore"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/spelling"
+	"github.com/weft-hadoop/weft/internal/support/credstore"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 )
 

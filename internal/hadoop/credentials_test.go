@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// Hadoop's tool wrote the keystores, see the test of internal/credstore.
+// Hadoop's tool wrote the keystores, see the test of internal/support/credstore.
 func TestCredential(t *testing.T) {
-	stores, err := filepath.Abs("../credstore/testdata")
+	stores, err := filepath.Abs("../support/credstore/testdata")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/internal/metastore/thrift"
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 	"github.com/weft-hadoop/weft/yarnrpc/login"

@@ -4,7 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 
-	"github.com/weft-hadoop/weft/internal/credstore"
+	"github.com/weft-hadoop/weft/internal/support/credstore"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/credstore"
+	"github.com/weft-hadoop/weft/internal/support/credstore"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 )

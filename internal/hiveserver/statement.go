@@ -8,7 +8,7 @@ import (
 
 	tcli "github.com/beltran/gohive/hiveserver"
 
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

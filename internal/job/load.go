@@ -17,7 +17,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
-	"github.com/weft-hadoop/weft/internal/spelling"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
-	"github.com/weft-hadoop/weft/internal/spelling"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
-	"github.com/weft-hadoop/weft/internal/spelling"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/job/jsontree"
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
-	"github.com/weft-hadoop/weft/internal/spelling"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

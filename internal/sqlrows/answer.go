@@ -5,8 +5,8 @@ import (
 	"database/sql"
 	"io"
 
-	"github.com/weft-hadoop/weft/internal/garbage"
 	"github.com/weft-hadoop/weft/internal/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/weft-hadoop/weft/internal/garbage"
-	"github.com/weft-hadoop/weft/internal/spelling"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/garbage"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/spelling"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

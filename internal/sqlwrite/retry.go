@@ -3,7 +3,7 @@ package sqlwrite
 import (
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 // DefaultBackoff retries after a deadlock or lock timeout: 8 tries within about 10 s.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/retry"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop"
-	"github.com/weft-hadoop/weft/internal/hadoopconfig"
 	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // hdfsLocation matches the scheme and authority of an HDFS or ViewFS URI in a job.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hbaseclient"
-	"github.com/weft-hadoop/weft/internal/spelling"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/filetarget"
 	"github.com/weft-hadoop/weft/internal/hiveserver"
 	"github.com/weft-hadoop/weft/internal/metastore"
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

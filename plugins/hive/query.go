@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // query is the job's SELECT. The body becomes a subquery, and Hive 3 allows no WITH clause there.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"maps"
 
-	"github.com/weft-hadoop/weft/internal/hadoopconfig"
 	"github.com/weft-hadoop/weft/internal/hiveserver"
+	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

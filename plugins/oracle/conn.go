@@ -11,7 +11,7 @@ import (
 	ora "github.com/sijms/go-ora/v2"
 	"github.com/sijms/go-ora/v2/network"
 
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // begin is not sent to Oracle. It turns off the autocommit of a conn.

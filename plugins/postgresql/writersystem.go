@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/retry"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 // writerSystem describes PostgreSQL to package sqlwrite.

@@ -14,7 +14,7 @@ import (
 func TestPasswordFromAKeystoreOnHDFS(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	keystore, err := os.ReadFile("../../internal/credstore/testdata/default.jceks")
+	keystore, err := os.ReadFile("../../internal/support/credstore/testdata/default.jceks")
 	if err != nil {
 		t.Fatal(err)
 	}

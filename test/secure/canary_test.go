@@ -123,7 +123,7 @@ func (h *hunt) call(t *testing.T, code int, args ...string) {
 func newHunt(t *testing.T) *hunt {
 	t.Helper()
 	home(t, "/user/alice")
-	keystore, err := filepath.Abs("../../internal/credstore/testdata/default.jceks")
+	keystore, err := filepath.Abs("../../internal/support/credstore/testdata/default.jceks")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/jlaffaye/ftp"
 
 	"github.com/weft-hadoop/weft/internal/fsys/remote"
-	"github.com/weft-hadoop/weft/internal/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // openPassive connects to a port that the server opens. Some firewalls let the connection pass

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/dn"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"

@@ -12,7 +12,7 @@ import (
 	lib "github.com/colinmarc/hdfs/v2"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/retry"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/yarnrpc/nn"
 )
 

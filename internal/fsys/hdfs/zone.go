@@ -11,8 +11,8 @@ import (
 	"io/fs"
 	"math/bits"
 
-	"github.com/weft-hadoop/weft/internal/credstore"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/credstore"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/kms"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"

@@ -1,5 +1,5 @@
 // Package backoff has the pauses between the retries and polls of the clients in yarnrpc. The rest
-// of weft uses internal/retry, which yarnrpc may not import.
+// of weft uses internal/support/retry, which yarnrpc may not import.
 package backoff
 
 import (
