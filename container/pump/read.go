@@ -7,7 +7,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/faultpoint"
+	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )

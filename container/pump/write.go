@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/dirty"
-	"github.com/weft-hadoop/weft/internal/faultpoint"
+	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/faultpoint"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/internal/fsys/ftp"
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
 	"github.com/weft-hadoop/weft/internal/fsys/local"

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// Points injects faults at the fault points of a program (see internal/faultpoint). A fault hits the first process that
+// Points injects faults at the fault points of a program (see internal/fsys/faultpoint). A fault hits the first process that
 // reaches its point, so tests that share the program must not run concurrently.
 type Points struct{ dir string }
 

@@ -57,7 +57,7 @@ func (p *Program) build() (string, error) {
 	defer cancel()
 	flags, tags := "-s -w", ""
 	if p.Points {
-		flags, tags = flags+" -X github.com/weft-hadoop/weft/internal/faultpoint.folder="+dir, "faultpoints"
+		flags, tags = flags+" -X github.com/weft-hadoop/weft/internal/fsys/faultpoint.folder="+dir, "faultpoints"
 	}
 	if p.ClockSkew != 0 {
 		packages, err := wrongClocks(ctx, dir, tags, p.ClockSkew)

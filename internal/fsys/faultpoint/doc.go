@@ -5,7 +5,7 @@
 // A program for such tests is built with the tag faultpoints. The linker sets the folder
 // through which the test controls it:
 //
-//	go build -tags faultpoints -ldflags "-X github.com/weft-hadoop/weft/internal/faultpoint.folder=/tmp/f" ./cmd/weft
+//	go build -tags faultpoints -ldflags "-X github.com/weft-hadoop/weft/internal/fsys/faultpoint.folder=/tmp/f" ./cmd/weft
 //
 //	/tmp/f/armed/am.rename.plan.after   "kill 0": kill the first process that reaches
 //	                                    this point, at the first time
