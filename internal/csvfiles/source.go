@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
-	"github.com/weft-hadoop/weft/internal/textfile"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
 	"github.com/weft-hadoop/weft/plugins"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
 )
 
 // Containers accept messages of up to 8 MiB.

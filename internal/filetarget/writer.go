@@ -6,8 +6,8 @@ import (
 	"io"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

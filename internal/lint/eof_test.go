@@ -15,7 +15,7 @@ func TestEndIsToldByIdentity(t *testing.T) {
 	const mayAsk = "fault.go"
 	asked := false
 	for _, f := range parsed(t) {
-		rows := strings.HasPrefix(f.Dir, "plugins") || strings.HasPrefix(f.Dir, "container") || f.Dir == "internal/textfile" ||
+		rows := strings.HasPrefix(f.Dir, "plugins") || strings.HasPrefix(f.Dir, "container") || f.Dir == "internal/format/textfile" ||
 			strings.HasPrefix(f.Dir, "internal/sql")
 		if f.Test() || !rows {
 			continue

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/filetarget"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/hivetype"
-	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/internal/typedfile"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/filetarget"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/hivetype"
 	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
-	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 
 	"github.com/google/go-cmp/cmp"

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	realhdfs "github.com/weft-hadoop/weft/internal/fsys/hdfs"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
-	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 	"github.com/weft-hadoop/weft/test/cluster"

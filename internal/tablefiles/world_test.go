@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
-	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
-	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 
 	"github.com/google/go-cmp/cmp"

@@ -3,8 +3,8 @@ package typedfile
 import (
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/hivetype"
-	"github.com/weft-hadoop/weft/internal/textfile"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/filesource"
-	"github.com/weft-hadoop/weft/internal/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/support/garbage"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/avrofile"
-	"github.com/weft-hadoop/weft/internal/fileformat"
-	"github.com/weft-hadoop/weft/internal/orcfile"
-	"github.com/weft-hadoop/weft/internal/parquetfile"
+	"github.com/weft-hadoop/weft/internal/format/avrofile"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/orcfile"
+	"github.com/weft-hadoop/weft/internal/format/parquetfile"
 )
 
 // formats are the typed formats. To add one, write its package and name it here.

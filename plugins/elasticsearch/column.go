@@ -7,7 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/weft-hadoop/weft/internal/textfile"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 )
 
 // Column is one element of the writer's setting column: a name, or an object.

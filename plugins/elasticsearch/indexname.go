@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/textfile"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 )
 
 // indexName is the writer's setting index: a name, or prefix{column|pattern}suffix.

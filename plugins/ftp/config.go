@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/csvfiles"
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/filetarget"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/tablefiles"
-	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/internal/typedfile"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hbaseclient"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
-	"github.com/weft-hadoop/weft/internal/textfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -7,8 +7,8 @@ import (
 	"io"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/avrofile"
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/format/avrofile"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )

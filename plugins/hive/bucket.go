@@ -12,7 +12,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/weft-hadoop/weft/internal/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/fileformat"
 	"github.com/weft-hadoop/weft/internal/filesource"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/typedfile"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/fileformat"
-	"github.com/weft-hadoop/weft/internal/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )

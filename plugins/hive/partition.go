@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/filetarget"
-	"github.com/weft-hadoop/weft/internal/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
