@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/dirty"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/internal/metastore"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )

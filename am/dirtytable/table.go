@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 )
 
 // SplitName splits "database.table". The default database is "default".

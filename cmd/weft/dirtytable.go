@@ -9,8 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/am/dirtytable"
 	"github.com/weft-hadoop/weft/internal/errcode"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/internal/metastore"
 )
 
 // completeDirty fills in the defaults that depend on the client's machine: the full URI of the

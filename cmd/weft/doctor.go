@@ -17,7 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/errcode"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop"
-	"github.com/weft-hadoop/weft/internal/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 	"github.com/weft-hadoop/weft/yarnrpc/token"

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
-	"github.com/weft-hadoop/weft/internal/metastore"
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"

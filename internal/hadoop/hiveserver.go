@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
-	"github.com/weft-hadoop/weft/internal/hiveserver"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/login"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/csv"
 	"github.com/weft-hadoop/weft/plugins/elasticsearch"

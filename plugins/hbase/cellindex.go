@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 )
 
 // cellIndex numbers columns in the order in which servers send their cells.

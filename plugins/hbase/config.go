@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

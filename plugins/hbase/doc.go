@@ -8,5 +8,5 @@
 // The writer is effectively-once. Rows are visible as soon as they are sent. The row key comes from the row, and all cells
 // of a run have one timestamp, so a repeated unit writes the same cells again.
 //
-// Package internal/hbaseclient talks to the servers.
+// Package internal/hadoop/hbaseclient talks to the servers.
 package hbase

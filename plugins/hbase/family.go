@@ -11,7 +11,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

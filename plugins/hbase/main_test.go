@@ -19,7 +19,7 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

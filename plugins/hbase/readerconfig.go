@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

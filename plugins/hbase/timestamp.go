@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 )
 
 // parseTimestamp reads the timestamp of a cell: milliseconds since 1970, or a date and time in a zone.

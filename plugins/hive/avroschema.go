@@ -9,7 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/format/avrofile"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

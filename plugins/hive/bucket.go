@@ -13,7 +13,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

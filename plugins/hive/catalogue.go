@@ -3,7 +3,7 @@ package hive
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 )
 
 // These functions treat a table without partition keys as its own only partition, with the name "".

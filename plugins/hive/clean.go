@@ -6,7 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/filetarget"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

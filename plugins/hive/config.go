@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/filetarget"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/typedfile"
 	"github.com/weft-hadoop/weft/plugins"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/hadoop"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 	"github.com/weft-hadoop/weft/test/cluster"

@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/hiveserver"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/typedfile"
 	"github.com/weft-hadoop/weft/plugins"
 )

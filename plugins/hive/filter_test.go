@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 )
 
 var filterKeys = keyIn([]metastore.Column{{Name: "dt", Type: "date"}, {Name: "region", Type: "string"}, {Name: "n", Type: "int"}})

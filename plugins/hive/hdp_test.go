@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/metastore"
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 

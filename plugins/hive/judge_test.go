@@ -14,8 +14,8 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/hadoop"
-	"github.com/weft-hadoop/weft/internal/hiveserver"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/filetarget"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 

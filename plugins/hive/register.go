@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/filetarget"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/filetarget"
-	"github.com/weft-hadoop/weft/internal/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )

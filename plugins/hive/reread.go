@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

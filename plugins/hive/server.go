@@ -5,7 +5,7 @@ import (
 	"errors"
 	"maps"
 
-	"github.com/weft-hadoop/weft/internal/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -9,7 +9,7 @@ import (
 	"io"
 
 	"github.com/weft-hadoop/weft/internal/filesource"
-	"github.com/weft-hadoop/weft/internal/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

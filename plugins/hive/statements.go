@@ -13,7 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
-	"github.com/weft-hadoop/weft/internal/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"

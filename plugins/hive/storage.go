@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/internal/tablefiles"
 	"github.com/weft-hadoop/weft/plugins"

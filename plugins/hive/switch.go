@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/filetarget"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
-	"github.com/weft-hadoop/weft/internal/hiveserver"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	weft "github.com/weft-hadoop/weft/internal/hadoop"
-	"github.com/weft-hadoop/weft/internal/hbaseclient"
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"

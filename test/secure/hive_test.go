@@ -14,7 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/errcode"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	weft "github.com/weft-hadoop/weft/internal/hadoop"
-	"github.com/weft-hadoop/weft/internal/metastore"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/yarnrpc/login"

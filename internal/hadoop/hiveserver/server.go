@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
 // Column is a column of a table. Type is the type in the notation of Hive.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
 // Statistics are the basic statistics of a table or partition. They are stored in its parameters.

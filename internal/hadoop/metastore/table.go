@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
 // The kinds of tables (TableType).

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
 // DefaultCallTimeout limits one call to one server, with the time for connecting.

@@ -17,10 +17,10 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/weft-hadoop/weft/internal/hadoop"
-	"github.com/weft-hadoop/weft/internal/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/zookeeper"
 	"github.com/weft-hadoop/weft/internal/support/credstore"
 	"github.com/weft-hadoop/weft/internal/support/retry"
-	"github.com/weft-hadoop/weft/internal/zookeeper"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
 // Constraints are the rules that Hive's INSERT applies to a table. Those that are disabled are left out.

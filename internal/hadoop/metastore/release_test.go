@@ -3,7 +3,7 @@ package metastore
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
 // Vendors name their release. Apache's servers are asked in TestDatabase and test/oldcluster.

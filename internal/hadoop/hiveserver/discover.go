@@ -13,7 +13,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"github.com/weft-hadoop/weft/internal/zookeeper"
+	"github.com/weft-hadoop/weft/internal/hadoop/zookeeper"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"

@@ -3,7 +3,7 @@ package metastore
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
 // FireInsert adds an INSERT event to the notification log. Impala then lists the files of the partition again.

@@ -12,7 +12,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
 // httpLink is the HTTP transport. Every request has the credentials, so that a cookie may expire at any time. The cookies

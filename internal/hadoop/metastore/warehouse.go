@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
 // setting returns a value of the server's configuration; "" if it has none or does not show it.

@@ -16,7 +16,7 @@ import (
 	"github.com/tsuna/gohbase/pb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/weft-hadoop/weft/internal/zookeeper"
+	"github.com/weft-hadoop/weft/internal/hadoop/zookeeper"
 )
 
 // ClusterID returns the id of the HBase, which is the service of its tokens.

@@ -3,7 +3,7 @@ package metastore
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
 // LockHolders returns the transaction of each lock that is held on a table; 0 for a lock without one. A statement

@@ -7,7 +7,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/metastore/thrift"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
 )
 
