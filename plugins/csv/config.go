@@ -1,6 +1,6 @@
 package csv
 
-import "github.com/weft-hadoop/weft/internal/csvfiles"
+import "github.com/weft-hadoop/weft/internal/files/csvreader"
 
 // Config are the reader's settings.
-type Config = csvfiles.Config
+type Config = csvreader.Config

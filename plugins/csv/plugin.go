@@ -4,7 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 
-	"github.com/weft-hadoop/weft/internal/csvfiles"
+	"github.com/weft-hadoop/weft/internal/files/csvreader"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -19,13 +19,13 @@ func Plugin(find fsys.Find) plugins.Plugin {
 		Summary:         "reads CSV and other delimited text files",
 		Instead:         `use the writer txtfile with "fileFormat": "csv"; hdfs writes text for Hive`,
 		Sample:          sample,
-		NewReaderConfig: func() plugins.Config { return csvfiles.NewConfig(true) },
+		NewReaderConfig: func() plugins.Config { return csvreader.NewConfig(true) },
 		NewReader: func(c plugins.Config, s plugins.Setup) (plugins.Reader, error) {
 			config, ok := c.(*Config)
 			if !ok {
 				return nil, fmt.Errorf("make csv reader: config is a %T", c)
 			}
-			return csvfiles.NewReader(config, s, find), nil
+			return csvreader.NewReader(config, s, find), nil
 		},
 	}
 }
@@ -35,6 +35,6 @@ func Txtfile(find fsys.Find) plugins.Plugin {
 	p := Plugin(find)
 	p.Name, p.Instead = "txtfile", ""
 	p.Summary = "reads and writes delimited text files, with DataX's defaults"
-	p.NewReaderConfig = func() plugins.Config { return csvfiles.NewConfig(false) }
+	p.NewReaderConfig = func() plugins.Config { return csvreader.NewConfig(false) }
 	return p
 }

@@ -38,7 +38,7 @@ func TestPlugins(t *testing.T) {
 	}
 }
 
-// The tests of internal/csvfiles run the suite with other settings.
+// The tests of internal/files/csvreader run the suite with other settings.
 func TestConformanceWithDefaults(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "rows")
 	if err := os.WriteFile(name, []byte("1,\"a,b\"\n2,\n"), 0o644); err != nil {

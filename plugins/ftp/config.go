@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/csvfiles"
-	"github.com/weft-hadoop/weft/internal/filesource"
-	"github.com/weft-hadoop/weft/internal/filetarget"
+	"github.com/weft-hadoop/weft/internal/files/csvreader"
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/files/filetarget"
+	"github.com/weft-hadoop/weft/internal/files/tablefiles"
+	"github.com/weft-hadoop/weft/internal/files/typedfile"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/tablefiles"
-	"github.com/weft-hadoop/weft/internal/typedfile"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -83,7 +83,7 @@ type ReaderConfig struct {
 	MaxTraversalLevel any `json:"maxTraversalLevel" weft:"ignored" doc:"folders are read to any depth"`
 
 	// Validate makes table for the formats that only Hive tables have, else files.
-	files   *csvfiles.Config
+	files   *csvreader.Config
 	table   *tablefiles.ReaderConfig
 	markers filesource.Markers
 }
@@ -116,9 +116,9 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	if c.FileType == "json" || c.FileType == "sequence" {
 		return c.validateTable(f, locations)
 	}
-	files, delimiter := csvfiles.NewConfig(c.dialect != plugins.DialectDataX), c.FieldDelimiter
+	files, delimiter := csvreader.NewConfig(c.dialect != plugins.DialectDataX), c.FieldDelimiter
 	if c.dialect == plugins.DialectFlinkX {
-		files, delimiter = csvfiles.NewFlinkXConfig(), literalOf(&f, delimiter)
+		files, delimiter = csvreader.NewFlinkXConfig(), literalOf(&f, delimiter)
 	}
 	if c.isOlder {
 		files.UseOlderRules()

@@ -3,13 +3,13 @@ package ftp
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/csvfiles"
+	"github.com/weft-hadoop/weft/internal/files/csvreader"
+	"github.com/weft-hadoop/weft/internal/files/tablefiles"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/tablefiles"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// fileReader is a reader of csvfiles or of tablefiles.
+// fileReader is a reader of csvreader or of tablefiles.
 type fileReader interface {
 	plugins.Reader
 	plugins.Describer
@@ -29,7 +29,7 @@ type reader struct {
 func newReader(c *ReaderConfig, setup plugins.Setup, find fsys.Find) (plugins.Reader, error) {
 	r := reader{server: &c.Server}
 	if c.table == nil {
-		files := csvfiles.NewReader(c.files, setup, find)
+		files := csvreader.NewReader(c.files, setup, find)
 		r.fileReader, files.Markers = files, c.markers
 	} else {
 		table, err := tablefiles.NewReader(c.table, setup, find)

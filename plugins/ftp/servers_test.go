@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/csvfiles"
+	"github.com/weft-hadoop/weft/internal/files/csvreader"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/job"
@@ -129,7 +129,7 @@ func (s *site) writer(more params) writer {
 func (s *site) files(more params) fsys.FS {
 	s.t.Helper()
 	r := s.reader(more)
-	opener, err := r.fileReader.(*csvfiles.Reader).Opener()
+	opener, err := r.fileReader.(*csvreader.Reader).Opener()
 	must(s.t, err)
 	files, _, err := opener.Open(s.t.Context(), r.SourceName())
 	must(s.t, err)

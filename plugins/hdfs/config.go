@@ -1,6 +1,6 @@
 package hdfs
 
-import "github.com/weft-hadoop/weft/internal/tablefiles"
+import "github.com/weft-hadoop/weft/internal/files/tablefiles"
 
 type (
 	// ReaderConfig is the reader's side of a job.

@@ -1,3 +1,3 @@
 // Package hdfs reads and writes the files of Hive tables on HDFS, and on the local disk
-// (defaultFS file:///). Package internal/tablefiles has the reader and the writer.
+// (defaultFS file:///). Package internal/files/tablefiles has the reader and the writer.
 package hdfs

@@ -34,7 +34,7 @@ func TestSampleIsAJob(t *testing.T) {
 	}
 }
 
-// The tests of internal/tablefiles run the suite with other settings.
+// The tests of internal/files/tablefiles run the suite with other settings.
 func TestConformanceWithDefaults(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "rows")
 	if err := os.WriteFile(name, []byte("1\x01a,b\n2\x01\\N\n"), 0o644); err != nil {

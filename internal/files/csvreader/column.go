@@ -1,0 +1,179 @@
+package csvreader
+
+import (
+	"encoding/base64"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// describe returns the column that the settings mean; position is its place in
+// the list.
+func describe(c textfile.ColumnSpec, position int) (plugins.Column, error) {
+	text := c.Type
+	if text == "" {
+		text = "string"
+	}
+	column, err := plugins.ParseType(text)
+	if err != nil {
+		return column, err
+	}
+	column.Name, column.Nullable, column.Constant = c.Name, true, c.Value
+	if column.Name == "" {
+		column.Name = fmt.Sprintf("c%d", position)
+	}
+	return column, nil
+}
+
+// pattern returns how dates are written in the file; nil for the usual way.
+func pattern(c textfile.ColumnSpec) (*textfile.DatePattern, error) {
+	if c.Format == "" {
+		return nil, nil
+	}
+	return textfile.NewDatePattern(c.Format)
+}
+
+// field is where the value of one column comes from in the file that is open.
+type field struct {
+	plugins.Column
+	// index is the place in the row; -1 for a constant.
+	index int
+	// charset is what the file is saved in.
+	charset textfile.Charset
+	// trim says that spaces around the text mean nothing.
+	trim bool
+	// pattern reads dates and times that are not in the usual form; nil without.
+	pattern *textfile.DatePattern
+	// mayMiss allows rows without the field. fallback replaces a missing or NULL field.
+	mayMiss  bool
+	fallback []byte
+}
+
+// bind finds the columns in a file.
+func (f *file) bind(c *Config, columns []plugins.Column) ([]field, error) {
+	fields := make([]field, len(columns))
+	names := newHeader(f.header)
+	for i, column := range columns {
+		index, err := c.place(i, column, names)
+		if err != nil {
+			return nil, err
+		}
+		trim := column.Kind != plugins.KindString && column.Kind != plugins.KindBytes && column.Kind != plugins.KindJSON
+		fields[i] = field{Column: column, index: index, trim: trim, charset: f.charset}
+		if c.Fallback != nil {
+			fields[i].fallback = []byte(*c.Fallback)
+		}
+		if c.everything() {
+			continue
+		}
+		if part := c.Column[i].Part(); part != "" {
+			value, _, _ := filesource.Partition(f.path, part)
+			fields[i].Constant = &value
+		}
+		if fields[i].mayMiss = c.isFlinkX; c.isFlinkX && c.Column[i].Value != nil {
+			fields[i].fallback = []byte(*c.Column[i].Value)
+		}
+		if dated(column.Kind) {
+			if fields[i].pattern, err = pattern(c.Column[i]); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return fields, nil
+}
+
+// place returns the field index of column i: from the job, from the header, or i. If all columns
+// are read, duplicate names are matched in order.
+func (c *Config) place(i int, column plugins.Column, names *header) (int, error) {
+	if !c.everything() {
+		switch {
+		case column.Constant != nil, c.Column[i].Part() != "":
+			return -1, nil
+		case c.Column[i].Index >= 0:
+			return c.Column[i].Index, nil
+		case c.Column[i].Name == "":
+			return i, nil
+		}
+	}
+	if names == nil || !c.isOlder && (c.isFlinkX || c.isDataX && c.everything()) { // only Addax looks for names
+		return i, nil
+	}
+	places := names.places(column.Name)
+	if c.everything() {
+		places = places[min(names.taken[column.Name], len(places)):]
+		names.taken[column.Name]++
+	} else if len(places) > 1 {
+		return 0, fmt.Errorf("column %q is there %d times (%s): give its index", column.Name, len(places), names)
+	}
+	if len(places) == 0 {
+		return 0, fmt.Errorf("no column %q in the header (%s)%s", column.Name, names, names.hint())
+	}
+	return places[0], nil
+}
+
+// dated reports whether a date pattern applies to the kind.
+func dated(kind plugins.Kind) bool {
+	return kind == plugins.KindDate || kind == plugins.KindDatetime || kind == plugins.KindTimestamp
+}
+
+// append appends the row's value, as text, to the column's vector.
+func (f *field) append(v *plugins.Vector, row [][]byte) *plugins.RowError {
+	if f.index < 0 {
+		v.AppendString(*f.Constant)
+		return nil
+	}
+	var text []byte
+	if f.index < len(row) {
+		text = row[f.index]
+	} else if !f.mayMiss {
+		return &plugins.RowError{Column: f.Name, Code: plugins.RowFormat,
+			Cause: fmt.Sprintf("the row has %d fields, the column is number %d", len(row), f.index+1)}
+	}
+	if text == nil {
+		text = f.fallback
+	}
+	if text == nil {
+		v.AppendNull()
+		return nil
+	}
+	if f.trim {
+		if text = trim(text); len(text) == 0 { // no number or time, quoted or not
+			v.AppendNull()
+			return nil
+		}
+	}
+	if f.pattern != nil && len(text) > 0 {
+		var ok bool
+		if v.Data, ok = f.pattern.Append(v.Data, text, false); !ok {
+			return &plugins.RowError{Column: f.Name, Code: plugins.RowConversion, Cause: fmt.Sprintf("%.60q does not match the format", text)}
+		}
+		v.EndValue()
+		return nil
+	}
+	if f.Kind == plugins.KindBytes {
+		data, err := base64.StdEncoding.AppendDecode(v.Data, text)
+		if err != nil {
+			return &plugins.RowError{Column: f.Name, Code: plugins.RowConversion, Cause: fmt.Sprintf("%.60q is no base64", text)}
+		}
+		v.Data = data
+		v.EndValue()
+		return nil
+	}
+	if !f.trim && !plugins.ValidUTF8(text) {
+		return &plugins.RowError{Column: f.Name, Code: plugins.RowEncoding, Cause: textfile.NotIn(f.charset, text)}
+	}
+	v.AppendBytes(text)
+	return nil
+}
+
+func trim(text []byte) []byte {
+	for len(text) > 0 && (text[0] == ' ' || text[0] == '\t') {
+		text = text[1:]
+	}
+	for len(text) > 0 && (text[len(text)-1] == ' ' || text[len(text)-1] == '\t') {
+		text = text[:len(text)-1]
+	}
+	return text
+}

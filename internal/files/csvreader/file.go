@@ -1,0 +1,201 @@
+package csvreader
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// file is an open file of rows.
+type file struct {
+	io.Closer // nil if the file belongs to a filesource.Reader
+	rows      *textfile.Decoder
+	// charset is what the file is saved in.
+	charset textfile.Charset
+	// header are the names in the first line; nil without header, or if the
+	// file is empty.
+	header []string
+	// isEmpty says that the file ends where its header should be.
+	isEmpty bool
+	// path is the full location of the file.
+	path string
+	text *textfile.Text
+	// width is the number of fields a row must have; 0 for as many as the columns need.
+	width int
+}
+
+// openFile opens a file after its header line, to look at it.
+func (r *Reader) openFile(ctx context.Context, s filesource.File) (*file, error) {
+	if err := r.Unchanged(ctx, s); err != nil {
+		return nil, err
+	}
+	raw, err := r.OpenFile(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	l := &layout{config: r.config, maxRowBytes: textfile.MaxRowBytes(r.setup)}
+	f, err := l.open(raw, s.Piece())
+	if err != nil {
+		return nil, errors.Join(filesource.Classed("open "+s.Path(), err), raw.Close())
+	}
+	f.Closer = raw
+	return f, nil
+}
+
+// layout maps the fields of files to the job's columns.
+type layout struct {
+	config      *Config
+	maxRowBytes int
+	columns     []plugins.Column
+
+	// width and fields describe the open file.
+	width  int
+	fields []field
+}
+
+// Traits implements textfile.Layout. Each file is read by its own header, with or without
+// quotes, so files are not cut.
+func (l *layout) Traits() fileformat.Traits {
+	t := l.config.format().Traits()
+	t.Splittable = false
+	return t
+}
+
+// Options implements textfile.Layout.
+func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
+	codec, err := l.config.codec(p.Path)
+	if err != nil {
+		return textfile.Options{}, filesource.Fatal(plugins.ReasonConfig, "open "+p.Path, "", err)
+	}
+	return textfile.Options{Name: p.Path, Codec: codec, Charset: l.config.charset}, nil
+}
+
+// open begins to read a file after its header line.
+func (l *layout) open(raw io.Reader, p fileformat.Piece) (*file, error) {
+	o, err := l.Options(p)
+	if err != nil {
+		return nil, err
+	}
+	text, err := textfile.Open(raw, o)
+	if err != nil {
+		return nil, err
+	}
+	return l.start(text, p.Path)
+}
+
+// maxNameBytes limits a name in a header. Names are copied into the plan and into each dirty row.
+const maxNameBytes = 1 << 20
+
+// start finds out how a file is written, and reads its header.
+func (l *layout) start(text *textfile.Text, path string) (*file, error) {
+	f := &file{charset: text.Charset, path: path, text: text}
+	format := l.config.format()
+	if l.config.isNative() {
+		separator, err := text.Separator()
+		if err != nil {
+			return nil, err
+		}
+		if separator != "" {
+			format.Delimiter = separator
+		}
+	}
+	f.rows = textfile.NewDecoder(text, format, text.Start(), l.maxRowBytes)
+	// DataX reads an archive as one text with one header. weft also skips the repetitions of that header.
+	if !l.config.Header || l.config.isDataX && text.ContinuesArchive() {
+		return f, nil
+	}
+	namesCount := l.config.isNative() // otherwise the header line is only skipped
+	row, err := f.rows.Next()
+	var broken *textfile.LineError
+	switch {
+	case err == io.EOF:
+		f.isEmpty = true
+		return f, nil
+	case errors.As(err, &broken) && namesCount:
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "read the header of " + path, Err: err,
+			Hint: "repair the first line, or set header to false and give each column its index"}
+	case err != nil && broken == nil:
+		return nil, fmt.Errorf("header: %w", err)
+	}
+	f.header = make([]string, len(row.Fields))
+	for i, name := range row.Fields {
+		if len(name) > maxNameBytes && namesCount {
+			return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "read the header of " + path,
+				Err:  fmt.Errorf("the name of column %d has %d bytes, more than %d", i+1, len(name), maxNameBytes),
+				Hint: "check fieldDelimiter; if the first line is not a header, set header to false"}
+		}
+		f.header[i] = string(trim(name[:min(len(name), maxNameBytes)]))
+	}
+	if namesCount {
+		f.width = len(f.header)
+	}
+	return f, nil
+}
+
+// Begin implements textfile.Layout. It finds the columns in the file.
+func (l *layout) Begin(text *textfile.Text, p fileformat.Piece) (*textfile.Decoder, error) {
+	f, err := l.start(text, p.Path)
+	if err != nil {
+		return nil, err
+	}
+	if f.isEmpty {
+		return f.rows, nil // there is no row to look for
+	}
+	if f.width == 0 && l.config.everything() {
+		f.width = len(l.columns)
+	}
+	l.width = f.width
+	if l.fields, err = f.bind(l.config, l.columns); err != nil {
+		return nil, filesource.Fatal(plugins.ReasonSchema, "open "+text.Name, "", err)
+	}
+	return f.rows, nil
+}
+
+// IsBlank implements textfile.Layout.
+func (l *layout) IsBlank(row textfile.Row) bool {
+	switch {
+	case len(row.Fields) != 1 || l.config.keepsEmpty:
+		return false
+	case len(l.fields) > 1 || l.width > 1:
+		return len(trim(row.Raw)) == 0
+	}
+	return l.config.skipsEmpty && len(row.Raw) == 0
+}
+
+// Plain implements textfile.Layout.
+func (l *layout) Plain() *textfile.PlainLayout {
+	plain := &textfile.PlainLayout{MinFields: l.width, MaxFields: l.width}
+	for _, f := range l.fields {
+		column := textfile.PlainColumn{Field: f.index, IsText: !f.trim}
+		switch {
+		case f.index < 0:
+			column.Constant = new(plugins.Vector)
+			column.Constant.Reset(plugins.KindString)
+			column.Constant.AppendString(*f.Constant)
+		case f.fallback != nil || f.pattern != nil || f.Kind == plugins.KindBytes:
+			return nil
+		}
+		plain.Columns, plain.MinFields = append(plain.Columns, column), max(plain.MinFields, f.index+1)
+	}
+	return plain
+}
+
+// Append implements textfile.Layout.
+func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
+	if l.width > 0 && len(row.Fields) != l.width {
+		return &plugins.RowError{Code: plugins.RowFormat,
+			Cause: fmt.Sprintf("the row has %d fields instead of %d", len(row.Fields), l.width)}
+	}
+	for i := range l.fields {
+		if e := l.fields[i].append(&b.Columns[i], row.Fields); e != nil {
+			return e
+		}
+	}
+	return nil
+}

@@ -1,0 +1,157 @@
+package csvreader
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/files/typedfile"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Reader reads the rows of files. Opening and reading are those of filesource.Reader.
+type Reader struct {
+	*filesource.Reader
+	config *Config
+	setup  plugins.Setup
+	typed  *typedfile.Source // nil for text
+}
+
+var (
+	_ plugins.Reader    = (*Reader)(nil)
+	_ plugins.Describer = (*Reader)(nil)
+	_ plugins.Splitter  = (*Reader)(nil)
+	_ plugins.Checker   = (*Reader)(nil)
+)
+
+// NewReader returns the reader of validated settings. It does no I/O.
+func NewReader(config *Config, setup plugins.Setup, find fsys.Find) *Reader {
+	r := &Reader{config: config, setup: setup}
+	r.Reader = filesource.NewReader(filesource.Source{Find: find, Run: setup.Run,
+		Settings: fsys.Settings{DefaultFS: config.DefaultFS, Hadoop: hadoopconfig.Flatten(config.HadoopConfig)}}, r.newDecoder)
+	if config.typed != nil {
+		r.typed = &typedfile.Source{TypedFormat: config.typed, Options: config.Options(config.typed, "", setup.Zone), Files: &r.Source, Columns: config.Column,
+			ParseType: plugins.ParseType, Dialect: setup.Dialect, Zone: setup.Zone, MissingIsNull: config.MissingColumns != ""}
+	}
+	return r
+}
+
+// Describe implements plugins.Describer. If the job lists no columns, they come from the header or the first rows of
+// the first non-empty file.
+func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
+	if r.typed != nil {
+		files, err := r.files(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return r.typed.Describe(ctx, files)
+	}
+	if r.config.everything() {
+		return r.discover(ctx)
+	}
+	var columns []plugins.Column
+	for i, c := range r.config.Column {
+		column, err := describe(c, i)
+		if err != nil {
+			return nil, filesource.Fatal(plugins.ReasonConfig, "describe columns", "", err)
+		}
+		if r.config.isFlinkX && c.Index >= 0 {
+			column.Constant = nil
+		}
+		columns = append(columns, textfile.Typed(column, r.setup.Dialect))
+	}
+	return columns, nil
+}
+
+func (r *Reader) discover(ctx context.Context) ([]plugins.Column, error) {
+	files, err := r.files(ctx)
+	if err != nil {
+		return nil, err
+	}
+	cause := fmt.Errorf("%w, and the job lists no columns", plugins.ErrNoRows)
+	for s := range files.All() {
+		names, err := r.namesOf(ctx, s)
+		if broken, ok := errors.AsType[*textfile.LineError](err); ok && !r.config.Header {
+			cause = fmt.Errorf("the job lists no columns, and no row can be read: %s: %w", s.Path(), broken)
+		} else if err != nil {
+			return nil, err
+		}
+		if len(names) == 0 {
+			continue
+		}
+		columns := make([]plugins.Column, len(names))
+		for i, name := range names {
+			columns[i] = plugins.Column{Name: name, Kind: plugins.KindString, Nullable: true, SourceType: "text"}
+		}
+		return columns, nil
+	}
+	return nil, filesource.Fatal(plugins.ReasonSchema, "describe columns", "list the columns in column", cause)
+}
+
+// namesOf returns the names of a file's columns; none if it is empty.
+func (r *Reader) namesOf(ctx context.Context, s filesource.File) (names []string, err error) {
+	f, err := r.openFile(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, f.Close()) }()
+	if f.width > 0 {
+		return f.header, nil
+	}
+	width := 0
+	l := &layout{config: r.config, maxRowBytes: textfile.MaxRowBytes(r.setup)}
+	for entry := f; err == nil; {
+		if _, width, err = textfile.Widths(entry.rows.Next, func(row textfile.Row) int { return len(row.Fields) }); width > 0 || err != nil {
+			break
+		}
+		var text *textfile.Text
+		if text, err = entry.text.NextEntry(); err == nil {
+			entry, err = l.start(text, s.Path())
+		}
+	}
+	if err == io.EOF {
+		return nil, nil
+	}
+	if len(f.header) == width { // else the skipped line was a title
+		return f.header, filesource.Classed("read "+s.Path(), err)
+	}
+	for i := range width {
+		names = append(names, "c"+strconv.Itoa(i))
+	}
+	return names, filesource.Classed("read "+s.Path(), err)
+}
+
+// Local implements plugins.Local.
+func (r *Reader) Local() []string { return r.config.local }
+
+// newDecoder returns the decoder of the plan's columns.
+func (r *Reader) newDecoder(ctx context.Context) (fileformat.Decoder, error) {
+	if r.typed != nil {
+		return r.typed.PlannedDecoder(r.setup.Columns)
+	}
+	columns, err := r.columns(ctx)
+	if err != nil {
+		return nil, err
+	}
+	texts := make([]plugins.Column, len(columns))
+	for i, c := range columns {
+		texts[i] = plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true}
+	}
+	l := &layout{config: r.config, maxRowBytes: textfile.MaxRowBytes(r.setup), columns: columns}
+	return textfile.NewBatchDecoder(l, texts, columns, r.setup.Zone)
+}
+
+// columns returns the plan's columns; before there is a plan, those it will have.
+func (r *Reader) columns(ctx context.Context) ([]plugins.Column, error) {
+	if r.setup.Columns != nil {
+		return r.setup.Columns, nil
+	}
+	return r.Describe(ctx)
+}

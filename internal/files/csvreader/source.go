@@ -1,0 +1,109 @@
+package csvreader
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var (
+	_ plugins.FileReader  = (*Reader)(nil)
+	_ plugins.SourceNamer = (*Reader)(nil)
+	_ plugins.Selector    = (*Reader)(nil)
+)
+
+// SelectedRows implements plugins.Selector.
+func (r *Reader) SelectedRows() string {
+	return r.search().SelectedRows(textfile.Constants(r.config.Column))
+}
+
+// Overlap implements plugins.Selector.
+func (r *Reader) Overlap(_ context.Context, selection string) plugins.Overlap {
+	return r.search().Overlap(textfile.Constants(r.config.Column), selection)
+}
+
+// SourceName implements plugins.SourceNamer.
+func (r *Reader) SourceName() string { return r.config.named }
+
+// search finds the job's files.
+func (r *Reader) search() filesource.Search {
+	s := filesource.Search{Source: &r.Source, Paths: r.config.Path, Rule: r.config.Rule, Screens: !r.config.AllFiles}
+	switch {
+	case s.Rule != nil:
+	case r.config.isNative():
+		s.Rule = filesource.FlatPaths{}
+	default:
+		s.Rule = filesource.DataXPaths{}
+	}
+	return s
+}
+
+// files lists the job's files.
+func (r *Reader) files(ctx context.Context) (*filesource.FileList, error) {
+	return r.search().Files(ctx)
+}
+
+// Reads implements plugins.FileReader.
+func (r *Reader) Reads(location string) (bool, error) { return r.search().Reads(location) }
+
+// Splits implements plugins.Splitter. It groups files into splits of about the same size.
+func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) {
+	files, err := r.files(ctx)
+	if err == nil {
+		err = r.inspect(ctx, files)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.LogLeftOut(r.setup.Log)
+	if r.typed != nil {
+		return r.typed.Splits(files, want)
+	}
+	s := filesource.Splitter{Traits: (&layout{config: r.config}).Traits()}
+	return s.Split(files, want)
+}
+
+// inspect opens some of the files and looks for the columns, so that a job that cannot
+// read them is refused before any row moves.
+func (r *Reader) inspect(ctx context.Context, files *filesource.FileList) error {
+	if r.typed != nil {
+		return r.typed.Inspect(ctx, files)
+	}
+	columns, err := r.columns(ctx)
+	if errors.Is(err, plugins.ErrNoRows) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	for file := range files.Sample() {
+		f, err := r.openFile(ctx, file)
+		if err != nil {
+			return err
+		}
+		if !f.isEmpty {
+			_, err = f.bind(r.config, columns)
+		}
+		if err = errors.Join(err, f.Close()); err != nil {
+			return filesource.Fatal(plugins.ReasonSchema, "open "+file.Path(), "", err)
+		}
+	}
+	return nil
+}
+
+// Check implements plugins.Checker.
+func (r *Reader) Check(ctx context.Context) []plugins.Finding {
+	files, err := r.files(ctx)
+	if err == nil {
+		err = r.inspect(ctx, files)
+	}
+	if err != nil {
+		return []plugins.Finding{plugins.FindingOf("path", err)}
+	}
+	found := plugins.Finding{Severity: plugins.OK, Key: "path", Text: fmt.Sprintf("%d files of %d bytes", files.Count, files.Bytes)}
+	return append([]plugins.Finding{found}, r.LeftOut()...)
+}

@@ -1,0 +1,164 @@
+package filetarget
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Audit implements plugins.Auditor. Every sealed file must still have its path and size. Audit lists
+// each folder once.
+func (t *Target) Audit(ctx context.Context, units []plugins.Manifest) error {
+	if err := t.openFS(ctx); err != nil {
+		return err
+	}
+	if _, err := t.staging(ctx); errors.Is(err, errNotExist) {
+		return t.gone(fmt.Errorf("the folder of the run, %s or %s, is gone", t.inside(), t.beside()))
+	} else if err != nil {
+		return filesource.Classed("audit "+t.at.String(), err)
+	}
+	list := t.listing()
+	for _, unit := range units {
+		for _, f := range unit.Files {
+			sealed, err := fsys.Parse(f.Path)
+			if err != nil {
+				return &plugins.Error{Class: plugins.Bug, Op: "audit", Err: err}
+			}
+			size, there, err := list.size(ctx, sealed.Name)
+			switch {
+			case err != nil:
+				return filesource.Classed("audit "+t.at.String(), err)
+			case !there:
+				return t.gone(fmt.Errorf("unit %d of split %d was accepted, and its file %s is gone", unit.Sequence, unit.Split, f.Path))
+			case size != f.Bytes:
+				return t.gone(fmt.Errorf("unit %d of split %d was accepted with %d bytes, and its file %s has %d",
+					unit.Sequence, unit.Split, f.Bytes, f.Path, size))
+			}
+		}
+	}
+	return nil
+}
+
+// Foresee implements plugins.Foreseer. Every sealed file must be at its original path or at its
+// destination.
+func (t *Target) Foresee(ctx context.Context, ops []plugins.Op) error {
+	if err := t.openFS(ctx); err != nil {
+		return err
+	}
+	if err := t.own(ctx); err != nil {
+		return err
+	}
+	list, visible := t.listing(), false
+	var missing error
+	old, left := 0, 0 // old counts files to replace; left, those that still exist or that this run moved
+	for _, op := range ops {
+		if op.Do != doMove && op.Do != doReplace {
+			continue
+		}
+		var s step
+		if err := json.Unmarshal(op.Data, &s); err != nil {
+			return &plugins.Error{Class: plugins.Bug, Err: err}
+		}
+		if op.Do == doReplace {
+			_, there, err := list.size(ctx, s.From)
+			if err == nil && !there {
+				_, there, err = list.size(ctx, s.To)
+			}
+			if err != nil {
+				return filesource.Classed("look for the files of the commit", err)
+			}
+			old++
+			if there {
+				left++
+			}
+			continue
+		}
+		found, arrived, err := list.find(ctx, s)
+		if err != nil {
+			return filesource.Classed("look for the files of the commit", err)
+		}
+		visible = visible || arrived
+		if !found && missing == nil {
+			missing = fmt.Errorf("%s was sealed with %d bytes, and no such file is there or at %s", s.From, s.Bytes, s.Final)
+		}
+	}
+	if missing == nil && old > 0 && left == 0 && !visible && t.Mode != Append {
+		return t.checkNotOverwritten(ctx)
+	}
+	if missing == nil {
+		return nil
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Op: "go on with the commit", Err: missing, Hint: t.missingFileHint(visible)}
+}
+
+// checkNotOverwritten is called if all old files of an overwrite are gone. It fails if another run has
+// replaced them, because the target would then get the rows of both runs.
+func (t *Target) checkNotOverwritten(ctx context.Context) error {
+	files, _, err := t.listExisting(ctx)
+	if err != nil || len(files) == 0 {
+		return err
+	}
+	return filesource.Fatal(plugins.ReasonChanged, "go on with the commit", "nothing of this run is visible; to replace the files, submit the job under a new --run-id",
+		fmt.Errorf("the files that this run was to replace in %s have been replaced by others (%s ...)", t.at, files[0].Name))
+}
+
+// missingFileHint returns the hint for a commit that lacks a file.
+func (t *Target) missingFileHint(visible bool) string {
+	hint := fmt.Sprintf("put the file back, then weft resume %s. If it is lost, ", t.Run)
+	if visible {
+		hint += fmt.Sprintf("remove the files of this run that are visible, %s/%spart-*-%s%s, and ", t.at, t.Prefix, t.hash(), t.Ending)
+	}
+	return hint + "submit the job under a new --run-id"
+}
+
+// listing caches the listings of folders.
+type listing struct {
+	fs      fsys.Reader
+	folders map[string]map[string]int64 // sizes by name, by folder
+}
+
+func (t *Target) listing() *listing {
+	return &listing{fs: t.fs, folders: make(map[string]map[string]int64)}
+}
+
+// size returns the size of a file, if it is there.
+func (l *listing) size(ctx context.Context, name string) (size int64, there bool, err error) {
+	dir := path.Dir(name)
+	if l.folders[dir] == nil {
+		entries, err := l.fs.List(ctx, dir)
+		if err != nil && !errors.Is(err, errNotExist) {
+			return 0, false, err
+		}
+		l.folders[dir] = make(map[string]int64, len(entries))
+		for _, e := range entries {
+			l.folders[dir][e.Name] = e.Size
+		}
+	}
+	size, there = l.folders[dir][path.Base(name)]
+	return size, there, nil
+}
+
+// find looks for the file of a move at all possible paths. arrived is true if it has its final name.
+func (l *listing) find(ctx context.Context, s step) (found, arrived bool, err error) {
+	for _, name := range []string{s.From, s.To, s.Final} {
+		size, there, err := l.size(ctx, name)
+		if err != nil {
+			return false, false, err
+		}
+		if there && size == s.Bytes {
+			return true, name == s.Final, nil
+		}
+	}
+	return false, false, nil
+}
+
+func (t *Target) gone(cause error) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Op: "audit " + t.at.String(), Err: cause,
+		Hint: fmt.Sprintf("nothing was changed; put it back and resume, or weft resume %s --from-scratch begins anew", t.Run)}
+}

@@ -1,0 +1,95 @@
+package filetarget
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// adoptedAttempt names an attempt of an earlier generation that may continue.
+type adoptedAttempt struct {
+	Generation int64 `json:"generation"`
+	Split      int   `json:"split"`
+	Number     int   `json:"attempt"`
+}
+
+// Fence implements plugins.Committer. It writes the list of adopted attempts, and then creates the
+// folder of the generation. All other attempts fail at their next Open or Seal. Until then they do no
+// harm: each writes into its own folder, and only accepted files are committed. If the folder of the
+// run is gone, the commit has ended and no attempt can start, so Fence does nothing.
+func (t *Target) Fence(ctx context.Context, generation int64, adopted []plugins.Attempt) error {
+	if err := t.openFS(ctx); err != nil {
+		return err
+	}
+	staging, err := t.staging(ctx)
+	if errors.Is(err, errNotExist) {
+		return nil
+	}
+	if err != nil {
+		return filesource.Classed(t.at.String(), err)
+	}
+	list := make([]adoptedAttempt, len(adopted))
+	for i, a := range adopted {
+		list[i] = adoptedAttempt{a.Generation, a.Split.ID, a.Number}
+	}
+	data, err := json.Marshal(list)
+	if err != nil {
+		return err
+	}
+	name := path.Join(staging, adoptedName+generationName(generation)+".json")
+	if err := t.writeWhole(ctx, name, data); err != nil {
+		return filesource.Classed(t.at.String(), err)
+	}
+	err = t.fs.Mkdir(ctx, path.Join(staging, generationName(generation)), hiddenPerm)
+	if err != nil && !errors.Is(err, errExist) {
+		return filesource.Classed(t.at.String(), err)
+	}
+	return nil
+}
+
+// writeWhole writes a small file atomically.
+func (t *Target) writeWhole(ctx context.Context, name string, data []byte) error {
+	part := name + ".part"
+	file, err := t.fs.Create(ctx, part, filePerm)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(data)
+	if err := errors.Join(err, file.Close()); err != nil {
+		return err
+	}
+	return t.fs.Rename(ctx, part, name)
+}
+
+// generationOf returns the generation that a folder belongs to.
+func generationOf(e fsys.Info) (int64, bool) {
+	digits, ok := strings.CutPrefix(e.Name, "g")
+	if !ok || !e.Dir {
+		return 0, false
+	}
+	generation, err := strconv.ParseInt(digits, 10, 64)
+	return generation, err == nil
+}
+
+// adopts reports whether a generation lets an attempt of an earlier one continue.
+func (t *Target) adopts(ctx context.Context, staging string, generation int64, attempt plugins.Attempt) (bool, error) {
+	const limitBytes = 64 << 20
+	data, err := fsys.ReadFile(ctx, t.fs, path.Join(staging, adoptedName+generationName(generation)+".json"), limitBytes)
+	if err != nil {
+		return false, err
+	}
+	var list []adoptedAttempt
+	if err := json.Unmarshal(data, &list); err != nil {
+		return false, fmt.Errorf("read adopted attempts: %w", err)
+	}
+	return slices.Contains(list, adoptedAttempt{attempt.Generation, attempt.Split.ID, attempt.Number}), nil
+}

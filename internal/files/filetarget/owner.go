@@ -1,0 +1,153 @@
+package filetarget
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/fsys/hold"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A run that overwrites the target, or needs it empty, must own it. Ownership is a lock. The run holds
+// it from listing the old files until the new ones are visible. Without the lock, two concurrent
+// commits would keep each other's files.
+
+const (
+	ownerName = ".weft-owner"
+	// ownerPatience is how long a commit waits for the commit of another run, which only renames files.
+	// ownerPause is the pause between two tries.
+	ownerPatience = time.Minute
+	ownerPause    = time.Second
+	// ownerAge is how long a check of the ownership stays valid while files are moved.
+	ownerAge = 5 * time.Second
+)
+
+// ownership is the lock that a Target holds during the commit.
+type ownership struct {
+	hold   *hold.Hold
+	dir    string
+	looked time.Time
+}
+
+// ownerDir returns the folder of the lock. It is inside the target, or beside it if the target does
+// not exist.
+func (t *Target) ownerDir(ctx context.Context) (string, error) {
+	there, err := t.exists(ctx, t.at.Name)
+	if there || err != nil {
+		return path.Join(t.at.Name, ownerName), err
+	}
+	return path.Join(path.Dir(t.at.Name), ownerName+"-"+path.Base(t.at.Name)), nil
+}
+
+// own makes the run the only one that commits to the target, unless it appends in place.
+func (t *Target) own(ctx context.Context) error {
+	if t.Mode == Append && !t.Versioned || t.owned.hold != nil {
+		return nil
+	}
+	warned := false
+	for began := time.Now(); ; {
+		err := t.take(ctx)
+		var taken *hold.TakenError
+		switch {
+		case err == nil:
+			return nil
+		case errors.As(err, &taken) && time.Since(began) > ownerPatience:
+			return &plugins.Error{Class: plugins.Fatal, Op: "commit to " + t.at.String(), Err: err,
+				Hint: fmt.Sprintf("nothing of this run is visible; weft resume %s commits it when %s has ended", t.Run, taken.Owner)}
+		case errors.Is(err, fs.ErrPermission), errors.Is(err, fsys.ErrNoSpace):
+			t.Log.Warn("the target cannot be marked as this run's own; no other run may overwrite it meanwhile", "err", err)
+			return nil
+		case taken == nil && !errors.Is(err, errNotExist) && !errors.Is(err, errLockMoved):
+			return filesource.Classed("own "+t.at.String(), err)
+		case taken != nil && !warned:
+			t.Log.Warn("another run is committing to the target; waiting for its end", "owner", taken.Owner.String(), "at most", ownerPatience)
+			warned = true
+		}
+		if err := retry.Sleep(ctx, ownerPause); err != nil {
+			return filesource.Classed("own "+t.at.String(), err)
+		}
+	}
+}
+
+// errLockMoved means that the target was created or removed while it was being locked.
+var errLockMoved = errors.New("the target has appeared or disappeared")
+
+func (t *Target) take(ctx context.Context) error {
+	dir, err := t.ownerDir(ctx)
+	if err != nil {
+		return err
+	}
+	h, err := hold.Take(ctx, t.fs, dir, hold.Owner{Run: t.Run})
+	if err != nil {
+		return err
+	}
+	t.owned = ownership{hold: h, dir: dir, looked: time.Now()}
+	now, err := t.ownerDir(ctx)
+	if err == nil && now != dir {
+		err = errLockMoved
+	}
+	if err != nil {
+		return errors.Join(err, t.disown(ctx))
+	}
+	return nil
+}
+
+// checkOwner fails if another run has taken the lock. That happens if this process was paused for a
+// minute.
+func (t *Target) checkOwner(ctx context.Context) error {
+	if t.owned.hold == nil || time.Since(t.owned.looked) < ownerAge {
+		return nil
+	}
+	if err := t.owned.hold.Check(ctx); errors.Is(err, hold.ErrLost) && t.lockApplies(ctx) {
+		return filesource.Fatal(plugins.ReasonFenced, "commit to "+t.at.String(), "", err)
+	} else if err != nil && !errors.Is(err, hold.ErrLost) {
+		return err
+	}
+	t.owned.looked = time.Now()
+	return nil
+}
+
+// lockApplies reports whether the lock is still in the right folder. A lock beside the target has no
+// effect once the target exists.
+func (t *Target) lockApplies(ctx context.Context) bool {
+	now, err := t.ownerDir(ctx)
+	return err != nil || now == t.owned.dir
+}
+
+// Close lets others commit to the target. The target may be used again.
+func (t *Target) Close(ctx context.Context) error { return t.disown(ctx) }
+
+// disown releases the lock and removes its files.
+func (t *Target) disown(ctx context.Context) error {
+	if t.owned.hold == nil {
+		return nil
+	}
+	owned := t.owned
+	t.owned = ownership{}
+	if err := owned.hold.Release(ctx); err != nil {
+		return err
+	}
+	entries, err := t.fs.List(ctx, owned.dir)
+	if err != nil {
+		return ignoreMissing(err)
+	}
+	for _, e := range entries { // one file marks the lock as free; any other belongs to the next owner
+		if len(entries) == 1 && !e.Dir {
+			err = t.fs.Remove(ctx, path.Join(owned.dir, e.Name))
+		}
+	}
+	if err == nil {
+		err = t.fs.Remove(ctx, owned.dir)
+	}
+	if errors.Is(err, fsys.ErrNotEmpty) {
+		return nil
+	}
+	return ignoreMissing(err)
+}

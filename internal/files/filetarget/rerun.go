@@ -1,0 +1,81 @@
+package filetarget
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"path"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A run with the same id may have succeeded earlier. If this run reads the same rows again, its commit
+// moves the earlier files away, in every mode. The hash in their names identifies them.
+
+var _ plugins.Repeater = (*Target)(nil)
+
+// repeats reports whether the run reads rows that earlier runs with its id have written.
+func (t *Target) repeats() bool { return len(t.Earlier) > 0 && !t.Continues }
+
+// isFromEarlierRun reports whether an earlier run with this id wrote the file.
+func (t *Target) isFromEarlierRun(name string) bool {
+	_, rest, _ := strings.Cut(name, "part-")
+	for _, planned := range t.Earlier {
+		if strings.Contains(rest, "-"+hashOf(t.Run, planned)) {
+			return true
+		}
+	}
+	return false
+}
+
+// ownFiles lists the files that earlier runs with this id have written.
+func (t *Target) ownFiles(ctx context.Context) ([]fsys.Info, error) {
+	entries, err := t.fs.List(ctx, t.at.Name)
+	if err != nil {
+		return nil, ignoreMissing(err)
+	}
+	var files []fsys.Info
+	for _, e := range entries {
+		if !e.Dir && !filesource.Hidden(e.Name) && t.isFromEarlierRun(e.Name) {
+			files = append(files, e)
+		}
+	}
+	return files, nil
+}
+
+// Doubled implements plugins.Repeater. A missing file may have been merged into another file, which
+// the commit would not replace.
+func (t *Target) Doubled(ctx context.Context, ops []plugins.Op) (string, error) {
+	if t.Mode == Overwrite {
+		return "", nil
+	}
+	if err := t.openFS(ctx); err != nil {
+		return "", err
+	}
+	files, _, err := t.listExisting(ctx)
+	if err != nil || len(files) == 0 {
+		return "", err
+	}
+	there := make(map[string]int64, len(files))
+	for _, f := range files {
+		there[f.Name] = f.Size
+	}
+	written, missing := 0, 0
+	for _, op := range ops {
+		var s step
+		if op.Do != doMove || json.Unmarshal(op.Data, &s) != nil || path.Dir(s.Final) != t.at.Name {
+			continue
+		}
+		written++
+		if size, found := there[path.Base(s.Final)]; !found || size != s.Bytes {
+			missing++
+		}
+	}
+	if missing == 0 {
+		return "", nil
+	}
+	return fmt.Sprintf("%d of the %d files that it had written are gone from %s: rows that were merged into other files there", missing, written, t.at), nil
+}

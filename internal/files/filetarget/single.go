@@ -1,0 +1,163 @@
+package filetarget
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A receiver may wait for a file of a fixed name, or for a file even if there are no rows. Attempts
+// write their files as always. Before the commit is planned, the missing file is composed in the folder
+// of the run. From then on it is a sealed file like any other.
+
+// Single gives the output of a run one file with a fixed name.
+type Single struct {
+	// Name is the whole name; empty for the usual names. The mode applies only to this name. Append
+	// refuses it if it exists.
+	Name string
+
+	// The rest is for ChunJun's ftpFileName.
+
+	// Channels, if above 1, is the number of files. They are named as a_0_0.csv and a_1_0.csv for a.csv.
+	Channels int
+	// ClearsFolder makes Overwrite apply to all files.
+	ClearsFolder bool
+	// Evades makes Append choose another name if the name exists: a_<Evasion>.csv, or with the hash of
+	// the run.
+	Evades  bool
+	Evasion string
+}
+
+// Compose writes one file with the rows of the parts, which are sealed files. Without parts it writes a
+// file without rows. It closes each part that it opens.
+type Compose func(ctx context.Context, file io.Writer, parts []func() (io.ReadCloser, error)) error
+
+// infixed returns a name with a text before its extension.
+func infixed(name, text string) string {
+	extension := path.Ext(name)
+	return strings.TrimSuffix(name, extension) + "_" + text + extension
+}
+
+// has reports whether a run may give a file this name.
+func (s Single) has(name string) bool {
+	if s.Channels <= 1 || !strings.HasPrefix(name, strings.TrimSuffix(s.Name, path.Ext(s.Name))+"_") {
+		return name == s.Name
+	}
+	pattern := strings.Replace(regexp.QuoteMeta(infixed(s.Name, "/")), "/", `\d+_\d+`, 1)
+	return regexp.MustCompile("^" + pattern + "$").MatchString(name)
+}
+
+// concerns reports whether the mode applies to an existing entry of the target.
+func (t *Target) concerns(e fsys.Info) bool {
+	switch s := t.Single; {
+	case s.Name == "":
+		return strings.HasPrefix(e.Name, t.Prefix) || !e.Dir && strings.HasPrefix(e.Name, t.Scope)
+	case s.has(e.Name):
+		return true
+	default: // the commit removes and writes the markers of its own names
+		return s.ClearsFolder && t.Mode == Overwrite && !s.has(strings.TrimSuffix(e.Name, t.Markers.Suffix))
+	}
+}
+
+// refuseTakenName fails if Append would have to replace the file of a Single.
+func (t *Target) refuseTakenName(ctx context.Context) error {
+	if t.Single.Name == "" || t.Single.Evades {
+		return nil
+	}
+	files, folders, err := t.listExisting(ctx)
+	if taken := append(files, folders...); len(taken) > 0 {
+		return filesource.Fatal(plugins.ReasonExists, t.at.String(), `move the file away, or set writeMode to "overwrite"`,
+			fmt.Errorf("it already holds %s, whose rows would be lost, and writeMode is append", taken[0].Name))
+	}
+	return err
+}
+
+// outputFiles returns the files that the commit makes visible. It composes those that no attempt has
+// written.
+func (t *Target) outputFiles(ctx context.Context, units []plugins.Manifest, staging string) ([]sealedFile, error) {
+	files, err := t.sealedFiles(units, staging)
+	if err != nil {
+		return nil, err
+	}
+	if len(files) == 0 && t.EmptyFile {
+		empty, err := t.compose(ctx, staging, nil)
+		if err != nil {
+			return nil, err
+		}
+		empty.name = t.finalName(plugins.Manifest{Files: []plugins.File{empty.File}}, 0)
+		files = append(files, empty)
+	}
+	if t.Single.Name == "" {
+		return files, nil
+	}
+	joined := make([]sealedFile, min(len(files), max(1, t.Single.Channels)))
+	for i := range joined {
+		parts := files[i*len(files)/len(joined) : (i+1)*len(files)/len(joined)]
+		if joined[i] = parts[0]; len(parts) > 1 {
+			if joined[i], err = t.compose(ctx, staging, parts); err != nil {
+				return nil, err
+			}
+		}
+		if joined[i].name, err = t.singleName(ctx, i, len(joined)); err != nil {
+			return nil, err
+		}
+	}
+	return joined, nil
+}
+
+// singleName returns the name of file i of n.
+func (t *Target) singleName(ctx context.Context, i, n int) (string, error) {
+	name := t.Single.Name
+	if n > 1 {
+		name = infixed(name, fmt.Sprintf("%d_0", i))
+	}
+	if !t.Single.Evades {
+		return name, nil
+	}
+	for _, free := range []string{name, infixed(name, cmp.Or(t.Single.Evasion, t.hash()))} {
+		if taken, err := t.exists(ctx, path.Join(t.at.Name, free)); !taken {
+			return free, err
+		}
+	}
+	return infixed(name, t.hash()), nil
+}
+
+// compose writes and seals a new file in the folder of the run. Each call has a file of its own, so
+// two ApplicationMasters cannot damage each other's.
+func (t *Target) compose(ctx context.Context, staging string, parts []sealedFile) (sealedFile, error) {
+	file, err := (&Attempt{target: t, dir: staging}).Create(ctx, "composed-")
+	if err != nil {
+		return sealedFile{}, err
+	}
+	open := make([]func() (io.ReadCloser, error), len(parts))
+	for i, part := range parts {
+		open[i] = func() (io.ReadCloser, error) { return t.fs.Open(ctx, part.from) }
+	}
+	if err := t.Compose(ctx, contextWriter{ctx, file}, open); err != nil {
+		return sealedFile{}, errors.Join(err, file.Drop(ctx))
+	}
+	sealed, err := file.Seal(ctx)
+	return sealedFile{File: sealed, from: file.name}, err
+}
+
+// contextWriter stops a long copy when its context ends.
+type contextWriter struct {
+	ctx  context.Context
+	file io.Writer
+}
+
+func (w contextWriter) Write(p []byte) (int, error) {
+	if err := w.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return w.file.Write(p)
+}

@@ -1,0 +1,243 @@
+package filetarget
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Settings configure a Target.
+type Settings struct {
+	// Find returns the opener for the file systems that Files describes.
+	Find  fsys.Find
+	Files fsys.Settings
+	// Location is the folder that receives the files.
+	Location string
+	// Prefix starts every file name. NonConflict and Overwrite apply only to files whose names begin with
+	// Scope, which is Prefix or its beginning.
+	Prefix, Scope string
+	// Ending is the suffix of the file names, such as ".gz". OlderEnding is the one that older versions
+	// gave the files of the same job.
+	Ending, OlderEnding string
+	// Single replaces Prefix, Scope and Ending, if it has a name.
+	Single Single
+	// EmptyFile asks for a file without rows, if the run has no other.
+	EmptyFile bool
+	// Compose makes the files that Single and EmptyFile ask for.
+	Compose Compose
+	// Mode says what happens to existing files.
+	Mode Mode
+	// Versioned makes a Table put the files of each partition into a new folder.
+	Versioned bool
+	// SuccessFile asks for the file _SUCCESS when all files are visible.
+	SuccessFile bool
+	// Markers are written, empty, when all files are visible.
+	Markers filesource.Markers
+	// MaxFileBytes is the size after which a Writer begins the next file.
+	MaxFileBytes int64
+	// Compressed says that the size of a file is known only when it is closed.
+	Compressed bool
+
+	// Run is the run id. Planned is the time of the plan; it may be zero if no final names are needed.
+	Run     string
+	Planned time.Time
+	// Earlier has the plan times of successful runs with the same id. Their files are replaced, unless
+	// Continues is set, which means that this run reads only newer rows.
+	Earlier   []time.Time
+	Continues bool
+	Log       *slog.Logger
+}
+
+// Target is the folder that a run writes files into. All files of the run are on its file
+// system, and hidden from Hive and MapReduce by a leading dot until the commit.
+//
+//	the target exists                         it does not
+//	<target>/                                 <parent>/
+//	   part-00000-0000-00-<hash>  visible        <name>/               made by one rename
+//	   .weft-<run>/                              .weft-<run>/
+//	      g1/                                       g1/ ...
+//	         0-1/                split-attempt      out/               becomes <name>
+//	            000000           sealed file
+//	      g2/ ...                a later generation
+//	      adopted-g2.json        attempts of g1 that continue
+//	      replaced/              what an overwrite moved away; stays
+//
+// Prepare chooses the layout once. Later calls detect it from the location of the run's folder.
+//
+// A Target is not safe for concurrent use.
+type Target struct {
+	Settings
+
+	fs fsys.FS // nil until the first call
+	at fsys.Path
+	// owned is the lock that is held during the commit.
+	owned ownership
+}
+
+var (
+	_ plugins.Committer  = (*Target)(nil)
+	_ plugins.Auditor    = (*Target)(nil)
+	_ plugins.Foreseer   = (*Target)(nil)
+	_ plugins.Checker    = (*Target)(nil)
+	_ plugins.FileWriter = (*Target)(nil)
+)
+
+// New returns a target. It does no I/O.
+func New(s Settings) *Target { return &Target{Settings: s} }
+
+// Short names for the two errors that steps ask about.
+var (
+	errExist    = fs.ErrExist
+	errNotExist = fs.ErrNotExist
+)
+
+// Permissions of new files and folders, before the umask. The umask is that of the process on a local
+// disk, and fs.permissions.umask-mode on HDFS. The target and its files get Hadoop's usual
+// permissions. Only the owner may read the folder of the run.
+const (
+	dirPerm    fs.FileMode = 0o777
+	filePerm   fs.FileMode = 0o666
+	hiddenPerm fs.FileMode = 0o700
+)
+
+// Names inside the folder of the run.
+const (
+	outName      = "out"
+	replacedName = "replaced"
+	adoptedName  = "adopted-"
+)
+
+// openFS opens the target's file system, unless it is open.
+func (t *Target) openFS(ctx context.Context) error {
+	if t.fs != nil {
+		return nil
+	}
+	opener, err := t.Find(t.Files)
+	if err != nil {
+		return filesource.Fatal(plugins.ReasonConfig, "open target", "", err)
+	}
+	if t.at, err = opener.Resolve(t.Location); err != nil {
+		return filesource.Fatal(plugins.ReasonConfig, "open target", "give the whole path: /data/out on the default file system, or file:///data/out", err)
+	}
+	if t.at.Name == "/" && !t.isFileServer() { // on a file server the root is often the user's own folder
+		return filesource.Fatal(plugins.ReasonConfig, "open target", "a local folder has three slashes: file:///data/out", errors.New("the root folder cannot be a target"))
+	}
+	f, _, err := opener.Open(ctx, t.at.String())
+	if err != nil {
+		return filesource.Classed("open target "+t.at.String(), err)
+	}
+	if err := fsys.CheckOneMount(f, t.at.Name); err != nil {
+		return filesource.Fatal(plugins.ReasonConfig, "open target "+t.at.String(), "choose a folder within one mount point", err)
+	}
+	t.fs = f
+	return nil
+}
+
+// isFileServer reports whether the target is on an FTP, FTPS or SFTP server.
+func (t *Target) isFileServer() bool { return strings.Contains(t.at.Scheme, "ftp") }
+
+func (t *Target) folder() string { return ".weft-" + t.Run }
+func (t *Target) inside() string { return path.Join(t.at.Name, t.folder()) }
+func (t *Target) beside() string { return path.Join(path.Dir(t.at.Name), t.folder()) }
+
+// location returns a name of this file system as a full location.
+func (t *Target) location(name string) string {
+	p := t.at
+	p.Name = name
+	return p.String()
+}
+
+// Place implements plugins.FileWriter.
+func (t *Target) Place(ctx context.Context) (string, error) {
+	if err := t.openFS(ctx); err != nil {
+		return "", err
+	}
+	return strings.TrimSuffix(t.at.String(), "/") + "/" + t.scope(), nil
+}
+
+// scope returns the beginning of all names that the mode applies to.
+func (t *Target) scope() string {
+	if t.Single.Name == "" || t.Single.ClearsFolder || t.Single.Channels > 1 {
+		return t.Scope
+	}
+	return t.Single.Name
+}
+
+// staging finds the folder of the run; fs.ErrNotExist before Prepare, and after
+// the end of the run.
+func (t *Target) staging(ctx context.Context) (string, error) {
+	var err error
+	for _, name := range []string{t.inside(), t.beside()} {
+		_, err = t.fs.Stat(ctx, name)
+		if errors.Is(err, fsys.ErrNotDir) { // the target is a file
+			err = errNotExist
+		}
+		if !errors.Is(err, errNotExist) {
+			return name, err
+		}
+	}
+	return "", err
+}
+
+func generationName(generation int64) string { return fmt.Sprintf("g%d", generation) }
+
+func attemptName(a plugins.Attempt) string { return fmt.Sprintf("%d-%d", a.Split.ID, a.Number) }
+
+// finalName returns the visible name of a sealed file. It depends only on run, split, unit and the
+// file's number, so a repeated commit uses the same name.
+func (t *Target) finalName(unit plugins.Manifest, roll int) string {
+	group := groupPrefixOf(path.Base(unit.Files[roll].Path))
+	return fmt.Sprintf("%s%spart-%05d-%04d-%02d-%s%s", t.Prefix, group, unit.Split, unit.Sequence, roll, t.hash(), t.Ending)
+}
+
+// groupPrefixOf returns the Group.Prefix with which the name of a file begins.
+func groupPrefixOf(name string) string {
+	lead := strings.TrimSuffix(name, strings.TrimLeft(name, "0123456789_"))
+	return lead[:strings.LastIndexByte(lead, '_')+1]
+}
+
+// hash identifies the files of this run. It also differs from the hash of an earlier run with the same
+// id whose run folder was deleted, as when a day is loaded again.
+func (t *Target) hash() string { return hashOf(t.Run, t.Planned) }
+
+func hashOf(run string, planned time.Time) string {
+	sum := sha256.Sum256([]byte(run + "\n" + planned.UTC().Format(time.RFC3339Nano)))
+	return hex.EncodeToString(sum[:6])
+}
+
+// isFromThisRun reports whether this run wrote a visible file. A new ApplicationMaster sees such files
+// after an interrupted commit.
+func (t *Target) isFromThisRun(name string) bool {
+	name, hasPrefix := strings.CutPrefix(strings.TrimSuffix(name, t.Markers.Suffix), t.Prefix)
+	return hasPrefix && strings.HasPrefix(name, groupPrefixOf(name)+"part-") && strings.Contains(name, "-"+t.hash())
+}
+
+// listExisting lists the visible files and folders that the mode applies to. Files of this run are
+// left out.
+func (t *Target) listExisting(ctx context.Context) (files, folders []fsys.Info, err error) {
+	entries, err := t.fs.List(ctx, t.at.Name)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, nil, filesource.Classed("list target", err)
+	}
+	for _, e := range entries {
+		switch {
+		case filesource.Hidden(e.Name), e.Name == t.Markers.File, !t.concerns(e), !e.Dir && t.isFromThisRun(e.Name):
+		case e.Dir:
+			folders = append(folders, e)
+		default:
+			files = append(files, e)
+		}
+	}
+	return files, folders, nil
+}

@@ -1,0 +1,400 @@
+package tablefiles
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/files/filetarget"
+	"github.com/weft-hadoop/weft/internal/files/typedfile"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Place has the settings that reader and writer share: file system and file format.
+type Place struct {
+	DefaultFS      string         `json:"defaultFS" doc:"file system of paths without one: hdfs://ns1, file:///; the site's fs.defaultFS if empty"`
+	FileType       string         `json:"fileType" doc:"text, orc, parquet; for reading also sequence, avro"`
+	FieldDelimiter string         `json:"fieldDelimiter" weft:"filled,alias=columnDelimiter" doc:"one literal string; \\001, \\u0001 and \\t are understood"`
+	NullFormat     string         `json:"nullFormat" doc:"how NULL is written"`
+	Encoding       string         `json:"encoding" weft:"alias=charsetName" doc:"character set: UTF-8, GB18030, Windows-1252 ...; files with a byte order mark tell theirs"`
+	HadoopConfig   map[string]any `json:"hadoopConfig" doc:"Hadoop settings laid over those of the site"`
+	EscapeChar     string         `json:"escapeChar" doc:"the escape.delim of the Hive table"`
+	EscapeCRLF     bool           `json:"escapeCrlf" doc:"the serialization.escape.crlf of the Hive table"`
+	HaveKerberos   bool           `json:"haveKerberos" doc:"the cluster requires Kerberos"`
+	Keytab         string         `json:"kerberosKeytabFilePath" doc:"keytab to log in with if the caller gives no credentials"`
+	Principal      string         `json:"kerberosPrincipal" doc:"principal of that keytab"`
+	KerberosConf   string         `json:"kerberosConfFilePath" doc:"krb5.conf for that keytab"`
+	RemoteDir      any            `json:"remoteDir" weft:"ignored" doc:"keytabs are not fetched from elsewhere"`
+	SftpConf       any            `json:"sftpConf" weft:"ignored" doc:"keytabs are not fetched from elsewhere"`
+
+	typedfile.Settings
+	RowSettings
+
+	charset textfile.Charset // what Encoding means
+	// typed is the format of files that are not text; nil for text.
+	typed *fileformat.TypedFormat
+	// isUnknown says that FileType is wrong.
+	isUnknown bool
+	// isCSV is the fileType csv of DataX's hdfsreader: text whose quoted fields may have line ends.
+	isCSV bool
+}
+
+func newPlace() Place {
+	f := textfile.Hive()
+	return Place{FileType: "text", FieldDelimiter: f.Delimiter, NullFormat: f.Null}
+}
+
+// format returns the text format that the settings mean.
+func (p *Place) format() textfile.Format {
+	f := textfile.Hive()
+	if p.RowFormat != "" {
+		return f // only its line ends count
+	}
+	f.Delimiter = textfile.ParseDelimiter(p.FieldDelimiter)
+	f.Null = textfile.ParseDelimiter(p.NullFormat)
+	f.EscapeCRLF = p.EscapeCRLF
+	if escape := textfile.ParseDelimiter(p.EscapeChar); escape != "" {
+		f.Escape = escape[0]
+	}
+	return f
+}
+
+// local returns those of the job's locations that are on this machine.
+func (p *Place) local(locations ...string) []string {
+	var list []string
+	for _, location := range locations {
+		at, err := fsys.Parse(location)
+		if err == nil && (at.Scheme == "file" || at.Scheme == "" && strings.HasPrefix(p.DefaultFS, "file:")) {
+			list = append(list, strings.TrimPrefix(location, "file://"))
+		}
+	}
+	return list
+}
+
+// validate adds to findings what is wrong with the place.
+func (p *Place) validate(findings []plugins.Finding) []plugins.Finding {
+	bad := func(key, hint, format string, args ...any) {
+		findings = append(findings, fail(key, hint, format, args...))
+	}
+	var hint string
+	var err error
+	if p.typed, hint, err = typedfile.Find(p.FileType); err != nil && !p.isSequence() && !p.isCSV {
+		if strings.EqualFold(p.FileType, "csv") {
+			hint = "text takes fields without quotes; the csv plugin reads quoted ones, on HDFS too"
+		}
+		bad("fileType", hint, "%v", err)
+		p.isUnknown = true
+	}
+	if p.charset, err = textfile.FindCharset(p.Encoding); err != nil {
+		bad("encoding", "", "%v", err)
+	}
+	if len(textfile.ParseDelimiter(p.EscapeChar)) > 1 {
+		bad("escapeChar", "", "the escape character %q is more than one byte", p.EscapeChar)
+	}
+	if p.FieldDelimiter == "" {
+		p.FieldDelimiter = textfile.Hive().Delimiter
+	}
+	return append(findings, p.validateRows()...)
+}
+
+// fail is a finding about the job's own settings.
+func fail(key, hint, format string, args ...any) plugins.Finding {
+	return plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonConfig, Key: key,
+		Text: fmt.Sprintf(format, args...), Hint: hint}
+}
+
+// WriterConfig is the writer's side of a job.
+type WriterConfig struct {
+	Place
+	Path             string                `json:"path" doc:"the folder that receives the files"`
+	FileName         string                `json:"fileName" doc:"a folder below path, such as pt=1; in DataX jobs the beginning of file names"`
+	WriteMode        string                `json:"writeMode" doc:"append, overwrite or nonConflict"`
+	Column           []textfile.ColumnSpec `json:"column" doc:"names and Hive types; the reader's if left out"`
+	FullColumnName   []string              `json:"fullColumnName" doc:"all columns of the table, where column names only some"`
+	FullColumnType   []string              `json:"fullColumnType" doc:"their types"`
+	Compress         string                `json:"compress" doc:"for text: gzip, bzip2, deflate, snappy, lz4, zstd or none"`
+	MaxFileSize      int64                 `json:"maxFileSize" doc:"bytes after which the next file is begun"`
+	OnDelimiter      string                `json:"onDelimiter" doc:"dirty, escape or replace: what happens to values with a delimiter, line end or NULL marker inside"`
+	Replacement      string                `json:"replacement" doc:"what replace puts in"`
+	WriteSuccessFile bool                  `json:"writeSuccessFile" doc:"write _SUCCESS when all files are visible"`
+	NameSettings
+
+	RowGroupSize     any `json:"rowGroupSize" weft:"ignored,alias=rowGroupSIze" doc:"a row group has 32 MiB, which bounds the memory"`
+	EnableDictionary any `json:"enableDictionary" weft:"ignored" doc:"see parquet.dictionary"`
+	ParquetSchema    any `json:"parquetSchema" weft:"ignored" doc:"the schema follows from column"`
+	FlushInterval    any `json:"flushInterval" weft:"ignored,alias=flushIntervalMills" doc:"files become visible at the commit, all at once"`
+	NextCheckRows    any `json:"nextCheckRows" weft:"ignored" doc:"the size of a file is known exactly"`
+	Semantic         any `json:"semantic" weft:"ignored" doc:"files become visible at the commit, all at once"`
+	JobIdentifier    any `json:"jobIdentifier" weft:"ignored" doc:"every run has a folder of its own"`
+
+	// Naming is set by plugins whose jobs say more about the names of files.
+	Naming Naming `json:"-"`
+
+	given   string // Path as the job has it, where Validate changes it
+	dialect plugins.Dialect
+	mode    filetarget.Mode
+	policy  textfile.Policy
+	codec   textfile.Codec
+	form    form
+}
+
+// form says how the text differs from a Hive table. The zero value means no difference.
+type form struct {
+	dates *textfile.DatePattern // how dates are written; nil for the canonical form
+	quote byte                  // encloses values with something special in them; 0 for none
+	head  []byte                // stands at the beginning of each file
+	plain bool                  // nobody reads the files as a Hive table
+	// crlf ends rows with CR LF; else with LF.
+	crlf bool
+	// headOfNames builds the header from the column names.
+	headOfNames bool
+	// bytesAsText writes bytes as the text that they are; else as base64.
+	bytesAsText bool
+}
+
+// text returns the text format of the files.
+func (c *WriterConfig) text() textfile.Format {
+	f := c.format()
+	f.Quote = c.form.quote
+	if c.form.crlf {
+		f.LineEnd = "\r\n"
+	}
+	return f
+}
+
+// defaultMaxFileBytes is FlinkX's default of maxFileSize.
+const defaultMaxFileBytes = 1 << 30
+
+// NewWriterConfig returns the defaults, which are those of a Hive table.
+func NewWriterConfig() *WriterConfig {
+	return &WriterConfig{Place: newPlace(), MaxFileSize: defaultMaxFileBytes, Replacement: " "}
+}
+
+// DefaultsOf implements plugins.DialectConfig. DataX's hdfswriter writes NULL as an
+// empty field.
+func (c *WriterConfig) DefaultsOf(d plugins.Dialect) {
+	c.dialect = d
+	if d == plugins.DialectDataX {
+		c.NullFormat = ""
+	}
+}
+
+// Validate implements plugins.Config.
+func (c *WriterConfig) Validate() []plugins.Finding {
+	findings := c.validate(nil)
+	findings = append(findings, c.validateNames()...)
+	bad := func(key, hint, format string, args ...any) {
+		findings = append(findings, fail(key, hint, format, args...))
+	}
+	if c.Path == "" {
+		bad("path", "", "no path")
+	}
+	if strings.Contains(c.FileName, "..") || strings.HasPrefix(c.FileName, ".") || strings.HasPrefix(c.FileName, "_") {
+		bad("fileName", "", "%q is no name of visible files", c.FileName)
+	}
+	if c.MaxFileSize <= 0 {
+		c.MaxFileSize = defaultMaxFileBytes
+	}
+	var err error
+	if c.mode, err = filetarget.ParseMode(c.WriteMode); err != nil {
+		bad("writeMode", "", "%v", err)
+	}
+	if c.isSequence() || c.typed != nil && c.typed.Create == nil {
+		bad("fileType", "use text, orc or parquet", "file type %q is not supported for writing", c.FileType)
+		return findings
+	}
+	if c.typed != nil {
+		if err := c.typed.Check(c.Options(c.typed, c.Compress, nil)); err != nil {
+			bad("compress", "", "%v", err)
+		}
+		return c.validateColumns(findings)
+	}
+	if c.codec, err = textfile.ParseCodec(c.Compress); err != nil && !c.isUnknown { // an unknown format may have other codecs
+		bad("compress", textfile.CodecHint, "%v for text files", err)
+	}
+	return c.validateColumns(c.validateText(findings))
+}
+
+func (c *WriterConfig) validateText(findings []plugins.Finding) []plugins.Finding {
+	var err error
+	if c.policy, err = textfile.ParsePolicy(c.OnDelimiter); err != nil {
+		return append(findings, fail("onDelimiter", "", "%v", err))
+	}
+	if c.RowFormat != "" {
+		return append(findings, c.validateRowPolicy()...)
+	}
+	if c.OnDelimiter == "" && c.dialect != "" && c.dialect != plugins.DialectNative {
+		c.policy = textfile.Keep
+	}
+	if c.policy == textfile.Escape && c.EscapeChar == "" {
+		c.EscapeChar = `\\`
+	}
+	if c.policy != textfile.Escape && c.policy != textfile.Replace && c.EscapeChar != "" {
+		return append(findings, fail("escapeChar", `set onDelimiter to "escape"`, "an escape character needs onDelimiter escape"))
+	}
+	_, err = textfile.NewEncoder(textfile.EncoderOptions{Format: c.format(), OnDelimiter: c.policy, Replacement: c.Replacement,
+		Columns: []plugins.Column{{Name: "any", Kind: plugins.KindString}}})
+	if err != nil {
+		return append(findings, fail("fieldDelimiter", "", "%v", err))
+	}
+	if _, err := c.charset.Append(nil, []byte(c.format().Delimiter+c.format().Null+c.Replacement)); err != nil {
+		return append(findings, fail("encoding", "", "fieldDelimiter, nullFormat or replacement does not exist there: %v", err))
+	}
+	if c.format().Null == "" && c.dialect != plugins.DialectDataX && c.form.quote == 0 && !c.isUnknown {
+		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Key: "nullFormat",
+			Text: "NULL is written as an empty text, so empty texts become NULL"})
+	}
+	return findings
+}
+
+func (c *WriterConfig) validateColumns(findings []plugins.Finding) []plugins.Finding {
+	if len(c.Column) == 1 && c.Column[0].Name == "*" && c.Column[0].Type == "" {
+		c.Column = nil
+	}
+	for i, column := range c.Column {
+		if column.Name == "" {
+			findings = append(findings, fail(fmt.Sprintf("column[%d]", i), "", "the column has no name"))
+		}
+		if column.Type == "" {
+			continue
+		}
+		if _, err := hivetype.Parse(column.Type); err != nil {
+			findings = append(findings, fail(fmt.Sprintf("column[%d].type", i), "", "column %q: %v", column.Name, err))
+		}
+	}
+	for i, column := range c.Column { // a Hive table cannot have it either
+		if first := indexFold(names(c.Column), column.Name); column.Name != "" && first < i {
+			findings = append(findings, fail(fmt.Sprintf("column[%d]", i), "", "column %q is given twice", column.Name))
+		}
+	}
+	if len(c.FullColumnName) == 0 {
+		return findings
+	}
+	if len(c.Column) == 0 {
+		return append(findings, fail("fullColumnName", "", "fullColumnName needs column, which says what the reader's columns are called"))
+	}
+	for _, column := range c.Column {
+		if indexFold(c.FullColumnName, column.Name) < 0 {
+			findings = append(findings, fail("fullColumnName", "", "column %q is not in fullColumnName", column.Name))
+		}
+	}
+	return findings
+}
+
+func names(columns []textfile.ColumnSpec) []string {
+	list := make([]string, 0, len(columns))
+	for _, c := range columns {
+		list = append(list, c.Name)
+	}
+	return list
+}
+
+// indexFold finds name in list, whatever the case, as Hive does.
+func indexFold(list []string, name string) int {
+	for i, s := range list {
+		if strings.EqualFold(s, name) {
+			return i
+		}
+	}
+	return -1
+}
+
+// ReaderConfig is the reader's side of a job.
+type ReaderConfig struct {
+	Place
+	Path        Paths                 `json:"path" doc:"files, folders or patterns (* ? [a-z] {a,b}), one, several with commas, or a list"`
+	FileName    string                `json:"fileName" doc:"appended to each path"`
+	FilterRegex string                `json:"filterRegex" doc:"only files whose whole name matches"`
+	Column      []textfile.ColumnSpec `json:"column" doc:"fields by index, constants by value, folder names by isPart; [\"*\"] for all as texts"`
+	Compress    string                `json:"compress" doc:"the compression of text files whose names do not tell"`
+
+	SkipHeader     bool   `json:"skipHeader" doc:"DataX's name for headerLines 1"`
+	HeaderLines    int    `json:"headerLines" doc:"lines to skip at the start of each text file"`
+	MissingColumns string `json:"missingColumns" doc:"null: a column that a file or a line does not have is NULL; else that is an error, or the row is dirty"`
+
+	CSVReaderConfig map[string]any `json:"csvReaderConfig" doc:"in DataX jobs: useTextQualifier false leaves quotes in the values"`
+
+	filesource.Selection
+
+	filter  *regexp.Regexp
+	codec   textfile.Codec
+	dialect plugins.Dialect
+	isOlder bool // see plugins.OlderConfig
+}
+
+// NewReaderConfig returns the defaults, which are those of a Hive table.
+func NewReaderConfig() *ReaderConfig { return &ReaderConfig{Place: newPlace()} }
+
+// DefaultsOf implements plugins.DialectConfig. DataX's hdfsreader splits at commas, and has no text for NULL.
+func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
+	c.dialect = d
+	if d == plugins.DialectDataX && !c.isOlder {
+		c.FieldDelimiter, c.NullFormat = ",", textfile.NoNull
+	}
+}
+
+// UseOlderRules implements plugins.OlderConfig.
+func (c *ReaderConfig) UseOlderRules() { c.isOlder = true }
+
+// Validate implements plugins.Config.
+func (c *ReaderConfig) Validate() []plugins.Finding {
+	c.isCSV = c.dialect == plugins.DialectDataX && strings.EqualFold(c.FileType, "csv")
+	if c.isCSV && c.isOlder {
+		c.FileType, c.isCSV = "text", false
+	}
+	if c.SkipHeader && !c.isOlder {
+		c.HeaderLines = max(c.HeaderLines, 1)
+	}
+	findings := c.validate(nil)
+	bad := func(key, hint, format string, args ...any) {
+		findings = append(findings, fail(key, hint, format, args...))
+	}
+	if len(c.Path) == 0 || slices.Contains(c.Path, "") {
+		bad("path", "", "no path")
+	}
+	if err := c.format().Validate(); err != nil {
+		bad("fieldDelimiter", "", "%v", err)
+	}
+	if c.FilterRegex != "" {
+		var err error
+		if c.filter, err = regexp.Compile("^(?:" + c.FilterRegex + ")$"); err != nil {
+			bad("filterRegex", "", "%v", err)
+		}
+	}
+	var err error
+	if c.codec, err = textfile.ParseReaderCodec(c.Compress); err != nil && c.typed == nil && !c.isUnknown { // a typed file names its own codec
+		bad("compress", "", "%v", err)
+	}
+	if len(c.Column) == 0 {
+		bad("column", `["*"] reads all fields as texts`, "no column")
+	}
+	if _, err := resolve(c.Column, 1); err != nil {
+		bad("column", "", "%v", err)
+	}
+	if c.HeaderLines < 0 {
+		bad("headerLines", "", "headerLines is %d", c.HeaderLines)
+	}
+	if c.MissingColumns != "" && !c.missingIsNull() {
+		bad("missingColumns", `use "null", or leave it out`, "missingColumns %q is unknown", c.MissingColumns)
+	}
+	if c.typed != nil && c.missingIsNull() {
+		for i, column := range c.Column {
+			if column.Name == "" && column.Index < 0 && column.Value == nil {
+				bad(fmt.Sprintf("column[%d]", i), "", "the column needs a name or an index")
+			}
+		}
+	}
+	return slices.Concat(findings, c.validateRowColumns(), c.validateSequence())
+}
+
+// missingIsNull reports whether columns that are not there are NULL.
+func (c *ReaderConfig) missingIsNull() bool { return strings.EqualFold(c.MissingColumns, "null") }
+
+// everything reports whether all fields are wanted, as texts.
+func (c *ReaderConfig) everything() bool { return len(c.Column) == 1 && c.Column[0].Name == "*" }

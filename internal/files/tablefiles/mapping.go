@@ -1,0 +1,168 @@
+package tablefiles
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/files/typedfile"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Map implements plugins.Mapper. It matches the job's columns with the reader's by position. If the
+// job lists none, it uses the reader's names with Hive types.
+func (w *Writer) Map(_ context.Context, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
+	specs := w.config.Column
+	if len(specs) > 0 && len(specs) != len(source) {
+		return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "match columns",
+			Err: fmt.Errorf("the reader delivers %d columns, the writer's column lists %d", len(source), len(specs))}
+	}
+	var findings []plugins.Finding
+	target := make([]plugins.Column, len(source))
+	for i, column := range source {
+		text, remark := w.typeOf(column)
+		name := column.Name
+		if len(specs) > 0 {
+			name = specs[i].Name
+			if specs[i].Type != "" {
+				text, remark = specs[i].Type, ""
+			}
+		}
+		to, err := hivetype.Parse(text)
+		if err != nil {
+			return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "match columns",
+				Err: fmt.Errorf("column %q: %w", name, err)}
+		}
+		to.Name, to.Rules = name, plugins.RulesOf(w.setup.Dialect, "text")
+		if to.Kind == plugins.KindTimestamp && w.config.typed == nil {
+			to.Kind = plugins.KindDatetime // text has no zone, and is read in that of the job
+		}
+		target[i] = w.fit(to, column)
+		if w.config.typed != nil {
+			if column.Kind == plugins.KindBytes {
+				remark = "" // only text needs base64
+			}
+			target[i] = typedfile.Target(w.config.typed, w.setup.Dialect, target[i])
+		}
+		converter, err := plugins.NewConverter(column, target[i], w.setup.Zone)
+		if err != nil {
+			return nil, nil, err
+		}
+		findings = append(findings, remarks(i, target[i], remark, converter.Lossy())...)
+	}
+	if w.config.typed != nil {
+		return target, findings, w.typed().Accepts(target)
+	}
+	rows, err := w.config.rowFormat(target, true)
+	if err != nil {
+		return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Op: "match columns", Err: err}
+	}
+	if w.setup.Dialect == plugins.DialectFlinkX && rows == nil && w.config.form.dates == nil && w.config.form.quote == 0 && w.config.text().Null != "" {
+		for i, c := range target {
+			target[i].KeepsEmpty = c.Kind != plugins.KindString && c.Kind != plugins.KindBytes && c.Kind != plugins.KindJSON
+		}
+	}
+	isText := func(c plugins.Column) bool { return c.Kind == plugins.KindString }
+	if w.config.policy == textfile.Keep && w.config.form.quote == 0 && slices.ContainsFunc(source, isText) {
+		findings = append(findings, plugins.Finding{Severity: plugins.Note, Key: "onDelimiter", Hint: `set "onDelimiter" to dirty, escape or replace to prevent this`,
+			Text: "text with a delimiter or line end in it is written unchanged, as the tool of this job does: readers of the files see too many fields or rows"})
+	}
+	return target, findings, nil
+}
+
+// typeOf returns the type of a column for which the job names none.
+func (w *Writer) typeOf(c plugins.Column) (text, remark string) {
+	switch {
+	case c.Kind == plugins.KindBytes && w.config.form.bytesAsText:
+		return "STRING", ""
+	case c.Bits == 1 && w.setup.Dialect == plugins.DialectDataX:
+		return "BOOLEAN", ""
+	case (c.Kind == plugins.KindFloat32 || c.Kind == plugins.KindFloat64) && w.setup.Dialect == plugins.DialectDataX && w.config.typed == nil:
+		return "STRING", "" // DataX passes on the text that its reader got
+	}
+	return hivetype.Of(c)
+}
+
+// fit sets length and scale of the target column. FlinkX and DataX write texts of any length, and
+// times with the digits that each value needs. FlinkX writes all places of a decimal into text files.
+func (w *Writer) fit(to, from plugins.Column) plugins.Column {
+	if to.Rules == "" {
+		return fitScale(to, from)
+	}
+	if c := w.config; w.setup.Dialect == plugins.DialectFlinkX && c.form.plain && c.typed == nil && c.RowFormat == "" && c.form.dates == nil {
+		to = asFlinkXFTP(to, from.Typed())
+	}
+	switch to.Kind {
+	case plugins.KindString:
+		to.Length = 0
+	case plugins.KindDatetime:
+		to.Scale = plugins.AnyScale
+	case plugins.KindDecimal:
+		if w.setup.Dialect == plugins.DialectFlinkX && w.config.typed == nil && to.Precision > 0 {
+			more := max(placesOf(from)-to.Scale, 0) // Hive rounds when it reads the file
+			to.Precision, to.Scale = to.Precision+more, to.Scale+more
+		}
+	}
+	return to
+}
+
+// asFlinkXFTP returns the type that gives the text of FlinkX's ftpwriter. Unlike hdfswriter, it adds no
+// milliseconds to a time in a string, and writes a decimal with the places that the value has.
+func asFlinkXFTP(to, from plugins.Column) plugins.Column {
+	switch {
+	case to.Kind == plugins.KindString && (from.Kind == plugins.KindDatetime || from.Kind == plugins.KindTimestamp):
+		to.Kind, to.Length = plugins.KindDatetime, 0
+	case to.Kind != plugins.KindDecimal:
+	case from.Kind == plugins.KindDecimal:
+		to.Kind, to.Precision, to.Scale = plugins.KindString, 0, 0
+	case from.Kind == plugins.KindFloat32 || from.Kind == plugins.KindFloat64:
+		to.Kind, to.Precision, to.Scale, to.Rules = from.Kind, 0, 0, textfile.BigDecimalRules
+	default:
+		to.Precision, to.Scale, to.Rules = 0, 0, textfile.BigDecimalRules
+	}
+	return to
+}
+
+// placesOf returns how many digits after the point a HiveDecimal keeps of the values of c.
+func placesOf(c plugins.Column) int {
+	const most = 38
+	switch {
+	case c.Kind == plugins.KindInt64, c.Kind == plugins.KindUint64:
+		return 0
+	case c.Kind == plugins.KindDecimal && c.Precision > 0:
+		return min(c.Scale, most)
+	}
+	return most
+}
+
+// fitScale limits the fractional seconds to those of the source, to avoid trailing zeros.
+func fitScale(to, from plugins.Column) plugins.Column {
+	if to.Kind != plugins.KindDatetime {
+		return to
+	}
+	switch from.Kind {
+	case plugins.KindDate:
+		to.Scale = 0
+	case plugins.KindDatetime, plugins.KindTimestamp:
+		if from.Scale != plugins.AnyScale || to.Scale == 6 {
+			to.Scale = min(to.Scale, from.Scale)
+		}
+	}
+	return to
+}
+
+func remarks(i int, to plugins.Column, remark, lossy string) []plugins.Finding {
+	var findings []plugins.Finding
+	key := fmt.Sprintf("column[%d]", i)
+	if remark != "" {
+		findings = append(findings, plugins.Finding{Severity: plugins.Note, Reason: plugins.ReasonSchema, Key: key,
+			Text: fmt.Sprintf("column %q: %s", to.Name, remark)})
+	}
+	if lossy != "" {
+		findings = append(findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: key,
+			Text: fmt.Sprintf("column %q: %s", to.Name, lossy)})
+	}
+	return findings
+}

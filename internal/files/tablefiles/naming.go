@@ -1,0 +1,109 @@
+package tablefiles
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/files/filetarget"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// NameSettings are the writer's settings for a receiver that waits for a file.
+type NameSettings struct {
+	SingleFile string `json:"singleFile" doc:"all rows go into one text file of this name, which is written even without rows"`
+	MarkerFile string `json:"markerFile" weft:"alias=finishedFileName" doc:"an empty file of this name is written when all files are visible"`
+}
+
+// Naming says how written files are named.
+type Naming struct {
+	// Prefix begins each name. Suffix stands before the ending of the compression or the format.
+	Prefix, Suffix string
+	Markers        filesource.Markers
+	// Single is what ChunJun's ftpFileName asks for.
+	Single filetarget.Single
+}
+
+// maxNameBytes leaves room for a marker's ending within the usual limit of 255 bytes.
+const maxNameBytes = 200
+
+// validateNames returns what is wrong with the NameSettings.
+func (c *WriterConfig) validateNames() (findings []plugins.Finding) {
+	for _, s := range []struct{ key, name string }{{"singleFile", c.SingleFile}, {"markerFile", c.MarkerFile}} {
+		if strings.ContainsAny(s.name, "/\\\r\n\x00") || s.name == "." || s.name == ".." || len(s.name) > maxNameBytes {
+			findings = append(findings, fail(s.key, "folders belong in path", "%.60q cannot be the name of a file", s.name))
+		}
+	}
+	switch name := cmp.Or(c.SingleFile, c.Naming.Single.Name); {
+	case name == "":
+	case filesource.Hidden(name):
+		findings = append(findings, fail("singleFile", "do not begin it with . or _", "%q is no name of a visible file", name))
+	case name == cmp.Or(c.MarkerFile, c.Naming.Markers.File):
+		findings = append(findings, fail("markerFile", "", "the marker has the name of the file with the rows"))
+	case c.typed != nil:
+		findings = append(findings, fail("singleFile", "write text, or let the receiver wait for a markerFile", "%s files cannot be joined into one", c.typed.Name))
+	}
+	return findings
+}
+
+// name sets the folder and the names of the files. DataX's fileName is the beginning of file names.
+func (c *WriterConfig) name(t *filetarget.Settings, dialect plugins.Dialect) {
+	t.Prefix, t.Markers, t.Single = c.Naming.Prefix, c.Naming.Markers, c.Naming.Single
+	switch {
+	case c.FileName != "" && dialect == plugins.DialectDataX:
+		t.Prefix = c.FileName + "__"
+	case c.FileName != "":
+		t.Location = strings.TrimRight(c.Path, "/") + "/" + c.FileName
+	}
+	ending := c.codec.Extension()
+	if c.typed != nil {
+		ending = c.typed.Ending
+	}
+	t.Ending = strings.TrimSuffix(c.Naming.Suffix, ending) + ending
+	t.OlderEnding, t.Scope = t.Ending, t.Prefix
+	switch c.dialect {
+	case plugins.DialectDataX:
+		c.nameAsDataX(t)
+	case plugins.DialectFlinkX:
+		c.nameAsFlinkX(t)
+	}
+	t.Markers.File = cmp.Or(c.MarkerFile, t.Markers.File)
+	if c.SingleFile != "" {
+		t.Single, t.EmptyFile = filetarget.Single{Name: c.SingleFile}, true
+	}
+}
+
+// nameAsDataX follows txtfilewriter, ftpwriter and hdfswriter. Without rows, hdfswriter leaves only
+// compressed text and Parquet.
+func (c *WriterConfig) nameAsDataX(t *filetarget.Settings) {
+	t.EmptyFile = c.form.plain || c.typed != nil || c.codec != textfile.Plain
+	switch {
+	case c.form.plain:
+		t.Scope = strings.TrimSuffix(t.Prefix, "__")
+		if c.codec == textfile.Gzip || c.codec == textfile.Bzip2 { // DataX has no other codecs
+			t.Ending = c.Naming.Suffix
+		}
+		return
+	case c.typed == nil:
+	case t.Ending == ".orc":
+		t.EmptyFile = false
+	case strings.TrimSpace(c.Compress) != "":
+		t.Ending = "." + strings.ToLower(strings.TrimSpace(c.Compress)) + t.Ending
+	}
+	if strings.EqualFold(c.WriteMode, "overwrite") { // only Addax knows this mode, and it empties the folder
+		t.Scope = ""
+	}
+}
+
+// nameAsFlinkX follows hdfswriter, whose endings name only the compression. ftpwriter begins a file
+// with its first row.
+func (c *WriterConfig) nameAsFlinkX(t *filetarget.Settings) {
+	if c.form.plain {
+		return
+	}
+	t.EmptyFile = t.Ending != ".orc"
+	if ending := map[string]string{"snappy": ".snappy", "gzip": ".gz", "lz4": ".lz4"}[strings.ToLower(c.Compress)]; c.typed != nil && ending != "" {
+		t.Ending = ending
+	}
+}

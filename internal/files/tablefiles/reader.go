@@ -1,0 +1,96 @@
+package tablefiles
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/files/typedfile"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Reader reads the lines of files. Opening and reading are those of filesource.Reader.
+type Reader struct {
+	*filesource.Reader
+	config *ReaderConfig
+	setup  plugins.Setup
+	typed  *typedfile.Source // nil for text
+	// minPiece is the least size of a piece of a file; 0 for the usual. Tests change it.
+	minPiece int64
+}
+
+var (
+	_ plugins.Reader    = (*Reader)(nil)
+	_ plugins.Describer = (*Reader)(nil)
+	_ plugins.Splitter  = (*Reader)(nil)
+	_ plugins.Checker   = (*Reader)(nil)
+)
+
+// NewReader returns the reader of validated settings. It does no I/O.
+func NewReader(config *ReaderConfig, setup plugins.Setup, find fsys.Find) (*Reader, error) {
+	r := &Reader{config: config, setup: setup}
+	r.Reader = filesource.NewReader(sourceOf(&config.Place, setup, find), r.NewDecoder)
+	if config.typed != nil {
+		r.typed = config.typedSource(&r.Source, setup)
+		r.typed.Columns, r.typed.MissingIsNull = config.Column, config.missingIsNull()
+	}
+	return r, nil
+}
+
+// sourceOf gives access to the files of a place.
+func sourceOf(p *Place, setup plugins.Setup, find fsys.Find) filesource.Source {
+	return filesource.Source{Find: find, Run: setup.Run,
+		Settings: fsys.Settings{DefaultFS: p.DefaultFS, Hadoop: hadoopconfig.Flatten(p.HadoopConfig)}}
+}
+
+// Local implements plugins.Local.
+func (r *Reader) Local() []string { return r.config.local(r.config.Path...) }
+
+// layout returns how files are saved, without the columns.
+func (r *Reader) layout() *layout {
+	return &layout{place: &r.config.Place, dialect: r.setup.Dialect, maxRowBytes: textfile.MaxRowBytes(r.setup),
+		headerLines: r.config.HeaderLines, shortIsNull: r.config.missingIsNull() || r.setup.Dialect == plugins.DialectFlinkX,
+		hasQuotes: r.setup.Dialect == plugins.DialectDataX && fmt.Sprint(r.config.CSVReaderConfig["useTextQualifier"]) != "false"}
+}
+
+// NewDecoder returns the decoder of the plan's columns.
+func (r *Reader) NewDecoder(context.Context) (fileformat.Decoder, error) {
+	if r.typed != nil {
+		return r.typed.PlannedDecoder(r.setup.Columns)
+	}
+	fields, err := r.resolve(len(r.setup.Columns))
+	if err != nil {
+		return nil, filesource.Fatal(plugins.ReasonConfig, "open source", "", err)
+	}
+	for i := range min(len(fields), len(r.setup.Columns)) {
+		planned := r.setup.Columns[i] // plugins.FitSource or an older weft may have chosen another kind
+		if fields[i].Rules = planned.Rules; fields[i].Kind != planned.Kind {
+			fields[i].Column = planned
+		}
+	}
+	l := r.layout()
+	if r.config.everything() {
+		l.most = len(fields)
+	}
+	return l.decoder(fields, r.setup.Zone)
+}
+
+// Check implements plugins.Checker.
+func (r *Reader) Check(ctx context.Context) []plugins.Finding {
+	files, err := r.files(ctx)
+	if err == nil {
+		err = r.inspect(ctx, files)
+	}
+	if err != nil {
+		return []plugins.Finding{plugins.FindingOf("path", err)}
+	}
+	found := plugins.Finding{Severity: plugins.OK, Key: "path", Text: fmt.Sprintf("%d files of %d bytes", files.Count, files.Bytes)}
+	if files.Count == 0 {
+		found.Severity = plugins.Warn
+	}
+	return append([]plugins.Finding{found}, r.LeftOut()...)
+}

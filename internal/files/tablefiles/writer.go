@@ -1,0 +1,69 @@
+package tablefiles
+
+import (
+	"github.com/weft-hadoop/weft/internal/files/filetarget"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Writer writes files into one folder.
+type Writer struct {
+	*filetarget.Writer
+	config *WriterConfig
+	setup  plugins.Setup
+	find   fsys.Find
+}
+
+var (
+	_ plugins.Writer    = (*Writer)(nil)
+	_ plugins.Mapper    = (*Writer)(nil)
+	_ plugins.Committer = (*Writer)(nil)
+	_ plugins.Checker   = (*Writer)(nil)
+)
+
+// NewWriter returns the writer of validated settings. It does no I/O.
+func NewWriter(config *WriterConfig, setup plugins.Setup, find fsys.Find) (*Writer, error) {
+	w := &Writer{config: config, setup: setup, find: find}
+	w.Writer = filetarget.NewWriter(config.target(setup, find), w.Format())
+	w.Compose = w.compose
+	return w, nil
+}
+
+// Format returns a new value of the files' format. A value serves one file at a time.
+func (w *Writer) Format() fileformat.Format {
+	if w.config.typed != nil {
+		return w.typed()
+	}
+	return &format{config: w.config, setup: w.setup}
+}
+
+// Local implements plugins.Local.
+func (w *Writer) Local() []string {
+	if w.config.given != "" {
+		return []string{w.config.given}
+	}
+	return w.config.local(w.config.Path)
+}
+
+// target says where the files go.
+func (c *WriterConfig) target(setup plugins.Setup, find fsys.Find) filetarget.Settings {
+	t := filetarget.Settings{
+		Find:         find,
+		Files:        fsys.Settings{DefaultFS: c.DefaultFS, Hadoop: hadoopconfig.Flatten(c.HadoopConfig)},
+		Location:     c.Path,
+		Mode:         c.mode,
+		SuccessFile:  c.WriteSuccessFile,
+		MaxFileBytes: c.MaxFileSize,
+		Compressed:   c.typed == nil && c.codec != textfile.Plain,
+		Run:          setup.Run,
+		Planned:      setup.Planned,
+		Earlier:      setup.Earlier,
+		Continues:    setup.StartLocation != "",
+		Log:          setup.Log,
+	}
+	c.name(&t, setup.Dialect)
+	return t
+}
