@@ -22,7 +22,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/ftp"
 	"github.com/weft-hadoop/weft/internal/fsys/remote"
 	"github.com/weft-hadoop/weft/internal/fsys/sftp"
-	"github.com/weft-hadoop/weft/internal/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

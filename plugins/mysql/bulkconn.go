@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-mysql-org/go-mysql/client"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
 // Commands of the protocol (mysql "Command Phase").

@@ -13,7 +13,7 @@ import (
 	"github.com/go-mysql-org/go-mysql/client"
 	library "github.com/go-mysql-org/go-mysql/mysql"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
 // dial connects and logs in, for readers and writers. The caller limits ctx to s.ConnectTimeout.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
 // fullPayload is the length of a packet that continues in the next one.

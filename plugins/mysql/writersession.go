@@ -13,8 +13,8 @@ import (
 	"github.com/go-mysql-org/go-mysql/client"
 	library "github.com/go-mysql-org/go-mysql/mysql"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
 // session is a writer's connection, with one transaction at a time. The library runs ordinary

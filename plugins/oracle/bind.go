@@ -6,7 +6,7 @@ import (
 
 	ora "github.com/sijms/go-ora/v2"
 
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

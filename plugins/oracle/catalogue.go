@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlread"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,7 +30,7 @@ func number(cell *string, otherwise int) int {
 	return otherwise
 }
 
-func tables(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]string, error) {
+func tables(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]string, error) {
 	return sqlconn.FirstColumn(ask(ctx, "SELECT object_name FROM all_objects WHERE owner = "+ownerSQL+" AND object_type IN ('TABLE', 'VIEW')", t.Schema))
 }
 
@@ -38,14 +38,14 @@ func tables(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]string, er
 type object struct {
 	// Table has its owner; both are empty if there is no such object.
 	sqlconn.Table
-	ask sqlrows.Ask
+	ask sqldriver.Ask
 	// identity changes when the table or one of its partitions is truncated, moved or made anew.
 	// A new partition does not change it.
 	identity string
 }
 
 // resolve follows private and public synonyms.
-func resolve(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (object, error) {
+func resolve(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (object, error) {
 	const longestChain = 8
 	for range longestChain {
 		rows, err := ask(ctx, "SELECT owner, MIN(object_id), SUM(data_object_id - object_id) FROM all_objects WHERE owner = "+ownerSQL+
@@ -129,8 +129,8 @@ func (o object) isScattered(ctx context.Context, rows int64) (bool, error) {
 
 // lookUp asks the dictionary about a table. It needs only views and columns that Oracle 11.2
 // shows to every account.
-func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Table, error) {
-	f := &sqlrows.Table{Read: sqlread.Table{Rows: -1}}
+func lookUp(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (*sqldriver.Table, error) {
+	f := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
 	o, err := resolve(ctx, ask, t)
 	if err != nil || o.Name == "" {
 		return f, err
@@ -153,7 +153,7 @@ func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Tab
 }
 
 // addDefaultsOnNull marks the columns with DEFAULT ON NULL. The dictionary lists them as NOT NULL.
-func (o object) addDefaultsOnNull(ctx context.Context, f *sqlrows.Table) error {
+func (o object) addDefaultsOnNull(ctx context.Context, f *sqldriver.Table) error {
 	if !slices.ContainsFunc(f.Columns, func(c sqlwrite.TargetColumn) bool { return c.Optional && !c.Nullable }) {
 		return nil
 	}
@@ -169,7 +169,7 @@ func (o object) addDefaultsOnNull(ctx context.Context, f *sqlrows.Table) error {
 	return err
 }
 
-func (o object) addColumns(ctx context.Context, f *sqlrows.Table) error {
+func (o object) addColumns(ctx context.Context, f *sqldriver.Table) error {
 	rows, err := o.rows(ctx, `SELECT column_name, data_type, data_precision, data_scale, data_length, char_length, char_used,
 		nullable, default_length, virtual_column, hidden_column, NLS_CHARSET_ID('CHAR_CS'), NLS_CHARSET_ID('NCHAR_CS')
 		FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 ORDER BY column_id, internal_column_id`)
@@ -197,7 +197,7 @@ func (o object) addColumns(ctx context.Context, f *sqlrows.Table) error {
 
 // addIndexes adds keys and indexes, the primary key first. A key that is not validated may have
 // duplicates, and a key may have an index that is not unique. A reverse-key index cannot serve a range.
-func (o object) addIndexes(ctx context.Context, f *sqlrows.Table) error {
+func (o object) addIndexes(ctx context.Context, f *sqldriver.Table) error {
 	keys, err := o.rows(ctx, `SELECT k.constraint_name, c.column_name, CASE k.validated WHEN 'VALIDATED' THEN 'UNIQUE' END
 		FROM all_constraints k JOIN all_cons_columns c ON c.owner = k.owner AND c.table_name = k.table_name AND c.constraint_name = k.constraint_name
 		WHERE k.owner = :b1 AND k.table_name = :b2 AND k.constraint_type IN ('P', 'U') AND k.status = 'ENABLED'

@@ -14,8 +14,8 @@ import (
 	ora "github.com/sijms/go-ora/v2"
 	"github.com/sijms/go-ora/v2/configurations"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 )
 
 // oldestVersion is 11.2, as AUTH_VERSION_NO has it.
@@ -124,7 +124,7 @@ func (n connector) Connect(ctx context.Context) (_ driver.Conn, err error) {
 	return c, nil
 }
 
-func greet(ctx context.Context, ask sqlrows.Ask, t sqlconn.Target) (string, error) {
+func greet(ctx context.Context, ask sqldriver.Ask, t sqlconn.Target) (string, error) {
 	rows, err := ask(ctx, "SELECT SYS_CONTEXT('USERENV', 'DB_NAME'), SYS_CONTEXT('USERENV', 'SESSION_USER') FROM DUAL")
 	if err != nil {
 		return "", err

@@ -1,6 +1,6 @@
 // Package oracle reads tables and queries of Oracle 11.2 and later, and writes tables.
 //
-// The driver is github.com/sijms/go-ora. Package sqlrows makes a reader and a writer of it.
+// The driver is github.com/sijms/go-ora. Package sqldriver makes a reader and a writer of it.
 // conn.go and fetch.go wrap the driver, because it cannot cancel a fetch and holds a whole fetch
 // in memory.
 //

@@ -15,8 +15,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/weft-hadoop/weft/internal/sqlrows"
-	"github.com/weft-hadoop/weft/internal/sqlwrite/sqlwritetest"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster/tns"
 )
@@ -125,12 +125,12 @@ func (s *schema) reader(settings string) *reader {
 	return r.(*reader)
 }
 
-func (s *schema) writer(settings string) *sqlrows.Writer {
+func (s *schema) writer(settings string) *sqldriver.Writer {
 	s.t.Helper()
 	w, err := Plugin().NewWriter(s.config(Plugin().NewWriterConfig(), settings), s.setup)
 	must(s.t, err)
 	s.t.Cleanup(func() { w.Close() })
-	return w.(*sqlrows.Writer)
+	return w.(*sqldriver.Writer)
 }
 
 func (s *schema) splits(r *reader) []plugins.Split {

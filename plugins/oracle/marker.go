@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
 // marker marks a session by its CLIENT_INFO. Finding one needs SELECT on GV$SESSION, and ending

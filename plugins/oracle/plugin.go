@@ -3,9 +3,9 @@ package oracle
 import (
 	_ "embed"
 
-	"github.com/weft-hadoop/weft/internal/sqlread"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,9 +17,9 @@ func Plugin() plugins.Plugin {
 	return system.Plugin("reads tables and queries of Oracle, and writes tables", sample)
 }
 
-// system is all that package sqlrows has to know of Oracle. Names have the 30 bytes that
+// system is all that package sqldriver has to know of Oracle. Names have the 30 bytes that
 // every version takes.
-var system = &sqlrows.System{
+var system = &sqldriver.System{
 	URLs: urls, Parameters: parameters, Begin: begin, Unpaged: true, UserIsSchema: true, Fold: folding,
 	SQL: sqlread.SQL{Quotes: quotes, Paging: paging, Lexis: lexis, Literal: literal, Text: textSQL},
 	Writes: sqlwrite.System{

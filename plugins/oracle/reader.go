@@ -7,19 +7,19 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlread"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// reader adds ROWID ranges, sampled boundaries and snapshots to the reader of sqlrows.
+// reader adds ROWID ranges, sampled boundaries and snapshots to the reader of sqldriver.
 type reader struct {
-	*sqlrows.Reader
+	*sqldriver.Reader
 	scn string // of the snapshot; "" if it is not attached to one
 }
 
-func newReader(r *sqlrows.Reader) sqlrows.Extended { return &reader{Reader: r} }
+func newReader(r *sqldriver.Reader) sqldriver.Extended { return &reader{Reader: r} }
 
 // Result implements sqlread.Catalogue. It refuses types that the driver cannot read.
 func (r *reader) Result(ctx context.Context, end int, query string) ([]plugins.Column, error) {

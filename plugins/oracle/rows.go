@@ -17,7 +17,7 @@ import (
 	ora "github.com/sijms/go-ora/v2"
 	"github.com/sijms/go-ora/v2/configurations"
 
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -142,7 +142,7 @@ func (r *rows) Next(values []driver.Value) error {
 					values[i] = n
 				}
 			} else if r.traits[i].isLossy && strings.Contains(x, string(utf8.RuneError)) {
-				values[i] = sqlrows.Damaged(x)
+				values[i] = sqldriver.Damaged(x)
 			}
 		case []byte:
 			if len(x) == 0 {

@@ -7,7 +7,7 @@ import (
 	"io"
 	"net"
 
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -29,9 +29,9 @@ type intake struct {
 	stopReading context.CancelFunc
 }
 
-var _ sqlrows.RowLimiter = (*conn)(nil)
+var _ sqldriver.RowLimiter = (*conn)(nil)
 
-// LimitRows implements sqlrows.RowLimiter. The driver cannot skip a value, so a huge row is an
+// LimitRows implements sqldriver.RowLimiter. The driver cannot skip a value, so a huge row is an
 // error. A text in UTF-16 may have twice its bytes on the wire.
 func (in *intake) LimitRows(_ context.Context, maxRowBytes int) error {
 	in.rowLimit = max(2*maxRowBytes, minRowLimit)

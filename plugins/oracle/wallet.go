@@ -9,7 +9,7 @@ import (
 
 	"github.com/sijms/go-ora/v2/configurations"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

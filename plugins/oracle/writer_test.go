@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -42,7 +42,7 @@ func TestReplaceKeepsIdentities(t *testing.T) {
 }
 
 // opened returns a writer that has written one row in attempt n, and not sealed it.
-func (s *schema) opened(n int) *sqlrows.Writer {
+func (s *schema) opened(n int) *sqldriver.Writer {
 	s.t.Helper()
 	w, ctx, columns := s.writer(`{}`), s.t.Context(), textColumns("id v")
 	target, _, err := w.Map(ctx, columns)

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func isStandby(ctx context.Context, ask sqlrows.Ask) bool {
+func isStandby(ctx context.Context, ask sqldriver.Ask) bool {
 	rows, err := ask(ctx, "SELECT SYS_CONTEXT('USERENV', 'DATABASE_ROLE') FROM DUAL")
 	return err == nil && sqlconn.Text(rows[0][0]) == "PHYSICAL STANDBY"
 }
@@ -26,7 +26,7 @@ var trials = map[string]string{
 	"DELETE": "DELETE FROM %[1]s WHERE 1 = 0",
 }
 
-// checkRights implements sqlrows.System.Check.
+// checkRights implements sqldriver.System.Check.
 func checkRights(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding {
 	needed := []string{"INSERT"}
 	if w.Config.Staging() {

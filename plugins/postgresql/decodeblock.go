@@ -3,7 +3,7 @@ package postgresql
 import (
 	"encoding/binary"
 
-	"github.com/weft-hadoop/weft/internal/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/support/rowblock"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -3,7 +3,7 @@ package postgresql
 import (
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

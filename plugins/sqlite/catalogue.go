@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlread"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -19,8 +19,8 @@ import (
 const rowid = "rowid"
 
 // lookUp asks the catalogue about a table.
-func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Table, error) {
-	f := &sqlrows.Table{Read: sqlread.Table{Rows: -1}}
+func lookUp(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (*sqldriver.Table, error) {
+	f := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
 	// hidden: 1 is a column that virtual tables hide, 2 and 3 are computed.
 	rows, err := ask(ctx, `SELECT c.name, c.type, c."notnull", c.dflt_value IS NOT NULL, c.hidden > 1,
 			c.pk AND NOT EXISTS (SELECT 1 FROM pragma_index_list(?1) WHERE origin = 'pk'), t.type, t.type = 'table' AND NOT t.wr
@@ -75,7 +75,7 @@ func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Tab
 
 // describeRowid adds the rowid and a row estimate. VACUUM renumbers rows without an INTEGER
 // PRIMARY KEY, and changes the schema version.
-func describeRowid(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table, f *sqlrows.Table, key string) error {
+func describeRowid(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table, f *sqldriver.Table, key string) error {
 	from := t.Quoted(quotes)
 	rows, err := ask(ctx, "SELECT CAST(coalesce(min((SELECT max(rowid) FROM "+from+") * 1.0 - (SELECT min(rowid) FROM "+from+") + 1, "+
 		"page_count * page_size / 8), 0) AS INTEGER), schema_version FROM pragma_page_count, pragma_page_size, pragma_schema_version") // a row takes 8 bytes or more
@@ -102,7 +102,7 @@ type index struct {
 func (x index) isPlain() bool { return !x.partial && !slices.Contains(x.columns, "") }
 
 // indexes returns the indexes of a table, the primary key first.
-func indexes(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]index, error) {
+func indexes(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]index, error) {
 	rows, err := ask(ctx, `SELECT i.name, i."unique", i.partial, i.origin = 'pk', coalesce(c.name, ''), c.coll, c.desc
 		FROM pragma_index_list(?1) i, pragma_index_xinfo(i.name) c WHERE c.key ORDER BY i.origin <> 'pk', i.seq, c.seqno`, t.Name)
 	var list []index
@@ -128,7 +128,7 @@ func withRowid(list []index, columns []sqlwrite.TargetColumn) []index {
 	return list
 }
 
-func tables(ctx context.Context, ask sqlrows.Ask, _ sqlconn.Table) ([]string, error) {
+func tables(ctx context.Context, ask sqldriver.Ask, _ sqlconn.Table) ([]string, error) {
 	return sqlconn.FirstColumn(ask(ctx, "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type <> 'shadow' AND name NOT LIKE 'sqlite%'"))
 }
 

@@ -3,7 +3,7 @@ package sqlite
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 )
@@ -43,7 +43,7 @@ func TestReaderConformance(t *testing.T) {
 				New: func() (plugins.Reader, error) {
 					r, err := Plugin().NewReader(f.config(c.settings), set)
 					if err == nil {
-						r.(*sqlrows.Reader).PageRows, r.(*sqlrows.Reader).MinRows = 50, 20
+						r.(*sqldriver.Reader).PageRows, r.(*sqldriver.Reader).MinRows = 50, 20
 					}
 					return r, err
 				},

@@ -6,14 +6,14 @@ import (
 
 	driver "modernc.org/sqlite"
 
-	"github.com/weft-hadoop/weft/internal/sqlrows"
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // meanings of result codes (sqlite.org/rescode.html), of which the last eight bits count.
 // What is not here is Permanent.
-var meanings = map[int]sqlrows.Meaning{
+var meanings = map[int]sqldriver.Meaning{
 	1:          {Class: plugins.Fatal, Reason: plugins.ReasonConfig},
 	3:          {Class: plugins.Fatal, Reason: plugins.ReasonPermission},
 	codeBusy:   {Class: plugins.Transient, Reason: plugins.ReasonTimeout, Hint: "another process writes to the file, or reads it in one long transaction"},
@@ -37,7 +37,7 @@ const (
 )
 
 func fault(op string, err error) error {
-	return sqlrows.Fault(op, err, func(err error) sqlrows.Meaning {
+	return sqldriver.Fault(op, err, func(err error) sqldriver.Meaning {
 		m := meanings[codeOf(err)&0xff]
 		if strings.Contains(err.Error(), "no such ") { // table, column, function: they have no codes
 			m.Reason = plugins.ReasonNotFound

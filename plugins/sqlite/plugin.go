@@ -10,10 +10,10 @@ import (
 
 	driver "modernc.org/sqlite"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlread"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,9 +25,9 @@ func Plugin() plugins.Plugin {
 	return system.Plugin("reads tables and queries of SQLite files, and writes tables", sample)
 }
 
-// system describes SQLite to package sqlrows. Results stay open only briefly: without a
+// system describes SQLite to package sqldriver. Results stay open only briefly: without a
 // write-ahead log they block all writers, including this job's.
-var system = &sqlrows.System{
+var system = &sqldriver.System{
 	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginView: "BEGIN", EndView: "ROLLBACK", WaitLimit: time.Second,
 	// (a, b) > (1, 'x') becomes a range of the index.
 	SQL: sqlread.SQL{Quotes: quotes, Lexis: sqlread.Lexis{Quotes: "'\"`"}, AnyCase: true, Bare: true, ByRow: true, TimesAreText: true, Literal: sqlread.StandardLiteral, Text: textSQL},
@@ -56,7 +56,7 @@ func open(t sqlconn.Target, _ sqlconn.Login, writes bool) (*sql.DB, error) {
 	return sql.Open("sqlite", name.String())
 }
 
-func greet(ctx context.Context, ask sqlrows.Ask, t sqlconn.Target) (string, error) {
+func greet(ctx context.Context, ask sqldriver.Ask, t sqlconn.Target) (string, error) {
 	rows, err := ask(ctx, "SELECT sqlite_version(), journal_mode FROM pragma_journal_mode")
 	if err != nil {
 		return "", err

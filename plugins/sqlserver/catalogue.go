@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlread"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -47,7 +47,7 @@ const columnsQuery = `SELECT c.name,
 	c.collation_name, CAST(COLLATIONPROPERTY(c.collation_name, 'CodePage') AS int), CAST(DATABASEPROPERTYEX(DB_NAME(), 'Collation') AS nvarchar(128))
 FROM sys.columns c WHERE c.object_id = OBJECT_ID(@p1) ORDER BY c.column_id`
 
-func columnsOf(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]column, error) {
+func columnsOf(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]column, error) {
 	found, err := ask(ctx, columnsQuery, t.Quoted(quotes))
 	list := make([]column, len(found))
 	for i, row := range found {
@@ -81,7 +81,7 @@ WHERE i.object_id = OBJECT_ID(@p1) AND i.type IN (1, 2) AND i.is_disabled = 0 AN
 ORDER BY i.index_id, k.key_ordinal`
 
 // indexesOf returns the indexes of a table, the clustered one first.
-func indexesOf(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]index, error) {
+func indexesOf(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]index, error) {
 	found, err := ask(ctx, indexesQuery, t.Quoted(quotes))
 	var list []index
 	for i, row := range found {
@@ -103,8 +103,8 @@ const objectQuery = `SELECT RTRIM(o.type), (SELECT SUM(p.rows) FROM sys.partitio
 FROM sys.objects o WHERE o.object_id = OBJECT_ID(@p1)`
 
 // lookUp asks the catalogue about a table.
-func lookUp(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) (*sqlrows.Table, error) {
-	f := &sqlrows.Table{Read: sqlread.Table{Rows: -1}}
+func lookUp(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (*sqldriver.Table, error) {
+	f := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
 	object, err := ask(ctx, objectQuery, t.Quoted(quotes))
 	if err != nil || len(object) == 0 {
 		return f, err
@@ -169,7 +169,7 @@ func (x index) source(columns []column) sqlread.Index {
 	return s
 }
 
-func tables(ctx context.Context, ask sqlrows.Ask, t sqlconn.Table) ([]string, error) {
+func tables(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]string, error) {
 	return sqlconn.FirstColumn(ask(ctx, "SELECT name FROM sys.objects WHERE type IN ('U', 'V') AND schema_id = SCHEMA_ID("+schemaOrDefault+")", t.Schema))
 }
 
@@ -179,7 +179,7 @@ const (
 	productVersion  = "CAST(SERVERPROPERTY('ProductVersion') AS nvarchar(128))"
 )
 
-func greet(ctx context.Context, ask sqlrows.Ask, t sqlconn.Target) (string, error) {
+func greet(ctx context.Context, ask sqldriver.Ask, t sqlconn.Target) (string, error) {
 	found, err := ask(ctx, "SELECT "+productVersion+", DB_NAME(), SUSER_SNAME()")
 	if err != nil || len(found) == 0 {
 		return "", err
@@ -189,6 +189,6 @@ func greet(ctx context.Context, ask sqlrows.Ask, t sqlconn.Target) (string, erro
 }
 
 // first returns the first value of a query's result; "" if there is none.
-func first(ctx context.Context, ask sqlrows.Ask, query string, args ...any) (string, error) {
+func first(ctx context.Context, ask sqldriver.Ask, query string, args ...any) (string, error) {
 	return sqlconn.FirstValue(ask(ctx, query, args...))
 }

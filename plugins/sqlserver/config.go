@@ -3,14 +3,14 @@ package sqlserver
 import (
 	"cmp"
 
-	"github.com/weft-hadoop/weft/internal/sqlread"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Config holds the settings of the reader.
 type Config struct {
-	sqlrows.Config
+	sqldriver.Config
 	ReadOptions
 }
 

@@ -8,13 +8,13 @@ import (
 
 	mssql "github.com/microsoft/go-mssqldb"
 
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 )
 
 // beginTransaction begins the transaction of a writer.
 const beginTransaction = "BEGIN TRANSACTION"
 
-// conn adapts a connection of go-mssqldb to packages sqlrows and sqlwrite.
+// conn adapts a connection of go-mssqldb to packages sqldriver and sqlwrite.
 type conn struct {
 	*mssql.Conn
 	socket       *socket
@@ -28,9 +28,9 @@ func (c *conn) Close() error {
 	return nil
 }
 
-var _ sqlrows.RowLimiter = (*conn)(nil)
+var _ sqldriver.RowLimiter = (*conn)(nil)
 
-// LimitRows implements sqlrows.RowLimiter. The server cuts long values. A cut text in UTF-16 still
+// LimitRows implements sqldriver.RowLimiter. The server cuts long values. A cut text in UTF-16 still
 // has more than maxRowBytes in UTF-8, even without its last surrogate pair.
 func (c *conn) LimitRows(ctx context.Context, maxRowBytes int) error {
 	_, err := c.ExecContext(ctx, fmt.Sprint("SET TEXTSIZE ", min(2*int64(maxRowBytes)+8, math.MaxInt32)), nil)

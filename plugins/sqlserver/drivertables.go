@@ -11,7 +11,7 @@ import (
 	mssql "github.com/microsoft/go-mssqldb"
 	"golang.org/x/text/encoding/charmap"
 
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 )
 
 // go-mssqldb decodes char, varchar and text before weft sees them, and has no API to change that.
@@ -125,7 +125,7 @@ func markDamage(v driver.Value) driver.Value {
 	if strings.IndexByte(text, marks[0]) < 0 && !strings.ContainsRune(text, utf8.RuneError) || !strings.ContainsAny(text, marks) {
 		return v
 	}
-	return sqlrows.Damaged(strings.Map(func(r rune) rune {
+	return sqldriver.Damaged(strings.Map(func(r rune) rune {
 		if strings.ContainsRune(marks, r) {
 			return utf8.RuneError
 		}

@@ -10,9 +10,9 @@ import (
 
 	mssql "github.com/microsoft/go-mssqldb"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -81,10 +81,10 @@ func fault(op string, err error) error {
 	if len(serverErrors(err)) > 1 {
 		err = oneLine{err}
 	}
-	return sqlrows.Fault(op, err, func(err error) (m sqlrows.Meaning) {
+	return sqldriver.Fault(op, err, func(err error) (m sqldriver.Meaning) {
 		for _, known := range meanings {
 			if has(known.numbers...)(err) {
-				return sqlrows.Meaning{Class: known.class, Reason: known.reason, Hint: known.hint}
+				return sqldriver.Meaning{Class: known.class, Reason: known.reason, Hint: known.hint}
 			}
 		}
 		m.Class, m.Reason, m.Hint = sqlconn.NetworkFault(err, driver.ErrBadConn, sql.ErrConnDone)

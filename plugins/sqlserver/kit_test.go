@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/test/cluster/tds"
 )
@@ -147,12 +147,12 @@ func (s *schema) reader(keys string) *reader {
 	return r
 }
 
-func (s *schema) writer(keys string) *sqlrows.Writer {
+func (s *schema) writer(keys string) *sqldriver.Writer {
 	s.t.Helper()
 	w, err := Plugin().NewWriter(s.configure(Plugin().NewWriterConfig(), keys), s.setup)
 	s.must(err)
 	s.t.Cleanup(func() { w.Close() })
-	return w.(*sqlrows.Writer)
+	return w.(*sqldriver.Writer)
 }
 
 // read returns the rows of all splits as texts joined by "|". A dirty row is its code.
@@ -196,7 +196,7 @@ func (s *schema) rest(r *reader) (rows []string) {
 // load is an open attempt whose source has texts.
 type load struct {
 	*schema
-	w       *sqlrows.Writer
+	w       *sqldriver.Writer
 	attempt plugins.Attempt
 }
 

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sqlread"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
-	"github.com/weft-hadoop/weft/internal/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func isReadOnly(ctx context.Context, ask sqlrows.Ask) bool {
+func isReadOnly(ctx context.Context, ask sqldriver.Ask) bool {
 	state, err := first(ctx, ask, "SELECT CAST(DATABASEPROPERTYEX(DB_NAME(), 'Updateability') AS nvarchar(128))")
 	return err == nil && state == "READ_ONLY"
 }

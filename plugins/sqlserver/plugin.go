@@ -4,7 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -16,7 +16,7 @@ func Plugin() plugins.Plugin {
 	shared := newSystem(ReadOptions{}).Plugin("reads tables and queries of SQL Server, and writes tables", sample)
 	p := shared
 	p.NewReaderConfig = func() plugins.Config {
-		return &Config{Config: *shared.NewReaderConfig().(*sqlrows.Config)}
+		return &Config{Config: *shared.NewReaderConfig().(*sqldriver.Config)}
 	}
 	p.NewReader = func(config plugins.Config, setup plugins.Setup) (plugins.Reader, error) {
 		c, ok := config.(*Config)
@@ -26,7 +26,7 @@ func Plugin() plugins.Plugin {
 		return newSystem(c.withDefaults(setup.Dialect)).Plugin("", "").NewReader(&c.Config, setup)
 	}
 	p.NewWriterConfig = func() plugins.Config {
-		c := shared.NewWriterConfig().(*sqlrows.WriterConfig)
+		c := shared.NewWriterConfig().(*sqldriver.WriterConfig)
 		c.BatchSize = batchRows
 		return c
 	}
@@ -37,14 +37,14 @@ func Plugin() plugins.Plugin {
 // server tries to lock the whole table, which would stop the other slots.
 const batchRows = 4096
 
-// newSystem returns what package sqlrows has to know of SQL Server.
-func newSystem(o ReadOptions) *sqlrows.System {
-	s := &sqlrows.System{
+// newSystem returns what package sqldriver has to know of SQL Server.
+func newSystem(o ReadOptions) *sqldriver.System {
+	s := &sqldriver.System{
 		URLs: urls, Parameters: parameters, SQL: dialect, Writes: writes,
 		Begin: beginTransaction, BeginView: beginView, EndView: "IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION",
 		Open: o.open, Greet: greet, Columns: describeResult, Tables: tables, LookUp: lookUp, Form: asFetched,
 		Sender: newSender, ReadOnly: isReadOnly, Check: checkPermissions,
-		Extend: func(r *sqlrows.Reader) sqlrows.Extended { return &reader{Reader: r, options: o} },
+		Extend: func(r *sqldriver.Reader) sqldriver.Extended { return &reader{Reader: r, options: o} },
 	}
 	if o.WithNoLock {
 		s.BeginView = ""

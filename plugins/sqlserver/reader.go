@@ -10,8 +10,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/weft-hadoop/weft/internal/sqlread"
-	"github.com/weft-hadoop/weft/internal/sqlrows"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,7 +24,7 @@ const (
 
 // reader adds what is special about SQL Server to the shared reader.
 type reader struct {
-	*sqlrows.Reader
+	*sqldriver.Reader
 	options ReadOptions
 }
 

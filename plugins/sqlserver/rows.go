@@ -9,11 +9,11 @@ import (
 
 	mssql "github.com/microsoft/go-mssqldb"
 
-	"github.com/weft-hadoop/weft/internal/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// rows is a result with its values in the forms that package sqlrows decodes.
+// rows is a result with its values in the forms that package sqldriver decodes.
 type rows struct {
 	driver.Rows
 	socket  *socket

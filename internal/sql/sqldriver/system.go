@@ -1,0 +1,166 @@
+package sqldriver
+
+import (
+	"context"
+	"database/sql"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// System is what a plugin says about a database that has a driver for database/sql. With
+// it this package has a reader and a writer. Optional fields may be nil or zero.
+type System struct {
+	// URLs and Parameters say how jobs name servers and tables. SQL is the readers' dialect. Writes
+	// configures writers; readers also use its Faults. A nil Marker, Stager or Watcher in Writes gets a
+	// generic default.
+	URLs       sqlconn.System
+	Parameters sqlconn.Parameters
+	SQL        sqlread.SQL
+	Writes     sqlwrite.System
+	// Begin starts a writer's transaction; "" leaves that to the driver. BeginView starts a transaction
+	// in which all queries of a reader see one snapshot. EndView ends it.
+	Begin, BeginView, EndView string
+
+	// Open returns a new pool for a server.
+	Open func(t sqlconn.Target, l sqlconn.Login, writes bool) (*sql.DB, error)
+	// Greet describes the server, for messages.
+	Greet func(ctx context.Context, ask Ask, t sqlconn.Target) (string, error)
+	// Columns says what columns a query gives, without running it.
+	Columns func(ctx context.Context, c *sql.Conn, query string) ([]plugins.Column, error)
+	// Tables returns the names of the tables in the schema of t.
+	Tables func(ctx context.Context, ask Ask, t sqlconn.Table) ([]string, error)
+	// LookUp reads a table from the catalogue. A missing table has no columns.
+	LookUp func(ctx context.Context, ask Ask, t sqlconn.Table) (*Table, error)
+
+	// Like creates a staging table with the columns, constraints and unique indexes of t, unless it
+	// exists. RefuseStaging returns an error if the rows of a table cannot be replaced atomically.
+	// Optional.
+	Like          func(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error
+	RefuseStaging func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error
+	// Form returns the SQL that gives a column, whose name is quoted, in a form that the
+	// decoder of rows understands. Optional.
+	Form func(t sqlconn.Target, c plugins.Column, name string) string
+	// Sender returns a faster way to write than sqlwrite.Inserts. Optional.
+	Sender func(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error)
+	// WaitLimit is that of a sqlread.Suspender. Optional.
+	WaitLimit time.Duration
+	// UserIsSchema says that a table without a schema belongs to the user who logs in. Jobs of
+	// two users then mean two tables, each with its own incremental position.
+	UserIsSchema bool
+	// Unpaged says that one query reads a whole split.
+	Unpaged bool
+	// Fold returns how names in the jobs of a dialect are rewritten; nil if they stay. Optional.
+	Fold func(plugins.Dialect) sqlread.Folding
+	// Extend returns a reader that embeds r, and adds or replaces methods. It must not call
+	// r, which is not complete yet. Optional.
+	Extend func(r *Reader) Extended
+	// ReadOnly says that the server takes no writes. Optional.
+	ReadOnly func(ctx context.Context, ask Ask) bool
+	// Check reports the rights that a writer lacks on its table, whose setting is key, and on
+	// its checkpoints. It writes nothing. Optional.
+	Check func(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding
+	// Lock is the statement that locks table %s against other writers until the end of the
+	// transaction. Staging runs it before it replaces the rows. Optional.
+	Lock string
+}
+
+// Extended is a Reader with methods of a plugin.
+type Extended interface {
+	sqlwrite.Source
+	sqlread.Database
+}
+
+// endpoints parses the endpoints in the settings. With UserIsSchema, the user name becomes the
+// default schema.
+func (s *System) endpoints(servers *sqlconn.Servers, query string) ([]sqlconn.Endpoint, []plugins.Finding) {
+	ends, found := servers.Endpoints(s.URLs, "", query)
+	for _, e := range ends {
+		if s.UserIsSchema && len(e.Targets) > 0 {
+			e.Targets[0].Schema = strings.ToUpper(e.User)
+		}
+	}
+	return ends, found
+}
+
+// folding returns the Folding of a dialect; nil if names stay as they are.
+func (s *System) folding(d plugins.Dialect) sqlread.Folding {
+	if s.Fold == nil {
+		return nil
+	}
+	return s.Fold(d)
+}
+
+// applyParameters applies the URL parameters and validates the TLS settings.
+func (s *System) applyParameters(servers *sqlconn.Servers, ends []sqlconn.Endpoint) []plugins.Finding {
+	modeKey, found := servers.ApplyParameters(s.Parameters, ends)
+	if s.URLs.Local {
+		return found
+	}
+	return append(found, servers.TLS.Validate(modeKey)...)
+}
+
+// Ask runs a query and returns all rows as texts, in which nil is NULL.
+type Ask func(ctx context.Context, query string, args ...any) ([][]*string, error)
+
+// Table is what the catalogue says about a table.
+type Table struct {
+	// Read is for readers.
+	Read sqlread.Table
+	// Columns and Keys are for writers, and Refused says why they cannot write it.
+	Columns []sqlwrite.TargetColumn
+	Keys    [][]string
+	Refused error
+	// Deadlocks is that of a sqlwrite.Table.
+	Deadlocks string
+	// Version changes when the bounds of splits lose their meaning; "" if they never do.
+	Version string
+}
+
+// Plugin returns the plugin of the system.
+func (s *System) Plugin(summary, sample string) plugins.Plugin {
+	return plugins.Plugin{
+		Name:            s.URLs.Name,
+		Summary:         summary,
+		Sample:          sample,
+		NewReaderConfig: func() plugins.Config { return &Config{Config: sqlread.NewConfig(), system: s} },
+		NewReader:       s.newReader,
+		NewWriterConfig: func() plugins.Config { return &WriterConfig{Config: sqlwrite.NewConfig(batchRows), system: s} },
+		NewWriter:       s.newWriter,
+	}
+}
+
+// batchRows is the usual number of rows of one INSERT.
+const batchRows = 1024
+
+// Config holds the settings of a reader.
+type Config struct {
+	sqlread.Config
+	sqlread.Ignored
+	system *System
+}
+
+// Validate implements plugins.Config.
+func (c *Config) Validate() []plugins.Finding {
+	ends, found := c.Endpoints(c.system.URLs, "", c.CustomSQL)
+	noted := c.system.applyParameters(&c.Servers, ends)
+	return append(append(found, noted...), c.Config.Validate(c.system.SQL.Unbalanced)...)
+}
+
+// WriterConfig holds the settings of a writer.
+type WriterConfig struct {
+	sqlwrite.Config
+	sqlwrite.Ignored
+	system *System
+}
+
+// Validate implements plugins.Config.
+func (c *WriterConfig) Validate() []plugins.Finding {
+	ends, found := c.Endpoints(c.system.URLs, "", "")
+	noted := c.system.applyParameters(&c.Servers, ends)
+	return c.Config.Validate(ends, append(found, noted...), c.system.Writes.NameLimit)
+}

@@ -1,0 +1,174 @@
+package sqldriver
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/garbage"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+func (s *System) newWriter(config plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
+	c, ok := config.(*WriterConfig)
+	if !ok {
+		return nil, fmt.Errorf("make %s writer: a config of type %T", s.URLs.Name, config)
+	}
+	if c.Writes() == "" {
+		return nil, fmt.Errorf("make %s writer: its config was not validated", s.URLs.Name)
+	}
+	if fold := s.folding(setup.Dialect); fold != nil {
+		folded := *c
+		folded.Servers, folded.Column = fold.Servers(c.Servers), fold.Columns(c.Column, s.SQL)
+		c = &folded
+	}
+	ends, _ := s.endpoints(&c.Servers, "")
+	end, err := sqlwrite.OneEndpoint(ends, setup.Dialect)
+	if err != nil {
+		return nil, s.Writes.Class("make "+s.URLs.Name+" writer", err)
+	}
+	writes := s.Writes
+	if writes.Marker == nil {
+		writes.Marker = sqlwrite.NoMarks{}
+	}
+	if writes.Stager == nil {
+		writes.Stager = stager{s}
+	}
+	if writes.Watcher == nil {
+		writes.Watcher = watcher{s}
+	}
+	return &Writer{sqlwrite.New(writes, &target{System: s, config: c, end: end}, &c.Config, end, setup), s.localFiles(ends)}, nil
+}
+
+// Writer writes a table through a driver.
+type Writer struct {
+	*sqlwrite.Writer
+	files []string
+}
+
+var _ plugins.Local = (*Writer)(nil)
+
+// Local implements plugins.Local.
+func (w *Writer) Local() []string { return w.files }
+
+// Write implements plugins.Writer.
+func (w *Writer) Write(ctx context.Context, b *plugins.Batch) error {
+	if hasLargeRows(b) {
+		return garbage.LimitDuring(func() error { return w.Writer.Write(ctx, b) })
+	}
+	return w.Writer.Write(ctx, b)
+}
+
+// target is the server of one writer.
+type target struct {
+	*System
+	config *WriterConfig
+	end    sqlconn.Endpoint
+}
+
+// Name implements sqlwrite.Database.
+func (d *target) Name() string {
+	return cmp.Or(d.end.Tables[0].Schema, d.end.Targets[0].Schema, d.end.Targets[0].Database) + "." + d.end.Tables[0].Name
+}
+
+// Dial implements sqlwrite.Database.
+func (d *target) Dial(ctx context.Context, t sqlconn.Target, address string) (sqlwrite.Session, error) {
+	login, err := d.config.Login(d.URLs, d.end, t, address)
+	if err != nil {
+		return nil, err
+	}
+	pool, err := d.Open(t, login, true)
+	if err != nil {
+		return nil, err
+	}
+	limited, cancel := context.WithTimeout(ctx, login.ConnectTimeout)
+	defer cancel()
+	db, err := sqlwrite.OpenDB(limited, pool, d.Begin, login.QueryTimeout)
+	if err != nil {
+		return nil, err
+	}
+	for _, statement := range d.config.Session {
+		if _, err := db.Exec(ctx, statement); err != nil {
+			db.Close()
+			return nil, fmt.Errorf("prepare the session with %q: %w", statement, err)
+		}
+	}
+	return &session{DB: db, System: d.System, at: t}, nil
+}
+
+// Reader implements sqlwrite.Database.
+func (d *target) Reader(columns sqlread.Columns, setup plugins.Setup) (plugins.Reader, error) {
+	return d.readerOf(&Config{Config: sqlread.Config{Servers: d.config.Servers, Column: columns}, system: d.System}, setup)
+}
+
+// session is a connection of a writer.
+type session struct {
+	*sqlwrite.DB
+	*System
+	at sqlconn.Target
+}
+
+// ReadOnly implements sqlwrite.Session.
+func (s *session) ReadOnly(ctx context.Context) bool { return s.tryToWrite(ctx) != nil }
+
+// tryToWrite begins a transaction and ends it.
+func (s *session) tryToWrite(ctx context.Context) error {
+	if s.System.ReadOnly != nil && s.System.ReadOnly(ctx, s.Query) {
+		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPermission, Hint: "name the server that takes writes", Err: errors.New("the database is read-only")}
+	}
+	_, err := s.Exec(ctx, "BEGIN")
+	if err == nil {
+		_, err = s.Exec(ctx, "ROLLBACK")
+	}
+	return err
+}
+
+// Server implements sqlwrite.Session.
+func (s *session) Server(ctx context.Context) (string, error) { return s.Greet(ctx, s.Query, s.at) }
+
+// LookUp implements sqlwrite.Session.
+func (s *session) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table, error) {
+	op := "look up table " + t.String()
+	f, err := s.System.LookUp(ctx, s.Query, t)
+	if err != nil {
+		return nil, s.Writes.Class(op, err)
+	}
+	if len(f.Columns) == 0 {
+		list, _ := s.Tables(ctx, s.Query, t) // only for the hint
+		hint := cmp.Or(spelling.DidYouMean(t.Name, list), "create it; if it is there, the account may not see it")
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: op, Hint: hint, Err: errors.New("there is no such table")}
+	}
+	table := &sqlwrite.Table{Table: t, Columns: f.Columns, Keys: f.Keys, Refused: f.Refused, Deadlocks: f.Deadlocks, System: rulesOf, Sender: s.sender}
+	table.Check = func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
+		return s.check(ctx, w, table, key)
+	}
+	return table, nil
+}
+
+// check says whether the account can write the table.
+func (s *session) check(ctx context.Context, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding {
+	if err := s.tryToWrite(ctx); err != nil {
+		return []plugins.Finding{plugins.FindingOf(key, s.Writes.Class("write to "+t.String(), err))}
+	}
+	if s.Check != nil {
+		if found := s.Check(ctx, s, w, t, key); len(found) > 0 {
+			return found
+		}
+	}
+	return []plugins.Finding{{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s: %d columns, can be written", t, len(t.Columns))}}
+}
+
+// rulesOf names the system whose rules of conversion jobs of FlinkX and DataX follow.
+const rulesOf = "postgresql"
+
+func (s *session) sender(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+	if s.Sender == nil {
+		return sqlwrite.NewInserts(s.DB, l, l.Into), nil
+	}
+	return s.Sender(ctx, s.DB, l)
+}

@@ -1,0 +1,142 @@
+package sqlread
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Config holds the settings that all readers of SQL databases have, under the
+// keys of FlinkX and DataX. A plugin embeds it into its own.
+type Config struct {
+	sqlconn.Servers
+	// Column selects what is read; empty or "*" means all columns.
+	Column Columns `json:"column"`
+	// Where is a condition in SQL, added to every query.
+	Where string `json:"where"`
+	// SplitPk is the column by which the work is split; empty for the
+	// primary key.
+	SplitPk string `json:"splitPk"`
+	// CustomSQL replaces the table by a query.
+	CustomSQL string `json:"customSql" weft:"alias=query"`
+	// IncreColumn is the increasing column that identifies new rows.
+	IncreColumn Text `json:"increColumn"`
+	// StartLocation is where the first incremental run starts, exclusive.
+	StartLocation Text `json:"startLocation"`
+	// PositionName names the position of an incremental job: runs with the same name
+	// share one, others have their own. Without it weft tells them apart by itself.
+	PositionName string `json:"positionName" doc:"incremental jobs: runs with the same name go on where the last of them ended"`
+	// Reread says which rows a run reads again because the writer removes them. Without it weft finds out, or refuses.
+	Reread plugins.Reread `json:"reread" doc:"incremental jobs: what a run reads again after the writer has removed rows: window, all or nothing"`
+	// UseMaxFunc leaves the rows with the newest value of IncreColumn to the
+	// next run, when all of them are there; startLocation is then inclusive.
+	UseMaxFunc bool `json:"useMaxFunc"`
+	// Session lists statements that every connection starts with.
+	Session sqlconn.Strings `json:"session"`
+	// ReadTimeout is the seconds that the server may be silent within a
+	// result.
+	ReadTimeout int `json:"readTimeout"`
+	// Polling makes FlinkX read forever. In weft it only causes a warning.
+	Polling bool `json:"polling"`
+}
+
+// Ignored are settings of FlinkX, ChunJun and DataX that have no effect here.
+type Ignored struct {
+	FetchSize          json.RawMessage `json:"fetchSize" weft:"ignored" doc:"rows always stream"`
+	PollingInterval    json.RawMessage `json:"pollingInterval" weft:"ignored" doc:"a run reads what is there and ends"`
+	PollingFromMax     json.RawMessage `json:"pollingFromMax" weft:"ignored" doc:"a run reads what is there and ends"`
+	AccumulatorSeconds json.RawMessage `json:"requestAccumulatorInterval" weft:"ignored" doc:"the newest value is asked for once"`
+	IncreColumnType    json.RawMessage `json:"increColumnType" weft:"ignored" doc:"the database says what the column is"`
+	OrderByColumn      json.RawMessage `json:"orderByColumn" weft:"ignored,alias=isOrderBy" doc:"splits are read in the order of the table's key"`
+	Properties         json.RawMessage `json:"properties" weft:"ignored" doc:"put parameters of the connection into jdbcUrl"`
+	SplitFactor        json.RawMessage `json:"splitFactor" weft:"ignored" doc:"there are always more splits than channels"`
+	SplitStrategy      json.RawMessage `json:"splitStrategy" weft:"ignored" doc:"tables are cut into ranges that hold about as many rows"`
+	MandatoryEncoding  json.RawMessage `json:"mandatoryEncoding" weft:"ignored" doc:"the database is read as Unicode"`
+}
+
+// NewConfig returns the settings with their defaults.
+func NewConfig() Config { return Config{Servers: sqlconn.NewServers(), ReadTimeout: 600} }
+
+// Login returns a reader's login for one address of a target.
+func (c *Config) Login(system sqlconn.System, e sqlconn.Endpoint, t sqlconn.Target, address string) (sqlconn.Login, error) {
+	login, err := c.Servers.Login(system, e, t, address)
+	login.IdleTimeout = system.Timeout(t, "sockettimeout", c.ReadTimeout, 600)
+	return login, err
+}
+
+// HasQueries reports whether the job has querySql, which is run unchanged.
+func (c *Config) HasQueries() bool {
+	return slices.ContainsFunc(c.Connection, func(n sqlconn.Connection) bool { return len(n.QuerySQL) > 0 })
+}
+
+// Validate checks all settings except servers and tables, and removes a trailing ';' from where.
+// unbalanced works like Lexis.Unbalanced.
+func (c *Config) Validate(unbalanced func(condition string) string) []plugins.Finding {
+	found := append(c.Column.Validate("column"), c.Column.formats()...)
+	if c.Dialect() == plugins.DialectFlinkX && strings.Contains(c.SplitPk, "(") { // ROW_NUMBER(id)
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "splitPk",
+			Text: fmt.Sprintf("%q is ignored: weft splits by the table's own key, not by row numbers", c.SplitPk)})
+		c.SplitPk = ""
+	}
+	if strings.ContainsAny(c.SplitPk, "(), ") {
+		found = append(found, plugins.Misconfigured("splitPk", fmt.Sprintf("%q is no single column", c.SplitPk),
+			"leave splitPk out: a composite primary key is found and used by itself"))
+	}
+	c.Where = strings.TrimRight(c.Where, ";\uff1b \t\r\n") // as DataX does, the full-width one too
+	if why := unbalanced(c.Where); why != "" {
+		found = append(found, plugins.Misconfigured("where", fmt.Sprintf("%q is no whole condition: %s", c.Where, why), ""))
+	}
+	if c.CustomSQL != "" && c.SplitPk == "" && len(c.Session) == 0 && strings.Contains(strings.TrimRight(c.CustomSQL, "; \n\t"), ";\n") {
+		found = append(found, plugins.Misconfigured("customSql", "there is more than one statement in it", ""))
+	}
+	if c.HasQueries() && (c.CustomSQL != "" || c.Where != "" || c.SplitPk != "" || c.IncreColumn != "") {
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "connection[0].querySql",
+			Text: "with querySql the settings column, where, splitPk, customSql and increColumn have no effect"})
+	}
+	if c.Polling {
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "polling",
+			Text: "a run reads what is there and ends; it does not poll", Hint: "run the job by a schedule: the position is kept between runs"})
+	}
+	found = append(found, c.validateIncrement()...)
+	found = append(found, sqlconn.ValidateSeconds("queryTimeOut", c.QueryTimeOut)...)
+	found = append(found, sqlconn.ValidateSeconds("connectTimeout", c.ConnectTimeout)...)
+	return append(found, sqlconn.ValidateSeconds("readTimeout", c.ReadTimeout)...)
+}
+
+func (c *Config) validateIncrement() []plugins.Finding {
+	switch {
+	case c.Reread != "" && c.Reread != plugins.RereadWindow && c.Reread != plugins.RereadAll && c.Reread != plugins.RereadNothing:
+		return []plugins.Finding{plugins.Misconfigured("reread", "reread must be window, all or nothing", "")}
+	case c.IncreColumn == "" && c.Reread != "":
+		return []plugins.Finding{plugins.Misconfigured("reread", "reread without increColumn", "name the column that grows in increColumn")}
+	case c.IncreColumn == "" && c.StartLocation != "" && (c.Dialect() == plugins.DialectFlinkX || c.Dialect() == plugins.DialectDataX):
+		c.StartLocation = ""
+		return []plugins.Finding{{Severity: plugins.Warn, Key: "startLocation", Text: "startLocation has no effect without increColumn: all rows are read"}}
+	case c.IncreColumn == "" && c.StartLocation != "":
+		return []plugins.Finding{plugins.Misconfigured("startLocation", "startLocation without increColumn", "name the column that grows in increColumn")}
+	case c.IncreColumn == "" && c.PositionName != "":
+		return []plugins.Finding{plugins.Misconfigured("positionName", "positionName without increColumn", "name the column that grows in increColumn")}
+	case c.IncreColumn != "" && c.Column.All() && isNumber(string(c.IncreColumn)):
+		return []plugins.Finding{plugins.Misconfigured("increColumn", "a number counts in column, which names none", "give the column's name")}
+	case c.StartLocation != "":
+		return []plugins.Finding{{Severity: plugins.Note, Key: "startLocation", Text: "this is for the job's first run; later ones go on where the last one ended",
+			Hint: "under another name the job starts there again"}}
+	}
+	return nil
+}
+
+func isNumber(text string) bool {
+	return text != "" && strings.Trim(text, "0123456789") == ""
+}
+
+// OneOf reports a setting whose value is none of the choices.
+func OneOf(key, value string, choices ...string) []plugins.Finding {
+	if slices.Contains(choices, value) {
+		return nil
+	}
+	return []plugins.Finding{plugins.Misconfigured(key, fmt.Sprintf("%q is none of %s", value, strings.Join(choices, ", ")), "")}
+}

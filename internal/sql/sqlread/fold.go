@@ -1,0 +1,45 @@
+package sqlread
+
+import (
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+)
+
+// Folding converts a name in a job to the server's case: orders becomes ORDERS in Oracle.
+type Folding func(name string) string
+
+// Config returns a copy of the settings in which every name is folded.
+func (fold Folding) Config(c Config, s SQL) Config {
+	c.Servers, c.Column = fold.Servers(c.Servers), fold.Columns(c.Column, s)
+	c.SplitPk, c.IncreColumn = fold(c.SplitPk), Text(fold(string(c.IncreColumn)))
+	return c
+}
+
+// Servers returns a copy in which schemas and tables are folded.
+func (fold Folding) Servers(s sqlconn.Servers) sqlconn.Servers {
+	s.Table, s.Connection = fold.all(s.Table), slices.Clone(s.Connection)
+	for i, n := range s.Connection {
+		s.Connection[i].Schema, s.Connection[i].Table = fold(n.Schema), fold.all(n.Table)
+	}
+	return s
+}
+
+// Columns returns a copy in which names are folded. Expressions are left to the server.
+func (fold Folding) Columns(c Columns, s SQL) Columns {
+	c = slices.Clone(c.Entries(s.Lexis))
+	for i, spec := range c {
+		if name := fold(spec.Name); spec.Value == nil && !s.IsExpression(name) {
+			c[i].Name = name
+		}
+	}
+	return c
+}
+
+func (fold Folding) all(names sqlconn.Strings) sqlconn.Strings {
+	list := slices.Clone(names)
+	for i := range list {
+		list[i] = fold(list[i])
+	}
+	return list
+}

@@ -1,0 +1,109 @@
+package sqlread
+
+import (
+	"context"
+	"strconv"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+)
+
+// cutByIndex cuts a table by an indexed key. It verifies a low row estimate, because statistics
+// lag after a load.
+func (r *Reader) cutByIndex(ctx context.Context, end int, t sqlconn.Table, key TableKey, rows int64, pieces int) ([]Piece, error) {
+	p := &indexProber{db: r.db, sql: r.Job.SQL, end: end, table: t, key: key, rows: rows}
+	if few := 2 * r.MinRows; rows < few {
+		more, err := p.hasMore(ctx, few)
+		if err != nil {
+			return nil, err
+		}
+		if more {
+			p.rows = -1
+		}
+	}
+	return Cut(ctx, p, key.Columns, CutOptions{Pieces: pieces, MinRows: r.MinRows, Rows: p.rows})
+}
+
+// indexProber asks a table about the order of its key, through the index only.
+type indexProber struct {
+	db    Database
+	sql   SQL
+	end   int
+	table sqlconn.Table
+	key   TableKey
+	rows  int64
+}
+
+// texts is the select list that gives the key as a Tuple.
+func (p *indexProber) texts() string {
+	list := make([]string, len(p.key.Columns))
+	for i, c := range p.key.Columns {
+		list[i] = p.sql.Text(c.Kind, p.key.Values[i])
+	}
+	return strings.Join(list, ", ")
+}
+
+// Ends implements Prober.
+func (p *indexProber) Ends(ctx context.Context) (first, last Tuple, err error) {
+	condition := ""
+	if p.key.Nullable {
+		condition = " WHERE " + p.sql.Quote(p.key.Columns[0].Name) + " IS NOT NULL"
+	}
+	first, err = p.one(ctx, p.texts(), condition, "")
+	if err != nil || first == nil {
+		return nil, nil, err
+	}
+	last, err = p.one(ctx, p.texts(), condition, " DESC")
+	return first, last, err
+}
+
+// Cut implements Prober. The WHERE clause has only the guess, so it costs one look-up. The server
+// then checks in its collation whether the row is within (after, upTo].
+func (p *indexProber) Cut(ctx context.Context, after, guess, upTo Tuple) (key, before Tuple, err error) {
+	columns := p.key.Columns
+	within := "CASE WHEN " + p.sql.After(columns, after) + " AND " + p.sql.UpTo(columns, upTo) + " THEN 1 ELSE 0 END"
+	row, err := p.one(ctx, p.texts()+", "+within, " WHERE "+p.sql.From(columns, guess), "")
+	if e, ok := p.db.(Estimator); ok && err != nil && e.IsForeign(err) {
+		return nil, nil, nil
+	}
+	if err != nil || row == nil || row[len(row)-1] != "1" {
+		return nil, nil, err
+	}
+	key = row[:len(row)-1]
+	before, err = p.one(ctx, p.texts(), " WHERE "+p.sql.Before(columns, key), " DESC")
+	return key, before, err
+}
+
+func (p *indexProber) from() string { return p.table.Quoted(p.sql.Quotes) + p.key.Hint }
+
+func (p *indexProber) one(ctx context.Context, list, condition, direction string) (Tuple, error) {
+	row, err := p.db.Row(ctx, p.end, p.sql.First("SELECT "+list+" FROM "+p.from()+condition+" ORDER BY "+p.sql.Order(p.key.Columns, "", direction), 1))
+	if err != nil || row == nil {
+		return nil, err
+	}
+	t := make(Tuple, len(row))
+	for i := range row {
+		t[i] = cell(row[i:])
+	}
+	return t, nil
+}
+
+// hasMore reports whether there are more than n rows with a key; it walks over n entries of
+// the index.
+func (p *indexProber) hasMore(ctx context.Context, n int64) (bool, error) {
+	query := p.sql.First("SELECT 1 AS a FROM "+p.from()+" ORDER BY "+p.sql.Order(p.key.Columns, "", ""), int(n)+1)
+	row, err := p.db.Row(ctx, p.end, "SELECT COUNT(*) FROM ("+query+") weft_query")
+	return cell(row) == strconv.FormatInt(n+1, 10), err
+}
+
+// Estimate implements Prober.
+func (p *indexProber) Estimate(ctx context.Context, r Range) (int64, error) {
+	condition := p.sql.Within(p.key.Columns, r)
+	if condition == "" || p.rows < 0 {
+		return p.rows, nil
+	}
+	if e, ok := p.db.(Estimator); ok {
+		return e.Estimate(ctx, p.end, p.table, p.key, condition)
+	}
+	return -1, nil
+}

@@ -1,0 +1,116 @@
+package sqlread
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Reader reads tables and queries of an SQL database. A Database supplies the database-specific
+// parts.
+type Reader struct {
+	Job   Job
+	Setup plugins.Setup
+	// MinRows is the minimum size of a split. Splits up to FullRows are not cut just to balance the
+	// slots.
+	MinRows, FullRows int64
+	// PageRows is the number of rows that are asked for first; 0 for all. Later pages
+	// have the size that was read in pageTime.
+	PageRows int
+	// Reconnects limits consecutive reconnections.
+	Reconnects int
+
+	db    Database
+	until Increments // fixed by Until
+	open  openSplit
+}
+
+var (
+	_ plugins.Reader      = (*Reader)(nil)
+	_ plugins.Pauser      = (*Reader)(nil)
+	_ plugins.Describer   = (*Reader)(nil)
+	_ plugins.Checker     = (*Reader)(nil)
+	_ plugins.Explainer   = (*Reader)(nil)
+	_ plugins.Splitter    = (*Reader)(nil)
+	_ plugins.Keyed       = (*Reader)(nil)
+	_ plugins.SourceNamer = (*Reader)(nil)
+	_ plugins.Follower    = (*Reader)(nil)
+	_ plugins.Locator     = (*Reader)(nil)
+	_ plugins.Widener     = (*Reader)(nil)
+	_ plugins.Selector    = (*Reader)(nil)
+)
+
+// NewReader returns the reader of a job. It does no I/O.
+func NewReader(job Job, setup plugins.Setup, db Database) *Reader {
+	return &Reader{Job: job, Setup: setup, MinRows: minRows, FullRows: fullRows, PageRows: firstPageRows, Reconnects: maxReconnects, db: db}
+}
+
+// ReadTable makes r a reader of one given table, on the first server of the job.
+func (r *Reader) ReadTable(t sqlconn.Table) {
+	end := r.Job.Ends[0]
+	end.Tables = []sqlconn.Table{t}
+	r.Job.Ends = []sqlconn.Endpoint{end}
+}
+
+// Explain implements plugins.Explainer.
+func (r *Reader) Explain(split plugins.Split) (string, error) {
+	s, _, err := r.Job.Parse(split, "")
+	if err != nil {
+		return "", fmt.Errorf("explain %s: %w", split, err)
+	}
+	return r.Job.Statement(s, r.Setup.Columns, nil), nil
+}
+
+// Key implements plugins.Keyed.
+func (r *Reader) Key(split plugins.Split) []string { return r.Job.Key(split, r.Setup.Columns) }
+
+// SourceName implements plugins.SourceNamer: the only table, as the job writes it.
+func (r *Reader) SourceName() string {
+	tables := r.Job.Table
+	if len(tables) != 1 && len(r.Job.Connection) == 1 {
+		tables = r.Job.Connection[0].Table
+	}
+	if len(tables) != 1 {
+		return ""
+	}
+	return tables[0]
+}
+
+// Grows implements plugins.Incrementer.
+func (r *Reader) Grows() string { return r.Job.Grows() }
+
+// Until implements plugins.Incrementer. It returns the largest value, or the second largest with
+// useMaxFunc.
+func (r *Reader) Until(ctx context.Context) (location string, ok bool, err error) {
+	n, err := r.Job.Increments(ctx, r.db, r.Setup)
+	if n == nil || err != nil {
+		return "", false, err
+	}
+	r.until = n
+	return n.Location(), true, nil
+}
+
+// Stream implements plugins.Follower.
+func (r *Reader) Stream() plugins.Stream { return r.Job.Stream() }
+
+// Relate implements plugins.Follower.
+func (r *Reader) Relate(ctx context.Context, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
+	return r.Job.Relate(ctx, r.db, earlier, from, until)
+}
+
+// Locate implements plugins.Locator.
+func (r *Reader) Locate(ctx context.Context, value string) (string, error) {
+	return r.Job.Locate(ctx, r.db, value, r.Setup.Zone)
+}
+
+// Shares implements plugins.Locator.
+func (r *Reader) Shares(ctx context.Context, earlier plugins.Stream, from, until string) (bool, error) {
+	return r.Job.Shares(ctx, r.db, earlier, from, until)
+}
+
+// Compare implements plugins.Locator.
+func (r *Reader) Compare(a, b plugins.Stream) plugins.Relation {
+	return relateStreams(a, b, byte(r.Job.Quotes))
+}

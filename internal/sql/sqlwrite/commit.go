@@ -1,0 +1,336 @@
+package sqlwrite
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var (
+	_ plugins.Committer = (*Writer)(nil)
+	_ plugins.Auditor   = (*Writer)(nil)
+	_ plugins.Keeper    = (*Writer)(nil)
+	_ plugins.Guarantor = (*Writer)(nil)
+)
+
+// quoted is a table's name for SQL.
+func (w *Writer) quoted(t sqlconn.Table) string {
+	if t.Schema == "" {
+		return w.System.Quote(t.Name)
+	}
+	return w.System.Quote(t.Schema) + "." + w.System.Quote(t.Name)
+}
+
+// Checkpoints is the run's checkpoint table, beside the target.
+func (w *Writer) Checkpoints() Checkpoints {
+	name := sqlconn.Table{Schema: w.Target.Schema, Name: w.Config.CheckpointTable}
+	return Checkpoints{Dialect: w.System.Dialect, Table: w.quoted(name), Run: w.Setup.Run}
+}
+
+// Into is the table that rows go to: the target, or the staging table.
+func (w *Writer) Into() sqlconn.Table {
+	if !w.Config.Staging() {
+		return w.Target
+	}
+	staging, _ := w.stagingTables()
+	return staging
+}
+
+// stagingTables returns the staging table, and the name that the old table has until it is
+// dropped.
+func (w *Writer) stagingTables() (staging, replaced sqlconn.Table) {
+	s, old := StagingNames(w.Setup.Run, w.Target.Name, w.System.NameLimit)
+	return sqlconn.Table{Schema: w.Target.Schema, Name: s}, sqlconn.Table{Schema: w.Target.Schema, Name: old}
+}
+
+// lookUp returns what the catalogue says about the job's table.
+func (w *Writer) lookUp(ctx context.Context) (*Table, error) {
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return s.LookUp(ctx, w.Target)
+}
+
+// Prepare implements plugins.Committer. It inserts the run's row, runs preSql and creates the
+// staging table. A second call skips the finished steps.
+func (w *Writer) Prepare(ctx context.Context) error {
+	t, err := w.lookUp(ctx)
+	if err == nil {
+		err = t.Refused
+	}
+	if err != nil {
+		return err
+	}
+	s := w.session
+	if err := w.RefuseStaging(ctx); err != nil {
+		return err
+	}
+	if err := w.refuseDenied(ctx, t); err != nil {
+		return err
+	}
+	c := w.Checkpoints()
+	if w.Config.ExactlyOnce {
+		w.takeOverRun(ctx, s)
+		o := origin{Table: w.Target.Name, Reads: w.Setup.Reads}
+		if w.doubles() && w.Setup.Source != nil {
+			o.Selection = w.Setup.Source.SelectedRows()
+		}
+		err := DefaultBackoff().Do(ctx, w.System.Clashed, func() error {
+			if err := c.Create(ctx, s); err != nil {
+				return err
+			}
+			return c.Begin(ctx, s, w.Setup.Planned, o)
+		})
+		if err != nil {
+			return w.System.Class("make the checkpoints of run "+w.Setup.Run, err)
+		}
+		if err := w.refuseActive(ctx, s); err != nil {
+			return w.System.Class("look for unfinished runs", err)
+		}
+	}
+	for i, statement := range w.Config.PreSQL.For(w.quoted(w.Target)) {
+		if err := w.once(ctx, s, i, statement); err != nil {
+			return w.System.Class(fmt.Sprintf("run preSql[%d]", i), err)
+		}
+	}
+	switch {
+	case !w.Config.ExactlyOnce:
+		return nil
+	case !w.Config.Staging():
+		if err := w.refuseUnfinished(ctx, s); err != nil { // after preSql, which may have deleted its rows
+			return w.System.Class("look for unfinished runs", err)
+		}
+		if err := w.giveUpReplaced(ctx, s); err != nil {
+			return w.System.Class("give up the runs whose rows preSql has deleted", err)
+		}
+	default:
+		if err := w.System.Create(ctx, s, w.Target, w.Into()); err != nil {
+			return w.System.Class("create staging table "+w.Into().String(), err)
+		}
+	}
+	return w.noteTarget(ctx, s)
+}
+
+// RefuseStaging returns an error if the job uses staging and the swap would lose a property of the
+// target.
+func (w *Writer) RefuseStaging(ctx context.Context) error {
+	if !w.Config.Staging() {
+		return nil
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	return w.System.Refuse(ctx, s, w.Target)
+}
+
+// once runs preSql or postSql statement n. With checkpoints it runs only once.
+func (w *Writer) once(ctx context.Context, s Session, n int, statement string) error {
+	f := func() error {
+		_, err := s.Exec(ctx, statement)
+		return err
+	}
+	if !w.Config.ExactlyOnce {
+		return f()
+	}
+	return DefaultBackoff().Do(ctx, w.System.Contended, func() error { return w.Checkpoints().Once(ctx, s, n, f) })
+}
+
+// Fence implements plugins.Committer.
+func (w *Writer) Fence(ctx context.Context, generation int64, adopted []plugins.Attempt) error {
+	if !w.Config.ExactlyOnce {
+		return nil
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	w.takeOverRun(ctx, s)
+	w.evictBefore(ctx, s, generation, adopted)
+	err = DefaultBackoff().Do(ctx, w.System.Contended, func() error { return w.Checkpoints().Fence(ctx, s, generation, adopted) })
+	return w.System.Class("fence "+w.Target.String(), w.explain(err))
+}
+
+// explain says what a missing checkpoint table means.
+func (w *Writer) explain(err error) error {
+	if !w.System.Missing(err) {
+		return err
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start the run anew after checking the target",
+		Err: fmt.Errorf("the table of checkpoints is gone: %w", err)}
+}
+
+// Audit implements plugins.Auditor. It checks that the checkpoints, the staging table and the rows
+// still exist.
+func (w *Writer) Audit(ctx context.Context, units []plugins.Manifest) error {
+	if !w.Config.ExactlyOnce {
+		return nil
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	hint := "start a new run after checking the target"
+	if err = w.Checkpoints().Audit(ctx, s, units); err == nil && w.Config.Staging() {
+		hint = "start a new run: the rows loaded so far are gone"
+		_, err = s.Query(ctx, "SELECT 1 FROM "+w.quoted(w.Into())+" WHERE 1 = 0")
+	}
+	if w.System.Missing(err) {
+		err = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: err, Hint: hint}
+	}
+	if err == nil {
+		err = w.checkRowsExist(ctx, s, units, true)
+	}
+	return w.System.Class("look after "+w.Target.String(), err)
+}
+
+// The operations of a commit plan.
+const (
+	opSwap    = "swap"
+	opDrop    = "drop"
+	opPostSQL = "postSql"
+	opForget  = "forget"
+)
+
+// opData holds the arguments of an operation that are not in the settings.
+type opData struct {
+	Number    int    `json:"number,omitempty"`
+	Statement string `json:"statement,omitempty"`
+}
+
+// Plan implements plugins.Committer. It compares the accepted units with the checkpoints, and
+// those with the table, to detect a restored or truncated target.
+func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.Op, error) {
+	if w.Config.ExactlyOnce {
+		s, err := w.Connect(ctx)
+		if err != nil {
+			return nil, err
+		}
+		err = w.Checkpoints().Complete(ctx, s, units)
+		if err == nil {
+			err = w.checkRowsExist(ctx, s, units, false)
+		}
+		if err != nil {
+			return nil, w.System.Class("plan the commit to "+w.Target.String(), err)
+		}
+	}
+	var ops []plugins.Op
+	var errs []error
+	add := func(do, label, output string, d opData) {
+		data, err := json.Marshal(d)
+		ops, errs = append(ops, plugins.Op{Do: do, Label: label, Output: output, Data: data}), append(errs, err)
+	}
+	output := w.Target.String()
+	if w.Config.Staging() {
+		staging, replaced := w.stagingTables()
+		add(opSwap, fmt.Sprintf("put %s in the place of %s", staging, w.Target), output, opData{})
+		add(opDrop, fmt.Sprintf("drop %s, the table that was replaced", replaced), "", opData{})
+		output = ""
+	}
+	for i, statement := range w.Config.PostSQL.For(w.quoted(w.Target)) {
+		add(opPostSQL, fmt.Sprintf("run postSql[%d]", i), "", opData{Number: len(w.Config.PreSQL) + i, Statement: statement})
+	}
+	if w.Config.ExactlyOnce {
+		add(opForget, "remove the run's checkpoints beside "+w.Target.String(), output, opData{})
+	}
+	return ops, errors.Join(errs...)
+}
+
+// Apply implements plugins.Committer.
+func (w *Writer) Apply(ctx context.Context, op plugins.Op) error {
+	var d opData
+	if len(op.Data) > 0 {
+		if err := json.Unmarshal(op.Data, &d); err != nil {
+			return fmt.Errorf("%s: %w", op.Label, err)
+		}
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	if w.Config.ExactlyOnce {
+		w.takeOverRun(ctx, s)
+	}
+	err = w.System.Class(op.Label, w.apply(ctx, s, op.Do, d))
+	var classed *plugins.Error
+	if op.Do == opPostSQL && errors.As(err, &classed) && classed.Class != plugins.Transient {
+		classed.Hint = fmt.Sprintf("all rows are in the table; fix the cause, then weft resume %[1]s. "+
+			"Or run it by hand, and give the next run of the job --give-up %[1]s", w.Setup.Run)
+	}
+	return err
+}
+
+func (w *Writer) apply(ctx context.Context, s Session, do string, d opData) error {
+	staging, replaced := w.stagingTables()
+	switch do {
+	case opSwap:
+		return w.System.Swap(ctx, s, w.Target, staging, replaced)
+	case opDrop:
+		return w.drop(ctx, s, replaced)
+	case opPostSQL:
+		return w.once(ctx, s, d.Number, d.Statement)
+	case opForget:
+		return DefaultBackoff().Do(ctx, w.System.Contended, func() error { return w.Checkpoints().Forget(ctx, s) })
+	}
+	return &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("operation %q is none of this writer's", do)}
+}
+
+func (w *Writer) drop(ctx context.Context, s Session, t sqlconn.Table) error {
+	_, err := s.Exec(ctx, w.System.DropTable(w.quoted(t)))
+	if err != nil && w.System.Missing(err) {
+		return nil
+	}
+	return err
+}
+
+// Abort implements plugins.Committer. Rows committed directly to the target stay, because they
+// look like all others.
+func (w *Writer) Abort(ctx context.Context) error {
+	if !w.Config.ExactlyOnce {
+		return nil
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	if w.Config.Staging() {
+		if err := w.drop(ctx, s, w.Into()); err != nil {
+			return w.System.Class("drop staging table "+w.Into().String(), err)
+		}
+	}
+	err = w.Checkpoints().Forget(ctx, s)
+	if w.System.Missing(err) { // the table was never created
+		return nil
+	}
+	return w.System.Class("abort", err)
+}
+
+// Keeps implements plugins.Keeper. Only rows inserted directly into the target count: a new run
+// overwrites rows written by key, and a staging table is dropped.
+func (w *Writer) Keeps() string {
+	if w.Config.Staging() || w.Config.writes != Insert {
+		return ""
+	}
+	return "the rows that it has inserted into the target"
+}
+
+// Guarantee implements plugins.Guarantor.
+func (w *Writer) Guarantee() (plugins.Guarantee, string) {
+	table, writes := w.Config.CheckpointTable, w.Config.writes
+	switch {
+	case !w.Config.ExactlyOnce && writes == Insert:
+		return plugins.AtLeastOnce, "exactlyOnce is false: the rows of a unit that was under way when something failed may be inserted again"
+	case !w.Config.ExactlyOnce:
+		return plugins.EffectivelyOnce, fmt.Sprintf("exactlyOnce is false: a unit may be written again, and %s by key ends in the same rows", writes)
+	case w.Config.Staging():
+		return plugins.ExactlyOnce, "rows and their checkpoint (" + table + ") are committed together to a staging table, which takes the table's place in one step"
+	case writes == Insert:
+		return plugins.ExactlyOnce, "the rows of a unit and their checkpoint (" + table + ") are one transaction; rows are visible from then on"
+	}
+	return plugins.EffectivelyOnce, fmt.Sprintf("the rows of a unit and their checkpoint (%s) are one transaction, so each is written once; of source rows with one key the last remains", table)
+}

@@ -1,0 +1,191 @@
+package sqlwrite
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Config holds the settings that all writers of SQL databases have, under the keys
+// of FlinkX and DataX. A plugin embeds it into its own.
+type Config struct {
+	sqlconn.Servers
+	// Column lists the columns to write, in the reader's order. Empty or "*" matches them
+	// automatically.
+	Column sqlread.Columns `json:"column"`
+	// WriteMode is insert, update (upsert) or replace.
+	WriteMode string `json:"writeMode"`
+	// Mode is direct or staging. A staging table replaces the target at the end. ChunJun puts the
+	// values of WriteMode here.
+	Mode string `json:"mode"`
+	// UpdateKey names the unique key that update and replace use: a list of columns, or FlinkX's
+	// {"key": [...]}. The default is the first key that the job writes completely. UniqueKey is
+	// ChunJun's name for it. Databases that match by every unique key ignore both.
+	UpdateKey json.RawMessage `json:"updateKey"`
+	UniqueKey sqlconn.Strings `json:"uniqueKey"`
+	// AllReplace says whether update overwrites a value with NULL; nil for the dialect's default.
+	AllReplace *bool `json:"allReplace"`
+	// PreSQL and PostSQL are run once, before the first and after the last row.
+	PreSQL  Statements `json:"preSql"`
+	PostSQL Statements `json:"postSql"`
+	// Session lists statements that every connection starts with.
+	Session sqlconn.Strings `json:"session"`
+	// BatchSize is the maximum number of rows per statement.
+	BatchSize int `json:"batchSize"`
+	// EmptyAsNull turns blank text into NULL in non-text columns; nil for the dialect's default.
+	EmptyAsNull *bool `json:"emptyAsNull"`
+	// ExactlyOnce writes a checkpoint in the transaction of the rows. Without it an interrupted unit
+	// may be written twice.
+	ExactlyOnce bool `json:"exactlyOnce"`
+	// CheckpointTable is the name of the checkpoint table.
+	CheckpointTable string `json:"checkpointTable"`
+
+	writes    Mode     // WriteMode, parsed
+	updateKey []string // UpdateKey or UniqueKey, parsed
+}
+
+// Ignored are settings of FlinkX, ChunJun and DataX that have no effect here.
+type Ignored struct {
+	FullColumn    json.RawMessage `json:"fullColumn" weft:"ignored,alias=fullcolumn" doc:"the catalogue of the database is asked"`
+	Properties    json.RawMessage `json:"properties" weft:"ignored" doc:"put parameters of the connection into jdbcUrl"`
+	InsertMode    json.RawMessage `json:"insertSqlMode" weft:"ignored" doc:"the fastest way that the database takes is found"`
+	FieldDelim    json.RawMessage `json:"fieldDelim" weft:"ignored,alias=nullDelim" doc:"texts of all characters are written as they are"`
+	WithNoLock    json.RawMessage `json:"withNoLock" weft:"ignored" doc:"concerns SQL Server"`
+	Semantic      json.RawMessage `json:"semantic" weft:"ignored" doc:"see exactlyOnce"`
+	AutoCommit    json.RawMessage `json:"isAutoCommit" weft:"ignored" doc:"see exactlyOnce"`
+	FlushInterval json.RawMessage `json:"flushIntervalMills" weft:"ignored" doc:"setting.unitInterval says how often rows are committed"`
+}
+
+// Values of the setting mode.
+const (
+	modeDirect  = "direct"
+	modeStaging = "staging"
+)
+
+// maxBatchSize is the largest batchSize, FlinkX's own limit.
+const maxBatchSize = 200_000
+
+// NewConfig returns the settings with their defaults.
+func NewConfig(batchSize int) Config {
+	return Config{Servers: sqlconn.NewServers(), Mode: modeDirect, BatchSize: batchSize, ExactlyOnce: true, CheckpointTable: CheckpointTable}
+}
+
+// Shared implements Settings for the plugins.
+func (c *Config) Shared() *Config { return c }
+
+// Writes returns the parsed write mode; "" before Validate.
+func (c *Config) Writes() Mode { return c.writes }
+
+// KeepsOld reports whether a NULL keeps the old value, as in ChunJun without allReplace. FlinkX
+// and DataX write the NULL.
+func (c *Config) KeepsOld() bool {
+	return c.writes == Upsert && c.AllReplace != nil && !*c.AllReplace
+}
+
+// applyChunJun accepts mode in place of writeMode. If mode or uniqueKey is used so, allReplace
+// defaults to false.
+func (c *Config) applyChunJun() {
+	chunjun := len(c.UniqueKey) > 0
+	if _, err := ParseMode(c.Mode); err == nil {
+		chunjun = chunjun || c.Mode != ""
+		c.WriteMode, c.Mode = cmp.Or(c.WriteMode, c.Mode), modeDirect
+	}
+	if chunjun && c.AllReplace == nil {
+		c.AllReplace = new(bool)
+	}
+}
+
+// applyAddax accepts "update(id, day)" as writeMode.
+func (c *Config) applyAddax() {
+	mode, key, _ := strings.Cut(strings.TrimSpace(c.WriteMode), "(")
+	if key, ok := strings.CutSuffix(key, ")"); ok && strings.EqualFold(strings.TrimSpace(mode), "update") {
+		c.WriteMode, c.UniqueKey = "update", strings.FieldsFunc(key, func(r rune) bool { return r == ',' || r == ' ' })
+		c.AllReplace = cmp.Or(c.AllReplace, new(true))
+	}
+}
+
+// Staging reports whether rows are loaded into a table of the run's own.
+func (c *Config) Staging() bool { return c.Mode == modeStaging }
+
+// Validate checks the settings. ends are the servers, and found are the findings about them.
+// nameLimit is the maximum length of a name.
+func (c *Config) Validate(ends []sqlconn.Endpoint, found []plugins.Finding, nameLimit int) []plugins.Finding {
+	c.applyAddax()
+	c.applyChunJun()
+	found = append(found, c.Column.Validate("column")...)
+	if !slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail }) {
+		found = append(found, oneTable(ofConnection(ends))...)
+	}
+	for i, column := range c.Column {
+		if column.Value != nil {
+			found = append(found, plugins.Misconfigured(fmt.Sprintf("column[%d]", i), "a constant is given in the reader's columns, not in the writer's", ""))
+		}
+	}
+	var err error
+	if c.writes, err = ParseMode(c.WriteMode); err != nil {
+		found = append(found, plugins.Misconfigured("writeMode", err.Error(), ""))
+	}
+	if c.updateKey, err = parseUpdateKey(c.UpdateKey); err != nil {
+		found = append(found, plugins.Misconfigured("updateKey", err.Error(), ""))
+	}
+	if len(c.updateKey) == 0 {
+		c.updateKey = c.UniqueKey
+	}
+	found = append(append(found, c.PreSQL.check("preSql")...), c.PostSQL.check("postSql")...)
+	found = append(found, sqlread.OneOf("mode", c.Mode, modeDirect, modeStaging)...)
+	if c.BatchSize < 1 || c.BatchSize > maxBatchSize {
+		found = append(found, plugins.Misconfigured("batchSize", fmt.Sprintf("%d is no number of rows from 1 to %d", c.BatchSize, maxBatchSize), ""))
+	}
+	if c.CheckpointTable == "" || len(c.CheckpointTable) > nameLimit {
+		found = append(found, plugins.Misconfigured("checkpointTable", fmt.Sprintf("%q is no name of a table", c.CheckpointTable), ""))
+	}
+	if c.Staging() && !c.ExactlyOnce {
+		found = append(found, plugins.Misconfigured("exactlyOnce", "the staging table is swapped in once, which needs the checkpoints", "leave exactlyOnce out"))
+	}
+	found = append(found, sqlconn.ValidateSeconds("queryTimeOut", c.QueryTimeOut)...)
+	return append(found, sqlconn.ValidateSeconds("connectTimeout", c.ConnectTimeout)...)
+}
+
+// OneEndpoint returns the only endpoint of a validated config.
+func OneEndpoint(ends []sqlconn.Endpoint, d plugins.Dialect) (sqlconn.Endpoint, error) {
+	if d == plugins.DialectFlinkX || d == plugins.DialectDataX {
+		ends = ofConnection(ends)
+	}
+	if found := oneTable(ends); len(found) > 0 {
+		return sqlconn.Endpoint{}, errorOf(found[0])
+	}
+	return ends[0], nil
+}
+
+// errorOf converts a finding to a fatal error.
+func errorOf(f plugins.Finding) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: f.Reason, Err: errors.New(f.Text), Hint: f.Hint}
+}
+
+// ofConnection removes a server named outside connection, which FlinkX and DataX ignore. In a
+// native job it is an error.
+func ofConnection(ends []sqlconn.Endpoint) []sqlconn.Endpoint {
+	if len(ends) < 2 {
+		return ends
+	}
+	return slices.DeleteFunc(slices.Clone(ends), func(e sqlconn.Endpoint) bool { return e.Key == "" })
+}
+
+// oneTable refuses settings that do not name exactly one server and one table.
+func oneTable(ends []sqlconn.Endpoint) []plugins.Finding {
+	if len(ends) != 1 {
+		return []plugins.Finding{plugins.Misconfigured("connection", fmt.Sprintf("%d servers are named, rows go to one", len(ends)), "write one job for each")}
+	}
+	if e := ends[0]; len(e.Queries) > 0 || len(e.Tables) != 1 {
+		return []plugins.Finding{plugins.Misconfigured(strings.TrimPrefix(e.Key+".table", "."),
+			fmt.Sprintf("%d tables are named, rows go to one", len(e.Tables)), "write one job for each")}
+	}
+	return nil
+}

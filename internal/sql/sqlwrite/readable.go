@@ -1,0 +1,122 @@
+package sqlwrite
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The manifest column of the run's row says when the run was planned, what it reads and
+// writes (origin), and whether the loaded table was empty:
+// "2026-03-01T08:00:00Z {...} empty".
+const (
+	noteEmpty  = "empty"
+	noteFilled = "filled"
+	noteUnseen = "unseen" // the account may not read it
+	noteNew    = "new"    // it was not looked at yet
+)
+
+func plannedOf(run *row) string {
+	planned, _, _ := strings.Cut(run.manifest, " ")
+	return planned
+}
+
+// noteTarget records the identity of the loaded table, and whether it is empty, before the first
+// row. The run's rows can be verified only in a table that was empty. A missing SELECT permission
+// is not an error.
+func (w *Writer) noteTarget(ctx context.Context, s Session) error {
+	note := noteEmpty
+	rows, err := s.Query(ctx, w.System.First("SELECT 1 FROM "+w.quoted(w.Into())+w.System.NoWait, 1))
+	err = w.System.Class("look at "+w.Into().String(), err)
+	switch {
+	case plugins.ReasonOf(err) == plugins.ReasonPermission:
+		note = noteUnseen
+	case err != nil:
+		return err
+	case len(rows) > 0:
+		note = noteFilled
+	}
+	identity := w.System.Identity(ctx, s, w.Into())
+	err = w.Checkpoints().describe(ctx, s, func(o *origin, said *string) { *said, o.Identity = note, identity })
+	return w.System.Class("note how "+w.Target.String()+" is", err)
+}
+
+// describe updates the run's row, if it exists.
+func (c Checkpoints) describe(ctx context.Context, conn Conn, change func(o *origin, note *string)) error {
+	return Transact(ctx, conn, func() error {
+		r, err := c.read(ctx, conn, runSplit, true)
+		if err != nil || r == nil {
+			return err
+		}
+		o, _ := originOf(r)
+		note := noteOf(r)
+		change(&o, &note)
+		text, err := o.text(plannedOf(r), note)
+		if err != nil {
+			return err
+		}
+		_, err = conn.Exec(ctx, c.statement("UPDATE {} SET {manifest} = ? WHERE {run} = ? AND {split} = ?"), text, c.Run, runSplit)
+		return err
+	})
+}
+
+// readable returns plugins.ErrNotReadable with a reason, unless the table holds exactly the rows
+// of the run. It returns nil once the run's row is deleted, so the caller must keep the answer
+// from before the commit.
+func (c Checkpoints) readable(ctx context.Context, conn Conn) error {
+	r, err := c.read(ctx, conn, runSplit, false)
+	switch {
+	case err != nil || r == nil || strings.HasSuffix(r.manifest, " "+noteEmpty):
+		return err
+	case strings.HasSuffix(r.manifest, " "+noteUnseen):
+		return notReadable("the account may not read the table")
+	}
+	return notReadable("other rows were in the table when the run began")
+}
+
+func notReadable(format string, args ...any) error {
+	return fmt.Errorf(format+": %w", append(args, plugins.ErrNotReadable)...)
+}
+
+// Loaded returns the table that holds the rows of the run: the staging table, as
+// long as there is one, else the target. An error with plugins.ErrNotReadable says
+// why reading it would prove nothing.
+func (w *Writer) Loaded(ctx context.Context) (sqlconn.Table, error) {
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return w.Target, err
+	}
+	if w.Config.Staging() { // a table of the run's own, without triggers
+		_, err = s.Query(ctx, "SELECT 1 FROM "+w.quoted(w.Into())+" WHERE 1 = 0")
+	}
+	t := w.Into()
+	if w.System.Missing(err) {
+		t, err = w.Target, nil
+	}
+	if err == nil {
+		err = w.readable(ctx, s)
+	}
+	return t, w.System.Class("read "+w.Target.String()+" back", err)
+}
+
+func (w *Writer) readable(ctx context.Context, s Session) error {
+	switch {
+	case w.Config.writes != Insert:
+		return notReadable("rows with equal keys take each other's place (writeMode %s)", w.Config.writes)
+	case !w.Config.ExactlyOnce:
+		return notReadable("rows may be there twice (exactlyOnce is false)")
+	case w.Config.Staging():
+		return nil
+	}
+	trigger, err := w.System.Trigger(ctx, s, w.Target)
+	if err == nil && trigger != "" {
+		return notReadable("trigger %s may change rows", trigger)
+	}
+	if err != nil {
+		return err
+	}
+	return w.explain(w.Checkpoints().readable(ctx, s))
+}

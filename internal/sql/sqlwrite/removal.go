@@ -1,0 +1,50 @@
+package sqlwrite
+
+import (
+	"context"
+	"strconv"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var _ plugins.Remover = (*Writer)(nil)
+
+// Removes implements plugins.Remover.
+func (w *Writer) Removes() plugins.Removal {
+	if w.Config.Staging() {
+		return plugins.Removal{Extent: plugins.RemovesAll, Key: "mode"}
+	}
+	quotes := sqlconn.Quotes(w.System.Quote("x")[0])
+	r := sqlread.RemovalBy(w.Config.PreSQL.For(w.quoted(w.Target)), w.Target, quotes)
+	if r.Extent != "" {
+		r.Key = "preSql"
+	}
+	return r
+}
+
+// CountRemoved implements plugins.Remover. The account of a writer may lack the permission to read.
+func (w *Writer) CountRemoved(ctx context.Context, most int64) (int64, error) {
+	query := "SELECT 1 AS one FROM " + w.quoted(w.Target)
+	switch r := w.Removes(); {
+	case r.Extent == "":
+		return 0, nil
+	case r.Condition != "":
+		query += " WHERE " + sqlread.Enclosed(r.Condition)
+	case r.Extent != plugins.RemovesAll:
+		return -1, nil
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return 0, err
+	}
+	rows, err := s.Query(ctx, "SELECT COUNT(*) FROM ("+w.System.First(query, int(most))+") weft_removed")
+	switch err := w.System.Class("count the rows that the run removes from "+w.Target.String(), err); {
+	case err != nil && plugins.ClassOf(err) == plugins.Transient:
+		return 0, err
+	case err != nil || len(rows) == 0 || rows[0][0] == nil:
+		return -1, nil
+	}
+	return strconv.ParseInt(*rows[0][0], 10, 64)
+}

@@ -1,0 +1,94 @@
+package sqlwrite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Source reads the target table back.
+type Source interface {
+	plugins.Reader
+	plugins.Describer
+	plugins.Splitter
+	// ReadTable makes it a reader of one given table.
+	ReadTable(t sqlconn.Table)
+}
+
+// rereader is a plugins.RunReader over the reader of the same database.
+type rereader struct {
+	Source
+	*Normalizer
+	from    []plugins.Column
+	convert *plugins.BatchConverter
+	refused plugins.Refusals
+}
+
+var _ plugins.RunRereader = (*Writer)(nil)
+
+// RereadRun implements plugins.RunRereader.
+func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugins.RunReader, error) {
+	loaded, err := w.Loaded(ctx)
+	if err != nil {
+		return nil, err
+	}
+	t, err := w.session.LookUp(ctx, loaded)
+	if err != nil {
+		return nil, err
+	}
+	setup := w.Setup
+	setup.Columns, setup.Dialect, setup.StartLocation, setup.Consistency = nil, plugins.DialectNative, "", ""
+	names := make(sqlread.Columns, len(columns))
+	for i, c := range columns {
+		names[i].Name = c.Name
+	}
+	r, err := w.Database.Reader(names, setup)
+	if err != nil {
+		return nil, err
+	}
+	source := r.(Source)
+	source.ReadTable(t.Table)
+	return Reread(ctx, source, columns, func(name string) Form {
+		c, _ := t.Column(name)
+		return c.Form
+	}, w.Setup.Zone)
+}
+
+// Reread returns a reader that converts the rows of table to the written columns and compares them
+// in their forms. It describes the table first, and closes it on error.
+func Reread(ctx context.Context, table Source, columns []plugins.Column, formOf func(column string) Form, zone *time.Location) (plugins.RunReader, error) {
+	from, err := table.Describe(ctx)
+	if err != nil {
+		return nil, errors.Join(err, table.Close())
+	}
+	convert, err := plugins.NewBatchConverter(from, columns, zone)
+	if err != nil {
+		return nil, errors.Join(err, table.Close())
+	}
+	forms := make([]Form, len(columns))
+	for i, c := range columns {
+		forms[i] = formOf(c.Name)
+	}
+	return &rereader{Source: table, Normalizer: NewNormalizer(forms), from: from, convert: convert}, nil
+}
+
+// Read implements plugins.Reader. A value that does not fit the written type is a mismatch.
+func (r *rereader) Read(ctx context.Context, b *plugins.Batch) error {
+	b.Reset(r.from)
+	if err := r.Source.Read(ctx, b); err != nil {
+		return err
+	}
+	r.refused.Reset(b.Rows)
+	r.convert.Convert(b, &r.refused)
+	if r.refused.Len() > 0 {
+		e := r.refused.Rows()[0]
+		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMismatch, Op: "read the target back",
+			Err: fmt.Errorf("column %s holds what was never written: %s", e.Column, e.Cause)}
+	}
+	return nil
+}

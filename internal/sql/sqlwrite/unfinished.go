@@ -1,0 +1,285 @@
+package sqlwrite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var _ plugins.Unfinished = (*Writer)(nil)
+
+// doubles reports whether moving rows again would duplicate them.
+func (w *Writer) doubles() bool {
+	return w.Config.ExactlyOnce && !w.Config.Staging() && w.Config.writes == Insert
+}
+
+// other is another run that has a row in the checkpoint table: it has not ended.
+type other struct {
+	run    string
+	row    row
+	origin origin
+	// legacy marks a run of weft 9dbf081, which stored no origin.
+	legacy bool
+}
+
+// otherRuns returns the other runs into the table. Those of weft 9dbf081 are returned if their id
+// starts with the job's name. The newest come first, because they most likely wrote the existing rows.
+func (w *Writer) otherRuns(ctx context.Context, s Session) (list []other, err error) {
+	rows, err := s.Query(ctx, w.Checkpoints().statement("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+w.System.NoWait+
+		" WHERE {split} = ? AND {run} <> ? ORDER BY {changed} DESC"),
+		runSplit, w.Setup.Run)
+	if w.System.Missing(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("look for unfinished runs: %w", err)
+	}
+	for _, cells := range rows {
+		run, err := parseRow(cells[1:])
+		if err != nil || cells[0] == nil {
+			continue // that run reports its own error
+		}
+		o, known := originOf(run)
+		if known && o.Table == w.Target.Name || !known && strings.HasPrefix(*cells[0], w.Setup.Job+"-") {
+			list = append(list, other{run: *cells[0], row: *run, origin: o, legacy: !known})
+		}
+	}
+	return list, nil
+}
+
+// readsTheSame reports whether the reader of another run has the settings of this one.
+func (w *Writer) readsTheSame(o other) bool {
+	return o.origin.Reads != "" && o.origin.Reads == w.Setup.Reads
+}
+
+// overlap says whether this run would write rows of another run again. A run with other settings may
+// work beside this one on purpose, so it counts less while it is active.
+func (w *Writer) overlap(ctx context.Context, s Session, o other) plugins.Overlap {
+	switch {
+	case o.legacy:
+		return plugins.PossibleOverlap
+	case w.readsTheSame(o):
+		return plugins.LikelyOverlap
+	case w.Setup.Source == nil:
+		return plugins.NoOverlap
+	}
+	overlap := w.Setup.Source.Overlap(ctx, o.origin.Selection)
+	switch {
+	case overlap == plugins.LikelyOverlap && w.staysActive(ctx, s, o.run):
+		return plugins.PossibleOverlap
+	case overlap == plugins.PossibleOverlap && w.System.Marked(ctx, s, w.markOfRun(o.run, runSplit)):
+		return plugins.NoOverlap
+	}
+	return overlap
+}
+
+// staysActive reports whether another run has a session. It waits a moment, because the session of a
+// killed process does not end at once.
+func (w *Writer) staysActive(ctx context.Context, s Session, run string) bool {
+	errActive := errors.New("active")
+	soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6}
+	err := soon.Do(ctx, func(error) bool { return true }, func() error {
+		if w.System.Marked(ctx, s, w.markOfRun(run, runSplit)) {
+			return errActive
+		}
+		return nil
+	})
+	return err != nil
+}
+
+// Unfinished reports unfinished runs whose rows this run would write again. A finding is a Fail if
+// rows would be duplicated.
+func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
+	if !w.doubles() {
+		return nil
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return nil // the caller has already seen this error
+	}
+	others, err := w.otherRuns(ctx, s)
+	if err != nil {
+		return []plugins.Finding{plugins.FindingOf("checkpointTable", w.System.Class("read "+w.Checkpoints().Table, err))}
+	}
+	for _, one := range others {
+		overlap := w.overlap(ctx, s, one)
+		if overlap == plugins.NoOverlap {
+			continue
+		}
+		past, err := w.Checkpoints().written(ctx, s, one.run)
+		if err != nil || !past.rows {
+			continue
+		}
+		if overlap == plugins.PossibleOverlap {
+			past.sample = nil // a warning is not worth a scan of the table
+		}
+		if there, sure := w.remains(ctx, s, past); there || !sure {
+			found = append(found, w.unfinishedFinding(one, overlap, past, there))
+		}
+	}
+	return found
+}
+
+// unfinishedFinding describes an unfinished run whose rows are in the table.
+func (w *Writer) unfinishedFinding(o other, overlap plugins.Overlap, past written, isSure bool) plugins.Finding {
+	reads := "reads the same rows"
+	if !w.readsTheSame(o) {
+		reads = "of this job reads some of the same rows"
+	}
+	severity, effect := plugins.Warn, "what it has written may be there twice"
+	switch {
+	case o.legacy:
+		reads = "of this job, made by an earlier weft, may read the same rows"
+	case overlap == plugins.PossibleOverlap:
+		reads = "of this job may read some of the same rows"
+	case past.sample != nil && past.sample.Unique:
+		effect = "rows that it has written are refused as duplicates"
+	case !isSure && past.sample != nil:
+		severity, effect = plugins.Fail, "what it has written may still be there, and would be there twice"
+	default:
+		severity, effect = plugins.Fail, "what it has written is there, and would be there twice"
+	}
+	return plugins.Finding{Severity: severity, Reason: plugins.ReasonUnfinished, Key: "table",
+		Text: fmt.Sprintf("run %s %s into %s and has not ended: %s", o.run, reads, w.Target, effect),
+		Hint: fmt.Sprintf("weft resume %[1]s continues it. To start again instead, delete its rows from the table, or add --give-up %[1]s and keep them. "+
+			"If weft refuses although you have deleted them, add --give-up %[1]s, too", o.run)}
+}
+
+// refuseUnfinished returns an error if an unfinished run has already written rows of this run. It then
+// deletes this run's unused checkpoint row.
+func (w *Writer) refuseUnfinished(ctx context.Context, s Session) error {
+	for _, f := range w.Unfinished(ctx) {
+		if f.Severity != plugins.Fail {
+			w.Setup.Log.Warn(f.Text, "hint", f.Hint)
+			continue
+		}
+		return errors.Join(errorOf(f), w.Checkpoints().undoBegin(ctx, s))
+	}
+	return nil
+}
+
+// giveUpReplaced forgets the unfinished runs whose rows the preSql of this run has deleted. If one of them
+// were resumed, it would take the rows of this run for its own, and add the rest twice.
+func (w *Writer) giveUpReplaced(ctx context.Context, s Session) error {
+	if !w.doubles() || !w.deletesFirst() {
+		return nil
+	}
+	others, err := w.otherRuns(ctx, s)
+	for _, one := range others {
+		if err != nil || one.row.generation == 0 || w.overlap(ctx, s, one) != plugins.LikelyOverlap {
+			continue
+		}
+		var past written
+		if past, err = w.Checkpoints().written(ctx, s, one.run); err != nil {
+			continue
+		}
+		if there, sure := w.remains(ctx, s, past); sure && !there {
+			err = w.GiveUp(ctx, one.run)
+		}
+	}
+	return err
+}
+
+// refuseActive returns an error if an active run reads the same rows into the table, because this
+// run would undo or repeat its work. If two start at once, the one planned first continues.
+func (w *Writer) refuseActive(ctx context.Context, s Session) error {
+	if !w.doubles() && len(w.Config.PreSQL) == 0 || w.Config.Staging() {
+		return nil
+	}
+	others, err := w.otherRuns(ctx, s)
+	if err != nil {
+		return err
+	}
+	own := w.Setup.Planned.UTC().Format(time.RFC3339Nano) + w.Setup.Run
+	for _, one := range others {
+		if !w.readsTheSame(one) || one.row.generation == 0 && plannedOf(&one.row)+one.run > own {
+			continue
+		}
+		if !w.staysActive(ctx, s, one.run) {
+			continue
+		}
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		refused := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
+			Err:  fmt.Errorf("run %s reads the same rows into %s, and is under way", one.run, w.Target),
+			Hint: fmt.Sprintf("nothing was changed; wait for its end, or weft kill %[1]s. If its machine is gone, add --give-up %[1]s", one.run)}
+		return errors.Join(refused, w.Checkpoints().undoBegin(ctx, s))
+	}
+	return nil
+}
+
+// undoBegin deletes the row that Begin inserted, unless a generation owns it.
+func (c Checkpoints) undoBegin(ctx context.Context, conn Conn) error {
+	_, err := conn.Exec(ctx, c.statement("DELETE FROM {} WHERE {run} = ? AND {split} = ? AND {generation} = 0"), c.Run, runSplit)
+	return err
+}
+
+// Remains implements plugins.Unfinished. Without checkpoints the run's rows cannot be identified.
+func (w *Writer) Remains(ctx context.Context) (string, error) {
+	if w.Keeps() == "" || !w.Config.ExactlyOnce {
+		return w.Keeps(), nil
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return "", err
+	}
+	c := w.Checkpoints()
+	run, err := c.read(ctx, s, runSplit, false)
+	past := written{rows: true}
+	if err == nil && run != nil {
+		past, err = c.written(ctx, s, w.Setup.Run)
+	}
+	if err != nil && !w.System.Missing(err) {
+		return "", w.System.Class("look for the rows of run "+w.Setup.Run, err)
+	}
+	if there, sure := w.remains(ctx, s, past); !there && sure {
+		return "", nil
+	}
+	return w.Keeps(), nil
+}
+
+// AcceptDeleted implements plugins.Unfinished.
+func (w *Writer) AcceptDeleted(ctx context.Context) error {
+	if !w.Config.ExactlyOnce {
+		return nil
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	err = w.Checkpoints().describe(ctx, s, func(o *origin, _ *string) { o.Deleted = true })
+	return w.System.Class("note that rows were deleted", w.explain(err))
+}
+
+// GiveUp implements plugins.Unfinished.
+func (w *Writer) GiveUp(ctx context.Context, run string) error {
+	if !w.Config.ExactlyOnce {
+		return nil
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	given := *w
+	given.Setup.Run = run
+	known, err := given.Checkpoints().read(ctx, s, runSplit, false)
+	if err == nil && known == nil || w.System.Missing(err) {
+		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: "give up run " + run,
+			Err: fmt.Errorf("%s has no unfinished run of that id", w.Checkpoints().Table), Hint: "nothing was changed; leave --give-up out"}
+	}
+	if err != nil {
+		return w.System.Class("give up run "+run, err)
+	}
+	staging, _ := StagingNames(run, w.Target.Name, w.System.NameLimit)
+	if err := w.drop(ctx, s, sqlconn.Table{Schema: w.Target.Schema, Name: staging}); err != nil {
+		return w.System.Class("drop staging table "+staging, err)
+	}
+	return w.System.Class("give up run "+run, given.Checkpoints().Forget(ctx, s))
+}

@@ -1,0 +1,243 @@
+package sqlwrite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Writer writes rows to one table. The rows of a unit and the checkpoint row
+// that describes it are one transaction:
+//
+//	Open     end the session of an attempt that this one replaces; claim the split's row
+//	Write    BEGIN (first batch); convert, check; the Sender sends
+//	Seal     UPDATE of the checkpoint row, compare-and-set; COMMIT
+//	Close    closes the connection: what was not committed never was
+//
+// A value holds one connection. The exported fields are set once, by New.
+type Writer struct {
+	System   System
+	Database Database
+	Config   *Config
+	Setup    plugins.Setup
+	// Target is the table that the job names.
+	Target sqlconn.Table
+
+	end     sqlconn.Endpoint
+	session Session  // nil if there is none
+	load    *Load    // of the open attempt, on this session; nil if none is open
+	sender  Sender   // of load
+	mark    uint64   // identifies the split that this session writes; 0 for none
+	sample  *sampler // of the rows that the open attempt writes; nil without checkpoints
+}
+
+var (
+	_ plugins.Writer   = (*Writer)(nil)
+	_ plugins.Sizer    = (*Writer)(nil)
+	_ plugins.Targeter = (*Writer)(nil)
+)
+
+// New returns the writer of a validated config. It does no I/O. end is the server, with
+// its one table.
+func New(system System, database Database, c *Config, end sqlconn.Endpoint, setup plugins.Setup) *Writer {
+	return &Writer{System: system, Database: database, Config: c, Setup: setup, Target: end.Tables[0], end: end}
+}
+
+// Settings are the writer settings of a plugin. They embed Config.
+type Settings interface {
+	plugins.Config
+	// Shared returns the Config.
+	Shared() *Config
+	// Endpoint returns the server and its one table, by the rules of the job's dialect.
+	Endpoint(d plugins.Dialect) (sqlconn.Endpoint, error)
+}
+
+// Make checks that config has type C and is validated, then calls New. name is the plugin's name.
+func Make[C Settings](name string, system System, config plugins.Config, setup plugins.Setup, database func(C, sqlconn.Endpoint) Database) (plugins.Writer, error) {
+	c, ok := config.(C)
+	if !ok {
+		return nil, fmt.Errorf("make %s writer: config is a %T", name, config)
+	}
+	if c.Shared().Writes() == "" {
+		return nil, fmt.Errorf("make %s writer: its config was not validated", name)
+	}
+	end, err := c.Endpoint(setup.Dialect)
+	if err != nil {
+		return nil, fmt.Errorf("make %s writer: %w", name, err)
+	}
+	return New(system, database(c, end), c.Shared(), end, setup), nil
+}
+
+// native reports whether the job is neither a FlinkX nor a DataX job.
+func (w *Writer) native() bool {
+	return w.Setup.Dialect == plugins.DialectNative || w.Setup.Dialect == ""
+}
+
+// WritesTo implements plugins.Targeter.
+func (w *Writer) WritesTo() plugins.Target {
+	return plugins.Target{Servers: w.end.Addresses(), Name: w.Database.Name(), Scope: w.end.Scope(w.Config.Session)}
+}
+
+// Open implements plugins.Writer. held is the newest committed unit.
+func (w *Writer) Open(ctx context.Context, a plugins.Attempt) (held *plugins.Manifest, err error) {
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+	if w.session != nil && w.session.InTransaction() || w.load != nil && w.load.UnitRows > 0 {
+		w.Disconnect() // an attempt that was given up without Close
+	}
+	if _, err := w.Connect(ctx); err != nil {
+		return nil, err
+	}
+	if err := w.prepareAttempt(ctx, a); err != nil {
+		return nil, err
+	}
+	if held, err = w.claim(ctx, a); err != nil {
+		return nil, w.failSession(fmt.Sprintf("open table %s for %s", w.Into(), a.Split), err)
+	}
+	return held, nil
+}
+
+// prepareAttempt maps the attempt's columns and creates its Sender.
+func (w *Writer) prepareAttempt(ctx context.Context, a plugins.Attempt) error {
+	w.load, w.sender = nil, nil
+	t, err := w.session.LookUp(ctx, w.Into())
+	if err != nil {
+		return err
+	}
+	if t.Refused != nil {
+		return t.Refused
+	}
+	load := &Load{System: &w.System, Session: w.session, Config: w.Config, Table: t, Into: w.Into(), Native: w.native(), attempt: a}
+	columns := make([]TargetColumn, len(a.Target))
+	for i, planned := range a.Target {
+		var c TargetColumn
+		of := indexOf(t.Columns, planned.Name)
+		if of >= 0 {
+			c = t.Columns[of]
+		}
+		if c.OfText != nil && planned.Kind == plugins.KindString {
+			c = *c.OfText
+		}
+		if err := unchanged(w.Into().String(), planned, c.Column, of >= 0); err != nil {
+			return err
+		}
+		columns[i] = c
+		if !c.Generated {
+			load.Columns = append(load.Columns, Sent{TargetColumn: c, At: i, Of: of})
+		}
+	}
+	if w.Config.Writes() != Insert {
+		load.Key = keyOf(w.keysOf(t), a.Target)
+		if found := w.checkKey(t, a.Target); len(found) > 0 {
+			return errorOf(found[0])
+		}
+	}
+	if load.Intake, err = w.newIntake(a, columns, load.Key); err != nil {
+		return err
+	}
+	if w.sender, err = t.Sender(ctx, load); err != nil {
+		return err
+	}
+	load.storer, _ = w.sender.(Storer)
+	w.load = load
+	return nil
+}
+
+// Sender returns the Sender of the open attempt, or nil.
+func (w *Writer) Sender() Sender { return w.sender }
+
+// errNotOpen is returned by calls that need an open attempt.
+var errNotOpen = errors.New("no attempt is open")
+
+// Write implements plugins.Writer.
+func (w *Writer) Write(ctx context.Context, b *plugins.Batch) error {
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	if w.load == nil {
+		return fmt.Errorf("write: %w", errNotOpen)
+	}
+	load := w.load
+	load.Take(b)
+	if err := w.sender.Examine(ctx, b); err != nil {
+		return w.failSession("ask which values "+w.Into().String()+" keeps as they are", err)
+	}
+	rows := load.Rows(b)
+	if len(rows) > 0 {
+		if err := w.sender.Send(ctx, b, rows); err != nil {
+			return w.failSession(fmt.Sprintf("write %d rows to %s", len(rows), w.Into()), err)
+		}
+	}
+	load.UnitRows += int64(len(rows))
+	return load.Done(b)
+}
+
+// failSession closes the unusable session and classifies its error.
+func (w *Writer) failSession(op string, err error) error {
+	w.Disconnect()
+	if w.System.Contended(err) {
+		return &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: op, Err: err,
+			Hint: "another session holds rows of the table; the unit is written again"}
+	}
+	return w.System.Class(op, err)
+}
+
+// UnitBytes implements plugins.Sizer: what was sent.
+func (w *Writer) UnitBytes() int64 {
+	if w.load == nil {
+		return 0
+	}
+	return w.load.UnitBytes
+}
+
+// WantsLargeBatches implements plugins.BulkWriter. Statements that change existing rows stay short.
+func (w *Writer) WantsLargeBatches() bool {
+	s, ok := w.sender.(plugins.BulkWriter)
+	return ok && s.WantsLargeBatches() && w.Config.Writes() == Insert
+}
+
+// Seal implements plugins.Writer.
+func (w *Writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, error) {
+	if ctx.Err() != nil {
+		return plugins.Manifest{}, context.Cause(ctx)
+	}
+	if w.load == nil {
+		return plugins.Manifest{}, fmt.Errorf("seal: %w", errNotOpen)
+	}
+	a := w.load.attempt
+	u.Counters.BytesWritten = w.load.UnitBytes
+	m := plugins.ManifestOf(a, u)
+	err := w.beginSeal(ctx)
+	if err == nil {
+		var renewed bool
+		if renewed, err = w.commit(ctx, w.session, a, m); err == nil && renewed {
+			err = w.prepareAttempt(ctx, a) // recreate the state of the session
+		}
+	}
+	if err != nil {
+		return plugins.Manifest{}, w.failSession(fmt.Sprintf("commit unit %d to %s", u.Sequence, w.Into()), err)
+	}
+	w.load.UnitRows, w.load.UnitBytes = 0, 0
+	return m, nil
+}
+
+// beginSeal brings all rows of the unit into its transaction.
+func (w *Writer) beginSeal(ctx context.Context) error {
+	if w.load.storer == nil {
+		return w.load.Begin(ctx)
+	}
+	if _, err := w.session.Exec(ctx, "BEGIN"); err != nil {
+		return err
+	}
+	return w.load.storer.Store(ctx)
+}
+
+// Close implements plugins.Writer.
+func (w *Writer) Close() error {
+	w.Disconnect()
+	return nil
+}
