@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
 // The default of timeout.cluster, and the polling interval of confirmCurrent.

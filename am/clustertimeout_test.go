@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
 // A commit waits for a ResourceManager that is silent, no longer than it was told to, and not at all once it is not the

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/enginetest"
+	"github.com/weft-hadoop/weft/internal/engine/enginetest"
 	"github.com/weft-hadoop/weft/internal/fsys/faulty"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
 )

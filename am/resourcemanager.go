@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
 // ErrNotCurrent means that the ResourceManager has ended this app attempt. Resources returns

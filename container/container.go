@@ -30,11 +30,11 @@ import (
 
 	"github.com/weft-hadoop/weft/container/pump"
 	"github.com/weft-hadoop/weft/container/speedlimit"
-	"github.com/weft-hadoop/weft/internal/checkpoint"
-	"github.com/weft-hadoop/weft/internal/dirty"
-	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/dirty"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/support/retry"
-	"github.com/weft-hadoop/weft/internal/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

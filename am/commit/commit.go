@@ -25,8 +25,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/checkpoint"
-	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )

@@ -9,7 +9,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/dirty"
+	"github.com/weft-hadoop/weft/internal/engine/dirty"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
 )

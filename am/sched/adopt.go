@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/internal/umbilical"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 )
 
 // Containers can survive their ApplicationMaster. The next generation adopts their attempts:

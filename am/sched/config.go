@@ -3,7 +3,7 @@ package sched
 import (
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
 // Config has the settings of a Machine. Zero means the default.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/internal/umbilical"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/internal/umbilical"
+	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

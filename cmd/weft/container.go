@@ -11,9 +11,9 @@ import (
 
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/container"
-	"github.com/weft-hadoop/weft/internal/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/hadoop"
-	"github.com/weft-hadoop/weft/internal/umbilical"
 )
 
 // newContainerCommand is the hidden command of the processes that move rows.

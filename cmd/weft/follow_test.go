@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/secretmask"
+	"github.com/weft-hadoop/weft/internal/engine/secretmask"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 )
 

@@ -3,8 +3,8 @@ package main
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/errcode"
-	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/submit"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/internal/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
 )
 
 // ran is what one call of the program gave.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
 // Intervals between progress updates.

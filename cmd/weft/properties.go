@@ -10,7 +10,7 @@ import (
 	"strings"
 	"unicode/utf16"
 
-	"github.com/weft-hadoop/weft/internal/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
 )
 
 // maxPropertiesBytes is the size of all lines of -o properties together. An action of Oozie

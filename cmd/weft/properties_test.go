@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/errcode"
-	"github.com/weft-hadoop/weft/internal/secretmask"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/secretmask"
 )
 
 // properties reads standard output as lines of keys and values.

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
-	"github.com/weft-hadoop/weft/internal/errcode"
-	"github.com/weft-hadoop/weft/internal/job"
-	"github.com/weft-hadoop/weft/internal/secretmask"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/secretmask"
 )
 
 // asProgram makes the test binary be weft: a process that can be killed.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/errcode"
-	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

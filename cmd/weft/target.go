@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/weft-hadoop/weft/internal/errcode"
-	"github.com/weft-hadoop/weft/internal/job"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

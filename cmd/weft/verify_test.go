@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
 )
 
 // moved is a run of 2,000 rows in several units that has succeeded. --state-dir names its state.

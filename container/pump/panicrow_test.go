@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/enginetest"
+	"github.com/weft-hadoop/weft/internal/engine/enginetest"
+	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

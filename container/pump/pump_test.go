@@ -13,13 +13,13 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/container/speedlimit"
-	"github.com/weft-hadoop/weft/internal/dirty"
-	"github.com/weft-hadoop/weft/internal/enginetest"
+	"github.com/weft-hadoop/weft/internal/engine/dirty"
+	"github.com/weft-hadoop/weft/internal/engine/enginetest"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
-	"github.com/weft-hadoop/weft/internal/job"
 	"github.com/weft-hadoop/weft/internal/support/retry"
-	"github.com/weft-hadoop/weft/internal/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 

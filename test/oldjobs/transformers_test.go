@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	loader "github.com/weft-hadoop/weft/internal/job"
+	loader "github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/test/rig"
 )
 

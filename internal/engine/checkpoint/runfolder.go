@@ -1,0 +1,271 @@
+package checkpoint
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Only the owner may read the run folder.
+const (
+	dirPerm  fs.FileMode = 0o700
+	filePerm fs.FileMode = 0o600
+)
+
+// maxFileBytes limits a file that is read. A plan may have very many splits.
+const maxFileBytes = 1 << 30
+
+// Names inside a run folder.
+const (
+	specName   = "spec.json"
+	planName   = "plan.json"
+	masterName = "am.json"
+	commitName = "commit.json"
+	resultName = "result.json"
+	dirtyName  = "dirty"
+)
+
+// Folder is a run's folder. It is a value; its methods do the I/O.
+type Folder struct {
+	// FS holds the folder, Dir is its name there.
+	FS  fsys.FS
+	Dir string
+}
+
+// Create creates the folder, its parents and the folder of dirty rows, and stores the format
+// of a new run. The folder may already exist.
+func (f Folder) Create(ctx context.Context) error {
+	for _, dir := range []string{f.Dir, f.DirtyDir()} {
+		if err := fsys.MkdirAll(ctx, f.FS, dir, dirPerm); err != nil {
+			return fmt.Errorf("create run folder: %w", err)
+		}
+	}
+	return f.putFormat(ctx)
+}
+
+// DirtyDir is the folder of dirty rows.
+func (f Folder) DirtyDir() string { return path.Join(f.Dir, dirtyName) }
+
+// PutSpec stores the spec of a new run. fs.ErrExist if the run has one.
+func (f Folder) PutSpec(ctx context.Context, s *job.Spec) error { return f.putNew(ctx, specName, s) }
+
+// Spec returns the run's spec; fs.ErrNotExist if it has none.
+func (f Folder) Spec(ctx context.Context) (*job.Spec, error) { return get[job.Spec](ctx, f, specName) }
+
+// ReplaceSpec stores the spec of a run that starts again.
+func (f Folder) ReplaceSpec(ctx context.Context, s *job.Spec) error {
+	return f.put(ctx, specName, s, f.FS.Rename)
+}
+
+// PutPlan stores the plan once. On fs.ErrExist, use the plan that another generation has stored.
+func (f Folder) PutPlan(ctx context.Context, p *job.Plan) error { return f.putNew(ctx, planName, p) }
+
+// Plan returns the run's plan; fs.ErrNotExist if there is none yet.
+func (f Folder) Plan(ctx context.Context) (*job.Plan, error) {
+	p, err := get[job.Plan](ctx, f, planName)
+	if err == nil {
+		p.UseOlderRules()
+	}
+	return p, err
+}
+
+// PutCommit writes the commit plan in the journal's folder and renames it into the run
+// folder; see Journal.PutCommit. It returns fs.ErrExist if there is one.
+func (f Folder) PutCommit(ctx context.Context, journal string, c *Commit) error {
+	place := path.Join(f.Dir, commitName)
+	if _, err := f.FS.Stat(ctx, place); err == nil {
+		return &fs.PathError{Op: "put", Path: place, Err: fs.ErrExist}
+	}
+	return Folder{FS: f.FS, Dir: journal}.put(ctx, commitName, c, func(ctx context.Context, from, _ string) error {
+		return f.FS.RenameNoReplace(ctx, from, place)
+	})
+}
+
+// Commit returns the commit plan; fs.ErrNotExist if there is none.
+func (f Folder) Commit(ctx context.Context) (*Commit, error) { return get[Commit](ctx, f, commitName) }
+
+// PutResult stores the result. It replaces the one from before a resume.
+func (f Folder) PutResult(ctx context.Context, r *job.Result) error {
+	return f.put(ctx, resultName, r, f.FS.Rename)
+}
+
+// Result returns how the run ended; fs.ErrNotExist while it has not.
+func (f Folder) Result(ctx context.Context) (*job.Result, error) {
+	return get[job.Result](ctx, f, resultName)
+}
+
+// Master is the address of the current ApplicationMaster.
+type Master struct {
+	// Generation of the master.
+	Generation int64 `json:"generation"`
+	// Address is host:port of its umbilical.
+	Address string `json:"address"`
+}
+
+// PutMaster publishes the address of the ApplicationMaster. It may briefly overwrite that of
+// a successor, so readers compare the generation.
+func (f Folder) PutMaster(ctx context.Context, m Master) error {
+	return f.put(ctx, masterName, &m, f.FS.Rename)
+}
+
+// Master returns the address of the ApplicationMaster; fs.ErrNotExist if none is published.
+func (f Folder) Master(ctx context.Context) (*Master, error) { return get[Master](ctx, f, masterName) }
+
+// putNew creates a file atomically, unless it exists.
+func (f Folder) putNew(ctx context.Context, name string, v any) error {
+	if _, err := f.FS.Stat(ctx, path.Join(f.Dir, name)); err == nil {
+		return &fs.PathError{Op: "put", Path: path.Join(f.Dir, name), Err: fs.ErrExist}
+	}
+	return f.put(ctx, name, v, f.FS.RenameNoReplace)
+}
+
+func (f Folder) put(ctx context.Context, name string, v any, rename func(context.Context, string, string) error) error {
+	encode := func(v any) ([]byte, error) { return json.MarshalIndent(v, "", " ") }
+	if name == planName {
+		encode = json.Marshal // a plan may list millions of files, and indenting copies it
+	}
+	data, err := encode(v)
+	if err != nil {
+		return fmt.Errorf("encode %s: %w", name, err)
+	}
+	return f.putBytes(ctx, name, append(data, '\n'), rename)
+}
+
+// putBytes writes a temporary file and renames it. Concurrent processes get different
+// temporary names.
+func (f Folder) putBytes(ctx context.Context, name string, data []byte, rename func(context.Context, string, string) error) error {
+	temporary, file, err := f.temporary(ctx, name)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(data)
+	if err = errors.Join(err, file.Close()); err == nil {
+		err = rename(ctx, temporary, path.Join(f.Dir, name))
+	}
+	if err != nil {
+		return errors.Join(fmt.Errorf("put %s: %w", name, err), ignoreAbsent(f.FS.Remove(ctx, temporary)))
+	}
+	return nil
+}
+
+// temporary creates a file with a unique name.
+func (f Folder) temporary(ctx context.Context, name string) (string, fsys.File, error) {
+	for n := 1; ; n++ {
+		temporary := path.Join(f.Dir, fmt.Sprintf(".%s.%d", name, n))
+		file, err := f.FS.CreateExclusive(ctx, temporary, filePerm)
+		if errors.Is(err, fs.ErrExist) && n < 1000 {
+			continue
+		}
+		if err != nil {
+			return "", nil, fmt.Errorf("put %s: %w", name, err)
+		}
+		return temporary, file, nil
+	}
+}
+
+func get[T any](ctx context.Context, f Folder, name string) (*T, error) {
+	data, err := fsys.ReadFile(ctx, f.FS, path.Join(f.Dir, name), maxFileBytes)
+	if err != nil {
+		return nil, err
+	}
+	v := new(T)
+	if err := json.Unmarshal(data, v); err != nil {
+		return nil, fmt.Errorf("read %s: %w: %w", path.Join(f.Dir, name), ErrCorrupt, err)
+	}
+	return v, nil
+}
+
+func ignoreAbsent(err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
+// Root holds all runs and the state that they share. It is the staging folder on a cluster,
+// and ~/.weft locally.
+//
+//	<root>/runs/<run id>/          a run folder
+//	<root>/jobs/<job>/<grows>/     the positions of an incremental job; see Position
+type Root struct {
+	FS  fsys.FS
+	Dir string
+}
+
+// Run returns the folder of a run. The id is mapped by job.ID.
+func (r Root) Run(id string) Folder {
+	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "runs", job.ID(id))}
+}
+
+// keyName holds the run's key, which seals the secrets in spec.json. Only the
+// owner of the run folder can read it (0700, 0600).
+const keyName = "key"
+
+// PutKey stores the key of a new run atomically, because another process may submit the same
+// run concurrently. It returns fs.ErrExist if the run has one.
+func (f Folder) PutKey(ctx context.Context, key []byte) error {
+	if err := f.putBytes(ctx, keyName, key, f.FS.RenameNoReplace); err != nil {
+		return fmt.Errorf("put key of the run: %w", err)
+	}
+	return nil
+}
+
+// Key returns the run's key; fs.ErrNotExist if it has none.
+func (f Folder) Key(ctx context.Context) ([]byte, error) {
+	return fsys.ReadFile(ctx, f.FS, path.Join(f.Dir, keyName), 1<<10)
+}
+
+// binaryName is the file that names the run's uploaded program.
+const binaryName = "binary.json"
+
+// Binary is the uploaded program of a run.
+type Binary struct {
+	// URI is its location.
+	URI string `json:"uri"`
+}
+
+// PutBinary stores which program the run's newest application uses. This protects the
+// program from removal.
+func (f Folder) PutBinary(ctx context.Context, b Binary) error {
+	return f.put(ctx, binaryName, &b, f.FS.Rename)
+}
+
+// Binary returns the program that the run uses; fs.ErrNotExist if it has never
+// been submitted.
+func (f Folder) Binary(ctx context.Context) (*Binary, error) { return get[Binary](ctx, f, binaryName) }
+
+// Began returns when the run's first generation was claimed. That file never changes, even
+// if the run starts again.
+func (f Folder) Began(ctx context.Context) (time.Time, error) {
+	info, err := f.FS.Stat(ctx, path.Join(f.Dir, numbered("gen-", 1)))
+	if err != nil {
+		return time.Time{}, fmt.Errorf("find when the run began: %w", err)
+	}
+	return info.ModTime, nil
+}
+
+// Commit is the write-ahead plan that makes the output of a run visible. It is stored once.
+// A master that finds it applies it from the beginning and never rolls back.
+type Commit struct {
+	// Generation made the plan.
+	Generation int64 `json:"generation"`
+	// Counters and Hash are those of the whole output.
+	Counters plugins.Counters `json:"counters"`
+	Hash     uint64           `json:"hash"`
+	// Unreadable says why the target cannot be read back as a whole; empty if it
+	// can, or if its units can.
+	Unreadable string `json:"unreadable,omitempty"`
+	// Ops are the target's operations, in their order.
+	Ops []plugins.Op `json:"ops"`
+	// Location, if not empty, is where the next incremental run starts; it is
+	// set before the operations.
+	Location string `json:"location,omitempty"`
+}

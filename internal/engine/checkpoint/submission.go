@@ -1,0 +1,102 @@
+package checkpoint
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
+)
+
+// Submission announces an application before it is submitted to YARN, so that two clients
+// with the same run id create only one. Submissions are numbered from 1, written atomically,
+// and never changed.
+type Submission struct {
+	// Application is the reserved id. It is empty for a local run, and to withdraw the previous
+	// submission.
+	Application string `json:"application"`
+	// Killed is the reason why earlier submissions must not continue. Such an entry announces no
+	// application.
+	Killed string `json:"killed,omitempty"`
+	// Changes are the combined changes of settings from all resumes.
+	Changes job.Changes `json:"changes,omitzero"`
+	// Again is the last value of --again.
+	Again string `json:"again,omitempty"`
+	// Earlier holds the planning times of earlier successful runs with this id.
+	Earlier []time.Time `json:"earlier,omitempty"`
+	// Announced is the time of the submission, by the file system's clock.
+	Announced time.Time `json:"-"`
+}
+
+// Next returns a submission with the fields of s that apply to the whole run. s may be nil.
+func (s *Submission) Next() Submission {
+	if s == nil {
+		return Submission{}
+	}
+	return Submission{Changes: s.Changes, Again: s.Again, Earlier: s.Earlier}
+}
+
+// PutSubmission announces the n-th application. fs.ErrExist if somebody else has
+// announced one under that number.
+func (f Folder) PutSubmission(ctx context.Context, n int64, s Submission) error {
+	return f.putNew(ctx, numbered("submit-", n), &s)
+}
+
+// NewestSubmission returns the newest announcement and its number; 0 and nil
+// without any.
+func (f Folder) NewestSubmission(ctx context.Context) (int64, *Submission, error) {
+	entries, err := f.FS.List(ctx, f.Dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return 0, nil, nil
+	}
+	if err != nil {
+		return 0, nil, fmt.Errorf("look for submissions: %w", err)
+	}
+	var newest int64
+	for _, e := range entries {
+		if n, ok := number(e.Name, "submit-"); ok {
+			newest = max(newest, n)
+		}
+	}
+	if newest == 0 {
+		return 0, nil, nil
+	}
+	name := numbered("submit-", newest)
+	s, err := get[Submission](ctx, f, name)
+	if err != nil {
+		return 0, nil, err
+	}
+	info, err := f.FS.Stat(ctx, path.Join(f.Dir, name))
+	if err != nil {
+		return 0, nil, fmt.Errorf("look for submissions: %w", err)
+	}
+	s.Announced = info.ModTime
+	return newest, s, nil
+}
+
+// Since returns the time since moment by the file system's clock, which may differ from the
+// local one. It creates a file to read that clock.
+func (f Folder) Since(ctx context.Context, moment time.Time) (time.Duration, error) {
+	name, file, err := f.temporary(ctx, "now")
+	if err != nil {
+		return 0, err
+	}
+	err = file.Close()
+	info, serr := f.FS.Stat(ctx, name)
+	if err = errors.Join(err, serr, f.FS.Remove(ctx, name)); err != nil {
+		return 0, fmt.Errorf("ask the file system for the time: %w", err)
+	}
+	return info.ModTime.Sub(moment), nil
+}
+
+// Changes returns the changes of settings from all resumes so far.
+func (f Folder) Changes(ctx context.Context) (job.Changes, error) {
+	_, newest, err := f.NewestSubmission(ctx)
+	if newest == nil || err != nil {
+		return job.Changes{}, err
+	}
+	return newest.Changes, nil
+}

@@ -1,0 +1,79 @@
+package job
+
+import (
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/job/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// DirtyTable says how the dirty rows of a run become part of a Hive table.
+type DirtyTable struct {
+	// Table is "database.table".
+	Table string `json:"table"`
+	// Location is the folder of the table's files, a file-system URI or a
+	// path on the default file system; empty for no such table.
+	Location string `json:"location"`
+	// Metastore has the format of hive.metastore.uris; the default comes from hive-site.xml.
+	// Without a metastore, weft prints the statements to run in Hive.
+	Metastore string `json:"metastore"`
+	// Deadline limits the retries when the metastore or file system does not answer.
+	Deadline Duration `json:"deadline"`
+}
+
+// Dirty says where dirty rows are exported at the end of a run. The run folder always has them too.
+type Dirty struct {
+	DirtyTable
+	// Path is the folder of FlinkX's four-column files; empty for none.
+	Path string `json:"path,omitempty"`
+	// HadoopConfig overrides the site's settings for Path.
+	HadoopConfig map[string]string `json:"hadoopConfig,omitempty"`
+}
+
+// Wanted reports whether dirty rows are exported.
+func (d *Dirty) Wanted() bool { return d.Location != "" || d.Path != "" }
+
+// dirtyShape is setting.dirty in a job file: FlinkX's two keys and weft's own.
+type dirtyShape struct {
+	Table        string         `json:"table"`
+	Location     string         `json:"location"`
+	Metastore    string         `json:"metastore"`
+	Deadline     Duration       `json:"deadline"`
+	Path         string         `json:"path"`
+	HadoopConfig map[string]any `json:"hadoopConfig"`
+}
+
+func dirtyShapeOf(d Dirty) dirtyShape {
+	return dirtyShape{Table: d.Table, Location: d.Location, Metastore: d.Metastore, Deadline: d.Deadline}
+}
+
+// dirty fills in the spec's Dirty.
+func (l *loader) dirty(n *jsontree.Node, shape *dirtyShape) {
+	d := &l.spec.Setting.Dirty
+	d.DirtyTable = DirtyTable{Table: shape.Table, Location: shape.Location, Metastore: shape.Metastore, Deadline: shape.Deadline}
+	d.Path = shape.Path
+	if len(shape.HadoopConfig) > 0 {
+		d.HadoopConfig = hadoopconfig.Flatten(shape.HadoopConfig)
+	}
+	if l.Dialect == plugins.DialectDataX && d.Path != "" {
+		l.note(begin(n.At("dirty.path")), CodeApproximated, plugins.Note, settingPath+".dirty.path",
+			"dirty rows are written there in FlinkX's form; DataX only logs them", "")
+	}
+	if strings.Trim(d.Table, ". ") == "" && d.Location != "" {
+		l.failAt(n, "dirty.table", CodeValue, "dirty.location has no table", `"table": "ops.dirty_rows"`)
+	}
+}
+
+// DirtyPlace is the location of the exported dirty rows.
+type DirtyPlace struct {
+	// Table is "database.table"; empty without one.
+	Table string `json:"table,omitempty"`
+	// Query shows the rows of this run.
+	Query string `json:"query,omitempty"`
+	// Folder is the partition's folder, and Files that of FlinkX's files.
+	Folder string `json:"folder,omitempty"`
+	Files  string `json:"files,omitempty"`
+	// Statements must be run in Hive by hand if no metastore is configured.
+	Statements []string `json:"statements,omitempty"`
+}

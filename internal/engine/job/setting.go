@@ -1,0 +1,425 @@
+package job
+
+import (
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/engine/job/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// nativeSetting holds the keys of job.setting that all dialects accept. weft's own keys are
+// named as in Setting.
+type nativeSetting struct {
+	Speed        nativeSpeed          `json:"speed"`
+	ErrorLimit   *errorLimitShape     `json:"errorLimit"`
+	UnitBytes    *int64               `json:"unitBytes"`
+	UnitInterval *Duration            `json:"unitInterval"`
+	MaxRowBytes  *int                 `json:"maxRowBytes"`
+	Verify       *Verify              `json:"verify"`
+	Consistency  *plugins.Consistency `json:"consistency"`
+	OnLoss       *SnapshotLoss        `json:"onSnapshotLoss"`
+	StallAfter   *Duration            `json:"stallAfter"`
+	MaxAttempts  *int                 `json:"maxAttempts"`
+	Zone         *string              `json:"timezone"`
+	YARN         YARN                 `json:"yarn"`
+	AM           AM                   `json:"am"`
+	Timeout      Timeout              `json:"timeout"`
+	Dirty        dirtyShape           `json:"dirty"`
+}
+
+type nativeSpeed struct {
+	Channel *int   `json:"channel"`
+	Bytes   *int64 `json:"bytes" weft:"alias=byte"`
+	Record  *int64 `json:"record"`
+}
+
+// oldSetting adds the keys of FlinkX and DataX.
+type oldSetting struct {
+	nativeSetting
+	Speed      oldSpeed   `json:"speed"`
+	Restore    oldRestore `json:"restore"`
+	Restart    oldRestart `json:"restart"`
+	Log        any        `json:"log" weft:"ignored" doc:"weft logs to standard error, and in containers to their logs"`
+	Metric     any        `json:"metricPluginConf" weft:"ignored" doc:"metrics are in the result and on the pages of the ApplicationMaster"`
+	Test       any        `json:"test"`
+	DryRun     bool       `json:"dryRun"`
+	KeyVersion any        `json:"keyVersion"`
+}
+
+type oldSpeed struct {
+	nativeSpeed
+	ReaderChannel int `json:"readerChannel"`
+	WriterChannel int `json:"writerChannel"`
+	Rebalance     any `json:"rebalance" weft:"ignored" doc:"idle slots always take the next split"`
+	Throttle      any `json:"throttle" weft:"ignored" doc:"see speed.byte and speed.record"`
+}
+
+type oldRestore struct {
+	IsRestore    *bool  `json:"isRestore"`
+	IsStream     bool   `json:"isStream"`
+	Column       string `json:"restoreColumnName"`
+	ColumnIndex  any    `json:"restoreColumnIndex" weft:"ignored" doc:"weft resumes runs without it"`
+	ColumnType   any    `json:"restoreColumnType" weft:"ignored" doc:"weft resumes runs without it"`
+	MaxRowNumber any    `json:"maxRowNumForCheckpoint" weft:"ignored" doc:"unitBytes and unitInterval decide when a checkpoint is taken"`
+}
+
+type oldRestart struct {
+	Strategy        any  `json:"strategy" weft:"ignored" doc:"failed splits are tried again, up to restartAttempts times"`
+	Attempts        *int `json:"restartAttempts"`
+	DelayInterval   any  `json:"delayInterval" weft:"ignored" doc:"the delay starts at half a second and grows"`
+	FailureRate     any  `json:"failureRate" weft:"ignored" doc:"restartAttempts limits the attempts of each split"`
+	FailureInterval any  `json:"failureInterval" weft:"ignored" doc:"restartAttempts limits the attempts of each split"`
+}
+
+const settingPath = "job.setting"
+
+// setting fills in the spec's Setting: weft's defaults, the site's, the job's,
+// and what environment and command line override. zone is the result of commonZone.
+func (l *loader) setting(n *jsontree.Node, zone string) {
+	s := &l.spec.Setting
+	*s = l.Site.defaults(l.Dialect)
+	if zone != "" && l.mayDerive("job.timezone", n, "timezone") {
+		s.Zone = zone
+	}
+	if n == nil || n.Kind == jsontree.Null {
+		n = &jsontree.Node{Kind: jsontree.Object}
+	}
+	shape := &oldSetting{}
+	shape.YARN, shape.AM, shape.Timeout = s.YARN, s.AM, s.Timeout
+	shape.Dirty = dirtyShapeOf(s.Dirty)
+	d := &decoder{dialect: l.Dialect, prefix: settingPath + "."}
+	if l.Dialect == plugins.DialectNative {
+		d.value(n, reflect.ValueOf(&shape.nativeSetting).Elem(), "")
+		shape.Speed.nativeSpeed = shape.nativeSetting.Speed
+	} else {
+		d.value(n, reflect.ValueOf(shape).Elem(), "")
+	}
+	l.issues = append(l.issues, d.issues...)
+	l.speed(n, &shape.Speed)
+	l.ownKeys(&shape.nativeSetting)
+	l.oldKeys(n, shape)
+	l.dirty(n, &shape.Dirty)
+	s.ErrorLimit = l.errorLimit(n.Get("errorLimit"), shape.ErrorLimit)
+	l.checkFinalKeys(n)
+	l.Site.override(s)
+	l.checkSetting(n)
+}
+
+// commonZone returns the zone that a DataX job names in common.column.timeZone, or "".
+func (l *loader) commonZone(root *jsontree.Node) string {
+	n := root.At("common.column.timeZone")
+	if n == nil || l.Dialect != plugins.DialectDataX {
+		return ""
+	}
+	m := wholeHours().FindStringSubmatch(n.Text)
+	switch {
+	case m == nil:
+		return n.Text
+	case m[1] == "+":
+		return "Etc/GMT-" + m[2] // the zone database has the opposite sign
+	}
+	return "Etc/GMT+" + m[2]
+}
+
+var wholeHours = lazyregexp.New(`^GMT([+-])0?(\d\d??)(?::?00)?$`)
+
+func (l *loader) speed(n *jsontree.Node, speed *oldSpeed) {
+	s := &l.spec.Setting
+	if speed.Channel != nil {
+		s.Channel = *speed.Channel
+	}
+	if sides := max(speed.ReaderChannel, speed.WriterChannel); sides > max(s.Channel, 0) && l.mayDerive("job.channel", n, "speed") {
+		s.Channel = sides
+	}
+	if speed.Bytes != nil {
+		s.BytesPerSecond = max(*speed.Bytes, 0)
+	}
+	if speed.Record != nil {
+		s.RowsPerSecond = max(*speed.Record, 0)
+	}
+	if l.Dialect == plugins.DialectDataX {
+		l.dataxSpeed(n, speed.Channel != nil)
+	}
+}
+
+func (l *loader) ownKeys(shape *nativeSetting) {
+	s := &l.spec.Setting
+	set(&s.UnitBytes, shape.UnitBytes)
+	set(&s.UnitInterval, shape.UnitInterval)
+	set(&s.MaxRowBytes, shape.MaxRowBytes)
+	set(&s.Verify, shape.Verify)
+	set(&s.Consistency, shape.Consistency)
+	set(&s.OnSnapshotLoss, shape.OnLoss)
+	set(&s.StallAfter, shape.StallAfter)
+	set(&s.MaxAttempts, shape.MaxAttempts)
+	set(&s.Zone, shape.Zone)
+	s.YARN, s.AM, s.Timeout = shape.YARN, shape.AM, shape.Timeout
+}
+
+func set[T any](to *T, from *T) {
+	if from != nil {
+		*to = *from
+	}
+}
+
+// oldKeys applies or reports the settings of FlinkX and DataX.
+func (l *loader) oldKeys(n *jsontree.Node, shape *oldSetting) {
+	if shape.Restart.Attempts != nil && l.mayDerive("job.maxAttempts", n, "restart.restartAttempts") {
+		l.spec.Setting.MaxAttempts = max(1, *shape.Restart.Attempts)
+	}
+	if shape.Restore.IsStream {
+		l.noteAt(n, "restore.isStream", "the job ends when its reader has read all rows")
+	}
+	if on := shape.Restore.IsRestore; on != nil && !*on {
+		l.noteAt(n, "restore.isRestore", "every run can be resumed")
+	}
+	if shape.Restore.Column != "" {
+		l.noteAt(n, "restore.restoreColumnName", "weft orders the rows by the table's key")
+	}
+	if shape.Test != nil {
+		l.noteAt(n, "test", "weft does not inject failures")
+	}
+	if shape.DryRun {
+		l.failAt(n, "dryRun", CodeUnsupported, "dryRun asks not to run the job", "use `weft check --connect`")
+	}
+	if shape.KeyVersion != nil {
+		l.failAt(n, "keyVersion", CodeUnsupported, "weft cannot decrypt DataX's encrypted values", "use ${env:NAME} or file:/path for secrets")
+	}
+}
+
+// mayDerive reports whether the FlinkX or DataX setting at path may change a site key. It warns
+// if the key is final.
+func (l *loader) mayDerive(key string, n *jsontree.Node, path string) bool {
+	file, final := l.Site.final[key]
+	if final {
+		at, _ := n.Nearest(path)
+		l.note(begin(at), CodeIgnored, plugins.Warn, settingPath+"."+path, fmt.Sprintf("%s cannot change %s, which is final in %s", name(path), key, file), "")
+	}
+	return !final
+}
+
+func (l *loader) noteAt(n *jsontree.Node, path, text string) {
+	if found := n.At(path); found != nil {
+		l.note(begin(found), CodeIgnored, plugins.Note, settingPath+"."+path, fmt.Sprintf("%s has no effect: %s", name(path), text), "")
+	}
+}
+
+func (l *loader) failAt(n *jsontree.Node, path, code, text, hint string) {
+	at := noPlace
+	if found := n.At(path); found != nil {
+		at = whole(found)
+	}
+	l.fail(at, code, settingPath+"."+path, text, hint)
+}
+
+// bound is one number of a Setting that has limits.
+type bound struct {
+	path     string
+	value    int64
+	min, max int64
+}
+
+// checkSetting refuses values out of range, wherever they come from.
+func (l *loader) checkSetting(n *jsontree.Node) {
+	for _, problem := range l.spec.Setting.problems() {
+		l.failAt(n, problem.path, CodeValue, problem.text, "")
+	}
+}
+
+// settingProblem is a value of a Setting out of range.
+type settingProblem struct{ path, text string }
+
+func (s *Setting) problems() []settingProblem {
+	var list []settingProblem
+	for _, b := range s.bounds() {
+		if b.value < b.min || b.value > b.max {
+			list = append(list, settingProblem{b.path, fmt.Sprintf("%s is %d: must be %d to %d", name(b.path), b.value, b.min, b.max)})
+		}
+	}
+	switch s.Verify {
+	case VerifyOff, VerifyCount, VerifyChecksum:
+	default:
+		list = append(list, settingProblem{"verify", fmt.Sprintf("verify is %q: must be off, count or checksum", string(s.Verify))})
+	}
+	switch s.Consistency {
+	case plugins.ConsistencySnapshot, plugins.ConsistencySplit, plugins.ConsistencyNone:
+	default:
+		list = append(list, settingProblem{"consistency", fmt.Sprintf("consistency is %q: must be snapshot, split or none", string(s.Consistency))})
+	}
+	if s.OnSnapshotLoss != LossFail && s.OnSnapshotLoss != LossDegrade {
+		list = append(list, settingProblem{"onSnapshotLoss", fmt.Sprintf("onSnapshotLoss is %q: must be fail or degrade", string(s.OnSnapshotLoss))})
+	}
+	if s.Zone == "" || strings.EqualFold(s.Zone, "CST") {
+		list = append(list, settingProblem{"timezone", fmt.Sprintf("time zone %q is ambiguous: write Asia/Shanghai or America/Chicago", s.Zone)})
+	} else if _, err := time.LoadLocation(s.Zone); err != nil {
+		list = append(list, settingProblem{"timezone", fmt.Sprintf("time zone %q is not known: write a name such as Asia/Shanghai", s.Zone)})
+	}
+	for _, acl := range [][2]string{{"yarn.viewAcl", s.YARN.ViewACL}, {"yarn.modifyAcl", s.YARN.ModifyACL}} {
+		if !validACL(acl[1]) {
+			list = append(list, settingProblem{acl[0], fmt.Sprintf("%s is %q: write users, one blank and groups, as in \"user1,user2 group1,group2\"", name(acl[0]), acl[1])})
+		}
+	}
+	for _, d := range []struct {
+		path       string
+		value, min Duration
+	}{
+		{"unitInterval", s.UnitInterval, Duration(time.Second)},
+		{"stallAfter", s.StallAfter, Duration(time.Second)},
+		{"timeout.call", s.Timeout.Call, Duration(time.Millisecond)},
+		{"timeout.run", s.Timeout.Run, 0},
+		{"dirty.deadline", s.Dirty.Deadline, Duration(time.Millisecond)},
+		{"timeout.cluster", s.Timeout.Cluster, Duration(time.Second)},
+	} {
+		if d.value < d.min {
+			list = append(list, settingProblem{d.path, fmt.Sprintf("%s is %v: must be at least %v", name(d.path), time.Duration(d.value), time.Duration(d.min))})
+		}
+	}
+	return list
+}
+
+// validACL rejects a list that YARN would misread. YARN reads everything after the first
+// space as groups.
+func validACL(acl string) bool {
+	users, groups, _ := strings.Cut(acl, " ")
+	return !strings.HasSuffix(users, ",") && !strings.ContainsAny(groups, " \t\r\n")
+}
+
+// maxChannel is the largest speed.channel.
+const maxChannel = 10_000
+
+func (s *Setting) bounds() []bound {
+	y := &s.YARN
+	return []bound{
+		{"speed.channel", int64(s.Channel), 1, maxChannel},
+		{"unitBytes", s.UnitBytes, 1, 1 << 50},
+		{"maxRowBytes", int64(s.MaxRowBytes), 1 << 10, 1 << 30},
+		{"maxAttempts", int64(s.MaxAttempts), 1, 1000},
+		{"yarn.containerMemoryMiB", int64(y.ContainerMemoryMiB), 0, 1 << 24},
+		{"yarn.masterMemoryMiB", int64(y.MasterMemoryMiB), 256, 1 << 24},
+		{"yarn.vcores", int64(y.VCores), 1, 1024},
+		{"yarn.slots", int64(y.Slots), 1, 256},
+		{"yarn.maxMasterAttempts", int64(y.MaxMasterAttempts), 1, 100},
+	}
+}
+
+// errorLimitShape is errorLimit in a job file. Absent keys are nil.
+type errorLimitShape struct {
+	Record     *int64   `json:"record"`
+	Percentage *float64 `json:"percentage"`
+}
+
+// errorLimit works out the effective limit. The three dialects differ in
+// every point:
+//
+//	                       FlinkX            DataX                native
+//	no block               0 rows, 0 %       no limit             0 rows
+//	key absent in a block  no limit          no limit             no limit
+//	percentage is          percent           a fraction           percent
+//	both given             either trips      record only          either trips
+//
+// FlinkX: ErrorLimitConfig; DataX: ErrorRecordChecker.
+func (l *loader) errorLimit(n *jsontree.Node, shape *errorLimitShape) ErrorLimit {
+	limit := ErrorLimit{Record: -1, Percentage: -1, Dialect: l.Dialect}
+	if n == nil || shape == nil {
+		switch l.Dialect {
+		case plugins.DialectFlinkX:
+			limit.Record, limit.Percentage = 0, 0
+		case plugins.DialectNative:
+			limit.Record = 0
+		}
+		return limit
+	}
+	if shape.Record != nil && *shape.Record >= 0 {
+		limit.Record = *shape.Record
+	}
+	if shape.Percentage != nil && *shape.Percentage >= 0 {
+		limit.Percentage = *shape.Percentage
+	}
+	if l.Dialect == plugins.DialectDataX {
+		return l.dataxLimit(n, limit)
+	}
+	if limit.Percentage > 100 {
+		l.fail(whole(n.Get("percentage")), CodeValue, settingPath+".errorLimit.percentage",
+			fmt.Sprintf("errorLimit.percentage is %v, above 100", limit.Percentage), "0 to 100")
+	}
+	return limit
+}
+
+// dataxLimit converts the fraction to percent. Like DataX, it ignores it if there is a
+// record limit.
+func (l *loader) dataxLimit(n *jsontree.Node, limit ErrorLimit) ErrorLimit {
+	if limit.Percentage < 0 {
+		return limit
+	}
+	at, path := whole(n.Get("percentage")), settingPath+".errorLimit.percentage"
+	if limit.Percentage > 1 {
+		l.fail(at, CodeValue, path, fmt.Sprintf("percentage is a fraction from 0 to 1 in DataX jobs, not %v", limit.Percentage),
+			fmt.Sprintf("write %v for %v percent", limit.Percentage/100, limit.Percentage))
+		return limit
+	}
+	limit.Percentage *= 100
+	if limit.Record >= 0 {
+		l.note(at, CodeApproximated, plugins.Warn, path, fmt.Sprintf("percentage has no effect together with record %d, as in DataX", limit.Record), "")
+		limit.Percentage = -1
+	}
+	return limit
+}
+
+// DataX has two speed limits: core.transport.channel.speed for each channel, and
+// job.setting.speed for the job. The first also applies alone. If both are set, their
+// quotient is the number of channels, and speed.channel is ignored. Source: DataX's
+// JobContainer.adjustChannelNumber and Channel.
+
+// channelLimit returns the limit of each channel, in bytes or rows a second; 0 for none.
+func (l *loader) channelLimit(unit string) int64 {
+	n := l.core.At("transport.channel.speed." + unit)
+	if n == nil {
+		return 0
+	}
+	limit, err := strconv.ParseInt(n.Text, 10, 64)
+	if err != nil {
+		return 0
+	}
+	return max(limit, 0)
+}
+
+// dataxSpeed combines the limits per channel with the job's limits in the spec.
+func (l *loader) dataxSpeed(n *jsontree.Node, channel bool) {
+	s := &l.spec.Setting
+	channels := int64(0)
+	for _, limit := range []struct {
+		unit  string
+		total *int64
+	}{{"byte", &s.BytesPerSecond}, {"record", &s.RowsPerSecond}} {
+		each := l.channelLimit(limit.unit)
+		if each > 0 && *limit.total > 0 {
+			if fit := max(*limit.total/each, 1); channels == 0 || fit < channels {
+				channels = fit
+			}
+		}
+	}
+	at := noPlace
+	if speed := n.At("speed"); speed != nil {
+		at = begin(speed)
+	}
+	switch {
+	case channels > 0 && l.mayDerive("job.channel", n, "speed"):
+		s.Channel = int(min(channels, maxChannel))
+		l.note(at, CodeApproximated, plugins.Note, settingPath+".speed",
+			fmt.Sprintf("channel is %d, calculated as DataX does from the limits of the job and of each channel", s.Channel), "")
+	case channels == 0 && !channel && s.BytesPerSecond+s.RowsPerSecond > 0:
+		l.note(at, CodeApproximated, plugins.Note, settingPath+".speed",
+			fmt.Sprintf("channel is %d: DataX calculates it from the limit of each channel, and core has none", s.Channel), "set speed.channel")
+	}
+	if s.BytesPerSecond == 0 {
+		s.BytesPerSecond = l.channelLimit("byte") * int64(s.Channel)
+	}
+	if s.RowsPerSecond == 0 {
+		s.RowsPerSecond = l.channelLimit("record") * int64(s.Channel)
+	}
+}

@@ -1,0 +1,485 @@
+package job
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/engine/job/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Site is the configuration of an installation. LoadSite merges it from weft's defaults,
+// weft-site.json, the user's file, the environment and -D. A job's settings override the
+// files. The environment and -D override the job.
+type Site struct {
+	// Job are the defaults of job.setting.
+	Job JobDefaults `json:"job"`
+	// YARN are the defaults of job.setting.yarn.
+	YARN YARN `json:"yarn"`
+	// AM are the defaults of job.setting.am.
+	AM AM `json:"am"`
+	// Timeout are the defaults of job.setting.timeout.
+	Timeout Timeout `json:"timeout"`
+	// Dirty are the defaults of job.setting.dirty.
+	Dirty DirtyTable `json:"dirty"`
+	// Programs says which weft the nodes run.
+	Programs Programs `json:"programs"`
+	// Clean says what `weft clean` may remove.
+	Clean Clean `json:"clean"`
+	// Kerberos says who logs in.
+	Kerberos Kerberos `json:"kerberos"`
+	// Hive says where HiveServer2 is.
+	Hive Hive `json:"hive"`
+
+	files  []string
+	layers []layer
+	final  map[string]string // key -> the file that made it final
+	origin map[string]string // key -> where its value comes from
+}
+
+// JobDefaults are the fields of Setting that a site may preset.
+type JobDefaults struct {
+	// Channel, see Setting.
+	Channel int `json:"channel"`
+	// UnitBytes, see Setting.
+	UnitBytes int64 `json:"unitBytes"`
+	// UnitInterval, see Setting.
+	UnitInterval Duration `json:"unitInterval"`
+	// MaxRowBytes, see Setting.
+	MaxRowBytes int `json:"maxRowBytes"`
+	// Verify, see Setting.
+	Verify Verify `json:"verify"`
+	// StallAfter, see Setting.
+	StallAfter Duration `json:"stallAfter"`
+	// MaxAttempts, see Setting.
+	MaxAttempts int `json:"maxAttempts"`
+	// Timezone is Setting's Zone; empty for the dialect's: UTC for native
+	// jobs, GMT+8 for those of FlinkX and DataX.
+	Timezone string `json:"timezone"`
+}
+
+// Programs has the file of weft for the nodes of each architecture. "" is this program if it fits, or
+// else weft-linux-<architecture> beside it if that exists. "none" leaves the architecture out.
+type Programs struct {
+	AMD64 string `json:"amd64"`
+	ARM64 string `json:"arm64"`
+}
+
+// Clean says what `weft clean` may remove.
+type Clean struct {
+	// Runs is how long the folder of an ended run stays.
+	Runs Duration `json:"runs"`
+	// Binaries is how long an uploaded program that no run uses stays.
+	Binaries Duration `json:"binaries"`
+}
+
+// Kerberos is the default login for secure clusters. The command line overrides it.
+type Kerberos struct {
+	// Principal and Keytab log in by a keytab; both or none.
+	Principal string `json:"principal"`
+	Keytab    string `json:"keytab"`
+}
+
+// Hive has the defaults of the hive plugin.
+type Hive struct {
+	// JDBCURL is the HiveServer2 of jobs that name none; empty for that of beeline-site.xml.
+	JDBCURL string `json:"jdbcUrl"`
+}
+
+// layer is a value from the environment or -D, which overrides the job.
+type layer struct {
+	key   string
+	value *jsontree.Node
+}
+
+// NewSite returns weft's own defaults. conf/weft-site.json shows the same; a
+// test compares them.
+func NewSite() *Site {
+	return &Site{
+		Job: JobDefaults{
+			Channel:      1,
+			UnitBytes:    256 << 20,
+			UnitInterval: Duration(5 * time.Minute),
+			MaxRowBytes:  32 << 20,
+			Verify:       VerifyCount,
+			StallAfter:   Duration(20 * time.Minute),
+			MaxAttempts:  4,
+		},
+		YARN: YARN{
+			Queue:             "default",
+			Staging:           ".weft",
+			MasterMemoryMiB:   1024,
+			VCores:            1,
+			Slots:             2,
+			MaxMasterAttempts: 4,
+		},
+		AM:      AM{KeepContainers: true},
+		Timeout: Timeout{Call: Duration(time.Minute), Cluster: Duration(10 * time.Minute)},
+		Dirty:   DirtyTable{Table: "default.weft_dirty", Deadline: Duration(2 * time.Minute)},
+		Clean:   Clean{Runs: Duration(7 * 24 * time.Hour), Binaries: Duration(7 * 24 * time.Hour)},
+		final:   make(map[string]string),
+		origin:  make(map[string]string),
+	}
+}
+
+// defaultZone returns the time zone of a dialect. FlinkX always uses GMT+8 (DateUtil), and
+// so does DataX's core.json (common.column.timeZone). Etc zones have the opposite sign.
+func defaultZone(dialect plugins.Dialect) string {
+	if dialect == plugins.DialectNative {
+		return "UTC"
+	}
+	return "Etc/GMT-8"
+}
+
+// defaults is the Setting of a job of this dialect that sets nothing.
+func (s *Site) defaults(dialect plugins.Dialect) Setting {
+	zone := s.Job.Timezone
+	if zone == "" {
+		zone = defaultZone(dialect)
+	}
+	return Setting{
+		Channel: s.Job.Channel, UnitBytes: s.Job.UnitBytes, UnitInterval: s.Job.UnitInterval,
+		MaxRowBytes: s.Job.MaxRowBytes, Verify: s.Job.Verify, MaxAttempts: s.Job.MaxAttempts, Zone: zone, StallAfter: s.Job.StallAfter,
+		Consistency: plugins.ConsistencySplit, OnSnapshotLoss: LossFail,
+		YARN: s.YARN, AM: s.AM, Timeout: s.Timeout, Dirty: Dirty{DirtyTable: s.Dirty},
+	}
+}
+
+// Setting returns the setting of a native job that has none of its own.
+func (s *Site) Setting() Setting {
+	setting := s.defaults(plugins.DialectNative)
+	s.override(&setting)
+	return setting
+}
+
+// override applies the environment and -D to a job's setting. LoadSite has checked their values.
+func (s *Site) override(to *Setting) {
+	for _, l := range s.layers {
+		section, key, _ := strings.Cut(l.key, ".")
+		var target reflect.Value
+		switch section {
+		case "job":
+			target = jobField(to, key)
+		case "yarn":
+			target = fieldByKey(reflect.ValueOf(&to.YARN).Elem(), key)
+		case "am":
+			target = fieldByKey(reflect.ValueOf(&to.AM).Elem(), key)
+		case "timeout":
+			target = fieldByKey(reflect.ValueOf(&to.Timeout).Elem(), key)
+		case "dirty":
+			target = fieldByKey(reflect.ValueOf(&to.Dirty.DirtyTable).Elem(), key)
+		}
+		if target.IsValid() {
+			d := &decoder{dialect: plugins.DialectFlinkX}
+			d.value(l.value, target, l.key)
+		}
+	}
+}
+
+// jobField maps a key of JobDefaults to the field of a Setting.
+func jobField(to *Setting, key string) reflect.Value {
+	return fieldByKey(reflect.ValueOf(to).Elem(), key)
+}
+
+func fieldByKey(v reflect.Value, key string) reflect.Value {
+	f, ok := fieldsOf(v.Type()).find(key)
+	if !ok {
+		return reflect.Value{}
+	}
+	return v.FieldByIndex(f.index)
+}
+
+// checkFinalKeys refuses settings of a job that a site file declares final.
+func (l *loader) checkFinalKeys(n *jsontree.Node) {
+	for key, file := range l.Site.final {
+		path := key
+		if rest, ok := strings.CutPrefix(key, "job."); ok {
+			path = rest
+			if rest == "channel" {
+				path = "speed.channel"
+			}
+		}
+		if found := n.At(path); found != nil {
+			l.fail(whole(found), CodeSiteFinal, settingPath+"."+path, key+" is final in "+file+" and cannot be set by a job", "remove it")
+		}
+	}
+}
+
+// SiteOptions says where the site's settings come from.
+type SiteOptions struct {
+	// Environ is os.Environ().
+	Environ []string
+	// Home is the user's home folder; empty if there is none.
+	Home string
+	// Defines are the -D of the command line, each "section.key=value".
+	Defines []string
+}
+
+// DefaultConfDir is the folder of weft-site.json if WEFT_CONF_DIR is not set.
+const DefaultConfDir = "/etc/weft/conf"
+
+// LoadSite merges the site's settings. Later sources override earlier ones:
+//
+//	weft's own defaults
+//	weft-site.json in $WEFT_CONF_DIR, else in /etc/weft/conf
+//	~/.weft/site.json
+//	(the job)
+//	WEFT_SECTION_KEY in the environment: WEFT_YARN_QUEUE, WEFT_JOB_UNIT_BYTES
+//	-D section.key=value
+//
+// A file may be missing unless WEFT_CONF_DIR names its folder. Unknown keys are errors, with
+// a suggestion. Later sources cannot change keys that a file lists under "final". The Site
+// is usable even after errors.
+func LoadSite(o SiteOptions) (*Site, []Diagnostic) {
+	l := &siteLoader{site: NewSite(), env: make(map[string]string)}
+	for _, pair := range o.Environ {
+		name, value, _ := strings.Cut(pair, "=")
+		l.env[name] = value
+	}
+	dir, named := l.env["WEFT_CONF_DIR"]
+	if !named || dir == "" {
+		dir, named = DefaultConfDir, false
+	}
+	l.file(filepath.Join(dir, "weft-site.json"), named)
+	if o.Home != "" {
+		l.file(filepath.Join(o.Home, ".weft", "site.json"), false)
+	}
+	l.environment()
+	for _, define := range o.Defines {
+		l.define(define)
+	}
+	l.check()
+	return l.site, l.found
+}
+
+// Files returns the site files that were read, in order.
+func (s *Site) Files() []string { return slices.Clone(s.files) }
+
+// Origin says where the value of a site key comes from: a file with its line,
+// an environment variable, -D, or "" for weft's own default.
+func (s *Site) Origin(key string) string { return s.origin[key] }
+
+type siteLoader struct {
+	site  *Site
+	env   map[string]string
+	found []Diagnostic
+}
+
+func (l *siteLoader) fail(code, text, hint string) {
+	l.found = append(l.found, Diagnostic{Code: code, Severity: plugins.Fail, Text: text, Hint: hint})
+}
+
+// siteFile is the content of a site file.
+type siteFile struct {
+	*Site
+	Final  []string `json:"final"`
+	Schema string   `json:"$schema"`
+}
+
+func (l *siteLoader) file(path string, required bool) {
+	text, err := readAtMost(path, maxJobBytes)
+	if errors.Is(err, fs.ErrNotExist) && !required {
+		return
+	}
+	if err != nil {
+		l.fail(CodeSiteFile, fmt.Sprintf("read site file %s: %s", path, cause(err)), "")
+		return
+	}
+	text = plainText(text)
+	l.site.files = append(l.site.files, path)
+	from := &origin{file: path, text: text}
+	root, problems := jsontree.Parse(text, jsontree.Standard)
+	issues := syntaxIssues(problems, plugins.DialectNative)
+	into := siteFile{Site: l.site}
+	if !fatal(problems) {
+		issues = append(issues, l.finalsIn(root)...)
+		d := &decoder{dialect: plugins.DialectNative}
+		d.value(root, reflect.ValueOf(&into).Elem(), "")
+		issues = append(issues, d.issues...)
+	}
+	for i := range issues {
+		issues[i].code = siteCode(issues[i].code)
+	}
+	l.found = append(l.found, from.diagnostics(issues)...)
+	l.origins(from, root)
+	for _, key := range into.Final {
+		if _, ok := l.field(key); !ok {
+			l.fail(CodeSiteKey, fmt.Sprintf("%s: final names an unknown key %q", path, key), spelling.DidYouMean(key, l.keys()))
+			continue
+		}
+		l.site.final[key] = path
+	}
+}
+
+// siteCode maps a code of the decoder to the code for site files.
+func siteCode(code string) string {
+	switch code {
+	case CodeSyntax, CodeEncoding, CodeDuplicate:
+		return CodeSiteFile
+	case CodeUnknownKey:
+		return CodeSiteKey
+	case CodeSiteFinal:
+		return code
+	}
+	return CodeSiteValue
+}
+
+// finalsIn refuses keys of a later file that an earlier one made final.
+func (l *siteLoader) finalsIn(root *jsontree.Node) []issue {
+	var list []issue
+	for _, key := range slices.Sorted(maps.Keys(l.site.final)) {
+		if n := root.At(key); n != nil {
+			list = append(list, issue{at: whole(n), code: CodeSiteFinal, severity: plugins.Fail, key: key,
+				text: key + " is final in " + l.site.final[key], hint: "remove it"})
+		}
+	}
+	return list
+}
+
+func (l *siteLoader) origins(from *origin, root *jsontree.Node) {
+	for _, section := range root.Members {
+		for _, m := range section.Value.Members {
+			at := from.diagnostic(Diagnostic{}, keyPlace(&m))
+			l.site.origin[section.Key+"."+m.Key] = fmt.Sprintf("%s:%d", at.File, at.Line)
+		}
+	}
+}
+
+// keys lists every key of the site, "section.key".
+func (l *siteLoader) keys() []string {
+	var list []string
+	for _, o := range Options(l.site) {
+		if strings.Contains(o.Key, ".") {
+			list = append(list, o.Key)
+		}
+	}
+	return list
+}
+
+func (l *siteLoader) field(key string) (reflect.Value, bool) {
+	if !slices.Contains(l.keys(), key) {
+		return reflect.Value{}, false
+	}
+	section, rest, _ := strings.Cut(key, ".")
+	v := fieldByKey(reflect.ValueOf(l.site).Elem(), section)
+	v = fieldByKey(v, rest)
+	return v, v.IsValid()
+}
+
+// environment applies WEFT_SECTION_KEY. Underscores within the key are optional. WEFT_
+// variables without a known section are ignored.
+func (l *siteLoader) environment() {
+	known := make(map[string]string)
+	sections := make(map[string]bool)
+	for _, key := range l.keys() {
+		section, _, _ := strings.Cut(key, ".")
+		sections[section] = true
+		known[spelling.Fold(key)] = key
+	}
+	for _, name := range slices.Sorted(maps.Keys(l.env)) {
+		rest, ours := strings.CutPrefix(name, "WEFT_")
+		section, _, _ := strings.Cut(strings.ToLower(rest), "_")
+		if !ours || !sections[section] {
+			continue
+		}
+		key, ok := known[spelling.Fold(rest)]
+		if !ok {
+			l.fail(CodeSiteKey, fmt.Sprintf("environment variable %s: no such setting", name), l.variableHint(rest))
+			continue
+		}
+		l.layer(key, l.env[name], name)
+	}
+}
+
+func (l *siteLoader) variableHint(rest string) string {
+	best := spelling.Nearest(rest, l.keys())
+	if best == "" {
+		return ""
+	}
+	return fmt.Sprintf("did you mean WEFT_%s?", variableName(best))
+}
+
+// variableName converts "yarn.containerMemoryMiB" to YARN_CONTAINER_MEMORY_MIB.
+func variableName(key string) string {
+	var b strings.Builder
+	for i := 0; i < len(key); i++ {
+		upper := key[i] >= 'A' && key[i] <= 'Z'
+		if upper && i > 0 && (key[i-1] < 'A' || key[i-1] > 'Z') && !(key[i] == 'B' && key[i-1] == 'i') {
+			b.WriteByte('_')
+		}
+		b.WriteByte(key[i])
+	}
+	return strings.ToUpper(strings.ReplaceAll(b.String(), ".", "_"))
+}
+
+// define applies one -D.
+func (l *siteLoader) define(define string) {
+	key, value, ok := strings.Cut(define, "=")
+	key = strings.TrimSpace(key)
+	switch _, known := l.field(key); {
+	case !ok:
+		l.fail(CodeSiteValue, fmt.Sprintf("-D %s: want section.key=value", define), "")
+	case !known:
+		l.fail(CodeSiteKey, fmt.Sprintf("-D %s: no such setting", key), spelling.DidYouMean(key, l.keys()))
+	default:
+		l.layer(key, value, "-D")
+	}
+}
+
+// layer sets a value that overrides all earlier sources and the job.
+func (l *siteLoader) layer(key, text, from string) {
+	if file, final := l.site.final[key]; final {
+		l.fail(CodeSiteFinal, fmt.Sprintf("%s: %s is final in %s", from, key, file), "remove it")
+		return
+	}
+	target, _ := l.field(key)
+	node := &jsontree.Node{Kind: jsontree.String, Text: text, Start: 0, End: len(text)}
+	if target.Kind() == reflect.Slice {
+		node = &jsontree.Node{Kind: jsontree.Array}
+		for part := range strings.SplitSeq(text, ",") {
+			if part = strings.TrimSpace(part); part != "" {
+				node.Items = append(node.Items, &jsontree.Node{Kind: jsontree.String, Text: part})
+			}
+		}
+	}
+	d := &decoder{dialect: plugins.DialectFlinkX}
+	d.value(node, target, key)
+	for _, f := range d.issues {
+		l.fail(CodeSiteValue, fmt.Sprintf("%s: %s: %s", from, key, f.text), f.hint)
+	}
+	if len(d.issues) == 0 {
+		l.site.layers = append(l.site.layers, layer{key: key, value: node})
+		l.site.origin[key] = from
+	}
+}
+
+// check refuses values out of range, naming where they come from.
+func (l *siteLoader) check() {
+	if Failed(l.found) {
+		return
+	}
+	setting := l.site.defaults(plugins.DialectNative)
+	for _, problem := range setting.problems() {
+		key := strings.TrimPrefix(problem.path, "speed.")
+		if !strings.Contains(key, ".") {
+			key = "job." + key
+		}
+		l.fail(CodeSiteValue, fmt.Sprintf("%s: %s", l.site.origin[key], problem.text), "")
+	}
+	if url := strings.ToLower(l.site.Hive.JDBCURL); strings.Contains(url, ";password=") || strings.Contains(url, ";pwd=") {
+		l.fail(CodeSiteValue, l.site.origin["hive.jdbcUrl"]+": hive.jdbcUrl has the password of a user", "set username and password in the job")
+	}
+	for key, d := range map[string]Duration{"clean.runs": l.site.Clean.Runs, "clean.binaries": l.site.Clean.Binaries} {
+		if d < 0 {
+			l.fail(CodeSiteValue, fmt.Sprintf("%s: %s is below 0", l.site.origin[key], key), "")
+		}
+	}
+}

@@ -1,0 +1,312 @@
+package job
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/job/jsontree"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The skeleton of a job file, in every dialect:
+//
+//	{"weft": 1, "name": "orders",                       native only
+//	 "job": {"setting": {"speed": {...}, "errorLimit": {...}, ...},
+//	         "content": [{"reader": {"name": "...", "parameter": {...}},
+//	                      "writer": {"name": "...", "parameter": {...}}}]}}
+
+// skeleton fills in the spec from the tree.
+func (l *loader) skeleton(root *jsontree.Node) {
+	if !l.isObject(root, "", "a job file") {
+		return
+	}
+	l.topLevel(root)
+	jobNode := root.Get("job")
+	if jobNode == nil {
+		l.fail(begin(root), CodeSkeleton, "job", `there is no "job" in this file`, `it begins {"job": {"content": [{"reader": ..., "writer": ...}]}}`)
+		return
+	}
+	if !l.isObject(jobNode, "job", `"job"`) {
+		return
+	}
+	l.jobLevel(jobNode)
+	l.setting(jobNode.Get("setting"), l.commonZone(root))
+	if content := l.content(jobNode); content != nil {
+		l.spec.Reader = l.side(content, "reader")
+		l.spec.Writer = l.side(content, "writer")
+		l.checkIncrementalOverwrite(content)
+		l.noteVariables()
+	}
+}
+
+// begin returns the opening bracket of an object or list.
+func begin(n *jsontree.Node) place { return place{n.Start, n.Start + 1} }
+
+func whole(n *jsontree.Node) place { return place{n.Start, n.End} }
+
+func (l *loader) isObject(n *jsontree.Node, key, what string) bool {
+	if n.Kind == jsontree.Object {
+		return true
+	}
+	l.fail(whole(n), CodeType, key, fmt.Sprintf("%s must be an object, not %s", what, n.Kind), "")
+	return false
+}
+
+func (l *loader) topLevel(root *jsontree.Node) {
+	known := []string{"weft", "$schema", "name", "description", "job", "core"}
+	for i := range root.Members {
+		m := &root.Members[i]
+		switch m.Key {
+		case "job", "$schema", "description":
+		case "weft":
+			if version, err := strconv.ParseFloat(m.Value.Text, 64); err != nil || version != 1 {
+				l.fail(whole(m.Value), CodeValue, "weft", fmt.Sprintf("version %s of the job format is unknown", m.Value.Text), `write "weft": 1`)
+			}
+		case "name":
+			l.name(m)
+		case "core":
+			l.core = m.Value
+			l.note(keyPlace(m), CodeIgnored, plugins.Note, "core", `"core" has no effect, except for the speed of a channel`, "these are settings of DataX's engine")
+		case "common":
+			if l.Dialect != plugins.DialectDataX {
+				l.unknownKey(m, m.Key, known)
+			}
+		case "entry":
+			l.note(keyPlace(m), CodeIgnored, plugins.Note, "entry", `"entry" has no effect`, "there is no JVM")
+		default:
+			l.unknownKey(m, m.Key, known)
+		}
+	}
+}
+
+func (l *loader) name(m *jsontree.Member) {
+	if m.Value.Kind != jsontree.String || strings.TrimSpace(m.Value.Text) == "" {
+		l.fail(whole(m.Value), CodeType, "name", `"name" must be a string that is not empty`, "")
+		return
+	}
+	l.spec.Name = m.Value.Text
+}
+
+func (l *loader) jobLevel(jobNode *jsontree.Node) {
+	for i := range jobNode.Members {
+		m := &jobNode.Members[i]
+		switch m.Key {
+		case "setting", "content":
+		case "preHandler", "postHandler":
+			l.fail(keyPlace(m), CodeUnsupported, "job."+m.Key, fmt.Sprintf("%q: weft does not run code that a job file names", m.Key), "")
+		default:
+			l.unknownKey(m, "job."+m.Key, []string{"setting", "content"})
+		}
+	}
+}
+
+func keyPlace(m *jsontree.Member) place { return place{m.KeyStart, m.KeyEnd} }
+
+// unknownKey is a failure in native jobs and a warning in others.
+func (l *loader) unknownKey(m *jsontree.Member, path string, known []string) {
+	hint := spelling.DidYouMean(m.Key, known)
+	if l.Dialect == plugins.DialectNative {
+		l.fail(keyPlace(m), CodeUnknownKey, path, fmt.Sprintf("unknown key %q", m.Key), hint)
+		return
+	}
+	severity := plugins.Warn
+	if isEmpty(m.Value) && hint == "" {
+		severity = plugins.Note
+	}
+	l.note(keyPlace(m), CodeUnknownKey, severity, path, fmt.Sprintf("unknown key %q is ignored", m.Key), hint)
+}
+
+// content returns the content object, or reports an error and returns nil.
+func (l *loader) content(jobNode *jsontree.Node) *jsontree.Node {
+	n := jobNode.Get("content")
+	switch {
+	case n == nil:
+		l.fail(begin(jobNode), CodeSkeleton, "job.content", `there is no "content" in "job"`, `"content": [{"reader": ..., "writer": ...}]`)
+		return nil
+	case n.Kind == jsontree.Object && l.Dialect != plugins.DialectNative:
+		return n
+	case n.Kind != jsontree.Array:
+		l.fail(whole(n), CodeType, "job.content", fmt.Sprintf(`"content" must be a list, not %s`, n.Kind), "")
+		return nil
+	case len(n.Items) == 0:
+		l.fail(begin(n), CodeSkeleton, "job.content", `"content" is empty`, "")
+		return nil
+	case len(n.Items) > 1:
+		l.fail(begin(n.Items[1]), CodeContents, "job.content[1]",
+			fmt.Sprintf(`"content" has %d elements, but a job has one reader and one writer`, len(n.Items)), "write one job for each")
+	}
+	if !l.isObject(n.Items[0], "job.content[0]", `"content[0]"`) {
+		return nil
+	}
+	return n.Items[0]
+}
+
+const contentPath = "job.content[0]."
+
+// side reads reader or writer.
+func (l *loader) side(content *jsontree.Node, which string) Side {
+	if which == "reader" {
+		l.contentKeys(content)
+	}
+	n := content.Get(which)
+	path := contentPath + which
+	if n == nil {
+		l.fail(begin(content), CodeSkeleton, path, fmt.Sprintf("there is no %q in the content", which), "")
+		return Side{}
+	}
+	if !l.isObject(n, path, fmt.Sprintf("%q", which)) {
+		return Side{}
+	}
+	for i := range n.Members {
+		switch m := &n.Members[i]; {
+		case m.Key == "name", m.Key == "parameter":
+		case m.Key == "table" && l.Dialect == plugins.DialectFlinkX:
+			l.noteTransformerTable(m, path+".table")
+		default:
+			l.unknownKey(m, path+"."+m.Key, []string{"name", "parameter"})
+		}
+	}
+	name, parameter := n.Get("name"), n.Get("parameter")
+	if parameter == nil || parameter.Kind == jsontree.Null {
+		parameter = &jsontree.Node{Kind: jsontree.Object, Start: n.Start, End: n.Start + 1}
+	}
+	if !l.isObject(parameter, path+".parameter", `"parameter"`) {
+		return Side{}
+	}
+	if name == nil || name.Kind != jsontree.String || name.Text == "" {
+		l.fail(begin(n), CodeSkeleton, path+".name", fmt.Sprintf("the %s has no name", which), l.nameHint(which))
+		return Side{}
+	}
+	return l.settings(which, name, parameter)
+}
+
+func (l *loader) contentKeys(content *jsontree.Node) {
+	for i := range content.Members {
+		m := &content.Members[i]
+		switch m.Key {
+		case "reader", "writer":
+		case "transformer":
+			l.transformers(m, content.Get("reader"))
+		default:
+			l.unknownKey(m, contentPath+m.Key, []string{"reader", "writer"})
+		}
+	}
+}
+
+func (l *loader) nameHint(which string) string {
+	if l.Registry == nil {
+		return ""
+	}
+	return "one of " + strings.Join(l.stems(which), ", ")
+}
+
+// stems lists the plugins that have this side.
+func (l *loader) stems(which string) []string {
+	var names []string
+	for _, p := range l.Registry.List() {
+		if which == "reader" && p.NewReader != nil || which == "writer" && p.NewWriter != nil {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+// settings checks the settings of one side with the plugin's own config.
+func (l *loader) settings(which string, name, parameter *jsontree.Node) Side {
+	prefix := contentPath + which + ".parameter."
+	if l.Registry == nil {
+		l.secrets(which, parameter, nil, prefix)
+		return Side{Plugin: name.Text, Config: parameter.JSON()}
+	}
+	p, ok := l.plugin(which, name)
+	if !ok {
+		return Side{}
+	}
+	config := p.NewReaderConfig
+	if which == "writer" {
+		config = p.NewWriterConfig
+	}
+	fresh := config()
+	l.configs[which] = reflect.TypeOf(fresh)
+	l.dropTransformerTable(parameter, prefix)
+	l.secrets(which, parameter, reflect.TypeOf(fresh), prefix)
+	if which == "reader" {
+		l.warnOfExtraTables(name, parameter, prefix)
+	}
+	l.issues = append(l.issues, decodeConfig(parameter, fresh, l.Dialect, prefix)...)
+	return Side{Plugin: p.Name, Config: parameter.JSON()}
+}
+
+// dropTransformerTable removes the "table" object that names the rows for a ChunJun transformer.
+// Databases use the same key for their tables.
+func (l *loader) dropTransformerTable(parameter *jsontree.Node, prefix string) {
+	m := parameter.Member("table")
+	if l.Dialect == plugins.DialectFlinkX && m != nil && m.Value.Kind == jsontree.Object {
+		l.noteTransformerTable(m, prefix+"table")
+		parameter.Members = slices.DeleteFunc(parameter.Members, func(other jsontree.Member) bool { return other.Key == "table" })
+	}
+}
+
+func (l *loader) noteTransformerTable(m *jsontree.Member, path string) {
+	l.note(keyPlace(m), CodeIgnored, plugins.Note, path, `"table" has no effect`, "it is the name that a transformer of ChunJun has for the rows")
+}
+
+// warnOfExtraTables warns about tables that FlinkX silently ignored. Except for mysqldreader, it reads
+// only the first table of the first connection.
+func (l *loader) warnOfExtraTables(name, parameter *jsontree.Node, prefix string) {
+	if l.Dialect != plugins.DialectFlinkX || l.detection.guessed || strings.HasPrefix(strings.ToLower(name.Text), "mysqld") {
+		return
+	}
+	for _, path := range []string{"connection[0].table[1]", "connection[1]"} {
+		if n := parameter.At(path); n != nil {
+			l.note(begin(n), CodeApproximated, plugins.Warn, prefix+path, "weft reads all tables; FlinkX read only the first", "remove the other tables if you do not want them")
+			return
+		}
+	}
+}
+
+// aliases maps plugin names of FlinkX and ChunJun to weft's. mysqld reads many tables on
+// many servers.
+var aliases = map[string]string{"tidb": "mysql", "mysqld": "mysql", "adbpostgresql": "postgresql"}
+
+// findPlugin returns the plugin of a name, and whether it has this side.
+func (l *loader) findPlugin(which, name string) (plugins.Plugin, bool) {
+	if l.Registry == nil {
+		return plugins.Plugin{}, false
+	}
+	find := l.Registry.Reader
+	if which == "writer" {
+		find = l.Registry.Writer
+	}
+	stem := stemOf(name, which)
+	return find(cmp.Or(aliases[stem], stem))
+}
+
+// plugin is findPlugin, and reports a name that weft does not have.
+func (l *loader) plugin(which string, name *jsontree.Node) (plugins.Plugin, bool) {
+	p, ok := l.findPlugin(which, name.Text)
+	if ok {
+		return p, true
+	}
+	stem := stemOf(name.Text, which)
+	path := contentPath + which + ".name"
+	if p.Name != "" {
+		l.fail(whole(name), CodeUnknownPlugin, path, fmt.Sprintf("plugin %s has no %s", p.Name, which), cmp.Or(p.Instead, l.nameHint(which)))
+		return plugins.Plugin{}, false
+	}
+	if flinkxNames[stem+which] || dataxNames[stem+which] {
+		l.fail(whole(name), CodeUnsupportedPlugin, path, fmt.Sprintf("%s %q of FlinkX or DataX is not supported", which, name.Text), l.nameHint(which))
+		return plugins.Plugin{}, false
+	}
+	hint := spelling.DidYouMean(stem, l.stems(which))
+	if hint == "" {
+		hint = l.nameHint(which)
+	}
+	l.fail(whole(name), CodeUnknownPlugin, path, fmt.Sprintf("unknown %s %q", which, name.Text), hint)
+	return plugins.Plugin{}, false
+}
