@@ -31,8 +31,8 @@ install: build ## install binary, shell completions and manual pages below PREFI
 package: ## build tar.gz, deb, rpm and the Airflow wheel in dist/
 	scripts/package $(VERSION)
 
-# The slowest packages start first. Three run at a time, because they mostly wait. internal/lint vets all packages.
-packages = $(if $(PKG),./$(PKG)/...,-vet=off $(1) ./plugins/hive ./test/mainjob ./internal/lint ./plugins/... ./...)
+# The slowest packages start first. Three run at a time, because they mostly wait. test/lint vets all packages.
+packages = $(if $(PKG),./$(PKG)/...,-vet=off $(1) ./plugins/hive ./test/mainjob ./test/lint ./plugins/... ./...)
 test: ## run lint and the short tests, with real servers (PKG=plugins/mysql: one folder; TESTFLAGS=-count=1: more flags)
 	$(GO) test -timeout 80m -p 3 $(TESTFLAGS) $(call packages)
 
@@ -63,7 +63,7 @@ fuzz: ## run every fuzz target (SECONDS_EACH=5)
 	scripts/fuzz $(or $(SECONDS_EACH),5)
 
 lint: ## check the coding rules, and run vet and staticcheck
-	$(GO) test -count=1 ./internal/lint
+	$(GO) test -count=1 ./test/lint
 
 generate: ## update the generated files
 	$(GO) generate ./...

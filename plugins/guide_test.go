@@ -13,7 +13,7 @@ import (
 )
 
 // The code between the two lines stands in docs/plugin-guide.md; a test in
-// internal/lint compares them.
+// test/lint compares them.
 
 // guide begins
 

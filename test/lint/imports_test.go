@@ -36,7 +36,7 @@ var may = []struct {
 	{"plugins/orc", nil},
 	{"plugins/", []string{"plugins", "yarnrpc/krb", "yarnrpc/sasl", "internal/fsys", "internal/format/fileformat", "internal/files/filesource", "internal/files/filetarget", "internal/files/csvreader", "internal/files/tablefiles", "internal/format/hivetype", "internal/format/textfile", "internal/files/typedfile", "internal/sql/sqlconn", "internal/sql/sqlread", "internal/sql/sqldriver", "internal/sql/sqlwrite", "internal/fsys/faultpoint", "internal/hadoop/metastore", "internal/hadoop/hiveserver", "internal/support/retry", "internal/support/spelling", "internal/support/hadoopconfig", "internal/hadoop/hbaseclient", "internal/support/rowblock", "internal/format/serde", "internal/format/avrofile"}},
 	{"plugins", nil},
-	{"internal/lint", nil},
+	{"test/lint", nil},
 	{"internal/format/fileformat", []string{"plugins"}},
 	{"internal/support/rowblock", []string{"plugins"}},
 	{"internal/format/textfile", []string{"plugins", "internal/format/fileformat", "internal/support/rowblock"}},
@@ -88,7 +88,7 @@ func TestImports(t *testing.T) {
 		}
 		for _, path := range f.Imports() {
 			if target, ours := strings.CutPrefix(path, module); ours && !allowed(f.Dir, target) {
-				t.Errorf("%s imports %s: not allowed by the table in internal/lint/imports_test.go", f.Path, path)
+				t.Errorf("%s imports %s: not allowed by the table in test/lint/imports_test.go", f.Path, path)
 			}
 		}
 	}

@@ -43,7 +43,7 @@ var unfinished = regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME|XX` + `X)\b|not (ye
 
 func TestNothingUnfinished(t *testing.T) {
 	for _, f := range parsed(t) {
-		if f.Generated() || f.Dir == "internal/lint" {
+		if f.Generated() || f.Dir == "test/lint" {
 			continue
 		}
 		if at := unfinished.FindIndex(f.Source); at != nil {
