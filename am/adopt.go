@@ -44,7 +44,7 @@ func (m *Master) journalAdopted(ctx context.Context, adopted []job.AttemptID) er
 }
 
 func (m *Master) fenceTarget(ctx context.Context, adopted []job.AttemptID) error {
-	target, ok := m.committer.(plugins.Committer)
+	target, ok := plugins.As[plugins.Committer](m.committer)
 	if !ok {
 		return nil
 	}

@@ -153,10 +153,10 @@ func (m *Master) sources() (names []string, keys [][]string) {
 		m.o.Log.Warn("dirty rows are written without the name of their source", "err", err)
 	}
 	source := m.o.Spec.Reader.Plugin
-	if named, ok := reader.(plugins.SourceNamer); ok && named.SourceName() != "" {
+	if named, ok := plugins.As[plugins.SourceNamer](reader); ok && named.SourceName() != "" {
 		source += " " + named.SourceName()
 	}
-	keyed, hasKeys := reader.(plugins.Keyed)
+	keyed, hasKeys := plugins.As[plugins.KeyNamer](reader)
 	for _, s := range m.plan.Splits {
 		name := source
 		if s.Label != "" {

@@ -101,10 +101,10 @@ func (m *Master) commit(ctx context.Context) {
 		m.events.put(sched.CommitFailed{Failure: failureOf(err)})
 		return
 	}
-	_, files := m.committer.(plugins.Foreseer) // folders and Hive tables
+	_, files := plugins.As[plugins.CommitChecker](m.committer) // folders and Hive tables
 	m.committingFiles.Store(files)
 	defer m.committingFiles.Store(false)
-	target, _ := m.committer.(plugins.Committer)
+	target, _ := plugins.As[plugins.Committer](m.committer)
 	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Root: m.o.Root, Folder: m.folder,
 		Journal: m.journal, Job: m.o.Spec.Name, Plan: m.plan, Units: units, Unreadable: m.unreadable, Window: func() error { return m.confirmCurrent(ctx) }, Log: m.o.Log,
 		Begins: func(op plugins.Op) { m.committingFiles.Store(files && !op.IsLong) }})

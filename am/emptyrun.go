@@ -13,7 +13,7 @@ const countDeadline = 30 * time.Second
 // lookForRemoval notes whether the target has anything that the run removes. It must precede Prepare, which
 // may remove it.
 func (m *Master) lookForRemoval(ctx context.Context) {
-	target, ok := m.committer.(plugins.Remover)
+	target, ok := plugins.As[plugins.Remover](m.committer)
 	if !ok || target.Removes().Extent == "" {
 		return
 	}

@@ -142,7 +142,7 @@ func (m *Master) verification(state job.State) (level, note, hash string) {
 
 // unreadableReason says why the target could not be read back; "" if it was read.
 func (m *Master) unreadableReason() string {
-	target, ok := m.committer.(plugins.Rereader)
+	target, ok := plugins.As[plugins.Rereader](m.committer)
 	switch {
 	case m.verifiesTarget():
 		return m.unreadable

@@ -51,7 +51,7 @@ func (m *Master) withExporter(plan *job.Plan, do func(plugins.Exporter) error) e
 		return err
 	}
 	defer reader.Close() // it was never opened
-	if source, ok := reader.(plugins.Exporter); ok {
+	if source, ok := plugins.As[plugins.Exporter](reader); ok {
 		return do(source)
 	}
 	return nil

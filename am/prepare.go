@@ -46,7 +46,7 @@ func (m *Master) prepareAll(ctx context.Context, state *checkpoint.State) error 
 		return err
 	}
 	m.committer = writer
-	target, ok := writer.(plugins.Committer)
+	target, ok := plugins.As[plugins.Committer](writer)
 	if !ok {
 		return nil
 	}
@@ -146,7 +146,7 @@ func (m *Master) newWriter() (plugins.Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	if noter, ok := writer.(plugins.Noter); ok {
+	if noter, ok := plugins.As[plugins.NotebookUser](writer); ok {
 		noter.UseNotebook(m.folder.Notebook())
 	}
 	level, _ := plan.GuaranteeOf(writer)
@@ -197,7 +197,7 @@ const auditDeadline = 5 * time.Minute
 // audit checks that the target still has the accepted units. It is skipped once a commit has
 // begun, which moves and checks them itself.
 func (m *Master) audit(ctx context.Context, target plugins.Committer, state *checkpoint.State) error {
-	auditor, ok := target.(plugins.Auditor)
+	auditor, ok := plugins.As[plugins.Auditor](target)
 	if !ok {
 		return nil
 	}

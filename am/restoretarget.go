@@ -15,7 +15,7 @@ const restoreDeadline = 30 * time.Second
 // restoreTarget lets the target undo its settings for the load, if the run ends without
 // success and has no successor. A failure is added to the cause of the end.
 func (m *Master) restoreTarget(ctx context.Context) {
-	target, ok := m.committer.(plugins.Restorer)
+	target, ok := plugins.As[plugins.SettingsRestorer](m.committer)
 	if !ok || m.final.State == job.StateSucceeded || m.final.Failure.Reason == plugins.ReasonFenced {
 		return
 	}

@@ -158,7 +158,7 @@ func (m *Master) acquireFrom(ctx context.Context) (plugins.Snapshot, error) {
 	if err != nil {
 		return plugins.Snapshot{}, err
 	}
-	source, ok := reader.(plugins.Snapshotter)
+	source, ok := plugins.As[plugins.Snapshotter](reader)
 	if !ok {
 		return plugins.Snapshot{}, errors.Join(plugins.NoSnapshots(m.o.Spec.Reader.Plugin), reader.Close())
 	}
@@ -180,7 +180,7 @@ func (m *Master) release(ctx context.Context) {
 func (m *Master) dropHolder(ctx context.Context) error {
 	reader := m.snap.holder
 	m.snap.holder = nil
-	source, ok := reader.(plugins.Snapshotter)
+	source, ok := plugins.As[plugins.Snapshotter](reader)
 	if !ok {
 		return nil
 	}

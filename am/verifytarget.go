@@ -20,8 +20,8 @@ const verifyDeadline = 24 * time.Hour
 // verifiesTarget reports whether the master reads the whole target back. If single units can
 // be read back, the containers do that instead.
 func (m *Master) verifiesTarget() bool {
-	_, units := m.committer.(plugins.Rereader)
-	_, whole := m.committer.(plugins.RunRereader)
+	_, units := plugins.As[plugins.Rereader](m.committer)
+	_, whole := plugins.As[plugins.RunRereader](m.committer)
 	return whole && !units && m.o.Spec.Setting.Verify != job.VerifyOff
 }
 
@@ -45,7 +45,7 @@ func (m *Master) compare(ctx context.Context) error {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	target := m.committer.(plugins.RunRereader)
+	target, _ := plugins.As[plugins.RunRereader](m.committer)
 	if m.o.Spec.Setting.Verify != job.VerifyChecksum {
 		reader, err := target.RereadRun(ctx, m.plan.Target)
 		if err != nil {
@@ -70,7 +70,7 @@ func (m *Master) compare(ctx context.Context) error {
 		return nil
 	}
 	state := "nothing became visible"
-	if k, ok := m.committer.(plugins.Keeper); ok && k.Keeps() != "" {
+	if k, ok := plugins.As[plugins.IrreversibleWriter](m.committer); ok && k.Keeps() != "" {
 		state = k.Keeps() + " stay there"
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonMismatch, Op: "verify the target",

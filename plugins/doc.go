@@ -36,16 +36,22 @@
 //
 // # Optional interfaces
 //
-// The engine finds them by type assertion.
+// A new plugin usually needs five: [Describer], [Splitter], [Checker], [Mapper] and [Committer].
+// The engine finds optional interfaces with [As], also through wrappers. Each answers one question:
 //
-//   - Config: [DialectConfig].
-//   - Reader: [Describer], [Splitter], [Explainer], [Pauser], [Snapshotter], [Incrementer],
-//     [Follower], [Widener], [Selector], [Keyed], [SourceNamer], [FileReader], [StoreReader],
-//     [Exporter].
-//   - Writer: [Mapper], [Sizer], [BulkWriter], [Guarantor], [Rereader], [RunRereader] (which
-//     returns a [RunReader]), [Targeter], [FileWriter], [StoreDeleter], [Surveyor], [Committer].
-//   - Committer: [Auditor], [Foreseer], [Keeper], [Repeater], [Unfinished], [Restorer], [Cleaner].
-//   - Reader and Writer: [Checker], [Local].
+//   - What is there? [Describer], [Splitter], [Mapper], [Checker], [Explainer], [Exporter].
+//   - How does the output become visible? [Committer], [GuaranteeReporter], [CommitChecker],
+//     [NotebookUser], [TargetRecorder], [SettingsRestorer], [Cleaner].
+//   - Is the output complete? [Rereader], [RunRereader], [Auditor].
+//   - What would a second run do? [RerunChecker], [IrreversibleWriter], [RunTracker],
+//     [SelectionComparer], [Remover].
+//   - Which rows are new? [IncrementalReader], [IncrementComparer], [ConditionWidener],
+//     [RangeReader], [TargetNamer].
+//   - Does the job harm its own source? [FileReader], [FileWriter], [StoreReader], [StoreDeleter].
+//   - Can the job run on a cluster, and as of one moment? [LocalFileNamer], [Snapshotter].
+//   - How are batches and units paced? [Pauser], [BulkWriter], [UnitSizer].
+//   - Where does a dirty row come from? [KeyNamer], [SourceNamer].
+//   - Which defaults do the settings have? [DialectConfig], [OlderConfig].
 //
 // This package imports the standard library only.
 //

@@ -25,10 +25,10 @@ type FileWriter interface {
 	Place(ctx context.Context) (string, error)
 }
 
-// Local is a Reader or Writer that may use local files, which differ between the nodes of a
+// LocalFileNamer is a Reader or Writer that may use local files, which differ between the nodes of a
 // cluster. `weft submit` refuses a relative path. It warns of an absolute one, which may be a
 // shared folder.
-type Local interface {
+type LocalFileNamer interface {
 	// Local names these files and folders as the job does; nil if there are none. It
 	// does no I/O.
 	Local() []string

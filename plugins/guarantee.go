@@ -16,10 +16,10 @@ const (
 	AtLeastOnce Guarantee = "at-least-once"
 )
 
-// Guarantor is a writer that says which level its settings reach, and why, in a
+// GuaranteeReporter is a writer that says which level its settings reach, and why, in a
 // sentence for people. A writer without it has ExactlyOnce if it is a Committer,
 // else AtLeastOnce.
-type Guarantor interface {
+type GuaranteeReporter interface {
 	// Guarantee does no I/O; it may be called at any time.
 	Guarantee() (level Guarantee, why string)
 }

@@ -6,7 +6,7 @@ import "context"
 // below it.
 const ReasonPosition Reason = "position"
 
-// Stream identifies the rows that an incremental job reads, together with Incrementer.Grows.
+// Stream identifies the rows that an incremental job reads, together with IncrementalReader.Grows.
 // It is stored with the job's position.
 type Stream struct {
 	// Name is the one that the job gives its position; empty if it gives none.
@@ -60,10 +60,10 @@ const (
 	Apart Relation = "apart"
 )
 
-// Follower is an Incrementer whose jobs may read several streams of one source, such
+// IncrementComparer is an IncrementalReader whose jobs may read several streams of one source, such
 // as one for each region, and keep a position for each of them.
-type Follower interface {
-	Incrementer
+type IncrementComparer interface {
+	IncrementalReader
 	// Stream does no I/O.
 	Stream() Stream
 	// Relate compares the rows that this reader and earlier runs select between two locations. An empty
@@ -72,16 +72,16 @@ type Follower interface {
 	Relate(ctx context.Context, earlier Stream, from, until string) (Relation, error)
 }
 
-// Widener is a Follower that can summarize conditions. A position then knows which rows its old
+// ConditionWidener is an IncrementComparer that can summarize conditions. A position then knows which rows its old
 // runs may have read, without an entry for each of them.
-type Widener interface {
+type ConditionWidener interface {
 	// Widen returns a stream that has all rows of a and b, and maybe more. It does no I/O.
 	Widen(a, b Stream) Stream
 }
 
-// Locator is a Follower that can read a range of its column, for a back-fill or to load a window
+// RangeReader is an IncrementComparer that can read a range of its column, for a back-fill or to load a window
 // again. It obeys Setup.Until.
-type Locator interface {
+type RangeReader interface {
 	// Locate converts a value, written like the job's start, to the location that has this value in
 	// all tables.
 	Locate(ctx context.Context, value string) (string, error)
@@ -106,8 +106,8 @@ type Target struct {
 	Scope string `json:"scope,omitempty"`
 }
 
-// Targeter is a writer that says where it writes, without I/O: an incremental job has a
-// position for each target. A FileWriter needs no Targeter.
-type Targeter interface {
+// TargetNamer is a writer that says where it writes, without I/O: an incremental job has a
+// position for each target. A FileWriter needs no TargetNamer.
+type TargetNamer interface {
 	WritesTo() Target
 }

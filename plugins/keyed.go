@@ -1,8 +1,8 @@
 package plugins
 
-// Keyed is a reader that knows the unique key of a split's rows. Key returns the column names as in
+// KeyNamer is a reader that knows the unique key of a split's rows. Key returns the column names as in
 // Describe, or nil. It does no I/O and is called before Open, on a separate value.
-type Keyed interface {
+type KeyNamer interface {
 	Key(s Split) []string
 }
 

@@ -9,19 +9,19 @@ import "context"
 // rows under the same keys (EffectivelyOnce). This file has the optional interfaces that
 // such writers need.
 
-// Surveyor is a writer that must remember the state of its target before the run, and
+// TargetRecorder is a writer that must remember the state of its target before the run, and
 // cannot store it in the target.
-type Surveyor interface {
+type TargetRecorder interface {
 	// Survey describes the target in a short text that only the plugin understands. It
 	// is called while the plan is made, before Prepare, and changes nothing. The text is
 	// part of the plan and comes back in Setup.Survey.
 	Survey(ctx context.Context) (string, error)
 }
 
-// Restorer is a Committer that changes settings of its target for the time of the load.
+// SettingsRestorer is a Committer that changes settings of its target for the time of the load.
 // It changes them in Fence, which is also called in a resumed run. Its commit plan and
 // Abort change them back.
-type Restorer interface {
+type SettingsRestorer interface {
 	// Restore changes the settings back. The ApplicationMaster calls it when the run ends
 	// without success; the client does if the ApplicationMaster has died. It may be repeated,
 	// and may be called when nothing was changed.

@@ -2,9 +2,9 @@ package plugins
 
 import "context"
 
-// Noter is a Committer whose target cannot always tell which steps are done, such as a statement that
+// NotebookUser is a Committer whose target cannot always tell which steps are done, such as a statement that
 // commits by itself. The ApplicationMaster calls UseNotebook before any method of Committer.
-type Noter interface {
+type NotebookUser interface {
 	UseNotebook(Notebook)
 }
 

@@ -100,19 +100,19 @@ type Setup struct {
 	// an unchanged source.
 	Reads string
 	// Source is the job's reader, for a writer that records unfinished runs. It may be nil.
-	Source Selector
+	Source SelectionComparer
 	// Peer has the validated settings of the job's other side, if that is the same plugin; otherwise it is
 	// nil. With it a plugin can copy what columns do not carry, such as the mapping of an index.
 	Peer Config
 	// StartLocation is where an incremental reader continues, exclusive; empty
 	// at the first run.
 	StartLocation string
-	// Until is the location beyond which a Locator must not read; nil if there is none. An empty
+	// Until is the location beyond which a RangeReader must not read; nil if there is none. An empty
 	// location selects no row.
 	Until *string
 	// Consistency is what the job asks of the source; "" is ConsistencySplit.
 	Consistency Consistency
-	// Survey is the answer of Surveyor.Survey, from the plan.
+	// Survey is the answer of TargetRecorder.Survey, from the plan.
 	Survey string
 	// Log is for lifecycle events; never nil.
 	Log *slog.Logger

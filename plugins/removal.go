@@ -44,7 +44,7 @@ const (
 
 // RemovalOf returns the Removal of any writer.
 func RemovalOf(w Writer) Removal {
-	if r, ok := w.(Remover); ok {
+	if r, ok := As[Remover](w); ok {
 		return r.Removes()
 	}
 	return Removal{}

@@ -59,7 +59,7 @@ func HashSplit(ctx context.Context, reader Reader, split Split, columns []Column
 		return 0, 0, err
 	}
 	settled := func(b *Batch) *Batch { return b }
-	if r, ok := reader.(RunReader); ok {
+	if r, ok := As[RunReader](reader); ok {
 		settled = r.Settled
 	}
 	b := NewBatch(columns)

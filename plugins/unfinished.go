@@ -2,9 +2,9 @@ package plugins
 
 import "context"
 
-// Unfinished is a Committer whose target records unfinished runs (a database's checkpoint table).
+// RunTracker is a Committer whose target records unfinished runs (a database's checkpoint table).
 // An operator can manage such a run even without its run folder.
-type Unfinished interface {
+type RunTracker interface {
 	// Remains describes the run's committed rows that are still in the target; "" if there are none.
 	Remains(ctx context.Context) (string, error)
 	// AcceptDeleted notes that rows of the run which are missing were deleted on purpose:
@@ -15,10 +15,10 @@ type Unfinished interface {
 	GiveUp(ctx context.Context, run string) error
 }
 
-// Selector is a reader that can compare its rows with those of another run of its job, whose
+// SelectionComparer is a reader that can compare its rows with those of another run of its job, whose
 // settings may differ. A target then refuses the run if an unfinished one has written some of its
 // rows. The methods are called before Open, on a separate value.
-type Selector interface {
+type SelectionComparer interface {
 	// SelectedRows describes which rows of which source are read. It is stored in the target, so it must
 	// have no secret, and later versions must understand it. It is empty if the rows are unknown.
 	SelectedRows() string

@@ -27,9 +27,9 @@ type Writer interface {
 	Close() error
 }
 
-// Sizer is a writer that reports the size of the current unit, in bytes of the target. The
+// UnitSizer is a writer that reports the size of the current unit, in bytes of the target. The
 // engine uses it to decide when to seal. For other writers it uses the bytes read.
-type Sizer interface {
+type UnitSizer interface {
 	UnitBytes() int64
 }
 

@@ -125,7 +125,7 @@ func advancePosition(ctx context.Context, o Options, c *checkpoint.Commit) error
 
 // replacedPartitions returns the partitions that the run overwrites because they get rows.
 func replacedPartitions(o Options) (names []string) {
-	if target, ok := o.Committer.(plugins.Remover); !ok || target.Removes().Extent != plugins.RemovesPartitions {
+	if target, ok := plugins.As[plugins.Remover](o.Committer); !ok || target.Removes().Extent != plugins.RemovesPartitions {
 		return nil
 	}
 	for _, u := range o.Units {
@@ -155,7 +155,7 @@ func refuseProtected(o Options) error {
 
 // checkResumable checks that the commit plan of an earlier generation can be completed.
 func checkResumable(ctx context.Context, o Options, c *checkpoint.Commit) error {
-	target, ok := o.Committer.(plugins.Foreseer)
+	target, ok := plugins.As[plugins.CommitChecker](o.Committer)
 	if !ok || c.Generation == o.Journal.Generation() {
 		return nil
 	}

@@ -23,8 +23,8 @@ func refuseOwnSource(ctx context.Context, o Options, plan *job.Plan) (err error)
 		return err
 	}
 	defer func() { err = errors.Join(err, writer.Close()) }()
-	source, reads := reader.(plugins.FileReader)
-	target, writes := writer.(plugins.FileWriter)
+	source, reads := plugins.As[plugins.FileReader](reader)
+	target, writes := plugins.As[plugins.FileWriter](writer)
 	if !reads || !writes {
 		return refuseDeletedSource(ctx, reader, writer, plan.Splits)
 	}
@@ -64,8 +64,8 @@ func sharedLocation(source plugins.FileReader, splits []plugins.Split, place str
 
 // refuseDeletedSource refuses a job whose writer begins by deleting a store that the job reads.
 func refuseDeletedSource(ctx context.Context, reader plugins.Reader, writer plugins.Writer, splits []plugins.Split) error {
-	source, reads := reader.(plugins.StoreReader)
-	target, deletes := writer.(plugins.StoreDeleter)
+	source, reads := plugins.As[plugins.StoreReader](reader)
+	target, deletes := plugins.As[plugins.StoreDeleter](writer)
 	if !reads || !deletes {
 		return nil
 	}

@@ -63,7 +63,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 		return nil, err
 	}
 	plan.Target, made.Findings, err = mapColumns(ctx, writer, plan.Columns)
-	if s, ok := writer.(plugins.Surveyor); ok && err == nil {
+	if s, ok := plugins.As[plugins.TargetRecorder](writer); ok && err == nil {
 		plan.Survey, err = s.Survey(ctx)
 	}
 	made.Guarantee, made.GuaranteeReason = GuaranteeOf(writer)
@@ -92,7 +92,7 @@ func describe(ctx context.Context, o Options, plan *job.Plan) (columns []plugins
 		return nil, err
 	}
 	defer func() { err = closing(reader, err) }()
-	d, ok := reader.(plugins.Describer)
+	d, ok := plugins.As[plugins.Describer](reader)
 	if !ok {
 		return nil, fatal(plugins.ReasonConfig, "describe source: plugin %s cannot tell its columns", o.Spec.Reader.Plugin)
 	}
@@ -119,7 +119,7 @@ func fatal(reason plugins.Reason, format string, args ...any) error {
 
 // mapColumns asks the writer for the target's columns.
 func mapColumns(ctx context.Context, w plugins.Writer, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
-	m, ok := w.(plugins.Mapper)
+	m, ok := plugins.As[plugins.Mapper](w)
 	if !ok {
 		return slices.Clone(source), nil, nil
 	}
@@ -168,10 +168,10 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan) (err error) {
 		return err
 	}
 	defer func() { err = closing(reader, err) }()
-	if _, ok := reader.(plugins.Snapshotter); !ok && o.Spec.Setting.Consistency == plugins.ConsistencySnapshot {
+	if _, ok := plugins.As[plugins.Snapshotter](reader); !ok && o.Spec.Setting.Consistency == plugins.ConsistencySnapshot {
 		return plugins.NoSnapshots(o.Spec.Reader.Plugin)
 	}
-	if inc, ok := reader.(plugins.Incrementer); ok {
+	if inc, ok := plugins.As[plugins.IncrementalReader](reader); ok {
 		until, isIncremental, err := inc.Until(ctx)
 		if err != nil {
 			return fmt.Errorf("find the end of the increment: %w", err)
@@ -180,7 +180,7 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan) (err error) {
 			plan.Until = until
 		}
 	}
-	splitter, ok := reader.(plugins.Splitter)
+	splitter, ok := plugins.As[plugins.Splitter](reader)
 	if !ok {
 		plan.Splits = []plugins.Split{{Label: "everything", Rows: -1}}
 		return nil

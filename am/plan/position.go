@@ -103,8 +103,8 @@ func newSearch(ctx context.Context, o Options) (*search, error) {
 
 func searchOf(o Options, b *StartPoint, reader plugins.Reader) *search {
 	s := &search{Options: o, StartPoint: b, source: reader, starts: map[string]ends{}}
-	s.reader, _ = reader.(plugins.Follower)
-	s.locator, _ = reader.(plugins.Locator)
+	s.reader, _ = plugins.As[plugins.IncrementComparer](reader)
+	s.locator, _ = plugins.As[plugins.RangeReader](reader)
 	return s
 }
 
@@ -129,12 +129,12 @@ func identify(ctx context.Context, o Options, spec *job.Spec) (*StartPoint, plug
 	if err != nil {
 		return nil, nil, err
 	}
-	incremental, ok := reader.(plugins.Incrementer)
+	incremental, ok := plugins.As[plugins.IncrementalReader](reader)
 	if !ok || incremental.Grows() == "" {
 		return nil, nil, reader.Close()
 	}
 	b := &StartPoint{Grows: incremental.Grows()}
-	follower, ok := reader.(plugins.Follower)
+	follower, ok := plugins.As[plugins.IncrementComparer](reader)
 	if !ok {
 		return b, reader, nil
 	}
@@ -158,10 +158,10 @@ func identify(ctx context.Context, o Options, spec *job.Spec) (*StartPoint, plug
 }
 
 func targetOf(ctx context.Context, w plugins.Writer) (plugins.Target, error) {
-	switch w := w.(type) {
-	case plugins.Targeter:
+	if w, ok := plugins.As[plugins.TargetNamer](w); ok {
 		return w.WritesTo(), nil
-	case plugins.FileWriter:
+	}
+	if w, ok := plugins.As[plugins.FileWriter](w); ok {
 		place, err := w.Place(ctx)
 		if err != nil {
 			return plugins.Target{}, fmt.Errorf("find the target: %w", err)
@@ -192,8 +192,8 @@ type search struct {
 	*StartPoint
 	// source is the job's reader. reader and locator are the same value, or nil if it lacks that interface.
 	source  plugins.Reader
-	reader  plugins.Follower
-	locator plugins.Locator
+	reader  plugins.IncrementComparer
+	locator plugins.RangeReader
 	starts  map[string]ends // values of startLocation as locations
 	list    []checkpoint.Position
 	old     *checkpoint.Position // set by weft 9dbf081, if it is unknown which rows were read
@@ -229,7 +229,7 @@ func (s *search) continueAfter(ctx context.Context, p checkpoint.Position, id st
 // oldSteps returns a stream with the rows of all steps of a full history, up to the second one that
 // is kept.
 func (s *search) oldSteps(full *job.Stream) plugins.Stream {
-	widener, ok := s.reader.(plugins.Widener)
+	widener, ok := plugins.As[plugins.ConditionWidener](s.reader)
 	if !ok {
 		return plugins.Stream{}
 	}
@@ -379,7 +379,7 @@ func NewestValue(ctx context.Context, o Options) (until string, err error) {
 		return "", err
 	}
 	defer func() { err = closing(reader, err) }()
-	if inc, ok := reader.(plugins.Incrementer); ok {
+	if inc, ok := plugins.As[plugins.IncrementalReader](reader); ok {
 		until, _, err = inc.Until(ctx)
 	}
 	return until, err

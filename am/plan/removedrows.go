@@ -212,7 +212,8 @@ func (s *search) countRemoved(ctx context.Context, most int64) (count int64, err
 	if err != nil {
 		return 0, err
 	}
-	count, err = writer.(plugins.Remover).CountRemoved(ctx, most)
+	target, _ := plugins.As[plugins.Remover](writer) // only its removal leads here
+	count, err = target.CountRemoved(ctx, most)
 	if cerr := writer.Close(); err == nil && cerr != nil {
 		err = fmt.Errorf("close writer: %w", cerr)
 	}

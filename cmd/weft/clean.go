@@ -444,7 +444,7 @@ func (t *targetCleaner) committer(ctx context.Context, r *oldRun) (plugins.Commi
 	if err != nil {
 		return nil, nil, "", err
 	}
-	committer, ok := writer.(plugins.Committer)
+	committer, ok := plugins.As[plugins.Committer](writer)
 	if !ok {
 		return nil, nil, leavesNothing, writer.Close()
 	}
@@ -473,7 +473,7 @@ func (t *targetCleaner) replaced(ctx context.Context, r *oldRun, commit *checkpo
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, closing()) }()
-	target, ok := committer.(plugins.Cleaner)
+	target, ok := plugins.As[plugins.Cleaner](committer)
 	if !ok {
 		return nil, nil
 	}

@@ -24,7 +24,7 @@ func (t *targetCleaner) exports(ctx context.Context, r *oldRun) (items []cleanIt
 		return nil, err
 	}
 	defer reader.Close() // it was never opened
-	source, ok := reader.(plugins.Exporter)
+	source, ok := plugins.As[plugins.Exporter](reader)
 	if !ok { // the run was started again with another reader
 		t.env.log.Warn("the exports of the run are not looked for", "run", r.id, "places", places)
 		return nil, nil

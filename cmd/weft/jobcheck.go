@@ -134,7 +134,7 @@ func (c *jobCheck) checkPlugin(ctx context.Context, subject string, open *job.Sp
 
 // callChecker calls the Checker of a reader or writer.
 func (c *jobCheck) callChecker(ctx context.Context, subject string, end any) {
-	checker, ok := end.(plugins.Checker)
+	checker, ok := plugins.As[plugins.Checker](end)
 	if !ok {
 		c.add(plugins.Note, "", subject, "nothing to check", "")
 		return
@@ -175,7 +175,7 @@ func (c *jobCheck) checkLocal(open *job.Spec, relative plugins.Severity) {
 		return
 	}
 	for _, end := range []io.Closer{reader, writer} {
-		if local, ok := end.(plugins.Local); ok {
+		if local, ok := plugins.As[plugins.LocalFileNamer](end); ok {
 			for _, name := range local.Local() {
 				severity, code, text := min(relative, plugins.Warn), "", "%s is on this machine; with weft submit each container looks for it on its own"
 				if !filepath.IsAbs(name) {

@@ -147,7 +147,7 @@ func (e *env) explainSplits(open *job.Spec, plan *job.Plan) ([]shownSplit, error
 	if err != nil {
 		return nil, err
 	}
-	explainer, _ := reader.(plugins.Explainer)
+	explainer, _ := plugins.As[plugins.Explainer](reader)
 	var shown []shownSplit
 	for _, s := range plan.Splits {
 		one := shownSplit{ID: s.ID, Label: s.Label, Rows: s.Rows}
@@ -171,7 +171,7 @@ func (e *env) targetFindings(ctx context.Context, open *job.Spec, plan *job.Plan
 		return nil, err
 	}
 	var found []plugins.Finding
-	if checker, ok := writer.(plugins.Checker); ok {
+	if checker, ok := plugins.As[plugins.Checker](writer); ok {
 		found = checker.Check(ctx)
 	}
 	if err := writer.Close(); err != nil {

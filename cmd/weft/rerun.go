@@ -251,9 +251,9 @@ func (n *newStart) checkAgain(ctx context.Context, changed bool) error {
 	}
 	doubled := ""
 	err = n.env.withTarget(ctx, n.open, n.run, time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
-		if repeater, ok := writer.(plugins.Repeater); ok {
+		if repeater, ok := plugins.As[plugins.RerunChecker](writer); ok {
 			doubled, err = repeater.Doubled(ctx, commit.Ops)
-		} else if keeper, ok := writer.(plugins.Keeper); ok {
+		} else if keeper, ok := plugins.As[plugins.IrreversibleWriter](writer); ok {
 			doubled = keeper.Keeps()
 		}
 		return err
@@ -380,7 +380,7 @@ func (e *env) checkCommitCanFinish(ctx context.Context, folder checkpoint.Folder
 		return err
 	}
 	return e.withTarget(ctx, spec, run, plan.Created, func(ctx context.Context, writer plugins.Writer) error {
-		if target, ok := writer.(plugins.Foreseer); ok {
+		if target, ok := plugins.As[plugins.CommitChecker](writer); ok {
 			return target.Foresee(ctx, commit.Ops)
 		}
 		return nil
@@ -394,9 +394,9 @@ func (e *env) refuseDuplicates(ctx context.Context, folder checkpoint.Folder, ru
 	}
 	kept := ""
 	err := e.withTarget(ctx, spec, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
-		if unfinished, ok := writer.(plugins.Unfinished); ok {
+		if unfinished, ok := plugins.As[plugins.RunTracker](writer); ok {
 			kept, err = unfinished.Remains(ctx)
-		} else if keeper, ok := writer.(plugins.Keeper); ok {
+		} else if keeper, ok := plugins.As[plugins.IrreversibleWriter](writer); ok {
 			kept = keeper.Keeps()
 		}
 		return err
@@ -428,7 +428,7 @@ func (e *env) removeOutput(ctx context.Context, folder checkpoint.Folder, run st
 		return err
 	}
 	defer func() { err = errors.Join(err, writer.Close()) }()
-	committer, ok := writer.(plugins.Committer)
+	committer, ok := plugins.As[plugins.Committer](writer)
 	if !ok {
 		e.log.Warn("the rows written so far stay in the target, which cannot remove them", "run", run, "plugin", spec.Writer.Plugin)
 		return nil

@@ -239,7 +239,7 @@ func (s *submission) resume(ctx context.Context, fromScratch bool) error {
 // acceptDeleted notes in the target that missing rows of a run were deleted on purpose.
 func (e *env) acceptDeleted(ctx context.Context, open *job.Spec, run string) error {
 	return e.withTarget(ctx, open, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
-		if unfinished, ok := writer.(plugins.Unfinished); ok {
+		if unfinished, ok := plugins.As[plugins.RunTracker](writer); ok {
 			return unfinished.AcceptDeleted(ctx)
 		}
 		return errcode.New(errcode.Usage, "--accept-deleted", fmt.Errorf("a target of %s needs all that the run has accepted", open.Writer.Plugin))

@@ -32,7 +32,7 @@ func (e *env) giveUp(ctx context.Context, open *job.Spec, run string) error {
 		return nil
 	}
 	return e.withTarget(ctx, open, "give-up", time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
-		unfinished, ok := writer.(plugins.Unfinished)
+		unfinished, ok := plugins.As[plugins.RunTracker](writer)
 		if !ok {
 			return errcode.New(errcode.Usage, "--give-up "+run, fmt.Errorf("a target of %s keeps nothing of runs that have not ended", open.Writer.Plugin))
 		}
@@ -50,7 +50,7 @@ func (s *session) restoreTarget(ctx context.Context, f *clusterRun) (failed erro
 	open, err := s.env.storedSpec(ctx, f.folder, f.run)
 	if err == nil {
 		err = s.env.withTarget(ctx, open, f.run, time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
-			if target, ok := writer.(plugins.Restorer); ok {
+			if target, ok := plugins.As[plugins.SettingsRestorer](writer); ok {
 				failed = target.Restore(ctx)
 			}
 			return nil

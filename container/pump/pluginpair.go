@@ -67,7 +67,7 @@ func (e *PluginPair) join(ctx context.Context, s plugins.Snapshot) error {
 	if err != nil {
 		return err
 	}
-	joiner, ok := r.(plugins.Snapshotter)
+	joiner, ok := plugins.As[plugins.Snapshotter](r)
 	if !ok {
 		return errors.Join(bugf("attach to a snapshot: the reader does not support snapshots"), e.DropReader())
 	}

@@ -152,7 +152,7 @@ func (p *pump) readAndWrite(ctx context.Context, f *readLoop) error {
 		return p.awaitAccepted(ctx)
 	}
 	f.from, f.singleRowsUntil = p.from, p.redo.until
-	if w, ok := p.writer.(plugins.BulkWriter); ok {
+	if w, ok := plugins.As[plugins.BulkWriter](p.writer); ok {
 		f.isBulk = w.WantsLargeBatches()
 	}
 	reading, stop := context.WithCancel(ctx)

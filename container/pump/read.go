@@ -231,7 +231,7 @@ func (f *readLoop) ended() bool { return f.over }
 // setPatience asks the open reader how long it can wait between two reads.
 func (f *readLoop) setPatience(reader plugins.Reader) {
 	f.pauser, f.patience = nil, 0
-	if p, ok := reader.(plugins.Pauser); ok {
+	if p, ok := plugins.As[plugins.Pauser](reader); ok {
 		f.pauser, f.patience = p, p.Patience()
 	}
 }

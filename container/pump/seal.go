@@ -170,7 +170,7 @@ func (p *pump) drain(ctx context.Context) error {
 // and hash of the rows. This happens before the unit is offered, so that no wrong unit is
 // accepted. If the target cannot be read at the moment, the unit is moved again.
 func (p *pump) reread(ctx context.Context, m plugins.Manifest) error {
-	target, ok := p.writer.(plugins.Rereader)
+	target, ok := plugins.As[plugins.Rereader](p.writer)
 	if !p.o.Reread || !ok {
 		return nil
 	}

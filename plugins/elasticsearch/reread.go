@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Survey implements plugins.Surveyor. It says why the index cannot be compared with the rows
+// Survey implements plugins.TargetRecorder. It says why the index cannot be compared with the rows
 // of the run; "" if it can.
 func (w *writer) Survey(ctx context.Context) (string, error) {
 	x, err := w.expectedIndex(ctx)

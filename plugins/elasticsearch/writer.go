@@ -33,13 +33,13 @@ var _ interface {
 	plugins.Mapper
 	plugins.Checker
 	plugins.Committer
-	plugins.Restorer
-	plugins.Surveyor
+	plugins.SettingsRestorer
+	plugins.TargetRecorder
 	plugins.RunRereader
-	plugins.Guarantor
-	plugins.Keeper
+	plugins.GuaranteeReporter
+	plugins.IrreversibleWriter
 	plugins.Auditor
-	plugins.Targeter
+	plugins.TargetNamer
 } = (*writer)(nil)
 
 func newWriter(config *WriterConfig, setup plugins.Setup) *writer {
@@ -134,7 +134,7 @@ func (w *writer) hasIDs() bool {
 	return len(w.config.IDColumn) > 0 || slices.ContainsFunc(w.config.Column, func(c Column) bool { return c.role() == metaID })
 }
 
-// Guarantee implements plugins.Guarantor.
+// Guarantee implements plugins.GuaranteeReporter.
 func (w *writer) Guarantee() (plugins.Guarantee, string) {
 	switch {
 	case !w.hasIDs():
@@ -145,7 +145,7 @@ func (w *writer) Guarantee() (plugins.Guarantee, string) {
 	return plugins.EffectivelyOnce, "document ids come from the rows, so a row that is sent again meets its own document"
 }
 
-// Keeps implements plugins.Keeper.
+// Keeps implements plugins.IrreversibleWriter.
 func (w *writer) Keeps() string {
 	if level, _ := w.Guarantee(); level == plugins.EffectivelyOnce || w.config.Cleanup {
 		return ""
@@ -153,7 +153,7 @@ func (w *writer) Keeps() string {
 	return "the documents that were written to " + w.config.Index
 }
 
-// WritesTo implements plugins.Targeter.
+// WritesTo implements plugins.TargetNamer.
 func (w *writer) WritesTo() plugins.Target {
 	target := plugins.Target{Name: w.config.Index}
 	for _, node := range w.config.nodes {

@@ -64,5 +64,5 @@ type writer struct {
 // Check implements plugins.Checker.
 func (w writer) Check(ctx context.Context) []plugins.Finding { return w.server.check(ctx, w.Writer) }
 
-// Local implements plugins.Local.
+// Local implements plugins.LocalFileNamer.
 func (w writer) Local() []string { return w.server.localFiles() }

@@ -17,7 +17,7 @@ type fileReader interface {
 	plugins.Checker
 	plugins.FileReader
 	plugins.SourceNamer
-	plugins.Selector
+	plugins.SelectionComparer
 }
 
 // reader adds the server.
@@ -46,5 +46,5 @@ func (r reader) Check(ctx context.Context) []plugins.Finding {
 	return r.server.check(ctx, r.fileReader)
 }
 
-// Local implements plugins.Local.
+// Local implements plugins.LocalFileNamer.
 func (r reader) Local() []string { return r.server.localFiles() }

@@ -36,7 +36,7 @@ var _ interface {
 	plugins.Describer
 	plugins.Splitter
 	plugins.Checker
-	plugins.Keyed
+	plugins.KeyNamer
 	plugins.SourceNamer
 	plugins.StoreReader
 } = (*reader)(nil)
@@ -84,7 +84,7 @@ func (r *reader) check(ctx context.Context) error {
 // SourceName implements plugins.SourceNamer.
 func (r *reader) SourceName() string { return r.config.table.String() }
 
-// Key implements plugins.Keyed.
+// Key implements plugins.KeyNamer.
 func (r *reader) Key(plugins.Split) []string {
 	if r.versions != nil {
 		return []string{r.columns[0].Name, r.columns[1].Name, r.columns[2].Name}

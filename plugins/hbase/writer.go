@@ -32,8 +32,8 @@ var _ interface {
 	plugins.Checker
 	plugins.Committer
 	plugins.Auditor
-	plugins.Guarantor
-	plugins.Targeter
+	plugins.GuaranteeReporter
+	plugins.TargetNamer
 	plugins.RunRereader
 	plugins.StoreDeleter
 } = (*writer)(nil)
@@ -43,7 +43,7 @@ func newWriter(c *WriterConfig, s plugins.Setup, find hbaseclient.Find) *writer 
 		puts: hbaseclient.Puts{Table: c.table, SkipWAL: !c.WAL, TTL: c.TTL}}
 }
 
-// Guarantee implements plugins.Guarantor.
+// Guarantee implements plugins.GuaranteeReporter.
 func (w *writer) Guarantee() (plugins.Guarantee, string) {
 	why := "rows are visible at once, and a repeated row overwrites its own cells"
 	if w.config.Version.Value == versionNow {
@@ -55,7 +55,7 @@ func (w *writer) Guarantee() (plugins.Guarantee, string) {
 	return plugins.EffectivelyOnce, why
 }
 
-// WritesTo implements plugins.Targeter.
+// WritesTo implements plugins.TargetNamer.
 func (w *writer) WritesTo() plugins.Target {
 	quorum := hadoopconfig.Flatten(w.settings)["hbase.zookeeper.quorum"]
 	return plugins.Target{Servers: strings.Fields(strings.ReplaceAll(quorum, ",", " ")), Name: w.config.table.String()}

@@ -17,8 +17,8 @@ import (
 var (
 	_ plugins.Committer = (*writer)(nil)
 	_ plugins.Auditor   = (*writer)(nil)
-	_ plugins.Foreseer  = (*writer)(nil)
-	_ plugins.Repeater  = (*writer)(nil)
+	_ plugins.CommitChecker  = (*writer)(nil)
+	_ plugins.RerunChecker  = (*writer)(nil)
 )
 
 // Prepare implements plugins.Committer. It creates the table, so that a refusal comes before any row moves.
@@ -310,7 +310,7 @@ func (w *writer) Audit(ctx context.Context, units []plugins.Manifest) error {
 	return w.folder.Audit(ctx, units)
 }
 
-// Foresee implements plugins.Foreseer.
+// Foresee implements plugins.CommitChecker.
 func (w *writer) Foresee(ctx context.Context, ops []plugins.Op) error {
 	if err := w.load(ctx); err != nil {
 		return err
@@ -321,7 +321,7 @@ func (w *writer) Foresee(ctx context.Context, ops []plugins.Op) error {
 	return w.folder.Foresee(ctx, ops)
 }
 
-// Doubled implements plugins.Repeater.
+// Doubled implements plugins.RerunChecker.
 func (w *writer) Doubled(ctx context.Context, ops []plugins.Op) (string, error) {
 	if err := w.load(ctx); err != nil || w.deletesFirst() {
 		return "", err

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ plugins.Noter = (*writer)(nil)
+var _ plugins.NotebookUser = (*writer)(nil)
 
 // The notes of a commit. A successor applies the commit plan from its beginning, but HiveServer2 changes what
 // the earlier operations look for.
@@ -20,7 +20,7 @@ const (
 	noteInserted = "inserted"
 )
 
-// UseNotebook implements plugins.Noter.
+// UseNotebook implements plugins.NotebookUser.
 func (w *writer) UseNotebook(notes plugins.Notebook) { w.notes = notes }
 
 func (w *writer) note(ctx context.Context, name string) error {

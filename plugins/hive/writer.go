@@ -32,17 +32,17 @@ type writer struct {
 	// rows is files, or a Router for dynamic partitions and buckets.
 	rows interface {
 		plugins.Writer
-		plugins.Sizer
+		plugins.UnitSizer
 	}
 }
 
 var (
 	_ plugins.Mapper    = (*writer)(nil)
-	_ plugins.Surveyor  = (*writer)(nil)
-	_ plugins.Sizer     = (*writer)(nil)
+	_ plugins.TargetRecorder  = (*writer)(nil)
+	_ plugins.UnitSizer     = (*writer)(nil)
 	_ plugins.Checker   = (*writer)(nil)
-	_ plugins.Targeter  = (*writer)(nil)
-	_ plugins.Guarantor = (*writer)(nil)
+	_ plugins.TargetNamer  = (*writer)(nil)
+	_ plugins.GuaranteeReporter = (*writer)(nil)
 )
 
 // load takes the definition from the plan, or from the metastore if there is no plan.
@@ -174,13 +174,13 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	return target, found, nil
 }
 
-// Survey implements plugins.Surveyor. It returns the definition that Map has found.
+// Survey implements plugins.TargetRecorder. It returns the definition that Map has found.
 func (w *writer) Survey(context.Context) (string, error) {
 	data, err := json.Marshal(w.planned)
 	return string(data), err
 }
 
-// WritesTo implements plugins.Targeter. An incremental job has one position for all partitions.
+// WritesTo implements plugins.TargetNamer. An incremental job has one position for all partitions.
 func (w *writer) WritesTo() plugins.Target {
 	servers, _ := metastore.ParseURIs(w.Metastore) // Validate has checked them
 	var static []string
@@ -190,7 +190,7 @@ func (w *writer) WritesTo() plugins.Target {
 	return plugins.Target{Servers: servers, Name: w.fullName(), Partition: "/" + strings.Join(static, "/")}
 }
 
-// Guarantee implements plugins.Guarantor.
+// Guarantee implements plugins.GuaranteeReporter.
 func (w *writer) Guarantee() (plugins.Guarantee, string) {
 	if w.planned != nil && w.planned.IsStaged {
 		return plugins.ExactlyOnce, "one transaction of Hive inserts the units that were accepted, and records that it did"
@@ -279,7 +279,7 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 	return w.rows.Write(ctx, b)
 }
 
-// UnitBytes implements plugins.Sizer.
+// UnitBytes implements plugins.UnitSizer.
 func (w *writer) UnitBytes() int64 { return w.rows.UnitBytes() }
 
 // Seal implements plugins.Writer.

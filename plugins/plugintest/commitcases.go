@@ -154,7 +154,7 @@ func onlyAccepted(ctx context.Context, s *Writer) error {
 // writer is not a Committer.
 func (s *Writer) committer(ctx context.Context, use func(r *run, c plugins.Committer, units []sealed) error) error {
 	return s.onRun(ctx, func(r *run) error {
-		c, ok := r.control.(plugins.Committer)
+		c, ok := plugins.As[plugins.Committer](r.control)
 		if !ok {
 			return nil
 		}
@@ -174,7 +174,7 @@ func preparesAgain(ctx context.Context, s *Writer) error {
 	return s.committer(ctx, func(r *run, _ plugins.Committer, units []sealed) error {
 		// Two successors never share a generation number, but one may die between Prepare and Fence.
 		err := r.asSuccessor(func(w plugins.Writer) error {
-			c := w.(plugins.Committer)
+			c, _ := plugins.As[plugins.Committer](w)
 			return errors.Join(c.Prepare(ctx), c.Prepare(ctx), c.Fence(ctx, 2, nil), c.Fence(ctx, 2, nil))
 		})
 		if err != nil {
@@ -257,13 +257,13 @@ func isCommitter(s *Writer) bool {
 	if err != nil {
 		return false
 	}
-	_, ok := w.(plugins.Committer)
+	_, ok := plugins.As[plugins.Committer](w)
 	return ok && w.Close() == nil
 }
 
 func fenceStops(ctx context.Context, s *Writer) error {
 	return s.onRun(ctx, func(r *run) error {
-		if _, ok := r.control.(plugins.Committer); !ok {
+		if _, ok := plugins.As[plugins.Committer](r.control); !ok {
 			return nil
 		}
 		old, err := r.open(ctx, 1, 0, 1)

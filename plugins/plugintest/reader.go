@@ -33,7 +33,7 @@ type Reader struct {
 
 // splits returns the splits for want, or the only one.
 func splits(ctx context.Context, r plugins.Reader, want int) ([]plugins.Split, error) {
-	splitter, ok := r.(plugins.Splitter)
+	splitter, ok := plugins.As[plugins.Splitter](r)
 	if !ok {
 		return []plugins.Split{{}}, nil
 	}

@@ -47,7 +47,7 @@ func everyRowOnce(ctx context.Context, s *Reader) error {
 
 func describes(ctx context.Context, s *Reader) error {
 	return s.with(func(r plugins.Reader) error {
-		describer, ok := r.(plugins.Describer)
+		describer, ok := plugins.As[plugins.Describer](r)
 		if !ok {
 			return nil
 		}
@@ -367,7 +367,7 @@ func checkReader(ctx context.Context, s *Reader) error {
 
 // check runs the plugin's Check, if it has one, and expects no failure.
 func check(ctx context.Context, plugin any) error {
-	checker, ok := plugin.(plugins.Checker)
+	checker, ok := plugins.As[plugins.Checker](plugin)
 	if !ok {
 		return nil
 	}

@@ -17,7 +17,7 @@ func readsBackUnits(ctx context.Context, s *Writer) error {
 			return err
 		}
 		defer closing(&err, at.w)
-		target, ok := at.w.(plugins.Rereader)
+		target, ok := plugins.As[plugins.Rereader](at.w)
 		if !ok {
 			return nil
 		}
@@ -46,7 +46,7 @@ func readsBackUnits(ctx context.Context, s *Writer) error {
 		if err := r.ends(ctx, units...); err != nil {
 			return err
 		}
-		control, ok := r.control.(plugins.Rereader)
+		control, ok := plugins.As[plugins.Rereader](r.control)
 		if !ok {
 			return fmt.Errorf("a writer is a Rereader, another of the same target is not")
 		}
@@ -63,7 +63,7 @@ func readsBackUnits(ctx context.Context, s *Writer) error {
 // the hash of the written rows. Other writer values read them, before and after the commit.
 func readsBackRuns(ctx context.Context, s *Writer) error {
 	return s.onRun(ctx, func(r *run) (err error) {
-		if _, ok := r.control.(plugins.RunRereader); !ok {
+		if _, ok := plugins.As[plugins.RunRereader](r.control); !ok {
 			return nil
 		}
 		var units []sealed
@@ -103,7 +103,8 @@ func readsBackRuns(ctx context.Context, s *Writer) error {
 
 func (r *run) runReadsBack(ctx context.Context, units ...sealed) error {
 	return r.asSuccessor(func(w plugins.Writer) error {
-		rows, hash, err := HashRun(ctx, w.(plugins.RunRereader), r.columns)
+		target, _ := plugins.As[plugins.RunRereader](w)
+		rows, hash, err := HashRun(ctx, target, r.columns)
 		if errors.Is(err, plugins.ErrNotReadable) {
 			return nil // depends on the settings, which the plugin's own tests cover
 		}

@@ -80,7 +80,7 @@ func (s *Writer) onRun(ctx context.Context, use func(r *run) error) (err error) 
 // begin does what a generation does before it hands out work.
 func (r *run) begin(ctx context.Context, w plugins.Writer, generation int64, adopted ...plugins.Attempt) error {
 	r.columns = r.s.Columns
-	if mapper, ok := w.(plugins.Mapper); ok {
+	if mapper, ok := plugins.As[plugins.Mapper](w); ok {
 		columns, findings, err := mapper.Map(ctx, r.s.Columns)
 		if err != nil {
 			return fmt.Errorf("map: %w", err)
@@ -92,7 +92,7 @@ func (r *run) begin(ctx context.Context, w plugins.Writer, generation int64, ado
 		}
 		r.columns = columns
 	}
-	c, ok := w.(plugins.Committer)
+	c, ok := plugins.As[plugins.Committer](w)
 	if !ok {
 		return nil
 	}
@@ -233,7 +233,7 @@ func insist(call func() error) error {
 }
 
 func plan(ctx context.Context, w plugins.Writer, units []sealed) ([]plugins.Op, error) {
-	c, ok := w.(plugins.Committer)
+	c, ok := plugins.As[plugins.Committer](w)
 	if !ok {
 		return nil, nil
 	}
@@ -253,7 +253,7 @@ func plan(ctx context.Context, w plugins.Writer, units []sealed) ([]plugins.Op, 
 }
 
 func apply(ctx context.Context, w plugins.Writer, ops []plugins.Op) error {
-	c, ok := w.(plugins.Committer)
+	c, ok := plugins.As[plugins.Committer](w)
 	if !ok {
 		return nil
 	}

@@ -392,7 +392,7 @@ func sizeOfUnit(ctx context.Context, s *Writer) error {
 			return err
 		}
 		defer closing(&err, at.w)
-		sizer, ok := at.w.(plugins.Sizer)
+		sizer, ok := plugins.As[plugins.UnitSizer](at.w)
 		if !ok {
 			return nil
 		}
@@ -419,7 +419,7 @@ func mapsAll(ctx context.Context, s *Writer) error {
 		if len(r.columns) != len(s.Columns) {
 			return fmt.Errorf("%d columns mapped to %d", len(s.Columns), len(r.columns))
 		}
-		mapper, ok := r.control.(plugins.Mapper)
+		mapper, ok := plugins.As[plugins.Mapper](r.control)
 		if !ok {
 			return nil
 		}

@@ -30,7 +30,7 @@ type writer struct {
 
 var (
 	_ plugins.Writer = (*writer)(nil)
-	_ plugins.Sizer  = (*writer)(nil)
+	_ plugins.UnitSizer  = (*writer)(nil)
 )
 
 func newWriter(config *WriterConfig, setup plugins.Setup, out io.Writer) *writer {
@@ -165,7 +165,7 @@ func fraction(scale int) int {
 	return scale + 1
 }
 
-// UnitBytes implements plugins.Sizer.
+// UnitBytes implements plugins.UnitSizer.
 func (w *writer) UnitBytes() int64 { return w.written }
 
 // Seal implements plugins.Writer.

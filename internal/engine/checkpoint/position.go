@@ -40,7 +40,7 @@ const (
 	ownerName    = "owner"
 )
 
-// positions returns the folder of a job's positions. For grows, see plugins.Incrementer.
+// positions returns the folder of a job's positions. For grows, see plugins.IncrementalReader.
 func (r Root) positions(name, grows string) Folder {
 	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "jobs", job.ID(name), job.ID(grows))}
 }

@@ -22,7 +22,7 @@ type Plan struct {
 	Target  []plugins.Column `json:"target"`
 	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the older rules.
 	ToolSessions bool `json:"tool_sessions,omitempty"`
-	// Survey is what the writer has noted about its target; see plugins.Surveyor.
+	// Survey is what the writer has noted about its target; see plugins.TargetRecorder.
 	Survey string `json:"survey,omitempty"`
 	// Splits in the order of their ids.
 	Splits []plugins.Split `json:"splits"`
@@ -30,7 +30,7 @@ type Plan struct {
 	// Both are empty for a job that is not incremental.
 	StartLocation string `json:"start_location,omitempty"`
 	Until         string `json:"until,omitempty"`
-	// Grows names the source of these positions; see plugins.Incrementer.
+	// Grows names the source of these positions; see plugins.IncrementalReader.
 	Grows string `json:"grows,omitempty"`
 	// Stream is the stream that the run reads. It is nil if the reader has no streams, and in
 	// plans of weft 9dbf081.
@@ -100,7 +100,7 @@ type Stream struct {
 	// Earlier holds the first step and the last steps before Source, oldest first.
 	Earlier []Step `json:"earlier,omitempty"`
 	// Dropped has all rows of the first step and of those that were dropped from Earlier; see
-	// plugins.Widener. It is nil if none was dropped, and in positions of earlier versions.
+	// plugins.ConditionWidener. It is nil if none was dropped, and in positions of earlier versions.
 	Dropped *plugins.Stream `json:"dropped,omitempty"`
 	// Overruled has the locations of the other positions that overlapped when an operator set this
 	// one, by Key. They do not count while they stay there.

@@ -45,10 +45,10 @@ type selection struct {
 	Rows   string `json:"rows,omitempty"`
 }
 
-// SelectedRows implements plugins.Selector.
+// SelectedRows implements plugins.SelectionComparer.
 func (s selector) SelectedRows() string {
 	own := selection{Job: s.job, Plugin: s.plugin}
-	s.ask(func(reader plugins.Selector) { own.Rows = reader.SelectedRows() })
+	s.ask(func(reader plugins.SelectionComparer) { own.Rows = reader.SelectedRows() })
 	text, err := json.Marshal(own)
 	if err != nil {
 		panic(err) // strings always marshal
@@ -56,7 +56,7 @@ func (s selector) SelectedRows() string {
 	return string(text)
 }
 
-// Overlap implements plugins.Selector.
+// Overlap implements plugins.SelectionComparer.
 func (s selector) Overlap(ctx context.Context, text string) plugins.Overlap {
 	var other selection
 	if json.Unmarshal([]byte(text), &other) != nil || other.Job != s.job {
@@ -64,19 +64,19 @@ func (s selector) Overlap(ctx context.Context, text string) plugins.Overlap {
 	}
 	overlap := plugins.PossibleOverlap
 	if other.Plugin == s.plugin && other.Rows != "" {
-		s.ask(func(reader plugins.Selector) { overlap = reader.Overlap(ctx, other.Rows) })
+		s.ask(func(reader plugins.SelectionComparer) { overlap = reader.Overlap(ctx, other.Rows) })
 	}
 	return overlap
 }
 
-// ask calls f if the job's reader is a plugins.Selector.
-func (s selector) ask(f func(plugins.Selector)) {
+// ask calls f if the job's reader is a plugins.SelectionComparer.
+func (s selector) ask(f func(plugins.SelectionComparer)) {
 	reader, err := s.newReader()
 	if err != nil {
 		return // the run reports this when it creates its reader
 	}
 	defer func() { _ = reader.Close() }() // it has opened nothing
-	if selector, ok := reader.(plugins.Selector); ok {
+	if selector, ok := plugins.As[plugins.SelectionComparer](reader); ok {
 		f(selector)
 	}
 }

@@ -75,12 +75,11 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 		return nil, err
 	}
 	report := &Report{Units: len(o.Units), Mismatches: []Mismatch{}}
-	switch target := writer.(type) {
-	case plugins.Rereader:
+	if target, ok := plugins.As[plugins.Rereader](writer); ok {
 		err = o.compareUnits(ctx, target, report)
-	case plugins.RunRereader:
+	} else if target, ok := plugins.As[plugins.RunRereader](writer); ok {
 		err = o.compareWhole(ctx, target, report)
-	default:
+	} else {
 		err = fmt.Errorf("plugin %s: %w", o.Spec.Writer.Plugin, plugins.ErrNotReadable)
 	}
 	if err = errors.Join(err, writer.Close()); err != nil {

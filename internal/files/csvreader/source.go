@@ -13,15 +13,15 @@ import (
 var (
 	_ plugins.FileReader  = (*Reader)(nil)
 	_ plugins.SourceNamer = (*Reader)(nil)
-	_ plugins.Selector    = (*Reader)(nil)
+	_ plugins.SelectionComparer    = (*Reader)(nil)
 )
 
-// SelectedRows implements plugins.Selector.
+// SelectedRows implements plugins.SelectionComparer.
 func (r *Reader) SelectedRows() string {
 	return r.search().SelectedRows(textfile.Constants(r.config.Column))
 }
 
-// Overlap implements plugins.Selector.
+// Overlap implements plugins.SelectionComparer.
 func (r *Reader) Overlap(_ context.Context, selection string) plugins.Overlap {
 	return r.search().Overlap(textfile.Constants(r.config.Column), selection)
 }

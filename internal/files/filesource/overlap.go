@@ -11,7 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// selectedFiles is the stored form of plugins.Selector.SelectedRows.
+// selectedFiles is the stored form of plugins.SelectionComparer.SelectedRows.
 type selectedFiles struct {
 	Paths []string `json:"paths"`
 	// Variant is a digest of the other settings that decide which rows the target gets.
@@ -34,7 +34,7 @@ func (s Search) locations() (list []string) {
 	return list
 }
 
-// SelectedRows implements plugins.Selector for a reader. variant has the other settings that
+// SelectedRows implements plugins.SelectionComparer for a reader. variant has the other settings that
 // decide which rows the target gets: the filter of names, and the values of constant columns.
 func (s Search) SelectedRows(variant []string) string {
 	text, err := json.Marshal(selectedFiles{Paths: s.locations(), Variant: digest(variant)})
@@ -44,7 +44,7 @@ func (s Search) SelectedRows(variant []string) string {
 	return string(text)
 }
 
-// Overlap implements plugins.Selector for a reader. It compares paths, and lists no files.
+// Overlap implements plugins.SelectionComparer for a reader. It compares paths, and lists no files.
 func (s Search) Overlap(variant []string, selection string) plugins.Overlap {
 	var other selectedFiles
 	if json.Unmarshal([]byte(selection), &other) != nil {

@@ -45,7 +45,7 @@ func (t *Target) Audit(ctx context.Context, units []plugins.Manifest) error {
 	return nil
 }
 
-// Foresee implements plugins.Foreseer. Every sealed file must be at its original path or at its
+// Foresee implements plugins.CommitChecker. Every sealed file must be at its original path or at its
 // destination.
 func (t *Target) Foresee(ctx context.Context, ops []plugins.Op) error {
 	if err := t.openFS(ctx); err != nil {

@@ -7,9 +7,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ plugins.Guarantor = (*Target)(nil)
+var _ plugins.GuaranteeReporter = (*Target)(nil)
 
-// Guarantee implements plugins.Guarantor. Runs that replace files in the same folder need a lock, and
+// Guarantee implements plugins.GuaranteeReporter. Runs that replace files in the same folder need a lock, and
 // the lock needs an exclusive create.
 func (t *Target) Guarantee() (plugins.Guarantee, string) {
 	err := t.openFS(context.Background()) // it opens no connection

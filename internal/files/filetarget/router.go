@@ -293,7 +293,7 @@ func (r *Router) endUnit() error {
 	return r.spill.close()
 }
 
-// UnitBytes implements plugins.Sizer. Rows that wait count with their size before encoding.
+// UnitBytes implements plugins.UnitSizer. Rows that wait count with their size before encoding.
 func (r *Router) UnitBytes() int64 {
 	n := r.heldBytes + r.spill.bytes
 	for _, w := range r.writers {

@@ -70,7 +70,7 @@ func (t Table) applySwap(ctx context.Context, s step) error {
 	return t.applyPublish(ctx, s)
 }
 
-// Foresee implements plugins.Foreseer. It also checks an overwrite that moves files one by one. If
+// Foresee implements plugins.CommitChecker. It also checks an overwrite that moves files one by one. If
 // other files have arrived before the first file of this run, it fails. Otherwise both loads would stay.
 func (t Table) Foresee(ctx context.Context, ops []plugins.Op) error {
 	if err := t.Target.Foresee(ctx, ops); err != nil || t.Mode != Overwrite {

@@ -88,7 +88,7 @@ type Target struct {
 var (
 	_ plugins.Committer  = (*Target)(nil)
 	_ plugins.Auditor    = (*Target)(nil)
-	_ plugins.Foreseer   = (*Target)(nil)
+	_ plugins.CommitChecker   = (*Target)(nil)
 	_ plugins.Checker    = (*Target)(nil)
 	_ plugins.FileWriter = (*Target)(nil)
 )

@@ -53,7 +53,7 @@ func (o *output) size() int64 {
 
 var (
 	_ plugins.Writer = (*Writer)(nil)
-	_ plugins.Sizer  = (*Writer)(nil)
+	_ plugins.UnitSizer  = (*Writer)(nil)
 )
 
 // bufferBytes is the size of one write to the file.
@@ -210,7 +210,7 @@ func (w *Writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 	return m, nil
 }
 
-// UnitBytes implements plugins.Sizer. What a compressor holds back does not count.
+// UnitBytes implements plugins.UnitSizer. What a compressor holds back does not count.
 func (w *Writer) UnitBytes() int64 {
 	n := int64(len(w.buf))
 	if w.out != nil {

@@ -47,7 +47,7 @@ func sourceOf(p *Place, setup plugins.Setup, find fsys.Find) filesource.Source {
 		Settings: fsys.Settings{DefaultFS: p.DefaultFS, Hadoop: hadoopconfig.Flatten(p.HadoopConfig)}}
 }
 
-// Local implements plugins.Local.
+// Local implements plugins.LocalFileNamer.
 func (r *Reader) Local() []string { return r.config.local(r.config.Path...) }
 
 // layout returns how files are saved, without the columns.

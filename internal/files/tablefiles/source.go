@@ -12,13 +12,13 @@ import (
 var (
 	_ plugins.FileReader  = (*Reader)(nil)
 	_ plugins.SourceNamer = (*Reader)(nil)
-	_ plugins.Selector    = (*Reader)(nil)
+	_ plugins.SelectionComparer    = (*Reader)(nil)
 )
 
-// SelectedRows implements plugins.Selector.
+// SelectedRows implements plugins.SelectionComparer.
 func (r *Reader) SelectedRows() string { return r.search().SelectedRows(r.variant()) }
 
-// Overlap implements plugins.Selector.
+// Overlap implements plugins.SelectionComparer.
 func (r *Reader) Overlap(_ context.Context, selection string) plugins.Overlap {
 	return r.search().Overlap(r.variant(), selection)
 }

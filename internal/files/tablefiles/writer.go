@@ -40,7 +40,7 @@ func (w *Writer) Format() fileformat.Format {
 	return &format{config: w.config, setup: w.setup}
 }
 
-// Local implements plugins.Local.
+// Local implements plugins.LocalFileNamer.
 func (w *Writer) Local() []string {
 	if w.config.given != "" {
 		return []string{w.config.given}

@@ -19,7 +19,7 @@ type Reader struct {
 
 var (
 	_ plugins.Reader    = (*Reader)(nil)
-	_ plugins.Local     = (*Reader)(nil)
+	_ plugins.LocalFileNamer     = (*Reader)(nil)
 	_ sqlread.Database  = (*Reader)(nil)
 	_ sqlread.Stamper   = (*Reader)(nil)
 	_ sqlread.Suspender = (*Reader)(nil)
@@ -57,7 +57,7 @@ func (s *System) readerOf(c *Config, setup plugins.Setup) (plugins.Reader, error
 	return outer, nil
 }
 
-// Local implements plugins.Local.
+// Local implements plugins.LocalFileNamer.
 func (r *Reader) Local() []string { return r.system.localFiles(r.Job.Ends) }
 
 // localFiles returns the files that the endpoints name, as the job has them.

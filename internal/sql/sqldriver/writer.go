@@ -51,9 +51,9 @@ type Writer struct {
 	files []string
 }
 
-var _ plugins.Local = (*Writer)(nil)
+var _ plugins.LocalFileNamer = (*Writer)(nil)
 
-// Local implements plugins.Local.
+// Local implements plugins.LocalFileNamer.
 func (w *Writer) Local() []string { return w.files }
 
 // Write implements plugins.Writer.

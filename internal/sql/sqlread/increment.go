@@ -89,7 +89,7 @@ func (l Increments) Location() string {
 // read everything again.
 var readFrom = lazyregexp.New(`(?i)\b(?:from|join)\s+([^\s,()]+)`)
 
-// Grows implements plugins.Incrementer for a reader: the tables, those of the query,
+// Grows implements plugins.IncrementalReader for a reader: the tables, those of the query,
 // and the column. Stream says the rest. Stored positions are found by this text, so it
 // must not change.
 func (j Job) Grows() string {
@@ -219,7 +219,7 @@ func (j Job) valueOf(ctx context.Context, a Asker, column KeyColumn, text string
 	return value, err
 }
 
-// Locate implements plugins.Locator for a reader. A location of several tables stays as it is.
+// Locate implements plugins.RangeReader for a reader. A location of several tables stays as it is.
 func (j Job) Locate(ctx context.Context, a Asker, text string, zone *time.Location) (string, error) {
 	if _, err := endsOf(text, j.count()); err == nil && j.count() > 1 {
 		return text, nil

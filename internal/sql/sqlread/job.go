@@ -194,7 +194,7 @@ func (j Job) Parse(split plugins.Split, from plugins.Position) (Split, Tuple, er
 	return s, at, nil
 }
 
-// Key implements plugins.Keyed for a reader. It returns the split's key if that is unique. columns
+// Key implements plugins.KeyNamer for a reader. It returns the split's key if that is unique. columns
 // come from the plan. It returns nil if an expression may have replaced a key column.
 func (j Job) Key(split plugins.Split, columns []plugins.Column) []string {
 	var s Split

@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// selectedRows is the stored form of plugins.Selector.SelectedRows. Its SQL is masked.
+// selectedRows is the stored form of plugins.SelectionComparer.SelectedRows. Its SQL is masked.
 type selectedRows struct {
 	// Labels is a digest of the constants among the columns, such as the day of a snapshot.
 	Labels       string           `json:"labels,omitempty"`
@@ -138,7 +138,7 @@ func digest(text string) string {
 	return string(word)
 }
 
-// SelectedRows implements plugins.Selector.
+// SelectedRows implements plugins.SelectionComparer.
 func (r *Reader) SelectedRows() string {
 	text, err := json.Marshal(r.selectedRows())
 	if err != nil {
@@ -147,7 +147,7 @@ func (r *Reader) SelectedRows() string {
 	return string(text)
 }
 
-// Overlap implements plugins.Selector.
+// Overlap implements plugins.SelectionComparer.
 func (r *Reader) Overlap(ctx context.Context, selection string) plugins.Overlap {
 	var other selectedRows
 	if json.Unmarshal([]byte(selection), &other) != nil {

@@ -34,12 +34,12 @@ var (
 	_ plugins.Checker     = (*Reader)(nil)
 	_ plugins.Explainer   = (*Reader)(nil)
 	_ plugins.Splitter    = (*Reader)(nil)
-	_ plugins.Keyed       = (*Reader)(nil)
+	_ plugins.KeyNamer       = (*Reader)(nil)
 	_ plugins.SourceNamer = (*Reader)(nil)
-	_ plugins.Follower    = (*Reader)(nil)
-	_ plugins.Locator     = (*Reader)(nil)
-	_ plugins.Widener     = (*Reader)(nil)
-	_ plugins.Selector    = (*Reader)(nil)
+	_ plugins.IncrementComparer    = (*Reader)(nil)
+	_ plugins.RangeReader     = (*Reader)(nil)
+	_ plugins.ConditionWidener     = (*Reader)(nil)
+	_ plugins.SelectionComparer    = (*Reader)(nil)
 )
 
 // NewReader returns the reader of a job. It does no I/O.
@@ -63,7 +63,7 @@ func (r *Reader) Explain(split plugins.Split) (string, error) {
 	return r.Job.Statement(s, r.Setup.Columns, nil), nil
 }
 
-// Key implements plugins.Keyed.
+// Key implements plugins.KeyNamer.
 func (r *Reader) Key(split plugins.Split) []string { return r.Job.Key(split, r.Setup.Columns) }
 
 // SourceName implements plugins.SourceNamer: the only table, as the job writes it.
@@ -78,10 +78,10 @@ func (r *Reader) SourceName() string {
 	return tables[0]
 }
 
-// Grows implements plugins.Incrementer.
+// Grows implements plugins.IncrementalReader.
 func (r *Reader) Grows() string { return r.Job.Grows() }
 
-// Until implements plugins.Incrementer. It returns the largest value, or the second largest with
+// Until implements plugins.IncrementalReader. It returns the largest value, or the second largest with
 // useMaxFunc.
 func (r *Reader) Until(ctx context.Context) (location string, ok bool, err error) {
 	n, err := r.Job.Increments(ctx, r.db, r.Setup)
@@ -92,25 +92,25 @@ func (r *Reader) Until(ctx context.Context) (location string, ok bool, err error
 	return n.Location(), true, nil
 }
 
-// Stream implements plugins.Follower.
+// Stream implements plugins.IncrementComparer.
 func (r *Reader) Stream() plugins.Stream { return r.Job.Stream() }
 
-// Relate implements plugins.Follower.
+// Relate implements plugins.IncrementComparer.
 func (r *Reader) Relate(ctx context.Context, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
 	return r.Job.Relate(ctx, r.db, earlier, from, until)
 }
 
-// Locate implements plugins.Locator.
+// Locate implements plugins.RangeReader.
 func (r *Reader) Locate(ctx context.Context, value string) (string, error) {
 	return r.Job.Locate(ctx, r.db, value, r.Setup.Zone)
 }
 
-// Shares implements plugins.Locator.
+// Shares implements plugins.RangeReader.
 func (r *Reader) Shares(ctx context.Context, earlier plugins.Stream, from, until string) (bool, error) {
 	return r.Job.Shares(ctx, r.db, earlier, from, until)
 }
 
-// Compare implements plugins.Locator.
+// Compare implements plugins.RangeReader.
 func (r *Reader) Compare(a, b plugins.Stream) plugins.Relation {
 	return relateStreams(a, b, byte(r.Job.Quotes))
 }

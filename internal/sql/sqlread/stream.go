@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Stream implements plugins.Follower for a reader.
+// Stream implements plugins.IncrementComparer for a reader.
 func (j Job) Stream() plugins.Stream {
 	s := plugins.Stream{Name: j.PositionName, Query: j.CustomSQL, Condition: j.Where, Column: j.IncrementName(), Start: new(string(j.StartLocation)),
 		Inclusive: j.UseMaxFunc, Reread: j.Reread}
@@ -25,7 +25,7 @@ func (j Job) Stream() plugins.Stream {
 	return s
 }
 
-// Relate implements plugins.Follower for a reader. If the SQL text does not decide, it asks the
+// Relate implements plugins.IncrementComparer for a reader. If the SQL text does not decide, it asks the
 // server whether earlier runs skipped rows.
 func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
 	names := byte(j.Quotes)
@@ -47,7 +47,7 @@ func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, 
 	return plugins.Within, nil
 }
 
-// Shares implements plugins.Locator for a reader. A condition that depends on the clock may have selected any row.
+// Shares implements plugins.RangeReader for a reader. A condition that depends on the clock may have selected any row.
 func (j Job) Shares(ctx context.Context, a Asker, earlier plugins.Stream, from, until string) (bool, error) {
 	p, ok := conditionsOf(plugins.Stream{Query: j.CustomSQL, Condition: j.Where}, earlier, byte(j.Quotes))
 	if !ok {

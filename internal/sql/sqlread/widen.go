@@ -7,7 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Widen implements plugins.Widener.
+// Widen implements plugins.ConditionWidener.
 func (r *Reader) Widen(a, b plugins.Stream) plugins.Stream {
 	names := byte(r.Job.Quotes)
 	p, ok := conditionsOf(b, a, names)

@@ -13,8 +13,8 @@ import (
 var (
 	_ plugins.Committer = (*Writer)(nil)
 	_ plugins.Auditor   = (*Writer)(nil)
-	_ plugins.Keeper    = (*Writer)(nil)
-	_ plugins.Guarantor = (*Writer)(nil)
+	_ plugins.IrreversibleWriter    = (*Writer)(nil)
+	_ plugins.GuaranteeReporter = (*Writer)(nil)
 )
 
 // quoted is a table's name for SQL.
@@ -310,7 +310,7 @@ func (w *Writer) Abort(ctx context.Context) error {
 	return w.System.Class("abort", err)
 }
 
-// Keeps implements plugins.Keeper. Only rows inserted directly into the target count: a new run
+// Keeps implements plugins.IrreversibleWriter. Only rows inserted directly into the target count: a new run
 // overwrites rows written by key, and a staging table is dropped.
 func (w *Writer) Keeps() string {
 	if w.Config.Staging() || w.Config.writes != Insert {
@@ -319,7 +319,7 @@ func (w *Writer) Keeps() string {
 	return "the rows that it has inserted into the target"
 }
 
-// Guarantee implements plugins.Guarantor.
+// Guarantee implements plugins.GuaranteeReporter.
 func (w *Writer) Guarantee() (plugins.Guarantee, string) {
 	table, writes := w.Config.CheckpointTable, w.Config.writes
 	switch {

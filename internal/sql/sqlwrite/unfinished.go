@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ plugins.Unfinished = (*Writer)(nil)
+var _ plugins.RunTracker = (*Writer)(nil)
 
 // doubles reports whether moving rows again would duplicate them.
 func (w *Writer) doubles() bool {
@@ -221,7 +221,7 @@ func (c Checkpoints) undoBegin(ctx context.Context, conn Conn) error {
 	return err
 }
 
-// Remains implements plugins.Unfinished. Without checkpoints the run's rows cannot be identified.
+// Remains implements plugins.RunTracker. Without checkpoints the run's rows cannot be identified.
 func (w *Writer) Remains(ctx context.Context) (string, error) {
 	if w.Keeps() == "" || !w.Config.ExactlyOnce {
 		return w.Keeps(), nil
@@ -245,7 +245,7 @@ func (w *Writer) Remains(ctx context.Context) (string, error) {
 	return w.Keeps(), nil
 }
 
-// AcceptDeleted implements plugins.Unfinished.
+// AcceptDeleted implements plugins.RunTracker.
 func (w *Writer) AcceptDeleted(ctx context.Context) error {
 	if !w.Config.ExactlyOnce {
 		return nil
@@ -258,7 +258,7 @@ func (w *Writer) AcceptDeleted(ctx context.Context) error {
 	return w.System.Class("note that rows were deleted", w.explain(err))
 }
 
-// GiveUp implements plugins.Unfinished.
+// GiveUp implements plugins.RunTracker.
 func (w *Writer) GiveUp(ctx context.Context, run string) error {
 	if !w.Config.ExactlyOnce {
 		return nil

@@ -36,8 +36,8 @@ type Writer struct {
 
 var (
 	_ plugins.Writer   = (*Writer)(nil)
-	_ plugins.Sizer    = (*Writer)(nil)
-	_ plugins.Targeter = (*Writer)(nil)
+	_ plugins.UnitSizer    = (*Writer)(nil)
+	_ plugins.TargetNamer = (*Writer)(nil)
 )
 
 // New returns the writer of a validated config. It does no I/O. end is the server, with
@@ -76,7 +76,7 @@ func (w *Writer) native() bool {
 	return w.Setup.Dialect == plugins.DialectNative || w.Setup.Dialect == ""
 }
 
-// WritesTo implements plugins.Targeter.
+// WritesTo implements plugins.TargetNamer.
 func (w *Writer) WritesTo() plugins.Target {
 	return plugins.Target{Servers: w.end.Addresses(), Name: w.Database.Name(), Scope: w.end.Scope(w.Config.Session)}
 }
@@ -186,7 +186,7 @@ func (w *Writer) failSession(op string, err error) error {
 	return w.System.Class(op, err)
 }
 
-// UnitBytes implements plugins.Sizer: what was sent.
+// UnitBytes implements plugins.UnitSizer: what was sent.
 func (w *Writer) UnitBytes() int64 {
 	if w.load == nil {
 		return 0
