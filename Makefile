@@ -73,7 +73,7 @@ check: build lint test-all race ## run build, lint, test-all and race before a r
 demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: keep the servers running)
 	scripts/demo
 
-bench: ## run the benchmarks of docs/benchmarks.md (CASE=mysql or CASE=mysql/text: only these)
+bench: ## run the benchmarks of docs/reference/benchmarks.md (CASE=mysql or CASE=mysql/text: only these)
 	scripts/bench $(if $(CASE),-only $(CASE))
 
 profile: ## write the CPU profile of one case to bin/cpu.pprof (CASE=mysql/text)

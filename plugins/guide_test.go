@@ -12,7 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 )
 
-// The code between the two lines stands in docs/plugin-guide.md; a test in
+// The code between the two lines stands in docs/internals/plugin-guide.md; a test in
 // test/lint compares them.
 
 // guide begins

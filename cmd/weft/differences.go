@@ -11,6 +11,6 @@ import (
 func (c *jobCheck) addDifferences(dialect plugins.Dialect, plan *job.Plan) {
 	if names := job.Differences(dialect, plan.Columns, plan.Target); len(names) > 0 {
 		c.add(plugins.Note, "", "values", "these values may differ from those of the old tool: "+strings.Join(names, ", "),
-			"docs/differences.md explains each name")
+			"docs/reference/differences.md explains each name")
 	}
 }

@@ -9,7 +9,7 @@ import (
 // Config holds the settings of the reader. FlinkX's and DataX's mysqlreader
 // keys work unchanged; url, host, table and query beside them are
 // the shorter form of new jobs. README.md and
-// docs/databases.md explain every key.
+// docs/reference/databases.md explain every key.
 type Config struct {
 	sqlread.Config
 	// ZeroDate says what happens to 0000-00-00: null, error, keep or min.

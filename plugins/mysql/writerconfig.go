@@ -15,7 +15,7 @@ import (
 
 // WriterConfig holds the settings of the writer. FlinkX's and DataX's
 // mysqlwriter keys work unchanged; README.md and
-// docs/databases.md explain every key.
+// docs/reference/databases.md explain every key.
 type WriterConfig struct {
 	sqlwrite.Config
 	// BatchByteSize is the most bytes that one INSERT takes; 0 for what the

@@ -9,7 +9,7 @@ import (
 // Config holds the settings of the reader. FlinkX's and DataX's postgresqlreader
 // keys work unchanged; url, host, table and query beside them are
 // the shorter form of new jobs. README.md and
-// docs/databases.md explain every key.
+// docs/reference/databases.md explain every key.
 type Config struct {
 	sqlread.Config
 	// Schema is the schema of tables that are named without one.

@@ -11,7 +11,7 @@ import (
 
 // WriterConfig holds the settings of the writer. FlinkX's and DataX's
 // postgresqlwriter keys work unchanged; README.md and
-// docs/databases.md explain every key.
+// docs/reference/databases.md explain every key.
 type WriterConfig struct {
 	sqlwrite.Config
 	// Schema is the schema of the table, if its name does not have it.

@@ -136,7 +136,7 @@ func (e exchange) read(t *testing.T, path string) []byte {
 
 var int64Times = settings{"parquet": settings{"timestamps": "int64"}}
 
-// hiveDefaults are the files that weft writes if a job names only the format. docs/file-types.md lists the faults of old
+// hiveDefaults are the files that weft writes if a job names only the format. docs/reference/file-types.md lists the faults of old
 // releases for which types are left out.
 func hiveDefaults(version cluster.HiveVersion) []exchange {
 	types, inner, searched := primitives, primitives, primitives

@@ -99,7 +99,7 @@ func TestGuideShowsTestedCode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	guide, err := os.ReadFile(root + "/docs/plugin-guide.md")
+	guide, err := os.ReadFile(root + "/docs/internals/plugin-guide.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,15 +109,15 @@ func TestGuideShowsTestedCode(t *testing.T) {
 		t.Fatal("plugins/guide_test.go has lost the lines around the code of the guide")
 	}
 	if !strings.Contains(string(guide), strings.TrimSpace(code)) {
-		t.Error("docs/plugin-guide.md shows other code than plugins/guide_test.go")
+		t.Error("docs/internals/plugin-guide.md shows other code than plugins/guide_test.go")
 	}
 }
 
 // named finds what documents name as a file or a folder of this repository.
-var named = regexp.MustCompile("[`(]((?:am|cmd|conf|container|docs|internal|plugins|scripts|test|yarnrpc)/[a-zA-Z0-9_./-]*[a-zA-Z0-9_-])/?[`)]")
+var named = regexp.MustCompile("[`(]((?:am|client|cmd|conf|container|docs|internal|plugins|scripts|test|yarnrpc)/[a-zA-Z0-9_./-]*[a-zA-Z0-9_-])/?[`)]")
 
 func TestDocumentsNameWhatExists(t *testing.T) {
-	documents, err := filepath.Glob(root + "/docs/*.md")
+	documents, err := filepath.Glob(root + "/docs/[hir]*/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -177,7 +177,7 @@ func TestDocumentsNameTestsThatExist(t *testing.T) {
 			}
 		}
 	}
-	for _, page := range []string{"docs/guarantees.md", "docs/faults.md", "docs/compatibility.md"} {
+	for _, page := range []string{"docs/reference/guarantees.md", "docs/internals/faults.md", "docs/compatibility.md"} {
 		text, err := os.ReadFile(root + "/" + page)
 		if err != nil {
 			t.Fatal(err)

@@ -30,7 +30,7 @@ func TestFaultsAreProvedOrOpen(t *testing.T) {
 	if len(tests) < 10 {
 		t.Errorf("only %d faults have tests: the pattern finds nothing", len(tests))
 	}
-	text, err := os.ReadFile(root + "/docs/faults.md")
+	text, err := os.ReadFile(root + "/docs/internals/faults.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,13 +40,13 @@ func TestFaultsAreProvedOrOpen(t *testing.T) {
 		told := strings.Count(string(text), "\n### "+fault+" ")
 		switch {
 		case open+told != 1:
-			t.Errorf("docs/faults.md: %s has %d sections and is listed %d times as a fault without a test", fault, told, open)
+			t.Errorf("docs/internals/faults.md: %s has %d sections and is listed %d times as a fault without a test", fault, told, open)
 		case open == 1 && len(tests[fault]) > 0:
-			t.Errorf("docs/faults.md: %s is listed as a fault without a test, but there is %v", fault, tests[fault])
+			t.Errorf("docs/internals/faults.md: %s is listed as a fault without a test, but there is %v", fault, tests[fault])
 		}
 		for _, name := range tests[fault] {
 			if !strings.Contains(string(text), "`"+name+"`") {
-				t.Errorf("docs/faults.md does not name %s", name)
+				t.Errorf("docs/internals/faults.md does not name %s", name)
 			}
 		}
 	}

@@ -7,7 +7,7 @@
 //	source type, value, target type, the tool's result [, weft's result, name of the difference]
 //
 // The last two fields are there only if the tool loses or damages the value. The name is one of
-// docs/differences.md, and `weft check --connect` must print it for that job.
+// docs/reference/differences.md, and `weft check --connect` must print it for that job.
 //
 // To record the tools' results again, give commands that run the job file in their last argument:
 //

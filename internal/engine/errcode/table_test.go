@@ -32,7 +32,7 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// docs/codes.md shows the table. WEFT_REWRITE=1 writes it anew.
+// docs/reference/codes.md shows the table. WEFT_REWRITE=1 writes it anew.
 func TestCodesAreDocumented(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("# Error codes\n\nEvery error that weft shows has a code; codes never change their meaning. The exit code of the program follows from it.\n\n")
@@ -44,7 +44,7 @@ func TestCodesAreDocumented(t *testing.T) {
 	for _, e := range ExitMeanings() {
 		fmt.Fprintf(&b, "| %d | %s |\n", e.Code, cell(e.Meaning))
 	}
-	const path = "../../../docs/codes.md"
+	const path = "../../../docs/reference/codes.md"
 	if os.Getenv("WEFT_REWRITE") != "" {
 		if err := os.WriteFile(path, []byte(b.String()), 0o644); err != nil {
 			t.Fatal(err)

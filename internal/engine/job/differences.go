@@ -7,7 +7,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// difference is a case in which weft does not give the result of FlinkX or DataX. docs/differences.md
+// difference is a case in which weft does not give the result of FlinkX or DataX. docs/reference/differences.md
 // has a row for each.
 type difference struct {
 	name string

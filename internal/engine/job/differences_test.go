@@ -7,7 +7,7 @@ import (
 )
 
 func TestDifferencesAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/differences.md")
+	page, err := os.ReadFile("../../../docs/reference/differences.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,7 @@
 //
 // A Job describes what to read: its Config, the servers with their tables, and the SQL
 // dialect for names and values. A Database is what a plugin adds: questions to a server,
-// its catalogue, and rows decoded into column vectors. docs/plugin-guide.md describes the
+// its catalogue, and rows decoded into column vectors. docs/internals/plugin-guide.md describes the
 // steps.
 //
 //	Reader    Describe Check Explain Splits Until | Open  Read Read ...  Close

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 TESTS = Path(__file__).parent
-PAGE = TESTS.parents[2] / "docs" / "airflow.md"
+PAGE = TESTS.parents[2] / "docs" / "how-to" / "airflow.md"
 WEFT = Path(os.environ["WEFT_BINARY"]).resolve()
 FOLDER = TemporaryDirectory(prefix="weft-airflow-")
 HOME = Path(FOLDER.name)

@@ -1,4 +1,4 @@
-"""The example of docs/airflow.md."""
+"""The example of docs/how-to/airflow.md."""
 
 from __future__ import annotations
 
