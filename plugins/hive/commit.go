@@ -15,9 +15,9 @@ import (
 )
 
 var (
-	_ plugins.Committer = (*writer)(nil)
-	_ plugins.Auditor   = (*writer)(nil)
-	_ plugins.CommitChecker  = (*writer)(nil)
+	_ plugins.Committer     = (*writer)(nil)
+	_ plugins.Auditor       = (*writer)(nil)
+	_ plugins.CommitChecker = (*writer)(nil)
 	_ plugins.RerunChecker  = (*writer)(nil)
 )
 

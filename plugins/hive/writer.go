@@ -37,11 +37,11 @@ type writer struct {
 }
 
 var (
-	_ plugins.Mapper    = (*writer)(nil)
-	_ plugins.TargetRecorder  = (*writer)(nil)
-	_ plugins.UnitSizer     = (*writer)(nil)
-	_ plugins.Checker   = (*writer)(nil)
-	_ plugins.TargetNamer  = (*writer)(nil)
+	_ plugins.Mapper            = (*writer)(nil)
+	_ plugins.TargetRecorder    = (*writer)(nil)
+	_ plugins.UnitSizer         = (*writer)(nil)
+	_ plugins.Checker           = (*writer)(nil)
+	_ plugins.TargetNamer       = (*writer)(nil)
 	_ plugins.GuaranteeReporter = (*writer)(nil)
 )
 

@@ -71,7 +71,7 @@ type memWriter struct {
 var (
 	_ plugins.Writer    = (*memWriter)(nil)
 	_ plugins.Committer = (*memWriter)(nil)
-	_ plugins.UnitSizer     = (*memWriter)(nil)
+	_ plugins.UnitSizer = (*memWriter)(nil)
 	_ plugins.Mapper    = (*memWriter)(nil)
 	_ plugins.Checker   = (*memWriter)(nil)
 )

@@ -29,8 +29,8 @@ type writer struct {
 }
 
 var (
-	_ plugins.Writer = (*writer)(nil)
-	_ plugins.UnitSizer  = (*writer)(nil)
+	_ plugins.Writer    = (*writer)(nil)
+	_ plugins.UnitSizer = (*writer)(nil)
 )
 
 func newWriter(config *WriterConfig, setup plugins.Setup, out io.Writer) *writer {

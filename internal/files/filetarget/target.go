@@ -86,11 +86,11 @@ type Target struct {
 }
 
 var (
-	_ plugins.Committer  = (*Target)(nil)
-	_ plugins.Auditor    = (*Target)(nil)
-	_ plugins.CommitChecker   = (*Target)(nil)
-	_ plugins.Checker    = (*Target)(nil)
-	_ plugins.FileWriter = (*Target)(nil)
+	_ plugins.Committer     = (*Target)(nil)
+	_ plugins.Auditor       = (*Target)(nil)
+	_ plugins.CommitChecker = (*Target)(nil)
+	_ plugins.Checker       = (*Target)(nil)
+	_ plugins.FileWriter    = (*Target)(nil)
 )
 
 // New returns a target. It does no I/O.

@@ -52,8 +52,8 @@ func (o *output) size() int64 {
 }
 
 var (
-	_ plugins.Writer = (*Writer)(nil)
-	_ plugins.UnitSizer  = (*Writer)(nil)
+	_ plugins.Writer    = (*Writer)(nil)
+	_ plugins.UnitSizer = (*Writer)(nil)
 )
 
 // bufferBytes is the size of one write to the file.

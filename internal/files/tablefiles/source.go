@@ -10,9 +10,9 @@ import (
 )
 
 var (
-	_ plugins.FileReader  = (*Reader)(nil)
-	_ plugins.SourceNamer = (*Reader)(nil)
-	_ plugins.SelectionComparer    = (*Reader)(nil)
+	_ plugins.FileReader        = (*Reader)(nil)
+	_ plugins.SourceNamer       = (*Reader)(nil)
+	_ plugins.SelectionComparer = (*Reader)(nil)
 )
 
 // SelectedRows implements plugins.SelectionComparer.

@@ -18,11 +18,11 @@ type Reader struct {
 }
 
 var (
-	_ plugins.Reader    = (*Reader)(nil)
-	_ plugins.LocalFileNamer     = (*Reader)(nil)
-	_ sqlread.Database  = (*Reader)(nil)
-	_ sqlread.Stamper   = (*Reader)(nil)
-	_ sqlread.Suspender = (*Reader)(nil)
+	_ plugins.Reader         = (*Reader)(nil)
+	_ plugins.LocalFileNamer = (*Reader)(nil)
+	_ sqlread.Database       = (*Reader)(nil)
+	_ sqlread.Stamper        = (*Reader)(nil)
+	_ sqlread.Suspender      = (*Reader)(nil)
 )
 
 func (s *System) newReader(config plugins.Config, setup plugins.Setup) (plugins.Reader, error) {

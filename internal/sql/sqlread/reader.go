@@ -28,18 +28,18 @@ type Reader struct {
 }
 
 var (
-	_ plugins.Reader      = (*Reader)(nil)
-	_ plugins.Pauser      = (*Reader)(nil)
-	_ plugins.Describer   = (*Reader)(nil)
-	_ plugins.Checker     = (*Reader)(nil)
-	_ plugins.Explainer   = (*Reader)(nil)
-	_ plugins.Splitter    = (*Reader)(nil)
-	_ plugins.KeyNamer       = (*Reader)(nil)
-	_ plugins.SourceNamer = (*Reader)(nil)
-	_ plugins.IncrementComparer    = (*Reader)(nil)
-	_ plugins.RangeReader     = (*Reader)(nil)
-	_ plugins.ConditionWidener     = (*Reader)(nil)
-	_ plugins.SelectionComparer    = (*Reader)(nil)
+	_ plugins.Reader            = (*Reader)(nil)
+	_ plugins.Pauser            = (*Reader)(nil)
+	_ plugins.Describer         = (*Reader)(nil)
+	_ plugins.Checker           = (*Reader)(nil)
+	_ plugins.Explainer         = (*Reader)(nil)
+	_ plugins.Splitter          = (*Reader)(nil)
+	_ plugins.KeyNamer          = (*Reader)(nil)
+	_ plugins.SourceNamer       = (*Reader)(nil)
+	_ plugins.IncrementComparer = (*Reader)(nil)
+	_ plugins.RangeReader       = (*Reader)(nil)
+	_ plugins.ConditionWidener  = (*Reader)(nil)
+	_ plugins.SelectionComparer = (*Reader)(nil)
 )
 
 // NewReader returns the reader of a job. It does no I/O.

@@ -11,10 +11,10 @@ import (
 )
 
 var (
-	_ plugins.Committer = (*Writer)(nil)
-	_ plugins.Auditor   = (*Writer)(nil)
-	_ plugins.IrreversibleWriter    = (*Writer)(nil)
-	_ plugins.GuaranteeReporter = (*Writer)(nil)
+	_ plugins.Committer          = (*Writer)(nil)
+	_ plugins.Auditor            = (*Writer)(nil)
+	_ plugins.IrreversibleWriter = (*Writer)(nil)
+	_ plugins.GuaranteeReporter  = (*Writer)(nil)
 )
 
 // quoted is a table's name for SQL.

@@ -35,8 +35,8 @@ type Writer struct {
 }
 
 var (
-	_ plugins.Writer   = (*Writer)(nil)
-	_ plugins.UnitSizer    = (*Writer)(nil)
+	_ plugins.Writer      = (*Writer)(nil)
+	_ plugins.UnitSizer   = (*Writer)(nil)
 	_ plugins.TargetNamer = (*Writer)(nil)
 )
 
