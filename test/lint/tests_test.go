@@ -63,7 +63,7 @@ func TestNoTraces(t *testing.T) {
 // Both sizes of the suite are checked. Code is unused only if the long tests do not use it either.
 func TestVetAndStaticcheck(t *testing.T) {
 	for _, args := range [][]string{{"vet", "./..."}, {"vet", "-tags", "long", "./..."},
-		{"vet", "-tags", "faultpoints", "./internal/fsys/faultpoint"}, {"vet", "-tags", "profile", "./cmd/weft"},
+		{"vet", "-tags", "faultpoints", "./internal/fsys/faultpoint"}, {"vet", "-tags", "profile", "./client/cli"},
 		{"tool", "staticcheck", "-tags", "long", "./..."}, {"tool", "staticcheck", "-checks", "inherit,-U1000", "./..."}} {
 		cmd := exec.Command("go", args...)
 		cmd.Dir = root

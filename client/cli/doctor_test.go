@@ -1,0 +1,32 @@
+package cli
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// test/mainjob runs weft doctor on real clusters.
+func TestDoctorWithoutCluster(t *testing.T) {
+	dir := t.TempDir()
+	doctor := func() ran {
+		return weft(t, []string{"HADOOP_CONF_DIR=" + dir, "KRB5_CONFIG=" + dir + "/krb5.conf", "KRB5CCNAME=" + dir + "/tickets"}, "doctor")
+	}
+	doctor().want(t, errcode.ExitUsage, "OK    weft", "FAIL  hadoop", "HADOOP_CONF_DIR")
+	write(t, filepath.Join(dir, "core-site.xml"), "<configuration><property>")
+	doctor().want(t, errcode.ExitUsage, "FAIL  hadoop", "core-site.xml")
+	write(t, filepath.Join(dir, "core-site.xml"), "<configuration><property><name>hadoop.security.authentication</name><value>kerberos</value></property></configuration>")
+	write(t, filepath.Join(dir, "krb5.conf"), "[libdefaults]\n default_realm = EXAMPLE.COM\n dns_lookup_kdc = false\n")
+	doctor().want(t, errcode.ExitDenied, "OK    hadoop", "FAIL  login", "kinit")
+}
+
+func TestDoctorGradesTheClock(t *testing.T) {
+	for ahead, want := range map[time.Duration]plugins.Severity{time.Second: plugins.OK, 2 * time.Minute: plugins.Warn, -time.Hour: plugins.Warn} {
+		if got := clockResult(ahead); got.Severity != want {
+			t.Errorf("%v: %v", ahead, got)
+		}
+	}
+}

@@ -1,0 +1,155 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+)
+
+// newRootCommand lists every command: one line each, in the order of the help.
+func newRootCommand(e *env) *cobra.Command {
+	var version bool
+	root := &cobra.Command{
+		Use:   "weft",
+		Short: "Moves tables and files between databases and Hadoop, on YARN",
+		Long: `weft moves tables and files between databases and Hadoop. A job is one JSON
+file; FlinkX and DataX jobs run unchanged.`,
+		Example: `  weft run quickstart
+  weft check job.json --connect
+  weft submit job.json -p bizdate=20260301`,
+		SilenceErrors:              true,
+		SuggestionsMinimumDistance: 2,
+		SilenceUsage:               true,
+		PersistentPreRunE:          e.prepare,
+		Args:                       refuseUnknownCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if version {
+				return e.printVersion()
+			}
+			return cmd.Help()
+		},
+	}
+	root.Flags().BoolVar(&version, "version", false, "print the version, as weft version does")
+	root.SetIn(e.stdin)
+	root.SetOut(e.rows) // help and completion have text of weft alone
+	root.SetErr(e.stderr)
+	flags := root.PersistentFlags()
+	flags.StringVarP(&e.output, "output", "o", "text", "format of the result: text or json; also properties, for Oozie, if it is that of a run")
+	flags.BoolVarP(&e.verbose, "verbose", "v", false, "log more, and show the full chain of an error")
+	flags.StringArrayVarP(&e.defines, "define", "D", nil, "change a site setting for this call, as section.key=value")
+	flags.StringVar(&e.principal, "principal", "", "log in to Kerberos as this principal (default: the ticket of kinit)")
+	flags.StringVar(&e.keytab, "keytab", "", "file with the key of --principal")
+	flags.StringVar(&e.proxyUser, "proxy-user", "", "act as this user on a cluster with Kerberos, if it allows that")
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		if list := cmd.Flags().Args(); cmd == root && len(list) > 0 { // the flag belongs to an unknown command
+			return refuseUnknownCommand(cmd, list)
+		}
+		return usage(cmd, err)
+	})
+	root.SetUsageTemplate(root.UsageTemplate() + exitTable())
+	root.AddGroup(&cobra.Group{ID: groupJob, Title: "Jobs:"}, &cobra.Group{ID: groupRun, Title: "Runs on the cluster:"})
+	root.AddCommand(
+		newCheckCommand(e),
+		newPlanCommand(e),
+		newRunCommand(e),
+		newSubmitCommand(e),
+		newResumeCommand(e),
+		newPositionCommand(e),
+		newVerifyCommand(e),
+		newDirtyCommand(e),
+		newStatusCommand(e),
+		newListCommand(e),
+		newLogsCommand(e),
+		newKillCommand(e),
+		newCleanCommand(e),
+		newDoctorCommand(e),
+		newNodeDoctorCommand(e),
+		newMasterCommand(e),
+		newContainerCommand(e),
+		newPluginsCommand(e),
+		newVersionCommand(e),
+		newManCommand(),
+	)
+	root.InitDefaultCompletionCmd()
+	for _, cmd := range root.Commands() {
+		if cmd.Name() == "completion" {
+			withoutSettings(cmd)
+		}
+	}
+	return root
+}
+
+// The groups of the help.
+const (
+	groupJob = "job"
+	groupRun = "run"
+)
+
+// withoutSettings keeps a command and those below it from reading the site's
+// settings, so that they work where those are broken.
+func withoutSettings(cmd *cobra.Command) {
+	cmd.PersistentPreRunE = func(*cobra.Command, []string) error { return nil }
+}
+
+// refuseUnknownCommand reports an argument of weft itself as an unknown command.
+func refuseUnknownCommand(cmd *cobra.Command, list []string) error {
+	if len(list) == 0 {
+		return nil
+	}
+	problem := errcode.New(errcode.Usage, "weft", fmt.Errorf("unknown command %q", list[0]))
+	problem.Hint = "weft --help"
+	if like := cmd.SuggestionsFor(list[0]); len(like) > 0 {
+		problem.Hint = fmt.Sprintf("did you mean %q?", like[0])
+	}
+	return problem
+}
+
+// usage is a mistake on the command line.
+func usage(cmd *cobra.Command, err error) error {
+	problem := errcode.New(errcode.Usage, cmd.CommandPath(), err)
+	problem.Hint = cmd.CommandPath() + " --help"
+	return problem
+}
+
+// args wraps a check of the number of arguments so that its error has a code.
+func args(check cobra.PositionalArgs) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, list []string) error {
+		if err := check(cmd, list); err != nil {
+			return usage(cmd, err)
+		}
+		return nil
+	}
+}
+
+// oneArg requires exactly one argument. It refuses an empty one, such as an unset variable of a
+// script.
+func oneArg(what string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, list []string) error {
+		switch {
+		case len(list) != 1:
+			return usage(cmd, fmt.Errorf("want one %s, got %d", what, len(list)))
+		case list[0] == "":
+			return usage(cmd, fmt.Errorf("want one %s, but it is empty", what))
+		}
+		return nil
+	}
+}
+
+// Names of arguments, for messages.
+const (
+	jobName = "job file"
+	runName = "run id or application id"
+)
+
+// exitTable is the table of exit codes that ends every help.
+func exitTable() string {
+	var b strings.Builder
+	b.WriteString("\nExit codes:\n")
+	for _, e := range errcode.ExitMeanings() {
+		fmt.Fprintf(&b, "  %3d  %s\n", e.Code, e.Meaning)
+	}
+	return b.String()
+}

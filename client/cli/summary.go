@@ -1,0 +1,217 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// reportEnd prints how a run ended and returns its exit code.
+func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) error {
+	var sig signalError
+	code := "" // the error code of the cause; empty after a signal
+	switch {
+	case r.State == job.StateKilled && errors.As(context.Cause(ctx), &sig):
+		code = signalCode(sig.signal)
+		r.ExitCode = errcode.ExitOf(code)
+	case r.State == job.StateSucceeded && r.RowsWritten == 0 && r.Uncounted == "" && failOnEmpty:
+		r.ExitCode = errcode.ExitEmpty
+	}
+	switch hint := resumeHint(r); {
+	case r.Hint == "":
+		r.Hint = hint
+	case hint != "" && !strings.Contains(r.Hint, "weft resume"):
+		r.Hint += "; " + hint
+	}
+	e.warn(r.Warnings...)
+	r.Warnings = e.warnings.List()
+	printErr := e.printResult(r) // print the cause even if this fails
+	if r.Cause != "" {
+		report := errcode.ReportOfEnd(plugins.Permanent, r.Reason, r.Cause, r.Hint)
+		report.Code = cmp.Or(code, report.Code)
+		if err := report.Text(e.mask.Writer(e.stderr), e.verbose); err != nil {
+			return fmt.Errorf("print cause: %w", err)
+		}
+	}
+	switch {
+	case printErr != nil:
+		return e.reportUnprinted(r, printErr)
+	case r.ExitCode != errcode.ExitOK:
+		return reportedExit(r.ExitCode)
+	}
+	return nil
+}
+
+// reportUnprinted handles a result that could not be printed. A failed run keeps its exit code. A
+// successful run returns an error that tells the caller not to repeat it.
+func (e *env) reportUnprinted(r *job.Result, err error) error {
+	report := errcode.ReportOf(err)
+	if r.ExitCode == errcode.ExitOK {
+		problem := errcode.New(report.Code, "", err)
+		problem.Hint = "the run has succeeded: do not repeat it; weft resume " + r.RunID + " prints its result again"
+		return problem
+	}
+	if err := report.Text(e.mask.Writer(e.stderr), e.verbose); err != nil {
+		return fmt.Errorf("print error: %w", err)
+	}
+	return reportedExit(r.ExitCode)
+}
+
+// printResult prints a result to standard output.
+func (e *env) printResult(r *job.Result) error {
+	if e.output != "text" {
+		return e.printObject(r)
+	}
+	return writeSummary(e.mask.Writer(e.stdout), r)
+}
+
+// resumeHint returns the command that continues the run; "" if it would fail in the same way.
+func resumeHint(r *job.Result) string {
+	switch {
+	case r.Reason == job.ReasonErrorLimit && r.DirtyReasons[plugins.RowDelimiter] > 0:
+		return dirtyAdvice(plugins.RowDelimiter) + "; weft resume " + r.RunID + " --error-limit N continues without these rows"
+	case r.Reason == job.ReasonErrorLimit:
+		return "weft resume " + r.RunID + " --error-limit N continues without these rows"
+	case r.State == job.StateKilled || r.ExitCode == errcode.ExitTemporary || r.Reason == job.ReasonAttempts:
+		return "weft resume " + r.RunID + " continues it where it stopped"
+	}
+	return ""
+}
+
+// maxOutputs is how many outputs a summary names.
+const maxOutputs = 5
+
+// writeSummary prints how a run ended, for people.
+func writeSummary(w io.Writer, r *job.Result) error {
+	var b strings.Builder
+	took := time.Duration(r.DurationMillis) * time.Millisecond
+	fmt.Fprintf(&b, "%s  %s in %s\n", r.State, r.RunID, took)
+	writeCounts(&b, r, took)
+	if r.Range != nil {
+		fmt.Fprintf(&b, "range      %s\n", escapeLineFeeds(r.Range.String()))
+	}
+	if r.Guarantee != "" {
+		fmt.Fprintf(&b, "guarantee  %s\n", r.Guarantee)
+	}
+	if view := keptConsistencyText(r); view != "" {
+		fmt.Fprintf(&b, "source     %s\n", view)
+	}
+	if r.State == job.StateSucceeded && r.Uncounted == "" { // else nothing was verified, or the outcome is unknown
+		writeVerified(&b, r)
+	}
+	writeDirty(&b, r)
+	writeAdjusted(&b, r)
+	for i, output := range r.Outputs {
+		if i == maxOutputs {
+			fmt.Fprintf(&b, "           ... and %d more\n", len(r.Outputs)-maxOutputs)
+			break
+		}
+		fmt.Fprintf(&b, "output     %s\n", escapeLineFeeds(output))
+	}
+	if _, err := io.WriteString(w, b.String()); err != nil {
+		return fmt.Errorf("print summary: %w", err)
+	}
+	return nil
+}
+
+// writeCounts says how much was moved.
+func writeCounts(b *strings.Builder, r *job.Result, took time.Duration) {
+	if r.Uncounted != "" {
+		fmt.Fprintf(b, "rows       not known: %s\n", r.Uncounted)
+		return
+	}
+	fmt.Fprintf(b, "rows       %d read, %d written, %d dirty, %d filtered\n", r.RowsRead, r.RowsWritten, r.RowsDirty, r.RowsFiltered)
+	fmt.Fprintf(b, "bytes      %s read, %s written\n", shortBytes(r.BytesRead), shortBytes(r.BytesWritten))
+	if seconds := took.Seconds(); seconds > 0 && r.MasterAttempts <= 1 { // the time is that of the last master alone
+		fmt.Fprintf(b, "speed      %s rows/s, %s/s\n", shortCount(int64(float64(r.RowsRead)/seconds)), shortBytes(int64(float64(r.BytesRead)/seconds)))
+	}
+	fmt.Fprintf(b, "splits     %d in %s, by %s\n", r.Splits, plural(r.Attempts, "attempt"), plural(int(r.MasterAttempts), "ApplicationMaster"))
+}
+
+func writeVerified(b *strings.Builder, r *job.Result) {
+	fmt.Fprintf(b, "verify     %s", r.Verify)
+	if r.Hash != "" {
+		fmt.Fprintf(b, ", hash %s", r.Hash)
+	}
+	if r.VerifyNote != "" {
+		fmt.Fprintf(b, " (%s)", r.VerifyNote)
+	}
+	b.WriteByte('\n')
+}
+
+// maxAdjusted is how many changes a summary names.
+const maxAdjusted = 10
+
+// writeAdjusted says which values were changed to fit their columns.
+func writeAdjusted(b *strings.Builder, r *job.Result) {
+	for i, a := range r.Adjusted {
+		if i == maxAdjusted {
+			fmt.Fprintf(b, "           ... and %d more changes (-o json names them)\n", len(r.Adjusted)-i)
+			break
+		}
+		fmt.Fprintf(b, "adjusted   %s: %s\n", plural(int(a.Values), "value"), escapeLineFeeds(a.String()))
+	}
+}
+
+// dirtyAdvice says which setting would write the rows that were refused for a reason;
+// "" if none would.
+func dirtyAdvice(code plugins.RowCode) string {
+	if code == plugins.RowDelimiter {
+		return `the writer's onDelimiter "replace" writes a blank for each delimiter; hdfs and txtfile can keep delimiters with "escape", and line ends with escapeCrlf, too`
+	}
+	return ""
+}
+
+// writeDirty shows one dirty row for each reason, and says where they all are.
+func writeDirty(b *strings.Builder, r *job.Result) {
+	codes := slices.SortedFunc(maps.Keys(r.DirtyExamples), func(a, b plugins.RowCode) int {
+		return cmp.Or(cmp.Compare(r.DirtyReasons[b], r.DirtyReasons[a]), cmp.Compare(a, b))
+	})
+	for _, code := range codes {
+		fmt.Fprintf(b, "dirty      %s: %s\n", plural(int(r.DirtyReasons[code]), "row"), escapeLineFeeds(r.DirtyExamples[code]))
+		if advice := dirtyAdvice(code); advice != "" {
+			fmt.Fprintf(b, "           = %s\n", advice)
+		}
+	}
+	switch {
+	case r.RowsDirty == 0:
+		return
+	case r.Dirty == nil:
+		fmt.Fprintf(b, "dirty      weft dirty %s\n", r.RunID)
+		return
+	}
+	if len(r.Dirty.Statements) > 0 {
+		b.WriteString("dirty      no metastore is configured: the table is made in Hive by\n")
+		for _, statement := range r.Dirty.Statements {
+			fmt.Fprintf(b, "           %s;\n", statement)
+		}
+	}
+	for _, text := range []string{r.Dirty.Query, r.Dirty.Files} {
+		if text != "" {
+			fmt.Fprintf(b, "dirty      %s\n", text)
+		}
+	}
+}
+
+// keptConsistencyText describes the consistency that a run reached; "" if it asked for no snapshot.
+func keptConsistencyText(r *job.Result) string {
+	switch {
+	case r.Degraded != "":
+		return "split: the snapshot was lost (" + r.Degraded + ")"
+	case r.Consistency != string(plugins.ConsistencySnapshot):
+		return ""
+	case r.Snapshot != "":
+		return "snapshot as of " + r.Snapshot
+	}
+	return "snapshot"
+}

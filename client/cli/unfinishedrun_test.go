@@ -1,0 +1,110 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+)
+
+// A run into a table is killed. Then its job starts again with other settings, and without the run id.
+func TestChangedJobBesideAnUnfinishedRun(t *testing.T) {
+	const (
+		rows                     = 10_000
+		refused, warned, allowed = "refused", "warned", "allowed"
+	)
+	table := func(settings string) string { return sqliteSide(`"table": "a", ` + settings) }
+	increment := func(where string) string { return table(`"increColumn": "id", "where": "` + where + `"`) }
+	snapshot := func(day string) string {
+		return `"column": ["id", {"name": "day", "type": "long", "value": "` + day + `"}]`
+	}
+	query := func(texts ...string) string {
+		return side("sqlite", `"connection": [{"jdbcUrl": ["sqlite:${dir}/db"], "querySql": ["`+strings.Join(texts, `", "`)+`"]}]`)
+	}
+	row := func(id int) string { return fmt.Sprintf("SELECT id, day FROM a WHERE day = 5 AND id = %d", id) } // a query is one unit
+	files := func(path, settings string) string {
+		return side("csv", `"column": ["id", "day"], "path": ["${dir}/`+path+`"]`+settings)
+	}
+	for name, tt := range map[string]struct {
+		killed string
+		next   map[string]string
+	}{
+		"table": {table(`"where": "day = 5"`), map[string]string{
+			table(`"where": "DAY=5"`):                                    refused,
+			table(`"where": "day = 5 AND id > 0"`):                       refused,
+			table(`"column": ["id", "day"]`):                             refused,
+			table(`"where": "day LIKE '5'"`):                             warned,
+			query("SELECT * FROM a"):                                     warned,
+			table(`"where": "day = 6"`):                                  allowed,
+			sqliteSide(`"table": ["b", "a"]`):                            refused,
+			sqliteSide(`"table": "b"`):                                   allowed,
+			side("sqlite", `"url": "sqlite:${dir}/other", "table": "a"`): allowed,
+		}},
+		"snapshot of a day": {table(snapshot("1")), map[string]string{
+			table(snapshot("1") + `, "where": "id > 0"`): refused,
+			table(snapshot("2")):                         warned,
+		}},
+		"texts": {table(`"where": "typeof(day) = 'integer' AND 'hunter2' <> ''"`), map[string]string{
+			table(`"where": "typeof(day) IN ('integer', 'text')"`): refused,
+			table(`"where": "typeof(day) = 'text'"`):               allowed,
+		}},
+		"increment": {increment("day BETWEEN 4 AND 5"), map[string]string{
+			increment("day BETWEEN 5 AND 6"):                                    refused,
+			table(snapshot("2") + `, "increColumn": "id", "where": "day >= 5"`): refused,
+			increment("day BETWEEN 6 AND 7"):                                    allowed,
+		}},
+		"query": {query(row(1), row(2), row(3), "SELECT id, day FROM a WHERE day = 5 AND id > 3"), map[string]string{
+			query("SELECT id, abs(day) AS day FROM a WHERE day = 5"): refused,
+			query("SELECT id, day FROM a WHERE day = 6"):             allowed,
+		}},
+		"files": {files("in/1.csv", ""), map[string]string{
+			files("in/1.csv", `, "encoding": "GBK"`): refused,
+			files("in/*.csv", ""):                    warned,
+			files("in", ""):                          warned,
+			files("in/2.csv", ""):                    allowed,
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := localJobs{t, t.TempDir()}
+			l.exec(fmt.Sprintf(`CREATE TABLE a (id INTEGER PRIMARY KEY, day INT); CREATE TABLE b (id INTEGER PRIMARY KEY, day INT); CREATE TABLE t (id INT, day INT);
+				WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d) INSERT INTO a SELECT i, 5 FROM n;
+				VACUUM INTO '%s/other'`, rows, l.dir))
+			if err := os.Mkdir(filepath.Join(l.dir, "in"), 0o755); err != nil {
+				t.Fatal(err)
+			}
+			write(t, filepath.Join(l.dir, "in", "1.csv"), strings.Repeat("1,5\n", rows))
+			write(t, filepath.Join(l.dir, "in", "2.csv"), "2,6\n")
+			args := func(reader string, rowsPerSecond int, more ...string) []string {
+				file := jobFile(t, fmt.Sprintf(`{"weft": 1, "name": "load", "job": {"setting": {"speed": {"record": %d}, "unitBytes": 10},
+					"content": [{"reader": %s, "writer": %s}]}}`, rowsPerSecond, reader, sqliteSide(`"table": "t"`)))
+				return append([]string{"run", file, "-p", "dir=" + l.dir, "--state-dir", l.dir + "/.weft"}, more...)
+			}
+			slow := spawn(t, l.dir, args(tt.killed, 50, "--run-id", "killed")...)
+			if err := slow.Start(); err != nil {
+				t.Fatal(err)
+			}
+			afterUnits(t, l.dir, "killed")
+			if err := slow.Process.Kill(); err != nil {
+				t.Fatal(err)
+			}
+			_ = slow.Wait() // killed
+			if strings.Contains(l.contents(".", "db*"), "hunter2") {
+				t.Error("the target has a text of the job's condition")
+			}
+			for reader, want := range tt.next {
+				r, got := weft(t, nil, args(reader, 0)...), allowed
+				if r.code == errcode.ExitFailed && strings.Contains(r.stderr, errcode.Unfinished) {
+					got = refused
+				} else if r.want(t, 0); strings.Contains(r.stderr, "weft resume killed") {
+					got = warned
+				}
+				if got != want {
+					t.Errorf("%s is %s, want %s\n%s", reader, got, want, r.stderr)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,65 @@
+package cli
+
+import (
+	"fmt"
+	"runtime"
+	"runtime/debug"
+
+	"github.com/spf13/cobra"
+)
+
+// version is [Options.Version].
+var version string
+
+// build says what this program is.
+type build struct {
+	Version string `json:"version"`
+	Commit  string `json:"commit,omitempty"`
+	Time    string `json:"time,omitempty"`
+	Go      string `json:"go"`
+	OS      string `json:"os"`
+	Arch    string `json:"arch"`
+}
+
+// thisBuild returns the version set by the linker, or else that of Go's build info.
+func thisBuild() build {
+	b := build{Version: version, Go: runtime.Version(), OS: runtime.GOOS, Arch: runtime.GOARCH}
+	if info, ok := debug.ReadBuildInfo(); ok {
+		if b.Version == "" && info.Main.Version != "(devel)" {
+			b.Version = info.Main.Version
+		}
+		for _, s := range info.Settings {
+			switch s.Key {
+			case "vcs.revision":
+				b.Commit = s.Value
+			case "vcs.time":
+				b.Time = s.Value
+			}
+		}
+	}
+	if b.Version == "" {
+		b.Version = "development"
+	}
+	return b
+}
+
+func newVersionCommand(e *env) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "version",
+		Short:   "Print the version of weft",
+		Example: "  weft version -o json",
+		Args:    args(cobra.NoArgs),
+		RunE:    func(*cobra.Command, []string) error { return e.printVersion() },
+	}
+	withoutSettings(cmd)
+	return cmd
+}
+
+func (e *env) printVersion() error {
+	b := thisBuild()
+	if e.output == "json" {
+		return e.printJSON(b)
+	}
+	_, err := fmt.Fprintf(e.stdout, "weft %s %s %s/%s\n", b.Version, b.Go, b.OS, b.Arch)
+	return err
+}

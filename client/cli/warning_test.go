@@ -1,0 +1,143 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/secretmask"
+)
+
+// warningJob has a warning of the job file, of the reader's check and of the plan.
+func warningJob(t *testing.T) string {
+	l := newLocalJobs(t)
+	l.exec("CREATE TABLE r (id REAL); INSERT INTO r VALUES (1); CREATE VIEW nokey AS SELECT id FROM r; CREATE TABLE narrow (id INT)")
+	url := `"url": "sqlite:` + filepath.Join(l.dir, "db") + `", `
+	return jobFile(t, `{"job": {"content": [{"reader": `+side("sqlite", url+`"table": "nokey", "nonsense": 1`)+
+		`, "writer": `+side("sqlite", url+`"table": "narrow"`)+`}]}}`)
+}
+
+// warnLines returns the lines that begin with WARN.
+func warnLines(output string) (lines []string) {
+	for line := range strings.Lines(output) {
+		if strings.HasPrefix(line, "WARN ") {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+func (r ran) warnings(t *testing.T) []job.Warning {
+	t.Helper()
+	var result struct{ Warnings []job.Warning }
+	if err := json.Unmarshal([]byte(r.stdout), &result); err != nil {
+		t.Fatalf("%v\n%s%s", err, r.stdout, r.stderr)
+	}
+	return result.Warnings
+}
+
+func TestRunsPrintTheWarningsOfCheck(t *testing.T) {
+	file := warningJob(t)
+	checked := weft(t, nil, "check", file, "--dialect", "flinkx", "--connect")
+	checked.want(t, errcode.ExitOK, "warning[E2104]", "WARN  reader ", "WARN  plan ")
+	want := warnLines(checked.stdout)
+
+	y := newFakeYARN(t)
+	y.AddNode(8192, 8)
+	for verb, r := range map[string]ran{
+		"run":    weft(t, nil, "run", file, "--dialect", "flinkx", "-o", "json"),
+		"submit": y.weft(t, "submit", file, "--dialect", "flinkx", "-o", "json", "--detach"),
+	} {
+		r.want(t, errcode.ExitOK, "warning[E2104]")
+		var printed, stored []string
+		for _, line := range warnLines(r.stderr) {
+			if !strings.HasPrefix(line, "WARN  files ") { // only a cluster has this problem
+				printed = append(printed, line)
+			}
+		}
+		list := r.warnings(t)
+		if len(list) == 0 || list[0].Subject != "job" {
+			t.Fatalf("%s: warnings %+v", verb, list)
+		}
+		for _, w := range list[1:] {
+			if w.Subject != "files" {
+				stored = append(stored, warnLines(checkResult{Grade: "WARN", Warning: w}.String())...)
+			}
+		}
+		if diff := cmp.Diff(want, printed) + cmp.Diff(want, stored); diff != "" {
+			t.Errorf("%s (-check +printed or stored):\n%s", verb, diff)
+		}
+	}
+}
+
+func TestMistakeOfALocalRunIsPrintedOnce(t *testing.T) {
+	l := newLocalJobs(t)
+	r := l.run(sqliteSide(`"table": "missing"`), sqliteSide(`"table": "b"`))
+	if r.code != errcode.ExitUsage || strings.Count(r.stderr, "error[") != 1 || len(warnLines(r.stderr)) > 0 {
+		t.Errorf("exit code %d, want one error:\n%s", r.code, r.stderr)
+	}
+}
+
+func TestEmptyRunThatRemovesSaysSo(t *testing.T) {
+	const removed = "the run has read 0 rows, and "
+	none, all := sqliteSide(`"table": "a", "where": "id < 0"`), sqliteSide(`"table": "a"`)
+	for name, writer := range map[string]string{
+		"writeMode": side("hdfs", `"path": "file://${dir}/out", "writeMode": "overwrite"`),
+		"preSql":    sqliteSide(`"table": "c", "preSql": ["DELETE FROM c WHERE day = 5"]`),
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLocalJobs(t)
+			l.exec("CREATE TABLE c (id INTEGER PRIMARY KEY, day INT); INSERT INTO c VALUES (0, 4)")
+			for i, step := range []struct {
+				reader string
+				warns  bool
+			}{{none, false}, {all, false}, {all, false}, {none, true}, {none, false}} {
+				r := l.run(step.reader, writer)
+				r.want(t, errcode.ExitOK)
+				if strings.Contains(r.stderr, removed) != step.warns || step.warns && !strings.Contains(r.stderr, removed+name+" has removed") {
+					t.Errorf("run %d: want a warning: %v\n%s", i, step.warns, r.stderr)
+				}
+			}
+		})
+	}
+}
+
+func TestLogIsPrintedAsCheckPrints(t *testing.T) {
+	var out bytes.Buffer
+	e := &env{stderr: &out, mask: new(secretmask.Masker)}
+	e.mask.Add("sesame")
+	e.block = liveBlock{w: &out, columns: func() int { return 0 }}
+	e.block.show(tracker.Snapshot{})
+	out.Reset()
+	log := e.newLog(slog.LevelInfo)
+	log.Debug("not shown")
+	for range 2 {
+		log.With("task", 1).Error("attempt failed", "split", 3, "err", "sesame is wrong\nFAIL  forged", "hint", "try again")
+	}
+	log.Info("attached", "run", "r1")
+	want := "\x1b[2A\x1b[JWARN  weft     attempt failed: ****** is wrong\n      FAIL  forged (split: 3)\n                = try again\n" +
+		"NOTE  weft     attached (run: r1)\n"
+	if diff := cmp.Diff(want, out.String()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+	for try := range 100 {
+		log.Warn("trying again", "try", try)
+	}
+	log.Warn("something else")
+	if list := e.warnings.List(); len(list) != 7 || list[6].Message != "something else" {
+		t.Errorf("kept %+v", list)
+	}
+	e.verbose = true
+	e.newLog(slog.LevelWarn).Debug("shown")
+	if !strings.Contains(out.String(), "level=DEBUG msg=shown") {
+		t.Errorf("-v printed:\n%s", &out)
+	}
+}
