@@ -140,29 +140,36 @@ func TestDocumentsNameWhatExists(t *testing.T) {
 	}
 }
 
-// The README's table leads to every page.
-func TestReadmeNamesEveryPage(t *testing.T) {
-	readme, err := os.ReadFile(root + "/README.md")
+// The index of the manual leads to every page.
+func TestIndexNamesEveryPage(t *testing.T) {
+	docs := filepath.Join(root, "docs")
+	index, err := os.ReadFile(filepath.Join(docs, "README.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	count := 0
-	for _, pattern := range []string{"docs/*.md", "docs/*/*.md"} {
-		pages, err := filepath.Glob(filepath.Join(root, pattern))
+	for _, page := range pages(t, "docs/*.md", "docs/*/*.md", "plugins/*/README.md") {
+		name, err := filepath.Rel(docs, page)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, page := range pages {
-			count++
-			name := filepath.ToSlash(strings.TrimPrefix(page, filepath.Clean(root)+string(filepath.Separator)))
-			if !strings.Contains(string(readme), "]("+name+")") {
-				t.Errorf("README.md does not name %s", name)
-			}
+		if name != "README.md" && !strings.Contains(string(index), "]("+name+")") {
+			t.Errorf("docs/README.md does not name %s", name)
 		}
 	}
-	if count < 10 {
-		t.Errorf("only %d pages found", count)
+}
+
+// pages returns the files that match the patterns, which are relative to the module's root.
+func pages(t *testing.T, patterns ...string) []string {
+	t.Helper()
+	var all []string
+	for _, pattern := range patterns {
+		found, err := filepath.Glob(filepath.Join(root, pattern))
+		if err != nil || len(found) == 0 {
+			t.Fatalf("no page matches %s: %v", pattern, err)
+		}
+		all = append(all, found...)
 	}
+	return all
 }
 
 // testName finds the tests that documents name as their proof.
