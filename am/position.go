@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 
-	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -18,16 +18,16 @@ import (
 
 // position finds and locks the start position of an incremental run. For other jobs it
 // returns the zero value.
-func (m *Master) position(ctx context.Context) (*plan.StartPoint, error) {
+func (m *Master) position(ctx context.Context) (*increment.StartPoint, error) {
 	for {
 		found, err := m.findStart(ctx)
 		if err != nil || found == nil {
-			return &plan.StartPoint{}, err
+			return &increment.StartPoint{}, err
 		}
 		if err := m.holdPosition(ctx, found.Grows, found.Stream); err != nil {
 			return nil, err
 		}
-		now, err := plan.Positions(ctx, m.o.Root, m.o.Spec.Name, found.Grows)
+		now, err := increment.Positions(ctx, m.o.Root, m.o.Spec.Name, found.Grows)
 		if err != nil {
 			return nil, err
 		}
@@ -55,17 +55,17 @@ func (m *Master) position(ctx context.Context) (*plan.StartPoint, error) {
 		if err := m.o.Root.BeginStream(ctx, m.o.Spec.Name, found.Grows, begun); err != nil {
 			return nil, err
 		}
-		return found, plan.CheckOtherPositions(ctx, m.positionOptions(), found)
+		return found, increment.CheckOtherPositions(ctx, m.positionOptions(), found)
 	}
 }
 
-func (m *Master) positionOptions() plan.Options {
-	return plan.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Root: m.o.Root, OnCluster: m.o.Application != "", Log: m.o.Log}
+func (m *Master) positionOptions() increment.Options {
+	return increment.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Root: m.o.Root, OnCluster: m.o.Application != "", Log: m.o.Log}
 }
 
-func (m *Master) findStart(ctx context.Context) (b *plan.StartPoint, err error) {
+func (m *Master) findStart(ctx context.Context) (b *increment.StartPoint, err error) {
 	err = retry.Insist(ctx, m.o.Log, planDeadline, "find position", func(ctx context.Context) (err error) {
-		b, err = plan.FindStart(ctx, m.positionOptions())
+		b, err = increment.FindStart(ctx, m.positionOptions())
 		return err
 	})
 	return b, err
@@ -81,7 +81,7 @@ func (m *Master) claimRows(ctx context.Context) error {
 		if err := m.holdPosition(ctx, m.plan.Grows, m.plan.Stream); err != nil {
 			return err
 		}
-		if err := plan.CheckOtherPositions(ctx, m.positionOptions(), plan.StartOf(m.plan)); err != nil {
+		if err := increment.CheckOtherPositions(ctx, m.positionOptions(), increment.StartOf(m.plan)); err != nil {
 			return err
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"slices"
 
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -23,8 +24,8 @@ type Options struct {
 	Root checkpoint.Root
 	// OnCluster says that Root is the staging folder, for hints.
 	OnCluster bool
-	// Start is the answer of FindStart; nil for a job that is not incremental.
-	Start *StartPoint
+	// Start is the answer of increment.FindStart; nil for a job that is not incremental.
+	Start *increment.StartPoint
 	// Log takes lifecycle events; nil for none.
 	Log *slog.Logger
 }
@@ -48,7 +49,7 @@ const splitsPerSlot = 4
 // Make creates the plan. Its error has a class and a reason, and lists all findings
 // with severity Fail.
 func Make(ctx context.Context, o Options) (*Result, error) {
-	plan := o.Start.plan(o.Run)
+	plan := o.Start.NewPlan(o.Run)
 	made := &Result{Plan: plan}
 	columns, err := describe(ctx, o, plan)
 	if errors.Is(err, plugins.ErrNoRows) {
@@ -80,7 +81,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err := refuseOwnSource(ctx, o, plan); err != nil {
 		return nil, err
 	}
-	o.Start.complete(plan)
+	o.Start.Complete(plan)
 	made.Size = SizeOf(o.Spec.Setting, len(plan.Splits))
 	return made, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -142,7 +143,7 @@ func (w *fixture) make(t *testing.T) (*Result, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	made, err := Make(t.Context(), Options{Spec: w.spec, Run: "r1", Registry: registry, Start: &StartPoint{Location: "u1"}})
+	made, err := Make(t.Context(), Options{Spec: w.spec, Run: "r1", Registry: registry, Start: &increment.StartPoint{Location: "u1"}})
 	if w.open != 0 {
 		t.Errorf("%d readers and writers were left open", w.open)
 	}

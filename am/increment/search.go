@@ -1,4 +1,4 @@
-package plan
+package increment
 
 import (
 	"cmp"
@@ -20,6 +20,31 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
+
+// Options name the job whose position is looked for.
+type Options struct {
+	// Spec is the job, Run the run id.
+	Spec *job.Spec
+	Run  string
+	// Registry finds the plugins.
+	Registry *plugins.Registry
+	// Root holds the positions. OnCluster says that it is the staging folder, for hints.
+	Root      checkpoint.Root
+	OnCluster bool
+	// Log may be nil.
+	Log *slog.Logger
+}
+
+func closing(r plugins.Reader, err error) error {
+	if cerr := r.Close(); err == nil && cerr != nil {
+		return fmt.Errorf("close reader: %w", cerr)
+	}
+	return err
+}
+
+func fatal(reason plugins.Reason, format string, args ...any) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Err: fmt.Errorf(format, args...)}
+}
 
 // Seen are the positions of a job at one time. It changes when one of them does.
 type Seen string
@@ -45,15 +70,6 @@ func seen(list []checkpoint.Position) Seen {
 // FindStart finds the position that the next run of an incremental job continues after, and
 // changes nothing. It returns nil for a job that is not incremental, and an error with
 // ReasonPosition if it cannot decide.
-//
-// The runs of one job can differ in condition, servers and target: the job has variables, or
-// it was changed. No row may be moved twice, and none may be skipped:
-//
-//	another target, or other rows            the run gets a position of its own
-//	rows that a stored position includes     the run continues after that position
-//	anything else                            the run is refused; positionName decides
-//
-// chooseRange then decides whether the run reads another range than the rows above that position.
 func FindStart(ctx context.Context, o Options) (b *StartPoint, err error) {
 	s, err := newSearch(ctx, o)
 	if err == nil && s == nil && o.Spec.Range != nil {
@@ -144,8 +160,11 @@ func identify(ctx context.Context, o Options, spec *job.Spec) (*StartPoint, plug
 		return nil, nil, closing(reader, err)
 	}
 	b.Stream.Target, err = targetOf(ctx, writer)
-	level, _ := GuaranteeOf(writer)
-	b.Removal, b.writesByKey = plugins.RemovalOf(writer), level == plugins.EffectivelyOnce
+	b.Removal = plugins.RemovalOf(writer)
+	if reporter, ok := plugins.As[plugins.GuaranteeReporter](writer); ok {
+		level, _ := reporter.Guarantee()
+		b.writesByKey = level == plugins.EffectivelyOnce
+	}
 	if cerr := writer.Close(); err == nil && cerr != nil {
 		err = fmt.Errorf("close writer: %w", cerr)
 	}
@@ -366,15 +385,13 @@ func (s *search) shared() *checkpoint.Position {
 // countsAgain reports whether the source was emptied and counts from the beginning again since
 // the position was set. The user then gives a name to get a new position.
 func (s *search) countsAgain(ctx context.Context, location string) bool {
-	o := s.Options
-	o.Start = &StartPoint{Location: location}
-	_, err := NewestValue(ctx, o)
+	_, err := NewestValue(ctx, s.Options, &StartPoint{Location: location})
 	return plugins.ReasonOf(err) == plugins.ReasonPosition
 }
 
-// NewestValue returns the newest value that an incremental run from o.Start would read.
-func NewestValue(ctx context.Context, o Options) (until string, err error) {
-	reader, err := o.Spec.NewReader(o.Registry, o.Run, o.Start.plan(o.Run), o.Log)
+// NewestValue returns the newest value that an incremental run from start would read.
+func NewestValue(ctx context.Context, o Options, start *StartPoint) (until string, err error) {
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, start.NewPlan(o.Run), o.Log)
 	if err != nil {
 		return "", err
 	}

@@ -1,4 +1,4 @@
-package plan
+package increment
 
 import (
 	"cmp"
@@ -12,10 +12,6 @@ import (
 
 // chooseRange decides which range the run reads, after the search for its position. refusal is the error
 // of that search. It stops only a run that needs the position.
-//
-//	the job has --from or --until              that range; the position stays
-//	the writer removes rows of earlier runs    their range again
-//	otherwise                                  the rows above the position, after any back-fills there
 func (s *search) chooseRange(ctx context.Context, refusal error) error {
 	s.Increment = &job.Increment{Kind: job.NewRows, From: s.Location, Source: varying(s.Stream.Source), Target: s.Stream.Target, Variables: s.Spec.Variables}
 	s.Increment.Target.Servers, s.Increment.Target.Scope = nil, ""

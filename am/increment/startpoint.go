@@ -1,4 +1,4 @@
-package plan
+package increment
 
 import (
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
@@ -43,8 +43,8 @@ func StartOf(p *job.Plan) *StartPoint {
 	return &StartPoint{Grows: p.Grows, Stream: p.Stream, Location: p.PositionBefore(), Increment: p.Increment, Limit: p.Limit, Known: p.Known}
 }
 
-// plan returns a plan that has only the start point. b may be nil.
-func (b *StartPoint) plan(run string) *job.Plan {
+// NewPlan returns a plan that has only the start point. b may be nil.
+func (b *StartPoint) NewPlan(run string) *job.Plan {
 	if b == nil {
 		return &job.Plan{Run: run}
 	}
@@ -57,8 +57,8 @@ func (b *StartPoint) plan(run string) *job.Plan {
 	return p
 }
 
-// complete adds the end of the range to a plan, once the reader has found it. A position never goes back.
-func (b *StartPoint) complete(p *job.Plan) {
+// Complete adds the end of the range to a plan, once the reader has found it. A position never goes back.
+func (b *StartPoint) Complete(p *job.Plan) {
 	n := p.Increment
 	if n == nil {
 		return
