@@ -9,7 +9,7 @@ import (
 // Converter converts the values of one column to the kind (see conversions) and the limits of
 // another. It never rounds or cuts: a value that does not fit refuses its row. It uses floating
 // point only from or to floats. It never shifts a datetime, and converts instants in the given
-// zone. A target column with Rules accepts more values, see lenient.go.
+// zone. A target column with Rules accepts more values, see convert_lenient.go.
 //
 // A Converter has memory of its own that it reuses: one goroutine at a time.
 type Converter struct {

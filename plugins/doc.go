@@ -53,7 +53,8 @@
 //   - Where does a dirty row come from? [KeyNamer], [SourceNamer].
 //   - Which defaults do the settings have? [DialectConfig], [OlderConfig].
 //
-// This package imports the standard library only.
+// The files row_*.go have the batches and their columns, and convert_*.go the conversion of values.
+// The other files are the contract. This package imports the standard library only.
 //
 // # Example
 //

@@ -111,3 +111,14 @@ type Target struct {
 type TargetNamer interface {
 	WritesTo() Target
 }
+
+// IncrementalReader is a reader that can read only what was added since the last
+// run. Until fixes the upper end (inclusive) of this run before Splits is
+// called; the run's commit stores it as the next run's Setup.StartLocation.
+// ok is false if the job is not incremental.
+type IncrementalReader interface {
+	// Grows identifies what is read incrementally, such as tables and a column. Each name has its own
+	// stored location. It is empty if the job is not incremental. It does no I/O.
+	Grows() string
+	Until(ctx context.Context) (location string, ok bool, err error)
+}

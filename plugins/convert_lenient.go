@@ -3,7 +3,7 @@ package plugins
 import "strings"
 
 // The conversions of FlinkX and DataX jobs (Column.Rules). They are those of
-// conversions.go, and beside them:
+// convert_table.go, and beside them:
 //
 //   - a value that those refuse is converted as the job's tool and its target do it,
 //     and noted as changed (lenient);

@@ -1,13 +1,6 @@
 package plugins
 
-import (
-	"context"
-	"errors"
-)
-
-// ErrNoRows is wrapped by the error of a Describer that takes its columns from the rows, and has
-// none. A job of FlinkX or DataX then gets as many columns as its writer takes.
-var ErrNoRows = errors.New("no file has a row")
+import "context"
 
 // FileReader is a Reader that names its files, so that a job that writes into its own source can be
 // refused. Its methods do no I/O. Locations include scheme and authority.
@@ -32,4 +25,30 @@ type LocalFileNamer interface {
 	// Local names these files and folders as the job does; nil if there are none. It
 	// does no I/O.
 	Local() []string
+}
+
+// StoreReader is a reader of keyed stores, and StoreDeleter a writer whose Prepare may
+// delete one. The engine refuses a job that would delete its own source.
+type StoreReader interface {
+	// Store identifies the store of a split, as Manifest.Store does. It does no I/O.
+	Store(s Split) string
+}
+
+// StoreDeleter is described with StoreReader.
+type StoreDeleter interface {
+	// Deletes identifies the store that Prepare would delete; "" if there is none.
+	Deletes(ctx context.Context) (string, error)
+}
+
+// KeyNamer is a reader that knows the unique key of a split's rows. Key returns the column names as in
+// Describe, or nil. It does no I/O and is called before Open, on a separate value.
+type KeyNamer interface {
+	Key(s Split) []string
+}
+
+// SourceNamer is implemented by readers that can name what they read: a table, a path.
+// SourceName is empty if the job names several. It does no I/O and is called before Open, on
+// a separate value. The name is stored with each dirty row.
+type SourceNamer interface {
+	SourceName() string
 }

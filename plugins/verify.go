@@ -83,3 +83,12 @@ func HashSplit(ctx context.Context, reader Reader, split Split, columns []Column
 		}
 	}
 }
+
+// Auditor is a Committer that can check that accepted output still exists. The ApplicationMaster of
+// a resumed run calls it before it assigns work, unless the commit has begun. A run whose output
+// was deleted then fails early.
+type Auditor interface {
+	// Audit returns an error with ReasonGone if accepted output, or something that Prepare
+	// created, is missing. The error names it. Audit changes nothing.
+	Audit(ctx context.Context, units []Manifest) error
+}

@@ -1,0 +1,139 @@
+package plugins
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+)
+
+// Committer is the part of a writer that acts once per run, before the first split and after
+// the last. It also fences earlier generations. The ApplicationMaster calls it on a Writer
+// that it never opens.
+//
+// The five methods are the steps of one protocol, so they form one interface.
+type Committer interface {
+	// Prepare makes what all attempts need (preSql, staging folder or table)
+	// and may be repeated.
+	Prepare(ctx context.Context) error
+	// Fence makes the writes of earlier generations fail, except those of the adopted attempts.
+	// Every generation calls it before it assigns work, even if the commit and its cleanup are
+	// already done.
+	Fence(ctx context.Context, generation int64, adopted []Attempt) error
+	// Plan lists the operations that make the output of the accepted units
+	// visible. It changes nothing. The list is written ahead, whole.
+	Plan(ctx context.Context, units []Manifest) ([]Op, error)
+	// Apply runs one operation of the plan. It may be repeated, also by a successor, and must
+	// detect that the operation is already done.
+	Apply(ctx context.Context, op Op) error
+	// Abort removes what attempts of this run left. It is legal only while
+	// no commit plan exists.
+	Abort(ctx context.Context) error
+}
+
+// Op is one idempotent operation of a commit plan: data, so that it can be
+// written ahead and repeated by a successor.
+type Op struct {
+	// Do names the operation, such as "rename".
+	Do string `json:"do"`
+	// Label describes it for users: "rename a/part-0 to b/part-0".
+	Label string `json:"label"`
+	// Output names the folder or table that the operation makes visible, for the run's summary.
+	// It is empty for other operations.
+	Output string `json:"output,omitempty"`
+	// IsLong marks a statement whose time grows with the data. It gets a day, and a signal does not wait for it.
+	IsLong bool `json:"long,omitempty"`
+	// Data is the plugin's own description.
+	Data json.RawMessage `json:"data,omitempty"`
+}
+
+// Guarantee is a level of delivery, as `weft plan` prints it.
+type Guarantee string
+
+// The levels.
+const (
+	// ExactlyOnce: after success the target holds each source row once,
+	// whatever failed on the way.
+	ExactlyOnce Guarantee = "exactly-once"
+	// EffectivelyOnce: a row may be written twice, or its key may exist already. The result is
+	// the same: one row for each key.
+	EffectivelyOnce Guarantee = "effectively-once"
+	// AtLeastOnce: rows of a unit that was under way when something failed
+	// may be there twice.
+	AtLeastOnce Guarantee = "at-least-once"
+)
+
+// GuaranteeReporter is a writer that says which level its settings reach, and why, in a
+// sentence for people. A writer without it has ExactlyOnce if it is a Committer,
+// else AtLeastOnce.
+type GuaranteeReporter interface {
+	// Guarantee does no I/O; it may be called at any time.
+	Guarantee() (level Guarantee, why string)
+}
+
+// CommitChecker is a Committer that can check whether a commit plan can finish.
+type CommitChecker interface {
+	// Foresee returns an error with ReasonGone if something that the operations need is at neither its
+	// old nor its new place. It is called before applying a plan that another process may have begun.
+	// It changes nothing.
+	Foresee(ctx context.Context, ops []Op) error
+}
+
+// NotebookUser is a Committer whose target cannot always tell which steps are done, such as a statement that
+// commits by itself. The ApplicationMaster calls UseNotebook before any method of Committer.
+type NotebookUser interface {
+	UseNotebook(Notebook)
+}
+
+// Notebook holds notes: names that last as long as the run folder. All generations of a run share them, and a
+// run that starts again has none. A name has only letters, digits, - and dots.
+type Notebook interface {
+	// Add stores a note durably. The error is fs.ErrExist if the note is there already.
+	Add(ctx context.Context, name string) error
+	// Has reports whether a note is there.
+	Has(ctx context.Context, name string) (bool, error)
+	// Remove removes a note, if it is there.
+	Remove(ctx context.Context, name string) error
+	// Path returns the empty file that is the note, for hints.
+	Path(name string) string
+}
+
+// TargetRecorder is a writer that must remember the state of its target before the run, and
+// cannot store it in the target.
+type TargetRecorder interface {
+	// Survey describes the target in a short text that only the plugin understands. It
+	// is called while the plan is made, before Prepare, and changes nothing. The text is
+	// part of the plan and comes back in Setup.Survey.
+	Survey(ctx context.Context) (string, error)
+}
+
+// SettingsRestorer is a Committer that changes settings of its target for the time of the load.
+// It changes them in Fence, which is also called in a resumed run. Its commit plan and
+// Abort change them back.
+type SettingsRestorer interface {
+	// Restore changes the settings back. The ApplicationMaster calls it when the run ends
+	// without success; the client does if the ApplicationMaster has died. It may be repeated,
+	// and may be called when nothing was changed.
+	Restore(ctx context.Context) error
+}
+
+// Cleaner is a Committer that keeps what its commit replaced in the target, such as the
+// files that an overwrite moved away. `weft clean` calls it for old runs that have
+// succeeded, on a value that was never opened. ops is the commit plan of the run: only
+// the plugin that made it knows what it means.
+type Cleaner interface {
+	// Leftovers finds what the run keeps. It changes nothing.
+	Leftovers(ctx context.Context, ops []Op) ([]Leftover, error)
+	// Clean removes what Leftovers finds and nothing else. It may be repeated.
+	Clean(ctx context.Context, ops []Op) error
+}
+
+// Leftover is one thing that a run keeps in its target.
+type Leftover struct {
+	// Path says where it is: a folder, a table.
+	Path string
+	// Files and Bytes are its size.
+	Files int
+	Bytes int64
+	// Changed is when the newest part of it was changed.
+	Changed time.Time
+}
