@@ -184,7 +184,7 @@ func TestDocumentsNameTestsThatExist(t *testing.T) {
 			}
 		}
 	}
-	for _, page := range []string{"docs/reference/guarantees.md", "docs/internals/faults.md", "docs/compatibility.md"} {
+	for _, page := range []string{"docs/internals/faults.md", "docs/compatibility.md"} {
 		text, err := os.ReadFile(root + "/" + page)
 		if err != nil {
 			t.Fatal(err)
@@ -197,6 +197,24 @@ func TestDocumentsNameTestsThatExist(t *testing.T) {
 			if !tests[string(match[1])] {
 				t.Errorf("%s names %s, which is not there", page, match[1])
 			}
+		}
+	}
+}
+
+// Users cannot do anything with the name of a test. Proofs belong in docs/internals/faults.md and
+// docs/compatibility.md.
+func TestUserPagesNameNoTests(t *testing.T) {
+	anyTest := regexp.MustCompile(`\b(Test|Fuzz|Benchmark)[A-Z]\w+|\w+_test\.go`)
+	for _, page := range pages(t, "README.md", "docs/*.md", "docs/how-to/*.md", "docs/reference/*.md", "plugins/*/README.md") {
+		if filepath.Base(page) == "compatibility.md" {
+			continue
+		}
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range anyTest.FindAll(text, -1) {
+			t.Errorf("%s names the test %s", page, name)
 		}
 	}
 }

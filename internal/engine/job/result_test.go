@@ -9,7 +9,7 @@ import (
 
 // The keys that scripts may rely on are those of the manual, each in both places.
 func TestResultKeysAreInTheManual(t *testing.T) {
-	manual, err := os.ReadFile("../../../docs/reference/operations.md")
+	manual, err := os.ReadFile("../../../docs/reference/output.md")
 	if err != nil {
 		t.Fatal(err)
 	}
