@@ -153,7 +153,8 @@ func (c *Conf) set(key string, p property) {
 func (c *Conf) Files() []string { return slices.Clone(c.files) }
 
 // Document returns the whole configuration as one site file that needs no other files. Includes and
-// fallbacks are resolved. Variables are not expanded.
+// fallbacks are resolved, and so are ${env.NAME} and ${user.name}, which differ on another machine.
+// A secret that comes from the environment is not written. References to other keys stay.
 func (c *Conf) Document() ([]byte, error) {
 	type element struct {
 		Name  string `xml:"name"`
@@ -166,6 +167,9 @@ func (c *Conf) Document() ([]byte, error) {
 	}{}
 	for _, key := range c.Keys() {
 		p := c.props[key]
+		if !isSecret(key) {
+			p.value = c.expandEnvironment(p.value)
+		}
 		document.Properties = append(document.Properties, element{key, p.value, p.final})
 	}
 	text, err := xml.MarshalIndent(document, "", " ")
@@ -364,6 +368,26 @@ func (c *Conf) expandWithin(text string, path []string, budget *int) (expanded s
 		}
 		text = text[:from] + replacement + text[to:]
 	}
+}
+
+// expandEnvironment replaces only the variables that the process gives.
+func (c *Conf) expandEnvironment(text string) string {
+	from, to := findVariable(text)
+	if from < 0 {
+		return text
+	}
+	name, value := text[from+2:to-1], text[from:to]
+	if known, ok := c.variable(name); ok && (strings.HasPrefix(name, "env.") || name == "user.name") {
+		value = known
+	}
+	return text[:from] + value + c.expandEnvironment(text[to:])
+}
+
+// isSecret has the words of hadoop.security.sensitive-config-keys.
+func isSecret(key string) bool {
+	return slices.ContainsFunc([]string{"secret", "password", ".pass", ".key", "credential", "token"}, func(word string) bool {
+		return strings.Contains(strings.ToLower(key), word)
+	})
 }
 
 // findVariable returns the bounds of the first innermost ${...}, or -1, -1. A

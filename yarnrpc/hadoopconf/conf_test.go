@@ -156,6 +156,30 @@ func TestDocumentHoldsIncludedFiles(t *testing.T) {
 	}
 }
 
+func TestDocumentHasTheEnvironmentOfItsAuthor(t *testing.T) {
+	submitter := New(func(name string) (string, bool) { return "client", name != "UNSET" })
+	if err := submitter.Add(strings.NewReader(`<configuration>
+		<property name="uris" value="${scheme}://${env.HOST}:${env.UNSET:-9083}"/><property name="scheme" value="thrift"/>
+		<property name="fs.s3a.secret.key" value="${env.SECRET}"/></configuration>`), "site"); err != nil {
+		t.Fatal(err)
+	}
+	text, err := submitter.Document()
+	if err != nil {
+		t.Fatal(err)
+	}
+	node := New(func(string) (string, bool) { return "node", true })
+	for _, document := range []string{string(text), `<configuration><property name="scheme" value="job"/></configuration>`} {
+		if err := node.Add(strings.NewReader(document), "copy"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for key, want := range map[string]string{"uris": "job://client:9083", "fs.s3a.secret.key": "node"} {
+		if got := node.String(key, ""); got != want {
+			t.Errorf("%s = %q, want %q", key, got, want)
+		}
+	}
+}
+
 func TestUmask(t *testing.T) {
 	for text, want := range map[string]uint32{"": 0o022, "027": 0o027, "0002": 0o002, "77": 0o077,
 		"u=rwx,g=rx,o=": 0o027, "u=rwx,g=rwx,o=rx": 0o002, "a=rx, u+rwx": 0o022, "a=rx,u+w": 0o522, "ug=rwx": 0o007, "=r": 0o333, "u=rwx,go-w": 0o077} {
