@@ -5,22 +5,22 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // query is the job's SELECT. The body becomes a subquery, and Hive 3 allows no WITH clause there.
 type query struct{ with, body string }
 
-// queryToken matches a comment, something in quotes, a word, or any other character.
-var queryToken = lazyregexp.New(`(?s)--[^\n]*|/\*.*?\*/|'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|` + "`[^`]*`" + `|\w+|\S`)
+// hiveQL describes strings and names. A backslash escapes only in strings.
+var hiveQL = sqltext.Syntax{Quotes: "'\"`", Escapes: func(sql string, start int) bool { return sql[start] != '`' }}
 
 // parseQuery finds the WITH clause. It refuses a text that would not stay within the parentheses of a subquery.
 func parseQuery(text string) (query, error) {
 	var first string
 	depth, begin, end := 0, -1, -1 // of the body
-	for _, at := range queryToken().FindAllStringIndex(text, -1) {
-		token := strings.ToUpper(text[at[0]:at[1]])
-		if strings.HasPrefix(token, "--") || strings.HasPrefix(token, "/*") {
+	for t := range hiveQL.Scan(text) {
+		token := strings.ToUpper(t.Text)
+		if t.Kind == sqltext.Comment {
 			continue
 		}
 		if first == "" {
@@ -30,15 +30,15 @@ func parseQuery(text string) (query, error) {
 		case end >= 0:
 			return query{}, errors.New("the query has several statements")
 		case token == ";":
-			end = at[0]
+			end = t.Offset
 		case token == "(":
 			depth++
 		case token == ")" && depth > 0:
 			depth--
-		case token == ")" || token == "'" || token == `"` || token == "`":
-			return query{}, fmt.Errorf("the query has an unmatched %s at %.30q", token, text[at[0]:])
+		case token == ")" || t.Kind == sqltext.Unterminated:
+			return query{}, fmt.Errorf("the query has an unmatched %c at %.30q", token[0], text[t.Offset:])
 		case begin < 0 && depth == 0 && (token == "SELECT" || token == "FROM"):
-			begin = at[0]
+			begin = t.Offset
 		}
 	}
 	if end < 0 {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -73,7 +73,7 @@ func (w *writer) count(ctx context.Context, condition string, most int64) (rows 
 // countRows counts up to most rows of the table. An empty condition selects all.
 func (w *writer) countRows(ctx context.Context, s *hiveserver.Session, condition string, most int64) (int64, error) {
 	if condition != "" {
-		condition = " WHERE " + sqlread.Enclosed(condition)
+		condition = " WHERE " + sqltext.Parenthesize(condition)
 	}
 	query := fmt.Sprintf("SELECT 1 AS one FROM %s%s LIMIT %d", w.quotedName(), condition, most)
 	if most > 1 { // that starts a job in the cluster

@@ -14,8 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -28,14 +27,11 @@ const (
 	doPostSQL = "postSql"
 )
 
-// comments matches what precedes the first word of a statement.
-const comments = `(?is)^(?:\s|--[^\n]*\n|/\*.*?\*/)*`
-
 var (
 	// setsSession matches a statement that only changes the session.
-	setsSession = lazyregexp.New(comments + `(?:set|reset|use|add|create\s+temporary\s+(?:function|macro))\b`)
+	setsSession = lazyregexp.New(`(?i)^(?:set|reset|use|add|create\s+temporary\s+(?:function|macro))\b`)
 	// isRepeatable matches a statement that doubles no rows if it runs twice.
-	isRepeatable = lazyregexp.New(comments + `(?:delete|truncate|drop|alter|create|analyze|msck|grant|revoke|select|show)\b`)
+	isRepeatable = lazyregexp.New(`(?i)^(?:delete|truncate|drop|alter|create|analyze|msck|grant|revoke|select|show)\b`)
 )
 
 // naming matches the words of a pattern, followed by the name of the job's table.
@@ -57,7 +53,7 @@ func (w *writer) removalByStatements() plugins.Removal {
 	if len(statements) == 0 {
 		return plugins.Removal{}
 	}
-	r := sqlread.RemovalBy(statements, sqlconn.Table{Schema: w.database, Name: w.name}, '`')
+	r := sqltext.RemovalBy(statements, sqltext.Table{Schema: w.database, Name: w.name}, '`')
 	if slices.ContainsFunc(statements, w.naming(`overwrite\s+(?:into\s+)?table`).MatchString) && r.Extent != plugins.RemovesAll {
 		r = plugins.Removal{Extent: plugins.RemovesSome, Statements: strings.Join(statements, "; ")}
 	}
@@ -104,7 +100,7 @@ func (w *writer) runStatements(ctx context.Context, key string, statements []str
 		}
 		for i, statement := range statements {
 			var err error
-			if statement = strings.TrimRight(statement, "; \t\r\n"); setsSession().MatchString(statement) {
+			if statement = strings.TrimRight(statement, "; \t\r\n"); setsSession().MatchString(sqltext.TrimComments(statement, true)) {
 				_, err = s.Exec(ctx, statement)
 			} else {
 				err = w.runOnce(ctx, s, fmt.Sprint(key, "-", i), statement)
@@ -128,7 +124,7 @@ func (w *writer) runOnce(ctx context.Context, s *hiveserver.Session, name, state
 		if err != nil {
 			return filesource.Classed("write a note of the run", err)
 		}
-	case !isRepeatable().MatchString(statement):
+	case !isRepeatable().MatchString(sqltext.TrimComments(statement, true)):
 		return w.fatal(plugins.ReasonUnknown, fmt.Sprintf("wait for its end in Hive. If it has had its effect, rename the file %s to %s; if not, delete that file. Then weft resume %s",
 			w.notes.Path(begun), path.Base(w.notes.Path(done)), w.setup.Run), "the statement was interrupted, and weft cannot know whether Hive has completed it: %.200s", statement)
 	}

@@ -3,7 +3,7 @@ package mysql
 import (
 	"context"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -58,9 +58,9 @@ func (r *Reader) definitions(ctx context.Context, query string) ([]definition, e
 			return nil, err
 		}
 	}
-	defs, err := r.bulk.query(ctx, "SELECT * FROM "+sqlread.Enclosed(query)+" AS weft_columns LIMIT 0")
+	defs, err := r.bulk.query(ctx, "SELECT * FROM "+sqltext.Parenthesize(query)+" AS weft_columns LIMIT 0")
 	if e := serverErrorOf(err); e != nil && e.Number == errSameName {
-		defs, err = r.bulk.query(ctx, sqlread.Enclosed(query)+" LIMIT 0")
+		defs, err = r.bulk.query(ctx, sqltext.Parenthesize(query)+" LIMIT 0")
 	}
 	if err != nil {
 		return nil, err

@@ -6,12 +6,13 @@ import (
 	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // dialect is how MySQL and MariaDB spell names and values.
 func dialect() sqlread.SQL {
-	return sqlread.SQL{Quotes: quotes, Lexis: lexis, AnyCase: true, Literal: literal, Text: textSQL}
+	return sqlread.SQL{Quotes: quotes, Syntax: lexis, AnyCase: true, Literal: literal, Text: textSQL}
 }
 
 // quote quotes an identifier.
@@ -43,7 +44,7 @@ func literal(kind plugins.Kind, text string) string {
 }
 
 // lexis describes strings, names and comments. A backslash escapes only in strings.
-var lexis = sqlread.Lexis{Quotes: "'\"`", Escapes: func(text string, start int) bool { return text[start] != '`' }, LineComment: isLineComment}
+var lexis = sqltext.Syntax{Quotes: "'\"`", Escapes: func(text string, start int) bool { return text[start] != '`' }, LineComment: isLineComment}
 
 // isLineComment reports whether text begins with a line comment. In MySQL, 5--3 has none ("Comment
 // Syntax").

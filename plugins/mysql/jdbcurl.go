@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // quotes enclose the names of MySQL.
-const quotes = sqlconn.Quotes('`')
+const quotes = sqltext.Quotes('`')
 
 // system is how jobs name servers and tables of MySQL.
 var system = sqlconn.System{

@@ -11,7 +11,7 @@ import (
 	ora "github.com/sijms/go-ora/v2"
 	"github.com/sijms/go-ora/v2/network"
 
-	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // begin is not sent to Oracle. It turns off the autocommit of a conn.
@@ -162,13 +162,9 @@ func (c *conn) missedError() error {
 	return &network.OracleError{ErrCode: oraNoData, ErrMsg: converterOf(charsetsOf(c.driver).database).Decode(s.ErrorMessage)}
 }
 
-var leadingComments = lazyregexp.New(`^(?s:\s+|--[^\n]*|/\*.*?\*/)*`)
-
 // withoutLeadingComments lets the driver see the first word, which decides whether it fetches and
 // commits. A quote in a comment would hide it.
-func withoutLeadingComments(statement string) string {
-	return statement[len(leadingComments().FindString(statement)):]
-}
+func withoutLeadingComments(statement string) string { return sqltext.TrimComments(statement, true) }
 
 // isCall finds CALL, which the driver does not commit by itself.
 func isCall(statement string) bool {

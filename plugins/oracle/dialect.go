@@ -5,18 +5,18 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-const quotes = sqlconn.Quotes('"')
+const quotes = sqltext.Quotes('"')
 
 // paging uses ROWNUM, because Oracle 11 has no FETCH FIRST.
-var paging = sqlconn.Paging{Top: "* FROM (SELECT ", End: ") WHERE ROWNUM <= %d"}
+var paging = sqltext.Paging{Top: "* FROM (SELECT ", End: ") WHERE ROWNUM <= %d"}
 
-var lexis = sqlread.Lexis{Quotes: `'"`}
+var lexis = sqltext.Syntax{Quotes: `'"`}
 
 // Times are always sent with their format: jobs often set NLS_DATE_FORMAT.
 const (
@@ -62,16 +62,16 @@ func literal(kind plugins.Kind, text string) string {
 	case plugins.KindInt64, plugins.KindDecimal:
 		return text
 	case plugins.KindBytes:
-		return "HEXTORAW(" + sqlconn.QuoteText(text) + ")"
+		return "HEXTORAW(" + sqltext.QuoteText(text) + ")"
 	case plugins.KindTimestamp:
-		return "TIMESTAMP " + sqlconn.QuoteText(text+" +00:00")
+		return "TIMESTAMP " + sqltext.QuoteText(text+" +00:00")
 	case plugins.KindDatetime:
 		if whole, fraction, _ := strings.Cut(text, "."); strings.Trim(fraction, "0") == "" {
-			return "TO_DATE(" + sqlconn.QuoteText(whole) + ", " + dateFormat + ")"
+			return "TO_DATE(" + sqltext.QuoteText(whole) + ", " + dateFormat + ")"
 		}
-		return "TIMESTAMP " + sqlconn.QuoteText(text)
+		return "TIMESTAMP " + sqltext.QuoteText(text)
 	}
-	return sqlconn.QuoteText(text)
+	return sqltext.QuoteText(text)
 }
 
 // textSQL gives an expression as a position holds it.

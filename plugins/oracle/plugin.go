@@ -21,7 +21,7 @@ func Plugin() plugins.Plugin {
 // every version takes.
 var system = &sqldriver.System{
 	URLs: urls, Parameters: parameters, Begin: begin, Unpaged: true, UserIsSchema: true, Fold: folding,
-	SQL: sqlread.SQL{Quotes: quotes, Paging: paging, Lexis: lexis, Literal: literal, Text: textSQL},
+	SQL: sqlread.SQL{Quotes: quotes, Paging: paging, Syntax: lexis, Literal: literal, Text: textSQL},
 	Writes: sqlwrite.System{
 		Dialect: sqlwrite.Dialect{Quotes: quotes, Paging: paging, Placeholder: placeholder, NameLimit: 30, LockRows: " FOR UPDATE WAIT 10",
 			EmptyIsNull: true, WholeKey: true, AnyOrder: true, CreateCheckpoints: createCheckpoints, Drop: "DROP TABLE %s PURGE", Equals: equals},

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -148,7 +149,7 @@ func (r *reader) condition(s sqlread.Split, behind sqlread.Tuple) string {
 		parts = append(parts, r.Job.UpTo(s.Key, s.High[:1]))
 	}
 	if own != "" {
-		parts = append(parts, sqlread.Enclosed(own))
+		parts = append(parts, sqltext.Parenthesize(own))
 	}
 	return strings.Join(parts, " AND ")
 }

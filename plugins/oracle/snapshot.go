@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,7 +18,7 @@ var _ plugins.Snapshotter = (*reader)(nil)
 // asOf returns what stands behind FROM to read a split at an SCN.
 func (r *reader) asOf(s sqlread.Split, scn string) string {
 	if len(r.Job.Ends[s.Endpoint].Queries) > 0 {
-		return sqlread.Enclosed(r.Job.RawQuery(s)) + " AS OF SCN " + scn + " weft_query"
+		return sqltext.Parenthesize(r.Job.RawQuery(s)) + " AS OF SCN " + scn + " weft_query"
 	}
 	return r.Job.Relation(s) + " AS OF SCN " + scn
 }

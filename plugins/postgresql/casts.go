@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -43,7 +44,7 @@ func withCasts(s sqlread.Selection, fields []field, keys int) (_ sqlread.Selecti
 		order = " ORDER BY weft_rows." + strings.Join(names[:keys], ", weft_rows.")
 	}
 	return s, func(query string) string {
-		return "SELECT " + strings.Join(list, ", ") + " FROM " + sqlread.Enclosed(query) + " AS weft_rows (" + strings.Join(names, ", ") + ")" + order
+		return "SELECT " + strings.Join(list, ", ") + " FROM " + sqltext.Parenthesize(query) + " AS weft_rows (" + strings.Join(names, ", ") + ")" + order
 	}
 }
 

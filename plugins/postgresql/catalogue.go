@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -29,7 +30,7 @@ func (r *Reader) Tables(ctx context.Context, end int, t sqlconn.Table) ([]string
 		return nil, err
 	}
 	return sqlconn.FirstColumn(n.rows(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') "+
-		"AND c.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", sqlconn.QuoteText(t.Schema))+") "+
+		"AND c.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))+") "+
 		"AND has_table_privilege(c.oid, 'SELECT')"))
 }
 
@@ -53,7 +54,7 @@ func (r *Reader) Greet(ctx context.Context, end int) (string, error) {
 
 // regclass is the SQL of a table's object id; NULL if there is none.
 func regclass(t sqlconn.Table) string {
-	return "to_regclass(" + sqlconn.QuoteText(t.Quoted(quotes)) + ")"
+	return "to_regclass(" + sqltext.QuoteText(t.Quoted(quotes)) + ")"
 }
 
 // tidRangeVersion is the first server that reads a range of blocks without
@@ -219,7 +220,7 @@ func (n *session) estimate(ctx context.Context, query string) (int64, error) {
 
 // Next implements sqlread.Counter: the number after the last value of the column's own sequence.
 func (r *Reader) Next(ctx context.Context, end int, table, column string) (string, error) {
-	row, err := r.Row(ctx, end, "SELECT (1 + pg_sequence_last_value(pg_get_serial_sequence("+sqlconn.QuoteText(table)+", "+sqlconn.QuoteText(column)+")::regclass))::text")
+	row, err := r.Row(ctx, end, "SELECT (1 + pg_sequence_last_value(pg_get_serial_sequence("+sqltext.QuoteText(table)+", "+sqltext.QuoteText(column)+")::regclass))::text")
 	if err != nil || len(row) == 0 || row[0] == nil {
 		return "", err
 	}

@@ -5,15 +5,15 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // dialect describes PostgreSQL's SQL. The server uses an index range for (a, b) > (1, 'x'), but
 // not for the form with OR.
 func dialect() sqlread.SQL {
-	return sqlread.SQL{Quotes: quotes, Lexis: lexis, Bare: true, Literal: literal, Text: textSQL, ByRow: true, Wraps: true, InBlocks: inBlocks}
+	return sqlread.SQL{Quotes: quotes, Syntax: lexis, Bare: true, Literal: literal, Text: textSQL, ByRow: true, Wraps: true, InBlocks: inBlocks}
 }
 
 // quote quotes an identifier.
@@ -33,12 +33,12 @@ func literal(kind plugins.Kind, text string) string {
 		return `'\x` + text + "'"
 	case plugins.KindTimestamp: // in UTC, whatever the zone of the session
 		if day, isBC := strings.CutSuffix(farYear(text), " BC"); strings.Contains(day, ":") {
-			return sqlconn.QuoteText(day + "+00" + pick(isBC, " BC", ""))
+			return sqltext.QuoteText(day + "+00" + pick(isBC, " BC", ""))
 		}
 	case plugins.KindDate, plugins.KindDatetime:
-		return sqlconn.QuoteText(farYear(text))
+		return sqltext.QuoteText(farYear(text))
 	}
-	return sqlconn.QuoteText(text)
+	return sqltext.QuoteText(text)
 }
 
 // farYear turns years beyond 0 to 9999 from ISO 8601, where 0 is the year
@@ -78,11 +78,11 @@ func inBlocks(b sqlread.Blocks) []string {
 
 // copyOf wraps a query.
 func copyOf(query string) string {
-	return "COPY " + sqlread.Enclosed(query) + " TO STDOUT (FORMAT binary)"
+	return "COPY " + sqltext.Parenthesize(query) + " TO STDOUT (FORMAT binary)"
 }
 
 // lexis describes strings, names and comments. A backslash escapes only in E'...'.
-var lexis = sqlread.Lexis{Quotes: `'"`,
+var lexis = sqltext.Syntax{Quotes: `'"`,
 	Escapes: func(text string, start int) bool {
 		return text[start] == '\'' && start > 0 && (text[start-1] == 'E' || text[start-1] == 'e')
 	}}

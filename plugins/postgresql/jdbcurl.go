@@ -5,11 +5,12 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // quotes enclose the names of PostgreSQL.
-const quotes = sqlconn.Quotes('"')
+const quotes = sqltext.Quotes('"')
 
 // system is how jobs name servers and tables of PostgreSQL.
 var system = sqlconn.System{
@@ -34,7 +35,7 @@ func parseURL(text string) (sqlconn.Target, error) {
 func ofURL(t sqlconn.Target) []string {
 	var list []string
 	set := func(name, value string) {
-		list = append(list, "SELECT set_config("+sqlconn.QuoteText(name)+", "+sqlconn.QuoteText(value)+", false)")
+		list = append(list, "SELECT set_config("+sqltext.QuoteText(name)+", "+sqltext.QuoteText(value)+", false)")
 	}
 	for _, field := range strings.Fields(t.Parameters["options"]) {
 		field = strings.TrimPrefix(strings.TrimPrefix(field, "-c"), "--")

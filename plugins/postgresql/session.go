@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -27,7 +28,7 @@ type session struct {
 }
 
 // The formats of text and times. sessionStatements can restore them after the job's own statements.
-// sqlconn.QuoteText relies on standard_conforming_strings.
+// sqltext.QuoteText relies on standard_conforming_strings.
 const (
 	textForm = "SET client_encoding = 'UTF8'; SET standard_conforming_strings = on"
 	timeForm = "SET DateStyle = 'ISO, YMD'; SET IntervalStyle = 'postgres'"
@@ -37,7 +38,7 @@ const (
 // computes defaults. The JDBC driver sets the zone of its machine, for which the job's zone stands.
 func sessionZone(setup plugins.Setup) string {
 	if setup.ToolSessions {
-		return "SET TimeZone = " + sqlconn.QuoteText(setup.Zone.String())
+		return "SET TimeZone = " + sqltext.QuoteText(setup.Zone.String())
 	}
 	return "SET TimeZone = 'UTC'"
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -63,7 +64,7 @@ func (n *session) join(ctx context.Context, token string) (err error) {
 		return err
 	}
 	_, n.joined.at, _ = strings.Cut(taken, "@")
-	for _, statement := range []string{beginView, "SET TRANSACTION SNAPSHOT " + sqlconn.QuoteText(id)} {
+	for _, statement := range []string{beginView, "SET TRANSACTION SNAPSHOT " + sqltext.QuoteText(id)} {
 		if _, err := n.rows(ctx, statement); err != nil {
 			if serverErrorOf(err) == nil {
 				return err

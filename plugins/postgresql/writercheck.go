@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -45,7 +46,7 @@ func (s *writeSession) checkRights(ctx context.Context, w *sqlwrite.Writer, key 
 	}
 	checkpoints := sqlconn.Table{Schema: w.Target.Schema, Name: s.config.CheckpointTable}
 	rows, err := s.Query(ctx, "SELECT "+regclass(checkpoints)+" IS NULL, has_schema_privilege("+
-		pick(checkpoints.Schema == "", "current_schema()", sqlconn.QuoteText(checkpoints.Schema))+", 'CREATE')")
+		pick(checkpoints.Schema == "", "current_schema()", sqltext.QuoteText(checkpoints.Schema))+", 'CREATE')")
 	switch {
 	case err != nil:
 		return append(found, plugins.FindingOf("checkpointTable", writeFault("look up the table of checkpoints", err)))
@@ -83,12 +84,12 @@ func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, insert
 func (s *writeSession) lacking(ctx context.Context, key, name, regclass string, wanted []string) []plugins.Finding {
 	var missing []string
 	for _, right := range wanted {
-		rows, err := s.Query(ctx, "SELECT has_table_privilege("+regclass+"::oid, "+sqlconn.QuoteText(right)+")")
+		rows, err := s.Query(ctx, "SELECT has_table_privilege("+regclass+"::oid, "+sqltext.QuoteText(right)+")")
 		if err != nil {
 			return []plugins.Finding{plugins.FindingOf(key, writeFault("look up rights on "+name, err))}
 		}
 		if right != "DELETE" && sqlconn.Text(rows[0][0]) != "t" { // it may be granted for single columns
-			rows, err = s.Query(ctx, "SELECT has_any_column_privilege("+regclass+"::oid, "+sqlconn.QuoteText(right)+")")
+			rows, err = s.Query(ctx, "SELECT has_any_column_privilege("+regclass+"::oid, "+sqltext.QuoteText(right)+")")
 		}
 		if err != nil || sqlconn.Text(rows[0][0]) != "t" {
 			missing = append(missing, right)

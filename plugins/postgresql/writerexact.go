@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
@@ -236,7 +237,7 @@ func (w *sender) askRows(ctx context.Context, c *columnInfo, v textValues, rows 
 		if n > 0 {
 			list.WriteByte(',')
 		}
-		list.WriteString(sqlconn.QuoteText(string(v.Bytes(row))))
+		list.WriteString(sqltext.QuoteText(string(v.Bytes(row))))
 	}
 	plain := c.plain
 	if wide := wider[plain]; wide != "" {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
@@ -173,7 +173,7 @@ func textsOf(payload []byte) ([]*string, error) {
 // Exec implements sqlwrite.Conn. It returns an error if COMMIT rolled back a failed transaction,
 // which the server reports as success.
 func (s *writeSession) Exec(ctx context.Context, statement string, args ...any) (int64, error) {
-	text, err := writerSystem.Interpolate(statement, args, sqlconn.QuoteText)
+	text, err := writerSystem.Interpolate(statement, args, sqltext.QuoteText)
 	if err != nil {
 		return 0, err
 	}
@@ -191,7 +191,7 @@ var errNotCommitted = errors.New("the server rolled the transaction back at COMM
 
 // Query implements sqlwrite.Conn.
 func (s *writeSession) Query(ctx context.Context, query string, args ...any) ([][]*string, error) {
-	text, err := writerSystem.Interpolate(query, args, sqlconn.QuoteText)
+	text, err := writerSystem.Interpolate(query, args, sqltext.QuoteText)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -46,9 +47,9 @@ func (writerSQL) Create(ctx context.Context, c sqlwrite.Conn, target, staging sq
 		if _, err := c.Exec(ctx, "CREATE TABLE IF NOT EXISTS "+into+" (LIKE "+target.Quoted(quotes)+" INCLUDING ALL)"); err != nil {
 			return err
 		}
-		rows, err := c.Query(ctx, "SELECT format('ALTER TABLE %s OWNER TO %I', "+sqlconn.QuoteText(into)+", r.rolname) "+
+		rows, err := c.Query(ctx, "SELECT format('ALTER TABLE %s OWNER TO %I', "+sqltext.QuoteText(into)+", r.rolname) "+
 			"FROM pg_class c JOIN pg_roles r ON r.oid = c.relowner WHERE c.oid = "+from+" AND r.rolname <> current_user "+
-			"UNION ALL SELECT format('GRANT %s ON %s TO %s%s', x.privilege_type, "+sqlconn.QuoteText(into)+", "+
+			"UNION ALL SELECT format('GRANT %s ON %s TO %s%s', x.privilege_type, "+sqltext.QuoteText(into)+", "+
 			"CASE WHEN x.grantee = 0 THEN 'PUBLIC' ELSE quote_ident(r.rolname) END, CASE WHEN x.is_grantable THEN ' WITH GRANT OPTION' ELSE '' END) "+
 			"FROM pg_class c CROSS JOIN LATERAL aclexplode(c.relacl) x LEFT JOIN pg_roles r ON r.oid = x.grantee "+
 			"WHERE c.oid = "+from+" AND x.grantee <> c.relowner")
@@ -83,8 +84,8 @@ func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, rep
 			}
 		}
 		rows, err = c.Query(ctx, "SELECT CASE WHEN d.deptype = 'a' THEN format('ALTER SEQUENCE %s OWNED BY %s.%I', s.oid::regclass, "+
-			sqlconn.QuoteText(target.Quoted(quotes))+", a.attname) ELSE format('SELECT setval(pg_get_serial_sequence(%L, %L), last_value, is_called) FROM %s', "+
-			sqlconn.QuoteText(target.Quoted(quotes))+", a.attname, s.oid::regclass) END "+
+			sqltext.QuoteText(target.Quoted(quotes))+", a.attname) ELSE format('SELECT setval(pg_get_serial_sequence(%L, %L), last_value, is_called) FROM %s', "+
+			sqltext.QuoteText(target.Quoted(quotes))+", a.attname, s.oid::regclass) END "+
 			"FROM pg_depend d JOIN pg_class s ON s.oid = d.objid AND s.relkind = 'S' "+
 			"JOIN pg_attribute a ON a.attrelid = d.refobjid AND a.attnum = d.refobjsubid "+
 			"WHERE d.classid = 'pg_class'::regclass AND d.deptype IN ('a', 'i') AND d.refobjid = "+regclass(replaced))

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -111,7 +112,7 @@ func (s *writeSession) refuse(g *tableInfo) error {
 
 func (s *writeSession) noTable(ctx context.Context, op string, t sqlconn.Table) error {
 	rows, err := s.Query(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p') AND c.relnamespace = "+
-		"(SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", sqlconn.QuoteText(t.Schema))+")")
+		"(SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))+")")
 	if err != nil {
 		return writeFault(op, err)
 	}
@@ -153,7 +154,7 @@ func (s *writeSession) readColumns(ctx context.Context, relation string) ([]colu
 		c.Generated, c.always = sqlconn.Text(r[6]) != "", sqlconn.Text(r[7]) == "a"
 		c.Optional = nullable || sqlconn.Text(r[5]) == "t" || sqlconn.Text(r[7]) != ""
 		if composite := sqlconn.Text(r[10]); composite != "0" {
-			if c.fields, err = s.readColumns(ctx, sqlconn.QuoteText(composite)); err != nil {
+			if c.fields, err = s.readColumns(ctx, sqltext.QuoteText(composite)); err != nil {
 				return nil, err
 			}
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite/sqlwritetest"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -27,7 +27,7 @@ func TestEveryTypeByEveryPath(t *testing.T) {
 				Exec:  s.exec,
 				Rows:  s.rows,
 				Literal: func(typ, value, stored string) bool {
-					return s.column("SELECT same_literal(" + sqlconn.QuoteText(typ) + ", " + sqlconn.QuoteText(value) + ", " + sqlconn.QuoteText(stored) + ")")[0] == "t"
+					return s.column("SELECT same_literal(" + sqltext.QuoteText(typ) + ", " + sqltext.QuoteText(value) + ", " + sqltext.QuoteText(stored) + ")")[0] == "t"
 				},
 				Text: func(column, _ string) string { return column + "::text" },
 				Writer: func(run, settings string) plugins.Writer {

@@ -3,15 +3,15 @@ package sqlite
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // quotes enclose the names of SQLite.
-const quotes = sqlconn.Quotes('"')
+const quotes = sqltext.Quotes('"')
 
 // textSQL formats an expression for a sqlread.Tuple.
 func textSQL(kind plugins.Kind, expression string) string {
@@ -46,13 +46,9 @@ func like(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error {
 
 // body returns a CREATE statement from its first unquoted parenthesis on.
 func body(statement string) string {
-	closing := map[byte]byte{'"': '"', '`': '`', '\'': '\'', '[': ']'}
-	for i := 0; i < len(statement); i++ {
-		if statement[i] == '(' {
-			return statement[i:]
-		}
-		if end := closing[statement[i]]; end != 0 {
-			i += 1 + strings.IndexByte(statement[i+1:], end)
+	for t := range (sqltext.Syntax{Quotes: "'\"`["}).Scan(statement) {
+		if t.Text == "(" {
+			return statement[t.Offset:]
 		}
 	}
 	return ""

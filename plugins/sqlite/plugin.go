@@ -13,6 +13,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -30,7 +31,7 @@ func Plugin() plugins.Plugin {
 var system = &sqldriver.System{
 	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginView: "BEGIN", EndView: "ROLLBACK", WaitLimit: time.Second,
 	// (a, b) > (1, 'x') becomes a range of the index.
-	SQL: sqlread.SQL{Quotes: quotes, Lexis: sqlread.Lexis{Quotes: "'\"`"}, AnyCase: true, Bare: true, ByRow: true, TimesAreText: true, Literal: sqlread.StandardLiteral, Text: textSQL},
+	SQL: sqlread.SQL{Quotes: quotes, Syntax: sqltext.Syntax{Quotes: "'\"`"}, AnyCase: true, Bare: true, ByRow: true, TimesAreText: true, Literal: sqlread.StandardLiteral, Text: textSQL},
 	Writes: sqlwrite.System{
 		Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 128, WholeKey: true,
 			CreateCheckpoints: createCheckpoints, Insert: sqlwrite.OnConflict, MostParameters: 32_766, Changes: "SELECT total_changes()", AnyOrder: true},

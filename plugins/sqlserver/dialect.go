@@ -3,25 +3,25 @@ package sqlserver
 import (
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // quotes are brackets, which do not depend on SET QUOTED_IDENTIFIER.
-const quotes = sqlconn.Brackets
+const quotes = sqltext.Brackets
 
-var paging = sqlconn.Paging{Top: "TOP (%d) "}
+var paging = sqltext.Paging{Top: "TOP (%d) "}
 
 // dialect is how readers spell names and values.
 var dialect = sqlread.SQL{Quotes: quotes, Paging: paging, AnyCase: true, Literal: literal, Bound: bound, Text: textSQL,
-	Lexis: sqlread.Lexis{Quotes: `'"[`}}
+	Syntax: sqltext.Syntax{Quotes: `'"[`}}
 
 // textLiteral writes a Unicode text. The server drops a backslash together with the line end
 // behind it, so the two go into separate literals.
 func textLiteral(text string) string {
-	text = "N" + sqlconn.QuoteText(text)
+	text = "N" + sqltext.QuoteText(text)
 	if parted := strings.NewReplacer("\\\n", "\\' + N'\n", "\\\r", "\\' + N'\r").Replace(text); parted != text {
 		return "(" + parted + ")"
 	}

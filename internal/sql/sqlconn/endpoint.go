@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -22,7 +23,7 @@ type System struct {
 	// ParseURL reads a URL. Its errors never quote it: it may hold a password.
 	ParseURL func(text string) (Target, error)
 	// Quotes enclose names that contain a dot.
-	Quotes Quotes
+	Quotes sqltext.Quotes
 	// TableForm says how a table is written, for messages: "table or
 	// schema.table, in double quotes".
 	TableForm string

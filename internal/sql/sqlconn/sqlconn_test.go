@@ -261,19 +261,6 @@ func TestPasswordOfAConnection(t *testing.T) {
 	}
 }
 
-func TestPaging(t *testing.T) {
-	const query = "SELECT a FROM t ORDER BY a"
-	for want, p := range map[string]Paging{
-		query + " LIMIT 7":                   {},
-		query + " FETCH FIRST 7 ROWS ONLY":   {End: " FETCH FIRST %d ROWS ONLY"},
-		"SELECT TOP (7) a FROM t ORDER BY a": {Top: "TOP (%d) "},
-	} {
-		if got := p.First(query, 7); got != want {
-			t.Errorf("%q, want %q", got, want)
-		}
-	}
-}
-
 // TestLocal: the address of a local database is a file, and nobody logs in to it.
 func TestLocal(t *testing.T) {
 	const path = "/data/a:b.db"

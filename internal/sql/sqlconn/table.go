@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
@@ -27,7 +28,7 @@ func (t Table) String() string {
 }
 
 // Quoted returns the name for SQL.
-func (t Table) Quoted(q Quotes) string {
+func (t Table) Quoted(q sqltext.Quotes) string {
 	if t.Schema == "" {
 		return q.Quote(t.Name)
 	}
@@ -108,7 +109,7 @@ func (s System) splitName(text string, isPattern bool) ([]string, error) {
 // opensName reports whether a quoted name begins at byte i. A bracket within a name begins a
 // group: t_[0-31].
 func (s System) opensName(text string, i int) bool {
-	return s.Quotes.closer(text[i]) != 0 && (text[i] != '[' || i == 0 || text[i-1] == '.')
+	return s.Quotes.Opens(text[i]) && (text[i] != '[' || i == 0 || text[i-1] == '.')
 }
 
 // isPattern reports whether an entry of the setting table is a regular expression.

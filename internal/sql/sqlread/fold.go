@@ -27,7 +27,7 @@ func (fold Folding) Servers(s sqlconn.Servers) sqlconn.Servers {
 
 // Columns returns a copy in which names are folded. Expressions are left to the server.
 func (fold Folding) Columns(c Columns, s SQL) Columns {
-	c = slices.Clone(c.Entries(s.Lexis))
+	c = slices.Clone(c.Entries(s.Syntax))
 	for i, spec := range c {
 		if name := fold(spec.Name); spec.Value == nil && !s.IsExpression(name) {
 			c[i].Name = name

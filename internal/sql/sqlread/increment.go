@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -299,7 +300,7 @@ func (j Job) newestUpTo(ctx context.Context, a Asker, s Split, n Increment, limi
 func (j Job) selectedAbove(n Increment) []string {
 	among := n.lower(j.SQL)
 	if own := strings.TrimSpace(j.Where); own != "" {
-		among = append(among, Enclosed(own))
+		among = append(among, sqltext.Parenthesize(own))
 	}
 	return among
 }
@@ -312,43 +313,9 @@ func (j Job) largest(ctx context.Context, a Asker, s Split, column KeyColumn, am
 // isPastWindow reports whether the job selects a period that is over, such as yesterday. No later run will
 // read that period, so none of its rows may be held back.
 func (j Job) isPastWindow(now time.Time) bool {
-	condition := j.Where
-	if p, ok := partQuery(j.CustomSQL, byte(j.Quotes)); ok && condition == "" {
-		condition = p.condition
-	}
-	tokens, _ := lex(condition, byte(j.Quotes))
-	if len(tokens) == 0 {
-		return false
-	}
-	isPast := func(o operand, inclusive bool) bool {
-		digits := strings.Map(func(r rune) rune {
-			if r < '0' || r > '9' {
-				return -1
-			}
-			return r
-		}, o.text)
-		order := strings.Compare(digits, now.Format("20060102150405.000000")[:min(len(digits), len("20060102150405"))])
-		return moment().MatchString(o.text) && (order < 0 || order == 0 && !inclusive && o.around == "")
-	}
-	begins, ended := map[string]bool{}, map[string]bool{}
-	for _, t := range termsOf(tokens) {
-		if len(t.values) > 0 && !slices.ContainsFunc(t.values, func(o operand) bool { return !isPast(o, true) }) {
-			return true
-		}
-		begins[t.expression] = begins[t.expression] || t.low != nil
-		ended[t.expression] = ended[t.expression] || t.high != nil && isPast(t.high.operand, t.high.inclusive)
-		if begins[t.expression] && ended[t.expression] {
-			return true
-		}
-		if day := likeDay().FindStringSubmatch(t.text); day != nil && isPast(operand{token: token{text: day[1]}}, true) {
-			return true
-		}
-	}
-	return false
+	query, _ := sqltext.SplitSelect(j.CustomSQL, j.Quotes)
+	return sqltext.SelectsPastPeriod(cmp.Or(j.Where, query.Condition), j.Quotes, now)
 }
-
-// likeDay matches a term that selects the texts which begin with a day.
-var likeDay = lazyregexp.New(`^\S+ like '([\d/-]{8,10}) ?%'$`)
 
 // ahead is how far the source's clock may be ahead, including time zones.
 const ahead = 48 * time.Hour
@@ -360,7 +327,7 @@ func refuseFuture(kind plugins.Kind, text string) error {
 		return nil
 	}
 	if kind == plugins.KindString {
-		if !moment().MatchString(text) {
+		if !sqltext.IsDatetime(text) {
 			return fatal(plugins.ReasonConfig, "use a number, date or time that only grows", "it is the text %q: only texts of times count up", text)
 		}
 		if year, err := strconv.Atoi(text[:len("2006")]); err == nil && year <= time.Now().Add(ahead).Year() {

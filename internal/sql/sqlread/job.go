@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -43,7 +44,7 @@ func NewJob(c *Config, s SQL, setup plugins.Setup, ends []sqlconn.Endpoint, foun
 	j := Job{Config: &own, SQL: s, Ends: ends, flinkX: setup.Dialect == plugins.DialectFlinkX}
 	j.Expressions = setup.Dialect == plugins.DialectDataX || j.flinkX && s.Bare
 	if j.Expressions {
-		own.Column = own.Column.Entries(s.Lexis)
+		own.Column = own.Column.Entries(s.Syntax)
 	}
 	if setup.Columns != nil {
 		names := make([]string, len(setup.Columns))
@@ -140,7 +141,7 @@ func (j Job) Subject(s Split) string {
 func (j Job) Relation(s Split) string {
 	e := j.Ends[s.Endpoint]
 	if len(e.Queries) > 0 {
-		return Enclosed(j.RawQuery(s)) + " weft_query"
+		return sqltext.Parenthesize(j.RawQuery(s)) + " weft_query"
 	}
 	return e.Tables[s.Table].Quoted(j.Quotes)
 }

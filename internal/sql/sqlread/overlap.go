@@ -2,13 +2,13 @@ package sqlread
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"math/big"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -51,16 +51,14 @@ func (s selectedSource) endsBefore(other selectedSource) bool {
 
 // looseName is the same for a table, its other spellings, and queries of that table.
 func (s selectedSource) looseName() string {
-	return strings.ToLower(unquoter.Replace(s.Name[strings.LastIndexAny(s.Name, ".+")+1:]))
+	return sqltext.LooseName(s.Name[strings.LastIndexAny(s.Name, ".+")+1:])
 }
-
-var unquoter = strings.NewReplacer("`", "", `"`, "", "[", "", "]", "", ";", "")
 
 func (r *Reader) selectedRows() selectedRows {
 	j := r.Job
-	rows, names := selectedRows{PositionName: j.PositionName, Labels: j.labels()}, byte(j.Quotes)
+	rows, names := selectedRows{PositionName: j.PositionName, Labels: j.labels()}, j.Quotes
 	if !j.HasQueries() {
-		rows.Condition = masked(j.Where, names)
+		rows.Condition = sqltext.Mask(j.Where, names)
 	}
 	for _, e := range j.Ends {
 		rows.Servers = append(rows.Servers, selectedServer{Addresses: e.Addresses(), Scope: e.Scope(j.Session)})
@@ -76,7 +74,7 @@ func (r *Reader) selectedRows() selectedRows {
 			source.Until, limits = &limits[0], limits[1:]
 		}
 		if len(j.Ends[s.Endpoint].Queries) > 0 {
-			source.Query = masked(j.RawQuery(s), names)
+			source.Query = sqltext.Mask(j.RawQuery(s), names)
 		}
 		if len(starts) > 0 {
 			source.From, starts = starts[0], starts[1:]
@@ -99,43 +97,10 @@ func (j Job) labels() string {
 		lists = append(lists, e.Queries...)
 	}
 	for _, sql := range lists {
-		tokens, ok := lex(sql, byte(j.Quotes))
-		if !ok {
-			literals = append(literals, sql)
-		}
-		for _, t := range cut(tokens, "from")[0] {
-			if t.kind == textKind || t.kind == numberKind {
-				literals = append(literals, t.text)
-			}
-		}
+		literals = append(literals, sqltext.SelectedLiterals(sql, j.Quotes)...)
 	}
 	slices.Sort(literals)
-	return digest(strings.Join(slices.Compact(literals), "\n"))
-}
-
-// masked replaces the texts in SQL by digests, because they may be keys or passwords. Numbers and
-// dates stay, so that ranges can be compared.
-func masked(sql string, names byte) string {
-	tokens, ok := lex(sql, names)
-	if !ok {
-		return digest(sql)
-	}
-	for i, t := range tokens {
-		if text := strings.ToLower(strings.TrimSpace(t.text)); t.kind == textKind && !isNumber(text) && !moment().MatchString(t.text) && !slices.Contains(ambiguous, text) {
-			tokens[i].text = digest(text)
-		}
-	}
-	return spell(tokens)
-}
-
-// digest returns a hash as a word of letters.
-func digest(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	word := sum[:12]
-	for i, b := range word {
-		word[i] = 'a' + b%26
-	}
-	return string(word)
+	return sqltext.Digest(strings.Join(slices.Compact(literals), "\n"))
 }
 
 // SelectedRows implements plugins.SelectionComparer.
@@ -186,17 +151,17 @@ func (r *Reader) overlapOn(own, other selectedServer, condition, otherCondition 
 	for _, s := range other.Sources {
 		candidates[s.looseName()] = append(candidates[s.looseName()], s)
 	}
-	names := byte(r.Job.Quotes)
+	names := r.Job.Quotes
 	for _, s := range own.Sources {
 		for _, o := range candidates[s.looseName()] {
 			a, b := plugins.Stream{Query: s.Query, Condition: condition}, plugins.Stream{Query: o.Query, Condition: otherCondition}
-			relation := relateStreams(a, b, names)
+			relation := sqltext.RelateStreams(a, b, names)
 			switch {
 			case relation == plugins.Apart, s.Name == o.Name && (s.endsBefore(o) || o.endsBefore(s)):
 			case s.Name != o.Name || s.From != o.From && s.Until == nil && o.Until == nil:
 				overlap = plugins.PossibleOverlap
 			// An incremental job promises to move no row twice, so it takes no risk.
-			case r.Grows() != "", relation != plugins.Unclear, relateStreams(b, a, names) != plugins.Unclear:
+			case r.Grows() != "", relation != plugins.Unclear, sqltext.RelateStreams(b, a, names) != plugins.Unclear:
 				return plugins.LikelyOverlap
 			default:
 				overlap = plugins.PossibleOverlap

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -112,5 +113,8 @@ func (r *Reader) Shares(ctx context.Context, earlier plugins.Stream, from, until
 
 // Compare implements plugins.RangeReader.
 func (r *Reader) Compare(a, b plugins.Stream) plugins.Relation {
-	return relateStreams(a, b, byte(r.Job.Quotes))
+	return sqltext.RelateStreams(a, b, r.Job.Quotes)
 }
+
+// Widen implements plugins.ConditionWidener.
+func (r *Reader) Widen(a, b plugins.Stream) plugins.Stream { return sqltext.Widen(a, b, r.Job.Quotes) }

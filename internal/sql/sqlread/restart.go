@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -47,31 +48,16 @@ func (j Job) allRows(s Split, column string) (relation string, isTable bool) {
 	}
 	query := j.RawQuery(s)
 	named := readFrom().FindAllStringSubmatch(query, -1)
-	tokens, _ := lex(query, byte(j.Quotes))
-	from := restOf(tokens)
-	for _, clause := range []string{"where", "group", "order", "limit"} {
-		from = cut(from, clause)[0]
-	}
-	if len(named) != 1 || len(cut(from, ",")) > 1 {
+	if len(named) != 1 || sqltext.HasCommaJoin(query, j.Quotes) {
 		return "", false
 	}
-	if !hasAlias(tokens, column) {
+	if !sqltext.HasAlias(query, column, j.Quotes) {
 		return named[0][1], true
 	}
-	if p, ok := partQuery(query, byte(j.Quotes)); ok && !strings.Contains(p.from, "(") && !overRows().MatchString(p.head) {
-		return Enclosed(p.head) + " weft_query", false
+	if p, ok := sqltext.SplitSelect(query, j.Quotes); ok && !strings.Contains(p.From, "(") && !overRows().MatchString(p.Head) {
+		return sqltext.Parenthesize(p.Head) + " weft_query", false
 	}
 	return "", false
-}
-
-// hasAlias reports whether a query gives a name to an expression or to another column.
-func hasAlias(query []token, name string) bool {
-	for i := 1; i+1 < len(query); i++ {
-		if strings.EqualFold(query[i].text, name) && query[i+1].is(",", "from") && !query[i-1].is("select", "distinct", "by", ",", ".", "(") {
-			return true
-		}
-	}
-	return false
 }
 
 // restarted reports whether newest is below position because the numbering restarted, and not

@@ -3,6 +3,8 @@ package sqlread
 import (
 	"fmt"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // Split is the Data of a plugins.Split. It selects rows of a table or query; the plan selects the
@@ -83,7 +85,7 @@ func (s SQL) conditions(q Selection, p Split, at Tuple) []string {
 		list = append(list, s.InBlocks(*p.Blocks)...)
 	}
 	if q.Where != "" {
-		list = append(list, Enclosed(q.Where))
+		list = append(list, sqltext.Parenthesize(q.Where))
 	}
 	if p.Increment != nil {
 		list = append(list, p.Increment.conditions(s)...)

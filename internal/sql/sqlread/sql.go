@@ -3,16 +3,16 @@ package sqlread
 import (
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // SQL is how one database spells names and values.
 type SQL struct {
 	// Quotes enclose identifiers.
-	sqlconn.Quotes
-	sqlconn.Paging
-	Lexis
+	sqltext.Quotes
+	sqltext.Paging
+	sqltext.Syntax
 	// AnyCase is true if column names are case-insensitive.
 	AnyCase bool
 	// Bare says that FlinkX put the names of columns into its SQL without quotes, so
@@ -141,5 +141,8 @@ func StandardLiteral(kind plugins.Kind, text string) string {
 	case plugins.KindBytes:
 		return "x'" + text + "'"
 	}
-	return sqlconn.QuoteText(text)
+	return sqltext.QuoteText(text)
 }
+
+// Lexis is the syntax by which Columns are split.
+type Lexis = sqltext.Syntax

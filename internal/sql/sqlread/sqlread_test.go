@@ -8,12 +8,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 var testSQL = SQL{
 	Quotes: '`', AnyCase: true,
-	Lexis: Lexis{Quotes: "'`"},
+	Syntax: sqltext.Syntax{Quotes: "'`"},
 	Literal: func(kind plugins.Kind, text string) string {
 		if kind == plugins.KindInt64 {
 			return text

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -28,12 +29,12 @@ func (j Job) Stream() plugins.Stream {
 // Relate implements plugins.IncrementComparer for a reader. If the SQL text does not decide, it asks the
 // server whether earlier runs skipped rows.
 func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
-	names := byte(j.Quotes)
-	p, ok := conditionsOf(plugins.Stream{Query: j.CustomSQL, Condition: j.Where}, earlier, names)
+
+	p, ok := sqltext.ConditionsOf(plugins.Stream{Query: j.CustomSQL, Condition: j.Where}, earlier, j.Quotes)
 	if !ok {
 		return plugins.Unclear, nil
 	}
-	relation := relate(p.condition, p.other, names)
+	relation := sqltext.Relate(p.Own, p.Other, j.Quotes)
 	if relation != plugins.Unclear || until == "" {
 		return relation, nil
 	}
@@ -49,12 +50,12 @@ func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, 
 
 // Shares implements plugins.RangeReader for a reader. A condition that depends on the clock may have selected any row.
 func (j Job) Shares(ctx context.Context, a Asker, earlier plugins.Stream, from, until string) (bool, error) {
-	p, ok := conditionsOf(plugins.Stream{Query: j.CustomSQL, Condition: j.Where}, earlier, byte(j.Quotes))
+	p, ok := sqltext.ConditionsOf(plugins.Stream{Query: j.CustomSQL, Condition: j.Where}, earlier, j.Quotes)
 	if !ok {
-		p = conditionPair{condition: j.Where}
+		p = sqltext.ConditionPair{Own: j.Where}
 	}
-	if tokens, ok := lex(p.other, byte(j.Quotes)); !ok || len(tokens) == 0 || changing().MatchString(strings.ReplaceAll(spell(tokens), "not ", "")) {
-		p.other = "1 = 1"
+	if !sqltext.IsStable(p.Other, j.Quotes) {
+		p.Other = "1 = 1"
 	}
 	some, err := j.hasRow(ctx, a, p, true, from, until)
 	if err != nil && plugins.ClassOf(a.Fault("", err)) == plugins.Transient {
@@ -63,52 +64,28 @@ func (j Job) Shares(ctx context.Context, a Asker, earlier plugins.Stream, from, 
 	return some || err != nil, nil
 }
 
-// relateStreams compares the rows of two streams by their text.
-func relateStreams(a, b plugins.Stream, names byte) plugins.Relation {
-	if p, ok := conditionsOf(a, b, names); ok {
-		return relate(p.condition, p.other, names)
-	}
-	return plugins.Unclear
-}
-
-// conditionPair has the conditions in which two streams differ. head is the start of the first
-// stream's query, if the conditions are part of the queries.
-type conditionPair struct{ head, condition, other string }
-
-// conditionsOf returns the conditions of two streams. ok is false if their rows depend on another
-// difference.
-func conditionsOf(a, b plugins.Stream, names byte) (p conditionPair, ok bool) {
-	if sameRest(a.Query, b.Query, names) {
-		return conditionPair{condition: a.Condition, other: b.Condition}, true
-	}
-	these, ok1 := partQuery(a.Query, names)
-	those, ok2 := partQuery(b.Query, names)
-	ok = ok1 && ok2 && these.from == those.from && sameSQL(a.Condition, b.Condition, names)
-	return conditionPair{head: these.head, condition: these.condition, other: those.condition}, ok
-}
-
-// rows returns the FROM item and the predicates of the rows that match condition, and that match other or
+// rowsOf returns the FROM item and the predicates of the rows that match p.Own, and that match p.Other or
 // do not.
-func (p conditionPair) rows(j Job, s Split, matchOther bool) (relation string, among []string) {
-	among = []string{Enclosed(p.other)}
+func (j Job) rowsOf(p sqltext.ConditionPair, s Split, matchOther bool) (relation string, among []string) {
+	among = []string{sqltext.Parenthesize(p.Other)}
 	if !matchOther {
 		among[0] = "CASE WHEN " + among[0] + " THEN 1 ELSE 0 END = 0" // IS NOT TRUE, in the SQL of all databases
 	}
-	if strings.TrimSpace(p.condition) != "" {
-		among = append(among, Enclosed(p.condition))
+	if strings.TrimSpace(p.Own) != "" {
+		among = append(among, sqltext.Parenthesize(p.Own))
 	}
-	if p.head == "" {
+	if p.Head == "" {
 		return j.Relation(s), among
 	}
-	relation = "(" + p.head + where(among) + ") weft_query"
+	relation = "(" + p.Head + where(among) + ") weft_query"
 	if j.Where == "" {
 		return relation, nil
 	}
-	return relation, []string{Enclosed(j.Where)}
+	return relation, []string{sqltext.Parenthesize(j.Where)}
 }
 
-// hasRow reports whether one of p.rows lies between two locations.
-func (j Job) hasRow(ctx context.Context, a Asker, p conditionPair, matchOther bool, from, until string) (bool, error) {
+// hasRow reports whether one of rowsOf lies between two locations.
+func (j Job) hasRow(ctx context.Context, a Asker, p sqltext.ConditionPair, matchOther bool, from, until string) (bool, error) {
 	column, err := j.incrementColumn(ctx, a, j.IncrementName())
 	if err != nil {
 		return false, err
@@ -124,7 +101,7 @@ func (j Job) hasRow(ctx context.Context, a Asker, p conditionPair, matchOther bo
 		if i++; ends[i] == "" {
 			continue
 		}
-		relation, among := p.rows(j, s, matchOther)
+		relation, among := j.rowsOf(p, s, matchOther)
 		if begins[i] != "" {
 			among = append(among, j.After(key, Tuple{begins[i]}))
 		}
@@ -134,65 +111,4 @@ func (j Job) hasRow(ctx context.Context, a Asker, p conditionPair, matchOther bo
 		}
 	}
 	return false, nil
-}
-
-// sameRest reports whether two queries differ in nothing but the columns that they select.
-func sameRest(a, b string, names byte) bool {
-	x, ok1 := lex(a, names)
-	y, ok2 := lex(b, names)
-	if !ok1 || !ok2 {
-		return sameSQL(a, b, names)
-	}
-	return spell(restOf(x)) == spell(restOf(y))
-}
-
-// restOf returns a query from its FROM on.
-func restOf(query []token) []token {
-	depth := 0
-	for i, t := range query {
-		switch {
-		case t.is("with") && i == 0:
-			return query
-		case t.is("("):
-			depth++
-		case t.is(")"):
-			depth--
-		case t.is("from") && depth == 0:
-			return query[i:]
-		}
-	}
-	return query
-}
-
-// parts describes a query whose rows depend only on its WHERE clause.
-type parts struct {
-	from      string // what it reads, spelled in one way
-	head      string // as it stands, up to the condition
-	condition string
-}
-
-func partQuery(query string, names byte) (p parts, ok bool) {
-	list, ok := lex(query, names)
-	if !ok {
-		return p, false
-	}
-	rest := restOf(list)
-	at, depth := -1, 0
-	for i, t := range rest {
-		switch {
-		case t.is("("):
-			depth++
-		case t.is(")"):
-			depth--
-		case depth == 0 && t.is("where") && at < 0:
-			at = i
-		case depth == 0 && t.is("where", "with", "group", "having", "limit", "union", "except", "intersect", "window", "offset", "fetch", "order", ";"):
-			return p, false
-		}
-	}
-	if at < 0 {
-		return parts{from: spell(rest), head: query}, len(rest) > 0
-	}
-	begin := rest[at].at
-	return parts{from: spell(rest[:at]), head: query[:begin], condition: query[begin+len("where"):]}, true
 }

@@ -7,14 +7,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
 // Dialect is the SQL that differs between databases.
 type Dialect struct {
 	// Quotes enclose identifiers.
-	sqlconn.Quotes
-	sqlconn.Paging
+	sqltext.Quotes
+	sqltext.Paging
 	// Placeholder stands for argument n, from 1, in a statement.
 	Placeholder func(n int) string
 	// NameLimit is the length of the longest name of a table, in bytes or

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"unicode"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -72,33 +72,12 @@ func (s *Statements) UnmarshalJSON(data []byte) error {
 func (s Statements) check(key string) []plugins.Finding {
 	var found []plugins.Finding
 	for i, text := range s {
-		if isSeveral(text) {
+		if sqltext.HasSeveralStatements(text) {
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: fmt.Sprintf("%s[%d]", key, i),
 				Text: "there seem to be several statements in one text, which is sent as one", Hint: "give each its own element of the list"})
 		}
 	}
 	return found
-}
-
-// isSeveral reports whether text follows an unquoted ';'. That is also true of a procedure body.
-func isSeveral(text string) bool {
-	var quote rune
-	ended := false
-	for _, c := range text {
-		switch {
-		case quote != 0:
-			if c == quote {
-				quote = 0
-			}
-		case c == ';':
-			ended = true
-		case ended && !unicode.IsSpace(c):
-			return true
-		case c == '\'' || c == '"' || c == '`':
-			quote = c
-		}
-	}
-	return false
 }
 
 // For returns the statements with DataX's @table replaced by the quoted name.

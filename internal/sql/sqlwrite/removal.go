@@ -4,8 +4,7 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -16,8 +15,8 @@ func (w *Writer) Removes() plugins.Removal {
 	if w.Config.Staging() {
 		return plugins.Removal{Extent: plugins.RemovesAll, Key: "mode"}
 	}
-	quotes := sqlconn.Quotes(w.System.Quote("x")[0])
-	r := sqlread.RemovalBy(w.Config.PreSQL.For(w.quoted(w.Target)), w.Target, quotes)
+
+	r := sqltext.RemovalBy(w.Config.PreSQL.For(w.quoted(w.Target)), sqltext.Table{Schema: w.Target.Schema, Name: w.Target.Name}, w.System.Quotes)
 	if r.Extent != "" {
 		r.Key = "preSql"
 	}
@@ -31,7 +30,7 @@ func (w *Writer) CountRemoved(ctx context.Context, most int64) (int64, error) {
 	case r.Extent == "":
 		return 0, nil
 	case r.Condition != "":
-		query += " WHERE " + sqlread.Enclosed(r.Condition)
+		query += " WHERE " + sqltext.Parenthesize(r.Condition)
 	case r.Extent != plugins.RemovesAll:
 		return -1, nil
 	}

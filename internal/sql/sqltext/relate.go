@@ -1,4 +1,4 @@
-package sqlread
+package sqltext
 
 import (
 	"math/big"
@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// relate compares the rows of two conditions, using only their text. It returns Unclear unless it
+// Relate compares the rows of two conditions, using only their text. It returns Unclear unless it
 // is certain:
 //
 //	region = 'us'          and  region = 'cn'          Apart
@@ -17,15 +17,15 @@ import (
 //	id > 5 and region = 1  and  region = 1             Within
 //
 // names is the identifier quote.
-func relate(condition, other string, names byte) plugins.Relation {
+func Relate(condition, other string, names Quotes) plugins.Relation {
 	if sameSQL(condition, other, names) {
 		return plugins.Same
 	}
 	if strings.TrimSpace(other) == "" {
 		return plugins.Within
 	}
-	x, ok1 := lex(condition, names)
-	y, ok2 := lex(other, names)
+	x, ok1 := normalize(condition, names)
+	y, ok2 := normalize(other, names)
 	if !ok1 || !ok2 {
 		return plugins.Unclear
 	}
@@ -93,25 +93,6 @@ func termsOf(list []token) []term {
 		return append(terms, termsOf(list[begin:])...)
 	}
 	return []term{termOf(list)}
-}
-
-// bare removes the outer parentheses.
-func bare(list []token) []token {
-	for len(list) > 2 && list[0].is("(") && list[len(list)-1].is(")") {
-		depth := 0
-		for i, t := range list {
-			if t.is("(") {
-				depth++
-			} else if t.is(")") {
-				depth--
-			}
-			if depth == 0 && i < len(list)-1 {
-				return list
-			}
-		}
-		list = list[1 : len(list)-1]
-	}
-	return list
 }
 
 // changing matches NOT, variables and functions whose value changes over time.
@@ -190,24 +171,6 @@ func (t *term) compare(by string, right []token) bool {
 		t.high = &bound{c, by == "<="}
 	}
 	return ok
-}
-
-// cut splits a list at a word outside of parentheses.
-func cut(list []token, at string) [][]token {
-	var parts [][]token
-	begin, depth := 0, 0
-	for i, t := range list {
-		switch {
-		case t.is("("):
-			depth++
-		case t.is(")"):
-			depth--
-		case depth == 0 && t.is(at):
-			parts = append(parts, list[begin:i])
-			begin = i + 1
-		}
-	}
-	return append(parts, list[begin:])
 }
 
 // rising are the words of expressions that grow with the constant in them.
@@ -390,3 +353,5 @@ func isPlain(text string) bool {
 		return r < ' ' || r > '~' && (r < 0x4e00 || r > 0x9fff)
 	})
 }
+
+func isNumber(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }

@@ -1,4 +1,4 @@
-package sqlread
+package sqltext
 
 import (
 	"slices"
@@ -7,19 +7,18 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Widen implements plugins.ConditionWidener.
-func (r *Reader) Widen(a, b plugins.Stream) plugins.Stream {
-	names := byte(r.Job.Quotes)
-	p, ok := conditionsOf(b, a, names)
-	switch wider := widen(p.condition, p.other, names); {
+// Widen returns a stream that has all rows of a and b, and maybe more.
+func Widen(a, b plugins.Stream, names Quotes) plugins.Stream {
+	p, ok := ConditionsOf(b, a, names)
+	switch wider := widen(p.Own, p.Other, names); {
 	case !ok: // no stream is apart from an empty one
 		b.Query, b.Condition = "", ""
-	case p.head == "":
+	case p.Head == "":
 		b.Condition = wider
 	case wider == "":
-		b.Query = p.head
+		b.Query = p.Head
 	default:
-		b.Query = strings.TrimSpace(p.head) + " where " + wider
+		b.Query = strings.TrimSpace(p.Head) + " where " + wider
 	}
 	return b
 }
@@ -31,9 +30,9 @@ func (r *Reader) Widen(a, b plugins.Stream) plugins.Stream {
 //	region = 'cn' and day between 2 and 3     region = 'cn' and day >= 1 and day <= 3
 //
 // The result does not grow if it is widened again and again. It is only compared, never executed.
-func widen(a, b string, names byte) string {
-	x, ok1 := lex(a, names)
-	y, ok2 := lex(b, names)
+func widen(a, b string, names Quotes) string {
+	x, ok1 := normalize(a, names)
+	y, ok2 := normalize(b, names)
 	if !ok1 || !ok2 || len(x) == 0 || len(y) == 0 {
 		return ""
 	}

@@ -1,4 +1,4 @@
-package sqlread
+package sqltext
 
 import (
 	"fmt"
@@ -73,11 +73,11 @@ func TestRelate(t *testing.T) {
 		{"a = 1 = 1", "a = 1 = 0", plugins.Unclear},
 	}
 	for _, tt := range tests {
-		if got := relate(tt.condition, tt.other, '`'); got != tt.want {
+		if got := Relate(tt.condition, tt.other, '`'); got != tt.want {
 			t.Errorf("%s\n  to %s: %q, want %q", tt.condition, tt.other, got, tt.want)
 		}
 	}
-	if relate(`"userId" = 1`, `userid = 2`, '"') != plugins.Unclear || relate(`"userid" = 1`, `USERID = 2`, '"') != plugins.Apart {
+	if Relate(`"userId" = 1`, `userid = 2`, '"') != plugins.Unclear || Relate(`"userid" = 1`, `USERID = 2`, '"') != plugins.Apart {
 		t.Error("names in quotes")
 	}
 }
@@ -86,10 +86,10 @@ func FuzzRelate(f *testing.F) {
 	f.Add("dt >= '2026-03-02'", "dt between 1 and 2")
 	f.Add("((a", "')")
 	f.Fuzz(func(t *testing.T, a, b string) {
-		if relate(a, a, '`') != plugins.Same {
+		if Relate(a, a, '`') != plugins.Same {
 			t.Errorf("%q is not the same as itself", a)
 		}
-		relate(a, b, '"')
+		Relate(a, b, '"')
 		widen(a, b, '"')
 	})
 }
@@ -114,8 +114,7 @@ func TestWiden(t *testing.T) {
 
 // The summary of a year of windows is as short as that of two, and is apart from none of them.
 func TestWidenManyWindows(t *testing.T) {
-	r := &Reader{}
-	r.Job.Quotes = '`'
+
 	for name, stream := range map[string]func(condition string) plugins.Stream{
 		"condition": func(c string) plugins.Stream { return plugins.Stream{Condition: c} },
 		"query":     func(c string) plugins.Stream { return plugins.Stream{Query: "select id from t where " + c} },
@@ -126,7 +125,7 @@ func TestWidenManyWindows(t *testing.T) {
 		}
 		year := window("cn", 1)
 		for day := 2; day < 365; day++ {
-			year = r.Widen(year, window("cn", day))
+			year = Widen(year, window("cn", day), '`')
 		}
 		if want := stream("region = 'cn' and dt <= '2026-12-31' and dt >= '2026-01-01'"); year.Query+year.Condition != want.Query+want.Condition {
 			t.Errorf("%s: the summary is %+v, want %+v", name, year, want)
@@ -135,7 +134,7 @@ func TestWidenManyWindows(t *testing.T) {
 			window plugins.Stream
 			apart  bool
 		}{{window("cn", 100), false}, {window("cn", 365), false}, {window("cn", 366), true}, {window("us", 100), true}} {
-			if got := relateStreams(tt.window, year, '`'); (got == plugins.Apart) != tt.apart {
+			if got := RelateStreams(tt.window, year, '`'); (got == plugins.Apart) != tt.apart {
 				t.Errorf("%s: %+v is %q, want apart: %v", name, tt.window, got, tt.apart)
 			}
 		}

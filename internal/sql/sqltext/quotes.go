@@ -1,4 +1,4 @@
-package sqlconn
+package sqltext
 
 import (
 	"strings"
@@ -12,20 +12,12 @@ type Quotes byte
 // Brackets are the quotes of SQL Server, which reads double quotes as well.
 const Brackets = Quotes('[')
 
-// closer returns the character that ends a name which begins with c; 0 if c is no quote.
-func (q Quotes) closer(c byte) byte {
-	switch {
-	case q == Brackets && c == '[':
-		return ']'
-	case c == byte(q), q == Brackets && c == '"':
-		return c
-	}
-	return 0
-}
+// Opens reports whether a quoted name begins with c.
+func (q Quotes) Opens(c byte) bool { return c == byte(q) || q == Brackets && c == '"' }
 
 // Quote quotes an identifier.
 func (q Quotes) Quote(name string) string {
-	end := string(rune(q.closer(byte(q))))
+	end := string(rune(closingQuote(byte(q))))
 	return string(rune(q)) + strings.ReplaceAll(name, end, end+end) + end
 }
 
@@ -44,18 +36,12 @@ func QuoteText(text string) string { return "'" + strings.ReplaceAll(text, "'", 
 // Leading reads the quoted name at the start of a text. length is the number of bytes that
 // it takes there; 0 if there is no such name, or if it has no end.
 func (q Quotes) Leading(text string) (name string, length int) {
-	if text == "" || q.closer(text[0]) == 0 {
-		return "", 0
-	}
-	end := string(rune(q.closer(text[0])))
-	for i := 1; i < len(text); i++ {
-		if strings.HasPrefix(text[i:], end+end) {
-			i++
-		} else if text[i] == end[0] {
-			return strings.ReplaceAll(text[1:i], end+end, end), i + 1
+	if text != "" && q.Opens(text[0]) {
+		if length = quotedLength(text, false); length > 0 {
+			name = unquoted(text[:length])
 		}
 	}
-	return "", 0
+	return name, length
 }
 
 // Unquote takes the quotes off a name that is wholly quoted; any other text is
@@ -87,3 +73,9 @@ func (q Quotes) IsExpression(text string) bool {
 	}
 	return digits
 }
+
+var quoteRemover = strings.NewReplacer("`", "", `"`, "", "[", "", "]", "", ";", "")
+
+// LooseName returns a name in lower case, without the quotes of any dialect and without the semicolon
+// that ends a query. Equal results may still name different tables.
+func LooseName(name string) string { return strings.ToLower(quoteRemover.Replace(name)) }

@@ -1,9 +1,8 @@
-package sqlread
+package sqltext
 
 import (
 	"testing"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -35,7 +34,7 @@ func TestRemovalBy(t *testing.T) {
 		"CALL clear_day('2026-03-01')":                             {Extent: plugins.MayRemove},
 		"SELECT clear_day('2026-03-01')":                           {Extent: plugins.MayRemove},
 	} {
-		got := RemovalBy([]string{text}, sqlconn.Table{Schema: "shop", Name: "orders"}, '`')
+		got := RemovalBy([]string{text}, Table{Schema: "shop", Name: "orders"}, '`')
 		if got.Statements = ""; got != want {
 			t.Errorf("%s: got %+v, want %+v", text, got, want)
 		}

@@ -1,4 +1,4 @@
-package sqlread
+package sqltext
 
 import (
 	"strings"
@@ -21,8 +21,8 @@ func TestMaskedConditions(t *testing.T) {
 		{"k = 'hunter2' -- a comment", "k = 'hunter2' -- a comment", plugins.Same},
 		{"k = 'hunter2' -- a comment", "k = 'other' -- a comment", plugins.Unclear},
 	} {
-		a, b := masked(tt.condition, '`'), masked(tt.other, '`')
-		if got := relate(a, b, '`'); got != tt.want || strings.Contains(strings.ToLower(a+b), "hunter2") {
+		a, b := Mask(tt.condition, '`'), Mask(tt.other, '`')
+		if got := Relate(a, b, '`'); got != tt.want || strings.Contains(strings.ToLower(a+b), "hunter2") {
 			t.Errorf("%s\n  to %s: %q, want %q without the texts", a, b, got, tt.want)
 		}
 	}

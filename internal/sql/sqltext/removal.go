@@ -1,28 +1,28 @@
-package sqlread
+package sqltext
 
 import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 var (
-	// deletingWord and callingWord judge SQL that lex does not understand.
+	// deletingWord and callingWord judge SQL that normalize does not understand.
 	deletingWord = lazyregexp.New(`(?i)\b(delete|truncate|drop|rename|exchange|detach|switch)\b`)
 	callingWord  = lazyregexp.New(`(?i)\b(call|exec|execute|do|begin|declare|perform)\b|\bselect\s+[\w.]+\s*\(`)
-	// leadingComments matches the comments before a statement.
-	leadingComments = lazyregexp.New(`^(\s+|--.*|/\*[^!](?s:.*?)\*/)+`)
 )
 
+// Table is the name of a table, without quotes. The schema may be empty.
+type Table struct{ Schema, Name string }
+
 // RemovalBy says which rows of a table a list of SQL texts removes. quotes are those of names.
-func RemovalBy(texts []string, table sqlconn.Table, quotes sqlconn.Quotes) plugins.Removal {
+func RemovalBy(texts []string, table Table, quotes Quotes) plugins.Removal {
 	var found []plugins.Removal
 	for _, text := range texts {
-		text = strings.TrimSpace(leadingComments().ReplaceAllString(text, ""))
-		tokens, ok := lex(text, byte(quotes))
+		text = strings.TrimSpace(TrimComments(text, false))
+		tokens, ok := normalize(text, quotes)
 		if !ok {
 			found = append(found, plugins.Removal{Extent: extentByWords(text), Statements: text})
 			continue
@@ -47,7 +47,7 @@ func extentByWords(text string) plugins.Extent {
 }
 
 // removalOf reads one statement of a text. all has the tokens of the whole text.
-func removalOf(text string, statement, all []token, table sqlconn.Table) plugins.Removal {
+func removalOf(text string, statement, all []token, table Table) plugins.Removal {
 	r := plugins.Removal{Statements: spell(statement)}
 	if statement[0].is("create", "insert", "update", "set", "lock", "analyze", "grant", "comment", "pragma") {
 		return r
@@ -82,9 +82,9 @@ func removalOf(text string, statement, all []token, table sqlconn.Table) plugins
 func isPartitionWord(t token) bool { return t.is("partition", "partitions", "subpartition") }
 
 // tableAt reads the name of a table at the start of a list.
-func tableAt(list []token) (name sqlconn.Table, rest []token) {
+func tableAt(list []token) (name Table, rest []token) {
 	for len(list) > 0 {
-		name, list = sqlconn.Table{Schema: name.Name, Name: list[0].text}, list[1:]
+		name, list = Table{Schema: name.Name, Name: list[0].text}, list[1:]
 		if len(list) == 0 || !list[0].is(".") {
 			break
 		}
@@ -128,7 +128,7 @@ func joinRemovals(list []plugins.Removal) plugins.Removal {
 		}
 		joined.OnlyOld = joined.OnlyOld && r.OnlyOld
 		if joined.Condition != "" && r.Condition != "" {
-			joined.Condition = Enclosed(joined.Condition) + " OR " + Enclosed(r.Condition)
+			joined.Condition = Parenthesize(joined.Condition) + " OR " + Parenthesize(r.Condition)
 		} else {
 			joined.Condition = ""
 		}

@@ -1,0 +1,32 @@
+package sqltext
+
+import (
+	"crypto/sha256"
+	"slices"
+	"strings"
+)
+
+// Mask replaces the texts in SQL by digests, because they may be keys or passwords. Numbers and
+// dates stay, so that ranges can be compared.
+func Mask(sql string, names Quotes) string {
+	tokens, ok := normalize(sql, names)
+	if !ok {
+		return Digest(sql)
+	}
+	for i, t := range tokens {
+		if text := strings.ToLower(strings.TrimSpace(t.text)); t.kind == textKind && !isNumber(text) && !moment().MatchString(t.text) && !slices.Contains(ambiguous, text) {
+			tokens[i].text = Digest(text)
+		}
+	}
+	return spell(tokens)
+}
+
+// Digest returns a hash as a word of letters. It is stored, so it must not change.
+func Digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	word := sum[:12]
+	for i, b := range word {
+		word[i] = 'a' + b%26
+	}
+	return string(word)
+}
