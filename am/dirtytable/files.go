@@ -60,7 +60,7 @@ func (o *Options) export(ctx context.Context, f folder, units []plugins.Manifest
 // renames it without overwriting.
 func (o *Options) put(ctx context.Context, f folder, name string, u plugins.Manifest) error {
 	final := path.Join(f.dir, name)
-	if there, err := exists(ctx, f.fs, final); there || err != nil {
+	if there, err := fsys.Exists(ctx, f.fs, final); there || err != nil {
 		return err
 	}
 	own := path.Join(f.tempDir, generationName(o.Generation))
@@ -75,7 +75,7 @@ func (o *Options) put(ctx context.Context, f folder, name string, u plugins.Mani
 	if err == nil || errors.Is(err, fs.ErrExist) {
 		return nil
 	}
-	if there, lookErr := exists(ctx, f.fs, final); there && lookErr == nil { // the answer was lost
+	if there, lookErr := fsys.Exists(ctx, f.fs, final); there && lookErr == nil { // the answer was lost
 		return nil
 	}
 	return err
@@ -157,11 +157,3 @@ func (o *Options) removeTemporary(ctx context.Context, f folder) error {
 }
 
 func generationName(generation int64) string { return fmt.Sprintf("g%06d", generation) }
-
-func exists(ctx context.Context, f fsys.Reader, name string) (bool, error) {
-	_, err := f.Stat(ctx, name)
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	return err == nil, err
-}

@@ -2,7 +2,6 @@ package fsys
 
 import (
 	"context"
-	"errors"
 	"io"
 	"io/fs"
 	"time"
@@ -25,8 +24,7 @@ type FS interface {
 // Reader reads files and directories.
 type Reader interface {
 	// Open opens a file for reading. The file also implements io.Seeker and io.ReaderAt in all back
-	// ends (see [OpenAt]). Open returns ErrIsDir for a directory and fs.ErrNotExist for a missing
-	// file.
+	// ends. Open returns ErrIsDir for a directory and fs.ErrNotExist for a missing file.
 	Open(ctx context.Context, name string) (File, error)
 	// List returns the entries of a directory, sorted by name. fs.ErrNotExist
 	// when there is nothing, ErrNotDir when it is a file.
@@ -125,60 +123,4 @@ type Space struct {
 	TotalBytes int64 // size of the file system, or of the quota if that is less
 	FreeBytes  int64 // bytes that can still be written; without replicas
 	FreeNames  int64 // files and directories that can still be made; -1 for no limit
-}
-
-// Locker is implemented by back ends that have locks instead of leases (local). Use [Lock], which
-// also handles wrapped back ends.
-type Locker interface {
-	// Lock takes the only lock of a directory and holds it until the returned
-	// value is closed or the process dies, or fails at once with ErrLocked. A
-	// wrapper around a back end without locks answers ErrUnsupported.
-	Lock(ctx context.Context, dir string) (io.Closer, error)
-}
-
-// Accessor is implemented by back ends that can check permissions. Use [Access].
-type Accessor interface {
-	// Access returns nil if the caller has all permissions in bits (4 read or list, 2 write, 1 enter).
-	// Otherwise it returns fs.ErrPermission or fs.ErrNotExist.
-	Access(ctx context.Context, name string, bits fs.FileMode) error
-}
-
-// Access checks permissions. It returns ErrUnsupported if the back end cannot do that.
-func Access(ctx context.Context, f FS, name string, bits fs.FileMode) error {
-	a, ok := f.(Accessor)
-	if !ok {
-		return ErrUnsupported
-	}
-	return a.Access(ctx, name, bits)
-}
-
-// NonExclusive is implemented by back ends without an exclusive create or rename, such as FTP. Their
-// CreateExclusive and RenameNoReplace first check that the name is free, so two concurrent callers
-// may both succeed. Use [IsExclusive].
-type NonExclusive interface {
-	// NonExclusive is false for a wrapper around a back end that has both.
-	NonExclusive() bool
-}
-
-// IsExclusive reports whether exactly one of several concurrent calls of CreateExclusive or
-// RenameNoReplace for one name succeeds. A run folder must be on such a file system, because claims
-// depend on it.
-func IsExclusive(f FS) bool {
-	l, ok := f.(NonExclusive)
-	return !ok || !l.NonExclusive()
-}
-
-// Lock locks a directory, or returns ErrLocked if another process holds the lock. If the back end
-// has no locks, ok is false and nothing is held. On HDFS, use RecoverLease to fence the old
-// process.
-func Lock(ctx context.Context, f FS, dir string) (held io.Closer, ok bool, err error) {
-	l, isLocker := f.(Locker)
-	if !isLocker {
-		return nil, false, nil
-	}
-	held, err = l.Lock(ctx, dir)
-	if errors.Is(err, ErrUnsupported) {
-		return nil, false, nil
-	}
-	return held, err == nil, err
 }

@@ -117,3 +117,18 @@ func (o *Opener) Close() error {
 	o.open = nil
 	return errors.Join(errs...)
 }
+
+// Settings are a job's overrides of the site's file system configuration.
+type Settings struct {
+	// DefaultFS overrides fs.defaultFS unless it is empty.
+	DefaultFS string
+	// Hadoop overrides keys of the site files.
+	Hadoop map[string]string
+	// Login is for the servers that ask for one.
+	Login Login
+}
+
+// Find returns the opener for the locations of a job. It does no I/O. The program keeps one
+// opener for each combination of settings and closes them at its end; plugins never close
+// one.
+type Find func(Settings) (*Opener, error)

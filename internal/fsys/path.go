@@ -152,3 +152,8 @@ func CheckRename(op, from, to string) error {
 	}
 	return nil
 }
+
+// Within reports whether name is dir or is below it. Both must be clean.
+func Within(name, dir string) bool {
+	return name == dir || dir == "/" || strings.HasPrefix(name, dir+"/")
+}

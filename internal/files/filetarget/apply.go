@@ -55,7 +55,7 @@ func (t *Target) applyMkdir(ctx context.Context, s step) error {
 	// out becomes the target, so it gets the target's permissions.
 	err := t.fs.Mkdir(ctx, s.To, dirPerm&^s.Withheld)
 	if errors.Is(err, errNotExist) && s.Unless != "" {
-		if there, lookErr := t.exists(ctx, s.Unless); there || lookErr != nil {
+		if there, lookErr := fsys.Exists(ctx, t.fs, s.Unless); there || lookErr != nil {
 			return lookErr // the commit has already ended
 		}
 	}
@@ -113,8 +113,8 @@ func (t *Target) applyPublish(ctx context.Context, s step) error {
 	if err == nil {
 		return nil
 	}
-	out, outErr := t.exists(ctx, s.From)
-	target, targetErr := t.exists(ctx, s.To)
+	out, outErr := fsys.Exists(ctx, t.fs, s.From)
+	target, targetErr := fsys.Exists(ctx, t.fs, s.To)
 	switch {
 	case outErr != nil || targetErr != nil:
 		return errors.Join(outErr, targetErr)
@@ -152,35 +152,27 @@ func (t *Target) mergeIntoTarget(ctx context.Context, s step) error {
 // already moved, the current one is newer than the plan, and stays.
 func (t *Target) applyReplace(ctx context.Context, s step) error {
 	if s.While != "" {
-		if waits, err := t.exists(ctx, s.While); !waits {
+		if waits, err := fsys.Exists(ctx, t.fs, s.While); !waits {
 			return err
 		}
 	}
 	err := t.fs.RenameNoReplace(ctx, s.From, s.To)
 	switch {
 	case errors.Is(err, fsys.ErrOutcomeUnknown):
-		if moved, lookErr := t.exists(ctx, s.To); moved || lookErr != nil {
+		if moved, lookErr := fsys.Exists(ctx, t.fs, s.To); moved || lookErr != nil {
 			return lookErr
 		}
 	case errors.Is(err, errExist):
 		t.Log.Warn("a file came back after it was moved away; it stays", "file", s.From)
 		return nil
 	case errors.Is(err, errNotExist):
-		moved, lookErr := t.exists(ctx, s.To)
+		moved, lookErr := fsys.Exists(ctx, t.fs, s.To)
 		if !moved && lookErr == nil {
 			t.Log.Warn("a file to be replaced was already gone", "file", s.From)
 		}
 		return lookErr
 	}
 	return err
-}
-
-func (t *Target) exists(ctx context.Context, name string) (bool, error) {
-	_, err := t.fs.Stat(ctx, name)
-	if errors.Is(err, errNotExist) {
-		return false, nil
-	}
-	return err == nil, err
 }
 
 // clean removes a folder of the run, except for the replaced files in it.
@@ -211,7 +203,7 @@ func (t *Target) Abort(ctx context.Context) error {
 	if err := t.openFS(ctx); err != nil {
 		return err
 	}
-	begun, err := t.exists(ctx, path.Join(t.inside(), replacedName))
+	begun, err := fsys.Exists(ctx, t.fs, path.Join(t.inside(), replacedName))
 	if err != nil {
 		return filesource.Classed("abort", err)
 	}

@@ -39,7 +39,7 @@ type ownership struct {
 // ownerDir returns the folder of the lock. It is inside the target, or beside it if the target does
 // not exist.
 func (t *Target) ownerDir(ctx context.Context) (string, error) {
-	there, err := t.exists(ctx, t.at.Name)
+	there, err := fsys.Exists(ctx, t.fs, t.at.Name)
 	if there || err != nil {
 		return path.Join(t.at.Name, ownerName), err
 	}

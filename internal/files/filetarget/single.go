@@ -124,7 +124,7 @@ func (t *Target) singleName(ctx context.Context, i, n int) (string, error) {
 		return name, nil
 	}
 	for _, free := range []string{name, infixed(name, cmp.Or(t.Single.Evasion, t.hash()))} {
-		if taken, err := t.exists(ctx, path.Join(t.at.Name, free)); !taken {
+		if taken, err := fsys.Exists(ctx, t.fs, path.Join(t.at.Name, free)); !taken {
 			return free, err
 		}
 	}

@@ -82,7 +82,7 @@ func (t Table) Own(ctx context.Context) error {
 	if err := t.openFS(ctx); err != nil {
 		return err
 	}
-	if there, err := t.exists(ctx, t.at.Name); err != nil {
+	if there, err := fsys.Exists(ctx, t.fs, t.at.Name); err != nil {
 		return filesource.Classed(t.at.String(), err)
 	} else if !there {
 		return t.gone(errors.New("the folder is gone: the table was dropped or renamed"))

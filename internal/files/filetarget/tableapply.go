@@ -83,7 +83,7 @@ func (t Table) Foresee(ctx context.Context, ops []plugins.Op) error {
 			continue
 		}
 		if op.Do == doReplace {
-			isMoved, err := t.exists(ctx, s.To) // Hive uses the same names in every load
+			isMoved, err := fsys.Exists(ctx, t.fs, s.To) // Hive uses the same names in every load
 			if err != nil {
 				return filesource.Classed("look for the files of the commit", err)
 			}

@@ -114,8 +114,7 @@ func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool
 
 // mayWrite checks the write permission of a folder, or of its nearest existing parent.
 func (t Table) mayWrite(ctx context.Context, dir string) error {
-	const writeAndEnter = 3
-	err := fsys.Access(ctx, t.fs, dir, writeAndEnter)
+	err := fsys.Access(ctx, t.fs, dir, fsys.WriteAndEnter)
 	switch {
 	case errors.Is(err, fsys.ErrUnsupported):
 		return nil

@@ -2,7 +2,6 @@ package fsystest
 
 import (
 	"bytes"
-	"errors"
 	"io"
 	"io/fs"
 	"math/rand/v2"
@@ -142,16 +141,4 @@ func seeks(k *kit) {
 		k.Errorf("after ReadAt the rest is %q, %v; want that the place has not moved", rest, err)
 	}
 	k.must(f.Close())
-
-	for off, want := range map[int64]string{0: "0123456789", 4: "456789", 10: ""} {
-		f, err := fsys.OpenAt(k.ctx, k.FS, name, off)
-		k.must(err)
-		got, err := io.ReadAll(f)
-		k.must(errors.Join(err, f.Close()))
-		if string(got) != want {
-			k.Errorf("from %d: %q; want %q", off, got, want)
-		}
-	}
-	_, err = fsys.OpenAt(k.ctx, k.FS, name, 11)
-	k.is("an offset beyond the end", err, io.ErrUnexpectedEOF)
 }

@@ -20,14 +20,6 @@ const (
 	mutating effect = true
 )
 
-// begin checks the context and the name.
-func begin(ctx context.Context, op, name string) error {
-	if ctx.Err() != nil {
-		return &fs.PathError{Op: op, Path: name, Err: context.Cause(ctx)}
-	}
-	return fsys.CheckName(op, name)
-}
-
 // wrap returns an error of the form "op path: cause" that matches the sentinels of fsys and io/fs.
 func wrap(ctx context.Context, op, name string, err error, e effect) error {
 	if err == nil {

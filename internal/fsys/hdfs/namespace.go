@@ -14,7 +14,7 @@ import (
 
 // Stat implements fsys.Reader.
 func (f *FS) Stat(ctx context.Context, name string) (fsys.Info, error) {
-	if err := begin(ctx, "stat", name); err != nil {
+	if err := fsys.CheckCall(ctx, "stat", name); err != nil {
 		return fsys.Info{}, err
 	}
 	s, err := f.nn.Stat(ctx, name)
@@ -26,7 +26,7 @@ func (f *FS) Stat(ctx context.Context, name string) (fsys.Info, error) {
 
 // Access implements fsys.Accessor (ClientProtocol.checkAccess).
 func (f *FS) Access(ctx context.Context, name string, bits fs.FileMode) error {
-	if err := begin(ctx, "check access to", name); err != nil {
+	if err := fsys.CheckCall(ctx, "check access to", name); err != nil {
 		return err
 	}
 	err := f.nn.CheckAccess(ctx, name, int32(bits&7))
@@ -38,7 +38,7 @@ func (f *FS) Access(ctx context.Context, name string, bits fs.FileMode) error {
 
 // List implements fsys.Reader.
 func (f *FS) List(ctx context.Context, dir string) ([]fsys.Info, error) {
-	if err := begin(ctx, "list", dir); err != nil {
+	if err := fsys.CheckCall(ctx, "list", dir); err != nil {
 		return nil, err
 	}
 	entries, err := f.nn.List(ctx, dir)
@@ -65,7 +65,7 @@ func info(s nn.Status, name string) fsys.Info {
 
 // Mkdir implements fsys.Creator.
 func (f *FS) Mkdir(ctx context.Context, name string, perm fs.FileMode) error {
-	if err := begin(ctx, "mkdir", name); err != nil {
+	if err := fsys.CheckCall(ctx, "mkdir", name); err != nil {
 		return err
 	}
 	_, err := f.nn.Stat(ctx, name)
@@ -89,7 +89,7 @@ func (f *FS) RenameNoReplace(ctx context.Context, from, to string) error {
 }
 
 func (f *FS) rename(ctx context.Context, from, to string, replace bool) error {
-	if err := begin(ctx, "rename", from); err != nil {
+	if err := fsys.CheckCall(ctx, "rename", from); err != nil {
 		return err
 	}
 	if err := fsys.CheckRename("rename", from, to); err != nil {
@@ -119,7 +119,7 @@ func (f *FS) kindMismatch(ctx context.Context, from, to string) error {
 
 // Remove implements fsys.Remover.
 func (f *FS) Remove(ctx context.Context, name string) error {
-	if err := begin(ctx, "remove", name); err != nil {
+	if err := fsys.CheckCall(ctx, "remove", name); err != nil {
 		return err
 	}
 	return wrap(ctx, "remove", name, f.nn.Delete(ctx, name, false), mutating)
@@ -127,7 +127,7 @@ func (f *FS) Remove(ctx context.Context, name string) error {
 
 // RemoveAll implements fsys.Remover.
 func (f *FS) RemoveAll(ctx context.Context, name string) error {
-	if err := begin(ctx, "remove", name); err != nil {
+	if err := fsys.CheckCall(ctx, "remove", name); err != nil {
 		return err
 	}
 	if name == "/" {
@@ -142,7 +142,7 @@ func (f *FS) RemoveAll(ctx context.Context, name string) error {
 
 // RecoverLease implements fsys.Recoverer.
 func (f *FS) RecoverLease(ctx context.Context, name string) (bool, error) {
-	if err := begin(ctx, "recover lease", name); err != nil {
+	if err := fsys.CheckCall(ctx, "recover lease", name); err != nil {
 		return false, err
 	}
 	closed, err := f.nn.RecoverLease(ctx, name, f.holder)
@@ -151,7 +151,7 @@ func (f *FS) RecoverLease(ctx context.Context, name string) (bool, error) {
 
 // IsClosed implements fsys.Recoverer.
 func (f *FS) IsClosed(ctx context.Context, name string) (bool, error) {
-	if err := begin(ctx, "is closed", name); err != nil {
+	if err := fsys.CheckCall(ctx, "is closed", name); err != nil {
 		return false, err
 	}
 	closed, err := f.nn.IsClosed(ctx, name)
@@ -163,3 +163,11 @@ func (f *FS) IsClosed(ctx context.Context, name string) (bool, error) {
 // Blocks that ended before the first Sync are only as durable as a closed file: a power cut of all
 // their DataNodes can lose them.
 func (f *FS) SyncDurable() bool { return true }
+
+// Chmod implements fsys.Chmoder.
+func (f *FS) Chmod(ctx context.Context, name string, perm fs.FileMode) error {
+	if err := fsys.CheckCall(ctx, "chmod", name); err != nil {
+		return err
+	}
+	return wrap(ctx, "chmod", name, f.nn.SetPermission(ctx, name, uint32(perm.Perm())), mutating)
+}

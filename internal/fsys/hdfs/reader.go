@@ -43,7 +43,7 @@ func withoutPath(err error) error {
 
 // Open implements fsys.Reader.
 func (f *FS) Open(ctx context.Context, name string) (fsys.File, error) {
-	if err := begin(ctx, "open", name); err != nil {
+	if err := fsys.CheckCall(ctx, "open", name); err != nil {
 		return nil, err
 	}
 	l, err := f.takeClient()
@@ -225,20 +225,11 @@ func (r *readFile) failed(err error) error {
 }
 
 // Seek implements io.Seeker; places beyond the end are allowed and read io.EOF.
-func (r *readFile) Seek(off int64, whence int) (int64, error) {
+func (r *readFile) Seek(off int64, whence int) (_ int64, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	switch whence {
-	case io.SeekCurrent:
-		off += r.off
-	case io.SeekEnd:
-		off += r.size
-	}
-	if off < 0 {
-		return 0, &fs.PathError{Op: "seek", Path: r.name, Err: fs.ErrInvalid}
-	}
-	r.off = off
-	return off, nil
+	r.off, err = fsys.SeekOffset(r.name, r.off, r.size, off, whence)
+	return r.off, err
 }
 
 // Write implements fsys.File.

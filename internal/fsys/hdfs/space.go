@@ -13,7 +13,7 @@ import (
 // whichever is less, divided by the replication. It ignores quotas of parents, because the NameNode
 // would have to count whole trees. They cause ErrNoSpace during a write.
 func (f *FS) Space(ctx context.Context, dir string) (fsys.Space, error) {
-	if err := begin(ctx, "space", dir); err != nil {
+	if err := fsys.CheckCall(ctx, "space", dir); err != nil {
 		return fsys.Space{}, err
 	}
 	space, err := f.space(ctx, dir)

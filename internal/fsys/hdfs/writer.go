@@ -39,7 +39,7 @@ func (f *FS) CreateExclusive(ctx context.Context, name string, perm fs.FileMode)
 }
 
 func (f *FS) create(ctx context.Context, name string, perm fs.FileMode, replace bool) (fsys.File, error) {
-	if err := begin(ctx, "create", name); err != nil {
+	if err := fsys.CheckCall(ctx, "create", name); err != nil {
 		return nil, err
 	}
 	replicas, blockBytes, err := f.layout(ctx)

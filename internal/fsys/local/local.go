@@ -37,7 +37,7 @@ func Connect(_ context.Context, authority string, login fsys.Login) (fsys.FS, er
 
 // Open implements fsys.Reader.
 func (FS) Open(ctx context.Context, name string) (fsys.File, error) {
-	if err := begin(ctx, "open", name); err != nil {
+	if err := fsys.CheckCall(ctx, "open", name); err != nil {
 		return nil, err
 	}
 	f, err := os.Open(name)
@@ -58,7 +58,7 @@ func (FS) Open(ctx context.Context, name string) (fsys.File, error) {
 // Access implements fsys.Accessor, for the effective user; a file system that is
 // mounted read-only refuses writes.
 func (FS) Access(ctx context.Context, name string, bits fs.FileMode) error {
-	if err := begin(ctx, "access", name); err != nil {
+	if err := fsys.CheckCall(ctx, "access", name); err != nil {
 		return err
 	}
 	return wrap("access", name, unix.Faccessat(unix.AT_FDCWD, name, uint32(bits), unix.AT_EACCESS))
@@ -67,7 +67,7 @@ func (FS) Access(ctx context.Context, name string, bits fs.FileMode) error {
 // List implements fsys.Reader. Links are followed; a dangling one is listed as
 // the link itself.
 func (FS) List(ctx context.Context, dir string) ([]fsys.Info, error) {
-	if err := begin(ctx, "list", dir); err != nil {
+	if err := fsys.CheckCall(ctx, "list", dir); err != nil {
 		return nil, err
 	}
 	entries, err := os.ReadDir(dir)
@@ -94,7 +94,7 @@ func (FS) List(ctx context.Context, dir string) ([]fsys.Info, error) {
 
 // Stat implements fsys.Reader.
 func (FS) Stat(ctx context.Context, name string) (fsys.Info, error) {
-	if err := begin(ctx, "stat", name); err != nil {
+	if err := fsys.CheckCall(ctx, "stat", name); err != nil {
 		return fsys.Info{}, err
 	}
 	fi, err := os.Stat(name)
@@ -133,7 +133,7 @@ func (FS) CreateExclusive(ctx context.Context, name string, perm fs.FileMode) (f
 }
 
 func create(ctx context.Context, op, name string, flag int, perm fs.FileMode) (fsys.File, error) {
-	if err := begin(ctx, op, name); err != nil {
+	if err := fsys.CheckCall(ctx, op, name); err != nil {
 		return nil, err
 	}
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|flag, perm.Perm())
@@ -145,7 +145,7 @@ func create(ctx context.Context, op, name string, flag int, perm fs.FileMode) (f
 
 // Mkdir implements fsys.Creator; here it is exclusive.
 func (FS) Mkdir(ctx context.Context, name string, perm fs.FileMode) error {
-	if err := begin(ctx, "mkdir", name); err != nil {
+	if err := fsys.CheckCall(ctx, "mkdir", name); err != nil {
 		return err
 	}
 	if err := os.Mkdir(name, perm.Perm()); err != nil {
@@ -156,7 +156,7 @@ func (FS) Mkdir(ctx context.Context, name string, perm fs.FileMode) error {
 
 // Remove implements fsys.Remover.
 func (FS) Remove(ctx context.Context, name string) error {
-	if err := begin(ctx, "remove", name); err != nil {
+	if err := fsys.CheckCall(ctx, "remove", name); err != nil {
 		return err
 	}
 	return wrap("remove", name, os.Remove(name))
@@ -164,7 +164,7 @@ func (FS) Remove(ctx context.Context, name string) error {
 
 // RemoveAll implements fsys.Remover.
 func (FS) RemoveAll(ctx context.Context, name string) error {
-	if err := begin(ctx, "remove", name); err != nil {
+	if err := fsys.CheckCall(ctx, "remove", name); err != nil {
 		return err
 	}
 	if name == "/" {
@@ -193,7 +193,7 @@ func (FS) SyncDurable() bool { return true }
 
 // Space implements fsys.Describer by statfs(2).
 func (FS) Space(ctx context.Context, dir string) (fsys.Space, error) {
-	if err := begin(ctx, "space", dir); err != nil {
+	if err := fsys.CheckCall(ctx, "space", dir); err != nil {
 		return fsys.Space{}, err
 	}
 	var st unix.Statfs_t
@@ -214,7 +214,7 @@ func (FS) Space(ctx context.Context, dir string) (fsys.Space, error) {
 // Lock implements fsys.Locker by flock(2) on the directory itself: the lock
 // stays with the directory when that is renamed, and ends with the process.
 func (FS) Lock(ctx context.Context, dir string) (io.Closer, error) {
-	if err := begin(ctx, "lock", dir); err != nil {
+	if err := fsys.CheckCall(ctx, "lock", dir); err != nil {
 		return nil, err
 	}
 	f, err := os.OpenFile(dir, os.O_RDONLY|unix.O_DIRECTORY, 0)
@@ -232,10 +232,10 @@ func (FS) Lock(ctx context.Context, dir string) (io.Closer, error) {
 	return f, nil
 }
 
-// begin checks the context and the name.
-func begin(ctx context.Context, op, name string) error {
-	if err := ctx.Err(); err != nil {
-		return wrap(op, name, context.Cause(ctx))
+// Chmod implements fsys.Chmoder.
+func (FS) Chmod(ctx context.Context, name string, perm fs.FileMode) error {
+	if err := fsys.CheckCall(ctx, "chmod", name); err != nil {
+		return err
 	}
-	return fsys.CheckName(op, name)
+	return wrap("chmod", name, os.Chmod(name, perm.Perm()))
 }

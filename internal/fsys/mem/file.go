@@ -35,11 +35,11 @@ func (r *readFile) ReadAt(p []byte, off int64) (int, error) {
 	defer r.c.s.mu.Unlock()
 	switch {
 	case r.c.crashed:
-		return 0, wrap("read", r.name, ErrCrashed)
+		return 0, fsys.PathError("read", r.name, ErrCrashed)
 	case r.done:
-		return 0, wrap("read", r.name, fs.ErrClosed)
+		return 0, fsys.PathError("read", r.name, fs.ErrClosed)
 	case off < 0:
-		return 0, wrap("read", r.name, fs.ErrInvalid)
+		return 0, fsys.PathError("read", r.name, fs.ErrInvalid)
 	}
 	data := r.c.s.visible(r.n)
 	if off >= int64(len(data)) {
@@ -52,25 +52,18 @@ func (r *readFile) ReadAt(p []byte, off int64) (int, error) {
 	return n, nil
 }
 
-func (r *readFile) Seek(off int64, whence int) (int64, error) {
+func (r *readFile) Seek(off int64, whence int) (_ int64, err error) {
 	r.c.s.mu.Lock()
 	defer r.c.s.mu.Unlock()
-	switch whence {
-	case io.SeekCurrent:
-		off += r.off
-	case io.SeekEnd:
-		off += int64(len(r.c.s.visible(r.n)))
-	}
-	if off < 0 {
-		return 0, wrap("seek", r.name, fs.ErrInvalid)
-	}
-	r.off = off
-	return off, nil
+	r.off, err = fsys.SeekOffset(r.name, r.off, int64(len(r.c.s.visible(r.n))), off, whence)
+	return r.off, err
 }
 
-func (r *readFile) Write([]byte) (int, error) { return 0, wrap("write", r.name, fsys.ErrMode) }
+func (r *readFile) Write([]byte) (int, error) {
+	return 0, fsys.PathError("write", r.name, fsys.ErrMode)
+}
 
-func (r *readFile) Sync() error { return wrap("sync", r.name, fsys.ErrMode) }
+func (r *readFile) Sync() error { return fsys.PathError("sync", r.name, fsys.ErrMode) }
 
 func (r *readFile) Close() error {
 	r.done = true
@@ -88,7 +81,7 @@ type writeFile struct {
 
 var _ fsys.File = (*writeFile)(nil)
 
-func (w *writeFile) Read([]byte) (int, error) { return 0, wrap("read", w.name, fsys.ErrMode) }
+func (w *writeFile) Read([]byte) (int, error) { return 0, fsys.PathError("read", w.name, fsys.ErrMode) }
 
 func (w *writeFile) Write(p []byte) (int, error) {
 	w.c.s.mu.Lock()
@@ -97,7 +90,7 @@ func (w *writeFile) Write(p []byte) (int, error) {
 		return 0, err
 	}
 	if w.c.s.used+int64(len(p)) > w.c.s.opts.LimitBytes {
-		w.broken = wrap("write", w.name, fsys.ErrNoSpace)
+		w.broken = fsys.PathError("write", w.name, fsys.ErrNoSpace)
 		return 0, w.broken
 	}
 	if w.n.parent != nil {
@@ -112,15 +105,15 @@ func (w *writeFile) Write(p []byte) (int, error) {
 func (w *writeFile) fit(op string) error {
 	switch {
 	case w.c.crashed:
-		return wrap(op, w.name, ErrCrashed)
+		return fsys.PathError(op, w.name, ErrCrashed)
 	case w.done:
-		return wrap(op, w.name, fs.ErrClosed)
+		return fsys.PathError(op, w.name, fs.ErrClosed)
 	case w.broken != nil:
 		return w.broken
 	case w.n.writer != w:
-		w.broken = wrap(op, w.name, fsys.ErrLease)
+		w.broken = fsys.PathError(op, w.name, fsys.ErrLease)
 	case w.n.parent == nil && w.c.s.opts.Leases:
-		w.broken = wrap(op, w.name, fs.ErrNotExist)
+		w.broken = fsys.PathError(op, w.name, fs.ErrNotExist)
 	}
 	return w.broken
 }

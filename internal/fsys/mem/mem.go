@@ -80,7 +80,7 @@ func (c *FS) Client() *FS { return &FS{s: c.s} }
 // do runs one call under the store's lock, after the checks common to all.
 func (c *FS) do(ctx context.Context, op, name string, call func() error) error {
 	if ctx.Err() != nil {
-		return wrap(op, name, context.Cause(ctx))
+		return fsys.PathError(op, name, context.Cause(ctx))
 	}
 	if err := fsys.CheckName(op, name); err != nil {
 		return err
@@ -88,9 +88,9 @@ func (c *FS) do(ctx context.Context, op, name string, call func() error) error {
 	c.s.mu.Lock()
 	defer c.s.mu.Unlock()
 	if c.crashed {
-		return wrap(op, name, ErrCrashed)
+		return fsys.PathError(op, name, ErrCrashed)
 	}
-	return wrap(op, name, call())
+	return fsys.PathError(op, name, call())
 }
 
 // Open implements fsys.Reader.
@@ -168,7 +168,7 @@ func (c *FS) checkFree(ctx context.Context, op, name string) (replace bool, err 
 	}
 	_, err = c.Stat(ctx, name)
 	if err == nil {
-		return false, wrap(op, name, fs.ErrExist)
+		return false, fsys.PathError(op, name, fs.ErrExist)
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return false, err
@@ -236,11 +236,4 @@ func (c *FS) Space(ctx context.Context, dir string) (fsys.Space, error) {
 		return err
 	})
 	return space, err
-}
-
-func wrap(op, name string, err error) error {
-	if err == nil {
-		return nil
-	}
-	return &fs.PathError{Op: op, Path: name, Err: err}
 }

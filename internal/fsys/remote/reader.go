@@ -37,7 +37,7 @@ func (f *FS) Open(ctx context.Context, name string) (fsys.File, error) {
 		return nil, err
 	}
 	if err := r.connect(ctx); err != nil {
-		return nil, pathError("open", name, err)
+		return nil, fsys.PathError("open", name, err)
 	}
 	return r, nil
 }
@@ -75,15 +75,15 @@ func (r *reader) ReadAt(p []byte, offset int64) (n int, _ error) {
 	defer r.mu.Unlock()
 	switch {
 	case r.closed:
-		return 0, pathError("read", r.name, fs.ErrClosed)
+		return 0, fsys.PathError("read", r.name, fs.ErrClosed)
 	case offset < 0:
-		return 0, pathError("read", r.name, fs.ErrInvalid)
+		return 0, fsys.PathError("read", r.name, fs.ErrInvalid)
 	}
 	ctx := context.Background() // the connection has a timeout
 	for want := int(min(int64(len(p)), r.size-offset)); n < want; {
 		if r.conn == nil {
 			if err := r.connect(ctx); err != nil {
-				return n, pathError("read", r.name, err)
+				return n, fsys.PathError("read", r.name, err)
 			}
 		}
 		got, err := r.download.ReadAt(p[n:want], offset+int64(n))
@@ -96,7 +96,7 @@ func (r *reader) ReadAt(p []byte, offset int64) (n int, _ error) {
 			}
 		}
 		if err != nil {
-			return n, pathError("read", r.name, r.pool.explain(ctx, err, fsys.ErrUnavailable))
+			return n, fsys.PathError("read", r.name, r.pool.explain(ctx, err, fsys.ErrUnavailable))
 		}
 	}
 	if n < len(p) {
@@ -106,22 +106,13 @@ func (r *reader) ReadAt(p []byte, offset int64) (n int, _ error) {
 }
 
 // Seek implements io.Seeker.
-func (r *reader) Seek(offset int64, whence int) (int64, error) {
-	switch whence {
-	case io.SeekCurrent:
-		offset += r.offset
-	case io.SeekEnd:
-		offset += r.size
-	}
-	if offset < 0 {
-		return 0, pathError("seek", r.name, fs.ErrInvalid)
-	}
-	r.offset = offset
-	return offset, nil
+func (r *reader) Seek(offset int64, whence int) (_ int64, err error) {
+	r.offset, err = fsys.SeekOffset(r.name, r.offset, r.size, offset, whence)
+	return r.offset, err
 }
 
-func (r *reader) Write([]byte) (int, error) { return 0, pathError("write", r.name, fsys.ErrMode) }
-func (r *reader) Sync() error               { return pathError("sync", r.name, fsys.ErrMode) }
+func (r *reader) Write([]byte) (int, error) { return 0, fsys.PathError("write", r.name, fsys.ErrMode) }
+func (r *reader) Sync() error               { return fsys.PathError("sync", r.name, fsys.ErrMode) }
 
 // Close never fails: the bytes that were read are correct.
 func (r *reader) Close() error {

@@ -61,13 +61,6 @@ func (f *FS) Describe(ctx context.Context) (string, error) {
 	return c.Describe(), nil
 }
 
-func pathError(op, name string, err error) error {
-	if err == nil {
-		return nil
-	}
-	return &fs.PathError{Op: op, Path: name, Err: err}
-}
-
 // encode checks a name and returns it in the server's character set.
 func (f *FS) encode(op, name string) (string, error) {
 	if err := fsys.CheckName(op, name); err != nil || f.server.Names == nil {
@@ -75,7 +68,7 @@ func (f *FS) encode(op, name string) (string, error) {
 	}
 	raw, err := f.server.Names.NewEncoder().String(name)
 	if err != nil {
-		return "", pathError(op, name, Refuse(fsys.ErrUnsupported, "the name has a character that does not exist in %v", f.server.Names))
+		return "", fsys.PathError(op, name, Refuse(fsys.ErrUnsupported, "the name has a character that does not exist in %v", f.server.Names))
 	}
 	return raw, nil
 }
@@ -98,11 +91,11 @@ func (f *FS) call(ctx context.Context, op, name string, lost error, use func(c C
 	}
 	c, err := f.pool.take(ctx)
 	if err != nil {
-		return pathError(op, name, err)
+		return fsys.PathError(op, name, err)
 	}
 	err = during(ctx, c, func() error { return use(c, raw) })
 	f.pool.give(c, err)
-	return pathError(op, name, f.pool.explain(ctx, err, lost))
+	return fsys.PathError(op, name, f.pool.explain(ctx, err, lost))
 }
 
 // Stat implements fsys.Reader.
@@ -204,7 +197,7 @@ func (f *FS) Remove(ctx context.Context, name string) error {
 // RemoveAll implements fsys.Remover. It does not follow the links in a folder.
 func (f *FS) RemoveAll(ctx context.Context, name string) error {
 	if name == "/" {
-		return pathError("remove", name, fs.ErrInvalid)
+		return fsys.PathError("remove", name, fs.ErrInvalid)
 	}
 	return f.call(ctx, "remove", name, fsys.ErrOutcomeUnknown, func(c Conn, raw string) error { return removeAll(c, raw, false) })
 }

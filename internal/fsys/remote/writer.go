@@ -39,7 +39,7 @@ func (f *FS) CreateExclusive(ctx context.Context, name string, _ fs.FileMode) (f
 
 func (f *FS) create(ctx context.Context, name string, exclusive bool) (fsys.File, error) {
 	if err := ctx.Err(); err != nil {
-		return nil, pathError("create", name, err)
+		return nil, fsys.PathError("create", name, err)
 	}
 	w := &writer{name: name, queue: make(chan []byte, queuedBlocks), done: make(chan struct{})}
 	source := &content{queue: w.queue, started: make(chan struct{})}
@@ -61,7 +61,7 @@ func (f *FS) create(ctx context.Context, name string, exclusive bool) (fsys.File
 		cancel()
 		close(w.queue)
 		<-w.done
-		return nil, pathError("create", name, ctx.Err())
+		return nil, fsys.PathError("create", name, ctx.Err())
 	}
 }
 
@@ -90,7 +90,7 @@ func (f *FS) store(c Conn, name string, exclusive bool, source *content) error {
 // Write implements io.Writer.
 func (w *writer) Write(p []byte) (n int, err error) {
 	if w.closed {
-		return 0, pathError("write", w.name, fs.ErrClosed)
+		return 0, fsys.PathError("write", w.name, fs.ErrClosed)
 	}
 	for n < len(p) && err == nil {
 		if w.block == nil {
@@ -108,7 +108,7 @@ func (w *writer) Write(p []byte) (n int, err error) {
 // Sync hands the current block to the transfer.
 func (w *writer) Sync() error {
 	if w.closed {
-		return pathError("sync", w.name, fs.ErrClosed)
+		return fsys.PathError("sync", w.name, fs.ErrClosed)
 	}
 	if w.block == nil {
 		return nil
@@ -122,7 +122,7 @@ func (w *writer) Sync() error {
 	}
 }
 
-func (w *writer) Read([]byte) (int, error) { return 0, pathError("read", w.name, fsys.ErrMode) }
+func (w *writer) Read([]byte) (int, error) { return 0, fsys.PathError("read", w.name, fsys.ErrMode) }
 
 // Close waits until the server has the whole file.
 func (w *writer) Close() error {

@@ -2,7 +2,6 @@ package hdfs
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -32,6 +31,7 @@ type blockOpener func(b nn.InternalBlock, offset, size int64) (io.ReadCloser, er
 // that it cannot read from the other cells of its stripe. It never asks a failed node again; readFile replaces the
 // reader if too few nodes are left.
 type stripedReader struct {
+	name   string
 	open   blockOpener
 	policy nn.Policy
 	groups []nn.BlockGroup
@@ -66,7 +66,7 @@ func openStriped(ctx context.Context, names *nn.Client, name string, size int64,
 	if err != nil {
 		return nil, err
 	}
-	return &stripedReader{open: open, policy: policy, groups: groups, size: size,
+	return &stripedReader{name: name, open: open, policy: policy, groups: groups, size: size,
 		streams: make([]blockStream, policy.DataUnits), failed: map[string]error{}}, nil
 }
 
@@ -204,18 +204,9 @@ func (r *stripedReader) unreadable(err error) error {
 }
 
 // Seek implements io.Seeker.
-func (r *stripedReader) Seek(offset int64, whence int) (int64, error) {
-	switch whence {
-	case io.SeekCurrent:
-		offset += r.offset
-	case io.SeekEnd:
-		offset += r.size
-	}
-	if offset < 0 {
-		return 0, errors.New("negative offset")
-	}
-	r.offset = offset
-	return offset, nil
+func (r *stripedReader) Seek(offset int64, whence int) (_ int64, err error) {
+	r.offset, err = fsys.SeekOffset(r.name, r.offset, r.size, offset, whence)
+	return r.offset, err
 }
 
 func (r *stripedReader) closeStreams() {

@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"path"
-	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -44,33 +43,13 @@ func MkdirAll(ctx context.Context, f interface {
 	return nil
 }
 
-// OpenAt opens a file for reading from an offset in bytes. An offset beyond the
-// end is io.ErrUnexpectedEOF: the file is not the one that was planned.
-func OpenAt(ctx context.Context, f Reader, name string, offset int64) (File, error) {
-	file, err := f.Open(ctx, name)
-	if err != nil || offset == 0 {
-		return file, err
+// Exists reports whether a file or directory is there.
+func Exists(ctx context.Context, f Reader, name string) (bool, error) {
+	_, err := f.Stat(ctx, name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
 	}
-	if err := seekTo(file, offset); err != nil {
-		return nil, errors.Join(&fs.PathError{Op: "seek", Path: name, Err: err}, file.Close())
-	}
-	return file, nil
-}
-
-func seekTo(file File, offset int64) error {
-	s, ok := file.(io.Seeker)
-	if !ok {
-		return ErrUnsupported
-	}
-	end, err := s.Seek(0, io.SeekEnd)
-	if err != nil {
-		return err
-	}
-	if offset > end {
-		return fmt.Errorf("offset %d is beyond the %d bytes of the file: %w", offset, end, io.ErrUnexpectedEOF)
-	}
-	_, err = s.Seek(offset, io.SeekStart)
-	return err
+	return err == nil, err
 }
 
 // ReadFile reads a whole file of at most limitBytes; a longer one is an error,
@@ -159,9 +138,4 @@ func Measure(ctx context.Context, f Reader, dir string) (Usage, error) {
 		}
 	}
 	return u, nil
-}
-
-// Within reports whether name is dir or is below it. Both must be clean.
-func Within(name, dir string) bool {
-	return name == dir || dir == "/" || strings.HasPrefix(name, dir+"/")
 }

@@ -1,0 +1,108 @@
+package fsys
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+)
+
+// Locker is implemented by back ends that have locks instead of leases (local). Use [Lock], which
+// also handles wrapped back ends.
+type Locker interface {
+	// Lock takes the only lock of a directory and holds it until the returned
+	// value is closed or the process dies, or fails at once with ErrLocked. A
+	// wrapper around a back end without locks answers ErrUnsupported.
+	Lock(ctx context.Context, dir string) (io.Closer, error)
+}
+
+// Lock locks a directory, or returns ErrLocked if another process holds the lock. If the back end
+// has no locks, ok is false and nothing is held. On HDFS, use RecoverLease to fence the old
+// process.
+func Lock(ctx context.Context, f FS, dir string) (held io.Closer, ok bool, err error) {
+	l, isLocker := f.(Locker)
+	if !isLocker {
+		return nil, false, nil
+	}
+	held, err = l.Lock(ctx, dir)
+	if errors.Is(err, ErrUnsupported) {
+		return nil, false, nil
+	}
+	return held, err == nil, err
+}
+
+// Accessor is implemented by back ends that can check permissions. Use [Access].
+type Accessor interface {
+	// Access returns nil if the caller has all permissions in bits (4 read or list, 2 write, 1 enter).
+	// Otherwise it returns fs.ErrPermission or fs.ErrNotExist.
+	Access(ctx context.Context, name string, bits fs.FileMode) error
+}
+
+// WriteAndEnter are the permissions that creating a file in a directory needs.
+const WriteAndEnter fs.FileMode = 3
+
+// Access checks permissions. It returns ErrUnsupported if the back end cannot do that.
+func Access(ctx context.Context, f FS, name string, bits fs.FileMode) error {
+	a, ok := f.(Accessor)
+	if !ok {
+		return ErrUnsupported
+	}
+	return a.Access(ctx, name, bits)
+}
+
+// NonExclusive is implemented by back ends without an exclusive create or rename, such as FTP. Their
+// CreateExclusive and RenameNoReplace first check that the name is free, so two concurrent callers
+// may both succeed. Use [IsExclusive].
+type NonExclusive interface {
+	// NonExclusive is false for a wrapper around a back end that has both.
+	NonExclusive() bool
+}
+
+// IsExclusive reports whether exactly one of several concurrent calls of CreateExclusive or
+// RenameNoReplace for one name succeeds. A run folder must be on such a file system, because claims
+// depend on it.
+func IsExclusive(f FS) bool {
+	l, ok := f.(NonExclusive)
+	return !ok || !l.NonExclusive()
+}
+
+// Chmoder is implemented by back ends that can change permissions. Use [Chmod].
+type Chmoder interface {
+	// Chmod sets the permission bits. The umask does not apply.
+	Chmod(ctx context.Context, name string, perm fs.FileMode) error
+}
+
+// Chmod sets the permission bits. It returns ErrUnsupported if the back end cannot do that.
+func Chmod(ctx context.Context, f FS, name string, perm fs.FileMode) error {
+	c, ok := f.(Chmoder)
+	if !ok {
+		return ErrUnsupported
+	}
+	return c.Chmod(ctx, name, perm)
+}
+
+// View is implemented by file systems that are made of mount points, such as Hadoop's ViewFS. Use
+// [Stored] and [CheckOneMount].
+type View interface {
+	// Stored returns the location behind a name.
+	Stored(name string) (Path, error)
+	// CheckOneMount returns an error unless the names, and all names below them, belong to one mount
+	// point.
+	CheckOneMount(names ...string) error
+}
+
+// Stored returns the location of at, which is on f, in a form that needs no mount table.
+func Stored(f FS, at Path) (Path, error) {
+	if v, ok := f.(View); ok {
+		return v.Stored(at.Name)
+	}
+	return at, nil
+}
+
+// CheckOneMount returns an error unless files can be renamed within these folders and between them.
+func CheckOneMount(f FS, dirs ...string) error {
+	if v, ok := f.(View); ok {
+		return v.CheckOneMount(dirs...)
+	}
+	return nil
+}
