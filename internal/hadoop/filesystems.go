@@ -141,9 +141,7 @@ func (f *FileSystems) Opener(s fsys.Settings) (*fsys.Opener, error) {
 	}
 	var known map[string]fsys.Connect
 	if err == nil {
-		for _, name := range slices.Sorted(maps.Keys(s.Hadoop)) {
-			conf.Set(name, s.Hadoop[name], "the job's hadoopConfig")
-		}
+		applyHadoopConfig(conf, s.Hadoop)
 		if slices.Contains(f.secured, s.DefaultFS) {
 			assumeKerberos(conf)
 		}

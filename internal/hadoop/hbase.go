@@ -3,12 +3,9 @@ package hadoop
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"net"
 	"path"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -40,23 +37,14 @@ var hbaseKeys = []string{hbaseQuorum, hbasePort, hbaseParent, hbaseAuthenticatio
 // addHBase adds these settings to conf, from the hbase-site.xml in HBASE_CONF_DIR or beside Hadoop's files. Existing values
 // win.
 func addHBase(conf *hadoopconf.Conf, lookup hadoopconf.LookupEnv) error {
-	for _, name := range []string{"HBASE_CONF_DIR", "HADOOP_CONF_DIR", "YARN_CONF_DIR"} {
-		dir, _ := lookup(name)
-		if dir == "" {
-			continue
+	site, file, err := readSiteFile(lookup, "HBase", "HBASE_CONF_DIR", "hbase-site.xml")
+	if site == nil {
+		return err
+	}
+	for _, key := range hbaseKeys {
+		if value, ok := site.Lookup(key); ok && conf.String(key, "") == "" {
+			conf.Set(key, value, file)
 		}
-		site, file := hadoopconf.New(lookup), filepath.Join(dir, "hbase-site.xml")
-		if err := site.AddFile(file); errors.Is(err, fs.ErrNotExist) {
-			continue
-		} else if err != nil {
-			return fmt.Errorf("settings of HBase (%s): %w", name, err)
-		}
-		for _, key := range hbaseKeys {
-			if value, ok := site.Lookup(key); ok && conf.String(key, "") == "" {
-				conf.Set(key, value, file)
-			}
-		}
-		break
 	}
 	return nil
 }

@@ -116,7 +116,7 @@ func (f *FileSystems) HiveServer(ctx context.Context, url, user string, password
 	return session, err
 }
 
-// serverOptions lays the job's settings over conf, and returns the way to the HiveServer2 of the job or the site.
+// serverOptions lays the job's settings over conf, and returns the options for the HiveServer2 of the job or the site.
 func serverOptions(conf *hadoopconf.Conf, url string, settings map[string]string) (o hiveserver.Options, err error) {
 	origin := "jdbcUrl"
 	if url == "" {
@@ -130,9 +130,7 @@ func serverOptions(conf *hadoopconf.Conf, url string, settings map[string]string
 	if o.URL, err = hiveserver.ParseURL(url); err != nil {
 		return o, fmt.Errorf("%s: %w", origin, err)
 	}
-	for key, value := range settings {
-		conf.Set(key, value, "the job's hadoopConfig")
-	}
+	applyHadoopConfig(conf, settings)
 	o.DefaultPrincipal = conf.String(serverPrincipal, "")
 	o.Trust = func(file, password string) (*tls.Config, error) { return trust(conf, file, password) }
 	return o, nil

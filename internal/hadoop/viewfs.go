@@ -45,10 +45,7 @@ func (c *Cluster) fileIssuers(l Location) (issuers []login.Issuer, err error) {
 	if err != nil {
 		return nil, err
 	}
-	conf := c.Conf.Clone()
-	for key, value := range l.Settings {
-		conf.Set(key, value, "the job's hadoopConfig")
-	}
+	conf := applyHadoopConfig(c.Conf.Clone(), l.Settings)
 	var authorities []string
 	table := mountTable(conf, at)
 	if table != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
 )
 
-// server is one HiveServer2 and the way to it.
+// server is one HiveServer2 and the settings of its connections.
 type server struct {
 	Options
 	address  string
@@ -170,13 +170,13 @@ func (v *server) explain(err error) error {
 		if !errors.As(classified("", err), &e) || e.Hint != "" || errors.As(err, new(*Error)) {
 			return err
 		}
-		e.Hint = fmt.Sprintf("weft used %s; the URL must agree with the server in ssl, transportMode and auth=noSasl", v.way())
+		e.Hint = fmt.Sprintf("weft used %s; the URL must agree with the server in ssl, transportMode and auth=noSasl", v.connectionSettings())
 	}
 	return e
 }
 
-// way describes the transport and the login.
-func (v *server) way() string {
+// connectionSettings describes the transport and the login.
+func (v *server) connectionSettings() string {
 	parts := []string{"the transport " + cmp.Or(v.settings[keyTransport], "binary"), "no TLS", "the login " + v.auth}
 	if v.tls != nil {
 		parts[1] = "TLS"

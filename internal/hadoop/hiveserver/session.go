@@ -36,16 +36,16 @@ const (
 	defaultConnectTimeout = 30 * time.Second
 	// callTimeout limits each call that does not compile or compute. A busy server needs long for a new session.
 	callTimeout = 5 * time.Minute
-	// farewellTimeout limits the calls that end a statement or session.
-	farewellTimeout = 15 * time.Second
+	// cleanupTimeout limits the calls that end a statement or session.
+	cleanupTimeout = 15 * time.Second
 )
 
 // Session is a session of one server. It is not safe for concurrent use.
 type Session struct {
-	server *server
-	link   link
-	client *tcli.TCLIServiceClient
-	handle *tcli.TSessionHandle // nil after Close
+	server    *server
+	transport transport
+	client    *tcli.TCLIServiceClient
+	handle    *tcli.TSessionHandle // nil after Close
 }
 
 // Open opens a session at the first server that accepts it. The caller closes the session.
@@ -57,11 +57,11 @@ func (v *server) open(ctx context.Context) (*Session, error) {
 	if err := v.prepare(); err != nil {
 		return nil, err
 	}
-	s := &Session{server: v, link: &socketLink{server: v}}
+	s := &Session{server: v, transport: &binaryTransport{server: v}}
 	if v.settings.isHTTP() {
-		s.link = newHTTPLink(v)
+		s.transport = newHTTPTransport(v)
 	}
-	s.client = tcli.NewTCLIServiceClient(&caller{link: s.link})
+	s.client = tcli.NewTCLIServiceClient(&caller{transport: s.transport})
 	request := &tcli.TOpenSessionReq{ClientProtocol: tcli.TProtocolVersion_HIVE_CLI_SERVICE_PROTOCOL_V7, // of Hive 1.1; a server refuses a version that it does not know
 		Configuration: map[string]string{"use:database": v.URL.Database}}
 	for key, value := range v.URL.conf {
@@ -83,7 +83,7 @@ func (v *server) open(ctx context.Context) (*Session, error) {
 		err = errors.New("the answer has no session")
 	}
 	if err != nil {
-		s.link.close()
+		s.transport.close()
 		return nil, v.explain(err)
 	}
 	s.handle = opened.SessionHandle
@@ -118,10 +118,10 @@ func (s *Session) Close() error {
 	if s.handle == nil {
 		return nil
 	}
-	ctx, cancel := within(context.Background(), farewellTimeout)
+	ctx, cancel := within(context.Background(), cleanupTimeout)
 	defer cancel()
 	_, err := checked(s.client.CloseSession(ctx, &tcli.TCloseSessionReq{SessionHandle: s.handle}))
 	s.handle = nil
-	s.link.close()
+	s.transport.close()
 	return s.failed(err)
 }

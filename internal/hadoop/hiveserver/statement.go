@@ -56,12 +56,12 @@ func (s *Session) run(ctx context.Context, statement string, finished func(*tcli
 	if err == nil {
 		err = finished(operation, end)
 	}
-	farewell, cancel := within(context.WithoutCancel(ctx), farewellTimeout)
+	cleanup, cancel := within(context.WithoutCancel(ctx), cleanupTimeout)
 	defer cancel()
 	if end == nil {
-		_, _ = s.client.CancelOperation(farewell, &tcli.TCancelOperationReq{OperationHandle: operation}) // Close ends what is left
+		_, _ = s.client.CancelOperation(cleanup, &tcli.TCancelOperationReq{OperationHandle: operation}) // Close ends what is left
 	}
-	_, _ = s.client.CloseOperation(farewell, &tcli.TCloseOperationReq{OperationHandle: operation}) // the outcome is settled
+	_, _ = s.client.CloseOperation(cleanup, &tcli.TCloseOperationReq{OperationHandle: operation}) // the outcome is settled
 	return s.failed(err)
 }
 

@@ -121,8 +121,7 @@ func (c *Client) callWithin(ctx context.Context, timeout time.Duration, op strin
 		if err == nil {
 			return result, m.thrown(op, result)
 		}
-		var refused *thrift.Exception
-		if errors.As(err, &refused) {
+		if isRefusal(err) {
 			return nil, transport(op, err)
 		}
 		failures = append(failures, err, c.drop())
@@ -185,8 +184,7 @@ func (c *Client) connect(ctx context.Context, address string) error {
 	}
 	if c.o.User != "" && c.o.Secure == nil {
 		_, err = conn.Call(ctx, "set_ugi", thrift.Struct{{ID: 1, Value: c.o.User}, {ID: 2, Value: thrift.Strings()}})
-		var refused *thrift.Exception
-		if err != nil && !errors.As(err, &refused) { // a server without this method does not need the name
+		if err != nil && !isRefusal(err) { // a server without this method does not need the name
 			return errors.Join(err, conn.Close())
 		}
 	}

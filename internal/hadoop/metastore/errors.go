@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
@@ -49,22 +50,18 @@ func declared(op, class, text string) error {
 // Only the text of a MetaException says what happened: the server uses it for every exception
 // of its database, of HDFS and of authorizers.
 var (
-	deniedTexts  = []string{"AccessControlException", "Permission denied", "HiveAccessControlException", "not authorized", "does not have privileges", "not allowed to impersonate"}
-	passingTexts = []string{"ConnectException", "SocketTimeoutException", "StandbyException", "SafeModeException", "RetriableException",
+	deniedTexts    = []string{"AccessControlException", "Permission denied", "HiveAccessControlException", "not authorized", "does not have privileges", "not allowed to impersonate"}
+	transientTexts = []string{"ConnectException", "SocketTimeoutException", "StandbyException", "SafeModeException", "RetriableException",
 		"JDOException", "JDODataStoreException", "SQLException", "SQLTransientConnectionException", "Communications link failure",
 		"NoRouteToHostException", "EOFException", "Unable to acquire a connection", "deadlock", "Deadlock"}
 )
 
 func classOf(text string) (plugins.Class, plugins.Reason) {
-	for _, word := range deniedTexts {
-		if strings.Contains(text, word) {
-			return plugins.Fatal, plugins.ReasonPermission
-		}
-	}
-	for _, word := range passingTexts {
-		if strings.Contains(text, word) {
-			return plugins.Transient, plugins.ReasonUnreachable
-		}
+	switch inText := func(word string) bool { return strings.Contains(text, word) }; {
+	case slices.ContainsFunc(deniedTexts, inText):
+		return plugins.Fatal, plugins.ReasonPermission
+	case slices.ContainsFunc(transientTexts, inText):
+		return plugins.Transient, plugins.ReasonUnreachable
 	}
 	return plugins.Permanent, plugins.ReasonUnknown
 }
@@ -104,4 +101,16 @@ func transport(op string, err error) error {
 		e.Hint = "check that the address is the metastore's Thrift port, and that hive.metastore.sasl.enabled says whether it requires Kerberos, and hive.metastore.use.SSL whether it requires TLS"
 	}
 	return e
+}
+
+// isRefusal reports whether the server has answered a call with an exception that the method does not declare.
+func isRefusal(err error) bool {
+	var refused *thrift.Exception
+	return errors.As(err, &refused)
+}
+
+// lacksMethod reports whether the server does not know the method that was called.
+func lacksMethod(err error) bool {
+	var refused *thrift.Exception
+	return errors.As(err, &refused) && refused.Kind == thrift.ExceptionUnknownMethod
 }

@@ -42,7 +42,7 @@ func TestDatabase(t *testing.T) {
 		if err != nil || got.Name != "default" || !strings.Contains(got.Location, "warehouse") {
 			t.Errorf("database %+v, %v", got, err)
 		}
-		if release, err := c.Release(t.Context()); err != nil || release != map[cluster.HiveVersion]int{cluster.Hive3: 2, cluster.Hive4: 4}[h.Version] {
+		if release, err := c.Release(t.Context()); err != nil || release != map[cluster.HiveVersion]int{cluster.Hive3: 3, cluster.Hive4: 4}[h.Version] {
 			t.Errorf("release %d, %v", release, err)
 		}
 		_, err = c.Database(t.Context(), "nowhere")

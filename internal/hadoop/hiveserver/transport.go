@@ -8,8 +8,8 @@ import (
 	"github.com/apache/thrift/lib/go/thrift"
 )
 
-// link carries messages to one server.
-type link interface {
+// transport carries messages to one server.
+type transport interface {
 	// exchange sends a request and calls read with the answer. After an error the next exchange connects again.
 	exchange(ctx context.Context, request []byte, read func(io.Reader) error) error
 	close()
@@ -18,10 +18,10 @@ type link interface {
 // maxAnswerBytes limits one answer. It is the default of hive.server2.thrift.max.message.size.
 const maxAnswerBytes = 100 << 20
 
-// caller sends the calls of the generated client over a link.
+// caller sends the calls of the generated client over a transport.
 type caller struct {
-	link     link
-	sequence int32
+	transport transport
+	sequence  int32
 }
 
 // Call implements thrift.TClient.
@@ -35,7 +35,7 @@ func (c *caller) Call(ctx context.Context, method string, args, result thrift.TS
 	if err := codec.Send(plain, thrift.NewTBinaryProtocolConf(request, conf), c.sequence, method, args); err != nil {
 		return thrift.ResponseMeta{}, err
 	}
-	err := c.link.exchange(ctx, request.Bytes(), func(r io.Reader) error {
+	err := c.transport.exchange(ctx, request.Bytes(), func(r io.Reader) error {
 		return codec.Recv(plain, thrift.NewTBinaryProtocolConf(thrift.NewStreamTransportR(r), conf), c.sequence, method, result)
 	})
 	if err != nil && ctx.Err() != nil && !errors.Is(err, context.Cause(ctx)) {

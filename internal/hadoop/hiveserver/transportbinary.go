@@ -11,13 +11,13 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
 )
 
-// socketLink is the binary transport.
-type socketLink struct {
+// binaryTransport is the binary transport.
+type binaryTransport struct {
 	server *server
 	conn   net.Conn // nil if there is no working connection
 }
 
-func (l *socketLink) exchange(ctx context.Context, request []byte, read func(io.Reader) error) (err error) {
+func (l *binaryTransport) exchange(ctx context.Context, request []byte, read func(io.Reader) error) (err error) {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -37,14 +37,14 @@ func (l *socketLink) exchange(ctx context.Context, request []byte, read func(io.
 	return err
 }
 
-func (l *socketLink) close() {
+func (l *binaryTransport) close() {
 	if l.conn != nil {
 		_ = l.conn.Close() // only the answers count
 		l.conn = nil
 	}
 }
 
-func (l *socketLink) connect(ctx context.Context) (net.Conn, error) {
+func (l *binaryTransport) connect(ctx context.Context) (net.Conn, error) {
 	v := l.server
 	ctx, cancel := within(ctx, v.ConnectTimeout)
 	defer cancel()

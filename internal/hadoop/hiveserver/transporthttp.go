@@ -15,15 +15,15 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
 )
 
-// httpLink is the HTTP transport. Every request has the credentials, so that a cookie may expire at any time. The cookies
+// httpTransport is the HTTP transport. Every request has the credentials, so that a cookie may expire at any time. The cookies
 // spare the server the check of the credentials, and keep a load balancer at the same server.
-type httpLink struct {
+type httpTransport struct {
 	server *server
 	url    string
 	client *http.Client
 }
 
-func newHTTPLink(v *server) *httpLink {
+func newHTTPTransport(v *server) *httpTransport {
 	at := url.URL{Scheme: "http", Host: v.address, Path: "/" + strings.TrimPrefix(cmp.Or(v.settings[keyHTTPPath], "cliservice"), "/")}
 	if v.tls != nil {
 		at.Scheme = "https"
@@ -35,10 +35,10 @@ func newHTTPLink(v *server) *httpLink {
 	if v.settings[keyCookies] != "false" {
 		client.Jar, _ = cookiejar.New(nil) // it never fails
 	}
-	return &httpLink{server: v, url: at.String(), client: client}
+	return &httpTransport{server: v, url: at.String(), client: client}
 }
 
-func (l *httpLink) exchange(ctx context.Context, message []byte, read func(io.Reader) error) error {
+func (l *httpTransport) exchange(ctx context.Context, message []byte, read func(io.Reader) error) error {
 	request, err := l.request(ctx, message)
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (l *httpLink) exchange(ctx context.Context, message []byte, read func(io.Re
 	return fmt.Errorf("%s answers %s", l.url, response.Status)
 }
 
-func (l *httpLink) request(ctx context.Context, message []byte) (*http.Request, error) {
+func (l *httpTransport) request(ctx context.Context, message []byte) (*http.Request, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, l.url, bytes.NewReader(message))
 	if err != nil {
 		return nil, err
@@ -90,4 +90,4 @@ func (l *httpLink) request(ctx context.Context, message []byte) (*http.Request, 
 	return request, nil
 }
 
-func (l *httpLink) close() { l.client.CloseIdleConnections() }
+func (l *httpTransport) close() { l.client.CloseIdleConnections() }

@@ -5,10 +5,8 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"net"
-	"path/filepath"
 	"strings"
 	"sync"
 	"time"
@@ -50,38 +48,26 @@ var hiveKeys = map[string]string{
 // addHive adds these settings to conf, from the hive-site.xml in HIVE_CONF_DIR or beside Hadoop's files.
 // Existing values win. It also adds those that change how Hive reads tables.
 func addHive(conf *hadoopconf.Conf, lookup hadoopconf.LookupEnv) error {
-	for _, name := range []string{"HIVE_CONF_DIR", "HADOOP_CONF_DIR", "YARN_CONF_DIR"} {
-		dir, ok := lookup(name)
-		if !ok || dir == "" {
-			continue
+	site, file, err := readSiteFile(lookup, "Hive", "HIVE_CONF_DIR", "hive-site.xml")
+	if site == nil {
+		return err
+	}
+	for key, newer := range hiveKeys {
+		value, ok := site.Lookup(key)
+		if !ok {
+			value, ok = site.Lookup(newer)
 		}
-		site := hadoopconf.New(lookup)
-		file := filepath.Join(dir, "hive-site.xml")
-		err := site.AddFile(file)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
+		if _, set := conf.Lookup(key); ok && !set {
+			conf.Set(key, value, file)
 		}
-		if err != nil {
-			return fmt.Errorf("settings of Hive (%s): %w", name, err)
+	}
+	for _, key := range metastore.SiteKeys {
+		if value, ok := site.Lookup(key); ok {
+			conf.Set(key, value, file)
 		}
-		for key, newer := range hiveKeys {
-			value, ok := site.Lookup(key)
-			if !ok {
-				value, ok = site.Lookup(newer)
-			}
-			if _, set := conf.Lookup(key); ok && !set {
-				conf.Set(key, value, file)
-			}
-		}
-		for _, key := range metastore.SiteKeys {
-			if value, ok := site.Lookup(key); ok {
-				conf.Set(key, value, file)
-			}
-		}
-		if encrypted, _ := conf.Bool(metastoreTLS, false); encrypted { // metastoreOf reports a bad value
-			keepCertificates(conf, conf.String(metastoreTruststore, ""), site.String(metastoreTrustPassword, site.String("metastore.truststore.password", "")))
-		}
-		return nil
+	}
+	if encrypted, _ := conf.Bool(metastoreTLS, false); encrypted { // metastoreOf reports a bad value
+		keepCertificates(conf, conf.String(metastoreTruststore, ""), site.String(metastoreTrustPassword, site.String("metastore.truststore.password", "")))
 	}
 	return nil
 }
@@ -115,9 +101,7 @@ func (f *FileSystems) Metastore(uris string, settings map[string]string) (*metas
 	if err != nil {
 		return nil, err
 	}
-	for key, value := range settings {
-		conf.Set(key, value, "the job's hadoopConfig")
-	}
+	applyHadoopConfig(conf, settings)
 	who, err := f.options.Login.For(conf)
 	if err != nil {
 		return nil, err
@@ -218,10 +202,7 @@ var _ login.Issuer = metastoreTokens{}
 
 // metastore returns the issuer of a metastore; secured is false if it needs no tokens.
 func (c *Cluster) metastore(uris string, settings map[string]string) (i metastoreTokens, secured bool, err error) {
-	conf := c.Conf.Clone()
-	for key, value := range settings {
-		conf.Set(key, value, "the job's hadoopConfig")
-	}
+	conf := applyHadoopConfig(c.Conf.Clone(), settings)
 	o, secured, err := metastoreOf(conf, uris)
 	if err != nil || !secured {
 		return i, false, err
