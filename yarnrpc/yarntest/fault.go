@@ -1,5 +1,7 @@
 package yarntest
 
+import "sync"
+
 // Fault makes one call go wrong. The fields combine, in this order.
 type Fault struct {
 	// Before runs when the call has arrived.
@@ -55,3 +57,13 @@ func (s *Server) Release() {
 		g.open()
 	}
 }
+
+// gate is a channel that many may close.
+type gate struct {
+	ch   chan struct{}
+	once sync.Once
+}
+
+func newGate() *gate { return &gate{ch: make(chan struct{})} }
+
+func (g *gate) open() { g.once.Do(func() { close(g.ch) }) }

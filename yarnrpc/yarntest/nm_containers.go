@@ -102,3 +102,43 @@ func failure(id yarnid.Container, err error) *pb.ContainerExceptionMapProto {
 		ClassName: &class, Message: &message, Trace: proto.String("at org.example.Server.call(Server.java:1)"),
 	}}
 }
+
+// statuses answers getContainerStatuses.
+func (n *NM) statuses(_ string, req hrpc.Request) (proto.Message, error) {
+	var m pb.GetContainerStatusesRequestProto
+	if err := decode(req, &m); err != nil {
+		return nil, err
+	}
+	resp := &pb.GetContainerStatusesResponseProto{}
+	n.rm.mu.Lock()
+	defer n.rm.mu.Unlock()
+	for _, p := range m.ContainerId {
+		id := record.FromContainerID(p)
+		c := n.containers[id]
+		if c == nil || c.started == nil {
+			resp.FailedRequests = append(resp.FailedRequests, failure(id, yarnException("YarnException", "Container %v is not handled by this NodeManager", id)))
+			continue
+		}
+		resp.Status = append(resp.Status, c.status(id))
+	}
+	return resp, nil
+}
+
+// stopContainers answers stopContainers.
+func (n *NM) stopContainers(_ string, req hrpc.Request) (proto.Message, error) {
+	var m pb.StopContainersRequestProto
+	if err := decode(req, &m); err != nil {
+		return nil, err
+	}
+	resp := &pb.StopContainersResponseProto{}
+	for _, p := range m.ContainerId {
+		id := record.FromContainerID(p)
+		if n.rm.find(id) != n {
+			resp.FailedRequests = append(resp.FailedRequests, failure(id, yarnException("YarnException", "Container %v is not handled by this NodeManager", id)))
+			continue
+		}
+		n.end(id, record.ExitKilledByAM, "Container killed by the ApplicationMaster.")
+		resp.SucceededRequests = append(resp.SucceededRequests, p)
+	}
+	return resp, nil
+}

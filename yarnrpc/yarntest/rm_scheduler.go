@@ -8,6 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/yarnrpc/hrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/internal/pb"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
+	"github.com/weft-hadoop/weft/yarnrpc/rm"
+	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
 )
 
 // allocate follows the rules of ApplicationMasterService. An unregistered master must resync. A
@@ -157,4 +159,79 @@ func rounded(size record.Resource) record.Resource {
 	size.MemoryMB = (size.MemoryMB + minimumMB - 1) / minimumMB * minimumMB
 	size.VCores = max(size.VCores, 1)
 	return size
+}
+
+// register answers registerApplicationMaster.
+func (r *RM) register(caller string, req hrpc.Request) (proto.Message, error) {
+	var m pb.RegisterApplicationMasterRequestProto
+	if err := decode(req, &m); err != nil {
+		return nil, err
+	}
+	app, err := r.callerApp(caller)
+	if err != nil {
+		return nil, err
+	}
+	resp := &pb.RegisterApplicationMasterResponseProto{MaximumCapability: r.max.Proto(), Queue: proto.String(Queue)}
+	r.update(func() {
+		if app.sched.registered {
+			err = yarnException("InvalidApplicationMasterRequestException", "Application Master is already registered : %v", app.id)
+			return
+		}
+		app.sched.registered, app.sched.responseID, app.sched.last = true, 0, nil
+		app.state, app.host, app.port, app.tracking = rm.StateRunning, m.GetHost(), m.GetRpcPort(), m.GetTrackingUrl()
+		resp.ContainersFromPreviousAttempts, app.sched.previous = app.sched.previous, nil
+		for _, c := range resp.ContainersFromPreviousAttempts {
+			if t := r.nmToken(app, c.GetNodeId()); t != nil {
+				resp.NmTokensFromPreviousAttempts = append(resp.NmTokensFromPreviousAttempts, t)
+			}
+		}
+	})
+	return resp, err
+}
+
+// callerApp finds the application whose current attempt calls.
+func (r *RM) callerApp(caller string) (*App, error) {
+	id, err := yarnid.ParseAttempt(caller)
+	if err != nil {
+		return nil, err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	app := r.apps[id.App]
+	if app == nil || !app.current(id) {
+		return nil, yarnException("ApplicationAttemptNotFoundException", "Application attempt %v doesn't exist in ApplicationMasterService cache.", id)
+	}
+	return app, nil
+}
+
+// finish answers finishApplicationMaster. It does not acknowledge the first call, like a real
+// server that is still storing the result.
+func (r *RM) finish(caller string, req hrpc.Request) (proto.Message, error) {
+	var m pb.FinishApplicationMasterRequestProto
+	if err := decode(req, &m); err != nil {
+		return nil, err
+	}
+	app, err := r.callerApp(caller)
+	if err != nil {
+		return nil, err
+	}
+	done := false
+	r.update(func() {
+		if !app.sched.registered {
+			err = yarnException("ApplicationMasterNotRegisteredException", "AM is not registered for known application attempt: %v", app.id)
+			return
+		}
+		done, app.sched.finishing = app.sched.finishing, true
+		if done && !app.state.Ended() {
+			app.state, app.final, app.diag = rm.StateFinished, record.FinalStatus(m.GetFinalApplicationStatus()), m.GetDiagnostics()
+			app.tracking = m.GetTrackingUrl()
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	if done {
+		r.endContainers(app.id)
+	}
+	return &pb.FinishApplicationMasterResponseProto{IsUnregistered: &done}, nil
 }
