@@ -38,8 +38,7 @@ type Plugin struct {
 // `json`: `weft:"ignored"` (a key of FlinkX or DataX that has no effect here,
 // reported as a note), `weft:"alias=a,b"` (other spellings of the key),
 // `weft:"filled"` (empty text is refused in native jobs; FlinkX and DataX take it
-// for the default),
-// `doc:"..."` (one line for the reference of options).
+// for the default). Setting lists the tags that describe a field to users.
 type Config interface {
 	// Validate reports everything wrong with the settings at once, without
 	// I/O. It may fill in values that follow from others.

@@ -70,6 +70,7 @@ file; FlinkX and DataX jobs run unchanged.`,
 		newMasterCommand(e),
 		newContainerCommand(e),
 		newPluginsCommand(e),
+		newSchemaCommand(e),
 		newVersionCommand(e),
 		newManCommand(),
 	)

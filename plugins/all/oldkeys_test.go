@@ -255,7 +255,7 @@ func (c trial) meaning(spec *job.Spec) any {
 		return c.print(spec)
 	}
 	values := make(map[string]string)
-	for _, o := range job.Options(c.config(spec)) {
+	for _, o := range job.ConfigSettings(c.config(spec)) {
 		if slices.Contains(unsetMeans[o.Key], o.Default) || c.plugin == "hive" && o.Default == `"\u0001"` {
 			o.Default = ""
 		}

@@ -12,21 +12,15 @@ import (
 
 // Column is one element of the writer's setting column: a name, or an object.
 type Column struct {
-	Name string `json:"name"`
-	// Type is a field type of the server, or id, routing or version.
-	Type string `json:"type"`
-	// Format and Timezone say how to read a text as a date. With Origin the text is sent
-	// unchanged, and Format becomes part of the mapping.
-	Format   string `json:"format"`
-	Timezone string `json:"timezone"`
-	Origin   bool   `json:"origin"`
-	// Array splits a text into a list. With DstArray numbers in it are not quoted.
-	Array    bool `json:"array"`
-	DstArray bool `json:"dstArray"`
-	// JSONArray says that the text is JSON.
-	JSONArray bool `json:"json_array"`
-	// Mapping has further parameters of the field. DataX has some of them beside the name.
-	Mapping map[string]any `json:"mapping" weft:"alias=other_params,analyzer,norms,index_options,doc_values,eager_global_ordinals,ignore_above,fields,dynamic,dstFormat"`
+	Name      string         `json:"name" level:"required" doc:"The field. Dots make inner objects."`
+	Type      string         `json:"type" doc:"A field type of the server, such as keyword or nested; or id, routing or version. Default: that of the mapping, or of the reader's column."`
+	Format    string         `json:"format" level:"advanced" doc:"With the type date: the pattern by which strings and numbers are read."`
+	Timezone  string         `json:"timezone" level:"advanced" doc:"With the type date: the time zone of the values. Default: that of the job."`
+	Origin    bool           `json:"origin" level:"old" doc:"Sends a date unchanged, and puts format into the mapping."`
+	Array     bool           `json:"array" level:"old" doc:"Splits a string into a list, at splitter."`
+	DstArray  bool           `json:"dstArray" level:"old" doc:"Writes the numbers of such a list without quotes."`
+	JSONArray bool           `json:"json_array" level:"advanced" doc:"Sends a string with JSON as it is, such as a list for a keyword field."`
+	Mapping   map[string]any `json:"mapping" weft:"alias=other_params,analyzer,norms,index_options,doc_values,eager_global_ordinals,ignore_above,fields,dynamic,dstFormat" level:"advanced" type:"any" doc:"An object with further parameters of the field, such as {\"analyzer\": \"english\"}. DataX has some of them beside the name."`
 }
 
 // UnmarshalJSON implements json.Unmarshaler.

@@ -18,17 +18,17 @@ import (
 
 // Connection has the settings that reader and writer share.
 type Connection struct {
-	Address    Names          `json:"address" weft:"alias=endpoint" doc:"nodes of the cluster: host:port, http://host:port or https://host:port"`
-	Hosts      Names          `json:"hosts" doc:"ChunJun's name for address"`
-	PathPrefix string         `json:"pathPrefix" doc:"path of the cluster behind a proxy"`
-	Username   string         `json:"username" weft:"alias=accessId" doc:"user for basic authentication"`
-	Password   plugins.Secret `json:"password" weft:"alias=accessKey"`
-	APIKey     plugins.Secret `json:"apiKey" doc:"API key, encoded or as id:key"`
-	TLS        sqlconn.TLS    `json:"tls" doc:"certificates for https"`
-	Timeout    int            `json:"timeout" doc:"seconds that one request may take; milliseconds in the writer of DataX jobs"`
-	RetryFor   int            `json:"retryFor" doc:"seconds for which a request is repeated while the cluster is unavailable"`
+	Address    Names          `json:"address" weft:"alias=endpoint" level:"required" type:"string or list of strings" unless:"hosts" doc:"Nodes of the cluster, as a list or with commas: host:9200 or https://host:9200. weft changes to the next one when a node fails, and contacts no others."`
+	Hosts      Names          `json:"hosts" level:"old" type:"string or list of strings" doc:"ChunJun's name for address."`
+	PathPrefix string         `json:"pathPrefix" level:"advanced" doc:"The path of the cluster behind a proxy."`
+	Username   string         `json:"username" weft:"alias=accessId" doc:"The user for basic authentication."`
+	Password   plugins.Secret `json:"password" weft:"alias=accessKey" doc:"The user's password. Write ${env:NAME}, file:/path or ${secret:ALIAS} to keep it out of the job file."`
+	APIKey     plugins.Secret `json:"apiKey" doc:"An API key in place of username, encoded or as id:key."`
+	TLS        sqlconn.TLS    `json:"tls" doc:"How the certificate of an https address is checked."`
+	Timeout    int            `json:"timeout" level:"advanced" range:"1,1000000000" doc:"Seconds that one request may take. In the writer of DataX jobs it counts milliseconds."`
+	RetryFor   int            `json:"retryFor" level:"advanced" range:"0,86400" doc:"Seconds for which a request is repeated. Then the unit is repeated, as after any lost connection."`
 
-	SSLConfig   map[string]any `json:"sslConfig" doc:"not supported: use https:// and tls"`
+	SSLConfig   map[string]any `json:"sslConfig" level:"old" doc:"Refused. Use https:// and tls."`
 	OldTimeouts any            `json:"connectTimeout" weft:"ignored,alias=socketTimeout,requestTimeout,keepAliveTime,maxConnPerRoute" doc:"timeout limits the whole request"`
 
 	dialect plugins.Dialect

@@ -45,7 +45,7 @@ type cursor struct {
 	done   bool
 }
 
-func (r *reader) scrolls() bool { return bool(r.config.Scroll) || !r.client.version.hasPointInTime() }
+func (r *reader) scrolls() bool { return r.config.Scroll || !r.client.version.hasPointInTime() }
 
 func (r *reader) newCursor(s shardSlice, x *index, names []string, query object) *cursor {
 	window := cmp.Or(int(x.settings.Get("max_result_window").Int()), 10_000)

@@ -1,7 +1,6 @@
 package elasticsearch
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,29 +14,13 @@ import (
 // ReaderConfig has the settings of the reader.
 type ReaderConfig struct {
 	Connection
-	Index     Names                 `json:"index" doc:"indices, aliases, data streams or patterns"`
-	Type      Names                 `json:"type" weft:"alias=indexType" doc:"mapping types; only Elasticsearch 6 has them"`
-	Query     Object                `json:"query" doc:"a query in the server's query language"`
-	Column    []textfile.ColumnSpec `json:"column" doc:"fields, with dots for inner ones; default: _id and all fields"`
-	BatchSize int                   `json:"batchSize" doc:"most documents in one answer; 0: chosen by their size"`
-	Search    []Object              `json:"search" doc:"Addax's form of query: a list with the body of one search"`
-	Scroll    Scroll                `json:"scroll" doc:"read with a scroll: after a fault a split is read again from its start"`
-}
-
-// Scroll is true or false. Addax has the lifetime of the scroll instead, such as "3m", which means true.
-type Scroll bool
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (s *Scroll) UnmarshalJSON(data []byte) error {
-	switch text := gjson.ParseBytes(data).String(); {
-	case text == "false", text == "":
-		*s = false
-	case text == "true", text[0] >= '0' && text[0] <= '9':
-		*s = true
-	default:
-		return errors.New("it must be true or false")
-	}
-	return nil
+	Index     Names                 `json:"index" level:"required" type:"string or list of strings" doc:"Indices, aliases, data streams or patterns."`
+	Type      Names                 `json:"type" weft:"alias=indexType" level:"advanced" type:"string or list of strings" doc:"Mapping types of Elasticsearch 6. Default: all."`
+	Query     Object                `json:"query" type:"object or string" doc:"A query in the server's language, such as {\"range\": {\"total\": {\"gt\": 0}}}. Default: all documents."`
+	Column    []textfile.ColumnSpec `json:"column" type:"list of strings or objects" keys:"name,type,value,format" doc:"The fields to read, as names or objects. Default: _id and all fields, sorted by name."`
+	BatchSize int                   `json:"batchSize" level:"advanced" range:"0" doc:"The most documents in one answer. Default: about 2 MiB, and for a scroll at most 1000."`
+	Search    []Object              `json:"search" level:"old" type:"list of objects or strings" doc:"Addax's form of query: a list with the body of one search."`
+	Scroll    bool                  `json:"scroll" weft:"timed" level:"advanced" doc:"Always reads with a scroll. After a fault a split is then read again from its start. In jobs of Addax a lifetime such as \"3m\" means true."`
 }
 
 // translateSearch takes the query out of Addax's search.
@@ -46,7 +29,7 @@ func (c *ReaderConfig) translateSearch(f *findings) {
 		return
 	}
 	f.refuse(len(c.Search) > 1, "search", "search has several searches, and weft reads one", `join their queries: {"query": {"bool": {"should": [...]}}}`)
-	f.refuse(!bool(c.Scroll), "search", "without scroll Addax reads only the first page of a search, and weft reads all documents", `set "scroll": "5m"`)
+	f.refuse(!c.Scroll, "search", "without scroll Addax reads only the first page of a search, and weft reads all documents", `set "scroll": true`)
 	for key, value := range gjson.ParseBytes(c.Search[0]).ForEach {
 		f.refuse(!slices.Contains([]string{"query", "size", "sort", "_source"}, key.Str), "search", fmt.Sprintf("%q in search is not supported", key.Str), "remove it")
 		if key.Str == "query" {

@@ -24,35 +24,35 @@ const (
 // WriterConfig has the settings of the writer.
 type WriterConfig struct {
 	Connection
-	Index         string                `json:"index" doc:"index, alias or data stream; logs-{column|yyyy.MM.dd} takes a date from each row"`
-	Type          string                `json:"type" weft:"alias=indexType" doc:"mapping type; only Elasticsearch 6 has it"`
-	Column        []Column              `json:"column" doc:"a field for each column of the reader; default: the reader's names"`
-	IDColumn      []textfile.ColumnSpec `json:"idColumn" doc:"columns that form the document id"`
-	IDDelimiter   string                `json:"idDelimiter" weft:"alias=keyDelimiter" doc:"text between the parts of an id"`
-	RoutingColumn []textfile.ColumnSpec `json:"routingColumn" weft:"alias=esPartitionColumn" doc:"columns that form the routing value"`
-	WriteMode     string                `json:"writeMode" weft:"alias=actionType" doc:"index (default), create, update, upsert or delete"`
-	WriteNull     bool                  `json:"writeNull" weft:"alias=enableWriteNull" doc:"write NULL as null; false leaves the field out"`
-	Pipeline      string                `json:"pipeline" doc:"ingest pipeline"`
-	DataStream    bool                  `json:"dataStream" doc:"index names a data stream"`
-	Template      string                `json:"template" doc:"name of an index template to create from the columns, if it is missing"`
-	Dynamic       bool                  `json:"dynamic" doc:"let the server choose the types of new fields"`
-	Settings      Object                `json:"settings" doc:"settings of an index or template that weft creates"`
-	Cleanup       bool                  `json:"cleanup" weft:"alias=truncate" doc:"delete the index before the load and create it again"`
-	FastLoad      bool                  `json:"fastLoad" doc:"turn off refresh and replicas during the load"`
-	Alias         Names                 `json:"alias" doc:"aliases that the index gets after the load"`
-	AliasMode     string                `json:"aliasMode" doc:"append, or exclusive to take the aliases from all other indices"`
-	BatchSize     int                   `json:"batchSize" weft:"alias=bulkAction" doc:"most documents in one request"`
-	Splitter      string                `json:"splitter" doc:"text between the elements of a column with \"array\": true"`
+	Index         string                `json:"index" level:"required" doc:"An index, alias or data stream. logs-{created|yyyy.MM.dd} takes the date from a column, in the job's time zone."`
+	Type          string                `json:"type" weft:"alias=indexType" level:"advanced" doc:"The mapping type of a new index in Elasticsearch 6. Default: _doc."`
+	Column        []Column              `json:"column" type:"list of strings or objects" doc:"A field for each column of the reader, by position. Default: the reader's names."`
+	IDColumn      []textfile.ColumnSpec `json:"idColumn" type:"list of strings or numbers or objects" keys:"name,index,value" doc:"The columns of the document id. Default: the column _id."`
+	IDDelimiter   string                `json:"idDelimiter" weft:"alias=keyDelimiter" level:"advanced" doc:"The string between the parts of an id. Inside a part it gets a backslash."`
+	RoutingColumn []textfile.ColumnSpec `json:"routingColumn" weft:"alias=esPartitionColumn" level:"advanced" type:"list of strings or numbers or objects" keys:"name,index,value" doc:"The columns of the routing value. Default: the column _routing."`
+	WriteMode     string                `json:"writeMode" weft:"anycase,alias=actionType" values:"index,create,update,upsert,delete" default:"index" doc:"index replaces a document, and create only adds one. update changes the job's fields, and upsert also adds missing documents. A data stream takes only create."`
+	WriteNull     bool                  `json:"writeNull" weft:"alias=enableWriteNull" level:"advanced" doc:"false leaves out fields that are NULL, and objects that have only such fields. An update then keeps the old value."`
+	Pipeline      string                `json:"pipeline" level:"advanced" doc:"The ingest pipeline."`
+	DataStream    bool                  `json:"dataStream" level:"advanced" doc:"Says that index is a data stream. Rows need @timestamp."`
+	Template      string                `json:"template" level:"advanced" doc:"The name of an index template. If it is missing, weft creates it from the columns."`
+	Dynamic       bool                  `json:"dynamic" level:"advanced" doc:"Lets the server choose the types of new fields."`
+	Settings      Object                `json:"settings" level:"advanced" type:"object or string" doc:"The settings of an index or template that weft creates."`
+	Cleanup       bool                  `json:"cleanup" weft:"alias=truncate" doc:"Deletes the index with its mapping and aliases before the load."`
+	FastLoad      bool                  `json:"fastLoad" level:"advanced" doc:"Turns off refresh and replicas during the load."`
+	Alias         Names                 `json:"alias" type:"string or list of strings" doc:"Aliases that the index gets after a successful load."`
+	AliasMode     string                `json:"aliasMode" values:"append,exclusive" doc:"exclusive takes the aliases from other indices in the same step."`
+	BatchSize     int                   `json:"batchSize" weft:"alias=bulkAction" level:"advanced" range:"1" doc:"The most documents in one request."`
+	Splitter      string                `json:"splitter" level:"old" doc:"The string between the elements of a column with \"array\": true."`
 
-	IDs            []textfile.ColumnSpec `json:"ids" doc:"ChunJun's form of idColumn"`
-	PrimaryKeyInfo Object                `json:"primaryKeyInfo" doc:"DataX's form of idColumn and idDelimiter"`
-	FieldDelimiter string                `json:"fieldDelimiter" doc:"DataX's default for primaryKeyInfo.fieldDelimiter"`
-	URLParams      map[string]string     `json:"urlParams" doc:"further parameters of bulk requests"`
-	KeptSettings   Names                 `json:"includeSettingKeys" doc:"settings that cleanup takes over from the deleted index"`
-	MappingDynamic string                `json:"dstDynamic" doc:"the parameter dynamic of the mapping: true, false or strict"`
-	DeleteBy       any                   `json:"deleteBy" doc:"not supported: use a second job with writeMode delete"`
+	IDs            []textfile.ColumnSpec `json:"ids" level:"old" type:"list of strings or numbers or objects" keys:"name,index,value" doc:"ChunJun's form of idColumn. It makes upsert the default."`
+	PrimaryKeyInfo Object                `json:"primaryKeyInfo" level:"old" type:"object or string" doc:"DataX's form of idColumn and idDelimiter: {\"column\": [...], \"fieldDelimiter\": \",\"}."`
+	FieldDelimiter string                `json:"fieldDelimiter" level:"old" doc:"DataX's default for the fieldDelimiter of primaryKeyInfo."`
+	URLParams      map[string]string     `json:"urlParams" level:"advanced" doc:"Further parameters of bulk requests."`
+	KeptSettings   Names                 `json:"includeSettingKeys" level:"advanced" type:"string or list of strings" doc:"The settings that cleanup takes over from the deleted index."`
+	MappingDynamic string                `json:"dstDynamic" level:"advanced" values:"true,false,strict,runtime" doc:"The parameter dynamic of a mapping that weft creates."`
+	DeleteBy       any                   `json:"deleteBy" level:"old" doc:"Refused. Delete the rows in a second job with writeMode delete."`
 
-	OldClient  any `json:"discovery" weft:"ignored,alias=discoveryFilter,compression,multiThread,esVersion,masterTimeout"`
+	OldClient  any `json:"discovery" weft:"ignored,alias=discoveryFilter,compression,multiThread,esVersion,masterTimeout" doc:"these are settings of DataX's client"`
 	OldRetries any `json:"trySize" weft:"ignored,alias=tryInterval,retryTimes,sleepTimeInMilliSecond" doc:"retryFor limits the retries"`
 	OldErrors  any `json:"ignoreWriteError" weft:"ignored,alias=ignoreParseError" doc:"refused documents are dirty rows; errorLimit says how many are allowed"`
 

@@ -20,14 +20,14 @@ import (
 
 // Files has the file settings that reader and writer share.
 type Files struct {
-	FileType       string `json:"fileType" weft:"alias=fileFormat" doc:"csv, text (without quotes), json (lines), orc, parquet; for reading also avro, sequence"`
-	FieldDelimiter string `json:"fieldDelimiter" weft:"filled" doc:"one literal string; \\t and \\u0001 are understood"`
-	NullFormat     string `json:"nullFormat" doc:"the text of NULL"`
-	Encoding       string `json:"encoding" doc:"character set of the content: UTF-8, GBK, Windows-1252 ..."`
-	LineDelimiter  string `json:"columnDelimiter" doc:"in ChunJun jobs the line end, which must be \\n; else another name of fieldDelimiter"`
-	Compress       string `json:"compress" weft:"alias=compressType" doc:"such as gzip; a reader finds it out by itself"`
-	MarkerSuffix   string `json:"markerSuffix" doc:"each complete file has a marker with this ending, such as .ok"`
-	MarkerFile     string `json:"markerFile" weft:"alias=markDoneFileName" doc:"a complete folder has a marker of this name"`
+	FileType       string `json:"fileType" weft:"anycase,alias=fileFormat" values:"csv,text,json,orc,parquet,avro,sequence" values.writer:"csv,text,json,orc,parquet" also:"txt" doc:"The format of the files. text has no quotes. json has one object in each line."`
+	FieldDelimiter string `json:"fieldDelimiter" weft:"filled" doc:"A literal string between the fields. \\t and \\u0001 are understood."`
+	NullFormat     string `json:"nullFormat" level:"advanced" doc:"The string that stands for NULL. Default: an empty field. In CSV an empty string is then \"\"."`
+	Encoding       string `json:"encoding" default:"UTF-8" doc:"The character set of the content, such as GBK or Windows-1252."`
+	LineDelimiter  string `json:"columnDelimiter" level:"old" doc:"In ChunJun jobs the line end, which must be LF or CR LF. In other jobs another name of fieldDelimiter."`
+	Compress       string `json:"compress" weft:"anycase,alias=compressType" level.reader:"advanced" values:"none,gzip,bzip2,deflate,snappy,lz4,zstd,zip" values.writer:"none,gzip,bzip2,deflate,snappy,lz4,zstd,zlib" also:"gz,bz2,bzip,default,zlib,hadoop-snappy,framing-snappy,zst,zstandard,org.apache.hadoop.io.compress.*" also.writer:"gz,bz2,bzip,default,hadoop-snappy,framing-snappy,zst,zstandard,lz4_raw,uncompressed,org.apache.hadoop.io.compress.*" doc:"The compression of text files. Default: found by file extension and content." doc.writer:"The compression. Default: none for text, zlib for ORC, snappy for Parquet. bzip2 and deflate are only for text."`
+	MarkerSuffix   string `json:"markerSuffix" doc:"Each complete file has a marker with this file extension, such as .ok."`
+	MarkerFile     string `json:"markerFile" weft:"alias=markDoneFileName" doc:"A complete folder has a marker of this name."`
 
 	isOlder bool // see plugins.OlderConfig
 }
@@ -67,16 +67,16 @@ func (f *findings) checkName(key, name string) {
 // ReaderConfig is the reader's side of a job.
 type ReaderConfig struct {
 	Server
-	Path tablefiles.Paths `json:"path" doc:"files, folders or patterns on the server: one, several with commas, or a list"`
+	Path tablefiles.Paths `json:"path" level:"required" type:"string or list of strings" doc:"Absolute paths of files, folders, or patterns with * and ? in the last part. A string may hold several, with commas. Subfolders, and names that begin with . or _, are left out. Links are followed."`
 	Files
-	Column         []textfile.ColumnSpec `json:"column" doc:"what to read; all columns if empty"`
-	Header         bool                  `json:"header" weft:"alias=skipHeader,isFirstLineHeader" doc:"the first line of each file names its columns"`
-	Quote          string                `json:"quote" doc:"encloses fields of csv that hold delimiters"`
-	Escape         string                `json:"escapeChar" doc:"takes the meaning from the character behind it"`
-	CSVReader      map[string]any        `json:"csvReaderConfig" weft:"alias=fileConfig" doc:"DataX's and ChunJun's: useTextQualifier, textQualifier, escapeMode, delimiter, trimWhitespace, skipEmptyRecords"`
-	Fallback       *string               `json:"nullIsReplacedWithValue" doc:"ChunJun's: the value of empty fields"`
-	ListHidden     bool                  `json:"listHiddenFiles" doc:"in FlinkX and DataX jobs: false leaves out names that begin with a dot"`
-	MissingColumns string                `json:"missingColumns" doc:"null: a column that an ORC, Parquet or Avro file does not have is NULL"`
+	Column         []textfile.ColumnSpec `json:"column" type:"list of strings or numbers or objects" doc:"The fields to read, as names, places or objects. Default: all, but json and sequence need a list."`
+	Header         bool                  `json:"header" weft:"alias=skipHeader,isFirstLineHeader" doc:"The first line of each file names its columns."`
+	Quote          string                `json:"quote" level:"advanced" doc:"The character that encloses fields of csv. It is doubled inside them."`
+	Escape         string                `json:"escapeChar" level:"advanced" doc:"A character that removes the special meaning of the next one."`
+	CSVReader      map[string]any        `json:"csvReaderConfig" weft:"alias=fileConfig" level:"old" doc:"DataX's and ChunJun's useTextQualifier, textQualifier, escapeMode, delimiter, trimWhitespace and skipEmptyRecords."`
+	Fallback       *string               `json:"nullIsReplacedWithValue" level:"old" doc:"In ChunJun jobs, the value of empty fields."`
+	ListHidden     bool                  `json:"listHiddenFiles" level:"old" doc:"In FlinkX and DataX jobs, false leaves out names that begin with a dot."`
+	MissingColumns string                `json:"missingColumns" weft:"anycase" level:"advanced" values:"null" doc:"With \"null\", a column that an ORC, Parquet or Avro file lacks is NULL."`
 	typedfile.Settings
 	filesource.Selection
 
@@ -221,21 +221,21 @@ func (h *Header) UnmarshalJSON(data []byte) error {
 // WriterConfig is the writer's side of a job.
 type WriterConfig struct {
 	Server
-	Path        string `json:"path" doc:"the folder on the server that receives the files"`
-	FileName    string `json:"fileName" doc:"the beginning of file names; writeMode concerns only such files"`
-	Suffix      string `json:"suffix" doc:"the ending of file names; for csv and json, .csv and .json if empty"`
-	SingleFile  string `json:"singleFile" doc:"all rows go into one text file of this name, which is written even without rows"`
-	FTPFileName string `json:"ftpFileName" doc:"ChunJun's name of the file; with several channels a_0_0.csv, a_1_0.csv ... for a.csv"`
-	WriteMode   string `json:"writeMode" doc:"append, overwrite or nonConflict"`
+	Path        string `json:"path" level:"required" doc:"The folder on the server that receives the files. It is made if it is missing."`
+	FileName    string `json:"fileName" doc:"The beginning of the file names: <fileName>__part-<numbers>-<hash><suffix>. writeMode then concerns only such files."`
+	Suffix      string `json:"suffix" level:"advanced" doc:"The file extension. Default: .csv or .json for these types."`
+	SingleFile  string `json:"singleFile" doc:"The whole name of one text file that gets all rows. It is written even without rows."`
+	FTPFileName string `json:"ftpFileName" level:"old" doc:"ChunJun's name of the file. With several channels, a.csv gives a_0_0.csv, a_1_0.csv and so on."`
+	WriteMode   string `json:"writeMode" weft:"anycase" values:"append,overwrite,nonConflict" also:"insert,truncate" default:"append" doc:"append adds files. overwrite replaces the files that are there. nonConflict refuses to run if there are any."`
 	Files
-	Column      []textfile.ColumnSpec `json:"column" doc:"names and Hive types; the reader's if left out"`
-	Header      Header                `json:"header" doc:"the first line of each file: true for the names of the columns, or a list"`
-	DateFormat  string                `json:"dateFormat" weft:"alias=format" doc:"how dates and times are written: yyyy MM dd HH mm ss SSS"`
-	ByteCoding  string                `json:"byteEncoding" doc:"in DataX jobs: base64, else bytes are written as text"`
-	LineEnd     string                `json:"lineDelimiter" doc:"ends each row: LF or CR LF"`
-	MaxFileSize int64                 `json:"maxFileSize" doc:"bytes after which the next file is begun"`
-	OnDelimiter string                `json:"onDelimiter" doc:"for text: dirty, escape or replace values with a delimiter or line end"`
-	Replacement string                `json:"replacement" doc:"what replace puts in"`
+	Column      []textfile.ColumnSpec `json:"column" level:"advanced" type:"list of strings or objects" keys:"name,type" doc:"Names and types, matched with the reader's columns by position. Default: the reader's columns."`
+	Header      Header                `json:"header" type:"boolean or string or list of strings" doc:"The first line of each file: true for the names of the columns, or a list of names."`
+	DateFormat  string                `json:"dateFormat" weft:"alias=format" level:"advanced" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
+	ByteCoding  string                `json:"byteEncoding" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
+	LineEnd     string                `json:"lineDelimiter" level:"advanced" doc:"Ends each row: \"\\n\" or \"\\r\\n\". DataX jobs with csv take only \"\\n\". FlinkX jobs ignore it with a warning."`
+	MaxFileSize int64                 `json:"maxFileSize" level:"advanced" doc:"The size in bytes at which the next file begins."`
+	OnDelimiter string                `json:"onDelimiter" weft:"anycase" level:"advanced" values:"dirty,escape,replace" default:"dirty" doc:"For values of fileType text with a delimiter or a line end: sets the row aside, escapes them, or puts replacement in their place."`
+	Replacement string                `json:"replacement" level:"advanced" doc:"What onDelimiter replace puts in. It may be empty."`
 	typedfile.Settings
 
 	FirstLineHeader any `json:"isFirstLineHeader" weft:"ignored" doc:"FlinkX writes no header either; see header"`

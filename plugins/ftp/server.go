@@ -28,25 +28,25 @@ import (
 
 // Server has the server and login settings that reader and writer share.
 type Server struct {
-	Protocol        string         `json:"protocol" doc:"ftp, ftps or sftp"`
-	Host            string         `json:"host" doc:"name or address of the server"`
-	Port            int            `json:"port" doc:"21 for FTP and FTPS, 990 with implicitTls, 22 for SFTP"`
-	Username        string         `json:"username" weft:"alias=user"`
-	Password        plugins.Secret `json:"password"`
-	Timeout         int            `json:"timeout" doc:"milliseconds that the server may be silent"`
-	ControlEncoding string         `json:"controlEncoding" doc:"character set of file names, such as GBK; UTF-8 if empty"`
+	Protocol        string         `json:"protocol" weft:"anycase" level.sftp:"advanced" values:"ftp,ftps,sftp" doc:"ftp sends password and rows unencrypted, and ftps uses TLS. With sftp the settings of the plugin sftp apply." doc.sftp:"With ftp or ftps the settings of the plugin ftp apply."`
+	Host            string         `json:"host" level:"required" doc:"The name or address of the server."`
+	Port            int            `json:"port" range:"0,65535" default.ftp:"21" default.sftp:"22" doc:"The port. With implicitTls the default is 990." doc.sftp:"The port."`
+	Username        string         `json:"username" weft:"alias=user" level:"required" doc:"The user. Public FTP servers take \"anonymous\"."`
+	Password        plugins.Secret `json:"password" doc:"The user's password. Write ${env:NAME}, file:/path or ${secret:ALIAS} to keep it out of the job file."`
+	Timeout         int            `json:"timeout" level:"advanced" range:"1000,86400000" doc:"Milliseconds that the server may be silent."`
+	ControlEncoding string         `json:"controlEncoding" level:"advanced" default:"UTF-8" doc:"The character set of file names, such as GBK."`
 
-	ConnectPattern string      `json:"connectPattern" doc:"FTP: PASV for passive mode, PORT for active mode"`
-	ImplicitTLS    bool        `json:"implicitTls" doc:"FTPS: TLS starts before the greeting; always so on port 990"`
-	TLS            sqlconn.TLS `json:"tls" doc:"FTPS: how the server's certificate is checked"`
+	ConnectPattern string      `json:"connectPattern" weft:"anycase" level:"advanced" level.sftp:"hidden" values:"PASV,PORT" doc:"PASV is passive mode. PORT is active mode, in which the server connects to weft. Data connections always go to, or come from, the address of host."`
+	ImplicitTLS    bool        `json:"implicitTls" level:"advanced" level.sftp:"hidden" doc:"For ftps: TLS starts before the greeting, not with AUTH TLS. It is always so on port 990."`
+	TLS            sqlconn.TLS `json:"tls" level:"advanced" level.sftp:"hidden" doc:"For ftps: how the server's certificate is checked."`
 
-	PrivateKey     plugins.Secret  `json:"privateKey" doc:"SFTP: the user's key, usually as file:/path; it travels with the job"`
-	PrivateKeyPath string          `json:"privateKeyPath" weft:"alias=keyPath" doc:"SFTP: a file with the key, on every machine of the run"`
-	Passphrase     plugins.Secret  `json:"passphrase" weft:"alias=keyPass" doc:"SFTP: decrypts the key"`
-	HostKey        sqlconn.Strings `json:"hostKey" doc:"SFTP: the server's fingerprint, SHA256:..., or a list of them"`
-	KnownHosts     string          `json:"knownHosts" doc:"SFTP without hostKey: a known_hosts file; those of OpenSSH if empty"`
+	PrivateKey     plugins.Secret  `json:"privateKey" level.ftp:"hidden" doc:"The user's key in OpenSSH or PEM format, usually as file:/path. It travels encrypted with the job. A job needs a key or a password."`
+	PrivateKeyPath string          `json:"privateKeyPath" weft:"alias=keyPath" level:"advanced" level.ftp:"hidden" doc:"A file with the key, on every machine of the run."`
+	Passphrase     plugins.Secret  `json:"passphrase" weft:"alias=keyPass" level.ftp:"hidden" doc:"Decrypts the key."`
+	HostKey        sqlconn.Strings `json:"hostKey" type:"string or list of strings" level.ftp:"hidden" doc:"The server's fingerprint, SHA256:..., or several. \"any\" turns the check off."`
+	KnownHosts     string          `json:"knownHosts" level:"advanced" level.ftp:"hidden" doc:"The file of host keys, if there is no hostKey. Default: ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts."`
 
-	LegacyAlgorithms bool `json:"legacyAlgorithms" doc:"SFTP: also allows CBC, RC4, DSA host keys and weak key exchanges"`
+	LegacyAlgorithms bool `json:"legacyAlgorithms" level:"advanced" level.ftp:"hidden" doc:"Also allows CBC, RC4, DSA host keys and weak key exchanges, if the server has nothing better."`
 
 	dialect plugins.Dialect
 	names   encoding.Encoding // nil for UTF-8

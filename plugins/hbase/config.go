@@ -12,13 +12,13 @@ import (
 
 // Config has the settings that reader and writer share.
 type Config struct {
-	HBaseConfig  map[string]any `json:"hbaseConfig" doc:"settings of hbase-site.xml, such as hbase.zookeeper.quorum; they override those in HBASE_CONF_DIR"`
-	Table        string         `json:"table" doc:"table, or namespace:table"`
-	Encoding     string         `json:"encoding" doc:"character set of the text in cells; UTF-8 if not set"`
-	Binary       bool           `json:"binary" doc:"numbers and booleans are stored as Java's Bytes.toBytes does, not as text; a column can override it"`
+	HBaseConfig  map[string]any `json:"hbaseConfig" doc:"Settings of hbase-site.xml, such as hbase.zookeeper.quorum. They override that file in HBASE_CONF_DIR or HADOOP_CONF_DIR."`
+	Table        string         `json:"table" level:"required" doc:"table or namespace:table. The table and its families must exist."`
+	Encoding     string         `json:"encoding" level:"advanced" default:"UTF-8" doc:"The character set of strings in cells, such as GBK."`
+	Binary       bool           `json:"binary" doc:"Numbers and booleans are stored as Java's Bytes.toBytes does it, not as strings. A column can override it."`
 	HaveKerberos bool           `json:"haveKerberos" weft:"ignored" doc:"hbase.security.authentication says whether HBase requires Kerberos"`
-	Keytab       string         `json:"kerberosKeytabFilePath" doc:"keytab to log in with if the caller gives no credentials"`
-	Principal    string         `json:"kerberosPrincipal" doc:"principal of that keytab"`
+	Keytab       string         `json:"kerberosKeytabFilePath" level:"old" doc:"A keytab to log in with if the caller gives no credentials."`
+	Principal    string         `json:"kerberosPrincipal" level:"old" doc:"The principal of that keytab. Default: its first."`
 
 	dialect plugins.Dialect
 	table   hbaseclient.Table

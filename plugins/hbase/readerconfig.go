@@ -16,15 +16,15 @@ import (
 // ReaderConfig has the settings of a reader.
 type ReaderConfig struct {
 	Config
-	Column        []ReaderColumn `json:"column" doc:"the columns to read"`
-	Range         KeyRange       `json:"range" doc:"the row keys to read"`
-	Start         string         `json:"startRowkey" doc:"ChunJun's name for range.startRowkey"`
-	End           string         `json:"endRowkey" doc:"ChunJun's name for range.endRowkey"`
-	IsBinaryKey   bool           `json:"isBinaryRowkey" doc:"ChunJun's name for range.isBinaryRowkey"`
-	TimeRange     TimeRange      `json:"timeRange" doc:"the timestamps of the cells to read"`
-	Mode          string         `json:"mode" doc:"normal, or multiVersionFixedColumn: one row for each version of a cell"`
-	MaxVersion    int            `json:"maxVersion" doc:"the most versions of a cell in mode multiVersionFixedColumn; all if not set or -1"`
-	SkipEmptyRows bool           `json:"skipEmptyRows" doc:"leave out rows that have none of the columns; the servers then send only these columns"`
+	Column        []ReaderColumn `json:"column" level:"required" doc:"The columns to read."`
+	Range         KeyRange       `json:"range" doc:"The row keys to read. Default: all."`
+	Start         string         `json:"startRowkey" level:"old" doc:"ChunJun's name for range.startRowkey."`
+	End           string         `json:"endRowkey" level:"old" doc:"ChunJun's name for range.endRowkey."`
+	IsBinaryKey   bool           `json:"isBinaryRowkey" level:"old" doc:"ChunJun's name for range.isBinaryRowkey."`
+	TimeRange     TimeRange      `json:"timeRange" level:"advanced" doc:"The timestamps of the cells to read. Default: all."`
+	Mode          string         `json:"mode" weft:"anycase" level:"advanced" values:"normal,multiVersionFixedColumn" doc:"multiVersionFixedColumn delivers one row for each version of a cell: rowkey, column, timestamp, value. If the columns differ in type, value is a string."`
+	MaxVersion    int            `json:"maxVersion" level:"advanced" range:"-1,2147483647" doc:"The most versions of a cell in the mode multiVersionFixedColumn. Default: all, as with -1."`
+	SkipEmptyRows bool           `json:"skipEmptyRows" doc:"Leaves out rows that have none of the columns. Set it to read a few columns of a wide table, because otherwise the servers send all columns."`
 	ScanCacheSize int            `json:"scanCacheSize" weft:"ignored" doc:"weft limits the answers of servers by their size"`
 	ScanBatchSize int            `json:"scanBatchSize" weft:"ignored" doc:"weft limits the answers of servers by their size"`
 
@@ -34,25 +34,25 @@ type ReaderConfig struct {
 
 // ReaderColumn is one column of a reader.
 type ReaderColumn struct {
-	Name   string  `json:"name" doc:"rowkey, family:qualifier, or family:* for all cells of a family"`
-	Type   string  `json:"type" doc:"string if not set"`
-	Binary *bool   `json:"binary" doc:"overrides binary for this column"`
-	Format string  `json:"format" doc:"pattern of a date, such as yyyyMMdd"`
-	Value  *Scalar `json:"value" doc:"a constant"`
+	Name   string  `json:"name" doc:"rowkey, family:qualifier, or family:* for all cells of a family."`
+	Type   string  `json:"type" default:"string" doc:"The type of the value, such as long, decimal(10,2) or bytes."`
+	Binary *bool   `json:"binary" level:"advanced" doc:"Overrides binary for this column."`
+	Format string  `json:"format" level:"advanced" doc:"The pattern of a date, such as yyyyMMdd."`
+	Value  *Scalar `json:"value" level:"advanced" type:"string or number or boolean" doc:"A constant."`
 }
 
 // KeyRange selects row keys.
 type KeyRange struct {
-	Start    string `json:"startRowkey" doc:"the first row key"`
-	End      string `json:"endRowkey" doc:"the first row key that is not read"`
-	Prefix   string `json:"prefix" doc:"only row keys that begin with it"`
-	IsBinary bool   `json:"isBinaryRowkey" doc:"\\xNN in these keys is a byte"`
+	Start    string `json:"startRowkey" doc:"The first row key."`
+	End      string `json:"endRowkey" doc:"The first row key that is not read."`
+	Prefix   string `json:"prefix" doc:"Only row keys that begin with it."`
+	IsBinary bool   `json:"isBinaryRowkey" level:"advanced" doc:"\\xNN in these keys is a byte; in JSON write \"\\\\xNN\". Without it, \\xNN is four characters and gives a warning."`
 }
 
 // TimeRange selects cells by their timestamps.
 type TimeRange struct {
-	Start Scalar `json:"start" doc:"the first timestamp: milliseconds since 1970, or a date and time"`
-	End   Scalar `json:"end" doc:"the first timestamp that is not read"`
+	Start Scalar `json:"start" type:"string or number" doc:"The first timestamp: milliseconds since 1970, or a time in the zone of the job."`
+	End   Scalar `json:"end" type:"string or number" doc:"The first timestamp that is not read."`
 }
 
 // modeVersions is the mode in which a row of the job is a version of a cell.

@@ -17,19 +17,19 @@ import (
 // WriterConfig has the settings of a writer.
 type WriterConfig struct {
 	Config
-	Column          []WriterColumn `json:"column" doc:"the columns to write; those of the reader if not set"`
-	Family          string         `json:"family" doc:"the family of columns whose names have none"`
-	RowKey          RowKey         `json:"rowkeyColumn" weft:"alias=rowkey" doc:"an expression such as md5($(id))_$(day), or a list of parts; the column named rowkey if not set"`
-	RowKeyExpress   RowKey         `json:"rowkeyExpress" doc:"ChunJun's name for rowkeyColumn"`
-	Version         Version        `json:"versionColumn" doc:"the timestamp of cells; the start of the run if not set"`
-	VersionIndex    *int           `json:"versionColumnIndex" doc:"ChunJun's name for versionColumn.index"`
-	VersionName     string         `json:"versionColumnName" doc:"ChunJun's name for versionColumn.name"`
-	VersionValue    Scalar         `json:"versionColumnValue" doc:"ChunJun's name for versionColumn.value"`
-	NullMode        string         `json:"nullMode" doc:"skip writes no cell for NULL, empty writes an empty one"`
-	WAL             bool           `json:"walFlag" doc:"servers write their log before they answer"`
-	TTL             int64          `json:"ttl" doc:"milliseconds after which the written cells expire; the TTL of their family if not set"`
-	Truncate        bool           `json:"truncate" doc:"delete all rows of the table before the load"`
-	Mode            string         `json:"mode" doc:"normal, or multiVersionFixedColumn: each row is one version of a cell"`
+	Column          []WriterColumn `json:"column" doc:"The columns to write. Default: those of the reader."`
+	Family          string         `json:"family" doc:"The family of columns whose names have none. A column without a family is not written as a cell, but can supply the row key or the timestamp."`
+	RowKey          RowKey         `json:"rowkeyColumn" weft:"alias=rowkey" type:"string or list of objects" doc:"The row key: an expression such as md5($(id))_$(day), or a list of parts. Default: the column named rowkey."`
+	RowKeyExpress   RowKey         `json:"rowkeyExpress" level:"old" type:"string or list of objects" doc:"ChunJun's name for rowkeyColumn."`
+	Version         Version        `json:"versionColumn" level:"advanced" doc:"The timestamp of the cells, with one of the following keys. Default: the start of the run."`
+	VersionIndex    *int           `json:"versionColumnIndex" level:"old" doc:"ChunJun's name for versionColumn.index."`
+	VersionName     string         `json:"versionColumnName" level:"old" doc:"ChunJun's name for versionColumn.name."`
+	VersionValue    Scalar         `json:"versionColumnValue" level:"old" type:"string or number" doc:"ChunJun's name for versionColumn.value."`
+	NullMode        string         `json:"nullMode" weft:"anycase" values:"skip,empty" doc:"skip writes no cell for NULL, so an older value stays. empty writes an empty cell."`
+	WAL             bool           `json:"walFlag" level:"advanced" doc:"Servers write their log before they answer (SYNC_WAL), whatever the table's DURABILITY is. With false a region server that dies loses rows."`
+	TTL             int64          `json:"ttl" level:"advanced" range:"0,1000000000000000" doc:"The lifetime of the written cells in milliseconds, counted from their timestamp. Default: that of the family."`
+	Truncate        bool           `json:"truncate" doc:"Empties the table before the load and keeps its regions. It needs the privilege C or A, and is not undone if the run fails. weft refuses to truncate the table that the job reads."`
+	Mode            string         `json:"mode" weft:"anycase" level:"advanced" values:"normal,multiVersionFixedColumn" doc:"multiVersionFixedColumn takes the four columns of the reader's mode of that name, and writes each row as one version of a cell."`
 	WriteBufferSize int64          `json:"writeBufferSize" weft:"ignored" doc:"weft sends each batch and waits for the result of each row"`
 
 	key []keyTerm
@@ -39,10 +39,10 @@ type WriterConfig struct {
 
 // WriterColumn is one column of a writer.
 type WriterColumn struct {
-	Name   string `json:"name" doc:"family:qualifier, rowkey, or family:* for a JSON object of cells"`
-	Type   string `json:"type" doc:"that of the reader's column if not set"`
-	Binary *bool  `json:"binary" doc:"overrides binary for this column"`
-	Index  *int   `json:"index" doc:"the reader's column, from 0; the one at the same position if not set"`
+	Name   string `json:"name" level:"required" doc:"family:qualifier, rowkey, or family:* for a JSON object of cells."`
+	Type   string `json:"type" doc:"The type of the value. Default: that of the reader's column."`
+	Binary *bool  `json:"binary" level:"advanced" doc:"Overrides binary for this column."`
+	Index  *int   `json:"index" level:"advanced" doc:"The reader's column, from 0. Default: the one at the same position."`
 }
 
 // RowKey is a list of parts, or one part that has an expression.
@@ -50,10 +50,10 @@ type RowKey []KeyPart
 
 // KeyPart is a column of the reader, or a constant.
 type KeyPart struct {
-	Index  Scalar  `json:"index" doc:"the reader's column, from 0"`
-	Value  *Scalar `json:"value" doc:"a constant"`
-	Type   string  `json:"type" doc:"that of the reader's column if not set"`
-	Binary *bool   `json:"binary" doc:"overrides binary for this part"`
+	Index  Scalar  `json:"index" level:"advanced" type:"string or number" doc:"The reader's column, from 0."`
+	Value  *Scalar `json:"value" level:"advanced" type:"string or number or boolean" doc:"A constant."`
+	Type   string  `json:"type" level:"advanced" doc:"The type of the part. Default: that of the reader's column."`
+	Binary *bool   `json:"binary" level:"advanced" doc:"Overrides binary for this part."`
 
 	expression string
 }
@@ -72,9 +72,9 @@ func (k *RowKey) UnmarshalJSON(data []byte) error {
 
 // Version says where the timestamp of cells comes from.
 type Version struct {
-	Index *int   `json:"index" doc:"the reader's column, from 0"`
-	Name  string `json:"name" doc:"a column of the writer or the reader"`
-	Value Scalar `json:"value" doc:"milliseconds since 1970, a date and time, or now for the clock of the server"`
+	Index *int   `json:"index" doc:"The reader's column, from 0. It holds milliseconds or a time."`
+	Name  string `json:"name" doc:"The name of such a column, in the writer or the reader."`
+	Value Scalar `json:"value" type:"string or number" doc:"Milliseconds since 1970, a time, or \"now\" for the clock of the region server."`
 }
 
 // Values of settings.

@@ -19,16 +19,21 @@ import (
 
 // Address names a table and says how to reach it.
 type Address struct {
-	Table        string         `json:"table" doc:"database.table, or a table of the database default"`
-	Database     string         `json:"database" doc:"the database, if table does not name it"`
-	Metastore    string         `json:"metastore" doc:"thrift://host:9083, several with commas; hive.metastore.uris of the site if empty"`
-	DefaultFS    string         `json:"defaultFS" doc:"the HDFS of the table, if it is not the site's: with Kerberos the run needs its token"`
-	HadoopConfig map[string]any `json:"hadoopConfig" doc:"Hadoop and Hive settings laid over those of the site"`
-	JDBCURL      string         `json:"jdbcUrl" doc:"jdbc:hive2://host:10000: HiveServer2, for what files cannot do; that of the site if empty"`
-	Username     string         `json:"username" doc:"the user of HiveServer2"`
-	Password     plugins.Secret `json:"password" doc:"the password of that user"`
+	Table        string         `json:"table" level:"required" unless.reader:"query" unless.writer:"tablesColumn" doc:"database.table, or a table of database."`
+	Database     string         `json:"database" level:"advanced" default:"default" doc:"The database, if table does not name it."`
+	Metastore    string         `json:"metastore" doc:"thrift://host:9083, or several with commas, which are asked in order. Default: hive.metastore.uris in the hive-site.xml of HIVE_CONF_DIR or HADOOP_CONF_DIR."`
+	DefaultFS    string         `json:"defaultFS" level:"advanced" doc:"The HDFS of the table, if it is not the site's. With Kerberos the run needs a token for it."`
+	HadoopConfig map[string]any `json:"hadoopConfig" level:"advanced" doc:"Hadoop and Hive settings that override the site's."`
+	serverLogin
 
 	database, name string
+}
+
+// serverLogin says how to reach HiveServer2.
+type serverLogin struct {
+	JDBCURL  string         `json:"jdbcUrl" doc:"The HiveServer2 for what files cannot do: jdbc:hive2://host:10000. Default: the site's hive.jdbcUrl, or that of beeline-site.xml."`
+	Username string         `json:"username" level:"advanced" doc:"The user of HiveServer2."`
+	Password plugins.Secret `json:"password" level:"advanced" doc:"The password of that user."`
 }
 
 func (a *Address) fullName() string {
@@ -81,9 +86,9 @@ func isPlainName(name string) bool {
 // Column is an entry of a column list: a name, or an object. The reader converts values to the type.
 // The writer uses type and comment for a table that it creates.
 type Column struct {
-	Name    string `json:"name"`
-	Type    string `json:"type"`
-	Comment string `json:"comment"`
+	Name    string `json:"name" level:"required" doc:"The name of the column."`
+	Type    string `json:"type" doc:"A Hive type, to which the values are converted." doc.writer:"The Hive type in a new table, such as decimal(12,2). Default: that of the reader's column. Static partition keys are strings."`
+	Comment string `json:"comment" level:"advanced" level.reader:"hidden" doc:"The comment of the column in a new table."`
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -150,28 +155,28 @@ const (
 // WriterConfig is the writer's side of a job.
 type WriterConfig struct {
 	Address
-	Column        []Column      `json:"column" doc:"the table's column for each column of the reader; the reader's names if left out"`
-	Partition     PartitionList `json:"partition" doc:"partition keys: key=value is static, key alone takes the values of that column"`
-	WriteMode     string        `json:"writeMode" doc:"append, overwrite or nonConflict, for each partition that is loaded"`
-	Commit        string        `json:"commit" doc:"rename keeps the folders; switch sets new locations in the metastore, so that a query sees the old or the new rows"`
-	Compress      string        `json:"compress" doc:"the codec; that of the table's properties or of the format if empty"`
-	MaxFileSize   int64         `json:"maxFileSize" doc:"bytes after which the next file is begun"`
-	MaxPartitions int           `json:"maxPartitions" doc:"a run that would load more partitions fails"`
-	MaxOpenFiles  int           `json:"maxOpenFiles" doc:"open files of a slot; rows of further partitions wait on the local disk"`
-	OnDelimiter   string        `json:"onDelimiter" doc:"dirty or replace: for values with a delimiter or line end that a text table does not escape"`
-	Replacement   string        `json:"replacement" doc:"what replace puts in"`
+	Column        []Column      `json:"column" type:"list of strings or objects" doc:"The table's column for each column of the reader. Default: the reader's names. Other columns of the table get their DEFAULT or NULL, with a warning."`
+	Partition     PartitionList `json:"partition" type:"string or list of strings" doc:"The partition keys. \"dt=2026-03-01\" is a static key, and \"region\" takes the values of that column. Keys of an existing table that are left out are dynamic."`
+	WriteMode     string        `json:"writeMode" weft:"anycase" values:"append,overwrite,nonConflict" also:"insert,truncate" default:"append" doc:"What happens to the rows of each partition that is loaded. nonConflict fails if such a partition has files."`
+	Commit        string        `json:"commit" weft:"anycase" values:"rename,switch" doc:"rename keeps the folders. switch sets new locations in the metastore, so that every query sees the old or the new rows."`
+	Compress      string        `json:"compress" level:"advanced" doc:"The codec, as in the hdfs plugin. Default: the table's orc.compress or parquet.compression, else that of the format."`
+	MaxFileSize   int64         `json:"maxFileSize" level:"advanced" doc:"The size in bytes at which the next file begins."`
+	MaxPartitions int           `json:"maxPartitions" level:"advanced" range:"1,10000" doc:"A run with more partitions fails before any row is visible. With commit switch it can be at most 1000."`
+	MaxOpenFiles  int           `json:"maxOpenFiles" level:"advanced" range:"1,256" doc:"The open files of each slot. An ORC or Parquet file holds about 24 MiB in memory. Rows of further partitions wait on the local disk."`
+	OnDelimiter   string        `json:"onDelimiter" level:"advanced" values:"dirty,replace" default:"dirty" doc:"For values with a delimiter or line end that a text table does not escape: sets the row aside, or puts replacement in their place."`
+	Replacement   string        `json:"replacement" level:"advanced" doc:"What onDelimiter replace puts in."`
 	typedfile.Settings
 
-	PreSQL      sqlwrite.Statements `json:"preSql" doc:"HiveQL that runs once, before the first row; @table is the table"`
-	PostSQL     sqlwrite.Statements `json:"postSql" doc:"HiveQL that runs once, after the commit"`
-	StagingPath string              `json:"stagingPath" doc:"of a transactional table: the folder in which its rows wait; that of the database's external tables if empty"`
+	PreSQL      sqlwrite.Statements `json:"preSql" level:"advanced" type:"string or list of strings" doc:"HiveQL that runs once, before the first row. @table stands for the table."`
+	PostSQL     sqlwrite.Statements `json:"postSql" level:"advanced" type:"string or list of strings" doc:"HiveQL that runs once, after the commit."`
+	StagingPath string              `json:"stagingPath" level:"advanced" doc:"The folder in which the rows of a transactional table wait. Default: that of the database's external tables."`
 
-	Create         string            `json:"create" doc:"external, managed or never: how a table that does not exist is created"`
-	FileType       string            `json:"fileType" doc:"of a new table: orc, parquet or text"`
-	Location       string            `json:"location" doc:"of a new table: its folder; where Hive would put it if empty"`
-	FieldDelimiter string            `json:"fieldDelimiter" weft:"filled" doc:"of a new text table: one character"`
-	Comment        string            `json:"comment" doc:"of a new table"`
-	Properties     map[string]string `json:"properties" doc:"of a new table: its TBLPROPERTIES"`
+	Create         string            `json:"create" weft:"anycase" values:"external,managed,never" default:"external" doc:"How a table that does not exist is created."`
+	FileType       string            `json:"fileType" weft:"anycase" values:"orc,parquet,text" default:"orc" doc:"The format of a new table."`
+	Location       string            `json:"location" level:"advanced" doc:"The folder of a new table. Default: where Hive would put it."`
+	FieldDelimiter string            `json:"fieldDelimiter" weft:"filled" level:"advanced" default:"\\001" doc:"The character between the fields of a new text table."`
+	Comment        string            `json:"comment" level:"advanced" doc:"The comment of a new table."`
+	Properties     map[string]string `json:"properties" level:"advanced" doc:"The TBLPROPERTIES of a new table."`
 
 	FlinkX
 
@@ -194,6 +199,7 @@ const (
 // Validate implements plugins.Config.
 func (c *WriterConfig) Validate() []plugins.Finding {
 	var f findings
+	c.serverLogin = serverLogin{c.JDBCURL, c.Username, c.Password}
 	if c.translateFlinkX(&f); len(f) > 0 {
 		return f
 	}

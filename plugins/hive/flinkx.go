@@ -6,14 +6,20 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/weft-hadoop/weft/plugins"
 )
 
-// FlinkX are the settings that only the hivewriter of FlinkX has.
+// FlinkX are the settings of FlinkX's hivewriter. The first three apply to all jobs, and hide those of Address.
 type FlinkX struct {
-	TablesColumn    any    `json:"tablesColumn" doc:"FlinkX: the table and its columns, {\"orders\": [{\"key\": \"id\", \"type\": \"int\"}]}"`
-	PartitionType   string `json:"partitionType" doc:"FlinkX: DAY, HOUR or MINUTE; the partition is the start of the run in GMT+8"`
-	Encoding        string `json:"encoding" weft:"alias=charsetName" doc:"FlinkX: character set of a new text table"`
-	AnalyticalRules string `json:"analyticalRules" doc:"FlinkX: refused, because it is for streams of changes"`
+	JDBCURL  string         `json:"jdbcUrl" doc:"The HiveServer2 for what files cannot do: jdbc:hive2://host:10000. Default: the site's hive.jdbcUrl, or that of beeline-site.xml."`
+	Username string         `json:"username" level:"advanced" doc:"The user of HiveServer2."`
+	Password plugins.Secret `json:"password" level:"advanced" doc:"The password of that user."`
+
+	TablesColumn    any    `json:"tablesColumn" level:"old" type:"object or string" doc:"One table and its columns: {\"orders\": [{\"key\": \"id\", \"type\": \"int\"}]}. A missing table is created as a managed one, by default as text, with FlinkX's types."`
+	PartitionType   string `json:"partitionType" weft:"anycase" level:"old" values:"DAY,HOUR,MINUTE" doc:"With tablesColumn, the partition key (pt by default) gets the day, hour or minute in GMT+8 at which the run was planned. Default: DAY."`
+	Encoding        string `json:"encoding" weft:"alias=charsetName" level:"old" doc:"The character set of a new text table."`
+	AnalyticalRules string `json:"analyticalRules" level:"old" doc:"Refused, because it is for streams of changes."`
 
 	DistributeTable any `json:"distributeTable" weft:"ignored" doc:"concerns analyticalRules"`
 	Schema          any `json:"schema" weft:"ignored" doc:"concerns analyticalRules"`

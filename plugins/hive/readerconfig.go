@@ -19,13 +19,13 @@ const (
 // ReaderConfig is the reader's side of a job.
 type ReaderConfig struct {
 	Address
-	Query           string   `json:"query" doc:"a SELECT in HiveQL, in place of table; HiveServer2 runs it"`
-	Column          []Column `json:"column" doc:"names of columns, partition columns too; all if left out"`
-	PartitionFilter string   `json:"partitionFilter" weft:"alias=where" doc:"a condition on partition columns: dt >= '2026-03-01' and region in ('cn','us')"`
-	TruncateNanos   bool     `json:"truncateNanos" doc:"cut times to microseconds; else rows with nanoseconds are dirty"`
-	InvalidAsNull   bool     `json:"invalidAsNull" doc:"read NULL, as Hive does, for a value that is not of its column's type; else the row is dirty"`
-	Via             string   `json:"via" doc:"files, hiveserver, or auto: the files where weft can read them, and else HiveServer2"`
-	ExportDir       string   `json:"exportDir" doc:"the folder below which HiveServer2 exports the rows; /tmp of the cluster if empty"`
+	Query           string   `json:"query" doc:"A SELECT in HiveQL, in place of table. HiveServer2 runs it."`
+	Column          []Column `json:"column" type:"list of strings or objects" doc:"The columns to read, as names or objects. Default: all, with the partition columns last."`
+	PartitionFilter string   `json:"partitionFilter" weft:"alias=where" doc:"A condition on partition columns, of at most 64 KiB: dt >= '2026-03-01' and region in ('cn','us'). Default: all partitions."`
+	TruncateNanos   bool     `json:"truncateNanos" level:"advanced" doc:"Cuts times to microseconds. Otherwise rows with nanoseconds are dirty."`
+	InvalidAsNull   bool     `json:"invalidAsNull" level:"advanced" doc:"Reads NULL, as Hive does, for a value that is not of its column's type. Otherwise the row is dirty."`
+	Via             string   `json:"via" weft:"anycase" level:"advanced" values:"auto,files,hiveserver" default:"auto" doc:"auto reads the files where weft can, and else through HiveServer2. Set hiveserver for Ranger's row filters and masks."`
+	ExportDir       string   `json:"exportDir" level:"advanced" default:"/tmp" doc:"The folder on the cluster below which HiveServer2 exports the rows."`
 
 	query query
 }

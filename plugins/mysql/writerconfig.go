@@ -18,12 +18,8 @@ import (
 // docs/reference/databases.md explain every key.
 type WriterConfig struct {
 	sqlwrite.Config
-	// BatchByteSize is the most bytes that one INSERT takes; 0 for what the
-	// server allows.
-	BatchByteSize int `json:"batchByteSize"`
-	// LoadData says whether rows go through LOAD DATA LOCAL INFILE: auto (where
-	// the server allows it and the mode can) or never.
-	LoadData string `json:"loadData"`
+	BatchByteSize int    `json:"batchByteSize" level:"advanced" range:"0" doc:"The most bytes of one INSERT. Default: what the server allows, at most 8 MiB."`
+	LoadData      string `json:"loadData" level:"advanced" values:"auto,never" doc:"auto uses LOAD DATA LOCAL if the server allows it (local_infile)."`
 
 	UpdateKey json.RawMessage `json:"updateKey" weft:"ignored" doc:"the server finds rows by every unique key of the table"`
 	sqlwrite.Ignored

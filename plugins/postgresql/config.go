@@ -12,11 +12,8 @@ import (
 // docs/reference/databases.md explain every key.
 type Config struct {
 	sqlread.Config
-	// Schema is the schema of tables that are named without one.
-	Schema string `json:"schema"`
-	// SpecialValue is the policy for infinite dates and times, and for NaN and infinity in
-	// numeric: error or null.
-	SpecialValue string `json:"specialValue"`
+	Schema       string `json:"schema" doc:"The schema of tables that are named without one. Default: the URL's currentSchema, which may list several, or the search path."`
+	SpecialValue string `json:"specialValue" level:"advanced" values:"error,null" doc:"How infinite dates and times, and NaN and infinity in numeric, are read: as a dirty row or as NULL."`
 	sqlread.Ignored
 }
 

@@ -14,8 +14,7 @@ import (
 // docs/reference/databases.md explain every key.
 type WriterConfig struct {
 	sqlwrite.Config
-	// Schema is the schema of the table, if its name does not have it.
-	Schema string `json:"schema"`
+	Schema string `json:"schema" doc:"The schema of tables that are named without one. Default: the URL's currentSchema, which may list several, or the search path."`
 
 	BatchByteSize json.RawMessage `json:"batchByteSize" weft:"ignored" doc:"rows go by COPY, which has no batches"`
 	sqlwrite.Ignored

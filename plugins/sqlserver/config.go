@@ -16,11 +16,8 @@ type Config struct {
 
 // ReadOptions are the settings that only the reader of SQL Server has.
 type ReadOptions struct {
-	// SeventhDigit says what happens to times with seven digits of a second, since weft
-	// keeps six: refuse, cut or text.
-	SeventhDigit string `json:"seventhDigit" doc:"times with 7 digits of a second: refuse the row, cut the digit, or read the column as text"`
-	// WithNoLock reads without locks, and so also rows that are not committed.
-	WithNoLock bool `json:"withNoLock" doc:"read uncommitted rows instead of waiting for locks"`
+	SeventhDigit string `json:"seventhDigit" values:"refuse,cut,text" default:"refuse" doc:"time, datetime2 and datetimeoffset have seven digits of a second by default, and weft keeps six. With refuse, a row whose seventh digit is not 0 is dirty. cut drops the digit, and is the default in FlinkX and DataX jobs. text reads such columns as strings with all digits and the offset."`
+	WithNoLock   bool   `json:"withNoLock" level:"advanced" doc:"Reads at READ UNCOMMITTED. While others write to the table, rows may be missing or come twice."`
 }
 
 // The values of seventhDigit.

@@ -13,11 +13,11 @@ import (
 
 // ReaderConfig are the reader's settings.
 type ReaderConfig struct {
-	Column           []ColumnConfig `json:"column" doc:"the columns to generate"`
-	Rows             int64          `json:"rows" doc:"number of rows in all"`
-	SliceRecordCount Counts         `json:"sliceRecordCount" doc:"rows of each channel: a list, or DataX's one number for all"`
-	Seed             uint64         `json:"seed" doc:"other seeds give other rows"`
-	NullRatio        float64        `json:"nullRatio" doc:"share of NULLs in columns that name none themselves, 0 to 1"`
+	Column           []ColumnConfig `json:"column" level:"required" doc:"The columns to generate."`
+	Rows             int64          `json:"rows" level:"required" unless:"sliceRecordCount" doc:"The number of rows, shared among the channels."`
+	SliceRecordCount Counts         `json:"sliceRecordCount" level:"old" type:"number or string or list of numbers or strings" doc:"In place of rows: a list with the rows of each split (FlinkX), or one number for each channel (DataX). 0, FlinkX's endless stream, is refused."`
+	Seed             uint64         `json:"seed" range:"0" doc:"The same seed gives the same rows, in any number of splits and after any resume."`
+	NullRatio        float64        `json:"nullRatio" range:"0,1" doc:"The share of NULLs in columns that have none of their own."`
 	PermitsPerSecond any            `json:"permitsPerSecond" weft:"ignored" doc:"setting.speed.record limits the rows a second"`
 
 	tool plugins.Dialect // whose values they are; "" in native jobs
@@ -32,11 +32,11 @@ func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
 
 // ColumnConfig is one column to generate.
 type ColumnConfig struct {
-	Name      string   `json:"name" doc:"column name; c0, c1 ... if empty"`
-	Type      string   `json:"type" doc:"kind, with length or precision and scale in parentheses; id counts rows from 1"`
-	Value     *Literal `json:"value" doc:"the same value for every row; the text null is NULL"`
-	Random    string   `json:"random" doc:"min,max of numbers and times, of the length of texts; shares of true and false of a bool"`
-	NullRatio *float64 `json:"nullRatio" doc:"share of NULLs, 0 to 1"`
+	Name      string   `json:"name" doc:"The name of the column. Default: c0, c1 and so on."`
+	Type      string   `json:"type" doc:"id (1, 2, 3 over the whole run), bool, byte, short, int, long, uint64, float, double, decimal(p,s), biginteger, char, string(n), bytes(n), date, time(f), datetime(f), timestamp(f), json, or a name of FlinkX or DataX."`
+	Value     *Literal `json:"value" type:"string or number or boolean" doc:"The same value for every row. The string \"null\" is NULL."`
+	Random    string   `json:"random" doc:"\"min,max\" of numbers, dates and times, or of the length of strings and bytes. For a bool it has the shares of true and false: \"9,1\" is true nine times out of ten."`
+	NullRatio *float64 `json:"nullRatio" range:"0,1" doc:"The share of NULLs in this column."`
 	// DateFormat is DataX's pattern of a date value.
 	DateFormat string `json:"dateFormat" weft:"ignored" doc:"values are read as 2006-01-02 15:04:05"`
 }
@@ -135,10 +135,10 @@ func isRatio(x float64) bool { return x >= 0 && x <= 1 }
 
 // WriterConfig are the settings of the writers.
 type WriterConfig struct {
-	Print          *bool   `json:"print" doc:"print the rows; default false, in DataX jobs true"`
-	FieldDelimiter string  `json:"fieldDelimiter" weft:"alias=writeDelimiter" doc:"between values; default a tab, in FlinkX jobs |"`
-	NullFormat     *string `json:"nullFormat" doc:"how NULL is printed; default NULL"`
-	Path           string  `json:"path" doc:"must be empty: files are written by the hdfs plugin"`
+	Print          *bool   `json:"print" level.print:"advanced" level.null:"advanced" doc:"Prints the rows to standard output. Otherwise they are dropped." doc.stream:"Prints the rows to standard output. Otherwise they are dropped. It is true in DataX jobs."`
+	FieldDelimiter string  `json:"fieldDelimiter" weft:"alias=writeDelimiter" level.null:"hidden" doc:"The string between the values. Default: a tab; in FlinkX jobs |."`
+	NullFormat     *string `json:"nullFormat" level.null:"hidden" default:"NULL" doc:"How NULL is printed. In FlinkX and DataX jobs the default is null."`
+	Path           string  `json:"path" level:"old" doc:"Refused. To write files, use the hdfs plugin with a file:// path."`
 	FileName       string  `json:"fileName" weft:"ignored" doc:"files are written by the hdfs plugin"`
 	Encoding       string  `json:"encoding" weft:"ignored" doc:"what is printed is UTF-8"`
 	Column         any     `json:"column" weft:"ignored" doc:"all columns are printed"`

@@ -138,9 +138,11 @@ func (d *decoder) object(n *jsontree.Node, v reflect.Value, path string) {
 		case !ok:
 			d.unknown(m, fields, at)
 		case f.ignored:
-			d.key(m, CodeIgnored, plugins.Note, at, fmt.Sprintf("option %q has no effect", m.Key), f.doc)
+			d.key(m, CodeIgnored, plugins.Note, at, fmt.Sprintf("option %q has no effect", m.Key), f.tag.Get("doc"))
 		case f.filled && !d.lenient() && m.Value.Kind == jsontree.String && m.Value.Text == "":
 			d.report(m.Value, CodeValue, plugins.Fail, at, fmt.Sprintf("%q must not be empty", m.Key), "remove the key to use the default")
+		case f.timed && d.lenient() && strings.IndexAny(m.Value.Text, "0123456789") == 0:
+			v.FieldByIndex(f.index).SetBool(true)
 		default:
 			d.value(m.Value, v.FieldByIndex(f.index), at)
 		}

@@ -155,23 +155,26 @@ func TestKeysOfColumns(t *testing.T) {
 	}
 }
 
-func TestOptions(t *testing.T) {
-	got := make(map[string]Option)
-	for _, o := range Options(&every{Text: "d", Secret: plugins.NewSecret("s"), Wait: Duration(60e9)}) {
+func TestConfigSettings(t *testing.T) {
+	got := make(map[string]plugins.Setting)
+	for _, o := range ConfigSettings(&every{Text: "d", Secret: plugins.NewSecret("s"), Wait: Duration(60e9)}) {
 		got[o.Key] = o
 	}
-	for key, want := range map[string]Option{
+	for key, want := range map[string]plugins.Setting{
 		"text":          {Key: "text", Type: "string", Default: `"d"`, Doc: "some text"},
-		"list":          {Key: "list", Type: "list of string", Aliases: []string{"lists", "many"}},
+		"list":          {Key: "list", Type: "list of strings", Aliases: []string{"lists", "many"}},
 		"inner":         {Key: "inner", Type: "object"},
 		"inner.name":    {Key: "inner.name", Type: "string"},
 		"inners[].name": {Key: "inners[].name", Type: "string"},
-		"ptr":           {Key: "ptr", Type: "number"},
+		"ptr":           {Key: "ptr", Type: "number", Integer: true},
 		"secret":        {Key: "secret", Type: "secret", Default: "******"},
 		"wait":          {Key: "wait", Type: "duration", Default: `"1m0s"`},
-		"old":           {Key: "old", Type: "any", Ignored: true},
+		"old":           {Key: "old", Type: "any", Ignored: true, Level: plugins.LevelOld},
 		"common":        {Key: "common", Type: "string"},
 	} {
+		if want.Level == "" {
+			want.Level = plugins.LevelCommon
+		}
 		if diff := cmp.Diff(want, got[key]); diff != "" {
 			t.Errorf("%s: %s", key, diff)
 		}

@@ -10,16 +10,10 @@ import (
 
 // DirtyTable says how the dirty rows of a run become part of a Hive table.
 type DirtyTable struct {
-	// Table is "database.table".
-	Table string `json:"table"`
-	// Location is the folder of the table's files, a file-system URI or a
-	// path on the default file system; empty for no such table.
-	Location string `json:"location"`
-	// Metastore has the format of hive.metastore.uris; the default comes from hive-site.xml.
-	// Without a metastore, weft prints the statements to run in Hive.
-	Metastore string `json:"metastore"`
-	// Deadline limits the retries when the metastore or file system does not answer.
-	Deadline Duration `json:"deadline"`
+	Table     string   `json:"table" doc:"The name of the table, as database.table."`
+	Location  string   `json:"location" doc:"The folder of the table, such as /data/weft/dirty. Without it there is no such table."`
+	Metastore string   `json:"metastore" level:"advanced" doc:"thrift://host:9083, or several with commas. Default: hive.metastore.uris in hive-site.xml. Without a metastore weft prints the statements to run in Hive."`
+	Deadline  Duration `json:"deadline" level:"advanced" doc:"How long weft tries to reach the metastore and the folder."`
 }
 
 // Dirty says where dirty rows are exported at the end of a run. The run folder always has them too.
@@ -36,23 +30,15 @@ func (d *Dirty) Wanted() bool { return d.Location != "" || d.Path != "" }
 
 // dirtyShape is setting.dirty in a job file: FlinkX's two keys and weft's own.
 type dirtyShape struct {
-	Table        string         `json:"table"`
-	Location     string         `json:"location"`
-	Metastore    string         `json:"metastore"`
-	Deadline     Duration       `json:"deadline"`
-	Path         string         `json:"path"`
-	HadoopConfig map[string]any `json:"hadoopConfig"`
-}
-
-func dirtyShapeOf(d Dirty) dirtyShape {
-	return dirtyShape{Table: d.Table, Location: d.Location, Metastore: d.Metastore, Deadline: d.Deadline}
+	DirtyTable
+	Path         string         `json:"path" level:"old" doc:"A folder that gets the dirty rows in FlinkX's files of four columns."`
+	HadoopConfig map[string]any `json:"hadoopConfig" level:"old" doc:"Hadoop settings for path that override the site's."`
 }
 
 // dirty fills in the spec's Dirty.
 func (l *loader) dirty(n *jsontree.Node, shape *dirtyShape) {
 	d := &l.spec.Setting.Dirty
-	d.DirtyTable = DirtyTable{Table: shape.Table, Location: shape.Location, Metastore: shape.Metastore, Deadline: shape.Deadline}
-	d.Path = shape.Path
+	d.DirtyTable, d.Path = shape.DirtyTable, shape.Path
 	if len(shape.HadoopConfig) > 0 {
 		d.HadoopConfig = hadoopconfig.Flatten(shape.HadoopConfig)
 	}

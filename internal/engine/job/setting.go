@@ -15,54 +15,54 @@ import (
 // nativeSetting holds the keys of job.setting that all dialects accept. weft's own keys are
 // named as in Setting.
 type nativeSetting struct {
-	Speed        nativeSpeed          `json:"speed"`
-	ErrorLimit   *errorLimitShape     `json:"errorLimit"`
-	UnitBytes    *int64               `json:"unitBytes"`
-	UnitInterval *Duration            `json:"unitInterval"`
-	MaxRowBytes  *int                 `json:"maxRowBytes"`
-	Verify       *Verify              `json:"verify"`
-	Consistency  *plugins.Consistency `json:"consistency"`
-	OnLoss       *SnapshotLoss        `json:"onSnapshotLoss"`
-	StallAfter   *Duration            `json:"stallAfter"`
-	MaxAttempts  *int                 `json:"maxAttempts"`
-	Zone         *string              `json:"timezone"`
-	YARN         YARN                 `json:"yarn"`
-	AM           AM                   `json:"am"`
-	Timeout      Timeout              `json:"timeout"`
-	Dirty        dirtyShape           `json:"dirty"`
+	Speed        nativeSpeed          `json:"speed" doc:"How fast the job runs."`
+	ErrorLimit   *errorLimitShape     `json:"errorLimit" doc:"How many dirty rows the run tolerates. Without it a native job tolerates none. A key that it lacks is no limit."`
+	UnitBytes    *int64               `json:"unitBytes" level:"advanced" range:"1,1125899906842624" doc:"A unit is sealed at this size in bytes. In a database a unit is one transaction."`
+	UnitInterval *Duration            `json:"unitInterval" level:"advanced" doc:"A unit is also sealed at this age. At least 1s."`
+	MaxRowBytes  *int                 `json:"maxRowBytes" level:"advanced" range:"1024,1073741824" doc:"The size of the largest row in bytes. Larger rows are dirty."`
+	Verify       *Verify              `json:"verify" values:"off,count,checksum" doc:"count compares the numbers of rows. checksum also reads the target back and compares it."`
+	Consistency  *plugins.Consistency `json:"consistency" values:"split,snapshot,none" doc:"split reads each split as of its own moment, snapshot all splits as of one moment, and none each query as of its own."`
+	OnLoss       *SnapshotLoss        `json:"onSnapshotLoss" level:"advanced" values:"fail,degrade" doc:"What happens when the snapshot is lost: the run fails, or reads the rest with the consistency split."`
+	StallAfter   *Duration            `json:"stallAfter" level:"advanced" doc:"A split that makes no progress for this time is started again. At least 1s."`
+	MaxAttempts  *int                 `json:"maxAttempts" level:"advanced" range:"1,1000" doc:"The run fails when one split has failed this often."`
+	Zone         *string              `json:"timezone" doc:"The time zone, such as Asia/Shanghai, in which points in time are written as text, and from which Parquet's INT96 is converted to UTC. In FlinkX and DataX jobs the default is GMT+8."`
+	YARN         YARN                 `json:"yarn" doc:"How the job runs on a cluster. weft run ignores it."`
+	AM           AM                   `json:"am" level:"advanced" doc:"How the ApplicationMaster works."`
+	Timeout      Timeout              `json:"timeout" level:"advanced" doc:"Time limits."`
+	Dirty        dirtyShape           `json:"dirty" level:"advanced" doc:"The Hive table that gets the dirty rows at the end of a run. The run folder always has them too."`
 }
 
 type nativeSpeed struct {
-	Channel *int   `json:"channel"`
-	Bytes   *int64 `json:"bytes" weft:"alias=byte"`
-	Record  *int64 `json:"record"`
+	Channel *int   `json:"channel" range:"1,10000" doc:"The number of slots that move rows at the same time."`
+	Bytes   *int64 `json:"bytes" weft:"alias=byte" doc:"The most bytes per second of the whole job. Default: no limit."`
+	Record  *int64 `json:"record" doc:"The most rows per second of the whole job. Default: no limit."`
 }
 
 // oldSetting adds the keys of FlinkX and DataX.
 type oldSetting struct {
 	nativeSetting
-	Speed      oldSpeed   `json:"speed"`
-	Restore    oldRestore `json:"restore"`
-	Restart    oldRestart `json:"restart"`
+	Speed      oldSpeed   `json:"speed" doc:"How fast the job runs."`
+	Restore    oldRestore `json:"restore" level:"old" doc:"FlinkX's settings for resuming. Every run of weft can be resumed."`
+	Restart    oldRestart `json:"restart" level:"old" doc:"FlinkX's settings for retries."`
 	Log        any        `json:"log" weft:"ignored" doc:"weft logs to standard error, and in containers to their logs"`
 	Metric     any        `json:"metricPluginConf" weft:"ignored" doc:"metrics are in the result and on the pages of the ApplicationMaster"`
-	Test       any        `json:"test"`
-	DryRun     bool       `json:"dryRun"`
-	KeyVersion any        `json:"keyVersion"`
+	Test       any        `json:"test" level:"old" doc:"Failures that FlinkX injects. weft injects none."`
+	DryRun     bool       `json:"dryRun" level:"old" doc:"Refused if it is true. Use weft check --connect."`
+	KeyVersion any        `json:"keyVersion" level:"old" doc:"Refused, because weft cannot decrypt DataX's encrypted values."`
 }
 
 type oldSpeed struct {
 	nativeSpeed
-	ReaderChannel int `json:"readerChannel"`
-	WriterChannel int `json:"writerChannel"`
+	ReaderChannel int `json:"readerChannel" level:"old" doc:"Raises channel to this number."`
+	WriterChannel int `json:"writerChannel" level:"old" doc:"Raises channel to this number."`
 	Rebalance     any `json:"rebalance" weft:"ignored" doc:"idle slots always take the next split"`
 	Throttle      any `json:"throttle" weft:"ignored" doc:"see speed.byte and speed.record"`
 }
 
 type oldRestore struct {
-	IsRestore    *bool  `json:"isRestore"`
-	IsStream     bool   `json:"isStream"`
-	Column       string `json:"restoreColumnName"`
+	IsRestore    *bool  `json:"isRestore" level:"old" doc:"Changes nothing: every run can be resumed."`
+	IsStream     bool   `json:"isStream" level:"old" doc:"Changes nothing: the job ends when its reader has read all rows."`
+	Column       string `json:"restoreColumnName" level:"old" doc:"Changes nothing: weft orders the rows by the table's key."`
 	ColumnIndex  any    `json:"restoreColumnIndex" weft:"ignored" doc:"weft resumes runs without it"`
 	ColumnType   any    `json:"restoreColumnType" weft:"ignored" doc:"weft resumes runs without it"`
 	MaxRowNumber any    `json:"maxRowNumForCheckpoint" weft:"ignored" doc:"unitBytes and unitInterval decide when a checkpoint is taken"`
@@ -70,7 +70,7 @@ type oldRestore struct {
 
 type oldRestart struct {
 	Strategy        any  `json:"strategy" weft:"ignored" doc:"failed splits are tried again, up to restartAttempts times"`
-	Attempts        *int `json:"restartAttempts"`
+	Attempts        *int `json:"restartAttempts" level:"old" doc:"FlinkX's name for maxAttempts."`
 	DelayInterval   any  `json:"delayInterval" weft:"ignored" doc:"the delay starts at half a second and grows"`
 	FailureRate     any  `json:"failureRate" weft:"ignored" doc:"restartAttempts limits the attempts of each split"`
 	FailureInterval any  `json:"failureInterval" weft:"ignored" doc:"restartAttempts limits the attempts of each split"`
@@ -90,8 +90,7 @@ func (l *loader) setting(n *jsontree.Node, zone string) {
 		n = &jsontree.Node{Kind: jsontree.Object}
 	}
 	shape := &oldSetting{}
-	shape.YARN, shape.AM, shape.Timeout = s.YARN, s.AM, s.Timeout
-	shape.Dirty = dirtyShapeOf(s.Dirty)
+	shape.YARN, shape.AM, shape.Timeout, shape.Dirty.DirtyTable = s.YARN, s.AM, s.Timeout, s.Dirty.DirtyTable
 	d := &decoder{dialect: l.Dialect, prefix: settingPath + "."}
 	if l.Dialect == plugins.DialectNative {
 		d.value(n, reflect.ValueOf(&shape.nativeSetting).Elem(), "")
@@ -309,8 +308,8 @@ func (s *Setting) bounds() []bound {
 
 // errorLimitShape is errorLimit in a job file. Absent keys are nil.
 type errorLimitShape struct {
-	Record     *int64   `json:"record"`
-	Percentage *float64 `json:"percentage"`
+	Record     *int64   `json:"record" doc:"The most dirty rows."`
+	Percentage *float64 `json:"percentage" range:",100" doc:"The largest share of dirty rows among the rows read, in percent. In DataX jobs it is a fraction from 0 to 1."`
 }
 
 // errorLimit works out the effective limit. The three dialects differ in

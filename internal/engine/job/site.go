@@ -20,24 +20,15 @@ import (
 // weft-site.json, the user's file, the environment and -D. A job's settings override the
 // files. The environment and -D override the job.
 type Site struct {
-	// Job are the defaults of job.setting.
-	Job JobDefaults `json:"job"`
-	// YARN are the defaults of job.setting.yarn.
-	YARN YARN `json:"yarn"`
-	// AM are the defaults of job.setting.am.
-	AM AM `json:"am"`
-	// Timeout are the defaults of job.setting.timeout.
-	Timeout Timeout `json:"timeout"`
-	// Dirty are the defaults of job.setting.dirty.
-	Dirty DirtyTable `json:"dirty"`
-	// Programs says which weft the nodes run.
-	Programs Programs `json:"programs"`
-	// Clean says what `weft clean` may remove.
-	Clean Clean `json:"clean"`
-	// Kerberos says who logs in.
-	Kerberos Kerberos `json:"kerberos"`
-	// Hive says where HiveServer2 is.
-	Hive Hive `json:"hive"`
+	Job      JobDefaults `json:"job" doc:"Defaults of job.setting."`
+	YARN     YARN        `json:"yarn" doc:"Defaults of job.setting.yarn."`
+	AM       AM          `json:"am" level:"advanced" doc:"Defaults of job.setting.am."`
+	Timeout  Timeout     `json:"timeout" level:"advanced" doc:"Defaults of job.setting.timeout."`
+	Dirty    DirtyTable  `json:"dirty" level:"advanced" doc:"Defaults of job.setting.dirty."`
+	Programs Programs    `json:"programs" level:"advanced" doc:"Which file of weft the nodes run."`
+	Clean    Clean       `json:"clean" level:"advanced" doc:"What weft clean may remove."`
+	Kerberos Kerberos    `json:"kerberos" doc:"Who logs in to clusters with Kerberos. The command line overrides it. Default: the user's tokens or ticket."`
+	Hive     Hive        `json:"hive" doc:"Defaults of the hive plugin."`
 
 	files  []string
 	layers []layer
@@ -45,22 +36,15 @@ type Site struct {
 	origin map[string]string // key -> where its value comes from
 }
 
-// JobDefaults are the fields of Setting that a site may preset.
+// JobDefaults are the fields of Setting that a site may preset. nativeSetting describes them.
 type JobDefaults struct {
-	// Channel, see Setting.
-	Channel int `json:"channel"`
-	// UnitBytes, see Setting.
-	UnitBytes int64 `json:"unitBytes"`
-	// UnitInterval, see Setting.
+	Channel      int      `json:"channel"`
+	UnitBytes    int64    `json:"unitBytes"`
 	UnitInterval Duration `json:"unitInterval"`
-	// MaxRowBytes, see Setting.
-	MaxRowBytes int `json:"maxRowBytes"`
-	// Verify, see Setting.
-	Verify Verify `json:"verify"`
-	// StallAfter, see Setting.
-	StallAfter Duration `json:"stallAfter"`
-	// MaxAttempts, see Setting.
-	MaxAttempts int `json:"maxAttempts"`
+	MaxRowBytes  int      `json:"maxRowBytes"`
+	Verify       Verify   `json:"verify"`
+	StallAfter   Duration `json:"stallAfter"`
+	MaxAttempts  int      `json:"maxAttempts"`
 	// Timezone is Setting's Zone; empty for the dialect's: UTC for native
 	// jobs, GMT+8 for those of FlinkX and DataX.
 	Timezone string `json:"timezone"`
@@ -69,29 +53,25 @@ type JobDefaults struct {
 // Programs has the file of weft for the nodes of each architecture. "" is this program if it fits, or
 // else weft-linux-<architecture> beside it if that exists. "none" leaves the architecture out.
 type Programs struct {
-	AMD64 string `json:"amd64"`
-	ARM64 string `json:"arm64"`
+	AMD64 string `json:"amd64" doc:"The file for amd64 nodes, or \"none\" if there are no such nodes. Default: this program if it fits, else weft-linux-amd64 beside it, if that exists."`
+	ARM64 string `json:"arm64" doc:"The same for arm64 nodes, with weft-linux-arm64."`
 }
 
 // Clean says what `weft clean` may remove.
 type Clean struct {
-	// Runs is how long the folder of an ended run stays.
-	Runs Duration `json:"runs"`
-	// Binaries is how long an uploaded program that no run uses stays.
-	Binaries Duration `json:"binaries"`
+	Runs     Duration `json:"runs" doc:"How long the folder of an ended run stays."`
+	Binaries Duration `json:"binaries" doc:"How long an uploaded program stays that no run uses."`
 }
 
 // Kerberos is the default login for secure clusters. The command line overrides it.
 type Kerberos struct {
-	// Principal and Keytab log in by a keytab; both or none.
-	Principal string `json:"principal"`
-	Keytab    string `json:"keytab"`
+	Principal string `json:"principal" doc:"The principal, such as etl@EXAMPLE.COM. It needs keytab."`
+	Keytab    string `json:"keytab" doc:"The file with the key of the principal."`
 }
 
 // Hive has the defaults of the hive plugin.
 type Hive struct {
-	// JDBCURL is the HiveServer2 of jobs that name none; empty for that of beeline-site.xml.
-	JDBCURL string `json:"jdbcUrl"`
+	JDBCURL string `json:"jdbcUrl" doc:"The HiveServer2 of jobs that name none: jdbc:hive2://host:10000. Default: that of beeline-site.xml."`
 }
 
 // layer is a value from the environment or -D, which overrides the job.
@@ -356,9 +336,9 @@ func (l *siteLoader) origins(from *origin, root *jsontree.Node) {
 // keys lists every key of the site, "section.key".
 func (l *siteLoader) keys() []string {
 	var list []string
-	for _, o := range Options(l.site) {
-		if strings.Contains(o.Key, ".") {
-			list = append(list, o.Key)
+	for _, section := range fieldsOf(reflect.TypeFor[Site]()).list {
+		for _, key := range fieldsOf(section.typ).names() {
+			list = append(list, section.name+"."+key)
 		}
 	}
 	return list

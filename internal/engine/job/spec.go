@@ -85,50 +85,30 @@ type Setting struct {
 
 // AM says how the ApplicationMaster works. `weft run` ignores it.
 type AM struct {
-	// KeepContainers keeps containers running when their ApplicationMaster dies, so that the
-	// next one adopts their attempts.
-	KeepContainers bool `json:"keepContainers"`
+	KeepContainers bool `json:"keepContainers" doc:"Containers continue when the ApplicationMaster dies, and the next one adopts their work."`
 }
 
 // Timeout holds time limits. All are positive unless stated otherwise.
 type Timeout struct {
-	// Call limits each call of `check` and `plan` to the source, target or cluster.
-	Call Duration `json:"call"`
-	// Run bounds the whole run, exit code 10; 0 is no bound.
-	Run Duration `json:"run"`
-	// Cluster is how long a started run waits for HDFS or YARN during a restart, failover or safe mode.
-	Cluster Duration `json:"cluster"`
+	Call    Duration `json:"call" doc:"The limit for each request of weft check and weft plan to the source, the target or the cluster."`
+	Run     Duration `json:"run" doc:"The limit for the whole run, which then ends with exit code 10. Default: no limit."`
+	Cluster Duration `json:"cluster" doc:"How long a run waits for HDFS or YARN during a restart, a failover or safe mode. Then it fails and can be resumed."`
 }
 
 // YARN says how the job runs on a cluster. `weft run` ignores it.
 type YARN struct {
-	// Queue is the scheduler's queue.
-	Queue string `json:"queue"`
-	// Staging is the folder that holds binaries and runs, a file-system URI
-	// or a path on the default file system.
-	Staging string `json:"staging"`
-	// ContainerMemoryMiB is the size of a container that moves rows; 0 lets
-	// weft compute it from Slots and the batch budget.
-	ContainerMemoryMiB int `json:"containerMemoryMiB"`
-	// MasterMemoryMiB is the size of the ApplicationMaster's container.
-	MasterMemoryMiB int `json:"masterMemoryMiB"`
-	// VCores is the number of virtual cores of a container.
-	VCores int `json:"vcores"`
-	// Slots is the number of splits that one container moves at a time.
-	Slots int `json:"slots"`
-	// Priority of the application in its queue.
-	Priority int `json:"priority"`
-	// NodeLabel is the node label expression; empty for the queue's default.
-	NodeLabel string `json:"nodeLabel"`
-	// ViewACL and ModifyACL say who else may see the application and its logs, and
-	// who else may kill it: "user1,user2 group1,group2", or "*" for everybody.
-	ViewACL   string `json:"viewAcl,omitempty"`
-	ModifyACL string `json:"modifyAcl,omitempty"`
-	// Tags are further YARN application tags.
-	Tags []string `json:"tags"`
-	// MaxMasterAttempts is the number of application attempts YARN may
-	// start.
-	MaxMasterAttempts int `json:"maxMasterAttempts"`
+	Queue              string   `json:"queue" doc:"The queue of the scheduler."`
+	Staging            string   `json:"staging" level:"advanced" doc:"The folder of programs and runs: a URI, or a path on the default file system. A relative path is in the user's home folder there."`
+	ContainerMemoryMiB int      `json:"containerMemoryMiB" range:"0,16777216" doc:"The size of a container that moves rows. Default: calculated from slots and maxRowBytes."`
+	MasterMemoryMiB    int      `json:"masterMemoryMiB" level:"advanced" range:"256,16777216" doc:"The size of the ApplicationMaster's container."`
+	VCores             int      `json:"vcores" level:"advanced" range:"1,1024" doc:"The virtual cores of a container."`
+	Slots              int      `json:"slots" level:"advanced" range:"1,256" doc:"The number of splits that one container moves at the same time."`
+	Priority           int      `json:"priority" level:"advanced" doc:"The priority of the application in its queue."`
+	NodeLabel          string   `json:"nodeLabel" level:"advanced" doc:"The node label expression. Default: that of the queue."`
+	ViewACL            string   `json:"viewAcl,omitempty" level:"advanced" doc:"Who else may see the application and its logs: \"user1,user2 group1,group2\", or \"*\" for everybody."`
+	ModifyACL          string   `json:"modifyAcl,omitempty" level:"advanced" doc:"Who else may kill the application, in the form of viewAcl."`
+	Tags               []string `json:"tags" level:"advanced" doc:"Further tags of the application."`
+	MaxMasterAttempts  int      `json:"maxMasterAttempts" level:"advanced" range:"1,100" doc:"The number of ApplicationMasters that YARN may start for one application."`
 }
 
 // ErrorLimit says when dirty rows fail the job.

@@ -17,20 +17,20 @@ import (
 
 // Config are the reader's settings.
 type Config struct {
-	Path           []string              `json:"path" doc:"files, folders, or patterns with * and ? in the last part; a path without file system is local"`
-	FileType       string                `json:"fileType" doc:"csv or text, orc, parquet, avro"`
-	Column         []textfile.ColumnSpec `json:"column" doc:"what to read; all columns as text if empty"`
-	Header         bool                  `json:"header" weft:"alias=skipHeader,isFirstLineHeader" doc:"the first line of each file names its columns"`
-	FieldDelimiter string                `json:"fieldDelimiter" doc:"one literal string; \\t and \\u0001 are understood"`
-	Quote          string                `json:"quote" doc:"encloses fields that hold delimiters; empty for none"`
-	Escape         string                `json:"escapeChar" doc:"takes the meaning from the character behind it, as in files of MySQL's INTO OUTFILE; usually \\\\"`
-	NullFormat     string                `json:"nullFormat" doc:"an unquoted field of this text is NULL"`
-	Compress       string                `json:"compress" doc:"gzip, bzip2, deflate, snappy, lz4, zstd or zip; by name and content if empty"`
-	Encoding       string                `json:"encoding" doc:"character set of files without a byte order mark: UTF-8, GB18030, Windows-1252 ..."`
-	DefaultFS      string                `json:"defaultFS" doc:"file system of hdfs:/// paths; the site's fs.defaultFS if empty"`
-	HadoopConfig   map[string]any        `json:"hadoopConfig" doc:"Hadoop settings laid over those of the site"`
-	CSVReader      map[string]any        `json:"csvReaderConfig" doc:"DataX's: useTextQualifier, textQualifier, escapeMode, delimiter, trimWhitespace, skipEmptyRecords"`
-	MissingColumns string                `json:"missingColumns" doc:"null: a column that an ORC, Parquet or Avro file does not have is NULL"`
+	Path           []string              `json:"path" level:"required" doc:"Files, folders without their subfolders, or patterns with * ? [ab] in the last part. A path without hdfs:// is local. Names that begin with . or _ are left out." doc.txtfile:"Files, folders with all below them, or patterns. A path without hdfs:// is local."`
+	FileType       string                `json:"fileType" weft:"anycase" level:"advanced" values:"csv,text,orc,parquet,avro" default:"csv" doc:"The format of the files. csv and text are the same. The settings of text do not concern the others."`
+	Column         []textfile.ColumnSpec `json:"column" type:"list of strings or numbers or objects" doc:"The fields to read, as names, places or objects. Default: all, as strings."`
+	Header         bool                  `json:"header" weft:"alias=skipHeader,isFirstLineHeader" doc:"The first line of each file names its columns." doc.txtfile:"Skips the first line of each file."`
+	FieldDelimiter string                `json:"fieldDelimiter" doc:"A literal string between the fields. \\t and \\u0001 are understood."`
+	Quote          string                `json:"quote" level:"advanced" doc:"The character that encloses fields. It is doubled inside them. Empty for none."`
+	Escape         string                `json:"escapeChar" level:"advanced" doc:"A character that removes the special meaning of the next one. Use \"\\\\\" for files of MySQL's INTO OUTFILE, where \\N is NULL."`
+	NullFormat     string                `json:"nullFormat" doc:"An unquoted field with this content is NULL. Default: an empty field." doc.txtfile:"A field with this content is NULL, also in quotes."`
+	Compress       string                `json:"compress" weft:"anycase" level:"advanced" values:"none,gzip,bzip2,deflate,snappy,lz4,zstd,zip" also:"gz,bz2,bzip,default,zlib,hadoop-snappy,framing-snappy,zst,zstandard,org.apache.hadoop.io.compress.*" doc:"The compression of text files. Default: found by file extension and content."`
+	Encoding       string                `json:"encoding" default:"UTF-8" doc:"The character set, such as GB18030 or Windows-1252. A byte order mark in a file overrides it."`
+	DefaultFS      string                `json:"defaultFS" level:"advanced" doc:"The file system of paths such as hdfs:///data. Default: the site's fs.defaultFS."`
+	HadoopConfig   map[string]any        `json:"hadoopConfig" level:"advanced" doc:"Hadoop settings that override the site's."`
+	CSVReader      map[string]any        `json:"csvReaderConfig" level:"old" doc:"DataX's useTextQualifier, textQualifier, escapeMode, delimiter, trimWhitespace and skipEmptyRecords. Other keys give a warning."`
+	MissingColumns string                `json:"missingColumns" weft:"anycase" level:"advanced" values:"null" doc:"With \"null\", a column that an ORC, Parquet or Avro file lacks is NULL."`
 	typedfile.Settings
 	filesource.Selection
 

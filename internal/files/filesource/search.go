@@ -27,7 +27,7 @@ type Search struct {
 
 // Selection has the setting of readers that turns Search.Screens off.
 type Selection struct {
-	AllFiles bool `json:"allFiles" doc:"also read unfinished uploads (.part, .tmp), and the files of ACID, Delta, Hudi and Iceberg tables"`
+	AllFiles bool `json:"allFiles" level:"advanced" doc:"Also reads unfinished uploads (.part, .tmp), and the files of ACID, Delta, Hudi and Iceberg tables."`
 }
 
 // PathRule defines which files a path selects.

@@ -18,18 +18,18 @@ import (
 
 // Place has the settings that reader and writer share: file system and file format.
 type Place struct {
-	DefaultFS      string         `json:"defaultFS" doc:"file system of paths without one: hdfs://ns1, file:///; the site's fs.defaultFS if empty"`
-	FileType       string         `json:"fileType" doc:"text, orc, parquet; for reading also sequence, avro"`
-	FieldDelimiter string         `json:"fieldDelimiter" weft:"filled,alias=columnDelimiter" doc:"one literal string; \\001, \\u0001 and \\t are understood"`
-	NullFormat     string         `json:"nullFormat" doc:"how NULL is written"`
-	Encoding       string         `json:"encoding" weft:"alias=charsetName" doc:"character set: UTF-8, GB18030, Windows-1252 ...; files with a byte order mark tell theirs"`
-	HadoopConfig   map[string]any `json:"hadoopConfig" doc:"Hadoop settings laid over those of the site"`
-	EscapeChar     string         `json:"escapeChar" doc:"the escape.delim of the Hive table"`
-	EscapeCRLF     bool           `json:"escapeCrlf" doc:"the serialization.escape.crlf of the Hive table"`
-	HaveKerberos   bool           `json:"haveKerberos" doc:"the cluster requires Kerberos"`
-	Keytab         string         `json:"kerberosKeytabFilePath" doc:"keytab to log in with if the caller gives no credentials"`
-	Principal      string         `json:"kerberosPrincipal" doc:"principal of that keytab"`
-	KerberosConf   string         `json:"kerberosConfFilePath" doc:"krb5.conf for that keytab"`
+	DefaultFS      string         `json:"defaultFS" level.txtfile:"advanced" doc:"The file system of paths that name none, such as hdfs://ns1 or file:///. Default: the site's fs.defaultFS." doc.txtfile:"The file system of a path such as hdfs:///data."`
+	FileType       string         `json:"fileType" weft:"anycase" level.txtfile:"advanced" values:"text,orc,parquet,avro,sequence" also.reader:"seq,sequencefile" values.writer:"text,orc,parquet" doc:"The format of the files."`
+	FieldDelimiter string         `json:"fieldDelimiter" weft:"filled,alias=columnDelimiter" doc:"A literal string between the fields, not a set of characters. \\001, \\u0001 and \\t are understood."`
+	NullFormat     string         `json:"nullFormat" doc:"The string that stands for NULL. If it is empty, an empty string is read as NULL."`
+	Encoding       string         `json:"encoding" weft:"alias=charsetName" level:"advanced" default:"UTF-8" doc:"The character set, such as GB18030 or Windows-1252. A byte order mark in a file overrides it."`
+	HadoopConfig   map[string]any `json:"hadoopConfig" level:"advanced" doc:"Hadoop settings that override the site's. hadoop.user.name sets the user."`
+	EscapeChar     string         `json:"escapeChar" level:"advanced" doc:"The escape.delim of the Hive table. With onDelimiter escape the default is a backslash."`
+	EscapeCRLF     bool           `json:"escapeCrlf" level:"advanced" doc:"The serialization.escape.crlf of the Hive table. Leave it off for Hive 1, which ignores that property and shows n or r for a line end."`
+	HaveKerberos   bool           `json:"haveKerberos" level:"old" doc:"Turns Kerberos on for the job's HDFS if there are no site files."`
+	Keytab         string         `json:"kerberosKeytabFilePath" level:"old" doc:"A keytab to log in with if the caller gives no credentials."`
+	Principal      string         `json:"kerberosPrincipal" level:"old" doc:"The principal of that keytab. Default: its first."`
+	KerberosConf   string         `json:"kerberosConfFilePath" level:"old" doc:"The krb5.conf for that keytab. KRB5_CONFIG overrides it."`
 	RemoteDir      any            `json:"remoteDir" weft:"ignored" doc:"keytabs are not fetched from elsewhere"`
 	SftpConf       any            `json:"sftpConf" weft:"ignored" doc:"keytabs are not fetched from elsewhere"`
 
@@ -112,17 +112,17 @@ func fail(key, hint, format string, args ...any) plugins.Finding {
 // WriterConfig is the writer's side of a job.
 type WriterConfig struct {
 	Place
-	Path             string                `json:"path" doc:"the folder that receives the files"`
-	FileName         string                `json:"fileName" doc:"a folder below path, such as pt=1; in DataX jobs the beginning of file names"`
-	WriteMode        string                `json:"writeMode" doc:"append, overwrite or nonConflict"`
-	Column           []textfile.ColumnSpec `json:"column" doc:"names and Hive types; the reader's if left out"`
-	FullColumnName   []string              `json:"fullColumnName" doc:"all columns of the table, where column names only some"`
-	FullColumnType   []string              `json:"fullColumnType" doc:"their types"`
-	Compress         string                `json:"compress" doc:"for text: gzip, bzip2, deflate, snappy, lz4, zstd or none"`
-	MaxFileSize      int64                 `json:"maxFileSize" doc:"bytes after which the next file is begun"`
-	OnDelimiter      string                `json:"onDelimiter" doc:"dirty, escape or replace: what happens to values with a delimiter, line end or NULL marker inside"`
-	Replacement      string                `json:"replacement" doc:"what replace puts in"`
-	WriteSuccessFile bool                  `json:"writeSuccessFile" doc:"write _SUCCESS when all files are visible"`
+	Path             string                `json:"path" level:"required" doc:"The folder that receives the files. It must be outside the folders that the job reads." doc.txtfile:"The folder that receives the files. Without a file system it is local to the process that moves the rows: on YARN, to each node."`
+	FileName         string                `json:"fileName" doc:"A folder below path, such as pt=1. In DataX jobs it is the beginning of the file names."`
+	WriteMode        string                `json:"writeMode" weft:"anycase" values:"append,overwrite,nonConflict" also:"insert,truncate" default:"append" doc:"append adds files. overwrite replaces the files that are there. nonConflict refuses a target that is not empty."`
+	Column           []textfile.ColumnSpec `json:"column" type:"list of strings or objects" keys:"name,type" doc:"Names and types, matched with the reader's columns by position. Names must differ in more than case. Default: the reader's columns."`
+	FullColumnName   []string              `json:"fullColumnName" level:"advanced" doc:"All columns of the table, in its order. Those that are not in column are NULL."`
+	FullColumnType   []string              `json:"fullColumnType" level:"advanced" doc:"The types of fullColumnName."`
+	Compress         string                `json:"compress" weft:"anycase" values:"none,gzip,bzip2,deflate,snappy,lz4,zstd,zlib" also:"gz,bz2,bzip,default,hadoop-snappy,framing-snappy,zst,zstandard,lz4_raw,uncompressed,org.apache.hadoop.io.compress.*" doc:"The compression. Default: none for text, zlib for ORC, snappy for Parquet. bzip2 and deflate are only for text."`
+	MaxFileSize      int64                 `json:"maxFileSize" level:"advanced" doc:"The size in bytes at which the next file begins. The row that reaches it is the last one."`
+	OnDelimiter      string                `json:"onDelimiter" weft:"anycase" values:"dirty,escape,replace" default:"dirty" doc:"For values with a delimiter, a line end or the NULL marker. dirty sets the row aside. escape writes them as LazySimpleSerDe reads them, but line ends only with escapeCrlf. replace puts replacement in their place. FlinkX and DataX jobs write them unchanged by default."`
+	Replacement      string                `json:"replacement" level:"advanced" doc:"What onDelimiter replace puts in. It may be empty."`
+	WriteSuccessFile bool                  `json:"writeSuccessFile" level:"advanced" doc:"Writes a file _SUCCESS with run, rows, bytes and files when all files are visible."`
 	NameSettings
 
 	RowGroupSize     any `json:"rowGroupSize" weft:"ignored,alias=rowGroupSIze" doc:"a row group has 32 MiB, which bounds the memory"`
@@ -308,17 +308,17 @@ func indexFold(list []string, name string) int {
 // ReaderConfig is the reader's side of a job.
 type ReaderConfig struct {
 	Place
-	Path        Paths                 `json:"path" doc:"files, folders or patterns (* ? [a-z] {a,b}), one, several with commas, or a list"`
-	FileName    string                `json:"fileName" doc:"appended to each path"`
-	FilterRegex string                `json:"filterRegex" doc:"only files whose whole name matches"`
-	Column      []textfile.ColumnSpec `json:"column" doc:"fields by index, constants by value, folder names by isPart; [\"*\"] for all as texts"`
-	Compress    string                `json:"compress" doc:"the compression of text files whose names do not tell"`
+	Path        Paths                 `json:"path" level:"required" type:"string or list of strings" doc:"Files, folders with all below them, or patterns with * ? [a-z] {a,b}. A string may hold several, with commas. A name that exists is not read as a pattern."`
+	FileName    string                `json:"fileName" level:"advanced" doc:"A name that is appended to each path."`
+	FilterRegex string                `json:"filterRegex" level:"advanced" doc:"A regular expression that the whole name of a file must match. For text in FlinkX jobs the names of subfolders must match too."`
+	Column      []textfile.ColumnSpec `json:"column" level:"required" type:"list of strings or numbers or objects" doc:"The fields to read, as names, places or objects. [\"*\"] reads all fields of text files as strings."`
+	Compress    string                `json:"compress" weft:"anycase" level:"advanced" values:"none,gzip,bzip2,deflate,snappy,lz4,zstd,zip" also:"gz,bz2,bzip,default,zlib,hadoop-snappy,framing-snappy,zst,zstandard,org.apache.hadoop.io.compress.*" doc:"The compression of text files. Default: found by file extension and content."`
 
-	SkipHeader     bool   `json:"skipHeader" doc:"DataX's name for headerLines 1"`
-	HeaderLines    int    `json:"headerLines" doc:"lines to skip at the start of each text file"`
-	MissingColumns string `json:"missingColumns" doc:"null: a column that a file or a line does not have is NULL; else that is an error, or the row is dirty"`
+	SkipHeader     bool   `json:"skipHeader" level:"old" doc:"DataX's form of headerLines 1."`
+	HeaderLines    int    `json:"headerLines" range:"0" doc:"Lines to skip at the start of each text file, as the table's skip.header.line.count."`
+	MissingColumns string `json:"missingColumns" weft:"anycase" level:"advanced" values:"null" doc:"With \"null\", a column that a file or line lacks is NULL, and typed files are read by names alone. Otherwise the run fails, or the row is dirty."`
 
-	CSVReaderConfig map[string]any `json:"csvReaderConfig" doc:"in DataX jobs: useTextQualifier false leaves quotes in the values"`
+	CSVReaderConfig map[string]any `json:"csvReaderConfig" level:"old" doc:"In DataX jobs, \"useTextQualifier\": false leaves quotes in the values."`
 
 	filesource.Selection
 

@@ -12,8 +12,8 @@ import (
 
 // NameSettings are the writer's settings for a receiver that waits for a file.
 type NameSettings struct {
-	SingleFile string `json:"singleFile" doc:"all rows go into one text file of this name, which is written even without rows"`
-	MarkerFile string `json:"markerFile" weft:"alias=finishedFileName" doc:"an empty file of this name is written when all files are visible"`
+	SingleFile string `json:"singleFile" doc:"The whole name of one text file that gets all rows. It is written even without rows."`
+	MarkerFile string `json:"markerFile" weft:"alias=finishedFileName" level:"advanced" doc:"The name of an empty file that is removed when the commit begins, and written last."`
 }
 
 // Naming says how written files are named.

@@ -14,11 +14,11 @@ import (
 
 // RowSettings say how the values of a row make a line, as ROW FORMAT does in Hive.
 type RowSettings struct {
-	RowFormat           string `json:"rowFormat" doc:"delimited, opencsv (Hive's OpenCSVSerde) or json (JsonSerDe)"`
-	QuoteChar           string `json:"quoteChar" doc:"the quote of rowFormat opencsv"`
-	JSONBinary          string `json:"jsonBinary" doc:"base64 or text: how rowFormat json stores bytes"`
-	CollectionDelimiter string `json:"collectionDelimiter" doc:"between the elements of arrays, maps and structs, usually \\002; without it they are JSON"`
-	MapKeyDelimiter     string `json:"mapKeyDelimiter" doc:"between a key of a map and its value; \\003 if empty"`
+	RowFormat           string `json:"rowFormat" weft:"anycase" level:"advanced" values:"delimited,opencsv,json" default:"delimited" doc:"The form of the lines of text files: that of Hive's LazySimpleSerDe, OpenCSVSerde or JsonSerDe."`
+	QuoteChar           string `json:"quoteChar" level:"advanced" doc:"The quote of rowFormat opencsv. Default: the double quote."`
+	JSONBinary          string `json:"jsonBinary" level:"advanced" values:"base64,text" default:"base64" doc:"How rowFormat json stores bytes."`
+	CollectionDelimiter string `json:"collectionDelimiter" level:"advanced" doc:"The character between the elements of arrays, maps and structs, usually \\002. Without it they are JSON."`
+	MapKeyDelimiter     string `json:"mapKeyDelimiter" level:"advanced" default:"\\003" doc:"The character between a key of a map and its value."`
 	// OnlyFinite is set by writers whose JSON rows cannot have NaN or infinity.
 	OnlyFinite bool `json:"-"`
 	// Times is set by writers whose table has the property timestamp.formats.

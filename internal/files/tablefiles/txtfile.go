@@ -16,12 +16,12 @@ import (
 // UnstructuredStorageWriterUtil.
 type TxtfileConfig struct {
 	WriterConfig
-	DateFormat string   `json:"dateFormat" weft:"alias=format" doc:"how dates and times are written: yyyy MM dd HH mm ss SSS"`
-	FileFormat string   `json:"fileFormat" doc:"text, or csv: values are quoted where they need it"`
-	Header     []string `json:"header" doc:"names in the first line of each file"`
-	Suffix     any      `json:"suffix" weft:"ignored" doc:"the ending of a name says how the file is compressed"`
-	ByteCoding string   `json:"byteEncoding" doc:"base64: how bytes are written; as text if empty"`
-	LineEnd    string   `json:"lineDelimiter" doc:"ends each row: LF or CR LF"`
+	DateFormat string   `json:"dateFormat" weft:"alias=format" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
+	FileFormat string   `json:"fileFormat" weft:"anycase" values:"text,csv" default:"text" doc:"csv quotes the values that contain a delimiter, a quote or a line end."`
+	Header     []string `json:"header" doc:"Names for the first line of each file. In DataX jobs a run without rows writes only this line."`
+	Suffix     any      `json:"suffix" weft:"ignored" doc:"the file extension says how the file is compressed"`
+	ByteCoding string   `json:"byteEncoding" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
+	LineEnd    string   `json:"lineDelimiter" level:"advanced" doc:"Ends each row: \"\\n\" or \"\\r\\n\". DataX jobs with csv take only \"\\n\"."`
 	// HeaderOfNames asks for a header with the names of the columns.
 	HeaderOfNames bool `json:"-"`
 

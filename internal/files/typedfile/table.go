@@ -21,10 +21,32 @@ var formats = []*fileformat.TypedFormat{
 
 // Settings are the job's settings of the formats, by the name of the format.
 type Settings struct {
-	ORC     map[string]any `json:"orc" doc:"of ORC files. Writers: bloomFilters (names of columns). Readers: truncateNanos, prolepticDefault (true or false)"`
-	Parquet map[string]any `json:"parquet" doc:"of Parquet files. Writers: timestamps (int96 or int64), timezone (a name), julian, dictionary (true or false). Readers: truncateNanos (true or false)"`
-	Avro    map[string]any `json:"avro" doc:"of Avro files. Readers: truncateNanos (true or false)"`
+	ORC     map[string]any `json:"orc" level:"advanced" doc:"Settings of ORC files."`
+	_       *orcKeys
+	Parquet map[string]any `json:"parquet" level:"advanced" doc:"Settings of Parquet files."`
+	_       *parquetKeys
+	Avro    map[string]any `json:"avro" level:"advanced" level.writer:"hidden" doc:"Settings of Avro files."`
+	_       *readerKeys
 }
+
+// These types only describe the keys of the maps in Settings. The formats parse them.
+type (
+	readerKeys struct {
+		TruncateNanos bool `json:"truncateNanos" level.writer:"hidden" doc:"Cuts times to microseconds. Otherwise rows with nanoseconds are dirty. FlinkX and DataX jobs always cut."`
+	}
+	orcKeys struct {
+		readerKeys
+		ProlepticDefault bool     `json:"prolepticDefault" level.writer:"hidden" doc:"Files that name no calendar have the Gregorian one before 1582-10-15, as those of Hive 3.1. Otherwise they have the Julian one."`
+		BloomFilters     []string `json:"bloomFilters" level.reader:"hidden" type:"string or list of strings" doc:"The columns that get a Bloom filter, with which Hive 2.3 and later skips rows in queries such as id = 7."`
+	}
+	parquetKeys struct {
+		readerKeys
+		Timestamps string `json:"timestamps" weft:"anycase" level.reader:"hidden" values:"int96,int64" default:"int96" default.hive:"" doc:"How TIMESTAMP is stored. Every version of Hive, Impala and Spark reads int96." doc.hive:"How TIMESTAMP is stored. Default: int96, but int64 for Hive 4 in UTC. CDP counts as Hive 3 here."`
+		Timezone   string `json:"timezone" level.reader:"hidden" doc:"The time zone from which INT96 is converted to UTC. UTC stores the wall clock, as Impala and pyarrow expect it. Default: that of the job."`
+		Julian     bool   `json:"julian" level.reader:"hidden" doc:"Writes INT96 before 1582-10-15 in the Julian calendar, as Hive 4 expects it."`
+		Dictionary bool   `json:"dictionary" level.reader:"hidden" default:"true" doc:"Columns with few different values get a dictionary."`
+	}
+)
 
 // Options returns the options of a format. compress is the job's setting.
 func (s Settings) Options(f *fileformat.TypedFormat, compress string, zone *time.Location) fileformat.TypedOptions {

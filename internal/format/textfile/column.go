@@ -14,20 +14,13 @@ import (
 // text files: a name, or an object. Numbers may be text and the other way round,
 // as in real FlinkX and DataX jobs.
 type ColumnSpec struct {
-	// Name of the column; "*" alone stands for all.
-	Name string `json:"name"`
-	// Type is one of the plugin's types, or FlinkX's or DataX's name for one.
-	Type string `json:"type"`
-	// Index is the field's place in the line, from 0; -1 if not given.
-	Index int `json:"index"`
-	// Value, if not nil, is a constant that takes the place of the field.
-	Value *string `json:"value"`
-	// Format is a date pattern of Java's SimpleDateFormat.
-	Format string `json:"format"`
-	// IsPart takes the value from a folder name=value of the file's path.
-	IsPart bool `json:"isPart"`
-	// FromFile takes the value from the file that is read: its "name" or its "path".
-	FromFile string `json:"fromFile"`
+	Name     string  `json:"name" doc:"The name of the column." doc.elasticsearch.reader:"The field. a.b is an inner field. _id, _index, _routing and _source are columns, too."`
+	Type     string  `json:"type" doc:"int, long, double, decimal(12,2), string(20), date, datetime(6), timestamp, bytes (base64) and others. In DataX jobs a date has a time of day." doc.writer:"A Hive type, such as bigint, decimal(12,2) or array<string>. Default: that of the reader's column." doc.elasticsearch.reader:"The type to read, such as decimal, string or json. Default: that of the mapping."`
+	Index    int     `json:"index" doc:"The place of the field in the line, from 0. Without it the column is found by its name in the header or the file, in any case, or else by its place in the list." doc.elasticsearch:"The place of the column, from 0."`
+	Value    *string `json:"value" type:"string or number or boolean" doc:"A constant."`
+	Format   string  `json:"format" level:"advanced" doc:"A date pattern of yyyy MM dd HH mm ss SSS."`
+	IsPart   bool    `json:"isPart" level:"advanced" doc:"Takes the value from the folder name=value in the path of the file. For text files only the hdfs plugin can do that."`
+	FromFile string  `json:"fromFile" level:"advanced" values:"name,path" doc:"Takes the name or the absolute path of the file, or of its zip archive, as the value."`
 }
 
 // Part returns the key of the part of the file's location that is the column's value, as

@@ -15,19 +15,11 @@ import (
 
 // TLS says whether and how the connection is encrypted.
 type TLS struct {
-	// Mode is off, preferred (encrypt if the server can, check nothing),
-	// required (encrypt, check nothing), verify-ca (check who signed the
-	// server's certificate) or verify-full (its host name too).
-	Mode string `json:"mode"`
-	// CA is a file of PEM certificates that may sign the server's; empty
-	// for those of the system.
-	CA string `json:"ca"`
-	// Cert and Key are files with the client's own certificate, for
-	// accounts that require one.
-	Cert string `json:"cert"`
-	Key  string `json:"key"`
-	// ServerName is the name to check, if it is not the host of the URL.
-	ServerName string `json:"serverName"`
+	Mode       string `json:"mode" values:"off,preferred,required,verify-ca,verify-full" values.ftp:"required,verify-ca,verify-full" values.sftp:"required,verify-ca,verify-full" values.elasticsearch:"required,verify-ca,verify-full" also.elasticsearch:"off,preferred" default:"preferred" default.ftp:"verify-full" doc:"preferred encrypts if the server can, and required always; both check nothing. verify-ca checks who signed the server's certificate, and verify-full also its name. Without this setting the URL's parameters decide." doc.ftp:"required checks nothing. verify-ca checks who signed the server's certificate, and verify-full also its name." doc.elasticsearch:"required checks nothing. verify-ca checks who signed the server's certificate, and verify-full also its name."`
+	CA         string `json:"ca" doc:"A PEM file with the authorities that may sign the server's certificate. Default: those of the system. The files of tls must be on every machine of the run."`
+	Cert       string `json:"cert" level:"advanced" doc:"A PEM file with the client's certificate."`
+	Key        string `json:"key" level:"advanced" doc:"A PEM file with the private key of cert."`
+	ServerName string `json:"serverName" level:"advanced" doc:"The name in the server's certificate. Default: the host."`
 }
 
 // The modes of TLS.

@@ -15,14 +15,10 @@ type Columns []ColumnSpec
 
 // ColumnSpec is one entry of Columns.
 type ColumnSpec struct {
-	// Name is the column's name; the only thing most entries have.
-	Name string `json:"name"`
-	// Type is the Hive or MySQL type of a constant. Other columns have the type of the source.
-	Type string `json:"type"`
-	// Value, if given, makes the column a constant.
-	Value *Text `json:"value"`
-	// Format is FlinkX's date pattern. It has no effect and only causes a finding.
-	Format string `json:"format"`
+	Name   string `json:"name" doc:"The name of the column."`
+	Type   string `json:"type" doc:"The Hive or MySQL type of a constant. Other columns have the type of the source."`
+	Value  *Text  `json:"value" type:"string or number or boolean" doc:"Makes the column a constant."`
+	Format string `json:"format" level:"old" doc:"FlinkX's date pattern. weft does not apply it."`
 }
 
 // All reports whether every column of the table is wanted.

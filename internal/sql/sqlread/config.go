@@ -14,34 +14,18 @@ import (
 // keys of FlinkX and DataX. A plugin embeds it into its own.
 type Config struct {
 	sqlconn.Servers
-	// Column selects what is read; empty or "*" means all columns.
-	Column Columns `json:"column"`
-	// Where is a condition in SQL, added to every query.
-	Where string `json:"where"`
-	// SplitPk is the column by which the work is split; empty for the
-	// primary key.
-	SplitPk string `json:"splitPk"`
-	// CustomSQL replaces the table by a query.
-	CustomSQL string `json:"customSql" weft:"alias=query"`
-	// IncreColumn is the increasing column that identifies new rows.
-	IncreColumn Text `json:"increColumn"`
-	// StartLocation is where the first incremental run starts, exclusive.
-	StartLocation Text `json:"startLocation"`
-	// PositionName names the position of an incremental job: runs with the same name
-	// share one, others have their own. Without it weft tells them apart by itself.
-	PositionName string `json:"positionName" doc:"incremental jobs: runs with the same name go on where the last of them ended"`
-	// Reread says which rows a run reads again because the writer removes them. Without it weft finds out, or refuses.
-	Reread plugins.Reread `json:"reread" doc:"incremental jobs: what a run reads again after the writer has removed rows: window, all or nothing"`
-	// UseMaxFunc leaves the rows with the newest value of IncreColumn to the
-	// next run, when all of them are there; startLocation is then inclusive.
-	UseMaxFunc bool `json:"useMaxFunc"`
-	// Session lists statements that every connection starts with.
-	Session sqlconn.Strings `json:"session"`
-	// ReadTimeout is the seconds that the server may be silent within a
-	// result.
-	ReadTimeout int `json:"readTimeout"`
-	// Polling makes FlinkX read forever. In weft it only causes a warning.
-	Polling bool `json:"polling"`
+	Column        Columns         `json:"column" type:"string or list of strings or objects" doc:"The columns to read, as names or objects. Default: all, as with \"*\"."`
+	Where         string          `json:"where" doc:"A condition in SQL that selects the rows."`
+	SplitPk       string          `json:"splitPk" doc:"The column by which the table is split. Default: the primary key."`
+	CustomSQL     string          `json:"customSql" weft:"alias=query" doc:"A query in place of table. column selects from its result. In FlinkX jobs the columns keep the order of the query if column lists as many."`
+	IncreColumn   Text            `json:"increColumn" type:"string or number" doc:"Makes the job incremental: each run reads only the rows that are new in this column. It holds a number, date or time that grows. Give its name, or its index in column from 0."`
+	StartLocation Text            `json:"startLocation" type:"string or number" doc:"Where the first incremental run starts, exclusive: a number, 2006-01-02 15:04:05 in the job's time zone, or a time in seconds (10 digits), milliseconds (13) or microseconds (16). Later runs ignore it."`
+	PositionName  string          `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
+	Reread        plugins.Reread  `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
+	UseMaxFunc    bool            `json:"useMaxFunc" level:"advanced" doc:"Leaves the rows with the newest value of increColumn to the next run, because more rows may still get this value. startLocation is then inclusive."`
+	Session       sqlconn.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
+	ReadTimeout   int             `json:"readTimeout" level:"advanced" range:"0,604800" doc:"Seconds that the server may be silent within a result."`
+	Polling       bool            `json:"polling" level:"old" doc:"Gives a warning, because a run reads what is there and ends. Run the job by a schedule instead."`
 }
 
 // Ignored are settings of FlinkX, ChunJun and DataX that have no effect here.

@@ -17,35 +17,19 @@ import (
 // of FlinkX and DataX. A plugin embeds it into its own.
 type Config struct {
 	sqlconn.Servers
-	// Column lists the columns to write, in the reader's order. Empty or "*" matches them
-	// automatically.
-	Column sqlread.Columns `json:"column"`
-	// WriteMode is insert, update (upsert) or replace.
-	WriteMode string `json:"writeMode"`
-	// Mode is direct or staging. A staging table replaces the target at the end. ChunJun puts the
-	// values of WriteMode here.
-	Mode string `json:"mode"`
-	// UpdateKey names the unique key that update and replace use: a list of columns, or FlinkX's
-	// {"key": [...]}. The default is the first key that the job writes completely. UniqueKey is
-	// ChunJun's name for it. Databases that match by every unique key ignore both.
-	UpdateKey json.RawMessage `json:"updateKey"`
-	UniqueKey sqlconn.Strings `json:"uniqueKey"`
-	// AllReplace says whether update overwrites a value with NULL; nil for the dialect's default.
-	AllReplace *bool `json:"allReplace"`
-	// PreSQL and PostSQL are run once, before the first and after the last row.
-	PreSQL  Statements `json:"preSql"`
-	PostSQL Statements `json:"postSql"`
-	// Session lists statements that every connection starts with.
-	Session sqlconn.Strings `json:"session"`
-	// BatchSize is the maximum number of rows per statement.
-	BatchSize int `json:"batchSize"`
-	// EmptyAsNull turns blank text into NULL in non-text columns; nil for the dialect's default.
-	EmptyAsNull *bool `json:"emptyAsNull"`
-	// ExactlyOnce writes a checkpoint in the transaction of the rows. Without it an interrupted unit
-	// may be written twice.
-	ExactlyOnce bool `json:"exactlyOnce"`
-	// CheckpointTable is the name of the checkpoint table.
-	CheckpointTable string `json:"checkpointTable"`
+	Column          sqlread.Columns `json:"column" type:"string or list of strings or objects" keys:"name" doc:"The table's columns, in the order of the reader's. Without it native jobs match columns by name, FlinkX and DataX jobs by position. A generated column is not written if the reader has a column of that name."`
+	WriteMode       string          `json:"writeMode" weft:"anycase" values:"insert,update,replace" also:"append,upsert,insert into,replace into,on duplicate key update,update(*),update (*)" default:"insert" doc:"What happens to a row whose key exists. With insert it is dirty. update (upsert) changes the columns that the job writes. replace also resets the others to their defaults. Both need a unique key whose columns the job writes."`
+	Mode            string          `json:"mode" values:"direct,staging" also:"insert,append,update,upsert,replace,INSERT,APPEND,UPDATE,UPSERT,REPLACE,insert into,replace into,on duplicate key update" doc:"staging writes the rows into a new table, which replaces the rows of the target in one step at the end. ChunJun puts the value of writeMode here."`
+	UpdateKey       json.RawMessage `json:"updateKey" level:"advanced" type:"object or list of strings" doc:"The columns of the unique key by which update and replace find rows; also as FlinkX's {\"key\": [...]}. Default: the first unique key whose columns the job writes, the primary key before others."`
+	UniqueKey       sqlconn.Strings `json:"uniqueKey" level:"old" type:"string or list of strings" doc:"ChunJun's name for updateKey." doc.mysql:"ChunJun's name for updateKey. It only changes the default of allReplace, because the server finds the key."`
+	AllReplace      *bool           `json:"allReplace" level:"advanced" default:"true" doc:"With false, update keeps the old value for a NULL. That is the default in jobs with ChunJun's uniqueKey, or with mode in place of writeMode."`
+	PreSQL          Statements      `json:"preSql" type:"string or list of strings" doc:"Statements that run once, before the first row. @table stands for the table. weft does not split a string at a semicolon."`
+	PostSQL         Statements      `json:"postSql" type:"string or list of strings" doc:"Statements that run once, after the last row. They have the form of preSql."`
+	Session         sqlconn.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
+	BatchSize       int             `json:"batchSize" level:"advanced" range:"1,200000" doc:"The most rows of one statement." doc.oracle:"The most rows of one array bind. At most 10,000 are used."`
+	EmptyAsNull     *bool           `json:"emptyAsNull" level:"advanced" doc:"Strings that are empty or only spaces become NULL in columns of numbers, dates and times. Otherwise their rows are dirty. It is true in FlinkX and DataX jobs."`
+	ExactlyOnce     bool            `json:"exactlyOnce" level:"advanced" doc:"With false, weft writes no checkpoints, so the rows of a failed unit may be in the table twice."`
+	CheckpointTable string          `json:"checkpointTable" level:"advanced" doc:"The table of checkpoints, which weft creates beside the target."`
 
 	writes    Mode     // WriteMode, parsed
 	updateKey []string // UpdateKey or UniqueKey, parsed
