@@ -28,6 +28,9 @@ const (
 	answerError = 0xff
 )
 
+// textNull stands for NULL in a row of the text protocol.
+const textNull = 0xfb
+
 // statusMoreResults is the flag of an EOF packet after which another result
 // follows.
 const statusMoreResults = 0x08
@@ -210,7 +213,7 @@ func (w *bulkConn) prepare(ctx context.Context, query string) (statement, error)
 		return statement{}, err
 	}
 	p, err := w.answer(ctx)
-	if e := serverErrorOf(err); e != nil && (e.Number == 1295 || e.Number == 1047 || e.Number == 1235) {
+	if isServerError(err, errCannotPrepare, errUnknownCommand, errNotSupported) {
 		return statement{}, fmt.Errorf("%w: %w", errNoPrepare, err)
 	}
 	if err != nil {

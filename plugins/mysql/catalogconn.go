@@ -72,7 +72,7 @@ func (m *catalogConn) open(ctx context.Context, limit time.Duration, session []s
 	defer cancel()
 	if m.conn, err = m.db.Conn(ctx); err != nil {
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			return fmt.Errorf("no answer within %s: %w", limit, context.DeadlineExceeded)
+			return sqlconn.TimeoutError(limit)
 		}
 		return err
 	}
@@ -106,21 +106,8 @@ func (m *catalogConn) table(ctx context.Context, query string, args ...any) (nam
 	if err != nil {
 		return nil, nil, m.timeoutError(ctx, err)
 	}
-	defer rows.Close()
-	if names, err = rows.Columns(); err != nil {
-		return nil, nil, err
-	}
-	for rows.Next() {
-		row, to := make([]*string, len(names)), make([]any, len(names))
-		for i := range row {
-			to[i] = &row[i]
-		}
-		if err := rows.Scan(to...); err != nil {
-			return nil, nil, err
-		}
-		list = append(list, row)
-	}
-	return names, list, m.timeoutError(ctx, rows.Err())
+	names, list, err = sqlconn.ReadRows(rows)
+	return names, list, m.timeoutError(ctx, err)
 }
 
 // rowsAnd is rows with extra columns at %s. It retries without them if the server refuses the
@@ -136,16 +123,12 @@ func (m *catalogConn) rowsAnd(ctx context.Context, more, query string, args ...a
 // timeoutError adds the timeout to the error of a query that exceeded it.
 func (m *catalogConn) timeoutError(ctx context.Context, err error) error {
 	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return fmt.Errorf("no answer within %s: %w", m.limit, context.DeadlineExceeded)
+		return sqlconn.TimeoutError(m.limit)
 	}
 	return err
 }
 
 // row returns the first row of a query, or nil.
 func (m *catalogConn) row(ctx context.Context, query string, args ...any) ([]*string, error) {
-	list, err := m.rows(ctx, query, args...)
-	if err != nil || len(list) == 0 {
-		return nil, err
-	}
-	return list[0], nil
+	return sqlconn.FirstRow(m.rows(ctx, query, args...))
 }

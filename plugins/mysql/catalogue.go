@@ -64,13 +64,12 @@ func (r *Reader) Table(ctx context.Context, end int, t sqlconn.Table) (sqlread.T
 	if err != nil || row == nil {
 		return found, err
 	}
-	if n, err := strconv.ParseInt(sqlconn.Text(row[1]), 10, 64); err == nil {
-		found.Rows = n
-	}
+	var engine string
+	sqlconn.Scan(row, &engine, &found.Rows)
 	if found.Columns, err = r.Declared(ctx, end, t); err != nil {
 		return found, err
 	}
-	found.Indexes, err = m.indexes(ctx, t, slices.Contains(clustered, strings.ToLower(sqlconn.Text(row[0]))))
+	found.Indexes, err = m.indexes(ctx, t, slices.Contains(clustered, strings.ToLower(engine)))
 	return found, err
 }
 
@@ -88,14 +87,15 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 	}
 	list := make([]sqlread.TableColumn, len(rows))
 	for i, row := range rows {
-		base := strings.ToLower(sqlconn.Text(row[2])) // bigint, where the type is bigint(20) unsigned
-		c := sqlread.TableColumn{Name: sqlconn.Text(row[0]), Type: sqlconn.Text(row[1]), Nullable: sqlconn.Text(row[3]) == "YES", Turned: base == "uuid"}
-		if len(row) > 5 {
-			c.Hidden = strings.Contains(strings.ToUpper(sqlconn.Text(row[5])), "INVISIBLE")
-			c.Denied = sqlconn.Text(row[6]) != "" && !strings.Contains(strings.ToLower(sqlconn.Text(row[6])), "select")
-		}
-		if n, err := strconv.Atoi(sqlconn.Text(row[4])); err == nil && n < unbounded {
-			c.Length = n
+		var c sqlread.TableColumn
+		var base, extra, privileges string // base is bigint, where the type is bigint(20) unsigned
+		sqlconn.Scan(row, &c.Name, &c.Type, &base, &c.Nullable, &c.Length, &extra, &privileges)
+		base = strings.ToLower(base)
+		c.Turned = base == "uuid"
+		c.Hidden = strings.Contains(strings.ToUpper(extra), "INVISIBLE")
+		c.Denied = privileges != "" && !strings.Contains(strings.ToLower(privileges), "select")
+		if c.Length >= unbounded {
+			c.Length = 0
 		}
 		if base == "bit" || strings.Contains(c.Type, "zerofill") {
 			c.Value = quote(c.Name) + "+0"
@@ -151,20 +151,23 @@ func (m *catalogConn) indexes(ctx context.Context, t sqlconn.Table, isClustered 
 		return nil, err
 	}
 	var list []sqlread.Index
-	var name, direction string
+	var previous, firstDirection string
 	for _, row := range rows {
-		if len(row) > 6 && sqlconn.Text(row[6]) == "NO" {
+		var name, column, prefixLength, direction string
+		var nonUnique, nullable bool
+		visible := true
+		if sqlconn.Scan(row, &name, &nonUnique, &column, &prefixLength, &nullable, &direction, &visible); !visible {
 			continue
 		}
-		if len(list) == 0 || name != sqlconn.Text(row[0]) {
-			name, direction = sqlconn.Text(row[0]), sqlconn.Text(row[5])
-			list = append(list, sqlread.Index{Hint: forceIndex + " (" + quote(name) + ")", Unique: sqlconn.Text(row[1]) == "0", Ordered: isClustered})
+		if len(list) == 0 || name != previous {
+			previous, firstDirection = name, direction
+			list = append(list, sqlread.Index{Hint: forceIndex + " (" + quote(name) + ")", Unique: !nonUnique, Ordered: isClustered})
 		}
-		x := &list[len(list)-1]
-		x.Columns = append(x.Columns, sqlconn.Text(row[2]))
-		x.Usable = append(x.Usable, row[2] != nil && row[3] == nil) // neither an expression nor a prefix
-		x.Unique = x.Unique && sqlconn.Text(row[4]) != "YES"
-		x.Ordered = x.Ordered && sqlconn.Text(row[5]) == direction
+		index := &list[len(list)-1]
+		index.Columns = append(index.Columns, column)
+		index.Usable = append(index.Usable, column != "" && prefixLength == "") // an expression has no column
+		index.Unique = index.Unique && !nullable
+		index.Ordered = index.Ordered && direction == firstDirection
 	}
 	first := slices.IndexFunc(list, func(x sqlread.Index) bool { return x.Unique })
 	for i := range list {

@@ -35,14 +35,14 @@ func (d *decoder) decodeBlock(in *packets, b *plugins.Batch, constants []sqlread
 			k.Reject(b)
 			return false
 		}
-		if last := len(starts) - 1; i+1 == d.keys {
+		if last := len(starts) - 1; i+1 == d.KeyColumns {
 			key = data[starts[last]:k.Rows[last].From]
 		}
 	}
 	if !k.Accept(b, constants) {
 		return false
 	}
-	d.last, in.sequence = append(d.last[:0], key...), sequence
+	d.LastRow, in.sequence = append(d.LastRow[:0], key...), sequence
 	in.Take(end)
 	return true
 }
@@ -131,7 +131,8 @@ func (c *resultColumn) appendAgain(k *sqlread.Block, v *plugins.Vector, first in
 	return true
 }
 
-// nullBit returns the byte of a row, and the bit in it, that says whether a column is NULL.
+// nullBit returns the byte of a row, and the bit in it, that says whether a column is NULL. The
+// bitmap follows the first byte of the row, and the protocol reserves its first two bits.
 func nullBit(column int) (offset int32, mask byte) {
 	return int32(1 + (column+2)/8), 1 << ((column + 2) % 8)
 }

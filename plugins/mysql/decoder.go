@@ -32,8 +32,7 @@ var refusals = map[verdict]sqlread.Refusal{
 	noNumber: {Code: plugins.RowConversion, Text: "not a number of the declared form"},
 }
 
-// resultColumn is one column of a result. Key columns come first, so that a row's position is
-// known even if the row is too large to read.
+// resultColumn is one column of a result.
 type resultColumn struct {
 	definition
 	// column is what the reader delivers it as.
@@ -49,24 +48,21 @@ type resultColumn struct {
 
 // decoder turns the rows of one result into vectors.
 type decoder struct {
+	sqlread.WireDecoder
 	columns []resultColumn
-	keys    int  // the first keys columns are the key
 	text    bool // text protocol instead of binary
 	nulls   int  // bytes of the binary row's NULL bitmap
-	// hideKeys hides unrequested columns in dirty rows. It is set if the job has expressions, which
-	// may mask values.
-	hideKeys bool
+
 	// hidden takes the values of key columns that the job did not ask for.
 	hidden []plugins.Vector
-	// last is the beginning of the last row, up to the end of its key.
-	last []byte
 
 	block  sqlread.Block
 	starts []int32 // of the rows of the block
 }
 
 func newDecoder(columns []resultColumn, keys int, text bool) *decoder {
-	d := &decoder{columns: columns, keys: keys, text: text, nulls: (len(columns) + 9) / 8}
+	d := &decoder{columns: columns, text: text, nulls: (len(columns) + 9) / 8}
+	d.Format, d.KeyColumns = d, keys
 	d.hidden = make([]plugins.Vector, len(columns))
 	for i := range columns {
 		c := &columns[i]
@@ -96,20 +92,20 @@ func (d *decoder) binaryRow(p []byte, out []plugins.Vector) (badColumn int, v ve
 		return 0, malformed
 	}
 	bitmap := p[1:i]
-	var any byte
+	var anyNull byte
 	for _, b := range bitmap {
-		any |= b
+		anyNull |= b
 	}
 	for k := range d.columns {
 		c := &d.columns[k]
 		vector := d.vector(k, out)
-		if any != 0 && bitmap[(k+2)>>3]&(1<<((k+2)&7)) != 0 {
+		if offset, mask := nullBit(k); anyNull != 0 && p[offset]&mask != 0 {
 			vector.AppendNull()
 		} else if i = c.decode(c, vector, p, i); i < 0 {
 			return k, i
 		}
-		if k+1 == d.keys {
-			d.last = append(d.last[:0], p[:i]...)
+		if k+1 == d.KeyColumns {
+			d.LastRow = append(d.LastRow[:0], p[:i]...)
 		}
 	}
 	if i != len(p) {
@@ -125,14 +121,14 @@ func (d *decoder) textRow(p []byte, out []plugins.Vector) (badColumn int, v verd
 	for k := range d.columns {
 		c := &d.columns[k]
 		vector := d.vector(k, out)
-		if i < len(p) && p[i] == 0xfb {
+		if i < len(p) && p[i] == textNull {
 			vector.AppendNull()
 			i++
 		} else if i = c.decode(c, vector, p, i); i < 0 {
 			return k, i
 		}
-		if k+1 == d.keys {
-			d.last = append(d.last[:0], p[:i]...)
+		if k+1 == d.KeyColumns {
+			d.LastRow = append(d.LastRow[:0], p[:i]...)
 		}
 	}
 	if i != len(p) {
@@ -151,15 +147,14 @@ func (d *decoder) vector(k int, out []plugins.Vector) *plugins.Vector {
 	return hidden
 }
 
-// place returns the key of the row that begins with p, as texts. It works on
-// the prefix of a row, too, and is called once per batch.
-func (d *decoder) place(p []byte) ([]string, error) {
-	key := make([]string, 0, d.keys)
+// Key implements sqlread.WireRows.
+func (d *decoder) Key(p []byte) (sqlread.Tuple, error) {
+	key := make([]string, 0, d.KeyColumns)
 	i := 0
 	if !d.text {
 		i = 1 + d.nulls
 	}
-	for k := range d.keys {
+	for k := range d.KeyColumns {
 		c := d.columns[k].asText()
 		var v plugins.Vector
 		v.Reset(c.column.Kind)

@@ -57,10 +57,10 @@ func FuzzRow(f *testing.F) {
 					t.Fatalf("column %s has %d values, want %d", plan[i].Name, b.Columns[i].Len(), b.Rows)
 				}
 			}
-			if raw := d.raw(p); !json.Valid([]byte(raw)) {
+			if raw := d.Raw(p); !json.Valid([]byte(raw)) {
 				t.Fatalf("raw %q is no JSON", raw)
 			}
-			if _, err := d.place(p); v >= 0 && err != nil && !b.Columns[0].IsNull(0) {
+			if _, err := d.Key(p); v >= 0 && err != nil && !b.Columns[0].IsNull(0) {
 				t.Fatalf("no place in a good row: %v", err)
 			}
 		}

@@ -3,6 +3,7 @@ package mysql
 import (
 	"context"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -39,17 +40,13 @@ func (r *Reader) columns(ctx context.Context, end int, query string, as func(def
 	return columns, nil
 }
 
-// errSameName is the error of a derived table with two columns of one name:
-// ER_DUP_FIELDNAME.
-const errSameName = 1060
-
 // definitions asks the server what columns a query gives, without running it
 // if the server can do that.
 func (r *Reader) definitions(ctx context.Context, query string) ([]definition, error) {
 	if !r.text {
 		st, err := r.bulk.prepare(ctx, query)
 		if err == nil && len(st.columns) == 0 {
-			return nil, fatal("", plugins.ReasonConfig, "give a SELECT", "%w", errNoRows)
+			return nil, sqlconn.Fatal("", plugins.ReasonConfig, "give a SELECT", "%w", errNoRows)
 		}
 		if err == nil {
 			return st.columns, r.bulk.forget(st)
@@ -59,7 +56,7 @@ func (r *Reader) definitions(ctx context.Context, query string) ([]definition, e
 		}
 	}
 	defs, err := r.bulk.query(ctx, "SELECT * FROM "+sqltext.Parenthesize(query)+" AS weft_columns LIMIT 0")
-	if e := serverErrorOf(err); e != nil && e.Number == errSameName {
+	if isServerError(err, errDuplicateColumn) {
 		defs, err = r.bulk.query(ctx, sqltext.Parenthesize(query)+" LIMIT 0")
 	}
 	if err != nil {

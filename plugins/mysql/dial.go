@@ -56,7 +56,7 @@ func mayLackTLS(err error) bool {
 // connectError returns an error that names s.ConnectTimeout if ctx has expired, and otherwise err.
 func connectError(ctx context.Context, s sqlconn.Login, err error) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return fmt.Errorf("no answer within %s: %w", s.ConnectTimeout, context.DeadlineExceeded)
+		return sqlconn.TimeoutError(s.ConnectTimeout)
 	}
 	return err
 }

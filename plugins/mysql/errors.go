@@ -38,6 +38,34 @@ func serverErrorOf(err error) *serverError {
 	return nil
 }
 
+// Numbers of the server's errors that the code looks for.
+const (
+	errDatabaseDenied    = 1044
+	errLoginDenied       = 1045
+	errUnknownCommand    = 1047
+	errShutdown          = 1053
+	errNoSuchColumn      = 1054
+	errDuplicateColumn   = 1060
+	errTableDenied       = 1142
+	errColumnDenied      = 1143
+	errNoSuchTable       = 1146
+	errLockWait          = 1205
+	errDeadlock          = 1213
+	errPrivilegeNeeded   = 1227
+	errNotSupported      = 1235
+	errPreventedByOption = 1290
+	errCannotPrepare     = 1295
+	errInterrupted       = 1317
+	errTooManyPrepared   = 1461
+	errConnectionKilled  = 1927
+)
+
+// isServerError reports whether err is a server error with one of the numbers.
+func isServerError(err error, numbers ...int) bool {
+	e := serverErrorOf(err)
+	return e != nil && slices.Contains(numbers, e.Number)
+}
+
 // parseError reads an error packet ("Protocol::ERR_Packet"):
 //
 //	| 0xff | number, 2 | '#' | SQL state, 5 | message |
@@ -52,12 +80,8 @@ func parseError(p []byte) error {
 	return e
 }
 
-// errorClass classifies a server error.
-type errorClass struct {
-	class  plugins.Class
-	reason plugins.Reason
-	hint   string
-}
+// errorClass is local, so that the tables below need no field names.
+type errorClass sqlconn.ErrorClass
 
 // errorClasses of the numbers (errmsg.h and the server error reference of MySQL
 // and MariaDB). What is not here is Permanent.
@@ -117,20 +141,14 @@ var errorClasses = map[int]errorClass{
 func (r *Reader) Fault(op string, err error) error { return fault(op, err) }
 
 // IsMissing implements sqlread.Catalogue.
-func (r *Reader) IsMissing(err error) bool {
-	e := serverErrorOf(err)
-	return e != nil && e.Number == 1146
-}
+func (r *Reader) IsMissing(err error) bool { return isServerError(err, errNoSuchTable) }
 
 // errNotInCharset are the errors of a comparison with text that the column's
 // character set does not have.
 var errNotInCharset = []int{1267, 3854, 3988}
 
 // IsForeign implements sqlread.Estimator.
-func (r *Reader) IsForeign(err error) bool {
-	e := serverErrorOf(err)
-	return e != nil && slices.Contains(errNotInCharset, e.Number)
-}
+func (r *Reader) IsForeign(err error) bool { return isServerError(err, errNotInCharset...) }
 
 // fault classifies err, unless it has a class. op names the operation and its object.
 func fault(op string, err error) error {
@@ -141,29 +159,20 @@ func fault(op string, err error) error {
 	if errors.As(err, &classed) {
 		return fmt.Errorf("%s: %w", op, err)
 	}
-	m := classify(err)
 	if e := serverErrorOf(err); e != nil {
-		err = e // without what libraries wrap around it
+		return sqlconn.ErrorClass(errorClasses[e.Number]).Wrap(op, e) // without what libraries wrap around it
 	}
-	return &plugins.Error{Class: m.class, Reason: m.reason, Op: op, Hint: m.hint, Err: err}
+	return connectionErrorClass(err).Wrap(op, err)
 }
 
-func classify(err error) errorClass {
-	if e := serverErrorOf(err); e != nil {
-		return errorClasses[e.Number] // the zero meaning is Permanent
-	}
+func connectionErrorClass(err error) sqlconn.ErrorClass {
 	const tlsHint = `turn on TLS 1.2 in the server (MySQL has it from 5.7.28), or set tls.mode to "off"`
 	if lacksTLS(err) {
-		return errorClass{plugins.Fatal, plugins.ReasonConfig, tlsHint}
+		return sqlconn.ErrorClass{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: tlsHint}
 	}
-	class, reason, hint := sqlconn.NetworkFault(err, driver.ErrInvalidConn, library.ErrBadConn)
+	class := sqlconn.NetworkErrorClass(err, driver.ErrInvalidConn, library.ErrBadConn)
 	if mayLackTLS(err) {
-		hint = "if this happens at each login, " + tlsHint
+		class.Hint = "if this happens at each login, " + tlsHint
 	}
-	return errorClass{class, reason, hint}
-}
-
-// fatal returns an error that the job caused. If op is empty, the caller adds it.
-func fatal(op string, reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Op: op, Hint: hint, Err: fmt.Errorf(format, args...)}
+	return class
 }

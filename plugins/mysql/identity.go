@@ -41,20 +41,10 @@ func (w *bulkConn) identify(ctx context.Context) error {
 
 // ask runs a query in the text protocol and returns its first row; NULL is "".
 func (w *bulkConn) ask(ctx context.Context, query string) ([]string, error) {
+	if _, err := w.query(ctx, query); err != nil {
+		return nil, err
+	}
 	defer w.in.Watch(ctx)()
-	if err := w.send(commandQuery, query); err != nil {
-		return nil, err
-	}
-	p, err := w.answer(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if p[0] == answerOK {
-		return nil, errNoRows
-	}
-	if _, err := w.definitions(ctx, p); err != nil {
-		return nil, err
-	}
 	var row []string
 	for {
 		p, size, err := w.in.next(ctx, controlBytes)
@@ -75,7 +65,7 @@ func (w *bulkConn) ask(ctx context.Context, query string) ([]string, error) {
 func texts(p []byte) []string {
 	var row []string
 	for i := 0; i < len(p); {
-		if p[i] == 0xfb {
+		if p[i] == textNull {
 			row, i = append(row, ""), i+1
 			continue
 		}

@@ -35,7 +35,7 @@ func (p *packets) next(ctx context.Context, limit int) (payload []byte, size int
 		return nil, 0, err
 	}
 	h := p.Unread()
-	length := int(h[0]) | int(h[1])<<8 | int(h[2])<<16
+	length := uint24(h)
 	if length > limit || 4+length > sqlconn.BufferBytes || length == fullPayload {
 		p.torn = true
 		if length, err = p.header(ctx); err != nil {
@@ -64,7 +64,7 @@ func (p *packets) header(ctx context.Context) (length int, err error) {
 		return 0, fmt.Errorf("read packet: sequence %d where %d was expected", h[3], p.sequence)
 	}
 	p.sequence++
-	return int(h[0]) | int(h[1])<<8 | int(h[2])<<16, nil
+	return uint24(h), nil
 }
 
 // assemble reads a payload that the buffer does not hold, whose first packet
@@ -163,7 +163,7 @@ func lengthAt(p []byte, i int) (n, next int) {
 	case first == 252 && len(rest) >= 2:
 		return int(binary.LittleEndian.Uint16(rest)), i + 3
 	case first == 253 && len(rest) >= 3:
-		return int(rest[0]) | int(rest[1])<<8 | int(rest[2])<<16, i + 4
+		return uint24(rest), i + 4
 	case first == 254 && len(rest) >= 8:
 		if v := binary.LittleEndian.Uint64(rest); v < 1<<40 {
 			return int(v), i + 9
@@ -171,3 +171,6 @@ func lengthAt(p []byte, i int) (n, next int) {
 	}
 	return 0, -1
 }
+
+// uint24 reads three bytes, little endian.
+func uint24(p []byte) int { return int(p[0]) | int(p[1])<<8 | int(p[2])<<16 }

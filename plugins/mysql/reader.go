@@ -105,7 +105,7 @@ func (r *Reader) query(ctx context.Context, p sqlread.Split, at sqlread.Tuple) e
 		return err
 	}
 	r.decoder = newDecoder(columns, keys, r.text)
-	r.decoder.hideKeys = r.Job.Computed() != ""
+	r.decoder.HideKeys = r.Job.Computed() != ""
 	return nil
 }
 
@@ -152,7 +152,7 @@ func (r *Reader) Fill(ctx context.Context, b *plugins.Batch) error {
 }
 
 // Last implements sqlread.Rows.
-func (r *Reader) Last() (sqlread.Tuple, error) { return r.decoder.place(r.decoder.last) }
+func (r *Reader) Last() (sqlread.Tuple, error) { return r.decoder.Key(r.decoder.LastRow) }
 
 // fill reads rows until the batch is full or the result ends.
 func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
@@ -177,22 +177,20 @@ func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
 			}
 		}
 		if size > r.Setup.MaxRowBytes {
-			if err := r.refuseLarge(b, p, size); err != nil {
+			if err := r.decoder.RefuseLarge(b, p, size, r.Setup.MaxRowBytes); err != nil {
 				return err
 			}
 			continue
 		}
 		column, v := r.decoder.row(p, b.Columns)
 		if v < 0 {
-			if err := r.refuse(b, p, column, v); err != nil {
+			c := &r.decoder.columns[column]
+			if err := r.decoder.RefuseValue(b, p, c.name, c.column, refusals[v]); err != nil {
 				return err
 			}
 			continue
 		}
-		for i := range r.constant {
-			b.Columns[r.constant[i].Out].Append(&r.constant[i].Value, 0)
-		}
-		b.EndRow(size)
+		sqlread.EndRow(b, r.constant, size)
 	}
 	return nil
 }
@@ -210,15 +208,7 @@ func (r *Reader) endResult() error {
 // drain reads and drops the rest of a small result.
 func (r *Reader) drain(ctx context.Context) error {
 	defer r.bulk.in.Watch(ctx)()
-	for {
-		p, size, err := r.bulk.in.next(ctx, controlBytes)
-		if err != nil {
-			return err
-		}
-		if done, err := endOfRows(p, size); done || err != nil {
-			return err
-		}
-	}
+	return r.bulk.rest(ctx)
 }
 
 // Close implements plugins.Reader.

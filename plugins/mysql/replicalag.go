@@ -48,12 +48,9 @@ func (r *Reader) since(ctx context.Context, end int) (string, error) {
 	if serverErrorOf(err) != nil {
 		return "", nil
 	}
-	row := make([]string, len(cells))
-	for i := range cells {
-		row[i] = sqlconn.Text(cells[i])
-	}
+
 	var list []string
-	for _, t := range progressOf(row).newest {
+	for _, t := range progressOf(sqlconn.Texts(cells)).newest {
 		list = append(list, t.text)
 	}
 	return strings.Join(list, ","), fault("ask "+m.name+" how far it has come", err)

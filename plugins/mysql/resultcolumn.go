@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -214,23 +215,14 @@ func typeName(d definition) string {
 	return name
 }
 
-// match compares the columns of the result with those of the plan: every table
-// of the job must be like the first, and no table may have changed since.
+// match returns the columns of a result, or an error if they differ from those of the plan.
 func (r *Reader) match(defs []definition, outs []int) ([]resultColumn, error) {
-	if len(defs) != len(outs) {
-		return nil, fatal("", plugins.ReasonChanged, "", "the result has %d columns, the plan %d", len(defs), len(outs))
+	if err := r.MatchPlan(outs, len(defs), func(i int, planned plugins.Column) error { return sameColumn(r.delivered(defs[i]), planned) }); err != nil {
+		return nil, err
 	}
 	columns := make([]resultColumn, len(defs))
 	for i, d := range defs {
-		c := resultColumn{definition: d, column: r.delivered(d), out: outs[i], zero: r.zero()}
-		if c.out >= 0 {
-			want := r.Setup.Columns[c.out]
-			if err := sameColumn(c.column, want); err != nil {
-				return nil, fatal("", plugins.ReasonChanged, "all tables of a job need the same columns, and they must not change while it runs",
-					"column %s: %w", want.Name, err)
-			}
-		}
-		columns[i] = c
+		columns[i] = resultColumn{definition: d, column: r.delivered(d), out: outs[i], zero: r.zero()}
 	}
 	return columns, nil
 }
@@ -239,12 +231,8 @@ func sameColumn(got, want plugins.Column) error {
 	if got.Kind != want.Kind {
 		return fmt.Errorf("it is %s (%s) here and %s (%s) in the plan", got.SourceType, got.Kind, want.SourceType, want.Kind)
 	}
-	if got.Kind == plugins.KindDecimal && got.Scale > want.Scale || isFractional(got.Kind) && got.Scale > want.Scale {
+	if got.Kind == plugins.KindDecimal && got.Scale > want.Scale || sqlread.HasFraction(got.Kind) && got.Scale > want.Scale {
 		return fmt.Errorf("it has a scale of %d here and of %d in the plan", got.Scale, want.Scale)
 	}
 	return nil
-}
-
-func isFractional(k plugins.Kind) bool {
-	return k == plugins.KindTime || k == plugins.KindDatetime || k == plugins.KindTimestamp
 }

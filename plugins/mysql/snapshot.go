@@ -29,7 +29,7 @@ type attachment struct {
 func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 	const op = "lock the source for a snapshot"
 	if len(r.Job.Ends) != 1 {
-		return plugins.Snapshot{}, fatal(op, plugins.ReasonConfig, "use consistency: split, or a job for each server",
+		return plugins.Snapshot{}, sqlconn.Fatal(op, plugins.ReasonConfig, "use consistency: split, or a job for each server",
 			"the job reads from %d servers, which have no moment in common", len(r.Job.Ends))
 	}
 	if err := r.Job.Resolve(ctx, r); err != nil {
@@ -66,10 +66,10 @@ func lock(ctx context.Context, w *bulkConn) error {
 func lockFault(op string, err error) error {
 	e := serverErrorOf(err)
 	switch {
-	case e != nil && (e.Number == 1227 || e.Number == 1045 || e.Number == 1044 || e.Number == 1290):
+	case isServerError(err, errPrivilegeNeeded, errLoginDenied, errDatabaseDenied, errPreventedByOption):
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPermission, Op: op, Err: e,
 			Hint: "GRANT RELOAD ON *.* to the user of the job, or set consistency: split"}
-	case e != nil && e.Number == 1205:
+	case isServerError(err, errLockWait):
 		return &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: op,
 			Hint: "long queries or ALTER TABLE keep tables busy: run when they have ended, or set consistency: split",
 			Err:  fmt.Errorf("no lock within %d s: %w", lockSeconds, e)}
@@ -108,7 +108,7 @@ func (r *Reader) checkEngines(ctx context.Context) error {
 			return fault("look at table "+table.String(), err)
 		}
 		if row != nil && sqlconn.Text(row[1]) != "YES" {
-			return fatal("take a snapshot of table "+table.String(), plugins.ReasonConfig, "use consistency: split, or ENGINE=InnoDB",
+			return sqlconn.Fatal("take a snapshot of table "+table.String(), plugins.ReasonConfig, "use consistency: split, or ENGINE=InnoDB",
 				"its engine %s has no transactions", sqlconn.Text(row[0]))
 		}
 	}

@@ -93,13 +93,13 @@ func (w *bulkConn) drainKilled(ctx context.Context) error {
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
-	if isInterrupted(err) {
+	if isServerError(err, errInterrupted) {
 		return nil
 	}
 	if err == nil {
 		err = w.run(ctx, "DO 0")
 	}
-	if isInterrupted(err) {
+	if isServerError(err, errInterrupted) {
 		return nil
 	}
 	return err
@@ -116,11 +116,4 @@ func (w *bulkConn) rest(ctx context.Context) error {
 			return err
 		}
 	}
-}
-
-// isInterrupted reports whether the server ended a query because it was told to:
-// ER_QUERY_INTERRUPTED.
-func isInterrupted(err error) bool {
-	e := serverErrorOf(err)
-	return e != nil && e.Number == 1317
 }

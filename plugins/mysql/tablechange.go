@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/fnv"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -45,7 +46,7 @@ func (r *Reader) sameDefinition(ctx context.Context, s sqlread.Split) error {
 		return nil
 	}
 	now, err := r.shape(ctx, s)
-	if e := serverErrorOf(err); err != nil && (e == nil || e.Number != 1054 && e.Number != 1146) { // no such column, no such table
+	if err != nil && !isServerError(err, errNoSuchColumn, errNoSuchTable) {
 		return err
 	}
 	if now == s.Shape {
@@ -56,6 +57,6 @@ func (r *Reader) sameDefinition(ctx context.Context, s sqlread.Split) error {
 	if what == "" && err != nil {
 		what = err.Error()
 	}
-	return fatal("", plugins.ReasonChanged, hint, "its definition has changed since the run was planned: %s",
+	return sqlconn.Fatal("", plugins.ReasonChanged, hint, "its definition has changed since the run was planned: %s",
 		cmp.Or(what, "a column has another type, length, or takes NULL now or no more"))
 }

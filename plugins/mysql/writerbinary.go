@@ -173,13 +173,13 @@ func appendDay(dst []byte, days int64) []byte {
 // appendMoment appends | 11 | year, 2 | month | day | hour | minute | second | microseconds, 4 |,
 // or the first eight bytes of that if there is no fraction.
 func appendMoment(dst []byte, micros int64) []byte {
-	days := micros / dayMicros
-	rest := micros % dayMicros
+	days := micros / microsPerDay
+	rest := micros % microsPerDay
 	if rest < 0 {
-		days, rest = days-1, rest+dayMicros
+		days, rest = days-1, rest+microsPerDay
 	}
-	fraction := rest % secondMicros
-	seconds := rest / secondMicros
+	fraction := rest % microsPerSecond
+	seconds := rest / microsPerSecond
 	dst = appendDay(append(dst, pick[byte](fraction == 0, 7, 11)), days)
 	dst = append(dst, byte(seconds/3600), byte(seconds/60%60), byte(seconds%60))
 	if fraction == 0 {
@@ -195,8 +195,8 @@ func appendSpan(dst []byte, micros int64) []byte {
 	if micros < 0 {
 		negative, micros = 1, -micros
 	}
-	fraction := micros % secondMicros
-	seconds := micros / secondMicros
+	fraction := micros % microsPerSecond
+	seconds := micros / microsPerSecond
 	dst = append(dst, pick[byte](fraction == 0, 8, 12), negative)
 	dst = binary.LittleEndian.AppendUint32(dst, uint32(seconds/86_400))
 	dst = append(dst, byte(seconds/3600%24), byte(seconds/60%60), byte(seconds%60))

@@ -47,7 +47,7 @@ func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key strin
 		statement += " ON DUPLICATE KEY UPDATE " + name + " = VALUES(" + name + ")"
 	}
 	// Error 1143 is about one column, which the job may not write at all.
-	if _, err := s.Query(ctx, "EXPLAIN "+statement); isServerError(err, 1044, 1142, 1227) {
+	if _, err := s.Query(ctx, "EXPLAIN "+statement); isServerError(err, errDatabaseDenied, errTableDenied, errPrivilegeNeeded) {
 		return []plugins.Finding{plugins.FindingOf(key, writeFault("write to "+g.table.String(), err))}
 	}
 	ok := plugins.Finding{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s: %d columns, engine %s, can be written", g.table, len(g.columns), g.engine)}
@@ -59,10 +59,10 @@ func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key strin
 		"DELETE FROM " + c.Table + " WHERE split = -9"} {
 		_, err := s.Query(ctx, "EXPLAIN "+statement)
 		switch {
-		case isServerError(err, 1146):
+		case isServerError(err, errNoSuchTable):
 			return append([]plugins.Finding{ok}, s.checkCreate(ctx, c.Table, g)...)
-		case isServerError(err, 1044, 1142, 1143, 1227):
-			return []plugins.Finding{ok, plugins.FindingOf("checkpointTable", fatal("write to "+c.Table, plugins.ReasonPermission,
+		case isServerError(err, errDatabaseDenied, errTableDenied, errColumnDenied, errPrivilegeNeeded):
+			return []plugins.Finding{ok, plugins.FindingOf("checkpointTable", sqlconn.Fatal("write to "+c.Table, plugins.ReasonPermission,
 				"grant the account SELECT, INSERT, UPDATE and DELETE on it", "%w", err))}
 		}
 	}
@@ -79,8 +79,8 @@ func (s *session) checkColumns(ctx context.Context, t sqlconn.Table, columns []s
 	if s.config.Writes() == sqlwrite.Upsert {
 		statement += " ON DUPLICATE KEY UPDATE " + strings.Join(updates, ", ")
 	}
-	if _, err := s.Query(ctx, statement); isServerError(err, 1143) {
-		return fatal("write to "+t.String(), plugins.ReasonPermission, "grant the account that permission on the column", "%w", err)
+	if _, err := s.Query(ctx, statement); isServerError(err, errColumnDenied) {
+		return sqlconn.Fatal("write to "+t.String(), plugins.ReasonPermission, "grant the account that permission on the column", "%w", err)
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package mysql
 import (
 	"cmp"
 	"context"
-	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -86,19 +85,19 @@ func (s *session) askServer(ctx context.Context) error {
 	if err != nil || len(rows) != 1 {
 		return writeFault("ask "+s.address+" for its settings", err)
 	}
-	s.maxPacket, err = strconv.Atoi(sqlconn.Text(rows[0][0]))
-	if err != nil || s.maxPacket < 1024 {
+	var localInfile, binlog bool
+	var binlogFormat, withoutFraction string
+	sqlconn.Scan(rows[0], &s.maxPacket, &localInfile, &s.rollbackOnTimeout, &binlog, &binlogFormat, &withoutFraction, &s.stampsNull)
+	if s.maxPacket < 1024 {
 		s.maxPacket = 1 << 20
 	}
 	s.packetBytes = min(s.maxPacket-1024, 8<<20)
 	if s.config.BatchByteSize > 0 {
 		s.packetBytes = min(s.packetBytes, s.config.BatchByteSize)
 	}
-	s.canLoad = sqlconn.Text(rows[0][1]) == "1" && s.config.LoadData == loadAuto && s.config.Writes() != sqlwrite.Upsert
-	s.rollbackOnTimeout = sqlconn.Text(rows[0][2]) == "1"
-	s.stampsNull = sqlconn.Text(rows[0][6]) == "1"
-	s.name = pick(strings.HasSuffix(sqlconn.Text(rows[0][5]), "00"), "mariadb", "mysql")
-	if sqlconn.Text(rows[0][3]) == "1" && strings.EqualFold(sqlconn.Text(rows[0][4]), "STATEMENT") {
+	s.canLoad = localInfile && s.config.LoadData == loadAuto && s.config.Writes() != sqlwrite.Upsert
+	s.name = pick(strings.HasSuffix(withoutFraction, "00"), "mariadb", "mysql")
+	if binlog && strings.EqualFold(binlogFormat, "STATEMENT") {
 		return nil
 	}
 	_, err = s.Exec(ctx, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED")

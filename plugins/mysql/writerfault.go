@@ -2,8 +2,8 @@ package mysql
 
 import (
 	"errors"
-	"slices"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
@@ -34,22 +34,10 @@ func writeFault(op string, err error) error {
 	var classed *plugins.Error
 	if e := serverErrorOf(err); e != nil && !errors.As(err, &classed) {
 		if m, ok := writeErrorClasses[e.Number]; ok {
-			return &plugins.Error{Class: m.class, Reason: m.reason, Op: op, Hint: m.hint, Err: e}
+			return sqlconn.ErrorClass(m).Wrap(op, e)
 		}
 	}
 	return fault(op, err)
-}
-
-// Numbers of the server's errors that have a meaning here.
-const (
-	errLockWait = 1205
-	errDeadlock = 1213
-)
-
-// isServerError reports whether err is a server error with one of the numbers.
-func isServerError(err error, numbers ...int) bool {
-	e := serverErrorOf(err)
-	return e != nil && slices.Contains(numbers, e.Number)
 }
 
 // contended reports whether err is a deadlock or a lock timeout. A retry may succeed.

@@ -108,7 +108,7 @@ func (w *sender) insertPrepared(ctx context.Context, b *plugins.Batch, rows []in
 	if !ok {
 		var err error
 		p, err = w.session.prepare(ctx, w.preparedSQL(len(rows)), len(rows)*len(w.columns))
-		if isServerError(err, 1295, 1047, 1235, 1461) { // the server or a proxy cannot, or has too many
+		if isServerError(err, errCannotPrepare, errUnknownCommand, errNotSupported, errTooManyPrepared) { // the server or a proxy cannot, or has too many
 			w.noPrepare = true
 			return w.insertText(ctx, b, rows)
 		}

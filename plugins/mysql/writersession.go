@@ -110,7 +110,7 @@ func (s *session) guard(ctx context.Context) (end func(error) error, err error) 
 		}
 		s.broken = true
 		if time.Since(began) >= s.limit {
-			return fmt.Errorf("no answer within %s: %w", s.limit, context.DeadlineExceeded)
+			return sqlconn.TimeoutError(s.limit)
 		}
 		return fmt.Errorf("%w: %w", net.ErrClosed, err)
 	}, nil
@@ -235,6 +235,6 @@ func (s *session) parse(p []byte) (a okPacket, err error) {
 		return a, errors.New("read answer: it is too short")
 	}
 	a.rows, a.warnings = uint64(rows), int(binary.LittleEndian.Uint16(p[next+2:]))
-	s.inTransaction = p[next]&1 != 0 // SERVER_STATUS_IN_TRANS
+	s.inTransaction = uint16(p[next])&library.SERVER_STATUS_IN_TRANS != 0
 	return a, nil
 }

@@ -15,8 +15,8 @@ var writerSystem = sqlwrite.System{
 	Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 64, LockRows: " FOR UPDATE", CreateCheckpoints: createCheckpoints},
 	Marker:  writerSQL{}, Stager: writerSQL{}, Watcher: writerSQL{}, Trigger: triggerOf,
 	Faults: sqlwrite.Faults{Contended: contended, Clashed: contended, Row: rowError, Class: writeFault,
-		Missing: func(err error) bool { return isServerError(err, 1146) },
-		Unsure:  func(err error) bool { return isServerError(err, 1053, 1927) }, // the server shuts down, the session was killed
+		Missing: func(err error) bool { return isServerError(err, errNoSuchTable) },
+		Unsure:  func(err error) bool { return isServerError(err, errShutdown, errConnectionKilled) },
 	},
 }
 
@@ -85,7 +85,7 @@ func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Tab
 			return writeFault("look up "+q.what+" of "+target.String(), err)
 		}
 		if len(rows) > 0 {
-			return fatal("prepare the staging of "+target.String(), plugins.ReasonConfig, "use mode direct, with a preSql that empties the table",
+			return sqlconn.Fatal("prepare the staging of "+target.String(), plugins.ReasonConfig, "use mode direct, with a preSql that empties the table",
 				"it has %s (%s), which a swap of tables would lose", q.what, sqlconn.Text(rows[0][0]))
 		}
 	}

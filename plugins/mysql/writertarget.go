@@ -52,8 +52,10 @@ func (s *session) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo, erro
 	if len(rows) == 0 {
 		return nil, s.noTable(ctx, op, t)
 	}
-	g := &tableInfo{table: sqlconn.Table{Schema: sqlconn.Text(rows[0][3]), Name: t.Name}, engine: sqlconn.Text(rows[0][0]),
-		view: strings.Contains(strings.ToUpper(sqlconn.Text(rows[0][1])), "VIEW"), safe: strings.EqualFold(sqlconn.Text(rows[0][2]), "YES")}
+	g := &tableInfo{table: t}
+	var tableType string
+	sqlconn.Scan(rows[0], &g.engine, &tableType, &g.safe, &g.table.Schema)
+	g.view = strings.Contains(strings.ToUpper(tableType), "VIEW")
 	if g.columns, err = s.readColumns(ctx, t); err != nil {
 		return nil, writeFault(op, err)
 	}
@@ -92,9 +94,9 @@ func (s *session) refuse(g *tableInfo) error {
 	op := "open table " + g.table.String()
 	switch {
 	case g.view:
-		return fatal(op, plugins.ReasonConfig, "name the table itself", "it is a view")
+		return sqlconn.Fatal(op, plugins.ReasonConfig, "name the table itself", "it is a view")
 	case !g.safe && s.config.ExactlyOnce:
-		return fatal(op, plugins.ReasonConfig,
+		return sqlconn.Fatal(op, plugins.ReasonConfig,
 			"ALTER TABLE "+g.table.Quoted(quotes)+" ENGINE = InnoDB; or set exactlyOnce to false, with which rows may be written twice after a failure",
 			"its engine %s has no transactions, so that rows and checkpoint cannot be written together", g.engine)
 	}
@@ -139,26 +141,22 @@ func uniqueKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]stri
 }
 
 // parseColumnInfo reads a row of readColumns' query.
-func parseColumnInfo(r []*string) columnInfo {
-	number := func(i int) int {
-		n, err := strconv.ParseInt(sqlconn.Text(r[i]), 10, 64)
-		if err != nil || n > 1<<32 {
-			return 0
-		}
-		return int(n)
-	}
-	extra := strings.ToLower(sqlconn.Text(r[11]))
-	c := columnInfo{base: strings.ToLower(sqlconn.Text(r[2])), charset: strings.ToLower(sqlconn.Text(r[6])), octets: number(5)}
-	c.Name, c.SourceType, c.Nullable = sqlconn.Text(r[0]), sqlconn.Text(r[1]), sqlconn.Text(r[3]) == "YES"
+func parseColumnInfo(row []*string) (c columnInfo) {
+	var characters, precision, scale, fraction int
+	var hasDefault bool
+	var extra string
+	sqlconn.Scan(row, &c.Name, &c.SourceType, &c.base, &c.Nullable, &characters, &c.octets, &c.charset, &precision, &scale, &fraction, &hasDefault, &extra)
+	c.base, c.charset, extra = strings.ToLower(c.base), strings.ToLower(c.charset), strings.ToLower(extra)
+	autoIncrement, defaultExpression := strings.Contains(extra, "auto_increment"), strings.Contains(extra, "default_generated")
 	c.unsigned = strings.Contains(strings.ToLower(c.SourceType), "unsigned")
-	c.Generated = strings.Contains(extra, "generated") && !strings.Contains(extra, "default_generated")
+	c.Generated = strings.Contains(extra, "generated") && !defaultExpression
 	c.Invisible = strings.Contains(extra, "invisible")
-	c.Optional = c.Nullable || sqlconn.Text(r[10]) == "1" || strings.Contains(extra, "auto_increment") || strings.Contains(extra, "default_generated")
-	c.Own = strings.Contains(extra, "auto_increment") || c.Nullable && sqlconn.Text(r[10]) != "1"
-	if strings.Contains(extra, "auto_increment") {
+	c.Optional = c.Nullable || hasDefault || autoIncrement || defaultExpression
+	c.Own = autoIncrement || c.Nullable && !hasDefault
+	if autoIncrement {
 		c.ForNull = sqlwrite.NextNumber
 	}
-	c.setKind(number(4), number(7), number(8), number(9))
+	c.setKind(characters, precision, scale, fraction)
 	return c
 }
 

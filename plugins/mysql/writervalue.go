@@ -16,14 +16,13 @@ import (
 
 // Limits of the server's times, in microseconds or days.
 const (
-	secondMicros = int64(1_000_000)
-	dayMicros    = 86_400 * secondMicros
+
 	// maxTimeMicros is MariaDB's end of TIME; MySQL ends at its last whole second
 	// and refuses the fractions after it by itself.
-	maxTimeMicros = (838*3600+59*60+60)*secondMicros - 1
+	maxTimeMicros = (838*3600+59*60+60)*microsPerSecond - 1
 	// maxTimestamp is the end of 32 unsigned bits of seconds, which newer
 	// servers keep; older ones refuse what lies beyond 2038 by themselves.
-	maxTimestamp = (1<<32 - 1) * secondMicros
+	maxTimestamp = (1<<32 - 1) * microsPerSecond
 )
 
 // checksOf returns checks for the limits that the conversion does not know.
@@ -108,11 +107,11 @@ func clockLimits(kind plugins.Kind) (low, high int64) {
 	first, last := plugins.DaysOf(0, 1, 1), plugins.DaysOf(9999, 12, 31)
 	switch kind {
 	case plugins.KindTimestamp: // 0 is the server's zero date
-		return 1, maxTimestamp + secondMicros - 1
+		return 1, maxTimestamp + microsPerSecond - 1
 	case plugins.KindTime:
 		return -maxTimeMicros, maxTimeMicros
 	case plugins.KindDatetime:
-		return first * dayMicros, last*dayMicros + dayMicros - 1
+		return first * microsPerDay, last*microsPerDay + microsPerDay - 1
 	}
 	return first, last
 }

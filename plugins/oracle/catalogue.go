@@ -86,7 +86,7 @@ func (o object) segments(ctx context.Context, earlier string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return sqlconn.Text(rows[0][0]) + " " + sqlconn.Text(rows[0][1]) + " " + sqlconn.Text(rows[0][2]), nil
+	return strings.Join(sqlconn.Texts(rows[0]), " "), nil
 }
 
 // storage is how a table keeps its rows.
@@ -103,9 +103,12 @@ func (o object) storage(ctx context.Context) (storage, error) {
 	if err != nil || len(rows) == 0 {
 		return storage{rows: -1}, err
 	}
-	row := rows[0]
-	return storage{isTable: true, rows: int64(number(row[0], -1)), isHeap: row[1] == nil && sqlconn.Text(row[4]) == "0",
-		rowsMove: sqlconn.Text(row[2]) != "DISABLED", isTemporary: sqlconn.Text(row[3]) == "Y"}, nil
+	s := storage{isTable: true, rows: -1}
+	var iotType, rowMovement string
+	var isExternal bool
+	sqlconn.Scan(rows[0], &s.rows, &iotType, &rowMovement, &s.isTemporary, &isExternal)
+	s.isHeap, s.rowsMove = iotType == "" && !isExternal, rowMovement != "DISABLED"
+	return s, nil
 }
 
 // isColumnar finds Hybrid Columnar Compression, with which an update gives a row a new ROWID.
@@ -174,21 +177,25 @@ func (o object) addColumns(ctx context.Context, f *sqldriver.Table) error {
 		nullable, default_length, virtual_column, hidden_column, NLS_CHARSET_ID('CHAR_CS'), NLS_CHARSET_ID('NCHAR_CS')
 		FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 ORDER BY column_id, internal_column_id`)
 	for _, row := range rows {
-		name, hidden := sqlconn.Text(row[0]), sqlconn.Text(row[10]) == "YES"
+		d := declaration{scale: anyScale}
+		var name, lengthUnit string
+		var nullable, virtual, hidden bool
+		var defaultLength int
+		var sets charsets
+		sqlconn.Scan(row, &name, &d.name, &d.precision, &d.scale, &d.bytes, &d.characters, &lengthUnit, &nullable, &defaultLength, &virtual, &hidden, &sets.database, &sets.national)
 		if hidden && strings.HasPrefix(name, "SYS_") { // Oracle's own, for indexes, objects and unused columns
 			continue
 		}
-		d := declaration{name: sqlconn.Text(row[1]), precision: number(row[2], 0), scale: number(row[3], anyScale),
-			bytes: number(row[4], 0), characters: number(row[5], 0), countsBytes: sqlconn.Text(row[6]) == "B"}
-		c, sets := d.column(name, sqlconn.Text(row[7]) == "Y"), charsets{number(row[11], 0), number(row[12], 0)}
+		d.countsBytes = lengthUnit == "B"
+		c := d.column(name, nullable)
 		read := sqlread.TableColumn{Name: name, Type: c.SourceType, Nullable: c.Nullable, Column: c, Hidden: hidden, BecomesNull: typeOf(c).isLOB}
 		// A key must be read exactly as stored, so nanoseconds and character conversion rule it out.
 		if typeOf(c).isKey && (c.Kind == plugins.KindDecimal || d.scale <= secondDigits) && (c.Kind != plugins.KindString || sets.database == al32utf8) {
 			read.KeyKind = c.Kind
 		}
 		// An XMLTYPE is listed as virtual, too, but it has no expression.
-		hasDefault := number(row[8], 0) > 0
-		target := written(c, d, sets, hasDefault, hasDefault && sqlconn.Text(row[9]) == "YES")
+		hasDefault := defaultLength > 0
+		target := written(c, d, sets, hasDefault, hasDefault && virtual)
 		target.Invisible = hidden
 		f.Read.Columns, f.Columns = append(f.Read.Columns, read), append(f.Columns, target)
 	}

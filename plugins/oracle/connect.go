@@ -18,8 +18,10 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 )
 
-// oldestVersion is 11.2, as AUTH_VERSION_NO has it.
-const oldestVersion = 11<<24 | 2<<20
+// AUTH_VERSION_NO has the major version in its top byte, and the minor one in the next four bits.
+const majorShift, minorShift = 24, 20
+
+const oldestVersion = 11<<majorShift | 2<<minorShift
 
 // sessionSettings undo what a logon trigger or the instance may have set. Numbers are bound as
 // texts, and ORDER BY must agree with comparisons.
@@ -102,7 +104,7 @@ func (n connector) Connect(ctx context.Context) (_ driver.Conn, err error) {
 		return nil, err
 	}
 	if version, err := strconv.Atoi(c.driver.SessionProperties["AUTH_VERSION_NO"]); err == nil && version < oldestVersion {
-		return nil, misconfigured("use Oracle 11.2 or later", "Oracle %d.%d is not supported", version>>24, version>>20&15)
+		return nil, misconfigured("use Oracle 11.2 or later", "Oracle %d.%d is not supported", version>>majorShift, version%(1<<majorShift)>>minorShift)
 	}
 	sets := charsetsOf(c.driver)
 	if converterOf(sets.database) == nil {

@@ -4,14 +4,12 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/sijms/go-ora/v2/network"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -84,32 +82,31 @@ func (e shortened) Error() string {
 // Unwrap returns the whole error.
 func (e shortened) Unwrap() error { return e.error }
 
-func fault(op string, err error) error { return sqldriver.Fault(op, err, meaningOf) }
+func fault(op string, err error) error { return sqlconn.WrapError(op, err, meaningOf) }
 
-func meaningOf(err error) (m sqldriver.Meaning) {
+func meaningOf(err error) sqlconn.ErrorClass {
 	code := codeOf(err)
 	for _, known := range meanings {
 		if slices.Contains(known.codes, code) {
-			return sqldriver.Meaning{Class: known.class, Reason: known.reason, Hint: known.hint}
+			return sqlconn.ErrorClass{Class: known.class, Reason: known.reason, Hint: known.hint}
 		}
 	}
 	switch {
 	case code >= 900 && code < 1000 || code == 6550: // syntax
-		return sqldriver.Meaning{Class: plugins.Fatal, Reason: plugins.ReasonConfig}
+		return sqlconn.ErrorClass{Class: plugins.Fatal, Reason: plugins.ReasonConfig}
 	case strings.Contains(err.Error(), "ora-12269"): // the driver gives only a text
-		return sqldriver.Meaning{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
+		return sqlconn.ErrorClass{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
 			Hint: "the server refuses the driver's version of native encryption: use a tcps address, or set SQLNET.ALLOW_WEAK_CRYPTO_CLIENTS=TRUE on the server"}
 	case errors.As(err, new(*tls.CertificateVerificationError)), errors.As(err, new(x509.UnknownAuthorityError)),
 		errors.As(err, new(x509.HostnameError)), errors.As(err, new(x509.CertificateInvalidError)):
-		return sqldriver.Meaning{Class: plugins.Fatal, Reason: plugins.ReasonAuth,
+		return sqlconn.ErrorClass{Class: plugins.Fatal, Reason: plugins.ReasonAuth,
 			Hint: "name the authority in tls.ca or use a wallet; tls.serverName is the name in the certificate"}
 	}
-	m.Class, m.Reason, m.Hint = sqlconn.NetworkFault(err)
-	return m
+	return sqlconn.NetworkErrorClass(err)
 }
 
 func misconfigured(hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: hint, Err: fmt.Errorf(format, args...)}
+	return sqlconn.Fatal("", plugins.ReasonConfig, hint, format, args...)
 }
 
 // codeOf returns the number of the server's error in err's chain, or 0.

@@ -3,7 +3,6 @@ package oracle
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -37,21 +36,13 @@ func (r *reader) Cut(ctx context.Context, end int, t sqlconn.Table, key sqlread.
 	bounds, err := r.Ask(end)(ctx, fmt.Sprintf("SELECT %s FROM (SELECT %s, ROW_NUMBER() OVER (ORDER BY %s) place, COUNT(*) OVER () total FROM %s WHERE %s IS NOT NULL) "+
 		"WHERE place > 1 AND MOD(place - 1, CEIL(total / %d)) = 0 ORDER BY place",
 		strings.Join(outer, ", "), strings.Join(inner, ", "), strings.Join(key.Values, ", "), from, key.Values[0], pieces))
-	list := []sqlread.Piece{{}}
+	var boundaries []sqlread.Tuple
 	for _, row := range bounds {
-		var bound sqlread.Tuple
-		for _, cell := range row {
-			bound = append(bound, sqlconn.Text(cell))
-		}
-		if last := &list[len(list)-1]; !slices.Equal(bound, last.Low) && isExact(key.Columns, bound) {
-			last.High = bound
-			list = append(list, sqlread.Piece{Range: sqlread.Range{Low: bound}})
+		if at := sqlconn.Texts(row); isExact(key.Columns, at) {
+			boundaries = append(boundaries, at)
 		}
 	}
-	for i := range list {
-		list[i].Rows = int64(rows / len(list))
-	}
-	return list, err
+	return sqlread.PiecesAt(boundaries, int64(rows)), err
 }
 
 // isExact says that a bound survives the plan and a literal. Invalid UTF-8 and years before 1 do not.

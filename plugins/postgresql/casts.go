@@ -48,24 +48,18 @@ func withCasts(s sqlread.Selection, fields []field, keys int) (_ sqlread.Selecti
 	}
 }
 
-// match compares the columns of the result with those of the plan: every table
-// of the job must be like the first, and no table may have changed since.
+// match returns the columns of a result, or an error if they differ from those of the plan.
 func (r *Reader) match(fields []field, outs []int) ([]resultColumn, error) {
-	if len(fields) != len(outs) {
-		return nil, fatal("", plugins.ReasonChanged, "", "the result has %d columns, the plan %d", len(fields), len(outs))
+	delivered := columnsOf(fields, r.special())
+	if err := r.MatchPlan(outs, len(fields), func(i int, planned plugins.Column) error { return sameColumn(delivered[i], planned) }); err != nil {
+		return nil, err
 	}
 	columns := make([]resultColumn, len(fields))
 	for i, f := range fields {
-		c := resultColumn{name: f.name, column: columnOf(f, r.special()), out: outs[i], special: r.special(), decode: shapeOf(f.oid).decode, oid: f.oid}
-		if c.out >= 0 {
-			want := r.Setup.Columns[c.out]
-			if err := sameColumn(c.column, want); err != nil {
-				return nil, fatal("", plugins.ReasonChanged, "all tables of a job need the same columns, and they must not change while it runs",
-					"column %s: %w", want.Name, err)
-			}
-			c.column.SourceType = want.SourceType
+		columns[i] = resultColumn{name: f.name, column: delivered[i], out: outs[i], special: r.special(), decode: shapeOf(f.oid).decode, oid: f.oid}
+		if outs[i] >= 0 {
+			columns[i].column.SourceType = r.Setup.Columns[outs[i]].SourceType
 		}
-		columns[i] = c
 	}
 	return columns, nil
 }
@@ -76,12 +70,8 @@ func sameColumn(got, want plugins.Column) error {
 	}
 	loose := got.Kind == plugins.KindDecimal && got.Precision == 0 && got.Scale == 0
 	exact := want.Kind == plugins.KindDecimal && want.Precision > 0
-	if loose && exact || got.Kind == plugins.KindDecimal && exact && got.Scale != want.Scale || isFractional(got.Kind) && got.Scale > want.Scale {
+	if loose && exact || got.Kind == plugins.KindDecimal && exact && got.Scale != want.Scale || sqlread.HasFraction(got.Kind) && got.Scale > want.Scale {
 		return fmt.Errorf("it has a scale of %d here and of %d in the plan", got.Scale, want.Scale)
 	}
 	return nil
-}
-
-func isFractional(k plugins.Kind) bool {
-	return k == plugins.KindTime || k == plugins.KindDatetime || k == plugins.KindTimestamp
 }

@@ -74,13 +74,12 @@ func (r *Reader) Table(ctx context.Context, end int, t sqlconn.Table) (sqlread.T
 	if err != nil || row == nil {
 		return found, err
 	}
-	if found.Blocks, err = strconv.ParseInt(sqlconn.Text(row[0]), 10, 64); err != nil {
-		return found, fmt.Errorf("read the catalogue: %w", err)
-	}
+	var isParent bool
+	sqlconn.Scan(row, &found.Blocks, &isParent)
 	if found.Columns, err = r.Declared(ctx, end, t); err != nil {
 		return found, err
 	}
-	if found.Indexes, err = n.indexes(ctx, t, sqlconn.Text(row[1]) == "t"); err != nil {
+	if found.Indexes, err = n.indexes(ctx, t, isParent); err != nil {
 		return found, err
 	}
 	found.Rows, err = n.estimate(ctx, "SELECT 1 FROM "+t.Quoted(quotes))
@@ -103,14 +102,12 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 	}
 	list := make([]sqlread.TableColumn, len(rows))
 	for i, row := range rows {
-		number, err := strconv.ParseUint(sqlconn.Text(row[2]), 10, 32)
-		if err != nil {
-			return nil, fmt.Errorf("read the catalogue: %w", err)
-		}
-		oid := uint32(number)
-		list[i] = sqlread.TableColumn{Name: sqlconn.Text(row[0]), Type: sqlconn.Text(row[1]),
-			Nullable: sqlconn.Text(row[3]) != "t", Denied: sqlconn.Text(row[4]) != "t",
-			KeyKind: keyKind(oid), BecomesNull: shapeOf(oid).special && r.special() == specialNull}
+		var oid uint32
+		var notNull, readable bool
+		c := &list[i]
+		sqlconn.Scan(row, &c.Name, &c.Type, &oid, &notNull, &readable)
+		c.Nullable, c.Denied, c.KeyKind = !notNull, !readable, keyKind(oid)
+		c.BecomesNull = shapeOf(oid).special && r.special() == specialNull
 	}
 	return list, nil
 }
@@ -143,18 +140,18 @@ func (n *session) indexes(ctx context.Context, t sqlconn.Table, isParent bool) (
 		return nil, err
 	}
 	var list []sqlread.Index
-	var name string
+	var previous string
 	for _, row := range rows {
-		if isNew := len(list) == 0 || name != sqlconn.Text(row[0]); isNew {
-			name = sqlconn.Text(row[0])
+		var id, column string
+		var unique, usable bool
+		if sqlconn.Scan(row, &id, &unique, &column, &usable); id != previous {
+			previous = id
 			list = append(list, sqlread.Index{Unique: true, Ordered: !isParent, Partial: isParent})
 		} else if isParent {
 			continue
 		}
-		x := &list[len(list)-1]
-		x.Columns = append(x.Columns, sqlconn.Text(row[2]))
-		x.Usable = append(x.Usable, sqlconn.Text(row[3]) == "t")
-		x.Unique = x.Unique && sqlconn.Text(row[1]) == "t"
+		index := &list[len(list)-1]
+		index.Columns, index.Usable, index.Unique = append(index.Columns, column), append(index.Usable, usable), index.Unique && unique
 	}
 	return list, nil
 }

@@ -56,7 +56,7 @@ func FuzzDecoder(f *testing.F) {
 		}
 		b := plugins.NewBatch(shape)
 		_, why := d.row(p, b.Columns)
-		d.raw(p)
+		d.Raw(p)
 		if why != decoded {
 			return
 		}

@@ -35,14 +35,14 @@ func (d *decoder) decodeBlock(c *copyOut, b *plugins.Batch, constants []sqlread.
 			k.Reject(b)
 			return false
 		}
-		if i+1 == d.keys {
+		if i+1 == d.KeyColumns {
 			key = data[start:k.Rows[len(k.Rows)-1].From]
 		}
 	}
 	if !k.Accept(b, constants) {
 		return false
 	}
-	d.last = append(d.last[:0], key...)
+	d.LastRow = append(d.LastRow[:0], key...)
 	c.in.Take(end)
 	return true
 }

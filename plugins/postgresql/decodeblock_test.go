@@ -40,7 +40,7 @@ func TestBlockDecodesAsSingleRows(t *testing.T) {
 			if taken != good || got.Rows != pick(good, len(rows), 0) || got.Columns[0].Len() != got.Rows || len(in.Unread()) != pick(good, 0, len(sent)) {
 				t.Fatalf("byte %d is %#x: taken %t with %d rows, want %t", at, b, taken, got.Rows, good)
 			}
-			if good && (!slices.Equal(plugins.HashRows(nil, got), plugins.HashRows(nil, want)) || !slices.Equal(block.last, single.last) || got.BytesRead != want.BytesRead) {
+			if good && (!slices.Equal(plugins.HashRows(nil, got), plugins.HashRows(nil, want)) || !slices.Equal(block.LastRow, single.LastRow) || got.BytesRead != want.BytesRead) {
 				t.Fatalf("byte %d is %#x: the block has other rows", at, b)
 			}
 			if !good && b == row[at] {

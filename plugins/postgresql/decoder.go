@@ -4,17 +4,14 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// resultColumn is one column of a result. Key columns come first, so that a row's position is
-// known even if the row is too large to read.
+// resultColumn is one column of a result.
 type resultColumn struct {
 	name   string
 	column plugins.Column
@@ -28,21 +25,18 @@ type resultColumn struct {
 
 // decoder turns the tuples of one result into vectors.
 type decoder struct {
+	sqlread.WireDecoder
 	columns []resultColumn
-	keys    int // the first keys columns are the key
 	// hidden takes the values of columns that the job did not ask for.
 	hidden []plugins.Vector
-	// hideKeys hides unrequested columns in dirty rows. It is set if the job has expressions, which
-	// may mask values.
-	hideKeys bool
-	// last is the beginning of the last tuple, up to the end of its key.
-	last []byte
 
 	block sqlread.Block
 }
 
 func newDecoder(columns []resultColumn, keys int) *decoder {
-	return &decoder{columns: columns, keys: keys, hidden: make([]plugins.Vector, len(columns))}
+	d := &decoder{columns: columns, hidden: make([]plugins.Vector, len(columns))}
+	d.Format, d.KeyColumns = d, keys
+	return d
 }
 
 // row decodes one tuple into the vectors:
@@ -74,8 +68,8 @@ func (d *decoder) row(p []byte, out []plugins.Vector) (badColumn int, why verdic
 			}
 			i += n
 		}
-		if k+1 == d.keys {
-			d.last = append(d.last[:0], p[:i]...)
+		if k+1 == d.KeyColumns {
+			d.LastRow = append(d.LastRow[:0], p[:i]...)
 		}
 	}
 	if i != len(p) {
@@ -110,9 +104,9 @@ func fieldAt(p []byte, i int) (value []byte, null bool, next int) {
 	return p[i : i+n], false, i + n
 }
 
-// place returns the key at the beginning of a tuple as a tuple of texts.
-func (d *decoder) place(p []byte) (sqlread.Tuple, error) {
-	t := make(sqlread.Tuple, d.keys)
+// Key implements sqlread.WireRows.
+func (d *decoder) Key(p []byte) (sqlread.Tuple, error) {
+	t := make(sqlread.Tuple, d.KeyColumns)
 	i := 2
 	for k := range t {
 		value, null, next := fieldAt(p, i)
@@ -139,60 +133,24 @@ func (d *decoder) place(p []byte) (sqlread.Tuple, error) {
 	return t, nil
 }
 
-// refuse records a dirty row. For a protocol violation it returns an error instead.
-func (r *Reader) refuse(b *plugins.Batch, p []byte, column int, why verdict) error {
-	refusal, known := refusals[why]
-	if !known {
-		return fmt.Errorf("read row: column %s: not what the protocol says", r.decoder.columns[column].name)
-	}
-	c := r.decoder.columns[column]
-	refusal.Refuse(b, c.name, c.column, r.decoder.raw(p), len(p))
-	return r.remember(p)
-}
-
-// refuseLarge records a row of which only a prefix was kept.
-func (r *Reader) refuseLarge(b *plugins.Batch, prefix []byte, size int) error {
-	sqlread.RefuseLarge(b, r.decoder.raw(prefix), size, r.Setup.MaxRowBytes)
-	return r.remember(prefix)
-}
-
-// remember advances the position past a refused row.
-func (r *Reader) remember(p []byte) error {
-	if r.decoder.keys == 0 {
-		return nil
-	}
-	if _, err := r.decoder.place(p); err != nil {
-		return errors.Join(errors.New("find the place of a refused row"), err)
-	}
-	r.decoder.last = append(r.decoder.last[:0], p[:min(len(p), sqlconn.PrefixBytes)]...)
-	return nil
-}
-
-// raw formats the readable part of a tuple as a JSON object. Binary values are hexadecimal after
-// 0x. It includes unrequested key columns, which help to find the row, unless hideKeys is set.
-func (d *decoder) raw(p []byte) string {
-	var out strings.Builder
-	sep, i := "{", 2
+// Raw implements sqlread.WireRows. Binary values are hexadecimal after 0x. Key columns that the job
+// did not select help to find the row, so they are included unless HideKeys is set.
+func (d *decoder) Raw(p []byte) string {
+	var members []string
+	i := 2
 	for k := range d.columns {
 		value, null, next := fieldAt(p, i)
 		if next < 0 && len(value) == 0 {
 			break
 		}
-		if d.hideKeys && d.columns[k].out < 0 {
+		if d.HideKeys && d.columns[k].out < 0 {
 			i = next
 			continue
 		}
 		name, _ := json.Marshal(d.columns[k].name)
-		out.WriteString(sep)
-		out.Write(name)
-		out.WriteByte(':')
-		out.WriteString(d.rawValue(&d.columns[k], value, null))
-		sep, i = ",", next
+		members, i = append(members, string(name)+":"+d.rawValue(&d.columns[k], value, null)), next
 	}
-	if sep == "{" {
-		return "{}"
-	}
-	return out.String() + "}"
+	return "{" + strings.Join(members, ",") + "}"
 }
 
 func (d *decoder) rawValue(c *resultColumn, value []byte, null bool) string {
@@ -221,7 +179,7 @@ func specialName(kind plugins.Kind, value []byte) string {
 	switch {
 	case kind == plugins.KindDecimal && binary.BigEndian.Uint16(value[4:]) == numericSpecial:
 		return "NaN"
-	case kind == plugins.KindDecimal && binary.BigEndian.Uint16(value[4:]) == 0xf000, kind != plugins.KindDecimal && value[0] == 0x80:
+	case kind == plugins.KindDecimal && binary.BigEndian.Uint16(value[4:]) == numericMinusInfinity, kind != plugins.KindDecimal && value[0] == 0x80:
 		return "-infinity"
 	}
 	return "infinity"

@@ -189,9 +189,10 @@ func (c *resultColumn) specialTo(v *plugins.Vector) verdict {
 
 // Signs of a numeric.
 const (
-	numericPositive = 0x0000
-	numericNegative = 0x4000
-	numericSpecial  = 0xc000 // these bits together: NaN, infinity, -infinity
+	numericPositive      = 0x0000
+	numericNegative      = 0x4000
+	numericSpecial       = 0xc000 // these bits together: NaN, infinity, -infinity
+	numericMinusInfinity = 0xf000
 )
 
 // decodeNumeric writes the digits of a numeric, which come in groups of four:

@@ -1,9 +1,7 @@
 package postgresql
 
 import (
-	"context"
 	"errors"
-	"fmt"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -28,12 +26,20 @@ func stateOf(err error) string {
 	return ""
 }
 
-// errorClass classifies a server error.
-type errorClass struct {
-	class  plugins.Class
-	reason plugins.Reason
-	hint   string
-}
+// SQLSTATEs that the code looks for.
+const (
+	uniqueViolation      = "23505"
+	serializationFailure = "40001"
+	completionUnknown    = "40003"
+	deadlockDetected     = "40P01"
+	duplicateObject      = "42710"
+	undefinedTable       = "42P01"
+	duplicateTable       = "42P07"
+	lockNotAvailable     = "55P03"
+)
+
+// errorClass is local, so that the tables below need no field names.
+type errorClass sqlconn.ErrorClass
 
 // errorClasses of SQLSTATEs (PostgreSQL, appendix "Error Codes"), or of the first
 // two characters of them. What is not here is Permanent.
@@ -75,42 +81,19 @@ func (r *Reader) Fault(op string, err error) error {
 }
 
 // IsMissing implements sqlread.Catalogue.
-func (r *Reader) IsMissing(err error) bool { return stateOf(err) == "42P01" }
+func (r *Reader) IsMissing(err error) bool { return stateOf(err) == undefinedTable }
 
-// fault wraps err with what was being done and its class. nil stays nil; an
-// error that has a class keeps it.
-func fault(op string, err error) error {
-	if err == nil {
-		return nil
-	}
-	var classed *plugins.Error
-	if errors.As(err, &classed) {
-		if classed.Op == "" {
-			named := *classed
-			named.Op = op
-			return &named
-		}
-		return err
-	}
-	if errors.Is(err, context.Canceled) && serverErrorOf(err) == nil {
-		return fmt.Errorf("%s: %w", op, err)
-	}
-	m := classify(err)
-	return &plugins.Error{Class: m.class, Reason: m.reason, Op: op, Hint: m.hint, Err: err}
-}
+// fault adds the operation and the class to err, as sqlconn.WrapError does.
+func fault(op string, err error) error { return sqlconn.WrapError(op, err, classify) }
 
-func classify(err error) errorClass {
-	if state := stateOf(err); len(state) == 5 {
-		if m, ok := errorClasses[state]; ok {
-			return m
-		}
-		return errorClasses[state[:2]] // the zero meaning is Permanent
+func classify(err error) sqlconn.ErrorClass {
+	state := stateOf(err)
+	if len(state) != 5 {
+		return sqlconn.NetworkErrorClass(err)
 	}
-	class, reason, hint := sqlconn.NetworkFault(err)
-	return errorClass{class, reason, hint}
-}
-
-// fatal returns an error that the job caused. If op is empty, the caller adds it.
-func fatal(op string, reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Op: op, Hint: hint, Err: fmt.Errorf(format, args...)}
+	class, ok := errorClasses[state]
+	if !ok {
+		class = errorClasses[state[:2]]
+	}
+	return sqlconn.ErrorClass(class)
 }

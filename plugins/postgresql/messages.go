@@ -30,6 +30,9 @@ const (
 	messageNotify    = 'A'
 )
 
+// The transaction statuses of ReadyForQuery.
+const txIdle, txOpen, txFailed = 'I', 'T', 'E'
+
 // messages reads what a server sends, message by message:
 //
 //	| type | length with itself, 4 bytes big endian | payload |

@@ -93,7 +93,7 @@ func (r *Reader) Begin(ctx context.Context, s sqlread.Split) error {
 	keys := pick(s.Ordered, len(s.Key), 0)
 	r.query, r.outer = withCasts(r.query, fields, keys)
 	r.decoder = newDecoder(columns, keys)
-	r.decoder.hideKeys = r.Job.Computed() != ""
+	r.decoder.HideKeys = r.Job.Computed() != ""
 	return nil
 }
 
@@ -159,7 +159,7 @@ func (r *Reader) Fill(ctx context.Context, b *plugins.Batch) error {
 }
 
 // Last implements sqlread.Rows.
-func (r *Reader) Last() (sqlread.Tuple, error) { return r.decoder.place(r.decoder.last) }
+func (r *Reader) Last() (sqlread.Tuple, error) { return r.decoder.Key(r.decoder.LastRow) }
 
 // End implements sqlread.Rows.
 func (r *Reader) End(ctx context.Context) error {
@@ -182,21 +182,19 @@ func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
 			return err
 		}
 		if size > r.Setup.MaxRowBytes {
-			if err := r.refuseLarge(b, p, size); err != nil {
+			if err := r.decoder.RefuseLarge(b, p, size, r.Setup.MaxRowBytes); err != nil {
 				return err
 			}
 			continue
 		}
 		if column, why := r.decoder.row(p, b.Columns); why != decoded {
-			if err := r.refuse(b, p, column, why); err != nil {
+			c := &r.decoder.columns[column]
+			if err := r.decoder.RefuseValue(b, p, c.name, c.column, refusals[why]); err != nil {
 				return err
 			}
 			continue
 		}
-		for i := range r.constant {
-			b.Columns[r.constant[i].Out].Append(&r.constant[i].Value, 0)
-		}
-		b.EndRow(size)
+		sqlread.EndRow(b, r.constant, size)
 	}
 	return nil
 }

@@ -32,7 +32,9 @@ func (n *session) progress(ctx context.Context) (progress, error) {
 	if err != nil {
 		return progress{}, err
 	}
-	return progress{cluster: sqlconn.Text(row[0]), timeline: sqlconn.Text(row[1]), at: sqlconn.Text(row[2]), promoted: sqlconn.Text(row[3])}, nil
+	var p progress
+	sqlconn.Scan(row, &p.cluster, &p.timeline, &p.at, &p.promoted)
+	return p, nil
 }
 
 // String returns the form that a plan stores.

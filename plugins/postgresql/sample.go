@@ -36,20 +36,13 @@ func (r *Reader) Cut(ctx context.Context, end int, t sqlconn.Table, k sqlread.Ta
 	if err != nil {
 		return nil, err
 	}
-	list := []sqlread.Piece{{}}
+	var boundaries []sqlread.Tuple
 	for i := 1; i < pieces && len(sample) > 0; i++ {
-		at := sample[len(sample)*i/pieces]
-		last := &list[len(list)-1]
-		if slices.Equal(at, last.Low) || slices.Equal(at, sample[0]) {
-			continue
+		if at := sample[len(sample)*i/pieces]; !slices.Equal(at, sample[0]) {
+			boundaries = append(boundaries, at)
 		}
-		last.High = at
-		list = append(list, sqlread.Piece{Range: sqlread.Range{Low: at}})
 	}
-	for i := range list {
-		list[i].Rows = pick(rows < 0, -1, rows/int64(len(list)))
-	}
-	return list, nil
+	return sqlread.PiecesAt(boundaries, rows), nil
 }
 
 // cutDense cuts a single integer key without large gaps. It returns nil for any other key.
@@ -86,10 +79,7 @@ func (n *session) sample(ctx context.Context, t sqlconn.Table, k sqlread.TableKe
 	}
 	tuples := make([]sqlread.Tuple, len(found))
 	for i, row := range found {
-		tuples[i] = make(sqlread.Tuple, len(row))
-		for j, cell := range row {
-			tuples[i][j] = sqlconn.Text(cell)
-		}
+		tuples[i] = sqlconn.Texts(row)
 	}
 	return tuples, nil
 }

@@ -72,7 +72,7 @@ const readOnly = "SET TRANSACTION READ ONLY; "
 
 // restore resets an idle connection, because a pooler may reuse it.
 func (n *session) restore() {
-	if n.in.busy || n.pg.TxStatus() != 'I' {
+	if n.in.busy || n.pg.TxStatus() != txIdle {
 		return // ends with its transaction, and no pooler keeps it
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -125,7 +125,7 @@ func open(ctx context.Context, config *pgconn.Config, s sqlconn.Login, setup []s
 		}
 	}
 	if ctx.Err() == nil && limited.Err() != nil {
-		return nil, fmt.Errorf("no answer within %s: %w", s.ConnectTimeout, context.DeadlineExceeded)
+		return nil, sqlconn.TimeoutError(s.ConnectTimeout)
 	}
 	return nil, err
 }
@@ -190,24 +190,14 @@ func (n *session) rows(ctx context.Context, statement string) ([][]*string, erro
 	last := results[len(results)-1].Rows
 	list := make([][]*string, len(last))
 	for i, row := range last {
-		list[i] = make([]*string, len(row))
-		for k, cell := range row {
-			if cell != nil {
-				text := string(cell)
-				list[i][k] = &text
-			}
-		}
+		list[i] = textsOf(row)
 	}
 	return list, nil
 }
 
 // row returns the first row of a read-only query, or nil.
 func (n *session) row(ctx context.Context, query string) ([]*string, error) {
-	list, err := n.rows(ctx, readOnly+query)
-	if err != nil || len(list) == 0 {
-		return nil, err
-	}
-	return list[0], nil
+	return sqlconn.FirstRow(n.rows(ctx, readOnly+query))
 }
 
 // describe asks what columns a query gives, without running it.
@@ -219,9 +209,9 @@ func (n *session) describe(ctx context.Context, query string) ([]pgconn.FieldDes
 	case err != nil:
 		return nil, n.timeoutError(ctx, limited, err)
 	case len(st.ParamOIDs) > 0:
-		return nil, fatal("", plugins.ReasonConfig, "", "there is a parameter ($1) in the query")
+		return nil, sqlconn.Fatal("", plugins.ReasonConfig, "", "there is a parameter ($1) in the query")
 	case len(st.Fields) == 0:
-		return nil, fatal("", plugins.ReasonConfig, "give a SELECT", "the statement gives no rows")
+		return nil, sqlconn.Fatal("", plugins.ReasonConfig, "give a SELECT", "the statement gives no rows")
 	}
 	return st.Fields, nil
 }
@@ -232,7 +222,18 @@ func (n *session) timeoutError(ctx, limited context.Context, err error) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case errors.Is(limited.Err(), context.DeadlineExceeded):
-		return fmt.Errorf("no answer within %s: %w", n.QueryTimeout, context.DeadlineExceeded)
+		return sqlconn.TimeoutError(n.QueryTimeout)
 	}
 	return err
+}
+
+// textsOf copies the values of a row, because the buffer is reused.
+func textsOf(values [][]byte) []*string {
+	row := make([]*string, len(values))
+	for i, value := range values {
+		if value != nil {
+			row[i] = new(string(value))
+		}
+	}
+	return row
 }

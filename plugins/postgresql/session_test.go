@@ -171,7 +171,7 @@ func TestServerLimitsAreLifted(t *testing.T) {
 	if err != nil || len(rows) > 0 {
 		t.Errorf("%d limits are left, %v", len(rows), err)
 	}
-	if m := classify(&pgconn.PgError{Code: "25P04"}); m.class != plugins.Transient {
-		t.Errorf("transaction_timeout is %s", m.class)
+	if m := classify(&pgconn.PgError{Code: "25P04"}); m.Class != plugins.Transient {
+		t.Errorf("transaction_timeout is %s", m.Class)
 	}
 }

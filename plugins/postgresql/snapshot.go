@@ -26,7 +26,7 @@ const exportLimit = 5 * time.Second
 func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 	const op = "export a snapshot"
 	if len(r.Job.Ends) > 1 {
-		return plugins.Snapshot{}, fatal(op, plugins.ReasonConfig, "use consistency: split", "the job reads from %d servers, which have no moment in common", len(r.Job.Ends))
+		return plugins.Snapshot{}, sqlconn.Fatal(op, plugins.ReasonConfig, "use consistency: split", "the job reads from %d servers, which have no moment in common", len(r.Job.Ends))
 	}
 	ctx, cancel := context.WithTimeout(ctx, exportLimit+system.Timeout(sqlconn.Target{}, "", r.config.ConnectTimeout, 10))
 	defer cancel()
@@ -44,8 +44,9 @@ func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 		return plugins.Snapshot{}, fault(op, err)
 	}
 	// Snapshot ids repeat after a server restart. The time makes the token unique.
-	point := sqlconn.Text(row[2])
-	return plugins.Snapshot{Token: sqlconn.Text(row[0]) + "@" + sqlconn.Text(row[1]) + "@" + point, Point: point, Late: true}, nil
+	var id, now, lsn string
+	sqlconn.Scan(row, &id, &now, &lsn)
+	return plugins.Snapshot{Token: id + "@" + now + "@" + lsn, Point: lsn, Late: true}, nil
 }
 
 // Attach implements plugins.Snapshotter: the view is joined at once, and again

@@ -102,7 +102,7 @@ func columnOf(f field, special specialPolicy) plugins.Column {
 	case oidNumeric:
 		c.Precision, c.Scale = numericSize(f.modifier)
 	case oidVarchar, oidBPChar:
-		c.Length = max(int(f.modifier)-4, 0)
+		c.Length = max(int(f.modifier)-typmodOffset, 0)
 	case oidBit:
 		c.Length, c.Bits = max(int(f.modifier), 0), max(int(f.modifier), -1)
 	case oidVarbit:
@@ -126,17 +126,26 @@ func columnsOf(fields []field, special specialPolicy) []plugins.Column {
 	return columns
 }
 
-// numericSize parses the modifier of a numeric: ((precision << 16) | scale) + 4, with a signed
-// 11-bit scale. Without a modifier the digits are unlimited. The scale may be negative or exceed
-// the precision.
+// numericSize returns the digits of a numeric. Without a modifier they are unlimited. The declared scale
+// may be negative or exceed the precision.
 func numericSize(modifier int32) (precision, scale int) {
-	if modifier < 4 {
+	if modifier < typmodOffset {
 		return 0, 0
 	}
-	precision = int((modifier-4)>>16) & 0xffff
-	scale = int((modifier-4)&0x7ff^1024) - 1024
+	precision, scale = numericTypmod(modifier)
 	if scale < 0 {
 		return precision - scale, 0
 	}
 	return max(precision, scale), scale
+}
+
+// typmodOffset is added to the modifiers of numeric, char and varchar (VARHDRSZ in PostgreSQL).
+const typmodOffset = 4
+
+// numericTypmod unpacks the modifier of a numeric. The precision is in the upper 16 bits, and the scale
+// is a signed number in the lower 11 (make_numeric_typmod in PostgreSQL's numeric.c).
+func numericTypmod(modifier int32) (precision, scale int) {
+	const scaleMask, scaleSign = 1<<11 - 1, 1 << 10
+	packed := modifier - typmodOffset
+	return int(uint16(packed >> 16)), int(packed&scaleMask^scaleSign) - scaleSign
 }

@@ -77,7 +77,7 @@ func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, insert
 		return nil
 	}
 	list := strings.Join(missing, ", ")
-	return fatal("write to "+t.String(), plugins.ReasonPermission, "GRANT "+list+" ON "+t.String()+" TO it", "the account lacks %s", list)
+	return sqlconn.Fatal("write to "+t.String(), plugins.ReasonPermission, "GRANT "+list+" ON "+t.String()+" TO it", "the account lacks %s", list)
 }
 
 // lacking names the rights that the account does not have on a table.

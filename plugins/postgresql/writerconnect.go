@@ -31,7 +31,7 @@ func (d *target) Dial(ctx context.Context, t sqlconn.Target, address string) (sq
 	if err != nil {
 		return nil, err
 	}
-	return &writeSession{session: n, status: 'I', config: d.config}, nil
+	return &writeSession{session: n, status: txIdle, config: d.config}, nil
 }
 
 // writeSetup returns the first statements of a writer's session. An accepted unit must be on disk,

@@ -155,7 +155,7 @@ func (w *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error
 	if w.session.broken {
 		return err
 	}
-	if w.session.status == 'I' { // BEGIN itself failed
+	if w.session.status == txIdle { // BEGIN itself failed
 		return err
 	}
 	if _, rerr := w.session.Exec(ctx, "ROLLBACK TO SAVEPOINT weft_batch"); rerr != nil {

@@ -63,7 +63,7 @@ func exactOf(c columnInfo) exactFunc {
 	case oidTime, oidTimetz, oidTimestamp, oidTimestamptz:
 		return func(text []byte) bool { return fractionWithin(text, int(c.modifier)) }
 	case oidNumeric:
-		scale := int((c.modifier-4)&0x7ff^1024) - 1024
+		_, scale := numericTypmod(c.modifier)
 		return func(text []byte) bool {
 			return scale >= 0 && !bytes.ContainsAny(text, "eE") && fractionWithin(text, scale)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
@@ -22,7 +23,7 @@ var writeErrorClasses = map[string]errorClass{
 func writeFault(op string, err error) error {
 	var classed *plugins.Error
 	if m, ok := writeErrorClasses[stateOf(err)]; ok && !errors.As(err, &classed) {
-		return &plugins.Error{Class: m.class, Reason: m.reason, Op: op, Hint: m.hint, Err: err}
+		return sqlconn.ErrorClass(m).Wrap(op, err)
 	}
 	return fault(op, err)
 }
@@ -30,11 +31,7 @@ func writeFault(op string, err error) error {
 // contended reports whether err is a deadlock, lock timeout or serialization failure. A retry may
 // succeed.
 func contended(err error) bool {
-	switch stateOf(err) {
-	case "40P01", "55P03", "40001":
-		return true
-	}
-	return false
+	return slices.Contains([]string{deadlockDetected, lockNotAvailable, serializationFailure}, stateOf(err))
 }
 
 // rowFaults are the server's errors that one row causes by its content

@@ -23,8 +23,7 @@ import (
 type writeSession struct {
 	*session
 	broken bool
-	// status is what the server said with its newest ReadyForQuery: 'I' idle,
-	// 'T' in a transaction, 'E' in one that failed.
+	// status is the transaction status of the newest ReadyForQuery.
 	status byte
 	saved  bool // a savepoint stands in the transaction
 	out    []byte
@@ -45,7 +44,7 @@ func (s *writeSession) Close() {
 // discard removes our settings, locks and tables from an idle connection, because a pooler may
 // reuse it.
 func (s *writeSession) discard() {
-	if s.broken || s.in.busy || s.status != 'I' {
+	if s.broken || s.in.busy || s.status != txIdle {
 		return // ends with its transaction, and no pooler keeps it
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -75,7 +74,7 @@ func (r result) changed() int64 {
 }
 
 // InTransaction implements sqlwrite.Session.
-func (s *writeSession) InTransaction() bool { return s.status == 'T' || s.status == 'E' }
+func (s *writeSession) InTransaction() bool { return s.status == txOpen || s.status == txFailed }
 
 // guard applies the timeout and ctx to one request. end finishes the request and returns its final
 // error.
@@ -135,11 +134,11 @@ func (s *writeSession) answer(ctx context.Context) (result, error) {
 				failure = serverError(payload)
 			}
 		case messageRow:
-			row, err := textsOf(payload)
-			if err != nil {
-				return r, err
+			var row pgproto3.DataRow
+			if err := row.Decode(payload); err != nil {
+				return r, fmt.Errorf("read row: %w", err)
 			}
-			r.rows = append(r.rows, row)
+			r.rows = append(r.rows, textsOf(row.Values))
 		case messageComplete:
 			r.tag = strings.TrimRight(string(payload), "\x00")
 		case messageCopyOut:
@@ -152,22 +151,6 @@ func (s *writeSession) answer(ctx context.Context) (result, error) {
 			return r, failure
 		}
 	}
-}
-
-// textsOf reads a row of texts.
-func textsOf(payload []byte) ([]*string, error) {
-	var d pgproto3.DataRow
-	if err := d.Decode(payload); err != nil {
-		return nil, fmt.Errorf("read row: %w", err)
-	}
-	list := make([]*string, len(d.Values))
-	for i, v := range d.Values {
-		if v != nil {
-			text := string(v)
-			list[i] = &text
-		}
-	}
-	return list, nil
 }
 
 // Exec implements sqlwrite.Conn. It returns an error if COMMIT rolled back a failed transaction,

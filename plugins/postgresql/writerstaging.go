@@ -33,7 +33,7 @@ func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Tab
 			return writeFault(op, err)
 		}
 		if len(rows) > 0 {
-			return fatal(op, plugins.ReasonConfig, "use mode direct, with a preSql that empties the table",
+			return sqlconn.Fatal(op, plugins.ReasonConfig, "use mode direct, with a preSql that empties the table",
 				"it has %s (%s), which a swap of tables would lose", a.what, sqlconn.Text(rows[0][0]))
 		}
 	}

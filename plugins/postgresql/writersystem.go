@@ -18,8 +18,8 @@ var writerSystem = sqlwrite.System{
 		CreateCheckpoints: createCheckpoints},
 	Marker: writerSQL{}, Stager: writerSQL{}, Watcher: writerSQL{}, Trigger: triggerOf,
 	Faults: sqlwrite.Faults{Contended: contended, Clashed: clashed, Row: rowError, Class: writeFault,
-		Missing: func(err error) bool { return stateOf(err) == "42P01" },
-		Unsure:  func(err error) bool { return stateOf(err) == "40003" }, // "statement completion unknown"
+		Missing: func(err error) bool { return stateOf(err) == undefinedTable },
+		Unsure:  func(err error) bool { return stateOf(err) == completionUnknown },
 	},
 }
 
@@ -27,7 +27,7 @@ var writerSystem = sqlwrite.System{
 // report that as a duplicate key in its catalogue.
 func clashed(err error) bool {
 	state := stateOf(err)
-	return contended(err) || state == "23505" || state == "42P07" || state == "42710"
+	return contended(err) || state == uniqueViolation || state == duplicateTable || state == duplicateObject
 }
 
 func createCheckpoints(table string) string {

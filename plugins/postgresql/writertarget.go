@@ -102,9 +102,9 @@ func (s *writeSession) refuse(g *tableInfo) error {
 	op := "open table " + g.table.String()
 	switch {
 	case g.kind != "r" && g.kind != "p":
-		return fatal(op, plugins.ReasonConfig, "name the table itself", "it is a view, a foreign table or the like")
+		return sqlconn.Fatal(op, plugins.ReasonConfig, "name the table itself", "it is a view, a foreign table or the like")
 	case s.config.Writes() != sqlwrite.Insert && len(g.keys) == 0:
-		return fatal(op, plugins.ReasonConfig, "give it a primary key, or use writeMode insert",
+		return sqlconn.Fatal(op, plugins.ReasonConfig, "give it a primary key, or use writeMode insert",
 			"it has no primary key and no unique one without NULLs, by which %s could find rows", s.config.Writes())
 	}
 	return nil

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -30,22 +29,26 @@ func lookUp(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (*sqldriver
 	}
 	key := rowid
 	var shadowed, hasAlias bool // an ordinary column is named rowid; there is an INTEGER PRIMARY KEY
+	var kind string
+	var hasRowid bool
 	for _, row := range rows {
-		is := func(n int) bool { return *row[n] == "1" }
-		c := columnOf(*row[0], *row[1], !is(2) && !is(5))
-		if is(5) {
+		var name, declared string
+		var notNull, hasDefault, isGenerated, isAlias bool
+		sqlconn.Scan(row, &name, &declared, &notNull, &hasDefault, &isGenerated, &isAlias, &kind, &hasRowid)
+		c := columnOf(name, declared, !notNull && !isAlias)
+		if isAlias {
 			key, hasAlias = c.Name, true
 		} else if strings.EqualFold(c.Name, rowid) {
 			shadowed = true
 		}
 		f.Read.Columns = append(f.Read.Columns, sqlread.TableColumn{Name: c.Name, Type: c.SourceType, Nullable: c.Nullable, Column: c, KeyKind: keyKind(c)})
-		f.Columns = append(f.Columns, written(c, is(3), is(4), is(5)))
+		f.Columns = append(f.Columns, written(c, hasDefault, isGenerated, isAlias))
 	}
-	if kind := *rows[0][6]; kind != "table" {
+	if kind != "table" {
 		f.Refused = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "write to " + t.String(), Err: fmt.Errorf("it is a %s", kind), Hint: "name a table"}
 		return f, nil
 	}
-	if *rows[0][7] == "1" && (!shadowed || hasAlias) {
+	if hasRowid && (!shadowed || hasAlias) {
 		f.Read.Indexes = []sqlread.Index{{Columns: []string{key}, Usable: []bool{true}, Unique: true, Ordered: true}}
 		if err := describeRowid(ctx, ask, t, f, key); err != nil {
 			return f, err
@@ -82,10 +85,11 @@ func describeRowid(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table, f *s
 	if err != nil {
 		return err
 	}
-	f.Read.Rows, _ = strconv.ParseInt(*rows[0][0], 10, 64) // a number
+	var schemaVersion string
+	sqlconn.Scan(rows[0], &f.Read.Rows, &schemaVersion)
 	if key == rowid {
 		f.Read.Columns = append(f.Read.Columns, sqlread.TableColumn{Name: rowid, Type: "INTEGER", Hidden: true, KeyKind: plugins.KindInt64})
-		f.Version = *rows[0][1]
+		f.Version = schemaVersion
 	}
 	return nil
 }
@@ -107,12 +111,15 @@ func indexes(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]index, 
 		FROM pragma_index_list(?1) i, pragma_index_xinfo(i.name) c WHERE c.key ORDER BY i.origin <> 'pk', i.seq, c.seqno`, t.Name)
 	var list []index
 	for _, row := range rows {
-		is := func(n int) bool { return *row[n] == "1" }
-		if n := len(list); n == 0 || list[n-1].name != *row[0] {
-			list = append(list, index{name: *row[0], unique: is(1), partial: is(2), isPrimary: is(3)})
+		var next index
+		var column, collation string
+		var descending bool
+		sqlconn.Scan(row, &next.name, &next.unique, &next.partial, &next.isPrimary, &column, &collation, &descending)
+		if n := len(list); n == 0 || list[n-1].name != next.name {
+			list = append(list, next)
 		}
 		x := &list[len(list)-1]
-		x.columns, x.collations, x.ascending = append(x.columns, *row[4]), append(x.collations, *row[5]), append(x.ascending, !is(6))
+		x.columns, x.collations, x.ascending = append(x.columns, column), append(x.collations, collation), append(x.ascending, !descending)
 	}
 	return list, err
 }

@@ -6,14 +6,14 @@ import (
 
 	driver "modernc.org/sqlite"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// meanings of result codes (sqlite.org/rescode.html), of which the last eight bits count.
+// meanings of primary result codes (sqlite.org/rescode.html).
 // What is not here is Permanent.
-var meanings = map[int]sqldriver.Meaning{
+var meanings = map[int]sqlconn.ErrorClass{
 	1:          {Class: plugins.Fatal, Reason: plugins.ReasonConfig},
 	3:          {Class: plugins.Fatal, Reason: plugins.ReasonPermission},
 	codeBusy:   {Class: plugins.Transient, Reason: plugins.ReasonTimeout, Hint: "another process writes to the file, or reads it in one long transaction"},
@@ -37,8 +37,8 @@ const (
 )
 
 func fault(op string, err error) error {
-	return sqldriver.Fault(op, err, func(err error) sqldriver.Meaning {
-		m := meanings[codeOf(err)&0xff]
+	return sqlconn.WrapError(op, err, func(err error) sqlconn.ErrorClass {
+		m := meanings[primaryCode(err)]
 		if strings.Contains(err.Error(), "no such ") { // table, column, function: they have no codes
 			m.Reason = plugins.ReasonNotFound
 		}
@@ -55,9 +55,12 @@ func codeOf(err error) int {
 	return 0
 }
 
+// primaryCode returns the primary result code, which is the low byte of an extended one.
+func primaryCode(err error) int { return codeOf(err) & 0xff }
+
 // isBusy reports whether somebody else has the lock of the file or of a table.
 func isBusy(err error) bool {
-	code := codeOf(err) & 0xff
+	code := primaryCode(err)
 	return code == codeBusy || code == codeLocked
 }
 
@@ -71,7 +74,7 @@ var rowFaults = map[int]plugins.RowCode{18: plugins.RowTooLong, 20: plugins.RowC
 func rowError(l *sqlwrite.Load, err error) (plugins.RowError, bool) {
 	code := codeOf(err)
 	row := plugins.RowError{Code: rowFaults[code]}
-	if row.Code == "" && code&0xff == codeConstraint {
+	if row.Code == "" && primaryCode(err) == codeConstraint {
 		row.Code = plugins.RowConstraint
 	}
 	if row.Code == "" {

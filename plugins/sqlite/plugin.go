@@ -37,7 +37,7 @@ var system = &sqldriver.System{
 			CreateCheckpoints: createCheckpoints, Insert: sqlwrite.OnConflict, MostParameters: 32_766, Changes: "SELECT total_changes()", AnyOrder: true},
 		Trigger: triggerOf,
 		Faults: sqlwrite.Faults{Contended: isBusy, Clashed: isBusy, Missing: isMissing, Row: rowError, Class: fault,
-			Unsure: func(err error) bool { return codeOf(err)&0xff == codeDisk }},
+			Unsure: func(err error) bool { return primaryCode(err) == codeDisk }},
 	},
 	Open: open, Greet: greet, Columns: columns, Tables: tables, LookUp: lookUp, Form: asStored,
 	Sender: newSender, Like: like, RefuseStaging: refuseStaging,

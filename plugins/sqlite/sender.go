@@ -103,7 +103,7 @@ func (s *sender) lookUp(ctx context.Context, b *plugins.Batch, x index, from, to
 		strings.Join(equal, " AND ")+")", args...)
 	for _, found := range rows {
 		var n int
-		_, _ = fmt.Sscan(*found[0], &n) // a number
+		sqlconn.Scan(found, &n)
 		s.Refuse(plugins.RowError{Index: n, Code: plugins.RowDuplicate, Cause: "UNIQUE constraint failed: " + s.Into.Name + "." + strings.Join(x.columns, ", ")})
 	}
 	return err

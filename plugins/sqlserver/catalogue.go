@@ -5,25 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
-
-// record is a row of the catalogue. NULL counts as "", 0 and false.
-type record []*string
-
-func (r record) text(i int) string { return sqlconn.Text(r[i]) }
-
-func (r record) number(i int) int {
-	n, _ := strconv.Atoi(r.text(i)) // the queries ask for numbers
-	return n
-}
-
-func (r record) is(i int) bool { return r.text(i) == "1" || r.text(i) == "true" }
 
 // column is a column of a table.
 type column struct {
@@ -51,11 +38,13 @@ func columnsOf(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]colum
 	found, err := ask(ctx, columnsQuery, t.Quoted(quotes))
 	list := make([]column, len(found))
 	for i, row := range found {
-		r := record(row)
-		list[i] = column{name: r.text(0), typ: sqlType{r.text(1), r.number(2), r.number(3), r.number(4)},
-			nullable: r.is(5), identity: r.is(6), generated: r.is(7) || r.number(8) > 0 || r.text(1) == "timestamp", hidden: r.is(9),
-			hasDefault: r.number(10) != 0, sparse: r.is(11), denied: r.text(12) == "0",
-			collation: r.text(13), codePage: r.number(14), ownCollation: r.text(13) != r.text(15)}
+		var generatedAlways, defaultID int
+		var databaseCollation string
+		c, readable := &list[i], true
+		sqlconn.Scan(row, &c.name, &c.typ.name, &c.typ.bytes, &c.typ.precision, &c.typ.scale, &c.nullable, &c.identity, &c.generated,
+			&generatedAlways, &c.hidden, &defaultID, &c.sparse, &readable, &c.collation, &c.codePage, &databaseCollation)
+		c.generated = c.generated || generatedAlways > 0 || c.typ.is("timestamp")
+		c.hasDefault, c.denied, c.ownCollation = defaultID != 0, !readable, c.collation != databaseCollation
 	}
 	return list, err
 }
@@ -84,15 +73,21 @@ ORDER BY i.index_id, k.key_ordinal`
 func indexesOf(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]index, error) {
 	found, err := ask(ctx, indexesQuery, t.Quoted(quotes))
 	var list []index
-	for i, row := range found {
-		r := record(row)
-		if i == 0 || r.text(0) != record(found[i-1]).text(0) {
-			list = append(list, index{clustered: r.number(2) == 1, unique: r.is(3), filtered: r.is(4), ignoresDuplicates: r.is(5), primary: r.is(6), filter: r.text(7),
-				scattered: r.number(9) > 0})
+	var previous string
+	for _, row := range found {
+		const clustered = 1 // sys.indexes.type
+		var next index
+		var id, column string
+		var indexType, otherPartitionColumns int
+		var descending bool
+		sqlconn.Scan(row, &id, &column, &indexType, &next.unique, &next.filtered, &next.ignoresDuplicates, &next.primary, &next.filter, &descending, &otherPartitionColumns)
+		if id != previous {
+			next.clustered, next.scattered = indexType == clustered, otherPartitionColumns > 0
+			list, previous = append(list, next), id
 		}
 		x := &list[len(list)-1]
-		x.columns = append(x.columns, r.text(1))
-		if r.is(8) {
+		x.columns = append(x.columns, column)
+		if descending {
 			x.descending++
 		}
 	}
@@ -116,11 +111,14 @@ func lookUp(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (*sqldriver
 	for _, c := range columns {
 		f.Read.Columns, f.Columns = append(f.Read.Columns, c.source()), append(f.Columns, c.target())
 	}
-	if record(object[0]).text(0) != "U" {
+	const userTable = "U"
+	var objectType string
+	var rows int64
+	if sqlconn.Scan(object[0], &objectType, &rows); objectType != userTable {
 		f.Refused = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "write to " + t.String(), Err: errors.New("it is not a table"), Hint: "name a table"}
 		return f, nil
 	}
-	f.Read.Rows = int64(record(object[0]).number(1))
+	f.Read.Rows = rows
 	indexes, err := indexesOf(ctx, ask, t)
 	for _, x := range indexes {
 		if x.filtered {
@@ -184,8 +182,9 @@ func greet(ctx context.Context, ask sqldriver.Ask, t sqlconn.Target) (string, er
 	if err != nil || len(found) == 0 {
 		return "", err
 	}
-	r := record(found[0])
-	return fmt.Sprintf("%s: SQL Server %s, database %s, login %s", t.Addresses[0], r.text(0), r.text(1), r.text(2)), nil
+	var version, database, login string
+	sqlconn.Scan(found[0], &version, &database, &login)
+	return fmt.Sprintf("%s: SQL Server %s, database %s, login %s", t.Addresses[0], version, database, login), nil
 }
 
 // first returns the first value of a query's result; "" if there is none.

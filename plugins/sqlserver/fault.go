@@ -11,7 +11,6 @@ import (
 	mssql "github.com/microsoft/go-mssqldb"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -81,14 +80,13 @@ func fault(op string, err error) error {
 	if len(serverErrors(err)) > 1 {
 		err = oneLine{err}
 	}
-	return sqldriver.Fault(op, err, func(err error) (m sqldriver.Meaning) {
+	return sqlconn.WrapError(op, err, func(err error) sqlconn.ErrorClass {
 		for _, known := range meanings {
 			if has(known.numbers...)(err) {
-				return sqldriver.Meaning{Class: known.class, Reason: known.reason, Hint: known.hint}
+				return sqlconn.ErrorClass{Class: known.class, Reason: known.reason, Hint: known.hint}
 			}
 		}
-		m.Class, m.Reason, m.Hint = sqlconn.NetworkFault(err, driver.ErrBadConn, sql.ErrConnDone)
-		return m
+		return sqlconn.NetworkErrorClass(err, driver.ErrBadConn, sql.ErrConnDone)
 	})
 }
 

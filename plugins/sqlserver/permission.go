@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
@@ -64,7 +65,8 @@ func permissionsOf(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, key
 	if err != nil || len(place) == 0 {
 		return nil, err
 	}
-	database, schema, hasCheckpoints := record(place[0]).text(0), record(place[0]).text(1), place[0][2] != nil
+	var database, schema, checkpointsID string
+	sqlconn.Scan(place[0], &database, &schema, &checkpointsID)
 	create := func(key string) {
 		need(key, "DATABASE", database, "CREATE TABLE")
 		need(key, "SCHEMA", schema, "ALTER", "SELECT", "INSERT", "UPDATE", "DELETE")
@@ -79,7 +81,7 @@ func permissionsOf(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, key
 	switch {
 	case w.Config.Staging():
 		create("mode")
-	case w.Config.ExactlyOnce && hasCheckpoints:
+	case w.Config.ExactlyOnce && checkpointsID != "":
 		need("checkpointTable", "OBJECT", checkpoints, "SELECT", "INSERT", "UPDATE", "DELETE")
 	case w.Config.ExactlyOnce:
 		create("checkpointTable")

@@ -90,30 +90,33 @@ func definitionOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string
 	}
 	checks, err := c.Query(ctx, "SELECT definition FROM sys.check_constraints WHERE parent_object_id = OBJECT_ID(@p1) AND is_disabled = 0", t.Quoted(quotes))
 	for _, row := range checks {
-		parts = append(parts, "CHECK ("+record(row).text(0)+")")
+		parts = append(parts, "CHECK ("+sqlconn.Text(row[0])+")")
 	}
 	return strings.Join(parts, ", "), err
 }
 
-// definition returns what follows the column's name. r is its row of expressionsQuery.
-func (c column) definition(r record) string {
+// definition returns what follows the column's name. row is its row of expressionsQuery.
+func (c column) definition(row []*string) string {
+	var computed, defaultValue, seed, increment string
+	var persisted bool
+	sqlconn.Scan(row, &computed, &persisted, &defaultValue, &seed, &increment)
 	null := " NOT NULL"
 	if c.nullable {
 		null = " NULL"
 	}
 	switch {
-	case r.is(1) && !c.nullable:
-		return "AS " + r.text(0) + " PERSISTED NOT NULL"
-	case r.is(1):
-		return "AS " + r.text(0) + " PERSISTED"
-	case r.text(0) != "":
-		return "AS " + r.text(0)
+	case persisted && !c.nullable:
+		return "AS " + computed + " PERSISTED NOT NULL"
+	case persisted:
+		return "AS " + computed + " PERSISTED"
+	case computed != "":
+		return "AS " + computed
 	case c.generated && !c.typ.is("timestamp"): // the target sets it during the swap
 		return "AS " + cast("NULL", c.typ.String())
 	case c.identity:
-		return fmt.Sprintf("%s IDENTITY(%s, %s) NOT NULL", c.typ, r.text(3), r.text(4))
-	case r.text(2) != "":
-		return c.declare(c.typ) + null + " DEFAULT " + r.text(2)
+		return fmt.Sprintf("%s IDENTITY(%s, %s) NOT NULL", c.typ, seed, increment)
+	case defaultValue != "":
+		return c.declare(c.typ) + null + " DEFAULT " + defaultValue
 	}
 	return c.declare(c.typ) + null
 }

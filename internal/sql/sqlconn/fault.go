@@ -3,33 +3,76 @@ package sqlconn
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"os"
 	"slices"
 	"syscall"
+	"time"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// NetworkFault classifies an error that the server did not send, with a hint if one is certain.
-// gone lists the driver's errors for a closed connection.
-func NetworkFault(err error, gone ...error) (class plugins.Class, reason plugins.Reason, hint string) {
-	var name *net.DNSError
-	var timeout net.Error
+// ErrorClass says what an error of a database means for the run. The zero value is Permanent.
+type ErrorClass struct {
+	Class  plugins.Class
+	Reason plugins.Reason
+	Hint   string
+}
+
+// Wrap returns err with the class. op names the operation and its object.
+func (c ErrorClass) Wrap(op string, err error) error {
+	return &plugins.Error{Class: c.Class, Reason: c.Reason, Op: op, Hint: c.Hint, Err: err}
+}
+
+// WrapError adds the operation and the class to err. nil stays nil, and an error that has a class
+// keeps it.
+func WrapError(op string, err error, classify func(error) ErrorClass) error {
+	var classed *plugins.Error
 	switch {
-	case errors.As(err, &name) && name.IsNotFound:
-		return plugins.Permanent, plugins.ReasonUnreachable, "no such host: check the name in the URL"
-	case errors.Is(err, syscall.ECONNREFUSED):
-		return plugins.Transient, plugins.ReasonUnreachable, "is the server running and listening on this port?"
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded):
-		return plugins.Transient, plugins.ReasonTimeout, ""
-	case errors.As(err, &timeout) && timeout.Timeout():
-		return plugins.Transient, plugins.ReasonTimeout, ""
-	case isGone(err, gone):
-		return plugins.Transient, plugins.ReasonUnreachable, ""
+	case err == nil:
+		return nil
+	case errors.As(err, &classed) && classed.Op == "":
+		named := *classed
+		named.Op = op
+		return &named
+	case classed != nil:
+		return err
+	case errors.Is(err, context.Canceled):
+		return fmt.Errorf("%s: %w", op, err)
+	case errors.Is(err, context.DeadlineExceeded):
+		return &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: op, Err: err}
 	}
-	return plugins.Permanent, plugins.ReasonUnknown, ""
+	return classify(err).Wrap(op, err)
+}
+
+// Fatal returns an error that no retry cures. If op is empty, the caller adds it.
+func Fatal(op string, reason plugins.Reason, hint, format string, args ...any) error {
+	return ErrorClass{plugins.Fatal, reason, hint}.Wrap(op, fmt.Errorf(format, args...))
+}
+
+// TimeoutError names the timeout that has expired, so that the user knows which setting to raise.
+func TimeoutError(timeout time.Duration) error {
+	return fmt.Errorf("no answer within %s: %w", timeout, context.DeadlineExceeded)
+}
+
+// NetworkErrorClass classifies an error that the server did not send, with a hint if one is certain.
+// closed lists the driver's errors for a closed connection.
+func NetworkErrorClass(err error, closed ...error) ErrorClass {
+	var dns *net.DNSError
+	var network net.Error
+	switch {
+	case errors.As(err, &dns) && dns.IsNotFound:
+		return ErrorClass{plugins.Permanent, plugins.ReasonUnreachable, "no such host: check the name in the URL"}
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return ErrorClass{plugins.Transient, plugins.ReasonUnreachable, "is the server running and listening on this port?"}
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded), errors.As(err, &network) && network.Timeout():
+		return ErrorClass{plugins.Transient, plugins.ReasonTimeout, ""}
+	case isGone(err, closed):
+		return ErrorClass{plugins.Transient, plugins.ReasonUnreachable, ""}
+	}
+	return ErrorClass{plugins.Permanent, plugins.ReasonUnknown, ""}
 }
 
 // isGone reports whether the connection was lost.

@@ -3,6 +3,7 @@ package sqlconn
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -43,12 +44,7 @@ func (s *Servers) ApplyParameters(p Parameters, ends []Endpoint) (modeKey string
 
 func (p Parameters) notes(key string, t Target) []plugins.Finding {
 	var found []plugins.Finding
-	names := make([]string, 0, len(t.Parameters))
-	for name := range t.Parameters {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	for _, name := range names {
+	for _, name := range slices.Sorted(maps.Keys(t.Parameters)) {
 		if p.Doubtful != nil {
 			if doubt := p.Doubtful(name, t.Parameters[name]); doubt != "" {
 				found = append(found, plugins.Finding{Severity: plugins.Warn, Key: key, Text: fmt.Sprintf("parameter %s of the URL: %s", name, doubt)})

@@ -168,3 +168,12 @@ func expand(name string) ([]string, error) {
 	}
 	return list, nil
 }
+
+// ShortList joins the first names for a hint, and counts the others.
+func ShortList(names []string) string {
+	const shown = 12
+	if len(names) > shown {
+		return strings.Join(names[:shown], ", ") + fmt.Sprintf(" and %d more", len(names)-shown)
+	}
+	return strings.Join(names, ", ")
+}

@@ -68,10 +68,7 @@ func (a *answer) addRows(ctx context.Context, b *plugins.Batch) error {
 		if !taken {
 			continue
 		}
-		for i := range a.constants {
-			b.Columns[a.constants[i].Out].Append(&a.constants[i].Value, 0)
-		}
-		b.EndRow(size)
+		sqlread.EndRow(b, a.constants, size)
 	}
 	a.hadLargeRows = a.hadLargeRows || hasLargeRows(b)
 	return nil
@@ -91,29 +88,4 @@ func ended(ctx context.Context, err error) error {
 		return ctx.Err()
 	}
 	return err
-}
-
-// texts runs a query and returns all rows as texts, in which nil is NULL.
-func texts(ctx context.Context, c *sql.Conn, query string, args ...any) ([][]*string, error) {
-	rows, err := c.QueryContext(ctx, query, args...)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	names, err := rows.Columns()
-	if err != nil {
-		return nil, err
-	}
-	var list [][]*string
-	for rows.Next() {
-		cells, pointers := make([]*string, len(names)), make([]any, len(names))
-		for i := range cells {
-			pointers[i] = &cells[i]
-		}
-		if err := rows.Scan(pointers...); err != nil {
-			return nil, err
-		}
-		list = append(list, cells)
-	}
-	return list, rows.Err()
 }

@@ -134,8 +134,11 @@ func (s *source) Ask(end int) Ask {
 			return nil, err
 		}
 		var list [][]*string
-		err = within(ctx, s.login.QueryTimeout, func(ctx context.Context) (err error) {
-			list, err = texts(ctx, c.Conn, query, args...)
+		err = within(ctx, s.login.QueryTimeout, func(ctx context.Context) error {
+			rows, err := c.QueryContext(ctx, query, args...)
+			if err == nil {
+				_, list, err = sqlconn.ReadRows(rows)
+			}
 			return err
 		})
 		return list, err
@@ -144,11 +147,7 @@ func (s *source) Ask(end int) Ask {
 
 // Row implements sqlread.Asker.
 func (s *source) Row(ctx context.Context, end int, query string) ([]*string, error) {
-	list, err := s.Ask(end)(ctx, query)
-	if err != nil || len(list) == 0 {
-		return nil, err
-	}
-	return list[0], nil
+	return sqlconn.FirstRow(s.Ask(end)(ctx, query))
 }
 
 // within runs f, and names the deadline in its error if it took too long.
@@ -157,7 +156,7 @@ func within(ctx context.Context, limit time.Duration, f func(context.Context) er
 	defer cancel()
 	err := f(limited)
 	if err != nil && ctx.Err() == nil && limited.Err() != nil {
-		return fmt.Errorf("no answer within %s: %w", limit, context.DeadlineExceeded)
+		return sqlconn.TimeoutError(limit)
 	}
 	return err
 }

@@ -89,32 +89,20 @@ func cutEqually(key []KeyColumn, first, last Tuple, rows int64, pieces int) []Pi
 // divided equally; -1 stays unknown.
 func EqualRanges(kind plugins.Kind, first, last string, pieces int, rows int64) []Piece {
 	low, high := number(kind, first), number(kind, last)
-	var list []Piece
-	var from Tuple
+	var boundaries []Tuple
 	if low != nil && high != nil {
 		span := new(big.Int).Sub(high, low)
 		span.Add(span, big.NewInt(1))
-		previous := low
+
 		for i := 1; i < pieces; i++ {
 			at := new(big.Int).Mul(span, big.NewInt(int64(i)))
 			at.Quo(at, big.NewInt(int64(pieces))).Add(at, low)
-			if at.Cmp(previous) <= 0 {
-				continue
+			if at.Cmp(low) > 0 {
+				boundaries = append(boundaries, Tuple{numberText(kind, at)})
 			}
-			to := Tuple{numberText(kind, at)}
-			list = append(list, Piece{Range: Range{Low: from, High: to}})
-			from, previous = to, at
 		}
 	}
-	list = append(list, Piece{Range: Range{Low: from}})
-	each := int64(-1)
-	if rows >= 0 {
-		each = rows / int64(len(list))
-	}
-	for i := range list {
-		list[i].Rows = each
-	}
-	return list
+	return PiecesAt(boundaries, rows)
 }
 
 // cutter holds the pieces while they are being cut.
@@ -269,4 +257,23 @@ func (c *cutter) scale(list []Piece) {
 			list[i].Rows = -1
 		}
 	}
+}
+
+// PiecesAt returns the pieces between sorted boundaries, of which some may be equal. rows is divided
+// equally; -1 stays unknown.
+func PiecesAt(boundaries []Tuple, rows int64) []Piece {
+	list := []Piece{{}}
+	for _, at := range boundaries {
+		if last := &list[len(list)-1]; !slices.Equal(at, last.Low) {
+			last.High = at
+			list = append(list, Piece{Range: Range{Low: at}})
+		}
+	}
+	if rows > 0 {
+		rows /= int64(len(list))
+	}
+	for i := range list {
+		list[i].Rows = max(rows, -1)
+	}
+	return list
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
@@ -181,7 +182,7 @@ func endsOf(location string, tables int) ([]string, error) {
 		return list, nil
 	}
 	if err := json.Unmarshal([]byte(location), &list); err != nil || len(list) != tables {
-		return nil, fatal(plugins.ReasonChanged, "", "the last run ended at %s, which is no place in %d tables", location, tables)
+		return nil, sqlconn.Fatal("", plugins.ReasonChanged, "", "the last run ended at %s, which is no place in %d tables", location, tables)
 	}
 	return list, nil
 }
@@ -203,7 +204,7 @@ func (j Job) lowerEnd(ctx context.Context, a Asker, setup plugins.Setup, name st
 func (j Job) valueOf(ctx context.Context, a Asker, column KeyColumn, text string, zone *time.Location) (string, error) {
 	value, err := startOf(column.Kind, text, zone)
 	if err != nil {
-		return "", fatal(plugins.ReasonConfig, "give a number, or 2006-01-02 15:04:05", "%w", err)
+		return "", sqlconn.Fatal("", plugins.ReasonConfig, "give a number, or 2006-01-02 15:04:05", "%w", err)
 	}
 	if !j.TimesAreText || !strings.Contains(value, " ") {
 		return value, nil
@@ -220,14 +221,15 @@ func (j Job) valueOf(ctx context.Context, a Asker, column KeyColumn, text string
 	return value, err
 }
 
-// Locate implements plugins.RangeReader for a reader. A location of several tables stays as it is.
-func (j Job) Locate(ctx context.Context, a Asker, text string, zone *time.Location) (string, error) {
+// Locate implements plugins.RangeReader. A location of several tables stays as it is.
+func (r *Reader) Locate(ctx context.Context, text string) (string, error) {
+	j, a := r.Job, r.db
 	if _, err := endsOf(text, j.count()); err == nil && j.count() > 1 {
 		return text, nil
 	}
 	column, err := j.incrementColumn(ctx, a, j.IncrementName())
 	if err == nil {
-		text, err = j.valueOf(ctx, a, column, text, zone)
+		text, err = j.valueOf(ctx, a, column, text, r.Setup.Zone)
 	}
 	if err != nil {
 		return "", a.Fault("read increColumn "+j.IncrementName(), err)
@@ -255,7 +257,7 @@ func (j Job) incrementColumn(ctx context.Context, a Asker, name string) (KeyColu
 		}
 		return k, nil
 	}
-	return KeyColumn{}, fatal(plugins.ReasonConfig, "use a number, date or time that only grows", "%s does not count up", c.SourceType)
+	return KeyColumn{}, sqlconn.Fatal("", plugins.ReasonConfig, "use a number, date or time that only grows", "%s does not count up", c.SourceType)
 }
 
 // newest returns the largest value of the column above n's lower end, "" if there is none. holdsBack
@@ -328,7 +330,7 @@ func refuseFuture(kind plugins.Kind, text string) error {
 	}
 	if kind == plugins.KindString {
 		if !sqltext.IsDatetime(text) {
-			return fatal(plugins.ReasonConfig, "use a number, date or time that only grows", "it is the text %q: only texts of times count up", text)
+			return sqlconn.Fatal("", plugins.ReasonConfig, "use a number, date or time that only grows", "it is the text %q: only texts of times count up", text)
 		}
 		if year, err := strconv.Atoi(text[:len("2006")]); err == nil && year <= time.Now().Add(ahead).Year() {
 			return nil
@@ -348,7 +350,7 @@ func refuseFuture(kind plugins.Kind, text string) error {
 	if good {
 		return nil
 	}
-	return fatal(plugins.ReasonConfig, "correct the rows that have it, or leave them out by where",
+	return sqlconn.Fatal("", plugins.ReasonConfig, "correct the rows that have it, or leave them out by where",
 		"it is %s: rows that are added later would lie below it, and never be read", text)
 }
 

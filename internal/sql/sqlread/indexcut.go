@@ -81,11 +81,7 @@ func (p *indexProber) one(ctx context.Context, list, condition, direction string
 	if err != nil || row == nil {
 		return nil, err
 	}
-	t := make(Tuple, len(row))
-	for i := range row {
-		t[i] = cell(row[i:])
-	}
-	return t, nil
+	return sqlconn.Texts(row), nil
 }
 
 // hasMore reports whether there are more than n rows with a key; it walks over n entries of

@@ -34,7 +34,7 @@ type Job struct {
 func NewJob(c *Config, s SQL, setup plugins.Setup, ends []sqlconn.Endpoint, found []plugins.Finding) (Job, error) {
 	for _, f := range found {
 		if f.Severity == plugins.Fail {
-			return Job{}, fatal(plugins.ReasonConfig, f.Hint, "%s: %s", f.Key, f.Text)
+			return Job{}, sqlconn.Fatal("", plugins.ReasonConfig, f.Hint, "%s: %s", f.Key, f.Text)
 		}
 	}
 	if old := setup.Dialect == plugins.DialectFlinkX || setup.Dialect == plugins.DialectDataX; old && len(ends) > 1 {
@@ -94,7 +94,7 @@ func (j *Job) findTables(ctx context.Context, a Asker) error {
 				continue
 			}
 			if j.IncrementName() != "" {
-				return fatal(plugins.ReasonConfig, "list the tables, or write t_[0-31]", "table %s: an incremental job needs to know its tables, which a pattern does not tell", t)
+				return sqlconn.Fatal("", plugins.ReasonConfig, "list the tables, or write t_[0-31]", "table %s: an incremental job needs to know its tables, which a pattern does not tell", t)
 			}
 			names, err := a.Tables(ctx, end, t)
 			if err != nil {
@@ -108,7 +108,7 @@ func (j *Job) findTables(ctx context.Context, a Asker) error {
 				}
 			}
 			if len(tables) == known {
-				return fatal(plugins.ReasonNotFound, "the whole name has to match: user_[0-9]+ is user_1 and user_23", "there is no table like %s", t)
+				return sqlconn.Fatal("", plugins.ReasonNotFound, "the whole name has to match: user_[0-9]+ is user_1 and user_23", "there is no table like %s", t)
 			}
 			j.found = true
 		}
@@ -171,7 +171,7 @@ func (j Job) Parse(split plugins.Split, from plugins.Position) (Split, Tuple, er
 	var s Split
 	if len(split.Data) > 0 {
 		if err := json.Unmarshal(split.Data, &s); err != nil {
-			return s, nil, fatal(plugins.ReasonChanged, "", "read its description: %w", err)
+			return s, nil, sqlconn.Fatal("", plugins.ReasonChanged, "", "read its description: %w", err)
 		}
 	}
 	if s.Endpoint < len(j.Ends) && s.Name != "" {
@@ -180,17 +180,17 @@ func (j Job) Parse(split plugins.Split, from plugins.Position) (Split, Tuple, er
 		e.Tables[s.Table] = sqlconn.Table{Schema: s.Schema, Name: s.Name}
 	}
 	if s.Endpoint >= len(j.Ends) || s.Table >= j.Ends[s.Endpoint].Len() {
-		return s, nil, fatal(plugins.ReasonChanged, "", "the job names no such table any more")
+		return s, nil, sqlconn.Fatal("", plugins.ReasonChanged, "", "the job names no such table any more")
 	}
 	if from == "" {
 		return s, nil, nil
 	}
 	if !s.Ordered {
-		return s, nil, fatal(plugins.ReasonChanged, "", "position %q: this split has no positions", from)
+		return s, nil, sqlconn.Fatal("", plugins.ReasonChanged, "", "position %q: this split has no positions", from)
 	}
 	at, err := ParsePosition(from, len(s.Key))
 	if err != nil {
-		return s, nil, fatal(plugins.ReasonChanged, "", "%w", err)
+		return s, nil, sqlconn.Fatal("", plugins.ReasonChanged, "", "%w", err)
 	}
 	return s, at, nil
 }
@@ -215,9 +215,4 @@ func (j Job) Key(split plugins.Split, columns []plugins.Column) []string {
 		}
 	}
 	return names
-}
-
-// fatal returns an error that the job caused. The caller adds the operation.
-func fatal(reason plugins.Reason, hint, format string, args ...any) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Hint: hint, Err: fmt.Errorf(format, args...)}
 }

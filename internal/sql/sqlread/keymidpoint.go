@@ -40,10 +40,7 @@ var letters = []string{"m", "f", "t", "5", "c", "j", "p", "w", "2", "8", "s", "b
 // longer prefixes of low.
 func lettersAfter(low, high string) []string {
 	a, b := []rune(low), []rune(high)
-	common := 0
-	for common < len(a) && common < len(b) && a[common] == b[common] {
-		common++
-	}
+	common := commonPrefix(a, b)
 	var list []string
 	for keep := common; keep <= min(common+2, len(a)); keep++ {
 		for _, letter := range letters {
@@ -101,15 +98,7 @@ func middleUUID(low, high string, percent int) (string, bool) {
 	return string(out), true
 }
 
-func digitsOnly(text string) string {
-	out := make([]byte, 0, 32)
-	for i := range len(text) {
-		if text[i] != '-' && text[i] != '_' {
-			out = append(out, text[i])
-		}
-	}
-	return string(out)
-}
+func digitsOnly(uuid string) string { return strings.NewReplacer("-", "", "_", "").Replace(uuid) }
 
 // Middle returns a value between low and high, at percent of the distance. Both are canonical texts
 // of kind, and low is the smaller. Numbers and times are exact. Strings are ordered by code points,
@@ -198,10 +187,7 @@ const window = 6
 // middleText treats the runes after the common prefix as digits. It skips surrogates.
 func middleText(low, high string, percent int) (string, bool) {
 	a, b := []rune(low), []rune(high)
-	common := 0
-	for common < len(a) && common < len(b) && a[common] == b[common] {
-		common++
-	}
+	common := commonPrefix(a, b)
 	// Digits are 1 to 0x110000 for runes, and 0 after the end of the string.
 	base := big.NewInt(0x110001)
 	m, ok := middleInt(digitsOf(a[common:], base), digitsOf(b[common:], base), percent)
@@ -247,10 +233,7 @@ func middleBytes(low, high string, percent int) (string, bool) {
 	if err1 != nil || err2 != nil {
 		return "", false
 	}
-	common := 0
-	for common < len(a) && common < len(b) && a[common] == b[common] {
-		common++
-	}
+	common := commonPrefix(a, b)
 	eight := func(p []byte) *big.Int {
 		var window [8]byte
 		copy(window[:], p)
@@ -261,4 +244,12 @@ func middleBytes(low, high string, percent int) (string, bool) {
 		return "", false
 	}
 	return hex.EncodeToString(append(a[:common:common], m.FillBytes(make([]byte, 8))...)), true
+}
+
+// commonPrefix returns the number of leading elements that are equal.
+func commonPrefix[T comparable](a, b []T) (n int) {
+	for n < len(a) && n < len(b) && a[n] == b[n] {
+		n++
+	}
+	return n
 }

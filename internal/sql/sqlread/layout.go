@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -15,6 +16,14 @@ type Constant struct {
 	Out int
 	// Value holds the one value.
 	Value plugins.Vector
+}
+
+// EndRow appends the constants to the row that is being read, and ends it.
+func EndRow(b *plugins.Batch, constants []Constant, size int) {
+	for i := range constants {
+		b.Columns[constants[i].Out].Append(&constants[i].Value, 0)
+	}
+	b.EndRow(size)
 }
 
 // entry is one entry of a select list.
@@ -140,7 +149,7 @@ func (j Job) Outs(s Split, columns []plugins.Column) ([]int, []Constant, error) 
 		k := Constant{Out: i}
 		k.Value.Reset(c.Kind)
 		if err := plugins.ParseText(&k.Value, []byte(*c.Constant)); err != nil {
-			return nil, nil, fatal(plugins.ReasonConfig, "", "constant of column %s: %w", c.Name, err)
+			return nil, nil, sqlconn.Fatal("", plugins.ReasonConfig, "", "constant of column %s: %w", c.Name, err)
 		}
 		constants = append(constants, k)
 	}
@@ -206,7 +215,7 @@ func (j Job) withConstants(result []plugins.Column) ([]plugins.Column, error) {
 	}
 	wide := len(result) - (len(j.Column) - constants - stars) // the columns of the star
 	if stars == 0 && wide != 0 && len(j.Column) > constants || stars > 0 && wide < stars || stars > 1 && constants > 0 {
-		return nil, fatal(plugins.ReasonConfig, "give each column an entry of its own", "the result has %d columns, column has %d entries", len(result), len(j.Column))
+		return nil, sqlconn.Fatal("", plugins.ReasonConfig, "give each column an entry of its own", "the result has %d columns, column has %d entries", len(result), len(j.Column))
 	}
 	if constants == 0 {
 		return result, nil

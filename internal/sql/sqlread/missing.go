@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -13,7 +14,7 @@ import (
 // to the query.
 func (j Job) CheckNames(columns []TableColumn) error {
 	for _, f := range j.missing(columns) {
-		return fatal(f.Reason, f.Hint, "%s: %s", f.Key, f.Text)
+		return sqlconn.Fatal("", f.Reason, f.Hint, "%s: %s", f.Key, f.Text)
 	}
 	return nil
 }
@@ -34,7 +35,7 @@ func (j Job) missing(columns []TableColumn) []plugins.Finding {
 			wanted.key == "splitPk" && indexOf(columns, wanted.name) >= 0 {
 			continue
 		}
-		hint := "the table has " + shortList(names)
+		hint := "the table has " + sqlconn.ShortList(names)
 		switch near := spelling.Nearest(wanted.name, names); {
 		case strings.EqualFold(near, wanted.name):
 			hint = fmt.Sprintf("there is one that differs by case: write %s, in these quotes", j.Quote(near))
@@ -68,11 +69,4 @@ func (j Job) wantedNames() []wantedName {
 		list = append(list, wantedName{"increColumn", name})
 	}
 	return list
-}
-
-func shortList(names []string) string {
-	if len(names) > 12 {
-		return strings.Join(names[:12], ", ") + fmt.Sprintf(" and %d more", len(names)-12)
-	}
-	return strings.Join(names, ", ")
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -92,29 +91,3 @@ func (r *Reader) Until(ctx context.Context) (location string, ok bool, err error
 	r.until = n
 	return n.Location(), true, nil
 }
-
-// Stream implements plugins.IncrementComparer.
-func (r *Reader) Stream() plugins.Stream { return r.Job.Stream() }
-
-// Relate implements plugins.IncrementComparer.
-func (r *Reader) Relate(ctx context.Context, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
-	return r.Job.Relate(ctx, r.db, earlier, from, until)
-}
-
-// Locate implements plugins.RangeReader.
-func (r *Reader) Locate(ctx context.Context, value string) (string, error) {
-	return r.Job.Locate(ctx, r.db, value, r.Setup.Zone)
-}
-
-// Shares implements plugins.RangeReader.
-func (r *Reader) Shares(ctx context.Context, earlier plugins.Stream, from, until string) (bool, error) {
-	return r.Job.Shares(ctx, r.db, earlier, from, until)
-}
-
-// Compare implements plugins.RangeReader.
-func (r *Reader) Compare(a, b plugins.Stream) plugins.Relation {
-	return sqltext.RelateStreams(a, b, r.Job.Quotes)
-}
-
-// Widen implements plugins.ConditionWidener.
-func (r *Reader) Widen(a, b plugins.Stream) plugins.Stream { return sqltext.Widen(a, b, r.Job.Quotes) }

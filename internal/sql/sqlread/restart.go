@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -36,7 +37,7 @@ func (j Job) refuseRestart(ctx context.Context, a Asker, s Split, n Increment) e
 	if !restarted(newest, n.From, next) {
 		return nil
 	}
-	return fatal(plugins.ReasonPosition, `give the job another "positionName" to read the table from its start, or from startLocation`,
+	return sqlconn.Fatal("", plugins.ReasonPosition, `give the job another "positionName" to read the table from its start, or from startLocation`,
 		"the last run ended at %[1]s %[2]s, and the newest row has %[3]s now: the table was emptied and counts from a lower number again", n.Column.Name, n.From, newest)
 }
 

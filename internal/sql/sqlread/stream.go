@@ -9,26 +9,28 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Stream implements plugins.IncrementComparer for a reader.
-func (j Job) Stream() plugins.Stream {
+// Stream implements plugins.IncrementComparer. It is the job's selection in the form that positions store.
+func (r *Reader) Stream() plugins.Stream {
+	j := r.Job
 	s := plugins.Stream{Name: j.PositionName, Query: j.CustomSQL, Condition: j.Where, Column: j.IncrementName(), Start: new(string(j.StartLocation)),
 		Inclusive: j.UseMaxFunc, Reread: j.Reread}
-	if j.CustomSQL == "" {
-		for t := range j.tables() {
-			s.Tables = append(s.Tables, j.sourceName(t))
-		}
-	}
 	var scopes []string
-	for _, e := range j.Ends {
-		s.Servers, scopes = append(s.Servers, e.Addresses()), append(scopes, e.Scope(j.Session))
+	for _, server := range r.selectedRows().Servers {
+		s.Servers, scopes = append(s.Servers, server.Addresses), append(scopes, server.Scope)
+		for _, source := range server.Sources {
+			if j.CustomSQL == "" {
+				s.Tables = append(s.Tables, source.Name)
+			}
+		}
 	}
 	s.Scope = strings.Join(scopes, ", ")
 	return s
 }
 
-// Relate implements plugins.IncrementComparer for a reader. If the SQL text does not decide, it asks the
+// Relate implements plugins.IncrementComparer. If the SQL text does not decide, it asks the
 // server whether earlier runs skipped rows.
-func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
+func (r *Reader) Relate(ctx context.Context, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
+	j := r.Job
 
 	p, ok := sqltext.ConditionsOf(plugins.Stream{Query: j.CustomSQL, Condition: j.Where}, earlier, j.Quotes)
 	if !ok {
@@ -38,18 +40,19 @@ func (j Job) Relate(ctx context.Context, a Asker, earlier plugins.Stream, from, 
 	if relation != plugins.Unclear || until == "" {
 		return relation, nil
 	}
-	some, err := j.hasRow(ctx, a, p, false, from, until)
+	some, err := j.hasRow(ctx, r.db, p, false, from, until)
 	switch {
-	case err != nil && plugins.ClassOf(a.Fault("", err)) == plugins.Transient:
-		return "", a.Fault("compare the job's condition with that of its last run", err)
+	case err != nil && plugins.ClassOf(r.db.Fault("", err)) == plugins.Transient:
+		return "", r.db.Fault("compare the job's condition with that of its last run", err)
 	case err != nil || some:
 		return plugins.Unclear, nil
 	}
 	return plugins.Within, nil
 }
 
-// Shares implements plugins.RangeReader for a reader. A condition that depends on the clock may have selected any row.
-func (j Job) Shares(ctx context.Context, a Asker, earlier plugins.Stream, from, until string) (bool, error) {
+// Shares implements plugins.RangeReader. A condition that depends on the clock may have selected any row.
+func (r *Reader) Shares(ctx context.Context, earlier plugins.Stream, from, until string) (bool, error) {
+	j := r.Job
 	p, ok := sqltext.ConditionsOf(plugins.Stream{Query: j.CustomSQL, Condition: j.Where}, earlier, j.Quotes)
 	if !ok {
 		p = sqltext.ConditionPair{Own: j.Where}
@@ -57,9 +60,9 @@ func (j Job) Shares(ctx context.Context, a Asker, earlier plugins.Stream, from, 
 	if !sqltext.IsStable(p.Other, j.Quotes) {
 		p.Other = "1 = 1"
 	}
-	some, err := j.hasRow(ctx, a, p, true, from, until)
-	if err != nil && plugins.ClassOf(a.Fault("", err)) == plugins.Transient {
-		return false, a.Fault("compare the job's condition with that of an earlier run", err)
+	some, err := j.hasRow(ctx, r.db, p, true, from, until)
+	if err != nil && plugins.ClassOf(r.db.Fault("", err)) == plugins.Transient {
+		return false, r.db.Fault("compare the job's condition with that of an earlier run", err)
 	}
 	return some || err != nil, nil
 }
@@ -112,3 +115,11 @@ func (j Job) hasRow(ctx context.Context, a Asker, p sqltext.ConditionPair, match
 	}
 	return false, nil
 }
+
+// Compare implements plugins.RangeReader.
+func (r *Reader) Compare(a, b plugins.Stream) plugins.Relation {
+	return sqltext.RelateStreams(a, b, r.Job.Quotes)
+}
+
+// Widen implements plugins.ConditionWidener.
+func (r *Reader) Widen(a, b plugins.Stream) plugins.Stream { return sqltext.Widen(a, b, r.Job.Quotes) }

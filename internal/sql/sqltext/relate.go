@@ -215,34 +215,23 @@ func (t term) implies(o term) bool {
 		return len(t.values) > 0 && !slices.ContainsFunc(t.values, func(c operand) bool { return !slices.Contains(o.values, c) })
 	}
 	for _, c := range t.values {
-		if !aboveLow(&bound{c, true}, o.low) || !belowHigh(&bound{c, true}, o.high) {
+		if !isAsTight(&bound{c, true}, o.low, upwards) || !isAsTight(&bound{c, true}, o.high, downwards) {
 			return false
 		}
 	}
-	return len(t.values) > 0 || aboveLow(t.low, o.low) && belowHigh(t.high, o.high)
+	return len(t.values) > 0 || isAsTight(t.low, o.low, upwards) && isAsTight(t.high, o.high, downwards)
 }
 
-// aboveLow reports whether lower bound a is at or above b.
-func aboveLow(a, b *bound) bool {
-	if b == nil {
-		return true
-	}
-	if a == nil {
-		return false
-	}
-	n, ok := order(a.operand, b.operand)
-	return ok && (n > 0 || n == 0 && (b.inclusive || !a.inclusive))
-}
+// The directions in which a lower and an upper bound exclude more rows.
+const upwards, downwards = 1, -1
 
-func belowHigh(a, b *bound) bool {
-	if b == nil {
-		return true
-	}
-	if a == nil {
-		return false
+// isAsTight reports whether bound a excludes all that b excludes. A nil bound excludes nothing.
+func isAsTight(a, b *bound, direction int) bool {
+	if a == nil || b == nil {
+		return b == nil
 	}
 	n, ok := order(a.operand, b.operand)
-	return ok && (n < 0 || n == 0 && (b.inclusive || !a.inclusive))
+	return ok && (n*direction > 0 || n == 0 && (b.inclusive || !a.inclusive))
 }
 
 // excludes reports whether no row satisfies both.

@@ -18,12 +18,7 @@ var (
 )
 
 // quoted is a table's name for SQL.
-func (w *Writer) quoted(t sqlconn.Table) string {
-	if t.Schema == "" {
-		return w.System.Quote(t.Name)
-	}
-	return w.System.Quote(t.Schema) + "." + w.System.Quote(t.Name)
-}
+func (w *Writer) quoted(t sqlconn.Table) string { return t.Quoted(w.System.Quotes) }
 
 // Checkpoints is the run's checkpoint table, beside the target.
 func (w *Writer) Checkpoints() Checkpoints {

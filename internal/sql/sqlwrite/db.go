@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"errors"
-	"fmt"
 	"net"
 	"time"
 
@@ -67,13 +66,13 @@ func (d *DB) guard(ctx context.Context) (limited context.Context, end func(error
 		if err == nil {
 			return nil
 		}
-		_, reason, _ := sqlconn.NetworkFault(err, driver.ErrBadConn, sql.ErrConnDone)
+		reason := sqlconn.NetworkErrorClass(err, driver.ErrBadConn, sql.ErrConnDone).Reason
 		d.broken = limited.Err() != nil || reason == plugins.ReasonUnreachable
 		switch {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		case limited.Err() != nil:
-			return fmt.Errorf("no answer within %s: %w", d.limit, context.DeadlineExceeded)
+			return sqlconn.TimeoutError(d.limit)
 		}
 		return err
 	}, nil
@@ -155,29 +154,10 @@ func (d *DB) Query(ctx context.Context, query string, args ...any) ([][]*string,
 	if err != nil {
 		return nil, err
 	}
-	list, err := d.queryNow(limited, query, args)
+	rows, err := d.conn.QueryContext(limited, query, args...)
+	if err != nil {
+		return nil, end(err)
+	}
+	_, list, err := sqlconn.ReadRows(rows)
 	return list, end(err)
-}
-
-func (d *DB) queryNow(ctx context.Context, query string, args []any) (list [][]*string, err error) {
-	rows, err := d.conn.QueryContext(ctx, query, args...)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
-	columns, err := rows.Columns()
-	if err != nil {
-		return nil, err
-	}
-	for rows.Next() {
-		row, places := make([]*string, len(columns)), make([]any, len(columns))
-		for i := range row {
-			places[i] = &row[i]
-		}
-		if err := rows.Scan(places...); err != nil {
-			return nil, err
-		}
-		list = append(list, row)
-	}
-	return list, rows.Err()
 }

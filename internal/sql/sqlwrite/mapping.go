@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -149,7 +150,7 @@ func (m Mapping) find(names []string) ([]int, []plugins.Finding) {
 
 // hint says which column may have been meant, or which there are.
 func (m Mapping) hint(name string) string {
-	const most = 12 // names that are shown
+
 	names := make([]string, len(m.Columns))
 	for i, c := range m.Columns {
 		names[i] = c.Name
@@ -157,10 +158,7 @@ func (m Mapping) hint(name string) string {
 	if near := spelling.Nearest(name, names); near != "" {
 		return "did you mean " + near + "?"
 	}
-	if len(names) > most {
-		return "the table has " + strings.Join(names[:most], ", ") + fmt.Sprintf(" and %d more", len(names)-most)
-	}
-	return "the table has " + strings.Join(names, ", ")
+	return "the table has " + sqlconn.ShortList(names)
 }
 
 // leftOut refuses a job that omits a required column.

@@ -2,45 +2,13 @@ package sqlwrite
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
-
-// origin records in the run's checkpoint row what the run reads and writes. Earlier versions of
-// weft stored none.
-type origin struct {
-	// Table is the name of the target.
-	Table string `json:"table"`
-	// Reads is plugins.Setup.Reads.
-	Reads string `json:"reads,omitempty"`
-	// Selection is SelectedRows of plugins.Setup.Source.
-	Selection string `json:"selection,omitempty"`
-	// Identity is Watcher.Identity of the loaded table before the first row.
-	Identity string `json:"identity,omitempty"`
-	// Deleted is true if an operator has accepted that rows were deleted.
-	Deleted bool `json:"deleted,omitempty"`
-}
-
-// text is the run's row: "<planned> <origin as JSON> <note>".
-func (o origin) text(planned, note string) (string, error) {
-	text, err := json.Marshal(o)
-	return planned + " " + string(text) + " " + note, err
-}
-
-// originOf parses the run's row. known is false for earlier versions of weft.
-func originOf(run *row) (o origin, known bool) {
-	_, rest, _ := strings.Cut(run.manifest, " ")
-	text := rest[:max(strings.LastIndexByte(rest, ' '), 0)]
-	return o, text != "" && json.Unmarshal([]byte(text), &o) == nil
-}
-
-func noteOf(run *row) string { return run.manifest[strings.LastIndexByte(run.manifest, ' ')+1:] }
 
 // maxSampledSplits limits the splits whose samples are checked. Splits start in order, so the first ones
 // have the oldest rows.

@@ -9,21 +9,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The manifest column of the run's row says when the run was planned, what it reads and
-// writes (origin), and whether the loaded table was empty:
-// "2026-03-01T08:00:00Z {...} empty".
-const (
-	noteEmpty  = "empty"
-	noteFilled = "filled"
-	noteUnseen = "unseen" // the account may not read it
-	noteNew    = "new"    // it was not looked at yet
-)
-
-func plannedOf(run *row) string {
-	planned, _, _ := strings.Cut(run.manifest, " ")
-	return planned
-}
-
 // noteTarget records the identity of the loaded table, and whether it is empty, before the first
 // row. The run's rows can be verified only in a table that was empty. A missing SELECT permission
 // is not an error.
@@ -42,25 +27,6 @@ func (w *Writer) noteTarget(ctx context.Context, s Session) error {
 	identity := w.System.Identity(ctx, s, w.Into())
 	err = w.Checkpoints().describe(ctx, s, func(o *origin, said *string) { *said, o.Identity = note, identity })
 	return w.System.Class("note how "+w.Target.String()+" is", err)
-}
-
-// describe updates the run's row, if it exists.
-func (c Checkpoints) describe(ctx context.Context, conn Conn, change func(o *origin, note *string)) error {
-	return Transact(ctx, conn, func() error {
-		r, err := c.read(ctx, conn, runSplit, true)
-		if err != nil || r == nil {
-			return err
-		}
-		o, _ := originOf(r)
-		note := noteOf(r)
-		change(&o, &note)
-		text, err := o.text(plannedOf(r), note)
-		if err != nil {
-			return err
-		}
-		_, err = conn.Exec(ctx, c.statement("UPDATE {} SET {manifest} = ? WHERE {run} = ? AND {split} = ?"), text, c.Run, runSplit)
-		return err
-	})
 }
 
 // readable returns plugins.ErrNotReadable with a reason, unless the table holds exactly the rows
