@@ -50,7 +50,7 @@ var rowFaults = map[int]plugins.RowCode{
 	1048: plugins.RowNull, 1263: plugins.RowNull, 1364: plugins.RowNull,
 	1406: plugins.RowTooLong, 1118: plugins.RowTooLarge, 1301: plugins.RowTooLarge,
 	1264: plugins.RowOverflow, 1441: plugins.RowOverflow, 1690: plugins.RowOverflow, 1916: plugins.RowOverflow,
-	1300: plugins.RowEncoding, 1366: plugins.RowEncoding, 1977: plugins.RowEncoding, 3854: plugins.RowEncoding,
+	1300: plugins.RowEncoding, 1366: plugins.RowEncoding, 1977: plugins.RowEncoding, 3854: plugins.RowEncoding, 3988: plugins.RowEncoding,
 	1265: plugins.RowConversion, 1292: plugins.RowConversion, 1367: plugins.RowConversion, 1411: plugins.RowConversion,
 	1416: plugins.RowConversion, 3140: plugins.RowConversion, 3156: plugins.RowConversion, 3903: plugins.RowConversion,
 	1216: plugins.RowConstraint, 1217: plugins.RowConstraint, 1369: plugins.RowConstraint, 1451: plugins.RowConstraint,
