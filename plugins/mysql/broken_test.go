@@ -96,7 +96,7 @@ type transfer struct {
 // numbers makes a table with ids 1 to rows, each row about 130 bytes wide.
 func numbers(s *schema, rows int) {
 	s.exec("CREATE TABLE numbers (id bigint PRIMARY KEY, a varchar(120) NOT NULL)",
-		fmt.Sprintf("INSERT INTO numbers SELECT seq, RPAD(MD5(seq), 120, 'x') FROM seq_1_to_%d", rows), "ANALYZE TABLE numbers")
+		"INSERT INTO numbers SELECT seq, RPAD(MD5(seq), 120, 'x') FROM "+sequence(1, rows), "ANALYZE TABLE numbers")
 }
 
 // newTransfer prepares to read the table numbers as settings say, through addr.
@@ -163,8 +163,9 @@ func through(t testing.TB, db *cluster.Database) *proxy.Proxy {
 
 // A hundred resets in one table, some within a kilobyte of the one before: each
 // time reading continues after the last row that arrived.
-func TestF17HundredResets(t *testing.T) {
-	s := newSchema(t)
+func TestF17HundredResets(t *testing.T) { onServers(t, testHundredResets) }
+
+func testHundredResets(t *testing.T, s *schema, _ bool) {
 	const rows = 60_000
 	numbers(s, rows)
 	seed := rand.Uint64()
@@ -187,8 +188,9 @@ func TestF17HundredResets(t *testing.T) {
 }
 
 // KILL <id> again and again, of the connection as of the query.
-func TestF17KilledConnections(t *testing.T) {
-	s := newSchema(t)
+func TestF17KilledConnections(t *testing.T) { onServers(t, testKilledConnections) }
+
+func testKilledConnections(t *testing.T, s *schema, _ bool) {
 	const rows = 250_000 // what was sent before a kill arrives: several kills need several buffers full
 	numbers(s, rows)
 	x := newTransfer(t, s, s.db.Addr(), `{}`)
@@ -220,11 +222,12 @@ func TestF17KilledConnections(t *testing.T) {
 }
 
 // A split without positions is read again from its start.
-func TestF17WithoutAKey(t *testing.T) {
-	s := newSchema(t)
+func TestF17WithoutAKey(t *testing.T) { onServers(t, testWithoutAKey) }
+
+func testWithoutAKey(t *testing.T, s *schema, _ bool) {
 	const rows = 30_000
 	s.exec("CREATE TABLE numbers (id bigint NOT NULL, a varchar(120) NOT NULL)",
-		fmt.Sprintf("INSERT INTO numbers SELECT seq, RPAD(MD5(seq), 120, 'x') FROM seq_1_to_%d", rows))
+		"INSERT INTO numbers SELECT seq, RPAD(MD5(seq), 120, 'x') FROM "+sequence(1, rows))
 	p := through(t, s.db)
 	p.CutAfter(1_500_000)
 	x := newTransfer(t, s, p.Addr(), `{}`)

@@ -21,10 +21,15 @@ func check(t *testing.T, r *Reader) []string {
 	return lines
 }
 
-func TestCheck(t *testing.T) {
-	s := newSchema(t)
+func TestCheck(t *testing.T) { onServers(t, testCheck) }
+
+func testCheck(t *testing.T, s *schema, mariaDB bool) {
+	engine := "Aria"
+	if !mariaDB {
+		engine = "MyISAM"
+	}
 	s.exec("CREATE TABLE good (id int PRIMARY KEY, v int, at datetime, KEY (at))", "INSERT INTO good VALUES (1, 1, NULL)",
-		"CREATE TABLE nokey (v int)", "CREATE TABLE aria (id int PRIMARY KEY) ENGINE=Aria", "CREATE VIEW seen AS SELECT * FROM good", "ANALYZE TABLE good, nokey, aria")
+		"CREATE TABLE nokey (v int)", "CREATE TABLE aria (id int PRIMARY KEY) ENGINE="+engine, "CREATE VIEW seen AS SELECT * FROM good", "ANALYZE TABLE good, nokey, aria")
 	for settings, want := range map[string][]string{
 		`{"table": "good"}`:                          {"OK  connected to ", "OK table table good: about 1 rows, 3 columns, read in the order of (id)"},
 		`{"table": "good", "splitPk": "v"}`:          {"OK", "OK table table good: about 1 rows", "WARN splitPk table good: no index begins with v"},
@@ -90,8 +95,9 @@ func testTLS(t *testing.T, s *schema, _ bool) {
 
 // Where prepared statements are unknown the text protocol is used, unless the
 // job forbids it.
-func TestFallBack(t *testing.T) {
-	s := newSchema(t)
+func TestFallBack(t *testing.T) { onServers(t, testFallBack) }
+
+func testFallBack(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
 	r := s.reader(`{"table": "t"}`)
 	if err := r.fallBack(errNoPrepare); err != nil || !r.text {
@@ -108,8 +114,9 @@ func TestFallBack(t *testing.T) {
 
 // DataX: several servers and tables, expressions, the first address that
 // answers, raw queries.
-func TestDataX(t *testing.T) {
-	s := newSchema(t)
+func TestDataX(t *testing.T) { onServers(t, testDataX) }
+
+func testDataX(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE x_0 (id int PRIMARY KEY, n varchar(5))", "CREATE TABLE x_1 LIKE x_0", "INSERT INTO x_0 VALUES (1, 'a')", "INSERT INTO x_1 VALUES (2, 'b'), (3, NULL)")
 	datax := func(u *plugins.Setup) { u.Dialect = plugins.DialectDataX }
 	url := "jdbc:mysql://" + s.db.Addr() + "/" + s.name

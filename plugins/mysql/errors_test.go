@@ -14,10 +14,11 @@ import (
 )
 
 // Every way of failing has its class and reason, before anything is read.
-func TestFaults(t *testing.T) {
-	s := newSchema(t)
+func TestFaults(t *testing.T) { onServers(t, testFaults) }
+
+func testFaults(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE f (id int PRIMARY KEY, amount int)", "CREATE TABLE secret (id int PRIMARY KEY)",
-		"CREATE OR REPLACE USER 'poor'@'127.0.0.1' IDENTIFIED BY 'poor'", "GRANT SELECT (id) ON "+s.name+".f TO 'poor'@'127.0.0.1'")
+		"CREATE USER IF NOT EXISTS 'poor'@'127.0.0.1' IDENTIFIED BY 'poor'", "GRANT SELECT (id) ON "+s.name+".f TO 'poor'@'127.0.0.1'")
 	refusing, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -47,6 +48,9 @@ func TestFaults(t *testing.T) {
 		"TLS with no trust":  {`{"table": "f", "tls": {"mode": "verify-full"}}`, plugins.Permanent, plugins.ReasonUnknown, "certificate"},
 		"no CA file":         {`{"table": "f", "tls": {"mode": "verify-ca", "ca": "/nowhere.pem"}}`, plugins.Fatal, plugins.ReasonConfig, "/nowhere.pem"},
 	} {
+		if name == "TLS with no trust" && s.isMySQL57() { // it has no certificate
+			c.class, c.reason, c.text = plugins.Fatal, plugins.ReasonConfig, "turn on TLS"
+		}
 		t.Run(name, func(t *testing.T) {
 			made, err := NewReader(s.on(t).config(c.settings), s.setup())
 			if err != nil {
@@ -87,8 +91,9 @@ func hintOf(err error) string {
 
 // A server that takes the connection and says nothing, and one that is
 // something else, are told apart and do not hang.
-func TestSilentAndForeignServers(t *testing.T) {
-	s := newSchema(t)
+func TestSilentAndForeignServers(t *testing.T) { onServers(t, testSilentAndForeignServers) }
+
+func testSilentAndForeignServers(t *testing.T, s *schema, _ bool) {
 	for name, c := range map[string]struct{ greeting, text string }{
 		"silent": {"", "no answer within 1s"},
 		"ssh":    {"SSH-2.0-OpenSSH_9.2p1 Debian\r\n", "connect to"},
@@ -134,9 +139,10 @@ func TestSilentAndForeignServers(t *testing.T) {
 }
 
 // A connection that is killed, and a server that goes silent, in mid-result.
-func TestLossInMidResult(t *testing.T) {
-	s := newSchema(t)
-	s.exec("CREATE TABLE l (id int PRIMARY KEY, v char(200))", "INSERT INTO l SELECT seq, REPEAT('x', 200) FROM seq_1_to_60000")
+func TestLossInMidResult(t *testing.T) { onServers(t, testLossInMidResult) }
+
+func testLossInMidResult(t *testing.T, s *schema, _ bool) {
+	s.exec("CREATE TABLE l (id int PRIMARY KEY, v char(200))", "INSERT INTO l SELECT seq, REPEAT('x', 200) FROM "+sequence(1, 60000))
 	read := func(r *Reader) error {
 		if err := r.Open(t.Context(), splitsOf(t, r, 1)[0], ""); err != nil {
 			return err
@@ -173,8 +179,9 @@ func TestLossInMidResult(t *testing.T) {
 }
 
 // The first row may take long; the limit is queryTimeOut.
-func TestQueryTimeout(t *testing.T) {
-	s := newSchema(t)
+func TestQueryTimeout(t *testing.T) { onServers(t, testQueryTimeout) }
+
+func testQueryTimeout(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE w (id int PRIMARY KEY)", "INSERT INTO w VALUES (1)")
 	r := s.reader(`{"customSql": "SELECT SLEEP(30), id FROM w", "queryTimeOut": 1}`)
 	begin := time.Now()
@@ -191,8 +198,9 @@ func TestQueryTimeout(t *testing.T) {
 
 // A table that changed after the plan was made, or differs from the first of
 // the job, ends the job instead of moving wrong values.
-func TestChangedTable(t *testing.T) {
-	s := newSchema(t)
+func TestChangedTable(t *testing.T) { onServers(t, testChangedTable) }
+
+func testChangedTable(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE a_1 (id int PRIMARY KEY, v int)", "CREATE TABLE a_2 (id int PRIMARY KEY, v varchar(9))")
 	r := s.reader(`{"table": ["a_1", "a_2"]}`)
 	splits := splitsOf(t, r, 1)

@@ -70,8 +70,9 @@ func testIncrementUseMaxFunc(t *testing.T, s *schema, _ bool) {
 	}
 }
 
-func TestIncrementOfEmptyTable(t *testing.T) {
-	s := newSchema(t)
+func TestIncrementOfEmptyTable(t *testing.T) { onServers(t, testIncrementOfEmptyTable) }
+
+func testIncrementOfEmptyTable(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE i (id bigint unsigned PRIMARY KEY)")
 	at, rows := untilAndRows(t, s.reader(`{"table": "i", "increColumn": "id"}`))
 	if at != "" || len(rows) != 0 {
@@ -83,8 +84,9 @@ func TestIncrementOfEmptyTable(t *testing.T) {
 	}
 }
 
-func TestIncrementOverTables(t *testing.T) {
-	s := newSchema(t)
+func TestIncrementOverTables(t *testing.T) { onServers(t, testIncrementOverTables) }
+
+func testIncrementOverTables(t *testing.T, s *schema, _ bool) {
 	for i := range 3 {
 		s.exec(fmt.Sprintf("CREATE TABLE i_%d (id int PRIMARY KEY, d decimal(5,1))", i), fmt.Sprintf("INSERT INTO i_%d VALUES (%d, %d.5), (10, 1)", i, i, 9-i))
 	}
@@ -101,7 +103,10 @@ func TestIncrementOverTables(t *testing.T) {
 }
 
 func TestIncrementColumnThatCannotCount(t *testing.T) {
-	s := newSchema(t)
+	onServers(t, testIncrementColumnThatCannotCount)
+}
+
+func testIncrementColumnThatCannotCount(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE i (id int PRIMARY KEY, v varchar(5))")
 	_, _, err := s.reader(`{"table": "i", "increColumn": "v"}`).Until(t.Context())
 	if e := errorOf(t, err); e.Class != plugins.Fatal || e.Reason != plugins.ReasonConfig {
@@ -110,8 +115,9 @@ func TestIncrementColumnThatCannotCount(t *testing.T) {
 }
 
 // FlinkX compares a text column as text, so jobs keep times in one.
-func TestIncrementOfTextInFlinkX(t *testing.T) {
-	s := newSchema(t)
+func TestIncrementOfTextInFlinkX(t *testing.T) { onServers(t, testIncrementOfTextInFlinkX) }
+
+func testIncrementOfTextInFlinkX(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE i (id int PRIMARY KEY, at varchar(19))", "INSERT INTO i VALUES (1, '2024-01-01 09:00:00'), (2, '2024-01-01 11:00:00')")
 	after := func(at string) *Reader {
 		c := s.config(`{"table": "i", "column": ["id"], "increColumn": "at", "startLocation": "2024-01-01 10:00:00"}`)
@@ -158,8 +164,9 @@ func TestIncrementOfTableThatCountsAgain(t *testing.T) {
 }
 
 // What the condition of an earlier run has passed over is found by the server.
-func TestRelateByRows(t *testing.T) {
-	s := newSchema(t)
+func TestRelateByRows(t *testing.T) { onServers(t, testRelateByRows) }
+
+func testRelateByRows(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE i (id int PRIMARY KEY, a int, b int)", "INSERT INTO i VALUES (1, 1, 0), (2, 1, 1), (3, 0, 1), (4, NULL, 1)")
 	for _, c := range []struct {
 		settings    string

@@ -15,8 +15,9 @@ import (
 // A row beyond maxRowBytes is refused without its neighbours noticing, and has
 // a place from which reading goes on; below the limit even rows of several
 // packets come out whole.
-func TestLargeRows(t *testing.T) {
-	s := newSchema(t)
+func TestLargeRows(t *testing.T) { onServers(t, testReadingLargeRows) }
+
+func testReadingLargeRows(t *testing.T, s *schema, _ bool) {
 	s.exec("SET GLOBAL max_allowed_packet = 134217728", "CREATE TABLE big (b longblob, id int PRIMARY KEY, n int)")
 	fresh, err := sql.Open("mysql", s.db.DSN(s.name)) // the pool's sessions have the old limit
 	if err != nil {
@@ -74,10 +75,11 @@ func checkLarge(t *testing.T, r *Reader, sizes []int, refused []int) {
 }
 
 // After a refused row the position is behind it.
-func TestResumeBehindRefusedRow(t *testing.T) {
-	s := newSchema(t)
+func TestResumeBehindRefusedRow(t *testing.T) { onServers(t, testResumeBehindRefusedRow) }
+
+func testResumeBehindRefusedRow(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE p (k varchar(10) PRIMARY KEY, v varchar(3000))",
-		"INSERT INTO p SELECT CONCAT('k', seq), REPEAT('v', IF(seq % 3, 5, 2000)) FROM seq_100_to_130")
+		"INSERT INTO p SELECT CONCAT('k', seq), REPEAT('v', IF(seq % 3, 5, 2000)) FROM "+sequence(100, 130))
 	r := s.reader(`{"table": "p"}`, func(u *plugins.Setup) { u.MaxRowBytes = 100 })
 	split := splitsOf(t, r, 1)[0]
 	if err := r.Open(t.Context(), split, ""); err != nil {
@@ -99,8 +101,9 @@ func TestResumeBehindRefusedRow(t *testing.T) {
 
 // Bytes that are no UTF-8 are refused; the rest of the row is shown. The server is made to send them in the session
 // itself: what a job sets there is undone.
-func TestInvalidText(t *testing.T) {
-	s := newSchema(t)
+func TestInvalidText(t *testing.T) { onServers(t, testInvalidText) }
+
+func testInvalidText(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE e (id int PRIMARY KEY, v varchar(20) CHARACTER SET latin1, w int)",
 		"INSERT INTO e VALUES (1, 'plain', 5), (2, 'caf\u00e9', 6), (3, NULL, 7)")
 	for _, protocol := range []string{protocolBinary, protocolText} {

@@ -123,8 +123,9 @@ func testResultOfQueries(t *testing.T, s *schema, _ bool) {
 }
 
 // What an expression hides is not shown with refused rows either.
-func TestRefusedRowsHideTheKey(t *testing.T) {
-	s := newSchema(t)
+func TestRefusedRowsHideTheKey(t *testing.T) { onServers(t, testRefusedRowsHideTheKey) }
+
+func testRefusedRowsHideTheKey(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE h (phone VARCHAR(20) PRIMARY KEY, d DATE)", "INSERT INTO h VALUES ('13800000001', '0000-00-00')")
 	for column, shown := range map[string]bool{`["reverse(phone) as phone", "d"]`: false, `["reverse(phone) as hash", "d"]`: false, `["d"]`: true} {
 		r := s.reader(`{"table": ["h"], "zeroDate": "error", "column": `+column+`}`, dataX)
@@ -141,7 +142,10 @@ func TestRefusedRowsHideTheKey(t *testing.T) {
 
 // A split whose key the job does not deliver resumes behind the key of the last row.
 func TestResumeBehindAKeyThatIsNotDelivered(t *testing.T) {
-	s := newSchema(t)
+	onServers(t, testResumeBehindAKeyThatIsNotDelivered)
+}
+
+func testResumeBehindAKeyThatIsNotDelivered(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE p (phone VARCHAR(20) PRIMARY KEY, n int)", "INSERT INTO p VALUES ('138', 1), ('139', 2), ('140', 3)")
 	for _, column := range []string{`["reverse(phone) as phone", "n"]`, `["n"]`, `["n as phone"]`} {
 		r := s.reader(`{"table": ["p"], "column": `+column+`}`, dataX)

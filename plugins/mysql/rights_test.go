@@ -85,8 +85,9 @@ func testInvisibleColumns(t *testing.T, s *schema, _ bool) {
 }
 
 // Tables are found by a pattern when the run is planned.
-func TestTablePattern(t *testing.T) {
-	s := newSchema(t)
+func TestTablePattern(t *testing.T) { onServers(t, testTablePattern) }
+
+func testTablePattern(t *testing.T, s *schema, _ bool) {
 	for _, name := range []string{"user_1", "user_2", "user_10", "user_old"} {
 		s.exec("CREATE TABLE "+name+" (id INT PRIMARY KEY)", fmt.Sprintf("INSERT INTO %s VALUES (%d)", name, len(name)))
 	}

@@ -94,6 +94,17 @@ func (s *schema) exec(statements ...string) {
 	}
 }
 
+// sequence returns a derived table whose column seq has the numbers first to last.
+func sequence(first, last int) string {
+	const digits = "(SELECT 0 d UNION SELECT 1 UNION SELECT 2 UNION SELECT 3 UNION SELECT 4 UNION SELECT 5 UNION SELECT 6 UNION SELECT 7)"
+	sum, tables := "0", []string{}
+	for weight := 1; weight <= last; weight *= 8 {
+		sum += fmt.Sprintf(" + %d * t%[1]d.d", weight)
+		tables = append(tables, fmt.Sprintf("%s t%d", digits, weight))
+	}
+	return fmt.Sprintf("(SELECT %s seq FROM %s WHERE %[1]s BETWEEN %[3]d AND %d ORDER BY 1) numbered", sum, strings.Join(tables, ", "), first, last)
+}
+
 // config returns a config for the schema, with the JSON of settings over it.
 func (s *schema) config(settings string) *Config {
 	s.t.Helper()

@@ -106,10 +106,11 @@ func testSnapshotIsOneMoment(t *testing.T, s *schema, _ bool) {
 // A connection with the view that is lost has a spare; a cancelled Read and a
 // split left in its middle keep the view; when both connections are gone it is
 // said, and nothing else is read instead.
-func TestSnapshotOutlivesAConnection(t *testing.T) {
-	s := newSchema(t)
+func TestSnapshotOutlivesAConnection(t *testing.T) { onServers(t, testSnapshotOutlivesAConnection) }
+
+func testSnapshotOutlivesAConnection(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE accounts (id int PRIMARY KEY, balance int NOT NULL, filler varchar(400) NOT NULL)",
-		"INSERT INTO accounts SELECT seq, 100, REPEAT('x', 400) FROM seq_1_to_40000", "ANALYZE TABLE accounts")
+		"INSERT INTO accounts SELECT seq, 100, REPEAT('x', 400) FROM "+sequence(1, 40000), "ANALYZE TABLE accounts")
 	split := splitsOf(t, s.reader(`{"table": "accounts"}`), 1)[0]
 	readers, _ := attached(t, s, 1)
 	r := readers[0]
@@ -195,11 +196,12 @@ func testPauseKeepsTheView(t *testing.T, s *schema, _ bool) {
 	}
 }
 
-func TestSnapshotThatCannotBeTaken(t *testing.T) {
-	s := newSchema(t)
+func TestSnapshotThatCannotBeTaken(t *testing.T) { onServers(t, testSnapshotThatCannotBeTaken) }
+
+func testSnapshotThatCannotBeTaken(t *testing.T, s *schema, _ bool) {
 	accounts(s, 10)
 	s.exec("CREATE TABLE heaped (id int PRIMARY KEY) ENGINE=MyISAM",
-		"CREATE OR REPLACE USER 'modest'@'127.0.0.1' IDENTIFIED BY 'modest'", "GRANT SELECT ON "+s.name+".* TO 'modest'@'127.0.0.1'")
+		"CREATE USER IF NOT EXISTS 'modest'@'127.0.0.1' IDENTIFIED BY 'modest'", "GRANT SELECT ON "+s.name+".* TO 'modest'@'127.0.0.1'")
 	for name, c := range map[string]struct {
 		settings string
 		reason   plugins.Reason
@@ -225,8 +227,9 @@ func TestSnapshotThatCannotBeTaken(t *testing.T) {
 }
 
 // Nobody who attaches while the lock is gone unnoticed is told that all is well.
-func TestLockThatEndedIsNoticed(t *testing.T) {
-	s := newSchema(t)
+func TestLockThatEndedIsNoticed(t *testing.T) { onServers(t, testLockThatEndedIsNoticed) }
+
+func testLockThatEndedIsNoticed(t *testing.T, s *schema, _ bool) {
 	accounts(s, 10)
 	master := s.reader(`{"table": "accounts"}`)
 	if _, err := master.Acquire(t.Context()); err != nil {

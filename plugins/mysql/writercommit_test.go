@@ -9,8 +9,9 @@ import (
 
 // preSql and postSql are run once however often Prepare and Apply are repeated,
 // and are never split: a ';' may stand in a text.
-func TestOwnStatementsRunOnce(t *testing.T) {
-	s := newSchema(t)
+func TestOwnStatementsRunOnce(t *testing.T) { onServers(t, testOwnStatementsRunOnce) }
+
+func testOwnStatementsRunOnce(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE own"+pair, "CREATE TABLE log (what varchar(40))")
 	settings := `{"table": "own", "preSql": ["INSERT INTO log VALUES ('pre;1')", "INSERT INTO log SELECT 'pre;2' FROM (SELECT COUNT(*) FROM @table) x"],
 		"postSql": "INSERT INTO log SELECT CONCAT('rows ', COUNT(*)) FROM @table"}`
@@ -46,8 +47,9 @@ func TestOwnStatementsRunOnce(t *testing.T) {
 
 // With allowMultiQueries in the URL one text may hold several statements, as with
 // Connector/J. The first that fails ends the run, wherever it stands.
-func TestSeveralStatementsInOneText(t *testing.T) {
-	s := newSchema(t)
+func TestSeveralStatementsInOneText(t *testing.T) { onServers(t, testSeveralStatementsInOneText) }
+
+func testSeveralStatementsInOneText(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE own"+pair, "CREATE TABLE log (what varchar(40))")
 	at := fmt.Sprintf(`{"url": "jdbc:mysql://%s/%s?useSSL=false&allowMultiQueries=true", "table": "own", `, s.db.Addr(), s.name)
 	s.prepared("several", pairColumns(), at+`"preSql": "INSERT INTO log VALUES ('a;b'); SELECT what FROM log; INSERT INTO log VALUES ('c')"}`)
@@ -69,8 +71,9 @@ func TestSeveralStatementsInOneText(t *testing.T) {
 
 // A staging table replaces the target in one step, and what would be lost by
 // that is refused.
-func TestStaging(t *testing.T) {
-	s := newSchema(t)
+func TestStaging(t *testing.T) { onServers(t, testStaging) }
+
+func testStaging(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE staged"+pair, "INSERT INTO staged VALUES (1, 'old'), (999, 'old')")
 	l := s.start("staged", pairColumns(), `{"table": "staged", "mode": "staging"}`)
 	l.must(l.write(t.Context(), 0, 50, pairRow))
@@ -96,8 +99,9 @@ func TestStaging(t *testing.T) {
 }
 
 // A column that another program has changed since the plan ends the run.
-func TestTargetAltered(t *testing.T) {
-	s := newSchema(t)
+func TestTargetAltered(t *testing.T) { onServers(t, testTargetAltered) }
+
+func testTargetAltered(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE altered" + pair)
 	_, target := s.prepared("altered", pairColumns(), `{"table": "altered"}`)
 	s.exec("ALTER TABLE altered MODIFY v varchar(10) NOT NULL")
@@ -112,8 +116,9 @@ func TestTargetAltered(t *testing.T) {
 	}
 }
 
-func TestGuarantees(t *testing.T) {
-	s := newSchema(t)
+func TestGuarantees(t *testing.T) { onServers(t, testGuarantees) }
+
+func testGuarantees(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE promised" + pair)
 	for settings, want := range map[string]plugins.Guarantee{
 		`{}`:                      plugins.ExactlyOnce,
@@ -134,8 +139,9 @@ func TestGuarantees(t *testing.T) {
 
 // Columns are matched by name in native jobs, by position in others; what cannot
 // work is said before a row moves.
-func TestMap(t *testing.T) {
-	s := newSchema(t)
+func TestMap(t *testing.T) { onServers(t, testMap) }
+
+func testMap(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE mapped (id bigint AUTO_INCREMENT PRIMARY KEY, name varchar(9) NOT NULL, n int NOT NULL, g int AS (n + 1), at timestamp NOT NULL DEFAULT CURRENT_TIMESTAMP)",
 		"CREATE TABLE keyless (n int)", "CREATE TABLE partly (k1 int, k2 int NOT NULL DEFAULT 1, PRIMARY KEY (k1, k2))")
 	source := func(names ...string) (list []plugins.Column) {

@@ -29,8 +29,9 @@ func loseSecondRow(client net.Conn, address string) {
 }
 
 // MySQL itself skips no row, but a proxy or another server with its protocol may.
-func TestInsertedRowsAreCounted(t *testing.T) {
-	s := newSchema(t)
+func TestInsertedRowsAreCounted(t *testing.T) { onServers(t, testInsertedRowsAreCounted) }
+
+func testInsertedRowsAreCounted(t *testing.T, s *schema, _ bool) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

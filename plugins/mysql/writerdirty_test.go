@@ -63,8 +63,9 @@ func preloaded(table string, rows, nth int) string {
 
 // One bad row among n costs at most 2 log2 n statements, not n: counted by the
 // server.
-func TestBisectionIsCheap(t *testing.T) {
-	s := newSchema(t)
+func TestBisectionIsCheap(t *testing.T) { onServers(t, testBisectionIsCheap) }
+
+func testBisectionIsCheap(t *testing.T, s *schema, _ bool) {
 	const rows = 4096
 	for _, settings := range []string{`{}`, `{"loadData": "never"}`} {
 		for _, bad := range []int{0, 1, 2047, 2048, 3000, rows - 1} {
@@ -165,8 +166,9 @@ func testValuesThatDoNotFit(t *testing.T, s *schema, mariaDB bool) {
 }
 
 // FlinkX and DataX write NULL for a blank text in a column of numbers.
-func TestBlankTexts(t *testing.T) {
-	s := newSchema(t)
+func TestBlankTexts(t *testing.T) { onServers(t, testBlankTexts) }
+
+func testBlankTexts(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE blank (id bigint PRIMARY KEY, n int, v varchar(9))")
 	source := []plugins.Column{{Name: "id", Kind: plugins.KindInt64}, {Name: "n", Kind: plugins.KindString}, {Name: "v", Kind: plugins.KindString}}
 	for i, c := range []struct {
@@ -196,8 +198,9 @@ func TestBlankTexts(t *testing.T) {
 
 // What only the server can judge makes a dirty row too, named with its column
 // where the server does.
-func TestRefusedByTheServer(t *testing.T) {
-	s := newSchema(t)
+func TestRefusedByTheServer(t *testing.T) { onServers(t, testRefusedByTheServer) }
+
+func testRefusedByTheServer(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE parent (id bigint PRIMARY KEY)", "INSERT INTO parent VALUES (1)",
 		`CREATE TABLE child (id bigint PRIMARY KEY, p bigint, l varchar(9) CHARACTER SET latin1, u varchar(9) UNIQUE, c int CHECK (c < 10),
 		FOREIGN KEY (p) REFERENCES parent (id))`,
@@ -208,6 +211,9 @@ func TestRefusedByTheServer(t *testing.T) {
 		code   plugins.RowCode
 		column string
 	}{3: {plugins.RowConstraint, ""}, 5: {plugins.RowEncoding, "l"}, 8: {plugins.RowDuplicate, ""}, 11: {plugins.RowConstraint, ""}, 13: {plugins.RowConstraint, ""}}
+	if s.isMySQL57() {
+		delete(bad, 11) // it ignores CHECK
+	}
 	l := s.start("child", source, `{"table": "child"}`)
 	l.must(l.write(t.Context(), 0, 40, func(b *plugins.Batch, row int) {
 		p, latin, unique, c := int64(1), "é", fmt.Sprint(row), int64(1)

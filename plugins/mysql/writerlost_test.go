@@ -44,8 +44,9 @@ func testAnswerToCommitLost(t *testing.T, s *schema, _ bool) {
 
 // The connection is lost before COMMIT reaches the server: the unit is not
 // sealed, and the next attempt writes it.
-func TestConnectionLostBeforeCommit(t *testing.T) {
-	s := newSchema(t)
+func TestConnectionLostBeforeCommit(t *testing.T) { onServers(t, testConnectionLostBeforeCommit) }
+
+func testConnectionLostBeforeCommit(t *testing.T, s *schema, _ bool) {
 	p, err := proxy.Listen(s.db.Addr())
 	if err != nil {
 		t.Fatal(err)
@@ -74,8 +75,9 @@ func TestConnectionLostBeforeCommit(t *testing.T) {
 
 // An attempt that hangs with a transaction open does not keep its successor
 // waiting: its session is ended. What it does when it wakes up changes nothing.
-func TestZombieIsFenced(t *testing.T) {
-	s := newSchema(t)
+func TestZombieIsFenced(t *testing.T) { onServers(t, testZombieIsFenced) }
+
+func testZombieIsFenced(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE zombie" + pair)
 	old := s.start("zombie", pairColumns(), `{"table": "zombie"}`)
 	old.must(old.write(t.Context(), 0, 100, pairRow))
@@ -101,8 +103,9 @@ func TestZombieIsFenced(t *testing.T) {
 
 // Of attempts that were lost or preempted the next generation knows no numbers: it
 // counts from 1, and gets the split.
-func TestAttemptsCountAnew(t *testing.T) {
-	s := newSchema(t)
+func TestAttemptsCountAnew(t *testing.T) { onServers(t, testAttemptsCountAnew) }
+
+func testAttemptsCountAnew(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE anew" + pair)
 	w, target := s.prepared("anew", pairColumns(), `{"table": "anew"}`)
 	old := s.open("anew", pairColumns(), target, 0, 5, `{"table": "anew"}`)
@@ -119,8 +122,9 @@ func TestAttemptsCountAnew(t *testing.T) {
 
 // A master whose node is gone leaves the run's row locked, in mid preSql or postSql:
 // its session is ended by the next one.
-func TestSessionOfAMasterIsEnded(t *testing.T) {
-	s := newSchema(t)
+func TestSessionOfAMasterIsEnded(t *testing.T) { onServers(t, testSessionOfAMasterIsEnded) }
+
+func testSessionOfAMasterIsEnded(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE led" + pair)
 	hold := func(w *sqlwrite.Writer) {
 		for _, statement := range []string{"BEGIN", "SELECT 1 FROM _weft_checkpoint WHERE run = 'led' FOR UPDATE"} {
@@ -152,7 +156,10 @@ func TestSessionOfAMasterIsEnded(t *testing.T) {
 // Without the ending of sessions, too, compare-and-set alone stops an old
 // attempt: its rows and its checkpoint go together.
 func TestCompareAndSetStopsTheOldAttempt(t *testing.T) {
-	s := newSchema(t)
+	onServers(t, testCompareAndSetStopsTheOldAttempt)
+}
+
+func testCompareAndSetStopsTheOldAttempt(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE cas" + pair)
 	l := s.start("cas", pairColumns(), `{"table": "cas"}`)
 	l.must(l.write(t.Context(), 0, 100, pairRow))
@@ -167,8 +174,9 @@ func TestCompareAndSetStopsTheOldAttempt(t *testing.T) {
 
 // A target that was restored from a copy lacks units that the journal has: the
 // run ends with an error that says so.
-func TestTargetThatWasRestored(t *testing.T) {
-	s := newSchema(t)
+func TestTargetThatWasRestored(t *testing.T) { onServers(t, testTargetThatWasRestored) }
+
+func testTargetThatWasRestored(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE restored" + pair)
 	l := s.start("restored", pairColumns(), `{"table": "restored"}`)
 	for unit := range 2 {
@@ -203,8 +211,9 @@ func TestTargetThatWasRestored(t *testing.T) {
 
 // A table without transactions is refused with what to do about it; without
 // exactly-once it is written row by row.
-func TestTableWithoutTransactions(t *testing.T) {
-	s := newSchema(t)
+func TestTableWithoutTransactions(t *testing.T) { onServers(t, testTableWithoutTransactions) }
+
+func testTableWithoutTransactions(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE my"+pair+" ENGINE = MyISAM", "INSERT INTO my VALUES (7, 'old')")
 	w, err := s.newWriter("my", `{"table": "my"}`)
 	if err != nil {
@@ -234,10 +243,11 @@ func TestTableWithoutTransactions(t *testing.T) {
 
 // F20: another session locks the same rows in the reverse order, over and over.
 // Neither side of a deadlock makes a dirty row, and all rows arrive.
-func TestF20Deadlocks(t *testing.T) {
-	s := newSchema(t)
+func TestF20Deadlocks(t *testing.T) { onServers(t, testDeadlocks) }
+
+func testDeadlocks(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE dead"+pair, preloaded("dead", 400, 1))
-	const deadlocks = "SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'INNODB_DEADLOCKS'"
+	const deadlocks = "SELECT count FROM information_schema.innodb_metrics WHERE name = 'lock_deadlocks'"
 	before := s.number(deadlocks)
 	ctx, cancel := context.WithCancel(t.Context())
 	locked, over := make(chan struct{}, 1), make(chan struct{})
@@ -280,8 +290,9 @@ func TestF20Deadlocks(t *testing.T) {
 
 // A batch goes in several statements, and a deadlock at a later one takes back the
 // rows of those before: they are written again, too.
-func TestDeadlockAmidABatch(t *testing.T) {
-	s := newSchema(t)
+func TestDeadlockAmidABatch(t *testing.T) { onServers(t, testDeadlockAmidABatch) }
+
+func testDeadlockAmidABatch(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE amid"+pair, preloaded("amid", 2000, 1), "CREATE TABLE heavy (n int) ENGINE = MyISAM")
 	l := s.start("amid", pairColumns(), `{"table": "amid", "writeMode": "update"}`)
 	other, err := s.db.Admin().BeginTx(t.Context(), nil)

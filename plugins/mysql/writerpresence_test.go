@@ -72,8 +72,9 @@ func TestTruncateIsNoticedWithoutProcessPermission(t *testing.T) {
 }
 
 // A TRUNCATE between two units of a run is noticed at its end, in every mode.
-func TestTruncatedWhileLoading(t *testing.T) {
-	s := newSchema(t)
+func TestTruncatedWhileLoading(t *testing.T) { onServers(t, testTruncatedWhileLoading) }
+
+func testTruncatedWhileLoading(t *testing.T, s *schema, _ bool) {
 	for _, mode := range []string{`"writeMode": "insert"`, `"writeMode": "update"`, `"writeMode": "replace"`, `"mode": "staging"`} {
 		t.Run(mode, func(t *testing.T) {
 			s := s.on(t)
@@ -98,8 +99,9 @@ func TestTruncatedWhileLoading(t *testing.T) {
 
 // Somebody who deletes rows as soon as they are processed is no reason to stop, even if
 // none is left when the run is resumed.
-func TestRowsAreProcessedMeanwhile(t *testing.T) {
-	s := newSchema(t)
+func TestRowsAreProcessedMeanwhile(t *testing.T) { onServers(t, testRowsAreProcessedMeanwhile) }
+
+func testRowsAreProcessedMeanwhile(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE queue" + pair)
 	l := s.start("queue", pairColumns(), `{"table": "queue"}`)
 	var units []plugins.Manifest
@@ -129,8 +131,9 @@ func (s *schema) reading(run, rows string, settings ...string) *sqlwrite.Writer 
 
 // A run that has not ended is known to the next one that reads the same rows into the same
 // table: it is refused before it writes, unless its rows are gone or cannot be there twice.
-func TestUnfinishedRun(t *testing.T) {
-	s := newSchema(t)
+func TestUnfinishedRun(t *testing.T) { onServers(t, testUnfinishedRun) }
+
+func testUnfinishedRun(t *testing.T, s *schema, _ bool) {
 	for _, tt := range []struct {
 		name, definition, rows, settings, statement string
 		refused                                     bool
@@ -193,8 +196,9 @@ func TestUnfinishedRun(t *testing.T) {
 
 // Values of every type that a key may have are found again. Where they could not be, missing
 // rows would say nothing.
-func TestKeysAreFoundAgain(t *testing.T) {
-	s := newSchema(t)
+func TestKeysAreFoundAgain(t *testing.T) { onServers(t, testKeysAreFoundAgain) }
+
+func testKeysAreFoundAgain(t *testing.T, s *schema, _ bool) {
 	source := []plugins.Column{{Name: "k", Kind: plugins.KindString}, {Name: "v", Kind: plugins.KindString}}
 	for i, one := range []struct{ kind, value string }{
 		{"bigint", "9007199254740993"}, {"bigint unsigned", "18446744073709551615"}, {"decimal(30,4)", "12345678901234567890.5"},
@@ -225,8 +229,9 @@ func TestKeysAreFoundAgain(t *testing.T) {
 
 // Checkpoints of weft 9dbf081 hold no rows and say nothing of what the run reads. Such a run goes
 // on, unless its table is empty; the next run of the job is warned of it.
-func TestCheckpointsOfAnEarlierVersion(t *testing.T) {
-	s := newSchema(t)
+func TestCheckpointsOfAnEarlierVersion(t *testing.T) { onServers(t, testCheckpointsOfAnEarlierVersion) }
+
+func testCheckpointsOfAnEarlierVersion(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE earlier (id bigint, v varchar(20))")
 	l := s.start("j-20261218-120000.000", pairColumns(), `{"table": "earlier"}`)
 	l.must(l.write(t.Context(), 0, 50, pairRow))

@@ -92,8 +92,9 @@ func TestRereadRun(t *testing.T) {
 }
 
 // Reading back proves nothing where rows of others may be among those of the run.
-func TestRereadRunRefused(t *testing.T) {
-	s := newSchema(t)
+func TestRereadRunRefused(t *testing.T) { onServers(t, testRereadRunRefused) }
+
+func testRereadRunRefused(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE old"+pair, "INSERT INTO old VALUES (-1, 'old')", "CREATE TABLE busy"+pair,
 		"CREATE TRIGGER busy_in BEFORE INSERT ON busy FOR EACH ROW SET NEW.v = 'x'")
 	for _, settings := range []string{`{"table": "old"}`, `{"table": "busy"}`, `{"table": "busy", "writeMode": "update"}`, `{"table": "busy", "exactlyOnce": false}`} {

@@ -41,8 +41,9 @@ func testServerReadOnly(t *testing.T, s *schema, _ bool) {
 
 // F24: there is no room for more rows. That is no row's fault, and the error
 // says what to do.
-func TestF24NoRoom(t *testing.T) {
-	s := newSchema(t)
+func TestF24NoRoom(t *testing.T) { onServers(t, testNoRoom) }
+
+func testNoRoom(t *testing.T, s *schema, _ bool) {
 	s.exec("SET SESSION max_heap_table_size = 16384", "CREATE TABLE small"+pair+" ENGINE = MEMORY")
 	l := s.start("small", pairColumns(), `{"table": "small", "exactlyOnce": false}`)
 	err := l.write(t.Context(), 0, 4000, pairRow)
@@ -52,8 +53,9 @@ func TestF24NoRoom(t *testing.T) {
 }
 
 // Rights that are missing are said before a row moves.
-func TestRightsAreChecked(t *testing.T) {
-	s := newSchema(t)
+func TestRightsAreChecked(t *testing.T) { onServers(t, testRightsAreChecked) }
+
+func testRightsAreChecked(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE guarded"+pair, "CREATE USER IF NOT EXISTS looker IDENTIFIED BY 'looker'", "GRANT SELECT ON "+s.name+".* TO looker")
 	look := func() string {
 		w, err := s.newWriter("guarded", `{"table": "guarded", "username": "looker", "password": "looker"}`)
