@@ -9,7 +9,6 @@ import (
 
 	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/sched"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -17,31 +16,31 @@ import (
 )
 
 // position finds and locks the start position of an incremental run. For other jobs it
-// returns the zero value.
+// returns nil.
 func (m *Master) position(ctx context.Context) (*increment.StartPoint, error) {
+	o := m.positionOptions()
 	for {
-		found, err := m.findStart(ctx)
+		var found *increment.StartPoint
+		err := retry.Insist(ctx, m.o.Log, planDeadline, "find position", func(ctx context.Context) (err error) {
+			found, err = increment.FindStart(ctx, o)
+			return err
+		})
 		if err != nil || found == nil {
-			return &increment.StartPoint{}, err
-		}
-		if err := m.holdPosition(ctx, found.Grows, found.Stream); err != nil {
 			return nil, err
 		}
-		now, err := increment.Positions(ctx, m.o.Root, m.o.Spec.Name, found.Grows)
+		if err := m.holdPosition(ctx, found.SourceKey, found.Stream); err != nil {
+			return nil, err
+		}
+		outdated, err := found.Outdated(ctx, o)
 		if err != nil {
 			return nil, err
 		}
-		if now != found.Seen { // the previous holder has advanced it
+		if outdated {
 			m.releasePosition(ctx)
 			continue
 		}
 		if found.Stream == nil {
 			return found, nil
-		}
-		if old := found.Adopted; old != nil && old.Run != found.By {
-			if err := m.o.Root.BeginStream(ctx, m.o.Spec.Name, found.Grows, *old); err != nil {
-				return nil, err
-			}
 		}
 		m.o.Log.Info("incremental run", "begins", found.Why)
 		if found.IgnoredStart != "" {
@@ -51,24 +50,12 @@ func (m *Master) position(ctx context.Context) (*increment.StartPoint, error) {
 		for _, w := range found.Warnings {
 			m.o.Log.Warn(w.Text, "hint", w.Hint)
 		}
-		begun := checkpoint.Position{Location: found.Location, Run: found.By, Stream: found.Stream, History: found.History, Recorded: true}
-		if err := m.o.Root.BeginStream(ctx, m.o.Spec.Name, found.Grows, begun); err != nil {
-			return nil, err
-		}
-		return found, increment.CheckOtherPositions(ctx, m.positionOptions(), found)
+		return found, found.Begin(ctx, o)
 	}
 }
 
 func (m *Master) positionOptions() increment.Options {
 	return increment.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Root: m.o.Root, OnCluster: m.o.Application != "", Log: m.o.Log}
-}
-
-func (m *Master) findStart(ctx context.Context) (b *increment.StartPoint, err error) {
-	err = retry.Insist(ctx, m.o.Log, planDeadline, "find position", func(ctx context.Context) (err error) {
-		b, err = increment.FindStart(ctx, m.positionOptions())
-		return err
-	})
-	return b, err
 }
 
 // claimRows fails if another run of the job is moving the same rows, or has moved them since
@@ -77,11 +64,11 @@ func (m *Master) claimRows(ctx context.Context) error {
 	if _, err := m.folder.Commit(ctx); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if m.held == nil && m.plan.Grows != "" {
-		if err := m.holdPosition(ctx, m.plan.Grows, m.plan.Stream); err != nil {
+	if m.held == nil && m.plan.SourceKey != "" {
+		if err := m.holdPosition(ctx, m.plan.SourceKey, m.plan.Stream); err != nil {
 			return err
 		}
-		if err := increment.CheckOtherPositions(ctx, m.positionOptions(), increment.StartOf(m.plan)); err != nil {
+		if err := increment.Resume(ctx, m.positionOptions(), m.plan); err != nil {
 			return err
 		}
 	}
@@ -89,8 +76,8 @@ func (m *Master) claimRows(ctx context.Context) error {
 }
 
 // holdPosition makes this run the only one that reads a stream until releasePosition.
-func (m *Master) holdPosition(ctx context.Context, grows string, stream *job.Stream) error {
-	h, err := m.o.Root.Hold(ctx, m.o.Spec.Name, grows, stream, hold.Owner{Run: m.o.Run, Process: cmp.Or(m.o.Application, m.o.Owner)})
+func (m *Master) holdPosition(ctx context.Context, sourceKey string, stream *job.Stream) error {
+	h, err := m.o.Root.Hold(ctx, m.o.Spec.Name, sourceKey, stream, hold.Owner{Run: m.o.Run, Process: cmp.Or(m.o.Application, m.o.Owner)})
 	if err != nil {
 		return err
 	}

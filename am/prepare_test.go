@@ -56,9 +56,9 @@ func TestRunThatWasOvertakenIsNotResumed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		plan.Grows, plan.StartLocation, plan.Until = "orders.id", "7", "9"
+		plan.SourceKey, plan.StartLocation, plan.Until = "orders.id", "7", "9"
 		err = errors.Join(l.fs.Remove(t.Context(), folder.Dir+"/plan.json"), folder.PutPlan(t.Context(), plan),
-			root.SetPosition(t.Context(), l.spec.Name, plan.Grows, checkpoint.Position{Location: "12", Run: "r2"}))
+			root.SetPosition(t.Context(), l.spec.Name, plan.SourceKey, checkpoint.Position{Location: "12", Run: "r2"}))
 		if err != nil {
 			t.Fatal(err)
 		}

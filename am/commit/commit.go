@@ -120,7 +120,7 @@ func advancePosition(ctx context.Context, o Options, c *checkpoint.Commit) error
 	if err != nil {
 		return err
 	}
-	return o.Root.SetPosition(ctx, o.Job, o.Plan.Grows, checkpoint.Position{Location: c.Location, Run: o.Plan.Run, Stream: o.Plan.Stream})
+	return o.Root.SetPosition(ctx, o.Job, o.Plan.SourceKey, checkpoint.Position{Location: c.Location, Run: o.Plan.Run, Stream: o.Plan.Stream})
 }
 
 // replacedPartitions returns the partitions that the run overwrites because they get rows.

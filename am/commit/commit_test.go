@@ -306,12 +306,12 @@ func TestPositionIsSetBeforeTheFirstOperation(t *testing.T) {
 	if _, err := Run(t.Context(), o); !errors.Is(err, errUnsure) {
 		t.Fatalf("error %v, want the target's", err)
 	}
-	p, err := o.Root.Position(t.Context(), o.Job, o.Plan.Grows)
+	p, err := o.Root.Position(t.Context(), o.Job, o.Plan.SourceKey)
 	if want := (checkpoint.Position{Location: "u9", Run: "r1"}); err != nil || !reflect.DeepEqual(p, want) {
 		t.Errorf("position %+v, %v; want %+v", p, err, want)
 	}
 	later := checkpoint.Position{Location: "u12", Run: "r2"}
-	if err := o.Root.SetPosition(t.Context(), o.Job, o.Plan.Grows, later); err != nil {
+	if err := o.Root.SetPosition(t.Context(), o.Job, o.Plan.SourceKey, later); err != nil {
 		t.Fatal(err)
 	}
 	r.target.after = nil
@@ -319,7 +319,7 @@ func TestPositionIsSetBeforeTheFirstOperation(t *testing.T) {
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	if p, err := o.Root.Position(t.Context(), o.Job, o.Plan.Grows); err != nil || !reflect.DeepEqual(p, later) {
+	if p, err := o.Root.Position(t.Context(), o.Job, o.Plan.SourceKey); err != nil || !reflect.DeepEqual(p, later) {
 		t.Errorf("position %+v, %v; want that of the later run", p, err)
 	}
 }
@@ -329,7 +329,7 @@ func TestPositionIsSetBeforeTheFirstOperation(t *testing.T) {
 func TestOvertakenRunIsNotCommitted(t *testing.T) {
 	r := newRun(t)
 	o, _ := r.master(1)
-	if err := o.Root.SetPosition(t.Context(), o.Job, o.Plan.Grows, checkpoint.Position{Location: "u12", Run: "r2"}); err != nil {
+	if err := o.Root.SetPosition(t.Context(), o.Job, o.Plan.SourceKey, checkpoint.Position{Location: "u12", Run: "r2"}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), "run r2 has moved") {
@@ -442,7 +442,7 @@ func TestTargetWithoutCommit(t *testing.T) {
 	if outputs, err := Run(t.Context(), o); err != nil || len(outputs) != 0 {
 		t.Errorf("outputs %q, %v; want none", outputs, err)
 	}
-	if p, err := o.Root.Position(t.Context(), "orders", o.Plan.Grows); err != nil || p.Location != "u9" {
+	if p, err := o.Root.Position(t.Context(), "orders", o.Plan.SourceKey); err != nil || p.Location != "u9" {
 		t.Errorf("position %+v, %v; want u9", p, err)
 	}
 	o, _ = r.master(2)
@@ -463,7 +463,7 @@ func TestNothingToCommit(t *testing.T) {
 	if _, err := o.Folder.Commit(t.Context()); !errors.Is(err, fs.ErrNotExist) || len(j.records) != 0 {
 		t.Errorf("commit.json: %v, journalled %+v; want neither", err, j.records)
 	}
-	if p, err := o.Root.Position(t.Context(), "orders", o.Plan.Grows); err != nil || !reflect.DeepEqual(p, checkpoint.Position{}) {
+	if p, err := o.Root.Position(t.Context(), "orders", o.Plan.SourceKey); err != nil || !reflect.DeepEqual(p, checkpoint.Position{}) {
 		t.Errorf("position %+v, %v; want none", p, err)
 	}
 }

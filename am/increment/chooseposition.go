@@ -1,6 +1,7 @@
 package increment
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -16,8 +17,8 @@ import (
 type progress struct {
 	job.Step
 	position checkpoint.Position
-	// ends is the location for the tables of this run.
-	ends ends
+	// reached is the location for the tables of this run.
+	reached watermarks
 	// relation compares the rows of this run with those of the step, by the text alone.
 	relation plugins.Relation
 	// last marks the last run of the position. sameList means that it has the tables of this run.
@@ -34,10 +35,10 @@ func (p progress) isNamed() bool { return p.position.Stream.Source.Name != "" }
 
 func includes(r plugins.Relation) bool { return r == plugins.Same || r == plugins.Within }
 
-// unnamed finds the position by what the job reads and writes. The run starts where the target
+// findByStream finds the position by what the job reads and writes. The run starts where the target
 // has all of its rows, so none is skipped. It is refused if the target may have one of its rows
 // beyond that, so none is moved twice.
-func (s *search) unnamed(ctx context.Context) error {
+func (s *search) findByStream(ctx context.Context) error {
 	all, err := s.overlapping(ctx)
 	if err != nil {
 		return err
@@ -45,7 +46,7 @@ func (s *search) unnamed(ctx context.Context) error {
 	return s.choose(ctx, all)
 }
 
-// choose is unnamed for the given progress of overlapping runs.
+// choose is findByStream for the given progress of overlapping runs.
 func (s *search) choose(ctx context.Context, all []progress) error {
 	// A job that continues a position is not stopped by runs that the user has set apart.
 	continues := func(p progress) bool { return p.last && p.includes() && p.Location != "" }
@@ -75,7 +76,7 @@ func (s *search) choose(ctx context.Context, all []progress) error {
 	}
 	var chosen *progress
 	for _, p := range slices.Backward(all) {
-		if p.ends.exceeds(start) {
+		if p.reached.exceeds(start) {
 			shares, err := s.hasMovedAbove(ctx, p, start)
 			if err != nil {
 				return err
@@ -85,7 +86,7 @@ func (s *search) choose(ctx context.Context, all []progress) error {
 			}
 			continue
 		}
-		if p.last && p.sameList && !p.doubtful && (chosen == nil || p.relation == plugins.Same && !chosen.ends.exceeds(p.ends)) {
+		if p.last && p.sameList && !p.doubtful && (chosen == nil || p.relation == plugins.Same && !chosen.reached.exceeds(p.reached)) {
 			chosen = &p
 		}
 	}
@@ -98,21 +99,21 @@ func (s *search) choose(ctx context.Context, all []progress) error {
 
 // hasMovedAbove reports whether a step that ends above start may have moved a row of this run there. If only
 // the conditions differ, the source knows it.
-func (s *search) hasMovedAbove(ctx context.Context, p progress, start ends) (bool, error) {
-	if p.doubtful || !p.sameList || s.locator == nil {
+func (s *search) hasMovedAbove(ctx context.Context, p progress, start watermarks) (bool, error) {
+	if p.doubtful || !p.sameList || s.ranges == nil {
 		return true, nil
 	}
-	return s.locator.Shares(ctx, p.Source, start.location(), p.Location)
+	return s.ranges.Shares(ctx, p.Source, start.location(), p.Location)
 }
 
 // completeUpTo returns up to where the target has all rows of this run. If the text of a condition
 // does not decide, it asks the source whether that step has left out any of them.
-func (s *search) completeUpTo(ctx context.Context, all []progress) (ends, error) {
-	start := endsOf(s.Location, s.Stream)
+func (s *search) completeUpTo(ctx context.Context, all []progress) (watermarks, error) {
+	start := watermarksOf(s.Location, s.Stream)
 	var unclear []progress
 	for _, p := range all {
 		if p.includes() {
-			start.raise(p.ends)
+			start.raise(p.reached)
 		} else if p.sameList && !p.doubtful {
 			unclear = append(unclear, p)
 		}
@@ -121,23 +122,23 @@ func (s *search) completeUpTo(ctx context.Context, all []progress) (ends, error)
 		unclear = slices.Insert(unclear, 0, unclear[len(unclear)-1])
 	}
 	for _, p := range unclear {
-		if !p.ends.exceeds(start) {
+		if !p.reached.exceeds(start) {
 			continue
 		}
-		relation, err := s.reader.Relate(ctx, p.Source, start.location(), p.Location)
+		relation, err := s.comparer.Relate(ctx, p.Source, start.location(), p.Location)
 		if err != nil {
 			return nil, err
 		}
 		if includes(relation) {
-			start.raise(p.ends)
+			start.raise(p.reached)
 		}
 	}
 	return start, nil
 }
 
 // advance moves the start of the run forward in the tables that other runs have read further.
-func (s *search) advance(to ends) {
-	if start := endsOf(s.Location, s.Stream); to.exceeds(start) {
+func (s *search) advance(to watermarks) {
+	if start := watermarksOf(s.Location, s.Stream); to.exceeds(start) {
 		start.raise(to)
 		s.Location = start.location()
 		s.Why = fmt.Sprintf("position %s: continues after %s, where runs with another condition or list of tables ended", s.Stream.ID, s.Location)
@@ -162,19 +163,15 @@ func (s *search) overlapping(ctx context.Context) ([]progress, error) {
 
 // allProgress is overlapping with the overruled positions.
 func (s *search) allProgress(ctx context.Context) ([]progress, error) {
-	positions, err := s.positionsOfTables(ctx)
-	if err != nil {
-		return nil, err
-	}
 	var all []progress
-	for _, p := range positions {
+	for _, p := range s.positionsOfTables() {
 		list, err := s.progressOf(ctx, p)
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, list...)
 	}
-	slices.SortStableFunc(all, func(a, b progress) int { return slices.CompareFunc(a.ends, b.ends, compareValues) })
+	slices.SortStableFunc(all, func(a, b progress) int { return slices.CompareFunc(a.reached, b.reached, compareValues) })
 	return all, nil
 }
 
@@ -195,14 +192,14 @@ func (s *search) stepsOf(ctx context.Context, p tablePosition) (list []progress,
 		steps = slices.Insert(steps, 0, job.Step{Source: s.oldSteps(p.Stream), Location: steps[1].Location})
 	}
 	for i, step := range steps {
-		relation, err := s.reader.Relate(ctx, step.Source, "", "")
+		relation, err := s.comparer.Relate(ctx, step.Source, "", "")
 		if err != nil {
 			return nil, err
 		}
 		if relation == plugins.Apart {
 			continue
 		}
-		list = append(list, progress{Step: step, position: p.Position, ends: p.endsFor(step.Location, s.Stream), relation: relation,
+		list = append(list, progress{Step: step, position: p.Position, reached: p.watermarksFor(step.Location, s.Stream), relation: relation,
 			last: i == len(steps)-1, sameList: p.tables == nil, doubtful: hasDropped && i == 0})
 	}
 	if len(list) == 0 {
@@ -219,8 +216,50 @@ func (s *search) stepsOf(ctx context.Context, p tablePosition) (list []progress,
 // to another condition.
 func (s *search) unusedID(id string) string {
 	unused := id
-	for n := 2; slices.ContainsFunc(s.list, func(p checkpoint.Position) bool { return p.Stream.ID == unused }); n++ {
+	for n := 2; slices.ContainsFunc(s.positions, func(p checkpoint.Position) bool { return p.Stream.ID == unused }); n++ {
 		unused = fmt.Sprintf("%s-%d", id, n)
 	}
 	return unused
+}
+
+// maxSteps limits the history of a position whose condition changes every day. The first step
+// and the newest ones are kept. One wider condition stands for the others.
+const maxSteps = 40
+
+// continueAfter chooses a stored position.
+func (s *search) continueAfter(ctx context.Context, p checkpoint.Position, id string) {
+	s.History, s.Stream.Overruled, s.Stream.Follows = s.historyOf(ctx, p, true), p.Stream.Overruled, p.Stream.Follows
+	s.Location, s.setBy, s.Stream.ID, s.Stream.Shared = p.Location, p.Run, id, p.Stream.Shared
+	s.Stream.Earlier, s.Stream.Dropped = p.Stream.Earlier, p.Stream.Dropped
+	if was := p.Stream.Source; p.Location != "" && (was.Condition != s.Stream.Source.Condition || was.Query != s.Stream.Source.Query) {
+		steps := append(slices.Clone(p.Stream.Earlier), job.Step{Source: was, Location: p.Location})
+		if len(steps) > maxSteps {
+			s.Stream.Dropped = new(s.oldSteps(p.Stream))
+			steps = slices.Delete(steps, 1, 2)
+		}
+		s.Stream.Earlier = steps
+	}
+	s.Why = fmt.Sprintf("position %s: continues after %s", id, p.Location)
+	if was, is := p.Stream.Source.Start, s.Stream.Source.Start; was != nil && is != nil && p.Location != "" && !slices.Contains([]string{"", *was, p.Location}, *is) {
+		s.IgnoredStart = *is
+		s.Why += fmt.Sprintf("; startLocation %s has no effect, because it is only for the first run", *is)
+	}
+	if p.Location == "" {
+		s.Why = fmt.Sprintf("position %s: no run has succeeded yet; it reads all rows, or those from startLocation on", id)
+	}
+}
+
+// oldSteps returns a stream with the rows of all steps of a full history, up to the second one that
+// is kept.
+func (s *search) oldSteps(full *job.Stream) plugins.Stream {
+	widener, ok := plugins.As[plugins.ConditionWidener](s.comparer)
+	if !ok {
+		return plugins.Stream{}
+	}
+	return widener.Widen(*cmp.Or(full.Dropped, &full.Earlier[0].Source), full.Earlier[1].Source)
+}
+
+// startAnew chooses a new position.
+func (s *search) startAnew() {
+	s.Why = fmt.Sprintf("position %s: it is new; the run reads all rows, or those from startLocation on", s.Stream.ID)
 }

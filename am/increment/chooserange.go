@@ -13,29 +13,30 @@ import (
 // chooseRange decides which range the run reads, after the search for its position. refusal is the error
 // of that search. It stops only a run that needs the position.
 func (s *search) chooseRange(ctx context.Context, refusal error) error {
-	s.Increment = &job.Increment{Kind: job.NewRows, From: s.Location, Source: varying(s.Stream.Source), Target: s.Stream.Target, Variables: s.Spec.Variables}
-	s.Increment.Target.Servers, s.Increment.Target.Scope = nil, ""
-	if s.locator == nil {
+	s.increment = &job.Increment{Kind: job.NewRows, From: s.Location, Source: historyFields(s.Stream.Source), Target: s.Stream.Target, Variables: s.Spec.Variables}
+	s.increment.Target.Servers, s.increment.Target.Scope = nil, ""
+	if s.ranges == nil {
 		return refusal
 	}
-	loads, newest, err := s.loads(ctx, nil)
+	loads, newest, err := s.loads(ctx)
 	if err != nil {
 		return err
 	}
-	s.Known = newest
+	s.known = newest
 	if refusal == nil { // the search has set the doubtful ones apart
-		loads = those(loads, func(l load) bool { return !l.doubtful })
+		loads = filter(loads, func(l load) bool { return !l.doubtful })
 	}
 	r, err := s.removedRows(ctx, loads)
-	if err != nil && (s.Spec.Range == nil || !s.Spec.AcceptDeleted || plugins.ReasonOf(err) != plugins.ReasonPosition) {
+	operatorDecides := s.Spec.Range != nil && s.Spec.AcceptDeleted && plugins.ReasonOf(err) == plugins.ReasonPosition
+	if err != nil && !operatorDecides {
 		return err
 	}
 	s.protect(loads, r)
-	s.Increment.Removal = s.Removal
-	for _, l := range r.gone {
-		s.Increment.Replaces = append(s.Increment.Replaces, l.ID())
+	s.increment.Removal = s.removal
+	for _, l := range r.replaced {
+		s.increment.Replaces = append(s.increment.Replaces, l.ID())
 	}
-	staying := those(without(without(loads, r.window), r.gone), load.hasRows)
+	staying := filter(without(without(loads, r.window), r.replaced), load.hasRows)
 	if s.writesByKey || s.Stream.Source.Reread == plugins.RereadAll { // a row may come twice
 		staying = nil
 	}
@@ -57,8 +58,8 @@ func (s *search) readAgain(ctx context.Context, window, others, staying []load, 
 	if err != nil {
 		return err
 	}
-	others = those(others, func(l load) bool {
-		return s.Stream.Source.Reread != plugins.RereadAll && (!l.gone || l.here && s.Removal.Extent == plugins.RemovesAll)
+	others = filter(others, func(l load) bool {
+		return s.Stream.Source.Reread != plugins.RereadAll && (!l.replaced || l.inTarget && s.removal.Extent == plugins.RemovesAll)
 	})
 	later, err := s.firstSharing(ctx, others, span{from: until})
 	if err != nil {
@@ -69,32 +70,32 @@ func (s *search) readAgain(ctx context.Context, window, others, staying []load, 
 			return err
 		}
 	}
-	s.Increment.Kind, s.Increment.From, s.Increment.KeepsPosition = job.WindowAgain, from.location(), later != nil || hasNoPosition
+	s.increment.Kind, s.increment.From, s.increment.KeepsPosition = job.WindowAgain, from.location(), later != nil || hasNoPosition
 	r, err := s.spanOf(ctx, from, nil, s.Stream.Source)
 	if err != nil {
 		return err
 	}
 	if later != nil {
-		r.until, s.Limit = until, new(until.location())
+		r.until, s.limit = until, new(until.location())
 	}
 	// An entry for earlier runs may cover the range of a window that a back-fill has made known since.
 	isKnown := slices.ContainsFunc(window, func(l load) bool { return l.KeepsPosition })
-	staying = those(staying, func(l load) bool { return l.Kind != job.EarlierRuns || !isKnown })
+	staying = filter(staying, func(l load) bool { return l.isOneRun() || !isKnown })
 	between, err := s.firstSharing(ctx, staying, r)
 	if err != nil {
 		return err
 	}
 	if between != nil {
-		return s.undecided(s.byHand(), "this run removes the rows of %s, but cannot read them again without those of %s, which stay in %s",
-			window[0].describe(), between.describe(), placeOf(between.Target))
+		return s.refusal(rangeHint, "this run removes the rows of %s, but cannot read them again without those of %s, which stay in %s",
+			window[0].describe(), between.describe(), fullName(between.Target))
 	}
 	s.Why = fmt.Sprintf("position %s: the target loses the rows of %s, so the run reads them again", s.Stream.ID, window[len(window)-1].describe())
 	return nil
 }
 
 // notAbovePosition lowers the start of a run that moves the position. Its window may be a back-fill above a gap.
-func (s *search) notAbovePosition(ctx context.Context, from ends) (ends, error) {
-	position := endsOf(s.Location, s.Stream)
+func (s *search) notAbovePosition(ctx context.Context, from watermarks) (watermarks, error) {
+	position := watermarksOf(s.Location, s.Stream)
 	next, err := s.spanOf(ctx, position, nil, s.Stream.Source)
 	for i, value := range next.from {
 		if compareValues(value, from[i]) < 0 {
@@ -105,9 +106,9 @@ func (s *search) notAbovePosition(ctx context.Context, from ends) (ends, error) 
 }
 
 // rangeOf returns the range that covers a window. from is empty where it begins at the job's start.
-func (s *search) rangeOf(ctx context.Context, window []load) (from, until ends, err error) {
-	var lowest ends
-	from, until = endsOf("", s.Stream), endsOf("", s.Stream)
+func (s *search) rangeOf(ctx context.Context, window []load) (from, until watermarks, err error) {
+	var lowest watermarks
+	from, until = watermarksOf("", s.Stream), watermarksOf("", s.Stream)
 	for n, l := range window {
 		r, err := s.spanOf(ctx, l.from, l.until, l.Source)
 		if err != nil {
@@ -127,7 +128,7 @@ func (s *search) rangeOf(ctx context.Context, window []load) (from, until ends, 
 			case value != "" && !r.inclusive:
 				lowest[i], from[i] = value, value
 			default:
-				return nil, nil, s.undecided(s.byHand(), "this run removes the rows of %s, which had another startLocation", l.describe())
+				return nil, nil, s.refusal(rangeHint, "this run removes the rows of %s, which had another startLocation", l.describe())
 			}
 		}
 		until.raise(l.until)
@@ -146,15 +147,15 @@ func (s *search) backFill(ctx context.Context, window, staying []load) error {
 	if err != nil {
 		return err
 	}
-	s.Increment.Kind, s.Increment.From, s.Increment.KeepsPosition = job.BackFill, from, true
-	r, err := s.spanOf(ctx, endsOf(from, s.Stream), nil, s.Stream.Source)
+	s.increment.Kind, s.increment.From, s.increment.KeepsPosition = job.BackFill, from, true
+	r, err := s.spanOf(ctx, watermarksOf(from, s.Stream), nil, s.Stream.Source)
 	if err != nil {
 		return err
 	}
 	if until = cmp.Or(until, s.Location); until != "" {
-		r.until, s.Limit = endsOf(until, s.Stream), &until
+		r.until, s.limit = watermarksOf(until, s.Stream), &until
 		if _, _, ok := r.common(r); !ok {
-			return s.undecided("nothing was changed; --from is exclusive and --until inclusive. Without them a back-fill begins at startLocation and ends at the position",
+			return s.refusal("nothing was changed; --from is exclusive and --until inclusive. Without them a back-fill begins at startLocation and watermarks at the position",
 				"no value is above %s and at most %s", r.from.location(), until)
 		}
 	}
@@ -168,21 +169,21 @@ func (s *search) backFill(ctx context.Context, window, staying []load) error {
 			return err
 		}
 		if outside {
-			return s.undecided("nothing was changed; without --from and --until the run reads all of these rows again. --accept-deleted gives up those outside of the range",
-				"%s removes the rows of %s, and the range does not cover all of them", s.Removal.Key, l.describe())
+			return s.refusal("nothing was changed; without --from and --until the run reads all of these rows again. --accept-deleted gives up those outside of the range",
+				"%s removes the rows of %s, and the range does not cover all of them", s.removal.Key, l.describe())
 		}
 	}
 	l, err := s.firstSharing(ctx, staying, r)
 	if l == nil || err != nil {
 		return err
 	}
-	return s.undecided("nothing was changed; choose another range, or remove the rows of this range from the target and add --accept-deleted",
-		"%s has already moved rows of this range to %s: they would be there twice", l.describe(), placeOf(l.Target))
+	return s.refusal("nothing was changed; choose another range, or remove the rows of this range from the target and add --accept-deleted",
+		"%s has already moved rows of this range to %s: they would be there twice", l.describe(), fullName(l.Target))
 }
 
 // reachesOutside reports whether a load has rows below or above a range.
 func (s *search) reachesOutside(ctx context.Context, l load, r span) (bool, error) {
-	outside := []span{{from: endsOf("", s.Stream), until: r.from}}
+	outside := []span{{from: watermarksOf("", s.Stream), until: r.from}}
 	if r.inclusive {
 		outside = nil // it begins at the job's start
 	}
@@ -202,7 +203,7 @@ func (s *search) locate(ctx context.Context, option, value string) (string, erro
 	if value == "" {
 		return "", nil
 	}
-	location, err := s.locator.Locate(ctx, value)
+	location, err := s.ranges.Locate(ctx, value)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", option, err)
 	}
@@ -212,10 +213,10 @@ func (s *search) locate(ctx context.Context, option, value string) (string, erro
 // skipBackFills lets the run start after the back-fills that follow the position without a gap. It refuses
 // the run if any other back-fill has moved some of its rows.
 func (s *search) skipBackFills(ctx context.Context, staying []load) error {
-	ahead := those(staying, func(l load) bool { return l.KeepsPosition })
+	ahead := filter(staying, func(l load) bool { return l.KeepsPosition })
 	slices.SortStableFunc(ahead, func(a, b load) int { return slices.CompareFunc(a.from, b.from, compareValues) })
 	for _, l := range ahead {
-		start := endsOf(s.Location, s.Stream)
+		start := watermarksOf(s.Location, s.Stream)
 		r, err := s.spanOf(ctx, start, nil, s.Stream.Source)
 		if err != nil {
 			return err
@@ -228,7 +229,7 @@ func (s *search) skipBackFills(ctx context.Context, staying []load) error {
 			continue
 		}
 		if !includes(l.relation) {
-			return s.undecided("nothing was changed; back-fill the missing rows with a condition that selects only them. Then "+s.setCommand(l.until.location())+" continues after all of them",
+			return s.refusal("nothing was changed; back-fill the missing rows with a condition that selects only them. Then "+s.setCommand(l.until.location())+" continues after all of them",
 				"%s had another condition, and has moved some of the rows of this run", l.describe())
 		}
 		loaded, err := s.spanOf(ctx, l.from, l.until, l.Source)
@@ -236,7 +237,7 @@ func (s *search) skipBackFills(ctx context.Context, staying []load) error {
 			return err
 		}
 		if l.From != "" || loaded.from.exceeds(r.from) {
-			gap, err := s.shares(ctx, load{Increment: *s.Increment, from: start, until: loaded.from}, r)
+			gap, err := s.shares(ctx, load{Increment: *s.increment, from: start, until: loaded.from}, r)
 			if err != nil {
 				return err
 			}
@@ -246,18 +247,18 @@ func (s *search) skipBackFills(ctx context.Context, staying []load) error {
 		}
 		start.raise(l.until)
 		s.Location = start.location()
-		s.Increment.From = s.Location
+		s.increment.From = s.Location
 		s.Why = fmt.Sprintf("position %s: continues after %s, where the back-fill %s ended", s.Stream.ID, s.Location, l.Run)
 	}
 	return nil
 }
 
 // refuseGap returns the error for a back-fill that begins above the position.
-func (s *search) refuseGap(l load, begin ends) error {
+func (s *search) refuseGap(l load, begin watermarks) error {
 	options := "--until " + job.ShellWord(begin.location())
 	if s.Location != "" {
 		options = "--from " + job.ShellWord(s.Location) + " " + options
 	}
-	return s.undecided("nothing was changed; load the gap first: add "+options+" and take a new run id. Then repeat this command",
+	return s.refusal("nothing was changed; load the gap first: add "+options+" and take a new run id. Then repeat this command",
 		"the back-fill of %s lies above the position, and there are rows between them", l.describe())
 }

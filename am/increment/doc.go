@@ -19,8 +19,9 @@
 // # Which position
 //
 // The runs of one job can differ in condition, tables, servers and target, because the job has variables or was
-// changed. So a job has one position for each stream. With a positionName, the name chooses it. Otherwise
-// FindStart compares the run with all steps of all positions that share a table with it (chooseposition.go):
+// changed. So a job has one position for each stream. With a positionName, the name chooses it
+// (positionname.go). Otherwise FindStart compares the run with all steps of all positions that share a table
+// with it (chooseposition.go):
 //
 //	another target, or no row in common      the step does not count
 //	the step has all rows of this run        the run starts after it
@@ -42,10 +43,9 @@
 //
 // FindStart changes nothing and takes no lock. The ApplicationMaster goes on in this order:
 //
-//	hold the position          only one run at a time uses it
-//	read the positions again   if one has changed, release and search again
-//	store the start            other runs can now find this one
-//	CheckOtherPositions        no run on an overlapping position is alive, or has moved rows of this one
+//	checkpoint.Root.Hold   only one run at a time uses a position
+//	StartPoint.Outdated    if a position has changed meanwhile, it releases the hold and searches again
+//	StartPoint.Begin       stores the start, so that other runs find this one, and then looks for them
 //
 // Of two overlapping runs, at least one therefore sees the other. The commit moves the position; see
 // checkpoint.Root.Record.

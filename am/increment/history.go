@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -15,33 +14,31 @@ import (
 type load struct {
 	job.Increment
 	// from and until are its range in the tables of this run. from is empty where it began at its start.
-	from, until ends
+	from, until watermarks
 	// relation compares the rows of this run with those of the load, by the text alone.
 	relation plugins.Relation
-	// here says that it has written to exactly the target of this run.
-	here bool
-	// gone says that a later run has removed its rows.
-	gone bool
+	// inTarget says that it has written to exactly the target of this run.
+	inTarget bool
+	// replaced says that a later run has removed its rows.
+	replaced bool
 	// doubtful says that it may be about other data, such as that of another server.
 	doubtful bool
 	// hasMoreTables says that it has read a table that this run does not read.
 	hasMoreTables bool
-	// isNew says that it was added after this run was planned.
+	// isNew says that it was added after the search. Only checkOthers uses it.
 	isNew bool
 }
 
-func (l load) hasRows() bool { return !l.gone && l.Kind != job.SetByHand }
+func (l load) hasRows() bool     { return !l.replaced && l.Kind != job.SetByHand }
+func (l load) isOneRun() bool    { return l.Kind != job.EarlierRuns }
+func (l load) selectsSame() bool { return l.relation == plugins.Same }
+func (l load) mayOverlap() bool  { return l.relation != plugins.Apart }
 
-// loads returns the entries of all histories that concern the target of this run, oldest first. known is
-// nil for a new run. For a planned run it says which entries the planner has seen. newest is the number of
-// the last entry of each history.
-func (s *search) loads(ctx context.Context, known map[string]int) (list []load, newest map[string]int, err error) {
-	positions, err := s.positionsOfTables(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
+// loads returns the entries of all histories that concern the target of this run, oldest first. newest is the
+// number of the last entry of each history.
+func (s *search) loads(ctx context.Context) (list []load, newest map[string]int, err error) {
 	newest = map[string]int{}
-	for _, p := range positions {
+	for _, p := range s.positionsOfTables() {
 		if p.Stream == nil {
 			continue
 		}
@@ -55,18 +52,18 @@ func (s *search) loads(ctx context.Context, known map[string]int) (list []load, 
 				return nil, nil, err
 			}
 		}
-		if own && known == nil {
+		if own && !s.isStored {
 			p.History = s.History
 		} else {
-			mayLoseRows := s.compare(p.Stream.Source) != plugins.Apart || s.Removal.Extent == plugins.RemovesAll
-			p.History = s.historyOf(ctx, p.Position, s.isHere(p.Stream.Target) && mayLoseRows)
+			mayLoseRows := s.compare(p.Stream.Source) != plugins.Apart || s.removal.Extent == plugins.RemovesAll
+			p.History = s.historyOf(ctx, p.Position, s.isOwnTarget(p.Stream.Target) && mayLoseRows)
 		}
 		newest[p.Stream.Key()] = p.Newest()
 		for _, n := range p.History {
-			list = append(list, load{Increment: n, from: p.endsFor(n.From, s.Stream), until: p.endsFor(n.Until, s.Stream),
-				relation: s.compare(n.Source), here: s.isHere(n.Target), doubtful: !same || !p.exact,
+			list = append(list, load{Increment: n, from: p.watermarksFor(n.From, s.Stream), until: p.watermarksFor(n.Until, s.Stream),
+				relation: s.compare(n.Source), inTarget: s.isOwnTarget(n.Target), doubtful: !same || !p.exact,
 				hasMoreTables: p.tables != nil && len(p.tables) < len(sourcesOf(p.Stream)),
-				isNew:         known != nil && p.Recorded && n.Number > known[p.Stream.Key()]})
+				isNew:         p.Recorded && n.Number > s.known[p.Stream.Key()]})
 		}
 	}
 	replaced := map[string]bool{}
@@ -76,7 +73,7 @@ func (s *search) loads(ctx context.Context, known map[string]int) (list []load, 
 		}
 	}
 	for i, l := range list {
-		list[i].gone = replaced[l.ID()]
+		list[i].replaced = replaced[l.ID()]
 	}
 	slices.SortStableFunc(list, func(a, b load) int { return a.Planned.Compare(b.Planned) })
 	return list, newest, nil
@@ -84,88 +81,45 @@ func (s *search) loads(ctx context.Context, known map[string]int) (list []load, 
 
 // compare relates the rows of this run to those of another stream, by the text.
 func (s *search) compare(other plugins.Stream) plugins.Relation {
-	if s.locator == nil {
+	if s.ranges == nil {
 		return plugins.Unclear
 	}
-	return s.locator.Compare(s.Stream.Source, other)
+	return s.ranges.Compare(s.Stream.Source, other)
 }
 
-func (s *search) isHere(t plugins.Target) bool { return placeOf(t) == placeOf(s.Stream.Target) }
+func (s *search) isOwnTarget(t plugins.Target) bool { return fullName(t) == fullName(s.Stream.Target) }
 
-// placeOf names a table, folder or static partition.
-func placeOf(t plugins.Target) string {
+// fullName names a table, folder or static partition.
+func fullName(t plugins.Target) string {
 	return strings.TrimRight(strings.TrimRight(t.Name, "/")+t.Partition, "/")
 }
 
-// varying returns the parts of a stream that a history keeps.
-func varying(s plugins.Stream) plugins.Stream {
+// historyFields returns the parts of a stream that a history keeps.
+func historyFields(s plugins.Stream) plugins.Stream {
 	return plugins.Stream{Query: s.Query, Condition: s.Condition, Start: s.Start, Inclusive: s.Inclusive}
-}
-
-// historyOf returns the history of a position. Earlier versions of weft kept none, so one entry stands for
-// their runs. withLastRun adds the last of them from its run folder, unless that was cleaned.
-func (s *search) historyOf(ctx context.Context, p checkpoint.Position, withLastRun bool) []job.Increment {
-	if p.Recorded || p.Location == "" || p.Stream == nil {
-		return p.History
-	}
-	earlier := job.Increment{Number: 1, Kind: job.EarlierRuns, Run: p.Run, Until: p.Location, Source: varying(p.Stream.Source), Target: p.Stream.Target}
-	last, found := earlier, withLastRun
-	if len(p.Stream.Earlier) > 0 || p.Stream.Shared != "" {
-		earlier.Source.Query, earlier.Source.Condition = "", ""
-	}
-	if found {
-		found = s.readLastRun(ctx, p, &last)
-	}
-	switch earlier.Until = last.From; {
-	case !found:
-		earlier.Until = p.Location
-		return []job.Increment{earlier}
-	case last.From == "":
-		return []job.Increment{last}
-	}
-	return []job.Increment{earlier, last}
-}
-
-// readLastRun completes the entry of the run that has set a position, from the folder of that run.
-func (s *search) readLastRun(ctx context.Context, p checkpoint.Position, n *job.Increment) bool {
-	folder := s.Root.Run(p.Run)
-	made, err1 := folder.Plan(ctx)
-	commit, err2 := folder.Commit(ctx)
-	spec, err3 := folder.Spec(ctx)
-	if err := cmp.Or(err1, err2, err3); err != nil || made.Until != p.Location {
-		s.Log.Debug("the last run of an earlier weft is unknown", "run", p.Run, "err", err)
-		return false
-	}
-	writer, err := spec.NewWriter(s.Registry, p.Run, nil, s.Log)
-	if err != nil {
-		return false
-	}
-	n.Number, n.Kind, n.Planned, n.From = 2, job.NewRows, made.Created, made.StartLocation
-	n.Rows, n.Removal = commit.Counters.RowsWritten, plugins.RemovalOf(writer)
-	return writer.Close() == nil
 }
 
 // span is a range of the increasing column in each table. An empty from is the beginning. A nil until is
 // the end.
 type span struct {
-	from, until ends
+	from, until watermarks
 	// inclusive says that rows at from may belong to it.
 	inclusive bool
 }
 
 // spanOf returns the range that begins at from, or at the start of a source where from is empty.
-func (s *search) spanOf(ctx context.Context, from, until ends, source plugins.Stream) (span, error) {
+func (s *search) spanOf(ctx context.Context, from, until watermarks, source plugins.Stream) (span, error) {
 	r := span{from: slices.Clone(from), until: until}
-	if source.Start == nil || *source.Start == "" || !slices.Contains(from, "") || s.locator == nil {
+	if source.Start == nil || *source.Start == "" || !slices.Contains(from, "") || s.ranges == nil {
 		return r, nil
 	}
 	start, found := s.starts[*source.Start]
 	if !found {
-		location, err := s.locator.Locate(ctx, *source.Start)
+		location, err := s.ranges.Locate(ctx, *source.Start)
 		if err != nil {
 			return r, err
 		}
-		start = endsOf(location, s.Stream)
+		start = watermarksOf(location, s.Stream)
 		s.starts[*source.Start] = start
 	}
 	for i := range from {
@@ -176,8 +130,8 @@ func (s *search) spanOf(ctx context.Context, from, until ends, source plugins.St
 }
 
 // common returns the part of a closed range that is also in other; ok is false if there is none.
-func (r span) common(other span) (from, until ends, ok bool) {
-	from, until = make(ends, len(r.from)), make(ends, len(r.from))
+func (r span) common(other span) (from, until watermarks, ok bool) {
+	from, until = make(watermarks, len(r.from)), make(watermarks, len(r.from))
 	for i := range r.from {
 		low, high, inclusive := r.from[i], r.until[i], r.inclusive
 		if order := compareValues(other.from[i], low); order > 0 || order == 0 && !other.inclusive {
@@ -207,10 +161,10 @@ func (s *search) shares(ctx context.Context, l load, r span) (bool, error) {
 		return false, err
 	}
 	from, until, ok := loaded.common(r)
-	if !ok || s.locator == nil {
+	if !ok || s.ranges == nil {
 		return ok, nil
 	}
-	return s.locator.Shares(ctx, l.Source, from.location(), until.location())
+	return s.ranges.Shares(ctx, l.Source, from.location(), until.location())
 }
 
 // firstSharing returns the first load for which shares is true, or nil.
@@ -223,8 +177,8 @@ func (s *search) firstSharing(ctx context.Context, loads []load, r span) (*load,
 	return nil, nil
 }
 
-// those returns the loads that satisfy a condition.
-func those(loads []load, keep func(load) bool) []load {
+// filter returns the loads that satisfy a condition.
+func filter(loads []load, keep func(load) bool) []load {
 	return slices.DeleteFunc(slices.Clone(loads), func(l load) bool { return !keep(l) })
 }
 
@@ -234,7 +188,7 @@ func without(loads, others []load) []load {
 	for _, o := range others {
 		ids[o.ID()] = true
 	}
-	return those(loads, func(l load) bool { return !ids[l.ID()] })
+	return filter(loads, func(l load) bool { return !ids[l.ID()] })
 }
 
 // describe names a load in a message.

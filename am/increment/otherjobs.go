@@ -39,6 +39,9 @@ func (s *search) findTwins(ctx context.Context, above string) (twins []twin, err
 			matches, _ := matchSources(sourcesOf(s.Stream), sourcesOf(p.Stream))
 			return len(matches) > 0
 		}
+		if name == job.ID(s.Spec.Name) && !slices.ContainsFunc(s.jobPositions, isTwin) {
+			continue
+		}
 		newest, err := s.Root.NewestPositions(ctx, name)
 		if err != nil {
 			s.Log.Debug("the positions of another job are unreadable", "job", name, "err", err)
@@ -74,19 +77,19 @@ func (s *search) findTwins(ctx context.Context, above string) (twins []twin, err
 // hasMovedRows reports whether a twin has moved a row of this run to its target.
 func (s *search) hasMovedRows(ctx context.Context, t twin, above string) (bool, error) {
 	steps, err := s.stepsOf(ctx, t.tablePosition)
-	if err != nil || len(steps) == 0 || !s.sameTarget(ctx, t.Position, strings.ToLower(placeOf(t.Stream.Target)), strings.ToLower(placeOf(s.Stream.Target))) {
+	if err != nil || len(steps) == 0 || !s.sameTarget(ctx, t.Position, strings.ToLower(fullName(t.Stream.Target)), strings.ToLower(fullName(s.Stream.Target))) {
 		return false, err
 	}
 	if !t.hasColumn(s.Stream) {
 		return s.Stream.Source.Start == nil || *s.Stream.Source.Start == "", nil // a startLocation says where to go on
 	}
-	r, err := s.spanOf(ctx, endsOf(above, s.Stream), nil, s.Stream.Source)
+	r, err := s.spanOf(ctx, watermarksOf(above, s.Stream), nil, s.Stream.Source)
 	if err != nil {
 		return false, err
 	}
 	var loads []load
 	for _, p := range steps {
-		loads = append(loads, load{Increment: job.Increment{Source: p.Source}, from: endsOf("", s.Stream), until: p.ends, relation: p.relation})
+		loads = append(loads, load{Increment: job.Increment{Source: p.Source}, from: watermarksOf("", s.Stream), until: p.reached, relation: p.relation})
 	}
 	l, err := s.firstSharing(ctx, loads, r)
 	return l != nil, err
@@ -110,33 +113,13 @@ func (s *search) refuseTwins(ctx context.Context) error {
 	t := slices.MaxFunc(twins, func(a, b twin) int { return compareValues(a.Location, b.Location) })
 	at := "VALUE"
 	if t.hasColumn(s.Stream) {
-		at = t.endsFor(t.Location, s.Stream).location()
+		at = t.watermarksFor(t.Location, s.Stream).location()
 	}
 	text := fmt.Sprintf("job %s has a position for this source and target, with %s at %s, and this run would read these rows again", t.job, t.Stream.Source.Column, t.Location)
 	hint := s.setCommand(at) + " continues after them; " + s.resetCommand() + " reads all rows"
-	if s.writesByKey || s.Removal.Extent == plugins.RemovesAll && !hasTime(placeOf(s.Stream.Target)) {
+	if s.writesByKey || s.removal.Extent == plugins.RemovesAll && !hasTime(fullName(s.Stream.Target)) {
 		s.Warnings = append(s.Warnings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPosition, Key: "increColumn", Text: text})
 		return nil
 	}
-	return s.undecided("nothing was changed; "+hint, "%s", text)
-}
-
-// refuseOtherTarget refuses a run whose positionName has served another target, because each new row would
-// reach only one of the two. Names that differ in digits count as one target. So do those of a variable,
-// with a warning.
-func (s *search) refuseOtherTarget(ctx context.Context, p checkpoint.Position) error {
-	was, is := p.Stream.Target, s.Stream.Target
-	sameName := p.Stream.Writer == s.Stream.Writer && withoutDigits(namePattern(was.Name)) == withoutDigits(namePattern(is.Name))
-	if p.Stream.Source.Name == "" || p.Location == "" || sameName && sameTargetServer(ctx, was, is) {
-		return nil
-	}
-	text := fmt.Sprintf("position %s is at %s for %s, and this run has %s: it would not get the rows up to there", p.Stream.ID, p.Location, differences(p.Stream, s.Stream), differences(s.Stream, p.Stream))
-	for _, value := range s.Spec.Variables {
-		if strings.Contains(fmt.Sprint(is), value) && !strings.Contains(fmt.Sprint(was), value) && !hasTime(value) {
-			s.Warnings = append(s.Warnings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPosition, Key: "positionName", Text: text,
-				Hint: "if each target needs all rows, put the variable into positionName"})
-			return nil
-		}
-	}
-	return s.undecided(`nothing was changed; give a second target another "positionName". If the target has moved, `+s.setCommand(p.Location)+" continues there", "%s", text)
+	return s.refusal("nothing was changed; "+hint, "%s", text)
 }

@@ -4,45 +4,99 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// CheckOtherPositions fails if a run on another position is moving rows of this run, or has moved
-// some beyond start.Location. Such a run has an overlapping condition or list of tables. The caller
-// has stored its own position and holds it, so of two concurrent runs at least one sees the other.
-func CheckOtherPositions(ctx context.Context, o Options, start *StartPoint) (err error) {
+// fingerprint changes when one of the positions does.
+func fingerprint(positions []checkpoint.Position) string {
+	var b strings.Builder
+	for _, p := range positions {
+		id := ""
+		if p.Stream != nil {
+			id = p.Stream.ID
+		}
+		fmt.Fprintf(&b, "%q %q %q %d\n", id, p.Location, p.Run, p.Newest())
+	}
+	return b.String()
+}
+
+// Outdated reports whether a position of the source has changed since FindStart, for example because the
+// previous holder has advanced it. The caller holds the position.
+func (start *StartPoint) Outdated(ctx context.Context, o Options) (bool, error) {
+	now, err := o.Root.Positions(ctx, o.Spec.Name, start.SourceKey)
+	return fingerprint(now) != start.found, err
+}
+
+// Begin stores the start of a run that holds its position, and then checks the other positions; see checkOthers.
+func (start *StartPoint) Begin(ctx context.Context, o Options) error {
 	if start.Stream == nil {
 		return nil
 	}
+	if old := start.adopted; old != nil && old.Run != start.setBy {
+		if err := o.Root.BeginStream(ctx, o.Spec.Name, start.SourceKey, *old); err != nil {
+			return err
+		}
+	}
+	begun := checkpoint.Position{Location: start.Location, Run: start.setBy, Stream: start.Stream, History: start.History, Recorded: true}
+	if err := o.Root.BeginStream(ctx, o.Spec.Name, start.SourceKey, begun); err != nil {
+		return err
+	}
+	return start.checkOthers(ctx, o)
+}
+
+// Resume is Begin for a run that has a plan, and has taken the hold on its position again.
+func Resume(ctx context.Context, o Options, p *job.Plan) (err error) {
+	if p.Stream == nil {
+		return nil
+	}
+	writer, err := o.Spec.NewWriter(o.Registry, o.Run, p, o.Log)
+	if err != nil {
+		return err
+	}
+	defer job.Close("writer", writer, &err)
+	start := &StartPoint{SourceKey: p.SourceKey, Stream: p.Stream, Location: p.PositionBefore(), increment: p.Increment, limit: p.Limit, known: p.Known}
+	start.writesFolder = writesFolder(writer)
+	return start.checkOthers(ctx, o)
+}
+
+// checkOthers fails if a run on an overlapping position is alive. It returns checkpoint.ErrOvertaken if another
+// run has moved rows of this one since the search. Such a run leaves one of three traces:
+//
+//	it has moved another position        refuseProgress; earlier versions of weft leave no other trace
+//	it has added to a history            refuseNewLoads; a back-fill or an old window moves no position
+//	it has moved this run's position     checkpoint.Root.Overtaken, which the commit calls again
+func (start *StartPoint) checkOthers(ctx context.Context, o Options) (err error) {
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, nil, o.Log)
 	if err != nil {
 		return err
 	}
-	defer func() { err = closing(reader, err) }()
+	defer job.Close("reader", reader, &err)
 	s := searchOf(o, start, reader)
-	if s.reader == nil {
+	s.isStored = true
+	if s.comparer == nil {
 		return nil
 	}
-	steps, err := s.stepsOfOtherPositions(ctx)
+	steps, err := s.readOtherSteps(ctx)
 	if err != nil {
 		return err
 	}
 	for _, p := range steps {
 		if other := p.position.Stream; p.last {
-			if err := o.Root.RefuseHeld(ctx, o.Spec.Name, cmp.Or(other.Grows, start.Grows), other, o.Run); err != nil {
+			if err := o.Root.RefuseHeld(ctx, o.Spec.Name, cmp.Or(other.SourceKey, start.SourceKey), other, o.Run); err != nil {
 				return err
 			}
 		}
 	}
 	if len(steps) > 0 { // a run may have ended meanwhile
-		if steps, err = s.stepsOfOtherPositions(ctx); err != nil {
+		if steps, err = s.readOtherSteps(ctx); err != nil {
 			return err
 		}
 	}
-	if start.Increment == nil || !start.Increment.KeepsPosition {
+	if start.increment == nil || !start.increment.KeepsPosition {
 		if err := s.refuseProgress(ctx, steps); err != nil {
 			return err
 		}
@@ -52,13 +106,13 @@ func CheckOtherPositions(ctx context.Context, o Options, start *StartPoint) (err
 
 // refuseProgress fails if another position has moved rows of this run beyond its own position.
 func (s *search) refuseProgress(ctx context.Context, steps []progress) error {
-	from := endsOf(s.Location, s.Stream)
+	from := watermarksOf(s.Location, s.Stream)
 	for _, p := range steps {
-		if !p.ends.exceeds(from) {
+		if !p.reached.exceeds(from) {
 			continue
 		}
 		if moved, err := s.hasMovedAbove(ctx, p, from); moved || err != nil {
-			return cmp.Or(err, fmt.Errorf("run %s has moved rows of job %s up to %s: %w", p.position.Run, s.Spec.Name, p.Location, checkpoint.ErrOvertaken))
+			return cmp.Or(err, checkpoint.OvertakenBy(p.position.Run, s.Spec.Name, p.Location))
 		}
 	}
 	return nil
@@ -67,27 +121,23 @@ func (s *search) refuseProgress(ctx context.Context, steps []progress) error {
 // refuseNewLoads fails if a run that has succeeded since the planning of this one has moved some of its
 // rows, or has loaded the window that this one removes.
 func (s *search) refuseNewLoads(ctx context.Context) error {
-	own := s.Increment
+	own := s.increment
 	if own == nil {
 		return nil
 	}
-	known := s.Known
-	if known == nil { // the planner has seen no history
-		known = map[string]int{}
-	}
-	loads, _, err := s.loads(ctx, known)
+	loads, _, err := s.loads(ctx)
 	if err != nil {
 		return err
 	}
-	var until ends
-	if s.Limit != nil {
-		until = endsOf(*s.Limit, s.Stream)
+	var until watermarks
+	if s.limit != nil {
+		until = watermarksOf(*s.limit, s.Stream)
 	}
 	for _, l := range loads {
 		if !l.isNew || l.doubtful || l.Kind == job.SetByHand {
 			continue
 		}
-		r, err := s.spanOf(ctx, endsOf(own.From, s.Stream), until, own.Source)
+		r, err := s.spanOf(ctx, watermarksOf(own.From, s.Stream), until, own.Source)
 		if err != nil {
 			return err
 		}
@@ -95,27 +145,23 @@ func (s *search) refuseNewLoads(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		emptiesDay := own.Removal.Extent == plugins.RemovesAll && hasTime(placeOf(l.Target))
+		emptiesDay := own.Removal.Extent == plugins.RemovesAll && hasTime(fullName(l.Target))
 		bothRepeat := own.Kind == job.WindowAgain && l.Kind == job.WindowAgain && l.relation == plugins.Same
-		sameWindow := l.here && own.Removal.Statements == l.Removal.Statements && (emptiesDay || bothRepeat)
+		sameWindow := l.inTarget && own.Removal.Statements == l.Removal.Statements && (emptiesDay || bothRepeat)
 		if shares || sameWindow {
-			return fmt.Errorf("run %s has moved the rows of job %s up to %s since this run began: %w", l.Run, s.Spec.Name, l.Until, checkpoint.ErrOvertaken)
+			return checkpoint.OvertakenBy(l.Run, s.Spec.Name, l.Until)
 		}
 	}
 	return nil
 }
 
-// stepsOfOtherPositions returns the steps that may share rows with this run, and have its source, its
-// target and its positionName.
-func (s *search) stepsOfOtherPositions(ctx context.Context) (found []progress, err error) {
-	if s.list, err = s.Root.Positions(ctx, s.Spec.Name, s.Grows); err != nil {
+// readOtherSteps reads the positions anew. It returns the steps of other positions that may share rows with
+// this run, and have its source, its target and its positionName.
+func (s *search) readOtherSteps(ctx context.Context) (found []progress, err error) {
+	if err := s.readPositions(ctx); err != nil {
 		return nil, err
 	}
-	positions, err := s.positionsOfTables(ctx)
-	if err != nil {
-		return nil, err
-	}
-	for _, p := range positions {
+	for _, p := range s.positionsOfTables() {
 		if p.Stream == nil || p.Stream.Source.Name != s.Stream.Source.Name || s.isOwn(p.Stream) || s.overrules(p.Position) {
 			continue
 		}
@@ -134,5 +180,5 @@ func (s *search) stepsOfOtherPositions(ctx context.Context) (found []progress, e
 
 // isOwn reports whether a stream is stored in the position of this run.
 func (s *search) isOwn(stream *job.Stream) bool {
-	return job.ID(cmp.Or(stream.Grows, s.Grows)) == job.ID(s.Grows) && job.ID(stream.ID) == job.ID(s.Stream.ID)
+	return job.ID(cmp.Or(stream.SourceKey, s.SourceKey)) == job.ID(s.SourceKey) && job.ID(stream.ID) == job.ID(s.Stream.ID)
 }

@@ -2,7 +2,6 @@ package increment
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -15,65 +14,70 @@ import (
 type removed struct {
 	// window are the loads whose rows this run must read again.
 	window []load
-	// gone are the loads of which no row stays in the target.
-	gone []load
+	// replaced are the loads of which no row stays in the target.
+	replaced []load
 }
 
 // removedRows finds out which earlier runs lose their rows to this one. It returns an error with
 // ReasonPosition if that is unclear.
 func (s *search) removedRows(ctx context.Context, loads []load) (removed, error) {
-	loads = those(loads, func(l load) bool { return !l.doubtful && l.Kind != job.SetByHand })
-	here := those(loads, func(l load) bool { return l.here && !l.gone })
-	if n := len(here); n > 0 && s.Removal.Extent == plugins.RemovesAll && here[n-1].Removal.Extent == plugins.RemovesPartitions {
-		s.Removal.Extent = plugins.RemovesPartitions // the writer has learned it from the table
+	loads = filter(loads, func(l load) bool { return !l.doubtful && l.Kind != job.SetByHand })
+	here := filter(loads, func(l load) bool { return l.inTarget && !l.replaced })
+	if n := len(here); n > 0 && s.removal.Extent == plugins.RemovesAll && here[n-1].Removal.Extent == plugins.RemovesPartitions {
+		s.removal.Extent = plugins.RemovesPartitions // the writer has learned it from the table
 	}
 	var r removed
-	if s.Removal.Extent == plugins.RemovesAll {
-		r.gone = those(here, func(l load) bool { return l.Kind != job.EarlierRuns })
+	if s.removal.Extent == plugins.RemovesAll {
+		r.replaced = filter(here, load.isOneRun)
 	}
 	var err error
 	switch reread := s.Stream.Source.Reread; {
 	case reread == plugins.RereadNothing:
 	case reread == plugins.RereadAll:
-		r.window = those(loads, func(l load) bool { return !l.gone && l.relation != plugins.Apart })
-	case s.Removal.Extent == plugins.RemovesAll:
-		r.window, err = s.windowOfTarget(loads, r.gone)
-	case s.Removal.Extent == plugins.RemovesPartitions:
+		r.window = filter(loads, func(l load) bool { return !l.replaced && l.mayOverlap() })
+	case s.removal.Extent == plugins.RemovesAll:
+		r.window, err = s.windowOfTarget(loads, r.replaced)
+	case s.removal.Extent == plugins.RemovesPartitions:
 		r.window = s.windowOfVariables(here)
-	case s.Removal.Extent == plugins.RemovesSome, s.Removal.Extent == plugins.MayRemove:
+	case s.removal.Extent == plugins.RemovesSome, s.removal.Extent == plugins.MayRemove:
 		r.window, err = s.windowOfStatements(ctx, loads, here)
 	}
-	if s.Spec.AcceptDeleted && s.Spec.Range == nil && len(r.window) == 0 && err == nil { // --again, after the operator has removed the rows
-		r.window = those(here, func(l load) bool { return l.Run == s.Run && l.Kind != job.EarlierRuns })
+	operatorHasRemoved := s.Spec.AcceptDeleted && s.Spec.Range == nil // --again --accept-deleted
+	if operatorHasRemoved && len(r.window) == 0 && err == nil {
+		r.window = filter(here, s.repeats)
 	}
-	if s.Removal.Extent != plugins.RemovesAll {
-		r.gone = those(r.window, func(l load) bool { return l.here && l.relation == plugins.Same && !l.hasMoreTables })
+	if s.removal.Extent != plugins.RemovesAll {
+		r.replaced = filter(r.window, func(l load) bool { return l.inTarget && l.selectsSame() && !l.hasMoreTables })
 	}
 	return r, err
 }
+
+// repeats reports whether a load has the id of this run, as after --again.
+func (s *search) repeats(l load) bool { return l.Run == s.Run && l.isOneRun() }
 
 // windowOfTarget returns the window of a run that empties its target. here are the loads in that target.
 // A job with one fixed target keeps only its newest increment there, so it has no window. The exceptions
 // are a run that is repeated by --again, and the return to an earlier day.
 func (s *search) windowOfTarget(loads, here []load) ([]load, error) {
-	place := placeOf(s.Stream.Target)
-	varies := s.hasTimeOfVariable(place) || slices.ContainsFunc(loads, func(l load) bool { return !l.here })
-	again := those(loads, func(l load) bool { return l.here && l.Run == s.Run && l.Kind != job.EarlierRuns })
+	place := fullName(s.Stream.Target)
+	varies := s.hasTimeOfVariable(place) || slices.ContainsFunc(loads, func(l load) bool { return !l.inTarget })
+	again := filter(loads, func(l load) bool { return l.inTarget && s.repeats(l) })
 	switch {
 	case s.Stream.Source.Reread == plugins.RereadWindow:
 		return here, nil
 	case !varies && len(again) > 0:
 		return again[len(again)-1:], nil
 	case !varies:
-		source := s.Stream.Source
-		if hasTime(source.Condition+source.Query) && !slices.ContainsFunc(here, func(l load) bool { return l.relation == plugins.Same }) {
-			return those(loads, func(l load) bool { return l.relation == plugins.Same }), nil
+		selectsDay := hasTime(s.Stream.Source.Condition + s.Stream.Source.Query)
+		if selectsDay && !slices.ContainsFunc(here, load.selectsSame) {
+			return filter(loads, load.selectsSame), nil
 		}
 		return nil, nil
 	case len(here) == 0:
 		for _, l := range loads {
-			if l.Kind == job.EarlierRuns && l.relation != plugins.Apart && hasTime(place) && placeOf(l.Target) >= place {
-				return nil, s.undecided(s.byHand(), "this run empties %s, and the history of the job does not say which rows %s have put there", place, l.describe())
+			mayCoverDay := !l.isOneRun() && hasTime(place) && fullName(l.Target) >= place // its target is the greatest
+			if mayCoverDay && l.mayOverlap() {
+				return nil, s.refusal(rangeHint, "this run empties %s, and the history of the job does not say which rows %s have put there", place, l.describe())
 			}
 		}
 		return nil, nil
@@ -81,7 +85,7 @@ func (s *search) windowOfTarget(loads, here []load) ([]load, error) {
 		return nil, s.unclearRemoval("this run empties %s, which has the rows of %s", place, here[0].describe())
 	}
 	for _, l := range here {
-		if !includes(s.locator.Compare(l.Source, s.Stream.Source)) || l.hasMoreTables {
+		if !includes(s.ranges.Compare(l.Source, s.Stream.Source)) || l.hasMoreTables {
 			return nil, s.unclearRemoval("this run empties %s, but has another condition or fewer tables than %s, whose rows are there", place, l.describe())
 		}
 	}
@@ -93,23 +97,23 @@ func (s *search) windowOfTarget(loads, here []load) ([]load, error) {
 func (s *search) windowOfVariables(here []load) []load {
 	isDated := s.Stream.Source.Reread == plugins.RereadWindow || slices.ContainsFunc(slices.Collect(maps.Values(s.Spec.Variables)), hasTime)
 	selectsDay := s.Stream.Source.Reread == "" && s.hasTimeOfVariable(s.Stream.Source.Condition)
-	return those(here, func(l load) bool {
-		repeats := l.Kind != job.EarlierRuns && (l.Run == s.Run || isDated && maps.Equal(l.Variables, s.Spec.Variables))
+	return filter(here, func(l load) bool {
+		hadSameDates := isDated && l.isOneRun() && maps.Equal(l.Variables, s.Spec.Variables)
 		beganDay := selectsDay && l.Variables == nil && l.From == "" // earlier versions kept no variables
-		return l.relation == plugins.Same && (repeats || beganDay)
+		return l.selectsSame() && (s.repeats(l) || hadSameDates || beganDay)
 	})
 }
 
 // protect lists the partitions that this run must not replace.
 func (s *search) protect(loads []load, r removed) {
-	if s.Removal.Extent != plugins.RemovesPartitions || s.Stream.Source.Reread == plugins.RereadNothing || s.Spec.AcceptDeleted {
+	if s.removal.Extent != plugins.RemovesPartitions || s.Stream.Source.Reread == plugins.RereadNothing || s.Spec.AcceptDeleted {
 		return
 	}
-	s.Protected = map[string]string{}
+	s.protected = map[string]string{}
 	for _, l := range without(loads, r.window) {
 		for _, name := range l.Partitions {
-			if l.here && l.hasRows() {
-				s.Protected[name] = l.Run
+			if l.inTarget && l.hasRows() {
+				s.protected[name] = l.Run
 			}
 		}
 	}
@@ -118,9 +122,9 @@ func (s *search) protect(loads []load, r removed) {
 // windowOfStatements returns the window of a run whose SQL statements remove some rows. The text of the
 // conditions decides, or else the number of rows that the statements would remove now.
 func (s *search) windowOfStatements(ctx context.Context, loads, here []load) ([]load, error) {
-	related := those(here, func(l load) bool { return l.relation != plugins.Apart })
-	if s.Removal.Condition != "" {
-		deleted := plugins.Stream{Query: s.Stream.Source.Query, Condition: s.Removal.Condition}
+	related := filter(here, load.mayOverlap)
+	if s.removal.Condition != "" {
+		deleted := plugins.Stream{Query: s.Stream.Source.Query, Condition: s.removal.Condition}
 		switch relation := s.compare(deleted); {
 		case relation == plugins.Apart:
 			return nil, nil
@@ -131,16 +135,16 @@ func (s *search) windowOfStatements(ctx context.Context, loads, here []load) ([]
 			return related, nil
 		}
 	}
-	same := those(here, func(l load) bool { return l.Removal.Statements == s.Removal.Statements })
+	same := filter(here, func(l load) bool { return l.Removal.Statements == s.removal.Statements })
 	switch {
 	case s.Stream.Source.Reread == plugins.RereadWindow:
 		return same, nil
-	case s.Removal.OnlyOld || len(related) == 0:
+	case s.removal.OnlyOld || len(related) == 0:
 		return nil, nil
 	case !s.statementsVary(loads):
-		if s.Removal.Extent == plugins.RemovesSome {
+		if s.removal.Extent == plugins.RemovesSome {
 			s.Warnings = append(s.Warnings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPosition, Key: "reread",
-				Text: s.Removal.Key + " deletes rows, and this run reads only new ones: a deleted row does not come back", Hint: rereadHint})
+				Text: s.removal.Key + " deletes rows, and this run reads only new ones: a deleted row does not come back", Hint: rereadHint})
 		}
 		return nil, nil
 	case len(same) > 0 && s.writesByKey:
@@ -152,34 +156,35 @@ func (s *search) windowOfStatements(ctx context.Context, loads, here []load) ([]
 	}
 	count, err := s.countRemoved(ctx, rows+1)
 	oldest := related[0]
-	mayRepeatOldDay := s.Removal.Extent == plugins.RemovesSome && oldest.Kind == job.EarlierRuns && oldest.relation == plugins.Same &&
-		s.hasTimeOfVariable(s.Stream.Source.Condition)
+	dayMayBeInSummary := !oldest.isOneRun() && oldest.selectsSame() && s.hasTimeOfVariable(s.Stream.Source.Condition)
+	mayRepeatOldDay := s.removal.Extent == plugins.RemovesSome && dayMayBeInSummary
+	removesExactlySame := count == rows && len(filter(same, load.selectsSame)) == len(same)
 	switch {
 	case err != nil:
 		return nil, err
-	case len(same) > 0 && count == rows && !slices.ContainsFunc(same, func(l load) bool { return l.relation != plugins.Same }):
+	case len(same) > 0 && removesExactlySame:
 		return same, nil
 	case len(same) > 0:
-		return nil, s.unclearRemoval("%s has run before, in %s, and weft cannot tell whether it removes exactly the %d rows of that run", s.Removal.Key, same[0].describe(), rows)
+		return nil, s.unclearRemoval("%s has run before, in %s, and weft cannot tell whether it removes exactly the %d rows of that run", s.removal.Key, same[0].describe(), rows)
 	case count > 0, count < 0 && mayRepeatOldDay:
-		return nil, s.unclearRemoval("%s removes rows that may be those of %s", s.Removal.Key, related[len(related)-1].describe())
+		return nil, s.unclearRemoval("%s removes rows that may be those of %s", s.removal.Key, related[len(related)-1].describe())
 	}
 	return nil, nil
 }
 
 // refuseUnreadLoss fails if a statement deletes rows of a load that this run does not read again.
 func (s *search) refuseUnreadLoss(here []load, deleted plugins.Stream) error {
-	if s.Stream.Source.Reread != "" || s.Removal.OnlyOld {
+	if s.Stream.Source.Reread != "" || s.removal.OnlyOld {
 		return nil
 	}
 	for _, l := range here {
 		losesRows := l.hasMoreTables
 		if l.relation == plugins.Apart {
-			losesRows = includes(s.locator.Compare(l.Source, deleted))
+			losesRows = includes(s.ranges.Compare(l.Source, deleted))
 		}
 		if l.Rows > 0 && losesRows {
-			return s.undecided(`let the statement delete only the rows that the reader selects, or accept the loss by "reread": "all" in the reader`,
-				"%s would also remove rows of %s, which this run does not read", s.Removal.Key, l.describe())
+			return s.refusal(`let the statement delete only the rows that the reader selects, or accept the loss by "reread": "all" in the reader`,
+				"%s would also remove rows of %s, which this run does not read", s.removal.Key, l.describe())
 		}
 	}
 	return nil
@@ -189,18 +194,19 @@ func (s *search) refuseUnreadLoss(here []load, deleted plugins.Stream) error {
 // every run. Without a startLocation, FlinkX reads all rows again whatever they remove.
 func (s *search) statementsVary(loads []load) bool {
 	start := s.Stream.Source.Start
-	readsAllInFlinkX := s.Spec.Dialect == plugins.DialectFlinkX && start != nil && *start == "" && s.Removal.Extent == plugins.RemovesSome
-	return readsAllInFlinkX || s.hasTimeOfVariable(s.Removal.Statements) || slices.ContainsFunc(loads, func(l load) bool {
-		was, is := l.Removal.Statements, s.Removal.Statements
+	readsAllInFlinkX := s.Spec.Dialect == plugins.DialectFlinkX && start != nil && *start == "" && s.removal.Extent == plugins.RemovesSome
+	return readsAllInFlinkX || s.hasTimeOfVariable(s.removal.Statements) || slices.ContainsFunc(loads, func(l load) bool {
+		was, is := l.Removal.Statements, s.removal.Statements
 		hadOtherDigits := was != is && withoutDigits(was) == withoutDigits(is)
-		return l.Kind != job.EarlierRuns && was != "" && (l.Run == s.Run || hadOtherDigits)
+		return l.isOneRun() && was != "" && (l.Run == s.Run || hadOtherDigits)
 	})
 }
 
 // hasTimeOfVariable reports whether a variable has put a time into a text.
 func (s *search) hasTimeOfVariable(text string) bool {
 	for _, value := range s.Spec.Variables {
-		if strings.Contains(text, value) && (hasTime(value) || hasTime("/year="+value) && len(value) == len("2006")) {
+		isYear := len(value) == len("2006") && hasTime("/year="+value)
+		if strings.Contains(text, value) && (hasTime(value) || isYear) {
 			return hasTime(text)
 		}
 	}
@@ -208,15 +214,11 @@ func (s *search) hasTimeOfVariable(text string) bool {
 }
 
 func (s *search) countRemoved(ctx context.Context, most int64) (count int64, err error) {
-	writer, err := s.Spec.NewWriter(s.Registry, s.Run, nil, s.Log)
-	if err != nil {
-		return 0, err
-	}
-	target, _ := plugins.As[plugins.Remover](writer) // only its removal leads here
-	count, err = target.CountRemoved(ctx, most)
-	if cerr := writer.Close(); err == nil && cerr != nil {
-		err = fmt.Errorf("close writer: %w", cerr)
-	}
+	err = s.withWriter(s.Spec, s.Run, func(writer plugins.Writer) (err error) {
+		target, _ := plugins.As[plugins.Remover](writer) // only its removal leads here
+		count, err = target.CountRemoved(ctx, most)
+		return err
+	})
 	return count, err
 }
 
@@ -224,10 +226,8 @@ const rereadHint = `say in the reader which rows are removed: "reread": "window"
 	`"all" reads all rows that the job selects, and "nothing" reads only new rows`
 
 func (s *search) unclearRemoval(format string, args ...any) error {
-	return s.undecided("nothing was changed. If the writer removes rows that this job does not read, give it a narrower statement or a target of its own. Otherwise "+rereadHint, format, args...)
+	return s.refusal("nothing was changed. If the writer removes rows that this job does not read, give it a narrower statement or a target of its own. Otherwise "+rereadHint, format, args...)
 }
 
-// byHand is the hint for a window whose range only the operator knows.
-func (s *search) byHand() string {
-	return "nothing was changed; name the range of this target: add --from VALUE --until VALUE --accept-deleted"
-}
+// rangeHint is for a window whose range only the operator knows.
+const rangeHint = "nothing was changed; name the range of this target: add --from VALUE --until VALUE --accept-deleted"

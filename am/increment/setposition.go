@@ -13,11 +13,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// ErrNotIncremental is the error for a job without positions.
-var ErrNotIncremental = fatal(plugins.ReasonConfig, "the job is not incremental: its reader has no increColumn")
-
-// setBy stands for the operator where a position names a run.
-const setBy = "weft-position"
+// operator is the run id of a position that was set by hand.
+const operator = "weft-position"
 
 // SetPosition makes the next run of a job start after a value, or at the job's start if the value is
 // empty. The operator thereby answers every doubt about the job's position, so other positions that overlap
@@ -27,8 +24,8 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 	if err != nil || s == nil {
 		return "", p, cmp.Or(err, ErrNotIncremental)
 	}
-	defer func() { err = closing(s.source, err) }()
-	if s.locator == nil {
+	defer job.Close("reader", s.reader, &err)
+	if s.ranges == nil {
 		return "", p, fatal(plugins.ReasonConfig, "plugin %s cannot set a position", o.Spec.Reader.Plugin)
 	}
 	if p.Location, err = s.locate(ctx, "--at", value); err != nil {
@@ -37,22 +34,22 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 	if err := s.findPosition(ctx); err != nil && plugins.ReasonOf(err) != plugins.ReasonPosition {
 		return "", p, err
 	}
-	held, err := o.Root.Hold(ctx, o.Spec.Name, s.Grows, s.Stream, hold.Owner{Run: setBy})
+	held, err := o.Root.Hold(ctx, o.Spec.Name, s.SourceKey, s.Stream, hold.Owner{Run: operator})
 	if err != nil {
 		return "", p, err
 	}
 	defer func() { err = errors.Join(err, held.Release(context.WithoutCancel(ctx))) }()
-	if now, err := Positions(ctx, o.Root, o.Spec.Name, s.Grows); err != nil || now != s.Seen {
+	if outdated, err := s.Outdated(ctx, o); err != nil || outdated {
 		return "", p, cmp.Or(err, fatal(job.ReasonRunning, "a run has just moved a position of the job; repeat the command"))
 	}
 	if err := s.overrule(ctx, p.Location); err != nil {
 		return "", p, err
 	}
-	to := endsOf(p.Location, s.Stream)
-	s.Stream.Earlier = slices.DeleteFunc(slices.Clone(s.Stream.Earlier), func(step job.Step) bool { return endsOf(step.Location, s.Stream).exceeds(to) })
-	p.Run, p.Stream, p.History = setBy, s.Stream, s.historyUpTo(to)
-	p.Append(job.Increment{Kind: job.SetByHand, Planned: time.Now().UTC(), From: s.Location, Until: p.Location, Source: varying(s.Stream.Source)})
-	return s.Location, p, o.Root.SetPosition(ctx, o.Spec.Name, s.Grows, p)
+	to := watermarksOf(p.Location, s.Stream)
+	s.Stream.Earlier = slices.DeleteFunc(slices.Clone(s.Stream.Earlier), func(step job.Step) bool { return watermarksOf(step.Location, s.Stream).exceeds(to) })
+	p.Run, p.Stream, p.History = operator, s.Stream, s.historyUpTo(to)
+	p.Append(job.Increment{Kind: job.SetByHand, Planned: time.Now().UTC(), From: s.Location, Until: p.Location, Source: historyFields(s.Stream.Source)})
+	return s.Location, p, o.Root.SetPosition(ctx, o.Spec.Name, s.SourceKey, p)
 }
 
 // overrule notes all other positions that could stop or advance the job. A new position takes over the
@@ -97,14 +94,14 @@ func (s *search) overrules(p checkpoint.Position) bool {
 }
 
 // historyUpTo returns the history without the rows above a location, which the next run reads again.
-func (s *search) historyUpTo(to ends) (kept []job.Increment) {
+func (s *search) historyUpTo(to watermarks) (kept []job.Increment) {
 	for _, n := range s.History {
-		until := endsOf(n.Until, s.Stream)
+		until := watermarksOf(n.Until, s.Stream)
 		for i := range until {
 			until[i] = slices.MinFunc([]string{until[i], to[i]}, compareValues)
 		}
 		if until.location() != n.Until {
-			from := endsOf(n.From, s.Stream)
+			from := watermarksOf(n.From, s.Stream)
 			until.raise(from)
 			if n.Until = until.location(); n.Until == n.From {
 				n.Rows, n.Partitions, n.Target, n.Removal = 0, nil, plugins.Target{}, plugins.Removal{}
@@ -114,19 +111,4 @@ func (s *search) historyUpTo(to ends) (kept []job.Increment) {
 		kept = append(kept, n)
 	}
 	return kept
-}
-
-// setCommand returns the command that lets the job continue after a location.
-func (s *search) setCommand(location string) string {
-	return s.Spec.Command("position set", "--at", job.ShellWord(location), s.rootOption())
-}
-
-// resetCommand returns the command that lets the job begin again.
-func (s *search) resetCommand() string { return s.Spec.Command("position reset", s.rootOption()) }
-
-func (s *search) rootOption() string {
-	if s.OnCluster {
-		return "--cluster"
-	}
-	return "--state-dir " + job.ShellWord(s.Root.Dir)
 }

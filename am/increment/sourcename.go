@@ -8,10 +8,10 @@ import (
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
-// sourcesOf names each source that has its own end in a location: the tables, or the one query.
+// sourcesOf names each source that has its own watermark in a location: the tables, or the one query.
 func sourcesOf(s *job.Stream) []string {
-	if s.Source.Query != "" && s.Grows != "" && len(s.Source.Servers) == 1 {
-		return []string{strings.TrimSuffix(s.Grows, "."+s.Source.Column)}
+	if s.Source.Query != "" && s.SourceKey != "" && len(s.Source.Servers) == 1 {
+		return []string{strings.TrimSuffix(s.SourceKey, "."+s.Source.Column)}
 	}
 	return s.Source.Tables
 }

@@ -8,65 +8,62 @@ import (
 
 // StartPoint is where an incremental run starts.
 type StartPoint struct {
-	// Grows is the column that increases. Stream is what the job reads and writes; nil if
+	// SourceKey names the tables and the increasing column. Stream is what the job reads and writes; nil if
 	// the reader cannot tell. Both identify the position.
-	Grows  string
-	Stream *job.Stream
-	// Location is the last value that was read; empty for the first run. By is the run that
-	// read it.
-	Location, By string
+	SourceKey string
+	Stream    *job.Stream
+	// Location is the last value that was read; empty for the first run.
+	Location string
 	// Why is the explanation for the user.
 	Why string
 	// Warnings do not stop the run.
 	Warnings []plugins.Finding
-	// History is that of the position. Removal is what the run removes from its target.
-	History []job.Increment
-	Removal plugins.Removal
-	// Increment, Limit, Known and Protected go into the plan; see job.Plan. Increment is nil if Stream is.
-	Increment *job.Increment
-	Limit     *string
-	Known     map[string]int
-	Protected map[string]string
-	// writesByKey says that a row which is written twice is in the target once.
-	writesByKey bool
 	// IgnoredStart is the job's startLocation if it has changed since the last run and has no effect.
 	IgnoredStart string
-	// Seen are the positions among which this one was found.
-	Seen Seen
-	// Adopted is the position of weft 9dbf081 with its stream; nil if there is none. A run of
+	// History is that of the position.
+	History []job.Increment
+
+	setBy string // the run that has read up to Location
+	found string // the fingerprint of the positions among which this one was found
+	// adopted is the position of weft 9dbf081 with its stream; nil if there is none. A run of
 	// another stream must store it, because its commit replaces the old file.
-	Adopted *checkpoint.Position
+	adopted *checkpoint.Position
+
+	removal      plugins.Removal // what the run removes from its target
+	writesByKey  bool            // a row that is written twice is in the target once
+	writesFolder bool            // the target is a folder, and not a table
+
+	// These go into the plan; see job.Plan. increment is nil if Stream is.
+	increment *job.Increment
+	limit     *string
+	known     map[string]int
+	protected map[string]string
 }
 
-// StartOf returns the start point that a plan was made with.
-func StartOf(p *job.Plan) *StartPoint {
-	return &StartPoint{Grows: p.Grows, Stream: p.Stream, Location: p.PositionBefore(), Increment: p.Increment, Limit: p.Limit, Known: p.Known}
-}
-
-// NewPlan returns a plan that has only the start point. b may be nil.
-func (b *StartPoint) NewPlan(run string) *job.Plan {
-	if b == nil {
+// NewPlan returns a plan that has only the start point. start may be nil.
+func (start *StartPoint) NewPlan(run string) *job.Plan {
+	if start == nil {
 		return &job.Plan{Run: run}
 	}
-	p := &job.Plan{Run: run, StartLocation: b.Location, Grows: b.Grows, Stream: b.Stream}
-	if b.Increment != nil {
-		p.Increment = new(*b.Increment)
+	p := &job.Plan{Run: run, StartLocation: start.Location, SourceKey: start.SourceKey, Stream: start.Stream}
+	if start.increment != nil {
+		p.Increment = new(*start.increment)
 		p.Increment.Run = run
-		p.StartLocation, p.Position, p.Limit, p.Known, p.Protected = b.Increment.From, b.Location, b.Limit, b.Known, b.Protected
+		p.StartLocation, p.Position, p.Limit, p.Known, p.Protected = start.increment.From, start.Location, start.limit, start.known, start.protected
 	}
 	return p
 }
 
 // Complete adds the end of the range to a plan, once the reader has found it. A position never goes back.
-func (b *StartPoint) Complete(p *job.Plan) {
+func (start *StartPoint) Complete(p *job.Plan) {
 	n := p.Increment
 	if n == nil {
 		return
 	}
 	if n.Kind != job.NewRows {
-		until := endsOf(p.Until, b.Stream)
+		until := watermarksOf(p.Until, start.Stream)
 		if !n.KeepsPosition {
-			until.raise(endsOf(b.Location, b.Stream))
+			until.raise(watermarksOf(start.Location, start.Stream))
 		}
 		p.Until = until.location()
 		p.Limit = &p.Until

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -23,7 +22,7 @@ func columnsWithoutRows(ctx context.Context, o Options, plan *job.Plan, cause er
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, writer.Close()) }()
+	defer job.Close("writer", writer, &err)
 	for i := range maxColumnsWithoutRows {
 		columns = append(columns, plugins.Column{Name: fmt.Sprintf("c%d", i), Kind: plugins.KindString, Nullable: true, SourceType: "text"})
 		if _, _, err := mapColumns(ctx, writer, columns); plugins.ReasonOf(err) != plugins.ReasonSchema {

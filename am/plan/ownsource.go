@@ -2,7 +2,6 @@ package plan
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -17,12 +16,12 @@ func refuseOwnSource(ctx context.Context, o Options, plan *job.Plan) (err error)
 	if err != nil {
 		return err
 	}
-	defer func() { err = closing(reader, err) }()
+	defer job.Close("reader", reader, &err)
 	writer, err := o.Spec.NewWriter(o.Registry, o.Run, plan, o.Log)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, writer.Close()) }()
+	defer job.Close("writer", writer, &err)
 	source, reads := plugins.As[plugins.FileReader](reader)
 	target, writes := plugins.As[plugins.FileWriter](writer)
 	if !reads || !writes {

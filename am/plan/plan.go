@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/am/increment"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -20,10 +19,6 @@ type Options struct {
 	Run  string
 	// Registry finds the plugins.
 	Registry *plugins.Registry
-	// Root holds the positions of incremental jobs; only FindStart needs it.
-	Root checkpoint.Root
-	// OnCluster says that Root is the staging folder, for hints.
-	OnCluster bool
 	// Start is the answer of increment.FindStart; nil for a job that is not incremental.
 	Start *increment.StartPoint
 	// Log takes lifecycle events; nil for none.
@@ -68,9 +63,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 		plan.Survey, err = s.Survey(ctx)
 	}
 	made.Guarantee, made.GuaranteeReason = GuaranteeOf(writer)
-	if cerr := writer.Close(); err == nil && cerr != nil {
-		err = fmt.Errorf("close writer: %w", cerr)
-	}
+	job.Close("writer", writer, &err)
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +85,7 @@ func describe(ctx context.Context, o Options, plan *job.Plan) (columns []plugins
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = closing(reader, err) }()
+	defer job.Close("reader", reader, &err)
 	d, ok := plugins.As[plugins.Describer](reader)
 	if !ok {
 		return nil, fatal(plugins.ReasonConfig, "describe source: plugin %s cannot tell its columns", o.Spec.Reader.Plugin)
@@ -105,13 +98,6 @@ func describe(ctx context.Context, o Options, plan *job.Plan) (columns []plugins
 		return nil, fatal(plugins.ReasonSchema, "describe source: it has no columns")
 	}
 	return columns, nil
-}
-
-func closing(r plugins.Reader, err error) error {
-	if cerr := r.Close(); err == nil && cerr != nil {
-		return fmt.Errorf("close reader: %w", cerr)
-	}
-	return err
 }
 
 func fatal(reason plugins.Reason, format string, args ...any) error {
@@ -168,7 +154,7 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = closing(reader, err) }()
+	defer job.Close("reader", reader, &err)
 	if _, ok := plugins.As[plugins.Snapshotter](reader); !ok && o.Spec.Setting.Consistency == plugins.ConsistencySnapshot {
 		return plugins.NoSnapshots(o.Spec.Reader.Plugin)
 	}

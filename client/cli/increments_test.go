@@ -91,19 +91,19 @@ func TestRunsOnTwoPositionsShareNoRows(t *testing.T) {
 	}
 }
 
-// increment is one step of a sequence: it inserts rows and then runs the job.
-type increment struct {
+// incrementStep is one step of a sequence: it inserts rows and then runs the job.
+type incrementStep struct {
 	insert        string
 	tables        []string
 	where, target string
 }
 
-func (s increment) String() string {
+func (s incrementStep) String() string {
 	return fmt.Sprintf("\n%s\n  run %v where %q into %s", s.insert, s.tables, s.where, s.target)
 }
 
 // randomIncrements draws from a few conditions and lists, so that a sequence returns to earlier ones.
-func randomIncrements(seed uint64) []increment {
+func randomIncrements(seed uint64) []incrementStep {
 	r := rand.New(rand.NewPCG(seed, 0))
 	pick := func(list ...string) string { return list[r.IntN(len(list))] }
 	day := func() string { return pick("1", "2", "3") }
@@ -116,9 +116,9 @@ func randomIncrements(seed uint64) []increment {
 	for range 1 + r.IntN(3) {
 		lists = append(lists, pick("a", "a", "b", "a b", "b a", "b c", "a b c"))
 	}
-	steps := make([]increment, 10)
+	steps := make([]incrementStep, 10)
 	for i := range steps {
-		steps[i] = increment{tables: strings.Fields(pick(lists...)), where: pick(conditions...), target: pick("x", "x", "x", "x", "x", "y")}
+		steps[i] = incrementStep{tables: strings.Fields(pick(lists...)), where: pick(conditions...), target: pick("x", "x", "x", "x", "x", "y")}
 		for range r.IntN(5) {
 			steps[i].insert += fmt.Sprintf("INSERT INTO %s (day, region) VALUES (%s, %s);",
 				pick(strings.Fields(pick(lists...))...), day(), pick(region(), region(), region(), "NULL"))
@@ -128,7 +128,7 @@ func randomIncrements(seed uint64) []increment {
 }
 
 // playIncrements runs a sequence on a new database. The error describes the first wrong result.
-func playIncrements(t *testing.T, steps []increment) (accepted int, err error) {
+func playIncrements(t *testing.T, steps []incrementStep) (accepted int, err error) {
 	l := localJobs{t, t.TempDir()}
 	for _, table := range []string{"a", "b", "c"} {
 		l.exec(fmt.Sprintf("CREATE TABLE %s (origin TEXT DEFAULT '%[1]s', id INTEGER PRIMARY KEY, day INT, region TEXT)", table))
@@ -162,7 +162,7 @@ func playIncrements(t *testing.T, steps []increment) (accepted int, err error) {
 }
 
 // selected asks the database for all rows that a step selects.
-func (l localJobs) selected(s increment) (rows []string) {
+func (l localJobs) selected(s incrementStep) (rows []string) {
 	db, err := sql.Open("sqlite", filepath.Join(l.dir, "db"))
 	if err != nil {
 		l.t.Fatal(err)

@@ -496,7 +496,7 @@ func TestWindowsOfAnEarlierVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	files := map[string]string{"out/dt=2026-03-01/part-0": "1\n", "out/dt=2026-03-02/part-0": "2\n",
-		".weft/jobs/orders/" + job.ID(p.Stream.Grows) + "/streams/" + p.Stream.ID + "/position.json": stored("position.json")}
+		".weft/jobs/orders/" + job.ID(p.Stream.SourceKey) + "/streams/" + p.Stream.ID + "/position.json": stored("position.json")}
 	for _, name := range []string{"plan.json", "commit.json", "spec.json"} {
 		files[".weft/runs/day2/"+name] = stored(name)
 	}

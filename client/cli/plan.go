@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -130,7 +131,7 @@ func (e *env) makePlan(ctx context.Context, open *job.Spec, stateDir string) (*s
 
 // startOf returns the first start point in list that has a location, or else the last one. It returns the error
 // of a refused position.
-func startOf(list []startPosition) (start *plan.StartPoint, err error) {
+func startOf(list []startPosition) (start *increment.StartPoint, err error) {
 	for _, b := range list {
 		if b.err != nil && plugins.ReasonOf(b.err) == plugins.ReasonPosition {
 			return nil, b.err

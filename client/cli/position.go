@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -46,7 +46,7 @@ positions in --state-dir, weft submit in the staging folder of the cluster (--cl
 		RunE: func(cmd *cobra.Command, names []string) error {
 			return e.withPositions(cmd, &f, e.site.YARN.Staging, func(root checkpoint.Root) error { return e.listPositions(cmd.Context(), root, names) })
 		}}
-	onJob := func(use, short, example string, do func(context.Context, plan.Options) error) *cobra.Command {
+	onJob := func(use, short, example string, do func(context.Context, increment.Options) error) *cobra.Command {
 		sub := &cobra.Command{Use: use, Short: short, Example: "  weft position " + example, Args: oneArg(jobName), RunE: func(cmd *cobra.Command, list []string) error {
 			if cmd.Name() == "set" && f.at == "" {
 				return usage(cmd, errors.New("--at names the value after which the next run starts"))
@@ -59,13 +59,13 @@ positions in --state-dir, weft submit in the staging folder of the cluster (--cl
 				return err
 			}
 			return e.withPositions(cmd, &f, spec.Setting.YARN.Staging, func(root checkpoint.Root) error {
-				return do(cmd.Context(), plan.Options{Spec: spec, Run: "position", Registry: e.registry, Root: root, OnCluster: f.cluster, Log: e.log})
+				return do(cmd.Context(), increment.Options{Spec: spec, Run: "position", Registry: e.registry, Root: root, OnCluster: f.cluster, Log: e.log})
 			})
 		}}
 		f.addFileFlags(sub)
 		return sub
 	}
-	move := func(ctx context.Context, o plan.Options) error { return e.setPosition(ctx, o, f.at) }
+	move := func(ctx context.Context, o increment.Options) error { return e.setPosition(ctx, o, f.at) }
 	set := onJob("set JOB --at VALUE", "Let the next run of a job start after a value", "set orders.json --at 4711", move)
 	set.Flags().StringVar(&f.at, "at", "", "a `VALUE` of increColumn, written like startLocation")
 	cmd.AddCommand(list, set,
@@ -122,7 +122,7 @@ func (e *env) listPositions(ctx context.Context, root checkpoint.Root, jobs []st
 		}
 		for _, p := range positions {
 			s := p.Stream
-			rows = append(rows, listedPosition{name, s.ID, p.Location, p.Run, s.Grows, s.Source.Condition, s.Target.Name + s.Target.Partition})
+			rows = append(rows, listedPosition{name, s.ID, p.Location, p.Run, s.SourceKey, s.Source.Condition, s.Target.Name + s.Target.Partition})
 		}
 	}
 	if e.output == "json" {
@@ -135,10 +135,10 @@ func (e *env) listPositions(ctx context.Context, root checkpoint.Root, jobs []st
 	return e.printPositions("", cells)
 }
 
-func (e *env) showPosition(ctx context.Context, o plan.Options) error {
-	start, err := plan.FindStart(ctx, o)
+func (e *env) showPosition(ctx context.Context, o increment.Options) error {
+	start, err := increment.FindStart(ctx, o)
 	if err != nil || start == nil || start.Stream == nil {
-		return cmp.Or(err, plan.ErrNotIncremental)
+		return cmp.Or(err, increment.ErrNotIncremental)
 	}
 	if e.output == "json" {
 		return e.printJSON(map[string]any{"job": o.Spec.Name, "position": start.Stream.ID, "location": start.Location, "message": start.Why,
@@ -159,8 +159,8 @@ func (e *env) showPosition(ctx context.Context, o plan.Options) error {
 	return e.printPositions(start.Why, cells)
 }
 
-func (e *env) setPosition(ctx context.Context, o plan.Options, value string) error {
-	was, p, err := plan.SetPosition(ctx, o, value)
+func (e *env) setPosition(ctx context.Context, o increment.Options, value string) error {
+	was, p, err := increment.SetPosition(ctx, o, value)
 	if plugins.ReasonOf(err) == plugins.ReasonConfig {
 		return errcode.New(errcode.Usage, "set the position of job "+o.Spec.Name, err)
 	}

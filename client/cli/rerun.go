@@ -234,7 +234,7 @@ func (n *newStart) checkAgain(ctx context.Context, changed bool) error {
 	}
 	n.earlier = append(n.earlier, plan.Created)
 	if plan.Until != "" && !changed {
-		positions, err := n.root.Positions(ctx, n.open.Name, plan.Grows)
+		positions, err := n.root.Positions(ctx, n.open.Name, plan.SourceKey)
 		if err != nil || len(positions) > 0 { // only rows that came since are moved
 			return err
 		}

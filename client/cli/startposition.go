@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -19,7 +19,7 @@ type startPosition struct {
 	Position string `json:"position,omitempty"`
 	Location string `json:"location"`
 	Text     string `json:"message"`
-	start    *plan.StartPoint
+	start    *increment.StartPoint
 	err      error
 }
 
@@ -54,11 +54,10 @@ func (e *env) startPositions(ctx context.Context, open *job.Spec, stateDir strin
 // startPositionIn looks up the position below root. A refused position is returned in the result's
 // err.
 func (e *env) startPositionIn(ctx context.Context, open *job.Spec, verb string, root checkpoint.Root) (*startPosition, error) {
-	o := plan.Options{Spec: open, Run: "plan", Registry: e.registry, Root: root, OnCluster: verb == "submit", Log: e.log}
-	found, err := plan.FindStart(ctx, o)
+	o := increment.Options{Spec: open, Run: "plan", Registry: e.registry, Root: root, OnCluster: verb == "submit", Log: e.log}
+	found, err := increment.FindStart(ctx, o)
 	if err == nil && found != nil && found.Location != "" {
-		o.Start = found
-		_, err = plan.NewestValue(ctx, o)
+		_, err = increment.NewestValue(ctx, o, found)
 	}
 	if plugins.ReasonOf(err) == plugins.ReasonPosition {
 		return &startPosition{Verb: verb, err: err}, nil

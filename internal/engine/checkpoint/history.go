@@ -14,7 +14,7 @@ const maxHistory = 500
 // Record adds a run to the history of its position, and moves the position to the end of its range. It may
 // be repeated. It returns ErrOvertaken if another run has moved the position first.
 func (r Root) Record(ctx context.Context, name string, plan *job.Plan, done job.Increment) error {
-	p, err := r.StreamPosition(ctx, name, plan.Grows, plan.Stream)
+	p, err := r.StreamPosition(ctx, name, plan.SourceKey, plan.Stream)
 	if err != nil {
 		return err
 	}
@@ -38,9 +38,9 @@ func (r Root) Record(ctx context.Context, name string, plan *job.Plan, done job.
 		p.Stream = plan.Stream
 	}
 	if done.KeepsPosition {
-		return r.setPosition(ctx, name, r.streamFolder(name, plan.Grows, p.Stream), p)
+		return r.setPosition(ctx, name, r.streamFolder(name, plan.SourceKey, p.Stream), p)
 	}
-	return r.SetPosition(ctx, name, plan.Grows, p)
+	return r.SetPosition(ctx, name, plan.SourceKey, p)
 }
 
 // Newest returns the number of the newest entry of the history; 0 if there is none.

@@ -16,10 +16,10 @@ import (
 // Position is where the next run of an incremental job starts. A job has one for each
 // stream that its runs read:
 //
-//	jobs/<job>/<grows>/streams/<id>/position.json   of one stream
-//	jobs/<job>/<grows>/streams/<id>/owner/          the run that reads it; see package hold
-//	jobs/<job>/<grows>/position.json                the one that was set last, which is
-//	                                                the only one that weft 9dbf081 knows
+//	jobs/<job>/<source>/streams/<id>/position.json   of one stream
+//	jobs/<job>/<source>/streams/<id>/owner/          the run that reads it; see package hold
+//	jobs/<job>/<source>/position.json                the one that was set last, which is
+//	                                                 the only one that weft 9dbf081 knows
 type Position struct {
 	// Location is exclusive: plugins.Setup.StartLocation. It is empty for a stream of
 	// which no run has succeeded.
@@ -40,14 +40,14 @@ const (
 	ownerName    = "owner"
 )
 
-// positions returns the folder of a job's positions. For grows, see plugins.IncrementalReader.
-func (r Root) positions(name, grows string) Folder {
-	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "jobs", job.ID(name), job.ID(grows))}
+// positions returns the folder of a job's positions. For sourceKey, see job.Plan.
+func (r Root) positions(name, sourceKey string) Folder {
+	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "jobs", job.ID(name), job.ID(sourceKey))}
 }
 
 // streamFolder returns the folder of a stream's position. For nil it returns the one that weft 9dbf081 uses.
-func (r Root) streamFolder(name, grows string, s *job.Stream) Folder {
-	f := r.positions(name, grows)
+func (r Root) streamFolder(name, sourceKey string, s *job.Stream) Folder {
+	f := r.positions(name, sourceKey)
 	if s != nil {
 		f.Dir = path.Join(f.Dir, streamsName, job.ID(s.ID))
 	}
@@ -55,8 +55,8 @@ func (r Root) streamFolder(name, grows string, s *job.Stream) Folder {
 }
 
 // Position returns the position that was set last for any stream, or the zero value.
-func (r Root) Position(ctx context.Context, name, grows string) (Position, error) {
-	return r.position(ctx, name, r.positions(name, grows))
+func (r Root) Position(ctx context.Context, name, sourceKey string) (Position, error) {
+	return r.position(ctx, name, r.positions(name, sourceKey))
 }
 
 func (r Root) position(ctx context.Context, name string, f Folder) (Position, error) {
@@ -72,8 +72,8 @@ func (r Root) position(ctx context.Context, name string, f Folder) (Position, er
 
 // Positions returns the positions of all streams, and that of weft 9dbf081 if no later
 // version has replaced it.
-func (r Root) Positions(ctx context.Context, name, grows string) ([]Position, error) {
-	newest, err := r.Position(ctx, name, grows)
+func (r Root) Positions(ctx context.Context, name, sourceKey string) ([]Position, error) {
+	newest, err := r.Position(ctx, name, sourceKey)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +81,7 @@ func (r Root) Positions(ctx context.Context, name, grows string) ([]Position, er
 	if newest.Stream == nil && newest.Location != "" {
 		list = append(list, newest)
 	}
-	streams, err := r.streams(ctx, name, r.positions(name, grows).Dir)
+	streams, err := r.streams(ctx, name, r.positions(name, sourceKey).Dir)
 	return append(list, streams...), err
 }
 
@@ -151,6 +151,11 @@ func (r Root) NewestPositions(ctx context.Context, name string) (list []Position
 var ErrOvertaken error = &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Err: errors.New("they include the rows of this run"),
 	Hint: "nothing more was written; do not resume this run, the next run of the job continues from there. If this run has deleted a day from the target, run that day again with a new run id"}
 
+// OvertakenBy returns ErrOvertaken with the run that has moved the rows of a job up to a location.
+func OvertakenBy(run, name, location string) error {
+	return fmt.Errorf("run %s has moved the rows of job %s up to %s: %w", run, name, location, ErrOvertaken)
+}
+
 // Overtaken returns ErrOvertaken if another run has advanced the position since this
 // incremental run was planned. It ignores a position that this run has set, or that was
 // deleted.
@@ -158,7 +163,7 @@ func (r Root) Overtaken(ctx context.Context, name string, p *job.Plan) error {
 	if p.Until == "" {
 		return nil
 	}
-	now, err := r.StreamPosition(ctx, name, p.Grows, p.Stream)
+	now, err := r.StreamPosition(ctx, name, p.SourceKey, p.Stream)
 	if err != nil {
 		return err
 	}
@@ -169,24 +174,24 @@ func (p Position) overtakes(name string, plan *job.Plan) error {
 	if p.Run == plan.Run || p.Run == "" || p.Location == plan.PositionBefore() || plan.Increment != nil && plan.Increment.KeepsPosition {
 		return nil
 	}
-	return fmt.Errorf("resume run %s: run %s has moved the rows of job %s up to %s: %w", plan.Run, p.Run, name, p.Location, ErrOvertaken)
+	return fmt.Errorf("resume run %s: %w", plan.Run, OvertakenBy(p.Run, name, p.Location))
 }
 
 // StreamPosition returns the position of a stream, or the zero value.
-func (r Root) StreamPosition(ctx context.Context, name, grows string, s *job.Stream) (Position, error) {
-	return r.position(ctx, name, r.streamFolder(name, grows, s))
+func (r Root) StreamPosition(ctx context.Context, name, sourceKey string, s *job.Stream) (Position, error) {
+	return r.position(ctx, name, r.streamFolder(name, sourceKey, s))
 }
 
 // SetPosition replaces the position of a stream, and the one that weft 9dbf081 reads. It may
 // be repeated.
-func (r Root) SetPosition(ctx context.Context, name, grows string, p Position) error {
+func (r Root) SetPosition(ctx context.Context, name, sourceKey string, p Position) error {
 	if p.Stream != nil {
-		if err := r.setPosition(ctx, name, r.streamFolder(name, grows, p.Stream), p); err != nil {
+		if err := r.setPosition(ctx, name, r.streamFolder(name, sourceKey, p.Stream), p); err != nil {
 			return err
 		}
 	}
 	p.History, p.Recorded = nil, false
-	return r.setPosition(ctx, name, r.positions(name, grows), p)
+	return r.setPosition(ctx, name, r.positions(name, sourceKey), p)
 }
 
 func (r Root) setPosition(ctx context.Context, name string, f Folder, p Position) error {
@@ -198,8 +203,8 @@ func (r Root) setPosition(ctx context.Context, name string, f Folder, p Position
 
 // BeginStream stores the start position of a run that holds its stream. This is needed if
 // the stream is new, or if an earlier version of weft read it last.
-func (r Root) BeginStream(ctx context.Context, name, grows string, p Position) error {
-	f := r.streamFolder(name, grows, p.Stream)
+func (r Root) BeginStream(ctx context.Context, name, sourceKey string, p Position) error {
+	f := r.streamFolder(name, sourceKey, p.Stream)
 	known, err := r.position(ctx, name, f)
 	if err != nil {
 		return err
@@ -215,8 +220,8 @@ func (r Root) BeginStream(ctx context.Context, name, grows string, p Position) e
 
 // Hold makes a run the only one that reads a stream. The error has the reason
 // job.ReasonRunning while another one does.
-func (r Root) Hold(ctx context.Context, name, grows string, s *job.Stream, o hold.Owner) (*hold.Hold, error) {
-	dir := r.streamFolder(name, grows, s).Dir
+func (r Root) Hold(ctx context.Context, name, sourceKey string, s *job.Stream, o hold.Owner) (*hold.Hold, error) {
+	dir := r.streamFolder(name, sourceKey, s).Dir
 	if err := fsys.MkdirAll(ctx, r.FS, dir, dirPerm); err != nil {
 		return nil, fmt.Errorf("hold position of job %s: %w", name, err)
 	}
@@ -234,12 +239,12 @@ func (r Root) Hold(ctx context.Context, name, grows string, s *job.Stream, o hol
 
 // RefuseHeld returns the error of Hold if a living run other than run holds a stream. If the owner is
 // dead, it frees the stream.
-func (r Root) RefuseHeld(ctx context.Context, name, grows string, s *job.Stream, run string) error {
-	_, held, err := hold.Look(ctx, r.FS, path.Join(r.streamFolder(name, grows, s).Dir, ownerName))
+func (r Root) RefuseHeld(ctx context.Context, name, sourceKey string, s *job.Stream, run string) error {
+	_, held, err := hold.Look(ctx, r.FS, path.Join(r.streamFolder(name, sourceKey, s).Dir, ownerName))
 	if err != nil || !held {
 		return err
 	}
-	h, err := r.Hold(ctx, name, grows, s, hold.Owner{Run: run})
+	h, err := r.Hold(ctx, name, sourceKey, s, hold.Owner{Run: run})
 	if err != nil {
 		return err
 	}

@@ -194,7 +194,7 @@ func ignoreAbsent(err error) error {
 // and ~/.weft locally.
 //
 //	<root>/runs/<run id>/          a run folder
-//	<root>/jobs/<job>/<grows>/     the positions of an incremental job; see Position
+//	<root>/jobs/<job>/<source>/    the positions of an incremental job; see Position
 type Root struct {
 	FS  fsys.FS
 	Dir string

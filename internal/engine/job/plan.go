@@ -30,8 +30,8 @@ type Plan struct {
 	// Both are empty for a job that is not incremental.
 	StartLocation string `json:"start_location,omitempty"`
 	Until         string `json:"until,omitempty"`
-	// Grows names the source of these positions; see plugins.IncrementalReader.
-	Grows string `json:"grows,omitempty"`
+	// SourceKey names the tables and the column of these positions; see plugins.IncrementalReader.Grows.
+	SourceKey string `json:"grows,omitempty"`
 	// Stream is the stream that the run reads. It is nil if the reader has no streams, and in
 	// plans of weft 9dbf081.
 	Stream *Stream `json:"stream,omitempty"`
@@ -92,8 +92,8 @@ type Stream struct {
 	Source plugins.Stream `json:"source"`
 	Writer string         `json:"writer"`
 	Target plugins.Target `json:"target"`
-	// Grows is that of the plan. Earlier versions did not store it.
-	Grows string `json:"grows,omitempty"`
+	// SourceKey is that of the plan. Earlier versions did not store it.
+	SourceKey string `json:"grows,omitempty"`
 	// Shared is the position that weft 9dbf081 kept for all streams of the job, if this stream
 	// continued from it. Other streams may have been read up to there.
 	Shared string `json:"shared,omitempty"`

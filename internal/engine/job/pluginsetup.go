@@ -3,6 +3,7 @@ package job
 import (
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"time"
 
@@ -44,6 +45,13 @@ func (s *Spec) NewWriter(registry *plugins.Registry, run string, plan *Plan, log
 		return nil, err
 	}
 	return p.NewWriter(config, setup)
+}
+
+// Close closes a reader or a writer. It stores a failure in err, unless that has an earlier one.
+func Close(what string, plugin io.Closer, err *error) {
+	if cerr := plugin.Close(); *err == nil && cerr != nil {
+		*err = fmt.Errorf("close %s: %w", what, cerr)
+	}
 }
 
 // peer returns the settings of a side if both sides have the same plugin, and otherwise nil.

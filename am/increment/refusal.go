@@ -1,0 +1,85 @@
+package increment
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+func fatal(reason plugins.Reason, format string, args ...any) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: reason, Err: fmt.Errorf(format, args...)}
+}
+
+// decideHint says how to answer the doubt about a position that is at a location.
+func (s *search) decideHint(location string) string {
+	return fmt.Sprintf("nothing was changed; if the target has the rows of this run up to %s, %s continues there. If it has none of them, %s reads them all. "+
+		`Runs with the same "positionName" share a position, and a variable in it gives each of its values one`, location, s.setCommand(location), s.resetCommand())
+}
+
+// refusal returns the error for a run whose position is not clear.
+func (s *search) refusal(hint, format string, args ...any) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPosition, Op: "find the position of job " + s.Spec.Name, Hint: hint, Err: fmt.Errorf(format, args...)}
+}
+
+// refuse returns the error for a run of which a step may have moved only some rows.
+func (s *search) refuse(step progress) error {
+	p := step.position
+	if !step.last || !step.sameList && !s.hasOneServer() { // no name continues after it
+		was := *p.Stream
+		was.Source = step.Source
+		return s.refusal(s.decideHint(step.reached.location()),
+			"earlier runs have read %s up to %s; this run reads %s: rows could be lost or moved twice", differences(&was, s.Stream), step.Location, differences(s.Stream, &was))
+	}
+	return s.refusal(s.decideHint(step.reached.location()),
+		"position %s is at %s for %s; this run reads %s: rows could be lost or moved twice", p.Stream.ID, p.Location, differences(p.Stream, s.Stream), differences(s.Stream, p.Stream))
+}
+
+func (s *search) refuseShared(p checkpoint.Position) error {
+	return s.refusal(s.decideHint(p.Stream.Shared),
+		"an earlier version of weft had one position for all runs of the job, %s; it is not known whether it has moved the rows of this run (%s) up to there", p.Stream.Shared, differences(s.Stream, p.Stream))
+}
+
+// differences describes the differences between s and other, with the values of s.
+func differences(s, other *job.Stream) string {
+	var parts []string
+	add := func(what, text, otherText string) {
+		if text != otherText {
+			parts = append(parts, what+" "+cmp.Or(text, "(none)"))
+		}
+	}
+	if s.SourceKey != "" && other.SourceKey != "" {
+		add("column", s.SourceKey, other.SourceKey)
+	}
+	add("positionName", s.Source.Name, other.Source.Name)
+	add("condition", s.Source.Condition, other.Source.Condition)
+	add("query", s.Source.Query, other.Source.Query)
+	add("server", fmt.Sprint(s.Source.Servers), fmt.Sprint(other.Source.Servers))
+	add("source with", s.Source.Scope, other.Source.Scope)
+	add("target with", s.Target.Scope, other.Target.Scope)
+	add("target", s.Target.Name, other.Target.Name)
+	add("target partition", s.Target.Partition, other.Target.Partition)
+	add("target server", fmt.Sprint(s.Target.Servers), fmt.Sprint(other.Target.Servers))
+	if len(parts) == 0 {
+		return "the same"
+	}
+	return strings.Join(parts, ", ")
+}
+
+// setCommand returns the command that lets the job continue after a location.
+func (s *search) setCommand(location string) string {
+	return s.Spec.Command("position set", "--at", job.ShellWord(location), s.rootOption())
+}
+
+// resetCommand returns the command that lets the job begin again.
+func (s *search) resetCommand() string { return s.Spec.Command("position reset", s.rootOption()) }
+
+func (s *search) rootOption() string {
+	if s.OnCluster {
+		return "--cluster"
+	}
+	return "--state-dir " + job.ShellWord(s.Root.Dir)
+}
