@@ -1,0 +1,127 @@
+package increment
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+func TestSecondRun(t *testing.T) {
+	const continues, beginsAgain = "10-20", "-20"
+	const folder, dottedFolder = "hdfs://127.0.0.1:2/out", "hdfs://127.0.0.1:2/out/v1.2"
+	for name, tt := range map[string]struct {
+		first, second settings
+		want          string
+	}{
+		"the same job":                {want: continues},
+		"a narrower condition":        {settings{Regions: "ab"}, settings{Regions: "a"}, continues},
+		"no row in common":            {settings{Regions: "a"}, settings{Regions: "b"}, beginsAgain},
+		"a wider condition":           {settings{Regions: "a"}, settings{Regions: "ab"}, refused},
+		"another table":               {settings{}, settings{Table: "items"}, beginsAgain},
+		"another target":              {settings{}, settings{Target: "archive"}, beginsAgain},
+		"a target in another case":    {settings{}, settings{Target: "COPY"}, refused},
+		"a table of another writer":   {settings{}, settings{writer: "y"}, beginsAgain},
+		"the target of the next day":  {settings{Target: "copy_2020-03-01"}, settings{Target: "copy_2020-03-02"}, continues},
+		"a target with another id":    {settings{Target: "shop_200101"}, settings{Target: "shop_200102"}, refused},
+		"a folder of another writer":  {settings{Target: folder}, settings{Target: folder, writer: "y"}, continues},
+		"such a folder with a dot":    {settings{Target: dottedFolder}, settings{Target: dottedFolder, writer: "y"}, continues},
+		"a folder in another case":    {settings{Target: folder + "/a"}, settings{Target: folder + "/A"}, beginsAgain},
+		"a renamed job":               {settings{}, settings{job: "nightly"}, refused},
+		"the first positionName":      {settings{}, settings{PositionName: "p"}, continues},
+		"another positionName":        {settings{PositionName: "p"}, settings{PositionName: "q"}, beginsAgain},
+		"a name and a wide condition": {settings{PositionName: "p"}, settings{PositionName: "p", Regions: "ab"}, continues},
+		"a name and another target":   {settings{PositionName: "p"}, settings{PositionName: "p", Target: "archive"}, refused},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			s.want(tt.first, "10", "-10")
+			s.want(tt.second, "20", tt.want)
+		})
+	}
+}
+
+func TestADayIsReadAgain(t *testing.T) {
+	day := func(date string) settings { return settings{Target: "copy_" + date, Empties: true, day: date} }
+	s := newSite(t)
+	s.want(day("2020-03-01"), "10", "-10")
+	s.want(day("2020-03-02"), "20", "10-20")
+	s.want(day("2020-03-02"), "25", "10-25") // the newest window gets the new rows
+	s.want(day("2020-03-01"), "30", "-10")   // an older one ends where it ended
+	s.want(day("2020-03-03"), "30", "25-30")
+}
+
+func TestBackFills(t *testing.T) {
+	backFill := func(from, until string) settings { return settings{backFill: &job.Range{From: from, Until: until}} }
+	s := newSite(t)
+	s.want(settings{}, "10", "-10")
+	s.want(backFill("5", "15"), "40", refused) // the target has the rows up to 10
+	s.want(backFill("20", "30"), "40", "20-30")
+	s.want(settings{}, "40", refused) // there is a gap
+	s.want(backFill("10", "20"), "40", "10-20")
+	s.want(settings{}, "40", "30-40")
+}
+
+func TestSetPositionAnswersARefusal(t *testing.T) {
+	s, wider := newSite(t), settings{Regions: "ab"}
+	s.want(settings{}, "10", "-10")
+	s.want(wider, "20", refused)
+	_, _, err := SetPosition(t.Context(), s.options(wider), "7")
+	s.must(err)
+	s.want(wider, "20", "7-20")
+}
+
+func TestStartIsOutdatedByACommit(t *testing.T) {
+	s := newSite(t)
+	s.want(settings{}, "10", "-10")
+	o := s.options(settings{})
+	start, err := FindStart(t.Context(), o)
+	s.must(err)
+	if outdated, err := start.Outdated(t.Context(), o); outdated || err != nil {
+		t.Errorf("before the commit: %t, %v", outdated, err)
+	}
+	s.want(settings{}, "20", "10-20")
+	if outdated, err := start.Outdated(t.Context(), o); !outdated || err != nil {
+		t.Errorf("after the commit: %t, %v", outdated, err)
+	}
+}
+
+func TestOverlappingRunIsAlive(t *testing.T) {
+	s := newSite(t)
+	_, release, err := s.begin(s.options(settings{Regions: "ab"}), "10")
+	s.must(err)
+	defer release()
+	if _, _, err := s.begin(s.options(settings{Regions: "bc"}), "10"); plugins.ReasonOf(err) != job.ReasonRunning {
+		t.Errorf("a run with a common region: %v", err)
+	}
+	s.want(settings{Regions: "d"}, "10", "-10")
+}
+
+// A run has failed, and another one has succeeded before it is resumed.
+func TestResume(t *testing.T) {
+	for name, tt := range map[string]struct {
+		other settings
+		want  error
+	}{
+		"other rows":        {settings{Regions: "c"}, nil},
+		"another target":    {settings{Regions: "ab", Target: "archive"}, nil},
+		"some of its rows":  {settings{Regions: "bc"}, checkpoint.ErrOvertaken},
+		"a back-fill of it": {settings{Regions: "ab", backFill: &job.Range{From: "3", Until: "6"}}, checkpoint.ErrOvertaken},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			o := s.options(settings{Regions: "ab"})
+			p, release, err := s.begin(o, "10")
+			s.must(err)
+			release()
+			if s.run(tt.other, "10") == refused {
+				t.Fatal("the other run was refused")
+			}
+			if err := Resume(t.Context(), o, p); !errors.Is(err, tt.want) {
+				t.Errorf("got %v, want %v", err, tt.want)
+			}
+		})
+	}
+}
