@@ -115,7 +115,7 @@ func TestCompaction(t *testing.T) {
 	}
 	fenced := 0
 	for _, e := range entries {
-		if _, ok := number(e.Name, "fenced-"); ok {
+		if _, ok := fencedJournals.Number(e.Name); ok {
 			fenced++
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -58,12 +57,12 @@ func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 	if err := fence(ctx, f, generation); err != nil {
 		return nil, nil, err
 	}
-	state, err := load(ctx, f, "fenced-")
+	state, err := load(ctx, f, fencedJournals)
 	if err != nil {
 		return nil, nil, err
 	}
 	state.Generations = generation
-	store := &Journal{folder: f, generation: generation, dir: path.Join(f.Dir, numbered("live-", generation))}
+	store := &Journal{folder: f, generation: generation, dir: path.Join(f.Dir, liveJournals.Name(generation))}
 	if err := f.FS.Mkdir(ctx, store.dir, dirPerm); err != nil {
 		return nil, nil, fmt.Errorf("open journal: %w", err)
 	}
@@ -77,18 +76,6 @@ func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 	return store, state, nil
 }
 
-func numbered(prefix string, n int64) string { return fmt.Sprintf("%s%06d", prefix, n) }
-
-// number parses a name that numbered returned.
-func number(name, prefix string) (int64, bool) {
-	digits, ok := strings.CutPrefix(name, prefix)
-	if !ok || len(digits) < 6 {
-		return 0, false
-	}
-	n, err := strconv.ParseInt(digits, 10, 64)
-	return n, err == nil && n > 0
-}
-
 // claim claims the next generation. It returns ErrFenced if another master was faster.
 func claim(ctx context.Context, f Folder, owner string) (int64, error) {
 	newest, err := newestGeneration(ctx, f)
@@ -97,7 +84,7 @@ func claim(ctx context.Context, f Folder, owner string) (int64, error) {
 	}
 	generation := newest + 1
 	text := fmt.Sprintf("{\"owner\": %q, \"claimed\": %q}\n", owner, time.Now().UTC().Format(time.RFC3339))
-	err = fsys.WriteFileExclusive(ctx, f.FS, path.Join(f.Dir, numbered("gen-", generation)), []byte(text), filePerm)
+	err = generations.Claim(ctx, f.FS, f.Dir, generation, []byte(text), filePerm)
 	if errors.Is(err, fs.ErrExist) {
 		return 0, fmt.Errorf("claim generation %d: %w", generation, ErrFenced)
 	}
@@ -112,13 +99,7 @@ func newestGeneration(ctx context.Context, f Folder) (int64, error) {
 	if err != nil {
 		return 0, fmt.Errorf("look for generations: %w", err)
 	}
-	var newest int64
-	for _, e := range entries {
-		if n, ok := number(e.Name, "gen-"); ok {
-			newest = max(newest, n)
-		}
-	}
-	return newest, nil
+	return generations.Newest(entries), nil
 }
 
 // fence stops all earlier generations from writing to their journals.
@@ -128,11 +109,11 @@ func fence(ctx context.Context, f Folder, generation int64) error {
 		return fmt.Errorf("fence predecessors: %w", err)
 	}
 	for _, e := range entries {
-		n, ok := number(e.Name, "live-")
+		n, ok := liveJournals.Number(e.Name)
 		if !ok || n >= generation {
 			continue
 		}
-		from, to := path.Join(f.Dir, e.Name), path.Join(f.Dir, numbered("fenced-", n))
+		from, to := path.Join(f.Dir, e.Name), path.Join(f.Dir, fencedJournals.Name(n))
 		if err := f.FS.RenameNoReplace(ctx, from, to); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("fence generation %d: %w", n, err)
 		}
@@ -163,7 +144,7 @@ func eachFenced(ctx context.Context, f Folder, visit func(generation int64, dir 
 	}
 	slices.SortFunc(entries, func(a, b fsys.Info) int { return strings.Compare(a.Name, b.Name) })
 	for _, e := range entries {
-		n, ok := number(e.Name, "fenced-")
+		n, ok := fencedJournals.Number(e.Name)
 		if !ok {
 			continue
 		}

@@ -42,12 +42,9 @@ func (s *Journal) Generation() int64 { return s.generation }
 func (s *Journal) Append(ctx context.Context, records ...Record) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	data := appendHeader(nil, header{generation: s.generation, first: s.first})
-	for _, r := range records {
-		var err error
-		if data, err = appendRecord(data, r); err != nil {
-			return err
-		}
+	data, err := s.encode(records)
+	if err != nil {
+		return err
 	}
 	if err := s.write(ctx, data); err != nil {
 		return err
@@ -58,6 +55,16 @@ func (s *Journal) Append(ctx context.Context, records ...Record) error {
 		return s.compact(ctx)
 	}
 	return nil
+}
+
+func (s *Journal) encode(records []Record) (data []byte, err error) {
+	data = appendHeader(nil, header{generation: s.generation, first: s.first})
+	for _, r := range records {
+		if data, err = appendRecord(data, r); err != nil {
+			return nil, err
+		}
+	}
+	return data, nil
 }
 
 // PutCommit stores the commit plan before it is applied. It returns fs.ErrExist if there is
@@ -126,17 +133,14 @@ func (s *Journal) Compact(ctx context.Context, state *State) error {
 }
 
 func (s *Journal) compact(ctx context.Context) error {
-	data := appendHeader(nil, header{generation: s.generation, first: s.first})
-	for _, r := range s.records {
-		var err error
-		if data, err = appendRecord(data, r); err != nil {
-			return err
-		}
+	data, err := s.encode(s.records)
+	if err != nil {
+		return err
 	}
 	// An image has its own number. It replaces all files with lower numbers, including incomplete ones.
 	s.number++
-	name := numbered("image-", s.number)
-	err := s.putImage(ctx, name, data)
+	name := images.Name(s.number)
+	err = s.putImage(ctx, name, data)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("compact journal: %w", ErrFenced)
 	}
@@ -150,12 +154,7 @@ func (s *Journal) compact(ctx context.Context) error {
 
 func (s *Journal) putImage(ctx context.Context, name string, data []byte) error {
 	temporary := path.Join(s.dir, "."+name)
-	file, err := s.folder.FS.CreateExclusive(ctx, temporary, filePerm)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(data)
-	if err := errors.Join(err, file.Close()); err != nil {
+	if err := fsys.WriteFileExclusive(ctx, s.folder.FS, temporary, data, filePerm); err != nil {
 		return err
 	}
 	return s.folder.FS.RenameNoReplace(ctx, temporary, path.Join(s.dir, name))
@@ -172,7 +171,7 @@ func (s *Journal) removeCovered(ctx context.Context, oldImage int64) error {
 	if oldImage == 0 {
 		return nil
 	}
-	err := ignoreAbsent(s.folder.FS.Remove(ctx, path.Join(s.dir, numbered("image-", oldImage))))
+	err := ignoreAbsent(s.folder.FS.Remove(ctx, path.Join(s.dir, images.Name(oldImage))))
 	if err != nil {
 		return fmt.Errorf("compact journal: %w", err)
 	}

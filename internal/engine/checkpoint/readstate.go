@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
@@ -19,7 +20,7 @@ func ReadState(ctx context.Context, f Folder) (*State, error) {
 	if err := f.checkUsable(ctx); err != nil {
 		return nil, err
 	}
-	state, err := load(ctx, f, "fenced-", "live-")
+	state, err := load(ctx, f, fencedJournals, liveJournals)
 	if err != nil {
 		return nil, err
 	}
@@ -39,17 +40,17 @@ func (f Folder) checkUsable(ctx context.Context) error {
 	return ignoreAbsent(err)
 }
 
-// journals lists the journals whose folders have one of the prefixes, oldest first. A
+// journals lists the journals whose folders are of one of the kinds, oldest first. A
 // journal is created before the plan, so a plan without one is an error.
-func journals(ctx context.Context, f Folder, prefixes ...string) ([]*pastJournal, error) {
+func journals(ctx context.Context, f Folder, kinds ...fsys.Series) ([]*pastJournal, error) {
 	entries, err := f.FS.List(ctx, f.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("list run folder: %w", err)
 	}
 	var all []*pastJournal
 	for _, e := range entries {
-		for _, prefix := range prefixes {
-			if n, ok := number(e.Name, prefix); ok {
+		for _, kind := range kinds {
+			if n, ok := kind.Number(e.Name); ok {
 				all = append(all, &pastJournal{folder: f, dir: path.Join(f.Dir, e.Name), generation: n})
 			}
 		}
@@ -78,10 +79,10 @@ func (f Folder) exists(ctx context.Context, name string) (bool, error) {
 	return err == nil, err
 }
 
-// load reads the journals whose folders have one of the prefixes. It starts at the newest
+// load reads the journals whose folders are of one of the kinds. It starts at the newest
 // image, which includes all earlier generations. Their folders may be partly deleted.
-func load(ctx context.Context, f Folder, prefixes ...string) (*State, error) {
-	found, err := journals(ctx, f, prefixes...)
+func load(ctx context.Context, f Folder, kinds ...fsys.Series) (*State, error) {
+	found, err := journals(ctx, f, kinds...)
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +118,7 @@ type pastJournal struct {
 
 func (j *pastJournal) sort(files []fsys.Info) {
 	for _, file := range files {
-		if n, ok := number(file.Name, "image-"); ok {
+		if n, ok := images.Number(file.Name); ok {
 			j.images = append(j.images, n)
 		} else if n, ok := fileNumber(file.Name); ok {
 			j.files = append(j.files, n)
@@ -133,7 +134,7 @@ func fileNumber(name string) (int64, bool) {
 	if path.Ext(name) != ".j" {
 		return 0, false
 	}
-	return number(name[:len(name)-len(".j")], "")
+	return fsys.Series("").Number(strings.TrimSuffix(name, ".j"))
 }
 
 // loadImage applies the newest image, if any. Images are written atomically, so an
@@ -143,7 +144,7 @@ func (j *pastJournal) loadImage(ctx context.Context, state *State) error {
 		return nil
 	}
 	newest := j.images[len(j.images)-1]
-	name := path.Join(j.dir, numbered("image-", newest))
+	name := path.Join(j.dir, images.Name(newest))
 	h, records, whole, err := j.parse(ctx, name)
 	if err == nil && !whole {
 		err = ErrCorrupt

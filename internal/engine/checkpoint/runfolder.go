@@ -33,6 +33,16 @@ const (
 	dirtyName  = "dirty"
 )
 
+// Numbered names inside a run folder.
+const (
+	submissions    fsys.Series = "submit-"
+	generations    fsys.Series = "gen-"
+	liveJournals   fsys.Series = "live-"
+	fencedJournals fsys.Series = "fenced-"
+	images         fsys.Series = "image-"
+	backups        fsys.Series = "before-"
+)
+
 // Folder is a run's folder. It is a value; its methods do the I/O.
 type Folder struct {
 	// FS holds the folder, Dir is its name there.
@@ -121,54 +131,31 @@ func (f Folder) Master(ctx context.Context) (*Master, error) { return get[Master
 
 // putNew creates a file atomically, unless it exists.
 func (f Folder) putNew(ctx context.Context, name string, v any) error {
-	if _, err := f.FS.Stat(ctx, path.Join(f.Dir, name)); err == nil {
-		return &fs.PathError{Op: "put", Path: path.Join(f.Dir, name), Err: fs.ErrExist}
-	}
-	return f.put(ctx, name, v, f.FS.RenameNoReplace)
-}
-
-func (f Folder) put(ctx context.Context, name string, v any, rename func(context.Context, string, string) error) error {
-	encode := func(v any) ([]byte, error) { return json.MarshalIndent(v, "", " ") }
-	if name == planName {
-		encode = json.Marshal // a plan may list millions of files, and indenting copies it
-	}
-	data, err := encode(v)
-	if err != nil {
-		return fmt.Errorf("encode %s: %w", name, err)
-	}
-	return f.putBytes(ctx, name, append(data, '\n'), rename)
-}
-
-// putBytes writes a temporary file and renames it. Concurrent processes get different
-// temporary names.
-func (f Folder) putBytes(ctx context.Context, name string, data []byte, rename func(context.Context, string, string) error) error {
-	temporary, file, err := f.temporary(ctx, name)
+	data, err := encode(name, v)
 	if err != nil {
 		return err
 	}
-	_, err = file.Write(data)
-	if err = errors.Join(err, file.Close()); err == nil {
-		err = rename(ctx, temporary, path.Join(f.Dir, name))
-	}
-	if err != nil {
-		return errors.Join(fmt.Errorf("put %s: %w", name, err), ignoreAbsent(f.FS.Remove(ctx, temporary)))
-	}
-	return nil
+	return fsys.WriteFileOnce(ctx, f.FS, path.Join(f.Dir, name), data, filePerm)
 }
 
-// temporary creates a file with a unique name.
-func (f Folder) temporary(ctx context.Context, name string) (string, fsys.File, error) {
-	for n := 1; ; n++ {
-		temporary := path.Join(f.Dir, fmt.Sprintf(".%s.%d", name, n))
-		file, err := f.FS.CreateExclusive(ctx, temporary, filePerm)
-		if errors.Is(err, fs.ErrExist) && n < 1000 {
-			continue
-		}
-		if err != nil {
-			return "", nil, fmt.Errorf("put %s: %w", name, err)
-		}
-		return temporary, file, nil
+func (f Folder) put(ctx context.Context, name string, v any, rename func(context.Context, string, string) error) error {
+	data, err := encode(name, v)
+	if err != nil {
+		return err
 	}
+	return fsys.WriteAndRename(ctx, f.FS, path.Join(f.Dir, name), data, filePerm, rename)
+}
+
+func encode(name string, v any) ([]byte, error) {
+	marshal := func(v any) ([]byte, error) { return json.MarshalIndent(v, "", " ") }
+	if name == planName {
+		marshal = json.Marshal // a plan may list millions of files, and indenting copies it
+	}
+	data, err := marshal(v)
+	if err != nil {
+		return nil, fmt.Errorf("encode %s: %w", name, err)
+	}
+	return append(data, '\n'), nil
 }
 
 func get[T any](ctx context.Context, f Folder, name string) (*T, error) {
@@ -212,7 +199,7 @@ const keyName = "key"
 // PutKey stores the key of a new run atomically, because another process may submit the same
 // run concurrently. It returns fs.ErrExist if the run has one.
 func (f Folder) PutKey(ctx context.Context, key []byte) error {
-	if err := f.putBytes(ctx, keyName, key, f.FS.RenameNoReplace); err != nil {
+	if err := fsys.WriteAndRename(ctx, f.FS, path.Join(f.Dir, keyName), key, filePerm, f.FS.RenameNoReplace); err != nil {
 		return fmt.Errorf("put key of the run: %w", err)
 	}
 	return nil
@@ -245,7 +232,7 @@ func (f Folder) Binary(ctx context.Context) (*Binary, error) { return get[Binary
 // Began returns when the run's first generation was claimed. That file never changes, even
 // if the run starts again.
 func (f Folder) Began(ctx context.Context) (time.Time, error) {
-	info, err := f.FS.Stat(ctx, path.Join(f.Dir, numbered("gen-", 1)))
+	info, err := f.FS.Stat(ctx, path.Join(f.Dir, generations.Name(1)))
 	if err != nil {
 		return time.Time{}, fmt.Errorf("find when the run began: %w", err)
 	}

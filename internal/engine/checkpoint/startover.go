@@ -115,7 +115,7 @@ func (f Folder) checkSucceeded(ctx context.Context) error {
 }
 
 func (f Folder) moveToBackup(ctx context.Context, generation int64) (string, error) {
-	aside := path.Join(f.Dir, numbered("before-", generation))
+	aside := path.Join(f.Dir, backups.Name(generation))
 	if err := f.FS.Mkdir(ctx, aside, dirPerm); err != nil {
 		return "", fmt.Errorf("set the earlier state aside: %w", err)
 	}
@@ -132,7 +132,7 @@ func (f Folder) moveToBackup(ctx context.Context, generation int64) (string, err
 	if err := f.Create(ctx); err != nil { // recreates the folder of dirty rows
 		return "", err
 	}
-	if err := f.FS.Mkdir(ctx, path.Join(f.Dir, numbered("live-", generation)), dirPerm); err != nil {
+	if err := f.FS.Mkdir(ctx, path.Join(f.Dir, liveJournals.Name(generation)), dirPerm); err != nil {
 		return "", fmt.Errorf("open journal: %w", err)
 	}
 	if err := f.FS.Remove(ctx, path.Join(f.Dir, scratchName)); err != nil {
@@ -147,8 +147,8 @@ func (f Folder) moveToBackup(ctx context.Context, generation int64) (string, err
 func backupEntries(entries []fsys.Info) []string {
 	var journals, others, result []string
 	for _, e := range entries {
-		_, fenced := number(e.Name, "fenced-")
-		_, living := number(e.Name, "live-")
+		_, fenced := fencedJournals.Number(e.Name)
+		_, living := liveJournals.Number(e.Name)
 		switch {
 		case fenced || living:
 			journals = append(journals, e.Name)

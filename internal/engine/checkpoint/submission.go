@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
 // Submission announces an application before it is submitted to YARN, so that two clients
@@ -42,29 +42,25 @@ func (s *Submission) Next() Submission {
 // PutSubmission announces the n-th application. fs.ErrExist if somebody else has
 // announced one under that number.
 func (f Folder) PutSubmission(ctx context.Context, n int64, s Submission) error {
-	return f.putNew(ctx, numbered("submit-", n), &s)
+	data, err := encode(submissions.Name(n), &s)
+	if err != nil {
+		return err
+	}
+	return submissions.ClaimWhole(ctx, f.FS, f.Dir, n, data, filePerm)
 }
 
 // NewestSubmission returns the newest announcement and its number; 0 and nil
 // without any.
 func (f Folder) NewestSubmission(ctx context.Context) (int64, *Submission, error) {
 	entries, err := f.FS.List(ctx, f.Dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return 0, nil, nil
-	}
-	if err != nil {
+	if ignoreAbsent(err) != nil {
 		return 0, nil, fmt.Errorf("look for submissions: %w", err)
 	}
-	var newest int64
-	for _, e := range entries {
-		if n, ok := number(e.Name, "submit-"); ok {
-			newest = max(newest, n)
-		}
-	}
+	newest := submissions.Newest(entries)
 	if newest == 0 {
 		return 0, nil, nil
 	}
-	name := numbered("submit-", newest)
+	name := submissions.Name(newest)
 	s, err := get[Submission](ctx, f, name)
 	if err != nil {
 		return 0, nil, err
@@ -80,7 +76,7 @@ func (f Folder) NewestSubmission(ctx context.Context) (int64, *Submission, error
 // Since returns the time since moment by the file system's clock, which may differ from the
 // local one. It creates a file to read that clock.
 func (f Folder) Since(ctx context.Context, moment time.Time) (time.Duration, error) {
-	name, file, err := f.temporary(ctx, "now")
+	name, file, err := fsys.CreateTemp(ctx, f.FS, path.Join(f.Dir, "now"), filePerm)
 	if err != nil {
 		return 0, err
 	}

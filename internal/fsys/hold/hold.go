@@ -8,12 +8,11 @@ import (
 	"io"
 	"io/fs"
 	"path"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 const (
@@ -32,6 +31,13 @@ const (
 	filePerm fs.FileMode = 0o644
 
 	maxOwnerBytes = 64 << 10
+)
+
+// The files of an ownership folder.
+const (
+	owners   fsys.Series = "owner-"
+	released fsys.Series = "free-"
+	beats    fsys.Series = "beat-"
 )
 
 // Owner identifies the owning run.
@@ -122,10 +128,8 @@ func lockDir(ctx context.Context, f fsys.FS, dir string) (lock io.Closer, hasLoc
 		if !errors.Is(err, fsys.ErrLocked) {
 			break
 		}
-		select {
-		case <-ctx.Done():
-			return nil, false, context.Cause(ctx)
-		case <-time.After(lockPause):
+		if err := retry.Sleep(ctx, lockPause); err != nil {
+			return nil, false, err
 		}
 	}
 	return lock, hasLocks, err
@@ -152,7 +156,7 @@ func (h *Hold) take(ctx context.Context, o Owner, hasLocks bool) error {
 			}
 		}
 		h.number = found.number + 1
-		err = fsys.WriteFileExclusive(ctx, h.f, path.Join(h.dir, numbered("owner-", h.number)), text, filePerm)
+		err = owners.Claim(ctx, h.f, h.dir, h.number, text, filePerm)
 		if errors.Is(err, fs.ErrExist) {
 			continue // another run was faster; check it
 		}
@@ -168,10 +172,8 @@ func (h *Hold) take(ctx context.Context, o Owner, hasLocks bool) error {
 func (h *Hold) watch(ctx context.Context, first state) (dead bool, err error) {
 	since := time.Now()
 	for time.Since(since) < deadAfter {
-		select {
-		case <-ctx.Done():
-			return false, fmt.Errorf("wait for %s: %w", first.owner, context.Cause(ctx))
-		case <-time.After(pollEvery):
+		if err := retry.Sleep(ctx, pollEvery); err != nil {
+			return false, fmt.Errorf("wait for %s: %w", first.owner, err)
 		}
 		asked := time.Now()
 		now, err := readState(ctx, h.f, h.dir)
@@ -208,24 +210,17 @@ func readState(ctx context.Context, f fsys.FS, dir string) (state, error) {
 		if err != nil {
 			return s, fmt.Errorf("look for the owner: %w", err)
 		}
-		for _, e := range entries {
-			n, held := number(e.Name, "owner-")
-			if !held {
-				n, _ = number(e.Name, "free-")
-			}
-			if n > s.number {
-				s.number, s.held = n, held
-			}
-		}
+		owned, free := owners.Newest(entries), released.Newest(entries)
+		s.number, s.held = max(owned, free), owned > free
 		if !s.held {
 			return s, nil
 		}
 		for _, e := range entries {
-			if n, ok := number(e.Name, "beat-"); ok && n == s.number {
+			if e.Name == beats.Name(s.number) {
 				s.beat = e.ModTime
 			}
 		}
-		data, err := fsys.ReadFile(ctx, f, path.Join(dir, numbered("owner-", s.number)), maxOwnerBytes)
+		data, err := fsys.ReadFile(ctx, f, path.Join(dir, owners.Name(s.number)), maxOwnerBytes)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // released or replaced meanwhile
 		}
@@ -261,8 +256,8 @@ func (h *Hold) removeOlder(ctx context.Context) error {
 		return fmt.Errorf("remove earlier owners: %w", err)
 	}
 	for _, e := range entries {
-		for _, prefix := range []string{"owner-", "free-", "beat-"} {
-			n, ok := number(e.Name, prefix)
+		for _, series := range []fsys.Series{owners, released, beats} {
+			n, ok := series.Number(e.Name)
 			if !ok || n >= h.number {
 				continue
 			}
@@ -281,13 +276,11 @@ func (h *Hold) beat(ctx context.Context) {
 			close(h.lost)
 			return
 		}
-		if file, err := h.f.Create(ctx, path.Join(h.dir, numbered("beat-", h.number)), filePerm); err == nil {
+		if file, err := h.f.Create(ctx, path.Join(h.dir, beats.Name(h.number)), filePerm); err == nil {
 			_ = file.Close() // the next beat does it again
 		}
-		select {
-		case <-ctx.Done():
+		if retry.Sleep(ctx, beatEvery) != nil {
 			return
-		case <-time.After(beatEvery):
 		}
 	}
 }
@@ -299,19 +292,8 @@ func (h *Hold) Check(ctx context.Context) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("check whether %s is still held: %w", h.dir, err)
 	}
-	for _, e := range entries {
-		if n, ok := number(e.Name, "owner-"); ok && n == h.number {
-			return h.checkNewest(entries)
-		}
-	}
-	return ErrLost
-}
-
-func (h *Hold) checkNewest(entries []fsys.Info) error {
-	for _, e := range entries {
-		if n, ok := number(e.Name, "owner-"); ok && n > h.number {
-			return ErrLost
-		}
+	if owners.Newest(entries) != h.number {
+		return ErrLost
 	}
 	return nil
 }
@@ -322,20 +304,14 @@ func (h *Hold) Lost() <-chan struct{} { return h.lost }
 // Release ends the ownership. It may be called twice, and after a takeover.
 func (h *Hold) Release(ctx context.Context) error {
 	h.stopHeartbeat()
-	err := h.f.Rename(ctx, path.Join(h.dir, numbered("owner-", h.number)), path.Join(h.dir, numbered("free-", h.number)))
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
+	err := h.f.Rename(ctx, path.Join(h.dir, owners.Name(h.number)), path.Join(h.dir, released.Name(h.number)))
+	if err == nil || errors.Is(err, fs.ErrNotExist) {
+		err = h.f.Remove(ctx, path.Join(h.dir, beats.Name(h.number)))
 	}
-	if err == nil {
-		err = h.f.Remove(ctx, path.Join(h.dir, numbered("beat-", h.number)))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return errors.Join(fmt.Errorf("release %s: %w", h.dir, err), h.unlock())
 	}
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
-	}
-	if err != nil {
-		err = fmt.Errorf("release %s: %w", h.dir, err)
-	}
-	return errors.Join(err, h.unlock())
+	return h.unlock()
 }
 
 // Abandon stops the heartbeats without a release. The same run can take over at once, others as
@@ -359,15 +335,4 @@ func (h *Hold) unlock() error {
 	err := h.lock.Close()
 	h.lock = nil
 	return err
-}
-
-func numbered(prefix string, n int64) string { return fmt.Sprintf("%s%06d", prefix, n) }
-
-func number(name, prefix string) (int64, bool) {
-	digits, ok := strings.CutPrefix(name, prefix)
-	if !ok {
-		return 0, false
-	}
-	n, err := strconv.ParseInt(digits, 10, 64)
-	return n, err == nil && n > 0
 }
