@@ -54,7 +54,7 @@ type Options struct {
 	// Missing returns an error if the process has lost something since its start, such as files
 	// in its working folder. It may be nil. See [slot.attributeToRemoval].
 	Missing func() error
-	// MemoryBytes is the container's size; 0 sets no limit.
+	// MemoryBytes is the container's size. It limits the whole process; 0 sets no limit.
 	MemoryBytes int64
 	// Lease and ReportEvery override the pump's defaults, for tests.
 	Lease, ReportEvery time.Duration
@@ -76,6 +76,14 @@ func LimitMemory(containerBytes int64) (before int64) {
 // libraries that allocate for each row would cause very frequent collections.
 const garbagePercent = 200
 
+// CollectLessOften tunes the garbage collector for moving rows, unless GOGC is set. That affects the whole
+// process, so it is left to the program, and Run does not do it.
+func CollectLessOften() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(garbagePercent)
+	}
+}
+
 // Run runs tasks until there are no more. Errors of tasks go to the master. The returned
 // error concerns the whole container.
 func Run(ctx context.Context, o Options) error {
@@ -85,10 +93,6 @@ func Run(ctx context.Context, o Options) error {
 	if o.MemoryBytes > 0 {
 		before := LimitMemory(o.MemoryBytes)
 		defer debug.SetMemoryLimit(before)
-	}
-	if os.Getenv("GOGC") == "" {
-		before := debug.SetGCPercent(garbagePercent)
-		defer debug.SetGCPercent(before)
 	}
 	g, ctx := errgroup.WithContext(ctx)
 	plan := sync.OnceValues(func() (*job.Plan, error) { return planWithoutSplits(ctx, o.Folder) })

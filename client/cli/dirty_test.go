@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/weft-hadoop/weft/client"
 )
 
 // refusing is a run of five rows, of which two are refused on writing and one on reading, and whose state lies in state.
@@ -32,7 +34,7 @@ func TestDirtyShows(t *testing.T) {
 	weft(t, nil, "dirty", "r1", "--state-dir", state).want(t, 0, "3 dirty rows in r1", "note", "delimiter", `a\u0001b`, "300")
 	one := weft(t, nil, "dirty", "r1", "--state-dir", state, "--limit", "1")
 	one.want(t, 0, "... and 2 more")
-	var shown shownRows
+	var shown client.DirtyRows
 	some := weft(t, nil, "dirty", "r1", "--state-dir", state, "--code", "delimiter", "-o", "json")
 	if err := json.Unmarshal([]byte(some.stdout), &shown); err != nil || shown.Dirty != 3 || len(shown.Rows) != 2 || shown.Rows[0].Column != "note" {
 		t.Errorf("%v in\n%s%s", err, some.stdout, some.stderr)
@@ -217,17 +219,5 @@ func TestCutRowsAreNotReplayed(t *testing.T) {
 	text, err := os.ReadFile(file)
 	if err != nil || !strings.Contains(string(text), "short") || strings.Contains(string(text), "xxx") {
 		t.Errorf("%v, %.300s", err, text)
-	}
-}
-
-// The job that loads repaired rows never replaces what is there: a staging table with them alone would take the
-// target's place.
-func TestReplayAddsRows(t *testing.T) {
-	writer := map[string]json.RawMessage{"mode": []byte(`"staging"`), "writeMode": []byte(`"update"`), "preSql": []byte(`["TRUNCATE t"]`)}
-	var out replayReport
-	out.onlyAddRows(writer)
-	left, err := json.Marshal(writer)
-	if err != nil || string(left) != `{"mode":"direct","writeMode":"update"}` || len(out.Changed) != 2 {
-		t.Errorf("%s, %v, changed %q", left, err, out.Changed)
 	}
 }

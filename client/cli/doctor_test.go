@@ -3,10 +3,8 @@ package cli
 import (
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/plugins"
 )
 
 // test/mainjob runs weft doctor on real clusters.
@@ -21,12 +19,4 @@ func TestDoctorWithoutCluster(t *testing.T) {
 	write(t, filepath.Join(dir, "core-site.xml"), "<configuration><property><name>hadoop.security.authentication</name><value>kerberos</value></property></configuration>")
 	write(t, filepath.Join(dir, "krb5.conf"), "[libdefaults]\n default_realm = EXAMPLE.COM\n dns_lookup_kdc = false\n")
 	doctor().want(t, errcode.ExitDenied, "OK    hadoop", "FAIL  login", "kinit")
-}
-
-func TestDoctorGradesTheClock(t *testing.T) {
-	for ahead, want := range map[time.Duration]plugins.Severity{time.Second: plugins.OK, 2 * time.Minute: plugins.Warn, -time.Hour: plugins.Warn} {
-		if got := clockResult(ahead); got.Severity != want {
-			t.Errorf("%v: %v", ahead, got)
-		}
-	}
 }

@@ -11,18 +11,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/am"
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/secretmask"
-	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/plugins"
-	"github.com/weft-hadoop/weft/plugins/all"
-	"github.com/weft-hadoop/weft/yarnrpc/login"
 )
 
 // env is what all commands share. Streams and environment are set by main or by
@@ -31,6 +28,7 @@ type env struct {
 	stdin          io.Reader
 	stdout, stderr io.Writer // for people; control characters are escaped
 	environ        []string
+	Options
 
 	rows io.Writer // standard output as it is
 
@@ -40,20 +38,14 @@ type env struct {
 
 	principal, keytab, proxyUser string // who acts on clusters with Kerberos
 
-	site     *job.Site
-	registry *plugins.Registry
-	files    *hadoop.FileSystems
-	login    *login.Source // who this process is on secured clusters
-	mask     *secretmask.Masker
-	log      *slog.Logger
-	// onLog is called with the log of the process; it may be nil.
+	client *client.Client
+	mask   *secretmask.Masker // of all that is printed
+	// onLog is called with a log for libraries; it may be nil.
 	onLog func(*slog.Logger)
 
 	warnings job.Warnings // of this command so far
 	screen   sync.Mutex   // guards block
 	block    liveBlock    // the progress on a terminal
-
-	localMaster atomic.Pointer[am.Master] // of the run in this process, for reportSignal
 }
 
 // reportedExit is the exit code of a command that has printed its own errors.
@@ -70,14 +62,7 @@ func (e *env) main(ctx context.Context, args []string) int {
 	e.stdout, e.stderr = controlEscaper{w: e.stdout}, controlEscaper{w: e.stderr}
 	root := newRootCommand(e)
 	root.SetArgs(args)
-	err := interrupted(ctx, root.ExecuteContext(ctx))
-	code := e.reportError(err)
-	if e.files != nil {
-		if err := e.files.Close(); err != nil && code == errcode.ExitOK {
-			code = e.reportError(err)
-		}
-	}
-	return code
+	return e.reportError(interrupted(ctx, root.ExecuteContext(ctx)))
 }
 
 // reportError prints an error and returns the exit code that belongs to it.
@@ -88,6 +73,12 @@ func (e *env) reportError(err error) int {
 	var reported reportedExit
 	if errors.As(err, &reported) {
 		return int(reported)
+	}
+	if code, ok := e.reportRefusal(err); ok {
+		return code
+	}
+	if public, ok := err.(*client.Error); ok {
+		err = public.Unwrap() // -v shows its chain
 	}
 	report := errcode.ReportOf(err)
 	_ = report.Text(e.mask.Writer(e.stderr), e.verbose) // there is no other place to report it
@@ -118,100 +109,63 @@ func (e *env) printJSON(value any) error {
 	return nil
 }
 
-// prepare reads the site's settings and creates the log and the plugins. Commands that need no
-// settings skip it.
-func (e *env) prepare(cmd *cobra.Command, list []string) error {
+// printText prints a result on standard output, without secrets. what names it in an error.
+func (e *env) printText(what, text string) error {
+	if _, err := io.WriteString(e.mask.Writer(e.stdout), text); err != nil {
+		return fmt.Errorf("print %s: %w", what, err)
+	}
+	return nil
+}
+
+// print prints a result as JSON or as text, as -o says.
+func (e *env) print(what string, value any, text func() string) error {
+	if e.output != "text" {
+		return e.printObject(value)
+	}
+	return e.printText(what, text())
+}
+
+// exitWith returns the error of printing, or else that which ends the command with an exit code.
+func exitWith(code int, printErr error) error {
+	if printErr != nil || code == errcode.ExitOK {
+		return printErr
+	}
+	return reportedExit(code)
+}
+
+// prepare creates the client, which reads the site's settings. Commands that need no settings skip it.
+func (e *env) prepare(cmd *cobra.Command, _ []string) (err error) {
 	if !cmd.HasParent() {
 		return nil // weft alone only prints its help
 	}
 	if err := checkOutput(e.output, cmd.Name()); err != nil {
 		return err
 	}
-	e.setLog(e.newLog(slog.LevelInfo))
-	home, _ := os.UserHomeDir() // without one there is no user's file
-	var found []job.Diagnostic
-	e.site, found = job.LoadSite(job.SiteOptions{Environ: e.environ, Home: e.home(home), Defines: e.defines})
-	if err := e.printDiagnostics("site settings", found); err != nil {
-		return err
+	if e.onLog != nil {
+		e.onLog(e.newLog(slog.LevelInfo))
 	}
-	if e.principal == "" && e.keytab == "" {
-		e.principal, e.keytab = e.site.Kerberos.Principal, e.site.Kerberos.Keytab
-	}
-	e.login = login.NewSource(login.Options{Env: e.lookup, Principal: e.principal, Keytab: e.keytab, ProxyUser: e.proxyUser})
-	if len(list) == 1 && strings.Contains(cmd.Use, "RUN") {
-		e.offerNotedKeytabs(list[0])
-	}
-	e.files = hadoop.NewFileSystems(e.lookup, e.login)
-	e.files.UseHiveServer(e.site.Hive.JDBCURL)
-	var err error
-	e.registry, err = plugins.NewRegistry(e.builtIns()...)
+	o := client.Options{Environ: e.environ, Defines: e.defines, Principal: e.principal, Keytab: e.keytab, ProxyUser: e.proxyUser,
+		Plugins: e.Plugins, Printed: e.printed(), Notify: e.show, Log: e.verboseLog(), OnSecret: e.hide}
+	o.StateDir, _ = cmd.Flags().GetString("state-dir") // not every command has it
+	o.Program, _ = os.Executable()                     // only a submission needs it, and says so
+	e.client, err = client.New(o)
 	return err
 }
 
-func (e *env) setLog(log *slog.Logger) {
-	e.log = log
-	if e.onLog != nil {
-		e.onLog(log)
-	}
-}
+// hide keeps a secret out of all later output.
+func (e *env) hide(secret string) { e.mask.Add(secret) }
 
-// home prefers HOME of the given environment, which tests set.
-func (e *env) home(fallback string) string {
-	if home, ok := e.lookup("HOME"); ok {
-		return home
-	}
-	return fallback
-}
-
-// lookup is os.LookupEnv on the given environment.
-func (e *env) lookup(name string) (string, bool) {
-	for _, pair := range e.environ {
-		if value, ok := strings.CutPrefix(pair, name+"="); ok {
-			return value, true
-		}
-	}
-	return "", false
-}
-
-// printDiagnostics prints diagnostics on standard error and returns an error if one
-// of them is a failure.
-func (e *env) printDiagnostics(what string, list []job.Diagnostic) error {
-	if len(list) == 0 {
-		return nil
-	}
-	if err := errcode.Diagnostics(e.mask.Writer(e.stderr), list); err != nil {
-		return fmt.Errorf("print diagnostics: %w", err)
-	}
-	if !job.Failed(list) {
-		for _, d := range list {
-			if d.Severity == plugins.Warn {
-				e.keepWarning(job.Warning{Code: d.Code, Subject: "job", Message: d.Error(), Hint: d.Hint})
-			}
-		}
-		return nil
-	}
-	var err error
-	switch e.output {
-	case "json":
-		err = e.printJSON(map[string]any{"diagnostics": list, "exit_code": errcode.ExitUsage, "what": what})
-	case "properties":
-		first := list[slices.IndexFunc(list, func(d job.Diagnostic) bool { return d.Severity == plugins.Fail })]
-		err = e.printFailure(errcode.ExitUsage, first.Code, first.Error(), first.Hint)
-	}
-	if err != nil {
-		return err
-	}
-	return reportedExit(errcode.ExitUsage)
-}
-
-// builtIns are the plugins of this program. Rows are printed on standard output,
-// unless that is kept for -o json. They are data: only a terminal gets them with
-// control characters escaped.
+// builtIns are the plugins of this program by name, for commands that work without a client.
 func (e *env) builtIns() []plugins.Plugin {
-	files, out := e.files, e.rows
-	if files == nil {
-		files = hadoop.NewFileSystems(e.lookup, e.login)
-	}
+	list := (&backend.Config{Plugins: e.Plugins, Printed: io.Discard}).AllPlugins(nil)
+	slices.SortFunc(list, func(a, b plugins.Plugin) int { return strings.Compare(a.Name, b.Name) })
+	return list
+}
+
+// printed is where jobs print rows: standard output, unless that is kept for -o json. Rows are data: only
+// a terminal gets them with control characters escaped.
+func (e *env) printed() io.Writer {
+	out := e.rows
 	if e.output == "json" {
 		out = unescaped(e.stderr)
 		if o, ok := out.(*stderrWriter); ok {
@@ -221,5 +175,5 @@ func (e *env) builtIns() []plugins.Plugin {
 	if isTerminal(out) {
 		out = controlEscaper{w: out, tabs: true}
 	}
-	return all.List(all.Needs{Files: files.Opener, Metastore: files.Metastore, HiveServer: files.HiveServer, HBase: files.HBase, Printed: out})
+	return out
 }

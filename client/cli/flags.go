@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 )
 
@@ -13,6 +14,7 @@ import (
 type followFlags struct {
 	progress    string
 	failOnEmpty bool
+	detach      bool // only for a cluster
 }
 
 func (f *followFlags) add(cmd *cobra.Command) {
@@ -31,60 +33,63 @@ func checkProgressMode(how string) error {
 	return errcode.New(errcode.Usage, "--progress "+how, errors.New("want auto, json or none"))
 }
 
-// runIDFlags are the flags of run and submit that select a new or existing run.
-type runIDFlags struct {
-	runID         string
-	noAttach      bool
-	again         string
-	acceptChanged bool
-}
+// startFlags are the flags of run and submit that select a new or existing run.
+type startFlags client.StartOptions
 
-func (f *runIDFlags) add(cmd *cobra.Command) {
+func (f *startFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.runID, "run-id", "", "name the run, so that the same command continues it (default: a new id)")
-	flags.BoolVar(&f.noAttach, "no-attach", false, "fail if a run with this --run-id exists")
-	flags.StringVar(&f.again, "again", "", "run a --run-id that has succeeded once more for each `KEY`: any text, such as a number that your scheduler counts")
-	flags.BoolVar(&f.acceptChanged, "accept-changed", false, "take a changed job under an old --run-id: what the run has written is removed, and it starts again")
+	flags.StringVar(&f.RunID, "run-id", "", "name the run, so that the same command continues it (default: a new id)")
+	flags.BoolVar(&f.NoAttach, "no-attach", false, "fail if a run with this --run-id exists")
+	flags.StringVar(&f.Again, "again", "", "run a --run-id that has succeeded once more for each `KEY`: any text, such as a number that your scheduler counts")
+	flags.BoolVar(&f.AcceptChanged, "accept-changed", false, "take a changed job under an old --run-id: what the run has written is removed, and it starts again")
+	flags.StringVar(&f.GiveUp, "give-up", "", "begin although the run of this id has not ended: its rows stay in the target, and it cannot be resumed")
 }
 
 // check refuses wrong combinations, and an empty --run-id from an unset variable: each call would
 // start a new run.
-func (f *runIDFlags) check(cmd *cobra.Command) error {
-	if f.runID == "" && cmd.Flags().Changed("run-id") {
+func (f *startFlags) check(cmd *cobra.Command) error {
+	if f.RunID == "" && cmd.Flags().Changed("run-id") {
 		return usage(cmd, errors.New("--run-id is empty"))
 	}
 	for _, name := range []string{"again", "accept-changed"} {
 		if !cmd.Flags().Changed(name) {
 			continue
 		}
-		if f.runID == "" {
+		if f.RunID == "" {
 			return usage(cmd, fmt.Errorf("--%s is about an earlier run: name it with --run-id", name))
 		}
-		if f.noAttach {
+		if f.NoAttach {
 			return usage(cmd, fmt.Errorf("--%s and --no-attach exclude each other", name))
 		}
 	}
-	if f.again == "" && cmd.Flags().Changed("again") {
+	if f.Again == "" && cmd.Flags().Changed("again") {
 		return usage(cmd, errors.New("--again is empty"))
 	}
 	return nil
 }
 
-// submittingFlags are the flags of the commands that give an application to YARN.
-type submittingFlags struct {
-	followFlags
-	detach  bool
-	noCheck bool
+// addSubmitting adds the flags of the commands that give an application to YARN.
+func (f *followFlags) addSubmitting(cmd *cobra.Command, noCheck *bool) {
+	f.add(cmd)
+	cmd.Flags().BoolVar(&f.detach, "detach", false, "return as soon as YARN has accepted the application")
+	cmd.Flags().BoolVar(noCheck, "no-check", false, "skip the check of source, target and cluster")
 }
 
-func (f *submittingFlags) add(cmd *cobra.Command) {
-	f.followFlags.add(cmd)
-	flags := cmd.Flags()
-	flags.BoolVar(&f.detach, "detach", false, "return as soon as YARN has accepted the application")
-	flags.BoolVar(&f.noCheck, "no-check", false, "skip the check of source, target and cluster")
+// findFlags are the flags that say where the folder of a run is.
+type findFlags struct {
+	client.FindOptions
+	stateDir string
 }
 
-// addGiveUp adds the flag of the commands that begin a run beside one that has not ended.
-func addGiveUp(cmd *cobra.Command, run *string) {
-	cmd.Flags().StringVar(run, "give-up", "", "begin although the run of this id has not ended: its rows stay in the target, and it cannot be resumed")
+func (f *findFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.Staging, "staging", "", "staging folder of the run (default: the site's yarn.staging)")
+	cmd.Flags().StringVar(&f.stateDir, "state-dir", "", "state folder of weft run (default ~/.weft)")
+}
+
+// find finds the run that an argument names.
+func (e *env) find(cmd *cobra.Command, id string, f *findFlags) (*client.Run, error) {
+	if f.stateDir != "" {
+		f.Backend = client.Local
+	}
+	return e.client.Find(cmd.Context(), id, f.FindOptions)
 }

@@ -11,7 +11,7 @@ import (
 
 // newManCommand writes the manual pages that packages install. SOURCE_DATE_EPOCH sets
 // their date, so that the same source makes the same pages.
-func newManCommand() *cobra.Command {
+func newManCommand(e *env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "man FOLDER",
 		Short:   "Write the manual pages into a folder",
@@ -24,7 +24,7 @@ func newManCommand() *cobra.Command {
 			}
 			root := cmd.Root()
 			root.DisableAutoGenTag = true
-			header := &doc.GenManHeader{Title: "WEFT", Section: "1", Source: "weft " + thisBuild().Version, Manual: "weft"}
+			header := &doc.GenManHeader{Title: "WEFT", Section: "1", Source: "weft " + e.build().Version, Manual: "weft"}
 			if os.Getenv("SOURCE_DATE_EPOCH") == "" {
 				now := time.Now()
 				header.Date = &now

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -14,11 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/am/increment"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/client"
 )
 
 // positionFlags are the flags of the commands below `weft position`.
@@ -44,28 +39,33 @@ positions in --state-dir, weft submit in the staging folder of the cluster (--cl
 	list := &cobra.Command{Use: "list [JOB NAME]", Short: "List the positions of all jobs, or of one", Args: args(cobra.MaximumNArgs(1)),
 		Example: "  weft position list\n  weft position list orders --cluster",
 		RunE: func(cmd *cobra.Command, names []string) error {
-			return e.withPositions(cmd, &f, e.site.YARN.Staging, func(root checkpoint.Root) error { return e.listPositions(cmd.Context(), root, names) })
+			on, err := f.backend(cmd)
+			if err != nil {
+				return err
+			}
+			return e.listPositions(cmd.Context(), on, names)
 		}}
-	onJob := func(use, short, example string, do func(context.Context, increment.Options) error) *cobra.Command {
+	onJob := func(use, short, example string, do func(context.Context, client.Backend, *client.Job) error) *cobra.Command {
 		sub := &cobra.Command{Use: use, Short: short, Example: "  weft position " + example, Args: oneArg(jobName), RunE: func(cmd *cobra.Command, list []string) error {
 			if cmd.Name() == "set" && f.at == "" {
 				return usage(cmd, errors.New("--at names the value after which the next run starts"))
 			}
-			spec, err := e.loadJob(cmd, list[0], &f.jobFlags)
-			if err == nil {
-				spec, err = e.resolveSecrets(cmd.Context(), spec)
-			}
+			on, err := f.backend(cmd)
 			if err != nil {
 				return err
 			}
-			return e.withPositions(cmd, &f, spec.Setting.YARN.Staging, func(root checkpoint.Root) error {
-				return do(cmd.Context(), increment.Options{Spec: spec, Run: "position", Registry: e.registry, Root: root, OnCluster: f.cluster, Log: e.log})
-			})
+			j, err := e.loadJob(cmd, list[0], &f.jobFlags)
+			if err != nil {
+				return err
+			}
+			return do(cmd.Context(), on, j)
 		}}
 		f.addFileFlags(sub)
 		return sub
 	}
-	move := func(ctx context.Context, o increment.Options) error { return e.setPosition(ctx, o, f.at) }
+	move := func(ctx context.Context, on client.Backend, j *client.Job) error {
+		return e.setPosition(ctx, on, j, f.at)
+	}
 	set := onJob("set JOB --at VALUE", "Let the next run of a job start after a value", "set orders.json --at 4711", move)
 	set.Flags().StringVar(&f.at, "at", "", "a `VALUE` of increColumn, written like startLocation")
 	cmd.AddCommand(list, set,
@@ -76,54 +76,21 @@ positions in --state-dir, weft submit in the staging folder of the cluster (--cl
 	return cmd
 }
 
-// withPositions calls do with the root that the flags choose.
-func (e *env) withPositions(cmd *cobra.Command, f *positionFlags, staging string, do func(checkpoint.Root) error) error {
-	if !f.cluster {
-		root, err := e.stateRoot(f.stateDir)
-		if err != nil {
-			return err
-		}
-		return do(root)
+// backend returns whose positions the flags choose.
+func (f *positionFlags) backend(cmd *cobra.Command) (client.Backend, error) {
+	switch {
+	case !f.cluster:
+		return client.Local, nil
+	case f.stateDir != "":
+		return "", usage(cmd, errors.New("--cluster and --state-dir exclude each other"))
 	}
-	if f.stateDir != "" {
-		return usage(cmd, errors.New("--cluster and --state-dir exclude each other"))
-	}
-	return e.withCluster(cmd.Context(), func(ctx context.Context, s *session) error {
-		_, root, err := stagingRoot(ctx, s.cluster, s.cluster.User, staging)
-		if err != nil {
-			return err
-		}
-		return do(root)
-	})
+	return client.YARN, nil
 }
 
-// listedPosition is one line of `weft position list`.
-type listedPosition struct {
-	Job       string `json:"job"`
-	Position  string `json:"position"`
-	Location  string `json:"location"`
-	Run       string `json:"run_id"`
-	Source    string `json:"source"`
-	Condition string `json:"condition"`
-	Target    string `json:"target"`
-}
-
-func (e *env) listPositions(ctx context.Context, root checkpoint.Root, jobs []string) (err error) {
-	if len(jobs) == 0 {
-		if jobs, err = root.Jobs(ctx); err != nil {
-			return fmt.Errorf("list positions: %w", err)
-		}
-	}
-	rows := []listedPosition{}
-	for _, name := range jobs {
-		positions, err := root.AllPositions(ctx, name)
-		if err != nil {
-			return err
-		}
-		for _, p := range positions {
-			s := p.Stream
-			rows = append(rows, listedPosition{name, s.ID, p.Location, p.Run, s.SourceKey, s.Source.Condition, s.Target.Name + s.Target.Partition})
-		}
+func (e *env) listPositions(ctx context.Context, on client.Backend, jobs []string) error {
+	rows, err := e.client.Positions(ctx, on, jobs...)
+	if err != nil {
+		return err
 	}
 	if e.output == "json" {
 		return e.printJSON(map[string]any{"positions": rows})
@@ -135,14 +102,13 @@ func (e *env) listPositions(ctx context.Context, root checkpoint.Root, jobs []st
 	return e.printPositions("", cells)
 }
 
-func (e *env) showPosition(ctx context.Context, o increment.Options) error {
-	start, err := increment.FindStart(ctx, o)
-	if err != nil || start == nil || start.Stream == nil {
-		return cmp.Or(err, increment.ErrNotIncremental)
+func (e *env) showPosition(ctx context.Context, on client.Backend, j *client.Job) error {
+	start, err := e.client.PositionOf(ctx, on, j)
+	if err != nil {
+		return err
 	}
 	if e.output == "json" {
-		return e.printJSON(map[string]any{"job": o.Spec.Name, "position": start.Stream.ID, "location": start.Location, "message": start.Why,
-			"history": append([]job.Increment{}, start.History...)})
+		return e.printJSON(start)
 	}
 	cells := [][]string{{"RUN", "PLANNED", "KIND", "AFTER", "UP TO", "ROWS", "TARGET", "VARIABLES"}}
 	for _, n := range start.History {
@@ -156,23 +122,20 @@ func (e *env) showPosition(ctx context.Context, o increment.Options) error {
 		}
 		cells = append(cells, []string{n.Run, planned, string(n.Kind), n.From, n.Until, fmt.Sprint(n.Rows), n.Target.Name + n.Target.Partition, strings.Join(variables, " ")})
 	}
-	return e.printPositions(start.Why, cells)
+	return e.printPositions(start.Message, cells)
 }
 
-func (e *env) setPosition(ctx context.Context, o increment.Options, value string) error {
-	was, p, err := increment.SetPosition(ctx, o, value)
-	if plugins.ReasonOf(err) == plugins.ReasonConfig {
-		return errcode.New(errcode.Usage, "set the position of job "+o.Spec.Name, err)
-	}
+func (e *env) setPosition(ctx context.Context, on client.Backend, j *client.Job, value string) error {
+	p, err := e.client.SetPosition(ctx, on, j, value)
 	if err != nil {
 		return err
 	}
 	if e.output == "json" {
-		return e.printJSON(map[string]any{"job": o.Spec.Name, "position": p.Stream.ID, "location": p.Location, "previous_location": was})
+		return e.printJSON(p)
 	}
 	place := func(location string) string { return cmp.Or(location, "its start") }
 	return e.printPositions(fmt.Sprintf("position %s of job %s was at %s, and is at %s now. The next run reads all rows above it, even if the target has them",
-		p.Stream.ID, o.Spec.Name, place(was), place(p.Location)), nil)
+		p.Position, p.Job, place(p.Previous), place(p.Location)), nil)
 }
 
 // printPositions prints a line and a table.
@@ -189,8 +152,5 @@ func (e *env) printPositions(line string, cells [][]string) error {
 		fmt.Fprintln(t, strings.Join(row, "\t"))
 	}
 	_ = t.Flush() // into memory
-	if _, err := io.WriteString(e.mask.Writer(e.stdout), b.String()); err != nil {
-		return fmt.Errorf("print positions: %w", err)
-	}
-	return nil
+	return e.printText("positions", b.String())
 }

@@ -1,13 +1,15 @@
 package cli
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
+	"sync/atomic"
 	"time"
 
-	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
@@ -18,11 +20,41 @@ const (
 	jsonPause  = time.Second            // JSON lines
 )
 
-// progressSource is the local master, or the status of a remote one.
-type progressSource interface{ Snapshot() tracker.Snapshot }
+// progressSource has the newest progress of a run.
+type progressSource interface{ Snapshot() client.Progress }
 
 // progressStart is a progressSource that signals when its first progress is available.
 type progressStart interface{ First() <-chan struct{} }
+
+// wait shows the progress of a run until it has ended. kill says whether the end of ctx kills it.
+func (e *env) wait(ctx context.Context, run *client.Run, how string, kill bool) (*client.Result, error) {
+	latest := &latestProgress{first: make(chan struct{})}
+	var stop func()
+	announced := run.Backend == client.Local // it starts at once, so its first line is no news
+	result, err := run.Wait(ctx, client.WaitOptions{KillOnCancel: kill, Progress: func(p client.Progress) {
+		latest.Store(&p)
+		if stop == nil {
+			stop = e.showProgress(latest, how)
+		}
+		if !announced && p.Attempt > 0 {
+			announced = true
+			close(latest.first)
+		}
+	}})
+	if stop != nil {
+		stop()
+	}
+	return result, err
+}
+
+// latestProgress is a progressSource and a progressStart.
+type latestProgress struct {
+	atomic.Pointer[client.Progress]
+	first chan struct{}
+}
+
+func (l *latestProgress) Snapshot() client.Progress { return *l.Load() }
+func (l *latestProgress) First() <-chan struct{}    { return l.first }
 
 // showProgress shows progress on standard error until the returned function is
 // called, which waits for the last of it.
@@ -32,14 +64,14 @@ func (e *env) showProgress(of progressSource, how string) (stop func()) {
 	}
 	w := e.mask.Writer(e.stderr)
 	// Write errors are ignored: they must not end the run.
-	pause, show := linePause, func(s tracker.Snapshot) { _, _ = io.WriteString(w, progressLine(s)+"\n") }
+	pause, show := linePause, func(s client.Progress) { _, _ = io.WriteString(w, progressLine(s)+"\n") }
 	block := &e.block
 	e.screen.Lock()
 	*block = liveBlock{w: e.mask.Writer(unescaped(e.stderr)), columns: func() int { return terminalWidth(e.stderr) }}
 	e.screen.Unlock()
 	switch {
 	case how == "json":
-		pause, show = jsonPause, func(s tracker.Snapshot) { progressJSON(w, s) }
+		pause, show = jsonPause, func(s client.Progress) { progressJSON(w, s) }
 	case isTerminal(e.stderr):
 		pause, show = blockPause, block.show
 	}
@@ -94,8 +126,8 @@ type masterRestarts struct {
 }
 
 // before wraps show, so that a restart is reported first.
-func (n *masterRestarts) before(show func(tracker.Snapshot)) func(tracker.Snapshot) {
-	return func(s tracker.Snapshot) {
+func (n *masterRestarts) before(show func(client.Progress)) func(client.Progress) {
+	return func(s client.Progress) {
 		if s.Attempt > n.last && s.Beginning != "" {
 			if n.last > 0 {
 				n.block.clear()
@@ -108,7 +140,7 @@ func (n *masterRestarts) before(show func(tracker.Snapshot)) func(tracker.Snapsh
 }
 
 // progressJSON prints one line, without warnings and the details of splits.
-func progressJSON(w io.Writer, s tracker.Snapshot) {
+func progressJSON(w io.Writer, s client.Progress) {
 	s.Detail, s.Warnings = nil, nil
 	line, err := json.Marshal(s)
 	if err != nil {
@@ -118,7 +150,7 @@ func progressJSON(w io.Writer, s tracker.Snapshot) {
 }
 
 // progressLine formats the progress as one line.
-func progressLine(s tracker.Snapshot) string {
+func progressLine(s client.Progress) string {
 	if s.State == string(job.StateAccepted) {
 		return s.State + "  has not started" + reasonSuffix(s.Waiting)
 	}
@@ -171,7 +203,7 @@ type liveBlock struct {
 	lines   int
 }
 
-func (l *liveBlock) show(s tracker.Snapshot) {
+func (l *liveBlock) show(s client.Progress) {
 	l.clear()
 	const width = 30
 	full := int(max(s.Percent, 0) / 100 * width)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/engine/secretmask"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -66,5 +67,35 @@ func TestSuccessionsAreTold(t *testing.T) {
 	const want = "ApplicationMaster restarted: b\nApplicationMaster restarted: c\n"
 	if out.String() != want || shown != 7 {
 		t.Errorf("told %q, showed %d times; want %q and 7", out.String(), shown, want)
+	}
+}
+
+// announced is a progressSource whose first moment the test decides.
+type announced struct{ first chan struct{} }
+
+func (a *announced) Snapshot() tracker.Snapshot {
+	return tracker.Snapshot{State: "RUNNING", ETASeconds: -1, Percent: 3}
+}
+func (a *announced) First() <-chan struct{} { return a.first }
+
+// told is a writer that hands over each text written.
+type told chan string
+
+func (w told) Write(p []byte) (int, error) {
+	w <- string(p)
+	return len(p), nil
+}
+
+// The first line of progress does not wait for the first ten seconds.
+func TestFirstLineOfProgress(t *testing.T) {
+	out := make(told, 10)
+	e := &env{stderr: out, mask: new(secretmask.Masker)}
+	a := &announced{first: make(chan struct{})}
+	stop := e.showProgress(a, "auto")
+	close(a.first)
+	text := <-out
+	stop()
+	if len(out) > 0 || !strings.HasPrefix(text, "RUNNING 3.0%") || !strings.HasSuffix(text, "\n") {
+		t.Errorf("%q and %d more", text, len(out))
 	}
 }

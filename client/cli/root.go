@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/hadoop"
 )
 
 // newRootCommand lists every command: one line each, in the order of the help.
@@ -50,7 +51,7 @@ file; FlinkX and DataX jobs run unchanged.`,
 		return usage(cmd, err)
 	})
 	root.SetUsageTemplate(root.UsageTemplate() + exitTable())
-	root.AddGroup(&cobra.Group{ID: groupJob, Title: "Jobs:"}, &cobra.Group{ID: groupRun, Title: "Runs on the cluster:"})
+	root.AddGroup(&cobra.Group{ID: groupJob, Title: "Jobs:"}, &cobra.Group{ID: groupRun, Title: "Runs:"})
 	root.AddCommand(
 		newCheckCommand(e),
 		newPlanCommand(e),
@@ -66,13 +67,13 @@ file; FlinkX and DataX jobs run unchanged.`,
 		newKillCommand(e),
 		newCleanCommand(e),
 		newDoctorCommand(e),
-		newNodeDoctorCommand(e),
-		newMasterCommand(e),
-		newContainerCommand(e),
+		newNodeCommand(e, hadoop.RoleDoctor, "Check a node for weft doctor"),
+		newNodeCommand(e, hadoop.RoleMaster, "Coordinate a run"),
+		newNodeCommand(e, hadoop.RoleContainer, "Move rows, as the ApplicationMaster says"),
 		newPluginsCommand(e),
 		newSchemaCommand(e),
 		newVersionCommand(e),
-		newManCommand(),
+		newManCommand(e),
 	)
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range root.Commands() {

@@ -2,21 +2,18 @@ package cli
 
 import (
 	"context"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/container"
 )
 
-// runFlags are the flags of `weft run`.
+// runFlags are the flags of `weft run` and `weft submit`.
 type runFlags struct {
-	jobFlags
-	runIDFlags
-	followFlags
-	stateDir string
-	giveUp   string
-	noCheck  bool
+	job    jobFlags
+	start  startFlags
+	follow followFlags
 }
 
 func newRunCommand(e *env) *cobra.Command {
@@ -34,64 +31,51 @@ it had succeeded, its result is printed again, unless --again KEY has a new KEY.
 		GroupID: groupJob,
 		Args:    oneArg(jobName),
 		RunE: func(cmd *cobra.Command, list []string) error {
-			if err := f.runIDFlags.check(cmd); err != nil {
-				return err
-			}
-			spec, err := e.loadJob(cmd, list[0], &f.jobFlags)
-			if err != nil {
-				return err
-			}
-			return e.run(cmd.Context(), spec, &f)
+			return e.start(cmd, list[0], &f)
 		},
 	}
-	f.jobFlags.add(cmd)
-	f.runIDFlags.add(cmd)
-	f.followFlags.add(cmd)
-	cmd.Flags().StringVar(&f.stateDir, "state-dir", "", "folder for the state of runs (default ~/.weft)")
-	cmd.Flags().BoolVar(&f.noCheck, "no-check", false, "skip the check of source and target, and its warnings")
-	addGiveUp(cmd, &f.giveUp)
+	f.job.add(cmd)
+	f.start.add(cmd)
+	f.follow.add(cmd)
+	cmd.Flags().String("state-dir", "", "folder for the state of runs (default ~/.weft)")
+	cmd.Flags().BoolVar(&f.start.NoCheck, "no-check", false, "skip the check of source and target, and its warnings")
 	return cmd
 }
 
-// run runs a job in this process and tells how it ended.
-func (e *env) run(ctx context.Context, spec *job.Spec, f *runFlags) error {
-	if err := f.followFlags.check(); err != nil {
+// start starts the job in a file, and follows its run.
+func (e *env) start(cmd *cobra.Command, path string, f *runFlags) error {
+	if err := f.start.check(cmd); err != nil {
 		return err
 	}
-	root, err := e.stateRoot(f.stateDir)
+	j, err := e.loadJob(cmd, path, &f.job)
 	if err != nil {
 		return err
 	}
-	here := &localRun{env: e, root: root, id: job.ID(f.runID), follow: f.followFlags, noCheck: f.noCheck}
-	if f.runID == "" {
-		here.id = job.NewRunID(spec.Name, time.Now())
-	}
-	if here.spec, err = e.resolveSecrets(ctx, spec); err != nil {
+	if err := f.follow.check(); err != nil {
 		return err
 	}
-	if err := e.giveUp(ctx, here.spec, f.giveUp); err != nil {
+	run, err := e.client.Start(cmd.Context(), j, client.StartOptions(f.start))
+	if err != nil {
 		return err
 	}
-	return here.start(ctx, &f.runIDFlags)
+	return e.follow(cmd.Context(), run, &f.follow)
 }
 
-// start starts a new run, or continues the existing run with this id.
-func (l *localRun) start(ctx context.Context, f *runIDFlags) error {
-	if err := l.folder().CheckFormat(ctx); err != nil {
-		return err
+// follow waits for the end of a run that this command has started, unless it is detached, and gives its
+// exit code. If ctx ends, it kills the run and waits for that.
+func (e *env) follow(ctx context.Context, run *client.Run, f *followFlags) error {
+	if run.Backend == client.Local {
+		container.CollectLessOften()
 	}
-	fresh, err := createRunFolder(ctx, l.folder(), l.id, l.spec)
+	if run.ApplicationID != "" {
+		e.say("Submitted application " + run.ApplicationID + "\n")
+	}
+	if f.detach && ctx.Err() == nil && !run.Ended {
+		return e.printDetached(run)
+	}
+	result, err := e.wait(ctx, run, f.progress, true)
 	if err != nil {
 		return err
 	}
-	var renewed job.Changes
-	if !fresh {
-		if renewed, err = l.useExisting(ctx, f); err != nil {
-			return err
-		}
-	}
-	if err := l.change(ctx, renewed, f.again); err != nil {
-		return err
-	}
-	return l.resume(ctx, fresh)
+	return e.reportEnd(ctx, result, f.failOnEmpty)
 }

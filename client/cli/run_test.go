@@ -351,3 +351,7 @@ func TestFirstJobsRun(t *testing.T) {
 		})
 	}
 }
+
+type fullDisk struct{}
+
+func (fullDisk) Write([]byte) (int, error) { return 0, errors.New("disk full") }

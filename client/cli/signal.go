@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/signal"
 	"sync"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 )
@@ -40,11 +40,11 @@ const (
 
 // untilSignal returns a context that ends with the first SIGINT or SIGTERM; its cause is
 // a signalError. exit ends the process: when a second signal comes, or when the process has
-// not ended by itself within signalGrace and nothing keeps it; see delayExit.
-func untilSignal(parent context.Context, exit func(signalError)) (context.Context, func()) {
+// not ended by itself within signalGrace and nothing keeps it; see exitDelay.
+func untilSignal(parent context.Context, exit func(s signalError, hint string)) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	keeper := new(exitDelay)
-	ctx = context.WithValue(ctx, exitDelayKey{}, keeper)
+	ctx = backend.WithExit(ctx, keeper)
 	signals := make(chan os.Signal, 2)
 	done := make(chan struct{})
 	var watching sync.WaitGroup
@@ -54,10 +54,10 @@ func untilSignal(parent context.Context, exit func(signalError)) (context.Contex
 			cancel(signalError{s})
 			watching.Go(func() {
 				if keeper.awaitOverdue(done) {
-					exit(signalError{s})
+					exit(signalError{s}, keeper.hint())
 				}
 			})
-		}, func(s os.Signal) { exit(signalError{s}) })
+		}, func(s os.Signal) { exit(signalError{s}, keeper.hint()) })
 	})
 	return ctx, func() {
 		signal.Stop(signals)
@@ -69,21 +69,15 @@ func untilSignal(parent context.Context, exit func(signalError)) (context.Contex
 
 // exitDelay knows whether a signalled process still has to end something elsewhere.
 type exitDelay struct {
-	mu    sync.Mutex
-	stays int
-	freed time.Time // when the last delay was over
-	busy  func() bool
+	mu     sync.Mutex
+	stays  int
+	freed  time.Time // when the last delay was over
+	busy   func() bool
+	master *am.Master // of the run in this process; nil without one
 }
 
-type exitDelayKey struct{}
-
-// delayExit delays the exit after a signal until leave is called. The process needs that time to
-// kill its application.
-func delayExit(ctx context.Context) (leave func()) {
-	k, ok := ctx.Value(exitDelayKey{}).(*exitDelay)
-	if !ok {
-		return func() {}
-	}
+// Delay implements backend.Exit.
+func (k *exitDelay) Delay() (done func()) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.stays++
@@ -95,14 +89,21 @@ func delayExit(ctx context.Context) (leave func()) {
 	}
 }
 
-// delayExitWhile delays the exit while busy returns true. An interrupted commit of files would leave
-// only some of them visible until the run is resumed.
-func delayExitWhile(ctx context.Context, busy func() bool) {
-	if k, ok := ctx.Value(exitDelayKey{}).(*exitDelay); ok {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		k.busy = busy
+// Watch implements backend.Exit.
+func (k *exitDelay) Watch(master *am.Master) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.master, k.busy = master, master.CommittingFiles
+}
+
+// hint says how to continue the run of this process; "" without one.
+func (k *exitDelay) hint() string {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.master == nil {
+		return ""
 	}
+	return signalHint(k.master.Snapshot())
 }
 
 // overdue reports whether signalGrace has passed since the signal and the last delay.
@@ -160,11 +161,9 @@ func signalCode(s os.Signal) string {
 }
 
 // reportSignal prints why the process exits, within reportGrace, and returns the exit code.
-func (e *env) reportSignal(s signalError, stderr *stderrWriter) int {
+func (e *env) reportSignal(s signalError, hint string, stderr *stderrWriter) int {
 	problem := errcode.New(signalCode(s.signal), "", s)
-	if master := e.localMaster.Load(); master != nil {
-		problem.Hint = signalHint(master.Snapshot())
-	}
+	problem.Hint = hint
 	said := make(chan struct{})
 	go func() {
 		defer close(said)
@@ -196,36 +195,8 @@ func interrupted(ctx context.Context, err error) error {
 	}
 	var own *errcode.Error
 	var reported reportedExit
-	if errors.As(err, &own) || errors.As(err, &reported) {
+	if errors.As(err, &own) || errors.As(err, &reported) || isRefusal(err) {
 		return err
 	}
 	return errcode.New(signalCode(sig.signal), "", sig)
-}
-
-// How long a stopped run may take to seal its open units.
-const (
-	interruptGrace = signalGrace / 2
-	timeoutGrace   = 30 * time.Second
-)
-
-// watchRun asks the master to end the run when ctx ends or its time is up. The
-// returned function ends the watch.
-func watchRun(ctx context.Context, master *am.Master, s job.Setting) (stop func()) {
-	done, ended := make(chan struct{}), make(chan struct{})
-	bound := time.Duration(s.Timeout.Run)
-	var up <-chan time.Time
-	if bound > 0 {
-		up = time.After(bound)
-	}
-	go func() {
-		defer close(ended)
-		select {
-		case <-ctx.Done():
-			master.Kill(job.ReasonKilled, context.Cause(ctx).Error(), interruptGrace)
-		case <-up:
-			master.Kill(job.ReasonRunTimeout, fmt.Sprintf("the run took longer than timeout.run, %s", bound), timeoutGrace)
-		case <-done:
-		}
-	}()
-	return func() { close(done); <-ended }
 }

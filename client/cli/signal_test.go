@@ -20,7 +20,7 @@ import (
 
 // The first signal ends the context with itself as the cause.
 func TestSignals(t *testing.T) {
-	ctx, stop := untilSignal(context.Background(), func(signalError) { t.Error("the first signal ends the program") })
+	ctx, stop := untilSignal(context.Background(), func(signalError, string) { t.Error("the first signal ends the program") })
 	defer stop()
 	if err := syscall.Kill(os.Getpid(), syscall.SIGTERM); err != nil {
 		t.Fatal(err)

@@ -19,10 +19,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/secretmask"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
@@ -172,8 +172,8 @@ func TestSubmitWithAChangedPassword(t *testing.T) {
 			r := weft(t, append(y.environ, "PW="+password), append(call, "--detach")...)
 			r.want(t, errcode.ExitOK)
 			y.weft(t, "kill", strings.TrimSpace(r.stdout)).want(t, errcode.ExitKilled)
-			e := &env{mask: new(secretmask.Masker)}
-			spec, err := e.storedSpec(t.Context(), folder, "orders-1")
+			s := backend.NewSession(&backend.Config{Site: job.NewSite()})
+			spec, err := s.StoredSpec(t.Context(), folder, "orders-1")
 			if err != nil || !strings.Contains(string(spec.Writer.Config), password) {
 				t.Fatalf("%v %s: the run has %s, %v", call, password, spec.Writer.Config, err)
 			}
@@ -254,7 +254,7 @@ func TestSubmitAgainAfterASignal(t *testing.T) {
 	}
 	start := time.Now()
 	y.weft(t, "submit", file, "--run-id", "r1", "--detach").want(t, errcode.ExitOK, "Submitted application")
-	if took := time.Since(start); took > announceGrace/2 {
+	if took := time.Since(start); took > 15*time.Second { // half of what a dead client is waited for
 		t.Errorf("waited %s", took)
 	}
 }
@@ -319,16 +319,6 @@ func TestSubmitWaitsForTheEnd(t *testing.T) {
 	}
 	if got := <-code; !killed || got != errcode.ExitKilled || !strings.Contains(stdout.String(), "KILLED  orders-1") {
 		t.Errorf("killed %t, exit code %d, standard output:\n%s", killed, got, stdout.String())
-	}
-}
-
-// Who resumes a run whose password was changed is told how it gets the new one.
-func TestKeptPasswordIsTold(t *testing.T) {
-	c := &jobCheck{lines: []checkResult{{Warning: job.Warning{Code: errcode.Auth, Hint: "check username and password"}},
-		{Warning: job.Warning{Code: errcode.NotFound, Hint: "h"}}}}
-	c.addStoredPasswordHint("orders-1")
-	if !strings.Contains(c.lines[0].Hint, "weft submit JOB --run-id orders-1") || c.lines[1].Hint != "h" {
-		t.Errorf("hints %q and %q", c.lines[0].Hint, c.lines[1].Hint)
 	}
 }
 

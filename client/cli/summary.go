@@ -13,6 +13,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -26,12 +27,6 @@ func (e *env) reportEnd(ctx context.Context, r *job.Result, failOnEmpty bool) er
 		r.ExitCode = errcode.ExitOf(code)
 	case r.State == job.StateSucceeded && r.RowsWritten == 0 && r.Uncounted == "" && failOnEmpty:
 		r.ExitCode = errcode.ExitEmpty
-	}
-	switch hint := resumeHint(r); {
-	case r.Hint == "":
-		r.Hint = hint
-	case hint != "" && !strings.Contains(r.Hint, "weft resume"):
-		r.Hint += "; " + hint
 	}
 	e.warn(r.Warnings...)
 	r.Warnings = e.warnings.List()
@@ -73,19 +68,6 @@ func (e *env) printResult(r *job.Result) error {
 		return e.printObject(r)
 	}
 	return writeSummary(e.mask.Writer(e.stdout), r)
-}
-
-// resumeHint returns the command that continues the run; "" if it would fail in the same way.
-func resumeHint(r *job.Result) string {
-	switch {
-	case r.Reason == job.ReasonErrorLimit && r.DirtyReasons[plugins.RowDelimiter] > 0:
-		return dirtyAdvice(plugins.RowDelimiter) + "; weft resume " + r.RunID + " --error-limit N continues without these rows"
-	case r.Reason == job.ReasonErrorLimit:
-		return "weft resume " + r.RunID + " --error-limit N continues without these rows"
-	case r.State == job.StateKilled || r.ExitCode == errcode.ExitTemporary || r.Reason == job.ReasonAttempts:
-		return "weft resume " + r.RunID + " continues it where it stopped"
-	}
-	return ""
 }
 
 // maxOutputs is how many outputs a summary names.
@@ -135,7 +117,7 @@ func writeCounts(b *strings.Builder, r *job.Result, took time.Duration) {
 	if seconds := took.Seconds(); seconds > 0 && r.MasterAttempts <= 1 { // the time is that of the last master alone
 		fmt.Fprintf(b, "speed      %s rows/s, %s/s\n", shortCount(int64(float64(r.RowsRead)/seconds)), shortBytes(int64(float64(r.BytesRead)/seconds)))
 	}
-	fmt.Fprintf(b, "splits     %d in %s, by %s\n", r.Splits, plural(r.Attempts, "attempt"), plural(int(r.MasterAttempts), "ApplicationMaster"))
+	fmt.Fprintf(b, "splits     %d in %s, by %s\n", r.Splits, phrase.Plural(r.Attempts, "attempt"), phrase.Plural(int(r.MasterAttempts), "ApplicationMaster"))
 }
 
 func writeVerified(b *strings.Builder, r *job.Result) {
@@ -159,17 +141,8 @@ func writeAdjusted(b *strings.Builder, r *job.Result) {
 			fmt.Fprintf(b, "           ... and %d more changes (-o json names them)\n", len(r.Adjusted)-i)
 			break
 		}
-		fmt.Fprintf(b, "adjusted   %s: %s\n", plural(int(a.Values), "value"), escapeLineFeeds(a.String()))
+		fmt.Fprintf(b, "adjusted   %s: %s\n", phrase.Plural(int(a.Values), "value"), escapeLineFeeds(a.String()))
 	}
-}
-
-// dirtyAdvice says which setting would write the rows that were refused for a reason;
-// "" if none would.
-func dirtyAdvice(code plugins.RowCode) string {
-	if code == plugins.RowDelimiter {
-		return `the writer's onDelimiter "replace" writes a blank for each delimiter; hdfs and txtfile can keep delimiters with "escape", and line ends with escapeCrlf, too`
-	}
-	return ""
 }
 
 // writeDirty shows one dirty row for each reason, and says where they all are.
@@ -178,8 +151,8 @@ func writeDirty(b *strings.Builder, r *job.Result) {
 		return cmp.Or(cmp.Compare(r.DirtyReasons[b], r.DirtyReasons[a]), cmp.Compare(a, b))
 	})
 	for _, code := range codes {
-		fmt.Fprintf(b, "dirty      %s: %s\n", plural(int(r.DirtyReasons[code]), "row"), escapeLineFeeds(r.DirtyExamples[code]))
-		if advice := dirtyAdvice(code); advice != "" {
+		fmt.Fprintf(b, "dirty      %s: %s\n", phrase.Plural(int(r.DirtyReasons[code]), "row"), escapeLineFeeds(r.DirtyExamples[code]))
+		if advice := phrase.DirtyAdvice(code); advice != "" {
 			fmt.Fprintf(b, "           = %s\n", advice)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 )
 
@@ -27,10 +28,10 @@ func moved(t *testing.T) (state string, files []string) {
 	return state, files
 }
 
-func verifying(t *testing.T, state string) (ran, verified) {
+func verifying(t *testing.T, state string) (ran, client.Verification) {
 	t.Helper()
 	got := weft(t, nil, "verify", "r1", "--state-dir", state, "-o", "json")
-	var v verified
+	var v client.Verification
 	if err := json.Unmarshal([]byte(got.stdout), &v); err != nil {
 		t.Fatalf("standard output: %v\n%s%s", err, got.stdout, got.stderr)
 	}

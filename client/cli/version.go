@@ -8,9 +8,6 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// version is [Options.Version].
-var version string
-
 // build says what this program is.
 type build struct {
 	Version string `json:"version"`
@@ -21,9 +18,9 @@ type build struct {
 	Arch    string `json:"arch"`
 }
 
-// thisBuild returns the version set by the linker, or else that of Go's build info.
-func thisBuild() build {
-	b := build{Version: version, Go: runtime.Version(), OS: runtime.GOOS, Arch: runtime.GOARCH}
+// build returns the version of the options, or else that of Go's build info.
+func (e *env) build() build {
+	b := build{Version: e.Version, Go: runtime.Version(), OS: runtime.GOOS, Arch: runtime.GOARCH}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		if b.Version == "" && info.Main.Version != "(devel)" {
 			b.Version = info.Main.Version
@@ -56,7 +53,7 @@ func newVersionCommand(e *env) *cobra.Command {
 }
 
 func (e *env) printVersion() error {
-	b := thisBuild()
+	b := e.build()
 	if e.output == "json" {
 		return e.printJSON(b)
 	}

@@ -1,27 +1,48 @@
 package cli
 
 import (
-	"context"
 	"io"
 	"log/slog"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// newLog returns a log for the terminal. It prints the records of at least level as `weft check` prints its
+// show prints an event on standard error.
+func (e *env) show(event client.Event) {
+	switch event.Kind {
+	case client.EventStep:
+		e.say(event.Message + "\n")
+	case client.EventNote:
+		e.say(lineOf(plugins.Note, event.Warning).String())
+	case client.EventWarning:
+		e.warn(event.Warning)
+	case client.EventDiagnostics:
+		e.printDiagnostics(event.Diagnostics)
+	}
+}
+
+// verboseLog prints all records as they are; nil without -v.
+func (e *env) verboseLog() slog.Handler {
+	if !e.verbose {
+		return nil
+	}
+	return slog.NewTextHandler(e.stderr, &slog.HandlerOptions{Level: slog.LevelDebug})
+}
+
+// newLog returns a log for libraries. It prints the records of at least level as `weft check` prints its
 // lines. With -v it also prints all records as they are.
 func (e *env) newLog(level slog.Level) *slog.Logger {
 	var h slog.Handler = job.WarningHandler{Level: level, Found: func(level slog.Level, w job.Warning) {
 		if level < slog.LevelWarn {
-			e.say(lineOf(plugins.Note, w))
+			e.say(lineOf(plugins.Note, w).String())
 			return
 		}
 		e.warn(w)
 	}}
 	if e.verbose {
-		h = slog.NewMultiHandler(h, slog.NewTextHandler(e.stderr, &slog.HandlerOptions{Level: slog.LevelDebug}))
+		h = slog.NewMultiHandler(h, e.verboseLog())
 	}
 	return slog.New(e.mask.Handler(h))
 }
@@ -30,7 +51,7 @@ func (e *env) newLog(level slog.Level) *slog.Logger {
 func (e *env) warn(list ...job.Warning) {
 	for _, w := range list {
 		if e.keepWarning(w) {
-			e.say(lineOf(plugins.Warn, w))
+			e.say(lineOf(plugins.Warn, w).String())
 		}
 	}
 }
@@ -41,28 +62,10 @@ func (e *env) keepWarning(w job.Warning) bool {
 	return e.warnings.Add(w)
 }
 
-// say prints a line on standard error, above the progress.
-func (e *env) say(l checkResult) {
+// say prints lines on standard error, above the progress.
+func (e *env) say(text string) {
 	e.screen.Lock()
 	defer e.screen.Unlock()
 	e.block.clear()
-	_, _ = io.WriteString(e.mask.Writer(e.stderr), l.String()) // a write error must not end the run
-}
-
-// warningLink is a container's link that passes the container's warnings to the ApplicationMaster.
-type warningLink struct {
-	umbilical.Link
-	warnings *job.Warnings
-}
-
-// Report implements umbilical.Link.
-func (l warningLink) Report(ctx context.Context, p umbilical.Progress) (umbilical.Instruction, error) {
-	p.Warnings = l.warnings.List()
-	return l.Link.Report(ctx, p)
-}
-
-// Done implements umbilical.Link.
-func (l warningLink) Done(ctx context.Context, end umbilical.AttemptEnd) (umbilical.Instruction, error) {
-	end.Warnings = l.warnings.List()
-	return l.Link.Done(ctx, end)
+	_, _ = io.WriteString(e.mask.Writer(e.stderr), text) // a write error must not end the run
 }

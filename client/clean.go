@@ -1,0 +1,275 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/fsys"
+)
+
+// CleanOptions say what is cleaned. The site settings clean.runs and clean.binaries say what is old.
+type CleanOptions struct {
+	// Backend is whose runs are cleaned; default Local.
+	Backend Backend
+	// Remove removes what is found. Otherwise nothing is changed.
+	Remove bool
+}
+
+// Clean finds what old runs have left behind: their folders, their leftovers in sources and targets, and uploaded
+// programs. It never touches an active run, or one with an unfinished commit.
+func (c *Client) Clean(ctx context.Context, o CleanOptions) (_ *CleanReport, err error) {
+	op := c.begin("")
+	defer op.end(&err)
+	cl := &cleaner{site: op.Site.Clean, yes: o.Remove, now: time.Now(), left: &targetCleaner{op: op, yes: o.Remove}}
+	if o.Backend == YARN {
+		cl.forget = op.ForgetKeytabs
+	}
+	err = op.withBackend(place{backend: o.Backend}, func(b backend.Backend) (err error) {
+		if cl.root, err = b.Root(ctx); err != nil {
+			return err
+		}
+		cl.hold = b.Hold
+		return cl.clean(ctx)
+	})
+	if err != nil {
+		return nil, err
+	}
+	for i, kept := range cl.report.Kept {
+		cl.report.Kept[i].Why = op.Mask.Text(kept.Why)
+	}
+	return &cl.report, nil
+}
+
+// CleanReport says what Clean has found.
+type CleanReport struct {
+	DryRun bool `json:"dry_run"`
+	// Removed lists what was removed, or would be. Kept lists what is old enough but must stay.
+	Removed []CleanItem `json:"removed"`
+	Kept    []CleanItem `json:"kept"`
+	// Young counts runs and programs that are not old enough.
+	Young int   `json:"young"`
+	Files int   `json:"files"`
+	Bytes int64 `json:"bytes"`
+}
+
+// CleanItem is one thing that is removed or kept.
+type CleanItem struct {
+	// What is the kind of the item: "run", "output", "replaced", "export" or "program".
+	What string `json:"what"`
+	// Run is the run id, of all but programs.
+	Run   string `json:"run,omitempty"`
+	Path  string `json:"path"`
+	Files int    `json:"files"`
+	Bytes int64  `json:"bytes"`
+	// Age is the time since it was last changed, in seconds.
+	AgeSeconds int64 `json:"age_seconds"`
+	// Why is the reason for keeping it, or a remark.
+	Why string `json:"why,omitempty"`
+}
+
+func (r *CleanReport) removed(c CleanItem) {
+	r.Removed = append(r.Removed, c)
+	r.Files += c.Files
+	r.Bytes += c.Bytes
+}
+
+func (r *CleanReport) kept(c CleanItem, why string) {
+	c.Why = why
+	r.Kept = append(r.Kept, c)
+}
+
+// cleaner reports the old contents of a staging folder, and removes them if yes is set.
+type cleaner struct {
+	root checkpoint.Root
+	site job.Clean
+	yes  bool
+	now  time.Time
+	// hold is that of the back end.
+	hold func(ctx context.Context, run string) (who string, release io.Closer, err error)
+	// left knows what runs leave in their targets.
+	left leftovers
+	// forget, if not nil, removes what this machine has noted about a run.
+	forget func(run string) error
+
+	report CleanReport
+}
+
+// leftovers finds, and removes if it is allowed to, what an ended run has left
+// outside its folder. refused says why the run must stay as it is.
+type leftovers interface {
+	clean(ctx context.Context, r *oldRun) (found []CleanItem, refused string, err error)
+}
+
+// oldRun is a run that has ended long ago.
+type oldRun struct {
+	id     string
+	folder checkpoint.Folder
+	result *job.Result // nil if it has left none
+}
+
+func (c *cleaner) clean(ctx context.Context) error {
+	c.report = CleanReport{DryRun: !c.yes, Removed: []CleanItem{}, Kept: []CleanItem{}}
+	if err := c.cleanRuns(ctx); err != nil {
+		return err
+	}
+	return c.cleanBinaries(ctx)
+}
+
+// cleanRuns removes the folders of runs that are old and over.
+func (c *cleaner) cleanRuns(ctx context.Context) error {
+	runs, err := backend.StoredRuns(ctx, c.root)
+	if err != nil {
+		return err
+	}
+	for _, run := range runs {
+		if err := c.cleanRun(ctx, &oldRun{id: run, folder: c.root.Run(run)}); err != nil {
+			return fmt.Errorf("clean run %s: %w", run, err)
+		}
+	}
+	return nil
+}
+
+func (c *cleaner) cleanRun(ctx context.Context, r *oldRun) error {
+	size, err := fsys.Measure(ctx, r.folder.FS, r.folder.Dir)
+	if err != nil {
+		return err
+	}
+	it := newCleanItem(c.now, "run", r.id, r.folder.Dir, size)
+	if c.now.Sub(size.Changed) < time.Duration(c.site.Runs) {
+		c.report.Young++
+		return nil
+	}
+	who, free, err := c.hold(ctx, r.id)
+	if err != nil {
+		return err
+	}
+	if free != nil {
+		defer func() { _ = free.Close() }() // a lock of a folder that may be gone
+	}
+	if who != "" {
+		c.report.kept(it, "it is active: "+who)
+		return nil
+	}
+	if r.result, err = r.folder.Result(ctx); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		c.report.kept(it, err.Error())
+		return nil
+	}
+	found, refused, err := c.left.clean(ctx, r)
+	if err != nil {
+		refused = err.Error()
+	}
+	for _, f := range found {
+		c.report.removed(f)
+	}
+	if refused != "" {
+		c.report.kept(it, refused)
+		return nil
+	}
+	if r.result != nil {
+		it.Why = string(r.result.State)
+	}
+	if c.yes && c.forget != nil {
+		if err := c.forget(r.id); err != nil {
+			return err
+		}
+	}
+	return c.remove(ctx, it)
+}
+
+// remove removes a folder of the staging folder.
+func (c *cleaner) remove(ctx context.Context, it CleanItem) error {
+	if c.yes {
+		if err := c.root.FS.RemoveAll(ctx, it.Path); err != nil {
+			return fmt.Errorf("remove %s: %w", it.Path, err)
+		}
+	}
+	c.report.removed(it)
+	return nil
+}
+
+// cleanBinaries removes old uploaded programs that no run folder names. It keeps all of them if an
+// unfinished run names no program yet: its submission may be in progress.
+func (c *cleaner) cleanBinaries(ctx context.Context) error {
+	// List the programs before the runs, to see a run that starts in between.
+	programs, err := listIfExists(ctx, c.root.FS, path.Join(c.root.Dir, "bin"))
+	if err != nil {
+		return err
+	}
+	needed, unsure, err := c.needed(ctx)
+	if err != nil {
+		return err
+	}
+	for _, entry := range programs {
+		dir := path.Join(c.root.Dir, "bin", entry.Name)
+		if !entry.Dir || len(entry.Name) != 2*32 { // SHA-256 in hexadecimal
+			continue
+		}
+		size, err := fsys.Measure(ctx, c.root.FS, dir)
+		if err != nil {
+			return err
+		}
+		it := newCleanItem(c.now, "program", "", dir, size)
+		switch {
+		case c.now.Sub(size.Changed) < time.Duration(c.site.Binaries):
+			c.report.Young++
+		case needed[entry.Name] != "":
+			c.report.kept(it, "run "+needed[entry.Name]+" uses it")
+		case unsure != "":
+			c.report.kept(it, "run "+unsure+" may still use it")
+		default:
+			if err := c.remove(ctx, it); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// needed maps the hash of each program to a remaining run that uses it. unsure is a run whose
+// program is unknown.
+func (c *cleaner) needed(ctx context.Context) (by map[string]string, unsure string, err error) {
+	gone := make(map[string]bool)
+	for _, it := range c.report.Removed {
+		gone[it.Path] = it.What == "run"
+	}
+	entries, err := listIfExists(ctx, c.root.FS, path.Join(c.root.Dir, "runs"))
+	by = make(map[string]string)
+	for _, entry := range entries {
+		folder := c.root.Run(entry.Name)
+		if !entry.Dir || gone[folder.Dir] {
+			continue
+		}
+		binary, err := folder.Binary(ctx)
+		if err == nil {
+			by[path.Base(path.Dir(binary.URI))] = entry.Name
+			continue
+		}
+		if _, err := folder.Result(ctx); err != nil {
+			unsure = entry.Name
+		}
+	}
+	return by, unsure, err
+}
+
+// listIfExists is FS.List; a folder that is not there is empty.
+func listIfExists(ctx context.Context, f fsys.FS, dir string) ([]fsys.Info, error) {
+	entries, err := f.List(ctx, dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return entries, err
+}
+
+// newCleanItem describes a folder with its size and age.
+func newCleanItem(now time.Time, what, run, dir string, u fsys.Usage) CleanItem {
+	return CleanItem{What: what, Run: run, Path: dir, Files: u.Files, Bytes: u.Bytes,
+		AgeSeconds: max(int64(now.Sub(u.Changed).Seconds()), 0)}
+}

@@ -1,0 +1,172 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// targetCleaner removes what ended runs have left in their targets.
+//
+//	no commit plan                the writer's own Abort: what attempts left
+//	commit plan, SUCCEEDED        files that an overwrite moved away
+//	commit plan, anything else    nothing: the commit has to be rolled forward
+//
+// It only searches where the run's spec and commit plan point, and only removes what has the run's
+// name.
+type targetCleaner struct {
+	op  *operation
+	yes bool
+}
+
+var _ leftovers = (*targetCleaner)(nil)
+
+func (t *targetCleaner) clean(ctx context.Context, r *oldRun) (found []CleanItem, refused string, err error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, backend.TargetDeadline, fmt.Errorf("the target did not answer within %s", backend.TargetDeadline))
+	defer cancel()
+	commit, err := r.folder.Commit(ctx)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		found, err = t.abort(ctx, r)
+	case err != nil:
+		return nil, "", err
+	case r.result == nil || r.result.State != job.StateSucceeded:
+		return nil, "its commit has begun and not ended; submitting it again with this --run-id ends it", nil
+	default:
+		found, err = t.replaced(ctx, r, commit)
+	}
+	exports, exportErr := t.exports(ctx, r)
+	return append(found, exports...), "", errors.Join(err, exportErr)
+}
+
+// abort lets the writer remove what attempts of the run left.
+func (t *targetCleaner) abort(ctx context.Context, r *oldRun) ([]CleanItem, error) {
+	committer, closing, why, err := t.committer(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	if committer == nil {
+		t.op.Log.Info("what the run left in its target is not looked for", "run", r.id, "why", why)
+		return nil, nil
+	}
+	defer func() { _ = closing() }() // nothing was written through it
+	if t.yes {
+		if err := committer.Abort(ctx); err != nil {
+			return nil, fmt.Errorf("remove what it left in its target: %w", err)
+		}
+	}
+	return []CleanItem{{What: "output", Run: r.id, Path: "in its target", Why: "not committed"}}, nil
+}
+
+// leavesNothing is why there is nothing to look for in a target.
+const leavesNothing = "its writer leaves nothing"
+
+// committer creates the writer of a run that has a plan. If it cannot, it returns nil and the
+// reason.
+func (t *targetCleaner) committer(ctx context.Context, r *oldRun) (plugins.Committer, func() error, string, error) {
+	plan, err := r.folder.Plan(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil, "it has no plan: it had not begun", nil
+	}
+	if err != nil {
+		return nil, nil, "", err
+	}
+	spec, why := t.spec(ctx, r.folder)
+	if why != "" {
+		return nil, nil, why, nil
+	}
+	writer, err := spec.NewWriter(t.op.Registry, r.id, plan, t.op.Log)
+	if err != nil {
+		return nil, nil, "", err
+	}
+	committer, ok := plugins.As[plugins.Committer](writer)
+	if !ok {
+		return nil, nil, leavesNothing, writer.Close()
+	}
+	return committer, writer.Close, "", nil
+}
+
+// spec returns the run's spec with its secrets in clear, or why that failed.
+func (t *targetCleaner) spec(ctx context.Context, folder checkpoint.Folder) (spec *job.Spec, why string) {
+	spec, err := t.op.StoredSpec(ctx, folder, path.Base(folder.Dir))
+	if err != nil {
+		return nil, err.Error()
+	}
+	return spec, ""
+}
+
+// replaced removes the files that an overwrite moved away.
+func (t *targetCleaner) replaced(ctx context.Context, r *oldRun, commit *checkpoint.Commit) (items []CleanItem, err error) {
+	committer, closing, why, err := t.committer(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	if committer == nil {
+		if why != leavesNothing {
+			err = fmt.Errorf("look for replaced files: %s", why)
+		}
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, closing()) }()
+	target, ok := plugins.As[plugins.Cleaner](committer)
+	if !ok {
+		return nil, nil
+	}
+	found, err := target.Leftovers(ctx, commit.Ops)
+	if err != nil {
+		return nil, fmt.Errorf("look for replaced files: %w", err)
+	}
+	if t.yes {
+		if err := target.Clean(ctx, commit.Ops); err != nil {
+			return nil, fmt.Errorf("remove replaced files: %w", err)
+		}
+	}
+	for _, l := range found {
+		items = append(items, newCleanItem(time.Now(), "replaced", r.id, l.Path, fsys.Usage{Files: l.Files, Bytes: l.Bytes, Changed: l.Changed}))
+	}
+	return items, nil
+}
+
+// exports removes the copies of its rows that the source has made for a run.
+func (t *targetCleaner) exports(ctx context.Context, r *oldRun) (items []CleanItem, _ error) {
+	places, err := r.folder.Exports(ctx)
+	if len(places) == 0 {
+		return nil, err
+	}
+	spec, why := t.spec(ctx, r.folder)
+	if why != "" {
+		return nil, fmt.Errorf("look for its export: %s", why)
+	}
+	reader, err := spec.NewReader(t.op.Registry, r.id, nil, t.op.Log)
+	if err != nil {
+		return nil, err
+	}
+	defer reader.Close() // it was never opened
+	source, ok := plugins.As[plugins.Exporter](reader)
+	if !ok { // the run was started again with another reader
+		t.op.Log.Warn("the exports of the run are not looked for", "run", r.id, "places", places)
+		return nil, nil
+	}
+	for _, place := range places {
+		found, err := source.Exported(ctx, place)
+		if err == nil && t.yes {
+			err = source.RemoveExport(ctx, place)
+		}
+		if err != nil {
+			return items, fmt.Errorf("remove its export: %w", err)
+		}
+		for _, l := range found {
+			items = append(items, newCleanItem(time.Now(), "export", r.id, l.Path, fsys.Usage{Files: l.Files, Bytes: l.Bytes, Changed: l.Changed}))
+		}
+	}
+	return items, nil
+}

@@ -1,0 +1,163 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/local"
+	"github.com/weft-hadoop/weft/internal/backend/yarn"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/yarnrpc/login"
+)
+
+// Options configure a Client. With the zero value it behaves like the command weft without flags, but
+// cannot submit to YARN; see Program.
+type Options struct {
+	// Environ replaces the environment of the process. It names the site's files and the cluster, and has
+	// the values of ${env:NAME}.
+	Environ []string
+	// Defines change site settings, each as "section.key=value".
+	Defines []string
+	// StateDir is the folder of local runs and their positions; default ~/.weft.
+	StateDir string
+	// Principal and Keytab log in to Kerberos. The default is that of the site, or the ticket of kinit.
+	// ProxyUser is the user to act for.
+	Principal, Keytab, ProxyUser string
+	// Plugins are added to the built-in ones.
+	Plugins []plugins.Plugin
+	// Program is the file that the nodes of a cluster run. It is weft, or a program that calls cli.Main
+	// with the same Plugins. It must be built for this machine, from the same version of weft.
+	Program string
+	// Printed gets the rows of jobs that print them. By default they are discarded.
+	Printed io.Writer
+
+	// The following are called by several goroutines, and must return soon.
+
+	// Notify gets the events of all calls and runs.
+	Notify func(Event)
+	// Log gets the log records of all levels, without secrets.
+	Log slog.Handler
+	// OnSecret gets each secret before weft uses it, so that the program can keep it out of its own output.
+	OnSecret func(secret string)
+}
+
+// Client works with the runs of one user at one site.
+type Client struct {
+	config      backend.Config
+	stateDir    string
+	registry    *plugins.Registry // only for reading jobs
+	diagnostics []Diagnostic      // of the site settings
+}
+
+// New reads the site settings and returns a Client. It connects to nothing.
+func New(o Options) (_ *Client, err error) {
+	defer func() { err = publicError(err, nil) }()
+	c := &Client{config: backend.Config{Environ: slices.Clone(o.Environ), Plugins: slices.Clone(o.Plugins), Program: o.Program,
+		Printed: cmp.Or(o.Printed, io.Discard), Notify: o.Notify, Handler: o.Log, OnSecret: o.OnSecret}}
+	config := &c.config
+	if o.Environ == nil {
+		config.Environ = os.Environ()
+	}
+	if dir, err := os.Getwd(); err == nil { // only a shell sets PWD, and jobs use it
+		if pwd, _ := config.Getenv("PWD"); pwd == "" {
+			config.Environ = append(config.Environ, "PWD="+dir)
+		}
+	}
+	if c.stateDir, err = filepath.Abs(cmp.Or(o.StateDir, filepath.Join(config.Home(), ".weft"))); err != nil {
+		return nil, errcode.New(errcode.Usage, "--state-dir", err)
+	}
+	if c.registry, err = plugins.NewRegistry(config.AllPlugins(nil)...); err != nil {
+		return nil, err
+	}
+	config.Site, c.diagnostics = job.LoadSite(job.SiteOptions{Environ: config.Environ, Home: config.Home(), Defines: o.Defines})
+	if err := config.Diagnose("", "site settings", c.diagnostics); err != nil {
+		return nil, err
+	}
+	if o.Principal == "" && o.Keytab == "" {
+		o.Principal, o.Keytab = config.Site.Kerberos.Principal, config.Site.Kerberos.Keytab
+	}
+	config.Credentials = login.Options{Principal: o.Principal, Keytab: o.Keytab, ProxyUser: o.ProxyUser}
+	return c, nil
+}
+
+// Backend names a place where runs execute. Each has its own runs and positions.
+type Backend string
+
+const (
+	// Local is the process that starts the run, as with `weft run`.
+	Local Backend = backend.Local
+	// YARN is the cluster that the environment names, as with `weft submit`.
+	YARN Backend = backend.YARN
+)
+
+// operation is one call of the API.
+type operation struct {
+	*backend.Session
+	client *Client
+}
+
+// begin returns an operation with a session of its own. run may be empty.
+func (c *Client) begin(run string) *operation {
+	s := backend.NewSession(&c.config)
+	s.Run = run
+	s.KeepWarnings(c.diagnostics)
+	return &operation{s, c}
+}
+
+// end closes the connections, and turns the error of the call into an Error.
+func (op *operation) end(err *error) {
+	if closeErr := op.Close(); *err == nil {
+		*err = closeErr
+	}
+	*err = publicError(*err, op.Mask)
+}
+
+// place is a back end and its folder of runs.
+type place struct {
+	backend Backend
+	staging string // on a cluster; empty for that of the site
+}
+
+// open opens the back end of a place; the default is Local. patience limits the retries of a call to a cluster.
+func (op *operation) open(at place, patience time.Duration) (backend.Backend, error) {
+	switch at.backend {
+	case "", Local:
+		return local.New(op.Session, op.client.stateDir), nil
+	case YARN:
+		return yarn.Open(op.Session, cmp.Or(at.staging, op.Site.YARN.Staging), patience)
+	}
+	return nil, errcode.New(errcode.Usage, "back end "+string(at.backend), fmt.Errorf("want %s or %s", Local, YARN))
+}
+
+// withBackend calls do with the back end of a place.
+func (op *operation) withBackend(at place, do func(backend.Backend) error) error {
+	b, err := op.open(at, hadoop.Patience)
+	if err != nil {
+		return err
+	}
+	return errors.Join(do(b), b.Close())
+}
+
+// withRoot calls do with the folder of all runs of a place.
+func (op *operation) withRoot(ctx context.Context, at place, do func(checkpoint.Root) error) error {
+	return op.withBackend(at, func(b backend.Backend) error {
+		root, err := b.Root(ctx)
+		if err != nil {
+			return err
+		}
+		return do(root)
+	})
+}

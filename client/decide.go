@@ -1,0 +1,166 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+)
+
+// decision is what happens to a run id. It is the same for all back ends. A refusal is an error.
+type decision int
+
+const (
+	startNew    decision = iota // there is no such run
+	attach                      // it is active
+	report                      // it has succeeded
+	continueRun                 // it has failed, was killed, or has lost its process
+	restart                     // it starts again with the job of the caller; see newStart
+	fromScratch                 // it starts again with its own job
+)
+
+// decide says what happens to the run. It changes nothing outside s.
+func (s *starter) decide(ctx context.Context) (decision, error) {
+	if s.isNew {
+		s.isNew = false
+		return startNew, nil
+	}
+	stored, err := s.Spec, error(nil)
+	if s.resume == nil {
+		stored, err = s.op.StoredSpec(ctx, s.Folder, s.Run)
+	}
+	if err != nil {
+		return startNew, backend.IgnoreMissing(err)
+	}
+	changed := !sameJob(stored, s.Spec)
+	switch {
+	case changed && !s.acceptChanged:
+		return 0, otherJobError(s.Run)
+	case s.NoAttach:
+		return 0, backend.NoAttachError(s.Run, "it exists already")
+	}
+	if s.active, err = s.backend.Attach(ctx, &s.Launch); err != nil {
+		return 0, err
+	}
+	if s.active != nil {
+		return attach, s.refuseToChangeActive(changed)
+	}
+	if s.resume != nil && s.resume.FromScratch {
+		return fromScratch, nil
+	}
+	if s.result, err = s.Folder.Result(ctx); backend.IgnoreMissing(err) != nil {
+		return 0, err
+	}
+	succeeded := s.result != nil && s.result.State == job.StateSucceeded
+	if s.restart, err = s.findNewStart(ctx, stored, succeeded, changed); err != nil {
+		return 0, err
+	}
+	switch {
+	case s.restart != nil:
+		return restart, nil
+	case succeeded:
+		return report, nil
+	case s.resume == nil:
+		s.op.keepRules(s.Spec, stored)
+		s.Changes, err = changesOfJob(ctx, s.Folder, stored, s.Spec)
+	}
+	return continueRun, err
+}
+
+// refuseToChangeActive returns an error if the caller wants the active run to be different.
+func (s *starter) refuseToChangeActive(jobChanged bool) error {
+	var how, hint string
+	switch {
+	case jobChanged:
+		how, hint = "with the job as it was", "nothing was changed; wait for its end or weft kill "+s.Run+", then repeat this command"
+	case s.resume != nil && (s.resume.FromScratch || !s.Changes.IsZero()):
+		how, hint = "and cannot be changed", "weft kill "+s.Run+" first, or resume it without these flags"
+	default:
+		return nil
+	}
+	problem := errcode.New(errcode.Running, "run "+s.Run, fmt.Errorf("it is active, as %s, %s", s.active.Info().Application, how))
+	problem.Hint = hint
+	return problem
+}
+
+// findNewStart returns the restart that the options request for an inactive run, or nil.
+func (s *starter) findNewStart(ctx context.Context, stored *job.Spec, succeeded, changed bool) (*newStart, error) {
+	seen, last, err := s.Folder.NewestSubmission(ctx)
+	if err != nil {
+		return nil, err
+	}
+	n := &newStart{op: s.op, root: s.root, run: s.Run, stored: stored, open: s.Spec, succeeded: succeeded,
+		seen: seen, earlier: slices.Clone(last.Next().Earlier)}
+	switch {
+	case succeeded && s.Again != "" && s.Again != last.Next().Again:
+		return n, n.checkAgain(ctx, changed)
+	case succeeded && changed:
+		problem := errcode.New(errcode.Running, "run "+s.Run, errors.New("it has succeeded, and the job has changed since"))
+		problem.Hint = "nothing was changed; --again KEY with a new KEY runs the changed job under this id"
+		return nil, problem
+	case changed:
+		return n, nil
+	}
+	return nil, nil
+}
+
+// keepRules gives the job of a run that continues the zone and the dialect with which it has begun, because
+// they decide what a value means. Another version of weft may detect another dialect in the same file.
+func (op *operation) keepRules(spec, stored *job.Spec) {
+	if spec.Dialect != stored.Dialect {
+		op.Warn(job.Warning{Subject: "dialect", Message: fmt.Sprintf("the run has begun with the dialect %s; it keeps that and its errorLimit", stored.Dialect),
+			Hint: fmt.Sprintf("with --dialect %s it takes the errorLimit of the job file; a new --run-id starts a run as %s", stored.Dialect, spec.Dialect)})
+		spec.Setting.ErrorLimit = stored.Setting.ErrorLimit
+	}
+	spec.Setting.Zone, spec.Dialect = stored.Setting.Zone, stored.Dialect
+}
+
+// sameJob reports whether two specs move the same rows. Settings and secrets may differ.
+func sameJob(stored, open *job.Spec) bool {
+	return sameSides(stored.QuoteNumericSecrets(open).Masked(), open.Masked())
+}
+
+func sameSides(a, b *job.Spec) bool {
+	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer, a.Range})
+	right, err2 := json.Marshal([]any{b.Name, b.Reader, b.Writer, b.Range})
+	return err1 == nil && err2 == nil && string(left) == string(right)
+}
+
+// changesOfJob returns the limits and the sealed secrets of open, if they differ from those of the
+// run. Both specs have their secrets in clear.
+func changesOfJob(ctx context.Context, folder checkpoint.Folder, stored, open *job.Spec) (c job.Changes, err error) {
+	earlier, err := folder.Changes(ctx)
+	if err != nil {
+		return c, err
+	}
+	if limits := open.Setting.Limits(); *limits != *cmp.Or(earlier.Limits, stored.Setting.Limits()) {
+		c.Limits = limits
+	}
+	if sameSides(stored.QuoteNumericSecrets(open), open) {
+		return c, nil
+	}
+	key, err := folder.Key(ctx)
+	if err != nil {
+		return c, err
+	}
+	sealed, err := job.Seal(open, key)
+	if err != nil {
+		return c, err
+	}
+	c.Secrets, err = sealed.SealedSecrets()
+	return c, err
+}
+
+// otherJobError refuses a run id that stands for another job.
+func otherJobError(run string) error {
+	problem := errcode.New(errcode.Running, "run "+run, errors.New("this run id belongs to another job, or the job has changed"))
+	problem.Hint = fmt.Sprintf("nothing was changed; --accept-changed starts the run again with the job as it is now, weft resume %s continues it with the job as it was, and a new --run-id starts a new run", run)
+	return problem
+}

@@ -1,0 +1,161 @@
+package client
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/dirty"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// DirtyExport says what an export wrote.
+type DirtyExport struct {
+	RunID string `json:"run_id"`
+	File  string `json:"file"`
+	Rows  int64  `json:"rows"`
+	// Without and Cut count the rows omitted from a .csv file: those without columns, and those with a
+	// truncated value.
+	Without int64 `json:"rows_without_columns"`
+	Cut     int64 `json:"rows_cut"`
+	// Formulas counts values of a .csv that a spreadsheet would execute.
+	Formulas int64 `json:"formulas"`
+}
+
+// ExportDirty writes dirty rows to a new file that only its owner can read. If its name ends in .csv, it has the
+// columns of the row, then the reason. Otherwise it has JSON lines.
+func (r *Run) ExportDirty(ctx context.Context, file string, o DirtyOptions) (wrote *DirtyExport, err error) {
+	err = r.withDirtyRows(ctx, o, func(d *dirtyRun) (err error) {
+		wrote, err = d.export(ctx, file)
+		return err
+	})
+	return wrote, err
+}
+
+// causeColumns follow the row's own columns and say why it was refused.
+var causeColumns = []string{"weft_split", "weft_row", "weft_column", "weft_code", "weft_cause"}
+
+// cutMark is how plugins.CutRaw ends a text that it has cut.
+const cutMark = "… (cut)"
+
+// export writes the rows to a new file, readable by its owner only.
+func (d *dirtyRun) export(ctx context.Context, name string) (wrote *DirtyExport, err error) {
+	file, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	if errors.Is(err, fs.ErrExist) {
+		problem := errcode.New(errcode.Usage, "--export "+name, errors.New("the file exists"))
+		problem.Hint = "name another file, or remove it"
+		return nil, problem
+	}
+	if err != nil {
+		return nil, errcode.New(errcode.Usage, "--export "+name, err)
+	}
+	defer func() { err = errors.Join(err, file.Close()) }()
+	out := bufio.NewWriter(file)
+	wrote = &DirtyExport{RunID: d.run, File: name}
+	put := wrote.writeJSONLines(out)
+	if filepath.Ext(name) == ".csv" {
+		put = d.writeCSV(out, wrote)
+	}
+	if err := d.eachRow(ctx, put); err != nil {
+		return nil, err
+	}
+	return wrote, out.Flush()
+}
+
+// writeJSONLines writes rows as they are stored in the run folder.
+func (w *DirtyExport) writeJSONLines(out *bufio.Writer) func(dirty.Row) error {
+	encoder := json.NewEncoder(out)
+	encoder.SetEscapeHTML(false)
+	return func(r dirty.Row) error {
+		w.Rows++
+		return encoder.Encode(r)
+	}
+}
+
+// byteOrderMark tells spreadsheets that a file is UTF-8.
+const byteOrderMark = "\ufeff"
+
+// writeCSV writes rows as CSV with a header (RFC 4180): every value in quotes, NULL
+// as nothing at all. The values are exactly the data, formulas included, since
+// --replay loads them again.
+func (d *dirtyRun) writeCSV(out *bufio.Writer, w *DirtyExport) func(dirty.Row) error {
+	var names []string
+	for _, c := range d.plan.Columns {
+		names = append(names, c.Name)
+	}
+	header := make([]*string, 0, len(names)+len(causeColumns))
+	for _, name := range append(append([]string{}, names...), causeColumns...) {
+		header = append(header, &name)
+	}
+	begun := false
+	return func(r dirty.Row) error {
+		if !begun {
+			begun = true
+			_, _ = out.WriteString(byteOrderMark) // out keeps the error
+			if err := writeRecord(out, header); err != nil {
+				return err
+			}
+		}
+		fields := r.Fields()
+		if fields == nil {
+			w.Without++
+			return nil
+		}
+		cut := false
+		record := make([]*string, 0, len(header))
+		for i, name := range names {
+			value := fields[name]
+			if value != nil && d.plan.Columns[i].Kind == plugins.KindTimestamp { // kept in UTC, which a text does not say
+				instant := *value + "Z"
+				value = &instant
+			}
+			cut = cut || value != nil && strings.HasSuffix(*value, cutMark)
+			record = append(record, value)
+		}
+		if cut { // a replay would load the truncated value
+			w.Cut++
+			return nil
+		}
+		split, position, code := fmt.Sprint(r.Split), r.Position(), string(r.Code)
+		w.Rows++
+		record = append(record, &split, &position, &r.Column, &code, &r.Cause)
+		for _, value := range record {
+			if value != nil && isFormula(*value) {
+				w.Formulas++
+			}
+		}
+		return writeRecord(out, record)
+	}
+}
+
+// isFormula reports whether a spreadsheet would execute a value.
+func isFormula(value string) bool {
+	if value == "" || !strings.Contains("=+-@\t\r", value[:1]) {
+		return false
+	}
+	_, err := strconv.ParseFloat(value, 64)
+	return err != nil // -5 is a number
+}
+
+// writeRecord writes one line.
+func writeRecord(out *bufio.Writer, values []*string) error {
+	var line []byte
+	for i, value := range values {
+		if i > 0 {
+			line = append(line, ',')
+		}
+		if value != nil {
+			line = append(append(append(line, '"'), strings.ReplaceAll(*value, `"`, `""`)...), '"')
+		}
+	}
+	_, err := out.Write(append(line, '\n'))
+	return err
+}

@@ -1,0 +1,146 @@
+package client
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// DirtyReplay says what ReplayDirty wrote.
+type DirtyReplay struct {
+	*DirtyExport
+	// Job is the job file. Variables are the environment variables that it needs.
+	Job       string   `json:"job"`
+	Variables []string `json:"variables"`
+	// Changed lists how the writer's settings differ from the original.
+	Changed []string `json:"changed"`
+	Command string   `json:"command"`
+}
+
+// ReplayDirty exports dirty rows to a .csv file, unless that exists, and writes a job beside it that loads it into the
+// same target. The default of file is RUN-dirty.csv.
+func (r *Run) ReplayDirty(ctx context.Context, file string, o DirtyOptions) (out *DirtyReplay, err error) {
+	err = r.withDirtyRows(ctx, o, func(d *dirtyRun) (err error) {
+		out, err = d.replay(ctx, cmp.Or(file, d.run+"-dirty.csv"))
+		return err
+	})
+	return out, err
+}
+
+func (d *dirtyRun) replay(ctx context.Context, file string) (*DirtyReplay, error) {
+	if filepath.Ext(file) != ".csv" {
+		return nil, errcode.New(errcode.Usage, "--replay", errors.New("it needs a .csv file"))
+	}
+	file, err := filepath.Abs(file)
+	if err != nil {
+		return nil, errcode.New(errcode.Usage, "--export", err)
+	}
+	out := &DirtyReplay{DirtyExport: &DirtyExport{RunID: d.run, File: file}, Job: strings.TrimSuffix(file, ".csv") + "-replay.json", Changed: []string{}}
+	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+		if out.DirtyExport, err = d.export(ctx, file); err != nil {
+			return nil, err
+		}
+	}
+	text, err := d.replayJob(out)
+	if err != nil {
+		return nil, err
+	}
+	if err := os.WriteFile(out.Job, text, 0o600); err != nil {
+		return nil, errcode.New(errcode.Usage, "write "+out.Job, err)
+	}
+	return out, nil
+}
+
+// replayJob is the job that loads the exported rows into the original's target.
+func (d *dirtyRun) replayJob(out *DirtyReplay) ([]byte, error) {
+	spec, _, err := d.spec.Refer()
+	if err != nil {
+		return nil, err
+	}
+	writer := make(map[string]json.RawMessage)
+	if err := json.Unmarshal(spec.Writer.Config, &writer); err != nil {
+		return nil, fmt.Errorf("read settings of the writer: %w", err)
+	}
+	out.onlyAddRows(writer)
+	for name := range referencedVariables(spec.Writer.Config) {
+		out.Variables = append(out.Variables, name)
+	}
+	var columns []map[string]string
+	for _, c := range d.plan.Columns {
+		columns = append(columns, map[string]string{"name": c.Name, "type": fileType(c)})
+	}
+	content := map[string]any{
+		"reader": map[string]any{"name": "csv", "parameter": map[string]any{"path": []string{out.File}, "header": true,
+			"fieldDelimiter": ",", "quote": `"`, "nullFormat": "", "column": columns}},
+		"writer": map[string]any{"name": spec.Writer.Plugin, "parameter": writer},
+	}
+	file := map[string]any{"job": map[string]any{"content": []any{content},
+		"setting": map[string]any{"errorLimit": map[string]any{"record": 0}, "timezone": d.spec.Setting.Zone}}}
+	out.Command = "weft run " + out.Job
+	if d.spec.Dialect == plugins.DialectNative {
+		file["weft"], file["name"] = 1, d.spec.Name+"-replay"
+	} else { // keep the dialect of the writer's settings
+		out.Command += " --dialect " + string(d.spec.Dialect)
+	}
+	for _, name := range out.Variables {
+		out.Command = name + "=... " + out.Command
+	}
+	var text bytes.Buffer
+	enc := json.NewEncoder(&text)
+	enc.SetEscapeHTML(false)
+	enc.SetIndent("", "  ")
+	err = enc.Encode(file)
+	return text.Bytes(), err
+}
+
+// onlyAddRows removes the settings that would undo the original load: preSql, postSql, and modes
+// that replace existing rows.
+func (r *DirtyReplay) onlyAddRows(writer map[string]json.RawMessage) {
+	for key, value := range writer {
+		switch name := strings.ToLower(key); {
+		case name == "presql" || name == "postsql" || name == "staging":
+			delete(writer, key)
+			r.Changed = append(r.Changed, key+" was removed")
+		case name == "mode" && string(value) == `"staging"`:
+			writer[key] = json.RawMessage(`"direct"`)
+			r.Changed = append(r.Changed, key+" is now direct, not staging: the rows are added to the table")
+		case name == "writemode":
+			mode := strings.ToLower(strings.Trim(string(value), `"`))
+			if mode == "overwrite" || mode == "truncate" || mode == "nonconflict" {
+				writer[key] = json.RawMessage(`"append"`)
+				r.Changed = append(r.Changed, fmt.Sprintf("%s is now append, not %s: the rows are added to the existing ones", key, mode))
+			}
+		}
+	}
+}
+
+// referencedVariables are the variables that settings refer to.
+func referencedVariables(config []byte) map[string]bool {
+	names := make(map[string]bool)
+	for _, part := range strings.Split(string(config), "${env:")[1:] {
+		name, _, _ := strings.Cut(part, "}")
+		names[name] = true
+	}
+	return names
+}
+
+// fileType is a column's type as jobs spell it for files.
+func fileType(c plugins.Column) string {
+	switch {
+	case c.Kind == plugins.KindDecimal && c.Precision > 0:
+		return fmt.Sprintf("decimal(%d,%d)", c.Precision, c.Scale)
+	case c.Kind == plugins.KindTime || c.Kind == plugins.KindDatetime || c.Kind == plugins.KindTimestamp:
+		return fmt.Sprintf("%s(%d)", c.Kind, c.Scale)
+	}
+	return c.Kind.String()
+}

@@ -1,0 +1,54 @@
+package client
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/secretmask"
+)
+
+// Error is the type of all errors of this package. Its texts have no secrets.
+type Error struct {
+	// Code is a code of docs/reference/codes.md, such as "E7004". ExitCode is what weft exits with.
+	Code     string
+	ExitCode int
+	// Message says what failed and why. Notes say more, and Hint says what to do.
+	Message string
+	Notes   []string
+	Hint    string
+	// Diagnostics are set if a job, its secrets or the site settings have mistakes.
+	Diagnostics []Diagnostic
+	// Checks are set if the checks before a submission have failed.
+	Checks []CheckResult
+
+	cause error
+}
+
+// Error returns the message.
+func (e *Error) Error() string { return e.Message }
+
+// Unwrap returns the cause, for errors.Is. The text of the cause may have secrets.
+func (e *Error) Unwrap() error { return e.cause }
+
+// publicError returns err as an Error, or nil. mask is nil if no secret is known yet.
+func publicError(err error, mask *secretmask.Masker) error {
+	if err == nil {
+		return nil
+	}
+	mask = cmp.Or(mask, new(secretmask.Masker))
+	r := errcode.ReportOf(err)
+	e := &Error{Code: r.Code, ExitCode: r.Exit, Message: mask.Text(r.Message), cause: err}
+	if mistakes, ok := errors.AsType[*backend.DiagnosticsError](err); ok {
+		e.Code, r.Hint, e.ExitCode, e.Diagnostics = mistakes.First().Code, mistakes.First().Hint, errcode.ExitUsage, mistakes.List
+	}
+	if checks, ok := errors.AsType[*backend.ChecksError](err); ok {
+		e.Code, r.Hint, e.ExitCode, e.Checks = checks.First.Code, checks.First.Hint, errcode.ExitOf(checks.First.Code), checks.Results
+	}
+	e.Hint = mask.Text(r.Hint)
+	for _, note := range r.Notes {
+		e.Notes = append(e.Notes, mask.Text(note))
+	}
+	return e
+}

@@ -1,0 +1,130 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/yarn"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+)
+
+// FindOptions say where to look for a run.
+type FindOptions struct {
+	// Backend, if set, is the only place to look.
+	Backend Backend
+	// Staging is the run's staging folder on the cluster, if it is not that of the site. It selects the cluster.
+	Staging string
+	// ClusterFirst takes the run of the cluster if this machine has one with the same id. Otherwise that is an error.
+	ClusterFirst bool
+	// Wait is how long to wait for an unknown run on the cluster. Its client may still be checking the job, and
+	// creates the run folder only after that.
+	Wait time.Duration
+}
+
+// Find returns a run by its id, or by the id of one of its applications. It also finds a run that YARN has
+// forgotten, as long as that has its folder. The code of an unknown run is E6004.
+func (c *Client) Find(ctx context.Context, id string, o FindOptions) (run *Run, err error) {
+	op := c.begin(job.ID(id))
+	defer op.end(&err)
+	op.OfferNotedKeytabs(id)
+	switch {
+	case o.Staging != "" && o.Backend == Local:
+		return nil, errcode.New(errcode.Usage, "run "+id, errors.New("--staging and --state-dir exclude each other"))
+	case o.Staging != "" || o.Backend != "":
+		return op.findAt(ctx, place{cmp.Or(o.Backend, YARN), o.Staging}, id, o.Wait)
+	}
+	here, err := op.findAt(ctx, place{backend: Local}, id, 0)
+	switch {
+	case isUnknownRun(err) || err != nil && o.ClusterFirst:
+		return op.findAt(ctx, place{backend: YARN}, id, o.Wait)
+	case err != nil:
+		return nil, err
+	case o.ClusterFirst:
+		return op.preferCluster(ctx, here)
+	}
+	if err := op.refuseAmbiguousRun(ctx, id); err != nil {
+		return nil, err
+	}
+	return here, nil
+}
+
+// findPause is the interval at which an unknown run is looked for.
+const findPause = 300 * time.Millisecond
+
+// findAt finds a run in one place. On a cluster it waits for an unknown run.
+func (op *operation) findAt(ctx context.Context, at place, id string, wait time.Duration) (run *Run, err error) {
+	err = op.withBackend(at, func(b backend.Backend) error {
+		found, err := b.Find(ctx, id)
+		for start := time.Now(); isUnknownRun(err) && at.backend != Local && time.Since(start) < wait; {
+			if retry.Sleep(ctx, findPause) != nil {
+				return context.Cause(ctx)
+			}
+			found, err = b.Find(ctx, id)
+		}
+		if err == nil {
+			run = op.newRun(at, found)
+			op.Run = run.ID
+		}
+		return err
+	})
+	return run, err
+}
+
+func isUnknownRun(err error) bool {
+	problem, ok := errors.AsType[*errcode.Error](err)
+	return ok && problem.Code == errcode.UnknownApp
+}
+
+// ambiguityTimeout limits how long a local run waits for a cluster that is down.
+const ambiguityTimeout = 15 * time.Second
+
+// preferCluster returns the run of the cluster that has the id of a local run, or else the local run. It does not
+// guess if the cluster cannot be asked: the result of the wrong run could be taken for a success.
+func (op *operation) preferCluster(ctx context.Context, here *Run) (*Run, error) {
+	ctx, cancel := context.WithTimeout(ctx, ambiguityTimeout)
+	defer cancel()
+	there, err := op.findAt(ctx, place{backend: YARN}, here.ID, 0)
+	hint := "--state-dir " + op.client.stateDir + " selects the local run with this id"
+	switch {
+	case isUnknownRun(err) || yarn.Absent(op.Session, err):
+		return here, nil
+	case err != nil:
+		problem := errcode.New(errcode.ReportOf(err).Code, "ask the cluster for run "+here.ID, err)
+		problem.Hint = hint
+		return nil, problem
+	}
+	op.Log.Info("this is the run of the cluster", "hint", hint)
+	return there, nil
+}
+
+// refuseAmbiguousRun refuses a run id of this machine that the cluster knows too.
+func (op *operation) refuseAmbiguousRun(ctx context.Context, id string) error {
+	if !op.Files.Configured() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, ambiguityTimeout)
+	defer cancel()
+	there := false
+	err := op.withRoot(ctx, place{backend: YARN}, func(root checkpoint.Root) error {
+		_, err := root.Run(id).Spec(ctx)
+		if there = err == nil || errors.Is(err, checkpoint.ErrCorrupt); there {
+			return nil
+		}
+		return backend.IgnoreMissing(err)
+	})
+	switch {
+	case there && err == nil:
+		problem := errcode.New(errcode.Usage, "run "+id, errors.New("this machine and the cluster both have a run with this id"))
+		problem.Hint = "--state-dir ~/.weft selects the local run, --staging " + op.Site.YARN.Staging + " that of the cluster"
+		return problem
+	case err != nil:
+		op.Log.Warn("weft could not ask the cluster whether it has a run with this id too", "run", id, "err", err)
+	}
+	return nil
+}

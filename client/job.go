@@ -1,0 +1,71 @@
+package client
+
+import (
+	"errors"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// LoadOptions say how a job file is read.
+type LoadOptions struct {
+	// Text, if not nil, is the content of the file. The file name then only names the job.
+	Text []byte
+	// Params are the values of the job's variables.
+	Params map[string]string
+	// Dialect says whose rules the file follows. By default it is detected.
+	Dialect plugins.Dialect
+	// Strict treats warnings and secrets in clear text as errors.
+	Strict bool
+	// From and Until back-fill an incremental job. It reads the rows above From, up to and including Until,
+	// and keeps its position.
+	From, Until string
+	// AcceptDeleted says that the rows which a back-fill or StartOptions.Again would write twice were removed
+	// from the target.
+	AcceptDeleted bool
+}
+
+// Job is a job file without mistakes. It can be checked, planned and started many times.
+type Job struct {
+	// Name is the job's name.
+	Name string
+	// Diagnostics are the warnings and notes about the file.
+	Diagnostics []Diagnostic
+
+	spec *job.Spec // with references to secrets
+}
+
+// Load reads a job file of weft, FlinkX or DataX. It connects to nothing and resolves no secrets. If the file
+// has mistakes, Error.Diagnostics lists them all.
+func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
+	switch o.Dialect {
+	case "", plugins.DialectNative, plugins.DialectFlinkX, plugins.DialectDataX:
+	default:
+		return nil, publicError(errcode.New(errcode.Usage, "--dialect "+string(o.Dialect), errors.New("want native, flinkx or datax")), nil)
+	}
+	how := job.LoadOptions{Params: o.Params, Registry: c.registry, Site: c.config.Site, Strict: o.Strict, Getenv: c.config.Getenv, Dialect: o.Dialect}
+	j := new(Job)
+	if o.Text == nil {
+		j.spec, j.Diagnostics = job.Load(file, how)
+	} else {
+		j.spec, j.Diagnostics = job.Parse(file, o.Text, how)
+	}
+	if job.Failed(j.Diagnostics) {
+		return nil, publicError(&backend.DiagnosticsError{What: file, List: j.Diagnostics}, nil)
+	}
+	j.Name, j.spec.AcceptDeleted = j.spec.Name, o.AcceptDeleted
+	if o.From != "" || o.Until != "" {
+		j.spec.Range = &job.Range{From: o.From, Until: o.Until}
+	}
+	return j, nil
+}
+
+// use makes a job that of the operation. It returns a copy of its spec, also with an error.
+func (op *operation) use(j *Job) (*job.Spec, error) {
+	spec := *j.spec
+	op.KeepWarnings(j.Diagnostics)
+	op.OfferKeytabs(&spec)
+	return &spec, op.CompleteDirty(&spec)
+}

@@ -1,0 +1,162 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/increment"
+	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Spec is a job with its variables expanded, its defaults filled in and its secrets masked.
+type Spec job.Spec
+
+// Plan is what a job would do. Remarks are about its columns and splits, and Target has those about its target.
+type Plan struct {
+	Job       *Spec             `json:"job"`
+	Columns   []plugins.Column  `json:"columns"`
+	Targets   []plugins.Column  `json:"target_columns"`
+	Splits    []PlannedSplit    `json:"splits"`
+	Until     string            `json:"until,omitempty"`
+	Begins    []StartPosition   `json:"positions,omitempty"`
+	Remarks   []Remark          `json:"remarks"`
+	Target    []Remark          `json:"target"`
+	Size      plan.Size         `json:"size"`
+	Guarantee plugins.Guarantee `json:"guarantee"`
+	Why       string            `json:"guarantee_why"`
+	// Values says what becomes of values that do not fit their column.
+	Values string `json:"values"`
+}
+
+// PlannedSplit is a part of the source. Rows is an estimate, or -1. Explain is its query.
+type PlannedSplit struct {
+	ID      int    `json:"id"`
+	Label   string `json:"label"`
+	Rows    int64  `json:"rows"`
+	Explain string `json:"explain,omitempty"`
+}
+
+// Remark is what a plugin says about a plan. Grade is OK, NOTE, WARN or FAIL, and Key names a setting.
+type Remark struct {
+	Grade string `json:"grade"`
+	Key   string `json:"key,omitempty"`
+	Text  string `json:"message"`
+	Hint  string `json:"hint,omitempty"`
+}
+
+func (op *operation) remarksOf(list []plugins.Finding) []Remark {
+	shown := make([]Remark, 0, len(list))
+	for _, f := range list {
+		shown = append(shown, Remark{f.Severity.String(), f.Key, op.Mask.Text(f.Text), op.Mask.Text(f.Hint)})
+	}
+	return shown
+}
+
+// Plan asks the source and the target, and returns what the job would do. It changes nothing.
+func (c *Client) Plan(ctx context.Context, j *Job) (p *Plan, err error) {
+	op := c.begin("")
+	defer op.end(&err)
+	spec, err := op.use(j)
+	if err != nil {
+		return nil, err
+	}
+	open, err := op.ResolveSecrets(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+	if p, err = op.makePlan(ctx, open); err != nil {
+		return nil, err
+	}
+	p.Job = (*Spec)(spec.Masked())
+	return p, nil
+}
+
+// makePlan plans a job whose secrets are resolved. It allows timeout.call for each call to source
+// or target.
+func (op *operation) makePlan(ctx context.Context, open *job.Spec) (*Plan, error) {
+	const questions = 4 // describe, map, split, check
+	bound := questions * time.Duration(open.Setting.Timeout.Call)
+	ctx, cancel := context.WithTimeoutCause(ctx, bound, fmt.Errorf("no answer within %v (4 times timeout.call)", bound))
+	defer cancel()
+	list, err := op.startPositions(ctx, open)
+	if err != nil {
+		return nil, err
+	}
+	start, err := startOf(list)
+	if err != nil {
+		return nil, err
+	}
+	made, err := plan.Make(ctx, plan.Options{Spec: open, Run: "plan", Registry: op.Registry, Start: start, Log: op.Log})
+	if err != nil {
+		if ctx.Err() != nil {
+			err = errcode.New(errcode.Deadline, "plan job "+open.Name, fmt.Errorf("%w: %w", context.Cause(ctx), err))
+		}
+		return nil, err
+	}
+	shown := &Plan{Begins: list, Columns: made.Plan.Columns, Targets: made.Plan.Target, Until: made.Plan.Until, Size: made.Size,
+		Remarks: op.remarksOf(made.Findings), Guarantee: made.Guarantee, Why: made.GuaranteeReason,
+		Values: phrase.Values(open.Dialect)}
+	if shown.Splits, err = op.explainSplits(open, made.Plan); err != nil {
+		return nil, err
+	}
+	shown.Target, err = op.targetFindings(ctx, open, made.Plan)
+	return shown, err
+}
+
+// startOf returns the first start point in list that has a location, or else the last one. It returns the error
+// of a refused position.
+func startOf(list []StartPosition) (start *increment.StartPoint, err error) {
+	for _, b := range list {
+		if b.err != nil && plugins.ReasonOf(b.err) == plugins.ReasonPosition {
+			return nil, b.err
+		}
+		if b.start != nil && (start == nil || start.Location == "") {
+			start = b.start
+		}
+	}
+	return start, nil
+}
+
+func (op *operation) explainSplits(open *job.Spec, plan *job.Plan) ([]PlannedSplit, error) {
+	reader, err := open.NewReader(op.Registry, plan.Run, plan, op.Log)
+	if err != nil {
+		return nil, err
+	}
+	explainer, _ := plugins.As[plugins.Explainer](reader)
+	var shown []PlannedSplit
+	for _, s := range plan.Splits {
+		one := PlannedSplit{ID: s.ID, Label: s.Label, Rows: s.Rows}
+		if explainer != nil {
+			if one.Explain, err = explainer.Explain(s); err != nil {
+				break
+			}
+		}
+		one.Label, one.Explain = op.Mask.Text(one.Label), op.Mask.Text(one.Explain)
+		shown = append(shown, one)
+	}
+	if cerr := reader.Close(); err == nil && cerr != nil {
+		err = fmt.Errorf("close reader: %w", cerr)
+	}
+	return shown, err
+}
+
+// targetFindings returns the findings of the writer's Check.
+func (op *operation) targetFindings(ctx context.Context, open *job.Spec, plan *job.Plan) ([]Remark, error) {
+	writer, err := open.NewWriter(op.Registry, plan.Run, plan, op.Log)
+	if err != nil {
+		return nil, err
+	}
+	var found []plugins.Finding
+	if checker, ok := plugins.As[plugins.Checker](writer); ok {
+		found = checker.Check(ctx)
+	}
+	if err := writer.Close(); err != nil {
+		return nil, fmt.Errorf("close writer: %w", err)
+	}
+	return op.remarksOf(found), nil
+}

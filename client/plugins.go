@@ -1,0 +1,15 @@
+package client
+
+import (
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Plugins describes the built-in plugins and those of the options, with all their settings, by name.
+func (c *Client) Plugins() []plugins.Description {
+	var list []plugins.Description
+	for _, p := range c.registry.List() {
+		list = append(list, job.DescribePlugin(p))
+	}
+	return list
+}

@@ -1,0 +1,231 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// newStart restarts an existing run, for --again or --accept-changed.
+type newStart struct {
+	op   *operation
+	root checkpoint.Root
+	run  string
+	// stored is the old job and open the new one, both with secrets in clear.
+	stored, open *job.Spec
+	// succeeded is true for a successful run, and false for an unfinished run whose job has changed.
+	succeeded bool
+	// earlier has the plan times of successful runs with this id.
+	earlier []time.Time
+	// seen is the number of the newest submission that findNewStart saw.
+	seen int64
+}
+
+func (n *newStart) folder() checkpoint.Folder { return n.root.Run(n.run) }
+
+// checkAgain refuses to move rows again that would be in the target twice.
+func (n *newStart) checkAgain(ctx context.Context, changed bool) error {
+	plan, err := n.folder().Plan(ctx)
+	if err != nil {
+		return backend.IgnoreMissing(err) // a new start was begun before, and has noted it
+	}
+	n.earlier = append(n.earlier, plan.Created)
+	if plan.Until != "" && !changed {
+		positions, err := n.root.Positions(ctx, n.open.Name, plan.SourceKey)
+		if err != nil || len(positions) > 0 { // only rows that came since are moved
+			return err
+		}
+	}
+	if n.open.AcceptDeleted {
+		return nil
+	}
+	commit, err := n.folder().Commit(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		commit, err = &checkpoint.Commit{}, nil
+	}
+	if err != nil {
+		return err
+	}
+	doubled := ""
+	err = n.op.WithTarget(ctx, n.open, n.run, time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
+		if repeater, ok := plugins.As[plugins.RerunChecker](writer); ok {
+			doubled, err = repeater.Doubled(ctx, commit.Ops)
+		} else if keeper, ok := plugins.As[plugins.IrreversibleWriter](writer); ok {
+			doubled = keeper.Keeps()
+		}
+		return err
+	})
+	if err != nil || doubled == "" {
+		return err
+	}
+	problem := errcode.New(errcode.Checkpoint, "run "+n.run+" again", fmt.Errorf("%s would be duplicated", doubled))
+	problem.Hint = "nothing was changed; remove these rows from the target, and repeat this command with --accept-deleted. A new --run-id adds the rows once more"
+	return problem
+}
+
+// begin moves the run's state aside and stores the new job. Of concurrent clients only one
+// succeeds.
+func (n *newStart) begin(ctx context.Context) error {
+	old, err := n.folder().Spec(ctx)
+	if err != nil {
+		return err
+	}
+	_, last, err := n.folder().NewestSubmission(ctx)
+	if err != nil {
+		return err
+	}
+	next := last.Next()
+	next.Earlier = n.earlier
+	err = n.folder().PutSubmission(ctx, n.seen+1, next)
+	if errors.Is(err, fs.ErrExist) {
+		problem := errcode.New(errcode.Running, "run "+n.run, errors.New("another client is working on it"))
+		problem.Hint = "nothing was changed; repeat this command, which follows the run then"
+		return problem
+	}
+	if err != nil {
+		return err
+	}
+	aside, err := n.setAside(ctx)
+	if err != nil {
+		return err
+	}
+	// Settings and secrets that resumes have changed belong to the old run.
+	if err := backend.NoteSubmission(ctx, n.folder(), func(s *checkpoint.Submission) { s.Changes = job.Changes{} }); err != nil {
+		return err
+	}
+	key, err := n.folder().Key(ctx)
+	if err != nil {
+		return err
+	}
+	sealed, err := job.Seal(n.open, key)
+	if err != nil {
+		return err
+	}
+	if err := (checkpoint.Folder{FS: n.folder().FS, Dir: aside}).PutSpec(ctx, old); err != nil {
+		return err
+	}
+	return n.folder().ReplaceSpec(ctx, sealed)
+}
+
+// setAside moves the state of the run so far into a folder of its own.
+func (n *newStart) setAside(ctx context.Context) (aside string, err error) {
+	if !n.succeeded {
+		return n.op.startFromScratch(ctx, n.folder(), n.run, n.stored, "--accept-changed")
+	}
+	aside, err = checkpoint.StartAgain(ctx, n.folder(), "weft --again")
+	if err != nil {
+		return "", fmt.Errorf("begin run %s again: %w", n.run, err)
+	}
+	n.op.Step("run %s had succeeded and runs again, as --again says; the state of the earlier run was moved to %s", n.run, aside)
+	return aside, nil
+}
+
+// startFromScratch restarts a run under its id, unless it has succeeded or its commit has begun.
+// flag is named in the message. aside is the new folder of the old journal.
+func (op *operation) startFromScratch(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec, flag string) (aside string, err error) {
+	result, err := folder.Result(ctx)
+	if err == nil && result.State == job.StateSucceeded {
+		problem := errcode.New(errcode.Running, "run "+run, errors.New("it has succeeded"))
+		problem.Hint = "nothing was changed; weft submit JOB --run-id " + run + " --again KEY runs it again"
+		return "", problem
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, checkpoint.ErrCorrupt) {
+		return "", err
+	}
+	if err := op.refuseDuplicates(ctx, folder, run, spec); err != nil {
+		return "", err
+	}
+	if err := op.checkCommitCanFinish(ctx, folder, run, spec); err != nil {
+		return "", err
+	}
+	aside, err = checkpoint.StartOver(ctx, folder, "weft "+flag, func(ctx context.Context, generation int64) error {
+		return op.removeOutput(ctx, folder, run, spec, generation)
+	})
+	if err != nil {
+		return "", fmt.Errorf("begin run %s from scratch: %w", run, err)
+	}
+	op.Step("run %s begins from scratch, as %s says; its output was removed from the target, and its journal was moved to %s", run, flag, aside)
+	return aside, nil
+}
+
+// checkCommitCanFinish returns an error with a hint if the run's commit has begun and cannot
+// finish. Such a run cannot restart either.
+func (op *operation) checkCommitCanFinish(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
+	commit, err := folder.Commit(ctx)
+	if err != nil {
+		return backend.IgnoreMissing(err)
+	}
+	plan, err := folder.Plan(ctx)
+	if err != nil {
+		return err
+	}
+	return op.WithTarget(ctx, spec, run, plan.Created, func(ctx context.Context, writer plugins.Writer) error {
+		if target, ok := plugins.As[plugins.CommitChecker](writer); ok {
+			return target.Foresee(ctx, commit.Ops)
+		}
+		return nil
+	})
+}
+
+// refuseDuplicates refuses a restart if the run has written rows that cannot be removed.
+func (op *operation) refuseDuplicates(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
+	if _, err := folder.Plan(ctx); errors.Is(err, fs.ErrNotExist) {
+		return nil // it had not begun
+	}
+	kept := ""
+	err := op.WithTarget(ctx, spec, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
+		if unfinished, ok := plugins.As[plugins.RunTracker](writer); ok {
+			kept, err = unfinished.Remains(ctx)
+		} else if keeper, ok := plugins.As[plugins.IrreversibleWriter](writer); ok {
+			kept = keeper.Keeps()
+		}
+		return err
+	})
+	if err != nil || kept == "" {
+		return err
+	}
+	problem := errcode.New(errcode.Checkpoint, "begin run "+run+" from scratch", fmt.Errorf("%s would be duplicated", kept))
+	problem.Hint = fmt.Sprintf("nothing was changed; weft resume %s continues after them. To start again, first delete them from the target, then repeat this command", run)
+	return problem
+}
+
+// removeOutput takes away what the run has made in its target and not committed.
+func (op *operation) removeOutput(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec, generation int64) (err error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, backend.TargetDeadline, fmt.Errorf("the target did not answer within %s", backend.TargetDeadline))
+	defer cancel()
+	plan, err := folder.Plan(ctx)
+	if errors.Is(err, checkpoint.ErrCorrupt) || errors.Is(err, fs.ErrNotExist) {
+		plan, err = &job.Plan{}, nil // what the run made bears its name, whatever the plan was
+		if _, last, serr := folder.NewestSubmission(ctx); serr == nil {
+			plan.Earlier = last.Next().Earlier
+		}
+	}
+	if err != nil {
+		return err
+	}
+	writer, err := spec.NewWriter(op.Registry, run, plan, op.Log)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, writer.Close()) }()
+	committer, ok := plugins.As[plugins.Committer](writer)
+	if !ok {
+		op.Log.Warn("the rows written so far stay in the target, which cannot remove them", "run", run, "plugin", spec.Writer.Plugin)
+		return nil
+	}
+	if err := committer.Fence(ctx, generation, nil); err != nil {
+		return fmt.Errorf("fence target: %w", err)
+	}
+	if err := committer.Abort(ctx); err != nil {
+		return fmt.Errorf("remove its output from the target: %w", err)
+	}
+	return nil
+}

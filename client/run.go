@@ -1,0 +1,159 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Result is how a run ended. Its JSON form is that of `weft run -o json`; docs/reference describes the keys.
+type Result = job.Result
+
+// Progress is how far a run has got. Its JSON form is that of `--progress json`.
+type Progress = tracker.Snapshot
+
+// Status is the Progress of a run, with ApplicationID, TrackingURL, Queue and User. Its Result is set if the run has ended.
+type Status = backend.Status
+
+// State is the state of a run.
+type State = job.State
+
+// The states of a run. The last three are final. Progress also knows "VERIFYING" and "COMMITTING".
+const (
+	Accepted  = job.StateAccepted
+	Running   = job.StateRunning
+	Succeeded = job.StateSucceeded
+	Failed    = job.StateFailed
+	Killed    = job.StateKilled
+)
+
+// Run is a run that was started or found. Its fields never change.
+type Run struct {
+	ID      string
+	Backend Backend
+	// ApplicationID and TrackingURL are set if the Run stands for one application on a cluster: it was
+	// submitted, attached to, or found by that id.
+	ApplicationID, TrackingURL string
+	// Ended says that Start or Resume has left nothing to wait for, as with a run that had succeeded before.
+	Ended bool
+
+	client    *Client
+	session   *backend.Session // each call forks it
+	at        place
+	execution backend.Execution
+	result    *job.Result // if it is known without the execution
+}
+
+func (op *operation) newRun(at place, e backend.Execution) *Run {
+	info := e.Info()
+	return &Run{ID: info.Run, Backend: at.backend, ApplicationID: info.Application, TrackingURL: info.TrackingURL, Ended: info.Ended,
+		client: op.client, session: op.Session, at: at, execution: e, result: info.Result}
+}
+
+// begin returns an operation with the login, the secrets and the warnings of the run.
+func (r *Run) begin() *operation { return &operation{r.session.Fork(), r.client} }
+
+// Status returns the progress of an active run, or the result of one that has ended.
+func (r *Run) Status(ctx context.Context) (*Status, error) {
+	status, err := r.execution.Status(ctx)
+	if err == nil && status.Result != nil {
+		status.Result, err = r.complete(status.Result, nil)
+	}
+	if err != nil {
+		return nil, publicError(err, r.session.Mask)
+	}
+	status.Snapshot, status.Diagnostics = r.session.MaskedProgress(status.Snapshot), r.session.Mask.Text(status.Diagnostics)
+	return status, nil
+}
+
+// WaitOptions say how to wait for a run.
+type WaitOptions struct {
+	// Progress is called several times a second while the run is active, by the goroutine that waits.
+	Progress func(Progress)
+	// KillOnCancel kills the run when the context ends. Wait then returns its result. Otherwise the end of
+	// the context ends only the wait.
+	KillOnCancel bool
+}
+
+// Wait returns the result when the run has ended. Check Result.State: an error only means that the result is unknown.
+func (r *Run) Wait(ctx context.Context, o WaitOptions) (*Result, error) {
+	if r.result != nil {
+		return r.complete(r.result, nil)
+	}
+	return r.complete(r.execution.Wait(ctx, backend.WaitOptions{KillOnCancel: o.KillOnCancel, Progress: func(p Progress) {
+		if o.Progress != nil {
+			o.Progress(r.session.MaskedProgress(p))
+		}
+	}}))
+}
+
+// Kill ends the run, also in another process, and returns its result. That is the old result if the run had
+// ended, and a success if its commit had begun. reason may be empty. A killed run can be resumed.
+func (r *Run) Kill(ctx context.Context, reason string) (*Result, error) {
+	return r.complete(r.execution.Kill(ctx, reason))
+}
+
+// complete returns a copy of a result, with the next step and all warnings, and without secrets in its messages.
+func (r *Run) complete(stored *job.Result, err error) (*Result, error) {
+	s := r.session
+	if err != nil {
+		return nil, publicError(err, s.Mask)
+	}
+	result := *stored
+	switch hint := resumeHint(&result); {
+	case result.Hint == "":
+		result.Hint = hint
+	case hint != "" && !strings.Contains(result.Hint, "weft resume"):
+		result.Hint += "; " + hint
+	}
+	s.Warn(result.Warnings...)
+	result.Cause, result.Hint, result.Warnings = s.Mask.Text(result.Cause), s.Mask.Text(result.Hint), slices.Clone(s.Warnings.List())
+	return &result, nil
+}
+
+// resumeHint returns the command that continues the run; "" if it would fail in the same way.
+func resumeHint(r *job.Result) string {
+	switch {
+	case r.Reason == job.ReasonErrorLimit && r.DirtyReasons[plugins.RowDelimiter] > 0:
+		return phrase.DirtyAdvice(plugins.RowDelimiter) + "; weft resume " + r.RunID + " --error-limit N continues without these rows"
+	case r.Reason == job.ReasonErrorLimit:
+		return "weft resume " + r.RunID + " --error-limit N continues without these rows"
+	case r.State == job.StateKilled || r.ExitCode == errcode.ExitTemporary || r.Reason == job.ReasonAttempts:
+		return "weft resume " + r.RunID + " continues it where it stopped"
+	}
+	return ""
+}
+
+// withFolder calls do with the run's folder and the job in it.
+func (r *Run) withFolder(ctx context.Context, do func(*operation, checkpoint.Folder, *job.Spec) error) (err error) {
+	op := r.begin()
+	defer op.end(&err)
+	return op.withRoot(ctx, r.at, func(root checkpoint.Root) error {
+		spec, err := op.specOfRun(ctx, root.Run(r.ID))
+		if err != nil {
+			return err
+		}
+		return do(op, root.Run(r.ID), spec)
+	})
+}
+
+// specOfRun returns the job of the operation's run, with its secrets in clear.
+func (op *operation) specOfRun(ctx context.Context, folder checkpoint.Folder) (*job.Spec, error) {
+	spec, err := op.StoredSpec(ctx, folder, op.Run)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, backend.UnknownRunError(op.Run, fmt.Errorf("there is no run folder %s", folder.Dir),
+			"weft list --all shows the known runs; --staging DIR names another staging folder")
+	}
+	return spec, err
+}

@@ -1,0 +1,322 @@
+package client
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/yarn"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// StartOptions say where a job runs, and what happens if its run exists.
+type StartOptions struct {
+	// Backend is where it runs; default Local.
+	Backend Backend
+	// RunID names the run, so that the same call continues it. The default is a new id.
+	RunID string
+	// NoAttach refuses a RunID that exists.
+	NoAttach bool
+	// Again runs a RunID that has succeeded once more for each new key.
+	Again string
+	// AcceptChanged takes a changed job under an old RunID. What the run has written is removed, and it starts again.
+	AcceptChanged bool
+	// GiveUp is the id of another run that has not ended. Its rows stay in the target, and it cannot be resumed.
+	GiveUp string
+	// NoCheck skips the check of source, target and cluster.
+	NoCheck bool
+}
+
+// Start starts a run and returns when its back end has accepted it. ctx only limits that: use [Run.Kill] or
+// [WaitOptions.KillOnCancel] to end the run. A local run needs this process until it has ended.
+//
+// If the RunID exists, Start attaches to an active run on a cluster, continues a run that has failed or was
+// killed, and returns a run that has succeeded without moving anything. It refuses an active local run, and
+// another job.
+func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, err error) {
+	id := job.NewRunID(j.spec.Name, time.Now())
+	if o.RunID != "" {
+		id = job.ID(o.RunID)
+	}
+	op := c.begin(id)
+	defer op.end(&err)
+	spec, err := op.use(j)
+	if err != nil {
+		return nil, err
+	}
+	s := &starter{op: op, at: place{cmp.Or(o.Backend, Local), spec.Setting.YARN.Staging}, isNew: o.RunID == "", acceptChanged: o.AcceptChanged,
+		Launch: backend.Launch{Run: id, Again: o.Again, NoAttach: o.NoAttach, NoCheck: o.NoCheck}}
+	return s.start(ctx, func() (err error) {
+		if s.Spec, err = op.ResolveSecrets(ctx, spec); err != nil {
+			return err
+		}
+		return op.giveUp(ctx, s.Spec, o.GiveUp)
+	})
+}
+
+// ResumeOptions change a run for its rest. Zero fields change nothing.
+type ResumeOptions struct {
+	// ErrorLimit is the new limit of dirty rows for the whole run. ErrorPercentage is the limit as a share of
+	// the rows read, from 0 to 100.
+	ErrorLimit      *int64
+	ErrorPercentage *float64
+	// MemoryMiB is the new size of each container on a cluster.
+	MemoryMiB int
+	// Consistency says how the rest of the source is read.
+	Consistency plugins.Consistency
+	// FromScratch removes what the run has written, and starts it again from the beginning.
+	FromScratch bool
+	// AcceptDeleted continues although rows of the run were deleted from its target.
+	AcceptDeleted bool
+	// NoCheck skips the check of source, target and cluster.
+	NoCheck bool
+}
+
+// changes returns the changes of settings, or why a run on this back end cannot have them.
+func (o *ResumeOptions) changes(on Backend) (c job.Changes, err error) {
+	switch known := []plugins.Consistency{"", plugins.ConsistencySnapshot, plugins.ConsistencySplit, plugins.ConsistencyNone}; {
+	case o.ErrorLimit != nil && *o.ErrorLimit < 0, o.ErrorPercentage != nil && !(*o.ErrorPercentage >= 0 && *o.ErrorPercentage <= 100):
+		err = errors.New("want an error limit of 0 or more rows, or of 0 to 100 percent")
+	case !slices.Contains(known, o.Consistency):
+		err = fmt.Errorf("consistency %s: want snapshot, split or none", o.Consistency)
+	case o.MemoryMiB < 0 || o.MemoryMiB > 0 && on == Local:
+		err = errors.New("only a run on a cluster has a memory size, and it must be above 0")
+	}
+	return job.Changes{Record: o.ErrorLimit, Percentage: o.ErrorPercentage, ContainerMemoryMiB: o.MemoryMiB, Consistency: o.Consistency}, err
+}
+
+// Resume continues a run where it stopped, with the job that its folder holds. It treats an active run, and one
+// that has succeeded, as [Client.Start] does. Wait for the Run that it returns.
+func (r *Run) Resume(ctx context.Context, o ResumeOptions) (_ *Run, err error) {
+	op := r.begin()
+	defer op.end(&err)
+	op.Warnings = new(job.Warnings) // the old ones are those of the last execution
+	s := &starter{op: op, at: r.at, resume: &o, Launch: backend.Launch{Run: r.ID, NoCheck: o.NoCheck}}
+	if s.Changes, err = o.changes(r.at.backend); err != nil {
+		return nil, errcode.New(errcode.Usage, "resume "+r.ID, err)
+	}
+	return s.start(ctx, func() (err error) {
+		s.Spec, err = op.specOfRun(ctx, s.Folder)
+		return err
+	})
+}
+
+// starter is the state of one Start or Resume.
+type starter struct {
+	backend.Launch
+	op      *operation
+	at      place
+	backend backend.Backend
+	root    checkpoint.Root
+
+	isNew         bool           // the run id was made for this call
+	acceptChanged bool           // StartOptions.AcceptChanged
+	resume        *ResumeOptions // nil for Start
+
+	// Set by decide.
+	active  backend.Execution
+	result  *job.Result
+	restart *newStart
+}
+
+// start opens the back end, lets setSpec provide the job, and carries out the decision.
+func (s *starter) start(ctx context.Context, setSpec func() error) (run *Run, err error) {
+	if s.backend, err = s.op.open(s.at, hadoop.Patience); err != nil {
+		return nil, err
+	}
+	defer func() {
+		if closeErr := s.backend.Close(); closeErr != nil { // the caller must get a run that has started
+			s.op.Log.Warn("connections were not closed", "err", closeErr)
+		}
+	}()
+	if s.root, err = s.backend.Root(ctx); err != nil {
+		return nil, err
+	}
+	s.Folder = s.root.Run(s.Run)
+	if err := setSpec(); err != nil {
+		return nil, err
+	}
+	return s.carryOut(ctx)
+}
+
+// carryOut decides what happens to the run, and does it.
+func (s *starter) carryOut(ctx context.Context) (*Run, error) {
+	what, err := s.decide(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if s.resume != nil && s.resume.AcceptDeleted {
+		if err := s.op.acceptDeleted(ctx, s.Spec, s.Run); err != nil {
+			return nil, err
+		}
+	}
+	switch what {
+	case attach, report:
+		return s.existing(ctx, what)
+	case fromScratch:
+		if _, err := s.op.startFromScratch(ctx, s.Folder, s.Run, s.Spec, "--from-scratch"); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.check(ctx); err != nil {
+		return nil, err
+	}
+	if what == restart {
+		if err := s.restart.begin(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if s.Fresh, err = createRunFolder(ctx, s.Folder, s.Run, s.Spec); err != nil {
+		return nil, err
+	}
+	if what == startNew && !s.Fresh { // another client was faster, perhaps with another job
+		s.isNew = false
+		return s.carryOut(ctx)
+	}
+	launched, err := s.backend.Launch(ctx, &s.Launch)
+	if err != nil {
+		return nil, err
+	}
+	if launched.Info().Attached { // the same, but its application may have ended since
+		if what, err = s.decide(ctx); err != nil {
+			return nil, err
+		}
+		if what == attach || what == report {
+			return s.existing(ctx, what)
+		}
+	}
+	return s.follow(launched), nil
+}
+
+// existing returns a run that is active or has succeeded.
+func (s *starter) existing(ctx context.Context, what decision) (*Run, error) {
+	if what == report {
+		found, err := s.backend.Find(ctx, s.Run)
+		if err != nil {
+			return nil, err
+		}
+		s.op.Step("run %s has succeeded before; nothing was moved this time (--again KEY runs it again)", s.Run)
+		run := s.op.newRun(s.at, found)
+		run.Ended, run.result = true, s.result
+		return run, nil
+	}
+	application := s.active.Info().Application
+	if s.Again != "" {
+		err := backend.NoteSubmission(ctx, s.Folder, func(a *checkpoint.Submission) { a.Again, a.Application = s.Again, application })
+		if err != nil {
+			return nil, err
+		}
+	}
+	s.op.Log.Info("attached to the running application", "run", s.Run, "application", application)
+	return s.follow(s.active), nil
+}
+
+// follow returns the Run of an execution that this client has launched or attached to.
+func (s *starter) follow(e backend.Execution) *Run {
+	if application := e.Info().Application; application != "" {
+		yarn.RegisterWithOozie(s.op.Session, application)
+	}
+	return s.op.newRun(s.at, e)
+}
+
+// check applies the settings that resumes have changed, and finds what would go wrong before anything is written.
+func (s *starter) check(ctx context.Context) error {
+	seen, last, err := s.Folder.NewestSubmission(ctx)
+	if err != nil {
+		return err
+	}
+	c := &backend.Checks{Session: s.op.Session, RunID: s.Run}
+	if s.Seen = seen; s.restart != nil { // the changes belong to the old run
+		c.Earlier = s.restart.earlier
+	} else {
+		s.Changes = last.Next().Changes.Then(s.Changes)
+		s.Spec = s.Changes.Over(s.Spec)
+	}
+	if err := s.backend.Check(ctx, &s.Launch, c); err != nil {
+		return err
+	}
+	switch {
+	case s.resume != nil:
+		addStoredPasswordHint(c)
+	case s.at.backend != Local && !s.NoCheck && !c.Failed():
+		positions := &backend.Checks{Session: s.op.Session}
+		s.op.checkPositions(ctx, positions, s.Spec)
+		s.op.Warn(positions.Graded(plugins.Warn)...) // the ApplicationMaster decides whether it refuses the position
+	}
+	return c.Refuse()
+}
+
+// addStoredPasswordHint explains how to replace a stored password that was refused.
+func addStoredPasswordHint(c *backend.Checks) {
+	for i := range c.Results {
+		if c.Results[i].Code == errcode.Auth {
+			c.Results[i].Hint = "the run uses the password that it was submitted with: weft submit JOB --run-id " + c.RunID +
+				" continues it with the one in the job"
+		}
+	}
+}
+
+// createRunFolder creates a run folder with a key and the spec, whose secrets the key seals. An
+// existing run is not changed, and fresh is false. open has its secrets in clear.
+func createRunFolder(ctx context.Context, folder checkpoint.Folder, run string, open *job.Spec) (fresh bool, err error) {
+	if err := folder.Create(ctx); err != nil {
+		return false, err
+	}
+	key := job.NewKey()
+	err = folder.PutKey(ctx, key)
+	if errors.Is(err, fs.ErrExist) {
+		if key, err = folder.Key(ctx); err == nil && len(bytes.TrimSpace(key)) == 0 {
+			err = errcode.New(job.CodeSealed, "run "+run, errors.New("the key of the run folder is empty"))
+		}
+	}
+	if err != nil {
+		return false, err
+	}
+	sealed, err := job.Seal(open, key)
+	if err != nil {
+		return false, err
+	}
+	err = folder.PutSpec(ctx, sealed)
+	if errors.Is(err, fs.ErrExist) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// giveUp makes the target forget an unfinished run. It does nothing if run is empty.
+func (op *operation) giveUp(ctx context.Context, open *job.Spec, run string) error {
+	if run == "" {
+		return nil
+	}
+	return op.WithTarget(ctx, open, "give-up", time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
+		unfinished, ok := plugins.As[plugins.RunTracker](writer)
+		if !ok {
+			return errcode.New(errcode.Usage, "--give-up "+run, fmt.Errorf("a target of %s keeps nothing of runs that have not ended", open.Writer.Plugin))
+		}
+		if err := unfinished.GiveUp(ctx, run); err != nil {
+			return err
+		}
+		op.Log.Info("gave up a run that had not ended", "run", run)
+		return nil
+	})
+}
+
+// acceptDeleted notes in the target that missing rows of a run were deleted on purpose.
+func (op *operation) acceptDeleted(ctx context.Context, open *job.Spec, run string) error {
+	return op.WithTarget(ctx, open, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
+		if unfinished, ok := plugins.As[plugins.RunTracker](writer); ok {
+			return unfinished.AcceptDeleted(ctx)
+		}
+		return errcode.New(errcode.Usage, "--accept-deleted", fmt.Errorf("a target of %s needs all that the run has accepted", open.Writer.Plugin))
+	})
+}

@@ -1,0 +1,102 @@
+package backend
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// CheckResult is the result of one check. Grade is its severity as a word: OK, NOTE, WARN or FAIL.
+type CheckResult struct {
+	Severity plugins.Severity `json:"-"`
+	Grade    string           `json:"grade"`
+	job.Warning
+}
+
+// Grade grades a warning.
+func Grade(severity plugins.Severity, w job.Warning) CheckResult {
+	return CheckResult{severity, severity.String(), w}
+}
+
+// Checks collects the results of the checks of a job or a site.
+type Checks struct {
+	*Session
+	// RunID is the run that is about to begin, or to continue; empty if there is none yet.
+	RunID string
+	// Earlier says when the runs were planned that had this id and succeeded.
+	Earlier []time.Time
+	Results []CheckResult
+}
+
+// Add adds a result, without secrets.
+func (c *Checks) Add(severity plugins.Severity, code, subject, text, hint string) {
+	c.Results = append(c.Results, Grade(severity, c.Masked(job.Warning{Code: code, Subject: subject, Message: text, Hint: hint})))
+}
+
+// AddFinding adds what a plugin has found.
+func (c *Checks) AddFinding(subject string, f plugins.Finding) {
+	if f.Reason == plugins.ReasonUnfinished && c.RunID == "" {
+		f.Severity = plugins.Warn // it may be the run that the user wants to resume
+	}
+	code := ""
+	if f.Severity == plugins.Fail {
+		code = errcode.OfReason(f.Reason)
+	}
+	c.Add(f.Severity, code, subject, job.MessageOf(f), f.Hint)
+}
+
+// AddFailure adds an error.
+func (c *Checks) AddFailure(subject string, err error) {
+	report := errcode.ReportOf(err)
+	c.Add(plugins.Fail, report.Code, subject, report.Message, report.Hint)
+}
+
+// Graded returns the results of one severity.
+func (c *Checks) Graded(severity plugins.Severity) (list []job.Warning) {
+	for _, l := range c.Results {
+		if l.Severity == severity {
+			list = append(list, l.Warning)
+		}
+	}
+	return list
+}
+
+// Failed reports whether a check has failed.
+func (c *Checks) Failed() bool { return len(c.Graded(plugins.Fail)) > 0 }
+
+// WithDeadline runs one part of a check and reports a timeout as a failure.
+func (c *Checks) WithDeadline(ctx context.Context, subject string, limit job.Duration, fn func(context.Context) error) {
+	bound := time.Duration(limit)
+	part, cancel := context.WithTimeout(ctx, bound)
+	defer cancel()
+	err := fn(part)
+	if err != nil && part.Err() != nil && ctx.Err() == nil {
+		c.Add(plugins.Fail, errcode.Deadline, subject, fmt.Sprintf("no answer within %v (timeout.call): %v", bound, err), "")
+		return
+	}
+	if err != nil {
+		c.AddFailure(subject, err)
+	}
+}
+
+// Refuse reports the warnings. It returns a ChecksError if a check has failed.
+func (c *Checks) Refuse() error {
+	c.Warn(c.Graded(plugins.Warn)...)
+	if failures := c.Graded(plugins.Fail); len(failures) > 0 {
+		return &ChecksError{First: failures[0], Results: c.Results}
+	}
+	return nil
+}
+
+// ChecksError says that checks have failed. First is the first failure among Results.
+type ChecksError struct {
+	First   job.Warning
+	Results []CheckResult
+}
+
+// Error implements error.
+func (e *ChecksError) Error() string { return e.First.Subject + ": " + e.First.Message }

@@ -1,0 +1,164 @@
+package backend
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/dirtytable"
+	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// CheckPlugins checks source, target and plan, as `weft check --connect` does.
+func (c *Checks) CheckPlugins(ctx context.Context, open *job.Spec) error {
+	c.CheckEnds(ctx, open)
+	if !c.Failed() {
+		c.checkPlan(ctx, open)
+	}
+	return ctx.Err()
+}
+
+// CheckEnds checks the source, the target and the place of dirty rows.
+func (c *Checks) CheckEnds(ctx context.Context, open *job.Spec) {
+	run := cmp.Or(c.RunID, "check")
+	c.checkPlugin(ctx, "reader", open, func() (io.Closer, error) { return open.NewReader(c.Registry, run, nil, c.Log) })
+	c.checkPlugin(ctx, "writer", open, func() (io.Closer, error) {
+		return open.NewWriter(c.Registry, run, &job.Plan{Earlier: c.Earlier}, c.Log)
+	})
+	c.checkDirtyTable(ctx, open)
+}
+
+// checkPlugin creates a reader or writer and runs its checks.
+func (c *Checks) checkPlugin(ctx context.Context, subject string, open *job.Spec, newEnd func() (io.Closer, error)) {
+	c.WithDeadline(ctx, subject, open.Setting.Timeout.Call, func(ctx context.Context) error {
+		end, err := newEnd()
+		if err != nil {
+			return err
+		}
+		c.callChecker(ctx, subject, end)
+		return end.Close()
+	})
+}
+
+// callChecker calls the Checker of a reader or writer.
+func (c *Checks) callChecker(ctx context.Context, subject string, end any) {
+	checker, ok := plugins.As[plugins.Checker](end)
+	if !ok {
+		c.Add(plugins.Note, "", subject, "nothing to check", "")
+		return
+	}
+	for _, f := range checker.Check(ctx) {
+		c.AddFinding(subject, f)
+	}
+}
+
+// checkPlan plans without running: columns of source and target, and splits.
+func (c *Checks) checkPlan(ctx context.Context, open *job.Spec) {
+	c.WithDeadline(ctx, "plan", open.Setting.Timeout.Call, func(ctx context.Context) error {
+		made, err := plan.Make(ctx, plan.Options{Spec: open, Run: "check", Registry: c.Registry, Log: c.Log})
+		if err != nil {
+			return err
+		}
+		for _, f := range made.Findings {
+			c.AddFinding("plan", f)
+		}
+		c.addDifferences(open.Dialect, made.Plan)
+		c.Add(plugins.OK, "", "plan", phrase.Plural(len(made.Plan.Columns), "column")+", "+phrase.Plural(len(made.Plan.Splits), "split"), "")
+		return nil
+	})
+}
+
+// addDifferences names the cases in which the job's own tool would give other values.
+func (c *Checks) addDifferences(dialect plugins.Dialect, plan *job.Plan) {
+	if names := job.Differences(dialect, plan.Columns, plan.Target); len(names) > 0 {
+		c.Add(plugins.Note, "", "values", "these values may differ from those of the old tool: "+strings.Join(names, ", "),
+			"docs/reference/differences.md explains each name")
+	}
+}
+
+// CheckLocalFiles reports the job's local files, which containers may not find. relative is the severity
+// of a relative path, which means another file in every container.
+func (c *Checks) CheckLocalFiles(open *job.Spec, relative plugins.Severity) {
+	const subject = "files"
+	reader, err := open.NewReader(c.Registry, "check", nil, c.Log)
+	if err != nil {
+		c.AddFailure(subject, err)
+		return
+	}
+	writer, err := open.NewWriter(c.Registry, "check", nil, c.Log)
+	if err != nil {
+		c.AddFailure(subject, errors.Join(err, reader.Close()))
+		return
+	}
+	for _, end := range []io.Closer{reader, writer} {
+		if local, ok := plugins.As[plugins.LocalFileNamer](end); ok {
+			for _, name := range local.Local() {
+				severity, code, text := min(relative, plugins.Warn), "", "%s is on this machine; with weft submit each container looks for it on its own"
+				if !filepath.IsAbs(name) {
+					severity, text = relative, "%s is relative to a folder of this machine; with weft submit no container finds it"
+				}
+				if severity == plugins.Fail {
+					code = errcode.OfReason(plugins.ReasonConfig)
+				}
+				c.Add(severity, code, subject, fmt.Sprintf(text, name), "use weft run, or an absolute path in a folder that all machines share, or HDFS")
+			}
+		}
+		if err := end.Close(); err != nil {
+			c.AddFailure(subject, err)
+		}
+	}
+}
+
+// checkDirtyTable checks the job's destination of dirty rows. It is only needed at the end of the
+// run, so a failure now is a warning.
+func (c *Checks) checkDirtyTable(ctx context.Context, open *job.Spec) {
+	d := open.Setting.Dirty
+	if !d.Wanted() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(open.Setting.Timeout.Call))
+	defer cancel()
+	const subject = "dirty"
+	if err := c.openDirtyTable(ctx, d); err != nil {
+		c.Add(plugins.Warn, errcode.ReportOf(err).Code, subject, fmt.Sprintf("the table of dirty rows is not available at the moment: %v", err), "")
+		return
+	}
+	c.Add(plugins.OK, "", subject, phrase.DirtyPlace(d), "")
+}
+
+func (c *Checks) openDirtyTable(ctx context.Context, d job.Dirty) error {
+	for location, settings := range map[string]map[string]string{d.Location: nil, d.Path: d.HadoopConfig} {
+		if location == "" {
+			continue
+		}
+		files, _, err := c.openAnywhere(ctx, location, settings)
+		if err != nil {
+			return err
+		}
+		if _, err := files.Stat(ctx, "/"); err != nil {
+			return err
+		}
+	}
+	if d.Location == "" || d.Metastore == "" {
+		return nil
+	}
+	database, _, err := dirtytable.SplitName(d.Table)
+	if err != nil {
+		return err
+	}
+	client, err := c.Metastore(d.Metastore)
+	if err != nil {
+		return err
+	}
+	_, err = client.Database(ctx, database)
+	return errors.Join(err, client.Close())
+}

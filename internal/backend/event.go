@@ -1,0 +1,132 @@
+package backend
+
+import (
+	"fmt"
+	"log/slog"
+	"slices"
+
+	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Event is something that the user should hear while weft works.
+type Event struct {
+	// Run is the run id; empty if the call is about no run.
+	Run  string
+	Kind EventKind
+	// Warning has the text, without secrets. A step has only a Message.
+	job.Warning
+	// Diagnostics are set for EventDiagnostics.
+	Diagnostics []job.Diagnostic
+}
+
+// EventKind says what an Event is.
+type EventKind string
+
+// The kinds of events. The package client describes them.
+const (
+	EventStep        EventKind = "step"
+	EventNote        EventKind = "note"
+	EventWarning     EventKind = "warning"
+	EventDiagnostics EventKind = "diagnostics"
+)
+
+func (s *Session) notify(e Event) {
+	if s.Notify != nil {
+		e.Run = s.Run
+		s.Notify(e)
+	}
+}
+
+// Step reports a step in the life of the run.
+func (s *Session) Step(format string, args ...any) {
+	s.notify(Event{Kind: EventStep, Warning: job.Warning{Message: s.Mask.Text(fmt.Sprintf(format, args...))}})
+}
+
+// Warn reports the warnings that are new, and keeps them for the result.
+func (s *Session) Warn(list ...job.Warning) {
+	for _, w := range list {
+		if w = s.Masked(w); s.Warnings.Add(w) {
+			s.notify(Event{Kind: EventWarning, Warning: w})
+		}
+	}
+}
+
+// Masked returns a warning without secrets.
+func (s *Session) Masked(w job.Warning) job.Warning {
+	w.Message, w.Hint = s.Mask.Text(w.Message), s.Mask.Text(w.Hint)
+	return w
+}
+
+// NewLog returns a log that turns the records of at least level into events. Config.Handler and more
+// get all records. None of them gets a secret.
+func (s *Session) NewLog(level slog.Level, more ...slog.Handler) *slog.Logger {
+	events := job.WarningHandler{Level: level, Found: func(level slog.Level, w job.Warning) {
+		if level < slog.LevelWarn {
+			s.notify(Event{Kind: EventNote, Warning: w})
+			return
+		}
+		s.Warn(w)
+	}}
+	handlers := append([]slog.Handler{events}, more...)
+	if s.Handler != nil {
+		handlers = append(handlers, s.Handler)
+	}
+	return slog.New(s.Mask.Handler(slog.NewMultiHandler(handlers...)))
+}
+
+// DiagnosticsError is a file or a setting with at least one mistake.
+type DiagnosticsError struct {
+	// What names the file or the settings.
+	What string
+	List []job.Diagnostic
+}
+
+// First returns the first mistake.
+func (e *DiagnosticsError) First() job.Diagnostic {
+	return e.List[slices.IndexFunc(e.List, func(d job.Diagnostic) bool { return d.Severity == plugins.Fail })]
+}
+
+// Error implements error.
+func (e *DiagnosticsError) Error() string { return e.First().Error() }
+
+// Diagnose returns a DiagnosticsError if list has a mistake. Otherwise it reports the list.
+func (c *Config) Diagnose(run, what string, list []job.Diagnostic) error {
+	if job.Failed(list) {
+		return &DiagnosticsError{What: what, List: list}
+	}
+	if len(list) > 0 && c.Notify != nil {
+		c.Notify(Event{Run: run, Kind: EventDiagnostics, Diagnostics: list})
+	}
+	return nil
+}
+
+// KeepWarnings keeps the warnings among diagnostics for the result.
+func (s *Session) KeepWarnings(list []job.Diagnostic) {
+	for _, w := range WarningsOf(list) {
+		s.Warnings.Add(s.Masked(w))
+	}
+}
+
+// WarningsOf returns the warnings among diagnostics.
+func WarningsOf(list []job.Diagnostic) (warnings []job.Warning) {
+	for _, d := range list {
+		if d.Severity == plugins.Warn {
+			warnings = append(warnings, job.Warning{Code: d.Code, Subject: "job", Message: d.Error(), Hint: d.Hint})
+		}
+	}
+	return warnings
+}
+
+// MaskedProgress returns progress without secrets.
+func (s *Session) MaskedProgress(p tracker.Snapshot) tracker.Snapshot {
+	p.Warnings, p.Detail = slices.Clone(p.Warnings), slices.Clone(p.Detail)
+	for i, w := range p.Warnings {
+		p.Warnings[i] = s.Masked(w)
+	}
+	for i := range p.Detail {
+		p.Detail[i].Cause = s.Mask.Text(p.Detail[i].Cause)
+	}
+	return p
+}

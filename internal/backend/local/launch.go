@@ -1,0 +1,196 @@
+package local
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/weft-hadoop/weft/am"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// process is the part of this process that executes one run.
+type process struct {
+	*execution
+	lock   io.Closer
+	master atomic.Pointer[am.Master] // nil during the check
+	// stopped ends when the run is killed, and after its end.
+	stopped  context.Context
+	stop     context.CancelCauseFunc
+	watching sync.WaitGroup
+
+	done   chan struct{} // closed when result and err are set, and the lock is free
+	result *job.Result
+	err    error
+}
+
+// Launch implements backend.Backend. It checks source and target, and leaves the run to a goroutine.
+func (b *Backend) Launch(ctx context.Context, l *backend.Launch) (backend.Execution, error) {
+	p := &process{execution: b.execution(l.Run), done: make(chan struct{})}
+	var err error
+	if p.lock, err = p.files.lock(ctx); errors.Is(err, fsys.ErrLocked) {
+		return nil, activeError(l)
+	} else if err != nil {
+		return nil, fmt.Errorf("lock run folder: %w", err)
+	}
+	p.stopped, p.stop = context.WithCancelCause(context.WithoutCancel(ctx))
+	p.watching.Go(p.serveOthers)
+	failures, err := p.prepare(ctx, l)
+	switch {
+	case p.stopped.Err() != nil:
+		result := backend.KilledEarly(l.Run, l.Spec.Name, context.Cause(p.stopped).Error())
+		backend.AddJournalCounts(ctx, l.Folder, result)
+		p.end(result, l.Folder.PutResult(ctx, result))
+	case err != nil:
+		p.end(nil, err)
+		return nil, p.err
+	default:
+		go func() {
+			result, err := p.runMaster(context.WithoutCancel(ctx), b.root, l.Spec)
+			if err == nil && result.State == job.StateSucceeded { // else the run has its own error
+				p.session.Warn(failures...)
+			}
+			p.end(result, err)
+		}()
+	}
+	return p, nil
+}
+
+// prepare stores the changed settings, says where the run begins, and reports the warnings of source and
+// target. Those of the plan follow when the master makes it. A failed check is returned as a warning and
+// does not stop the run, which waits for servers and finds the same mistakes.
+func (p *process) prepare(ctx context.Context, l *backend.Launch) (failures []job.Warning, err error) {
+	if !l.Changes.IsZero() || l.Again != "" {
+		err := backend.NoteSubmission(ctx, l.Folder, func(s *checkpoint.Submission) { s.Changes, s.Again = l.Changes, cmp.Or(l.Again, s.Again) })
+		if err != nil {
+			return nil, err
+		}
+	}
+	if err := p.session.ReportResumePoint(ctx, l); err != nil || l.NoCheck {
+		return nil, err
+	}
+	_, last, err := l.Folder.NewestSubmission(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(p.stopped, cancel)()
+	c := &backend.Checks{Session: p.session, RunID: l.Run, Earlier: last.Next().Earlier}
+	c.CheckEnds(ctx, l.Spec)
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+	p.session.Warn(c.Graded(plugins.Warn)...)
+	failures = c.Graded(plugins.Fail)
+	for i := range failures {
+		failures[i].Message = "the run has succeeded, but weft check and weft submit refuse it: " + failures[i].Message
+	}
+	return failures, nil
+}
+
+// runMaster runs master and containers. ctx must not end: a kill asks the master for a clean end.
+func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job.Spec) (result *job.Result, err error) {
+	logFile, err := os.OpenFile(p.files.path(logName), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	defer logFile.Close() // a log that cannot be written is no reason to fail a run
+	s, toFile := p.session.Fork(), slog.NewTextHandler(logFile, nil)
+	defer func() { err = errors.Join(err, s.Close()) }()
+	log := s.NewLog(slog.LevelWarn, toFile)
+	s.OfferKeytabs(spec)
+	s.Files.Wait(time.Duration(spec.Setting.Timeout.Cluster), log)
+	inbox := umbilical.NewInbox()
+	host := newCluster(clusterOptions{run: p.run, spec: spec, registry: s.Registry, folder: p.folder, inbox: inbox, log: log})
+	master := am.New(am.Options{Run: p.run, Spec: spec, Registry: s.Registry, Root: root, Inbox: inbox,
+		Resources: host, Launcher: host, SlotsPerContainer: slotsOf(spec), Owner: thisProcess(), Dirty: s.DirtyOptions(),
+		Log: log, Warnings: s.Warnings})
+	p.master.Store(master)
+	backend.DelayExitFor(ctx, master)
+
+	ctx, cancel := context.WithCancel(ctx)
+	watch := backend.WatchRun(p.stopped, master, spec.Setting)
+	result, err = master.Run(ctx)
+	cancel()
+	host.wait()
+	watch()
+	if err == nil && result.State != job.StateSucceeded {
+		slog.New(s.Mask.Handler(toFile)).Error("the run ended", "state", result.State, "err", result.Cause)
+	}
+	return result, err
+}
+
+// thisProcess describes this process as the owner of a run, for messages.
+func thisProcess() string {
+	host, err := os.Hostname()
+	if err != nil {
+		host = "this machine"
+	}
+	return fmt.Sprintf("weft run, process %d on %s", os.Getpid(), host)
+}
+
+// statusPause is the interval at which the progress is published.
+const statusPause = time.Second
+
+// serveOthers publishes the progress and looks for a kill, until the run is stopped.
+func (p *process) serveOthers() {
+	var published time.Time
+	for retry.Sleep(p.stopped, pollPause) == nil {
+		if cause, err := os.ReadFile(p.files.path(killName)); err == nil {
+			p.stop(errors.New(string(cause)))
+		}
+		if master := p.master.Load(); master != nil && time.Since(published) >= statusPause {
+			published = time.Now()
+			if text, err := json.Marshal(p.session.MaskedProgress(master.Snapshot())); err == nil {
+				_ = p.files.put(statusName, text) // progress is not worth ending a run for
+			}
+		}
+	}
+}
+
+// end frees the run, and wakes those who wait for it.
+func (p *process) end(result *job.Result, err error) {
+	p.stop(nil)
+	p.watching.Wait()
+	_ = p.files.remove(statusName) // only that of an active run is read
+	p.result, p.err = result, errors.Join(err, p.lock.Close())
+	close(p.done)
+}
+
+// Wait implements backend.Execution.
+func (p *process) Wait(ctx context.Context, o backend.WaitOptions) (*job.Result, error) {
+	ticker := time.NewTicker(pollPause)
+	defer ticker.Stop()
+	for cancelled, ended := ctx.Done(), false; !ended; {
+		select {
+		case <-p.done:
+			ended = true
+		case <-ticker.C:
+		case <-cancelled:
+			if !o.KillOnCancel {
+				return nil, context.Cause(ctx)
+			}
+			p.stop(context.Cause(ctx))
+			cancelled = nil
+		}
+		if master := p.master.Load(); master != nil {
+			o.Progress(master.Snapshot())
+		}
+	}
+	return p.result, p.err
+}

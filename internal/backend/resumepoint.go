@@ -1,0 +1,92 @@
+package backend
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// ReportResumePoint says where a run starts or continues, and why. Unreadable state is an error.
+func (s *Session) ReportResumePoint(ctx context.Context, l *Launch) (err error) {
+	text := "starts from scratch: it is new"
+	if !l.Fresh {
+		if text, err = resumePoint(ctx, l.Folder); err != nil {
+			return err
+		}
+	}
+	s.Step("run %s %s", l.Run, text)
+	return nil
+}
+
+// maxNamedSplits limits how many partly done splits are listed.
+const maxNamedSplits = 3
+
+// resumePoint describes where a run continues, from its stored state.
+func resumePoint(ctx context.Context, folder checkpoint.Folder) (string, error) {
+	state, err := checkpoint.ReadState(ctx, folder)
+	if err != nil {
+		return "", err
+	}
+	plan, err := folder.Plan(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		return "starts from scratch: it had no plan yet", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	switch _, err := folder.Commit(ctx); {
+	case err == nil:
+		return "continues its unfinished commit", nil
+	case !errors.Is(err, fs.ErrNotExist):
+		return "", err
+	}
+	return acceptedSoFar(plan, state), nil
+}
+
+// acceptedSoFar says how far the run had got.
+func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
+	units := state.Units(len(plan.Splits))
+	if len(units) == 0 {
+		return "starts from scratch: no rows had been accepted"
+	}
+	var rows plugins.Counters
+	for _, u := range units {
+		rows.Add(u.Counters)
+	}
+	var done, begun int
+	var places []string
+	for _, split := range plan.Splits {
+		known := state.Splits[split.ID]
+		switch {
+		case known == nil || len(known.Units) == 0:
+		case known.Done():
+			done++
+		default:
+			begun++
+			places = append(places, splitResumePoint(split.ID, known.Units))
+		}
+	}
+	text := fmt.Sprintf("resumes: %d of %s done, %s with %d rows accepted", done, phrase.Plural(len(plan.Splits), "split"),
+		phrase.Plural(len(units), "unit"), rows.RowsRead)
+	if begun > maxNamedSplits {
+		places = append(places[:maxNamedSplits], fmt.Sprintf("and %d more splits", begun-maxNamedSplits))
+	}
+	return strings.Join(append([]string{text}, places...), "; ")
+}
+
+// splitResumePoint names the next unit of a split and its start position.
+func splitResumePoint(split int, units []plugins.Manifest) string {
+	last := units[len(units)-1]
+	text := fmt.Sprintf("split %d from unit %d", split, last.Sequence+1)
+	if last.Position != "" {
+		text += " after " + string(last.Position)
+	}
+	return text
+}

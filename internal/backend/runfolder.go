@@ -1,0 +1,165 @@
+package backend
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+)
+
+// StoredSpec returns the spec of a run folder with its newest secrets in clear. These and the
+// original secrets are masked from now on. The error is fs.ErrNotExist if there is no spec.
+func (s *Session) StoredSpec(ctx context.Context, folder checkpoint.Folder, run string) (*job.Spec, error) {
+	if err := folder.CheckFormat(ctx); err != nil {
+		return nil, err
+	}
+	sealed, err := folder.Spec(ctx)
+	if err != nil {
+		return nil, err
+	}
+	key, err := folder.Key(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		problem := errcode.New(job.CodeSealed, "run "+run, fmt.Errorf("the run folder %s has no key", folder.Dir))
+		problem.Hint = "nothing was changed; restore the file key, or submit the job with a new --run-id"
+		return nil, problem
+	}
+	if err != nil {
+		return nil, err
+	}
+	clear, err := s.unsealSpec(sealed, key)
+	if err != nil {
+		return nil, errcode.New(job.CodeSealed, "run "+run, err)
+	}
+	s.OfferKeytabs(clear)
+	changes, err := folder.Changes(ctx)
+	if err != nil || changes.Secrets == nil {
+		return clear, err
+	}
+	if sealed, err = sealed.Renewed(changes.Secrets); err == nil {
+		clear, err = s.unsealSpec(sealed, key)
+	}
+	if err != nil {
+		return nil, errcode.New(job.CodeSealed, "run "+run, err)
+	}
+	return clear, nil
+}
+
+// unsealSpec is job.Unseal, and masks the secrets in all later output.
+func (s *Session) unsealSpec(sealed *job.Spec, key []byte) (*job.Spec, error) {
+	clear, secrets, err := job.Unseal(sealed, key)
+	s.hide(secrets)
+	return clear, err
+}
+
+// NoteSubmission appends a changed copy of the newest submission record.
+func NoteSubmission(ctx context.Context, folder checkpoint.Folder, change func(*checkpoint.Submission)) error {
+	for {
+		number, last, err := folder.NewestSubmission(ctx)
+		if err != nil {
+			return err
+		}
+		next := last.Next()
+		change(&next)
+		if err = folder.PutSubmission(ctx, number+1, next); !errors.Is(err, fs.ErrExist) {
+			return err
+		}
+	}
+}
+
+// AddJournalCounts fills in the counts of a result from the journal, when no ApplicationMaster has
+// written them. If the journal is unreadable, the result says why.
+func AddJournalCounts(ctx context.Context, folder checkpoint.Folder, r *job.Result) {
+	state, err := checkpoint.ReadState(ctx, folder)
+	if err != nil {
+		r.Uncounted = err.Error()
+		return
+	}
+	plan, err := folder.Plan(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		return // nothing was moved yet
+	}
+	if err != nil {
+		r.Uncounted = err.Error()
+		return
+	}
+	r.Splits, r.MasterAttempts = len(plan.Splits), state.Generations
+	for _, unit := range state.Units(len(plan.Splits)) {
+		r.Add(unit.Counters)
+	}
+	for _, split := range state.Splits {
+		r.Attempts += split.Attempts
+	}
+}
+
+// KilledEarly returns the result of a run that was killed before it had a master.
+func KilledEarly(run, name, cause string) *job.Result {
+	return &job.Result{RunID: run, Job: name, State: job.StateKilled, ExitCode: job.ExitKilled, Reason: job.ReasonKilled,
+		Cause: cause, Outputs: []string{}, Verify: "off"}
+}
+
+// KillCause says who has killed a run, and why. reason may be empty.
+func KillCause(user, reason string) string {
+	if reason == "" {
+		return "killed by user " + user
+	}
+	return "killed by user " + user + ": " + reason
+}
+
+// StoredRuns returns the ids of the runs that have a folder below root.
+func StoredRuns(ctx context.Context, root checkpoint.Root) (runs []string, err error) {
+	entries, err := root.FS.List(ctx, path.Join(root.Dir, "runs"))
+	for _, entry := range entries {
+		if entry.Dir && job.ID(entry.Name) == entry.Name { // else weft has not made it
+			runs = append(runs, entry.Name)
+		}
+	}
+	return runs, IgnoreMissing(err)
+}
+
+// StoredSummary describes a run that is not active, from its folder alone. A run without a readable
+// result counts as failed.
+func StoredSummary(ctx context.Context, root checkpoint.Root, run string) Summary {
+	folder, row := root.Run(run), Summary{RunID: run, State: job.StateFailed, Percent: -1}
+	if r, err := folder.Result(ctx); err == nil {
+		row.Job, row.State, row.ElapsedSeconds = r.Job, r.State, r.DurationMillis/1000
+		row.ApplicationID, row.TrackingURL = r.ApplicationID, r.TrackingURL
+	} else if spec, err := folder.Spec(ctx); err == nil {
+		row.Job = spec.Name
+	}
+	if row.State == job.StateSucceeded {
+		row.Percent = 100
+	}
+	if began, err := folder.Began(ctx); err == nil {
+		row.Started = began.UTC()
+	} else if info, err := folder.FS.Stat(ctx, folder.Dir); err == nil {
+		row.Started = info.ModTime.UTC()
+	}
+	return row
+}
+
+// UnknownRunError says that there is no run with this id.
+func UnknownRunError(word string, err error, hint string) error {
+	problem := errcode.New(errcode.UnknownApp, "run "+word, err)
+	problem.Hint = hint
+	return problem
+}
+
+// NoAttachError refuses a run id that exists, as --no-attach says.
+func NoAttachError(run, what string) error {
+	problem := errcode.New(errcode.Running, "run "+run, fmt.Errorf("%s, and --no-attach was given", what))
+	problem.Hint = fmt.Sprintf("nothing was changed; weft status %s shows its state, and the same command without --no-attach follows, continues or reports it", run)
+	return problem
+}
+
+// IgnoreMissing drops the error of a file that does not exist.
+func IgnoreMissing(err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}

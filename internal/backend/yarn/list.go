@@ -1,0 +1,89 @@
+package yarn
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/yarnrpc/rm"
+)
+
+// List implements backend.Backend. Of the runs that YARN has forgotten, it finds those of this user.
+func (b *Backend) List(ctx context.Context, f backend.Filter) (rows []backend.Summary, err error) {
+	filter := rm.Filter{Types: []string{submit.ApplicationType}}
+	if !f.Ended {
+		filter.States = rm.LiveStates()
+	}
+	if f.User != "" {
+		filter.Users = []string{f.User}
+	}
+	reports, err := b.yarn.Applications(ctx, filter)
+	if err != nil {
+		return nil, fmt.Errorf("list applications: %w", err)
+	}
+	known := map[string]bool{}
+	for i := range reports {
+		row := summaryOf(&reports[i], time.Now())
+		rows, known[row.RunID] = append(rows, row), known[row.RunID] || row.User == b.cluster.User
+	}
+	if !f.Ended || f.User != "" && f.User != b.cluster.User {
+		return rows, nil
+	}
+	older, err := b.forgotten(ctx, known)
+	if err != nil {
+		b.session.Log.Warn("runs that YARN has forgotten are not listed", "err", err)
+	}
+	return append(rows, older...), nil
+}
+
+// folderReaders is how many run folders are read at the same time.
+const folderReaders = 16
+
+// forgotten describes the runs in the staging folder, except the known ones.
+func (b *Backend) forgotten(ctx context.Context, known map[string]bool) ([]backend.Summary, error) {
+	root, err := b.Root(ctx)
+	if err != nil {
+		return nil, err
+	}
+	runs, err := backend.StoredRuns(ctx, root)
+	if err != nil {
+		return nil, ignoreForeign(err)
+	}
+	runs = slices.DeleteFunc(runs, func(run string) bool { return known[run] })
+	rows := make([]backend.Summary, len(runs))
+	var readers errgroup.Group
+	readers.SetLimit(folderReaders)
+	for i, run := range runs {
+		readers.Go(func() error {
+			rows[i] = backend.StoredSummary(ctx, root, run)
+			rows[i].Backend, rows[i].User = backend.YARN, b.cluster.User
+			return ctx.Err()
+		})
+	}
+	if err := readers.Wait(); err != nil {
+		return nil, err
+	}
+	return rows, nil
+}
+
+func summaryOf(r *rm.Report, now time.Time) backend.Summary {
+	row := backend.Summary{Backend: backend.YARN, RunID: runOf(r), Job: r.Name, State: stateOf(r), Percent: -1, Started: r.Started.UTC(), Queue: r.Queue,
+		User: r.User, ApplicationID: r.ID.String(), TrackingURL: r.TrackingURL}
+	if row.State == job.StateRunning || row.State == job.StateSucceeded { // YARN gives whatever has unregistered 100 %
+		row.Percent = 100 * float64(r.Progress)
+	}
+	end := now
+	if r.State.Ended() && !r.Finished.IsZero() {
+		end = r.Finished
+	}
+	if !r.Started.IsZero() {
+		row.ElapsedSeconds = max(int64(end.Sub(r.Started).Seconds()), 0)
+	}
+	return row
+}

@@ -1,0 +1,42 @@
+package yarn
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/yarnrpc/rm"
+)
+
+// status returns the result of a run, or its status from the ApplicationMaster or YARN.
+func (b *Backend) status(ctx context.Context, f *clusterRun) (*backend.Status, error) {
+	if !f.active() {
+		result, _, err := b.resultOf(ctx, f)
+		if err != nil {
+			return nil, err
+		}
+		return backend.StatusOf(result), nil
+	}
+	status := reportedStatus(f)
+	master := &masterClient{folder: f.folder}
+	var snapshot tracker.Snapshot
+	switch err := master.status(ctx, &snapshot); {
+	case err == nil && snapshot.Attempt > 0:
+		status.Snapshot, status.Source = snapshot, backend.SourceMaster
+	case err != nil && f.report.State == rm.StateRunning:
+		b.session.Log.Warn("the ApplicationMaster does not answer; the status is that of YARN", "err", err)
+	}
+	return status, master.close()
+}
+
+// reportedStatus is what the ResourceManager knows.
+func reportedStatus(f *clusterRun) *backend.Status {
+	r := f.report
+	status := &backend.Status{Snapshot: backend.NoProgress(f.run, r.Name, stateOf(r)), ApplicationID: f.application(), TrackingURL: r.TrackingURL,
+		Queue: r.Queue, User: r.User, Diagnostics: r.Diagnostics, Source: "resourcemanager"}
+	status.Attempt = int64(r.Attempt.Number)
+	if r.Progress > 0 {
+		status.Percent = 100 * float64(r.Progress)
+	}
+	return status
+}

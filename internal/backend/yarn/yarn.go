@@ -1,0 +1,109 @@
+// Package yarn executes runs as applications of YARN. One half is the client's: it checks the cluster,
+// submits, follows, lists and kills applications, and reads their logs. The other half, in the files
+// node*.go, is the processes that YARN starts: the ApplicationMaster and the containers.
+package yarn
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
+	"github.com/weft-hadoop/weft/yarnrpc/rm"
+	"github.com/weft-hadoop/weft/yarnrpc/yarnid"
+)
+
+// Backend holds the connections to a cluster. It implements backend.Backend.
+type Backend struct {
+	session *backend.Session
+	cluster *hadoop.Cluster
+	yarn    *rm.Client
+	staging string             // as the user has named it
+	next    yarnid.Application // reserved by Check, for Launch
+}
+
+var _ backend.Backend = (*Backend)(nil)
+
+// Open returns the cluster that the environment names, with the runs of one staging folder. patience
+// limits the retries of a call. Without any configuration the error is hadoopconf.ErrNotConfigured.
+func Open(s *backend.Session, staging string, patience time.Duration) (*Backend, error) {
+	cluster, err := openCluster(s, patience)
+	if err != nil {
+		return nil, err
+	}
+	yarn, err := cluster.RM()
+	if err != nil {
+		return nil, errors.Join(err, cluster.Close())
+	}
+	return &Backend{session: s, cluster: cluster, yarn: yarn, staging: staging}, nil
+}
+
+// Absent reports whether err says that this machine has no cluster, and is not meant to have one.
+func Absent(s *backend.Session, err error) bool {
+	return errors.Is(err, hadoopconf.ErrNotConfigured) && !s.Files.Configured()
+}
+
+// openCluster opens the cluster that the environment names. The caller closes it.
+func openCluster(s *backend.Session, patience time.Duration) (*hadoop.Cluster, error) {
+	c, err := hadoop.Open(hadoop.Options{Env: s.Getenv, Login: s.Login, RetryFor: patience, HiveServer: s.Site.Hive.JDBCURL, Log: s.Log})
+	if errors.Is(err, hadoopconf.ErrNotConfigured) {
+		problem := errcode.New(errcode.NoHadoopConf, "", err)
+		problem.Hint = "this command asks a cluster; only the runs of weft run are found without one"
+		return nil, problem
+	}
+	return c, err
+}
+
+// stagingRoot opens the staging folder of a user and also returns its URI.
+func stagingRoot(ctx context.Context, c *hadoop.Cluster, user, location string) (string, checkpoint.Root, error) {
+	uri, err := c.Staging(user, location)
+	if err != nil {
+		return "", checkpoint.Root{}, err
+	}
+	fs, name, err := c.Files.Open(ctx, uri)
+	if err != nil {
+		return "", checkpoint.Root{}, err
+	}
+	return uri, checkpoint.Root{FS: fs, Dir: name}, nil
+}
+
+// Root implements backend.Backend.
+func (b *Backend) Root(ctx context.Context) (checkpoint.Root, error) {
+	_, root, err := stagingRoot(ctx, b.cluster, b.cluster.User, b.staging)
+	return root, err
+}
+
+// Attach implements backend.Backend.
+func (b *Backend) Attach(ctx context.Context, l *backend.Launch) (backend.Execution, error) {
+	live, err := b.applicationOf(ctx, l.Run, rm.LiveStates())
+	if live == nil || err != nil {
+		return nil, err
+	}
+	return b.following(l, live, true), nil
+}
+
+// Hold implements backend.Backend. It cannot keep a run from starting.
+func (b *Backend) Hold(ctx context.Context, run string) (string, io.Closer, error) {
+	live, err := b.applicationOf(ctx, run, rm.LiveStates())
+	if live == nil || err != nil {
+		return "", nil, err
+	}
+	return live.ID.String(), nil, nil
+}
+
+// Close implements backend.Backend.
+func (b *Backend) Close() error { return errors.Join(b.yarn.Close(), b.cluster.Close()) }
+
+// ignoreForeign drops the error of a folder that is missing or belongs to another user.
+func ignoreForeign(err error) error {
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
+		return nil
+	}
+	return err
+}
