@@ -1,15 +1,16 @@
 package am
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"sync"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 
 // Pauses between heartbeats, with and without missing containers. Grants arrive only with a
@@ -163,9 +164,9 @@ func (m *Master) sendHeartbeat(ctx context.Context) error {
 	}
 	for _, g := range news.Ended {
 		if g.Exit != 0 {
-			m.o.Log.Warn("container ended", "container", g.ID, "status", record.ExitStatus(g.Exit), "err", g.Cause)
+			m.o.Log.Warn("container ended", "container", g.ID, "status", cmp.Or(g.Status, strconv.Itoa(g.Exit)), "err", g.Cause)
 		}
-		m.events.put(sched.ContainerEnded{Container: g.ID, Exit: g.Exit, Cause: g.Cause, Hint: g.Hint})
+		m.events.put(sched.ContainerEnded{Container: g.ID, Exit: g.Exit, Cause: g.Cause, Hint: g.Hint, Kind: g.Kind, Status: g.Status})
 	}
 	if len(news.Strict)+len(news.Negotiable) > 0 {
 		m.o.Log.Warn("the ResourceManager wants containers back", "strict", news.Strict, "negotiable", news.Negotiable)

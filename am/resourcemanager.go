@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
@@ -37,12 +38,15 @@ type Grant struct {
 	Opaque any
 }
 
-// EndedContainer is a container that has ended, with YARN's exit status.
+// EndedContainer is a container that has ended, with its exit status.
 type EndedContainer struct {
 	ID   string
 	Exit int
 	// Cause says more in one line, Hint what to do about it; either may be empty.
 	Cause, Hint string
+	// Kind and Status are those of sched.ContainerEnded.
+	Kind   sched.EndKind
+	Status string
 }
 
 // HeartbeatResponse is the response to a heartbeat.

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/am"
+	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/amrm"
@@ -217,7 +218,7 @@ func TestNews(t *testing.T) {
 	if len(news.Granted) != 1 || news.Granted[0].Node != "h" || news.Granted[0].ID != id(1).String() {
 		t.Errorf("granted %+v", news.Granted)
 	}
-	if want := []am.EndedContainer{{ID: id(2).String(), Exit: -102, Cause: "taken"}}; !cmp.Equal(want, news.Ended) {
+	if want := []am.EndedContainer{{ID: id(2).String(), Exit: -102, Cause: "taken", Kind: sched.EndHarmless, Status: "-102 (preempted)"}}; !cmp.Equal(want, news.Ended) {
 		t.Errorf("gone %+v", news.Ended)
 	}
 }

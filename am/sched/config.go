@@ -31,10 +31,10 @@ type Config struct {
 	// the ApplicationMaster.
 	FatalErrorDelay time.Duration
 	// StartDeadline is the time between the grant of a container and its first call; default
-	// 10 min. YARN copies the files to the node in this time.
+	// 10 min. The cluster copies the files to the node in this time.
 	StartDeadline time.Duration
 	// ClusterTimeout is how long a run without containers waits if no node or queue can hold
-	// one, or if the nodes cannot reach HDFS; default 10 min. See Tick.
+	// one, or if the nodes cannot fetch their files; default 10 min. See Tick.
 	ClusterTimeout time.Duration
 	// DrainDeadline is the time in which attempts must seal their units when the run fails;
 	// default 60 s.

@@ -1,34 +1,14 @@
 package sched
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
-	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
-
-// endKind says how the end of a container counts.
-type endKind uint8
-
-const (
-	notCounted      endKind = iota // it was preempted, or has exited normally
-	lostContainer                  // it was lost: this counts only if it happens several times in a row
-	failedContainer                // it failed: this counts for its attempts and its node
-)
-
-// resultOf returns how an exit status of YARN counts.
-func resultOf(exit int) endKind {
-	switch status := record.ExitStatus(exit); {
-	case status == 0, status == record.ExitPreempted:
-		return notCounted
-	case status.WentAway():
-		return lostContainer
-	}
-	return failedContainer
-}
 
 // heardFrom records a call of a container. It returns false if the container is unknown.
 func (m *Machine) heardFrom(id string) bool {
@@ -37,7 +17,7 @@ func (m *Machine) heardFrom(id string) bool {
 		return false
 	}
 	if c.heard.IsZero() {
-		m.noHDFSSince = time.Time{}
+		m.noFilesSince = time.Time{}
 	}
 	c.heard = m.now
 	return true
@@ -89,36 +69,37 @@ func (m *Machine) requestContainers() {
 }
 
 func (m *Machine) startFailed(ev StartFailed) {
-	m.end(ev.Container, failedContainer, Failure{Cause: "start: " + ev.Cause})
+	m.end(ev.Container, EndFailed, Failure{Cause: "start: " + ev.Cause})
 }
 
 func (m *Machine) containerEnded(ev ContainerEnded) {
-	cause := "exit status " + record.ExitStatus(ev.Exit).String()
+	cause := "exit status " + cmp.Or(ev.Status, strconv.Itoa(ev.Exit))
 	if ev.Cause != "" {
 		cause += ": " + ev.Cause
 	}
-	kind := resultOf(ev.Exit)
-	if m.waitForHDFS(ev) {
-		kind = notCounted
+	kind := ev.Kind
+	switch {
+	case kind == EndNoFiles && m.waitForFiles():
+		kind = EndHarmless
+	case kind == EndNoFiles, kind == EndByExit && ev.Exit != 0:
+		kind = EndFailed
+	case kind == EndByExit:
+		kind = EndHarmless
 	}
 	m.end(ev.Container, kind, Failure{Cause: cause, Hint: ev.Hint})
 }
 
-// hdfsIsAway finds the reports of a NodeManager whose NameNode is down, standby or still starting.
-var hdfsIsAway = lazyregexp.New(`(?i)connection (exception|reset)|socket timeout|local exception|End of File Exception|NoRouteToHost|` +
-	`state standby|still not started|safe ?mode|Could not obtain block`)
-
-// waitForHDFS reports whether a container has not started because its node could not fetch the
-// files from HDFS, while no other container works. The next one is then requested after a pause.
-// After Config.ClusterTimeout such containers count as failed.
-func (m *Machine) waitForHDFS(ev ContainerEnded) bool {
-	if record.ExitStatus(ev.Exit) != record.ExitInvalid || m.running() > 0 || !hdfsIsAway().MatchString(ev.Cause) {
+// waitForFiles reports whether the run waits for the files that a node could not fetch. It does so while
+// no other container works, and requests the next one after a pause. After Config.ClusterTimeout such
+// containers count as failed.
+func (m *Machine) waitForFiles() bool {
+	if m.running() > 0 {
 		return false
 	}
-	if m.noHDFSSince.IsZero() {
-		m.noHDFSSince = m.now
+	if m.noFilesSince.IsZero() {
+		m.noFilesSince = m.now
 	}
-	waited := m.now.Sub(m.noHDFSSince)
+	waited := m.now.Sub(m.noFilesSince)
 	if waited >= m.config.ClusterTimeout {
 		return false
 	}
@@ -127,7 +108,7 @@ func (m *Machine) waitForHDFS(ev ContainerEnded) bool {
 }
 
 // end removes a container and ends its attempts.
-func (m *Machine) end(id string, kind endKind, why Failure) {
+func (m *Machine) end(id string, kind EndKind, why Failure) {
 	c := m.containers[id]
 	if c == nil {
 		return
@@ -140,15 +121,15 @@ func (m *Machine) end(id string, kind endKind, why Failure) {
 			why.Cause += "; before that it reported: " + fatal.Cause
 		}
 		switch {
-		case kind == notCounted:
+		case kind == EndHarmless:
 			s.attempt, s.cause = nil, why.Cause
-		case kind == lostContainer:
+		case kind == EndLost:
 			m.lost(s, why.Cause)
 		default:
 			m.failedFor(s, why.after(s.Counters.RowsRead+s.attempt.live.RowsRead))
 		}
 	}
-	if kind == failedContainer {
+	if kind == EndFailed {
 		m.countFailureOn(c.node, why)
 	}
 }
@@ -195,10 +176,10 @@ func (m *Machine) watchContainers() {
 		switch {
 		case c.heard.IsZero() && !c.kept && m.now.Sub(c.granted) > m.config.StartDeadline:
 			m.stop(c)
-			m.end(id, failedContainer, Failure{Cause: fmt.Sprintf("no call within %s", m.config.StartDeadline)})
+			m.end(id, EndFailed, Failure{Cause: fmt.Sprintf("no call within %s", m.config.StartDeadline)})
 		case !c.heard.IsZero() && m.now.Sub(c.heard) > 2*m.config.Lease:
 			m.stop(c)
-			m.end(id, lostContainer, Failure{Cause: fmt.Sprintf("no call for %s", 2*m.config.Lease)})
+			m.end(id, EndLost, Failure{Cause: fmt.Sprintf("no call for %s", 2*m.config.Lease)})
 		}
 	}
 }

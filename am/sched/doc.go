@@ -65,6 +65,6 @@
 //	kept from an earlier app attempt --its slots call--> live
 //	                                 --AdoptTimeout----> given back to YARN
 //
-// A node on which containers fail repeatedly is excluded. Exit statuses are those of
-// org.apache.hadoop.yarn.api.records.ContainerExitStatus.
+// A node on which containers fail repeatedly is excluded. The caller says what the exit
+// status of a container means; see EndKind.
 package sched

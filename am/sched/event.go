@@ -55,12 +55,27 @@ type Preempting struct{ Strict, Negotiable []string }
 // StartFailed says that a granted container could not be started.
 type StartFailed struct{ Container, Cause string }
 
-// ContainerEnded says that a container has ended. Exit is the exit status in YARN.
+// ContainerEnded says that a container has ended.
 type ContainerEnded struct {
 	Container   string
 	Exit        int
 	Cause, Hint string
+	// Kind is what Exit means on this cluster. Status is Exit in words; the default is its number.
+	Kind   EndKind
+	Status string
 }
+
+// EndKind says how the end of a container counts.
+type EndKind uint8
+
+// The kinds of ends.
+const (
+	EndByExit   EndKind = iota // harmless if Exit is 0, else failed
+	EndHarmless                // it was preempted, or has exited normally
+	EndLost                    // it was lost: this counts only if it happens several times in a row
+	EndFailed                  // it failed: this counts for its attempts and its node
+	EndNoFiles                 // it has not started, because the store of its files is down
+)
 
 // TaskRequested is a call of Link.Next. ID identifies the call in the answer.
 type TaskRequested struct {

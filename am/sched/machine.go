@@ -35,7 +35,7 @@ type Machine struct {
 	excluded     map[string]bool  // excluded nodes
 	failedInARow int              // containers that failed in a row, while no other one worked
 	askNotBefore time.Time        // no container is requested before
-	noHDFSSince  time.Time        // since when nodes cannot fetch the files of containers; zero if they can
+	noFilesSince time.Time        // since when nodes cannot fetch the files of containers; zero if they can
 	noRoomSince  time.Time        // since when the cluster cannot grant a container; zero if it can
 	ending       Finish           // how the run ends after draining
 	drainUntil   time.Time        // when draining ends at the latest

@@ -102,7 +102,7 @@ func (w *wild) event() Event {
 		outcomes := []umbilical.Outcome{umbilical.OutcomeDone, umbilical.OutcomeDrained, umbilical.OutcomeFailed, umbilical.OutcomeStopped}
 		return AttemptEnded{ID: w.id, AttemptEnd: umbilical.AttemptEnd{Sender: w.stamp(), Outcome: outcomes[w.rng.IntN(4)], Class: plugins.Class(w.rng.IntN(3))}}
 	case n < 86:
-		return ContainerEnded{Container: w.container(), Exit: []int{0, 1, -100, -102, 137}[w.rng.IntN(5)]}
+		return endedOnYARN(w.container(), []int{0, 1, -100, -102, 137}[w.rng.IntN(5)], "")
 	case n < 97:
 		return ResourceManagerAnswered{}
 	case n < 98:

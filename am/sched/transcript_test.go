@@ -15,6 +15,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 
 // A transcript is a story: blocks of events, one a line, and under a dashed line
@@ -219,7 +220,7 @@ func (s *stage) event(l *line) Event {
 	case "start-failed":
 		return StartFailed{Container: word(0), Cause: why.Cause}
 	case "gone":
-		return ContainerEnded{Container: word(0), Exit: int(l.int("exit", 0)), Cause: l.text("cause", "")}
+		return endedOnYARN(word(0), int(l.int("exit", 0)), l.text("cause", ""))
 	case "contact":
 		return ResourceManagerAnswered{}
 	case "tick":
@@ -349,4 +350,13 @@ func (s *stage) status() string {
 		fmt.Fprintf(&out, "=> split %d %s attempt %d failures %d\n", sp.ID, sp.State, sp.Attempt, sp.Failures)
 	}
 	return out.String()
+}
+
+// endedOnYARN is the event that am/resourcemanager makes of the exit statuses in these tests.
+func endedOnYARN(container string, exit int, cause string) ContainerEnded {
+	kind := map[int]EndKind{-102: EndHarmless, -100: EndLost, -101: EndLost, -106: EndLost, 154: EndLost}[exit]
+	if exit == -1000 && cause == "SafeMode" {
+		kind = EndNoFiles
+	}
+	return ContainerEnded{Container: container, Exit: exit, Cause: cause, Kind: kind, Status: record.ExitStatus(exit).String()}
 }
