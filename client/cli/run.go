@@ -65,7 +65,7 @@ func (e *env) start(cmd *cobra.Command, path string, f *runFlags) error {
 // exit code. If ctx ends, it kills the run and waits for that.
 func (e *env) follow(ctx context.Context, run *client.Run, f *followFlags) error {
 	if run.Backend == client.Local {
-		container.CollectLessOften()
+		container.CollectLessOften() // the process is this run's alone
 	}
 	if run.ApplicationID != "" {
 		e.say("Submitted application " + run.ApplicationID + "\n")

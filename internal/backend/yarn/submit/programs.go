@@ -1,6 +1,7 @@
 package submit
 
 import (
+	"bytes"
 	"debug/buildinfo"
 	"debug/elf"
 	"errors"
@@ -44,7 +45,7 @@ func FindPrograms(self string, site job.Programs) (map[string]string, error) {
 				continue
 			}
 		}
-		if err := p.check(file); err != nil {
+		if err := p.check(file, self); err != nil {
 			return nil, fmt.Errorf("the program for %s nodes (programs.%s): %w", p.arch, p.arch, err)
 		}
 		programs[p.machine] = file
@@ -59,8 +60,8 @@ func FindPrograms(self string, site job.Programs) (map[string]string, error) {
 }
 
 // check refuses a file that these nodes cannot start, or that was built from other source code than
-// this process. The processes of a run must understand each other.
-func (p processor) check(file string) error {
+// self. The processes of a run must understand each other.
+func (p processor) check(file, self string) error {
 	executable, err := elf.Open(file)
 	if err != nil {
 		return fmt.Errorf("%s is not a program for Linux: %w", file, err)
@@ -73,7 +74,11 @@ func (p processor) check(file string) error {
 	if err != nil {
 		return err
 	}
-	if own, ok := debug.ReadBuildInfo(); ok && sourceOf(theirs) != sourceOf(own) {
+	own, ok := debug.ReadBuildInfo()
+	if named, err := buildinfo.ReadFile(self); err == nil {
+		own, ok = named, true
+	}
+	if ok && sourceOf(theirs) != sourceOf(own) {
 		return fmt.Errorf("%s is %s, and this program is %s; take both from one release", file, sourceOf(theirs), sourceOf(own))
 	}
 	return nil
@@ -81,3 +86,45 @@ func (p processor) check(file string) error {
 
 // sourceOf names the source code of a program. The version of a module contains its commit.
 func sourceOf(b *debug.BuildInfo) string { return b.Main.Path + " " + b.Main.Version }
+
+const weftModule = "github.com/weft-hadoop/weft"
+
+// CheckProgram refuses a file that cannot be the ApplicationMaster of this process's runs. A Go program that
+// only uses the package client would do its own work again on each node.
+func CheckProgram(file string) error {
+	executable, err := elf.Open(file)
+	if err != nil {
+		return fmt.Errorf("%s is not a program for Linux: %w", file, err)
+	}
+	defer executable.Close()
+	if functions := executable.Section(".gopclntab"); functions != nil { // a stripped program has it, too
+		names, err := functions.Data()
+		if err != nil {
+			return err
+		}
+		if !bytes.Contains(names, []byte(weftModule+"/client/cli.")) {
+			return fmt.Errorf("%s is not weft: it does not call cli.Main", file)
+		}
+	}
+	if self, _ := os.Executable(); self == file { // if that is unknown, compare the versions
+		return nil
+	}
+	theirs, err := buildinfo.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	if own, ok := debug.ReadBuildInfo(); ok && weftVersion(own) != "" && weftVersion(theirs) != "" && weftVersion(own) != weftVersion(theirs) {
+		return fmt.Errorf("%s has weft %s, and this program has weft %s; build both from one version", file, weftVersion(theirs), weftVersion(own))
+	}
+	return nil
+}
+
+// weftVersion returns the version of weft in a program; "" if the build has not recorded it.
+func weftVersion(b *debug.BuildInfo) string {
+	for _, m := range append([]*debug.Module{&b.Main}, b.Deps...) {
+		if m.Path == weftModule && m.Replace == nil && m.Version != "(devel)" {
+			return m.Version
+		}
+	}
+	return ""
+}
