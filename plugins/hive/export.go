@@ -147,6 +147,9 @@ func (r *reader) exportTo(ctx context.Context, e *export, place string, want int
 	if _, err := s.Exec(ctx, "SET hive.vectorized.use.vector.serde.deserialize=false"); err != nil && !errors.As(err, new(*hiveserver.Error)) {
 		return nil, err
 	}
+	if err := r.disableResultsCache(ctx, s); err != nil {
+		return nil, err
+	}
 	folder, err := r.exportFolder(ctx, place)
 	if err != nil {
 		return nil, err
@@ -184,6 +187,25 @@ func (r *reader) exportTo(ctx context.Context, e *export, place string, want int
 	}
 	splits, err := r.cut(ctx, l, want)
 	return splits, unreadableExport(err)
+}
+
+// disableResultsCache turns off the cache of query results, which is on by default. With it Hive 4 writes the rows of
+// some statements, such as joins and unions, into the cache instead of the folder, and reports success.
+func (r *reader) disableResultsCache(ctx context.Context, s *hiveserver.Session) error {
+	const key = "hive.query.results.cache.enabled"
+	_, refusal := s.Exec(ctx, "SET "+key+"=false")
+	if !errors.As(refusal, new(*hiveserver.Error)) {
+		return refusal
+	}
+	now, err := s.Query(ctx, "SET "+key) // Hive 1 and 2 refuse the setting because they have no cache
+	if err != nil {
+		return err
+	}
+	if len(now.Rows) == 1 && now.Rows[0][0] != nil && strings.EqualFold(*now.Rows[0][0], key+"=true") {
+		return r.fatal(plugins.ReasonPermission, "let sessions of HiveServer2 set "+key+", or set it to false on the server",
+			"Hive's cache of query results can leave an export empty, and weft may not turn it off: %v", refusal)
+	}
+	return nil
 }
 
 // unreadableExport explains that the files belong to the user of the server.

@@ -80,6 +80,18 @@ func TestExportKeepsEveryValue(t *testing.T) {
 	})
 }
 
+// Hive 4 would write these rows into its cache of query results. Sites have the cache; the test servers do not.
+func TestExportWithTheResultsCache(t *testing.T) {
+	inBothHives(t, func(t *testing.T, w *world) {
+		w.textTable("t", "id int", "1", "2")
+		config := w.serverConfig(ReaderConfig{Query: "SELECT id FROM t WHERE id = 1 UNION ALL SELECT id FROM t WHERE id = 2"})
+		config.JDBCURL += "?hive.query.results.cache.enabled=true;hive.query.results.cache.directory=" + t.TempDir() + "/cache"
+		got, err := w.readAll("", config)
+		must(t, err)
+		w.want(got.rows, `id="1"`, `id="2"`)
+	})
+}
+
 func TestExportOfTransactionalTables(t *testing.T) {
 	inBothHives(t, func(t *testing.T, w *world) {
 		w.query("CREATE TABLE acid (id int, name string) PARTITIONED BY (p string) STORED AS ORC TBLPROPERTIES ('transactional'='true')",
