@@ -47,6 +47,8 @@ type definition struct {
 	// IsStaged says that the table is transactional. Format is then that of the staging table, and Location
 	// is the folder in which the run makes its staging folder.
 	IsStaged bool `json:"staged,omitempty"`
+	// IsCopiedToORC says that the transactional table has ORC files.
+	IsCopiedToORC bool `json:"copiedToOrc,omitempty"`
 	// IsPurged says that the server allows no plain managed table. The new one is external, and DROP TABLE deletes its files.
 	IsPurged bool `json:"purged,omitempty"`
 	// Properties are those that a new table gets beside the job's.
@@ -89,7 +91,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 		t = w.newTable(d)
 	}
 	if err == nil && t.Transactional() && t.Kind == metastore.Managed {
-		d.IsStaged = true
+		d.IsStaged, d.IsCopiedToORC = true, fileTypes[simpleName(t.Storage.InputFormat)] == orc
 		t, err = w.defineStaging(ctx, t)
 	}
 	if err == nil {

@@ -49,6 +49,17 @@ func TestTransactionalTable(t *testing.T) {
 	})
 }
 
+func TestTimesThatHivesORCWriterMoves(t *testing.T) {
+	inBothHives(t, func(t *testing.T, w *world) {
+		w.query("CREATE TABLE t (id int, ts timestamp, n array<timestamp>)" + fullACID)
+		job := jobOf(w.lines("id int, ts timestamp, n array<timestamp>", "1|1969-12-31 23:59:59.000999|NULL", "2|1969-12-31 23:59:59.001|NULL",
+			"3|1969-12-31 23:59:59.999999|NULL", `4|NULL|["1969-12-31 23:59:59.5"]`, `5|1970-01-01 00:00:00|["1969-12-31 23:59:58.5"]`), w.served("t", nil))
+		job.Setting["errorLimit"] = params{"record": 3}
+		w.Run(t, w.call(job)).Want(t, 0, "2 written, 3 dirty")
+		w.want(w.query("SELECT * FROM t"), "1|1969-12-31 23:59:59.000999|NULL", `5|1970-01-01 00:00:00|["1969-12-31 23:59:58.5"]`)
+	})
+}
+
 // The process is stopped or killed around the INSERT, and the same command completes the run.
 func TestKilledAroundTheInsert(t *testing.T) {
 	inHive3(t, func(t *testing.T, w *world) {

@@ -119,6 +119,8 @@ func (w *writer) filesConfig(d *definition) (*tablefiles.WriterConfig, error) {
 	}
 	if formats, _ := hivetype.ParseTimeFormats(d.TimeFormats); formats != nil { // refuseWriting has checked them
 		c.Times = &hivetype.TimeScreen{Formats: formats, Keys: namesOf(d.Keys)}
+	} else if d.IsCopiedToORC {
+		c.Times = &hivetype.TimeScreen{IsCopiedToORC: true, Keys: namesOf(d.Keys)}
 	}
 	if d.Format.HeaderLines > 0 {
 		c.BeginWithNames()

@@ -26,6 +26,8 @@ type Format struct {
 	// BlankIsNull: blank texts become NULL in columns of other types, as in FlinkX.
 	BlankIsNull bool
 	Zone        *time.Location
+	// Times, if not nil, refuses further rows.
+	Times *hivetype.TimeScreen
 }
 
 // defaultPrecision is that of DECIMAL without arguments in Hive.
@@ -119,6 +121,9 @@ func (e *encoder) Begin(b *plugins.Batch, refused *plugins.Refusals) {
 	}
 	e.nested.Normalize(b, refused)
 	hivetype.CheckYears(e.target, b, refused)
+	if times := e.format.Times; times != nil {
+		times.Check(e.target, b, refused)
+	}
 	e.rows, e.refused = b.Rows, refused
 	e.vectors = e.vectors[:0]
 	for i, from := range e.from {

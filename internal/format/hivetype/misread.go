@@ -24,10 +24,14 @@ func misreads(formats []*TimeFormat, text []byte, isHive3 bool) bool {
 	return decide && (!ok || !got.Equal(want.time()))
 }
 
-// TimeScreen refuses rows with a time that Hive 3 would misread. With dd.MM.yyyy, it takes the year 9999 for day 99.
+// TimeScreen refuses rows with a time that Hive would change.
 type TimeScreen struct {
+	// Formats are those with which Hive 3 reads the times. With dd.MM.yyyy, it takes the year 9999 for day 99.
 	Formats []*TimeFormat
-	// Keys are the partition columns, to which the formats do not apply.
+	// IsCopiedToORC says that Hive copies the rows into ORC files. Its writer moves a time in the last second of 1969
+	// into 1970, if the fraction is at least a millisecond.
+	IsCopiedToORC bool
+	// Keys are the partition columns, which are not in the files.
 	Keys []string
 }
 
@@ -46,15 +50,28 @@ func (s *TimeScreen) Check(target []plugins.Column, b *plugins.Batch, refused *p
 				isBad = values.Parse(v.Bytes(row)) == nil && s.misreadsWithin(values)
 			}
 			if isBad {
-				refused.Add(plugins.RowError{Index: row, Column: c.Name, Code: plugins.RowOverflow,
-					Cause: fmt.Sprintf("Hive 3 would misread %.100q because of the property timestamp.formats", plugins.AppendText(nil, v, row, c.Scale))})
+				refused.Add(plugins.RowError{Index: row, Column: c.Name, Code: plugins.RowOverflow, Cause: s.cause(plugins.AppendText(nil, v, row, c.Scale))})
 			}
 		}
 	}
 }
 
+func (s *TimeScreen) cause(value []byte) string {
+	if s.IsCopiedToORC {
+		return fmt.Sprintf("Hive would change %.100q: its ORC writer moves the last second of 1969 into 1970", value)
+	}
+	return fmt.Sprintf("Hive 3 would misread %.100q because of the property timestamp.formats", value)
+}
+
 func (s *TimeScreen) misreadsAt(v *plugins.Vector, i, scale int) bool {
-	return v.Kind == plugins.KindDatetime && !v.IsNull(i) && misreads(s.Formats, plugins.AppendText(nil, v, i, scale), true)
+	if v.Kind != plugins.KindDatetime || v.IsNull(i) {
+		return false
+	}
+	if s.IsCopiedToORC {
+		const firstMoved = -999_000 // microseconds since 1970
+		return v.Ints[i] >= firstMoved && v.Ints[i] < 0
+	}
+	return misreads(s.Formats, plugins.AppendText(nil, v, i, scale), true)
 }
 
 func (s *TimeScreen) misreadsWithin(v *Values) bool {
