@@ -54,3 +54,17 @@ func parseQuery(text string) (query, error) {
 	}
 	return query{}, fmt.Errorf("the query is no SELECT: %.30q", text)
 }
+
+// hasSeveralStatements reports whether a statement follows a semicolon.
+func hasSeveralStatements(text string) bool {
+	isEnded := false
+	for t := range hiveQL.Scan(text) {
+		switch {
+		case t.Text == ";":
+			isEnded = true
+		case isEnded && t.Kind != sqltext.Comment:
+			return true
+		}
+	}
+	return false
+}

@@ -33,3 +33,15 @@ func TestFilterInHiveQL(t *testing.T) {
 		t.Errorf("%s, %v", got, err)
 	}
 }
+
+// Hive would take all that follows the = for the value, and skip the TRUNCATE.
+func TestSeveralStatementsInOneText(t *testing.T) {
+	for text, want := range map[string]bool{"SET a=b; TRUNCATE TABLE t": true, "SET a=b;\n-- next\nSET c=d;": true,
+		"SET a=b;": false, "SELECT ';', `;` -- ; x\n;; -- end": false} {
+		for _, c := range []WriterConfig{{PreSQL: []string{"USE d", text}}, {PostSQL: []string{text}}} {
+			if err := (&writer{warehouse: warehouse{Address: &c.Address}, config: &c}).refuseScripts(); (err != nil) != want {
+				t.Errorf("%q: %v", text, err)
+			}
+		}
+	}
+}

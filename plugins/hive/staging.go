@@ -114,12 +114,26 @@ func execAll(ctx context.Context, s *hiveserver.Session, statements ...string) e
 
 // checkServer refuses a job that needs HiveServer2 and cannot log in to it.
 func (w *writer) checkServer(ctx context.Context, d *definition) error {
+	if err := w.refuseScripts(); err != nil {
+		return err
+	}
 	nothing := func(*hiveserver.Session) error { return nil }
 	switch {
 	case d.IsStaged:
 		return w.inSession(ctx, whyStaged, nothing)
 	case len(w.config.PreSQL)+len(w.config.PostSQL) > 0:
 		return w.inSession(ctx, whyStatements, nothing)
+	}
+	return nil
+}
+
+// refuseScripts refuses a text of preSql or postSql with several statements. After SET, Hive would take them for the value.
+func (w *writer) refuseScripts() error {
+	for _, text := range slices.Concat(w.config.PreSQL, w.config.PostSQL) {
+		if hasSeveralStatements(text) {
+			return w.fatal(plugins.ReasonConfig, `write them as a list: ["SET a=b", "TRUNCATE TABLE @table"]`,
+				"a text of preSql or postSql has several statements, and Hive runs only one at a time: %.100q", text)
+		}
 	}
 	return nil
 }
@@ -151,7 +165,7 @@ func (w *writer) prepareStaging(ctx context.Context) error {
 	if err := w.folder.PrepareHandover(ctx); err != nil {
 		return withHint(err, stagingHint)
 	}
-	return w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error {
+	err := w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error {
 		err := execAll(ctx, s, fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s (inserted bigint) COMMENT %s STORED AS ORC TBLPROPERTIES ('transactional'='true', 'no_auto_compaction'='true')",
 			w.quotedStaging(""), quoteText("checkpoint of run "+w.setup.Run+" of weft")))
 		if err != nil {
@@ -163,6 +177,11 @@ func (w *writer) prepareStaging(ctx context.Context) error {
 		}
 		return execAll(ctx, s, "EXPLAIN "+statement)
 	})
+	if classed := (*plugins.Error)(nil); errors.As(err, &classed) && classed.Reason == plugins.ReasonPermission {
+		return withHint(err, fmt.Sprintf("you must be able to create tables in %s and to insert into %s, and HiveServer2 must be able to read %s; %s",
+			w.database, w.fullName(), w.planned.Location, stagingHint))
+	}
+	return err
 }
 
 func (w *writer) quotedName() string { return quoteName(w.database) + "." + quoteName(w.name) }
