@@ -1,9 +1,12 @@
 package postgresql
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // The catalogue shows no trigger for the partitioned table.
@@ -18,5 +21,31 @@ func TestRowsKeptOutByATriggerOfAPartition(t *testing.T) {
 			t.Errorf("%+v: refused (-want +got):\n%s", c, diff)
 		}
 		n.finish(n.seal())
+	}
+}
+
+// COPY would put the rows into the table itself, and a swap would drop the rule.
+func TestTablesWithRulesAreRefused(t *testing.T) {
+	s := newSchema(t)
+	s.exec("CREATE TABLE t (id int)", "CREATE TABLE other (id int)", "CREATE RULE route AS ON INSERT TO t DO INSTEAD INSERT INTO other VALUES (NEW.id)")
+	refused := func(settings, want string) {
+		t.Helper()
+		w := s.newWriter("r", settings)
+		_, _, err := w.Map(t.Context(), []plugins.Column{{Name: "id", Kind: plugins.KindInt64}})
+		if err == nil {
+			err = w.Prepare(t.Context())
+		}
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", settings, err, want)
+		}
+	}
+	refused(`{"table": "t"}`, `the rule "route" for INSERT`)
+	s.exec("ALTER TABLE t DISABLE RULE route")
+	refused(`{"table": "t", "mode": "staging"}`, "rules")
+	n := s.begin("disabled", "id", `{"table": "t"}`)
+	n.write("1")
+	n.finish(n.seal())
+	if rows := s.number("SELECT count(*) FROM t"); rows != 1 {
+		t.Errorf("%d rows", rows)
 	}
 }

@@ -16,6 +16,7 @@ var lostBySwap = []struct{ what, query string }{
 	{"partitions or children", "SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhrelid = %[1]s OR inhparent = %[1]s " +
 		"UNION ALL SELECT relname::text FROM pg_class WHERE relkind = 'p' AND oid = %[1]s"},
 	{"triggers", "SELECT tgname FROM pg_trigger WHERE tgrelid = %[1]s AND NOT tgisinternal"},
+	{"rules", "SELECT rulename FROM pg_rewrite WHERE ev_class = %[1]s"},
 	{"foreign keys, its own or of others to it", "SELECT conname FROM pg_constraint WHERE contype = 'f' AND (conrelid = %[1]s OR confrelid = %[1]s)"},
 	{"views", "SELECT r.ev_class::regclass::text FROM pg_depend d JOIN pg_rewrite r ON r.oid = d.objid " +
 		"WHERE d.classid = 'pg_rewrite'::regclass AND d.refobjid = %[1]s AND r.ev_class <> %[1]s"},

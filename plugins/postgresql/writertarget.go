@@ -19,6 +19,7 @@ type tableInfo struct {
 	kind     string        // pg_class.relkind
 	passesOn bool          // triggers may store rows uncounted: in tables that inherit from it, or on the server of a foreign partition
 	triggers bool          // also those of partitions and of foreign keys
+	rule     string        // the name of a rule that an INSERT would apply
 	columns  []columnInfo
 	keys     [][]string // unique keys without NULLs, the primary one first
 }
@@ -46,7 +47,9 @@ func (c columnInfo) fromText() columnInfo {
 func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
 	op := "look up table " + t.String()
 	rows, err := s.Query(ctx, "WITH RECURSIVE part (id) AS (SELECT "+regclass(t)+"::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id) "+
-		"SELECT c.relkind, n.nspname, bool_or(p.relkind = 'f' OR p.relkind = 'r' AND p.relhassubclass), bool_or(p.relhastriggers) "+
+		"SELECT c.relkind, n.nspname, bool_or(p.relkind = 'f' OR p.relkind = 'r' AND p.relhassubclass), bool_or(p.relhastriggers), "+
+		"(SELECT min(rulename::text) FROM pg_rewrite WHERE ev_class = "+regclass(t)+" AND ev_type = '3' AND ev_enabled IN ('A', "+
+		"CASE current_setting('session_replication_role') WHEN 'replica' THEN 'R' ELSE 'O' END::\"char\")) "+
 		"FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace, part JOIN pg_class p ON p.oid = id WHERE c.oid = "+regclass(t)+" GROUP BY 1, 2")
 	if err != nil {
 		return nil, writeFault(op, err)
@@ -56,6 +59,7 @@ func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo,
 	}
 	g := &tableInfo{table: sqlconn.Table{Schema: sqlconn.Text(rows[0][1]), Name: t.Name}, kind: sqlconn.Text(rows[0][0])}
 	g.passesOn, g.triggers = sqlconn.Text(rows[0][2]) == "t", sqlconn.Text(rows[0][3]) == "t"
+	g.rule = sqlconn.Text(rows[0][4])
 	if g.columns, err = s.readColumns(ctx, regclass(t)); err != nil {
 		return nil, writeFault(op, err)
 	}
@@ -97,12 +101,15 @@ func (c columnInfo) forWriting() sqlwrite.TargetColumn {
 	return t
 }
 
-// refuse rejects a relation that is not a table, or lacks a key that the mode needs.
+// refuse rejects a relation that is not a table, has a rule that COPY would skip, or lacks a key that the mode needs.
 func (s *writeSession) refuse(g *tableInfo) error {
 	op := "open table " + g.table.String()
 	switch {
 	case g.kind != "r" && g.kind != "p":
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "name the table itself", "it is a view, a foreign table or the like")
+	case s.config.Writes() == sqlwrite.Insert && g.rule != "":
+		return sqlconn.Fatal(op, plugins.ReasonConfig, "load the table that the rule leads to, replace the rule by a trigger, or disable it",
+			"it has the rule %q for INSERT, and weft writes with COPY, which ignores rules", g.rule)
 	case s.config.Writes() != sqlwrite.Insert && len(g.keys) == 0:
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "give it a primary key, or use writeMode insert",
 			"it has no primary key and no unique one without NULLs, by which %s could find rows", s.config.Writes())
