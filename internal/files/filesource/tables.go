@@ -24,7 +24,8 @@ var (
 	acidFile   = lazyregexp.New(`/(base|(delete_)?delta_\d+)_\d+(_\d+)?(_v\d+)?/bucket_\d{5}(_\d+)?$`)
 )
 
-const acidTable = "a transactional (ACID) table of Hive"
+// ACIDTable is the TableKind of the tables for which the hive plugin has a way.
+const ACIDTable = "a transactional (ACID) table of Hive"
 
 // tableSigns are entries that show what their folder is. If the name is a common word, a name
 // inside that entry must confirm it.
@@ -49,7 +50,7 @@ func TableKind(ctx context.Context, store fsys.Reader, dir string, entries []fsy
 			return "a partition of a Hudi table", nil
 		case !e.Dir:
 		case acidFolder().MatchString(e.Name):
-			return acidTable, nil
+			return ACIDTable, nil
 		case isSign && sign.inside == nil:
 			return sign.kind, nil
 		case isSign:
@@ -94,7 +95,7 @@ func (w *tableWatch) refuse(ctx context.Context, pattern, name string) error {
 	dir := path.Dir(name)
 	switch {
 	case strings.HasPrefix(path.Base(name), "bucket_") && acidFile().MatchString(name):
-		return tableError(path.Dir(dir), acidTable)
+		return tableError(path.Dir(dir), ACIDTable)
 	case name == pattern || dir == w.plain:
 		return nil
 	}
@@ -118,7 +119,10 @@ func (w *tableWatch) refuse(ctx context.Context, pattern, name string) error {
 }
 
 func tableError(dir, kind string) error {
-	return Fatal(plugins.ReasonConfig, "read "+dir,
-		`let Hive or Spark copy the rows into a plain table, and read that; "allFiles": true reads the files as they are`,
+	hint := "let Hive or Spark copy the rows into a plain table, and read that"
+	if kind == ACIDTable {
+		hint = `read the table with the hive plugin: {"name": "hive", "parameter": {"table": "DATABASE.TABLE"}}`
+	}
+	return Fatal(plugins.ReasonConfig, "read "+dir, hint+`; "allFiles": true reads the files as they are`,
 		fmt.Errorf("the folder is %s: its files may hold deleted, replaced and uncommitted rows", kind))
 }

@@ -63,8 +63,11 @@ func (t *Target) refuseTable(ctx context.Context) error {
 	if kind == "" {
 		return filesource.Classed("list target", err)
 	}
-	return filesource.Fatal(plugins.ReasonConfig, "write to "+t.at.String(), "write into a plain table, and let Hive or Spark insert its rows",
-		fmt.Errorf("the folder is %s, which would not show the new files", kind))
+	hint := "write into a plain table, and let Hive or Spark insert its rows"
+	if kind == filesource.ACIDTable {
+		hint = `load the table with the hive plugin: {"name": "hive", "parameter": {"table": "DATABASE.TABLE"}}`
+	}
+	return filesource.Fatal(plugins.ReasonConfig, "write to "+t.at.String(), hint, fmt.Errorf("the folder is %s, which would not show the new files", kind))
 }
 
 // checkAppend reports the files that the target already has.

@@ -94,6 +94,8 @@ func refusal(key string) string {
 		return "is not supported: weft always checks the server's certificate; name it in sslTrustStore"
 	case "zookeepersslenable", "zookeeperssl":
 		return "is not supported: name the hosts of HiveServer2 instead of ZooKeeper"
+	case "user.principal", "user.keytab":
+		return "is not supported: remove user.principal and user.keytab from the URL, and give --principal and --keytab"
 	case "storepasswordpath":
 		return "is not supported: write trustStorePassword=${secret:ALIAS}"
 	}

@@ -27,21 +27,22 @@ func TestParseURL(t *testing.T) {
 
 func TestParseURLRefuses(t *testing.T) {
 	for text, want := range map[string]string{
-		"jdbc:mysql://h;password=hush":                   "must begin with jdbc:hive2://",
-		"jdbc:hive2:///d":                                "no host",
-		"jdbc:hive2://u:hush@h/d":                        "login before the host",
-		"jdbc:hive2://u:hush;x@h/d":                      "host 1",
-		"jdbc:hive2://h/password=hush":                   "needs a ;",
-		"jdbc:hive2://h/;tez.queue.name=etl":             "settings of Hive follow a ?",
-		"jdbc:hive2://h/;pricipal=hive/h":                `"pricipal" is unknown`,
-		"jdbc:hive2://h/;principal=alice@R":              "that of the server",
-		"jdbc:hive2://h/;auth=browser":                   `"auth" must be one of`,
-		"jdbc:hive2://h/;ssl=true;SSL=0":                 "given twice",
-		"jdbc:hive2://h/;PWD=hush;initFile=/a":           `"initFile" is not supported`,
-		"jdbc:hive2://h/;AllowSelfSignedCerts=1":         "always checks",
-		"jdbc:hive2://h/;password=a;hush":                "setting 2 does not have the form",
-		"jdbc:hive2://h/;password=a#hush":                "%23 for #",
-		"jdbc:hive2://h/;trustStorePassword=a;hush=hush": "setting 2, after a password, is unknown",
+		"jdbc:mysql://h;password=hush":                    "must begin with jdbc:hive2://",
+		"jdbc:hive2:///d":                                 "no host",
+		"jdbc:hive2://u:hush@h/d":                         "login before the host",
+		"jdbc:hive2://u:hush;x@h/d":                       "host 1",
+		"jdbc:hive2://h/password=hush":                    "needs a ;",
+		"jdbc:hive2://h/;tez.queue.name=etl":              "settings of Hive follow a ?",
+		"jdbc:hive2://h/;pricipal=hive/h":                 `"pricipal" is unknown`,
+		"jdbc:hive2://h/;principal=alice@R":               "that of the server",
+		"jdbc:hive2://h/;auth=browser":                    `"auth" must be one of`,
+		"jdbc:hive2://h/;ssl=true;SSL=0":                  "given twice",
+		"jdbc:hive2://h/;PWD=hush;initFile=/a":            `"initFile" is not supported`,
+		"jdbc:hive2://h/;user.principal=a;user.keytab=/a": "give --principal and --keytab",
+		"jdbc:hive2://h/;AllowSelfSignedCerts=1":          "always checks",
+		"jdbc:hive2://h/;password=a;hush":                 "setting 2 does not have the form",
+		"jdbc:hive2://h/;password=a#hush":                 "%23 for #",
+		"jdbc:hive2://h/;trustStorePassword=a;hush=hush":  "setting 2, after a password, is unknown",
 	} {
 		if _, err := ParseURL(text); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hush") {
 			t.Errorf("%s: got %v, want %q", text, err, want)
