@@ -117,9 +117,10 @@ func (w *sender) insertPrepared(ctx context.Context, b *plugins.Batch, rows []in
 		}
 	}
 	w.packet = w.appendExecute(append(w.packet[:0], 0, 0, 0, 0), p, b, rows)
-	p.bound = true
+	err := w.send(ctx, w.packet, len(rows))
+	p.bound = err == nil // MySQL 8 forgets the types if it refuses a parameter
 	w.session.statements[len(rows)] = p
-	return w.send(ctx, w.packet, len(rows))
+	return err
 }
 
 func (w *sender) preparedSQL(rows int) string {
