@@ -12,7 +12,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -24,7 +24,7 @@ type Connection struct {
 	Username   string         `json:"username" weft:"alias=accessId" doc:"The user for basic authentication."`
 	Password   plugins.Secret `json:"password" weft:"alias=accessKey" doc:"The user's password. Write ${env:NAME}, file:/path or ${secret:ALIAS} to keep it out of the job file."`
 	APIKey     plugins.Secret `json:"apiKey" doc:"An API key in place of username, encoded or as id:key."`
-	TLS        sqlconn.TLS    `json:"tls" doc:"How the certificate of an https address is checked."`
+	TLS        tlsconfig.TLS  `json:"tls" doc:"How the certificate of an https address is checked."`
 	Timeout    int            `json:"timeout" level:"advanced" range:"1,1000000000" doc:"Seconds that one request may take. In the writer of DataX jobs it counts milliseconds."`
 	RetryFor   int            `json:"retryFor" level:"advanced" range:"0,86400" doc:"Seconds for which a request is repeated. Then the unit is repeated, as after any lost connection."`
 
@@ -37,7 +37,7 @@ type Connection struct {
 }
 
 func defaultConnection() Connection {
-	return Connection{TLS: sqlconn.TLS{Mode: sqlconn.TLSVerifyFull}, Timeout: 300, RetryFor: 60, dialect: plugins.DialectNative}
+	return Connection{TLS: tlsconfig.TLS{Mode: tlsconfig.VerifyFull}, Timeout: 300, RetryFor: 60, dialect: plugins.DialectNative}
 }
 
 // DefaultsOf implements plugins.DialectConfig.

@@ -22,7 +22,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/ftp"
 	"github.com/weft-hadoop/weft/internal/fsys/remote"
 	"github.com/weft-hadoop/weft/internal/fsys/sftp"
-	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,15 +37,15 @@ type Server struct {
 	Timeout         int            `json:"timeout" level:"advanced" range:"1000,86400000" doc:"Milliseconds that the server may be silent."`
 	ControlEncoding string         `json:"controlEncoding" level:"advanced" default:"UTF-8" doc:"The character set of file names, such as GBK."`
 
-	ConnectPattern string      `json:"connectPattern" weft:"anycase" level:"advanced" level.sftp:"hidden" values:"PASV,PORT" doc:"PASV is passive mode. PORT is active mode, in which the server connects to weft. Data connections always go to, or come from, the address of host."`
-	ImplicitTLS    bool        `json:"implicitTls" level:"advanced" level.sftp:"hidden" doc:"For ftps: TLS starts before the greeting, not with AUTH TLS. It is always so on port 990."`
-	TLS            sqlconn.TLS `json:"tls" level:"advanced" level.sftp:"hidden" doc:"For ftps: how the server's certificate is checked."`
+	ConnectPattern string        `json:"connectPattern" weft:"anycase" level:"advanced" level.sftp:"hidden" values:"PASV,PORT" doc:"PASV is passive mode. PORT is active mode, in which the server connects to weft. Data connections always go to, or come from, the address of host."`
+	ImplicitTLS    bool          `json:"implicitTls" level:"advanced" level.sftp:"hidden" doc:"For ftps: TLS starts before the greeting, not with AUTH TLS. It is always so on port 990."`
+	TLS            tlsconfig.TLS `json:"tls" level:"advanced" level.sftp:"hidden" doc:"For ftps: how the server's certificate is checked."`
 
-	PrivateKey     plugins.Secret  `json:"privateKey" level.ftp:"hidden" doc:"The user's key in OpenSSH or PEM format, usually as file:/path. It travels encrypted with the job. A job needs a key or a password."`
-	PrivateKeyPath string          `json:"privateKeyPath" weft:"alias=keyPath" level:"advanced" level.ftp:"hidden" doc:"A file with the key, on every machine of the run."`
-	Passphrase     plugins.Secret  `json:"passphrase" weft:"alias=keyPass" level.ftp:"hidden" doc:"Decrypts the key."`
-	HostKey        sqlconn.Strings `json:"hostKey" type:"string or list of strings" level.ftp:"hidden" doc:"The server's fingerprint, SHA256:..., or several. \"any\" turns the check off."`
-	KnownHosts     string          `json:"knownHosts" level:"advanced" level.ftp:"hidden" doc:"The file of host keys, if there is no hostKey. Default: ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts."`
+	PrivateKey     plugins.Secret      `json:"privateKey" level.ftp:"hidden" doc:"The user's key in OpenSSH or PEM format, usually as file:/path. It travels encrypted with the job. A job needs a key or a password."`
+	PrivateKeyPath string              `json:"privateKeyPath" weft:"alias=keyPath" level:"advanced" level.ftp:"hidden" doc:"A file with the key, on every machine of the run."`
+	Passphrase     plugins.Secret      `json:"passphrase" weft:"alias=keyPass" level.ftp:"hidden" doc:"Decrypts the key."`
+	HostKey        jsonsetting.Strings `json:"hostKey" type:"string or list of strings" level.ftp:"hidden" doc:"The server's fingerprint, SHA256:..., or several. \"any\" turns the check off."`
+	KnownHosts     string              `json:"knownHosts" level:"advanced" level.ftp:"hidden" doc:"The file of host keys, if there is no hostKey. Default: ~/.ssh/known_hosts and /etc/ssh/ssh_known_hosts."`
 
 	LegacyAlgorithms bool `json:"legacyAlgorithms" level:"advanced" level.ftp:"hidden" doc:"Also allows CBC, RC4, DSA host keys and weak key exchanges, if the server has nothing better."`
 
@@ -97,7 +98,7 @@ func (s *Server) validate(f *findings) {
 		f.fail("protocol", "use ftp, ftps or sftp", "protocol %q is unknown", s.Protocol)
 		s.Protocol = "ftp"
 	}
-	if s.Protocol != "ftps" && (s.ImplicitTLS || s.TLS != sqlconn.TLS{}) {
+	if s.Protocol != "ftps" && (s.ImplicitTLS || s.TLS != tlsconfig.TLS{}) {
 		f.fail("protocol", `set protocol to "ftps"`, "protocol %s does not use tls and implicitTls", s.Protocol)
 	}
 }
@@ -129,8 +130,8 @@ func (s *Server) validateFTP(f *findings) {
 		return
 	}
 	s.ImplicitTLS = s.ImplicitTLS || s.Port == implicitTLSPort
-	s.TLS.Mode = cmp.Or(s.TLS.Mode, sqlconn.TLSVerifyFull)
-	if s.TLS.Mode == sqlconn.TLSOff || s.TLS.Mode == sqlconn.TLSPreferred {
+	s.TLS.Mode = cmp.Or(s.TLS.Mode, tlsconfig.VerifyFull)
+	if s.TLS.Mode == tlsconfig.Off || s.TLS.Mode == tlsconfig.Preferred {
 		f.fail("tls.mode", "use verify-full, verify-ca or required", "FTPS always encrypts, so it has no mode %s", s.TLS.Mode)
 	}
 	*f = append(*f, s.TLS.Validate("tls.mode")...)

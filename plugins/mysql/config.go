@@ -36,6 +36,6 @@ func (c *Config) Validate() []plugins.Finding {
 	ends, found := c.endpoints()
 	found = append(found, c.applyParameters(ends)...)
 	found = append(found, c.Config.Validate(lexis.Unbalanced)...)
-	found = append(found, sqlread.OneOf("zeroDate", c.ZeroDate, string(zeroNull), string(zeroError), string(zeroKeep), string(zeroMin))...)
-	return append(found, sqlread.OneOf("protocol", c.Protocol, protocolAuto, protocolBinary, protocolText)...)
+	found = append(found, sqlconn.OneOf("zeroDate", c.ZeroDate, string(zeroNull), string(zeroError), string(zeroKeep), string(zeroMin))...)
+	return append(found, sqlconn.OneOf("protocol", c.Protocol, protocolAuto, protocolBinary, protocolText)...)
 }

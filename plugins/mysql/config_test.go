@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -60,7 +61,7 @@ func TestOldJobs(t *testing.T) {
 	if found := flinkx.Validate(); len(found) != 2 || found[0].Key != "column[2].format" || found[1].Key != "startLocation" {
 		t.Errorf("%+v", found)
 	}
-	if flinkx.TLS.Mode != sqlconn.TLSOff || flinkx.ZeroDate != "error" || flinkx.StartLocation != "100" {
+	if flinkx.TLS.Mode != tlsconfig.Off || flinkx.ZeroDate != "error" || flinkx.StartLocation != "100" {
 		t.Errorf("tls %s, zeroDate %s, start %s", flinkx.TLS.Mode, flinkx.ZeroDate, flinkx.StartLocation)
 	}
 	ends, _ := flinkx.endpoints()
@@ -121,7 +122,7 @@ func TestParametersOfURL(t *testing.T) {
 	if diff := cmp.Diff(want, notes); diff != "" {
 		t.Error(diff)
 	}
-	if c.ZeroDate != "min" || c.TLS.Mode != sqlconn.TLSPreferred {
+	if c.ZeroDate != "min" || c.TLS.Mode != tlsconfig.Preferred {
 		t.Errorf("%s %s", c.ZeroDate, c.TLS.Mode)
 	}
 	ends, _ := c.endpoints()
@@ -132,9 +133,9 @@ func TestParametersOfURL(t *testing.T) {
 
 func TestJdbcTLS(t *testing.T) {
 	for text, want := range map[string]string{
-		"": "", "useSSL=false": sqlconn.TLSOff, "useSSL=true": sqlconn.TLSPreferred, "useSSL=true&requireSSL=true": sqlconn.TLSRequired,
-		"useSSL=true&verifyServerCertificate=true": sqlconn.TLSVerifyCA, "sslMode=DISABLED": sqlconn.TLSOff, "sslMode=verify_identity": sqlconn.TLSVerifyFull,
-		"sslMode=REQUIRED&useSSL=false": sqlconn.TLSRequired, "sslMode=STRICT": "sslMode=STRICT", "useSSL=ja": "useSSL=ja",
+		"": "", "useSSL=false": tlsconfig.Off, "useSSL=true": tlsconfig.Preferred, "useSSL=true&requireSSL=true": tlsconfig.Required,
+		"useSSL=true&verifyServerCertificate=true": tlsconfig.VerifyCA, "sslMode=DISABLED": tlsconfig.Off, "sslMode=verify_identity": tlsconfig.VerifyFull,
+		"sslMode=REQUIRED&useSSL=false": tlsconfig.Required, "sslMode=STRICT": "sslMode=STRICT", "useSSL=ja": "useSSL=ja",
 	} {
 		u, err := parseURL("jdbc:mysql://h/d?" + text)
 		if got := tlsMode(u.Parameters); got != want || err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -66,28 +67,28 @@ var parameters = sqlconn.Parameters{TLSMode: tlsMode, Silent: silent, Noted: not
 func tlsMode(p map[string]string) string {
 	switch mode := strings.ToUpper(p["sslmode"]); mode {
 	case "DISABLED", "DISABLE":
-		return sqlconn.TLSOff
+		return tlsconfig.Off
 	case "PREFERRED":
-		return sqlconn.TLSPreferred
+		return tlsconfig.Preferred
 	case "REQUIRED", "TRUST":
-		return sqlconn.TLSRequired
+		return tlsconfig.Required
 	case "VERIFY_CA", "VERIFY-CA":
-		return sqlconn.TLSVerifyCA
+		return tlsconfig.VerifyCA
 	case "VERIFY_IDENTITY", "VERIFY-FULL":
-		return sqlconn.TLSVerifyFull
+		return tlsconfig.VerifyFull
 	case "":
 	default:
 		return "sslMode=" + p["sslmode"]
 	}
 	switch yes := func(name string) bool { return strings.EqualFold(p[name], "true") }; {
 	case strings.EqualFold(p["usessl"], "false"):
-		return sqlconn.TLSOff
+		return tlsconfig.Off
 	case yes("usessl") && yes("verifyservercertificate"):
-		return sqlconn.TLSVerifyCA
+		return tlsconfig.VerifyCA
 	case yes("usessl") && yes("requiressl"):
-		return sqlconn.TLSRequired
+		return tlsconfig.Required
 	case yes("usessl"):
-		return sqlconn.TLSPreferred
+		return tlsconfig.Preferred
 	case p["usessl"] != "":
 		return "useSSL=" + p["usessl"]
 	}

@@ -56,7 +56,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 			Text: "the session stays strict, whatever sql_mode says: a value that does not fit its column makes a dirty row, and is not cut or replaced",
 			Hint: "cut or replace such values in the reader's SQL: LEFT(name, 20), COALESCE(n, 0)"})
 	}
-	return append(found, sqlread.OneOf("loadData", c.LoadData, loadAuto, loadNever)...)
+	return append(found, sqlconn.OneOf("loadData", c.LoadData, loadAuto, loadNever)...)
 }
 
 // assignedMode finds the modes that a statement assigns as a text.

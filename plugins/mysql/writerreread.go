@@ -1,13 +1,13 @@
 package mysql
 
 import (
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // Reader implements sqlwrite.Database.
-func (d *target) Reader(columns sqlread.Columns, setup plugins.Setup) (plugins.Reader, error) {
+func (d *target) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
 	c := d.config.server()
 	c.ZeroDate, c.Protocol, c.Column = string(zeroError), protocolAuto, columns
 	return NewReader(c, setup)

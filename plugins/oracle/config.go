@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -49,9 +50,9 @@ func tlsMode(p map[string]string) string {
 	case p[parameterProtocol] != "tcps":
 		return ""
 	case slices.Contains([]string{"no", "off", "false"}, strings.ToLower(p[parameterDNMatch])):
-		return sqlconn.TLSVerifyCA
+		return tlsconfig.VerifyCA
 	}
-	return sqlconn.TLSVerifyFull
+	return tlsconfig.VerifyFull
 }
 
 // parseURL reads the URLs of Oracle's JDBC driver, and oracle://user:password@host/service.

@@ -41,7 +41,7 @@ func (r *reader) Result(ctx context.Context, end int, query string) ([]plugins.C
 // isNamed says that weft selects a column of a table by its name, so that asFetched applies.
 func (r *reader) isNamed(end int, name string) bool {
 	return len(r.Job.Ends[end].Queries) == 0 && (r.Job.Column.All() ||
-		slices.ContainsFunc(r.Job.Column, func(c sqlread.ColumnSpec) bool { return c.Name == name || c.Name == quotes.Quote(name) }))
+		slices.ContainsFunc(r.Job.Column, func(c sqlconn.ColumnSpec) bool { return c.Name == name || c.Name == quotes.Quote(name) }))
 }
 
 // Table implements sqlread.Catalogue. ROWID is the key of last resort, and the first choice for a

@@ -31,5 +31,5 @@ func (c *Config) Validate() []plugins.Finding {
 	ends, found := c.endpoints()
 	found = append(found, c.applyParameters(ends)...)
 	found = append(found, c.Config.Validate(lexis.Unbalanced)...)
-	return append(found, sqlread.OneOf("specialValue", c.SpecialValue, string(specialError), string(specialNull))...)
+	return append(found, sqlconn.OneOf("specialValue", c.SpecialValue, string(specialError), string(specialNull))...)
 }

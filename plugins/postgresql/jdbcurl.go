@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -69,24 +70,24 @@ var parameters = sqlconn.Parameters{TLSMode: tlsMode, Silent: silent, Noted: not
 func tlsMode(p map[string]string) string {
 	switch mode := strings.ToLower(p["sslmode"]); mode {
 	case "disable":
-		return sqlconn.TLSOff
+		return tlsconfig.Off
 	case "allow", "prefer":
-		return sqlconn.TLSPreferred
+		return tlsconfig.Preferred
 	case "require":
-		return sqlconn.TLSRequired
+		return tlsconfig.Required
 	case "verify-ca":
-		return sqlconn.TLSVerifyCA
+		return tlsconfig.VerifyCA
 	case "verify-full":
-		return sqlconn.TLSVerifyFull
+		return tlsconfig.VerifyFull
 	case "":
 	default:
 		return "sslmode=" + p["sslmode"]
 	}
 	switch ssl := strings.ToLower(p["ssl"]); ssl {
 	case "true":
-		return sqlconn.TLSVerifyFull
+		return tlsconfig.VerifyFull
 	case "false":
-		return sqlconn.TLSOff
+		return tlsconfig.Off
 	case "":
 		return ""
 	}

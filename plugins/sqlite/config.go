@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 )
 
 // urls is how jobs name files and tables of SQLite.
@@ -41,7 +42,7 @@ func parseURL(text string) (sqlconn.Target, error) {
 }
 
 // parameters of the JDBC driver of Xerial.
-var parameters = sqlconn.Parameters{TLSMode: func(map[string]string) string { return sqlconn.TLSOff },
+var parameters = sqlconn.Parameters{TLSMode: func(map[string]string) string { return tlsconfig.Off },
 	Applied: []string{"busy_timeout", "date_precision"},
 	Silent: []string{"cache", "cache_size", "mmap_size", "page_size", "synchronous", "temp_store", "open_mode", "encoding", "transaction_mode",
 		"shared_cache", "read_uncommitted"},

@@ -3,8 +3,8 @@ package sqlserver
 import (
 	"cmp"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,7 +30,7 @@ const (
 // Validate implements plugins.Config.
 func (c *Config) Validate() []plugins.Finding {
 	found := c.Config.Validate()
-	found = append(found, sqlread.OneOf("seventhDigit", cmp.Or(c.SeventhDigit, digitRefuse), digitRefuse, digitCut, digitText)...)
+	found = append(found, sqlconn.OneOf("seventhDigit", cmp.Or(c.SeventhDigit, digitRefuse), digitRefuse, digitCut, digitText)...)
 	if c.WithNoLock {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "withNoLock",
 			Text: "while others write to the table, the server may skip rows, deliver them twice, or deliver rows that are never committed",

@@ -12,6 +12,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -170,15 +171,15 @@ func tlsMode(p map[string]string) string {
 	switch p["encrypt"] {
 	case "true", "mandatory", "yes":
 		if p["trustservercertificate"] == "true" {
-			return sqlconn.TLSRequired
+			return tlsconfig.Required
 		}
-		return sqlconn.TLSVerifyFull
+		return tlsconfig.VerifyFull
 	case "strict":
-		return sqlconn.TLSVerifyFull
+		return tlsconfig.VerifyFull
 	case "disable":
-		return sqlconn.TLSOff
+		return tlsconfig.Off
 	}
-	return map[string]string{"off": sqlconn.TLSOff, "require": sqlconn.TLSRequired, "authenticate": sqlconn.TLSVerifyCA}[p["ssl"]]
+	return map[string]string{"off": tlsconfig.Off, "require": tlsconfig.Required, "authenticate": tlsconfig.VerifyCA}[p["ssl"]]
 }
 
 // parameters says what weft makes of the properties.

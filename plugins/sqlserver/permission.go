@@ -8,7 +8,6 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -90,8 +89,8 @@ func permissionsOf(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, key
 }
 
 // mayWrite says that the job lists a column, or lists none.
-func mayWrite(listed sqlread.Columns, column string) bool {
-	return listed.All() || slices.ContainsFunc(listed, func(spec sqlread.ColumnSpec) bool {
+func mayWrite(listed sqlconn.Columns, column string) bool {
+	return listed.All() || slices.ContainsFunc(listed, func(spec sqlconn.ColumnSpec) bool {
 		name, _ := quotes.Unquote(spec.Name)
 		return strings.EqualFold(name, column)
 	})

@@ -1,7 +1,7 @@
 // Package sqlconn parses the connection settings of SQL readers and writers: servers, tables and
-// queries (in the long form of FlinkX and DataX or the short native form), JDBC URLs and TLS. It
-// also classifies network errors. Each plugin makes its own connections; a Buffer holds received
-// bytes until they are decoded.
+// queries (in the long form of FlinkX and DataX or the short native form), columns and JDBC URLs. It
+// also classifies errors and reads rows of the catalogue. Each plugin makes its own connections; a
+// Buffer holds received bytes until they are decoded.
 //
 // System and Parameters describe one database. A plugin embeds Servers in its settings:
 //

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -119,7 +120,7 @@ func (r resolver) shortForm() Connection {
 	n := Connection{JdbcURL: r.URL, Table: r.Table}
 	if len(n.JdbcURL) == 0 && r.Host != "" {
 		port := strconv.Itoa(cmp.Or(r.Port, r.system.Port))
-		n.JdbcURL = Strings{r.system.Name + "://" + net.JoinHostPort(r.Host, port) + "/"}
+		n.JdbcURL = jsonsetting.Strings{r.system.Name + "://" + net.JoinHostPort(r.Host, port) + "/"}
 	}
 	return n
 }

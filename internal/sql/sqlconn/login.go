@@ -3,9 +3,9 @@ package sqlconn
 import (
 	"context"
 	"crypto/tls"
-	"fmt"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -30,7 +30,7 @@ type Login struct {
 func (s *Servers) Login(system System, e Endpoint, t Target, address string) (Login, error) {
 	security := s.TLS
 	if system.Local {
-		security = TLS{Mode: TLSOff}
+		security = tlsconfig.TLS{Mode: tlsconfig.Off}
 	}
 	config, err := security.Config(address)
 	if err != nil {
@@ -38,7 +38,7 @@ func (s *Servers) Login(system System, e Endpoint, t Target, address string) (Lo
 	}
 	query := seconds(s.QueryTimeOut, 1000)
 	return Login{Address: address, User: e.User, Password: e.Secret, Database: t.Database,
-		TLS: config, PlainWillDo: security.Mode == TLSPreferred, QueryTimeout: query, IdleTimeout: query,
+		TLS: config, PlainWillDo: security.Mode == tlsconfig.Preferred, QueryTimeout: query, IdleTimeout: query,
 		ConnectTimeout: system.Timeout(t, "connecttimeout", s.ConnectTimeout, 10)}, nil
 }
 
@@ -49,14 +49,6 @@ func (s System) Timeout(t Target, parameter string, setting, standard int) time.
 		return d
 	}
 	return seconds(setting, standard)
-}
-
-// ValidateSeconds reports a timeout that is out of range.
-func ValidateSeconds(key string, value int) []plugins.Finding {
-	if value >= 0 && value <= 7*86_400 {
-		return nil
-	}
-	return []plugins.Finding{plugins.Misconfigured(key, fmt.Sprintf("%d is no number of seconds from 0 to 604800", value), "")}
 }
 
 func seconds(value, standard int) time.Duration {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -38,7 +39,7 @@ func (s *Servers) ApplyParameters(p Parameters, ends []Endpoint) (modeKey string
 			found = append(found, p.notes(e.urlKey(), t)...)
 		}
 	}
-	s.TLS.Mode = cmp.Or(s.TLS.Mode, TLSPreferred)
+	s.TLS.Mode = cmp.Or(s.TLS.Mode, tlsconfig.Preferred)
 	return modeKey, found
 }
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
+	"github.com/weft-hadoop/weft/internal/support/tlsconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -99,21 +99,6 @@ func TestParseTables(t *testing.T) {
 	}
 }
 
-func TestStrings(t *testing.T) {
-	for text, want := range map[string]Strings{`"a"`: {"a"}, `["a", " ", "b "]`: {"a", "b"}, `""`: nil, `[]`: nil, `null`: nil} {
-		var got Strings
-		if err := json.Unmarshal([]byte(text), &got); err != nil || !cmp.Equal(got, want) {
-			t.Errorf("%s: %q, %v", text, got, err)
-		}
-	}
-	for _, text := range []string{`5`, `{}`, `[1]`} {
-		var got Strings
-		if err := json.Unmarshal([]byte(text), &got); err == nil {
-			t.Errorf("%s: %q, want an error", text, got)
-		}
-	}
-}
-
 // The long and the short form name the same things.
 func TestEndpoints(t *testing.T) {
 	for text, want := range map[string]string{
@@ -166,7 +151,7 @@ func TestShortFormBesideConnection(t *testing.T) {
 		s := NewServers()
 		s.Username = "u"
 		var keys struct {
-			JdbcURL Strings `json:"jdbcUrl"`
+			JdbcURL jsonsetting.Strings `json:"jdbcUrl"`
 		}
 		if err := errors.Join(json.Unmarshal([]byte(text), &s), json.Unmarshal([]byte(text), &keys)); err != nil {
 			t.Fatal(err)
@@ -266,7 +251,7 @@ func TestLocal(t *testing.T) {
 	const path = "/data/a:b.db"
 	system := System{Name: "file", Quotes: '"', Local: true, ParseURL: func(text string) (Target, error) { return Target{Addresses: []string{text}}, nil }}
 	s := NewServers()
-	s.URL, s.Table, s.TLS.Mode = Strings{path}, Strings{"t"}, TLSVerifyFull
+	s.URL, s.Table, s.TLS.Mode = jsonsetting.Strings{path}, jsonsetting.Strings{"t"}, tlsconfig.VerifyFull
 	ends, found := s.Endpoints(system, "", "")
 	if len(found) > 0 || len(ends) != 1 {
 		t.Fatalf("%d servers, findings %v", len(ends), found)

@@ -102,7 +102,7 @@ func (d *target) Dial(ctx context.Context, t sqlconn.Target, address string) (sq
 }
 
 // Reader implements sqlwrite.Database.
-func (d *target) Reader(columns sqlread.Columns, setup plugins.Setup) (plugins.Reader, error) {
+func (d *target) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
 	return d.readerOf(&Config{Config: sqlread.Config{Servers: d.config.Servers, Column: columns}, system: d.System}, setup)
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -14,18 +15,18 @@ import (
 // keys of FlinkX and DataX. A plugin embeds it into its own.
 type Config struct {
 	sqlconn.Servers
-	Column        Columns         `json:"column" type:"string or list of strings or objects" doc:"The columns to read, as names or objects. Default: all, as with \"*\"."`
-	Where         string          `json:"where" doc:"A condition in SQL that selects the rows."`
-	SplitPk       string          `json:"splitPk" doc:"The column by which the table is split. Default: the primary key."`
-	CustomSQL     string          `json:"customSql" weft:"alias=query" doc:"A query in place of table. column selects from its result. In FlinkX jobs the columns keep the order of the query if column lists as many."`
-	IncreColumn   Text            `json:"increColumn" type:"string or number" doc:"Makes the job incremental: each run reads only the rows that are new in this column. It holds a number, date or time that grows. Give its name, or its index in column from 0."`
-	StartLocation Text            `json:"startLocation" type:"string or number" doc:"Where the first incremental run starts, exclusive: a number, 2006-01-02 15:04:05 in the job's time zone, or a time in seconds (10 digits), milliseconds (13) or microseconds (16). Later runs ignore it."`
-	PositionName  string          `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
-	Reread        plugins.Reread  `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
-	UseMaxFunc    bool            `json:"useMaxFunc" level:"advanced" doc:"Leaves the rows with the newest value of increColumn to the next run, because more rows may still get this value. startLocation is then inclusive."`
-	Session       sqlconn.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
-	ReadTimeout   int             `json:"readTimeout" level:"advanced" range:"0,604800" doc:"Seconds that the server may be silent within a result."`
-	Polling       bool            `json:"polling" level:"old" doc:"Gives a warning, because a run reads what is there and ends. Run the job by a schedule instead."`
+	Column        sqlconn.Columns     `json:"column" type:"string or list of strings or objects" doc:"The columns to read, as names or objects. Default: all, as with \"*\"."`
+	Where         string              `json:"where" doc:"A condition in SQL that selects the rows."`
+	SplitPk       string              `json:"splitPk" doc:"The column by which the table is split. Default: the primary key."`
+	CustomSQL     string              `json:"customSql" weft:"alias=query" doc:"A query in place of table. column selects from its result. In FlinkX jobs the columns keep the order of the query if column lists as many."`
+	IncreColumn   jsonsetting.Text    `json:"increColumn" type:"string or number" doc:"Makes the job incremental: each run reads only the rows that are new in this column. It holds a number, date or time that grows. Give its name, or its index in column from 0."`
+	StartLocation jsonsetting.Text    `json:"startLocation" type:"string or number" doc:"Where the first incremental run starts, exclusive: a number, 2006-01-02 15:04:05 in the job's time zone, or a time in seconds (10 digits), milliseconds (13) or microseconds (16). Later runs ignore it."`
+	PositionName  string              `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
+	Reread        plugins.Reread      `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
+	UseMaxFunc    bool                `json:"useMaxFunc" level:"advanced" doc:"Leaves the rows with the newest value of increColumn to the next run, because more rows may still get this value. startLocation is then inclusive."`
+	Session       jsonsetting.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the FormatFindings in which weft transfers values."`
+	ReadTimeout   int                 `json:"readTimeout" level:"advanced" range:"0,604800" doc:"Seconds that the server may be silent within a result."`
+	Polling       bool                `json:"polling" level:"old" doc:"Gives a warning, because a run reads what is there and ends. Run the job by a schedule instead."`
 }
 
 // Ignored are settings of FlinkX, ChunJun and DataX that have no effect here.
@@ -58,9 +59,9 @@ func (c *Config) HasQueries() bool {
 }
 
 // Validate checks all settings except servers and tables, and removes a trailing ';' from where.
-// unbalanced works like Lexis.Unbalanced.
+// unbalanced works like sqltext.Syntax.Unbalanced.
 func (c *Config) Validate(unbalanced func(condition string) string) []plugins.Finding {
-	found := append(c.Column.Validate("column"), c.Column.formats()...)
+	found := append(c.Column.Validate("column"), c.Column.FormatFindings()...)
 	if c.Dialect() == plugins.DialectFlinkX && strings.Contains(c.SplitPk, "(") { // ROW_NUMBER(id)
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "splitPk",
 			Text: fmt.Sprintf("%q is ignored: weft splits by the table's own key, not by row numbers", c.SplitPk)})
@@ -115,12 +116,4 @@ func (c *Config) validateIncrement() []plugins.Finding {
 
 func isNumber(text string) bool {
 	return text != "" && strings.Trim(text, "0123456789") == ""
-}
-
-// OneOf reports a setting whose value is none of the choices.
-func OneOf(key, value string, choices ...string) []plugins.Finding {
-	if slices.Contains(choices, value) {
-		return nil
-	}
-	return []plugins.Finding{plugins.Misconfigured(key, fmt.Sprintf("%q is none of %s", value, strings.Join(choices, ", ")), "")}
 }

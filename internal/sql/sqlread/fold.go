@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 )
 
 // Folding converts a name in a job to the server's case: orders becomes ORDERS in Oracle.
@@ -12,7 +13,7 @@ type Folding func(name string) string
 // Config returns a copy of the settings in which every name is folded.
 func (fold Folding) Config(c Config, s SQL) Config {
 	c.Servers, c.Column = fold.Servers(c.Servers), fold.Columns(c.Column, s)
-	c.SplitPk, c.IncreColumn = fold(c.SplitPk), Text(fold(string(c.IncreColumn)))
+	c.SplitPk, c.IncreColumn = fold(c.SplitPk), jsonsetting.Text(fold(string(c.IncreColumn)))
 	return c
 }
 
@@ -26,7 +27,7 @@ func (fold Folding) Servers(s sqlconn.Servers) sqlconn.Servers {
 }
 
 // Columns returns a copy in which names are folded. Expressions are left to the server.
-func (fold Folding) Columns(c Columns, s SQL) Columns {
+func (fold Folding) Columns(c sqlconn.Columns, s SQL) sqlconn.Columns {
 	c = slices.Clone(c.Entries(s.Syntax))
 	for i, spec := range c {
 		if name := fold(spec.Name); spec.Value == nil && !s.IsExpression(name) {
@@ -36,7 +37,7 @@ func (fold Folding) Columns(c Columns, s SQL) Columns {
 	return c
 }
 
-func (fold Folding) all(names sqlconn.Strings) sqlconn.Strings {
+func (fold Folding) all(names jsonsetting.Strings) jsonsetting.Strings {
 	list := slices.Clone(names)
 	for i := range list {
 		list[i] = fold(list[i])

@@ -63,7 +63,7 @@ func (j Job) ownQuery() bool { return j.flinkX && j.CustomSQL != "" && !j.Column
 
 // isNamed reports whether column lists exactly these names.
 func (j Job) isNamed(names []string) bool {
-	return slices.EqualFunc(names, j.Column, func(name string, spec ColumnSpec) bool {
+	return slices.EqualFunc(names, j.Column, func(name string, spec sqlconn.ColumnSpec) bool {
 		own, _ := j.Unquote(spec.Name)
 		return j.Same(name, own)
 	})
@@ -75,7 +75,7 @@ func (j *Job) Resolve(ctx context.Context, a Asker) error {
 	if err := j.findTables(ctx, a); err != nil {
 		return err
 	}
-	if !j.ownQuery() || j.byPosition || slices.ContainsFunc(j.Column, func(c ColumnSpec) bool { return c.Value != nil }) {
+	if !j.ownQuery() || j.byPosition || slices.ContainsFunc(j.Column, func(c sqlconn.ColumnSpec) bool { return c.Value != nil }) {
 		return nil
 	}
 	// Match by position if the numbers of columns are equal, else by name.

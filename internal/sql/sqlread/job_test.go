@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -37,9 +38,9 @@ func oneQuery(c *Config, e *sqlconn.Endpoint) {
 
 // The key comes first, for the position; constants are no part of the query.
 func TestQueryOfSplit(t *testing.T) {
-	one := Text("1")
+	one := jsonsetting.Text("1")
 	j := testJob(t, func(c *Config, _ *sqlconn.Endpoint) {
-		c.Column = Columns{{Name: "v"}, {Name: "k", Value: &one}, {Name: "now()"}, {Name: "c"}}
+		c.Column = sqlconn.Columns{{Name: "v"}, {Name: "k", Value: &one}, {Name: "now()"}, {Name: "c"}}
 		c.Where = "v > 0"
 	})
 	columns, err := j.Layout([]plugins.Column{{Name: "v"}, {Name: "now()"}, {Name: "c"}})
@@ -199,7 +200,7 @@ func TestIncrementWithoutAnEnd(t *testing.T) {
 func TestGrows(t *testing.T) {
 	of := func(database, host, table, column string) string {
 		return testJob(t, func(c *Config, e *sqlconn.Endpoint) {
-			c.IncreColumn = Text(column)
+			c.IncreColumn = jsonsetting.Text(column)
 			*e = sqlconn.Endpoint{Tables: []sqlconn.Table{{Name: table}}, Targets: []sqlconn.Target{{Addresses: []string{host}, Database: database}}}
 		}).Grows()
 	}
@@ -257,7 +258,7 @@ func (s *shelf) IsMissing(error) bool { return false }
 // Each finding stands under the setting that it is about.
 func TestCheck(t *testing.T) {
 	j := testJob(t, func(c *Config, _ *sqlconn.Endpoint) {
-		c.IncreColumn, c.Column = "at", Columns{{Name: "id"}, {Name: "nmae"}}
+		c.IncreColumn, c.Column = "at", sqlconn.Columns{{Name: "id"}, {Name: "nmae"}}
 	})
 	db := &shelf{answers: answers{row: []string{"1"}}, table: Table{Rows: 7, Columns: []TableColumn{{Name: "id"}, {Name: "name"}, {Name: "at", Nullable: true}},
 		Indexes: []Index{{Columns: []string{"at"}, Usable: []bool{true}}}}}

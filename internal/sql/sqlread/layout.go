@@ -267,10 +267,10 @@ func (j Job) distinct(columns []plugins.Column) []plugins.Column {
 
 // constantOf returns the column of a constant; its type is text unless the job
 // names one.
-func constantOf(spec ColumnSpec) plugins.Column {
+func constantOf(spec sqlconn.ColumnSpec) plugins.Column {
 	value := string(*spec.Value)
 	c := plugins.Column{Name: spec.Name, Kind: plugins.KindString, Constant: &value, SourceType: "constant"}
-	if kind := KindOfType(spec.Type); kind != plugins.KindInvalid {
+	if kind := sqlconn.KindOfType(spec.Type); kind != plugins.KindInvalid {
 		c.Kind = kind
 	}
 	if c.Kind == plugins.KindDecimal {

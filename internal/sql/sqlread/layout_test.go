@@ -31,7 +31,7 @@ func TestColumnsOfTheKey(t *testing.T) {
 	} {
 		j := testJob(t, func(cfg *Config, _ *sqlconn.Endpoint) {
 			for _, name := range c.column {
-				cfg.Column = append(cfg.Column, ColumnSpec{Name: name})
+				cfg.Column = append(cfg.Column, sqlconn.ColumnSpec{Name: name})
 			}
 		})
 		plan := make([]plugins.Column, len(c.plan))

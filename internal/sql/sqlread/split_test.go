@@ -15,12 +15,12 @@ func TestKey(t *testing.T) {
 	key := []KeyColumn{{Name: "a", Kind: plugins.KindInt64}, {Name: "b", Kind: plugins.KindString}}
 	for _, tt := range []struct {
 		split  Split
-		column Columns
+		column sqlconn.Columns
 		want   []string
 	}{
 		{Split{Key: key, Ordered: true}, nil, []string{"a", "b"}},
-		{Split{Key: key, Ordered: true}, Columns{{Name: "B"}}, []string{"a", "b"}},
-		{Split{Key: key, Ordered: true}, Columns{{Name: "a"}, {Name: "md5(b) as b"}}, nil}, // what b is must not be shown
+		{Split{Key: key, Ordered: true}, sqlconn.Columns{{Name: "B"}}, []string{"a", "b"}},
+		{Split{Key: key, Ordered: true}, sqlconn.Columns{{Name: "a"}, {Name: "md5(b) as b"}}, nil}, // what b is must not be shown
 		{Split{Key: key}, nil, nil},
 		{Split{}, nil, nil},
 	} {

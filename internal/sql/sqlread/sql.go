@@ -143,6 +143,3 @@ func StandardLiteral(kind plugins.Kind, text string) string {
 	}
 	return sqltext.QuoteText(text)
 }
-
-// Lexis is the syntax by which Columns are split.
-type Lexis = sqltext.Syntax

@@ -9,6 +9,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -76,25 +77,25 @@ func FuzzParsePosition(f *testing.F) {
 }
 
 func TestSettings(t *testing.T) {
-	for text, want := range map[string]Text{`" a "`: "a", `17`: "17", `-1.5`: "-1.5", `true`: "true", `null`: "", `""`: ""} {
-		var got Text
+	for text, want := range map[string]jsonsetting.Text{`" a "`: "a", `17`: "17", `-1.5`: "-1.5", `true`: "true", `null`: "", `""`: ""} {
+		var got jsonsetting.Text
 		if err := json.Unmarshal([]byte(text), &got); err != nil || got != want {
 			t.Errorf("%s: %q, %v", text, got, err)
 		}
 	}
-	var got Text
+	var got jsonsetting.Text
 	if err := json.Unmarshal([]byte(`["a"]`), &got); err == nil {
 		t.Errorf("%q, want an error", got)
 	}
 }
 
 func TestColumns(t *testing.T) {
-	five := Text("5")
-	for text, want := range map[string]Columns{
+	five := jsonsetting.Text("5")
+	for text, want := range map[string]sqlconn.Columns{
 		`"*"`: {{Name: "*"}}, `["*"]`: {{Name: "*"}}, `"id"`: {{Name: "id"}}, `["a", "b"]`: {{Name: "a"}, {Name: "b"}}, `null`: nil, `[]`: nil, `""`: nil,
 		`[{"name": "a", "type": "int", "index": 0, "isPart": false}, {"name": "k", "value": 5, "format": "f"}]`: {{Name: "a", Type: "int"}, {Name: "k", Value: &five, Format: "f"}},
 	} {
-		var got Columns
+		var got sqlconn.Columns
 		err := json.Unmarshal([]byte(text), &got)
 		if diff := cmp.Diff(want, got); diff != "" || err != nil {
 			t.Errorf("%s: %v %s", text, err, diff)
@@ -104,7 +105,7 @@ func TestColumns(t *testing.T) {
 		}
 	}
 	for _, text := range []string{`5`, `[5]`, `[["a"]]`, `{"name": "a"}`} {
-		var got Columns
+		var got sqlconn.Columns
 		if err := json.Unmarshal([]byte(text), &got); err == nil {
 			t.Errorf("%s: %v, want an error", text, got)
 		}

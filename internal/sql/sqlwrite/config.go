@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,19 +17,19 @@ import (
 // of FlinkX and DataX. A plugin embeds it into its own.
 type Config struct {
 	sqlconn.Servers
-	Column          sqlread.Columns `json:"column" type:"string or list of strings or objects" keys:"name" doc:"The table's columns, in the order of the reader's. Without it native jobs match columns by name, FlinkX and DataX jobs by position. A generated column is not written if the reader has a column of that name."`
-	WriteMode       string          `json:"writeMode" weft:"anycase" values:"insert,update,replace" also:"append,upsert,insert into,replace into,on duplicate key update,update(*),update (*)" default:"insert" doc:"What happens to a row whose key exists. With insert it is dirty. update (upsert) changes the columns that the job writes. replace also resets the others to their defaults. Both need a unique key whose columns the job writes."`
-	Mode            string          `json:"mode" values:"direct,staging" also:"insert,append,update,upsert,replace,INSERT,APPEND,UPDATE,UPSERT,REPLACE,insert into,replace into,on duplicate key update" doc:"staging writes the rows into a new table, which replaces the rows of the target in one step at the end. ChunJun puts the value of writeMode here."`
-	UpdateKey       json.RawMessage `json:"updateKey" level:"advanced" type:"object or list of strings" doc:"The columns of the unique key by which update and replace find rows; also as FlinkX's {\"key\": [...]}. Default: the first unique key whose columns the job writes, the primary key before others."`
-	UniqueKey       sqlconn.Strings `json:"uniqueKey" level:"old" type:"string or list of strings" doc:"ChunJun's name for updateKey." doc.mysql:"ChunJun's name for updateKey. It only changes the default of allReplace, because the server finds the key."`
-	AllReplace      *bool           `json:"allReplace" level:"advanced" default:"true" doc:"With false, update keeps the old value for a NULL. That is the default in jobs with ChunJun's uniqueKey, or with mode in place of writeMode."`
-	PreSQL          Statements      `json:"preSql" type:"string or list of strings" doc:"Statements that run once, before the first row. @table stands for the table. weft does not split a string at a semicolon."`
-	PostSQL         Statements      `json:"postSql" type:"string or list of strings" doc:"Statements that run once, after the last row. They have the form of preSql."`
-	Session         sqlconn.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
-	BatchSize       int             `json:"batchSize" level:"advanced" range:"1,200000" doc:"The most rows of one statement." doc.oracle:"The most rows of one array bind. At most 10,000 are used."`
-	EmptyAsNull     *bool           `json:"emptyAsNull" level:"advanced" doc:"Strings that are empty or only spaces become NULL in columns of numbers, dates and times. Otherwise their rows are dirty. It is true in FlinkX and DataX jobs."`
-	ExactlyOnce     bool            `json:"exactlyOnce" level:"advanced" doc:"With false, weft writes no checkpoints, so the rows of a failed unit may be in the table twice."`
-	CheckpointTable string          `json:"checkpointTable" level:"advanced" doc:"The table of checkpoints, which weft creates beside the target."`
+	Column          sqlconn.Columns     `json:"column" type:"string or list of strings or objects" keys:"name" doc:"The table's columns, in the order of the reader's. Without it native jobs match columns by name, FlinkX and DataX jobs by position. A generated column is not written if the reader has a column of that name."`
+	WriteMode       string              `json:"writeMode" weft:"anycase" values:"insert,update,replace" also:"append,upsert,insert into,replace into,on duplicate key update,update(*),update (*)" default:"insert" doc:"What happens to a row whose key exists. With insert it is dirty. update (upsert) changes the columns that the job writes. replace also resets the others to their defaults. Both need a unique key whose columns the job writes."`
+	Mode            string              `json:"mode" values:"direct,staging" also:"insert,append,update,upsert,replace,INSERT,APPEND,UPDATE,UPSERT,REPLACE,insert into,replace into,on duplicate key update" doc:"staging writes the rows into a new table, which replaces the rows of the target in one step at the end. ChunJun puts the value of writeMode here."`
+	UpdateKey       json.RawMessage     `json:"updateKey" level:"advanced" type:"object or list of strings" doc:"The columns of the unique key by which update and replace find rows; also as FlinkX's {\"key\": [...]}. Default: the first unique key whose columns the job writes, the primary key before others."`
+	UniqueKey       jsonsetting.Strings `json:"uniqueKey" level:"old" type:"string or list of strings" doc:"ChunJun's name for updateKey." doc.mysql:"ChunJun's name for updateKey. It only changes the default of allReplace, because the server finds the key."`
+	AllReplace      *bool               `json:"allReplace" level:"advanced" default:"true" doc:"With false, update keeps the old value for a NULL. That is the default in jobs with ChunJun's uniqueKey, or with mode in place of writeMode."`
+	PreSQL          Statements          `json:"preSql" type:"string or list of strings" doc:"Statements that run once, before the first row. @table stands for the table. weft does not split a string at a semicolon."`
+	PostSQL         Statements          `json:"postSql" type:"string or list of strings" doc:"Statements that run once, after the last row. They have the form of preSql."`
+	Session         jsonsetting.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
+	BatchSize       int                 `json:"batchSize" level:"advanced" range:"1,200000" doc:"The most rows of one statement." doc.oracle:"The most rows of one array bind. At most 10,000 are used."`
+	EmptyAsNull     *bool               `json:"emptyAsNull" level:"advanced" doc:"Strings that are empty or only spaces become NULL in columns of numbers, dates and times. Otherwise their rows are dirty. It is true in FlinkX and DataX jobs."`
+	ExactlyOnce     bool                `json:"exactlyOnce" level:"advanced" doc:"With false, weft writes no checkpoints, so the rows of a failed unit may be in the table twice."`
+	CheckpointTable string              `json:"checkpointTable" level:"advanced" doc:"The table of checkpoints, which weft creates beside the target."`
 
 	writes    Mode     // WriteMode, parsed
 	updateKey []string // UpdateKey or UniqueKey, parsed
@@ -123,7 +123,7 @@ func (c *Config) Validate(ends []sqlconn.Endpoint, found []plugins.Finding, name
 		c.updateKey = c.UniqueKey
 	}
 	found = append(append(found, c.PreSQL.check("preSql")...), c.PostSQL.check("postSql")...)
-	found = append(found, sqlread.OneOf("mode", c.Mode, modeDirect, modeStaging)...)
+	found = append(found, sqlconn.OneOf("mode", c.Mode, modeDirect, modeStaging)...)
 	if c.BatchSize < 1 || c.BatchSize > maxBatchSize {
 		found = append(found, plugins.Misconfigured("batchSize", fmt.Sprintf("%d is no number of rows from 1 to %d", c.BatchSize, maxBatchSize), ""))
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -43,7 +42,7 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 	}
 	setup := w.Setup
 	setup.Columns, setup.Dialect, setup.StartLocation, setup.Consistency = nil, plugins.DialectNative, "", ""
-	names := make(sqlread.Columns, len(columns))
+	names := make(sqlconn.Columns, len(columns))
 	for i, c := range columns {
 		names[i].Name = c.Name
 	}

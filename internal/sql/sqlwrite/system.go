@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
-	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -100,7 +99,7 @@ type Database interface {
 	Dial(ctx context.Context, t sqlconn.Target, address string) (Session, error)
 	// Reader returns the plugin's reader of columns on the writer's server, a Source. It
 	// refuses values that it cannot deliver.
-	Reader(columns sqlread.Columns, setup plugins.Setup) (plugins.Reader, error)
+	Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error)
 }
 
 // Session is a writer's connection: one transaction at a time.

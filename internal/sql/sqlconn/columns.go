@@ -1,24 +1,26 @@
-package sqlread
+package sqlconn
 
 import (
 	"encoding/json"
 	"fmt"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Columns is the column setting of a relational reader: "*", ["*"], a list of
+// Columns is the column setting of a reader or writer: "*", ["*"], a list of
 // names, or a list of objects {name, type, value, format} as FlinkX has them.
 // The zero value, too, means all columns.
 type Columns []ColumnSpec
 
 // ColumnSpec is one entry of Columns.
 type ColumnSpec struct {
-	Name   string `json:"name" doc:"The name of the column."`
-	Type   string `json:"type" doc:"The Hive or MySQL type of a constant. Other columns have the type of the source."`
-	Value  *Text  `json:"value" type:"string or number or boolean" doc:"Makes the column a constant."`
-	Format string `json:"format" level:"old" doc:"FlinkX's date pattern. weft does not apply it."`
+	Name   string            `json:"name" doc:"The name of the column."`
+	Type   string            `json:"type" doc:"The Hive or MySQL type of a constant. Other columns have the type of the source."`
+	Value  *jsonsetting.Text `json:"value" type:"string or number or boolean" doc:"Makes the column a constant."`
+	Format string            `json:"format" level:"old" doc:"FlinkX's date pattern. weft does not apply it."`
 }
 
 // All reports whether every column of the table is wanted.
@@ -29,7 +31,7 @@ func (c Columns) All() bool {
 // Entries returns one ColumnSpec for each entry of the select list that the names
 // make when they are joined by commas, as DataX joins them: "id, name" are two, and
 // "concat(a", "b)" is one.
-func (c Columns) Entries(l Lexis) Columns {
+func (c Columns) Entries(syntax sqltext.Syntax) Columns {
 	if c.All() {
 		return c
 	}
@@ -40,11 +42,11 @@ func (c Columns) Entries(l Lexis) Columns {
 			list = append(list, spec)
 			continue
 		}
-		for l.Unbalanced(spec.Name) != "" && i+1 < len(c) && c[i+1].Value == nil {
+		for syntax.Unbalanced(spec.Name) != "" && i+1 < len(c) && c[i+1].Value == nil {
 			i++
 			spec.Name += "," + c[i].Name
 		}
-		for _, name := range l.Entries(spec.Name) {
+		for _, name := range syntax.Entries(spec.Name) {
 			spec.Name = name
 			list = append(list, spec)
 		}
@@ -56,7 +58,7 @@ func (c Columns) Entries(l Lexis) Columns {
 // (index, isPart, comment and the like) are accepted and have no effect.
 func (c *Columns) UnmarshalJSON(data []byte) error {
 	*c = nil
-	switch first(data) {
+	switch jsonsetting.FirstByte(data) {
 	case '"':
 		var one string
 		if err := json.Unmarshal(data, &one); err != nil {
@@ -88,7 +90,7 @@ func (c *Columns) UnmarshalJSON(data []byte) error {
 
 func parseColumn(item json.RawMessage) (ColumnSpec, error) {
 	var spec ColumnSpec
-	switch first(item) {
+	switch jsonsetting.FirstByte(item) {
 	case '"':
 		return spec, json.Unmarshal(item, &spec.Name)
 	case '{':
@@ -122,8 +124,8 @@ func (c Columns) Validate(key string) []plugins.Finding {
 	return found
 }
 
-// formats reports that format has no effect: dates need none, and text is not changed.
-func (c Columns) formats() []plugins.Finding {
+// FormatFindings reports that format has no effect: dates need none, and text is not changed.
+func (c Columns) FormatFindings() []plugins.Finding {
 	var found []plugins.Finding
 	for i, spec := range c {
 		if spec.Format == "" {

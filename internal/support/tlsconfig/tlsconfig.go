@@ -1,4 +1,5 @@
-package sqlconn
+// Package tlsconfig turns the setting tls of a plugin into the TLS configuration of a client.
+package tlsconfig
 
 import (
 	"crypto/tls"
@@ -24,20 +25,20 @@ type TLS struct {
 
 // The modes of TLS.
 const (
-	TLSOff        = "off"
-	TLSPreferred  = "preferred"
-	TLSRequired   = "required"
-	TLSVerifyCA   = "verify-ca"
-	TLSVerifyFull = "verify-full"
+	Off        = "off"
+	Preferred  = "preferred"
+	Required   = "required"
+	VerifyCA   = "verify-ca"
+	VerifyFull = "verify-full"
 )
 
-var tlsModes = []string{TLSOff, TLSPreferred, TLSRequired, TLSVerifyCA, TLSVerifyFull}
+var modes = []string{Off, Preferred, Required, VerifyCA, VerifyFull}
 
 // Validate checks the settings. modeKey is the setting that holds the mode.
 func (t TLS) Validate(modeKey string) []plugins.Finding {
 	var found []plugins.Finding
-	if !slices.Contains(tlsModes, t.Mode) {
-		found = append(found, plugins.Misconfigured(modeKey, fmt.Sprintf("mode %q is none of %s", t.Mode, strings.Join(tlsModes, ", ")), ""))
+	if !slices.Contains(modes, t.Mode) {
+		found = append(found, plugins.Misconfigured(modeKey, fmt.Sprintf("mode %q is none of %s", t.Mode, strings.Join(modes, ", ")), ""))
 	}
 	if (t.Cert == "") != (t.Key == "") {
 		found = append(found, plugins.Misconfigured("tls.cert", "cert and key belong together; one of them is missing", ""))
@@ -48,7 +49,7 @@ func (t TLS) Validate(modeKey string) []plugins.Finding {
 // Config returns the settings for a connection to address, host:port; nil for
 // none. It reads the files.
 func (t TLS) Config(address string) (*tls.Config, error) {
-	if t.Mode == TLSOff {
+	if t.Mode == Off {
 		return nil, nil
 	}
 	host, _, err := net.SplitHostPort(address)
@@ -72,9 +73,9 @@ func (t TLS) Config(address string) (*tls.Config, error) {
 		c.Certificates = []tls.Certificate{pair}
 	}
 	switch t.Mode {
-	case TLSPreferred, TLSRequired:
+	case Preferred, Required:
 		c.InsecureSkipVerify = true
-	case TLSVerifyCA:
+	case VerifyCA:
 		c.InsecureSkipVerify = true
 		c.VerifyConnection = func(s tls.ConnectionState) error { return verifyChain(s, c.RootCAs) }
 	}
@@ -98,10 +99,10 @@ func verifyChain(s tls.ConnectionState, roots *x509.CertPool) error {
 	if len(s.PeerCertificates) == 0 {
 		return errors.New("the server has no certificate")
 	}
-	between := x509.NewCertPool()
+	intermediates := x509.NewCertPool()
 	for _, c := range s.PeerCertificates[1:] {
-		between.AddCert(c)
+		intermediates.AddCert(c)
 	}
-	_, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
+	_, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: intermediates})
 	return err
 }
