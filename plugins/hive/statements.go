@@ -30,8 +30,9 @@ const (
 var (
 	// setsSession matches a statement that only changes the session.
 	setsSession = lazyregexp.New(`(?i)^(?:set|reset|use|add|create\s+temporary\s+(?:function|macro))\b`)
-	// isRepeatable matches a statement that doubles no rows if it runs twice.
-	isRepeatable = lazyregexp.New(`(?i)^(?:delete|truncate|drop|alter|create|analyze|msck|grant|revoke|select|show)\b`)
+	// isRepeatable matches a statement that may be sent again after an interruption. It must neither add nor remove rows: the
+	// first one may still wait in Hive, or in a process that seemed dead, and would then remove rows that were written later.
+	isRepeatable = lazyregexp.New(`(?i)^(?:alter\s+table\s+\S+\s+add|create|analyze|msck|grant|revoke|select|show)\b`)
 )
 
 // naming matches the words of a pattern, followed by the name of the job's table.

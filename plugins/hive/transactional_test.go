@@ -83,10 +83,12 @@ func TestPreAndPostSQL(t *testing.T) {
 		"postSql": []string{"SET hivevar:n=10", "INSERT INTO log SELECT id FROM t", "TRUNCATE TABLE t"}}
 	w.refused(w.try(w.lines("id int", "2"), w.side("t", statements)), "preSql", "jdbcUrl")
 	call := w.call(jobOf(w.lines("id int", "2"), w.served("t", statements)), "--run-id", "statements")
-	for _, skip := range []int{0, 1} { // after the TRUNCATE, which is repeated, and after the INSERT
-		program.PointsFor(t).Kill(t, "run.exec.statement.after", skip)
-		w.Run(t, call).Want(t, -1)
-	}
+	program.PointsFor(t).Kill(t, "run.exec.statement.after", 0) // after the TRUNCATE
+	w.Run(t, call).Want(t, -1)
+	w.refused(w.Run(t, call), "cannot know", "TRUNCATE")
+	must(t, os.Remove(filepath.Join(w.state, "runs/statements/notes/preSql-0.begun")))
+	program.PointsFor(t).Kill(t, "run.exec.statement.after", 1) // it is repeated; then comes the INSERT
+	w.Run(t, call).Want(t, -1)
 	begun := filepath.Join(w.state, "runs/statements/notes/postSql-1.begun")
 	w.refused(w.Run(t, call), "cannot know", "rename the file "+begun+" to postSql-1.done")
 	must(t, os.Rename(begun, strings.Replace(begun, ".begun", ".done", 1)))
