@@ -23,8 +23,8 @@ type table struct {
 // readable returns a table whose rows weft can read.
 func (r *reader) readable(ctx context.Context, stored *metastore.Table) (*table, error) {
 	r.isFullACID = stored.Transactional() && fileTypes[simpleName(stored.Storage.InputFormat)] == orc
-	if why := whyOnlyHive(stored); why != "" {
-		return nil, needsHive("%s", why)
+	if why := whyServerIsNeeded(stored); why != "" {
+		return nil, needsServer("%s", why)
 	}
 	if err := r.refuseSpecial(stored, ""); err != nil {
 		return nil, err
@@ -36,7 +36,7 @@ func (r *reader) readable(ctx context.Context, stored *metastore.Table) (*table,
 		}
 	}
 	if len(t.Storage.Columns) == 0 {
-		return nil, needsHive("the metastore does not know its columns")
+		return nil, needsServer("the metastore does not know its columns")
 	}
 	return t, nil
 }
@@ -49,7 +49,7 @@ func (r *reader) takeAvroSchema(ctx context.Context, t *table) (err error) {
 		case url == "" || url == "none":
 			return nil
 		case strings.HasPrefix(url, "http"):
-			return needsHive("%s is not supported: weft reads schemas only from file systems", p.name(key))
+			return needsServer("%s is not supported: weft reads schemas only from file systems", p.name(key))
 		default:
 			if t.avroSchema, err = r.readSchema(ctx, url); err != nil {
 				return filesource.Classed("read "+p.name(key)+" of table "+r.fullName(), err)
@@ -69,8 +69,7 @@ func (r *reader) takeAvroSchema(ctx context.Context, t *table) (err error) {
 
 func (r *reader) readSchema(ctx context.Context, location string) (string, error) {
 	const maxBytes = 8 << 20
-	source := r.source(r.setup.Run)
-	opener, err := source.Opener()
+	opener, err := r.opener()
 	if err != nil {
 		return "", err
 	}

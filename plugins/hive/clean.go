@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
-	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -54,7 +53,7 @@ func (w *writer) superseded(ctx context.Context) ([]filetarget.Superseded, error
 		return nil, err
 	}
 	isUsed := map[string]bool{} // by the path alone: a NameNode may have several names
-	err := w.askAbout(ctx, func(client *metastore.Client, t *metastore.Table) error {
+	err := w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) error {
 		names, err := partitionNames(ctx, client, t)
 		if err != nil {
 			return err
@@ -72,12 +71,4 @@ func (w *writer) superseded(ctx context.Context) ([]filetarget.Superseded, error
 		return nil, err
 	}
 	return w.folder.FindSuperseded(ctx, isUsed)
-}
-
-// pathOf returns a location without its file system.
-func pathOf(location string) string {
-	if at, err := fsys.Parse(location); err == nil {
-		return at.Name
-	}
-	return location
 }

@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
@@ -27,7 +29,7 @@ func (w *writer) Prepare(ctx context.Context) error {
 		return err
 	}
 	defer w.disconnect() // the commit may be hours away
-	if _, err := w.foretell(ctx); err != nil && !w.deletesFirst() {
+	if _, err := w.previewCommit(ctx); err != nil && !w.deletesFirst() {
 		return err
 	}
 	if err := w.create(ctx); err != nil {
@@ -40,7 +42,7 @@ func (w *writer) Prepare(ctx context.Context) error {
 	if err := w.runStatements(ctx, "preSql", w.config.PreSQL.For(w.quotedName())); err != nil {
 		return err
 	}
-	if _, err := w.foretell(ctx); err != nil || w.planned.IsStaged {
+	if _, err := w.previewCommit(ctx); err != nil || w.planned.IsStaged {
 		return err
 	}
 	return w.folder.Prepare(ctx) // a TRUNCATE has removed the folder
@@ -53,9 +55,9 @@ func (w *writer) prepareFolder(ctx context.Context) error {
 	return w.folder.Prepare(ctx)
 }
 
-// askUnaltered calls question with the table, if that still fits the plan.
-func (w *writer) askUnaltered(ctx context.Context, question func(*metastore.Client, *metastore.Table) error) error {
-	err := w.askAbout(ctx, func(client *metastore.Client, t *metastore.Table) error {
+// withUnalteredTable calls question with the table, if that still fits the plan.
+func (w *writer) withUnalteredTable(ctx context.Context, question func(*metastore.Client, *metastore.Table) error) error {
+	err := w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) error {
 		if err := w.unaltered(t); err != nil {
 			return err
 		}
@@ -71,8 +73,8 @@ func (w *writer) askUnaltered(ctx context.Context, question func(*metastore.Clie
 	return err
 }
 
-// foretell says what the commit will do to a static partition, or why it will refuse.
-func (w *writer) foretell(ctx context.Context) (filetarget.Change, error) {
+// previewCommit says what the commit will do to a static partition, or why it will refuse.
+func (w *writer) previewCommit(ctx context.Context) (filetarget.Change, error) {
 	if w.planned.isDynamic() {
 		return filetarget.Change{}, nil
 	}
@@ -110,7 +112,7 @@ func (w *writer) locationOf(name string, stored map[string]*metastore.Partition)
 // loadable returns the loaded partitions that already exist. It refuses one whose old files are incompatible with the
 // new ones. withOthers adds the other partitions of the table.
 func (w *writer) loadable(ctx context.Context, loaded map[string]bool, withOthers bool) (stored map[string]*metastore.Partition, _ error) {
-	err := w.askUnaltered(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
+	err := w.withUnalteredTable(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
 		if stored, err = w.findPartitions(ctx, client, t, func(name string) bool { return withOthers || loaded[name] }); err != nil {
 			return err
 		}
@@ -141,7 +143,7 @@ func (w *writer) checkAppend(t *metastore.Table, name string, p *metastore.Parti
 	case w.planned.Buckets.Count > 0 && bucketingOf(t, p.Storage) != w.planned.Buckets:
 		difference = "other buckets"
 	case p.Storage.IsSkewed:
-		return w.fatal(plugins.ReasonSchema, "", "partition %s keeps skewed values in their own folders; %s", name, loadDetour(t))
+		return w.fatal(plugins.ReasonSchema, "", "partition %s keeps skewed values in their own folders; %s", name, loadWorkaround(t))
 	default:
 		return nil
 	}
@@ -264,10 +266,10 @@ func (w *writer) Apply(ctx context.Context, op plugins.Op) error {
 	if err := json.Unmarshal(op.Data, &entries); err != nil {
 		return &plugins.Error{Class: plugins.Bug, Err: err}
 	}
-	return w.askUnaltered(ctx, func(client *metastore.Client, t *metastore.Table) error {
+	return w.withUnalteredTable(ctx, func(client *metastore.Client, t *metastore.Table) error {
 		switch op.Do {
 		case doUncount:
-			return w.uncount(ctx, client, t, entries)
+			return w.clearRowCounts(ctx, client, t, entries)
 		case doSwitch:
 			return w.switchLocations(ctx, client, t, entries)
 		}
@@ -337,4 +339,38 @@ func (w *writer) Doubled(ctx context.Context, ops []plugins.Op) (string, error) 
 		return "", err
 	}
 	return "the rows that it has inserted into " + w.fullName() + ", which Hive cannot tell from others", nil
+}
+
+var _ plugins.NotebookUser = (*writer)(nil)
+
+// The notes of a commit. A successor applies the commit plan from its beginning, but HiveServer2 changes what
+// the earlier operations look for.
+const (
+	// notePlaced says that the operations on files and on the metastore are done.
+	notePlaced = "placed"
+	// noteInserted says that doInsert is done, so that its checkpoint table may be gone.
+	noteInserted = "inserted"
+)
+
+// UseNotebook implements plugins.NotebookUser.
+func (w *writer) UseNotebook(notes plugins.Notebook) { w.notes = notes }
+
+func (w *writer) addNote(ctx context.Context, name string) error {
+	if err := w.notes.Add(ctx, name); !errors.Is(err, fs.ErrExist) {
+		return filesource.Classed("write a note of the run", err)
+	}
+	return nil
+}
+
+func (w *writer) hasNote(ctx context.Context, name string) (bool, error) {
+	there, err := w.notes.Has(ctx, name)
+	return there, filesource.Classed("read a note of the run", err)
+}
+
+// isPlaced looks for notePlaced.
+func (w *writer) isPlaced(ctx context.Context) (bool, error) {
+	if !w.planned.IsStaged && len(w.config.PostSQL) == 0 {
+		return false, nil
+	}
+	return w.hasNote(ctx, notePlaced)
 }

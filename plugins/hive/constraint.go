@@ -32,7 +32,7 @@ func (d *definition) filled() []metastore.Column {
 func (w *writer) constrain(ctx context.Context, d *definition, t *metastore.Table) error {
 	const hint = "let the reader deliver the column, for example as a constant"
 	var user string
-	err := w.ask(func(client *metastore.Client) (err error) {
+	err := w.withMetastore(func(client *metastore.Client) (err error) {
 		user = client.User()
 		d.constraints, err = client.Constraints(ctx, t)
 		return err

@@ -63,8 +63,7 @@ func (r *reader) planExport(ctx context.Context, s *hiveserver.Session, why stri
 
 // exportDir returns the full location of exportDir. A client without HDFS takes the file system of the server.
 func (r *reader) exportDir(ctx context.Context, s *hiveserver.Session) (string, error) {
-	source := r.source(r.setup.Run)
-	opener, err := source.Opener()
+	opener, err := r.opener()
 	if err != nil {
 		return "", err
 	}

@@ -41,8 +41,7 @@ func exportName(run string) string {
 }
 
 func (r *reader) openFolder(ctx context.Context, location string) (fsys.FS, string, error) {
-	source := r.source(r.setup.Run)
-	opener, err := source.Opener()
+	opener, err := r.opener()
 	if err != nil {
 		return nil, "", err
 	}
@@ -63,8 +62,7 @@ func (r *reader) checkExportDir(ctx context.Context, dir string) error {
 	if err != nil {
 		return err
 	}
-	const writeAndEnter = 3
-	if err = fsys.Access(ctx, store, name, writeAndEnter); errors.Is(err, fsys.ErrUnsupported) {
+	if err = fsys.Access(ctx, store, name, fsys.WriteAndEnter); errors.Is(err, fsys.ErrUnsupported) {
 		return nil
 	}
 	return unusableExportDir(err)

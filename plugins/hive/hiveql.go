@@ -9,13 +9,13 @@ import (
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 )
 
-// weft shows these statements to the user. It never runs them.
-
 func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 func quoteTable(t *metastore.Table, suffix string) string {
 	return quoteName(t.Database) + "." + quoteName(t.Name+suffix)
 }
+
+func (a *Address) quotedName() string { return quoteName(a.database) + "." + quoteName(a.name) }
 
 func quoteText(s string) string {
 	var b strings.Builder
@@ -37,21 +37,23 @@ func copyStatement(t *metastore.Table) string {
 	return fmt.Sprintf("CREATE TABLE %s STORED AS ORC TBLPROPERTIES ('transactional'='false') AS SELECT * FROM %s", quoteTable(t, "_copy"), quoteTable(t, ""))
 }
 
-// readDetour says how to get the rows of a table that weft cannot read.
-func readDetour(t *metastore.Table) string { return "read a copy that Hive makes: " + copyStatement(t) }
-
-// sparkDetour says how to use a table of Spark, of which Hive shows no rows.
-func sparkDetour(t *metastore.Table, provider string) string {
-	detour := fmt.Sprintf("Hive cannot read it either: read a copy that Spark makes, with TIMESTAMP in place of TIMESTAMP_NTZ: CREATE TABLE %s STORED AS PARQUET AS SELECT * FROM %s",
-		quoteTable(t, "_copy"), quoteTable(t, ""))
-	if path := t.Storage.Parameters["path"]; path != "" && slices.Contains([]string{orc, parquet, avro}, provider) {
-		return fmt.Sprintf(`%s; or use its folder with the hdfs plugin: "path": %q, "fileType": %q`, detour, path, provider)
-	}
-	return detour
+// readWorkaround says how to get the rows of a table that weft cannot read.
+func readWorkaround(t *metastore.Table) string {
+	return "read a copy that Hive makes: " + copyStatement(t)
 }
 
-// loadDetour says how to fill a table that weft cannot write.
-func loadDetour(t *metastore.Table) string {
+// sparkWorkaround says how to use a table of Spark, of which Hive shows no rows.
+func sparkWorkaround(t *metastore.Table, provider string) string {
+	workaround := fmt.Sprintf("Hive cannot read it either: read a copy that Spark makes, with TIMESTAMP in place of TIMESTAMP_NTZ: CREATE TABLE %s STORED AS PARQUET AS SELECT * FROM %s",
+		quoteTable(t, "_copy"), quoteTable(t, ""))
+	if path := t.Storage.Parameters["path"]; path != "" && slices.Contains([]string{orc, parquet, avro}, provider) {
+		return fmt.Sprintf(`%s; or use its folder with the hdfs plugin: "path": %q, "fileType": %q`, workaround, path, provider)
+	}
+	return workaround
+}
+
+// loadWorkaround says how to fill a table that weft cannot write.
+func loadWorkaround(t *metastore.Table) string {
 	return fmt.Sprintf("load %s_load instead, and run in Hive: INSERT INTO %s SELECT * FROM %s", t, quoteTable(t, ""), quoteTable(t, "_load"))
 }
 

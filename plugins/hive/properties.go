@@ -98,16 +98,6 @@ func headerLines(t *metastore.Table, fileType string) (lines int, refused string
 
 const timestampFormats = "timestamp.formats"
 
-// hasType says that one of the columns has values of a primitive type, at any depth.
-func hasType(columns []metastore.Column, kind plugins.Kind) bool {
-	var has func(*hivetype.Type) bool
-	has = func(t *hivetype.Type) bool { return t.Value.Kind == kind || slices.ContainsFunc(t.Parts, has) }
-	return slices.ContainsFunc(columns, func(c metastore.Column) bool {
-		t, err := hivetype.ParseType(c.Type)
-		return err == nil && has(t)
-	})
-}
-
 // parsesTexts says that the SerDe converts the texts of lines to the types of their columns.
 func (f format) parsesTexts() bool { return !f.isTyped() && f.Rows != csvRows }
 
@@ -119,5 +109,5 @@ func (w *warehouse) refuseWriting(t *metastore.Table, f format) error {
 	if !f.parsesTexts() || !misreads || !hasType(t.Storage.Columns, plugins.KindDatetime) {
 		return nil
 	}
-	return w.fatal(plugins.ReasonConfig, "", "%s is not supported for writing; %s", p.name(timestampFormats), loadDetour(t))
+	return w.fatal(plugins.ReasonConfig, "", "%s is not supported for writing; %s", p.name(timestampFormats), loadWorkaround(t))
 }

@@ -59,8 +59,8 @@ func (r *reader) Close() error {
 
 // Describe implements plugins.Describer.
 func (r *reader) Describe(ctx context.Context) (columns []plugins.Column, _ error) {
-	err := r.eitherWay(ctx, func() error {
-		return r.askAbout(ctx, func(_ *metastore.Client, stored *metastore.Table) error {
+	err := r.viaFilesOrServer(ctx, func() error {
+		return r.withTable(ctx, func(_ *metastore.Client, stored *metastore.Table) error {
 			t, err := r.readable(ctx, stored)
 			if err == nil {
 				columns, err = r.columnsOf(slices.Concat(t.Storage.Columns, t.PartitionKeys))
@@ -131,7 +131,7 @@ const listedAtOnce = 8
 // list finds the partitions and their files.
 func (r *reader) list(ctx context.Context) (*listing, error) {
 	l := &listing{}
-	if err := r.askAbout(ctx, func(client *metastore.Client, t *metastore.Table) error { return r.choose(ctx, client, t, l) }); err != nil {
+	if err := r.withTable(ctx, func(client *metastore.Client, t *metastore.Table) error { return r.choose(ctx, client, t, l) }); err != nil {
 		return nil, err
 	}
 	return l, r.listFiles(ctx, l)
@@ -149,7 +149,7 @@ func (r *reader) listFiles(ctx context.Context, l *listing) error {
 	for _, p := range l.partitions {
 		group.Go(func() error {
 			if _, err := opener.Resolve(p.location); err != nil { // weft lacks the file system
-				return needsHive("%v", err)
+				return needsServer("%v", err)
 			}
 			store, name, err := opener.Open(ctx, p.location)
 			if err != nil {
@@ -219,7 +219,7 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *m
 		for _, name := range slices.Sorted(maps.Keys(partitions)) {
 			location := partitions[name].Storage.Location
 			if isPattern(location) {
-				return needsHive("%s", patternProblem(location))
+				return needsServer("%s", patternProblem(location))
 			}
 			own, err := r.layoutOf(t, name, partitions[name], client.Site())
 			if err != nil {
@@ -233,7 +233,7 @@ func (r *reader) choose(ctx context.Context, client *metastore.Client, stored *m
 
 // Check implements plugins.Checker.
 func (r *reader) Check(ctx context.Context) (found []plugins.Finding) {
-	err := r.eitherWay(ctx, func() error {
+	err := r.viaFilesOrServer(ctx, func() error {
 		l, err := r.list(ctx)
 		if err == nil {
 			found = r.checkFiles(ctx, l)

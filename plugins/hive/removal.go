@@ -41,7 +41,7 @@ func (w *writer) CountRemoved(ctx context.Context, most int64) (int64, error) {
 	case w.planned.IsStaged:
 		return w.countLoaded(ctx, most)
 	}
-	change, err := w.foretell(ctx)
+	change, err := w.previewCommit(ctx)
 	if err != nil || !change.Replaces {
 		return 0, err
 	}

@@ -33,7 +33,7 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 		return nil, split, fmt.Errorf("%s is transactional, and Hive has rewritten the rows after it had counted them: %w", own.fullName(), plugins.ErrNotReadable)
 	}
 	if plugins.ReasonOf(err) == plugins.ReasonGone { // a partition may have a custom location
-		err = own.askAbout(ctx, func(client *metastore.Client, t *metastore.Table) error {
+		err = own.withTable(ctx, func(client *metastore.Client, t *metastore.Table) error {
 			loaded := map[string]bool{}
 			for _, f := range unit.Files {
 				loaded[f.Partition] = true

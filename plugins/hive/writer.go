@@ -228,7 +228,7 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 	if !d.IsNew && w.config.Location != "" && !strings.HasSuffix(d.Location, strings.TrimPrefix(strings.TrimRight(w.config.Location, "/"), "file://")) {
 		say(plugins.Warn, "location", "%s exists at %s, so location has no effect", w.fullName(), d.Location)
 	}
-	switch change, err := w.foretell(ctx); {
+	switch change, err := w.previewCommit(ctx); {
 	case err != nil:
 		found = append(found, w.modeFinding(err))
 	case d.isDynamic():

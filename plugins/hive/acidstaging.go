@@ -18,7 +18,7 @@ import (
 )
 
 // Only Hive may write the files of a transactional table. So the run writes the files of a staging table, and
-// its definition describes those. insert.go moves the rows. This file has what comes before and after.
+// its definition describes those. acidinsert.go moves the rows. This file has what comes before and after.
 
 const whyStaged = "it is transactional (ACID), so only Hive can write its files"
 
@@ -31,12 +31,12 @@ func (w *writer) stagingName() string {
 // defineStaging returns the staging table of t. Its location is where the run makes its folder.
 func (w *writer) defineStaging(ctx context.Context, t *metastore.Table) (*metastore.Table, error) {
 	parent := w.config.StagingPath
-	err := w.ask(func(client *metastore.Client) error {
+	err := w.withMetastore(func(client *metastore.Client) error {
 		database, err := client.Database(ctx, w.database)
 		switch {
 		case err != nil:
 		case !database.IsOfHive3:
-			err = w.fatal(plugins.ReasonConfig, "", "%s, and weft needs Hive 3 or later for that; %s", whyStaged, loadDetour(t))
+			err = w.fatal(plugins.ReasonConfig, "", "%s, and weft needs Hive 3 or later for that; %s", whyStaged, loadWorkaround(t))
 		case parent == "":
 			parent, err = client.ExternalFolder(ctx, database)
 		}
@@ -71,7 +71,7 @@ func (w *writer) stagingTable(t *metastore.Table, location string) (*metastore.T
 		s := &staging.Storage
 		s.InputFormat, s.OutputFormat, s.Serializer, s.Parameters = t.Storage.InputFormat, t.Storage.OutputFormat, t.Storage.Serializer, p
 	default:
-		return nil, w.fatal(plugins.ReasonConfig, "", "it is transactional, and has the input format %s instead of ORC, Parquet or text; %s", t.Storage.InputFormat, loadDetour(t))
+		return nil, w.fatal(plugins.ReasonConfig, "", "it is transactional, and has the input format %s instead of ORC, Parquet or text; %s", t.Storage.InputFormat, loadWorkaround(t))
 	}
 	return &staging, nil
 }
@@ -91,40 +91,6 @@ func (d *definition) inFiles() []metastore.Column {
 		}
 	}
 	return append(keys, d.Columns...)
-}
-
-// inSession calls use with a session of HiveServer2.
-func (w *writer) inSession(ctx context.Context, why string, use func(*hiveserver.Session) error) error {
-	s, err := w.session(ctx, why)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = s.Close() }() // only the answers count
-	return use(s)
-}
-
-func execAll(ctx context.Context, s *hiveserver.Session, statements ...string) error {
-	for _, statement := range statements {
-		if _, err := s.Exec(ctx, statement); err != nil {
-			return fmt.Errorf("%.200s: %w", strings.Join(strings.Fields(statement), " "), err)
-		}
-	}
-	return nil
-}
-
-// checkServer refuses a job that needs HiveServer2 and cannot log in to it.
-func (w *writer) checkServer(ctx context.Context, d *definition) error {
-	if err := w.refuseScripts(); err != nil {
-		return err
-	}
-	nothing := func(*hiveserver.Session) error { return nil }
-	switch {
-	case d.IsStaged:
-		return w.inSession(ctx, whyStaged, nothing)
-	case len(w.config.PreSQL)+len(w.config.PostSQL) > 0:
-		return w.inSession(ctx, whyStatements, nothing)
-	}
-	return nil
 }
 
 // refuseScripts refuses a text of preSql or postSql with several statements. After SET, Hive would take them for the value.
@@ -147,7 +113,7 @@ func (w *writer) checkStaging(ctx context.Context) []plugins.Finding {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "compress", Hint: "set the properties of the table",
 			Text: "Hive writes the files of " + w.fullName() + ", so compress, orc and parquet have no effect"})
 	}
-	if _, err := w.foretell(ctx); err != nil {
+	if _, err := w.previewCommit(ctx); err != nil {
 		found = append(found, w.modeFinding(err))
 	}
 	for _, f := range w.folder.Check(ctx) {
@@ -167,7 +133,7 @@ func (w *writer) prepareStaging(ctx context.Context) error {
 	}
 	err := w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error {
 		err := execAll(ctx, s, fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s (inserted bigint) COMMENT %s STORED AS ORC TBLPROPERTIES ('transactional'='true', 'no_auto_compaction'='true')",
-			w.quotedStaging(""), quoteText("checkpoint of run "+w.setup.Run+" of weft")))
+			w.quotedCheckpoint(), quoteText("checkpoint of run "+w.setup.Run+" of weft")))
 		if err != nil {
 			return err
 		}
@@ -184,15 +150,13 @@ func (w *writer) prepareStaging(ctx context.Context) error {
 	return err
 }
 
-func (w *writer) quotedName() string { return quoteName(w.database) + "." + quoteName(w.name) }
-
-func (w *writer) quotedStaging(suffix string) string {
-	return quoteName(w.database) + "." + quoteName(w.stagingName()+suffix)
+func (w *writer) quotedCheckpoint() string {
+	return quoteName(w.database) + "." + quoteName(w.stagingName())
 }
 
 // hasCheckpoint reports whether the run's checkpoint table exists.
 func (w *writer) hasCheckpoint(ctx context.Context) (bool, error) {
-	err := w.ask(func(client *metastore.Client) error {
+	err := w.withMetastore(func(client *metastore.Client) error {
 		_, err := client.Table(ctx, w.database, w.stagingName())
 		return err
 	})
@@ -210,7 +174,7 @@ func (w *writer) planStaged(ctx context.Context, units []plugins.Manifest, loade
 	if there, err := w.hasCheckpoint(ctx); err != nil {
 		return nil, err
 	} else if !there {
-		return nil, w.fatal(plugins.ReasonGone, "nothing was changed; weft resume "+w.setup.Run+" --from-scratch begins anew", "the run's checkpoint table %s is gone", w.quotedStaging(""))
+		return nil, w.fatal(plugins.ReasonGone, "nothing was changed; weft resume "+w.setup.Run+" --from-scratch begins anew", "the run's checkpoint table %s is gone", w.quotedCheckpoint())
 	}
 	what := insertion{Partitions: len(loaded)}
 	units = slices.Clone(units)
@@ -236,7 +200,7 @@ func (w *writer) planStaged(ctx context.Context, units []plugins.Manifest, loade
 // refuseConflict applies nonConflict to partitions of a transactional table, whose files may hold only deleted rows.
 func (w *writer) refuseConflict(ctx context.Context, loaded map[string]bool) error {
 	var stored map[string]*metastore.Partition
-	err := w.askUnaltered(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
+	err := w.withUnalteredTable(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
 		if w.config.mode == filetarget.NonConflict {
 			stored, err = w.findPartitions(ctx, client, t, func(name string) bool { return loaded[name] })
 		}
@@ -266,6 +230,6 @@ func (w *writer) unstage(ctx context.Context) error {
 		return err
 	}
 	return w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error {
-		return execAll(ctx, s, "DROP TABLE IF EXISTS "+w.quotedStaging("")+" PURGE")
+		return execAll(ctx, s, "DROP TABLE IF EXISTS "+w.quotedCheckpoint()+" PURGE")
 	})
 }

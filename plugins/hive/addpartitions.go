@@ -81,10 +81,10 @@ func (w *writer) unmoved(entries []entry, stored map[string]*metastore.Partition
 	return nil
 }
 
-// uncount removes row counts before files change, so that no query uses a stale count, even
+// clearRowCounts removes row counts before files change, so that no query uses a stale count, even
 // after a crash. It also alters partitions without a count, so that a missing privilege
 // stops the commit early.
-func (w *writer) uncount(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry) error {
+func (w *writer) clearRowCounts(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry) error {
 	stored, err := partitionsOf(ctx, client, t, entryNames(entries))
 	if err != nil {
 		return err
@@ -92,7 +92,7 @@ func (w *writer) uncount(ctx context.Context, client *metastore.Client, t *metas
 	if err := w.unmoved(entries, stored); err != nil {
 		return err
 	}
-	if err := uncountTable(ctx, client, t); err != nil {
+	if err := clearTableRowCount(ctx, client, t); err != nil {
 		return err
 	}
 	for _, p := range stored {
@@ -101,8 +101,8 @@ func (w *writer) uncount(ctx context.Context, client *metastore.Client, t *metas
 	return alterPartitions(ctx, client, t, slices.Collect(maps.Values(stored)))
 }
 
-// uncountTable removes the row count of all partitions together, which Impala and Spark store in the table.
-func uncountTable(ctx context.Context, client *metastore.Client, t *metastore.Table) error {
+// clearTableRowCount removes the row count of all partitions together, which Impala and Spark store in the table.
+func clearTableRowCount(ctx context.Context, client *metastore.Client, t *metastore.Table) error {
 	left := metastore.WithoutRows(t.Parameters)
 	if len(t.PartitionKeys) == 0 || len(left) == len(t.Parameters) {
 		return nil
@@ -134,13 +134,13 @@ func (w *writer) register(ctx context.Context, client *metastore.Client, t *meta
 	if err := w.storeCorrections(ctx, client, t, partitions); err != nil {
 		return err
 	}
-	w.announce(ctx, client, t, entries)
+	w.fireInsertEvents(ctx, client, t, entries)
 	return nil
 }
 
-// announce sends an INSERT event for each partition that existed. Without it Impala keeps its list of the old files.
+// fireInsertEvents sends an INSERT event for each partition that existed. Without it Impala keeps its list of the old files.
 // A new partition and a new location have their own events. The rows are visible, so a failure is only a warning.
-func (w *writer) announce(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry) {
+func (w *writer) fireInsertEvents(ctx context.Context, client *metastore.Client, t *metastore.Table, entries []entry) {
 	for _, e := range entries {
 		if !e.Existed {
 			continue

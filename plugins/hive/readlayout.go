@@ -53,7 +53,7 @@ func intern(list *[]layout, l layout) int {
 // layoutOf returns the layout of a partition. site has the values of metastore.SiteKeys.
 func (r *reader) layoutOf(t *table, name string, partition *metastore.Partition, site properties) (l layout, _ error) {
 	if properties(partition.Parameters).isTrue("is_archived") {
-		return l, needsHive("partition %s is in an archive (is_archived), which is not supported", name)
+		return l, needsServer("partition %s is in an archive (is_archived), which is not supported", name)
 	}
 	s := partition.Storage
 	s.Parameters = properties{}
@@ -61,7 +61,7 @@ func (r *reader) layoutOf(t *table, name string, partition *metastore.Partition,
 	maps.Copy(s.Parameters, partition.Parameters)
 	var what string
 	if l.Format, what = r.findFormat(t.Table, s); what != "" {
-		return l, needsHive("%s is not supported", what)
+		return l, needsServer("%s is not supported", what)
 	}
 	p := propertiesOf(t.Table, s)
 	l.Columns, l.Reading.Hive = namesOf(t.Storage.Columns), 3
@@ -110,14 +110,14 @@ func (l *layout) followORC(table, site properties) {
 // newDecoder returns the decoder of a layout and the columns that it reads.
 func (r *reader) newDecoder(l layout, keys []string) (fileformat.Decoder, []plugins.Column, error) {
 	columns := slices.DeleteFunc(slices.Clone(r.columns), func(c plugins.Column) bool {
-		isOlder := l.Reading.Hive == 0 && (l.Format.isTyped() || l.Format.Rows == jsonRows) // it lists only the names of the partition
-		return slices.Contains(keys, c.Name) || !isOlder && !slices.Contains(l.Columns, c.Name)
+		isOfOlderRun := l.Reading.Hive == 0 && (l.Format.isTyped() || l.Format.Rows == jsonRows) // it lists only the names of the partition
+		return slices.Contains(keys, c.Name) || !isOfOlderRun && !slices.Contains(l.Columns, c.Name)
 	})
 	rules := &hivetype.Rules{IsHive3: l.Reading.Hive == 3, Zone: r.setup.Zone, ShortBooleans: l.Reading.ShortBooleans, RawBytes: l.Format.Binary == "text",
 		InvalidAsNull: r.config.InvalidAsNull, TruncateNanos: r.config.TruncateNanos}
 	var err error
 	if rules.TimeFormats, err = hivetype.ParseTimeFormats(l.Reading.TimeFormats); err != nil && r.readsTimes() {
-		return nil, nil, &onlyHive{hint: `read the times as texts: {"name": "...", "type": "string"}`,
+		return nil, nil, &needsServerError{hint: `read the times as texts: {"name": "...", "type": "string"}`,
 			why: fmt.Sprintf("the property %s=%q is not supported: %v", timestampFormats, l.Reading.TimeFormats, err)}
 	}
 	var decoder fileformat.Decoder

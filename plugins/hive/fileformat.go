@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/tablefiles"
-	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/plugins"
@@ -59,10 +58,10 @@ var fileTypes = map[string]string{"TextInputFormat": text, "SequenceFileInputFor
 	"MapredParquetInputFormat": parquet, "DeprecatedParquetInputFormat": parquet, "AvroContainerInputFormat": avro}
 
 // formatOf returns the format of a table, or of one of its partitions.
-func (w *warehouse) formatOf(t *metastore.Table, s metastore.Storage, detour string) (format, error) {
+func (w *warehouse) formatOf(t *metastore.Table, s metastore.Storage, workaround string) (format, error) {
 	f, what := w.findFormat(t, s)
 	if what != "" {
-		return f, w.fatal(plugins.ReasonConfig, "", "%s is not supported; %s", what, detour)
+		return f, w.fatal(plugins.ReasonConfig, "", "%s is not supported; %s", what, workaround)
 	}
 	return f, nil
 }
@@ -157,8 +156,8 @@ func (w *warehouse) valid(c plugins.Config) error {
 	return nil
 }
 
-// whyOnlyHive says why only Hive knows the rows of a table; "" if its kind is no obstacle.
-func whyOnlyHive(t *metastore.Table) string {
+// whyServerIsNeeded says why only Hive knows the rows of a table; "" if its kind is no obstacle.
+func whyServerIsNeeded(t *metastore.Table) string {
 	switch {
 	case t.Kind == metastore.View:
 		return fmt.Sprintf("it is a view of: %.300s", t.Query)
@@ -170,68 +169,21 @@ func whyOnlyHive(t *metastore.Table) string {
 	return ""
 }
 
-// refuseSpecial refuses a table whose rows are not simply those in its files. detour is the HiveQL that
+// refuseSpecial refuses a table whose rows are not simply those in its files. workaround is the HiveQL that
 // the user can run instead.
-func (w *warehouse) refuseSpecial(t *metastore.Table, detour string) error {
+func (w *warehouse) refuseSpecial(t *metastore.Table, workaround string) error {
 	provider := strings.ToLower(cmp.Or(t.Parameters["table_type"], t.Parameters["spark.sql.sources.provider"]))
-	what := whyOnlyHive(t)
+	what := whyServerIsNeeded(t)
 	switch {
 	case t.Kind == metastore.View:
 		return w.fatal(plugins.ReasonConfig, "use a table; Hive makes one by: "+copyStatement(t), "%s", what)
 	case what != "":
 	case !slices.Contains([]string{"", "hive", orc, parquet, avro}, provider):
-		what, detour = "it is stored by "+provider, sparkDetour(t, provider)
+		what, workaround = "it is stored by "+provider, sparkWorkaround(t, provider)
 	case strings.HasSuffix(t.Storage.Location, "__PLACEHOLDER__"):
-		what, detour = "only Spark knows its columns", sparkDetour(t, provider)
+		what, workaround = "only Spark knows its columns", sparkWorkaround(t, provider)
 	default:
 		return nil
 	}
-	return w.fatal(plugins.ReasonConfig, "", "%s; %s", what, detour)
-}
-
-// columnOf returns the column that holds the values of a table's column.
-func columnOf(c metastore.Column) (plugins.Column, error) {
-	declared := c.Type
-	if strings.HasPrefix(declared, localZoneType) { // Hive may add the zone of a session
-		declared = localZoneType
-	}
-	column, err := hivetype.Parse(declared)
-	if err != nil {
-		return column, fmt.Errorf("column %q: %w", c.Name, err)
-	}
-	column.Name = c.Name
-	return column, nil
-}
-
-// keyIn finds the partition keys of a table.
-func keyIn(keys []metastore.Column) findKey {
-	return func(name string) (int, plugins.Column, error) {
-		at := indexOf(keys, name)
-		if at < 0 {
-			return 0, plugins.Column{}, fmt.Errorf("%q is no partition column; the table has %s", name, cmp.Or(strings.Join(namesOf(keys), ", "), "none"))
-		}
-		key, err := columnOf(keys[at])
-		return at, key, err
-	}
-}
-
-const localZoneType = "timestamp with local time zone"
-
-func indexOf(columns []metastore.Column, name string) int {
-	return slices.IndexFunc(columns, func(c metastore.Column) bool { return strings.EqualFold(c.Name, name) })
-}
-
-func namesOf(columns []metastore.Column) []string {
-	names := make([]string, len(columns))
-	for i, c := range columns {
-		names[i] = strings.ToLower(c.Name)
-	}
-	return names
-}
-
-// beginsWith reports whether first is a prefix of columns, with the same types.
-func beginsWith(columns, first []metastore.Column) bool {
-	return len(columns) >= len(first) && slices.EqualFunc(columns[:len(first)], first, func(a, b metastore.Column) bool {
-		return strings.EqualFold(a.Name, b.Name) && strings.EqualFold(a.Type, b.Type)
-	})
+	return w.fatal(plugins.ReasonConfig, "", "%s; %s", what, workaround)
 }

@@ -41,20 +41,6 @@ func (w *writer) placeNew(ctx context.Context, client *metastore.Client, d *defi
 	return err
 }
 
-// resolve returns a location with its file system.
-func (w *writer) resolve(location string) (string, error) {
-	source := w.source("")
-	opener, err := source.Opener()
-	if err != nil {
-		return "", err
-	}
-	at, err := opener.Resolve(location)
-	if err != nil {
-		return "", filesource.Fatal(plugins.ReasonConfig, "location of "+w.fullName(), "", err)
-	}
-	return at.String(), nil
-}
-
 // create creates the table if the plan says so. Only Hive can set up a transactional one.
 func (w *writer) create(ctx context.Context) error {
 	d := w.planned
@@ -66,7 +52,7 @@ func (w *writer) create(ctx context.Context) error {
 			return execAll(ctx, s, strings.Replace(w.createStatement(), "TABLE", "TABLE IF NOT EXISTS", 1))
 		})
 	}
-	return w.ask(func(client *metastore.Client) error {
+	return w.withMetastore(func(client *metastore.Client) error {
 		want := w.newTable(d)
 		want.Owner = client.User()
 		t, err := client.EnsureTable(ctx, want)

@@ -56,7 +56,7 @@ func (r *reader) lineDecoder(l layout, columns []plugins.Column, rules *hivetype
 		}
 	}
 	if err := s.setFormat(); err != nil {
-		return nil, nil, needsHive("%v", err)
+		return nil, nil, needsServer("%v", err)
 	}
 	rules.IsRecoded = !s.charset.IsUTF8()
 	d, err := textfile.NewBatchDecoder(s, texts, columns, r.setup.Zone)

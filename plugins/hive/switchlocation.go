@@ -16,7 +16,7 @@ func (w *writer) switchLocations(ctx context.Context, client *metastore.Client, 
 	if err != nil {
 		return err
 	}
-	if err := uncountTable(ctx, client, t); err != nil {
+	if err := clearTableRowCount(ctx, client, t); err != nil {
 		return err
 	}
 	// The metastore cannot add and alter in one call. If both are needed, new partitions begin empty.

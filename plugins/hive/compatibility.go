@@ -2,7 +2,9 @@ package hive
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"io"
 	"maps"
 	"path"
 	"slices"
@@ -11,6 +13,8 @@ import (
 	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/files/typedfile"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/plugins"
@@ -22,8 +26,8 @@ import (
 // int64Property marks a Parquet table whose times are INT64.
 const int64Property = "hive.parquet.write.int64.timestamp"
 
-// beyondHive3 returns the table properties that describe the job's files, where Hive 3 cannot read such files.
-func (w *writer) beyondHive3(d *definition) map[string]string {
+// unreadableByHive3 returns the table properties that describe the job's files, where Hive 3 cannot read such files.
+func (w *writer) unreadableByHive3(d *definition) map[string]string {
 	beyond := map[string]string{}
 	switch codec := w.codec(d); {
 	case d.isHive4:
@@ -51,16 +55,7 @@ func (w *writer) writesInt64Times(d *definition) bool {
 }
 
 func (d *definition) hasParquetTimes() bool {
-	isTime := func(t *hivetype.Type) bool { return t.Value.Kind == plugins.KindDatetime }
-	return d.Format.FileType == parquet && slices.ContainsFunc(d.Columns, func(c metastore.Column) bool { return contains(c, isTime) })
-}
-
-// contains says that the type of a column, or a type within it, is one that is searched.
-func contains(c metastore.Column, isSearched func(*hivetype.Type) bool) bool {
-	var within func(*hivetype.Type) bool
-	within = func(t *hivetype.Type) bool { return isSearched(t) || slices.ContainsFunc(t.Parts, within) }
-	t, err := hivetype.ParseType(c.Type)
-	return err == nil && within(t)
+	return d.Format.FileType == parquet && hasType(d.Columns, plugins.KindDatetime)
 }
 
 // keepReadable refuses to add files to a table after which Hive could not read it. A new table notes that its files are such.
@@ -70,7 +65,7 @@ func (w *writer) keepReadable(d *definition, t *metastore.Table) error {
 			return w.fatal(plugins.ReasonConfig, "set the table's property to 0", "Hive 3 would skip rows of each %s file (%s)", d.Format.FileType, key)
 		}
 	}
-	beyond := w.beyondHive3(d)
+	beyond := w.unreadableByHive3(d)
 	if d.IsNew {
 		d.Properties = beyond
 		return nil
@@ -95,7 +90,7 @@ func describeProperty(key, value string) string {
 func (d *definition) whyUnreadable(c metastore.Column) string {
 	f := d.Format
 	hasField := func(isBad func(rune) bool) bool {
-		return contains(c, func(t *hivetype.Type) bool {
+		return containsType(c, func(t *hivetype.Type) bool {
 			return slices.ContainsFunc(t.Names, func(name string) bool { return strings.ContainsFunc(name, isBad) })
 		})
 	}
@@ -111,7 +106,7 @@ func (d *definition) whyUnreadable(c metastore.Column) string {
 		return "the name of a field has other characters than letters, digits and _"
 	case !d.isHive4 && strings.HasSuffix(d.serde, "serde2.JsonSerDe") && hasField(unicode.IsUpper):
 		return "the JsonSerDe of Hive 3 shows NULL for a field with capitals in its name"
-	case f.isTyped() && contains(c, func(t *hivetype.Type) bool { return t.Value.Kind == plugins.KindTimestamp }):
+	case f.isTyped() && containsType(c, func(t *hivetype.Type) bool { return t.Value.Kind == plugins.KindTimestamp }):
 		return "it has no " + localZoneType + " in " + f.FileType + " files"
 	}
 	return ""
@@ -136,7 +131,7 @@ func (w *writer) readerFindings() (found []plugins.Finding) {
 		say(plugins.Warn, "table", "give the table's folder or its last partition key another name",
 			"Hive cannot read the folder %s of %s, although other engines may: Hadoop hides names that begin with _ or a dot", folder, w.fullName())
 	}
-	beyond := w.beyondHive3(d)
+	beyond := w.unreadableByHive3(d)
 	for _, key := range slices.Sorted(maps.Keys(beyond)) {
 		say(plugins.Warn, "table", "", "Hive 3 cannot read %s, although other engines may: %s", w.fullName(), describeProperty(key, beyond[key]))
 	}
@@ -158,4 +153,50 @@ func (w *writer) readerFindings() (found []plugins.Finding) {
 		say(plugins.Warn, "parquet", "leave out parquet.timestamps", "Spark shows INT64 times of %s shifted unless it runs in UTC", w.fullName())
 	}
 	return found
+}
+
+// checkInstants warns of files that store TIMESTAMP as instants without a time zone, as Spark does, if the job names no
+// zone. It looks at some files of the first and the last partition.
+func (r *reader) checkInstants(ctx context.Context, l *listing) []plugins.Finding {
+	if r.setup.Zone != time.UTC || len(l.partitions) == 0 {
+		return nil
+	}
+	source := r.source(r.setup.Run)
+	for _, p := range slices.Compact([]*listedPartition{l.partitions[0], l.partitions[len(l.partitions)-1]}) {
+		typed, _, err := typedfile.Find(l.layouts[p.layout].Format.FileType)
+		if err != nil || typed == nil || typed.Name == orc {
+			continue
+		}
+		for f := range p.files.Sample() {
+			if column := instantIn(ctx, &source, typed, f); column != "" {
+				return []plugins.Finding{{Severity: plugins.Warn, Key: "table", Hint: `set the job's "timezone" to that of Hive and Spark; write Etc/UTC if it is UTC`,
+					Text: fmt.Sprintf("%s stores column %q as instants and names no time zone, so weft reads the times in UTC", f.Path(), column)}}
+			}
+		}
+	}
+	return nil
+}
+
+// instantIn returns the name of a TIMESTAMP that a file stores as an instant; "" if it has none. Reading reports the errors of a file.
+func instantIn(ctx context.Context, source *filesource.Source, typed *fileformat.TypedFormat, f filesource.File) string {
+	raw, err := source.OpenFile(ctx, f)
+	if err != nil {
+		return ""
+	}
+	defer raw.Close()
+	at, ok := raw.(io.ReaderAt)
+	if !ok {
+		return ""
+	}
+	file, err := typed.Open(at, f.Size, fileformat.TypedOptions{})
+	if err != nil {
+		return ""
+	}
+	defer file.Close()
+	for _, c := range file.Columns() {
+		if c.Kind == plugins.KindTimestamp {
+			return strings.ToLower(c.Name)
+		}
+	}
+	return ""
 }

@@ -15,7 +15,7 @@ import (
 
 // Splits implements plugins.Splitter.
 func (r *reader) Splits(ctx context.Context, want int) (splits []plugins.Split, _ error) {
-	err := r.eitherWay(ctx, func() error {
+	err := r.viaFilesOrServer(ctx, func() error {
 		l, err := r.list(ctx)
 		if err == nil {
 			splits, err = r.cut(ctx, l, want)

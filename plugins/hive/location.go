@@ -4,13 +4,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The rows of a partition are those of all visible files below its location. This file has the exceptions.
+// The rows of a partition are those of all visible files below its location, unless that is a pattern or has ACID folders.
 
 // isPattern says that Hive takes a location for a pattern, and reads the folders that match it.
 func isPattern(location string) bool {
@@ -46,4 +47,32 @@ func (w *writer) checkKeptFolders(changes ...filetarget.Change) error {
 		}
 	}
 	return nil
+}
+
+// sameLocation compares two folders.
+func sameLocation(a, b string) bool {
+	p, errP := fsys.Parse(a)
+	q, errQ := fsys.Parse(b)
+	return errP == nil && errQ == nil && p.Scheme == q.Scheme && p.Name == q.Name && filetarget.SameServer(p.Authority, q.Authority)
+}
+
+// pathOf returns a location without its file system.
+func pathOf(location string) string {
+	if at, err := fsys.Parse(location); err == nil {
+		return at.Name
+	}
+	return location
+}
+
+// resolve returns a location with its file system.
+func (w *writer) resolve(location string) (string, error) {
+	opener, err := w.opener()
+	if err != nil {
+		return "", err
+	}
+	at, err := opener.Resolve(location)
+	if err != nil {
+		return "", filesource.Fatal(plugins.ReasonConfig, "location of "+w.fullName(), "", err)
+	}
+	return at.String(), nil
 }

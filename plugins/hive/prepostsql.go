@@ -84,7 +84,7 @@ func (w *writer) runPostSQL(ctx context.Context, op plugins.Op) error {
 	if err := json.Unmarshal(op.Data, &statements); err != nil {
 		return &plugins.Error{Class: plugins.Bug, Err: err}
 	}
-	if err := w.note(ctx, notePlaced); err != nil {
+	if err := w.addNote(ctx, notePlaced); err != nil {
 		return err
 	}
 	return withHint(w.runStatements(ctx, "postSql", statements), "all rows are in the table; fix the cause, then weft resume "+w.setup.Run)
@@ -117,7 +117,7 @@ func (w *writer) runStatements(ctx context.Context, key string, statements []str
 // runOnce runs a statement unless it is done. name begins its notes.
 func (w *writer) runOnce(ctx context.Context, s *hiveserver.Session, name, statement string) error {
 	begun, done := name+".begun", name+".done"
-	if isDone, err := w.isNoted(ctx, done); isDone || err != nil {
+	if isDone, err := w.hasNote(ctx, done); isDone || err != nil {
 		return err
 	}
 	switch err := w.notes.Add(ctx, begun); {
@@ -136,5 +136,5 @@ func (w *writer) runOnce(ctx context.Context, s *hiveserver.Session, name, state
 	} else if err != nil {
 		return err
 	}
-	return w.note(ctx, done)
+	return w.addNote(ctx, done)
 }

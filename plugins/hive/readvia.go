@@ -14,22 +14,24 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// The reader has two ways to the rows: the files of the table, and an export by HiveServer2.
+// The reader gets the rows from the files of the table, or from an export by HiveServer2.
 
-// onlyHive says why weft cannot get Hive's rows from the files of a table.
-type onlyHive struct {
+// needsServerError says why weft cannot get Hive's rows from the files of a table.
+type needsServerError struct {
 	why string
-	// hint is a way out that needs no HiveServer2; if it is empty, that is a copy of the table.
+	// hint is a workaround that needs no HiveServer2; if it is empty, that is a copy of the table.
 	hint string
 }
 
-func (e *onlyHive) Error() string { return e.why }
+func (e *needsServerError) Error() string { return e.why }
 
-func needsHive(format string, args ...any) error { return &onlyHive{why: fmt.Sprintf(format, args...)} }
+func needsServer(format string, args ...any) error {
+	return &needsServerError{why: fmt.Sprintf(format, args...)}
+}
 
-// eitherWay calls withFiles. It calls withServer if the job asks for that, or if only Hive can read the table.
-func (r *reader) eitherWay(ctx context.Context, withFiles func() error, withServer func(s *hiveserver.Session, why string) error) error {
-	reason, need := plugins.ReasonConfig, &onlyHive{}
+// viaFilesOrServer calls withFiles. It calls withServer if the job asks for that, or if only Hive can read the table.
+func (r *reader) viaFilesOrServer(ctx context.Context, withFiles func() error, withServer func(s *hiveserver.Session, why string) error) error {
+	reason, need := plugins.ReasonConfig, &needsServerError{}
 	switch {
 	case r.config.Query != "":
 		need.why = "the job has a query"
@@ -39,7 +41,7 @@ func (r *reader) eitherWay(ctx context.Context, withFiles func() error, withServ
 		err := withFiles()
 		switch refusal, _ := errors.AsType[*plugins.Error](err); {
 		case errors.As(err, &need):
-			need.hint = cmp.Or(need.hint, readDetour(&metastore.Table{Database: r.database, Name: r.name}))
+			need.hint = cmp.Or(need.hint, readWorkaround(&metastore.Table{Database: r.database, Name: r.name}))
 		case refusal != nil && (refusal.Reason == plugins.ReasonPermission || errors.Is(err, fileformat.ErrUnsupported)):
 			reason, need.why, need.hint = refusal.Reason, err.Error(), refusal.Hint
 		default:
@@ -63,19 +65,7 @@ func (r *reader) eitherWay(ctx context.Context, withFiles func() error, withServ
 	return withServer(s, need.why)
 }
 
-// readingSession opens a session in the database of the job's query.
-func (r *reader) readingSession(ctx context.Context, why string) (*hiveserver.Session, error) {
-	s, err := r.session(ctx, why)
-	if err != nil || r.config.Query == "" || r.Database == "" {
-		return s, err
-	}
-	if _, err := s.Exec(ctx, "USE "+quoteName(r.Database)); err != nil {
-		return nil, errors.Join(err, s.Close())
-	}
-	return s, nil
-}
-
-// Explain implements plugins.Explainer. The first split tells the way.
+// Explain implements plugins.Explainer. The first split tells how the rows are read.
 func (r *reader) Explain(split plugins.Split) (string, error) {
 	var data splitData
 	if err := json.Unmarshal(split.Data, &data); err != nil || split.ID > 0 {

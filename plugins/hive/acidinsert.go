@@ -52,10 +52,10 @@ func (w *writer) insert(ctx context.Context, op plugins.Op) error {
 	if err := json.Unmarshal(op.Data, &what); err != nil {
 		return &plugins.Error{Class: plugins.Bug, Err: err}
 	}
-	if isDone, err := w.isNoted(ctx, noteInserted); isDone || err != nil {
+	if isDone, err := w.hasNote(ctx, noteInserted); isDone || err != nil {
 		return err
 	}
-	if err := w.note(ctx, notePlaced); err != nil {
+	if err := w.addNote(ctx, notePlaced); err != nil {
 		return err
 	}
 	err := w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error {
@@ -67,7 +67,7 @@ func (w *writer) insert(ctx context.Context, op plugins.Op) error {
 	if err != nil {
 		return withHint(err, "the staged rows are kept; fix the cause, then weft resume "+w.setup.Run+" commits them once")
 	}
-	return w.note(ctx, noteInserted)
+	return w.addNote(ctx, noteInserted)
 }
 
 // withHint gives an error a hint, unless it has one.
@@ -104,7 +104,7 @@ func (w *writer) tryInsert(ctx context.Context, s *hiveserver.Session, what inse
 	}
 	isDone, err := w.isInserted(ctx, s, what)
 	if err == nil && !isDone {
-		return w.fatal(plugins.ReasonMismatch, "compare the table with the source before you resume", "Hive reports that the INSERT has succeeded, but %s has no row", w.quotedStaging(""))
+		return w.fatal(plugins.ReasonMismatch, "compare the table with the source before you resume", "Hive reports that the INSERT has succeeded, but %s has no row", w.quotedCheckpoint())
 	}
 	return err
 }
@@ -125,7 +125,7 @@ func (w *writer) explainInsert(ctx context.Context, try int, what insertion, cau
 func (w *writer) awaitStatements(ctx context.Context) error {
 	for told := (time.Time{}); ; {
 		var holders []int64
-		err := w.ask(func(client *metastore.Client) (err error) {
+		err := w.withMetastore(func(client *metastore.Client) (err error) {
 			holders, err = client.LockHolders(ctx, w.database, w.stagingName())
 			return err
 		})
@@ -145,12 +145,12 @@ func (w *writer) awaitStatements(ctx context.Context) error {
 
 // isInserted reads the checkpoint table.
 func (w *writer) isInserted(ctx context.Context, s *hiveserver.Session, what insertion) (bool, error) {
-	found, err := s.Query(ctx, "SELECT inserted FROM "+w.quotedStaging(""))
+	found, err := s.Query(ctx, "SELECT inserted FROM "+w.quotedCheckpoint())
 	if err != nil || len(found.Rows) == 0 {
 		return false, err
 	}
 	if count := found.Rows[0][0]; len(found.Rows) > 1 || count == nil || *count != strconv.FormatInt(what.Rows, 10) {
-		return false, w.fatal(plugins.ReasonMismatch, "compare the table with the source", "%s does not record one INSERT of %d rows", w.quotedStaging(""), what.Rows)
+		return false, w.fatal(plugins.ReasonMismatch, "compare the table with the source", "%s does not record one INSERT of %d rows", w.quotedCheckpoint(), what.Rows)
 	}
 	return true, nil
 }
@@ -179,7 +179,7 @@ const defaultPartitionsPerNode = 100
 func (w *writer) prepareInsert(ctx context.Context, s *hiveserver.Session, try int, what insertion) (statement string, _ error) {
 	d := *w.planned
 	var staging *metastore.Table
-	err := w.askUnaltered(ctx, func(_ *metastore.Client, t *metastore.Table) (err error) {
+	err := w.withUnalteredTable(ctx, func(_ *metastore.Client, t *metastore.Table) (err error) {
 		d.Columns = t.Storage.Columns // those that were added during the run are NULL
 		staging, err = w.stagingTable(t, w.folder.TryFolder(try))
 		return err
@@ -213,7 +213,7 @@ func (w *writer) prepareInsert(ctx context.Context, s *hiveserver.Session, try i
 		verb = "OVERWRITE"
 	}
 	return fmt.Sprintf("FROM %s\nINSERT %s TABLE %s%s SELECT %s\nINSERT INTO TABLE %s SELECT IF(ASSERT_TRUE(COUNT(*) = %d) IS NULL, COUNT(*), -1)",
-		quoteTable(staging, ""), verb, w.quotedName(), d.partitionClause(), strings.Join(values, ", "), w.quotedStaging(""), what.Rows), execAll(ctx, s, first...)
+		quoteTable(staging, ""), verb, w.quotedName(), d.partitionClause(), strings.Join(values, ", "), w.quotedCheckpoint(), what.Rows), execAll(ctx, s, first...)
 }
 
 // staticKeys counts the keys before the first dynamic one. Hive takes no static key after that.

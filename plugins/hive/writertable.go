@@ -11,7 +11,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
-	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
 	"github.com/weft-hadoop/weft/plugins"
@@ -73,7 +72,7 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 	d := &definition{}
 	var t *metastore.Table
 	var release int
-	err := w.ask(func(client *metastore.Client) (err error) {
+	err := w.withMetastore(func(client *metastore.Client) (err error) {
 		if release, err = client.Release(ctx); err != nil {
 			return err
 		}
@@ -137,10 +136,10 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 
 // writableFormat returns the format of a table into which weft may put files.
 func (w *writer) writableFormat(t *metastore.Table) (format, error) {
-	if err := w.refuseSpecial(t, loadDetour(t)); err != nil {
+	if err := w.refuseSpecial(t, loadWorkaround(t)); err != nil {
 		return format{}, err
 	}
-	f, err := w.formatOf(t, t.Storage, loadDetour(t))
+	f, err := w.formatOf(t, t.Storage, loadWorkaround(t))
 	var why string
 	switch bucketErr := w.checkBuckets(t, f); {
 	case err != nil:
@@ -162,7 +161,7 @@ func (w *writer) writableFormat(t *metastore.Table) (format, error) {
 	default:
 		return f, w.refuseWriting(t, f)
 	}
-	return f, w.fatal(plugins.ReasonConfig, "", "%s; %s", why, loadDetour(t))
+	return f, w.fatal(plugins.ReasonConfig, "", "%s; %s", why, loadWorkaround(t))
 }
 
 // suitsHive is false for a known character set whose files Hive would misread.
@@ -273,11 +272,4 @@ func (w *writer) unaltered(t *metastore.Table) (err error) {
 func (w *writer) altered(change string) error {
 	return w.fatal(plugins.ReasonChanged, "undo the change, then weft resume "+w.setup.Run+"; before the commit has begun, --from-scratch loads the table as it is now",
 		"it was altered during the run: %.1000s", change)
-}
-
-// sameLocation compares two folders.
-func sameLocation(a, b string) bool {
-	p, errP := fsys.Parse(a)
-	q, errQ := fsys.Parse(b)
-	return errP == nil && errQ == nil && p.Scheme == q.Scheme && p.Name == q.Name && filetarget.SameServer(p.Authority, q.Authority)
 }

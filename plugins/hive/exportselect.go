@@ -28,7 +28,7 @@ func (r *reader) relationOf(ctx context.Context, s *hiveserver.Session) (*relati
 	if r.config.Query != "" {
 		return r.describeQuery(ctx, s)
 	}
-	name := quoteName(r.database) + "." + quoteName(r.name)
+	name := r.quotedName()
 	described, err := s.Query(ctx, "DESCRIBE "+name)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,97 @@
+package hive
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// These functions treat a table without partition keys as its own only partition, with the name "".
+
+func partitionNames(ctx context.Context, client *metastore.Client, t *metastore.Table) ([]string, error) {
+	if len(t.PartitionKeys) == 0 {
+		return []string{""}, nil
+	}
+	return client.PartitionNames(ctx, t)
+}
+
+func partitionsOf(ctx context.Context, client *metastore.Client, t *metastore.Table, names []string) (map[string]*metastore.Partition, error) {
+	if len(t.PartitionKeys) == 0 {
+		return map[string]*metastore.Partition{"": {Storage: t.Storage, Parameters: t.Parameters}}, nil
+	}
+	return client.Partitions(ctx, t, names)
+}
+
+func alterPartitions(ctx context.Context, client *metastore.Client, t *metastore.Table, partitions []*metastore.Partition) error {
+	switch {
+	case len(partitions) == 0:
+		return nil
+	case len(t.PartitionKeys) == 0:
+		p := partitions[0]
+		if p.Storage.Location != t.Storage.Location && t.Storage.Parameters["path"] != "" {
+			t.Storage.Parameters["path"] = p.Storage.Location // Spark reads its own tables from there
+		}
+		t.Parameters, t.Storage.Location = p.Parameters, p.Storage.Location
+		return client.AlterTable(ctx, t)
+	}
+	return client.AlterPartitions(ctx, t, partitions...)
+}
+
+// warehouse gives access to the metastore and the files of the job's table.
+type warehouse struct {
+	*Address
+	find    fsys.Find
+	connect Connect
+	open    OpenSession
+	client  *metastore.Client // nil until the first question
+}
+
+// withMetastore calls question with the client.
+func (w *warehouse) withMetastore(question func(*metastore.Client) error) (err error) {
+	if w.client == nil {
+		if w.client, err = w.connect(w.Metastore, hadoopconfig.Flatten(w.HadoopConfig)); err != nil {
+			return filesource.Fatal(plugins.ReasonConfig, "find the metastore", `a job can name it: "metastore": "thrift://host:9083"`, err)
+		}
+	}
+	return question(w.client)
+}
+
+// disconnect closes the connection. The next question opens another one.
+func (w *warehouse) disconnect() {
+	if w.client != nil {
+		_ = w.client.Close() // only the answers count
+	}
+}
+
+// withTable calls question with the table as it is now.
+func (w *warehouse) withTable(ctx context.Context, question func(*metastore.Client, *metastore.Table) error) error {
+	return w.withMetastore(func(client *metastore.Client) error {
+		t, err := client.Table(ctx, w.database, w.name)
+		if err != nil {
+			return err
+		}
+		return question(client, t)
+	})
+}
+
+// source opens the files of the table.
+func (w *warehouse) source(run string) filesource.Source {
+	return filesource.Source{Find: w.find, Run: run, Settings: fsys.Settings{DefaultFS: w.DefaultFS, Hadoop: hadoopconfig.Flatten(w.HadoopConfig)}}
+}
+
+// opener returns the opener of the job's file systems.
+func (w *warehouse) opener() (*fsys.Opener, error) {
+	source := w.source("")
+	return source.Opener()
+}
+
+// fatal is an error about the table that no attempt can get around.
+func (w *warehouse) fatal(reason plugins.Reason, hint, format string, args ...any) error {
+	return filesource.Fatal(reason, w.subject(), hint, fmt.Errorf(format, args...))
+}
