@@ -14,7 +14,7 @@ type HadoopPaths struct {
 	// Enters, if not nil, says whether a folder of this name, below the folder of a path, is read.
 	Enters func(name string) bool
 
-	// leftOut, if not nil, lets hidden names be read. It gets those for which isWork holds.
+	// leftOut, if not nil, lets hidden names be read. It gets those for which isScratch holds.
 	leftOut func(name string)
 }
 
@@ -26,7 +26,7 @@ func (s *Source) WithHiddenNames() HadoopPaths {
 
 // hides reports whether a name is left out where the path does not spell it.
 func (h HadoopPaths) hides(name string) bool {
-	return Hidden(name) && (h.leftOut == nil || isInternal(name) || isWork(name))
+	return Hidden(name) && (h.leftOut == nil || isInternal(name) || isScratch(name))
 }
 
 // skips is hides for an entry of the folder dir. An empty file with a hidden name is a marker.
@@ -34,7 +34,7 @@ func (h HadoopPaths) skips(dir string, e fsys.Info) bool {
 	if !e.Dir && e.Size == 0 {
 		return Hidden(e.Name)
 	}
-	if h.leftOut != nil && isWork(e.Name) {
+	if h.leftOut != nil && isScratch(e.Name) {
 		h.leftOut(path.Join(dir, e.Name))
 	}
 	return h.hides(e.Name)

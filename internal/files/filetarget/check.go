@@ -130,8 +130,7 @@ func (t *Target) checkSpace(ctx context.Context, dir string) []plugins.Finding {
 
 // checkWritable reports whether this user can create files in a folder.
 func (t *Target) checkWritable(ctx context.Context, dir string, info fsys.Info) plugins.Finding {
-	const writeAndEnter = 3
-	err := fsys.Access(ctx, t.fs, dir, writeAndEnter)
+	err := fsys.Access(ctx, t.fs, dir, fsys.WriteAndEnter)
 	hasRights := info.Perm != 0 || !t.isFileServer() // FTP does not tell them
 	if err == nil && !hasRights {
 		return plugins.Finding{Severity: plugins.OK, Key: "path", Text: t.location(dir) + " is there; the server allows to create, rename and remove files"}

@@ -297,12 +297,7 @@ func names(columns []textfile.ColumnSpec) []string {
 
 // indexFold finds name in list, whatever the case, as Hive does.
 func indexFold(list []string, name string) int {
-	for i, s := range list {
-		if strings.EqualFold(s, name) {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(list, func(s string) bool { return strings.EqualFold(s, name) })
 }
 
 // ReaderConfig is the reader's side of a job.

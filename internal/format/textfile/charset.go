@@ -1,9 +1,11 @@
 package textfile
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
@@ -241,4 +243,14 @@ func NotIn(c Charset, text []byte) string {
 		return fmt.Sprintf("%.60q is not UTF-8: %s", text, hint)
 	}
 	return fmt.Sprintf("%.60q holds bytes that are no character of %s: %s", text, c, hint)
+}
+
+// Decode returns a single value of the character set in UTF-8. The result may be text itself.
+// ok is false if text has bytes that are not characters.
+func (c Charset) Decode(text []byte) (decoded []byte, ok bool) {
+	if c.encoding == nil {
+		return text, plugins.ValidUTF8(text)
+	}
+	decoded, err := c.encoding.NewDecoder().Bytes(text)
+	return decoded, err == nil && !bytes.ContainsRune(decoded, utf8.RuneError)
 }

@@ -31,7 +31,7 @@
 //     themselves.
 //
 // Files in encryption zones are encrypted and decrypted here, with keys from the KMS
-// (zone.go). The library cannot read erasure-coded files, so a [stripedReader] does. New
+// (encryptionzone.go). The library cannot read erasure-coded files, so a [stripedReader] does. New
 // files are always replicated. A name must not contain a colon
 // (DFSUtil.isValidName).
 //

@@ -1,0 +1,60 @@
+package filesource
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// Programs write a file under a temporary name, and rename it when it is complete: WinSCP
+// (.filepart), hdfs dfs -put (._COPYING_), Flume (.tmp), browsers and many scripts.
+var uploadSuffixes = []string{".filepart", ".part", ".partial", ".tmp", ".temp", "._copying_", ".crdownload", ".download",
+	".uploading", ".writing", ".inprogress", ".in-progress", ".incomplete"}
+
+// These prefixes are those of ProFTPD's HiddenStores, Pure-FTPd, lftp, NFS and Microsoft Office.
+var uploadPrefixes = []string{".in.", ".pureftpd-upload.", ".nfs", "~$"}
+
+// isUpload reports whether a file that a pattern selects is still being written, as its name says.
+// A pattern that spells the temporary part of the name asks for such files.
+func isUpload(pattern, name string) bool {
+	asked, base := strings.ToLower(path.Base(pattern)), strings.ToLower(path.Base(name))
+	if pattern == name {
+		return false
+	}
+	for _, suffix := range uploadSuffixes {
+		if strings.HasSuffix(base, suffix) {
+			return !strings.HasSuffix(asked, suffix) || strings.HasPrefix(name, pattern+"/")
+		}
+	}
+	for _, prefix := range uploadPrefixes {
+		if strings.HasPrefix(base, prefix) {
+			return !strings.HasPrefix(asked, prefix)
+		}
+	}
+	return isRsyncName(base) && !strings.HasPrefix(asked, ".")
+}
+
+// isRsyncName reports whether a name is that of rsync for a file on its way: .a.csv.Xk3P9q
+func isRsyncName(name string) bool {
+	const randomLetters = 6
+	suffix := path.Ext(name)
+	return strings.HasPrefix(name, ".") && len(suffix) == 1+randomLetters && len(name) > len(suffix)+1
+}
+
+// scratchPrefixes begin the hidden names in which Hadoop's tools keep uncommitted output, old rows and
+// metadata: MapReduce, Hive, Spark, Impala, DistCp, FlinkX (.data), Parquet, Delta Lake and Hudi.
+var scratchPrefixes = []string{"_temporary", "_tmp.", "_task_tmp.", "_SCRATCH", "_DYN", ".hive-staging", ".spark-staging", ".staging",
+	"_impala_insert_staging", ".distcp.tmp", ".Trash", "_SUCCESS", "_committed_", "_started_", "_orc_acid_version",
+	"_metadata", "_common_metadata", "_spark_metadata", "_delta_log", ".hoodie"}
+
+// isScratch reports whether a name is one of those.
+func isScratch(name string) bool {
+	return name == ".data" || name == "_logs" || slices.ContainsFunc(scratchPrefixes, func(b string) bool { return strings.HasPrefix(name, b) })
+}
+
+// isInternal reports whether a name is one of weft's own folders, or a checksum file of Hadoop's local
+// file system.
+func isInternal(name string) bool {
+	return strings.HasPrefix(name, runFolderPrefix) || strings.HasPrefix(name, "_weft-") ||
+		strings.HasPrefix(name, ".") && strings.HasSuffix(name, ".crc")
+}
