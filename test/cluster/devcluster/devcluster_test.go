@@ -81,6 +81,9 @@ func TestUpToDown(t *testing.T) {
 	must(t, dir, 0, "export HADOOP_CONF_DIR='"+s.ConfDir+"'", "env")
 	must(t, dir, 0, "w: 1000 rows", "load", "--rows", "1000", "--table", "w", "wide")
 	must(t, dir, 0, "w: 10 rows", "load", "--rows", "10", "--table", "w", "bench") // replaced
+	must(t, dir, 0, "n   nothing\n10  NULL\n", "mysql", "SET @n = (SELECT count(*) FROM w)", "SELECT @n AS n, NULL AS nothing")
+	must(t, dir, 1, "doesn't exist", "mysql", "SELECT * FROM missing")
+	must(t, dir, 1, "up --hive", "hive", "SHOW TABLES")
 	must(t, dir, 4, "DIFFERENT", "compare", "--table", "w", "--path", "/user")
 	must(t, dir, 0, "", "ls", s.HDFS+"/user")
 	empty := t.TempDir()

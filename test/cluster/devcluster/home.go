@@ -54,6 +54,9 @@ type state struct {
 	Port      int      `json:"port"`
 	DSN       string   `json:"dsn"`
 	CAFile    string   `json:"caFile"`
+	// Metastore and HiveServer are empty if no Hive runs.
+	Metastore  string `json:"metastore"`
+	HiveServer string `json:"hiveServer"` // JDBC URL
 }
 
 // errDown says that nothing is up.

@@ -1,5 +1,6 @@
-// Devcluster starts and stops a Hadoop cluster and a MariaDB on this machine, for experiments and for the demo. The servers
-// run until "down". They also end if the process that started them is killed. scripts/devcluster builds and runs it.
+// Devcluster starts and stops a Hadoop cluster, a MariaDB and a Hive on this machine, for experiments, the demo and the
+// tutorial. The servers run until "down". They also end if the process that started them is killed.
+// scripts/devcluster builds and runs it.
 //
 //	scripts/devcluster up
 //	eval "$(scripts/devcluster env)"
@@ -29,13 +30,15 @@ type verb struct {
 
 func verbs() []verb {
 	return []verb{
-		{"up", "[--nodes N] [--secure] [--memory-enforced] [--database mariadb|mysql]", "start HDFS, YARN and a database", up},
+		{"up", "[--nodes N] [--hive] [--secure] [--memory-enforced] [--database mariadb|mysql]", "start HDFS, YARN, a database and, with --hive, a metastore and a HiveServer2", up},
 		{"down", "", "stop exactly what up started", down},
-		{"env", "", "print shell exports: HADOOP_CONF_DIR, WEFT_DEV_* and, with --secure, the Kerberos login", env},
+		{"env", "", "print shell exports: HADOOP_CONF_DIR, HIVE_CONF_DIR, WEFT_DEV_* and, with --secure, the Kerberos login", env},
 		{"status", "", "say what runs; exit code 1 when nothing does", status},
 		{"load", "[--rows N] [--table T] wide|bench", "create and fill a generated table", load},
 		{"compare", "--table T (--path HDFS | --local DIR) [more, see -h]", "compare a table with text files; exit code 4 when they differ", compareTable},
 		{"ls", "HDFS-PATH", "list the files below an HDFS folder that readers see", list},
+		{"mysql", "STATEMENT...", "run SQL in the database, in one session, and print the rows", queryDatabase},
+		{"hive", "STATEMENT...", "run HiveQL in HiveServer2, in one session, and print the rows", queryHive},
 		{"serve", "", "", serve}, // what up starts in the background
 	}
 }

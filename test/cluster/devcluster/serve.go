@@ -21,6 +21,7 @@ type settings struct {
 	nodes    int
 	enforced bool
 	secure   bool
+	hive     bool
 	database string
 }
 
@@ -30,6 +31,7 @@ func parseSettings(name string, args []string) (settings, error) {
 	f.IntVar(&s.nodes, "nodes", 2, "number of NodeManagers, 1 to 8")
 	f.BoolVar(&s.enforced, "memory-enforced", false, "let the NodeManagers kill containers that are larger than they asked for")
 	f.BoolVar(&s.secure, "secure", false, "start a Kerberos server, and let HDFS and YARN want a login; env logs you in")
+	f.BoolVar(&s.hive, "hive", false, "start a Hive metastore and a HiveServer2, with their tables in HDFS")
 	f.StringVar(&s.database, "database", "mariadb", "mariadb or mysql")
 	if err := f.Parse(args); err != nil {
 		return s, err
@@ -60,9 +62,13 @@ func serve(ctx context.Context, h home, args []string) (err error) {
 	}
 	startCtx, cancel := context.WithTimeout(ctx, upLimit)
 	defer cancel()
-	hadoop, stop, err := startHadoop(startCtx, s)
+	hadoop, secure, err := startHadoop(startCtx, s)
 	if err != nil {
 		return err
+	}
+	stop := hadoop.Close
+	if secure != nil {
+		stop = secure.Close
 	}
 	defer func() { err = errors.Join(err, stop()) }()
 	db, err := startDatabase(startCtx, s.database)
@@ -70,28 +76,35 @@ func serve(ctx context.Context, h home, args []string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	if err := h.write(describe(hadoop, db)); err != nil {
+	running := describe(hadoop, db)
+	if s.hive {
+		var hive *cluster.Hive
+		if hive, err = cluster.StartHive(startCtx, cluster.HiveOptions{DefaultFS: running.HDFS, Secure: secure}); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, hive.Close()) }()
+		running.Metastore, running.HiveServer = hive.MetastoreURI(), hive.JDBCURL()
+		running.ClientEnv = append(running.ClientEnv, "HIVE_CONF_DIR="+hive.ConfDir)
+	}
+	if err := h.write(running); err != nil {
 		return err
 	}
 	<-ctx.Done()
 	return os.Remove(h.file("state.json"))
 }
 
-// startHadoop starts a Hadoop, optionally with Kerberos. The caller must stop it with the second result.
-func startHadoop(ctx context.Context, s settings) (*cluster.Hadoop, func() error, error) {
+// startHadoop starts a Hadoop, optionally with Kerberos. Without Kerberos the second result is nil.
+func startHadoop(ctx context.Context, s settings) (*cluster.Hadoop, *cluster.SecureHadoop, error) {
 	opts := cluster.HadoopOptions{NodeManagers: s.nodes, MemoryEnforced: s.enforced}
 	if !s.secure {
 		h, err := cluster.StartHadoop(ctx, opts)
-		if err != nil {
-			return nil, nil, err
-		}
-		return h, h.Close, nil
+		return h, nil, err
 	}
 	h, err := cluster.StartSecureHadoop(ctx, opts, "authentication", "authentication")
 	if err != nil {
 		return nil, nil, err
 	}
-	return h.Hadoop, h.Close, nil
+	return h.Hadoop, h, nil
 }
 
 // waitLock takes the lock of the home. It waits, because other commands take the lock briefly to test it.

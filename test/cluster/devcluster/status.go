@@ -30,6 +30,9 @@ func (s state) print(w io.Writer) {
 	fmt.Fprintf(w, "conf dir   %s\n", s.ConfDir)
 	fmt.Fprintf(w, "logs       %s/log\n", s.WorkDir)
 	fmt.Fprintf(w, "database   %s   (%s)\n", s.DSN, s.Database)
+	if s.Metastore != "" {
+		fmt.Fprintf(w, "hive       %s   %s\n", s.Metastore, s.HiveServer)
+	}
 	fmt.Fprintf(w, "since      %s, held by process %d\n", s.Since.Format("15:04:05"), s.PID)
 }
 
