@@ -77,6 +77,9 @@ func serve(ctx context.Context, h home, args []string) (err error) {
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 	running := describe(hadoop, db)
+	if secure != nil {
+		running.ClientEnv = append(running.ClientEnv, "WEFT_DEV_PRINCIPAL="+secure.Superuser()+"@"+cluster.Realm, "WEFT_DEV_KEYTAB="+secure.Keytab)
+	}
 	if s.hive {
 		var hive *cluster.Hive
 		if hive, err = cluster.StartHive(startCtx, cluster.HiveOptions{DefaultFS: running.HDFS, Secure: secure}); err != nil {
