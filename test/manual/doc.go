@@ -1,0 +1,14 @@
+// Package manual tests the manual from its own text: the READMEs and all pages in docs.
+//
+// The short tests check each code block by its language:
+//
+//	json               a job passes weft check; a fragment, or the result of a run, has only known keys
+//	console, sh, bash  weft's command line takes each weft command; make targets and scripts exist
+//	others             listed in otherLanguages; they must not hide a job or a command
+//
+// The long test runs the console blocks of the tutorial and of the how-to pages, and compares what they print:
+//
+//   - A json block is saved as a file if the text before it ends with "`NAME.json`:".
+//   - "..." stands for any lines, or within a line for any text. Times, ports and ids may differ.
+//   - A command must succeed, unless its shown output has FAIL, FAILED or error[ at the start of a line.
+package manual
