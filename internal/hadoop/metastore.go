@@ -5,16 +5,13 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore/thrift"
-	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/krb"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
@@ -250,49 +247,4 @@ func (m metastoreTokens) withClient(call func(*metastore.Client) error) error {
 		return err
 	}
 	return errors.Join(call(client), client.Close())
-}
-
-// RenewHiveTokens renews the tokens of metastores and HiveServer2 until ctx ends. Each token authenticates its own renewal. YARN
-// renews the others. An ApplicationMaster with a keytab uses a Keeper instead.
-func (c *Cluster) RenewHiveTokens(ctx context.Context, named ...Location) {
-	issuers, err := c.Issuers(ctx, named...)
-	if err != nil {
-		c.log.Warn("the tokens of Hive are not renewed", "err", err)
-		return
-	}
-	var running sync.WaitGroup
-	for _, i := range issuers {
-		if i.Kind() != token.KindHiveDelegation || unused(i, c.identity.Tokens()) {
-			continue
-		}
-		running.Go(func() {
-			renewOwn(ctx, i, c.log, func() (token.Token, error) { return c.identity.Token(i.Kind(), i.Name(), i.Service()) })
-		})
-	}
-	running.Wait()
-}
-
-// renewOwn renews a token at 75 % of its remaining lifetime. It backs off after failures, because every try fails if another
-// user is the renewer, as may happen under Oozie.
-func renewOwn(ctx context.Context, from login.Issuer, log *slog.Logger, current func() (token.Token, error)) {
-	backoff := retry.Backoff{First: time.Second, Most: time.Hour}
-	for failures := 0; ; {
-		t, err := current()
-		var until time.Time
-		if err == nil {
-			until, err = from.Renew(ctx, t)
-		}
-		pause := max(time.Until(until)*3/4, shortestPause)
-		if err != nil {
-			if failures++; failures == 1 {
-				log.Warn("the token is not renewed: weft tries again", "service", from.Name(), "err", err)
-			}
-			pause = backoff.Pause(failures)
-		} else {
-			failures = 0
-		}
-		if retry.Sleep(ctx, pause) != nil {
-			return
-		}
-	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
+	"github.com/weft-hadoop/weft/yarnrpc/login"
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
 
@@ -38,7 +39,10 @@ func TestRenewOwn(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 40*time.Hour)
 		defer cancel()
 		r := &renewer{refuses: 2, began: time.Now()}
-		renewOwn(ctx, r, slog.New(slog.DiscardHandler), func() (token.Token, error) { return token.Token{}, nil })
+		k := &Keeper{tokens: &token.Credentials{}, log: slog.New(slog.DiscardHandler),
+			current: func(login.Issuer) (token.Token, error) { return token.Token{}, nil }}
+		k.add(ctx, []login.Issuer{r})
+		k.Run(ctx)
 		want := []time.Duration{0, time.Second, 3 * time.Second, 3*time.Second + 18*time.Hour, 3*time.Second + 36*time.Hour}
 		if diff := cmp.Diff(want, r.at); diff != "" {
 			t.Errorf("renewed at (-want +got):\n%s", diff)

@@ -1,12 +1,14 @@
 package hadoop
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
@@ -24,6 +26,8 @@ type Keeper struct {
 	log     *slog.Logger
 	tokens  *token.Credentials // the newest ones; never changed, only replaced
 	issuers []*issuerState
+	// current is nil with a keytab. Without one, the Keeper can only renew the token that current returns.
+	current func(login.Issuer) (token.Token, error)
 
 	find    func(context.Context, ...Location) ([]login.Issuer, error)
 	unfound []Location // their services are looked for again at findDue
@@ -49,6 +53,20 @@ const (
 // tokens after each change.
 func (c *Cluster) NewKeeper(now *token.Credentials, use func(*token.Credentials)) *Keeper {
 	return &Keeper{renewer: c.identity.Kerberos().Principal(), tokens: now, use: use, log: c.log, find: c.Issuers}
+}
+
+// RenewHiveTokens renews the tokens of metastores and HiveServer2 until ctx ends. Each token authenticates its own renewal. YARN
+// renews the others. An ApplicationMaster with a keytab uses NewKeeper instead.
+func (c *Cluster) RenewHiveTokens(ctx context.Context, named ...Location) {
+	issuers, err := c.Issuers(ctx, named...)
+	if err != nil {
+		c.log.Warn("the tokens of Hive are not renewed", "err", err)
+		return
+	}
+	k := &Keeper{tokens: cmp.Or(c.identity.Tokens(), &token.Credentials{}), log: c.log,
+		current: func(i login.Issuer) (token.Token, error) { return c.identity.Token(i.Kind(), i.Name(), i.Service()) }}
+	k.add(ctx, slices.DeleteFunc(issuers, func(i login.Issuer) bool { return i.Kind() != token.KindHiveDelegation }))
+	k.Run(ctx)
 }
 
 // findTimeout limits the search for the services of a location, which may ask HBase's ZooKeeper.
@@ -117,31 +135,29 @@ func (k *Keeper) next() time.Time {
 	return next
 }
 
-// replace gets a new token of every service that needs one now.
+// replace gets a new token of every service that needs one now. Without a keytab it renews the present one.
 func (k *Keeper) replace(ctx context.Context) {
 	now, changed := time.Now(), false
 	tokens := &token.Credentials{Tokens: slices.Clone(k.tokens.Tokens), Secrets: k.tokens.Secrets}
 	for _, s := range k.issuers {
-		if s.due.After(now.Add(s.interval / 20)) { // also replace tokens that are due soon
+		var t token.Token
+		var err error
+		switch {
+		case k.current != nil && !s.due.After(now):
+			err = s.renewOnly(ctx, k.current)
+		case k.current == nil && !s.due.After(now.Add(s.interval/20)): // also replace tokens that are due soon
+			t, err = s.obtain(ctx, k.renewer)
+		default:
 			continue
 		}
-		t, err := s.obtain(ctx, k.renewer)
 		if errors.Is(ctx.Err(), context.Canceled) {
 			break
 		}
 		if err != nil {
-			pause := s.interval / 20
-			if s.interval == 0 {
-				pause = time.Duration(s.failures) * shortestPause
-			}
-			s.due = time.Now().Add(min(max(pause, shortestPause), longestPause))
-			if s.failures == 0 {
-				k.log.Warn("no new token: weft tries again", "service", s.Name(), "err", err)
-			}
-			s.failures++
+			k.postpone(s, err)
 			continue
 		}
-		s.due, s.failures = now.Add(s.interval*3/4), 0
+		s.due, s.failures = now.Add(max(s.interval*3/4, shortestPause)), 0
 		if !t.IsZero() {
 			k.log.Info("new token", "service", s.Name(), "next", s.due.UTC().Format(time.RFC3339))
 			put(tokens, t)
@@ -152,6 +168,33 @@ func (k *Keeper) replace(ctx context.Context) {
 		k.tokens = tokens
 		k.use(tokens)
 	}
+}
+
+// postpone sets the next try of a service that has failed.
+func (k *Keeper) postpone(s *issuerState, err error) {
+	pause := min(max(cmp.Or(s.interval/20, time.Duration(s.failures)*shortestPause), shortestPause), longestPause)
+	warning := "no new token: weft tries again"
+	s.failures++
+	if k.current != nil { // every try fails if another user is the renewer, as may happen under Oozie
+		pause, warning = retry.Backoff{First: shortestPause, Most: time.Hour}.Pause(s.failures), "the token is not renewed: weft tries again"
+	}
+	if s.failures == 1 {
+		k.log.Warn(warning, "service", s.Name(), "err", err)
+	}
+	s.due = time.Now().Add(pause)
+}
+
+// renewOnly renews the present token. Its remaining lifetime counts as the renew interval.
+func (s *issuerState) renewOnly(ctx context.Context, current func(login.Issuer) (token.Token, error)) error {
+	t, err := current(s.Issuer)
+	if err != nil {
+		return err
+	}
+	until, err := s.Renew(ctx, t)
+	if err == nil {
+		s.interval = max(time.Until(until), 0)
+	}
+	return err
 }
 
 // put replaces the token of the same service.
