@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 // The default of timeout.cluster, and the polling interval of confirmCurrent.
@@ -37,13 +38,9 @@ func (m *Master) confirmCurrent(ctx context.Context) error {
 	m.o.Log.Warn("waiting for the ResourceManager", "limit", limit, "err", err)
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("it did not answer within %s (timeout.cluster)", limit))
 	defer cancel()
-	ticker := time.NewTicker(confirmInterval)
-	defer ticker.Stop()
 	for {
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return fmt.Errorf("%w: %w", err, context.Cause(ctx))
+		if cause := retry.Sleep(ctx, confirmInterval); cause != nil {
+			return fmt.Errorf("%w: %w", err, cause)
 		}
 		if err = m.heartbeat.current(); err == nil || errors.Is(err, ErrNotCurrent) {
 			return err

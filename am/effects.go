@@ -2,6 +2,8 @@ package am
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	"github.com/weft-hadoop/weft/am/commit"
 	"github.com/weft-hadoop/weft/am/sched"
@@ -11,11 +13,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// carryOut executes one effect. It does not block.
-func (m *Master) carryOut(ctx context.Context, e sched.Effect) {
+// execute carries out one effect. It does not block.
+func (m *Master) execute(ctx context.Context, e sched.Effect) {
 	switch e := e.(type) {
-	case sched.RequestContainers, sched.Launch, sched.Release, sched.Stop, sched.GiveBack, sched.ExcludeNode:
-		m.carryOutResource(ctx, e)
 	case sched.Adopt:
 		m.begins = m.resumePoint(e.Attempts)
 		m.o.Log.Info(m.begins)
@@ -47,11 +47,6 @@ func (m *Master) carryOut(ctx context.Context, e sched.Effect) {
 		m.goroutines.Go(func() { m.commit(ctx) })
 	case sched.Finish:
 		m.final = &e
-	}
-}
-
-func (m *Master) carryOutResource(ctx context.Context, e sched.Effect) {
-	switch e := e.(type) {
 	case sched.RequestContainers:
 		m.heartbeat.ask(m.snap.coordinator.Ask(e.Containers))
 	case sched.Release:
@@ -91,12 +86,17 @@ func (m *Master) task(a sched.Assign) *job.Task {
 		Attempt: m.attempt(job.AttemptID{Generation: m.journal.Generation(), Split: a.Split, Number: a.Attempt})}
 }
 
-// commit commits and sends the outcome as an event. No more units are accepted in this phase.
-func (m *Master) commit(ctx context.Context) {
-	var units []plugins.Manifest
-	for id := range m.plan.Splits {
+// acceptedUnits returns all accepted units in the order of splits and sequences.
+func (m *Master) acceptedUnits() (units []plugins.Manifest) {
+	for _, id := range slices.Sorted(maps.Keys(m.units)) {
 		units = append(units, m.units[id]...)
 	}
+	return units
+}
+
+// commit commits and sends the outcome as an event. No more units are accepted in this phase.
+func (m *Master) commit(ctx context.Context) {
+	units := m.acceptedUnits()
 	if err := m.writeDirty(ctx, units); err != nil {
 		m.events.put(sched.CommitFailed{Failure: failureOf(err)})
 		return

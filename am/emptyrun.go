@@ -10,9 +10,9 @@ import (
 // countDeadline limits the look at the target. Its answer only decides a warning.
 const countDeadline = 30 * time.Second
 
-// lookForRemoval notes whether the target has anything that the run removes. It must precede Prepare, which
+// countRemoved notes whether the target has anything that the run removes. It must precede Prepare, which
 // may remove it.
-func (m *Master) lookForRemoval(ctx context.Context) {
+func (m *Master) countRemoved(ctx context.Context) {
 	target, ok := plugins.As[plugins.Remover](m.committer)
 	if !ok || target.Removes().Extent == "" {
 		return

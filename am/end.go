@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -55,24 +56,27 @@ func (m *Master) shutdownContext(ctx context.Context) (context.Context, context.
 		fmt.Errorf("the end of the run could not be reported within %s (timeout.cluster)", m.clusterTimeout()))
 }
 
+// newResult returns the parts of a result that are known without the run folder.
+func (m *Master) newResult(state job.State, failure sched.Failure) *job.Result {
+	return &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: state, ExitCode: job.ExitCode(state, failure.Reason),
+		Cause: failure.Cause, Reason: failure.Reason, Hint: failure.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
+		Outputs: []string{}, Verify: "off", ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}
+}
+
 func (m *Master) result() *job.Result {
 	status, failure := m.machine.Status(), m.final.Failure
 	state := m.final.State
 	if failure.Reason == job.ReasonKilled {
 		state = job.StateKilled
 	}
-	r := &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: state, ExitCode: job.ExitCode(state, failure.Reason),
-		Cause: failure.Cause, Reason: failure.Reason, Hint: failure.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
-		Counters: status.Accepted, Splits: len(status.Splits), MasterAttempts: m.journal.Generation(),
-		Guarantee: m.guarantee, Range: m.plan.Range(), Outputs: m.outputs, ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}
+	r := m.newResult(state, failure)
+	r.Counters, r.Splits, r.MasterAttempts = status.Accepted, len(status.Splits), m.journal.Generation()
+	r.Guarantee, r.Range, r.Outputs = m.guarantee, m.plan.Range(), append(r.Outputs, m.outputs...)
 	for _, s := range status.Splits {
 		r.Attempts += s.Attempt
 	}
 	if r.ExitCode == job.ExitUsage && r.RowsRead > 0 { // ExitUsage promises that nothing was changed
 		r.ExitCode = job.ExitFailed
-	}
-	if r.Outputs == nil {
-		r.Outputs = []string{}
 	}
 	r.DirtyReasons, r.DirtySample = m.machine.Dirty()
 	m.addNotes(r)
@@ -90,10 +94,8 @@ func (m *Master) result() *job.Result {
 // this generation, and include repeated units.
 func (m *Master) addNotes(r *job.Result) {
 	var all plugins.Notes
-	for _, id := range slices.Sorted(maps.Keys(m.units)) {
-		for _, u := range m.units[id] {
-			all.Add(u.Notes)
-		}
+	for _, u := range m.acceptedUnits() {
+		all.Add(u.Notes)
 	}
 	r.Adjusted = all.Adjusted
 	for _, a := range r.Adjusted {
@@ -125,18 +127,13 @@ func (m *Master) verification(state job.State) (level, note, hash string) {
 	if state != job.StateSucceeded || verify == job.VerifyOff {
 		return "off", "", ""
 	}
-	var sum uint64
-	for _, units := range m.units {
-		for _, u := range units {
-			sum += u.Hash
-		}
-	}
 	level = "conserved"
 	if verify == job.VerifyChecksum {
 		if note = m.unreadableReason(); note == "" {
 			level = "checksum"
 		}
 	}
+	_, sum := checkpoint.Totals(m.acceptedUnits())
 	return level, note, fmt.Sprintf("%016x", sum)
 }
 
@@ -150,11 +147,9 @@ func (m *Master) unreadableReason() string {
 		return "the target cannot be read back"
 	}
 	probes := []plugins.Manifest{{}}
-	for _, units := range m.units {
-		for _, u := range units {
-			if u.Notes != nil {
-				probes = append(probes, plugins.Manifest{Unit: plugins.Unit{Notes: u.Notes}})
-			}
+	for _, u := range m.acceptedUnits() {
+		if u.Notes != nil {
+			probes = append(probes, plugins.Manifest{Unit: plugins.Unit{Notes: u.Notes}})
 		}
 	}
 	for _, u := range probes { // the units have no files, so this does no I/O
@@ -180,9 +175,7 @@ func (m *Master) handleOpenError(ctx context.Context, err error) (*job.Result, e
 		fmt.Errorf("the failure of the run could not be reported within %s (timeout.cluster)", m.clusterTimeout()))
 	defer cancel()
 	failure := failureOf(err)
-	r := &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: job.StateFailed, ExitCode: job.ExitCode(job.StateFailed, failure.Reason),
-		Cause: failure.Cause, Reason: failure.Reason, Hint: failure.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
-		Outputs: []string{}, Verify: "off", ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}
+	r := m.newResult(job.StateFailed, failure)
 	if failure.Reason != job.ReasonVersion { // another version's folder stays as it is
 		if err := m.folder.PutResult(ctx, r); err != nil {
 			m.o.Log.Error("result not stored", "err", err)

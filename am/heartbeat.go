@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 // Pauses between heartbeats, with and without missing containers. Grants arrive only with a
@@ -131,15 +132,15 @@ func (m *Master) sendHeartbeats(ctx context.Context) {
 func (m *Master) sendHeartbeat(ctx context.Context) error {
 	h := &m.heartbeat
 	h.mu.Lock()
-	wish := h.request
+	request := h.request
 	h.request.Release, h.request.Exclude = nil, nil
 	h.mu.Unlock()
 	sent := time.Now()
-	news, err := m.o.Resources.Heartbeat(ctx, wish)
+	response, err := m.o.Resources.Heartbeat(ctx, request)
 	h.mu.Lock()
 	if err != nil { // repeat these in the next heartbeat
-		h.request.Release = append(wish.Release, h.request.Release...)
-		h.request.Exclude = append(wish.Exclude, h.request.Exclude...)
+		h.request.Release = append(request.Release, h.request.Release...)
+		h.request.Exclude = append(request.Exclude, h.request.Exclude...)
 		if errors.Is(err, ErrNotCurrent) {
 			h.notCurrent = err
 		}
@@ -147,30 +148,30 @@ func (m *Master) sendHeartbeat(ctx context.Context) error {
 		return err
 	}
 	h.lastAnswer = sent // the answer is at least this recent
-	h.refused = news.Refused
+	h.refused = response.Refused
 	if h.grants == nil {
 		h.grants = map[string]Grant{}
 	}
-	for _, g := range news.Granted {
+	for _, g := range response.Granted {
 		h.grants[g.ID] = g
 	}
 	h.mu.Unlock()
-	for _, g := range news.Kept { // must precede the first ResourceManagerAnswered
+	for _, g := range response.Kept { // must precede the first ResourceManagerAnswered
 		m.events.put(sched.ContainerKept{Container: g.ID, Node: g.Node})
 	}
 	m.events.put(sched.ResourceManagerAnswered{})
-	for _, g := range news.Granted {
+	for _, g := range response.Granted {
 		m.events.put(sched.ContainerGranted{Container: g.ID, Node: g.Node})
 	}
-	for _, g := range news.Ended {
+	for _, g := range response.Ended {
 		if g.Exit != 0 {
 			m.o.Log.Warn("container ended", "container", g.ID, "status", cmp.Or(g.Status, strconv.Itoa(g.Exit)), "err", g.Cause)
 		}
 		m.events.put(sched.ContainerEnded{Container: g.ID, Exit: g.Exit, Cause: g.Cause, Hint: g.Hint, Kind: g.Kind, Status: g.Status})
 	}
-	if len(news.Strict)+len(news.Negotiable) > 0 {
-		m.o.Log.Warn("the ResourceManager wants containers back", "strict", news.Strict, "negotiable", news.Negotiable)
-		m.events.put(sched.Preempting{Strict: news.Strict, Negotiable: news.Negotiable})
+	if len(response.Strict)+len(response.Negotiable) > 0 {
+		m.o.Log.Warn("the ResourceManager wants containers back", "strict", response.Strict, "negotiable", response.Negotiable)
+		m.events.put(sched.Preempting{Strict: response.Strict, Negotiable: response.Negotiable})
 	}
 	return nil
 }
@@ -180,14 +181,7 @@ const roomPause = 10 * time.Second
 
 // watchRoom checks, while containers are missing, whether any node can hold one.
 func (m *Master) watchRoom(ctx context.Context) {
-	ticker := time.NewTicker(roomPause)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for retry.Sleep(ctx, roomPause) == nil {
 		if !m.heartbeat.needsContainers() {
 			continue
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/fsys/hold"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -154,20 +155,20 @@ func (m *Master) Run(ctx context.Context) (*job.Result, error) {
 	working, stop := context.WithCancel(ctx)
 	m.goroutines.Go(func() { m.sendHeartbeats(working) })
 	end := func() { stop(); m.goroutines.Wait() }
-	store, state, err := checkpoint.Open(ctx, m.folder, m.o.Owner)
+	journal, state, err := checkpoint.Open(ctx, m.folder, m.o.Owner)
 	if err != nil {
 		end()
 		return m.handleOpenError(ctx, err)
 	}
-	m.journal = store
-	where := checkpoint.Master{Generation: store.Generation(), Address: m.o.Registration.Address}
+	m.journal = journal
+	where := checkpoint.Master{Generation: journal.Generation(), Address: m.o.Registration.Address}
 	if where.Address != "" {
 		if err := m.folder.PutMaster(ctx, where); err != nil {
 			end()
-			return nil, errors.Join(err, store.Close())
+			return nil, errors.Join(err, journal.Close())
 		}
 	}
-	m.tracker = tracker.New(tracker.Snapshot{RunID: m.o.Run, Job: m.o.Spec.Name, Attempt: store.Generation(),
+	m.tracker = tracker.New(tracker.Snapshot{RunID: m.o.Run, Job: m.o.Spec.Name, Attempt: journal.Generation(),
 		DirtyLimit: m.o.Spec.Setting.ErrorLimit.Record}, m.start)
 	m.machine = sched.New(m.schedConfig())
 
@@ -192,7 +193,7 @@ func (m *Master) Run(ctx context.Context) (*job.Result, error) {
 	m.restoreTarget(ctx)
 	result, err := m.end(ctx)
 	m.releasePosition(ctx)
-	return result, errors.Join(err, m.closeCommitter(), store.Close())
+	return result, errors.Join(err, m.closeCommitter(), journal.Close())
 }
 
 // schedConfig returns the configuration of the state machine.
@@ -247,7 +248,7 @@ func (m *Master) loop(ctx, working context.Context) {
 
 func (m *Master) step(ctx context.Context, ev sched.Event) {
 	for _, effect := range m.machine.Step(time.Now(), ev) {
-		m.carryOut(ctx, effect)
+		m.execute(ctx, effect)
 	}
 	m.tellCoordinator(ctx, ev)
 }
@@ -313,14 +314,7 @@ const publishEvery = 10 * time.Second
 // keepAddress restores this master's address in am.json. A predecessor that was frozen while
 // writing the file may overwrite it later, and containers would then call the wrong address.
 func (m *Master) keepAddress(ctx context.Context, here checkpoint.Master) {
-	ticker := time.NewTicker(publishEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for retry.Sleep(ctx, publishEvery) == nil {
 		found, err := m.folder.Master(ctx)
 		if err == nil && found.Generation < here.Generation {
 			m.o.Log.Warn("am.json named an earlier master", "generation", found.Generation)

@@ -15,9 +15,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// position finds and locks the start position of an incremental run. For other jobs it
+// findStart finds and locks the start position of an incremental run. For other jobs it
 // returns nil.
-func (m *Master) position(ctx context.Context) (*increment.StartPoint, error) {
+func (m *Master) findStart(ctx context.Context) (*increment.StartPoint, error) {
 	o := m.positionOptions()
 	for {
 		var found *increment.StartPoint

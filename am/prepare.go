@@ -58,7 +58,7 @@ func (m *Master) prepareTarget(ctx context.Context, target plugins.Committer, st
 	if state.Prepared {
 		return m.audit(ctx, target, state)
 	}
-	m.lookForRemoval(ctx)
+	m.countRemoved(ctx)
 	err := retry.Insist(ctx, m.o.Log, prepareDeadline, "prepare target", func(ctx context.Context) error {
 		// While the target was unreachable, a successor may have completed the run and removed its
 		// state there. preSql would delete its rows.
@@ -96,14 +96,14 @@ func (m *Master) loadPlan(ctx context.Context, state *checkpoint.State) error {
 }
 
 func (m *Master) makePlan(ctx context.Context) (*job.Plan, error) {
-	begins, err := m.position(ctx)
+	start, err := m.findStart(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var made *plan.Result
 	err = retry.Insist(ctx, m.o.Log, planDeadline, "make plan", func(ctx context.Context) (err error) {
 		made, err = plan.Make(ctx, plan.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry,
-			Start: begins, Log: m.o.Log})
+			Start: start, Log: m.o.Log})
 		return err
 	})
 	if err != nil {

@@ -172,12 +172,12 @@ func (m *Master) acquireFrom(ctx context.Context) (plugins.Snapshot, error) {
 
 // release unlocks the source and passes the result to the coordinator.
 func (m *Master) release(ctx context.Context) {
-	err := m.dropHolder(ctx)
+	err := m.releaseSnapshot(ctx)
 	m.snap.calls.put(func() []snapshot.Action { return m.snap.coordinator.Released(time.Now(), err) })
 }
 
-// dropHolder releases the snapshot, if one is held.
-func (m *Master) dropHolder(ctx context.Context) error {
+// releaseSnapshot releases the snapshot, if one is held.
+func (m *Master) releaseSnapshot(ctx context.Context) error {
 	reader := m.snap.holder
 	m.snap.holder = nil
 	source, ok := plugins.As[plugins.Snapshotter](reader)
@@ -193,7 +193,7 @@ func (m *Master) dropHolder(ctx context.Context) error {
 
 // endSnapshot releases what is still held when the run has ended.
 func (m *Master) endSnapshot(ctx context.Context) {
-	if err := m.dropHolder(context.WithoutCancel(ctx)); err != nil {
+	if err := m.releaseSnapshot(context.WithoutCancel(ctx)); err != nil {
 		m.o.Log.Warn("release the snapshot", "err", err) // its connection is closed anyway
 	}
 }

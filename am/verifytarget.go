@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/verify"
 	"github.com/weft-hadoop/weft/internal/support/retry"
@@ -58,14 +59,7 @@ func (m *Master) compare(ctx context.Context) error {
 	if err != nil {
 		return m.notReadable(err)
 	}
-	var written plugins.Counters
-	var sum uint64
-	for _, units := range m.units {
-		for _, u := range units {
-			written.Add(u.Counters)
-			sum += u.Hash
-		}
-	}
+	written, sum := checkpoint.Totals(m.acceptedUnits())
 	if rows == written.RowsWritten && hash == sum {
 		return nil
 	}

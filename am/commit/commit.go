@@ -192,8 +192,8 @@ func plan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 		return c, nil
 	}
 	// Another master was faster, or the answer was lost. Use the stored plan.
-	if standing, rerr := o.Folder.Commit(ctx); rerr == nil {
-		return standing, nil
+	if stored, rerr := o.Folder.Commit(ctx); rerr == nil {
+		return stored, nil
 	}
 	return nil, fmt.Errorf("commit: %w", err)
 }
@@ -201,10 +201,7 @@ func plan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 // newPlan creates a commit plan for the accepted units.
 func newPlan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 	c := &checkpoint.Commit{Generation: o.Journal.Generation(), Location: o.Plan.Until, Unreadable: o.Unreadable}
-	for _, u := range o.Units {
-		c.Counters.Add(u.Counters)
-		c.Hash += u.Hash
-	}
+	c.Counters, c.Hash = checkpoint.Totals(o.Units)
 	if !c.Counters.Conserved() {
 		return nil, &plugins.Error{Class: plugins.Bug,
 			Err: fmt.Errorf("commit: the numbers of rows do not add up: %+v", c.Counters)}

@@ -48,7 +48,7 @@ func (start *StartPoint) Begin(ctx context.Context, o Options) error {
 	return start.checkOthers(ctx, o)
 }
 
-// Resume is Begin for a run that has a plan, and has taken the hold on its position again.
+// Resume checks the other positions for a run that has a plan, and holds its position again; see checkOthers.
 func Resume(ctx context.Context, o Options, p *job.Plan) (err error) {
 	if p.Stream == nil {
 		return nil

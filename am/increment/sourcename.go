@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
@@ -16,12 +17,9 @@ func sourcesOf(s *job.Stream) []string {
 	return s.Source.Tables
 }
 
-var (
-	// sourceParts splits the name of a source into its database and the rest. A table is
-	// shop."public"."orders", and a query of two tables is shop.+orders+public.items.
-	sourceParts = lazyregexp.New("^(.*?)\\.[+`\"[](.*)$")
-	unquoter    = strings.NewReplacer("`", "", `"`, "", "[", "", "]", "", ";", "")
-)
+// sourceParts splits the name of a source into its database and the rest. A table is
+// shop."public"."orders", and a query of two tables is shop.+orders+public.items.
+var sourceParts = lazyregexp.New("^(.*?)\\.[+`\"[](.*)$")
 
 // sourceName is the parsed name of a source. Its tables are in lower case and without quotes.
 type sourceName struct {
@@ -34,7 +32,7 @@ func parseSource(name string) sourceName {
 	if parts == nil {
 		return sourceName{tables: []string{name}}
 	}
-	return sourceName{parts[1], strings.Split(strings.ToLower(unquoter.Replace(parts[2])), "+")}
+	return sourceName{parts[1], strings.Split(sqltext.LooseName(parts[2]), "+")}
 }
 
 // resembles reports whether two names may mean the same rows: they differ only in case, quotes,

@@ -81,11 +81,10 @@ func (e *PluginPair) join(ctx context.Context, s plugins.Snapshot) error {
 // Expect sets the snapshot of the next task; nil for none. A reader that is attached to another
 // one is closed.
 func (e *PluginPair) Expect(s *plugins.Snapshot) error {
+	e.snapshot = s
 	if e.attached != tokenOf(s) {
-		e.snapshot = s
 		return e.DropReader()
 	}
-	e.snapshot = s
 	return nil
 }
 

@@ -28,22 +28,22 @@ type pump struct {
 	waits     waits
 	orders    orders
 	lastHeard atomic.Int64  // since start, in ns
-	nudge     chan struct{} // asks the reporter to report at once; room for one
+	reportNow chan struct{} // asks the reporter to report at once; room for one
 
-	snapshot  string // token of the snapshot that the task is read in; empty for none
-	writer    plugins.Writer
-	from      plugins.Position // after the newest sealed unit
-	sequence  int              // of the unit being moved
-	unit      unit
-	verdict   chan error   // answer to the last offer; nil once received
-	asking    chan offered // units to be offered; room for one
-	watchdog  *watchdog
-	leftDirty string // closed dirty file of a unit that Seal did not seal
-	dirtyRows int64  // of the whole attempt
-	redo      unitRedo
-	backoff   retry.Failures
-	hashes    []uint64
-	age       *time.Timer // fires when the unit is UnitInterval old
+	snapshot      string // token of the snapshot that the task is read in; empty for none
+	writer        plugins.Writer
+	from          plugins.Position // after the newest sealed unit
+	sequence      int              // of the unit being moved
+	unit          unit
+	verdict       chan error   // answer to the last offer; nil once received
+	offers        chan offered // units to be offered; room for one
+	watchdog      *watchdog
+	unsealedDirty string // closed dirty file of a unit that Seal did not seal
+	dirtyRows     int64  // of the whole attempt
+	redo          unitRedo
+	backoff       retry.Failures
+	hashes        []uint64
+	age           *time.Timer // fires when the unit is UnitInterval old
 }
 
 // unit is the unit that is being moved.
@@ -68,8 +68,8 @@ type unitRedo struct {
 // stop. The caller passes the result on with Link.Done. Reader and writer stay open for the next
 // task of the slot, unless they have failed.
 func Run(ctx context.Context, o Options) umbilical.AttemptEnd {
-	p := &pump{o: o.withDefaults(), start: time.Now(), nudge: make(chan struct{}, 1),
-		snapshot: tokenOf(o.Plugins.snapshot), from: o.Task.From, sequence: o.Task.Sequence, asking: make(chan offered, 1)}
+	p := &pump{o: o.withDefaults(), start: time.Now(), reportNow: make(chan struct{}, 1),
+		snapshot: tokenOf(o.Plugins.snapshot), from: o.Task.From, sequence: o.Task.Sequence, offers: make(chan offered, 1)}
 	p.watchdog = newWatchdog(p.o.StallAfter)
 	p.orders.changed = make(chan struct{}, 1)
 	p.sender = umbilical.Sender{Run: o.Task.Run, Generation: o.Task.Generation, Container: o.Container,
@@ -77,16 +77,16 @@ func Run(ctx context.Context, o Options) umbilical.AttemptEnd {
 	p.backoff = p.o.failures()
 	p.age = time.NewTimer(p.o.UnitInterval)
 	defer p.age.Stop()
-	p.progress.begin(p.place())
+	p.progress.begin(p.unitStart())
 	p.progress.markAccepted()
 
 	ctx, p.cancel = context.WithCancelCause(ctx)
-	var talking sync.WaitGroup
-	talking.Go(func() { p.report(ctx) })
-	talking.Go(func() { p.askAll(ctx) })
-	ending := endingOf(ctx, p.move(ctx))
+	var helpers sync.WaitGroup
+	helpers.Go(func() { p.report(ctx) })
+	helpers.Go(func() { p.sendOffers(ctx) })
+	ending := attemptEndOf(ctx, p.move(ctx))
 	p.cancel(nil)
-	talking.Wait()
+	helpers.Wait()
 	ending.Sender = p.sender
 	ending.Dirty, ending.Sample = p.progress.reasons()
 	return ending
@@ -126,16 +126,16 @@ func (p *pump) move(ctx context.Context) error {
 func (p *pump) cycle(ctx context.Context) error {
 	p.watchdog.progress(&p.watchdog.reader)
 	p.watchdog.progress(&p.watchdog.writer)
-	f := newReadLoop(&p.o, &p.waits, p.watchdog)
-	work, breakOff := context.WithCancelCause(ctx)
+	loop := newReadLoop(&p.o, &p.waits, p.watchdog)
+	work, abort := context.WithCancelCause(ctx)
 	over := make(chan struct{}) // closed when no call is under way
 	var watching sync.WaitGroup
-	watching.Go(func() { p.stopStalled(ctx, f, breakOff, over) })
-	err := p.readAndWrite(work, f)
+	watching.Go(func() { p.stopStalled(ctx, loop, abort, over) })
+	err := p.readAndWrite(work, loop)
 	close(over)
 	watching.Wait()
 	stall := context.Cause(work)
-	breakOff(nil)
+	abort(nil)
 	if err != nil && stall != nil && ctx.Err() == nil {
 		return stall
 	}
@@ -143,7 +143,7 @@ func (p *pump) cycle(ctx context.Context) error {
 }
 
 // readAndWrite is a cycle without its watchdog.
-func (p *pump) readAndWrite(ctx context.Context, f *readLoop) error {
+func (p *pump) readAndWrite(ctx context.Context, loop *readLoop) error {
 	last, err := p.open(ctx)
 	if err != nil {
 		return err
@@ -151,14 +151,14 @@ func (p *pump) readAndWrite(ctx context.Context, f *readLoop) error {
 	if last {
 		return p.awaitAccepted(ctx)
 	}
-	f.from, f.singleRowsUntil = p.from, p.redo.until
+	loop.from, loop.singleRowsUntil = p.from, p.redo.until
 	if w, ok := plugins.As[plugins.BulkWriter](p.writer); ok {
-		f.isBulk = w.WantsLargeBatches()
+		loop.isBulk = w.WantsLargeBatches()
 	}
 	reading, stop := context.WithCancel(ctx)
 	var reader sync.WaitGroup
-	reader.Go(func() { f.run(reading) })
-	err = p.write(ctx, f)
+	reader.Go(func() { loop.run(reading) })
+	err = p.write(ctx, loop)
 	stop()
 	reader.Wait()
 	return err
@@ -197,9 +197,9 @@ func (p *pump) open(ctx context.Context) (last bool, err error) {
 		p.offer(*held)
 		return held.Last, nil
 	}
-	if p.leftDirty != "" {
-		err = p.o.Dirty.Remove(ctx, p.leftDirty)
-		p.leftDirty = ""
+	if p.unsealedDirty != "" {
+		err = p.o.Dirty.Remove(ctx, p.unsealedDirty)
+		p.unsealedDirty = ""
 	}
 	return false, err
 }
@@ -208,11 +208,11 @@ func (p *pump) open(ctx context.Context) (last bool, err error) {
 func (p *pump) begin() {
 	p.unit = unit{position: p.from}
 	p.age.Reset(p.o.UnitInterval)
-	p.progress.begin(p.place())
+	p.progress.begin(p.unitStart())
 }
 
-// place returns where the present unit begins.
-func (p *pump) place() umbilical.UnitStart {
+// unitStart returns where the present unit begins.
+func (p *pump) unitStart() umbilical.UnitStart {
 	return umbilical.UnitStart{Unit: p.sequence, From: p.from}
 }
 
@@ -278,8 +278,8 @@ func otherSnapshot(u plugins.Unit, s plugins.Split) error {
 		Err:  fmt.Errorf("the target holds unit %d of %s, which was read in an earlier one", u.Sequence, s)}
 }
 
-// endingOf returns the result of the attempt for the error of move.
-func endingOf(ctx context.Context, err error) umbilical.AttemptEnd {
+// attemptEndOf returns the result of the attempt for the error of move.
+func attemptEndOf(ctx context.Context, err error) umbilical.AttemptEnd {
 	switch cause := context.Cause(ctx); {
 	case err == nil:
 		return umbilical.AttemptEnd{Outcome: umbilical.OutcomeDone}

@@ -21,7 +21,7 @@ type orders struct {
 }
 
 // report sends the progress to the ApplicationMaster after each ReportEvery, and at once after
-// a nudge. It follows the instructions in the answers. If there is no answer within the lease,
+// a signal on reportNow. It follows the instructions in the answers. If there is no answer within the lease,
 // it ends the attempt. It returns when ctx ends.
 func (p *pump) report(ctx context.Context) {
 	ticker := time.NewTicker(p.o.ReportEvery)
@@ -31,7 +31,7 @@ func (p *pump) report(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-		case <-p.nudge:
+		case <-p.reportNow:
 		}
 		p.reportOnce(ctx)
 	}
@@ -45,7 +45,7 @@ func (p *pump) reportOnce(ctx context.Context) {
 	switch {
 	case err == nil:
 		p.renewLease()
-		p.obey(order)
+		p.follow(order)
 	case errors.Is(err, umbilical.ErrClosed):
 		p.cancel(errStopped)
 	case time.Since(p.start)-time.Duration(p.lastHeard.Load()) > p.o.Lease:
@@ -56,7 +56,7 @@ func (p *pump) reportOnce(ctx context.Context) {
 // renewLease is called after each answer of the ApplicationMaster.
 func (p *pump) renewLease() { p.lastHeard.Store(int64(time.Since(p.start))) }
 
-func (p *pump) obey(order umbilical.Instruction) {
+func (p *pump) follow(order umbilical.Instruction) {
 	p.o.Limiter.Set(speedlimit.Rate(order.Limits))
 	if order.Directive == umbilical.Stop {
 		p.cancel(errStopped)

@@ -22,7 +22,7 @@ func (p *pump) seal(ctx context.Context, last bool) error {
 	if err != nil {
 		return err
 	}
-	p.leftDirty = name
+	p.unsealedDirty = name
 	u := plugins.Unit{Sequence: p.sequence, Position: p.unit.position, Last: last,
 		Counters: p.unit.counters, Hash: p.unit.hash, DirtyFile: name, Snapshot: p.snapshot,
 		Notes: p.unit.notes}
@@ -69,15 +69,15 @@ func checkManifest(a plugins.Attempt, u plugins.Unit, m plugins.Manifest) error 
 // advance begins the unit after a sealed one.
 func (p *pump) advance(u plugins.Unit) {
 	p.from, p.sequence = u.Position, u.Sequence+1
-	p.leftDirty = ""
+	p.unsealedDirty = ""
 	p.redo = unitRedo{}
 	p.begin()
 }
 
-// offer passes a sealed unit to askAll. awaitAccepted waits for the answer.
+// offer passes a sealed unit to sendOffers. awaitAccepted waits for the answer.
 func (p *pump) offer(m plugins.Manifest) {
 	p.verdict = make(chan error, 1)
-	p.asking <- offered{m, p.verdict} // never blocks: the unit before has its answer
+	p.offers <- offered{m, p.verdict} // never blocks: the unit before has its answer
 }
 
 // offered is a sealed unit that waits for the answer of the ApplicationMaster.
@@ -86,13 +86,13 @@ type offered struct {
 	verdict  chan<- error // gets one value
 }
 
-// askAll asks the ApplicationMaster to accept the sealed units, one after the other, until ctx
+// sendOffers asks the ApplicationMaster to accept the sealed units, one after the other, until ctx
 // ends.
-func (p *pump) askAll(ctx context.Context) {
+func (p *pump) sendOffers(ctx context.Context) {
 	for {
 		select {
-		case o := <-p.asking:
-			o.verdict <- p.ask(ctx, o.manifest)
+		case o := <-p.offers:
+			o.verdict <- p.sendOffer(ctx, o.manifest)
 		case <-ctx.Done():
 			return
 		}
@@ -118,9 +118,9 @@ func (p *pump) awaitAccepted(ctx context.Context) error {
 	}
 }
 
-// ask repeats the request until the ApplicationMaster accepts or refuses the unit. Errors of the
+// sendOffer repeats the request until the ApplicationMaster accepts or refuses the unit. Errors of the
 // connection do not end it. report ends the attempt when the lease is over.
-func (p *pump) ask(ctx context.Context, m plugins.Manifest) error {
+func (p *pump) sendOffer(ctx context.Context, m plugins.Manifest) error {
 	faultpoint.At("offer.unit.before")
 	for {
 		verdict, err := p.o.Link.Sealed(ctx, umbilical.SealedUnit{Sender: p.sender, Manifest: m})

@@ -112,9 +112,9 @@ func (h *side) hangs() bool {
 	return a >= opening && a <= rereading
 }
 
-// stopStalled checks for progress until ctx ends. Without progress it calls breakOff. If over is
+// stopStalled checks for progress until ctx ends. Without progress it calls abort. If over is
 // not closed soon afterwards, it closes the plugins that have not returned.
-func (p *pump) stopStalled(ctx context.Context, f *readLoop, breakOff context.CancelCauseFunc, over <-chan struct{}) {
+func (p *pump) stopStalled(ctx context.Context, loop *readLoop, abort context.CancelCauseFunc, over <-chan struct{}) {
 	ticker := time.NewTicker(max(p.watchdog.limit/checksPerStall, time.Millisecond))
 	defer ticker.Stop()
 	for {
@@ -131,17 +131,17 @@ func (p *pump) stopStalled(ctx context.Context, f *readLoop, breakOff context.Ca
 		}
 		reader, writer := p.watchdog.describe(&p.watchdog.reader), p.watchdog.describe(&p.watchdog.writer)
 		p.o.Log.Error("nothing moves", "split", p.sender.Split, "for", still.Round(time.Millisecond),
-			"reader", reader, "writer", writer, "batches_full", len(f.full), "batches_free", len(f.free))
-		breakOff(&plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: "move " + p.o.Task.Split.String(),
+			"reader", reader, "writer", writer, "batches_full", len(loop.full), "batches_free", len(loop.free))
+		abort(&plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: "move " + p.o.Task.Split.String(),
 			Hint: "stallAfter sets this time",
 			Err:  fmt.Errorf("no progress for %s: the reader was %s, the writer was %s", still.Round(time.Millisecond), reader, writer)})
-		p.closeWhatHangs(over)
+		p.closeHungPlugins(over)
 		return
 	}
 }
 
-// closeWhatHangs closes the plugins that have not returned after their context was cancelled.
-func (p *pump) closeWhatHangs(over <-chan struct{}) {
+// closeHungPlugins closes the plugins that have not returned after their context was cancelled.
+func (p *pump) closeHungPlugins(over <-chan struct{}) {
 	timer := time.NewTimer(stallGrace)
 	defer timer.Stop()
 	select {

@@ -32,24 +32,24 @@ func stackOf(err error) string {
 
 // write writes batches until the split ends and its last unit is accepted; then it returns
 // nil.
-func (p *pump) write(ctx context.Context, f *readLoop) error {
+func (p *pump) write(ctx context.Context, loop *readLoop) error {
 	for {
 		if p.orders.drain.Load() {
 			return p.drain(ctx)
 		}
-		b, err := p.next(ctx, f)
+		b, err := p.next(ctx, loop)
 		if err != nil {
 			return err
 		}
 		if b == nil { // a new instruction, an old unit, or the end of the split
-			if err := p.idle(ctx, f); err != nil || f.ended() {
+			if err := p.idle(ctx, loop); err != nil || loop.ended {
 				return err
 			}
 			continue
 		}
 		err = p.writeBatch(ctx, b)
 		p.watchdog.progress(&p.watchdog.writer)
-		f.free <- b // never blocks: it has room for all batches
+		loop.free <- b // never blocks: it has room for all batches
 		if err != nil {
 			return err
 		}
@@ -66,11 +66,11 @@ func (p *pump) write(ctx context.Context, f *readLoop) error {
 }
 
 // idle does what is possible without a batch: it ends the split, or seals an old unit.
-func (p *pump) idle(ctx context.Context, f *readLoop) error {
+func (p *pump) idle(ctx context.Context, loop *readLoop) error {
 	switch {
-	case f.ended() && f.err != errEnd:
-		return f.err
-	case f.ended():
+	case loop.ended && loop.err != errEnd:
+		return loop.err
+	case loop.ended:
 		if err := p.seal(ctx, true); err != nil {
 			return err
 		}
@@ -83,15 +83,15 @@ func (p *pump) idle(ctx context.Context, f *readLoop) error {
 
 // next waits for the next batch. It returns nil when there is something else to do. While the
 // ApplicationMaster holds the slot, it returns no batch.
-func (p *pump) next(ctx context.Context, f *readLoop) (*plugins.Batch, error) {
+func (p *pump) next(ctx context.Context, loop *readLoop) (*plugins.Batch, error) {
 	if !p.orders.hold.Load() {
 		select {
-		case b, ok := <-f.full:
-			return f.received(b, ok), nil
+		case b, ok := <-loop.full:
+			return loop.received(b, ok), nil
 		default:
 		}
 	}
-	full := f.full
+	full := loop.full
 	if p.orders.hold.Load() {
 		full = nil
 	}
@@ -104,7 +104,7 @@ func (p *pump) next(ctx context.Context, f *readLoop) (*plugins.Batch, error) {
 	defer func() { p.waits.writer.Add(int64(time.Since(start))) }()
 	select {
 	case b, ok := <-full:
-		return f.received(b, ok), nil
+		return loop.received(b, ok), nil
 	case <-p.orders.changed:
 		return nil, nil
 	case <-p.age.C:
@@ -139,7 +139,7 @@ func (p *pump) unitBytes() int64 {
 // writeBatch writes one batch and counts all its rows. Dirty rows are reported at once.
 func (p *pump) writeBatch(ctx context.Context, b *plugins.Batch) error {
 	u := &p.unit
-	refused, err := p.offerRows(ctx, b)
+	refused, err := p.writeRows(ctx, b)
 	if err != nil {
 		return err
 	}
@@ -164,13 +164,13 @@ func (p *pump) writeBatch(ctx context.Context, b *plugins.Batch) error {
 	})
 	p.progress.count(u.counters)
 	if len(bad)+len(b.Refused) > 0 {
-		wake(p.nudge) // after the counters have changed
+		wake(p.reportNow) // after the counters have changed
 	}
 	return nil
 }
 
-// offerRows passes the batch to the writer and returns the rows that it refuses.
-func (p *pump) offerRows(ctx context.Context, b *plugins.Batch) ([]plugins.RowError, error) {
+// writeRows passes the batch to the writer and returns the rows that it refuses.
+func (p *pump) writeRows(ctx context.Context, b *plugins.Batch) ([]plugins.RowError, error) {
 	if b.Rows == 0 {
 		return nil, nil
 	}

@@ -196,13 +196,13 @@ func (w *slow) Write(ctx context.Context, b *plugins.Batch) error {
 func TestBudgetBoundsTheBytesUnderWay(t *testing.T) {
 	test(t, &enginetest.Fixture{}, func(t *testing.T, m *moving) {
 		const size = 10 << 20
-		underWay := make(chan int, 1)
-		underWay <- 0
+		inFlight := make(chan int, 1)
+		inFlight <- 0
 		most := 0
 		add := func(n int) {
-			now := <-underWay + n
+			now := <-inFlight + n
 			most = max(most, now)
-			underWay <- now
+			inFlight <- now
 		}
 		m.o.Batches = 8
 		m.o.Plugins = &PluginPair{NewReader: func() (plugins.Reader, error) { return &hungry{left: 50, size: size, out: add}, nil },

@@ -35,15 +35,15 @@ func Open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 	if err != nil {
 		return nil, nil, fmt.Errorf("lock run folder: %w", err)
 	}
-	store, state, err := open(ctx, f, owner)
+	journal, state, err := open(ctx, f, owner)
 	if err != nil {
 		if held != nil {
 			err = errors.Join(err, held.Close())
 		}
 		return nil, nil, err
 	}
-	store.lock = held
-	return store, state, nil
+	journal.lock = held
+	return journal, state, nil
 }
 
 func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error) {
@@ -62,8 +62,8 @@ func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 		return nil, nil, err
 	}
 	state.Generations = generation
-	store := &Journal{folder: f, generation: generation, dir: path.Join(f.Dir, liveJournals.Name(generation))}
-	if err := f.FS.Mkdir(ctx, store.dir, dirPerm); err != nil {
+	journal := &Journal{folder: f, generation: generation, dir: path.Join(f.Dir, liveJournals.Name(generation))}
+	if err := f.FS.Mkdir(ctx, journal.dir, dirPerm); err != nil {
 		return nil, nil, fmt.Errorf("open journal: %w", err)
 	}
 	newest, err := newestGeneration(ctx, f)
@@ -73,7 +73,7 @@ func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 	if newest != generation {
 		return nil, nil, fmt.Errorf("open journal of generation %d: %w (%d)", generation, ErrFenced, newest)
 	}
-	return store, state, nil
+	return journal, state, nil
 }
 
 // claim claims the next generation. It returns ErrFenced if another master was faster.

@@ -56,12 +56,12 @@ func (p *Position) Append(n job.Increment) {
 	n.Number = p.Newest() + 1
 	p.History, p.Recorded = append(slices.Clone(p.History), n), true
 	if len(p.History) > maxHistory {
-		p.History = slices.Replace(p.History, 0, 2, joined(p.History[0], p.History[1]))
+		p.History = slices.Replace(p.History, 0, 2, merged(p.History[0], p.History[1]))
 	}
 }
 
-// joined returns an entry that covers the rows and the targets of two.
-func joined(a, b job.Increment) job.Increment {
+// merged returns an entry that covers the rows and the targets of two.
+func merged(a, b job.Increment) job.Increment {
 	both := job.Increment{Number: b.Number, Kind: job.EarlierRuns, Planned: b.Planned, From: a.From, Until: b.Until, Source: a.Source, Target: b.Target, Rows: a.Rows + b.Rows}
 	if a.KeepsPosition || b.KeepsPosition { // a back-fill may lie anywhere
 		both.From, both.Source.Start = "", new("")

@@ -34,31 +34,31 @@ type Journal struct {
 }
 
 // Generation returns the journal's generation, counted from 1.
-func (s *Journal) Generation() int64 { return s.generation }
+func (j *Journal) Generation() int64 { return j.generation }
 
 // Append stores records durably in one file, so pass as many as possible in one call. It
 // returns ErrFenced if another generation has taken over. After any error the records may or
 // may not be stored, and the caller must end its generation.
-func (s *Journal) Append(ctx context.Context, records ...Record) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	data, err := s.encode(records)
+func (j *Journal) Append(ctx context.Context, records ...Record) error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	data, err := j.encode(records)
 	if err != nil {
 		return err
 	}
-	if err := s.write(ctx, data); err != nil {
+	if err := j.write(ctx, data); err != nil {
 		return err
 	}
-	s.first += int64(len(records))
-	s.records = append(s.records, records...)
-	if s.since++; s.since >= compactAfter {
-		return s.compact(ctx)
+	j.first += int64(len(records))
+	j.records = append(j.records, records...)
+	if j.since++; j.since >= compactAfter {
+		return j.compact(ctx)
 	}
 	return nil
 }
 
-func (s *Journal) encode(records []Record) (data []byte, err error) {
-	data = appendHeader(nil, header{generation: s.generation, first: s.first})
+func (j *Journal) encode(records []Record) (data []byte, err error) {
+	data = appendHeader(nil, header{generation: j.generation, first: j.first})
 	for _, r := range records {
 		if data, err = appendRecord(data, r); err != nil {
 			return nil, err
@@ -70,12 +70,12 @@ func (s *Journal) encode(records []Record) (data []byte, err error) {
 // PutCommit stores the commit plan before it is applied. It returns fs.ErrExist if there is
 // one, which must be applied instead. It returns ErrFenced after a takeover or a start from
 // scratch: both rename the journal's folder, where the temporary file is written.
-func (s *Journal) PutCommit(ctx context.Context, c *Commit) error {
-	err := s.folder.PutCommit(ctx, s.dir, c)
+func (j *Journal) PutCommit(ctx context.Context, c *Commit) error {
+	err := j.folder.PutCommit(ctx, j.dir, c)
 	if err == nil || errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	if _, serr := s.folder.FS.Stat(ctx, s.dir); errors.Is(serr, fs.ErrNotExist) {
+	if _, serr := j.folder.FS.Stat(ctx, j.dir); errors.Is(serr, fs.ErrNotExist) {
 		return fmt.Errorf("%w: %w", ErrFenced, err)
 	}
 	return err
@@ -83,12 +83,12 @@ func (s *Journal) PutCommit(ctx context.Context, c *Commit) error {
 
 // write writes data to the next file. After a failure it leaves the incomplete file and
 // retries under the next number.
-func (s *Journal) write(ctx context.Context, data []byte) error {
+func (j *Journal) write(ctx context.Context, data []byte) error {
 	var last error
 	for range maxWriteTries {
-		s.number++
-		name := path.Join(s.dir, fileName(s.number))
-		file, err := s.folder.FS.CreateExclusive(ctx, name, filePerm)
+		j.number++
+		name := path.Join(j.dir, fileName(j.number))
+		file, err := j.folder.FS.CreateExclusive(ctx, name, filePerm)
 		if errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("append to journal: %w", ErrFenced)
 		}
@@ -105,7 +105,7 @@ func (s *Journal) write(ctx context.Context, data []byte) error {
 		last = err
 	}
 	// The folder may have been renamed while the file was open.
-	if _, err := s.folder.FS.Stat(ctx, s.dir); errors.Is(err, fs.ErrNotExist) {
+	if _, err := j.folder.FS.Stat(ctx, j.dir); errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("append to journal: %w", ErrFenced)
 	}
 	return fmt.Errorf("append to journal (tried %d times): %w", maxWriteTries, last)
@@ -114,64 +114,64 @@ func (s *Journal) write(ctx context.Context, data []byte) error {
 // Compact writes an image of the whole state and removes the files that it replaces,
 // including the predecessors' journals. Call it once with the State from Open, before the
 // first Append.
-func (s *Journal) Compact(ctx context.Context, state *State) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.records = append(state.records(), s.records...)
-	if len(s.records) == 0 {
+func (j *Journal) Compact(ctx context.Context, state *State) error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.records = append(state.records(), j.records...)
+	if len(j.records) == 0 {
 		return nil
 	}
-	if err := s.compact(ctx); err != nil {
+	if err := j.compact(ctx); err != nil {
 		return err
 	}
-	return eachFenced(ctx, s.folder, func(generation int64, dir string, _ []fsys.Info) error {
-		if generation >= s.generation {
+	return eachFenced(ctx, j.folder, func(generation int64, dir string, _ []fsys.Info) error {
+		if generation >= j.generation {
 			return nil // this generation was fenced meanwhile; successors need its image
 		}
-		return s.folder.FS.RemoveAll(ctx, dir)
+		return j.folder.FS.RemoveAll(ctx, dir)
 	})
 }
 
-func (s *Journal) compact(ctx context.Context) error {
-	data, err := s.encode(s.records)
+func (j *Journal) compact(ctx context.Context) error {
+	data, err := j.encode(j.records)
 	if err != nil {
 		return err
 	}
 	// An image has its own number. It replaces all files with lower numbers, including incomplete ones.
-	s.number++
-	name := images.Name(s.number)
-	err = s.putImage(ctx, name, data)
+	j.number++
+	name := images.Name(j.number)
+	err = j.putImage(ctx, name, data)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("compact journal: %w", ErrFenced)
 	}
 	if err != nil {
 		return fmt.Errorf("compact journal: %w", err)
 	}
-	old := s.image
-	s.image, s.since = s.number, 0
-	return s.removeCovered(ctx, old)
+	old := j.image
+	j.image, j.since = j.number, 0
+	return j.removeCovered(ctx, old)
 }
 
-func (s *Journal) putImage(ctx context.Context, name string, data []byte) error {
-	temporary := path.Join(s.dir, "."+name)
-	if err := fsys.WriteFileExclusive(ctx, s.folder.FS, temporary, data, filePerm); err != nil {
+func (j *Journal) putImage(ctx context.Context, name string, data []byte) error {
+	temporary := path.Join(j.dir, "."+name)
+	if err := fsys.WriteFileExclusive(ctx, j.folder.FS, temporary, data, filePerm); err != nil {
 		return err
 	}
-	return s.folder.FS.RenameNoReplace(ctx, temporary, path.Join(s.dir, name))
+	return j.folder.FS.RenameNoReplace(ctx, temporary, path.Join(j.dir, name))
 }
 
 // removeCovered removes the files and the image that the newest image replaces. Readers
 // ignore any that remain.
-func (s *Journal) removeCovered(ctx context.Context, oldImage int64) error {
-	for n := oldImage + 1; n < s.image; n++ {
-		if err := ignoreAbsent(s.folder.FS.Remove(ctx, path.Join(s.dir, fileName(n)))); err != nil {
+func (j *Journal) removeCovered(ctx context.Context, oldImage int64) error {
+	for n := oldImage + 1; n < j.image; n++ {
+		if err := ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, fileName(n)))); err != nil {
 			return fmt.Errorf("compact journal: %w", err)
 		}
 	}
 	if oldImage == 0 {
 		return nil
 	}
-	err := ignoreAbsent(s.folder.FS.Remove(ctx, path.Join(s.dir, images.Name(oldImage))))
+	err := ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, images.Name(oldImage))))
 	if err != nil {
 		return fmt.Errorf("compact journal: %w", err)
 	}
@@ -179,13 +179,13 @@ func (s *Journal) removeCovered(ctx context.Context, oldImage int64) error {
 }
 
 // Close unlocks the run folder. Appended records are durable without it. It may be called twice.
-func (s *Journal) Close() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.lock == nil {
+func (j *Journal) Close() error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.lock == nil {
 		return nil
 	}
-	err := s.lock.Close()
-	s.lock = nil
+	err := j.lock.Close()
+	j.lock = nil
 	return err
 }

@@ -27,7 +27,7 @@ func (n notes) Add(ctx context.Context, name string) error {
 }
 
 func (n notes) Has(ctx context.Context, name string) (bool, error) {
-	return n.folder.exists(ctx, path.Join(notesName, name))
+	return fsys.Exists(ctx, n.folder.FS, n.Path(name))
 }
 
 func (n notes) Remove(ctx context.Context, name string) error {

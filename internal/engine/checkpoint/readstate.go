@@ -3,9 +3,7 @@ package checkpoint
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -68,15 +66,6 @@ func journals(ctx context.Context, f Folder, kinds ...fsys.Series) ([]*pastJourn
 		j.sort(files)
 	}
 	return all, nil
-}
-
-// exists says whether a file of the run folder is there.
-func (f Folder) exists(ctx context.Context, name string) (bool, error) {
-	_, err := f.FS.Stat(ctx, path.Join(f.Dir, name))
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	return err == nil, err
 }
 
 // load reads the journals whose folders are of one of the kinds. It starts at the newest

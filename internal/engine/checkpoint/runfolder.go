@@ -256,3 +256,12 @@ type Commit struct {
 	// set before the operations.
 	Location string `json:"location,omitempty"`
 }
+
+// Totals returns the counters and the hash of all rows of some units.
+func Totals(units []plugins.Manifest) (counters plugins.Counters, hash uint64) {
+	for _, u := range units {
+		counters.Add(u.Counters)
+		hash += u.Hash
+	}
+	return counters, hash
+}

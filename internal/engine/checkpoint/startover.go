@@ -45,7 +45,7 @@ var (
 //
 // It returns the name of the backup folder. After a crash, StartOver must be called again
 // before the run can continue.
-func StartOver(ctx context.Context, f Folder, owner string, forget func(ctx context.Context, generation int64) error) (aside string, err error) {
+func StartOver(ctx context.Context, f Folder, owner string, forget func(ctx context.Context, generation int64) error) (backup string, err error) {
 	return restart(ctx, f, owner, f.checkUncommitted, forget)
 }
 
@@ -54,13 +54,13 @@ var ErrNotSucceeded = errors.New("the run has not succeeded")
 
 // StartAgain is like StartOver, but leaves the target unchanged. It returns ErrNotSucceeded
 // unless the run has succeeded.
-func StartAgain(ctx context.Context, f Folder, owner string) (aside string, err error) {
+func StartAgain(ctx context.Context, f Folder, owner string) (backup string, err error) {
 	return restart(ctx, f, owner, f.checkSucceeded, func(context.Context, int64) error { return nil })
 }
 
 // restart restarts a run if allowed returns nil.
 func restart(ctx context.Context, f Folder, owner string, allowed func(context.Context) error,
-	forget func(ctx context.Context, generation int64) error) (aside string, err error) {
+	forget func(ctx context.Context, generation int64) error) (backup string, err error) {
 	held, _, err := fsys.Lock(ctx, f.FS, f.Dir)
 	if err != nil {
 		return "", fmt.Errorf("lock run folder: %w", err)
@@ -95,7 +95,7 @@ func restart(ctx context.Context, f Folder, owner string, allowed func(context.C
 
 // checkUncommitted refuses a folder with a commit plan.
 func (f Folder) checkUncommitted(ctx context.Context) error {
-	begun, err := f.exists(ctx, commitName)
+	begun, err := fsys.Exists(ctx, f.FS, path.Join(f.Dir, commitName))
 	if err != nil {
 		return fmt.Errorf("look for a commit plan: %w", err)
 	}
@@ -115,8 +115,8 @@ func (f Folder) checkSucceeded(ctx context.Context) error {
 }
 
 func (f Folder) moveToBackup(ctx context.Context, generation int64) (string, error) {
-	aside := path.Join(f.Dir, backups.Name(generation))
-	if err := f.FS.Mkdir(ctx, aside, dirPerm); err != nil {
+	backup := path.Join(f.Dir, backups.Name(generation))
+	if err := f.FS.Mkdir(ctx, backup, dirPerm); err != nil {
 		return "", fmt.Errorf("set the earlier state aside: %w", err)
 	}
 	entries, err := f.FS.List(ctx, f.Dir)
@@ -124,7 +124,7 @@ func (f Folder) moveToBackup(ctx context.Context, generation int64) (string, err
 		return "", fmt.Errorf("set the earlier state aside: %w", err)
 	}
 	for _, name := range backupEntries(entries) {
-		err := f.FS.RenameNoReplace(ctx, path.Join(f.Dir, name), path.Join(aside, name))
+		err := f.FS.RenameNoReplace(ctx, path.Join(f.Dir, name), path.Join(backup, name))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return "", fmt.Errorf("set the earlier state aside: %w", err)
 		}
@@ -138,7 +138,7 @@ func (f Folder) moveToBackup(ctx context.Context, generation int64) (string, err
 	if err := f.FS.Remove(ctx, path.Join(f.Dir, scratchName)); err != nil {
 		return "", fmt.Errorf("end the start from scratch: %w", err)
 	}
-	return aside, nil
+	return backup, nil
 }
 
 // backupEntries lists the entries to move to the backup folder: journals, newest first, then the

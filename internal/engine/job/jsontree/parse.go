@@ -156,21 +156,27 @@ func (p *parser) value(depth int) *Node {
 	return &Node{Kind: Null, Start: start, End: p.at}
 }
 
+// hasMore reports whether a list or an object has another element. Otherwise it reads the closing bracket.
+func (p *parser) hasMore(n *Node, what string, bracket byte) bool {
+	if p.tooManyProblems() {
+		return false
+	}
+	p.space()
+	switch c := p.peek(); {
+	case c == bracket:
+		p.at++
+	case p.at == len(p.text) || c == ']' || c == '}':
+		p.unclosed(n, what, string(bracket))
+	default:
+		return true
+	}
+	return false
+}
+
 func (p *parser) array(depth int) *Node {
 	n := &Node{Kind: Array, Start: p.at}
 	p.at++
-	for !p.tooManyProblems() {
-		p.space()
-		switch c := p.peek(); {
-		case c == ']':
-			p.at++
-			n.End = p.at
-			return n
-		case p.at == len(p.text) || c == '}':
-			p.unclosed(n, "list", "]")
-			n.End = p.at
-			return n
-		}
+	for p.hasMore(n, "list", ']') {
 		before := p.at
 		n.Items = append(n.Items, p.value(depth+1))
 		p.comma(']', before)
@@ -183,18 +189,7 @@ func (p *parser) object(depth int) *Node {
 	n := &Node{Kind: Object, Start: p.at}
 	seen := make(map[string]bool)
 	p.at++
-	for !p.tooManyProblems() {
-		p.space()
-		switch c := p.peek(); {
-		case c == '}':
-			p.at++
-			n.End = p.at
-			return n
-		case p.at == len(p.text) || c == ']':
-			p.unclosed(n, "object", "}")
-			n.End = p.at
-			return n
-		}
+	for p.hasMore(n, "object", '}') {
 		before := p.at
 		if m, ok := p.member(depth); ok {
 			p.noteDuplicate(seen, m)
