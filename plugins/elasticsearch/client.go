@@ -2,6 +2,7 @@ package elasticsearch
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -184,9 +185,7 @@ func (c *client) exchange(ctx context.Context, r request) (string, error) {
 }
 
 func readAnswer(response *http.Response, limit int) (string, error) {
-	if limit == 0 {
-		limit = maxAnswerBytes
-	}
+	limit = cmp.Or(limit, maxAnswerBytes)
 	if response.ContentLength <= int64(limit) {
 		var text strings.Builder
 		text.Grow(int(max(response.ContentLength, 0)))

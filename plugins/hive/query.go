@@ -1,6 +1,7 @@
 package hive
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -23,9 +24,7 @@ func parseQuery(text string) (query, error) {
 		if t.Kind == sqltext.Comment {
 			continue
 		}
-		if first == "" {
-			first = token
-		}
+		first = cmp.Or(first, token)
 		switch {
 		case end >= 0:
 			return query{}, errors.New("the query has several statements")

@@ -1,6 +1,7 @@
 package csvreader
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 
@@ -13,9 +14,7 @@ import (
 // the list.
 func describe(c textfile.ColumnSpec, position int) (plugins.Column, error) {
 	text := c.Type
-	if text == "" {
-		text = "string"
-	}
+	text = cmp.Or(text, "string")
 	column, err := plugins.ParseType(text)
 	if err != nil {
 		return column, err

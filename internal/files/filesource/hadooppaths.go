@@ -3,6 +3,7 @@ package filesource
 import (
 	"context"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -79,12 +80,7 @@ func (h HadoopPaths) covers(pattern, name string) bool {
 	if err != nil { // a bad pattern is a plain name, or find reports it
 		alternatives = nil
 	}
-	for _, a := range append(alternatives, pattern) {
-		if h.coversOne(a, name) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(append(alternatives, pattern), func(a string) bool { return h.coversOne(a, name) })
 }
 
 // coversOne reports whether a name matches the pattern, or is a visible name below a match.

@@ -1,6 +1,7 @@
 package filesource
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 
@@ -49,9 +50,7 @@ func (s *Splitter) Split(files *FileList, want int) ([]plugins.Split, error) {
 	if !s.Traits.Splittable {
 		return wholeFiles(files, want)
 	}
-	if s.MinPieceBytes == 0 {
-		s.MinPieceBytes = minPieceBytes
-	}
+	s.MinPieceBytes = cmp.Or(s.MinPieceBytes, minPieceBytes)
 	s.target = max((files.Bytes+int64(want)-1)/int64(want), s.MinPieceBytes)
 	for f := range files.Drain() {
 		if f.Codec == "" && f.Size > s.target-s.list.Bytes { // it will be cut

@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -23,12 +25,7 @@ func (t *Target) repeats() bool { return len(t.Earlier) > 0 && !t.Continues }
 // isFromEarlierRun reports whether an earlier run with this id wrote the file.
 func (t *Target) isFromEarlierRun(name string) bool {
 	_, rest, _ := strings.Cut(name, "part-")
-	for _, planned := range t.Earlier {
-		if strings.Contains(rest, "-"+hashOf(t.Run, planned)) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(t.Earlier, func(planned time.Time) bool { return strings.Contains(rest, "-"+hashOf(t.Run, planned)) })
 }
 
 // ownFiles lists the files that earlier runs with this id have written.

@@ -1,6 +1,7 @@
 package filetarget
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -36,9 +37,7 @@ func TableFolder(location string) string {
 
 // versionDir returns the folder that this run makes for a partition.
 func (t Table) versionDir(partition string) string {
-	if partition == "" {
-		partition = wholeTableName
-	}
+	partition = cmp.Or(partition, wholeTableName)
 	return path.Join(t.at.Name, versionPrefix+t.hash(), partition)
 }
 

@@ -1,6 +1,7 @@
 package tablefiles
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -58,9 +59,7 @@ func (r *Reader) resolve(width int) ([]field, error) {
 
 func resolveOne(s textfile.ColumnSpec, position int, byPosition bool) (field, error) {
 	text := s.Type
-	if text == "" {
-		text = "string"
-	}
+	text = cmp.Or(text, "string")
 	c, err := hivetype.Parse(text)
 	if err != nil {
 		return field{}, err

@@ -1,6 +1,7 @@
 package tablefiles
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -52,9 +53,7 @@ func Txtfile(p *plugins.Plugin, find fsys.Find) {
 
 // Validate implements plugins.Config. It makes a local path absolute.
 func (c *TxtfileConfig) Validate() []plugins.Finding {
-	if c.FieldDelimiter == "" {
-		c.FieldDelimiter = ","
-	}
+	c.FieldDelimiter = cmp.Or(c.FieldDelimiter, ",")
 	var findings []plugins.Finding
 	switch strings.ToLower(c.FileFormat) {
 	case "", "text":

@@ -1,6 +1,7 @@
 package hdfs
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -132,9 +133,7 @@ func withDefaults(conf *hadoopconf.Conf, o Options) (Options, error) {
 			return o, err
 		}
 	}
-	if o.CloseTimeout == 0 {
-		o.CloseTimeout = time.Minute
-	}
+	o.CloseTimeout = cmp.Or(o.CloseTimeout, time.Minute)
 	if o.Replication == 0 {
 		if o.Replication, err = conf.Int("dfs.replication", 0); err != nil {
 			return o, err

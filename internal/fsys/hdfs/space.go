@@ -1,6 +1,7 @@
 package hdfs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -65,8 +66,6 @@ func (f *FS) layout(ctx context.Context) (replicas int, blockBytes int64, err er
 	if replicas == 0 {
 		replicas = max(int(d.Replication), 1)
 	}
-	if blockBytes == 0 {
-		blockBytes = d.BlockSizeBytes
-	}
+	blockBytes = cmp.Or(blockBytes, d.BlockSizeBytes)
 	return replicas, blockBytes, nil
 }

@@ -1,6 +1,7 @@
 package mem
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -60,9 +61,7 @@ type store struct {
 
 // New makes an empty store and returns its first client.
 func New(opts Options) *FS {
-	if opts.LimitBytes == 0 {
-		opts.LimitBytes = 1 << 40
-	}
+	opts.LimitBytes = cmp.Or(opts.LimitBytes, 1<<40)
 	if opts.Now == nil {
 		opts.Now = time.Now
 	}
