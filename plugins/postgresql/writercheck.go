@@ -47,12 +47,16 @@ func (s *writeSession) checkRights(ctx context.Context, w *sqlwrite.Writer, key 
 	checkpoints := sqlconn.Table{Schema: w.Target.Schema, Name: s.config.CheckpointTable}
 	rows, err := s.Query(ctx, "SELECT "+regclass(checkpoints)+" IS NULL, has_schema_privilege("+
 		pick(checkpoints.Schema == "", "current_schema()", sqltext.QuoteText(checkpoints.Schema))+", 'CREATE')")
+	var isMissing, mayCreate bool
+	if err == nil {
+		sqlconn.Scan(rows[0], &isMissing, &mayCreate)
+	}
 	switch {
 	case err != nil:
 		return append(found, plugins.FindingOf("checkpointTable", writeFault("look up the table of checkpoints", err)))
-	case sqlconn.Text(rows[0][0]) != "t":
+	case !isMissing:
 		return append(found, s.lacking(ctx, "checkpointTable", checkpoints.String(), regclass(checkpoints), []string{"SELECT", "INSERT", "UPDATE", "DELETE"})...)
-	case sqlconn.Text(rows[0][1]) != "t":
+	case !mayCreate:
 		return append(found, plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonPermission, Key: "checkpointTable",
 			Text: fmt.Sprintf("there is no table %s, and the account may not create it", checkpoints),
 			Hint: "grant CREATE on the schema, or create it: " + createCheckpoints(checkpoints.Quoted(quotes))})

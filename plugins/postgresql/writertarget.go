@@ -3,9 +3,7 @@ package postgresql
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
@@ -23,6 +21,9 @@ type tableInfo struct {
 	columns  []columnInfo
 	keys     [][]string // unique keys without NULLs, the primary one first
 }
+
+// Values of pg_class.relkind.
+const ordinaryTable, partitionedTable = "r", "p"
 
 // columnInfo is one column of the table, with what matters for writing.
 type columnInfo struct {
@@ -57,9 +58,8 @@ func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo,
 	if len(rows) == 0 {
 		return nil, s.noTable(ctx, op, t)
 	}
-	g := &tableInfo{table: sqlconn.Table{Schema: sqlconn.Text(rows[0][1]), Name: t.Name}, kind: sqlconn.Text(rows[0][0])}
-	g.passesOn, g.triggers = sqlconn.Text(rows[0][2]) == "t", sqlconn.Text(rows[0][3]) == "t"
-	g.rule = sqlconn.Text(rows[0][4])
+	g := &tableInfo{table: t}
+	sqlconn.Scan(rows[0], &g.kind, &g.table.Schema, &g.passesOn, &g.triggers, &g.rule)
 	if g.columns, err = s.readColumns(ctx, regclass(t)); err != nil {
 		return nil, writeFault(op, err)
 	}
@@ -105,7 +105,7 @@ func (c columnInfo) forWriting() sqlwrite.TargetColumn {
 func (s *writeSession) refuse(g *tableInfo) error {
 	op := "open table " + g.table.String()
 	switch {
-	case g.kind != "r" && g.kind != "p":
+	case g.kind != ordinaryTable && g.kind != partitionedTable:
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "name the table itself", "it is a view, a foreign table or the like")
 	case s.config.Writes() == sqlwrite.Insert && g.rule != "":
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "load the table that the rule leads to, replace the rule by a trigger, or disable it",
@@ -147,20 +147,17 @@ func (s *writeSession) readColumns(ctx context.Context, relation string) ([]colu
 		return nil, err
 	}
 	list := make([]columnInfo, len(rows))
-	for i, r := range rows {
-		oid, err1 := strconv.ParseUint(sqlconn.Text(r[2]), 10, 32)
-		modifier, err2 := strconv.ParseInt(sqlconn.Text(r[3]), 10, 32)
-		element, err3 := strconv.ParseUint(sqlconn.Text(r[8]), 10, 32)
-		if err := errors.Join(err1, err2, err3); err != nil {
-			return nil, fmt.Errorf("read the catalogue: column %s: %w", sqlconn.Text(r[0]), err)
-		}
-		nullable := sqlconn.Text(r[4]) != "t"
-		f := field{name: sqlconn.Text(r[0]), oid: uint32(oid), modifier: int32(modifier), source: sqlconn.Text(r[1]), nullable: nullable}
-		c := columnInfo{TargetColumn: sqlwrite.TargetColumn{Column: columnOf(f, specialError)},
-			oid: f.oid, modifier: f.modifier, element: uint32(element), plain: sqlconn.Text(r[9])}
-		c.Generated, c.always = sqlconn.Text(r[6]) != "", sqlconn.Text(r[7]) == "a"
-		c.Optional = nullable || sqlconn.Text(r[5]) == "t" || sqlconn.Text(r[7]) != ""
-		if composite := sqlconn.Text(r[10]); composite != "0" {
+	for i, row := range rows {
+		var f field
+		var c columnInfo
+		var notNull, hasDefault bool
+		var generated, identity, composite string
+		sqlconn.Scan(row, &f.name, &f.source, &f.oid, &f.modifier, &notNull, &hasDefault, &generated, &identity, &c.element, &c.plain, &composite)
+		f.nullable = !notNull
+		c.Column, c.oid, c.modifier = columnOf(f, specialError), f.oid, f.modifier
+		c.Generated, c.always = generated != "", identity == "a"
+		c.Optional = f.nullable || hasDefault || identity != ""
+		if composite != "0" {
 			if c.fields, err = s.readColumns(ctx, sqltext.QuoteText(composite)); err != nil {
 				return nil, err
 			}
@@ -239,7 +236,7 @@ func checksOf(c columnInfo) []sqlwrite.Check {
 		if c.oid == oidMoney {
 			return []sqlwrite.Check{c.money.inRange}
 		}
-		if scale := int((c.modifier-4)&0x7ff^1024) - 1024; c.modifier >= 4 && scale < 0 {
+		if _, scale := numericTypmod(c.modifier); c.modifier >= typmodOffset && scale < 0 {
 			return []sqlwrite.Check{checkNegativeScale(c, -scale)}
 		}
 		return nil
