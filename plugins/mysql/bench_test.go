@@ -74,8 +74,8 @@ func cpuTime() time.Duration {
 
 // binaryRows makes packets of the binary protocol: bigint, two int, datetime,
 // decimal(12,2), three varchar of 16 to 24 letters.
-func binaryRows(rows int) (packets [][]byte, types []definition) {
-	types = []definition{{typ: typeLongLong}, {typ: typeLong}, {typ: typeLong}, {typ: typeDatetime, charset: charsetBinary},
+func binaryRows(rows int) (packets [][]byte, types []columnDefinition) {
+	types = []columnDefinition{{typ: typeLongLong}, {typ: typeLong}, {typ: typeLong}, {typ: typeDatetime, charset: charsetBinary},
 		{typ: typeNewDecimal, length: 14, decimals: 2}, {typ: typeVarString, charset: 45, length: 128},
 		{typ: typeVarString, charset: 45, length: 128}, {typ: typeVarString, charset: 45, length: 128}}
 	r := rand.New(rand.NewPCG(1, 2))
@@ -105,14 +105,14 @@ func BenchmarkDecodeRow(b *testing.B) {
 	for i, d := range types {
 		c := columnOf(d, zeroNull)
 		plan = append(plan, c)
-		columns = append(columns, resultColumn{definition: d, column: c, out: i, zero: zeroNull})
+		columns = append(columns, resultColumn{columnDefinition: d, column: c, batchIndex: i, zero: zeroNull})
 	}
 	d, batch := newDecoder(columns, 1, false), plugins.NewBatch(plan)
 	b.ReportAllocs()
 	for b.Loop() {
 		batch.Reset(plan)
 		for _, p := range packets {
-			if _, v := d.row(p, batch.Columns); v < 0 {
+			if _, v := d.decodeRow(p, batch.Columns); v < 0 {
 				b.Fatal("refused", v)
 			}
 			batch.EndRow(len(p))

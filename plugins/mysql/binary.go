@@ -10,7 +10,7 @@ import (
 
 // binaryDecode chooses, once per column, how values of the binary protocol
 // are decoded into the kind of the column ("Binary Protocol Value").
-func binaryDecode(d definition, c plugins.Column) func(*resultColumn, *plugins.Vector, []byte, int) verdict {
+func binaryDecode(d columnDefinition, c plugins.Column) func(*resultColumn, *plugins.Vector, []byte, int) decodeResult {
 	switch d.typ {
 	case typeTiny:
 		return pick(d.unsigned(), binaryUint8, binaryInt8)
@@ -40,7 +40,7 @@ func pick[T any](first bool, a, b T) T {
 }
 
 // lengthDecode decodes what both protocols send as a length-encoded string.
-func lengthDecode(kind plugins.Kind, typ byte) func(*resultColumn, *plugins.Vector, []byte, int) verdict {
+func lengthDecode(kind plugins.Kind, typ byte) func(*resultColumn, *plugins.Vector, []byte, int) decodeResult {
 	switch {
 	case typ == typeBit:
 		return lengthBit
@@ -52,7 +52,7 @@ func lengthDecode(kind plugins.Kind, typ byte) func(*resultColumn, *plugins.Vect
 	return lengthText
 }
 
-func binaryInt8(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryInt8(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i >= len(p) {
 		return malformed
 	}
@@ -60,7 +60,7 @@ func binaryInt8(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	return i + 1
 }
 
-func binaryUint8(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryUint8(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i >= len(p) {
 		return malformed
 	}
@@ -68,7 +68,7 @@ func binaryUint8(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	return i + 1
 }
 
-func binaryInt16(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryInt16(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i+2 > len(p) {
 		return malformed
 	}
@@ -76,7 +76,7 @@ func binaryInt16(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	return i + 2
 }
 
-func binaryUint16(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryUint16(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i+2 > len(p) {
 		return malformed
 	}
@@ -84,7 +84,7 @@ func binaryUint16(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	return i + 2
 }
 
-func binaryInt32(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryInt32(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i+4 > len(p) {
 		return malformed
 	}
@@ -92,7 +92,7 @@ func binaryInt32(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	return i + 4
 }
 
-func binaryUint32(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryUint32(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i+4 > len(p) {
 		return malformed
 	}
@@ -101,7 +101,7 @@ func binaryUint32(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 }
 
 // binaryInt64 serves both signs: a uint64 is held as its bits.
-func binaryInt64(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryInt64(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i+8 > len(p) {
 		return malformed
 	}
@@ -109,7 +109,7 @@ func binaryInt64(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	return i + 8
 }
 
-func binaryFloat32(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryFloat32(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i+4 > len(p) {
 		return malformed
 	}
@@ -117,7 +117,7 @@ func binaryFloat32(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict 
 	return i + 4
 }
 
-func binaryFloat64(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryFloat64(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i+8 > len(p) {
 		return malformed
 	}
@@ -125,13 +125,13 @@ func binaryFloat64(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict 
 	return i + 8
 }
 
-// field returns the bounds of the length-encoded string at p[i]; a negative
+// lengthEncodedField returns the bounds of the length-encoded string at p[i]; a negative
 // end says that there is none.
-func field(p []byte, i int) (from, end int) {
+func lengthEncodedField(p []byte, i int) (from, end int) {
 	if i < len(p) && p[i] <= 250 { // nearly always
 		from, end = i+1, i+1+int(p[i])
 	} else {
-		n, next := lengthAt(p, i)
+		n, next := lengthEncodedInt(p, i)
 		if next < 0 {
 			return 0, malformed
 		}
@@ -143,8 +143,8 @@ func field(p []byte, i int) (from, end int) {
 	return from, end
 }
 
-func lengthText(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
-	from, end := field(p, i)
+func lengthText(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
+	from, end := lengthEncodedField(p, i)
 	if end < 0 {
 		return malformed
 	}
@@ -156,8 +156,8 @@ func lengthText(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	return end
 }
 
-func lengthBytes(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
-	from, end := field(p, i)
+func lengthBytes(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
+	from, end := lengthEncodedField(p, i)
 	if end < 0 {
 		return malformed
 	}
@@ -166,8 +166,8 @@ func lengthBytes(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 }
 
 // lengthBit decodes BIT(n): up to eight bytes, big endian.
-func lengthBit(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
-	from, end := field(p, i)
+func lengthBit(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
+	from, end := lengthEncodedField(p, i)
 	if end < 0 || end-from > 8 {
 		return malformed
 	}
@@ -181,8 +181,8 @@ func lengthBit(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 
 // lengthDecimal decodes the server's text of a decimal. That is the canonical one, unless the
 // column is ZEROFILL or the result of an expression.
-func lengthDecimal(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
-	from, end := field(p, i)
+func lengthDecimal(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
+	from, end := lengthEncodedField(p, i)
 	if end < 0 {
 		return malformed
 	}
@@ -191,7 +191,7 @@ func lengthDecimal(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict 
 
 // decimalOf appends a decimal in canonical form. It removes leading zeros and pads the
 // fraction to the scale. It removes extra fraction digits only if they are zero.
-func decimalOf(c *resultColumn, v *plugins.Vector, text []byte, end int) verdict {
+func decimalOf(c *resultColumn, v *plugins.Vector, text []byte, end int) decodeResult {
 	row, scale := v.Len(), c.column.Scale
 	if len(text) > 0 && text[0] == '-' {
 		if text = text[1:]; len(bytes.Trim(text, "0.")) > 0 {

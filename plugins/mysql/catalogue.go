@@ -13,73 +13,73 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Row implements sqlread.Asker on the catalogue connection.
-func (r *Reader) Row(ctx context.Context, end int, query string) ([]*string, error) {
-	m, err := r.catalog(ctx, end)
+// QueryRow implements sqlread.Querier on the catalogue connection.
+func (r *Reader) QueryRow(ctx context.Context, endpoint int, query string) ([]*string, error) {
+	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {
 		return nil, err
 	}
-	return m.row(ctx, query)
+	return conn.queryRow(ctx, query)
 }
 
-// Tables implements sqlread.Asker.
-func (r *Reader) Tables(ctx context.Context, end int, t sqlconn.Table) ([]string, error) {
-	m, err := r.catalog(ctx, end)
+// ListTables implements sqlread.Querier.
+func (r *Reader) ListTables(ctx context.Context, endpoint int, t sqlconn.Table) ([]string, error) {
+	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {
 		return nil, err
 	}
-	return sqlconn.FirstColumn(m.rows(ctx, "SELECT table_name FROM information_schema.tables WHERE table_schema = COALESCE(NULLIF(?, ''), DATABASE())", t.Schema))
+	return sqlconn.FirstColumn(conn.query(ctx, "SELECT table_name FROM information_schema.tables WHERE table_schema = COALESCE(NULLIF(?, ''), DATABASE())", t.Schema))
 }
 
-// Greet implements sqlread.Catalogue.
-func (r *Reader) Greet(ctx context.Context, end int) (string, error) {
-	m, err := r.catalog(ctx, end)
+// DescribeServer implements sqlread.Catalogue.
+func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, error) {
+	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {
 		return "", err
 	}
-	row, err := m.row(ctx, "SELECT VERSION(), @@character_set_server")
+	row, err := conn.queryRow(ctx, "SELECT VERSION(), @@character_set_server")
 	if err != nil || row == nil {
-		return "", fault("ask "+m.name+" for its version", err)
+		return "", wrapError("ask "+conn.address+" for its version", err)
 	}
 	encrypted := "not encrypted"
-	if s, err := m.row(ctx, "SHOW SESSION STATUS LIKE 'Ssl_version'"); err == nil && s != nil && sqlconn.Text(s[1]) != "" {
+	if s, err := conn.queryRow(ctx, "SHOW SESSION STATUS LIKE 'Ssl_version'"); err == nil && s != nil && sqlconn.Text(s[1]) != "" {
 		encrypted = "encrypted with " + sqlconn.Text(s[1])
 	}
-	return fmt.Sprintf("connected to %s, version %s, character set %s, %s", m.name, sqlconn.Text(row[0]), sqlconn.Text(row[1]), encrypted), nil
+	return fmt.Sprintf("connected to %s, version %s, character set %s, %s", conn.address, sqlconn.Text(row[0]), sqlconn.Text(row[1]), encrypted), nil
 }
 
-// clustered are the engines that store a table in the order of its primary key,
+// clusteredEngines are the engines that store a table in the order of its primary key,
 // or of its first unique one without NULLs.
-var clustered = []string{"innodb", "rocksdb", "tokudb", "xtradb"}
+var clusteredEngines = []string{"innodb", "rocksdb", "tokudb", "xtradb"}
 
-// Table implements sqlread.Catalogue.
-func (r *Reader) Table(ctx context.Context, end int, t sqlconn.Table) (sqlread.Table, error) {
+// DescribeTable implements sqlread.Catalogue.
+func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Table) (sqlread.Table, error) {
 	found := sqlread.Table{Rows: -1}
-	m, err := r.catalog(ctx, end)
+	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {
 		return found, err
 	}
-	row, err := m.row(ctx, "SELECT engine, table_rows FROM information_schema.tables "+
+	row, err := conn.queryRow(ctx, "SELECT engine, table_rows FROM information_schema.tables "+
 		"WHERE table_schema = COALESCE(NULLIF(?, ''), DATABASE()) AND table_name = ?", t.Schema, t.Name)
 	if err != nil || row == nil {
 		return found, err
 	}
 	var engine string
 	sqlconn.Scan(row, &engine, &found.Rows)
-	if found.Columns, err = r.Declared(ctx, end, t); err != nil {
+	if found.Columns, err = r.TableColumns(ctx, endpoint, t); err != nil {
 		return found, err
 	}
-	found.Indexes, err = m.indexes(ctx, t, slices.Contains(clustered, strings.ToLower(engine)))
+	found.Indexes, err = conn.indexes(ctx, t, slices.Contains(clusteredEngines, strings.ToLower(engine)))
 	return found, err
 }
 
-// Declared implements sqlread.Catalogue.
-func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlread.TableColumn, error) {
-	m, err := r.catalog(ctx, end)
+// TableColumns implements sqlread.Catalogue.
+func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table) ([]sqlread.TableColumn, error) {
+	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := m.rowsAnd(ctx, ", extra, privileges", "SELECT column_name, column_type, data_type, is_nullable, COALESCE(character_maximum_length, 0)%s "+
+	rows, err := conn.queryWithOptional(ctx, ", extra, privileges", "SELECT column_name, column_type, data_type, is_nullable, COALESCE(character_maximum_length, 0)%s "+
 		"FROM information_schema.columns WHERE table_schema = COALESCE(NULLIF(?, ''), DATABASE()) AND table_name = ? ORDER BY ordinal_position",
 		t.Schema, t.Name)
 	if err != nil {
@@ -91,26 +91,26 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 		var base, extra, privileges string // base is bigint, where the type is bigint(20) unsigned
 		sqlconn.Scan(row, &c.Name, &c.Type, &base, &c.Nullable, &c.Length, &extra, &privileges)
 		base = strings.ToLower(base)
-		c.Turned = base == "uuid"
+		c.ReversedUUID = base == "uuid"
 		c.Hidden = strings.Contains(strings.ToUpper(extra), "INVISIBLE")
 		c.Denied = privileges != "" && !strings.Contains(strings.ToLower(privileges), "select")
-		if c.Length >= unbounded {
+		if c.Length >= mediumTextLength {
 			c.Length = 0
 		}
 		if base == "bit" || strings.Contains(c.Type, "zerofill") {
-			c.Value = quote(c.Name) + "+0"
+			c.KeyExpression = quote(c.Name) + "+0"
 		}
-		if c.KeyKind, err = zoneOf(r.Setup).keyKind(ctx, m, keyKind(base, c.Type)); err != nil {
+		if c.KeyKind, err = zoneOf(r.Setup).keyKind(ctx, conn, keyKind(base, c.Type)); err != nil {
 			return nil, err
 		}
-		c.BecomesNull = r.zero() == zeroNull && (base == "date" || base == "datetime" || base == "timestamp")
+		c.BecomesNull = r.zeroPolicy() == zeroNull && (base == "date" || base == "datetime" || base == "timestamp")
 		list[i] = c
 	}
 	return list, nil
 }
 
-// unbounded is the length of MEDIUMTEXT. Lengths from there on count as unlimited.
-const unbounded = 1<<24 - 1
+// mediumTextLength is the length of MEDIUMTEXT. Lengths from there on count as unlimited.
+const mediumTextLength = 1<<24 - 1
 
 // keyKind returns the kind of a key's literals. It is KindInvalid if comparisons do not
 // follow the index order: floats are inexact, and ENUM and SET sort by number but compare as
@@ -142,8 +142,8 @@ func keyKind(base, declared string) plugins.Kind {
 // indexes returns the table's indexes, the primary key first. It omits INVISIBLE (MySQL) and
 // IGNORED (MariaDB) ones, because a query may not name them. Only the first unique index is marked
 // Unique, because clustered engines store the table in its order.
-func (m *catalogConn) indexes(ctx context.Context, t sqlconn.Table, isClustered bool) ([]sqlread.Index, error) {
-	rows, err := m.rowsAnd(ctx, " /*!80000 , is_visible *//*M!100600 , IF(ignored = 'YES', 'NO', 'YES') */",
+func (conn *catalogConn) indexes(ctx context.Context, t sqlconn.Table, isClustered bool) ([]sqlread.Index, error) {
+	rows, err := conn.queryWithOptional(ctx, " /*!80000 , is_visible *//*M!100600 , IF(ignored = 'YES', 'NO', 'YES') */",
 		"SELECT index_name, non_unique, column_name, sub_part, nullable, collation%s FROM information_schema.statistics "+
 			"WHERE table_schema = COALESCE(NULLIF(?, ''), DATABASE()) AND table_name = ? AND index_type = 'BTREE' "+
 			"ORDER BY index_name <> 'PRIMARY', index_name, seq_in_index", t.Schema, t.Name)
@@ -169,7 +169,7 @@ func (m *catalogConn) indexes(ctx context.Context, t sqlconn.Table, isClustered 
 		index.Unique = index.Unique && !nullable
 		index.Ordered = index.Ordered && direction == firstDirection
 	}
-	first := slices.IndexFunc(list, func(x sqlread.Index) bool { return x.Unique })
+	first := slices.IndexFunc(list, func(index sqlread.Index) bool { return index.Unique })
 	for i := range list {
 		list[i].Unique = i == first
 	}
@@ -180,12 +180,12 @@ const forceIndex, useIndex = " FORCE INDEX", " USE INDEX"
 
 // Estimate implements sqlread.Estimator with the optimizer's index dives, which MySQL skips under
 // FORCE INDEX. An unknown EXPLAIN format is not an error.
-func (r *Reader) Estimate(ctx context.Context, end int, t sqlconn.Table, key sqlread.TableKey, condition string) (int64, error) {
-	m, err := r.catalog(ctx, end)
+func (r *Reader) Estimate(ctx context.Context, endpoint int, t sqlconn.Table, key sqlread.TableKey, condition string) (int64, error) {
+	conn, err := r.catalogConn(ctx, endpoint)
 	if err != nil {
 		return -1, err
 	}
-	names, rows, err := m.table(ctx, "EXPLAIN SELECT 1 FROM "+t.Quoted(quotes)+strings.Replace(key.Hint, forceIndex, useIndex, 1)+" WHERE "+condition)
+	names, rows, err := conn.queryWithNames(ctx, "EXPLAIN SELECT 1 FROM "+t.Quoted(quotes)+strings.Replace(key.Hint, forceIndex, useIndex, 1)+" WHERE "+condition)
 	if serverErrorOf(err) != nil {
 		return -1, nil
 	}
@@ -203,12 +203,12 @@ func (r *Reader) Estimate(ctx context.Context, end int, t sqlconn.Table, key sql
 	return n, nil
 }
 
-var nextNumber = lazyregexp.New(`(?m)^\).* AUTO_INCREMENT=(\d+)`)
+var autoIncrementOption = lazyregexp.New(`(?m)^\).* AUTO_INCREMENT=(\d+)`)
 
-// Next implements sqlread.Counter. It avoids the catalogue, where MySQL 8 caches AUTO_INCREMENT
+// NextAutoIncrement implements sqlread.AutoIncrementer. It avoids the catalogue, where MySQL 8 caches AUTO_INCREMENT
 // for a day.
-func (r *Reader) Next(ctx context.Context, end int, table, column string) (string, error) {
-	row, err := r.Row(ctx, end, "SHOW CREATE TABLE "+table)
+func (r *Reader) NextAutoIncrement(ctx context.Context, endpoint int, table, column string) (string, error) {
+	row, err := r.QueryRow(ctx, endpoint, "SHOW CREATE TABLE "+table)
 	if err != nil || len(row) < 2 {
 		return "", err
 	}
@@ -218,7 +218,7 @@ func (r *Reader) Next(ctx context.Context, end int, table, column string) (strin
 	if !found || !strings.Contains(line, " auto_increment") {
 		return "", nil
 	}
-	if next := nextNumber().FindStringSubmatch(definition); next != nil {
+	if next := autoIncrementOption().FindStringSubmatch(definition); next != nil {
 		return next[1], nil
 	}
 	return "1", nil

@@ -100,15 +100,15 @@ func TestFallBack(t *testing.T) { onServers(t, testFallBack) }
 func testFallBack(t *testing.T, s *schema, _ bool) {
 	s.exec("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
 	r := s.reader(`{"table": "t"}`)
-	if err := r.fallBack(errNoPrepare); err != nil || !r.text {
-		t.Errorf("%v, text %t", err, r.text)
+	if err := r.fallBack(errNoPrepare); err != nil || !r.textProtocol {
+		t.Errorf("%v, text %t", err, r.textProtocol)
 	}
 	if rows, _ := readAll(t, r, splitsOf(t, r, 1)); len(rows) != 2 {
 		t.Errorf("%v", rows)
 	}
 	r = s.reader(`{"table": "t", "protocol": "binary"}`)
-	if err := r.fallBack(errNoPrepare); err == nil || r.text {
-		t.Errorf("%v, text %t", err, r.text)
+	if err := r.fallBack(errNoPrepare); err == nil || r.textProtocol {
+		t.Errorf("%v, text %t", err, r.textProtocol)
 	}
 }
 

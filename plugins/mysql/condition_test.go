@@ -24,7 +24,7 @@ func TestConditionsAreWhole(t *testing.T) {
 		"a = 'open":             false,
 		"`open = 1":             false,
 	} {
-		if why := lexis.Unbalanced(condition); (why == "") != whole {
+		if why := syntax.Unbalanced(condition); (why == "") != whole {
 			t.Errorf("%q: %q", condition, why)
 		}
 	}

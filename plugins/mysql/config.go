@@ -33,9 +33,9 @@ func (c *Config) endpoints() ([]sqlconn.Endpoint, []plugins.Finding) {
 // Validate implements plugins.Config. It also fills in zeroDate and tls.mode
 // from the URL's parameters, or by default.
 func (c *Config) Validate() []plugins.Finding {
-	ends, found := c.endpoints()
-	found = append(found, c.applyParameters(ends)...)
-	found = append(found, c.Config.Validate(lexis.Unbalanced)...)
+	endpoints, found := c.endpoints()
+	found = append(found, c.applyParameters(endpoints)...)
+	found = append(found, c.Config.Validate(syntax.Unbalanced)...)
 	found = append(found, sqlconn.OneOf("zeroDate", c.ZeroDate, string(zeroNull), string(zeroError), string(zeroKeep), string(zeroMin))...)
 	return append(found, sqlconn.OneOf("protocol", c.Protocol, protocolAuto, protocolBinary, protocolText)...)
 }

@@ -11,20 +11,20 @@ import (
 
 // decodeBlock decodes rows of the binary protocol that are complete in the buffer. It returns
 // false, and has changed nothing, if the next packet must be read alone.
-func (d *decoder) decodeBlock(in *packets, b *plugins.Batch, constants []sqlread.Constant, maxRowBytes int) bool {
-	k, data := &d.block, in.Unread()
-	if d.text || !k.Begin(data, b) {
+func (d *decoder) decodeBlock(in *packetReader, b *plugins.Batch, constants []sqlread.Constant, maxRowBytes int) bool {
+	block, data := &d.block, in.Unread()
+	if d.textProtocol || !block.Begin(data, b) {
 		return false
 	}
 	starts, end, sequence := d.starts[:0], 0, in.sequence
-	for ; k.HasRoom() && end+4 < len(data); sequence++ {
+	for ; block.HasRoom() && end+4 < len(data); sequence++ {
 		header := binary.LittleEndian.Uint32(data[end:])
-		start, size := end+4, int(header&fullPayload)
-		if byte(header>>24) != sequence || data[start] != 0 || size <= d.nulls || size > maxRowBytes || start+size > len(data) {
+		start, size := end+4, int(header&maxPayload)
+		if byte(header>>24) != sequence || data[start] != 0 || size <= d.bitmapBytes || size > maxRowBytes || start+size > len(data) {
 			break
 		}
 		end, starts = start+size, append(starts, int32(start))
-		k.Add(start+1+d.nulls, end, size)
+		block.Add(start+1+d.bitmapBytes, end, size)
 	}
 	if d.starts = starts; len(starts) == 0 {
 		return false
@@ -32,14 +32,14 @@ func (d *decoder) decodeBlock(in *packets, b *plugins.Batch, constants []sqlread
 	var key []byte
 	for i := range d.columns {
 		if !d.decodeColumn(i, d.vector(i, b.Columns)) {
-			k.Reject(b)
+			block.Reject(b)
 			return false
 		}
 		if last := len(starts) - 1; i+1 == d.KeyColumns {
-			key = data[starts[last]:k.Rows[last].From]
+			key = data[starts[last]:block.Rows[last].From]
 		}
 	}
-	if !k.Accept(b, constants) {
+	if !block.Accept(b, constants) {
 		return false
 	}
 	d.LastRow, in.sequence = append(d.LastRow[:0], key...), sequence
@@ -49,21 +49,21 @@ func (d *decoder) decodeBlock(in *packets, b *plugins.Batch, constants []sqlread
 
 // decodeColumn appends a column of all rows of the block to v, and says whether all values were good.
 func (d *decoder) decodeColumn(column int, v *plugins.Vector) bool {
-	k, c := &d.block, &d.columns[column]
+	block, c := &d.block, &d.columns[column]
 	switch {
 	case c.typ == typeLongLong:
 		return d.decodeInts(column, 8, false, v)
 	case c.typ == typeLong || c.typ == typeInt24:
 		return d.decodeInts(column, 4, c.unsigned(), v)
 	case (c.typ == typeDatetime || c.typ == typeTimestamp) && !v.InData() && v.Kind != plugins.KindDate:
-		return d.findFields(column) && c.appendDatetimes(k, v)
+		return d.findFields(column) && c.appendDatetimes(block, v)
 	case v.Kind == plugins.KindDecimal && c.typ == typeNewDecimal:
-		return d.findFields(column) && c.appendDecimals(k, v)
+		return d.findFields(column) && c.appendDecimals(block, v)
 	case c.typ == typeDate || c.typ == typeDatetime || c.typ == typeTimestamp || c.typ == typeTime: // zeroKeep makes texts of them
 	case v.Kind == plugins.KindString || v.Kind == plugins.KindJSON:
-		return d.findFields(column) && k.AppendTexts(v)
+		return d.findFields(column) && block.AppendTexts(v)
 	}
-	data, rows := k.Data, k.Rows[:len(d.starts)]
+	data, rows := block.Data, block.Rows[:len(d.starts)]
 	offset, mask := nullBit(column)
 	for i, start := range d.starts {
 		if data[start+offset]&mask != 0 {
@@ -80,17 +80,17 @@ func (d *decoder) decodeColumn(column int, v *plugins.Vector) bool {
 }
 
 // appendDecimals appends the fields of the block, which are decimals.
-func (c *resultColumn) appendDecimals(k *sqlread.Block, v *plugins.Vector) bool {
+func (c *resultColumn) appendDecimals(block *sqlread.Block, v *plugins.Vector) bool {
 	first := v.Len()
-	k.AppendBytes(v)
-	return plugins.CanonicalDecimals(v, first, math.MaxInt, c.column.Scale) || c.appendAgain(k, v, first)
+	block.AppendBytes(v)
+	return plugins.CanonicalDecimals(v, first, math.MaxInt, c.column.Scale) || c.appendAgain(block, v, first)
 }
 
 // appendDatetimes appends the fields of the block, in the format of binaryDatetime.
-func (c *resultColumn) appendDatetimes(k *sqlread.Block, v *plugins.Vector) bool {
-	first, data := v.Len(), k.Data
-	ints := k.AppendInts(v)[:len(k.Fields)]
-	for i, f := range k.Fields {
+func (c *resultColumn) appendDatetimes(block *sqlread.Block, v *plugins.Vector) bool {
+	first, data := v.Len(), block.Data
+	ints := block.AppendInts(v)[:len(block.Fields)]
+	for i, f := range block.Fields {
 		p := data[f.From:f.To]
 		var micros int64
 		switch {
@@ -106,11 +106,11 @@ func (c *resultColumn) appendDatetimes(k *sqlread.Block, v *plugins.Vector) bool
 			ints[i] = 0
 			continue
 		case len(p) != 4:
-			return c.appendAgain(k, v, first)
+			return c.appendAgain(block, v, first)
 		}
 		year, month, day := int(binary.LittleEndian.Uint16(p)), int(p[2]), int(p[3])
 		if month == 0 || month > 12 || day == 0 || day > plugins.DaysIn(year, month) {
-			return c.appendAgain(k, v, first)
+			return c.appendAgain(block, v, first)
 		}
 		ints[i] = plugins.DaysOf(year, month, day)*microsPerDay + micros
 	}
@@ -119,12 +119,12 @@ func (c *resultColumn) appendDatetimes(k *sqlread.Block, v *plugins.Vector) bool
 
 // appendAgain replaces the values from first on by decoding the fields one by one. Their lengths
 // take one byte each.
-func (c *resultColumn) appendAgain(k *sqlread.Block, v *plugins.Vector, first int) bool {
+func (c *resultColumn) appendAgain(block *sqlread.Block, v *plugins.Vector, first int) bool {
 	v.Truncate(first)
-	for _, f := range k.Fields {
+	for _, f := range block.Fields {
 		if f.To == 0 {
 			v.AppendNull()
-		} else if c.decode(c, v, k.Data[:f.To], int(f.From)-1) != int(f.To) {
+		} else if c.decode(c, v, block.Data[:f.To], int(f.From)-1) != int(f.To) {
 			return false
 		}
 	}
@@ -139,8 +139,8 @@ func nullBit(column int) (offset int32, mask byte) {
 
 // decodeInts is decodeColumn for integers of 4 or 8 bytes.
 func (d *decoder) decodeInts(column int, width int32, unsigned bool, v *plugins.Vector) bool {
-	k := &d.block
-	data, rows, ints, nulls := k.Data, k.Rows[:len(d.starts)], v.Ints, k.Nulls[:0]
+	block := &d.block
+	data, rows, ints, nulls := block.Data, block.Rows[:len(d.starts)], v.Ints, block.Nulls[:0]
 	offset, mask := nullBit(column)
 	for i, start := range d.starts {
 		if data[start+offset]&mask != 0 {
@@ -159,19 +159,19 @@ func (d *decoder) decodeInts(column int, width int32, unsigned bool, v *plugins.
 			ints = append(ints, int64(int32(binary.LittleEndian.Uint32(data[at:at+4]))))
 		}
 	}
-	v.Ints, k.Nulls = ints, nulls
+	v.Ints, block.Nulls = ints, nulls
 	v.EndValues(len(rows), nulls)
 	return true
 }
 
 // findFields sets the fields of the block to a column of length-encoded strings.
 func (d *decoder) findFields(column int) bool {
-	k := &d.block
-	data, rows, fields := k.Data, k.Rows[:len(d.starts)], k.BeginColumn(len(d.starts))
+	block := &d.block
+	data, rows, fields := block.Data, block.Rows[:len(d.starts)], block.BeginColumn(len(d.starts))
 	offset, mask := nullBit(column)
 	for i, start := range d.starts {
 		if data[start+offset]&mask != 0 {
-			fields[i], k.Nulls = rowblock.Span{}, append(k.Nulls, int32(i))
+			fields[i], block.Nulls = rowblock.Span{}, append(block.Nulls, int32(i))
 			continue
 		}
 		at, limit := int(rows[i].From), int(rows[i].To)
@@ -180,7 +180,7 @@ func (d *decoder) findFields(column int) bool {
 		}
 		from, to := at+1, at+1+int(data[at])
 		if data[at] > 250 || to > limit {
-			if from, to = field(data[:limit], at); to < 0 {
+			if from, to = lengthEncodedField(data[:limit], at); to < 0 {
 				return false
 			}
 		}

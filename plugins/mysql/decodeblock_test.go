@@ -23,14 +23,14 @@ func TestBlockDecodesAsSingleRows(t *testing.T) {
 			var sent []byte
 			for i, p := range rows {
 				sent = append(binary.LittleEndian.AppendUint32(sent, uint32(i<<24|len(p))), p...)
-				_, v := single.row(p, want.Columns)
+				_, v := single.decodeRow(p, want.Columns)
 				want.EndRow(len(p))
 				good = good && v >= 0
 			}
 			client, server := net.Pipe()
 			go server.Write(sent)
 			in := newPackets(client)
-			if err := in.Need(t.Context(), len(sent)); err != nil {
+			if err := in.Fill(t.Context(), len(sent)); err != nil {
 				t.Fatal(err)
 			}
 			taken := block.decodeBlock(in, got, nil, 1<<20)

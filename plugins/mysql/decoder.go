@@ -7,14 +7,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// verdict is where decoding of a value ended: the index after it, or a
+// decodeResult is where decoding of a value ended: the index after it, or a
 // negative number that says why the value was refused.
-type verdict = int
+type decodeResult = int
 
 // The refusals.
 const (
 	// malformed: the packet violates the protocol. The connection fails, and no row is dirty.
-	malformed verdict = -1 - iota
+	malformed decodeResult = -1 - iota
 	// notUTF8: the bytes of a text are not UTF-8.
 	notUTF8
 	// zeroDate: a zero date where the policy says error.
@@ -25,7 +25,7 @@ const (
 	noNumber
 )
 
-var refusals = map[verdict]sqlread.Refusal{
+var refusals = map[decodeResult]sqlread.Refusal{
 	notUTF8:  {Code: plugins.RowEncoding, Text: "the bytes are no UTF-8 text"},
 	zeroDate: {Code: plugins.RowConversion, Text: "a zero date, which zeroDate: error refuses"},
 	noDate:   {Code: plugins.RowConversion, Text: "no day of the calendar"},
@@ -34,50 +34,50 @@ var refusals = map[verdict]sqlread.Refusal{
 
 // resultColumn is one column of a result.
 type resultColumn struct {
-	definition
+	columnDefinition
 	// column is what the reader delivers it as.
 	column plugins.Column
-	// out is its place in the batch; -1 for a key column that is only read
+	// batchIndex is its place in the batch; -1 for a key column that is only read
 	// for the position.
-	out int
+	batchIndex int
 	// zero is the policy for zero dates.
 	zero zeroPolicy
 	// decode appends the value at p[i] to v.
-	decode func(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict
+	decode func(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult
 }
 
 // decoder turns the rows of one result into vectors.
 type decoder struct {
 	sqlread.WireDecoder
-	columns []resultColumn
-	text    bool // text protocol instead of binary
-	nulls   int  // bytes of the binary row's NULL bitmap
+	columns      []resultColumn
+	textProtocol bool // text protocol instead of binary
+	bitmapBytes  int  // bytes of the binary row's NULL bitmap
 
-	// hidden takes the values of key columns that the job did not ask for.
-	hidden []plugins.Vector
+	// unselected takes the values of key columns that the job did not ask for.
+	unselected []plugins.Vector
 
 	block  sqlread.Block
 	starts []int32 // of the rows of the block
 }
 
 func newDecoder(columns []resultColumn, keys int, text bool) *decoder {
-	d := &decoder{columns: columns, text: text, nulls: (len(columns) + 9) / 8}
+	d := &decoder{columns: columns, textProtocol: text, bitmapBytes: (len(columns) + 9) / 8}
 	d.Format, d.KeyColumns = d, keys
-	d.hidden = make([]plugins.Vector, len(columns))
+	d.unselected = make([]plugins.Vector, len(columns))
 	for i := range columns {
 		c := &columns[i]
-		c.decode = binaryDecode(c.definition, c.column)
+		c.decode = binaryDecode(c.columnDefinition, c.column)
 		if text {
-			c.decode = textDecode(c.definition, c.column)
+			c.decode = textDecode(c.columnDefinition, c.column)
 		}
 	}
 	return d
 }
 
-// row decodes one row into the vectors. If it refuses the row, it returns the bad column and the
+// decodeRow decodes one row into the vectors. If it refuses the row, it returns the bad column and the
 // verdict. The caller must then remove the partial row.
-func (d *decoder) row(p []byte, out []plugins.Vector) (badColumn int, v verdict) {
-	if d.text {
+func (d *decoder) decodeRow(p []byte, out []plugins.Vector) (badColumn int, v decodeResult) {
+	if d.textProtocol {
 		return d.textRow(p, out)
 	}
 	return d.binaryRow(p, out)
@@ -86,8 +86,8 @@ func (d *decoder) row(p []byte, out []plugins.Vector) (badColumn int, v verdict)
 // binaryRow decodes a row of the binary protocol ("ProtocolBinary::ResultsetRow"):
 //
 //	| 0x00 | NULL bitmap, bit 2 is the first column | values that are not NULL |
-func (d *decoder) binaryRow(p []byte, out []plugins.Vector) (badColumn int, v verdict) {
-	i := 1 + d.nulls
+func (d *decoder) binaryRow(p []byte, out []plugins.Vector) (badColumn int, v decodeResult) {
+	i := 1 + d.bitmapBytes
 	if len(p) < i || p[0] != 0 {
 		return 0, malformed
 	}
@@ -116,7 +116,7 @@ func (d *decoder) binaryRow(p []byte, out []plugins.Vector) (badColumn int, v ve
 
 // textRow decodes a row of the text protocol: a length-encoded string for each
 // value, 0xfb for NULL.
-func (d *decoder) textRow(p []byte, out []plugins.Vector) (badColumn int, v verdict) {
+func (d *decoder) textRow(p []byte, out []plugins.Vector) (badColumn int, v decodeResult) {
 	i := 0
 	for k := range d.columns {
 		c := &d.columns[k]
@@ -139,10 +139,10 @@ func (d *decoder) textRow(p []byte, out []plugins.Vector) (badColumn int, v verd
 
 // vector returns where column k goes.
 func (d *decoder) vector(k int, out []plugins.Vector) *plugins.Vector {
-	if at := d.columns[k].out; at >= 0 {
+	if at := d.columns[k].batchIndex; at >= 0 {
 		return &out[at]
 	}
-	hidden := &d.hidden[k]
+	hidden := &d.unselected[k]
 	hidden.Reset(d.columns[k].column.Kind)
 	return hidden
 }
@@ -151,8 +151,8 @@ func (d *decoder) vector(k int, out []plugins.Vector) *plugins.Vector {
 func (d *decoder) Key(p []byte) (sqlread.Tuple, error) {
 	key := make([]string, 0, d.KeyColumns)
 	i := 0
-	if !d.text {
-		i = 1 + d.nulls
+	if !d.textProtocol {
+		i = 1 + d.bitmapBytes
 	}
 	for k := range d.KeyColumns {
 		c := d.columns[k].asText()
@@ -164,7 +164,7 @@ func (d *decoder) Key(p []byte) (sqlread.Tuple, error) {
 		if i = c.decode(&c, &v, p, i); i < 0 || v.Len() != 1 || v.IsNull(0) {
 			return nil, fmt.Errorf("read key column %s: no value that could be a position", c.name)
 		}
-		key = append(key, keyText(&v, c.column.Scale))
+		key = append(key, formatKeyValue(&v, c.column.Scale))
 	}
 	return key, nil
 }
@@ -177,8 +177,8 @@ func (c resultColumn) asText() resultColumn {
 	return c
 }
 
-// keyText writes a value as sqlread.Tuple holds it.
-func keyText(v *plugins.Vector, scale int) string {
+// formatKeyValue writes a value as sqlread.Tuple holds it.
+func formatKeyValue(v *plugins.Vector, scale int) string {
 	if v.Kind == plugins.KindBytes {
 		return fmt.Sprintf("%x", v.Bytes(0))
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // wireTypes are the types that the fuzzed rows have, in turn.
-var wireTypes = []definition{
+var wireTypes = []columnDefinition{
 	{name: "a", typ: typeLongLong}, {name: "b", typ: typeTiny, flags: flagUnsigned}, {name: "c", typ: typeShort}, {name: "d", typ: typeLong},
 	{name: "e", typ: typeFloat}, {name: "f", typ: typeDouble}, {name: "g", typ: typeNewDecimal, length: 14, decimals: 2},
 	{name: "h", typ: typeDate, charset: charsetBinary}, {name: "i", typ: typeDatetime, decimals: 6}, {name: "j", typ: typeTime, decimals: 3},
@@ -23,7 +23,7 @@ func fuzzDecoder(text bool, zero zeroPolicy) (*decoder, []plugins.Column) {
 	for i, d := range wireTypes {
 		c := columnOf(d, zero)
 		plan = append(plan, c)
-		columns = append(columns, resultColumn{definition: d, column: c, out: i, zero: zero})
+		columns = append(columns, resultColumn{columnDefinition: d, column: c, batchIndex: i, zero: zero})
 	}
 	return newDecoder(columns, 1, text), plan
 }
@@ -46,7 +46,7 @@ func FuzzRow(f *testing.F) {
 		for _, zero := range []zeroPolicy{zeroNull, zeroError, zeroKeep, zeroMin} {
 			d, plan := fuzzDecoder(text, zero)
 			b := plugins.NewBatch(plan)
-			_, v := d.row(p, b.Columns)
+			_, v := d.decodeRow(p, b.Columns)
 			if v >= 0 {
 				b.EndRow(len(p))
 			} else {
@@ -113,7 +113,7 @@ func TestLengthAt(t *testing.T) {
 		{[]byte{250}, 250, 1}, {[]byte{251}, 0, -1}, {[]byte{252, 1, 2}, 513, 3}, {[]byte{252, 1}, 0, -1}, {[]byte{253, 1, 0, 1}, 65537, 4},
 		{[]byte{254, 0, 0, 0, 1, 0, 0, 0, 0}, 1 << 24, 9}, {huge, 0, -1}, {nil, 0, -1}, {[]byte{255}, 0, -1},
 	} {
-		if n, next := lengthAt(c.p, 0); n != c.n || next != c.next {
+		if n, next := lengthEncodedInt(c.p, 0); n != c.n || next != c.next {
 			t.Errorf("%v: %d, %d; want %d, %d", c.p, n, next, c.n, c.next)
 		}
 	}

@@ -8,25 +8,25 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Columns implements sqlread.Asker.
-func (r *Reader) Columns(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	return r.columns(ctx, end, query, func(d definition) plugins.Column { return columnOf(d, zeroNull) })
+// QueryColumns implements sqlread.Querier.
+func (r *Reader) QueryColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
+	return r.columns(ctx, endpoint, query, func(d columnDefinition) plugins.Column { return columnOf(d, zeroNull) })
 }
 
-// Result implements sqlread.Catalogue.
-func (r *Reader) Result(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	return r.columns(ctx, end, query, r.delivered)
+// ResultColumns implements sqlread.Catalogue.
+func (r *Reader) ResultColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
+	return r.columns(ctx, endpoint, query, r.delivered)
 }
 
-// Parse implements sqlread.Catalogue.
-func (r *Reader) Parse(ctx context.Context, end int, query string) error {
-	_, err := r.columns(ctx, end, query, r.delivered)
+// CheckQuery implements sqlread.Catalogue.
+func (r *Reader) CheckQuery(ctx context.Context, endpoint int, query string) error {
+	_, err := r.columns(ctx, endpoint, query, r.delivered)
 	return err
 }
 
 // columns says what columns a query gives.
-func (r *Reader) columns(ctx context.Context, end int, query string, as func(definition) plugins.Column) ([]plugins.Column, error) {
-	if err := r.connect(ctx, end); err != nil {
+func (r *Reader) columns(ctx context.Context, endpoint int, query string, as func(columnDefinition) plugins.Column) ([]plugins.Column, error) {
+	if err := r.connect(ctx, endpoint); err != nil {
 		return nil, err
 	}
 	defs, err := r.definitions(ctx, query)
@@ -42,14 +42,14 @@ func (r *Reader) columns(ctx context.Context, end int, query string, as func(def
 
 // definitions asks the server what columns a query gives, without running it
 // if the server can do that.
-func (r *Reader) definitions(ctx context.Context, query string) ([]definition, error) {
-	if !r.text {
+func (r *Reader) definitions(ctx context.Context, query string) ([]columnDefinition, error) {
+	if !r.textProtocol {
 		st, err := r.bulk.prepare(ctx, query)
 		if err == nil && len(st.columns) == 0 {
 			return nil, sqlconn.Fatal("", plugins.ReasonConfig, "give a SELECT", "%w", errNoRows)
 		}
 		if err == nil {
-			return st.columns, r.bulk.forget(st)
+			return st.columns, r.bulk.closeStatement(st)
 		}
 		if err := r.fallBack(err); err != nil {
 			return nil, err

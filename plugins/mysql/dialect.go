@@ -12,14 +12,14 @@ import (
 
 // dialect is how MySQL and MariaDB spell names and values.
 func dialect() sqlread.SQL {
-	return sqlread.SQL{Quotes: quotes, Syntax: lexis, AnyCase: true, Literal: literal, Text: textSQL}
+	return sqlread.SQL{Quotes: quotes, Syntax: syntax, CaseInsensitive: true, Literal: literal, KeyText: keyText}
 }
 
 // quote quotes an identifier.
 func quote(name string) string { return quotes.Quote(name) }
 
-// textSQL formats an expression for a sqlread.Tuple.
-func textSQL(kind plugins.Kind, expression string) string {
+// keyText formats an expression for a sqlread.Tuple.
+func keyText(kind plugins.Kind, expression string) string {
 	if kind == plugins.KindBytes {
 		return "LOWER(HEX(" + expression + "))"
 	}
@@ -43,8 +43,8 @@ func literal(kind plugins.Kind, text string) string {
 	return "'" + text + "'"
 }
 
-// lexis describes strings, names and comments. A backslash escapes only in strings.
-var lexis = sqltext.Syntax{Quotes: "'\"`", Escapes: func(text string, start int) bool { return text[start] != '`' }, LineComment: isLineComment}
+// syntax describes strings, names and comments. A backslash escapes only in strings.
+var syntax = sqltext.Syntax{Quotes: "'\"`", Escapes: func(text string, start int) bool { return text[start] != '`' }, LineComment: isLineComment}
 
 // isLineComment reports whether text begins with a line comment. In MySQL, 5--3 has none ("Comment
 // Syntax").

@@ -3,13 +3,13 @@
 //
 // # Two ways to the server
 //
-// Rows use a connection of their own (bulkConn, packets). The library go-mysql does
+// Rows use a connection of their own (bulkConn, packetReader). The library go-mysql does
 // handshake, authentication and TLS; this package does the rest. A query is prepared,
 // so that the server sends the binary protocol. The rows are decoded directly from the
 // socket's buffer into the vectors of the batch. Each column has one decoding function,
 // which is chosen once for each query:
 //
-//	socket -> sqlconn.Buffer -> decoder.row -> plugins.Vector
+//	socket -> sqlconn.Buffer -> decoder.decodeRow -> plugins.Vector
 //
 // No row is copied or allocated in between. Queries of the catalogue, of the ends of
 // keys, and of checks use database/sql (catalogConn).

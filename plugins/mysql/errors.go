@@ -70,7 +70,7 @@ func isServerError(err error, numbers ...int) bool {
 //
 //	| 0xff | number, 2 | '#' | SQL state, 5 | message |
 func parseError(p []byte) error {
-	s := scan{p: p}
+	s := packetParser{p: p}
 	s.uint8()
 	e := &serverError{Number: s.uint16()}
 	if len(s.p) >= 6 && s.p[0] == '#' {
@@ -137,21 +137,21 @@ var errorClasses = map[int]errorClass{
 	1041: {plugins.Transient, plugins.ReasonSpace, ""},
 }
 
-// Fault implements sqlread.Asker.
-func (r *Reader) Fault(op string, err error) error { return fault(op, err) }
+// WrapError implements sqlread.Querier.
+func (r *Reader) WrapError(op string, err error) error { return wrapError(op, err) }
 
-// IsMissing implements sqlread.Catalogue.
-func (r *Reader) IsMissing(err error) bool { return isServerError(err, errNoSuchTable) }
+// IsTableMissing implements sqlread.Catalogue.
+func (r *Reader) IsTableMissing(err error) bool { return isServerError(err, errNoSuchTable) }
 
 // errNotInCharset are the errors of a comparison with text that the column's
 // character set does not have.
 var errNotInCharset = []int{1267, 3854, 3988}
 
-// IsForeign implements sqlread.Estimator.
-func (r *Reader) IsForeign(err error) bool { return isServerError(err, errNotInCharset...) }
+// IsCharsetMismatch implements sqlread.Estimator.
+func (r *Reader) IsCharsetMismatch(err error) bool { return isServerError(err, errNotInCharset...) }
 
-// fault classifies err, unless it has a class. op names the operation and its object.
-func fault(op string, err error) error {
+// wrapError classifies err, unless it has a class. op names the operation and its object.
+func wrapError(op string, err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}

@@ -127,7 +127,7 @@ func testSilentAndForeignServers(t *testing.T, s *schema, _ bool) {
 			r := made.(*Reader)
 			defer r.Close()
 			for _, dial := range []func() error{
-				func() error { _, err := r.catalog(t.Context(), 0); return err },
+				func() error { _, err := r.catalogConn(t.Context(), 0); return err },
 				func() error { return r.connect(t.Context(), 0) },
 			} {
 				if err := dial(); err == nil || !strings.Contains(err.Error(), c.text) {

@@ -7,47 +7,47 @@ import (
 	"time"
 )
 
-// identity describes the server of a bulkConn.
-type identity struct {
-	thread   string        // the server's number for the connection
-	server   string        // tells servers behind one address apart
-	patience time.Duration // net_write_timeout
-	progress progress      // last known replication position
+// serverInfo describes the server of a bulkConn.
+type serverInfo struct {
+	connectionID    string        // the server's number for the connection
+	name            string        // tells servers behind one address apart
+	netWriteTimeout time.Duration // net_write_timeout
+	position        gtidPosition  // last known replication position
 }
 
-// standardNetWrite is the default of net_write_timeout, for MySQL derivatives
+// defaultNetWriteTimeout is the default of net_write_timeout, for MySQL derivatives
 // that do not tell theirs.
-const standardNetWrite = 60 * time.Second
+const defaultNetWriteTimeout = 60 * time.Second
 
 // identify reads the server's identity.
-func (w *bulkConn) identify(ctx context.Context) error {
-	w.who = identity{patience: standardNetWrite}
-	row, err := w.ask(ctx, "SELECT CONNECTION_ID(), CONCAT_WS(':', @@hostname, @@port, @@server_id), @@SESSION.net_write_timeout")
+func (conn *bulkConn) identify(ctx context.Context) error {
+	conn.server = serverInfo{netWriteTimeout: defaultNetWriteTimeout}
+	row, err := conn.queryRow(ctx, "SELECT CONNECTION_ID(), CONCAT_WS(':', @@hostname, @@port, @@server_id), @@SESSION.net_write_timeout")
 	if serverErrorOf(err) != nil {
 		return nil // killQuery is then unavailable
 	}
 	if err != nil {
-		w.close()
+		conn.close()
 		return fmt.Errorf("ask the server who it is: %w", err)
 	}
 	if len(row) == 3 {
-		w.who.thread, w.who.server = row[0], row[1]
+		conn.server.connectionID, conn.server.name = row[0], row[1]
 		if seconds, err := strconv.Atoi(row[2]); err == nil && seconds > 0 {
-			w.who.patience = time.Duration(seconds) * time.Second
+			conn.server.netWriteTimeout = time.Duration(seconds) * time.Second
 		}
 	}
 	return nil
 }
 
-// ask runs a query in the text protocol and returns its first row; NULL is "".
-func (w *bulkConn) ask(ctx context.Context, query string) ([]string, error) {
-	if _, err := w.query(ctx, query); err != nil {
+// queryRow runs a query in the text protocol and returns its first row; NULL is "".
+func (conn *bulkConn) queryRow(ctx context.Context, query string) ([]string, error) {
+	if _, err := conn.query(ctx, query); err != nil {
 		return nil, err
 	}
-	defer w.in.Watch(ctx)()
+	defer conn.in.CancelOn(ctx)()
 	var row []string
 	for {
-		p, size, err := w.in.next(ctx, controlBytes)
+		p, size, err := conn.in.next(ctx, controlBytes)
 		if err != nil {
 			return nil, err
 		}
@@ -56,20 +56,20 @@ func (w *bulkConn) ask(ctx context.Context, query string) ([]string, error) {
 			return row, err
 		}
 		if row == nil {
-			row = texts(p)
+			row = splitTextRow(p)
 		}
 	}
 }
 
-// texts splits a row of the text protocol. It stops at a malformed field.
-func texts(p []byte) []string {
+// splitTextRow splits a row of the text protocol. It stops at a malformed field.
+func splitTextRow(p []byte) []string {
 	var row []string
 	for i := 0; i < len(p); {
 		if p[i] == textNull {
 			row, i = append(row, ""), i+1
 			continue
 		}
-		from, end := field(p, i)
+		from, end := lengthEncodedField(p, i)
 		if end < 0 {
 			return row
 		}

@@ -32,9 +32,9 @@ func parseURL(text string) (sqlconn.Target, error) { return sqlconn.ParseURL(tex
 
 // applyParameters fills in zeroDate and tls.mode from the first URL, and
 // notes parameters that have no effect.
-func (c *Config) applyParameters(ends []sqlconn.Endpoint) []plugins.Finding {
-	modeKey, found := c.ApplyParameters(parameters, ends)
-	for _, e := range ends {
+func (c *Config) applyParameters(endpoints []sqlconn.Endpoint) []plugins.Finding {
+	modeKey, found := c.ApplyParameters(parameters, endpoints)
+	for _, e := range endpoints {
 		for _, t := range e.Targets {
 			c.ZeroDate = cmp.Or(c.ZeroDate, zeroDateOf(t.Parameters["zerodatetimebehavior"]))
 		}
@@ -58,7 +58,7 @@ func zeroDateOf(behavior string) string {
 }
 
 // parameters of Connector/J.
-var parameters = sqlconn.Parameters{TLSMode: tlsMode, Silent: silent, Noted: noted, Doubtful: doubtful,
+var parameters = sqlconn.Parameters{TLSMode: tlsMode, Silent: silent, Noted: noted, CheckValue: checkParameter,
 	Applied: []string{"usessl", "requiressl", "sslmode", "verifyservercertificate", "zerodatetimebehavior",
 		"connecttimeout", "sockettimeout", "sessionvariables", "allowmultiqueries"}}
 
@@ -134,9 +134,9 @@ var shortZones = strings.Fields(`act aet agt art ast bet bst cat cnt cst ctt eat
 // space.
 var zoneOffset = lazyregexp.New(`^(?i:gmt|utc|ut)?[+ -][0-9]{1,2}(:?[0-9]{2})?$`)
 
-// doubtful describes a probable typo: a value of an ignored parameter that Connector/J would
+// checkParameter describes a probable typo: a value of an ignored parameter that Connector/J would
 // reject. Otherwise it returns "".
-func doubtful(name, value string) string {
+func checkParameter(name, value string) string {
 	switch name {
 	case "characterencoding", "characterset":
 		known := slices.Contains(encodings, strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(value)))

@@ -9,43 +9,45 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
-// fullPayload is the length of a packet that continues in the next one.
-const fullPayload = 0xffffff
+// maxPayload is the length of a packet that continues in the next one.
+const maxPayload = 0xffffff
 
-// packets reads what a server sends, packet by packet:
+// packetReader reads what a server sends, packet by packet:
 //
 //	| length, 3 bytes little endian | sequence | payload |
 //
 // A payload of 0xffffff bytes continues in the next packet ("Protocol::Packet",
 // MySQL Internals).
-type packets struct {
+type packetReader struct {
 	sqlconn.Buffer
 	sequence byte
-	// torn: an error interrupted a large packet, so the start of the next one is unknown.
-	torn bool
+	// outOfSync: an error interrupted a large packet, so the start of the next one is unknown.
+	outOfSync bool
 }
 
-func newPackets(conn net.Conn) *packets { return &packets{Buffer: sqlconn.NewBuffer(conn, 0)} }
+func newPackets(conn net.Conn) *packetReader {
+	return &packetReader{Buffer: sqlconn.NewBuffer(conn, 0)}
+}
 
 // next returns the payload of the next packet and its full size. The slice is valid until the next
 // call. If size > limit, it holds only a prefix, and the rest is discarded. next may be called
 // again after an error, unless p is torn.
-func (p *packets) next(ctx context.Context, limit int) (payload []byte, size int, err error) {
-	if err := p.Need(ctx, 4); err != nil {
+func (p *packetReader) next(ctx context.Context, limit int) (payload []byte, size int, err error) {
+	if err := p.Fill(ctx, 4); err != nil {
 		return nil, 0, err
 	}
 	h := p.Unread()
 	length := uint24(h)
-	if length > limit || 4+length > sqlconn.BufferBytes || length == fullPayload {
-		p.torn = true
+	if length > limit || 4+length > sqlconn.BufferBytes || length == maxPayload {
+		p.outOfSync = true
 		if length, err = p.header(ctx); err != nil {
 			return nil, 0, err
 		}
 		payload, size, err = p.assemble(ctx, length, limit)
-		p.torn = err != nil
+		p.outOfSync = err != nil
 		return payload, size, err
 	}
-	if err := p.Need(ctx, 4+length); err != nil {
+	if err := p.Fill(ctx, 4+length); err != nil {
 		return nil, 0, err
 	}
 	if _, err := p.header(ctx); err != nil {
@@ -55,8 +57,8 @@ func (p *packets) next(ctx context.Context, limit int) (payload []byte, size int
 }
 
 // header reads the four bytes before a payload.
-func (p *packets) header(ctx context.Context) (length int, err error) {
-	if err := p.Need(ctx, 4); err != nil {
+func (p *packetReader) header(ctx context.Context) (length int, err error) {
+	if err := p.Fill(ctx, 4); err != nil {
 		return 0, err
 	}
 	h := p.Take(4)
@@ -69,7 +71,7 @@ func (p *packets) header(ctx context.Context) (length int, err error) {
 
 // assemble reads a payload that the buffer does not hold, whose first packet
 // has the given length.
-func (p *packets) assemble(ctx context.Context, length, limit int) (payload []byte, size int, err error) {
+func (p *packetReader) assemble(ctx context.Context, length, limit int) (payload []byte, size int, err error) {
 	p.BeginLarge()
 	for {
 		size += length
@@ -83,7 +85,7 @@ func (p *packets) assemble(ctx context.Context, length, limit int) (payload []by
 		if err := p.TakeLarge(ctx, length, keep); err != nil {
 			return nil, 0, err
 		}
-		if length < fullPayload {
+		if length < maxPayload {
 			return p.Large, size, nil
 		}
 		if length, err = p.header(ctx); err != nil {
@@ -92,16 +94,16 @@ func (p *packets) assemble(ctx context.Context, length, limit int) (payload []by
 	}
 }
 
-// scan consumes the fields of a packet. A missing field sets bad, and all later fields are zero,
+// packetParser consumes the fields of a packet. A missing field sets bad, and all later fields are zero,
 // so callers check once.
-type scan struct {
-	p   []byte
-	bad bool
+type packetParser struct {
+	p         []byte
+	malformed bool
 }
 
-func (s *scan) bytes(n int) []byte {
+func (s *packetParser) bytes(n int) []byte {
 	if n < 0 || n > len(s.p) {
-		s.bad, s.p = true, nil
+		s.malformed, s.p = true, nil
 		return nil
 	}
 	field := s.p[:n]
@@ -109,21 +111,21 @@ func (s *scan) bytes(n int) []byte {
 	return field
 }
 
-func (s *scan) uint8() int {
+func (s *packetParser) uint8() int {
 	if b := s.bytes(1); b != nil {
 		return int(b[0])
 	}
 	return 0
 }
 
-func (s *scan) uint16() int {
+func (s *packetParser) uint16() int {
 	if b := s.bytes(2); b != nil {
 		return int(binary.LittleEndian.Uint16(b))
 	}
 	return 0
 }
 
-func (s *scan) uint32() uint32 {
+func (s *packetParser) uint32() uint32 {
 	if b := s.bytes(4); b != nil {
 		return binary.LittleEndian.Uint32(b)
 	}
@@ -131,10 +133,10 @@ func (s *scan) uint32() uint32 {
 }
 
 // length takes a length-encoded integer ("Protocol::LengthEncodedInteger").
-func (s *scan) length() int {
-	n, next := lengthAt(s.p, 0)
+func (s *packetParser) length() int {
+	n, next := lengthEncodedInt(s.p, 0)
 	if next < 0 {
-		s.bad, s.p = true, nil
+		s.malformed, s.p = true, nil
 		return 0
 	}
 	s.p = s.p[next:]
@@ -142,15 +144,15 @@ func (s *scan) length() int {
 }
 
 // text takes a length-encoded string.
-func (s *scan) text() string { return string(s.bytes(s.length())) }
+func (s *packetParser) text() string { return string(s.bytes(s.length())) }
 
-// lengthAt reads the length-encoded integer at p[i] and returns it with the
+// lengthEncodedInt reads the length-encoded integer at p[i] and returns it with the
 // index after it, or a negative index if there is none or it is beyond what
 // a packet can hold:
 //
 //	0..250          the value
 //	252, 253, 254   two, three, eight bytes follow, little endian
-func lengthAt(p []byte, i int) (n, next int) {
+func lengthEncodedInt(p []byte, i int) (n, next int) {
 	if i >= len(p) {
 		return 0, -1
 	}

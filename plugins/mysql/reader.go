@@ -17,29 +17,29 @@ import (
 // and has one per server for the catalogue.
 type Reader struct {
 	*sqlread.Reader
-	config *Config
-	text   bool // text protocol, by choice or because the server knows no other
+	config       *Config
+	textProtocol bool // text protocol, by choice or because the server knows no other
 
-	bulk     *bulkConn
-	bulkEnd  int // the endpoint of bulk
-	catalogs map[int]*catalogConn
-	decoder  *decoder
-	prepared *statement
-	inResult bool        // rows of the current result are still to come
-	begun    bool        // a transaction holds the view of the split
-	unusable bool        // bulk is unusable
-	view     *attachment // the view of the whole run; nil for none
-	lock     *bulkConn   // what Acquire holds
-	constant []sqlread.Constant
+	bulk          *bulkConn
+	bulkEndpoint  int // the endpoint of bulk
+	catalogs      map[int]*catalogConn
+	decoder       *decoder
+	prepared      *statement
+	inResult      bool           // rows of the current result are still to come
+	inTransaction bool           // a transaction holds the view of the split
+	unusable      bool           // bulk is unusable
+	snapshot      *snapshotState // the view of the whole run; nil for none
+	lockConn      *bulkConn      // what Acquire holds
+	constants     []sqlread.Constant
 }
 
 var (
-	_ plugins.Reader    = (*Reader)(nil)
-	_ sqlread.Database  = (*Reader)(nil)
-	_ sqlread.Counter   = (*Reader)(nil)
-	_ sqlread.Stamper   = (*Reader)(nil)
-	_ sqlread.Estimator = (*Reader)(nil)
-	_ sqlread.Suspender = (*Reader)(nil)
+	_ plugins.Reader          = (*Reader)(nil)
+	_ sqlread.Database        = (*Reader)(nil)
+	_ sqlread.AutoIncrementer = (*Reader)(nil)
+	_ sqlread.VersionRecorder = (*Reader)(nil)
+	_ sqlread.Estimator       = (*Reader)(nil)
+	_ sqlread.Suspender       = (*Reader)(nil)
 )
 
 // NewReader returns a reader for a validated *Config. It does no I/O.
@@ -48,32 +48,32 @@ func NewReader(config plugins.Config, setup plugins.Setup) (plugins.Reader, erro
 	if !ok {
 		return nil, fmt.Errorf("make mysql reader: a config of type %T", config)
 	}
-	ends, found := c.endpoints()
-	job, err := sqlread.NewJob(&c.Config, zoneOf(setup).dialect(), setup, ends, found)
+	endpoints, found := c.endpoints()
+	job, err := sqlread.NewJob(&c.Config, zoneOf(setup).dialect(), setup, endpoints, found)
 	if err != nil {
-		return nil, fault("make mysql reader", err)
+		return nil, wrapError("make mysql reader", err)
 	}
-	r := &Reader{config: c, catalogs: make(map[int]*catalogConn), text: c.Protocol == protocolText}
+	r := &Reader{config: c, catalogs: make(map[int]*catalogConn), textProtocol: c.Protocol == protocolText}
 	r.Reader = sqlread.NewReader(job, setup, r)
 	r.PageRows, r.Reconnects = 0, 0 // one result for each split, which Suspend can end
 	return r, nil
 }
 
-// zero is the policy for zero dates.
-func (r *Reader) zero() zeroPolicy { return zeroPolicy(r.config.ZeroDate) }
+// zeroPolicy is the policy for zero dates.
+func (r *Reader) zeroPolicy() zeroPolicy { return zeroPolicy(r.config.ZeroDate) }
 
-// Begin implements sqlread.Rows. The connection of the previous split is used again if that
+// BeginSplit implements sqlread.RowSource. The connection of the previous split is used again if that
 // split was read to its end.
-func (r *Reader) Begin(ctx context.Context, s sqlread.Split) error {
-	if r.begun { // the previous split was left in its middle
+func (r *Reader) BeginSplit(ctx context.Context, s sqlread.Split) error {
+	if r.inTransaction { // the previous split was left in its middle
 		r.closeBulk()
 	}
 	return r.noteFailure(ctx, r.begin(ctx, s))
 }
 
-// Send implements sqlread.Rows.
-func (r *Reader) Send(ctx context.Context, s sqlread.Split, behind sqlread.Tuple, _ int) error {
-	return r.noteFailure(ctx, r.query(ctx, s, behind))
+// StartQuery implements sqlread.RowSource.
+func (r *Reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.Tuple, _ int) error {
+	return r.noteFailure(ctx, r.query(ctx, s, after))
 }
 
 // noteFailure marks the connection as unusable, unless err is a server error or a cancellation.
@@ -85,33 +85,33 @@ func (r *Reader) noteFailure(ctx context.Context, err error) error {
 }
 
 // query sends the query and chooses the decoders.
-func (r *Reader) query(ctx context.Context, p sqlread.Split, at sqlread.Tuple) error {
+func (r *Reader) query(ctx context.Context, split sqlread.Split, at sqlread.Tuple) error {
 	keys := 0
-	if p.Ordered {
-		keys = len(p.Key)
+	if split.Ordered {
+		keys = len(split.Key)
 	}
-	outs, constants, err := r.Job.Outs(p, r.Setup.Columns)
+	batchIndexes, constants, err := r.Job.BatchIndexes(split, r.Setup.Columns)
 	if err != nil {
 		return err
 	}
-	r.constant = constants
-	defs, err := r.execute(ctx, r.Job.Statement(p, r.Setup.Columns, at))
+	r.constants = constants
+	defs, err := r.execute(ctx, r.Job.Statement(split, r.Setup.Columns, at))
 	if err != nil {
 		return err
 	}
 	r.inResult = true
-	columns, err := r.match(defs, outs)
+	columns, err := r.match(defs, batchIndexes)
 	if err != nil {
 		return err
 	}
-	r.decoder = newDecoder(columns, keys, r.text)
-	r.decoder.HideKeys = r.Job.Computed() != ""
+	r.decoder = newDecoder(columns, keys, r.textProtocol)
+	r.decoder.HideKeys = r.Job.SelectedExpressions() != ""
 	return nil
 }
 
 // execute runs the query in the protocol of the connection.
-func (r *Reader) execute(ctx context.Context, query string) ([]definition, error) {
-	if !r.text {
+func (r *Reader) execute(ctx context.Context, query string) ([]columnDefinition, error) {
+	if !r.textProtocol {
 		st, err := r.bulk.prepare(ctx, query)
 		if err == nil {
 			r.prepared = &st
@@ -130,17 +130,17 @@ func (r *Reader) fallBack(err error) error {
 	if !errors.Is(err, errNoPrepare) || r.config.Protocol == protocolBinary {
 		return err
 	}
-	r.text = true
-	r.Setup.Log.Info("no prepared statements here, reading in the text protocol", "server", r.address(r.bulkEnd))
+	r.textProtocol = true
+	r.Setup.Log.Info("no prepared statements here, reading in the text protocol", "server", r.address(r.bulkEndpoint))
 	return nil
 }
 
-// Fill implements sqlread.Rows.
-func (r *Reader) Fill(ctx context.Context, b *plugins.Batch) error {
-	if limit := r.Patience(); limit > 0 && time.Since(r.bulk.in.Touched) > limit {
+// FetchRows implements sqlread.RowSource.
+func (r *Reader) FetchRows(ctx context.Context, b *plugins.Batch) error {
+	if limit := r.Patience(); limit > 0 && time.Since(r.bulk.in.LastRead) > limit {
 		return r.Pause(ctx)
 	}
-	stop := r.bulk.in.Watch(ctx)
+	stop := r.bulk.in.CancelOn(ctx)
 	err := r.fill(ctx, b)
 	if !stop() && (err == nil || err == io.EOF) && ctx.Err() != nil {
 		err = ctx.Err()
@@ -151,20 +151,20 @@ func (r *Reader) Fill(ctx context.Context, b *plugins.Batch) error {
 	return r.noteFailure(ctx, err)
 }
 
-// Last implements sqlread.Rows.
-func (r *Reader) Last() (sqlread.Tuple, error) { return r.decoder.Key(r.decoder.LastRow) }
+// LastKey implements sqlread.RowSource.
+func (r *Reader) LastKey() (sqlread.Tuple, error) { return r.decoder.Key(r.decoder.LastRow) }
 
 // fill reads rows until the batch is full or the result ends.
 func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
 	for !b.Full() {
-		if r.decoder.decodeBlock(r.bulk.in, b, r.constant, r.Setup.MaxRowBytes) {
+		if r.decoder.decodeBlock(r.bulk.in, b, r.constants, r.Setup.MaxRowBytes) {
 			continue
 		}
 		p, size, err := r.bulk.in.next(ctx, r.Setup.MaxRowBytes)
 		if err != nil {
 			return err
 		}
-		if len(p) == 0 || p[0] >= answerEOF {
+		if len(p) == 0 || p[0] >= headerEOF {
 			if done, err := endOfRows(p, size); done || err != nil {
 				r.inResult = false
 				if err == nil {
@@ -182,7 +182,7 @@ func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
 			}
 			continue
 		}
-		column, v := r.decoder.row(p, b.Columns)
+		column, v := r.decoder.decodeRow(p, b.Columns)
 		if v < 0 {
 			c := &r.decoder.columns[column]
 			if err := r.decoder.RefuseValue(b, p, c.name, c.column, refusals[v]); err != nil {
@@ -190,7 +190,7 @@ func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
 			}
 			continue
 		}
-		sqlread.EndRow(b, r.constant, size)
+		sqlread.EndRow(b, r.constants, size)
 	}
 	return nil
 }
@@ -202,75 +202,75 @@ func (r *Reader) endResult() error {
 		return nil
 	}
 	r.prepared = nil
-	return r.bulk.forget(*st)
+	return r.bulk.closeStatement(*st)
 }
 
 // drain reads and drops the rest of a small result.
 func (r *Reader) drain(ctx context.Context) error {
-	defer r.bulk.in.Watch(ctx)()
-	return r.bulk.rest(ctx)
+	defer r.bulk.in.CancelOn(ctx)()
+	return r.bulk.discardRows(ctx)
 }
 
 // Close implements plugins.Reader.
 func (r *Reader) Close() error {
-	r.leaveView()
+	r.leaveSnapshot()
 	r.dropLock()
 	return r.Reader.Close()
 }
 
-// Disconnect implements sqlread.Rows.
+// Disconnect implements sqlread.RowSource.
 func (r *Reader) Disconnect() {
 	r.closeBulk()
-	for end, m := range r.catalogs {
-		m.close()
-		delete(r.catalogs, end)
+	for endpoint, conn := range r.catalogs {
+		conn.close()
+		delete(r.catalogs, endpoint)
 	}
 }
 
-// catalog returns the catalogue connection of the endpoint.
-func (r *Reader) catalog(ctx context.Context, end int) (*catalogConn, error) {
-	if m := r.catalogs[end]; m != nil {
-		return m, nil
+// catalogConn returns the catalogue connection of the endpoint.
+func (r *Reader) catalogConn(ctx context.Context, endpoint int) (*catalogConn, error) {
+	if conn := r.catalogs[endpoint]; conn != nil {
+		return conn, nil
 	}
-	m, err := tryAddresses(ctx, r, end, func(s sqlconn.Login) (*catalogConn, error) {
-		return dialCatalog(ctx, s, r.sessionSetup(end))
+	conn, err := tryAddresses(ctx, r, endpoint, func(login sqlconn.Login) (*catalogConn, error) {
+		return dialCatalog(ctx, login, r.sessionSetup(endpoint))
 	})
 	if err != nil {
 		return nil, err
 	}
-	r.catalogs[end] = m
-	return m, nil
+	r.catalogs[endpoint] = conn
+	return conn, nil
 }
 
 // tryAddresses calls dial for one address after the other.
-func tryAddresses[T any](ctx context.Context, r *Reader, end int, dial func(sqlconn.Login) (T, error)) (T, error) {
-	e := r.Job.Ends[end]
+func tryAddresses[T any](ctx context.Context, r *Reader, endpoint int, dial func(sqlconn.Login) (T, error)) (T, error) {
+	e := r.Job.Endpoints[endpoint]
 	return sqlconn.Connect(ctx, e, func(t sqlconn.Target, address string) (none T, err error) {
 		login, err := r.config.Login(system, e, t, address)
 		if err != nil {
 			return none, err
 		}
 		got, err := dial(login)
-		return got, fault("connect to "+address, err)
+		return got, wrapError("connect to "+address, err)
 	})
 }
 
-// sessionSetup returns the statements for the endpoint's sessions.
-func (r *Reader) sessionSetup(end int) []setup {
+// readerSetup returns the statements for the endpoint's sessions.
+func (r *Reader) sessionSetup(endpoint int) []sessionStatement {
 	own := append([]string(nil), r.config.Session...)
-	for _, t := range r.Job.Ends[end].Targets {
+	for _, t := range r.Job.Endpoints[endpoint].Targets {
 		if variables := t.Parameters["sessionvariables"]; variables != "" {
 			own = append(own, "SET SESSION "+variables)
 			break
 		}
 	}
-	return sessionSetup(zoneOf(r.Setup), own)
+	return readerSetup(zoneOf(r.Setup), own)
 }
 
 // address names the endpoint in messages.
-func (r *Reader) address(end int) string {
+func (r *Reader) address(endpoint int) string {
 	var list []string
-	for _, t := range r.Job.Ends[end].Targets {
+	for _, t := range r.Job.Endpoints[endpoint].Targets {
 		list = append(list, t.Addresses...)
 	}
 	return strings.Join(list, ", ")

@@ -17,7 +17,7 @@ const rawValueBytes = 4096
 // did not select help to find the row, so they are included unless HideKeys is set.
 func (d *decoder) Raw(p []byte) string {
 	var members []string
-	i := pick(d.text, 0, 1+d.nulls)
+	i := pick(d.textProtocol, 0, 1+d.bitmapBytes)
 
 	for k := range d.columns {
 		c := d.columns[k].asText()
@@ -25,7 +25,7 @@ func (d *decoder) Raw(p []byte) string {
 		if next < 0 {
 			break
 		}
-		if d.HideKeys && c.out < 0 {
+		if d.HideKeys && c.batchIndex < 0 {
 			i = next
 			continue
 		}
@@ -38,7 +38,7 @@ func (d *decoder) Raw(p []byte) string {
 // rawValue renders column k at p[i] as JSON and returns the index after it.
 func (d *decoder) rawValue(c resultColumn, k int, p []byte, i int) (string, int) {
 	if d.isNull(p, k, i) {
-		return "null", pick(d.text, i+1, i)
+		return "null", pick(d.textProtocol, i+1, i)
 	}
 	if i >= len(p) {
 		return "", malformed
@@ -52,9 +52,9 @@ func (d *decoder) rawValue(c resultColumn, k int, p []byte, i int) (string, int)
 		}
 		return rawText(plugins.AppendText(nil, &v, 0, c.column.Scale)), next
 	}
-	from, end := field(p, i) // all refusals but dates are of such fields
+	from, end := lengthEncodedField(p, i) // all refusals but dates are of such fields
 	if end < 0 && from == 0 {
-		if n, start := lengthAt(p, i); start > 0 && start+n > len(p) && start < len(p) {
+		if n, start := lengthEncodedInt(p, i); start > 0 && start+n > len(p) && start < len(p) {
 			return rawText(p[start:]), len(p) // cut off by the limit
 		}
 		return "", malformed
@@ -63,7 +63,7 @@ func (d *decoder) rawValue(c resultColumn, k int, p []byte, i int) (string, int)
 }
 
 func (d *decoder) isNull(p []byte, k, i int) bool {
-	if d.text {
+	if d.textProtocol {
 		return i < len(p) && p[i] == textNull
 	}
 	offset, mask := nullBit(k)

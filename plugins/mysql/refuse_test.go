@@ -111,7 +111,7 @@ func testInvalidText(t *testing.T, s *schema, _ bool) {
 		if err := r.connect(t.Context(), 0); err != nil {
 			t.Fatal(err)
 		}
-		if err := r.bulk.run(t.Context(), "SET character_set_results = NULL"); err != nil {
+		if err := r.bulk.exec(t.Context(), "SET character_set_results = NULL"); err != nil {
 			t.Fatal(err)
 		}
 		rows, refused := readAll(t, r, splitsOf(t, r, 1))

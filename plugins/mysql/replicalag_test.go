@@ -24,21 +24,21 @@ func testBehindThePlan(t *testing.T, version cluster.MySQLVersion) {
 		t.Errorf("read %v", rows)
 	}
 	var p sqlread.Split
-	if err := json.Unmarshal(splits[0].Data, &p); err != nil || p.Since == "" {
+	if err := json.Unmarshal(splits[0].Data, &p); err != nil || p.LogPosition == "" {
 		t.Fatalf("the split keeps no transaction: %s, %v", splits[0].Data, err)
 	}
 	s.exec("INSERT INTO few VALUES (3)")
-	later, err := s.reader(`{"table": "few"}`).since(t.Context(), 0)
-	if err != nil || later == p.Since {
-		t.Fatalf("since %q, and %q after another transaction: %v", p.Since, later, err)
+	later, err := s.reader(`{"table": "few"}`).logPosition(t.Context(), 0)
+	if err != nil || later == p.LogPosition {
+		t.Fatalf("since %q, and %q after another transaction: %v", p.LogPosition, later, err)
 	}
 	uuid, _, _ := strings.Cut(later, ":")
-	p.Since = uuid + ":1000000"
+	p.LogPosition = uuid + ":1000000"
 	if splits[0].Data, err = json.Marshal(p); err != nil {
 		t.Fatal(err)
 	}
 	err = r.Open(t.Context(), splits[0], "")
-	if e := errorOf(t, err); e.Reason != plugins.ReasonBehind || e.Class != plugins.Fatal || !strings.Contains(err.Error(), p.Since) {
+	if e := errorOf(t, err); e.Reason != plugins.ReasonBehind || e.Class != plugins.Fatal || !strings.Contains(err.Error(), p.LogPosition) {
 		t.Errorf("open a server that lacks a transaction: %v", err)
 	}
 }
@@ -65,12 +65,12 @@ func TestWhatAServerLacks(t *testing.T) {
 		"a relative that knows neither":            {[]string{"1"}, "0-1-100", ""},
 		"the plan was made where nothing is known": {[]string{"1", "0-1-99", "", "0-1-99"}, "", ""},
 	} {
-		if got := progressOf(tt.row).lacks(tt.since); strings.TrimPrefix(got, "transaction ") != tt.want {
+		if got := parseGTIDPosition(tt.row).lacks(tt.since); strings.TrimPrefix(got, "transaction ") != tt.want {
 			t.Errorf("%s: lacks %q, want %q", name, got, tt.want)
 		}
 	}
 	// A replica's own changes are nobody else's.
-	if got := progressOf([]string{"1", a + ":1-95," + b + ":1-3", b}).newest; len(got) != 1 || got[0].text != a+":95" {
+	if got := parseGTIDPosition([]string{"1", a + ":1-95," + b + ":1-3", b}).newest; len(got) != 1 || got[0].text != a+":95" {
 		t.Errorf("a plan made on a replica counts on %+v", got)
 	}
 }

@@ -52,9 +52,9 @@ const (
 // charsetBinary is the collation id of columns that hold bytes, not text.
 const charsetBinary = 63
 
-// definition is what the server says about one column of a result
+// columnDefinition is what the server says about one column of a result
 // ("Protocol::ColumnDefinition41").
-type definition struct {
+type columnDefinition struct {
 	name     string
 	charset  int
 	length   uint32
@@ -63,14 +63,14 @@ type definition struct {
 	decimals int
 }
 
-func (d definition) unsigned() bool { return d.flags&flagUnsigned != 0 }
+func (d columnDefinition) unsigned() bool { return d.flags&flagUnsigned != 0 }
 
-func parseDefinition(p []byte) (definition, error) {
-	s := scan{p: p}
+func parseDefinition(p []byte) (columnDefinition, error) {
+	s := packetParser{p: p}
 	for range 4 { // catalog, schema, table, original table
 		s.bytes(s.length())
 	}
-	d := definition{name: s.text()}
+	d := columnDefinition{name: s.text()}
 	s.bytes(s.length()) // original name
 	s.length()          // length of the rest: always 12
 	d.charset = s.uint16()
@@ -78,14 +78,14 @@ func parseDefinition(p []byte) (definition, error) {
 	d.typ = byte(s.uint8())
 	d.flags = s.uint16()
 	d.decimals = s.uint8()
-	if s.bad {
+	if s.malformed {
 		return d, fmt.Errorf("parse column definition: %d bytes make no definition", len(p))
 	}
 	return d, nil
 }
 
 // columnOf converts a result column to the reader's column.
-func columnOf(d definition, zero zeroPolicy) plugins.Column {
+func columnOf(d columnDefinition, zero zeroPolicy) plugins.Column {
 	c := plugins.Column{Name: d.name, Nullable: d.flags&flagNotNull == 0, SourceType: typeName(d)}
 	switch d.typ {
 	case typeTiny, typeShort, typeInt24, typeLong, typeLongLong:
@@ -101,7 +101,7 @@ func columnOf(d definition, zero zeroPolicy) plugins.Column {
 	case typeDecimal, typeNewDecimal:
 		c.Kind, c.Precision, c.Scale = plugins.KindDecimal, precision(d), d.decimals
 	case typeDate, typeDatetime, typeTimestamp:
-		c.Kind, c.Scale = clockKind(d), min(d.decimals, 6)
+		c.Kind, c.Scale = temporalKind(d), min(d.decimals, 6)
 		c.Nullable = c.Nullable || zero == zeroNull
 		if zero == zeroKeep {
 			c.Kind, c.Scale = plugins.KindString, 0
@@ -119,8 +119,8 @@ func columnOf(d definition, zero zeroPolicy) plugins.Column {
 }
 
 // delivered returns the column in which the reader delivers the values of a result column.
-func (r *Reader) delivered(d definition) plugins.Column {
-	c := columnOf(d, r.zero())
+func (r *Reader) delivered(d columnDefinition) plugins.Column {
+	c := columnOf(d, r.zeroPolicy())
 	c.Kind, c.Rules = zoneOf(r.Setup).kindOf(c.Kind), plugins.RulesOf(r.Setup.Dialect, "mysql")
 	if isFixed := (d.typ == typeFloat || d.typ == typeDouble) && d.decimals < anyDecimals; isFixed && c.Rules != "" {
 		c.Precision, c.Scale = int(d.length), d.decimals
@@ -131,7 +131,7 @@ func (r *Reader) delivered(d definition) plugins.Column {
 // anyDecimals is the decimals of a FLOAT or DOUBLE that was declared without (M,D).
 const anyDecimals = 31
 
-func clockKind(d definition) plugins.Kind {
+func temporalKind(d columnDefinition) plugins.Kind {
 	switch d.typ {
 	case typeDate:
 		return plugins.KindDate
@@ -143,7 +143,7 @@ func clockKind(d definition) plugins.Kind {
 
 // integerKind returns the kind and width in bytes. An unsigned integer of up
 // to 32 bits fits the next larger signed one.
-func integerKind(d definition) (plugins.Kind, int) {
+func integerKind(d columnDefinition) (plugins.Kind, int) {
 	width := map[byte]int{typeTiny: 1, typeShort: 2, typeInt24: 3, typeLong: 4, typeLongLong: 8}[d.typ]
 	switch {
 	case d.unsigned() && width == 8:
@@ -156,7 +156,7 @@ func integerKind(d definition) (plugins.Kind, int) {
 
 // textKind returns bytes for the binary collation, else string. The length counts bytes, or
 // characters of four bytes. It is 0 beyond the limit of VARCHAR.
-func textKind(d definition) (plugins.Kind, int) {
+func textKind(d columnDefinition) (plugins.Kind, int) {
 	bounded := int(d.length)
 	if d.typ == typeBlob || d.typ == typeMediumBlob || d.typ == typeLongBlob || d.typ == typeNull || bounded < 0 || bounded > 4*65535 {
 		bounded = 0
@@ -169,7 +169,7 @@ func textKind(d definition) (plugins.Kind, int) {
 
 // precision undoes what the server adds to the digits of a decimal for the
 // point and the sign.
-func precision(d definition) int {
+func precision(d columnDefinition) int {
 	digits := int(d.length)
 	if d.decimals > 0 {
 		digits--
@@ -191,7 +191,7 @@ var typeNames = map[byte]string{
 
 // typeName approximates the server's name of a result type. The declared type replaces it if
 // known.
-func typeName(d definition) string {
+func typeName(d columnDefinition) string {
 	name := typeNames[d.typ]
 	switch {
 	case d.flags&flagEnum != 0:
@@ -216,13 +216,13 @@ func typeName(d definition) string {
 }
 
 // match returns the columns of a result, or an error if they differ from those of the plan.
-func (r *Reader) match(defs []definition, outs []int) ([]resultColumn, error) {
-	if err := r.MatchPlan(outs, len(defs), func(i int, planned plugins.Column) error { return sameColumn(r.delivered(defs[i]), planned) }); err != nil {
+func (r *Reader) match(defs []columnDefinition, batchIndexes []int) ([]resultColumn, error) {
+	if err := r.MatchPlan(batchIndexes, len(defs), func(i int, planned plugins.Column) error { return sameColumn(r.delivered(defs[i]), planned) }); err != nil {
 		return nil, err
 	}
 	columns := make([]resultColumn, len(defs))
 	for i, d := range defs {
-		columns[i] = resultColumn{definition: d, column: r.delivered(d), out: outs[i], zero: r.zero()}
+		columns[i] = resultColumn{columnDefinition: d, column: r.delivered(d), batchIndex: batchIndexes[i], zero: r.zeroPolicy()}
 	}
 	return columns, nil
 }

@@ -13,16 +13,16 @@ func TestSessionSetup(t *testing.T) {
 	onServers(t, func(t *testing.T, s *schema, _ bool) {
 		s.exec("CREATE TABLE t (id int PRIMARY KEY)")
 		r := s.reader(`{"table": "t"}`)
-		m, err := r.catalog(t.Context(), 0)
+		m, err := r.catalogConn(t.Context(), 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, statement := range sessionSetup(inUTC, nil) {
+		for _, statement := range readerSetup(inUTC, nil) {
 			if _, err := m.conn.ExecContext(t.Context(), statement.statement); err != nil {
 				t.Errorf("%s: %v", statement.statement, err)
 			}
 		}
-		row, err := m.row(t.Context(), "SELECT @@SESSION.sql_mode NOT LIKE '%ZERO_DATE%', @@SESSION.time_zone, @@SESSION.wait_timeout, @@character_set_results")
+		row, err := m.queryRow(t.Context(), "SELECT @@SESSION.sql_mode NOT LIKE '%ZERO_DATE%', @@SESSION.time_zone, @@SESSION.wait_timeout, @@character_set_results")
 		if err != nil || sqlconn.Text(row[0]) != "1" || sqlconn.Text(row[1]) != "+00:00" || sqlconn.Text(row[2]) != "86400" || sqlconn.Text(row[3]) != "utf8mb4" {
 			t.Errorf("%v %v", row, err)
 		}

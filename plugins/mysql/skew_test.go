@@ -31,7 +31,7 @@ func testLargeSkew(t *testing.T, s *schema, _ bool) {
 		r.FullRows = 1
 		const want = 12
 		splits := splitsOf(t, r, want)
-		m, err := r.catalog(t.Context(), 0)
+		m, err := r.catalogConn(t.Context(), 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -41,7 +41,7 @@ func testLargeSkew(t *testing.T, s *schema, _ bool) {
 			if err := json.Unmarshal(split.Data, &p); err != nil {
 				t.Fatal(err)
 			}
-			row, err := m.row(t.Context(), "SELECT COUNT(*) FROM "+quote(table)+" WHERE "+dialect().Within(p.Key, p.Range))
+			row, err := m.queryRow(t.Context(), "SELECT COUNT(*) FROM "+quote(table)+" WHERE "+dialect().Within(p.Key, p.Range))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -60,7 +60,7 @@ func testLargeSkew(t *testing.T, s *schema, _ bool) {
 // from a position: it must be a range of the primary key without a sort.
 func checkPlan(t *testing.T, r *Reader, split plugins.Split) {
 	t.Helper()
-	m, err := r.catalog(t.Context(), 0)
+	m, err := r.catalogConn(t.Context(), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +71,7 @@ func checkPlan(t *testing.T, r *Reader, split plugins.Split) {
 	middle := append(sqlread.Tuple{p.Low[0]}, "150000")[:len(p.Key)]
 	for _, at := range []sqlread.Tuple{nil, middle} {
 		query := r.Job.Statement(p, r.Setup.Columns, at)
-		row, err := m.row(t.Context(), "EXPLAIN "+query)
+		row, err := m.queryRow(t.Context(), "EXPLAIN "+query)
 		if err != nil {
 			t.Fatal(err)
 		}

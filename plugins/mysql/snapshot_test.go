@@ -128,21 +128,21 @@ func testSnapshotOutlivesAConnection(t *testing.T, s *schema, _ bool) {
 	if err := r.Read(ctx, b); !errors.Is(err, context.Canceled) {
 		t.Errorf("a cancelled read: %v", err)
 	}
-	thread := r.bulk.who.thread
+	thread := r.bulk.server.connectionID
 	if sum, rows, _, err := balance(t.Context(), t, r, split, ""); err != nil || sum != 4_000_000 || rows != 40_000 {
 		t.Errorf("after a split left in its middle: %d rows with %d, %v", rows, sum, err)
 	}
-	if r.bulk.who.thread != thread {
+	if r.bulk.server.connectionID != thread {
 		t.Error("the connection was given up without need")
 	}
-	s.exec("KILL " + r.bulk.who.thread)
+	s.exec("KILL " + r.bulk.server.connectionID)
 	if _, _, _, err := balance(t.Context(), t, r, split, ""); plugins.ClassOf(err) != plugins.Transient {
 		t.Errorf("a killed connection: %v", err)
 	}
 	if sum, rows, _, err := balance(t.Context(), t, r, split, ""); err != nil || sum != 4_000_000 {
 		t.Errorf("over the spare: %d rows with %d, %v", rows, sum, err)
 	}
-	s.exec("KILL " + r.bulk.who.thread)
+	s.exec("KILL " + r.bulk.server.connectionID)
 	if _, _, _, err := balance(t.Context(), t, r, split, ""); plugins.ClassOf(err) != plugins.Transient {
 		t.Errorf("a killed spare: %v", err)
 	}
@@ -235,7 +235,7 @@ func testLockThatEndedIsNoticed(t *testing.T, s *schema, _ bool) {
 	if _, err := master.Acquire(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	s.exec("KILL " + master.lock.who.thread)
+	s.exec("KILL " + master.lockConn.server.connectionID)
 	if err := master.Release(t.Context()); plugins.ReasonOf(err) != plugins.ReasonSnapshotLost {
 		t.Errorf("released: %v", err)
 	}

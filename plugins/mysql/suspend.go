@@ -8,25 +8,25 @@ import (
 )
 
 const (
-	// A result may stay unread for net_write_timeout / patienceShare.
-	patienceShare = 3
+	// A result may stay unread for net_write_timeout / writeTimeoutShare.
+	writeTimeoutShare = 3
 	// interruptDeadline limits cancelling a result, including killQuery.
 	interruptDeadline = 10 * time.Second
 )
 
-// WaitLimit implements sqlread.Suspender. It returns a third of net_write_timeout.
-func (r *Reader) WaitLimit() time.Duration {
+// IdleLimit implements sqlread.Suspender. It returns a third of net_write_timeout.
+func (r *Reader) IdleLimit() time.Duration {
 	if r.bulk == nil {
 		return 0
 	}
-	return r.bulk.who.patience / patienceShare
+	return r.bulk.server.netWriteTimeout / writeTimeoutShare
 }
 
 // Suspend implements sqlread.Suspender. It kills the query and keeps the transaction with its
 // view. If that fails, it closes the connection; in a snapshot it returns the error.
-func (r *Reader) Suspend(ctx context.Context) (isOver bool, err error) {
-	err = errNoView
-	if r.view != nil || r.begun {
+func (r *Reader) Suspend(ctx context.Context) (txEnded bool, err error) {
+	err = errNoSnapshot
+	if r.snapshot != nil || r.inTransaction {
 		err = r.interrupt(ctx)
 	}
 	switch {
@@ -34,24 +34,24 @@ func (r *Reader) Suspend(ctx context.Context) (isOver bool, err error) {
 		return false, nil
 	case ctx.Err() != nil:
 		return false, ctx.Err()
-	case r.view != nil:
+	case r.snapshot != nil:
 		r.unusable = true
 		return false, err
 	}
-	r.Setup.Log.Debug("connection given up to end a result", "server", r.address(r.bulkEnd), "err", err)
+	r.Setup.Log.Debug("connection given up to end a result", "server", r.address(r.bulkEndpoint), "err", err)
 	r.closeBulk()
 	return true, nil
 }
 
-// errNoView makes the caller close the connection instead of cancelling its query.
-var errNoView = errors.New("no view to keep")
+// errNoSnapshot makes the caller close the connection instead of cancelling its query.
+var errNoSnapshot = errors.New("no view to keep")
 
 // interrupt cancels the current result and leaves the connection idle. After an error the
 // connection is unusable.
 func (r *Reader) interrupt(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, interruptDeadline, fmt.Errorf("not ended within %s", interruptDeadline))
 	defer cancel()
-	if r.bulk.in.torn {
+	if r.bulk.in.outOfSync {
 		return errors.New("end a query: a packet was cut off")
 	}
 	if err := r.bulk.killQuery(ctx); err != nil {
@@ -63,33 +63,33 @@ func (r *Reader) interrupt(ctx context.Context) error {
 	r.inResult = false
 	if st := r.prepared; st != nil {
 		r.prepared = nil
-		return r.bulk.forget(*st)
+		return r.bulk.closeStatement(*st)
 	}
 	return nil
 }
 
 // killQuery kills w's query over a second connection. It first checks that the address still leads
 // to the same server.
-func (w *bulkConn) killQuery(ctx context.Context) error {
-	if w.who.thread == "" {
+func (conn *bulkConn) killQuery(ctx context.Context) error {
+	if conn.server.connectionID == "" {
 		return errors.New("the server does not tell the number of the connection")
 	}
-	beside, err := dialBulk(ctx, w.login, nil)
+	beside, err := dialBulk(ctx, conn.login, nil)
 	if err != nil {
 		return err
 	}
-	defer beside.leave()
-	if beside.who.server != w.who.server {
-		return fmt.Errorf("the address leads to %s now, not to %s", beside.who.server, w.who.server)
+	defer beside.quit()
+	if beside.server.name != conn.server.name {
+		return fmt.Errorf("the address leads to %s now, not to %s", beside.server.name, conn.server.name)
 	}
-	return beside.run(ctx, "KILL QUERY "+w.who.thread)
+	return beside.exec(ctx, "KILL QUERY "+conn.server.connectionID)
 }
 
 // drainKilled discards the rest of a killed result. If the result ended first, an empty statement
 // absorbs the KILL.
-func (w *bulkConn) drainKilled(ctx context.Context) error {
-	stop := w.in.Watch(ctx)
-	err := w.rest(ctx)
+func (conn *bulkConn) drainKilled(ctx context.Context) error {
+	stop := conn.in.CancelOn(ctx)
+	err := conn.discardRows(ctx)
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
@@ -97,7 +97,7 @@ func (w *bulkConn) drainKilled(ctx context.Context) error {
 		return nil
 	}
 	if err == nil {
-		err = w.run(ctx, "DO 0")
+		err = conn.exec(ctx, "DO 0")
 	}
 	if isServerError(err, errInterrupted) {
 		return nil
@@ -105,10 +105,10 @@ func (w *bulkConn) drainKilled(ctx context.Context) error {
 	return err
 }
 
-// rest reads to the end of the result.
-func (w *bulkConn) rest(ctx context.Context) error {
+// discardRows reads to the end of the result.
+func (conn *bulkConn) discardRows(ctx context.Context) error {
 	for {
-		p, size, err := w.in.next(ctx, controlBytes)
+		p, size, err := conn.in.next(ctx, controlBytes)
 		if err != nil {
 			return err
 		}

@@ -11,9 +11,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// shape returns a fingerprint of the job's columns. The plan stores it in every split, and it is
+// tableVersion returns a fingerprint of the job's columns. The plan stores it in every split, and it is
 // compared before the split is read. All parts of a table must be moved with one definition.
-func (r *Reader) shape(ctx context.Context, s sqlread.Split) (string, error) {
+func (r *Reader) tableVersion(ctx context.Context, s sqlread.Split) (string, error) {
 	if err := r.connect(ctx, s.Endpoint); err != nil {
 		return "", err
 	}
@@ -26,7 +26,7 @@ func (r *Reader) shape(ctx context.Context, s sqlread.Split) (string, error) {
 
 // fingerprint hashes the properties that affect values. It omits those that differ between
 // servers, such as display widths.
-func fingerprint(defs []definition) string {
+func fingerprint(defs []columnDefinition) string {
 	sum := fnv.New64a()
 	for _, d := range defs {
 		c := columnOf(d, "")
@@ -39,21 +39,21 @@ func fingerprint(defs []definition) string {
 	return fmt.Sprintf("%016x", sum.Sum64())
 }
 
-// sameDefinition refuses a split whose table has another definition than in the plan,
+// checkTableVersion refuses a split whose table has another definition than in the plan,
 // and says what is different.
-func (r *Reader) sameDefinition(ctx context.Context, s sqlread.Split) error {
-	if s.Shape == "" {
+func (r *Reader) checkTableVersion(ctx context.Context, s sqlread.Split) error {
+	if s.TableVersion == "" {
 		return nil
 	}
-	now, err := r.shape(ctx, s)
+	now, err := r.tableVersion(ctx, s)
 	if err != nil && !isServerError(err, errNoSuchColumn, errNoSuchTable) {
 		return err
 	}
-	if now == s.Shape {
+	if now == s.TableVersion {
 		return nil
 	}
 	hint := fmt.Sprintf("restore the old definition and weft resume %s continues; with --from-scratch it moves the table as it is now", r.Setup.Run)
-	what := r.Difference(ctx, s)
+	what := r.DescribeSchemaChange(ctx, s)
 	if what == "" && err != nil {
 		what = err.Error()
 	}

@@ -27,9 +27,9 @@ const (
 	microsPerDay    = 86_400 * microsPerSecond
 )
 
-// clock is a DATE, DATETIME or TIMESTAMP as the wire has it. TIMESTAMP comes
+// civilTime is a DATE, DATETIME or TIMESTAMP as the wire has it. TIMESTAMP comes
 // in the zone of the session.
-type clock struct {
+type civilTime struct {
 	year, month, day     int
 	hour, minute, second int
 	micros               int
@@ -39,7 +39,7 @@ type clock struct {
 // fields are zero:
 //
 //	| 0, 4, 7 or 11 | year, 2 | month | day | hour | minute | second | microseconds, 4 |
-func binaryDatetime(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryDatetime(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i >= len(p) {
 		return malformed
 	}
@@ -48,7 +48,7 @@ func binaryDatetime(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict
 	if n > len(f) || n != 0 && n != 4 && n != 7 && n != 11 {
 		return malformed
 	}
-	var t clock
+	var t civilTime
 	if n >= 4 {
 		t.year, t.month, t.day = int(binary.LittleEndian.Uint16(f)), int(f[2]), int(f[3])
 	}
@@ -58,14 +58,14 @@ func binaryDatetime(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict
 	if n == 11 {
 		t.micros = int(binary.LittleEndian.Uint32(f[7:]))
 	}
-	return c.appendClock(v, t, i+1+n)
+	return c.appendCivilTime(v, t, i+1+n)
 }
 
-// appendClock appends t in the kind of the column. next is what to return if
+// appendCivilTime appends t in the kind of the column. next is what to return if
 // all is well.
-func (c *resultColumn) appendClock(v *plugins.Vector, t clock, next verdict) verdict {
+func (c *resultColumn) appendCivilTime(v *plugins.Vector, t civilTime, next decodeResult) decodeResult {
 	if c.column.Kind == plugins.KindString { // zeroKeep
-		v.Data = c.appendClockText(v.Data, t)
+		v.Data = c.appendCivilText(v.Data, t)
 		v.EndValue()
 		return next
 	}
@@ -84,7 +84,7 @@ func (c *resultColumn) appendClock(v *plugins.Vector, t clock, next verdict) ver
 	return next
 }
 
-func (c *resultColumn) appendZero(v *plugins.Vector, next verdict) verdict {
+func (c *resultColumn) appendZero(v *plugins.Vector, next decodeResult) decodeResult {
 	switch c.zero {
 	case zeroError:
 		return zeroDate
@@ -97,8 +97,8 @@ func (c *resultColumn) appendZero(v *plugins.Vector, next verdict) verdict {
 	return next
 }
 
-// appendClockText writes t as the server would, zero fields included.
-func (c *resultColumn) appendClockText(dst []byte, t clock) []byte {
+// appendCivilText writes t as the server would, zero fields included.
+func (c *resultColumn) appendCivilText(dst []byte, t civilTime) []byte {
 	dst = appendDigits(dst, t.year, 4)
 	dst = appendDigits(append(dst, '-'), t.month, 2)
 	dst = appendDigits(append(dst, '-'), t.day, 2)
@@ -131,7 +131,7 @@ func appendDigits(dst []byte, n, width int) []byte {
 // binaryTime decodes ("ProtocolBinary: MYSQL_TYPE_TIME"):
 //
 //	| 0, 8 or 12 | negative | days, 4 | hour | minute | second | microseconds, 4 |
-func binaryTime(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
+func binaryTime(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
 	if i >= len(p) {
 		return malformed
 	}

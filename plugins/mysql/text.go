@@ -8,7 +8,7 @@ import (
 
 // textDecode chooses, once per column, how values of the text protocol are
 // decoded. It serves servers and proxies that know no prepared statements.
-func textDecode(d definition, c plugins.Column) func(*resultColumn, *plugins.Vector, []byte, int) verdict {
+func textDecode(d columnDefinition, c plugins.Column) func(*resultColumn, *plugins.Vector, []byte, int) decodeResult {
 	switch d.typ {
 	case typeTiny, typeShort, typeLong, typeInt24, typeLongLong, typeYear:
 		return textInteger
@@ -22,8 +22,8 @@ func textDecode(d definition, c plugins.Column) func(*resultColumn, *plugins.Vec
 	return lengthDecode(c.Kind, d.typ)
 }
 
-func textInteger(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
-	from, end := field(p, i)
+func textInteger(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
+	from, end := lengthEncodedField(p, i)
 	if end < 0 {
 		return malformed
 	}
@@ -49,8 +49,8 @@ func textInteger(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	return end
 }
 
-func textFloat(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
-	from, end := field(p, i)
+func textFloat(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
+	from, end := lengthEncodedField(p, i)
 	if end < 0 {
 		return malformed
 	}
@@ -63,37 +63,37 @@ func textFloat(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 }
 
 // textDatetime takes apart YYYY-MM-DD[ hh:mm:ss[.ffffff]].
-func textDatetime(c *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
-	from, end := field(p, i)
+func textDatetime(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
+	from, end := lengthEncodedField(p, i)
 	if end < 0 {
 		return malformed
 	}
 	text := p[from:end]
-	var t clock
-	ok := number(&text, 4, &t.year) && mark(&text, '-') && number(&text, 2, &t.month) && mark(&text, '-') && number(&text, 2, &t.day)
+	var t civilTime
+	ok := cutNumber(&text, 4, &t.year) && cutByte(&text, '-') && cutNumber(&text, 2, &t.month) && cutByte(&text, '-') && cutNumber(&text, 2, &t.day)
 	if ok && len(text) > 0 {
-		ok = mark(&text, ' ') && number(&text, 2, &t.hour) && minuteSecond(&text, &t)
+		ok = cutByte(&text, ' ') && cutNumber(&text, 2, &t.hour) && cutMinuteSecond(&text, &t)
 	}
 	if !ok || len(text) > 0 {
 		return noDate
 	}
-	return c.appendClock(v, t, end)
+	return c.appendCivilTime(v, t, end)
 }
 
 // textTime takes apart [-]hh[h]:mm:ss[.ffffff].
-func textTime(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
-	from, end := field(p, i)
+func textTime(_ *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult {
+	from, end := lengthEncodedField(p, i)
 	if end < 0 {
 		return malformed
 	}
 	text := p[from:end]
-	negative := mark(&text, '-')
+	negative := cutByte(&text, '-')
 	width := 2
 	if len(text) > 2 && text[2] != ':' {
 		width = 3
 	}
-	var t clock
-	if !number(&text, width, &t.hour) || !minuteSecond(&text, &t) || len(text) > 0 {
+	var t civilTime
+	if !cutNumber(&text, width, &t.hour) || !cutMinuteSecond(&text, &t) || len(text) > 0 {
 		return noDate
 	}
 	micros := int64(t.hour*3600+t.minute*60+t.second)*microsPerSecond + int64(t.micros)
@@ -101,16 +101,16 @@ func textTime(_ *resultColumn, v *plugins.Vector, p []byte, i int) verdict {
 	return end
 }
 
-// minuteSecond takes :mm:ss[.ffffff] off the front of text.
-func minuteSecond(text *[]byte, t *clock) bool {
-	if !mark(text, ':') || !number(text, 2, &t.minute) || !mark(text, ':') || !number(text, 2, &t.second) {
+// cutMinuteSecond takes :mm:ss[.ffffff] off the front of text.
+func cutMinuteSecond(text *[]byte, t *civilTime) bool {
+	if !cutByte(text, ':') || !cutNumber(text, 2, &t.minute) || !cutByte(text, ':') || !cutNumber(text, 2, &t.second) {
 		return false
 	}
-	if !mark(text, '.') {
+	if !cutByte(text, '.') {
 		return true
 	}
 	digits := len(*text)
-	if digits == 0 || digits > 6 || !number(text, digits, &t.micros) {
+	if digits == 0 || digits > 6 || !cutNumber(text, digits, &t.micros) {
 		return false
 	}
 	for ; digits < 6; digits++ {
@@ -119,8 +119,8 @@ func minuteSecond(text *[]byte, t *clock) bool {
 	return true
 }
 
-// number takes width digits off the front of text.
-func number(text *[]byte, width int, to *int) bool {
+// cutNumber takes width digits off the front of text.
+func cutNumber(text *[]byte, width int, to *int) bool {
 	if len(*text) < width {
 		return false
 	}
@@ -134,8 +134,8 @@ func number(text *[]byte, width int, to *int) bool {
 	return true
 }
 
-// mark takes one expected byte off the front of text.
-func mark(text *[]byte, b byte) bool {
+// cutByte takes one expected byte off the front of text.
+func cutByte(text *[]byte, b byte) bool {
 	if len(*text) == 0 || (*text)[0] != b {
 		return false
 	}

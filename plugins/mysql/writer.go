@@ -11,8 +11,8 @@ import (
 
 // NewWriter returns the writer of a validated config. It does no I/O.
 func NewWriter(config plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
-	return sqlwrite.Make("mysql", writerSystem, config, setup, func(c *WriterConfig, end sqlconn.Endpoint) sqlwrite.Database {
-		return &target{config: c, end: end, zone: zoneOf(setup)}
+	return sqlwrite.NewFromConfig("mysql", writerSystem, config, setup, func(c *WriterConfig, endpoint sqlconn.Endpoint) sqlwrite.Database {
+		return &writerDatabase{config: c, endpoint: endpoint, zone: zoneOf(setup)}
 	})
 }
 
@@ -21,7 +21,7 @@ type sender struct {
 	*sqlwrite.Load
 	serverLimits
 	config    *WriterConfig
-	session   *session
+	session   *writeSession
 	tableInfo *tableInfo
 	columns   []targetColumn
 	packet    []byte
@@ -37,52 +37,52 @@ type sender struct {
 // targetColumn is one column as it is written.
 type targetColumn struct {
 	columnInfo
-	at        int // in the batch, which has generated columns too
-	parameter uint16
+	batchIndex int // in the batch, which has generated columns too
+	parameter  uint16
 }
 
-// sender returns the Sender of an attempt.
-func (s *session) sender(g *tableInfo, l *sqlwrite.Load) *sender {
-	w := &sender{Load: l, serverLimits: s.serverLimits, config: s.config, session: s, tableInfo: g}
+// newSender returns the Sender of an attempt.
+func (s *writeSession) newSender(table *tableInfo, l *sqlwrite.Load) *sender {
+	to := &sender{Load: l, serverLimits: s.serverLimits, config: s.config, session: s, tableInfo: table}
 	for _, sent := range l.Columns {
-		w.columns = append(w.columns, targetColumn{columnInfo: g.columns[sent.Of], at: sent.At, parameter: parameterType(sent.Kind)})
+		to.columns = append(to.columns, targetColumn{columnInfo: table.columns[sent.TableIndex], batchIndex: sent.BatchIndex, parameter: parameterType(sent.Kind)})
 	}
-	w.loadStatement = w.loadSQL()
-	return w
+	to.loadStatement = to.loadSQL()
+	return to
 }
 
 // WantsLargeBatches implements plugins.BulkWriter: a batch is one LOAD DATA.
-func (w *sender) WantsLargeBatches() bool { return w.canLoad && w.tableInfo.safe }
+func (s *sender) WantsLargeBatches() bool { return s.canLoad && s.tableInfo.transactional }
 
-// Examine implements sqlwrite.Sender.
-func (w *sender) Examine(_ context.Context, b *plugins.Batch) error {
-	w.findLarge(b)
+// CheckBatch implements sqlwrite.Sender.
+func (s *sender) CheckBatch(_ context.Context, b *plugins.Batch) error {
+	s.findLarge(b)
 	return nil
 }
 
 // Send implements sqlwrite.Sender. It uses the fastest safe method.
-func (w *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error {
-	if !w.tableInfo.safe {
-		return w.insertEach(ctx, b, rows)
+func (s *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error {
+	if !s.tableInfo.transactional {
+		return s.insertEach(ctx, b, rows)
 	}
-	if len(w.large) > 0 {
-		return w.loadLarge(ctx, b, rows)
+	if len(s.large) > 0 {
+		return s.loadLarge(ctx, b, rows)
 	}
-	if !w.loads(len(rows)) {
-		return w.insertAll(ctx, b, rows)
+	if !s.usesLoadData(len(rows)) {
+		return s.insertAll(ctx, b, rows)
 	}
-	if err := w.loadAll(ctx, b, rows); err == nil || !w.loadRefused(err) {
+	if err := s.loadAll(ctx, b, rows); err == nil || !s.loadRefused(err) {
 		return err
 	}
-	return w.insertAll(ctx, b, rows)
+	return s.insertAll(ctx, b, rows)
 }
 
 // loadRefused reports whether INSERT may succeed after this error of LOAD DATA.
-func (w *sender) loadRefused(err error) bool {
+func (s *sender) loadRefused(err error) bool {
 	if isServerError(err, 1148, 3948, 3950, 4166) { // LOCAL is not allowed after all
-		w.canLoad = false
+		s.canLoad = false
 		return true
 	}
-	return errors.Is(err, errDiffers) || isRowFault(err) || isServerError(err, errLockWait) ||
-		isServerError(err, errDeadlock) && w.UnitRows == 0
+	return errors.Is(err, errLoadMismatch) || isRowError(err) || isServerError(err, errLockWait) ||
+		isServerError(err, errDeadlock) && s.UnitRows == 0
 }

@@ -10,22 +10,22 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// prepared is a prepared statement of the session.
-type prepared struct {
+// preparedInsert is a prepared statement of the session.
+type preparedInsert struct {
 	id    uint32
 	bound bool // the server knows the types of the parameters
 }
 
 // closeStatements frees the prepared statements of the previous attempt, because all clients
 // share one limit. The server does not answer this command.
-func (s *session) closeStatements(ctx context.Context) error {
+func (s *writeSession) closeStatements(ctx context.Context) error {
 	for rows, p := range s.statements {
-		end, err := s.guard(ctx)
+		finish, err := s.beginRequest(ctx)
 		if err == nil {
-			err = end(s.begin(binary.LittleEndian.AppendUint32([]byte{0, 0, 0, 0, commandClose}, p.id)))
+			err = finish(s.writeCommand(binary.LittleEndian.AppendUint32([]byte{0, 0, 0, 0, commandClose}, p.id)))
 		}
 		if err != nil {
-			return writerSystem.Class("close a prepared statement", err)
+			return writerSystem.WrapError("close a prepared statement", err)
 		}
 		delete(s.statements, rows)
 	}
@@ -75,49 +75,49 @@ func parameterType(kind plugins.Kind) uint16 {
 //	| 0x00 | statement id, 4 | columns, 2 | parameters, 2 | 0 | warnings, 2 |
 //
 // Behind it come a definition of each parameter and an EOF packet.
-func (s *session) prepare(ctx context.Context, statement string, parameters int) (p prepared, err error) {
-	end, err := s.guard(ctx)
+func (s *writeSession) prepare(ctx context.Context, statement string, parameters int) (p preparedInsert, err error) {
+	finish, err := s.beginRequest(ctx)
 	if err != nil {
 		return p, err
 	}
 	p, err = s.prepareNow(statement, parameters)
-	return p, end(err)
+	return p, finish(err)
 }
 
-func (s *session) prepareNow(statement string, parameters int) (prepared, error) {
-	if err := s.begin(append([]byte{0, 0, 0, 0, commandPrepare}, statement...)); err != nil {
-		return prepared{}, err
+func (s *writeSession) prepareNow(statement string, parameters int) (preparedInsert, error) {
+	if err := s.writeCommand(append([]byte{0, 0, 0, 0, commandPrepare}, statement...)); err != nil {
+		return preparedInsert{}, err
 	}
-	p, err := s.lib.ReadPacket()
+	p, err := s.library.ReadPacket()
 	switch {
 	case err != nil:
-		return prepared{}, err
-	case len(p) > 0 && p[0] == answerError:
-		return prepared{}, parseError(p)
-	case len(p) < 9 || p[0] != answerOK:
-		return prepared{}, errors.New("prepare statement: the answer makes no sense")
+		return preparedInsert{}, err
+	case len(p) > 0 && p[0] == headerError:
+		return preparedInsert{}, parseError(p)
+	case len(p) < 9 || p[0] != headerOK:
+		return preparedInsert{}, errors.New("prepare statement: the answer makes no sense")
 	}
 	if got := int(binary.LittleEndian.Uint16(p[7:])); got != parameters {
-		return prepared{}, fmt.Errorf("prepare statement: the server counts %d parameters, there are %d", got, parameters)
+		return preparedInsert{}, fmt.Errorf("prepare statement: the server counts %d parameters, there are %d", got, parameters)
 	}
 	for range parameters + 1 {
-		if _, err := s.lib.ReadPacket(); err != nil {
-			return prepared{}, err
+		if _, err := s.library.ReadPacket(); err != nil {
+			return preparedInsert{}, err
 		}
 	}
-	return prepared{id: binary.LittleEndian.Uint32(p[1:])}, nil
+	return preparedInsert{id: binary.LittleEndian.Uint32(p[1:])}, nil
 }
 
 // appendExecute appends the command that executes p on the rows named:
 //
 //	| 0x17 | statement id, 4 | flags: no cursor | iterations: 1, 4 |
 //	| NULLs, a bit for each parameter | types follow: 0 or 1 | types, 2 each | values |
-func (w *sender) appendExecute(dst []byte, p prepared, b *plugins.Batch, rows []int32) []byte {
+func (s *sender) appendExecute(dst []byte, p preparedInsert, b *plugins.Batch, rows []int32) []byte {
 	dst = append(dst, commandExecute)
 	dst = binary.LittleEndian.AppendUint32(dst, p.id)
 	dst = append(dst, 0, 1, 0, 0, 0)
 	nulls := len(dst)
-	parameters := len(rows) * len(w.columns)
+	parameters := len(rows) * len(s.columns)
 	for range (parameters + 7) / 8 {
 		dst = append(dst, 0)
 	}
@@ -126,15 +126,15 @@ func (w *sender) appendExecute(dst []byte, p prepared, b *plugins.Batch, rows []
 	} else {
 		dst = append(dst, 1)
 		for range rows {
-			for c := range w.columns {
-				dst = binary.LittleEndian.AppendUint16(dst, w.columns[c].parameter)
+			for c := range s.columns {
+				dst = binary.LittleEndian.AppendUint16(dst, s.columns[c].parameter)
 			}
 		}
 	}
 	n := 0
 	for _, i := range rows {
-		for c := range w.columns {
-			v := &b.Columns[w.columns[c].at]
+		for c := range s.columns {
+			v := &b.Columns[s.columns[c].batchIndex]
 			if v.IsNull(int(i)) {
 				dst[nulls+n/8] |= 1 << (n % 8)
 			} else {
@@ -155,24 +155,24 @@ func appendParameter(dst []byte, v *plugins.Vector, i int) []byte {
 	case plugins.KindFloat64:
 		return binary.LittleEndian.AppendUint64(dst, math.Float64bits(v.Floats[i]))
 	case plugins.KindDate:
-		return appendDay(append(dst, 4), v.Ints[i])
+		return appendDate(append(dst, 4), v.Ints[i])
 	case plugins.KindDatetime, plugins.KindTimestamp:
-		return appendMoment(dst, v.Ints[i])
+		return appendDatetime(dst, v.Ints[i])
 	case plugins.KindTime:
-		return appendSpan(dst, v.Ints[i])
+		return appendTime(dst, v.Ints[i])
 	}
 	value := v.Bytes(i)
 	return append(appendLength(dst, len(value)), value...)
 }
 
-func appendDay(dst []byte, days int64) []byte {
+func appendDate(dst []byte, days int64) []byte {
 	year, month, day := plugins.CivilOf(days)
 	return append(binary.LittleEndian.AppendUint16(dst, uint16(year)), byte(month), byte(day))
 }
 
-// appendMoment appends | 11 | year, 2 | month | day | hour | minute | second | microseconds, 4 |,
+// appendDatetime appends | 11 | year, 2 | month | day | hour | minute | second | microseconds, 4 |,
 // or the first eight bytes of that if there is no fraction.
-func appendMoment(dst []byte, micros int64) []byte {
+func appendDatetime(dst []byte, micros int64) []byte {
 	days := micros / microsPerDay
 	rest := micros % microsPerDay
 	if rest < 0 {
@@ -180,7 +180,7 @@ func appendMoment(dst []byte, micros int64) []byte {
 	}
 	fraction := rest % microsPerSecond
 	seconds := rest / microsPerSecond
-	dst = appendDay(append(dst, pick[byte](fraction == 0, 7, 11)), days)
+	dst = appendDate(append(dst, pick[byte](fraction == 0, 7, 11)), days)
 	dst = append(dst, byte(seconds/3600), byte(seconds/60%60), byte(seconds%60))
 	if fraction == 0 {
 		return dst
@@ -188,9 +188,9 @@ func appendMoment(dst []byte, micros int64) []byte {
 	return binary.LittleEndian.AppendUint32(dst, uint32(fraction))
 }
 
-// appendSpan appends | 12 | negative | days, 4 | hour | minute | second | microseconds, 4 |,
+// appendTime appends | 12 | negative | days, 4 | hour | minute | second | microseconds, 4 |,
 // or the first nine bytes of that if there is no fraction.
-func appendSpan(dst []byte, micros int64) []byte {
+func appendTime(dst []byte, micros int64) []byte {
 	negative := byte(0)
 	if micros < 0 {
 		negative, micros = 1, -micros

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Server implements sqlwrite.Session. It also names the load method.
-func (s *session) Server(ctx context.Context) (string, error) {
+// ServerVersion implements sqlwrite.Session. It also names the load method.
+func (s *writeSession) ServerVersion(ctx context.Context) (string, error) {
 	rows, err := s.Query(ctx, "SELECT VERSION()")
 	if err != nil || len(rows) != 1 {
 		return "", err
@@ -25,19 +25,19 @@ func (s *session) Server(ctx context.Context) (string, error) {
 
 // check looks at the server and the rights of the account. Nothing is written:
 // statements are explained, not run.
-func (s *session) check(ctx context.Context, w *sqlwrite.Writer, key string, g *tableInfo) []plugins.Finding {
+func (s *writeSession) check(ctx context.Context, w *sqlwrite.Writer, key string, table *tableInfo) []plugins.Finding {
 	var found []plugins.Finding
 	if s.ReadOnly(ctx) {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPermission, Key: key,
 			Text: "the server is read-only", Hint: "name the server that takes writes"})
 	}
-	found = append(found, s.checkRights(ctx, w, key, g)...)
-	return append(found, s.checkMode(g)...)
+	found = append(found, s.checkPrivileges(ctx, w, key, table)...)
+	return append(found, s.checkMode(table)...)
 }
 
-// checkRights tests permissions with EXPLAIN.
-func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key string, g *tableInfo) []plugins.Finding {
-	name := quote(g.columns[0].Name) // without a column list MySQL requires INSERT on all columns
+// checkPrivileges tests permissions with EXPLAIN.
+func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, key string, table *tableInfo) []plugins.Finding {
+	name := quote(table.columns[0].Name) // without a column list MySQL requires INSERT on all columns
 	into := " INTO " + w.Target.Quoted(quotes) + " (" + name + ") VALUES (DEFAULT)"
 	statement := "INSERT" + into
 	switch s.config.Writes() {
@@ -48,9 +48,9 @@ func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key strin
 	}
 	// Error 1143 is about one column, which the job may not write at all.
 	if _, err := s.Query(ctx, "EXPLAIN "+statement); isServerError(err, errDatabaseDenied, errTableDenied, errPrivilegeNeeded) {
-		return []plugins.Finding{plugins.FindingOf(key, writeFault("write to "+g.table.String(), err))}
+		return []plugins.Finding{plugins.FindingOf(key, wrapWriteError("write to "+table.table.String(), err))}
 	}
-	ok := plugins.Finding{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s: %d columns, engine %s, can be written", g.table, len(g.columns), g.engine)}
+	ok := plugins.Finding{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s: %d columns, engine %s, can be written", table.table, len(table.columns), table.engine)}
 	if !s.config.ExactlyOnce {
 		return []plugins.Finding{ok}
 	}
@@ -60,7 +60,7 @@ func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key strin
 		_, err := s.Query(ctx, "EXPLAIN "+statement)
 		switch {
 		case isServerError(err, errNoSuchTable):
-			return append([]plugins.Finding{ok}, s.checkCreate(ctx, c.Table, g)...)
+			return append([]plugins.Finding{ok}, s.checkCreate(ctx, c.Table, table)...)
 		case isServerError(err, errDatabaseDenied, errTableDenied, errColumnDenied, errPrivilegeNeeded):
 			return []plugins.Finding{ok, plugins.FindingOf("checkpointTable", sqlconn.Fatal("write to "+c.Table, plugins.ReasonPermission,
 				"grant the account SELECT, INSERT, UPDATE and DELETE on it", "%w", err))}
@@ -70,7 +70,7 @@ func (s *session) checkRights(ctx context.Context, w *sqlwrite.Writer, key strin
 }
 
 // checkColumns implements sqlwrite.Table.CheckColumns. An upsert also updates the key columns.
-func (s *session) checkColumns(ctx context.Context, t sqlconn.Table, columns []string) error {
+func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, columns []string) error {
 	var names, values, updates []string
 	for _, c := range columns {
 		names, values, updates = append(names, quote(c)), append(values, "NULL"), append(updates, quote(c)+" = NULL")
@@ -87,10 +87,10 @@ func (s *session) checkColumns(ctx context.Context, t sqlconn.Table, columns []s
 
 // checkCreate checks that the account may create the checkpoint table. It only warns, because it
 // ignores roles.
-func (s *session) checkCreate(ctx context.Context, checkpoints string, g *tableInfo) []plugins.Finding {
+func (s *writeSession) checkCreate(ctx context.Context, checkpoints string, table *tableInfo) []plugins.Finding {
 	const grantee = "grantee = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''') AND privilege_type = 'CREATE'"
 	rows, err := s.Query(ctx, "SELECT 1 FROM information_schema.user_privileges WHERE "+grantee+
-		" UNION SELECT 1 FROM information_schema.schema_privileges WHERE ? LIKE table_schema AND "+grantee, g.table.Schema)
+		" UNION SELECT 1 FROM information_schema.schema_privileges WHERE ? LIKE table_schema AND "+grantee, table.table.Schema)
 	if err != nil || len(rows) > 0 {
 		return nil
 	}
@@ -100,15 +100,15 @@ func (s *session) checkCreate(ctx context.Context, checkpoints string, g *tableI
 }
 
 // checkMode says what the write mode means for this table.
-func (s *session) checkMode(g *tableInfo) []plugins.Finding {
+func (s *writeSession) checkMode(table *tableInfo) []plugins.Finding {
 	warn := func(text, hint string) []plugins.Finding {
-		return []plugins.Finding{{Severity: plugins.Warn, Key: "writeMode", Text: fmt.Sprintf("table %s %s", g.table, text), Hint: hint}}
+		return []plugins.Finding{{Severity: plugins.Warn, Key: "writeMode", Text: fmt.Sprintf("table %s %s", table.table, text), Hint: hint}}
 	}
 	switch {
 	case s.config.Writes() == sqlwrite.Insert:
 		return nil
-	case len(g.keys) > 1 && s.config.Writes() == sqlwrite.Upsert:
-		return warn(fmt.Sprintf("has %d unique keys: a row that matches two existing rows updates only one", len(g.keys)), "")
+	case len(table.keys) > 1 && s.config.Writes() == sqlwrite.Upsert:
+		return warn(fmt.Sprintf("has %d unique keys: a row that matches two existing rows updates only one", len(table.keys)), "")
 	}
 	return nil
 }

@@ -44,10 +44,10 @@ func (c *WriterConfig) server() *Config {
 // parameters, or by default.
 func (c *WriterConfig) Validate() []plugins.Finding {
 	s := c.server()
-	ends, found := s.endpoints()
-	found = append(found, s.applyParameters(ends)...)
+	endpoints, found := s.endpoints()
+	found = append(found, s.applyParameters(endpoints)...)
 	c.TLS = s.TLS
-	found = c.Config.Validate(ends, found, writerSystem.NameLimit)
+	found = c.Config.Validate(endpoints, found, writerSystem.NameLimit)
 	if c.BatchByteSize < 0 {
 		found = append(found, plugins.Misconfigured("batchByteSize", fmt.Sprintf("%d is no number of bytes", c.BatchByteSize), ""))
 	}
@@ -70,6 +70,6 @@ func endsStrictMode(statement string) bool {
 
 // Endpoint implements sqlwrite.Settings: it returns the server with its one table.
 func (c *WriterConfig) Endpoint(d plugins.Dialect) (sqlconn.Endpoint, error) {
-	ends, _ := c.server().endpoints()
-	return sqlwrite.OneEndpoint(ends, d)
+	endpoints, _ := c.server().endpoints()
+	return sqlwrite.OneEndpoint(endpoints, d)
 }

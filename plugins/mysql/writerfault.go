@@ -29,23 +29,23 @@ var writeErrorClasses = map[int]errorClass{
 	1412: {plugins.Transient, plugins.ReasonChanged, ""},
 }
 
-// writeFault is fault for writers.
-func writeFault(op string, err error) error {
+// wrapWriteError is fault for writers.
+func wrapWriteError(op string, err error) error {
 	var classed *plugins.Error
 	if e := serverErrorOf(err); e != nil && !errors.As(err, &classed) {
 		if m, ok := writeErrorClasses[e.Number]; ok {
 			return sqlconn.ErrorClass(m).Wrap(op, e)
 		}
 	}
-	return fault(op, err)
+	return wrapError(op, err)
 }
 
-// contended reports whether err is a deadlock or a lock timeout. A retry may succeed.
-func contended(err error) bool { return isServerError(err, errLockWait, errDeadlock) }
+// isLockConflict reports whether err is a deadlock or a lock timeout. A retry may succeed.
+func isLockConflict(err error) bool { return isServerError(err, errLockWait, errDeadlock) }
 
-// rowFaults are the server's errors that one row causes by its content (server
+// rowErrorCodes are the server's errors that one row causes by its content (server
 // error reference of MySQL and MariaDB).
-var rowFaults = map[int]plugins.RowCode{
+var rowErrorCodes = map[int]plugins.RowCode{
 	1022: plugins.RowDuplicate, 1062: plugins.RowDuplicate, 1169: plugins.RowDuplicate, 1586: plugins.RowDuplicate,
 	1048: plugins.RowNull, 1263: plugins.RowNull, 1364: plugins.RowNull,
 	1406: plugins.RowTooLong, 1118: plugins.RowTooLarge, 1301: plugins.RowTooLarge,
@@ -58,27 +58,27 @@ var rowFaults = map[int]plugins.RowCode{
 	3819: plugins.RowConstraint, 4025: plugins.RowConstraint,
 }
 
-func isRowFault(err error) bool {
+func isRowError(err error) bool {
 	e := serverErrorOf(err)
-	return e != nil && rowFaults[e.Number] != ""
+	return e != nil && rowErrorCodes[e.Number] != ""
 }
 
-// quoted finds what stands in quotes in messages such as "Data too long for column 'a'
+// quotedName finds what stands in quotes in messages such as "Data too long for column 'a'
 // at row 1" and "... for column `db`.`t`.`a` at row 1", in every language of the server.
-var quoted = lazyregexp.New("'([^']+)'|`([^`]+)`")
+var quotedName = lazyregexp.New("'([^']+)'|`([^`]+)`")
 
 // rowError converts a server error to a refused row. The column is the last one in the message.
 // The message of a duplicate names a key instead.
-func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, faulty bool) {
-	if !isRowFault(err) {
+func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, ok bool) {
+	if !isRowError(err) {
 		return row, false
 	}
 	e := serverErrorOf(err)
-	row = plugins.RowError{Code: rowFaults[e.Number], Cause: e.Message}
+	row = plugins.RowError{Code: rowErrorCodes[e.Number], Cause: e.Message}
 	if row.Code == plugins.RowDuplicate || row.Code == plugins.RowConstraint {
 		return row, true
 	}
-	for _, m := range quoted().FindAllStringSubmatch(e.Message, -1) {
+	for _, m := range quotedName().FindAllStringSubmatch(e.Message, -1) {
 		if c, ok := l.Table.Column(m[1] + m[2]); ok {
 			row.Column = c.Name
 		}

@@ -154,11 +154,11 @@ func mappedText(target []plugins.Column, found []plugins.Finding) string {
 func contains(text, part string) bool { return strings.Contains(text, part) }
 
 // sessionOf returns the writer's connection.
-func sessionOf(t testing.TB, w *sqlwrite.Writer) *session {
+func sessionOf(t testing.TB, w *sqlwrite.Writer) *writeSession {
 	t.Helper()
 	s, err := w.Connect(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	return s.(*session)
+	return s.(*writeSession)
 }

@@ -18,22 +18,22 @@ const loadChunk = 32 << 10
 // name it requests.
 const loadFile = "weft"
 
-// errDiffers says that the server did not load exactly the rows it was given:
+// errLoadMismatch says that the server did not load exactly the rows it was given:
 // LOCAL implies IGNORE, so it warns where an INSERT would fail.
-var errDiffers = errors.New("load data: the server loaded something else than it was given")
+var errLoadMismatch = errors.New("load data: the server loaded something else than it was given")
 
 // loadSQL returns the statement. It converts bytes and bits back from their text form.
-func (w *sender) loadSQL() string {
-	fields := make([]string, len(w.columns))
+func (s *sender) loadSQL() string {
+	fields := make([]string, len(s.columns))
 	var set []string
-	for i, c := range w.columns {
+	for i, c := range s.columns {
 		fields[i] = quote(c.Name)
 		variable := fmt.Sprintf("@weft%d", i)
 		switch {
 		case c.Kind == plugins.KindBytes:
 			set = append(set, fields[i]+" = UNHEX("+variable+")")
 			fields[i] = variable
-		case c.base == "bit":
+		case c.dataType == "bit":
 			set = append(set, fields[i]+" = CAST("+variable+" AS UNSIGNED)")
 			fields[i] = variable
 		}
@@ -42,16 +42,16 @@ func (w *sender) loadSQL() string {
 	if len(set) > 0 {
 		tail = " SET " + strings.Join(set, ", ")
 	}
-	replace := pick(w.config.Writes() == sqlwrite.Replace, "REPLACE ", "")
-	return "LOAD DATA LOCAL INFILE '" + loadFile + "' " + replace + "INTO TABLE " + w.Into.Quoted(quotes) + " CHARACTER SET " + w.loadCharset() +
+	replace := pick(s.config.Writes() == sqlwrite.Replace, "REPLACE ", "")
+	return "LOAD DATA LOCAL INFILE '" + loadFile + "' " + replace + "INTO TABLE " + s.Into.Quoted(quotes) + " CHARACTER SET " + s.loadCharset() +
 		" FIELDS TERMINATED BY '\\t' ESCAPED BY '\\\\' LINES TERMINATED BY '\\n' (" + strings.Join(fields, ", ") + ")" + tail
 }
 
 // loadCharset returns binary if every column takes the bytes of UTF-8 as they are. The server then
 // does not look for character boundaries while it cuts the input into fields. It still checks each text.
-func (w *sender) loadCharset() string {
-	for _, c := range w.columns {
-		switch c.base {
+func (s *sender) loadCharset() string {
+	for _, c := range s.columns {
+		switch c.dataType {
 		case "tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "float", "double", "date", "time", "datetime", "timestamp":
 		case "char", "varchar", "tinytext", "text", "mediumtext", "longtext":
 			if !c.isUTF8() {
@@ -64,60 +64,60 @@ func (w *sender) loadCharset() string {
 	return "binary"
 }
 
-// loads reports whether the next batch uses LOAD DATA. After a failure, some batches use INSERT
+// usesLoadData reports whether the next batch uses LOAD DATA. After a failure, some batches use INSERT
 // directly.
-func (w *sender) loads(rows int) bool {
-	if !w.canLoad || rows < 32 {
+func (s *sender) usesLoadData(rows int) bool {
+	if !s.canLoad || rows < 32 {
 		return false
 	}
-	if w.loadPause > 0 {
-		w.loadPause--
+	if s.loadPause > 0 {
+		s.loadPause--
 		return false
 	}
 	return true
 }
 
-// loadAll sends the rows by LOAD DATA under a savepoint. After errDiffers they are rolled back,
+// loadAll sends the rows by LOAD DATA under a savepoint. After errLoadMismatch they are rolled back,
 // and strict INSERTs must find the bad rows.
-func (w *sender) loadAll(ctx context.Context, b *plugins.Batch, rows []int32) error {
-	if err := w.loadText.begin(w.columns, b); err != nil {
+func (s *sender) loadAll(ctx context.Context, b *plugins.Batch, rows []int32) error {
+	if err := s.loadText.begin(s.columns, b); err != nil {
 		return err
 	}
-	if err := w.Begin(ctx); err != nil {
+	if err := s.Begin(ctx); err != nil {
 		return err
 	}
-	err := sqlwrite.Within(ctx, w.session, "weft_batch", func() error {
-		got, err := w.session.load(ctx, w.loadStatement, func() error { return w.sendRows(rows) })
+	err := sqlwrite.WithSavepoint(ctx, s.session, "weft_batch", func() error {
+		got, err := s.session.load(ctx, s.loadStatement, func() error { return s.sendRows(rows) })
 		if err != nil {
 			return err
 		}
-		return loaded(got, len(rows), w.config.Writes() == sqlwrite.Replace)
+		return checkLoaded(got, len(rows), s.config.Writes() == sqlwrite.Replace)
 	})
 	switch {
 	case err == nil:
-		w.loadFailures = 0
-	case errors.Is(err, errDiffers):
-		w.loadFailures++
-		w.loadPause = 1<<min(w.loadFailures, 7) - 1
+		s.loadFailures = 0
+	case errors.Is(err, errLoadMismatch):
+		s.loadFailures++
+		s.loadPause = 1<<min(s.loadFailures, 7) - 1
 	case isServerError(err, errDeadlock):
-		w.session.inTransaction = false
+		s.session.inTransaction = false
 	}
 	return err
 }
 
 // sendRows sends rows as the input of LOAD DATA.
-func (w *sender) sendRows(rows []int32) error {
+func (s *sender) sendRows(rows []int32) error {
 	const header, largest = 4, 2 * loadChunk
 	for len(rows) > 0 {
-		data := append(w.packet[:0], make([]byte, header)...)
+		data := append(s.packet[:0], make([]byte, header)...)
 		for ; len(rows) > 0 && len(data) < loadChunk; rows = rows[1:] {
-			data = w.loadText.AppendRow(data, int(rows[0]))
+			data = s.loadText.AppendRow(data, int(rows[0]))
 		}
-		w.packet = data
-		w.UnitBytes += int64(len(data) - header)
+		s.packet = data
+		s.UnitBytes += int64(len(data) - header)
 		for from := header; from < len(data); from += largest {
 			// The header of each packet goes where the one before it ended.
-			if err := w.session.lib.WritePacket(data[from-header : min(from+largest, len(data))]); err != nil {
+			if err := s.session.library.WritePacket(data[from-header : min(from+largest, len(data))]); err != nil {
 				return err
 			}
 		}
@@ -125,12 +125,12 @@ func (w *sender) sendRows(rows []int32) error {
 	return nil
 }
 
-// loaded compares what the server says with what it was given. It looks at numbers
+// checkLoaded compares what the server says with what it was given. It looks at numbers
 // only: the texts of the answer are in the server's language. With REPLACE the rows
 // that were replaced count as well.
-func loaded(a okPacket, rows int, replace bool) error {
+func checkLoaded(a okPacket, rows int, replace bool) error {
 	if a.warnings != 0 || a.rows != uint64(rows) && !(replace && a.rows > uint64(rows)) {
-		return fmt.Errorf("%w: %d rows, of which it counts %d, with %d warnings", errDiffers, rows, a.rows, a.warnings)
+		return fmt.Errorf("%w: %d rows, of which it counts %d, with %d warnings", errLoadMismatch, rows, a.rows, a.warnings)
 	}
 	return nil
 }
@@ -138,34 +138,34 @@ func loaded(a okPacket, rows int, replace bool) error {
 // load runs LOAD DATA LOCAL on the packets that send writes:
 //
 //	-> COM_QUERY   <- 0xfb, name of a file   -> data, in packets   -> empty packet   <- OK or ERR
-func (s *session) load(ctx context.Context, statement string, send func() error) (okPacket, error) {
-	end, err := s.guard(ctx)
+func (s *writeSession) load(ctx context.Context, statement string, send func() error) (okPacket, error) {
+	finish, err := s.beginRequest(ctx)
 	if err != nil {
 		return okPacket{}, err
 	}
 	a, err := s.loadNow(statement, send)
-	return a, end(err)
+	return a, finish(err)
 }
 
-func (s *session) loadNow(statement string, send func() error) (okPacket, error) {
-	if err := s.begin(append([]byte{0, 0, 0, 0, commandQuery}, statement...)); err != nil {
+func (s *writeSession) loadNow(statement string, send func() error) (okPacket, error) {
+	if err := s.writeCommand(append([]byte{0, 0, 0, 0, commandQuery}, statement...)); err != nil {
 		return okPacket{}, err
 	}
-	p, err := s.lib.ReadPacket()
+	p, err := s.library.ReadPacket()
 	if err != nil {
 		return okPacket{}, err
 	}
-	if len(p) == 0 || p[0] != answerFile {
-		return s.parse(p)
+	if len(p) == 0 || p[0] != headerLocalInfile {
+		return s.parseOK(p)
 	}
 	if err := send(); err != nil {
 		return okPacket{}, err
 	}
-	if err := s.lib.WritePacket(make([]byte, 4)); err != nil {
+	if err := s.library.WritePacket(make([]byte, 4)); err != nil {
 		return okPacket{}, err
 	}
-	return s.answer()
+	return s.readResponse()
 }
 
-// answerFile begins the packet in which the server asks for LOCAL's data.
-const answerFile = 0xfb
+// headerLocalInfile begins the packet in which the server asks for LOCAL's data.
+const headerLocalInfile = 0xfb

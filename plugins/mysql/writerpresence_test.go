@@ -87,7 +87,7 @@ func testTruncatedWhileLoading(t *testing.T, s *schema, _ bool) {
 				l.must(err)
 				units = append(units, m)
 				if unit == 1 {
-					s.exec("TRUNCATE TABLE " + l.w.Into().Quoted(quotes))
+					s.exec("TRUNCATE TABLE " + l.w.LoadTable().Quoted(quotes))
 				}
 			}
 			if _, err := l.w.Plan(t.Context(), units); plugins.ReasonOf(err) != plugins.ReasonGone {

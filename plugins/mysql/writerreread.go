@@ -7,27 +7,27 @@ import (
 )
 
 // Reader implements sqlwrite.Database.
-func (d *target) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
+func (d *writerDatabase) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
 	c := d.config.server()
 	c.ZeroDate, c.Protocol, c.Column = string(zeroError), protocolAuto, columns
 	return NewReader(c, setup)
 }
 
 // formOf returns the form in which a column is verified.
-func formOf(c columnInfo) sqlwrite.Form {
+func formOf(c columnInfo) sqlwrite.ReadBackForm {
 	switch {
 	case c.Generated:
-		return sqlwrite.Unwritten
-	case c.base == "char":
-		return sqlwrite.Unpadded
-	case c.base == "binary":
-		return sqlwrite.Unfilled
-	case c.base == "json":
-		return sqlwrite.Structure
-	case c.base == "uuid":
-		return sqlwrite.Folded
-	case c.base == "enum" || c.base == "set" || c.base == "inet4" || c.base == "inet6" || roundedFloat().MatchString(c.SourceType):
-		return sqlwrite.Present
+		return sqlwrite.Computed
+	case c.dataType == "char":
+		return sqlwrite.WithoutSpacePadding
+	case c.dataType == "binary":
+		return sqlwrite.WithoutZeroPadding
+	case c.dataType == "json":
+		return sqlwrite.JSONContent
+	case c.dataType == "uuid":
+		return sqlwrite.CanonicalUUID
+	case c.dataType == "enum" || c.dataType == "set" || c.dataType == "inet4" || c.dataType == "inet6" || roundedFloat().MatchString(c.SourceType):
+		return sqlwrite.NotNullOnly
 	}
 	return sqlwrite.Exact
 }

@@ -74,7 +74,7 @@ func TestRereadRun(t *testing.T) {
 			if rows, hash, err := s.sumOfRun(run, target, settings); err != nil || rows != 60 || hash != want {
 				t.Errorf("%s: %d rows with the sum %016x, want 60 with %016x; %v", name, rows, hash, want, err)
 			}
-			table := w.Into().Quoted(quotes)
+			table := w.LoadTable().Quoted(quotes)
 			s.exec("CREATE TABLE kept_" + name + " AS SELECT * FROM " + table + " WHERE id = 7")
 			for _, change := range []string{"c = ' pad'", "b = 'ac'", "j = '{}'", "f = 0.2", "n = -0.501", "t = 'e'", "ts = NULL", "e = NULL"} {
 				s.exec("UPDATE " + table + " SET " + change + " WHERE id = 7")

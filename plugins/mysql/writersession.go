@@ -17,37 +17,37 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 )
 
-// session is a writer's connection, with one transaction at a time. The library runs ordinary
+// writeSession is a writer's connection, with one transaction at a time. The library runs ordinary
 // statements. This package encodes LOAD DATA and prepared INSERTs, and uses the library's packet
 // layer. After any error other than a server error, only Close may be called.
-type session struct {
-	lib     *client.Conn
+type writeSession struct {
+	library *client.Conn
 	address string
-	limit   time.Duration // for each answer
+	timeout time.Duration // for each answer
 	id      uint32        // the server's number of the connection
 	broken  bool
 	// inTransaction is the status in the server's last answer.
-	inTransaction bool
-	statements    map[int]prepared // by rows
-	several       bool             // one text may hold several statements
-	config        *WriterConfig
-	zone          sessionZone
+	inTransaction   bool
+	statements      map[int]preparedInsert // by rows
+	multiStatements bool                   // one text may hold several statements
+	config          *WriterConfig
+	zone            sessionZone
 	serverLimits
 }
 
-var _ sqlwrite.Session = (*session)(nil)
+var _ sqlwrite.Session = (*writeSession)(nil)
 
-// dialSession connects, logs in and prepares the session, all within s.ConnectTimeout. local
-// allows LOAD DATA LOCAL; the server only ever gets the data passed to load. several allows
+// dialSession connects, logs in and prepares the session, all within login.ConnectTimeout. local
+// allows LOAD DATA LOCAL; the server only ever gets the data passed to load. multiStatements allows
 // more than one statement in a query.
-func dialSession(ctx context.Context, s sqlconn.Login, list []setup, local, several bool) (*session, error) {
-	ctx, cancel := context.WithTimeout(ctx, s.ConnectTimeout)
+func dialSession(ctx context.Context, login sqlconn.Login, list []sessionStatement, local, multiStatements bool) (*writeSession, error) {
+	ctx, cancel := context.WithTimeout(ctx, login.ConnectTimeout)
 	defer cancel()
-	conn, err := dial(ctx, s, writerOptions(local, several))
+	conn, err := dial(ctx, login, writerOptions(local, multiStatements))
 	if err != nil {
 		return nil, err
 	}
-	c := &session{lib: conn, address: s.Address, limit: s.QueryTimeout, id: conn.GetConnectionID(), statements: make(map[int]prepared), several: several}
+	c := &writeSession{library: conn, address: login.Address, timeout: login.QueryTimeout, id: conn.GetConnectionID(), statements: make(map[int]preparedInsert), multiStatements: multiStatements}
 	for _, step := range list {
 		_, err := c.Exec(ctx, step.statement)
 		if err != nil && !(step.optional && serverErrorOf(err) != nil) {
@@ -58,12 +58,12 @@ func dialSession(ctx context.Context, s sqlconn.Login, list []setup, local, seve
 	return c, nil
 }
 
-// writerOptions configures a writer's connection. local allows LOAD DATA LOCAL, and several allows
+// writerOptions configures a writer's connection. local allows LOAD DATA LOCAL, and multiStatements allows
 // more than one statement in a query.
-func writerOptions(local, several bool) client.Option {
+func writerOptions(local, multiStatements bool) client.Option {
 	return func(c *client.Conn) error {
 		c.BufferSize = 16 << 10
-		if several {
+		if multiStatements {
 			if err := c.SetCapability(library.CLIENT_MULTI_STATEMENTS); err != nil {
 				return err
 			}
@@ -77,29 +77,29 @@ func writerOptions(local, several bool) client.Option {
 }
 
 // Close implements sqlwrite.Session.
-func (s *session) Close() { _ = s.lib.Close() } // the server rolls back what is open
+func (s *writeSession) Close() { _ = s.library.Close() } // the server rolls back what is open
 
 // Broken implements sqlwrite.Session.
-func (s *session) Broken() bool { return s.broken }
+func (s *writeSession) Broken() bool { return s.broken }
 
 // InTransaction implements sqlwrite.Session.
-func (s *session) InTransaction() bool { return s.inTransaction }
+func (s *writeSession) InTransaction() bool { return s.inTransaction }
 
-// guard applies s.limit and ctx to one request. end finishes the request and returns its final
+// beginRequest applies s.limit and ctx to one request. finish finishes the request and returns its final
 // error.
-func (s *session) guard(ctx context.Context) (end func(error) error, err error) {
+func (s *writeSession) beginRequest(ctx context.Context) (finish func(error) error, err error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
 	if s.broken {
 		return nil, net.ErrClosed
 	}
-	if err := s.lib.SetDeadline(time.Now().Add(s.limit)); err != nil {
+	if err := s.library.SetDeadline(time.Now().Add(s.timeout)); err != nil {
 		s.broken = true
 		return nil, err
 	}
 	began := time.Now()
-	stop := context.AfterFunc(ctx, func() { _ = s.lib.SetDeadline(time.Unix(1, 0)) }) // fails only if the connection is closed
+	stop := context.AfterFunc(ctx, func() { _ = s.library.SetDeadline(time.Unix(1, 0)) }) // fails only if the connection is closed
 	return func(err error) error {
 		if !stop() {
 			s.broken = true
@@ -109,8 +109,8 @@ func (s *session) guard(ctx context.Context) (end func(error) error, err error) 
 			return err
 		}
 		s.broken = true
-		if time.Since(began) >= s.limit {
-			return sqlconn.TimeoutError(s.limit)
+		if time.Since(began) >= s.timeout {
+			return sqlconn.TimeoutError(s.timeout)
 		}
 		return fmt.Errorf("%w: %w", net.ErrClosed, err)
 	}, nil
@@ -118,7 +118,7 @@ func (s *session) guard(ctx context.Context) (end func(error) error, err error) 
 
 // Exec implements sqlwrite.Conn: the statement as text, with the arguments
 // written into it.
-func (s *session) Exec(ctx context.Context, statement string, args ...any) (int64, error) {
+func (s *writeSession) Exec(ctx context.Context, statement string, args ...any) (int64, error) {
 	r, err := s.run(ctx, statement, args)
 	if err != nil {
 		return 0, err
@@ -127,32 +127,32 @@ func (s *session) Exec(ctx context.Context, statement string, args ...any) (int6
 	return int64(r.AffectedRows), nil
 }
 
-func (s *session) run(ctx context.Context, statement string, args []any) (*library.Result, error) {
+func (s *writeSession) run(ctx context.Context, statement string, args []any) (*library.Result, error) {
 	text, err := writerSystem.Interpolate(statement, args, func(text string) string { return string(appendQuoted(nil, []byte(text))) })
 	if err != nil {
 		return nil, err
 	}
-	end, err := s.guard(ctx)
+	finish, err := s.beginRequest(ctx)
 	if err != nil {
 		return nil, err
 	}
 	r, err := s.execute(text)
-	if err = end(err); err != nil {
+	if err = finish(err); err != nil {
 		return nil, err
 	}
-	s.inTransaction = s.lib.IsInTransaction()
+	s.inTransaction = s.library.IsInTransaction()
 	return r, nil
 }
 
 // execute returns the result of the text's first statement. The server runs the
 // statements of a text one after the other and stops at the first that fails.
-func (s *session) execute(text string) (*library.Result, error) {
-	if !s.several {
-		return s.lib.Execute(text)
+func (s *writeSession) execute(text string) (*library.Result, error) {
+	if !s.multiStatements {
+		return s.library.Execute(text)
 	}
 	var first *library.Result
 	var failed error
-	_, err := s.lib.ExecuteMultiple(text, func(r *library.Result, err error) {
+	_, err := s.library.ExecuteMultiple(text, func(r *library.Result, err error) {
 		switch {
 		case err != nil:
 			failed = err
@@ -166,7 +166,7 @@ func (s *session) execute(text string) (*library.Result, error) {
 }
 
 // Query implements sqlwrite.Conn.
-func (s *session) Query(ctx context.Context, query string, args ...any) ([][]*string, error) {
+func (s *writeSession) Query(ctx context.Context, query string, args ...any) ([][]*string, error) {
 	r, err := s.run(ctx, query, args)
 	if err != nil {
 		return nil, err
@@ -199,37 +199,37 @@ type okPacket struct {
 	warnings int
 }
 
-// begin sends a command whose first four bytes are left free for the header.
-func (s *session) begin(packet []byte) error {
-	s.lib.ResetSequence()
-	return s.lib.WritePacket(packet)
+// writeCommand sends a command whose first four bytes are left free for the header.
+func (s *writeSession) writeCommand(packet []byte) error {
+	s.library.ResetSequence()
+	return s.library.WritePacket(packet)
 }
 
-// answer reads the end of a statement without rows ("OK_Packet", "ERR_Packet").
-func (s *session) answer() (okPacket, error) {
-	p, err := s.lib.ReadPacket()
+// readResponse reads the end of a statement without rows ("OK_Packet", "ERR_Packet").
+func (s *writeSession) readResponse() (okPacket, error) {
+	p, err := s.library.ReadPacket()
 	if err != nil {
 		return okPacket{}, err
 	}
-	return s.parse(p)
+	return s.parseOK(p)
 }
 
-func (s *session) parse(p []byte) (a okPacket, err error) {
+func (s *writeSession) parseOK(p []byte) (a okPacket, err error) {
 	if len(p) == 0 {
 		return a, errors.New("read answer: empty packet")
 	}
 	switch p[0] {
-	case answerError:
+	case headerError:
 		return a, parseError(p)
-	case answerOK:
+	case headerOK:
 	default:
 		return a, fmt.Errorf("read answer: it begins with %#x", p[0])
 	}
-	rows, next := lengthAt(p, 1)
+	rows, next := lengthEncodedInt(p, 1)
 	if next >= 0 && next < len(p) && p[next] == 254 {
 		next += 9 // the last id that was made: any 64 bits
 	} else if next >= 0 {
-		_, next = lengthAt(p, next)
+		_, next = lengthEncodedInt(p, next)
 	}
 	if next < 0 || len(p) < next+4 {
 		return a, errors.New("read answer: it is too short")

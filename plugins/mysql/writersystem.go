@@ -12,11 +12,11 @@ import (
 
 // writerSystem describes MySQL to package sqlwrite.
 var writerSystem = sqlwrite.System{
-	Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 64, LockRows: " FOR UPDATE", CreateCheckpoints: createCheckpoints},
-	Marker:  writerSQL{}, Stager: writerSQL{}, Watcher: writerSQL{}, Trigger: triggerOf,
-	Faults: sqlwrite.Faults{Contended: contended, Clashed: contended, Row: rowError, Class: writeFault,
-		Missing: func(err error) bool { return isServerError(err, errNoSuchTable) },
-		Unsure:  func(err error) bool { return isServerError(err, errShutdown, errConnectionKilled) },
+	Dialect:       sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 64, LockClause: " FOR UPDATE", CreateCheckpoints: createCheckpoints},
+	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf,
+	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isLockConflict, RowError: rowError, WrapError: wrapWriteError,
+		IsTableMissing:  func(err error) bool { return isServerError(err, errNoSuchTable) },
+		IsCommitUnknown: func(err error) bool { return isServerError(err, errShutdown, errConnectionKilled) },
 	},
 }
 
@@ -30,22 +30,22 @@ func createCheckpoints(table string) string {
 // writerSQL is the SQL of writers.
 type writerSQL struct{}
 
-// lockName is the user lock by which a session is marked.
-func lockName(number uint64) string { return fmt.Sprintf("weft.%016x", number) }
+// lockName is the user lock by which a session is tagged.
+func lockName(tag uint64) string { return fmt.Sprintf("weft.%016x", tag) }
 
-// Mark implements sqlwrite.Marker. It waits briefly for an evicted session to end.
-func (writerSQL) Mark(ctx context.Context, c sqlwrite.Conn, number uint64) {
-	_, _ = c.Exec(ctx, "DO GET_LOCK(?, 3)", lockName(number)) // best effort
+// Tag implements sqlwrite.SessionTagger. It waits briefly for an evicted session to end.
+func (writerSQL) Tag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
+	_, _ = c.Exec(ctx, "DO GET_LOCK(?, 3)", lockName(tag)) // best effort
 }
 
-// Unmark implements sqlwrite.Marker.
-func (writerSQL) Unmark(ctx context.Context, c sqlwrite.Conn, number uint64) {
-	_, _ = c.Exec(ctx, "DO RELEASE_LOCK(?)", lockName(number)) // best effort: it ends with the session, too
+// Untag implements sqlwrite.SessionTagger.
+func (writerSQL) Untag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
+	_, _ = c.Exec(ctx, "DO RELEASE_LOCK(?)", lockName(tag)) // best effort: it ends with the session, too
 }
 
-// Evict implements sqlwrite.Marker.
-func (writerSQL) Evict(ctx context.Context, c sqlwrite.Conn, number uint64) string {
-	session := markedBy(ctx, c, number)
+// KillTagged implements sqlwrite.SessionTagger.
+func (writerSQL) KillTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) string {
+	session := lockHolder(ctx, c, tag)
 	if session == "" {
 		return ""
 	}
@@ -55,14 +55,14 @@ func (writerSQL) Evict(ctx context.Context, c sqlwrite.Conn, number uint64) stri
 	return session
 }
 
-// Marked implements sqlwrite.Marker.
-func (writerSQL) Marked(ctx context.Context, c sqlwrite.Conn, number uint64) bool {
-	return markedBy(ctx, c, number) != ""
+// IsTagged implements sqlwrite.SessionTagger.
+func (writerSQL) IsTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) bool {
+	return lockHolder(ctx, c, tag) != ""
 }
 
-// markedBy returns the other session that has a mark, "" if there is none.
-func markedBy(ctx context.Context, c sqlwrite.Conn, number uint64) string {
-	rows, err := c.Query(ctx, "SELECT NULLIF(IS_USED_LOCK(?), CONNECTION_ID())", lockName(number))
+// lockHolder returns the other session that has a tag, "" if there is none.
+func lockHolder(ctx context.Context, c sqlwrite.Conn, tag uint64) string {
+	rows, err := c.Query(ctx, "SELECT NULLIF(IS_USED_LOCK(?), CONNECTION_ID())", lockName(tag))
 	if err != nil || len(rows) != 1 {
 		return ""
 	}
@@ -71,18 +71,18 @@ func markedBy(ctx context.Context, c sqlwrite.Conn, number uint64) string {
 
 // lostBySwap lists the properties of a table that a swap would lose.
 var lostBySwap = []struct{ what, query string }{
-	{"triggers", "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema = " + itsSchema + " AND event_object_table = ? LIMIT 1"},
-	{"foreign keys", "SELECT constraint_name FROM information_schema.referential_constraints WHERE constraint_schema = " + itsSchema + " AND table_name = ? LIMIT 1"},
+	{"triggers", "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema = " + schemaOrDefault + " AND event_object_table = ? LIMIT 1"},
+	{"foreign keys", "SELECT constraint_name FROM information_schema.referential_constraints WHERE constraint_schema = " + schemaOrDefault + " AND table_name = ? LIMIT 1"},
 	{"foreign keys of other tables that point to it",
-		"SELECT constraint_name FROM information_schema.referential_constraints WHERE unique_constraint_schema = " + itsSchema + " AND referenced_table_name = ? LIMIT 1"},
+		"SELECT constraint_name FROM information_schema.referential_constraints WHERE unique_constraint_schema = " + schemaOrDefault + " AND referenced_table_name = ? LIMIT 1"},
 }
 
-// Refuse implements sqlwrite.Stager.
-func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+// CheckStaging implements sqlwrite.Stager.
+func (writerSQL) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
 	for _, q := range lostBySwap {
 		rows, err := c.Query(ctx, q.query, target.Schema, target.Name)
 		if err != nil {
-			return writeFault("look up "+q.what+" of "+target.String(), err)
+			return wrapWriteError("look up "+q.what+" of "+target.String(), err)
 		}
 		if len(rows) > 0 {
 			return sqlconn.Fatal("prepare the staging of "+target.String(), plugins.ReasonConfig, "use mode direct, with a preSql that empties the table",
@@ -96,8 +96,8 @@ func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, e
 	return sqlconn.FirstValue(c.Query(ctx, lostBySwap[0].query, t.Schema, t.Name))
 }
 
-// Create implements sqlwrite.Stager.
-func (writerSQL) Create(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+// CreateStaging implements sqlwrite.Stager.
+func (writerSQL) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
 	_, err := c.Exec(ctx, "CREATE TABLE IF NOT EXISTS "+staging.Quoted(quotes)+" LIKE "+target.Quoted(quotes))
 	return err
 }
@@ -115,17 +115,17 @@ func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, rep
 	return errors.Join(err, qerr)
 }
 
-// Identity implements sqlwrite.Watcher. It uses the InnoDB ids of the table and its partitions,
+// TableIdentity implements sqlwrite.TableInspector. It uses the InnoDB ids of the table and its partitions,
 // which need the PROCESS privilege. Otherwise it uses the creation time. TRUNCATE does not change
 // that, so it adds the server's TRUNCATE count.
-func (writerSQL) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
+func (writerSQL) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
 	for _, catalogue := range []struct{ table, name string }{
 		{"innodb_sys_tables", "CONVERT(CONVERT(%s USING filename) USING binary)"}, // MariaDB
 		{"innodb_tables", "%s"}, // MySQL has no function that encodes special characters in names
 	} {
 		rows, err := c.Query(ctx, "SELECT CONCAT(COUNT(*), '.', SUM(table_id)) FROM information_schema."+catalogue.table+
 			" WHERE SUBSTRING_INDEX(SUBSTRING_INDEX(name, '#P#', 1), '#p#', 1) = CONCAT("+
-			fmt.Sprintf(catalogue.name, itsSchema)+", '/', "+fmt.Sprintf(catalogue.name, "?")+")", t.Schema, t.Name)
+			fmt.Sprintf(catalogue.name, schemaOrDefault)+", '/', "+fmt.Sprintf(catalogue.name, "?")+")", t.Schema, t.Name)
 		if err == nil && len(rows) == 1 && rows[0][0] != nil {
 			return "table " + sqlconn.Text(rows[0][0])
 		}
@@ -141,11 +141,11 @@ func (writerSQL) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table)
 	return identity
 }
 
-// Limit implements sqlwrite.Watcher.
-func (writerSQL) Limit(ctx context.Context, c sqlwrite.Conn, seconds int) {
+// SetQueryTimeout implements sqlwrite.TableInspector.
+func (writerSQL) SetQueryTimeout(ctx context.Context, c sqlwrite.Conn, seconds int) {
 	const limits = "SET SESSION wait_timeout = 28800 /*M!100101 , max_statement_time = %d */ /*!50708 , max_execution_time = %d */"
 	_, _ = c.Exec(ctx, fmt.Sprintf(limits, seconds, 1000*seconds)) // best effort
 }
 
-// Bytes implements sqlwrite.Watcher.
-func (writerSQL) Bytes(digits string) string { return "x'" + digits + "'" }
+// BytesLiteral implements sqlwrite.TableInspector.
+func (writerSQL) BytesLiteral(digits string) string { return "x'" + digits + "'" }

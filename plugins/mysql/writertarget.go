@@ -13,18 +13,18 @@ import (
 
 // tableInfo describes the target table from the catalogue.
 type tableInfo struct {
-	table   sqlconn.Table
-	engine  string
-	safe    bool // the engine has transactions
-	view    bool
-	columns []columnInfo
-	keys    [][]string // unique keys, the primary one first
+	table         sqlconn.Table
+	engine        string
+	transactional bool // the engine has transactions
+	view          bool
+	columns       []columnInfo
+	keys          [][]string // unique keys, the primary one first
 }
 
 // columnInfo is one column of the table, with what matters for writing.
 type columnInfo struct {
 	sqlwrite.TargetColumn
-	base     string // bigint
+	dataType string // bigint
 	charset  string // of texts
 	octets   int    // most bytes of a text or blob; 0 if unknown
 	unsigned bool
@@ -34,84 +34,86 @@ func (c columnInfo) isUTF8() bool {
 	return c.charset == "utf8mb4" || c.charset == "utf8mb3" || c.charset == "utf8"
 }
 
-// itsSchema stands for a table's schema in a query, given as an argument that may be
+// schemaOrDefault stands for a table's schema in a query, given as an argument that may be
 // empty.
-const itsSchema = "COALESCE(NULLIF(?, ''), DATABASE())"
+const schemaOrDefault = "COALESCE(NULLIF(?, ''), DATABASE())"
 
-const thisTable = "table_schema = " + itsSchema + " AND table_name = ?"
+const thisTable = "table_schema = " + schemaOrDefault + " AND table_name = ?"
 
-// lookUp reads a table from the catalogue. If it is missing or hidden, the error suggests a
+// queryTableInfo reads a table from the catalogue. If it is missing or hidden, the error suggests a
 // similar name.
-func (s *session) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
+func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
 	op := "look up table " + t.String()
 	rows, err := s.Query(ctx, "SELECT COALESCE(engine, ''), table_type, COALESCE((SELECT transactions FROM information_schema.engines e "+
 		"WHERE e.engine = t.engine), ''), table_schema FROM information_schema.tables t WHERE "+thisTable, t.Schema, t.Name)
 	if err != nil {
-		return nil, writeFault(op, err)
+		return nil, wrapWriteError(op, err)
 	}
 	if len(rows) == 0 {
-		return nil, s.noTable(ctx, op, t)
+		return nil, s.noSuchTableError(ctx, op, t)
 	}
-	g := &tableInfo{table: t}
+	table := &tableInfo{table: t}
 	var tableType string
-	sqlconn.Scan(rows[0], &g.engine, &tableType, &g.safe, &g.table.Schema)
-	g.view = strings.Contains(strings.ToUpper(tableType), "VIEW")
-	if g.columns, err = s.readColumns(ctx, t); err != nil {
-		return nil, writeFault(op, err)
+	sqlconn.Scan(rows[0], &table.engine, &tableType, &table.transactional, &table.table.Schema)
+	table.view = strings.Contains(strings.ToUpper(tableType), "VIEW")
+	if table.columns, err = s.readColumns(ctx, t); err != nil {
+		return nil, wrapWriteError(op, err)
 	}
-	if g.keys, err = uniqueKeys(ctx, s, t); err != nil {
-		return nil, writeFault(op, err)
+	if table.keys, err = uniqueKeys(ctx, s, t); err != nil {
+		return nil, wrapWriteError(op, err)
 	}
-	return g, nil
+	return table, nil
 }
 
-// LookUp implements sqlwrite.Session.
-func (s *session) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table, error) {
-	g, err := s.lookUp(ctx, t)
+// DescribeTable implements sqlwrite.Session.
+func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table, error) {
+	table, err := s.queryTableInfo(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	columns := make([]sqlwrite.TargetColumn, len(g.columns))
-	for i, c := range g.columns {
+	columns := make([]sqlwrite.TargetColumn, len(table.columns))
+	for i, c := range table.columns {
 		columns[i] = c.TargetColumn
-		columns[i].Form, columns[i].Checks, columns[i].Fine = formOf(c), checksOf(c), allWithinClockLimits(c.Kind)
+		columns[i].Form, columns[i].Checks, columns[i].AllValid = formOf(c), checksOf(c), allWithinTemporalLimits(c.Kind)
 		if c.Kind == plugins.KindFloat32 || c.Kind == plugins.KindFloat64 {
 			columns[i].Refuses = "NaN and infinities"
 		}
 	}
-	return &sqlwrite.Table{Table: g.table, Columns: columns, Keys: g.keys, System: s.name, Refused: s.refuse(g),
-		Sender: func(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
-			return s.sender(g, l), s.closeStatements(ctx)
+	return &sqlwrite.Table{Table: table.table, Columns: columns, Keys: table.keys, System: s.flavor, Unwritable: s.checkWritable(table),
+		NewSender: func(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+			return s.newSender(table, l), s.closeStatements(ctx)
 		},
-		CheckColumns: func(ctx context.Context, inserted, _ []string) error { return s.checkColumns(ctx, g.table, inserted) },
+		CheckColumns: func(ctx context.Context, inserted, _ []string) error {
+			return s.checkColumns(ctx, table.table, inserted)
+		},
 		Check: func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
-			return s.check(ctx, w, key, g)
+			return s.check(ctx, w, key, table)
 		}}, nil
 }
 
-// refuse rejects views, and with exactlyOnce engines without transactions.
-func (s *session) refuse(g *tableInfo) error {
-	op := "open table " + g.table.String()
+// checkWritable rejects views, and with exactlyOnce engines without transactions.
+func (s *writeSession) checkWritable(table *tableInfo) error {
+	op := "open table " + table.table.String()
 	switch {
-	case g.view:
+	case table.view:
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "name the table itself", "it is a view")
-	case !g.safe && s.config.ExactlyOnce:
+	case !table.transactional && s.config.ExactlyOnce:
 		return sqlconn.Fatal(op, plugins.ReasonConfig,
-			"ALTER TABLE "+g.table.Quoted(quotes)+" ENGINE = InnoDB; or set exactlyOnce to false, with which rows may be written twice after a failure",
-			"its engine %s has no transactions, so that rows and checkpoint cannot be written together", g.engine)
+			"ALTER TABLE "+table.table.Quoted(quotes)+" ENGINE = InnoDB; or set exactlyOnce to false, with which rows may be written twice after a failure",
+			"its engine %s has no transactions, so that rows and checkpoint cannot be written together", table.engine)
 	}
 	return nil
 }
 
-func (s *session) noTable(ctx context.Context, op string, t sqlconn.Table) error {
+func (s *writeSession) noSuchTableError(ctx context.Context, op string, t sqlconn.Table) error {
 	rows, err := s.Query(ctx, "SELECT table_name FROM information_schema.tables WHERE table_schema = COALESCE(NULLIF(?, ''), DATABASE())", t.Schema)
 	if err != nil {
-		return writeFault(op, err)
+		return wrapWriteError(op, err)
 	}
-	return sqlwrite.NoTable(t, rows, "create it, or grant the account INSERT on it")
+	return sqlwrite.NoSuchTableError(t, rows, "create it, or grant the account INSERT on it")
 }
 
-func (s *session) readColumns(ctx context.Context, t sqlconn.Table) ([]columnInfo, error) {
+func (s *writeSession) readColumns(ctx context.Context, t sqlconn.Table) ([]columnInfo, error) {
 	rows, err := s.Query(ctx, "SELECT column_name, column_type, data_type, is_nullable, COALESCE(character_maximum_length, 0), "+
 		"COALESCE(character_octet_length, 0), COALESCE(character_set_name, ''), COALESCE(numeric_precision, 0), COALESCE(numeric_scale, 0), "+
 		"COALESCE(datetime_precision, 0), column_default IS NOT NULL, extra FROM information_schema.columns WHERE "+thisTable+
@@ -122,8 +124,8 @@ func (s *session) readColumns(ctx context.Context, t sqlconn.Table) ([]columnInf
 	list := make([]columnInfo, 0, len(rows))
 	for _, r := range rows {
 		c := parseColumnInfo(r)
-		if s.stampsNull && c.Kind == plugins.KindTimestamp && !c.Nullable && !c.Generated {
-			c.ForNull = "the current time"
+		if s.nullBecomesNow && c.Kind == plugins.KindTimestamp && !c.Nullable && !c.Generated {
+			c.NullReplacement = "the current time"
 		}
 		c.Kind = s.zone.kindOf(c.Kind)
 		list = append(list, c)
@@ -145,16 +147,16 @@ func parseColumnInfo(row []*string) (c columnInfo) {
 	var characters, precision, scale, fraction int
 	var hasDefault bool
 	var extra string
-	sqlconn.Scan(row, &c.Name, &c.SourceType, &c.base, &c.Nullable, &characters, &c.octets, &c.charset, &precision, &scale, &fraction, &hasDefault, &extra)
-	c.base, c.charset, extra = strings.ToLower(c.base), strings.ToLower(c.charset), strings.ToLower(extra)
+	sqlconn.Scan(row, &c.Name, &c.SourceType, &c.dataType, &c.Nullable, &characters, &c.octets, &c.charset, &precision, &scale, &fraction, &hasDefault, &extra)
+	c.dataType, c.charset, extra = strings.ToLower(c.dataType), strings.ToLower(c.charset), strings.ToLower(extra)
 	autoIncrement, defaultExpression := strings.Contains(extra, "auto_increment"), strings.Contains(extra, "default_generated")
 	c.unsigned = strings.Contains(strings.ToLower(c.SourceType), "unsigned")
 	c.Generated = strings.Contains(extra, "generated") && !defaultExpression
 	c.Invisible = strings.Contains(extra, "invisible")
 	c.Optional = c.Nullable || hasDefault || autoIncrement || defaultExpression
-	c.Own = autoIncrement || c.Nullable && !hasDefault
+	c.OmittedIsUnique = autoIncrement || c.Nullable && !hasDefault
 	if autoIncrement {
-		c.ForNull = sqlwrite.NextNumber
+		c.NullReplacement = sqlwrite.NextNumber
 	}
 	c.setKind(characters, precision, scale, fraction)
 	return c
@@ -168,7 +170,7 @@ var roundedFloat = lazyregexp.New(`^(?i)(?:float|double)\((\d+),(\d+)\)`)
 
 // setKind sets the column's kind and limits from its declared type.
 func (c *columnInfo) setKind(characters, precision, scale, fraction int) {
-	if width := integerBytes[c.base]; width > 0 {
+	if width := integerBytes[c.dataType]; width > 0 {
 		c.Kind, c.Length = pick(c.unsigned, plugins.KindUint64, plugins.KindInt64), width
 		return
 	}
@@ -178,7 +180,7 @@ func (c *columnInfo) setKind(characters, precision, scale, fraction int) {
 		c.Scale, _ = strconv.Atoi(m[2])
 		return
 	}
-	switch c.base {
+	switch c.dataType {
 	case "year":
 		c.Kind, c.Length = plugins.KindInt64, 2
 	case "bit":

@@ -48,7 +48,7 @@ func (e *loadEncoder) begin(columns []targetColumn, b *plugins.Batch) (err error
 		e.batch.Columns, e.rewritten = make([]plugins.Vector, len(columns)), make([]plugins.Vector, len(columns))
 	}
 	for i := range columns {
-		e.batch.Columns[i] = *columns[i].loadForm(&b.Columns[columns[i].at], &e.rewritten[i])
+		e.batch.Columns[i] = *columns[i].loadForm(&b.Columns[columns[i].batchIndex], &e.rewritten[i])
 	}
 	e.batch.Rows = b.Rows
 	e.refused.ResetFor(&e.batch)
@@ -59,7 +59,7 @@ func (e *loadEncoder) begin(columns []targetColumn, b *plugins.Batch) (err error
 // loadForm returns v if LOAD DATA understands its canonical texts. Otherwise it fills texts.
 // Bytes are in hexadecimal, and the statement turns them back (loadSQL).
 func (c *targetColumn) loadForm(v, texts *plugins.Vector) *plugins.Vector {
-	if v.Kind != plugins.KindBytes && v.Kind != plugins.KindFloat32 && (v.Kind != plugins.KindInt64 || c.base != "year") {
+	if v.Kind != plugins.KindBytes && v.Kind != plugins.KindFloat32 && (v.Kind != plugins.KindInt64 || c.dataType != "year") {
 		return v
 	}
 	texts.Reset(plugins.KindString)

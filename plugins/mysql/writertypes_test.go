@@ -53,7 +53,7 @@ func testEveryTypeByEveryPath(t *testing.T, s *schema, mariaDB bool) {
 			if !m.canLoad {
 				return false
 			}
-			m.Take(b)
+			m.Convert(b)
 			m.findLarge(b)
 			rows := m.Rows(b)
 			if len(rows) < b.Rows {

@@ -26,40 +26,40 @@ const (
 )
 
 // checksOf returns checks for the limits that the conversion does not know.
-func checksOf(c columnInfo) []sqlwrite.Check {
-	var list []sqlwrite.Check
+func checksOf(c columnInfo) []sqlwrite.ValueCheck {
+	var list []sqlwrite.ValueCheck
 	switch c.Kind {
 	case plugins.KindFloat32, plugins.KindFloat64:
-		list = append(list, finite)
+		list = append(list, checkFinite)
 		if c.unsigned {
 			list = append(list, func(v *plugins.Vector, i int) (plugins.RowCode, string) {
-				return outside(v.Floats[i] < 0, c, v, i)
+				return outOfRangeIf(v.Floats[i] < 0, c, v, i)
 			})
 		}
 	case plugins.KindDecimal:
 		if c.unsigned {
 			list = append(list, func(v *plugins.Vector, i int) (plugins.RowCode, string) {
-				return outside(bytes.HasPrefix(v.Bytes(i), []byte("-")), c, v, i)
+				return outOfRangeIf(bytes.HasPrefix(v.Bytes(i), []byte("-")), c, v, i)
 			})
 		}
 	case plugins.KindInt64, plugins.KindUint64:
 		list = append(list, integerChecks(c)...)
 	case plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp, plugins.KindTime:
-		low, high := clockLimits(c.Kind)
+		low, high := temporalLimits(c.Kind)
 		list = append(list, func(v *plugins.Vector, i int) (plugins.RowCode, string) {
-			return outside(v.Ints[i] < low || v.Ints[i] > high, c, v, i)
+			return outOfRangeIf(v.Ints[i] < low || v.Ints[i] > high, c, v, i)
 		})
 	case plugins.KindString:
 		list = append(list, textChecks(c)...)
 	case plugins.KindJSON:
-		list = append(list, jsonNumber)
+		list = append(list, checkJSONNumber)
 	}
 	return list
 }
 
-// jsonNumber refuses a decimal with more digits than a number in JSON keeps, which is a
+// checkJSONNumber refuses a decimal with more digits than a number in JSON keeps, which is a
 // double unless it is whole.
-func jsonNumber(v *plugins.Vector, i int) (plugins.RowCode, string) {
+func checkJSONNumber(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	const certain = 15 // digits that every double keeps
 	value := v.Bytes(i)
 	if len(value) <= certain || len(bytes.Trim(value, "-0123456789.")) > 0 {
@@ -74,28 +74,28 @@ func jsonNumber(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if _, unsigned := strconv.ParseUint(string(value), 10, 64); unsigned == nil || err != nil || !ok || exact.Cmp(kept) == 0 {
 		return "", "" // or the server refuses it
 	}
-	return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has more digits than a number in JSON keeps"
+	return plugins.RowPrecision, sqlwrite.QuoteValue(v, i) + " has more digits than a number in JSON keeps"
 }
 
-func integerChecks(c columnInfo) []sqlwrite.Check {
+func integerChecks(c columnInfo) []sqlwrite.ValueCheck {
 	switch {
-	case c.base == "year":
-		return []sqlwrite.Check{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
-			return outside(v.Ints[i] != 0 && (v.Ints[i] < 1901 || v.Ints[i] > 2155), c, v, i)
+	case c.dataType == "year":
+		return []sqlwrite.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
+			return outOfRangeIf(v.Ints[i] != 0 && (v.Ints[i] < 1901 || v.Ints[i] > 2155), c, v, i)
 		}}
-	case c.base == "bit" && c.Precision < 64:
-		return []sqlwrite.Check{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
-			return outside(uint64(v.Ints[i])>>c.Precision != 0, c, v, i)
+	case c.dataType == "bit" && c.Precision < 64:
+		return []sqlwrite.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
+			return outOfRangeIf(uint64(v.Ints[i])>>c.Precision != 0, c, v, i)
 		}}
 	}
 	return nil
 }
 
-// allWithinClockLimits returns the TargetColumn.Fine of dates and times, and nil for other kinds.
-func allWithinClockLimits(kind plugins.Kind) func(*plugins.Vector) bool {
+// allWithinTemporalLimits returns the TargetColumn.Fine of dates and times, and nil for other kinds.
+func allWithinTemporalLimits(kind plugins.Kind) func(*plugins.Vector) bool {
 	switch kind {
 	case plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp, plugins.KindTime:
-		low, high := clockLimits(kind)
+		low, high := temporalLimits(kind)
 		return func(v *plugins.Vector) bool {
 			return !slices.ContainsFunc(v.Ints, func(x int64) bool { return x < low || x > high })
 		}
@@ -103,7 +103,7 @@ func allWithinClockLimits(kind plugins.Kind) func(*plugins.Vector) bool {
 	return nil
 }
 
-func clockLimits(kind plugins.Kind) (low, high int64) {
+func temporalLimits(kind plugins.Kind) (low, high int64) {
 	first, last := plugins.DaysOf(0, 1, 1), plugins.DaysOf(9999, 12, 31)
 	switch kind {
 	case plugins.KindTimestamp: // 0 is the server's zero date
@@ -116,29 +116,29 @@ func clockLimits(kind plugins.Kind) (low, high int64) {
 	return first, last
 }
 
-func textChecks(c columnInfo) []sqlwrite.Check {
-	var list []sqlwrite.Check
+func textChecks(c columnInfo) []sqlwrite.ValueCheck {
+	var list []sqlwrite.ValueCheck
 	// In other character sets only the server knows the size of a text. It is at least a byte per character.
-	if c.Length == 0 && c.octets > 0 && c.octets < 1<<30 && c.base != "enum" && c.base != "set" {
+	if c.Length == 0 && c.octets > 0 && c.octets < 1<<30 && c.dataType != "enum" && c.dataType != "set" {
 		list = append(list, func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 			n := len(v.Bytes(i))
 			if n > c.octets && !c.isUTF8() {
 				n = utf8.RuneCount(v.Bytes(i))
 			}
 			if n > c.octets {
-				return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, %s takes %d", sqlwrite.Shown(v, i), n, c.SourceType, c.octets)
+				return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, %s takes %d", sqlwrite.QuoteValue(v, i), n, c.SourceType, c.octets)
 			}
 			return "", ""
 		})
 	}
-	if c.base == "enum" || c.base == "set" {
-		list = append(list, notByNumber(c))
+	if c.dataType == "enum" || c.dataType == "set" {
+		list = append(list, checkEnumNumber(c))
 	}
 	if c.charset == "utf8mb3" || c.charset == "utf8" {
 		list = append(list, func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 			for _, b := range v.Bytes(i) {
 				if b >= 0xf0 { // first of four bytes
-					return plugins.RowEncoding, fmt.Sprintf("%s has a character of four bytes, which the character set %s of the column cannot hold", sqlwrite.Shown(v, i), c.charset)
+					return plugins.RowEncoding, fmt.Sprintf("%s has a character of four bytes, which the character set %s of the column cannot hold", sqlwrite.QuoteValue(v, i), c.charset)
 				}
 			}
 			return "", ""
@@ -147,9 +147,9 @@ func textChecks(c columnInfo) []sqlwrite.Check {
 	return list
 }
 
-// notByNumber refuses a number that is not a member of an ENUM or SET. The server would treat it
+// checkEnumNumber refuses a number that is not a member of an ENUM or SET. The server would treat it
 // as an index or bit mask ("The ENUM Type", "The SET Type").
-func notByNumber(c columnInfo) sqlwrite.Check {
+func checkEnumNumber(c columnInfo) sqlwrite.ValueCheck {
 	_, list, _ := strings.Cut(c.SourceType, "('")
 	members := make(map[string]bool)
 	for _, member := range strings.Split(strings.TrimSuffix(list, "')"), "','") {
@@ -160,7 +160,7 @@ func notByNumber(c columnInfo) sqlwrite.Check {
 		if !readsAsNumber(value) || members[string(value)] {
 			return "", ""
 		}
-		return plugins.RowConversion, fmt.Sprintf("%s is no member of %s", sqlwrite.Shown(v, i), c.SourceType)
+		return plugins.RowConversion, fmt.Sprintf("%s is no member of %s", sqlwrite.QuoteValue(v, i), c.SourceType)
 	}
 }
 
@@ -178,16 +178,16 @@ func readsAsNumber(text []byte) bool {
 	return len(text) > 0
 }
 
-func finite(v *plugins.Vector, i int) (plugins.RowCode, string) {
+func checkFinite(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if x := v.Floats[i]; math.IsNaN(x) || math.IsInf(x, 0) {
-		return plugins.RowOverflow, sqlwrite.Shown(v, i) + " cannot be stored in MySQL"
+		return plugins.RowOverflow, sqlwrite.QuoteValue(v, i) + " cannot be stored in MySQL"
 	}
 	return "", ""
 }
 
-func outside(bad bool, c columnInfo, v *plugins.Vector, i int) (plugins.RowCode, string) {
+func outOfRangeIf(bad bool, c columnInfo, v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if !bad {
 		return "", ""
 	}
-	return plugins.RowOverflow, fmt.Sprintf("%s is outside the range of %s", sqlwrite.Shown(v, i), c.SourceType)
+	return plugins.RowOverflow, fmt.Sprintf("%s is outside the range of %s", sqlwrite.QuoteValue(v, i), c.SourceType)
 }

@@ -23,11 +23,11 @@ const (
 func zoneOf(s plugins.Setup) sessionZone { return sessionZone(s.ToolSessions) }
 
 // statements set the zone.
-func (z sessionZone) statements() []setup {
+func (z sessionZone) statements() []sessionStatement {
 	if z == ofServer {
 		return nil
 	}
-	return []setup{{statement: "SET SESSION time_zone = '+00:00'"}}
+	return []sessionStatement{{statement: "SET SESSION time_zone = '+00:00'"}}
 }
 
 // kindOf returns the kind in which values are read and written.
@@ -37,11 +37,11 @@ func (z sessionZone) kindOf(kind plugins.Kind) plugins.Kind {
 
 // keyKind returns the kind of an index column. In a zone with summer time one hour has the same
 // wall-clock times as the next, so a TIMESTAMP cannot say where reading goes on.
-func (z sessionZone) keyKind(ctx context.Context, m *catalogConn, kind plugins.Kind) (plugins.Kind, error) {
+func (z sessionZone) keyKind(ctx context.Context, conn *catalogConn, kind plugins.Kind) (plugins.Kind, error) {
 	if z.kindOf(kind) == kind {
 		return kind, nil
 	}
-	row, err := m.row(ctx, "SELECT (UNIX_TIMESTAMP('2024-07-15') - UNIX_TIMESTAMP('2024-01-15')) % 86400 = 0")
+	row, err := conn.queryRow(ctx, "SELECT (UNIX_TIMESTAMP('2024-07-15') - UNIX_TIMESTAMP('2024-01-15')) % 86400 = 0")
 	if err != nil {
 		return kind, err
 	}
@@ -52,7 +52,7 @@ func (z sessionZone) keyKind(ctx context.Context, m *catalogConn, kind plugins.K
 func (z sessionZone) dialect() sqlread.SQL {
 	s := dialect()
 	if z == ofServer {
-		s.Compare, s.Text = compareInstant, instantText
+		s.Compare, s.KeyText = compareInstant, keyTextInUTC
 	}
 	return s
 }
@@ -73,10 +73,10 @@ func compareInstant(k sqlread.KeyColumn, operator, text string) string {
 		column, near, operator, epoch, value)
 }
 
-// instantText is textSQL with a TIMESTAMP in UTC.
-func instantText(kind plugins.Kind, expression string) string {
+// keyTextInUTC is keyText with a TIMESTAMP in UTC.
+func keyTextInUTC(kind plugins.Kind, expression string) string {
 	if kind == plugins.KindTimestamp {
 		return "(" + epoch + " + INTERVAL UNIX_TIMESTAMP(" + expression + ") SECOND)"
 	}
-	return textSQL(kind, expression)
+	return keyText(kind, expression)
 }

@@ -11,22 +11,22 @@ import (
 )
 
 // The most bytes that every Oracle takes in a bind that is no LONG and no LOB.
-const longestText, longestRaw = 4000, 2000
+const maxTextBind, maxRawBind = 4000, 2000
 
-// longestBind is that limit for a type. UTF-16 may have twice the bytes of UTF-8.
-func (t dataType) longestBind() int {
+// maxBindBytes is that limit for a type. UTF-16 may have twice the bytes of UTF-8.
+func (t dataType) maxBindBytes() int {
 	if t.isNational || t.kind == plugins.KindBytes {
-		return longestRaw
+		return maxRawBind
 	}
-	return longestText
+	return maxTextBind
 }
 
 // array returns the values of a column as one array bind, and their size. All but bytes are
 // texts: the driver encodes some numbers wrongly, and takes the character set of an array from its
 // last value, even if that is nil. An empty value is NULL.
-func (s *sender) array(c *sqlwrite.Sent, v *plugins.Vector, rows []int32) (array any, size int) {
+func (s *sender) array(c *sqlwrite.SentColumn, v *plugins.Vector, rows []int32) (array any, size int) {
 	t := typeOf(c.Column)
-	if t.isLOB && len(rows) == 1 && isLonger(v, rows[0], t.longestBind()) {
+	if t.isLOB && len(rows) == 1 && isLonger(v, rows[0], t.maxBindBytes()) {
 		value := v.Bytes(int(rows[0]))
 		return []any{t.lob(value)}, len(value) + 1
 	}
@@ -34,18 +34,18 @@ func (s *sender) array(c *sqlwrite.Sent, v *plugins.Vector, rows []int32) (array
 	if c.SourceType == "DATE" {
 		scale = 0
 	}
-	s.data, s.ends = s.data[:0], s.ends[:0]
+	s.data, s.offsets = s.data[:0], s.offsets[:0]
 	for _, i := range rows {
 		s.data = appendValue(s.data, v, int(i), scale)
-		s.ends = append(s.ends, len(s.data))
+		s.offsets = append(s.offsets, len(s.data))
 	}
 	switch {
 	case c.Kind == plugins.KindBytes:
-		array = parts(append([]byte{}, s.data...), s.ends)
+		array = parts(append([]byte{}, s.data...), s.offsets)
 	case t.isNational:
-		array = parts(ora.NVarChar(s.data), s.ends)
+		array = parts(ora.NVarChar(s.data), s.offsets)
 	default:
-		array = parts(string(s.data), s.ends)
+		array = parts(string(s.data), s.offsets)
 	}
 	return array, len(s.data) + len(rows)
 }
@@ -64,9 +64,9 @@ func (t dataType) lob(value []byte) any {
 	return ora.Clob{String: string(value), Valid: true}
 }
 
-func parts[T ~string | ~[]byte](data T, ends []int) []T {
-	list, start := make([]T, len(ends)), 0
-	for i, end := range ends {
+func parts[T ~string | ~[]byte](data T, offsets []int) []T {
+	list, start := make([]T, len(offsets)), 0
+	for i, end := range offsets {
 		list[i], start = data[start:end], end
 	}
 	return list

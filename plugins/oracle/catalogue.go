@@ -30,48 +30,48 @@ func number(cell *string, otherwise int) int {
 	return otherwise
 }
 
-func tables(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]string, error) {
-	return sqlconn.FirstColumn(ask(ctx, "SELECT object_name FROM all_objects WHERE owner = "+ownerSQL+" AND object_type IN ('TABLE', 'VIEW')", t.Schema))
+func listTables(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) ([]string, error) {
+	return sqlconn.FirstColumn(query(ctx, "SELECT object_name FROM all_objects WHERE owner = "+ownerSQL+" AND object_type IN ('TABLE', 'VIEW')", t.Schema))
 }
 
 // object is the table or view that a name stands for.
 type object struct {
 	// Table has its owner; both are empty if there is no such object.
 	sqlconn.Table
-	ask sqldriver.Ask
+	queryFunc sqldriver.QueryFunc
 	// identity changes when the table or one of its partitions is truncated, moved or made anew.
 	// A new partition does not change it.
 	identity string
 }
 
 // resolve follows private and public synonyms.
-func resolve(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (object, error) {
+func resolve(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (object, error) {
 	const longestChain = 8
 	for range longestChain {
-		rows, err := ask(ctx, "SELECT owner, MIN(object_id), SUM(data_object_id - object_id) FROM all_objects WHERE owner = "+ownerSQL+
+		rows, err := query(ctx, "SELECT owner, MIN(object_id), SUM(data_object_id - object_id) FROM all_objects WHERE owner = "+ownerSQL+
 			" AND object_name = :b2 AND "+isRelationSQL+" GROUP BY owner", t.Schema, t.Name)
 		if len(rows) > 0 && err == nil {
-			return object{sqlconn.Table{Schema: sqlconn.Text(rows[0][0]), Name: t.Name}, ask, sqlconn.Text(rows[0][1]) + "+" + strconv.Itoa(number(rows[0][2], 0))}, nil
+			return object{sqlconn.Table{Schema: sqlconn.Text(rows[0][0]), Name: t.Name}, query, sqlconn.Text(rows[0][1]) + "+" + strconv.Itoa(number(rows[0][2], 0))}, nil
 		}
 		public := ""
 		if t.Schema == "" {
 			public = "PUBLIC"
 		}
 		if err == nil {
-			rows, err = ask(ctx, "SELECT table_owner, table_name, db_link FROM all_synonyms WHERE owner IN ("+ownerSQL+", :b2) AND synonym_name = :b3 "+
+			rows, err = query(ctx, "SELECT table_owner, table_name, db_link FROM all_synonyms WHERE owner IN ("+ownerSQL+", :b2) AND synonym_name = :b3 "+
 				"ORDER BY CASE owner WHEN 'PUBLIC' THEN 1 ELSE 0 END", t.Schema, public, t.Name)
 		}
 		if err != nil || len(rows) == 0 || rows[0][2] != nil {
-			return object{ask: ask}, err
+			return object{queryFunc: query}, err
 		}
 		t = sqlconn.Table{Schema: sqlconn.Text(rows[0][0]), Name: sqlconn.Text(rows[0][1])}
 	}
-	return object{ask: ask}, nil
+	return object{queryFunc: query}, nil
 }
 
-// rows runs a query whose parameters are the owner and the name of the object.
-func (o object) rows(ctx context.Context, query string) ([][]*string, error) {
-	return o.ask(ctx, query, o.Schema, o.Name)
+// query runs a query whose parameters are the owner and the name of the object.
+func (o object) query(ctx context.Context, query string) ([][]*string, error) {
+	return o.queryFunc(ctx, query, o.Schema, o.Name)
 }
 
 // segments returns a text that changes when rows get new ROWIDs: when the table or a partition is
@@ -82,7 +82,7 @@ func (o object) segments(ctx context.Context, earlier string) (string, error) {
 	if newest, _, found := strings.Cut(earlier, " "); found {
 		query += " AND object_id <= " + strconv.Itoa(number(&newest, 0))
 	}
-	rows, err := o.rows(ctx, query)
+	rows, err := o.query(ctx, query)
 	if err != nil {
 		return "", err
 	}
@@ -98,7 +98,7 @@ type storage struct {
 }
 
 func (o object) storage(ctx context.Context) (storage, error) {
-	rows, err := o.rows(ctx, "SELECT t.num_rows, t.iot_type, t.row_movement, t.temporary, "+
+	rows, err := o.query(ctx, "SELECT t.num_rows, t.iot_type, t.row_movement, t.temporary, "+
 		"(SELECT COUNT(*) FROM all_external_tables e WHERE e.owner = t.owner AND e.table_name = t.table_name) FROM all_tables t WHERE t.owner = :b1 AND t.table_name = :b2")
 	if err != nil || len(rows) == 0 {
 		return storage{rows: -1}, err
@@ -113,7 +113,7 @@ func (o object) storage(ctx context.Context) (storage, error) {
 
 // isColumnar finds Hybrid Columnar Compression, with which an update gives a row a new ROWID.
 func (o object) isColumnar(ctx context.Context) (bool, error) {
-	rows, err := o.ask(ctx, "SELECT compress_for FROM all_tables WHERE owner = :b1 AND table_name = :b2 "+
+	rows, err := o.queryFunc(ctx, "SELECT compress_for FROM all_tables WHERE owner = :b1 AND table_name = :b2 "+
 		"UNION SELECT compress_for FROM all_tab_partitions WHERE table_owner = :b3 AND table_name = :b4 "+
 		"UNION SELECT compress_for FROM all_tab_subpartitions WHERE table_owner = :b5 AND table_name = :b6", o.Schema, o.Name, o.Schema, o.Name, o.Schema, o.Name)
 	return slices.ContainsFunc(rows, func(row []*string) bool { return mentions(sqlconn.Text(row[0]), "QUERY", "ARCHIVE") }), err
@@ -126,54 +126,54 @@ func (o object) isScattered(ctx context.Context, rows int64) (bool, error) {
 	if rows < large {
 		return false, nil
 	}
-	found, err := o.rows(ctx, "SELECT MIN(clustering_factor) FROM all_indexes WHERE table_owner = :b1 AND table_name = :b2 AND uniqueness = 'UNIQUE' AND index_type = 'NORMAL'")
+	found, err := o.query(ctx, "SELECT MIN(clustering_factor) FROM all_indexes WHERE table_owner = :b1 AND table_name = :b2 AND uniqueness = 'UNIQUE' AND index_type = 'NORMAL'")
 	return err == nil && int64(number(found[0][0], 0)) > rows/2, err
 }
 
-// lookUp asks the dictionary about a table. It needs only views and columns that Oracle 11.2
+// describeTable asks the dictionary about a table. It needs only views and columns that Oracle 11.2
 // shows to every account.
-func lookUp(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (*sqldriver.Table, error) {
-	f := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
-	o, err := resolve(ctx, ask, t)
+func describeTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (*sqldriver.Table, error) {
+	table := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
+	o, err := resolve(ctx, query, t)
 	if err != nil || o.Name == "" {
-		return f, err
+		return table, err
 	}
-	if err := o.addColumns(ctx, f); err != nil {
-		return f, err
+	if err := o.addColumns(ctx, table); err != nil {
+		return table, err
 	}
 	s, err := o.storage(ctx)
 	if err != nil || !s.isTable || s.isTemporary {
-		f.Refused = fault("write to "+t.String(), misconfigured("name a permanent table", "it is a view or a temporary table"))
-		return f, err
+		table.Unwritable = wrapError("write to "+t.String(), misconfigured("name a permanent table", "it is a view or a temporary table"))
+		return table, err
 	}
-	if f.Read.Rows = s.rows; s.isHeap {
-		f.Read.Columns = append(f.Read.Columns, sqlread.TableColumn{Name: rowid, Type: rowid, Hidden: true})
+	if table.Read.Rows = s.rows; s.isHeap {
+		table.Read.Columns = append(table.Read.Columns, sqlread.TableColumn{Name: rowid, Type: rowid, Hidden: true})
 	}
-	if err := o.addDefaultsOnNull(ctx, f); err != nil {
-		return f, err
+	if err := o.addDefaultsOnNull(ctx, table); err != nil {
+		return table, err
 	}
-	return f, o.addIndexes(ctx, f)
+	return table, o.addIndexes(ctx, table)
 }
 
 // addDefaultsOnNull marks the columns with DEFAULT ON NULL. The dictionary lists them as NOT NULL.
-func (o object) addDefaultsOnNull(ctx context.Context, f *sqldriver.Table) error {
-	if !slices.ContainsFunc(f.Columns, func(c sqlwrite.TargetColumn) bool { return c.Optional && !c.Nullable }) {
+func (o object) addDefaultsOnNull(ctx context.Context, table *sqldriver.Table) error {
+	if !slices.ContainsFunc(table.Columns, func(c sqlwrite.TargetColumn) bool { return c.Optional && !c.Nullable }) {
 		return nil
 	}
-	names, err := sqlconn.FirstColumn(o.rows(ctx, "SELECT column_name FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 AND default_on_null = 'YES'"))
+	names, err := sqlconn.FirstColumn(o.query(ctx, "SELECT column_name FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 AND default_on_null = 'YES'"))
 	if hasCode(err, oraIdentifier) { // Oracle 11 has none
 		return nil
 	}
-	for i, c := range f.Columns {
+	for i, c := range table.Columns {
 		if slices.Contains(names, c.Name) {
-			f.Columns[i].ForNull = "its default"
+			table.Columns[i].NullReplacement = "its default"
 		}
 	}
 	return err
 }
 
-func (o object) addColumns(ctx context.Context, f *sqldriver.Table) error {
-	rows, err := o.rows(ctx, `SELECT column_name, data_type, data_precision, data_scale, data_length, char_length, char_used,
+func (o object) addColumns(ctx context.Context, table *sqldriver.Table) error {
+	rows, err := o.query(ctx, `SELECT column_name, data_type, data_precision, data_scale, data_length, char_length, char_used,
 		nullable, default_length, virtual_column, hidden_column, NLS_CHARSET_ID('CHAR_CS'), NLS_CHARSET_ID('NCHAR_CS')
 		FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 ORDER BY column_id, internal_column_id`)
 	for _, row := range rows {
@@ -195,24 +195,24 @@ func (o object) addColumns(ctx context.Context, f *sqldriver.Table) error {
 		}
 		// An XMLTYPE is listed as virtual, too, but it has no expression.
 		hasDefault := defaultLength > 0
-		target := written(c, d, sets, hasDefault, hasDefault && virtual)
+		target := targetColumn(c, d, sets, hasDefault, hasDefault && virtual)
 		target.Invisible = hidden
-		f.Read.Columns, f.Columns = append(f.Read.Columns, read), append(f.Columns, target)
+		table.Read.Columns, table.Columns = append(table.Read.Columns, read), append(table.Columns, target)
 	}
 	return err
 }
 
 // addIndexes adds keys and indexes, the primary key first. A key that is not validated may have
 // duplicates, and a key may have an index that is not unique. A reverse-key index cannot serve a range.
-func (o object) addIndexes(ctx context.Context, f *sqldriver.Table) error {
-	keys, err := o.rows(ctx, `SELECT k.constraint_name, c.column_name, CASE k.validated WHEN 'VALIDATED' THEN 'UNIQUE' END
+func (o object) addIndexes(ctx context.Context, table *sqldriver.Table) error {
+	keys, err := o.query(ctx, `SELECT k.constraint_name, c.column_name, CASE k.validated WHEN 'VALIDATED' THEN 'UNIQUE' END
 		FROM all_constraints k JOIN all_cons_columns c ON c.owner = k.owner AND c.table_name = k.table_name AND c.constraint_name = k.constraint_name
 		WHERE k.owner = :b1 AND k.table_name = :b2 AND k.constraint_type IN ('P', 'U') AND k.status = 'ENABLED'
 		ORDER BY k.constraint_type, k.constraint_name, c.position`)
 	if err != nil {
 		return err
 	}
-	indexes, err := o.rows(ctx, `SELECT i.owner || '.' || i.index_name, c.column_name, i.uniqueness, i.index_type
+	indexes, err := o.query(ctx, `SELECT i.owner || '.' || i.index_name, c.column_name, i.uniqueness, i.index_type
 		FROM all_indexes i JOIN all_ind_columns c ON c.index_owner = i.owner AND c.index_name = i.index_name AND c.table_name = i.table_name
 		WHERE i.table_owner = :b1 AND i.table_name = :b2 AND i.index_type IN ('NORMAL', 'NORMAL/REV', 'IOT - TOP', 'BITMAP', 'FUNCTION-BASED BITMAP') AND i.status <> 'UNUSABLE'
 		ORDER BY i.owner, i.index_name, c.column_position`)
@@ -220,20 +220,20 @@ func (o object) addIndexes(ctx context.Context, f *sqldriver.Table) error {
 		return func(row []*string) bool { return mentions(sqlconn.Text(row[3]), word) }
 	}
 	if at := slices.IndexFunc(indexes, ofType("BITMAP")); at >= 0 {
-		f.Deadlocks = "the bitmap index " + sqlconn.Text(indexes[at][0])
+		table.DeadlockCause = "the bitmap index " + sqlconn.Text(indexes[at][0])
 	}
 	reversed := sqlwrite.ParseKeys(slices.DeleteFunc(slices.Clone(indexes), func(row []*string) bool { return !ofType("REV")(row) }))
 	rows, at := append(keys, slices.DeleteFunc(indexes, ofType("BITMAP"))...), 0
 	for _, names := range sqlwrite.ParseKeys(rows) {
 		unique := sqlconn.Text(rows[at][2]) == "UNIQUE"
-		if (unique || at < len(keys)) && !slices.ContainsFunc(f.Keys, func(key []string) bool { return slices.Equal(key, names) }) {
-			f.Keys = append(f.Keys, names)
+		if (unique || at < len(keys)) && !slices.ContainsFunc(table.Keys, func(key []string) bool { return slices.Equal(key, names) }) {
+			table.Keys = append(table.Keys, names)
 		}
 		if at += len(names); slices.ContainsFunc(reversed, func(index []string) bool { return slices.Equal(index, names) }) {
 			continue
 		}
-		unique = unique && !slices.ContainsFunc(f.Read.Columns, func(c sqlread.TableColumn) bool { return c.Nullable && slices.Contains(names, c.Name) })
-		f.Read.Indexes = append(f.Read.Indexes, sqlread.Index{Columns: names, Usable: slices.Repeat([]bool{true}, len(names)), Unique: unique, Ordered: unique})
+		unique = unique && !slices.ContainsFunc(table.Read.Columns, func(c sqlread.TableColumn) bool { return c.Nullable && slices.Contains(names, c.Name) })
+		table.Read.Indexes = append(table.Read.Indexes, sqlread.Index{Columns: names, Usable: slices.Repeat([]bool{true}, len(names)), Unique: unique, Ordered: unique})
 	}
 	return err
 }

@@ -100,7 +100,7 @@ func parseLogin(t *sqlconn.Target, text string) (rest string, err error) {
 	if server, _, _ := strings.Cut(rest, "?"); !found || strings.Contains(server, "@") {
 		return "", errors.New("one @ stands before the server; put a password that holds an @ into the setting password")
 	}
-	t.User, t.Password, t.Integrated = user, plugins.NewSecret(password), user == "" // /@alias logs in by a wallet
+	t.User, t.Password, t.IntegratedAuth = user, plugins.NewSecret(password), user == "" // /@alias logs in by a wallet
 	return rest, nil
 }
 

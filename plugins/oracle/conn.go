@@ -30,15 +30,15 @@ type conn struct {
 	server string
 	tx     driver.Tx      // nil if no transaction is open
 	zone   *time.Location // DBTIMEZONE; nil until a query needs it
-	// life is cancelled by cut, which also closes the socket.
-	life context.Context
-	cut  context.CancelFunc
-	intake
+	// life is cancelled by abort, which also closes the socket.
+	life  context.Context
+	abort context.CancelFunc
+	readLimiter
 }
 
 func newConn(server string) *conn {
 	c := &conn{server: server}
-	c.life, c.cut = context.WithCancel(context.Background())
+	c.life, c.abort = context.WithCancel(context.Background())
 	c.reading, c.stopReading = context.WithCancel(c.life)
 	return c
 }
@@ -47,7 +47,7 @@ func newConn(server string) *conn {
 // not use the driver.
 func (c *conn) interrupt() {
 	c.stopReading()
-	time.AfterFunc(breakLimit, c.cut)
+	time.AfterFunc(breakLimit, c.abort)
 }
 
 // recovered turns a panic into an error. The driver trusts the lengths in answers and wallets.
@@ -63,7 +63,7 @@ func recovered(f func() error) (err error) {
 // call runs f, which uses the driver, until ctx ends.
 func (c *conn) call(ctx context.Context, f func() error) error {
 	if c.beforeRead != nil { // the driver is in the middle of a fetch
-		c.cut()
+		c.abort()
 	}
 	if !c.IsValid() {
 		return errLost
@@ -76,7 +76,7 @@ func (c *conn) call(ctx context.Context, f func() error) error {
 func (c *conn) failure(ctx context.Context, err error) error {
 	code := codeOf(err)
 	if code != 0 {
-		err = shortened{err}
+		err = oneLineError{err}
 	}
 	if code == oraConversion {
 		noInlineLOBs.Store(c.server, true)
@@ -87,7 +87,7 @@ func (c *conn) failure(ctx context.Context, err error) error {
 	if !c.IsValid() && c.life.Err() == nil {
 		_ = recovered(func() error { return sessionOf(c.driver).BreakConnection() }) // best effort
 	}
-	c.cut()
+	c.abort()
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
@@ -111,7 +111,7 @@ func (c *conn) closing(f func() error) error {
 // CheckNamedValue implements driver.NamedValueChecker. It lets arrays pass, and makes a LOB of a
 // long text.
 func (c *conn) CheckNamedValue(v *driver.NamedValue) error {
-	if text, ok := v.Value.(string); ok && len(text) > longestText {
+	if text, ok := v.Value.(string); ok && len(text) > maxTextBind {
 		v.Value = ora.Clob{String: text, Valid: true}
 	}
 	return nil
@@ -185,7 +185,7 @@ func (c *conn) end(how func() error) error {
 
 // Close implements driver.Conn. It does not log off within a transaction: Oracle may commit then.
 func (c *conn) Close() error {
-	defer c.cut()
+	defer c.abort()
 	if c.tx != nil || !c.IsValid() {
 		return nil
 	}

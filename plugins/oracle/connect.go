@@ -46,7 +46,7 @@ func configOf(t sqlconn.Target, l sqlconn.Login) (config *configurations.Connect
 		return nil, err
 	}
 	protocol := "tcp" // a listener offers no TLS on a plain port, so "preferred" means none
-	if t.Parameters[parameterProtocol] == "tcps" || l.TLS != nil && !l.PlainWillDo {
+	if t.Parameters[parameterProtocol] == "tcps" || l.TLS != nil && !l.AllowPlaintext {
 		if protocol = "tcps"; l.TLS == nil {
 			return nil, misconfigured("leave tls.mode out", "the URL asks for tcps, but tls.mode is off")
 		}
@@ -92,7 +92,7 @@ func (n connector) Connect(ctx context.Context) (_ driver.Conn, err error) {
 	c, config := newConn(n.server), *n.config
 	defer func() {
 		if err != nil {
-			c.cut()
+			c.abort()
 		}
 	}()
 	config.RegisterDial(c.dial)
@@ -126,8 +126,8 @@ func (n connector) Connect(ctx context.Context) (_ driver.Conn, err error) {
 	return c, nil
 }
 
-func greet(ctx context.Context, ask sqldriver.Ask, t sqlconn.Target) (string, error) {
-	rows, err := ask(ctx, "SELECT SYS_CONTEXT('USERENV', 'DB_NAME'), SYS_CONTEXT('USERENV', 'SESSION_USER') FROM DUAL")
+func describeServer(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Target) (string, error) {
+	rows, err := query(ctx, "SELECT SYS_CONTEXT('USERENV', 'DB_NAME'), SYS_CONTEXT('USERENV', 'SESSION_USER') FROM DUAL")
 	if err != nil {
 		return "", err
 	}

@@ -42,8 +42,8 @@ func isUnbounded(c plugins.Column) bool {
 	return typeOf(c).isLOB || strings.HasPrefix(c.SourceType, "LONG")
 }
 
-// describe opens a cursor and fetches no row. Oracle does the work of a query at the first fetch.
-func describe(ctx context.Context, c *sql.Conn, query string) (list []plugins.Column, err error) {
+// queryColumns opens a cursor and fetches no row. Oracle does the work of a query at the first fetch.
+func queryColumns(ctx context.Context, c *sql.Conn, query string) (list []plugins.Column, err error) {
 	err = c.Raw(func(own any) error {
 		r, err := own.(*conn).query(ctx, query, nil, 0, configurations.STREAM)
 		if err != nil {

@@ -15,8 +15,8 @@ type node struct {
 	children    []node
 }
 
-// deepest is the limit of nesting. The HOST of a DESCRIPTION_LIST is at depth 5.
-const deepest = 10
+// maxNesting is the limit of nesting. The HOST of a DESCRIPTION_LIST is at depth 5.
+const maxNesting = 10
 
 var errDescriptor = errors.New("the descriptor is not of the form (NAME=value) or (NAME=(...)(...)): count its parentheses")
 
@@ -24,7 +24,7 @@ var errDescriptor = errors.New("the descriptor is not of the form (NAME=value) o
 func parseNode(text string, depth int) (n node, rest string, err error) {
 	text, opens := strings.CutPrefix(strings.TrimSpace(text), "(")
 	name, rest, found := strings.Cut(text, "=")
-	if !opens || !found || depth > deepest || strings.ContainsAny(name, "()") {
+	if !opens || !found || depth > maxNesting || strings.ContainsAny(name, "()") {
 		return n, "", errDescriptor
 	}
 	n.name = strings.ToUpper(strings.TrimSpace(name))

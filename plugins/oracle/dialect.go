@@ -14,9 +14,9 @@ import (
 const quotes = sqltext.Quotes('"')
 
 // paging uses ROWNUM, because Oracle 11 has no FETCH FIRST.
-var paging = sqltext.Paging{Top: "* FROM (SELECT ", End: ") WHERE ROWNUM <= %d"}
+var paging = sqltext.Paging{Top: "* FROM (SELECT ", Suffix: ") WHERE ROWNUM <= %d"}
 
-var lexis = sqltext.Syntax{Quotes: `'"`}
+var syntax = sqltext.Syntax{Quotes: `'"`}
 
 // Times are always sent with their format: jobs often set NLS_DATE_FORMAT.
 const (
@@ -74,13 +74,13 @@ func literal(kind plugins.Kind, text string) string {
 	return sqltext.QuoteText(text)
 }
 
-// textSQL gives an expression as a position holds it.
-func textSQL(kind plugins.Kind, expression string) string {
+// keyText gives an expression as a position holds it.
+func keyText(kind plugins.Kind, expression string) string {
 	switch kind {
 	case plugins.KindBytes:
 		return "LOWER(RAWTOHEX(" + expression + "))"
 	case plugins.KindTimestamp:
-		return textSQL(plugins.KindDatetime, "SYS_EXTRACT_UTC("+expression+")")
+		return keyText(plugins.KindDatetime, "SYS_EXTRACT_UTC("+expression+")")
 	case plugins.KindDatetime:
 		return "LTRIM(TO_CHAR(CAST(" + expression + " AS TIMESTAMP(9)), 'SYYYY-MM-DD HH24:MI:SS.FF6'))"
 	}

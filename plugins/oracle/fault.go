@@ -39,8 +39,8 @@ var (
 	lockErrors     = []int{54, 60, 2049, 4020, 4021, 8177, 30006}
 )
 
-// meanings of errors (Oracle, "Database Error Messages"). What is not here is Permanent.
-var meanings = []struct {
+// errorClasses of errors (Oracle, "Database Error Messages"). What is not here is Permanent.
+var errorClasses = []struct {
 	codes  []int
 	class  plugins.Class
 	reason plugins.Reason
@@ -70,23 +70,23 @@ var meanings = []struct {
 	{[]int{1843, 1861}, plugins.Fatal, plugins.ReasonConfig, "write dates as DATE '2024-01-31', or set NLS_DATE_FORMAT in the setting session"},
 }
 
-// shortened is an error of the driver in one line, without the position.
-type shortened struct{ error }
+// oneLineError is an error of the driver in one line, without the position.
+type oneLineError struct{ error }
 
 // Error implements error.
-func (e shortened) Error() string {
+func (e oneLineError) Error() string {
 	text, _, _ := strings.Cut(e.error.Error(), " error occur at position")
 	return strings.Join(strings.Fields(text), " ")
 }
 
 // Unwrap returns the whole error.
-func (e shortened) Unwrap() error { return e.error }
+func (e oneLineError) Unwrap() error { return e.error }
 
-func fault(op string, err error) error { return sqlconn.WrapError(op, err, meaningOf) }
+func wrapError(op string, err error) error { return sqlconn.WrapError(op, err, classify) }
 
-func meaningOf(err error) sqlconn.ErrorClass {
+func classify(err error) sqlconn.ErrorClass {
 	code := codeOf(err)
-	for _, known := range meanings {
+	for _, known := range errorClasses {
 		if slices.Contains(known.codes, code) {
 			return sqlconn.ErrorClass{Class: known.class, Reason: known.reason, Hint: known.hint}
 		}
@@ -124,17 +124,19 @@ func endsSession(code int) bool {
 	return slices.Contains(sessionEnded, code) || slices.Contains(protocolErrors, code)
 }
 
-func isContended(err error) bool { return hasCode(err, lockErrors...) }
+func isLockConflict(err error) bool { return hasCode(err, lockErrors...) }
 
-func isClashed(err error) bool { return isContended(err) || hasCode(err, oraNameInUse, oraDuplicate) }
+func isCreateConflict(err error) bool {
+	return isLockConflict(err) || hasCode(err, oraNameInUse, oraDuplicate)
+}
 
-func isMissing(err error) bool { return hasCode(err, oraNoTable) }
+func isTableMissing(err error) bool { return hasCode(err, oraNoTable) }
 
-func isUnsure(err error) bool { return !hasCode(err, oraRolledBack) }
+func isCommitUnknown(err error) bool { return !hasCode(err, oraRolledBack) }
 
-// rowFaults are the errors that one row causes by its content. Oracle 11 gives no cause for
+// rowErrorCodes are the errors that one row causes by its content. Oracle 11 gives no cause for
 // a failed array, only for a row that is sent alone.
-var rowFaults = map[plugins.RowCode][]int{
+var rowErrorCodes = map[plugins.RowCode][]int{
 	plugins.RowDuplicate:  {oraDuplicate},
 	plugins.RowNull:       {1400, 1407},
 	plugins.RowOverflow:   {1426, 1438, 1873},
@@ -143,12 +145,12 @@ var rowFaults = map[plugins.RowCode][]int{
 	plugins.RowConversion: {1410, 1476, 1839, 1841, 1843, 1847, 1850, 1851, 1852, 1867, 19032, 31011, 40441, 40587, 64464},
 }
 
-func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, faulty bool) {
+func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, isRowError bool) {
 	code := codeOf(err)
 	if code >= 20000 && code <= 20999 { // a trigger has raised it
 		row.Code = plugins.RowConstraint
 	}
-	for rowCode, codes := range rowFaults {
+	for rowCode, codes := range rowErrorCodes {
 		if slices.Contains(codes, code) {
 			row.Code = rowCode
 		}

@@ -108,7 +108,7 @@ func TestValuesThatWouldChange(t *testing.T) {
 		{short, cesu8, "中", "😀", plugins.RowTooLong},
 	} {
 		column := c.column("A", true)
-		check := written(column, c.declaration, charsets{c.charset, al16utf16}, false, false).Checks[0]
+		check := targetColumn(column, c.declaration, charsets{c.charset, al16utf16}, false, false).Checks[0]
 		b := batchOf(t, []plugins.Column{column}, c.good, c.bad)
 		for i, want := range []plugins.RowCode{"", c.code} {
 			if code, cause := check(&b.Columns[0], i); code != want {

@@ -21,13 +21,13 @@ func Plugin() plugins.Plugin {
 // every version takes.
 var system = &sqldriver.System{
 	URLs: urls, Parameters: parameters, Begin: begin, Unpaged: true, UserIsSchema: true, Fold: folding,
-	SQL: sqlread.SQL{Quotes: quotes, Paging: paging, Syntax: lexis, Literal: literal, Text: textSQL},
+	SQL: sqlread.SQL{Quotes: quotes, Paging: paging, Syntax: syntax, Literal: literal, KeyText: keyText},
 	Writes: sqlwrite.System{
-		Dialect: sqlwrite.Dialect{Quotes: quotes, Paging: paging, Placeholder: placeholder, NameLimit: 30, LockRows: " FOR UPDATE WAIT 10",
-			EmptyIsNull: true, WholeKey: true, AnyOrder: true, CreateCheckpoints: createCheckpoints, Drop: "DROP TABLE %s PURGE", Equals: equals},
-		Marker: marker{}, Watcher: watcher{}, Trigger: triggerOf,
-		Faults: sqlwrite.Faults{Contended: isContended, Clashed: isClashed, Missing: isMissing, Unsure: isUnsure, Row: rowError, Class: fault},
+		Dialect: sqlwrite.Dialect{Quotes: quotes, Paging: paging, Placeholder: placeholder, NameLimit: 30, LockClause: " FOR UPDATE WAIT 10",
+			EmptyIsNull: true, NeedsWholeKey: true, AnyOrder: true, CreateCheckpoints: createCheckpoints, DropFormat: "DROP TABLE %s PURGE", Equals: equals},
+		SessionTagger: sessionTagger{}, TableInspector: tableInspector{}, FindTrigger: triggerOf,
+		ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, IsTableMissing: isTableMissing, IsCommitUnknown: isCommitUnknown, RowError: rowError, WrapError: wrapError},
 	},
-	Open: open, Greet: greet, Columns: describe, Tables: tables, LookUp: lookUp, Form: asFetched, Extend: newReader,
-	Sender: newSender, Check: checkRights, ReadOnly: isStandby, Like: like, RefuseStaging: refuseStaging, Lock: "LOCK TABLE %s IN EXCLUSIVE MODE",
+	Open: open, DescribeServer: describeServer, QueryColumns: queryColumns, ListTables: listTables, DescribeTable: describeTable, SelectExpression: selectExpression, Extend: newReader,
+	NewSender: newSender, CheckPrivileges: checkPrivileges, ReadOnly: isStandby, CreateLike: createLike, RefuseStaging: refuseStaging, LockFormat: "LOCK TABLE %s IN EXCLUSIVE MODE",
 }

@@ -20,15 +20,15 @@ type reader struct {
 	scn string // of the snapshot; "" if it is not attached to one
 }
 
-func newReader(r *sqldriver.Reader) sqldriver.Extended { return &reader{Reader: r} }
+func newReader(r *sqldriver.Reader) sqldriver.ExtendedReader { return &reader{Reader: r} }
 
-// Result implements sqlread.Catalogue. It refuses types that the driver cannot read.
-func (r *reader) Result(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	columns, err := r.Columns(ctx, end, query)
+// ResultColumns implements sqlread.Catalogue. It refuses types that the driver cannot read.
+func (r *reader) ResultColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
+	columns, err := r.QueryColumns(ctx, endpoint, query)
 	for _, c := range columns {
 		hint := "leave it out, or convert it to a text in customSql"
-		if t := typeOf(c); t.isLOB && t.fetch != "" && !r.isNamed(end, c.Name) {
-			hint = "select " + asFetched(sqlconn.Target{}, c, c.Name)
+		if t := typeOf(c); t.isLOB && t.fetch != "" && !r.isNamed(endpoint, c.Name) {
+			hint = "select " + selectExpression(sqlconn.Target{}, c, c.Name)
 		} else if c.Kind != plugins.KindInvalid {
 			continue
 		}
@@ -38,29 +38,29 @@ func (r *reader) Result(ctx context.Context, end int, query string) ([]plugins.C
 	return columns, err
 }
 
-// isNamed says that weft selects a column of a table by its name, so that asFetched applies.
-func (r *reader) isNamed(end int, name string) bool {
-	return len(r.Job.Ends[end].Queries) == 0 && (r.Job.Column.All() ||
+// isNamed says that weft selects a column of a table by its name, so that selectExpression applies.
+func (r *reader) isNamed(endpoint int, name string) bool {
+	return len(r.Job.Endpoints[endpoint].Queries) == 0 && (r.Job.Column.All() ||
 		slices.ContainsFunc(r.Job.Column, func(c sqlconn.ColumnSpec) bool { return c.Name == name || c.Name == quotes.Quote(name) }))
 }
 
-// Table implements sqlread.Catalogue. ROWID is the key of last resort, and the first choice for a
+// DescribeTable implements sqlread.Catalogue. ROWID is the key of last resort, and the first choice for a
 // scattered table. Rows are not read in its order, which would cost a sort.
-func (r *reader) Table(ctx context.Context, end int, name sqlconn.Table) (sqlread.Table, error) {
-	t, err := r.Reader.Table(ctx, end, name)
+func (r *reader) DescribeTable(ctx context.Context, endpoint int, name sqlconn.Table) (sqlread.Table, error) {
+	t, err := r.Reader.DescribeTable(ctx, endpoint, name)
 	if err != nil {
 		return t, err
 	}
 	// With another sort order, ORDER BY and comparisons of texts may disagree.
 	sortsOtherwise := mentions(strings.Join(r.Job.Session, " "), "NLS_SORT", "NLS_COMP", "NLS_LANGUAGE")
 	// ROWNUM counts anew in each query, so one query has to read all rows.
-	counts := mentions(r.Job.Where+" "+r.Job.Computed(), "ROWNUM")
+	counts := mentions(r.Job.Where+" "+r.Job.SelectedExpressions(), "ROWNUM")
 	for i, c := range t.Columns {
 		if counts || sortsOtherwise && c.KeyKind == plugins.KindString {
 			t.Columns[i].KeyKind = plugins.KindInvalid
 		}
 	}
-	o, err := resolve(ctx, r.Ask(end), name)
+	o, err := resolve(ctx, r.QueryFunc(endpoint), name)
 	last := len(t.Columns) - 1
 	if err != nil || counts || last < 0 || t.Columns[last].Name != rowid {
 		return t, err
@@ -95,38 +95,38 @@ func mentions(sql string, words ...string) bool {
 	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(strings.ToUpper(sql), word) })
 }
 
-// Stamp implements sqlread.Stamper.
-func (r *reader) Stamp(ctx context.Context, whole *sqlread.Split) error {
-	e := r.Job.Ends[whole.Endpoint]
+// RecordVersion implements sqlread.VersionRecorder.
+func (r *reader) RecordVersion(ctx context.Context, whole *sqlread.Split) error {
+	e := r.Job.Endpoints[whole.Endpoint]
 	if len(e.Queries) > 0 {
 		return nil
 	}
-	o, err := resolve(ctx, r.Ask(whole.Endpoint), e.Tables[whole.Table])
+	o, err := resolve(ctx, r.QueryFunc(whole.Endpoint), e.Tables[whole.Table])
 	if err == nil {
-		whole.Shape, err = o.segments(ctx, whole.Shape)
+		whole.TableVersion, err = o.segments(ctx, whole.TableVersion)
 	}
 	return err
 }
 
-// Begin implements sqlread.Rows.
-func (r *reader) Begin(ctx context.Context, s sqlread.Split) error {
-	s.Shape = "" // Send compares it
-	if err := r.Reader.Begin(ctx, s); err != nil || r.scn == "" {
+// BeginSplit implements sqlread.RowSource.
+func (r *reader) BeginSplit(ctx context.Context, s sqlread.Split) error {
+	s.TableVersion = "" // StartQuery compares it
+	if err := r.Reader.BeginSplit(ctx, s); err != nil || r.scn == "" {
 		return err
 	}
-	r.Selection().From = r.asOf(s, r.scn)
+	r.Select().From = r.asOf(s, r.scn)
 	return nil
 }
 
-// Send implements sqlread.Rows. It checks that a range of ROWIDs still means the same rows. It
+// StartQuery implements sqlread.RowSource. It checks that a range of ROWIDs still means the same rows. It
 // does so after the cursor is open: Oracle itself reports a later move.
-func (r *reader) Send(ctx context.Context, s sqlread.Split, behind sqlread.Tuple, rows int) error {
-	r.Selection().Where = r.condition(s, behind)
-	if err := r.Reader.Send(ctx, s, behind, rows); err != nil || len(s.Key) == 0 || s.Key[0].Name != rowid {
+func (r *reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.Tuple, rows int) error {
+	r.Select().Where = r.condition(s, after)
+	if err := r.Reader.StartQuery(ctx, s, after, rows); err != nil || len(s.Key) == 0 || s.Key[0].Name != rowid {
 		return err
 	}
-	planned := s.Shape
-	if err := r.Stamp(ctx, &s); err != nil || s.Shape == planned {
+	planned := s.TableVersion
+	if err := r.RecordVersion(ctx, &s); err != nil || s.TableVersion == planned {
 		return err
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start a new run; with the first column of a unique key in splitPk there is no such limit",
@@ -136,17 +136,17 @@ func (r *reader) Send(ctx context.Context, s sqlread.Split, behind sqlread.Tuple
 // condition returns the job's WHERE condition. For a composite key it adds the range of the
 // first column. The exact bounds contain ORs, for which Oracle may scan the whole index in
 // every split.
-func (r *reader) condition(s sqlread.Split, behind sqlread.Tuple) string {
-	own, low := r.Job.Selection(s, nil).Where, s.Low
-	if len(behind) > 0 {
-		low = behind
+func (r *reader) condition(s sqlread.Split, after sqlread.Tuple) string {
+	own, low := r.Job.SelectFor(s, nil).Where, s.Low
+	if len(after) > 0 {
+		low = after
 	}
 	var parts []string
 	if len(low) > 1 {
-		parts = append(parts, r.Job.From(s.Key, low[:1]))
+		parts = append(parts, r.Job.AtOrAfter(s.Key, low[:1]))
 	}
 	if len(s.High) > 1 {
-		parts = append(parts, r.Job.UpTo(s.Key, s.High[:1]))
+		parts = append(parts, r.Job.AtOrBefore(s.Key, s.High[:1]))
 	}
 	if own != "" {
 		parts = append(parts, sqltext.Parenthesize(own))

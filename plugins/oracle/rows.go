@@ -142,7 +142,7 @@ func (r *rows) Next(values []driver.Value) error {
 					values[i] = n
 				}
 			} else if r.traits[i].isLossy && strings.Contains(x, string(utf8.RuneError)) {
-				values[i] = sqldriver.Damaged(x)
+				values[i] = sqldriver.DamagedText(x)
 			}
 		case []byte:
 			if len(x) == 0 {
@@ -165,7 +165,7 @@ func (r *rows) Next(values []driver.Value) error {
 func (r *rows) Close() error {
 	r.stop()
 	if !r.release() || r.conn.readErr != nil {
-		r.conn.cut()
+		r.conn.abort()
 	}
 	return r.conn.closing(r.statement.Close)
 }

@@ -9,21 +9,21 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// mostArrayRows stays below the 65535 that the driver can count.
-const mostArrayRows = 10_000
+// maxArrayRows stays below the 65535 that the driver can count.
+const maxArrayRows = 10_000
 
 // sender sends rows as arrays of binds. A row with a long value goes alone.
 type sender struct {
 	*sqlwrite.Load
-	// columns has LOBs and LONGs last, as Oracle demands (ORA-24816). longest has their longestBind.
-	columns []sqlwrite.Sent
-	longest []int
-	usual   string // the statement of rows without long values
+	// columns has LOBs and LONGs last, as Oracle demands (ORA-24816). longest has their maxBindBytes.
+	columns        []sqlwrite.SentColumn
+	bindLimits     []int
+	shortStatement string // the statement of rows without long values
 	// defaults are those of the table's columns; only replace needs them.
 	defaults map[string]string
 
-	data []byte
-	ends []int
+	data    []byte
+	offsets []int
 }
 
 func newSender(ctx context.Context, _ *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
@@ -31,7 +31,7 @@ func newSender(ctx context.Context, _ *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.
 	for _, unbounded := range []bool{false, true} {
 		for _, c := range l.Columns {
 			if isUnbounded(c.Column) == unbounded {
-				s.columns, s.longest = append(s.columns, c), append(s.longest, typeOf(c.Column).longestBind())
+				s.columns, s.bindLimits = append(s.columns, c), append(s.bindLimits, typeOf(c.Column).maxBindBytes())
 			}
 		}
 	}
@@ -41,15 +41,15 @@ func newSender(ctx context.Context, _ *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.
 			s.defaults, err = o.defaults(ctx)
 		}
 		if err != nil {
-			return nil, fault("look up the defaults of "+l.Into.String(), err)
+			return nil, wrapError("look up the defaults of "+l.Into.String(), err)
 		}
 	}
-	s.usual = s.statement(func(int) bool { return false })
+	s.shortStatement = s.statement(func(int) bool { return false })
 	return s, nil
 }
 
-// Examine implements sqlwrite.Sender. Oracle stores -0 as 0; the hash of the rows has to agree.
-func (s *sender) Examine(_ context.Context, b *plugins.Batch) error {
+// CheckBatch implements sqlwrite.Sender. Oracle stores -0 as 0; the hash of the rows has to agree.
+func (s *sender) CheckBatch(_ context.Context, b *plugins.Batch) error {
 	for c := range b.Columns {
 		for i, x := range b.Columns[c].Floats {
 			if x == 0 {
@@ -61,7 +61,7 @@ func (s *sender) Examine(_ context.Context, b *plugins.Batch) error {
 }
 
 func (s *sender) isLong(b *plugins.Batch, column int, row int32) bool {
-	return isLonger(&b.Columns[s.columns[column].At], row, s.longest[column])
+	return isLonger(&b.Columns[s.columns[column].BatchIndex], row, s.bindLimits[column])
 }
 
 func (s *sender) hasLong(b *plugins.Batch, row int32) bool {
@@ -78,11 +78,11 @@ func (s *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error
 	insert := func(ctx context.Context, rows []int32) error { return s.insert(ctx, b, rows) }
 	err := s.Begin(ctx)
 	for err == nil && len(rows) > 0 {
-		n := min(len(rows), s.Config.BatchSize, mostArrayRows)
+		n := min(len(rows), s.Config.BatchSize, maxArrayRows)
 		if at := slices.IndexFunc(rows[:n], func(row int32) bool { return s.hasLong(b, row) }); at >= 0 {
 			n = max(at, 1)
 		}
-		err, rows = s.Halve(ctx, rows[:n], nil, insert), rows[n:]
+		err, rows = s.Bisect(ctx, rows[:n], nil, insert), rows[n:]
 	}
 	return err
 }
@@ -100,8 +100,8 @@ func (s *sender) insert(ctx context.Context, b *plugins.Batch, rows []int32) err
 	if _, err := s.Session.Exec(ctx, "SAVEPOINT weft_rows"); err != nil {
 		return err
 	}
-	err := s.execute(ctx, s.usual, b, rows)
-	if !s.Faulty(err) { // after other errors the session is closed
+	err := s.execute(ctx, s.shortStatement, b, rows)
+	if !s.IsRowError(err) { // after other errors the session is closed
 		return err
 	}
 	if _, err := s.Session.Exec(ctx, "ROLLBACK TO SAVEPOINT weft_rows"); err != nil { // Oracle keeps the good rows of an array
@@ -113,7 +113,7 @@ func (s *sender) insert(ctx context.Context, b *plugins.Batch, rows []int32) err
 func (s *sender) execute(ctx context.Context, statement string, b *plugins.Batch, rows []int32) error {
 	args, total := make([]any, len(s.columns)), 0
 	for i := range s.columns {
-		array, size := s.array(&s.columns[i], &b.Columns[s.columns[i].At], rows)
+		array, size := s.array(&s.columns[i], &b.Columns[s.columns[i].BatchIndex], rows)
 		args[i], total = array, total+size
 	}
 	n, err := s.Session.Exec(ctx, statement, args...)
@@ -123,5 +123,5 @@ func (s *sender) execute(ctx context.Context, statement string, b *plugins.Batch
 	if s.UnitBytes += int64(total); s.Key != nil && !strings.Contains(statement, whenMatched) { // existing rows are not counted
 		return nil
 	}
-	return sqlwrite.Confirm(n, int64(len(rows)))
+	return sqlwrite.CheckRowCount(n, int64(len(rows)))
 }

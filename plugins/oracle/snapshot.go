@@ -17,10 +17,10 @@ var _ plugins.Snapshotter = (*reader)(nil)
 
 // asOf returns what stands behind FROM to read a split at an SCN.
 func (r *reader) asOf(s sqlread.Split, scn string) string {
-	if len(r.Job.Ends[s.Endpoint].Queries) > 0 {
+	if len(r.Job.Endpoints[s.Endpoint].Queries) > 0 {
 		return sqltext.Parenthesize(r.Job.RawQuery(s)) + " AS OF SCN " + scn + " weft_query"
 	}
-	return r.Job.Relation(s) + " AS OF SCN " + scn
+	return r.Job.FromItem(s) + " AS OF SCN " + scn
 }
 
 // Acquire implements plugins.Snapshotter. A snapshot is an SCN; nothing is held.
@@ -31,21 +31,21 @@ func (r *reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 	}
 	if err != nil {
 		r.Disconnect()
-		return plugins.Snapshot{}, fault("take a snapshot", err)
+		return plugins.Snapshot{}, wrapError("take a snapshot", err)
 	}
 	return plugins.Snapshot{Token: scn + " " + rand.Text(), Point: "SCN " + scn, Late: true}, nil
 }
 
 func (r *reader) currentSCN(ctx context.Context) (string, error) {
-	if len(r.Job.Ends) > 1 {
-		return "", misconfigured("use consistency: split", "the job reads from %d servers, which have no moment in common", len(r.Job.Ends))
+	if len(r.Job.Endpoints) > 1 {
+		return "", misconfigured("use consistency: split", "the job reads from %d servers, which have no moment in common", len(r.Job.Endpoints))
 	}
-	row, err := r.Row(ctx, 0, "SELECT DBMS_FLASHBACK.GET_SYSTEM_CHANGE_NUMBER FROM DUAL")
+	row, err := r.QueryRow(ctx, 0, "SELECT DBMS_FLASHBACK.GET_SYSTEM_CHANGE_NUMBER FROM DUAL")
 	if hasCode(err, oraIdentifier, oraPrivileges) {
-		row, err = r.Row(ctx, 0, "SELECT current_scn FROM v$database")
+		row, err = r.QueryRow(ctx, 0, "SELECT current_scn FROM v$database")
 	}
 	if hasCode(err, oraNoTable, oraPrivileges) {
-		err = lacks("EXECUTE ON DBMS_FLASHBACK or SELECT ON V_$DATABASE", fmt.Errorf("ask for the SCN: %w", err))
+		err = missingPrivilegeError("EXECUTE ON DBMS_FLASHBACK or SELECT ON V_$DATABASE", fmt.Errorf("ask for the SCN: %w", err))
 	}
 	if err != nil {
 		return "", err
@@ -56,20 +56,20 @@ func (r *reader) currentSCN(ctx context.Context) (string, error) {
 // tryFlashback opens each table at the SCN.
 func (r *reader) tryFlashback(ctx context.Context, scn string) error {
 	err := r.Job.Resolve(ctx, r)
-	for i := 0; err == nil && i < r.Job.Ends[0].Len(); i++ {
+	for i := 0; err == nil && i < r.Job.Endpoints[0].Len(); i++ {
 		s := sqlread.Split{Table: i}
-		err = r.Parse(ctx, 0, "SELECT 1 FROM "+r.asOf(s, scn))
+		err = r.CheckQuery(ctx, 0, "SELECT 1 FROM "+r.asOf(s, scn))
 		switch {
 		case hasCode(err, oraRedefined): // for a few seconds after DDL
 			return &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Err: err}
-		case err != nil && meaningOf(err).Reason == plugins.ReasonPermission:
-			return lacks("FLASHBACK on "+r.Job.Subject(s), err)
+		case err != nil && classify(err).Reason == plugins.ReasonPermission:
+			return missingPrivilegeError("FLASHBACK on "+r.Job.Subject(s), err)
 		}
 	}
 	return err
 }
 
-func lacks(privilege string, err error) error {
+func missingPrivilegeError(privilege string, err error) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPermission, Hint: "grant " + privilege + ", or use consistency: split", Err: err}
 }
 
@@ -86,13 +86,13 @@ func (r *reader) Attach(_ context.Context, s plugins.Snapshot) error {
 // Release implements plugins.Snapshotter.
 func (r *reader) Release(context.Context) error { return nil }
 
-// Fault implements sqlread.Asker. A snapshot is lost when Oracle has reused its undo.
-func (r *reader) Fault(op string, err error) error {
+// WrapError implements sqlread.Querier. A snapshot is lost when Oracle has reused its undo.
+func (r *reader) WrapError(op string, err error) error {
 	if r.scn != "" && hasCode(err, oraTooOld, oraRedefined, oraNoSnapshot, oraBadSCN) {
 		return &plugins.Error{Class: plugins.Lost, Reason: plugins.ReasonSnapshotLost, Op: op, Err: err,
 			Hint: "UNDO_RETENTION must be longer than the run, and the table must not be altered"}
 	}
-	return fault(op, err)
+	return wrapError(op, err)
 }
 
 // Check implements plugins.Checker. It also checks the privileges for a snapshot.

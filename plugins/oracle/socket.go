@@ -16,8 +16,8 @@ var errLost = &net.OpError{Op: "read", Net: "tcp", Err: errors.New("the connecti
 // minRowLimit lets a row become a dirty row even if it is far above a small maxRowBytes.
 const minRowLimit = 16 << 20
 
-// intake watches what the driver reads from its socket.
-type intake struct {
+// readLimiter watches what the driver reads from its socket.
+type readLimiter struct {
 	// beforeRead is set during a fetch. It returns false to stop the driver.
 	beforeRead func() bool
 	// rowBytes have arrived since the last request or complete row. A rowLimit of 0 allows any number.
@@ -33,13 +33,13 @@ var _ sqldriver.RowLimiter = (*conn)(nil)
 
 // LimitRows implements sqldriver.RowLimiter. The driver cannot skip a value, so a huge row is an
 // error. A text in UTF-16 may have twice its bytes on the wire.
-func (in *intake) LimitRows(_ context.Context, maxRowBytes int) error {
+func (in *readLimiter) LimitRows(_ context.Context, maxRowBytes int) error {
 	in.rowLimit = max(2*maxRowBytes, minRowLimit)
 	return nil
 }
 
 // admit returns an error if the driver must not read more.
-func (in *intake) admit() error {
+func (in *readLimiter) admit() error {
 	switch {
 	case in.readErr != nil:
 	case in.reading.Err() != nil, in.beforeRead != nil && !in.beforeRead():
@@ -59,13 +59,13 @@ func (c *conn) dial(_ context.Context, network, address string) (net.Conn, error
 	}
 	context.AfterFunc(c.reading, func() { _ = n.(*net.TCPConn).CloseRead() }) // it may be closed
 	context.AfterFunc(c.life, func() { n.Close() })
-	return socket{n, &c.intake}, nil
+	return socket{n, &c.readLimiter}, nil
 }
 
 // socket is the driver's TCP connection.
 type socket struct {
 	net.Conn
-	*intake
+	*readLimiter
 }
 
 // Read implements net.Conn. It never returns io.EOF, which the driver could pass on as the end of

@@ -11,7 +11,7 @@ import (
 
 // defaults returns the SQL of defaults and virtual columns, by column.
 func (o object) defaults(ctx context.Context) (map[string]string, error) {
-	rows, err := o.rows(ctx, "SELECT column_name, data_default FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 AND default_length > 0")
+	rows, err := o.query(ctx, "SELECT column_name, data_default FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2 AND default_length > 0")
 	found := make(map[string]string)
 	for _, row := range rows {
 		found[sqlconn.Text(row[0])] = sqlconn.Text(row[1]) + "\n" // it may end with a comment
@@ -22,9 +22,9 @@ func (o object) defaults(ctx context.Context) (map[string]string, error) {
 // isIdentity says that a default is the sequence of an identity column.
 func isIdentity(sql string) bool { return strings.Contains(sql, "ISEQ$$") }
 
-// like makes the staging table in one statement. CREATE TABLE AS SELECT would lose defaults, keys
+// createLike makes the staging table in one statement. CREATE TABLE AS SELECT would lose defaults, keys
 // and checks, so that a bad row would fail the commit instead of becoming dirty.
-func like(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+func createLike(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
 	o, err := resolve(ctx, c.Query, target)
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func like(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) e
 
 // definitions returns the columns, unique keys and checks of a table for CREATE TABLE.
 func (o object) definitions(ctx context.Context) (parts []string, err error) {
-	f, err := lookUp(ctx, o.ask, o.Table)
+	table, err := describeTable(ctx, o.queryFunc, o.Table)
 	if err != nil {
 		return nil, err
 	}
@@ -49,11 +49,11 @@ func (o object) definitions(ctx context.Context) (parts []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, c := range f.Columns {
+	for _, c := range table.Columns {
 		part := quotes.Quote(c.Name) + " " + c.SourceType
 		if sql := defaults[c.Name]; c.Generated {
 			part += " AS (" + sql + ")"
-		} else if c.ForNull != "" {
+		} else if c.NullReplacement != "" {
 			part += " DEFAULT ON NULL " + sql
 		} else if sql != "" {
 			part += " DEFAULT " + sql
@@ -63,10 +63,10 @@ func (o object) definitions(ctx context.Context) (parts []string, err error) {
 		}
 		parts = append(parts, part)
 	}
-	for _, key := range f.Keys {
+	for _, key := range table.Keys {
 		parts = append(parts, "UNIQUE ("+quotes.QuoteAll(key)+")")
 	}
-	checks, err := o.rows(ctx, "SELECT search_condition FROM all_constraints WHERE owner = :b1 AND table_name = :b2 AND constraint_type = 'C' AND status = 'ENABLED'")
+	checks, err := o.query(ctx, "SELECT search_condition FROM all_constraints WHERE owner = :b1 AND table_name = :b2 AND constraint_type = 'C' AND status = 'ENABLED'")
 	for _, row := range checks {
 		parts = append(parts, "CHECK ("+sqlconn.Text(row[0])+"\n)")
 	}
@@ -80,12 +80,12 @@ func refuseStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) e
 	if err == nil {
 		err = o.refuseStaging(ctx)
 	}
-	return fault("prepare the staging of "+target.String(), err)
+	return wrapError("prepare the staging of "+target.String(), err)
 }
 
 func (o object) refuseStaging(ctx context.Context) error {
 	const hint = "use mode direct"
-	rows, err := o.rows(ctx, "SELECT r.table_name FROM all_constraints k JOIN all_constraints r ON r.r_owner = k.owner AND r.r_constraint_name = k.constraint_name "+
+	rows, err := o.query(ctx, "SELECT r.table_name FROM all_constraints k JOIN all_constraints r ON r.r_owner = k.owner AND r.r_constraint_name = k.constraint_name "+
 		"WHERE k.owner = :b1 AND k.table_name = :b2 AND r.status = 'ENABLED'")
 	if err != nil {
 		return err
@@ -93,7 +93,7 @@ func (o object) refuseStaging(ctx context.Context) error {
 	if len(rows) > 0 {
 		return misconfigured(hint, "table %s has a foreign key that points to it", sqlconn.Text(rows[0][0]))
 	}
-	rows, err = o.rows(ctx, "SELECT column_name, data_type, data_default FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2")
+	rows, err = o.query(ctx, "SELECT column_name, data_type, data_default FROM all_tab_cols WHERE owner = :b1 AND table_name = :b2")
 	if at := slices.IndexFunc(rows, func(row []*string) bool {
 		return strings.HasPrefix(sqlconn.Text(row[1]), "LONG") || isIdentity(sqlconn.Text(row[2]))
 	}); at >= 0 {

@@ -19,7 +19,7 @@ func (s *sender) statement(isLong func(column int) bool) string {
 		switch {
 		case t.isLOB && t.fetch == "" && (inserts || isLong(i)):
 			t.bind = ""
-		case t.form == sqlwrite.Unpadded && slices.Contains(s.Key, c.At): // a VARCHAR2 is not equal to a padded CHAR
+		case t.form == sqlwrite.WithoutSpacePadding && slices.Contains(s.Key, c.BatchIndex): // a VARCHAR2 is not equal to a padded CHAR
 			t.bind = "CAST(%s AS " + c.SourceType + ")"
 		}
 		names, values = append(names, quotes.Quote(c.Name)), append(values, fmt.Sprintf(cmp.Or(t.bind, "%s"), placeholder(i+1)))
@@ -38,7 +38,7 @@ func (s *sender) merge(names, values []string) string {
 	for i, name := range names {
 		selected = append(selected, values[i]+" "+name)
 		switch {
-		case slices.Contains(s.Key, s.columns[i].At):
+		case slices.Contains(s.Key, s.columns[i].BatchIndex):
 			on = append(on, "t."+name+" = s."+name)
 		case s.Config.KeepsOld():
 			set = append(set, fmt.Sprintf("t.%[1]s = COALESCE(s.%[1]s, t.%[1]s)", name))

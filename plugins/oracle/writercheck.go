@@ -12,41 +12,41 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func isStandby(ctx context.Context, ask sqldriver.Ask) bool {
-	rows, err := ask(ctx, "SELECT SYS_CONTEXT('USERENV', 'DATABASE_ROLE') FROM DUAL")
+func isStandby(ctx context.Context, query sqldriver.QueryFunc) bool {
+	rows, err := query(ctx, "SELECT SYS_CONTEXT('USERENV', 'DATABASE_ROLE') FROM DUAL")
 	return err == nil && sqlconn.Text(rows[0][0]) == "PHYSICAL STANDBY"
 }
 
-// trials are statements that need a privilege but change no row. They cover cases that are
+// privilegeProbes are statements that need a privilege but change no row. They cover cases that are
 // hard to see in the dictionary: nested roles, ANY privileges, read-only tables. Their
 // arguments are the table, its columns, one NULL per column, and the last column.
-var trials = map[string]string{
+var privilegeProbes = map[string]string{
 	"INSERT": "INSERT INTO %[1]s (%[2]s) SELECT %[3]s FROM DUAL WHERE 1 = 0",
 	"UPDATE": "UPDATE %[1]s SET %[4]s = NULL WHERE 1 = 0",
 	"DELETE": "DELETE FROM %[1]s WHERE 1 = 0",
 }
 
-// checkRights implements sqldriver.System.Check.
-func checkRights(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding {
+// checkPrivileges implements sqldriver.System.CheckPrivileges.
+func checkPrivileges(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding {
 	needed := []string{"INSERT"}
 	if w.Config.Staging() {
 		needed = append(needed, "DELETE")
 	} else if w.Config.Writes() != sqlwrite.Insert {
 		needed = append(needed, "UPDATE")
 	}
-	found := try(ctx, c, key, t.Quoted(quotes), trialColumns(w, t), needed...)
+	found := probePrivileges(ctx, c, key, t.Quoted(quotes), probeColumns(w, t), needed...)
 	if !w.Config.ExactlyOnce {
 		return found
 	}
 	checkpoints := w.Checkpoints().Table
 	switch _, err := c.Query(ctx, "SELECT 1 FROM "+checkpoints+" WHERE 1 = 0"); {
-	case isMissing(err):
+	case isTableMissing(err):
 		found = append(found, mayCreate(ctx, c, "checkpointTable", t.Schema, checkpoints,
 			"have the owner run "+createCheckpoints(checkpoints)+" and grant SELECT, INSERT, UPDATE, DELETE on it")...)
 	case err != nil:
-		found = append(found, plugins.FindingOf("checkpointTable", fault("read "+checkpoints, err)))
+		found = append(found, plugins.FindingOf("checkpointTable", wrapError("read "+checkpoints, err)))
 	default:
-		found = append(found, try(ctx, c, "checkpointTable", checkpoints, []string{"run"}, "INSERT", "UPDATE", "DELETE")...)
+		found = append(found, probePrivileges(ctx, c, "checkpointTable", checkpoints, []string{"run"}, "INSERT", "UPDATE", "DELETE")...)
 	}
 	if w.Config.Staging() {
 		found = append(found, mayCreate(ctx, c, "mode", t.Schema, "the staging table", "use mode direct")...)
@@ -54,9 +54,9 @@ func checkRights(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t *sq
 	return found
 }
 
-// trialColumns returns the columns that the job lists. Without a list it returns one that has no
+// probeColumns returns the columns that the job lists. Without a list it returns one that has no
 // default, and so is neither virtual nor an identity column.
-func trialColumns(w *sqlwrite.Writer, t *sqlwrite.Table) (names []string) {
+func probeColumns(w *sqlwrite.Writer, t *sqlwrite.Table) (names []string) {
 	for _, spec := range w.Config.Column {
 		name, _ := quotes.Unquote(spec.Name)
 		if c, ok := t.Column(name); ok {
@@ -66,22 +66,22 @@ func trialColumns(w *sqlwrite.Writer, t *sqlwrite.Table) (names []string) {
 	if len(names) > 0 {
 		return names
 	}
-	at := slices.IndexFunc(t.Columns, func(c sqlwrite.TargetColumn) bool { return c.Own || !c.Optional })
+	at := slices.IndexFunc(t.Columns, func(c sqlwrite.TargetColumn) bool { return c.OmittedIsUnique || !c.Optional })
 	return []string{t.Columns[max(at, 0)].Name}
 }
 
-// try runs the trials of privileges, and rolls back what statement triggers may have done.
-func try(ctx context.Context, c sqlwrite.Conn, key, table string, columns []string, privileges ...string) (found []plugins.Finding) {
+// probePrivileges runs the trials of privileges, and rolls back what statement triggers may have done.
+func probePrivileges(ctx context.Context, c sqlwrite.Conn, key, table string, columns []string, privileges ...string) (found []plugins.Finding) {
 	for _, privilege := range privileges {
 		_, err := c.Exec(ctx, begin)
 		if err == nil {
-			_, err = c.Exec(ctx, fmt.Sprintf(trials[privilege], table, quotes.QuoteAll(columns), "NULL"+strings.Repeat(", NULL", len(columns)-1), quotes.Quote(columns[len(columns)-1])))
+			_, err = c.Exec(ctx, fmt.Sprintf(privilegeProbes[privilege], table, quotes.QuoteAll(columns), "NULL"+strings.Repeat(", NULL", len(columns)-1), quotes.Quote(columns[len(columns)-1])))
 			_, _ = c.Exec(ctx, "ROLLBACK") // a session that is lost rolls back, too
 		}
-		if err == nil || meaningOf(err).Reason != plugins.ReasonPermission && !hasCode(err, oraIdentity) {
+		if err == nil || classify(err).Reason != plugins.ReasonPermission && !hasCode(err, oraIdentity) {
 			continue // other errors may be caused by the trial statement itself
 		}
-		f := plugins.FindingOf(key, fault("try "+privilege+" on "+table, err))
+		f := plugins.FindingOf(key, wrapError("try "+privilege+" on "+table, err))
 		if hasCode(err, oraPrivileges) {
 			f.Hint = "GRANT " + privilege + " ON " + table + " to the account"
 		}
@@ -96,7 +96,7 @@ func mayCreate(ctx context.Context, c sqlwrite.Conn, key, schema, table, otherwi
 		"OR privilege = 'CREATE TABLE' AND "+ownerSQL+" = SYS_CONTEXT('USERENV', 'SESSION_USER')", schema)
 	switch {
 	case err != nil:
-		return []plugins.Finding{plugins.FindingOf(key, fault("look up the privileges of the account", err))}
+		return []plugins.Finding{plugins.FindingOf(key, wrapError("look up the privileges of the account", err))}
 	case len(rows) > 0:
 		return nil
 	}

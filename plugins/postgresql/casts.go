@@ -12,14 +12,14 @@ import (
 
 // withCasts casts every field to a type with a decoder. Plain names are cast in place. Otherwise the
 // list is unchanged, and outer wraps the query of a page, ordered by the first keys columns.
-func withCasts(s sqlread.Selection, fields []field, keys int) (_ sqlread.Selection, outer func(query string) string) {
+func withCasts(s sqlread.Select, fields []field, keys int) (_ sqlread.Select, outer func(query string) string) {
 	names, list := make([]string, len(fields)), make([]string, len(fields))
 	needed, inPlace := false, len(s.List) == len(fields)
 	for i, f := range fields {
 		names[i] = fmt.Sprintf("c%d", i+1)
-		shape := shapeOf(f.oid)
-		list[i] = shape.before + names[i] + shape.after
-		if shape.before == "" {
+		codec := codecOf(f.oid)
+		list[i] = codec.castPrefix + names[i] + codec.castSuffix
+		if codec.castPrefix == "" {
 			continue
 		}
 		needed = true
@@ -33,8 +33,8 @@ func withCasts(s sqlread.Selection, fields []field, keys int) (_ sqlread.Selecti
 	case inPlace:
 		own := slices.Clone(s.List)
 		for i, f := range fields {
-			shape := shapeOf(f.oid)
-			own[i] = shape.before + own[i] + shape.after
+			codec := codecOf(f.oid)
+			own[i] = codec.castPrefix + own[i] + codec.castSuffix
 		}
 		s.List = own
 		return s, nil
@@ -49,16 +49,16 @@ func withCasts(s sqlread.Selection, fields []field, keys int) (_ sqlread.Selecti
 }
 
 // match returns the columns of a result, or an error if they differ from those of the plan.
-func (r *Reader) match(fields []field, outs []int) ([]resultColumn, error) {
+func (r *Reader) match(fields []field, batchIndexes []int) ([]resultColumn, error) {
 	delivered := columnsOf(fields, r.special())
-	if err := r.MatchPlan(outs, len(fields), func(i int, planned plugins.Column) error { return sameColumn(delivered[i], planned) }); err != nil {
+	if err := r.MatchPlan(batchIndexes, len(fields), func(i int, planned plugins.Column) error { return sameColumn(delivered[i], planned) }); err != nil {
 		return nil, err
 	}
 	columns := make([]resultColumn, len(fields))
 	for i, f := range fields {
-		columns[i] = resultColumn{name: f.name, column: delivered[i], out: outs[i], special: r.special(), decode: shapeOf(f.oid).decode, oid: f.oid}
-		if outs[i] >= 0 {
-			columns[i].column.SourceType = r.Setup.Columns[outs[i]].SourceType
+		columns[i] = resultColumn{name: f.name, column: delivered[i], batchIndex: batchIndexes[i], special: r.special(), decode: codecOf(f.oid).decode, oid: f.oid}
+		if batchIndexes[i] >= 0 {
+			columns[i].column.SourceType = r.Setup.Columns[batchIndexes[i]].SourceType
 		}
 	}
 	return columns, nil

@@ -14,42 +14,42 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Row implements sqlread.Asker.
-func (r *Reader) Row(ctx context.Context, end int, query string) ([]*string, error) {
-	n, err := r.connect(ctx, end)
+// QueryRow implements sqlread.Querier.
+func (r *Reader) QueryRow(ctx context.Context, endpoint int, query string) ([]*string, error) {
+	s, err := r.connect(ctx, endpoint)
 	if err != nil {
 		return nil, err
 	}
-	return n.row(ctx, query)
+	return s.queryRow(ctx, query)
 }
 
-// Tables implements sqlread.Asker: the tables and views that the account may read.
-func (r *Reader) Tables(ctx context.Context, end int, t sqlconn.Table) ([]string, error) {
-	n, err := r.connect(ctx, end)
+// ListTables implements sqlread.Querier: the tables and views that the account may read.
+func (r *Reader) ListTables(ctx context.Context, endpoint int, t sqlconn.Table) ([]string, error) {
+	s, err := r.connect(ctx, endpoint)
 	if err != nil {
 		return nil, err
 	}
-	return sqlconn.FirstColumn(n.rows(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') "+
+	return sqlconn.FirstColumn(s.query(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') "+
 		"AND c.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))+") "+
 		"AND has_table_privilege(c.oid, 'SELECT')"))
 }
 
-// Greet implements sqlread.Catalogue.
-func (r *Reader) Greet(ctx context.Context, end int) (string, error) {
-	n, err := r.connect(ctx, end)
+// DescribeServer implements sqlread.Catalogue.
+func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, error) {
+	s, err := r.connect(ctx, endpoint)
 	if err != nil {
 		return "", err
 	}
-	row, err := n.row(ctx, "SELECT current_setting('server_version'), current_setting('server_encoding'), "+
+	row, err := s.queryRow(ctx, "SELECT current_setting('server_version'), current_setting('server_encoding'), "+
 		"(SELECT version FROM pg_stat_ssl WHERE pid = pg_backend_pid())")
 	if err != nil || row == nil {
-		return "", r.Fault("ask "+n.Address+" for its version", err)
+		return "", r.WrapError("ask "+s.Address+" for its version", err)
 	}
 	encrypted := "not encrypted"
 	if row[2] != nil {
 		encrypted = "encrypted with " + *row[2]
 	}
-	return fmt.Sprintf("connected to %s, version %s, encoding %s, %s", n.Address, sqlconn.Text(row[0]), sqlconn.Text(row[1]), encrypted), nil
+	return fmt.Sprintf("connected to %s, version %s, encoding %s, %s", s.Address, sqlconn.Text(row[0]), sqlconn.Text(row[1]), encrypted), nil
 }
 
 // regclass is the SQL of a table's object id; NULL if there is none.
@@ -61,38 +61,38 @@ func regclass(t sqlconn.Table) string {
 // passing over all the others.
 const tidRangeVersion = 140_000
 
-// Table implements sqlread.Catalogue.
-func (r *Reader) Table(ctx context.Context, end int, t sqlconn.Table) (sqlread.Table, error) {
+// DescribeTable implements sqlread.Catalogue.
+func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Table) (sqlread.Table, error) {
 	found := sqlread.Table{Rows: -1}
-	n, err := r.connect(ctx, end)
+	s, err := r.connect(ctx, endpoint)
 	if err != nil {
 		return found, err
 	}
 	// Reading by blocks needs a table with a file, and SELECT on the whole table.
-	row, err := n.row(ctx, fmt.Sprintf("SELECT CASE WHEN relkind IN ('r', 'm') AND has_table_privilege(oid, 'SELECT') AND current_setting('server_version_num')::int >= %d "+
+	row, err := s.queryRow(ctx, fmt.Sprintf("SELECT CASE WHEN relkind IN ('r', 'm') AND has_table_privilege(oid, 'SELECT') AND current_setting('server_version_num')::int >= %d "+
 		"THEN pg_relation_size(oid) / current_setting('block_size')::int ELSE 0 END, relkind = 'r' AND relhassubclass FROM pg_class WHERE oid = %s", tidRangeVersion, regclass(t)))
 	if err != nil || row == nil {
 		return found, err
 	}
 	var isParent bool
 	sqlconn.Scan(row, &found.Blocks, &isParent)
-	if found.Columns, err = r.Declared(ctx, end, t); err != nil {
+	if found.Columns, err = r.TableColumns(ctx, endpoint, t); err != nil {
 		return found, err
 	}
-	if found.Indexes, err = n.indexes(ctx, t, isParent); err != nil {
+	if found.Indexes, err = s.indexes(ctx, t, isParent); err != nil {
 		return found, err
 	}
-	found.Rows, err = n.estimate(ctx, "SELECT 1 FROM "+t.Quoted(quotes))
+	found.Rows, err = s.estimate(ctx, "SELECT 1 FROM "+t.Quoted(quotes))
 	return found, err
 }
 
-// Declared implements sqlread.Catalogue. A domain counts as its base type.
-func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlread.TableColumn, error) {
-	n, err := r.connect(ctx, end)
+// TableColumns implements sqlread.Catalogue. A domain counts as its base type.
+func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table) ([]sqlread.TableColumn, error) {
+	s, err := r.connect(ctx, endpoint)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := n.rows(ctx, "SELECT a.attname, format_type(a.atttypid, a.atttypmod), "+
+	rows, err := s.query(ctx, "SELECT a.attname, format_type(a.atttypid, a.atttypmod), "+
 		"CASE WHEN y.typtype = 'd' THEN y.typbasetype ELSE y.oid END, a.attnotnull, "+
 		"has_column_privilege(a.attrelid, a.attnum, 'SELECT') "+
 		"FROM pg_attribute a JOIN pg_type y ON y.oid = a.atttypid "+
@@ -107,7 +107,7 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 		c := &list[i]
 		sqlconn.Scan(row, &c.Name, &c.Type, &oid, &notNull, &readable)
 		c.Nullable, c.Denied, c.KeyKind = !notNull, !readable, keyKind(oid)
-		c.BecomesNull = shapeOf(oid).special && r.special() == specialNull
+		c.BecomesNull = codecOf(oid).hasSpecialValues && r.special() == specialNull
 	}
 	return list, nil
 }
@@ -117,7 +117,7 @@ func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlr
 func keyKind(oid uint32) plugins.Kind {
 	switch oid {
 	case oidInt2, oidInt4, oidInt8, oidOID, oidNumeric, oidText, oidVarchar, oidBPChar, oidUUID, oidBytea, oidDate, oidTimestamp, oidTimestamptz:
-		return shapeOf(oid).kind
+		return codecOf(oid).kind
 	}
 	return plugins.KindInvalid
 }
@@ -125,8 +125,8 @@ func keyKind(oid uint32) plugins.Kind {
 // indexes returns the btree indexes that cover all rows, the primary key first. A column is usable
 // if it is indexed in its default collation and order. JSON is used because servers before 11 lack
 // indnkeyatts. A parent's index does not cover child tables, whose rows are read too.
-func (n *session) indexes(ctx context.Context, t sqlconn.Table, isParent bool) ([]sqlread.Index, error) {
-	rows, err := n.rows(ctx, `SELECT i.indexrelid, i.indisunique AND a.attnotnull, a.attname,
+func (s *session) indexes(ctx context.Context, t sqlconn.Table, isParent bool) ([]sqlread.Index, error) {
+	rows, err := s.query(ctx, `SELECT i.indexrelid, i.indisunique AND a.attnotnull, a.attname,
 		i.indcollation[k-1] = a.attcollation AND o.opcdefault AND i.indoption[k-1] & 1 = 0
 	FROM pg_index i
 	JOIN pg_class c ON c.oid = i.indexrelid
@@ -156,17 +156,17 @@ func (n *session) indexes(ctx context.Context, t sqlconn.Table, isParent bool) (
 	return list, nil
 }
 
-// step is a step of a query's plan, as EXPLAIN gives it.
-type step struct {
+// planNode is a step of a query's plan, as EXPLAIN gives it.
+type planNode struct {
 	Type   string `json:"Node Type"`
 	Parent string `json:"Parent Relationship"`
-	Plans  []step
+	Plans  []planNode
 }
 
-// isOverRows reports whether a step combines or multiplies table rows. Subqueries in expressions
+// combinesRows reports whether a step combines or multiplies table rows. Subqueries in expressions
 // do not count.
-func (s step) isOverRows() bool {
-	inputs := slices.DeleteFunc(slices.Clone(s.Plans), func(p step) bool { return p.Parent == "InitPlan" || p.Parent == "SubPlan" })
+func (s planNode) combinesRows() bool {
+	inputs := slices.DeleteFunc(slices.Clone(s.Plans), func(p planNode) bool { return p.Parent == "InitPlan" || p.Parent == "SubPlan" })
 	switch s.Type {
 	case "Aggregate", "Group", "WindowAgg", "Unique", "ProjectSet":
 		return true
@@ -177,21 +177,21 @@ func (s step) isOverRows() bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(inputs, step.isOverRows)
+	return slices.ContainsFunc(inputs, planNode.combinesRows)
 }
 
-// IsOverRows implements sqlread.Planner. A function that makes several rows of one,
+// CombinesRows implements sqlread.PlanInspector. A function that makes several rows of one,
 // such as unnest(), counts as well.
-func (r *Reader) IsOverRows(ctx context.Context, s sqlread.Split) (bool, error) {
-	row, err := r.Row(ctx, s.Endpoint, "EXPLAIN (FORMAT JSON) "+r.Job.Query(r.Job.Selection(s, nil), sqlread.Split{}, nil))
+func (r *Reader) CombinesRows(ctx context.Context, s sqlread.Split) (bool, error) {
+	row, err := r.QueryRow(ctx, s.Endpoint, "EXPLAIN (FORMAT JSON) "+r.Job.Query(r.Job.SelectFor(s, nil), sqlread.Split{}, nil))
 	if err != nil || row == nil {
 		return false, err
 	}
-	var plan []struct{ Plan step }
+	var plan []struct{ Plan planNode }
 	if err := json.Unmarshal([]byte(sqlconn.Text(row[0])), &plan); err != nil || len(plan) == 0 {
 		return true, nil // an unknown plan format: one query is always right
 	}
-	return plan[0].Plan.isOverRows(), nil
+	return plan[0].Plan.combinesRows(), nil
 }
 
 var planRows = lazyregexp.New(`"Plan Rows": (\d+)`)
@@ -199,8 +199,8 @@ var planRows = lazyregexp.New(`"Plan Rows": (\d+)`)
 // estimate returns the number of rows that the planner expects of a query, -1
 // if it does not say. It works from the size of the file, so it does not lag
 // after a load as the statistics do.
-func (n *session) estimate(ctx context.Context, query string) (int64, error) {
-	row, err := n.row(ctx, "EXPLAIN (FORMAT JSON) "+query)
+func (s *session) estimate(ctx context.Context, query string) (int64, error) {
+	row, err := s.queryRow(ctx, "EXPLAIN (FORMAT JSON) "+query)
 	if err != nil || row == nil {
 		return -1, err
 	}
@@ -215,9 +215,9 @@ func (n *session) estimate(ctx context.Context, query string) (int64, error) {
 	return rows, nil
 }
 
-// Next implements sqlread.Counter: the number after the last value of the column's own sequence.
-func (r *Reader) Next(ctx context.Context, end int, table, column string) (string, error) {
-	row, err := r.Row(ctx, end, "SELECT (1 + pg_sequence_last_value(pg_get_serial_sequence("+sqltext.QuoteText(table)+", "+sqltext.QuoteText(column)+")::regclass))::text")
+// NextAutoIncrement implements sqlread.AutoIncrementer: the number after the last value of the column's own sequence.
+func (r *Reader) NextAutoIncrement(ctx context.Context, endpoint int, table, column string) (string, error) {
+	row, err := r.QueryRow(ctx, endpoint, "SELECT (1 + pg_sequence_last_value(pg_get_serial_sequence("+sqltext.QuoteText(table)+", "+sqltext.QuoteText(column)+")::regclass))::text")
 	if err != nil || len(row) == 0 || row[0] == nil {
 		return "", err
 	}

@@ -28,8 +28,8 @@ func (c *Config) endpoints() ([]sqlconn.Endpoint, []plugins.Finding) {
 // Validate implements plugins.Config. It also fills in tls.mode from the URL's
 // parameters, or by default.
 func (c *Config) Validate() []plugins.Finding {
-	ends, found := c.endpoints()
-	found = append(found, c.applyParameters(ends)...)
-	found = append(found, c.Config.Validate(lexis.Unbalanced)...)
+	endpoints, found := c.endpoints()
+	found = append(found, c.applyParameters(endpoints)...)
+	found = append(found, c.Config.Validate(syntax.Unbalanced)...)
 	return append(found, sqlconn.OneOf("specialValue", c.SpecialValue, string(specialError), string(specialNull))...)
 }

@@ -19,24 +19,24 @@ import (
 //
 //	header: "PGCOPY\n\377\r\n\0" | flags, 4 | length of more, 4 | more
 type copyOut struct {
-	in      *messages
+	in      *messageReader
 	started bool // the header was read
 }
 
 var copySignature = []byte("PGCOPY\n\xff\r\n\x00")
 
-// errEnd says that a copy has come to its end; the connection is idle.
-var errEnd = errors.New("end of copy")
+// errCopyDone says that a copy has come to its end; the connection is idle.
+var errCopyDone = errors.New("end of copy")
 
 // startCopy sends the statement and waits, limit at most, until rows come.
-func startCopy(ctx context.Context, in *messages, statement string, limit time.Duration) (*copyOut, error) {
-	defer in.Watch(ctx)()
+func startCopy(ctx context.Context, in *messageReader, statement string, limit time.Duration) (*copyOut, error) {
+	defer in.CancelOn(ctx)()
 	if err := in.send(statement, limit); err != nil {
 		return nil, err
 	}
-	idle := in.Idle
-	in.Idle = limit
-	defer func() { in.Idle = idle }()
+	idle := in.IdleTimeout
+	in.IdleTimeout = limit
+	defer func() { in.IdleTimeout = idle }()
 	kind, payload, _, err := in.next(ctx, controlBytes)
 	switch {
 	case err != nil:
@@ -51,7 +51,7 @@ func startCopy(ctx context.Context, in *messages, statement string, limit time.D
 
 // failCopy returns the server's error; the answer is read to its end, so that
 // the connection can be used again.
-func failCopy(ctx context.Context, in *messages, payload []byte) error {
+func failCopy(ctx context.Context, in *messageReader, payload []byte) error {
 	failure := serverError(payload)
 	for {
 		kind, _, _, err := in.next(ctx, controlBytes)
@@ -59,12 +59,12 @@ func failCopy(ctx context.Context, in *messages, payload []byte) error {
 			return failure // a FATAL error ends the connection, too
 		}
 		if kind == messageReady {
-			return errors.Join(failure, in.rest())
+			return errors.Join(failure, in.markIdle())
 		}
 	}
 }
 
-// next returns the next tuple and its size, as messages.next does, or errEnd.
+// next returns the next tuple and its size, as messages.next does, or errCopyDone.
 func (c *copyOut) next(ctx context.Context, limit int) (tuple []byte, size int, err error) {
 	for {
 		kind, payload, size, err := c.in.next(ctx, limit)
@@ -74,10 +74,10 @@ func (c *copyOut) next(ctx context.Context, limit int) (tuple []byte, size int, 
 		case kind == messageError:
 			return nil, 0, failCopy(ctx, c.in, payload)
 		case kind == messageReady:
-			if err := c.in.rest(); err != nil {
+			if err := c.in.markIdle(); err != nil {
 				return nil, 0, err
 			}
-			return nil, 0, errEnd
+			return nil, 0, errCopyDone
 		case kind == messageCopyDone || kind == messageComplete:
 			continue
 		case kind != messageCopyData:

@@ -16,8 +16,8 @@ import (
 func wireOf() []resultColumn {
 	var list []resultColumn
 	for _, oid := range []uint32{oidBool, oidInt2, oidInt4, oidInt8, oidFloat4, oidFloat8, oidNumeric, oidText, oidBytea, oidDate, oidTime, oidTimestamp, oidUUID, oidJSONB} {
-		f := field{name: "c", oid: oid, modifier: -1, nullable: true}
-		list = append(list, resultColumn{name: "c", column: columnOf(f, specialError), out: len(list), special: specialError, decode: shapeOf(oid).decode, oid: oid})
+		f := field{name: "c", oid: oid, typmod: -1, nullable: true}
+		list = append(list, resultColumn{name: "c", column: columnOf(f, specialError), batchIndex: len(list), special: specialError, decode: codecOf(oid).decode, oid: oid})
 	}
 	return list
 }
@@ -55,7 +55,7 @@ func FuzzDecoder(f *testing.F) {
 			shape = append(shape, c.column)
 		}
 		b := plugins.NewBatch(shape)
-		_, why := d.row(p, b.Columns)
+		_, why := d.decodeRow(p, b.Columns)
 		d.Raw(p)
 		if why != decoded {
 			return

@@ -11,12 +11,12 @@ import (
 // decodeBlock decodes tuples that are complete in the buffer. It returns false, and has changed
 // nothing, if the next message must be read alone.
 func (d *decoder) decodeBlock(c *copyOut, b *plugins.Batch, constants []sqlread.Constant, maxRowBytes int) bool {
-	k, data := &d.block, c.in.Unread()
-	if !c.started || !k.Begin(data, b) {
+	block, data := &d.block, c.in.Unread()
+	if !c.started || !block.Begin(data, b) {
 		return false
 	}
 	start, end := 0, 0 // of the last tuple
-	for k.HasRoom() && end+7 <= len(data) {
+	for block.HasRoom() && end+7 <= len(data) {
 		header := data[end : end+7]
 		size := int(binary.BigEndian.Uint32(header[1:])) - 4
 		if header[0] != messageCopyData || int(binary.BigEndian.Uint16(header[5:])) != len(d.columns) ||
@@ -24,22 +24,22 @@ func (d *decoder) decodeBlock(c *copyOut, b *plugins.Batch, constants []sqlread.
 			break
 		}
 		start, end = end+5, end+5+size
-		k.Add(start+2, end, size)
+		block.Add(start+2, end, size)
 	}
 	if end == 0 {
 		return false
 	}
 	var key []byte
 	for i := range d.columns {
-		if !findFields(k) || !d.columns[i].decodeFields(k, d.vector(i, b.Columns)) {
-			k.Reject(b)
+		if !findFields(block) || !d.columns[i].decodeFields(block, d.vector(i, b.Columns)) {
+			block.Reject(b)
 			return false
 		}
 		if i+1 == d.KeyColumns {
-			key = data[start:k.Rows[len(k.Rows)-1].From]
+			key = data[start:block.Rows[len(block.Rows)-1].From]
 		}
 	}
-	if !k.Accept(b, constants) {
+	if !block.Accept(b, constants) {
 		return false
 	}
 	d.LastRow = append(d.LastRow[:0], key...)
@@ -48,8 +48,8 @@ func (d *decoder) decodeBlock(c *copyOut, b *plugins.Batch, constants []sqlread.
 }
 
 // findFields sets the fields of the block to the next column. A NULL is the zero Span.
-func findFields(k *sqlread.Block) bool {
-	data, rows, fields := k.Data, k.Rows, k.BeginColumn(len(k.Rows))
+func findFields(block *sqlread.Block) bool {
+	data, rows, fields := block.Data, block.Rows, block.BeginColumn(len(block.Rows))
 	for i, row := range rows {
 		from := row.From + 4
 		if from > row.To {
@@ -59,7 +59,7 @@ func findFields(k *sqlread.Block) bool {
 		case uint32(size) <= uint32(row.To-from):
 			fields[i], rows[i].From = rowblock.Span{From: from, To: from + size}, from+size
 		case size == -1:
-			fields[i], rows[i].From, k.Nulls = rowblock.Span{}, from, append(k.Nulls, int32(i))
+			fields[i], rows[i].From, block.Nulls = rowblock.Span{}, from, append(block.Nulls, int32(i))
 		default:
 			return false
 		}
@@ -68,14 +68,14 @@ func findFields(k *sqlread.Block) bool {
 }
 
 // decodeFields appends the fields of the block to v, and says whether all values were good.
-func (c *resultColumn) decodeFields(k *sqlread.Block, v *plugins.Vector) bool {
-	data := k.Data
+func (c *resultColumn) decodeFields(block *sqlread.Block, v *plugins.Vector) bool {
+	data := block.Data
 	switch c.oid {
 	case oidText, oidVarchar, oidBPChar:
-		return k.AppendTexts(v)
+		return block.AppendTexts(v)
 	case oidInt4, oidInt8:
-		ints, wide := k.AppendInts(v), c.oid == oidInt8
-		for i, f := range k.Fields {
+		ints, wide := block.AppendInts(v), c.oid == oidInt8
+		for i, f := range block.Fields {
 			switch p := data[f.From:f.To]; {
 			case wide && len(p) == 8:
 				ints[i] = int64(binary.BigEndian.Uint64(p))
@@ -89,7 +89,7 @@ func (c *resultColumn) decodeFields(k *sqlread.Block, v *plugins.Vector) bool {
 		}
 		return true
 	}
-	for _, f := range k.Fields {
+	for _, f := range block.Fields {
 		if f.To == 0 {
 			v.AppendNull()
 		} else if c.decode(c, v, data[f.From:f.To]) != decoded {

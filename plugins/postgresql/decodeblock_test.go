@@ -26,14 +26,14 @@ func TestBlockDecodesAsSingleRows(t *testing.T) {
 			var sent []byte
 			for _, p := range rows {
 				sent = append(binary.BigEndian.AppendUint32(append(sent, messageCopyData), uint32(len(p)+4)), p...)
-				_, why := single.row(p, want.Columns)
+				_, why := single.decodeRow(p, want.Columns)
 				want.EndRow(len(p))
 				good = good && why == decoded
 			}
 			client, server := net.Pipe()
 			go server.Write(sent)
 			in := newMessages(client, 0)
-			if err := in.Need(t.Context(), len(sent)); err != nil {
+			if err := in.Fill(t.Context(), len(sent)); err != nil {
 				t.Fatal(err)
 			}
 			taken := block.decodeBlock(&copyOut{in: in, started: true}, got, nil, 1<<20)

@@ -15,36 +15,36 @@ import (
 type resultColumn struct {
 	name   string
 	column plugins.Column
-	// out is its place in the batch; -1 for a key column that is only read
+	// batchIndex is its place in the batch; -1 for a key column that is only read
 	// for the position.
-	out     int
-	special specialPolicy
-	decode  decodeFunc
-	oid     uint32
+	batchIndex int
+	special    specialPolicy
+	decode     decodeFunc
+	oid        uint32
 }
 
 // decoder turns the tuples of one result into vectors.
 type decoder struct {
 	sqlread.WireDecoder
 	columns []resultColumn
-	// hidden takes the values of columns that the job did not ask for.
-	hidden []plugins.Vector
+	// unselected takes the values of columns that the job did not ask for.
+	unselected []plugins.Vector
 
 	block sqlread.Block
 }
 
 func newDecoder(columns []resultColumn, keys int) *decoder {
-	d := &decoder{columns: columns, hidden: make([]plugins.Vector, len(columns))}
+	d := &decoder{columns: columns, unselected: make([]plugins.Vector, len(columns))}
 	d.Format, d.KeyColumns = d, keys
 	return d
 }
 
-// row decodes one tuple into the vectors:
+// decodeRow decodes one tuple into the vectors:
 //
 //	| fields, 2 | length, 4 | value | length, 4 | value ...    a length of -1 is NULL
 //
 // If it refuses the row, it returns the bad column. The caller must then remove the partial row.
-func (d *decoder) row(p []byte, out []plugins.Vector) (badColumn int, why verdict) {
+func (d *decoder) decodeRow(p []byte, out []plugins.Vector) (badColumn int, why decodeResult) {
 	if len(p) < 2 || int(binary.BigEndian.Uint16(p)) != len(d.columns) {
 		return 0, malformed
 	}
@@ -80,10 +80,10 @@ func (d *decoder) row(p []byte, out []plugins.Vector) (badColumn int, why verdic
 
 // vector returns where column k goes.
 func (d *decoder) vector(k int, out []plugins.Vector) *plugins.Vector {
-	if at := d.columns[k].out; at >= 0 {
+	if at := d.columns[k].batchIndex; at >= 0 {
 		return &out[at]
 	}
-	v := &d.hidden[k]
+	v := &d.unselected[k]
 	v.Reset(d.columns[k].column.Kind)
 	return v
 }
@@ -143,7 +143,7 @@ func (d *decoder) Raw(p []byte) string {
 		if next < 0 && len(value) == 0 {
 			break
 		}
-		if d.HideKeys && d.columns[k].out < 0 {
+		if d.HideKeys && d.columns[k].batchIndex < 0 {
 			i = next
 			continue
 		}
@@ -174,7 +174,7 @@ func (d *decoder) rawValue(c *resultColumn, value []byte, null bool) string {
 	return string(text)
 }
 
-// specialName is the server's word for a value that specialTo decides on.
+// specialName is the server's word for a value that appendSpecial decides on.
 func specialName(kind plugins.Kind, value []byte) string {
 	switch {
 	case kind == plugins.KindDecimal && binary.BigEndian.Uint16(value[4:]) == numericSpecial:

@@ -22,11 +22,11 @@ const (
 	specialNull specialPolicy = "null"
 )
 
-// verdict says whether a value was decoded, or why its row is refused.
-type verdict uint8
+// decodeResult says whether a value was decoded, or why its row is refused.
+type decodeResult uint8
 
 const (
-	decoded verdict = iota
+	decoded decodeResult = iota
 	// malformed: the field violates the protocol. The connection fails, and no row is dirty.
 	malformed
 	// notUTF8: the bytes of a text are not UTF-8 (a database in SQL_ASCII).
@@ -37,7 +37,7 @@ const (
 	outOfRange
 )
 
-var refusals = map[verdict]sqlread.Refusal{
+var refusals = map[decodeResult]sqlread.Refusal{
 	notUTF8:      {Code: plugins.RowEncoding, Text: "the bytes are no UTF-8 text"},
 	specialValue: {Code: plugins.RowConversion, Text: "infinity or NaN, which specialValue: error refuses"},
 	outOfRange:   {Code: plugins.RowOverflow, Text: "a time beyond the year 294246"},
@@ -45,9 +45,9 @@ var refusals = map[verdict]sqlread.Refusal{
 
 // decodeFunc appends the value of a field that is not NULL to v. The formats
 // are those of the types' send functions (src/backend/utils/adt of PostgreSQL).
-type decodeFunc func(c *resultColumn, v *plugins.Vector, p []byte) verdict
+type decodeFunc func(c *resultColumn, v *plugins.Vector, p []byte) decodeResult
 
-func decodeBool(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeBool(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 1 {
 		return malformed
 	}
@@ -55,7 +55,7 @@ func decodeBool(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
 	return decoded
 }
 
-func decodeInt2(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeInt2(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 2 {
 		return malformed
 	}
@@ -63,7 +63,7 @@ func decodeInt2(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
 	return decoded
 }
 
-func decodeInt4(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeInt4(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 4 {
 		return malformed
 	}
@@ -71,7 +71,7 @@ func decodeInt4(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
 	return decoded
 }
 
-func decodeInt8(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeInt8(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 8 {
 		return malformed
 	}
@@ -79,7 +79,7 @@ func decodeInt8(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
 	return decoded
 }
 
-func decodeOID(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeOID(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 4 {
 		return malformed
 	}
@@ -87,7 +87,7 @@ func decodeOID(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
 	return decoded
 }
 
-func decodeFloat4(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeFloat4(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 4 {
 		return malformed
 	}
@@ -95,7 +95,7 @@ func decodeFloat4(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
 	return decoded
 }
 
-func decodeFloat8(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeFloat8(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 8 {
 		return malformed
 	}
@@ -103,7 +103,7 @@ func decodeFloat8(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
 	return decoded
 }
 
-func decodeText(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeText(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if !plugins.ValidUTF8(p) {
 		return notUTF8
 	}
@@ -111,20 +111,20 @@ func decodeText(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
 	return decoded
 }
 
-func decodeBytes(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeBytes(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	v.AppendBytes(p)
 	return decoded
 }
 
 // decodeJSONB: a version, 1, before the text.
-func decodeJSONB(c *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeJSONB(c *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) < 1 || p[0] != 1 {
 		return malformed
 	}
 	return decodeText(c, v, p[1:])
 }
 
-func decodeUUID(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeUUID(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 16 {
 		return malformed
 	}
@@ -145,32 +145,32 @@ const (
 )
 
 // decodeDate: days since 2000-01-01; the two ends of int32 are infinity.
-func decodeDate(c *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeDate(c *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 4 {
 		return malformed
 	}
 	days := int32(binary.BigEndian.Uint32(p))
 	if days == math.MinInt32 || days == math.MaxInt32 {
-		return c.specialTo(v)
+		return c.appendSpecial(v)
 	}
 	v.AppendInt(int64(days) + epochDays)
 	return decoded
 }
 
-func decodeTime(_ *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeTime(_ *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	return decodeInt8(nil, v, p)
 }
 
 // decodeTimestamp: microseconds since 2000-01-01; the two ends of int64 are
 // infinity.
-func decodeTimestamp(c *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeTimestamp(c *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) != 8 {
 		return malformed
 	}
 	micros := int64(binary.BigEndian.Uint64(p))
 	switch {
 	case micros == math.MinInt64 || micros == math.MaxInt64:
-		return c.specialTo(v)
+		return c.appendSpecial(v)
 	case micros > math.MaxInt64-epochMicros:
 		return outOfRange
 	}
@@ -178,8 +178,8 @@ func decodeTimestamp(c *resultColumn, v *plugins.Vector, p []byte) verdict {
 	return decoded
 }
 
-// specialTo follows the policy for a value that no other system has.
-func (c *resultColumn) specialTo(v *plugins.Vector) verdict {
+// appendSpecial follows the policy for a value that no other system has.
+func (c *resultColumn) appendSpecial(v *plugins.Vector) decodeResult {
 	if c.special == specialNull {
 		v.AppendNull()
 		return decoded
@@ -201,14 +201,14 @@ const (
 //
 // The first group counts 10000^weight; groups of zeros at either end are left
 // out.
-func decodeNumeric(c *resultColumn, v *plugins.Vector, p []byte) verdict {
+func decodeNumeric(c *resultColumn, v *plugins.Vector, p []byte) decodeResult {
 	if len(p) < 8 {
 		return malformed
 	}
 	groups, weight := int(binary.BigEndian.Uint16(p)), int(int16(binary.BigEndian.Uint16(p[2:])))
 	sign, scale := binary.BigEndian.Uint16(p[4:]), int(binary.BigEndian.Uint16(p[6:]))
 	if sign&numericSpecial == numericSpecial {
-		return c.specialTo(v)
+		return c.appendSpecial(v)
 	}
 	digits := p[8:]
 	if len(digits) != 2*groups || sign != numericPositive && sign != numericNegative {

@@ -9,25 +9,25 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Columns implements sqlread.Asker.
-func (r *Reader) Columns(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	fields, err := r.ask(ctx, end, query)
+// QueryColumns implements sqlread.Querier.
+func (r *Reader) QueryColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
+	fields, err := r.describeQuery(ctx, endpoint, query)
 	if err != nil {
 		return nil, err
 	}
 	for i := range fields {
-		fields[i].source = fields[i].name
+		fields[i].declaredType = fields[i].name
 	}
 	return columnsOf(fields, specialError), nil
 }
 
-// Result implements sqlread.Catalogue.
-func (r *Reader) Result(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	fields, err := r.ask(ctx, end, query)
+// ResultColumns implements sqlread.Catalogue.
+func (r *Reader) ResultColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
+	fields, err := r.describeQuery(ctx, endpoint, query)
 	if err != nil {
 		return nil, err
 	}
-	if err := r.nameTypes(ctx, end, fields); err != nil {
+	if err := r.nameTypes(ctx, endpoint, fields); err != nil {
 		return nil, err
 	}
 	columns := columnsOf(fields, r.special())
@@ -37,46 +37,46 @@ func (r *Reader) Result(ctx context.Context, end int, query string) ([]plugins.C
 	return columns, nil
 }
 
-// Parse implements sqlread.Catalogue. It uses EXPLAIN, which also checks permissions.
-func (r *Reader) Parse(ctx context.Context, end int, query string) error {
-	_, err := r.Row(ctx, end, "EXPLAIN "+query)
+// CheckQuery implements sqlread.Catalogue. It uses EXPLAIN, which also checks permissions.
+func (r *Reader) CheckQuery(ctx context.Context, endpoint int, query string) error {
+	_, err := r.QueryRow(ctx, endpoint, "EXPLAIN "+query)
 	return err
 }
 
 // nameTypes asks for the names of the fields' types.
-func (r *Reader) nameTypes(ctx context.Context, end int, fields []field) error {
-	n, err := r.connect(ctx, end)
+func (r *Reader) nameTypes(ctx context.Context, endpoint int, fields []field) error {
+	s, err := r.connect(ctx, endpoint)
 	if err != nil {
 		return err
 	}
 	names := make([]string, len(fields))
 	for i, f := range fields {
-		names[i] = fmt.Sprintf("format_type(%d, %d)", f.oid, f.modifier)
+		names[i] = fmt.Sprintf("format_type(%d, %d)", f.oid, f.typmod)
 	}
-	row, err := n.row(ctx, "SELECT "+strings.Join(names, ", "))
+	row, err := s.queryRow(ctx, "SELECT "+strings.Join(names, ", "))
 	if err != nil {
 		return err
 	}
 	for i := range fields {
-		fields[i].source = sqlconn.Text(row[i])
+		fields[i].declaredType = sqlconn.Text(row[i])
 	}
 	return nil
 }
 
-// ask asks what columns a query gives, without running it.
-func (r *Reader) ask(ctx context.Context, end int, query string) ([]field, error) {
-	n, err := r.connect(ctx, end)
+// describeQuery asks what columns a query gives, without running it.
+func (r *Reader) describeQuery(ctx context.Context, endpoint int, query string) ([]field, error) {
+	s, err := r.connect(ctx, endpoint)
 	if err != nil {
 		return nil, err
 	}
-	found, err := n.describe(ctx, query)
+	found, err := s.describe(ctx, query)
 	if err != nil {
-		r.disconnect(end) // within a transaction nothing more would be answered
+		r.disconnect(endpoint) // within a transaction nothing more would be answered
 		return nil, err
 	}
 	fields := make([]field, len(found))
 	for i, f := range found {
-		fields[i] = field{name: f.Name, oid: f.DataTypeOID, modifier: f.TypeModifier, nullable: true}
+		fields[i] = field{name: f.Name, oid: f.DataTypeOID, typmod: f.TypeModifier, nullable: true}
 	}
 	return fields, nil
 }

@@ -13,7 +13,7 @@ import (
 // dialect describes PostgreSQL's SQL. The server uses an index range for (a, b) > (1, 'x'), but
 // not for the form with OR.
 func dialect() sqlread.SQL {
-	return sqlread.SQL{Quotes: quotes, Syntax: lexis, Bare: true, Literal: literal, Text: textSQL, ByRow: true, Wraps: true, InBlocks: inBlocks}
+	return sqlread.SQL{Quotes: quotes, Syntax: syntax, UnquotedInFlinkX: true, Literal: literal, KeyText: keyText, RowComparison: true, AlwaysSubquery: true, BlockRange: blockRange}
 }
 
 // quote quotes an identifier.
@@ -32,19 +32,19 @@ func literal(kind plugins.Kind, text string) string {
 	case plugins.KindBytes:
 		return `'\x` + text + "'"
 	case plugins.KindTimestamp: // in UTC, whatever the zone of the session
-		if day, isBC := strings.CutSuffix(farYear(text), " BC"); strings.Contains(day, ":") {
+		if day, isBC := strings.CutSuffix(yearWithEra(text), " BC"); strings.Contains(day, ":") {
 			return sqltext.QuoteText(day + "+00" + pick(isBC, " BC", ""))
 		}
 	case plugins.KindDate, plugins.KindDatetime:
-		return sqltext.QuoteText(farYear(text))
+		return sqltext.QuoteText(yearWithEra(text))
 	}
 	return sqltext.QuoteText(text)
 }
 
-// farYear turns years beyond 0 to 9999 from ISO 8601, where 0 is the year
+// yearWithEra turns years beyond 0 to 9999 from ISO 8601, where 0 is the year
 // before 1, into the server's form: +12345-01-01 and -0043-03-15 become
 // 12345-01-01 and 0044-03-15 BC.
-func farYear(text string) string {
+func yearWithEra(text string) string {
 	if strings.HasPrefix(text, "+") {
 		return text[1:]
 	}
@@ -57,8 +57,8 @@ func farYear(text string) string {
 	return fmt.Sprintf("%04d-%s BC", n+1, rest)
 }
 
-// textSQL formats an expression for a sqlread.Tuple.
-func textSQL(kind plugins.Kind, expression string) string {
+// keyText formats an expression for a sqlread.Tuple.
+func keyText(kind plugins.Kind, expression string) string {
 	switch kind {
 	case plugins.KindBytes:
 		return "encode(" + expression + ", 'hex')"
@@ -68,7 +68,7 @@ func textSQL(kind plugins.Kind, expression string) string {
 	return expression + "::text"
 }
 
-func inBlocks(b sqlread.Blocks) []string {
+func blockRange(b sqlread.Blocks) []string {
 	list := []string{fmt.Sprintf("ctid >= '(%d,0)'::tid", b.From)}
 	if b.To > 0 {
 		list = append(list, fmt.Sprintf("ctid < '(%d,0)'::tid", b.To))
@@ -81,8 +81,8 @@ func copyOf(query string) string {
 	return "COPY " + sqltext.Parenthesize(query) + " TO STDOUT (FORMAT binary)"
 }
 
-// lexis describes strings, names and comments. A backslash escapes only in E'...'.
-var lexis = sqltext.Syntax{Quotes: `'"`,
+// syntax describes strings, names and comments. A backslash escapes only in E'...'.
+var syntax = sqltext.Syntax{Quotes: `'"`,
 	Escapes: func(text string, start int) bool {
 		return text[start] == '\'' && start > 0 && (text[start-1] == 'E' || text[start-1] == 'e')
 	}}

@@ -6,7 +6,7 @@
 // directly from the socket's buffer into the vectors of the batch. Each column has one
 // decoding function, which is chosen once for each query:
 //
-//	socket -> sqlconn.Buffer -> copyOut -> decoder.row -> plugins.Vector
+//	socket -> sqlconn.Buffer -> copyOut -> decoder.decodeRow -> plugins.Vector
 //
 // The library pgconn does login, TLS and queries of the catalogue, on the same
 // connection. The server casts types without a decoder to text.

@@ -18,8 +18,8 @@ func serverErrorOf(err error) *pgconn.PgError {
 	return nil
 }
 
-// stateOf returns the SQLSTATE of the server's error in err's chain, or "".
-func stateOf(err error) string {
+// sqlState returns the SQLSTATE of the server's error in err's chain, or "".
+func sqlState(err error) string {
 	if e := serverErrorOf(err); e != nil {
 		return e.Code
 	}
@@ -70,24 +70,24 @@ var errorClasses = map[string]errorClass{
 	"57P03": {plugins.Transient, plugins.ReasonUnreachable, ""},
 }
 
-// Fault implements sqlread.Asker. After an error the connection may be in an aborted
+// WrapError implements sqlread.Querier. After an error the connection may be in an aborted
 // transaction or in mid-answer, and is given up.
-func (r *Reader) Fault(op string, err error) error {
+func (r *Reader) WrapError(op string, err error) error {
 	if err == nil {
 		return nil
 	}
 	r.Disconnect()
-	return fault(op, err)
+	return wrapError(op, err)
 }
 
-// IsMissing implements sqlread.Catalogue.
-func (r *Reader) IsMissing(err error) bool { return stateOf(err) == undefinedTable }
+// IsTableMissing implements sqlread.Catalogue.
+func (r *Reader) IsTableMissing(err error) bool { return sqlState(err) == undefinedTable }
 
-// fault adds the operation and the class to err, as sqlconn.WrapError does.
-func fault(op string, err error) error { return sqlconn.WrapError(op, err, classify) }
+// wrapError adds the operation and the class to err, as sqlconn.WrapError does.
+func wrapError(op string, err error) error { return sqlconn.WrapError(op, err, classify) }
 
 func classify(err error) sqlconn.ErrorClass {
-	state := stateOf(err)
+	state := sqlState(err)
 	if len(state) != 5 {
 		return sqlconn.NetworkErrorClass(err)
 	}

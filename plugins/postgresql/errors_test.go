@@ -149,9 +149,9 @@ func TestSessionsWriteNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer made.Close()
-	if err := made.Open(t.Context(), plugins.Split{}, ""); stateOf(err) != "25006" {
+	if err := made.Open(t.Context(), plugins.Split{}, ""); sqlState(err) != "25006" {
 		err = firstRead(t, made)
-		if stateOf(err) != "25006" {
+		if sqlState(err) != "25006" {
 			t.Errorf("a query that writes: %v", err)
 		}
 	}

@@ -24,6 +24,6 @@ func fold(name string) string {
 // columns are left to the server.
 func (c *Config) folded() *Config {
 	f := *c
-	f.Schema, f.Config = fold(c.Schema), sqlread.Folding(fold).Config(c.Config, sqlread.SQL{Quotes: quotes, Syntax: lexis})
+	f.Schema, f.Config = fold(c.Schema), sqlread.Folding(fold).Config(c.Config, sqlread.SQL{Quotes: quotes, Syntax: syntax})
 	return &f
 }

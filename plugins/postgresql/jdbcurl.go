@@ -26,14 +26,14 @@ var schemes = []string{"jdbc:postgresql://", "postgresql://", "jdbc:pgsql://", "
 func parseURL(text string) (sqlconn.Target, error) {
 	t, err := sqlconn.ParseURL(text, 5432, schemes)
 	schema, _, several := strings.Cut(cmp.Or(t.Parameters["currentschema"], t.Parameters["searchpath"]), ",")
-	t.Path = several
+	t.HasSearchPath = several
 	t.Schema = strings.Trim(strings.TrimSpace(schema), `"`)
 	return t, err
 }
 
-// ofURL returns statements for pgjdbc's session settings: the search path for the job's SQL, and
+// urlSettings returns statements for pgjdbc's session settings: the search path for the job's SQL, and
 // options such as -c search_path=sales.
-func ofURL(t sqlconn.Target) []string {
+func urlSettings(t sqlconn.Target) []string {
 	var list []string
 	set := func(name, value string) {
 		list = append(list, "SELECT set_config("+sqltext.QuoteText(name)+", "+sqltext.QuoteText(value)+", false)")
@@ -52,9 +52,9 @@ func ofURL(t sqlconn.Target) []string {
 
 // applyParameters fills in tls.mode and tls.ca from the first URL, and notes
 // parameters that have no effect.
-func (c *Config) applyParameters(ends []sqlconn.Endpoint) []plugins.Finding {
-	_, found := c.ApplyParameters(parameters, ends)
-	for _, e := range ends {
+func (c *Config) applyParameters(endpoints []sqlconn.Endpoint) []plugins.Finding {
+	_, found := c.ApplyParameters(parameters, endpoints)
+	for _, e := range endpoints {
 		for _, t := range e.Targets {
 			c.TLS.CA = cmp.Or(c.TLS.CA, t.Parameters["sslrootcert"])
 		}

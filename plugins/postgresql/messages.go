@@ -33,24 +33,24 @@ const (
 // The transaction statuses of ReadyForQuery.
 const txIdle, txOpen, txFailed = 'I', 'T', 'E'
 
-// messages reads what a server sends, message by message:
+// messageReader reads what a server sends, message by message:
 //
 //	| type | length with itself, 4 bytes big endian | payload |
 //
 // Between statements the server sends nothing that pgconn needs, so both can use the connection in
 // turn.
-type messages struct {
+type messageReader struct {
 	sqlconn.Buffer
 	conn net.Conn
 	busy bool // a statement was sent whose answer has not ended
 }
 
-func newMessages(conn net.Conn, idle time.Duration) *messages {
-	return &messages{Buffer: sqlconn.NewBuffer(conn, idle), conn: conn}
+func newMessages(conn net.Conn, idle time.Duration) *messageReader {
+	return &messageReader{Buffer: sqlconn.NewBuffer(conn, idle), conn: conn}
 }
 
 // send writes a statement in the simple protocol.
-func (m *messages) send(statement string, limit time.Duration) error {
+func (m *messageReader) send(statement string, limit time.Duration) error {
 	out := make([]byte, 5, len(statement)+6)
 	out[0] = messageQuery
 	binary.BigEndian.PutUint32(out[1:], uint32(len(statement)+5))
@@ -68,9 +68,9 @@ func (m *messages) send(statement string, limit time.Duration) error {
 // next returns the type, payload and full size of the next message. The slice is valid until the
 // next call. If size > limit, it holds only a prefix, and the rest is discarded. Asynchronous
 // messages are skipped.
-func (m *messages) next(ctx context.Context, limit int) (kind byte, payload []byte, size int, err error) {
+func (m *messageReader) next(ctx context.Context, limit int) (kind byte, payload []byte, size int, err error) {
 	for {
-		if err := m.Need(ctx, 5); err != nil {
+		if err := m.Fill(ctx, 5); err != nil {
 			return 0, nil, 0, err
 		}
 		h := m.Take(5)
@@ -91,9 +91,9 @@ func (m *messages) next(ctx context.Context, limit int) (kind byte, payload []by
 }
 
 // payload returns the next size bytes, or a prefix if they are above limit.
-func (m *messages) payload(ctx context.Context, size, limit int) ([]byte, error) {
+func (m *messageReader) payload(ctx context.Context, size, limit int) ([]byte, error) {
 	if size <= limit && size <= sqlconn.BufferBytes {
-		if err := m.Need(ctx, size); err != nil {
+		if err := m.Fill(ctx, size); err != nil {
 			return nil, err
 		}
 		return m.Take(size), nil
@@ -107,8 +107,8 @@ func (m *messages) payload(ctx context.Context, size, limit int) ([]byte, error)
 	return m.Large, err
 }
 
-// rest clears the read deadline, so that pgconn can use the connection.
-func (m *messages) rest() error {
+// markIdle clears the read deadline, so that pgconn can use the connection.
+func (m *messageReader) markIdle() error {
 	m.busy = false
 	return m.conn.SetReadDeadline(time.Time{})
 }

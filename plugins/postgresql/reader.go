@@ -14,28 +14,28 @@ import (
 // catalogue queries and rows.
 type Reader struct {
 	*sqlread.Reader
-	config   *Config
-	sessions map[int]*session
-	exporter *session // holds an exported snapshot
-	attached string   // the token of the snapshot that every session joins
-	query    sqlread.Selection
-	outer    func(query string) string // wraps query to cast its columns to types with a decoder; nil if not needed
-	session  *session                  // of the open split
-	end      int                       // the server that it leads to
-	decoder  *decoder
-	copy     *copyOut
-	inView   bool // a transaction is open for this split
-	inPage   bool // one is open for this copy
-	constant []sqlread.Constant
+	config        *Config
+	sessions      map[int]*session
+	exporter      *session // holds an exported snapshot
+	snapshotToken string   // the token of the snapshot that every session joins
+	query         sqlread.Select
+	wrapWithCasts func(query string) string // wraps query to cast its columns to types with a decoder; nil if not needed
+	session       *session                  // of the open split
+	endpoint      int                       // the server that it leads to
+	decoder       *decoder
+	copy          *copyOut
+	inSplitTx     bool // a transaction is open for this split
+	inPageTx      bool // one is open for this copy
+	constants     []sqlread.Constant
 }
 
 var (
-	_ plugins.Reader   = (*Reader)(nil)
-	_ sqlread.Database = (*Reader)(nil)
-	_ sqlread.Counter  = (*Reader)(nil)
-	_ sqlread.Stamper  = (*Reader)(nil)
-	_ sqlread.Cutter   = (*Reader)(nil)
-	_ sqlread.Planner  = (*Reader)(nil)
+	_ plugins.Reader          = (*Reader)(nil)
+	_ sqlread.Database        = (*Reader)(nil)
+	_ sqlread.AutoIncrementer = (*Reader)(nil)
+	_ sqlread.VersionRecorder = (*Reader)(nil)
+	_ sqlread.Chunker         = (*Reader)(nil)
+	_ sqlread.PlanInspector   = (*Reader)(nil)
 )
 
 // NewReader returns a reader for a validated *Config. It does no I/O.
@@ -47,10 +47,10 @@ func NewReader(config plugins.Config, setup plugins.Setup) (plugins.Reader, erro
 	if folds(setup.Dialect) {
 		c = c.folded()
 	}
-	ends, found := c.endpoints()
-	job, err := sqlread.NewJob(&c.Config, dialect(), setup, ends, found)
+	endpoints, found := c.endpoints()
+	job, err := sqlread.NewJob(&c.Config, dialect(), setup, endpoints, found)
 	if err != nil {
-		return nil, fault("make postgresql reader", err)
+		return nil, wrapError("make postgresql reader", err)
 	}
 	r := &Reader{config: c, sessions: make(map[int]*session)}
 	r.Reader = sqlread.NewReader(job, setup, r)
@@ -59,122 +59,122 @@ func NewReader(config plugins.Config, setup plugins.Setup) (plugins.Reader, erro
 
 func (r *Reader) special() specialPolicy { return specialPolicy(r.config.SpecialValue) }
 
-// Begin implements sqlread.Rows. It opens the split's view and chooses the decoders. It reuses the
+// BeginSplit implements sqlread.RowSource. It opens the split's view and chooses the decoders. It reuses the
 // connection if the previous split was read completely.
-func (r *Reader) Begin(ctx context.Context, s sqlread.Split) error {
-	if r.session != nil && (r.session.in.busy || r.inView || r.inPage) {
-		r.disconnect(r.end)
+func (r *Reader) BeginSplit(ctx context.Context, split sqlread.Split) error {
+	if r.session != nil && (r.session.in.busy || r.inSplitTx || r.inPageTx) {
+		r.disconnect(r.endpoint)
 	}
-	n, err := r.connect(ctx, s.Endpoint)
+	s, err := r.connect(ctx, split.Endpoint)
 	if err != nil {
 		return err
 	}
-	r.session, r.end, r.decoder = n, s.Endpoint, nil
-	if err := r.awaitReplica(ctx, s); err != nil {
+	r.session, r.endpoint, r.decoder = s, split.Endpoint, nil
+	if err := r.awaitReplica(ctx, split); err != nil {
 		return err
 	}
-	if err := r.openView(ctx, s); err != nil {
+	if err := r.beginSplitTx(ctx, split); err != nil {
 		return err
 	}
-	outs, constants, err := r.Job.Outs(s, r.Setup.Columns)
+	batchIndexes, constants, err := r.Job.BatchIndexes(split, r.Setup.Columns)
 	if err != nil {
 		return err
 	}
-	r.constant = constants
-	r.query = r.Job.Selection(s, r.Setup.Columns)
-	fields, err := r.ask(ctx, s.Endpoint, r.Job.Query(sqlread.Selection{From: r.query.From, List: r.query.List}, sqlread.Split{}, nil))
+	r.constants = constants
+	r.query = r.Job.SelectFor(split, r.Setup.Columns)
+	fields, err := r.describeQuery(ctx, split.Endpoint, r.Job.Query(sqlread.Select{From: r.query.From, List: r.query.List}, sqlread.Split{}, nil))
 	if err != nil {
 		return err
 	}
-	columns, err := r.match(fields, outs)
+	columns, err := r.match(fields, batchIndexes)
 	if err != nil {
 		return err
 	}
-	keys := pick(s.Ordered, len(s.Key), 0)
-	r.query, r.outer = withCasts(r.query, fields, keys)
+	keys := pick(split.Ordered, len(split.Key), 0)
+	r.query, r.wrapWithCasts = withCasts(r.query, fields, keys)
 	r.decoder = newDecoder(columns, keys)
-	r.decoder.HideKeys = r.Job.Computed() != ""
+	r.decoder.HideKeys = r.Job.SelectedExpressions() != ""
 	return nil
 }
 
-// Send implements sqlread.Rows with one COPY.
-func (r *Reader) Send(ctx context.Context, s sqlread.Split, behind sqlread.Tuple, rows int) error {
-	query := r.Job.Query(r.query, s, behind)
+// StartQuery implements sqlread.RowSource with one COPY.
+func (r *Reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.Tuple, rows int) error {
+	query := r.Job.Query(r.query, s, after)
 	if rows > 0 {
-		query = r.Job.First(query, rows)
+		query = r.Job.Limit(query, rows)
 	}
-	if r.outer != nil {
-		query = r.outer(query)
+	if r.wrapWithCasts != nil {
+		query = r.wrapWithCasts(query)
 	}
-	if !r.inView && r.attached == "" {
-		if _, err := r.session.rows(ctx, "BEGIN READ ONLY"); err != nil {
+	if !r.inSplitTx && r.snapshotToken == "" {
+		if _, err := r.session.query(ctx, "BEGIN READ ONLY"); err != nil {
 			return err
 		}
-		r.inPage = true
+		r.inPageTx = true
 	}
 	var err error
 	r.copy, err = startCopy(ctx, r.session.in, copyOf(query), r.session.QueryTimeout)
 	return err
 }
 
-// openView begins the transaction that gives all pages of a split one view. A single statement or
+// beginSplitTx begins the transaction that gives all pages of a split one view. A single statement or
 // an attached reader needs none.
-func (r *Reader) openView(ctx context.Context, p sqlread.Split) error {
-	r.inView = false
-	if !p.Ordered {
+func (r *Reader) beginSplitTx(ctx context.Context, split sqlread.Split) error {
+	r.inSplitTx = false
+	if !split.Ordered {
 		return nil
 	}
-	if r.attached == "" && r.Setup.Consistency != plugins.ConsistencyNone {
-		if _, err := r.session.rows(ctx, beginView); err != nil {
+	if r.snapshotToken == "" && r.Setup.Consistency != plugins.ConsistencyNone {
+		if _, err := r.session.query(ctx, beginSnapshot); err != nil {
 			return err
 		}
-		r.inView = true
+		r.inSplitTx = true
 	}
-	_, err := r.session.rows(ctx, byIndex)
+	_, err := r.session.query(ctx, forceIndexScan)
 	return err
 }
 
-// byIndex forces index scans. Sorting the rest of the split for every page would take quadratic
+// forceIndexScan forces index scans. Sorting the rest of the split for every page would take quadratic
 // time.
-const byIndex = "SELECT set_config('enable_sort', 'off', false), set_config('enable_seqscan', 'off', false), " +
+const forceIndexScan = "SELECT set_config('enable_sort', 'off', false), set_config('enable_seqscan', 'off', false), " +
 	"set_config('enable_bitmapscan', 'off', false), set_config('jit', 'off', false)"
 
-// Fill implements sqlread.Rows.
-func (r *Reader) Fill(ctx context.Context, b *plugins.Batch) error {
-	stop := r.session.in.Watch(ctx)
+// FetchRows implements sqlread.RowSource.
+func (r *Reader) FetchRows(ctx context.Context, b *plugins.Batch) error {
+	stop := r.session.in.CancelOn(ctx)
 	err := r.fill(ctx, b)
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
-	if err != errEnd {
+	if err != errCopyDone {
 		return err
 	}
-	if r.inPage {
-		r.inPage = false
-		if _, err := r.session.rows(ctx, "COMMIT"); err != nil {
+	if r.inPageTx {
+		r.inPageTx = false
+		if _, err := r.session.query(ctx, "COMMIT"); err != nil {
 			return err
 		}
 	}
 	return io.EOF
 }
 
-// Last implements sqlread.Rows.
-func (r *Reader) Last() (sqlread.Tuple, error) { return r.decoder.Key(r.decoder.LastRow) }
+// LastKey implements sqlread.RowSource.
+func (r *Reader) LastKey() (sqlread.Tuple, error) { return r.decoder.Key(r.decoder.LastRow) }
 
-// End implements sqlread.Rows.
-func (r *Reader) End(ctx context.Context) error {
-	if !r.inView {
+// EndSplit implements sqlread.RowSource.
+func (r *Reader) EndSplit(ctx context.Context) error {
+	if !r.inSplitTx {
 		return nil
 	}
-	r.inView = false
-	_, err := r.session.rows(ctx, "COMMIT")
+	r.inSplitTx = false
+	_, err := r.session.query(ctx, "COMMIT")
 	return err
 }
 
 // fill reads rows until the batch is full or the copy ends.
 func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
 	for !b.Full() {
-		if r.decoder.decodeBlock(r.copy, b, r.constant, r.Setup.MaxRowBytes) {
+		if r.decoder.decodeBlock(r.copy, b, r.constants, r.Setup.MaxRowBytes) {
 			continue
 		}
 		p, size, err := r.copy.next(ctx, r.Setup.MaxRowBytes)
@@ -187,14 +187,14 @@ func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
 			}
 			continue
 		}
-		if column, why := r.decoder.row(p, b.Columns); why != decoded {
+		if column, why := r.decoder.decodeRow(p, b.Columns); why != decoded {
 			c := &r.decoder.columns[column]
 			if err := r.decoder.RefuseValue(b, p, c.name, c.column, refusals[why]); err != nil {
 				return err
 			}
 			continue
 		}
-		sqlread.EndRow(b, r.constant, size)
+		sqlread.EndRow(b, r.constants, size)
 	}
 	return nil
 }
@@ -205,60 +205,60 @@ func (r *Reader) Close() error {
 		r.exporter.close()
 		r.exporter = nil
 	}
-	r.attached = ""
+	r.snapshotToken = ""
 	return r.Reader.Close()
 }
 
-// Disconnect implements sqlread.Rows.
+// Disconnect implements sqlread.RowSource.
 func (r *Reader) Disconnect() {
-	for end := range r.sessions {
-		r.disconnect(end)
+	for endpoint := range r.sessions {
+		r.disconnect(endpoint)
 	}
 }
 
 // disconnect ends the connection to an endpoint, with its transaction.
-func (r *Reader) disconnect(end int) {
-	n := r.sessions[end]
-	if n == nil {
+func (r *Reader) disconnect(endpoint int) {
+	s := r.sessions[endpoint]
+	if s == nil {
 		return
 	}
-	n.restore()
-	n.close()
-	delete(r.sessions, end)
-	if r.session == n {
-		r.session, r.decoder, r.copy, r.inView, r.inPage = nil, nil, nil, false, false
+	s.reset()
+	s.close()
+	delete(r.sessions, endpoint)
+	if r.session == s {
+		r.session, r.decoder, r.copy, r.inSplitTx, r.inPageTx = nil, nil, nil, false, false
 	}
 }
 
 // connect returns the connection to an endpoint, in the snapshot if the reader
 // is attached to one.
-func (r *Reader) connect(ctx context.Context, end int) (*session, error) {
-	if n := r.sessions[end]; n != nil {
-		return n, nil
+func (r *Reader) connect(ctx context.Context, endpoint int) (*session, error) {
+	if s := r.sessions[endpoint]; s != nil {
+		return s, nil
 	}
-	n, err := r.connectNew(ctx, end)
+	s, err := r.connectNew(ctx, endpoint)
 	if err != nil {
 		return nil, err
 	}
-	if r.attached != "" {
-		if err := n.join(ctx, r.attached); err != nil {
-			n.close()
-			return nil, fault("join the snapshot", err)
+	if r.snapshotToken != "" {
+		if err := s.joinSnapshot(ctx, r.snapshotToken); err != nil {
+			s.close()
+			return nil, wrapError("join the snapshot", err)
 		}
 	}
-	r.sessions[end] = n
-	return n, nil
+	r.sessions[endpoint] = s
+	return s, nil
 }
 
 // connectNew dials one address after the other.
-func (r *Reader) connectNew(ctx context.Context, end int) (*session, error) {
-	e := r.Job.Ends[end]
+func (r *Reader) connectNew(ctx context.Context, endpoint int) (*session, error) {
+	e := r.Job.Endpoints[endpoint]
 	return sqlconn.Connect(ctx, e, func(t sqlconn.Target, address string) (*session, error) {
 		login, err := r.config.Login(system, e, t, address)
 		if err != nil {
 			return nil, err
 		}
-		n, err := dial(ctx, login, readSetup(sessionZone(r.Setup), append(ofURL(t), r.config.Session...)))
-		return n, fault("connect to "+address, err)
+		s, err := dial(ctx, login, readSetup(sessionZone(r.Setup), append(urlSettings(t), r.config.Session...)))
+		return s, wrapError("connect to "+address, err)
 	})
 }

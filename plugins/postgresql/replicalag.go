@@ -10,62 +10,62 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// progress is a server's WAL position. The zero value means unknown.
-type progress struct {
-	cluster  string // system identifier: equal on a server and its physical standbys
-	timeline string // counts promotions; empty on a standby
-	at       string // the place in the log: 0/3000060
-	promoted string // the position of its promotion, if it was promoted since its start
+// walPosition is a server's WAL position. The zero value means unknown.
+type walPosition struct {
+	systemID   string // system identifier: equal on a server and its physical standbys
+	timeline   string // counts promotions; empty on a standby
+	lsn        string // the place in the log: 0/3000060
+	promotedAt string // the position of its promotion, if it was promoted since its start
 }
 
-const askProgressSQL = "SELECT (SELECT system_identifier FROM pg_control_system()), " +
+const walPositionSQL = "SELECT (SELECT system_identifier FROM pg_control_system()), " +
 	"CASE WHEN pg_is_in_recovery() THEN '' ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END, " +
 	"CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, pg_last_wal_replay_lsn()"
 
-// progress reads the WAL position. It is zero for servers before version 10 and derivatives
+// queryWALPosition reads the WAL position. It is zero for servers before version 10 and derivatives
 // without one.
-func (n *session) progress(ctx context.Context) (progress, error) {
-	row, err := n.row(ctx, askProgressSQL)
+func (s *session) queryWALPosition(ctx context.Context) (walPosition, error) {
+	row, err := s.queryRow(ctx, walPositionSQL)
 	if serverErrorOf(err) != nil || err == nil && len(row) != 4 {
-		return progress{}, nil
+		return walPosition{}, nil
 	}
 	if err != nil {
-		return progress{}, err
+		return walPosition{}, err
 	}
-	var p progress
-	sqlconn.Scan(row, &p.cluster, &p.timeline, &p.at, &p.promoted)
+	var p walPosition
+	sqlconn.Scan(row, &p.systemID, &p.timeline, &p.lsn, &p.promotedAt)
 	return p, nil
 }
 
 // String returns the form that a plan stores.
-func (p progress) String() string {
-	if p.at == "" {
+func (p walPosition) String() string {
+	if p.lsn == "" {
 		return ""
 	}
-	return p.cluster + "@" + p.timeline + "@" + p.at
+	return p.systemID + "@" + p.timeline + "@" + p.lsn
 }
 
 // lacks describes the WAL that the server is missing; "" for none or for another cluster. After a
 // promotion, later positions hold the server's own changes and do not count.
-func (p progress) lacks(since string) string {
+func (p walPosition) lacks(since string) string {
 	parts := strings.Split(since, "@")
-	if len(parts) != 3 || parts[0] != p.cluster || p.at == "" {
+	if len(parts) != 3 || parts[0] != p.systemID || p.lsn == "" {
 		return ""
 	}
 	timeline, at := parts[1], parts[2]
 	switch elsewhere := timeline != "" && p.timeline != "" && timeline != p.timeline; {
-	case lsn(p.at) < lsn(at):
-		return "the changes from " + p.at + " to " + at
+	case parseLSN(p.lsn) < parseLSN(at):
+		return "the changes from " + p.lsn + " to " + at
 	case elsewhere && p.timeline < timeline:
 		return "the changes since timeline " + timeline + " began"
-	case elsewhere && p.promoted != "" && lsn(p.promoted) < lsn(at):
-		return "the changes from " + p.promoted + " to " + at + ", since it was promoted without them"
+	case elsewhere && p.promotedAt != "" && parseLSN(p.promotedAt) < parseLSN(at):
+		return "the changes from " + p.promotedAt + " to " + at + ", since it was promoted without them"
 	}
 	return ""
 }
 
-// lsn reads a place in the log: 16/B374D848.
-func lsn(text string) uint64 {
+// parseLSN reads a place in the log: 16/B374D848.
+func parseLSN(text string) uint64 {
 	var high, low uint64
 	if _, err := fmt.Sscanf(text, "%X/%X", &high, &low); err != nil {
 		return 0
@@ -73,49 +73,49 @@ func lsn(text string) uint64 {
 	return high<<32 | low
 }
 
-// Stamp implements sqlread.Stamper.
-func (r *Reader) Stamp(ctx context.Context, whole *sqlread.Split) (err error) {
-	if whole.Since, err = r.since(ctx, whole.Endpoint); err != nil || whole.Endpoint > 0 || whole.Table > 0 {
+// RecordVersion implements sqlread.VersionRecorder.
+func (r *Reader) RecordVersion(ctx context.Context, whole *sqlread.Split) (err error) {
+	if whole.LogPosition, err = r.logPosition(ctx, whole.Endpoint); err != nil || whole.Endpoint > 0 || whole.Table > 0 {
 		return err
 	}
 	// The server describes a query without a look at permissions. Splits parses all but the first one.
-	err = r.Parse(ctx, 0, r.Job.Statement(sqlread.Split{}, r.Setup.Columns, nil))
-	if plugins.ReasonOf(r.Fault("", err)) == plugins.ReasonPermission {
+	err = r.CheckQuery(ctx, 0, r.Job.Statement(sqlread.Split{}, r.Setup.Columns, nil))
+	if plugins.ReasonOf(r.WrapError("", err)) == plugins.ReasonPermission {
 		return err
 	}
 	return nil
 }
 
-// since returns the WAL position for the plan; "" if unknown.
-func (r *Reader) since(ctx context.Context, end int) (string, error) {
+// logPosition returns the WAL position for the plan; "" if unknown.
+func (r *Reader) logPosition(ctx context.Context, endpoint int) (string, error) {
 	if r.Setup.Consistency == plugins.ConsistencyNone {
 		return "", nil
 	}
-	n, err := r.connect(ctx, end)
+	s, err := r.connect(ctx, endpoint)
 	if err != nil {
 		return "", err
 	}
-	if r.attached != "" {
-		return n.joined.String(), nil
+	if r.snapshotToken != "" {
+		return s.snapshotPosition.String(), nil
 	}
-	p, err := n.progress(ctx)
-	return p.String(), r.Fault("ask the server how far it has come", err)
+	p, err := s.queryWALPosition(ctx)
+	return p.String(), r.WrapError("ask the server how far it has come", err)
 }
 
 // awaitReplica waits for a server that lags behind the plan, or refuses it.
-func (r *Reader) awaitReplica(ctx context.Context, p sqlread.Split) error {
-	if p.Since == "" || r.Setup.Consistency == plugins.ConsistencyNone {
+func (r *Reader) awaitReplica(ctx context.Context, split sqlread.Split) error {
+	if split.LogPosition == "" || r.Setup.Consistency == plugins.ConsistencyNone {
 		return nil
 	}
 	limit := r.session.QueryTimeout
-	if r.attached != "" {
+	if r.snapshotToken != "" {
 		limit = 0 // waiting does not change the view of the run
 	}
-	return sqlread.CatchUp(ctx, r.Setup, limit, func(ctx context.Context) (string, error) {
-		if r.attached != "" {
-			return r.session.joined.lacks(p.Since), nil
+	return sqlread.AwaitReplica(ctx, r.Setup, limit, func(ctx context.Context) (string, error) {
+		if r.snapshotToken != "" {
+			return r.session.snapshotPosition.lacks(split.LogPosition), nil
 		}
-		now, err := r.session.progress(ctx)
-		return now.lacks(p.Since), err
+		now, err := r.session.queryWALPosition(ctx)
+		return now.lacks(split.LogPosition), err
 	})
 }

@@ -15,55 +15,55 @@ import (
 // blocks, which cost a fraction of a second wherever they are.
 const sampleRows = 20_000
 
-// Cut implements sqlread.Cutter. The pieces have about the same number of rows each.
+// Chunks implements sqlread.Chunker. The chunks have about the same number of rows each.
 // Boundaries are keys that exist, in the server's own order, taken from a sample of
 // blocks; a dense integer key is cut by arithmetic.
-func (r *Reader) Cut(ctx context.Context, end int, t sqlconn.Table, k sqlread.TableKey, rows int64, pieces int) ([]sqlread.Piece, error) {
+func (r *Reader) Chunks(ctx context.Context, endpoint int, t sqlconn.Table, k sqlread.TableKey, rows int64, chunks int) ([]sqlread.Chunk, error) {
 	if rows >= 0 {
-		pieces = int(min(int64(pieces), rows/r.MinRows))
+		chunks = int(min(int64(chunks), rows/r.MinRows))
 	}
-	if pieces < 2 {
-		return []sqlread.Piece{{Rows: rows}}, nil
+	if chunks < 2 {
+		return []sqlread.Chunk{{Rows: rows}}, nil
 	}
-	n, err := r.connect(ctx, end)
+	s, err := r.connect(ctx, endpoint)
 	if err != nil {
 		return nil, err
 	}
-	if equal, err := n.cutDense(ctx, t, k, rows, pieces); equal != nil || err != nil {
+	if equal, err := s.chunkDenseKey(ctx, t, k, rows, chunks); equal != nil || err != nil {
 		return equal, err
 	}
-	sample, err := n.sample(ctx, t, k, rows)
+	sample, err := s.sample(ctx, t, k, rows)
 	if err != nil {
 		return nil, err
 	}
 	var boundaries []sqlread.Tuple
-	for i := 1; i < pieces && len(sample) > 0; i++ {
-		if at := sample[len(sample)*i/pieces]; !slices.Equal(at, sample[0]) {
+	for i := 1; i < chunks && len(sample) > 0; i++ {
+		if at := sample[len(sample)*i/chunks]; !slices.Equal(at, sample[0]) {
 			boundaries = append(boundaries, at)
 		}
 	}
-	return sqlread.PiecesAt(boundaries, rows), nil
+	return sqlread.ChunksAt(boundaries, rows), nil
 }
 
-// cutDense cuts a single integer key without large gaps. It returns nil for any other key.
-func (n *session) cutDense(ctx context.Context, t sqlconn.Table, k sqlread.TableKey, rows int64, pieces int) ([]sqlread.Piece, error) {
+// chunkDenseKey cuts a single integer key without large gaps. It returns nil for any other key.
+func (s *session) chunkDenseKey(ctx context.Context, t sqlconn.Table, k sqlread.TableKey, rows int64, chunks int) ([]sqlread.Chunk, error) {
 	if len(k.Columns) != 1 || k.Columns[0].Kind != plugins.KindInt64 || rows < 0 {
 		return nil, nil
 	}
 	name := quote(k.Columns[0].Name)
-	row, err := n.row(ctx, "SELECT min("+name+"), max("+name+"), max("+name+")::numeric - min("+name+") <= "+fmt.Sprint(2*rows)+" FROM "+t.Quoted(quotes))
+	row, err := s.queryRow(ctx, "SELECT min("+name+"), max("+name+"), max("+name+")::numeric - min("+name+") <= "+fmt.Sprint(2*rows)+" FROM "+t.Quoted(quotes))
 	if err != nil || row == nil || sqlconn.Text(row[2]) != "t" {
 		return nil, err
 	}
-	return sqlread.EqualRanges(plugins.KindInt64, *row[0], *row[1], pieces, rows), nil
+	return sqlread.EqualChunks(plugins.KindInt64, *row[0], *row[1], chunks, rows), nil
 }
 
 // sample returns keys of the table in the server's order, from blocks drawn at
 // random; the same ones as long as the table does not change.
-func (n *session) sample(ctx context.Context, t sqlconn.Table, k sqlread.TableKey, rows int64) ([]sqlread.Tuple, error) {
+func (s *session) sample(ctx context.Context, t sqlconn.Table, k sqlread.TableKey, rows int64) ([]sqlread.Tuple, error) {
 	list := make([]string, len(k.Columns))
 	for i, c := range k.Columns {
-		list[i] = textSQL(c.Kind, k.Values[i])
+		list[i] = keyText(c.Kind, k.Expressions[i])
 	}
 	percent := 100.0
 	if rows > sampleRows {
@@ -73,7 +73,7 @@ func (n *session) sample(ctx context.Context, t sqlconn.Table, k sqlread.TableKe
 	if k.Nullable {
 		query += " WHERE " + quote(k.Columns[0].Name) + " IS NOT NULL"
 	}
-	found, err := n.rows(ctx, query+" ORDER BY "+dialect().Order(k.Columns, quote(t.Name), ""))
+	found, err := s.query(ctx, query+" ORDER BY "+dialect().OrderBy(k.Columns, quote(t.Name), ""))
 	if err != nil {
 		return nil, err
 	}

@@ -22,16 +22,16 @@ import (
 // reading rows.
 type session struct {
 	pg *pgconn.PgConn
-	in *messages
+	in *messageReader
 	sqlconn.Login
-	joined progress // WAL position of the joined snapshot
+	snapshotPosition walPosition // WAL position of the joined snapshot
 }
 
 // The formats of text and times. sessionStatements can restore them after the job's own statements.
 // sqltext.QuoteText relies on standard_conforming_strings.
 const (
-	textForm = "SET client_encoding = 'UTF8'; SET standard_conforming_strings = on"
-	timeForm = "SET DateStyle = 'ISO, YMD'; SET IntervalStyle = 'postgres'"
+	textSettings = "SET client_encoding = 'UTF8'; SET standard_conforming_strings = on"
+	timeSettings = "SET DateStyle = 'ISO, YMD'; SET IntervalStyle = 'postgres'"
 )
 
 // sessionZone returns the statement that sets the time zone, in which the server runs the job's SQL and
@@ -43,16 +43,16 @@ func sessionZone(setup plugins.Setup) string {
 	return "SET TimeZone = 'UTC'"
 }
 
-// noLimits disables session and transaction timeouts, because reads may be long or slow. The
+// noTimeouts disables session and transaction timeouts, because reads may be long or slow. The
 // available settings depend on the version.
-const noLimits = "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN " +
+const noTimeouts = "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN " +
 	"('transaction_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout')"
 
-// sessionStatements returns the statements of a session: form, rest and own. It repeats form
-// after own, because the job's statements may change the formats.
-func sessionStatements(form, rest string, own []string) []string {
-	list := append([]string{form + "; " + rest + "; " + noLimits}, own...)
-	if len(own) > 0 {
+// sessionStatements returns the statements of a session: form, rest and fromJob. It repeats form
+// after fromJob, because the job's statements may change the formats.
+func sessionStatements(form, rest string, fromJob []string) []string {
+	list := append([]string{form + "; " + rest + "; " + noTimeouts}, fromJob...)
+	if len(fromJob) > 0 {
 		list = append(list, form)
 	}
 	return list
@@ -62,32 +62,32 @@ func sessionStatements(form, rest string, own []string) []string {
 // set the zone and fixed value formats. A policy that hides rows (since 9.5) becomes an error, as in
 // pg_dump. PgBouncer would refuse them as start-up parameters. Read-only is set per transaction,
 // because a pooler may pass the connection to a writer.
-func readSetup(zone string, own []string) []string {
-	return sessionStatements(textForm, zone+"; "+timeForm+"; SET extra_float_digits = 3; SET bytea_output = 'hex'; SET statement_timeout = 0; "+
-		"SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'row_security'", own)
+func readSetup(zone string, fromJob []string) []string {
+	return sessionStatements(textSettings, zone+"; "+timeSettings+"; SET extra_float_digits = 3; SET bytea_output = 'hex'; SET statement_timeout = 0; "+
+		"SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'row_security'", fromJob)
 }
 
 // readOnly prefixes a message, whose statements form one transaction.
 const readOnly = "SET TRANSACTION READ ONLY; "
 
-// restore resets an idle connection, because a pooler may reuse it.
-func (n *session) restore() {
-	if n.in.busy || n.pg.TxStatus() != txIdle {
+// reset resets an idle connection, because a pooler may reuse it.
+func (s *session) reset() {
+	if s.in.busy || s.pg.TxStatus() != txIdle {
 		return // ends with its transaction, and no pooler keeps it
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	_, _ = n.pg.Exec(ctx, "RESET ALL").ReadAll() // an error means that the connection is gone
+	_, _ = s.pg.Exec(ctx, "RESET ALL").ReadAll() // an error means that the connection is gone
 }
 
 // dial connects, logs in and runs the statements of setup, all within
-// s.ConnectTimeout. ctx covers this only.
-func dial(ctx context.Context, s sqlconn.Login, setup []string) (*session, error) {
-	config, err := configOf(s)
+// login.ConnectTimeout. ctx covers this only.
+func dial(ctx context.Context, login sqlconn.Login, setup []string) (*session, error) {
+	config, err := configOf(login)
 	if err != nil {
 		return nil, err
 	}
-	return open(ctx, config, s, setup)
+	return open(ctx, config, login, setup)
 }
 
 // pgconnReader reads through pgconn's reader. After a slow write, pgconn keeps reading in the
@@ -101,43 +101,43 @@ type pgconnReader struct {
 func (a pgconnReader) Read(p []byte) (int, error) { return a.in.Read(p) }
 
 // open is dial with pgconn's settings.
-func open(ctx context.Context, config *pgconn.Config, s sqlconn.Login, setup []string) (*session, error) {
+func open(ctx context.Context, config *pgconn.Config, login sqlconn.Login, setup []string) (*session, error) {
 	var in io.Reader
 	config.BuildFrontend = func(r io.Reader, w io.Writer) *pgproto3.Frontend {
 		in = r
 		return pgproto3.NewFrontend(r, w)
 	}
-	limited, cancel := context.WithTimeout(ctx, s.ConnectTimeout)
+	limited, cancel := context.WithTimeout(ctx, login.ConnectTimeout)
 	defer cancel()
 	pg, err := pgconn.ConnectConfig(limited, config)
 	if err == nil {
-		n := &session{pg: pg, Login: s}
-		n.in = newMessages(pgconnReader{pg.Conn(), in}, s.IdleTimeout)
+		s := &session{pg: pg, Login: login}
+		s.in = newMessages(pgconnReader{pg.Conn(), in}, login.IdleTimeout)
 		for _, statement := range setup {
-			if _, err = n.rows(limited, statement); err != nil {
-				n.close()
+			if _, err = s.query(limited, statement); err != nil {
+				s.close()
 				err = fmt.Errorf("prepare the session with %q: %w", statement, err)
 				break
 			}
 		}
 		if err == nil {
-			return n, nil
+			return s, nil
 		}
 	}
 	if ctx.Err() == nil && limited.Err() != nil {
-		return nil, sqlconn.TimeoutError(s.ConnectTimeout)
+		return nil, sqlconn.TimeoutError(login.ConnectTimeout)
 	}
 	return nil, err
 }
 
 // configOf builds pgconn's settings. pgconn requires ParseConfig, so values from the environment
 // (such as PGHOST) are overwritten afterwards.
-func configOf(s sqlconn.Login) (*pgconn.Config, error) {
+func configOf(login sqlconn.Login) (*pgconn.Config, error) {
 	config, err := pgconn.ParseConfig("host=localhost user=weft sslmode=disable")
 	if err != nil {
 		return nil, fmt.Errorf("prepare connection: %w", err)
 	}
-	host, port, err := net.SplitHostPort(s.Address)
+	host, port, err := net.SplitHostPort(login.Address)
 	if err != nil {
 		return nil, fmt.Errorf("prepare connection: %w", err)
 	}
@@ -145,10 +145,10 @@ func configOf(s sqlconn.Login) (*pgconn.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("prepare connection: port %q: %w", port, err)
 	}
-	config.Host, config.Port, config.Database = host, uint16(number), cmp.Or(s.Database, s.User)
-	config.User, config.Password = s.User, s.Password.Reveal()
-	config.TLSConfig, config.Fallbacks = s.TLS, nil
-	if s.TLS != nil && s.PlainWillDo {
+	config.Host, config.Port, config.Database = host, uint16(number), cmp.Or(login.Database, login.User)
+	config.User, config.Password = login.User, login.Password.Reveal()
+	config.TLSConfig, config.Fallbacks = login.TLS, nil
+	if login.TLS != nil && login.AllowPlaintext {
 		config.Fallbacks = []*pgconn.FallbackConfig{{Host: host, Port: uint16(number)}}
 	}
 	config.RuntimeParams = map[string]string{"application_name": "weft"}
@@ -162,27 +162,27 @@ func configOf(s sqlconn.Login) (*pgconn.Config, error) {
 }
 
 // close ends the connection. A statement under way ends with it.
-func (n *session) close() {
+func (s *session) close() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	if n.in.busy { // a busy server would not see Terminate
-		_ = n.pg.CancelRequest(ctx)                  // it may have ended by itself
-		_ = n.pg.Conn().SetDeadline(time.Unix(1, 0)) // closed next
+	if s.in.busy { // a busy server would not see Terminate
+		_ = s.pg.CancelRequest(ctx)                  // it may have ended by itself
+		_ = s.pg.Conn().SetDeadline(time.Unix(1, 0)) // closed next
 	}
-	_ = n.pg.Close(ctx) // everything was read or written, or an earlier error is reported
+	_ = s.pg.Close(ctx) // everything was read or written, or an earlier error is reported
 	select {
-	case <-n.pg.CleanupDone():
+	case <-s.pg.CleanupDone():
 	case <-ctx.Done():
 	}
 }
 
-// rows runs a statement and returns all rows as texts; a nil is NULL.
-func (n *session) rows(ctx context.Context, statement string) ([][]*string, error) {
-	limited, cancel := context.WithTimeout(ctx, n.QueryTimeout)
+// query runs a statement and returns all rows as texts; a nil is NULL.
+func (s *session) query(ctx context.Context, statement string) ([][]*string, error) {
+	limited, cancel := context.WithTimeout(ctx, s.QueryTimeout)
 	defer cancel()
-	results, err := n.pg.Exec(limited, statement).ReadAll()
+	results, err := s.pg.Exec(limited, statement).ReadAll()
 	if err != nil {
-		return nil, n.timeoutError(ctx, limited, err)
+		return nil, s.timeoutError(ctx, limited, err)
 	}
 	if len(results) == 0 {
 		return nil, nil
@@ -195,19 +195,19 @@ func (n *session) rows(ctx context.Context, statement string) ([][]*string, erro
 	return list, nil
 }
 
-// row returns the first row of a read-only query, or nil.
-func (n *session) row(ctx context.Context, query string) ([]*string, error) {
-	return sqlconn.FirstRow(n.rows(ctx, readOnly+query))
+// queryRow returns the first row of a read-only query, or nil.
+func (s *session) queryRow(ctx context.Context, query string) ([]*string, error) {
+	return sqlconn.FirstRow(s.query(ctx, readOnly+query))
 }
 
 // describe asks what columns a query gives, without running it.
-func (n *session) describe(ctx context.Context, query string) ([]pgconn.FieldDescription, error) {
-	limited, cancel := context.WithTimeout(ctx, n.QueryTimeout)
+func (s *session) describe(ctx context.Context, query string) ([]pgconn.FieldDescription, error) {
+	limited, cancel := context.WithTimeout(ctx, s.QueryTimeout)
 	defer cancel()
-	st, err := n.pg.Prepare(limited, "", query, nil)
+	st, err := s.pg.Prepare(limited, "", query, nil)
 	switch {
 	case err != nil:
-		return nil, n.timeoutError(ctx, limited, err)
+		return nil, s.timeoutError(ctx, limited, err)
 	case len(st.ParamOIDs) > 0:
 		return nil, sqlconn.Fatal("", plugins.ReasonConfig, "", "there is a parameter ($1) in the query")
 	case len(st.Fields) == 0:
@@ -217,12 +217,12 @@ func (n *session) describe(ctx context.Context, query string) ([]pgconn.FieldDes
 }
 
 // timeoutError adds the timeout to the error of a query that exceeded it.
-func (n *session) timeoutError(ctx, limited context.Context, err error) error {
+func (s *session) timeoutError(ctx, limited context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case errors.Is(limited.Err(), context.DeadlineExceeded):
-		return sqlconn.TimeoutError(n.QueryTimeout)
+		return sqlconn.TimeoutError(s.QueryTimeout)
 	}
 	return err
 }

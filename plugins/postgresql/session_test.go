@@ -18,7 +18,7 @@ import (
 // settings returns all settings of a session that differ from those it began with.
 func settings(t *testing.T, n *session) map[string]string {
 	t.Helper()
-	rows, err := n.rows(t.Context(), "SELECT name, setting FROM pg_settings WHERE source IN ('session', 'client', 'database', 'user') AND name <> 'transaction_read_only'")
+	rows, err := n.query(t.Context(), "SELECT name, setting FROM pg_settings WHERE source IN ('session', 'client', 'database', 'user') AND name <> 'transaction_read_only'")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +36,7 @@ func TestConnectionIsReturnedUnchanged(t *testing.T) {
 	for _, consistency := range []plugins.Consistency{plugins.ConsistencySplit, plugins.ConsistencyNone} {
 		r := s.reader(`{"table": ["t"], "session": ["SET work_mem = '64kB'"]}`, func(setup *plugins.Setup) { setup.Consistency = consistency })
 		r.Disconnect()
-		e := r.Job.Ends[0]
+		e := r.Job.Endpoints[0]
 		login, err := r.config.Login(system, e, e.Targets[0], e.Targets[0].Addresses[0])
 		if err != nil {
 			t.Fatal(err)
@@ -54,7 +54,7 @@ func TestConnectionIsReturnedUnchanged(t *testing.T) {
 		if during := settings(t, n); during["default_transaction_read_only"] == "on" || during["work_mem"] != "64" {
 			t.Errorf("while reading: %v", during)
 		}
-		n.restore()
+		n.reset()
 		if diff := cmp.Diff(before, settings(t, n)); diff != "" {
 			t.Error(diff)
 		}
@@ -90,7 +90,7 @@ func (c *slowWrites) Write(p []byte) (int, error) {
 func TestRowsAfterASlowWrite(t *testing.T) {
 	s := newSchema(t)
 	r := s.reader(`{"customSql": "SELECT 1"}`)
-	e := r.Job.Ends[0]
+	e := r.Job.Endpoints[0]
 	login, err := r.config.Login(system, e, e.Targets[0], e.Targets[0].Addresses[0])
 	if err != nil {
 		t.Fatal(err)
@@ -113,7 +113,7 @@ func TestRowsAfterASlowWrite(t *testing.T) {
 	}
 	defer n.close()
 	slow.on.Store(true)
-	if _, err := n.row(t.Context(), "SELECT 1"); err != nil {
+	if _, err := n.queryRow(t.Context(), "SELECT 1"); err != nil {
 		t.Fatal(err)
 	}
 	slow.on.Store(false)
@@ -122,7 +122,7 @@ func TestRowsAfterASlowWrite(t *testing.T) {
 	for ; err == nil; count++ {
 		_, _, err = rows.next(t.Context(), 100)
 	}
-	if err != errEnd || count != 4 {
+	if err != errCopyDone || count != 4 {
 		t.Errorf("%d rows, %v", count-1, err)
 	}
 }
@@ -148,7 +148,7 @@ func TestNothingIsWritten(t *testing.T) {
 			if err == nil {
 				_, _, err = readSplit(t, r, splits[0], "", nil)
 			}
-			if stateOf(err) != "25006" {
+			if sqlState(err) != "25006" {
 				t.Errorf("%s: %v", c, err)
 			}
 		}
@@ -167,7 +167,7 @@ func TestServerLimitsAreLifted(t *testing.T) {
 		s.exec(fmt.Sprintf("ALTER DATABASE %s SET %s = 5000", s.name, limit))
 	}
 	r := s.reader(`{"table": ["t"]}`)
-	rows, err := r.sessions[0].rows(t.Context(), "SELECT name FROM pg_settings WHERE name LIKE '%timeout' AND setting = '5000'")
+	rows, err := r.sessions[0].query(t.Context(), "SELECT name FROM pg_settings WHERE name LIKE '%timeout' AND setting = '5000'")
 	if err != nil || len(rows) > 0 {
 		t.Errorf("%d limits are left, %v", len(rows), err)
 	}

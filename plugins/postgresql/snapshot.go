@@ -15,7 +15,7 @@ import (
 var _ plugins.Snapshotter = (*Reader)(nil)
 
 // Transactions of a reader see one moment and write nothing.
-const beginView = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
+const beginSnapshot = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
 
 // exportLimit bounds what Acquire asks of the server.
 const exportLimit = 5 * time.Second
@@ -25,23 +25,23 @@ const exportLimit = 5 * time.Second
 // open until Release, and with it the server keeps what the snapshot can see.
 func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 	const op = "export a snapshot"
-	if len(r.Job.Ends) > 1 {
-		return plugins.Snapshot{}, sqlconn.Fatal(op, plugins.ReasonConfig, "use consistency: split", "the job reads from %d servers, which have no moment in common", len(r.Job.Ends))
+	if len(r.Job.Endpoints) > 1 {
+		return plugins.Snapshot{}, sqlconn.Fatal(op, plugins.ReasonConfig, "use consistency: split", "the job reads from %d servers, which have no moment in common", len(r.Job.Endpoints))
 	}
 	ctx, cancel := context.WithTimeout(ctx, exportLimit+system.Timeout(sqlconn.Target{}, "", r.config.ConnectTimeout, 10))
 	defer cancel()
-	n, err := r.connectNew(ctx, 0)
+	s, err := r.connectNew(ctx, 0)
 	if err != nil {
 		return plugins.Snapshot{}, err
 	}
-	r.exporter = n
-	if _, err := n.rows(ctx, beginView); err != nil {
-		return plugins.Snapshot{}, fault(op, err)
+	r.exporter = s
+	if _, err := s.query(ctx, beginSnapshot); err != nil {
+		return plugins.Snapshot{}, wrapError(op, err)
 	}
-	row, err := n.row(ctx, "SELECT pg_export_snapshot(), extract(epoch FROM clock_timestamp()), "+
+	row, err := s.queryRow(ctx, "SELECT pg_export_snapshot(), extract(epoch FROM clock_timestamp()), "+
 		"CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END")
 	if err != nil {
-		return plugins.Snapshot{}, fault(op, err)
+		return plugins.Snapshot{}, wrapError(op, err)
 	}
 	// Snapshot ids repeat after a server restart. The time makes the token unique.
 	var id, now, lsn string
@@ -53,20 +53,20 @@ func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 // by every new connection.
 func (r *Reader) Attach(ctx context.Context, s plugins.Snapshot) error {
 	r.Disconnect()
-	r.attached = s.Token
+	r.snapshotToken = s.Token
 	_, err := r.connect(ctx, 0)
 	return err
 }
 
-// join makes a new connection part of the snapshot.
-func (n *session) join(ctx context.Context, token string) (err error) {
+// joinSnapshot makes a new connection part of the snapshot.
+func (s *session) joinSnapshot(ctx context.Context, token string) (err error) {
 	id, taken, _ := strings.Cut(token, "@")
-	if n.joined, err = n.progress(ctx); err != nil {
+	if s.snapshotPosition, err = s.queryWALPosition(ctx); err != nil {
 		return err
 	}
-	_, n.joined.at, _ = strings.Cut(taken, "@")
-	for _, statement := range []string{beginView, "SET TRANSACTION SNAPSHOT " + sqltext.QuoteText(id)} {
-		if _, err := n.rows(ctx, statement); err != nil {
+	_, s.snapshotPosition.lsn, _ = strings.Cut(taken, "@")
+	for _, statement := range []string{beginSnapshot, "SET TRANSACTION SNAPSHOT " + sqltext.QuoteText(id)} {
+		if _, err := s.query(ctx, statement); err != nil {
 			if serverErrorOf(err) == nil {
 				return err
 			}
@@ -78,14 +78,14 @@ func (n *session) join(ctx context.Context, token string) (err error) {
 
 // Release implements plugins.Snapshotter.
 func (r *Reader) Release(ctx context.Context) error {
-	n := r.exporter
-	if n == nil {
+	s := r.exporter
+	if s == nil {
 		return errors.New("release snapshot: none is held")
 	}
 	r.exporter = nil
-	defer n.close()
-	if _, err := n.rows(ctx, "COMMIT"); err != nil {
-		return fault("release snapshot", fmt.Errorf("the connection that held it: %w", err))
+	defer s.close()
+	if _, err := s.query(ctx, "COMMIT"); err != nil {
+		return wrapError("release snapshot", fmt.Errorf("the connection that held it: %w", err))
 	}
 	return nil
 }

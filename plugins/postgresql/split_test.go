@@ -203,7 +203,7 @@ func TestFarYears(t *testing.T) {
 		"2024-02-29": "2024-02-29", "+12345-01-02": "12345-01-02", "-0043-03-15": "0044-03-15 BC", "0000-01-01 00:00:00": "0001-01-01 00:00:00 BC",
 		"infinity": "infinity", "-infinity": "-infinity",
 	} {
-		if got := farYear(iso); got != want {
+		if got := yearWithEra(iso); got != want {
 			t.Errorf("%s: %s, want %s", iso, got, want)
 		}
 	}

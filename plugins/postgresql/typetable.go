@@ -34,30 +34,30 @@ const (
 
 // field is a column of a result: name, type and what the type's modifier says.
 type field struct {
-	name     string
-	oid      uint32
-	modifier int32
-	// source is the declared type in the server's words, if it was asked.
-	source   string
-	nullable bool
+	name   string
+	oid    uint32
+	typmod int32
+	// declaredType is the declared type in the server's words, if it was asked.
+	declaredType string
+	nullable     bool
 }
 
-// shape says how the values of a type are read.
-type shape struct {
+// typeCodec says how the values of a type are read.
+type typeCodec struct {
 	kind plugins.Kind
-	// before and after cast the expression to a type with a decoder; empty for most types.
-	before, after string
-	decode        decodeFunc
-	// special: the type has values that no other system has, infinity or NaN.
-	special bool
+	// castPrefix and after cast the expression to a type with a decoder; empty for most types.
+	castPrefix, castSuffix string
+	decode                 decodeFunc
+	// hasSpecialValues: the type has values that no other system has, infinity or NaN.
+	hasSpecialValues bool
 }
 
-// asText reads any type as the text that its own output function gives.
-var asText = shape{kind: plugins.KindString, before: "(", after: ")::text", decode: decodeText}
+// textCodec reads any type as the text that its own output function gives.
+var textCodec = typeCodec{kind: plugins.KindString, castPrefix: "(", castSuffix: ")::text", decode: decodeText}
 
-// shapes of the built-in types. Whatever is not here is read as text: arrays,
+// typeCodecs of the built-in types. Whatever is not here is read as text: arrays,
 // enums, ranges, intervals, types of extensions.
-var shapes = map[uint32]shape{
+var typeCodecs = map[uint32]typeCodec{
 	oidBool:        {kind: plugins.KindBool, decode: decodeBool},
 	oidInt2:        {kind: plugins.KindInt64, decode: decodeInt2},
 	oidInt4:        {kind: plugins.KindInt64, decode: decodeInt4},
@@ -65,54 +65,54 @@ var shapes = map[uint32]shape{
 	oidOID:         {kind: plugins.KindInt64, decode: decodeOID},
 	oidFloat4:      {kind: plugins.KindFloat32, decode: decodeFloat4},
 	oidFloat8:      {kind: plugins.KindFloat64, decode: decodeFloat8},
-	oidNumeric:     {kind: plugins.KindDecimal, decode: decodeNumeric, special: true},
-	oidMoney:       {kind: plugins.KindDecimal, before: "(", after: ")::numeric", decode: decodeNumeric},
+	oidNumeric:     {kind: plugins.KindDecimal, decode: decodeNumeric, hasSpecialValues: true},
+	oidMoney:       {kind: plugins.KindDecimal, castPrefix: "(", castSuffix: ")::numeric", decode: decodeNumeric},
 	oidText:        {kind: plugins.KindString, decode: decodeText},
 	oidVarchar:     {kind: plugins.KindString, decode: decodeText},
 	oidBPChar:      {kind: plugins.KindString, decode: decodeText},
 	oidName:        {kind: plugins.KindString, decode: decodeText},
 	oidBytea:       {kind: plugins.KindBytes, decode: decodeBytes},
-	oidDate:        {kind: plugins.KindDate, decode: decodeDate, special: true},
+	oidDate:        {kind: plugins.KindDate, decode: decodeDate, hasSpecialValues: true},
 	oidTime:        {kind: plugins.KindTime, decode: decodeTime},
-	oidTimestamp:   {kind: plugins.KindDatetime, decode: decodeTimestamp, special: true},
-	oidTimestamptz: {kind: plugins.KindTimestamp, decode: decodeTimestamp, special: true},
+	oidTimestamp:   {kind: plugins.KindDatetime, decode: decodeTimestamp, hasSpecialValues: true},
+	oidTimestamptz: {kind: plugins.KindTimestamp, decode: decodeTimestamp, hasSpecialValues: true},
 	oidUUID:        {kind: plugins.KindString, decode: decodeUUID},
 	oidJSON:        {kind: plugins.KindJSON, decode: decodeText},
 	oidJSONB:       {kind: plugins.KindJSON, decode: decodeJSONB},
 	// A cast of inet to text adds the netmask that its own output leaves out.
-	oidInet: {kind: plugins.KindString, before: "abbrev(", after: ")", decode: decodeText},
+	oidInet: {kind: plugins.KindString, castPrefix: "abbrev(", castSuffix: ")", decode: decodeText},
 }
 
-func shapeOf(oid uint32) shape {
-	if s, ok := shapes[oid]; ok {
+func codecOf(oid uint32) typeCodec {
+	if s, ok := typeCodecs[oid]; ok {
 		return s
 	}
-	return asText
+	return textCodec
 }
 
 // columnOf converts a result column to the reader's column.
 func columnOf(f field, special specialPolicy) plugins.Column {
-	s := shapeOf(f.oid)
-	c := plugins.Column{Name: f.name, Kind: s.kind, Nullable: f.nullable || s.special && special == specialNull, SourceType: f.source}
+	s := codecOf(f.oid)
+	c := plugins.Column{Name: f.name, Kind: s.kind, Nullable: f.nullable || s.hasSpecialValues && special == specialNull, SourceType: f.declaredType}
 	switch f.oid {
 	case oidInt2:
 		c.Length = 2
 	case oidInt4:
 		c.Length = 4
 	case oidNumeric:
-		c.Precision, c.Scale = numericSize(f.modifier)
+		c.Precision, c.Scale = numericSize(f.typmod)
 	case oidVarchar, oidBPChar:
-		c.Length = max(int(f.modifier)-typmodOffset, 0)
+		c.Length = max(int(f.typmod)-typmodOffset, 0)
 	case oidBit:
-		c.Length, c.Bits = max(int(f.modifier), 0), max(int(f.modifier), -1)
+		c.Length, c.Bits = max(int(f.typmod), 0), max(int(f.typmod), -1)
 	case oidVarbit:
-		c.Length, c.Bits = max(int(f.modifier), 0), -1
+		c.Length, c.Bits = max(int(f.typmod), 0), -1
 	case oidUUID:
 		c.Length = 36
 	case oidTime, oidTimestamp, oidTimestamptz:
 		c.Scale = 6
-		if f.modifier >= 0 {
-			c.Scale = int(min(f.modifier, 6))
+		if f.typmod >= 0 {
+			c.Scale = int(min(f.typmod, 6))
 		}
 	}
 	return c

@@ -10,8 +10,8 @@ import (
 
 // NewWriter returns the writer of a validated config. It does no I/O.
 func NewWriter(config plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
-	return sqlwrite.Make("postgresql", writerSystem, config, setup, func(c *WriterConfig, end sqlconn.Endpoint) sqlwrite.Database {
-		return &target{config: c, end: end, zone: sessionZone(setup)}
+	return sqlwrite.NewFromConfig("postgresql", writerSystem, config, setup, func(c *WriterConfig, endpoint sqlconn.Endpoint) sqlwrite.Database {
+		return &writerDatabase{config: c, endpoint: endpoint, zone: sessionZone(setup)}
 	})
 }
 
@@ -26,36 +26,36 @@ type sender struct {
 	fields   uint16 // in each tuple
 	copySQL  string
 	mergeSQL string // after the COPY into the table of incoming rows; "" in mode insert
-	// keptOutSQL counts the rows that a merge must change; "" if unknown.
-	keptOutSQL string
+	// distinctKeysSQL counts the rows that a merge must change; "" if unknown.
+	distinctKeysSQL string
 }
 
 // targetColumn is one column as it is written.
 type targetColumn struct {
 	columnInfo
-	at     int // in the batch, which has generated columns too
-	encode encodeFunc
-	exact  exactFunc // nil if the server keeps every text as it is
+	batchIndex int // in the batch, which has generated columns too
+	encode     encodeFunc
+	exact      exactFunc // nil if the server keeps every text as it is
 }
 
-// sender returns the Sender of an attempt.
-func (s *writeSession) sender(ctx context.Context, g *tableInfo, l *sqlwrite.Load) (*sender, error) {
-	w := &sender{Load: l, session: s, tableInfo: g, binary: true, fields: uint16(len(l.Columns))}
+// newSender returns the Sender of an attempt.
+func (s *writeSession) newSender(ctx context.Context, table *tableInfo, l *sqlwrite.Load) (*sender, error) {
+	to := &sender{Load: l, session: s, tableInfo: table, binary: true, fields: uint16(len(l.Columns))}
 	for _, sent := range l.Columns {
-		c := g.columns[sent.Of]
+		c := table.columns[sent.TableIndex]
 		c.TargetColumn = sent.TargetColumn
-		to := targetColumn{columnInfo: c, at: sent.At, encode: encoders[c.oid]}
-		if to.encode == nil {
-			to.exact = exactOf(c)
+		column := targetColumn{columnInfo: c, batchIndex: sent.BatchIndex, encode: encoders[c.oid]}
+		if column.encode == nil {
+			column.exact = exactOf(c)
 		}
 		if c.oid == oidMoney && c.Kind == plugins.KindDecimal {
-			to.encode = c.money.encode
+			column.encode = c.money.encode
 		}
-		w.columns = append(w.columns, to)
-		w.binary = w.binary && to.encode != nil
+		to.columns = append(to.columns, column)
+		to.binary = to.binary && column.encode != nil
 	}
-	return w, w.prepareCopy(ctx)
+	return to, to.prepareCopy(ctx)
 }
 
 // WantsLargeBatches implements plugins.BulkWriter: a batch is one COPY, if batchSize allows.
-func (w *sender) WantsLargeBatches() bool { return w.Config.BatchSize > plugins.DefaultBatchRows }
+func (s *sender) WantsLargeBatches() bool { return s.Config.BatchSize > plugins.DefaultBatchRows }

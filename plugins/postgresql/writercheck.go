@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Server implements sqlwrite.Session.
-func (s *writeSession) Server(ctx context.Context) (string, error) {
+// ServerVersion implements sqlwrite.Session.
+func (s *writeSession) ServerVersion(ctx context.Context) (string, error) {
 	rows, err := s.Query(ctx, "SELECT current_setting('server_version')")
 	if err != nil || len(rows) != 1 {
 		return "", err
@@ -22,24 +22,24 @@ func (s *writeSession) Server(ctx context.Context) (string, error) {
 }
 
 // check looks at the server and the rights of the account. Nothing is written.
-func (s *writeSession) check(ctx context.Context, w *sqlwrite.Writer, key string, g *tableInfo) []plugins.Finding {
+func (s *writeSession) check(ctx context.Context, w *sqlwrite.Writer, key string, table *tableInfo) []plugins.Finding {
 	var found []plugins.Finding
 	if s.ReadOnly(ctx) {
 		found = append(found, plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonPermission, Key: key,
 			Text: "the server only reads: it is a standby, or default_transaction_read_only is on", Hint: "name the server that takes writes"})
 	}
-	return append(found, s.checkRights(ctx, w, key, g)...)
+	return append(found, s.checkPrivileges(ctx, w, key, table)...)
 }
 
-// checkRights asks what the account may do.
-func (s *writeSession) checkRights(ctx context.Context, w *sqlwrite.Writer, key string, g *tableInfo) []plugins.Finding {
+// checkPrivileges asks what the account may do.
+func (s *writeSession) checkPrivileges(ctx context.Context, w *sqlwrite.Writer, key string, table *tableInfo) []plugins.Finding {
 	wanted := []string{"INSERT"}
 	if s.config.Writes() != sqlwrite.Insert {
 		wanted = append(wanted, "UPDATE", "SELECT")
 	}
-	found := s.lacking(ctx, key, g.table.String(), regclass(g.table), wanted)
+	found := s.missingPrivileges(ctx, key, table.table.String(), regclass(table.table), wanted)
 	if len(found) == 0 {
-		found = append(found, plugins.Finding{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s: %d columns, can be written", g.table, len(g.columns))})
+		found = append(found, plugins.Finding{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s: %d columns, can be written", table.table, len(table.columns))})
 	}
 	if !s.config.ExactlyOnce {
 		return found
@@ -53,9 +53,9 @@ func (s *writeSession) checkRights(ctx context.Context, w *sqlwrite.Writer, key 
 	}
 	switch {
 	case err != nil:
-		return append(found, plugins.FindingOf("checkpointTable", writeFault("look up the table of checkpoints", err)))
+		return append(found, plugins.FindingOf("checkpointTable", wrapWriteError("look up the table of checkpoints", err)))
 	case !isMissing:
-		return append(found, s.lacking(ctx, "checkpointTable", checkpoints.String(), regclass(checkpoints), []string{"SELECT", "INSERT", "UPDATE", "DELETE"})...)
+		return append(found, s.missingPrivileges(ctx, "checkpointTable", checkpoints.String(), regclass(checkpoints), []string{"SELECT", "INSERT", "UPDATE", "DELETE"})...)
 	case !mayCreate:
 		return append(found, plugins.Finding{Severity: plugins.Fail, Reason: plugins.ReasonPermission, Key: "checkpointTable",
 			Text: fmt.Sprintf("there is no table %s, and the account may not create it", checkpoints),
@@ -69,12 +69,12 @@ func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, insert
 	rows, err := s.Query(ctx, "SELECT p, attname FROM pg_attribute, unnest(ARRAY['INSERT', 'UPDATE', 'SELECT']) AS p WHERE attrelid = "+regclass(t)+
 		" AND attnum > 0 AND NOT has_column_privilege(attrelid, attnum, p) AND has_any_column_privilege(attrelid, p) ORDER BY attnum, p")
 	if err != nil {
-		return writeFault("look up rights on "+t.String(), err)
+		return wrapWriteError("look up rights on "+t.String(), err)
 	}
 	var missing []string
 	for _, r := range rows {
-		if right, name := sqlconn.Text(r[0]), sqlconn.Text(r[1]); slices.Contains(updated, name) || right == "INSERT" && slices.Contains(inserted, name) {
-			missing = append(missing, right+" ("+quote(name)+")")
+		if privilege, name := sqlconn.Text(r[0]), sqlconn.Text(r[1]); slices.Contains(updated, name) || privilege == "INSERT" && slices.Contains(inserted, name) {
+			missing = append(missing, privilege+" ("+quote(name)+")")
 		}
 	}
 	if len(missing) == 0 {
@@ -84,19 +84,19 @@ func (s *writeSession) checkColumns(ctx context.Context, t sqlconn.Table, insert
 	return sqlconn.Fatal("write to "+t.String(), plugins.ReasonPermission, "GRANT "+list+" ON "+t.String()+" TO it", "the account lacks %s", list)
 }
 
-// lacking names the rights that the account does not have on a table.
-func (s *writeSession) lacking(ctx context.Context, key, name, regclass string, wanted []string) []plugins.Finding {
+// missingPrivileges names the rights that the account does not have on a table.
+func (s *writeSession) missingPrivileges(ctx context.Context, key, name, regclass string, wanted []string) []plugins.Finding {
 	var missing []string
-	for _, right := range wanted {
-		rows, err := s.Query(ctx, "SELECT has_table_privilege("+regclass+"::oid, "+sqltext.QuoteText(right)+")")
+	for _, privilege := range wanted {
+		rows, err := s.Query(ctx, "SELECT has_table_privilege("+regclass+"::oid, "+sqltext.QuoteText(privilege)+")")
 		if err != nil {
-			return []plugins.Finding{plugins.FindingOf(key, writeFault("look up rights on "+name, err))}
+			return []plugins.Finding{plugins.FindingOf(key, wrapWriteError("look up rights on "+name, err))}
 		}
-		if right != "DELETE" && sqlconn.Text(rows[0][0]) != "t" { // it may be granted for single columns
-			rows, err = s.Query(ctx, "SELECT has_any_column_privilege("+regclass+"::oid, "+sqltext.QuoteText(right)+")")
+		if privilege != "DELETE" && sqlconn.Text(rows[0][0]) != "t" { // it may be granted for single columns
+			rows, err = s.Query(ctx, "SELECT has_any_column_privilege("+regclass+"::oid, "+sqltext.QuoteText(privilege)+")")
 		}
 		if err != nil || sqlconn.Text(rows[0][0]) != "t" {
-			missing = append(missing, right)
+			missing = append(missing, privilege)
 		}
 	}
 	if len(missing) == 0 {

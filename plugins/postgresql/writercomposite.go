@@ -9,9 +9,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// examineFields splits composite values, or arrays of them, and checks each field like a column.
+// checkFields splits composite values, or arrays of them, and checks each field like a column.
 // The server refuses malformed values later.
-func (w *sender) examineFields(ctx context.Context, c *columnInfo, v textValues) error {
+func (s *sender) checkFields(ctx context.Context, c *columnInfo, v textValues) error {
 	if len(c.fields) == 0 {
 		return nil
 	}
@@ -21,7 +21,7 @@ func (w *sender) examineFields(ctx context.Context, c *columnInfo, v textValues)
 		fields[n].Reset(plugins.KindString)
 	}
 	for i, row := range v.rows {
-		if v.IsNull(i) || w.Refused(row) {
+		if v.IsNull(i) || s.Refused(row) {
 			continue
 		}
 		records := [][]byte{v.Bytes(i)}
@@ -46,11 +46,11 @@ func (w *sender) examineFields(ctx context.Context, c *columnInfo, v textValues)
 		if check := fieldCheck(field); check != nil {
 			for i := range values.rows {
 				if code, cause := check(values.Vector, i); code != "" {
-					w.reportValue(values, i, "", plugins.RowError{Code: code, Cause: cause})
+					s.reportValue(values, i, "", plugins.RowError{Code: code, Cause: cause})
 				}
 			}
 		}
-		if err := w.examine(ctx, field, exactOf(*field), values); err != nil {
+		if err := s.checkValues(ctx, field, exactOf(*field), values); err != nil {
 			return err
 		}
 	}
@@ -58,12 +58,12 @@ func (w *sender) examineFields(ctx context.Context, c *columnInfo, v textValues)
 }
 
 // fieldCheck returns the check of a field that needs no server, or nil.
-func fieldCheck(c *columnInfo) sqlwrite.Check {
+func fieldCheck(c *columnInfo) sqlwrite.ValueCheck {
 	switch {
 	case c.oid == oidMoney:
-		return c.money.keepsNested
+		return c.money.checkNested
 	case c.element == oidMoney:
-		return c.money.keepsElements
+		return c.money.checkElements
 	case c.isTime():
 		return c.timeCheck()
 	}

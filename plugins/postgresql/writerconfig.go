@@ -31,10 +31,10 @@ func (c *WriterConfig) server() *Config {
 // parameters, or by default.
 func (c *WriterConfig) Validate() []plugins.Finding {
 	s := c.server()
-	ends, found := s.endpoints()
-	found = append(found, s.applyParameters(ends)...)
+	endpoints, found := s.endpoints()
+	found = append(found, s.applyParameters(endpoints)...)
 	c.TLS = s.TLS
-	return c.Config.Validate(ends, found, writerSystem.NameLimit)
+	return c.Config.Validate(endpoints, found, writerSystem.NameLimit)
 }
 
 // Endpoint implements sqlwrite.Settings: it returns the server with its one table, named as the dialect has it.
@@ -43,6 +43,6 @@ func (c *WriterConfig) Endpoint(d plugins.Dialect) (sqlconn.Endpoint, error) {
 	if folds(d) {
 		s = s.folded()
 	}
-	ends, _ := s.endpoints()
-	return sqlwrite.OneEndpoint(ends, d)
+	endpoints, _ := s.endpoints()
+	return sqlwrite.OneEndpoint(endpoints, d)
 }

@@ -14,45 +14,45 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// incoming is the temporary table for update and replace. Its column weft_row numbers the rows, so
+// incomingTable is the temporary table for update and replace. Its column weft_row numbers the rows, so
 // that the last row of a key wins.
-const incoming = "pg_temp.weft_incoming"
+const incomingTable = "pg_temp.weft_incoming"
 
 // prepareCopy builds the statements for a batch. For update and replace it also creates the table
 // incoming.
-func (w *sender) prepareCopy(ctx context.Context) error {
-	names := make([]string, len(w.columns))
-	for i, c := range w.columns {
+func (s *sender) prepareCopy(ctx context.Context) error {
+	names := make([]string, len(s.columns))
+	for i, c := range s.columns {
 		names[i] = quote(c.Name)
 	}
-	format := pick(w.binary, "binary", "text")
+	format := pick(s.binary, "binary", "text")
 	list := strings.Join(names, ", ")
-	w.mergeSQL, w.keptOutSQL = "", ""
-	if w.Config.Writes() == sqlwrite.Insert {
-		w.copySQL = "COPY " + w.Into.Quoted(quotes) + " (" + list + ") FROM STDIN (FORMAT " + format + ")"
+	s.mergeSQL, s.distinctKeysSQL = "", ""
+	if s.Config.Writes() == sqlwrite.Insert {
+		s.copySQL = "COPY " + s.Into.Quoted(quotes) + " (" + list + ") FROM STDIN (FORMAT " + format + ")"
 		return nil
 	}
-	op := "prepare " + string(w.Config.Writes()) + " into " + w.Into.String()
-	for _, statement := range []string{"DROP TABLE IF EXISTS " + incoming,
-		"CREATE TEMP TABLE weft_incoming ON COMMIT DELETE ROWS AS SELECT " + list + ", 0::int AS weft_row FROM " + w.Into.Quoted(quotes) + " WITH NO DATA"} {
-		if _, err := w.session.Exec(ctx, statement); err != nil {
-			return writeFault(op, err)
+	op := "prepare " + string(s.Config.Writes()) + " into " + s.Into.String()
+	for _, statement := range []string{"DROP TABLE IF EXISTS " + incomingTable,
+		"CREATE TEMP TABLE weft_incoming ON COMMIT DELETE ROWS AS SELECT " + list + ", 0::int AS weft_row FROM " + s.Into.Quoted(quotes) + " WITH NO DATA"} {
+		if _, err := s.session.Exec(ctx, statement); err != nil {
+			return wrapWriteError(op, err)
 		}
 	}
-	w.fields = uint16(len(w.columns) + 1)
-	w.copySQL = "TRUNCATE " + incoming + "; COPY " + incoming + " (" + list + ", weft_row) FROM STDIN (FORMAT " + format + ")"
-	w.mergeSQL = w.merge(names)
+	s.fields = uint16(len(s.columns) + 1)
+	s.copySQL = "TRUNCATE " + incomingTable + "; COPY " + incomingTable + " (" + list + ", weft_row) FROM STDIN (FORMAT " + format + ")"
+	s.mergeSQL = s.merge(names)
 	return nil
 }
 
 // merge returns the statement that brings the incoming rows into the table, in
 // the order of the key. Replace also gives columns that the job does not name
 // their defaults.
-func (w *sender) merge(names []string) string {
-	key := make([]string, len(w.Key))
+func (s *sender) merge(names []string) string {
+	key := make([]string, len(s.Key))
 	var first targetColumn // of the key
-	for i, c := range w.columns {
-		if at := slices.Index(w.Key, c.at); at >= 0 {
+	for i, c := range s.columns {
+		if at := slices.Index(s.Key, c.batchIndex); at >= 0 {
 			key[at] = names[i]
 			if at == 0 {
 				first = c
@@ -61,22 +61,22 @@ func (w *sender) merge(names []string) string {
 	}
 	var set []string
 	for i, name := range names {
-		if !slices.Contains(w.Key, w.columns[i].at) {
+		if !slices.Contains(s.Key, s.columns[i].batchIndex) {
 			value := "EXCLUDED." + name
-			if w.Config.KeepsOld() {
-				value = "COALESCE(" + value + ", " + w.Into.Quoted(quotes) + "." + name + ")"
+			if s.Config.KeepsOld() {
+				value = "COALESCE(" + value + ", " + s.Into.Quoted(quotes) + "." + name + ")"
 			}
 			set = append(set, name+" = "+value)
 		}
 	}
-	if w.Config.Writes() == sqlwrite.Replace {
-		for _, c := range w.tableInfo.columns {
-			if !c.Generated && !c.always && !slices.Contains(names, quote(c.Name)) {
+	if s.Config.Writes() == sqlwrite.Replace {
+		for _, c := range s.tableInfo.columns {
+			if !c.Generated && !c.identityAlways && !slices.Contains(names, quote(c.Name)) {
 				set = append(set, quote(c.Name)+" = DEFAULT")
 			}
 		}
 	}
-	if len(set) == 0 && w.tableInfo.triggers && !first.always { // else the server does not count a row that is there
+	if len(set) == 0 && s.tableInfo.triggers && !first.identityAlways { // else the server does not count a row that is there
 		set = append(set, key[0]+" = EXCLUDED."+key[0])
 	}
 	act := "DO NOTHING"
@@ -84,25 +84,25 @@ func (w *sender) merge(names []string) string {
 		act = "DO UPDATE SET " + strings.Join(set, ", ")
 	}
 	overriding := ""
-	if slices.ContainsFunc(w.columns, func(c targetColumn) bool { return c.always }) {
+	if slices.ContainsFunc(s.columns, func(c targetColumn) bool { return c.identityAlways }) {
 		overriding = " OVERRIDING SYSTEM VALUE"
 	}
 	keys, list := strings.Join(key, ", "), strings.Join(names, ", ")
 	if len(set) > 0 {
-		w.keptOutSQL = "SELECT count(*) FROM (SELECT DISTINCT " + keys + " FROM " + incoming + ") i"
+		s.distinctKeysSQL = "SELECT count(*) FROM (SELECT DISTINCT " + keys + " FROM " + incomingTable + ") i"
 	}
-	return "INSERT INTO " + w.Into.Quoted(quotes) + " (" + list + ")" + overriding + " SELECT DISTINCT ON (" + keys + ") " + list + " FROM " + incoming +
+	return "INSERT INTO " + s.Into.Quoted(quotes) + " (" + list + ")" + overriding + " SELECT DISTINCT ON (" + keys + ") " + list + " FROM " + incomingTable +
 		" ORDER BY " + keys + ", weft_row DESC ON CONFLICT (" + keys + ") " + act
 }
 
 // Send implements sqlwrite.Sender. A merge takes only the last row of each key. If a NULL keeps the
 // old value, the earlier rows count too, so they are merged first.
-func (w *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error {
-	if !w.Config.KeepsOld() {
-		return w.sendInParts(ctx, b, rows)
+func (s *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error {
+	if !s.Config.KeepsOld() {
+		return s.sendInParts(ctx, b, rows)
 	}
-	for _, group := range sqlwrite.ByOccurrence(rows, b, w.Key) {
-		if err := w.sendInParts(ctx, b, group); err != nil {
+	for _, group := range sqlwrite.ByOccurrence(rows, b, s.Key) {
+		if err := s.sendInParts(ctx, b, group); err != nil {
 			return err
 		}
 	}
@@ -110,10 +110,10 @@ func (w *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error
 }
 
 // sendInParts retries after lock conflicts, and finds refused rows by bisection.
-func (w *sender) sendInParts(ctx context.Context, b *plugins.Batch, rows []int32) error {
-	for part := range slices.Chunk(rows, w.Config.BatchSize) {
-		err := w.Halve(ctx, part, nil, func(ctx context.Context, rows []int32) error {
-			return sqlwrite.DefaultBackoff().Do(ctx, contended, func() error { return w.send(ctx, b, rows) })
+func (s *sender) sendInParts(ctx context.Context, b *plugins.Batch, rows []int32) error {
+	for part := range slices.Chunk(rows, s.Config.BatchSize) {
+		err := s.Bisect(ctx, part, nil, func(ctx context.Context, rows []int32) error {
+			return sqlwrite.DefaultBackoff().Do(ctx, isLockConflict, func() error { return s.send(ctx, b, rows) })
 		})
 		if err != nil {
 			return err
@@ -128,85 +128,85 @@ func (w *sender) sendInParts(ctx context.Context, b *plugins.Batch, rows []int32
 //	later               RELEASE SAVEPOINT s; SAVEPOINT s; COPY ...
 //
 // Savepoints of one name would otherwise pile up.
-func (w *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error {
+func (s *sender) send(ctx context.Context, b *plugins.Batch, rows []int32) error {
 	begin := "SAVEPOINT weft_batch; "
 	switch {
-	case !w.session.InTransaction() && (w.UnitRows > 0 || w.session.saved):
-		return sqlwrite.ErrEnded
-	case !w.session.InTransaction():
+	case !s.session.InTransaction() && (s.UnitRows > 0 || s.session.hasSavepoint):
+		return sqlwrite.ErrTransactionEnded
+	case !s.session.InTransaction():
 		begin = "BEGIN; " + begin
-	case w.session.saved:
+	case s.session.hasSavepoint:
 		begin = "RELEASE SAVEPOINT weft_batch; " + begin
 	}
-	statements := begin + w.copySQL
-	if w.mergeSQL != "" {
-		statements += "; " + w.mergeSQL
+	statements := begin + s.copySQL
+	if s.mergeSQL != "" {
+		statements += "; " + s.mergeSQL
 	}
-	next := w.rowsOf(b, rows)
-	n, taken, err := w.session.copyIn(ctx, statements, next)
-	if err == nil && taken < int64(len(rows)) && !w.tableInfo.passesOn {
-		err = w.keptOut(ctx, taken)
+	next := s.rowsOf(b, rows)
+	n, taken, err := s.session.copyIn(ctx, statements, next)
+	if err == nil && taken < int64(len(rows)) && !s.tableInfo.redirectsRows {
+		err = s.checkSkipped(ctx, taken)
 	}
 	if err == nil {
-		w.session.saved = true
-		w.UnitBytes += n
+		s.session.hasSavepoint = true
+		s.UnitBytes += n
 		return nil
 	}
-	if w.session.broken {
+	if s.session.broken {
 		return err
 	}
-	if w.session.status == txIdle { // BEGIN itself failed
+	if s.session.txStatus == txIdle { // BEGIN itself failed
 		return err
 	}
-	if _, rerr := w.session.Exec(ctx, "ROLLBACK TO SAVEPOINT weft_batch"); rerr != nil {
+	if _, rerr := s.session.Exec(ctx, "ROLLBACK TO SAVEPOINT weft_batch"); rerr != nil {
 		return fmt.Errorf("return to savepoint: %w", rerr)
 	}
-	w.session.saved = true
+	s.session.hasSavepoint = true
 	return err
 }
 
-// keptOut is called if the table took fewer rows than were sent. It returns sqlwrite.ErrKeptOut if a
+// checkSkipped is called if the table took fewer rows than were sent. It returns sqlwrite.ErrRowSkipped if a
 // trigger dropped them. In a merge, duplicate keys also lower the count.
-func (w *sender) keptOut(ctx context.Context, taken int64) error {
+func (s *sender) checkSkipped(ctx context.Context, taken int64) error {
 	switch {
-	case w.mergeSQL == "":
-		return sqlwrite.ErrKeptOut
-	case w.keptOutSQL == "":
+	case s.mergeSQL == "":
+		return sqlwrite.ErrRowSkipped
+	case s.distinctKeysSQL == "":
 		return nil
 	}
-	rows, err := w.session.Query(ctx, w.keptOutSQL)
+	rows, err := s.session.Query(ctx, s.distinctKeysSQL)
 	if err != nil {
 		return err
 	}
 	if sqlconn.Text(rows[0][0]) == strconv.FormatInt(taken, 10) {
 		return nil
 	}
-	return sqlwrite.ErrKeptOut
+	return sqlwrite.ErrRowSkipped
 }
 
 // rowsOf returns a function for copyIn that appends the next row, with header and trailer.
-func (w *sender) rowsOf(b *plugins.Batch, rows []int32) func(dst []byte) ([]byte, error) {
+func (s *sender) rowsOf(b *plugins.Batch, rows []int32) func(dst []byte) ([]byte, error) {
 	at := -1
 	return func(dst []byte) ([]byte, error) {
 		at++
 		switch {
-		case at == len(rows) && w.binary:
+		case at == len(rows) && s.binary:
 			return append(dst, 0xff, 0xff), io.EOF
 		case at == len(rows):
 			return dst, io.EOF
-		case w.binary && at == 0:
+		case s.binary && at == 0:
 			dst = append(append(dst, copySignature...), 0, 0, 0, 0, 0, 0, 0, 0)
 		}
 		i := int(rows[at])
-		if w.binary {
-			dst = w.appendTuple(dst, b, i)
-			if w.mergeSQL != "" {
+		if s.binary {
+			dst = s.appendTuple(dst, b, i)
+			if s.mergeSQL != "" {
 				dst = binary.BigEndian.AppendUint32(append(dst, 0, 0, 0, 4), uint32(at))
 			}
 			return dst, nil
 		}
-		dst = w.appendLine(dst, b, i)
-		if w.mergeSQL != "" {
+		dst = s.appendLine(dst, b, i)
+		if s.mergeSQL != "" {
 			dst = fmt.Appendf(append(dst, '\t'), "%d", at)
 		}
 		return append(dst, '\n'), nil

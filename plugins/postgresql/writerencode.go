@@ -162,16 +162,16 @@ func trimNumeric(d []byte, from, weight int) ([]byte, int) {
 }
 
 // appendTuple appends row i in the binary format of COPY. The most frequent types need no call.
-func (w *sender) appendTuple(dst []byte, b *plugins.Batch, i int) []byte {
+func (s *sender) appendTuple(dst []byte, b *plugins.Batch, i int) []byte {
 	const short = len(rowblock.Short{})
-	dst = binary.BigEndian.AppendUint16(dst, w.fields)
-	columns, vectors := w.columns, b.Columns
+	dst = binary.BigEndian.AppendUint16(dst, s.fields)
+	columns, vectors := s.columns, b.Columns
 	for n := range columns {
 		c, at := &columns[n], len(dst)
 		if at+4+short > cap(dst) {
 			dst = slices.Grow(dst, 4+short)
 		}
-		v, free, size := &vectors[c.at], (*[4 + short]byte)(dst[at:at+4+short]), 0
+		v, free, size := &vectors[c.batchIndex], (*[4 + short]byte)(dst[at:at+4+short]), 0
 		switch {
 		case v.IsNull(i):
 			dst = append(dst, 0xff, 0xff, 0xff, 0xff)
@@ -201,23 +201,23 @@ func (w *sender) appendTuple(dst []byte, b *plugins.Batch, i int) []byte {
 }
 
 // appendLine appends row i in the text format of COPY.
-func (w *sender) appendLine(dst []byte, b *plugins.Batch, i int) []byte {
-	for c := range w.columns {
+func (s *sender) appendLine(dst []byte, b *plugins.Batch, i int) []byte {
+	for c := range s.columns {
 		if c > 0 {
 			dst = append(dst, '\t')
 		}
-		v := &b.Columns[w.columns[c].at]
+		v := &b.Columns[s.columns[c].batchIndex]
 		switch {
 		case v.IsNull(i):
 			dst = append(dst, '\\', 'N')
-		case w.columns[c].oid == oidMoney:
-			dst = w.columns[c].money.appendText(dst, v, i)
+		case s.columns[c].oid == oidMoney:
+			dst = s.columns[c].money.appendText(dst, v, i)
 		case v.Kind == plugins.KindBytes:
 			dst = hex.AppendEncode(append(dst, `\\x`...), v.Bytes(i))
 		case v.Kind == plugins.KindString || v.Kind == plugins.KindJSON:
 			dst = appendEscaped(dst, v.Bytes(i))
 		case v.Kind == plugins.KindDate || v.Kind == plugins.KindDatetime || v.Kind == plugins.KindTimestamp:
-			dst = append(dst, farYear(string(plugins.AppendText(nil, v, i, 6)))...)
+			dst = append(dst, yearWithEra(string(plugins.AppendText(nil, v, i, 6)))...)
 		default:
 			dst = plugins.AppendText(dst, v, i, 6)
 		}

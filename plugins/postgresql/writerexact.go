@@ -21,7 +21,7 @@ import (
 //	SELECT ... WHERE x::interval IS DISTINCT FROM x::interval(0)
 //
 // Some types without a modifier also change values: date[] drops the time. They are compared with
-// the type in wider.
+// the type in losslessTypes.
 
 // exactFunc reports whether a text is certainly stored as it is.
 type exactFunc func(text []byte) bool
@@ -34,8 +34,8 @@ const (
 	allPrecision = 0xffff
 )
 
-// wider maps a lossy type to one that keeps the whole value.
-var wider = map[string]string{
+// losslessTypes maps a lossy type to one that keeps the whole value.
+var losslessTypes = map[string]string{
 	"real": "double precision", "date": "timestamp", "name": "text",
 	"real[]": "double precision[]", "date[]": "timestamp[]", "daterange": "tsrange", "datemultirange": "tsmultirange",
 	"daterange[]": "tsrange[]", "name[]": "text[]", `"char"`: "text", `"char"[]`: "text[]",
@@ -43,7 +43,7 @@ var wider = map[string]string{
 
 // exactOf returns nil for types that change nothing.
 func exactOf(c columnInfo) exactFunc {
-	switch c.plain {
+	switch c.bareType {
 	case "real", "real[]":
 		return exactReals
 	case "date", "date[]", "daterange", "datemultirange", "daterange[]":
@@ -53,17 +53,17 @@ func exactOf(c columnInfo) exactFunc {
 	case `"char"`, `"char"[]`:
 		return func(text []byte) bool { return len(text) <= 1 }
 	}
-	if c.modifier < 0 {
+	if c.typmod < 0 {
 		return nil
 	}
 	switch c.element {
 	case oidInterval:
-		fields, digits := int(c.modifier)>>16&allFields, int(c.modifier)&allPrecision
+		fields, digits := int(c.typmod)>>16&allFields, int(c.typmod)&allPrecision
 		return func(text []byte) bool { return exactInterval(text, fields, digits) }
 	case oidTime, oidTimetz, oidTimestamp, oidTimestamptz:
-		return func(text []byte) bool { return fractionWithin(text, int(c.modifier)) }
+		return func(text []byte) bool { return fractionWithin(text, int(c.typmod)) }
 	case oidNumeric:
-		_, scale := numericTypmod(c.modifier)
+		_, scale := numericTypmod(c.typmod)
 		return func(text []byte) bool {
 			return scale >= 0 && !bytes.ContainsAny(text, "eE") && fractionWithin(text, scale)
 		}
@@ -81,7 +81,7 @@ var timeTypes = lazyregexp.New(`^(interval|time with|time without|timestamp|date
 // isTime reports whether the type is one of timeTypes, and not a user's type with a similar name.
 func (c columnInfo) isTime() bool {
 	const firstUserOID = 16384
-	return c.element < firstUserOID && timeTypes().MatchString(c.plain)
+	return c.element < firstUserOID && timeTypes().MatchString(c.bareType)
 }
 
 // relativeTime finds the words that the server replaces by a time of today.
@@ -97,14 +97,14 @@ var (
 )
 
 // timeCheck returns checkTimeText, and also refuses an offset or a date that the type would drop.
-func (c columnInfo) timeCheck() sqlwrite.Check {
-	dropsOffset, dropsDay := zonelessTypes().MatchString(c.plain), strings.HasPrefix(c.plain, "time with")
+func (c columnInfo) timeCheck() sqlwrite.ValueCheck {
+	dropsOffset, dropsDay := zonelessTypes().MatchString(c.bareType), strings.HasPrefix(c.bareType, "time with")
 	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		switch {
 		case dropsOffset && timeOffset().Match(v.Bytes(i)):
-			return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has an offset, which " + c.plain + " does not keep"
+			return plugins.RowPrecision, sqlwrite.QuoteValue(v, i) + " has an offset, which " + c.bareType + " does not keep"
 		case dropsDay && calendarDay().Match(v.Bytes(i)):
-			return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has a date, which " + c.plain + " does not keep"
+			return plugins.RowPrecision, sqlwrite.QuoteValue(v, i) + " has a date, which " + c.bareType + " does not keep"
 		}
 		return checkTimeText(v, i)
 	}
@@ -114,10 +114,10 @@ func (c columnInfo) timeCheck() sqlwrite.Check {
 func checkTimeText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	value := v.Bytes(i)
 	if !fractionWithin(value, 6) {
-		return plugins.RowPrecision, sqlwrite.Shown(v, i) + " has more digits than microseconds"
+		return plugins.RowPrecision, sqlwrite.QuoteValue(v, i) + " has more digits than microseconds"
 	}
 	if bytes.ContainsAny(value, "wyWY") && relativeTime().Match(value) {
-		return plugins.RowConversion, sqlwrite.Shown(v, i) + " means another time on each day"
+		return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " means another time on each day"
 	}
 	return "", ""
 }
@@ -146,7 +146,7 @@ func fractionWithin(text []byte, digits int) bool {
 			return true
 		}
 		text = text[at+1:]
-		if significant(text) > digits {
+		if significantDigits(text) > digits {
 			return false
 		}
 	}
@@ -164,23 +164,23 @@ func exactInterval(text []byte, fields, digits int) bool {
 	return fields == allFields || fields&fromDayOn != 0 && !bytes.ContainsAny(text, ":.")
 }
 
-// Examine implements sqlwrite.Sender. It refuses values that the server would change, also in
+// CheckBatch implements sqlwrite.Sender. It refuses values that the server would change, also in
 // FlinkX and DataX jobs: those tools have no conversion into such types. In their jobs, a
 // composite value with a rounded field is written and counted.
-func (w *sender) Examine(ctx context.Context, b *plugins.Batch) error {
-	for i := range w.columns {
-		c := &w.columns[i]
+func (s *sender) CheckBatch(ctx context.Context, b *plugins.Batch) error {
+	for i := range s.columns {
+		c := &s.columns[i]
 		if c.exact == nil && c.fields == nil {
 			continue
 		}
-		values := textValues{Vector: &b.Columns[c.at], column: c.Name, rows: make([]int, b.Rows)}
+		values := textValues{Vector: &b.Columns[c.batchIndex], column: c.Name, rows: make([]int, b.Rows)}
 		for row := range values.rows {
 			values.rows[row] = row
 		}
-		if c.fields != nil && !w.Native {
+		if c.fields != nil && !s.Native {
 			values.rounded = make([]bool, b.Rows)
 		}
-		if err := w.examine(ctx, &c.columnInfo, c.exact, values); err != nil {
+		if err := s.checkValues(ctx, &c.columnInfo, c.exact, values); err != nil {
 			return err
 		}
 	}
@@ -197,41 +197,41 @@ type textValues struct {
 
 // reportValue refuses the row of value i, or counts it as rounded. stored is what the server would
 // store; "" if that is unknown.
-func (w *sender) reportValue(v textValues, i int, stored string, e plugins.RowError) {
+func (s *sender) reportValue(v textValues, i int, stored string, e plugins.RowError) {
 	e.Index, e.Column = v.rows[i], v.column
 	switch {
 	case v.rounded == nil:
-		w.Refuse(e)
+		s.Refuse(e)
 	case e.Code == plugins.RowPrecision && !v.rounded[e.Index]:
 		v.rounded[e.Index] = true
-		if a := w.ServerRounds(e.Index, v.column); a != nil {
+		if a := s.CountRounded(e.Index, v.column); a != nil {
 			a.Show(v.Bytes(i), []byte(stored))
 		}
 	}
 }
 
-// examine refuses the values that the type of c would change.
-func (w *sender) examine(ctx context.Context, c *columnInfo, exact exactFunc, v textValues) error {
+// checkValues refuses the values that the type of c would change.
+func (s *sender) checkValues(ctx context.Context, c *columnInfo, exact exactFunc, v textValues) error {
 	if exact == nil {
-		return w.examineFields(ctx, c, v)
+		return s.checkFields(ctx, c, v)
 	}
 	var unsure []int
 	for i, row := range v.rows {
-		if !v.IsNull(i) && !w.Refused(row) && !exact(v.Bytes(i)) {
+		if !v.IsNull(i) && !s.Refused(row) && !exact(v.Bytes(i)) {
 			unsure = append(unsure, i)
 		}
 	}
 	return sqlwrite.Bisection{
-		Insert: func(ctx context.Context, from, to int) error { return w.askRows(ctx, c, v, unsure[from:to]) },
-		Faulty: w.Faulty,
+		Insert:     func(ctx context.Context, from, to int) error { return s.checkOnServer(ctx, c, v, unsure[from:to]) },
+		IsRowError: s.IsRowError,
 		Refuse: func(at int, err error) {
-			e, _ := rowError(w.Load, err)
-			w.reportValue(v, unsure[at], "", e)
+			e, _ := rowError(s.Load, err)
+			s.reportValue(v, unsure[at], "", e)
 		},
 	}.Run(ctx, len(unsure))
 }
 
-func (w *sender) askRows(ctx context.Context, c *columnInfo, v textValues, rows []int) error {
+func (s *sender) checkOnServer(ctx context.Context, c *columnInfo, v textValues, rows []int) error {
 	var list strings.Builder
 	for n, row := range rows {
 		if n > 0 {
@@ -239,22 +239,22 @@ func (w *sender) askRows(ctx context.Context, c *columnInfo, v textValues, rows 
 		}
 		list.WriteString(sqltext.QuoteText(string(v.Bytes(row))))
 	}
-	plain := c.plain
-	if wide := wider[plain]; wide != "" {
+	plain := c.bareType
+	if wide := losslessTypes[plain]; wide != "" {
 		plain = wide
 	}
 	query := fmt.Sprintf("SELECT n, (x::%[1]s)::text FROM unnest(ARRAY[%[3]s]::text[]) WITH ORDINALITY AS u (x, n) WHERE x::%[2]s IS DISTINCT FROM x::%[1]s::text::%[2]s",
 		c.SourceType, plain, list.String())
 	var found [][]*string
 	ask := func() (err error) {
-		found, err = w.session.Query(ctx, query)
+		found, err = s.session.Query(ctx, query)
 		return err
 	}
-	if w.session.InTransaction() {
-		if err := sqlwrite.Within(ctx, w.session, "weft_exact", ask); err != nil {
+	if s.session.InTransaction() {
+		if err := sqlwrite.WithSavepoint(ctx, s.session, "weft_exact", ask); err != nil {
 			return err
 		}
-		if _, err := w.session.Exec(ctx, "RELEASE SAVEPOINT weft_exact"); err != nil {
+		if _, err := s.session.Exec(ctx, "RELEASE SAVEPOINT weft_exact"); err != nil {
 			return err
 		}
 	} else if err := ask(); err != nil {
@@ -266,8 +266,8 @@ func (w *sender) askRows(ctx context.Context, c *columnInfo, v textValues, rows 
 			return fmt.Errorf("ask which values are exact: the answer names row %q", sqlconn.Text(r[0]))
 		}
 		row := rows[n-1]
-		w.reportValue(v, row, sqlconn.Text(r[1]), plugins.RowError{Code: plugins.RowPrecision,
-			Cause: fmt.Sprintf("%s does not fit %s, which would store %q", sqlwrite.Shown(v.Vector, row), c.SourceType, sqlconn.Text(r[1]))})
+		s.reportValue(v, row, sqlconn.Text(r[1]), plugins.RowError{Code: plugins.RowPrecision,
+			Cause: fmt.Sprintf("%s does not fit %s, which would store %q", sqlwrite.QuoteValue(v.Vector, row), c.SourceType, sqlconn.Text(r[1]))})
 	}
 	return nil
 }

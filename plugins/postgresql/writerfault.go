@@ -19,46 +19,46 @@ var writeErrorClasses = map[string]errorClass{
 	"22P04": {plugins.Bug, plugins.ReasonUnknown, ""}, // bad COPY format: ours
 }
 
-// writeFault is fault for writers.
-func writeFault(op string, err error) error {
+// wrapWriteError is fault for writers.
+func wrapWriteError(op string, err error) error {
 	var classed *plugins.Error
-	if m, ok := writeErrorClasses[stateOf(err)]; ok && !errors.As(err, &classed) {
+	if m, ok := writeErrorClasses[sqlState(err)]; ok && !errors.As(err, &classed) {
 		return sqlconn.ErrorClass(m).Wrap(op, err)
 	}
-	return fault(op, err)
+	return wrapError(op, err)
 }
 
-// contended reports whether err is a deadlock, lock timeout or serialization failure. A retry may
+// isLockConflict reports whether err is a deadlock, lock timeout or serialization failure. A retry may
 // succeed.
-func contended(err error) bool {
-	return slices.Contains([]string{deadlockDetected, lockNotAvailable, serializationFailure}, stateOf(err))
+func isLockConflict(err error) bool {
+	return slices.Contains([]string{deadlockDetected, lockNotAvailable, serializationFailure}, sqlState(err))
 }
 
-// rowFaults are the server's errors that one row causes by its content
+// rowErrorCodes are the server's errors that one row causes by its content
 // (PostgreSQL, "Error Codes"), by SQLSTATE or by class.
-var rowFaults = map[string]plugins.RowCode{
+var rowErrorCodes = map[string]plugins.RowCode{
 	"22": plugins.RowConversion, "22001": plugins.RowTooLong, "22003": plugins.RowOverflow, "22008": plugins.RowOverflow,
 	"22021": plugins.RowEncoding, "22P05": plugins.RowEncoding, "22P04": "",
 	"23": plugins.RowConstraint, "23502": plugins.RowNull, "23505": plugins.RowDuplicate,
 	"44000": plugins.RowConstraint, "P0001": plugins.RowConstraint, "54000": plugins.RowTooLarge,
 }
 
-// inputFaults can come from a bad statement, or from the input function of a type such as name,
+// inputErrorStates can come from a bad statement, or from the input function of a type such as name,
 // tsvector or regclass. Extensions such as hstore use XX000.
-var inputFaults = []string{"XX000", "42601", "42602", "42622", "42704", "42725", "42883", "42P01", "3F000"}
+var inputErrorStates = []string{"XX000", "42601", "42602", "42622", "42704", "42725", "42883", "42P01", "3F000"}
 
-func rowFault(err error) plugins.RowCode {
-	state := stateOf(err)
+func rowErrorCode(err error) plugins.RowCode {
+	state := sqlState(err)
 	if len(state) != 5 {
 		return ""
 	}
-	if slices.Contains(inputFaults, state) && inCopiedRow(serverErrorOf(err).Where) {
+	if slices.Contains(inputErrorStates, state) && inCopiedRow(serverErrorOf(err).Where) {
 		return plugins.RowConversion
 	}
-	if code, ok := rowFaults[state]; ok {
+	if code, ok := rowErrorCodes[state]; ok {
 		return code
 	}
-	return rowFaults[state[:2]]
+	return rowErrorCodes[state[:2]]
 }
 
 // copiedRow matches the row in the context of an error, in any server language. If it is the first
@@ -74,7 +74,7 @@ func inCopiedRow(where string) bool {
 }
 
 // columnIn finds the column that such a context names: the first name in it.
-func columnIn(where string, columns []sqlwrite.Sent) string {
+func columnIn(where string, columns []sqlwrite.SentColumn) string {
 	found := copiedRow().FindStringSubmatch(where)
 	if found == nil {
 		return ""
@@ -89,8 +89,8 @@ func columnIn(where string, columns []sqlwrite.Sent) string {
 }
 
 // rowError converts a server error to a refused row.
-func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, faulty bool) {
-	code := rowFault(err)
+func rowError(l *sqlwrite.Load, err error) (row plugins.RowError, isRowError bool) {
+	code := rowErrorCode(err)
 	if code == "" {
 		return row, false
 	}

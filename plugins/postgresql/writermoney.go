@@ -26,8 +26,8 @@ type money struct {
 // moneyDigits is the most digits of a value.
 const moneyDigits = 19
 
-// moneyForm asks the server.
-func (s *writeSession) moneyForm(ctx context.Context) (money, error) {
+// queryMoneyFormat asks the server.
+func (s *writeSession) queryMoneyFormat(ctx context.Context) (money, error) {
 	rows, err := s.Query(ctx, "SELECT encode(cash_send(1::money), 'hex'), 1.23::numeric::money::text")
 	if err != nil {
 		return money{}, err
@@ -54,14 +54,14 @@ func (m money) units(value []byte) (int64, error) {
 	return strconv.ParseInt(string(digits), 10, 64)
 }
 
-func (m money) inRange(v *plugins.Vector, i int) (plugins.RowCode, string) {
+func (m money) checkRange(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if _, err := m.units(v.Bytes(i)); err != nil {
-		return plugins.RowOverflow, sqlwrite.Shown(v, i) + " is outside the range of money"
+		return plugins.RowOverflow, sqlwrite.QuoteValue(v, i) + " is outside the range of money"
 	}
 	return "", ""
 }
 
-// encode is an encodeFunc; inRange has let the value pass.
+// encode is an encodeFunc; checkRange has let the value pass.
 func (m money) encode(d []byte, v *plugins.Vector, i int) []byte {
 	units, _ := m.units(v.Bytes(i))
 	return binary.BigEndian.AppendUint64(d, uint64(units))
@@ -83,15 +83,15 @@ func isFraction(value []byte) bool {
 	return found && len(whole) > 0 && len(bytes.Trim(bytes.TrimLeft(whole, "+-"), digits)) == 0 && len(bytes.Trim(fraction, digits)) == 0
 }
 
-// keeps refuses a text that is ambiguous or that the server would round.
-func (m money) keeps(v *plugins.Vector, i int) (plugins.RowCode, string) {
+// checkText refuses a text that is ambiguous or that the server would round.
+func (m money) checkText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	value, point := v.Bytes(i), m.point
 	if !bytes.ContainsAny(value, "0123456789") {
-		return plugins.RowConversion, sqlwrite.Shown(v, i) + " is no amount" // the server takes it for 0
+		return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " is no amount" // the server takes it for 0
 	}
 	if isFraction(value) {
 		if point != "." && len(value)-bytes.IndexByte(value, '.') == len(".000") {
-			return plugins.RowConversion, fmt.Sprintf("%s may have a fraction or mean thousands, as lc_monetary of the server has it", sqlwrite.Shown(v, i))
+			return plugins.RowConversion, fmt.Sprintf("%s may have a fraction or mean thousands, as lc_monetary of the server has it", sqlwrite.QuoteValue(v, i))
 		}
 		point = "."
 	}
@@ -102,28 +102,28 @@ func (m money) keeps(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		}
 	}
 	if !endsInThousands(whole) {
-		return plugins.RowConversion, sqlwrite.Shown(v, i) + " has a comma or point that does not fit the lc_monetary of the server" // which leaves it out
+		return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " has a comma or point that does not fit the lc_monetary of the server" // which leaves it out
 	}
-	if at < 0 || significant(value[at+len(point):]) <= m.scale {
+	if at < 0 || significantDigits(value[at+len(point):]) <= m.scale {
 		return "", ""
 	}
-	return plugins.RowPrecision, fmt.Sprintf("%s has more digits than money keeps", sqlwrite.Shown(v, i))
+	return plugins.RowPrecision, fmt.Sprintf("%s has more digits than money keeps", sqlwrite.QuoteValue(v, i))
 }
 
-// keepsNested is keeps for an amount in an array or composite value, where appendText does not
+// checkNested is keeps for an amount in an array or composite value, where appendText does not
 // replace the decimal point.
-func (m money) keepsNested(v *plugins.Vector, i int) (plugins.RowCode, string) {
+func (m money) checkNested(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if m.point != "." && isFraction(v.Bytes(i)) {
-		return plugins.RowConversion, sqlwrite.Shown(v, i) + " has a point that does not fit the lc_monetary of the server"
+		return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " has a point that does not fit the lc_monetary of the server"
 	}
-	return m.keeps(v, i)
+	return m.checkText(v, i)
 }
 
 // arrayElement finds the elements in the text of an array of amounts.
 var arrayElement = lazyregexp.New(`\s*"[^"]*"|[^{},]+`)
 
-// keepsElements is keeps for an array, whose text is sent as it is.
-func (m money) keepsElements(v *plugins.Vector, i int) (plugins.RowCode, string) {
+// checkElements is keeps for an array, whose text is sent as it is.
+func (m money) checkElements(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	var one plugins.Vector
 	for _, element := range arrayElement().FindAll(v.Bytes(i), -1) {
 		element = bytes.Trim(element, `" `)
@@ -132,7 +132,7 @@ func (m money) keepsElements(v *plugins.Vector, i int) (plugins.RowCode, string)
 		}
 		one.Reset(plugins.KindString)
 		one.AppendBytes(element)
-		if code, cause := m.keepsNested(&one, 0); code != "" {
+		if code, cause := m.checkNested(&one, 0); code != "" {
 			return code, cause
 		}
 	}
@@ -155,8 +155,8 @@ func endsInThousands(whole []byte) bool {
 	return n == 3 || n == 0 && !bytes.ContainsAny(whole[at+1:], "0123456789") // "1.234 Kč.", "12,-"
 }
 
-// significant counts the digits at the beginning of text without the zeros at their end.
-func significant(text []byte) int {
+// significantDigits counts the digits at the beginning of text without the zeros at their end.
+func significantDigits(text []byte) int {
 	n := 0
 	for i, c := range text {
 		if c < '0' || c > '9' {

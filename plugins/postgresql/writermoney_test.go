@@ -29,7 +29,7 @@ func TestMoneyInTheFormOfTheLocale(t *testing.T) {
 		v.Reset(c.kind)
 		v.AppendString(c.value)
 		got := ""
-		if code, _ := c.money.keeps(&v, 0); code == "" {
+		if code, _ := c.money.checkText(&v, 0); code == "" {
 			got = string(c.money.appendText(nil, &v, 0))
 		}
 		if got != c.want {

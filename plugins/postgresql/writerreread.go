@@ -7,25 +7,25 @@ import (
 )
 
 // Reader implements sqlwrite.Database.
-func (d *target) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
+func (d *writerDatabase) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
 	c := d.config.server()
 	c.SpecialValue, c.Column = string(specialError), columns
 	return NewReader(c, setup)
 }
 
 // formOf returns the form in which a column is verified.
-func formOf(c columnInfo) sqlwrite.Form {
+func formOf(c columnInfo) sqlwrite.ReadBackForm {
 	switch {
 	case c.Generated:
-		return sqlwrite.Unwritten
+		return sqlwrite.Computed
 	case c.oid == oidBPChar:
-		return sqlwrite.Unpadded
+		return sqlwrite.WithoutSpacePadding
 	case c.oid == oidJSONB:
-		return sqlwrite.Structure
+		return sqlwrite.JSONContent
 	case c.oid == oidUUID:
-		return sqlwrite.Folded
+		return sqlwrite.CanonicalUUID
 	case encoders[c.oid] == nil: // the server may reformat the text
-		return sqlwrite.Present
+		return sqlwrite.NotNullOnly
 	}
 	return sqlwrite.Exact
 }

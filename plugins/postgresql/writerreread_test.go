@@ -37,7 +37,7 @@ func TestRereadRun(t *testing.T) {
 			want += h
 		}
 		m := n.seal()
-		target, table := n.attempt.Target, n.w.Into().Quoted(quotes)
+		target, table := n.attempt.Target, n.w.LoadTable().Quoted(quotes)
 		if rows, hash, err := s.sumOfRun("run-"+name, target, settings); err != nil || rows != 60 || hash != want {
 			t.Errorf("%s: %d rows with the sum %016x, want 60 with %016x; %v", name, rows, hash, want, err)
 		}

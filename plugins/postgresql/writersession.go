@@ -23,11 +23,11 @@ import (
 type writeSession struct {
 	*session
 	broken bool
-	// status is the transaction status of the newest ReadyForQuery.
-	status byte
-	saved  bool // a savepoint stands in the transaction
-	out    []byte
-	config *WriterConfig
+	// txStatus is the transaction status of the newest ReadyForQuery.
+	txStatus     byte
+	hasSavepoint bool // a savepoint stands in the transaction
+	out          []byte
+	config       *WriterConfig
 }
 
 var _ sqlwrite.Session = (*writeSession)(nil)
@@ -44,7 +44,7 @@ func (s *writeSession) Close() {
 // discard removes our settings, locks and tables from an idle connection, because a pooler may
 // reuse it.
 func (s *writeSession) discard() {
-	if s.broken || s.in.busy || s.status != txIdle {
+	if s.broken || s.in.busy || s.txStatus != txIdle {
 		return // ends with its transaction, and no pooler keeps it
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -64,8 +64,8 @@ type result struct {
 	rows [][]*string
 }
 
-// changed is the number of rows that the last statement changed.
-func (r result) changed() int64 {
+// rowsAffected is the number of rows that the last statement changed.
+func (r result) rowsAffected() int64 {
 	n, err := strconv.ParseInt(r.tag[strings.LastIndexByte(r.tag, ' ')+1:], 10, 64)
 	if err != nil {
 		return 0
@@ -74,11 +74,11 @@ func (r result) changed() int64 {
 }
 
 // InTransaction implements sqlwrite.Session.
-func (s *writeSession) InTransaction() bool { return s.status == txOpen || s.status == txFailed }
+func (s *writeSession) InTransaction() bool { return s.txStatus == txOpen || s.txStatus == txFailed }
 
-// guard applies the timeout and ctx to one request. end finishes the request and returns its final
+// beginRequest applies the timeout and ctx to one request. finish finishes the request and returns its final
 // error.
-func (s *writeSession) guard(ctx context.Context) (end func(error) error, err error) {
+func (s *writeSession) beginRequest(ctx context.Context) (finish func(error) error, err error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
@@ -108,19 +108,19 @@ func (s *writeSession) guard(ctx context.Context) (end func(error) error, err er
 
 // run sends statements and reads the answer to its end.
 func (s *writeSession) run(ctx context.Context, statements string) (result, error) {
-	end, err := s.guard(ctx)
+	finish, err := s.beginRequest(ctx)
 	if err != nil {
 		return result{}, err
 	}
 	var r result
 	if err = s.in.send(statements, s.QueryTimeout); err == nil {
-		r, err = s.answer(ctx)
+		r, err = s.readResponse(ctx)
 	}
-	return r, end(err)
+	return r, finish(err)
 }
 
-// answer reads up to ReadyForQuery. The first error is the one that counts.
-func (s *writeSession) answer(ctx context.Context) (result, error) {
+// readResponse reads up to ReadyForQuery. The first error is the one that counts.
+func (s *writeSession) readResponse(ctx context.Context) (result, error) {
 	var r result
 	var failure error
 	for {
@@ -147,7 +147,7 @@ func (s *writeSession) answer(ctx context.Context) (result, error) {
 			if len(payload) != 1 {
 				return r, errors.New("read answer: malformed ReadyForQuery")
 			}
-			s.status, s.in.busy = payload[0], false
+			s.txStatus, s.in.busy = payload[0], false
 			return r, failure
 		}
 	}
@@ -162,12 +162,12 @@ func (s *writeSession) Exec(ctx context.Context, statement string, args ...any) 
 	}
 	r, err := s.run(ctx, text)
 	if err == nil && statement == "COMMIT" {
-		s.saved = false
+		s.hasSavepoint = false
 		if r.tag != "COMMIT" {
 			err = errNotCommitted
 		}
 	}
-	return r.changed(), err
+	return r.rowsAffected(), err
 }
 
 var errNotCommitted = errors.New("the server rolled the transaction back at COMMIT")
@@ -190,15 +190,15 @@ const copyChunk = 32 << 10
 // io.EOF. It does not wait in between, because the server ignores rows after a failed statement
 // ("COPY Operations"). It returns the bytes sent and the rows that the last statement changed.
 func (s *writeSession) copyIn(ctx context.Context, statements string, next func(dst []byte) ([]byte, error)) (bytes, changed int64, err error) {
-	end, err := s.guard(ctx)
+	finish, err := s.beginRequest(ctx)
 	if err != nil {
 		return 0, 0, err
 	}
 	if err := s.in.send(statements, s.QueryTimeout); err != nil {
-		return 0, 0, end(err)
+		return 0, 0, finish(err)
 	}
 	if err := s.in.conn.SetWriteDeadline(time.Now().Add(s.QueryTimeout)); err != nil {
-		return 0, 0, end(err)
+		return 0, 0, finish(err)
 	}
 	for more := true; more; {
 		s.out = append(s.out[:0], messageCopyData, 0, 0, 0, 0)
@@ -206,7 +206,7 @@ func (s *writeSession) copyIn(ctx context.Context, statements string, next func(
 			if s.out, err = next(s.out); err == io.EOF {
 				more = false
 			} else if err != nil {
-				return bytes, 0, end(err)
+				return bytes, 0, finish(err)
 			}
 		}
 		n := len(s.out) - 5
@@ -216,9 +216,9 @@ func (s *writeSession) copyIn(ctx context.Context, statements string, next func(
 			s.out = append(s.out, messageCopyDone, 0, 0, 0, 4)
 		}
 		if _, err := s.in.conn.Write(s.out); err != nil {
-			return bytes, 0, end(fmt.Errorf("send rows: %w", err))
+			return bytes, 0, finish(fmt.Errorf("send rows: %w", err))
 		}
 	}
-	r, err := s.answer(ctx)
-	return bytes, r.changed(), end(err)
+	r, err := s.readResponse(ctx)
+	return bytes, r.rowsAffected(), finish(err)
 }

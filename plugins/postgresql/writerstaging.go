@@ -25,13 +25,13 @@ var lostBySwap = []struct{ what, query string }{
 	{"rights on single columns", "SELECT attname FROM pg_attribute WHERE attrelid = %[1]s AND attacl IS NOT NULL"},
 }
 
-// Refuse implements sqlwrite.Stager.
-func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+// CheckStaging implements sqlwrite.Stager.
+func (writerSQL) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
 	op := "prepare the staging of " + target.String()
 	for _, a := range lostBySwap {
 		rows, err := c.Query(ctx, fmt.Sprintf(a.query, regclass(target))+" LIMIT 1")
 		if err != nil {
-			return writeFault(op, err)
+			return wrapWriteError(op, err)
 		}
 		if len(rows) > 0 {
 			return sqlconn.Fatal(op, plugins.ReasonConfig, "use mode direct, with a preSql that empties the table",
@@ -41,10 +41,10 @@ func (writerSQL) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Tab
 	return nil
 }
 
-// Create implements sqlwrite.Stager: with the target's owner and rights.
-func (writerSQL) Create(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+// CreateStaging implements sqlwrite.Stager: with the target's owner and rights.
+func (writerSQL) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
 	into, from := staging.Quoted(quotes), regclass(target)
-	return sqlwrite.Transact(ctx, c, func() error {
+	return sqlwrite.WithTransaction(ctx, c, func() error {
 		if _, err := c.Exec(ctx, "CREATE TABLE IF NOT EXISTS "+into+" (LIKE "+target.Quoted(quotes)+" INCLUDING ALL)"); err != nil {
 			return err
 		}
@@ -70,7 +70,7 @@ func (writerSQL) Create(ctx context.Context, c sqlwrite.Conn, target, staging sq
 //
 // Owned sequences move to the new table, and identity columns keep their counters.
 func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, replaced sqlconn.Table) error {
-	return sqlwrite.Transact(ctx, c, func() error {
+	return sqlwrite.WithTransaction(ctx, c, func() error {
 		rows, err := c.Query(ctx, "SELECT "+regclass(staging)+" IS NULL")
 		if err != nil || sqlconn.Text(rows[0][0]) == "t" {
 			return err

@@ -14,20 +14,20 @@ import (
 
 // writerSystem describes PostgreSQL to package sqlwrite.
 var writerSystem = sqlwrite.System{
-	Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(n int) string { return "$" + strconv.Itoa(n) }, NameLimit: 63, LockRows: " FOR UPDATE", WholeKey: true,
+	Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(n int) string { return "$" + strconv.Itoa(n) }, NameLimit: 63, LockClause: " FOR UPDATE", NeedsWholeKey: true,
 		CreateCheckpoints: createCheckpoints},
-	Marker: writerSQL{}, Stager: writerSQL{}, Watcher: writerSQL{}, Trigger: triggerOf,
-	Faults: sqlwrite.Faults{Contended: contended, Clashed: clashed, Row: rowError, Class: writeFault,
-		Missing: func(err error) bool { return stateOf(err) == undefinedTable },
-		Unsure:  func(err error) bool { return stateOf(err) == completionUnknown },
+	SessionTagger: writerSQL{}, Stager: writerSQL{}, TableInspector: writerSQL{}, FindTrigger: triggerOf,
+	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, RowError: rowError, WrapError: wrapWriteError,
+		IsTableMissing:  func(err error) bool { return sqlState(err) == undefinedTable },
+		IsCommitUnknown: func(err error) bool { return sqlState(err) == completionUnknown },
 	},
 }
 
-// clashed reports contention, or that two sessions created one table at once. The server may
+// isCreateConflict reports contention, or that two sessions created one table at once. The server may
 // report that as a duplicate key in its catalogue.
-func clashed(err error) bool {
-	state := stateOf(err)
-	return contended(err) || state == uniqueViolation || state == duplicateTable || state == duplicateObject
+func isCreateConflict(err error) bool {
+	state := sqlState(err)
+	return isLockConflict(err) || state == uniqueViolation || state == duplicateTable || state == duplicateObject
 }
 
 func createCheckpoints(table string) string {
@@ -39,12 +39,12 @@ func createCheckpoints(table string) string {
 // writerSQL is the SQL of writers.
 type writerSQL struct{}
 
-// Mark implements sqlwrite.Marker with an advisory lock. It waits briefly for an evicted session
+// Tag implements sqlwrite.SessionTagger with an advisory lock. It waits briefly for an evicted session
 // to end.
-func (writerSQL) Mark(ctx context.Context, c sqlwrite.Conn, number uint64) {
+func (writerSQL) Tag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
 	soon := retry.Backoff{First: 10 * time.Millisecond, Most: 200 * time.Millisecond, Tries: 5}
 	_ = soon.Do(ctx, func(err error) bool { return err == errLockHeld }, func() error { // best effort
-		rows, err := c.Query(ctx, fmt.Sprintf("SELECT pg_try_advisory_lock(%d)", int64(number)))
+		rows, err := c.Query(ctx, fmt.Sprintf("SELECT pg_try_advisory_lock(%d)", int64(tag)))
 		if err == nil && sqlconn.Text(rows[0][0]) != "t" {
 			err = errLockHeld
 		}
@@ -54,38 +54,38 @@ func (writerSQL) Mark(ctx context.Context, c sqlwrite.Conn, number uint64) {
 
 var errLockHeld = errors.New("another session has the lock")
 
-// Unmark implements sqlwrite.Marker.
-func (writerSQL) Unmark(ctx context.Context, c sqlwrite.Conn, number uint64) {
-	_, _ = c.Query(ctx, fmt.Sprintf("SELECT pg_advisory_unlock(%d)", int64(number))) // best effort: it ends with the session, too
+// Untag implements sqlwrite.SessionTagger.
+func (writerSQL) Untag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
+	_, _ = c.Query(ctx, fmt.Sprintf("SELECT pg_advisory_unlock(%d)", int64(tag))) // best effort: it ends with the session, too
 }
 
-// Evict implements sqlwrite.Marker.
-func (writerSQL) Evict(ctx context.Context, c sqlwrite.Conn, number uint64) string {
-	rows, err := c.Query(ctx, "SELECT pid, pg_terminate_backend(pid)"+markedBy(number))
+// KillTagged implements sqlwrite.SessionTagger.
+func (writerSQL) KillTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) string {
+	rows, err := c.Query(ctx, "SELECT pid, pg_terminate_backend(pid)"+lockHolderSQL(tag))
 	if err != nil || len(rows) == 0 {
 		return ""
 	}
 	return sqlconn.Text(rows[0][0])
 }
 
-// Marked implements sqlwrite.Marker.
-func (writerSQL) Marked(ctx context.Context, c sqlwrite.Conn, number uint64) bool {
-	rows, err := c.Query(ctx, "SELECT 1"+markedBy(number))
+// IsTagged implements sqlwrite.SessionTagger.
+func (writerSQL) IsTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) bool {
+	rows, err := c.Query(ctx, "SELECT 1"+lockHolderSQL(tag))
 	return err == nil && len(rows) > 0
 }
 
-// markedBy finds the other session that has a mark.
-func markedBy(number uint64) string {
+// lockHolderSQL finds the other session that has a tag.
+func lockHolderSQL(tag uint64) string {
 	return fmt.Sprintf(" FROM pg_locks WHERE locktype = 'advisory' AND database = (SELECT oid FROM pg_database WHERE datname = current_database()) "+
-		"AND classid = %d AND objid = %d AND objsubid = 1 AND granted AND pid <> pg_backend_pid()", number>>32, number&0xffffffff)
+		"AND classid = %d AND objid = %d AND objsubid = 1 AND granted AND pid <> pg_backend_pid()", tag>>32, tag&0xffffffff)
 }
 
 func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
 	return sqlconn.FirstValue(c.Query(ctx, "SELECT tgname FROM pg_trigger WHERE NOT tgisinternal AND tgrelid = "+regclass(t)+" LIMIT 1"))
 }
 
-// Identity implements sqlwrite.Watcher: the files of the table and of its partitions.
-func (writerSQL) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
+// TableIdentity implements sqlwrite.TableInspector: the files of the table and of its partitions.
+func (writerSQL) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
 	rows, err := c.Query(ctx, "WITH RECURSIVE part (id) AS (SELECT "+regclass(t)+"::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id) "+
 		"SELECT count(*) || '.' || coalesce(sum(pg_relation_filenode(id)::bigint), 0) FROM part")
 	if err != nil || len(rows) != 1 {
@@ -94,10 +94,10 @@ func (writerSQL) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table)
 	return "files " + sqlconn.Text(rows[0][0])
 }
 
-// Limit implements sqlwrite.Watcher.
-func (writerSQL) Limit(ctx context.Context, c sqlwrite.Conn, seconds int) {
+// SetQueryTimeout implements sqlwrite.TableInspector.
+func (writerSQL) SetQueryTimeout(ctx context.Context, c sqlwrite.Conn, seconds int) {
 	_, _ = c.Exec(ctx, fmt.Sprintf("SET statement_timeout = '%ds'", seconds)) // best effort
 }
 
-// Bytes implements sqlwrite.Watcher.
-func (writerSQL) Bytes(digits string) string { return `'\x` + digits + `'::bytea` }
+// BytesLiteral implements sqlwrite.TableInspector.
+func (writerSQL) BytesLiteral(digits string) string { return `'\x` + digits + `'::bytea` }

@@ -13,13 +13,13 @@ import (
 
 // tableInfo describes the target table from the catalogue.
 type tableInfo struct {
-	table    sqlconn.Table // with its schema
-	kind     string        // pg_class.relkind
-	passesOn bool          // triggers may store rows uncounted: in tables that inherit from it, or on the server of a foreign partition
-	triggers bool          // also those of partitions and of foreign keys
-	rule     string        // the name of a rule that an INSERT would apply
-	columns  []columnInfo
-	keys     [][]string // unique keys without NULLs, the primary one first
+	table         sqlconn.Table // with its schema
+	relkind       string        // pg_class.relkind
+	redirectsRows bool          // triggers may store rows uncounted: in tables that inherit from it, or on the server of a foreign partition
+	triggers      bool          // also those of partitions and of foreign keys
+	rule          string        // the name of a rule that an INSERT would apply
+	columns       []columnInfo
+	keys          [][]string // unique keys without NULLs, the primary one first
 }
 
 // Values of pg_class.relkind.
@@ -28,13 +28,13 @@ const ordinaryTable, partitionedTable = "r", "p"
 // columnInfo is one column of the table, with what matters for writing.
 type columnInfo struct {
 	sqlwrite.TargetColumn
-	oid      uint32 // of the base type, where the type is a domain
-	modifier int32
-	always   bool   // GENERATED ALWAYS AS IDENTITY
-	element  uint32 // the oid of an array's elements, of the base type too, with their modifier; else oid
-	plain    string // the type without a modifier, in SQL
-	money    money
-	fields   []columnInfo // of a composite type, or of the elements of an array of one
+	oid            uint32 // of the base type, where the type is a domain
+	typmod         int32
+	identityAlways bool   // GENERATED ALWAYS AS IDENTITY
+	element        uint32 // the oid of an array's elements, of the base type too, with their modifier; else oid
+	bareType       string // the type without a modifier, in SQL
+	money          money
+	fields         []columnInfo // of a composite type, or of the elements of an array of one
 }
 
 // fromText returns a column of money for a source of texts, which may have the form of
@@ -44,8 +44,8 @@ func (c columnInfo) fromText() columnInfo {
 	return c
 }
 
-// lookUp reads a table from the catalogue. If it is missing, the error suggests a similar name.
-func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
+// queryTableInfo reads a table from the catalogue. If it is missing, the error suggests a similar name.
+func (s *writeSession) queryTableInfo(ctx context.Context, t sqlconn.Table) (*tableInfo, error) {
 	op := "look up table " + t.String()
 	rows, err := s.Query(ctx, "WITH RECURSIVE part (id) AS (SELECT "+regclass(t)+"::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id) "+
 		"SELECT c.relkind, n.nspname, bool_or(p.relkind = 'f' OR p.relkind = 'r' AND p.relhassubclass), bool_or(p.relhastriggers), "+
@@ -53,89 +53,91 @@ func (s *writeSession) lookUp(ctx context.Context, t sqlconn.Table) (*tableInfo,
 		"CASE current_setting('session_replication_role') WHEN 'replica' THEN 'R' ELSE 'O' END::\"char\")) "+
 		"FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace, part JOIN pg_class p ON p.oid = id WHERE c.oid = "+regclass(t)+" GROUP BY 1, 2")
 	if err != nil {
-		return nil, writeFault(op, err)
+		return nil, wrapWriteError(op, err)
 	}
 	if len(rows) == 0 {
-		return nil, s.noTable(ctx, op, t)
+		return nil, s.noSuchTableError(ctx, op, t)
 	}
-	g := &tableInfo{table: t}
-	sqlconn.Scan(rows[0], &g.kind, &g.table.Schema, &g.passesOn, &g.triggers, &g.rule)
-	if g.columns, err = s.readColumns(ctx, regclass(t)); err != nil {
-		return nil, writeFault(op, err)
+	table := &tableInfo{table: t}
+	sqlconn.Scan(rows[0], &table.relkind, &table.table.Schema, &table.redirectsRows, &table.triggers, &table.rule)
+	if table.columns, err = s.readColumns(ctx, regclass(t)); err != nil {
+		return nil, wrapWriteError(op, err)
 	}
-	if g.keys, err = uniqueKeys(ctx, s, t); err != nil {
-		return nil, writeFault(op, err)
+	if table.keys, err = uniqueKeys(ctx, s, t); err != nil {
+		return nil, wrapWriteError(op, err)
 	}
-	return g, nil
+	return table, nil
 }
 
-// LookUp implements sqlwrite.Session.
-func (s *writeSession) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table, error) {
-	g, err := s.lookUp(ctx, t)
+// DescribeTable implements sqlwrite.Session.
+func (s *writeSession) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table, error) {
+	table, err := s.queryTableInfo(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	columns := make([]sqlwrite.TargetColumn, len(g.columns))
-	for i, c := range g.columns {
+	columns := make([]sqlwrite.TargetColumn, len(table.columns))
+	for i, c := range table.columns {
 		columns[i] = c.forWriting()
 		if c.oid == oidMoney {
 			text := c.fromText().forWriting()
-			columns[i].OfText = &text
+			columns[i].ForTextSource = &text
 		}
 	}
-	return &sqlwrite.Table{Table: g.table, Columns: columns, Keys: g.keys, System: "postgresql", Refused: s.refuse(g),
-		Sender: func(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) { return s.sender(ctx, g, l) },
+	return &sqlwrite.Table{Table: table.table, Columns: columns, Keys: table.keys, System: "postgresql", Unwritable: s.checkWritable(table),
+		NewSender: func(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+			return s.newSender(ctx, table, l)
+		},
 		CheckColumns: func(ctx context.Context, inserted, updated []string) error {
-			return s.checkColumns(ctx, g.table, inserted, updated)
+			return s.checkColumns(ctx, table.table, inserted, updated)
 		},
 		Check: func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
-			return s.check(ctx, w, key, g)
+			return s.check(ctx, w, key, table)
 		}}, nil
 }
 
 // forWriting adds the column's form and checks.
 func (c columnInfo) forWriting() sqlwrite.TargetColumn {
 	t := c.TargetColumn
-	t.Form, t.Checks, t.Fine = formOf(c), checksOf(c), fineOf(c)
-	t.Blank = c.oid == oidMoney || c.oid == oidInterval || c.oid == oidTimetz
+	t.Form, t.Checks, t.AllValid = formOf(c), checksOf(c), vectorCheckOf(c)
+	t.RejectsBlank = c.oid == oidMoney || c.oid == oidInterval || c.oid == oidTimetz
 	return t
 }
 
-// refuse rejects a relation that is not a table, has a rule that COPY would skip, or lacks a key that the mode needs.
-func (s *writeSession) refuse(g *tableInfo) error {
-	op := "open table " + g.table.String()
+// checkWritable rejects a relation that is not a table, has a rule that COPY would skip, or lacks a key that the mode needs.
+func (s *writeSession) checkWritable(table *tableInfo) error {
+	op := "open table " + table.table.String()
 	switch {
-	case g.kind != ordinaryTable && g.kind != partitionedTable:
+	case table.relkind != ordinaryTable && table.relkind != partitionedTable:
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "name the table itself", "it is a view, a foreign table or the like")
-	case s.config.Writes() == sqlwrite.Insert && g.rule != "":
+	case s.config.Writes() == sqlwrite.Insert && table.rule != "":
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "load the table that the rule leads to, replace the rule by a trigger, or disable it",
-			"it has the rule %q for INSERT, and weft writes with COPY, which ignores rules", g.rule)
-	case s.config.Writes() != sqlwrite.Insert && len(g.keys) == 0:
+			"it has the rule %q for INSERT, and weft writes with COPY, which ignores rules", table.rule)
+	case s.config.Writes() != sqlwrite.Insert && len(table.keys) == 0:
 		return sqlconn.Fatal(op, plugins.ReasonConfig, "give it a primary key, or use writeMode insert",
 			"it has no primary key and no unique one without NULLs, by which %s could find rows", s.config.Writes())
 	}
 	return nil
 }
 
-func (s *writeSession) noTable(ctx context.Context, op string, t sqlconn.Table) error {
+func (s *writeSession) noSuchTableError(ctx context.Context, op string, t sqlconn.Table) error {
 	rows, err := s.Query(ctx, "SELECT c.relname FROM pg_class c WHERE c.relkind IN ('r', 'p') AND c.relnamespace = "+
 		"(SELECT oid FROM pg_namespace WHERE nspname = "+pick(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))+")")
 	if err != nil {
-		return writeFault(op, err)
+		return wrapWriteError(op, err)
 	}
-	return sqlwrite.NoTable(t, rows, "create it, or name its schema")
+	return sqlwrite.NoSuchTableError(t, rows, "create it, or name its schema")
 }
 
-// domains is SQL that gives the base type of each domain, with its modifier; a domain may
+// domainsCTE is SQL that gives the base type of each domain, with its modifier; a domain may
 // be one of another domain.
-const domains = "steps (domain, base, modifier) AS (SELECT oid, typbasetype, typtypmod FROM pg_type WHERE typtype = 'd' " +
+const domainsCTE = "steps (domain, base, modifier) AS (SELECT oid, typbasetype, typtypmod FROM pg_type WHERE typtype = 'd' " +
 	"UNION ALL SELECT s.domain, y.typbasetype, greatest(s.modifier, y.typtypmod) FROM steps s JOIN pg_type y ON y.oid = s.base AND y.typtype = 'd'), " +
 	"domains AS (SELECT s.* FROM steps s JOIN pg_type y ON y.oid = s.base AND y.typtype <> 'd') "
 
 // readColumns returns the columns of a table or composite type; relation is SQL for its oid.
 // It uses JSON because servers before 12 have no attgenerated, and those before 10 no attidentity.
 func (s *writeSession) readColumns(ctx context.Context, relation string) ([]columnInfo, error) {
-	rows, err := s.Query(ctx, "WITH RECURSIVE "+domains+"SELECT a.attname, format_type(a.atttypid, a.atttypmod), b.oid, "+
+	rows, err := s.Query(ctx, "WITH RECURSIVE "+domainsCTE+"SELECT a.attname, format_type(a.atttypid, a.atttypmod), b.oid, "+
 		"coalesce(f.modifier, d.modifier, a.atttypmod), a.attnotnull OR y.typnotnull, a.atthasdef OR y.typdefault IS NOT NULL, "+
 		"coalesce(to_jsonb(a) ->> 'attgenerated', ''), coalesce(to_jsonb(a) ->> 'attidentity', ''), coalesce(f.base, e.oid, b.oid), "+
 		"format_type(CASE WHEN f.base IS NULL THEN b.oid ELSE (SELECT typarray FROM pg_type WHERE oid = f.base) END, -1), "+
@@ -152,10 +154,10 @@ func (s *writeSession) readColumns(ctx context.Context, relation string) ([]colu
 		var c columnInfo
 		var notNull, hasDefault bool
 		var generated, identity, composite string
-		sqlconn.Scan(row, &f.name, &f.source, &f.oid, &f.modifier, &notNull, &hasDefault, &generated, &identity, &c.element, &c.plain, &composite)
+		sqlconn.Scan(row, &f.name, &f.declaredType, &f.oid, &f.typmod, &notNull, &hasDefault, &generated, &identity, &c.element, &c.bareType, &composite)
 		f.nullable = !notNull
-		c.Column, c.oid, c.modifier = columnOf(f, specialError), f.oid, f.modifier
-		c.Generated, c.always = generated != "", identity == "a"
+		c.Column, c.oid, c.typmod = columnOf(f, specialError), f.oid, f.typmod
+		c.Generated, c.identityAlways = generated != "", identity == "a"
 		c.Optional = f.nullable || hasDefault || identity != ""
 		if composite != "0" {
 			if c.fields, err = s.readColumns(ctx, sqltext.QuoteText(composite)); err != nil {
@@ -163,7 +165,7 @@ func (s *writeSession) readColumns(ctx context.Context, relation string) ([]colu
 			}
 		}
 		if c.element == oidMoney {
-			if c.money, err = s.moneyForm(ctx); err != nil {
+			if c.money, err = s.queryMoneyFormat(ctx); err != nil {
 				return nil, err
 			}
 		}
@@ -198,101 +200,101 @@ func uniqueKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]stri
 
 // Ends of the server's calendar, which begins on 4714-11-24 BC.
 var (
-	firstDay       = plugins.DaysOf(-4713, 11, 24)
-	lastDay        = plugins.DaysOf(5874897, 12, 31)
-	lastMoment     = plugins.DaysOf(294246, 12, 31) * 86_400_000_000
-	midnightMicros = int64(86_400_000_000)
+	firstDay      = plugins.DaysOf(-4713, 11, 24)
+	lastDay       = plugins.DaysOf(5874897, 12, 31)
+	lastTimestamp = plugins.DaysOf(294246, 12, 31) * 86_400_000_000
+	microsPerDay  = int64(86_400_000_000)
 )
 
 // checksOf returns checks for the limits that the conversion does not know.
-func checksOf(c columnInfo) []sqlwrite.Check {
+func checksOf(c columnInfo) []sqlwrite.ValueCheck {
 	low, high := int64(0), int64(0)
 	switch c.Kind {
 	case plugins.KindString:
 		if c.oid == oidUUID {
-			return []sqlwrite.Check{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
+			return []sqlwrite.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 				if isUUID(v.Bytes(i)) {
 					return "", ""
 				}
-				return plugins.RowConversion, sqlwrite.Shown(v, i) + " is no uuid"
+				return plugins.RowConversion, sqlwrite.QuoteValue(v, i) + " is no uuid"
 			}}
 		}
 		switch c.oid {
 		case oidName:
-			return []sqlwrite.Check{noNUL, nameLength}
+			return []sqlwrite.ValueCheck{checkNoNUL, checkNameLength}
 		case oidMoney:
-			return []sqlwrite.Check{noNUL, c.money.keeps}
+			return []sqlwrite.ValueCheck{checkNoNUL, c.money.checkText}
 		}
 		if c.element == oidMoney {
-			return []sqlwrite.Check{noNUL, c.money.keepsElements}
+			return []sqlwrite.ValueCheck{checkNoNUL, c.money.checkElements}
 		}
 		if c.isTime() {
-			return []sqlwrite.Check{noNUL, c.timeCheck()}
+			return []sqlwrite.ValueCheck{checkNoNUL, c.timeCheck()}
 		}
-		return []sqlwrite.Check{noNUL}
+		return []sqlwrite.ValueCheck{checkNoNUL}
 	case plugins.KindJSON:
-		return []sqlwrite.Check{noNUL}
+		return []sqlwrite.ValueCheck{checkNoNUL}
 	case plugins.KindDecimal:
 		if c.oid == oidMoney {
-			return []sqlwrite.Check{c.money.inRange}
+			return []sqlwrite.ValueCheck{c.money.checkRange}
 		}
-		if _, scale := numericTypmod(c.modifier); c.modifier >= typmodOffset && scale < 0 {
-			return []sqlwrite.Check{checkNegativeScale(c, -scale)}
+		if _, scale := numericTypmod(c.typmod); c.typmod >= typmodOffset && scale < 0 {
+			return []sqlwrite.ValueCheck{checkNegativeScale(c, -scale)}
 		}
 		return nil
 	case plugins.KindDate:
 		low, high = firstDay, lastDay
 	case plugins.KindTime:
-		high = midnightMicros
+		high = microsPerDay
 	case plugins.KindDatetime, plugins.KindTimestamp:
-		low, high = firstDay*midnightMicros, lastMoment
+		low, high = firstDay*microsPerDay, lastTimestamp
 	default:
 		if c.oid != oidOID {
 			return nil
 		}
 		high = 1<<32 - 1
 	}
-	return []sqlwrite.Check{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
+	return []sqlwrite.ValueCheck{func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		if v.Ints[i] < low || v.Ints[i] > high {
-			return plugins.RowOverflow, fmt.Sprintf("%s is outside the range of %s", sqlwrite.Shown(v, i), c.SourceType)
+			return plugins.RowOverflow, fmt.Sprintf("%s is outside the range of %s", sqlwrite.QuoteValue(v, i), c.SourceType)
 		}
 		return "", ""
 	}}
 }
 
-// fineOf returns a fast check of a whole vector, for columns that only refuse NUL.
-func fineOf(c columnInfo) func(*plugins.Vector) bool {
+// vectorCheckOf returns a fast check of a whole vector, for columns that only refuse NUL.
+func vectorCheckOf(c columnInfo) func(*plugins.Vector) bool {
 	if c.oid == oidUUID || c.oid == oidName || c.element == oidMoney || c.isTime() || c.Kind != plugins.KindString && c.Kind != plugins.KindJSON {
 		return nil
 	}
 	return func(v *plugins.Vector) bool { return bytes.IndexByte(v.Data, 0) < 0 }
 }
 
-// noNUL refuses NUL, which PostgreSQL cannot store in text.
-func noNUL(v *plugins.Vector, i int) (plugins.RowCode, string) {
+// checkNoNUL refuses NUL, which PostgreSQL cannot store in text.
+func checkNoNUL(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if bytes.IndexByte(v.Bytes(i), 0) < 0 {
 		return "", ""
 	}
-	return plugins.RowEncoding, sqlwrite.Shown(v, i) + " holds the character 0, which PostgreSQL cannot store in text"
+	return plugins.RowEncoding, sqlwrite.QuoteValue(v, i) + " holds the character 0, which PostgreSQL cannot store in text"
 }
 
-// nameLength: the server cuts longer names.
-func nameLength(v *plugins.Vector, i int) (plugins.RowCode, string) {
+// checkNameLength: the server cuts longer names.
+func checkNameLength(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	const most = 63
 	if n := len(v.Bytes(i)); n > most {
-		return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, name takes %d", sqlwrite.Shown(v, i), n, most)
+		return plugins.RowTooLong, fmt.Sprintf("%s has %d bytes, name takes %d", sqlwrite.QuoteValue(v, i), n, most)
 	}
 	return "", ""
 }
 
 // checkNegativeScale is for numeric with a negative scale, which rounds.
-func checkNegativeScale(c columnInfo, zeros int) sqlwrite.Check {
+func checkNegativeScale(c columnInfo, zeros int) sqlwrite.ValueCheck {
 	return func(v *plugins.Vector, i int) (plugins.RowCode, string) {
 		digits := bytes.TrimLeft(v.Bytes(i), "-0")
 		tail := digits[max(len(digits)-zeros, 0):]
 		if len(bytes.Trim(tail, "0")) == 0 {
 			return "", ""
 		}
-		return plugins.RowPrecision, fmt.Sprintf("%s has more digits than %s keeps", sqlwrite.Shown(v, i), c.SourceType)
+		return plugins.RowPrecision, fmt.Sprintf("%s has more digits than %s keeps", sqlwrite.QuoteValue(v, i), c.SourceType)
 	}
 }

@@ -17,15 +17,15 @@ import (
 // rows lie in the file. An INTEGER PRIMARY KEY is another name of it, and has no index.
 const rowid = "rowid"
 
-// lookUp asks the catalogue about a table.
-func lookUp(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (*sqldriver.Table, error) {
-	f := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
+// describeTable asks the catalogue about a table.
+func describeTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (*sqldriver.Table, error) {
+	table := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
 	// hidden: 1 is a column that virtual tables hide, 2 and 3 are computed.
-	rows, err := ask(ctx, `SELECT c.name, c.type, c."notnull", c.dflt_value IS NOT NULL, c.hidden > 1,
+	rows, err := query(ctx, `SELECT c.name, c.type, c."notnull", c.dflt_value IS NOT NULL, c.hidden > 1,
 			c.pk AND NOT EXISTS (SELECT 1 FROM pragma_index_list(?1) WHERE origin = 'pk'), t.type, t.type = 'table' AND NOT t.wr
 		FROM pragma_table_xinfo(?1) c, pragma_table_list(?1) t WHERE c.hidden <> 1 AND t.schema = 'main' ORDER BY c.cid`, t.Name)
 	if err != nil || len(rows) == 0 {
-		return f, err
+		return table, err
 	}
 	key := rowid
 	var shadowed, hasAlias bool // an ordinary column is named rowid; there is an INTEGER PRIMARY KEY
@@ -41,55 +41,55 @@ func lookUp(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (*sqldriver
 		} else if strings.EqualFold(c.Name, rowid) {
 			shadowed = true
 		}
-		f.Read.Columns = append(f.Read.Columns, sqlread.TableColumn{Name: c.Name, Type: c.SourceType, Nullable: c.Nullable, Column: c, KeyKind: keyKind(c)})
-		f.Columns = append(f.Columns, written(c, hasDefault, isGenerated, isAlias))
+		table.Read.Columns = append(table.Read.Columns, sqlread.TableColumn{Name: c.Name, Type: c.SourceType, Nullable: c.Nullable, Column: c, KeyKind: keyKind(c)})
+		table.Columns = append(table.Columns, targetColumn(c, hasDefault, isGenerated, isAlias))
 	}
 	if kind != "table" {
-		f.Refused = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "write to " + t.String(), Err: fmt.Errorf("it is a %s", kind), Hint: "name a table"}
-		return f, nil
+		table.Unwritable = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "write to " + t.String(), Err: fmt.Errorf("it is a %s", kind), Hint: "name a table"}
+		return table, nil
 	}
 	if hasRowid && (!shadowed || hasAlias) {
-		f.Read.Indexes = []sqlread.Index{{Columns: []string{key}, Usable: []bool{true}, Unique: true, Ordered: true}}
-		if err := describeRowid(ctx, ask, t, f, key); err != nil {
-			return f, err
+		table.Read.Indexes = []sqlread.Index{{Columns: []string{key}, Usable: []bool{true}, Unique: true, Ordered: true}}
+		if err := describeRowid(ctx, query, t, table, key); err != nil {
+			return table, err
 		}
 	}
-	list, err := indexes(ctx, ask, t)
-	for _, x := range list {
-		found := sqlread.Index{Columns: x.columns, Usable: x.ascending, Partial: x.partial}
-		if x.isPrimary && len(f.Read.Indexes) == 0 {
+	list, err := indexes(ctx, query, t)
+	for _, index := range list {
+		found := sqlread.Index{Columns: index.columns, Usable: index.ascending, Partial: index.partial}
+		if index.isPrimary && len(table.Read.Indexes) == 0 {
 			// Rows are stored in key order. If the key has another collation than its columns, this query
 			// needs a sort.
-			plan, err := ask(ctx, "EXPLAIN QUERY PLAN SELECT 1 FROM "+t.Quoted(quotes)+" NOT INDEXED ORDER BY "+quotes.QuoteAll(x.columns))
+			plan, err := query(ctx, "EXPLAIN QUERY PLAN SELECT 1 FROM "+t.Quoted(quotes)+" NOT INDEXED ORDER BY "+quotes.QuoteAll(index.columns))
 			if err != nil {
-				return f, err
+				return table, err
 			}
 			found.Unique, found.Ordered = len(plan) == 1, len(plan) == 1
 		}
-		f.Read.Indexes = append(f.Read.Indexes, found)
+		table.Read.Indexes = append(table.Read.Indexes, found)
 	}
-	for _, x := range withRowid(list, f.Columns) {
-		if x.isPlain() {
-			f.Keys = append(f.Keys, x.columns)
+	for _, index := range withRowid(list, table.Columns) {
+		if index.isPlain() {
+			table.Keys = append(table.Keys, index.columns)
 		}
 	}
-	return f, err
+	return table, err
 }
 
 // describeRowid adds the rowid and a row estimate. VACUUM renumbers rows without an INTEGER
 // PRIMARY KEY, and changes the schema version.
-func describeRowid(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table, f *sqldriver.Table, key string) error {
+func describeRowid(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table, table *sqldriver.Table, key string) error {
 	from := t.Quoted(quotes)
-	rows, err := ask(ctx, "SELECT CAST(coalesce(min((SELECT max(rowid) FROM "+from+") * 1.0 - (SELECT min(rowid) FROM "+from+") + 1, "+
+	rows, err := query(ctx, "SELECT CAST(coalesce(min((SELECT max(rowid) FROM "+from+") * 1.0 - (SELECT min(rowid) FROM "+from+") + 1, "+
 		"page_count * page_size / 8), 0) AS INTEGER), schema_version FROM pragma_page_count, pragma_page_size, pragma_schema_version") // a row takes 8 bytes or more
 	if err != nil {
 		return err
 	}
 	var schemaVersion string
-	sqlconn.Scan(rows[0], &f.Read.Rows, &schemaVersion)
+	sqlconn.Scan(rows[0], &table.Read.Rows, &schemaVersion)
 	if key == rowid {
-		f.Read.Columns = append(f.Read.Columns, sqlread.TableColumn{Name: rowid, Type: "INTEGER", Hidden: true, KeyKind: plugins.KindInt64})
-		f.Version = schemaVersion
+		table.Read.Columns = append(table.Read.Columns, sqlread.TableColumn{Name: rowid, Type: "INTEGER", Hidden: true, KeyKind: plugins.KindInt64})
+		table.Version = schemaVersion
 	}
 	return nil
 }
@@ -103,11 +103,11 @@ type index struct {
 }
 
 // isPlain reports whether the index has all rows and no expression.
-func (x index) isPlain() bool { return !x.partial && !slices.Contains(x.columns, "") }
+func (index index) isPlain() bool { return !index.partial && !slices.Contains(index.columns, "") }
 
 // indexes returns the indexes of a table, the primary key first.
-func indexes(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]index, error) {
-	rows, err := ask(ctx, `SELECT i.name, i."unique", i.partial, i.origin = 'pk', coalesce(c.name, ''), c.coll, c.desc
+func indexes(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) ([]index, error) {
+	rows, err := query(ctx, `SELECT i.name, i."unique", i.partial, i.origin = 'pk', coalesce(c.name, ''), c.coll, c.desc
 		FROM pragma_index_list(?1) i, pragma_index_xinfo(i.name) c WHERE c.key ORDER BY i.origin <> 'pk', i.seq, c.seqno`, t.Name)
 	var list []index
 	for _, row := range rows {
@@ -118,25 +118,25 @@ func indexes(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]index, 
 		if n := len(list); n == 0 || list[n-1].name != next.name {
 			list = append(list, next)
 		}
-		x := &list[len(list)-1]
-		x.columns, x.collations, x.ascending = append(x.columns, column), append(x.collations, collation), append(x.ascending, !descending)
+		index := &list[len(list)-1]
+		index.columns, index.collations, index.ascending = append(index.columns, column), append(index.collations, collation), append(index.ascending, !descending)
 	}
 	return list, err
 }
 
 // withRowid returns the unique indexes, with one for an INTEGER PRIMARY KEY.
 func withRowid(list []index, columns []sqlwrite.TargetColumn) []index {
-	list = slices.DeleteFunc(slices.Clone(list), func(x index) bool { return !x.unique })
+	list = slices.DeleteFunc(slices.Clone(list), func(index index) bool { return !index.unique })
 	for _, c := range columns {
-		if c.Own && !c.Nullable {
+		if c.OmittedIsUnique && !c.Nullable {
 			list = slices.Insert(list, 0, index{unique: true, columns: []string{c.Name}, collations: []string{"BINARY"}})
 		}
 	}
 	return list
 }
 
-func tables(ctx context.Context, ask sqldriver.Ask, _ sqlconn.Table) ([]string, error) {
-	return sqlconn.FirstColumn(ask(ctx, "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type <> 'shadow' AND name NOT LIKE 'sqlite%'"))
+func listTables(ctx context.Context, query sqldriver.QueryFunc, _ sqlconn.Table) ([]string, error) {
+	return sqlconn.FirstColumn(query(ctx, "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type <> 'shadow' AND name NOT LIKE 'sqlite%'"))
 }
 
 func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {

@@ -11,7 +11,7 @@ import (
 
 // urls is how jobs name files and tables of SQLite.
 var urls = sqlconn.System{Name: "sqlite", Example: "jdbc:sqlite:/path/file.db", ParseURL: parseURL,
-	Quotes: quotes, TableForm: "table, in double quotes", TimeoutUnit: "ms", Local: true}
+	Quotes: quotes, TableForm: "table, in double quotes", TimeoutUnit: "ms", IsFile: true}
 
 // parseURL reads jdbc:sqlite:/path/file.db?a=b. The database is the path as the job has it,
 // the address the absolute one.
@@ -46,7 +46,7 @@ var parameters = sqlconn.Parameters{TLSMode: func(map[string]string) string { re
 	Applied: []string{"busy_timeout", "date_precision"},
 	Silent: []string{"cache", "cache_size", "mmap_size", "page_size", "synchronous", "temp_store", "open_mode", "encoding", "transaction_mode",
 		"shared_cache", "read_uncommitted"},
-	Doubtful: func(name, value string) string {
+	CheckValue: func(name, value string) string {
 		if name == "date_precision" && unixDivisor[value] == "" {
 			return value + " is none of seconds, milliseconds"
 		}

@@ -13,8 +13,8 @@ import (
 // quotes enclose the names of SQLite.
 const quotes = sqltext.Quotes('"')
 
-// textSQL formats an expression for a sqlread.Tuple.
-func textSQL(kind plugins.Kind, expression string) string {
+// keyText formats an expression for a sqlread.Tuple.
+func keyText(kind plugins.Kind, expression string) string {
 	if kind == plugins.KindBytes {
 		return "lower(hex(" + expression + "))"
 	}
@@ -26,9 +26,9 @@ func createCheckpoints(table string) string {
 		`"sequence" INTEGER NOT NULL, "manifest" TEXT NOT NULL, "changed" TEXT NOT NULL DEFAULT CURRENT_TIMESTAMP, PRIMARY KEY ("run", "split")) WITHOUT ROWID`
 }
 
-// like creates a copy of a table's definition from its stored SQL. SQLite has no CREATE TABLE
+// createLike creates a copy of a table's definition from its stored SQL. SQLite has no CREATE TABLE
 // LIKE.
-func like(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error {
+func createLike(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error {
 	rows, err := c.Query(ctx, "SELECT type, sql FROM main.sqlite_schema WHERE lower(tbl_name) = lower(?) AND "+
 		"(type = 'table' OR type = 'index' AND sql LIKE 'CREATE UNIQUE%') ORDER BY type = 'index', rowid", t.Name)
 	for i, row := range rows {
@@ -37,15 +37,15 @@ func like(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error {
 			index := sqlconn.Table{Schema: like.Schema, Name: fmt.Sprint(like.Name, "_", i)}
 			statement = "CREATE UNIQUE INDEX IF NOT EXISTS " + index.Quoted(quotes) + " ON " + quotes.Quote(like.Name)
 		}
-		if _, err := c.Exec(ctx, statement+" "+body(*row[1])); err != nil {
+		if _, err := c.Exec(ctx, statement+" "+definitionOf(*row[1])); err != nil {
 			return err
 		}
 	}
 	return err
 }
 
-// body returns a CREATE statement from its first unquoted parenthesis on.
-func body(statement string) string {
+// definitionOf returns a CREATE statement from its first unquoted parenthesis on.
+func definitionOf(statement string) string {
 	for t := range (sqltext.Syntax{Quotes: "'\"`["}).Scan(statement) {
 		if t.Text == "(" {
 			return statement[t.Offset:]

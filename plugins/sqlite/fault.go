@@ -11,9 +11,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// meanings of primary result codes (sqlite.org/rescode.html).
+// errorClasses of primary result codes (sqlite.org/rescode.html).
 // What is not here is Permanent.
-var meanings = map[int]sqlconn.ErrorClass{
+var errorClasses = map[int]sqlconn.ErrorClass{
 	1:          {Class: plugins.Fatal, Reason: plugins.ReasonConfig},
 	3:          {Class: plugins.Fatal, Reason: plugins.ReasonPermission},
 	codeBusy:   {Class: plugins.Transient, Reason: plugins.ReasonTimeout, Hint: "another process writes to the file, or reads it in one long transaction"},
@@ -36,9 +36,9 @@ const (
 	codeConstraint = 19
 )
 
-func fault(op string, err error) error {
+func wrapError(op string, err error) error {
 	return sqlconn.WrapError(op, err, func(err error) sqlconn.ErrorClass {
-		m := meanings[primaryCode(err)]
+		m := errorClasses[primaryCode(err)]
 		if strings.Contains(err.Error(), "no such ") { // table, column, function: they have no codes
 			m.Reason = plugins.ReasonNotFound
 		}
@@ -64,16 +64,18 @@ func isBusy(err error) bool {
 	return code == codeBusy || code == codeLocked
 }
 
-// isMissing reports whether there is no such table.
-func isMissing(err error) bool { return err != nil && strings.Contains(err.Error(), "no such table") }
+// isTableMissing reports whether there is no such table.
+func isTableMissing(err error) bool {
+	return err != nil && strings.Contains(err.Error(), "no such table")
+}
 
-// rowFaults lists result codes that a row causes. rowError handles other constraints.
-var rowFaults = map[int]plugins.RowCode{18: plugins.RowTooLong, 20: plugins.RowConversion, 3091: plugins.RowConversion, 1299: plugins.RowNull,
+// rowErrorCodes lists result codes that a row causes. rowError handles other constraints.
+var rowErrorCodes = map[int]plugins.RowCode{18: plugins.RowTooLong, 20: plugins.RowConversion, 3091: plugins.RowConversion, 1299: plugins.RowNull,
 	1555: plugins.RowDuplicate, 2067: plugins.RowDuplicate, 2579: plugins.RowDuplicate}
 
 func rowError(l *sqlwrite.Load, err error) (plugins.RowError, bool) {
 	code := codeOf(err)
-	row := plugins.RowError{Code: rowFaults[code]}
+	row := plugins.RowError{Code: rowErrorCodes[code]}
 	if row.Code == "" && primaryCode(err) == codeConstraint {
 		row.Code = plugins.RowConstraint
 	}

@@ -58,10 +58,10 @@ func keyKind(c plugins.Column) plugins.Kind {
 // unixDivisor converts the units of date_precision to seconds.
 var unixDivisor = map[string]string{"seconds": "1.0", "milliseconds": "1000.0"}
 
-// asStored returns SQL that formats a column for the decoder. Times are stored as text, Julian
+// selectExpression returns SQL that formats a column for the decoder. Times are stored as text, Julian
 // days or Unix times. An integer needs date_precision, or its row is refused. The expression also
 // hides the type from the driver, which would reformat text.
-func asStored(t sqlconn.Target, c plugins.Column, name string) string {
+func selectExpression(t sqlconn.Target, c plugins.Column, name string) string {
 	if c.Kind != plugins.KindDate && c.Kind != plugins.KindDatetime && c.Kind != plugins.KindTimestamp {
 		return name
 	}

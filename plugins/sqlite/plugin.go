@@ -29,18 +29,18 @@ func Plugin() plugins.Plugin {
 // system describes SQLite to package sqldriver. Results stay open only briefly: without a
 // write-ahead log they block all writers, including this job's.
 var system = &sqldriver.System{
-	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginView: "BEGIN", EndView: "ROLLBACK", WaitLimit: time.Second,
+	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginSnapshot: "BEGIN", EndSnapshot: "ROLLBACK", IdleLimit: time.Second,
 	// (a, b) > (1, 'x') becomes a range of the index.
-	SQL: sqlread.SQL{Quotes: quotes, Syntax: sqltext.Syntax{Quotes: "'\"`"}, AnyCase: true, Bare: true, ByRow: true, TimesAreText: true, Literal: sqlread.StandardLiteral, Text: textSQL},
+	SQL: sqlread.SQL{Quotes: quotes, Syntax: sqltext.Syntax{Quotes: "'\"`"}, CaseInsensitive: true, UnquotedInFlinkX: true, RowComparison: true, TimesAreText: true, Literal: sqlread.StandardLiteral, KeyText: keyText},
 	Writes: sqlwrite.System{
-		Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 128, WholeKey: true,
-			CreateCheckpoints: createCheckpoints, Insert: sqlwrite.OnConflict, MostParameters: 32_766, Changes: "SELECT total_changes()", AnyOrder: true},
-		Trigger: triggerOf,
-		Faults: sqlwrite.Faults{Contended: isBusy, Clashed: isBusy, Missing: isMissing, Row: rowError, Class: fault,
-			Unsure: func(err error) bool { return primaryCode(err) == codeDisk }},
+		Dialect: sqlwrite.Dialect{Quotes: quotes, Placeholder: func(int) string { return "?" }, NameLimit: 128, NeedsWholeKey: true,
+			CreateCheckpoints: createCheckpoints, Insert: sqlwrite.OnConflict, MaxParameters: 32_766, TotalChangesQuery: "SELECT total_changes()", AnyOrder: true},
+		FindTrigger: triggerOf,
+		ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isBusy, IsCreateConflict: isBusy, IsTableMissing: isTableMissing, RowError: rowError, WrapError: wrapError,
+			IsCommitUnknown: func(err error) bool { return primaryCode(err) == codeDisk }},
 	},
-	Open: open, Greet: greet, Columns: columns, Tables: tables, LookUp: lookUp, Form: asStored,
-	Sender: newSender, Like: like, RefuseStaging: refuseStaging,
+	Open: open, DescribeServer: describeServer, QueryColumns: queryColumns, ListTables: listTables, DescribeTable: describeTable, SelectExpression: selectExpression,
+	NewSender: newSender, CreateLike: createLike, RefuseStaging: refuseStaging,
 }
 
 // lockWait is how long a statement waits for the file's lock, in milliseconds.
@@ -57,15 +57,15 @@ func open(t sqlconn.Target, _ sqlconn.Login, writes bool) (*sql.DB, error) {
 	return sql.Open("sqlite", name.String())
 }
 
-func greet(ctx context.Context, ask sqldriver.Ask, t sqlconn.Target) (string, error) {
-	rows, err := ask(ctx, "SELECT sqlite_version(), journal_mode FROM pragma_journal_mode")
+func describeServer(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Target) (string, error) {
+	rows, err := query(ctx, "SELECT sqlite_version(), journal_mode FROM pragma_journal_mode")
 	if err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("%s with SQLite %s, journal mode %s", t.Addresses[0], *rows[0][0], *rows[0][1]), nil
 }
 
-func columns(_ context.Context, c *sql.Conn, query string) (list []plugins.Column, err error) {
+func queryColumns(_ context.Context, c *sql.Conn, query string) (list []plugins.Column, err error) {
 	err = c.Raw(func(c any) error {
 		found, err := c.(interface {
 			ColumnInfo(string) ([]driver.ColumnInfo, error)

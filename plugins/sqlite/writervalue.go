@@ -10,42 +10,42 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// written describes a target column. Its checks refuse values that SQLite would silently change.
-func written(c plugins.Column, hasDefault, isGenerated, isRowid bool) sqlwrite.TargetColumn {
-	t := sqlwrite.TargetColumn{Column: c, Generated: isGenerated, Optional: c.Nullable || hasDefault || isRowid, Own: isRowid || c.Nullable && !hasDefault}
+// targetColumn describes a target column. Its checks refuse values that SQLite would silently change.
+func targetColumn(c plugins.Column, hasDefault, isGenerated, isRowid bool) sqlwrite.TargetColumn {
+	t := sqlwrite.TargetColumn{Column: c, Generated: isGenerated, Optional: c.Nullable || hasDefault || isRowid, OmittedIsUnique: isRowid || c.Nullable && !hasDefault}
 	switch {
 	case isGenerated:
-		t.Form = sqlwrite.Unwritten
+		t.Form = sqlwrite.Computed
 	case c.Kind == plugins.KindDecimal:
-		t.Checks, t.Bind = []sqlwrite.Check{isKept}, bindDecimal
+		t.Checks, t.Bind = []sqlwrite.ValueCheck{checkDigits}, bindDecimal
 		if c.Precision == 0 || c.Precision > exactDigits {
 			t.Refuses = longNumbers
 		}
 		if c.Precision == 0 {
-			t.Form = sqlwrite.Structure // 1.50 becomes 1.5
+			t.Form = sqlwrite.JSONContent // 1.50 becomes 1.5
 		}
 	case c.Kind == plugins.KindJSON:
-		t.Form = sqlwrite.Structure
-		if isNumeric(c.SourceType) {
-			t.Checks, t.Refuses = []sqlwrite.Check{isKeptJSON}, longNumbers
+		t.Form = sqlwrite.JSONContent
+		if hasNumericAffinity(c.SourceType) {
+			t.Checks, t.Refuses = []sqlwrite.ValueCheck{checkJSONDigits}, longNumbers
 		}
 	case c.Kind == plugins.KindFloat64:
-		t.Checks, t.Refuses = []sqlwrite.Check{isNumber}, "NaN"
-	case c.Kind == plugins.KindString && isNumeric(c.SourceType):
-		t.Checks = []sqlwrite.Check{isText}
+		t.Checks, t.Refuses = []sqlwrite.ValueCheck{checkNotNaN}, "NaN"
+	case c.Kind == plugins.KindString && hasNumericAffinity(c.SourceType):
+		t.Checks = []sqlwrite.ValueCheck{checkStaysText}
 	}
 	return t
 }
 
-// isNumeric reports whether a text column turns 007 into a number. SQLite does that for unknown
+// hasNumericAffinity reports whether a text column turns 007 into a number. SQLite does that for unknown
 // types such as STRING.
-func isNumeric(declared string) bool {
+func hasNumericAffinity(declared string) bool {
 	declared = strings.ToUpper(declared)
 	return declared != "" && !strings.Contains(declared, "CHAR") && !strings.Contains(declared, "CLOB") && !strings.Contains(declared, "TEXT")
 }
 
-// isText refuses text that would change by becoming a number.
-func isText(v *plugins.Vector, i int) (plugins.RowCode, string) {
+// checkStaysText refuses text that would change by becoming a number.
+func checkStaysText(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	text := string(v.Bytes(i))
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && strconv.FormatInt(n, 10) == text {
 		return "", ""
@@ -62,12 +62,12 @@ const exactDigits = 15
 
 const longNumbers = "numbers of more than 15 digits that are not 64-bit integers"
 
-// isKeptJSON is isKept for a JSON value that is a single number, which SQLite stores as one.
-func isKeptJSON(v *plugins.Vector, i int) (plugins.RowCode, string) {
+// checkJSONDigits is checkDigits for a JSON value that is a single number, which SQLite stores as one.
+func checkJSONDigits(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if len(bytes.Trim(v.Bytes(i), "+-.0123456789eE")) > 0 {
 		return "", ""
 	}
-	return isKept(v, i)
+	return checkDigits(v, i)
 }
 
 // bindDecimal removes a fraction of zeros. SQLite parses a number with a point as a double, which
@@ -80,8 +80,8 @@ func bindDecimal(v *plugins.Vector, i int) any {
 	return text
 }
 
-// isKept refuses decimals with digits that would be lost.
-func isKept(v *plugins.Vector, i int) (plugins.RowCode, string) {
+// checkDigits refuses decimals with digits that would be lost.
+func checkDigits(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	text := string(v.Bytes(i))
 	whole, fraction, _ := strings.Cut(text, ".")
 	digits := strings.Trim(strings.TrimLeft(whole, "-")+fraction, "0")
@@ -91,8 +91,8 @@ func isKept(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	return plugins.RowPrecision, text + " has more than 15 digits, of which SQLite would lose some"
 }
 
-// isNumber refuses NaN, which SQLite takes for NULL.
-func isNumber(v *plugins.Vector, i int) (plugins.RowCode, string) {
+// checkNotNaN refuses NaN, which SQLite takes for NULL.
+func checkNotNaN(v *plugins.Vector, i int) (plugins.RowCode, string) {
 	if math.IsNaN(v.Floats[i]) {
 		return plugins.RowConversion, "NaN would become NULL"
 	}

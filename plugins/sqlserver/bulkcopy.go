@@ -17,24 +17,24 @@ type bulkCopy struct {
 	// bytes is about what the last run has sent.
 	bytes int64
 
-	names   []string
-	places  []int // in the batch
-	encoder []encoder
+	names        []string
+	batchIndexes []int // in the batch
+	encoder      []encoder
 }
 
 // encoder returns a value that is not NULL as the driver takes it. The result is valid until
 // the next call.
 type encoder func(v *plugins.Vector, i int) any
 
-// newBulkCopy returns a bulk copy into the target if direct is true, and otherwise into rowsTable.
-func newBulkCopy(sent []sqlwrite.Sent, written []column, direct bool) *bulkCopy {
+// newBulkCopy returns a bulk copy into the target if direct is true, and otherwise into tempTable.
+func newBulkCopy(sent []sqlwrite.SentColumn, written []column, direct bool) *bulkCopy {
 	b := new(bulkCopy)
 	for i, c := range written {
 		name, wire := c.name, c.typ
 		if !direct {
-			name, wire = carriedName(i), c.carrier()
+			name, wire = tempColumnName(i), c.tempType()
 		}
-		b.names, b.places, b.encoder = append(b.names, name), append(b.places, sent[i].At), append(b.encoder, c.encoder(wire))
+		b.names, b.batchIndexes, b.encoder = append(b.names, name), append(b.batchIndexes, sent[i].BatchIndex), append(b.encoder, c.encoder(wire))
 	}
 	return b
 }
@@ -44,10 +44,10 @@ func newBulkCopy(sent []sqlwrite.Sent, written []column, direct bool) *bulkCopy 
 func (b *bulkCopy) run(ctx context.Context, c *mssql.Conn, table string) (int64, error) {
 	bulk := c.CreateBulkContext(ctx, table, b.names)
 	bulk.Options = mssql.BulkOptions{CheckConstraints: true, FireTriggers: true, KeepNulls: true}
-	values := make([]any, len(b.places))
+	values := make([]any, len(b.batchIndexes))
 	b.bytes = int64(8 * len(values) * len(b.rows))
 	for _, row := range b.rows {
-		for n, at := range b.places {
+		for n, at := range b.batchIndexes {
 			v, i := &b.batch.Columns[at], int(row)
 			if v.IsNull(i) {
 				values[n] = nil
@@ -63,7 +63,7 @@ func (b *bulkCopy) run(ctx context.Context, c *mssql.Conn, table string) (int64,
 	}
 	stored, err := bulk.Done()
 	if err == nil {
-		err = sqlwrite.Confirm(stored, int64(len(b.rows)))
+		err = sqlwrite.CheckRowCount(stored, int64(len(b.rows)))
 	}
 	return stored, err
 }

@@ -34,8 +34,8 @@ const columnsQuery = `SELECT c.name,
 	c.collation_name, CAST(COLLATIONPROPERTY(c.collation_name, 'CodePage') AS int), CAST(DATABASEPROPERTYEX(DB_NAME(), 'Collation') AS nvarchar(128))
 FROM sys.columns c WHERE c.object_id = OBJECT_ID(@p1) ORDER BY c.column_id`
 
-func columnsOf(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]column, error) {
-	found, err := ask(ctx, columnsQuery, t.Quoted(quotes))
+func columnsOf(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table) ([]column, error) {
+	found, err := run(ctx, columnsQuery, t.Quoted(quotes))
 	list := make([]column, len(found))
 	for i, row := range found {
 		var generatedAlways, defaultID int
@@ -70,8 +70,8 @@ WHERE i.object_id = OBJECT_ID(@p1) AND i.type IN (1, 2) AND i.is_disabled = 0 AN
 ORDER BY i.index_id, k.key_ordinal`
 
 // indexesOf returns the indexes of a table, the clustered one first.
-func indexesOf(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]index, error) {
-	found, err := ask(ctx, indexesQuery, t.Quoted(quotes))
+func indexesOf(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table) ([]index, error) {
+	found, err := run(ctx, indexesQuery, t.Quoted(quotes))
 	var list []index
 	var previous string
 	for _, row := range found {
@@ -85,10 +85,10 @@ func indexesOf(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]index
 			next.clustered, next.scattered = indexType == clustered, otherPartitionColumns > 0
 			list, previous = append(list, next), id
 		}
-		x := &list[len(list)-1]
-		x.columns = append(x.columns, column)
+		index := &list[len(list)-1]
+		index.columns = append(index.columns, column)
 		if descending {
-			x.descending++
+			index.descending++
 		}
 	}
 	return list, err
@@ -97,47 +97,47 @@ func indexesOf(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]index
 const objectQuery = `SELECT RTRIM(o.type), (SELECT SUM(p.rows) FROM sys.partitions p WHERE p.object_id = o.object_id AND p.index_id IN (0, 1))
 FROM sys.objects o WHERE o.object_id = OBJECT_ID(@p1)`
 
-// lookUp asks the catalogue about a table.
-func lookUp(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) (*sqldriver.Table, error) {
-	f := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
-	object, err := ask(ctx, objectQuery, t.Quoted(quotes))
+// describeTable asks the catalogue about a table.
+func describeTable(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table) (*sqldriver.Table, error) {
+	table := &sqldriver.Table{Read: sqlread.Table{Rows: -1}}
+	object, err := run(ctx, objectQuery, t.Quoted(quotes))
 	if err != nil || len(object) == 0 {
-		return f, err
+		return table, err
 	}
-	columns, err := columnsOf(ctx, ask, t)
+	columns, err := columnsOf(ctx, run, t)
 	if err != nil {
-		return f, err
+		return table, err
 	}
 	for _, c := range columns {
-		f.Read.Columns, f.Columns = append(f.Read.Columns, c.source()), append(f.Columns, c.target())
+		table.Read.Columns, table.Columns = append(table.Read.Columns, c.sourceColumn()), append(table.Columns, c.targetColumn())
 	}
 	const userTable = "U"
 	var objectType string
 	var rows int64
 	if sqlconn.Scan(object[0], &objectType, &rows); objectType != userTable {
-		f.Refused = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "write to " + t.String(), Err: errors.New("it is not a table"), Hint: "name a table"}
-		return f, nil
+		table.Unwritable = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "write to " + t.String(), Err: errors.New("it is not a table"), Hint: "name a table"}
+		return table, nil
 	}
-	f.Read.Rows = rows
-	indexes, err := indexesOf(ctx, ask, t)
-	for _, x := range indexes {
-		if x.filtered {
+	table.Read.Rows = rows
+	indexes, err := indexesOf(ctx, run, t)
+	for _, index := range indexes {
+		if index.filtered {
 			continue
 		}
-		if !x.scattered {
-			f.Read.Indexes = append(f.Read.Indexes, x.source(columns))
+		if !index.scattered {
+			table.Read.Indexes = append(table.Read.Indexes, index.sourceIndex(columns))
 		}
-		if x.primary {
-			f.Keys = slices.Insert(f.Keys, 0, x.columns)
-		} else if x.unique {
-			f.Keys = append(f.Keys, x.columns)
+		if index.primary {
+			table.Keys = slices.Insert(table.Keys, 0, index.columns)
+		} else if index.unique {
+			table.Keys = append(table.Keys, index.columns)
 		}
 	}
-	return f, err
+	return table, err
 }
 
-// source describes the column for readers.
-func (c column) source() sqlread.TableColumn {
+// sourceColumn describes the column for readers.
+func (c column) sourceColumn() sqlread.TableColumn {
 	s := sqlread.TableColumn{Name: c.name, Type: c.typ.String(), KeyType: c.typ.String(), Nullable: c.nullable, Hidden: c.hidden, Denied: c.denied}
 	if c.typ.isPlain() && c.typ.bytes > 0 && !c.typ.is("bit", "real", "float", "time") {
 		s.KeyKind = kinds[c.typ.name]
@@ -146,29 +146,29 @@ func (c column) source() sqlread.TableColumn {
 	case c.typ.is("char", "varchar"):
 		s.KeyType += collate + c.collation
 	case c.typ.is("uniqueidentifier"):
-		s.Turned, s.Value = true, "LOWER("+cast(quotes.Quote(c.name), "char(36)")+")"
+		s.ReversedUUID, s.KeyExpression = true, "LOWER("+cast(quotes.Quote(c.name), "char(36)")+")"
 	}
 	return s
 }
 
-// source describes the index for readers. Only the clustered index stores whole rows in its
+// sourceIndex describes the index for readers. Only the clustered index stores whole rows in its
 // order. Key columns after a time with seven digits are unusable, because weft keeps only
 // six digits.
-func (x index) source(columns []column) sqlread.Index {
-	s := sqlread.Index{Columns: x.columns, Unique: x.unique}
-	exact := x.descending == 0 || x.descending == len(x.columns)
-	for i, name := range x.columns {
+func (index index) sourceIndex(columns []column) sqlread.Index {
+	s := sqlread.Index{Columns: index.columns, Unique: index.unique}
+	exact := index.descending == 0 || index.descending == len(index.columns)
+	for i, name := range index.columns {
 		at := slices.IndexFunc(columns, func(c column) bool { return c.name == name })
 		s.Usable = append(s.Usable, exact || i == 0)
 		s.Unique = s.Unique && at >= 0 && !columns[at].nullable
 		exact = exact && at >= 0 && !hasSevenDigits(columns[at].typ.String())
 	}
-	s.Ordered = x.clustered && exact
+	s.Ordered = index.clustered && exact
 	return s
 }
 
-func tables(ctx context.Context, ask sqldriver.Ask, t sqlconn.Table) ([]string, error) {
-	return sqlconn.FirstColumn(ask(ctx, "SELECT name FROM sys.objects WHERE type IN ('U', 'V') AND schema_id = SCHEMA_ID("+schemaOrDefault+")", t.Schema))
+func listTables(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table) ([]string, error) {
+	return sqlconn.FirstColumn(run(ctx, "SELECT name FROM sys.objects WHERE type IN ('U', 'V') AND schema_id = SCHEMA_ID("+schemaOrDefault+")", t.Schema))
 }
 
 const (
@@ -177,8 +177,8 @@ const (
 	productVersion  = "CAST(SERVERPROPERTY('ProductVersion') AS nvarchar(128))"
 )
 
-func greet(ctx context.Context, ask sqldriver.Ask, t sqlconn.Target) (string, error) {
-	found, err := ask(ctx, "SELECT "+productVersion+", DB_NAME(), SUSER_SNAME()")
+func describeServer(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Target) (string, error) {
+	found, err := run(ctx, "SELECT "+productVersion+", DB_NAME(), SUSER_SNAME()")
 	if err != nil || len(found) == 0 {
 		return "", err
 	}
@@ -187,7 +187,7 @@ func greet(ctx context.Context, ask sqldriver.Ask, t sqlconn.Target) (string, er
 	return fmt.Sprintf("%s: SQL Server %s, database %s, login %s", t.Addresses[0], version, database, login), nil
 }
 
-// first returns the first value of a query's result; "" if there is none.
-func first(ctx context.Context, ask sqldriver.Ask, query string, args ...any) (string, error) {
-	return sqlconn.FirstValue(ask(ctx, query, args...))
+// queryValue returns the first value of a query's result; "" if there is none.
+func queryValue(ctx context.Context, run sqldriver.QueryFunc, query string, args ...any) (string, error) {
+	return sqlconn.FirstValue(run(ctx, query, args...))
 }

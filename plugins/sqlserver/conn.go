@@ -48,7 +48,7 @@ func (c *conn) CheckNamedValue(v *driver.NamedValue) error {
 // ExecContext implements driver.ExecerContext. With a *bulkCopy as its argument, the statement
 // is the name of the table.
 func (c *conn) ExecContext(ctx context.Context, statement string, args []driver.NamedValue) (result driver.Result, err error) {
-	err = c.socket.during(ctx, func(ctx context.Context) (err error) {
+	err = c.socket.withContext(ctx, func(ctx context.Context) (err error) {
 		result, err = c.exec(ctx, statement, args)
 		return err
 	})
@@ -83,7 +83,7 @@ func (c *conn) exec(ctx context.Context, statement string, args []driver.NamedVa
 // QueryContext implements driver.QueryerContext. If ctx ends within the result, the driver
 // cancels the query and the connection stays open.
 func (c *conn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (result driver.Rows, err error) {
-	err = c.socket.during(ctx, func(context.Context) error {
+	err = c.socket.withContext(ctx, func(context.Context) error {
 		prepared, err := c.PrepareContext(ctx, query)
 		if err == nil {
 			result, err = prepared.(driver.StmtQueryContext).QueryContext(ctx, args)

@@ -53,7 +53,7 @@ func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 		return nil, err
 	}
 	opened, err := c.connect(ctx, config)
-	if err != nil && c.login.PlainWillDo && strings.Contains(err.Error(), noEncryption) {
+	if err != nil && c.login.AllowPlaintext && strings.Contains(err.Error(), noEncryption) {
 		config.Encryption = msdsn.EncryptionDisabled
 		return c.connect(ctx, config)
 	}
@@ -61,7 +61,7 @@ func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 }
 
 func (c connector) connect(ctx context.Context, config msdsn.Config) (driver.Conn, error) {
-	if c.target.Integrated {
+	if c.target.IntegratedAuth {
 		if err := c.useKerberos(ctx, &config); err != nil {
 			return nil, err
 		}
@@ -69,7 +69,7 @@ func (c connector) connect(ctx context.Context, config msdsn.Config) (driver.Con
 	opened := &conn{socket: &socket{host: config.Host}, seventhDigit: c.options.SeventhDigit}
 	inner := mssql.NewConnectorConfig(config)
 	inner.Dialer = opened.socket
-	err := opened.socket.during(ctx, func(context.Context) error {
+	err := opened.socket.withContext(ctx, func(context.Context) error {
 		raw, err := inner.Connect(ctx)
 		if err != nil {
 			return c.explain(err, opened.socket)
@@ -120,13 +120,13 @@ func (c connector) prepare(ctx context.Context, opened *conn) error {
 	if _, err := opened.ExecContext(ctx, setup, nil); err != nil {
 		return err
 	}
-	answer, err := opened.QueryContext(ctx, "SELECT "+productVersion, nil)
+	result, err := opened.QueryContext(ctx, "SELECT "+productVersion, nil)
 	if err != nil {
 		return err
 	}
-	defer answer.Close()
+	defer result.Close()
 	row, version := make([]driver.Value, 1), ""
-	for err = answer.Next(row); err == nil; err = answer.Next(row) {
+	for err = result.Next(row); err == nil; err = result.Next(row) {
 		version = fmt.Sprint(row[0])
 	}
 	if err != io.EOF {
@@ -156,7 +156,7 @@ func (c connector) config() (msdsn.Config, error) {
 		config.Port, config.Instance = 0, port
 	}
 	c.encrypt(&config)
-	if !c.target.Integrated && p["domain"] != "" && !strings.Contains(config.User, `\`) {
+	if !c.target.IntegratedAuth && p["domain"] != "" && !strings.Contains(config.User, `\`) {
 		config.User = p["domain"] + `\` + config.User // the driver uses NTLM for such names
 	}
 	return config, nil
@@ -170,7 +170,7 @@ func (c connector) encrypt(config *msdsn.Config) {
 		return
 	case p["encrypt"] == "strict":
 		config.Encryption = msdsn.EncryptionStrict
-	case c.login.PlainWillDo && slices.Contains([]string{"false", "optional", "no"}, p["encrypt"]):
+	case c.login.AllowPlaintext && slices.Contains([]string{"false", "optional", "no"}, p["encrypt"]):
 		config.Encryption = msdsn.EncryptionOff // only the login, unless the server demands more
 	default:
 		config.Encryption = msdsn.EncryptionRequired

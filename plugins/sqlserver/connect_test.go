@@ -169,14 +169,14 @@ func TestSilentServerEndsInATimeout(t *testing.T) {
 	s.must(cluster.Await(ctx, rig.Patience, "a login", func(ctx context.Context) error { _, err := w.Connect(ctx); return err }))
 	var calls []func()
 	for name, call := range map[string]func(*reader) error{
-		"greet":    func(r *reader) error { _, err := r.Greet(ctx, 0); return err },
-		"describe": func(r *reader) error { return r.Parse(ctx, 0, "SELECT 1") },
-		"begin":    func(r *reader) error { return r.Begin(ctx, sqlread.Split{}) },
+		"greet":    func(r *reader) error { _, err := r.DescribeServer(ctx, 0); return err },
+		"describe": func(r *reader) error { return r.CheckQuery(ctx, 0, "SELECT 1") },
+		"begin":    func(r *reader) error { return r.BeginSplit(ctx, sqlread.Split{}) },
 	} {
 		r := s.reader(`"queryTimeOut": 1`)
-		s.must(cluster.Await(ctx, rig.Patience, "a login", func(ctx context.Context) error { _, err := r.Greet(ctx, 0); return err }))
+		s.must(cluster.Await(ctx, rig.Patience, "a login", func(ctx context.Context) error { _, err := r.DescribeServer(ctx, 0); return err }))
 		calls = append(calls, func() {
-			if err := r.Fault(name, call(r)); plugins.ReasonOf(err) != plugins.ReasonTimeout {
+			if err := r.WrapError(name, call(r)); plugins.ReasonOf(err) != plugins.ReasonTimeout {
 				t.Errorf("%s: got %v", name, err)
 			}
 		})

@@ -15,7 +15,7 @@ const quotes = sqltext.Brackets
 var paging = sqltext.Paging{Top: "TOP (%d) "}
 
 // dialect is how readers spell names and values.
-var dialect = sqlread.SQL{Quotes: quotes, Paging: paging, AnyCase: true, Literal: literal, Bound: bound, Text: textSQL,
+var dialect = sqlread.SQL{Quotes: quotes, Paging: paging, CaseInsensitive: true, Literal: literal, TypedLiteral: typedLiteral, KeyText: keyText,
 	Syntax: sqltext.Syntax{Quotes: `'"[`}}
 
 // textLiteral writes a Unicode text. The server drops a backslash together with the line end
@@ -53,13 +53,13 @@ func cast(expression, to string) string { return "CAST(" + expression + " AS " +
 // collate stands between the type and the collation of a key.
 const collate = " COLLATE "
 
-// bound writes the value with which a column of a key is compared. Three types would lose or
+// typedLiteral writes the value with which a column of a key is compared. Three types would lose or
 // repeat rows with a plain literal:
 //
 //   - varchar is compared with a Unicode text by other rules than those of its index.
 //   - datetime counts 1/300 s. Its .003 is greater than the .003 of datetime2.
 //   - Times with seven digits are known to weft with six. A bound stands for the whole microsecond.
-func bound(k sqlread.KeyColumn, operator, text string) string {
+func typedLiteral(k sqlread.KeyColumn, operator, text string) string {
 	declared, collation, _ := strings.Cut(k.Type, collate)
 	switch {
 	case collation != "":
@@ -73,16 +73,16 @@ func bound(k sqlread.KeyColumn, operator, text string) string {
 	return literal(k.Kind, text)
 }
 
-// textSQL gives an expression as a position holds it. LEFT cuts the seventh digit, which CAST
+// keyText gives an expression as a position holds it. LEFT cuts the seventh digit, which CAST
 // would round.
-func textSQL(kind plugins.Kind, expression string) string {
+func keyText(kind plugins.Kind, expression string) string {
 	switch kind {
 	case plugins.KindBytes:
 		return "LOWER(CONVERT(varchar(8000), " + cast(expression, "varbinary(4000)") + ", 2))"
 	case plugins.KindDate:
 		return "CONVERT(varchar(10), " + expression + ", 23)"
 	case plugins.KindTimestamp:
-		return textSQL(plugins.KindDatetime, "SWITCHOFFSET("+expression+", '+00:00')")
+		return keyText(plugins.KindDatetime, "SWITCHOFFSET("+expression+", '+00:00')")
 	case plugins.KindDatetime:
 		return "LEFT(CONVERT(varchar(27), " + cast(expression, "datetime2(7)") + ", 121), 26)"
 	}
@@ -95,7 +95,7 @@ func equals(c sqlwrite.TargetColumn, text string) string {
 	if !(sqlType{name: name}).isPlain() || c.Generated {
 		return ""
 	}
-	value := bound(sqlread.KeyColumn{Kind: c.Kind, Type: c.SourceType}, "=", text)
+	value := typedLiteral(sqlread.KeyColumn{Kind: c.Kind, Type: c.SourceType}, "=", text)
 	if isASCII([]byte(text)) {
 		value = strings.TrimPrefix(value, "N") // an index on varchar cannot seek a Unicode text
 	}

@@ -95,13 +95,13 @@ func (t *driverTable) addPrivate(seconds [][2]int, limits ...int) *driverTable {
 	return t
 }
 
-// misread has the code pages of the sort orders that the driver takes for code page 1252.
-var misread = map[uint64]*charmap.Charmap{43: charmap.CodePage850, 120: charmap.Windows1253, 122: charmap.Windows1253}
+// misreadCodePages has the code pages of the sort orders that the driver takes for code page 1252.
+var misreadCodePages = map[uint64]*charmap.Charmap{43: charmap.CodePage850, 120: charmap.Windows1253, 122: charmap.Windows1253}
 
 // codePageText returns the conversion for a column of char, varchar or text.
 func codePageText(r *mssql.Rows, column int) func(driver.Value) driver.Value {
 	order := reflect.ValueOf(r).Elem().FieldByName("cols").Index(column).FieldByName("ti").FieldByName("Collation").FieldByName("SortId").Uint()
-	if page := misread[order]; page != nil {
+	if page := misreadCodePages[order]; page != nil {
 		return func(v driver.Value) driver.Value { return markDamage(recode(v.(string), page)) }
 	}
 	return markDamage
@@ -125,7 +125,7 @@ func markDamage(v driver.Value) driver.Value {
 	if strings.IndexByte(text, marks[0]) < 0 && !strings.ContainsRune(text, utf8.RuneError) || !strings.ContainsAny(text, marks) {
 		return v
 	}
-	return sqldriver.Damaged(strings.Map(func(r rune) rune {
+	return sqldriver.DamagedText(strings.Map(func(r rune) rune {
 		if strings.ContainsRune(marks, r) {
 			return utf8.RuneError
 		}

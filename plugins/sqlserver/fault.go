@@ -23,9 +23,9 @@ const (
 	errorExists      = 2714
 )
 
-// meanings says what the server's errors mean. The first line with one of the numbers counts,
+// errorClasses says what the server's errors mean. The first line with one of the numbers counts,
 // because one statement may get several errors.
-var meanings = []struct {
+var errorClasses = []struct {
 	numbers []int32
 	class   plugins.Class
 	reason  plugins.Reason
@@ -60,8 +60,8 @@ func serverErrors(err error) []mssql.Error {
 	return e.All
 }
 
-// has returns a test for errors of the server with one of the numbers.
-func has(numbers ...int32) func(error) bool {
+// hasErrorNumber returns a test for errors of the server with one of the numbers.
+func hasErrorNumber(numbers ...int32) func(error) bool {
 	return func(err error) bool {
 		return slices.ContainsFunc(serverErrors(err), func(e mssql.Error) bool { return slices.Contains(numbers, e.Number) })
 	}
@@ -76,13 +76,13 @@ func (e oneLine) Error() string { return strings.ReplaceAll(e.error.Error(), "\n
 // Unwrap returns the driver's error.
 func (e oneLine) Unwrap() error { return e.error }
 
-func fault(op string, err error) error {
+func wrapError(op string, err error) error {
 	if len(serverErrors(err)) > 1 {
 		err = oneLine{err}
 	}
 	return sqlconn.WrapError(op, err, func(err error) sqlconn.ErrorClass {
-		for _, known := range meanings {
-			if has(known.numbers...)(err) {
+		for _, known := range errorClasses {
+			if hasErrorNumber(known.numbers...)(err) {
 				return sqlconn.ErrorClass{Class: known.class, Reason: known.reason, Hint: known.hint}
 			}
 		}
@@ -90,8 +90,8 @@ func fault(op string, err error) error {
 	})
 }
 
-// rowFaults are the errors that a row causes by its content.
-var rowFaults = map[int32]plugins.RowCode{
+// rowErrorCodes are the errors that a row causes by its content.
+var rowErrorCodes = map[int32]plugins.RowCode{
 	2601: plugins.RowDuplicate, 2627: plugins.RowDuplicate, 8672: plugins.RowDuplicate, 515: plugins.RowNull, 547: plugins.RowConstraint,
 	220: plugins.RowOverflow, 232: plugins.RowOverflow, 242: plugins.RowOverflow, 8115: plugins.RowOverflow, 8134: plugins.RowConversion,
 	2628: plugins.RowTooLong, 8152: plugins.RowTooLong, 1946: plugins.RowTooLong, 511: plugins.RowTooLarge, 6522: plugins.RowConversion,
@@ -109,12 +109,12 @@ func rowError(_ *sqlwrite.Load, err error) (plugins.RowError, bool) {
 	if len(list) == 0 || errors.As(err, &classed) {
 		return plugins.RowError{}, false
 	}
-	code, ok := rowFaults[list[0].Number]
+	code, ok := rowErrorCodes[list[0].Number]
 	return plugins.RowError{Code: code, Cause: fmt.Sprintf("%s (%d)", list[0].Message, list[0].Number)}, ok
 }
 
-// isMissing says that there is no such table. DROP TABLE says so with error 3701 of severity 11;
+// isTableMissing says that there is no such table. DROP TABLE says so with error 3701 of severity 11;
 // with severity 14 the permission is missing.
-func isMissing(err error) bool {
+func isTableMissing(err error) bool {
 	return slices.ContainsFunc(serverErrors(err), func(e mssql.Error) bool { return e.Number == errorNoObject || e.Number == 3701 && e.Class == 11 })
 }

@@ -21,7 +21,7 @@ const defaultPort = 1433
 // urls is how jobs name servers and tables. The address of a named instance without a port
 // is host:INSTANCE.
 var urls = sqlconn.System{Name: "sqlserver", Port: defaultPort, Example: "jdbc:sqlserver://host:1433;databaseName=database", ParseURL: parseURL,
-	Quotes: quotes, ThreeParts: true, TableForm: "table or schema.table, in brackets", TimeoutUnit: "ms"}
+	Quotes: quotes, ThreePartNames: true, TableForm: "table or schema.table, in brackets", TimeoutUnit: "ms"}
 
 // The beginnings of URLs: of Microsoft's driver, of weft's short form and of jTDS.
 const (
@@ -152,7 +152,7 @@ func applyProperties(t *sqlconn.Target) error {
 		}
 	}
 	t.Database = cmp.Or(take(p, "databasename"), t.Database)
-	t.Integrated = p["integratedsecurity"] == "true" && p["authenticationscheme"] != "ntlm" || p["usekerberos"] == "true"
+	t.IntegratedAuth = p["integratedsecurity"] == "true" && p["authenticationscheme"] != "ntlm" || p["usekerberos"] == "true"
 	if seconds := take(p, "logintimeout"); seconds != "" {
 		p["connecttimeout"] = seconds + "000"
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// rowsTable is the temporary table for rows that bulk copy cannot bring into the target.
-const rowsTable = "#weft_rows"
+// tempTable is the temporary table for rows that bulk copy cannot bring into the target.
+const tempTable = "#weft_rows"
 
 // isDirect says that bulk copy can write the column of the target itself. The driver sends a
 // varchar as bytes without naming a collation, has no option to keep identities, and finds
@@ -23,13 +23,13 @@ func (c column) isDirect() bool {
 	return c.typ.isPlain() && !c.identity && !c.sparse && !c.hidden
 }
 
-// carrier returns the type of the column in rowsTable. Texts travel as Unicode.
-func (c column) carrier() sqlType {
+// tempType returns the type of the column in tempTable. Texts travel as Unicode.
+func (c column) tempType() sqlType {
 	switch {
-	case c.typ.is("char", "varchar") && c.typ.bytes > 0 && c.typ.bytes <= mostBytes/2:
+	case c.typ.is("char", "varchar") && c.typ.bytes > 0 && c.typ.bytes <= maxInRowBytes/2:
 		return sqlType{name: "nvarchar", bytes: 2 * c.typ.bytes}
 	case c.typ.is("sql_variant"):
-		return sqlType{name: "nvarchar", bytes: mostBytes}
+		return sqlType{name: "nvarchar", bytes: maxInRowBytes}
 	case c.typ.is("char", "varchar", "text", "ntext", "xml", "json", "vector"):
 		return sqlType{name: "nvarchar", bytes: -1}
 	case !c.typ.isPlain():
@@ -46,23 +46,23 @@ func (c column) declare(t sqlType) string {
 	return t.String() + collate + c.collation
 }
 
-// carriedName names column i of rowsTable. The target's names may clash in the collation of tempdb.
-func carriedName(i int) string { return "c" + strconv.Itoa(i+1) }
+// tempColumnName names column i of tempTable. The target's names may clash in the collation of tempdb.
+func tempColumnName(i int) string { return "c" + strconv.Itoa(i+1) }
 
-func createRowsTable(columns []column) string {
+func createTempTable(columns []column) string {
 	parts := make([]string, len(columns))
 	for i, c := range columns {
-		parts[i] = carriedName(i) + " " + c.declare(c.carrier()) + " NULL"
+		parts[i] = tempColumnName(i) + " " + c.declare(c.tempType()) + " NULL"
 	}
-	return "CREATE TABLE " + rowsTable + " (" + strings.Join(parts, ", ") + ")"
+	return "CREATE TABLE " + tempTable + " (" + strings.Join(parts, ", ") + ")"
 }
 
-// carriedValues returns the columns of rowsTable, whose alias is s, in the types of the target.
+// tempValues returns the columns of tempTable, whose alias is s, in the types of the target.
 // Other conversions are left to the assignment, which refuses a value that CAST would cut.
-func carriedValues(columns []column) []string {
+func tempValues(columns []column) []string {
 	values := make([]string, len(columns))
 	for i, c := range columns {
-		values[i] = "s." + carriedName(i)
+		values[i] = "s." + tempColumnName(i)
 		if !c.typ.isPlain() && !c.typ.is("text", "ntext", "image") {
 			values[i] = cast(values[i], c.typ.String())
 		}
@@ -87,7 +87,7 @@ func withIdentity(table string, columns []column, statement string) string {
 	return "SET IDENTITY_INSERT " + table + " ON; " + statement + " SET IDENTITY_INSERT " + table + " OFF;"
 }
 
-// moveStatement returns the INSERT or MERGE that brings the rows of rowsTable into the target.
+// moveStatement returns the INSERT or MERGE that brings the rows of tempTable into the target.
 // written are the columns of l.Columns, all those of the table. counted is false for a MERGE that has
 // nothing to update.
 //
@@ -95,14 +95,14 @@ func withIdentity(table string, columns []column, statement string) string {
 // the range locks of HOLDLOCK, would wait for the open units of other slots. If another slot
 // inserts the same key at the same moment, the sender tries again.
 func moveStatement(l *sqlwrite.Load, written, all []column) (statement string, counted bool) {
-	into, names, values := l.Into.Quoted(quotes), namesOf(written), carriedValues(written)
+	into, names, values := l.Into.Quoted(quotes), namesOf(written), tempValues(written)
 	if l.Config.Writes() == sqlwrite.Insert {
-		return withIdentity(into, written, "INSERT INTO "+into+" ("+quotes.QuoteAll(names)+") SELECT "+strings.Join(values, ", ")+" FROM "+rowsTable+" AS s;"), true
+		return withIdentity(into, written, "INSERT INTO "+into+" ("+quotes.QuoteAll(names)+") SELECT "+strings.Join(values, ", ")+" FROM "+tempTable+" AS s;"), true
 	}
 	var on, set []string
 	for i, c := range written {
 		name := quotes.Quote(c.name)
-		switch isKey := slices.Contains(l.Key, l.Columns[i].At); {
+		switch isKey := slices.Contains(l.Key, l.Columns[i].BatchIndex); {
 		case isKey && c.typ.is("char", "varchar"):
 			on = append(on, "t."+name+" = "+cast(values[i], "varchar(8000)"))
 		case isKey:
@@ -119,16 +119,16 @@ func moveStatement(l *sqlwrite.Load, written, all []column) (statement string, c
 			set = append(set, quotes.Quote(c.name)+" = DEFAULT")
 		}
 	}
-	merge := "MERGE INTO " + into + " AS t USING " + rowsTable + " AS s ON " + strings.Join(on, " AND ")
+	merge := "MERGE INTO " + into + " AS t USING " + tempTable + " AS s ON " + strings.Join(on, " AND ")
 	if len(set) > 0 {
 		merge += " WHEN MATCHED THEN UPDATE SET " + strings.Join(set, ", ")
 	}
 	return withIdentity(into, written, merge+" WHEN NOT MATCHED THEN INSERT ("+quotes.QuoteAll(names)+") VALUES ("+strings.Join(values, ", ")+") OPTION (LOOP JOIN);"), len(set) > 0
 }
 
-// rounds divides rows so that no key occurs twice in one MERGE. Later rows of a key come in later
+// groupByUniqueKey divides rows so that no key occurs twice in one MERGE. Later rows of a key come in later
 // rounds. Texts count as equal without their case and the spaces at their end, as in most collations.
-func rounds(b *plugins.Batch, rows []int32, key []int) [][]int32 {
+func groupByUniqueKey(b *plugins.Batch, rows []int32, key []int) [][]int32 {
 	if key == nil {
 		return [][]int32{rows}
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-func isReadOnly(ctx context.Context, ask sqldriver.Ask) bool {
-	state, err := first(ctx, ask, "SELECT CAST(DATABASEPROPERTYEX(DB_NAME(), 'Updateability') AS nvarchar(128))")
+func isReadOnly(ctx context.Context, run sqldriver.QueryFunc) bool {
+	state, err := queryValue(ctx, run, "SELECT CAST(DATABASEPROPERTYEX(DB_NAME(), 'Updateability') AS nvarchar(128))")
 	return err == nil && state == "READ_ONLY"
 }
 
@@ -29,12 +29,12 @@ func checkPermissions(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, 
 	const op = "look up the user's permissions"
 	needed, err := permissionsOf(ctx, c, w, key)
 	if err != nil {
-		return []plugins.Finding{plugins.FindingOf(key, fault(op, err))}
+		return []plugins.Finding{plugins.FindingOf(key, wrapError(op, err))}
 	}
 	for _, p := range needed {
-		granted, err := first(ctx, c.Query, "SELECT HAS_PERMS_BY_NAME(@p1, @p2, @p3)", p.on, p.class, p.name)
+		granted, err := queryValue(ctx, c.Query, "SELECT HAS_PERMS_BY_NAME(@p1, @p2, @p3)", p.on, p.class, p.name)
 		if err != nil {
-			return append(found, plugins.FindingOf(p.key, fault(op, err)))
+			return append(found, plugins.FindingOf(p.key, wrapError(op, err)))
 		}
 		if granted != "0" {
 			continue

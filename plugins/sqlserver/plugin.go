@@ -41,13 +41,13 @@ const batchRows = 4096
 func newSystem(o ReadOptions) *sqldriver.System {
 	s := &sqldriver.System{
 		URLs: urls, Parameters: parameters, SQL: dialect, Writes: writes,
-		Begin: beginTransaction, BeginView: beginView, EndView: "IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION",
-		Open: o.open, Greet: greet, Columns: describeResult, Tables: tables, LookUp: lookUp, Form: asFetched,
-		Sender: newSender, ReadOnly: isReadOnly, Check: checkPermissions,
-		Extend: func(r *sqldriver.Reader) sqldriver.Extended { return &reader{Reader: r, options: o} },
+		Begin: beginTransaction, BeginSnapshot: beginSnapshot, EndSnapshot: "IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION",
+		Open: o.open, DescribeServer: describeServer, QueryColumns: describeResult, ListTables: listTables, DescribeTable: describeTable, SelectExpression: selectExpression,
+		NewSender: newSender, ReadOnly: isReadOnly, CheckPrivileges: checkPermissions,
+		Extend: func(r *sqldriver.Reader) sqldriver.ExtendedReader { return &reader{Reader: r, options: o} },
 	}
 	if o.WithNoLock {
-		s.BeginView = ""
+		s.BeginSnapshot = ""
 	}
 	return s
 }

@@ -17,9 +17,9 @@ import (
 
 const (
 	allowsSnapshot = "SELECT 1 FROM sys.databases WHERE name = DB_NAME() AND snapshot_isolation_state = 1"
-	// beginView begins the transaction of a split. Without a snapshot it would be of no use, and
+	// beginSnapshot begins the transaction of a split. Without a snapshot it would be of no use, and
 	// memory-optimized tables refuse it.
-	beginView = "IF EXISTS (" + allowsSnapshot + ") SET TRANSACTION ISOLATION LEVEL SNAPSHOT; IF EXISTS (" + allowsSnapshot + ") BEGIN TRANSACTION"
+	beginSnapshot = "IF EXISTS (" + allowsSnapshot + ") SET TRANSACTION ISOLATION LEVEL SNAPSHOT; IF EXISTS (" + allowsSnapshot + ") BEGIN TRANSACTION"
 )
 
 // reader adds what is special about SQL Server to the shared reader.
@@ -30,12 +30,12 @@ type reader struct {
 
 // describeResult says what columns a query gives, without running it.
 func describeResult(ctx context.Context, c *sql.Conn, query string) ([]plugins.Column, error) {
-	answer, err := c.QueryContext(ctx, "EXEC sys.sp_describe_first_result_set @p1", query)
+	result, err := c.QueryContext(ctx, "EXEC sys.sp_describe_first_result_set @p1", query)
 	if err != nil {
 		return nil, err
 	}
-	defer answer.Close()
-	names, err := answer.Columns()
+	defer result.Close()
+	names, err := result.Columns()
 	if err != nil {
 		return nil, err
 	}
@@ -48,22 +48,22 @@ func describeResult(ctx context.Context, c *sql.Conn, query string) ([]plugins.C
 		places[i] = cmp.Or[any](wanted[names[i]], new(any))
 	}
 	var list []plugins.Column
-	for answer.Next() {
-		if err := answer.Scan(places...); err != nil {
+	for result.Next() {
+		if err := result.Scan(places...); err != nil {
 			return nil, err
 		}
 		t.name, _, _ = strings.Cut(declared.String, "(")
 		list = append(list, t.column(name.String, nullable))
 	}
-	if err := answer.Err(); err != nil || len(list) > 0 {
+	if err := result.Err(); err != nil || len(list) > 0 {
 		return list, err
 	}
 	return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: errors.New("the statement has no result"), Hint: "write a query"}
 }
 
-// Result implements sqlread.Catalogue.
-func (r *reader) Result(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	columns, err := r.Columns(ctx, end, query)
+// ResultColumns implements sqlread.Catalogue.
+func (r *reader) ResultColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
+	columns, err := r.QueryColumns(ctx, endpoint, query)
 	for i, c := range columns {
 		if r.options.SeventhDigit == digitText && hasSevenDigits(c.SourceType) {
 			columns[i].Kind, columns[i].Scale = plugins.KindString, 0
@@ -72,20 +72,20 @@ func (r *reader) Result(ctx context.Context, end int, query string) ([]plugins.C
 	return columns, err
 }
 
-// Parse implements sqlread.Catalogue. The server checks permissions only when it runs a query,
+// CheckQuery implements sqlread.Catalogue. The server checks permissions only when it runs a query,
 // so a query of tables is run for no rows.
-func (r *reader) Parse(ctx context.Context, end int, query string) error {
-	if err := r.Reader.Parse(ctx, end, query); err != nil || len(r.Job.Ends[end].Queries) > 0 || r.Job.Computed() != "" {
+func (r *reader) CheckQuery(ctx context.Context, endpoint int, query string) error {
+	if err := r.Reader.CheckQuery(ctx, endpoint, query); err != nil || len(r.Job.Endpoints[endpoint].Queries) > 0 || r.Job.SelectedExpressions() != "" {
 		return err
 	}
-	_, err := r.Row(ctx, end, paging.First(query, 0))
+	_, err := r.QueryRow(ctx, endpoint, paging.Limit(query, 0))
 	return err
 }
 
-// Last implements sqlread.Rows. The driver turns an unpaired surrogate into U+FFFD. Such a
+// LastKey implements sqlread.RowSource. The driver turns an unpaired surrogate into U+FFFD. Such a
 // key sorts differently, so continuing after it would skip or repeat rows.
-func (r *reader) Last() (sqlread.Tuple, error) {
-	key, err := r.Reader.Last()
+func (r *reader) LastKey() (sqlread.Tuple, error) {
+	key, err := r.Reader.LastKey()
 	if slices.ContainsFunc(key, func(text string) bool { return strings.ContainsRune(text, utf8.RuneError) }) {
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Hint: "correct the key, or read the table with customSql",
 			Err: fmt.Errorf("the key %q has a broken character, so weft cannot find the rows behind it", key)}
@@ -106,8 +106,8 @@ func (r *reader) checkIsolation(ctx context.Context) (found []plugins.Finding) {
 	if r.options.WithNoLock || r.Setup.Consistency == plugins.ConsistencyNone {
 		return nil
 	}
-	for end, e := range r.Job.Ends {
-		if row, err := r.Row(ctx, end, allowsSnapshot); err == nil && row == nil {
+	for endpoint, e := range r.Job.Endpoints {
+		if row, err := r.QueryRow(ctx, endpoint, allowsSnapshot); err == nil && row == nil {
 			found = append(found, plugins.Finding{Severity: plugins.Note, Key: e.Key, Hint: "ALTER DATABASE CURRENT SET ALLOW_SNAPSHOT_ISOLATION ON",
 				Text: "the database does not allow SNAPSHOT isolation: a split sees changes that are committed while it is read"})
 		}
@@ -121,7 +121,7 @@ func (r *reader) checkTypes(ctx context.Context) (found []plugins.Finding) {
 		return []plugins.Finding{plugins.FindingOf("column", err)}
 	}
 	for _, c := range columns {
-		if c.SourceType == "sql_variant" && (len(r.Job.Ends[0].Queries) > 0 || r.Job.Computed() != "") {
+		if c.SourceType == "sql_variant" && (len(r.Job.Endpoints[0].Queries) > 0 || r.Job.SelectedExpressions() != "") {
 			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "column", Hint: "CAST it to the type of its values, or to nvarchar",
 				Text: fmt.Sprintf("column %q is a sql_variant: in a query, a time gets the date 0001-01-01, and bytes that are digits in ASCII become a number", c.Name)})
 		}

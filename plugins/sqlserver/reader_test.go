@@ -37,10 +37,10 @@ func TestEveryRowComesOnceWithEachTypeOfKey(t *testing.T) {
 
 // The test server cannot show these differences, so the SQL itself is compared.
 func TestBoundsHaveTheTypeOfTheirColumn(t *testing.T) {
-	varchar := column{name: "k", typ: sqlType{name: "varchar", bytes: 9}, collation: "SQL_Latin1_General_CP1_CI_AS"}.source()
+	varchar := column{name: "k", typ: sqlType{name: "varchar", bytes: 9}, collation: "SQL_Latin1_General_CP1_CI_AS"}.sourceColumn()
 	text := []sqlread.KeyColumn{{Name: "k", Kind: varchar.KeyKind, Type: varchar.KeyType}}
 	exact, at := []sqlread.KeyColumn{{Name: "k", Kind: plugins.KindDatetime, Type: "datetime2(7)"}}, sqlread.Tuple{"2024-01-02 03:04:05.5"}
-	(&schema{t: t}).equal([]string{dialect.After(text, sqlread.Tuple{"a-é"}), dialect.After(exact, at), dialect.UpTo(exact, at), dialect.Before(exact, at)},
+	(&schema{t: t}).equal([]string{dialect.After(text, sqlread.Tuple{"a-é"}), dialect.After(exact, at), dialect.AtOrBefore(exact, at), dialect.Before(exact, at)},
 		"[k] > CAST(N'a-é' COLLATE SQL_Latin1_General_CP1_CI_AS AS varchar(8000))", "[k] > CAST(N'2024-01-02 03:04:05.5000009' AS datetime2(7))",
 		"[k] <= CAST(N'2024-01-02 03:04:05.5000009' AS datetime2(7))", "[k] < CAST(N'2024-01-02 03:04:05.5' AS datetime2(7))")
 }
@@ -149,7 +149,7 @@ func TestRowsAboveMaxRowBytesAreDirty(t *testing.T) {
 	s.setup.MaxRowBytes = 1024
 	r := s.reader(`"session": "SET TEXTSIZE 100"`)
 	s.equal(s.read(r), strings.Repeat("x", 1024), "too_large", "too_large")
-	row, err := r.Row(t.Context(), 0, s.expand("SELECT v FROM ~.t ORDER BY v DESC"))
+	row, err := r.QueryRow(t.Context(), 0, s.expand("SELECT v FROM ~.t ORDER BY v DESC"))
 	if s.must(err); len(*row[0]) > 2048 {
 		t.Errorf("%d bytes of the huge value have arrived", len(*row[0]))
 	}

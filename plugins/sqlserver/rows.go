@@ -16,12 +16,12 @@ import (
 // rows is a result with its values in the forms that package sqldriver decodes.
 type rows struct {
 	driver.Rows
-	socket  *socket
-	changes []change
+	socket      *socket
+	conversions []columnConversion
 }
 
-// change converts the values of one column that are not NULL.
-type change struct {
+// columnConversion converts the values of one column that are not NULL.
+type columnConversion struct {
 	column  int
 	convert func(driver.Value) driver.Value
 }
@@ -47,7 +47,7 @@ func newRows(inner *mssql.Rows, c *conn) *rows {
 			}
 		}
 		if convert != nil {
-			r.changes = append(r.changes, change{i, convert})
+			r.conversions = append(r.conversions, columnConversion{i, convert})
 		}
 	}
 	return r
@@ -61,7 +61,7 @@ func (r *rows) Next(values []driver.Value) error {
 		return r.socket.cause(err)
 	}
 	r.socket.ahead.setLimited(true)
-	for _, c := range r.changes {
+	for _, c := range r.conversions {
 		if values[c.column] != nil {
 			values[c.column] = c.convert(values[c.column])
 		}
@@ -97,9 +97,9 @@ func guidText(v driver.Value) driver.Value {
 // longestDecimal is the length of the longest text of a decimal.
 const longestDecimal = 41
 
-// asFetched returns the SQL that reads a column. In a sql_variant the driver gives a time as a datetime,
+// selectExpression returns the SQL that reads a column. In a sql_variant the driver gives a time as a datetime,
 // and bytes like the text of a decimal. So the server makes texts of these.
-func asFetched(_ sqlconn.Target, c plugins.Column, name string) string {
+func selectExpression(_ sqlconn.Target, c plugins.Column, name string) string {
 	if c.SourceType != "sql_variant" {
 		return name
 	}

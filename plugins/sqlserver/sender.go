@@ -15,7 +15,7 @@ import (
 type sender struct {
 	*sqlwrite.Load
 	bulk *bulkCopy
-	// move brings the rows from rowsTable into the target; "" if bulk copy writes the target itself.
+	// move brings the rows from tempTable into the target; "" if bulk copy writes the target itself.
 	move string
 	// ignoresDuplicates says that INSERT drops rows whose key exists. counted says that the count of
 	// move includes every row.
@@ -26,7 +26,7 @@ var errAltered = &plugins.Error{Class: plugins.Transient, Reason: plugins.Reason
 
 func newSender(ctx context.Context, _ *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
 	s := &sender{Load: l}
-	return s, fault("prepare the bulk copy into "+l.Into.String(), s.prepare(ctx))
+	return s, wrapError("prepare the bulk copy into "+l.Into.String(), s.prepare(ctx))
 }
 
 // prepare chooses the way of the rows.
@@ -43,24 +43,24 @@ func (s *sender) prepare(ctx context.Context) error {
 		return err
 	}
 	inserts := s.Config.Writes() == sqlwrite.Insert
-	s.ignoresDuplicates = inserts && slices.ContainsFunc(indexes, func(x index) bool { return x.ignoresDuplicates })
+	s.ignoresDuplicates = inserts && slices.ContainsFunc(indexes, func(index index) bool { return index.ignoresDuplicates })
 	direct := inserts && !s.ignoresDuplicates && !slices.ContainsFunc(all, func(c column) bool { return c.denied })
 	written := make([]column, len(s.Columns))
 	for i, c := range s.Columns {
-		written[i] = all[c.Of]
+		written[i] = all[c.TableIndex]
 		direct = direct && written[i].isDirect()
 	}
 	if s.bulk = newBulkCopy(s.Columns, written, direct); direct {
 		return nil
 	}
 	s.move, s.counted = moveStatement(s.Load, written, all)
-	return execAll(ctx, s.Session, "IF OBJECT_ID(N'tempdb.."+rowsTable+"') IS NOT NULL DROP TABLE "+rowsTable, createRowsTable(written))
+	return execAll(ctx, s.Session, "IF OBJECT_ID(N'tempdb.."+tempTable+"') IS NOT NULL DROP TABLE "+tempTable, createTempTable(written))
 }
 
-// Examine implements sqlwrite.Sender. Bulk copy cannot express a NULL for a column that takes none.
-func (s *sender) Examine(_ context.Context, b *plugins.Batch) error {
+// CheckBatch implements sqlwrite.Sender. Bulk copy cannot express a NULL for a column that takes none.
+func (s *sender) CheckBatch(_ context.Context, b *plugins.Batch) error {
 	for _, c := range s.Columns {
-		v := &b.Columns[c.At]
+		v := &b.Columns[c.BatchIndex]
 		for i := 0; !c.Nullable && v.Nulls > 0 && i < b.Rows; i++ {
 			if v.IsNull(i) && !s.Refused(i) {
 				s.Refuse(plugins.RowError{Index: i, Column: c.Name, Code: plugins.RowNull, Cause: "the column takes no NULL"})
@@ -76,9 +76,9 @@ func (s *sender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error
 		return err
 	}
 	s.bulk.batch = b
-	for _, round := range rounds(b, rows, s.Key) {
+	for _, round := range groupByUniqueKey(b, rows, s.Key) {
 		for part := range slices.Chunk(round, s.Config.BatchSize) {
-			if err := s.Halve(ctx, part, nil, s.try); err != nil {
+			if err := s.Bisect(ctx, part, nil, s.try); err != nil {
 				return err
 			}
 		}
@@ -99,7 +99,7 @@ func (s *sender) try(ctx context.Context, rows []int32) error {
 func (s *sender) atomically(ctx context.Context, rows []int32) error {
 	save := "SAVE TRANSACTION weft"
 	if s.move != "" {
-		save = "TRUNCATE TABLE " + rowsTable + "; " + save
+		save = "TRUNCATE TABLE " + tempTable + "; " + save
 	}
 	if _, err := s.Session.Exec(ctx, save); err != nil {
 		return err
@@ -108,7 +108,7 @@ func (s *sender) atomically(ctx context.Context, rows []int32) error {
 	if refused == nil {
 		s.UnitBytes += s.bulk.bytes
 	}
-	if !s.Faulty(refused) {
+	if !s.IsRowError(refused) {
 		return refused
 	}
 	_, err := s.Session.Exec(ctx, "ROLLBACK TRANSACTION weft")
@@ -125,7 +125,7 @@ func (s *sender) store(ctx context.Context, rows []int32) error {
 		_, err := s.Session.Exec(ctx, s.Into.Quoted(quotes), s.bulk)
 		return err
 	}
-	if _, err := s.Session.Exec(ctx, rowsTable, s.bulk); err != nil {
+	if _, err := s.Session.Exec(ctx, tempTable, s.bulk); err != nil {
 		return err
 	}
 	stored, err := s.Session.Exec(ctx, s.move)
@@ -135,5 +135,5 @@ func (s *sender) store(ctx context.Context, rows []int32) error {
 	case s.ignoresDuplicates && stored < int64(len(rows)):
 		return errIgnored
 	}
-	return sqlwrite.Confirm(stored, int64(len(rows)))
+	return sqlwrite.CheckRowCount(stored, int64(len(rows)))
 }

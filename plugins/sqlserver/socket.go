@@ -40,7 +40,7 @@ func (s *socket) DialContext(ctx context.Context, network, address string) (net.
 	}
 	c, err := new(net.Dialer).DialContext(ctx, network, address)
 	if err != nil || network != "tcp" {
-		return c, s.note(err)
+		return c, s.recordError(err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -51,9 +51,9 @@ func (s *socket) DialContext(ctx context.Context, network, address string) (net.
 	return watchedConn{c, s}, nil
 }
 
-// note remembers an error of the network. It never returns io.EOF, which database/sql would
+// recordError remembers an error of the network. It never returns io.EOF, which database/sql would
 // take for the end of a result.
-func (s *socket) note(err error) error {
+func (s *socket) recordError(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -102,8 +102,8 @@ func (s *socket) cause(err error) error {
 	return err
 }
 
-// during runs a call of the driver, and closes the socket if ctx ends meanwhile.
-func (s *socket) during(ctx context.Context, call func(context.Context) error) error {
+// withContext runs a call of the driver, and closes the socket if ctx ends meanwhile.
+func (s *socket) withContext(ctx context.Context, call func(context.Context) error) error {
 	stop := context.AfterFunc(ctx, s.close)
 	err := call(context.WithoutCancel(ctx))
 	if !stop() {
@@ -122,11 +122,11 @@ type watchedConn struct {
 func (c watchedConn) Read(data []byte) (int, error) {
 	n, err := c.Conn.Read(data)
 	c.socket.ahead.count(n) // after the read, so that its deadline does not cover the wait
-	return n, c.socket.note(err)
+	return n, c.socket.recordError(err)
 }
 
 // Write implements net.Conn.
 func (c watchedConn) Write(data []byte) (int, error) {
 	n, err := c.Conn.Write(data)
-	return n, c.socket.note(err)
+	return n, c.socket.recordError(err)
 }

@@ -15,24 +15,24 @@ import (
 // keeps its indexes, permissions and partitions.
 type stager struct{}
 
-// Refuse implements sqlwrite.Stager. Triggers and foreign keys would act only during the swap,
+// CheckStaging implements sqlwrite.Stager. Triggers and foreign keys would act only during the swap,
 // when no row can be refused any more.
-func (stager) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+func (stager) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
 	op, what := "prepare the staging of "+target.String(), "trigger"
 	name, err := triggerOf(ctx, c, target)
 	if err == nil && name == "" {
 		what = "foreign key"
-		name, err = first(ctx, c.Query, "SELECT name FROM sys.foreign_keys WHERE OBJECT_ID(@p1) IN (parent_object_id, referenced_object_id) AND is_disabled = 0",
+		name, err = queryValue(ctx, c.Query, "SELECT name FROM sys.foreign_keys WHERE OBJECT_ID(@p1) IN (parent_object_id, referenced_object_id) AND is_disabled = 0",
 			target.Quoted(quotes))
 	}
 	if err != nil || name == "" {
-		return fault(op, err)
+		return wrapError(op, err)
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: op, Hint: "use mode direct", Err: fmt.Errorf("the table has the %s %s", what, name)}
 }
 
-// Create implements sqlwrite.Stager. The staging table refuses the same rows as the target.
-func (stager) Create(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+// CreateStaging implements sqlwrite.Stager. The staging table refuses the same rows as the target.
+func (stager) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
 	if id, err := objectID(ctx, c, staging); err != nil || id != "" {
 		return err
 	}
@@ -46,22 +46,22 @@ func (stager) Create(ctx context.Context, c sqlwrite.Conn, target, staging sqlco
 	}
 	table := staging.Quoted(quotes)
 	statements := []string{"CREATE TABLE " + table + " (" + body + ")"}
-	for i, x := range indexes {
+	for i, index := range indexes {
 		layout := "NONCLUSTERED"
-		if x.clustered {
+		if index.clustered {
 			layout = "CLUSTERED"
 		}
-		statement := fmt.Sprintf("CREATE UNIQUE %s INDEX [key%d] ON %s (%s)", layout, i, table, quotes.QuoteAll(x.columns))
+		statement := fmt.Sprintf("CREATE UNIQUE %s INDEX [key%d] ON %s (%s)", layout, i, table, quotes.QuoteAll(index.columns))
 		switch {
-		case x.primary:
-			statements = append(statements, fmt.Sprintf("ALTER TABLE %s ADD PRIMARY KEY %s (%s)", table, layout, quotes.QuoteAll(x.columns)))
-		case x.unique && x.filtered:
-			statements = append(statements, statement+" WHERE "+x.filter)
-		case x.unique:
+		case index.primary:
+			statements = append(statements, fmt.Sprintf("ALTER TABLE %s ADD PRIMARY KEY %s (%s)", table, layout, quotes.QuoteAll(index.columns)))
+		case index.unique && index.filtered:
+			statements = append(statements, statement+" WHERE "+index.filter)
+		case index.unique:
 			statements = append(statements, statement)
 		}
 	}
-	return sqlwrite.Transact(ctx, c, func() error { return execAll(ctx, c, statements...) })
+	return sqlwrite.WithTransaction(ctx, c, func() error { return execAll(ctx, c, statements...) })
 }
 
 const expressionsQuery = `SELECT m.definition, m.is_persisted, d.definition, IDENT_SEED(@p1), IDENT_INCR(@p1)
@@ -123,7 +123,7 @@ func (c column) definition(row []*string) string {
 
 // Swap implements sqlwrite.Stager.
 func (stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sqlconn.Table) error {
-	return sqlwrite.Transact(ctx, c, func() error {
+	return sqlwrite.WithTransaction(ctx, c, func() error {
 		columns, err := columnsOf(ctx, c.Query, staging)
 		if err != nil || len(columns) == 0 { // it was done before
 			return err
@@ -131,11 +131,11 @@ func (stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sqlc
 		columns = slices.DeleteFunc(columns, func(c column) bool { return c.generated })
 		into, from, list := target.Quoted(quotes), staging.Quoted(quotes), quotes.QuoteAll(namesOf(columns))
 		const count, counts = "SELECT COUNT_BIG(*) FROM ", "SET NOCOUNT OFF; " // preSql may have turned it on
-		if err := writes.MoveAll(ctx, c, count+into+" WITH (TABLOCKX)", counts+"DELETE FROM "+into+" WITH (TABLOCKX)"); err != nil {
+		if err := writes.ExecCounted(ctx, c, count+into+" WITH (TABLOCKX)", counts+"DELETE FROM "+into+" WITH (TABLOCKX)"); err != nil {
 			return err
 		}
 		insert := withIdentity(into, columns, "INSERT INTO "+into+" WITH (TABLOCK) ("+list+") SELECT "+list+" FROM "+from+";")
-		if err := writes.MoveAll(ctx, c, count+from, insert); err != nil {
+		if err := writes.ExecCounted(ctx, c, count+from, insert); err != nil {
 			return err
 		}
 		return execAll(ctx, c, "DROP TABLE "+from)

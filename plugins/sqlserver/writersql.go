@@ -14,11 +14,11 @@ import (
 // unsure: the checkpoint says what happened.
 var writes = sqlwrite.System{
 	Dialect: sqlwrite.Dialect{Quotes: quotes, Paging: paging, Placeholder: func(n int) string { return "@p" + strconv.Itoa(n) }, NameLimit: 128,
-		LockTable: " WITH (UPDLOCK, ROWLOCK)", NoWait: " WITH (READUNCOMMITTED)", WholeKey: true, AnyOrder: true,
-		CreateCheckpoints: createCheckpoints, Equals: equals, Drop: "DROP TABLE %s"},
-	Marker: marker{}, Stager: stager{}, Watcher: watcher{}, Trigger: triggerOf, RowCount: rowCount,
-	Faults: sqlwrite.Faults{Contended: has(errorDeadlock, errorLockTimeout), Clashed: has(errorDeadlock, errorLockTimeout, errorExists),
-		Missing: isMissing, Unsure: func(error) bool { return true }, Row: rowError, Class: fault},
+		LockHint: " WITH (UPDLOCK, ROWLOCK)", NoLockHint: " WITH (READUNCOMMITTED)", NeedsWholeKey: true, AnyOrder: true,
+		CreateCheckpoints: createCheckpoints, Equals: equals, DropFormat: "DROP TABLE %s"},
+	SessionTagger: sessionTagger{}, Stager: stager{}, TableInspector: tableInspector{}, FindTrigger: triggerOf, RowCount: rowCount,
+	ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: hasErrorNumber(errorDeadlock, errorLockTimeout), IsCreateConflict: hasErrorNumber(errorDeadlock, errorLockTimeout, errorExists),
+		IsTableMissing: isTableMissing, IsCommitUnknown: func(error) bool { return true }, RowError: rowError, WrapError: wrapError},
 }
 
 // ifMissing begins a statement that runs only if there is no such table.
@@ -31,42 +31,42 @@ func createCheckpoints(table string) string {
 }
 
 func triggerOf(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
-	return first(ctx, c.Query, "SELECT name FROM sys.triggers WHERE parent_id = OBJECT_ID(@p1) AND is_disabled = 0", t.Quoted(quotes))
+	return queryValue(ctx, c.Query, "SELECT name FROM sys.triggers WHERE parent_id = OBJECT_ID(@p1) AND is_disabled = 0", t.Quoted(quotes))
 }
 
-// marker marks sessions by application locks.
-type marker struct{}
+// sessionTagger tags sessions by application locks.
+type sessionTagger struct{}
 
 // lockName is shorter than the 32 characters that sys.dm_tran_locks shows.
-func lockName(number uint64) string { return fmt.Sprintf("weft%016x", number) }
+func lockName(tag uint64) string { return fmt.Sprintf("weft%016x", tag) }
 
-// Mark implements sqlwrite.Marker. It waits a moment for a session that was just killed.
-func (marker) Mark(ctx context.Context, c sqlwrite.Conn, number uint64) {
+// Tag implements sqlwrite.SessionTagger. It waits a moment for a session that was just killed.
+func (sessionTagger) Tag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
 	// The checkpoint row decides who may write, so an error does not matter.
-	_, _ = c.Exec(ctx, "IF APPLOCK_MODE('public', @p1, 'Session') = 'NoLock' EXEC sys.sp_getapplock @p1, 'Exclusive', 'Session', 500", lockName(number))
+	_, _ = c.Exec(ctx, "IF APPLOCK_MODE('public', @p1, 'Session') = 'NoLock' EXEC sys.sp_getapplock @p1, 'Exclusive', 'Session', 500", lockName(tag))
 }
 
-// Unmark implements sqlwrite.Marker.
-func (marker) Unmark(ctx context.Context, c sqlwrite.Conn, number uint64) {
-	_, _ = c.Exec(ctx, "EXEC sys.sp_releaseapplock @p1, 'Session'", lockName(number)) // the lock also ends with the session
+// Untag implements sqlwrite.SessionTagger.
+func (sessionTagger) Untag(ctx context.Context, c sqlwrite.Conn, tag uint64) {
+	_, _ = c.Exec(ctx, "EXEC sys.sp_releaseapplock @p1, 'Session'", lockName(tag)) // the lock also ends with the session
 }
 
-// Marked implements sqlwrite.Marker.
-func (marker) Marked(ctx context.Context, c sqlwrite.Conn, number uint64) bool {
-	free, err := first(ctx, c.Query, "SELECT APPLOCK_TEST('public', @p1, 'Exclusive', 'Session')", lockName(number))
+// IsTagged implements sqlwrite.SessionTagger.
+func (sessionTagger) IsTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) bool {
+	free, err := queryValue(ctx, c.Query, "SELECT APPLOCK_TEST('public', @p1, 'Exclusive', 'Session')", lockName(tag))
 	return err == nil && free == "0"
 }
 
-// Evict implements sqlwrite.Marker. It needs VIEW SERVER STATE and ALTER ANY CONNECTION. The
+// KillTagged implements sqlwrite.SessionTagger. It needs VIEW SERVER STATE and ALTER ANY CONNECTION. The
 // server reuses the ids of sessions at once, so the statement with KILL looks for the lock again.
-func (m marker) Evict(ctx context.Context, c sqlwrite.Conn, number uint64) string {
-	if !m.Marked(ctx, c, number) {
+func (m sessionTagger) KillTagged(ctx context.Context, c sqlwrite.Conn, tag uint64) string {
+	if !m.IsTagged(ctx, c, tag) {
 		return ""
 	}
 	const holder = "SELECT request_session_id FROM sys.dm_tran_locks WHERE resource_type = 'APPLICATION' AND resource_database_id = DB_ID() " +
 		"AND request_status = 'GRANT' AND resource_description LIKE @p1"
-	pattern := "%" + lockName(number) + "%"
-	session, err := first(ctx, c.Query, holder, pattern)
+	pattern := "%" + lockName(tag) + "%"
+	session, err := queryValue(ctx, c.Query, holder, pattern)
 	if err != nil || session == "" {
 		return ""
 	}
@@ -76,18 +76,18 @@ func (m marker) Evict(ctx context.Context, c sqlwrite.Conn, number uint64) strin
 	return session
 }
 
-// watcher looks whether a table is still the same.
-type watcher struct{}
+// tableInspector looks whether a table is still the same.
+type tableInspector struct{}
 
-// Identity implements sqlwrite.Watcher. TRUNCATE TABLE does not change it.
-func (watcher) Identity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
+// TableIdentity implements sqlwrite.TableInspector. TRUNCATE TABLE does not change it.
+func (tableInspector) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
 	id, _ := objectID(ctx, c, t) // "" means unknown
 	return id
 }
 
 // rowCount returns the number of rows in sys.partitions.
 func rowCount(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (int64, error) {
-	rows, err := first(ctx, c.Query, "SELECT SUM(p.rows) FROM sys.partitions p WHERE p.object_id = OBJECT_ID(@p1) AND p.index_id IN (0, 1)", t.Quoted(quotes))
+	rows, err := queryValue(ctx, c.Query, "SELECT SUM(p.rows) FROM sys.partitions p WHERE p.object_id = OBJECT_ID(@p1) AND p.index_id IN (0, 1)", t.Quoted(quotes))
 	if err != nil {
 		return 0, err
 	}
@@ -96,11 +96,11 @@ func rowCount(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (int64, err
 
 // objectID returns the number of a table; "" if it is not there.
 func objectID(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (string, error) {
-	return first(ctx, c.Query, "SELECT OBJECT_ID(@p1)", t.Quoted(quotes))
+	return queryValue(ctx, c.Query, "SELECT OBJECT_ID(@p1)", t.Quoted(quotes))
 }
 
-// Limit implements sqlwrite.Watcher. The server has no time limit for queries; queryTimeOut applies.
-func (watcher) Limit(context.Context, sqlwrite.Conn, int) {}
+// SetQueryTimeout implements sqlwrite.TableInspector. The server has no time limit for queries; queryTimeOut applies.
+func (tableInspector) SetQueryTimeout(context.Context, sqlwrite.Conn, int) {}
 
-// Bytes implements sqlwrite.Watcher.
-func (watcher) Bytes(digits string) string { return literal(plugins.KindBytes, digits) }
+// BytesLiteral implements sqlwrite.TableInspector.
+func (tableInspector) BytesLiteral(digits string) string { return literal(plugins.KindBytes, digits) }

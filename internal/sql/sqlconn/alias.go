@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// lookUpDeadline bounds the look-up of one name.
-const lookUpDeadline = 5 * time.Second
+// dnsTimeout bounds the look-up of one name.
+const dnsTimeout = 5 * time.Second
 
 // Addresses returns the sorted addresses of the endpoint.
 func (e Endpoint) Addresses() []string {
@@ -44,13 +44,13 @@ func sameAddress(ctx context.Context, a, b string) bool {
 	if err1 != nil || err2 != nil || portA != portB {
 		return false
 	}
-	these := lookUp(ctx, hostA)
-	return slices.ContainsFunc(lookUp(ctx, hostB), func(ip string) bool { return slices.Contains(these, ip) })
+	these := resolveHost(ctx, hostA)
+	return slices.ContainsFunc(resolveHost(ctx, hostB), func(ip string) bool { return slices.Contains(these, ip) })
 }
 
-// lookUp returns the IP addresses of a host. All loopback addresses count as one.
-func lookUp(ctx context.Context, host string) []string {
-	ctx, cancel := context.WithTimeout(ctx, lookUpDeadline)
+// resolveHost returns the IP addresses of a host. All loopback addresses count as one.
+func resolveHost(ctx context.Context, host string) []string {
+	ctx, cancel := context.WithTimeout(ctx, dnsTimeout)
 	defer cancel()
 	list, err := net.DefaultResolver.LookupIPAddr(ctx, host)
 	if err != nil {

@@ -25,10 +25,10 @@ const (
 // Buffer reads what a server sends from the socket directly into one buffer, where rows
 // are decoded: the steady state neither copies nor allocates.
 type Buffer struct {
-	// Idle is the read timeout; 0 for none. A Buffer waits only for the socket.
-	Idle time.Duration
-	// Touched is the time of the last socket read. Between reads the server may block on a write.
-	Touched time.Time
+	// IdleTimeout is the read timeout; 0 for none. A Buffer waits only for the socket.
+	IdleTimeout time.Duration
+	// LastRead is the time of the last socket read. Between reads the server may block on a write.
+	LastRead time.Time
 	// Large holds a payload that does not fit the buffer.
 	Large []byte
 
@@ -38,10 +38,12 @@ type Buffer struct {
 }
 
 // NewBuffer returns a buffer for the answers that come over a connection.
-func NewBuffer(conn net.Conn, idle time.Duration) Buffer { return Buffer{conn: conn, Idle: idle} }
+func NewBuffer(conn net.Conn, idle time.Duration) Buffer {
+	return Buffer{conn: conn, IdleTimeout: idle}
+}
 
-// Need reads until n bytes, at most BufferBytes, are unread.
-func (b *Buffer) Need(ctx context.Context, n int) error {
+// Fill reads until n bytes, at most BufferBytes, are unread.
+func (b *Buffer) Fill(ctx context.Context, n int) error {
 	if b.to-b.from >= n {
 		return nil
 	}
@@ -49,10 +51,10 @@ func (b *Buffer) Need(ctx context.Context, n int) error {
 }
 
 // Unread returns the bytes that were read from the socket and not taken. The slice is
-// valid until the next Need.
+// valid until the next Fill.
 func (b *Buffer) Unread() []byte { return b.bytes[b.from:b.to] }
 
-// Take returns the next n bytes, which Need has read.
+// Take returns the next n bytes, which Fill has read.
 func (b *Buffer) Take(n int) []byte {
 	b.from += n
 	return b.bytes[b.from-n : b.from]
@@ -70,7 +72,7 @@ func (b *Buffer) BeginLarge() {
 // Large.
 func (b *Buffer) TakeLarge(ctx context.Context, length, keep int) error {
 	for length > 0 {
-		if err := b.Need(ctx, 1); err != nil {
+		if err := b.Fill(ctx, 1); err != nil {
 			return err
 		}
 		part := b.Take(min(length, b.to-b.from))
@@ -91,18 +93,18 @@ func (b *Buffer) read(ctx context.Context, n int) error {
 		b.from = 0
 	}
 	for b.to-b.from < n {
-		if err := b.fill(ctx); err != nil {
+		if err := b.readOnce(ctx); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (b *Buffer) fill(ctx context.Context) error {
+func (b *Buffer) readOnce(ctx context.Context) error {
 	var deadline time.Time
-	b.Touched = time.Now()
-	if b.Idle > 0 {
-		deadline = b.Touched.Add(b.Idle)
+	b.LastRead = time.Now()
+	if b.IdleTimeout > 0 {
+		deadline = b.LastRead.Add(b.IdleTimeout)
 	}
 	if err := b.conn.SetReadDeadline(deadline); err != nil {
 		return fmt.Errorf("read from the server: %w", err)
@@ -122,7 +124,7 @@ func (b *Buffer) fill(ctx context.Context) error {
 	}
 	var timeout net.Error
 	if errors.As(err, &timeout) && timeout.Timeout() {
-		return fmt.Errorf("the server was silent for %s: %w", b.Idle, err)
+		return fmt.Errorf("the server was silent for %s: %w", b.IdleTimeout, err)
 	}
 	switch err {
 	case nil:
@@ -133,9 +135,9 @@ func (b *Buffer) fill(ctx context.Context) error {
 	return fmt.Errorf("read from the server: %w", err)
 }
 
-// Watch makes reads end when ctx does; the caller must call stop before
-// the next Watch.
-func (b *Buffer) Watch(ctx context.Context) (stop func() bool) {
+// CancelOn makes reads end when ctx does; the caller must call stop before
+// the next CancelOn.
+func (b *Buffer) CancelOn(ctx context.Context) (stop func() bool) {
 	if ctx.Done() == nil {
 		return func() bool { return true }
 	}

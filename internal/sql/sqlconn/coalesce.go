@@ -36,19 +36,19 @@ func CoalesceReads(conn net.Conn) net.Conn {
 // bytes in the socket, so no read can wait for it.
 type coalescing struct {
 	net.Conn
-	raw    syscall.RawConn
-	answer atomic.Int64 // bytes read since the last write
-	queued int          // bytes that are known to be in the socket
-	high   bool
+	raw           syscall.RawConn
+	responseBytes atomic.Int64 // bytes read since the last write
+	queued        int          // bytes that are known to be in the socket
+	markRaised    bool
 }
 
 func (c *coalescing) Write(p []byte) (int, error) {
-	c.answer.Store(0)
+	c.responseBytes.Store(0)
 	return c.Conn.Write(p)
 }
 
 func (c *coalescing) Read(p []byte) (n int, err error) {
-	if long := c.answer.Load() >= longAnswerBytes; c.queued == 0 && (long || c.high) {
+	if long := c.responseBytes.Load() >= longAnswerBytes; c.queued == 0 && (long || c.markRaised) {
 		if closed := c.raw.Control(func(fd uintptr) { err = c.wait(int(fd), long) }); closed != nil {
 			return 0, closed
 		}
@@ -58,16 +58,16 @@ func (c *coalescing) Read(p []byte) (n int, err error) {
 	}
 	n, err = c.Conn.Read(p)
 	c.queued = max(c.queued-n, 0)
-	c.answer.Add(int64(n))
+	c.responseBytes.Add(int64(n))
 	return n, err
 }
 
 // wait lets the bytes of a long answer gather. It lowers the mark if there are none.
 func (c *coalescing) wait(fd int, long bool) error {
-	if long && !c.high {
-		c.high = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVLOWAT, coalesceBytes) == nil
+	if long && !c.markRaised {
+		c.markRaised = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVLOWAT, coalesceBytes) == nil
 	}
-	if !c.high {
+	if !c.markRaised {
 		return nil
 	}
 	if long {
@@ -77,6 +77,6 @@ func (c *coalescing) wait(fd int, long bool) error {
 			return nil
 		}
 	}
-	c.high = false
+	c.markRaised = false
 	return unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVLOWAT, 1)
 }

@@ -46,7 +46,7 @@ func (c Columns) Entries(syntax sqltext.Syntax) Columns {
 			i++
 			spec.Name += "," + c[i].Name
 		}
-		for _, name := range syntax.Entries(spec.Name) {
+		for _, name := range syntax.SplitList(spec.Name) {
 			spec.Name = name
 			list = append(list, spec)
 		}

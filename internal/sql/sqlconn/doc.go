@@ -10,9 +10,9 @@
 //		// ... what only this database has
 //	}
 //
-//	ends, found := c.Endpoints(system, "", "")
-//	conn, err := sqlconn.Connect(ctx, ends[0], func(t sqlconn.Target, address string) (*connection, error) {
-//		login, err := c.Login(system, ends[0], t, address)
+//	endpoints, found := c.Endpoints(system, "", "")
+//	conn, err := sqlconn.Connect(ctx, endpoints[0], func(t sqlconn.Target, address string) (*connection, error) {
+//		login, err := c.Login(system, endpoints[0], t, address)
 //		...
 //	})
 package sqlconn

@@ -28,12 +28,12 @@ type System struct {
 	// TableForm says how a table is written, for messages: "table or
 	// schema.table, in double quotes".
 	TableForm string
-	// ThreeParts says that a table may be written as database.schema.table.
-	ThreeParts bool
+	// ThreePartNames says that a table may be written as database.schema.table.
+	ThreePartNames bool
 	// TimeoutUnit is that of the timeouts in its URLs: "ms" or "s".
 	TimeoutUnit string
-	// Local is true if an address is a file, without a login.
-	Local bool
+	// IsFile is true if an address is a file, without a login.
+	IsFile bool
 	// SharedNames says that a name without a schema means the same table for every account.
 	SharedNames bool
 }
@@ -43,9 +43,9 @@ type Endpoint struct {
 	// Key is the setting that names the endpoint; empty for the short form.
 	Key string
 	// Targets are the ways to reach it, to be tried in this order.
-	Targets []Target
-	User    string
-	Secret  plugins.Secret
+	Targets  []Target
+	User     string
+	Password plugins.Secret
 	// Tables are those of the endpoint; none if there are Queries.
 	Tables  []Table
 	Queries []string
@@ -64,14 +64,14 @@ func (e Endpoint) urlKey() string {
 	return e.Key + ".jdbcUrl"
 }
 
-// logIn sets the account, unless it is already set.
-func (e *Endpoint) logIn(user string, secret plugins.Secret) {
+// setLogin sets the account, unless it is already set.
+func (e *Endpoint) setLogin(user string, secret plugins.Secret) {
 	if e.User != "" {
 		return
 	}
 	e.User = user
-	if e.Secret.Empty() {
-		e.Secret = secret
+	if e.Password.Empty() {
+		e.Password = secret
 	}
 }
 
@@ -81,8 +81,8 @@ func (s *Servers) Endpoints(system System, schema, query string) ([]Endpoint, []
 	r := resolver{Servers: s, system: system, schema: schema, query: query}
 	list := make([]Endpoint, 0, len(s.Connection)+1)
 	var found []plugins.Finding
-	for i, n := range s.Connection {
-		e, f := r.endpoint(fmt.Sprintf("connection[%d]", i), n)
+	for i, connection := range s.Connection {
+		e, f := r.endpoint(fmt.Sprintf("connection[%d]", i), connection)
 		list, found = append(list, e), append(found, f...)
 	}
 	switch short := r.shortForm(); {
@@ -111,27 +111,27 @@ type resolver struct {
 // isTableUsed reports whether a connection without tables of its own takes those of the
 // short form.
 func (r resolver) isTableUsed() bool {
-	return slices.ContainsFunc(r.Connection, func(n Connection) bool { return len(n.Table) == 0 && len(n.QuerySQL) == 0 }) && r.query == ""
+	return slices.ContainsFunc(r.Connection, func(connection Connection) bool { return len(connection.Table) == 0 && len(connection.QuerySQL) == 0 }) && r.query == ""
 }
 
 // shortForm returns the settings url, host, port, database and table as a
 // connection.
 func (r resolver) shortForm() Connection {
-	n := Connection{JdbcURL: r.URL, Table: r.Table}
-	if len(n.JdbcURL) == 0 && r.Host != "" {
+	connection := Connection{JdbcURL: r.URL, Table: r.Table}
+	if len(connection.JdbcURL) == 0 && r.Host != "" {
 		port := strconv.Itoa(cmp.Or(r.Port, r.system.Port))
-		n.JdbcURL = jsonsetting.Strings{r.system.Name + "://" + net.JoinHostPort(r.Host, port) + "/"}
+		connection.JdbcURL = jsonsetting.Strings{r.system.Name + "://" + net.JoinHostPort(r.Host, port) + "/"}
 	}
-	return n
+	return connection
 }
 
-func (r resolver) endpoint(key string, n Connection) (Endpoint, []plugins.Finding) {
-	e := Endpoint{Key: key, User: n.Username, Secret: n.Password, sharedNames: r.system.SharedNames}
+func (r resolver) endpoint(key string, connection Connection) (Endpoint, []plugins.Finding) {
+	e := Endpoint{Key: key, User: connection.Username, Password: connection.Password, sharedNames: r.system.SharedNames}
 	var found []plugins.Finding
-	if len(n.JdbcURL) == 0 {
+	if len(connection.JdbcURL) == 0 {
 		found = append(found, plugins.Misconfigured(e.urlKey(), "no server is named", r.system.Example))
 	}
-	for i, text := range n.JdbcURL {
+	for i, text := range connection.JdbcURL {
 		t, err := r.system.ParseURL(text)
 		if err != nil {
 			found = append(found, plugins.Misconfigured(fmt.Sprintf("%s[%d]", e.urlKey(), i), err.Error(), r.system.Example))
@@ -146,28 +146,28 @@ func (r resolver) endpoint(key string, n Connection) (Endpoint, []plugins.Findin
 			found[i].Text = "this address is left out: " + found[i].Text
 		}
 	}
-	found = append(found, r.complete(&e, n)...)
+	found = append(found, r.complete(&e, connection)...)
 	return e, found
 }
 
 // complete sets the account, and the tables or queries.
-func (r resolver) complete(e *Endpoint, n Connection) []plugins.Finding {
+func (r resolver) complete(e *Endpoint, connection Connection) []plugins.Finding {
 	var found []plugins.Finding
-	schema := cmp.Or(n.Schema, r.schema)
-	if e.User != "" && e.Secret.Empty() {
-		e.Secret = r.Password // in FlinkX, user and password have separate defaults
+	schema := cmp.Or(connection.Schema, r.schema)
+	if e.User != "" && e.Password.Empty() {
+		e.Password = r.Password // in FlinkX, user and password have separate defaults
 	}
-	e.logIn(r.Username, r.Password)
+	e.setLogin(r.Username, r.Password)
 	if len(e.Targets) > 0 {
-		e.logIn(e.Targets[0].User, e.Targets[0].Password)
-		if !e.Targets[0].Path {
+		e.setLogin(e.Targets[0].User, e.Targets[0].Password)
+		if !e.Targets[0].HasSearchPath {
 			schema = cmp.Or(schema, e.Targets[0].Schema)
 		}
 	}
-	if e.User == "" && !r.system.Local && !(len(e.Targets) > 0 && e.Targets[0].Integrated) {
+	if e.User == "" && !r.system.IsFile && !(len(e.Targets) > 0 && e.Targets[0].IntegratedAuth) {
 		found = append(found, plugins.Misconfigured("username", "no user name is given", ""))
 	}
-	e.Queries = n.QuerySQL
+	e.Queries = connection.QuerySQL
 	if len(e.Queries) == 0 && r.query != "" {
 		e.Queries = []string{r.query}
 	}
@@ -175,10 +175,10 @@ func (r resolver) complete(e *Endpoint, n Connection) []plugins.Finding {
 		return found
 	}
 	key := strings.TrimPrefix(e.Key+".table", ".")
-	if len(n.Table) == 0 && e.Key != "" && len(r.shortForm().JdbcURL) == 0 {
-		n.Table, key = r.Table, "table"
+	if len(connection.Table) == 0 && e.Key != "" && len(r.shortForm().JdbcURL) == 0 {
+		connection.Table, key = r.Table, "table"
 	}
-	for i, text := range n.Table {
+	for i, text := range connection.Table {
 		names := []string{text}
 		if r.dialect == plugins.DialectDataX {
 			names = strings.Split(text, ",") // TableExpandUtil.splitTables
@@ -194,7 +194,7 @@ func (r resolver) complete(e *Endpoint, n Connection) []plugins.Finding {
 			e.Tables = append(e.Tables, tables...)
 		}
 	}
-	if len(n.Table) == 0 {
+	if len(connection.Table) == 0 {
 		key = strings.TrimPrefix(e.Key+".table", ".")
 		found = append(found, plugins.Misconfigured(key, "no table is named, and no query either", ""))
 	}

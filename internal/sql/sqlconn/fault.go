@@ -69,14 +69,14 @@ func NetworkErrorClass(err error, closed ...error) ErrorClass {
 		return ErrorClass{plugins.Transient, plugins.ReasonUnreachable, "is the server running and listening on this port?"}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded), errors.As(err, &network) && network.Timeout():
 		return ErrorClass{plugins.Transient, plugins.ReasonTimeout, ""}
-	case isGone(err, closed):
+	case isConnectionLost(err, closed):
 		return ErrorClass{plugins.Transient, plugins.ReasonUnreachable, ""}
 	}
 	return ErrorClass{plugins.Permanent, plugins.ReasonUnknown, ""}
 }
 
-// isGone reports whether the connection was lost.
-func isGone(err error, gone []error) bool {
+// isConnectionLost reports whether the connection was lost.
+func isConnectionLost(err error, gone []error) bool {
 	var network *net.OpError
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, net.ErrClosed) ||
 		errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.As(err, &network) ||

@@ -16,8 +16,8 @@ type Login struct {
 	Password plugins.Secret
 	Database string
 	TLS      *tls.Config // nil for none
-	// PlainWillDo allows a server without TLS.
-	PlainWillDo bool
+	// AllowPlaintext allows a server without TLS.
+	AllowPlaintext bool
 	// ConnectTimeout is for connecting and logging in.
 	ConnectTimeout time.Duration
 	// QueryTimeout limits the wait for the first row, and each catalogue query.
@@ -29,7 +29,7 @@ type Login struct {
 // Login completes one address of an endpoint's target. It reads the files of TLS.
 func (s *Servers) Login(system System, e Endpoint, t Target, address string) (Login, error) {
 	security := s.TLS
-	if system.Local {
+	if system.IsFile {
 		security = tlsconfig.TLS{Mode: tlsconfig.Off}
 	}
 	config, err := security.Config(address)
@@ -37,23 +37,23 @@ func (s *Servers) Login(system System, e Endpoint, t Target, address string) (Lo
 		return Login{}, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read tls settings", Err: err}
 	}
 	query := seconds(s.QueryTimeOut, 1000)
-	return Login{Address: address, User: e.User, Password: e.Secret, Database: t.Database,
-		TLS: config, PlainWillDo: security.Mode == tlsconfig.Preferred, QueryTimeout: query, IdleTimeout: query,
+	return Login{Address: address, User: e.User, Password: e.Password, Database: t.Database,
+		TLS: config, AllowPlaintext: security.Mode == tlsconfig.Preferred, QueryTimeout: query, IdleTimeout: query,
 		ConnectTimeout: system.Timeout(t, "connecttimeout", s.ConnectTimeout, 10)}, nil
 }
 
 // Timeout returns the timeout from a URL parameter, or else setting in seconds. If setting is 0, it
-// uses standard.
-func (s System) Timeout(t Target, parameter string, setting, standard int) time.Duration {
+// uses fallback.
+func (s System) Timeout(t Target, parameter string, setting, fallback int) time.Duration {
 	if d, err := time.ParseDuration(t.Parameters[parameter] + s.TimeoutUnit); err == nil && d > 0 {
 		return d
 	}
-	return seconds(setting, standard)
+	return seconds(setting, fallback)
 }
 
-func seconds(value, standard int) time.Duration {
+func seconds(value, fallback int) time.Duration {
 	if value == 0 {
-		value = standard
+		value = fallback
 	}
 	return time.Duration(value) * time.Second
 }

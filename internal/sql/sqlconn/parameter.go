@@ -23,15 +23,15 @@ type Parameters struct {
 	// Noted have a fixed behaviour in weft, which the note describes. All other parameters get a note
 	// that they have no effect.
 	Noted map[string]string
-	// Doubtful describes a value that the driver would also reject, or returns "". It may be nil.
-	Doubtful func(name, value string) string
+	// CheckValue describes a value that the driver would also reject, or returns "". It may be nil.
+	CheckValue func(name, value string) string
 }
 
 // ApplyParameters sets tls.mode from the first URL that has one, or to the default. It notes
 // parameters without effect. modeKey is the setting that holds the mode.
-func (s *Servers) ApplyParameters(p Parameters, ends []Endpoint) (modeKey string, found []plugins.Finding) {
+func (s *Servers) ApplyParameters(p Parameters, endpoints []Endpoint) (modeKey string, found []plugins.Finding) {
 	modeKey = "tls.mode"
-	for _, e := range ends {
+	for _, e := range endpoints {
 		for _, t := range e.Targets {
 			if s.TLS.Mode == "" {
 				s.TLS.Mode, modeKey = p.TLSMode(t.Parameters), e.urlKey()
@@ -46,8 +46,8 @@ func (s *Servers) ApplyParameters(p Parameters, ends []Endpoint) (modeKey string
 func (p Parameters) notes(key string, t Target) []plugins.Finding {
 	var found []plugins.Finding
 	for _, name := range slices.Sorted(maps.Keys(t.Parameters)) {
-		if p.Doubtful != nil {
-			if doubt := p.Doubtful(name, t.Parameters[name]); doubt != "" {
+		if p.CheckValue != nil {
+			if doubt := p.CheckValue(name, t.Parameters[name]); doubt != "" {
 				found = append(found, plugins.Finding{Severity: plugins.Warn, Key: key, Text: fmt.Sprintf("parameter %s of the URL: %s", name, doubt)})
 				continue
 			}

@@ -240,7 +240,7 @@ func TestPasswordOfAConnection(t *testing.T) {
 			t.Fatal(err)
 		}
 		ends, _ := s.Endpoints(testSystem, "", "")
-		if got := ends[0].User + " " + ends[0].Secret.Reveal(); got != want {
+		if got := ends[0].User + " " + ends[0].Password.Reveal(); got != want {
 			t.Errorf("%s: %s, want %s", own, got, want)
 		}
 	}
@@ -249,7 +249,7 @@ func TestPasswordOfAConnection(t *testing.T) {
 // TestLocal: the address of a local database is a file, and nobody logs in to it.
 func TestLocal(t *testing.T) {
 	const path = "/data/a:b.db"
-	system := System{Name: "file", Quotes: '"', Local: true, ParseURL: func(text string) (Target, error) { return Target{Addresses: []string{text}}, nil }}
+	system := System{Name: "file", Quotes: '"', IsFile: true, ParseURL: func(text string) (Target, error) { return Target{Addresses: []string{text}}, nil }}
 	s := NewServers()
 	s.URL, s.Table, s.TLS.Mode = jsonsetting.Strings{path}, jsonsetting.Strings{"t"}, tlsconfig.VerifyFull
 	ends, found := s.Endpoints(system, "", "")

@@ -54,7 +54,7 @@ func (s System) ParseTables(text, schema string) ([]Table, error) {
 		}
 		return []Table{{Schema: schema, Name: name, Pattern: true}}, nil
 	}
-	names, err := expand(parts[len(parts)-1])
+	names, err := expandRanges(parts[len(parts)-1])
 	if err != nil {
 		return nil, fmt.Errorf("table %s: %w", text, err)
 	}
@@ -65,8 +65,8 @@ func (s System) ParseTables(text, schema string) ([]Table, error) {
 	return list, nil
 }
 
-// patterns matches syntax of regular expressions: repetition, classes and alternatives.
-var patterns = lazyregexp.New(`[\])][+*?{]|\.[+*]|\\[dw]|\(\w+(\|\w+)+\)`)
+// regexpSyntax matches syntax of regular expressions: repetition, classes and alternatives.
+var regexpSyntax = lazyregexp.New(`[\])][+*?{]|\.[+*]|\\[dw]|\(\w+(\|\w+)+\)`)
 
 // Matches reports whether the name of a table is one of a pattern's.
 func (t Table) Matches(name string) bool {
@@ -83,7 +83,7 @@ func (s System) splitName(text string, isPattern bool) ([]string, error) {
 	for i := 0; i < len(text) && !unclosed; i++ {
 		switch c := text[i]; {
 		case s.opensName(text, i):
-			name, length := s.Quotes.Leading(text[i:])
+			name, length := s.Quotes.CutName(text[i:])
 			part.WriteString(name)
 			i, unclosed = i+length-1, length == 0
 		case c == '.' && !(isPattern && i+1 < len(text) && strings.IndexByte("+*?{", text[i+1]) >= 0):
@@ -94,7 +94,7 @@ func (s System) splitName(text string, isPattern bool) ([]string, error) {
 		}
 	}
 	parts = append(parts, part.String())
-	if s.ThreeParts && len(parts) == 3 && parts[0] != "" && parts[2] != "" && !unclosed { // database..table has the default schema
+	if s.ThreePartNames && len(parts) == 3 && parts[0] != "" && parts[2] != "" && !unclosed { // database..table has the default schema
 		return parts, nil
 	}
 	if len(parts) > 2 && strings.Contains(text, " ") {
@@ -119,7 +119,7 @@ func (s System) isPattern(text string) bool {
 			return false
 		}
 	}
-	return patterns().MatchString(text)
+	return regexpSyntax().MatchString(text)
 }
 
 // useDatabase takes the database from a name of three parts, for the targets that have none.
@@ -140,8 +140,8 @@ func (s System) useDatabase(text string, targets []Target) error {
 // maxTables bounds what one entry of the setting table expands to.
 const maxTables = 10_000
 
-// expand writes out groups such as [0-31]; digits keep their width: [00-31].
-func expand(name string) ([]string, error) {
+// expandRanges writes out groups such as [0-31]; digits keep their width: [00-31].
+func expandRanges(name string) ([]string, error) {
 	before, rest, found := strings.Cut(name, "[")
 	if !found {
 		return []string{name}, nil
@@ -153,7 +153,7 @@ func expand(name string) ([]string, error) {
 	if !closed || !isRange || err1 != nil || err2 != nil || from > to {
 		return []string{name}, nil // not a group: part of the name
 	}
-	tails, err := expand(after)
+	tails, err := expandRanges(after)
 	if err != nil {
 		return nil, err
 	}

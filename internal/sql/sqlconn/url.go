@@ -19,13 +19,13 @@ type Target struct {
 	Database  string
 	// Schema is the default schema; usually empty.
 	Schema string
-	// Path says that Schema is only the first of several in which the session looks
+	// HasSearchPath says that Schema is only the first of several in which the session looks
 	// for tables.
-	Path     bool
-	User     string
-	Password plugins.Secret
-	// Integrated says that the login is that of a domain. A Kerberos ticket needs no user name.
-	Integrated bool
+	HasSearchPath bool
+	User          string
+	Password      plugins.Secret
+	// IntegratedAuth says that the login is that of a domain. A Kerberos ticket needs no user name.
+	IntegratedAuth bool
 	// Parameters have their names in lower case.
 	Parameters map[string]string
 }
@@ -73,13 +73,13 @@ func (t *Target) parseUser(text string) error {
 	return nil
 }
 
-// ParseAddress completes host, host:port, [v6] or [v6]:port by the standard
+// ParseAddress completes host, host:port, [v6] or [v6]:port by the fallback
 // port.
-func ParseAddress(text string, standard int) (string, error) {
+func ParseAddress(text string, fallback int) (string, error) {
 	if strings.ContainsAny(text, "()=") {
 		return "", errors.New("the address=(...) form is not understood; write host:port")
 	}
-	host, port := text, strconv.Itoa(standard)
+	host, port := text, strconv.Itoa(fallback)
 	if i := strings.LastIndexByte(text, ':'); i >= 0 && !strings.HasSuffix(text, "]") {
 		host, port = text[:i], text[i+1:]
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// answer is the result of a query that is being read. It outlives the call that sent
+// resultSet is the result of a query that is being read. It outlives the call that sent
 // the query.
-type answer struct {
+type resultSet struct {
 	*decoder
 	constants   []sqlread.Constant
 	maxRowBytes int
@@ -23,67 +23,67 @@ type answer struct {
 	hadLargeRows bool
 }
 
-// send runs a query whose result d decodes; constants are added to each row. ctx covers
+// runQuery runs a query whose result d decodes; constants are added to each row. ctx covers
 // only the wait for the first row.
-func send(ctx context.Context, c *sql.Conn, query string, d *decoder, constants []sqlread.Constant, maxRowBytes int) (*answer, error) {
+func runQuery(ctx context.Context, c *sql.Conn, query string, d *decoder, constants []sqlread.Constant, maxRowBytes int) (*resultSet, error) {
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	a := &answer{decoder: d, constants: constants, maxRowBytes: maxRowBytes, cancel: cancel}
+	rs := &resultSet{decoder: d, constants: constants, maxRowBytes: maxRowBytes, cancel: cancel}
 	stop := context.AfterFunc(ctx, cancel)
 	rows, err := c.QueryContext(life, query)
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}
-	if a.rows = rows; err != nil {
-		a.close()
-		return nil, ended(ctx, err)
+	if rs.rows = rows; err != nil {
+		rs.close()
+		return nil, contextErrorOr(ctx, err)
 	}
-	return a, nil
+	return rs, nil
 }
 
 // fill adds rows to the batch until it is full. io.EOF says that there are no more.
-func (a *answer) fill(ctx context.Context, b *plugins.Batch) error {
-	if a.hadLargeRows {
-		return garbage.LimitDuring(func() error { return a.addRows(ctx, b) })
+func (rs *resultSet) fill(ctx context.Context, b *plugins.Batch) error {
+	if rs.hadLargeRows {
+		return garbage.LimitDuring(func() error { return rs.addRows(ctx, b) })
 	}
-	return a.addRows(ctx, b)
+	return rs.addRows(ctx, b)
 }
 
-func (a *answer) addRows(ctx context.Context, b *plugins.Batch) error {
+func (rs *resultSet) addRows(ctx context.Context, b *plugins.Batch) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	stop := context.AfterFunc(ctx, a.cancel)
+	stop := context.AfterFunc(ctx, rs.cancel)
 	defer stop()
 	for !b.Full() {
-		if !a.rows.Next() {
-			if err := a.rows.Err(); err != nil || ctx.Err() != nil {
-				return ended(ctx, err)
+		if !rs.rows.Next() {
+			if err := rs.rows.Err(); err != nil || ctx.Err() != nil {
+				return contextErrorOr(ctx, err)
 			}
 			return io.EOF
 		}
-		size, taken, err := a.Row(a.rows, b, a.maxRowBytes)
+		size, taken, err := rs.decodeRow(rs.rows, b, rs.maxRowBytes)
 		if err != nil {
-			return ended(ctx, err)
+			return contextErrorOr(ctx, err)
 		}
 		if !taken {
 			continue
 		}
-		sqlread.EndRow(b, a.constants, size)
+		sqlread.EndRow(b, rs.constants, size)
 	}
-	a.hadLargeRows = a.hadLargeRows || hasLargeRows(b)
+	rs.hadLargeRows = rs.hadLargeRows || hasLargeRows(b)
 	return nil
 }
 
 // close ends the result, wherever it is. The connection can be used again.
-func (a *answer) close() {
-	a.cancel()
-	if a.rows != nil {
-		_ = a.rows.Close() // the caller already has its rows or an error
+func (rs *resultSet) close() {
+	rs.cancel()
+	if rs.rows != nil {
+		_ = rs.rows.Close() // the caller already has its rows or an error
 	}
 }
 
-// ended returns the error of ctx if it has ended, or else err.
-func ended(ctx context.Context, err error) error {
+// contextErrorOr returns the error of ctx if it has ended, or else err.
+func contextErrorOr(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}

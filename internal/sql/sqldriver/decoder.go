@@ -12,26 +12,26 @@ import (
 type column struct {
 	// Column says what its values are delivered as.
 	plugins.Column
-	// Out is its place in the batch; -1 for a column of the key that is only read for
+	// BatchIndex is its place in the batch; -1 for a column of the key that is only read for
 	// the position.
-	Out int
+	BatchIndex int
 }
 
 // decoder turns the rows of one result into vectors. One goroutine at a time.
 type decoder struct {
-	columns []column
-	keys    int // the first keys columns are the key
-	// discreet hides columns that the job did not ask for from dirty rows.
-	discreet bool
-	// lenient delivers Damaged texts.
+	columns    []column
+	keyColumns int // the first keys columns are the key
+	// hideKeys hides columns that the job did not ask for from dirty rows.
+	hideKeys bool
+	// lenient delivers DamagedText values.
 	lenient bool
 
 	values   []any
 	pointers []any
-	last     []any // the key of the last row; nil if there was none
+	lastKey  []any // the key of the last row; nil if there was none
 	// converters convert values whose kind differs from their column's.
 	converters map[conversion]*plugins.Converter
-	one        plugins.Vector
+	scratch    plugins.Vector
 	refused    plugins.Refusals
 }
 
@@ -42,8 +42,8 @@ type conversion struct {
 }
 
 // newDecoder returns the decoder of a result whose first keys columns are the key.
-func newDecoder(columns []column, keys int, discreet bool) *decoder {
-	d := &decoder{columns: columns, keys: keys, discreet: discreet, values: make([]any, len(columns)),
+func newDecoder(columns []column, keys int, hideKeys bool) *decoder {
+	d := &decoder{columns: columns, keyColumns: keys, hideKeys: hideKeys, values: make([]any, len(columns)),
 		pointers: make([]any, len(columns)), converters: make(map[conversion]*plugins.Converter)}
 	for i := range d.values {
 		d.pointers[i] = &d.values[i]
@@ -51,14 +51,14 @@ func newDecoder(columns []column, keys int, discreet bool) *decoder {
 	return d
 }
 
-// Row adds the current row of a result to the batch: to its vectors, or to its refused
+// decodeRow adds the current row of a result to the batch: to its vectors, or to its refused
 // rows. The caller adds constants and calls EndRow if taken is true.
-func (d *decoder) Row(rows *sql.Rows, b *plugins.Batch, maxRowBytes int) (size int, taken bool, err error) {
+func (d *decoder) decodeRow(rows *sql.Rows, b *plugins.Batch, maxRowBytes int) (size int, taken bool, err error) {
 	if err := rows.Scan(d.pointers...); err != nil {
 		return 0, false, fmt.Errorf("read row: %w", err)
 	}
 	defer clear(d.values) // large values must not stay while the driver reads the next row
-	d.last = append(d.last[:0], d.values[:d.keys]...)
+	d.lastKey = append(d.lastKey[:0], d.values[:d.keyColumns]...)
 	for _, value := range d.values {
 		size += sizeOf(value)
 	}
@@ -69,10 +69,10 @@ func (d *decoder) Row(rows *sql.Rows, b *plugins.Batch, maxRowBytes int) (size i
 	}
 	for i := range d.columns {
 		c := &d.columns[i]
-		if c.Out < 0 {
+		if c.BatchIndex < 0 {
 			continue
 		}
-		if code, cause := d.append(&b.Columns[c.Out], i, d.values[i]); code != "" {
+		if code, cause := d.append(&b.Columns[c.BatchIndex], i, d.values[i]); code != "" {
 			b.Refuse(plugins.RowError{Column: c.Name, Code: code, Cause: "column " + c.Name + ": " + cause, Raw: d.raw()}, size)
 			return size, false, nil
 		}
@@ -90,19 +90,19 @@ func (d *decoder) append(v *plugins.Vector, i int, value any) (plugins.RowCode, 
 	if appendDirect(v, c, value) {
 		return "", ""
 	}
-	if text, ok := value.(Damaged); ok && !d.lenient {
+	if text, ok := value.(DamagedText); ok && !d.lenient {
 		return plugins.RowEncoding, fmt.Sprintf("%.60q had bytes that its character set lacks; select the column as bytes to keep them", text)
 	}
 	kind := kindOf(value, c.Kind)
-	if code, cause := doubtful(value, kind); code != "" {
+	if code, cause := checkValue(value, kind); code != "" {
 		return code, cause
 	}
 	if kind == c.Kind {
-		put(v, value)
+		appendValue(v, value)
 		return "", ""
 	}
-	d.one.Reset(kind)
-	put(&d.one, value)
+	d.scratch.Reset(kind)
+	appendValue(&d.scratch, value)
 	convert, ok := d.converters[conversion{i, kind}]
 	if !ok {
 		to := *c
@@ -111,40 +111,40 @@ func (d *decoder) append(v *plugins.Vector, i int, value any) (plugins.RowCode, 
 		d.converters[conversion{i, kind}] = convert
 	}
 	if convert == nil {
-		return plugins.RowConversion, fmt.Sprintf("%s is no %s", plugins.CutRaw(string(plugins.AppendText(nil, &d.one, 0, 6))), c.SourceType)
+		return plugins.RowConversion, fmt.Sprintf("%s is no %s", plugins.CutRaw(string(plugins.AppendText(nil, &d.scratch, 0, 6))), c.SourceType)
 	}
 	d.refused.Reset(1)
-	if convert.Convert(&d.one, &d.refused); d.refused.Len() > 0 {
+	if convert.Convert(&d.scratch, &d.refused); d.refused.Len() > 0 {
 		e := d.refused.Rows()[0]
 		return e.Code, e.Cause
 	}
-	v.Append(&d.one, 0)
+	v.Append(&d.scratch, 0)
 	return "", ""
 }
 
-// Last returns the key of the last row as a tuple of texts; nil if there was no row.
-func (d *decoder) Last() ([]string, error) {
-	if len(d.last) == 0 {
+// LastKey returns the key of the last row as a tuple of texts; nil if there was no row.
+func (d *decoder) LastKey() ([]string, error) {
+	if len(d.lastKey) == 0 {
 		return nil, nil
 	}
-	key := make([]string, d.keys)
-	for i, value := range d.last {
+	key := make([]string, d.keyColumns)
+	for i, value := range d.lastKey {
 		c := d.columns[i].Column
-		if d.one.Reset(c.Kind); appendDirect(&d.one, &plugins.Column{Kind: c.Kind}, value) {
-			key[i] = string(plugins.AppendText(nil, &d.one, 0, 6))
+		if d.scratch.Reset(c.Kind); appendDirect(&d.scratch, &plugins.Column{Kind: c.Kind}, value) {
+			key[i] = string(plugins.AppendText(nil, &d.scratch, 0, 6))
 			continue
 		}
 		kind := kindOf(value, c.Kind)
-		doubt, _ := doubtful(value, kind)
-		d.one.Reset(kind)
-		put(&d.one, value)
+		doubt, _ := checkValue(value, kind)
+		d.scratch.Reset(kind)
+		appendValue(&d.scratch, value)
 		switch {
 		case value == nil || kind != c.Kind || doubt != "":
 			return nil, fmt.Errorf("column %s of the key holds %v, which is no %s: the rows behind it cannot be found", c.Name, value, c.SourceType)
 		case kind == plugins.KindBytes:
-			key[i] = hex.EncodeToString(d.one.Bytes(0))
+			key[i] = hex.EncodeToString(d.scratch.Bytes(0))
 		default:
-			key[i] = string(plugins.AppendText(nil, &d.one, 0, 6))
+			key[i] = string(plugins.AppendText(nil, &d.scratch, 0, 6))
 		}
 	}
 	return key, nil
@@ -156,12 +156,12 @@ func (d *decoder) raw() string {
 	var columns []plugins.Column
 	var vectors []plugins.Vector
 	for i, c := range d.columns {
-		if c.Out < 0 && d.discreet {
+		if c.BatchIndex < 0 && d.hideKeys {
 			continue
 		}
 		var v plugins.Vector
 		v.Reset(kindOf(d.values[i], c.Kind))
-		put(&v, d.values[i])
+		appendValue(&v, d.values[i])
 		columns, vectors = append(columns, plugins.Column{Name: c.Name, Scale: plugins.AnyScale}), append(vectors, v)
 	}
 	return plugins.RawOf(columns, vectors, 0)

@@ -49,7 +49,7 @@ func read(t *testing.T, d *decoder, columns []plugins.Column, maxRowBytes int, r
 		t.Fatal(err)
 	}
 	defer c.Close()
-	a, err := send(context.Background(), c, "", d, nil, maxRowBytes)
+	a, err := runQuery(context.Background(), c, "", d, nil, maxRowBytes)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,12 +122,12 @@ func TestKeyOfLastRow(t *testing.T) {
 		{plugins.Column{Name: "c", Kind: plugins.KindBool}, 1}}
 	for discreet, raw := range map[bool]string{false: `{"k":"8","b":"/w==","c":"x"}`, true: `{"b":"/w==","c":"x"}`} {
 		d := newDecoder(columns, 2, discreet)
-		if last, err := d.Last(); last != nil || err != nil {
+		if last, err := d.LastKey(); last != nil || err != nil {
 			t.Errorf("before the first row: %q, %v", last, err)
 		}
 		b := read(t, d, []plugins.Column{columns[1].Column, columns[2].Column}, 1000,
 			[]driver.Value{int64(7), []byte{1}, true}, []driver.Value{int64(8), []byte{255}, "x"})
-		last, err := d.Last()
+		last, err := d.LastKey()
 		if diff := cmp.Diff([]string{"8", "ff"}, last); diff != "" || err != nil {
 			t.Error(diff, err)
 		}
@@ -137,7 +137,7 @@ func TestKeyOfLastRow(t *testing.T) {
 	}
 	d := newDecoder(columns[:1], 1, false)
 	read(t, d, nil, 1000, []driver.Value{"x"})
-	if last, err := d.Last(); err == nil {
+	if last, err := d.LastKey(); err == nil {
 		t.Errorf("a key of another type is %q, want an error", last)
 	}
 }
@@ -145,7 +145,7 @@ func TestKeyOfLastRow(t *testing.T) {
 func TestKeyOfDecimalAndDate(t *testing.T) {
 	d := newDecoder([]column{{plugins.Column{Kind: plugins.KindDecimal}, -1}, {plugins.Column{Kind: plugins.KindDate}, -1}}, 2, false)
 	read(t, d, nil, 1000, []driver.Value{"-0.25", time.Date(1960, 2, 29, 0, 0, 0, 0, time.UTC)})
-	last, err := d.Last()
+	last, err := d.LastKey()
 	if diff := cmp.Diff([]string{"-0.25", "1960-02-29"}, last); diff != "" || err != nil {
 		t.Error(diff, err)
 	}

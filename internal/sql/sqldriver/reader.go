@@ -14,15 +14,15 @@ import (
 // Reader reads tables and queries through a driver.
 type Reader struct {
 	*sqlread.Reader
-	source
+	rowSource
 }
 
 var (
-	_ plugins.Reader         = (*Reader)(nil)
-	_ plugins.LocalFileNamer = (*Reader)(nil)
-	_ sqlread.Database       = (*Reader)(nil)
-	_ sqlread.Stamper        = (*Reader)(nil)
-	_ sqlread.Suspender      = (*Reader)(nil)
+	_ plugins.Reader          = (*Reader)(nil)
+	_ plugins.LocalFileNamer  = (*Reader)(nil)
+	_ sqlread.Database        = (*Reader)(nil)
+	_ sqlread.VersionRecorder = (*Reader)(nil)
+	_ sqlread.Suspender       = (*Reader)(nil)
 )
 
 func (s *System) newReader(config plugins.Config, setup plugins.Setup) (plugins.Reader, error) {
@@ -38,14 +38,14 @@ func (s *System) newReader(config plugins.Config, setup plugins.Setup) (plugins.
 
 // readerOf returns the reader of settings whose names are those of the catalogue.
 func (s *System) readerOf(c *Config, setup plugins.Setup) (plugins.Reader, error) {
-	ends, found := s.endpoints(&c.Servers, c.CustomSQL)
-	job, err := sqlread.NewJob(&c.Config, s.SQL, setup, ends, found)
+	endpoints, found := s.endpoints(&c.Servers, c.CustomSQL)
+	job, err := sqlread.NewJob(&c.Config, s.SQL, setup, endpoints, found)
 	if err != nil {
-		return nil, s.Writes.Class("make "+s.URLs.Name+" reader", err)
+		return nil, s.Writes.WrapError("make "+s.URLs.Name+" reader", err)
 	}
-	job.CutsDecimals = true
-	r := &Reader{source: source{system: s, config: c, conns: make(map[int]*conn)}}
-	var outer Extended = r
+	job.SplitsDecimals = true
+	r := &Reader{rowSource: rowSource{system: s, config: c, conns: make(map[int]*conn)}}
+	var outer ExtendedReader = r
 	if s.Extend != nil {
 		outer = s.Extend(r)
 	}
@@ -58,14 +58,14 @@ func (s *System) readerOf(c *Config, setup plugins.Setup) (plugins.Reader, error
 }
 
 // Local implements plugins.LocalFileNamer.
-func (r *Reader) Local() []string { return r.system.localFiles(r.Job.Ends) }
+func (r *Reader) Local() []string { return r.system.localFiles(r.Job.Endpoints) }
 
 // localFiles returns the files that the endpoints name, as the job has them.
-func (s *System) localFiles(ends []sqlconn.Endpoint) []string {
+func (s *System) localFiles(endpoints []sqlconn.Endpoint) []string {
 	var list []string
-	for _, e := range ends {
+	for _, e := range endpoints {
 		for _, t := range e.Targets {
-			if s.URLs.Local {
+			if s.URLs.IsFile {
 				list = append(list, t.Database)
 			}
 		}
@@ -73,95 +73,95 @@ func (s *System) localFiles(ends []sqlconn.Endpoint) []string {
 	return list
 }
 
-// Fault implements sqlread.Asker.
-func (r *Reader) Fault(op string, err error) error { return r.system.Writes.Class(op, err) }
+// WrapError implements sqlread.Querier.
+func (r *Reader) WrapError(op string, err error) error { return r.system.Writes.WrapError(op, err) }
 
-// IsMissing implements sqlread.Catalogue.
-func (r *Reader) IsMissing(err error) bool { return r.system.Writes.Missing(err) }
+// IsTableMissing implements sqlread.Catalogue.
+func (r *Reader) IsTableMissing(err error) bool { return r.system.Writes.IsTableMissing(err) }
 
-// Greet implements sqlread.Catalogue.
-func (r *Reader) Greet(ctx context.Context, end int) (string, error) {
-	t := r.Job.Ends[end].Targets[0]
-	text, err := r.system.Greet(ctx, r.Ask(end), t)
-	return text, r.Fault("connect to "+t.Addresses[0], err)
+// DescribeServer implements sqlread.Catalogue.
+func (r *Reader) DescribeServer(ctx context.Context, endpoint int) (string, error) {
+	t := r.Job.Endpoints[endpoint].Targets[0]
+	text, err := r.system.DescribeServer(ctx, r.QueryFunc(endpoint), t)
+	return text, r.WrapError("connect to "+t.Addresses[0], err)
 }
 
-// Tables implements sqlread.Asker.
-func (r *Reader) Tables(ctx context.Context, end int, t sqlconn.Table) ([]string, error) {
-	return r.system.Tables(ctx, r.Ask(end), t)
+// ListTables implements sqlread.Querier.
+func (r *Reader) ListTables(ctx context.Context, endpoint int, t sqlconn.Table) ([]string, error) {
+	return r.system.ListTables(ctx, r.QueryFunc(endpoint), t)
 }
 
-// Columns implements sqlread.Asker.
-func (r *Reader) Columns(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	c, err := r.connect(ctx, end)
+// QueryColumns implements sqlread.Querier.
+func (r *Reader) QueryColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
+	c, err := r.connect(ctx, endpoint)
 	if err != nil {
 		return nil, err
 	}
 	var columns []plugins.Column
-	err = within(ctx, r.login.QueryTimeout, func(ctx context.Context) (err error) {
-		columns, err = r.system.Columns(ctx, c.Conn, query)
+	err = withTimeout(ctx, r.login.QueryTimeout, func(ctx context.Context) (err error) {
+		columns, err = r.system.QueryColumns(ctx, c.Conn, query)
 		return err
 	})
 	return columns, err
 }
 
-// Result implements sqlread.Catalogue.
-func (r *Reader) Result(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	return r.Columns(ctx, end, query)
+// ResultColumns implements sqlread.Catalogue.
+func (r *Reader) ResultColumns(ctx context.Context, endpoint int, query string) ([]plugins.Column, error) {
+	return r.QueryColumns(ctx, endpoint, query)
 }
 
-// Parse implements sqlread.Catalogue.
-func (r *Reader) Parse(ctx context.Context, end int, query string) error {
-	_, err := r.Columns(ctx, end, query)
+// CheckQuery implements sqlread.Catalogue.
+func (r *Reader) CheckQuery(ctx context.Context, endpoint int, query string) error {
+	_, err := r.QueryColumns(ctx, endpoint, query)
 	return err
 }
 
-// Table implements sqlread.Catalogue.
-func (r *Reader) Table(ctx context.Context, end int, t sqlconn.Table) (sqlread.Table, error) {
-	f, err := r.system.LookUp(ctx, r.Ask(end), t)
+// DescribeTable implements sqlread.Catalogue.
+func (r *Reader) DescribeTable(ctx context.Context, endpoint int, t sqlconn.Table) (sqlread.Table, error) {
+	table, err := r.system.DescribeTable(ctx, r.QueryFunc(endpoint), t)
 	if err != nil {
 		return sqlread.Table{}, err
 	}
-	return f.Read, nil
+	return table.Read, nil
 }
 
-// Declared implements sqlread.Catalogue.
-func (r *Reader) Declared(ctx context.Context, end int, t sqlconn.Table) ([]sqlread.TableColumn, error) {
-	f, err := r.Table(ctx, end, t)
+// TableColumns implements sqlread.Catalogue.
+func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table) ([]sqlread.TableColumn, error) {
+	f, err := r.DescribeTable(ctx, endpoint, t)
 	return f.Columns, err
 }
 
-// Stamp implements sqlread.Stamper.
-func (r *Reader) Stamp(ctx context.Context, whole *sqlread.Split) (err error) {
-	whole.Shape, err = r.version(ctx, *whole)
+// RecordVersion implements sqlread.VersionRecorder.
+func (r *Reader) RecordVersion(ctx context.Context, whole *sqlread.Split) (err error) {
+	whole.TableVersion, err = r.tableVersion(ctx, *whole)
 	return err
 }
 
-// version returns the Table.Version of a split's table; "" for a query.
-func (r *Reader) version(ctx context.Context, s sqlread.Split) (string, error) {
-	e := r.Job.Ends[s.Endpoint]
+// tableVersion returns the Table.Version of a split's table; "" for a query.
+func (r *Reader) tableVersion(ctx context.Context, s sqlread.Split) (string, error) {
+	e := r.Job.Endpoints[s.Endpoint]
 	if len(e.Queries) > 0 {
 		return "", nil
 	}
-	f, err := r.system.LookUp(ctx, r.Ask(s.Endpoint), e.Tables[s.Table])
+	table, err := r.system.DescribeTable(ctx, r.QueryFunc(s.Endpoint), e.Tables[s.Table])
 	if err != nil {
 		return "", err
 	}
-	return f.Version, nil
+	return table.Version, nil
 }
 
-// Begin implements sqlread.Rows.
-func (r *Reader) Begin(ctx context.Context, s sqlread.Split) error {
-	if err := r.begin(ctx, s); err != nil || s.Shape == "" {
+// BeginSplit implements sqlread.RowSource.
+func (r *Reader) BeginSplit(ctx context.Context, s sqlread.Split) error {
+	if err := r.begin(ctx, s); err != nil || s.TableVersion == "" {
 		return err
 	}
-	now, err := r.version(ctx, s)
-	if err == nil && now != s.Shape {
+	now, err := r.tableVersion(ctx, s)
+	if err == nil && now != s.TableVersion {
 		err = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start a new run; a table with a primary key has no such limit",
 			Err: errors.New("the database was reorganised after the run was planned: its rows may have new places, by which the table was split")}
 	}
 	return err
 }
 
-// WaitLimit implements sqlread.Suspender.
-func (r *Reader) WaitLimit() time.Duration { return r.system.WaitLimit }
+// IdleLimit implements sqlread.Suspender.
+func (r *Reader) IdleLimit() time.Duration { return r.system.IdleLimit }

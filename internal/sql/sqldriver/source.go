@@ -15,21 +15,21 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// source holds the connections of a reader, and implements sqlread.Rows on them.
-type source struct {
+// rowSource holds the connections of a reader, and implements sqlread.RowSource on them.
+type rowSource struct {
 	system *System
 	config *Config
 	reader *sqlread.Reader
 
-	conns     map[int]*conn // by server
-	open      *conn         // that of the split
-	login     sqlconn.Login // of the newest connection, for its timeouts
-	query     sqlread.Selection
-	columns   []column
-	keys      int
-	constants []sqlread.Constant
-	answer    *answer
-	inView    bool // a transaction is open on it
+	conns      map[int]*conn // by server
+	open       *conn         // that of the split
+	login      sqlconn.Login // of the newest connection, for its timeouts
+	query      sqlread.Select
+	columns    []column
+	keyColumns int
+	constants  []sqlread.Constant
+	result     *resultSet
+	inSnapshot bool // a transaction is open on it
 }
 
 // conn is the one connection of a pool.
@@ -54,15 +54,15 @@ func (c *conn) close() {
 }
 
 // connect returns the connection to a server, a new one if the last is broken.
-func (s *source) connect(ctx context.Context, end int) (*conn, error) {
-	if c := s.conns[end]; c != nil && c.isValid() {
+func (s *rowSource) connect(ctx context.Context, endpoint int) (*conn, error) {
+	if c := s.conns[endpoint]; c != nil && c.isValid() {
 		return c, nil
-	} else if c != nil && c == s.open && (s.answer != nil || s.inView) {
+	} else if c != nil && c == s.open && (s.result != nil || s.inSnapshot) {
 		return nil, net.ErrClosed // the split cannot go on in another session
 	} else if c != nil {
 		c.close()
 	}
-	e := s.reader.Job.Ends[end]
+	e := s.reader.Job.Endpoints[endpoint]
 	c, err := sqlconn.Connect(ctx, e, func(t sqlconn.Target, address string) (*conn, error) {
 		login, err := s.config.Login(s.system.URLs, e, t, address)
 		if err != nil {
@@ -70,15 +70,15 @@ func (s *source) connect(ctx context.Context, end int) (*conn, error) {
 		}
 		s.login = login
 		c, err := s.dial(ctx, t, login)
-		return c, s.system.Writes.Class("connect to "+address, err)
+		return c, s.system.Writes.WrapError("connect to "+address, err)
 	})
 	if err == nil {
-		s.conns[end] = c
+		s.conns[endpoint] = c
 	}
 	return c, err
 }
 
-func (s *source) dial(ctx context.Context, t sqlconn.Target, login sqlconn.Login) (*conn, error) {
+func (s *rowSource) dial(ctx context.Context, t sqlconn.Target, login sqlconn.Login) (*conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, login.ConnectTimeout)
 	defer cancel()
 	pool, err := s.system.Open(t, login, false)
@@ -104,7 +104,7 @@ type RowLimiter interface {
 	LimitRows(ctx context.Context, maxRowBytes int) error
 }
 
-func (s *source) prepare(ctx context.Context, c *conn) error {
+func (s *rowSource) prepare(ctx context.Context, c *conn) error {
 	for _, statement := range s.config.Session {
 		if _, err := c.ExecContext(ctx, statement); err != nil {
 			return fmt.Errorf("prepare the session with %q: %w", statement, err)
@@ -119,22 +119,22 @@ func (s *source) prepare(ctx context.Context, c *conn) error {
 }
 
 // exec runs a statement on the connection of the split.
-func (s *source) exec(ctx context.Context, statement string) error {
-	return within(ctx, s.login.QueryTimeout, func(ctx context.Context) error {
+func (s *rowSource) exec(ctx context.Context, statement string) error {
+	return withTimeout(ctx, s.login.QueryTimeout, func(ctx context.Context) error {
 		_, err := s.open.ExecContext(ctx, statement)
 		return err
 	})
 }
 
-// Ask returns the Ask of a server.
-func (s *source) Ask(end int) Ask {
+// QueryFunc returns the QueryFunc of a server.
+func (s *rowSource) QueryFunc(endpoint int) QueryFunc {
 	return func(ctx context.Context, query string, args ...any) ([][]*string, error) {
-		c, err := s.connect(ctx, end)
+		c, err := s.connect(ctx, endpoint)
 		if err != nil {
 			return nil, err
 		}
 		var list [][]*string
-		err = within(ctx, s.login.QueryTimeout, func(ctx context.Context) error {
+		err = withTimeout(ctx, s.login.QueryTimeout, func(ctx context.Context) error {
 			rows, err := c.QueryContext(ctx, query, args...)
 			if err == nil {
 				_, list, err = sqlconn.ReadRows(rows)
@@ -145,13 +145,13 @@ func (s *source) Ask(end int) Ask {
 	}
 }
 
-// Row implements sqlread.Asker.
-func (s *source) Row(ctx context.Context, end int, query string) ([]*string, error) {
-	return sqlconn.FirstRow(s.Ask(end)(ctx, query))
+// QueryRow implements sqlread.Querier.
+func (s *rowSource) QueryRow(ctx context.Context, endpoint int, query string) ([]*string, error) {
+	return sqlconn.FirstRow(s.QueryFunc(endpoint)(ctx, query))
 }
 
-// within runs f, and names the deadline in its error if it took too long.
-func within(ctx context.Context, limit time.Duration, f func(context.Context) error) error {
+// withTimeout runs f, and names the deadline in its error if it took too long.
+func withTimeout(ctx context.Context, limit time.Duration, f func(context.Context) error) error {
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	err := f(limited)
@@ -162,8 +162,8 @@ func within(ctx context.Context, limit time.Duration, f func(context.Context) er
 }
 
 // begin connects to the server of a split, and opens a read view.
-func (s *source) begin(ctx context.Context, split sqlread.Split) error {
-	if err := s.End(ctx); err != nil {
+func (s *rowSource) begin(ctx context.Context, split sqlread.Split) error {
+	if err := s.EndSplit(ctx); err != nil {
 		s.Disconnect()
 	}
 	c, err := s.connect(ctx, split.Endpoint)
@@ -171,90 +171,92 @@ func (s *source) begin(ctx context.Context, split sqlread.Split) error {
 		return err
 	}
 	s.open = c
-	if s.system.BeginView != "" && s.reader.Setup.Consistency != plugins.ConsistencyNone {
-		if err := s.exec(ctx, s.system.BeginView); err != nil {
+	if s.system.BeginSnapshot != "" && s.reader.Setup.Consistency != plugins.ConsistencyNone {
+		if err := s.exec(ctx, s.system.BeginSnapshot); err != nil {
 			return err
 		}
-		s.inView = true
+		s.inSnapshot = true
 	}
-	outs, constants, err := s.reader.Job.Outs(split, s.reader.Setup.Columns)
+	batchIndexes, constants, err := s.reader.Job.BatchIndexes(split, s.reader.Setup.Columns)
 	if err != nil {
 		return err
 	}
-	s.query, s.constants, s.columns = s.reader.Job.Selection(split, s.reader.Setup.Columns), constants, make([]column, len(outs))
-	if s.keys = 0; split.Ordered {
-		s.keys = len(split.Key)
+	s.query, s.constants, s.columns = s.reader.Job.SelectFor(split, s.reader.Setup.Columns), constants, make([]column, len(batchIndexes))
+	if s.keyColumns = 0; split.Ordered {
+		s.keyColumns = len(split.Key)
 	}
-	for i, out := range outs {
-		s.columns[i].Out = out
+	for i, out := range batchIndexes {
+		s.columns[i].BatchIndex = out
 		switch {
 		case out >= 0:
 			s.columns[i].Column = s.reader.Setup.Columns[out]
-		case i < s.keys:
+		case i < s.keyColumns:
 			s.columns[i].Column = plugins.Column{Name: split.Key[i].Name, Kind: split.Key[i].Kind}
 		}
-		if s.system.Form == nil || len(s.query.List) != len(outs) {
+		if s.system.SelectExpression == nil || len(s.query.List) != len(batchIndexes) {
 			continue
 		}
 		if _, isName := s.reader.Job.Unquote(s.query.List[i]); isName {
-			s.query.List[i] = s.system.Form(s.reader.Job.Ends[split.Endpoint].Targets[0], s.columns[i].Column, s.query.List[i])
+			s.query.List[i] = s.system.SelectExpression(s.reader.Job.Endpoints[split.Endpoint].Targets[0], s.columns[i].Column, s.query.List[i])
 		}
 	}
 	return nil
 }
 
-// Selection returns the query of the open split. A plugin may change it after Begin.
-func (s *source) Selection() *sqlread.Selection { return &s.query }
+// Select returns the query of the open split. A plugin may change it after BeginSplit.
+func (s *rowSource) Select() *sqlread.Select { return &s.query }
 
-// Send implements sqlread.Rows.
-func (s *source) Send(ctx context.Context, split sqlread.Split, behind sqlread.Tuple, rows int) error {
-	query := s.reader.Job.Query(s.query, split, behind)
-	if job := s.reader.Job; s.query.From == job.Relation(split) && slices.Equal(s.query.List, []string{"*"}) {
-		query = job.Statement(split, s.reader.Setup.Columns, behind) // not every query is a legal subquery
+// StartQuery implements sqlread.RowSource.
+func (s *rowSource) StartQuery(ctx context.Context, split sqlread.Split, after sqlread.Tuple, rows int) error {
+	query := s.reader.Job.Query(s.query, split, after)
+	if job := s.reader.Job; s.query.From == job.FromItem(split) && slices.Equal(s.query.List, []string{"*"}) {
+		query = job.Statement(split, s.reader.Setup.Columns, after) // not every query is a legal subquery
 	}
 	if rows > 0 {
-		query = s.reader.Job.First(query, rows)
+		query = s.reader.Job.Limit(query, rows)
 	}
-	d := newDecoder(s.columns, s.keys, s.reader.Job.Computed() != "")
-	d.lenient = plugins.RulesOf(s.reader.Setup.Dialect, rulesOf) != ""
-	return within(ctx, s.login.QueryTimeout, func(ctx context.Context) (err error) {
-		s.answer, err = send(ctx, s.open.Conn, query, d, s.constants, s.reader.Setup.MaxRowBytes)
+	d := newDecoder(s.columns, s.keyColumns, s.reader.Job.SelectedExpressions() != "")
+	d.lenient = plugins.RulesOf(s.reader.Setup.Dialect, conversionRules) != ""
+	return withTimeout(ctx, s.login.QueryTimeout, func(ctx context.Context) (err error) {
+		s.result, err = runQuery(ctx, s.open.Conn, query, d, s.constants, s.reader.Setup.MaxRowBytes)
 		return err
 	})
 }
 
-// Fill implements sqlread.Rows.
-func (s *source) Fill(ctx context.Context, b *plugins.Batch) error {
-	return within(ctx, s.login.IdleTimeout, func(ctx context.Context) error { return s.answer.fill(ctx, b) })
+// FetchRows implements sqlread.RowSource.
+func (s *rowSource) FetchRows(ctx context.Context, b *plugins.Batch) error {
+	return withTimeout(ctx, s.login.IdleTimeout, func(ctx context.Context) error { return s.result.fill(ctx, b) })
 }
 
-// Last implements sqlread.Rows.
-func (s *source) Last() (sqlread.Tuple, error) { return s.answer.Last() }
+// LastKey implements sqlread.RowSource.
+func (s *rowSource) LastKey() (sqlread.Tuple, error) { return s.result.LastKey() }
 
-// End implements sqlread.Rows.
-func (s *source) End(ctx context.Context) error {
-	if s.answer != nil {
-		s.answer.close()
-		s.answer = nil
+// EndSplit implements sqlread.RowSource.
+func (s *rowSource) EndSplit(ctx context.Context) error {
+	if s.result != nil {
+		s.result.close()
+		s.result = nil
 	}
-	if !s.inView {
+	if !s.inSnapshot {
 		return nil
 	}
-	s.inView = false
-	return s.exec(ctx, s.system.EndView)
+	s.inSnapshot = false
+	return s.exec(ctx, s.system.EndSnapshot)
 }
 
 // Suspend implements sqlread.Suspender. The view of the split ends, too.
-func (s *source) Suspend(ctx context.Context) (isOver bool, err error) { return true, s.End(ctx) }
+func (s *rowSource) Suspend(ctx context.Context) (txEnded bool, err error) {
+	return true, s.EndSplit(ctx)
+}
 
-// Disconnect implements sqlread.Rows.
-func (s *source) Disconnect() {
-	if s.answer != nil {
-		s.answer.close()
+// Disconnect implements sqlread.RowSource.
+func (s *rowSource) Disconnect() {
+	if s.result != nil {
+		s.result.close()
 	}
-	for end, c := range s.conns {
+	for endpoint, c := range s.conns {
 		c.close()
-		delete(s.conns, end)
+		delete(s.conns, endpoint)
 	}
-	s.open, s.answer, s.inView = nil, nil, false
+	s.open, s.result, s.inSnapshot = nil, nil, false
 }

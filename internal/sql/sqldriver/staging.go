@@ -15,33 +15,33 @@ import (
 // last, because it may commit. If only the commit happens, Swap copies the same rows again.
 type stager struct{ *System }
 
-// Refuse implements sqlwrite.Stager.
-func (s stager) Refuse(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
+// CheckStaging implements sqlwrite.Stager.
+func (s stager) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table) error {
 	if s.RefuseStaging == nil {
 		return nil
 	}
 	return s.RefuseStaging(ctx, c, target)
 }
 
-// Create implements sqlwrite.Stager.
-func (s stager) Create(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
-	return s.Like(ctx, c, target, staging)
+// CreateStaging implements sqlwrite.Stager.
+func (s stager) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
+	return s.CreateLike(ctx, c, target, staging)
 }
 
 // Swap implements sqlwrite.Stager.
 func (s stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sqlconn.Table) error {
-	return sqlwrite.Transact(ctx, c, func() error {
-		if s.Lock != "" {
-			if _, err := c.Exec(ctx, fmt.Sprintf(s.Lock, target.Quoted(s.SQL.Quotes))); err != nil {
+	return sqlwrite.WithTransaction(ctx, c, func() error {
+		if s.LockFormat != "" {
+			if _, err := c.Exec(ctx, fmt.Sprintf(s.LockFormat, target.Quoted(s.SQL.Quotes))); err != nil {
 				return err
 			}
 		}
-		f, err := s.LookUp(ctx, c.Query, staging)
-		if err != nil || len(f.Columns) == 0 { // it was done before
+		table, err := s.DescribeTable(ctx, c.Query, staging)
+		if err != nil || len(table.Columns) == 0 { // it was done before
 			return err
 		}
 		var names []string
-		for _, column := range f.Columns {
+		for _, column := range table.Columns {
 			if !column.Generated {
 				names = append(names, s.SQL.Quote(column.Name))
 			}
@@ -50,7 +50,7 @@ func (s stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sq
 		if err := s.empty(ctx, c, target); err != nil {
 			return err
 		}
-		if err := s.Writes.MoveAll(ctx, c, "SELECT COUNT(*) FROM "+from, "INSERT INTO "+into+" ("+list+") SELECT "+list+" FROM "+from); err != nil {
+		if err := s.Writes.ExecCounted(ctx, c, "SELECT COUNT(*) FROM "+from, "INSERT INTO "+into+" ("+list+") SELECT "+list+" FROM "+from); err != nil {
 			return err
 		}
 		_, err = c.Exec(ctx, s.Writes.DropTable(from))
@@ -61,25 +61,27 @@ func (s stager) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, _ sq
 // empty deletes the rows of a table. A trigger may keep some of them on purpose.
 func (s stager) empty(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
 	from := " FROM " + t.Quoted(s.SQL.Quotes)
-	trigger, err := s.Writes.Trigger(ctx, c, t)
+	trigger, err := s.Writes.FindTrigger(ctx, c, t)
 	switch {
 	case err != nil:
 		return err
 	case trigger == "":
-		return s.Writes.MoveAll(ctx, c, "SELECT COUNT(*)"+from, "DELETE"+from)
+		return s.Writes.ExecCounted(ctx, c, "SELECT COUNT(*)"+from, "DELETE"+from)
 	}
 	_, err = c.Exec(ctx, "DELETE"+from)
 	return err
 }
 
-// watcher is the sqlwrite.Watcher of a System without one of its own.
-type watcher struct{ *System }
+// tableInspector is the sqlwrite.TableInspector of a System without one of its own.
+type tableInspector struct{ *System }
 
-// Identity implements sqlwrite.Watcher: nothing is known of it.
-func (watcher) Identity(context.Context, sqlwrite.Conn, sqlconn.Table) string { return "" }
+// TableIdentity implements sqlwrite.TableInspector: nothing is known of it.
+func (tableInspector) TableIdentity(context.Context, sqlwrite.Conn, sqlconn.Table) string { return "" }
 
-// Limit implements sqlwrite.Watcher: each statement has a deadline anyway.
-func (watcher) Limit(context.Context, sqlwrite.Conn, int) {}
+// SetQueryTimeout implements sqlwrite.TableInspector: each statement has a deadline anyway.
+func (tableInspector) SetQueryTimeout(context.Context, sqlwrite.Conn, int) {}
 
-// Bytes implements sqlwrite.Watcher.
-func (w watcher) Bytes(digits string) string { return w.SQL.Literal(plugins.KindBytes, digits) }
+// BytesLiteral implements sqlwrite.TableInspector.
+func (w tableInspector) BytesLiteral(digits string) string {
+	return w.SQL.Literal(plugins.KindBytes, digits)
+}

@@ -16,39 +16,39 @@ import (
 // it this package has a reader and a writer. Optional fields may be nil or zero.
 type System struct {
 	// URLs and Parameters say how jobs name servers and tables. SQL is the readers' dialect. Writes
-	// configures writers; readers also use its Faults. A nil Marker, Stager or Watcher in Writes gets a
+	// configures writers; readers also use its Faults. A nil SessionTagger, Stager or TableInspector in Writes gets a
 	// generic default.
 	URLs       sqlconn.System
 	Parameters sqlconn.Parameters
 	SQL        sqlread.SQL
 	Writes     sqlwrite.System
-	// Begin starts a writer's transaction; "" leaves that to the driver. BeginView starts a transaction
-	// in which all queries of a reader see one snapshot. EndView ends it.
-	Begin, BeginView, EndView string
+	// Begin starts a writer's transaction; "" leaves that to the driver. BeginSnapshot starts a transaction
+	// in which all queries of a reader see one snapshot. EndSnapshot ends it.
+	Begin, BeginSnapshot, EndSnapshot string
 
 	// Open returns a new pool for a server.
 	Open func(t sqlconn.Target, l sqlconn.Login, writes bool) (*sql.DB, error)
-	// Greet describes the server, for messages.
-	Greet func(ctx context.Context, ask Ask, t sqlconn.Target) (string, error)
-	// Columns says what columns a query gives, without running it.
-	Columns func(ctx context.Context, c *sql.Conn, query string) ([]plugins.Column, error)
-	// Tables returns the names of the tables in the schema of t.
-	Tables func(ctx context.Context, ask Ask, t sqlconn.Table) ([]string, error)
-	// LookUp reads a table from the catalogue. A missing table has no columns.
-	LookUp func(ctx context.Context, ask Ask, t sqlconn.Table) (*Table, error)
+	// DescribeServer describes the server, for messages.
+	DescribeServer func(ctx context.Context, run QueryFunc, t sqlconn.Target) (string, error)
+	// QueryColumns says what columns a query gives, without running it.
+	QueryColumns func(ctx context.Context, c *sql.Conn, query string) ([]plugins.Column, error)
+	// ListTables returns the names of the tables in the schema of t.
+	ListTables func(ctx context.Context, run QueryFunc, t sqlconn.Table) ([]string, error)
+	// DescribeTable reads a table from the catalogue. A missing table has no columns.
+	DescribeTable func(ctx context.Context, run QueryFunc, t sqlconn.Table) (*Table, error)
 
-	// Like creates a staging table with the columns, constraints and unique indexes of t, unless it
+	// CreateLike creates a staging table with the columns, constraints and unique indexes of t, unless it
 	// exists. RefuseStaging returns an error if the rows of a table cannot be replaced atomically.
 	// Optional.
-	Like          func(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error
+	CreateLike    func(ctx context.Context, c sqlwrite.Conn, t, like sqlconn.Table) error
 	RefuseStaging func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error
-	// Form returns the SQL that gives a column, whose name is quoted, in a form that the
+	// SelectExpression returns the SQL that gives a column, whose name is quoted, in a form that the
 	// decoder of rows understands. Optional.
-	Form func(t sqlconn.Target, c plugins.Column, name string) string
-	// Sender returns a faster way to write than sqlwrite.Inserts. Optional.
-	Sender func(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error)
-	// WaitLimit is that of a sqlread.Suspender. Optional.
-	WaitLimit time.Duration
+	SelectExpression func(t sqlconn.Target, c plugins.Column, name string) string
+	// NewSender returns a faster way to write than sqlwrite.InsertSender. Optional.
+	NewSender func(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error)
+	// IdleLimit is that of a sqlread.Suspender. Optional.
+	IdleLimit time.Duration
 	// UserIsSchema says that a table without a schema belongs to the user who logs in. Jobs of
 	// two users then mean two tables, each with its own incremental position.
 	UserIsSchema bool
@@ -58,33 +58,33 @@ type System struct {
 	Fold func(plugins.Dialect) sqlread.Folding
 	// Extend returns a reader that embeds r, and adds or replaces methods. It must not call
 	// r, which is not complete yet. Optional.
-	Extend func(r *Reader) Extended
+	Extend func(r *Reader) ExtendedReader
 	// ReadOnly says that the server takes no writes. Optional.
-	ReadOnly func(ctx context.Context, ask Ask) bool
-	// Check reports the rights that a writer lacks on its table, whose setting is key, and on
+	ReadOnly func(ctx context.Context, run QueryFunc) bool
+	// CheckPrivileges reports the rights that a writer lacks on its table, whose setting is key, and on
 	// its checkpoints. It writes nothing. Optional.
-	Check func(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding
-	// Lock is the statement that locks table %s against other writers until the end of the
+	CheckPrivileges func(ctx context.Context, c sqlwrite.Conn, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding
+	// LockFormat is the statement that locks table %s against other writers until the end of the
 	// transaction. Staging runs it before it replaces the rows. Optional.
-	Lock string
+	LockFormat string
 }
 
-// Extended is a Reader with methods of a plugin.
-type Extended interface {
-	sqlwrite.Source
+// ExtendedReader is a Reader with methods of a plugin.
+type ExtendedReader interface {
+	sqlwrite.TableReader
 	sqlread.Database
 }
 
 // endpoints parses the endpoints in the settings. With UserIsSchema, the user name becomes the
 // default schema.
 func (s *System) endpoints(servers *sqlconn.Servers, query string) ([]sqlconn.Endpoint, []plugins.Finding) {
-	ends, found := servers.Endpoints(s.URLs, "", query)
-	for _, e := range ends {
+	endpoints, found := servers.Endpoints(s.URLs, "", query)
+	for _, e := range endpoints {
 		if s.UserIsSchema && len(e.Targets) > 0 {
 			e.Targets[0].Schema = strings.ToUpper(e.User)
 		}
 	}
-	return ends, found
+	return endpoints, found
 }
 
 // folding returns the Folding of a dialect; nil if names stay as they are.
@@ -96,27 +96,27 @@ func (s *System) folding(d plugins.Dialect) sqlread.Folding {
 }
 
 // applyParameters applies the URL parameters and validates the TLS settings.
-func (s *System) applyParameters(servers *sqlconn.Servers, ends []sqlconn.Endpoint) []plugins.Finding {
-	modeKey, found := servers.ApplyParameters(s.Parameters, ends)
-	if s.URLs.Local {
+func (s *System) applyParameters(servers *sqlconn.Servers, endpoints []sqlconn.Endpoint) []plugins.Finding {
+	modeKey, found := servers.ApplyParameters(s.Parameters, endpoints)
+	if s.URLs.IsFile {
 		return found
 	}
 	return append(found, servers.TLS.Validate(modeKey)...)
 }
 
-// Ask runs a query and returns all rows as texts, in which nil is NULL.
-type Ask func(ctx context.Context, query string, args ...any) ([][]*string, error)
+// QueryFunc runs a query and returns all rows as texts, in which nil is NULL.
+type QueryFunc func(ctx context.Context, query string, args ...any) ([][]*string, error)
 
 // Table is what the catalogue says about a table.
 type Table struct {
 	// Read is for readers.
 	Read sqlread.Table
-	// Columns and Keys are for writers, and Refused says why they cannot write it.
-	Columns []sqlwrite.TargetColumn
-	Keys    [][]string
-	Refused error
-	// Deadlocks is that of a sqlwrite.Table.
-	Deadlocks string
+	// Columns and Keys are for writers, and Unwritable says why they cannot write it.
+	Columns    []sqlwrite.TargetColumn
+	Keys       [][]string
+	Unwritable error
+	// DeadlockCause is that of a sqlwrite.Table.
+	DeadlockCause string
 	// Version changes when the bounds of splits lose their meaning; "" if they never do.
 	Version string
 }
@@ -146,8 +146,8 @@ type Config struct {
 
 // Validate implements plugins.Config.
 func (c *Config) Validate() []plugins.Finding {
-	ends, found := c.Endpoints(c.system.URLs, "", c.CustomSQL)
-	noted := c.system.applyParameters(&c.Servers, ends)
+	endpoints, found := c.Endpoints(c.system.URLs, "", c.CustomSQL)
+	noted := c.system.applyParameters(&c.Servers, endpoints)
 	return append(append(found, noted...), c.Config.Validate(c.system.SQL.Unbalanced)...)
 }
 
@@ -160,7 +160,7 @@ type WriterConfig struct {
 
 // Validate implements plugins.Config.
 func (c *WriterConfig) Validate() []plugins.Finding {
-	ends, found := c.Endpoints(c.system.URLs, "", "")
-	noted := c.system.applyParameters(&c.Servers, ends)
-	return c.Config.Validate(ends, append(found, noted...), c.system.Writes.NameLimit)
+	endpoints, found := c.Endpoints(c.system.URLs, "", "")
+	noted := c.system.applyParameters(&c.Servers, endpoints)
+	return c.Config.Validate(endpoints, append(found, noted...), c.system.Writes.NameLimit)
 }

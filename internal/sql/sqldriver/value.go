@@ -8,9 +8,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Damaged is a driver's value for a text with bytes that its character set lacks. Each of them has
+// DamagedText is a driver's value for a text with bytes that its character set lacks. Each of them has
 // become U+FFFD. FlinkX and DataX deliver such a text. In native jobs it makes the row dirty.
-type Damaged string
+type DamagedText string
 
 // kindOf returns the kind of a driver's value in a column of the kind want.
 func kindOf(value any, want plugins.Kind) plugins.Kind {
@@ -34,8 +34,8 @@ func kindOf(value any, want plugins.Kind) plugins.Kind {
 	return plugins.KindString
 }
 
-// put appends a value to a vector of the kind that kindOf returns. A nil is NULL.
-func put(v *plugins.Vector, value any) {
+// appendValue appends a value to a vector of the kind that kindOf returns. A nil is NULL.
+func appendValue(v *plugins.Vector, value any) {
 	switch x := value.(type) {
 	case nil:
 		v.AppendNull()
@@ -73,8 +73,8 @@ func microsOf(t time.Time, kind plugins.Kind) int64 {
 	return t.UnixMicro() + int64(offset)*1_000_000
 }
 
-// doubtful returns the reason why a value cannot be read as its kind, or "".
-func doubtful(value any, kind plugins.Kind) (plugins.RowCode, string) {
+// checkValue returns the reason why a value cannot be read as its kind, or "".
+func checkValue(value any, kind plugins.Kind) (plugins.RowCode, string) {
 	isText := true
 	switch x := value.(type) {
 	case time.Time:
@@ -104,7 +104,7 @@ func sizeOf(value any) int {
 		return 1
 	case string:
 		return len(x)
-	case Damaged:
+	case DamagedText:
 		return len(x)
 	case []byte:
 		return len(x)

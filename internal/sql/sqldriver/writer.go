@@ -27,22 +27,22 @@ func (s *System) newWriter(config plugins.Config, setup plugins.Setup) (plugins.
 		folded.Servers, folded.Column = fold.Servers(c.Servers), fold.Columns(c.Column, s.SQL)
 		c = &folded
 	}
-	ends, _ := s.endpoints(&c.Servers, "")
-	end, err := sqlwrite.OneEndpoint(ends, setup.Dialect)
+	endpoints, _ := s.endpoints(&c.Servers, "")
+	endpoint, err := sqlwrite.OneEndpoint(endpoints, setup.Dialect)
 	if err != nil {
-		return nil, s.Writes.Class("make "+s.URLs.Name+" writer", err)
+		return nil, s.Writes.WrapError("make "+s.URLs.Name+" writer", err)
 	}
 	writes := s.Writes
-	if writes.Marker == nil {
-		writes.Marker = sqlwrite.NoMarks{}
+	if writes.SessionTagger == nil {
+		writes.SessionTagger = sqlwrite.NoSessionTags{}
 	}
 	if writes.Stager == nil {
 		writes.Stager = stager{s}
 	}
-	if writes.Watcher == nil {
-		writes.Watcher = watcher{s}
+	if writes.TableInspector == nil {
+		writes.TableInspector = tableInspector{s}
 	}
-	return &Writer{sqlwrite.New(writes, &target{System: s, config: c, end: end}, &c.Config, end, setup), s.localFiles(ends)}, nil
+	return &Writer{sqlwrite.New(writes, &writerDatabase{System: s, config: c, endpoint: endpoint}, &c.Config, endpoint, setup), s.localFiles(endpoints)}, nil
 }
 
 // Writer writes a table through a driver.
@@ -64,21 +64,21 @@ func (w *Writer) Write(ctx context.Context, b *plugins.Batch) error {
 	return w.Writer.Write(ctx, b)
 }
 
-// target is the server of one writer.
-type target struct {
+// writerDatabase is the server of one writer.
+type writerDatabase struct {
 	*System
-	config *WriterConfig
-	end    sqlconn.Endpoint
+	config   *WriterConfig
+	endpoint sqlconn.Endpoint
 }
 
 // Name implements sqlwrite.Database.
-func (d *target) Name() string {
-	return cmp.Or(d.end.Tables[0].Schema, d.end.Targets[0].Schema, d.end.Targets[0].Database) + "." + d.end.Tables[0].Name
+func (d *writerDatabase) Name() string {
+	return cmp.Or(d.endpoint.Tables[0].Schema, d.endpoint.Targets[0].Schema, d.endpoint.Targets[0].Database) + "." + d.endpoint.Tables[0].Name
 }
 
 // Dial implements sqlwrite.Database.
-func (d *target) Dial(ctx context.Context, t sqlconn.Target, address string) (sqlwrite.Session, error) {
-	login, err := d.config.Login(d.URLs, d.end, t, address)
+func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address string) (sqlwrite.Session, error) {
+	login, err := d.config.Login(d.URLs, d.endpoint, t, address)
 	if err != nil {
 		return nil, err
 	}
@@ -98,11 +98,11 @@ func (d *target) Dial(ctx context.Context, t sqlconn.Target, address string) (sq
 			return nil, fmt.Errorf("prepare the session with %q: %w", statement, err)
 		}
 	}
-	return &session{DB: db, System: d.System, at: t}, nil
+	return &session{DB: db, System: d.System, target: t}, nil
 }
 
 // Reader implements sqlwrite.Database.
-func (d *target) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
+func (d *writerDatabase) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
 	return d.readerOf(&Config{Config: sqlread.Config{Servers: d.config.Servers, Column: columns}, system: d.System}, setup)
 }
 
@@ -110,7 +110,7 @@ func (d *target) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.R
 type session struct {
 	*sqlwrite.DB
 	*System
-	at sqlconn.Target
+	target sqlconn.Target
 }
 
 // ReadOnly implements sqlwrite.Session.
@@ -128,22 +128,24 @@ func (s *session) tryToWrite(ctx context.Context) error {
 	return err
 }
 
-// Server implements sqlwrite.Session.
-func (s *session) Server(ctx context.Context) (string, error) { return s.Greet(ctx, s.Query, s.at) }
+// ServerVersion implements sqlwrite.Session.
+func (s *session) ServerVersion(ctx context.Context) (string, error) {
+	return s.DescribeServer(ctx, s.Query, s.target)
+}
 
-// LookUp implements sqlwrite.Session.
-func (s *session) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table, error) {
+// DescribeTable implements sqlwrite.Session.
+func (s *session) DescribeTable(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table, error) {
 	op := "look up table " + t.String()
-	f, err := s.System.LookUp(ctx, s.Query, t)
+	found, err := s.System.DescribeTable(ctx, s.Query, t)
 	if err != nil {
-		return nil, s.Writes.Class(op, err)
+		return nil, s.Writes.WrapError(op, err)
 	}
-	if len(f.Columns) == 0 {
-		list, _ := s.Tables(ctx, s.Query, t) // only for the hint
+	if len(found.Columns) == 0 {
+		list, _ := s.ListTables(ctx, s.Query, t) // only for the hint
 		hint := cmp.Or(spelling.DidYouMean(t.Name, list), "create it; if it is there, the account may not see it")
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: op, Hint: hint, Err: errors.New("there is no such table")}
 	}
-	table := &sqlwrite.Table{Table: t, Columns: f.Columns, Keys: f.Keys, Refused: f.Refused, Deadlocks: f.Deadlocks, System: rulesOf, Sender: s.sender}
+	table := &sqlwrite.Table{Table: t, Columns: found.Columns, Keys: found.Keys, Unwritable: found.Unwritable, DeadlockCause: found.DeadlockCause, System: conversionRules, NewSender: s.sender}
 	table.Check = func(ctx context.Context, w *sqlwrite.Writer, key string) []plugins.Finding {
 		return s.check(ctx, w, table, key)
 	}
@@ -153,22 +155,22 @@ func (s *session) LookUp(ctx context.Context, t sqlconn.Table) (*sqlwrite.Table,
 // check says whether the account can write the table.
 func (s *session) check(ctx context.Context, w *sqlwrite.Writer, t *sqlwrite.Table, key string) []plugins.Finding {
 	if err := s.tryToWrite(ctx); err != nil {
-		return []plugins.Finding{plugins.FindingOf(key, s.Writes.Class("write to "+t.String(), err))}
+		return []plugins.Finding{plugins.FindingOf(key, s.Writes.WrapError("write to "+t.String(), err))}
 	}
-	if s.Check != nil {
-		if found := s.Check(ctx, s, w, t, key); len(found) > 0 {
+	if s.CheckPrivileges != nil {
+		if found := s.CheckPrivileges(ctx, s, w, t, key); len(found) > 0 {
 			return found
 		}
 	}
 	return []plugins.Finding{{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s: %d columns, can be written", t, len(t.Columns))}}
 }
 
-// rulesOf names the system whose rules of conversion jobs of FlinkX and DataX follow.
-const rulesOf = "postgresql"
+// conversionRules names the system whose rules of conversion jobs of FlinkX and DataX follow.
+const conversionRules = "postgresql"
 
 func (s *session) sender(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
-	if s.Sender == nil {
-		return sqlwrite.NewInserts(s.DB, l, l.Into), nil
+	if s.NewSender == nil {
+		return sqlwrite.NewInsertSender(s.DB, l, l.Into), nil
 	}
-	return s.Sender(ctx, s.DB, l)
+	return s.NewSender(ctx, s.DB, l)
 }

@@ -15,51 +15,53 @@ type Block struct {
 	Rows []rowblock.Span
 
 	rowsLeft, bytesLeft, bytes int
-	singly                     int // rows to read one by one
+	rowsToReadSingly           int // rows to read one by one
 }
 
 // Begin starts a block for the free room of a batch. It returns false for each row of a rejected block.
-func (k *Block) Begin(data []byte, b *plugins.Batch) bool {
-	if k.singly > 0 {
-		k.singly--
+func (block *Block) Begin(data []byte, b *plugins.Batch) bool {
+	if block.rowsToReadSingly > 0 {
+		block.rowsToReadSingly--
 		return false
 	}
-	k.Data, k.Rows, k.bytes = data, k.Rows[:0], 0
-	k.rowsLeft, k.bytesLeft = min(rowblock.MaxRows, b.MaxRows-b.Rows-len(b.Refused)), b.MaxBytes-int(b.BytesRead)
+	block.Data, block.Rows, block.bytes = data, block.Rows[:0], 0
+	block.rowsLeft, block.bytesLeft = min(rowblock.MaxRows, b.MaxRows-b.Rows-len(b.Refused)), b.MaxBytes-int(b.BytesRead)
 	return true
 }
 
 // HasRoom reports whether the batch takes one more row.
-func (k *Block) HasRoom() bool { return len(k.Rows) < k.rowsLeft && k.bytes < k.bytesLeft }
+func (block *Block) HasRoom() bool {
+	return len(block.Rows) < block.rowsLeft && block.bytes < block.bytesLeft
+}
 
 // Add adds the row that ends before to and has size bytes. Its first value is at from.
-func (k *Block) Add(from, to, size int) {
-	k.Rows = append(k.Rows, rowblock.Span{From: int32(from), To: int32(to)})
-	k.bytes += size
+func (block *Block) Add(from, to, size int) {
+	block.Rows = append(block.Rows, rowblock.Span{From: int32(from), To: int32(to)})
+	block.bytes += size
 }
 
 // Accept ends the rows in the batch. It rejects the block if a row has more bytes than values.
-func (k *Block) Accept(b *plugins.Batch, constants []Constant) bool {
-	for _, rest := range k.Rows {
+func (block *Block) Accept(b *plugins.Batch, constants []Constant) bool {
+	for _, rest := range block.Rows {
 		if rest.From != rest.To {
-			k.Reject(b)
+			block.Reject(b)
 			return false
 		}
 	}
 	for i := range constants {
-		for range k.Rows {
-			b.Columns[constants[i].Out].Append(&constants[i].Value, 0)
+		for range block.Rows {
+			b.Columns[constants[i].BatchIndex].Append(&constants[i].Value, 0)
 		}
 	}
-	b.Rows += len(k.Rows)
-	b.BytesRead += int64(k.bytes)
+	b.Rows += len(block.Rows)
+	b.BytesRead += int64(block.bytes)
 	return true
 }
 
 // Reject removes the values of the block from the batch.
-func (k *Block) Reject(b *plugins.Batch) {
+func (block *Block) Reject(b *plugins.Batch) {
 	for i := range b.Columns {
 		b.Columns[i].Truncate(b.Rows)
 	}
-	k.singly = len(k.Rows) - 1
+	block.rowsToReadSingly = len(block.Rows) - 1
 }

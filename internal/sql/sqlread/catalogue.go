@@ -17,7 +17,7 @@ type Table struct {
 	// Indexes can read a key range. The primary key comes first.
 	Indexes []Index
 	// Blocks is the length of the table's file, if a part of it can be read by itself
-	// (SQL.InBlocks); else 0.
+	// (SQL.BlockRange); else 0.
 	Blocks int64
 }
 
@@ -42,10 +42,10 @@ type TableColumn struct {
 	KeyKind plugins.Kind
 	// KeyType is the Type of a KeyColumn.
 	KeyType string
-	// Turned sets KeyColumn.Turned.
-	Turned bool
-	// Value is the SQL of the value, if the name alone does not give it as KeyKind.
-	Value string
+	// ReversedUUID sets KeyColumn.ReversedUUID.
+	ReversedUUID bool
+	// KeyExpression is the SQL of the value, if the name alone does not give it as KeyKind.
+	KeyExpression string
 }
 
 // Index is an index of a Table.
@@ -69,8 +69,8 @@ type Index struct {
 type TableKey struct {
 	// Columns are empty if there is none.
 	Columns []KeyColumn
-	// Values are the SQL of the columns.
-	Values []string
+	// Expressions are the SQL of the columns.
+	Expressions []string
 	// Indexed: an index begins with the columns. Hint forces it.
 	Indexed bool
 	Hint    string
@@ -86,8 +86,8 @@ type TableKey struct {
 
 // add appends a column to the key.
 func (k *TableKey) add(s SQL, c TableColumn) {
-	k.Columns = append(k.Columns, KeyColumn{Name: c.Name, Kind: c.KeyKind, Turned: c.Turned, Type: c.KeyType})
-	k.Values = append(k.Values, cmp.Or(c.Value, s.Quote(c.Name)))
+	k.Columns = append(k.Columns, KeyColumn{Name: c.Name, Kind: c.KeyKind, ReversedUUID: c.ReversedUUID, Type: c.KeyType})
+	k.Expressions = append(k.Expressions, cmp.Or(c.KeyExpression, s.Quote(c.Name)))
 }
 
 // keyOf returns the primary key, or a unique key without NULLs, that begins with splitPk. Any such
@@ -95,7 +95,7 @@ func (k *TableKey) add(s SQL, c TableColumn) {
 func (s SQL) keyOf(t Table, splitPk string) TableKey {
 	name, _ := s.Unquote(splitPk)
 	var source TableColumn
-	at := indexOf(t.Columns, name)
+	at := columnIndex(t.Columns, name)
 	if at >= 0 {
 		source = t.Columns[at]
 	}
@@ -104,11 +104,11 @@ func (s SQL) keyOf(t Table, splitPk string) TableKey {
 	if source.Denied {
 		denied = source.Name
 	}
-	for _, x := range t.Indexes {
-		if !x.Unique || splitPk != "" && x.Columns[0] != source.Name {
+	for _, index := range t.Indexes {
+		if !index.Unique || splitPk != "" && index.Columns[0] != source.Name {
 			continue
 		}
-		k := s.uniqueKey(t, x)
+		k := s.uniqueKey(t, index)
 		if len(k.Columns) > 0 && k.Denied == "" {
 			return k
 		}
@@ -126,7 +126,7 @@ func (s SQL) keyOf(t Table, splitPk string) TableKey {
 	}
 	k := TableKey{Nullable: source.Nullable}
 	k.add(s, source)
-	if i := slices.IndexFunc(t.Indexes, func(x Index) bool { return x.Columns[0] == source.Name && x.Usable[0] }); i >= 0 {
+	if i := slices.IndexFunc(t.Indexes, func(index Index) bool { return index.Columns[0] == source.Name && index.Usable[0] }); i >= 0 {
 		k.Indexed, k.Hint = true, t.Indexes[i].Hint
 	}
 	return k
@@ -134,14 +134,14 @@ func (s SQL) keyOf(t Table, splitPk string) TableKey {
 
 // uniqueKey builds a key from an index. It stops at a column that cannot be compared with
 // literals. The columns before it can still split the table.
-func (s SQL) uniqueKey(t Table, x Index) TableKey {
-	k := TableKey{Hint: x.Hint, Indexed: true, Ordered: x.Ordered, Nullable: x.Partial}
-	for i, name := range x.Columns {
-		at := indexOf(t.Columns, name)
+func (s SQL) uniqueKey(t Table, index Index) TableKey {
+	k := TableKey{Hint: index.Hint, Indexed: true, Ordered: index.Ordered, Nullable: index.Partial}
+	for i, name := range index.Columns {
+		at := columnIndex(t.Columns, name)
 		if at >= 0 && t.Columns[at].Denied {
 			k.Denied = name
 		}
-		if at < 0 || k.Denied != "" || !x.Usable[i] || t.Columns[at].KeyKind == plugins.KindInvalid {
+		if at < 0 || k.Denied != "" || !index.Usable[i] || t.Columns[at].KeyKind == plugins.KindInvalid {
 			k.Ordered = false
 			break
 		}
@@ -153,13 +153,13 @@ func (s SQL) uniqueKey(t Table, x Index) TableKey {
 	return k
 }
 
-// begins reports whether an index of the table begins with a column.
-func (t Table) begins(column string) bool {
-	return slices.ContainsFunc(t.Indexes, func(x Index) bool { return x.Columns[0] == column })
+// hasIndexOn reports whether an index of the table begins with a column.
+func (t Table) hasIndexOn(column string) bool {
+	return slices.ContainsFunc(t.Indexes, func(index Index) bool { return index.Columns[0] == column })
 }
 
-// indexOf finds a column by its exact name, or else ignoring case; -1 if there is none.
-func indexOf(columns []TableColumn, name string) int {
+// columnIndex finds a column by its exact name, or else ignoring case; -1 if there is none.
+func columnIndex(columns []TableColumn, name string) int {
 	i := slices.IndexFunc(columns, func(c TableColumn) bool { return c.Name == name })
 	if i < 0 {
 		i = slices.IndexFunc(columns, func(c TableColumn) bool { return strings.EqualFold(c.Name, name) })

@@ -13,18 +13,18 @@ import (
 // increColumn. It runs no query of the job.
 func (r *Reader) Check(ctx context.Context) []plugins.Finding {
 	if err := r.Job.Resolve(ctx, r.db); err != nil {
-		return []plugins.Finding{plugins.FindingOf("", r.db.Fault("look up what is to be read", err))}
+		return []plugins.Finding{plugins.FindingOf("", r.db.WrapError("look up what is to be read", err))}
 	}
 	var found []plugins.Finding
-	for end, e := range r.Job.Ends {
-		text, err := r.db.Greet(ctx, end)
+	for endpoint, e := range r.Job.Endpoints {
+		text, err := r.db.DescribeServer(ctx, endpoint)
 		if err != nil {
 			found = append(found, plugins.FindingOf(e.Key, err))
 			continue
 		}
 		found = append(found, plugins.Finding{Severity: plugins.OK, Key: e.Key, Text: text})
-		for s := range r.Job.tables() {
-			if s.Endpoint == end {
+		for s := range r.Job.wholeSplits() {
+			if s.Endpoint == endpoint {
 				found = append(found, r.checkTable(ctx, s)...)
 			}
 		}
@@ -35,19 +35,19 @@ func (r *Reader) Check(ctx context.Context) []plugins.Finding {
 // checkTable looks at one table or query.
 func (r *Reader) checkTable(ctx context.Context, s Split) []plugins.Finding {
 	key, subject := r.Job.settingOf(s), r.Job.Subject(s)
-	e := r.Job.Ends[s.Endpoint]
+	e := r.Job.Endpoints[s.Endpoint]
 	isQuery := len(e.Queries) > 0
 	var t Table
 	if !isQuery {
 		var err error
-		if t, err = r.db.Table(ctx, s.Endpoint, e.Tables[s.Table]); err != nil {
-			return []plugins.Finding{plugins.FindingOf(key, r.explainMissing(ctx, s, r.db.Fault("look up "+subject, err)))}
+		if t, err = r.db.DescribeTable(ctx, s.Endpoint, e.Tables[s.Table]); err != nil {
+			return []plugins.Finding{plugins.FindingOf(key, r.explainMissing(ctx, s, r.db.WrapError("look up "+subject, err)))}
 		}
 	}
-	found := r.Job.missing(t.Columns)
+	found := r.Job.missingColumns(t.Columns)
 	if len(found) == 0 {
-		if err := r.db.Parse(ctx, s.Endpoint, r.Job.Statement(s, nil, nil)); err != nil {
-			return []plugins.Finding{plugins.FindingOf(key, r.explainMissing(ctx, s, r.db.Fault("read "+subject, err)))}
+		if err := r.db.CheckQuery(ctx, s.Endpoint, r.Job.Statement(s, nil, nil)); err != nil {
+			return []plugins.Finding{plugins.FindingOf(key, r.explainMissing(ctx, s, r.db.WrapError("read "+subject, err)))}
 		}
 	}
 	if isQuery {
@@ -60,7 +60,7 @@ func (r *Reader) checkTable(ctx context.Context, s Split) []plugins.Finding {
 // settingOf returns the key of the setting that names what a split reads, for
 // findings.
 func (j Job) settingOf(s Split) string {
-	e := j.Ends[s.Endpoint]
+	e := j.Endpoints[s.Endpoint]
 	switch {
 	case len(e.Queries) == 0:
 		return strings.TrimPrefix(e.Key+".table", ".")
@@ -78,7 +78,7 @@ func (j Job) checkKey(key string, s Split, t Table) []plugins.Finding {
 		names[i] = k.Columns[i].Name
 	}
 	visible := slices.DeleteFunc(slices.Clone(t.Columns), func(c TableColumn) bool { return c.Hidden })
-	found := []plugins.Finding{{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("%s: %s, %d columns", j.Subject(s), about(t.Rows), len(visible))}}
+	found := []plugins.Finding{{Severity: plugins.OK, Key: key, Text: fmt.Sprintf("%s: %s, %d columns", j.Subject(s), describeRowCount(t.Rows), len(visible))}}
 	warn := func(key, text, hint string) {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: key, Text: j.Subject(s) + ": " + text, Hint: hint})
 	}
@@ -89,7 +89,7 @@ func (j Job) checkKey(key string, s Split, t Table) []plugins.Finding {
 		warn("splitPk", "values of this type cannot be cut into ranges; the table is read as one split", "use a number, time or text column with an index")
 	case len(names) == 0:
 		hint := "name an indexed column in splitPk"
-		if j.InBlocks != nil {
+		if j.BlockRange != nil {
 			hint += ", or use consistency: snapshot"
 		}
 		warn(key, "there is no primary key, and no unique one without NULLs; the table is read as one split, which starts anew after a failure", hint)
@@ -103,7 +103,7 @@ func (j Job) checkKey(key string, s Split, t Table) []plugins.Finding {
 	return found
 }
 
-func about(rows int64) string {
+func describeRowCount(rows int64) string {
 	if rows < 0 {
 		return "rows unknown"
 	}
@@ -112,7 +112,7 @@ func about(rows int64) string {
 
 // checkIncrement warns if increColumn has NULLs, which are never read, or has no index.
 func (r *Reader) checkIncrement(ctx context.Context, s Split, t Table) []plugins.Finding {
-	i := indexOf(t.Columns, r.Job.IncrementName())
+	i := columnIndex(t.Columns, r.Job.IncrementName())
 	if i < 0 {
 		return nil
 	}
@@ -120,15 +120,15 @@ func (r *Reader) checkIncrement(ctx context.Context, s Split, t Table) []plugins
 	warn := func(text string) []plugins.Finding {
 		return []plugins.Finding{{Severity: plugins.Warn, Key: "increColumn", Text: r.Job.Subject(s) + ": " + text}}
 	}
-	if !t.begins(name) {
+	if !t.hasIndexOn(name) {
 		return warn(fmt.Sprintf("no index begins with %s; every run scans the whole table", name))
 	}
 	if !t.Columns[i].Nullable {
 		return nil
 	}
-	row, err := r.db.Row(ctx, s.Endpoint, r.Job.First("SELECT 1 FROM "+r.Job.Relation(s)+" WHERE "+r.Job.Quote(name)+" IS NULL", 1))
+	row, err := r.db.QueryRow(ctx, s.Endpoint, r.Job.Limit("SELECT 1 FROM "+r.Job.FromItem(s)+" WHERE "+r.Job.Quote(name)+" IS NULL", 1))
 	if err != nil {
-		return []plugins.Finding{plugins.FindingOf("increColumn", r.db.Fault("look for NULLs in "+name, err))}
+		return []plugins.Finding{plugins.FindingOf("increColumn", r.db.WrapError("look for NULLs in "+name, err))}
 	}
 	if row == nil {
 		return nil

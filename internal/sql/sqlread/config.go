@@ -55,7 +55,7 @@ func (c *Config) Login(system sqlconn.System, e sqlconn.Endpoint, t sqlconn.Targ
 
 // HasQueries reports whether the job has querySql, which is run unchanged.
 func (c *Config) HasQueries() bool {
-	return slices.ContainsFunc(c.Connection, func(n sqlconn.Connection) bool { return len(n.QuerySQL) > 0 })
+	return slices.ContainsFunc(c.Connection, func(connection sqlconn.Connection) bool { return len(connection.QuerySQL) > 0 })
 }
 
 // Validate checks all settings except servers and tables, and removes a trailing ';' from where.

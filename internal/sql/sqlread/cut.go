@@ -11,69 +11,69 @@ import (
 // Prober asks the source about the order of a key. No call may cost more than
 // a few look-ups in the index, whatever the size of the table.
 type Prober interface {
-	// Ends returns the first and the last key; both nil if there is no row.
-	Ends(ctx context.Context) (first, last Tuple, err error)
-	// Cut returns the smallest key with after < key, guess <= key and key <= upTo. before is the
+	// MinMax returns the first and the last key; both nil if there is no row.
+	MinMax(ctx context.Context) (first, last Tuple, err error)
+	// SeekBoundary returns the smallest key with after < key, guess <= key and key <= upTo. before is the
 	// preceding key. key is nil if there is none, or if the search is too expensive.
-	Cut(ctx context.Context, after, guess, upTo Tuple) (key, before Tuple, err error)
+	SeekBoundary(ctx context.Context, after, guess, upTo Tuple) (key, before Tuple, err error)
 	// Estimate returns the estimated row count of a range; -1 if unknown.
 	Estimate(ctx context.Context, r Range) (int64, error)
 }
 
-// Piece is a key range with its estimated row count, which is -1 if unknown.
-type Piece struct {
+// Chunk is a key range with its estimated row count, which is -1 if unknown.
+type Chunk struct {
 	Range
 	Rows int64
 }
 
-// CutOptions say how finely to cut.
-type CutOptions struct {
-	// Pieces is the approximate number of pieces.
-	Pieces int
-	// MinRows is the smallest useful size of a piece.
+// ChunkOptions say how finely to cut.
+type ChunkOptions struct {
+	// Chunks is the approximate number of chunks.
+	Chunks int
+	// MinRows is the smallest useful size of a chunk.
 	MinRows int64
 	// Rows is the estimated total row count; -1 if unknown.
 	Rows int64
-	// Probes bounds the number of cuts tried; 0 means 16 for each piece.
+	// Probes bounds the number of cuts tried; 0 means 16 for each chunk.
 	Probes int
 }
 
-// Cut divides the range of key into pieces with about the same number of rows. The pieces are
+// ChunkByProbing divides the range of key into chunks with about the same number of rows. The chunks are
 // sorted and do not overlap. The first has no lower bound and the last no upper bound. Boundaries
 // are existing keys, except for a single integer key without large gaps, where they are computed.
 //
-// Cut repeatedly halves the piece with the highest row estimate, at the existing key nearest to
+// ChunkByProbing repeatedly halves the chunk with the highest row estimate, at the existing key nearest to
 // its middle. Gaps and skew therefore cost only a few look-ups, and nothing is scanned.
-func Cut(ctx context.Context, p Prober, key []KeyColumn, o CutOptions) ([]Piece, error) {
-	whole := []Piece{{Rows: o.Rows}}
-	if o.Pieces < 2 || o.Rows >= 0 && o.Rows < 2*o.MinRows {
+func ChunkByProbing(ctx context.Context, p Prober, key []KeyColumn, o ChunkOptions) ([]Chunk, error) {
+	whole := []Chunk{{Rows: o.Rows}}
+	if o.Chunks < 2 || o.Rows >= 0 && o.Rows < 2*o.MinRows {
 		return whole, nil
 	}
-	first, last, err := p.Ends(ctx)
+	first, last, err := p.MinMax(ctx)
 	if err != nil || first == nil {
 		return whole, err
 	}
-	pieces := o.Pieces
+	chunks := o.Chunks
 	if o.Rows >= 0 && o.MinRows > 0 {
-		pieces = int(min(int64(pieces), o.Rows/o.MinRows))
+		chunks = int(min(int64(chunks), o.Rows/o.MinRows))
 	}
-	if equal := cutEqually(key, first, last, o.Rows, pieces); equal != nil {
+	if equal := chunkDenseKey(key, first, last, o.Rows, chunks); equal != nil {
 		return equal, nil
 	}
-	c := cutter{prober: p, key: key, rows: o.Rows, probes: o.Probes}
+	c := chunker{prober: p, key: key, rows: o.Rows, probes: o.Probes}
 	if c.probes == 0 {
-		c.probes = 16 * pieces
+		c.probes = 16 * chunks
 	}
-	return c.cut(ctx, first, last, pieces)
+	return c.chunk(ctx, first, last, chunks)
 }
 
-// cutEqually cuts a single integer key into ranges of equal width. It returns nil unless at least
+// chunkDenseKey cuts a single integer key into ranges of equal width. It returns nil unless at least
 // half of the values exist.
-func cutEqually(key []KeyColumn, first, last Tuple, rows int64, pieces int) []Piece {
+func chunkDenseKey(key []KeyColumn, first, last Tuple, rows int64, chunks int) []Chunk {
 	if len(key) != 1 || key[0].Kind != plugins.KindInt64 && key[0].Kind != plugins.KindUint64 {
 		return nil
 	}
-	low, high := number(key[0].Kind, first[0]), number(key[0].Kind, last[0])
+	low, high := keyToInt(key[0].Kind, first[0]), keyToInt(key[0].Kind, last[0])
 	if low == nil || high == nil {
 		return nil
 	}
@@ -81,74 +81,74 @@ func cutEqually(key []KeyColumn, first, last Tuple, rows int64, pieces int) []Pi
 	if rows < 0 || span.Cmp(big.NewInt(2*rows)) > 0 {
 		return nil
 	}
-	return EqualRanges(key[0].Kind, first[0], last[0], pieces, rows)
+	return EqualChunks(key[0].Kind, first[0], last[0], chunks, rows)
 }
 
-// EqualRanges cuts [first, last] of an integer or time into ranges of equal width. The first and
+// EqualChunks cuts [first, last] of an integer or time into ranges of equal width. The first and
 // the last range are unbounded. It sends no query, so it suits keys without an index. rows is
 // divided equally; -1 stays unknown.
-func EqualRanges(kind plugins.Kind, first, last string, pieces int, rows int64) []Piece {
-	low, high := number(kind, first), number(kind, last)
+func EqualChunks(kind plugins.Kind, first, last string, chunks int, rows int64) []Chunk {
+	low, high := keyToInt(kind, first), keyToInt(kind, last)
 	var boundaries []Tuple
 	if low != nil && high != nil {
 		span := new(big.Int).Sub(high, low)
 		span.Add(span, big.NewInt(1))
 
-		for i := 1; i < pieces; i++ {
+		for i := 1; i < chunks; i++ {
 			at := new(big.Int).Mul(span, big.NewInt(int64(i)))
-			at.Quo(at, big.NewInt(int64(pieces))).Add(at, low)
+			at.Quo(at, big.NewInt(int64(chunks))).Add(at, low)
 			if at.Cmp(low) > 0 {
-				boundaries = append(boundaries, Tuple{numberText(kind, at)})
+				boundaries = append(boundaries, Tuple{intToKey(kind, at)})
 			}
 		}
 	}
-	return PiecesAt(boundaries, rows)
+	return ChunksAt(boundaries, rows)
 }
 
-// cutter holds the pieces while they are being cut.
-type cutter struct {
+// chunker holds the chunks while they are being cut.
+type chunker struct {
 	prober      Prober
 	key         []KeyColumn
 	rows        int64
 	probes      int
-	noEstimates bool   // Rows of the parts are only relative weights
-	parts       []part // in the order of the key
+	noEstimates bool          // Rows of the parts are only relative weights
+	parts       []probedChunk // in the order of the key
 }
 
-// part is a piece with its first and last existing key.
-type part struct {
-	Piece
+// probedChunk is a chunk with its first and last existing key.
+type probedChunk struct {
+	Chunk
 	first, last Tuple
 	done        bool // cannot be cut any further
 }
 
-func (c *cutter) cut(ctx context.Context, first, last Tuple, pieces int) ([]Piece, error) {
-	whole := part{first: first, last: last}
-	if err := c.weigh(ctx, &whole); err != nil {
+func (c *chunker) chunk(ctx context.Context, first, last Tuple, chunks int) ([]Chunk, error) {
+	whole := probedChunk{first: first, last: last}
+	if err := c.estimate(ctx, &whole); err != nil {
 		return nil, err
 	}
 	if whole.Rows < 0 {
 		// There are no estimates, so cut at the middle of the values.
 		whole.Rows, c.noEstimates = 1<<40, true
 	}
-	c.parts = []part{whole}
+	c.parts = []probedChunk{whole}
 	for range c.probes {
 		i := c.heaviest()
-		if i < 0 || c.parts[i].Rows <= c.target(pieces) {
+		if i < 0 || c.parts[i].Rows <= c.target(chunks) {
 			break
 		}
 		if err := c.halve(ctx, i); err != nil {
 			return nil, err
 		}
 	}
-	return c.merge(c.target(pieces)), nil
+	return c.merge(c.target(chunks)), nil
 }
 
-// target returns the wanted weight of a piece, from the sum of the parts. That sum can exceed the
+// target returns the wanted weight of a chunk, from the sum of the parts. That sum can exceed the
 // table's estimate, because InnoDB overestimates ranges by up to two times.
-func (c *cutter) target(pieces int) int64 { return max(c.weight()/int64(pieces), 1) }
+func (c *chunker) target(chunks int) int64 { return max(c.weight()/int64(chunks), 1) }
 
-func (c *cutter) weight() int64 {
+func (c *chunker) weight() int64 {
 	var sum int64
 	for i := range c.parts {
 		sum += c.parts[i].Rows
@@ -156,7 +156,7 @@ func (c *cutter) weight() int64 {
 	return sum
 }
 
-func (c *cutter) heaviest() int {
+func (c *chunker) heaviest() int {
 	best := -1
 	for i := range c.parts {
 		if !c.parts[i].done && (best < 0 || c.parts[i].Rows > c.parts[best].Rows) {
@@ -167,18 +167,18 @@ func (c *cutter) heaviest() int {
 }
 
 // halve cuts part i in two, or marks it as done.
-func (c *cutter) halve(ctx context.Context, i int) error {
+func (c *chunker) halve(ctx context.Context, i int) error {
 	whole := c.parts[i]
 	for _, guess := range c.guesses(whole) {
-		key, before, err := c.prober.Cut(ctx, whole.first, guess, whole.last)
+		key, before, err := c.prober.SeekBoundary(ctx, whole.first, guess, whole.last)
 		if err != nil {
 			return err
 		}
 		if key == nil || before == nil {
 			continue
 		}
-		left := part{Piece: Piece{Range: Range{Low: whole.Low, High: key}}, first: whole.first, last: before}
-		right := part{Piece: Piece{Range: Range{Low: key, High: whole.High}}, first: key, last: whole.last}
+		left := probedChunk{Chunk: Chunk{Range: Range{Low: whole.Low, High: key}}, first: whole.first, last: before}
+		right := probedChunk{Chunk: Chunk{Range: Range{Low: key, High: whole.High}}, first: key, last: whole.last}
 		return c.replace(ctx, i, left, right)
 	}
 	c.parts[i].done = true
@@ -187,7 +187,7 @@ func (c *cutter) halve(ctx context.Context, i int) error {
 
 // guesses returns possible middles of a part, the best first. Each has the columns that the first
 // and last key share, and a middle value of the next column.
-func (c *cutter) guesses(p part) []Tuple {
+func (c *chunker) guesses(p probedChunk) []Tuple {
 	same := 0
 	for same < len(c.key) && p.first[same] == p.last[same] {
 		same++
@@ -203,18 +203,18 @@ func (c *cutter) guesses(p part) []Tuple {
 	return list
 }
 
-func (c *cutter) between(p part, column int) []Tuple {
+func (c *chunker) between(p probedChunk, column int) []Tuple {
 	var list []Tuple
-	for _, value := range Between(c.key[column], p.first[column], p.last[column]) {
+	for _, value := range Midpoints(c.key[column], p.first[column], p.last[column]) {
 		list = append(list, append(slices.Clone(p.first[:column]), value))
 	}
 	return list
 }
 
-func (c *cutter) replace(ctx context.Context, i int, left, right part) error {
+func (c *chunker) replace(ctx context.Context, i int, left, right probedChunk) error {
 	weight := c.parts[i].Rows
-	for _, half := range []*part{&left, &right} {
-		if err := c.weigh(ctx, half); err != nil {
+	for _, half := range []*probedChunk{&left, &right} {
+		if err := c.estimate(ctx, half); err != nil {
 			return err
 		}
 		if half.Rows < 0 {
@@ -225,29 +225,29 @@ func (c *cutter) replace(ctx context.Context, i int, left, right part) error {
 	return nil
 }
 
-func (c *cutter) weigh(ctx context.Context, p *part) error {
+func (c *chunker) estimate(ctx context.Context, p *probedChunk) error {
 	rows, err := c.prober.Estimate(ctx, p.Range)
 	p.Rows = rows
 	return err
 }
 
 // merge joins neighbours while their total weight does not exceed target.
-func (c *cutter) merge(target int64) []Piece {
-	var list []Piece
+func (c *chunker) merge(target int64) []Chunk {
+	var list []Chunk
 	for _, p := range c.parts {
 		if n := len(list); n > 0 && list[n-1].Rows+p.Rows <= target {
 			list[n-1].High = p.High
 			list[n-1].Rows += p.Rows
 			continue
 		}
-		list = append(list, p.Piece)
+		list = append(list, p.Chunk)
 	}
 	c.scale(list)
 	return list
 }
 
 // scale converts weights to row counts, if the total row count is known.
-func (c *cutter) scale(list []Piece) {
+func (c *chunker) scale(list []Chunk) {
 	factor := float64(c.rows) / float64(max(c.weight(), 1))
 	for i := range list {
 		switch {
@@ -259,14 +259,14 @@ func (c *cutter) scale(list []Piece) {
 	}
 }
 
-// PiecesAt returns the pieces between sorted boundaries, of which some may be equal. rows is divided
+// ChunksAt returns the chunks between sorted boundaries, of which some may be equal. rows is divided
 // equally; -1 stays unknown.
-func PiecesAt(boundaries []Tuple, rows int64) []Piece {
-	list := []Piece{{}}
+func ChunksAt(boundaries []Tuple, rows int64) []Chunk {
+	list := []Chunk{{}}
 	for _, at := range boundaries {
 		if last := &list[len(list)-1]; !slices.Equal(at, last.Low) {
 			last.High = at
-			list = append(list, Piece{Range: Range{Low: at}})
+			list = append(list, Chunk{Range: Range{Low: at}})
 		}
 	}
 	if rows > 0 {

@@ -29,14 +29,14 @@ func (f *fakeTable) at(t Tuple) int {
 	return i
 }
 
-func (f *fakeTable) Ends(context.Context) (first, last Tuple, err error) {
+func (f *fakeTable) MinMax(context.Context) (first, last Tuple, err error) {
 	if len(f.keys) == 0 {
 		return nil, nil, f.fail
 	}
 	return f.keys[0], f.keys[len(f.keys)-1], f.fail
 }
 
-func (f *fakeTable) Cut(_ context.Context, after, guess, upTo Tuple) (key, before Tuple, err error) {
+func (f *fakeTable) SeekBoundary(_ context.Context, after, guess, upTo Tuple) (key, before Tuple, err error) {
 	f.probes++
 	i := f.at(guess)
 	if i == 0 || i == len(f.keys) || f.compare(f.keys[i], after) <= 0 || f.compare(f.keys[i], upTo) > 0 {
@@ -137,7 +137,7 @@ func TestCut(t *testing.T) {
 func checkCut(t *testing.T, table *fakeTable, key []KeyColumn, pieces int) {
 	t.Helper()
 	total := int64(len(table.keys))
-	list, err := Cut(t.Context(), table, key, CutOptions{Pieces: pieces, MinRows: 10, Rows: total})
+	list, err := ChunkByProbing(t.Context(), table, key, ChunkOptions{Chunks: pieces, MinRows: 10, Rows: total})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,21 +170,21 @@ func TestCutOfLittle(t *testing.T) {
 		for i := range rows {
 			keys = append(keys, Tuple{fmt.Sprint(i)})
 		}
-		list, err := Cut(t.Context(), tableOf(compareNumbers, keys), key, CutOptions{Pieces: 8, MinRows: 10, Rows: int64(rows)})
+		list, err := ChunkByProbing(t.Context(), tableOf(compareNumbers, keys), key, ChunkOptions{Chunks: 8, MinRows: 10, Rows: int64(rows)})
 		if err != nil || len(list) != want {
 			t.Errorf("%d rows: %v, %v; want %d pieces", rows, list, err, want)
 		}
 	}
 	broken := tableOf(compareNumbers, []Tuple{{"1"}, {"900"}})
 	broken.fail = errors.New("gone")
-	if _, err := Cut(t.Context(), broken, key, CutOptions{Pieces: 8, Rows: -1}); !errors.Is(err, broken.fail) {
+	if _, err := ChunkByProbing(t.Context(), broken, key, ChunkOptions{Chunks: 8, Rows: -1}); !errors.Is(err, broken.fail) {
 		t.Errorf("error %v", err)
 	}
 }
 
 // The distance of two 64-bit numbers has 65 bits.
 func TestEqualRanges(t *testing.T) {
-	list := EqualRanges(plugins.KindUint64, "0", "18446744073709551615", 4, 400)
+	list := EqualChunks(plugins.KindUint64, "0", "18446744073709551615", 4, 400)
 	var got []string
 	for _, p := range list {
 		got = append(got, Label([]KeyColumn{{Name: "k", Kind: plugins.KindUint64}}, p.Range))
@@ -193,13 +193,13 @@ func TestEqualRanges(t *testing.T) {
 	if line := strings.Join(got, "; "); line != want || list[0].Rows != 100 {
 		t.Errorf("%s, %d rows; want %s", line, list[0].Rows, want)
 	}
-	if list := EqualRanges(plugins.KindInt64, "5", "6", 9, -1); len(list) != 2 || list[1].Low[0] != "6" || list[0].Rows != -1 {
+	if list := EqualChunks(plugins.KindInt64, "5", "6", 9, -1); len(list) != 2 || list[1].Low[0] != "6" || list[0].Rows != -1 {
 		t.Errorf("%v", list)
 	}
-	if list := EqualRanges(plugins.KindDate, "2024-01-01", "2024-01-03", 2, -1); len(list) != 2 || list[1].Low[0] != "2024-01-02" {
+	if list := EqualChunks(plugins.KindDate, "2024-01-01", "2024-01-03", 2, -1); len(list) != 2 || list[1].Low[0] != "2024-01-02" {
 		t.Errorf("%v", list)
 	}
-	if list := EqualRanges(plugins.KindInt64, "7", "7", 3, 1); len(list) != 1 {
+	if list := EqualChunks(plugins.KindInt64, "7", "7", 3, 1); len(list) != 1 {
 		t.Errorf("%v", list)
 	}
 }

@@ -17,22 +17,22 @@ func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 	first := Split{}
 	op := "describe " + r.Job.Subject(first)
 	if err := r.Job.Resolve(ctx, r.db); err != nil {
-		return nil, r.db.Fault(op, err)
+		return nil, r.db.WrapError(op, err)
 	}
-	list, err := r.declared(ctx, first)
+	list, err := r.catalogueColumns(ctx, first)
 	if err != nil {
-		return nil, r.db.Fault(op, err)
+		return nil, r.db.WrapError(op, err)
 	}
 	if err := r.Job.CheckNames(list); err != nil {
-		return nil, r.db.Fault(op, err)
+		return nil, r.db.WrapError(op, err)
 	}
-	result, err := r.db.Result(ctx, 0, r.Job.Statement(first, nil, nil))
+	result, err := r.db.ResultColumns(ctx, 0, r.Job.Statement(first, nil, nil))
 	if err != nil {
-		return nil, r.explainMissing(ctx, first, r.db.Fault(op, err))
+		return nil, r.explainMissing(ctx, first, r.db.WrapError(op, err))
 	}
-	columns, err := r.Job.Layout(result)
+	columns, err := r.Job.ReaderColumns(result)
 	if err != nil {
-		return nil, r.db.Fault(op, err)
+		return nil, r.db.WrapError(op, err)
 	}
 	for i, origin := range r.Job.Origins(first, columns) {
 		r.Job.enrich(&columns[i], origin, list)
@@ -43,7 +43,7 @@ func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
 // enrich adds what only the catalogue knows of a column; origin names it there and is
 // empty for an expression.
 func (s SQL) enrich(c *plugins.Column, origin string, list []TableColumn) {
-	i := slices.IndexFunc(list, func(t TableColumn) bool { return s.Same(t.Name, origin) })
+	i := slices.IndexFunc(list, func(t TableColumn) bool { return s.SameName(t.Name, origin) })
 	if i < 0 {
 		return
 	}
@@ -53,7 +53,7 @@ func (s SQL) enrich(c *plugins.Column, origin string, list []TableColumn) {
 		*c = known.Column
 		c.Name = name
 	}
-	if s.Same(c.Name, origin) {
+	if s.SameName(c.Name, origin) {
 		c.Name = known.Name
 	}
 	c.SourceType = known.Type
@@ -63,34 +63,34 @@ func (s SQL) enrich(c *plugins.Column, origin string, list []TableColumn) {
 	}
 }
 
-// declared returns the catalogue's columns of the split's table; nil for a query.
-func (r *Reader) declared(ctx context.Context, s Split) ([]TableColumn, error) {
-	e := r.Job.Ends[s.Endpoint]
+// catalogueColumns returns the catalogue's columns of the split's table; nil for a query.
+func (r *Reader) catalogueColumns(ctx context.Context, s Split) ([]TableColumn, error) {
+	e := r.Job.Endpoints[s.Endpoint]
 	if len(e.Queries) > 0 {
 		return nil, nil
 	}
-	return r.db.Declared(ctx, s.Endpoint, e.Tables[s.Table])
+	return r.db.TableColumns(ctx, s.Endpoint, e.Tables[s.Table])
 }
 
 // explainMissing adds a similar name to a "no such table" error.
 func (r *Reader) explainMissing(ctx context.Context, s Split, err error) error {
 	var classed *plugins.Error
-	e := r.Job.Ends[s.Endpoint]
-	if !r.db.IsMissing(err) || !errors.As(err, &classed) || len(e.Tables) == 0 {
+	e := r.Job.Endpoints[s.Endpoint]
+	if !r.db.IsTableMissing(err) || !errors.As(err, &classed) || len(e.Tables) == 0 {
 		return err
 	}
 	table := e.Tables[s.Table]
-	names, listErr := r.db.Tables(ctx, s.Endpoint, table)
+	names, listErr := r.db.ListTables(ctx, s.Endpoint, table)
 	if near := spelling.Nearest(table.Name, names); listErr == nil && near != "" {
 		classed.Hint = "did you mean " + near + "?"
 	}
 	return err
 }
 
-// Difference describes how the columns in the catalogue differ from the plan; "" if it finds
+// DescribeSchemaChange describes how the columns in the catalogue differ from the plan; "" if it finds
 // nothing.
-func (r *Reader) Difference(ctx context.Context, s Split) string {
-	list, err := r.declared(ctx, s)
+func (r *Reader) DescribeSchemaChange(ctx context.Context, s Split) string {
+	list, err := r.catalogueColumns(ctx, s)
 	if err != nil || len(list) == 0 || s.Endpoint != 0 || s.Table != 0 {
 		return ""
 	}
@@ -101,7 +101,7 @@ func (r *Reader) Difference(ctx context.Context, s Split) string {
 			continue
 		}
 		c := r.Setup.Columns[n]
-		i := slices.IndexFunc(list, func(t TableColumn) bool { return r.Job.Same(t.Name, origin) })
+		i := slices.IndexFunc(list, func(t TableColumn) bool { return r.Job.SameName(t.Name, origin) })
 		if i >= 0 {
 			known[i] = true
 		}

@@ -20,8 +20,8 @@ func (fold Folding) Config(c Config, s SQL) Config {
 // Servers returns a copy in which schemas and tables are folded.
 func (fold Folding) Servers(s sqlconn.Servers) sqlconn.Servers {
 	s.Table, s.Connection = fold.all(s.Table), slices.Clone(s.Connection)
-	for i, n := range s.Connection {
-		s.Connection[i].Schema, s.Connection[i].Table = fold(n.Schema), fold.all(n.Table)
+	for i, connection := range s.Connection {
+		s.Connection[i].Schema, s.Connection[i].Table = fold(connection.Schema), fold.all(connection.Table)
 	}
 	return s
 }

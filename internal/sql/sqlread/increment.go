@@ -28,30 +28,30 @@ type Increment struct {
 }
 
 // conditions returns the predicates. Without an Until there is nothing new.
-func (n Increment) conditions(s SQL) []string {
-	if n.Until == "" {
+func (increment Increment) conditions(s SQL) []string {
+	if increment.Until == "" {
 		return []string{"1 = 0"}
 	}
-	return append(n.lower(s), s.UpTo([]KeyColumn{n.Column}, Tuple{n.Until}))
+	return append(increment.lower(s), s.AtOrBefore([]KeyColumn{increment.Column}, Tuple{increment.Until}))
 }
 
-func (n Increment) lower(s SQL) []string {
-	key := []KeyColumn{n.Column}
+func (increment Increment) lower(s SQL) []string {
+	key := []KeyColumn{increment.Column}
 	switch {
-	case n.From == "":
+	case increment.From == "":
 		return nil
-	case n.Inclusive:
-		return []string{s.From(key, Tuple{n.From})}
+	case increment.Inclusive:
+		return []string{s.AtOrAfter(key, Tuple{increment.From})}
 	}
-	return []string{s.After(key, Tuple{n.From})}
+	return []string{s.After(key, Tuple{increment.From})}
 }
 
 // Location is where the next run starts.
-func (n Increment) Location() string {
-	if n.Inclusive { // a location is exclusive
-		return n.Until
+func (increment Increment) Location() string {
+	if increment.Inclusive { // a location is exclusive
+		return increment.Until
 	}
-	return cmp.Or(n.Until, n.From)
+	return cmp.Or(increment.Until, increment.From)
 }
 
 // IncrementName returns the name of increColumn, which may be given by its
@@ -71,13 +71,13 @@ type Increments []Increment
 
 // Location returns where the next run starts: one value, or a JSON list for several tables. It is
 // empty if no table ever had rows.
-func (l Increments) Location() string {
-	list, empty := make([]string, len(l)), true
-	for i, n := range l {
-		list[i] = n.Location()
+func (increments Increments) Location() string {
+	list, empty := make([]string, len(increments)), true
+	for i, increment := range increments {
+		list[i] = increment.Location()
 		empty = empty && list[i] == ""
 	}
-	if len(l) == 1 || empty {
+	if len(increments) == 1 || empty {
 		return list[0]
 	}
 	text, err := json.Marshal(list)
@@ -87,9 +87,9 @@ func (l Increments) Location() string {
 	return string(text)
 }
 
-// readFrom finds the tables of a query. Only they identify the source, so adding a column does not
+// tableReference finds the tables of a query. Only they identify the source, so adding a column does not
 // read everything again.
-var readFrom = lazyregexp.New(`(?i)\b(?:from|join)\s+([^\s,()]+)`)
+var tableReference = lazyregexp.New(`(?i)\b(?:from|join)\s+([^\s,()]+)`)
 
 // Grows implements plugins.IncrementalReader for a reader: the tables, those of the query,
 // and the column. Stream says the rest. Stored positions are found by this text, so it
@@ -100,7 +100,7 @@ func (j Job) Grows() string {
 		return ""
 	}
 	var list []string
-	for s := range j.tables() {
+	for s := range j.wholeSplits() {
 		list = append(list, j.sourceName(s))
 	}
 	return strings.Join(list, ",") + "." + name
@@ -108,10 +108,10 @@ func (j Job) Grows() string {
 
 // sourceName names the table of a split, or those of its query, with the database.
 func (j Job) sourceName(s Split) string {
-	e := j.Ends[s.Endpoint]
+	e := j.Endpoints[s.Endpoint]
 	var subject string
 	if len(e.Queries) > 0 {
-		for _, named := range readFrom().FindAllStringSubmatch(j.RawQuery(s), -1) {
+		for _, named := range tableReference().FindAllStringSubmatch(j.RawQuery(s), -1) {
 			subject += "+" + named[1]
 		}
 	} else {
@@ -130,52 +130,52 @@ func (j Job) sourceName(s Split) string {
 // Increments returns the ranges that a run reads, or nil if the job is not incremental. They end
 // at the largest value. With useMaxFunc they end below the largest value of the whole table, because
 // rows with that value may still arrive. Without new rows the location is unchanged.
-func (j Job) Increments(ctx context.Context, a Asker, setup plugins.Setup) (Increments, error) {
+func (j Job) Increments(ctx context.Context, q Querier, setup plugins.Setup) (Increments, error) {
 	name := j.IncrementName()
 	if name == "" || j.HasQueries() {
 		return nil, nil
 	}
-	lowest, err := j.lowerEnd(ctx, a, setup, name)
+	lowest, err := j.firstIncrement(ctx, q, setup, name)
 	if err != nil {
-		return nil, a.Fault("read increColumn "+name, err)
+		return nil, q.WrapError("read increColumn "+name, err)
 	}
-	ends, err := endsOf(setup.StartLocation, j.count())
+	locations, err := splitLocation(setup.StartLocation, j.sourceCount())
 	if err != nil {
 		return nil, err
 	}
 	var limits []string
 	if setup.Until != nil {
-		if limits, err = endsOf(*setup.Until, j.count()); err != nil {
+		if limits, err = splitLocation(*setup.Until, j.sourceCount()); err != nil {
 			return nil, err
 		}
 	}
-	holdsBack := j.UseMaxFunc && !j.isPastWindow(time.Now().In(cmp.Or(setup.Zone, time.UTC)))
+	excludesMax := j.UseMaxFunc && !j.isPastWindow(time.Now().In(cmp.Or(setup.Zone, time.UTC)))
 	var list Increments
-	for s := range j.tables() {
-		n := lowest
-		if end := ends[len(list)]; end != "" {
-			n.From, n.Inclusive = end, false
+	for s := range j.wholeSplits() {
+		increment := lowest
+		if end := locations[len(list)]; end != "" {
+			increment.From, increment.Inclusive = end, false
 		}
 		if limits != nil {
-			n.Until, err = j.newestUpTo(ctx, a, s, n, limits[len(list)], holdsBack)
+			increment.Until, err = j.upperBoundUpTo(ctx, q, s, increment, limits[len(list)], excludesMax)
 		} else {
-			n.Until, err = j.newest(ctx, a, s, n, holdsBack)
+			increment.Until, err = j.upperBound(ctx, q, s, increment, excludesMax)
 		}
 		if err != nil {
-			return nil, a.Fault("find the newest "+name+" of "+j.Subject(s), err)
+			return nil, q.WrapError("find the newest "+name+" of "+j.Subject(s), err)
 		}
-		if n.Until == "" && ends[len(list)] != "" && limits == nil {
-			if err := j.refuseRestart(ctx, a, s, n); err != nil {
-				return nil, a.Fault("read the rows of "+j.Subject(s)+" that are new", err)
+		if increment.Until == "" && locations[len(list)] != "" && limits == nil {
+			if err := j.refuseRestart(ctx, q, s, increment); err != nil {
+				return nil, q.WrapError("read the rows of "+j.Subject(s)+" that are new", err)
 			}
 		}
-		list = append(list, n)
+		list = append(list, increment)
 	}
 	return list, nil
 }
 
-// endsOf splits a Location into the previous end of each table.
-func endsOf(location string, tables int) ([]string, error) {
+// splitLocation splits a Location into the previous end of each table.
+func splitLocation(location string, tables int) ([]string, error) {
 	list := make([]string, tables)
 	if tables == 1 || location == "" {
 		list[0] = location
@@ -187,22 +187,22 @@ func endsOf(location string, tables int) ([]string, error) {
 	return list, nil
 }
 
-// lowerEnd finds out the kind of the column and where the first run starts.
-func (j Job) lowerEnd(ctx context.Context, a Asker, setup plugins.Setup, name string) (Increment, error) {
-	column, err := j.incrementColumn(ctx, a, name)
-	n := Increment{Column: column, Inclusive: j.UseMaxFunc}
+// firstIncrement finds out the kind of the column and where the first run starts.
+func (j Job) firstIncrement(ctx context.Context, q Querier, setup plugins.Setup, name string) (Increment, error) {
+	column, err := j.incrementColumn(ctx, q, name)
+	increment := Increment{Column: column, Inclusive: j.UseMaxFunc}
 	if err != nil {
-		return n, err
+		return increment, err
 	}
-	if n.From, err = j.valueOf(ctx, a, column, string(j.StartLocation), setup.Zone); err != nil {
-		return n, fmt.Errorf("startLocation: %w", err)
+	if increment.From, err = j.parseLocation(ctx, q, column, string(j.StartLocation), setup.Zone); err != nil {
+		return increment, fmt.Errorf("startLocation: %w", err)
 	}
-	return n, nil
+	return increment, nil
 }
 
-// valueOf converts a value that is written like startLocation to the text of a location.
-func (j Job) valueOf(ctx context.Context, a Asker, column KeyColumn, text string, zone *time.Location) (string, error) {
-	value, err := startOf(column.Kind, text, zone)
+// parseLocation converts a value that is written like startLocation to the text of a location.
+func (j Job) parseLocation(ctx context.Context, q Querier, column KeyColumn, text string, zone *time.Location) (string, error) {
+	value, err := parseStartLocation(column.Kind, text, zone)
 	if err != nil {
 		return "", sqlconn.Fatal("", plugins.ReasonConfig, "give a number, or 2006-01-02 15:04:05", "%w", err)
 	}
@@ -211,11 +211,11 @@ func (j Job) valueOf(ctx context.Context, a Asker, column KeyColumn, text string
 	}
 	// The value must be spelled like those of the column. Without the CAST the driver respells them.
 	name := j.Quote(column.Name)
-	row, err := a.Row(ctx, 0, j.First("SELECT CAST("+name+" AS TEXT) FROM "+j.Relation(Split{})+" WHERE "+name+" IS NOT NULL", 1))
-	if strings.Contains(cell(row), "T") {
+	row, err := q.QueryRow(ctx, 0, j.Limit("SELECT CAST("+name+" AS TEXT) FROM "+j.FromItem(Split{})+" WHERE "+name+" IS NOT NULL", 1))
+	if strings.Contains(firstCell(row), "T") {
 		value = strings.Replace(value, " ", "T", 1)
 	}
-	if strings.HasSuffix(cell(row), "Z") {
+	if strings.HasSuffix(firstCell(row), "Z") {
 		value += "Z"
 	}
 	return value, err
@@ -224,22 +224,22 @@ func (j Job) valueOf(ctx context.Context, a Asker, column KeyColumn, text string
 // Locate implements plugins.RangeReader. A location of several tables stays as it is.
 func (r *Reader) Locate(ctx context.Context, text string) (string, error) {
 	j, a := r.Job, r.db
-	if _, err := endsOf(text, j.count()); err == nil && j.count() > 1 {
+	if _, err := splitLocation(text, j.sourceCount()); err == nil && j.sourceCount() > 1 {
 		return text, nil
 	}
 	column, err := j.incrementColumn(ctx, a, j.IncrementName())
 	if err == nil {
-		text, err = j.valueOf(ctx, a, column, text, r.Setup.Zone)
+		text, err = j.parseLocation(ctx, a, column, text, r.Setup.Zone)
 	}
 	if err != nil {
-		return "", a.Fault("read increColumn "+j.IncrementName(), err)
+		return "", a.WrapError("read increColumn "+j.IncrementName(), err)
 	}
-	return Increments(slices.Repeat([]Increment{{Until: text}}, j.count())).Location(), nil
+	return Increments(slices.Repeat([]Increment{{Until: text}}, j.sourceCount())).Location(), nil
 }
 
 // incrementColumn returns increColumn with its kind.
-func (j Job) incrementColumn(ctx context.Context, a Asker, name string) (KeyColumn, error) {
-	columns, err := a.Columns(ctx, 0, "SELECT "+j.Quote(name)+" FROM "+j.Relation(Split{}))
+func (j Job) incrementColumn(ctx context.Context, q Querier, name string) (KeyColumn, error) {
+	columns, err := q.QueryColumns(ctx, 0, "SELECT "+j.Quote(name)+" FROM "+j.FromItem(Split{}))
 	if err != nil {
 		return KeyColumn{}, err
 	}
@@ -252,7 +252,7 @@ func (j Job) incrementColumn(ctx context.Context, a Asker, name string) (KeyColu
 		fallthrough
 	case plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal, plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp:
 		k := KeyColumn{Name: name, Kind: c.Kind}
-		if j.Bound != nil {
+		if j.TypedLiteral != nil {
 			k.Type = c.SourceType
 		}
 		return k, nil
@@ -260,56 +260,56 @@ func (j Job) incrementColumn(ctx context.Context, a Asker, name string) (KeyColu
 	return KeyColumn{}, sqlconn.Fatal("", plugins.ReasonConfig, "use a number, date or time that only grows", "%s does not count up", c.SourceType)
 }
 
-// newest returns the largest value of the column above n's lower end, "" if there is none. holdsBack
+// upperBound returns the largest value of the column above increment's lower end, "" if there is none. excludesMax
 // leaves out the largest value of the whole table.
-func (j Job) newest(ctx context.Context, a Asker, s Split, n Increment, holdsBack bool) (string, error) {
-	key, among := []KeyColumn{n.Column}, j.selectedAbove(n)
-	value, err := j.largest(ctx, a, s, n.Column, among)
+func (j Job) upperBound(ctx context.Context, q Querier, s Split, increment Increment, excludesMax bool) (string, error) {
+	key, predicates := []KeyColumn{increment.Column}, j.selectedAbove(increment)
+	value, err := j.queryMax(ctx, q, s, increment.Column, predicates)
 	if err != nil || value == "" {
 		return "", err
 	}
-	if holdsBack {
-		later, err := a.Row(ctx, s.Endpoint, j.First("SELECT 1 FROM "+j.Relation(s)+" WHERE "+j.After(key, Tuple{value}), 1))
+	if excludesMax {
+		later, err := q.QueryRow(ctx, s.Endpoint, j.Limit("SELECT 1 FROM "+j.FromItem(s)+" WHERE "+j.After(key, Tuple{value}), 1))
 		if err == nil && later == nil {
-			value, err = j.largest(ctx, a, s, n.Column, append(among, j.Before(key, Tuple{value})))
+			value, err = j.queryMax(ctx, q, s, increment.Column, append(predicates, j.Before(key, Tuple{value})))
 		}
 		if err != nil {
 			return "", err
 		}
 	}
-	return value, refuseFuture(n.Column.Kind, value)
+	return value, refuseFuture(increment.Column.Kind, value)
 }
 
-// newestUpTo is newest with a limit. It returns the limit itself if the selected rows have reached it, so that
+// upperBoundUpTo is upperBound with a limit. It returns the limit itself if the selected rows have reached it, so that
 // neighbouring ranges leave no gap.
-func (j Job) newestUpTo(ctx context.Context, a Asker, s Split, n Increment, limit string, holdsBack bool) (string, error) {
+func (j Job) upperBoundUpTo(ctx context.Context, q Querier, s Split, increment Increment, limit string, excludesMax bool) (string, error) {
 	if limit == "" {
 		return "", nil
 	}
-	atLimit, err := a.Row(ctx, s.Endpoint, j.First("SELECT 1 FROM "+j.Relation(s)+where(append(j.selectedAbove(n), j.From([]KeyColumn{n.Column}, Tuple{limit}))), 1))
+	atLimit, err := q.QueryRow(ctx, s.Endpoint, j.Limit("SELECT 1 FROM "+j.FromItem(s)+where(append(j.selectedAbove(increment), j.AtOrAfter([]KeyColumn{increment.Column}, Tuple{limit}))), 1))
 	if err != nil || atLimit != nil {
 		return limit, err
 	}
-	value, err := j.newest(ctx, a, s, n, holdsBack)
+	value, err := j.upperBound(ctx, q, s, increment, excludesMax)
 	if err != nil || value == "" {
 		return "", err
 	}
 	// A row beyond the limit may have arrived since the first question.
-	return j.largest(ctx, a, s, n.Column, append(j.selectedAbove(n), j.UpTo([]KeyColumn{n.Column}, Tuple{limit}), j.UpTo([]KeyColumn{n.Column}, Tuple{value})))
+	return j.queryMax(ctx, q, s, increment.Column, append(j.selectedAbove(increment), j.AtOrBefore([]KeyColumn{increment.Column}, Tuple{limit}), j.AtOrBefore([]KeyColumn{increment.Column}, Tuple{value})))
 }
 
-// selectedAbove returns the predicates of the job's rows above n's lower end.
-func (j Job) selectedAbove(n Increment) []string {
-	among := n.lower(j.SQL)
+// selectedAbove returns the predicates of the job's rows above increment's lower end.
+func (j Job) selectedAbove(increment Increment) []string {
+	predicates := increment.lower(j.SQL)
 	if own := strings.TrimSpace(j.Where); own != "" {
-		among = append(among, sqltext.Parenthesize(own))
+		predicates = append(predicates, sqltext.Parenthesize(own))
 	}
-	return among
+	return predicates
 }
 
-func (j Job) largest(ctx context.Context, a Asker, s Split, column KeyColumn, among []string) (string, error) {
-	row, err := a.Row(ctx, s.Endpoint, "SELECT "+j.Text(column.Kind, "MAX("+j.Quote(column.Name)+")")+" FROM "+j.Relation(s)+where(among))
-	return cell(row), err
+func (j Job) queryMax(ctx context.Context, q Querier, s Split, column KeyColumn, predicates []string) (string, error) {
+	row, err := q.QueryRow(ctx, s.Endpoint, "SELECT "+j.KeyText(column.Kind, "MAX("+j.Quote(column.Name)+")")+" FROM "+j.FromItem(s)+where(predicates))
+	return firstCell(row), err
 }
 
 // isPastWindow reports whether the job selects a period that is over, such as yesterday. No later run will
@@ -319,8 +319,8 @@ func (j Job) isPastWindow(now time.Time) bool {
 	return sqltext.SelectsPastPeriod(cmp.Or(j.Where, query.Condition), j.Quotes, now)
 }
 
-// ahead is how far the source's clock may be ahead, including time zones.
-const ahead = 48 * time.Hour
+// maxClockSkew is how far the source's clock may be ahead, including time zones.
+const maxClockSkew = 48 * time.Hour
 
 // refuseFuture returns an error if the newest value is in the future, infinite or not a number.
 // Later rows would be below the position and never be read.
@@ -332,7 +332,7 @@ func refuseFuture(kind plugins.Kind, text string) error {
 		if !sqltext.IsDatetime(text) {
 			return sqlconn.Fatal("", plugins.ReasonConfig, "use a number, date or time that only grows", "it is the text %q: only texts of times count up", text)
 		}
-		if year, err := strconv.Atoi(text[:len("2006")]); err == nil && year <= time.Now().Add(ahead).Year() {
+		if year, err := strconv.Atoi(text[:len("2006")]); err == nil && year <= time.Now().Add(maxClockSkew).Year() {
 			return nil
 		}
 		kind = plugins.KindDatetime
@@ -340,7 +340,7 @@ func refuseFuture(kind plugins.Kind, text string) error {
 	var v plugins.Vector
 	v.Reset(kind)
 	good := plugins.ParseText(&v, []byte(plainTime(kind, text))) == nil // else infinity, or no number
-	limit := time.Now().Add(ahead)
+	limit := time.Now().Add(maxClockSkew)
 	switch kind {
 	case plugins.KindDate:
 		good = good && v.Ints[0] <= limit.Unix()/86_400
@@ -362,24 +362,24 @@ func plainTime(kind plugins.Kind, text string) string {
 	return strings.Replace(strings.TrimSuffix(text, "Z"), "T", " ", 1)
 }
 
-// cell returns the first text of a row, "" for none.
-func cell(row []*string) string {
+// firstCell returns the first text of a row, "" for none.
+func firstCell(row []*string) string {
 	if len(row) == 0 || row[0] == nil {
 		return ""
 	}
 	return *row[0]
 }
 
-// startOf converts startLocation to the canonical text of the column's kind. As in FlinkX, a time
+// parseStartLocation converts startLocation to the canonical text of the column's kind. As in FlinkX, a time
 // of 10, 13, 16 or 19 digits counts seconds, milli-, micro- or nanoseconds. Such numbers and
 // TIMESTAMP texts use the job's zone.
-func startOf(kind plugins.Kind, text string, zone *time.Location) (string, error) {
+func parseStartLocation(kind plugins.Kind, text string, zone *time.Location) (string, error) {
 	if text == "" {
 		return "", nil
 	}
 	isClock := kind == plugins.KindDate || kind == plugins.KindDatetime || kind == plugins.KindTimestamp
 	if isClock && isNumber(text) && len(text) >= 10 {
-		return instantOf(kind, text, zone)
+		return parseEpochTime(kind, text, zone)
 	}
 	var v plugins.Vector
 	v.Reset(kind)
@@ -389,15 +389,15 @@ func startOf(kind plugins.Kind, text string, zone *time.Location) (string, error
 	if kind == plugins.KindTimestamp && zone != nil {
 		wall := time.UnixMicro(v.Ints[0]).UTC()
 		at := time.Date(wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), wall.Nanosecond(), zone)
-		return at.UTC().Format(clockForm), nil
+		return at.UTC().Format(datetimeLayout), nil
 	}
 	return string(plugins.AppendText(nil, &v, 0, plugins.AnyScale)), nil
 }
 
-// clockForm has no zeros at its end: SQLite compares times as texts.
-const clockForm = "2006-01-02 15:04:05.999999"
+// datetimeLayout has no zeros at its end: SQLite compares times as texts.
+const datetimeLayout = "2006-01-02 15:04:05.999999"
 
-func instantOf(kind plugins.Kind, digits string, zone *time.Location) (string, error) {
+func parseEpochTime(kind plugins.Kind, digits string, zone *time.Location) (string, error) {
 	ticks, err := strconv.ParseInt(digits, 10, 64)
 	unit := map[int]time.Duration{10: time.Second, 13: time.Millisecond, 16: time.Microsecond, 19: time.Nanosecond}[len(digits)]
 	if err != nil || unit == 0 {
@@ -407,9 +407,9 @@ func instantOf(kind plugins.Kind, digits string, zone *time.Location) (string, e
 	at := time.Unix(ticks/perSecond, ticks%perSecond*int64(unit))
 	switch kind {
 	case plugins.KindTimestamp:
-		return at.UTC().Format(clockForm), nil
+		return at.UTC().Format(datetimeLayout), nil
 	case plugins.KindDate:
 		return at.In(zone).Format(time.DateOnly), nil
 	}
-	return at.In(zone).Format(clockForm), nil
+	return at.In(zone).Format(datetimeLayout), nil
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 )
 
-// cutByIndex cuts a table by an indexed key. It verifies a low row estimate, because statistics
+// chunkByIndex cuts a table by an indexed key. It verifies a low row estimate, because statistics
 // lag after a load.
-func (r *Reader) cutByIndex(ctx context.Context, end int, t sqlconn.Table, key TableKey, rows int64, pieces int) ([]Piece, error) {
-	p := &indexProber{db: r.db, sql: r.Job.SQL, end: end, table: t, key: key, rows: rows}
+func (r *Reader) chunkByIndex(ctx context.Context, endpoint int, t sqlconn.Table, key TableKey, rows int64, chunks int) ([]Chunk, error) {
+	p := &indexProber{db: r.db, sql: r.Job.SQL, endpoint: endpoint, table: t, key: key, rows: rows}
 	if few := 2 * r.MinRows; rows < few {
 		more, err := p.hasMore(ctx, few)
 		if err != nil {
@@ -21,63 +21,63 @@ func (r *Reader) cutByIndex(ctx context.Context, end int, t sqlconn.Table, key T
 			p.rows = -1
 		}
 	}
-	return Cut(ctx, p, key.Columns, CutOptions{Pieces: pieces, MinRows: r.MinRows, Rows: p.rows})
+	return ChunkByProbing(ctx, p, key.Columns, ChunkOptions{Chunks: chunks, MinRows: r.MinRows, Rows: p.rows})
 }
 
 // indexProber asks a table about the order of its key, through the index only.
 type indexProber struct {
-	db    Database
-	sql   SQL
-	end   int
-	table sqlconn.Table
-	key   TableKey
-	rows  int64
+	db       Database
+	sql      SQL
+	endpoint int
+	table    sqlconn.Table
+	key      TableKey
+	rows     int64
 }
 
-// texts is the select list that gives the key as a Tuple.
-func (p *indexProber) texts() string {
+// keySelectList is the select list that gives the key as a Tuple.
+func (p *indexProber) keySelectList() string {
 	list := make([]string, len(p.key.Columns))
 	for i, c := range p.key.Columns {
-		list[i] = p.sql.Text(c.Kind, p.key.Values[i])
+		list[i] = p.sql.KeyText(c.Kind, p.key.Expressions[i])
 	}
 	return strings.Join(list, ", ")
 }
 
-// Ends implements Prober.
-func (p *indexProber) Ends(ctx context.Context) (first, last Tuple, err error) {
+// MinMax implements Prober.
+func (p *indexProber) MinMax(ctx context.Context) (first, last Tuple, err error) {
 	condition := ""
 	if p.key.Nullable {
 		condition = " WHERE " + p.sql.Quote(p.key.Columns[0].Name) + " IS NOT NULL"
 	}
-	first, err = p.one(ctx, p.texts(), condition, "")
+	first, err = p.firstKey(ctx, p.keySelectList(), condition, "")
 	if err != nil || first == nil {
 		return nil, nil, err
 	}
-	last, err = p.one(ctx, p.texts(), condition, " DESC")
+	last, err = p.firstKey(ctx, p.keySelectList(), condition, " DESC")
 	return first, last, err
 }
 
-// Cut implements Prober. The WHERE clause has only the guess, so it costs one look-up. The server
+// SeekBoundary implements Prober. The WHERE clause has only the guess, so it costs one look-up. The server
 // then checks in its collation whether the row is within (after, upTo].
-func (p *indexProber) Cut(ctx context.Context, after, guess, upTo Tuple) (key, before Tuple, err error) {
+func (p *indexProber) SeekBoundary(ctx context.Context, after, guess, upTo Tuple) (key, before Tuple, err error) {
 	columns := p.key.Columns
-	within := "CASE WHEN " + p.sql.After(columns, after) + " AND " + p.sql.UpTo(columns, upTo) + " THEN 1 ELSE 0 END"
-	row, err := p.one(ctx, p.texts()+", "+within, " WHERE "+p.sql.From(columns, guess), "")
-	if e, ok := p.db.(Estimator); ok && err != nil && e.IsForeign(err) {
+	within := "CASE WHEN " + p.sql.After(columns, after) + " AND " + p.sql.AtOrBefore(columns, upTo) + " THEN 1 ELSE 0 END"
+	row, err := p.firstKey(ctx, p.keySelectList()+", "+within, " WHERE "+p.sql.AtOrAfter(columns, guess), "")
+	if e, ok := p.db.(Estimator); ok && err != nil && e.IsCharsetMismatch(err) {
 		return nil, nil, nil
 	}
 	if err != nil || row == nil || row[len(row)-1] != "1" {
 		return nil, nil, err
 	}
 	key = row[:len(row)-1]
-	before, err = p.one(ctx, p.texts(), " WHERE "+p.sql.Before(columns, key), " DESC")
+	before, err = p.firstKey(ctx, p.keySelectList(), " WHERE "+p.sql.Before(columns, key), " DESC")
 	return key, before, err
 }
 
 func (p *indexProber) from() string { return p.table.Quoted(p.sql.Quotes) + p.key.Hint }
 
-func (p *indexProber) one(ctx context.Context, list, condition, direction string) (Tuple, error) {
-	row, err := p.db.Row(ctx, p.end, p.sql.First("SELECT "+list+" FROM "+p.from()+condition+" ORDER BY "+p.sql.Order(p.key.Columns, "", direction), 1))
+func (p *indexProber) firstKey(ctx context.Context, list, condition, direction string) (Tuple, error) {
+	row, err := p.db.QueryRow(ctx, p.endpoint, p.sql.Limit("SELECT "+list+" FROM "+p.from()+condition+" ORDER BY "+p.sql.OrderBy(p.key.Columns, "", direction), 1))
 	if err != nil || row == nil {
 		return nil, err
 	}
@@ -87,9 +87,9 @@ func (p *indexProber) one(ctx context.Context, list, condition, direction string
 // hasMore reports whether there are more than n rows with a key; it walks over n entries of
 // the index.
 func (p *indexProber) hasMore(ctx context.Context, n int64) (bool, error) {
-	query := p.sql.First("SELECT 1 AS a FROM "+p.from()+" ORDER BY "+p.sql.Order(p.key.Columns, "", ""), int(n)+1)
-	row, err := p.db.Row(ctx, p.end, "SELECT COUNT(*) FROM ("+query+") weft_query")
-	return cell(row) == strconv.FormatInt(n+1, 10), err
+	query := p.sql.Limit("SELECT 1 AS a FROM "+p.from()+" ORDER BY "+p.sql.OrderBy(p.key.Columns, "", ""), int(n)+1)
+	row, err := p.db.QueryRow(ctx, p.endpoint, "SELECT COUNT(*) FROM ("+query+") weft_query")
+	return firstCell(row) == strconv.FormatInt(n+1, 10), err
 }
 
 // Estimate implements Prober.
@@ -99,7 +99,7 @@ func (p *indexProber) Estimate(ctx context.Context, r Range) (int64, error) {
 		return p.rows, nil
 	}
 	if e, ok := p.db.(Estimator); ok {
-		return e.Estimate(ctx, p.end, p.table, p.key, condition)
+		return e.Estimate(ctx, p.endpoint, p.table, p.key, condition)
 	}
 	return -1, nil
 }

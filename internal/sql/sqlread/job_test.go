@@ -24,7 +24,7 @@ func testJob(t *testing.T, change func(*Config, *sqlconn.Endpoint)) Job {
 		change(&c, &e)
 	}
 	s := testSQL
-	s.Text = func(_ plugins.Kind, expression string) string { return expression }
+	s.KeyText = func(_ plugins.Kind, expression string) string { return expression }
 	j, err := NewJob(&c, s, plugins.Setup{Dialect: plugins.DialectDataX}, []sqlconn.Endpoint{e}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -43,20 +43,20 @@ func TestQueryOfSplit(t *testing.T) {
 		c.Column = sqlconn.Columns{{Name: "v"}, {Name: "k", Value: &one}, {Name: "now()"}, {Name: "c"}}
 		c.Where = "v > 0"
 	})
-	columns, err := j.Layout([]plugins.Column{{Name: "v"}, {Name: "now()"}, {Name: "c"}})
+	columns, err := j.ReaderColumns([]plugins.Column{{Name: "v"}, {Name: "now()"}, {Name: "c"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	s := Split{Key: testKey[2:], Ordered: true, Range: Range{Low: Tuple{"5"}, High: Tuple{"9"}}}
 	want := "SELECT `c`, `v`, now() FROM `s`.`a` WHERE `c` > 7 AND `c` < 9 AND (v > 0) ORDER BY `a`.`c`"
-	if got := j.Query(j.Selection(s, columns), s, Tuple{"7"}); got != want {
+	if got := j.Query(j.SelectFor(s, columns), s, Tuple{"7"}); got != want {
 		t.Errorf("%s\nwant %s", got, want)
 	}
-	outs, constants, err := j.Outs(s, columns)
-	if diff := cmp.Diff([]int{3, 0, 2}, outs); diff != "" || err != nil || len(constants) != 1 || constants[0].Out != 1 {
+	outs, constants, err := j.BatchIndexes(s, columns)
+	if diff := cmp.Diff([]int{3, 0, 2}, outs); diff != "" || err != nil || len(constants) != 1 || constants[0].BatchIndex != 1 {
 		t.Errorf("%s, constants %v, %v", diff, constants, err)
 	}
-	j.ByRow = true
+	j.RowComparison = true
 	if got := j.After(testKey, Tuple{"5", "x"}); got != "(`a`, `b`) > (5, 'x')" {
 		t.Error(got)
 	}
@@ -71,7 +71,7 @@ type answers struct {
 	asked  []string
 }
 
-func (a *answers) Row(_ context.Context, _ int, query string) ([]*string, error) {
+func (a *answers) QueryRow(_ context.Context, _ int, query string) ([]*string, error) {
 	a.asked = append(a.asked, query)
 	var row []*string
 	for i := range a.row {
@@ -80,13 +80,15 @@ func (a *answers) Row(_ context.Context, _ int, query string) ([]*string, error)
 	return row, nil
 }
 
-func (a *answers) Columns(context.Context, int, string) ([]plugins.Column, error) {
+func (a *answers) QueryColumns(context.Context, int, string) ([]plugins.Column, error) {
 	return append([]plugins.Column{a.column}, a.more...), nil
 }
 
-func (a *answers) Tables(context.Context, int, sqlconn.Table) ([]string, error) { return a.tables, nil }
+func (a *answers) ListTables(context.Context, int, sqlconn.Table) ([]string, error) {
+	return a.tables, nil
+}
 
-func (a *answers) Fault(op string, err error) error { return fmt.Errorf("%s: %w", op, err) }
+func (a *answers) WrapError(op string, err error) error { return fmt.Errorf("%s: %w", op, err) }
 
 // Containers learn from the plan which tables a pattern has found.
 func TestTablesOfAPattern(t *testing.T) {
@@ -105,11 +107,11 @@ func TestTablesOfAPattern(t *testing.T) {
 	later := testJob(t, pattern)
 	var got []string
 	for i := range list {
-		s, _, err := later.Parse(list[len(list)-1-i], "")
+		s, _, err := later.ParseSplit(list[len(list)-1-i], "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		got = append(got, later.Relation(s))
+		got = append(got, later.FromItem(s))
 	}
 	if diff := cmp.Diff([]string{"`b`", "`s`.`user_2`", "`s`.`user_10`", "`s`.`user_1`"}, got); diff != "" {
 		t.Error(diff)
@@ -130,17 +132,17 @@ func TestSplitsOfQuery(t *testing.T) {
 		c.SplitPk = "id"
 	})
 	a := &answers{row: []string{"1", "100"}, column: plugins.Column{Kind: plugins.KindInt64}}
-	list, err := j.splits(8, nil, func(whole Split, pieces int) ([]Split, error) { return j.cutQuery(t.Context(), a, whole, pieces) })
+	list, err := j.splits(8, nil, func(whole Split, pieces int) ([]Split, error) { return j.splitQuery(t.Context(), a, whole, pieces) })
 	if err != nil {
 		t.Fatal(err)
 	}
 	var labels []string
 	for _, s := range list {
 		labels = append(labels, s.Label)
-		if _, _, err := j.Parse(s, ""); err != nil {
+		if _, _, err := j.ParseSplit(s, ""); err != nil {
 			t.Error(err)
 		}
-		if _, _, err := j.Parse(s, `["1"]`); plugins.ReasonOf(err) != plugins.ReasonChanged {
+		if _, _, err := j.ParseSplit(s, `["1"]`); plugins.ReasonOf(err) != plugins.ReasonChanged {
 			t.Errorf("a position in a split without any: %v", err)
 		}
 	}
@@ -183,7 +185,7 @@ func TestIncrementWithoutAnEnd(t *testing.T) {
 	}{
 		{plugins.KindDatetime, "9999-12-31 00:00:00", false}, {plugins.KindTimestamp, "infinity", false}, {plugins.KindDecimal, "NaN", false},
 		{plugins.KindDate, "2999-01-01", false}, {plugins.KindDate, time.Now().Format(time.DateOnly), true},
-		{plugins.KindDatetime, time.Now().Add(14 * time.Hour).UTC().Format(clockForm), true}, {plugins.KindInt64, "9", true},
+		{plugins.KindDatetime, time.Now().Add(14 * time.Hour).UTC().Format(datetimeLayout), true}, {plugins.KindInt64, "9", true},
 	} {
 		a := &answers{row: []string{c.value}, column: plugins.Column{Kind: c.kind}}
 		n, err := j.Increments(t.Context(), a, plugins.Setup{})
@@ -229,31 +231,31 @@ func TestGrows(t *testing.T) {
 
 // shelf is a Database with one table, which is never read; the second of the job is gone.
 type shelf struct {
-	Rows
+	RowSource
 	answers
 	table Table
 }
 
-func (s *shelf) Greet(context.Context, int) (string, error) { return "connected", nil }
+func (s *shelf) DescribeServer(context.Context, int) (string, error) { return "connected", nil }
 
-func (s *shelf) Declared(_ context.Context, _ int, t sqlconn.Table) ([]TableColumn, error) {
+func (s *shelf) TableColumns(_ context.Context, _ int, t sqlconn.Table) ([]TableColumn, error) {
 	return s.table.Columns, nil
 }
 
-func (s *shelf) Table(_ context.Context, _ int, t sqlconn.Table) (Table, error) {
+func (s *shelf) DescribeTable(_ context.Context, _ int, t sqlconn.Table) (Table, error) {
 	if t.Name == "b" {
 		return Table{}, errors.New("gone")
 	}
 	return s.table, nil
 }
 
-func (s *shelf) Result(ctx context.Context, end int, query string) ([]plugins.Column, error) {
-	return s.Columns(ctx, end, query)
+func (s *shelf) ResultColumns(ctx context.Context, end int, query string) ([]plugins.Column, error) {
+	return s.QueryColumns(ctx, end, query)
 }
 
-func (s *shelf) Parse(context.Context, int, string) error { return nil }
+func (s *shelf) CheckQuery(context.Context, int, string) error { return nil }
 
-func (s *shelf) IsMissing(error) bool { return false }
+func (s *shelf) IsTableMissing(error) bool { return false }
 
 // Each finding stands under the setting that it is about.
 func TestCheck(t *testing.T) {

@@ -16,10 +16,10 @@ type KeyColumn struct {
 	// values lies. Bytes are given in hexadecimal, all other kinds in their
 	// canonical text.
 	Kind plugins.Kind `json:"kind"`
-	// Turned says that the values are UUIDs ordered by their groups from the
+	// ReversedUUID says that the values are UUIDs ordered by their groups from the
 	// last to the first, as MariaDB's type uuid is.
-	Turned bool `json:"turned,omitempty"`
-	// Type is the declared type, for SQL.Bound. It may be empty.
+	ReversedUUID bool `json:"turned,omitempty"`
+	// Type is the declared type, for SQL.TypedLiteral. It may be empty.
 	Type string `json:"type,omitempty"`
 }
 
@@ -39,15 +39,15 @@ type Range struct {
 func Label(key []KeyColumn, r Range) string {
 	var parts []string
 	if len(r.Low) > 0 {
-		parts = append(parts, side(key, r.Low, ">="))
+		parts = append(parts, formatBound(key, r.Low, ">="))
 	}
 	if len(r.High) > 0 {
-		parts = append(parts, side(key, r.High, "<"))
+		parts = append(parts, formatBound(key, r.High, "<"))
 	}
 	return strings.Join(parts, " and ")
 }
 
-func side(key []KeyColumn, t Tuple, op string) string {
+func formatBound(key []KeyColumn, t Tuple, op string) string {
 	names, values := make([]string, len(t)), make([]string, len(t))
 	for i := range t {
 		names[i], values[i] = key[i].Name, shorten(t[i])

@@ -10,24 +10,24 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Between guesses values between low and high, the best first. For numbers and times the middle is
-// enough. Only the server knows the collation of text, so Between also tries prefixes of low
+// Midpoints guesses values between low and high, the best first. For numbers and times the middle is
+// enough. Only the server knows the collation of text, so Midpoints also tries prefixes of low
 // followed by letters from all over the alphabet.
-func Between(column KeyColumn, low, high string) []string {
+func Midpoints(column KeyColumn, low, high string) []string {
 	var list []string
-	if column.Turned {
+	if column.ReversedUUID {
 		list = betweenUUIDs(low, high)
 	}
 	for _, percent := range []int{50, 25, 75} {
-		guess, ok := Middle(column.Kind, low, high, percent)
-		if column.Turned {
+		guess, ok := Midpoint(column.Kind, low, high, percent)
+		if column.ReversedUUID {
 			guess, ok = middleUUID(low, high, percent)
 		}
 		if ok && !slices.Contains(list, guess) {
 			list = append(list, guess)
 		}
 	}
-	if column.Kind == plugins.KindString && !column.Turned {
+	if column.Kind == plugins.KindString && !column.ReversedUUID {
 		list = append(list, lettersAfter(low, high)...)
 	}
 	return list
@@ -59,9 +59,9 @@ func betweenUUIDs(low, high string) []string {
 	}
 	var list []string
 	for _, percent := range []int{50, 25, 75} {
-		if guess, ok := middleUUID(turnUUID(low), turnUUID(high), percent); ok {
+		if guess, ok := middleUUID(reverseUUIDGroups(low), reverseUUIDGroups(high), percent); ok {
 			// Version and variant decide where the server puts a UUID.
-			text := []byte(turnUUID(guess))
+			text := []byte(reverseUUIDGroups(guess))
 			text[14], text[19] = low[14], low[19]
 			list = append(list, string(text))
 		}
@@ -69,9 +69,9 @@ func betweenUUIDs(low, high string) []string {
 	return list
 }
 
-// turnUUID turns 8-4-4-4-12 digits into 12_4_4_4_8 with the groups in reverse,
+// reverseUUIDGroups turns 8-4-4-4-12 digits into 12_4_4_4_8 with the groups in reverse,
 // and back.
-func turnUUID(text string) string {
+func reverseUUIDGroups(text string) string {
 	groups := []string{text[0:8], text[9:13], text[14:18], text[19:23], text[24:36]}
 	if text[8] == '-' {
 		return groups[4] + "_" + groups[3] + "_" + groups[2] + "_" + groups[1] + "_" + groups[0]
@@ -100,10 +100,10 @@ func middleUUID(low, high string, percent int) (string, bool) {
 
 func digitsOnly(uuid string) string { return strings.NewReplacer("-", "", "_", "").Replace(uuid) }
 
-// Middle returns a value between low and high, at percent of the distance. Both are canonical texts
+// Midpoint returns a value between low and high, at percent of the distance. Both are canonical texts
 // of kind, and low is the smaller. Numbers and times are exact. Strings are ordered by code points,
 // so the server's collation may sort the result elsewhere. ok is false if there is no such value.
-func Middle(kind plugins.Kind, low, high string, percent int) (guess string, ok bool) {
+func Midpoint(kind plugins.Kind, low, high string, percent int) (guess string, ok bool) {
 	switch kind {
 	case plugins.KindString:
 		return middleText(low, high, percent)
@@ -112,7 +112,7 @@ func Middle(kind plugins.Kind, low, high string, percent int) (guess string, ok 
 	case plugins.KindDecimal:
 		return middleDecimal(low, high, percent)
 	}
-	a, b := number(kind, low), number(kind, high)
+	a, b := keyToInt(kind, low), keyToInt(kind, high)
 	if a == nil || b == nil {
 		return "", false
 	}
@@ -120,7 +120,7 @@ func Middle(kind plugins.Kind, low, high string, percent int) (guess string, ok 
 	if !ok {
 		return "", false
 	}
-	return numberText(kind, m), true
+	return intToKey(kind, m), true
 }
 
 // middleInt returns a number m with a < m <= b.
@@ -137,9 +137,9 @@ func middleInt(a, b *big.Int, percent int) (*big.Int, bool) {
 	return m, true
 }
 
-// number parses an integer or a time; nil if text is neither. It returns a big.Int because the
+// keyToInt parses an integer or a time; nil if text is neither. It returns a big.Int because the
 // distance of two 64-bit values needs 65 bits.
-func number(kind plugins.Kind, text string) *big.Int {
+func keyToInt(kind plugins.Kind, text string) *big.Int {
 	if kind == plugins.KindInt64 || kind == plugins.KindUint64 {
 		n, ok := new(big.Int).SetString(text, 10)
 		if !ok {
@@ -159,7 +159,7 @@ func number(kind plugins.Kind, text string) *big.Int {
 	return big.NewInt(v.Ints[0])
 }
 
-func numberText(kind plugins.Kind, n *big.Int) string {
+func intToKey(kind plugins.Kind, n *big.Int) string {
 	if kind == plugins.KindInt64 || kind == plugins.KindUint64 {
 		return n.String()
 	}
@@ -181,8 +181,8 @@ func middleDecimal(low, high string, percent int) (string, bool) {
 	return m.FloatString(len(fraction) + 1), true
 }
 
-// window is the number of runes after the common prefix that middleText uses.
-const window = 6
+// comparedRunes is the number of runes after the common prefix that middleText uses.
+const comparedRunes = 6
 
 // middleText treats the runes after the common prefix as digits. It skips surrogates.
 func middleText(low, high string, percent int) (string, bool) {
@@ -194,9 +194,9 @@ func middleText(low, high string, percent int) (string, bool) {
 	if !ok {
 		return "", false
 	}
-	digits := make([]rune, window)
+	digits := make([]rune, comparedRunes)
 	rest := new(big.Int)
-	for i := window - 1; i >= 0; i-- {
+	for i := comparedRunes - 1; i >= 0; i-- {
 		m.QuoRem(m, base, rest)
 		digits[i] = rune(rest.Int64()) - 1
 	}
@@ -217,7 +217,7 @@ func middleText(low, high string, percent int) (string, bool) {
 
 func digitsOf(text []rune, base *big.Int) *big.Int {
 	n := new(big.Int)
-	for i := range window {
+	for i := range comparedRunes {
 		n.Mul(n, base)
 		if i < len(text) {
 			n.Add(n, big.NewInt(int64(text[i])+1))

@@ -12,8 +12,8 @@ import (
 
 // Constant is a column that every row gets.
 type Constant struct {
-	// Out is its index in the plan's columns.
-	Out int
+	// BatchIndex is its index in the plan's columns.
+	BatchIndex int
 	// Value holds the one value.
 	Value plugins.Vector
 }
@@ -21,43 +21,43 @@ type Constant struct {
 // EndRow appends the constants to the row that is being read, and ends it.
 func EndRow(b *plugins.Batch, constants []Constant, size int) {
 	for i := range constants {
-		b.Columns[constants[i].Out].Append(&constants[i].Value, 0)
+		b.Columns[constants[i].BatchIndex].Append(&constants[i].Value, 0)
 	}
 	b.EndRow(size)
 }
 
-// entry is one entry of a select list.
-type entry struct {
+// selectEntry is one entry of a select list.
+type selectEntry struct {
 	sql string
 	// column is set if the entry is a plain table column. For an expression, name, type and values
 	// come only from the result.
 	column string
 }
 
-// everything is the entry for all columns that a table or query shows.
-var everything = entry{sql: "*"}
+// starEntry is the entry for all columns that a table or query shows.
+var starEntry = selectEntry{sql: "*"}
 
 // isStar reports whether an entry stands for any number of columns: *, t.*.
-func (e entry) isStar() bool { return strings.HasSuffix(e.sql, "*") }
+func (e selectEntry) isStar() bool { return strings.HasSuffix(e.sql, "*") }
 
-// Selection returns what to select for a split: the key, then the plan's columns in order. Before
+// SelectFor returns what to select for a split: the key, then the plan's columns in order. Before
 // the plan exists, columns is nil and the job's list is used.
-func (j Job) Selection(s Split, columns []plugins.Column) Selection {
-	q := Selection{From: j.Relation(s), Where: strings.TrimSpace(j.Where)}
-	if j.isWhole(s) {
+func (j Job) SelectFor(s Split, columns []plugins.Column) Select {
+	q := Select{From: j.FromItem(s), Where: strings.TrimSpace(j.Where)}
+	if j.isQuerySQL(s) {
 		q.Where = ""
 	}
-	if e := j.Ends[s.Endpoint]; len(e.Queries) == 0 {
+	if e := j.Endpoints[s.Endpoint]; len(e.Queries) == 0 {
 		q.Table = j.Quote(e.Tables[s.Table].Name)
 	}
-	var list []entry
+	var list []selectEntry
 	if columns == nil {
 		list = j.entries()
 	} else {
 		list, _ = j.selectList(s, columns)
 	}
 	if len(list) == 0 { // only constants: still select each row
-		list = []entry{{sql: "1"}}
+		list = []selectEntry{{sql: "1"}}
 	}
 	for _, e := range list {
 		q.List = append(q.List, e.sql)
@@ -65,23 +65,23 @@ func (j Job) Selection(s Split, columns []plugins.Column) Selection {
 	return q
 }
 
-// takesAll reports whether the job takes all columns, in the order in which they come.
-func (j Job) takesAll() bool { return j.Column.All() || j.byPosition || j.HasQueries() }
+// selectsAll reports whether the job takes all columns, in the order in which they come.
+func (j Job) selectsAll() bool { return j.Column.All() || j.byPosition || j.HasQueries() }
 
 // entries returns the select list that the job asks for.
-func (j Job) entries() []entry {
-	if j.takesAll() {
-		return []entry{everything}
+func (j Job) entries() []selectEntry {
+	if j.selectsAll() {
+		return []selectEntry{starEntry}
 	}
-	var list []entry
+	var list []selectEntry
 	for _, spec := range j.Column {
 		switch {
 		case spec.Value != nil:
 		case j.isExpression(spec.Name):
-			list = append(list, entry{sql: spec.Name})
+			list = append(list, selectEntry{sql: spec.Name})
 		default:
 			name, _ := j.Unquote(spec.Name)
-			list = append(list, entry{j.Quote(name), name})
+			list = append(list, selectEntry{j.Quote(name), name})
 		}
 	}
 	return list
@@ -91,15 +91,15 @@ func (j Job) isExpression(name string) bool { return j.Expressions && j.IsExpres
 
 // sources returns the entry that each column of the plan comes from, constants left
 // out. The lengths differ if an entry stands for several columns.
-func (j Job) sources(s Split, columns []plugins.Column) []entry {
+func (j Job) sources(s Split, columns []plugins.Column) []selectEntry {
 	list := j.entries()
-	if len(j.Ends[s.Endpoint].Queries) > 0 || len(list) != 1 || list[0] != everything {
+	if len(j.Endpoints[s.Endpoint].Queries) > 0 || len(list) != 1 || list[0] != starEntry {
 		return list
 	}
 	list = nil
 	for _, c := range columns {
 		if c.Constant == nil {
-			list = append(list, entry{j.Quote(c.Name), c.Name})
+			list = append(list, selectEntry{j.Quote(c.Name), c.Name})
 		}
 	}
 	return list
@@ -108,7 +108,7 @@ func (j Job) sources(s Split, columns []plugins.Column) []entry {
 // selectList returns the select list, key first, and the plan index of each result column; -1 for a key
 // column that is read only for the position. Only a plain column can serve as a key column. An
 // equal name is not enough: md5(phone) AS phone.
-func (j Job) selectList(s Split, columns []plugins.Column) (list []entry, outs []int) {
+func (j Job) selectList(s Split, columns []plugins.Column) (list []selectEntry, batchIndexes []int) {
 	var rest []int
 	for i, c := range columns {
 		if c.Constant == nil {
@@ -121,40 +121,40 @@ func (j Job) selectList(s Split, columns []plugins.Column) (list []entry, outs [
 		for _, k := range s.Key {
 			out, at := -1, -1
 			if matched {
-				at = slices.IndexFunc(sources, func(e entry) bool { return e.column != "" && j.Same(e.column, k.Name) })
+				at = slices.IndexFunc(sources, func(e selectEntry) bool { return e.column != "" && j.SameName(e.column, k.Name) })
 			}
 			if at >= 0 {
 				out = rest[at]
 				sources, rest = slices.Delete(slices.Clone(sources), at, at+1), slices.Delete(rest, at, at+1)
 			}
-			list, outs = append(list, entry{j.Quote(k.Name), k.Name}), append(outs, out)
+			list, batchIndexes = append(list, selectEntry{j.Quote(k.Name), k.Name}), append(batchIndexes, out)
 		}
 	}
-	list, outs = append(list, sources...), append(outs, rest...)
+	list, batchIndexes = append(list, sources...), append(batchIndexes, rest...)
 	if len(list) == 0 {
-		return []entry{{sql: "1"}}, []int{-1}
+		return []selectEntry{{sql: "1"}}, []int{-1}
 	}
-	return list, outs
+	return list, batchIndexes
 }
 
-// Outs returns, for each column of a split's result, its index in the plan's
+// BatchIndexes returns, for each column of a split's result, its index in the plan's
 // columns, or -1 for one that is only read for the position; and the constants
 // of the plan.
-func (j Job) Outs(s Split, columns []plugins.Column) ([]int, []Constant, error) {
+func (j Job) BatchIndexes(s Split, columns []plugins.Column) ([]int, []Constant, error) {
 	var constants []Constant
 	for i, c := range columns {
 		if c.Constant == nil {
 			continue
 		}
-		k := Constant{Out: i}
+		k := Constant{BatchIndex: i}
 		k.Value.Reset(c.Kind)
 		if err := plugins.ParseText(&k.Value, []byte(*c.Constant)); err != nil {
 			return nil, nil, sqlconn.Fatal("", plugins.ReasonConfig, "", "constant of column %s: %w", c.Name, err)
 		}
 		constants = append(constants, k)
 	}
-	_, outs := j.selectList(s, columns)
-	return outs, constants, nil
+	_, batchIndexes := j.selectList(s, columns)
+	return batchIndexes, constants, nil
 }
 
 // Origins returns the table column of each plan column; "" for expressions, constants and query
@@ -162,26 +162,26 @@ func (j Job) Outs(s Split, columns []plugins.Column) ([]int, []Constant, error) 
 func (j Job) Origins(s Split, columns []plugins.Column) []string {
 	origins := make([]string, len(columns))
 	sources := j.sources(s, columns)
-	if len(j.Ends[s.Endpoint].Queries) > 0 {
+	if len(j.Endpoints[s.Endpoint].Queries) > 0 {
 		return origins
 	}
-	var places []int
+	var indexes []int
 	for i, c := range columns {
 		if c.Constant == nil {
-			places = append(places, i)
+			indexes = append(indexes, i)
 		}
 	}
-	if len(places) == len(sources) {
-		for n, at := range places {
+	if len(indexes) == len(sources) {
+		for n, at := range indexes {
 			origins[at] = sources[n].column
 		}
 	}
 	return origins
 }
 
-// Computed returns the SQL of those of the job's columns that are expressions, joined
+// SelectedExpressions returns the SQL of those of the job's columns that are expressions, joined
 // by commas; "" if there are none.
-func (j Job) Computed() string {
+func (j Job) SelectedExpressions() string {
 	var list []string
 	for _, e := range j.entries() {
 		if e.column == "" && !e.isStar() {
@@ -191,17 +191,17 @@ func (j Job) Computed() string {
 	return strings.Join(list, ", ")
 }
 
-// Layout converts result columns to the reader's columns. It inserts constants and makes names
+// ReaderColumns converts result columns to the reader's columns. It inserts constants and makes names
 // unique.
-func (j Job) Layout(result []plugins.Column) ([]plugins.Column, error) {
+func (j Job) ReaderColumns(result []plugins.Column) ([]plugins.Column, error) {
 	columns := result
-	if !j.takesAll() {
+	if !j.selectsAll() {
 		var err error
 		if columns, err = j.withConstants(result); err != nil {
 			return nil, err
 		}
 	}
-	return j.distinct(columns), nil
+	return j.uniqueNames(columns), nil
 }
 
 func (j Job) withConstants(result []plugins.Column) ([]plugins.Column, error) {
@@ -209,7 +209,7 @@ func (j Job) withConstants(result []plugins.Column) ([]plugins.Column, error) {
 	for _, spec := range j.Column {
 		if spec.Value != nil {
 			constants++
-		} else if (entry{sql: spec.Name}).isStar() {
+		} else if (selectEntry{sql: spec.Name}).isStar() {
 			stars++
 		}
 	}
@@ -227,7 +227,7 @@ func (j Job) withConstants(result []plugins.Column) ([]plugins.Column, error) {
 		case spec.Value != nil:
 			columns = append(columns, constantOf(spec))
 			continue
-		case (entry{sql: spec.Name}).isStar():
+		case (selectEntry{sql: spec.Name}).isStar():
 			width = wide
 		}
 		columns, result = append(columns, result[:width]...), result[width:]
@@ -235,12 +235,12 @@ func (j Job) withConstants(result []plugins.Column) ([]plugins.Column, error) {
 	return columns, nil
 }
 
-// distinct makes names unique, for targets that match by name. A second id becomes id_2, and an
+// uniqueNames makes names unique, for targets that match by name. A second id becomes id_2, and an
 // unnamed third column column_3.
-func (j Job) distinct(columns []plugins.Column) []plugins.Column {
+func (j Job) uniqueNames(columns []plugins.Column) []plugins.Column {
 	taken := make(map[string]bool, len(columns))
 	key := func(name string) string {
-		if j.AnyCase {
+		if j.CaseInsensitive {
 			return strings.ToLower(name)
 		}
 		return name

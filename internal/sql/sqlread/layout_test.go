@@ -38,8 +38,8 @@ func TestColumnsOfTheKey(t *testing.T) {
 		for i := range plan {
 			plan[i].Name = c.plan[i]
 		}
-		list := strings.Join(j.Selection(s, plan).List, ", ")
-		outs, _, err := j.Outs(s, plan)
+		list := strings.Join(j.SelectFor(s, plan).List, ", ")
+		outs, _, err := j.BatchIndexes(s, plan)
 		if diff := cmp.Diff(c.outs, outs); list != c.list || diff != "" || err != nil {
 			t.Errorf("%v: %s, %v %s", c.column, list, err, diff)
 		}
@@ -57,7 +57,7 @@ func TestNamesAreDistinct(t *testing.T) {
 	}
 	anyCase := testJob(t, nil)
 	exact := anyCase
-	exact.AnyCase = false
+	exact.CaseInsensitive = false
 	for _, c := range []struct {
 		j         Job
 		got, want []plugins.Column
@@ -66,7 +66,7 @@ func TestNamesAreDistinct(t *testing.T) {
 		{exact, names("userId", "userid", "userid"), names("userId", "userid", "userid_2")},
 		{exact, names("", "column_1"), names("column_1_2", "column_1")},
 	} {
-		got, err := c.j.Layout(c.got)
+		got, err := c.j.ReaderColumns(c.got)
 		if diff := cmp.Diff(c.want, got); diff != "" || err != nil {
 			t.Errorf("%v %s", err, diff)
 		}
@@ -79,8 +79,8 @@ func TestOldJobsReadConnectionAlone(t *testing.T) {
 	for dialect, want := range map[plugins.Dialect]int{plugins.DialectNative: 2, plugins.DialectFlinkX: 1, plugins.DialectDataX: 1} {
 		config := NewConfig()
 		j, err := NewJob(&config, testSQL, plugins.Setup{Dialect: dialect}, ends, nil)
-		if err != nil || len(j.Ends) != want || j.Ends[0].Key != "connection[0]" {
-			t.Errorf("%s: %+v, %v", dialect, j.Ends, err)
+		if err != nil || len(j.Endpoints) != want || j.Endpoints[0].Key != "connection[0]" {
+			t.Errorf("%s: %+v, %v", dialect, j.Endpoints, err)
 		}
 	}
 }
@@ -122,7 +122,7 @@ func TestColumnsOfCustomSQL(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.Join(j.Selection(Split{}, plan).List, ", "); got != c.want {
+		if got := strings.Join(j.SelectFor(Split{}, plan).List, ", "); got != c.want {
 			t.Errorf("%v: %s, want %s", c.found, got, c.want)
 		}
 	}

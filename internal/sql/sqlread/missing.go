@@ -13,14 +13,14 @@ import (
 // CheckNames refuses settings that name missing columns. If columns is empty, it leaves the error
 // to the query.
 func (j Job) CheckNames(columns []TableColumn) error {
-	for _, f := range j.missing(columns) {
+	for _, f := range j.missingColumns(columns) {
 		return sqlconn.Fatal("", f.Reason, f.Hint, "%s: %s", f.Key, f.Text)
 	}
 	return nil
 }
 
-// missing reports every column that a setting names and the table lacks.
-func (j Job) missing(columns []TableColumn) []plugins.Finding {
+// missingColumns reports every column that a setting names and the table lacks.
+func (j Job) missingColumns(columns []TableColumn) []plugins.Finding {
 	if len(columns) == 0 {
 		return nil
 	}
@@ -28,11 +28,11 @@ func (j Job) missing(columns []TableColumn) []plugins.Finding {
 	for i := range names {
 		names[i] = columns[i].Name
 	}
-	j.recognise(names)
+	j.quoteKnownNames(names)
 	var found []plugins.Finding
 	for _, wanted := range j.wantedNames() {
-		if slices.ContainsFunc(names, func(name string) bool { return j.Same(name, wanted.name) }) ||
-			wanted.key == "splitPk" && indexOf(columns, wanted.name) >= 0 {
+		if slices.ContainsFunc(names, func(name string) bool { return j.SameName(name, wanted.name) }) ||
+			wanted.key == "splitPk" && columnIndex(columns, wanted.name) >= 0 {
 			continue
 		}
 		hint := "the table has " + sqlconn.ShortList(names)
@@ -53,7 +53,7 @@ type wantedName struct{ key, name string }
 
 func (j Job) wantedNames() []wantedName {
 	var list []wantedName
-	if !j.takesAll() {
+	if !j.selectsAll() {
 		for i, spec := range j.Column {
 			if spec.Value == nil && !j.isExpression(spec.Name) {
 				name, _ := j.Unquote(spec.Name)

@@ -13,14 +13,14 @@ import (
 // openSplit is the split that a Reader reads.
 type openSplit struct {
 	Split
-	isOpen   bool
-	behind   Tuple // the key of the last row read, or where the split was opened
-	position plugins.Position
-	page     page
-	isBegun  bool  // there is a view
-	isRead   bool  // all rows have come
-	failed   error // what the next Read returns
-	losses   int   // connections lost in a row
+	isOpen        bool
+	lastKey       Tuple // the key of the last row read, or where the split was opened
+	position      plugins.Position
+	page          page
+	inTransaction bool  // there is a view
+	isExhausted   bool  // all rows have come
+	err           error // what the next Read returns
+	reconnects    int   // connections lost in a row
 }
 
 // page is the result of one query. A split with positions is read in pages, so that a slow writer
@@ -52,9 +52,9 @@ func pageSize(rows int, took time.Duration) int {
 // again if that split was read to its end.
 func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Position) error {
 	op := "open " + split.String()
-	s, behind, err := r.Job.Parse(split, from)
+	s, after, err := r.Job.ParseSplit(split, from)
 	if err != nil {
-		return r.db.Fault(op, err)
+		return r.db.WrapError(op, err)
 	}
 	if r.Setup.Columns == nil {
 		columns, err := r.Describe(ctx)
@@ -63,68 +63,68 @@ func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 		}
 		r.Setup.Columns = columns
 	}
-	r.open = openSplit{Split: s, isOpen: true, behind: behind, position: from}
+	r.open = openSplit{Split: s, isOpen: true, lastKey: after, position: from}
 	if s.Ordered {
 		r.open.page.limit = r.PageRows
 	}
-	return r.db.Fault(op, r.send(ctx))
+	return r.db.WrapError(op, r.requestPage(ctx))
 }
 
-// send asks for the next page unless one is being read.
-func (r *Reader) send(ctx context.Context) error {
-	o := &r.open
-	if o.page.isSent {
+// requestPage asks for the next page unless one is being read.
+func (r *Reader) requestPage(ctx context.Context) error {
+	split := &r.open
+	if split.page.isSent {
 		return nil
 	}
-	if !o.isBegun {
-		if err := r.db.Begin(ctx, o.Split); err != nil {
+	if !split.inTransaction {
+		if err := r.db.BeginSplit(ctx, split.Split); err != nil {
 			return err
 		}
-		o.isBegun = true
+		split.inTransaction = true
 	}
-	if err := r.db.Send(ctx, o.Split, o.behind, o.page.limit); err != nil {
+	if err := r.db.StartQuery(ctx, split.Split, split.lastKey, split.page.limit); err != nil {
 		return err
 	}
-	o.page = page{isSent: true, limit: o.page.limit, started: time.Now()}
+	split.page = page{isSent: true, limit: split.page.limit, started: time.Now()}
 	return nil
 }
 
 // Read implements plugins.Reader.
 func (r *Reader) Read(ctx context.Context, b *plugins.Batch) error {
-	o := &r.open
+	split := &r.open
 	switch {
-	case !o.isOpen:
+	case !split.isOpen:
 		return errors.New("read: no split is open")
-	case o.failed != nil:
-		return o.failed
+	case split.err != nil:
+		return split.err
 	case ctx.Err() != nil:
 		return ctx.Err()
 	}
 	if err := r.fill(ctx, b); err != nil {
-		o.failed = r.db.Fault("read "+r.Job.Subject(o.Split), err)
+		split.err = r.db.WrapError("read "+r.Job.Subject(split.Split), err)
 		// Deliver the rows read before the connection was lost, so that every retry makes progress.
-		if !o.Ordered || b.RowsRead() == 0 || ctx.Err() != nil || plugins.ClassOf(o.failed) != plugins.Transient {
-			return o.failed
+		if !split.Ordered || b.RowsRead() == 0 || ctx.Err() != nil || plugins.ClassOf(split.err) != plugins.Transient {
+			return split.err
 		}
 	}
 	if b.RowsRead() == 0 {
 		return io.EOF
 	}
-	if o.Ordered {
+	if split.Ordered {
 		var err error
-		if o.position, err = FormatPosition(o.behind); err != nil {
+		if split.position, err = FormatPosition(split.lastKey); err != nil {
 			return err
 		}
 	}
-	b.Position = o.position
+	b.Position = split.position
 	return nil
 }
 
 // fill reads rows, over as many pages as it takes, until the batch is full or the split
 // ends.
 func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
-	for !b.Full() && !r.open.isRead {
-		err := r.send(ctx)
+	for !b.Full() && !r.open.isExhausted {
+		err := r.requestPage(ctx)
 		if err == nil {
 			err = r.fillFromPage(ctx, b)
 		}
@@ -139,29 +139,29 @@ func (r *Reader) fill(ctx context.Context, b *plugins.Batch) error {
 }
 
 func (r *Reader) fillFromPage(ctx context.Context, b *plugins.Batch) error {
-	o, before := &r.open, b.RowsRead()
-	err := r.db.Fill(ctx, b)
+	split, before := &r.open, b.RowsRead()
+	err := r.db.FetchRows(ctx, b)
 	if n := b.RowsRead() - before; n > 0 {
-		o.page.count += n
-		o.losses = 0
-		if o.Ordered {
-			last, lastErr := r.db.Last()
+		split.page.count += n
+		split.reconnects = 0
+		if split.Ordered {
+			last, lastErr := r.db.LastKey()
 			if lastErr != nil {
 				return lastErr
 			}
-			o.behind = last
+			split.lastKey = last
 		}
 	}
 	if err != io.EOF {
 		return err
 	}
-	o.page.isSent = false
-	if o.page.limit > 0 && o.page.count >= int64(o.page.limit) {
-		o.page.limit = pageSize(o.page.limit, time.Since(o.page.started))
+	split.page.isSent = false
+	if split.page.limit > 0 && split.page.count >= int64(split.page.limit) {
+		split.page.limit = pageSize(split.page.limit, time.Since(split.page.started))
 		return nil
 	}
-	o.isRead, o.isBegun = true, false
-	return r.db.End(ctx)
+	split.isExhausted, split.inTransaction = true, false
+	return r.db.EndSplit(ctx)
 }
 
 const maxReconnects = 6
@@ -172,16 +172,16 @@ var reconnectBackoff = retry.Backoff{First: 100 * time.Millisecond}
 // returns cause. The rows in the batch stay. Without a snapshot the rest is read in a new view. A
 // reader with a snapshot joins it again, or fails.
 func (r *Reader) reconnect(ctx context.Context, cause error) error {
-	o := &r.open
-	for try := 1; o.Ordered && o.losses < r.Reconnects && ctx.Err() == nil && plugins.ClassOf(r.db.Fault("", cause)) == plugins.Transient; try++ {
-		o.losses++
-		r.Setup.Log.Warn("the connection was lost; reading on", "split", r.Job.Subject(o.Split), "behind", o.behind, "err", cause)
+	split := &r.open
+	for try := 1; split.Ordered && split.reconnects < r.Reconnects && ctx.Err() == nil && plugins.ClassOf(r.db.WrapError("", cause)) == plugins.Transient; try++ {
+		split.reconnects++
+		r.Setup.Log.Warn("the connection was lost; reading on", "split", r.Job.Subject(split.Split), "behind", split.lastKey, "err", cause)
 		if err := retry.Sleep(ctx, reconnectBackoff.Pause(try)); err != nil {
 			return err
 		}
 		r.db.Disconnect()
-		o.isBegun, o.page.isSent = false, false
-		if cause = r.send(ctx); cause == nil {
+		split.inTransaction, split.page.isSent = false, false
+		if cause = r.requestPage(ctx); cause == nil {
 			return nil
 		}
 	}
@@ -192,7 +192,7 @@ func (r *Reader) reconnect(ctx context.Context, cause error) error {
 // continue.
 func (r *Reader) Patience() time.Duration {
 	if s, ok := r.db.(Suspender); ok && r.open.Ordered {
-		return s.WaitLimit()
+		return s.IdleLimit()
 	}
 	return 0
 }
@@ -203,12 +203,12 @@ func (r *Reader) Pause(ctx context.Context) error {
 	if !ok || !r.open.Ordered || !r.open.page.isSent {
 		return nil
 	}
-	isOver, err := s.Suspend(ctx)
+	txEnded, err := s.Suspend(ctx)
 	if err != nil {
-		return r.db.Fault("pause "+r.Job.Subject(r.open.Split), err)
+		return r.db.WrapError("pause "+r.Job.Subject(r.open.Split), err)
 	}
 	r.open.page.isSent = false
-	r.open.isBegun = !isOver
+	r.open.inTransaction = !txEnded
 	return nil
 }
 

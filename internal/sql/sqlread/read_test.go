@@ -28,7 +28,7 @@ type numbers struct {
 	ends      int
 }
 
-func (n *numbers) Fault(op string, err error) error {
+func (n *numbers) WrapError(op string, err error) error {
 	if err == nil {
 		return nil
 	}
@@ -39,9 +39,9 @@ func (n *numbers) Fault(op string, err error) error {
 	return &plugins.Error{Class: class, Op: op, Err: err}
 }
 
-func (n *numbers) Begin(context.Context, Split) error { n.begins++; return nil }
+func (n *numbers) BeginSplit(context.Context, Split) error { n.begins++; return nil }
 
-func (n *numbers) Send(_ context.Context, _ Split, behind Tuple, rows int) error {
+func (n *numbers) StartQuery(_ context.Context, _ Split, behind Tuple, rows int) error {
 	n.next, n.end = 1, n.last
 	if len(behind) > 0 {
 		at, err := strconv.ParseInt(behind[0], 10, 64)
@@ -57,7 +57,7 @@ func (n *numbers) Send(_ context.Context, _ Split, behind Tuple, rows int) error
 	return nil
 }
 
-func (n *numbers) Fill(_ context.Context, b *plugins.Batch) error {
+func (n *numbers) FetchRows(_ context.Context, b *plugins.Batch) error {
 	for ; !b.Full(); n.next++ {
 		if n.next > n.end {
 			return io.EOF
@@ -72,13 +72,13 @@ func (n *numbers) Fill(_ context.Context, b *plugins.Batch) error {
 	return nil
 }
 
-func (n *numbers) Last() (Tuple, error) { return Tuple{strconv.FormatInt(n.next-1, 10)}, nil }
+func (n *numbers) LastKey() (Tuple, error) { return Tuple{strconv.FormatInt(n.next-1, 10)}, nil }
 
-func (n *numbers) End(context.Context) error { n.ends++; return nil }
+func (n *numbers) EndSplit(context.Context) error { n.ends++; return nil }
 
 func (n *numbers) Disconnect() {}
 
-func (n *numbers) WaitLimit() time.Duration { return time.Minute }
+func (n *numbers) IdleLimit() time.Duration { return time.Minute }
 
 func (n *numbers) Suspend(context.Context) (isOver bool, err error) {
 	n.next, n.end = 0, -1

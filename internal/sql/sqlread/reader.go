@@ -22,9 +22,9 @@ type Reader struct {
 	// Reconnects limits consecutive reconnections.
 	Reconnects int
 
-	db    Database
-	until Increments // fixed by Until
-	open  openSplit
+	db         Database
+	increments Increments // fixed by Until
+	open       openSplit
 }
 
 var (
@@ -44,19 +44,19 @@ var (
 
 // NewReader returns the reader of a job. It does no I/O.
 func NewReader(job Job, setup plugins.Setup, db Database) *Reader {
-	return &Reader{Job: job, Setup: setup, MinRows: minRows, FullRows: fullRows, PageRows: firstPageRows, Reconnects: maxReconnects, db: db}
+	return &Reader{Job: job, Setup: setup, MinRows: minSplitRows, FullRows: fullSplitRows, PageRows: firstPageRows, Reconnects: maxReconnects, db: db}
 }
 
 // ReadTable makes r a reader of one given table, on the first server of the job.
 func (r *Reader) ReadTable(t sqlconn.Table) {
-	end := r.Job.Ends[0]
-	end.Tables = []sqlconn.Table{t}
-	r.Job.Ends = []sqlconn.Endpoint{end}
+	endpoint := r.Job.Endpoints[0]
+	endpoint.Tables = []sqlconn.Table{t}
+	r.Job.Endpoints = []sqlconn.Endpoint{endpoint}
 }
 
 // Explain implements plugins.Explainer.
 func (r *Reader) Explain(split plugins.Split) (string, error) {
-	s, _, err := r.Job.Parse(split, "")
+	s, _, err := r.Job.ParseSplit(split, "")
 	if err != nil {
 		return "", fmt.Errorf("explain %s: %w", split, err)
 	}
@@ -88,6 +88,6 @@ func (r *Reader) Until(ctx context.Context) (location string, ok bool, err error
 	if n == nil || err != nil {
 		return "", false, err
 	}
-	r.until = n
+	r.increments = n
 	return n.Location(), true, nil
 }

@@ -9,15 +9,15 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// catchUpLimit is how long a replica gets to catch up.
-const catchUpLimit = time.Minute
+// maxReplicaWait is how long a replica gets to catch up.
+const maxReplicaWait = time.Minute
 
-// CatchUp waits until the source has all data that existed when the run was planned. A lagging
+// AwaitReplica waits until the source has all data that existed when the run was planned. A lagging
 // replica would miss rows, and an incremental job would never read them. lacks describes what is
-// missing, or returns "". After limit, or a minute at most, CatchUp returns a Fatal error with
+// missing, or returns "". After limit, or a minute at most, AwaitReplica returns a Fatal error with
 // ReasonBehind.
-func CatchUp(ctx context.Context, setup plugins.Setup, limit time.Duration, lacks func(context.Context) (string, error)) error {
-	limit = min(limit, catchUpLimit)
+func AwaitReplica(ctx context.Context, setup plugins.Setup, limit time.Duration, lacks func(context.Context) (string, error)) error {
+	limit = min(limit, maxReplicaWait)
 	var what string
 	done, err := retry.Backoff{First: 50 * time.Millisecond, Most: 2 * time.Second}.Poll(ctx, limit, func() (done bool, err error) {
 		if what, err = lacks(ctx); err == nil && what != "" {
@@ -28,10 +28,10 @@ func CatchUp(ctx context.Context, setup plugins.Setup, limit time.Duration, lack
 	if done || err != nil {
 		return err
 	}
-	return behind(setup.Run, what)
+	return replicaLagError(setup.Run, what)
 }
 
-func behind(run, what string) error {
+func replicaLagError(run, what string) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonBehind,
 		Hint: fmt.Sprintf("what was accepted is kept: weft resume %s goes on when the server has caught up; if it never will, --from-scratch moves what it has now, and --consistency none reads the rest as it is", run),
 		Err:  fmt.Errorf("the server lacks %s, which was there when the run was planned: is it a replica that lags behind?", what)}

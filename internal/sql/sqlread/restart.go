@@ -13,49 +13,49 @@ import (
 // refuseRestart returns an error if a table without new rows has restarted its numbering, as after
 // TRUNCATE. Its rows below the old position would be skipped. An empty table is fine, and so is
 // one that lost only its newest rows.
-func (j Job) refuseRestart(ctx context.Context, a Asker, s Split, n Increment) error {
-	table, isTable := j.allRows(s, n.Column.Name)
-	if table == "" || n.Column.Kind != plugins.KindInt64 && n.Column.Kind != plugins.KindUint64 && n.Column.Kind != plugins.KindDecimal {
+func (j Job) refuseRestart(ctx context.Context, q Querier, s Split, increment Increment) error {
+	table, isTable := j.allRows(s, increment.Column.Name)
+	if table == "" || increment.Column.Kind != plugins.KindInt64 && increment.Column.Kind != plugins.KindUint64 && increment.Column.Kind != plugins.KindDecimal {
 		return nil // a clock does not begin again
 	}
-	key := []KeyColumn{n.Column}
-	row, err := a.Row(ctx, s.Endpoint, j.First("SELECT 1 FROM "+table+" WHERE "+j.From(key, Tuple{n.From}), 1))
+	key := []KeyColumn{increment.Column}
+	row, err := q.QueryRow(ctx, s.Endpoint, j.Limit("SELECT 1 FROM "+table+" WHERE "+j.AtOrAfter(key, Tuple{increment.From}), 1))
 	if err != nil || row != nil {
 		return err
 	}
-	row, err = a.Row(ctx, s.Endpoint, "SELECT "+j.Text(n.Column.Kind, "MAX("+j.Quote(n.Column.Name)+")")+" FROM "+table)
-	newest := cell(row)
+	row, err = q.QueryRow(ctx, s.Endpoint, "SELECT "+j.KeyText(increment.Column.Kind, "MAX("+j.Quote(increment.Column.Name)+")")+" FROM "+table)
+	newest := firstCell(row)
 	if err != nil || newest == "" {
 		return err
 	}
 	next := ""
-	if counter, ok := a.(Counter); ok && isTable {
-		if next, err = counter.Next(ctx, s.Endpoint, table, n.Column.Name); err != nil {
+	if counter, ok := q.(AutoIncrementer); ok && isTable {
+		if next, err = counter.NextAutoIncrement(ctx, s.Endpoint, table, increment.Column.Name); err != nil {
 			next = "" // the account may lack the permission
 		}
 	}
-	if !restarted(newest, n.From, next) {
+	if !restarted(newest, increment.From, next) {
 		return nil
 	}
 	return sqlconn.Fatal("", plugins.ReasonPosition, `give the job another "positionName" to read the table from its start, or from startLocation`,
-		"the last run ended at %[1]s %[2]s, and the newest row has %[3]s now: the table was emptied and counts from a lower number again", n.Column.Name, n.From, newest)
+		"the last run ended at %[1]s %[2]s, and the newest row has %[3]s now: the table was emptied and counts from a lower number again", increment.Column.Name, increment.From, newest)
 }
 
 // allRows returns the FROM item that reads a column without the job's condition: a table, or the
 // job's query if that computes the column. It is "" for a query of several tables.
 func (j Job) allRows(s Split, column string) (relation string, isTable bool) {
-	if len(j.Ends[s.Endpoint].Queries) == 0 {
-		return j.Relation(s), true
+	if len(j.Endpoints[s.Endpoint].Queries) == 0 {
+		return j.FromItem(s), true
 	}
 	query := j.RawQuery(s)
-	named := readFrom().FindAllStringSubmatch(query, -1)
+	named := tableReference().FindAllStringSubmatch(query, -1)
 	if len(named) != 1 || sqltext.HasCommaJoin(query, j.Quotes) {
 		return "", false
 	}
 	if !sqltext.HasAlias(query, column, j.Quotes) {
 		return named[0][1], true
 	}
-	if p, ok := sqltext.SplitSelect(query, j.Quotes); ok && !strings.Contains(p.From, "(") && !overRows().MatchString(p.Head) {
+	if p, ok := sqltext.SplitSelect(query, j.Quotes); ok && !strings.Contains(p.From, "(") && !multiRowSyntax().MatchString(p.Head) {
 		return sqltext.Parenthesize(p.Head) + " weft_query", false
 	}
 	return "", false

@@ -39,20 +39,20 @@ func (r *Reader) selectedRows() selectedRows {
 	if !j.HasQueries() {
 		rows.Condition = sqltext.Mask(j.Where, j.Quotes)
 	}
-	for _, e := range j.Ends {
+	for _, e := range j.Endpoints {
 		rows.Servers = append(rows.Servers, selectedServer{Addresses: e.Addresses(), Scope: e.Scope(j.Session)})
 	}
-	starts, _ := endsOf(r.Setup.StartLocation, j.count()) // the run reports a wrong location
+	starts, _ := splitLocation(r.Setup.StartLocation, j.sourceCount()) // the run reports a wrong location
 	var limits []string
 	if r.Setup.Until != nil {
-		limits, _ = endsOf(*r.Setup.Until, j.count())
+		limits, _ = splitLocation(*r.Setup.Until, j.sourceCount())
 	}
-	for s := range j.tables() {
+	for s := range j.wholeSplits() {
 		source := selectedSource{Name: j.sourceName(s)}
 		if len(limits) > 0 {
 			source.Until, limits = &limits[0], limits[1:]
 		}
-		if len(j.Ends[s.Endpoint].Queries) > 0 {
+		if len(j.Endpoints[s.Endpoint].Queries) > 0 {
 			source.Query = sqltext.Mask(j.RawQuery(s), j.Quotes)
 		}
 		if len(starts) > 0 {
@@ -71,8 +71,8 @@ func (j Job) labels() string {
 			literals = append(literals, string(*spec.Value))
 		}
 	}
-	lists := []string{j.Computed()}
-	for _, e := range j.Ends {
+	lists := []string{j.SelectedExpressions()}
+	for _, e := range j.Endpoints {
 		lists = append(lists, e.Queries...)
 	}
 	for _, sql := range lists {

@@ -29,12 +29,12 @@ type Split struct {
 	Blocks *Blocks `json:"blocks,omitempty"`
 	// Increment limits the split to what is new.
 	Increment *Increment `json:"increment,omitempty"`
-	// Shape is the fingerprint of the columns when the run was planned, of
+	// TableVersion is the fingerprint of the columns when the run was planned, of
 	// databases that need one.
-	Shape string `json:"shape,omitempty"`
-	// Since is the server's log position when the run was planned, in a database-specific format; see
-	// CatchUp. It is empty if unknown.
-	Since string `json:"since,omitempty"`
+	TableVersion string `json:"shape,omitempty"`
+	// LogPosition is the server's log position when the run was planned, in a database-specific format; see
+	// AwaitReplica. It is empty if unknown.
+	LogPosition string `json:"since,omitempty"`
 	// Rows is about how many rows there are; -1 if unknown. Only the plan has it.
 	Rows int64 `json:"-"`
 }
@@ -46,8 +46,8 @@ type Blocks struct {
 	To   int64 `json:"to,omitempty"`
 }
 
-// Selection is a query without the bounds of a split.
-type Selection struct {
+// Select is a query without the bounds of a split.
+type Select struct {
 	// From is the FROM item.
 	From string
 	// List is the select list, in SQL.
@@ -60,35 +60,35 @@ type Selection struct {
 }
 
 // Query returns the query for the rows of a split after the position at.
-func (s SQL) Query(q Selection, p Split, at Tuple) string {
-	query := "SELECT " + strings.Join(q.List, ", ") + " FROM " + q.From + where(s.conditions(q, p, at))
-	if p.Ordered {
-		query += " ORDER BY " + s.Order(p.Key, q.Table, "")
+func (s SQL) Query(q Select, split Split, at Tuple) string {
+	query := "SELECT " + strings.Join(q.List, ", ") + " FROM " + q.From + where(s.conditions(q, split, at))
+	if split.Ordered {
+		query += " ORDER BY " + s.OrderBy(split.Key, q.Table, "")
 	}
 	return query
 }
 
-func (s SQL) conditions(q Selection, p Split, at Tuple) []string {
+func (s SQL) conditions(q Select, split Split, at Tuple) []string {
 	var list []string
-	if p.Null {
-		list = append(list, s.Quote(p.Key[0].Name)+" IS NULL")
+	if split.Null {
+		list = append(list, s.Quote(split.Key[0].Name)+" IS NULL")
 	}
-	within := p.Range
+	within := split.Range
 	if len(at) > 0 {
 		within.Low = nil // the position lies after it
-		list = append(list, s.After(p.Key, at))
+		list = append(list, s.After(split.Key, at))
 	}
-	if text := s.Within(p.Key, within); text != "" {
+	if text := s.Within(split.Key, within); text != "" {
 		list = append(list, text)
 	}
-	if p.Blocks != nil {
-		list = append(list, s.InBlocks(*p.Blocks)...)
+	if split.Blocks != nil {
+		list = append(list, s.BlockRange(*split.Blocks)...)
 	}
 	if q.Where != "" {
 		list = append(list, sqltext.Parenthesize(q.Where))
 	}
-	if p.Increment != nil {
-		list = append(list, p.Increment.conditions(s)...)
+	if split.Increment != nil {
+		list = append(list, split.Increment.conditions(s)...)
 	}
 	return list
 }
@@ -101,14 +101,14 @@ func where(conditions []string) string {
 }
 
 // label describes a split's rows for users; "" for a whole table or query.
-func (p Split) label() string {
+func (split Split) label() string {
 	switch {
-	case p.Blocks != nil && p.Blocks.To == 0:
-		return fmt.Sprintf("blocks from %d", p.Blocks.From)
-	case p.Blocks != nil:
-		return fmt.Sprintf("blocks %d to %d", p.Blocks.From, p.Blocks.To-1)
-	case p.Null:
-		return p.Key[0].Name + " is null"
+	case split.Blocks != nil && split.Blocks.To == 0:
+		return fmt.Sprintf("blocks from %d", split.Blocks.From)
+	case split.Blocks != nil:
+		return fmt.Sprintf("blocks %d to %d", split.Blocks.From, split.Blocks.To-1)
+	case split.Null:
+		return split.Key[0].Name + " is null"
 	}
-	return Label(p.Key, p.Range)
+	return Label(split.Key, split.Range)
 }

@@ -64,13 +64,13 @@ func TestStartOf(t *testing.T) {
 		{plugins.KindTimestamp, "2023-11-15 06:13:20", "2023-11-14 22:13:20"},
 		{plugins.KindInt64, "", ""},
 	} {
-		got, err := startOf(c.kind, c.text, east)
+		got, err := parseStartLocation(c.kind, c.text, east)
 		if got != c.want || err != nil {
 			t.Errorf("%s %q: %q, %v; want %q", c.kind, c.text, got, err, c.want)
 		}
 	}
 	for kind, text := range map[plugins.Kind]string{plugins.KindInt64: "2024-01-01", plugins.KindDatetime: "17000000001", plugins.KindDate: "now"} {
-		if got, err := startOf(kind, text, east); err == nil {
+		if got, err := parseStartLocation(kind, text, east); err == nil {
 			t.Errorf("%s %q: %q, want an error", kind, text, got)
 		}
 	}

@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	// minRows is the number of rows below which a split of its own costs more
+	// minSplitRows is the number of rows below which a split of its own costs more
 	// than it gains.
-	minRows = 5_000
-	// fullRows is the size up to which a split is not cut just to balance the slots. Each split creates
+	minSplitRows = 5_000
+	// fullSplitRows is the size up to which a split is not cut just to balance the slots. Each split creates
 	// at least one file.
-	fullRows = 500_000
-	// oversplit is the number of splits per slot that the engine wants, so that slots finish together.
-	oversplit = 4
+	fullSplitRows = 500_000
+	// splitsPerSlot is the number of splits per slot that the engine wants, so that slots finish together.
+	splitsPerSlot = 4
 )
 
 // Splits implements plugins.Splitter. It cuts tables by a unique key or by splitPk. In a snapshot
@@ -27,110 +27,110 @@ const (
 // by splitPk.
 func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) {
 	if err := r.Job.Resolve(ctx, r.db); err != nil {
-		return nil, r.db.Fault("describe the query", err)
+		return nil, r.db.WrapError("describe the query", err)
 	}
-	if r.until == nil {
+	if r.increments == nil {
 		if _, _, err := r.Until(ctx); err != nil {
 			return nil, err
 		}
 	}
-	return r.Job.splits(want, r.until, func(whole Split, pieces int) ([]Split, error) {
-		if s, ok := r.db.(Stamper); ok {
-			if err := s.Stamp(ctx, &whole); err != nil {
-				return nil, r.db.Fault("describe "+r.Job.Subject(whole), err)
+	return r.Job.splits(want, r.increments, func(whole Split, chunks int) ([]Split, error) {
+		if s, ok := r.db.(VersionRecorder); ok {
+			if err := s.RecordVersion(ctx, &whole); err != nil {
+				return nil, r.db.WrapError("describe "+r.Job.Subject(whole), err)
 			}
 		}
 		if whole.Endpoint > 0 || whole.Table > 0 { // Describe has seen only the first one
 			all := Split{Endpoint: whole.Endpoint, Table: whole.Table}
-			if err := r.db.Parse(ctx, all.Endpoint, r.Job.Statement(all, r.Setup.Columns, nil)); err != nil {
-				return nil, r.explainMissing(ctx, all, r.db.Fault("describe "+r.Job.Subject(all), err))
+			if err := r.db.CheckQuery(ctx, all.Endpoint, r.Job.Statement(all, r.Setup.Columns, nil)); err != nil {
+				return nil, r.explainMissing(ctx, all, r.db.WrapError("describe "+r.Job.Subject(all), err))
 			}
 		}
-		list, err := r.cut(ctx, whole, pieces)
-		return list, r.db.Fault("split "+r.Job.Subject(whole), err)
+		list, err := r.splitSource(ctx, whole, chunks)
+		return list, r.db.WrapError("split "+r.Job.Subject(whole), err)
 	})
 }
 
-// cut cuts one table or query into about the given number of splits.
-func (r *Reader) cut(ctx context.Context, whole Split, pieces int) ([]Split, error) {
-	e := r.Job.Ends[whole.Endpoint]
+// splitSource cuts one table or query into about the given number of splits.
+func (r *Reader) splitSource(ctx context.Context, whole Split, chunks int) ([]Split, error) {
+	e := r.Job.Endpoints[whole.Endpoint]
 	if len(e.Queries) > 0 {
-		return r.Job.cutQuery(ctx, r.db, whole, pieces)
+		return r.Job.splitQuery(ctx, r.db, whole, chunks)
 	}
 	table := e.Tables[whole.Table]
-	t, err := r.db.Table(ctx, whole.Endpoint, table)
+	t, err := r.db.DescribeTable(ctx, whole.Endpoint, table)
 	if err != nil {
 		return nil, err
 	}
 	key := r.Job.keyFor(whole, r.Job.keyOf(t, r.Job.SplitPk))
 	whole.Rows = t.Rows
-	if over, err := r.isOverRows(ctx, whole); over || err != nil {
+	if over, err := r.combinesRows(ctx, whole); over || err != nil {
 		return []Split{whole}, err
 	}
 	if len(key.Columns) == 0 {
-		return r.cutBlocks(whole, t, pieces), nil
+		return r.splitByBlocks(whole, t, chunks), nil
 	}
 	whole.Key, whole.Ordered = key.Columns, key.Ordered
 	if key.Indexed {
-		pieces = limitSplits(pieces, t.Rows, r.FullRows)
+		chunks = limitSplits(chunks, t.Rows, r.FullRows)
 	}
-	if pieces < 2 {
+	if chunks < 2 {
 		if !key.Ordered {
 			whole.Key = nil
 		}
 		return []Split{whole}, nil
 	}
 	if !key.Indexed {
-		return r.Job.cutByMinMax(ctx, r.db, whole, key.Values[0], key.Nullable, pieces)
+		return r.Job.splitByMinMax(ctx, r.db, whole, key.Expressions[0], key.Nullable, chunks)
 	}
-	cut := r.cutByIndex
-	if own, ok := r.db.(Cutter); ok {
-		cut = own.Cut
+	cut := r.chunkByIndex
+	if own, ok := r.db.(Chunker); ok {
+		cut = own.Chunks
 	}
-	found, err := cut(ctx, whole.Endpoint, table, key, t.Rows, pieces)
-	return assemble(whole, found, key.Nullable), err
+	found, err := cut(ctx, whole.Endpoint, table, key, t.Rows, chunks)
+	return splitsOfChunks(whole, found, key.Nullable), err
 }
 
-// cutBlocks cuts a table without a key by file blocks. It needs a snapshot, because an updated row
+// splitByBlocks cuts a table without a key by file blocks. It needs a snapshot, because an updated row
 // moves to another block and would be read twice or never.
-func (r *Reader) cutBlocks(whole Split, t Table, pieces int) []Split {
-	pieces = int(min(int64(limitSplits(pieces, t.Rows, r.FullRows)), max(t.Rows/r.MinRows, 1), max(t.Blocks, 1)))
-	if r.Setup.Consistency != plugins.ConsistencySnapshot || pieces < 2 {
+func (r *Reader) splitByBlocks(whole Split, t Table, chunks int) []Split {
+	chunks = int(min(int64(limitSplits(chunks, t.Rows, r.FullRows)), max(t.Rows/r.MinRows, 1), max(t.Blocks, 1)))
+	if r.Setup.Consistency != plugins.ConsistencySnapshot || chunks < 2 {
 		return []Split{whole}
 	}
-	list := make([]Split, pieces)
+	list := make([]Split, chunks)
 	for i := range list {
-		p := whole
-		p.Blocks = &Blocks{From: t.Blocks * int64(i) / int64(pieces)}
-		if i+1 < pieces {
-			p.Blocks.To = t.Blocks * int64(i+1) / int64(pieces)
+		split := whole
+		split.Blocks = &Blocks{From: t.Blocks * int64(i) / int64(chunks)}
+		if i+1 < chunks {
+			split.Blocks.To = t.Blocks * int64(i+1) / int64(chunks)
 		}
-		p.Rows = t.Rows / int64(pieces)
-		list[i] = p
+		split.Rows = t.Rows / int64(chunks)
+		list[i] = split
 	}
 	return list
 }
 
-// overRows finds expressions whose value depends on more rows than one.
-var overRows = lazyregexp.New(`(?i)(^|,|\*/|\bsql_\w+)\s*(distinct(row)?\b|top\b\s*[\d(])|\bover\s*(\(|/\*)|@\w+\s*:=|` +
+// multiRowSyntax finds expressions whose value depends on more rows than one.
+var multiRowSyntax = lazyregexp.New(`(?i)(^|,|\*/|\bsql_\w+)\s*(distinct(row)?\b|top\b\s*[\d(])|\bover\s*(\(|/\*)|@\w+\s*:=|` +
 	`\b(count|count_big|sum|total|avg|min|max|any_value|group_concat|\w*agg|bit_(and|or|xor)|std|stddev\w*|variance|var_pop|var_samp)\s*\(`)
 
-// isOverRows reports whether the job's columns depend on several rows, as aggregates, DISTINCT and
+// combinesRows reports whether the job's columns depend on several rows, as aggregates, DISTINCT and
 // row numbers do. One query must then read the whole table.
-func (r *Reader) isOverRows(ctx context.Context, s Split) (bool, error) {
-	computed := r.Job.Computed()
-	if p, ok := r.db.(Planner); ok && computed != "" {
-		return p.IsOverRows(ctx, s)
+func (r *Reader) combinesRows(ctx context.Context, s Split) (bool, error) {
+	computed := r.Job.SelectedExpressions()
+	if p, ok := r.db.(PlanInspector); ok && computed != "" {
+		return p.CombinesRows(ctx, s)
 	}
-	return overRows().MatchString(computed), nil
+	return multiRowSyntax().MatchString(computed), nil
 }
 
-// tables yields a split for the whole of each table and query, without a key.
-func (j Job) tables() iter.Seq[Split] {
+// wholeSplits yields a split for the whole of each table and query, without a key.
+func (j Job) wholeSplits() iter.Seq[Split] {
 	return func(yield func(Split) bool) {
-		for end, e := range j.Ends {
+		for endpoint, e := range j.Endpoints {
 			for table := range e.Len() {
-				if !yield(Split{Endpoint: end, Table: table, Rows: -1}) {
+				if !yield(Split{Endpoint: endpoint, Table: table, Rows: -1}) {
 					return
 				}
 			}
@@ -138,10 +138,10 @@ func (j Job) tables() iter.Seq[Split] {
 	}
 }
 
-// count is the number of tables and queries.
-func (j Job) count() int {
+// sourceCount is the number of tables and queries.
+func (j Job) sourceCount() int {
 	n := 0
-	for _, e := range j.Ends {
+	for _, e := range j.Endpoints {
 		n += e.Len()
 	}
 	return n
@@ -149,26 +149,26 @@ func (j Job) count() int {
 
 // splits returns about want splits. cut splits one whole table or query; its errors are returned
 // unchanged.
-func (j Job) splits(want int, until Increments, cut func(whole Split, pieces int) ([]Split, error)) ([]plugins.Split, error) {
-	tables := j.count()
-	pieces := 1
+func (j Job) splits(want int, until Increments, cut func(whole Split, chunks int) ([]Split, error)) ([]plugins.Split, error) {
+	tables := j.sourceCount()
+	chunks := 1
 	if want > 1 {
-		pieces = (want + tables - 1) / tables
+		chunks = (want + tables - 1) / tables
 	}
 	var list []plugins.Split
 	table := 0
-	for whole := range j.tables() {
+	for whole := range j.wholeSplits() {
 		if until != nil {
 			whole.Increment = &until[table]
 		}
 		table++
-		found, err := cut(whole, pieces)
+		found, err := cut(whole, chunks)
 		if err != nil {
 			return nil, err
 		}
 		for _, s := range found {
-			if j.found {
-				t := j.Ends[s.Endpoint].Tables[s.Table]
+			if j.expandedPatterns {
+				t := j.Endpoints[s.Endpoint].Tables[s.Table]
 				s.Schema, s.Name = t.Schema, t.Name
 			}
 			data, err := json.Marshal(s)
@@ -210,30 +210,30 @@ func (j Job) keyFor(s Split, k TableKey) TableKey {
 }
 
 // limitSplits reduces the number of splits until each has full rows, but keeps one per slot.
-func limitSplits(pieces int, rows, full int64) int {
-	return max(slots(pieces), min(pieces, int(rows/full)))
+func limitSplits(chunks int, rows, full int64) int {
+	return max(slots(chunks), min(chunks, int(rows/full)))
 }
 
-func slots(pieces int) int { return (pieces + oversplit - 1) / oversplit }
+func slots(chunks int) int { return (chunks + splitsPerSlot - 1) / splitsPerSlot }
 
-// cutQuery cuts a query by the values of its column splitPk, if there is one.
-func (j Job) cutQuery(ctx context.Context, a Asker, whole Split, pieces int) ([]Split, error) {
-	if j.SplitPk == "" || pieces < 2 || j.HasQueries() {
+// splitQuery cuts a query by the values of its column splitPk, if there is one.
+func (j Job) splitQuery(ctx context.Context, q Querier, whole Split, chunks int) ([]Split, error) {
+	if j.SplitPk == "" || chunks < 2 || j.HasQueries() {
 		return []Split{whole}, nil
 	}
 	name, _ := j.Unquote(j.SplitPk)
-	columns, err := a.Columns(ctx, whole.Endpoint, "SELECT "+j.Quote(name)+" FROM "+j.Relation(whole))
+	columns, err := q.QueryColumns(ctx, whole.Endpoint, "SELECT "+j.Quote(name)+" FROM "+j.FromItem(whole))
 	if err != nil {
 		return nil, err
 	}
 	whole.Key = []KeyColumn{{Name: name, Kind: columns[0].Kind}}
-	return j.cutByMinMax(ctx, a, whole, j.Quote(name), true, pieces)
+	return j.splitByMinMax(ctx, q, whole, j.Quote(name), true, chunks)
 }
 
-// cutByMinMax cuts a number or time column into ranges of equal width between its minimum and
-// maximum. That costs a scan, and so does each piece, so there is one piece per slot at most.
+// splitByMinMax cuts a number or time column into ranges of equal width between its minimum and
+// maximum. That costs a scan, and so does each chunk, so there is one chunk per slot at most.
 // value is the column's SQL.
-func (j Job) cutByMinMax(ctx context.Context, a Asker, whole Split, value string, nullable bool, pieces int) ([]Split, error) {
+func (j Job) splitByMinMax(ctx context.Context, q Querier, whole Split, value string, nullable bool, chunks int) ([]Split, error) {
 	whole.Ordered, whole.Rows = false, -1
 	one := whole
 	one.Key = nil
@@ -241,13 +241,13 @@ func (j Job) cutByMinMax(ctx context.Context, a Asker, whole Split, value string
 	switch kind {
 	case plugins.KindInt64, plugins.KindUint64, plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp:
 	case plugins.KindDecimal:
-		if !j.CutsDecimals {
+		if !j.SplitsDecimals {
 			return []Split{one}, nil
 		}
 	default:
 		return []Split{one}, nil
 	}
-	row, err := a.Row(ctx, whole.Endpoint, "SELECT "+j.Text(kind, "MIN("+value+")")+", "+j.Text(kind, "MAX("+value+")")+" FROM "+j.Relation(whole))
+	row, err := q.QueryRow(ctx, whole.Endpoint, "SELECT "+j.KeyText(kind, "MIN("+value+")")+", "+j.KeyText(kind, "MAX("+value+")")+" FROM "+j.FromItem(whole))
 	if err != nil || row == nil || row[0] == nil || row[1] == nil {
 		return []Split{one}, err
 	}
@@ -257,11 +257,11 @@ func (j Job) cutByMinMax(ctx context.Context, a Asker, whole Split, value string
 		low, _, _ = strings.Cut(low, ".")
 		high, _, _ = strings.Cut(high, ".")
 	}
-	return assemble(whole, EqualRanges(kind, low, high, slots(pieces), -1), nullable), nil
+	return splitsOfChunks(whole, EqualChunks(kind, low, high, slots(chunks), -1), nullable), nil
 }
 
-// assemble makes splits of ranges, and one of the rows without a key.
-func assemble(whole Split, cut []Piece, nullable bool) []Split {
+// splitsOfChunks makes splits of ranges, and one of the rows without a key.
+func splitsOfChunks(whole Split, cut []Chunk, nullable bool) []Split {
 	var list []Split
 	for _, c := range cut {
 		s := whole

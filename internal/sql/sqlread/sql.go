@@ -13,58 +13,60 @@ type SQL struct {
 	sqltext.Quotes
 	sqltext.Paging
 	sqltext.Syntax
-	// AnyCase is true if column names are case-insensitive.
-	AnyCase bool
-	// Bare says that FlinkX put the names of columns into its SQL without quotes, so
+	// CaseInsensitive is true if column names are case-insensitive.
+	CaseInsensitive bool
+	// UnquotedInFlinkX says that FlinkX put the names of columns into its SQL without quotes, so
 	// that they can be expressions.
-	Bare bool
+	UnquotedInFlinkX bool
 	// Literal writes a value of a kind as a literal.
 	Literal func(kind plugins.Kind, text string) string
-	// Bound, if not nil, replaces Literal where a column of a key is compared with a value.
+	// TypedLiteral, if not nil, replaces Literal where a column of a key is compared with a value.
 	// It is for databases in which the type of a literal changes the comparison. operator is
 	// one of = < <= > >=.
-	Bound func(k KeyColumn, operator, text string) string
+	TypedLiteral func(k KeyColumn, operator, text string) string
 	// Compare, if not nil, may return the whole comparison of a column with a value, or else "".
 	Compare func(k KeyColumn, operator, text string) string
-	// Text returns SQL that formats an expression for a Tuple.
-	Text func(kind plugins.Kind, expression string) string
+	// KeyText returns SQL that formats an expression for a Tuple.
+	KeyText func(kind plugins.Kind, expression string) string
 	// TimesAreText says that the database stores times as they were written, and compares their texts.
 	TimesAreText bool
-	// ByRow says that a comparison of rows, (a, b) > (1, 'x'), becomes a range of
+	// RowComparison says that a comparison of rows, (a, b) > (1, 'x'), becomes a range of
 	// the index; else it is written out.
-	ByRow bool
-	// Wraps is true if the job's query always runs as a subquery, so that it cannot be another
+	RowComparison bool
+	// AlwaysSubquery is true if the job's query always runs as a subquery, so that it cannot be another
 	// statement.
-	Wraps bool
-	// InBlocks returns the predicates for a range of file blocks; nil if tables are never cut by blocks.
-	InBlocks func(Blocks) []string
+	AlwaysSubquery bool
+	// BlockRange returns the predicates for a range of file blocks; nil if tables are never cut by blocks.
+	BlockRange func(Blocks) []string
 }
 
-// Same reports whether two names mean the same column.
-func (s SQL) Same(a, b string) bool { return a == b || s.AnyCase && strings.EqualFold(a, b) }
+// SameName reports whether two names mean the same column.
+func (s SQL) SameName(a, b string) bool {
+	return a == b || s.CaseInsensitive && strings.EqualFold(a, b)
+}
 
 // After returns the predicate "the key lies after t", rows equal to t (in all
 // columns that t has) excluded.
-func (s SQL) After(key []KeyColumn, t Tuple) string { return s.beyond(key, t, " > ", " > ") }
+func (s SQL) After(key []KeyColumn, t Tuple) string { return s.compareKey(key, t, " > ", " > ") }
 
-// From returns the predicate "the key is t or lies after it".
-func (s SQL) From(key []KeyColumn, t Tuple) string { return s.beyond(key, t, " > ", " >= ") }
+// AtOrAfter returns the predicate "the key is t or lies after it".
+func (s SQL) AtOrAfter(key []KeyColumn, t Tuple) string { return s.compareKey(key, t, " > ", " >= ") }
 
 // Before returns the predicate "the key lies before t".
-func (s SQL) Before(key []KeyColumn, t Tuple) string { return s.beyond(key, t, " < ", " < ") }
+func (s SQL) Before(key []KeyColumn, t Tuple) string { return s.compareKey(key, t, " < ", " < ") }
 
-// UpTo returns the predicate "the key is t or lies before it".
-func (s SQL) UpTo(key []KeyColumn, t Tuple) string { return s.beyond(key, t, " < ", " <= ") }
+// AtOrBefore returns the predicate "the key is t or lies before it".
+func (s SQL) AtOrBefore(key []KeyColumn, t Tuple) string { return s.compareKey(key, t, " < ", " <= ") }
 
-// beyond expands a comparison of rows into alternatives, each of which is a
+// compareKey expands a comparison of rows into alternatives, each of which is a
 // range of the index:
 //
 //	a > 1 OR (a = 1 AND b > 2) OR (a = 1 AND b = 2 AND c >= 3)
 //
 // last is the operator for the last column of t, and inner for the others.
-func (s SQL) beyond(key []KeyColumn, t Tuple, inner, last string) string {
-	if s.ByRow && len(t) > 1 {
-		return s.beyondRow(key, t, last)
+func (s SQL) compareKey(key []KeyColumn, t Tuple, inner, last string) string {
+	if s.RowComparison && len(t) > 1 {
+		return s.compareRowValues(key, t, last)
 	}
 	var equal, any []string
 	for i, text := range t {
@@ -93,14 +95,14 @@ func (s SQL) compare(k KeyColumn, op, text string) string {
 			return own
 		}
 	}
-	if s.Bound != nil {
-		return s.Quote(k.Name) + op + s.Bound(k, strings.TrimSpace(op), text)
+	if s.TypedLiteral != nil {
+		return s.Quote(k.Name) + op + s.TypedLiteral(k, strings.TrimSpace(op), text)
 	}
 	return s.Quote(k.Name) + op + s.Literal(k.Kind, text)
 }
 
-// beyondRow leaves it to the server: (a, b) > (1, 'x').
-func (s SQL) beyondRow(key []KeyColumn, t Tuple, op string) string {
+// compareRowValues leaves it to the server: (a, b) > (1, 'x').
+func (s SQL) compareRowValues(key []KeyColumn, t Tuple, op string) string {
 	names, values := make([]string, len(t)), make([]string, len(t))
 	for i := range t {
 		names[i], values[i] = s.Quote(key[i].Name), s.Literal(key[i].Kind, t[i])
@@ -112,7 +114,7 @@ func (s SQL) beyondRow(key []KeyColumn, t Tuple, op string) string {
 func (s SQL) Within(key []KeyColumn, r Range) string {
 	var parts []string
 	if len(r.Low) > 0 {
-		parts = append(parts, s.From(key, r.Low))
+		parts = append(parts, s.AtOrAfter(key, r.Low))
 	}
 	if len(r.High) > 0 {
 		parts = append(parts, s.Before(key, r.High))
@@ -120,9 +122,9 @@ func (s SQL) Within(key []KeyColumn, r Range) string {
 	return strings.Join(parts, " AND ")
 }
 
-// Order returns the list for ORDER BY. table, quoted, stands before the names
+// OrderBy returns the list for ORDER BY. table, quoted, stands before the names
 // unless it is empty; suffix is "" or " DESC".
-func (s SQL) Order(key []KeyColumn, table, suffix string) string {
+func (s SQL) OrderBy(key []KeyColumn, table, suffix string) string {
 	if table != "" {
 		table += "."
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 var testSQL = SQL{
-	Quotes: '`', AnyCase: true,
+	Quotes: '`', CaseInsensitive: true,
 	Syntax: sqltext.Syntax{Quotes: "'`"},
 	Literal: func(kind plugins.Kind, text string) string {
 		if kind == plugins.KindInt64 {
@@ -30,16 +30,16 @@ func TestPredicates(t *testing.T) {
 	one, three := Tuple{"5"}, Tuple{"5", "x", "7"}
 	for _, c := range []struct{ got, want string }{
 		{testSQL.After(testKey, one), "`a` > 5"},
-		{testSQL.From(testKey, one), "`a` >= 5"},
+		{testSQL.AtOrAfter(testKey, one), "`a` >= 5"},
 		{testSQL.Before(testKey, one), "`a` < 5"},
-		{testSQL.UpTo(testKey, one), "`a` <= 5"},
+		{testSQL.AtOrBefore(testKey, one), "`a` <= 5"},
 		{testSQL.After(testKey, three), "(`a` > 5 OR (`a` = 5 AND `b` > 'x') OR (`a` = 5 AND `b` = 'x' AND `c` > 7))"},
-		{testSQL.From(testKey, three), "(`a` > 5 OR (`a` = 5 AND `b` > 'x') OR (`a` = 5 AND `b` = 'x' AND `c` >= 7))"},
+		{testSQL.AtOrAfter(testKey, three), "(`a` > 5 OR (`a` = 5 AND `b` > 'x') OR (`a` = 5 AND `b` = 'x' AND `c` >= 7))"},
 		{testSQL.Before(testKey, three[:2]), "(`a` < 5 OR (`a` = 5 AND `b` < 'x'))"},
-		{testSQL.UpTo(testKey, three[:2]), "(`a` < 5 OR (`a` = 5 AND `b` <= 'x'))"},
+		{testSQL.AtOrBefore(testKey, three[:2]), "(`a` < 5 OR (`a` = 5 AND `b` <= 'x'))"},
 		{testSQL.Within(testKey, Range{}), ""},
 		{testSQL.Within(testKey, Range{Low: one, High: Tuple{"9"}}), "`a` >= 5 AND `a` < 9"},
-		{testSQL.Order(testKey, "", " DESC"), "`a` DESC, `b` DESC, `c` DESC"},
+		{testSQL.OrderBy(testKey, "", " DESC"), "`a` DESC, `b` DESC, `c` DESC"},
 		{Label(testKey, Range{Low: three, High: one}), "(a, b, c) >= (5, x, 7) and a < 5"},
 		{Label(testKey, Range{High: Tuple{strings.Repeat("9", 50)}}), "a < " + strings.Repeat("9", 40) + "..."},
 	} {
@@ -133,12 +133,12 @@ func TestMiddle(t *testing.T) {
 		{plugins.KindBool, "false", "true", "true"},
 		{plugins.KindInt64, "x", "6", ""},
 	} {
-		if got, _ := Middle(c.kind, c.low, c.high, 50); got != c.want {
+		if got, _ := Midpoint(c.kind, c.low, c.high, 50); got != c.want {
 			t.Errorf("%s %s..%s: %q, want %q", c.kind, c.low, c.high, got, c.want)
 		}
 	}
 	for _, c := range [][2]string{{"a", "c"}, {"abc1", "abc9"}, {"", "z"}, {"order-1", "order-100"}, {"中", "文"}, {"a", "😀"}} {
-		got, ok := Middle(plugins.KindString, c[0], c[1], 50)
+		got, ok := Midpoint(plugins.KindString, c[0], c[1], 50)
 		if !ok || got <= c[0] || got > c[1] {
 			t.Errorf("%q..%q: %q, %t", c[0], c[1], got, ok)
 		}
@@ -150,7 +150,7 @@ func FuzzBetween(f *testing.F) {
 	f.Add(uint8(plugins.KindBytes), "00", "ff", false)
 	f.Add(uint8(plugins.KindString), "123e4567-e89b-12d3-a456-426655440000", "223e4567-e89b-12d3-a456-426655440000", true)
 	f.Fuzz(func(t *testing.T, kind uint8, low, high string, turned bool) {
-		Between(KeyColumn{Kind: plugins.Kind(kind % 14), Turned: turned}, low, high)
+		Midpoints(KeyColumn{Kind: plugins.Kind(kind % 14), ReversedUUID: turned}, low, high)
 	})
 }
 

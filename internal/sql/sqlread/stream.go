@@ -42,8 +42,8 @@ func (r *Reader) Relate(ctx context.Context, earlier plugins.Stream, from, until
 	}
 	some, err := j.hasRow(ctx, r.db, p, false, from, until)
 	switch {
-	case err != nil && plugins.ClassOf(r.db.Fault("", err)) == plugins.Transient:
-		return "", r.db.Fault("compare the job's condition with that of its last run", err)
+	case err != nil && plugins.ClassOf(r.db.WrapError("", err)) == plugins.Transient:
+		return "", r.db.WrapError("compare the job's condition with that of its last run", err)
 	case err != nil || some:
 		return plugins.Unclear, nil
 	}
@@ -61,26 +61,26 @@ func (r *Reader) Shares(ctx context.Context, earlier plugins.Stream, from, until
 		p.Other = "1 = 1"
 	}
 	some, err := j.hasRow(ctx, r.db, p, true, from, until)
-	if err != nil && plugins.ClassOf(r.db.Fault("", err)) == plugins.Transient {
-		return false, r.db.Fault("compare the job's condition with that of an earlier run", err)
+	if err != nil && plugins.ClassOf(r.db.WrapError("", err)) == plugins.Transient {
+		return false, r.db.WrapError("compare the job's condition with that of an earlier run", err)
 	}
 	return some || err != nil, nil
 }
 
 // rowsOf returns the FROM item and the predicates of the rows that match p.Own, and that match p.Other or
 // do not.
-func (j Job) rowsOf(p sqltext.ConditionPair, s Split, matchOther bool) (relation string, among []string) {
-	among = []string{sqltext.Parenthesize(p.Other)}
+func (j Job) rowsOf(p sqltext.ConditionPair, s Split, matchOther bool) (relation string, predicates []string) {
+	predicates = []string{sqltext.Parenthesize(p.Other)}
 	if !matchOther {
-		among[0] = "CASE WHEN " + among[0] + " THEN 1 ELSE 0 END = 0" // IS NOT TRUE, in the SQL of all databases
+		predicates[0] = "CASE WHEN " + predicates[0] + " THEN 1 ELSE 0 END = 0" // IS NOT TRUE, in the SQL of all databases
 	}
 	if strings.TrimSpace(p.Own) != "" {
-		among = append(among, sqltext.Parenthesize(p.Own))
+		predicates = append(predicates, sqltext.Parenthesize(p.Own))
 	}
 	if p.Head == "" {
-		return j.Relation(s), among
+		return j.FromItem(s), predicates
 	}
-	relation = "(" + p.Head + where(among) + ") weft_query"
+	relation = "(" + p.Head + where(predicates) + ") weft_query"
 	if j.Where == "" {
 		return relation, nil
 	}
@@ -88,27 +88,27 @@ func (j Job) rowsOf(p sqltext.ConditionPair, s Split, matchOther bool) (relation
 }
 
 // hasRow reports whether one of rowsOf lies between two locations.
-func (j Job) hasRow(ctx context.Context, a Asker, p sqltext.ConditionPair, matchOther bool, from, until string) (bool, error) {
-	column, err := j.incrementColumn(ctx, a, j.IncrementName())
+func (j Job) hasRow(ctx context.Context, q Querier, p sqltext.ConditionPair, matchOther bool, from, until string) (bool, error) {
+	column, err := j.incrementColumn(ctx, q, j.IncrementName())
 	if err != nil {
 		return false, err
 	}
 	key := []KeyColumn{column}
-	begins, err1 := endsOf(from, j.count())
-	ends, err2 := endsOf(until, j.count())
+	begins, err1 := splitLocation(from, j.sourceCount())
+	locations, err2 := splitLocation(until, j.sourceCount())
 	if err := errors.Join(err1, err2); err != nil {
 		return false, err
 	}
 	i := -1
-	for s := range j.tables() {
-		if i++; ends[i] == "" {
+	for s := range j.wholeSplits() {
+		if i++; locations[i] == "" {
 			continue
 		}
-		relation, among := j.rowsOf(p, s, matchOther)
+		relation, predicates := j.rowsOf(p, s, matchOther)
 		if begins[i] != "" {
-			among = append(among, j.After(key, Tuple{begins[i]}))
+			predicates = append(predicates, j.After(key, Tuple{begins[i]}))
 		}
-		row, err := a.Row(ctx, s.Endpoint, j.First("SELECT 1 FROM "+relation+where(append(among, j.UpTo(key, Tuple{ends[i]}))), 1))
+		row, err := q.QueryRow(ctx, s.Endpoint, j.Limit("SELECT 1 FROM "+relation+where(append(predicates, j.AtOrBefore(key, Tuple{locations[i]}))), 1))
 		if err != nil || row != nil {
 			return row != nil, err
 		}

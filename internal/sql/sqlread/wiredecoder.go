@@ -65,12 +65,12 @@ func (d *WireDecoder) refuse(b *plugins.Batch, row []byte, size int, e plugins.R
 }
 
 // MatchPlan compares the columns of a result with those of the plan. Every table of the job must be like
-// the first, and none may have changed since. outs is the result of Job.Outs.
-func (r *Reader) MatchPlan(outs []int, columns int, compare func(i int, planned plugins.Column) error) error {
-	if columns != len(outs) {
-		return sqlconn.Fatal("", plugins.ReasonChanged, "", "the result has %d columns, the plan %d", columns, len(outs))
+// the first, and none may have changed since. batchIndexes is the result of Job.Outs.
+func (r *Reader) MatchPlan(batchIndexes []int, columns int, compare func(i int, planned plugins.Column) error) error {
+	if columns != len(batchIndexes) {
+		return sqlconn.Fatal("", plugins.ReasonChanged, "", "the result has %d columns, the plan %d", columns, len(batchIndexes))
 	}
-	for i, out := range outs {
+	for i, out := range batchIndexes {
 		if out < 0 {
 			continue
 		}

@@ -8,17 +8,17 @@ import (
 
 // Mask replaces the texts in SQL by digests, because they may be keys or passwords. Numbers and
 // dates stay, so that ranges can be compared.
-func Mask(sql string, names Quotes) string {
-	tokens, ok := normalize(sql, names)
+func Mask(sql string, quotes Quotes) string {
+	tokens, ok := normalize(sql, quotes)
 	if !ok {
 		return Digest(sql)
 	}
 	for i, t := range tokens {
-		if text := strings.ToLower(strings.TrimSpace(t.text)); t.kind == textKind && !isNumber(text) && !moment().MatchString(t.text) && !slices.Contains(ambiguous, text) {
+		if text := strings.ToLower(strings.TrimSpace(t.text)); t.kind == stringKind && !isNumber(text) && !datetimeText().MatchString(t.text) && !slices.Contains(typedWords, text) {
 			tokens[i].text = Digest(text)
 		}
 	}
-	return spell(tokens)
+	return format(tokens)
 }
 
 // Digest returns a hash as a word of letters. It is stored, so it must not change.

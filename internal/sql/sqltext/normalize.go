@@ -11,18 +11,18 @@ import (
 type token struct {
 	kind tokenKind
 	// text of a name is as the server compares it, that of a literal is its value.
-	text string
-	at   int // where it begins in the SQL
+	text   string
+	offset int // where it begins in the SQL
 }
 
 type tokenKind byte
 
 const (
-	wordKind     tokenKind = iota // a keyword, or a name without quotes, in lower case
-	nameKind                      // a name that needs its quotes
-	textKind                      // a text
-	numberKind                    // digits with a point or an exponent
-	operatorKind                  // anything else
+	wordKind       tokenKind = iota // a keyword, or a name without quotes, in lower case
+	quotedNameKind                  // a name that needs its quotes
+	stringKind                      // a text
+	numberKind                      // digits with a point or an exponent
+	operatorKind                    // anything else
 )
 
 // is reports whether a token is one of the keywords or operators.
@@ -32,17 +32,17 @@ func (t token) is(list ...string) bool {
 
 // normalize splits SQL into tokens. ok is false for text that the dialects read differently: comments,
 // backslashes and dollar quotes.
-func normalize(sql string, names Quotes) (list []token, ok bool) {
+func normalize(sql string, quotes Quotes) (list []token, ok bool) {
 	if strings.ContainsAny(sql, "\\#$") || strings.Contains(sql, "--") || strings.Contains(sql, "/*") {
 		return nil, false
 	}
-	for scanned := range (Syntax{Quotes: "'\"`" + string(rune(names))}).Scan(sql) {
-		t := token{kind: operatorKind, text: scanned.Text, at: scanned.Offset}
+	for scanned := range (Syntax{Quotes: "'\"`" + string(rune(quotes))}).Scan(sql) {
+		t := token{kind: operatorKind, text: scanned.Text, offset: scanned.Offset}
 		switch {
 		case scanned.Kind == Unterminated:
 			return nil, false
 		case scanned.Kind == Quoted:
-			t.kind, t.text = normalizeQuoted(scanned.Text, names)
+			t.kind, t.text = normalizeQuoted(scanned.Text, quotes)
 		case scanned.Kind == Word && strings.Trim(t.text, "0123456789.") == "":
 			t.kind = numberKind
 		case scanned.Kind == Word:
@@ -55,30 +55,30 @@ func normalize(sql string, names Quotes) (list []token, ok bool) {
 
 // normalizeQuoted returns a name if the text has the database's identifier quotes, else a string. MySQL
 // allows strings in double quotes. MySQL and SQL Server compare the names of columns without their case.
-func normalizeQuoted(quoted string, names Quotes) (tokenKind, string) {
+func normalizeQuoted(quoted string, quotes Quotes) (tokenKind, string) {
 	text := unquoted(quoted)
 	switch lower := strings.ToLower(text); {
-	case !names.Opens(quoted[0]):
-		return textKind, text
-	case names != '"' || text == lower && strings.IndexFunc(text, notInName) < 0:
+	case !quotes.Opens(quoted[0]):
+		return stringKind, text
+	case quotes != '"' || text == lower && strings.IndexFunc(text, notInName) < 0:
 		return wordKind, lower
 	}
-	return nameKind, text
+	return quotedNameKind, text
 }
 
 func notInName(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 
-// spell formats tokens with normalized spaces and case.
-func spell(list []token) string {
+// format formats tokens with normalized spaces and case.
+func format(list []token) string {
 	var b strings.Builder
 	for i, t := range list {
 		if i > 0 {
 			b.WriteByte(' ')
 		}
 		switch t.kind {
-		case textKind:
+		case stringKind:
 			b.WriteString(QuoteText(t.text))
-		case nameKind:
+		case quotedNameKind:
 			b.WriteString(`"` + strings.ReplaceAll(t.text, `"`, `""`) + `"`)
 		default:
 			b.WriteString(t.text)
@@ -88,17 +88,17 @@ func spell(list []token) string {
 }
 
 // sameSQL reports whether two texts differ in nothing but spaces and the case of words.
-func sameSQL(a, b string, names Quotes) bool {
-	x, ok1 := normalize(a, names)
-	y, ok2 := normalize(b, names)
+func sameSQL(a, b string, quotes Quotes) bool {
+	x, ok1 := normalize(a, quotes)
+	y, ok2 := normalize(b, quotes)
 	if !ok1 || !ok2 {
 		return strings.TrimSpace(a) == strings.TrimSpace(b)
 	}
-	return spell(x) == spell(y)
+	return format(x) == format(y)
 }
 
-// bare removes the outer parentheses.
-func bare(list []token) []token {
+// trimParentheses removes the outer parentheses.
+func trimParentheses(list []token) []token {
 	for len(list) > 2 && list[0].is("(") && list[len(list)-1].is(")") {
 		depth := 0
 		for i, t := range list {
@@ -116,8 +116,8 @@ func bare(list []token) []token {
 	return list
 }
 
-// cut splits a list at a word outside of parentheses.
-func cut(list []token, at string) [][]token {
+// splitAt splits a list at a word outside of parentheses.
+func splitAt(list []token, at string) [][]token {
 	var parts [][]token
 	begin := 0
 	for i, t := range topLevel(list) {

@@ -10,15 +10,15 @@ import (
 type Paging struct {
 	// Top follows SELECT: "TOP (%d) ".
 	Top string
-	// End stands at the end: " FETCH FIRST %d ROWS ONLY".
-	End string
+	// Suffix stands at the end: " FETCH FIRST %d ROWS ONLY".
+	Suffix string
 }
 
-// First limits a query that begins with SELECT to its first n rows.
-func (p Paging) First(query string, n int) string {
+// Limit limits a query that begins with SELECT to its first n rows.
+func (p Paging) Limit(query string, n int) string {
 	number := strconv.Itoa(n)
 	if p == (Paging{}) {
 		return query + " LIMIT " + number
 	}
-	return "SELECT " + strings.Replace(p.Top, "%d", number, 1) + strings.TrimPrefix(query, "SELECT ") + strings.Replace(p.End, "%d", number, 1)
+	return "SELECT " + strings.Replace(p.Top, "%d", number, 1) + strings.TrimPrefix(query, "SELECT ") + strings.Replace(p.Suffix, "%d", number, 1)
 }

@@ -21,9 +21,9 @@ func (s Syntax) Unbalanced(condition string) string {
 	return why
 }
 
-// Entries splits a select list at commas outside of parentheses, strings, names and comments. An
+// SplitList splits a select list at commas outside of parentheses, strings, names and comments. An
 // unbalanced list is one entry.
-func (s Syntax) Entries(list string) []string {
+func (s Syntax) SplitList(list string) []string {
 	commas, why := s.topLevelCommas(list)
 	if why != "" {
 		return []string{list}

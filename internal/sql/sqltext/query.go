@@ -10,12 +10,12 @@ type Select struct {
 }
 
 // SplitSelect takes a query apart at WHERE. ok is false if another clause affects its rows.
-func SplitSelect(query string, names Quotes) (_ Select, ok bool) {
-	list, ok := normalize(query, names)
+func SplitSelect(query string, quotes Quotes) (_ Select, ok bool) {
+	list, ok := normalize(query, quotes)
 	if !ok {
 		return Select{}, false
 	}
-	rest, where := restOf(list), -1
+	rest, where := fromClauseOn(list), -1
 	for i, t := range topLevel(rest) {
 		switch {
 		case t.is("where") && where < 0:
@@ -25,24 +25,24 @@ func SplitSelect(query string, names Quotes) (_ Select, ok bool) {
 		}
 	}
 	if where < 0 {
-		return Select{From: spell(rest), Head: query}, len(rest) > 0
+		return Select{From: format(rest), Head: query}, len(rest) > 0
 	}
-	begin := rest[where].at
-	return Select{From: spell(rest[:where]), Head: query[:begin], Condition: query[begin+len("where"):]}, true
+	begin := rest[where].offset
+	return Select{From: format(rest[:where]), Head: query[:begin], Condition: query[begin+len("where"):]}, true
 }
 
-// sameRest reports whether two queries differ in nothing but the columns that they select.
-func sameRest(a, b string, names Quotes) bool {
-	x, ok1 := normalize(a, names)
-	y, ok2 := normalize(b, names)
+// sameRows reports whether two queries differ in nothing but the columns that they select.
+func sameRows(a, b string, quotes Quotes) bool {
+	x, ok1 := normalize(a, quotes)
+	y, ok2 := normalize(b, quotes)
 	if !ok1 || !ok2 {
-		return sameSQL(a, b, names)
+		return sameSQL(a, b, quotes)
 	}
-	return spell(restOf(x)) == spell(restOf(y))
+	return format(fromClauseOn(x)) == format(fromClauseOn(y))
 }
 
-// restOf returns a query from its FROM on. A query with WITH stays whole, because its rows depend on that clause.
-func restOf(query []token) []token {
+// fromClauseOn returns a query from its FROM on. A query with WITH stays whole, because its rows depend on that clause.
+func fromClauseOn(query []token) []token {
 	for i, t := range topLevel(query) {
 		if t.is("from") && !query[0].is("with") {
 			return query[i:]
@@ -52,8 +52,8 @@ func restOf(query []token) []token {
 }
 
 // HasAlias reports whether a query gives a name to an expression or to another column.
-func HasAlias(sql, name string, names Quotes) bool {
-	query, _ := normalize(sql, names)
+func HasAlias(sql, name string, quotes Quotes) bool {
+	query, _ := normalize(sql, quotes)
 	for i := 1; i+1 < len(query); i++ {
 		if strings.EqualFold(query[i].text, name) && query[i+1].is(",", "from") && !query[i-1].is("select", "distinct", "by", ",", ".", "(") {
 			return true
@@ -63,24 +63,24 @@ func HasAlias(sql, name string, names Quotes) bool {
 }
 
 // HasCommaJoin reports whether the FROM clause of a query is a list of tables.
-func HasCommaJoin(query string, names Quotes) bool {
-	tokens, _ := normalize(query, names)
-	from := restOf(tokens)
+func HasCommaJoin(query string, quotes Quotes) bool {
+	tokens, _ := normalize(query, quotes)
+	from := fromClauseOn(tokens)
 	for _, clause := range []string{"where", "group", "order", "limit"} {
-		from = cut(from, clause)[0]
+		from = splitAt(from, clause)[0]
 	}
-	return len(cut(from, ",")) > 1
+	return len(splitAt(from, ",")) > 1
 }
 
 // SelectedLiterals returns the strings and numbers before the FROM of a query or select list. For a
 // text that it does not understand, it returns the text itself.
-func SelectedLiterals(sql string, names Quotes) (literals []string) {
-	tokens, ok := normalize(sql, names)
+func SelectedLiterals(sql string, quotes Quotes) (literals []string) {
+	tokens, ok := normalize(sql, quotes)
 	if !ok {
 		return []string{sql}
 	}
-	for _, t := range cut(tokens, "from")[0] {
-		if t.kind == textKind || t.kind == numberKind {
+	for _, t := range splitAt(tokens, "from")[0] {
+		if t.kind == stringKind || t.kind == numberKind {
 			literals = append(literals, t.text)
 		}
 	}

@@ -33,9 +33,9 @@ func (q Quotes) QuoteAll(names []string) string {
 // QuoteText returns a string literal of standard SQL, in which a backslash is an ordinary character.
 func QuoteText(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
-// Leading reads the quoted name at the start of a text. length is the number of bytes that
+// CutName reads the quoted name at the start of a text. length is the number of bytes that
 // it takes there; 0 if there is no such name, or if it has no end.
-func (q Quotes) Leading(text string) (name string, length int) {
+func (q Quotes) CutName(text string) (name string, length int) {
 	if text != "" && q.Opens(text[0]) {
 		if length = quotedLength(text, false); length > 0 {
 			name = unquoted(text[:length])
@@ -47,7 +47,7 @@ func (q Quotes) Leading(text string) (name string, length int) {
 // Unquote takes the quotes off a name that is wholly quoted; any other text is
 // returned as it is.
 func (q Quotes) Unquote(text string) (name string, quoted bool) {
-	if name, length := q.Leading(text); name != "" && length == len(text) {
+	if name, length := q.CutName(text); name != "" && length == len(text) {
 		return name, true
 	}
 	return text, false

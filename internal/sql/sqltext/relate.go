@@ -16,16 +16,16 @@ import (
 //	dt >= '2026-03-02'     and  dt >= '2026-03-01'     Within
 //	id > 5 and region = 1  and  region = 1             Within
 //
-// names is the identifier quote.
-func Relate(condition, other string, names Quotes) plugins.Relation {
-	if sameSQL(condition, other, names) {
+// quotes are those of names.
+func Relate(condition, other string, quotes Quotes) plugins.Relation {
+	if sameSQL(condition, other, quotes) {
 		return plugins.Same
 	}
 	if strings.TrimSpace(other) == "" {
 		return plugins.Within
 	}
-	x, ok1 := normalize(condition, names)
-	y, ok2 := normalize(other, names)
+	x, ok1 := normalize(condition, quotes)
+	y, ok2 := normalize(other, quotes)
 	if !ok1 || !ok2 {
 		return plugins.Unclear
 	}
@@ -52,23 +52,23 @@ func Relate(condition, other string, names Quotes) plugins.Relation {
 type term struct {
 	text       string
 	expression string
-	values     []operand // it is one of these
-	low, high  *bound    // or lies between these; nil for an open end
+	values     []constant // it is one of these
+	low, high  *bound     // or lies between these; nil for an open end
 }
 
-type operand struct {
+type constant struct {
 	token
-	around string // the expression that it stands in, such as DATE ?
+	wrapper string // the expression that it stands in, such as DATE ?
 }
 
 type bound struct {
-	operand
+	constant
 	inclusive bool
 }
 
 // termsOf splits a condition at AND. Anything else is one term.
 func termsOf(list []token) []term {
-	list = bare(list)
+	list = trimParentheses(list)
 	var terms []term
 	begin, depth, between := 0, 0, false
 	for i, t := range list {
@@ -79,7 +79,7 @@ func termsOf(list []token) []term {
 			depth--
 		case depth > 0:
 		case t.is("or", "xor", "||", "&&"):
-			return []term{{text: spell(list)}}
+			return []term{{text: format(list)}}
 		case t.is("between"):
 			between = true
 		case t.is("and") && between:
@@ -95,13 +95,13 @@ func termsOf(list []token) []term {
 	return []term{termOf(list)}
 }
 
-// changing matches NOT, variables and functions whose value changes over time.
-var changing = lazyregexp.New(`\b(now|cur[a-z]*|current_[a-z]+|sysdate|local[a-z]*|utc_[a-z]+|rand|random|uuid[a-z_]*|clock_[a-z]+|statement_timestamp|transaction_timestamp|unix_timestamp \( \)|not)\b|@`)
+// volatileWords matches NOT, variables and functions whose value changes over time.
+var volatileWords = lazyregexp.New(`\b(now|cur[a-z]*|current_[a-z]+|sysdate|local[a-z]*|utc_[a-z]+|rand|random|uuid[a-z_]*|clock_[a-z]+|statement_timestamp|transaction_timestamp|unix_timestamp \( \)|not)\b|@`)
 
 // termOf reads "expression = constant" and its like.
 func termOf(list []token) term {
-	whole := term{text: spell(list)}
-	if changing().MatchString(whole.text) {
+	whole := term{text: format(list)}
+	if volatileWords().MatchString(whole.text) {
 		return whole
 	}
 	at, depth := -1, 0
@@ -124,7 +124,7 @@ func termOf(list []token) term {
 		return whole
 	}
 	left, right, by := list[:at], list[at+1:], list[at].text
-	if _, ok := operandOf(left); ok { // 5 < id
+	if _, ok := constantOf(left); ok { // 5 < id
 		turned := map[string]string{"=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<="}[by]
 		if turned == "" {
 			return whole
@@ -132,7 +132,7 @@ func termOf(list []token) term {
 		left, right, by = right, left, turned
 	}
 	compared := whole
-	compared.expression = spell(bare(left))
+	compared.expression = format(trimParentheses(left))
 	if !compared.compare(by, right) {
 		return whole
 	}
@@ -143,8 +143,8 @@ func termOf(list []token) term {
 func (t *term) compare(by string, right []token) bool {
 	switch by {
 	case "in":
-		for _, part := range cut(bare(right), ",") {
-			c, ok := operandOf(part)
+		for _, part := range splitAt(trimParentheses(right), ",") {
+			c, ok := constantOf(part)
 			if !ok {
 				return false
 			}
@@ -152,19 +152,19 @@ func (t *term) compare(by string, right []token) bool {
 		}
 		return true
 	case "between":
-		parts := cut(right, "and")
+		parts := splitAt(right, "and")
 		if len(parts) != 2 {
 			return false
 		}
-		low, ok1 := operandOf(parts[0])
-		high, ok2 := operandOf(parts[1])
+		low, ok1 := constantOf(parts[0])
+		high, ok2 := constantOf(parts[1])
 		t.low, t.high = &bound{low, true}, &bound{high, true}
 		return ok1 && ok2
 	}
-	c, ok := operandOf(right)
+	c, ok := constantOf(right)
 	switch by {
 	case "=":
-		t.values = []operand{c}
+		t.values = []constant{c}
 	case ">", ">=":
 		t.low = &bound{c, by == ">="}
 	case "<", "<=":
@@ -173,32 +173,32 @@ func (t *term) compare(by string, right []token) bool {
 	return ok
 }
 
-// rising are the words of expressions that grow with the constant in them.
-var rising = []string{"(", ")", ",", "::", "date", "timestamp", "datetime", "time", "to_date", "to_timestamp", "str_to_date", "cast", "as",
+// monotonicWords are the words of expressions that grow with the constant in them.
+var monotonicWords = []string{"(", ")", ",", "::", "date", "timestamp", "datetime", "time", "to_date", "to_timestamp", "str_to_date", "cast", "as",
 	"date_sub", "date_add", "interval", "day", "days", "hour", "minute", "second", "week"}
 
-// operandOf reads a literal, alone or in an expression that grows with it.
-func operandOf(list []token) (operand, bool) {
-	list = bare(list)
+// constantOf reads a literal, alone or in an expression that grows with it.
+func constantOf(list []token) (constant, bool) {
+	list = trimParentheses(list)
 	if len(list) == 2 && list[0].is("-") && list[1].kind == numberKind {
-		return operand{token: token{kind: numberKind, text: "-" + list[1].text}}, true
+		return constant{token: token{kind: numberKind, text: "-" + list[1].text}}, true
 	}
-	var c operand
+	var c constant
 	found := false
 	around := slices.Clone(list)
 	for i, t := range list {
 		switch {
-		case t.kind == textKind || t.kind == numberKind:
+		case t.kind == stringKind || t.kind == numberKind:
 			if !found {
 				found, c.token, around[i] = true, token{kind: t.kind, text: t.text}, token{kind: operatorKind, text: "?"}
 			}
-		case t.is(rising...), found && t.is("-", "+"):
+		case t.is(monotonicWords...), found && t.is("-", "+"):
 		default:
 			return c, false
 		}
 	}
 	if len(list) > 1 {
-		c.around = spell(around)
+		c.wrapper = format(around)
 	}
 	return c, found
 }
@@ -212,7 +212,7 @@ func (t term) implies(o term) bool {
 		return false
 	}
 	if len(o.values) > 0 {
-		return len(t.values) > 0 && !slices.ContainsFunc(t.values, func(c operand) bool { return !slices.Contains(o.values, c) })
+		return len(t.values) > 0 && !slices.ContainsFunc(t.values, func(c constant) bool { return !slices.Contains(o.values, c) })
 	}
 	for _, c := range t.values {
 		if !isAsTight(&bound{c, true}, o.low, upwards) || !isAsTight(&bound{c, true}, o.high, downwards) {
@@ -230,7 +230,7 @@ func isAsTight(a, b *bound, direction int) bool {
 	if a == nil || b == nil {
 		return b == nil
 	}
-	n, ok := order(a.operand, b.operand)
+	n, ok := compareOperands(a.constant, b.constant)
 	return ok && (n*direction > 0 || n == 0 && (b.inclusive || !a.inclusive))
 }
 
@@ -244,35 +244,37 @@ func (t term) excludes(o term) bool {
 		if len(a.values) == 0 || len(b.values) > 0 {
 			continue
 		}
-		return !slices.ContainsFunc(a.values, func(c operand) bool { return !ends(&bound{c, true}, b.low) && !ends(b.high, &bound{c, true}) })
+		return !slices.ContainsFunc(a.values, func(c constant) bool {
+			return !endsBefore(&bound{c, true}, b.low) && !endsBefore(b.high, &bound{c, true})
+		})
 	}
 	if len(t.values) > 0 {
 		for _, a := range t.values {
-			if slices.ContainsFunc(o.values, func(b operand) bool { return !distinct(a, b) }) {
+			if slices.ContainsFunc(o.values, func(b constant) bool { return !areDistinct(a, b) }) {
 				return false
 			}
 		}
 		return true
 	}
-	return ends(t.high, o.low) || ends(o.high, t.low)
+	return endsBefore(t.high, o.low) || endsBefore(o.high, t.low)
 }
 
-// ends reports whether a range that ends at high lies before one that starts at low.
-func ends(high, low *bound) bool {
+// endsBefore reports whether a range that ends at high lies before one that starts at low.
+func endsBefore(high, low *bound) bool {
 	if high == nil || low == nil {
 		return false
 	}
-	n, ok := order(high.operand, low.operand)
+	n, ok := compareOperands(high.constant, low.constant)
 	return ok && (n < 0 || n == 0 && !(high.inclusive && low.inclusive))
 }
 
-// moment matches dates and times that are ordered as their texts are.
-var moment = lazyregexp.New(`^(19|20|21)\d\d([-/]?)(0[1-9]|1[0-2])([-/]?)(0[1-9]|[12]\d|3[01])([ T]?\d\d(:?\d\d(:?\d\d(\.\d+)?)?)?)?$`)
+// datetimeText matches dates and times that are ordered as their texts are.
+var datetimeText = lazyregexp.New(`^(19|20|21)\d\d([-/]?)(0[1-9]|1[0-2])([-/]?)(0[1-9]|[12]\d|3[01])([ T]?\d\d(:?\d\d(:?\d\d(\.\d+)?)?)?)?$`)
 
-// order compares two constants whatever type the column has; ok is false where that
+// compareOperands compares two constants whatever type the column has; ok is false where that
 // depends on the type.
-func order(a, b operand) (n int, ok bool) {
-	if a.kind != b.kind || a.around != b.around {
+func compareOperands(a, b constant) (n int, ok bool) {
+	if a.kind != b.kind || a.wrapper != b.wrapper {
 		return 0, false
 	}
 	if a.text == b.text {
@@ -287,21 +289,21 @@ func order(a, b operand) (n int, ok bool) {
 		}
 		n = x.Cmp(y)
 	}
-	isMoment := moment().MatchString(a.text) && moment().MatchString(b.text) && shape(a.text) == shape(b.text)
+	isMoment := datetimeText().MatchString(a.text) && datetimeText().MatchString(b.text) && patternOf(a.text) == patternOf(b.text)
 	day := len("20060102")
 	if strings.ContainsAny(a.text, "-/") {
 		day = len("2006-01-02")
 	}
-	otherDay := moment().MatchString(a.text) && moment().MatchString(b.text) && min(len(a.text), len(b.text)) >= day &&
-		shape(a.text[:day]) == shape(b.text[:day]) && a.text[:day] != b.text[:day]
-	if a.around != "" { // which may cut the time off
+	otherDay := datetimeText().MatchString(a.text) && datetimeText().MatchString(b.text) && min(len(a.text), len(b.text)) >= day &&
+		patternOf(a.text[:day]) == patternOf(b.text[:day]) && a.text[:day] != b.text[:day]
+	if a.wrapper != "" { // which may cut the time off
 		return n, isMoment && otherDay
 	}
 	return n, a.kind == numberKind || otherDay && day == len("2006-01-02") || isMoment || isNumber(a.text) && isNumber(b.text) && len(a.text) == len(b.text)
 }
 
-// shape replaces digits with 0 and letters with a.
-func shape(text string) string {
+// patternOf replaces digits with 0 and letters with a.
+func patternOf(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
 		case r >= '0' && r <= '9':
@@ -313,31 +315,31 @@ func shape(text string) string {
 	}, text)
 }
 
-// ambiguous lists words that can have equal values in a non-text column.
-var ambiguous = []string{"t", "true", "y", "yes", "on", "1", "f", "false", "n", "no", "off", "0",
+// typedWords lists words that can have equal values in a non-text column.
+var typedWords = []string{"t", "true", "y", "yes", "on", "1", "f", "false", "n", "no", "off", "0",
 	"today", "tomorrow", "yesterday", "now", "epoch", "infinity", "-infinity", "allballs"}
 
-// distinct reports whether no value equals both constants, whatever type and collation the
+// areDistinct reports whether no value equals both constants, whatever type and collation the
 // column has.
-func distinct(a, b operand) bool {
-	if n, ok := order(a, b); ok {
+func areDistinct(a, b constant) bool {
+	if n, ok := compareOperands(a, b); ok {
 		return n != 0
 	}
-	if a.kind != textKind || b.kind != textKind || a.around != "" || b.around != "" {
+	if a.kind != stringKind || b.kind != stringKind || a.wrapper != "" || b.wrapper != "" {
 		return false
 	}
 	x, y := strings.ToLower(strings.TrimSpace(a.text)), strings.ToLower(strings.TrimSpace(b.text))
-	if x == y || slices.Contains(ambiguous, x) && slices.Contains(ambiguous, y) || !isPlain(x) || !isPlain(y) {
+	if x == y || slices.Contains(typedWords, x) && slices.Contains(typedWords, y) || !isCollationSafe(x) || !isCollationSafe(y) {
 		return false
 	}
 	if isNumber(x) && isNumber(y) { // 6 and 8 digits may be the same date
 		return x[0] != '0' && y[0] != '0' && len(x) < 6 && len(y) < 6
 	}
-	return !strings.ContainsAny(x+y, "0123456789") || shape(x) == shape(y)
+	return !strings.ContainsAny(x+y, "0123456789") || patternOf(x) == patternOf(y)
 }
 
-// isPlain reports whether a text has only characters that every collation tells apart.
-func isPlain(text string) bool {
+// isCollationSafe reports whether a text has only characters that every collation tells apart.
+func isCollationSafe(text string) bool {
 	return text != "" && !strings.ContainsFunc(text, func(r rune) bool {
 		return r < ' ' || r > '~' && (r < 0x4e00 || r > 0x9fff)
 	})

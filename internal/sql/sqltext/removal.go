@@ -27,7 +27,7 @@ func RemovalBy(texts []string, table Table, quotes Quotes) plugins.Removal {
 			found = append(found, plugins.Removal{Extent: extentByWords(text), Statements: text})
 			continue
 		}
-		for _, statement := range cut(tokens, ";") {
+		for _, statement := range splitAt(tokens, ";") {
 			if len(statement) > 0 {
 				found = append(found, removalOf(text, statement, tokens, table))
 			}
@@ -48,7 +48,7 @@ func extentByWords(text string) plugins.Extent {
 
 // removalOf reads one statement of a text. all has the tokens of the whole text.
 func removalOf(text string, statement, all []token, table Table) plugins.Removal {
-	r := plugins.Removal{Statements: spell(statement)}
+	r := plugins.Removal{Statements: format(statement)}
 	if statement[0].is("create", "insert", "update", "set", "lock", "analyze", "grant", "comment", "pragma") {
 		return r
 	}
@@ -60,7 +60,7 @@ func removalOf(text string, statement, all []token, table Table) plugins.Removal
 	isTarget := strings.EqualFold(name.Name, table.Name) && (name.Schema == "" || table.Schema == "" || strings.EqualFold(name.Schema, table.Schema))
 	switch {
 	case !slices.ContainsFunc(statement, func(t token) bool {
-		return strings.Contains(strings.ToLower(t.text), strings.ToLower(table.Name)) && t.kind != textKind
+		return strings.Contains(strings.ToLower(t.text), strings.ToLower(table.Name)) && t.kind != stringKind
 	}) &&
 		statement[0].is("delete", "truncate", "drop", "alter", "rename"):
 		// It names neither the table nor a partition that is called after it.
@@ -68,8 +68,8 @@ func removalOf(text string, statement, all []token, table Table) plugins.Removal
 	case isTarget && (statement[0].is("truncate", "drop") && !slices.ContainsFunc(rest, isPartitionWord) || statement[0].is("delete") && len(rest) == 0):
 		r.Extent = plugins.RemovesAll
 	case isTarget && statement[0].is("delete") && len(rest) > 1 && rest[0].is("where"):
-		r.Extent, r.Condition, r.OnlyOld = plugins.RemovesSome, textOf(text, rest[1:], all), hasOnlyUpperBounds(rest[1:])
-		if spelled := spell(bare(rest[1:])); spelled == "1 = 1" || spelled == "true" || spelled == "1" {
+		r.Extent, r.Condition, r.OnlyOld = plugins.RemovesSome, sourceText(text, rest[1:], all), hasOnlyUpperBounds(rest[1:])
+		if spelled := format(trimParentheses(rest[1:])); spelled == "1 = 1" || spelled == "true" || spelled == "1" {
 			r = plugins.Removal{Extent: plugins.RemovesAll, Statements: r.Statements}
 		}
 	case statement[0].is("alter") && !slices.ContainsFunc(rest, isPartitionWord) && !slices.ContainsFunc(rest, func(t token) bool { return t.is("rename", "switch") }):
@@ -93,25 +93,25 @@ func tableAt(list []token) (name Table, rest []token) {
 	return name, list
 }
 
-// textOf returns the part of a text that has the given tokens.
-func textOf(text string, part, all []token) string {
-	last := part[len(part)-1].at
-	if next := slices.IndexFunc(all, func(t token) bool { return t.at > last }); next >= 0 {
-		text = text[:all[next].at]
+// sourceText returns the part of a text that has the given tokens.
+func sourceText(text string, part, all []token) string {
+	last := part[len(part)-1].offset
+	if next := slices.IndexFunc(all, func(t token) bool { return t.offset > last }); next >= 0 {
+		text = text[:all[next].offset]
 	}
-	return strings.TrimSpace(text[part[0].at:])
+	return strings.TrimSpace(text[part[0].offset:])
 }
 
 // hasOnlyUpperBounds reports whether a condition is a list of "column < expression", with AND between them.
 func hasOnlyUpperBounds(condition []token) bool {
-	return !slices.ContainsFunc(cut(bare(condition), "and"), func(part []token) bool {
-		part = bare(part)
-		sides := cut(part, "<")
+	return !slices.ContainsFunc(splitAt(trimParentheses(condition), "and"), func(part []token) bool {
+		part = trimParentheses(part)
+		sides := splitAt(part, "<")
 		if len(sides) == 1 {
-			sides = cut(part, "<=")
+			sides = splitAt(part, "<=")
 		}
-		_, turned := operandOf(sides[0])
-		return len(sides) != 2 || turned || len(cut(part, "or")) > 1
+		_, turned := constantOf(sides[0])
+		return len(sides) != 2 || turned || len(splitAt(part, "or")) > 1
 	})
 }
 

@@ -3,9 +3,9 @@ package sqltext
 import "github.com/weft-hadoop/weft/plugins"
 
 // RelateStreams compares the rows of two streams by their text.
-func RelateStreams(a, b plugins.Stream, names Quotes) plugins.Relation {
-	if p, ok := ConditionsOf(a, b, names); ok {
-		return Relate(p.Own, p.Other, names)
+func RelateStreams(a, b plugins.Stream, quotes Quotes) plugins.Relation {
+	if p, ok := ConditionsOf(a, b, quotes); ok {
+		return Relate(p.Own, p.Other, quotes)
 	}
 	return plugins.Unclear
 }
@@ -16,12 +16,12 @@ type ConditionPair struct{ Head, Own, Other string }
 
 // ConditionsOf returns the conditions of two streams. ok is false if their rows depend on another
 // difference.
-func ConditionsOf(a, b plugins.Stream, names Quotes) (_ ConditionPair, ok bool) {
-	if sameRest(a.Query, b.Query, names) {
+func ConditionsOf(a, b plugins.Stream, quotes Quotes) (_ ConditionPair, ok bool) {
+	if sameRows(a.Query, b.Query, quotes) {
 		return ConditionPair{Own: a.Condition, Other: b.Condition}, true
 	}
-	own, ok1 := SplitSelect(a.Query, names)
-	other, ok2 := SplitSelect(b.Query, names)
-	ok = ok1 && ok2 && own.From == other.From && sameSQL(a.Condition, b.Condition, names)
+	own, ok1 := SplitSelect(a.Query, quotes)
+	other, ok2 := SplitSelect(b.Query, quotes)
+	ok = ok1 && ok2 && own.From == other.From && sameSQL(a.Condition, b.Condition, quotes)
 	return ConditionPair{Head: own.Head, Own: own.Condition, Other: other.Condition}, ok
 }

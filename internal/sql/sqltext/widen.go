@@ -8,9 +8,9 @@ import (
 )
 
 // Widen returns a stream that has all rows of a and b, and maybe more.
-func Widen(a, b plugins.Stream, names Quotes) plugins.Stream {
-	p, ok := ConditionsOf(b, a, names)
-	switch wider := widen(p.Own, p.Other, names); {
+func Widen(a, b plugins.Stream, quotes Quotes) plugins.Stream {
+	p, ok := ConditionsOf(b, a, quotes)
+	switch wider := widen(p.Own, p.Other, quotes); {
 	case !ok: // no stream is apart from an empty one
 		b.Query, b.Condition = "", ""
 	case p.Head == "":
@@ -30,9 +30,9 @@ func Widen(a, b plugins.Stream, names Quotes) plugins.Stream {
 //	region = 'cn' and day between 2 and 3     region = 'cn' and day >= 1 and day <= 3
 //
 // The result does not grow if it is widened again and again. It is only compared, never executed.
-func widen(a, b string, names Quotes) string {
-	x, ok1 := normalize(a, names)
-	y, ok2 := normalize(b, names)
+func widen(a, b string, quotes Quotes) string {
+	x, ok1 := normalize(a, quotes)
+	y, ok2 := normalize(b, quotes)
 	if !ok1 || !ok2 || len(x) == 0 || len(y) == 0 {
 		return ""
 	}
@@ -59,26 +59,26 @@ func widen(a, b string, names Quotes) string {
 func (t term) bounds() (list []term) {
 	low, high := t.low, t.high
 	if len(t.values) > 0 {
-		compare := func(a, b operand) int {
-			n, _ := order(a, b) // if values have no order, t does not imply the bound
+		compare := func(a, b constant) int {
+			n, _ := compareOperands(a, b) // if values have no order, t does not imply the bound
 			return n
 		}
 		low, high = &bound{slices.MinFunc(t.values, compare), true}, &bound{slices.MaxFunc(t.values, compare), true}
 	}
 	if low != nil {
-		list = append(list, term{text: t.expression + " >" + low.spell(), expression: t.expression, low: low})
+		list = append(list, term{text: t.expression + " >" + low.format(), expression: t.expression, low: low})
 	}
 	if high != nil {
-		list = append(list, term{text: t.expression + " <" + high.spell(), expression: t.expression, high: high})
+		list = append(list, term{text: t.expression + " <" + high.format(), expression: t.expression, high: high})
 	}
 	return list
 }
 
-// spell returns the SQL of a bound, from after the < or > on.
-func (b bound) spell() string {
-	text := spell([]token{b.token})
-	if b.around != "" {
-		text = strings.Replace(b.around, "?", text, 1)
+// format returns the SQL of a bound, from after the < or > on.
+func (b bound) format() string {
+	text := format([]token{b.token})
+	if b.wrapper != "" {
+		text = strings.Replace(b.wrapper, "?", text, 1)
 	}
 	if b.inclusive {
 		return "= " + text

@@ -12,44 +12,44 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// markOf returns the number that identifies the session writing a split.
-func (w *Writer) markOf(split int) uint64 { return w.markOfRun(w.Setup.Run, split) }
+// tagOf returns the number that identifies the session writing a split.
+func (w *Writer) tagOf(split int) uint64 { return w.tagOfRun(w.Setup.Run, split) }
 
-func (w *Writer) markOfRun(run string, split int) uint64 {
+func (w *Writer) tagOfRun(run string, split int) uint64 {
 	h := fnv.New64a()
 	fmt.Fprintf(h, "weft\x00%s\x00%s\x00%d", run, w.Target, split)
 	return h.Sum64()
 }
 
-// evict ends the session that writes a split, if it is not our own.
-func (w *Writer) evict(ctx context.Context, s Session, split int) {
-	if ended := w.System.Evict(ctx, s, w.markOf(split)); ended != "" {
+// killSessionOf ends the session that writes a split, if it is not our own.
+func (w *Writer) killSessionOf(ctx context.Context, s Session, split int) {
+	if ended := w.System.KillTagged(ctx, s, w.tagOf(split)); ended != "" {
 		w.Setup.Log.Info("ended the session of an attempt that was replaced", "split", split, "session", ended)
 	}
 }
 
 // takeOverRun ends the session of a replaced master, which may hang while it locks the run's row. It then
-// marks s, so that the next master can do the same. Only a master calls it.
+// tags s, so that the next master can do the same. Only a master calls it.
 func (w *Writer) takeOverRun(ctx context.Context, s Session) {
-	if ended := w.System.Evict(ctx, s, w.markOf(runSplit)); ended != "" {
+	if ended := w.System.KillTagged(ctx, s, w.tagOf(runSplit)); ended != "" {
 		w.Setup.Log.Info("ended the session of a master that was replaced", "session", ended)
 	}
-	w.mark = w.markOf(runSplit)
-	w.System.Mark(ctx, s, w.mark)
+	w.tag = w.tagOf(runSplit)
+	w.System.Tag(ctx, s, w.tag)
 }
 
-// evictBefore ends the sessions of attempts that will be fenced. An attempt that hangs before
+// killFencedSessions ends the sessions of attempts that will be fenced. An attempt that hangs before
 // COMMIT still locks its row.
-func (w *Writer) evictBefore(ctx context.Context, s Session, generation int64, adopted []plugins.Attempt) {
+func (w *Writer) killFencedSessions(ctx context.Context, s Session, generation int64, adopted []plugins.Attempt) {
 	c := w.Checkpoints()
-	rows, err := s.Query(ctx, c.statement("SELECT {split} FROM {}"+c.Dialect.NoWait+" WHERE {run} = ? AND {generation} < ? AND {split} >= 0"), c.Run, generation)
+	rows, err := s.Query(ctx, c.expand("SELECT {split} FROM {}"+c.Dialect.NoLockHint+" WHERE {run} = ? AND {generation} < ? AND {split} >= 0"), c.Run, generation)
 	if err != nil {
 		return // Fence meets the same error
 	}
 	for _, row := range rows {
 		split, err := strconv.Atoi(*row[0])
 		if err == nil && !slices.ContainsFunc(adopted, func(a plugins.Attempt) bool { return a.Split.ID == split }) {
-			w.evict(ctx, s, split)
+			w.killSessionOf(ctx, s, split)
 		}
 	}
 }
@@ -57,35 +57,35 @@ func (w *Writer) evictBefore(ctx context.Context, s Session, generation int64, a
 // claim takes over the split's checkpoint row, even from a hanging attempt, and returns the newest
 // committed unit. Without exactlyOnce there is no row. Call it after prepareAttempt, on the same
 // session.
-func (w *Writer) claim(ctx context.Context, a plugins.Attempt) (held *plugins.Manifest, err error) {
+func (w *Writer) claim(ctx context.Context, a plugins.Attempt) (newest *plugins.Manifest, err error) {
 	if !w.Config.ExactlyOnce {
 		return nil, nil
 	}
 	s := w.session
-	if w.mark != 0 {
-		w.System.Unmark(ctx, s, w.mark)
-		w.mark = 0
+	if w.tag != 0 {
+		w.System.Untag(ctx, s, w.tag)
+		w.tag = 0
 	}
 	c := w.Checkpoints()
 	superseded, err := c.Superseded(ctx, s, a)
 	if err != nil {
-		return nil, w.explain(err)
+		return nil, w.explainMissingCheckpoints(err)
 	}
 	if superseded {
-		w.evict(ctx, s, a.Split.ID)
+		w.killSessionOf(ctx, s, a.Split.ID)
 	}
-	var kept *sample
-	err = DefaultBackoff().Do(ctx, w.System.Contended, func() (err error) {
-		held, kept, err = c.Claim(ctx, s, a)
+	var stored *sample
+	err = DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() (err error) {
+		newest, stored, err = c.Claim(ctx, s, a)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	w.sample = newSampler(w.load.Table.Keys, a.Target, kept)
-	w.mark = w.markOf(a.Split.ID)
-	w.System.Mark(ctx, s, w.mark)
-	return held, nil
+	w.sampler = newSampler(w.load.Table.Keys, a.Target, stored)
+	w.tag = w.tagOf(a.Split.ID)
+	w.System.Tag(ctx, s, w.tag)
+	return newest, nil
 }
 
 // commitTimeout limits COMMIT. Cancellation does not interrupt COMMIT, because its outcome would
@@ -96,7 +96,7 @@ const commitTimeout = 5 * time.Minute
 // connection looks up the outcome, and renewed is true.
 func (w *Writer) commit(ctx context.Context, s Session, a plugins.Attempt, m plugins.Manifest) (renewed bool, err error) {
 	if w.Config.ExactlyOnce {
-		if err := w.Checkpoints().Advance(ctx, s, a, m, w.sample.sealed()); err != nil {
+		if err := w.Checkpoints().Advance(ctx, s, a, m, w.sampler.withUnit()); err != nil {
 			return false, err
 		}
 	}
@@ -104,12 +104,12 @@ func (w *Writer) commit(ctx context.Context, s Session, a plugins.Attempt, m plu
 	_, err = s.Exec(sure, "COMMIT")
 	cancel()
 	if err == nil {
-		w.sealed(ctx, s, a, m)
+		w.updateSample(ctx, s, a, m)
 	}
 	if err == nil || !w.Config.ExactlyOnce {
 		return false, err
 	}
-	if !s.Broken() && !w.System.Unsure(err) {
+	if !s.Broken() && !w.System.IsCommitUnknown(err) {
 		return false, err // a refusal: nothing was committed
 	}
 	w.Setup.Log.Warn("the answer to COMMIT was lost; reading back", "split", m.Split, "unit", m.Sequence, "err", err)
@@ -123,40 +123,40 @@ func (w *Writer) commit(ctx context.Context, s Session, a plugins.Attempt, m plu
 			Err: fmt.Errorf("the answer to COMMIT was lost, and it had not happened: %w", err)}
 	}
 	if s, err = w.Connect(ctx); err == nil {
-		w.sealed(ctx, s, a, m)
+		w.updateSample(ctx, s, a, m)
 	}
 	return true, nil
 }
 
-// sealed adds the rows of the committed unit to the sample.
-func (w *Writer) sealed(ctx context.Context, s Session, a plugins.Attempt, m plugins.Manifest) {
-	if w.sample == nil || len(w.sample.unit) == 0 {
+// updateSample adds the rows of the committed unit to the sample.
+func (w *Writer) updateSample(ctx context.Context, s Session, a plugins.Attempt, m plugins.Manifest) {
+	if w.sampler == nil || len(w.sampler.unit) == 0 {
 		return
 	}
-	now := w.sample.sealed()
-	if w.watch(ctx, s, w.sample.kept, now) {
-		now.Taken = true
-		if err := w.Checkpoints().keep(ctx, s, a, m, now); err != nil {
+	now := w.sampler.withUnit()
+	if w.detectDeletions(ctx, s, w.sampler.stored, now) {
+		now.HadDeletions = true
+		if err := w.Checkpoints().storeSample(ctx, s, a, m, now); err != nil {
 			w.Setup.Log.Warn("that rows disappear could not be noted", "err", err) // the next unit notes it
 		}
 	}
-	w.sample.kept, w.sample.unit = now, nil
+	w.sampler.stored, w.sampler.unit = now, nil
 }
 
-// committed checks on a new connection whether m was committed, and marks that connection.
+// committed checks on a new connection whether m was committed, and tags that connection.
 func (w *Writer) committed(ctx context.Context, a plugins.Attempt, m plugins.Manifest) (yes bool, err error) {
-	again := func(err error) bool { return plugins.ClassOf(err) == plugins.Transient || w.System.Contended(err) }
+	again := func(err error) bool { return plugins.ClassOf(err) == plugins.Transient || w.System.IsLockConflict(err) }
 	err = DefaultBackoff().Do(ctx, again, func() error {
 		s, err := w.Connect(ctx)
 		if err != nil {
 			return err
 		}
-		w.evict(ctx, s, m.Split)
+		w.killSessionOf(ctx, s, m.Split)
 		if yes, err = w.Checkpoints().Committed(ctx, s, a, m); err != nil {
-			return w.System.Class("read back the checkpoint", err)
+			return w.System.WrapError("read back the checkpoint", err)
 		}
-		w.mark = w.markOf(m.Split)
-		w.System.Mark(ctx, s, w.mark)
+		w.tag = w.tagOf(m.Split)
+		w.System.Tag(ctx, s, w.tag)
 		return nil
 	})
 	return yes, err

@@ -7,8 +7,8 @@ type Bisection struct {
 	// Insert sends rows [from, to) in one statement. An error leaves the
 	// transaction as it was before the call.
 	Insert func(ctx context.Context, from, to int) error
-	// Faulty reports whether a row caused an error of Insert. Other errors end the search.
-	Faulty func(err error) bool
+	// IsRowError reports whether a row caused an error of Insert. Other errors end the search.
+	IsRowError func(err error) bool
 	// Refuse receives a refused row and its error.
 	Refuse func(row int, err error)
 	// AnyOrder says that the error of a statement may be that of any row, or of two rows
@@ -23,41 +23,41 @@ func (b Bisection) Run(ctx context.Context, n int) error {
 	if n == 0 {
 		return nil
 	}
-	return b.unknown(ctx, 0, n)
+	return b.try(ctx, 0, n)
 }
 
-// Split is Run for rows that have already failed. cause is the error of the first bad row.
-func (b Bisection) Split(ctx context.Context, n int, cause error) error {
-	return b.known(ctx, 0, n, cause)
+// RunAfter is Run for rows that have already failed. cause is the error of the first bad row.
+func (b Bisection) RunAfter(ctx context.Context, n int, cause error) error {
+	return b.search(ctx, 0, n, cause)
 }
 
-func (b Bisection) unknown(ctx context.Context, from, to int) error {
+func (b Bisection) try(ctx context.Context, from, to int) error {
 	err := b.Insert(ctx, from, to)
-	if err == nil || !b.Faulty(err) {
+	if err == nil || !b.IsRowError(err) {
 		return err
 	}
-	return b.known(ctx, from, to, err)
+	return b.search(ctx, from, to, err)
 }
 
-// known searches a range whose first bad row failed with cause.
-func (b Bisection) known(ctx context.Context, from, to int, cause error) error {
+// search searches a range whose first bad row failed with cause.
+func (b Bisection) search(ctx context.Context, from, to int, cause error) error {
 	for to-from > 1 {
 		middle := from + (to-from+1)/2
 		err := b.Insert(ctx, from, middle)
 		if err == nil && b.AnyOrder {
-			return b.unknown(ctx, middle, to)
+			return b.try(ctx, middle, to)
 		}
 		if err == nil { // the first bad row is in the second half
 			from = middle
 			continue
 		}
-		if !b.Faulty(err) {
+		if !b.IsRowError(err) {
 			return err
 		}
-		if err := b.known(ctx, from, middle, err); err != nil {
+		if err := b.search(ctx, from, middle, err); err != nil {
 			return err
 		}
-		return b.unknown(ctx, middle, to)
+		return b.try(ctx, middle, to)
 	}
 	b.Refuse(from, cause)
 	return nil

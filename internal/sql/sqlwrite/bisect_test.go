@@ -40,7 +40,7 @@ func (s *server) bisection() Bisection {
 			}
 			return nil
 		},
-		Faulty: func(err error) bool { return errors.Is(err, errRow) },
+		IsRowError: func(err error) bool { return errors.Is(err, errRow) },
 		Refuse: func(row int, err error) {
 			if want := fmt.Sprintf("bad row %d", row); err.Error() != want {
 				err = fmt.Errorf("told %q of row %d", err, row)
@@ -101,7 +101,7 @@ func TestBisectionEndsWithOtherErrors(t *testing.T) {
 	if err := s.bisection().Run(t.Context(), 9); err == nil || s.statements != 1 || len(s.refused) > 0 {
 		t.Errorf("error %v after %d statements, refused %v", err, s.statements, s.refused)
 	}
-	if err := s.bisection().Split(t.Context(), 9, errRow); err == nil || len(s.refused) > 0 {
+	if err := s.bisection().RunAfter(t.Context(), 9, errRow); err == nil || len(s.refused) > 0 {
 		t.Errorf("split: error %v, refused %v", err, s.refused)
 	}
 }

@@ -13,14 +13,14 @@ var _ plugins.Checker = (*Writer)(nil)
 // Check implements plugins.Checker. It checks the login, the table, the permissions on it and on
 // the checkpoints, and unfinished runs. It writes nothing.
 func (w *Writer) Check(ctx context.Context) []plugins.Finding {
-	key := strings.TrimPrefix(w.end.Key+".table", ".")
-	t, err := w.lookUp(ctx)
+	key := strings.TrimPrefix(w.endpoint.Key+".table", ".")
+	t, err := w.describeTarget(ctx)
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf(key, err)}
 	}
 	found := []plugins.Finding{w.checkServer(ctx)}
-	if t.Refused != nil {
-		return append(found, plugins.FindingOf(key, t.Refused))
+	if t.Unwritable != nil {
+		return append(found, plugins.FindingOf(key, t.Unwritable))
 	}
 	if err := w.RefuseStaging(ctx); err != nil {
 		found = append(found, plugins.FindingOf("mode", err))
@@ -52,7 +52,7 @@ func (w *Writer) refuseDenied(ctx context.Context, t *Table) error {
 
 // checkColumns checks the permissions on the job's columns while the run is planned, before preSql.
 func (w *Writer) checkColumns(ctx context.Context, t *Table, target []plugins.Column) error {
-	if t.CheckColumns == nil || t.Refused != nil || w.Config.Staging() {
+	if t.CheckColumns == nil || t.Unwritable != nil || w.Config.Staging() {
 		return nil
 	}
 	key := keyOf(w.keysOf(t), target)
@@ -70,9 +70,9 @@ func (w *Writer) checkColumns(ctx context.Context, t *Table, target []plugins.Co
 }
 
 func (w *Writer) checkServer(ctx context.Context) plugins.Finding {
-	server, err := w.session.Server(ctx)
+	server, err := w.session.ServerVersion(ctx)
 	if err != nil {
-		return plugins.FindingOf(w.end.Key, w.System.Class("ask for the version", err))
+		return plugins.FindingOf(w.endpoint.Key, w.System.WrapError("ask for the version", err))
 	}
-	return plugins.Finding{Severity: plugins.OK, Key: w.end.Key, Text: "connected to " + server}
+	return plugins.Finding{Severity: plugins.OK, Key: w.endpoint.Key, Text: "connected to " + server}
 }

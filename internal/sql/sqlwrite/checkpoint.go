@@ -27,9 +27,9 @@ type Checkpoints struct {
 	Run string
 }
 
-// statement puts quoted columns ({name}), the table ({}) and placeholders (?)
+// expand puts quoted columns ({name}), the table ({}) and placeholders (?)
 // into a statement.
-func (c Checkpoints) statement(text string) string {
+func (c Checkpoints) expand(text string) string {
 	var b strings.Builder
 	for n := 0; text != ""; {
 		i := strings.IndexAny(text, "{?")
@@ -55,34 +55,34 @@ func (c Checkpoints) statement(text string) string {
 	return b.String()
 }
 
-// row is one row of the table.
-type row struct {
+// checkpointRow is one row of the table.
+type checkpointRow struct {
 	generation int64
 	attempt    int
 	sequence   int
 	manifest   string
 }
 
-// of reports whether the row belongs to the attempt.
-func (r *row) of(a plugins.Attempt) bool {
+// ownedBy reports whether the row belongs to the attempt.
+func (r *checkpointRow) ownedBy(a plugins.Attempt) bool {
 	return r.generation == a.Generation && r.attempt == a.Number
 }
 
-// before reports whether the row belongs to an attempt that a replaces.
-func (r *row) before(a plugins.Attempt) bool {
+// replacedBy reports whether the row belongs to an attempt that a replaces.
+func (r *checkpointRow) replacedBy(a plugins.Attempt) bool {
 	return r.generation < a.Generation || r.generation == a.Generation && r.attempt <= a.Number
 }
 
 // read returns the row of a split, or nil. With lock it waits for the row and locks it for this
 // transaction.
-func (c Checkpoints) read(ctx context.Context, conn Conn, split int, lock bool) (*row, error) {
+func (c Checkpoints) read(ctx context.Context, conn Conn, split int, lock bool) (*checkpointRow, error) {
 	query := "SELECT {generation}, {attempt}, {sequence}, {manifest} FROM {} WHERE {run} = ? AND {split} = ?"
 	if lock {
-		query = strings.Replace(query, " WHERE", c.Dialect.LockTable+" WHERE", 1) + c.Dialect.LockRows
+		query = strings.Replace(query, " WHERE", c.Dialect.LockHint+" WHERE", 1) + c.Dialect.LockClause
 	} else {
-		query = strings.Replace(query, " WHERE", c.Dialect.NoWait+" WHERE", 1)
+		query = strings.Replace(query, " WHERE", c.Dialect.NoLockHint+" WHERE", 1)
 	}
-	rows, err := conn.Query(ctx, c.statement(query), c.Run, split)
+	rows, err := conn.Query(ctx, c.expand(query), c.Run, split)
 	if err != nil {
 		return nil, fmt.Errorf("read checkpoint of split %d: %w", split, err)
 	}
@@ -96,45 +96,45 @@ func (c Checkpoints) read(ctx context.Context, conn Conn, split int, lock bool) 
 	return r, nil
 }
 
-func parseRow(cells []*string) (*row, error) {
+func parseRow(cells []*string) (*checkpointRow, error) {
 	if len(cells) != 4 {
-		return nil, damaged("%d columns where 4 were asked for", len(cells))
+		return nil, damagedRowError("%d columns where 4 were asked for", len(cells))
 	}
 	text := make([]string, len(cells))
 	for i, cell := range cells {
 		if cell == nil {
-			return nil, damaged("a NULL in it")
+			return nil, damagedRowError("a NULL in it")
 		}
 		text[i] = *cell
 	}
-	r := &row{manifest: text[3]}
+	r := &checkpointRow{manifest: text[3]}
 	var err1, err2, err3 error
 	r.generation, err1 = strconv.ParseInt(text[0], 10, 64)
 	r.attempt, err2 = strconv.Atoi(text[1])
 	r.sequence, err3 = strconv.Atoi(text[2])
 	if err1 != nil || err2 != nil || err3 != nil {
-		return nil, damaged("%q, %q, %q are no numbers", text[0], text[1], text[2])
+		return nil, damagedRowError("%q, %q, %q are no numbers", text[0], text[1], text[2])
 	}
 	return r, nil
 }
 
-// damaged returns the error for an invalid checkpoint. A run must not silently restart from zero.
-func damaged(format string, args ...any) error {
+// damagedRowError returns the error for an invalid checkpoint. A run must not silently restart from zero.
+func damagedRowError(format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Err: fmt.Errorf("damaged row: "+format, args...),
 		Hint: "look at the table; a run cannot go on without its checkpoints"}
 }
 
-// held returns the manifest of the newest unit, nil if there is none.
-func (r *row) held() (*plugins.Manifest, error) {
+// newestUnit returns the manifest of the newest unit, nil if there is none.
+func (r *checkpointRow) newestUnit() (*plugins.Manifest, error) {
 	if r.sequence < 0 {
 		return nil, nil
 	}
 	m := new(plugins.Manifest)
 	if err := json.Unmarshal([]byte(r.manifest), m); err != nil {
-		return nil, damaged("its manifest: %v", err)
+		return nil, damagedRowError("its manifest: %v", err)
 	}
 	if m.Sequence != r.sequence {
-		return nil, damaged("its manifest is of unit %d, not %d", m.Sequence, r.sequence)
+		return nil, damagedRowError("its manifest is of unit %d, not %d", m.Sequence, r.sequence)
 	}
 	return m, nil
 }
@@ -142,7 +142,7 @@ func (r *row) held() (*plugins.Manifest, error) {
 // Create creates the table if it is missing. It looks first, because the account may lack CREATE
 // for a table that already exists.
 func (c Checkpoints) Create(ctx context.Context, conn Conn) error {
-	if _, err := conn.Query(ctx, c.statement("SELECT 1 FROM {}"+c.Dialect.NoWait+" WHERE {run} = ?"), c.Run); err == nil {
+	if _, err := conn.Query(ctx, c.expand("SELECT 1 FROM {}"+c.Dialect.NoLockHint+" WHERE {run} = ?"), c.Run); err == nil {
 		return nil
 	}
 	if _, err := conn.Exec(ctx, c.Dialect.CreateCheckpoints(c.Table)); err != nil {
@@ -161,13 +161,13 @@ func (c Checkpoints) Begin(ctx context.Context, conn Conn, planned time.Time, o 
 	if err != nil {
 		return err
 	}
-	return Transact(ctx, conn, func() error {
+	return WithTransaction(ctx, conn, func() error {
 		r, err := c.read(ctx, conn, runSplit, true)
 		switch {
 		case err != nil:
 			return err
 		case r == nil:
-			return c.insert(ctx, conn, runSplit, row{manifest: text})
+			return c.insert(ctx, conn, runSplit, checkpointRow{manifest: text})
 		case plannedOf(r) == name:
 			return nil
 		case r.generation > 0: // it was fenced: attempts may have written
@@ -175,16 +175,16 @@ func (c Checkpoints) Begin(ctx context.Context, conn Conn, planned time.Time, o 
 				Err:  fmt.Errorf("%s has checkpoints of an earlier run with this id, planned at %s: rows of it may be in the target", c.Table, plannedOf(r)),
 				Hint: "nothing was changed; look at the target, then submit the job under a new --run-id, or under this one with --give-up " + c.Run}
 		}
-		_, err = conn.Exec(ctx, c.statement("UPDATE {} SET {sequence} = 0, {manifest} = ? WHERE {run} = ? AND {split} = ?"), text, c.Run, runSplit)
+		_, err = conn.Exec(ctx, c.expand("UPDATE {} SET {sequence} = 0, {manifest} = ? WHERE {run} = ? AND {split} = ?"), text, c.Run, runSplit)
 		return err
 	})
 }
 
-func (c Checkpoints) insert(ctx context.Context, conn Conn, split int, r row) error {
+func (c Checkpoints) insert(ctx context.Context, conn Conn, split int, r checkpointRow) error {
 	if r.manifest == "" && c.Dialect.EmptyIsNull {
 		r.manifest = " " // the column takes no NULL
 	}
-	_, err := conn.Exec(ctx, c.statement("INSERT INTO {} ({run}, {split}, {generation}, {attempt}, {sequence}, {manifest}) VALUES (?, ?, ?, ?, ?, ?)"),
+	_, err := conn.Exec(ctx, c.expand("INSERT INTO {} ({run}, {split}, {generation}, {attempt}, {sequence}, {manifest}) VALUES (?, ?, ?, ?, ?, ?)"),
 		c.Run, split, r.generation, r.attempt, r.sequence, r.manifest)
 	if err != nil {
 		return fmt.Errorf("insert checkpoint of split %d: %w", split, err)
@@ -192,10 +192,10 @@ func (c Checkpoints) insert(ctx context.Context, conn Conn, split int, r row) er
 	return nil
 }
 
-// Once runs preSql or postSql statement n, from 0, unless it has run. The run's row counts the
+// RunOnce runs preSql or postSql statement n, from 0, unless it has run. The run's row counts the
 // statements in the same transaction. Without that row the run has ended, and nothing is run.
-func (c Checkpoints) Once(ctx context.Context, conn Conn, n int, f func() error) error {
-	return Transact(ctx, conn, func() error {
+func (c Checkpoints) RunOnce(ctx context.Context, conn Conn, n int, f func() error) error {
+	return WithTransaction(ctx, conn, func() error {
 		r, err := c.read(ctx, conn, runSplit, true)
 		if err != nil || r == nil || r.sequence > n {
 			return err
@@ -203,16 +203,16 @@ func (c Checkpoints) Once(ctx context.Context, conn Conn, n int, f func() error)
 		if err := f(); err != nil {
 			return err
 		}
-		_, err = conn.Exec(ctx, c.statement("UPDATE {} SET {sequence} = ? WHERE {run} = ? AND {split} = ? AND {sequence} <= ?"),
+		_, err = conn.Exec(ctx, c.expand("UPDATE {} SET {sequence} = ? WHERE {run} = ? AND {split} = ? AND {sequence} <= ?"),
 			n+1, c.Run, runSplit, n)
 		return err
 	})
 }
 
-// Forget deletes the checkpoints of a committed or aborted run. Its remaining attempts can no
+// Delete deletes the checkpoints of a committed or aborted run. Its remaining attempts can no
 // longer commit.
-func (c Checkpoints) Forget(ctx context.Context, conn Conn) error {
-	if _, err := conn.Exec(ctx, c.statement("DELETE FROM {} WHERE {run} = ?"), c.Run); err != nil {
+func (c Checkpoints) Delete(ctx context.Context, conn Conn) error {
+	if _, err := conn.Exec(ctx, c.expand("DELETE FROM {} WHERE {run} = ?"), c.Run); err != nil {
 		return fmt.Errorf("remove checkpoints of run %s: %w", c.Run, err)
 	}
 	return nil
@@ -230,7 +230,7 @@ func (c Checkpoints) Audit(ctx context.Context, conn Conn, units []plugins.Manif
 }
 
 func (c Checkpoints) complete(ctx context.Context, conn Conn, units []plugins.Manifest, committed bool) error {
-	rows, err := conn.Query(ctx, c.statement("SELECT {split}, {sequence} FROM {} WHERE {run} = ?"), c.Run)
+	rows, err := conn.Query(ctx, c.expand("SELECT {split}, {sequence} FROM {} WHERE {run} = ?"), c.Run)
 	if err != nil {
 		return fmt.Errorf("read checkpoints: %w", err)
 	}
@@ -239,7 +239,7 @@ func (c Checkpoints) complete(ctx context.Context, conn Conn, units []plugins.Ma
 		split, err1 := strconv.Atoi(*r[0])
 		sequence, err2 := strconv.Atoi(*r[1])
 		if err1 != nil || err2 != nil {
-			return damaged("%q, %q are no numbers", *r[0], *r[1])
+			return damagedRowError("%q, %q are no numbers", *r[0], *r[1])
 		}
 		held[split] = sequence
 	}
@@ -247,18 +247,18 @@ func (c Checkpoints) complete(ctx context.Context, conn Conn, units []plugins.Ma
 		if committed {
 			return nil
 		}
-		return gone("%s has no row of run %s", c.Table, c.Run)
+		return missingUnitsError("%s has no row of run %s", c.Table, c.Run)
 	}
 	for _, u := range units {
 		if sequence, ok := held[u.Split]; !ok || sequence < u.Sequence {
-			return gone("%s does not hold unit %d of split %d, which was accepted", c.Table, u.Sequence, u.Split)
+			return missingUnitsError("%s does not hold unit %d of split %d, which was accepted", c.Table, u.Sequence, u.Split)
 		}
 	}
 	return nil
 }
 
-// gone returns the error for a target that lacks accepted units.
-func gone(format string, args ...any) error {
+// missingUnitsError returns the error for a target that lacks accepted units.
+func missingUnitsError(format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: fmt.Errorf(format, args...),
 		Hint: "the target was restored or its checkpoints were removed while the run was away; start a new run after checking the target"}
 }

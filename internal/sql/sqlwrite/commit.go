@@ -26,8 +26,8 @@ func (w *Writer) Checkpoints() Checkpoints {
 	return Checkpoints{Dialect: w.System.Dialect, Table: w.quoted(name), Run: w.Setup.Run}
 }
 
-// Into is the table that rows go to: the target, or the staging table.
-func (w *Writer) Into() sqlconn.Table {
+// LoadTable is the table that rows go to: the target, or the staging table.
+func (w *Writer) LoadTable() sqlconn.Table {
 	if !w.Config.Staging() {
 		return w.Target
 	}
@@ -42,21 +42,21 @@ func (w *Writer) stagingTables() (staging, replaced sqlconn.Table) {
 	return sqlconn.Table{Schema: w.Target.Schema, Name: s}, sqlconn.Table{Schema: w.Target.Schema, Name: old}
 }
 
-// lookUp returns what the catalogue says about the job's table.
-func (w *Writer) lookUp(ctx context.Context) (*Table, error) {
+// describeTarget returns what the catalogue says about the job's table.
+func (w *Writer) describeTarget(ctx context.Context) (*Table, error) {
 	s, err := w.Connect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return s.LookUp(ctx, w.Target)
+	return s.DescribeTable(ctx, w.Target)
 }
 
 // Prepare implements plugins.Committer. It inserts the run's row, runs preSql and creates the
 // staging table. A second call skips the finished steps.
 func (w *Writer) Prepare(ctx context.Context) error {
-	t, err := w.lookUp(ctx)
+	t, err := w.describeTarget(ctx)
 	if err == nil {
-		err = t.Refused
+		err = t.Unwritable
 	}
 	if err != nil {
 		return err
@@ -72,25 +72,25 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	if w.Config.ExactlyOnce {
 		w.takeOverRun(ctx, s)
 		o := origin{Table: w.Target.Name, Reads: w.Setup.Reads}
-		if w.doubles() && w.Setup.Source != nil {
+		if w.rerunDuplicates() && w.Setup.Source != nil {
 			o.Selection = w.Setup.Source.SelectedRows()
 		}
-		err := DefaultBackoff().Do(ctx, w.System.Clashed, func() error {
+		err := DefaultBackoff().Do(ctx, w.System.IsCreateConflict, func() error {
 			if err := c.Create(ctx, s); err != nil {
 				return err
 			}
 			return c.Begin(ctx, s, w.Setup.Planned, o)
 		})
 		if err != nil {
-			return w.System.Class("make the checkpoints of run "+w.Setup.Run, err)
+			return w.System.WrapError("make the checkpoints of run "+w.Setup.Run, err)
 		}
 		if err := w.refuseActive(ctx, s); err != nil {
-			return w.System.Class("look for unfinished runs", err)
+			return w.System.WrapError("look for unfinished runs", err)
 		}
 	}
 	for i, statement := range w.Config.PreSQL.For(w.quoted(w.Target)) {
-		if err := w.once(ctx, s, i, statement); err != nil {
-			return w.System.Class(fmt.Sprintf("run preSql[%d]", i), err)
+		if err := w.runOnce(ctx, s, i, statement); err != nil {
+			return w.System.WrapError(fmt.Sprintf("run preSql[%d]", i), err)
 		}
 	}
 	switch {
@@ -98,17 +98,17 @@ func (w *Writer) Prepare(ctx context.Context) error {
 		return nil
 	case !w.Config.Staging():
 		if err := w.refuseUnfinished(ctx, s); err != nil { // after preSql, which may have deleted its rows
-			return w.System.Class("look for unfinished runs", err)
+			return w.System.WrapError("look for unfinished runs", err)
 		}
 		if err := w.giveUpReplaced(ctx, s); err != nil {
-			return w.System.Class("give up the runs whose rows preSql has deleted", err)
+			return w.System.WrapError("give up the runs whose rows preSql has deleted", err)
 		}
 	default:
-		if err := w.System.Create(ctx, s, w.Target, w.Into()); err != nil {
-			return w.System.Class("create staging table "+w.Into().String(), err)
+		if err := w.System.CreateStaging(ctx, s, w.Target, w.LoadTable()); err != nil {
+			return w.System.WrapError("create staging table "+w.LoadTable().String(), err)
 		}
 	}
-	return w.noteTarget(ctx, s)
+	return w.recordTarget(ctx, s)
 }
 
 // RefuseStaging returns an error if the job uses staging and the swap would lose a property of the
@@ -121,11 +121,11 @@ func (w *Writer) RefuseStaging(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return w.System.Refuse(ctx, s, w.Target)
+	return w.System.CheckStaging(ctx, s, w.Target)
 }
 
-// once runs preSql or postSql statement n. With checkpoints it runs only once.
-func (w *Writer) once(ctx context.Context, s Session, n int, statement string) error {
+// runOnce runs preSql or postSql statement n. With checkpoints it runs only once.
+func (w *Writer) runOnce(ctx context.Context, s Session, n int, statement string) error {
 	f := func() error {
 		_, err := s.Exec(ctx, statement)
 		return err
@@ -133,7 +133,7 @@ func (w *Writer) once(ctx context.Context, s Session, n int, statement string) e
 	if !w.Config.ExactlyOnce {
 		return f()
 	}
-	return DefaultBackoff().Do(ctx, w.System.Contended, func() error { return w.Checkpoints().Once(ctx, s, n, f) })
+	return DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.Checkpoints().RunOnce(ctx, s, n, f) })
 }
 
 // Fence implements plugins.Committer.
@@ -146,14 +146,14 @@ func (w *Writer) Fence(ctx context.Context, generation int64, adopted []plugins.
 		return err
 	}
 	w.takeOverRun(ctx, s)
-	w.evictBefore(ctx, s, generation, adopted)
-	err = DefaultBackoff().Do(ctx, w.System.Contended, func() error { return w.Checkpoints().Fence(ctx, s, generation, adopted) })
-	return w.System.Class("fence "+w.Target.String(), w.explain(err))
+	w.killFencedSessions(ctx, s, generation, adopted)
+	err = DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.Checkpoints().Fence(ctx, s, generation, adopted) })
+	return w.System.WrapError("fence "+w.Target.String(), w.explainMissingCheckpoints(err))
 }
 
-// explain says what a missing checkpoint table means.
-func (w *Writer) explain(err error) error {
-	if !w.System.Missing(err) {
+// explainMissingCheckpoints says what a missing checkpoint table means.
+func (w *Writer) explainMissingCheckpoints(err error) error {
+	if !w.System.IsTableMissing(err) {
 		return err
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Hint: "start the run anew after checking the target",
@@ -173,15 +173,15 @@ func (w *Writer) Audit(ctx context.Context, units []plugins.Manifest) error {
 	hint := "start a new run after checking the target"
 	if err = w.Checkpoints().Audit(ctx, s, units); err == nil && w.Config.Staging() {
 		hint = "start a new run: the rows loaded so far are gone"
-		_, err = s.Query(ctx, "SELECT 1 FROM "+w.quoted(w.Into())+" WHERE 1 = 0")
+		_, err = s.Query(ctx, "SELECT 1 FROM "+w.quoted(w.LoadTable())+" WHERE 1 = 0")
 	}
-	if w.System.Missing(err) {
+	if w.System.IsTableMissing(err) {
 		err = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Err: err, Hint: hint}
 	}
 	if err == nil {
 		err = w.checkRowsExist(ctx, s, units, true)
 	}
-	return w.System.Class("look after "+w.Target.String(), err)
+	return w.System.WrapError("look after "+w.Target.String(), err)
 }
 
 // The operations of a commit plan.
@@ -211,7 +211,7 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 			err = w.checkRowsExist(ctx, s, units, false)
 		}
 		if err != nil {
-			return nil, w.System.Class("plan the commit to "+w.Target.String(), err)
+			return nil, w.System.WrapError("plan the commit to "+w.Target.String(), err)
 		}
 	}
 	var ops []plugins.Op
@@ -251,7 +251,7 @@ func (w *Writer) Apply(ctx context.Context, op plugins.Op) error {
 	if w.Config.ExactlyOnce {
 		w.takeOverRun(ctx, s)
 	}
-	err = w.System.Class(op.Label, w.apply(ctx, s, op.Do, d))
+	err = w.System.WrapError(op.Label, w.apply(ctx, s, op.Do, d))
 	var classed *plugins.Error
 	if op.Do == opPostSQL && errors.As(err, &classed) && classed.Class != plugins.Transient {
 		classed.Hint = fmt.Sprintf("all rows are in the table; fix the cause, then weft resume %[1]s. "+
@@ -268,16 +268,16 @@ func (w *Writer) apply(ctx context.Context, s Session, do string, d opData) erro
 	case opDrop:
 		return w.drop(ctx, s, replaced)
 	case opPostSQL:
-		return w.once(ctx, s, d.Number, d.Statement)
+		return w.runOnce(ctx, s, d.Number, d.Statement)
 	case opForget:
-		return DefaultBackoff().Do(ctx, w.System.Contended, func() error { return w.Checkpoints().Forget(ctx, s) })
+		return DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.Checkpoints().Delete(ctx, s) })
 	}
 	return &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("operation %q is none of this writer's", do)}
 }
 
 func (w *Writer) drop(ctx context.Context, s Session, t sqlconn.Table) error {
 	_, err := s.Exec(ctx, w.System.DropTable(w.quoted(t)))
-	if err != nil && w.System.Missing(err) {
+	if err != nil && w.System.IsTableMissing(err) {
 		return nil
 	}
 	return err
@@ -294,15 +294,15 @@ func (w *Writer) Abort(ctx context.Context) error {
 		return err
 	}
 	if w.Config.Staging() {
-		if err := w.drop(ctx, s, w.Into()); err != nil {
-			return w.System.Class("drop staging table "+w.Into().String(), err)
+		if err := w.drop(ctx, s, w.LoadTable()); err != nil {
+			return w.System.WrapError("drop staging table "+w.LoadTable().String(), err)
 		}
 	}
-	err = w.Checkpoints().Forget(ctx, s)
-	if w.System.Missing(err) { // the table was never created
+	err = w.Checkpoints().Delete(ctx, s)
+	if w.System.IsTableMissing(err) { // the table was never created
 		return nil
 	}
-	return w.System.Class("abort", err)
+	return w.System.WrapError("abort", err)
 }
 
 // Keeps implements plugins.IrreversibleWriter. Only rows inserted directly into the target count: a new run

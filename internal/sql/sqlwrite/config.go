@@ -98,14 +98,14 @@ func (c *Config) applyAddax() {
 // Staging reports whether rows are loaded into a table of the run's own.
 func (c *Config) Staging() bool { return c.Mode == modeStaging }
 
-// Validate checks the settings. ends are the servers, and found are the findings about them.
+// Validate checks the settings. endpoints are the servers, and found are the findings about them.
 // nameLimit is the maximum length of a name.
-func (c *Config) Validate(ends []sqlconn.Endpoint, found []plugins.Finding, nameLimit int) []plugins.Finding {
+func (c *Config) Validate(endpoints []sqlconn.Endpoint, found []plugins.Finding, nameLimit int) []plugins.Finding {
 	c.applyAddax()
 	c.applyChunJun()
 	found = append(found, c.Column.Validate("column")...)
 	if !slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail }) {
-		found = append(found, oneTable(ofConnection(ends))...)
+		found = append(found, oneTable(ofConnection(endpoints))...)
 	}
 	for i, column := range c.Column {
 		if column.Value != nil {
@@ -138,14 +138,14 @@ func (c *Config) Validate(ends []sqlconn.Endpoint, found []plugins.Finding, name
 }
 
 // OneEndpoint returns the only endpoint of a validated config.
-func OneEndpoint(ends []sqlconn.Endpoint, d plugins.Dialect) (sqlconn.Endpoint, error) {
+func OneEndpoint(endpoints []sqlconn.Endpoint, d plugins.Dialect) (sqlconn.Endpoint, error) {
 	if d == plugins.DialectFlinkX || d == plugins.DialectDataX {
-		ends = ofConnection(ends)
+		endpoints = ofConnection(endpoints)
 	}
-	if found := oneTable(ends); len(found) > 0 {
+	if found := oneTable(endpoints); len(found) > 0 {
 		return sqlconn.Endpoint{}, errorOf(found[0])
 	}
-	return ends[0], nil
+	return endpoints[0], nil
 }
 
 // errorOf converts a finding to a fatal error.
@@ -155,19 +155,19 @@ func errorOf(f plugins.Finding) error {
 
 // ofConnection removes a server named outside connection, which FlinkX and DataX ignore. In a
 // native job it is an error.
-func ofConnection(ends []sqlconn.Endpoint) []sqlconn.Endpoint {
-	if len(ends) < 2 {
-		return ends
+func ofConnection(endpoints []sqlconn.Endpoint) []sqlconn.Endpoint {
+	if len(endpoints) < 2 {
+		return endpoints
 	}
-	return slices.DeleteFunc(slices.Clone(ends), func(e sqlconn.Endpoint) bool { return e.Key == "" })
+	return slices.DeleteFunc(slices.Clone(endpoints), func(e sqlconn.Endpoint) bool { return e.Key == "" })
 }
 
 // oneTable refuses settings that do not name exactly one server and one table.
-func oneTable(ends []sqlconn.Endpoint) []plugins.Finding {
-	if len(ends) != 1 {
-		return []plugins.Finding{plugins.Misconfigured("connection", fmt.Sprintf("%d servers are named, rows go to one", len(ends)), "write one job for each")}
+func oneTable(endpoints []sqlconn.Endpoint) []plugins.Finding {
+	if len(endpoints) != 1 {
+		return []plugins.Finding{plugins.Misconfigured("connection", fmt.Sprintf("%d servers are named, rows go to one", len(endpoints)), "write one job for each")}
 	}
-	if e := ends[0]; len(e.Queries) > 0 || len(e.Tables) != 1 {
+	if e := endpoints[0]; len(e.Queries) > 0 || len(e.Tables) != 1 {
 		return []plugins.Finding{plugins.Misconfigured(strings.TrimPrefix(e.Key+".table", "."),
 			fmt.Sprintf("%d tables are named, rows go to one", len(e.Tables)), "write one job for each")}
 	}

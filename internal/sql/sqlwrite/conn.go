@@ -21,10 +21,10 @@ type Conn interface {
 // longer is broken, and closing it rolls back as well.
 const rollbackTimeout = 10 * time.Second
 
-// Transact runs f between BEGIN and COMMIT. An error of f rolls back and is
+// WithTransaction runs f between BEGIN and COMMIT. An error of f rolls back and is
 // returned. If COMMIT itself fails, the outcome is unknown unless the error is
 // the server's own refusal.
-func Transact(ctx context.Context, c Conn, f func() error) error {
+func WithTransaction(ctx context.Context, c Conn, f func() error) error {
 	if _, err := c.Exec(ctx, "BEGIN"); err != nil {
 		return fmt.Errorf("begin: %w", err)
 	}
@@ -46,10 +46,10 @@ func rollback(ctx context.Context, c Conn) {
 	_, _ = c.Exec(ctx, "ROLLBACK") // see above
 }
 
-// Within runs f after a SAVEPOINT. If f fails, it rolls back to the savepoint, and the transaction
+// WithSavepoint runs f after a SAVEPOINT. If f fails, it rolls back to the savepoint, and the transaction
 // can continue. name must need no quotes. Use it where a failed statement aborts the transaction
 // (PostgreSQL), or to undo a statement that succeeded.
-func Within(ctx context.Context, c Conn, name string, f func() error) error {
+func WithSavepoint(ctx context.Context, c Conn, name string, f func() error) error {
 	if _, err := c.Exec(ctx, "SAVEPOINT "+name); err != nil {
 		return fmt.Errorf("set savepoint: %w", err)
 	}

@@ -24,7 +24,7 @@ func (w *Writer) Connect(ctx context.Context) (Session, error) {
 
 func (w *Writer) dial(ctx context.Context) (Session, error) {
 	var first error
-	for _, t := range w.end.Targets {
+	for _, t := range w.endpoint.Targets {
 		for i, address := range t.Addresses {
 			s, err := w.Database.Dial(ctx, t, address)
 			if err == nil && i+1 < len(t.Addresses) && s.ReadOnly(ctx) {
@@ -35,7 +35,7 @@ func (w *Writer) dial(ctx context.Context) (Session, error) {
 				return s, nil
 			}
 			if first == nil {
-				first = w.System.Class("connect to "+address, err)
+				first = w.System.WrapError("connect to "+address, err)
 			}
 			if ctx.Err() != nil {
 				return nil, first

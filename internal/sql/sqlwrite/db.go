@@ -13,14 +13,14 @@ import (
 )
 
 // DB implements most of Session for any database/sql driver. A plugin embeds it and adds ReadOnly,
-// LookUp and Server.
+// DescribeTable and ServerVersion.
 type DB struct {
 	pool *sql.DB
 	conn *sql.Conn
 	// begin is the statement that begins a transaction; "" leaves it to the driver.
 	begin         string
 	tx            *sql.Tx       // that of the driver
-	limit         time.Duration // for each statement
+	timeout       time.Duration // for each statement
 	inTransaction bool
 	broken        bool
 	prepared      map[string]*sql.Stmt
@@ -33,7 +33,7 @@ func OpenDB(ctx context.Context, pool *sql.DB, begin string, limit time.Duration
 	if err != nil {
 		return nil, errors.Join(err, pool.Close())
 	}
-	return &DB{pool: pool, conn: conn, begin: begin, limit: limit, prepared: make(map[string]*sql.Stmt)}, nil
+	return &DB{pool: pool, conn: conn, begin: begin, timeout: limit, prepared: make(map[string]*sql.Stmt)}, nil
 }
 
 // Broken implements Session.
@@ -51,16 +51,16 @@ func (d *DB) Close() {
 	_ = d.pool.Close() // nothing is left in it
 }
 
-// guard applies the timeout and ctx to one request. end releases the timer and returns the
+// beginRequest applies the timeout and ctx to one request. finish releases the timer and returns the
 // request's final error.
-func (d *DB) guard(ctx context.Context) (limited context.Context, end func(error) error, err error) {
+func (d *DB) beginRequest(ctx context.Context) (limited context.Context, finish func(error) error, err error) {
 	if ctx.Err() != nil {
 		return nil, nil, context.Cause(ctx)
 	}
 	if d.broken {
 		return nil, nil, net.ErrClosed
 	}
-	limited, cancel := context.WithTimeout(ctx, d.limit)
+	limited, cancel := context.WithTimeout(ctx, d.timeout)
 	return limited, func(err error) error {
 		defer cancel()
 		if err == nil {
@@ -72,7 +72,7 @@ func (d *DB) guard(ctx context.Context) (limited context.Context, end func(error
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		case limited.Err() != nil:
-			return sqlconn.TimeoutError(d.limit)
+			return sqlconn.TimeoutError(d.timeout)
 		}
 		return err
 	}, nil
@@ -80,21 +80,21 @@ func (d *DB) guard(ctx context.Context) (limited context.Context, end func(error
 
 // Exec implements Conn.
 func (d *DB) Exec(ctx context.Context, statement string, args ...any) (int64, error) {
-	limited, end, err := d.guard(ctx)
+	limited, finish, err := d.beginRequest(ctx)
 	if err != nil {
 		return 0, err
 	}
 	switch statement {
 	case "BEGIN":
-		return 0, end(d.beginNow(limited))
+		return 0, finish(d.beginNow(limited))
 	case "COMMIT", "ROLLBACK":
-		return 0, end(d.endNow(limited, statement))
+		return 0, finish(d.endNow(limited, statement))
 	}
 	result, err := d.conn.ExecContext(limited, statement, args...)
-	return changed(result, end(err))
+	return rowsAffected(result, finish(err))
 }
 
-func changed(result sql.Result, err error) (int64, error) {
+func rowsAffected(result sql.Result, err error) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
@@ -133,31 +133,31 @@ func (d *DB) endNow(ctx context.Context, statement string) (err error) {
 
 // execPrepared runs a statement and keeps it prepared.
 func (d *DB) execPrepared(ctx context.Context, statement string, args []any) (int64, error) {
-	limited, end, err := d.guard(ctx)
+	limited, finish, err := d.beginRequest(ctx)
 	if err != nil {
 		return 0, err
 	}
 	s := d.prepared[statement]
 	if s == nil {
 		if s, err = d.conn.PrepareContext(limited, statement); err != nil {
-			return 0, end(err)
+			return 0, finish(err)
 		}
 		d.prepared[statement] = s
 	}
 	result, err := s.ExecContext(limited, args...)
-	return changed(result, end(err))
+	return rowsAffected(result, finish(err))
 }
 
 // Query implements Conn.
 func (d *DB) Query(ctx context.Context, query string, args ...any) ([][]*string, error) {
-	limited, end, err := d.guard(ctx)
+	limited, finish, err := d.beginRequest(ctx)
 	if err != nil {
 		return nil, err
 	}
 	rows, err := d.conn.QueryContext(limited, query, args...)
 	if err != nil {
-		return nil, end(err)
+		return nil, finish(err)
 	}
 	_, list, err := sqlconn.ReadRows(rows)
-	return list, end(err)
+	return list, finish(err)
 }

@@ -90,8 +90,8 @@ func TestInterruptedSessionIsBroken(t *testing.T) {
 func TestInserts(t *testing.T) {
 	columns := []plugins.Column{{Name: "id", Kind: plugins.KindInt64}, {Name: "n", Kind: plugins.KindUint64}, {Name: "d", Kind: plugins.KindDecimal},
 		{Name: "s", Kind: plugins.KindString, Nullable: true}, {Name: "at", Kind: plugins.KindDatetime, Scale: 3}}
-	system := System{Dialect: Dialect{Quotes: '"', Placeholder: func(int) string { return "?" }, Insert: OnConflict, MostParameters: 20, EmptyIsNull: true},
-		Faults: Faults{Row: func(_ *Load, err error) (plugins.RowError, bool) {
+	system := System{Dialect: Dialect{Quotes: '"', Placeholder: func(int) string { return "?" }, Insert: OnConflict, MaxParameters: 20, EmptyIsNull: true},
+		ErrorClassifier: ErrorClassifier{RowError: func(_ *Load, err error) (plugins.RowError, bool) {
 			return plugins.RowError{Code: plugins.RowDuplicate}, strings.Contains(err.Error(), "UNIQUE")
 		}}}
 	for _, c := range []struct {
@@ -113,14 +113,14 @@ func TestInserts(t *testing.T) {
 			l.Key = []int{0}
 		}
 		for i, column := range columns {
-			l.Columns = append(l.Columns, Sent{TargetColumn: TargetColumn{Column: column}, At: i})
+			l.Columns = append(l.Columns, SentColumn{TargetColumn: TargetColumn{Column: column}, BatchIndex: i})
 		}
-		intake, err := w.newIntake(plugins.Attempt{Columns: columns, Target: columns}, make([]TargetColumn, len(columns)), l.Key)
+		intake, err := w.newConverter(plugins.Attempt{Columns: columns, Target: columns}, make([]TargetColumn, len(columns)), l.Key)
 		if err != nil {
 			t.Fatal(err)
 		}
-		l.Intake = intake
-		n := NewInserts(d, l, sqlconn.Table{Name: "t"})
+		l.Converter = intake
+		n := NewInsertSender(d, l, sqlconn.Table{Name: "t"})
 		b := plugins.NewBatch(columns)
 		for i, text := range []string{"", "b", "c", "d", "e"} {
 			b.Columns[0].AppendInt([]int64{1, 2, 3, 3, 5}[i])
@@ -130,7 +130,7 @@ func TestInserts(t *testing.T) {
 			b.Columns[4].AppendInt(1_500_000)
 			b.EndRow(8)
 		}
-		l.Take(b)
+		l.Convert(b)
 		if err := n.Send(t.Context(), b, l.Rows(b)); err != nil {
 			t.Fatal(err)
 		}
@@ -147,6 +147,6 @@ func TestInserts(t *testing.T) {
 // testSession has no catalogue, which no test here asks.
 type testSession struct{ *DB }
 
-func (testSession) ReadOnly(context.Context) bool                         { return false }
-func (testSession) Server(context.Context) (string, error)                { return "", nil }
-func (testSession) LookUp(context.Context, sqlconn.Table) (*Table, error) { return nil, nil }
+func (testSession) ReadOnly(context.Context) bool                                { return false }
+func (testSession) ServerVersion(context.Context) (string, error)                { return "", nil }
+func (testSession) DescribeTable(context.Context, sqlconn.Table) (*Table, error) { return nil, nil }

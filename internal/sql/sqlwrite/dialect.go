@@ -20,33 +20,33 @@ type Dialect struct {
 	// NameLimit is the length of the longest name of a table, in bytes or
 	// characters, whichever is less.
 	NameLimit int
-	// LockTable (after the table name) or LockRows (at the end) makes a query lock its rows: " WITH
+	// LockHint (after the table name) or LockClause (at the end) makes a query lock its rows: " WITH
 	// (UPDLOCK, ROWLOCK)", " FOR UPDATE". Both are empty if a transaction locks everything that it may
 	// write.
-	LockTable, LockRows string
-	// NoWait, after the table's name, keeps a query from waiting for other transactions:
+	LockHint, LockClause string
+	// NoLockHint, after the table's name, keeps a query from waiting for other transactions:
 	// " WITH (READUNCOMMITTED)". It is empty where readers never wait.
-	NoWait string
+	NoLockHint string
 	// AnyOrder sets Bisection.AnyOrder.
 	AnyOrder bool
 	// EmptyIsNull says that an empty text or string of bytes is NULL, as in Oracle.
 	EmptyIsNull bool
-	// WholeKey is true if update and replace need all columns of the key (ON CONFLICT, MERGE).
-	WholeKey bool
+	// NeedsWholeKey is true if update and replace need all columns of the key (ON CONFLICT, MERGE).
+	NeedsWholeKey bool
 	// CreateCheckpoints returns the statement that creates the table if it is missing, on a
 	// transactional engine. The columns are run (up to 64 bytes, binary collation), split, attempt,
 	// sequence (32 bits), generation (64 bits), manifest (unbounded text) and changed (time, default
 	// now), all NOT NULL. The primary key is (run, split).
 	CreateCheckpoints func(table string) string
-	// Insert returns the statement for Inserts, with one parameter per value. MostParameters limits
+	// Insert returns the statement for InsertSender, with one parameter per value. MaxParameters limits
 	// their number. Other Senders need neither.
-	Insert         func(Insertion) string
-	MostParameters int
-	// Changes is the query for the number of rows that the session and its triggers have changed. A row
+	Insert        func(InsertStatement) string
+	MaxParameters int
+	// TotalChangesQuery is the query for the number of rows that the session and its triggers have changed. A row
 	// that a trigger stores elsewhere then counts as written. It is optional, and needs AnyOrder.
-	Changes string
-	// Drop is the statement that drops table %s; "" for DROP TABLE IF EXISTS.
-	Drop string
+	TotalChangesQuery string
+	// DropFormat is the statement that drops table %s; "" for DROP TABLE IF EXISTS.
+	DropFormat string
 	// Equals returns the condition that a column has a value, which is given as its text
 	// (bytes in hexadecimal); "" if the type has no equality. Without it the text is a parameter.
 	Equals func(c TargetColumn, text string) string
@@ -54,7 +54,7 @@ type Dialect struct {
 
 // DropTable returns the statement that drops a table, whose name is quoted.
 func (d *Dialect) DropTable(table string) string {
-	return fmt.Sprintf(cmp.Or(d.Drop, "DROP TABLE IF EXISTS %s"), table)
+	return fmt.Sprintf(cmp.Or(d.DropFormat, "DROP TABLE IF EXISTS %s"), table)
 }
 
 // Interpolate replaces the placeholders of a statement with literals. text quotes a string. The
@@ -82,13 +82,13 @@ func (d *Dialect) Interpolate(statement string, args []any, text func(string) st
 	return b.String() + statement, nil
 }
 
-// Insertion is an INSERT of several rows. All names are quoted.
-type Insertion struct {
+// InsertStatement is an INSERT of several rows. All names are quoted.
+type InsertStatement struct {
 	Into    string
 	Columns []string
 	// Key lists the columns that identify an existing row.
-	Key    []string
-	Writes Mode
+	Key  []string
+	Mode Mode
 	// KeepsOld is true if a NULL keeps the old value.
 	KeepsOld bool
 	// Rows is the number of rows given as parameters. If From is set, that query gives the rows
@@ -99,11 +99,13 @@ type Insertion struct {
 	Placeholder func(n int) string
 }
 
-// Counted says that the server's count includes every row. It does not if an existing row has nothing to update.
-func (i Insertion) Counted() bool { return i.Writes != Upsert || len(i.Key) < len(i.Columns) }
+// CountsEveryRow says that the server's count includes every row. It does not if an existing row has nothing to update.
+func (i InsertStatement) CountsEveryRow() bool {
+	return i.Mode != Upsert || len(i.Key) < len(i.Columns)
+}
 
 // Source returns the query, or a list such as "VALUES (?, ?), (?, ?)".
-func (i Insertion) Source() string {
+func (i InsertStatement) Source() string {
 	if i.From != "" {
 		return i.From
 	}
@@ -130,13 +132,13 @@ func (i Insertion) Source() string {
 
 // OnConflict is Dialect.Insert of databases that have INSERT ... ON CONFLICT and REPLACE.
 // A query in From needs a WHERE.
-func OnConflict(i Insertion) string {
+func OnConflict(i InsertStatement) string {
 	verb := "INSERT"
-	if i.Writes == Replace {
+	if i.Mode == Replace {
 		verb = "REPLACE"
 	}
 	statement := verb + " INTO " + i.Into + " (" + strings.Join(i.Columns, ", ") + ") " + i.Source()
-	if i.Writes != Upsert {
+	if i.Mode != Upsert {
 		return statement
 	}
 	var set []string

@@ -30,7 +30,7 @@ func TestInterpolate(t *testing.T) {
 
 // What locks and limits a query stands where each database has it.
 func TestReadingACheckpointRow(t *testing.T) {
-	c := Checkpoints{Table: "c", Run: "r", Dialect: Dialect{Quotes: '"', Placeholder: func(int) string { return "?" }, LockTable: " WITH (UPDLOCK)", LockRows: " FOR UPDATE"}}
+	c := Checkpoints{Table: "c", Run: "r", Dialect: Dialect{Quotes: '"', Placeholder: func(int) string { return "?" }, LockHint: " WITH (UPDLOCK)", LockClause: " FOR UPDATE"}}
 	seen := &seenQueries{}
 	for _, lock := range []bool{false, true} {
 		if _, err := c.read(t.Context(), seen, 1, lock); err != nil {

@@ -11,35 +11,35 @@ import (
 	"unicode/utf8"
 )
 
-// AppendDigest appends an 8-byte hash of the content of a JSON text. It ignores what MySQL's JSON
+// AppendJSONDigest appends an 8-byte hash of the content of a JSON text. It ignores what MySQL's JSON
 // and PostgreSQL's jsonb change: white space, escapes, the order of keys, overridden duplicate
 // keys and the spelling of numbers. A number is hashed as the nearest double. Invalid JSON is
 // hashed byte by byte.
-func AppendDigest(dst, text []byte) []byte {
-	d := digester{text: text}
+func AppendJSONDigest(dst, text []byte) []byte {
+	d := jsonHasher{text: text}
 	sum, ok := d.value(0)
 	if d.space(); !ok || d.at != len(text) {
-		sum = sumOf(markText, text)
+		sum = hashBytes(tagInvalid, text)
 	}
 	return binary.BigEndian.AppendUint64(dst, sum)
 }
 
-// Marks give each JSON type different hashes.
+// Tags give each JSON type different hashes.
 const (
-	markText = iota
-	markString
-	markNumber
-	markWord
-	markArray
-	markObject
+	tagInvalid = iota
+	tagString
+	tagNumber
+	tagKeyword
+	tagArray
+	tagObject
 )
 
 // maxDepth is how deeply arrays and objects may be nested; MySQL takes 100 levels,
 // PostgreSQL some thousands.
 const maxDepth = 10_000
 
-// digester reads one text. members is a stack of the members of all open objects.
-type digester struct {
+// jsonHasher reads one text. members is a stack of the members of all open objects.
+type jsonHasher struct {
 	text    []byte
 	at      int
 	members []member
@@ -49,7 +49,7 @@ type digester struct {
 type member struct{ key, value uint64 }
 
 // value reads one value and returns its sum.
-func (d *digester) value(depth int) (sum uint64, ok bool) {
+func (d *jsonHasher) value(depth int) (sum uint64, ok bool) {
 	d.space()
 	if d.at == len(d.text) || depth > maxDepth {
 		return 0, false
@@ -66,20 +66,20 @@ func (d *digester) value(depth int) (sum uint64, ok bool) {
 	}
 	for _, word := range []string{"true", "false", "null"} {
 		if d.skip(word) {
-			return sumOf(markWord, []byte(word)), true
+			return hashBytes(tagKeyword, []byte(word)), true
 		}
 	}
 	return 0, false
 }
 
-func (d *digester) space() {
+func (d *jsonHasher) space() {
 	for d.at < len(d.text) && (d.text[d.at] == ' ' || d.text[d.at] == '\t' || d.text[d.at] == '\n' || d.text[d.at] == '\r') {
 		d.at++
 	}
 }
 
 // skip goes over a word, if it is the next one.
-func (d *digester) skip(word string) bool {
+func (d *jsonHasher) skip(word string) bool {
 	if len(d.text)-d.at < len(word) || string(d.text[d.at:d.at+len(word)]) != word {
 		return false
 	}
@@ -88,7 +88,7 @@ func (d *digester) skip(word string) bool {
 }
 
 // list reads what stands between brackets, separated by commas.
-func (d *digester) list(end string, element func() bool) bool {
+func (d *jsonHasher) list(end string, element func() bool) bool {
 	d.at++
 	if d.space(); d.skip(end) {
 		return true
@@ -104,17 +104,17 @@ func (d *digester) list(end string, element func() bool) bool {
 	return false
 }
 
-func (d *digester) array(depth int) (uint64, bool) {
-	sum := sumOf(markArray, nil)
+func (d *jsonHasher) array(depth int) (uint64, bool) {
+	sum := hashBytes(tagArray, nil)
 	ok := d.list("]", func() bool {
 		v, ok := d.value(depth + 1)
-		sum = mixed(sum, v)
+		sum = combineHashes(sum, v)
 		return ok
 	})
 	return sum, ok
 }
 
-func (d *digester) object(depth int) (uint64, bool) {
+func (d *jsonHasher) object(depth int) (uint64, bool) {
 	first := len(d.members)
 	ok := d.list("}", func() bool {
 		if d.space(); d.at == len(d.text) || d.text[d.at] != '"' {
@@ -130,17 +130,17 @@ func (d *digester) object(depth int) (uint64, bool) {
 	})
 	own := d.members[first:]
 	slices.SortStableFunc(own, func(a, b member) int { return cmp.Compare(a.key, b.key) })
-	sum := sumOf(markObject, nil)
+	sum := hashBytes(tagObject, nil)
 	for i, m := range own {
 		if i+1 == len(own) || own[i+1].key != m.key { // the last one of a name counts
-			sum = mixed(mixed(sum, m.key), m.value)
+			sum = combineHashes(combineHashes(sum, m.key), m.value)
 		}
 	}
 	d.members = d.members[:first]
 	return sum, ok
 }
 
-func (d *digester) number() (uint64, bool) {
+func (d *jsonHasher) number() (uint64, bool) {
 	from := d.at
 	for d.at < len(d.text) && isNumeral(d.text[d.at]) {
 		d.at++
@@ -149,7 +149,7 @@ func (d *digester) number() (uint64, bool) {
 	if err != nil && !math.IsInf(x, 0) {
 		return 0, false
 	}
-	return mixed(markNumber, math.Float64bits(x+0)), true // -0 + 0 is 0
+	return combineHashes(tagNumber, math.Float64bits(x+0)), true // -0 + 0 is 0
 }
 
 func isNumeral(c byte) bool {
@@ -157,7 +157,7 @@ func isNumeral(c byte) bool {
 }
 
 // string reads a string, with its escapes undone.
-func (d *digester) string() (uint64, bool) {
+func (d *jsonHasher) string() (uint64, bool) {
 	d.at++
 	d.scratch = d.scratch[:0]
 	for d.at < len(d.text) {
@@ -165,7 +165,7 @@ func (d *digester) string() (uint64, bool) {
 		d.at++
 		switch c {
 		case '"':
-			return sumOf(markString, d.scratch), true
+			return hashBytes(tagString, d.scratch), true
 		case '\\':
 			if !d.escape() {
 				return 0, false
@@ -180,7 +180,7 @@ func (d *digester) string() (uint64, bool) {
 // escapes are the letters after a backslash that stand for something else.
 var escapes = map[byte]byte{'b': '\b', 'f': '\f', 'n': '\n', 'r': '\r', 't': '\t'}
 
-func (d *digester) escape() bool {
+func (d *jsonHasher) escape() bool {
 	if d.at == len(d.text) {
 		return false
 	}
@@ -203,7 +203,7 @@ func (d *digester) escape() bool {
 	return ok
 }
 
-func (d *digester) hexadecimal() (rune, bool) {
+func (d *jsonHasher) hexadecimal() (rune, bool) {
 	if len(d.text)-d.at < 4 {
 		return 0, false
 	}
@@ -212,15 +212,15 @@ func (d *digester) hexadecimal() (rune, bool) {
 	return rune(n), err == nil
 }
 
-// sumOf is the sum of some bytes under a mark.
-func sumOf(mark uint64, text []byte) uint64 {
+// hashBytes is the sum of some bytes under a tag.
+func hashBytes(tag uint64, text []byte) uint64 {
 	h := fnv.New64a()
 	_, _ = h.Write(text) // a hash never fails
-	return mixed(mark, h.Sum64())
+	return combineHashes(tag, h.Sum64())
 }
 
-// mixed joins two sums so that their order matters (the finalizer of splitmix64).
-func mixed(a, b uint64) uint64 {
+// combineHashes joins two sums so that their order matters (the finalizer of splitmix64).
+func combineHashes(a, b uint64) uint64 {
 	x := a*0x9e3779b97f4a7c15 + b
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb

@@ -27,13 +27,13 @@ func TestDigest(t *testing.T) {
 	}
 	seen := map[string]string{}
 	for _, group := range groups {
-		first := string(AppendDigest(nil, []byte(group[0])))
+		first := string(AppendJSONDigest(nil, []byte(group[0])))
 		if other, ok := seen[first]; ok {
 			t.Errorf("%s and %s have one digest", other, group[0])
 		}
 		seen[first] = group[0]
 		for _, text := range group[1:] {
-			if got := string(AppendDigest(nil, []byte(text))); got != first {
+			if got := string(AppendJSONDigest(nil, []byte(text))); got != first {
 				t.Errorf("%s and %s: two digests", group[0], text)
 			}
 		}
@@ -46,7 +46,7 @@ func FuzzDigest(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		got := AppendDigest(nil, text)
+		got := AppendJSONDigest(nil, text)
 		var v any
 		if len(got) != 8 || json.Unmarshal(text, &v) != nil || !json.Valid(text) {
 			return
@@ -55,7 +55,7 @@ func FuzzDigest(f *testing.F) {
 		if err != nil || bytes.Contains(again, []byte(`\ufffd`)) || bytes.ContainsRune(again, '\ufffd') {
 			return // invalid text that the library has replaced
 		}
-		if want := AppendDigest(nil, again); !bytes.Equal(got, want) {
+		if want := AppendJSONDigest(nil, again); !bytes.Equal(got, want) {
 			t.Errorf("%q: digest %x, written anew as %q: %x", text, got, again, want)
 		}
 	})

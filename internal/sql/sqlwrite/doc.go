@@ -40,10 +40,10 @@
 //   - A statement of the job (preSql, postSql) runs once if its effect is part of a
 //     transaction. A statement that commits by itself (DDL in MySQL) may be repeated
 //     after a crash at that moment.
-//   - Bisect finds a bad row among n with at most 2*ceil(log2 n) statements.
+//   - Bisection finds a bad row among n with at most 2*ceil(log2 n) statements.
 //   - Every wait has a limit.
 //
 // # Example
 //
-//	w := sqlwrite.New(system, database, &c.Config, end, setup)
+//	w := sqlwrite.New(system, database, &c.Config, endpoint, setup)
 package sqlwrite

@@ -8,8 +8,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// fenced returns the error for an attempt that may no longer write.
-func fenced(format string, args ...any) error {
+// fencedError returns the error for an attempt that may no longer write.
+func fencedError(format string, args ...any) error {
 	return &plugins.Error{Class: plugins.Permanent, Reason: plugins.ReasonFenced, Err: fmt.Errorf(format, args...)}
 }
 
@@ -17,13 +17,13 @@ func fenced(format string, args ...any) error {
 // or Advance, unless they are adopted. Fence waits for a running Advance, whose unit stays valid.
 // It does nothing if the run has no row, because no attempt can open then.
 func (c Checkpoints) Fence(ctx context.Context, conn Conn, generation int64, adopted []plugins.Attempt) error {
-	return Transact(ctx, conn, func() error {
+	return WithTransaction(ctx, conn, func() error {
 		run, err := c.read(ctx, conn, runSplit, true)
 		if err != nil || run == nil {
 			return err
 		}
 		if run.generation > generation {
-			return fenced("fence generation %d: generation %d of run %s holds %s", generation, run.generation, c.Run, c.Table)
+			return fencedError("fence generation %d: generation %d of run %s holds %s", generation, run.generation, c.Run, c.Table)
 		}
 		except, args := "", []any{generation, c.Run, generation}
 		for _, a := range adopted {
@@ -34,7 +34,7 @@ func (c Checkpoints) Fence(ctx context.Context, conn Conn, generation int64, ado
 			args = append(args, a.Split.ID, a.Generation, a.Number)
 		}
 		// Attempt numbers restart, because some of the old numbers are unknown.
-		_, err = conn.Exec(ctx, c.statement("UPDATE {} SET {generation} = ?, {attempt} = 0 WHERE {run} = ? AND {generation} < ?"+except), args...)
+		_, err = conn.Exec(ctx, c.expand("UPDATE {} SET {generation} = ?, {attempt} = 0 WHERE {run} = ? AND {generation} < ?"+except), args...)
 		if err != nil {
 			return fmt.Errorf("fence generation %d: %w", generation, err)
 		}
@@ -49,15 +49,15 @@ func (c Checkpoints) adopt(ctx context.Context, conn Conn, a plugins.Attempt) er
 	case err != nil:
 		return err
 	case r == nil:
-		return c.insert(ctx, conn, a.Split.ID, row{generation: a.Generation, attempt: a.Number, sequence: -1})
-	case r.before(a) && !r.of(a):
-		return c.take(ctx, conn, a)
+		return c.insert(ctx, conn, a.Split.ID, checkpointRow{generation: a.Generation, attempt: a.Number, sequence: -1})
+	case r.replacedBy(a) && !r.ownedBy(a):
+		return c.takeOver(ctx, conn, a)
 	}
 	return nil
 }
 
-func (c Checkpoints) take(ctx context.Context, conn Conn, a plugins.Attempt) error {
-	_, err := conn.Exec(ctx, c.statement("UPDATE {} SET {generation} = ?, {attempt} = ? WHERE {run} = ? AND {split} = ?"),
+func (c Checkpoints) takeOver(ctx context.Context, conn Conn, a plugins.Attempt) error {
+	_, err := conn.Exec(ctx, c.expand("UPDATE {} SET {generation} = ?, {attempt} = ? WHERE {run} = ? AND {split} = ?"),
 		a.Generation, a.Number, c.Run, a.Split.ID)
 	if err != nil {
 		return fmt.Errorf("take over checkpoint of split %d: %w", a.Split.ID, err)
@@ -68,14 +68,14 @@ func (c Checkpoints) take(ctx context.Context, conn Conn, a plugins.Attempt) err
 // Claim gives the split's row to the attempt and returns the newest unit that
 // the target holds of the split, and a sample of its rows; nil if there are none. The error has
 // ReasonFenced if the split belongs to a later attempt, or the run has ended.
-func (c Checkpoints) Claim(ctx context.Context, conn Conn, a plugins.Attempt) (held *plugins.Manifest, kept *sample, err error) {
-	err = Transact(ctx, conn, func() error {
+func (c Checkpoints) Claim(ctx context.Context, conn Conn, a plugins.Attempt) (newest *plugins.Manifest, stored *sample, err error) {
+	err = WithTransaction(ctx, conn, func() error {
 		run, err := c.read(ctx, conn, runSplit, true)
 		if err != nil {
 			return err
 		}
 		if run == nil {
-			return fenced("claim split %d: run %s has no row in %s: it has ended, or its checkpoints were removed", a.Split.ID, c.Run, c.Table)
+			return fencedError("claim split %d: run %s has no row in %s: it has ended, or its checkpoints were removed", a.Split.ID, c.Run, c.Table)
 		}
 		r, err := c.read(ctx, conn, a.Split.ID, true)
 		if err != nil {
@@ -85,18 +85,18 @@ func (c Checkpoints) Claim(ctx context.Context, conn Conn, a plugins.Attempt) (h
 			return err
 		}
 		if r == nil {
-			return c.insert(ctx, conn, a.Split.ID, row{generation: a.Generation, attempt: a.Number, sequence: -1})
+			return c.insert(ctx, conn, a.Split.ID, checkpointRow{generation: a.Generation, attempt: a.Number, sequence: -1})
 		}
-		kept = r.sample()
-		if held, err = r.held(); err != nil || r.of(a) {
+		stored = r.sample()
+		if newest, err = r.newestUnit(); err != nil || r.ownedBy(a) {
 			return err
 		}
-		return c.take(ctx, conn, a)
+		return c.takeOver(ctx, conn, a)
 	})
 	if err != nil {
 		return nil, nil, err
 	}
-	return held, kept, nil
+	return newest, stored, nil
 }
 
 // Superseded reports, without waiting for locks, whether an attempt before a owns the split's row.
@@ -110,18 +110,18 @@ func (c Checkpoints) Superseded(ctx context.Context, conn Conn, a plugins.Attemp
 	if err != nil || r == nil {
 		return false, err
 	}
-	return c.checkClaim(run, r, a) == nil && !r.of(a), nil
+	return c.checkClaim(run, r, a) == nil && !r.ownedBy(a), nil
 }
 
 // checkClaim returns an error if a may not claim the split. r is the split's row, or nil.
-func (c Checkpoints) checkClaim(run, r *row, a plugins.Attempt) error {
+func (c Checkpoints) checkClaim(run, r *checkpointRow, a plugins.Attempt) error {
 	switch {
-	case r != nil && r.of(a): // of an earlier generation too: adopted
+	case r != nil && r.ownedBy(a): // of an earlier generation too: adopted
 		return nil
 	case run.generation > a.Generation:
-		return fenced("claim split %d for attempt %d of generation %d: generation %d holds the run", a.Split.ID, a.Number, a.Generation, run.generation)
-	case r != nil && !r.before(a):
-		return fenced("claim split %d for attempt %d of generation %d: attempt %d of generation %d has it",
+		return fencedError("claim split %d for attempt %d of generation %d: generation %d holds the run", a.Split.ID, a.Number, a.Generation, run.generation)
+	case r != nil && !r.replacedBy(a):
+		return fencedError("claim split %d for attempt %d of generation %d: attempt %d of generation %d has it",
 			a.Split.ID, a.Number, a.Generation, r.attempt, r.generation)
 	}
 	return nil
@@ -131,12 +131,12 @@ func (c Checkpoints) checkClaim(run, r *row, a plugins.Attempt) error {
 // split's rows. It is the last
 // statement before COMMIT, in the transaction of the unit's rows; after an error
 // that transaction must be rolled back.
-func (c Checkpoints) Advance(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest, kept *sample) error {
-	text, err := json.Marshal(checkpointed{m, kept})
+func (c Checkpoints) Advance(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest, stored *sample) error {
+	text, err := json.Marshal(storedManifest{m, stored})
 	if err != nil {
 		return fmt.Errorf("advance split %d: %w", a.Split.ID, err)
 	}
-	n, err := conn.Exec(ctx, c.statement("UPDATE {} SET {sequence} = ?, {manifest} = ?, {changed} = CURRENT_TIMESTAMP "+
+	n, err := conn.Exec(ctx, c.expand("UPDATE {} SET {sequence} = ?, {manifest} = ?, {changed} = CURRENT_TIMESTAMP "+
 		"WHERE {run} = ? AND {split} = ? AND {generation} = ? AND {attempt} = ? AND {sequence} = ?"),
 		m.Sequence, string(text), c.Run, a.Split.ID, a.Generation, a.Number, m.Sequence-1)
 	if err != nil {
@@ -152,23 +152,23 @@ func (c Checkpoints) Advance(ctx context.Context, conn Conn, a plugins.Attempt, 
 	return fmt.Errorf("advance split %d to unit %d: %w", a.Split.ID, m.Sequence, c.explain(r, a, m))
 }
 
-// keep replaces the sample that is stored with unit m.
-func (c Checkpoints) keep(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest, s *sample) error {
-	text, err := json.Marshal(checkpointed{m, s})
+// storeSample replaces the sample that is stored with unit m.
+func (c Checkpoints) storeSample(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest, s *sample) error {
+	text, err := json.Marshal(storedManifest{m, s})
 	if err == nil {
-		_, err = conn.Exec(ctx, c.statement("UPDATE {} SET {manifest} = ? WHERE {run} = ? AND {split} = ? AND {generation} = ? AND {attempt} = ? AND {sequence} = ?"),
+		_, err = conn.Exec(ctx, c.expand("UPDATE {} SET {manifest} = ? WHERE {run} = ? AND {split} = ? AND {generation} = ? AND {attempt} = ? AND {sequence} = ?"),
 			string(text), c.Run, a.Split.ID, a.Generation, a.Number, m.Sequence)
 	}
 	return err
 }
 
 // explain returns why attempt a cannot advance row r to m.
-func (c Checkpoints) explain(r *row, a plugins.Attempt, m plugins.Manifest) error {
+func (c Checkpoints) explain(r *checkpointRow, a plugins.Attempt, m plugins.Manifest) error {
 	switch {
 	case r == nil:
-		return fenced("run %s has no row for it in %s: the run has ended, or its checkpoints were removed", c.Run, c.Table)
-	case !r.of(a):
-		return fenced("attempt %d of generation %d has it", r.attempt, r.generation)
+		return fencedError("run %s has no row for it in %s: the run has ended, or its checkpoints were removed", c.Run, c.Table)
+	case !r.ownedBy(a):
+		return fencedError("attempt %d of generation %d has it", r.attempt, r.generation)
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
 		Err:  fmt.Errorf("%s holds unit %d of it, where unit %d was to follow unit %d", c.Table, r.sequence, m.Sequence, m.Sequence-1),
@@ -178,12 +178,12 @@ func (c Checkpoints) explain(r *row, a plugins.Attempt, m plugins.Manifest) erro
 // Committed reports whether m was committed, after the answer to COMMIT was lost. conn is a new
 // connection. The call waits until the old transaction has ended.
 func (c Checkpoints) Committed(ctx context.Context, conn Conn, a plugins.Attempt, m plugins.Manifest) (committed bool, err error) {
-	err = Transact(ctx, conn, func() error {
+	err = WithTransaction(ctx, conn, func() error {
 		r, err := c.read(ctx, conn, a.Split.ID, true)
 		if err != nil {
 			return err
 		}
-		if r == nil || !r.of(a) || r.sequence != m.Sequence && r.sequence != m.Sequence-1 {
+		if r == nil || !r.ownedBy(a) || r.sequence != m.Sequence && r.sequence != m.Sequence-1 {
 			return c.explain(r, a, m)
 		}
 		committed = r.sequence == m.Sequence

@@ -10,45 +10,45 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Inserts is a Sender for any database/sql driver. It sends multi-row INSERTs with one parameter
+// InsertSender is a Sender for any database/sql driver. It sends multi-row INSERTs with one parameter
 // per value. The database must have savepoints.
-type Inserts struct {
+type InsertSender struct {
 	*Load
 	// Insertion is the statement without its rows.
-	Insertion Insertion
+	Insertion InsertStatement
 
-	db   *DB
-	most int    // rows of one statement
-	full string // the statement for that number of rows
-	args []any
+	db            *DB
+	maxRows       int    // rows of one statement
+	fullStatement string // the statement for that number of rows
+	args          []any
 }
 
-// NewInserts returns the Sender of an attempt. into is Load.Into, or the temporary table of a
-// Storer.
-func NewInserts(db *DB, l *Load, into sqlconn.Table) *Inserts {
+// NewInsertSender returns the Sender of an attempt. into is Load.Into, or the temporary table of a
+// BufferingSender.
+func NewInsertSender(db *DB, l *Load, into sqlconn.Table) *InsertSender {
 	d := &l.System.Dialect
-	n := &Inserts{Load: l, db: db, Insertion: Insertion{Into: into.Quoted(d.Quotes), Writes: l.Config.Writes(), KeepsOld: l.Config.KeepsOld(), Placeholder: d.Placeholder}}
+	s := &InsertSender{Load: l, db: db, Insertion: InsertStatement{Into: into.Quoted(d.Quotes), Mode: l.Config.Writes(), KeepsOld: l.Config.KeepsOld(), Placeholder: d.Placeholder}}
 	for _, c := range l.Columns {
 		name := d.Quote(c.Name)
-		n.Insertion.Columns = append(n.Insertion.Columns, name)
-		if slices.Contains(l.Key, c.At) {
-			n.Insertion.Key = append(n.Insertion.Key, name)
+		s.Insertion.Columns = append(s.Insertion.Columns, name)
+		if slices.Contains(l.Key, c.BatchIndex) {
+			s.Insertion.Key = append(s.Insertion.Key, name)
 		}
 	}
-	n.most = min(l.Config.BatchSize, max(d.MostParameters/max(len(l.Columns), 1), 1))
-	return n
+	s.maxRows = min(l.Config.BatchSize, max(d.MaxParameters/max(len(l.Columns), 1), 1))
+	return s
 }
 
-// Examine implements Sender. It checks nothing.
-func (n *Inserts) Examine(context.Context, *plugins.Batch) error { return nil }
+// CheckBatch implements Sender. It checks nothing.
+func (s *InsertSender) CheckBatch(context.Context, *plugins.Batch) error { return nil }
 
 // Send implements Sender.
-func (n *Inserts) Send(ctx context.Context, b *plugins.Batch, rows []int32) error {
-	if err := n.Begin(ctx); err != nil {
+func (s *InsertSender) Send(ctx context.Context, b *plugins.Batch, rows []int32) error {
+	if err := s.Begin(ctx); err != nil {
 		return err
 	}
-	for part := range slices.Chunk(rows, n.most) {
-		if err := n.Halve(ctx, part, nil, func(ctx context.Context, rows []int32) error { return n.insert(ctx, b, rows) }); err != nil {
+	for part := range slices.Chunk(rows, s.maxRows) {
+		if err := s.Bisect(ctx, part, nil, func(ctx context.Context, rows []int32) error { return s.insert(ctx, b, rows) }); err != nil {
 			return err
 		}
 	}
@@ -56,64 +56,64 @@ func (n *Inserts) Send(ctx context.Context, b *plugins.Batch, rows []int32) erro
 }
 
 // insert stores all rows or none.
-func (n *Inserts) insert(ctx context.Context, b *plugins.Batch, rows []int32) error {
-	if _, err := n.db.Exec(ctx, "SAVEPOINT weft_rows"); err != nil {
+func (s *InsertSender) insert(ctx context.Context, b *plugins.Batch, rows []int32) error {
+	if _, err := s.db.Exec(ctx, "SAVEPOINT weft_rows"); err != nil {
 		return err
 	}
-	own, all, refused := n.System.change(ctx, n.db, func() (int64, error) { return n.execute(ctx, b, rows) })
+	own, all, refused := s.System.countChanges(ctx, s.db, func() (int64, error) { return s.execute(ctx, b, rows) })
 	passedOn := own == 0 && all >= int64(len(rows))
-	if refused == nil && own < int64(len(rows)) && !passedOn && n.Insertion.Counted() {
-		refused = ErrKeptOut
+	if refused == nil && own < int64(len(rows)) && !passedOn && s.Insertion.CountsEveryRow() {
+		refused = ErrRowSkipped
 	}
 	if refused != nil {
-		if !n.Faulty(refused) { // the session is closed
+		if !s.IsRowError(refused) { // the session is closed
 			return refused
 		}
-		switch _, err := n.db.Exec(ctx, "ROLLBACK TO SAVEPOINT weft_rows"); {
-		case err != nil && n.storer != nil && refused != ErrKeptOut: // the server has rolled back, and the transaction had only this statement
+		switch _, err := s.db.Exec(ctx, "ROLLBACK TO SAVEPOINT weft_rows"); {
+		case err != nil && s.buffering != nil && refused != ErrRowSkipped: // the server has rolled back, and the transaction had only this statement
 			return refused
 		case err != nil:
 			return &plugins.Error{Class: plugins.Permanent, Hint: "correct the row", Err: fmt.Errorf("the transaction has ended because of one row (%v): %w", refused, err)}
 		}
 	}
-	if _, err := n.db.Exec(ctx, "RELEASE SAVEPOINT weft_rows"); err != nil {
+	if _, err := s.db.Exec(ctx, "RELEASE SAVEPOINT weft_rows"); err != nil {
 		return err
 	}
 	return refused
 }
 
-func (n *Inserts) execute(ctx context.Context, b *plugins.Batch, rows []int32) (int64, error) {
-	n.args = n.args[:0]
+func (s *InsertSender) execute(ctx context.Context, b *plugins.Batch, rows []int32) (int64, error) {
+	s.args = s.args[:0]
 	for _, i := range rows {
-		for at := range n.Columns {
-			c := &n.Columns[at]
-			v := &b.Columns[c.At]
-			n.args = append(n.args, c.Value(v, int(i)))
-			if n.UnitBytes += fixedBytes; v.InData() {
-				n.UnitBytes += int64(len(v.Bytes(int(i))))
+		for at := range s.Columns {
+			c := &s.Columns[at]
+			v := &b.Columns[c.BatchIndex]
+			s.args = append(s.args, c.Value(v, int(i)))
+			if s.UnitBytes += fixedBytes; v.InData() {
+				s.UnitBytes += int64(len(v.Bytes(int(i))))
 			}
 		}
 	}
-	if len(rows) < n.most {
-		return n.db.Exec(ctx, n.statement(len(rows)), n.args...)
+	if len(rows) < s.maxRows {
+		return s.db.Exec(ctx, s.statement(len(rows)), s.args...)
 	}
-	if n.full == "" {
-		n.full = n.statement(n.most)
+	if s.fullStatement == "" {
+		s.fullStatement = s.statement(s.maxRows)
 	}
-	return n.db.execPrepared(ctx, n.full, n.args)
+	return s.db.execPrepared(ctx, s.fullStatement, s.args)
 }
 
-func (n *Inserts) statement(rows int) string {
-	i := n.Insertion
+func (s *InsertSender) statement(rows int) string {
+	i := s.Insertion
 	i.Rows = rows
-	return n.System.Insert(i)
+	return s.System.Insert(i)
 }
 
 // fixedBytes estimates the size of a value without its text.
 const fixedBytes = 8
 
 // Value returns value i of the column in a batch as a parameter.
-func (c *Sent) Value(v *plugins.Vector, i int) any {
+func (c *SentColumn) Value(v *plugins.Vector, i int) any {
 	switch {
 	case v.IsNull(i):
 		return nil

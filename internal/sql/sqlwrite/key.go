@@ -45,10 +45,10 @@ func parseUpdateKey(text json.RawMessage) ([]string, error) {
 	return list, nil
 }
 
-// keysOf returns the keys that can identify existing rows. With WholeKey it omits keys with
+// keysOf returns the keys that can identify existing rows. With NeedsWholeKey it omits keys with
 // generated columns, and applies updateKey.
 func (w *Writer) keysOf(t *Table) [][]string {
-	if !w.System.WholeKey {
+	if !w.System.NeedsWholeKey {
 		return t.Keys
 	}
 	keys := slices.DeleteFunc(slices.Clone(t.Keys), func(key []string) bool {
@@ -82,12 +82,12 @@ func keyNamed(keys [][]string, names []string) [][]string {
 // keyOf returns the column indexes of the first key that is written completely, or nil.
 func keyOf(keys [][]string, target []plugins.Column) []int {
 	for _, key := range keys {
-		places := make([]int, len(key))
+		indexes := make([]int, len(key))
 		for i, name := range key {
-			places[i] = slices.IndexFunc(target, func(c plugins.Column) bool { return c.Name == name })
+			indexes[i] = slices.IndexFunc(target, func(c plugins.Column) bool { return c.Name == name })
 		}
-		if !slices.Contains(places, -1) {
-			return places
+		if !slices.Contains(indexes, -1) {
+			return indexes
 		}
 	}
 	return nil
@@ -96,7 +96,7 @@ func keyOf(keys [][]string, target []plugins.Column) []int {
 // checkKey refuses an update or replace that cannot identify existing rows.
 func (w *Writer) checkKey(t *Table, target []plugins.Column) []plugins.Finding {
 	switch {
-	case w.System.WholeKey && keyOf(w.keysOf(t), target) == nil:
+	case w.System.NeedsWholeKey && keyOf(w.keysOf(t), target) == nil:
 		list := make([]string, len(t.Keys))
 		for i, k := range t.Keys {
 			list[i] = "(" + strings.Join(k, ", ") + ")"
@@ -116,7 +116,7 @@ func (t *Table) canMatch(target []plugins.Column) bool {
 	return slices.ContainsFunc(t.Keys, func(key []string) bool {
 		return !slices.ContainsFunc(key, func(name string) bool {
 			c, _ := t.Column(name)
-			return c.Own && !slices.ContainsFunc(target, func(t plugins.Column) bool { return t.Name == c.Name })
+			return c.OmittedIsUnique && !slices.ContainsFunc(target, func(t plugins.Column) bool { return t.Name == c.Name })
 		})
 	})
 }

@@ -12,7 +12,7 @@ import (
 // Rows that are to take the place of others need a key by which they find them.
 func TestRowsFindTheirKey(t *testing.T) {
 	table := &Table{Keys: [][]string{{"id"}, {"a", "B"}, {"made"}}, Columns: []TargetColumn{
-		{Column: plugins.Column{Name: "id"}, Own: true}, {Column: plugins.Column{Name: "a"}}, {Column: plugins.Column{Name: "B"}}, {Column: plugins.Column{Name: "made"}, Generated: true}}}
+		{Column: plugins.Column{Name: "id"}, OmittedIsUnique: true}, {Column: plugins.Column{Name: "a"}}, {Column: plugins.Column{Name: "B"}}, {Column: plugins.Column{Name: "made"}, Generated: true}}}
 	for _, c := range []struct {
 		whole    bool
 		named    []string
@@ -29,7 +29,7 @@ func TestRowsFindTheirKey(t *testing.T) {
 		{false, []string{"a"}, "id a B", []int{0}, ""}, // the server looks at every key
 		{false, nil, "a", nil, ""},                     // B has a default
 	} {
-		w := &Writer{System: System{Dialect: Dialect{WholeKey: c.whole}}, Config: &Config{writes: Upsert, updateKey: c.named}}
+		w := &Writer{System: System{Dialect: Dialect{NeedsWholeKey: c.whole}}, Config: &Config{writes: Upsert, updateKey: c.named}}
 		var target []plugins.Column
 		for name := range strings.FieldsSeq(c.writes) {
 			target = append(target, plugins.Column{Name: name})

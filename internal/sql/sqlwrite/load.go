@@ -21,12 +21,12 @@ type Table struct {
 	// System names the database system in the rules of conversion of FlinkX and DataX
 	// jobs (plugins.RulesOf).
 	System string
-	// Refused says why the job cannot write the table: it is a view, it lacks a key.
-	Refused error
-	// Deadlocks names what makes two open units wait for each other, such as a bitmap index. It may be empty.
-	Deadlocks string
-	// Sender prepares to send rows in the fastest way that the database has.
-	Sender func(ctx context.Context, l *Load) (Sender, error)
+	// Unwritable says why the job cannot write the table: it is a view, it lacks a key.
+	Unwritable error
+	// DeadlockCause names what makes two open units wait for each other, such as a bitmap index. It may be empty.
+	DeadlockCause string
+	// NewSender prepares to send rows in the fastest way that the database has.
+	NewSender func(ctx context.Context, l *Load) (Sender, error)
 	// Check checks that the server and the account allow writing the table and its checkpoints. key is
 	// the setting that names the table.
 	Check func(ctx context.Context, w *Writer, key string) []plugins.Finding
@@ -44,45 +44,45 @@ type TargetColumn struct {
 	Generated bool
 	// Invisible: SELECT * and INSERT without names omit the column.
 	Invisible bool
-	// Own: if omitted, the column is NULL or auto-incremented, so it matches no row.
-	Own bool
-	// ForNull names what the server stores in place of NULL: "the next number". It is empty if the
+	// OmittedIsUnique: if omitted, the column is NULL or auto-incremented, so it matches no row.
+	OmittedIsUnique bool
+	// NullReplacement names what the server stores in place of NULL: "the next number". It is empty if the
 	// server does not replace NULL. Only jobs of FlinkX and DataX send NULL to such a column.
-	ForNull string
+	NullReplacement string
 
 	// Form is the part of a value that can be read back.
-	Form Form
-	// Blank is true if the type is sent as text but does not accept blank text.
-	Blank bool
+	Form ReadBackForm
+	// RejectsBlank is true if the type is sent as text but does not accept blank text.
+	RejectsBlank bool
 	// Checks enforce limits that the conversion does not know.
-	Checks []Check
+	Checks []ValueCheck
 	// Refuses names the values that the checks refuse, for the plan: "NaN and infinities". It may be empty.
 	Refuses string
 	// Round, if not nil, rounds a value that a check refuses for its precision, as the server
 	// would. Only jobs of FlinkX and DataX do that.
 	Round func(v *plugins.Vector, i int)
-	// Fine, if not nil, reports whether a whole vector passes all checks.
-	Fine func(v *plugins.Vector) bool
-	// Bind, if not nil, converts a non-NULL value to a parameter of Inserts. By default decimals,
+	// AllValid, if not nil, reports whether a whole vector passes all checks.
+	AllValid func(v *plugins.Vector) bool
+	// Bind, if not nil, converts a non-NULL value to a parameter of InsertSender. By default decimals,
 	// dates and times are strings.
 	Bind func(v *plugins.Vector, i int) any
-	// OfText, if not nil, replaces the column if the source is text, because the server parses more
+	// ForTextSource, if not nil, replaces the column if the source is text, because the server parses more
 	// formats than weft. Such a column is never rounded.
-	OfText *TargetColumn
+	ForTextSource *TargetColumn
 }
 
 // Column finds a column by its exact name, or else ignoring case.
 func (t *Table) Column(name string) (TargetColumn, bool) {
-	i := indexOf(t.Columns, name)
+	i := columnIndex(t.Columns, name)
 	if i < 0 {
 		return TargetColumn{}, false
 	}
 	return t.Columns[i], true
 }
 
-// NoTable returns the error for a missing table. tables lists the existing ones. hint is used if
+// NoSuchTableError returns the error for a missing table. tables lists the existing ones. hint is used if
 // none has a similar name.
-func NoTable(t sqlconn.Table, tables [][]*string, hint string) error {
+func NoSuchTableError(t sqlconn.Table, tables [][]*string, hint string) error {
 	names := make([]string, len(tables))
 	for i := range tables {
 		names[i] = *tables[i][0]
@@ -93,8 +93,8 @@ func NoTable(t sqlconn.Table, tables [][]*string, hint string) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: "look up table " + t.String(), Hint: hint, Err: errors.New("there is no such table")}
 }
 
-// indexOf finds a column by its exact name, or else ignoring case; -1 if there is none.
-func indexOf(columns []TargetColumn, name string) int {
+// columnIndex finds a column by its exact name, or else ignoring case; -1 if there is none.
+func columnIndex(columns []TargetColumn, name string) int {
 	i := slices.IndexFunc(columns, func(c TargetColumn) bool { return c.Name == name })
 	if i < 0 {
 		i = slices.IndexFunc(columns, func(c TargetColumn) bool { return strings.EqualFold(c.Name, name) })
@@ -104,18 +104,18 @@ func indexOf(columns []TargetColumn, name string) int {
 
 // Sender sends the rows of an attempt over one session. It may be a plugins.BulkWriter.
 type Sender interface {
-	// Examine refuses rows that the database would change or reject. It is called before Send.
-	Examine(ctx context.Context, b *plugins.Batch) error
+	// CheckBatch refuses rows that the database would change or reject. It is called before Send.
+	CheckBatch(ctx context.Context, b *plugins.Batch) error
 	// Send sends the rows, in their order, in the transaction of the unit. It refuses
 	// those that the server refuses; after an error the session is closed.
 	Send(ctx context.Context, b *plugins.Batch, rows []int32) error
 }
 
-// Storer is a Sender that buffers a unit outside of the table until Seal. It is for databases in
+// BufferingSender is a Sender that buffers a unit outside of the table until Seal. It is for databases in
 // which one writer blocks all others.
-type Storer interface {
-	// Store moves the rows into the table, in the transaction that Seal commits.
-	Store(ctx context.Context) error
+type BufferingSender interface {
+	// Flush moves the rows into the table, in the transaction that Seal commits.
+	Flush(ctx context.Context) error
 }
 
 // Load tells a Sender what an attempt writes.
@@ -130,68 +130,68 @@ type Load struct {
 	// Native is false in FlinkX and DataX jobs.
 	Native bool
 	// Columns are those that are written.
-	Columns []Sent
+	Columns []SentColumn
 	// Key has the batch indexes of the key columns. It is nil in mode insert, and if the job writes no
 	// complete key.
 	Key []int
-	*Intake
+	*Converter
 	// UnitRows and UnitBytes were sent since the last seal. A Sender counts the bytes.
 	UnitRows, UnitBytes int64
 
-	attempt plugins.Attempt
-	storer  Storer // nil if the Sender is none
+	attempt   plugins.Attempt
+	buffering BufferingSender // nil if the Sender is none
 }
 
-// Sent is a column that is written.
-type Sent struct {
+// SentColumn is a column that is written.
+type SentColumn struct {
 	TargetColumn
-	// At is its place in a batch, which has generated columns too.
-	At int
-	// Of is its place in Table.Columns.
-	Of int
+	// BatchIndex is its place in a batch, which has generated columns too.
+	BatchIndex int
+	// TableIndex is its place in Table.Columns.
+	TableIndex int
 }
 
-// Begin opens the unit's transaction if needed. For a Storer, Seal opens it.
+// Begin opens the unit's transaction if needed. For a BufferingSender, Seal opens it.
 func (l *Load) Begin(ctx context.Context) error {
-	if l.storer != nil || l.Session.InTransaction() {
+	if l.buffering != nil || l.Session.InTransaction() {
 		return nil
 	}
 	if l.UnitRows > 0 {
-		return ErrEnded
+		return ErrTransactionEnded
 	}
 	_, err := l.Session.Exec(ctx, "BEGIN")
 	return err
 }
 
-// Halve sends rows with insert and finds refused rows by bisection. A failed insert must leave the
+// Bisect sends rows with insert and finds refused rows by bisection. A failed insert must leave the
 // transaction unchanged. cause is the error of an earlier try with all rows, or nil.
-func (l *Load) Halve(ctx context.Context, rows []int32, cause error, insert func(ctx context.Context, rows []int32) error) error {
+func (l *Load) Bisect(ctx context.Context, rows []int32, cause error, insert func(ctx context.Context, rows []int32) error) error {
 	finding := Bisection{
-		Insert: func(ctx context.Context, from, to int) error { return insert(ctx, rows[from:to]) },
-		Faulty: l.Faulty, AnyOrder: l.System.AnyOrder,
+		Insert:     func(ctx context.Context, from, to int) error { return insert(ctx, rows[from:to]) },
+		IsRowError: l.IsRowError, AnyOrder: l.System.AnyOrder,
 		Refuse: func(row int, err error) { l.RefuseFor(int(rows[row]), err) },
 	}
 	if cause != nil {
-		return finding.Split(ctx, len(rows), cause)
+		return finding.RunAfter(ctx, len(rows), cause)
 	}
 	return finding.Run(ctx, len(rows))
 }
 
-// Faulty reports whether a row caused the error.
-func (l *Load) Faulty(err error) bool {
-	_, faulty := l.System.Row(l, err)
-	return faulty || errors.Is(err, ErrKeptOut)
+// IsRowError reports whether a row caused the error.
+func (l *Load) IsRowError(err error) bool {
+	_, isRowError := l.System.RowError(l, err)
+	return isRowError || errors.Is(err, ErrRowSkipped)
 }
 
 // RefuseFor refuses a row because of a server error.
 func (l *Load) RefuseFor(index int, err error) {
-	e, _ := l.System.Row(l, err)
-	if errors.Is(err, ErrKeptOut) {
+	e, _ := l.System.RowError(l, err)
+	if errors.Is(err, ErrRowSkipped) {
 		e = plugins.RowError{Code: plugins.RowConstraint, Cause: err.Error()}
 	}
 	e.Index = index
 	l.Refuse(e)
 }
 
-// ErrEnded means that the server ended the transaction of a unit.
-var ErrEnded = &plugins.Error{Class: plugins.Transient, Err: errors.New("the server ended the transaction of the unit")}
+// ErrTransactionEnded means that the server ended the transaction of a unit.
+var ErrTransactionEnded = &plugins.Error{Class: plugins.Transient, Err: errors.New("the server ended the transaction of the unit")}

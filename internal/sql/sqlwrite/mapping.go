@@ -40,12 +40,12 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 	for i, at := range chosen {
 		c := m.Columns[at].Column
 		c.Rules = m.Rules
-		c.Nullable = c.Nullable || m.Rules != "" && m.Columns[at].ForNull != ""
+		c.Nullable = c.Nullable || m.Rules != "" && m.Columns[at].NullReplacement != ""
 		target[i] = c
 		if m.Columns[at].Generated {
 			continue
 		}
-		if m.Rules != "" && m.Columns[at].ForNull == NextNumber && isZero(source[i]) {
+		if m.Rules != "" && m.Columns[at].NullReplacement == NextNumber && isZero(source[i]) {
 			found = append(found, schemaFinding(fmt.Sprintf("column[%d]", i),
 				fmt.Sprintf("column %q gets the constant 0: the old tool lets the server number the rows, but weft stores 0 as 0", c.Name),
 				"leave the column out in the reader and in the writer"))
@@ -66,7 +66,7 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 	return target, append(found, m.leftOut(chosen)...), nil
 }
 
-// NextNumber is the TargetColumn.ForNull of an auto-incremented column.
+// NextNumber is the TargetColumn.NullReplacement of an auto-incremented column.
 const NextNumber = "the next number"
 
 // isZero reports whether a reader's column is the constant 0. A database names a literal after its text.
@@ -110,17 +110,17 @@ func (m Mapping) byPosition(source []plugins.Column) ([]int, []plugins.Finding) 
 			writable = append(writable, i)
 		}
 	}
-	equal := func(places []int) bool {
-		for i, at := range places {
+	equal := func(indexes []int) bool {
+		for i, at := range indexes {
 			if c := m.Columns[at]; c.Generated && !strings.EqualFold(c.Name, source[i].Name) {
 				return false
 			}
 		}
 		return true
 	}
-	for _, places := range [][]int{selected, inserted, writable} {
-		if len(places) == len(source) && equal(places) {
-			return places, nil
+	for _, indexes := range [][]int{selected, inserted, writable} {
+		if len(indexes) == len(source) && equal(indexes) {
+			return indexes, nil
 		}
 	}
 	return nil, []plugins.Finding{schemaFinding("column", fmt.Sprintf("the reader delivers %d columns, the table has %d", len(source), len(inserted)),
@@ -132,7 +132,7 @@ func (m Mapping) find(names []string) ([]int, []plugins.Finding) {
 	var found []plugins.Finding
 	for i, name := range names {
 		key := fmt.Sprintf("column[%d]", i)
-		at := indexOf(m.Columns, name)
+		at := columnIndex(m.Columns, name)
 		switch {
 		case at < 0:
 			f := schemaFinding(key, fmt.Sprintf("table %s has no column %s", m.Table, name), m.hint(name))
@@ -185,11 +185,11 @@ var _ plugins.Mapper = (*Writer)(nil)
 // Map implements plugins.Mapper. Listed columns match by position. Without a list, native jobs
 // match by name, and FlinkX and DataX jobs by position. Update and replace need a key.
 func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
-	t, err := w.lookUp(ctx)
+	t, err := w.describeTarget(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	m := Mapping{Table: w.Target.String(), Columns: t.Columns, ByName: w.native(), Zone: w.Setup.Zone, Rules: plugins.RulesOf(w.Setup.Dialect, t.System)}
+	m := Mapping{Table: w.Target.String(), Columns: t.Columns, ByName: w.isNativeJob(), Zone: w.Setup.Zone, Rules: plugins.RulesOf(w.Setup.Dialect, t.System)}
 	if specs := w.Config.Column; !specs.All() {
 		m.Listed = make([]string, len(specs))
 		for i, s := range specs {
@@ -205,12 +205,12 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	}
 	for i := range target {
 		c, _ := t.Column(target[i].Name)
-		if c.OfText == nil {
+		if c.ForTextSource == nil {
 			continue
 		}
 		target[i].Rules = "" // never rounded
 		if source[i].Kind == plugins.KindString && source[i].Bits == 0 {
-			target[i].Kind, target[i].Precision, target[i].Scale = c.OfText.Kind, c.OfText.Precision, c.OfText.Scale
+			target[i].Kind, target[i].Precision, target[i].Scale = c.ForTextSource.Kind, c.ForTextSource.Precision, c.ForTextSource.Scale
 		}
 	}
 	for i, c := range target {
@@ -218,11 +218,11 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 			found = append(found, plugins.Finding{Severity: plugins.Note, Key: fmt.Sprintf("column[%d]", i), Text: fmt.Sprintf("column %q: an empty value becomes NULL", c.Name)})
 		}
 	}
-	if t.Deadlocks != "" && w.Setup.Channel != 1 && !w.Config.Staging() {
+	if t.DeadlockCause != "" && w.Setup.Channel != 1 && !w.Config.Staging() {
 		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "table", Hint: "use one channel, or mode staging",
-			Text: fmt.Sprintf("table %s has %s: several channels block each other there, and may deadlock", t, t.Deadlocks)})
+			Text: fmt.Sprintf("table %s has %s: several channels block each other there, and may deadlock", t, t.DeadlockCause)})
 	}
-	if w.Config.Writes() != Insert && t.Refused == nil {
+	if w.Config.Writes() != Insert && t.Unwritable == nil {
 		found = append(found, w.checkKey(t, target)...)
 	}
 	return target, found, w.checkColumns(ctx, t, target)

@@ -8,22 +8,22 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Order returns the indices of b's rows in the order of the key columns given,
+// SortByKey returns the indices of b's rows in the order of the key columns given,
 // into dst. Transactions that touch rows in one order do not deadlock with each
 // other on them. The order is total and the same in every process, but not the
 // server's; rows of one key stay in the order of the source, so that the last
 // one wins. Vectors in text form are compared as texts.
-func Order(dst []int32, b *plugins.Batch, key []int) []int32 {
+func SortByKey(dst []int32, b *plugins.Batch, key []int) []int32 {
 	dst = slices.Grow(dst[:0], b.Rows)[:b.Rows]
 	for i := range dst {
 		dst[i] = int32(i)
 	}
-	if len(key) == 1 && ordered(&b.Columns[key[0]]) {
+	if len(key) == 1 && isSorted(&b.Columns[key[0]]) {
 		return dst
 	}
 	slices.SortStableFunc(dst, func(i, j int32) int {
 		for _, c := range key {
-			if d := compare(&b.Columns[c], int(i), int(j)); d != 0 {
+			if d := compareValues(&b.Columns[c], int(i), int(j)); d != 0 {
 				return d
 			}
 		}
@@ -32,12 +32,12 @@ func Order(dst []int32, b *plugins.Batch, key []int) []int32 {
 	return dst
 }
 
-// ByOccurrence groups rows that Order has sorted. Group 0 has the first row of each key, group 1
+// ByOccurrence groups rows that SortByKey has sorted. Group 0 has the first row of each key, group 1
 // the second, and so on.
 func ByOccurrence(rows []int32, b *plugins.Batch, key []int) (groups [][]int32) {
 	n := 0
 	for i, row := range rows {
-		differs := func(c int) bool { return compare(&b.Columns[c], int(rows[i-1]), int(row)) != 0 }
+		differs := func(c int) bool { return compareValues(&b.Columns[c], int(rows[i-1]), int(row)) != 0 }
 		if n++; i == 0 || slices.ContainsFunc(key, differs) {
 			n = 0
 		}
@@ -49,12 +49,12 @@ func ByOccurrence(rows []int32, b *plugins.Batch, key []int) (groups [][]int32) 
 	return groups
 }
 
-// ordered reports whether integers already ascend, as they mostly do.
-func ordered(v *plugins.Vector) bool {
+// isSorted reports whether integers already ascend, as they mostly do.
+func isSorted(v *plugins.Vector) bool {
 	return !v.InData() && v.Nulls == 0 && v.Kind != plugins.KindUint64 && len(v.Ints) == v.Len() && slices.IsSorted(v.Ints)
 }
 
-func compare(v *plugins.Vector, i, j int) int {
+func compareValues(v *plugins.Vector, i, j int) int {
 	switch ni, nj := v.IsNull(i), v.IsNull(j); {
 	case ni && nj:
 		return 0

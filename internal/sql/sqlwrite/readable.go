@@ -9,24 +9,24 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// noteTarget records the identity of the loaded table, and whether it is empty, before the first
+// recordTarget records the identity of the loaded table, and whether it is empty, before the first
 // row. The run's rows can be verified only in a table that was empty. A missing SELECT permission
 // is not an error.
-func (w *Writer) noteTarget(ctx context.Context, s Session) error {
+func (w *Writer) recordTarget(ctx context.Context, s Session) error {
 	note := noteEmpty
-	rows, err := s.Query(ctx, w.System.First("SELECT 1 FROM "+w.quoted(w.Into())+w.System.NoWait, 1))
-	err = w.System.Class("look at "+w.Into().String(), err)
+	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.quoted(w.LoadTable())+w.System.NoLockHint, 1))
+	err = w.System.WrapError("look at "+w.LoadTable().String(), err)
 	switch {
 	case plugins.ReasonOf(err) == plugins.ReasonPermission:
-		note = noteUnseen
+		note = noteUnreadable
 	case err != nil:
 		return err
 	case len(rows) > 0:
 		note = noteFilled
 	}
-	identity := w.System.Identity(ctx, s, w.Into())
-	err = w.Checkpoints().describe(ctx, s, func(o *origin, said *string) { *said, o.Identity = note, identity })
-	return w.System.Class("note how "+w.Target.String()+" is", err)
+	identity := w.System.TableIdentity(ctx, s, w.LoadTable())
+	err = w.Checkpoints().updateRunRow(ctx, s, func(o *origin, said *string) { *said, o.Identity = note, identity })
+	return w.System.WrapError("note how "+w.Target.String()+" is", err)
 }
 
 // readable returns plugins.ErrNotReadable with a reason, unless the table holds exactly the rows
@@ -37,7 +37,7 @@ func (c Checkpoints) readable(ctx context.Context, conn Conn) error {
 	switch {
 	case err != nil || r == nil || strings.HasSuffix(r.manifest, " "+noteEmpty):
 		return err
-	case strings.HasSuffix(r.manifest, " "+noteUnseen):
+	case strings.HasSuffix(r.manifest, " "+noteUnreadable):
 		return notReadable("the account may not read the table")
 	}
 	return notReadable("other rows were in the table when the run began")
@@ -56,16 +56,16 @@ func (w *Writer) Loaded(ctx context.Context) (sqlconn.Table, error) {
 		return w.Target, err
 	}
 	if w.Config.Staging() { // a table of the run's own, without triggers
-		_, err = s.Query(ctx, "SELECT 1 FROM "+w.quoted(w.Into())+" WHERE 1 = 0")
+		_, err = s.Query(ctx, "SELECT 1 FROM "+w.quoted(w.LoadTable())+" WHERE 1 = 0")
 	}
-	t := w.Into()
-	if w.System.Missing(err) {
+	t := w.LoadTable()
+	if w.System.IsTableMissing(err) {
 		t, err = w.Target, nil
 	}
 	if err == nil {
 		err = w.readable(ctx, s)
 	}
-	return t, w.System.Class("read "+w.Target.String()+" back", err)
+	return t, w.System.WrapError("read "+w.Target.String()+" back", err)
 }
 
 func (w *Writer) readable(ctx context.Context, s Session) error {
@@ -77,12 +77,12 @@ func (w *Writer) readable(ctx context.Context, s Session) error {
 	case w.Config.Staging():
 		return nil
 	}
-	trigger, err := w.System.Trigger(ctx, s, w.Target)
+	trigger, err := w.System.FindTrigger(ctx, s, w.Target)
 	if err == nil && trigger != "" {
 		return notReadable("trigger %s may change rows", trigger)
 	}
 	if err != nil {
 		return err
 	}
-	return w.explain(w.Checkpoints().readable(ctx, s))
+	return w.explainMissingCheckpoints(w.Checkpoints().readable(ctx, s))
 }

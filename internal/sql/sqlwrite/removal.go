@@ -24,7 +24,7 @@ func (w *Writer) Removes() plugins.Removal {
 }
 
 // CountRemoved implements plugins.Remover. The account of a writer may lack the permission to read.
-func (w *Writer) CountRemoved(ctx context.Context, most int64) (int64, error) {
+func (w *Writer) CountRemoved(ctx context.Context, limit int64) (int64, error) {
 	query := "SELECT 1 AS one FROM " + w.quoted(w.Target)
 	switch r := w.Removes(); {
 	case r.Extent == "":
@@ -38,8 +38,8 @@ func (w *Writer) CountRemoved(ctx context.Context, most int64) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	rows, err := s.Query(ctx, "SELECT COUNT(*) FROM ("+w.System.First(query, int(most))+") weft_removed")
-	switch err := w.System.Class("count the rows that the run removes from "+w.Target.String(), err); {
+	rows, err := s.Query(ctx, "SELECT COUNT(*) FROM ("+w.System.Limit(query, int(limit))+") weft_removed")
+	switch err := w.System.WrapError("count the rows that the run removes from "+w.Target.String(), err); {
 	case err != nil && plugins.ClassOf(err) == plugins.Transient:
 		return 0, err
 	case err != nil || len(rows) == 0 || rows[0][0] == nil:

@@ -10,8 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Source reads the target table back.
-type Source interface {
+// TableReader reads the target table back.
+type TableReader interface {
 	plugins.Reader
 	plugins.Describer
 	plugins.Splitter
@@ -21,7 +21,7 @@ type Source interface {
 
 // rereader is a plugins.RunReader over the reader of the same database.
 type rereader struct {
-	Source
+	TableReader
 	*Normalizer
 	from    []plugins.Column
 	convert *plugins.BatchConverter
@@ -36,7 +36,7 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 	if err != nil {
 		return nil, err
 	}
-	t, err := w.session.LookUp(ctx, loaded)
+	t, err := w.session.DescribeTable(ctx, loaded)
 	if err != nil {
 		return nil, err
 	}
@@ -50,9 +50,9 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 	if err != nil {
 		return nil, err
 	}
-	source := r.(Source)
+	source := r.(TableReader)
 	source.ReadTable(t.Table)
-	return Reread(ctx, source, columns, func(name string) Form {
+	return Reread(ctx, source, columns, func(name string) ReadBackForm {
 		c, _ := t.Column(name)
 		return c.Form
 	}, w.Setup.Zone)
@@ -60,7 +60,7 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 
 // Reread returns a reader that converts the rows of table to the written columns and compares them
 // in their forms. It describes the table first, and closes it on error.
-func Reread(ctx context.Context, table Source, columns []plugins.Column, formOf func(column string) Form, zone *time.Location) (plugins.RunReader, error) {
+func Reread(ctx context.Context, table TableReader, columns []plugins.Column, formOf func(column string) ReadBackForm, zone *time.Location) (plugins.RunReader, error) {
 	from, err := table.Describe(ctx)
 	if err != nil {
 		return nil, errors.Join(err, table.Close())
@@ -69,17 +69,17 @@ func Reread(ctx context.Context, table Source, columns []plugins.Column, formOf 
 	if err != nil {
 		return nil, errors.Join(err, table.Close())
 	}
-	forms := make([]Form, len(columns))
+	forms := make([]ReadBackForm, len(columns))
 	for i, c := range columns {
 		forms[i] = formOf(c.Name)
 	}
-	return &rereader{Source: table, Normalizer: NewNormalizer(forms), from: from, convert: convert}, nil
+	return &rereader{TableReader: table, Normalizer: NewNormalizer(forms), from: from, convert: convert}, nil
 }
 
 // Read implements plugins.Reader. A value that does not fit the written type is a mismatch.
 func (r *rereader) Read(ctx context.Context, b *plugins.Batch) error {
 	b.Reset(r.from)
-	if err := r.Source.Read(ctx, b); err != nil {
+	if err := r.TableReader.Read(ctx, b); err != nil {
 		return err
 	}
 	r.refused.Reset(b.Rows)

@@ -26,12 +26,12 @@ func (w *Writer) Doubled(ctx context.Context, ops []plugins.Op) (string, error) 
 	if err != nil {
 		return "", err
 	}
-	rows, err := s.Query(ctx, w.System.First("SELECT 1 FROM "+w.quoted(w.Target), 1))
-	if w.System.Missing(err) || err == nil && len(rows) == 0 {
+	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.quoted(w.Target), 1))
+	if w.System.IsTableMissing(err) || err == nil && len(rows) == 0 {
 		return "", nil
 	}
 	if err != nil {
-		return "", w.System.Class("look for the rows of run "+w.Setup.Run, err)
+		return "", w.System.WrapError("look for the rows of run "+w.Setup.Run, err)
 	}
 	return w.Keeps(), nil
 }

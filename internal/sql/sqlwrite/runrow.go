@@ -10,10 +10,10 @@ import (
 // writes (origin), and whether the loaded table was empty:
 // "2026-03-01T08:00:00Z {...} empty".
 const (
-	noteEmpty  = "empty"
-	noteFilled = "filled"
-	noteUnseen = "unseen" // the account may not read it
-	noteNew    = "new"    // it was not looked at yet
+	noteEmpty      = "empty"
+	noteFilled     = "filled"
+	noteUnreadable = "unseen" // the account may not read it
+	noteNew        = "new"    // it was not looked at yet
 )
 
 // origin records in the run's checkpoint row what the run reads and writes. Earlier versions of
@@ -25,7 +25,7 @@ type origin struct {
 	Reads string `json:"reads,omitempty"`
 	// Selection is SelectedRows of plugins.Setup.Source.
 	Selection string `json:"selection,omitempty"`
-	// Identity is Watcher.Identity of the loaded table before the first row.
+	// Identity is TableInspector.TableIdentity of the loaded table before the first row.
 	Identity string `json:"identity,omitempty"`
 	// Deleted is true if an operator has accepted that rows were deleted.
 	Deleted bool `json:"deleted,omitempty"`
@@ -38,22 +38,24 @@ func (o origin) text(planned, note string) (string, error) {
 }
 
 // originOf parses the run's row. known is false for earlier versions of weft.
-func originOf(run *row) (o origin, known bool) {
+func originOf(run *checkpointRow) (o origin, known bool) {
 	_, rest, _ := strings.Cut(run.manifest, " ")
 	text := rest[:max(strings.LastIndexByte(rest, ' '), 0)]
 	return o, text != "" && json.Unmarshal([]byte(text), &o) == nil
 }
 
-func noteOf(run *row) string { return run.manifest[strings.LastIndexByte(run.manifest, ' ')+1:] }
+func noteOf(run *checkpointRow) string {
+	return run.manifest[strings.LastIndexByte(run.manifest, ' ')+1:]
+}
 
-func plannedOf(run *row) string {
+func plannedOf(run *checkpointRow) string {
 	planned, _, _ := strings.Cut(run.manifest, " ")
 	return planned
 }
 
-// describe updates the run's row, if it exists.
-func (c Checkpoints) describe(ctx context.Context, conn Conn, change func(o *origin, note *string)) error {
-	return Transact(ctx, conn, func() error {
+// updateRunRow updates the run's row, if it exists.
+func (c Checkpoints) updateRunRow(ctx context.Context, conn Conn, change func(o *origin, note *string)) error {
+	return WithTransaction(ctx, conn, func() error {
 		r, err := c.read(ctx, conn, runSplit, true)
 		if err != nil || r == nil {
 			return err
@@ -65,7 +67,7 @@ func (c Checkpoints) describe(ctx context.Context, conn Conn, change func(o *ori
 		if err != nil {
 			return err
 		}
-		_, err = conn.Exec(ctx, c.statement("UPDATE {} SET {manifest} = ? WHERE {run} = ? AND {split} = ?"), text, c.Run, runSplit)
+		_, err = conn.Exec(ctx, c.expand("UPDATE {} SET {manifest} = ? WHERE {run} = ? AND {split} = ?"), text, c.Run, runSplit)
 		return err
 	})
 }

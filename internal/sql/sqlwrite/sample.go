@@ -19,8 +19,8 @@ type sample struct {
 	// Rows are spread over the units: the first is of the first unit, the last of
 	// the newest. A nil is NULL.
 	Rows [][]*string `json:"rows"`
-	// Taken is true if rows disappeared during the run without a TRUNCATE; see Writer.watch.
-	Taken bool `json:"taken,omitempty"`
+	// HadDeletions is true if rows disappeared during the run without a TRUNCATE; see Writer.detectDeletions.
+	HadDeletions bool `json:"taken,omitempty"`
 }
 
 // Limits of a sample: rows, columns if there is no key, and bytes per value.
@@ -32,9 +32,9 @@ const (
 
 // sampler takes the sample of the attempt that is open.
 type sampler struct {
-	places []int // of the columns, in the batches
-	kept   *sample
-	unit   [][]*string // rows of the unit under way
+	batchIndexes []int // of the columns, in the batches
+	stored       *sample
+	unit         [][]*string // rows of the unit under way
 }
 
 // comparableKind reports whether a column's values can be found by an equality.
@@ -49,49 +49,49 @@ func comparableKind(k plugins.Kind) bool {
 // newSampler chooses the columns: those of a unique key that is written as a whole,
 // else the first that can be compared. held is the sample that the split has already.
 func newSampler(keys [][]string, target []plugins.Column, held *sample) *sampler {
-	s := &sampler{kept: &sample{}}
+	s := &sampler{stored: &sample{}}
 	if held != nil {
-		s.kept = held
+		s.stored = held
 	}
 	place := func(name string) int {
 		return slices.IndexFunc(target, func(c plugins.Column) bool { return c.Name == name && comparableKind(c.Kind) })
 	}
-	if len(s.kept.Rows) > 0 { // the same columns as before
-		for _, name := range s.kept.Columns {
-			s.places = append(s.places, place(name))
+	if len(s.stored.Rows) > 0 { // the same columns as before
+		for _, name := range s.stored.Columns {
+			s.batchIndexes = append(s.batchIndexes, place(name))
 		}
-		if slices.Contains(s.places, -1) {
-			s.places = nil
+		if slices.Contains(s.batchIndexes, -1) {
+			s.batchIndexes = nil
 		}
 		return s
 	}
 	for _, key := range keys {
-		s.places = s.places[:0]
+		s.batchIndexes = s.batchIndexes[:0]
 		for _, name := range key {
-			s.places = append(s.places, place(name))
+			s.batchIndexes = append(s.batchIndexes, place(name))
 		}
-		if s.kept.Unique = !slices.Contains(s.places, -1); s.kept.Unique {
+		if s.stored.Unique = !slices.Contains(s.batchIndexes, -1); s.stored.Unique {
 			break
 		}
 	}
-	if !s.kept.Unique {
-		s.places = s.places[:0]
+	if !s.stored.Unique {
+		s.batchIndexes = s.batchIndexes[:0]
 		for i, c := range target {
-			if comparableKind(c.Kind) && len(s.places) < maxSampleColumns {
-				s.places = append(s.places, i)
+			if comparableKind(c.Kind) && len(s.batchIndexes) < maxSampleColumns {
+				s.batchIndexes = append(s.batchIndexes, i)
 			}
 		}
 	}
-	s.kept.Columns = nil
-	for _, i := range s.places {
-		s.kept.Columns = append(s.kept.Columns, target[i].Name)
+	s.stored.Columns = nil
+	for _, i := range s.batchIndexes {
+		s.stored.Columns = append(s.stored.Columns, target[i].Name)
 	}
 	return s
 }
 
-// take adds the first, the middle and the last row of a batch that was written.
-func (s *sampler) take(b *plugins.Batch, refused func(int) bool) {
-	if s == nil || len(s.places) == 0 || b.Rows == 0 {
+// addBatch adds the first, the middle and the last row of a batch that was written.
+func (s *sampler) addBatch(b *plugins.Batch, refused func(int) bool) {
+	if s == nil || len(s.batchIndexes) == 0 || b.Rows == 0 {
 		return
 	}
 	last := -1
@@ -107,43 +107,43 @@ func (s *sampler) take(b *plugins.Batch, refused func(int) bool) {
 			s.unit = append(s.unit, row)
 		}
 	}
-	s.unit = thinned(s.unit, maxSampleRows)
+	s.unit = downsample(s.unit, maxSampleRows)
 }
 
 // row returns the values of row i; nil if they cannot identify it.
 func (s *sampler) row(b *plugins.Batch, i int) []*string {
 	const fraction = 6
-	row := make([]*string, len(s.places))
-	for n, place := range s.places {
+	row := make([]*string, len(s.batchIndexes))
+	for n, place := range s.batchIndexes {
 		v := &b.Columns[place]
 		if v.IsNull(i) {
-			if s.kept.Unique {
+			if s.stored.Unique {
 				return nil // a unique key may hold many NULLs
 			}
 			continue
 		}
 		var text string
 		if v.Kind == plugins.KindBytes {
-			text = hexMark + hex.EncodeToString(v.Bytes(i))
+			text = bytesPrefix + hex.EncodeToString(v.Bytes(i))
 		} else {
 			text = string(plugins.AppendText(nil, v, i, fraction))
 		}
 		if len(text) > maxSampleBytes {
-			text = longMark
+			text = omittedValue
 		}
 		row[n] = &text
 	}
-	if isPartial(row) && (s.kept.Unique || !slices.ContainsFunc(row, func(v *string) bool { return v != nil && *v != longMark })) {
+	if isPartial(row) && (s.stored.Unique || !slices.ContainsFunc(row, func(v *string) bool { return v != nil && *v != omittedValue })) {
 		return nil
 	}
 	return row
 }
 
-// longMark replaces a value that is too long to be kept. The other columns identify its row.
-const longMark = hexMark + "long"
+// omittedValue replaces a value that is too long to be kept. The other columns identify its row.
+const omittedValue = bytesPrefix + "long"
 
 func isPartial(row []*string) bool {
-	return slices.ContainsFunc(row, func(v *string) bool { return v != nil && *v == longMark })
+	return slices.ContainsFunc(row, func(v *string) bool { return v != nil && *v == omittedValue })
 }
 
 // bestRows returns the complete rows if there are any, because a partial row may match other rows.
@@ -154,12 +154,12 @@ func (s *sample) bestRows() [][]*string {
 	return s.Rows
 }
 
-// hexMark begins a value of bytes: no text holds the character 0.
-const hexMark = "\x00"
+// bytesPrefix begins a value of bytes: no text holds the character 0.
+const bytesPrefix = "\x00"
 
-// thinned drops every second row where there are too many; the first and the last stay.
-func thinned(rows [][]*string, most int) [][]*string {
-	for len(rows) > most {
+// downsample drops every second row where there are too many; the first and the last stay.
+func downsample(rows [][]*string, limit int) [][]*string {
+	for len(rows) > limit {
 		kept := rows[:0:0]
 		for i, row := range rows {
 			if i%2 == 0 || i == len(rows)-1 {
@@ -171,25 +171,25 @@ func thinned(rows [][]*string, most int) [][]*string {
 	return rows
 }
 
-// sealed returns the sample with the rows of the unit under way.
-func (s *sampler) sealed() *sample {
-	if s == nil || len(s.unit)+len(s.kept.Rows) == 0 {
+// withUnit returns the sample with the rows of the unit under way.
+func (s *sampler) withUnit() *sample {
+	if s == nil || len(s.unit)+len(s.stored.Rows) == 0 {
 		return nil
 	}
-	next := *s.kept
-	next.Rows = thinned(slices.Concat(s.kept.Rows, s.unit), maxSampleRows)
+	next := *s.stored
+	next.Rows = downsample(slices.Concat(s.stored.Rows, s.unit), maxSampleRows)
 	return &next
 }
 
-// checkpointed is the stored form of a manifest.
-type checkpointed struct {
+// storedManifest is the stored form of a manifest.
+type storedManifest struct {
 	plugins.Manifest
 	Sample *sample `json:"sample,omitempty"`
 }
 
 // sample returns the sample stored in a split's row, or nil.
-func (r *row) sample() *sample {
-	var c checkpointed
+func (r *checkpointRow) sample() *sample {
+	var c storedManifest
 	if r == nil || r.sequence < 0 || json.Unmarshal([]byte(r.manifest), &c) != nil || c.Sample == nil || len(c.Sample.Rows) == 0 {
 		return nil
 	}
@@ -206,14 +206,14 @@ func (s *sample) condition(system *System, t *Table, rows [][]*string) (text str
 			switch value := row[i]; {
 			case value == nil:
 				equal = append(equal, system.Quote(name)+" IS NULL")
-			case *value == longMark:
+			case *value == omittedValue:
 			case system.Equals != nil:
 				c, _ := t.Column(name)
-				if condition := system.Equals(c, strings.TrimPrefix(*value, hexMark)); condition != "" {
+				if condition := system.Equals(c, strings.TrimPrefix(*value, bytesPrefix)); condition != "" {
 					equal = append(equal, condition)
 				}
-			case strings.HasPrefix(*value, hexMark):
-				equal = append(equal, system.Quote(name)+" = "+system.Bytes(strings.TrimPrefix(*value, hexMark)))
+			case strings.HasPrefix(*value, bytesPrefix):
+				equal = append(equal, system.Quote(name)+" = "+system.BytesLiteral(strings.TrimPrefix(*value, bytesPrefix)))
 			default:
 				args = append(args, *value)
 				equal = append(equal, system.Quote(name)+" = "+system.Placeholder(len(args)))
@@ -235,9 +235,9 @@ func (s *sample) valid() bool {
 // scanSeconds bounds a search for rows without a key: it reads the whole table.
 const scanSeconds = 20
 
-// anyOf reports whether the table has a row of the sample. If only is set, it looks for just that
-// row. sure is false if the account may not read the table, or a search without a key timed out.
-func (w *Writer) anyOf(ctx context.Context, conn Session, s *sample, only []*string) (found, sure bool) {
+// findSampledRow reports whether the table has a row of the sample. If only is set, it looks for just that
+// row. certain is false if the account may not read the table, or a search without a key timed out.
+func (w *Writer) findSampledRow(ctx context.Context, conn Session, s *sample, only []*string) (found, certain bool) {
 	if s == nil || !s.valid() {
 		return false, false
 	}
@@ -250,7 +250,7 @@ func (w *Writer) anyOf(ctx context.Context, conn Session, s *sample, only []*str
 		t = w.load.Table
 	} else if w.System.Equals != nil {
 		var err error
-		if t, err = conn.LookUp(ctx, w.Into()); err != nil {
+		if t, err = conn.DescribeTable(ctx, w.LoadTable()); err != nil {
 			return false, false
 		}
 	}
@@ -259,9 +259,9 @@ func (w *Writer) anyOf(ctx context.Context, conn Session, s *sample, only []*str
 		return false, false
 	}
 	if !s.Unique {
-		w.System.Limit(ctx, conn, scanSeconds)
-		defer w.System.Limit(ctx, conn, 0)
+		w.System.SetQueryTimeout(ctx, conn, scanSeconds)
+		defer w.System.SetQueryTimeout(ctx, conn, 0)
 	}
-	list, err := conn.Query(ctx, w.System.First("SELECT 1 FROM "+w.quoted(w.Into())+w.System.NoWait+" WHERE "+where, 1), args...)
+	list, err := conn.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.quoted(w.LoadTable())+w.System.NoLockHint+" WHERE "+where, 1), args...)
 	return len(list) > 0, err == nil
 }

@@ -95,7 +95,7 @@ func TestOrder(t *testing.T) {
 		for _, c := range key {
 			places = append(places, int(c-'0'))
 		}
-		if diff := cmp.Diff(want, Order(nil, b, places)); diff != "" {
+		if diff := cmp.Diff(want, SortByKey(nil, b, places)); diff != "" {
 			t.Errorf("by %q: %s", key, diff)
 		}
 	}

@@ -11,52 +11,52 @@ import (
 // value.
 type System struct {
 	Dialect
-	Marker
+	SessionTagger
 	Stager
-	Watcher
-	Faults
-	// Trigger returns the name of a trigger that may change rows which are
+	TableInspector
+	ErrorClassifier
+	// FindTrigger returns the name of a trigger that may change rows which are
 	// inserted into a table; "" if it has none.
-	Trigger func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
+	FindTrigger func(ctx context.Context, c Conn, t sqlconn.Table) (string, error)
 	// RowCount returns the number of rows of a table from the catalogue. Only a database whose
-	// Watcher.Identity survives a TRUNCATE sets it.
+	// TableIdentity survives a TRUNCATE sets it.
 	RowCount func(ctx context.Context, c Conn, t sqlconn.Table) (int64, error)
 }
 
-// Marker tags the session that writes a split with a number. Any process can then find and end a
+// SessionTagger tags the session that writes a split with a number. Any process can then find and end a
 // session that hangs with locked rows. If the server or the account does not allow that, timeouts
 // apply.
-type Marker interface {
-	// Mark and Unmark are best effort: the checkpoint row decides who may write.
-	Mark(ctx context.Context, c Conn, number uint64)
-	Unmark(ctx context.Context, c Conn, number uint64)
-	// Evict ends another session that has the mark, and returns its name; "" if there is none.
-	Evict(ctx context.Context, c Conn, number uint64) (session string)
-	// Marked reports whether another session has the mark.
-	Marked(ctx context.Context, c Conn, number uint64) bool
+type SessionTagger interface {
+	// Tag and Untag are best effort: the checkpoint row decides who may write.
+	Tag(ctx context.Context, c Conn, tag uint64)
+	Untag(ctx context.Context, c Conn, tag uint64)
+	// KillTagged ends another session that has the tag, and returns its name; "" if there is none.
+	KillTagged(ctx context.Context, c Conn, tag uint64) (session string)
+	// IsTagged reports whether another session has the tag.
+	IsTagged(ctx context.Context, c Conn, tag uint64) bool
 }
 
-// NoMarks is the Marker of databases whose sessions cannot be found, or cannot hang.
-type NoMarks struct{}
+// NoSessionTags is the SessionTagger of databases whose sessions cannot be found, or cannot hang.
+type NoSessionTags struct{}
 
-// Mark implements Marker.
-func (NoMarks) Mark(context.Context, Conn, uint64) {}
+// Tag implements SessionTagger.
+func (NoSessionTags) Tag(context.Context, Conn, uint64) {}
 
-// Unmark implements Marker.
-func (NoMarks) Unmark(context.Context, Conn, uint64) {}
+// Untag implements SessionTagger.
+func (NoSessionTags) Untag(context.Context, Conn, uint64) {}
 
-// Evict implements Marker.
-func (NoMarks) Evict(context.Context, Conn, uint64) string { return "" }
+// KillTagged implements SessionTagger.
+func (NoSessionTags) KillTagged(context.Context, Conn, uint64) string { return "" }
 
-// Marked implements Marker.
-func (NoMarks) Marked(context.Context, Conn, uint64) bool { return false }
+// IsTagged implements SessionTagger.
+func (NoSessionTags) IsTagged(context.Context, Conn, uint64) bool { return false }
 
 // Stager manages a staging table, which replaces the target at the end.
 type Stager interface {
-	// Refuse returns an error if the swap would lose a property of the target.
-	Refuse(ctx context.Context, c Conn, target sqlconn.Table) error
-	// Create makes the staging table like the target, if it is not there.
-	Create(ctx context.Context, c Conn, target, staging sqlconn.Table) error
+	// CheckStaging returns an error if the swap would lose a property of the target.
+	CheckStaging(ctx context.Context, c Conn, target sqlconn.Table) error
+	// CreateStaging makes the staging table like the target, if it is not there.
+	CreateStaging(ctx context.Context, c Conn, target, staging sqlconn.Table) error
 	// Swap atomically renames target to replaced, and staging to target. If staging is missing, the
 	// swap is already done, because nothing else removes it.
 	//
@@ -65,30 +65,30 @@ type Stager interface {
 	Swap(ctx context.Context, c Conn, target, staging, replaced sqlconn.Table) error
 }
 
-// Watcher detects changes of a table. All methods are best effort.
-type Watcher interface {
-	// Identity returns a text that changes when the table is truncated or recreated, but not on
+// TableInspector detects changes of a table. All methods are best effort.
+type TableInspector interface {
+	// TableIdentity returns a text that changes when the table is truncated or recreated, but not on
 	// DELETE. A rebuild may change it too. It is "" if the account may not see it.
-	Identity(ctx context.Context, c Conn, t sqlconn.Table) string
-	// Limit sets the query timeout of the session; 0 for none.
-	Limit(ctx context.Context, c Conn, seconds int)
-	// Bytes returns the binary literal for hexadecimal digits.
-	Bytes(digits string) string
+	TableIdentity(ctx context.Context, c Conn, t sqlconn.Table) string
+	// SetQueryTimeout sets the query timeout of the session; 0 for none.
+	SetQueryTimeout(ctx context.Context, c Conn, seconds int)
+	// BytesLiteral returns the binary literal for hexadecimal digits.
+	BytesLiteral(digits string) string
 }
 
-// Faults classifies the errors of a Conn.
-type Faults struct {
-	// Contended matches a lock timeout or deadlock. Clashed matches two sessions that create one table
+// ErrorClassifier classifies the errors of a Conn.
+type ErrorClassifier struct {
+	// IsLockConflict matches a lock timeout or deadlock. IsCreateConflict matches two sessions that create one table
 	// at once. A retry may succeed.
-	Contended, Clashed func(error) bool
-	// Missing reports whether there is no such table.
-	Missing func(error) bool
-	// Unsure reports whether an error leaves the outcome of COMMIT unknown.
-	Unsure func(error) bool
-	// Row converts an error that a row caused.
-	Row func(l *Load, err error) (row plugins.RowError, faulty bool)
-	// Class classifies an error. op names the operation and its object.
-	Class func(op string, err error) error
+	IsLockConflict, IsCreateConflict func(error) bool
+	// IsTableMissing reports whether there is no such table.
+	IsTableMissing func(error) bool
+	// IsCommitUnknown reports whether an error leaves the outcome of COMMIT unknown.
+	IsCommitUnknown func(error) bool
+	// RowError converts an error that a row caused.
+	RowError func(l *Load, err error) (row plugins.RowError, isRowError bool)
+	// WrapError classifies an error. op names the operation and its object.
+	WrapError func(op string, err error) error
 }
 
 // Database connects one writer, with the settings of the plugin.
@@ -97,7 +97,7 @@ type Database interface {
 	Name() string
 	// Dial connects to one address of the server, logs in and prepares the session.
 	Dial(ctx context.Context, t sqlconn.Target, address string) (Session, error)
-	// Reader returns the plugin's reader of columns on the writer's server, a Source. It
+	// Reader returns the plugin's reader of columns on the writer's server, a TableReader. It
 	// refuses values that it cannot deliver.
 	Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error)
 }
@@ -113,9 +113,9 @@ type Session interface {
 	Close()
 	// ReadOnly reports whether the server takes no writes from ordinary accounts.
 	ReadOnly(ctx context.Context) bool
-	// LookUp reads a table from the catalogue. If it is missing or hidden, the error suggests a
+	// DescribeTable reads a table from the catalogue. If it is missing or hidden, the error suggests a
 	// similar name.
-	LookUp(ctx context.Context, t sqlconn.Table) (*Table, error)
-	// Server describes the server's address and version.
-	Server(ctx context.Context) (string, error)
+	DescribeTable(ctx context.Context, t sqlconn.Table) (*Table, error)
+	// ServerVersion describes the server's address and version.
+	ServerVersion(ctx context.Context) (string, error)
 }

@@ -14,15 +14,15 @@ import (
 
 var _ plugins.RunTracker = (*Writer)(nil)
 
-// doubles reports whether moving rows again would duplicate them.
-func (w *Writer) doubles() bool {
+// rerunDuplicates reports whether moving rows again would duplicate them.
+func (w *Writer) rerunDuplicates() bool {
 	return w.Config.ExactlyOnce && !w.Config.Staging() && w.Config.writes == Insert
 }
 
-// other is another run that has a row in the checkpoint table: it has not ended.
-type other struct {
+// otherRun is another run that has a row in the checkpoint table: it has not ended.
+type otherRun struct {
 	run    string
-	row    row
+	row    checkpointRow
 	origin origin
 	// legacy marks a run of weft 9dbf081, which stored no origin.
 	legacy bool
@@ -30,11 +30,11 @@ type other struct {
 
 // otherRuns returns the other runs into the table. Those of weft 9dbf081 are returned if their id
 // starts with the job's name. The newest come first, because they most likely wrote the existing rows.
-func (w *Writer) otherRuns(ctx context.Context, s Session) (list []other, err error) {
-	rows, err := s.Query(ctx, w.Checkpoints().statement("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+w.System.NoWait+
+func (w *Writer) otherRuns(ctx context.Context, s Session) (list []otherRun, err error) {
+	rows, err := s.Query(ctx, w.Checkpoints().expand("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+w.System.NoLockHint+
 		" WHERE {split} = ? AND {run} <> ? ORDER BY {changed} DESC"),
 		runSplit, w.Setup.Run)
-	if w.System.Missing(err) {
+	if w.System.IsTableMissing(err) {
 		return nil, nil
 	}
 	if err != nil {
@@ -47,20 +47,20 @@ func (w *Writer) otherRuns(ctx context.Context, s Session) (list []other, err er
 		}
 		o, known := originOf(run)
 		if known && o.Table == w.Target.Name || !known && strings.HasPrefix(*cells[0], w.Setup.Job+"-") {
-			list = append(list, other{run: *cells[0], row: *run, origin: o, legacy: !known})
+			list = append(list, otherRun{run: *cells[0], row: *run, origin: o, legacy: !known})
 		}
 	}
 	return list, nil
 }
 
 // readsTheSame reports whether the reader of another run has the settings of this one.
-func (w *Writer) readsTheSame(o other) bool {
+func (w *Writer) readsTheSame(o otherRun) bool {
 	return o.origin.Reads != "" && o.origin.Reads == w.Setup.Reads
 }
 
 // overlap says whether this run would write rows of another run again. A run with other settings may
 // work beside this one on purpose, so it counts less while it is active.
-func (w *Writer) overlap(ctx context.Context, s Session, o other) plugins.Overlap {
+func (w *Writer) overlap(ctx context.Context, s Session, o otherRun) plugins.Overlap {
 	switch {
 	case o.legacy:
 		return plugins.PossibleOverlap
@@ -73,7 +73,7 @@ func (w *Writer) overlap(ctx context.Context, s Session, o other) plugins.Overla
 	switch {
 	case overlap == plugins.LikelyOverlap && w.staysActive(ctx, s, o.run):
 		return plugins.PossibleOverlap
-	case overlap == plugins.PossibleOverlap && w.System.Marked(ctx, s, w.markOfRun(o.run, runSplit)):
+	case overlap == plugins.PossibleOverlap && w.System.IsTagged(ctx, s, w.tagOfRun(o.run, runSplit)):
 		return plugins.NoOverlap
 	}
 	return overlap
@@ -85,7 +85,7 @@ func (w *Writer) staysActive(ctx context.Context, s Session, run string) bool {
 	errActive := errors.New("active")
 	soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6}
 	err := soon.Do(ctx, func(error) bool { return true }, func() error {
-		if w.System.Marked(ctx, s, w.markOfRun(run, runSplit)) {
+		if w.System.IsTagged(ctx, s, w.tagOfRun(run, runSplit)) {
 			return errActive
 		}
 		return nil
@@ -96,7 +96,7 @@ func (w *Writer) staysActive(ctx context.Context, s Session, run string) bool {
 // Unfinished reports unfinished runs whose rows this run would write again. A finding is a Fail if
 // rows would be duplicated.
 func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
-	if !w.doubles() {
+	if !w.rerunDuplicates() {
 		return nil
 	}
 	s, err := w.Connect(ctx)
@@ -105,29 +105,29 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 	}
 	others, err := w.otherRuns(ctx, s)
 	if err != nil {
-		return []plugins.Finding{plugins.FindingOf("checkpointTable", w.System.Class("read "+w.Checkpoints().Table, err))}
+		return []plugins.Finding{plugins.FindingOf("checkpointTable", w.System.WrapError("read "+w.Checkpoints().Table, err))}
 	}
-	for _, one := range others {
-		overlap := w.overlap(ctx, s, one)
+	for _, other := range others {
+		overlap := w.overlap(ctx, s, other)
 		if overlap == plugins.NoOverlap {
 			continue
 		}
-		past, err := w.Checkpoints().written(ctx, s, one.run)
-		if err != nil || !past.rows {
+		committed, err := w.Checkpoints().committedRows(ctx, s, other.run)
+		if err != nil || !committed.hasRows {
 			continue
 		}
 		if overlap == plugins.PossibleOverlap {
-			past.sample = nil // a warning is not worth a scan of the table
+			committed.sample = nil // a warning is not worth a scan of the table
 		}
-		if there, sure := w.remains(ctx, s, past); there || !sure {
-			found = append(found, w.unfinishedFinding(one, overlap, past, there))
+		if exists, certain := w.rowsRemain(ctx, s, committed); exists || !certain {
+			found = append(found, w.unfinishedFinding(other, overlap, committed, exists))
 		}
 	}
 	return found
 }
 
 // unfinishedFinding describes an unfinished run whose rows are in the table.
-func (w *Writer) unfinishedFinding(o other, overlap plugins.Overlap, past written, isSure bool) plugins.Finding {
+func (w *Writer) unfinishedFinding(o otherRun, overlap plugins.Overlap, committed committedRows, isSure bool) plugins.Finding {
 	reads := "reads the same rows"
 	if !w.readsTheSame(o) {
 		reads = "of this job reads some of the same rows"
@@ -138,9 +138,9 @@ func (w *Writer) unfinishedFinding(o other, overlap plugins.Overlap, past writte
 		reads = "of this job, made by an earlier weft, may read the same rows"
 	case overlap == plugins.PossibleOverlap:
 		reads = "of this job may read some of the same rows"
-	case past.sample != nil && past.sample.Unique:
+	case committed.sample != nil && committed.sample.Unique:
 		effect = "rows that it has written are refused as duplicates"
-	case !isSure && past.sample != nil:
+	case !isSure && committed.sample != nil:
 		severity, effect = plugins.Fail, "what it has written may still be there, and would be there twice"
 	default:
 		severity, effect = plugins.Fail, "what it has written is there, and would be there twice"
@@ -167,20 +167,20 @@ func (w *Writer) refuseUnfinished(ctx context.Context, s Session) error {
 // giveUpReplaced forgets the unfinished runs whose rows the preSql of this run has deleted. If one of them
 // were resumed, it would take the rows of this run for its own, and add the rest twice.
 func (w *Writer) giveUpReplaced(ctx context.Context, s Session) error {
-	if !w.doubles() || !w.deletesFirst() {
+	if !w.rerunDuplicates() || !w.deletesFirst() {
 		return nil
 	}
 	others, err := w.otherRuns(ctx, s)
-	for _, one := range others {
-		if err != nil || one.row.generation == 0 || w.overlap(ctx, s, one) != plugins.LikelyOverlap {
+	for _, other := range others {
+		if err != nil || other.row.generation == 0 || w.overlap(ctx, s, other) != plugins.LikelyOverlap {
 			continue
 		}
-		var past written
-		if past, err = w.Checkpoints().written(ctx, s, one.run); err != nil {
+		var committed committedRows
+		if committed, err = w.Checkpoints().committedRows(ctx, s, other.run); err != nil {
 			continue
 		}
-		if there, sure := w.remains(ctx, s, past); sure && !there {
-			err = w.GiveUp(ctx, one.run)
+		if exists, certain := w.rowsRemain(ctx, s, committed); certain && !exists {
+			err = w.GiveUp(ctx, other.run)
 		}
 	}
 	return err
@@ -189,7 +189,7 @@ func (w *Writer) giveUpReplaced(ctx context.Context, s Session) error {
 // refuseActive returns an error if an active run reads the same rows into the table, because this
 // run would undo or repeat its work. If two start at once, the one planned first continues.
 func (w *Writer) refuseActive(ctx context.Context, s Session) error {
-	if !w.doubles() && len(w.Config.PreSQL) == 0 || w.Config.Staging() {
+	if !w.rerunDuplicates() && len(w.Config.PreSQL) == 0 || w.Config.Staging() {
 		return nil
 	}
 	others, err := w.otherRuns(ctx, s)
@@ -197,19 +197,19 @@ func (w *Writer) refuseActive(ctx context.Context, s Session) error {
 		return err
 	}
 	own := w.Setup.Planned.UTC().Format(time.RFC3339Nano) + w.Setup.Run
-	for _, one := range others {
-		if !w.readsTheSame(one) || one.row.generation == 0 && plannedOf(&one.row)+one.run > own {
+	for _, other := range others {
+		if !w.readsTheSame(other) || other.row.generation == 0 && plannedOf(&other.row)+other.run > own {
 			continue
 		}
-		if !w.staysActive(ctx, s, one.run) {
+		if !w.staysActive(ctx, s, other.run) {
 			continue
 		}
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
 		refused := &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
-			Err:  fmt.Errorf("run %s reads the same rows into %s, and is under way", one.run, w.Target),
-			Hint: fmt.Sprintf("nothing was changed; wait for its end, or weft kill %[1]s. If its machine is gone, add --give-up %[1]s", one.run)}
+			Err:  fmt.Errorf("run %s reads the same rows into %s, and is under way", other.run, w.Target),
+			Hint: fmt.Sprintf("nothing was changed; wait for its end, or weft kill %[1]s. If its machine is gone, add --give-up %[1]s", other.run)}
 		return errors.Join(refused, w.Checkpoints().undoBegin(ctx, s))
 	}
 	return nil
@@ -217,7 +217,7 @@ func (w *Writer) refuseActive(ctx context.Context, s Session) error {
 
 // undoBegin deletes the row that Begin inserted, unless a generation owns it.
 func (c Checkpoints) undoBegin(ctx context.Context, conn Conn) error {
-	_, err := conn.Exec(ctx, c.statement("DELETE FROM {} WHERE {run} = ? AND {split} = ? AND {generation} = 0"), c.Run, runSplit)
+	_, err := conn.Exec(ctx, c.expand("DELETE FROM {} WHERE {run} = ? AND {split} = ? AND {generation} = 0"), c.Run, runSplit)
 	return err
 }
 
@@ -232,14 +232,14 @@ func (w *Writer) Remains(ctx context.Context) (string, error) {
 	}
 	c := w.Checkpoints()
 	run, err := c.read(ctx, s, runSplit, false)
-	past := written{rows: true}
+	committed := committedRows{hasRows: true}
 	if err == nil && run != nil {
-		past, err = c.written(ctx, s, w.Setup.Run)
+		committed, err = c.committedRows(ctx, s, w.Setup.Run)
 	}
-	if err != nil && !w.System.Missing(err) {
-		return "", w.System.Class("look for the rows of run "+w.Setup.Run, err)
+	if err != nil && !w.System.IsTableMissing(err) {
+		return "", w.System.WrapError("look for the rows of run "+w.Setup.Run, err)
 	}
-	if there, sure := w.remains(ctx, s, past); !there && sure {
+	if exists, certain := w.rowsRemain(ctx, s, committed); !exists && certain {
 		return "", nil
 	}
 	return w.Keeps(), nil
@@ -254,8 +254,8 @@ func (w *Writer) AcceptDeleted(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = w.Checkpoints().describe(ctx, s, func(o *origin, _ *string) { o.Deleted = true })
-	return w.System.Class("note that rows were deleted", w.explain(err))
+	err = w.Checkpoints().updateRunRow(ctx, s, func(o *origin, _ *string) { o.Deleted = true })
+	return w.System.WrapError("note that rows were deleted", w.explainMissingCheckpoints(err))
 }
 
 // GiveUp implements plugins.RunTracker.
@@ -270,16 +270,16 @@ func (w *Writer) GiveUp(ctx context.Context, run string) error {
 	given := *w
 	given.Setup.Run = run
 	known, err := given.Checkpoints().read(ctx, s, runSplit, false)
-	if err == nil && known == nil || w.System.Missing(err) {
+	if err == nil && known == nil || w.System.IsTableMissing(err) {
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: "give up run " + run,
 			Err: fmt.Errorf("%s has no unfinished run of that id", w.Checkpoints().Table), Hint: "nothing was changed; leave --give-up out"}
 	}
 	if err != nil {
-		return w.System.Class("give up run "+run, err)
+		return w.System.WrapError("give up run "+run, err)
 	}
 	staging, _ := StagingNames(run, w.Target.Name, w.System.NameLimit)
 	if err := w.drop(ctx, s, sqlconn.Table{Schema: w.Target.Schema, Name: staging}); err != nil {
-		return w.System.Class("drop staging table "+staging, err)
+		return w.System.WrapError("drop staging table "+staging, err)
 	}
-	return w.System.Class("give up run "+run, given.Checkpoints().Forget(ctx, s))
+	return w.System.WrapError("give up run "+run, given.Checkpoints().Delete(ctx, s))
 }

@@ -26,12 +26,12 @@ type Writer struct {
 	// Target is the table that the job names.
 	Target sqlconn.Table
 
-	end     sqlconn.Endpoint
-	session Session  // nil if there is none
-	load    *Load    // of the open attempt, on this session; nil if none is open
-	sender  Sender   // of load
-	mark    uint64   // identifies the split that this session writes; 0 for none
-	sample  *sampler // of the rows that the open attempt writes; nil without checkpoints
+	endpoint sqlconn.Endpoint
+	session  Session  // nil if there is none
+	load     *Load    // of the open attempt, on this session; nil if none is open
+	sender   Sender   // of load
+	tag      uint64   // identifies the split that this session writes; 0 for none
+	sampler  *sampler // of the rows that the open attempt writes; nil without checkpoints
 }
 
 var (
@@ -40,10 +40,10 @@ var (
 	_ plugins.TargetNamer = (*Writer)(nil)
 )
 
-// New returns the writer of a validated config. It does no I/O. end is the server, with
+// New returns the writer of a validated config. It does no I/O. endpoint is the server, with
 // its one table.
-func New(system System, database Database, c *Config, end sqlconn.Endpoint, setup plugins.Setup) *Writer {
-	return &Writer{System: system, Database: database, Config: c, Setup: setup, Target: end.Tables[0], end: end}
+func New(system System, database Database, c *Config, endpoint sqlconn.Endpoint, setup plugins.Setup) *Writer {
+	return &Writer{System: system, Database: database, Config: c, Setup: setup, Target: endpoint.Tables[0], endpoint: endpoint}
 }
 
 // Settings are the writer settings of a plugin. They embed Config.
@@ -55,8 +55,8 @@ type Settings interface {
 	Endpoint(d plugins.Dialect) (sqlconn.Endpoint, error)
 }
 
-// Make checks that config has type C and is validated, then calls New. name is the plugin's name.
-func Make[C Settings](name string, system System, config plugins.Config, setup plugins.Setup, database func(C, sqlconn.Endpoint) Database) (plugins.Writer, error) {
+// NewFromConfig checks that config has type C and is validated, then calls New. name is the plugin's name.
+func NewFromConfig[C Settings](name string, system System, config plugins.Config, setup plugins.Setup, database func(C, sqlconn.Endpoint) Database) (plugins.Writer, error) {
 	c, ok := config.(C)
 	if !ok {
 		return nil, fmt.Errorf("make %s writer: config is a %T", name, config)
@@ -64,25 +64,25 @@ func Make[C Settings](name string, system System, config plugins.Config, setup p
 	if c.Shared().Writes() == "" {
 		return nil, fmt.Errorf("make %s writer: its config was not validated", name)
 	}
-	end, err := c.Endpoint(setup.Dialect)
+	endpoint, err := c.Endpoint(setup.Dialect)
 	if err != nil {
 		return nil, fmt.Errorf("make %s writer: %w", name, err)
 	}
-	return New(system, database(c, end), c.Shared(), end, setup), nil
+	return New(system, database(c, endpoint), c.Shared(), endpoint, setup), nil
 }
 
-// native reports whether the job is neither a FlinkX nor a DataX job.
-func (w *Writer) native() bool {
+// isNativeJob reports whether the job is neither a FlinkX nor a DataX job.
+func (w *Writer) isNativeJob() bool {
 	return w.Setup.Dialect == plugins.DialectNative || w.Setup.Dialect == ""
 }
 
 // WritesTo implements plugins.TargetNamer.
 func (w *Writer) WritesTo() plugins.Target {
-	return plugins.Target{Servers: w.end.Addresses(), Name: w.Database.Name(), Scope: w.end.Scope(w.Config.Session)}
+	return plugins.Target{Servers: w.endpoint.Addresses(), Name: w.Database.Name(), Scope: w.endpoint.Scope(w.Config.Session)}
 }
 
-// Open implements plugins.Writer. held is the newest committed unit.
-func (w *Writer) Open(ctx context.Context, a plugins.Attempt) (held *plugins.Manifest, err error) {
+// Open implements plugins.Writer. newest is the newest committed unit.
+func (w *Writer) Open(ctx context.Context, a plugins.Attempt) (newest *plugins.Manifest, err error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
@@ -95,39 +95,39 @@ func (w *Writer) Open(ctx context.Context, a plugins.Attempt) (held *plugins.Man
 	if err := w.prepareAttempt(ctx, a); err != nil {
 		return nil, err
 	}
-	if held, err = w.claim(ctx, a); err != nil {
-		return nil, w.failSession(fmt.Sprintf("open table %s for %s", w.Into(), a.Split), err)
+	if newest, err = w.claim(ctx, a); err != nil {
+		return nil, w.failSession(fmt.Sprintf("open table %s for %s", w.LoadTable(), a.Split), err)
 	}
-	return held, nil
+	return newest, nil
 }
 
 // prepareAttempt maps the attempt's columns and creates its Sender.
 func (w *Writer) prepareAttempt(ctx context.Context, a plugins.Attempt) error {
 	w.load, w.sender = nil, nil
-	t, err := w.session.LookUp(ctx, w.Into())
+	t, err := w.session.DescribeTable(ctx, w.LoadTable())
 	if err != nil {
 		return err
 	}
-	if t.Refused != nil {
-		return t.Refused
+	if t.Unwritable != nil {
+		return t.Unwritable
 	}
-	load := &Load{System: &w.System, Session: w.session, Config: w.Config, Table: t, Into: w.Into(), Native: w.native(), attempt: a}
+	load := &Load{System: &w.System, Session: w.session, Config: w.Config, Table: t, Into: w.LoadTable(), Native: w.isNativeJob(), attempt: a}
 	columns := make([]TargetColumn, len(a.Target))
 	for i, planned := range a.Target {
 		var c TargetColumn
-		of := indexOf(t.Columns, planned.Name)
+		of := columnIndex(t.Columns, planned.Name)
 		if of >= 0 {
 			c = t.Columns[of]
 		}
-		if c.OfText != nil && planned.Kind == plugins.KindString {
-			c = *c.OfText
+		if c.ForTextSource != nil && planned.Kind == plugins.KindString {
+			c = *c.ForTextSource
 		}
-		if err := unchanged(w.Into().String(), planned, c.Column, of >= 0); err != nil {
+		if err := checkColumnUnchanged(w.LoadTable().String(), planned, c.Column, of >= 0); err != nil {
 			return err
 		}
 		columns[i] = c
 		if !c.Generated {
-			load.Columns = append(load.Columns, Sent{TargetColumn: c, At: i, Of: of})
+			load.Columns = append(load.Columns, SentColumn{TargetColumn: c, BatchIndex: i, TableIndex: of})
 		}
 	}
 	if w.Config.Writes() != Insert {
@@ -136,13 +136,13 @@ func (w *Writer) prepareAttempt(ctx context.Context, a plugins.Attempt) error {
 			return errorOf(found[0])
 		}
 	}
-	if load.Intake, err = w.newIntake(a, columns, load.Key); err != nil {
+	if load.Converter, err = w.newConverter(a, columns, load.Key); err != nil {
 		return err
 	}
-	if w.sender, err = t.Sender(ctx, load); err != nil {
+	if w.sender, err = t.NewSender(ctx, load); err != nil {
 		return err
 	}
-	load.storer, _ = w.sender.(Storer)
+	load.buffering, _ = w.sender.(BufferingSender)
 	w.load = load
 	return nil
 }
@@ -162,14 +162,14 @@ func (w *Writer) Write(ctx context.Context, b *plugins.Batch) error {
 		return fmt.Errorf("write: %w", errNotOpen)
 	}
 	load := w.load
-	load.Take(b)
-	if err := w.sender.Examine(ctx, b); err != nil {
-		return w.failSession("ask which values "+w.Into().String()+" keeps as they are", err)
+	load.Convert(b)
+	if err := w.sender.CheckBatch(ctx, b); err != nil {
+		return w.failSession("ask which values "+w.LoadTable().String()+" keeps as they are", err)
 	}
 	rows := load.Rows(b)
 	if len(rows) > 0 {
 		if err := w.sender.Send(ctx, b, rows); err != nil {
-			return w.failSession(fmt.Sprintf("write %d rows to %s", len(rows), w.Into()), err)
+			return w.failSession(fmt.Sprintf("write %d rows to %s", len(rows), w.LoadTable()), err)
 		}
 	}
 	load.UnitRows += int64(len(rows))
@@ -179,11 +179,11 @@ func (w *Writer) Write(ctx context.Context, b *plugins.Batch) error {
 // failSession closes the unusable session and classifies its error.
 func (w *Writer) failSession(op string, err error) error {
 	w.Disconnect()
-	if w.System.Contended(err) {
+	if w.System.IsLockConflict(err) {
 		return &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: op, Err: err,
 			Hint: "another session holds rows of the table; the unit is written again"}
 	}
-	return w.System.Class(op, err)
+	return w.System.WrapError(op, err)
 }
 
 // UnitBytes implements plugins.UnitSizer: what was sent.
@@ -219,7 +219,7 @@ func (w *Writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 		}
 	}
 	if err != nil {
-		return plugins.Manifest{}, w.failSession(fmt.Sprintf("commit unit %d to %s", u.Sequence, w.Into()), err)
+		return plugins.Manifest{}, w.failSession(fmt.Sprintf("commit unit %d to %s", u.Sequence, w.LoadTable()), err)
 	}
 	w.load.UnitRows, w.load.UnitBytes = 0, 0
 	return m, nil
@@ -227,13 +227,13 @@ func (w *Writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 
 // beginSeal brings all rows of the unit into its transaction.
 func (w *Writer) beginSeal(ctx context.Context) error {
-	if w.load.storer == nil {
+	if w.load.buffering == nil {
 		return w.load.Begin(ctx)
 	}
 	if _, err := w.session.Exec(ctx, "BEGIN"); err != nil {
 		return err
 	}
-	return w.load.storer.Store(ctx)
+	return w.load.buffering.Flush(ctx)
 }
 
 // Close implements plugins.Writer.
