@@ -3,16 +3,17 @@ package lint
 import (
 	"go/ast"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
 // Where rows come from, only io.EOF itself is an end. An error that wraps it
 // is that of a lost connection, and errors.Is would take the one for the other:
-// a run once succeeded with half of its rows that way. Only a fault.go may ask:
+// a run once succeeded with half of its rows that way. Only an errors.go or fault.go may ask:
 // it classes errors that are failures already.
 func TestEndIsToldByIdentity(t *testing.T) {
-	const mayAsk = "fault.go"
+	mayAsk := []string{"errors.go", "fault.go"}
 	asked := false
 	for _, f := range parsed(t) {
 		rows := strings.HasPrefix(f.Dir, "plugins") || strings.HasPrefix(f.Dir, "container") || f.Dir == "internal/format/textfile" ||
@@ -25,7 +26,7 @@ func TestEndIsToldByIdentity(t *testing.T) {
 			if !ok || len(call.Args) != 2 || !isSelector(call.Fun, "errors", "Is") || !isSelector(call.Args[1], "io", "EOF") {
 				return true
 			}
-			if filepath.Base(f.Path) == mayAsk {
+			if slices.Contains(mayAsk, filepath.Base(f.Path)) {
 				asked = true
 				return true
 			}

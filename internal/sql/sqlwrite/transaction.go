@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 // Conn is one connection to the target, hence one transaction at a time. Calls
@@ -61,4 +63,9 @@ func WithSavepoint(ctx context.Context, c Conn, name string, f func() error) err
 		return errors.Join(err, fmt.Errorf("return to savepoint: %w", rerr))
 	}
 	return err
+}
+
+// DefaultBackoff retries after a deadlock or lock timeout: 8 tries within about 10 s.
+func DefaultBackoff() retry.Backoff {
+	return retry.Backoff{First: 50 * time.Millisecond, Most: 4 * time.Second, Tries: 8}
 }

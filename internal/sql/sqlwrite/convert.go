@@ -218,3 +218,12 @@ func QuoteValue(v *plugins.Vector, i int) string {
 	}
 	return strconv.Quote(string(value))
 }
+
+// BlankIsNull reports whether blank text becomes NULL in non-text columns. The setting emptyAsNull
+// decides. Its default is true in FlinkX and DataX jobs.
+func BlankIsNull(setting *bool, d plugins.Dialect) bool {
+	if setting != nil {
+		return *setting
+	}
+	return d == plugins.DialectFlinkX || d == plugins.DialectDataX
+}

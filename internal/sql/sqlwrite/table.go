@@ -1,0 +1,103 @@
+package sqlwrite
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Table describes a target table from the catalogue.
+type Table struct {
+	// Table is its name, with its schema.
+	sqlconn.Table
+	Columns []TargetColumn
+	// Keys are the unique keys that identify existing rows, the primary key first.
+	Keys [][]string
+	// System names the database system in the rules of conversion of FlinkX and DataX
+	// jobs (plugins.RulesOf).
+	System string
+	// Unwritable says why the job cannot write the table: it is a view, it lacks a key.
+	Unwritable error
+	// DeadlockCause names what makes two open units wait for each other, such as a bitmap index. It may be empty.
+	DeadlockCause string
+	// NewSender prepares to send rows in the fastest way that the database has.
+	NewSender func(ctx context.Context, l *Load) (Sender, error)
+	// Check checks that the server and the account allow writing the table and its checkpoints. key is
+	// the setting that names the table.
+	Check func(ctx context.Context, w *Writer, key string) []plugins.Finding
+	// CheckColumns returns an error if the account has permissions on single columns, and one that
+	// the job needs is missing. updated is empty in mode insert. CheckColumns may be nil.
+	CheckColumns func(ctx context.Context, inserted, updated []string) error
+}
+
+// TargetColumn is one column of the table to write.
+type TargetColumn struct {
+	plugins.Column
+	// Optional: the column is nullable, has a default or is auto-incremented.
+	Optional bool
+	// Generated: the server computes the column. A source column of the same name is not written.
+	Generated bool
+	// Invisible: SELECT * and INSERT without names omit the column.
+	Invisible bool
+	// OmittedIsUnique: if omitted, the column is NULL or auto-incremented, so it matches no row.
+	OmittedIsUnique bool
+	// NullReplacement names what the server stores in place of NULL: "the next number". It is empty if the
+	// server does not replace NULL. Only jobs of FlinkX and DataX send NULL to such a column.
+	NullReplacement string
+
+	// Form is the part of a value that can be read back.
+	Form ReadBackForm
+	// RejectsBlank is true if the type is sent as text but does not accept blank text.
+	RejectsBlank bool
+	// Checks enforce limits that the conversion does not know.
+	Checks []ValueCheck
+	// Refuses names the values that the checks refuse, for the plan: "NaN and infinities". It may be empty.
+	Refuses string
+	// Round, if not nil, rounds a value that a check refuses for its precision, as the server
+	// would. Only jobs of FlinkX and DataX do that.
+	Round func(v *plugins.Vector, i int)
+	// AllValid, if not nil, reports whether a whole vector passes all checks.
+	AllValid func(v *plugins.Vector) bool
+	// Bind, if not nil, converts a non-NULL value to a parameter of InsertSender. By default decimals,
+	// dates and times are strings.
+	Bind func(v *plugins.Vector, i int) any
+	// ForTextSource, if not nil, replaces the column if the source is text, because the server parses more
+	// formats than weft. Such a column is never rounded.
+	ForTextSource *TargetColumn
+}
+
+// Column finds a column by its exact name, or else ignoring case.
+func (t *Table) Column(name string) (TargetColumn, bool) {
+	i := columnIndex(t.Columns, name)
+	if i < 0 {
+		return TargetColumn{}, false
+	}
+	return t.Columns[i], true
+}
+
+// NoSuchTableError returns the error for a missing table. tables lists the existing ones. hint is used if
+// none has a similar name.
+func NoSuchTableError(t sqlconn.Table, tables [][]*string, hint string) error {
+	names := make([]string, len(tables))
+	for i := range tables {
+		names[i] = *tables[i][0]
+	}
+	if near := spelling.Nearest(t.Name, names); near != "" {
+		hint = "did you mean " + near + "?"
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonNotFound, Op: "look up table " + t.String(), Hint: hint, Err: errors.New("there is no such table")}
+}
+
+// columnIndex finds a column by its exact name, or else ignoring case; -1 if there is none.
+func columnIndex(columns []TargetColumn, name string) int {
+	i := slices.IndexFunc(columns, func(c TargetColumn) bool { return c.Name == name })
+	if i < 0 {
+		i = slices.IndexFunc(columns, func(c TargetColumn) bool { return strings.EqualFold(c.Name, name) })
+	}
+	return i
+}
