@@ -70,7 +70,7 @@ generate: ## update the generated files
 
 check: build lint test-all race ## run build, lint, test-all and race before a release
 
-demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: keep the servers running)
+demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: add Hive and keep the servers for docs/tutorial.md)
 	scripts/demo
 
 bench: ## run the benchmarks of docs/reference/benchmarks.md (CASE=mysql or CASE=mysql/text: only these)
