@@ -32,17 +32,15 @@ func Decode(raw json.RawMessage, config plugins.Config, dialect plugins.Dialect)
 	from := &origin{text: raw}
 	root, problems := jsontree.Parse(raw, jsontree.Standard)
 	issues := syntaxIssues(problems, plugins.DialectNative)
-	issues = append(issues, decodeConfig(root, config, dialect, "")...)
+	issues = append(issues, (&decoder{dialect: dialect}).config(root, config)...)
 	return from.diagnostics(issues)
 }
 
-// decodeConfig decodes and validates. Reported keys get the prefix, such as
-// "job.content[0].reader.parameter.".
-func decodeConfig(n *jsontree.Node, config plugins.Config, dialect plugins.Dialect, prefix string) []issue {
+// config decodes and validates.
+func (d *decoder) config(n *jsontree.Node, config plugins.Config) []issue {
 	if c, ok := config.(plugins.DialectConfig); ok {
-		c.DefaultsOf(dialect)
+		c.DefaultsOf(d.dialect)
 	}
-	d := &decoder{dialect: dialect, prefix: prefix}
 	if n == nil {
 		n = &jsontree.Node{Kind: jsontree.Object}
 	}
@@ -52,7 +50,7 @@ func decodeConfig(n *jsontree.Node, config plugins.Config, dialect plugins.Diale
 	}
 	for _, f := range config.Validate() {
 		if f.Severity != plugins.OK {
-			d.issues = append(d.issues, findingIssue(n, f, prefix))
+			d.issues = append(d.issues, findingIssue(n, f, d.prefix))
 		}
 	}
 	return d.issues
@@ -86,8 +84,10 @@ func findingIssue(root *jsontree.Node, f plugins.Finding, prefix string) issue {
 // decoder fills Go values from a tree.
 type decoder struct {
 	dialect plugins.Dialect
-	prefix  string
+	prefix  string // of reported keys, such as "job.content[0].reader.parameter."
 	issues  []issue
+	// isVariable reports whether a string was only a variable in the job file. It may be nil.
+	isVariable func(*jsontree.Node) bool
 }
 
 func (d *decoder) lenient() bool { return d.dialect != plugins.DialectNative }
@@ -341,6 +341,12 @@ func (d *decoder) scalar(n *jsontree.Node, v reflect.Value, path string) {
 	if n.Kind == jsontree.Array && d.lenient() && len(n.Items) > 0 {
 		d.first(n, v, path)
 		return
+	}
+	// Only "${n}" in quotes is JSON, which editors need. The node changes, so that the spec has the number.
+	if v.Kind() != reflect.String && !d.lenient() && d.isVariable != nil && d.isVariable(n) {
+		if value, problems := jsontree.Parse([]byte(n.Text), jsontree.Standard); len(problems) == 0 && (value.Kind == jsontree.Number || value.Kind == jsontree.Bool) {
+			n.Kind, n.Text = value.Kind, value.Text
+		}
 	}
 	switch v.Kind() {
 	case reflect.String:

@@ -38,8 +38,8 @@ type nativeSpeed struct {
 
 // oldSetting adds the keys of FlinkX and DataX.
 type oldSetting struct {
+	Speed oldSpeed `json:"speed" doc:"How fast the job runs."`
 	nativeSetting
-	Speed      oldSpeed   `json:"speed" doc:"How fast the job runs."`
 	Restore    oldRestore `json:"restore" level:"old" doc:"FlinkX's settings for resuming. Every run of weft can be resumed."`
 	Restart    oldRestart `json:"restart" level:"old" doc:"FlinkX's settings for retries."`
 	Log        any        `json:"log" weft:"ignored" doc:"weft logs to standard error, and in containers to their logs"`
@@ -89,7 +89,7 @@ func (l *loader) setting(n *jsontree.Node, zone string) {
 	}
 	shape := &oldSetting{}
 	shape.YARN, shape.AM, shape.Timeout, shape.Dirty.DirtyTable = s.YARN, s.AM, s.Timeout, s.Dirty.DirtyTable
-	d := &decoder{dialect: l.Dialect, prefix: settingPath + "."}
+	d := &decoder{dialect: l.Dialect, prefix: settingPath + ".", isVariable: l.isVariable}
 	if l.Dialect == plugins.DialectNative {
 		d.value(n, reflect.ValueOf(&shape.nativeSetting).Elem(), "")
 		shape.Speed.nativeSpeed = shape.nativeSetting.Speed

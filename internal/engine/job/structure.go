@@ -238,7 +238,7 @@ func (l *loader) settings(which string, name, parameter *jsontree.Node) Side {
 	if which == "reader" {
 		l.warnOfExtraTables(name, parameter, prefix)
 	}
-	l.issues = append(l.issues, decodeConfig(parameter, fresh, l.Dialect, prefix)...)
+	l.issues = append(l.issues, (&decoder{dialect: l.Dialect, prefix: prefix, isVariable: l.isVariable}).config(parameter, fresh)...)
 	return Side{Plugin: p.Name, Config: parameter.JSON()}
 }
 

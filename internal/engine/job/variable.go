@@ -27,7 +27,8 @@ import (
 // ${env:X}, ${file:X}, ${secret:X} and ${sealed:X}.
 //
 // FlinkX and DataX jobs insert the value unchanged, as those tools do. Native jobs escape a
-// value inside a string. Outside of strings they require a number, true or false.
+// value inside a string. Outside of strings they require a number, true or false. A setting
+// of these types also takes a string that is only a variable.
 
 // expansion replaces the variables in one text.
 type expansion struct {
@@ -110,6 +111,16 @@ func (e *expansion) lex(state int, quote byte, at int) (int, byte) {
 		}
 	}
 	return state, quote
+}
+
+// isVariable reports whether a string was one variable and nothing else before the expansion.
+func (l *loader) isVariable(n *jsontree.Node) bool {
+	if n.Kind != jsontree.String {
+		return false
+	}
+	at := l.origin.toOriginal(n.Start, n.End)
+	text := l.origin.text[at.start:at.end]
+	return bytes.HasPrefix(text, []byte(`"${`)) && closing(text[1:]) == len(text)-3
 }
 
 // closing returns the offset of the brace that closes the ${ at the start of

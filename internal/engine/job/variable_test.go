@@ -146,3 +146,24 @@ func TestBareVariableWithoutValue(t *testing.T) {
 		}
 	}
 }
+
+func TestQuotedVariableForNumberOrBoolean(t *testing.T) {
+	o := testOptions(t)
+	o.Params = map[string]string{"n": "7", "on": "true", "evil": `1, "where": "x"`}
+	parse := func(number string) (*Spec, []Diagnostic) {
+		return Parse("x.json", []byte(`{"weft": 1, "job": {"setting": {"speed": {"channel": "${n}"}}, "content": [{"writer": {"name": "hdfs"},
+			"reader": {"name": "mysql", "parameter": {"connection": [{}], "fetchSize": "`+number+`", "polling": "${on}", "where": "${n}"}}}]}}`), o)
+	}
+	spec, list := parse("${missing:-${n}}")
+	if spec == nil {
+		t.Fatal(list)
+	}
+	if got, want := string(spec.Reader.Config), `{"connection":[{}],"fetchSize":7,"polling":true,"where":"7"}`; got != want || spec.Setting.Channel != 7 {
+		t.Errorf("got %s and channel %d, want %s and 7", got, spec.Setting.Channel, want)
+	}
+	for _, number := range []string{"7", "${n}0", "${n}${n}", "${on}", "${evil}", "${missing:-}"} {
+		if spec, list := parse(number); spec != nil || !strings.Contains(show(list), "must be a whole number") {
+			t.Errorf("%q: got %v, want an error about its type", number, list)
+		}
+	}
+}
