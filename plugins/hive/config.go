@@ -174,7 +174,7 @@ type WriterConfig struct {
 	Create         string            `json:"create" weft:"anycase" values:"external,managed,never" default:"external" doc:"How a table that does not exist is created."`
 	FileType       string            `json:"fileType" weft:"anycase" values:"orc,parquet,text" default:"orc" doc:"The format of a new table."`
 	Location       string            `json:"location" level:"advanced" doc:"The folder of a new table. Default: where Hive would put it."`
-	FieldDelimiter string            `json:"fieldDelimiter" weft:"filled" level:"advanced" default:"\\001" doc:"The character between the fields of a new text table."`
+	FieldDelimiter string            `json:"fieldDelimiter" weft:"filled" level:"advanced" default:"\x01" doc:"The character between the fields of a new text table."`
 	Comment        string            `json:"comment" level:"advanced" doc:"The comment of a new table."`
 	Properties     map[string]string `json:"properties" level:"advanced" doc:"The TBLPROPERTIES of a new table."`
 

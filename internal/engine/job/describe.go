@@ -68,11 +68,20 @@ func flatten(list []described, prefix string) []plugins.Setting {
 			continue
 		}
 		d.Key = prefix + d.Key
+		d.Unless = slices.DeleteFunc(d.Unless, func(key string) bool {
+			return slices.ContainsFunc(list, func(other described) bool { return other.Key == key && other.Level == levelHidden })
+		})
 		path := d.Key + "."
 		if strings.Contains(d.Type, "list") {
 			path = d.Key + "[]."
 		}
-		flat = append(append(flat, d.Setting), flatten(d.inner, path)...)
+		flat = append(flat, d.Setting)
+		for _, s := range flatten(d.inner, path) {
+			if s.Level == plugins.LevelCommon && d.Level != plugins.LevelRequired {
+				s.Level = d.Level
+			}
+			flat = append(flat, s)
+		}
 	}
 	return flat
 }

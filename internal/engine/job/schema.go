@@ -151,13 +151,17 @@ func withTypes(s schema, d described, names string) schema {
 				types = append(types, "number", "boolean")
 			}
 		case "duration":
+			s["patternErrorMessage"] = `Expected a duration such as "90s" or "1h30m".`
 			types, s["pattern"] = append(types, "string"), `^[-+]?(0|((\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h))+)$|`+variablePattern
 		case "number", "boolean":
 			if d.Integer {
 				name = "integer"
 			}
-			if types = append(types, name); d.loose && d.Type == names && !strings.Contains(names, "string") {
-				types, s["pattern"] = append(types, "string"), `^(-?\d*|true|false)$|`+variablePattern
+			if types = append(types, name); !strings.Contains(names, "string") {
+				types, s["pattern"], s["patternErrorMessage"] = append(types, "string"), `^\$\{.*\}$`, "Expected a "+d.Type+", or a variable."
+				if d.loose {
+					s["pattern"] = `^(-?\d*|true|false)$|` + variablePattern
+				}
 			}
 		case "object":
 			if types = append(types, name); d.inner != nil {
