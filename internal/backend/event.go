@@ -121,12 +121,15 @@ func WarningsOf(list []job.Diagnostic) (warnings []job.Warning) {
 
 // MaskedProgress returns progress without secrets.
 func (s *Session) MaskedProgress(p tracker.Snapshot) tracker.Snapshot {
-	p.Warnings, p.Detail = slices.Clone(p.Warnings), slices.Clone(p.Detail)
+	p.Warnings = slices.Clone(p.Warnings)
 	for i, w := range p.Warnings {
 		p.Warnings[i] = s.Masked(w)
 	}
-	for i := range p.Detail {
-		p.Detail[i].Cause = s.Mask.Text(p.Detail[i].Cause)
+	if slices.ContainsFunc(p.Detail, func(d tracker.Split) bool { return d.Cause != "" }) { // there may be very many splits
+		p.Detail = slices.Clone(p.Detail)
+		for i := range p.Detail {
+			p.Detail[i].Cause = s.Mask.Text(p.Detail[i].Cause)
+		}
 	}
 	return p
 }

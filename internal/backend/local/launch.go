@@ -144,19 +144,23 @@ func thisProcess() string {
 	return fmt.Sprintf("weft run, process %d on %s", os.Getpid(), host)
 }
 
-// statusPause is the interval at which the progress is published.
-const statusPause = time.Second
+// The progress is published every statusPause, and less often if it lists more than splitsPerPause splits.
+const (
+	statusPause    = time.Second
+	splitsPerPause = 5000
+)
 
 // serveOthers publishes the progress and looks for a kill, until the run is stopped.
 func (p *process) serveOthers() {
-	var published time.Time
+	var next time.Time
 	for retry.Sleep(p.stopped, pollPause) == nil {
 		if cause, err := os.ReadFile(p.files.path(killName)); err == nil {
 			p.stop(errors.New(string(cause)))
 		}
-		if master := p.master.Load(); master != nil && time.Since(published) >= statusPause {
-			published = time.Now()
-			if text, err := json.Marshal(p.session.MaskedProgress(master.Snapshot())); err == nil {
+		if master := p.master.Load(); master != nil && time.Now().After(next) {
+			progress := master.Snapshot()
+			next = time.Now().Add(statusPause * time.Duration(1+len(progress.Detail)/splitsPerPause))
+			if text, err := json.Marshal(p.session.MaskedProgress(progress)); err == nil {
 				_ = p.files.put(statusName, text) // progress is not worth ending a run for
 			}
 		}

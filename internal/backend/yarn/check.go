@@ -29,9 +29,6 @@ func (b *Backend) Check(ctx context.Context, l *backend.Launch, c *backend.Check
 	if _, err := findPrograms(b.session); err != nil {
 		return err
 	}
-	if err := submit.CheckProgram(b.session.Program); err != nil {
-		return errcode.New(errcode.Usage, "the program for the nodes", err)
-	}
 	setting := l.Spec.Setting
 	c.CheckLocalFiles(l.Spec, plugins.Fail)
 	if err := preflight(ctx, c, b.yarn, b.cluster.User, setting.YARN, plan.SizeOf(setting, setting.Channel), reserved.Max); err != nil || l.NoCheck {

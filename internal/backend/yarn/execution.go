@@ -34,18 +34,12 @@ func (b *Backend) following(l *backend.Launch, r *rm.Report, attached bool) *exe
 		info: backend.Info{Run: l.Run, Application: r.ID.String(), TrackingURL: r.TrackingURL, Attached: attached, Ended: r.State.Ended()}}
 }
 
-// Find implements backend.Backend. It does not ask YARN for a run that has a folder, so the folder can
-// be used while the ResourceManager is down.
+// Find implements backend.Backend. Either the run folder or YARN is enough. So a run can be verified while the
+// ResourceManager is down, and killed while HDFS is.
 func (b *Backend) Find(ctx context.Context, id string) (backend.Execution, error) {
 	e := &execution{session: b.session, staging: b.staging, id: id, info: backend.Info{Run: job.ID(id)}}
-	if _, err := yarnid.ParseApplication(id); err != nil {
-		folder, err := b.folderOf(ctx, id, b.cluster.User)
-		if err == nil {
-			_, err = folder.FS.Stat(ctx, folder.Dir)
-		}
-		if ignoreForeign(err) != nil || err == nil {
-			return e, err
-		}
+	if _, err := yarnid.ParseApplication(id); err != nil && b.hasFolder(ctx, id) {
+		return e, nil
 	}
 	f, err := b.lookup(ctx, id)
 	if err != nil {
@@ -56,6 +50,17 @@ func (b *Backend) Find(ctx context.Context, id string) (backend.Execution, error
 		e.info.Application, e.info.TrackingURL = id, f.report.TrackingURL
 	}
 	return e, nil
+}
+
+// hasFolder reports whether a run is known to have a folder, within askDeadline.
+func (b *Backend) hasFolder(ctx context.Context, run string) bool {
+	ctx, cancel := context.WithTimeout(ctx, askDeadline)
+	defer cancel()
+	folder, err := b.folderOf(ctx, run, b.cluster.User)
+	if err == nil {
+		_, err = folder.FS.Stat(ctx, folder.Dir)
+	}
+	return err == nil
 }
 
 // Info implements backend.Execution.

@@ -114,6 +114,9 @@ func (b *Backend) killSubmission(ctx context.Context, f *clusterRun, why string)
 // beingSubmitted says whether a client is at work on the run: it has announced an application a
 // moment ago, or has just made the folder.
 func (b *Backend) beingSubmitted(ctx context.Context, f *clusterRun, last *checkpoint.Submission) (bool, error) {
+	if result, err := f.folder.Result(ctx); err == nil && result.State == job.StateSucceeded {
+		return false, nil // a client moves that result away before it submits again; a kill must not replace it
+	}
 	var moment time.Time
 	switch {
 	case last == nil && f.report != nil:

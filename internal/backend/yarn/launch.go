@@ -103,6 +103,9 @@ func findPrograms(s *backend.Session) (map[string]string, error) {
 		problem.Hint = "set client.Options.Program to the file of weft, or of a program that calls cli.Main with the same plugins"
 		return nil, problem
 	}
+	if err := submit.CheckProgram(s.Program); err != nil {
+		return nil, errcode.New(errcode.Usage, "the program for the nodes", err)
+	}
 	programs, err := submit.FindPrograms(s.Program, s.Site.Programs)
 	if err != nil {
 		return nil, errcode.New(job.CodeSiteValue, "", err)

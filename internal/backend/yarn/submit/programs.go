@@ -27,7 +27,7 @@ type processor struct {
 const noProgram = "none"
 
 // FindPrograms returns the files of weft that the nodes get, by the output of uname -m. self is the
-// file of this process.
+// program for this machine.
 func FindPrograms(self string, site job.Programs) (map[string]string, error) {
 	programs, isKnown := map[string]string{}, false
 	for _, p := range []processor{{"amd64", "x86_64", elf.EM_X86_64, site.AMD64}, {"arm64", "aarch64", elf.EM_AARCH64, site.ARM64}} {
