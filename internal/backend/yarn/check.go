@@ -124,8 +124,7 @@ func checkStaging(ctx context.Context, c *backend.Checks, cluster *hadoop.Cluste
 		case !info.Dir:
 			return errcode.New(errcode.Config, "staging folder "+uri, fmt.Errorf("%s: %w", dir, fsys.ErrNotDir))
 		}
-		const writeAndEnter = 3
-		err = fsys.Access(ctx, root.FS, dir, writeAndEnter)
+		err = fsys.Access(ctx, root.FS, dir, fsys.WriteAndEnter)
 		switch {
 		case errors.Is(err, fs.ErrPermission):
 			return stagingDenied(uri, root.Dir, cluster.User, err)
