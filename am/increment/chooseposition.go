@@ -35,19 +35,10 @@ func (p progress) isNamed() bool { return p.position.Stream.Source.Name != "" }
 
 func includes(r plugins.Relation) bool { return r == plugins.Same || r == plugins.Within }
 
-// findByStream finds the position by what the job reads and writes. The run starts where the target
-// has all of its rows, so none is skipped. It is refused if the target may have one of its rows
-// beyond that, so none is moved twice.
-func (s *search) findByStream(ctx context.Context) error {
-	all, err := s.overlapping(ctx)
-	if err != nil {
-		return err
-	}
-	return s.choose(ctx, all)
-}
-
-// choose is findByStream for the given progress of overlapping runs.
-func (s *search) choose(ctx context.Context, all []progress) error {
+// findByStream finds the position by what the job reads and writes; all is the answer of overlapping. The run
+// starts where the target has all of its rows, so none is skipped. It is refused if the target may have one of
+// its rows beyond that, so none is moved twice.
+func (s *search) findByStream(ctx context.Context, all []progress) error {
 	// A job that continues a position is not stopped by runs that the user has set apart.
 	continues := func(p progress) bool { return p.last && p.includes() && p.Location != "" }
 	if slices.ContainsFunc(all, continues) {

@@ -55,7 +55,7 @@ func (s *search) withoutName(ctx context.Context) (*StartPoint, error) {
 	stream.Source.Name = ""
 	trial := *s
 	trial.StartPoint = &StartPoint{SourceKey: s.SourceKey, Stream: &stream, writesFolder: s.writesFolder}
-	err = trial.choose(ctx, slices.DeleteFunc(slices.Clone(all), progress.isNamed))
+	err = trial.findByStream(ctx, slices.DeleteFunc(slices.Clone(all), progress.isNamed))
 	if plugins.ReasonOf(err) == plugins.ReasonPosition {
 		return nil, nil
 	}

@@ -119,7 +119,11 @@ func (s *search) findPosition(ctx context.Context) error {
 		return err
 	}
 	if s.Stream.Source.Name == "" {
-		return s.findByStream(ctx)
+		all, err := s.overlapping(ctx)
+		if err != nil {
+			return err
+		}
+		return s.findByStream(ctx, all)
 	}
 	if err := s.findByName(ctx); err != nil {
 		return err

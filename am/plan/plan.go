@@ -1,11 +1,13 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -114,38 +116,20 @@ func mapColumns(ctx context.Context, w plugins.Writer, source []plugins.Column) 
 	if err != nil {
 		return nil, nil, fmt.Errorf("map columns to the target: %w", err)
 	}
-	for _, f := range findings {
-		if f.Severity == plugins.Fail {
-			return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: orSchema(f.Reason), Hint: f.Hint,
-				Op: "map columns to the target", Err: fmt.Errorf("%s", allFails(findings))}
-		}
+	fails := slices.DeleteFunc(slices.Clone(findings), func(f plugins.Finding) bool { return f.Severity != plugins.Fail })
+	var texts []string
+	for _, f := range fails {
+		texts = append(texts, f.Text)
+	}
+	if len(fails) > 0 {
+		return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: cmp.Or(fails[0].Reason, plugins.ReasonSchema), Hint: fails[0].Hint,
+			Op: "map columns to the target", Err: errors.New(strings.Join(texts, "; "))}
 	}
 	if len(target) != len(source) {
 		return nil, nil, &plugins.Error{Class: plugins.Bug,
 			Err: fmt.Errorf("map columns to the target: %d columns for %d", len(target), len(source))}
 	}
 	return target, findings, nil
-}
-
-func orSchema(r plugins.Reason) plugins.Reason {
-	if r == plugins.ReasonUnknown {
-		return plugins.ReasonSchema
-	}
-	return r
-}
-
-func allFails(findings []plugins.Finding) string {
-	text := ""
-	for _, f := range findings {
-		if f.Severity != plugins.Fail {
-			continue
-		}
-		if text != "" {
-			text += "; "
-		}
-		text += f.Text
-	}
-	return text
 }
 
 // planSplits fixes the upper end of an incremental run and the splits.

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -144,13 +145,10 @@ func (o Options) compareWhole(ctx context.Context, target plugins.RunRereader, r
 		return fmt.Errorf("%s: %w", why, plugins.ErrNotReadable)
 	}
 	rows, hash, err := ReadBack(ctx, target, o.Plan.Target)
-	var written plugins.Counters
-	var sum uint64
+	written, sum := checkpoint.Totals(o.Units)
 	all := make([]int, len(o.Units))
-	for i, u := range o.Units {
+	for i := range all {
 		all[i] = i
-		written.Add(u.Counters)
-		sum += u.Hash
 	}
 	report.Rows, report.Hash = rows, fmt.Sprintf("%016x", hash)
 	m, err := compareSums("the run as a whole", written.RowsWritten, sum, rows, hash, err)
