@@ -113,6 +113,30 @@ func TestGuideShowsTestedCode(t *testing.T) {
 	}
 }
 
+// A plugin's author can find every interface of the contract in the guide.
+func TestGuideNamesEveryInterface(t *testing.T) {
+	guide, err := os.ReadFile(root + "/docs/internals/plugin-guide.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	declaration := regexp.MustCompile(`(?m)^type ([A-Z]\w*) interface`)
+	count := 0
+	for _, f := range parsed(t) {
+		if f.Dir != "plugins" || f.Test() {
+			continue
+		}
+		for _, match := range declaration.FindAllSubmatch(f.Source, -1) {
+			count++
+			if !strings.Contains(string(guide), "`"+string(match[1])+"`") {
+				t.Errorf("docs/internals/plugin-guide.md does not name %s of %s", match[1], f.Path)
+			}
+		}
+	}
+	if count < 30 {
+		t.Errorf("only %d interfaces found", count)
+	}
+}
+
 // named finds what documents name as a file or a folder of this repository.
 var named = regexp.MustCompile("[`(]((?:am|client|cmd|conf|container|docs|internal|plugins|scripts|test|yarnrpc)/[a-zA-Z0-9_./-]*[a-zA-Z0-9_-])/?[`)]")
 
