@@ -58,6 +58,9 @@ func (c *Cluster) NewKeeper(now *token.Credentials, use func(*token.Credentials)
 // RenewHiveTokens renews the tokens of metastores and HiveServer2 until ctx ends. Each token authenticates its own renewal. YARN
 // renews the others. An ApplicationMaster with a keytab uses NewKeeper instead.
 func (c *Cluster) RenewHiveTokens(ctx context.Context, named ...Location) {
+	if c.identity == nil { // without Kerberos there are no tokens
+		return
+	}
 	issuers, err := c.Issuers(ctx, named...)
 	if err != nil {
 		c.log.Warn("the tokens of Hive are not renewed", "err", err)

@@ -154,3 +154,13 @@ func TestKeeperFindsAServiceThatWasDown(t *testing.T) {
 		}
 	})
 }
+
+// Every ApplicationMaster without a keytab calls RenewHiveTokens, also on a cluster without Kerberos.
+func TestNoHiveTokensWithoutKerberos(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	new(Cluster).RenewHiveTokens(ctx)
+	if ctx.Err() != nil {
+		t.Error("it has waited, although there is nothing to renew")
+	}
+}
