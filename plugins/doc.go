@@ -11,7 +11,7 @@
 // Writer makes all rows since the previous seal durable and describes them in a
 // Manifest. A unit that the ApplicationMaster has accepted is never repeated. Rows that
 // were not sealed leave no trace. When all splits are done, the Committer makes the
-// whole output visible at once.
+// output visible.
 //
 // # What a plugin guarantees
 //

@@ -1,4 +1,4 @@
-// Package commit makes the whole output of a run visible at once. A commit that has begun is
+// Package commit makes the output of a run visible. A commit that has begun is
 // always completed.
 //
 //	Committer.Plan(accepted units)           changes nothing

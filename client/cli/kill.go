@@ -21,8 +21,8 @@ func newKillCommand(e *env) *cobra.Command {
 submission if that is still under way. It asks the process of a local run to end it.
 The exit code is 7 if the run was killed, and 0 if it had succeeded before.
 
-No output of a killed run becomes visible, unless its commit had begun. weft resume RUN
-continues the run with the rows accepted so far.`,
+A killed run does not commit, unless its commit had begun. Rows that it has written directly
+into a table or an index stay there. weft resume RUN continues after the accepted rows.`,
 		Example: "  weft kill orders-2026-03-01\n  weft kill application_1741000000000_0042 --reason 'wrong day'",
 		GroupID: groupRun,
 		Args:    oneArg(runName),

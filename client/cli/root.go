@@ -17,7 +17,7 @@ func newRootCommand(e *env) *cobra.Command {
 		Use:   "weft",
 		Short: "Moves tables and files between databases and Hadoop, on YARN",
 		Long: `weft moves tables and files between databases and Hadoop. A job is one JSON
-file; FlinkX and DataX jobs run unchanged.`,
+file. weft also reads the job files of FlinkX and DataX.`,
 		Example: `  weft run quickstart
   weft check job.json --connect
   weft submit job.json -p bizdate=20260301`,

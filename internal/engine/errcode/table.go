@@ -114,7 +114,7 @@ func Table() []Entry {
 		{Empty, ExitEmpty, "no row was moved, and --fail-on-empty was given", "check the reader's condition"},
 		{Row, ExitFailed, "rows were refused because of their content", "see the reasons in the summary"},
 		{DirtyRows, ExitTemporary, "the dirty rows could not be written to their table or folder; nothing was lost", "make sure that metastore and folder can be reached, then weft resume RUN"},
-		{ClusterDenied, ExitDenied, "the cluster refuses this user", "check user, Kerberos login, queue and folder rights"},
+		{ClusterDenied, ExitDenied, "the cluster refuses this user", "check user, Kerberos login, queue and folder permissions"},
 		{Token, ExitDenied, "a token of the cluster has expired or is not valid", "get new credentials with kinit, or use --principal and --keytab; then submit again"},
 		{Unavailable, ExitTemporary, "HDFS is temporarily unavailable (down, standby, safe mode)", "wait and run again"},
 		{ManagerDown, ExitTemporary, "a Hadoop daemon or the Kerberos server (KDC) does not answer", "check that it runs, and check its address in HADOOP_CONF_DIR"},
