@@ -137,6 +137,11 @@ func nullBit(column int) (offset int32, mask byte) {
 	return int32(1 + (column+2)/8), 1 << ((column + 2) % 8)
 }
 
+func isNullInBitmap(row []byte, column int) bool {
+	offset, mask := nullBit(column)
+	return int(offset) < len(row) && row[offset]&mask != 0
+}
+
 // decodeInts is decodeColumn for integers of 4 or 8 bytes.
 func (d *decoder) decodeInts(column int, width int32, unsigned bool, v *plugins.Vector) bool {
 	block := &d.block

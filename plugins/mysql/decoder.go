@@ -75,7 +75,7 @@ func newDecoder(columns []resultColumn, keys int, text bool) *decoder {
 }
 
 // decodeRow decodes one row into the vectors. If it refuses the row, it returns the bad column and the
-// verdict. The caller must then remove the partial row.
+// reason. The caller must then remove the partial row.
 func (d *decoder) decodeRow(p []byte, out []plugins.Vector) (badColumn int, v decodeResult) {
 	if d.textProtocol {
 		return d.textRow(p, out)
@@ -99,7 +99,7 @@ func (d *decoder) binaryRow(p []byte, out []plugins.Vector) (badColumn int, v de
 	for k := range d.columns {
 		c := &d.columns[k]
 		vector := d.vector(k, out)
-		if offset, mask := nullBit(k); anyNull != 0 && p[offset]&mask != 0 {
+		if anyNull != 0 && isNullInBitmap(p, k) {
 			vector.AppendNull()
 		} else if i = c.decode(c, vector, p, i); i < 0 {
 			return k, i

@@ -66,8 +66,7 @@ func (d *decoder) isNull(p []byte, k, i int) bool {
 	if d.textProtocol {
 		return i < len(p) && p[i] == textNull
 	}
-	offset, mask := nullBit(k)
-	return int(offset) < len(p) && p[offset]&mask != 0
+	return isNullInBitmap(p, k)
 }
 
 func rawText(value []byte) string {

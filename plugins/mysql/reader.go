@@ -255,7 +255,7 @@ func tryAddresses[T any](ctx context.Context, r *Reader, endpoint int, dial func
 	})
 }
 
-// readerSetup returns the statements for the endpoint's sessions.
+// sessionSetup returns the statements for the endpoint's sessions.
 func (r *Reader) sessionSetup(endpoint int) []sessionStatement {
 	own := append([]string(nil), r.config.Session...)
 	for _, t := range r.Job.Endpoints[endpoint].Targets {

@@ -29,7 +29,7 @@ var writeErrorClasses = map[int]errorClass{
 	1412: {plugins.Transient, plugins.ReasonChanged, ""},
 }
 
-// wrapWriteError is fault for writers.
+// wrapWriteError is wrapError for writers.
 func wrapWriteError(op string, err error) error {
 	var classed *plugins.Error
 	if e := serverErrorOf(err); e != nil && !errors.As(err, &classed) {

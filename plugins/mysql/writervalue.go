@@ -91,7 +91,7 @@ func integerChecks(c columnInfo) []sqlwrite.ValueCheck {
 	return nil
 }
 
-// allWithinTemporalLimits returns the TargetColumn.Fine of dates and times, and nil for other kinds.
+// allWithinTemporalLimits returns the TargetColumn.AllValid of dates and times, and nil for other kinds.
 func allWithinTemporalLimits(kind plugins.Kind) func(*plugins.Vector) bool {
 	switch kind {
 	case plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp, plugins.KindTime:

@@ -14,7 +14,7 @@ import (
 var _ sqlread.Chunker = (*reader)(nil)
 
 const (
-	// sampledRows is the size of a sample for each piece. Rows come in whole blocks.
+	// sampledRows is the size of a sample for each chunk. Rows come in whole blocks.
 	sampledRows = 2000
 	// maxBlocksPerSample sets the smallest sample: 1 in this many blocks.
 	maxBlocksPerSample = 100_000

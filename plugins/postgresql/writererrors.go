@@ -19,7 +19,7 @@ var writeErrorClasses = map[string]errorClass{
 	"22P04": {plugins.Bug, plugins.ReasonUnknown, ""}, // bad COPY format: ours
 }
 
-// wrapWriteError is fault for writers.
+// wrapWriteError is wrapError for writers.
 func wrapWriteError(op string, err error) error {
 	var classed *plugins.Error
 	if m, ok := writeErrorClasses[sqlState(err)]; ok && !errors.As(err, &classed) {

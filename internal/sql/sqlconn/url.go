@@ -73,8 +73,8 @@ func (t *Target) parseUser(text string) error {
 	return nil
 }
 
-// ParseAddress completes host, host:port, [v6] or [v6]:port by the fallback
-// port.
+// ParseAddress completes host, host:port, [v6] or [v6]:port with the
+// port fallback.
 func ParseAddress(text string, fallback int) (string, error) {
 	if strings.ContainsAny(text, "()=") {
 		return "", errors.New("the address=(...) form is not understood; write host:port")

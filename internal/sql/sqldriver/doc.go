@@ -21,7 +21,7 @@
 //
 // # Example
 //
-//	var system = &sqldriver.System{URLs: urls, SQL: dialect, Writes: writes, Open: open, DescribeTable: lookUp, ...}
+//	var system = &sqldriver.System{URLs: urls, SQL: dialect, Writes: writes, Open: open, DescribeTable: describeTable, ...}
 //
 //	func Plugin() plugins.Plugin { return system.Plugin("reads and writes tables of ...", sample) }
 package sqldriver

@@ -126,7 +126,7 @@ func (s *rowSource) exec(ctx context.Context, statement string) error {
 	})
 }
 
-// QueryFunc returns the QueryFunc of a server.
+// QueryFunc returns a function that runs queries on an endpoint.
 func (s *rowSource) QueryFunc(endpoint int) QueryFunc {
 	return func(ctx context.Context, query string, args ...any) ([][]*string, error) {
 		c, err := s.connect(ctx, endpoint)

@@ -16,8 +16,8 @@ import (
 // it this package has a reader and a writer. Optional fields may be nil or zero.
 type System struct {
 	// URLs and Parameters say how jobs name servers and tables. SQL is the readers' dialect. Writes
-	// configures writers; readers also use its Faults. A nil SessionTagger, Stager or TableInspector in Writes gets a
-	// generic default.
+	// configures writers; readers also use its ErrorClassifier. A nil SessionTagger, Stager or TableInspector
+	// in Writes gets a generic default.
 	URLs       sqlconn.System
 	Parameters sqlconn.Parameters
 	SQL        sqlread.SQL

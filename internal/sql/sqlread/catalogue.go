@@ -42,7 +42,7 @@ type TableColumn struct {
 	KeyKind plugins.Kind
 	// KeyType is the Type of a KeyColumn.
 	KeyType string
-	// ReversedUUID sets KeyColumn.ReversedUUID.
+	// ReversedUUID is copied to the KeyColumn.
 	ReversedUUID bool
 	// KeyExpression is the SQL of the value, if the name alone does not give it as KeyKind.
 	KeyExpression string

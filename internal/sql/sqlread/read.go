@@ -17,7 +17,7 @@ type openSplit struct {
 	lastKey       Tuple // the key of the last row read, or where the split was opened
 	position      plugins.Position
 	page          page
-	inTransaction bool  // there is a view
+	inTransaction bool  // BeginSplit has opened a read view
 	isExhausted   bool  // all rows have come
 	err           error // what the next Read returns
 	reconnects    int   // connections lost in a row

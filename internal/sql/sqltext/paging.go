@@ -14,7 +14,7 @@ type Paging struct {
 	Suffix string
 }
 
-// Limit limits a query that begins with SELECT to its first n rows.
+// Limit returns a query for the first n rows of one that begins with SELECT.
 func (p Paging) Limit(query string, n int) string {
 	number := strconv.Itoa(n)
 	if p == (Paging{}) {

@@ -209,7 +209,7 @@ func (c Checkpoints) RunOnce(ctx context.Context, conn Conn, n int, f func() err
 	})
 }
 
-// Delete deletes the checkpoints of a committed or aborted run. Its remaining attempts can no
+// Delete removes the checkpoints of a committed or aborted run. Its remaining attempts can no
 // longer commit.
 func (c Checkpoints) Delete(ctx context.Context, conn Conn) error {
 	if _, err := conn.Exec(ctx, c.expand("DELETE FROM {} WHERE {run} = ?"), c.Run); err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Converter converts the batches of one attempt for sending, and records refused rows:
+// Converter prepares the batches of one attempt for sending, and records refused rows:
 //
 //	Convert convert to the target's types; refuse what the checks refuse
 //	Rows    the rows to send, in the order of the key where they may meet others

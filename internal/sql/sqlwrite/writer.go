@@ -81,7 +81,7 @@ func (w *Writer) WritesTo() plugins.Target {
 	return plugins.Target{Servers: w.endpoint.Addresses(), Name: w.Database.Name(), Scope: w.endpoint.Scope(w.Config.Session)}
 }
 
-// Open implements plugins.Writer. newest is the newest committed unit.
+// Open implements plugins.Writer. It returns the newest committed unit.
 func (w *Writer) Open(ctx context.Context, a plugins.Attempt) (newest *plugins.Manifest, err error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
