@@ -103,6 +103,22 @@ func (l *Login) String() string {
 // Ticket returns a ticket for a service such as nn/nn1.example.com, from the realm of its host. It returns an *Error or the
 // error of ctx. The exchange with the KDCs goes on when ctx ends, so that a later call succeeds even if they are slow.
 func (l *Login) Ticket(ctx context.Context, service string) (*Ticket, error) {
+	return l.inTurn(ctx, func(ctx context.Context) (*Ticket, error) { return l.ticket(ctx, service) })
+}
+
+// LogIn logs in now, unless the login is still valid. Ticket does that by itself, and has the same errors.
+func (l *Login) LogIn(ctx context.Context) error {
+	_, err := l.inTurn(ctx, func(ctx context.Context) (*Ticket, error) {
+		if l.tgts[l.realm].valid() {
+			return nil, nil
+		}
+		return nil, l.failure("", l.logIn(ctx))
+	})
+	return err
+}
+
+// inTurn runs an exchange with the KDCs after those that have begun.
+func (l *Login) inTurn(ctx context.Context, exchange func(context.Context) (*Ticket, error)) (*Ticket, error) {
 	select {
 	case l.turn <- struct{}{}:
 	case <-ctx.Done():
@@ -113,7 +129,7 @@ func (l *Login) Ticket(ctx context.Context, service string) (*Ticket, error) {
 	go func() { // each request has a time limit
 		defer func() { <-l.turn }()
 		var err error
-		t, err = l.ticket(context.WithoutCancel(ctx), service)
+		t, err = exchange(context.WithoutCancel(ctx))
 		done <- err
 	}()
 	select {

@@ -108,13 +108,19 @@ func (d *doctor) openCluster(ctx context.Context) bool {
 		d.ok("hadoop", "%s", listFiles(conf.Files()))
 		return nil
 	})
-	return found && d.check(ctx, "login", "run kinit, or give --principal and --keytab", func(context.Context) (err error) {
+	return found && d.check(ctx, "login", "run kinit, or give --principal and --keytab", func(ctx context.Context) (err error) {
 		if d.cluster, err = openCluster(d.Session, doctorPatience); err != nil {
 			return err
 		}
 		who, err := d.Login.For(conf)
+		if err == nil && who != nil && who.Kerberos() != nil {
+			err = who.Kerberos().LogIn(ctx) // else each later check would send a wrong key, which may lock the account
+		}
+		if err != nil {
+			return errors.Join(err, d.cluster.Close())
+		}
 		d.ok("login", "user %s, %s", d.cluster.User, credentialsOf(who))
-		return err
+		return nil
 	})
 }
 
