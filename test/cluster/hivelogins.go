@@ -86,7 +86,11 @@ func prepareHiveLogins(ctx context.Context, cache string) (hiveKit, error) {
 		}
 		return kit.jvm.compile(ctx, dir, kit.classPath+":"+filepath.Join(dir, jar), "HiveLogins.java", hiveLoginsSource)
 	})
-	kit.classPath += ":" + dir + ":" + filepath.Join(dir, jar)
+	if err != nil {
+		return kit, err
+	}
+	first, err := kit.jvm.cachedClass(ctx, cache, kit.classPath, "SecureIOUtils", secureIOUtils) // for statements with a shuffle
+	kit.classPath = first + ":" + kit.classPath + ":" + dir + ":" + filepath.Join(dir, jar)
 	return kit, err
 }
 

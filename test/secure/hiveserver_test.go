@@ -75,4 +75,18 @@ func TestHiveServerOnYARN(t *testing.T) {
 			t.Errorf("%s: the token of HiveServer2 was not renewed or replaced:\n%s", id, logs)
 		}
 	}
+
+	// The ApplicationMaster inserts into a transactional table by its token. As alice, Hive may not make the checkpoint table.
+	_, err = h.Query(ctx, "CREATE TABLE acid (id int) STORED AS ORC TBLPROPERTIES ('transactional'='true')")
+	check(err)
+	insert := func(server string) string {
+		load.Writer = table("acid", "jdbc:hive2://"+h.Servers[server]+"/;principal="+cluster.HivePrincipal)
+		load.Writer.Parameter["stagingPath"] = target + "-staging"
+		return load.File(t)
+	}
+	r.Run(t, as(t, []string{"run", insert("auth-conf")}, env...)).Want(t, 6, "you must be able to create tables in default")
+	run("submit", insert("auth-int"))
+	if rows, err := h.Query(ctx, "SELECT count(*), sum(id) FROM acid"); err != nil || strings.Join(rows[0], " ") != "2 3" {
+		t.Errorf("the transactional table has count and sum %q, %v", rows, err)
+	}
 }
