@@ -15,7 +15,7 @@ const releasedAPI = "test/lint/testdata/ff744a1.api"
 
 var (
 	// incompatibility is a line of apidiff: a name, and what happened to it.
-	incompatibility = regexp.MustCompile(`^- (?:package )?(?:\./)?(\S+): (?:changed from (.*) to (.*)|.*)$`)
+	incompatibility = regexp.MustCompile(`^- (?:package )?(?:\./)?([^ ,]+)(?:, method set of \S+)?: (?:changed from (.*) to (.*)|.*)$`)
 	// internalPackage is the import path of an internal package, which no other module can write.
 	internalPackage = regexp.MustCompile(`internal/[a-z/]+`)
 )
