@@ -119,7 +119,8 @@ func (op *operation) checkPositions(ctx context.Context, c *backend.Checks, open
 
 // DoctorOptions say how a site is checked.
 type DoctorOptions struct {
-	// Container also starts one container, and checks from its node. Wait limits the wait for it; default 5 minutes.
+	// Container also starts one container, and checks from its node. Wait limits the wait for it, and has
+	// no default: weft doctor allows 5 minutes.
 	Container bool
 	Wait      time.Duration
 	// Version is the version of the program, for the first line of the report.
@@ -131,7 +132,7 @@ func (c *Client) Doctor(ctx context.Context, o DoctorOptions) (_ *CheckReport, e
 	op := c.begin("")
 	defer op.end(&err)
 	checks := &backend.Checks{Session: op.Session}
-	yarn.Doctor(ctx, checks, cmp.Or(o.Version, "library"), o.Container, cmp.Or(o.Wait, 5*time.Minute))
+	yarn.Doctor(ctx, checks, cmp.Or(o.Version, "library"), o.Container, o.Wait)
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}

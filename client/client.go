@@ -119,9 +119,7 @@ func (c *Client) begin(run string) *operation {
 
 // end closes the connections, and turns the error of the call into an Error.
 func (op *operation) end(err *error) {
-	if closeErr := op.Close(); *err == nil {
-		*err = closeErr
-	}
+	op.Close()
 	*err = publicError(*err, op.Mask)
 }
 

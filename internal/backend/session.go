@@ -96,8 +96,12 @@ func (s Session) Fork() *Session {
 	return &s
 }
 
-// Close ends the connections.
-func (s *Session) Close() error { return s.Files.Close() }
+// Close ends the connections. A failure is only a warning: it must not hide a run that has started or succeeded.
+func (s *Session) Close() {
+	if err := s.Files.Close(); err != nil {
+		s.Log.Warn("connections were not closed", "err", err)
+	}
+}
 
 // hide masks secrets from now on.
 func (s *Session) hide(secrets []string) {

@@ -111,7 +111,7 @@ func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job
 	}
 	defer logFile.Close() // a log that cannot be written is no reason to fail a run
 	s, toFile := p.session.Fork(), slog.NewTextHandler(logFile, nil)
-	defer func() { err = errors.Join(err, s.Close()) }()
+	defer s.Close()
 	log := s.NewLog(slog.LevelWarn, toFile)
 	s.OfferKeytabs(spec)
 	s.Files.Wait(time.Duration(spec.Setting.Timeout.Cluster), log)

@@ -69,11 +69,12 @@ func (e *execution) Info() backend.Info { return e.info }
 // connect calls do with connections of its own.
 func (e *execution) connect(patience time.Duration, do func(*Backend) error) error {
 	s := e.session.Fork()
+	defer s.Close()
 	b, err := Open(s, e.staging, patience)
 	if err != nil {
 		return err
 	}
-	return errors.Join(do(b), b.Close(), s.Close())
+	return errors.Join(do(b), b.Close())
 }
 
 // look calls do with the run as it is now.

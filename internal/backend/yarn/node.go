@@ -39,7 +39,7 @@ type process struct {
 
 // RunProcess is a process that YARN has started in a role. It sets the default logger and the limits of the
 // Go runtime. c.Handler is its log. It uses no settings of the node: a run has those it was submitted with.
-func RunProcess(ctx context.Context, role hadoop.Role, c backend.Config, version string) (err error) {
+func RunProcess(ctx context.Context, role hadoop.Role, c backend.Config, version string) error {
 	// NodeManagers may set these variables, and those before Hadoop 2.8 overwrite the value of the launch. The first value counts.
 	for _, name := range []string{hadoop.EnvConf, "YARN_CONF_DIR", "HIVE_CONF_DIR", "HBASE_CONF_DIR"} {
 		c.Environ = append([]string{name + "=" + hadoop.ConfFolder}, c.Environ...)
@@ -47,7 +47,7 @@ func RunProcess(ctx context.Context, role hadoop.Role, c backend.Config, version
 	c.Site = job.NewSite()
 	_, c.Credentials.Renewed = c.Getenv(hadoop.EnvRenewed)
 	p := &process{session: backend.NewSession(&c)}
-	defer func() { err = errors.Join(err, p.session.Close()) }()
+	defer p.session.Close()
 	patience, err := patienceOf(p.session)
 	if err != nil {
 		return err
