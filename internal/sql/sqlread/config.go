@@ -24,7 +24,7 @@ type Config struct {
 	PositionName  string              `json:"positionName" level:"advanced" doc:"The name of the incremental position (watermark). Runs with the same name continue where the last of them ended. Default: weft derives one from the job."`
 	Reread        plugins.Reread      `json:"reread" level:"advanced" values:"window,all,nothing" doc:"Which rows the writer of an incremental job removes, so that the run reads them again: those of earlier runs with the same target and preSql, all, or none that the target needs. Set it only if weft asks for it."`
 	UseMaxFunc    bool                `json:"useMaxFunc" level:"advanced" doc:"Leaves the rows with the newest value of increColumn to the next run, because more rows may still get this value. startLocation is then inclusive."`
-	Session       jsonsetting.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the FormatFindings in which weft transfers values."`
+	Session       jsonsetting.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
 	ReadTimeout   int                 `json:"readTimeout" level:"advanced" range:"0,604800" doc:"Seconds that the server may be silent within a result."`
 	Polling       bool                `json:"polling" level:"old" doc:"Gives a warning, because a run reads what is there and ends. Run the job by a schedule instead."`
 }
