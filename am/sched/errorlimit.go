@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -42,7 +43,7 @@ func (m *Machine) checkLimit() {
 // the first dirty row. DataX jobs check the percentage only at the end.
 func exceeded(limit job.ErrorLimit, c plugins.Counters, end bool) string {
 	if limit.Record >= 0 && c.RowsDirty > limit.Record {
-		return fmt.Sprintf("%d dirty rows, more than errorLimit.record %d", c.RowsDirty, limit.Record)
+		return fmt.Sprintf("%s, more than errorLimit.record %d", phrase.Plural(int(c.RowsDirty), "dirty row"), limit.Record)
 	}
 	if limit.Percentage < 0 || c.RowsDirty == 0 {
 		return ""
