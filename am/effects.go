@@ -20,7 +20,7 @@ func (m *Master) execute(ctx context.Context, e sched.Effect) {
 		m.begins = m.resumePoint(e.Attempts)
 		m.o.Log.Info(m.begins)
 		m.adoptSnapshot(ctx)
-		m.goroutines.Go(func() { m.adopt(ctx, e.Attempts) })
+		m.startStep(func() { m.adopt(ctx, e.Attempts) }, cannotContinue)
 	case sched.Assign:
 		m.o.Inbox.AnswerNext(e.ID, umbilical.Assignment{Directive: umbilical.GoOn, Task: m.task(e), Limits: m.share(e.Sharers),
 			Snapshot: m.snap.coordinator.Snapshot()})
@@ -40,11 +40,11 @@ func (m *Master) execute(ctx context.Context, e sched.Effect) {
 	case sched.JournalFailure:
 		m.o.Log.Warn("attempt failed", "split", e.Split, "attempt", e.Attempt, "err", e.Cause)
 		m.records.put(journalEntry{record: checkpoint.Record{
-			Failure: &checkpoint.Failed{Split: e.Split, Number: e.Attempt, Cause: e.Cause}}})
+			Failure: &checkpoint.Failed{Split: e.Split, Number: e.Attempt, Cause: m.o.Mask(e.Cause)}}})
 	case sched.VerifyTarget:
-		m.goroutines.Go(func() { m.verifyTarget(ctx) })
+		m.startStep(func() { m.verifyTarget(ctx) }, verifyFailed)
 	case sched.Commit:
-		m.goroutines.Go(func() { m.commit(ctx) })
+		m.startStep(func() { m.commit(ctx) }, commitFailed)
 	case sched.Finish:
 		m.final = &e
 	case sched.RequestContainers:

@@ -59,7 +59,7 @@ func (m *Master) shutdownContext(ctx context.Context) (context.Context, context.
 // newResult returns the parts of a result that are known without the run folder.
 func (m *Master) newResult(state job.State, failure sched.Failure) *job.Result {
 	return &job.Result{RunID: m.o.Run, Job: m.o.Spec.Name, State: state, ExitCode: job.ExitCode(state, failure.Reason),
-		Cause: failure.Cause, Reason: failure.Reason, Hint: failure.Hint, DurationMillis: time.Since(m.start).Milliseconds(),
+		Cause: m.o.Mask(failure.Cause), Reason: failure.Reason, Hint: m.o.Mask(failure.Hint), DurationMillis: time.Since(m.start).Milliseconds(),
 		Outputs: []string{}, Verify: "off", ApplicationID: m.o.Application, TrackingURL: m.o.TrackingURL}
 }
 

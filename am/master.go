@@ -55,6 +55,8 @@ type Options struct {
 	Tick time.Duration
 	// Log receives lifecycle events; default none.
 	Log *slog.Logger
+	// Mask replaces secrets in the failures that are stored and reported. Default: it changes nothing.
+	Mask func(string) string
 	// Warnings go into the status and the result. The caller fills it from Log, and the master adds
 	// those of containers. Default: an empty list.
 	Warnings *job.Warnings
@@ -111,6 +113,9 @@ func New(o Options) *Master {
 	}
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
+	}
+	if o.Mask == nil {
+		o.Mask = func(text string) string { return text }
 	}
 	if o.Warnings == nil {
 		o.Warnings = new(job.Warnings)
@@ -178,7 +183,7 @@ func (m *Master) Run(ctx context.Context) (*job.Result, error) {
 	if m.o.Room != nil {
 		m.goroutines.Go(func() { m.watchRoom(working) })
 	}
-	m.goroutines.Go(func() { m.prepare(working, state) })
+	m.startStep(func() { m.prepare(working, state) }, cannotContinue)
 	m.goroutines.Go(func() { m.writeJournal(working) })
 	m.loop(ctx, working)
 	m.detectReplacement(ctx)

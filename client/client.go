@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
@@ -41,7 +42,8 @@ type Options struct {
 	// Program is the file that the nodes of a cluster run. It is weft, or a program that calls cli.Main
 	// with the same Plugins. It must be built for this machine, from the same version of weft.
 	Program string
-	// Printed gets the rows of jobs that print them. By default they are discarded.
+	// Printed gets the rows of jobs that print them. By default they are discarded. Runs take
+	// turns, and write whole lines.
 	Printed io.Writer
 
 	// The following are called by several goroutines, and must return soon.
@@ -66,7 +68,7 @@ type Client struct {
 func New(o Options) (_ *Client, err error) {
 	defer func() { err = publicError(err, nil) }()
 	c := &Client{config: backend.Config{Environ: slices.Clone(o.Environ), Plugins: slices.Clone(o.Plugins), Program: o.Program,
-		Printed: cmp.Or(o.Printed, io.Discard), Notify: o.Notify, Handler: o.Log, OnSecret: o.OnSecret}}
+		Printed: &sharedWriter{w: cmp.Or(o.Printed, io.Discard)}, Notify: o.Notify, Handler: o.Log, OnSecret: o.OnSecret}}
 	config := &c.config
 	if o.Environ == nil {
 		config.Environ = os.Environ()
@@ -91,6 +93,19 @@ func New(o Options) (_ *Client, err error) {
 	}
 	config.Credentials = login.Options{Principal: o.Principal, Keytab: o.Keytab, ProxyUser: o.ProxyUser}
 	return c, nil
+}
+
+// sharedWriter lets all runs of a Client use one writer.
+type sharedWriter struct {
+	mu sync.Mutex
+	w  io.Writer
+}
+
+// Write implements io.Writer.
+func (s *sharedWriter) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.w.Write(p)
 }
 
 // Backend names a place where runs execute. Each has its own runs and positions.

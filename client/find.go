@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
@@ -28,7 +29,8 @@ type FindOptions struct {
 }
 
 // Find returns a run by its id, or by the id of one of its applications. It also finds a run that YARN has
-// forgotten, as long as that has its folder. The code of an unknown run is E6004.
+// forgotten, as long as that has its folder. The code of an unknown run is E6004, or E2205 if the cluster
+// had to be asked and none is configured.
 func (c *Client) Find(ctx context.Context, id string, o FindOptions) (run *Run, err error) {
 	op := c.begin(job.ID(id))
 	defer op.end(&err)
@@ -42,7 +44,13 @@ func (c *Client) Find(ctx context.Context, id string, o FindOptions) (run *Run, 
 	here, err := op.findAt(ctx, place{backend: Local}, id, 0)
 	switch {
 	case isUnknownRun(err) || err != nil && o.ClusterFirst:
-		return op.findAt(ctx, place{backend: YARN}, id, o.Wait)
+		there, clusterErr := op.findAt(ctx, place{backend: YARN}, id, o.Wait)
+		if isUnknownRun(err) && yarn.Absent(op.Session, clusterErr) {
+			problem := errcode.New(errcode.NoHadoopConf, "run "+id, fmt.Errorf("%s has no such run, and no cluster is configured", c.stateDir))
+			problem.Hint = "weft list --all shows the local runs; for a run on a cluster, set HADOOP_CONF_DIR"
+			return nil, problem
+		}
+		return there, clusterErr
 	case err != nil:
 		return nil, err
 	case o.ClusterFirst:

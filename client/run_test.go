@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"slices"
@@ -39,6 +40,9 @@ func (g *gate) Describe(context.Context) ([]plugins.Column, error) {
 	if strings.HasPrefix(g.say, "fail") {
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonAuth, Err: errors.New(g.say)}
 	}
+	if strings.HasPrefix(g.say, "panic") {
+		panic(g.say)
+	}
 	return []plugins.Column{{Name: "n", Kind: plugins.KindInt64}}, nil
 }
 
@@ -49,6 +53,10 @@ func (g *gate) Splits(context.Context, int) ([]plugins.Split, error) {
 func (g *gate) Open(context.Context, plugins.Split, plugins.Position) error {
 	g.log.Warn(g.say)
 	g.reading <- struct{}{}
+	g.done = false
+	if strings.HasPrefix(g.say, "closed") {
+		return errors.New(g.say)
+	}
 	return nil
 }
 
@@ -61,8 +69,18 @@ func (g *gate) Read(ctx context.Context, b *plugins.Batch) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	b.Columns[0].AppendInt(1)
-	b.EndRow(8)
+	switch g.say {
+	case "no EndRow":
+		b.Columns[0].AppendInt(1)
+	case "no value":
+		b.EndRow(8)
+	case "another kind":
+		b.Columns[0].AppendFloat(1)
+		b.EndRow(8)
+	default:
+		b.Columns[0].AppendInt(1)
+		b.EndRow(8)
+	}
 	g.done = true
 	return nil
 }
@@ -256,6 +274,120 @@ func TestErrorsAreValuesWithoutSecrets(t *testing.T) {
 	wantCode(t, err, errcode.Usage)
 	_, err = s.Find(t.Context(), "nobody", FindOptions{Backend: Local})
 	wantCode(t, err, errcode.UnknownApp)
+}
+
+// failedRun runs a job as "r", and returns the result that a second caller finds. That one has no secrets to mask.
+func (s *site) failedRun(t *testing.T, say string) *Result {
+	t.Helper()
+	run, err := s.Start(t.Context(), s.job(t, "A", say), StartOptions{RunID: "r"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantState(t, Failed)(run.Wait(t.Context(), WaitOptions{}))
+	if run, err = s.Find(t.Context(), "r", FindOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	return wantState(t, Failed)(run.Wait(t.Context(), WaitOptions{}))
+}
+
+func TestStoredFailuresHaveNoSecrets(t *testing.T) {
+	for _, how := range []string{"fail", "closed", "panic"} {
+		s := newSite(t)
+		if r := s.failedRun(t, how+" with first-secret"); !strings.Contains(r.Cause, how+" with ******") {
+			t.Errorf("cause %q", r.Cause)
+		}
+		journal, err := filepath.Glob(filepath.Join(s.stateDir, "runs/r/live-*/*"))
+		if err != nil || how == "closed" && len(journal) == 0 {
+			t.Fatal("no journal: ", err)
+		}
+		for _, name := range journal {
+			if text, err := os.ReadFile(name); err != nil || strings.Contains(string(text), "first-secret") {
+				t.Errorf("%s has %s, %v", name, text, err)
+			}
+		}
+	}
+}
+
+func TestPanicFailsTheCheck(t *testing.T) {
+	s := newSite(t)
+	report, err := s.Check(t.Context(), s.job(t, "A", "panic with first-secret"), CheckOptions{Connect: true})
+	if text := fmt.Sprint(report); err != nil || report.OK || !strings.Contains(text, "panic with ******") {
+		t.Errorf("%s, %v", text, err)
+	}
+}
+
+func TestMalformedBatchFailsTheRun(t *testing.T) {
+	for mistake, want := range map[string]string{"no EndRow": "1 values in 0 rows", "no value": "0 values in 1 rows", "another kind": "another kind"} {
+		s := newSite(t)
+		close(s.open)
+		if r := s.failedRun(t, mistake); !strings.Contains(r.Cause, want) {
+			t.Errorf("%s: cause %q, want %q", mistake, r.Cause, want)
+		}
+	}
+}
+
+// A copy of the folder of an active run is what a killed process leaves.
+func TestDeadProcessDoesNotShowAnEarlierResult(t *testing.T) {
+	s, ctx := newSite(t), t.Context()
+	j := s.job(t, "A", "hello")
+	wantState(t, Killed)(s.start(ctx, t, "r", j).Kill(ctx, "first"))
+	resumed, after := s.start(ctx, t, "r", j), newSite(t)
+	folder := filepath.Join(after.stateDir, "runs/r")
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	files, _ := filepath.Glob(filepath.Join(s.stateDir, "runs/r/*.json")) // the pattern is valid
+	for _, name := range files {
+		if err := os.Link(name, filepath.Join(folder, filepath.Base(name))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantState(t, Killed)(resumed.Kill(ctx, "second"))
+	dead, err := after.Find(ctx, "r", FindOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = dead.Status(ctx)
+	wantCode(t, err, errcode.StateUnknown)
+}
+
+func TestUnknownRunWithoutACluster(t *testing.T) {
+	s := newSite(t)
+	_, err := s.Find(t.Context(), "nobody", FindOptions{})
+	if e := wantCode(t, err, errcode.NoHadoopConf); !strings.Contains(e.Message, "run nobody: "+s.stateDir+" has no such run") {
+		t.Errorf("%+v", e)
+	}
+}
+
+// lineCounter loses lines if two goroutines use it at once.
+type lineCounter struct{ lines int }
+
+func (c *lineCounter) Write(p []byte) (int, error) {
+	before := c.lines
+	runtime.Gosched()
+	c.lines = before + strings.Count(string(p), "\n")
+	return len(p), nil
+}
+
+func TestRunsTakeTurnsToPrint(t *testing.T) {
+	var printed lineCounter
+	c, err := New(Options{Environ: newSite(t).config.Environ, Printed: &printed})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var printers sync.WaitGroup
+	for range 4 {
+		printers.Go(func() {
+			op := c.begin("")
+			defer op.Close()
+			for range 1000 {
+				fmt.Fprintln(op.Printed, "row")
+			}
+		})
+	}
+	if printers.Wait(); printed.lines != 4000 {
+		t.Errorf("%d lines, want 4000", printed.lines)
+	}
 }
 
 func TestPluginsIncludeThoseOfTheProgram(t *testing.T) {

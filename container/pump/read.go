@@ -119,7 +119,13 @@ func (loop *readLoop) fill(ctx context.Context, reader plugins.Reader, b *plugin
 	loop.prepare(b)
 	split := loop.o.Task.Split
 	loop.watchdog.enter(&loop.watchdog.reader, reading)
-	switch err := guard(func() error { return reader.Read(ctx, b) }); {
+	err := guard(func() error { return reader.Read(ctx, b) })
+	if err == nil || err == io.EOF {
+		if problem := checkColumns(b, loop.o.Task.Columns); problem != nil {
+			return bugf("read %s: %v", split, problem)
+		}
+	}
+	switch {
 	case err == io.EOF && b.RowsRead() == 0:
 		return loop.finish(ctx)
 	case err == io.EOF:
@@ -130,6 +136,28 @@ func (loop *readLoop) fill(ctx context.Context, reader plugins.Reader, b *plugin
 	loop.failures.Reset()
 	loop.watchdog.progress(&loop.watchdog.reader)
 	return loop.waitForLimit(ctx, loop.o.Limiter.Book(b.BytesRead, b.RowsRead()))
+}
+
+// checkColumns refuses a batch whose columns do not have one value for each row. A writer would
+// lose such values, or put them into other rows.
+func checkColumns(b *plugins.Batch, columns []plugins.Column) error {
+	for i := range b.Columns {
+		v := &b.Columns[i]
+		stored := len(v.Ints)
+		switch {
+		case v.InData():
+			stored = len(v.Offsets) - 1
+		case v.Kind == plugins.KindFloat32 || v.Kind == plugins.KindFloat64:
+			stored = len(v.Floats)
+		}
+		switch {
+		case v.Len() != b.Rows:
+			return fmt.Errorf("column %q has %d values in %d rows; a reader appends one value to each column, and then calls EndRow", columns[i].Name, v.Len(), b.Rows)
+		case stored < b.Rows:
+			return fmt.Errorf("column %q is %s, but the reader has appended values of another kind", columns[i].Name, v.Kind)
+		}
+	}
+	return nil
 }
 
 // finish waits until the speed limit allows the last batch, and returns errEnd. The reader

@@ -58,7 +58,7 @@ func checkManifest(a plugins.Attempt, u plugins.Unit, m plugins.Manifest) error 
 	case m.Split != a.Split.ID || m.Number != a.Number || m.Generation != a.Generation,
 		m.Sequence != u.Sequence || m.Position != u.Position || m.Last != u.Last,
 		m.Hash != u.Hash || m.DirtyFile != u.DirtyFile:
-		return bugf("seal unit %d of %s: the writer describes another unit: %+v", u.Sequence, a.Split, m)
+		return bugf("seal unit %d of %s: the writer describes another unit than plugins.ManifestOf does: %+v", u.Sequence, a.Split, m)
 	case m.Counters.RowsRead != u.Counters.RowsRead || !m.Counters.Conserved():
 		return bugf("seal unit %d of %s: the numbers of rows do not add up: %+v, not %+v",
 			u.Sequence, a.Split, m.Counters, u.Counters)

@@ -3,6 +3,7 @@ package backend
 import (
 	"context"
 	"fmt"
+	"runtime/debug"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
@@ -68,11 +69,17 @@ func (c *Checks) Graded(severity plugins.Severity) (list []job.Warning) {
 // Failed reports whether a check has failed.
 func (c *Checks) Failed() bool { return len(c.Graded(plugins.Fail)) > 0 }
 
-// WithDeadline runs one part of a check and reports a timeout as a failure.
+// WithDeadline runs one part of a check and reports a timeout or a panic as a failure.
 func (c *Checks) WithDeadline(ctx context.Context, subject string, limit job.Duration, fn func(context.Context) error) {
 	bound := time.Duration(limit)
 	part, cancel := context.WithTimeout(ctx, bound)
 	defer cancel()
+	defer func() {
+		if value := recover(); value != nil {
+			c.Log.Debug("a check panicked", "stack", string(debug.Stack()))
+			c.AddFailure(subject, fmt.Errorf("panic: %v", value))
+		}
+	}()
 	err := fn(part)
 	if err != nil && part.Err() != nil && ctx.Err() == nil {
 		c.Add(plugins.Fail, errcode.Deadline, subject, fmt.Sprintf("no answer within %v (timeout.call): %v", bound, err), "")

@@ -105,6 +105,10 @@ func (p *process) prepare(ctx context.Context, l *backend.Launch) (failures []jo
 
 // runMaster runs master and containers. ctx must not end: a kill asks the master for a clean end.
 func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job.Spec) (result *job.Result, err error) {
+	// If this process dies, the result of an earlier execution must not pass for its own.
+	if err := p.folder.RemoveFailure(ctx); err != nil {
+		return nil, fmt.Errorf("remove the earlier result: %w", err)
+	}
 	logFile, err := os.OpenFile(p.files.path(logName), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
@@ -119,7 +123,7 @@ func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job
 	host := newCluster(clusterOptions{run: p.run, spec: spec, registry: s.Registry, folder: p.folder, inbox: inbox, log: log})
 	master := am.New(am.Options{Run: p.run, Spec: spec, Registry: s.Registry, Root: root, Inbox: inbox,
 		Resources: host, Launcher: host, SlotsPerContainer: slotsOf(spec), Owner: thisProcess(), Dirty: s.DirtyOptions(),
-		Log: log, Warnings: s.Warnings})
+		Log: log, Mask: s.Mask.Text, Warnings: s.Warnings})
 	p.master.Store(master)
 	backend.DelayExitFor(ctx, master)
 

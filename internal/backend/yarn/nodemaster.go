@@ -67,7 +67,8 @@ func (p *process) runMaster(ctx context.Context) error {
 	master = am.New(am.Options{Run: p.run, Spec: p.spec, Registry: p.session.Registry, Root: p.root, Inbox: s.inbox,
 		Resources: s.driver, Launcher: s.launcher, Owner: p.id.String(), SlotsPerContainer: s.size.SlotsPerContainer,
 		Registration: am.Registration{Address: s.calls.Addr().String(), TrackingURL: tracking},
-		Application:  p.id.Attempt.App.String(), Room: s.room, Dirty: p.session.DirtyOptions(), Log: p.session.Log, Warnings: p.session.Warnings})
+		Application:  p.id.Attempt.App.String(), Room: s.room, Dirty: p.session.DirtyOptions(),
+		Log: p.session.Log, Mask: p.session.Mask.Text, Warnings: p.session.Warnings})
 
 	serving, stop := context.WithCancel(ctx)
 	calls, pages := make(chan error, 1), make(chan error, 1) // one value each

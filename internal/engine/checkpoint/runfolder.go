@@ -107,6 +107,18 @@ func (f Folder) PutResult(ctx context.Context, r *job.Result) error {
 	return f.put(ctx, resultName, r, f.FS.Rename)
 }
 
+// RemoveFailure removes the result of a run that has failed or was killed, because the run continues.
+func (f Folder) RemoveFailure(ctx context.Context) error {
+	result, err := f.Result(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil || result.State == job.StateSucceeded {
+		return err
+	}
+	return f.FS.Remove(ctx, path.Join(f.Dir, resultName))
+}
+
 // Result returns how the run ended; fs.ErrNotExist while it has not.
 func (f Folder) Result(ctx context.Context) (*job.Result, error) {
 	return get[job.Result](ctx, f, resultName)
