@@ -143,13 +143,8 @@ func exportText(w *client.DirtyExport) string {
 	if w.Cut > 0 {
 		text += fmt.Sprintf("%s left out, since only the beginning of a long value was kept: export to a .jsonl file to see them, and take the value from the source\n", phrase.Plural(int(w.Cut), "row"))
 	}
-	if filepath.Ext(w.File) == ".csv" && w.Rows > 0 {
-		text += "warning: spreadsheets execute values that begin with = + - @ or a tab as formulas; "
-		if w.Formulas > 0 {
-			text += fmt.Sprintf("this file has %s of that kind: import its columns as text\n", phrase.Plural(int(w.Formulas), "value"))
-		} else {
-			text += "this file has none\n"
-		}
+	if w.Formulas > 0 {
+		text += fmt.Sprintf("warning: spreadsheets execute values that begin with = + - @ or a tab as formulas; this file has %s of that kind: import its columns as text\n", phrase.Plural(int(w.Formulas), "value"))
 	}
 	return text
 }

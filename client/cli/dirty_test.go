@@ -54,7 +54,10 @@ func TestDirtyExports(t *testing.T) {
 	}
 	weft(t, nil, "dirty", "r1", "--state-dir", state, "--export", lines).want(t, 2, "the file exists")
 	table := dir + "/rows.csv"
-	weft(t, nil, "dirty", "r1", "--state-dir", state, "--export", table).want(t, 0, "2 rows in "+table, "1 row could not be read", "as formulas; this file has none")
+	exported := weft(t, nil, "dirty", "r1", "--state-dir", state, "--export", table).want(t, 0, "2 rows in "+table, "1 row could not be read")
+	if strings.Contains(exported.stdout+exported.stderr, "formulas") {
+		t.Errorf("a warning about a file without formulas: %s%s", exported.stdout, exported.stderr)
+	}
 	text, err = os.ReadFile(table)
 	want := "\ufeff\"id\",\"note\",\"small\",\"weft_split\",\"weft_row\",\"weft_column\",\"weft_code\",\"weft_cause\"\n\"2\",\"a\x01b\",\"7\",\"0\",\"0:1\",\"note\",\"delimiter\","
 	if err != nil || !strings.HasPrefix(string(text), want) || !strings.Contains(string(text), "\"3\",\"say \"\"\x01\"\"\",,") {

@@ -95,7 +95,10 @@ func (e *env) showPlugin(name string, all bool) error {
 	if more := writeSettings(&b, "reader", p.Reader, all) + writeSettings(&b, "writer", p.Writer, all); more > 0 {
 		fmt.Fprintf(&b, "\n`weft plugins show %s --all` shows %d more.\n", p.Name, more)
 	}
-	_, err := fmt.Fprintf(e.stdout, "%s\nSample:\n%s\n", &b, strings.TrimRight(p.Sample, "\n"))
+	if p.Sample != "" {
+		fmt.Fprintf(&b, "\nSample:\n%s\n", strings.TrimRight(p.Sample, "\n"))
+	}
+	_, err := fmt.Fprint(e.stdout, &b)
 	return err
 }
 
