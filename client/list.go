@@ -2,10 +2,12 @@ package client
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/yarn"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
 )
 
 // Summary is one run of a list: RunID, Job, State, Percent (-1 if unknown), Started, ElapsedSeconds, User, Backend,
@@ -29,6 +31,12 @@ func (c *Client) List(ctx context.Context, o ListOptions) (rows []Summary, err e
 	defer op.end(&err)
 	if len(o.States) == 0 {
 		o.States = []State{Accepted, Running}
+	}
+	known := []State{Accepted, Running, Succeeded, Failed, Killed}
+	for _, state := range o.States {
+		if !slices.Contains(known, state) {
+			return nil, errcode.New(errcode.Usage, "--state "+string(state), fmt.Errorf("want some of %v", known))
+		}
 	}
 	all := []Backend{Local, YARN}
 	if o.Backend != "" {

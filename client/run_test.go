@@ -181,6 +181,9 @@ func TestRunsOfOneProcessDoNotDisturbEachOther(t *testing.T) {
 	if rows, err := s.List(ctx, ListOptions{}); err != nil || len(rows) != 2 || rows[0].State != Running || rows[0].Backend != "local" {
 		t.Errorf("active runs %+v, %v", rows, err)
 	}
+	if rows, err := s.List(ctx, ListOptions{States: []State{"running"}}); err == nil {
+		t.Errorf("a misspelt state lists %+v", rows)
+	}
 	killed := wantState(t, Killed)(a.Kill(ctx, "wrong day"))
 	if status, err := b.Status(ctx); err != nil || status.Result != nil {
 		t.Fatalf("after the kill of a, b is %+v, %v", status, err)

@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -11,8 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/errcode"
-	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
 // listFlags are the flags of `weft list`.
@@ -34,11 +31,7 @@ have their run folder.`,
 		GroupID: groupRun,
 		Args:    args(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			wanted, err := f.wanted()
-			if err != nil {
-				return err
-			}
-			o := client.ListOptions{States: wanted, User: f.user}
+			o := client.ListOptions{States: f.wanted(), User: f.user}
 			if f.stateDir != "" {
 				o.Backend = client.Local
 			}
@@ -57,23 +50,15 @@ have their run folder.`,
 	return cmd
 }
 
-// wanted are the states to list.
-func (f *listFlags) wanted() ([]job.State, error) {
-	switch {
-	case len(f.states) == 0 && f.all:
-		return states(), nil
-	case len(f.states) == 0:
-		return []job.State{job.StateAccepted, job.StateRunning}, nil
+// wanted returns the states to list; nil for those of active runs.
+func (f *listFlags) wanted() (states []client.State) {
+	if len(f.states) == 0 && f.all {
+		return []client.State{client.Accepted, client.Running, client.Succeeded, client.Failed, client.Killed}
 	}
-	var wanted []job.State
 	for _, word := range f.states {
-		state := job.State(strings.ToUpper(strings.TrimSpace(word)))
-		if !slices.Contains(states(), state) {
-			return nil, errcode.New(errcode.Usage, "--state "+word, fmt.Errorf("want some of %v", states()))
-		}
-		wanted = append(wanted, state)
+		states = append(states, client.State(strings.ToUpper(strings.TrimSpace(word))))
 	}
-	return wanted, nil
+	return states
 }
 
 func listText(rows []client.Summary) string {
@@ -90,9 +75,4 @@ func listText(rows []client.Summary) string {
 	}
 	_ = t.Flush() // into memory
 	return b.String()
-}
-
-// states are those that --state of `weft list` takes.
-func states() []job.State {
-	return []job.State{job.StateAccepted, job.StateRunning, job.StateSucceeded, job.StateFailed, job.StateKilled}
 }
