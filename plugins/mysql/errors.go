@@ -87,6 +87,8 @@ type errorClass sqlconn.ErrorClass
 // and MariaDB). What is not here is Permanent.
 var errorClasses = map[int]errorClass{
 	1045: {plugins.Fatal, plugins.ReasonAuth, "check username and password, and from which hosts the account may connect"},
+	// MySQL 8.4 also says this of some users that do not exist, to hide that they do not.
+	1524: {plugins.Fatal, plugins.ReasonAuth, "check username; if the account exists, give it an authentication plugin that the server has loaded"},
 	1130: {plugins.Fatal, plugins.ReasonAuth, "let the account connect from this host"},
 	1251: {plugins.Fatal, plugins.ReasonAuth, ""},
 	1698: {plugins.Fatal, plugins.ReasonAuth, "this account cannot log in with a password"},

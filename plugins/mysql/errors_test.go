@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -34,7 +35,6 @@ func testFaults(t *testing.T, s *schema, _ bool) {
 		"refused":            {`{"table": "f", "url": "mysql://` + nobody + `/x"}`, plugins.Transient, plugins.ReasonUnreachable, nobody},
 		"no such host":       {`{"table": "f", "url": "mysql://no-such-host.invalid/x", "connectTimeout": 3}`, plugins.Permanent, plugins.ReasonUnreachable, "no such host"},
 		"wrong password":     {`{"table": "f", "password": "wrong"}`, plugins.Fatal, plugins.ReasonAuth, "check username and password"},
-		"unknown user":       {`{"table": "f", "username": "whoever"}`, plugins.Fatal, plugins.ReasonAuth, "1045"},
 		"no right to table":  {`{"table": "secret", "username": "poor", "password": "poor"}`, plugins.Fatal, plugins.ReasonPermission, "grant SELECT"},
 		"no right to column": {`{"customSql": "SELECT amount FROM f", "username": "poor", "password": "poor"}`, plugins.Fatal, plugins.ReasonPermission, "grant SELECT"},
 		"unknown database":   {`{"table": "nodb.f"}`, plugins.Fatal, plugins.ReasonNotFound, "nodb"},
@@ -75,6 +75,25 @@ func testFaults(t *testing.T, s *schema, _ bool) {
 				t.Error("Check found nothing wrong")
 			}
 		})
+	}
+}
+
+// MySQL picks an authentication plugin at random for each user that it does not know.
+func TestUnknownUsers(t *testing.T) { onServers(t, testUnknownUsers) }
+
+func testUnknownUsers(t *testing.T, s *schema, _ bool) {
+	for i := range 30 {
+		made, err := NewReader(s.config(`{"table": "f", "username": "whoever`+strconv.Itoa(i)+`"}`), s.setup())
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = made.(*Reader).Describe(t.Context())
+		if plugins.ClassOf(err) != plugins.Fatal || plugins.ReasonOf(err) != plugins.ReasonAuth || !strings.Contains(hintOf(err), "check username") {
+			t.Errorf("%v, hint %q", err, hintOf(err))
+		}
+		if err := made.Close(); err != nil {
+			t.Error(err)
+		}
 	}
 }
 
