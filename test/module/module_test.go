@@ -2,6 +2,7 @@ package module
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -44,7 +45,7 @@ var build = sync.OnceValue(func() error {
 	plugin, _, _ = strings.Cut(plugin, "// guide ends\n")
 	plugin = fmt.Sprintf(`package squares; import ("context"; "encoding/json"; "fmt"; "io"; "strconv"; %q)`, weftModule+"/plugins") + "\n" + plugin
 	mod = fmt.Appendf(bytes.Replace(mod, []byte(weftModule), []byte("example.com/etl"), 1), "require %[1]s v0.0.0\nreplace %[1]s => %q\n", weftModule, root)
-	if err := errors.Join(err1, err2, err3, os.CopyFS(dir, os.DirFS("testdata")), os.Mkdir(dir+"/squares", 0o700), os.WriteFile(dir+"/go.mod", mod, 0o600),
+	if err := errors.Join(err1, err2, err3, rig.DependOnSources(context.Background()), os.CopyFS(dir, os.DirFS("testdata")), os.Mkdir(dir+"/squares", 0o700), os.WriteFile(dir+"/go.mod", mod, 0o600),
 		os.WriteFile(dir+"/go.sum", sum, 0o600), os.WriteFile(dir+"/squares/squares.go", []byte(plugin), 0o600)); err != nil {
 		return err
 	}

@@ -66,8 +66,26 @@ func (p *Program) build() (string, error) {
 		}
 		flags += " -importcfg " + packages
 	}
+	if err := DependOnSources(ctx); err != nil {
+		return dir, err
+	}
 	_, err = goCommand(ctx, "build", "-tags", tags, "-ldflags", flags, "-o", filepath.Join(dir, "weft"), mainPackage)
 	return dir, err
+}
+
+// DependOnSources lists the folders of weft's source. `go test` keeps a result until a file changes that
+// the test has looked at, and it does not see what a child process builds.
+func DependOnSources(ctx context.Context) error {
+	folders, err := goCommand(ctx, "list", "-deps", "-f", "{{if and .Module .Module.Main}}{{.Dir}}{{end}}", mainPackage)
+	if err != nil {
+		return err
+	}
+	for folder := range strings.Lines(folders) {
+		if _, err := os.ReadDir(strings.TrimSuffix(folder, "\n")); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // goCommand runs the go command with the settings of a release, and returns its output.
