@@ -383,7 +383,7 @@ func (c *Conf) expandEnvironment(text string) string {
 	return text[:from] + value + c.expandEnvironment(text[to:])
 }
 
-// isSecret has the words of hadoop.security.sensitive-config-keys.
+// isSecret reports whether the name of a key suggests a secret. It errs towards yes.
 func isSecret(key string) bool {
 	return slices.ContainsFunc([]string{"secret", "password", ".pass", ".key", "credential", "token"}, func(word string) bool {
 		return strings.Contains(strings.ToLower(key), word)
