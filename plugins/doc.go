@@ -40,6 +40,7 @@
 // The engine finds optional interfaces with [As], also through wrappers. Each answers one question:
 //
 //   - What is there? [Describer], [Splitter], [Mapper], [Checker], [Explainer], [Exporter].
+//   - How is a target created? [Definer], [TableCreator], [TableLinker].
 //   - How does the output become visible? [Committer], [GuaranteeReporter], [CommitChecker],
 //     [NotebookUser], [TargetRecorder], [SettingsRestorer], [Cleaner].
 //   - Is the output complete? [Rereader], [RunRereader], [Auditor].
@@ -48,7 +49,7 @@
 //   - Which rows are new? [IncrementalReader], [IncrementComparer], [ConditionWidener],
 //     [RangeReader], [TargetNamer].
 //   - Does the job harm its own source? [FileReader], [FileWriter], [StoreReader], [StoreDeleter].
-//   - Can the job run on a cluster, and as of one moment? [LocalFileNamer], [Snapshotter].
+//   - Can the job run on a cluster, and as of one moment? [LocalFileNamer], [Snapshotter], [SnapshotHeir].
 //   - How are batches and units paced? [Pauser], [BulkWriter], [UnitSizer].
 //   - Where does a dirty row come from? [KeyNamer], [SourceNamer].
 //   - Which defaults do the settings have? [DialectConfig], [OlderConfig].

@@ -30,6 +30,10 @@ type Plugin struct {
 	// They do no I/O.
 	NewReader func(Config, Setup) (Reader, error)
 	NewWriter func(Config, Setup) (Writer, error)
+	// Source lists and selects tables for jobs with many tables; nil if the reader has none.
+	Source TableSource
+	// Target names the target of each table in such jobs. If it is nil, the settings must have {table}.
+	Target TableTarget
 }
 
 // Config is a plugin's user settings, one side of a job.
@@ -113,6 +117,12 @@ type Setup struct {
 	Consistency Consistency
 	// Survey is the answer of TargetRecorder.Survey, from the plan.
 	Survey string
+	// Definition is the answer of the reader's Definer, from the plan; nil if there is none.
+	Definition *Definition
+	// Table is the name of the table in a run with many tables; otherwise empty.
+	Table string
+	// Pool keeps connections between the readers and writers of such a run; otherwise nil.
+	Pool *Pool
 	// Log is for lifecycle events; never nil.
 	Log *slog.Logger
 }

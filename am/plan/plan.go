@@ -56,6 +56,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 		return nil, err
 	}
 	plan.Columns = columns
+	if plan.Definition, err = Define(ctx, o, plan); err != nil {
+		return nil, err
+	}
 	writer, err := o.Spec.NewWriter(o.Registry, o.Run, plan, o.Log)
 	if err != nil {
 		return nil, err
@@ -100,6 +103,33 @@ func describe(ctx context.Context, o Options, plan *job.Plan) (columns []plugins
 		return nil, fatal(plugins.ReasonSchema, "describe source: it has no columns")
 	}
 	return columns, nil
+}
+
+// Define asks the reader for the definition of its source, if the writer may create its target. The plan has its
+// columns.
+func Define(ctx context.Context, o Options, plan *job.Plan) (_ *plugins.Definition, err error) {
+	writer, err := o.Spec.NewWriter(o.Registry, o.Run, plan, o.Log)
+	if err != nil {
+		return nil, err
+	}
+	defer job.Close("writer", writer, &err)
+	if creator, ok := plugins.As[plugins.TableCreator](writer); !ok || !creator.MayCreate() {
+		return nil, nil
+	}
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)
+	if err != nil {
+		return nil, err
+	}
+	defer job.Close("reader", reader, &err)
+	definer, ok := plugins.As[plugins.Definer](reader)
+	if !ok {
+		return nil, nil
+	}
+	definition, err := definer.Define(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read the definition of the source: %w", err)
+	}
+	return definition, nil
 }
 
 func fatal(reason plugins.Reason, format string, args ...any) error {

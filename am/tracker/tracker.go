@@ -63,8 +63,26 @@ type Snapshot struct {
 	ElapsedSeconds float64 `json:"elapsed_seconds"`
 	// Warnings are those of this generation so far. Progress lines omit them.
 	Warnings []job.Warning `json:"warnings,omitempty"`
+	// Tables is the progress of a run with many tables; otherwise nil.
+	Tables *Tables `json:"tables,omitempty"`
 	// Detail lists the splits. Progress lines omit it.
 	Detail []Split `json:"splits_detail,omitempty"`
+}
+
+// Tables counts the tables of a run, and lists those that are active.
+type Tables struct {
+	Total     int     `json:"total"`
+	Succeeded int     `json:"succeeded"`
+	Failed    int     `json:"failed"`
+	Active    []Table `json:"active,omitempty"`
+}
+
+// Table is one active table.
+type Table struct {
+	Name    string  `json:"table"`
+	State   string  `json:"state"`
+	Percent float64 `json:"percent"`
+	plugins.Counters
 }
 
 // Split is one split of a Snapshot.

@@ -20,6 +20,8 @@ type Plan struct {
 	// Columns are the reader's columns, and Target the matching columns of the writer.
 	Columns []plugins.Column `json:"columns"`
 	Target  []plugins.Column `json:"target"`
+	// Definition describes the source for a writer that may create its target; otherwise nil.
+	Definition *plugins.Definition `json:"definition,omitempty"`
 	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the older rules.
 	ToolSessions bool `json:"tool_sessions,omitempty"`
 	// Survey is what the writer has noted about its target; see plugins.TargetRecorder.

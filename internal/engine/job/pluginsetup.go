@@ -104,5 +104,5 @@ func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, l
 	}
 	return plugins.Setup{Run: run, Planned: plan.Created, Earlier: plan.Earlier, Job: s.Name, Channel: s.Setting.Channel, Columns: plan.Columns, Dialect: s.Dialect,
 		Zone: zone, MaxRowBytes: max(s.Setting.MaxRowBytes, 1), Reads: s.reads(plan.StartLocation), StartLocation: plan.StartLocation, Until: plan.Limit,
-		Consistency: s.Setting.Consistency, Survey: plan.Survey, ToolSessions: plan.toolSessions(s.Dialect), Log: log}, nil
+		Consistency: s.Setting.Consistency, Survey: plan.Survey, Definition: plan.Definition, Table: s.Table.name(), Pool: s.Pool, ToolSessions: plan.toolSessions(s.Dialect), Log: log}, nil
 }

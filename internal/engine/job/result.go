@@ -58,11 +58,30 @@ type Result struct {
 	Warnings []Warning `json:"warnings,omitempty"`
 	// Range is what an incremental run reads; nil for other jobs.
 	Range *ReadRange `json:"range,omitempty"`
+	// Tables has the tables of a run with many tables. The counters above are their sums.
+	Tables []TableResult `json:"tables,omitempty"`
 	// Outputs names what became visible.
 	Outputs []string `json:"outputs"`
 	// ApplicationID and TrackingURL are YARN's; empty after `weft run`.
 	ApplicationID string `json:"application_id"`
 	TrackingURL   string `json:"tracking_url"`
+}
+
+// TableResult is how one table of a run has ended. The folder of its run has the whole Result.
+type TableResult struct {
+	Table  string `json:"table"`
+	Target string `json:"target"`
+	RunID  string `json:"run_id"`
+	// State is ACCEPTED if the table has not begun.
+	State    State          `json:"state"`
+	ExitCode int            `json:"exit_code"`
+	Cause    string         `json:"cause,omitempty"`
+	Reason   plugins.Reason `json:"reason,omitempty"`
+	Hint     string         `json:"hint,omitempty"`
+	plugins.Counters
+	DurationMillis int64      `json:"duration_ms"`
+	Verify         string     `json:"verify,omitempty"`
+	Range          *ReadRange `json:"range,omitempty"`
 }
 
 // ReadRange is the part of its column that an incremental run reads. From is exclusive, and empty for the

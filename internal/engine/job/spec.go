@@ -18,6 +18,12 @@ type Spec struct {
 	// Reader and Writer are the source and the target.
 	Reader Side `json:"reader"`
 	Writer Side `json:"writer"`
+	// Transforms change the rows between them, one after the other.
+	Transforms []Transform `json:"transforms,omitempty"`
+	// Rules select the tables of a job with many tables. Reader and Writer are then their defaults.
+	Rules []Rule `json:"tables,omitempty"`
+	// Table is set in the Spec of one of these tables; see ForTable.
+	Table *Table `json:"table,omitempty"`
 	// Setting holds the engine's settings.
 	Setting Setting `json:"setting"`
 	// Secrets are the JSON pointers (RFC 6901) of the strings below Reader
@@ -35,6 +41,8 @@ type Spec struct {
 	// Resolved is true after Resolve and Unseal. The secrets are then values, even those that
 	// look like references.
 	Resolved bool `json:"-"`
+	// Pool is passed to the plugins; see plugins.Setup.
+	Pool *plugins.Pool `json:"-"`
 }
 
 // Side is the reader or the writer of a job.

@@ -1,0 +1,114 @@
+package plugins
+
+import "context"
+
+// Definition is what the catalogue of a source says about a table, beyond its Columns. A writer creates its target
+// from it. It is part of the plan, and names only columns that the reader delivers.
+type Definition struct {
+	// System is the plugin whose words the declared types, collations and expressions are: "mysql". Product tells
+	// the servers of one plugin apart: "mariadb".
+	System  string `json:"system"`
+	Product string `json:"product,omitempty"`
+	// Schema and Name are those of the table.
+	Schema  string `json:"schema,omitempty"`
+	Name    string `json:"name,omitempty"`
+	Comment string `json:"comment,omitempty"`
+	// Collation is the default of the table.
+	Collation string `json:"collation,omitempty"`
+	// Columns has one entry for each Column of the reader, in the same order. That of a computed column is zero.
+	Columns []ColumnDefinition `json:"columns"`
+	// Key is the primary key. It is empty if there is none, or if it may not be unique in the rows that are read.
+	Key         []string     `json:"key,omitempty"`
+	Indexes     []Index      `json:"indexes,omitempty"`
+	ForeignKeys []ForeignKey `json:"foreign_keys,omitempty"`
+	// Omitted says in words what the table has, and the Definition cannot express: "index i: it has an expression".
+	Omitted []string `json:"omitted,omitempty"`
+}
+
+// ColumnDefinition is a column of a Definition.
+type ColumnDefinition struct {
+	// Type is the declared type, as CREATE TABLE takes it on another server of the System. It is empty if that
+	// server would lack the type, or if the values that the reader delivers may not fit it.
+	Type      string `json:"type,omitempty"`
+	Collation string `json:"collation,omitempty"`
+	// NotNull says that the column is declared so, and that the reader turns no value into NULL.
+	NotNull bool     `json:"not_null,omitempty"`
+	Comment string   `json:"comment,omitempty"`
+	Default *Default `json:"default,omitempty"`
+	// Identity is set if the server numbers the column.
+	Identity *Identity `json:"identity,omitempty"`
+}
+
+// Default is the default of a column.
+type Default struct {
+	// Literal is the text of a constant, as weft parses it into the column's Kind.
+	Literal *string `json:"literal,omitempty"`
+	// IsNow says that it is the current date or time. UpdatesToNow says that each update sets that, too.
+	IsNow        bool `json:"now,omitempty"`
+	UpdatesToNow bool `json:"updates_to_now,omitempty"`
+	// Expression is any other default, in the words of the System.
+	Expression string `json:"expression,omitempty"`
+}
+
+// Identity is the counter of a column.
+type Identity struct {
+	// Next is the number that the source would give next, in decimal digits; empty if unknown.
+	Next string `json:"next,omitempty"`
+	// Step is 0 for 1.
+	Step int64 `json:"step,omitempty"`
+}
+
+// Index is an index beside the primary key.
+type Index struct {
+	Name    string        `json:"name"`
+	Unique  bool          `json:"unique,omitempty"`
+	Columns []IndexColumn `json:"columns"`
+	// Method is empty for a B-tree, and otherwise a word of the System: "fulltext", "gin".
+	Method string `json:"method,omitempty"`
+}
+
+// IndexColumn is a column of an Index.
+type IndexColumn struct {
+	Name       string `json:"name"`
+	Descending bool   `json:"descending,omitempty"`
+	// Prefix is the number of characters or bytes that are indexed; 0 for all.
+	Prefix int `json:"prefix,omitempty"`
+}
+
+// ForeignKey refers from Columns to the columns References of another table of the source.
+type ForeignKey struct {
+	Name       string   `json:"name"`
+	Columns    []string `json:"columns"`
+	Schema     string   `json:"schema,omitempty"`
+	Table      string   `json:"table"`
+	References []string `json:"references"`
+	// OnDelete and OnUpdate are CASCADE, SET NULL, SET DEFAULT, RESTRICT, or empty for NO ACTION.
+	OnDelete string `json:"on_delete,omitempty"`
+	OnUpdate string `json:"on_update,omitempty"`
+}
+
+// Definer is a reader that can tell the Definition of its source. It is called after Describe, with Setup.Columns, and
+// only if the writer is a TableCreator that may create. It returns nil if there is none, as for a query.
+type Definer interface {
+	Define(ctx context.Context) (*Definition, error)
+}
+
+// TableCreator is a writer that can create its target and adapt it, in Prepare and in its commit.
+type TableCreator interface {
+	// MayCreate reports whether the settings allow that. It does no I/O.
+	MayCreate() bool
+	// PlannedDDL returns the statements that the run would execute, for `weft plan`. It is called after Map, and
+	// changes nothing.
+	PlannedDDL(ctx context.Context) ([]string, error)
+}
+
+// TableLinker is a TableCreator that can copy foreign keys. In a run with many tables they must wait until all tables
+// are loaded.
+type TableLinker interface {
+	// Links reports whether the settings ask for foreign keys. It does no I/O.
+	Links() bool
+	// Link adds those of Setup.Definition to the target. It is called on an unopened writer after the commit, and may be
+	// repeated. writerOf returns the validated settings of the writer of another table of the source, or nil if the
+	// run does not copy that table.
+	Link(ctx context.Context, writerOf func(schema, table string) Config) error
+}
