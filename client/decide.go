@@ -122,14 +122,15 @@ func (op *operation) keepRules(spec, stored *job.Spec) {
 	spec.Setting.Zone, spec.Dialect = stored.Setting.Zone, stored.Dialect
 }
 
-// sameJob reports whether two specs move the same rows. Settings and secrets may differ.
+// sameJob reports whether two specs move the same rows. Settings and secrets may differ, except for the keys of
+// HMAC, which change the rows.
 func sameJob(stored, open *job.Spec) bool {
-	return sameSides(stored.QuoteNumericSecrets(open).Masked(), open.Masked())
+	return sameSides(stored.QuoteNumericSecrets(open).Masked(), open.Masked()) && stored.HasKeysOf(open)
 }
 
 func sameSides(a, b *job.Spec) bool {
-	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer, a.Range})
-	right, err2 := json.Marshal([]any{b.Name, b.Reader, b.Writer, b.Range})
+	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer, a.Masked().Transforms, a.Range})
+	right, err2 := json.Marshal([]any{b.Name, b.Reader, b.Writer, b.Masked().Transforms, b.Range})
 	return err1 == nil && err2 == nil && string(left) == string(right)
 }
 

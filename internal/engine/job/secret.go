@@ -285,7 +285,7 @@ func (w Environment) lookUp(pointer, kind, what string) (string, []Diagnostic) {
 }
 
 // Masked returns a copy of s that may be shown: references stay, values
-// become plugins.SecretMask.
+// become plugins.SecretMask. Transforms lose their places in the job file.
 func (s *Spec) Masked() *Spec {
 	masked, err := s.rewrite(func(_, text string) (string, error) {
 		if !s.Resolved && isReference(text) {
@@ -299,6 +299,10 @@ func (s *Spec) Masked() *Spec {
 	})
 	if err != nil { // show no settings if they are not valid JSON
 		masked = &Spec{Name: s.Name, Dialect: s.Dialect, Setting: s.Setting}
+	}
+	masked.Transforms, masked.Rules = withoutPlaces(masked.Transforms), slices.Clone(masked.Rules)
+	for i := range masked.Rules {
+		masked.Rules[i].Transforms = withoutPlaces(masked.Rules[i].Transforms)
 	}
 	return masked
 }
@@ -327,6 +331,10 @@ func (s *Spec) rewrite(fn func(pointer, text string) (string, error)) (*Spec, er
 			return nil, failed
 		}
 		side.Config = root.JSON()
+	}
+	var err error
+	if out.Transforms, err = rewriteKeys(s.Transforms, fn); err != nil {
+		return nil, err
 	}
 	return &out, nil
 }

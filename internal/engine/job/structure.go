@@ -190,10 +190,12 @@ func (l *loader) contentKeys(content *jsontree.Node) {
 		m := &content.Members[i]
 		switch m.Key {
 		case "reader", "writer":
+		case "transform":
+			l.addTransform(m)
 		case "transformer":
 			l.transformers(m, content.Get("reader"))
 		default:
-			l.unknownKey(m, contentPath+m.Key, []string{"reader", "writer"})
+			l.unknownKey(m, contentPath+m.Key, []string{"reader", "writer", "transform"})
 		}
 	}
 }

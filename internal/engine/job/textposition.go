@@ -16,6 +16,7 @@ type origin struct {
 	file     string
 	text     []byte
 	segments []segment
+	cursor   cursor
 }
 
 // segment maps the expanded text from offset out to the original from offset in. A replaced
@@ -51,6 +52,23 @@ func (o *origin) offset(at int) (start, end int) {
 		return s.in, s.in + s.length
 	}
 	return s.in + at - s.out, s.in + at - s.out + 1
+}
+
+// cursor is the last answer of lineAndColumn.
+type cursor struct{ offset, line, column int }
+
+// lineAndColumn returns the position of an offset in the original text. Ascending offsets take linear time in all.
+func (o *origin) lineAndColumn(offset int) (line, column int) {
+	c := &o.cursor
+	if offset = min(offset, len(o.text)); c.line == 0 || offset < c.offset {
+		*c = cursor{line: 1, column: 1}
+	}
+	passed := o.text[c.offset:offset]
+	if last := bytes.LastIndexByte(passed, '\n'); last >= 0 {
+		c.line, c.column, passed = c.line+bytes.Count(passed, []byte("\n")), 1, passed[last+1:]
+	}
+	c.offset, c.column = offset, c.column+utf8.RuneCount(passed)
+	return c.line, c.column
 }
 
 // sourceWidth is how many characters of a long line are shown.

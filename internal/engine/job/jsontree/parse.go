@@ -440,6 +440,27 @@ func (p *parser) quoted() string {
 	return p.checked(open, out)
 }
 
+// Offsets returns where each byte of a string's value is in the parsed text, and at last where the value ends.
+func Offsets(text []byte, n *Node) []int {
+	offsets := make([]int, 0, len(n.Text)+1)
+	p := &parser{text: text[:n.End], at: n.Start, mode: Lenient}
+	if c := p.peek(); c == '"' || c == '\'' {
+		p.at++
+	}
+	for len(offsets) <= len(n.Text) {
+		start, size := min(p.at, n.End-1), 1
+		if p.peek() == '\\' {
+			size = max(len(p.escape(nil)), 1)
+		} else {
+			p.at++
+		}
+		for range size {
+			offsets = append(offsets, start)
+		}
+	}
+	return offsets
+}
+
 func (p *parser) checked(open int, out []byte) string {
 	if !utf8.Valid(out) {
 		p.badEncoding(open, p.at)

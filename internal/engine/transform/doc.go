@@ -1,0 +1,2 @@
+// Package transform filters the rows of a reader and changes their columns.
+package transform

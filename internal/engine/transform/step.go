@@ -1,0 +1,76 @@
+package transform
+
+import (
+	"fmt"
+	"unicode/utf8"
+)
+
+// Step is one transform of a job. All its expressions and names mean the columns that it gets.
+type Step struct {
+	// Where keeps the rows for which it is true; empty keeps all.
+	Where string `json:"where,omitempty"`
+	// Columns replace the columns of their names, or follow the others.
+	Columns []Computed `json:"columns,omitempty"`
+	Rename  []Rename   `json:"rename,omitempty"`
+	Drop    []string   `json:"drop,omitempty"`
+	// Keys are the secrets of HMAC, by name. Later steps use them too.
+	Keys map[string]string `json:"keys,omitempty"`
+	// IsSelect marks the transformSql of ChunJun. Columns are then the whole result, and "*" stands for all columns.
+	IsSelect bool `json:"select,omitempty"`
+	// Transformer is one of DataX. The step then has nothing else.
+	Transformer *Transformer `json:"transformer,omitempty"`
+	// Places is nil if the step has no job file.
+	Places *Places `json:"places,omitempty"`
+}
+
+// Computed is a column and its expression.
+type Computed struct {
+	Name       string `json:"name"`
+	Expression string `json:"expression"`
+}
+
+// Rename gives a column another name.
+type Rename struct {
+	From string `json:"from"`
+	To   string `json:"to"`
+}
+
+// Transformer is a call of a transformer of DataX. Column counts from 0.
+type Transformer struct {
+	Name      string   `json:"name"`
+	Column    int      `json:"column"`
+	Arguments []string `json:"arguments"`
+}
+
+// Places says where the parts of a Step are in the job file, because types are checked without that file. The lists
+// are in the order of those of the Step.
+type Places struct {
+	File    string  `json:"file"`
+	Step    Place   `json:"step"`
+	Where   Place   `json:"where,omitempty"`
+	Columns []Place `json:"columns,omitempty"`
+	Rename  []Place `json:"rename,omitempty"`
+	Drop    []Place `json:"drop,omitempty"`
+}
+
+// Place maps a text to the job file. It has a Mark for the start of the text, and one after each escape, variable and
+// line break.
+type Place []Mark
+
+// Mark is an offset in a text, in bytes, with its line and column.
+type Mark [3]int
+
+// locate returns the prefix of a message about an offset in a text: "orders.json:14:7".
+func (p Place) locate(file, text string, offset int) string {
+	if len(p) == 0 {
+		return "transform"
+	}
+	offset = min(offset, len(text))
+	mark := p[0]
+	for _, m := range p[1:] {
+		if m[0] <= offset {
+			mark = m
+		}
+	}
+	return fmt.Sprintf("%s:%d:%d", file, mark[1], mark[2]+utf8.RuneCountInString(text[min(mark[0], offset):offset]))
+}
