@@ -14,6 +14,7 @@ type Config struct {
 	sqlread.Config
 	Schema       string `json:"schema" doc:"The schema of tables that are named without one. Default: the URL's currentSchema, which may list several, or the search path."`
 	SpecialValue string `json:"specialValue" level:"advanced" values:"error,null" doc:"How infinite dates and times, and NaN and infinity in numeric, are read: as a dirty row or as NULL."`
+	Only         bool   `json:"only" level:"advanced" doc:"Leaves out the rows of tables that inherit from the table, as FROM ONLY does. A partitioned table has no rows then."`
 	sqlread.Ignored
 }
 

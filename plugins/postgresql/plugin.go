@@ -19,5 +19,7 @@ func Plugin() plugins.Plugin {
 		NewReader:       NewReader,
 		NewWriterConfig: newWriterConfig,
 		NewWriter:       NewWriter,
+		Source:          tableSource{},
+		Target:          targetOf,
 	}
 }

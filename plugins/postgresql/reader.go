@@ -52,6 +52,7 @@ func NewReader(config plugins.Config, setup plugins.Setup) (plugins.Reader, erro
 	if err != nil {
 		return nil, wrapError("make postgresql reader", err)
 	}
+	job.Only = c.Only
 	r := &Reader{config: c, sessions: make(map[int]*session)}
 	r.Reader = sqlread.NewReader(job, setup, r)
 	return r, nil

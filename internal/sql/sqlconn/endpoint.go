@@ -181,7 +181,7 @@ func (r resolver) complete(e *Endpoint, connection Connection) []plugins.Finding
 	for i, text := range connection.Table {
 		names := []string{text}
 		if r.dialect == plugins.DialectDataX {
-			names = strings.Split(text, ",") // TableExpandUtil.splitTables
+			names = r.system.splitList(text) // TableExpandUtil.splitTables
 		}
 		for _, name := range names {
 			tables, err := r.system.ParseTables(strings.TrimSpace(name), schema)

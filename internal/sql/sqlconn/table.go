@@ -106,6 +106,20 @@ func (s System) splitName(text string, isPattern bool) ([]string, error) {
 	return parts, nil
 }
 
+// splitList splits a text at the commas outside of quoted names.
+func (s System) splitList(text string) []string {
+	var list []string
+	for i := 0; i < len(text); i++ {
+		if s.opensName(text, i) {
+			_, length := s.Quotes.CutName(text[i:])
+			i += max(length-1, 0)
+		} else if text[i] == ',' {
+			list, text, i = append(list, text[:i]), text[i+1:], -1
+		}
+	}
+	return append(list, text)
+}
+
 // opensName reports whether a quoted name begins at byte i. A bracket within a name begins a
 // group: t_[0-31].
 func (s System) opensName(text string, i int) bool {
@@ -140,30 +154,51 @@ func (s System) useDatabase(text string, targets []Target) error {
 // maxTables bounds what one entry of the setting table expands to.
 const maxTables = 10_000
 
-// expandRanges writes out groups such as [0-31]; digits keep their width: [00-31].
-func expandRanges(name string) ([]string, error) {
-	before, rest, found := strings.Cut(name, "[")
-	if !found {
-		return []string{name}, nil
-	}
+// numberRange is a group such as [0-31], with the text around it.
+type numberRange struct {
+	before, after   string
+	from, to, width int
+}
+
+// cutRange reports whether the first bracket of a name begins a group.
+func cutRange(name string) (r numberRange, found bool) {
+	before, rest, _ := strings.Cut(name, "[")
 	group, after, closed := strings.Cut(rest, "]")
 	low, high, isRange := strings.Cut(group, "-")
 	from, err1 := strconv.Atoi(low)
 	to, err2 := strconv.Atoi(high)
-	if !closed || !isRange || err1 != nil || err2 != nil || from > to {
-		return []string{name}, nil // not a group: part of the name
+	return numberRange{before, after, from, to, len(low)}, closed && isRange && err1 == nil && err2 == nil && from <= to
+}
+
+// escapeRange returns the text that expandRanges turns into this one name.
+func escapeRange(name string) string {
+	if r, found := cutRange(name); found {
+		return r.before + `\` + name[len(r.before):]
 	}
-	tails, err := expandRanges(after)
+	return name
+}
+
+// expandRanges writes out groups such as [0-31]; digits keep their width: [00-31]. After a backslash, a group and
+// all that follows are part of the name.
+func expandRanges(name string) ([]string, error) {
+	r, found := cutRange(name)
+	if !found {
+		return []string{name}, nil
+	}
+	if before, escaped := strings.CutSuffix(r.before, `\`); escaped {
+		return []string{before + name[len(r.before):]}, nil
+	}
+	tails, err := expandRanges(r.after)
 	if err != nil {
 		return nil, err
 	}
-	if to-from >= maxTables/len(tails) {
+	if r.to-r.from >= maxTables/len(tails) {
 		return nil, fmt.Errorf("more than %d tables", maxTables)
 	}
 	var list []string
-	for i := range to - from + 1 {
+	for i := range r.to - r.from + 1 {
 		for _, tail := range tails {
-			list = append(list, fmt.Sprintf("%s%0*d%s", before, len(low), from+i, tail))
+			list = append(list, fmt.Sprintf("%s%0*d%s", r.before, r.width, r.from+i, tail))
 		}
 	}
 	return list, nil

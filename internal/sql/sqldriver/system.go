@@ -34,6 +34,9 @@ type System struct {
 	QueryColumns func(ctx context.Context, c *sql.Conn, query string) ([]plugins.Column, error)
 	// ListTables returns the names of the tables in the schema of t.
 	ListTables func(ctx context.Context, run QueryFunc, t sqlconn.Table) ([]string, error)
+	// ListSchema is that of a sqlread.SchemaLister. TargetNames are the rules for the targets of a job with many tables.
+	ListSchema  func(ctx context.Context, run QueryFunc, schema string) ([]plugins.Table, error)
+	TargetNames sqlwrite.TargetNames
 	// DescribeTable reads a table from the catalogue. A missing table has no columns.
 	DescribeTable func(ctx context.Context, run QueryFunc, t sqlconn.Table) (*Table, error)
 
@@ -131,6 +134,8 @@ func (s *System) Plugin(summary, sample string) plugins.Plugin {
 		NewReader:       s.newReader,
 		NewWriterConfig: func() plugins.Config { return &WriterConfig{Config: sqlwrite.NewConfig(batchRows), system: s} },
 		NewWriter:       s.newWriter,
+		Source:          tableSource{s},
+		Target:          s.targetOf,
 	}
 }
 

@@ -23,6 +23,8 @@ type Job struct {
 	// SplitsDecimals says that every decimal type can be compared with a whole number. The
 	// money of PostgreSQL cannot.
 	SplitsDecimals bool
+	// Only leaves out the rows of tables that inherit from a table.
+	Only bool
 	// byPosition: the columns of customSql match by position; see Resolve.
 	byPosition       bool
 	flinkX           bool
@@ -142,6 +144,9 @@ func (j Job) FromItem(s Split) string {
 	e := j.Endpoints[s.Endpoint]
 	if len(e.Queries) > 0 {
 		return sqltext.Parenthesize(j.RawQuery(s)) + " weft_query"
+	}
+	if j.Only {
+		return "ONLY " + e.Tables[s.Table].Quoted(j.Quotes)
 	}
 	return e.Tables[s.Table].Quoted(j.Quotes)
 }

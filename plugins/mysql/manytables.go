@@ -1,0 +1,48 @@
+package mysql
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// tableSource implements plugins.TableSource.
+type tableSource struct{}
+
+// List implements plugins.TableSource.
+func (tableSource) List(ctx context.Context, config plugins.Config, setup plugins.Setup, schema string) ([]plugins.Table, error) {
+	c := *config.(*Config)
+	c.Config = c.ForListing()
+	return sqlread.ListTables(ctx, NewReader, &c, setup, schema)
+}
+
+// Select implements plugins.TableSource.
+func (tableSource) Select(config plugins.Config, tables []plugins.Table) (plugins.Edits, error) {
+	return config.(*Config).SelectTables(system, nil, tables)
+}
+
+// ListSchema implements sqlread.SchemaLister. MariaDB's sequences are not listed.
+func (r *Reader) ListSchema(ctx context.Context, endpoint int, schema string) ([]plugins.Table, error) {
+	conn, err := r.catalogConn(ctx, endpoint)
+	if err != nil {
+		return nil, err
+	}
+	if schema == "" {
+		if schema, err = sqlconn.FirstValue(conn.query(ctx, "SELECT DATABASE()")); err != nil {
+			return nil, err
+		}
+	}
+	if schema == "" {
+		return nil, sqlconn.Fatal("", plugins.ReasonConfig, "add it to the URL, as in mysql://host/shop, or give the rule a schema", "no database is named")
+	}
+	return sqlread.ScanTables(conn.query(ctx, "SELECT table_schema, table_name, table_rows, data_length, table_type LIKE '%VIEW' "+
+		"FROM information_schema.tables WHERE table_schema = ? AND table_type NOT IN ('SEQUENCE', 'TEMPORARY')", schema))
+}
+
+// targetOf implements plugins.TableTarget. MySQL has no usual case, so names stay as they are.
+func targetOf(config plugins.Config, t plugins.Table) (plugins.Edits, string, error) {
+	return config.(*WriterConfig).Target(system, sqlwrite.TargetNames{MaxCharacters: writerSystem.NameLimit, DatabaseIsSchema: true}, t)
+}
