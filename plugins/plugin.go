@@ -34,6 +34,8 @@ type Plugin struct {
 	Source TableSource
 	// Target names the target of each table in such jobs. If it is nil, the settings must have {table}.
 	Target TableTarget
+	// URLs says what the plugin's URLs mean; nil if it has none.
+	URLs *URLs
 }
 
 // Config is a plugin's user settings, one side of a job.

@@ -55,6 +55,13 @@ const (
 	LikelyOverlap
 )
 
+// RowFinder is a writer that can tell whether its target has rows, for jobs with requireEmptyTarget.
+type RowFinder interface {
+	// FindRows names the target if it has rows or files, as in "table orders". It returns "" if the target is empty or
+	// missing. It is called before Prepare and changes nothing. Its time must not depend on the number of rows.
+	FindRows(ctx context.Context) (string, error)
+}
+
 // Remover is a writer whose settings may remove rows that are in its target. An incremental job
 // must read such rows again, and a run without rows warns of the removal.
 type Remover interface {
