@@ -9,7 +9,8 @@ import (
 )
 
 // Database is the plugin's part of a Reader. Calls never overlap. endpoint is an index into Job.Endpoints.
-// Optional interfaces add features: AutoIncrementer, VersionRecorder, Chunker, Estimator, PlanInspector, Suspender.
+// Optional interfaces add features: AutoIncrementer, VersionRecorder, Chunker, Estimator, PlanInspector, Suspender,
+// TableDefiner.
 type Database interface {
 	Querier
 	Catalogue

@@ -12,29 +12,72 @@ import (
 )
 
 // Describe implements plugins.Describer: the server's own description of the
-// result of the query, with what the catalogue adds for a table.
+// result of the query, with what the catalogue adds for a table. The columns of several tables are those of the
+// first, and as wide as the widest.
 func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
-	first := Split{}
-	op := "describe " + r.Job.Subject(first)
+	op := "describe " + r.Job.Subject(Split{})
 	if err := r.Job.Resolve(ctx, r.db); err != nil {
 		return nil, r.db.WrapError(op, err)
 	}
-	list, err := r.catalogueColumns(ctx, first)
+	columns, err := r.describeOne(ctx, Split{})
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range slices.Collect(r.Job.wholeSplits())[1:] {
+		others, err := r.describeOne(ctx, s)
+		if err != nil {
+			return nil, err
+		}
+		for i := range columns {
+			at := i // queries match by position, tables by name
+			if r.Job.Column.All() && len(r.Job.Endpoints[s.Endpoint].Queries) == 0 {
+				at = slices.IndexFunc(others, func(c plugins.Column) bool { return r.Job.SameName(c.Name, columns[i].Name) })
+			}
+			if at >= 0 && at < len(others) {
+				widen(&columns[i], others[at])
+			}
+		}
+	}
+	return columns, nil
+}
+
+// widen makes room in c for the values of the same column of another table. It leaves other kinds and scales to
+// MatchPlan, which refuses them.
+func widen(c *plugins.Column, other plugins.Column) {
+	if c.Kind != other.Kind {
+		return
+	}
+	c.Nullable = c.Nullable || other.Nullable
+	if c.Length != 0 && (other.Length == 0 || other.Length > c.Length) {
+		c.Length = other.Length
+	}
+	if c.Bits > 0 && other.Bits > c.Bits && c.Kind != plugins.KindString {
+		c.Bits = other.Bits
+	}
+	if c.Kind == plugins.KindDecimal && c.Precision > 0 && other.Precision > 0 {
+		c.Precision = max(c.Precision, other.Precision-other.Scale+c.Scale)
+	}
+}
+
+// describeOne returns the columns of one table or query.
+func (r *Reader) describeOne(ctx context.Context, s Split) ([]plugins.Column, error) {
+	op := "describe " + r.Job.Subject(s)
+	list, err := r.catalogueColumns(ctx, s)
 	if err != nil {
 		return nil, r.db.WrapError(op, err)
 	}
 	if err := r.Job.CheckNames(list); err != nil {
 		return nil, r.db.WrapError(op, err)
 	}
-	result, err := r.db.ResultColumns(ctx, 0, r.Job.Statement(first, nil, nil))
+	result, err := r.db.ResultColumns(ctx, s.Endpoint, r.Job.Statement(s, nil, nil))
 	if err != nil {
-		return nil, r.explainMissing(ctx, first, r.db.WrapError(op, err))
+		return nil, r.explainMissing(ctx, s, r.db.WrapError(op, err))
 	}
 	columns, err := r.Job.ReaderColumns(result)
 	if err != nil {
 		return nil, r.db.WrapError(op, err)
 	}
-	for i, origin := range r.Job.Origins(first, columns) {
+	for i, origin := range r.Job.Origins(s, columns) {
 		r.Job.enrich(&columns[i], origin, list)
 	}
 	return columns, nil

@@ -31,6 +31,7 @@ var (
 	_ plugins.Reader            = (*Reader)(nil)
 	_ plugins.Pauser            = (*Reader)(nil)
 	_ plugins.Describer         = (*Reader)(nil)
+	_ plugins.Definer           = (*Reader)(nil)
 	_ plugins.Checker           = (*Reader)(nil)
 	_ plugins.Explainer         = (*Reader)(nil)
 	_ plugins.Splitter          = (*Reader)(nil)

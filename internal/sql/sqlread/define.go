@@ -1,0 +1,256 @@
+package sqlread
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// TableDefiner is a Database that can tell how a table is declared.
+type TableDefiner interface {
+	// DefineTable returns the definition of a whole table or view; nil if there is none. Its time must not depend
+	// on the number of other tables.
+	DefineTable(ctx context.Context, endpoint int, t sqlconn.Table) (*TableDefinition, error)
+}
+
+// TableDefinition is the definition of a whole table, whichever columns a job reads.
+type TableDefinition struct {
+	// Definition has no Columns.
+	plugins.Definition
+	Declared []DeclaredColumn
+	// Repeats says why the keys may repeat in the rows that are read; "" if they cannot.
+	Repeats string
+}
+
+// DeclaredColumn is a column of a TableDefinition. Its Default may have both a Literal and an Expression. Define keeps
+// the Literal if that is a value of the column's kind.
+type DeclaredColumn struct {
+	Name string
+	plugins.ColumnDefinition
+	// Hidden says that SELECT * leaves the column out.
+	Hidden bool
+	// NullsBy is the setting with which the reader turns some values into NULL; "" if it does not.
+	NullsBy string
+	// Omitted is added to that of the Definition if the job reads the column.
+	Omitted []string
+}
+
+// Omit notes something of the table that a Definition cannot express.
+func (d *TableDefinition) Omit(format string, args ...any) {
+	d.Omitted = append(d.Omitted, fmt.Sprintf(format, args...))
+}
+
+// Omit notes a part of the column, such as "default", that a Definition cannot express.
+func (c *DeclaredColumn) Omit(part, why string) {
+	c.Omitted = append(c.Omitted, fmt.Sprintf("%s of column %s: %s", part, c.Name, why))
+}
+
+// Column returns the column of that name; nil if there is none.
+func (d *TableDefinition) Column(name string) *DeclaredColumn {
+	if i := slices.IndexFunc(d.Declared, func(c DeclaredColumn) bool { return c.Name == name }); i >= 0 {
+		return &d.Declared[i]
+	}
+	return nil
+}
+
+// Define implements plugins.Definer. Several tables have the definition of the first, without what does not hold for all.
+func (r *Reader) Define(ctx context.Context) (*plugins.Definition, error) {
+	definer, ok := r.db.(TableDefiner)
+	if !ok || slices.ContainsFunc(r.Job.Endpoints, func(e sqlconn.Endpoint) bool { return len(e.Queries) > 0 }) {
+		return nil, nil
+	}
+	if err := r.Job.Resolve(ctx, r.db); err != nil {
+		return nil, r.db.WrapError("define "+r.Job.Subject(Split{}), err)
+	}
+	var all *TableDefinition
+	for s := range r.Job.wholeSplits() {
+		next, err := definer.DefineTable(ctx, s.Endpoint, r.Job.Endpoints[s.Endpoint].Tables[s.Table])
+		if err != nil {
+			return nil, r.db.WrapError("define "+r.Job.Subject(s), err)
+		}
+		if next == nil {
+			return nil, nil
+		}
+		if all == nil {
+			all = next
+		} else {
+			r.Job.mergeDefinition(all, next)
+		}
+	}
+	if inspector, ok := r.db.(PlanInspector); ok && r.Job.SelectedExpressions() != "" {
+		combines, err := inspector.CombinesRows(ctx, Split{})
+		if err != nil {
+			return nil, r.db.WrapError("define "+r.Job.Subject(Split{}), err)
+		}
+		if combines {
+			all.Repeats = "an expression of the job combines or multiplies rows"
+		}
+	}
+	return r.Job.project(all, r.Setup.Columns), nil
+}
+
+// mergeDefinition removes from all what the rows of one more table may contradict.
+func (s SQL) mergeDefinition(all, next *TableDefinition) {
+	all.Repeats = "the job reads several tables, and each has its own"
+	for _, key := range all.ForeignKeys {
+		all.Omit("foreign key %s: the job reads several tables", key.Name)
+	}
+	all.ForeignKeys = nil
+	for i := range all.Declared {
+		c := &all.Declared[i]
+		var other DeclaredColumn
+		if at := slices.IndexFunc(next.Declared, func(o DeclaredColumn) bool { return s.SameName(o.Name, c.Name) }); at >= 0 {
+			other = next.Declared[at]
+		}
+		if c.Type != other.Type || c.Collation != other.Collation || all.Product != next.Product {
+			c.Type, c.Collation = "", ""
+		}
+		if !reflect.DeepEqual(c.Default, other.Default) {
+			c.Default = nil
+		}
+		c.NotNull = c.NotNull && other.NotNull
+	}
+}
+
+// project returns the definition of the columns that the job reads.
+func (j Job) project(whole *TableDefinition, columns []plugins.Column) *plugins.Definition {
+	if whole.Repeats != "" {
+		whole.dropUniqueness()
+	}
+	d := whole.Definition
+	d.Columns = make([]plugins.ColumnDefinition, len(columns))
+	delivered := make(map[string]string, len(columns)) // the reader's name of each declared column
+	nulled := map[string][]string{}
+	for i, origin := range j.Origins(Split{}, columns) {
+		at := slices.IndexFunc(whole.Declared, func(c DeclaredColumn) bool { return c.Name == origin })
+		if at < 0 {
+			at = slices.IndexFunc(whole.Declared, func(c DeclaredColumn) bool { return j.SameName(c.Name, origin) })
+		}
+		if at < 0 || origin == "" {
+			continue
+		}
+		c := whole.Declared[at]
+		if _, isRepeated := delivered[c.Name]; isRepeated {
+			c.Identity = nil
+		} else {
+			delivered[c.Name] = columns[i].Name
+			d.Omitted = append(d.Omitted, c.Omitted...)
+		}
+		if c.NotNull && c.NullsBy != "" {
+			c.NotNull = false
+			if !slices.Contains(d.Key, c.Name) {
+				nulled[c.NullsBy] = append(nulled[c.NullsBy], c.Name)
+			}
+		}
+		c.Default = settleDefault(c.Default, columns[i].Kind)
+		d.Columns[i] = c.ColumnDefinition
+	}
+	for setting, names := range nulled { // a reader has one such setting
+		d.Omitted = append(d.Omitted, fmt.Sprintf("NOT NULL of %s: with %s the reader turns some values into NULL", sqlconn.ShortList(names), setting))
+	}
+	for _, c := range whole.Declared {
+		if c.Hidden && j.Column.All() {
+			d.Omitted = append(d.Omitted, "column "+c.Name+": it is invisible, so only a job that lists it in column reads it")
+		}
+	}
+	projectKeys(&d, delivered)
+	return &d
+}
+
+// dropUniqueness turns the keys into plain indexes.
+func (d *TableDefinition) dropUniqueness() {
+	for i := range d.Indexes {
+		if index := &d.Indexes[i]; index.Unique {
+			index.Unique = false
+			d.Omit("index %s: it is not unique, because %s", index.Name, d.Repeats)
+		}
+	}
+	if len(d.Key) > 0 {
+		index := plugins.Index{Name: strings.Join(d.Key, "_") + "_key"}
+		for _, name := range d.Key {
+			index.Columns = append(index.Columns, plugins.IndexColumn{Name: name})
+		}
+		d.Omit("primary key: it may repeat, because %s", d.Repeats)
+		d.Key, d.Indexes = nil, append(d.Indexes, index)
+	}
+	for i := range d.Declared {
+		d.Declared[i].Identity = nil
+	}
+}
+
+// projectKeys gives the columns of keys and indexes the reader's names. It omits those that need another column.
+func projectKeys(d *plugins.Definition, delivered map[string]string) {
+	rename := func(what string, names []string) []string {
+		list := make([]string, len(names))
+		for i, name := range names {
+			if list[i] = delivered[name]; list[i] == "" {
+				d.Omitted = append(d.Omitted, fmt.Sprintf("%s: the job does not read its column %s", what, name))
+				return nil
+			}
+		}
+		return list
+	}
+	if len(d.Key) > 0 {
+		d.Key = rename("primary key", d.Key)
+	}
+	indexes, keys := d.Indexes, d.ForeignKeys
+	d.Indexes, d.ForeignKeys = nil, nil
+	for _, index := range indexes {
+		var names []string
+		for _, c := range index.Columns {
+			names = append(names, c.Name)
+		}
+		if names = rename("index "+index.Name, names); names != nil {
+			for i, name := range names {
+				index.Columns[i].Name = name
+			}
+			d.Indexes = append(d.Indexes, index)
+		}
+	}
+	for _, key := range keys {
+		if key.Columns = rename("foreign key "+key.Name, key.Columns); key.Columns != nil {
+			d.ForeignKeys = append(d.ForeignKeys, key)
+		}
+	}
+}
+
+// settleDefault keeps a Literal only if it is a value of the kind, and IsNow only for dates and times.
+func settleDefault(declared *plugins.Default, kind plugins.Kind) *plugins.Default {
+	if declared == nil {
+		return nil
+	}
+	d := *declared
+	if d.Literal != nil {
+		var v plugins.Vector
+		v.Reset(kind)
+		if plugins.ParseText(&v, []byte(*d.Literal)) == nil {
+			d.Expression = ""
+		} else {
+			d.Literal = nil
+		}
+	}
+	d.IsNow = d.IsNow && (kind == plugins.KindDate || HasFraction(kind))
+	if d == (plugins.Default{}) {
+		return nil
+	}
+	return &d
+}
+
+// ReferentialAction returns the action of a plugins.ForeignKey for the words of a catalogue.
+func ReferentialAction(words string) string {
+	if action := strings.ToUpper(strings.ReplaceAll(words, "_", " ")); action != "NO ACTION" {
+		return action
+	}
+	return ""
+}
+
+var number = lazyregexp.New(`^[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?$`)
+
+// IsNumber reports whether a text is a numeric literal of SQL.
+func IsNumber(text string) bool { return number().MatchString(text) }

@@ -1,0 +1,160 @@
+package mysql
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/hex"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var _ sqlread.TableDefiner = (*Reader)(nil)
+
+// DefineTable implements sqlread.TableDefiner. The keys and defaults come from SHOW CREATE TABLE. It opens only this
+// table, has one form in all servers, and is the only source of the counter that MySQL 8 does not cache.
+func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table) (*sqlread.TableDefinition, error) {
+	conn, err := r.catalogConn(ctx, endpoint)
+	if err != nil {
+		return nil, err
+	}
+	const ofTable = " WHERE table_schema = COALESCE(NULLIF(?, ''), DATABASE()) AND table_name = ?"
+	row, err := conn.queryRow(ctx, "SELECT table_schema, table_name, table_type, table_comment, table_collation, VERSION() FROM information_schema.tables"+ofTable, t.Schema, t.Name)
+	if err != nil || row == nil {
+		return nil, err
+	}
+	d := &sqlread.TableDefinition{Definition: plugins.Definition{System: "mysql"}}
+	var tableType, version string
+	sqlconn.Scan(row, &d.Schema, &d.Name, &tableType, &d.Comment, &d.Collation, &version)
+	d.Product = pick(strings.Contains(version, "MariaDB"), "mariadb", "mysql")
+	isView := strings.Contains(tableType, "VIEW")
+
+	rows, err := conn.query(ctx, "SELECT column_name, column_type, collation_name, is_nullable, column_comment, extra FROM information_schema.columns"+
+		ofTable+" ORDER BY ordinal_position", t.Schema, t.Name)
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range rows {
+		d.Declared = append(d.Declared, r.declaredColumn(row, isView))
+	}
+	if isView {
+		d.Comment = "" // it is "VIEW"
+		return d, nil
+	}
+	row, err = conn.queryRow(ctx, "SHOW CREATE TABLE "+t.Quoted(quotes))
+	if isServerError(err, errTableDenied) {
+		d.Omit("primary key, indexes and defaults: the account has privileges only on columns of the table")
+		return d, nil
+	}
+	if err != nil || len(row) < 2 {
+		return nil, err
+	}
+	readCreateTable(d, sqlconn.Text(row[1]))
+	return d, nil
+}
+
+// declaredColumn converts a row of information_schema.columns.
+func (r *Reader) declaredColumn(row []*string, isView bool) sqlread.DeclaredColumn {
+	var c sqlread.DeclaredColumn
+	var nullable bool
+	var extra string
+	sqlconn.Scan(row, &c.Name, &c.Type, &c.Collation, &nullable, &c.Comment, &extra)
+	extra = strings.ToLower(extra)
+	c.Type = strings.TrimSuffix(c.Type, " /* mariadb-5.3 */") // the old storage format of times
+	c.NotNull, c.Hidden = !nullable, strings.Contains(extra, "invisible")
+	switch base := baseType(c.Type); base {
+	case "date", "datetime", "timestamp":
+		c.NullsBy = pick(r.zeroPolicy() == zeroNull, `"zeroDate": "null"`, "")
+	case "enum", "set":
+		if mayHideCharacters(c.Type, c.Collation) {
+			c.Type = ""
+			c.Omit("type", "the server shows the labels of its "+base+" with ?, which may stand for other characters")
+		}
+	case "float", "double":
+		if isView {
+			c.Type = base // the digits of a computed column are only a display width
+		}
+	}
+	if isView {
+		return c
+	}
+	if strings.Contains(extra, "auto_increment") {
+		c.Identity = &plugins.Identity{}
+	}
+	if strings.Contains(extra, "on update") {
+		c.Default = &plugins.Default{UpdatesToNow: true}
+	}
+	if strings.Contains(extra, "virtual") || strings.Contains(extra, "stored") || strings.Contains(extra, "persistent") {
+		c.Omit("expression", "a generated column becomes a plain one")
+	}
+	return c
+}
+
+// baseType returns the first word of a declared type.
+func baseType(declared string) string {
+	if end := strings.IndexAny(declared, "( "); end >= 0 {
+		return declared[:end]
+	}
+	return declared
+}
+
+// mayHideCharacters reports whether a text of the catalogue may differ from that of the table. The catalogue has three
+// bytes for a character, and shows ? for longer ones.
+func mayHideCharacters(text, collation string) bool {
+	return strings.Contains(text, "?") && slices.ContainsFunc([]string{"utf8mb4", "utf16", "utf32", "gb18030", "binary"},
+		func(charset string) bool { return strings.HasPrefix(collation, charset) })
+}
+
+// setDefault reads what follows DEFAULT.
+func setDefault(c *sqlread.DeclaredColumn, value clause) {
+	text, base := value.text(), baseType(c.Type)
+	isBytes := strings.HasSuffix(base, "binary") || strings.HasSuffix(base, "blob")
+	d := plugins.Default{Expression: text, UpdatesToNow: c.Default != nil}
+	for len(value.tokens) > 2 && value.is("(") { // MySQL 8 has DEFAULT (_utf8mb4'a') and DEFAULT (curdate())
+		inner, rest := value.group()
+		if len(rest.tokens) > 0 {
+			break
+		}
+		value = inner
+	}
+	if len(value.tokens) == 2 && strings.HasPrefix(value.tokens[0].Text, "_utf8") {
+		value = value.skip(1)
+	}
+	word := strings.ToLower(value.text())
+	switch name, digits, _ := strings.Cut(strings.TrimSuffix(word, ")"), "("); {
+	case word == "null":
+		return
+	case slices.Contains([]string{"current_timestamp", "now", "curdate", "curtime"}, name) && len(digits) <= 1:
+		d.IsNow = true
+	case len(value.tokens) == 1 && word[0] == '\'':
+		literal := unescape(value.text())
+		if c.NullsBy != "" && (strings.HasPrefix(literal, "0000-") || strings.Contains(literal, "-00")) {
+			return // the reader turns it into NULL
+		}
+		if mayHideCharacters(literal, pick(isBytes, "binary", c.Collation)) || isBytes && strings.ContainsFunc(literal, func(r rune) bool { return r > '~' }) {
+			c.Omit("default", "the server does not show it exactly")
+			return
+		}
+		d.Literal = new(pick(isBytes, base64.StdEncoding.EncodeToString([]byte(literal)), literal))
+	case strings.HasPrefix(word, "b'"):
+		if n, err := strconv.ParseUint(strings.Trim(word[1:], "'"), 2, 64); err == nil && base == "bit" {
+			d.Literal = new(strconv.FormatUint(n, 10))
+		}
+	case strings.HasPrefix(word, "0x"), strings.HasPrefix(word, "x'"):
+		if data, err := hex.DecodeString(strings.Trim(word[2:], "'")); err == nil && isBytes {
+			d.Literal = new(base64.StdEncoding.EncodeToString(data))
+		} else if err == nil && strings.HasPrefix(c.Collation, "utf8") {
+			d.Literal = new(string(data))
+		}
+	case name == "nextval":
+		c.Omit("default", "it needs a sequence")
+		return
+	case !isBytes && sqlread.IsNumber(word):
+		d.Literal = &word
+	}
+	c.Default = &d
+}
