@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -28,9 +29,11 @@ type Config struct {
 	Session         jsonsetting.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
 	BatchSize       int                 `json:"batchSize" level:"advanced" range:"1,200000" doc:"The most rows of one statement." doc.oracle:"The most rows of one array bind. At most 10,000 are used."`
 	EmptyAsNull     *bool               `json:"emptyAsNull" level:"advanced" doc:"Strings that are empty or only spaces become NULL in columns of numbers, dates and times. Otherwise their rows are dirty. It is true in FlinkX and DataX jobs."`
-	Names           string              `json:"names" level:"advanced" values:"target,keep" default:"target" doc:"With target, names from the source get the usual case of this database. With keep they stay as they are."`
 	ExactlyOnce     bool                `json:"exactlyOnce" level:"advanced" doc:"With false, weft writes no checkpoints, so the rows of a failed unit may be in the table twice."`
 	CheckpointTable string              `json:"checkpointTable" level:"advanced" doc:"The table of checkpoints, which weft creates beside the target."`
+	Create          string              `json:"create" values:"missing,never" doc:"missing creates the table if it does not exist. It is the default in jobs with tables, and never is the default in others."`
+	sqlddl.Settings
+	Names string `json:"names" level:"advanced" values:"target,keep" default:"target" doc:"target gives created tables, columns and indexes the usual case of the database. keep spells them as the source does."`
 
 	writes    Mode     // WriteMode, parsed
 	updateKey []string // UpdateKey or UniqueKey, parsed
@@ -52,6 +55,12 @@ type Ignored struct {
 const (
 	modeDirect  = "direct"
 	modeStaging = "staging"
+)
+
+// Values of the setting create.
+const (
+	createMissing = "missing"
+	createNever   = "never"
 )
 
 // maxBatchSize is the largest batchSize, FlinkX's own limit.
@@ -134,8 +143,20 @@ func (c *Config) Validate(endpoints []sqlconn.Endpoint, found []plugins.Finding,
 	if c.Staging() && !c.ExactlyOnce {
 		found = append(found, plugins.Misconfigured("exactlyOnce", "the staging table is swapped in once, which needs the checkpoints", "leave exactlyOnce out"))
 	}
+	found = append(found, c.validateCreate()...)
 	found = append(found, sqlconn.ValidateSeconds("queryTimeOut", c.QueryTimeOut)...)
 	return append(found, sqlconn.ValidateSeconds("connectTimeout", c.ConnectTimeout)...)
+}
+
+// validateCreate checks the settings of created tables.
+func (c *Config) validateCreate() []plugins.Finding {
+	found := append(c.Settings.Validate(), sqlconn.OneOf("create", cmp.Or(c.Create, createNever), createMissing, createNever)...)
+	found = append(found, sqlconn.OneOf("names", cmp.Or(c.Names, sqlddl.NamesTarget), sqlddl.NamesTarget, sqlddl.NamesKeep)...)
+	if c.Staging() && c.With(sqlddl.WithForeignKeys) {
+		found = append(found, plugins.Misconfigured("createWith", "mode staging swaps tables, which would lose their foreign keys",
+			"list the other parts in createWith, or use mode direct"))
+	}
+	return found
 }
 
 // OneEndpoint returns the only endpoint of a validated config.

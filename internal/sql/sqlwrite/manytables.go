@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -19,7 +20,7 @@ type TargetNames struct {
 
 // Target implements plugins.TableTarget.
 func (c *Config) Target(system sqlconn.System, names TargetNames, source plugins.Table) (plugins.Edits, string, error) {
-	if c.Names == "keep" {
+	if c.Names == sqlddl.NamesKeep {
 		names.FoldName = nil
 	}
 	edits, t, err := c.TargetOf(system, names.Naming, source)

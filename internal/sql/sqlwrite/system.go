@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -21,6 +22,8 @@ type System struct {
 	// RowCount returns the number of rows of a table from the catalogue. Only a database whose
 	// TableIdentity survives a TRUNCATE sets it.
 	RowCount func(ctx context.Context, c Conn, t sqlconn.Table) (int64, error)
+	// DDL returns the dialect in which a session creates tables. It does no I/O.
+	DDL func(s Session) sqlddl.Dialect
 }
 
 // SessionTagger tags the session that writes a split with a number. Any process can then find and end a

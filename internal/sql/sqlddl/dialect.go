@@ -1,0 +1,104 @@
+package sqlddl
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Query returns all rows of a query as texts; a nil is NULL.
+type Query func(ctx context.Context, query string, args ...any) ([][]*string, error)
+
+// Dialect is the types and the DDL of one server. Embed Standard for the methods that need nothing special.
+//
+// A statement need not be repeatable: the caller looks into the catalogue first, and again after an error.
+type Dialect interface {
+	Traits() Traits
+
+	// TypeOf returns the type that holds the values of a column from another system. inKey says that the column is part
+	// of a unique or foreign key, so that different texts must stay different.
+	TypeOf(c plugins.Column, inKey bool) Type
+	// Parse returns the Kind and the limits that the writer will find in a column of a declared type.
+	Parse(declared string) plugins.Column
+	// Holds reports whether a column of the declared type wide keeps every value of narrow, and the server can change
+	// narrow to wide. Most of the answer is that of the function Holds.
+	Holds(wide, narrow string) bool
+	// Default returns the SQL of a default for a column; "" if it cannot be translated. An Expression comes only from the
+	// same system. A Literal is in the canonical form of the column's Kind.
+	Default(c Column, d plugins.Default) string
+	// Fit adapts a design to the limits of the server, such as the size of rows and keys. It may change types that are
+	// not given, and remove indexes that are not unique, identities, defaults and comments. It reports each such step,
+	// and returns a Fail if the table cannot exist.
+	Fit(t *Table) []plugins.Finding
+
+	// Locate looks for a table. It is called for each table of a run, so it should be one query.
+	Locate(ctx context.Context, query Query, name sqlconn.Table) (Place, error)
+	// Inspect reads an existing table: Name, Type, NotNull and Default of its columns and whatever Alter needs, its Key,
+	// its Indexes, and Columns and Table of its ForeignKeys.
+	Inspect(ctx context.Context, query Query, name sqlconn.Table) (*Table, error)
+
+	// Create returns the statements that create a table with its key, defaults, identities and comments. The first is
+	// CREATE TABLE, and fails if the table exists. An identity must accept given values.
+	Create(t *Table) []string
+	// Alter returns the statements that change an existing table. The error says that the server cannot do it.
+	Alter(t *Table, changes []Change) ([]string, error)
+	// AddIndexes and AddForeignKeys return the statements that add these to a table.
+	AddIndexes(t *Table, indexes []plugins.Index) []string
+	AddForeignKeys(t *Table, keys []plugins.ForeignKey) []string
+	// AfterLoad returns repeatable statements that set the counters of identities above the largest value and to at
+	// least Identity.Next, but never back. It may add one that collects statistics, if rows are many enough.
+	AfterLoad(t *Table, rows int64) []string
+	// IsNameTaken reports whether an error says that an object of that name exists.
+	IsNameTaken(err error) bool
+}
+
+// Adopter is a Dialect whose servers differ in their types or collations.
+type Adopter interface {
+	// Adopt removes the types and collations that the server lacks from a definition of the same system, and reports them.
+	Adopt(ctx context.Context, query Query, d *plugins.Definition) ([]plugins.Finding, error)
+}
+
+// Traits are the plain facts of a Dialect.
+type Traits struct {
+	// System is the plugin's name, as in plugins.Definition.
+	System string
+	// Fold gives a name the usual case of the system; nil if it has none.
+	Fold func(name string) string
+	// NameLimit is the length of the longest name, in bytes, or with CountsCharacters in characters.
+	NameLimit        int
+	CountsCharacters bool
+	// IgnoresCase says that two columns cannot differ only in case.
+	IgnoresCase bool
+	// IndexNamesInSchema and ForeignKeyNamesInSchema say that such a name is unique in the schema, not only in its table.
+	IndexNamesInSchema, ForeignKeyNamesInSchema bool
+	// EmptyIsNull says that a column of texts or bytes cannot be NOT NULL, because an empty value is NULL.
+	EmptyIsNull bool
+	// Transactional says that a transaction can hold DDL.
+	Transactional bool
+	// ForeignKeysInCreate says that only CREATE TABLE takes foreign keys, and that the other table need not exist.
+	ForeignKeysInCreate bool
+	// RefersToAnyIndex says that a foreign key can refer to columns that are indexed, but not unique.
+	RefersToAnyIndex bool
+}
+
+// Type is the answer of Dialect.TypeOf.
+type Type struct {
+	Name, Collation string
+	// Warning says how the type differs from what a user expects: "the numbers become text, because ...". Limit names
+	// rare values that it refuses or changes: "texts with the character 0 make dirty rows". Columns with equal texts are
+	// reported together.
+	Warning, Limit string
+}
+
+// Place is the answer of Dialect.Locate.
+type Place struct {
+	// Identity is empty if the table is missing. It changes if the table is dropped and created again, but not if it is
+	// truncated. ALTER TABLE may change it.
+	Identity string
+	// CreateSchema is the statement that creates the table's schema, if that is missing. A system in which weft creates
+	// none returns an error that says what to type.
+	CreateSchema string
+	// Denied says why the account cannot create the missing table, if that is known.
+	Denied error
+}

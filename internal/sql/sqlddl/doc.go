@@ -1,0 +1,12 @@
+// Package sqlddl designs the table that a writer creates, and finds the changes that an existing table needs.
+// It has no driver and executes nothing. Package sqlwrite runs its statements.
+//
+//	Design    columns and Definition of a source, Settings -> Table, and every possible loss
+//	Compare   that Table, an existing one                  -> Changes
+//	Dialect   Table, Changes                               -> statements
+//
+// A Table is part of the plan. Each step of a run compares it with the catalogue, and does what is missing. So a
+// step can be repeated after a kill, and beside another run.
+//
+// No statement drops a table, a column or a row.
+package sqlddl

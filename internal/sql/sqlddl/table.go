@@ -1,0 +1,73 @@
+package sqlddl
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Table is a table in the words of the target. Design makes one, and Dialect.Inspect reads one.
+type Table struct {
+	Name    sqlconn.Table `json:"-"`
+	Comment string        `json:"comment,omitempty"`
+	// Collation is the default of the table.
+	Collation string   `json:"collation,omitempty"`
+	Columns   []Column `json:"columns"`
+	// Key is the primary key.
+	Key     []string        `json:"key,omitempty"`
+	Indexes []plugins.Index `json:"indexes,omitempty"`
+	// ForeignKeys of a design have the source's names in Schema, Table and References, because the other table may not
+	// exist yet. A Dialect gets and returns those of the target.
+	ForeignKeys []plugins.ForeignKey `json:"foreign_keys,omitempty"`
+}
+
+// Column is a column of a Table.
+type Column struct {
+	Name string `json:"name"`
+	// Type is the declared type, without a collation.
+	Type      string `json:"type"`
+	Collation string `json:"collation,omitempty"`
+	NotNull   bool   `json:"not_null,omitempty"`
+	Comment   string `json:"comment,omitempty"`
+	// Default is the SQL after DEFAULT.
+	Default  string            `json:"default,omitempty"`
+	Identity *plugins.Identity `json:"identity,omitempty"`
+	// Source is the reader's column, for Dialect.Fit.
+	Source plugins.Column `json:"-"`
+	// IsGiven says that the job or the source has declared the type, so that Dialect.Fit must keep it.
+	IsGiven bool `json:"given,omitempty"`
+	// Rest is a note of Dialect.Inspect for Dialect.Alter, such as attributes that a change must repeat.
+	Rest string `json:"-"`
+}
+
+// Column finds a column by its exact name, or else ignoring case; nil if there is none.
+func (t *Table) Column(name string) *Column {
+	i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == name })
+	if i < 0 {
+		i = slices.IndexFunc(t.Columns, func(c Column) bool { return strings.EqualFold(c.Name, name) })
+	}
+	if i < 0 {
+		return nil
+	}
+	return &t.Columns[i]
+}
+
+// ColumnsOf returns the names of an index's columns.
+func ColumnsOf(index plugins.Index) []string {
+	names := make([]string, len(index.Columns))
+	for i, c := range index.Columns {
+		names[i] = c.Name
+	}
+	return names
+}
+
+// Change is a column that a table gets, or whose type, NOT NULL or default changes.
+type Change struct {
+	// Old is the column as Dialect.Inspect has read it; nil if it is added.
+	Old *Column
+	// New is a copy of Old with a wider Type or without NotNull. If the source has lost the column, Default and Rest are
+	// empty, too.
+	New Column
+}
