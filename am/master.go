@@ -120,6 +120,7 @@ func New(o Options) *Master {
 	if o.Warnings == nil {
 		o.Warnings = new(job.Warnings)
 	}
+	o.Root = o.Root.Of(o.Spec)
 	m := &Master{o: o, start: time.Now(), folder: o.Root.Run(o.Run), events: newQueue[sched.Event](),
 		records: newQueue[journalEntry](), units: map[int][]plugins.Manifest{}, removed: -1}
 	m.snap = snapshotState{coordinator: &snapshot.Coordinator{}, calls: newQueue[func() []snapshot.Action]()}

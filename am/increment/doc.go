@@ -31,6 +31,9 @@
 // asks the source if the text does not decide. Names of targets that differ only in a time are one target
 // (targetname.go). A twin refuses the run, because a renamed job file would read all rows again (otherjobs.go).
 //
+// A table of a job with many tables sees only its own positions, and no name of a target is guessed for it
+// (manytables.go).
+//
 // # Which range
 //
 // The histories then decide the range (chooserange.go, removedrows.go):

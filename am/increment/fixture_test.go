@@ -28,6 +28,8 @@ type settings struct {
 
 	job, writer, day string
 	backFill         *job.Range
+	// isTable says that Table is one of many in its job.
+	isTable bool
 }
 
 func (*settings) Validate() []plugins.Finding { return nil }
@@ -134,6 +136,9 @@ func (s *site) options(c settings) Options {
 	if c.day != "" {
 		spec.Variables = map[string]string{"day": c.day}
 	}
+	if c.isTable {
+		spec.Table = &job.Table{Name: c.Table}
+	}
 	s.runs++
 	return Options{Spec: spec, Run: "r" + strconv.Itoa(s.runs), Registry: registry, Root: s.root}
 }
@@ -146,7 +151,7 @@ func (s *site) begin(o Options, newest string) (p *job.Plan, release func(), err
 	if err != nil {
 		return nil, nil, err
 	}
-	held, err := s.root.Hold(ctx, o.Spec.Name, start.SourceKey, start.Stream, hold.Owner{Run: o.Run})
+	held, err := s.root.Of(o.Spec).Hold(ctx, o.Spec.Name, start.SourceKey, start.Stream, hold.Owner{Run: o.Run})
 	s.must(err)
 	release = func() { s.must(held.Release(ctx)) }
 	if err := start.Begin(ctx, o); err != nil {
@@ -174,7 +179,7 @@ func (s *site) run(c settings, newest string) string {
 	}
 	s.must(err)
 	defer release()
-	s.must(s.root.Record(s.t.Context(), o.Spec.Name, p, *p.Increment))
+	s.must(s.root.Of(o.Spec).Record(s.t.Context(), o.Spec.Name, p, *p.Increment))
 	return p.StartLocation + "-" + p.Until
 }
 

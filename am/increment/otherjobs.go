@@ -20,25 +20,57 @@ type twin struct {
 
 func (t twin) key() string { return t.job + "/" + t.Stream.Key() }
 
-// findTwins returns the twins that may have moved rows of this run above a location. Above the beginning
-// only those count that weft position set has tied to this job. It reads one file for each source of each
-// job, and all positions only of a job with such a source.
-func (s *search) findTwins(ctx context.Context, above string) (twins []twin, err error) {
-	if s.Stream.Target.Name == "" {
-		return nil, nil
+// isTwin reports whether a position of a job shares a source with this run, and is not found by its search.
+func (s *search) isTwin(name string, p checkpoint.Position) bool {
+	if p.Stream == nil || name == job.ID(s.Spec.Name) && strings.EqualFold(p.Stream.Source.Column, s.Stream.Source.Column) {
+		return false
 	}
+	return len(s.twinOf(name, p).tables) > 0
+}
+
+func (s *search) twinOf(name string, p checkpoint.Position) twin {
+	matches, _ := matchSources(sourcesOf(s.Stream), sourcesOf(p.Stream))
+	return twin{tablePosition{p, matches, true}, name}
+}
+
+// findTwins returns the twins that may have moved rows of this run above a location. Above the beginning
+// only those count that weft position set has tied to this job.
+func (s *search) findTwins(ctx context.Context, above string) (twins []twin, err error) {
+	var candidates []twin
+	switch {
+	case s.Stream.Target.Name == "":
+	case s.isTable():
+		candidates, err = s.tableCandidates(ctx, above)
+	default:
+		candidates, err = s.candidates(ctx)
+	}
+	for _, t := range candidates {
+		if t.Location == "" || !s.sameServers(ctx, t.Stream) {
+			continue
+		}
+		if above != "" && !slices.Contains(s.Stream.Follows, t.key()) && !slices.Contains(t.Stream.Follows, job.ID(s.Spec.Name)+"/"+s.Stream.Key()) {
+			continue
+		}
+		moved, err := s.hasMovedRows(ctx, t, above)
+		if err != nil {
+			return nil, err
+		}
+		if moved {
+			twins = append(twins, t)
+		}
+	}
+	return twins, err
+}
+
+// candidates returns the positions for which isTwin is true. It reads one file for each source of each job, and all
+// positions only of a job with such a source.
+func (s *search) candidates(ctx context.Context) (list []twin, err error) {
 	names, err := s.Root.Jobs(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range names {
-		isTwin := func(p checkpoint.Position) bool {
-			if p.Stream == nil || name == job.ID(s.Spec.Name) && strings.EqualFold(p.Stream.Source.Column, s.Stream.Source.Column) {
-				return false
-			}
-			matches, _ := matchSources(sourcesOf(s.Stream), sourcesOf(p.Stream))
-			return len(matches) > 0
-		}
+		isTwin := func(p checkpoint.Position) bool { return s.isTwin(name, p) }
 		if name == job.ID(s.Spec.Name) && !slices.ContainsFunc(s.jobPositions, isTwin) {
 			continue
 		}
@@ -54,24 +86,12 @@ func (s *search) findTwins(ctx context.Context, above string) (twins []twin, err
 			return nil, err
 		}
 		for _, p := range all {
-			if !isTwin(p) || p.Location == "" || !s.sameServers(ctx, p.Stream) {
-				continue
-			}
-			matches, _ := matchSources(sourcesOf(s.Stream), sourcesOf(p.Stream))
-			t := twin{tablePosition{p, matches, true}, name}
-			if above != "" && !slices.Contains(s.Stream.Follows, t.key()) && !slices.Contains(p.Stream.Follows, job.ID(s.Spec.Name)+"/"+s.Stream.Key()) {
-				continue
-			}
-			moved, err := s.hasMovedRows(ctx, t, above)
-			if err != nil {
-				return nil, err
-			}
-			if moved {
-				twins = append(twins, t)
+			if isTwin(p) {
+				list = append(list, s.twinOf(name, p))
 			}
 		}
 	}
-	return twins, nil
+	return list, nil
 }
 
 // hasMovedRows reports whether a twin has moved a row of this run to its target.
@@ -103,6 +123,9 @@ func (t twin) hasColumn(s *job.Stream) bool {
 // cannot double rows gets a warning.
 func (s *search) refuseTwins(ctx context.Context) error {
 	if s.Stream.Source.Reread == plugins.RereadAll || s.Spec.AcceptDeleted && s.Spec.Range != nil {
+		return nil
+	}
+	if s.isTable() && s.Location == "" && s.hasBegun() { // an empty table must not cost a search in each run
 		return nil
 	}
 	twins, err := s.findTwins(ctx, s.Location)

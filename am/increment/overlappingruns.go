@@ -27,7 +27,7 @@ func fingerprint(positions []checkpoint.Position) string {
 // Outdated reports whether a position of the source has changed since FindStart, for example because the
 // previous holder has advanced it. The caller holds the position.
 func (start *StartPoint) Outdated(ctx context.Context, o Options) (bool, error) {
-	now, err := o.Root.Positions(ctx, o.Spec.Name, start.SourceKey)
+	now, err := o.Root.Of(o.Spec).Positions(ctx, o.Spec.Name, start.SourceKey)
 	return fingerprint(now) != start.found, err
 }
 
@@ -37,12 +37,12 @@ func (start *StartPoint) Begin(ctx context.Context, o Options) error {
 		return nil
 	}
 	if old := start.adopted; old != nil && old.Run != start.setBy {
-		if err := o.Root.BeginStream(ctx, o.Spec.Name, start.SourceKey, *old); err != nil {
+		if err := o.Root.Of(o.Spec).BeginStream(ctx, o.Spec.Name, start.SourceKey, *old); err != nil {
 			return err
 		}
 	}
 	begun := checkpoint.Position{Location: start.Location, Run: start.setBy, Stream: start.Stream, History: start.History, Recorded: true}
-	if err := o.Root.BeginStream(ctx, o.Spec.Name, start.SourceKey, begun); err != nil {
+	if err := o.Root.Of(o.Spec).BeginStream(ctx, o.Spec.Name, start.SourceKey, begun); err != nil {
 		return err
 	}
 	return start.checkOthers(ctx, o)
@@ -86,7 +86,7 @@ func (start *StartPoint) checkOthers(ctx context.Context, o Options) (err error)
 	}
 	for _, p := range steps {
 		if other := p.position.Stream; p.last {
-			if err := o.Root.RefuseHeld(ctx, o.Spec.Name, cmp.Or(other.SourceKey, start.SourceKey), other, o.Run); err != nil {
+			if err := s.Root.RefuseHeld(ctx, o.Spec.Name, cmp.Or(other.SourceKey, start.SourceKey), other, o.Run); err != nil {
 				return err
 			}
 		}

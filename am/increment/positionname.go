@@ -21,6 +21,9 @@ func (s *search) findByName(ctx context.Context) error {
 			return s.refuseOtherTarget(ctx, p)
 		}
 	}
+	if s.isTable() {
+		return s.beginNamed(ctx)
+	}
 	shared := s.shared()
 	if s.old != nil && shared == nil {
 		s.claimOld()
@@ -105,12 +108,15 @@ func (s *search) followName() error {
 func (s *search) refuseOtherTarget(ctx context.Context, p checkpoint.Position) error {
 	was, is := p.Stream.Target, s.Stream.Target
 	sameName := p.Stream.Writer == s.Stream.Writer && withoutDigits(namePattern(was.Name)) == withoutDigits(namePattern(is.Name))
+	if s.isTable() {
+		sameName = !s.differsBeyondDigits(p.Stream)
+	}
 	if p.Stream.Source.Name == "" || p.Location == "" || sameName && sameTargetServer(ctx, was, is) {
 		return nil
 	}
 	text := fmt.Sprintf("position %s is at %s for %s, and this run has %s: it would not get the rows up to there", p.Stream.ID, p.Location, differences(p.Stream, s.Stream), differences(s.Stream, p.Stream))
 	for _, value := range s.Spec.Variables {
-		if strings.Contains(fmt.Sprint(is), value) && !strings.Contains(fmt.Sprint(was), value) && !hasTime(value) {
+		if !s.isTable() && strings.Contains(fmt.Sprint(is), value) && !strings.Contains(fmt.Sprint(was), value) && !hasTime(value) {
 			s.Warnings = append(s.Warnings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPosition, Key: "positionName", Text: text,
 				Hint: "if each target needs all rows, put the variable into positionName"})
 			return nil

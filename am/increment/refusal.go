@@ -71,15 +71,19 @@ func differences(s, other *job.Stream) string {
 
 // setCommand returns the command that lets the job continue after a location.
 func (s *search) setCommand(location string) string {
-	return s.Spec.Command("position set", "--at", job.ShellWord(location), s.rootOption())
+	return s.Spec.Command("position set", "--at", job.ShellWord(location), s.placeOptions())
 }
 
 // resetCommand returns the command that lets the job begin again.
-func (s *search) resetCommand() string { return s.Spec.Command("position reset", s.rootOption()) }
+func (s *search) resetCommand() string { return s.Spec.Command("position reset", s.placeOptions()) }
 
-func (s *search) rootOption() string {
-	if s.OnCluster {
-		return "--cluster"
+// placeOptions say where the position is.
+func (s *search) placeOptions() (options string) {
+	if s.isTable() {
+		options = "--table " + job.ShellWord(s.Spec.Table.Name) + " "
 	}
-	return "--state-dir " + job.ShellWord(s.Root.Dir)
+	if s.OnCluster {
+		return options + "--cluster"
+	}
+	return options + "--state-dir " + job.ShellWord(s.Root.Dir)
 }

@@ -68,7 +68,7 @@ func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
 		return nil, fatal(plugins.ReasonConfig, "--from, --until: plugin %s cannot read a range", o.Spec.Reader.Plugin)
 	}
 	if s.Stream == nil {
-		p, err := o.Root.Position(ctx, o.Spec.Name, s.SourceKey)
+		p, err := s.Root.Position(ctx, o.Spec.Name, s.SourceKey)
 		s.Location, s.setBy = p.Location, p.Run
 		return s.StartPoint, err
 	}
@@ -100,6 +100,7 @@ func newSearch(ctx context.Context, o Options) (*search, error) {
 
 func searchOf(o Options, start *StartPoint, reader plugins.Reader) *search {
 	s := &search{Options: o, StartPoint: start, reader: reader, starts: map[string]watermarks{}}
+	s.Root = o.Root.Of(o.Spec)
 	s.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	s.comparer, _ = plugins.As[plugins.IncrementComparer](reader)
 	s.ranges, _ = plugins.As[plugins.RangeReader](reader)
@@ -225,6 +226,9 @@ func NewestValue(ctx context.Context, o Options, start *StartPoint) (until strin
 
 // otherTarget reports whether a stream certainly has another target than this run.
 func (s *search) otherTarget(was *job.Stream) bool {
+	if s.isTable() {
+		return s.differsBeyondDigits(was)
+	}
 	a, b := namePattern(was.Target.Name), namePattern(s.Stream.Target.Name)
 	if s.writesFolder {
 		return a != b // a folder is the same for every plugin, and its case matters
@@ -253,6 +257,9 @@ func (s *search) samePlaces(ctx context.Context, p checkpoint.Position) (same bo
 // sameTarget is sameButForTimes for the run that set p and this one. It reads the plan of that
 // run only if its time decides.
 func (s *search) sameTarget(ctx context.Context, p checkpoint.Position, was, is string) bool {
+	if s.isTable() {
+		return sameButForDays(was, is, s.Spec.Variables)
+	}
 	now := time.Now()
 	if same := sameButForTimes(was, is, time.Time{}, now); same || p.Run == "" {
 		return same

@@ -34,7 +34,7 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 	if err := s.findPosition(ctx); err != nil && plugins.ReasonOf(err) != plugins.ReasonPosition {
 		return "", p, err
 	}
-	held, err := o.Root.Hold(ctx, o.Spec.Name, s.SourceKey, s.Stream, hold.Owner{Run: operator})
+	held, err := s.Root.Hold(ctx, o.Spec.Name, s.SourceKey, s.Stream, hold.Owner{Run: operator})
 	if err != nil {
 		return "", p, err
 	}
@@ -49,7 +49,7 @@ func SetPosition(ctx context.Context, o Options, value string) (was string, p ch
 	s.Stream.Earlier = slices.DeleteFunc(slices.Clone(s.Stream.Earlier), func(step job.Step) bool { return watermarksOf(step.Location, s.Stream).exceeds(to) })
 	p.Run, p.Stream, p.History = operator, s.Stream, s.historyUpTo(to)
 	p.Append(job.Increment{Kind: job.SetByHand, Planned: time.Now().UTC(), From: s.Location, Until: p.Location, Source: historyFields(s.Stream.Source)})
-	return s.Location, p, o.Root.SetPosition(ctx, o.Spec.Name, s.SourceKey, p)
+	return s.Location, p, s.Root.SetPosition(ctx, o.Spec.Name, s.SourceKey, p)
 }
 
 // overrule notes all other positions that could stop or advance the job. A new position takes over the

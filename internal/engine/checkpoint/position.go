@@ -20,6 +20,8 @@ import (
 //	jobs/<job>/<source>/streams/<id>/owner/          the run that reads it; see package hold
 //	jobs/<job>/<source>/position.json                the one that was set last, which is
 //	                                                 the only one that weft 9dbf081 knows
+//
+// A job with many tables has tables/<job>/<table>/ in the place of jobs/<job>/.
 type Position struct {
 	// Location is exclusive: plugins.Setup.StartLocation. It is empty for a stream of
 	// which no run has succeeded.
@@ -32,17 +34,63 @@ type Position struct {
 	// has set the position, and has kept no history.
 	History  []job.Increment `json:"history,omitempty"`
 	Recorded bool            `json:"recorded,omitempty"`
+	// Table is the table of a job with many tables.
+	Table string `json:"table,omitempty"`
 }
 
 const (
 	positionName = "position.json"
 	streamsName  = "streams"
 	ownerName    = "owner"
+
+	tablesOfJobsName = "tables"
 )
+
+// Of returns the root with the positions of a job, or of its table.
+func (r Root) Of(spec *job.Spec) Root {
+	if spec.Table != nil {
+		r.Table = spec.Table.Name
+	}
+	return r
+}
+
+// jobsDir has a folder for each job with positions.
+func (r Root) jobsDir() string {
+	if r.Table != "" {
+		return path.Join(r.Dir, tablesOfJobsName)
+	}
+	return path.Join(r.Dir, "jobs")
+}
+
+// jobDir has a folder for each source of a job, or of its table.
+func (r Root) jobDir(name string) string {
+	if r.Table != "" {
+		return path.Join(r.jobsDir(), job.ID(name), job.ID(r.Table))
+	}
+	return path.Join(r.jobsDir(), job.ID(name))
+}
+
+// JobsWithTables is Jobs for the jobs with many tables.
+func (r Root) JobsWithTables(ctx context.Context) ([]string, error) {
+	return r.names(ctx, path.Join(r.Dir, tablesOfJobsName))
+}
+
+// TablesOfJob returns the names of the folders of a job's tables with positions. Each can stand for Root.Table.
+func (r Root) TablesOfJob(ctx context.Context, name string) ([]string, error) {
+	return r.names(ctx, path.Join(r.Dir, tablesOfJobsName, job.ID(name)))
+}
+
+func (r Root) names(ctx context.Context, dir string) (names []string, err error) {
+	entries, err := r.FS.List(ctx, dir)
+	for _, e := range entries {
+		names = append(names, e.Name)
+	}
+	return names, ignoreAbsent(err)
+}
 
 // positions returns the folder of a job's positions. For sourceKey, see job.Plan.
 func (r Root) positions(name, sourceKey string) Folder {
-	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "jobs", job.ID(name), job.ID(sourceKey))}
+	return Folder{FS: r.FS, Dir: path.Join(r.jobDir(name), job.ID(sourceKey))}
 }
 
 // streamFolder returns the folder of a stream's position. For nil it returns the one that weft 9dbf081 uses.
@@ -106,7 +154,7 @@ func (r Root) streams(ctx context.Context, name, dir string) ([]Position, error)
 
 // AllPositions returns a job's positions for all sources, except those of weft 9dbf081.
 func (r Root) AllPositions(ctx context.Context, name string) ([]Position, error) {
-	dir := path.Join(r.Dir, "jobs", job.ID(name))
+	dir := r.jobDir(name)
 	entries, err := r.FS.List(ctx, dir)
 	if err != nil {
 		return nil, ignoreAbsent(err)
@@ -124,16 +172,12 @@ func (r Root) AllPositions(ctx context.Context, name string) ([]Position, error)
 
 // Jobs returns the names of the folders of all jobs that have positions. Each can stand for the name of its job.
 func (r Root) Jobs(ctx context.Context) (names []string, err error) {
-	entries, err := r.FS.List(ctx, path.Join(r.Dir, "jobs"))
-	for _, e := range entries {
-		names = append(names, e.Name)
-	}
-	return names, ignoreAbsent(err)
+	return r.names(ctx, r.jobsDir())
 }
 
 // NewestPositions returns the position that was set last for each source of a job.
 func (r Root) NewestPositions(ctx context.Context, name string) (list []Position, err error) {
-	dir := path.Join(r.Dir, "jobs", job.ID(name))
+	dir := r.jobDir(name)
 	entries, err := r.FS.List(ctx, dir)
 	for _, e := range entries {
 		p, err := r.position(ctx, name, Folder{FS: r.FS, Dir: path.Join(dir, e.Name)})
@@ -186,7 +230,7 @@ func (r Root) StreamPosition(ctx context.Context, name, sourceKey string, s *job
 // be repeated.
 func (r Root) SetPosition(ctx context.Context, name, sourceKey string, p Position) error {
 	if p.Stream != nil {
-		if err := r.setPosition(ctx, name, r.streamFolder(name, sourceKey, p.Stream), p); err != nil {
+		if err := r.setPosition(ctx, name, r.streamFolder(name, sourceKey, p.Stream), p); err != nil || r.Table != "" {
 			return err
 		}
 	}
@@ -198,6 +242,7 @@ func (r Root) setPosition(ctx context.Context, name string, f Folder, p Position
 	if err := fsys.MkdirAll(ctx, r.FS, f.Dir, dirPerm); err != nil {
 		return fmt.Errorf("set position of job %s: %w", name, err)
 	}
+	p.Table = r.Table
 	return f.put(ctx, positionName, &p, r.FS.Rename)
 }
 

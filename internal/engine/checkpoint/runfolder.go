@@ -197,6 +197,8 @@ func ignoreAbsent(err error) error {
 type Root struct {
 	FS  fsys.FS
 	Dir string
+	// Table, if set, selects the positions of this table in jobs with many tables.
+	Table string
 }
 
 // Run returns the folder of a run. The id is mapped by job.ID.
