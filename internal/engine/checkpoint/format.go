@@ -11,9 +11,29 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Format is the version of the run folder layout. This program reads and writes no other.
-// Increase it with every incompatible change.
-const Format = 1
+// The versions of the run folder layout. A folder gets the oldest one that can hold its job, so that an older weft
+// can continue it. Add one for each change that an older weft would misread.
+const (
+	firstFormat = 1
+	// Format is the newest one. It adds many tables and transforms.
+	Format = 2
+)
+
+// formatOf returns the oldest format in which no weft ignores a part of the job.
+func formatOf(s *job.Spec) int {
+	if s.HasTables() || len(s.Transforms) > 0 {
+		return Format
+	}
+	return firstFormat
+}
+
+// raiseFormat must precede the storing of a spec.
+func (f Folder) raiseFormat(ctx context.Context, s *job.Spec) error {
+	if formatOf(s) == firstFormat {
+		return nil
+	}
+	return f.put(ctx, formatName, &format{Format: formatOf(s)}, f.FS.Rename)
+}
 
 // formatName is the file that holds the version. A folder without it is older than 1.
 const formatName = "format.json"
@@ -33,8 +53,8 @@ var (
 		Hint: "nothing was changed; continue with the version of weft that made it, or submit the job with a new --run-id"}
 )
 
-// CheckFormat returns ErrNewer or ErrOlder if the run folder has another format. A new
-// folder without a spec is accepted.
+// CheckFormat returns ErrNewer or ErrOlder if the run folder has an unknown format. A new
+// folder without a spec is accepted, and so is that of a table, whose parent has been checked.
 func (f Folder) CheckFormat(ctx context.Context) error {
 	found, err := get[format](ctx, f, formatName)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -48,7 +68,7 @@ func (f Folder) CheckFormat(ctx context.Context) error {
 		return err
 	case found.Format > Format:
 		return fmt.Errorf("run folder %s has format %d, this weft knows %d: %w", f.Dir, found.Format, Format, ErrNewer)
-	case found.Format < Format:
+	case found.Format < firstFormat:
 		return fmt.Errorf("run folder %s has format %d, this weft knows %d: %w", f.Dir, found.Format, Format, ErrOlder)
 	}
 	return nil
@@ -59,7 +79,7 @@ func (f Folder) putFormat(ctx context.Context) error {
 	if _, err := f.FS.Stat(ctx, path.Join(f.Dir, specName)); err == nil {
 		return nil
 	}
-	err := f.putNew(ctx, formatName, &format{Format: Format})
+	err := f.putNew(ctx, formatName, &format{Format: firstFormat})
 	if errors.Is(err, fs.ErrExist) {
 		return nil
 	}

@@ -65,13 +65,26 @@ func (f Folder) Create(ctx context.Context) error {
 func (f Folder) DirtyDir() string { return path.Join(f.Dir, dirtyName) }
 
 // PutSpec stores the spec of a new run. fs.ErrExist if the run has one.
-func (f Folder) PutSpec(ctx context.Context, s *job.Spec) error { return f.putNew(ctx, specName, s) }
+func (f Folder) PutSpec(ctx context.Context, s *job.Spec) error {
+	if err := f.raiseFormat(ctx, s); err != nil {
+		return err
+	}
+	return f.putNew(ctx, specName, s)
+}
 
 // Spec returns the run's spec; fs.ErrNotExist if it has none.
-func (f Folder) Spec(ctx context.Context) (*job.Spec, error) { return get[job.Spec](ctx, f, specName) }
+func (f Folder) Spec(ctx context.Context) (*job.Spec, error) {
+	if parent, ok := f.Parent(); ok {
+		return f.specOfTable(ctx, parent)
+	}
+	return get[job.Spec](ctx, f, specName)
+}
 
 // ReplaceSpec stores the spec of a run that starts again.
 func (f Folder) ReplaceSpec(ctx context.Context, s *job.Spec) error {
+	if err := f.raiseFormat(ctx, s); err != nil {
+		return err
+	}
 	return f.put(ctx, specName, s, f.FS.Rename)
 }
 
@@ -160,7 +173,7 @@ func (f Folder) put(ctx context.Context, name string, v any, rename func(context
 
 func encode(name string, v any) ([]byte, error) {
 	marshal := func(v any) ([]byte, error) { return json.MarshalIndent(v, "", " ") }
-	if name == planName {
+	if name == planName || name == tableListName {
 		marshal = json.Marshal // a plan may list millions of files, and indenting copies it
 	}
 	data, err := marshal(v)
@@ -193,6 +206,7 @@ func ignoreAbsent(err error) error {
 // and ~/.weft locally.
 //
 //	<root>/runs/<run id>/          a run folder
+//	<root>/known-tables/<job>.json the source tables of the newest run of a job with many tables
 //	<root>/jobs/<job>/<source>/    the positions of an incremental job; see Position
 type Root struct {
 	FS  fsys.FS
@@ -201,9 +215,14 @@ type Root struct {
 	Table string
 }
 
-// Run returns the folder of a run. The id is mapped by job.ID.
+const runsName = "runs"
+
+// Run returns the folder of a run, or of one of its tables. Any other id is mapped by job.ID.
 func (r Root) Run(id string) Folder {
-	return Folder{FS: r.FS, Dir: path.Join(r.Dir, "runs", job.ID(id))}
+	if parent, _, ok := job.CutTableRun(id); ok {
+		return r.Run(parent).Table(id)
+	}
+	return Folder{FS: r.FS, Dir: path.Join(r.Dir, runsName, job.ID(id))}
 }
 
 // keyName holds the run's key, which seals the secrets in spec.json. Only the
@@ -221,6 +240,7 @@ func (f Folder) PutKey(ctx context.Context, key []byte) error {
 
 // Key returns the run's key; fs.ErrNotExist if it has none.
 func (f Folder) Key(ctx context.Context) ([]byte, error) {
+	f, _ = f.Parent()
 	return fsys.ReadFile(ctx, f.FS, path.Join(f.Dir, keyName), 1<<10)
 }
 

@@ -90,6 +90,7 @@ func (f Folder) Since(ctx context.Context, moment time.Time) (time.Duration, err
 
 // Changes returns the changes of settings from all resumes so far.
 func (f Folder) Changes(ctx context.Context) (job.Changes, error) {
+	f, _ = f.Parent()
 	_, newest, err := f.NewestSubmission(ctx)
 	if newest == nil || err != nil {
 		return job.Changes{}, err

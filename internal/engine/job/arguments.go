@@ -13,7 +13,17 @@ import (
 // noteVariables stores the values that were put into reader and writer, and the arguments that name
 // the job. It leaves out each value that also occurs in a secret.
 func (l *loader) noteVariables() {
-	sides := func(s *Spec) []byte { return slices.Concat(s.Reader.Config, s.Writer.Config) }
+	sides := func(s *Spec) []byte {
+		text := slices.Concat(s.Reader.Config, s.Writer.Config)
+		for _, r := range s.Rules {
+			for _, edits := range []Edits{r.Reader, r.Writer} {
+				for _, value := range edits {
+					text = append(text, value...)
+				}
+			}
+		}
+		return text
+	}
 	clear, masked := sides(l.spec), sides(l.spec.Masked())
 	isSecret := func(name, value string) bool {
 		return secretKey().MatchString(name) || bytes.Count(clear, []byte(value)) != bytes.Count(masked, []byte(value))

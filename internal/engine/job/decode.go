@@ -38,13 +38,10 @@ func Decode(raw json.RawMessage, config plugins.Config, dialect plugins.Dialect)
 
 // config decodes and validates.
 func (d *decoder) config(n *jsontree.Node, config plugins.Config) []issue {
-	if c, ok := config.(plugins.DialectConfig); ok {
-		c.DefaultsOf(d.dialect)
-	}
 	if n == nil {
 		n = &jsontree.Node{Kind: jsontree.Object}
 	}
-	d.value(n, reflect.ValueOf(config).Elem(), "")
+	d.fill(n, config)
 	if failed(d.issues) {
 		return d.issues // Validate would only add follow-up errors
 	}
@@ -54,6 +51,14 @@ func (d *decoder) config(n *jsontree.Node, config plugins.Config) []issue {
 		}
 	}
 	return d.issues
+}
+
+// fill decodes without validating.
+func (d *decoder) fill(n *jsontree.Node, config plugins.Config) {
+	if c, ok := config.(plugins.DialectConfig); ok {
+		c.DefaultsOf(d.dialect)
+	}
+	d.value(n, reflect.ValueOf(config).Elem(), "")
 }
 
 func failed(list []issue) bool {

@@ -97,7 +97,8 @@ func hintForFile(path string, err error) string {
 // Parse is Load for a text in memory. file is used in diagnostics and as the default job name.
 func Parse(file string, text []byte, o LoadOptions) (*Spec, []Diagnostic) {
 	text = plainText(text)
-	l := &loader{LoadOptions: o, origin: &origin{file: file, text: text}, configs: make(map[string]reflect.Type)}
+	l := &loader{LoadOptions: o, origin: &origin{file: file, text: text}, configs: make(map[string]reflect.Type),
+		parameters: make(map[string]*jsontree.Node)}
 	l.setDefaults()
 	raw, _ := jsontree.Parse(text, jsontree.Lenient)
 	l.detection = l.detect(raw)
@@ -142,9 +143,11 @@ type loader struct {
 	early        []Diagnostic
 	badVariables []place // variables without a value, in the original text
 	issues       []issue
-	guess        []issue                 // the note about a guessed dialect
-	core         *jsontree.Node          // settings of DataX's engine; nil without
-	configs      map[string]reflect.Type // of "reader" and "writer"
+	guess        []issue                   // the note about a guessed dialect
+	core         *jsontree.Node            // settings of DataX's engine; nil without
+	configs      map[string]reflect.Type   // of "reader" and "writer"
+	parameters   map[string]*jsontree.Node // of "reader" and "writer"
+	hasRules     bool                      // the content has "tables"
 	spec         *Spec
 }
 

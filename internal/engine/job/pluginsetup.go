@@ -47,6 +47,16 @@ func (s *Spec) NewWriter(registry *plugins.Registry, run string, plan *Plan, log
 	return p.NewWriter(config, setup)
 }
 
+// WriterConfig returns the validated settings of the writer.
+func (s *Spec) WriterConfig(registry *plugins.Registry) (plugins.Config, error) {
+	p, ok := registry.Writer(s.Writer.Plugin)
+	if !ok {
+		return nil, s.Writer.unknown("writes")
+	}
+	config := p.NewWriterConfig()
+	return config, s.Writer.decode(config, s.Dialect)
+}
+
 // Close closes a reader or a writer. It stores a failure in err, unless that has an earlier one.
 func Close(what string, plugin io.Closer, err *error) {
 	if cerr := plugin.Close(); *err == nil && cerr != nil {
@@ -85,10 +95,8 @@ func (s Side) decode(config plugins.Config, dialect plugins.Dialect) error {
 // setup decodes the settings of one side into config and returns the plugin's Setup. Each
 // plugin value gets its own copy of the settings.
 func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, log *slog.Logger) (plugins.Setup, error) {
-	zone, err := time.LoadLocation(s.Setting.Zone)
-	if err != nil {
-		return plugins.Setup{}, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
-			Op: "time zone " + s.Setting.Zone, Err: err}
+	if s.HasTables() {
+		return plugins.Setup{}, errHasTables
 	}
 	if plan == nil {
 		plan = &Plan{}
@@ -98,6 +106,15 @@ func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, l
 	}
 	if err := side.decode(config, s.Dialect); err != nil {
 		return plugins.Setup{}, err
+	}
+	return s.newSetup(run, plan, log)
+}
+
+func (s *Spec) newSetup(run string, plan *Plan, log *slog.Logger) (plugins.Setup, error) {
+	zone, err := time.LoadLocation(s.Setting.Zone)
+	if err != nil {
+		return plugins.Setup{}, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig,
+			Op: "time zone " + s.Setting.Zone, Err: err}
 	}
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)

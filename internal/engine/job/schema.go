@@ -21,7 +21,13 @@ const variablePattern = `\$\{`
 // It checks native jobs. Jobs of FlinkX and DataX pass, because their rules forgive nearly everything.
 func Schema(list []plugins.Plugin) map[string]any {
 	definitions := schema{}
-	content := closed(schema{"reader": sideSchema(list, "reader", definitions), "writer": sideSchema(list, "writer", definitions)}, "reader", "writer")
+	reader, readerNeeds := sideSchema(list, "reader", definitions)
+	writer, writerNeeds := sideSchema(list, "writer", definitions)
+	tables := schema{"description": "Rules that select many tables. The first rule that matches a table takes it.",
+		"type": "array", "minItems": 1, "items": withKeys(schema{"type": "object"}, describe(&ruleShape{}))}
+	content := closed(schema{"reader": reader, "writer": writer, "tables": tables}, "reader", "writer")
+	// With rules, the settings are complete only for each table.
+	content["if"], content["else"] = schema{"required": []string{"tables"}}, schema{"properties": schema{"reader": readerNeeds, "writer": writerNeeds}}
 	content["patternProperties"] = schema{"^transformer$": schema{"maxItems": 0}}
 	job := closed(schema{
 		"content": schema{"description": "One reader and one writer.", "type": "array", "minItems": 1, "maxItems": 1, "items": content},
@@ -49,10 +55,10 @@ func closed(properties schema, required ...string) schema {
 	return schema{"type": "object", "properties": properties, "additionalProperties": false, "required": append([]string{}, required...)}
 }
 
-// sideSchema lets the name select the parameters, which it adds to definitions.
-func sideSchema(list []plugins.Plugin, side string, definitions schema) schema {
+// sideSchema lets the name select the parameters, which it adds to definitions. needs demands the required ones.
+func sideSchema(list []plugins.Plugin, side string, definitions schema) (s, needs schema) {
 	var names, summaries []string
-	var cases []any
+	cases, required := []any{true}, []any{true} // they must not be empty
 	patterns := []string{variablePattern}
 	for _, p := range list {
 		if side == "reader" && p.NewReader == nil || side == "writer" && p.NewWriter == nil {
@@ -68,19 +74,20 @@ func sideSchema(list []plugins.Plugin, side string, definitions schema) schema {
 		names, summaries, patterns = append(names, p.Name), append(summaries, p.Summary), append(patterns, pattern)
 		parameter := withKeys(schema{}, describeSide(p, side))
 		definitions[p.Name+"-"+side] = parameter
-		then := schema{"properties": schema{"parameter": schema{"$ref": "#/definitions/" + p.Name + "-" + side}}}
-		if parameter["allOf"] != nil {
-			then["required"] = []string{"parameter"}
+		isPlugin := schema{"required": []string{"name"}, "properties": schema{"name": schema{"pattern": pattern}}}
+		cases = append(cases, schema{"if": isPlugin, "then": schema{"properties": schema{"parameter": schema{"$ref": "#/definitions/" + p.Name + "-" + side}}}})
+		if keys := parameter["allOf"]; keys != nil {
+			delete(parameter, "allOf")
+			required = append(required, schema{"if": isPlugin, "then": schema{"required": []string{"parameter"}, "properties": schema{"parameter": schema{"allOf": keys}}}})
 		}
-		cases = append(cases, schema{"if": schema{"required": []string{"name"}, "properties": schema{"name": schema{"pattern": pattern}}}, "then": then})
 	}
-	s := closed(schema{
+	s = closed(schema{
 		"name": schema{"description": "The plugin.", "type": "string",
 			"anyOf": []any{schema{"enum": names, "enumDescriptions": summaries}, schema{"pattern": strings.Join(patterns, "|")}}},
 		"parameter": schema{"description": "The settings of the plugin.", "type": []string{"object", "null"}},
 	}, "name")
-	s["allOf"] = append(cases, true) // it must not be empty
-	return s
+	s["allOf"] = cases
+	return s, schema{"allOf": required}
 }
 
 // withKeys adds the settings of an object to its schema. Aliases and hidden keys are patterns, so that

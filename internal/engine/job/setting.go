@@ -21,6 +21,7 @@ type nativeSetting struct {
 	Verify       *Verify              `json:"verify" values:"off,count,checksum" doc:"count compares the numbers of rows. checksum also reads the target back and compares it."`
 	Consistency  *plugins.Consistency `json:"consistency" values:"split,snapshot,none" doc:"split reads each split as of its own moment, snapshot all splits as of one moment, and none each query as of its own."`
 	OnLoss       *SnapshotLoss        `json:"onSnapshotLoss" level:"advanced" values:"fail,degrade" doc:"What happens when the snapshot is lost: the run fails, or reads the rest with the consistency split."`
+	OnTableError *TableError          `json:"onTableError" level:"advanced" values:"continue,stop" default:"continue" doc:"What a job with many tables does when one has failed: it moves the others, or begins no further one."`
 	StallAfter   *Duration            `json:"stallAfter" level:"advanced" doc:"A split that makes no progress for this time is started again. At least 1s."`
 	MaxAttempts  *int                 `json:"maxAttempts" level:"advanced" range:"1,1000" doc:"The run fails when one split has failed this often."`
 	Zone         *string              `json:"timezone" doc:"The time zone, such as Asia/Shanghai, in which points in time are written as text, and from which Parquet's INT96 is converted to UTC. In FlinkX and DataX jobs the default is GMT+8."`
@@ -134,6 +135,7 @@ func (l *loader) ownKeys(shape *nativeSetting) {
 	set(&s.Verify, shape.Verify)
 	set(&s.Consistency, shape.Consistency)
 	set(&s.OnSnapshotLoss, shape.OnLoss)
+	set(&s.OnTableError, shape.OnTableError)
 	set(&s.StallAfter, shape.StallAfter)
 	set(&s.MaxAttempts, shape.MaxAttempts)
 	set(&s.Zone, shape.Zone)
@@ -232,6 +234,9 @@ func (s *Setting) problems() []settingProblem {
 	}
 	if s.OnSnapshotLoss != LossFail && s.OnSnapshotLoss != LossDegrade {
 		list = append(list, settingProblem{"onSnapshotLoss", fmt.Sprintf("onSnapshotLoss is %q: must be fail or degrade", string(s.OnSnapshotLoss))})
+	}
+	if s.OnTableError != "" && s.OnTableError != ContinueTables && s.OnTableError != StopTables {
+		list = append(list, settingProblem{"onTableError", fmt.Sprintf("onTableError is %q: must be continue or stop", string(s.OnTableError))})
 	}
 	if s.Zone == "" || strings.EqualFold(s.Zone, "CST") {
 		list = append(list, settingProblem{"timezone", fmt.Sprintf("time zone %q is ambiguous: write Asia/Shanghai or America/Chicago", s.Zone)})

@@ -24,6 +24,8 @@ type Spec struct {
 	Rules []Rule `json:"tables,omitempty"`
 	// Table is set in the Spec of one of these tables; see ForTable.
 	Table *Table `json:"table,omitempty"`
+	// Began is when the tables of the run were listed; zero unless Table is set.
+	Began time.Time `json:"began,omitzero"`
 	// Setting holds the engine's settings.
 	Setting Setting `json:"setting"`
 	// Secrets are the JSON pointers (RFC 6901) of the strings below Reader
@@ -75,6 +77,8 @@ type Setting struct {
 	// reaction to a lost snapshot: fail or degrade.
 	Consistency    plugins.Consistency `json:"consistency"`
 	OnSnapshotLoss SnapshotLoss        `json:"onSnapshotLoss"`
+	// OnTableError says what the other tables do after one has failed; "" is ContinueTables.
+	OnTableError TableError `json:"onTableError,omitempty"`
 	// StallAfter is the time without progress after which a unit is cancelled and retried.
 	StallAfter Duration `json:"stallAfter"`
 	// MaxAttempts is how often one split may fail before the job does.
@@ -152,6 +156,17 @@ const (
 	LossFail SnapshotLoss = "fail"
 	// LossDegrade reads the remaining rows with the consistency "split", and notes that in the result.
 	LossDegrade SnapshotLoss = "degrade"
+)
+
+// TableError says what a run with many tables does when one of them has failed.
+type TableError string
+
+// The values of TableError.
+const (
+	// ContinueTables moves all other tables.
+	ContinueTables TableError = "continue"
+	// StopTables completes the tables that have begun, and begins no other.
+	StopTables TableError = "stop"
 )
 
 // Duration is a time.Duration that is written "5m0s" in JSON.

@@ -37,8 +37,12 @@ func (l *loader) skeleton(root *jsontree.Node) {
 	l.jobLevel(jobNode)
 	l.setting(jobNode.Get("setting"), l.commonZone(root))
 	if content := l.content(jobNode); content != nil {
+		l.hasRules = content.Get("tables") != nil
 		l.spec.Reader = l.side(content, "reader")
 		l.spec.Writer = l.side(content, "writer")
+		if l.hasRules {
+			l.rules(content)
+		}
 		l.checkIncrementalOverwrite(content)
 		l.noteVariables()
 	}
@@ -189,13 +193,13 @@ func (l *loader) contentKeys(content *jsontree.Node) {
 	for i := range content.Members {
 		m := &content.Members[i]
 		switch m.Key {
-		case "reader", "writer":
+		case "reader", "writer", "tables":
 		case "transform":
 			l.addTransform(m)
 		case "transformer":
 			l.transformers(m, content.Get("reader"))
 		default:
-			l.unknownKey(m, contentPath+m.Key, []string{"reader", "writer", "transform"})
+			l.unknownKey(m, contentPath+m.Key, []string{"reader", "writer", "tables", "transform"})
 		}
 	}
 }
@@ -240,7 +244,14 @@ func (l *loader) settings(which string, name, parameter *jsontree.Node) Side {
 	if which == "reader" {
 		l.warnOfExtraTables(name, parameter, prefix)
 	}
-	l.issues = append(l.issues, (&decoder{dialect: l.Dialect, prefix: prefix, isVariable: l.isVariable}).config(parameter, fresh)...)
+	d := &decoder{dialect: l.Dialect, prefix: prefix, isVariable: l.isVariable}
+	if l.hasRules { // the rules complete the settings
+		d.fill(parameter, fresh)
+	} else {
+		d.config(parameter, fresh)
+	}
+	l.issues = append(l.issues, d.issues...)
+	l.parameters[which] = parameter
 	return Side{Plugin: p.Name, Config: parameter.JSON()}
 }
 

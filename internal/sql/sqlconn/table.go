@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
-	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/namepattern"
 )
 
 // Table names a table. An empty schema means the session's own.
@@ -54,7 +53,7 @@ func (s System) ParseTables(text, schema string) ([]Table, error) {
 		}
 		return []Table{{Schema: schema, Name: name, Pattern: true}}, nil
 	}
-	names, err := expandRanges(parts[len(parts)-1])
+	names, err := namepattern.Expand(parts[len(parts)-1])
 	if err != nil {
 		return nil, fmt.Errorf("table %s: %w", text, err)
 	}
@@ -64,9 +63,6 @@ func (s System) ParseTables(text, schema string) ([]Table, error) {
 	}
 	return list, nil
 }
-
-// regexpSyntax matches syntax of regular expressions: repetition, classes and alternatives.
-var regexpSyntax = lazyregexp.New(`[\])][+*?{]|\.[+*]|\\[dw]|\(\w+(\|\w+)+\)`)
 
 // Matches reports whether the name of a table is one of a pattern's.
 func (t Table) Matches(name string) bool {
@@ -133,7 +129,7 @@ func (s System) isPattern(text string) bool {
 			return false
 		}
 	}
-	return regexpSyntax().MatchString(text)
+	return namepattern.IsRegexp(text)
 }
 
 // useDatabase takes the database from a name of three parts, for the targets that have none.
@@ -149,59 +145,6 @@ func (s System) useDatabase(text string, targets []Target) error {
 		}
 	}
 	return nil
-}
-
-// maxTables bounds what one entry of the setting table expands to.
-const maxTables = 10_000
-
-// numberRange is a group such as [0-31], with the text around it.
-type numberRange struct {
-	before, after   string
-	from, to, width int
-}
-
-// cutRange reports whether the first bracket of a name begins a group.
-func cutRange(name string) (r numberRange, found bool) {
-	before, rest, _ := strings.Cut(name, "[")
-	group, after, closed := strings.Cut(rest, "]")
-	low, high, isRange := strings.Cut(group, "-")
-	from, err1 := strconv.Atoi(low)
-	to, err2 := strconv.Atoi(high)
-	return numberRange{before, after, from, to, len(low)}, closed && isRange && err1 == nil && err2 == nil && from <= to
-}
-
-// escapeRange returns the text that expandRanges turns into this one name.
-func escapeRange(name string) string {
-	if r, found := cutRange(name); found {
-		return r.before + `\` + name[len(r.before):]
-	}
-	return name
-}
-
-// expandRanges writes out groups such as [0-31]; digits keep their width: [00-31]. After a backslash, a group and
-// all that follows are part of the name.
-func expandRanges(name string) ([]string, error) {
-	r, found := cutRange(name)
-	if !found {
-		return []string{name}, nil
-	}
-	if before, escaped := strings.CutSuffix(r.before, `\`); escaped {
-		return []string{before + name[len(r.before):]}, nil
-	}
-	tails, err := expandRanges(r.after)
-	if err != nil {
-		return nil, err
-	}
-	if r.to-r.from >= maxTables/len(tails) {
-		return nil, fmt.Errorf("more than %d tables", maxTables)
-	}
-	var list []string
-	for i := range r.to - r.from + 1 {
-		for _, tail := range tails {
-			list = append(list, fmt.Sprintf("%s%0*d%s", r.before, r.width, r.from+i, tail))
-		}
-	}
-	return list, nil
 }
 
 // ShortList joins the first names for a hint, and counts the others.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/internal/support/namepattern"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -28,9 +29,9 @@ func (s System) Exact(t Table, fold func(string) string) string {
 		return s.Quotes.Quote(name)
 	}
 	if t.Schema == "" {
-		return write(escapeRange(t.Name))
+		return write(namepattern.Escape(t.Name))
 	}
-	return write(t.Schema) + "." + write(escapeRange(t.Name))
+	return write(t.Schema) + "." + write(namepattern.Escape(t.Name))
 }
 
 // HasTables reports whether the settings name a table or querySql.

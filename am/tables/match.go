@@ -1,0 +1,186 @@
+package tables
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/namepattern"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// catalogue has the tables of the source, and knows which rule has taken each.
+type catalogue struct {
+	list     func(schema string) ([]plugins.Table, error)
+	schemas  map[string]*schema
+	owners   map[identity]owner
+	selected int // tables that rules have taken and not skipped
+}
+
+// identity is the same for a table under the schema's name, and under that of the connection.
+type identity struct{ schema, name, data string }
+
+// owner is the rule that has taken a table.
+type owner struct {
+	rule  int
+	skips bool
+}
+
+// schema has the tables of one schema, sorted by name.
+type schema struct {
+	tables []plugins.Table
+	folded map[string][]plugins.Table // by the name in lower case
+}
+
+func (c *catalogue) schema(name string) (*schema, error) {
+	if c.schemas == nil {
+		c.schemas, c.owners = map[string]*schema{}, map[identity]owner{}
+	}
+	if s := c.schemas[name]; s != nil {
+		return s, nil
+	}
+	tables, err := c.list(name)
+	if err != nil {
+		return nil, fmt.Errorf("list tables: %w", err)
+	}
+	slices.SortStableFunc(tables, func(a, b plugins.Table) int { return cmp.Compare(a.Name, b.Name) })
+	s := &schema{tables: tables, folded: make(map[string][]plugins.Table, len(tables))}
+	for _, t := range tables {
+		s.folded[strings.ToLower(t.Name)] = append(s.folded[strings.ToLower(t.Name)], t)
+	}
+	c.schemas[name] = s
+	return s, nil
+}
+
+// take returns the tables that a rule matches and that no earlier rule has taken.
+func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err error) {
+	schemas := rule.Schemas
+	if len(schemas) == 0 {
+		schemas = []string{""}
+	}
+	mayMiss := rule.Skip || rule.Optional
+	for _, name := range schemas {
+		s, err := c.schema(name)
+		if err != nil {
+			return nil, err
+		}
+		where := fmt.Sprintf("tables[%d]", index)
+		if name != "" {
+			where += " in schema " + name
+		}
+		for _, entry := range rule.Match {
+			found, missing, err := s.find(entry)
+			switch {
+			case err != nil:
+				return nil, refusal("", "%s: %w", where, err)
+			case missing != "" && !mayMiss:
+				return nil, refusal(s.hint(missing), "%s: no table matches %q", where, missing)
+			}
+			free, earlier := c.own(found, owner{index, rule.Skip})
+			if earlier != nil && entry != job.MatchAll && !(earlier.skips && mayMiss) {
+				return nil, refusal("the first rule that matches a table takes it: put the more special rule first",
+					"%s: %q has no effect, because tables[%d] takes its tables", where, entry, earlier.rule)
+			}
+			taken = append(taken, free...)
+		}
+	}
+	if !rule.Skip {
+		c.selected += len(taken)
+	}
+	return taken, nil
+}
+
+// own gives the tables that are free to a rule. earlier is set if other rules have all of them.
+func (c *catalogue) own(tables []plugins.Table, rule owner) (free []plugins.Table, earlier *owner) {
+	hasOne := false
+	for _, t := range tables {
+		id := identity{t.Schema, t.Name, t.Data}
+		other, isTaken := c.owners[id]
+		switch {
+		case !isTaken:
+			c.owners[id], free, hasOne = rule, append(free, t), true
+		case other == rule:
+			hasOne = true
+		case earlier == nil || earlier.skips:
+			earlier = &other
+		}
+	}
+	if hasOne {
+		return free, nil
+	}
+	return nil, earlier
+}
+
+// find returns the tables that one entry of a rule matches. missing is a name or pattern that matches none.
+func (s *schema) find(entry string) (found []plugins.Table, missing string, err error) {
+	if found = s.named(entry); len(found) > 0 && entry != job.MatchAll {
+		return found, "", nil
+	}
+	if entry == job.MatchAll || namepattern.IsRegexp(entry) {
+		return s.matching(entry)
+	}
+	names, err := namepattern.Expand(entry)
+	for _, name := range names {
+		tables := s.named(name)
+		if len(tables) == 0 {
+			missing = cmp.Or(missing, name)
+		}
+		found = append(found, tables...)
+	}
+	return found, missing, err
+}
+
+// named returns the tables with a name. If there is none, the case does not matter as long as only one fits.
+func (s *schema) named(name string) []plugins.Table {
+	similar := s.folded[strings.ToLower(name)]
+	if len(similar) == 1 {
+		return similar
+	}
+	return slices.DeleteFunc(slices.Clone(similar), func(t plugins.Table) bool { return t.Name != name })
+}
+
+// matching is find for a regular expression, and for all tables.
+func (s *schema) matching(entry string) (found []plugins.Table, missing string, err error) {
+	expression := entry
+	if entry == job.MatchAll {
+		expression = ".*"
+	}
+	pattern, err := namepattern.Compile(expression)
+	if err != nil {
+		return nil, "", err
+	}
+	for _, t := range s.tables {
+		if !t.IsView && pattern.MatchString(t.Name) {
+			found = append(found, t)
+		}
+	}
+	if len(found) == 0 {
+		missing = entry
+	}
+	return found, missing, nil
+}
+
+// hint says what to do about a name or pattern that matches nothing.
+func (s *schema) hint(entry string) string {
+	const optional = `"optional": true allows a rule that matches nothing`
+	names := make([]string, len(s.tables))
+	for i, t := range s.tables {
+		names[i] = t.Name
+	}
+	switch similar := spelling.DidYouMean(entry, names); {
+	case len(names) == 0:
+		return "the account sees no table there: check the database, the schema and the privileges; " + optional
+	case namepattern.IsRegexp(entry) || entry == job.MatchAll:
+		return "a pattern matches whole names in their own case, and no views; " + optional
+	case strings.ContainsAny(entry, "*%"):
+		return fmt.Sprintf("a pattern is a regular expression: write %q", strings.NewReplacer("*", ".*", "%", ".*").Replace(entry))
+	case similar != "":
+		return similar
+	case strings.Contains(entry, "."):
+		return `give the schema in "schema", and only the name of the table in "match"`
+	}
+	return optional
+}

@@ -1,0 +1,130 @@
+// Package tables makes the list of a job with many tables: it asks the source for its catalogue, applies the job's
+// rules, and names the targets.
+//
+//	list, err := tables.List(ctx, tables.Options{Spec: spec, Registry: registry})
+//	for _, t := range list {
+//		one, err := spec.ForTable(t)
+//		...
+//	}
+//
+// The first rule that matches a table takes it. List refuses what is probably a mistake: a rule that selects
+// nothing, and two tables with one target.
+package tables
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Options say what to list.
+type Options struct {
+	// Spec is a job with rules, and with its secrets in clear. Run is the run id, if there is one.
+	Spec *job.Spec
+	Run  string
+	// Registry finds the plugins.
+	Registry *plugins.Registry
+	// Log takes lifecycle events; nil for none.
+	Log *slog.Logger
+}
+
+// Max is the largest number of source tables in one run.
+const Max = 100_000
+
+// List returns the tables of a job in the order of their names. It changes nothing.
+func List(ctx context.Context, o Options) ([]job.Table, error) {
+	c := &catalogue{list: func(schema string) ([]plugins.Table, error) {
+		return o.Spec.ListTables(ctx, o.Registry, o.Run, schema, o.Log)
+	}}
+	var list []job.Table
+	for i, rule := range o.Spec.Rules {
+		if rule.Name != "" {
+			list = append(list, o.Spec.NewTable(o.Registry, i, rule.Name, nil))
+			continue
+		}
+		sources, err := c.take(i, rule)
+		switch {
+		case err != nil:
+			return nil, err
+		case c.selected > Max:
+			return nil, refusal("divide them among several jobs", "the rules select more than %d tables", Max)
+		case rule.Skip || len(sources) == 0:
+		case rule.As != "":
+			list = append(list, o.Spec.NewTable(o.Registry, i, rule.As, sources))
+		default:
+			for j, source := range sources {
+				list = append(list, o.Spec.NewTable(o.Registry, i, nameOf(source, len(rule.Schemas) > 0), sources[j:j+1:j+1]))
+			}
+		}
+	}
+	if len(list) == 0 {
+		return nil, refusal("weft connections shows the tables of a connection", "the rules select no table")
+	}
+	slices.SortStableFunc(list, func(a, b job.Table) int { return cmp.Compare(a.Name, b.Name) })
+	now := time.Now().UTC()
+	for i := range list {
+		list[i].Listed = now
+	}
+	return list, refuseDuplicates(list)
+}
+
+// nameOf returns the name of a table in a run. It has the schema only if the rule names it.
+func nameOf(t plugins.Table, withSchema bool) string {
+	if withSchema && t.Schema != "" {
+		return t.Schema + "." + t.Name
+	}
+	return t.Name
+}
+
+// refuseDuplicates refuses two tables with one name or one target.
+func refuseDuplicates(list []job.Table) error {
+	targets := make(map[string]*job.Table, len(list))
+	for i := range list {
+		t := &list[i]
+		if i > 0 && list[i-1].Name == t.Name {
+			return refusal(`one rule with a list in "match" and with "as" merges tables; "skip" leaves one out`,
+				"tables[%d] and tables[%d] both give a table the name %q", list[i-1].Rule, t.Rule, t.Name)
+		}
+		if t.Refusal != "" {
+			continue
+		}
+		folded := strings.ToLower(t.Target)
+		if other := targets[folded]; other != nil {
+			return refusal(`put {table} or {schema} into the name of the target, give one of them another name with "as", or merge them in one rule with "as"`,
+				"tables %q and %q have the same target, %s", other.Name, t.Name, t.Target)
+		}
+		targets[folded] = t
+	}
+	return nil
+}
+
+func refusal(hint, format string, args ...any) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "select tables", Hint: hint, Err: fmt.Errorf(format, args...)}
+}
+
+// SourceNames returns the sorted names of all tables that a list reads, with their schemas.
+func SourceNames(list []job.Table) []string {
+	var names []string
+	for _, t := range list {
+		for _, source := range t.Sources {
+			names = append(names, nameOf(source, true))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// Missing returns the names of one sorted list that another one lacks.
+func Missing(names, in []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		_, found := slices.BinarySearch(in, name)
+		return found
+	})
+}
