@@ -20,6 +20,7 @@ func Plugin(find fsys.Find) plugins.Plugin {
 		Instead:         `use the writer txtfile with "fileFormat": "csv"; hdfs writes text for Hive`,
 		Sample:          sample,
 		NewReaderConfig: func() plugins.Config { return csvreader.NewConfig(true) },
+		Source:          tableSource{find},
 		NewReader: func(c plugins.Config, s plugins.Setup) (plugins.Reader, error) {
 			config, ok := c.(*Config)
 			if !ok {

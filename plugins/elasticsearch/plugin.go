@@ -18,6 +18,8 @@ func Plugin() plugins.Plugin {
 		Sample:          sample,
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{Connection: defaultConnection()} },
 		NewWriterConfig: func() plugins.Config { return defaultWriterConfig() },
+		Source:          tableSource{},
+		Target:          targetOf,
 		NewReader: func(c plugins.Config, setup plugins.Setup) (plugins.Reader, error) {
 			return newReader(c.(*ReaderConfig), setup), nil
 		},

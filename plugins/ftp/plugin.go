@@ -32,6 +32,8 @@ func plugin(name, summary, sample string, find fsys.Find) plugins.Plugin {
 		Sample:          sample,
 		NewReaderConfig: func() plugins.Config { return newReaderConfig(name) },
 		NewWriterConfig: func() plugins.Config { return newWriterConfig(name) },
+		Source:          tableSource{find},
+		Target:          targetOf,
 		NewReader: func(c plugins.Config, s plugins.Setup) (plugins.Reader, error) {
 			config, ok := c.(*ReaderConfig)
 			if !ok || config.files == nil && config.table == nil {

@@ -23,6 +23,8 @@ func Plugin(find hbaseclient.Find) plugins.Plugin {
 		Sample:          sample,
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{Mode: modeNormal} },
 		NewWriterConfig: func() plugins.Config { return &WriterConfig{Mode: modeNormal, NullMode: nullSkip, WAL: true} },
+		Source:          tableSource{find},
+		Target:          targetOf,
 		NewReader: func(c plugins.Config, s plugins.Setup) (plugins.Reader, error) {
 			return newReader(c.(*ReaderConfig), s, find)
 		},

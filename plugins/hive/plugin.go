@@ -24,6 +24,8 @@ func Plugin(find fsys.Find, connect Connect, open OpenSession) plugins.Plugin {
 		Sample:          sample,
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{} },
 		NewWriterConfig: func() plugins.Config { return newWriterConfig() },
+		Source:          tableSource{connect},
+		Target:          targetOf,
 		NewReader: func(c plugins.Config, s plugins.Setup) (plugins.Reader, error) {
 			config, ok := c.(*ReaderConfig)
 			if !ok {

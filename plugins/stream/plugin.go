@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"io"
+	"strings"
 	"sync"
 
 	"github.com/weft-hadoop/weft/plugins"
@@ -42,6 +43,9 @@ func withWriter(p *plugins.Plugin, out io.Writer, prints *bool) {
 		}
 		own := *prints // decoding a job writes to what is behind the pointer
 		return &WriterConfig{Print: &own}
+	}
+	p.Target = func(_ plugins.Config, t plugins.Table) (plugins.Edits, string, error) {
+		return nil, p.Name + ":" + strings.TrimPrefix(t.Schema+"."+t.Name, "."), nil
 	}
 	p.NewWriter = func(c plugins.Config, s plugins.Setup) (plugins.Writer, error) {
 		config, ok := c.(*WriterConfig)

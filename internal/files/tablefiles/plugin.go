@@ -12,6 +12,10 @@ func Plugin(find fsys.Find) plugins.Plugin {
 	return plugins.Plugin{
 		NewReaderConfig: func() plugins.Config { return NewReaderConfig() },
 		NewWriterConfig: func() plugins.Config { return NewWriterConfig() },
+		Source:          tableSource{find},
+		Target: func(c plugins.Config, t plugins.Table) (plugins.Edits, string, error) {
+			return c.(*WriterConfig).targetOf(t)
+		},
 		NewReader: func(c plugins.Config, s plugins.Setup) (plugins.Reader, error) {
 			config, ok := c.(*ReaderConfig)
 			if !ok {

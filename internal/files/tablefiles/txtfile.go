@@ -42,6 +42,9 @@ func Txtfile(p *plugins.Plugin, find fsys.Find) {
 		c.DefaultFS, c.FieldDelimiter, c.NullFormat = "file:///", ",", "null"
 		return c
 	}
+	p.Target = func(c plugins.Config, t plugins.Table) (plugins.Edits, string, error) {
+		return c.(*TxtfileConfig).targetOf(t)
+	}
 	p.NewWriter = func(c plugins.Config, s plugins.Setup) (plugins.Writer, error) {
 		config, ok := c.(*TxtfileConfig)
 		if !ok {
