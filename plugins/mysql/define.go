@@ -68,7 +68,7 @@ func (r *Reader) declaredColumn(row []*string, isView bool) sqlread.DeclaredColu
 	c.NotNull, c.Hidden = !nullable, strings.Contains(extra, "invisible")
 	switch base := baseType(c.Type); base {
 	case "date", "datetime", "timestamp":
-		c.NullsBy = pick(r.zeroPolicy() == zeroNull, `"zeroDate": "null"`, "")
+		c.Nulled = pick(r.zeroPolicy() == zeroNull, "zero dates (zeroDate)", "")
 	case "enum", "set":
 		if mayHideCharacters(c.Type, c.Collation) {
 			c.Type = ""
@@ -132,7 +132,7 @@ func setDefault(c *sqlread.DeclaredColumn, value clause) {
 		d.IsNow = true
 	case len(value.tokens) == 1 && word[0] == '\'':
 		literal := unescape(value.text())
-		if c.NullsBy != "" && (strings.HasPrefix(literal, "0000-") || strings.Contains(literal, "-00")) {
+		if c.Nulled != "" && (strings.HasPrefix(literal, "0000-") || strings.Contains(literal, "-00")) {
 			return // the reader turns it into NULL
 		}
 		if mayHideCharacters(literal, pick(isBytes, "binary", c.Collation)) || isBytes && strings.ContainsFunc(literal, func(r rune) bool { return r > '~' }) {

@@ -28,6 +28,6 @@ var system = &sqldriver.System{
 		SessionTagger: sessionTagger{}, TableInspector: tableInspector{}, FindTrigger: triggerOf,
 		ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isLockConflict, IsCreateConflict: isCreateConflict, IsTableMissing: isTableMissing, IsCommitUnknown: isCommitUnknown, RowError: rowError, WrapError: wrapError},
 	},
-	Open: open, DescribeServer: describeServer, QueryColumns: queryColumns, ListTables: listTables, ListSchema: listSchema, TargetNames: targetNames, DescribeTable: describeTable, SelectExpression: selectExpression, Extend: newReader,
+	Open: open, DescribeServer: describeServer, QueryColumns: queryColumns, ListTables: listTables, ListSchema: listSchema, TargetNames: targetNames, DescribeTable: describeTable, DefineTable: defineTable, SelectExpression: selectExpression, Extend: newReader,
 	NewSender: newSender, CheckPrivileges: checkPrivileges, ReadOnly: isStandby, CreateLike: createLike, RefuseStaging: refuseStaging, LockFormat: "LOCK TABLE %s IN EXCLUSIVE MODE",
 }

@@ -146,7 +146,7 @@ func (r *Reader) declaredColumn(from catalogueColumn) sqlread.DeclaredColumn {
 		c.Omit("collation", from.Collation.Name+" belongs to the source database")
 	}
 	if codecOf(from.OID).hasSpecialValues && r.special() == specialNull {
-		c.NullsBy = `"specialValue": "null"`
+		c.Nulled = "infinity and NaN (specialValue)"
 	}
 	switch {
 	case from.Generated:

@@ -39,7 +39,7 @@ var system = &sqldriver.System{
 		ErrorClassifier: sqlwrite.ErrorClassifier{IsLockConflict: isBusy, IsCreateConflict: isBusy, IsTableMissing: isTableMissing, RowError: rowError, WrapError: wrapError,
 			IsCommitUnknown: func(err error) bool { return primaryCode(err) == codeDisk }},
 	},
-	Open: open, DescribeServer: describeServer, QueryColumns: queryColumns, ListTables: listTables, ListSchema: listSchema, DescribeTable: describeTable, SelectExpression: selectExpression,
+	Open: open, DescribeServer: describeServer, QueryColumns: queryColumns, ListTables: listTables, ListSchema: listSchema, DescribeTable: describeTable, DefineTable: defineTable, SelectExpression: selectExpression,
 	NewSender: newSender, CreateLike: createLike, RefuseStaging: refuseStaging,
 }
 

@@ -92,3 +92,15 @@ func FirstColumn(rows [][]*string, err error) ([]string, error) {
 	}
 	return list, nil
 }
+
+// Groups cuts the rows of a query into runs that have the same first value.
+func Groups(rows [][]*string) [][][]*string {
+	var groups [][][]*string
+	for i, row := range rows {
+		if i == 0 || Text(row[0]) != Text(rows[i-1][0]) {
+			groups = append(groups, nil)
+		}
+		groups[len(groups)-1] = append(groups[len(groups)-1], row)
+	}
+	return groups
+}

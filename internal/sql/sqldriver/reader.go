@@ -131,6 +131,11 @@ func (r *Reader) TableColumns(ctx context.Context, endpoint int, t sqlconn.Table
 	return f.Columns, err
 }
 
+// DefineTable implements sqlread.TableDefiner.
+func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table) (*sqlread.TableDefinition, error) {
+	return r.system.DefineTable(ctx, r.QueryFunc(endpoint), t)
+}
+
 // RecordVersion implements sqlread.VersionRecorder.
 func (r *Reader) RecordVersion(ctx context.Context, whole *sqlread.Split) (err error) {
 	whole.TableVersion, err = r.tableVersion(ctx, *whole)

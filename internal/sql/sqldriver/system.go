@@ -39,6 +39,8 @@ type System struct {
 	TargetNames sqlwrite.TargetNames
 	// DescribeTable reads a table from the catalogue. A missing table has no columns.
 	DescribeTable func(ctx context.Context, run QueryFunc, t sqlconn.Table) (*Table, error)
+	// DefineTable is that of a sqlread.TableDefiner.
+	DefineTable func(ctx context.Context, run QueryFunc, t sqlconn.Table) (*sqlread.TableDefinition, error)
 
 	// CreateLike creates a staging table with the columns, constraints and unique indexes of t, unless it
 	// exists. RefuseStaging returns an error if the rows of a table cannot be replaced atomically.
@@ -76,6 +78,7 @@ type System struct {
 type ExtendedReader interface {
 	sqlwrite.TableReader
 	sqlread.Database
+	sqlread.TableDefiner
 }
 
 // endpoints parses the endpoints in the settings. With UserIsSchema, the user name becomes the

@@ -3,11 +3,13 @@ package sqlread
 import (
 	"context"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -35,8 +37,8 @@ type DeclaredColumn struct {
 	plugins.ColumnDefinition
 	// Hidden says that SELECT * leaves the column out.
 	Hidden bool
-	// NullsBy is the setting with which the reader turns some values into NULL; "" if it does not.
-	NullsBy string
+	// Nulled says which values the reader turns into NULL; "" for none.
+	Nulled string
 	// Omitted is added to that of the Definition if the job reads the column.
 	Omitted []string
 }
@@ -142,17 +144,17 @@ func (j Job) project(whole *TableDefinition, columns []plugins.Column) *plugins.
 			delivered[c.Name] = columns[i].Name
 			d.Omitted = append(d.Omitted, c.Omitted...)
 		}
-		if c.NotNull && c.NullsBy != "" {
+		if c.NotNull && c.Nulled != "" {
 			c.NotNull = false
 			if !slices.Contains(d.Key, c.Name) {
-				nulled[c.NullsBy] = append(nulled[c.NullsBy], c.Name)
+				nulled[c.Nulled] = append(nulled[c.Nulled], c.Name)
 			}
 		}
 		c.Default = settleDefault(c.Default, columns[i].Kind)
 		d.Columns[i] = c.ColumnDefinition
 	}
-	for setting, names := range nulled { // a reader has one such setting
-		d.Omitted = append(d.Omitted, fmt.Sprintf("NOT NULL of %s: with %s the reader turns some values into NULL", sqlconn.ShortList(names), setting))
+	for _, values := range slices.Sorted(maps.Keys(nulled)) {
+		d.Omitted = append(d.Omitted, fmt.Sprintf("NOT NULL of %s: the reader turns %s into NULL", sqlconn.ShortList(nulled[values]), values))
 	}
 	for _, c := range whole.Declared {
 		if c.Hidden && j.Column.All() {
@@ -254,3 +256,31 @@ var number = lazyregexp.New(`^[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?$`)
 
 // IsNumber reports whether a text is a numeric literal of SQL.
 func IsNumber(text string) bool { return number().MatchString(text) }
+
+// StandardDefault reads a default of standard SQL. now has the system's words for the current time, in upper case. It
+// returns nil for NULL.
+func StandardDefault(expression string, now ...string) *plugins.Default {
+	var words []string
+	for t := range (sqltext.Syntax{Quotes: `'"`}).Scan(expression) {
+		if t.Kind != sqltext.Comment {
+			words = append(words, t.Text)
+		}
+	}
+	for len(words) > 2 && words[0] == "(" && words[len(words)-1] == ")" {
+		words = words[1 : len(words)-1] // (a) + (b) loses its balance, and then matches nothing below
+	}
+	if len(words) == 2 && words[0] == "N" {
+		words = words[1:]
+	}
+	text := strings.Join(words, "")
+	d := &plugins.Default{Expression: strings.TrimSpace(expression), IsNow: slices.Contains(now, strings.ToUpper(text))}
+	switch {
+	case text == "" || strings.EqualFold(text, "NULL"):
+		return nil
+	case IsNumber(text), strings.EqualFold(text, "true"), strings.EqualFold(text, "false"):
+		d.Literal = &text
+	case len(words) == 1 && text[0] == '\'':
+		d.Literal = new(strings.ReplaceAll(text[1:len(text)-1], "''", "'"))
+	}
+	return d
+}

@@ -1,0 +1,168 @@
+package oracle
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// defineTable tells how a table is declared. Like describeTable, it needs only what Oracle 11.2 shows to every account.
+func defineTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (*sqlread.TableDefinition, error) {
+	o, err := resolve(ctx, query, t)
+	if err != nil || o.Name == "" {
+		return nil, err
+	}
+	d := &sqlread.TableDefinition{Definition: plugins.Definition{System: urls.Name, Schema: o.Schema, Name: o.Name}}
+	if err := o.defineColumns(ctx, d); err != nil {
+		return nil, err
+	}
+	if err := o.defineComments(ctx, d); err != nil {
+		return nil, err
+	}
+	if err := o.defineConstraints(ctx, d); err != nil {
+		return nil, err
+	}
+	return d, o.defineIndexes(ctx, d)
+}
+
+// nextValue matches the default of an identity column, or of one that a sequence numbers.
+var nextValue = lazyregexp.New(`(?i)^\s*(?:"([^"]+)"\.)?"([^"]+)"\."?nextval"?\s*$`)
+
+func (o object) defineColumns(ctx context.Context, d *sqlread.TableDefinition) error {
+	var table sqldriver.Table
+	if err := o.addColumns(ctx, &table); err != nil {
+		return err
+	}
+	defaults, err := o.defaults(ctx)
+	if err != nil {
+		return err
+	}
+	for i, read := range table.Read.Columns {
+		c := sqlread.DeclaredColumn{Name: read.Name, Hidden: read.Hidden}
+		c.NotNull = !read.Nullable
+		if read.BecomesNull {
+			c.Nulled = "empty LOBs"
+		}
+		switch typeName(read.Type) {
+		case "LONG", "LONG RAW": // a table has only one, and Oracle cannot copy it
+			c.Omit("type", read.Type+" becomes a LOB")
+		case "ROWID", "UROWID": // the values have no meaning in another table
+		default:
+			if read.Column.Kind != plugins.KindInvalid {
+				c.Type = read.Type
+			}
+		}
+		switch sequence := nextValue().FindStringSubmatch(defaults[c.Name]); {
+		case table.Columns[i].Generated:
+			c.Omit("expression", "a generated column becomes a plain one")
+		case sequence != nil:
+			if c.Identity, err = o.identityOf(ctx, sequence[1], sequence[2]); err != nil {
+				return err
+			}
+		default:
+			c.Default = sqlread.StandardDefault(defaults[c.Name], "SYSDATE", "SYSTIMESTAMP", "CURRENT_DATE", "CURRENT_TIMESTAMP", "LOCALTIMESTAMP")
+			if isEmpty := strings.TrimSpace(defaults[c.Name]) == "''"; isEmpty { // it is NULL
+				c.Default = nil
+			} else if c.Default != nil && (read.Column.Kind == plugins.KindBytes || isTime(read.Column.Kind)) {
+				c.Default.Literal = nil // Oracle reads it as hexadecimal, or in the format of the session
+			}
+		}
+		d.Declared = append(d.Declared, c)
+	}
+	return nil
+}
+
+// identityOf returns the state of a sequence. Its LAST_NUMBER is above all numbers that are cached.
+func (o object) identityOf(ctx context.Context, owner, sequence string) (*plugins.Identity, error) {
+	row, err := sqlconn.FirstRow(o.queryFunc(ctx, "SELECT last_number, increment_by FROM all_sequences WHERE sequence_owner = :b1 AND sequence_name = :b2",
+		cmp.Or(owner, o.Schema), sequence))
+	identity := &plugins.Identity{}
+	if sqlconn.Scan(row, &identity.Next, &identity.Step); identity.Step == 1 {
+		identity.Step = 0
+	}
+	return identity, err
+}
+
+func (o object) defineComments(ctx context.Context, d *sqlread.TableDefinition) error {
+	rows, err := o.queryFunc(ctx, "SELECT column_name, comments FROM all_col_comments WHERE owner = :b1 AND table_name = :b2 AND comments IS NOT NULL "+
+		"UNION ALL SELECT NULL, comments FROM all_tab_comments WHERE owner = :b3 AND table_name = :b4", o.Schema, o.Name, o.Schema, o.Name)
+	for _, row := range rows {
+		if row[0] == nil {
+			d.Comment = sqlconn.Text(row[1])
+		} else if c := d.Column(*row[0]); c != nil {
+			c.Comment = sqlconn.Text(row[1])
+		}
+	}
+	return err
+}
+
+// defineConstraints adds the primary key and the foreign keys. The rows may violate a constraint that is not validated.
+func (o object) defineConstraints(ctx context.Context, d *sqlread.TableDefinition) error {
+	rows, err := o.query(ctx, `SELECT k.constraint_name, k.constraint_type, k.validated, k.delete_rule, c.column_name, k.r_owner, r.table_name, r.column_name
+		FROM all_constraints k JOIN all_cons_columns c ON c.owner = k.owner AND c.table_name = k.table_name AND c.constraint_name = k.constraint_name
+		LEFT JOIN all_cons_columns r ON r.owner = k.r_owner AND r.constraint_name = k.r_constraint_name AND r.position = c.position
+		WHERE k.owner = :b1 AND k.table_name = :b2 AND k.constraint_type IN ('P', 'R') AND k.status = 'ENABLED' ORDER BY k.constraint_name, c.position`)
+	if err != nil {
+		return err
+	}
+	for _, group := range sqlconn.Groups(rows) {
+		var key plugins.ForeignKey
+		var kind, validated, onDelete string
+		for _, row := range group {
+			var column, reference string
+			sqlconn.Scan(row, &key.Name, &kind, &validated, &onDelete, &column, &key.Schema, &key.Table, &reference)
+			key.Columns, key.References = append(key.Columns, column), append(key.References, reference)
+		}
+		switch key.OnDelete = sqlread.ReferentialAction(onDelete); {
+		case kind == "P" && validated == "VALIDATED":
+			d.Key = key.Columns
+		case kind == "P":
+			d.Omit("primary key: the source has not checked it for all rows")
+		case validated != "VALIDATED":
+			d.Omit("foreign key %s: the source has not checked it for all rows", key.Name)
+		case key.Table == "":
+			d.Omit("foreign key %s: the account may not see the table to which it refers", key.Name)
+		default:
+			d.ForeignKeys = append(d.ForeignKeys, key)
+		}
+	}
+	checks, err := o.query(ctx, "SELECT constraint_name, search_condition FROM all_constraints WHERE owner = :b1 AND table_name = :b2 AND constraint_type = 'C' AND status = 'ENABLED'")
+	for _, row := range checks {
+		if name, isNotNull := strings.CutSuffix(sqlconn.Text(row[1]), `" IS NOT NULL`); !isNotNull || d.Column(strings.TrimPrefix(name, `"`)) == nil {
+			d.Omit("check constraint %s: weft copies no checks", sqlconn.Text(row[0]))
+		}
+	}
+	return err
+}
+
+// defineIndexes adds the indexes, but not that of the primary key. Oracle treats a descending column as an expression.
+func (o object) defineIndexes(ctx context.Context, d *sqlread.TableDefinition) error {
+	rows, err := o.query(ctx, `SELECT i.index_name, i.uniqueness, i.index_type, c.column_name
+		FROM all_indexes i JOIN all_ind_columns c ON c.index_owner = i.owner AND c.index_name = i.index_name AND c.table_name = i.table_name
+		WHERE i.table_owner = :b1 AND i.table_name = :b2 AND i.status <> 'UNUSABLE' ORDER BY i.owner, i.index_name, c.column_position`)
+	for _, group := range sqlconn.Groups(rows) {
+		var index plugins.Index
+		var uniqueness, kind string
+		var names []string
+		for _, row := range group {
+			var column string
+			sqlconn.Scan(row, &index.Name, &uniqueness, &kind, &column)
+			names, index.Columns = append(names, column), append(index.Columns, plugins.IndexColumn{Name: column})
+		}
+		switch index.Unique = uniqueness == "UNIQUE"; {
+		case slices.Equal(names, d.Key):
+		case !slices.Contains([]string{"NORMAL", "NORMAL/REV", "BITMAP"}, kind):
+			d.Omit("index %s: it is of the type %s", index.Name, kind)
+		default:
+			d.Indexes = append(d.Indexes, index) // a bitmap becomes a B-tree, which parallel writers can fill
+		}
+	}
+	return err
+}

@@ -1,0 +1,182 @@
+package sqlite
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// plainType matches the declared types that can be repeated without quotes. SQLite takes any text as a type.
+var plainType = lazyregexp.New(`^[A-Za-z][\w ]*(\([-+\d, ]+\))?$`)
+
+// defineTable tells how a table is declared.
+func defineTable(ctx context.Context, query sqldriver.QueryFunc, t sqlconn.Table) (*sqlread.TableDefinition, error) {
+	row, err := sqlconn.FirstRow(query(ctx, "SELECT name, type = 'table', sql FROM main.sqlite_schema WHERE name = ?1 COLLATE NOCASE AND type IN ('table', 'view')", t.Name))
+	if row == nil {
+		return nil, err
+	}
+	d := &sqlread.TableDefinition{Definition: plugins.Definition{System: urls.Name}}
+	var isTable bool
+	var statement string
+	sqlconn.Scan(row, &d.Name, &isTable, &statement)
+	if err := addColumns(ctx, query, d); err != nil || !isTable {
+		return d, err
+	}
+	if hasWord(statement, "CHECK") {
+		d.Omit("check constraints: weft copies no checks")
+	}
+	if hasWord(statement, "COLLATE") {
+		if err := addCollations(ctx, query, d); err != nil {
+			return nil, err
+		}
+	}
+	list, err := indexes(ctx, query, t)
+	if err != nil {
+		return nil, err
+	}
+	for _, index := range slices.Backward(list) { // SQLite lists the newest first
+		addIndex(d, index)
+	}
+	if len(d.Key) == 1 && !slices.ContainsFunc(list, func(index index) bool { return index.isPrimary }) { // it is the rowid
+		c := d.Column(d.Key[0])
+		c.NotNull, c.Identity = true, &plugins.Identity{}
+		if hasWord(statement, "AUTOINCREMENT") {
+			if c.Identity.Next, err = sqlconn.FirstValue(query(ctx, "SELECT seq + 1 FROM main.sqlite_sequence WHERE name = ?1 AND seq < 9223372036854775807", d.Name)); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return d, addForeignKeys(ctx, query, d)
+}
+
+// hasWord reports whether a statement has a keyword.
+func hasWord(statement, keyword string) bool {
+	for t := range (sqltext.Syntax{Quotes: "'\"`["}).Scan(statement) {
+		if strings.EqualFold(t.Text, keyword) {
+			return true
+		}
+	}
+	return false
+}
+
+// addColumns adds the columns and the primary key.
+func addColumns(ctx context.Context, query sqldriver.QueryFunc, d *sqlread.TableDefinition) error {
+	rows, err := query(ctx, `SELECT name, type, "notnull", dflt_value, hidden > 1, pk FROM pragma_table_xinfo(?1, 'main') WHERE hidden <> 1 ORDER BY cid`, d.Name)
+	for _, row := range rows {
+		var c sqlread.DeclaredColumn
+		var expression string
+		var isGenerated bool
+		var placeInKey int
+		sqlconn.Scan(row, &c.Name, &c.Type, &c.NotNull, &expression, &isGenerated, &placeInKey)
+		c.Default = defaultOf(expression, columnOf(c.Name, c.Type, true).Kind)
+		if !plainType().MatchString(c.Type) {
+			c.Type = ""
+		}
+		if isGenerated {
+			c.Omit("expression", "a generated column becomes a plain one")
+		}
+		if placeInKey > 0 {
+			d.Key = append(d.Key, make([]string, max(placeInKey-len(d.Key), 0))...)
+			d.Key[placeInKey-1] = c.Name
+		}
+		d.Declared = append(d.Declared, c)
+	}
+	return err
+}
+
+// defaultOf reads a default as pragma_table_xinfo has it, which is without the parentheses of an expression.
+func defaultOf(expression string, kind plugins.Kind) *plugins.Default {
+	d := sqlread.StandardDefault(expression, "CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME", "DATETIME('NOW')", "DATE('NOW')")
+	if d == nil || kind != plugins.KindBytes {
+		return d
+	}
+	d.Literal = nil
+	if digits, isBlob := strings.CutPrefix(strings.ToLower(expression), "x'"); isBlob {
+		if data, err := hex.DecodeString(strings.TrimSuffix(digits, "'")); err == nil {
+			d.Literal = new(base64.StdEncoding.EncodeToString(data))
+		}
+	}
+	return d
+}
+
+// addCollations lets SQLite compare texts, because no pragma shows the collation of a column. A column of a UNION has
+// the collation of its first branch.
+func addCollations(ctx context.Context, query sqldriver.QueryFunc, d *sqlread.TableDefinition) error {
+	var names, tests []string
+	for _, c := range d.Declared {
+		names = append(names, c.Name)
+		tests = append(tests, fmt.Sprintf("CASE %s WHEN 'A' THEN 'NOCASE' WHEN 'a ' THEN 'RTRIM' END", quotes.Quote(c.Name)))
+	}
+	row, err := sqlconn.FirstRow(query(ctx, fmt.Sprintf("SELECT %s FROM (SELECT %s FROM %s WHERE 0 UNION ALL SELECT 'a'%s LIMIT 1)",
+		strings.Join(tests, ", "), quotes.QuoteAll(names), quotes.Quote(d.Name), strings.Repeat(", 'a'", len(names)-1))))
+	for i, collation := range sqlconn.Texts(row) {
+		d.Declared[i].Collation = collation
+	}
+	return err
+}
+
+func addIndex(d *sqlread.TableDefinition, from index) {
+	index := plugins.Index{Name: from.name, Unique: from.unique}
+	if strings.HasPrefix(from.name, "sqlite_") { // that of a UNIQUE constraint; such names are reserved
+		index.Name = d.Name + "_" + strings.Join(from.columns, "_") + "_key"
+	}
+	if !from.isPlain() {
+		d.Omit("index %s: it has a condition or an expression", index.Name)
+		return
+	}
+	for i, name := range from.columns {
+		if own := d.Column(name); own == nil || !strings.EqualFold(from.collations[i], cmp.Or(own.Collation, "BINARY")) {
+			if from.isPrimary {
+				d.Omit("primary key: it is copied without its collation")
+			} else {
+				d.Omit("index %s: it has its own collation", index.Name)
+			}
+			return
+		}
+		index.Columns = append(index.Columns, plugins.IndexColumn{Name: name, Descending: !from.ascending[i]})
+	}
+	if !from.isPrimary {
+		d.Indexes = append(d.Indexes, index)
+	}
+}
+
+// addForeignKeys names each key after its columns, because the catalogue has no names. A key without columns refers to
+// the primary key. SQLite keeps names as the statement wrote them, so their case is taken from the tables.
+func addForeignKeys(ctx context.Context, query sqldriver.QueryFunc, d *sqlread.TableDefinition) error {
+	rows, err := query(ctx, `SELECT k.seq, k."from", coalesce((SELECT name FROM pragma_table_list(k."table") WHERE schema = 'main'), k."table"),
+			(SELECT name FROM pragma_table_info(k."table", 'main') WHERE coalesce(name = k."to" COLLATE NOCASE, pk = k.seq + 1)), k.on_delete, k.on_update
+		FROM pragma_foreign_key_list(?1, 'main') k ORDER BY k.id DESC, k.seq`, d.Name)
+	var keys []plugins.ForeignKey
+	for _, row := range rows {
+		var place int
+		var column, table, reference, onDelete, onUpdate string
+		if sqlconn.Scan(row, &place, &column, &table, &reference, &onDelete, &onUpdate); place == 0 {
+			keys = append(keys, plugins.ForeignKey{Table: table, OnDelete: sqlread.ReferentialAction(onDelete), OnUpdate: sqlread.ReferentialAction(onUpdate)})
+		}
+		key := &keys[len(keys)-1]
+		key.Columns, key.References = append(key.Columns, column), append(key.References, reference)
+	}
+	for _, key := range keys {
+		key.Name = d.Name + "_" + strings.Join(key.Columns, "_") + "_fkey"
+		if slices.ContainsFunc(d.ForeignKeys, func(other plugins.ForeignKey) bool { return other.Name == key.Name }) {
+			key.Name += fmt.Sprint(len(d.ForeignKeys))
+		}
+		if slices.Contains(key.References, "") {
+			d.Omit("foreign key %s: table %s or its column does not exist", key.Name, key.Table)
+		} else {
+			d.ForeignKeys = append(d.ForeignKeys, key)
+		}
+	}
+	return err
+}

@@ -1,0 +1,180 @@
+package sqlserver
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/hex"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqlread"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Comments are the extended property MS_Description. Its minor_id is that of the column, or 0 for the table.
+const (
+	commentOf = `(SELECT CAST(e.value AS nvarchar(4000)) FROM sys.extended_properties e WHERE e.class = 1 AND e.name = N'MS_Description' AND e.major_id = `
+
+	tableDefinitionQuery = `SELECT SCHEMA_NAME(o.schema_id), o.name, RTRIM(o.type), ` + commentOf + `o.object_id AND e.minor_id = 0),
+	(SELECT COUNT(*) FROM sys.check_constraints k WHERE k.parent_object_id = o.object_id AND k.is_disabled = 0)
+FROM sys.objects o WHERE o.object_id = OBJECT_ID(@p1)`
+
+	columnDefinitionsQuery = `SELECT c.name, ` + commentOf + `c.object_id AND e.minor_id = c.column_id), d.definition,
+	CAST(COALESCE(CAST(i.last_value AS decimal(38,0)) + CAST(i.increment_value AS decimal(38,0)), CAST(i.seed_value AS decimal(38,0))) AS nvarchar(40)),
+	CAST(i.increment_value AS nvarchar(40))
+FROM sys.columns c
+LEFT JOIN sys.default_constraints d ON d.object_id = c.default_object_id
+LEFT JOIN sys.identity_columns i ON i.object_id = c.object_id AND i.column_id = c.column_id
+WHERE c.object_id = OBJECT_ID(@p1)`
+
+	indexDefinitionsQuery = `SELECT i.name, i.type, i.is_primary_key, i.is_unique, i.has_filter, c.name, k.is_descending_key, k.is_included_column, k.key_ordinal
+FROM sys.indexes i
+JOIN sys.index_columns k ON k.object_id = i.object_id AND k.index_id = i.index_id
+JOIN sys.columns c ON c.object_id = k.object_id AND c.column_id = k.column_id
+WHERE i.object_id = OBJECT_ID(@p1) AND i.type > 0 AND i.is_disabled = 0 AND i.is_hypothetical = 0 ORDER BY i.index_id, k.key_ordinal`
+
+	foreignKeysQuery = `SELECT f.name, f.is_not_trusted, f.delete_referential_action_desc, f.update_referential_action_desc, SCHEMA_NAME(o.schema_id), o.name, c.name, r.name
+FROM sys.foreign_keys f
+JOIN sys.foreign_key_columns k ON k.constraint_object_id = f.object_id
+JOIN sys.columns c ON c.object_id = f.parent_object_id AND c.column_id = k.parent_column_id
+LEFT JOIN sys.objects o ON o.object_id = f.referenced_object_id
+LEFT JOIN sys.columns r ON r.object_id = f.referenced_object_id AND r.column_id = k.referenced_column_id
+WHERE f.parent_object_id = OBJECT_ID(@p1) AND f.is_disabled = 0 ORDER BY f.name, k.constraint_column_id`
+)
+
+// defineTable tells how a table is declared.
+func defineTable(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table) (*sqlread.TableDefinition, error) {
+	row, err := sqlconn.FirstRow(run(ctx, tableDefinitionQuery, t.Quoted(quotes)))
+	if row == nil {
+		return nil, err
+	}
+	d := &sqlread.TableDefinition{Definition: plugins.Definition{System: urls.Name}}
+	var objectType string
+	var checks int
+	if sqlconn.Scan(row, &d.Schema, &d.Name, &objectType, &d.Comment, &checks); checks > 0 {
+		d.Omit("check constraints: weft copies no checks")
+	}
+	if err := defineColumns(ctx, run, t, d); err != nil || objectType != "U" {
+		return d, err
+	}
+	if err := defineIndexes(ctx, run, t, d); err != nil {
+		return nil, err
+	}
+	return d, defineForeignKeys(ctx, run, t, d)
+}
+
+func defineColumns(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table, d *sqlread.TableDefinition) error {
+	columns, err := columnsOf(ctx, run, t)
+	if err != nil {
+		return err
+	}
+	for _, from := range columns {
+		c := sqlread.DeclaredColumn{Name: from.name, Hidden: from.hidden,
+			ColumnDefinition: plugins.ColumnDefinition{Type: from.typ.String(), Collation: from.collation, NotNull: !from.nullable}}
+		switch {
+		case from.typ.is("timestamp"):
+			c.Type = "binary(8)"
+			c.Omit("type", "a rowversion becomes binary(8)")
+		case from.typ.is("sql_variant"), strings.HasPrefix(c.Type, "["): // the second is a type of the CLR
+			c.Omit("type", "the values of "+c.Type+" lose their type")
+			c.Type = ""
+		case from.generated:
+			c.Omit("expression", "a generated column becomes a plain one")
+		}
+		d.Declared = append(d.Declared, c)
+	}
+	rows, err := run(ctx, columnDefinitionsQuery, t.Quoted(quotes))
+	for _, row := range rows {
+		var name, comment, expression string
+		var identity plugins.Identity
+		sqlconn.Scan(row, &name, &comment, &expression, &identity.Next, &identity.Step)
+		c := d.Column(name)
+		if c == nil {
+			return errAltered
+		}
+		if c.Comment = comment; identity.Step == 1 {
+			identity.Step = 0
+		}
+		if identity.Next != "" {
+			c.Identity = &identity
+		}
+		setDefault(c, expression)
+	}
+	return err
+}
+
+// setDefault reads a default as the catalogue has it: ((0)), (N'a'), (getdate()).
+func setDefault(c *sqlread.DeclaredColumn, expression string) {
+	if strings.HasPrefix(expression, "(NEXT VALUE FOR") {
+		c.Omit("default", "it needs a sequence")
+		return
+	}
+	c.Default = sqlread.StandardDefault(expression, "GETDATE()", "GETUTCDATE()", "SYSDATETIME()", "SYSUTCDATETIME()", "SYSDATETIMEOFFSET()")
+	if name, _, _ := strings.Cut(c.Type, "("); c.Default == nil || kinds[name] != plugins.KindBytes {
+		return
+	}
+	c.Default.Literal = nil
+	if digits, isHex := strings.CutPrefix(strings.Trim(expression, "()"), "0x"); isHex {
+		if data, err := hex.DecodeString(digits); err == nil {
+			c.Default.Literal = new(base64.StdEncoding.EncodeToString(data))
+		}
+	}
+}
+
+func defineIndexes(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table, d *sqlread.TableDefinition) error {
+	const nonclustered = 2 // sys.indexes.type; the higher ones are no B-trees
+	rows, err := run(ctx, indexDefinitionsQuery, t.Quoted(quotes))
+	for _, group := range sqlconn.Groups(rows) {
+		var index plugins.Index
+		var indexType int
+		var isPrimary, isFiltered, includes bool
+		var names []string
+		for _, row := range group {
+			var c plugins.IndexColumn
+			var isIncluded bool
+			var place int
+			sqlconn.Scan(row, &index.Name, &indexType, &isPrimary, &index.Unique, &isFiltered, &c.Name, &c.Descending, &isIncluded, &place)
+			if includes = includes || isIncluded; place > 0 {
+				names, index.Columns = append(names, c.Name), append(index.Columns, c)
+			}
+		}
+		switch {
+		case isPrimary:
+			d.Key = names
+		case indexType > nonclustered:
+			d.Omit("index %s: it is no B-tree", index.Name)
+		case isFiltered:
+			d.Omit("index %s: it has a condition", index.Name)
+		default:
+			if includes {
+				d.Omit("index %s: it is copied without INCLUDE", index.Name)
+			}
+			d.Indexes = append(d.Indexes, index)
+		}
+	}
+	return err
+}
+
+func defineForeignKeys(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table, d *sqlread.TableDefinition) error {
+	rows, err := run(ctx, foreignKeysQuery, t.Quoted(quotes))
+	for _, group := range sqlconn.Groups(rows) {
+		var key plugins.ForeignKey
+		var isUnchecked bool
+		for _, row := range group {
+			var column, reference string
+			sqlconn.Scan(row, &key.Name, &isUnchecked, &key.OnDelete, &key.OnUpdate, &key.Schema, &key.Table, &column, &reference)
+			key.Columns, key.References = append(key.Columns, column), append(key.References, reference)
+		}
+		key.OnDelete, key.OnUpdate = sqlread.ReferentialAction(key.OnDelete), sqlread.ReferentialAction(key.OnUpdate)
+		switch {
+		case isUnchecked:
+			d.Omit("foreign key %s: the source has not checked it for all rows", key.Name)
+		case key.Table == "":
+			d.Omit("foreign key %s: the account may not see the table to which it refers", key.Name)
+		default:
+			d.ForeignKeys = append(d.ForeignKeys, key)
+		}
+	}
+	return err
+}
