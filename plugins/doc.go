@@ -52,6 +52,7 @@
 //   - Can the job run on a cluster, and as of one moment? [LocalFileNamer], [Snapshotter], [SnapshotHeir].
 //   - How are batches and units paced? [Pauser], [BulkWriter], [UnitSizer].
 //   - Where does a dirty row come from? [KeyNamer], [SourceNamer].
+//   - What must a transform know? [TableNamer], [FileNamer], [BoundNamer].
 //   - Which defaults do the settings have? [DialectConfig], [OlderConfig].
 //
 // The files row_*.go have the batches and their columns, and convert_*.go the conversion of values.

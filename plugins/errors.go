@@ -181,6 +181,9 @@ type RowError struct {
 	Code RowCode
 	// Cause says why in words, naming value and limit.
 	Cause string
+	// Place, set by a reader, says where the row is without showing a value: "a.csv at byte 120". Cause says it too.
+	// It is all that is shown of Cause if a transform hides columns.
+	Place string
 	// Raw is the row in its original form. A reader sets what it could read: a line of a file, or a
 	// JSON object of column texts. A writer sets it with RawOf if it changed the row before refusing
 	// it; BatchConverter and Refusals do that. Empty means that the row in the batch is unchanged.

@@ -23,6 +23,8 @@ type Stream struct {
 	// Query is the job's own query. Condition is the filter on that query or on the tables.
 	Query     string `json:"query,omitempty"`
 	Condition string `json:"condition,omitempty"`
+	// Filter describes which of these rows the job's transform keeps; empty for all. The engine sets and compares it.
+	Filter string `json:"filter,omitempty"`
 	// Start is where the job wants its first run to start, as the job writes it; empty for all rows.
 	// It is nil if it is unknown, as in positions of earlier versions.
 	Start *string `json:"start,omitempty"`

@@ -52,3 +52,24 @@ type KeyNamer interface {
 type SourceNamer interface {
 	SourceName() string
 }
+
+// TableNamer is a reader that knows the table of each split, for source_table() in a transform. TableOf returns the
+// name without a schema; it is empty for a query. It does no I/O.
+type TableNamer interface {
+	TableOf(s Split) string
+}
+
+// FileNamer is a reader that can tell the file of its rows, for source_file() in a transform.
+type FileNamer interface {
+	// KeepFilesApart makes every batch end with its file. It is called before Open.
+	KeepFilesApart()
+	// LastFile returns the path of the file of the last batch.
+	LastFile() string
+}
+
+// BoundNamer is a reader that knows which values describe a split. Bounds names the columns whose values may be in
+// the split's Label, Data and positions, and in Explain. The engine conceals these if a transform hides one of the
+// columns. Without BoundNamer it does so if a transform hides any column. Bounds needs Setup.Columns and does no I/O.
+type BoundNamer interface {
+	Bounds(s Split) []string
+}

@@ -109,6 +109,8 @@ type Setup struct {
 	// Peer has the validated settings of the job's other side, if that is the same plugin; otherwise it is
 	// nil. With it a plugin can copy what columns do not carry, such as the mapping of an index.
 	Peer Config
+	// Transform is nil if the writer gets the columns as the reader delivers them.
+	Transform Transform
 	// StartLocation is where an incremental reader continues, exclusive; empty
 	// at the first run.
 	StartLocation string
@@ -127,4 +129,12 @@ type Setup struct {
 	Pool *Pool
 	// Log is for lifecycle events; never nil.
 	Log *slog.Logger
+}
+
+// Transform tells a plugin that looks at its Peer what happens to columns between reader and writer.
+type Transform interface {
+	// Uses reports whether an expression may read the column.
+	Uses(column string) bool
+	// Changes reports whether the name may mean another column for the writer than for the reader, or none.
+	Changes(column string) bool
 }

@@ -16,6 +16,8 @@ import (
 type copyTarget struct {
 	config *WriterConfig
 	index  *index
+	// transform is nil if the job has none.
+	transform plugins.Transform
 }
 
 // copyTarget returns nil if the job is no copy.
@@ -30,7 +32,7 @@ func (r *reader) copyTarget(ctx context.Context) *copyTarget {
 	if err != nil { // the writer reports it
 		x = &index{}
 	}
-	return &copyTarget{config, x}
+	return &copyTarget{config, x, r.setup.Transform}
 }
 
 // keys returns the columns from which the writer makes id, routing and index name.
@@ -50,7 +52,7 @@ func (t *copyTarget) defaultNames(sources []*index) []string {
 	}
 	names := []string{metaID, metaRouting}
 	all := append(slices.Clone(sources), t.index)
-	if !t.config.WriteNull || slices.ContainsFunc(fields, func(name string) bool { return datesDiffer(name, all) }) {
+	if !t.config.WriteNull || t.transform != nil || slices.ContainsFunc(fields, func(name string) bool { return datesDiffer(name, all) }) {
 		return append(names, fields...)
 	}
 	names = append(names, metaSource)
@@ -76,6 +78,16 @@ func datesDiffer(name string, list []*index) bool {
 // takesJSON says that the writer stores the text column at a position as it is.
 func (t *copyTarget) takesJSON(position int, c plugins.Column) bool {
 	spec := Column{Name: c.Name}
+	if t.transform != nil {
+		if t.transform.Uses(c.Name) { // an expression needs the text
+			return false
+		}
+		if len(t.config.Column) > 0 { // the column may get another position
+			if position = slices.IndexFunc(t.config.Column, func(listed Column) bool { return listed.Name == c.Name }); position < 0 {
+				return false
+			}
+		}
+	}
 	if position < len(t.config.Column) {
 		spec = t.config.Column[position]
 	}

@@ -55,6 +55,9 @@ func (w *writer) loadOriginal(ctx context.Context) error {
 	for _, key := range []string{"properties", metaSource, "_all", "_field_names", "_data_stream_timestamp"} {
 		delete(o.mapping, key)
 	}
+	if t := w.setup.Transform; t != nil {
+		maps.DeleteFunc(o.fields, func(name string, _ any) bool { return t.Changes(name) })
+	}
 	w.original = o
 	return nil
 }

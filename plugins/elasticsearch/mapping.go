@@ -167,13 +167,17 @@ func (w *writer) missingMapping(l *layout, x *index) object {
 	}
 	// Dynamic templates and pipelines know better than the reader's types.
 	guided := x.mapping.Get("dynamic_templates.0").Exists() || w.config.Pipeline != ""
-	if w.original.fields != nil && !guided {
-		return w.original.missingIn(x)
-	}
-	if w.config.MappingDynamic != "" && !x.mapping.Get("properties").Exists() {
+	inherits := w.original.fields != nil && !guided
+	if inherits {
+		mapping = w.original.missingIn(x)
+		properties, _ = mapping["properties"].(object)
+	} else if w.config.MappingDynamic != "" && !x.mapping.Get("properties").Exists() {
 		mapping["dynamic"] = w.config.MappingDynamic
 	}
 	for i, spec := range l.columns {
+		if inherits && (w.setup.Transform == nil || !w.setup.Transform.Changes(spec.Name)) {
+			continue
+		}
 		if f := x.field(spec.Name); l.isField(i) && f.typ == "" && f.dynamic == "true" && (!guided || spec.Type != "") {
 			_, properties[spec.Name] = newField(spec, w.setup.Columns[i])
 		}

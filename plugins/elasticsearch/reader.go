@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tidwall/gjson"
+
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -39,6 +41,12 @@ func (r *reader) SourceName() string {
 	}
 	return r.config.Index[0]
 }
+
+// TableOf implements plugins.TableNamer: the index, also behind an alias or a pattern.
+func (r *reader) TableOf(split plugins.Split) string { return gjson.GetBytes(split.Data, "index").Str }
+
+// Bounds implements plugins.BoundNamer. Splits and positions have only shards and sequence numbers.
+func (r *reader) Bounds(plugins.Split) []string { return nil }
 
 // query returns the job's query with further conditions.
 func (r *reader) query(filters ...any) object {

@@ -16,6 +16,8 @@ type fileReader interface {
 	plugins.Splitter
 	plugins.Checker
 	plugins.FileReader
+	plugins.FileNamer
+	plugins.BoundNamer
 	plugins.SourceNamer
 	plugins.SelectionComparer
 }

@@ -84,6 +84,12 @@ func (r *reader) check(ctx context.Context) error {
 // SourceName implements plugins.SourceNamer.
 func (r *reader) SourceName() string { return r.config.table.String() }
 
+// TableOf implements plugins.TableNamer.
+func (r *reader) TableOf(plugins.Split) string {
+	name := r.config.table.String()
+	return name[strings.IndexByte(name, ':')+1:]
+}
+
 // Key implements plugins.KeyNamer.
 func (r *reader) Key(plugins.Split) []string {
 	if r.versions != nil {

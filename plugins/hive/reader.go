@@ -51,6 +51,9 @@ func newReader(config *ReaderConfig, setup plugins.Setup, w warehouse) *reader {
 // SourceName implements plugins.SourceNamer.
 func (r *reader) SourceName() string { return r.fullName() }
 
+// TableOf implements plugins.TableNamer.
+func (r *reader) TableOf(plugins.Split) string { return r.config.name }
+
 // Close implements plugins.Reader.
 func (r *reader) Close() error {
 	r.disconnect()

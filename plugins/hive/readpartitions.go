@@ -56,6 +56,8 @@ type partReader struct {
 	from    []int
 	fixed   []*plugins.Vector
 	vectors []plugins.Vector
+
+	keepsFilesApart bool
 }
 
 // Open implements plugins.Reader.
@@ -92,6 +94,9 @@ func (r *partReader) openPart(ctx context.Context, from plugins.Position) (err e
 		if r.files, err = r.newFiles(ctx, p.Layout); err != nil {
 			return err
 		}
+		if files, ok := r.files.Reader.(plugins.FileNamer); ok && r.keepsFilesApart {
+			files.KeepFilesApart()
+		}
 		r.layout, r.from, r.vectors = p.Layout, nil, make([]plugins.Vector, len(r.files.columns))
 		for _, c := range r.columns {
 			r.from = append(r.from, slices.IndexFunc(r.files.columns, func(f plugins.Column) bool { return f.Name == c.Name }))
@@ -112,6 +117,26 @@ func (r *partReader) openPart(ctx context.Context, from plugins.Position) (err e
 		}
 	}
 	return r.explained(r.files.Open(ctx, plugins.Split{Label: p.Partition, Data: p.Files}, from))
+}
+
+// KeepFilesApart implements plugins.FileNamer.
+func (r *partReader) KeepFilesApart() { r.keepsFilesApart = true }
+
+// LastFile implements plugins.FileNamer.
+func (r *partReader) LastFile() string {
+	if files, ok := r.files.Reader.(plugins.FileNamer); ok {
+		return files.LastFile()
+	}
+	return ""
+}
+
+// Bounds implements plugins.BoundNamer: the values of the partition columns are in labels and paths.
+func (r *partReader) Bounds(split plugins.Split) []string {
+	var data struct {
+		Keys []string `json:"keys"`
+	}
+	_ = json.Unmarshal(split.Data, &data) // Open reports it
+	return data.Keys
 }
 
 // explained says what a missing file of an export means.

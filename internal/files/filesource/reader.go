@@ -31,9 +31,16 @@ type Reader struct {
 	file   fsys.File // nil between pieces
 	// rows counts the rows read from the open piece. again is the number of rows to skip on resume.
 	rows, again int64
+
+	keepsFilesApart bool
+	lastFile        string // the path of the piece that has given the last rows
 }
 
-var _ plugins.Reader = (*Reader)(nil)
+var (
+	_ plugins.Reader     = (*Reader)(nil)
+	_ plugins.FileNamer  = (*Reader)(nil)
+	_ plugins.BoundNamer = (*Reader)(nil)
+)
 
 // NewReader returns a reader of files. It asks for the decoder when the first split is opened.
 func NewReader(s Source, newDecoder func(context.Context) (fileformat.Decoder, error)) *Reader {
@@ -92,6 +99,15 @@ func (r *Reader) Files(split plugins.Split) ([]string, error) {
 	return names, nil
 }
 
+// KeepFilesApart implements plugins.FileNamer.
+func (r *Reader) KeepFilesApart() { r.keepsFilesApart = true }
+
+// LastFile implements plugins.FileNamer.
+func (r *Reader) LastFile() string { return r.lastFile }
+
+// Bounds implements plugins.BoundNamer. Splits and positions have only paths and offsets.
+func (r *Reader) Bounds(plugins.Split) []string { return nil }
+
 func parsePosition(p plugins.Position, pieces int) (at int, offset int64, err error) {
 	first, second, _ := strings.Cut(string(p), ":")
 	at, err = strconv.Atoi(first)
@@ -146,8 +162,14 @@ func (r *Reader) Read(ctx context.Context, b *plugins.Batch) error {
 	}
 	r.decoder.Begin(b)
 	for !b.Full() && r.at < len(r.pieces) {
+		at := r.at
 		if err := r.readPiece(ctx, b); err != nil {
 			return err
+		}
+		if r.keepsFilesApart && b.RowsRead() > 0 {
+			if r.lastFile = r.pieces[at].Path(); r.at != at {
+				break
+			}
 		}
 	}
 	r.decoder.Finish(b)

@@ -256,7 +256,8 @@ func (d *BatchDecoder) next(b *plugins.Batch) error {
 
 // refuse refuses the row that was read last, which begins at start.
 func (d *BatchDecoder) refuse(b *plugins.Batch, e plugins.RowError, raw []byte, start int64) {
-	e.Cause = fmt.Sprintf("%s at byte %d: %s", d.name(), start, e.Cause)
+	e.Place = fmt.Sprintf("%s at byte %d", d.name(), start)
+	e.Cause = e.Place + ": " + e.Cause
 	e.Raw = rawLine(raw)
 	b.Refuse(e, int(d.offset-start))
 }

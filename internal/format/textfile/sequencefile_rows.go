@@ -76,7 +76,8 @@ func (d *sequenceDecoder) Next(b *plugins.Batch) error {
 			continue
 		}
 		refusal.Raw = rawLine(row.Raw)
-		refusal.Cause = fmt.Sprintf("%s at byte %d: %s", d.records.values.name, d.records.values.start, refusal.Cause)
+		refusal.Place = fmt.Sprintf("%s at byte %d", d.records.values.name, d.records.values.start)
+		refusal.Cause = refusal.Place + ": " + refusal.Cause
 		b.Refuse(*refusal, len(row.Raw))
 	}
 	return nil

@@ -175,7 +175,7 @@ func (r *Reader) reconnect(ctx context.Context, cause error) error {
 	split := &r.open
 	for try := 1; split.Ordered && split.reconnects < r.Reconnects && ctx.Err() == nil && plugins.ClassOf(r.db.WrapError("", cause)) == plugins.Transient; try++ {
 		split.reconnects++
-		r.Setup.Log.Warn("the connection was lost; reading on", "split", r.Job.Subject(split.Split), "behind", split.lastKey, "err", cause)
+		r.Setup.Log.Warn("the connection was lost; reading on", "split", r.Job.Subject(split.Split), "err", cause)
 		if err := retry.Sleep(ctx, reconnectBackoff.Pause(try)); err != nil {
 			return err
 		}

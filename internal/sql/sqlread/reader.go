@@ -36,6 +36,8 @@ var (
 	_ plugins.Explainer         = (*Reader)(nil)
 	_ plugins.Splitter          = (*Reader)(nil)
 	_ plugins.KeyNamer          = (*Reader)(nil)
+	_ plugins.TableNamer        = (*Reader)(nil)
+	_ plugins.BoundNamer        = (*Reader)(nil)
 	_ plugins.SourceNamer       = (*Reader)(nil)
 	_ plugins.IncrementComparer = (*Reader)(nil)
 	_ plugins.RangeReader       = (*Reader)(nil)
@@ -66,6 +68,36 @@ func (r *Reader) Explain(split plugins.Split) (string, error) {
 
 // Key implements plugins.KeyNamer.
 func (r *Reader) Key(split plugins.Split) []string { return r.Job.Key(split, r.Setup.Columns) }
+
+// TableOf implements plugins.TableNamer.
+func (r *Reader) TableOf(split plugins.Split) string {
+	s, _, err := r.Job.ParseSplit(split, "")
+	if err != nil || len(r.Job.Endpoints[s.Endpoint].Queries) > 0 {
+		return ""
+	}
+	return r.Job.Endpoints[s.Endpoint].Tables[s.Table].Name
+}
+
+// Bounds implements plugins.BoundNamer: the key of the split and the increasing column, also under their aliases.
+func (r *Reader) Bounds(split plugins.Split) (names []string) {
+	s, _, err := r.Job.ParseSplit(split, "")
+	if err != nil {
+		return nil // Open reports it
+	}
+	if s.Increment != nil {
+		s.Key = append(s.Key, s.Increment.Column)
+	}
+	origins := r.Job.Origins(s, r.Setup.Columns)
+	for _, k := range s.Key {
+		names = append(names, k.Name)
+		for i, origin := range origins {
+			if origin != "" && r.Job.SameName(origin, k.Name) {
+				names = append(names, r.Setup.Columns[i].Name)
+			}
+		}
+	}
+	return names
+}
 
 // SourceName implements plugins.SourceNamer: the only table, as the job writes it.
 func (r *Reader) SourceName() string {
