@@ -70,6 +70,9 @@ func (m *Master) attempt(id job.AttemptID) plugins.Attempt {
 // resumePoint describes in one line where this generation starts, and why.
 func (m *Master) resumePoint(adopted []job.AttemptID) string {
 	generation := m.journal.Generation()
+	if m.tables != nil {
+		return fmt.Sprintf("generation %d has %d of %d tables to move", generation, len(m.tables.waiting), len(m.tables.list.Tables))
+	}
 	units, open, text := 0, -1, ""
 	for id := range m.plan.Splits {
 		list := m.units[id]

@@ -30,6 +30,9 @@ func (m *Master) clusterTimeout() time.Duration {
 // is the current one. It waits instead of failing, so that a restart of the ResourceManager
 // does not fail a commit.
 func (m *Master) confirmCurrent(ctx context.Context) error {
+	if m.loan != nil {
+		return m.loan.lender.confirmCurrent(ctx)
+	}
 	err := m.heartbeat.current()
 	if err == nil || errors.Is(err, ErrNotCurrent) {
 		return err

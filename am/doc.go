@@ -5,6 +5,7 @@
 // Master connects the parts. Each part has its own folder:
 //
 //	plan              makes the plan: columns and splits
+//	tables            makes the list of a job with many tables
 //	sched             makes all decisions
 //	snapshot          reads the source as of one moment
 //	resourcemanager   sends the heartbeat and requests containers
@@ -23,6 +24,9 @@
 //	Resources  --------->|  loop: event -> sched.Step   |-----> Resources, Launcher
 //	journal, commit ---->|                              |-----> journal, commit
 //	                     +------------------------------+
+//
+// A job with many tables has one Master for the run, and one for each active table (the files table*.go). The first
+// has the containers and lends their slots. The others are ordinary runs, each with its own folder.
 //
 // One goroutine owns the state machine of package sched. Work that can block (journal,
 // commit, heartbeat, starting containers) runs in other goroutines, which report back

@@ -43,6 +43,14 @@ func (m *Master) execute(ctx context.Context, e sched.Effect) {
 			Failure: &checkpoint.Failed{Split: e.Split, Number: e.Attempt, Cause: m.o.Mask(e.Cause)}}})
 	case sched.VerifyTarget:
 		m.startStep(func() { m.verifyTarget(ctx) }, verifyFailed)
+	case sched.Lend:
+		m.lend(ctx, e)
+	case sched.Relay:
+		m.relay(ctx, e)
+	case sched.LoansLost:
+		m.tellTables(e)
+	case sched.WantSlots:
+		m.loan.wantSlots(e)
 	case sched.Commit:
 		m.startStep(func() { m.commit(ctx) }, commitFailed)
 	case sched.Finish:
@@ -96,6 +104,10 @@ func (m *Master) acceptedUnits() (units []plugins.Manifest) {
 
 // commit commits and sends the outcome as an event. No more units are accepted in this phase.
 func (m *Master) commit(ctx context.Context) {
+	if m.tables != nil {
+		m.commitTables(ctx)
+		return
+	}
 	units := m.acceptedUnits()
 	if err := m.writeDirty(ctx, units); err != nil {
 		m.events.put(sched.CommitFailed{Failure: failureOf(err)})

@@ -21,7 +21,7 @@ func (m *Master) end(ctx context.Context) (*job.Result, error) {
 		return nil, fmt.Errorf("run %s: %s: %w", m.o.Run, m.final.Failure.Cause, ErrNotCurrent)
 	}
 	ctx = context.WithoutCancel(ctx)
-	if m.final.State == job.StateSucceeded {
+	if m.final.State == job.StateSucceeded && m.tables == nil {
 		m.warnOfEmptyRun(m.machine.Status().Accepted)
 		m.removeExports(ctx)
 	}
@@ -70,7 +70,13 @@ func (m *Master) result() *job.Result {
 		state = job.StateKilled
 	}
 	r := m.newResult(state, failure)
-	r.Counters, r.Splits, r.MasterAttempts = status.Accepted, len(status.Splits), m.journal.Generation()
+	r.MasterAttempts, r.Warnings = m.journal.Generation(), m.o.Warnings.List()
+	m.addConsistency(r)
+	if m.tables != nil {
+		m.addTables(r)
+		return r
+	}
+	r.Counters, r.Splits = status.Accepted, len(status.Splits)
 	r.Guarantee, r.Range, r.Outputs = m.guarantee, m.plan.Range(), append(r.Outputs, m.outputs...)
 	for _, s := range status.Splits {
 		r.Attempts += s.Attempt
@@ -84,8 +90,6 @@ func (m *Master) result() *job.Result {
 	r.Dirty = m.dirty
 	m.mu.Unlock()
 	r.Verify, r.VerifyNote, r.Hash = m.verification(state)
-	m.addConsistency(r)
-	r.Warnings = m.o.Warnings.List()
 	return r
 }
 

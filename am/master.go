@@ -69,7 +69,11 @@ type Master struct {
 	start      time.Time
 	folder     checkpoint.Folder
 	events     *queue[sched.Event]
-	goroutines sync.WaitGroup // all goroutines of Run
+	calls      *queue[func(context.Context)] // for the loop, from the goroutines of tables
+	goroutines sync.WaitGroup                // all goroutines of Run
+
+	tables *tableRuns // nil unless the run has many tables
+	loan   *loan      // nil unless this is one of them
 
 	// Set by prepare, before the loop.
 	journal   *checkpoint.Journal
@@ -123,7 +127,13 @@ func New(o Options) *Master {
 	o.Root = o.Root.Of(o.Spec)
 	m := &Master{o: o, start: time.Now(), folder: o.Root.Run(o.Run), events: newQueue[sched.Event](),
 		records: newQueue[journalEntry](), units: map[int][]plugins.Manifest{}, removed: -1}
-	m.snap = snapshotState{coordinator: &snapshot.Coordinator{}, calls: newQueue[func() []snapshot.Action]()}
+	m.snap.coordinator, m.snap.calls = &snapshot.Coordinator{}, newQueue[func() []snapshot.Action]()
+	m.calls = newQueue[func(context.Context)]()
+	if o.Spec.HasTables() {
+		spec := *o.Spec
+		spec.Pool = new(plugins.Pool)
+		m.o.Spec, m.tables = &spec, new(tableRuns)
+	}
 	m.heartbeat.kick = make(chan struct{}, 1)
 	m.snapshot = tracker.Snapshot{RunID: o.Run, Job: o.Spec.Name, State: string(job.StateAccepted), Percent: -1, ETASeconds: -1}
 	return m
@@ -144,7 +154,9 @@ func (m *Master) Snapshot() tracker.Snapshot {
 }
 
 // CommittingFiles reports whether the run is making its files visible.
-func (m *Master) CommittingFiles() bool { return m.committingFiles.Load() }
+func (m *Master) CommittingFiles() bool {
+	return m.committingFiles.Load() || m.tables != nil && m.tables.committingFiles()
+}
 
 // Run runs the job, stores the result as result.json, reports it to Resources, and returns
 // it. If this master is not the current one (checkpoint.ErrFenced, fsys.ErrLocked,
@@ -159,7 +171,9 @@ func (m *Master) Run(ctx context.Context) (*job.Result, error) {
 	}
 	// Heartbeats start first: HDFS may block for longer than the ResourceManager waits.
 	working, stop := context.WithCancel(ctx)
-	m.goroutines.Go(func() { m.sendHeartbeats(working) })
+	if m.loan == nil {
+		m.goroutines.Go(func() { m.sendHeartbeats(working) })
+	}
 	end := func() { stop(); m.goroutines.Wait() }
 	journal, state, err := checkpoint.Open(ctx, m.folder, m.o.Owner)
 	if err != nil {
@@ -193,6 +207,10 @@ func (m *Master) Run(ctx context.Context) (*job.Result, error) {
 	} else {
 		m.o.Inbox.Close()
 	}
+	if m.tables != nil {
+		m.endTables(working)
+		defer m.o.Spec.Pool.Close() // its connections are idle
+	}
 	m.reportDirtyOfFailedRun(ctx)
 	end()
 	m.endSnapshot(ctx)
@@ -210,7 +228,7 @@ func (m *Master) schedConfig() sched.Config {
 	if c.SlotsPerContainer <= 0 {
 		c.SlotsPerContainer = s.YARN.Slots
 	}
-	c.MaxAttempts, c.Limit = s.MaxAttempts, s.ErrorLimit
+	c.MaxAttempts, c.Limit, c.Borrows = s.MaxAttempts, s.ErrorLimit, m.loan != nil
 	if c.ClusterTimeout <= 0 {
 		c.ClusterTimeout = m.clusterTimeout()
 	}
@@ -229,10 +247,10 @@ func (m *Master) loop(ctx, working context.Context) {
 	for m.final == nil {
 		select {
 		case r := <-m.o.Inbox.Requests():
-			if r.TaskRequest != nil {
-				m.handleTaskRequest(working, r.ID, *r.TaskRequest)
-			} else {
-				m.step(working, m.eventOf(r))
+			m.handleCall(working, r)
+		case <-m.calls.ready:
+			for _, call := range m.calls.take() {
+				call(working)
 			}
 		case <-m.events.ready:
 			m.runCoordinatorCalls(working) // these may be older than the events
@@ -248,6 +266,9 @@ func (m *Master) loop(ctx, working context.Context) {
 			done = nil
 			m.step(working, sched.CannotContinue{Failure: sched.Failure{Reason: job.ReasonKilled, Cause: "interrupted"}})
 		}
+		if m.tables != nil {
+			m.advanceTables(working)
+		}
 	}
 	m.publish()
 }
@@ -257,6 +278,21 @@ func (m *Master) step(ctx context.Context, ev sched.Event) {
 		m.execute(ctx, effect)
 	}
 	m.tellCoordinator(ctx, ev)
+	if _, ok := ev.(sched.ResourceManagerAnswered); ok && m.tables != nil {
+		m.tellTables(ev)
+	}
+}
+
+// handleCall handles a call of a container.
+func (m *Master) handleCall(ctx context.Context, r umbilical.Request) {
+	switch {
+	case m.tables != nil:
+		m.handleTableCall(ctx, r)
+	case r.TaskRequest != nil:
+		m.handleTaskRequest(ctx, r.ID, *r.TaskRequest)
+	default:
+		m.step(ctx, m.eventOf(r))
+	}
 }
 
 // eventOf turns a container's call into an event.
@@ -283,13 +319,19 @@ func (m *Master) addWarnings(list []job.Warning) {
 
 // publish updates the value that Snapshot returns.
 func (m *Master) publish() {
-	status := m.machine.Status()
-	snap := m.tracker.Observe(time.Now(), string(m.state(status)), status)
+	snap := m.observe(m.machine.Status())
 	snap.Beginning, snap.Waiting, snap.Warnings = m.begins, m.waiting, m.o.Warnings.List()
 	m.heartbeat.setProgress(max(snap.Percent, 0) / 100)
 	m.mu.Lock()
 	m.snapshot = snap
 	m.mu.Unlock()
+}
+
+func (m *Master) observe(status sched.Status) tracker.Snapshot {
+	if m.tables != nil && m.tables.list != nil {
+		return m.observeTables(status)
+	}
+	return m.tracker.Observe(time.Now(), string(m.state(status)), status)
 }
 
 func (m *Master) state(s sched.Status) job.State {

@@ -19,13 +19,25 @@ import (
 
 // prepare loads or makes the plan and prepares the target. It sends Planned or CannotContinue.
 func (m *Master) prepare(ctx context.Context, state *checkpoint.State) {
+	if m.tables != nil {
+		m.prepareTables(ctx, state)
+		return
+	}
 	if err := m.prepareAll(ctx, state); err != nil {
 		m.events.put(sched.CannotContinue{Failure: failureOf(err)})
 		return
 	}
-	m.beginSnapshot(state)
 	planned := sched.Planned{Splits: m.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts, VerifyTarget: m.verifiesTarget()}
-	if m.takesFirstSnapshot(state) { // attempts that read an earlier snapshot must stop
+	open, hasUnits := 0, len(state.Units(len(m.plan.Splits))) > 0
+	for _, split := range planned.Splits {
+		if !split.Done {
+			open++
+		}
+	}
+	if m.loan == nil { // else the lender has the snapshot
+		m.beginSnapshot(state, open, hasUnits)
+	}
+	if m.takesFirstSnapshot(state, hasUnits) { // attempts that read an earlier snapshot must stop
 		planned.Fenced, planned.Spared = m.journal.Generation(), nil
 	}
 	m.events.put(planned)
@@ -99,6 +111,9 @@ func (m *Master) makePlan(ctx context.Context) (*job.Plan, error) {
 	start, err := m.findStart(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if start != nil && m.loan != nil && m.loan.unplanned != nil {
+		return nil, m.loan.unplanned
 	}
 	var made *plan.Result
 	err = retry.Insist(ctx, m.o.Log, planDeadline, "make plan", func(ctx context.Context) (err error) {

@@ -3,6 +3,7 @@ package am
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
@@ -26,10 +27,17 @@ type snapshotState struct {
 	calls       *queue[func() []snapshot.Action] // calls of the coordinator, queued for the loop
 	holder      plugins.Reader                   // that took the snapshot; nil for none
 	held        *job.HeldSnapshot                // of an earlier generation
+	// early are calls of kept containers that came before the coordinator began. They must not bypass it.
+	early []uint64
+	// table is the one whose reader takes and joins the snapshot, in a run with many tables.
+	table *job.Table
+	// outcome is snapshotOutcome as of the last slot that was lent, for the masters of the tables.
+	outcome atomic.Pointer[job.HeldSnapshot]
 }
 
-// beginSnapshot starts the coordinator before any work, if the job asks for a snapshot.
-func (m *Master) beginSnapshot(state *checkpoint.State) {
+// beginSnapshot starts the coordinator before any work, if the job asks for a snapshot. open is the number
+// of splits that are left. hasUnits says that earlier generations may have accepted units.
+func (m *Master) beginSnapshot(state *checkpoint.State, open int, hasUnits bool) {
 	setting := m.o.Spec.Setting
 	held := state.Snapshot
 	if setting.Consistency != plugins.ConsistencySnapshot {
@@ -40,18 +48,12 @@ func (m *Master) beginSnapshot(state *checkpoint.State) {
 		m.snap.held = held
 		return
 	}
-	open := 0
-	for id := range m.plan.Splits {
-		if split := state.Splits[id]; split == nil || !split.Done() {
-			open++
-		}
-	}
 	if held == nil {
 		held = &job.HeldSnapshot{Degraded: "units were accepted before consistency: snapshot was set"}
 	}
 	o := snapshot.Options{Slots: max(min(setting.Channel, open), 1), Loss: setting.OnSnapshotLoss, Gather: m.o.Gather}
-	if !m.takesFirstSnapshot(state) {
-		o.Earlier, o.Anew = held, len(state.Units(len(m.plan.Splits))) == 0
+	if !m.takesFirstSnapshot(state, hasUnits) {
+		o.Earlier, o.Anew = held, !hasUnits
 		m.snap.held = held
 	}
 	if open == 0 {
@@ -65,8 +67,8 @@ func (m *Master) beginSnapshot(state *checkpoint.State) {
 
 // takesFirstSnapshot reports whether this generation takes the first snapshot: the job asks for one,
 // none was taken, and no unit was accepted.
-func (m *Master) takesFirstSnapshot(state *checkpoint.State) bool {
-	return m.o.Spec.Setting.Consistency == plugins.ConsistencySnapshot && state.Snapshot == nil && len(state.Units(len(m.plan.Splits))) == 0
+func (m *Master) takesFirstSnapshot(state *checkpoint.State, hasUnits bool) bool {
+	return m.o.Spec.Setting.Consistency == plugins.ConsistencySnapshot && state.Snapshot == nil && !hasUnits
 }
 
 // abandonSnapshot journals that the user has resumed the run without its snapshot. Later
@@ -90,6 +92,10 @@ func (m *Master) tellCoordinator(ctx context.Context, ev sched.Event) {
 	case sched.StartFailed:
 		m.runSnapshotActions(ctx, m.snap.coordinator.Ended(time.Now(), ev.Container))
 	case sched.Tick:
+		for _, id := range m.snap.early {
+			m.o.Inbox.AnswerNext(id, umbilical.Assignment{Directive: umbilical.Hold})
+		}
+		m.snap.early = nil
 		m.runSnapshotActions(ctx, m.snap.coordinator.Tick(time.Now()))
 	}
 }
@@ -103,6 +109,10 @@ func (m *Master) runCoordinatorCalls(ctx context.Context) {
 
 // handleTaskRequest handles a container's request for a task.
 func (m *Master) handleTaskRequest(ctx context.Context, id uint64, w umbilical.TaskRequest) {
+	if m.o.Spec.Setting.Consistency == plugins.ConsistencySnapshot && m.loan == nil && m.machine.IsPlanning() {
+		m.snap.early = append(m.snap.early, id)
+		return
+	}
 	m.runSnapshotActions(ctx, m.snap.coordinator.Request(time.Now(), id, w))
 }
 
@@ -121,7 +131,7 @@ func (m *Master) runSnapshotActions(ctx context.Context, actions []snapshot.Acti
 		case snapshot.Admit:
 			m.step(ctx, sched.TaskRequested{ID: a.ID, TaskRequest: a.TaskRequest})
 		case snapshot.Answer:
-			m.o.Inbox.AnswerNext(a.ID, umbilical.Assignment{Directive: a.Directive, Snapshot: a.Snapshot})
+			m.o.Inbox.AnswerNext(a.ID, umbilical.Assignment{Directive: a.Directive, Snapshot: a.Snapshot, Table: m.snapshotTable()})
 		case snapshot.Ask:
 			m.heartbeat.ask(a.Containers)
 		case snapshot.Acquire:
@@ -143,6 +153,14 @@ func (m *Master) runSnapshotActions(ctx context.Context, actions []snapshot.Acti
 	}
 }
 
+// snapshotTable returns the table with which a slot joins the snapshot; nil if the run has only one.
+func (m *Master) snapshotTable() *umbilical.Table {
+	if m.snap.table == nil {
+		return nil
+	}
+	return &umbilical.Table{Run: m.o.Run, Table: *m.snap.table, Plan: new(job.Plan)}
+}
+
 // acquire takes the snapshot and passes the result to the coordinator.
 func (m *Master) acquire(ctx context.Context) {
 	var taken plugins.Snapshot
@@ -154,7 +172,13 @@ func (m *Master) acquire(ctx context.Context) {
 }
 
 func (m *Master) acquireFrom(ctx context.Context) (plugins.Snapshot, error) {
-	reader, err := m.newReader()
+	spec, err := m.o.Spec, error(nil)
+	if m.snap.table != nil {
+		if spec, err = spec.ForTable(*m.snap.table); err != nil {
+			return plugins.Snapshot{}, err
+		}
+	}
+	reader, err := spec.NewReader(m.o.Registry, m.o.Run, m.plan, m.o.Log)
 	if err != nil {
 		return plugins.Snapshot{}, err
 	}
@@ -198,15 +222,25 @@ func (m *Master) endSnapshot(ctx context.Context) {
 	}
 }
 
+// snapshotOutcome returns the source's name for the moment of the snapshot, and why rows were read outside it.
+func (m *Master) snapshotOutcome() (point, degraded string) {
+	_, point, degraded = m.snap.coordinator.Outcome()
+	if held := m.snap.held; held != nil {
+		return held.Point, max(degraded, held.Degraded)
+	}
+	return point, degraded
+}
+
 // addConsistency adds the achieved consistency to the result.
 func (m *Master) addConsistency(r *job.Result) {
 	r.Consistency = string(m.o.Spec.Setting.Consistency)
 	if r.Consistency == "" {
 		r.Consistency = string(plugins.ConsistencySplit)
 	}
-	_, r.Snapshot, r.Degraded = m.snap.coordinator.Outcome()
-	if held := m.snap.held; held != nil {
-		r.Snapshot, r.Degraded = held.Point, max(r.Degraded, held.Degraded)
+	if m.loan == nil {
+		r.Snapshot, r.Degraded = m.snapshotOutcome()
+	} else if outcome := m.loan.lender.snap.outcome.Load(); outcome != nil {
+		r.Snapshot, r.Degraded = outcome.Point, outcome.Degraded
 	}
 	if r.Degraded != "" && r.Consistency == string(plugins.ConsistencySnapshot) {
 		r.Consistency = string(plugins.ConsistencySplit)

@@ -94,6 +94,11 @@ func Run(ctx context.Context, o Options) error {
 		before := LimitMemory(o.MemoryBytes)
 		defer debug.SetMemoryLimit(before)
 	}
+	if o.Spec.HasTables() {
+		spec := *o.Spec
+		spec.Pool, o.Spec = new(plugins.Pool), &spec
+		defer spec.Pool.Close() // its connections are idle
+	}
 	g, ctx := errgroup.WithContext(ctx)
 	plan := sync.OnceValues(func() (*job.Plan, error) { return planWithoutSplits(ctx, o.Folder) })
 	for i := range o.Slots {
@@ -120,6 +125,8 @@ type slot struct {
 	number  int
 	plan    func() (*job.Plan, error)
 	plugins *pump.PluginPair
+	table   string            // the run of the table that plugins are for; empty if the run has only one
+	folder  checkpoint.Folder // of that run
 	limiter *speedlimit.Limiter
 	refused string // why the snapshot could not be joined
 }
@@ -141,7 +148,7 @@ func (s *slot) run(ctx context.Context) (err error) {
 		case a.Directive == umbilical.Stop:
 			return nil
 		case a.Directive == umbilical.Attach && a.Snapshot != nil:
-			if err := s.attach(ctx, a.Snapshot); err != nil {
+			if err := s.attach(ctx, a); err != nil {
 				return err
 			}
 			continue
@@ -176,20 +183,21 @@ func (s *slot) withRetries(ctx context.Context, call func() error) error {
 
 // move moves one split and reports the outcome.
 func (s *slot) move(ctx context.Context, a umbilical.Assignment) error {
-	if s.plugins == nil {
-		if err := s.open(); err != nil {
-			return err
-		}
+	if err := s.open(a.Table); err != nil {
+		return err
 	}
 	if err := s.plugins.Expect(a.Snapshot); err != nil {
 		s.o.Log.Debug("close a reader", "err", err) // it was read to its end
 	}
 	s.limiter.Set(speedlimit.Rate(a.Limits))
 	log := s.o.Log.With("task", a.Task.Split.ID, "attempt", a.Task.Number, "container", s.o.ID)
+	if a.Table != nil {
+		log = log.With("table", a.Table.Table.Name)
+	}
 	setting := s.o.Spec.Setting
 	ending := pump.Run(ctx, pump.Options{
 		Task: *a.Task, Container: s.o.ID, Plugins: s.plugins, Link: s.o.Link,
-		Dirty:   dirty.New(s.o.Folder.FS, s.o.Folder.DirtyDir(), a.Task.Attempt),
+		Dirty:   dirty.New(s.folder.FS, s.folder.DirtyDir(), a.Task.Attempt),
 		Limiter: s.limiter, UnitBytes: orMax(setting.UnitBytes), UnitInterval: interval(setting),
 		Checksum: setting.Verify != job.VerifyOff, Reread: setting.Verify == job.VerifyChecksum, MaxDirty: setting.ErrorLimit.Record,
 		StallAfter: time.Duration(setting.StallAfter), Lease: s.o.Lease, ReportEvery: s.o.ReportEvery, Log: log,
@@ -221,17 +229,31 @@ func (s *slot) attributeToRemoval(e umbilical.AttemptEnd) umbilical.AttemptEnd {
 	return e
 }
 
-// open sets up the slot's reader and writer from the plan.
-func (s *slot) open() error {
-	shared, err := s.plan()
+// open sets up the slot's reader and writer from the plan, unless it has them. table is nil if the run has only one.
+func (s *slot) open(table *umbilical.Table) (err error) {
+	if s.plugins != nil && (table == nil || table.Run == s.table) {
+		return nil
+	}
+	spec, run, log, shared := s.o.Spec, s.o.Run, s.o.Log, (*job.Plan)(nil)
+	if s.folder = s.o.Folder; table == nil {
+		shared, err = s.plan()
+	} else {
+		run, log, shared = table.Run, log.With("table", table.Table.Name), table.Plan
+		s.table, s.folder = run, s.folder.Table(run)
+		spec, err = spec.ForTable(table.Table)
+	}
 	if err != nil {
 		return err
 	}
 	plan := *shared
 	plan.Columns = slices.Clone(plan.Columns) // a plugin may change its copy
-	s.plugins = &pump.PluginPair{
-		NewReader: func() (plugins.Reader, error) { return s.o.Spec.NewReader(s.o.Registry, s.o.Run, &plan, s.o.Log) },
-		NewWriter: func() (plugins.Writer, error) { return s.o.Spec.NewWriter(s.o.Registry, s.o.Run, &plan, s.o.Log) },
+	if s.plugins == nil {
+		s.plugins = new(pump.PluginPair)
+	}
+	err = s.plugins.Replace(func() (plugins.Reader, error) { return spec.NewReader(s.o.Registry, run, &plan, log) },
+		func() (plugins.Writer, error) { return spec.NewWriter(s.o.Registry, run, &plan, log) })
+	if err != nil {
+		log.Info("end the previous table", "err", err) // its attempts have ended
 	}
 	return nil
 }
@@ -257,16 +279,14 @@ func interval(s job.Setting) time.Duration {
 const attachDeadline = 5 * time.Second
 
 // attach joins the master's snapshot. A failure is reported with the next task request.
-func (s *slot) attach(ctx context.Context, snapshot *plugins.Snapshot) error {
-	if s.plugins == nil {
-		if err := s.open(); err != nil {
-			return err
-		}
+func (s *slot) attach(ctx context.Context, a umbilical.Assignment) error {
+	if err := s.open(a.Table); err != nil {
+		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, attachDeadline)
 	defer cancel()
 	s.refused = ""
-	if err := s.plugins.Attach(ctx, *snapshot); err != nil {
+	if err := s.plugins.Attach(ctx, *a.Snapshot); err != nil {
 		s.refused = err.Error()
 		s.o.Log.Warn("snapshot not joined", "container", s.o.ID, "slot", s.number, "err", err)
 	}

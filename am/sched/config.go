@@ -14,6 +14,8 @@ type Config struct {
 	// Slots is the number of splits that all containers together move at the same time.
 	// SlotsPerContainer is the number of slots of one container.
 	Slots, SlotsPerContainer int
+	// Borrows says that the machine has one table of a run, and gets its slots from the machine of that run.
+	Borrows bool
 	// MaxAttempts is the number of failures of one split that ends the run; default 4.
 	MaxAttempts int
 	// Limit is the limit of dirty rows.

@@ -115,6 +115,15 @@ func (m *Machine) end(id string, kind EndKind, why Failure) {
 	}
 	m.forget(id)
 	why.Reason, why.Cause = job.ReasonAttempts, fmt.Sprintf("container %s on %s: %s", id, c.node, why.Cause)
+	m.endAttempts(id, kind, why)
+	m.loseLoans(id, kind, why)
+	if kind == EndFailed {
+		m.countFailureOn(c.node, why)
+	}
+}
+
+// endAttempts ends the attempts of a container that has ended.
+func (m *Machine) endAttempts(id string, kind EndKind, why Failure) {
 	for _, s := range m.attemptsOf(id) {
 		why := why
 		if fatal := s.attempt.fatal; fatal != nil {
@@ -128,9 +137,6 @@ func (m *Machine) end(id string, kind EndKind, why Failure) {
 		default:
 			m.failedFor(s, why.after(s.Counters.RowsRead+s.attempt.live.RowsRead))
 		}
-	}
-	if kind == EndFailed {
-		m.countFailureOn(c.node, why)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Event is something that has happened. This file has all of them.
+// Event is something that has happened. This file has all of them, except those of lending.go.
 type Event interface{ event() }
 
 // Planned says that the plan is ready. It contains the state of each split in the journal.

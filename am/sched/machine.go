@@ -40,11 +40,16 @@ type Machine struct {
 	ending       Finish           // how the run ends after draining
 	drainUntil   time.Time        // when draining ends at the latest
 	endedDirty   reasons          // dirty rows of ended attempts
+
+	// See lending.go.
+	tables Workload
+	lent   map[job.SlotID]bool
+	wanted *WantSlots // the last one; nil if the lender needs another
 }
 
 // New returns a Machine in the phase planning.
 func New(c Config) *Machine {
-	return &Machine{config: c.withDefaults(), phase: planning, byID: map[int]*split{},
+	return &Machine{config: c.withDefaults(), phase: planning, byID: map[int]*split{}, lent: map[job.SlotID]bool{},
 		containers: map[string]*container{}, claims: map[job.AttemptID]claim{}, nodes: map[string]int{}, excluded: map[string]bool{}}
 }
 
@@ -94,6 +99,14 @@ func (m *Machine) Step(now time.Time, ev Event) []Effect {
 		m.committed()
 	case CommitFailed:
 		m.commitFailed(ev)
+	case Workload:
+		m.setWorkload(ev)
+	case SlotReturned:
+		delete(m.lent, ev.Slot)
+	case TableCalled:
+		m.tableCalled(ev)
+	case LoansLost:
+		m.endAttempts(ev.Container, ev.Kind, ev.Failure)
 	}
 	m.advance()
 	return m.out
@@ -107,7 +120,7 @@ func (m *Machine) advance() {
 	m.endForFatalErrors()
 	// Wait until the attempts of all splits have ended: their last message may contain dirty
 	// rows, which belong into the result.
-	if m.phase == running && m.allDone() && m.running() == 0 && m.inWindow() {
+	if m.phase == running && m.allDone() && !m.tables.IsUnfinished && m.running() == 0 && m.inWindow() {
 		if m.phase = verifying; m.verifyTarget {
 			m.emit(VerifyTarget{})
 		} else {
@@ -116,6 +129,10 @@ func (m *Machine) advance() {
 	}
 	if m.phase == draining && (m.running() == 0 || !m.now.Before(m.drainUntil)) && m.nothingJournalling() {
 		m.finish(m.ending)
+	}
+	if m.config.Borrows {
+		m.wantSlots()
+		return
 	}
 	m.answerTaskRequests()
 	m.requestContainers()
@@ -129,7 +146,7 @@ func (m *Machine) nothingJournalling() bool {
 func (m *Machine) allDone() bool { return m.open() == 0 }
 
 func (m *Machine) running() int {
-	n := 0
+	n := len(m.lent)
 	for _, s := range m.splits {
 		if s.attempt != nil {
 			n++

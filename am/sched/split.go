@@ -23,6 +23,10 @@ func (m *Machine) current(st umbilical.Sender) (*split, *attempt) {
 }
 
 func (m *Machine) taskRequested(ev TaskRequested) {
+	if m.config.Borrows {
+		m.borrow(waitingCall{id: ev.ID, want: ev.TaskRequest})
+		return
+	}
 	if ev.Run != m.config.Run || !m.heardFrom(ev.Container) && !m.collectingClaims() {
 		m.emit(NoMoreWork{ID: ev.ID})
 		return
@@ -51,6 +55,8 @@ func (m *Machine) answerTaskRequests() {
 			m.sendTask(p, m.unconfirmedSplit(p.want))
 		case m.phase == running && s != nil && m.running() < m.config.Slots:
 			m.assign(p, s)
+		case m.phase == running && m.tables.Ready > 0 && m.running() < m.config.Slots:
+			m.lend(p)
 		case m.now.Sub(p.since) >= m.config.RequestTimeout:
 			m.emit(AskAgain{ID: p.id})
 		default:
@@ -64,7 +70,7 @@ func (m *Machine) busySlots() int { return min(m.open(), m.config.Slots) }
 
 // open returns the number of unfinished splits.
 func (m *Machine) open() int {
-	n := 0
+	n := m.tables.Open
 	for _, s := range m.splits {
 		if !s.Done {
 			n++
@@ -76,11 +82,15 @@ func (m *Machine) open() int {
 // nextSplit returns the first split that may start now.
 func (m *Machine) nextSplit() *split {
 	for _, s := range m.splits {
-		if !s.Done && s.attempt == nil && !s.journalling && !m.now.Before(s.notBefore) {
+		if m.mayStart(s) {
 			return s
 		}
 	}
 	return nil
+}
+
+func (m *Machine) mayStart(s *split) bool {
+	return !s.Done && s.attempt == nil && !s.journalling && !m.now.Before(s.notBefore)
 }
 
 func (m *Machine) assign(p waitingCall, s *split) {

@@ -108,5 +108,11 @@ func (m *Machine) Status() Status {
 // Containers returns the ids of all containers, in the order of the grants.
 func (m *Machine) Containers() []string { return slices.Clone(m.order) }
 
+// IsPlanning reports whether the plan is not ready yet.
+func (m *Machine) IsPlanning() bool { return m.phase == planning }
+
+// IsRunning reports whether splits may start.
+func (m *Machine) IsRunning() bool { return m.phase == running }
+
 // AllRead reports whether the plan is ready and all splits are done.
 func (m *Machine) AllRead() bool { return m.phase != planning && m.allDone() }

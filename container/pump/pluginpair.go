@@ -49,6 +49,32 @@ func (e *PluginPair) makeReader() (plugins.Reader, error) {
 	return r, nil
 }
 
+// Replace makes the pair serve another table. The new reader keeps the snapshot of the old one. If it cannot, the slot
+// has lost that snapshot.
+func (e *PluginPair) Replace(newReader func() (plugins.Reader, error), newWriter func() (plugins.Writer, error)) error {
+	e.NewReader, e.NewWriter = newReader, newWriter
+	if e.attached == "" || e.snapshot == nil || e.snapshot.Late {
+		return e.Close()
+	}
+	old := e.reader
+	e.reader = nil
+	err := guard(func() error {
+		r, err := e.makeReader()
+		if err != nil {
+			return err
+		}
+		heir, ok := plugins.As[plugins.SnapshotHeir](r)
+		if !ok {
+			return errors.New("the reader cannot keep a snapshot for another table")
+		}
+		return heir.InheritSnapshot(old)
+	})
+	if err != nil {
+		err = errors.Join(err, e.DropReader())
+	}
+	return errors.Join(err, guard(old.Close), e.DropWriter())
+}
+
 // Attach makes a new reader and attaches it to a snapshot. After an error the slot is attached
 // to no snapshot.
 func (e *PluginPair) Attach(ctx context.Context, s plugins.Snapshot) error {

@@ -60,6 +60,9 @@ type Result struct {
 	Range *ReadRange `json:"range,omitempty"`
 	// Tables has the tables of a run with many tables. The counters above are their sums.
 	Tables []TableResult `json:"tables,omitempty"`
+	// NewTables and VanishedTables name the source tables that differ from those of the job's previous run.
+	NewTables      []string `json:"new_tables,omitempty"`
+	VanishedTables []string `json:"vanished_tables,omitempty"`
 	// Outputs names what became visible.
 	Outputs []string `json:"outputs"`
 	// ApplicationID and TrackingURL are YARN's; empty after `weft run`.

@@ -27,6 +27,19 @@ type Request struct {
 	AttemptEnd  *AttemptEnd
 }
 
+// Sender returns the attempt that has made the call. It is zero for Next.
+func (r Request) Sender() Sender {
+	switch {
+	case r.Progress != nil:
+		return r.Progress.Sender
+	case r.SealedUnit != nil:
+		return r.SealedUnit.Sender
+	case r.AttemptEnd != nil:
+		return r.AttemptEnd.Sender
+	}
+	return Sender{}
+}
+
 // answer is the answer to a request. Only the field that belongs to the call is set.
 type answer struct {
 	assignment  Assignment

@@ -68,8 +68,19 @@ type Assignment struct {
 	Snapshot *plugins.Snapshot `json:"snapshot,omitempty"`
 	// Task is what to move; nil unless the directive is GoOn.
 	Task *job.Task `json:"task,omitempty"`
+	// Table is what the task or the snapshot belongs to, in a run with many tables; otherwise nil.
+	Table *Table `json:"table,omitempty"`
 	// Limits are the limits of this slot.
 	Limits Limits `json:"limits"`
+}
+
+// Table is all that a slot needs to know of one table of its run.
+type Table struct {
+	// Run is the id of the table's run.
+	Run   string    `json:"run"`
+	Table job.Table `json:"table"`
+	// Plan has no splits. It is empty if the slot only joins a snapshot.
+	Plan *job.Plan `json:"plan"`
 }
 
 // Limits are the speed limits of one slot. 0 means no limit.

@@ -1,0 +1,109 @@
+package am
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// linkDeadline is long, because the server checks all rows of the table.
+const linkDeadline = 24 * time.Hour
+
+// commitTables ends a run whose tables have ended. If all have succeeded, it adds their foreign keys.
+func (m *Master) commitTables(ctx context.Context) {
+	if s := &m.tables.summary; s.succeeded < len(s.tables) {
+		m.events.put(sched.CommitFailed{Failure: m.tablesFailure()})
+		return
+	}
+	writerOf := m.writersBySource()
+	var failed []string
+	var why sched.Failure
+	for _, table := range m.tables.list.Tables {
+		err := m.linkTable(ctx, table, writerOf)
+		if err == nil {
+			continue
+		}
+		f := failureOf(err)
+		if f.Reason == plugins.ReasonFenced || f.Reason == plugins.ReasonUnreachable || ctx.Err() != nil {
+			m.events.put(sched.CommitFailed{Failure: f})
+			return
+		}
+		if failed = append(failed, table.Name); len(failed) == 1 {
+			why = f
+		}
+	}
+	if len(failed) == 0 {
+		m.events.put(sched.Committed{})
+		return
+	}
+	why.Cause = fmt.Sprintf("all rows are copied, but foreign keys are missing in %s (%s): %s", phrase.Plural(len(failed), "table"), someNames(failed), why.Cause)
+	why.Hint = "correct the cause, then weft resume " + m.o.Run + " adds them"
+	m.events.put(sched.CommitFailed{Failure: why})
+}
+
+// writersBySource returns the argument of plugins.TableLinker.Link.
+func (m *Master) writersBySource() func(schema, table string) plugins.Config {
+	list, bySource := m.tables.list.Tables, map[[2]string]int{}
+	for i, t := range list {
+		for _, source := range t.Sources {
+			bySource[[2]string{source.Schema, source.Name}] = i
+		}
+	}
+	return func(schema, table string) plugins.Config {
+		i, ok := bySource[[2]string{schema, table}]
+		if !ok {
+			return nil
+		}
+		spec, err := m.o.Spec.ForTable(list[i])
+		if err != nil {
+			return nil // the table has succeeded with this spec
+		}
+		config, err := spec.WriterConfig(m.o.Registry)
+		if err != nil {
+			return nil
+		}
+		return config
+	}
+}
+
+// linkTable adds the foreign keys of one table, if its writer asks for them.
+func (m *Master) linkTable(ctx context.Context, table job.Table, writerOf func(schema, table string) plugins.Config) error {
+	one, err := m.tableMaster(table, &loan{lender: m})
+	if err != nil {
+		return err
+	}
+	links := false
+	err = one.withLinker(func(target plugins.TableLinker) error { links = target.Links(); return nil })
+	if err != nil || !links {
+		return err
+	}
+	if one.plan, err = one.folder.Plan(ctx); err != nil {
+		return err
+	}
+	return one.withLinker(func(target plugins.TableLinker) error {
+		return retry.Insist(ctx, one.o.Log, linkDeadline, "add foreign keys", func(ctx context.Context) error {
+			if err := m.confirmCurrent(ctx); err != nil {
+				return err
+			}
+			return target.Link(ctx, writerOf)
+		})
+	})
+}
+
+func (m *Master) withLinker(do func(plugins.TableLinker) error) (err error) {
+	writer, err := m.newWriter()
+	if err != nil {
+		return err
+	}
+	defer job.Close("writer", writer, &err)
+	if target, ok := plugins.As[plugins.TableLinker](writer); ok {
+		return do(target)
+	}
+	return nil
+}

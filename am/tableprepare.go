@@ -1,0 +1,194 @@
+package am
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// prepareTables loads or makes the list of tables, and finds those that have not succeeded. It is prepare for a run
+// with many tables.
+func (m *Master) prepareTables(ctx context.Context, state *checkpoint.State) {
+	t := &tableRuns{}
+	err := m.journal.Compact(ctx, state)
+	if err == nil {
+		t.list, err = m.loadTables(ctx)
+	}
+	if err == nil {
+		err = m.findUnfinished(ctx, t)
+	}
+	if err == nil {
+		err = m.prepareConsistency(ctx, t, state)
+	}
+	if err != nil {
+		m.events.put(sched.CannotContinue{Failure: failureOf(err)})
+		return
+	}
+	m.calls.put(func(ctx context.Context) {
+		m.tables.list, m.tables.waiting, m.tables.summary = t.list, t.waiting, t.summary
+		m.tables.workload = sched.Workload{Open: len(t.waiting), IsUnfinished: true}
+		m.runCoordinatorCalls(ctx)
+		m.step(ctx, m.tables.workload)
+		m.step(ctx, sched.Planned{})
+	})
+}
+
+// loadTables returns the stored list, or makes and stores it.
+func (m *Master) loadTables(ctx context.Context) (*checkpoint.TableList, error) {
+	list, err := m.folder.Tables(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		list, err = m.listTables(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if len(list.New) > 0 {
+		m.o.Log.Warn(fmt.Sprintf("the job's previous run did not have %s: %s", phrase.Plural(len(list.New), "table"), someNames(list.New)), "subject", "tables")
+	}
+	if len(list.Vanished) > 0 {
+		m.o.Log.Warn(fmt.Sprintf("this run lacks %s of the job's previous run: %s", phrase.Plural(len(list.Vanished), "table"), someNames(list.Vanished)),
+			"subject", "tables", "hint", "their targets stay as they are")
+	}
+	return list, m.o.Root.PutKnownTables(ctx, m.o.Spec.Name, tables.SourceNames(list.Tables))
+}
+
+func (m *Master) listTables(ctx context.Context) (*checkpoint.TableList, error) {
+	list := new(checkpoint.TableList)
+	err := retry.Insist(ctx, m.o.Log, planDeadline, "list tables", func(ctx context.Context) (err error) {
+		list.Tables, err = tables.List(ctx, tables.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Log: m.o.Log})
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	known, err := m.o.Root.KnownTables(ctx, m.o.Spec.Name)
+	if err != nil {
+		return nil, err
+	}
+	if names := tables.SourceNames(list.Tables); known != nil {
+		list.New, list.Vanished = tables.Missing(names, known), tables.Missing(known, names)
+	}
+	if err = m.folder.PutTables(ctx, list); errors.Is(err, fs.ErrExist) {
+		return m.folder.Tables(ctx)
+	}
+	return list, err
+}
+
+// resultReaders is the number of results that are read at the same time.
+const resultReaders = 8
+
+// findUnfinished adds the tables that have succeeded to the summary, and makes all others wait.
+func (m *Master) findUnfinished(ctx context.Context, t *tableRuns) error {
+	begun, err := m.folder.TableRuns(ctx, m.o.Run)
+	if err != nil {
+		return err
+	}
+	slices.Sort(begun)
+	t.summary = newTableSummary(m.o.Run, t.list.Tables)
+	g, ctx := errgroup.WithContext(ctx)
+	g.SetLimit(resultReaders)
+	for i := range t.list.Tables {
+		run := t.summary.tables[i].RunID
+		g.Go(func() error {
+			result, err := (*job.Result)(nil), fs.ErrNotExist
+			if _, found := slices.BinarySearch(begun, run); found {
+				result, err = m.folder.Table(run).Result(ctx)
+			}
+			if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, checkpoint.ErrCorrupt) { // the table reports its damage
+				return err
+			}
+			t.mu.Lock()
+			defer t.mu.Unlock()
+			if err == nil && result.State == job.StateSucceeded {
+				t.summary.add(i, result)
+			} else {
+				t.waiting = append(t.waiting, waitingTable{index: i, hasFailed: !errors.Is(err, fs.ErrNotExist)})
+			}
+			return nil
+		})
+	}
+	err = g.Wait()
+	slices.SortFunc(t.waiting, func(a, b waitingTable) int {
+		return cmp.Or(cmp.Compare(t.summary.weights[b.index], t.summary.weights[a.index]), a.index-b.index)
+	})
+	return err
+}
+
+// prepareConsistency begins the snapshot of all tables. Without one, the journal notes that rows may be read.
+func (m *Master) prepareConsistency(ctx context.Context, t *tableRuns, state *checkpoint.State) error {
+	setting := m.o.Spec.Setting
+	slots := min(len(t.waiting), 1) * setting.Channel
+	if setting.Consistency != plugins.ConsistencySnapshot || slots == 0 {
+		m.beginSnapshot(state, 0, true)
+		return m.journal.Append(ctx, checkpoint.Record{Prepared: true})
+	}
+	i := slices.IndexFunc(t.waiting, func(w waitingTable) bool { return t.list.Tables[w.index].Refusal == "" })
+	m.snap.table = &t.list.Tables[t.waiting[max(i, 0)].index]
+	if state.Snapshot == nil || state.Snapshot.Degraded == "" {
+		m.planIncrements(ctx, t, state.Snapshot != nil)
+	}
+	m.beginSnapshot(state, slots, state.Prepared || state.Snapshot != nil)
+	return context.Cause(ctx)
+}
+
+// planIncrements plans the incremental tables before the snapshot is taken. A later plan would end the increment at
+// a row that the snapshot does not have.
+func (m *Master) planIncrements(ctx context.Context, t *tableRuns, isTaken bool) {
+	var g errgroup.Group
+	g.SetLimit(tablesAhead)
+	for i := range t.waiting {
+		w := &t.waiting[i]
+		g.Go(func() error {
+			var err error
+			if !isTaken {
+				err = m.planIncrement(ctx, t.list.Tables[w.index])
+			}
+			w.unplanned = cmp.Or(err, error(errPlannedLate))
+			return nil
+		})
+	}
+	_ = g.Wait() // each table reports its own error
+}
+
+// planIncrement stores the plan of one table, if it is incremental.
+func (m *Master) planIncrement(ctx context.Context, table job.Table) (err error) {
+	one, err := m.tableMaster(table, &loan{lender: m})
+	if err != nil {
+		return err
+	}
+	reader, err := one.newReader()
+	if err != nil {
+		return err
+	}
+	defer job.Close("reader", reader, &err)
+	if source, ok := plugins.As[plugins.IncrementalReader](reader); !ok || source.Grows() == "" {
+		return nil
+	}
+	if err := one.createTableFolder(ctx, false); err != nil {
+		return err
+	}
+	journal, state, err := checkpoint.Open(ctx, one.folder, m.o.Owner)
+	if err != nil {
+		return err
+	}
+	defer job.Close("journal", journal, &err)
+	planning, cancel := context.WithCancel(ctx)
+	err = one.loadPlan(planning, state)
+	cancel()
+	one.goroutines.Wait()
+	one.releasePosition(ctx)
+	return err
+}

@@ -1,0 +1,175 @@
+package am
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// tableSummary adds up the results of the tables of a run.
+type tableSummary struct {
+	tables  []job.TableResult // in the order of the list
+	weights []int64           // the estimated work of each, in rows
+	// total is the weight of all tables, and ended that of those with a result.
+	total, ended      int64
+	succeeded, failed int
+	sum               job.Result
+	hash              uint64
+}
+
+// tableWeight is the work of a table beside its rows, in rows.
+const tableWeight = 5000
+
+func newTableSummary(run string, list []job.Table) tableSummary {
+	s := tableSummary{tables: make([]job.TableResult, len(list)), weights: make([]int64, len(list))}
+	for i, t := range list {
+		s.tables[i] = job.TableResult{Table: t.Name, Target: t.Target, RunID: job.TableRun(run, t.Name), State: job.StateAccepted}
+		rows := t.Rows()
+		if rows < 0 { // files have only a size
+			const bytesPerRow = 100
+			for _, source := range t.Sources {
+				rows += max(source.Bytes, 0) / bytesPerRow
+			}
+		}
+		s.weights[i] = tableWeight + rows
+		s.total += s.weights[i]
+	}
+	return s
+}
+
+// The levels of a result, from the weakest.
+var (
+	guarantees    = []string{string(plugins.AtLeastOnce), string(plugins.EffectivelyOnce), string(plugins.ExactlyOnce), ""}
+	verifications = []string{"off", "conserved", "checksum", ""}
+)
+
+func weaker(levels []string, a, b string) string {
+	if slices.Index(levels, b) < slices.Index(levels, a) {
+		return b
+	}
+	return a
+}
+
+// add adds the result of one table. Its hints name the whole run, which is what commands take.
+func (s *tableSummary) add(index int, r *job.Result) {
+	t, sum := &s.tables[index], &s.sum
+	run, _, _ := job.CutTableRun(t.RunID)
+	t.State, t.ExitCode, t.Cause, t.Reason, t.Hint = r.State, r.ExitCode, r.Cause, r.Reason, strings.ReplaceAll(r.Hint, "resume "+t.RunID, "resume "+run)
+	t.Counters, t.DurationMillis, t.Verify, t.Range = r.Counters, r.DurationMillis, r.Verify, r.Range
+	s.ended += s.weights[index]
+	if r.State == job.StateSucceeded {
+		s.succeeded++
+	} else if r.State == job.StateFailed {
+		s.failed++
+	}
+	hash, _ := strconv.ParseUint(r.Hash, 16, 64) // it is empty without verification
+	s.hash += hash
+	sum.Add(r.Counters)
+	sum.Splits, sum.Attempts, sum.AdjustedValues = sum.Splits+r.Splits, sum.Attempts+r.Attempts, sum.AdjustedValues+r.AdjustedValues
+	sum.Guarantee, sum.Verify = weaker(guarantees, sum.Guarantee, r.Guarantee), weaker(verifications, sum.Verify, r.Verify)
+	sum.Outputs, sum.Dirty = append(sum.Outputs, r.Outputs...), cmp.Or(sum.Dirty, r.Dirty)
+	inTable := func(text string) string { return "table " + t.Table + ": " + text }
+	if sum.VerifyNote == "" && r.VerifyNote != "" {
+		sum.VerifyNote = inTable(r.VerifyNote)
+	}
+	if sum.DirtySample == "" && r.DirtySample != "" {
+		sum.DirtySample = inTable(r.DirtySample)
+	}
+	for code, rows := range r.DirtyReasons {
+		if sum.DirtyReasons == nil {
+			sum.DirtyReasons, sum.DirtyExamples = map[plugins.RowCode]int64{}, map[plugins.RowCode]string{}
+		}
+		sum.DirtyReasons[code] += rows
+		if example := r.DirtyExamples[code]; example != "" && sum.DirtyExamples[code] == "" {
+			sum.DirtyExamples[code] = inTable(example)
+		}
+	}
+}
+
+// someNames joins the first names, and counts the others.
+func someNames(names []string) string {
+	const shown = 10
+	if len(names) > shown {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+	}
+	return strings.Join(names, ", ")
+}
+
+// tablesFailure says which tables have not succeeded. It has their reason if that is the same for all.
+func (m *Master) tablesFailure() sched.Failure {
+	s := &m.tables.summary
+	var names []string
+	var first job.TableResult
+	why := sched.Failure{Hint: "correct the causes, then weft resume " + m.o.Run + " repeats only these tables"}
+	for _, t := range s.tables {
+		if t.State == job.StateSucceeded || t.State == job.StateAccepted {
+			continue
+		}
+		if names = append(names, t.Table); len(names) == 1 {
+			first, why.Reason = t, t.Reason
+		} else if job.ExitCode(t.State, t.Reason) != job.ExitCode(first.State, first.Reason) {
+			why.Reason = plugins.ReasonUnknown
+		}
+	}
+	why.Cause = fmt.Sprintf("%d of %s failed: %s", len(names), phrase.Plural(len(s.tables), "table"), someNames(names))
+	if waiting := len(m.tables.waiting); waiting > 0 {
+		why.Cause += fmt.Sprintf("; %d did not begin, because %s", waiting, m.tables.halted)
+	}
+	if why.Reason == job.ReasonErrorLimit { // the client knows the flags
+		why.Hint = ""
+	}
+	return why
+}
+
+// addTables makes the result of the run from those of its tables.
+func (m *Master) addTables(r *job.Result) {
+	t := m.tables
+	sum := &t.summary.sum
+	r.Tables, r.Counters, r.Splits, r.Attempts, r.AdjustedValues = t.summary.tables, sum.Counters, sum.Splits, sum.Attempts, sum.AdjustedValues
+	r.Guarantee, r.Dirty, r.DirtyReasons, r.DirtySample, r.DirtyExamples = sum.Guarantee, sum.Dirty, sum.DirtyReasons, sum.DirtySample, sum.DirtyExamples
+	r.Outputs = append(r.Outputs, slices.Sorted(slices.Values(sum.Outputs))...)
+	if t.list != nil {
+		r.NewTables, r.VanishedTables = t.list.New, t.list.Vanished
+	}
+	if r.State == job.StateSucceeded && sum.Verify != "off" {
+		r.Verify, r.VerifyNote, r.Hash = sum.Verify, sum.VerifyNote, fmt.Sprintf("%016x", t.summary.hash)
+	}
+	if r.ExitCode == job.ExitUsage && (r.RowsRead > 0 || t.summary.succeeded > 0) { // ExitUsage promises that nothing was changed
+		r.ExitCode = job.ExitFailed
+	}
+}
+
+// observeTables returns the progress of the run. The tracker sees each active table as one split, the tables that
+// have ended as another, and so those that wait.
+func (m *Master) observeTables(status sched.Status) tracker.Snapshot {
+	s := &m.tables.summary
+	counts := &tracker.Tables{Total: len(s.tables), Succeeded: s.succeeded, Failed: s.failed}
+	status.Accepted, status.Splits = s.sum.Counters, []sched.SplitStatus{{State: "done", Weight: s.ended}}
+	waiting, splits, done := s.total-s.ended, s.sum.Splits, s.sum.Splits
+	for _, run := range m.tables.active {
+		one, weight := run.master.Snapshot(), s.weights[run.index]
+		counts.Active = append(counts.Active, tracker.Table{Name: s.tables[run.index].Table, State: one.State, Percent: one.Percent, Counters: one.Counters})
+		status.Live.Add(one.Counters)
+		moved := plugins.Counters{RowsRead: int64(max(one.Percent, 0) / 100 * float64(weight))}
+		status.Splits = append(status.Splits, sched.SplitStatus{State: "waiting", Weight: weight, Counters: moved})
+		for range one.SplitsRunning {
+			status.Splits = append(status.Splits, sched.SplitStatus{State: "running"})
+		}
+		waiting, splits, done = waiting-weight, splits+one.Splits, done+one.SplitsDone
+	}
+	if waiting > 0 {
+		status.Splits = append(status.Splits, sched.SplitStatus{State: "waiting", Weight: waiting})
+	}
+	snap := m.tracker.Observe(time.Now(), string(m.state(status)), status)
+	snap.Tables, snap.Splits, snap.SplitsDone, snap.Detail = counts, splits, done, nil
+	return snap
+}
