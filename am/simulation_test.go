@@ -54,7 +54,7 @@ func TestSimulation(t *testing.T) {
 	}
 	t.Logf("%d lives: %v", len(all), seen)
 	for _, what := range []string{"master killed", "master replaced", "container killed", "container frozen", "split stalled", "read failed", "answer lost", "commit lost",
-		"container preempted", "reading back failed", "dirty rows"} {
+		"container preempted", "reading back failed", "dirty rows", "many tables"} {
 		if seen[what] == 0 && *seeds >= 100 {
 			t.Errorf("%s: not once", what)
 		}
@@ -89,6 +89,10 @@ func newSimulation(t *testing.T, seed uint64) *simulation {
 	if r.IntN(3) == 0 {
 		s.happened["dirty rows"]++
 		s.fixture.Refused = func(id int64) bool { return id%7 == 3 }
+	}
+	if r.IntN(3) == 0 {
+		s.happened["many tables"]++
+		s.fixture.Tables, s.fixture.Rows = tablesFixture(2+r.IntN(6)).Tables, s.fixture.Rows/4
 	}
 	slots := 1 + r.IntN(3)
 	spec := s.fixture.Spec(slots)
@@ -229,7 +233,7 @@ func (s *simulation) files(_ *attempt, inner fsys.FS) fsys.FS {
 // master is the target as a master sees it.
 func (s *simulation) master() *enginetest.Fixture {
 	return &enginetest.Fixture{Dir: s.fixture.Dir, Splits: s.fixture.Splits, Rows: s.fixture.Rows, BatchRows: s.fixture.BatchRows,
-		NoPositions: s.fixture.NoPositions, Database: s.fixture.Database, Refused: s.fixture.Refused}
+		NoPositions: s.fixture.NoPositions, Database: s.fixture.Database, Refused: s.fixture.Refused, Tables: s.fixture.Tables}
 }
 
 func (s *simulation) start() { s.current = s.yard.start(s.master(), s.files) }
@@ -273,7 +277,7 @@ func (s *simulation) finish() {
 			dirty++
 		}
 	}
-	if result.RowsDirty != dirty {
+	if dirty *= int64(max(len(s.fixture.Tables), 1)); result.RowsDirty != dirty {
 		s.t.Errorf("%d dirty rows were counted, want %d", result.RowsDirty, dirty)
 	}
 	for _, old := range s.replaced {

@@ -26,6 +26,7 @@ type Database struct {
 	checkpoints map[int]checkpoint
 	generation  int64
 	ended       bool
+	tables      map[string]*Database // of a job with many tables
 }
 
 // checkpoint is the row of a split in the table of checkpoints.

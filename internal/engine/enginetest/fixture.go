@@ -37,6 +37,8 @@ type Fixture struct {
 	Dir string
 	// Database, if not nil, is the target instead of the folder.
 	Database *Database
+	// Tables, if not empty, makes the job one with many tables. Each has the same rows; see Table.
+	Tables []string
 	// Splits is the number of splits, Rows the number of rows of each.
 	Splits, Rows int
 	// BatchRows is the maximum number of rows in a batch; 0 for the default.
@@ -47,6 +49,8 @@ type Fixture struct {
 	NoPositions bool
 	// Refused says which rows the reader refuses.
 	Refused func(id int64) bool
+	// BeforeDescribe is called when a table is planned.
+	BeforeDescribe func(table string) error
 	// BeforePrepare is called before the target is prepared.
 	BeforePrepare func(ctx context.Context) error
 	// BeforeRow is called before a row is read. It may fail, block or panic.
@@ -73,13 +77,16 @@ func (w *Fixture) Plugin() plugins.Plugin {
 		Name: "mem", Summary: "numbered rows, for tests",
 		NewReaderConfig: func() plugins.Config { return &config{} },
 		NewWriterConfig: func() plugins.Config { return &config{} },
-		NewReader:       func(plugins.Config, plugins.Setup) (plugins.Reader, error) { return &reader{w: w}, nil },
+		NewReader: func(_ plugins.Config, s plugins.Setup) (plugins.Reader, error) {
+			return &reader{w: w, table: s.Table}, nil
+		},
 		NewWriter: func(_ plugins.Config, s plugins.Setup) (plugins.Writer, error) {
 			if w.Database != nil {
-				return &dbWriter{w: w}, nil
+				return &dbWriter{w: w.Table(s.Table)}, nil
 			}
-			return &writer{w: w, run: s.Run}, nil
+			return &writer{w: w.Table(s.Table), run: s.Run}, nil
 		},
+		Source: catalogue{w}, Target: nameTarget,
 	}
 }
 
@@ -90,7 +97,11 @@ func (*config) Validate() []plugins.Finding { return nil }
 
 // Spec returns a job that moves the source to the target with this number of slots.
 func (w *Fixture) Spec(slots int) *job.Spec {
-	return &job.Spec{Name: "mem", Dialect: plugins.DialectNative,
+	var rules []job.Rule
+	if len(w.Tables) > 0 {
+		rules = []job.Rule{{Match: []string{job.MatchAll}}}
+	}
+	return &job.Spec{Name: "mem", Rules: rules, Dialect: plugins.DialectNative,
 		Reader: job.Side{Plugin: "mem", Config: json.RawMessage("{}")},
 		Writer: job.Side{Plugin: "mem", Config: json.RawMessage("{}")},
 		Setting: job.Setting{Channel: slots, UnitBytes: math.MaxInt64, UnitInterval: job.Duration(time.Hour),
@@ -158,6 +169,14 @@ func (w *Fixture) Written(ctx context.Context) (map[int64]int, error) {
 // Difference returns "" if the target has each row of the source exactly once, and otherwise
 // a text with the ids that are wrong. Rows for which without returns true must be missing.
 func (w *Fixture) Difference(ctx context.Context, without func(id int64) bool) (string, error) {
+	for _, name := range w.Tables {
+		if diff, err := w.Table(name).Difference(ctx, without); diff != "" || err != nil {
+			return "table " + name + ": " + diff, err
+		}
+	}
+	if len(w.Tables) > 0 {
+		return "", nil
+	}
 	got, err := w.Written(ctx)
 	if err != nil {
 		return "", err

@@ -12,6 +12,7 @@ import (
 // reader reads the numbered rows. A position is the number of the next row.
 type reader struct {
 	w         *Fixture
+	table     string
 	split     int
 	next, end int
 	view      string // the snapshot it reads in
@@ -24,7 +25,12 @@ var (
 )
 
 // Describe implements plugins.Describer.
-func (r *reader) Describe(context.Context) ([]plugins.Column, error) { return Columns(), nil }
+func (r *reader) Describe(context.Context) ([]plugins.Column, error) {
+	if r.w.BeforeDescribe != nil {
+		return Columns(), r.w.BeforeDescribe(r.table)
+	}
+	return Columns(), nil
+}
 
 // Splits implements plugins.Splitter.
 func (r *reader) Splits(context.Context, int) ([]plugins.Split, error) {
