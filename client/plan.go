@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"time"
 
@@ -31,6 +32,8 @@ type Plan struct {
 	Why       string            `json:"guarantee_why"`
 	// Values says what becomes of values that do not fit their column.
 	Values string `json:"values"`
+	// Inferred is an object of the settings that the reader has found by looking at the source, or empty.
+	Inferred json.RawMessage `json:"inferred,omitempty"`
 }
 
 // PlannedSplit is a part of the source. Rows is an estimate, or -1. Explain is its query.
@@ -100,7 +103,7 @@ func (op *operation) makePlan(ctx context.Context, open *job.Spec) (*Plan, error
 	}
 	shown := &Plan{Begins: list, Columns: made.Plan.Columns, Targets: made.Plan.Target, Until: made.Plan.Until, Size: made.Size,
 		Remarks: op.remarksOf(made.Findings), Guarantee: made.Guarantee, Why: made.GuaranteeReason,
-		Values: phrase.Values(open.Dialect)}
+		Values: phrase.Values(open.Dialect), Inferred: made.Plan.Inferred}
 	if shown.Splits, err = op.explainSplits(open, made.Plan); err != nil {
 		return nil, err
 	}

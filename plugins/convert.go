@@ -23,6 +23,9 @@ type Converter struct {
 	// lenient, if not nil, converts a value that convert refused, as another tool
 	// does, and says what was changed. It returns "" if that tool refuses it too.
 	lenient lenient
+	// respell, if not nil, rewrites a text that convert refused into respelled; see convert_spelling.go.
+	respell   func(dst, text []byte, kind Kind) ([]byte, bool)
+	respelled Vector
 	// own says that texts are written in the tool's own form, not in the canonical one.
 	own   bool
 	lossy string
@@ -64,7 +67,7 @@ func NewConverter(from, to Column, zone *time.Location) (*Converter, error) {
 			Err:    fmt.Errorf("%s cannot become %s", describe(from), describe(to)),
 		}
 	}
-	c := &Converter{from: from, to: to, convert: rule.convert, clock: zoneClock{zone: zone}}
+	c := &Converter{from: from, to: to, convert: rule.convert, respell: respellerOf(from, to), clock: zoneClock{zone: zone}}
 	if from.Kind == KindDecimal && to.Kind == KindDecimal && fitsDecimal(from, to) {
 		c.convert = nil
 	}
@@ -138,7 +141,11 @@ func (c *Converter) run(convert func(*Converter, *Vector, *Vector, int) problem,
 			spare.AppendNull()
 			continue
 		}
-		if p := convert(c, spare, v, i); p != fine && (fallback == nil || !c.adjust(fallback, spare, v, i, p, refused)) {
+		p := convert(c, spare, v, i)
+		if p == noForm && c.respell != nil {
+			p = c.convertRespelled(spare, v, i, p)
+		}
+		if p != fine && (fallback == nil || !c.adjust(fallback, spare, v, i, p, refused)) {
 			c.refuse(v, i, p, refused)
 			spare.AppendNull()
 		}

@@ -82,6 +82,9 @@ func (c *Converter) explain(v *Vector, i int, p problem) string {
 	case skipped:
 		return fmt.Sprintf("%s does not exist in the zone %s", text, c.clock.zone)
 	}
+	if setting := settingFor(value, c.to.Kind); setting != "" && c.from.Kind == KindString {
+		return fmt.Sprintf("%s is no %s; in a reader of files, %s", text, target, setting)
+	}
 	return fmt.Sprintf("%s is no %s", text, target)
 }
 

@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 )
 
@@ -10,6 +11,14 @@ import (
 // stored in the plan and passed in Setup.Columns.
 type Describer interface {
 	Describe(ctx context.Context) ([]Column, error)
+}
+
+// Inferrer is a reader that finds settings by looking at its source, such as the delimiter of a file. It is
+// called after Describe, on the same reader. settings is a JSON object, or nil if nothing was inferred. It is
+// part of the plan and comes back in Setup.Inferred, so that all processes of a run read alike. `weft plan`
+// shows it and the findings, none of which is a Fail.
+type Inferrer interface {
+	Inferred() (settings json.RawMessage, findings []Finding)
 }
 
 // Splitter cuts the source into about want splits (more if that balances

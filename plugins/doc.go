@@ -39,7 +39,7 @@
 // A new plugin usually needs five: [Describer], [Splitter], [Checker], [Mapper] and [Committer].
 // The engine finds optional interfaces with [As], also through wrappers. Each answers one question:
 //
-//   - What is there? [Describer], [Splitter], [Mapper], [Checker], [Explainer], [Exporter].
+//   - What is there? [Describer], [Inferrer], [Splitter], [Mapper], [Checker], [Explainer], [Exporter].
 //   - How is a target created? [Definer], [TableCreator], [TableLinker].
 //   - How does the output become visible? [Committer], [GuaranteeReporter], [CommitChecker],
 //     [NotebookUser], [TargetRecorder], [SettingsRestorer], [Cleaner].

@@ -59,6 +59,14 @@ type DialectConfig interface {
 	DefaultsOf(d Dialect)
 }
 
+// KeyedConfig is a Config that must tell a setting with its default value from a missing one.
+type KeyedConfig interface {
+	Config
+	// Given is called before Validate, for each top-level key that the job has. An alias is replaced
+	// by its key.
+	Given(key string)
+}
+
 // Dialect says whose rules a job file follows.
 type Dialect string
 
@@ -121,6 +129,8 @@ type Setup struct {
 	Consistency Consistency
 	// Survey is the answer of TargetRecorder.Survey, from the plan.
 	Survey string
+	// Inferred is the answer of the reader's Inferrer, from the plan, as text; empty if there is none.
+	Inferred string
 	// Definition is the answer of the reader's Definer, from the plan; nil if there is none.
 	Definition *Definition
 	// Table is the name of the table in a run with many tables; otherwise empty.

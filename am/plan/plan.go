@@ -30,7 +30,7 @@ type Options struct {
 // Result is a plan with its findings, size and guarantee.
 type Result struct {
 	Plan *job.Plan
-	// Findings come from the writer's column mapping; none is a Fail.
+	// Findings come from the reader's inference and the writer's column mapping; none is a Fail.
 	Findings []plugins.Finding
 	// Size is what the run asks of a cluster.
 	Size Size
@@ -48,7 +48,7 @@ const splitsPerSlot = 4
 func Make(ctx context.Context, o Options) (*Result, error) {
 	plan := o.Start.NewPlan(o.Run)
 	made := &Result{Plan: plan}
-	columns, err := describe(ctx, o, plan)
+	columns, err := describe(ctx, o, made)
 	if errors.Is(err, plugins.ErrNoRows) {
 		columns, err = columnsWithoutRows(ctx, o, plan, err)
 	}
@@ -63,7 +63,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	plan.Target, made.Findings, err = mapColumns(ctx, writer, plan.Columns)
+	var mapped []plugins.Finding
+	plan.Target, mapped, err = mapColumns(ctx, writer, plan.Columns)
+	made.Findings = append(made.Findings, mapped...)
 	if s, ok := plugins.As[plugins.TargetRecorder](writer); ok && err == nil {
 		plan.Survey, err = s.Survey(ctx)
 	}
@@ -84,9 +86,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	return made, nil
 }
 
-// describe asks the reader for its columns, before there is a plan.
-func describe(ctx context.Context, o Options, plan *job.Plan) (columns []plugins.Column, err error) {
-	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)
+// describe asks the reader for its columns, before there is a plan. It adds to made what the reader has inferred.
+func describe(ctx context.Context, o Options, made *Result) (columns []plugins.Column, err error) {
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, made.Plan, o.Log)
 	if err != nil {
 		return nil, err
 	}
@@ -101,6 +103,9 @@ func describe(ctx context.Context, o Options, plan *job.Plan) (columns []plugins
 	}
 	if len(columns) == 0 {
 		return nil, fatal(plugins.ReasonSchema, "describe source: it has no columns")
+	}
+	if inferrer, ok := plugins.As[plugins.Inferrer](reader); ok {
+		made.Plan.Inferred, made.Findings = inferrer.Inferred()
 	}
 	return columns, nil
 }

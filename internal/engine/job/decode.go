@@ -45,6 +45,14 @@ func (d *decoder) config(n *jsontree.Node, config plugins.Config) []issue {
 	if failed(d.issues) {
 		return d.issues // Validate would only add follow-up errors
 	}
+	if c, ok := config.(plugins.KeyedConfig); ok {
+		fields := fieldsOf(reflect.TypeOf(config).Elem())
+		for _, m := range n.Members {
+			if f, ok := fields.find(m.Key); ok && m.Value.Kind != jsontree.Null {
+				c.Given(f.name)
+			}
+		}
+	}
 	for _, f := range config.Validate() {
 		if f.Severity != plugins.OK {
 			d.issues = append(d.issues, findingIssue(n, f, d.prefix))

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"encoding/json"
 	"strings"
 	"time"
 
@@ -20,6 +21,8 @@ type Plan struct {
 	// Columns are the reader's columns, and Target the matching columns of the writer.
 	Columns []plugins.Column `json:"columns"`
 	Target  []plugins.Column `json:"target"`
+	// Inferred has the settings that the reader has found; see plugins.Inferrer.
+	Inferred json.RawMessage `json:"inferred,omitempty"`
 	// Definition describes the source for a writer that may create its target; otherwise nil.
 	Definition *plugins.Definition `json:"definition,omitempty"`
 	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the older rules.

@@ -1,0 +1,161 @@
+package plugins
+
+import "bytes"
+
+// People and spreadsheets spell some values in other ways than ParseText takes. This file accepts those
+// that have only one meaning, and names the setting for the others.
+
+// respellerOf returns what rewrites a text that the converter has refused; nil if there is nothing to try.
+// Jobs of FlinkX and DataX have the rules of their tool instead.
+func respellerOf(from, to Column) func(dst, text []byte, kind Kind) ([]byte, bool) {
+	switch {
+	case from.Kind != KindString || from.Bits != 0 || to.Bits != 0 || to.Rules != "":
+	case isInteger(to.Kind):
+		return respellInteger
+	case to.Kind == KindDate || isFractional(to.Kind):
+		return respellTime
+	}
+	return nil
+}
+
+// convertRespelled converts value i of src in its canonical spelling. It returns p if there is none.
+func (c *Converter) convertRespelled(dst, src *Vector, i int, p problem) problem {
+	text := &c.respelled
+	text.Reset(KindString)
+	var ok bool
+	if text.Data, ok = c.respell(text.Data, src.Bytes(i), c.to.Kind); !ok {
+		return p
+	}
+	text.EndValue()
+	return c.convert(c, dst, text, 0)
+}
+
+// respellInteger drops a fraction of zeros, as in 5.0. It leaves 5.000, which may mean 5000.
+func respellInteger(dst, text []byte, _ Kind) ([]byte, bool) {
+	whole, fraction, _ := bytes.Cut(text, []byte("."))
+	isWhole := len(fraction) > 0 && len(bytes.TrimLeft(fraction, "0")) == 0
+	if !isWhole || len(text) > quoteBytes || hasGroups(text, '.') {
+		return dst, false
+	}
+	return append(dst, whole...), true
+}
+
+// hasGroups reports whether text begins like a number whose thousands are separated by mark.
+func hasGroups(text []byte, mark byte) bool {
+	text = bytes.TrimLeft(text, "+-")
+	first := countDigits(text)
+	return first >= 1 && first <= 3 && text[0] != '0' && first < len(text) && text[first] == mark && countDigits(text[first+1:]) == 3
+}
+
+func countDigits(text []byte) (n int) {
+	for n < len(text) && text[n]-'0' <= 9 {
+		n++
+	}
+	return n
+}
+
+// dateMarks follow the year, the month and the day.
+var dateMarks = [...][3]string{{"-", "-"}, {"/", "/"}, {".", "."}, {"年", "月", "日"}}
+
+// respellTime rewrites dates that begin with the year, such as 2024/3/1, and times such as 9:05. A date
+// may have the time 0:00.
+func respellTime(dst, text []byte, kind Kind) ([]byte, bool) {
+	const yearDigits = 4
+	if len(text) > quoteBytes {
+		return dst, false
+	}
+	if kind == KindTime {
+		return respellClock(dst, text)
+	}
+	if countDigits(text) != yearDigits {
+		return dst, false
+	}
+	for _, marks := range dateMarks {
+		rest, ok := bytes.CutPrefix(text[yearDigits:], []byte(marks[0]))
+		if !ok {
+			continue
+		}
+		dst = append(dst, text[:yearDigits]...)
+		for _, mark := range marks[1:] {
+			if dst, rest, ok = cutPair(append(dst, '-'), rest, mark); !ok {
+				return dst, false
+			}
+		}
+		if len(rest) == 0 || rest[0] != ' ' && rest[0] != 'T' {
+			return dst, len(rest) == 0
+		}
+		date := len(dst)
+		if dst, ok = respellClock(append(dst, ' '), rest[1:]); ok && kind == KindDate {
+			micros, err := parseTime(dst[date+1:])
+			return dst[:date], err == nil && micros == 0
+		}
+		return dst, ok
+	}
+	return dst, false
+}
+
+// respellClock gives the hour two digits, and adds missing seconds.
+func respellClock(dst, text []byte) ([]byte, bool) {
+	dst, rest, ok := cutPair(dst, text, ":")
+	if !ok || countDigits(rest) != 2 {
+		return dst, false
+	}
+	dst = append(append(dst, ':'), rest[:2]...)
+	if len(rest) == 2 || rest[2] != ':' && rest[2] != '.' {
+		dst = append(dst, ":00"...)
+	}
+	return append(dst, rest[2:]...), true
+}
+
+// cutPair moves one or two digits from text to dst, as two. mark must follow them.
+func cutPair(dst, text []byte, mark string) (_, rest []byte, ok bool) {
+	n := countDigits(text)
+	if n == 1 {
+		dst = append(dst, '0')
+	}
+	rest, ok = bytes.CutPrefix(text[n:], []byte(mark))
+	return append(dst, text[:min(n, 2)]...), rest, ok && n >= 1 && n <= 2
+}
+
+// settingFor names the setting with which a reader of files would take a text as the kind; "" if there is none.
+func settingFor(text []byte, kind Kind) string {
+	isDated := kind == KindDate || kind == KindDatetime || kind == KindTimestamp
+	isNumeric := isNumber(kind) && kind != KindBool
+	if len(text) > quoteBytes || !isDated && !isNumeric && kind != KindBool && kind != KindTime {
+		return ""
+	}
+	switch string(bytes.ToLower(bytes.TrimSpace(text))) {
+	case "null", "(null)", "<null>", `\n`, "n/a", "#n/a", "na", "n.a.", "none", "nil", "-", "--", "?", "0000-00-00", "0000-00-00 00:00:00":
+		return "add the text to nullValues"
+	}
+	day := countDigits(text)
+	switch {
+	case isDated && day >= 1 && day <= 2 && len(text) >= len("1.1.2024") && bytes.Count(text, text[day:day+1]) >= 2 && bytes.ContainsAny(text[day:day+1], "./-"):
+		return `set dateOrder to "DMY" or "MDY"`
+	case isDated && day >= len("20240301"):
+		return `give the column a format, such as "yyyyMMdd"`
+	case !isNumeric || len(bytes.Trim(text, "+-0123456789.,' \u00a0\u202f’")) > 0 || !bytes.ContainsAny(text, "0123456789"):
+		return ""
+	}
+	return separatorsFor(text)
+}
+
+// separatorsFor is settingFor for a text of digits and punctuation.
+func separatorsFor(text []byte) string {
+	comma, point := bytes.LastIndexByte(text, ','), bytes.LastIndexByte(text, '.')
+	switch {
+	case comma > point && hasGroups(text, '.'):
+		return `set decimalSeparator to "," and thousandsSeparator to "."`
+	case hasGroups(text, '.'):
+		return `set thousandsSeparator or decimalSeparator to "."`
+	case hasGroups(text, ',') && (point > comma || bytes.IndexByte(text, ',') < comma):
+		return `set thousandsSeparator to ","`
+	case hasGroups(text, ','):
+		return `set thousandsSeparator or decimalSeparator to ","`
+	case bytes.ContainsAny(bytes.TrimSpace(text), "' \u00a0\u202f’"):
+		return "set thousandsSeparator"
+	case comma >= 0 && point < 0:
+		return `set decimalSeparator to ","`
+	}
+	return ""
+}

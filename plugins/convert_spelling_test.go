@@ -1,0 +1,60 @@
+package plugins
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestOtherSpellings(t *testing.T) {
+	for _, c := range []struct{ kind, text, want string }{
+		{"long", "5.0", "5"},
+		{"long", "-1234.000", "-1234"},
+		{"long", "5.01", "! is no long"},
+		{"long", "5.", "! is no long"},
+		{"long", "5.000", `! thousandsSeparator or decimalSeparator to "."`},
+		{"long", "9223372036854775808.0", "! outside the range"},
+		{"long", "1.2E+11", "! is no long"},
+		{"long", "1,234", `! thousandsSeparator or decimalSeparator to ","`},
+		{"long", "1 234", "! set thousandsSeparator"},
+		{"long", "N/A", "! nullValues"},
+		{"decimal(9,2)", "1,5", `! set decimalSeparator to ","`},
+		{"decimal(9,2)", "1.234,5", `! decimalSeparator to "," and thousandsSeparator to "."`},
+		{"double", "1,234.5", `! set thousandsSeparator to ","`},
+		{"date", "2024/03/01", "2024-03-01"},
+		{"date", "2024.3.1", "2024-03-01"},
+		{"date", "2024年3月1日", "2024-03-01"},
+		{"date", "2024/3/1 0:00", "2024-03-01"},
+		{"date", "2024/3/1 0:01", "! is no date"},
+		{"date", "2024/3-1", "! is no date"},
+		{"date", "2024/2/30", "! outside the range"},
+		{"date", "01/02/2024", "! dateOrder"},
+		{"date", "20240301", "! format"},
+		{"datetime", "2024/3/1 9:05", "2024-03-01 09:05:00"},
+		{"datetime", "2024/3/1 9:05 PM", "! is no datetime"},
+		{"datetime", "2024/3/1 9:05.5", "! is no datetime"},
+		{"timestamp", "2024/3/1 9:05+01:00", "2024-03-01 08:05:00"},
+		{"time", "9:05", "09:05:00"},
+	} {
+		to, err := ParseType(c.kind)
+		if err != nil {
+			t.Fatal(err)
+		}
+		converter, err := NewConverter(Column{Kind: KindString}, to, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var v Vector
+		v.Reset(KindString)
+		v.AppendString(c.text)
+		var refused Refusals
+		refused.Reset(1)
+		converter.Convert(&v, &refused)
+		if cause, isRefused := strings.CutPrefix(c.want, "! "); isRefused {
+			if refused.Len() == 0 || !strings.Contains(refused.Rows()[0].Cause, cause) {
+				t.Errorf("%q as %s: refused %v, want %q", c.text, c.kind, refused.Rows(), cause)
+			}
+		} else if got := strings.TrimSuffix(string(AppendText(nil, &v, 0, 0)), "Z"); refused.Len() > 0 || got != c.want {
+			t.Errorf("%q as %s: %q, refused %v, want %q", c.text, c.kind, got, refused.Rows(), c.want)
+		}
+	}
+}
