@@ -132,7 +132,7 @@ func settingFor(text []byte, kind Kind) string {
 	switch {
 	case isDated && day >= 1 && day <= 2 && len(text) >= len("1.1.2024") && bytes.Count(text, text[day:day+1]) >= 2 && bytes.ContainsAny(text[day:day+1], "./-"):
 		return `set dateOrder to "DMY" or "MDY"`
-	case isDated && day >= len("20240301"):
+	case isDated && (day == len("20240301") || day == len("20240301120000")):
 		return `give the column a format, such as "yyyyMMdd"`
 	case !isNumeric || len(bytes.Trim(text, "+-0123456789.,' \u00a0\u202f’")) > 0 || !bytes.ContainsAny(text, "0123456789"):
 		return ""

@@ -10,11 +10,11 @@ import (
 // those for each table. A Pool is safe for concurrent use. A nil Pool keeps nothing.
 type Pool struct {
 	mu     sync.Mutex
-	idle   []pooled // the newest last
+	idle   []poolEntry // the newest last
 	closed bool
 }
 
-type pooled struct {
+type poolEntry struct {
 	key        string
 	connection io.Closer
 }
@@ -45,7 +45,7 @@ func (p *Pool) Put(key string, connection io.Closer) error {
 		return connection.Close()
 	}
 	p.mu.Lock()
-	p.idle = append(p.idle, pooled{key, connection})
+	p.idle = append(p.idle, poolEntry{key, connection})
 	var oldest io.Closer
 	if p.closed || len(p.idle) > maxIdle {
 		oldest, p.idle = p.idle[0].connection, p.idle[1:]
