@@ -1,0 +1,124 @@
+package expr
+
+import (
+	"fmt"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// node is a compiled part of an expression, with its values for the current window.
+type node struct {
+	*vector
+	typ plugins.Column
+	// run computes the values of the rows, which ascend. It does not change the list.
+	run func(rows []row)
+	m   *machine
+	// site is where the node comes from.
+	site
+	// constant says that all rows have their value already, and literal that it was written so.
+	constant, literal bool
+}
+
+// site is an operation in the text of an expression.
+type site struct {
+	what string
+	at   int
+	// trying makes a failed conversion NULL.
+	trying bool
+}
+
+// machine is the state that the nodes of a program share.
+type machine struct {
+	// in are the columns of the batch, and base is the index of the window's first row in them.
+	in   []plugins.Vector
+	base int
+	// column and refused are for rows that fail.
+	column  string
+	refused *plugins.Refusals
+	// maxValue limits the bytes of one text.
+	maxValue int
+	// budget limits the bytes of all texts of a window, and left is the rest of it. Once left is
+	// negative, the values of the window mean nothing.
+	budget, left int
+}
+
+// fail refuses a row. The reason must not contain a value.
+func (n *node) fail(i row, code plugins.RowCode, reason string) {
+	n.setNull(i)
+	m := n.m
+	if index := m.base + int(i); m.left >= 0 && !m.refused.Has(index) && (!n.trying || code == plugins.RowTooLarge) {
+		cause := fmt.Sprintf("%s (%s at byte %d of the expression)", reason, n.what, n.at+1)
+		m.refused.Add(plugins.RowError{Index: index, Column: m.column, Code: code, Cause: cause})
+	}
+}
+
+func (n *node) overflow(i row) {
+	n.fail(i, plugins.RowOverflow, "the result is outside the range of "+typeName(n.typ))
+}
+
+// fits reports whether the row may get a text of this size. If not, the row has its result.
+func (n *node) fits(i row, size int) bool {
+	return size <= n.m.maxValue && size <= n.m.left || n.refuseSize(i, size)
+}
+
+func (n *node) refuseSize(i row, size int) bool {
+	if size > n.m.maxValue {
+		n.fail(i, plugins.RowTooLarge, fmt.Sprintf("the result has more than %d bytes (maxRowBytes)", n.m.maxValue))
+	} else {
+		n.setNull(i)
+		n.m.left = -1
+	}
+	return false
+}
+
+// put ends the text of a row. The caller has appended it to n.data, which gave data.
+func (n *node) put(i row, data []byte) {
+	v := n.vector
+	if size := len(data) - len(v.data); n.fits(i, size) {
+		n.m.left -= size
+		v.starts[i], v.ends[i], v.data = int32(len(v.data)), int32(len(data)), data
+	}
+}
+
+// take copies the values of the rows from a node of the same type.
+func (n *node) take(from *node, rows []row) {
+	for _, i := range rows {
+		switch {
+		case from.null[i]:
+			n.setNull(i)
+		case n.ints != nil:
+			n.ints[i] = from.ints[i]
+		case n.starts != nil:
+			if text := from.text(i); n.fits(i, len(text)) {
+				n.put(i, append(n.data, text...))
+			}
+		case n.floats != nil:
+			n.floats[i] = from.floats[i]
+		default:
+			n.decimals[i] = from.decimals[i]
+		}
+	}
+}
+
+// withoutNulls makes n NULL where arg is, and returns the other rows in room.
+func (n *node) withoutNulls(arg *node, rows []row, room *[window]row) []row {
+	rest := room[:0]
+	for _, i := range rows {
+		if arg.null[i] {
+			n.setNull(i)
+		} else {
+			rest = append(rest, i)
+		}
+	}
+	return rest
+}
+
+// as returns the node with another type that is stored in the same way.
+func (n *node) as(typ plugins.Column) *node {
+	other := *n
+	other.typ, other.literal = typ, false
+	other.typ.Nullable = n.typ.Nullable
+	return &other
+}
+
+func nothing([]row) {}

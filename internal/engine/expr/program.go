@@ -1,0 +1,148 @@
+package expr
+
+import (
+	"errors"
+	"time"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Env is what an expression knows besides the row.
+type Env struct {
+	// Zone is where instants become wall-clock times, and the reverse. Nil means UTC.
+	Zone *time.Location
+	// Now is the time of the run.
+	Now time.Time
+	// Table and File are where the rows come from. They may change between evaluations.
+	Table, File string
+	// Keys are the keys of hmac by name.
+	Keys map[string]plugins.Secret
+	// MaxRowBytes limits the size of a value. 0 means 64 MiB.
+	MaxRowBytes int
+}
+
+// ErrBatchTooLarge says that the results of all rows together are too large, though none is alone.
+var ErrBatchTooLarge = errors.New("the results of an expression for one batch of rows take more than 64 MiB and more than twice maxRowBytes: make them shorter, or raise maxRowBytes")
+
+// Bounds of the budget for texts. Offsets have 32 bits.
+const (
+	minBudget = 64 << 20
+	maxBudget = 1 << 30
+)
+
+// Program is an expression that was compiled for certain columns. It reuses its memory, so only
+// one goroutine may use it at a time.
+type Program struct {
+	root   *node
+	m      *machine
+	result plugins.Column
+	inputs []int
+	rows   [window]row
+}
+
+// Result returns the type of the values, without a name.
+func (p *Program) Result() plugins.Column { return p.result }
+
+// Inputs returns the indices of the columns that the program reads, in ascending order.
+func (p *Program) Inputs() []int { return p.inputs }
+
+// Eval resets out and appends one value for each of the rows, which are ascending indices into
+// the vectors. A row that fails gets NULL, and is added to refused with its index in the vectors
+// and with name as its column. The only error is ErrBatchTooLarge.
+func (p *Program) Eval(in []plugins.Vector, rows []int32, out *plugins.Vector, name string, refused *plugins.Refusals) error {
+	out.Reset(p.result.Kind)
+	tooLarge := false
+	p.each(in, rows, name, refused, func(part []row) {
+		if tooLarge = tooLarge || len(out.Data)+p.size(part) > p.m.budget; !tooLarge {
+			p.root.appendTo(out, part)
+		}
+	}, &tooLarge)
+	if tooLarge {
+		return ErrBatchTooLarge
+	}
+	return nil
+}
+
+// size returns the bytes of the texts that the rows have got.
+func (p *Program) size(rows []row) int {
+	v, size := p.root.vector, 0
+	if v.starts != nil {
+		for _, i := range rows {
+			if !v.null[i] {
+				size += int(v.ends[i] - v.starts[i])
+			}
+		}
+	}
+	return size
+}
+
+// Filter returns those of the rows for which a condition is true, in the memory of rows. A row
+// that fails is left out and added to refused, as in Eval. The error is always nil, because a
+// condition has no large results.
+func (p *Program) Filter(in []plugins.Vector, rows []int32, name string, refused *plugins.Refusals) ([]int32, error) {
+	kept := rows[:0]
+	p.each(in, rows, name, refused, func(part []row) {
+		v, base := p.root.vector, int32(p.m.base)
+		for _, i := range part {
+			if v.is(i, 1) {
+				kept = append(kept, base+int32(i))
+			}
+		}
+	}, new(bool))
+	return kept, nil
+}
+
+// each computes the rows window by window, and passes them to use until stop is set.
+func (p *Program) each(in []plugins.Vector, rows []int32, name string, refused *plugins.Refusals, use func([]row), stop *bool) {
+	m := p.m
+	m.in, m.column, m.refused = in, name, refused
+	for len(rows) > 0 && !*stop {
+		base := rows[0] &^ (window - 1)
+		part := everyRow[:]
+		if len(rows) < window || rows[window-1] != base+window-1 {
+			part = p.rows[:0]
+			for _, i := range rows {
+				if i >= base+window {
+					break
+				}
+				part = append(part, row(i))
+			}
+		}
+		m.base, rows = int(base), rows[len(part):]
+		p.compute(part, use)
+	}
+	m.in, m.refused = nil, nil
+}
+
+var everyRow = func() (rows [window]row) {
+	for i := range rows {
+		rows[i] = row(i)
+	}
+	return rows
+}()
+
+// compute halves the rows until their texts fit the budget. So the result for a row does not
+// depend on its neighbours.
+func (p *Program) compute(rows []row, use func([]row)) {
+	m, root := p.m, p.root
+	m.left = m.budget
+	root.run(rows)
+	if m.left < 0 && len(rows) > 1 {
+		p.compute(rows[:len(rows)/2], use)
+		p.compute(rows[len(rows)/2:], use)
+		return
+	}
+	if m.left < 0 {
+		m.left = 0
+		root.fail(rows[0], plugins.RowTooLarge, "the texts in the expression have more than twice maxRowBytes together")
+	}
+	if m.refused.Len() > 0 && !root.constant {
+		// COALESCE or IS NULL may have made a value of the NULL of a failed row.
+		for _, i := range rows {
+			if m.refused.Has(m.base + int(i)) {
+				root.setNull(i)
+			}
+		}
+	}
+	use(rows)
+}
