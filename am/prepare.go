@@ -58,6 +58,14 @@ func (m *Master) prepareAll(ctx context.Context, state *checkpoint.State) error 
 		return err
 	}
 	m.committer = writer
+	if !state.Prepared && len(state.Splits) == 0 {
+		err := retry.Insist(ctx, m.o.Log, prepareDeadline, "look for rows in the target", func(ctx context.Context) error {
+			return plan.RequireEmpty(ctx, m.o.Spec, m.plan, writer)
+		})
+		if err != nil {
+			return err
+		}
+	}
 	target, ok := plugins.As[plugins.Committer](writer)
 	if !ok {
 		return nil

@@ -2,6 +2,8 @@ package client
 
 import (
 	"errors"
+	"maps"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
@@ -25,6 +27,11 @@ type LoadOptions struct {
 	// AcceptDeleted says that the rows which a back-fill or StartOptions.Again would write twice were removed
 	// from the target.
 	AcceptDeleted bool
+	// Secrets are values for ${env:NAME} in the job's secrets, such as passwords that the user has typed. They
+	// override the environment.
+	Secrets map[string]string
+	// Argument stands for the file in the commands that hints name. The default is its name.
+	Argument string
 }
 
 // Job is a job file without mistakes. It can be checked, planned and started many times.
@@ -34,7 +41,8 @@ type Job struct {
 	// Diagnostics are the warnings and notes about the file.
 	Diagnostics []Diagnostic
 
-	spec *job.Spec // with references to secrets
+	spec    *job.Spec // with references to secrets
+	secrets map[string]string
 }
 
 // Load reads a job file of weft, FlinkX or DataX. It connects to nothing and resolves no secrets. If the file
@@ -46,7 +54,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 		return nil, publicError(errcode.New(errcode.Usage, "--dialect "+string(o.Dialect), errors.New("want native, flinkx or datax")), nil)
 	}
 	how := job.LoadOptions{Params: o.Params, Registry: c.registry, Site: c.config.Site, Strict: o.Strict, Getenv: c.config.Getenv, Dialect: o.Dialect}
-	j := new(Job)
+	j := &Job{secrets: maps.Clone(o.Secrets)}
 	if o.Text == nil {
 		j.spec, j.Diagnostics = job.Load(file, how)
 	} else {
@@ -56,6 +64,9 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 		return nil, publicError(&backend.DiagnosticsError{What: file, List: j.Diagnostics}, nil)
 	}
 	j.Name, j.spec.AcceptDeleted = j.spec.Name, o.AcceptDeleted
+	if o.Argument != "" {
+		j.spec.Arguments = o.Argument + strings.TrimPrefix(j.spec.Arguments, job.ShellWord(file))
+	}
 	if o.From != "" || o.Until != "" {
 		j.spec.Range = &job.Range{From: o.From, Until: o.Until}
 	}
@@ -65,6 +76,7 @@ func (c *Client) Load(file string, o LoadOptions) (*Job, error) {
 // use makes a job that of the operation. It returns a copy of its spec, also with an error.
 func (op *operation) use(j *Job) (*job.Spec, error) {
 	spec := *j.spec
+	op.Secrets = j.secrets
 	op.KeepWarnings(j.Diagnostics)
 	op.OfferKeytabs(&spec)
 	return &spec, op.CompleteDirty(&spec)

@@ -53,6 +53,8 @@ file. weft also reads the job files of FlinkX and DataX.`,
 	root.SetUsageTemplate(root.UsageTemplate() + exitTable())
 	root.AddGroup(&cobra.Group{ID: groupJob, Title: "Jobs:"}, &cobra.Group{ID: groupRun, Title: "Runs:"})
 	root.AddCommand(
+		newCopyCommand(e),
+		newConnectionsCommand(e),
 		newCheckCommand(e),
 		newPlanCommand(e),
 		newRunCommand(e),

@@ -73,6 +73,8 @@ type Session struct {
 	Login    *login.Source
 	Mask     *secretmask.Masker
 	Warnings *job.Warnings
+	// Secrets override the environment in references to secrets.
+	Secrets map[string]string
 
 	// A Fork has its own of these.
 	Files    *hadoop.FileSystems
@@ -124,7 +126,12 @@ func (s *Session) ResolveSecrets(ctx context.Context, spec *job.Spec) (*job.Spec
 // TryResolveSecrets is ResolveSecrets, but returns the diagnostics instead of reporting them.
 func (s *Session) TryResolveSecrets(ctx context.Context, spec *job.Spec) (*job.Spec, []job.Diagnostic) {
 	world := job.ProcessEnvironment()
-	world.Getenv = s.Getenv
+	world.Getenv = func(name string) (string, bool) {
+		if value, ok := s.Secrets[name]; ok {
+			return value, true
+		}
+		return s.Getenv(name)
+	}
 	world.Credential = func(alias string) (string, error) { return s.Files.Credential(ctx, alias) }
 	open, secrets, found := spec.Resolve(world)
 	s.hide(secrets)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/files/csvreader"
+	"github.com/weft-hadoop/weft/internal/files/fileurl"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -19,6 +20,7 @@ func Plugin(find fsys.Find) plugins.Plugin {
 		Summary:         "reads CSV and other delimited text files",
 		Instead:         `use the writer txtfile with "fileFormat": "csv"; hdfs writes text for Hive`,
 		Sample:          sample,
+		URLs:            fileurl.Hadoop,
 		NewReaderConfig: func() plugins.Config { return csvreader.NewConfig(true) },
 		Source:          tableSource{find},
 		NewReader: func(c plugins.Config, s plugins.Setup) (plugins.Reader, error) {

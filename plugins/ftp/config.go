@@ -263,7 +263,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	var f findings
 	c.Server.validate(&f)
 	files := &tablefiles.TxtfileConfig{WriterConfig: *tablefiles.NewWriterConfig(),
-		DateFormat: c.DateFormat, LineEnd: c.LineEnd, ByteCoding: c.ByteCoding, Header: c.Header.names, HeaderOfNames: c.Header.ofColumns}
+		DateFormat: c.DateFormat, LineEnd: c.LineEnd, ByteCoding: c.ByteCoding, Header: tablefiles.Header{OfColumns: c.Header.ofColumns, Names: c.Header.names}}
 	if c.isOlder {
 		files.UseOlderRules()
 	}

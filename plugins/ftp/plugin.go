@@ -30,6 +30,7 @@ func plugin(name, summary, sample string, find fsys.Find) plugins.Plugin {
 		Name:            name,
 		Summary:         summary,
 		Sample:          sample,
+		URLs:            urlsOf(name),
 		NewReaderConfig: func() plugins.Config { return newReaderConfig(name) },
 		NewWriterConfig: func() plugins.Config { return newWriterConfig(name) },
 		Source:          tableSource{find},

@@ -3,6 +3,7 @@ package hdfs
 import (
 	_ "embed"
 
+	"github.com/weft-hadoop/weft/internal/files/fileurl"
 	"github.com/weft-hadoop/weft/internal/files/tablefiles"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
@@ -15,6 +16,7 @@ var sample string
 func New(find fsys.Find) plugins.Plugin {
 	p := tablefiles.Plugin(find)
 	p.Name, p.Summary, p.Sample = "hdfs", "reads and writes text files on HDFS or a local disk", sample
+	p.URLs = fileurl.Hadoop
 	return p
 }
 

@@ -22,6 +22,7 @@ func Plugin(find fsys.Find, connect Connect, open OpenSession) plugins.Plugin {
 		Name:            "hive",
 		Summary:         "reads and writes Hive tables through the metastore",
 		Sample:          sample,
+		URLs:            urls,
 		NewReaderConfig: func() plugins.Config { return &ReaderConfig{} },
 		NewWriterConfig: func() plugins.Config { return newWriterConfig() },
 		Source:          tableSource{connect},

@@ -3,11 +3,14 @@ package mysql
 import (
 	_ "embed"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 //go:embed sample.json
 var sample string
+
+var urlForm = sqlconn.URLForm{Schemes: []string{"mysql", "mariadb", "jdbc:mysql", "jdbc:mariadb"}, Example: "mysql://user@host/database/table", MayLackPassword: true}
 
 // Plugin returns the plugin for plugins/all.
 func Plugin() plugins.Plugin {
@@ -15,6 +18,7 @@ func Plugin() plugins.Plugin {
 		Name:            "mysql",
 		Summary:         "reads and writes tables of MySQL and MariaDB",
 		Sample:          sample,
+		URLs:            system.URLs(urlForm),
 		NewReaderConfig: newConfig,
 		NewReader:       NewReader,
 		NewWriterConfig: newWriterConfig,

@@ -3,6 +3,7 @@ package oracle
 import (
 	_ "embed"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
@@ -14,7 +15,9 @@ var sample string
 
 // Plugin returns the plugin for plugins/all.
 func Plugin() plugins.Plugin {
-	return system.Plugin("reads tables and queries of Oracle, and writes tables", sample)
+	p := system.Plugin("reads tables and queries of Oracle, and writes tables", sample)
+	p.URLs = urls.URLs(sqlconn.URLForm{Schemes: []string{"oracle", "jdbc:oracle"}, Example: "oracle://user@host/service/schema.table", HasSchemas: true, Fold: upper})
+	return p
 }
 
 // system is all that package sqldriver has to know of Oracle. Names have the 30 bytes that

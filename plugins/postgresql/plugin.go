@@ -3,11 +3,15 @@ package postgresql
 import (
 	_ "embed"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 //go:embed sample.json
 var sample string
+
+var urlForm = sqlconn.URLForm{Schemes: []string{"postgresql", "postgres", "jdbc:postgresql", "jdbc:pgsql"},
+	Example: "postgresql://user@host/database/schema.table", HasSchemas: true, MayLackPassword: true}
 
 // Plugin returns the plugin for plugins/all.
 func Plugin() plugins.Plugin {
@@ -15,6 +19,7 @@ func Plugin() plugins.Plugin {
 		Name:            "postgresql",
 		Summary:         "reads tables and queries of PostgreSQL, and writes tables",
 		Sample:          sample,
+		URLs:            system.URLs(urlForm),
 		NewReaderConfig: newConfig,
 		NewReader:       NewReader,
 		NewWriterConfig: newWriterConfig,

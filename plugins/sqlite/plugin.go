@@ -23,7 +23,9 @@ var sample string
 
 // Plugin returns the plugin for plugins/all.
 func Plugin() plugins.Plugin {
-	return system.Plugin("reads tables and queries of SQLite files, and writes tables", sample)
+	p := system.Plugin("reads tables and queries of SQLite files, and writes tables", sample)
+	p.URLs = urls.URLs(urlForm)
+	return p
 }
 
 // system describes SQLite to package sqldriver. Results stay open only briefly: without a

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -15,6 +16,7 @@ var sample string
 func Plugin() plugins.Plugin {
 	shared := newSystem(ReadOptions{}).Plugin("reads tables and queries of SQL Server, and writes tables", sample)
 	p := shared
+	p.URLs = urls.URLs(sqlconn.URLForm{Schemes: []string{"sqlserver", "jdbc:sqlserver"}, Example: "sqlserver://user@host/database/schema.table", HasSchemas: true})
 	p.NewReaderConfig = func() plugins.Config {
 		return &Config{Config: *shared.NewReaderConfig().(*sqldriver.Config)}
 	}

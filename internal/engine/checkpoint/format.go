@@ -21,7 +21,7 @@ const (
 
 // formatOf returns the oldest format in which no weft ignores a part of the job.
 func formatOf(s *job.Spec) int {
-	if s.HasTables() || len(s.Transforms) > 0 {
+	if s.HasTables() || len(s.Transforms) > 0 || s.Setting.RequireEmptyTarget {
 		return Format
 	}
 	return firstFormat

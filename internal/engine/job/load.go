@@ -38,6 +38,8 @@ type LoadOptions struct {
 	Strict bool
 	// Getenv answers ${env:NAME} outside of secrets; nil is os.LookupEnv.
 	Getenv func(string) (string, bool)
+
+	readerOnly bool // see ParseReader
 }
 
 // maxJobBytes bounds a job file.

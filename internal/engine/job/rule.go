@@ -49,9 +49,8 @@ type ruleShape struct {
 // maxRules limits the rules of a job.
 const maxRules = 10_000
 
-// connectionKeys are the settings that say where the servers are. All tables of a run share them.
-var connectionKeys = []string{"url", "jdbcUrl", "connection", "use", "username", "host", "hosts", "port", "protocol", "endpoint", "address",
-	"defaultFS", "hadoopConfig", "hbaseConfig", "metastore", "tls", "session"}
+// sessionKeys are the settings that all tables of a run share, beside the server keys of their plugin.
+var sessionKeys = []string{"username", "session"}
 
 // rules reads "tables". It also checks the settings of both sides, which are complete only together with a rule.
 func (l *loader) rules(content *jsontree.Node) {
@@ -143,12 +142,13 @@ func (l *loader) ruleEdits(rule *jsontree.Node, path, which string) Edits {
 	secrets := len(l.spec.Secrets)
 	l.secrets(which, n, l.configs[which], path+"."+which+".")
 	all, edits := l.spec.Secrets, Edits{}
+	p, _ := l.findPlugin(which, map[string]string{"reader": l.spec.Reader.Plugin, "writer": l.spec.Writer.Plugin}[which])
 	l.spec.Secrets = slices.Clip(all[:secrets])
 	for i := range n.Members {
 		m := &n.Members[i]
 		pointer := "/" + escapePointer(m.Key)
 		isSecret := slices.ContainsFunc(all, func(p string) bool { return strings.HasPrefix(p+"/", "/"+which+pointer+"/") })
-		if isSecret || slices.Contains(connectionKeys, m.Key) {
+		if isSecret || IsServerKey(p, which, m.Key) || slices.Contains(sessionKeys, KeyOf(p, which, m.Key)) {
 			l.fail(keyPlace(m), CodeValue, path+"."+which+"."+m.Key, fmt.Sprintf("a rule cannot change %q: all tables share the connection and its secrets", m.Key),
 				"write a second job for the other connection")
 		}

@@ -84,10 +84,12 @@ func sideSchema(list []plugins.Plugin, side string, definitions schema) (s, need
 	s = closed(schema{
 		"name": schema{"description": "The plugin.", "type": "string",
 			"anyOf": []any{schema{"enum": names, "enumDescriptions": summaries}, schema{"pattern": strings.Join(patterns, "|")}}},
-		"parameter": schema{"description": "The settings of the plugin.", "type": []string{"object", "null"}},
-	}, "name")
-	s["allOf"] = cases
-	return s, schema{"allOf": required}
+		"parameter":  schema{"description": "The settings of the plugin.", "type": []string{"object", "null"}},
+		"connection": schema{"description": "The name of a connection in a site file. It gives the plugin, the server and the login.", "type": "string"},
+	})
+	hasConnection := schema{"required": []string{"connection"}}
+	s["allOf"], s["if"], s["else"] = cases, hasConnection, schema{"required": []string{"name"}}
+	return s, schema{"if": hasConnection, "else": schema{"allOf": required}}
 }
 
 // withKeys adds the settings of an object to its schema. Aliases and hidden keys are patterns, so that

@@ -22,6 +22,7 @@ type nativeSetting struct {
 	Consistency  *plugins.Consistency `json:"consistency" values:"split,snapshot,none" doc:"split reads each split as of its own moment, snapshot all splits as of one moment, and none each query as of its own."`
 	OnLoss       *SnapshotLoss        `json:"onSnapshotLoss" level:"advanced" values:"fail,degrade" doc:"What happens when the snapshot is lost: the run fails, or reads the rest with the consistency split."`
 	OnTableError *TableError          `json:"onTableError" level:"advanced" values:"continue,stop" default:"continue" doc:"What a job with many tables does when one has failed: it moves the others, or begins no further one."`
+	RequireEmpty *bool                `json:"requireEmptyTarget" level:"advanced" doc:"The run fails before it writes if its target has rows. With many tables that holds for each. An incremental job needs an empty target only while it has no position and no startLocation."`
 	StallAfter   *Duration            `json:"stallAfter" level:"advanced" doc:"A split that makes no progress for this time is started again. At least 1s."`
 	MaxAttempts  *int                 `json:"maxAttempts" level:"advanced" range:"1,1000" doc:"The run fails when one split has failed this often."`
 	Zone         *string              `json:"timezone" doc:"The time zone, such as Asia/Shanghai, in which points in time are written as text, and from which Parquet's INT96 is converted to UTC. In FlinkX and DataX jobs the default is GMT+8."`
@@ -136,6 +137,7 @@ func (l *loader) ownKeys(shape *nativeSetting) {
 	set(&s.Consistency, shape.Consistency)
 	set(&s.OnSnapshotLoss, shape.OnLoss)
 	set(&s.OnTableError, shape.OnTableError)
+	set(&s.RequireEmptyTarget, shape.RequireEmpty)
 	set(&s.StallAfter, shape.StallAfter)
 	set(&s.MaxAttempts, shape.MaxAttempts)
 	set(&s.Zone, shape.Zone)

@@ -30,6 +30,8 @@ type Site struct {
 	Kerberos Kerberos    `json:"kerberos" doc:"Who logs in to clusters with Kerberos. The command line overrides it. Default: the user's tokens or ticket."`
 	Hive     Hive        `json:"hive" doc:"Defaults of the hive plugin."`
 
+	Connections map[string]Connection `json:"connections" doc:"Servers with their logins, by the names that jobs and weft copy use. Each has url, and may have password, description and parameter."`
+
 	files  []string
 	layers []layer
 	final  map[string]string // key -> the file that made it final
@@ -283,7 +285,7 @@ func (l *siteLoader) file(path string, required bool) {
 		issues = append(issues, l.finalsIn(root)...)
 		d := &decoder{dialect: plugins.DialectNative}
 		d.value(root, reflect.ValueOf(&into).Elem(), "")
-		issues = append(issues, d.issues...)
+		issues = slices.Concat(issues, d.issues, checkConnections(root.Get("connections")))
 	}
 	for i := range issues {
 		issues[i].code = siteCode(issues[i].code)
@@ -291,7 +293,8 @@ func (l *siteLoader) file(path string, required bool) {
 	l.found = append(l.found, from.diagnostics(issues)...)
 	l.origins(from, root)
 	for _, key := range into.Final {
-		if _, ok := l.field(key); !ok {
+		name, isConnection := strings.CutPrefix(key, "connections.")
+		if _, ok := l.field(key); !ok && (!isConnection || l.site.Connections[name].URL == "") {
 			l.fail(CodeSiteKey, fmt.Sprintf("%s: final names an unknown key %q", path, key), spelling.DidYouMean(key, l.keys()))
 			continue
 		}
@@ -337,6 +340,9 @@ func (l *siteLoader) origins(from *origin, root *jsontree.Node) {
 func (l *siteLoader) keys() []string {
 	var list []string
 	for _, section := range fieldsOf(reflect.TypeFor[Site]()).list {
+		if section.typ.Kind() != reflect.Struct { // only files have connections
+			continue
+		}
 		for _, key := range fieldsOf(section.typ).names() {
 			list = append(list, section.name+"."+key)
 		}

@@ -79,6 +79,8 @@ type Setting struct {
 	OnSnapshotLoss SnapshotLoss        `json:"onSnapshotLoss"`
 	// OnTableError says what the other tables do after one has failed; "" is ContinueTables.
 	OnTableError TableError `json:"onTableError,omitempty"`
+	// RequireEmptyTarget refuses a target that has rows before the run.
+	RequireEmptyTarget bool `json:"requireEmptyTarget,omitempty"`
 	// StallAfter is the time without progress after which a unit is cancelled and retried.
 	StallAfter Duration `json:"stallAfter"`
 	// MaxAttempts is how often one split may fail before the job does.

@@ -37,8 +37,10 @@ func (l *loader) skeleton(root *jsontree.Node) {
 	l.jobLevel(jobNode)
 	l.setting(jobNode.Get("setting"), l.commonZone(root))
 	if content := l.content(jobNode); content != nil {
-		l.hasRules = content.Get("tables") != nil
-		l.spec.Reader = l.side(content, "reader")
+		l.hasRules = content.Get("tables") != nil || l.readerOnly
+		if l.spec.Reader = l.side(content, "reader"); l.readerOnly {
+			return
+		}
 		l.spec.Writer = l.side(content, "writer")
 		if l.hasRules {
 			l.rules(content)
@@ -168,11 +170,11 @@ func (l *loader) side(content *jsontree.Node, which string) Side {
 	}
 	for i := range n.Members {
 		switch m := &n.Members[i]; {
-		case m.Key == "name", m.Key == "parameter":
+		case m.Key == "name", m.Key == "parameter", m.Key == "connection" && l.Dialect == plugins.DialectNative:
 		case m.Key == "table" && l.Dialect == plugins.DialectFlinkX:
 			l.noteTransformerTable(m, path+".table")
 		default:
-			l.unknownKey(m, path+"."+m.Key, []string{"name", "parameter"})
+			l.unknownKey(m, path+"."+m.Key, []string{"name", "parameter", "connection"})
 		}
 	}
 	name, parameter := n.Get("name"), n.Get("parameter")
@@ -180,6 +182,15 @@ func (l *loader) side(content *jsontree.Node, which string) Side {
 		parameter = &jsontree.Node{Kind: jsontree.Object, Start: n.Start, End: n.Start + 1}
 	}
 	if !l.isObject(parameter, path+".parameter", `"parameter"`) {
+		return Side{}
+	}
+	if use := n.Get("connection"); use != nil && l.Dialect == plugins.DialectNative {
+		if name, parameter = l.useConnection(which, use, name, parameter); name == nil {
+			return Side{}
+		}
+	} else if use := parameter.Get("connection"); use != nil && use.Kind == jsontree.String && l.Site.Connections[use.Text].URL != "" {
+		l.fail(whole(use), CodeType, path+".parameter.connection", `the name of a connection stands beside "parameter", not in it`,
+			fmt.Sprintf(`in a native job write %q: {"connection": %q, "parameter": {...}}`, which, use.Text))
 		return Side{}
 	}
 	if name == nil || name.Kind != jsontree.String || name.Text == "" {

@@ -158,6 +158,16 @@ func (s *Spec) NewTable(registry *plugins.Registry, rule int, name string, sourc
 	return t
 }
 
+// TargetEdits returns the edits that replace {table} and {schema} in the writer.
+func (s *Spec) TargetEdits(registry *plugins.Registry, t plugins.Table) (Edits, error) {
+	settings, err := s.Writer.edited()
+	if err != nil {
+		return nil, err
+	}
+	edits, _, err := s.nameTarget(registry, settings, t)
+	return edits, err
+}
+
 // selectSource returns the edits with which the reader reads the sources as one table.
 func (s *Spec) selectSource(registry *plugins.Registry, settings *jsontree.Node, sources []plugins.Table, as plugins.Table) (Edits, error) {
 	p, ok := registry.Reader(s.Reader.Plugin)

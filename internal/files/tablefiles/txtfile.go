@@ -1,7 +1,10 @@
 package tablefiles
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -17,16 +20,49 @@ import (
 // UnstructuredStorageWriterUtil.
 type TxtfileConfig struct {
 	WriterConfig
-	DateFormat string   `json:"dateFormat" weft:"alias=format" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
-	FileFormat string   `json:"fileFormat" weft:"anycase" values:"text,csv" default:"text" doc:"csv quotes the values that contain a delimiter, a quote or a line end."`
-	Header     []string `json:"header" doc:"Names for the first line of each file. In DataX jobs a run without rows writes only this line."`
-	Suffix     any      `json:"suffix" weft:"ignored" doc:"the file extension says how the file is compressed"`
-	ByteCoding string   `json:"byteEncoding" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
-	LineEnd    string   `json:"lineDelimiter" level:"advanced" doc:"Ends each row: \"\\n\" or \"\\r\\n\". DataX jobs with csv take only \"\\n\"."`
-	// HeaderOfNames asks for a header with the names of the columns.
-	HeaderOfNames bool `json:"-"`
+	DateFormat string `json:"dateFormat" weft:"alias=format" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
+	FileFormat string `json:"fileFormat" weft:"anycase" values:"text,csv" default:"text" doc:"csv quotes the values that contain a delimiter, a quote or a line end."`
+	Header     Header `json:"header" type:"boolean or string or list of strings" doc:"The first line of each file: true for the names of the columns, or a list of names. In DataX jobs a run without rows writes only this line."`
+	Extension  string `json:"extension" level:"advanced" doc:"The file extension, such as .csv. That of the compression follows it."`
+	Suffix     any    `json:"suffix" weft:"ignored" doc:"the file extension says how the file is compressed"`
+	ByteCoding string `json:"byteEncoding" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
+	LineEnd    string `json:"lineDelimiter" level:"advanced" doc:"Ends each row: \"\\n\" or \"\\r\\n\". DataX jobs with csv take only \"\\n\"."`
 
 	isOlder bool // see plugins.OlderConfig
+}
+
+// Header is the first line of written files: the names of the columns, or other names.
+type Header struct {
+	OfColumns bool
+	Names     []string
+}
+
+// UnmarshalJSON implements json.Unmarshaler. Old jobs write one name without a list, and numbers without quotes.
+func (h *Header) UnmarshalJSON(data []byte) error {
+	if json.Unmarshal(data, &h.OfColumns) == nil {
+		return nil
+	}
+	var root any
+	d := json.NewDecoder(bytes.NewReader(data))
+	d.UseNumber()
+	if err := d.Decode(&root); err != nil {
+		return err
+	}
+	list, isList := root.([]any)
+	if !isList {
+		list = []any{root}
+	}
+	for _, item := range list {
+		switch item.(type) {
+		case string, json.Number, bool:
+			h.Names = append(h.Names, fmt.Sprint(item))
+		case nil:
+			h.Names = append(h.Names, "")
+		default:
+			return errors.New("a header is true, false or a list of names")
+		}
+	}
+	return nil
 }
 
 // UseOlderRules implements plugins.OlderConfig.
@@ -54,6 +90,9 @@ func Txtfile(p *plugins.Plugin, find fsys.Find) {
 	}
 }
 
+// maxExtensionBytes leaves room for the run's part of a name.
+const maxExtensionBytes = 40
+
 // Validate implements plugins.Config. It makes a local path absolute.
 func (c *TxtfileConfig) Validate() []plugins.Finding {
 	c.FieldDelimiter = cmp.Or(c.FieldDelimiter, ",")
@@ -65,9 +104,13 @@ func (c *TxtfileConfig) Validate() []plugins.Finding {
 	default:
 		findings = append(findings, fail("fileFormat", "use text or csv", "file format %q is unknown", c.FileFormat))
 	}
+	if strings.ContainsAny(c.Extension, "/\\\r\n\x00") || len(c.Extension) > maxExtensionBytes {
+		findings = append(findings, fail("extension", "", "%.60q cannot end the name of a file", c.Extension))
+	}
+	c.Naming.Suffix = cmp.Or(c.Extension, c.Naming.Suffix)
 	findings = append(findings, c.validateLineEnd()...)
 	findings = append(c.WriterConfig.Validate(), findings...)
-	c.form.plain, c.form.headOfNames = true, c.HeaderOfNames
+	c.form.plain, c.form.headOfNames = true, c.Header.OfColumns
 	switch strings.ToLower(c.ByteCoding) {
 	case "":
 		c.form.bytesAsText = c.dialect == plugins.DialectDataX
@@ -83,13 +126,13 @@ func (c *TxtfileConfig) Validate() []plugins.Finding {
 		c.given, c.Path = c.Path, "file://"+name
 	}
 	findings = append(findings, c.validateDates()...)
-	if c.RowFormat != "" && (c.DateFormat != "" || c.form.quote != 0 || len(c.Header) > 0 || c.HeaderOfNames) {
+	if c.RowFormat != "" && (c.DateFormat != "" || c.form.quote != 0 || len(c.Header.Names) > 0 || c.Header.OfColumns) {
 		findings = append(findings, fail("rowFormat", "", "dateFormat, fileFormat and header need delimited rows"))
 	}
 	isFail := func(f plugins.Finding) bool { return f.Severity == plugins.Fail }
-	if len(c.Header) > 0 && !slices.ContainsFunc(findings, isFail) {
+	if len(c.Header.Names) > 0 && !slices.ContainsFunc(findings, isFail) {
 		var err error
-		if c.form.head, err = c.headOf(c.Header); err != nil {
+		if c.form.head, err = c.headOf(c.Header.Names); err != nil {
 			findings = append(findings, fail("header", "", "%v", err))
 		}
 	}

@@ -1,0 +1,241 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// copyFlags are the flags of `weft copy`.
+type copyFlags struct {
+	runFlags
+	client.CopyOptions
+	// ofJob has the flags that say what the job is.
+	ofJob          *pflag.FlagSet
+	save           string
+	dryRun, submit bool
+}
+
+// loadModes have one flag each.
+var loadModes = []plugins.LoadMode{plugins.LoadAppend, plugins.LoadReplace, plugins.LoadUpsert}
+
+func newCopyCommand(e *env) *cobra.Command {
+	var f copyFlags
+	cmd := &cobra.Command{
+		Use:   "copy SOURCE TARGET",
+		Short: "Copy a database, a table or files, without a job file",
+		Long: `Builds a job from two locations and runs it. Missing tables are created. A location is a
+URL, a local path, or the name of a connection with a path after it:
+
+  mysql://etl@db1/shop          postgresql://host/db/sales.orders   sqlite:shop.db/orders
+  oracle://scott@host/service   sqlserver://etl@host/db/dbo.orders  hive://ods/orders
+  hdfs:///data/orders           sftp://etl@host/in/orders.csv       ./orders.xlsx
+  elasticsearch://host/orders   hbase://default/orders              shop/orders
+
+A target that has rows is refused, unless --append, --replace or --upsert says what
+happens to them. With --incremental only the first run needs an empty target.
+
+weft asks for a missing password on a terminal. Otherwise it reads WEFT_SOURCE_PASSWORD
+and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
+		Example: `  weft copy orders.csv postgresql://etl@dwh/reports/orders
+  weft copy mysql://etl@db1/shop hive://ods --partition dt=2026-03-01 --submit
+  weft copy shop dwh/staging/ --exclude 'tmp_*' --with indexes --save shop.json`,
+		GroupID:           groupJob,
+		Args:              args(cobra.ExactArgs(2)),
+		ValidArgsFunction: e.completeConnections(2, cobra.ShellCompDirectiveDefault),
+		RunE: func(cmd *cobra.Command, list []string) error {
+			f.Source, f.Target = list[0], list[1]
+			return e.copy(cmd, &f)
+		},
+	}
+	f.addJobFlags(cmd)
+	f.job.add(cmd)
+	f.start.add(cmd)
+	f.follow.addSubmitting(cmd, &f.start.NoCheck)
+	flags := cmd.Flags()
+	flags.StringVar(&f.save, "save", "", "write the job to this new `FILE`, or with - to standard output, and do not run it")
+	flags.BoolVar(&f.dryRun, "dry-run", false, "show the plan, and change nothing")
+	flags.BoolVar(&f.submit, "submit", false, "run on YARN, as weft submit does")
+	flags.String("state-dir", "", "folder for the state of runs (default ~/.weft)")
+	flags.Lookup("dialect").Hidden = true // the job is native
+	return cmd
+}
+
+func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
+	flags := pflag.NewFlagSet("job", pflag.ContinueOnError)
+	flags.StringArrayVarP(&f.Tables, "table", "t", nil, "copy only these `TABLES`: names or patterns, with commas (default: all)")
+	flags.StringArrayVarP(&f.Exclude, "exclude", "x", nil, "leave out these `TABLES`")
+	flags.StringVar(&f.As, "as", "", "the `NAME` of each target table, such as shop_{table}")
+	flags.BoolVar(&f.Merge, "merge", false, "copy all selected tables into one")
+	flags.Bool(string(plugins.LoadAppend), false, "keep the rows that the target has")
+	flags.Bool(string(plugins.LoadReplace), false, "replace all rows of each target table, partition or folder")
+	flags.Bool(string(plugins.LoadUpsert), false, "update the rows whose key the target has, and add the others")
+	flags.StringSliceVar(&f.Key, "key", nil, "the `COLUMNS` that identify a row in the target (default: its primary key)")
+	flags.StringSliceVar(&f.Partition, "partition", nil, "partition `KEYS` of Hive: dt=2026-03-01, or a column")
+	flags.StringVar(&f.Format, "format", "", "the `FORMAT` of written files: csv, tsv, jsonl, orc or parquet")
+	flags.StringSliceVar(&f.With, "with", nil, "also give created tables these `PARTS`: indexes, defaults, identity, foreignKeys, or all")
+	flags.StringVar(&f.Where, "where", "", "copy only the rows for which this SQL `CONDITION` is true")
+	flags.StringVar(&f.Incremental, "incremental", "", "copy only the rows in which this `COLUMN` has grown since the last copy")
+	flags.StringVar(&f.After, "after", "", "let the first incremental copy start above this `VALUE`")
+	flags.StringSliceVar(&f.Drop, "drop", nil, "leave out these `COLUMNS`, each as COLUMN or TABLE.COLUMN")
+	flags.StringSliceVar(&f.Mask, "mask", nil, "replace the letters and digits in these `COLUMNS`")
+	flags.StringArrayVar(&f.Columns, "column", nil, "change or add a column, as `NAME=EXPRESSION`")
+	flags.StringArrayVar(&f.Reader, "reader", nil, "any setting of the reader, as `KEY=VALUE`; see weft plugins show")
+	flags.StringArrayVar(&f.Writer, "writer", nil, "any setting of the writer, as `KEY=VALUE`")
+	flags.StringArrayVar(&f.Setting, "setting", nil, "any key of job.setting, as `KEY=VALUE`: errorLimit.record=10")
+	flags.IntVar(&f.Slots, "slots", 0, "the number of slots (default: one for each core, from 2 to 8; on YARN 8)")
+	flags.StringVar(&f.Name, "name", "", "the `NAME` of the job, on which incremental positions depend (default: DATABASE-to-PLUGIN)")
+	f.ofJob = flags
+	cmd.Flags().AddFlagSet(flags)
+	for name, values := range map[string][]string{"format": {"csv", "tsv", "jsonl", "orc", "parquet"}, "with": {"all", "indexes", "defaults", "identity", "foreignKeys"}} {
+		_ = cmd.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
+	}
+}
+
+// parse refuses flags that contradict each other or have no effect, and fills in the options.
+func (f *copyFlags) parse(cmd *cobra.Command, output string) (err error) {
+	flags := cmd.Flags()
+	for _, mode := range loadModes {
+		if isSet, _ := flags.GetBool(string(mode)); isSet && f.Mode != "" {
+			return fmt.Errorf("--%s and --%s exclude each other", f.Mode, mode)
+		} else if isSet {
+			f.Mode = mode
+		}
+	}
+	flags.Visit(func(flag *pflag.Flag) {
+		list, isList := flag.Value.(pflag.SliceValue)
+		isEmpty := flag.Value.String() == "" || isList && (len(list.GetSlice()) == 0 || slices.Contains(list.GetSlice(), ""))
+		if isEmpty && (flag.Name == "save" || f.ofJob.Lookup(flag.Name) != nil) { // an unset variable of a script
+			err = fmt.Errorf("--%s is empty", flag.Name)
+		}
+	})
+	switch {
+	case err != nil:
+		return err
+	case f.job.dialect != "":
+		return errors.New("--dialect has no effect: the job is native")
+	case f.save != "" && f.dryRun:
+		return errors.New("--save and --dry-run exclude each other")
+	case output == "properties" && (f.save != "" || f.dryRun):
+		return errors.New("-o properties is only for the result of a run")
+	case f.follow.detach && !f.submit:
+		return errors.New("--detach needs --submit")
+	case f.Slots < 1 && flags.Changed("slots"):
+		return fmt.Errorf("--slots %d: want at least 1", f.Slots)
+	}
+	if f.submit {
+		f.Backend, f.start.Backend = client.YARN, client.YARN
+	}
+	f.Params, err = job.ParseParams(f.job.params)
+	return err
+}
+
+// argument returns what stands for the job file in the commands of hints.
+func (f *copyFlags) argument() string {
+	words := []string{"weft", "copy", job.ShellWord(f.Source), job.ShellWord(f.Target)}
+	f.ofJob.VisitAll(func(flag *pflag.Flag) {
+		values := []string{flag.Value.String()}
+		if list, ok := flag.Value.(pflag.SliceValue); ok {
+			values = list.GetSlice()
+		}
+		for _, value := range values {
+			if flag.Changed {
+				words = append(words, job.ShellWord(strings.TrimSuffix("--"+flag.Name+"="+value, "="+flag.NoOptDefVal)))
+			}
+		}
+	})
+	return "<(" + strings.Join(words, " ") + " --save -)"
+}
+
+// saveDeadline limits the test whether a server wants a password. A job can be saved without an answer.
+const saveDeadline = 3 * time.Second
+
+func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
+	if err := f.parse(cmd, e.output); err != nil {
+		return usage(cmd, err)
+	}
+	if err := errors.Join(f.start.check(cmd), f.follow.check()); err != nil {
+		return err
+	}
+	ctx := cmd.Context()
+	if f.save != "" {
+		ctx, cancel := context.WithTimeout(ctx, saveDeadline)
+		defer cancel()
+		built, err := e.client.BuildCopy(ctx, f.CopyOptions)
+		if err != nil {
+			return err
+		}
+		return e.saveCopy(built, f.save)
+	}
+	built, err := e.client.BuildCopy(ctx, f.CopyOptions)
+	if err != nil {
+		return err
+	}
+	f.job.load.Text, f.job.load.Argument = built.Text, f.argument()
+	if f.job.load.Secrets, err = e.askPasswords(ctx, built.Passwords); err != nil {
+		return err
+	}
+	if f.dryRun {
+		return e.planCopy(cmd, f)
+	}
+	return e.start(cmd, client.CopyFile, &f.runFlags)
+}
+
+func (e *env) planCopy(cmd *cobra.Command, f *copyFlags) error {
+	j, err := e.loadJob(cmd, client.CopyFile, &f.job)
+	if err != nil {
+		return err
+	}
+	p, err := e.client.Plan(cmd.Context(), j)
+	if err != nil {
+		return err
+	}
+	return e.print("plan", p, (*shownPlan)(p).text)
+}
+
+// saveCopy writes the job to a file that does not exist, or to standard output.
+func (e *env) saveCopy(built *client.Copy, path string) error {
+	if path == "-" {
+		_, err := e.rows.Write(built.Text)
+		return err
+	}
+	if err := writeNew(path, built.Text); err != nil {
+		problem := errcode.New(errcode.Usage, "--save", err)
+		if errors.Is(err, fs.ErrExist) {
+			problem.Hint = "weft does not overwrite a job: remove the file, or choose another name"
+		}
+		return problem
+	}
+	variables := []string{}
+	text := fmt.Sprintf("saved the job %s; run it with weft run %s or weft submit %[2]s\n", built.Name, job.ShellWord(path))
+	for _, p := range built.Passwords {
+		variables = append(variables, p.Variable)
+		text += fmt.Sprintf("it reads the password of %s from %s\n", p.Login, p.Variable)
+	}
+	return e.print("result", map[string]any{"job": built.Name, "file": path, "password_variables": variables}, func() string { return text })
+}
+
+func writeNew(path string, text []byte) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(text)
+	if err = errors.Join(err, file.Close()); err != nil {
+		return errors.Join(err, os.Remove(path))
+	}
+	return nil
+}

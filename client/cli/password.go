@@ -1,0 +1,85 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"golang.org/x/term"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+)
+
+// askPasswords asks for the passwords that the environment lacks, and returns them by their variables.
+func (e *env) askPasswords(ctx context.Context, list []client.Password) (map[string]string, error) {
+	for _, p := range list {
+		if p.Err != nil {
+			return nil, p.Err
+		}
+	}
+	typed := map[string]string{}
+	terminal, ok := e.stdin.(*os.File)
+	for _, p := range list {
+		if p.IsSet {
+			continue
+		}
+		if ok && term.IsTerminal(int(terminal.Fd())) {
+			text, err := e.askPassword(ctx, terminal, p.Login)
+			if err != nil {
+				return nil, err
+			}
+			typed[p.Variable] = text
+		}
+		if typed[p.Variable] == "" {
+			problem := errcode.New(job.CodeSecretRef, "log in as "+p.Login, errors.New("the password is missing"))
+			problem.Hint = "put it into the environment variable " + p.Variable + ", or into a named connection; on a terminal weft asks for it"
+			return nil, problem
+		}
+	}
+	return typed, nil
+}
+
+// askPassword reads a line without echo. After a signal it restores the echo.
+func (e *env) askPassword(ctx context.Context, terminal *os.File, login string) (string, error) {
+	fd := int(terminal.Fd())
+	before, err := term.MakeRaw(fd) // before the question, so that a fast answer is not echoed
+	if err != nil {
+		return "", fmt.Errorf("ask for the password: %w", err)
+	}
+	defer func() {
+		_ = term.Restore(fd, before) // the terminal may be gone
+		e.say("\n")
+	}()
+	e.say("Password for " + oneLine(login) + ": ")
+	type answer struct {
+		text string
+		err  error
+	}
+	done := make(chan answer, 1)
+	go func() {
+		text, err := term.NewTerminal(silent{terminal}, "").ReadPassword("")
+		done <- answer{text, err}
+	}()
+	select {
+	case a := <-done:
+		if a.err != nil {
+			return "", errcode.New(errcode.Usage, "ask for the password", fmt.Errorf("no answer: %w", a.err))
+		}
+		e.hide(a.text)
+		return a.text, nil
+	case <-ctx.Done():
+		return "", ctx.Err()
+	}
+}
+
+// silent is a terminal that gets no output. It is read one byte at a time, which leaves the next answer in it.
+type silent struct{ file *os.File }
+
+// Read implements io.Reader.
+func (s silent) Read(p []byte) (int, error) { return s.file.Read(p[:min(len(p), 1)]) }
+
+// Write implements io.Writer.
+func (silent) Write(p []byte) (int, error) { return len(p), nil }

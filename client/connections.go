@@ -1,0 +1,134 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Connection is a server with its login, under a name in a site file. It has no secret.
+type Connection struct {
+	Name string `json:"name"`
+	// Plugin knows the URL. It is empty if there is none.
+	Plugin string `json:"plugin"`
+	URL    string `json:"url"`
+	// Password is a reference, or empty.
+	Password    string `json:"password,omitempty"`
+	Description string `json:"description,omitempty"`
+	// Origin is the file and the line that define it.
+	Origin string `json:"origin"`
+}
+
+// Connections lists the named connections by name. It connects to nothing.
+func (c *Client) Connections() []Connection {
+	site, list := c.config.Site, []Connection{}
+	for _, name := range slices.Sorted(maps.Keys(site.Connections)) {
+		named, p, _ := site.FindConnection(c.registry, name) // TestConnections reports a wrong one
+		list = append(list, Connection{name, p.Name, named.URL, named.Password, named.Description, site.Origin("connections." + name)})
+	}
+	return list
+}
+
+// testsAtOnce limits the connections that are tested at the same time.
+const testsAtOnce = 8
+
+// TestConnections logs in to the connections with these names, or to all, and lists their tables. The report has one
+// result for each, whose subject is its name. A failure is no error, but a result.
+func (c *Client) TestConnections(ctx context.Context, names ...string) (*CheckReport, error) {
+	if len(names) == 0 {
+		names = slices.Sorted(maps.Keys(c.config.Site.Connections))
+	}
+	results, turns := make([]chan CheckResult, len(names)), make(chan struct{}, testsAtOnce)
+	for i, name := range names {
+		results[i] = make(chan CheckResult, 1)
+		go func() {
+			turns <- struct{}{}
+			results[i] <- c.testConnection(ctx, name)
+			<-turns
+		}()
+	}
+	checks := &backend.Checks{Results: []CheckResult{}}
+	for _, result := range results {
+		checks.Results = append(checks.Results, <-result)
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, publicError(err, nil)
+	}
+	return reportOf(checks, nil), nil
+}
+
+func (c *Client) testConnection(ctx context.Context, name string) CheckResult {
+	var tables []plugins.Table
+	_, _, err := c.config.Site.FindConnection(c.registry, name)
+	if err = publicError(err, nil); err == nil {
+		tables, err = c.Tables(ctx, name)
+	}
+	e, failed := err.(*Error)
+	if !failed {
+		return backend.Grade(plugins.OK, job.Warning{Subject: name, Message: "connected; " + phrase.Plural(len(tables), "table")})
+	}
+	for _, d := range e.Diagnostics {
+		if d.Severity == plugins.Fail {
+			e.Message = d.Text
+			break
+		}
+	}
+	return backend.Grade(plugins.Fail, job.Warning{Code: e.Code, Subject: name, Message: e.Message, Hint: e.Hint})
+}
+
+// Tables lists the tables of a connection, with estimates of their sizes. where is what CopyOptions.Source takes: it
+// may add a schema or a folder to the name, or be a URL. A URL gets its password from WEFT_SOURCE_PASSWORD.
+func (c *Client) Tables(ctx context.Context, where string) (tables []plugins.Table, err error) {
+	op := c.begin("")
+	defer op.end(&err)
+	l, err := c.findLocation("reader", where, "")
+	if err != nil {
+		return nil, err
+	}
+	if l.Table != "" && !l.IsFolder {
+		return nil, l.refuse("end the name of a schema or a folder with a slash", "%s is one table", l.Table)
+	}
+	variable := passwordVariable(l.side)
+	if value, _ := op.Getenv(variable); value != "" && l.name == "" && l.lacksPassword() {
+		l.Settings["password"] = "${env:" + variable + "}"
+	}
+	if tables, err = op.listTables(ctx, l, l.Schema, nil); plugins.ReasonOf(err) == plugins.ReasonAuth && l.lacksPassword() {
+		problem := errcode.New(errcode.Auth, "", err)
+		if problem.Hint = "put the password into " + variable; l.name != "" {
+			problem.Hint = `the connection has no "password"`
+		}
+		return nil, problem
+	}
+	return append([]plugins.Table{}, tables...), err
+}
+
+// listTables lists a schema with the settings of a reader, within timeout.call.
+func (op *operation) listTables(ctx context.Context, l *location, schema string, params map[string]string) ([]plugins.Table, error) {
+	side := jobText(l.object(), "")
+	spec, found := job.ParseReader([]byte(side), job.LoadOptions{Params: params, Registry: op.Registry, Site: op.Site, Getenv: op.Getenv})
+	if spec == nil {
+		return nil, &backend.DiagnosticsError{What: cmp.Or(l.name, role(l.side)), List: found}
+	}
+	op.OfferKeytabs(spec)
+	open, found := op.TryResolveSecrets(ctx, spec)
+	if job.Failed(found) {
+		return nil, &backend.DiagnosticsError{What: "secrets", List: found}
+	}
+	bound := time.Duration(spec.Setting.Timeout.Call)
+	within, cancel := context.WithTimeout(ctx, bound)
+	defer cancel()
+	tables, err := open.ListTables(within, op.Registry, "list", schema, op.Log)
+	if err != nil && within.Err() != nil && ctx.Err() == nil {
+		return nil, errcode.New(errcode.Deadline, "list tables", fmt.Errorf("no answer within %v (timeout.call): %w", bound, err))
+	}
+	return tables, err
+}

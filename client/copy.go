@@ -1,0 +1,318 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// CopyOptions describe a copy. They are the arguments and flags of weft copy, and errors name them as flags. All texts
+// may have the variables of a job file.
+type CopyOptions struct {
+	// Source and Target are URLs, local paths, or names of connections with a path after them.
+	Source, Target string
+	// Name is the name of the job. By default it follows from the source's database and the target's plugin.
+	Name string
+	// Tables selects tables, and Exclude leaves some out. Both have names and patterns. The default is all tables.
+	Tables, Exclude []string
+	// As is the name of each target, in which {table} and {schema} stand for those of the source.
+	As string
+	// Merge copies all selected tables into one.
+	Merge bool
+	// Mode says what happens to rows in the target; default plugins.LoadEmpty. Key has the columns that identify a row there.
+	Mode plugins.LoadMode
+	Key  []string
+	// Partition has the partition keys of a Hive table.
+	Partition []string
+	// Format is that of written files. With says what created tables get beside key, NOT NULL and comments.
+	Format string
+	With   []string
+	// Where is a condition on the rows.
+	Where string
+	// Incremental is the column by which later copies find new rows. The first copy starts above After.
+	Incremental, After string
+	// Drop and Mask have columns, and Columns has NAME=EXPRESSION. With many tables, TABLE. before a name selects one.
+	Drop, Mask, Columns []string
+	// Reader, Writer and Setting have further settings of the job, each as KEY=VALUE.
+	Reader, Writer, Setting []string
+	// Slots is the number of slots. By default it suits Backend.
+	Slots   int
+	Backend Backend
+	// Params are the values of variables, as far as they are known.
+	Params map[string]string
+}
+
+// Copy is the job of a copy. Pass Text to [Client.Load], or save it.
+type Copy struct {
+	// Name is the job's name. Text is a native job file, with references in place of secrets.
+	Name string
+	Text []byte
+	// Passwords are those that Text refers to by an environment variable.
+	Passwords []Password
+}
+
+// Password is one that the job of a copy needs.
+type Password struct {
+	// Login names the account, and Variable the environment variable that the job reads. IsSet says that it has a value.
+	Login, Variable string
+	IsSet           bool
+	// Err is set if the server did not answer, so that it is unknown whether it wants a password.
+	Err error
+}
+
+// CopyFile is the file name of a copy's job in diagnostics.
+const CopyFile = "job of weft copy"
+
+// BuildCopy returns the job that copies a source to a target. It changes nothing. If a password is missing and the server
+// may not need one, it tries to log in without it.
+func (c *Client) BuildCopy(ctx context.Context, o CopyOptions) (_ *Copy, err error) {
+	op := c.begin("")
+	defer op.end(&err)
+	b := &copyBuilder{CopyOptions: o, client: c, setting: map[string]any{}, transforms: map[string]*transformText{}}
+	for _, step := range []func() error{b.findEnds, b.setMode, b.setReader, b.setWriter, b.setTransforms, b.setRules, b.setSettings, b.nameTarget} {
+		if err := step(); err != nil {
+			return nil, err
+		}
+	}
+	made := &Copy{Name: cmp.Or(o.Name, b.jobName())}
+	ends := slices.DeleteFunc([]*location{b.source, b.target}, func(l *location) bool { return !l.lacksPassword() })
+	for _, l := range ends {
+		l.Settings["password"] = "${env:" + passwordVariable(l.side) + "}"
+	}
+	if err := b.check(b.text(made.Name)); err != nil {
+		return nil, err
+	}
+	for _, l := range ends {
+		if password, isNeeded := op.findPassword(ctx, l, o.Params); isNeeded {
+			made.Passwords = append(made.Passwords, password)
+		} else {
+			delete(l.Settings, "password")
+		}
+	}
+	made.Text = b.text(made.Name)
+	return made, nil
+}
+
+// copyBuilder is the state of one BuildCopy.
+type copyBuilder struct {
+	CopyOptions
+	client         *Client
+	source, target *location
+	// hasTables says that the job has rules.
+	hasTables bool
+	rules     []object
+	// transforms has that of each table, and that of the job under "".
+	transforms map[string]*transformText
+	setting    map[string]any
+}
+
+func refuseFlag(flag, hint, format string, args ...any) error {
+	problem := errcode.New(errcode.Usage, flag, fmt.Errorf(format, args...))
+	problem.Hint = hint
+	return problem
+}
+
+// findEnds locates source and target, and decides whether the job has one table or many.
+func (b *copyBuilder) findEnds() (err error) {
+	if b.source, err = b.client.findLocation("reader", b.Source, ""); err != nil {
+		return err
+	}
+	if b.target, err = b.client.findLocation("writer", b.Target, b.Format); err != nil {
+		return err
+	}
+	s, t := b.source, b.target
+	hasMany, isSelected := s.Table == "" || s.IsFolder, len(b.Tables)+len(b.Exclude) > 0 || b.Merge
+	takesOne := t.Table != "" && !t.IsFolder && !hasPlaceholder(t.Settings) || b.As != "" && !hasPlaceholder(b.As)
+	switch {
+	case b.As != "" && t.Table != "" && !t.IsFolder:
+		return refuseFlag("--as", "remove one of them", "the target already names a table")
+	case !hasMany && isSelected:
+		return s.refuse("end its URL with the database or the folder", "it is one table, but --table, --exclude and --merge select from many")
+	case !hasMany, takesOne && s.IsFolder && !isSelected:
+	case b.Merge && !takesOne && t.Table == "":
+		return refuseFlag("--merge", "name it in the target's URL, or with --as", "the merged table has no name")
+	case takesOne && !b.Merge && (len(b.Tables) != 1 || isPattern(b.Tables[0])):
+		return t.refuse("end its URL with the database or with schema/, put {table} into the name, or add --merge", "it is one table, but the source has many")
+	default:
+		b.hasTables = true
+	}
+	if t.Table == "" || t.IsFolder && (b.As != "" || b.hasTables && !b.Merge && !hasPlaceholder(t.Settings)) {
+		t.request.Table = cmp.Or(b.As, "{table}")
+		return b.client.locate(t)
+	}
+	return nil
+}
+
+func hasPlaceholder(value any) bool {
+	text := jobText(value, "")
+	return strings.Contains(text, "{table}") || strings.Contains(text, "{schema}")
+}
+
+// setMode says what happens to the rows that the target has.
+func (b *copyBuilder) setMode() error {
+	t, mode := b.target, cmp.Or(b.Mode, plugins.LoadEmpty)
+	if mode == plugins.LoadEmpty {
+		b.setting["requireEmptyTarget"] = true
+	}
+	if mode == plugins.LoadEmpty && b.Incremental != "" { // only the first run needs an empty target
+		mode = plugins.LoadAppend
+	}
+	settings, ok := t.Modes[mode]
+	if !ok {
+		var flags []string
+		for _, other := range slices.Sorted(maps.Keys(t.Modes)) {
+			if other != plugins.LoadEmpty {
+				flags = append(flags, "--"+string(other))
+			}
+		}
+		verb := map[plugins.LoadMode]string{plugins.LoadEmpty: "tell whether it has rows", plugins.LoadReplace: "replace rows", plugins.LoadAppend: "append rows"}[mode]
+		return t.refuse("it takes "+strings.Join(flags, " or "), "%s cannot %s here", t.plugin.Name, cmp.Or(verb, string(mode)))
+	}
+	maps.Copy(t.Settings, settings)
+	if len(b.Key) > 0 && t.Key == nil {
+		return refuseFlag("--key", "", "the rows of %s have no key", t.plugin.Name)
+	} else if len(b.Key) > 0 {
+		maps.Copy(t.Settings, t.Key(b.Key))
+	}
+	return nil
+}
+
+func (b *copyBuilder) setReader() error {
+	s := b.source
+	switch {
+	case b.After != "" && b.Incremental == "":
+		return refuseFlag("--after", "", "it needs --incremental")
+	case b.Incremental != "" && !s.has("increColumn"):
+		return refuseFlag("--incremental", "select the new rows with --where, and add --append", "%s cannot find new rows by a column", s.plugin.Name)
+	case b.Incremental != "":
+		if s.Settings["increColumn"] = b.Incremental; b.After != "" {
+			s.Settings["startLocation"] = b.After
+		}
+	}
+	if b.Where != "" && s.has("where") {
+		s.Settings["where"] = b.Where
+	} else if b.Where != "" {
+		b.transformOf("").where = b.Where
+	}
+	return setAll(s.Settings, b.Reader, s.settings(), "--reader")
+}
+
+func (b *copyBuilder) setWriter() error {
+	t := b.target
+	switch {
+	case b.Format != "" && t.Format == "":
+		return refuseFlag("--format", "--reader fileType=... gives the format of files that are read", "%s has no formats of files", t.plugin.Name)
+	case len(b.Partition) > 0 && !t.has("partition"):
+		return refuseFlag("--partition", "the path of a folder can name one: /data/{table}/dt=2026-03-01", "%s has no partitions", t.plugin.Name)
+	case len(b.With) > 0 && !t.has("createWith"):
+		return refuseFlag("--with", "", "%s cannot create tables with indexes and the like", t.plugin.Name)
+	}
+	if len(b.Partition) > 0 {
+		t.Settings["partition"] = b.Partition
+	}
+	if slices.Contains(b.With, "all") {
+		t.Settings["createWith"] = []string{"all"}
+	} else if len(b.With) > 0 {
+		usual := []string{"key", "notNull", "comments"}
+		t.Settings["createWith"] = append(usual, slices.DeleteFunc(slices.Clone(b.With), func(part string) bool { return slices.Contains(usual, part) })...)
+	}
+	return setAll(t.Settings, b.Writer, t.settings(), "--writer")
+}
+
+// The default numbers of slots. Small tables have fewer splits, and a run asks only for the containers that it can use.
+const (
+	leastLocalSlots, mostLocalSlots = 2, 8
+	clusterSlots                    = 8
+)
+
+func (b *copyBuilder) setSettings() error {
+	slots := b.Slots
+	if slots == 0 && b.client.config.Site.Origin("job.channel") == "" {
+		if slots = clusterSlots; b.Backend != YARN {
+			slots = min(max(runtime.GOMAXPROCS(0), leastLocalSlots), mostLocalSlots)
+		}
+	}
+	if slots != 0 {
+		b.setting["speed"] = map[string]any{"channel": slots}
+	}
+	return setAll(b.setting, b.Setting, job.JobSettings(), "--setting")
+}
+
+// nameTarget replaces {table} in the writer of a job with one table. The target gets the name that a rule would give it.
+func (b *copyBuilder) nameTarget() error {
+	s, t := b.source, b.target
+	if b.hasTables || !hasPlaceholder(t.Settings) {
+		return nil
+	}
+	if s.Table == "" || strings.ContainsAny(s.Table, "*?") {
+		return t.refuse("name it in the target's URL, or with --as", "the source gives its table no name")
+	}
+	settings := t.connection.Settings()
+	maps.Copy(settings, t.Settings)
+	spec := job.Spec{Dialect: plugins.DialectNative, Writer: job.Side{Plugin: t.plugin.Name, Config: json.RawMessage(jobText(settings, ""))}}
+	edits, err := spec.TargetEdits(b.client.registry, plugins.Table{Schema: s.Schema, Name: s.Table})
+	if err != nil {
+		return t.refuse("name the table in the target's URL, or with --as", "%s", plugins.FindingOf("", err).Text)
+	}
+	for pointer, value := range edits {
+		var list []string
+		switch key := pointer[1:]; {
+		case strings.Contains(key, "/"):
+			return t.refuse("write the name out", "{table} and {schema} cannot stand in %s", key)
+		case string(value) == "null":
+			delete(t.Settings, key)
+		case json.Unmarshal(value, &list) == nil && len(list) == 1 && key == "table":
+			t.Settings[key] = list[0]
+		default:
+			t.Settings[key] = value
+		}
+	}
+	return nil
+}
+
+// jobName returns a name that no flag changes, and no partition or date in the target. Positions depend on it. Each
+// source table and target has its own position within a job.
+func (b *copyBuilder) jobName() string {
+	source := path.Base(cmp.Or(b.source.Database, b.source.Table, b.source.plugin.Name))
+	words := strings.FieldsFunc(strings.ToLower(source), func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return strings.Join(append(words, "to", b.target.plugin.Name), "-")
+}
+
+func (b *copyBuilder) text(name string) []byte {
+	content := object{{"reader", b.source.object()}, {"writer", b.target.object()}}
+	if t := b.transforms[""]; t != nil {
+		content = append(content, member{"transform", t.object()})
+	}
+	if b.hasTables {
+		content = append(content, member{"tables", b.rules})
+	}
+	return jobFile(name, b.setting, content)
+}
+
+// check refuses a job with mistakes or with a secret in clear text. The values of variables may come later.
+func (b *copyBuilder) check(text []byte) error {
+	c := b.client
+	_, found := job.Parse(CopyFile, text, job.LoadOptions{Params: b.Params, Registry: c.registry, Site: c.config.Site, Getenv: c.config.Getenv})
+	for _, d := range found {
+		if d.Code == job.CodePlainSecret {
+			return refuseFlag(strings.Replace(strings.TrimPrefix(d.Key, "job.content[0]."), ".parameter.", " ", 1),
+				"write '${env:NAME}', file:/path or '${secret:ALIAS}' in its place", "it is a secret in clear text, which other users of this machine can see")
+		}
+	}
+	if found = slices.DeleteFunc(found, func(d Diagnostic) bool { return d.Code == job.CodeMissingVariable }); job.Failed(found) {
+		return &backend.DiagnosticsError{What: CopyFile, List: found}
+	}
+	return nil
+}

@@ -1,0 +1,47 @@
+package client
+
+import (
+	"context"
+	"maps"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// lacksPassword reports whether the location has an account, but neither a password nor a key.
+func (l *location) lacksPassword() bool {
+	for _, settings := range []plugins.Settings{l.Settings, l.connection.Settings()} {
+		for key := range settings {
+			if job.IsSecretKey(l.plugin, l.side, key) {
+				return false
+			}
+		}
+	}
+	return l.Login != ""
+}
+
+// noSchema has no tables, so listing it costs only the login.
+const noSchema = "_weft_login"
+
+// findPassword reports whether a location needs a password from the environment. An empty variable says that it does not.
+func (op *operation) findPassword(ctx context.Context, l *location, params map[string]string) (_ Password, isNeeded bool) {
+	p := Password{Login: l.Login, Variable: passwordVariable(l.side)}
+	value, isDefined := op.Getenv(p.Variable)
+	if p.IsSet = value != ""; isDefined || !l.MayLackPassword {
+		return p, p.IsSet || !isDefined
+	}
+	login := *l
+	login.side, login.Settings = "reader", maps.Clone(l.Settings)
+	maps.DeleteFunc(login.Settings, func(key string, _ any) bool {
+		return key != "username" && key != "database" && !job.IsServerKey(l.plugin, l.side, key)
+	})
+	_, err := op.listTables(ctx, &login, noSchema, params)
+	switch reason := plugins.ReasonOf(err); {
+	case reason == plugins.ReasonAuth:
+		return p, true
+	case err == nil, reason == plugins.ReasonNotFound, reason == plugins.ReasonPermission:
+		return p, false
+	}
+	p.Err = publicError(err, op.Mask)
+	return p, true
+}

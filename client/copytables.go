@@ -1,0 +1,145 @@
+package client
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/namepattern"
+)
+
+// patterns splits lists of tables at their commas. It turns the * of a shell into a regular expression.
+func patterns(lists []string) (entries []string) {
+	for _, list := range lists {
+		parts := []string{list}
+		if !strings.Contains(list, "{") { // t_\d{1,2}
+			parts = strings.Split(list, ",")
+		}
+		for _, entry := range parts {
+			if entry = strings.TrimSpace(entry); entry != job.MatchAll && !namepattern.IsRegexp(entry) {
+				entry = strings.ReplaceAll(entry, "*", ".*")
+			}
+			entries = append(entries, entry)
+		}
+	}
+	return entries
+}
+
+// isPattern reports whether a list of tables may select several.
+func isPattern(list string) bool {
+	return strings.ContainsAny(list, ",*[") || namepattern.IsRegexp(list)
+}
+
+// setRules selects the tables: first the excluded ones, then those with a transform of their own, then the others.
+func (b *copyBuilder) setRules() error {
+	if !b.hasTables {
+		return nil
+	}
+	rule := func(entries []string, more ...member) {
+		r := object{{"match", entries}}
+		if len(entries) == 1 {
+			r[0].value = entries[0]
+		}
+		if b.source.Schema != "" {
+			r = append(r, member{"schema", b.source.Schema})
+		}
+		b.rules = append(b.rules, append(r, more...))
+	}
+	selected, excluded := patterns(b.Tables), patterns(b.Exclude)
+	if slices.Contains(selected, "") || slices.Contains(excluded, "") { // an unset variable of a script
+		return refuseFlag("--table and --exclude", "", "the name of a table is empty")
+	}
+	if len(excluded) > 0 {
+		rule(excluded, member{"skip", true})
+	}
+	if len(selected) == 0 {
+		selected = []string{job.MatchAll}
+	}
+	isAll := slices.Contains(selected, job.MatchAll)
+	for _, table := range slices.Sorted(maps.Keys(b.transforms)) {
+		switch {
+		case table == "":
+			continue
+		case b.Merge:
+			return refuseFlag("--merge", "leave the table's name out", "merged tables have the same columns, but those of %s are changed", table)
+		case !isAll && !slices.Contains(selected, table):
+			return refuseFlag("--table", "add --table "+job.ShellWord(table), "columns of %s are changed, but it is not selected by its name", table)
+		}
+		selected = slices.DeleteFunc(selected, func(entry string) bool { return entry == table })
+		rule([]string{table}, member{"transform", b.transforms[table].object()})
+	}
+	switch {
+	case b.Merge:
+		rule(selected, member{"as", b.mergedName()})
+	case len(selected) > 0:
+		rule(selected)
+	}
+	return nil
+}
+
+// mergedName is what the summary calls the merged tables.
+func (b *copyBuilder) mergedName() string {
+	if b.As != "" {
+		return b.As
+	}
+	return b.target.Table
+}
+
+// transformText is a transform of a job file.
+type transformText struct {
+	where   string
+	columns object
+	drop    []string
+}
+
+func (t *transformText) object() (o object) {
+	if t.where != "" {
+		o = append(o, member{"where", t.where})
+	}
+	if len(t.columns) > 0 {
+		o = append(o, member{"columns", t.columns})
+	}
+	if len(t.drop) > 0 {
+		o = append(o, member{"drop", t.drop})
+	}
+	return o
+}
+
+func (b *copyBuilder) transformOf(table string) *transformText {
+	if b.transforms[table] == nil {
+		b.transforms[table] = new(transformText)
+	}
+	return b.transforms[table]
+}
+
+// column returns the transform that changes [TABLE.]COLUMN, and the column.
+func (b *copyBuilder) column(text string) (*transformText, string) {
+	switch table, column, hasTable := strings.Cut(text, "."); {
+	case hasTable && b.hasTables:
+		return b.transformOf(table), column
+	case hasTable && table == b.source.Table:
+		return b.transformOf(""), column
+	}
+	return b.transformOf(""), text
+}
+
+func (b *copyBuilder) setTransforms() error {
+	for _, text := range b.Drop {
+		t, name := b.column(text)
+		t.drop = append(t.drop, name)
+	}
+	for _, text := range b.Mask {
+		t, name := b.column(text)
+		t.columns = append(t.columns, member{name, "mask(`" + strings.ReplaceAll(name, "`", "``") + "`)"})
+	}
+	for _, text := range b.Columns {
+		name, expression, ok := strings.Cut(text, "=")
+		if !ok {
+			return refuseFlag("--column", "", "want NAME=EXPRESSION")
+		}
+		t, name := b.column(strings.TrimSpace(name))
+		t.columns = append(t.columns, member{name, expression})
+	}
+	return nil
+}

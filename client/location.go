@@ -1,0 +1,177 @@
+package client
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"os/user"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/spelling"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// location is the source or the target of a copy.
+type location struct {
+	// side is "reader" or "writer".
+	side string
+	// name is that of the connection; empty for a URL or a path.
+	name       string
+	connection job.Connection
+	urls       *plugins.URLs
+	request    plugins.URLRequest
+
+	// The rest is set by locate.
+	plugins.Address
+	plugin plugins.Plugin
+}
+
+// role names a side for people.
+func role(side string) string {
+	if side == "writer" {
+		return "target"
+	}
+	return "source"
+}
+
+// passwordVariable names the environment variable with the password of a side.
+func passwordVariable(side string) string { return "WEFT_" + strings.ToUpper(role(side)) + "_PASSWORD" }
+
+// refuse returns an error about the location. It never repeats the URL.
+func (l *location) refuse(hint, format string, args ...any) error {
+	problem := errcode.New(errcode.Usage, role(l.side), fmt.Errorf(format, args...))
+	problem.Hint = hint
+	return problem
+}
+
+// findLocation reads a URL, a local path, or the name of a connection with a path after it.
+func (c *Client) findLocation(side, text, format string) (*location, error) {
+	l := &location{side: side, request: plugins.URLRequest{URL: text, Writes: side == "writer", Format: format, User: c.userName()}}
+	scheme, isURL := job.SchemeOf(text)
+	first, rest, hasPath := strings.Cut(text, "/")
+	_, isConnection := c.config.Site.Connections[first]
+	switch {
+	case text == "":
+		return nil, l.refuse("", "it is empty")
+	case job.HasPassword(text):
+		return nil, l.refuse("remove it: weft asks for it on a terminal, and reads it from "+passwordVariable(side)+" or from a named connection",
+			"the URL has a password, which other users of this machine can see")
+	case isConnection:
+		connection, p, err := c.config.Site.FindConnection(c.registry, first)
+		if err != nil {
+			return nil, err
+		}
+		l.name, l.connection, l.urls, l.request.URL, l.request.Path = first, connection, p.URLs, connection.URL, rest
+		if _, ok := connection.Parameter["username"]; ok {
+			l.request.User = ""
+		}
+		if a, _ := p.URLs.Locate(plugins.URLRequest{URL: connection.URL}); a.IsFolder { // it stands for the tables in it
+			l.request.URL = strings.TrimSuffix(connection.URL, "/") + "/"
+		}
+	case !isURL && !isLocalPath(first, hasPath):
+		hint := spelling.DidYouMean(first, slices.Sorted(maps.Keys(c.config.Site.Connections)))
+		return nil, l.refuse(cmp.Or(hint, "weft connections lists the names; write ./"+first+" for a new folder"), "%q is neither a connection, nor a file or folder", first)
+	default:
+		p, ok := c.registry.ForScheme(scheme)
+		if !ok {
+			return nil, l.refuse(c.schemeHint(scheme), "no plugin has URLs that begin with %s:", scheme)
+		}
+		l.urls = p.URLs
+	}
+	return l, c.locate(l)
+}
+
+// isLocalPath reports whether a text without a scheme is meant as a path. first is its first part. A misspelt connection
+// must not become a new folder.
+func isLocalPath(first string, hasMore bool) bool {
+	_, err := os.Lstat(first)
+	return err == nil || first == "" || strings.Contains(first, "${") || !hasMore && strings.ContainsAny(first, ".*")
+}
+
+func (c *Client) schemeHint(scheme string) string {
+	var known []string
+	for _, p := range c.registry.List() {
+		if p.URLs != nil {
+			known = append(known, p.URLs.Schemes...)
+		}
+	}
+	slices.Sort(known)
+	return cmp.Or(spelling.DidYouMean(scheme, known), "one of "+strings.Join(slices.Compact(known), ", "))
+}
+
+// userName is the default user of logins.
+func (c *Client) userName() string {
+	if name, _ := c.config.Getenv("USER"); name != "" {
+		return name
+	}
+	if u, err := user.Current(); err == nil {
+		return u.Username
+	}
+	return ""
+}
+
+// locate asks the plugin what the request of a location means.
+func (c *Client) locate(l *location) (err error) {
+	if l.Address, err = l.urls.Locate(l.request); err != nil {
+		return l.refuse("a URL looks like "+l.urls.Example, "%w", err)
+	}
+	scheme, _ := job.SchemeOf(l.request.URL)
+	owner, _ := c.registry.ForScheme(scheme)
+	find, ok := c.registry.Reader, false
+	if l.request.Writes {
+		find = c.registry.Writer
+	}
+	if l.plugin, ok = find(cmp.Or(l.Plugin, owner.Name)); !ok {
+		return l.refuse(l.plugin.Instead, "plugin %s has no %s", owner.Name, l.side)
+	}
+	if l.Settings = maps.Clone(l.Settings); l.Settings == nil {
+		l.Settings = plugins.Settings{}
+	}
+	if l.name != "" {
+		l.leaveToConnection()
+	}
+	return nil
+}
+
+// leaveToConnection removes the settings that the job gets from the connection.
+func (l *location) leaveToConnection() {
+	own, _ := l.urls.Locate(plugins.URLRequest{URL: l.connection.URL}) // FindConnection has checked it
+	maps.DeleteFunc(l.Settings, func(key string, value any) bool {
+		_, isSet := l.connection.Parameter[key]
+		text, isText := value.(string)
+		return isSet || job.IsServerKey(l.plugin, l.side, key) || isText && key != "path" && own.Settings[key] == text
+	})
+}
+
+// settings describes the settings of the location's plugin.
+func (l *location) settings() []plugins.Setting {
+	if l.side == "writer" {
+		return job.DescribePlugin(l.plugin).Writer
+	}
+	return job.DescribePlugin(l.plugin).Reader
+}
+
+// has reports whether the plugin has a setting with this very name.
+func (l *location) has(key string) bool {
+	return slices.ContainsFunc(l.settings(), func(s plugins.Setting) bool { return s.Key == key && !s.Ignored })
+}
+
+// object returns the reader or the writer of a job file.
+func (l *location) object() object {
+	o := object{{"name", l.plugin.Name}}
+	if l.name != "" {
+		o = append(o, member{"connection", l.name})
+	}
+	order := slices.Concat(l.urls.ServerKeys, []string{"username", "password", "database"})
+	for _, s := range l.settings() {
+		order = append(order, s.Key)
+	}
+	if len(l.Settings) == 0 {
+		return o
+	}
+	return append(o, member{"parameter", ordered(l.Settings, order)})
+}

@@ -1,0 +1,25 @@
+package sqlwrite
+
+import (
+	"context"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var _ plugins.RowFinder = (*Writer)(nil)
+
+// FindRows implements plugins.RowFinder.
+func (w *Writer) FindRows(ctx context.Context) (string, error) {
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return "", err
+	}
+	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 AS one FROM "+w.quoted(w.Target), 1))
+	switch {
+	case w.System.IsTableMissing(err):
+		return "", nil
+	case err != nil || len(rows) == 0:
+		return "", w.System.WrapError("look for rows in "+w.Target.String(), err)
+	}
+	return "table " + w.Target.String(), nil
+}

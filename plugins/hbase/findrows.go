@@ -1,0 +1,29 @@
+package hbase
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var _ plugins.RowFinder = (*writer)(nil)
+
+// FindRows implements plugins.RowFinder.
+func (w *writer) FindRows(ctx context.Context) (string, error) {
+	client, err := w.connect()
+	if err != nil {
+		return "", err
+	}
+	rows := client.Scan(hbaseclient.Scan{Table: w.config.table, AllRows: true, MaxRowBytes: w.setup.MaxRowBytes})
+	defer rows.Close(ctx)
+	switch _, err := rows.Next(ctx); {
+	case errors.Is(err, io.EOF):
+		return "", nil
+	case err != nil:
+		return "", err
+	}
+	return "table " + w.config.table.String(), nil
+}

@@ -1,0 +1,62 @@
+package hive
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/files/filetarget"
+	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
+	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var _ plugins.RowFinder = (*writer)(nil)
+
+// FindRows implements plugins.RowFinder. It looks at the partitions that have the job's static values.
+func (w *writer) FindRows(ctx context.Context) (string, error) {
+	if err := w.load(ctx); err != nil || w.planned.IsNew {
+		return "", err
+	}
+	d := w.planned
+	var stored map[string]*metastore.Partition
+	err := w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) (err error) {
+		stored, err = w.findPartitions(ctx, client, t, d.mayLoad)
+		return err
+	})
+	if err != nil {
+		return "", err
+	}
+	for _, name := range slices.Sorted(maps.Keys(stored)) {
+		switch found, err := w.hasRows(ctx, stored[name]); {
+		case err != nil:
+			return "", err
+		case found && name == "":
+			return "table " + w.fullName(), nil
+		case found:
+			return "partition " + name + " of " + w.fullName(), nil
+		}
+	}
+	return "", nil
+}
+
+// mayLoad reports whether a partition has the static values.
+func (d *definition) mayLoad(name string) bool {
+	return len(d.Keys) == 0 || slices.EqualFunc(d.Static, canonicalValues(d.Keys, name), func(static, value string) bool { return static == "" || static == value })
+}
+
+// hasRows asks Hive about a transactional table, whose files may hold only deleted rows.
+func (w *writer) hasRows(ctx context.Context, p *metastore.Partition) (found bool, err error) {
+	if w.planned.IsStaged {
+		err = w.inSession(ctx, whyStaged, func(s *hiveserver.Session) error {
+			rows, err := w.countRows(ctx, s, w.planned.conditionOf(p.Values), 1)
+			found = rows > 0
+			return err
+		})
+		return found, err
+	}
+	folder := w.folder.Settings
+	folder.Location = p.Storage.Location
+	name, err := filetarget.New(folder).FindRows(ctx)
+	return name != "", err
+}
