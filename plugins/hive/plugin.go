@@ -32,14 +32,14 @@ func Plugin(find fsys.Find, connect Connect, open OpenSession) plugins.Plugin {
 			if !ok {
 				return nil, fmt.Errorf("make hive reader: config is a %T", c)
 			}
-			return newReader(config, s, warehouse{Address: &config.Address, find: find, connect: connect, open: open}), nil
+			return newReader(config, s, warehouse{Address: &config.Address, find: find, connect: connect, open: open, pool: s.Pool}), nil
 		},
 		NewWriter: func(c plugins.Config, s plugins.Setup) (plugins.Writer, error) {
 			config, ok := c.(*WriterConfig)
 			if !ok {
 				return nil, fmt.Errorf("make hive writer: config is a %T", c)
 			}
-			return &writer{config: config, setup: s, warehouse: warehouse{Address: &config.Address, find: find, connect: connect, open: open}}, nil
+			return &writer{config: config, setup: s, warehouse: warehouse{Address: &config.Address, find: find, connect: connect, open: open, pool: s.Pool}}, nil
 		},
 	}
 }

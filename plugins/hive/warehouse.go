@@ -49,11 +49,15 @@ type warehouse struct {
 	find    fsys.Find
 	connect Connect
 	open    OpenSession
+	pool    *plugins.Pool
 	client  *metastore.Client // nil until the first question
 }
 
 // withMetastore calls question with the client.
 func (w *warehouse) withMetastore(question func(*metastore.Client) error) (err error) {
+	if w.client == nil {
+		w.client, _ = w.pool.Take(w.poolKey()).(*metastore.Client) // it connects again by itself
+	}
 	if w.client == nil {
 		if w.client, err = w.connect(w.Metastore, hadoopconfig.Flatten(w.HadoopConfig)); err != nil {
 			return filesource.Fatal(plugins.ReasonConfig, "find the metastore", `a job can name it: "metastore": "thrift://host:9083"`, err)
@@ -62,10 +66,16 @@ func (w *warehouse) withMetastore(question func(*metastore.Client) error) (err e
 	return question(w.client)
 }
 
-// disconnect closes the connection. The next question opens another one.
+// poolKey names the metastore and the settings of its client.
+func (w *warehouse) poolKey() string {
+	return fmt.Sprintf("metastore %q %q", w.Metastore, hadoopconfig.Flatten(w.HadoopConfig))
+}
+
+// disconnect closes the connection, or passes it to the next table. The next question opens another one.
 func (w *warehouse) disconnect() {
 	if w.client != nil {
-		_ = w.client.Close() // only the answers count
+		_ = w.pool.Put(w.poolKey(), w.client) // only the answers count
+		w.client = nil
 	}
 }
 

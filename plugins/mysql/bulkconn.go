@@ -50,6 +50,9 @@ type bulkConn struct {
 	idleTimeout time.Duration // for every later one
 	login       sqlconn.Login // address and account
 	server      serverInfo    // the connected server
+
+	allowsSlowClient bool // net_write_timeout is raised
+	hasKilled        bool // a KILL QUERY was sent for it
 }
 
 // dialBulk connects, logs in and prepares the session, all within

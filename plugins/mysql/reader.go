@@ -215,6 +215,7 @@ func (r *Reader) drain(ctx context.Context) error {
 func (r *Reader) Close() error {
 	r.leaveSnapshot()
 	r.dropLock()
+	r.releaseConnections()
 	return r.Reader.Close()
 }
 
@@ -230,6 +231,10 @@ func (r *Reader) Disconnect() {
 // catalogConn returns the catalogue connection of the endpoint.
 func (r *Reader) catalogConn(ctx context.Context, endpoint int) (*catalogConn, error) {
 	if conn := r.catalogs[endpoint]; conn != nil {
+		return conn, nil
+	}
+	if conn, found := r.idleCatalogs(endpoint).Take(ctx, pingCatalog); found {
+		r.catalogs[endpoint] = conn
 		return conn, nil
 	}
 	conn, err := tryAddresses(ctx, r, endpoint, func(login sqlconn.Login) (*catalogConn, error) {
@@ -264,7 +269,11 @@ func (r *Reader) sessionSetup(endpoint int) []sessionStatement {
 			break
 		}
 	}
-	return readerSetup(zoneOf(r.Setup), own)
+	list := readerSetup(zoneOf(r.Setup), own)
+	if r.Setup.Pool != nil { // an idle connection must not keep the view and the locks of its last query
+		list = append(list, sessionStatement{statement: "SET SESSION autocommit = 1"})
+	}
+	return list
 }
 
 // address names the endpoint in messages.

@@ -29,6 +29,11 @@ func (conn *bulkConn) queryGTIDPosition(ctx context.Context) error {
 
 // RecordVersion implements sqlread.VersionRecorder.
 func (r *Reader) RecordVersion(ctx context.Context, whole *sqlread.Split) (err error) {
+	if r.IsPlannedInSnapshot() { // before preSql changes the target
+		if err := r.checkEngines(ctx); err != nil {
+			return err
+		}
+	}
 	if whole.LogPosition, err = r.logPosition(ctx, whole.Endpoint); err == nil {
 		whole.TableVersion, err = r.tableVersion(ctx, *whole)
 	}
@@ -37,7 +42,7 @@ func (r *Reader) RecordVersion(ctx context.Context, whole *sqlread.Split) (err e
 
 // logPosition returns the newest transactions of the server that the plan queried; "" if unknown.
 func (r *Reader) logPosition(ctx context.Context, endpoint int) (string, error) {
-	if r.Setup.Consistency == plugins.ConsistencyNone {
+	if r.Setup.Consistency == plugins.ConsistencyNone || r.IsPlannedInSnapshot() {
 		return "", nil
 	}
 	conn, err := r.catalogConn(ctx, endpoint)

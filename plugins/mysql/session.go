@@ -19,6 +19,11 @@ func (r *Reader) begin(ctx context.Context, split sqlread.Split) error {
 	if err := r.connect(ctx, split.Endpoint); err != nil {
 		return err
 	}
+	if r.snapshot != nil && r.Setup.Table != "" {
+		if err := r.checkOneOfMany(ctx); err != nil {
+			return err
+		}
+	}
 	if err := r.awaitReplica(ctx, split); err != nil {
 		return err
 	}
@@ -56,6 +61,7 @@ func (r *Reader) allowSlowClient(ctx context.Context, conn *bulkConn) error {
 	if serverErrorOf(err) != nil {
 		return nil // a MySQL derivative without this feature
 	}
+	conn.allowsSlowClient = true
 	return err
 }
 
@@ -84,6 +90,10 @@ func (r *Reader) connect(ctx context.Context, endpoint int) error {
 		return nil
 	}
 	r.closeBulk()
+	if conn, found := r.idleBulks(endpoint).Take(ctx, pingBulk); found {
+		r.bulk, r.bulkEndpoint = conn, endpoint
+		return nil
+	}
 	conn, err := tryAddresses(ctx, r, endpoint, func(login sqlconn.Login) (*bulkConn, error) {
 		return dialBulk(ctx, login, r.sessionSetup(endpoint))
 	})

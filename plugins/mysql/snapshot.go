@@ -5,13 +5,17 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ plugins.Snapshotter = (*Reader)(nil)
+var (
+	_ plugins.Snapshotter  = (*Reader)(nil)
+	_ plugins.SnapshotHeir = (*Reader)(nil)
+)
 
 // lockSeconds limits how long other writers are blocked: once while we wait for the lock, and once
 // while we hold it.
@@ -20,8 +24,11 @@ const lockSeconds = 5
 // snapshotState is a reader's state in a snapshot. InnoDB cannot export a view, so a spare connection
 // is opened at the start.
 type snapshotState struct {
-	token string
-	spare *bulkConn
+	token   string
+	spare   *bulkConn
+	session []sessionStatement // of both connections
+	// isInherited says that the connection still has the metadata locks of the previous table.
+	isInherited bool
 }
 
 // Acquire implements plugins.Snapshotter with FLUSH TABLES WITH READ LOCK, like mysqldump and
@@ -35,8 +42,10 @@ func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 	if err := r.Job.Resolve(ctx, r); err != nil {
 		return plugins.Snapshot{}, wrapError(op, err)
 	}
-	if err := r.checkEngines(ctx); err != nil {
-		return plugins.Snapshot{}, err
+	if r.Setup.Table == "" { // otherwise each table is checked for itself, and fails alone
+		if err := r.checkEngines(ctx); err != nil {
+			return plugins.Snapshot{}, err
+		}
 	}
 	conn, err := r.dial(ctx)
 	if err != nil {
@@ -150,9 +159,37 @@ func (r *Reader) Attach(ctx context.Context, s plugins.Snapshot) error {
 	}
 	r.closeBulk()
 	r.bulk, r.bulkEndpoint = first, 0
-	r.snapshot = &snapshotState{token: s.Token, spare: spare}
+	r.snapshot = &snapshotState{token: s.Token, spare: spare, session: r.sessionSetup(0)}
 	return nil
 }
+
+// InheritSnapshot implements plugins.SnapshotHeir.
+func (r *Reader) InheritSnapshot(from plugins.Reader) error {
+	old, ok := plugins.As[*Reader](from)
+	if !ok || old.snapshot == nil {
+		return r.snapshotLostError(errors.New("the previous reader has no view"))
+	}
+	r.leaveSnapshot()
+	r.closeBulk()
+	r.snapshot, r.bulk, r.bulkEndpoint = old.snapshot, old.bulk, 0
+	r.prepared, r.inResult, r.unusable = old.prepared, old.inResult, old.unusable
+	r.snapshot.isInherited = true
+	old.snapshot, old.bulk, old.prepared, old.inResult, old.unusable = nil, nil, nil, false, false
+	return nil
+}
+
+// checkOneOfMany refuses a table that cannot be read in the snapshot of a run with many tables.
+func (r *Reader) checkOneOfMany(ctx context.Context) error {
+	if !slices.Equal(r.snapshot.session, r.sessionSetup(0)) {
+		return sqlconn.Fatal("read in the snapshot", plugins.ReasonConfig, "set session for the whole job, or use consistency: split",
+			"the table has other session statements than the connections that have the view")
+	}
+	return r.checkEngines(ctx)
+}
+
+// A return to this savepoint frees the metadata locks of the tables that were read, and keeps the view. mysqldump
+// does the same. Otherwise the run would block ALTER TABLE for all its tables.
+const tableSavepoint = "SAVEPOINT weft_table"
 
 // joinSnapshot opens a connection that sees what the server shows now.
 func (r *Reader) joinSnapshot(ctx context.Context, server string) (*bulkConn, error) {
@@ -169,6 +206,9 @@ func (r *Reader) joinSnapshot(ctx context.Context, server string) (*bulkConn, er
 	}
 	if err == nil {
 		err = conn.exec(ctx, startSnapshot)
+	}
+	if err == nil && r.Setup.Table != "" {
+		err = conn.exec(ctx, tableSavepoint)
 	}
 	if err != nil {
 		conn.close()
@@ -200,7 +240,10 @@ func (r *Reader) connectInSnapshot(ctx context.Context, endpoint int) error {
 		}
 		r.prepared = nil
 	}
-	if r.usable() {
+	if r.usable() && r.snapshot.isInherited {
+		r.unusable = r.bulk.exec(ctx, "ROLLBACK TO "+tableSavepoint) != nil
+	}
+	if r.snapshot.isInherited = false; r.usable() {
 		return nil
 	}
 	r.closeBulk()

@@ -74,6 +74,7 @@ func (conn *bulkConn) killQuery(ctx context.Context) error {
 	if conn.server.connectionID == "" {
 		return errors.New("the server does not tell the number of the connection")
 	}
+	conn.hasKilled = true
 	beside, err := dialBulk(ctx, conn.login, nil)
 	if err != nil {
 		return err

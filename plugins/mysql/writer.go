@@ -11,7 +11,11 @@ import (
 
 // NewWriter returns the writer of a validated config. It does no I/O.
 func NewWriter(config plugins.Config, setup plugins.Setup) (plugins.Writer, error) {
-	return sqlwrite.NewFromConfig("mysql", writerSystem, config, setup, func(c *WriterConfig, endpoint sqlconn.Endpoint) sqlwrite.Database {
+	system := writerSystem
+	if setup.Table != "" {
+		system.TableInspector = oneOfMany{}
+	}
+	return sqlwrite.NewFromConfig("mysql", system, config, setup, func(c *WriterConfig, endpoint sqlconn.Endpoint) sqlwrite.Database {
 		return &writerDatabase{config: c, endpoint: endpoint, zone: zoneOf(setup)}
 	})
 }

@@ -130,6 +130,15 @@ func (writerSQL) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.T
 			return "table " + sqlconn.Text(rows[0][0])
 		}
 	}
+	return oneOfMany{}.TableIdentity(ctx, c, t)
+}
+
+// oneOfMany inspects a table of a run with many tables. The server finds an InnoDB id only by reading those of all
+// its tables.
+type oneOfMany struct{ writerSQL }
+
+// TableIdentity implements sqlwrite.TableInspector, without the InnoDB ids.
+func (oneOfMany) TableIdentity(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) string {
 	rows, err := c.Query(ctx, "SELECT create_time FROM information_schema.tables WHERE "+thisTable, t.Schema, t.Name)
 	if err != nil || len(rows) != 1 || rows[0][0] == nil {
 		return ""

@@ -23,7 +23,7 @@ func Plugin() plugins.Plugin {
 // system is all that package sqldriver has to know of Oracle. Names have the 30 bytes that
 // every version takes.
 var system = &sqldriver.System{
-	URLs: urls, Parameters: parameters, Begin: begin, Unpaged: true, UserIsSchema: true, Fold: folding,
+	URLs: urls, Parameters: parameters, Begin: begin, Ping: "SELECT 1 FROM DUAL", Unpaged: true, UserIsSchema: true, Fold: folding,
 	SQL: sqlread.SQL{Quotes: quotes, Paging: paging, Syntax: syntax, Literal: literal, KeyText: keyText},
 	Writes: sqlwrite.System{
 		Dialect: sqlwrite.Dialect{Quotes: quotes, Paging: paging, Placeholder: placeholder, NameLimit: 30, LockClause: " FOR UPDATE WAIT 10",

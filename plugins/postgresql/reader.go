@@ -108,7 +108,7 @@ func (r *Reader) StartQuery(ctx context.Context, s sqlread.Split, after sqlread.
 		query = r.wrapWithCasts(query)
 	}
 	if !r.inSplitTx && r.snapshotToken == "" {
-		if _, err := r.session.query(ctx, "BEGIN READ ONLY"); err != nil {
+		if _, err := r.session.query(ctx, "BEGIN READ ONLY"+pick(s.Ordered, "; "+forceIndexScan, "")); err != nil {
 			return err
 		}
 		r.inPageTx = true
@@ -125,20 +125,21 @@ func (r *Reader) beginSplitTx(ctx context.Context, split sqlread.Split) error {
 	if !split.Ordered {
 		return nil
 	}
-	if r.snapshotToken == "" && r.Setup.Consistency != plugins.ConsistencyNone {
-		if _, err := r.session.query(ctx, beginSnapshot); err != nil {
-			return err
-		}
+	var err error
+	switch {
+	case r.snapshotToken != "":
+		_, err = r.session.query(ctx, forceIndexScan)
+	case r.Setup.Consistency != plugins.ConsistencyNone:
 		r.inSplitTx = true
+		_, err = r.session.query(ctx, beginSnapshot+"; "+forceIndexScan)
 	}
-	_, err := r.session.query(ctx, forceIndexScan)
 	return err
 }
 
-// forceIndexScan forces index scans. Sorting the rest of the split for every page would take quadratic
-// time.
-const forceIndexScan = "SELECT set_config('enable_sort', 'off', false), set_config('enable_seqscan', 'off', false), " +
-	"set_config('enable_bitmapscan', 'off', false), set_config('jit', 'off', false)"
+// forceIndexScan forces index scans until the transaction ends. Sorting the rest of the split for every page would
+// take quadratic time.
+const forceIndexScan = "SELECT set_config('enable_sort', 'off', true), set_config('enable_seqscan', 'off', true), " +
+	"set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)"
 
 // FetchRows implements sqlread.RowSource.
 func (r *Reader) FetchRows(ctx context.Context, b *plugins.Batch) error {
@@ -207,6 +208,7 @@ func (r *Reader) Close() error {
 		r.exporter = nil
 	}
 	r.snapshotToken = ""
+	r.releaseSessions()
 	return r.Reader.Close()
 }
 
@@ -223,12 +225,16 @@ func (r *Reader) disconnect(endpoint int) {
 	if s == nil {
 		return
 	}
-	s.reset()
-	s.close()
+	s.end()
 	delete(r.sessions, endpoint)
 	if r.session == s {
-		r.session, r.decoder, r.copy, r.inSplitTx, r.inPageTx = nil, nil, nil, false, false
+		r.forgetSession()
 	}
+}
+
+// forgetSession drops the state of the open split.
+func (r *Reader) forgetSession() {
+	r.session, r.decoder, r.copy, r.inSplitTx, r.inPageTx = nil, nil, nil, false, false
 }
 
 // connect returns the connection to an endpoint, in the snapshot if the reader
@@ -237,9 +243,12 @@ func (r *Reader) connect(ctx context.Context, endpoint int) (*session, error) {
 	if s := r.sessions[endpoint]; s != nil {
 		return s, nil
 	}
-	s, err := r.connectNew(ctx, endpoint)
-	if err != nil {
-		return nil, err
+	s, found := r.idleSessions(endpoint).Take(ctx, ping)
+	if !found {
+		var err error
+		if s, err = r.connectNew(ctx, endpoint); err != nil {
+			return nil, err
+		}
 	}
 	if r.snapshotToken != "" {
 		if err := s.joinSnapshot(ctx, r.snapshotToken); err != nil {

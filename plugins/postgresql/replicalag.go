@@ -88,7 +88,7 @@ func (r *Reader) RecordVersion(ctx context.Context, whole *sqlread.Split) (err e
 
 // logPosition returns the WAL position for the plan; "" if unknown.
 func (r *Reader) logPosition(ctx context.Context, endpoint int) (string, error) {
-	if r.Setup.Consistency == plugins.ConsistencyNone {
+	if r.Setup.Consistency == plugins.ConsistencyNone || r.IsPlannedInSnapshot() {
 		return "", nil
 	}
 	s, err := r.connect(ctx, endpoint)

@@ -70,6 +70,12 @@ func readSetup(zone string, fromJob []string) []string {
 // readOnly prefixes a message, whose statements form one transaction.
 const readOnly = "SET TRANSACTION READ ONLY; "
 
+// end closes a reader's connection.
+func (s *session) end() {
+	s.reset()
+	s.close()
+}
+
 // reset resets an idle connection, because a pooler may reuse it.
 func (s *session) reset() {
 	if s.in.busy || s.pg.TxStatus() != txIdle {

@@ -44,7 +44,7 @@ func newSystem(o ReadOptions) *sqldriver.System {
 	s := &sqldriver.System{
 		URLs: urls, Parameters: parameters, SQL: dialect, Writes: writes,
 		Begin: beginTransaction, BeginSnapshot: beginSnapshot, EndSnapshot: "IF @@TRANCOUNT > 0 ROLLBACK TRANSACTION",
-		Open: o.open, DescribeServer: describeServer, QueryColumns: describeResult, ListTables: listTables, ListSchema: listSchema, TargetNames: targetNames, DescribeTable: describeTable, DefineTable: defineTable, SelectExpression: selectExpression,
+		Open: o.open, OpenKey: fmt.Sprintf("%+v", o), DescribeServer: describeServer, QueryColumns: describeResult, ListTables: listTables, ListSchema: listSchema, TargetNames: targetNames, DescribeTable: describeTable, DefineTable: defineTable, SelectExpression: selectExpression,
 		NewSender: newSender, ReadOnly: isReadOnly, CheckPrivileges: checkPermissions,
 		Extend: func(r *sqldriver.Reader) sqldriver.ExtendedReader { return &reader{Reader: r, options: o} },
 	}

@@ -35,7 +35,9 @@ type rowSource struct {
 // conn is the one connection of a pool.
 type conn struct {
 	*sql.Conn
-	pool *sql.DB
+	pool        *sql.DB
+	login       sqlconn.Login
+	hasReadRows bool
 }
 
 // isValid returns false if the driver knows that the connection is broken.
@@ -61,6 +63,10 @@ func (s *rowSource) connect(ctx context.Context, endpoint int) (*conn, error) {
 		return nil, net.ErrClosed // the split cannot go on in another session
 	} else if c != nil {
 		c.close()
+	}
+	if c, found := s.idleConns(endpoint).Take(ctx, s.ping); found {
+		s.conns[endpoint], s.login = c, c.login
+		return c, nil
 	}
 	e := s.reader.Job.Endpoints[endpoint]
 	c, err := sqlconn.Connect(ctx, e, func(t sqlconn.Target, address string) (*conn, error) {
@@ -89,7 +95,7 @@ func (s *rowSource) dial(ctx context.Context, t sqlconn.Target, login sqlconn.Lo
 	if err != nil {
 		return nil, errors.Join(err, pool.Close())
 	}
-	opened := &conn{c, pool}
+	opened := &conn{Conn: c, pool: pool, login: login}
 	if err := s.prepare(ctx, opened); err != nil {
 		opened.close()
 		return nil, err
@@ -170,7 +176,7 @@ func (s *rowSource) begin(ctx context.Context, split sqlread.Split) error {
 	if err != nil {
 		return err
 	}
-	s.open = c
+	s.open, c.hasReadRows = c, true
 	if s.system.BeginSnapshot != "" && s.reader.Setup.Consistency != plugins.ConsistencyNone {
 		if err := s.exec(ctx, s.system.BeginSnapshot); err != nil {
 			return err

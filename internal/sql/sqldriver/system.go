@@ -52,6 +52,9 @@ type System struct {
 	SelectExpression func(t sqlconn.Target, c plugins.Column, name string) string
 	// NewSender returns a faster way to write than sqlwrite.InsertSender. Optional.
 	NewSender func(ctx context.Context, db *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error)
+	// Ping is a query that reads nothing; "" for SELECT 1. OpenKey has the settings that Open applies. Both serve
+	// the reuse of connections. Optional.
+	Ping, OpenKey string
 	// IdleLimit is that of a sqlread.Suspender. Optional.
 	IdleLimit time.Duration
 	// UserIsSchema says that a table without a schema belongs to the user who logs in. Jobs of

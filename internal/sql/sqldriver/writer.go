@@ -110,7 +110,8 @@ func (d *writerDatabase) Reader(columns sqlconn.Columns, setup plugins.Setup) (p
 type session struct {
 	*sqlwrite.DB
 	*System
-	target sqlconn.Target
+	target    sqlconn.Target
+	hasSender bool
 }
 
 // ReadOnly implements sqlwrite.Session.
@@ -169,6 +170,7 @@ func (s *session) check(ctx context.Context, w *sqlwrite.Writer, t *sqlwrite.Tab
 const conversionRules = "postgresql"
 
 func (s *session) sender(ctx context.Context, l *sqlwrite.Load) (sqlwrite.Sender, error) {
+	s.hasSender = true
 	if s.NewSender == nil {
 		return sqlwrite.NewInsertSender(s.DB, l, l.Into), nil
 	}

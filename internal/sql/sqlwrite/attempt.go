@@ -31,8 +31,12 @@ func (w *Writer) killSessionOf(ctx context.Context, s Session, split int) {
 // takeOverRun ends the session of a replaced master, which may hang while it locks the run's row. It then
 // tags s, so that the next master can do the same. Only a master calls it.
 func (w *Writer) takeOverRun(ctx context.Context, s Session) {
+	if w.tag == w.tagOf(runSplit) && !w.isSessionAltered {
+		return
+	}
 	if ended := w.System.KillTagged(ctx, s, w.tagOf(runSplit)); ended != "" {
 		w.Setup.Log.Info("ended the session of a master that was replaced", "session", ended)
+		w.isSessionAltered = true // that session may keep the tag for a while, so the next call tags again
 	}
 	w.tag = w.tagOf(runSplit)
 	w.System.Tag(ctx, s, w.tag)

@@ -23,8 +23,18 @@ type Checkpoints struct {
 	Dialect Dialect
 	// Table is the table's name, quoted, with its schema if that is needed.
 	Table string
-	// Run is the run id.
+	// Run is the run id, as storedRun returns it.
 	Run string
+}
+
+// storedRun fits a run id into the 64 bytes of the column run. Only the id of a table's run can be longer. Its last
+// 11 bytes have a hash of the whole id.
+func storedRun(id string) string {
+	const most, hash = 64, 11
+	if len(id) <= most {
+		return id
+	}
+	return id[:most-hash] + id[len(id)-hash:]
 }
 
 // expand puts quoted columns ({name}), the table ({}) and placeholders (?)

@@ -23,7 +23,7 @@ func (w *Writer) quoted(t sqlconn.Table) string { return t.Quoted(w.System.Quote
 // Checkpoints is the run's checkpoint table, beside the target.
 func (w *Writer) Checkpoints() Checkpoints {
 	name := sqlconn.Table{Schema: w.Target.Schema, Name: w.Config.CheckpointTable}
-	return Checkpoints{Dialect: w.System.Dialect, Table: w.quoted(name), Run: w.Setup.Run}
+	return Checkpoints{Dialect: w.System.Dialect, Table: w.quoted(name), Run: storedRun(w.Setup.Run)}
 }
 
 // LoadTable is the table that rows go to: the target, or the staging table.
@@ -72,6 +72,9 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	if w.Config.ExactlyOnce {
 		w.takeOverRun(ctx, s)
 		o := origin{Table: w.Target.Name, Reads: w.Setup.Reads}
+		if c.Run != w.Setup.Run {
+			o.Run = w.Setup.Run
+		}
 		if w.rerunDuplicates() && w.Setup.Source != nil {
 			o.Selection = w.Setup.Source.SelectedRows()
 		}
@@ -126,6 +129,7 @@ func (w *Writer) RefuseStaging(ctx context.Context) error {
 
 // runOnce runs preSql or postSql statement n. With checkpoints it runs only once.
 func (w *Writer) runOnce(ctx context.Context, s Session, n int, statement string) error {
+	w.isSessionAltered = w.isSessionAltered || mayAlterSession(statement)
 	f := func() error {
 		_, err := s.Exec(ctx, statement)
 		return err

@@ -14,6 +14,9 @@ func (w *Writer) Connect(ctx context.Context) (Session, error) {
 		return w.session, nil
 	}
 	w.Disconnect()
+	if w.session = w.takeSession(ctx); w.session != nil {
+		return w.session, nil
+	}
 	s, err := w.dial(ctx)
 	if err != nil {
 		return nil, err
@@ -54,4 +57,5 @@ func (w *Writer) Disconnect() {
 		w.session.Close()
 	}
 	w.session, w.load, w.sender = nil, nil, nil
+	w.tag, w.isSessionAltered = 0, false
 }

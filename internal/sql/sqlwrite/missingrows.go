@@ -27,7 +27,7 @@ type committedRows struct {
 // committedRows reads what a run has written.
 func (c Checkpoints) committedRows(ctx context.Context, conn Conn, run string) (w committedRows, err error) {
 	rows, err := conn.Query(ctx, c.Dialect.Limit(c.expand("SELECT {generation}, {attempt}, {sequence}, {manifest} FROM {}"+c.Dialect.NoLockHint+
-		" WHERE {run} = ? AND {split} >= 0 AND {sequence} >= 0 ORDER BY {split}"), maxSampledSplits), run)
+		" WHERE {run} = ? AND {split} >= 0 AND {sequence} >= 0 ORDER BY {split}"), maxSampledSplits), storedRun(run))
 	if err != nil {
 		return w, fmt.Errorf("read checkpoints: %w", err)
 	}
@@ -159,6 +159,7 @@ func (w *Writer) countsTooFewRows(ctx context.Context, s Session, committed comm
 	if w.Config.writes != Insert || committed.sample != nil && committed.sample.Unique {
 		return false
 	}
+	w.isSessionAltered = true
 	w.System.SetQueryTimeout(ctx, s, scanSeconds)
 	defer w.System.SetQueryTimeout(ctx, s, 0)
 	list, err := s.Query(ctx, "SELECT COUNT(*) FROM "+w.quoted(w.LoadTable())+w.System.NoLockHint)

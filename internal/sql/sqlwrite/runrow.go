@@ -21,6 +21,8 @@ const (
 type origin struct {
 	// Table is the name of the target.
 	Table string `json:"table"`
+	// Run is the whole run id, if the column run has a shortened one.
+	Run string `json:"run,omitempty"`
 	// Reads is plugins.Setup.Reads.
 	Reads string `json:"reads,omitempty"`
 	// Selection is SelectedRows of plugins.Setup.Source.

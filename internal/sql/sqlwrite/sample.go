@@ -259,6 +259,7 @@ func (w *Writer) findSampledRow(ctx context.Context, conn Session, s *sample, on
 		return false, false
 	}
 	if !s.Unique {
+		w.isSessionAltered = true
 		w.System.SetQueryTimeout(ctx, conn, scanSeconds)
 		defer w.System.SetQueryTimeout(ctx, conn, 0)
 	}

@@ -1,6 +1,7 @@
 package sqlwrite
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,7 +34,7 @@ type otherRun struct {
 func (w *Writer) otherRuns(ctx context.Context, s Session) (list []otherRun, err error) {
 	rows, err := s.Query(ctx, w.Checkpoints().expand("SELECT {run}, {generation}, {attempt}, {sequence}, {manifest} FROM {}"+w.System.NoLockHint+
 		" WHERE {split} = ? AND {run} <> ? ORDER BY {changed} DESC"),
-		runSplit, w.Setup.Run)
+		runSplit, w.Checkpoints().Run)
 	if w.System.IsTableMissing(err) {
 		return nil, nil
 	}
@@ -47,7 +48,7 @@ func (w *Writer) otherRuns(ctx context.Context, s Session) (list []otherRun, err
 		}
 		o, known := originOf(run)
 		if known && o.Table == w.Target.Name || !known && strings.HasPrefix(*cells[0], w.Setup.Job+"-") {
-			list = append(list, otherRun{run: *cells[0], row: *run, origin: o, legacy: !known})
+			list = append(list, otherRun{run: cmp.Or(o.Run, *cells[0]), row: *run, origin: o, legacy: !known})
 		}
 	}
 	return list, nil

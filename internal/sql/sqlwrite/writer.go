@@ -15,7 +15,7 @@ import (
 //	Open     end the session of an attempt that this one replaces; claim the split's row
 //	Write    BEGIN (first batch); convert, check; the Sender sends
 //	Seal     UPDATE of the checkpoint row, compare-and-set; COMMIT
-//	Close    closes the connection: what was not committed never was
+//	Close    closes a connection with a transaction: what was not committed never was
 //
 // A value holds one connection. The exported fields are set once, by New.
 type Writer struct {
@@ -32,6 +32,8 @@ type Writer struct {
 	sender   Sender   // of load
 	tag      uint64   // identifies the split that this session writes; 0 for none
 	sampler  *sampler // of the rows that the open attempt writes; nil without checkpoints
+	// isSessionAltered says that the session differs from a new one, so no other writer may get it.
+	isSessionAltered bool
 }
 
 var (
@@ -238,6 +240,6 @@ func (w *Writer) beginSeal(ctx context.Context) error {
 
 // Close implements plugins.Writer.
 func (w *Writer) Close() error {
-	w.Disconnect()
+	w.releaseSession()
 	return nil
 }
