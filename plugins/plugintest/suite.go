@@ -8,10 +8,11 @@ import (
 	"time"
 )
 
-// Suite says what to test. Either side may be nil.
+// Suite says what to test. Any part may be nil.
 type Suite struct {
 	Reader *Reader
 	Writer *Writer
+	Tables *Tables
 }
 
 // caseTimeout bounds one case. A plugin that hangs fails by it.
@@ -26,7 +27,7 @@ var patience = 25 * time.Second
 // other test should run in parallel.
 func Run(t *testing.T, s Suite) {
 	t.Helper()
-	if s.Reader == nil && s.Writer == nil {
+	if s.Reader == nil && s.Writer == nil && s.Tables == nil {
 		t.Fatal("plugintest: neither a reader nor a writer to test")
 	}
 	if s.Reader != nil {
@@ -40,6 +41,13 @@ func Run(t *testing.T, s Suite) {
 		for _, c := range writerCases {
 			if c.when == nil || c.when(s.Writer) {
 				t.Run("writer/"+c.name, func(t *testing.T) { report(t, bounded(s.Writer, c.check)) })
+			}
+		}
+	}
+	if s.Tables != nil {
+		for _, c := range tableCases {
+			if c.when(s.Tables) {
+				t.Run("tables/"+c.name, func(t *testing.T) { report(t, bounded(s.Tables, c.check)) })
 			}
 		}
 	}

@@ -38,6 +38,9 @@ func (w *Writer) takeOverRun(ctx context.Context, s Session) {
 		w.Setup.Log.Info("ended the session of a master that was replaced", "session", ended)
 		w.isSessionAltered = true // that session may keep the tag for a while, so the next call tags again
 	}
+	if w.tag != 0 && w.tag != w.tagOf(runSplit) {
+		w.System.Untag(ctx, s, w.tag)
+	}
 	w.tag = w.tagOf(runSplit)
 	w.System.Tag(ctx, s, w.tag)
 }
