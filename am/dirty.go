@@ -33,7 +33,8 @@ func (m *Master) writeDirty(ctx context.Context, units []plugins.Manifest) error
 	if err := m.confirmCurrent(ctx); err != nil { // does not count against dirty.deadline
 		return err
 	}
-	began, err := m.folder.Began(ctx)
+	whole, _ := m.folder.Parent() // all tables of a run share one partition
+	began, err := whole.Began(ctx)
 	if err != nil {
 		return err
 	}
@@ -138,12 +139,16 @@ const killedExportTimeout = 20 * time.Second
 
 // dirtyHint says how to see the dirty rows.
 func (m *Master) dirtyHint() string {
+	command := "weft dirty " + job.WithoutTableRuns(m.o.Run)
+	if table := m.o.Spec.Table; table != nil {
+		command += " --table " + job.ShellWord(table.Name)
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.dirty != nil && m.dirty.Query != "" && len(m.dirty.Statements) == 0 {
-		return m.dirty.Query + ";   or: weft dirty " + m.o.Run
+		return m.dirty.Query + ";   or: " + command
 	}
-	return "weft dirty " + m.o.Run + " shows them"
+	return command + " shows them"
 }
 
 // sources returns the name of each split, and its key columns if the reader knows them.
@@ -155,6 +160,9 @@ func (m *Master) sources() (names []string, keys [][]string) {
 	source := m.o.Spec.Reader.Plugin
 	if named, ok := plugins.As[plugins.SourceNamer](reader); ok && named.SourceName() != "" {
 		source += " " + named.SourceName()
+	}
+	if table := m.o.Spec.Table; table != nil {
+		source = table.Name + ": " + source
 	}
 	keyed, hasKeys := plugins.As[plugins.KeyNamer](reader)
 	for _, s := range m.plan.Splits {

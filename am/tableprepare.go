@@ -66,20 +66,17 @@ func (m *Master) loadTables(ctx context.Context) (*checkpoint.TableList, error) 
 }
 
 func (m *Master) listTables(ctx context.Context) (*checkpoint.TableList, error) {
-	list := new(checkpoint.TableList)
+	var found []job.Table
 	err := retry.Insist(ctx, m.o.Log, planDeadline, "list tables", func(ctx context.Context) (err error) {
-		list.Tables, err = tables.List(ctx, tables.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Log: m.o.Log})
+		found, err = tables.List(ctx, tables.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Log: m.o.Log})
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	known, err := m.o.Root.KnownTables(ctx, m.o.Spec.Name)
+	list, err := tables.WithChanges(ctx, m.o.Root, m.o.Spec.Name, found)
 	if err != nil {
 		return nil, err
-	}
-	if names := tables.SourceNames(list.Tables); known != nil {
-		list.New, list.Vanished = tables.Missing(names, known), tables.Missing(known, names)
 	}
 	if err = m.folder.PutTables(ctx, list); errors.Is(err, fs.ErrExist) {
 		return m.folder.Tables(ctx)

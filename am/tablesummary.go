@@ -59,12 +59,11 @@ func weaker(levels []string, a, b string) string {
 	return a
 }
 
-// add adds the result of one table. Its hints name the whole run, which is what commands take.
+// add adds the result of one table.
 func (s *tableSummary) add(index int, r *job.Result) {
 	t, sum := &s.tables[index], &s.sum
-	run, _, _ := job.CutTableRun(t.RunID)
-	t.State, t.ExitCode, t.Cause, t.Reason, t.Hint = r.State, r.ExitCode, r.Cause, r.Reason, strings.ReplaceAll(r.Hint, "resume "+t.RunID, "resume "+run)
-	t.Counters, t.DurationMillis, t.Verify, t.Range = r.Counters, r.DurationMillis, r.Verify, r.Range
+	r.RunID = t.RunID // that of a table without a master is the whole run's
+	*t = job.TableResultOf(&job.Table{Name: t.Table, Target: t.Target}, r)
 	s.ended += s.weights[index]
 	if r.State == job.StateSucceeded {
 		s.succeeded++

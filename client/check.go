@@ -15,6 +15,7 @@ import (
 )
 
 // CheckResult is one line of a check: Severity, Grade (the severity as a word), Code, Subject, Message and Hint.
+// Table is set if it is about one table of many.
 type CheckResult = backend.CheckResult
 
 // CheckOptions say how much is checked.
@@ -57,7 +58,7 @@ func (c *Client) Check(ctx context.Context, j *Job, o CheckOptions) (_ *CheckRep
 	}
 	if !o.Connect {
 		op.checkSecrets(ctx, checks, spec)
-	} else if err := op.checkSystems(ctx, checks, spec); err != nil {
+	} else if err := op.checkSystems(ctx, checks, spec, j.table); err != nil {
 		return nil, err
 	}
 	return reportOf(checks, j.Diagnostics), nil
@@ -74,19 +75,34 @@ func (op *operation) checkSecrets(ctx context.Context, c *backend.Checks, spec *
 
 // checkSystems checks source, target and cluster, each within a deadline. It continues after
 // failures.
-func (op *operation) checkSystems(ctx context.Context, c *backend.Checks, spec *job.Spec) error {
+func (op *operation) checkSystems(ctx context.Context, c *backend.Checks, spec *job.Spec, table string) error {
 	open, err := op.ResolveSecrets(ctx, spec)
 	if err != nil {
 		return err
 	}
-	if err := c.CheckPlugins(ctx, open); err != nil {
-		return err
-	}
-	if !c.Failed() {
+	if open.HasTables() {
+		err = op.checkTables(ctx, c, open, table)
+	} else if err = c.CheckPlugins(ctx, open); err == nil && !c.Failed() {
 		op.checkPositions(ctx, c, open)
+	}
+	if err != nil {
+		return err
 	}
 	yarn.CheckCluster(ctx, c, open)
 	return ctx.Err()
+}
+
+// checkTables checks the rules of a job with many tables, and each table that the pattern selects.
+func (op *operation) checkTables(ctx context.Context, c *backend.Checks, open *job.Spec, pattern string) error {
+	list := c.CheckRules(ctx, open)
+	if list == nil {
+		return ctx.Err()
+	}
+	list, err := selectTables(list, "", pattern)
+	if err != nil {
+		return err
+	}
+	return c.CheckTables(ctx, open, list, op.checkPositions)
 }
 
 // checkPositions adds to a check where the next run of an incremental job starts.

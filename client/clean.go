@@ -65,7 +65,9 @@ type CleanItem struct {
 	// What is the kind of the item: "run", "output", "replaced", "export" or "program".
 	What string `json:"what"`
 	// Run is the run id, of all but programs.
-	Run   string `json:"run,omitempty"`
+	Run string `json:"run,omitempty"`
+	// Table is set for what one table of a run has left.
+	Table string `json:"table,omitempty"`
 	Path  string `json:"path"`
 	Files int    `json:"files"`
 	Bytes int64  `json:"bytes"`
@@ -113,6 +115,9 @@ type oldRun struct {
 	id     string
 	folder checkpoint.Folder
 	result *job.Result // nil if it has left none
+	// spec is the job of a table, and whyNoSpec says why that is unknown. Both are zero for other runs.
+	spec      *job.Spec
+	whyNoSpec string
 }
 
 func (c *cleaner) clean(ctx context.Context) error {
@@ -138,6 +143,10 @@ func (c *cleaner) cleanRuns(ctx context.Context) error {
 }
 
 func (c *cleaner) cleanRun(ctx context.Context, r *oldRun) error {
+	if info, err := r.folder.FS.Stat(ctx, r.folder.Dir); err == nil && c.now.Sub(info.ModTime) < time.Duration(c.site.Runs) {
+		c.report.Young++ // without a walk through the folders of all its tables
+		return nil
+	}
 	size, err := fsys.Measure(ctx, r.folder.FS, r.folder.Dir)
 	if err != nil {
 		return err

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"path"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
@@ -31,6 +30,21 @@ type targetCleaner struct {
 var _ leftovers = (*targetCleaner)(nil)
 
 func (t *targetCleaner) clean(ctx context.Context, r *oldRun) (found []CleanItem, refused string, err error) {
+	list, err := backend.StoredTables(ctx, r.folder)
+	if err != nil {
+		return nil, "", err
+	}
+	if len(list) > 0 {
+		return t.cleanTables(ctx, r, list)
+	}
+	return t.cleanOne(ctx, r)
+}
+
+// commitBegun is why a run must stay.
+const commitBegun = "its commit has begun and not ended; submitting it again with this --run-id ends it"
+
+// cleanOne is clean for one target.
+func (t *targetCleaner) cleanOne(ctx context.Context, r *oldRun) (found []CleanItem, refused string, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, backend.TargetDeadline, fmt.Errorf("the target did not answer within %s", backend.TargetDeadline))
 	defer cancel()
 	commit, err := r.folder.Commit(ctx)
@@ -40,7 +54,7 @@ func (t *targetCleaner) clean(ctx context.Context, r *oldRun) (found []CleanItem
 	case err != nil:
 		return nil, "", err
 	case r.result == nil || r.result.State != job.StateSucceeded:
-		return nil, "its commit has begun and not ended; submitting it again with this --run-id ends it", nil
+		return nil, commitBegun, nil
 	default:
 		found, err = t.replaced(ctx, r, commit)
 	}
@@ -80,7 +94,7 @@ func (t *targetCleaner) committer(ctx context.Context, r *oldRun) (plugins.Commi
 	if err != nil {
 		return nil, nil, "", err
 	}
-	spec, why := t.spec(ctx, r.folder)
+	spec, why := t.spec(ctx, r)
 	if why != "" {
 		return nil, nil, why, nil
 	}
@@ -96,8 +110,11 @@ func (t *targetCleaner) committer(ctx context.Context, r *oldRun) (plugins.Commi
 }
 
 // spec returns the run's spec with its secrets in clear, or why that failed.
-func (t *targetCleaner) spec(ctx context.Context, folder checkpoint.Folder) (spec *job.Spec, why string) {
-	spec, err := t.op.StoredSpec(ctx, folder, path.Base(folder.Dir))
+func (t *targetCleaner) spec(ctx context.Context, r *oldRun) (spec *job.Spec, why string) {
+	if r.spec != nil || r.whyNoSpec != "" {
+		return r.spec, r.whyNoSpec
+	}
+	spec, err := t.op.StoredSpec(ctx, r.folder, r.id)
 	if err != nil {
 		return nil, err.Error()
 	}
@@ -142,7 +159,7 @@ func (t *targetCleaner) exports(ctx context.Context, r *oldRun) (items []CleanIt
 	if len(places) == 0 {
 		return nil, err
 	}
-	spec, why := t.spec(ctx, r.folder)
+	spec, why := t.spec(ctx, r)
 	if why != "" {
 		return nil, fmt.Errorf("look for its export: %s", why)
 	}

@@ -122,6 +122,8 @@ const (
 type operation struct {
 	*backend.Session
 	client *Client
+	// cluster is opened when a position of the cluster is looked up.
+	cluster *clusterRoot
 }
 
 // begin returns an operation with a session of its own. run may be empty.
@@ -129,11 +131,12 @@ func (c *Client) begin(run string) *operation {
 	s := backend.NewSession(&c.config)
 	s.Run = run
 	s.KeepWarnings(c.diagnostics)
-	return &operation{s, c}
+	return &operation{s, c, new(clusterRoot)}
 }
 
 // end closes the connections, and turns the error of the call into an Error.
 func (op *operation) end(err *error) {
+	op.closeCluster()
 	op.Close()
 	*err = publicError(*err, op.Mask)
 }

@@ -98,8 +98,11 @@ func (s *starter) findNewStart(ctx context.Context, stored *job.Spec, succeeded,
 	}
 	n := &newStart{op: s.op, root: s.root, run: s.Run, stored: stored, open: s.Spec, succeeded: succeeded,
 		seen: seen, earlier: slices.Clone(last.Next().Earlier)}
+	again := s.Again != "" && s.Again != last.Next().Again
 	switch {
-	case succeeded && s.Again != "" && s.Again != last.Next().Again:
+	case (stored.HasTables() || s.Spec.HasTables()) && (succeeded && again || !succeeded && changed):
+		return n, n.checkTables(ctx, changed, s.Again != "")
+	case succeeded && again:
 		return n, n.checkAgain(ctx, changed)
 	case succeeded && changed:
 		problem := errcode.New(errcode.Running, "run "+s.Run, errors.New("it has succeeded, and the job has changed since"))
@@ -129,8 +132,8 @@ func sameJob(stored, open *job.Spec) bool {
 }
 
 func sameSides(a, b *job.Spec) bool {
-	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer, a.Masked().Transforms, a.Range})
-	right, err2 := json.Marshal([]any{b.Name, b.Reader, b.Writer, b.Masked().Transforms, b.Range})
+	left, err1 := json.Marshal([]any{a.Name, a.Reader, a.Writer, a.Masked().Transforms, a.Masked().Rules, a.Range})
+	right, err2 := json.Marshal([]any{b.Name, b.Reader, b.Writer, b.Masked().Transforms, b.Masked().Rules, b.Range})
 	return err1 == nil && err2 == nil && string(left) == string(right)
 }
 

@@ -3,11 +3,15 @@ package client
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/dirty"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -28,12 +32,23 @@ type DirtyRows struct {
 	RunID string     `json:"run_id"`
 	Dirty int64      `json:"rows_dirty"`
 	Rows  []DirtyRow `json:"rows"`
+	// Tables has the tables with dirty rows, of a run with many tables.
+	Tables []DirtyTable `json:"tables,omitempty"`
+}
+
+// DirtyTable counts the dirty rows of one table.
+type DirtyTable struct {
+	Table string `json:"table"`
+	Dirty int64  `json:"rows_dirty"`
 }
 
 // Dirty returns the rows that the run refused, each of them once, however often the run was resumed.
 func (r *Run) Dirty(ctx context.Context, o DirtyOptions) (rows *DirtyRows, err error) {
 	err = r.withDirtyRows(ctx, o, func(d *dirtyRun) error {
 		rows = &DirtyRows{RunID: d.run, Dirty: d.count, Rows: []DirtyRow{}}
+		for _, t := range d.tables {
+			rows.Tables = append(rows.Tables, DirtyTable{t.table.Name, t.count})
+		}
 		return d.eachRow(ctx, func(row dirty.Row) error { rows.Rows = append(rows.Rows, row); return nil })
 	})
 	return rows, err
@@ -45,56 +60,120 @@ type dirtyRun struct {
 	folder  checkpoint.Folder
 	spec    *job.Spec // secrets in clear
 	plan    *job.Plan
-	units   []plugins.Manifest // accepted, with dirty rows
-	count   int64              // of their dirty rows
+	files   []string // of the accepted units with dirty rows
+	count   int64    // of these rows
 	options DirtyOptions
+	// tables has the selected tables with dirty rows, of a run with many tables. Each has its table, and no spec or plan.
+	tables []*dirtyRun
+	table  job.Table
 }
 
 // withDirtyRows calls do with what the run folder says about dirty rows.
 func (r *Run) withDirtyRows(ctx context.Context, o DirtyOptions, do func(*dirtyRun) error) error {
-	return r.withFolder(ctx, func(_ *operation, folder checkpoint.Folder, spec *job.Spec) (err error) {
+	return r.withFolder(ctx, func(op *operation, folder checkpoint.Folder, spec *job.Spec) (err error) {
 		d := &dirtyRun{run: r.ID, folder: folder, spec: spec, options: o}
-		d.plan, err = folder.Plan(ctx)
-		if errors.Is(err, fs.ErrNotExist) {
-			d.plan, err = &job.Plan{Run: r.ID}, nil // it has not read a row yet
+		if spec.HasTables() {
+			err = d.findTables(ctx, op, r.table)
+		} else {
+			err = d.findFiles(ctx)
 		}
 		if err != nil {
 			return err
-		}
-		state, err := checkpoint.ReadState(ctx, folder)
-		if err != nil {
-			return err
-		}
-		for _, u := range state.Units(len(d.plan.Splits)) {
-			if u.DirtyFile != "" {
-				d.units, d.count = append(d.units, u), d.count+u.Counters.RowsDirty
-			}
 		}
 		return do(d)
 	})
 }
 
+// findFiles reads the plan and the journal of one table.
+func (d *dirtyRun) findFiles(ctx context.Context) (err error) {
+	d.plan, err = d.folder.Plan(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		d.plan, err = &job.Plan{Run: d.run}, nil // it has not read a row yet
+	}
+	if err != nil {
+		return err
+	}
+	state, err := checkpoint.ReadState(ctx, d.folder)
+	if err != nil {
+		return err
+	}
+	for _, u := range state.Units(len(d.plan.Splits)) {
+		if u.DirtyFile != "" {
+			d.files, d.count = append(d.files, u.DirtyFile), d.count+u.Counters.RowsDirty
+		}
+	}
+	return nil
+}
+
+// findTables is findFiles for the selected tables of a run.
+func (d *dirtyRun) findTables(ctx context.Context, op *operation, pattern string) error {
+	list, err := op.tablesOfRun(ctx, d.folder, pattern)
+	if err != nil {
+		return err
+	}
+	d.tables = make([]*dirtyRun, len(list))
+	err = backend.EachTable(ctx, list, func(ctx context.Context, i int, t job.Table) error {
+		id := job.TableRun(d.run, t.Name)
+		one := &dirtyRun{run: id, folder: d.folder.Table(id), table: t}
+		if files, err := listIfExists(ctx, one.folder.FS, one.folder.DirtyDir()); len(files) == 0 {
+			return err
+		}
+		err := one.findFiles(ctx)
+		if one.plan = nil; one.count > 0 {
+			d.tables[i] = one
+		}
+		return err
+	})
+	d.tables = slices.DeleteFunc(d.tables, func(t *dirtyRun) bool { return t == nil })
+	for _, t := range d.tables {
+		d.count += t.count
+	}
+	return err
+}
+
+// oneTable returns the table that has the dirty rows, because a .csv file has one set of columns.
+func (d *dirtyRun) oneTable(ctx context.Context) (_ *dirtyRun, err error) {
+	if !d.spec.HasTables() {
+		return d, nil
+	}
+	if len(d.tables) != 1 {
+		problem := errcode.New(errcode.Usage, "export dirty rows", fmt.Errorf("a .csv file takes those of one table, and %d tables have some", len(d.tables)))
+		problem.Hint = "weft dirty " + d.run + " lists the tables; --table NAME selects one, and a .jsonl file takes all"
+		return nil, problem
+	}
+	one := *d.tables[0]
+	one.run, one.options = d.run, d.options
+	if one.spec, err = d.spec.ForTable(one.table); err != nil {
+		return nil, err
+	}
+	one.plan, err = one.folder.Plan(ctx)
+	return &one, err
+}
+
 // eachRow calls do with the rows that the options let through.
 func (d *dirtyRun) eachRow(ctx context.Context, do func(dirty.Row) error) error {
 	left := d.options.Limit
-	for _, u := range d.units {
-		err := dirty.Each(ctx, d.folder.FS, path.Join(d.folder.DirtyDir(), u.DirtyFile), func(r dirty.Row) error {
-			if d.options.Code != "" && r.Code != d.options.Code {
+	for _, t := range append([]*dirtyRun{d}, d.tables...) {
+		for _, file := range t.files {
+			err := dirty.Each(ctx, t.folder.FS, path.Join(t.folder.DirtyDir(), file), func(r dirty.Row) error {
+				if d.options.Code != "" && r.Code != d.options.Code {
+					return nil
+				}
+				r.Table = t.table.Name
+				if err := do(r); err != nil {
+					return err
+				}
+				if left--; left == 0 {
+					return errEnough
+				}
+				return nil
+			})
+			if errors.Is(err, errEnough) {
 				return nil
 			}
-			if err := do(r); err != nil {
+			if err != nil {
 				return err
 			}
-			if left--; left == 0 {
-				return errEnough
-			}
-			return nil
-		})
-		if errors.Is(err, errEnough) {
-			return nil
-		}
-		if err != nil {
-			return err
 		}
 	}
 	return nil

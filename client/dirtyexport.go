@@ -31,9 +31,14 @@ type DirtyExport struct {
 }
 
 // ExportDirty writes dirty rows to a new file that only its owner can read. If its name ends in .csv, it has the
-// columns of the row, then the reason. Otherwise it has JSON lines.
+// columns of the row, then the reason. Otherwise it has JSON lines. A .csv file takes the rows of one table.
 func (r *Run) ExportDirty(ctx context.Context, file string, o DirtyOptions) (wrote *DirtyExport, err error) {
 	err = r.withDirtyRows(ctx, o, func(d *dirtyRun) (err error) {
+		if filepath.Ext(file) == ".csv" {
+			if d, err = d.oneTable(ctx); err != nil {
+				return err
+			}
+		}
 		wrote, err = d.export(ctx, file)
 		return err
 	})

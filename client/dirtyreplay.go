@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -28,10 +29,17 @@ type DirtyReplay struct {
 }
 
 // ReplayDirty exports dirty rows to a .csv file, unless that exists, and writes a job beside it that loads it into the
-// same target. The default of file is RUN-dirty.csv.
+// same target. The default of file is RUN-dirty.csv, or RUN-TABLE-dirty.csv.
 func (r *Run) ReplayDirty(ctx context.Context, file string, o DirtyOptions) (out *DirtyReplay, err error) {
 	err = r.withDirtyRows(ctx, o, func(d *dirtyRun) (err error) {
-		out, err = d.replay(ctx, cmp.Or(file, d.run+"-dirty.csv"))
+		if d, err = d.oneTable(ctx); err != nil {
+			return err
+		}
+		name := d.run
+		if d.spec.Table != nil {
+			name += "-" + job.ID(d.table.Name)
+		}
+		out, err = d.replay(ctx, cmp.Or(file, name+"-dirty.csv"))
 		return err
 	})
 	return out, err

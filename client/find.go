@@ -30,8 +30,14 @@ type FindOptions struct {
 
 // Find returns a run by its id, or by the id of one of its applications. It also finds a run that YARN has
 // forgotten, as long as that has its folder. The code of an unknown run is E6004, or E2205 if the cluster
-// had to be asked and none is configured.
+// had to be asked and none is configured. The id of a table's run finds its parent, as with [Run.WithTable].
 func (c *Client) Find(ctx context.Context, id string, o FindOptions) (run *Run, err error) {
+	if parent, _, isTable := job.CutTableRun(id); isTable {
+		if run, err = c.Find(ctx, parent, o); err != nil {
+			return nil, err
+		}
+		return run.WithTable(id), nil
+	}
 	op := c.begin(job.ID(id))
 	defer op.end(&err)
 	op.OfferNotedKeytabs(id)

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"strings"
@@ -43,6 +44,7 @@ type Job struct {
 
 	spec    *job.Spec // with references to secrets
 	secrets map[string]string
+	table   string // see WithTable
 }
 
 // Load reads a job file of weft, FlinkX or DataX. It connects to nothing and resolves no secrets. If the file
@@ -79,5 +81,5 @@ func (op *operation) use(j *Job) (*job.Spec, error) {
 	op.Secrets = j.secrets
 	op.KeepWarnings(j.Diagnostics)
 	op.OfferKeytabs(&spec)
-	return &spec, op.CompleteDirty(&spec)
+	return &spec, cmp.Or(op.CompleteDirty(&spec), checkSelection(&spec, j.table))
 }

@@ -8,9 +8,13 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
 // LogOptions select logs and lines. The zero value selects all output of the run's processes.
@@ -32,6 +36,19 @@ type LogOptions struct {
 func (r *Run) Logs(ctx context.Context, w io.Writer, o LogOptions) error {
 	s := r.session
 	printer := &logPrinter{w: s.Mask.Writer(w), filter: o}
+	if r.table != "" {
+		err := r.withFolder(ctx, func(op *operation, folder checkpoint.Folder, _ *job.Spec) error {
+			list, err := op.tablesOfRun(ctx, folder, r.table)
+			printer.tables = make(map[string]bool, len(list))
+			for _, t := range list {
+				printer.tables[t.Name] = true
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
 	err := r.execution.Logs(ctx, backend.LogRequest{Visit: printer.visit, Seen: func() int { return printer.seen }, Container: o.Container, Wait: o.Wait})
 	if err == nil && printer.printed == 0 {
 		s.Log.Info("there are no matching log lines", "logs", printer.seen, "run", r.ID)
@@ -51,6 +68,7 @@ const (
 type logPrinter struct {
 	w      io.Writer
 	filter LogOptions
+	tables map[string]bool // nil selects all lines
 
 	seen    int // logs that were there
 	printed int // lines
@@ -102,7 +120,7 @@ type logPage struct {
 func (p *logPage) line(line []byte) error {
 	p.failed = p.failed || isErrorLine(line)
 	f := p.printer.filter
-	if f.Grep != "" && !bytes.Contains(line, []byte(f.Grep)) {
+	if f.Grep != "" && !bytes.Contains(line, []byte(f.Grep)) || p.printer.tables != nil && !p.printer.tables[tableOf(line)] {
 		return nil
 	}
 	if !f.Failed {
@@ -149,6 +167,21 @@ func (p *logPage) print(line []byte) error {
 	}
 	p.printer.printed++
 	return nil
+}
+
+// tableAttribute matches the first attribute "table" of a log record, outside of quoted values.
+var tableAttribute = lazyregexp.New(`^(?:[^\s="]+=(?:"(?:[^"\\]|\\.)*"|[^\s"]*) )*?table=("(?:[^"\\]|\\.)*"|\S+)`)
+
+// tableOf returns the table that a line is about; "" if there is none.
+func tableOf(line []byte) string {
+	found := tableAttribute().FindSubmatch(line)
+	if found == nil {
+		return ""
+	}
+	if name, err := strconv.Unquote(string(found[1])); err == nil && found[1][0] == '"' {
+		return name
+	}
+	return string(found[1])
 }
 
 // isErrorLine reports whether a line is an error message of weft, the Go runtime, bash or Java.

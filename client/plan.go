@@ -34,6 +34,12 @@ type Plan struct {
 	Values string `json:"values"`
 	// Inferred is an object of the settings that the reader has found by looking at the source, or empty.
 	Inferred json.RawMessage `json:"inferred,omitempty"`
+	// DDL has the statements that create or change the target.
+	DDL []string `json:"ddl,omitempty"`
+	// Tables has the tables of a job with many tables. The lists above are then empty.
+	Tables []TablePlan `json:"tables,omitempty"`
+	// ExitCode is that of the first remark with the grade FAIL, or 0.
+	ExitCode int `json:"exit_code"`
 }
 
 // PlannedSplit is a part of the source. Rows is an estimate, or -1. Explain is its query.
@@ -72,6 +78,9 @@ func (c *Client) Plan(ctx context.Context, j *Job) (p *Plan, err error) {
 	if err != nil {
 		return nil, err
 	}
+	if open.HasTables() {
+		return op.planTables(ctx, spec, open, j.table)
+	}
 	if p, err = op.makePlan(ctx, open); err != nil {
 		return nil, err
 	}
@@ -107,8 +116,20 @@ func (op *operation) makePlan(ctx context.Context, open *job.Spec) (*Plan, error
 	if shown.Splits, err = op.explainSplits(open, made.Plan); err != nil {
 		return nil, err
 	}
-	shown.Target, err = op.targetFindings(ctx, open, made.Plan)
+	found, err := op.targetFindings(ctx, open, made.Plan)
+	shown.Target, shown.ExitCode = op.remarksOf(found), exitCodeOf(found)
 	return shown, err
+}
+
+// exitCodeOf returns the code with which weft check would end. An unfinished run may be the one that the user wants
+// to resume.
+func exitCodeOf(found []plugins.Finding) int {
+	for _, f := range found {
+		if f.Severity == plugins.Fail && f.Reason != plugins.ReasonUnfinished {
+			return errcode.ExitOf(errcode.OfReason(f.Reason))
+		}
+	}
+	return errcode.ExitOK
 }
 
 // startOf returns the first start point in list that has a location, or else the last one. It returns the error
@@ -149,7 +170,7 @@ func (op *operation) explainSplits(open *job.Spec, plan *job.Plan) ([]PlannedSpl
 }
 
 // targetFindings returns the findings of the writer's Check.
-func (op *operation) targetFindings(ctx context.Context, open *job.Spec, plan *job.Plan) ([]Remark, error) {
+func (op *operation) targetFindings(ctx context.Context, open *job.Spec, plan *job.Plan) ([]plugins.Finding, error) {
 	writer, err := open.NewWriter(op.Registry, plan.Run, plan, op.Log)
 	if err != nil {
 		return nil, err
@@ -161,5 +182,5 @@ func (op *operation) targetFindings(ctx context.Context, open *job.Spec, plan *j
 	if err := writer.Close(); err != nil {
 		return nil, fmt.Errorf("close writer: %w", err)
 	}
-	return op.remarksOf(found), nil
+	return found, nil
 }

@@ -27,6 +27,8 @@ type newStart struct {
 	earlier []time.Time
 	// seen is the number of the newest submission that findNewStart saw.
 	seen int64
+	// tables is set for a run with many tables.
+	tables *tableStarts
 }
 
 func (n *newStart) folder() checkpoint.Folder { return n.root.Run(n.run) }
@@ -39,7 +41,7 @@ func (n *newStart) checkAgain(ctx context.Context, changed bool) error {
 	}
 	n.earlier = append(n.earlier, plan.Created)
 	if plan.Until != "" && !changed {
-		positions, err := n.root.Positions(ctx, n.open.Name, plan.SourceKey)
+		positions, err := n.root.Of(n.open).Positions(ctx, n.open.Name, plan.SourceKey)
 		if err != nil || len(positions) > 0 { // only rows that came since are moved
 			return err
 		}
@@ -112,11 +114,17 @@ func (n *newStart) begin(ctx context.Context) error {
 	if err := (checkpoint.Folder{FS: n.folder().FS, Dir: aside}).PutSpec(ctx, old); err != nil {
 		return err
 	}
-	return n.folder().ReplaceSpec(ctx, sealed)
+	if err := n.folder().ReplaceSpec(ctx, sealed); err != nil || n.tables == nil {
+		return err
+	}
+	return n.tables.storeList(ctx)
 }
 
 // setAside moves the state of the run so far into a folder of its own.
 func (n *newStart) setAside(ctx context.Context) (aside string, err error) {
+	if n.tables != nil {
+		return n.tables.restart(ctx)
+	}
 	if !n.succeeded {
 		return n.op.startFromScratch(ctx, n.folder(), n.run, n.stored, "--accept-changed")
 	}
@@ -131,28 +139,48 @@ func (n *newStart) setAside(ctx context.Context) (aside string, err error) {
 // startFromScratch restarts a run under its id, unless it has succeeded or its commit has begun.
 // flag is named in the message. aside is the new folder of the old journal.
 func (op *operation) startFromScratch(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec, flag string) (aside string, err error) {
+	if err := op.checkFromScratch(ctx, folder, run, spec); err != nil {
+		return "", err
+	}
+	if aside, err = op.startOver(ctx, folder, run, spec, flag); err != nil {
+		return "", err
+	}
+	op.Step("run %s begins from scratch, as %s says; its output was removed from the target, and its journal was moved to %s", run, flag, aside)
+	return aside, nil
+}
+
+// checkFromScratch returns why a run cannot start from scratch. It changes nothing.
+func (op *operation) checkFromScratch(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
+	if err := refuseSucceeded(ctx, folder, run); err != nil {
+		return err
+	}
+	if err := op.refuseDuplicates(ctx, folder, run, spec); err != nil {
+		return err
+	}
+	return op.checkCommitCanFinish(ctx, folder, run, spec)
+}
+
+func refuseSucceeded(ctx context.Context, folder checkpoint.Folder, run string) error {
 	result, err := folder.Result(ctx)
 	if err == nil && result.State == job.StateSucceeded {
 		problem := errcode.New(errcode.Running, "run "+run, errors.New("it has succeeded"))
 		problem.Hint = "nothing was changed; weft submit JOB --run-id " + run + " --again KEY runs it again"
-		return "", problem
+		return problem
 	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, checkpoint.ErrCorrupt) {
-		return "", err
+	if errors.Is(err, checkpoint.ErrCorrupt) {
+		return nil
 	}
-	if err := op.refuseDuplicates(ctx, folder, run, spec); err != nil {
-		return "", err
-	}
-	if err := op.checkCommitCanFinish(ctx, folder, run, spec); err != nil {
-		return "", err
-	}
+	return backend.IgnoreMissing(err)
+}
+
+// startOver removes the output of a run from its target, and moves its state aside.
+func (op *operation) startOver(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec, flag string) (aside string, err error) {
 	aside, err = checkpoint.StartOver(ctx, folder, "weft "+flag, func(ctx context.Context, generation int64) error {
 		return op.removeOutput(ctx, folder, run, spec, generation)
 	})
 	if err != nil {
 		return "", fmt.Errorf("begin run %s from scratch: %w", run, err)
 	}
-	op.Step("run %s begins from scratch, as %s says; its output was removed from the target, and its journal was moved to %s", run, flag, aside)
 	return aside, nil
 }
 
@@ -175,13 +203,12 @@ func (op *operation) checkCommitCanFinish(ctx context.Context, folder checkpoint
 	})
 }
 
-// refuseDuplicates refuses a restart if the run has written rows that cannot be removed.
-func (op *operation) refuseDuplicates(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
+// keptRows describes the rows that a run has written and that cannot be removed; "" if there are none.
+func (op *operation) keptRows(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) (kept string, err error) {
 	if _, err := folder.Plan(ctx); errors.Is(err, fs.ErrNotExist) {
-		return nil // it had not begun
+		return "", nil // it had not begun
 	}
-	kept := ""
-	err := op.WithTarget(ctx, spec, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
+	err = op.WithTarget(ctx, spec, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
 		if unfinished, ok := plugins.As[plugins.RunTracker](writer); ok {
 			kept, err = unfinished.Remains(ctx)
 		} else if keeper, ok := plugins.As[plugins.IrreversibleWriter](writer); ok {
@@ -189,6 +216,12 @@ func (op *operation) refuseDuplicates(ctx context.Context, folder checkpoint.Fol
 		}
 		return err
 	})
+	return kept, err
+}
+
+// refuseDuplicates refuses a restart if the run has written rows that cannot be removed.
+func (op *operation) refuseDuplicates(ctx context.Context, folder checkpoint.Folder, run string, spec *job.Spec) error {
+	kept, err := op.keptRows(ctx, folder, run, spec)
 	if err != nil || kept == "" {
 		return err
 	}

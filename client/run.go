@@ -53,6 +53,7 @@ type Run struct {
 	at        place
 	execution backend.Execution
 	result    *job.Result // if it is known without the execution
+	table     string      // see WithTable
 }
 
 func (op *operation) newRun(at place, e backend.Execution) *Run {
@@ -62,7 +63,7 @@ func (op *operation) newRun(at place, e backend.Execution) *Run {
 }
 
 // begin returns an operation with the login, the secrets and the warnings of the run.
-func (r *Run) begin() *operation { return &operation{r.session.Fork(), r.client} }
+func (r *Run) begin() *operation { return &operation{r.session.Fork(), r.client, new(clusterRoot)} }
 
 // Status returns the progress of an active run, or the result of one that has ended.
 func (r *Run) Status(ctx context.Context) (*Status, error) {
@@ -111,15 +112,27 @@ func (r *Run) complete(stored *job.Result, err error) (*Result, error) {
 		return nil, publicError(err, s.Mask)
 	}
 	result := *stored
-	switch hint := resumeHint(&result); {
-	case result.Hint == "":
-		result.Hint = hint
-	case hint != "" && !strings.Contains(result.Hint, "weft resume"):
-		result.Hint += "; " + hint
+	result.Hint, result.Tables = hintOf(&result), slices.Clone(result.Tables)
+	for i := range result.Tables {
+		if t := &result.Tables[i]; t.Cause != "" {
+			hint := hintOf(&job.Result{RunID: t.RunID, State: t.State, ExitCode: t.ExitCode, Reason: t.Reason, Hint: t.Hint})
+			t.Cause, t.Hint = s.Mask.Text(t.Cause), s.Mask.Text(hint)
+		}
 	}
 	s.Warn(result.Warnings...)
 	result.Cause, result.Hint, result.Warnings = s.Mask.Text(result.Cause), s.Mask.Text(result.Hint), slices.Clone(s.Warnings.List())
 	return &result, nil
+}
+
+// hintOf returns the hint of a result, with the command that continues the run.
+func hintOf(r *job.Result) string {
+	switch hint := job.WithoutTableRuns(resumeHint(r)); {
+	case r.Hint == "":
+		return hint
+	case hint != "" && !strings.Contains(r.Hint, "weft resume"):
+		return r.Hint + "; " + hint
+	}
+	return r.Hint
 }
 
 // resumeHint returns the command that continues the run; "" if it would fail in the same way.
@@ -142,6 +155,9 @@ func (r *Run) withFolder(ctx context.Context, do func(*operation, checkpoint.Fol
 	return op.withRoot(ctx, r.at, func(root checkpoint.Root) error {
 		spec, err := op.specOfRun(ctx, root.Run(r.ID))
 		if err != nil {
+			return err
+		}
+		if err := checkSelection(spec, r.table); err != nil {
 			return err
 		}
 		return do(op, root.Run(r.ID), spec)

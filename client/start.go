@@ -54,6 +54,9 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 	if err != nil {
 		return nil, err
 	}
+	if j.table != "" {
+		return nil, errcode.New(errcode.Usage, "start job "+j.Name, errors.New("a run moves all tables of its job, so it takes no selection"))
+	}
 	s := &starter{op: op, at: place{cmp.Or(o.Backend, Local), spec.Setting.YARN.Staging}, isNew: o.RunID == "", acceptChanged: o.AcceptChanged,
 		Launch: backend.Launch{Run: id, Again: o.Again, NoAttach: o.NoAttach, NoCheck: o.NoCheck}}
 	return s.start(ctx, func() (err error) {
@@ -101,13 +104,15 @@ func (r *Run) Resume(ctx context.Context, o ResumeOptions) (_ *Run, err error) {
 	op := r.begin()
 	defer op.end(&err)
 	op.Warnings = new(job.Warnings) // the old ones are those of the last execution
-	s := &starter{op: op, at: r.at, resume: &o, Launch: backend.Launch{Run: r.ID, NoCheck: o.NoCheck}}
+	s := &starter{op: op, at: r.at, resume: &o, table: r.table, Launch: backend.Launch{Run: r.ID, NoCheck: o.NoCheck}}
 	if s.Changes, err = o.changes(r.at.backend); err != nil {
 		return nil, errcode.New(errcode.Usage, "resume "+r.ID, err)
 	}
 	return s.start(ctx, func() (err error) {
-		s.Spec, err = op.specOfRun(ctx, s.Folder)
-		return err
+		if s.Spec, err = op.specOfRun(ctx, s.Folder); err != nil {
+			return err
+		}
+		return checkSelection(s.Spec, r.table)
 	})
 }
 
@@ -122,6 +127,7 @@ type starter struct {
 	isNew         bool           // the run id was made for this call
 	acceptChanged bool           // StartOptions.AcceptChanged
 	resume        *ResumeOptions // nil for Start
+	table         string         // see Run.WithTable
 
 	// Set by decide.
 	active  backend.Execution
@@ -156,7 +162,12 @@ func (s *starter) carryOut(ctx context.Context) (*Run, error) {
 		return nil, err
 	}
 	if s.resume != nil && s.resume.AcceptDeleted {
-		if err := s.op.acceptDeleted(ctx, s.Spec, s.Run); err != nil {
+		if s.Spec.HasTables() {
+			err = s.op.acceptDeletedInTables(ctx, s.Folder, s.Spec, s.table)
+		} else {
+			err = s.op.acceptDeleted(ctx, s.Spec, s.Run)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -164,7 +175,12 @@ func (s *starter) carryOut(ctx context.Context) (*Run, error) {
 	case attach, report:
 		return s.existing(ctx, what)
 	case fromScratch:
-		if _, err := s.op.startFromScratch(ctx, s.Folder, s.Run, s.Spec, "--from-scratch"); err != nil {
+		if s.Spec.HasTables() {
+			err = s.op.tablesFromScratch(ctx, s.Folder, s.Spec, s.table)
+		} else {
+			_, err = s.op.startFromScratch(ctx, s.Folder, s.Run, s.Spec, "--from-scratch")
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -242,13 +258,18 @@ func (s *starter) check(ctx context.Context) error {
 		s.Changes = last.Next().Changes.Then(s.Changes)
 		s.Spec = s.Changes.Over(s.Spec)
 	}
+	if s.restart != nil && s.restart.tables != nil {
+		c.Tables = s.restart.tables.list
+	} else if c.Tables, err = backend.StoredTables(ctx, s.Folder); err != nil {
+		return err
+	}
 	if err := s.backend.Check(ctx, &s.Launch, c); err != nil {
 		return err
 	}
 	switch {
 	case s.resume != nil:
 		addStoredPasswordHint(c)
-	case s.at.backend != Local && !s.NoCheck && !c.Failed():
+	case s.at.backend != Local && !s.NoCheck && !c.Failed() && !s.Spec.HasTables():
 		positions := &backend.Checks{Session: s.op.Session}
 		s.op.checkPositions(ctx, positions, s.Spec)
 		s.op.Warn(positions.Graded(plugins.Warn)...) // the ApplicationMaster decides whether it refuses the position
@@ -295,19 +316,27 @@ func createRunFolder(ctx context.Context, folder checkpoint.Folder, run string, 
 
 // giveUp makes the target forget an unfinished run. It does nothing if run is empty.
 func (op *operation) giveUp(ctx context.Context, open *job.Spec, run string) error {
-	if run == "" {
+	switch {
+	case run == "":
 		return nil
+	case open.HasTables():
+		return op.giveUpTables(ctx, open, run)
 	}
+	if err := op.forget(ctx, open, run); err != nil {
+		return err
+	}
+	op.Log.Info("gave up a run that had not ended", "run", run)
+	return nil
+}
+
+// forget is giveUp for one target.
+func (op *operation) forget(ctx context.Context, open *job.Spec, run string) error {
 	return op.WithTarget(ctx, open, "give-up", time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
 		unfinished, ok := plugins.As[plugins.RunTracker](writer)
 		if !ok {
 			return errcode.New(errcode.Usage, "--give-up "+run, fmt.Errorf("a target of %s keeps nothing of runs that have not ended", open.Writer.Plugin))
 		}
-		if err := unfinished.GiveUp(ctx, run); err != nil {
-			return err
-		}
-		op.Log.Info("gave up a run that had not ended", "run", run)
-		return nil
+		return unfinished.GiveUp(ctx, run)
 	})
 }
 

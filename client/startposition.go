@@ -3,11 +3,13 @@ package client
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/local"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
@@ -24,20 +26,52 @@ type StartPosition struct {
 	err      error
 }
 
+// clusterRoot is the staging folder. The tables of a job share it.
+type clusterRoot struct {
+	once    sync.Once
+	backend backend.Backend
+	root    checkpoint.Root
+	err     error
+}
+
+// rootOfCluster returns the staging folder of the operation's job. It is safe for concurrent use.
+func (op *operation) rootOfCluster(ctx context.Context, s job.Setting) (checkpoint.Root, error) {
+	c := op.cluster
+	c.once.Do(func() {
+		var opened backend.Backend
+		if opened, c.err = op.open(place{YARN, s.YARN.Staging}, time.Duration(s.Timeout.Call)); c.err == nil {
+			c.backend = opened
+			c.root, c.err = opened.Root(ctx)
+		}
+	})
+	return c.root, c.err
+}
+
+func (op *operation) closeCluster() {
+	if b := op.cluster.backend; b != nil {
+		if err := b.Close(); err != nil {
+			op.Log.Warn("connections were not closed", "err", err)
+		}
+	}
+}
+
 // startPositions returns them for both back ends; none for a job that is not incremental.
 func (op *operation) startPositions(ctx context.Context, open *job.Spec) ([]StartPosition, error) {
-	first, err := op.startPositionOn(ctx, open, "run", local.New(op.Session, op.client.stateDir))
+	root, err := local.New(op.Session, op.client.stateDir).Root(ctx)
+	if err != nil {
+		return nil, err
+	}
+	first, err := op.startPositionIn(ctx, open, "run", root)
 	if first == nil || err != nil {
 		return nil, err
 	}
-	cluster, err := op.open(place{YARN, open.Setting.YARN.Staging}, time.Duration(open.Setting.Timeout.Call))
+	root, err = op.rootOfCluster(ctx, open.Setting)
 	if errors.Is(err, hadoopconf.ErrNotConfigured) {
 		return []StartPosition{*first}, nil
 	}
 	var second *StartPosition
 	if err == nil {
-		second, err = op.startPositionOn(ctx, open, "submit", cluster)
-		err = errors.Join(err, cluster.Close())
+		second, err = op.startPositionIn(ctx, open, "submit", root)
 	}
 	if err != nil || second == nil {
 		second = &StartPosition{Verb: "submit", err: err}
@@ -45,13 +79,9 @@ func (op *operation) startPositions(ctx context.Context, open *job.Spec) ([]Star
 	return []StartPosition{*first, *second}, nil
 }
 
-// startPositionOn looks up the position of a back end. A refused position is returned in the result's
+// startPositionIn looks up the position of a back end. A refused position is returned in the result's
 // err.
-func (op *operation) startPositionOn(ctx context.Context, open *job.Spec, verb string, on backend.Backend) (*StartPosition, error) {
-	root, err := on.Root(ctx)
-	if err != nil {
-		return nil, err
-	}
+func (op *operation) startPositionIn(ctx context.Context, open *job.Spec, verb string, root checkpoint.Root) (*StartPosition, error) {
 	o := increment.Options{Spec: open, Run: "plan", Registry: op.Registry, Root: root, OnCluster: verb == "submit", Log: op.Log}
 	found, err := increment.FindStart(ctx, o)
 	if err == nil && found != nil && found.Location != "" {

@@ -16,17 +16,32 @@ import (
 type Verification struct {
 	RunID string `json:"run_id"`
 	// State is "verified", "mismatch", or "incomplete" if nothing differs but the run has not succeeded.
+	// With many tables it is that of the worst table.
 	State    string `json:"state"`
 	ExitCode int    `json:"exit_code"`
 	// Report has the number of Units and Rows, their Hash, and the Mismatches.
 	*verify.Report
+	// Tables has the tables of a run with many tables, and their Mismatches.
+	Tables []TableVerification `json:"tables,omitempty"`
 }
+
+// The states of a Verification.
+const (
+	verified   = "verified"
+	incomplete = "incomplete"
+	unverified = "unverified"
+	mismatch   = "mismatch"
+)
 
 // Verify reads the rows that the run wrote, and compares their number and their hashes with its journal. It
 // changes nothing.
 func (r *Run) Verify(ctx context.Context) (v *Verification, err error) {
 	err = r.withFolder(ctx, func(op *operation, folder checkpoint.Folder, spec *job.Spec) (err error) {
-		v, err = op.verify(ctx, folder, spec)
+		if spec.HasTables() {
+			v, err = op.verifyTables(ctx, folder, spec, r.table)
+		} else {
+			v, err = op.verify(ctx, folder, spec)
+		}
 		return err
 	})
 	return v, err
@@ -46,13 +61,13 @@ func (op *operation) verify(ctx context.Context, folder checkpoint.Folder, spec 
 	if err != nil {
 		return nil, err
 	}
-	v := &Verification{RunID: op.Run, State: "verified", Report: report}
+	v := &Verification{RunID: op.Run, State: verified, Report: report}
 	result, err := folder.Result(ctx)
 	switch {
 	case len(report.Mismatches) > 0:
-		v.State, v.ExitCode = "mismatch", errcode.ExitMismatch
+		v.State, v.ExitCode = mismatch, errcode.ExitMismatch
 	case errors.Is(err, fs.ErrNotExist), err == nil && result.State != job.StateSucceeded:
-		v.State, v.ExitCode = "incomplete", errcode.ExitFailed
+		v.State, v.ExitCode = incomplete, errcode.ExitFailed
 	case err != nil:
 		return nil, err
 	}

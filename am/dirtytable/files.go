@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/dirty"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -109,6 +110,12 @@ func (o *Options) write(ctx context.Context, f folder, name string, u plugins.Ma
 // before it calls Current, so a master that freezes in between cannot remove its successor's
 // files.
 func (o *Options) removeStale(ctx context.Context, f folder, wanted map[string]bool) error {
+	if _, _, isTable := job.CutTableRun(o.Run); isTable && o.Generation == 1 { // the folder has the files of all tables
+		if err := o.Current(); err != nil {
+			return err
+		}
+		return o.removeTemporary(ctx, f)
+	}
 	entries, err := f.fs.List(ctx, f.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

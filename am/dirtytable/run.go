@@ -21,7 +21,8 @@ type Open func(ctx context.Context, location string, settings map[string]string)
 
 // Options configure Run. Fields are required unless stated otherwise.
 type Options struct {
-	// Run, Application and Job are names; Application is empty outside YARN.
+	// Run, Application and Job are names; Application is empty outside YARN. If Run is that of one table, it names
+	// the files, and the rows get the id of its parent.
 	Run, Application, Job string
 	// Generation is that of this master.
 	Generation int64
@@ -90,7 +91,7 @@ func (o *Options) withRetries(ctx context.Context, do func(context.Context) erro
 
 // format is how this run renders its rows.
 func (o *Options) format() *rowFormat {
-	return &rowFormat{run: o.Run, application: o.Application, zone: o.Began.Location(), sources: o.Sources, keys: o.Keys, mask: o.Mask}
+	return &rowFormat{run: job.WithoutTableRuns(o.Run), application: o.Application, zone: o.Began.Location(), sources: o.Sources, keys: o.Keys, mask: o.Mask}
 }
 
 // toTable writes the partition and registers it.
@@ -117,7 +118,7 @@ func (o *Options) toTable(ctx context.Context, units []plugins.Manifest, place *
 	}
 	// The metastore gets full URIs: its default file system may be another.
 	place.Table, place.Folder = database+"."+name, joinURI(o.To.Location, part)
-	place.Query = query(place.Table, day, o.Job, o.Run)
+	place.Query = query(place.Table, day, o.Job, job.WithoutTableRuns(o.Run))
 	if o.To.Metastore == "" {
 		place.Statements = statements(place.Table, o.To.Location, day, o.Job, place.Folder)
 		return nil

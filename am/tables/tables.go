@@ -20,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -119,6 +120,16 @@ func SourceNames(list []job.Table) []string {
 	}
 	slices.Sort(names)
 	return names
+}
+
+// WithChanges returns a list of a job's tables, with those that differ from the job's previous run.
+func WithChanges(ctx context.Context, root checkpoint.Root, name string, tables []job.Table) (*checkpoint.TableList, error) {
+	list := &checkpoint.TableList{Tables: tables}
+	known, err := root.KnownTables(ctx, name)
+	if names := SourceNames(tables); known != nil {
+		list.New, list.Vanished = Missing(names, known), Missing(known, names)
+	}
+	return list, err
 }
 
 // Missing returns the names of one sorted list that another one lacks.

@@ -72,8 +72,12 @@ td.n{text-align:right;font-variant-numeric:tabular-nums}progress{width:100%;heig
 <table><tr><th>rows read</th><th>rows written</th><th>dirty</th><th>rows/s</th><th>reader waits</th><th>writer waits</th><th>containers</th></tr>
 <tr><td>{{.RowsRead}}</td><td>{{.RowsWritten}}</td><td>{{.RowsDirty}}</td><td>{{printf "%.0f" .RowsPerSecond}}</td>
 <td>{{printf "%.0f" .ReaderWait}} %</td><td>{{printf "%.0f" .WriterWait}} %</td><td>{{.Containers}}</td></tr></table>
-<h2>Splits: {{.SplitsDone}} of {{.Splits}} done, {{.SplitsRunning}} running</h2>
+{{with .Tables}}<h2>Tables: {{.Succeeded}} of {{.Total}} done, {{.Failed}} failed, {{len .Active}} active</h2>
+<table><tr><th>table</th><th>state</th><th>progress</th><th>rows</th><th>dirty</th></tr>
+{{range .Active}}<tr><td>{{.Name}}</td><td>{{.State}}</td><td>{{if ge .Percent 0.0}}{{printf "%.1f" .Percent}} %{{end}}</td><td class="n">{{.RowsRead}}</td><td class="n">{{.RowsDirty}}</td></tr>
+{{end}}</table>{{if .Failed}}<p><code>weft status {{$.RunID}} --table '*'</code> shows why tables have failed.</p>{{end}}
+{{else}}<h2>Splits: {{.SplitsDone}} of {{.Splits}} done, {{.SplitsRunning}} running</h2>
 <table><tr><th>split</th><th>state</th><th>attempt</th><th>container</th><th>rows</th><th>failures</th><th>last error</th></tr>
 {{range .Detail}}<tr><td>{{.ID}}</td><td>{{.State}}</td><td>{{.Attempt}}</td><td>{{.Container}}</td><td class="n">{{.RowsRead}}</td><td>{{.Failures}}</td><td>{{.Cause}}</td></tr>
-{{end}}</table></body></html>
+{{end}}</table>{{end}}</body></html>
 `))

@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,6 +19,7 @@ import (
 func newCheckCommand(e *env) *cobra.Command {
 	var flags jobFlags
 	var connect bool
+	var table string
 	cmd := &cobra.Command{
 		Use:   "check JOB",
 		Short: "Find the mistakes in a job before it runs",
@@ -26,12 +28,16 @@ func newCheckCommand(e *env) *cobra.Command {
 reached and logged in to, whether tables, columns and folders exist, and whether
 rights, space, queue and container size suffice. It changes nothing.
 
-Each line begins with OK, NOTE, WARN or FAIL. All problems are reported at once.`,
+Each line begins with OK, NOTE, WARN or FAIL. All problems are reported at once. With
+many tables, those with a similar finding share a line; --table NAME shows all of one.`,
 		Example: `  weft check orders.json -p bizdate=20260301
   weft check orders.json --connect`,
 		GroupID: groupJob,
 		Args:    oneArg(jobName),
 		RunE: func(cmd *cobra.Command, list []string) error {
+			if table != "" && !connect {
+				return usage(cmd, errors.New("--table needs --connect, because only the source knows its tables"))
+			}
 			j, err := e.readJob(cmd, list[0], &flags)
 			if problem, ok := errors.AsType[*client.Error](err); ok && problem.Diagnostics != nil {
 				line := lineOf(plugins.Fail, job.Warning{Subject: "job", Message: fmt.Sprintf("%s cannot run: %s", list[0], diagnosticCounts(problem.Diagnostics))})
@@ -40,7 +46,7 @@ Each line begins with OK, NOTE, WARN or FAIL. All problems are reported at once.
 			if err != nil {
 				return err
 			}
-			report, err := e.client.Check(cmd.Context(), j, client.CheckOptions{Connect: connect})
+			report, err := e.client.Check(cmd.Context(), j.WithTable(table), client.CheckOptions{Connect: connect})
 			if err != nil {
 				return err
 			}
@@ -48,6 +54,7 @@ Each line begins with OK, NOTE, WARN or FAIL. All problems are reported at once.
 		},
 	}
 	flags.add(cmd)
+	addTableFlag(cmd, &table)
 	cmd.Flags().String("state-dir", "", "folder of the state of runs of weft run (~/.weft)")
 	cmd.Flags().BoolVar(&connect, "connect", false, "also ask the source, the target and the cluster")
 	return cmd
@@ -76,11 +83,29 @@ func (e *env) printChecks(r *client.CheckReport) error {
 		if len(r.Diagnostics) > 0 {
 			b.WriteByte('\n')
 		}
-		for _, l := range r.Checks {
-			b.WriteString(checkResult(l).String())
-		}
+		writeChecks(&b, r.Checks)
 		return b.String()
 	}))
+}
+
+// writeChecks prints the results. If they are about several tables, these come last, in groups.
+func writeChecks(b *strings.Builder, results []client.CheckResult) {
+	var notes []tableNote
+	for _, l := range results {
+		if l.Table != "" {
+			notes = append(notes, tableNote{table: l.Table, grade: l.Grade, label: fmt.Sprintf("%-4s  %-8s ", l.Grade, l.Subject),
+				text: strings.TrimPrefix(l.Code+" "+l.Message, " "), hint: l.Hint})
+		}
+	}
+	isGrouped := slices.ContainsFunc(notes, func(n tableNote) bool { return n.table != notes[0].table })
+	for _, l := range results {
+		if l.Table == "" || !isGrouped {
+			b.WriteString(checkResult(l).String())
+		}
+	}
+	if isGrouped {
+		writeNotes(b, worstFirst(notes), shownGroups, jsonHasAll)
+	}
 }
 
 // checkResult is a result with its forms for people.
@@ -93,7 +118,11 @@ func lineOf(severity plugins.Severity, w job.Warning) checkResult {
 
 // String formats the result as a line of `weft check`, and its hint as another.
 func (l checkResult) String() string {
-	text := fmt.Sprintf("%-4s  %-8s %s\n", l.Grade, l.Subject, strings.TrimPrefix(l.Code+" "+l.shownText(), " "))
+	table := ""
+	if l.Table != "" {
+		table = "table " + oneLine(l.Table) + ": "
+	}
+	text := fmt.Sprintf("%-4s  %-8s %s%s\n", l.Grade, l.Subject, table, strings.TrimPrefix(l.Code+" "+l.shownText(), " "))
 	if l.Hint != "" {
 		text += fmt.Sprintf("%-15s = %s\n", "", l.Hint)
 	}

@@ -58,8 +58,17 @@ func cleanText(r *client.CleanReport) string {
 	if r.DryRun {
 		verb, tail = "would remove", "; nothing was changed: repeat with --yes to remove it"
 	}
+	ofTables := map[string]int{} // by run
 	for _, c := range r.Removed {
-		fmt.Fprintf(&b, "%s  %s\n", verb, cleanLine(c))
+		if c.Table != "" {
+			ofTables[c.Run]++
+		}
+		switch n := ofTables[c.Run]; {
+		case c.Table == "" || n <= shownNames:
+			fmt.Fprintf(&b, "%s  %s\n", verb, cleanLine(c))
+		case n == shownNames+1:
+			fmt.Fprintf(&b, "%s  ... and the same of more tables of %s: -o json has all\n", verb, c.Run)
+		}
 	}
 	for _, c := range r.Kept {
 		fmt.Fprintf(&b, "kept  %s\n", cleanLine(c))
@@ -74,8 +83,11 @@ func cleanText(r *client.CleanReport) string {
 // cleanLine returns an item as one line.
 func cleanLine(c client.CleanItem) string {
 	name := c.Path
+	if c.Table != "" {
+		name = "table " + oneLine(c.Table) + " " + name
+	}
 	if c.Run != "" {
-		name = c.Run + " " + c.Path
+		name = c.Run + " " + name
 	}
 	text := c.What + " " + name
 	if c.Files > 0 {

@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -41,13 +43,18 @@ such as =1+1.
 
 --replay writes the .csv file, unless it exists, and a job that loads it into the same
 target. Repair the rows in the file, then run that job. It takes passwords from
-environment variables.`,
+environment variables.
+
+With many tables, a .csv file takes the rows of one table: select it with --table.`,
 		Example: "  weft dirty orders-2026-03-01 --code too_long\n  weft dirty orders-2026-03-01 --export rows.jsonl\n  weft dirty orders-2026-03-01 --replay",
 		GroupID: groupRun,
 		Args:    oneArg(runName),
 		RunE: func(cmd *cobra.Command, list []string) error {
 			if err := f.check(); err != nil {
 				return err
+			}
+			if (f.export != "" || f.replay) && !cmd.Flags().Changed("limit") {
+				f.limit = 0
 			}
 			run, err := e.find(cmd, list[0], &f.findFlags)
 			if err != nil {
@@ -57,16 +64,12 @@ environment variables.`,
 		},
 	}
 	f.add(cmd)
+	addTableFlag(cmd, &f.table)
 	flags := cmd.Flags()
 	flags.IntVar(&f.limit, "limit", 20, "how many rows to show, or to export if given; 0 for all")
 	flags.StringVar(&f.code, "code", "", "only rows with this reason, such as too_long")
 	flags.StringVar(&f.export, "export", "", "write the rows to this file: .csv or .jsonl")
 	flags.BoolVar(&f.replay, "replay", false, "write a job that loads the rows again")
-	cmd.PreRun = func(cmd *cobra.Command, _ []string) {
-		if (f.export != "" || f.replay) && !flags.Changed("limit") {
-			f.limit = 0
-		}
-	}
 	return cmd
 }
 
@@ -112,10 +115,22 @@ func (e *env) dirtyRows(ctx context.Context, run *client.Run, f *dirtyFlags) err
 func dirtyTable(shown *client.DirtyRows, anyCode bool) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s in %s\n", phrase.Plural(int(shown.Dirty), "dirty row"), shown.RunID)
+	header := ""
+	if len(shown.Tables) > 0 {
+		header = "TABLE\t"
+	}
+	if len(shown.Tables) > 1 {
+		tables := slices.SortedStableFunc(slices.Values(shown.Tables), func(a, b client.DirtyTable) int { return cmp.Compare(b.Dirty, a.Dirty) })
+		writeRows(&b, []string{"TABLE", "DIRTY"}, tables, shownTables, func(t client.DirtyTable) []string { return []string{t.Table, fmt.Sprint(t.Dirty)} }, jsonHasAll)
+		b.WriteByte('\n')
+	}
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	for i, r := range shown.Rows {
 		if i == 0 {
-			fmt.Fprintln(w, "SPLIT\tROW\tCOLUMN\tCODE\tCAUSE\tAS READ")
+			fmt.Fprintln(w, header+"SPLIT\tROW\tCOLUMN\tCODE\tCAUSE\tAS READ")
+		}
+		if header != "" {
+			fmt.Fprintf(w, "%s\t", oneLine(r.Table))
 		}
 		fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\n", r.Split, r.Position(), dashIfEmpty(oneLine(r.Column)), r.Code, shorten(oneLine(r.Cause), 80), shorten(asRead(&r), 120))
 	}

@@ -79,6 +79,7 @@ func (f *followFlags) addSubmitting(cmd *cobra.Command, noCheck *bool) {
 type findFlags struct {
 	client.FindOptions
 	stateDir string
+	table    string // only if the command has --table
 }
 
 func (f *findFlags) add(cmd *cobra.Command) {
@@ -91,5 +92,9 @@ func (e *env) find(cmd *cobra.Command, id string, f *findFlags) (*client.Run, er
 	if f.stateDir != "" {
 		f.Backend = client.Local
 	}
-	return e.client.Find(cmd.Context(), id, f.FindOptions)
+	run, err := e.client.Find(cmd.Context(), id, f.FindOptions)
+	if err == nil && f.table != "" {
+		run = run.WithTable(f.table)
+	}
+	return run, err
 }

@@ -46,5 +46,6 @@ are masked if you may read its run folder.`,
 	flags.BoolVar(&o.All, "all", false, "also print the files that YARN puts beside the logs")
 	flags.DurationVar(&o.Wait, "wait", 30*time.Second, "how long to wait for log aggregation")
 	where.add(cmd)
+	addTableFlag(cmd, &where.table)
 	return cmd
 }

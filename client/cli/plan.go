@@ -18,6 +18,7 @@ import (
 
 func newPlanCommand(e *env) *cobra.Command {
 	var flags jobFlags
+	var table string
 	cmd := &cobra.Command{
 		Use:     "plan JOB",
 		Aliases: []string{"explain"},
@@ -25,7 +26,10 @@ func newPlanCommand(e *env) *cobra.Command {
 		Long: `Asks the source and the target, and shows what the job would do: splits with their
 SQL, columns with their types on both sides, the files that appear and those that are
 replaced, containers and memory, and the settings with secrets masked. It changes
-nothing.`,
+nothing. If it prints FAIL, the exit code is not 0.
+
+With many tables it shows source, target and rows of each, all statements, and all
+that may be lost. --table NAME shows the whole plan of one table.`,
 		Example: "  weft plan orders.json -p bizdate=20260301",
 		GroupID: groupJob,
 		Args:    oneArg(jobName),
@@ -34,14 +38,15 @@ nothing.`,
 			if err != nil {
 				return err
 			}
-			p, err := e.client.Plan(cmd.Context(), j)
+			p, err := e.client.Plan(cmd.Context(), j.WithTable(table))
 			if err != nil {
 				return err
 			}
-			return e.print("plan", p, (*shownPlan)(p).text)
+			return exitWith(p.ExitCode, e.print("plan", p, (*shownPlan)(p).text))
 		},
 	}
 	flags.add(cmd)
+	addTableFlag(cmd, &table)
 	cmd.Flags().String("state-dir", "", "folder of the state of runs of weft run (~/.weft)")
 	return cmd
 }
@@ -62,7 +67,12 @@ func (p *shownPlan) text() string {
 	var b strings.Builder
 	s := p.Job.Setting
 	fmt.Fprintf(&b, "job         %s (%s): %s -> %s\n", p.Job.Name, p.Job.Dialect, p.Job.Reader.Plugin, p.Job.Writer.Plugin)
-	fmt.Fprintf(&b, "guarantee   %s: %s\n", p.Guarantee, p.Why)
+	if t := p.Job.Table; t != nil {
+		fmt.Fprintf(&b, "table       %s -> %s\n", oneLine(t.Name), oneLine(t.Target))
+	}
+	if p.Guarantee != "" { // it is unknown if no table can be planned
+		fmt.Fprintf(&b, "guarantee   %s: %s\n", p.Guarantee, p.Why)
+	}
 	fmt.Fprintf(&b, "consistency %s\n", consistencyText(s))
 	fmt.Fprintf(&b, "error limit %s\n", phrase.ErrorLimit(s.ErrorLimit))
 	if text := phrase.DirtyPlace(s.Dirty); text != "" {
@@ -83,6 +93,10 @@ func (p *shownPlan) text() string {
 		if n.Text != "" {
 			fmt.Fprintf(&b, "            weft %s: %s\n", n.Verb, n.Text)
 		}
+	}
+	if len(p.Tables) > 0 {
+		p.printTables(&b)
+		return b.String()
 	}
 	p.printColumns(&b)
 	p.printSplits(&b)

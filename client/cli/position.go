@@ -14,6 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
 // positionFlags are the flags of the commands below `weft position`.
@@ -22,6 +25,7 @@ type positionFlags struct {
 	stateDir string
 	cluster  bool
 	at       string
+	table    string
 }
 
 func newPositionCommand(e *env) *cobra.Command {
@@ -29,7 +33,9 @@ func newPositionCommand(e *env) *cobra.Command {
 		Use:   "position",
 		Short: "Show and set where incremental jobs continue",
 		Long: `An incremental job keeps a position: the newest value that it has read. weft run keeps its
-positions in --state-dir, weft submit in the staging folder of the cluster (--cluster).`,
+positions in --state-dir, weft submit in the staging folder of the cluster (--cluster).
+
+In a job with many tables each table has its own position. set and reset then need --table.`,
 		Example: "  weft position list\n  weft position show orders.json -p day=2026-03-01\n  weft position set orders.json --at 4711 --cluster",
 		GroupID: groupJob,
 		Args:    args(cobra.NoArgs),
@@ -43,8 +49,9 @@ positions in --state-dir, weft submit in the staging folder of the cluster (--cl
 			if err != nil {
 				return err
 			}
-			return e.listPositions(cmd.Context(), on, names)
+			return e.listPositions(cmd.Context(), on, names, f.table)
 		}}
+	addTableFlag(list, &f.table)
 	onJob := func(use, short, example string, do func(context.Context, client.Backend, *client.Job) error) *cobra.Command {
 		sub := &cobra.Command{Use: use, Short: short, Example: "  weft position " + example, Args: oneArg(jobName), RunE: func(cmd *cobra.Command, list []string) error {
 			if cmd.Name() == "set" && f.at == "" {
@@ -58,9 +65,10 @@ positions in --state-dir, weft submit in the staging folder of the cluster (--cl
 			if err != nil {
 				return err
 			}
-			return do(cmd.Context(), on, j)
+			return do(cmd.Context(), on, j.WithTable(f.table))
 		}}
 		f.addFileFlags(sub)
+		addTableFlag(sub, &f.table)
 		return sub
 	}
 	move := func(ctx context.Context, on client.Backend, j *client.Job) error {
@@ -87,22 +95,90 @@ func (f *positionFlags) backend(cmd *cobra.Command) (client.Backend, error) {
 	return client.YARN, nil
 }
 
-func (e *env) listPositions(ctx context.Context, on client.Backend, jobs []string) error {
+func (e *env) listPositions(ctx context.Context, on client.Backend, jobs []string, table string) error {
 	rows, err := e.client.Positions(ctx, on, jobs...)
+	if err == nil && table != "" {
+		rows = slices.DeleteFunc(rows, func(r client.Position) bool { return r.Table == "" })
+		rows, err = backend.SelectTables(rows, table, func(r client.Position) string { return r.Table })
+	}
 	if err != nil {
 		return err
 	}
 	if e.output == "json" {
 		return e.printJSON(map[string]any{"positions": rows})
 	}
-	cells := [][]string{{"JOB", "POSITION", "AT", "SET BY", "SOURCE", "CONDITION", "TARGET"}}
-	for _, r := range rows {
-		cells = append(cells, []string{r.Job, r.Position, r.Location, r.Run, r.Source, r.Condition, r.Target})
+	hasTables := slices.ContainsFunc(rows, func(r client.Position) bool { return r.Table != "" })
+	var cells [][]string
+	add := func(name, table string, rest ...string) {
+		row := []string{name}
+		if hasTables {
+			row = append(row, table)
+		}
+		cells = append(cells, append(row, rest...))
 	}
-	return e.printPositions("", cells)
+	add("JOB", "TABLE", "POSITION", "AT", "SET BY", "SOURCE", "CONDITION", "TARGET")
+	ofTables, omitted := map[string]int{}, 0
+	for _, r := range rows {
+		if r.Table == "" {
+			add(r.Job, "", r.Position, r.Location, r.Run, r.Source, r.Condition, r.Target)
+		} else if ofTables[r.Job]++; ofTables[r.Job] <= shownTables || table != "" {
+			add(r.Job, r.Table, r.Position, shorten(r.Location, 60), job.WithoutTableRuns(r.Run), shorten(r.Source, 60), r.Condition, r.Target)
+		} else {
+			omitted++
+		}
+	}
+	if err := e.printPositions("", cells); err != nil || omitted == 0 {
+		return err
+	}
+	return e.printText("positions", fmt.Sprintf("... and %d more of tables: --table '*' shows all\n", omitted))
+}
+
+// showPositionsOfTables shows where the next run of each table starts. It exits with the code of the first refusal.
+func (e *env) showPositionsOfTables(ctx context.Context, on client.Backend, j *client.Job) error {
+	list, err := e.client.PositionsOfTables(ctx, on, j)
+	if err != nil {
+		return err
+	}
+	code := errcode.ExitOK
+	var notes []tableNote
+	for _, h := range list {
+		if code = cmp.Or(code, h.ExitCode); h.ExitCode != errcode.ExitOK {
+			notes = append(notes, tableNote{table: h.Table, label: "refused  ", text: h.Message, hint: h.Hint})
+		}
+	}
+	if e.output == "json" {
+		return exitWith(code, e.printJSON(map[string]any{"job": j.Name, "exit_code": code, "tables": list}))
+	}
+	if len(list) == 1 && len(list[0].History) > 0 {
+		return e.printHistory(&list[0])
+	}
+	var b strings.Builder
+	list = slices.DeleteFunc(list, func(h client.PositionHistory) bool { return h.ExitCode != errcode.ExitOK })
+	writeRows(&b, []string{"TABLE", "NEXT RUN"}, list, shownTables, func(h client.PositionHistory) []string { return []string{h.Table, shorten(h.Message, 160)} }, jsonHasAll)
+	writeNotes(&b, notes, shownGroups, jsonHasAll)
+	return exitWith(code, e.printText("positions", b.String()))
+}
+
+// setPositionsOfTables also prints the changes that were made before an error.
+func (e *env) setPositionsOfTables(ctx context.Context, on client.Backend, j *client.Job, value string) error {
+	changes, err := e.client.SetPositionsOfTables(ctx, on, j, value)
+	var b strings.Builder
+	place := func(location string) string { return shorten(cmp.Or(location, "its start"), 60) }
+	writeRows(&b, []string{"TABLE", "POSITION", "WAS AT", "IS AT"}, changes, 0, func(p client.PositionChange) []string {
+		return []string{p.Table, p.Position, place(p.Previous), place(p.Location)}
+	}, "")
+	if err != nil {
+		e.say(b.String())
+		return err
+	}
+	b.WriteString("The next run reads all rows above these positions, even if the targets have them\n")
+	return e.print("positions", map[string]any{"job": j.Name, "tables": changes}, b.String)
 }
 
 func (e *env) showPosition(ctx context.Context, on client.Backend, j *client.Job) error {
+	if j.HasTables() {
+		return e.showPositionsOfTables(ctx, on, j)
+	}
 	start, err := e.client.PositionOf(ctx, on, j)
 	if err != nil {
 		return err
@@ -110,6 +186,10 @@ func (e *env) showPosition(ctx context.Context, on client.Backend, j *client.Job
 	if e.output == "json" {
 		return e.printJSON(start)
 	}
+	return e.printHistory(start)
+}
+
+func (e *env) printHistory(start *client.PositionHistory) error {
 	cells := [][]string{{"RUN", "PLANNED", "KIND", "AFTER", "UP TO", "ROWS", "TARGET", "VARIABLES"}}
 	for _, n := range start.History {
 		var planned string
@@ -120,12 +200,15 @@ func (e *env) showPosition(ctx context.Context, on client.Backend, j *client.Job
 		for _, name := range slices.Sorted(maps.Keys(n.Variables)) {
 			variables = append(variables, name+"="+n.Variables[name])
 		}
-		cells = append(cells, []string{n.Run, planned, string(n.Kind), n.From, n.Until, fmt.Sprint(n.Rows), n.Target.Name + n.Target.Partition, strings.Join(variables, " ")})
+		cells = append(cells, []string{job.WithoutTableRuns(n.Run), planned, string(n.Kind), n.From, n.Until, fmt.Sprint(n.Rows), n.Target.Name + n.Target.Partition, strings.Join(variables, " ")})
 	}
 	return e.printPositions(start.Message, cells)
 }
 
 func (e *env) setPosition(ctx context.Context, on client.Backend, j *client.Job, value string) error {
+	if j.HasTables() {
+		return e.setPositionsOfTables(ctx, on, j, value)
+	}
 	p, err := e.client.SetPosition(ctx, on, j, value)
 	if err != nil {
 		return err

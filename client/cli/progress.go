@@ -161,9 +161,16 @@ func progressLine(s client.Progress) string {
 	} else {
 		fmt.Fprintf(&b, " %.1f%%", s.Percent)
 	}
-	fmt.Fprintf(&b, "  splits %d/%d (%d running)  rows %s", s.SplitsDone, s.Splits, s.SplitsRunning, shortCount(s.RowsRead))
+	limit := ofLimit(s.DirtyLimit)
+	if s.Tables != nil {
+		limit = "" // each table has its own
+		fmt.Fprintf(&b, "  %s", tableProgress(s.Tables))
+	} else {
+		fmt.Fprintf(&b, "  splits %d/%d (%d running)", s.SplitsDone, s.Splits, s.SplitsRunning)
+	}
+	fmt.Fprintf(&b, "  rows %s", shortCount(s.RowsRead))
 	if s.RowsDirty > 0 {
-		fmt.Fprintf(&b, " (dirty %d%s)", s.RowsDirty, ofLimit(s.DirtyLimit))
+		fmt.Fprintf(&b, " (dirty %d%s)", s.RowsDirty, limit)
 	}
 	if s.Splits > s.SplitsDone && s.SplitsRunning == 0 && s.Containers == 0 {
 		fmt.Fprintf(&b, "  waiting for containers%s  attempt %d", reasonSuffix(s.Waiting), s.Attempt)
@@ -208,6 +215,11 @@ func (l *liveBlock) show(s client.Progress) {
 	const width = 30
 	full := int(max(s.Percent, 0) / 100 * width)
 	text := fmt.Sprintf("[%s%s]  %s\n%s\n", strings.Repeat("#", full), strings.Repeat(".", width-full), s.RunID, progressLine(s))
+	if s.Tables != nil {
+		for _, t := range s.Tables.Active[:min(len(s.Tables.Active), shownNames)] {
+			text += fmt.Sprintf("%s%s  rows %s\n", oneLine(t.Name), percentOf(t.Percent), shortCount(t.RowsRead))
+		}
+	}
 	text = wrapLines(string(appendEscaped(nil, []byte(text), false)), l.columns())
 	l.lines = strings.Count(text, "\n")
 	_, _ = io.WriteString(l.w, text) // progress is not worth ending a run for

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf16"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 )
 
@@ -43,6 +44,16 @@ func (e *env) printObject(value any) error {
 	lines, err := propertiesOf(value)
 	if err != nil {
 		return fmt.Errorf("print result: %w", err)
+	}
+	switch v := value.(type) {
+	case *client.Result:
+		if len(v.Tables) > 0 {
+			lines = append(lines, tableProperties(v.Tables)...)
+		}
+	case *client.Status:
+		if t := v.Tables; t != nil {
+			lines = append(lines, countProperties(t.Total, t.Succeeded, t.Failed)...)
+		}
 	}
 	return e.printProperties(lines)
 }

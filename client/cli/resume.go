@@ -33,7 +33,10 @@ for it; if it has succeeded, its result is printed. If a password has changed, u
 weft submit JOB --run-id RUN, which takes the new one.
 
 With --from-scratch the run starts again from the beginning, under the same id. weft
-removes what this run has written to its target, and nothing else.`,
+removes what this run has written to its target, and nothing else.
+
+A run with many tables continues with those that have not succeeded, also with
+--from-scratch. --table limits --from-scratch and --accept-deleted to some of them.`,
 		Example: "  weft resume orders-2026-03-01\n  weft resume orders-2026-03-01 --error-limit 500",
 		GroupID: groupRun,
 		Args:    oneArg(runName),
@@ -59,6 +62,7 @@ removes what this run has written to its target, and nothing else.`,
 	}
 	flags := cmd.Flags()
 	f.find.add(cmd)
+	addTableFlag(cmd, &f.find.table)
 	f.follow.addSubmitting(cmd, &f.NoCheck)
 	flags.StringVar(&f.errorLimit, "error-limit", "", "new error limit for the whole run: N rows, or N% of the rows read")
 	flags.IntVar(&f.MemoryMiB, "memory", 0, "new size of each container in MiB")
@@ -70,6 +74,9 @@ removes what this run has written to its target, and nothing else.`,
 
 // parse reads the flags that change settings of the run.
 func (f *resumeFlags) parse(cmd *cobra.Command) error {
+	if f.find.table != "" && !f.FromScratch && !f.AcceptDeleted {
+		return usage(cmd, errors.New("--table needs --from-scratch or --accept-deleted: a run always continues with all its unfinished tables"))
+	}
 	if f.MemoryMiB < 0 || f.MemoryMiB == 0 && cmd.Flags().Changed("memory") {
 		return usage(cmd, fmt.Errorf("--memory %d: want MiB", f.MemoryMiB))
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
 func newStatusCommand(e *env) *cobra.Command {
@@ -25,7 +27,10 @@ is 0. For a run that has ended it prints the same result as weft submit or weft 
 with the same exit code.
 
 With --watch it shows progress until the run has ended. Ctrl-C ends only the display,
-not the run.`,
+not the run.
+
+With --table it shows some tables of a run with many tables, also while that is active.
+The exit code is then that of the first of them that has failed.`,
 		Example: "  weft status orders-2026-03-01\n  weft status application_1741000000000_0042 --watch -o json",
 		GroupID: groupRun,
 		Args:    oneArg(runName),
@@ -33,9 +38,16 @@ not the run.`,
 			if err := checkProgressMode(progress); err != nil {
 				return err
 			}
+			_, _, isTable := job.CutTableRun(list[0])
+			if isTable = isTable || where.table != ""; isTable && watched {
+				return usage(cmd, errors.New("--watch shows the whole run, and no single table"))
+			}
 			run, err := e.find(cmd, list[0], &where)
 			if err != nil {
 				return err
+			}
+			if isTable {
+				return e.showTables(cmd.Context(), run)
 			}
 			if watched {
 				result, err := e.wait(cmd.Context(), run, progress, false)
@@ -57,6 +69,7 @@ not the run.`,
 	cmd.Flags().BoolVarP(&watched, "watch", "w", false, "show progress until the run has ended")
 	cmd.Flags().StringVar(&progress, "progress", "auto", "with --watch: progress on standard error: auto, json or none")
 	where.add(cmd)
+	addTableFlag(cmd, &where.table)
 	return cmd
 }
 
@@ -84,6 +97,13 @@ func statusText(l *client.Status) string {
 		fmt.Fprintf(&b, "page        %s\n", l.TrackingURL)
 	}
 	splitTable(&b, l.Detail)
+	if l.Tables != nil && len(l.Tables.Active) > 0 {
+		b.WriteByte('\n')
+		writeActiveTables(&b, l.Tables, shownTables)
+	}
+	if l.Tables != nil && l.Tables.Failed > 0 {
+		fmt.Fprintf(&b, "weft status %s --table '*' shows why tables have failed\n", l.RunID)
+	}
 	return b.String()
 }
 

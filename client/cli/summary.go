@@ -78,6 +78,9 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	var b strings.Builder
 	took := time.Duration(r.DurationMillis) * time.Millisecond
 	fmt.Fprintf(&b, "%s  %s in %s\n", r.State, r.RunID, took)
+	if len(r.Tables) > 0 {
+		fmt.Fprintf(&b, "tables     %s\n", tableCounts(r.Tables))
+	}
 	writeCounts(&b, r, took)
 	if r.Range != nil {
 		fmt.Fprintf(&b, "range      %s\n", escapeLineFeeds(r.Range.String()))
@@ -94,11 +97,17 @@ func writeSummary(w io.Writer, r *job.Result) error {
 	writeDirty(&b, r)
 	writeAdjusted(&b, r)
 	for i, output := range r.Outputs {
+		if len(r.Tables) > 0 { // their list names the targets
+			break
+		}
 		if i == maxOutputs {
 			fmt.Fprintf(&b, "           ... and %d more\n", len(r.Outputs)-maxOutputs)
 			break
 		}
 		fmt.Fprintf(&b, "output     %s\n", escapeLineFeeds(output))
+	}
+	if len(r.Tables) > 0 {
+		writeTables(&b, r.RunID, r.Tables, shownTables)
 	}
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("print summary: %w", err)
@@ -136,6 +145,9 @@ const maxAdjusted = 10
 
 // writeAdjusted says which values were changed to fit their columns.
 func writeAdjusted(b *strings.Builder, r *job.Result) {
+	if r.AdjustedValues > 0 && len(r.Tables) > 0 {
+		fmt.Fprintf(b, "adjusted   %s: weft status %s --table NAME shows those of a table\n", phrase.Plural(int(r.AdjustedValues), "value"), r.RunID)
+	}
 	for i, a := range r.Adjusted {
 		if i == maxAdjusted {
 			fmt.Fprintf(b, "           ... and %d more changes (-o json names them)\n", len(r.Adjusted)-i)

@@ -2,11 +2,14 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/internal/engine/verify"
 )
 
 func newVerifyCommand(e *env) *cobra.Command {
@@ -21,7 +24,9 @@ source again and shows up to 20 rows that are on one side only. It changes nothi
 The exit code is 4 if anything differs. It is 1 if nothing differs but the run has not
 succeeded: then only the rows accepted so far were compared. weft verify needs the run
 folder, which weft clean removes, and the hashes, which a job with "verify": "off"
-does not keep.`,
+does not keep.
+
+With many tables it compares all of them, and the exit code is 4 if one differs.`,
 		Example: "  weft verify orders-2026-03-01",
 		GroupID: groupRun,
 		Args:    oneArg(runName),
@@ -38,6 +43,7 @@ does not keep.`,
 		},
 	}
 	where.add(cmd)
+	addTableFlag(cmd, &where.table)
 	return cmd
 }
 
@@ -47,17 +53,55 @@ func verificationText(v *client.Verification) string {
 	if v.State == "incomplete" {
 		fmt.Fprintf(&b, "these rows are correct, but the run has not succeeded and others are missing: weft resume %s\n", v.RunID)
 	}
-	for _, m := range v.Mismatches {
-		fmt.Fprintf(&b, "%s: %d rows written, %d found", m.Part, m.Written, m.Found)
+	writeMismatches(&b, "", v.Mismatches)
+	if len(v.Tables) > 0 {
+		writeVerifiedTables(&b, v.Tables)
+	}
+	return b.String()
+}
+
+// writeVerifiedTables counts the tables, and shows those that are not verified.
+func writeVerifiedTables(b *strings.Builder, tables []client.TableVerification) {
+	byState := map[string][]client.TableVerification{}
+	for _, t := range tables {
+		byState[t.State] = append(byState[t.State], t)
+	}
+	var counts []string
+	for _, state := range []string{"verified", "mismatch", "unverified", "incomplete"} {
+		if n := len(byState[state]); n > 0 {
+			counts = append(counts, fmt.Sprintf("%d %s", n, state))
+		}
+	}
+	fmt.Fprintf(b, "%s: %s\n", phrase.Plural(len(tables), "table"), strings.Join(counts, ", "))
+	others := slices.Concat(byState["mismatch"], byState["unverified"], byState["incomplete"])
+	writeRows(b, []string{"TABLE", "TARGET", "STATE", "FOUND"}, others, shownTables, func(t client.TableVerification) []string {
+		return []string{t.Table, t.Target, t.State, fmt.Sprint(t.Rows)}
+	}, jsonHasAll)
+	for i, t := range byState["mismatch"] {
+		if i == shownNames {
+			fmt.Fprintf(b, "... and the rows of %s: %s\n", phrase.Plural(len(byState["mismatch"])-i, "more table"), jsonHasAll)
+			break
+		}
+		writeMismatches(b, "table "+oneLine(t.Table)+", ", t.Mismatches)
+	}
+	var notes []tableNote
+	for _, t := range byState["unverified"] {
+		notes = append(notes, tableNote{table: t.Table, target: t.Target, label: "unverified ", text: t.Cause, hint: t.Hint})
+	}
+	writeNotes(b, notes, shownGroups, jsonHasAll)
+}
+
+func writeMismatches(b *strings.Builder, prefix string, list []verify.Mismatch) {
+	for _, m := range list {
+		fmt.Fprintf(b, "%s%s: %d rows written, %d found", prefix, m.Part, m.Written, m.Found)
 		for _, more := range []string{m.Cause, m.Unexplained} {
 			if more != "" {
-				fmt.Fprintf(&b, "; %s", more)
+				fmt.Fprintf(b, "; %s", more)
 			}
 		}
 		b.WriteByte('\n')
 		for _, row := range m.Rows {
-			fmt.Fprintf(&b, "  only in the %s: %s\n", row.In, row.Row)
+			fmt.Fprintf(b, "  only in the %s: %s\n", row.In, row.Row)
 		}
 	}
-	return b.String()
 }

@@ -30,6 +30,8 @@ type Checks struct {
 	RunID string
 	// Earlier says when the runs were planned that had this id and succeeded.
 	Earlier []time.Time
+	// Tables is the list of a run with many tables, if that has one already.
+	Tables  []job.Table
 	Results []CheckResult
 }
 

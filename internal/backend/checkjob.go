@@ -18,10 +18,11 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// CheckPlugins checks source, target and plan, as `weft check --connect` does.
+// CheckPlugins checks source, target and plan, as `weft check --connect` does. Of a job with many tables it
+// checks only the rules and the connections; see CheckTables.
 func (c *Checks) CheckPlugins(ctx context.Context, open *job.Spec) error {
 	c.CheckEnds(ctx, open)
-	if !c.Failed() {
+	if !c.Failed() && !open.HasTables() {
 		c.checkPlan(ctx, open)
 	}
 	return ctx.Err()
@@ -29,12 +30,21 @@ func (c *Checks) CheckPlugins(ctx context.Context, open *job.Spec) error {
 
 // CheckEnds checks the source, the target and the place of dirty rows.
 func (c *Checks) CheckEnds(ctx context.Context, open *job.Spec) {
+	if open.HasTables() {
+		c.checkConnections(ctx, open)
+	} else {
+		c.checkSides(ctx, open)
+	}
+	c.checkDirtyTable(ctx, open)
+}
+
+// checkSides checks the reader and the writer of one table.
+func (c *Checks) checkSides(ctx context.Context, open *job.Spec) {
 	run := cmp.Or(c.RunID, "check")
 	c.checkPlugin(ctx, "reader", open, func() (io.Closer, error) { return open.NewReader(c.Registry, run, nil, c.Log) })
 	c.checkPlugin(ctx, "writer", open, func() (io.Closer, error) {
 		return open.NewWriter(c.Registry, run, &job.Plan{Earlier: c.Earlier}, c.Log)
 	})
-	c.checkDirtyTable(ctx, open)
 }
 
 // checkPlugin creates a reader or writer and runs its checks.
@@ -89,6 +99,10 @@ func (c *Checks) addDifferences(dialect plugins.Dialect, plan *job.Plan) {
 // of a relative path, which means another file in every container.
 func (c *Checks) CheckLocalFiles(open *job.Spec, relative plugins.Severity) {
 	const subject = "files"
+	if open.HasTables() {
+		c.checkLocalFilesOfRules(open, relative)
+		return
+	}
 	reader, err := open.NewReader(c.Registry, "check", nil, c.Log)
 	if err != nil {
 		c.AddFailure(subject, err)

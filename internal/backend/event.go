@@ -34,7 +34,7 @@ const (
 
 func (s *Session) notify(e Event) {
 	if s.Notify != nil {
-		e.Run = s.Run
+		e.Run = job.WithoutTableRuns(s.Run)
 		s.Notify(e)
 	}
 }

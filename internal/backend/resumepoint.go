@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"strings"
+	"sync/atomic"
 
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -17,7 +18,7 @@ import (
 func (s *Session) ReportResumePoint(ctx context.Context, l *Launch) (err error) {
 	text := "starts from scratch: it is new"
 	if !l.Fresh {
-		if text, err = resumePoint(ctx, l.Folder); err != nil {
+		if text, err = resumePoint(ctx, l.Folder, l.Run); err != nil {
 			return err
 		}
 	}
@@ -29,10 +30,15 @@ func (s *Session) ReportResumePoint(ctx context.Context, l *Launch) (err error) 
 const maxNamedSplits = 3
 
 // resumePoint describes where a run continues, from its stored state.
-func resumePoint(ctx context.Context, folder checkpoint.Folder) (string, error) {
+func resumePoint(ctx context.Context, folder checkpoint.Folder, run string) (string, error) {
 	state, err := checkpoint.ReadState(ctx, folder)
 	if err != nil {
 		return "", err
+	}
+	if list, err := StoredTables(ctx, folder); err != nil {
+		return "", err
+	} else if len(list) > 0 {
+		return tablesSoFar(ctx, folder, run, list)
 	}
 	plan, err := folder.Plan(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -48,6 +54,23 @@ func resumePoint(ctx context.Context, folder checkpoint.Folder) (string, error) 
 		return "", err
 	}
 	return acceptedSoFar(plan, state), nil
+}
+
+// tablesSoFar says how far a run with many tables had got.
+func tablesSoFar(ctx context.Context, folder checkpoint.Folder, run string, list []job.Table) (string, error) {
+	var done, rows atomic.Int64
+	err := EachTable(ctx, list, func(ctx context.Context, _ int, t job.Table) error {
+		if r := ResultOfTable(ctx, folder, run, t, job.StateRunning); r.State == job.StateSucceeded {
+			done.Add(1)
+		} else {
+			rows.Add(r.RowsRead)
+		}
+		return nil
+	})
+	if done.Load()+rows.Load() == 0 {
+		return "starts from scratch: no table is done, and no rows had been accepted", err
+	}
+	return fmt.Sprintf("resumes: %d of %s done, %d rows of the others accepted", done.Load(), phrase.Plural(len(list), "table"), rows.Load()), err
 }
 
 // acceptedSoFar says how far the run had got.

@@ -81,7 +81,14 @@ func AddJournalCounts(ctx context.Context, folder checkpoint.Folder, r *job.Resu
 	}
 	plan, err := folder.Plan(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
-		return // nothing was moved yet
+		var list []job.Table
+		if list, err = StoredTables(ctx, folder); len(list) > 0 {
+			r.MasterAttempts = state.Generations
+			addTableCounts(ctx, folder, list, r)
+		}
+		if err == nil {
+			return // without a list nothing was moved yet
+		}
 	}
 	if err != nil {
 		r.Uncounted = err.Error()

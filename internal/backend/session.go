@@ -80,6 +80,7 @@ type Session struct {
 	Files    *hadoop.FileSystems
 	Registry *plugins.Registry
 	Log      *slog.Logger
+	pool     *plugins.Pool
 }
 
 // NewSession returns a session that has not logged in yet. The names of the plugins must be unique.
@@ -94,13 +95,22 @@ func (s Session) Fork() *Session {
 	s.Files = hadoop.NewFileSystems(s.Getenv, s.Login)
 	s.Files.UseHiveServer(s.Site.Hive.JDBCURL)
 	s.Registry, _ = plugins.NewRegistry(s.AllPlugins(s.Files)...) // it only refuses a name that is taken twice
-	s.Log = s.NewLog(slog.LevelInfo)
+	s.Log, s.pool = s.NewLog(slog.LevelInfo), new(plugins.Pool)
+	return &s
+}
+
+// ForTable returns the session for one table of its job. It shares the connections, and is not closed.
+func (s Session) ForTable(t job.Table) *Session {
+	s.Log = s.NewLog(slog.LevelWarn).With("table", t.Name)
+	if s.Run != "" {
+		s.Run = job.TableRun(s.Run, t.Name)
+	}
 	return &s
 }
 
 // Close ends the connections. A failure is only a warning: it must not hide a run that has started or succeeded.
 func (s *Session) Close() {
-	if err := s.Files.Close(); err != nil {
+	if err := errors.Join(s.pool.Close(), s.Files.Close()); err != nil {
 		s.Log.Warn("connections were not closed", "err", err)
 	}
 }

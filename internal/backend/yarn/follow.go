@@ -11,7 +11,6 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
@@ -180,16 +179,8 @@ func (b *Backend) awaitMasterGone(ctx context.Context, master *masterClient) {
 
 // restoreTarget undoes the target's settings for the load, in place of an ApplicationMaster that
 // has died. YARN gives a killed one only 250 ms.
-func (b *Backend) restoreTarget(ctx context.Context, f *clusterRun) (failed error) {
-	open, err := b.session.StoredSpec(ctx, f.folder, f.run)
-	if err == nil {
-		err = b.session.WithTarget(ctx, open, f.run, time.Time{}, func(ctx context.Context, writer plugins.Writer) error {
-			if target, ok := plugins.As[plugins.SettingsRestorer](writer); ok {
-				failed = target.Restore(ctx)
-			}
-			return nil
-		})
-	}
+func (b *Backend) restoreTarget(ctx context.Context, f *clusterRun) error {
+	failed, err := b.session.RestoreTargets(ctx, f.folder, f.run)
 	if err != nil { // such as the run of another user; most targets have nothing to restore
 		b.session.Log.Debug("the target of the run is not known", "run", f.run, "err", err)
 	}

@@ -27,6 +27,8 @@ const (
 
 // Row is one dirty row in a file.
 type Row struct {
+	// Table is the table of a run with many tables. It is not stored: the client adds it.
+	Table string `json:"table,omitempty"`
 	// Split and Unit are the split and the unit of the row. Row counts the rows that were
 	// read for the unit, from 0.
 	Split int   `json:"split"`

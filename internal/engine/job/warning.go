@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
 
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -17,7 +19,24 @@ type Warning struct {
 	Subject string `json:"subject"`
 	Message string `json:"message"`
 	Hint    string `json:"hint,omitempty"`
+	// Table is the table that it is about, in a job with many tables.
+	Table string `json:"table,omitempty"`
 }
+
+// KindOf returns a text about a table without what differs between tables: the words of its names, the id of its
+// run, and all numbers.
+func KindOf(text string, names ...string) string {
+	words := func(text string) []string {
+		return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) })
+	}
+	own := words(strings.Join(names, " "))
+	return strings.Join(slices.DeleteFunc(words(WithoutTableRuns(text)), func(word string) bool { return slices.Contains(own, word) }), " ")
+}
+
+var tableRunHash = lazyregexp.New(tableMark + `[a-z2-7]{10}\b`)
+
+// WithoutTableRuns returns a text in which the id of each table's run is replaced by that of its parent.
+func WithoutTableRuns(text string) string { return tableRunHash().ReplaceAllString(text, "") }
 
 // SubjectLog is the subject of warnings that come from the log.
 const SubjectLog = "weft"
@@ -36,12 +55,22 @@ const (
 	maxEventBytes    = 4 << 10
 )
 
+// Thousands of tables may have one warning, so only the first are kept. moreTables stands for the others.
+const (
+	maxTablesOfAKind = 3
+	maxTableWarnings = 100
+)
+
+var moreTables = Warning{Subject: "tables", Message: "more tables have warnings, which are left out here",
+	Hint: "weft logs RUN has those of a run, and weft check JOB --connect lists those of the job"}
+
 // Warnings collects warnings, each once. It is safe for concurrent use. The zero value is ready to use.
 type Warnings struct {
 	mu     sync.Mutex
 	list   []Warning
 	known  map[Warning]bool
 	events map[string]int // by kind
+	tables int            // warnings about a table
 }
 
 // Add keeps a warning, and reports whether it is new. An event is not new if an earlier warning contains
@@ -55,7 +84,17 @@ func (l *Warnings) Add(w Warning) (isNew bool) {
 	if l.known[w] {
 		return false
 	}
-	if w.Subject == SubjectLog {
+	if w.Table != "" {
+		kind := "table " + KindOf(w.Message, w.Table)
+		if l.tables == maxTableWarnings || l.events[kind] == maxTablesOfAKind {
+			if !l.known[moreTables] {
+				l.known[moreTables], l.list = true, append(l.list, moreTables)
+			}
+			return false
+		}
+		l.events[kind]++
+		l.tables++
+	} else if w.Subject == SubjectLog {
 		if slices.ContainsFunc(l.list, func(old Warning) bool { return strings.Contains(old.Message, w.Message) }) {
 			return false
 		}
@@ -81,6 +120,8 @@ func (l *Warnings) List() []Warning {
 type WarningHandler struct {
 	Level slog.Level
 	Found func(slog.Level, Warning)
+
+	table string
 }
 
 // Handler returns a handler that adds the warnings and errors of a log.
@@ -93,7 +134,7 @@ func (h WarningHandler) Enabled(_ context.Context, level slog.Level) bool { retu
 
 // Handle implements slog.Handler.
 func (h WarningHandler) Handle(_ context.Context, r slog.Record) error {
-	w := Warning{Subject: SubjectLog, Message: r.Message}
+	w := Warning{Subject: SubjectLog, Message: r.Message, Table: h.table}
 	var details []string
 	for a := range r.Attrs {
 		switch text := a.Value.Resolve().String(); {
@@ -119,8 +160,15 @@ func (h WarningHandler) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// WithAttrs implements slog.Handler. It drops the attributes, which only tell the lines of a log apart.
-func (h WarningHandler) WithAttrs([]slog.Attr) slog.Handler { return h }
+// WithAttrs implements slog.Handler. It keeps only "table": the others only tell the lines of a log apart.
+func (h WarningHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	for _, a := range attrs {
+		if a.Key == "table" {
+			h.table = a.Value.String()
+		}
+	}
+	return h
+}
 
 // WithGroup implements slog.Handler.
 func (h WarningHandler) WithGroup(string) slog.Handler { return h }

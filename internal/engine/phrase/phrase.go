@@ -18,6 +18,14 @@ func Plural(n int, thing string) string {
 	return fmt.Sprintf("%d %ss", n, thing)
 }
 
+// Share counts some of all things: "2 of 3 tables", or "3 tables" if they are all.
+func Share(n, all int, thing string) string {
+	if n == all {
+		return Plural(n, thing)
+	}
+	return fmt.Sprintf("%d of %s", n, Plural(all, thing))
+}
+
 // Values says what becomes of values that do not fit their column.
 func Values(dialect plugins.Dialect) string {
 	tool := map[plugins.Dialect]string{plugins.DialectFlinkX: "FlinkX", plugins.DialectDataX: "DataX"}[dialect]

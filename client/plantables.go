@@ -1,0 +1,113 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// TablePlan is what a job would do with one of its many tables. Rows is an estimate, or -1. Remarks has those about
+// its columns and its target that are not OK, and says why the table cannot be planned. For its columns and splits,
+// plan the job with only this table; see [Job.WithTable].
+type TablePlan struct {
+	Table     string            `json:"table"`
+	Sources   []string          `json:"sources"`
+	Target    string            `json:"target"`
+	Rows      int64             `json:"rows"`
+	Columns   int               `json:"columns"`
+	Splits    int               `json:"splits"`
+	Until     string            `json:"until,omitempty"`
+	Begins    []StartPosition   `json:"positions,omitempty"`
+	Guarantee plugins.Guarantee `json:"guarantee,omitempty"`
+	DDL       []string          `json:"ddl,omitempty"`
+	Remarks   []Remark          `json:"remarks"`
+	ExitCode  int               `json:"exit_code"`
+}
+
+// planTables plans the selected tables of a job. If the pattern selects one, it returns the whole plan of that table.
+func (op *operation) planTables(ctx context.Context, spec, open *job.Spec, pattern string) (*Plan, error) {
+	list, err := op.tablesOfJob(ctx, open, pattern)
+	if err != nil {
+		return nil, err
+	}
+	if pattern != "" && len(list) == 1 {
+		p, err := op.planTable(ctx, open, list[0])
+		if err == nil {
+			spec, err = spec.ForTable(list[0])
+		}
+		if err != nil {
+			return nil, err
+		}
+		p.Job = (*Spec)(spec.Masked())
+		return p, nil
+	}
+	all := &Plan{Job: (*Spec)(spec.Masked()), Size: plan.SizeOf(open.Setting, open.Setting.Channel), Values: phrase.Values(open.Dialect),
+		Columns: []plugins.Column{}, Targets: []plugins.Column{}, Splits: []PlannedSplit{}, Remarks: []Remark{}, Target: []Remark{},
+		Why: "each table commits alone", Tables: make([]TablePlan, len(list))}
+	err = backend.EachTable(ctx, list, func(ctx context.Context, i int, t job.Table) error {
+		all.Tables[i] = op.summarizePlan(ctx, open, t)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, level := range []plugins.Guarantee{plugins.ExactlyOnce, plugins.EffectivelyOnce, plugins.AtLeastOnce} { // the weakest counts
+		if slices.ContainsFunc(all.Tables, func(t TablePlan) bool { return t.Guarantee == level }) {
+			all.Guarantee = level
+		}
+	}
+	for _, t := range all.Tables {
+		all.ExitCode = cmp.Or(all.ExitCode, t.ExitCode)
+	}
+	return all, nil
+}
+
+func (op *operation) planTable(ctx context.Context, open *job.Spec, t job.Table) (*Plan, error) {
+	op, one, err := op.forTable(open, t)
+	if err != nil {
+		return nil, err
+	}
+	return op.makePlan(ctx, one)
+}
+
+func (op *operation) summarizePlan(ctx context.Context, open *job.Spec, t job.Table) TablePlan {
+	short := TablePlan{Table: t.Name, Sources: []string{}, Target: t.Target, Rows: t.Rows()}
+	for _, source := range t.Sources {
+		if source.Schema != "" {
+			source.Name = source.Schema + "." + source.Name
+		}
+		short.Sources = append(short.Sources, source.Name)
+	}
+	p, err := op.planTable(ctx, open, t)
+	if err != nil {
+		report := errcode.ReportOf(err)
+		short.Remarks, short.ExitCode = op.remarksOf([]plugins.Finding{{Severity: plugins.Fail, Text: report.Message, Hint: report.Hint}}), report.Exit
+		return short
+	}
+	short.Columns, short.Splits, short.Until, short.Guarantee, short.ExitCode = len(p.Columns), len(p.Splits), p.Until, p.Guarantee, p.ExitCode
+	short.DDL = p.DDL
+	if short.Rows < 0 && !slices.ContainsFunc(p.Splits, func(s PlannedSplit) bool { return s.Rows < 0 }) {
+		short.Rows = 0
+		for _, s := range p.Splits {
+			short.Rows += s.Rows
+		}
+	}
+	for _, b := range p.Begins {
+		b.start = nil // it has the whole history
+		short.Begins = append(short.Begins, b)
+	}
+	short.Remarks = []Remark{}
+	for _, r := range slices.Concat(p.Remarks, p.Target) {
+		if r.Grade != plugins.OK.String() && !slices.Contains(short.Remarks, r) {
+			short.Remarks = append(short.Remarks, r)
+		}
+	}
+	return short
+}

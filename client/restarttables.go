@@ -1,0 +1,353 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A run with many tables starts again in three steps, and each of them may be repeated after a crash:
+//
+//	check every table           nothing is changed if one refuses
+//	restart the tables          in their own folders, so that their generations go on counting
+//	restart the run itself      that moves its list aside; the new list is stored last
+
+// tableStep is what a new start does to one table.
+type tableStep int
+
+const (
+	keepTable    tableStep = iota // it has not begun, continues, or stays as it has succeeded
+	repeatTable                   // it has succeeded, and runs again
+	discardTable                  // it is unfinished, and loses its output
+)
+
+// tableProgress says how far the run of a table has got.
+type tableProgress struct{ begun, committing, succeeded bool }
+
+func progressOfTable(ctx context.Context, folder checkpoint.Folder) (p tableProgress, _ error) {
+	if _, err := folder.Began(ctx); err != nil {
+		return p, backend.IgnoreMissing(err)
+	}
+	result, err := folder.Result(ctx)
+	if backend.IgnoreMissing(err) != nil && !errors.Is(err, checkpoint.ErrCorrupt) {
+		return p, err
+	}
+	p.begun, p.succeeded = true, err == nil && result.State == job.StateSucceeded
+	if !p.succeeded {
+		_, err = folder.Commit(ctx)
+		p.committing = err == nil
+	}
+	return p, backend.IgnoreMissing(err)
+}
+
+// tableStarts is the new start of the tables of a run.
+type tableStarts struct {
+	*newStart
+	// old has the stored list by name, and list is the new one. touched adds the tables that it drops.
+	old           map[string]job.Table
+	list, touched []job.Table
+	// steps belong to touched.
+	steps []tableStep
+}
+
+// checkTables lists the tables of the new job, and decides what happens to each. again says that --again was given.
+func (n *newStart) checkTables(ctx context.Context, changed, again bool) error {
+	if n.stored.HasTables() != n.open.HasTables() {
+		problem := errcode.New(errcode.Running, "run "+n.run, errors.New(`a run cannot change between one table and "tables"`))
+		problem.Hint = "nothing was changed; take a new --run-id"
+		return problem
+	}
+	old, err := backend.StoredTables(ctx, n.folder())
+	if err != nil {
+		return err
+	}
+	s := &tableStarts{newStart: n, old: make(map[string]job.Table, len(old))}
+	if s.list, err = n.op.ListTables(ctx, n.open); err != nil {
+		return err
+	}
+	s.touched = slices.Clone(s.list)
+	for _, t := range old {
+		s.old[t.Name] = t
+		if _, stays := slices.BinarySearchFunc(s.list, t, func(a, b job.Table) int { return strings.Compare(a.Name, b.Name) }); !stays {
+			s.touched = append(s.touched, t)
+		}
+	}
+	s.steps, n.tables = make([]tableStep, len(s.touched)), s
+	return backend.EachTable(ctx, s.touched, func(ctx context.Context, i int, t job.Table) (err error) {
+		progress, err := progressOfTable(ctx, n.root.Run(job.TableRun(n.run, t.Name)))
+		switch {
+		case err != nil || !progress.begun:
+		case i >= len(s.list):
+			s.steps[i], err = s.checkDropped(ctx, t, progress)
+		default:
+			s.steps[i], err = s.checkTable(ctx, &s.list[i], progress, changed, again)
+		}
+		return err
+	})
+}
+
+// startOf returns the new start of one table. Its stored job is the new one if the old list lacks the table.
+func (s *tableStarts) startOf(t job.Table, isDropped bool) (_ *newStart, err error) {
+	n := &newStart{root: s.root, run: job.TableRun(s.run, t.Name)}
+	if !isDropped {
+		if n.op, n.open, err = s.op.forTable(s.open, t); err != nil {
+			return nil, err
+		}
+	}
+	n.stored = n.open
+	if old, ok := s.old[t.Name]; ok && (old.Refusal == "" || isDropped) {
+		n.op, n.stored, err = s.op.forTable(s.stored, old)
+	}
+	return n, err
+}
+
+// checkTable decides about a table of the new list that has begun.
+func (s *tableStarts) checkTable(ctx context.Context, t *job.Table, progress tableProgress, jobChanged, again bool) (tableStep, error) {
+	n, err := s.startOf(*t, false)
+	if err != nil {
+		return 0, err
+	}
+	old, wasListed := s.old[t.Name]
+	changed := !wasListed || jobChanged && !sameJob(n.stored, n.open)
+	switch {
+	case progress.committing && changed:
+		return 0, checkpoint.ErrCommitBegun
+	case !progress.succeeded && (changed || s.succeeded):
+		return discardTable, n.op.checkFromScratch(ctx, n.folder(), n.run, n.stored)
+	case !changed && !s.succeeded:
+		t.Listed = old.Listed // its rows keep the time of their run
+		return keepTable, nil
+	case !again:
+		problem := errcode.New(errcode.Running, "", errors.New("it has succeeded, and its settings have changed since"))
+		problem.Hint = "nothing was changed; add --again KEY to move such tables again"
+		return 0, problem
+	}
+	err = n.checkAgain(ctx, changed)
+	if problem, ok := errors.AsType[*errcode.Error](err); ok && problem.Code == errcode.Checkpoint {
+		problem.Hint = "nothing was changed; empty the targets of such tables, or let their writeMode replace the rows. " +
+			"--accept-deleted says that you have removed the rows of this run from ALL tables, also from the incremental ones"
+	}
+	return repeatTable, err
+}
+
+// checkDropped decides about a table that has begun, and that the new list lacks.
+func (s *tableStarts) checkDropped(ctx context.Context, t job.Table, progress tableProgress) (tableStep, error) {
+	if progress.succeeded || t.Refusal != "" {
+		return keepTable, nil
+	}
+	n, err := s.startOf(t, true)
+	if err != nil {
+		return 0, err
+	}
+	if progress.committing {
+		return 0, checkpoint.ErrCommitBegun
+	}
+	kept, err := n.op.keptRows(ctx, n.folder(), n.run, n.stored)
+	if err != nil { // the user may leave the table out because its target is broken
+		kept = "what it has written"
+	}
+	if kept == "" {
+		return discardTable, nil
+	}
+	n.op.Log.Warn("the job no longer has this unfinished table, and its target keeps "+kept, "subject", "tables")
+	return keepTable, ctx.Err()
+}
+
+// restart carries out the steps, and moves the state of the run itself aside.
+func (s *tableStarts) restart(ctx context.Context) (aside string, err error) {
+	flag := "--accept-changed"
+	if s.succeeded {
+		flag = "--again"
+	}
+	var restarted atomic.Int64
+	err = backend.EachTable(ctx, s.touched, func(ctx context.Context, i int, t job.Table) error {
+		if s.steps[i] == keepTable {
+			return nil
+		}
+		restarted.Add(1)
+		n, err := s.startOf(t, i >= len(s.list))
+		if err != nil {
+			return err
+		}
+		if s.steps[i] == discardTable {
+			_, err = n.op.startOver(ctx, n.folder(), n.run, n.stored, flag)
+			return err
+		}
+		return n.repeatTable(ctx)
+	})
+	if err != nil {
+		return "", err
+	}
+	if s.succeeded {
+		aside, err = checkpoint.StartAgain(ctx, s.folder(), "weft "+flag)
+	} else {
+		aside, err = checkpoint.StartOver(ctx, s.folder(), "weft "+flag, forgetNothing)
+	}
+	if err != nil {
+		return "", fmt.Errorf("begin run %s again: %w", s.run, err)
+	}
+	s.op.Step("run %s has %s now; as %s says, the earlier state of %s was moved aside", s.run, phrase.Plural(len(s.list), "table"), flag,
+		phrase.Plural(int(restarted.Load()), "table"))
+	return aside, nil
+}
+
+// storeList stores the list for which the tables were checked. The job must be stored first.
+func (s *tableStarts) storeList(ctx context.Context) error {
+	list, err := tables.WithChanges(ctx, s.root, s.open.Name, s.list)
+	if err != nil {
+		return err
+	}
+	return s.folder().PutTables(ctx, list)
+}
+
+func forgetNothing(context.Context, int64) error { return nil }
+
+// repeatTable notes when a table that has succeeded was planned, and moves its state aside.
+func (n *newStart) repeatTable(ctx context.Context) error {
+	plan, err := n.folder().Plan(ctx)
+	if err == nil {
+		err = backend.NoteSubmission(ctx, n.folder(), func(s *checkpoint.Submission) {
+			if !slices.ContainsFunc(s.Earlier, plan.Created.Equal) {
+				s.Earlier = append(s.Earlier, plan.Created)
+			}
+		})
+	}
+	if backend.IgnoreMissing(err) != nil {
+		return err
+	}
+	_, err = checkpoint.StartAgain(ctx, n.folder(), "weft --again")
+	return err
+}
+
+// tablesFromScratch restarts the selected tables of a run that are unfinished. Those that have succeeded stay as they
+// are, and so do those whose commit has begun.
+func (op *operation) tablesFromScratch(ctx context.Context, folder checkpoint.Folder, open *job.Spec, pattern string) error {
+	const flag = "--from-scratch"
+	if err := refuseSucceeded(ctx, folder, op.Run); err != nil {
+		return err
+	}
+	stored, err := folder.Tables(ctx)
+	if errors.Is(err, checkpoint.ErrCorrupt) {
+		problem := errcode.New(errcode.Checkpoint, "begin run "+op.Run+" from scratch", err)
+		problem.Hint = "nothing was changed; without its list the run cannot tell which tables have succeeded. Take a new --run-id"
+		return problem
+	}
+	if backend.IgnoreMissing(err) != nil {
+		return err
+	}
+	var restarted atomic.Int64
+	for _, step := range []func(context.Context, *operation, checkpoint.Folder, *job.Spec) error{
+		func(ctx context.Context, op *operation, folder checkpoint.Folder, one *job.Spec) error {
+			return op.checkFromScratch(ctx, folder, op.Run, one)
+		},
+		func(ctx context.Context, op *operation, folder checkpoint.Folder, one *job.Spec) error {
+			restarted.Add(1)
+			_, err := op.startOver(ctx, folder, op.Run, one, flag)
+			return err
+		},
+	} {
+		if err := op.eachUnfinishedTable(ctx, folder, open, pattern, step); err != nil {
+			return err
+		}
+	}
+	if pattern == "" { // its journal has the snapshot of all tables
+		if _, err = checkpoint.StartOver(ctx, folder, "weft "+flag, forgetNothing); err == nil && stored != nil {
+			err = folder.PutTables(ctx, stored)
+		}
+		if err != nil {
+			return fmt.Errorf("begin run %s from scratch: %w", op.Run, err)
+		}
+	}
+	op.Step("run %s: as %s says, weft has removed the output of %s; tables that have succeeded stay", op.Run, flag,
+		phrase.Plural(int(restarted.Load()), "unfinished table"))
+	return nil
+}
+
+// eachUnfinishedTable visits the selected tables of a run that have begun, and whose commit has not.
+func (op *operation) eachUnfinishedTable(ctx context.Context, folder checkpoint.Folder, open *job.Spec, pattern string,
+	visit func(context.Context, *operation, checkpoint.Folder, *job.Spec) error) error {
+	list, err := op.tablesOfRun(ctx, folder, pattern)
+	if err != nil {
+		return err
+	}
+	return backend.EachTable(ctx, list, func(ctx context.Context, _ int, t job.Table) error {
+		own := folder.Table(job.TableRun(op.Run, t.Name))
+		progress, err := progressOfTable(ctx, own)
+		if err != nil || !progress.begun || progress.committing || progress.succeeded || t.Refusal != "" {
+			return err
+		}
+		op, one, err := op.forTable(open, t)
+		if err != nil {
+			return err
+		}
+		return visit(ctx, op, own, one)
+	})
+}
+
+// acceptDeletedInTables is acceptDeleted for the selected tables that have accepted rows, and have not succeeded.
+func (op *operation) acceptDeletedInTables(ctx context.Context, folder checkpoint.Folder, open *job.Spec, pattern string) error {
+	return op.eachUnfinishedTable(ctx, folder, open, pattern, func(ctx context.Context, op *operation, folder checkpoint.Folder, one *job.Spec) error {
+		state, err := checkpoint.ReadState(ctx, folder)
+		if err != nil || !state.Prepared {
+			return err
+		}
+		return op.acceptDeleted(ctx, one, op.Run)
+	})
+}
+
+// giveUpTables makes the targets of a job forget the tables of an unfinished run. run may be that of one table.
+func (op *operation) giveUpTables(ctx context.Context, open *job.Spec, run string) error {
+	list, err := op.ListTables(ctx, open)
+	if err != nil {
+		return err
+	}
+	parent, _, isTable := job.CutTableRun(run)
+	if !isTable {
+		parent = job.ID(run)
+	}
+	var given atomic.Int64
+	giveUp := func(ctx context.Context, t job.Table, id string) error {
+		op, one, err := op.forTable(open, t)
+		if err != nil {
+			return nil // no run can have written such a table
+		}
+		err = op.forget(ctx, one, id)
+		if err == nil {
+			given.Add(1)
+		}
+		if plugins.ReasonOf(err) == plugins.ReasonNotFound {
+			return nil
+		}
+		return err
+	}
+	err = backend.EachTable(ctx, list, func(ctx context.Context, _ int, t job.Table) error {
+		if id := job.TableRun(parent, t.Name); !isTable || id == run {
+			return giveUp(ctx, t, id)
+		}
+		return nil
+	})
+	for i := 0; i < len(list) && err == nil && given.Load() == 0 && !isTable; i++ { // it may be a run of one table
+		err = giveUp(ctx, list[i], run)
+	}
+	switch {
+	case err != nil:
+		return err
+	case given.Load() == 0:
+		problem := errcode.New(errcode.NotFound, "give up run "+run, errors.New("no target of the job has an unfinished run of that id"))
+		problem.Hint = "nothing was changed; leave --give-up out"
+		return problem
+	}
+	op.Log.Info("gave up a run that had not ended", "run", run, "tables", given.Load())
+	return nil
+}
