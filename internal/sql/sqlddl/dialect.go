@@ -25,7 +25,7 @@ type Dialect interface {
 	// narrow to wide. Most of the answer is that of the function Holds.
 	Holds(wide, narrow string) bool
 	// Default returns the SQL of a default for a column; "" if it cannot be translated. An Expression comes only from the
-	// same system. A Literal is in the canonical form of the column's Kind.
+	// same system. A Literal is in the canonical form of the column's Kind, but bytes are not encoded.
 	Default(c Column, d plugins.Default) string
 	// Fit adapts a design to the limits of the server, such as the size of rows and keys. It may change types that are
 	// not given, and remove indexes that are not unique, identities, defaults and comments. It reports each such step,
@@ -34,8 +34,8 @@ type Dialect interface {
 
 	// Locate looks for a table. It is called for each table of a run, so it should be one query.
 	Locate(ctx context.Context, query Query, name sqlconn.Table) (Place, error)
-	// Inspect reads an existing table: Name, Type, NotNull and Default of its columns and whatever Alter needs, its Key,
-	// its Indexes, and Columns and Table of its ForeignKeys.
+	// Inspect reads an existing table: Name, Type, NotNull, Default and Identity of its columns and whatever Alter needs,
+	// its Key, its Indexes, and Name, Columns and Table of its ForeignKeys.
 	Inspect(ctx context.Context, query Query, name sqlconn.Table) (*Table, error)
 
 	// Create returns the statements that create a table with its key, defaults, identities and comments. The first is
@@ -55,7 +55,8 @@ type Dialect interface {
 
 // Adopter is a Dialect whose servers differ in their types or collations.
 type Adopter interface {
-	// Adopt removes the types and collations that the server lacks from a definition of the same system, and reports them.
+	// Adopt removes the types, collations and expressions that the server lacks from a definition of the same system. It
+	// reports the types and collations.
 	Adopt(ctx context.Context, query Query, d *plugins.Definition) ([]plugins.Finding, error)
 }
 
@@ -63,6 +64,8 @@ type Adopter interface {
 type Traits struct {
 	// System is the plugin's name, as in plugins.Definition.
 	System string
+	// Rules names the system in the conversions of FlinkX and DataX jobs, as sqlwrite.Table.System does; "" for postgresql.
+	Rules string
 	// Fold gives a name the usual case of the system; nil if it has none.
 	Fold func(name string) string
 	// NameLimit is the length of the longest name, in bytes, or with CountsCharacters in characters.

@@ -22,11 +22,7 @@ func (s *System) newWriter(config plugins.Config, setup plugins.Setup) (plugins.
 	if c.Writes() == "" {
 		return nil, fmt.Errorf("make %s writer: its config was not validated", s.URLs.Name)
 	}
-	if fold := s.folding(setup.Dialect); fold != nil {
-		folded := *c
-		folded.Servers, folded.Column = fold.Servers(c.Servers), fold.Columns(c.Column, s.SQL)
-		c = &folded
-	}
+	c = c.folded(setup.Dialect)
 	endpoints, _ := s.endpoints(&c.Servers, "")
 	endpoint, err := sqlwrite.OneEndpoint(endpoints, setup.Dialect)
 	if err != nil {
@@ -43,6 +39,23 @@ func (s *System) newWriter(config plugins.Config, setup plugins.Setup) (plugins.
 		writes.TableInspector = tableInspector{s}
 	}
 	return &Writer{sqlwrite.New(writes, &writerDatabase{System: s, config: c, endpoint: endpoint}, &c.Config, endpoint, setup), s.localFiles(endpoints)}, nil
+}
+
+// folded returns the settings with the names as a dialect means them.
+func (c *WriterConfig) folded(d plugins.Dialect) *WriterConfig {
+	fold := c.system.folding(d)
+	if fold == nil {
+		return c
+	}
+	folded := *c
+	folded.Servers, folded.Column = fold.Servers(c.Servers), fold.Columns(c.Column, c.system.SQL)
+	return &folded
+}
+
+// Endpoint implements sqlwrite.Settings.
+func (c *WriterConfig) Endpoint(d plugins.Dialect) (sqlconn.Endpoint, error) {
+	endpoints, _ := c.system.endpoints(&c.folded(d).Servers, "")
+	return sqlwrite.OneEndpoint(endpoints, d)
 }
 
 // Writer writes a table through a driver.

@@ -14,6 +14,9 @@ var _ plugins.Checker = (*Writer)(nil)
 // the checkpoints, and unfinished runs. It writes nothing.
 func (w *Writer) Check(ctx context.Context) []plugins.Finding {
 	key := strings.TrimPrefix(w.endpoint.Key+".table", ".")
+	if found := w.checkMissing(ctx, key); found != nil {
+		return found
+	}
 	t, err := w.describeTarget(ctx)
 	if err != nil {
 		return []plugins.Finding{plugins.FindingOf(key, err)}

@@ -51,9 +51,12 @@ func (w *Writer) describeTarget(ctx context.Context) (*Table, error) {
 	return s.DescribeTable(ctx, w.Target)
 }
 
-// Prepare implements plugins.Committer. It inserts the run's row, runs preSql and creates the
-// staging table. A second call skips the finished steps.
+// Prepare implements plugins.Committer. It creates or changes the table, inserts the run's row, runs preSql
+// and creates the staging table. A second call skips the finished steps.
 func (w *Writer) Prepare(ctx context.Context) error {
+	if err := w.prepareTable(ctx); err != nil {
+		return err
+	}
 	t, err := w.describeTarget(ctx)
 	if err == nil {
 		err = t.Unwritable
@@ -200,6 +203,7 @@ const (
 type opData struct {
 	Number    int    `json:"number,omitempty"`
 	Statement string `json:"statement,omitempty"`
+	Rows      int64  `json:"rows,omitempty"`
 }
 
 // Plan implements plugins.Committer. It compares the accepted units with the checkpoints, and
@@ -218,6 +222,10 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 			return nil, w.System.WrapError("plan the commit to "+w.Target.String(), err)
 		}
 	}
+	complete, mark, err := w.tableOps(ctx, units)
+	if err != nil {
+		return nil, err
+	}
 	var ops []plugins.Op
 	var errs []error
 	add := func(do, label, output string, d opData) {
@@ -231,9 +239,11 @@ func (w *Writer) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 		add(opDrop, fmt.Sprintf("drop %s, the table that was replaced", replaced), "", opData{})
 		output = ""
 	}
+	ops = append(ops, complete...)
 	for i, statement := range w.Config.PostSQL.For(w.quoted(w.Target)) {
 		add(opPostSQL, fmt.Sprintf("run postSql[%d]", i), "", opData{Number: len(w.Config.PreSQL) + i, Statement: statement})
 	}
+	ops = append(ops, mark...)
 	if w.Config.ExactlyOnce {
 		add(opForget, "remove the run's checkpoints beside "+w.Target.String(), output, opData{})
 	}
@@ -257,7 +267,7 @@ func (w *Writer) Apply(ctx context.Context, op plugins.Op) error {
 	}
 	err = w.System.WrapError(op.Label, w.apply(ctx, s, op.Do, d))
 	var classed *plugins.Error
-	if op.Do == opPostSQL && errors.As(err, &classed) && classed.Class != plugins.Transient {
+	if (op.Do == opPostSQL || op.Do == opComplete) && errors.As(err, &classed) && classed.Class != plugins.Transient {
 		classed.Hint = fmt.Sprintf("all rows are in the table; fix the cause, then weft resume %[1]s. "+
 			"Or run it by hand, and give the next run of the job --give-up %[1]s", w.Setup.Run)
 	}
@@ -273,6 +283,8 @@ func (w *Writer) apply(ctx context.Context, s Session, do string, d opData) erro
 		return w.drop(ctx, s, replaced)
 	case opPostSQL:
 		return w.runOnce(ctx, s, d.Number, d.Statement)
+	case opComplete, opMark:
+		return w.applyTableOp(ctx, s, do, d.Rows)
 	case opForget:
 		return DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() error { return w.Checkpoints().Delete(ctx, s) })
 	}

@@ -185,22 +185,21 @@ var _ plugins.Mapper = (*Writer)(nil)
 // Map implements plugins.Mapper. Listed columns match by position. Without a list, native jobs
 // match by name, and FlinkX and DataX jobs by position. Update and replace need a key.
 func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
-	t, err := w.describeTarget(ctx)
-	if err != nil {
-		return nil, nil, err
+	listed := w.listedColumns()
+	expected, planned, err := w.planTable(ctx, source, listed)
+	t := expected.Table
+	if err != nil || t == nil {
+		return nil, planned, err
 	}
-	m := Mapping{Table: w.Target.String(), Columns: t.Columns, ByName: w.isNativeJob(), Zone: w.Setup.Zone, Rules: plugins.RulesOf(w.Setup.Dialect, t.System)}
-	if specs := w.Config.Column; !specs.All() {
-		m.Listed = make([]string, len(specs))
-		for i, s := range specs {
-			if w.Setup.Dialect == plugins.DialectDataX { // it puts the name into SQL as it is
-				s.Name = strings.TrimSpace(s.Name)
-			}
-			m.Listed[i], _ = w.System.Unquote(s.Name)
+	m := Mapping{Table: w.Target.String(), Columns: t.Columns, Listed: listed, ByName: w.isNativeJob(), Zone: w.Setup.Zone, Rules: plugins.RulesOf(w.Setup.Dialect, t.System)}
+	if expected.names != nil {
+		m.Listed, m.ByName, source = nil, true, slices.Clone(source)
+		for i, name := range expected.names {
+			source[i].Name = name
 		}
 	}
 	target, found, err := m.Map(source)
-	if err != nil || len(target) == 0 {
+	if found = append(planned, found...); err != nil || len(target) == 0 {
 		return target, found, err
 	}
 	for i := range target {
@@ -226,6 +225,21 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 		found = append(found, w.checkKey(t, target)...)
 	}
 	return target, found, w.checkColumns(ctx, t, target)
+}
+
+// listedColumns returns the names in the setting column; nil if it has none.
+func (w *Writer) listedColumns() (names []string) {
+	if w.Config.Column.All() {
+		return nil
+	}
+	for _, s := range w.Config.Column {
+		if w.Setup.Dialect == plugins.DialectDataX { // it puts the name into SQL as it is
+			s.Name = strings.TrimSpace(s.Name)
+		}
+		name, _ := w.System.Unquote(s.Name)
+		names = append(names, name)
+	}
+	return names
 }
 
 func canBeEmpty(c plugins.Column) bool {

@@ -74,7 +74,7 @@ func (w *Writer) rowsRemain(ctx context.Context, s Session, committed committedR
 	}
 	rows, err := s.Query(ctx, w.System.Limit("SELECT 1 FROM "+w.quoted(w.LoadTable())+w.System.NoLockHint, 1))
 	if err != nil || len(rows) == 0 {
-		return false, err == nil
+		return false, err == nil || w.System.IsTableMissing(err)
 	}
 	if found, certain = w.findSampledRow(ctx, s, committed.sample, nil); found || !certain || committed.sample.Unique || w.deletesFirst() {
 		return found, certain

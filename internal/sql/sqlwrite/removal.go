@@ -39,6 +39,9 @@ func (w *Writer) CountRemoved(ctx context.Context, limit int64) (int64, error) {
 		return 0, err
 	}
 	rows, err := s.Query(ctx, "SELECT COUNT(*) FROM ("+w.System.Limit(query, int(limit))+") weft_removed")
+	if w.System.IsTableMissing(err) { // the run creates it
+		return 0, nil
+	}
 	switch err := w.System.WrapError("count the rows that the run removes from "+w.Target.String(), err); {
 	case err != nil && plugins.ClassOf(err) == plugins.Transient:
 		return 0, err

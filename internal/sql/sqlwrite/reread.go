@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -44,7 +45,9 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 	setup.Columns, setup.Dialect, setup.StartLocation, setup.Consistency = nil, plugins.DialectNative, "", ""
 	names := make(sqlconn.Columns, len(columns))
 	for i, c := range columns {
-		names[i].Name = c.Name
+		if names[i].Name = c.Name; c.SourceType == notWritten {
+			names[i].Value = new(jsonsetting.Text("null"))
+		}
 	}
 	r, err := w.Database.Reader(names, setup)
 	if err != nil {
@@ -53,7 +56,10 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 	source := r.(TableReader)
 	source.ReadTable(t.Table)
 	return Reread(ctx, source, columns, func(name string) ReadBackForm {
-		c, _ := t.Column(name)
+		c, ok := t.Column(name)
+		if !ok {
+			return ignoredColumn(name).Form
+		}
 		return c.Form
 	}, w.Setup.Zone)
 }

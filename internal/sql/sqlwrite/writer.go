@@ -34,6 +34,7 @@ type Writer struct {
 	sampler  *sampler // of the rows that the open attempt writes; nil without checkpoints
 	// isSessionAltered says that the session differs from a new one, so no other writer may get it.
 	isSessionAltered bool
+	plan             *tablePlan // nil if the table stays as it is, or until tablePlan has read it
 }
 
 var (
@@ -121,8 +122,15 @@ func (w *Writer) prepareAttempt(ctx context.Context, a plugins.Attempt) error {
 		if of >= 0 {
 			c = t.Columns[of]
 		}
+		if planned.SourceType == notWritten {
+			columns[i] = ignoredColumn(planned.Name)
+			continue
+		}
 		if c.ForTextSource != nil && planned.Kind == plugins.KindString {
 			c = *c.ForTextSource
+		}
+		if w.MayCreate() && of >= 0 && keepsValues(c.Column, planned) {
+			planned.SourceType = c.SourceType // the server spells a created type in its own way
 		}
 		if err := checkColumnUnchanged(w.LoadTable().String(), planned, c.Column, of >= 0); err != nil {
 			return err

@@ -1,0 +1,404 @@
+package sqlddl
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Request is what a table is designed from.
+type Request struct {
+	Settings
+	Name sqlconn.Table
+	// Columns are the reader's. Definition may be nil.
+	Columns    []plugins.Column
+	Definition *plugins.Definition
+	// Listed are the names that the job gives the columns; nil if it gives none.
+	Listed []string
+	// KeepsNames says that names are not folded.
+	KeepsNames bool
+	// ManyTables says that the settings serve other tables, too.
+	ManyTables bool
+	// NeedsKey says that rows are written by key. UpdateKey is that key, if the job names it.
+	NeedsKey  bool
+	UpdateKey []string
+}
+
+// designer holds the state of Design.
+type designer struct {
+	Request
+	dialect    Dialect
+	traits     Traits
+	source     plugins.Definition
+	sameSystem bool
+	table      *Table
+	found      []plugins.Finding
+}
+
+// Design returns the table that holds the rows of a source. The findings name every possible loss. The table is of no
+// use if one of them is a Fail. query asks the target.
+func Design(ctx context.Context, query Query, dialect Dialect, r Request) (*Table, []plugins.Finding, error) {
+	d := &designer{Request: r, dialect: dialect, traits: dialect.Traits(), table: &Table{Name: r.Name, IsDeclared: r.Definition != nil}}
+	if err := d.adoptDefinition(ctx, query); err != nil {
+		return nil, nil, err
+	}
+	if d.nameColumns(); Failed(d.found) {
+		return d.table, d.found, nil
+	}
+	d.chooseKey()
+	d.chooseTypes()
+	d.addAttributes()
+	if d.With(WithIndexes) {
+		d.addIndexes()
+	}
+	if d.With(WithForeignKeys) {
+		d.addForeignKeys()
+	}
+	d.reportOmitted()
+	return d.table, append(d.found, dialect.Fit(d.table)...), nil
+}
+
+// Failed reports whether a finding is a Fail.
+func Failed(found []plugins.Finding) bool {
+	return slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail })
+}
+
+// Warning returns a finding about something that a created table lacks.
+func Warning(hint, format string, args ...any) plugins.Finding {
+	return plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "table", Text: fmt.Sprintf(format, args...), Hint: hint}
+}
+
+// Failure returns a finding about a table that cannot be created or changed.
+func Failure(hint, format string, args ...any) plugins.Finding {
+	f := Warning(hint, format, args...)
+	f.Severity = plugins.Fail
+	return f
+}
+
+func (d *designer) report(f ...plugins.Finding) { d.found = append(d.found, f...) }
+
+// adoptDefinition copies the definition, without the words that the target does not know.
+func (d *designer) adoptDefinition(ctx context.Context, query Query) error {
+	if d.Definition != nil {
+		d.source = *d.Definition
+	}
+	columns := make([]plugins.ColumnDefinition, len(d.Columns))
+	copy(columns, d.source.Columns)
+	d.source.Columns, d.sameSystem = columns, d.source.System == d.traits.System
+	for i := range columns {
+		c := &columns[i]
+		if c.Default != nil && d.With(WithDefaults) {
+			c.Default = new(*c.Default)
+		} else {
+			c.Default = nil
+		}
+		if !d.sameSystem {
+			c.Type, c.Collation, d.source.Collation = "", "", ""
+		}
+	}
+	adopter, ok := d.dialect.(Adopter)
+	if !ok || !d.sameSystem {
+		return nil
+	}
+	found, err := adopter.Adopt(ctx, query, &d.source)
+	d.report(found...)
+	return err
+}
+
+func (d *designer) fold(name string) string {
+	if d.KeepsNames || d.traits.Fold == nil {
+		return name
+	}
+	return d.traits.Fold(name)
+}
+
+func (d *designer) nameColumns() {
+	const hint = "give it another name, with rename in transform"
+	if d.Listed != nil && len(d.Listed) != len(d.Columns) {
+		d.report(Failure("", "the reader delivers %d columns, the writer's column lists %d", len(d.Columns), len(d.Listed)))
+		return
+	}
+	if problem := d.traits.checkName(d.Name.Name); problem != "" {
+		d.report(Failure("choose another name", "the name of table %q %s", d.Name.Name, problem))
+	}
+	seen := make(map[string]string)
+	for i, c := range d.Columns {
+		name := d.fold(c.Name)
+		if d.Listed != nil {
+			name = d.Listed[i]
+		}
+		key := name
+		if d.traits.IgnoresCase {
+			key = strings.ToLower(name)
+		}
+		if problem := d.traits.checkName(name); problem != "" {
+			d.report(Failure(hint, "the name of column %d, %q, %s", i+1, name, problem))
+		} else if other, taken := seen[key]; taken {
+			d.report(Failure(hint, "the columns %q and %q would both be %q in the target", other, c.Name, name))
+		}
+		seen[key] = c.Name
+		d.table.Columns = append(d.table.Columns, Column{Name: name, Source: c})
+	}
+}
+
+// targetNames returns the target's names of source columns; nil if one is missing.
+func (d *designer) targetNames(source []string) (names []string) {
+	for _, name := range source {
+		i := slices.IndexFunc(d.Columns, func(c plugins.Column) bool { return c.Name == name })
+		if i < 0 {
+			return nil
+		}
+		names = append(names, d.table.Columns[i].Name)
+	}
+	return names
+}
+
+// chooseKey takes the source's primary key. A job that writes by key may name another, or fall back on a unique index.
+func (d *designer) chooseKey() {
+	t := d.table
+	if d.NeedsKey && len(d.UpdateKey) > 0 {
+		for _, name := range d.UpdateKey {
+			c := t.Column(name)
+			if c == nil {
+				d.report(Failure("", "the key of the job has the column %q, which the source lacks", name))
+				return
+			}
+			t.Key = append(t.Key, c.Name)
+		}
+		return
+	}
+	if d.With(WithKey) {
+		t.Key = d.targetNames(d.source.Key)
+	}
+	for _, index := range d.source.Indexes {
+		if d.NeedsKey && t.Key == nil && index.Unique && !slices.ContainsFunc(index.Columns, d.takesNull) {
+			t.Key = d.targetNames(ColumnsOf(index))
+		}
+	}
+}
+
+func (d *designer) takesNull(c plugins.IndexColumn) bool {
+	i := slices.IndexFunc(d.Columns, func(column plugins.Column) bool { return column.Name == c.Name })
+	return i < 0 || !d.source.Columns[i].NotNull
+}
+
+// keyColumns returns the source's names of all columns in unique and foreign keys. It ignores createWith, so that a
+// later run can add such keys.
+func (d *designer) keyColumns() []string {
+	names := slices.Clone(d.source.Key)
+	for _, index := range d.source.Indexes {
+		if index.Unique {
+			names = append(names, ColumnsOf(index)...)
+		}
+	}
+	for _, k := range d.source.ForeignKeys {
+		names = append(names, k.Columns...)
+	}
+	return names
+}
+
+func (d *designer) chooseTypes() {
+	given, found := d.Overrides(d.Columns, d.ManyTables)
+	d.report(found...)
+	d.table.Collation = d.source.Collation
+	inKeys := d.keyColumns()
+	var warnings, limits groups
+	for i := range d.table.Columns {
+		c, declared := &d.table.Columns[i], d.source.Columns[i]
+		inKey := slices.Contains(inKeys, c.Source.Name) || slices.Contains(d.table.Key, c.Name)
+		switch {
+		case given[i] != "":
+			c.Type, c.IsGiven = given[i], true
+			if parsed := d.dialect.Parse(c.Type); parsed.Kind == plugins.KindString && parsed.Length > 0 && parsed.Bits == 0 && !strings.Contains(strings.ToLower(c.Type), " collate ") &&
+				!strings.Contains(strings.ToLower(c.Type), " set ") {
+				c.Collation = cmp.Or(declared.Collation, d.dialect.TypeOf(parsed, inKey).Collation)
+			}
+		case declared.Type != "":
+			c.Type, c.Collation, c.IsGiven = declared.Type, declared.Collation, true
+		default:
+			chosen := d.dialect.TypeOf(c.Source, inKey)
+			c.Type, c.Collation = chosen.Name, chosen.Collation
+			warnings.add(chosen.Warning, c.Name)
+			limits.add(chosen.Limit, c.Name)
+		}
+	}
+	d.report(warnings.findings(plugins.Warn, "the setting types chooses another type")...)
+	d.report(limits.findings(plugins.Note, "")...)
+}
+
+// addAttributes adds NOT NULL, comments, defaults and identities.
+func (d *designer) addAttributes() {
+	if d.With(WithComments) {
+		d.table.Comment = d.source.Comment
+	}
+	var warnings groups
+	for i := range d.table.Columns {
+		c, declared := &d.table.Columns[i], d.source.Columns[i]
+		kind := d.dialect.Parse(c.Type).Kind
+		mayBeEmpty := c.Source.Kind == plugins.KindString || c.Source.Kind == plugins.KindBytes
+		c.NotNull = slices.Contains(d.table.Key, c.Name) || d.With(WithNotNull) && declared.NotNull && !(d.traits.EmptyIsNull && mayBeEmpty)
+		if d.With(WithNotNull) && declared.NotNull && !c.NotNull {
+			warnings.add("NOT NULL is not copied, because an empty value is NULL in the target", c.Name)
+		}
+		if d.With(WithComments) {
+			c.Comment = declared.Comment
+		}
+		if declared.Identity != nil && d.With(WithIdentity) {
+			c.Identity = new(*declared.Identity)
+			continue
+		}
+		if declared.Default != nil {
+			warnings.add(d.addDefault(c, kind, *declared.Default), c.Name)
+		}
+	}
+	d.report(warnings.findings(plugins.Warn, "")...)
+}
+
+// addDefault translates a default for a column of a kind. It returns what is lost.
+func (d *designer) addDefault(c *Column, kind plugins.Kind, def plugins.Default) (loss string) {
+	if !d.sameSystem {
+		def.Expression = ""
+		if def.UpdatesToNow {
+			def.UpdatesToNow, loss = false, "an update does not set the current time, as it does in the source"
+			if !def.IsNow && def.Literal == nil {
+				return loss
+			}
+		}
+	}
+	if def.Literal != nil {
+		def.Literal = convertLiteral(*def.Literal, c.Source, d.dialect.Parse(c.Type))
+	}
+	def.IsNow = def.IsNow && (def.Expression != "" || kind >= plugins.KindDate && kind <= plugins.KindTimestamp)
+	if def != (plugins.Default{}) {
+		c.Default = d.dialect.Default(*c, def)
+	}
+	if c.Default == "" {
+		return "the default is not copied, because the target cannot compute or hold it"
+	}
+	return loss
+}
+
+// convertLiteral converts the text of a value as a row's value would be converted; nil if the row would be dirty.
+func convertLiteral(text string, from, to plugins.Column) *string {
+	var v plugins.Vector
+	var refused plugins.Refusals
+	v.Reset(from.Kind)
+	refused.Reset(1)
+	converter, err := plugins.NewConverter(from, to, nil)
+	if err != nil || plugins.ParseText(&v, []byte(text)) != nil {
+		return nil
+	}
+	if converter.Convert(&v, &refused); refused.Len() > 0 {
+		return nil
+	}
+	if v.InData() {
+		return new(string(v.Bytes(0)))
+	}
+	scale := SecondDigits(to)
+	if to.Scale == plugins.AnyScale {
+		scale = SecondDigits(from)
+	}
+	return new(string(plugins.AppendText(nil, &v, 0, scale)))
+}
+
+func (d *designer) addIndexes() {
+	for _, index := range d.source.Indexes {
+		names := d.targetNames(ColumnsOf(index))
+		if names == nil {
+			continue
+		}
+		if index.Method != "" && !d.sameSystem {
+			d.report(Warning("", "index %s is not copied: the target has no index of the kind %s", index.Name, index.Method))
+			continue
+		}
+		index.Columns = slices.Clone(index.Columns)
+		for i := range names {
+			index.Columns[i].Name = names[i]
+		}
+		if !d.sameSystem && !d.removePrefixes(&index) {
+			continue
+		}
+		index.Name = d.objectName(index.Name, "idx", names, d.traits.IndexNamesInSchema)
+		d.table.Indexes = append(d.table.Indexes, index)
+	}
+}
+
+// removePrefixes makes an index of whole values. It reports false if those may be too long for any index.
+func (d *designer) removePrefixes(index *plugins.Index) bool {
+	for i, c := range index.Columns {
+		if c.Prefix == 0 {
+			continue
+		}
+		if d.table.Column(c.Name).Source.Length == 0 {
+			d.report(Warning("", "index %s is not copied: it has the first %d characters of %s, and the target indexes only whole values", index.Name, c.Prefix, c.Name))
+			return false
+		}
+		if index.Columns[i].Prefix = 0; index.Unique {
+			d.report(Warning("", "index %s keeps whole values of %s unique, not their first %d characters", index.Name, c.Name, c.Prefix))
+		}
+	}
+	return true
+}
+
+func (d *designer) addForeignKeys() {
+	for _, k := range d.source.ForeignKeys {
+		if k.Columns = d.targetNames(k.Columns); k.Columns != nil {
+			k.Name = d.objectName(k.Name, "fk", k.Columns, d.traits.ForeignKeyNamesInSchema)
+			d.table.ForeignKeys = append(d.table.ForeignKeys, k)
+		}
+	}
+}
+
+// omittedParts tells by its first words which part of createWith a line of Definition.Omitted concerns.
+var omittedParts = map[string]string{"primary key": WithKey, "index ": WithIndexes, "foreign key ": WithForeignKeys, "default of": WithDefaults,
+	"NOT NULL of": WithNotNull}
+
+func (d *designer) reportOmitted() {
+	for _, text := range d.source.Omitted {
+		severity, wanted := plugins.Note, d.sameSystem || !strings.HasPrefix(text, "collation of")
+		for prefix, part := range omittedParts {
+			if strings.HasPrefix(text, prefix) {
+				severity, wanted = plugins.Warn, d.With(part)
+			}
+		}
+		if wanted {
+			d.report(plugins.Finding{Severity: severity, Key: "table", Text: "not copied: " + text})
+		}
+	}
+}
+
+// groups collects the columns that have one text, so that a wide table has few findings.
+type groups struct {
+	texts   []string
+	columns map[string][]string
+}
+
+func (g *groups) add(text, column string) {
+	if text == "" {
+		return
+	}
+	if g.columns == nil {
+		g.columns = make(map[string][]string)
+	}
+	if g.columns[text] == nil {
+		g.texts = append(g.texts, text)
+	}
+	g.columns[text] = append(g.columns[text], fmt.Sprintf("%q", column))
+}
+
+func (g *groups) findings(severity plugins.Severity, hint string) (found []plugins.Finding) {
+	for _, text := range g.texts {
+		subject := "column "
+		if len(g.columns[text]) > 1 {
+			subject = "columns "
+		}
+		found = append(found, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema, Key: "table", Hint: hint,
+			Text: subject + strings.Join(g.columns[text], ", ") + ": " + text})
+	}
+	return found
+}

@@ -1,0 +1,59 @@
+package sqlddl
+
+import (
+	"fmt"
+	"hash/crc32"
+	"strings"
+	"unicode/utf8"
+)
+
+func (t Traits) lengthOf(name string) (length int, unit string) {
+	if t.CountsCharacters {
+		return utf8.RuneCountInString(name), "characters"
+	}
+	return len(name), "bytes"
+}
+
+// checkName says what is wrong with the name of a table or a column; "" if nothing is.
+func (t Traits) checkName(name string) string {
+	switch length, unit := t.lengthOf(name); {
+	case name == "":
+		return "is empty"
+	case !utf8.ValidString(name) || strings.ContainsRune(name, 0):
+		return "is not valid text"
+	case t.NameLimit > 0 && length > t.NameLimit:
+		return fmt.Sprintf("has %d %s, but the target allows %d", length, unit, t.NameLimit)
+	}
+	return ""
+}
+
+// OtherName returns a name for an index or a constraint of a table whose own name is too long or taken. It ends in a
+// hash of both.
+func (t Traits) OtherName(table, name string) string {
+	suffix := fmt.Sprintf("_%08x", crc32.ChecksumIEEE([]byte(table+"\x00"+name)))
+	for name != "" && t.checkName(name+suffix) != "" {
+		_, size := utf8.DecodeLastRuneInString(name)
+		name = name[:len(name)-size]
+	}
+	return name + suffix
+}
+
+// objectName returns the target's name of an index or a foreign key. A name that must be unique in the schema, and may
+// not be, gets that of the table before it. Its suffix keeps it apart from the names of tables.
+func (d *designer) objectName(name, suffix string, columns []string, inSchema bool) string {
+	table := d.Name.Name
+	isKept := d.sameSystem && strings.EqualFold(table, d.source.Name)
+	switch lower := strings.ToLower(name); {
+	case name == "" || strings.HasPrefix(lower, "sqlite_autoindex_"):
+		name = table + "_" + strings.Join(columns, "_") + "_" + suffix
+	case inSchema && !isKept && (!strings.Contains(lower, strings.ToLower(table)) || strings.EqualFold(name, table) || d.isColumn(name)):
+		name = table + "_" + name + "_" + suffix
+	}
+	if name = d.fold(name); d.traits.checkName(name) != "" {
+		return d.traits.OtherName(table, name)
+	}
+	return name
+}
+
+// isColumn reports whether a name is that of a column, after which MySQL names its indexes.
+func (d *designer) isColumn(name string) bool { return d.table.Column(name) != nil }

@@ -1,0 +1,319 @@
+package sqlwrite
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var (
+	_ plugins.TableCreator   = (*Writer)(nil)
+	_ plugins.TargetRecorder = (*Writer)(nil)
+)
+
+// tablePlan says what a run does to its table, beside writing rows. Map makes it, and it is the Survey of the run's plan.
+type tablePlan struct {
+	Design *sqlddl.Table `json:"design"`
+	// Creates says that the table was missing, Alters that it needs other columns.
+	Creates bool `json:"creates,omitempty"`
+	Alters  bool `json:"alters,omitempty"`
+	// Known is the table's mark before the run, and Mark that after it. Mark is nil if weft has not created the table.
+	Known sqlddl.Types `json:"known,omitempty"`
+	Mark  sqlddl.Types `json:"mark,omitempty"`
+
+	statements []string // for weft plan
+}
+
+// creates reports whether a missing table is created.
+func (w *Writer) creates() bool {
+	return w.Config.Create == createMissing || w.Config.Create == "" && w.Setup.Table != ""
+}
+
+// MayCreate implements plugins.TableCreator.
+func (w *Writer) MayCreate() bool {
+	return w.System.DDL != nil && (w.creates() || w.Config.SchemaChange != "")
+}
+
+// Survey implements plugins.TargetRecorder.
+func (w *Writer) Survey(context.Context) (string, error) {
+	if w.plan == nil {
+		return "", nil
+	}
+	text, err := json.Marshal(w.plan)
+	return string(text), err
+}
+
+// PlannedDDL implements plugins.TableCreator.
+func (w *Writer) PlannedDDL(context.Context) ([]string, error) {
+	if w.plan == nil {
+		return nil, nil
+	}
+	return w.plan.statements, nil
+}
+
+// tablePlan returns the plan that Map has made, here or in another process; nil if the run leaves its table as it is.
+func (w *Writer) tablePlan() (*tablePlan, error) {
+	if w.plan != nil || w.Setup.Survey == "" {
+		return w.plan, nil
+	}
+	p := &tablePlan{Design: &sqlddl.Table{}}
+	if err := json.Unmarshal([]byte(w.Setup.Survey), p); err != nil {
+		return nil, fmt.Errorf("read the planned design of %s: %w", w.Target, err)
+	}
+	p.Design.Name, w.plan = w.Target, p
+	return p, nil
+}
+
+// ddl returns the writer's session and its dialect.
+func (w *Writer) ddl(ctx context.Context) (Session, sqlddl.Dialect, error) {
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	return s, w.System.DDL(s), nil
+}
+
+func (w *Writer) locate(ctx context.Context, s Session, d sqlddl.Dialect, t sqlconn.Table) (sqlddl.Place, error) {
+	place, err := d.Locate(ctx, s.Query, t)
+	return place, w.System.WrapError("look up table "+t.String(), err)
+}
+
+func (w *Writer) inspect(ctx context.Context, s Session, d sqlddl.Dialect, t sqlconn.Table) (*sqlddl.Table, error) {
+	have, err := d.Inspect(ctx, s.Query, t)
+	if err != nil {
+		return nil, w.System.WrapError("look up table "+t.String(), err)
+	}
+	have.Name = t
+	return have, nil
+}
+
+// checkMissing is Check for a table that the run will create. It returns nil for all others.
+func (w *Writer) checkMissing(ctx context.Context, key string) []plugins.Finding {
+	if !w.MayCreate() || !w.creates() {
+		return nil
+	}
+	s, d, err := w.ddl(ctx)
+	var place sqlddl.Place
+	if err == nil {
+		place, err = w.locate(ctx, s, d, w.Target)
+	}
+	switch {
+	case err != nil:
+		return []plugins.Finding{plugins.FindingOf(key, err)}
+	case place.Identity != "":
+		return nil
+	case place.Denied != nil:
+		return []plugins.Finding{w.checkServer(ctx), plugins.FindingOf(key, place.Denied)}
+	}
+	return []plugins.Finding{w.checkServer(ctx), {Severity: plugins.OK, Key: key, Text: fmt.Sprintf("table %s does not exist, and will be created", w.Target)}}
+}
+
+// expectedTable is the target as the first row will find it.
+type expectedTable struct {
+	*Table
+	// names are those of the reader's columns in the table; nil if the ordinary rules match them.
+	names []string
+}
+
+// planTable decides what the run creates or changes. The table is nil after a Fail.
+func (w *Writer) planTable(ctx context.Context, source []plugins.Column, listed []string) (expectedTable, []plugins.Finding, error) {
+	w.plan = nil
+	unchanged := func(found ...plugins.Finding) (expectedTable, []plugins.Finding, error) {
+		t, err := w.describeTarget(ctx)
+		return expectedTable{Table: t}, found, err
+	}
+	if !w.MayCreate() {
+		return unchanged()
+	}
+	s, d, err := w.ddl(ctx)
+	if err != nil {
+		return expectedTable{}, nil, err
+	}
+	place, err := w.locate(ctx, s, d, w.Target)
+	isMissing := place.Identity == ""
+	var known sqlddl.Types
+	if err == nil && !isMissing {
+		known, err = w.marks(s, d).typesOf(ctx, place.Identity)
+	}
+	switch {
+	case err != nil:
+		return expectedTable{}, nil, err
+	case isMissing && !w.creates():
+		return unchanged()
+	case isMissing && place.Denied != nil:
+		return expectedTable{}, nil, place.Denied
+	case !isMissing && known == nil && w.Config.SchemaChange == "":
+		return unchanged(w.noteForeignTable()...)
+	}
+	design, found, err := sqlddl.Design(ctx, s.Query, d, sqlddl.Request{Settings: w.Config.Settings, Name: w.Target, Columns: source, Definition: w.Setup.Definition,
+		Listed: listed, KeepsNames: w.Config.Names == sqlddl.NamesKeep, ManyTables: w.Setup.Table != "", NeedsKey: w.Config.Writes() != Insert, UpdateKey: w.Config.updateKey})
+	if err != nil || sqlddl.Failed(found) {
+		return expectedTable{}, found, w.System.WrapError("design table "+w.Target.String(), err)
+	}
+	p := &tablePlan{Design: design, Creates: isMissing, Known: known}
+	t := expectedTable{}
+	for _, c := range design.Columns {
+		t.names = append(t.names, c.Name)
+	}
+	var more []plugins.Finding
+	if isMissing {
+		t.Table, more, err = w.planCreation(ctx, s, d, p, place)
+	} else {
+		t.Table, more, err = w.planChanges(ctx, s, d, p)
+	}
+	if err == nil && !isMissing && known == nil {
+		found = w.noteForeignTable() // the others concern a table that weft would create
+	}
+	w.plan = p
+	return t, append(found, more...), err
+}
+
+// noteForeignTable warns of settings that have no effect, because the table is not weft's.
+func (w *Writer) noteForeignTable() []plugins.Finding {
+	if c := w.Config; !c.With(sqlddl.WithIndexes) && !c.With(sqlddl.WithIdentity) && !c.With(sqlddl.WithForeignKeys) {
+		return nil
+	}
+	return []plugins.Finding{sqlddl.Warning("", "table %s exists, and weft has not created it, or somebody has changed it: createWith adds nothing to it", w.Target)}
+}
+
+func (w *Writer) planCreation(ctx context.Context, s Session, d sqlddl.Dialect, p *tablePlan, place sqlddl.Place) (*Table, []plugins.Finding, error) {
+	design := p.Design
+	if w.Config.Writes() != Insert && len(design.Key) == 0 {
+		setting := "updateKey"
+		if !w.System.NeedsWholeKey { // it ignores updateKey
+			setting = "uniqueKey"
+		}
+		return nil, []plugins.Finding{sqlddl.Failure("name the columns of the key in "+setting+", or use writeMode insert",
+			"table %s would be created without a key, by which %s could find rows", w.Target, w.Config.Writes())}, nil
+	}
+	found, err := w.planForeignKeys(ctx, s, d, design)
+	if err != nil {
+		return nil, nil, err
+	}
+	if place.CreateSchema != "" {
+		p.statements = append(p.statements, place.CreateSchema)
+	}
+	p.Mark = design.Types()
+	created := &sqlddl.Table{Name: w.Target, Columns: slices.Clone(design.Columns), Key: design.Key}
+	for i, c := range created.Columns {
+		if c.Identity != nil {
+			created.Columns[i].Identity = &plugins.Identity{}
+		}
+	}
+	p.statements = slices.Concat(p.statements, w.createStatements(d, design), w.laterStatements(d, design, created))
+	t := &Table{Table: w.Target, System: cmp.Or(d.Traits().Rules, "postgresql")}
+	for _, c := range design.Columns {
+		t.Columns = append(t.Columns, expectedColumn(d, c))
+	}
+	if len(design.Key) > 0 {
+		t.Keys = [][]string{design.Key}
+	}
+	return t, found, nil
+}
+
+func expectedColumn(d sqlddl.Dialect, c sqlddl.Column) TargetColumn {
+	column := d.Parse(c.Type)
+	column.Name, column.SourceType, column.Nullable = c.Name, c.Type, !c.NotNull
+	return TargetColumn{Column: column, Optional: !c.NotNull}
+}
+
+// notWritten is the planned type of a source column that schemaChange ignore leaves out.
+const notWritten = "(not written)"
+
+// ignoredColumn stands for such a column. It is treated like one that the server computes.
+func ignoredColumn(name string) TargetColumn {
+	return TargetColumn{Column: plugins.Column{Name: name, Kind: plugins.KindJSON, Nullable: true, SourceType: notWritten}, Generated: true, Form: Computed}
+}
+
+func (w *Writer) planChanges(ctx context.Context, s Session, d sqlddl.Dialect, p *tablePlan) (t *Table, found []plugins.Finding, err error) {
+	if t, err = w.describeTarget(ctx); err != nil || t.Unwritable != nil {
+		return t, nil, err
+	}
+	have, err := w.inspect(ctx, s, d, w.Target)
+	if err != nil {
+		return nil, nil, err
+	}
+	diff := sqlddl.Compare(d, p.Design, have, p.Known)
+	if p.Mark = p.Known; w.Config.SchemaChange == sqlddl.ChangeIgnore {
+		found = w.ignoreChanges(t, diff)
+	} else if found = w.acceptChanges(d, p, t, have, diff); sqlddl.Failed(found) {
+		return nil, found, nil
+	}
+	if p.Mark == nil {
+		return t, found, nil
+	}
+	for _, change := range diff.Changes {
+		if change.Old == nil && p.Alters {
+			have.Columns = append(have.Columns, change.New)
+		}
+	}
+	more, err := w.planForeignKeys(ctx, s, d, p.Design)
+	p.statements = append(p.statements, w.laterStatements(d, p.Design, have)...)
+	return t, append(found, more...), err
+}
+
+// ignoreChanges adds the source's new columns to t as columns that are not written.
+func (w *Writer) ignoreChanges(t *Table, diff sqlddl.Difference) (found []plugins.Finding) {
+	for _, change := range diff.Changes {
+		if change.Old == nil {
+			t.Columns = append(t.Columns, ignoredColumn(change.New.Name))
+			found = append(found, sqlddl.Warning("", "column %q is not written: table %s lacks it, and schemaChange is ignore", change.New.Name, w.Target))
+		}
+	}
+	return found
+}
+
+// acceptChanges plans the statements for a difference, and applies it to t.
+func (w *Writer) acceptChanges(d sqlddl.Dialect, p *tablePlan, t *Table, have *sqlddl.Table, diff sqlddl.Difference) (found []plugins.Finding) {
+	const byHand = `change the table by hand, or write to a new one; with "schemaChange": "ignore" the values that do not fit make dirty rows`
+	refuse := func(hint string, texts ...string) []plugins.Finding {
+		return []plugins.Finding{sqlddl.Failure(hint, "the source no longer fits table %s: %s", w.Target, strings.Join(texts, "; "))}
+	}
+	switch {
+	case len(diff.Refused) > 0:
+		return refuse(byHand, diff.Refused...)
+	case len(diff.Texts) > 0 && w.Config.SchemaChange == sqlddl.ChangeFail:
+		return refuse(`change the table by hand, or set "schemaChange": "add"`, diff.Texts...)
+	}
+	if p.Known != nil {
+		p.Mark = p.Design.Types()
+	}
+	if p.Alters = len(diff.Changes) > 0; p.Alters {
+		var err error
+		if p.statements, err = d.Alter(have, diff.Changes); err != nil {
+			return refuse(byHand, append(diff.Texts, err.Error())...)
+		}
+	}
+	for _, text := range diff.Texts {
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "schemaChange", Text: fmt.Sprintf("table %s follows its source: %s", w.Target, text)})
+	}
+	for _, change := range diff.Changes {
+		if change.Old == nil {
+			t.Columns = append(t.Columns, expectedColumn(d, change.New))
+		} else if i := columnIndex(t.Columns, change.Old.Name); i >= 0 {
+			changed := expectedColumn(d, change.New)
+			changed.Optional = changed.Optional || t.Columns[i].Optional
+			t.Columns[i] = changed
+		}
+	}
+	if p.Alters {
+		t.CheckColumns = nil // an account that may alter the table may write it
+	}
+	return found
+}
+
+// changesMark reports whether the run starts by changing the table or its mark.
+func (p *tablePlan) changesMark() bool { return p.Creates || p.Alters || !maps.Equal(p.Known, p.Mark) }
+
+// keepsValues reports whether a column takes the values of a planned one, whose type weft has only predicted.
+func keepsValues(now, planned plugins.Column) bool {
+	return now.Kind == planned.Kind && sqlddl.Holds(now, planned) && (now.Kind != plugins.KindDecimal || now.Precision == 0 || now.Scale == planned.Scale)
+}

@@ -1,0 +1,117 @@
+package sqlwrite
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// MarkTable lists the tables of its schema that weft has created:
+//
+//	name    identity  types
+//	orders  16421     {"id":"integer","note":"text"}
+//
+// The mark is not in the table itself, so that a copy has the catalogue of its source. It counts only while identity is
+// the table's sqlddl.Place.Identity, so it does not pass to another table of that name.
+const MarkTable = "_weft_created"
+
+// marks reads and writes the mark of a writer's table.
+type marks struct {
+	*Writer
+	session Session
+	dialect sqlddl.Dialect
+	table   sqlconn.Table
+}
+
+func (w *Writer) marks(s Session, d sqlddl.Dialect) marks {
+	return marks{Writer: w, session: s, dialect: d, table: sqlconn.Table{Schema: w.Target.Schema, Name: MarkTable}}
+}
+
+func (m marks) expand(statement string) string {
+	return Checkpoints{Dialect: m.System.Dialect, Table: m.quoted(m.table)}.expand(statement)
+}
+
+// read returns identity and types; nil if there is no row.
+func (m marks) read(ctx context.Context) ([]*string, error) {
+	return sqlconn.FirstRow(m.session.Query(ctx, m.expand("SELECT {identity}, {types} FROM {} WHERE {name} = ?"), m.Target.Name))
+}
+
+// typesOf returns the mark of the table with an identity; nil if it has none, or if the account may not see it.
+func (m marks) typesOf(ctx context.Context, identity string) (types sqlddl.Types, err error) {
+	row, err := m.read(ctx)
+	if m.System.IsTableMissing(err) {
+		return nil, nil
+	}
+	if err = m.System.WrapError("read "+m.table.String(), err); plugins.ReasonOf(err) == plugins.ReasonPermission {
+		return nil, nil
+	}
+	if err != nil || row == nil || sqlconn.Text(row[0]) != identity {
+		return nil, err
+	}
+	if err := json.Unmarshal([]byte(sqlconn.Text(row[1])), &types); err != nil {
+		return nil, sqlconn.Fatal("read "+m.table.String(), plugins.ReasonChanged, "delete the row", "the row of %s is damaged: %w", m.Target.Name, err)
+	}
+	return types, nil
+}
+
+// setAfter runs statements, and then marks the table. Both are one transaction if the server can do that.
+func (m marks) setAfter(ctx context.Context, statements []string, types sqlddl.Types) error {
+	text, err := json.Marshal(types)
+	if err != nil {
+		return err
+	}
+	row, err := m.read(ctx)
+	if m.System.IsTableMissing(err) {
+		err = m.create(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return execAll(ctx, m.session, m.dialect, statements, func() error {
+		place, err := m.dialect.Locate(ctx, m.session.Query, m.Target)
+		switch {
+		case err != nil || place.Identity == "":
+			return err
+		case row == nil:
+			return m.insert(ctx, place.Identity, string(text))
+		case sqlconn.Text(row[0]) != place.Identity || sqlconn.Text(row[1]) != string(text):
+			_, err = m.session.Exec(ctx, m.expand("UPDATE {} SET {identity} = ?, {types} = ? WHERE {name} = ?"), place.Identity, string(text), m.Target.Name)
+		}
+		return err
+	})
+}
+
+// insert accepts the row of another run, which has found the table that this one has just created.
+func (m marks) insert(ctx context.Context, identity, types string) error {
+	_, err := m.session.Exec(ctx, m.expand("INSERT INTO {} ({name}, {identity}, {types}) VALUES (?, ?, ?)"), m.Target.Name, identity, types)
+	if err != nil && !m.session.InTransaction() {
+		if row, _ := m.read(ctx); row != nil { // err says more than a second error
+			return nil
+		}
+	}
+	return err
+}
+
+func (m marks) create(ctx context.Context) error {
+	text := func(name string, length int) plugins.Column {
+		return plugins.Column{Name: name, Kind: plugins.KindString, Length: length}
+	}
+	design, found, err := sqlddl.Design(ctx, m.session.Query, m.dialect, sqlddl.Request{Name: m.table, KeepsNames: true,
+		Columns:    []plugins.Column{text("name", 128), text("identity", 128), text("types", 0)},
+		Definition: &plugins.Definition{Key: []string{"name"}, Comment: "weft: the tables that it has created, and may change"}})
+	if err == nil && sqlddl.Failed(found) {
+		err = errors.New(found[0].Text)
+	}
+	if err == nil {
+		err = execAll(ctx, m.session, m.dialect, m.dialect.Create(design), nil)
+	}
+	if err != nil {
+		return fmt.Errorf("create table %s: %w", m.table, err)
+	}
+	return nil
+}

@@ -1,0 +1,268 @@
+package mysql
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// ddl is the sqlddl.Dialect of a server.
+type ddl struct {
+	sqlddl.Standard
+	isMariaDB bool
+	version   int // 80017 for 8.0.17
+	zone      sessionZone
+	rules     string
+}
+
+var _ sqlddl.Adopter = ddl{}
+
+func newDDL(session sqlwrite.Session) sqlddl.Dialect {
+	s := session.(*writeSession)
+	d := ddlOf(s.library.GetServerVersion())
+	d.zone, d.rules = s.zone, s.flavor
+	return d
+}
+
+// ddlOf returns the dialect for the version in a server's greeting. MariaDB puts 5.5.5 before its own.
+func ddlOf(version string) ddl {
+	var major, minor, patch int
+	_, _ = fmt.Sscanf(strings.TrimPrefix(version, "5.5.5-"), "%d.%d.%d", &major, &minor, &patch) // 0 stands for an old server
+	return ddl{Standard: sqlddl.Standard{Quotes: quotes}, isMariaDB: strings.Contains(version, "MariaDB"), version: major*10_000 + minor*100 + patch}
+}
+
+func (d ddl) product() string { return pick(d.isMariaDB, "mariadb", "mysql") }
+
+// Traits implements sqlddl.Dialect.
+func (d ddl) Traits() sqlddl.Traits {
+	return sqlddl.Traits{System: "mysql", Rules: d.rules, NameLimit: 64, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true,
+		RefersToAnyIndex: d.isMariaDB || d.version < 80400}
+}
+
+// IsNameTaken implements sqlddl.Dialect. InnoDB reports a taken name of a foreign key as its error 121.
+func (ddl) IsNameTaken(err error) bool {
+	const tableExists, columnExists, indexExists, constraintExists, cannotCreate, duplicateKey = 1050, 1060, 1061, 1826, 1005, 1022
+	return isServerError(err, tableExists, columnExists, indexExists, constraintExists, duplicateKey) ||
+		isServerError(err, cannotCreate) && strings.Contains(err.Error(), ": 121")
+}
+
+// Locate implements sqlddl.Dialect. The identity is the time of creation, which has whole seconds, and a checksum of
+// the columns.
+func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (place sqlddl.Place, err error) {
+	row, err := sqlconn.FirstRow(query(ctx, "SELECT (SELECT CONCAT('created ', COALESCE(UNIX_TIMESTAMP(create_time), 0)) FROM information_schema.tables WHERE "+thisTable+"), "+
+		"(SELECT SUM(CRC32(CONCAT_WS(' ', ordinal_position, HEX(column_name), HEX(column_type), is_nullable))) FROM information_schema.columns WHERE "+thisTable+"), "+
+		schemaOrDefault, t.Schema, t.Name, t.Schema, t.Name, t.Schema))
+	if err != nil {
+		return place, err
+	}
+	var created, columns, database string
+	if sqlconn.Scan(row, &created, &columns, &database); created != "" {
+		return sqlddl.Place{Identity: created + ", columns " + columns}, nil
+	}
+	op := "create table " + t.String()
+	if database == "" {
+		return place, sqlconn.Fatal(op, plugins.ReasonConfig, "name a database in the URL or before the table", "no database is named")
+	}
+	if t.Schema == "" { // the session is in it
+		return place, nil
+	}
+	if name, err := sqlconn.FirstValue(query(ctx, "SELECT schema_name FROM information_schema.schemata WHERE schema_name = ?", t.Schema)); err != nil || name != "" {
+		return place, err
+	}
+	place.Denied = sqlconn.Fatal(op, plugins.ReasonNotFound, createDatabaseHint(t.Schema), "there is no database %s, or the account may not use it", t.Schema)
+	return place, nil
+}
+
+func createDatabaseHint(name string) string {
+	return "weft creates no databases; if the name is right, run CREATE DATABASE " + quote(name)
+}
+
+// Inspect implements sqlddl.Dialect. Rest is what follows type, collation and NULL in SHOW CREATE TABLE.
+func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) (*sqlddl.Table, error) {
+	shown, err := sqlconn.FirstRow(query(ctx, "SHOW CREATE TABLE "+name.Quoted(quotes)))
+	if err != nil {
+		return nil, err
+	}
+	rows, err := query(ctx, "SELECT column_name, column_type, collation_name, is_nullable = 'NO', column_comment, extra FROM information_schema.columns WHERE "+thisTable+
+		" ORDER BY ordinal_position", name.Schema, name.Name)
+	if err != nil {
+		return nil, err
+	}
+	t, lines := &sqlddl.Table{}, strings.Split(sqlconn.Text(shown[1]), "\n")
+	for _, row := range rows {
+		var c sqlddl.Column
+		var extra string
+		sqlconn.Scan(row, &c.Name, &c.Type, &c.Collation, &c.NotNull, &c.Comment, &extra)
+		if c.Rest = attributesOf(c, lines); strings.HasPrefix(c.Rest, "DEFAULT ") && !strings.HasPrefix(c.Rest, "DEFAULT NULL") || strings.Contains(strings.ToLower(extra), "on update") {
+			c.Default = c.Rest
+		}
+		if strings.Contains(extra, "auto_increment") {
+			c.Identity = &plugins.Identity{Next: "1"}
+			if m := shownCounter().FindStringSubmatch(sqlconn.Text(shown[1])); m != nil {
+				c.Identity.Next = m[1]
+			}
+		}
+		t.Columns = append(t.Columns, c)
+	}
+	if rows, err = query(ctx, "SELECT index_name, index_name = 'PRIMARY', NOT non_unique, IF(index_type IN ('FULLTEXT', 'SPATIAL'), LOWER(index_type), ''), column_name "+
+		"FROM information_schema.statistics WHERE "+thisTable+" ORDER BY index_name, seq_in_index", name.Schema, name.Name); err != nil {
+		return nil, err
+	}
+	if t.ScanIndexes(rows); !strings.Contains(sqlconn.Text(shown[1]), " FOREIGN KEY ") {
+		return t, nil
+	}
+	rows, err = query(ctx, "SELECT constraint_name, referenced_table_name, column_name FROM information_schema.key_column_usage WHERE "+thisTable+
+		" AND referenced_table_name IS NOT NULL ORDER BY constraint_name, ordinal_position", name.Schema, name.Name)
+	t.ScanForeignKeys(rows)
+	return t, err
+}
+
+var (
+	shownCounter = lazyregexp.New(`(?m)^\) ENGINE=\w+ AUTO_INCREMENT=(\d+)`)
+	shownBasics  = lazyregexp.New(`^( CHARACTER SET \w+)?( COLLATE \w+)?( NOT NULL| NULL)? ?`)
+)
+
+// unknownAttributes is the Rest of a column whose line in SHOW CREATE TABLE weft cannot find.
+const unknownAttributes = "?"
+
+func attributesOf(c sqlddl.Column, lines []string) string {
+	for _, line := range lines {
+		for _, name := range []string{quote(c.Name), `"` + strings.ReplaceAll(c.Name, `"`, `""`) + `"`} {
+			if rest, ok := strings.CutPrefix(line, "  "+name+" "+c.Type); ok {
+				return shownBasics().ReplaceAllString(strings.TrimSuffix(rest, ","), "")
+			}
+		}
+	}
+	return unknownAttributes
+}
+
+// columnSQL returns the definition of a column in a table with a default collation.
+func (d ddl) columnSQL(c sqlddl.Column, inherited string) string {
+	text := quote(c.Name) + " " + c.Type
+	if c.Collation != "" && c.Collation != inherited && c.Type != "json" {
+		charset, _, _ := strings.Cut(c.Collation, "_")
+		text += " CHARACTER SET " + plainOrQuoted(charset) + " COLLATE " + plainOrQuoted(c.Collation)
+	}
+	if c.NotNull {
+		text += " NOT NULL"
+	} else if d.parse(c.Type).dataType == "timestamp" { // old servers take it for NOT NULL
+		text += " NULL"
+	}
+	switch {
+	case c.Rest != "": // it has the comment
+		return text + " " + strings.TrimPrefix(c.Rest, pick(c.NotNull, "DEFAULT NULL", ""))
+	case c.Identity != nil:
+		text += " AUTO_INCREMENT"
+	case c.Default != "":
+		text += pick(strings.HasPrefix(c.Default, onUpdate), " ", " DEFAULT ") + c.Default
+	}
+	if c.Comment != "" {
+		text += " COMMENT " + quoteText(c.Comment)
+	}
+	return text
+}
+
+func plainOrQuoted(name string) string { return pick(quotes.IsExpression(name), quote(name), name) }
+
+// Create implements sqlddl.Dialect. An identity must begin an index, so the table may need one from the start.
+func (d ddl) Create(t *sqlddl.Table) []string {
+	var more []string
+	for _, c := range t.Columns {
+		if c.Identity == nil || len(t.Key) > 0 && t.Key[0] == c.Name {
+			continue
+		}
+		more = []string{"KEY (" + quote(c.Name) + ")"}
+		if i := slices.IndexFunc(t.Indexes, func(index plugins.Index) bool { return index.Columns[0].Name == c.Name }); i >= 0 {
+			more[0] = indexSQL(t.Indexes[i])
+		}
+	}
+	charset, _, _ := strings.Cut(cmp.Or(t.Collation, "utf8mb4"), "_")
+	statement := d.CreateSQL(t, func(c sqlddl.Column) string { return d.columnSQL(c, t.Collation) }, more...) + " ENGINE = InnoDB CHARACTER SET " + plainOrQuoted(charset)
+	if t.Collation != "" {
+		statement += " COLLATE " + plainOrQuoted(t.Collation)
+	}
+	if d.needsLongKeys(t) {
+		statement += " ROW_FORMAT = DYNAMIC"
+	}
+	if t.Comment != "" {
+		statement += " COMMENT " + quoteText(t.Comment)
+	}
+	return []string{statement}
+}
+
+func alterSQL(t *sqlddl.Table, clauses []string) []string {
+	if clauses == nil {
+		return nil
+	}
+	return []string{"ALTER TABLE " + t.Name.Quoted(quotes) + " " + strings.Join(clauses, ", ")}
+}
+
+// Alter implements sqlddl.Dialect.
+func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) ([]string, error) {
+	var clauses []string
+	for _, change := range changes {
+		c := change.New
+		switch {
+		case change.Old != nil && (change.Old.Rest == unknownAttributes || strings.HasPrefix(change.Old.Rest, "GENERATED ")):
+			return nil, fmt.Errorf("weft cannot repeat the definition of column %q", c.Name)
+		case change.Old != nil:
+			clauses = append(clauses, "MODIFY "+d.columnSQL(c, ""))
+		default:
+			if !c.IsGiven && c.Collation == "" && d.Parse(c.Type).Kind == plugins.KindString && c.Type != "json" { // the table may have another default
+				c.Type += " CHARACTER SET utf8mb4"
+			}
+			clauses = append(clauses, "ADD "+d.columnSQL(c, ""))
+		}
+	}
+	return alterSQL(t, clauses), nil
+}
+
+func indexSQL(index plugins.Index) string {
+	columns := make([]string, len(index.Columns))
+	for i, c := range index.Columns {
+		columns[i] = quote(c.Name) + pick(c.Prefix > 0 && index.Method == "", fmt.Sprintf("(%d)", c.Prefix), "") + pick(c.Descending, " DESC", "")
+	}
+	kind := map[string]string{"fulltext": "FULLTEXT ", "spatial": "SPATIAL "}[index.Method]
+	return pick(index.Unique, "UNIQUE ", kind) + "KEY " + quote(index.Name) + " (" + strings.Join(columns, ", ") + ")"
+}
+
+// AddIndexes implements sqlddl.Dialect. One statement reads the table once, but takes only one full-text index.
+func (ddl) AddIndexes(t *sqlddl.Table, indexes []plugins.Index) []string {
+	var clauses, later []string
+	for _, index := range indexes {
+		if index.Method == "fulltext" {
+			later = append(later, alterSQL(t, []string{"ADD " + indexSQL(index)})...)
+		} else {
+			clauses = append(clauses, "ADD "+indexSQL(index))
+		}
+	}
+	return append(alterSQL(t, clauses), later...)
+}
+
+// AddForeignKeys implements sqlddl.Dialect.
+func (d ddl) AddForeignKeys(t *sqlddl.Table, keys []plugins.ForeignKey) []string {
+	var clauses []string
+	for _, k := range keys {
+		clauses = append(clauses, "ADD "+d.ForeignKeySQL(k))
+	}
+	return alterSQL(t, clauses)
+}
+
+// AfterLoad implements sqlddl.Dialect. The server itself keeps the counter above the largest value, and the statistics
+// current.
+func (ddl) AfterLoad(t *sqlddl.Table, _ int64) []string {
+	for _, c := range t.Columns {
+		if c.Identity != nil && c.Identity.Next != "" {
+			return alterSQL(t, []string{"AUTO_INCREMENT = " + c.Identity.Next})
+		}
+	}
+	return nil
+}

@@ -1,0 +1,189 @@
+package postgresql
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// ddl is the sqlddl.Dialect of PostgreSQL.
+type ddl struct{ sqlddl.Standard }
+
+var _ sqlddl.Adopter = ddl{}
+
+func newDDL(sqlwrite.Session) sqlddl.Dialect { return ddl{sqlddl.Standard{Quotes: quotes}} }
+
+// Traits implements sqlddl.Dialect.
+func (ddl) Traits() sqlddl.Traits {
+	return sqlddl.Traits{System: "postgresql", Fold: strings.ToLower, NameLimit: 63, IndexNamesInSchema: true, Transactional: true}
+}
+
+// IsNameTaken implements sqlddl.Dialect.
+func (ddl) IsNameTaken(err error) bool {
+	const duplicateColumn, duplicateSchema = "42701", "42P06"
+	state := sqlState(err)
+	return state == duplicateTable || state == duplicateObject || state == duplicateColumn || state == duplicateSchema
+}
+
+// Locate implements sqlddl.Dialect. A table without a schema belongs to the first one of the search path.
+func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (place sqlddl.Place, err error) {
+	row, err := sqlconn.FirstRow(query(ctx, "SELECT "+regclass(t)+"::oid, n.nspname, has_schema_privilege(n.oid, 'CREATE'), has_database_privilege(current_database(), 'CREATE'), "+
+		"current_setting('search_path'), pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on' FROM (SELECT) AS one LEFT JOIN pg_namespace n ON n.nspname = "+
+		pick(t.Schema == "", "current_schema()", sqltext.QuoteText(t.Schema))))
+	if err != nil {
+		return place, err
+	}
+	var schema, path string
+	var mayCreateTable, mayCreateSchema, isReadOnly bool
+	sqlconn.Scan(row, &place.Identity, &schema, &mayCreateTable, &mayCreateSchema, &path, &isReadOnly)
+	op, wanted := "create table "+t.String(), cmp.Or(t.Schema, firstSchema(path))
+	switch {
+	case place.Identity != "":
+	case isReadOnly:
+		place.Denied = sqlconn.Fatal(op, plugins.ReasonPermission, "name the server that takes writes", "the server only reads")
+	case schema != "" && !mayCreateTable:
+		place.Denied = sqlconn.Fatal(op, plugins.ReasonPermission, "GRANT CREATE ON SCHEMA "+quote(schema)+" TO it", "the account may not create tables in schema %s", schema)
+	case schema != "":
+	case wanted == "":
+		place.Denied = sqlconn.Fatal(op, plugins.ReasonConfig, "name one in the setting schema", "the search path has no schema")
+	case !mayCreateSchema:
+		place.Denied = sqlconn.Fatal(op, plugins.ReasonPermission, "let an administrator run CREATE SCHEMA "+quote(wanted)+" AUTHORIZATION, followed by the account's name",
+			"there is no schema %s, and the account may not create it", wanted)
+	default:
+		place.CreateSchema = "CREATE SCHEMA IF NOT EXISTS " + quote(wanted)
+	}
+	return place, nil
+}
+
+// firstSchema returns the first name of a search path that is not "$user".
+func firstSchema(path string) string {
+	for path != "" {
+		name, length := quotes.CutName(path)
+		if length == 0 {
+			name, _, _ = strings.Cut(path, ",")
+			name, length = strings.ToLower(strings.TrimSpace(name)), len(name)
+		}
+		if path = strings.TrimLeft(path[length:], ", "); name != "$user" {
+			return name
+		}
+	}
+	return ""
+}
+
+// Inspect implements sqlddl.Dialect.
+func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) (*sqlddl.Table, error) {
+	rows, err := query(ctx, "SELECT attname, format_type(atttypid, atttypmod), attnotnull, CASE WHEN atthasdef THEN (SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef "+
+		"WHERE adrelid = attrelid AND adnum = attnum) END, pg_get_serial_sequence(attrelid::regclass::text, attname) IS NOT NULL, "+
+		"(SELECT collname FROM pg_collation WHERE oid = attcollation AND collname <> 'default') FROM pg_attribute "+
+		"WHERE attrelid = "+regclass(name)+" AND attnum > 0 AND NOT attisdropped ORDER BY attnum")
+	if err != nil {
+		return nil, err
+	}
+	t := &sqlddl.Table{Columns: make([]sqlddl.Column, len(rows))}
+	for i, row := range rows {
+		c, isNumbered := &t.Columns[i], false
+		if sqlconn.Scan(row, &c.Name, &c.Type, &c.NotNull, &c.Default, &isNumbered, &c.Collation); isNumbered {
+			c.Identity = &plugins.Identity{}
+		}
+	}
+	const columnOf = "(SELECT attname FROM pg_attribute WHERE attrelid = %s AND attnum = %s)"
+	if rows, err = query(ctx, "SELECT indexrelid::regclass, indisprimary, indisunique, (SELECT nullif(amname, 'btree') FROM pg_am WHERE oid = "+
+		"(SELECT relam FROM pg_class WHERE oid = indexrelid)), "+fmt.Sprintf(columnOf, "indrelid", "indkey[k]")+" FROM pg_index, generate_subscripts(indoption::int2[], 1) k "+
+		"WHERE indrelid = "+regclass(name)+" AND indisvalid AND indpred IS NULL ORDER BY indexrelid, k"); err != nil {
+		return nil, err
+	}
+	t.ScanIndexes(rows)
+	rows, err = query(ctx, "SELECT conname, (SELECT relname FROM pg_class WHERE oid = confrelid), "+fmt.Sprintf(columnOf, "conrelid", "conkey[k]")+
+		" FROM pg_constraint, generate_subscripts(conkey, 1) k WHERE conrelid = "+regclass(name)+" AND contype = 'f' ORDER BY conname, k")
+	t.ScanForeignKeys(rows)
+	return t, err
+}
+
+func (d ddl) columnSQL(c sqlddl.Column) string {
+	if c.Collation != "" {
+		c.Collation = quote(c.Collation)
+	}
+	identity := ""
+	if c.Identity != nil && takesIdentity(c) {
+		identity = "GENERATED BY DEFAULT AS IDENTITY" + pick(c.Identity.Step != 0, fmt.Sprintf(" (INCREMENT BY %d)", c.Identity.Step), "")
+	}
+	return d.ColumnSQL(c, identity)
+}
+
+// Create implements sqlddl.Dialect. A numeric column cannot be an identity, so it gets a sequence.
+func (d ddl) Create(t *sqlddl.Table) []string {
+	list := []string{d.CreateSQL(t, d.columnSQL)}
+	for _, c := range t.Columns {
+		if c.Identity == nil || takesIdentity(c) {
+			continue
+		}
+		table := t.Name.Quoted(quotes)
+		sequence := sqlconn.Table{Schema: t.Name.Schema, Name: d.Traits().OtherName(t.Name.Name, t.Name.Name+"_"+c.Name+"_seq")}.Quoted(quotes)
+		list = append(list, fmt.Sprintf("CREATE SEQUENCE %s INCREMENT BY %d OWNED BY %s.%s", sequence, cmp.Or(c.Identity.Step, 1), table, quote(c.Name)),
+			"ALTER TABLE "+table+" ALTER "+quote(c.Name)+" SET DEFAULT nextval("+sqltext.QuoteText(sequence)+")")
+	}
+	return append(list, d.CommentsSQL(t.Name, t.Comment, t.Columns...)...)
+}
+
+// Alter implements sqlddl.Dialect.
+func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) ([]string, error) {
+	var clauses []string
+	var added []sqlddl.Column
+	for _, change := range changes {
+		c, old := change.New, change.Old
+		if old == nil {
+			clauses, added = append(clauses, "ADD "+d.columnSQL(c)), append(added, c)
+			continue
+		}
+		alter := "ALTER " + quote(c.Name)
+		if c.Type != old.Type {
+			clauses = append(clauses, alter+" TYPE "+c.Type+pick(c.Collation != "", " COLLATE "+quote(c.Collation), ""))
+		}
+		if c.NotNull != old.NotNull {
+			clauses = append(clauses, alter+" DROP NOT NULL")
+		}
+		if c.Default != old.Default {
+			clauses = append(clauses, alter+" DROP DEFAULT")
+		}
+	}
+	return append([]string{"ALTER TABLE " + t.Name.Quoted(quotes) + " " + strings.Join(clauses, ", ")}, d.CommentsSQL(t.Name, "", added...)...), nil
+}
+
+// AddIndexes implements sqlddl.Dialect.
+func (d ddl) AddIndexes(t *sqlddl.Table, indexes []plugins.Index) (list []string) {
+	for _, index := range indexes {
+		list = append(list, d.IndexSQL(t, index, pick(index.Method == "", "", " USING "+quote(index.Method))))
+	}
+	return list
+}
+
+// analyzedRows is the size from which a new table gets its statistics at once, and does not wait for autovacuum.
+const analyzedRows = 10_000
+
+// AfterLoad implements sqlddl.Dialect. A counter that would leave the range of its sequence stops at the end.
+func (ddl) AfterLoad(t *sqlddl.Table, rows int64) (list []string) {
+	for _, c := range t.Columns {
+		if c.Identity == nil {
+			continue
+		}
+		step := cmp.Or(c.Identity.Step, 1)
+		last, beyond, within, first, end := "max", "greatest", "least", "seqmin", "seqmax"
+		if step < 0 {
+			last, beyond, within, first, end = "min", "least", "greatest", "seqmax", "seqmin"
+		}
+		list = append(list, fmt.Sprintf("SELECT setval(seqrelid, %[1]s(n, %[2]s)::bigint, n <> %[1]s(n, %[2]s)) FROM pg_sequence, "+
+			"%[3]s((SELECT %[4]s(%[5]s) FROM %[6]s)::numeric + %[7]d, pg_sequence_last_value(seqrelid)::numeric + %[7]d, %[8]s, %[9]s) n WHERE seqrelid = %[10]s::regclass",
+			within, end, beyond, last, quote(c.Name), t.Name.Quoted(quotes), step, cmp.Or(c.Identity.Next, "NULL"), first, sequenceOf(t.Name, c.Name)))
+	}
+	if rows >= analyzedRows {
+		list = append(list, "ANALYZE "+t.Name.Quoted(quotes))
+	}
+	return list
+}

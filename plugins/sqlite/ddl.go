@@ -1,0 +1,182 @@
+package sqlite
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// ddl is the sqlddl.Dialect of SQLite.
+type ddl struct{ sqlddl.Standard }
+
+func newDDL(sqlwrite.Session) sqlddl.Dialect { return ddl{sqlddl.Standard{Quotes: quotes}} }
+
+// Traits implements sqlddl.Dialect.
+func (ddl) Traits() sqlddl.Traits {
+	return sqlddl.Traits{System: "sqlite", IgnoresCase: true, IndexNamesInSchema: true, Transactional: true, ForeignKeysInCreate: true}
+}
+
+// IsNameTaken implements sqlddl.Dialect. These errors have no codes.
+func (ddl) IsNameTaken(err error) bool {
+	return slices.ContainsFunc([]string{" already exists", "there is already a", "duplicate column name"}, func(text string) bool {
+		return strings.Contains(err.Error(), text)
+	})
+}
+
+// typeNames are the declared types from which columnOf finds a kind again.
+var typeNames = map[plugins.Kind]string{plugins.KindBool: "BOOLEAN", plugins.KindInt64: "INTEGER", plugins.KindFloat32: "REAL", plugins.KindFloat64: "REAL",
+	plugins.KindString: "TEXT", plugins.KindBytes: "BLOB", plugins.KindDate: "DATE", plugins.KindTime: "TIME", plugins.KindDatetime: "DATETIME",
+	plugins.KindTimestamp: "TIMESTAMPTZ", plugins.KindJSON: "JSON TEXT"}
+
+// TypeOf implements sqlddl.Dialect. The word TEXT in a type keeps SQLite from converting a text that looks like a number.
+func (ddl) TypeOf(c plugins.Column, _ bool) sqlddl.Type {
+	switch {
+	case c.Kind == plugins.KindFloat32 || c.Kind == plugins.KindFloat64:
+		return sqlddl.Type{Name: "REAL", Limit: "NaN makes dirty rows, and -0 becomes 0"}
+	case c.Kind == plugins.KindUint64 && sqlddl.IntegerBytes(c) < 8:
+		return sqlddl.Type{Name: "INTEGER"}
+	case c.Kind == plugins.KindDecimal && c.Precision > 0 && (c.Precision <= exactDigits || c.Precision <= 18 && c.Scale == 0):
+		return sqlddl.Type{Name: fmt.Sprintf("DECIMAL(%d,%d)", c.Precision, c.Scale)}
+	case c.Kind == plugins.KindDecimal || c.Kind == plugins.KindUint64:
+		return sqlddl.Type{Name: "TEXT", Warning: "the numbers become text, because SQLite would round " + longNumbers}
+	}
+	return sqlddl.Type{Name: typeNames[c.Kind]}
+}
+
+// Parse implements sqlddl.Dialect.
+func (ddl) Parse(declared string) plugins.Column { return columnOf("", declared, false) }
+
+// Holds implements sqlddl.Dialect. SQLite enforces no length.
+func (d ddl) Holds(wide, narrow string) bool { return sqlddl.Holds(d.Parse(wide), d.Parse(narrow)) }
+
+// Default implements sqlddl.Dialect.
+func (d ddl) Default(c sqlddl.Column, def plugins.Default) string {
+	switch kind := d.Parse(c.Type).Kind; {
+	case def.Expression != "":
+		return def.Expression
+	case def.IsNow && kind == plugins.KindDate:
+		return "CURRENT_DATE"
+	case def.IsNow && kind == plugins.KindTime:
+		return "CURRENT_TIME"
+	case def.IsNow:
+		return "CURRENT_TIMESTAMP"
+	case def.Literal == nil || kind != plugins.KindBytes && strings.ContainsRune(*def.Literal, 0):
+		return ""
+	default:
+		return d.Literal(kind, *def.Literal)
+	}
+}
+
+// maxColumns is SQLITE_MAX_COLUMN.
+const maxColumns = 2000
+
+// Fit implements sqlddl.Dialect.
+func (ddl) Fit(t *sqlddl.Table) (found []plugins.Finding) {
+	if len(t.Columns) > maxColumns {
+		return []plugins.Finding{sqlddl.Failure("leave some out", "the source has %d columns, but a table has at most %d", len(t.Columns), maxColumns)}
+	}
+	hasComments := t.Comment != ""
+	for i := range t.Columns {
+		c := &t.Columns[i]
+		if hasComments = hasComments || c.Comment != ""; c.Identity != nil && !(len(t.Key) == 1 && t.Key[0] == c.Name && strings.EqualFold(c.Type, "INTEGER")) {
+			c.Identity = nil
+			found = append(found, sqlddl.Warning("", "column %q is not numbered: SQLite numbers only a primary key of the type INTEGER", c.Name))
+		}
+	}
+	if hasComments {
+		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "table", Text: "comments are not copied: SQLite has none"})
+	}
+	return found
+}
+
+// Locate implements sqlddl.Dialect. SQLite gives a table no number, so the identity is a hash of its statement.
+func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (sqlddl.Place, error) {
+	statement, err := sqlconn.FirstValue(query(ctx, "SELECT sql FROM main.sqlite_schema WHERE name = ? COLLATE NOCASE AND type IN ('table', 'view')", t.Name))
+	if err != nil || statement == "" {
+		return sqlddl.Place{}, err
+	}
+	return sqlddl.Place{Identity: fmt.Sprintf("%x", sha256.Sum256([]byte(statement)))[:32]}, nil
+}
+
+// Inspect implements sqlddl.Dialect.
+func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) (*sqlddl.Table, error) {
+	rows, err := query(ctx, `SELECT name, type, "notnull", dflt_value, pk, pk AND (SELECT sql LIKE '% AUTOINCREMENT%' FROM main.sqlite_schema WHERE name = ?1 COLLATE NOCASE)
+		FROM pragma_table_xinfo(?1) ORDER BY cid`, name.Name)
+	if err != nil {
+		return nil, err
+	}
+	t := &sqlddl.Table{Columns: make([]sqlddl.Column, len(rows)), Key: make([]string, len(rows)+1)}
+	for i, row := range rows {
+		c, inKey, isNumbered := &t.Columns[i], 0, false
+		if sqlconn.Scan(row, &c.Name, &c.Type, &c.NotNull, &c.Default, &inKey, &isNumbered); isNumbered {
+			c.Identity = &plugins.Identity{}
+		}
+		t.Key[inKey] = c.Name
+	}
+	t.Key = slices.DeleteFunc(t.Key[1:], func(name string) bool { return name == "" })
+	if rows, err = query(ctx, `SELECT i.name, 0, i."unique", '', c.name FROM pragma_index_list(?) i, pragma_index_info(i.name) c
+		WHERE i.origin <> 'pk' AND NOT i.partial ORDER BY i.seq, c.seqno`, name.Name); err != nil {
+		return nil, err
+	}
+	t.ScanIndexes(rows)
+	rows, err = query(ctx, `SELECT id, "table", "from" FROM pragma_foreign_key_list(?) ORDER BY id, seq`, name.Name)
+	t.ScanForeignKeys(rows)
+	return t, err
+}
+
+func (d ddl) columnSQL(c sqlddl.Column) string {
+	if c.Collation != "" {
+		c.Collation = quotes.Quote(c.Collation)
+	}
+	return d.ColumnSQL(c, "PRIMARY KEY AUTOINCREMENT")
+}
+
+// Create implements sqlddl.Dialect.
+func (d ddl) Create(t *sqlddl.Table) []string {
+	var keys []string
+	for _, k := range t.ForeignKeys {
+		k.Schema = ""
+		keys = append(keys, d.ForeignKeySQL(k))
+	}
+	table := *t
+	if slices.ContainsFunc(t.Columns, func(c sqlddl.Column) bool { return c.Identity != nil }) {
+		table.Key = nil // the column has it
+	}
+	return []string{d.CreateSQL(&table, d.columnSQL, keys...)}
+}
+
+// Alter implements sqlddl.Dialect.
+func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) (list []string, err error) {
+	for _, change := range changes {
+		if change.Old != nil {
+			return nil, errors.New("SQLite cannot change the type, NOT NULL or the default of a column")
+		}
+		list = append(list, "ALTER TABLE "+t.Name.Quoted(quotes)+" ADD "+d.columnSQL(change.New))
+	}
+	return list, nil
+}
+
+// AddIndexes implements sqlddl.Dialect. The statement takes no schema before the table.
+func (d ddl) AddIndexes(t *sqlddl.Table, indexes []plugins.Index) []string {
+	return d.Standard.AddIndexes(&sqlddl.Table{Name: sqlconn.Table{Name: t.Name.Name}}, indexes)
+}
+
+// AfterLoad implements sqlddl.Dialect. SQLite itself keeps the counter at the largest value.
+func (ddl) AfterLoad(t *sqlddl.Table, _ int64) []string {
+	for _, c := range t.Columns {
+		if name := sqltext.QuoteText(t.Name.Name); c.Identity != nil && c.Identity.Next != "" {
+			return []string{"INSERT INTO sqlite_sequence SELECT " + name + ", 0 WHERE " + name + " NOT IN (SELECT name FROM sqlite_sequence)",
+				"UPDATE sqlite_sequence SET seq = max(seq, " + c.Identity.Next + " - 1) WHERE name = " + name}
+		}
+	}
+	return nil
+}
