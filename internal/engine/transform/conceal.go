@@ -1,0 +1,205 @@
+package transform
+
+import (
+	"bytes"
+	"context"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A split may be bounded by values of a hidden column, such as a masked primary key. Such a split is concealed: it
+// gets a label without values, and its Data and its positions are sealed with the key of the run. Plans, journals, logs
+// and the checkpoints in a target then have none of the values. Reader implements every interface that takes a split.
+var (
+	_ plugins.Splitter    = (*Reader)(nil)
+	_ plugins.Explainer   = (*Reader)(nil)
+	_ plugins.KeyNamer    = (*Reader)(nil)
+	_ plugins.FileReader  = (*Reader)(nil)
+	_ plugins.StoreReader = (*Reader)(nil)
+	_ plugins.Exporter    = (*Reader)(nil)
+)
+
+const sealedPrefix = "sealed:"
+
+// IsSealed reports whether a position is encrypted, and so means nothing to people.
+func IsSealed(p plugins.Position) bool { return strings.HasPrefix(string(p), sealedPrefix) }
+
+// sealer encrypts with AES-256-GCM. The nonce is a MAC of the text, because the engine compares positions.
+type sealer struct{ key []byte }
+
+func (s sealer) mac(purpose string, text []byte) []byte {
+	mac := hmac.New(sha256.New, s.key)
+	mac.Write([]byte(purpose))
+	mac.Write(text)
+	return mac.Sum(nil)
+}
+
+func (s sealer) cipher() cipher.AEAD {
+	block, _ := aes.NewCipher(s.mac("key of splits", nil)) // it takes every key of 32 bytes
+	box, _ := cipher.NewGCM(block)                         // it takes every AES cipher
+	return box
+}
+
+func (s sealer) seal(text []byte) string {
+	box := s.cipher()
+	nonce := s.mac("nonce:", text)[:box.NonceSize()]
+	return sealedPrefix + base64.RawURLEncoding.EncodeToString(box.Seal(slices.Clone(nonce), nonce, text, nil))
+}
+
+func (s sealer) open(sealed string) ([]byte, error) {
+	box := s.cipher()
+	data, err := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(sealed, sealedPrefix))
+	if err == nil && len(data) >= box.NonceSize() {
+		if text, err := box.Open(nil, data[:box.NonceSize()], data[box.NonceSize():], nil); err == nil {
+			return text, nil
+		}
+	}
+	return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged, Err: errors.New("it was sealed with another key than that of the run, or has changed")}
+}
+
+func isConcealed(split plugins.Split) bool {
+	return bytes.HasPrefix(split.Data, []byte(`"`+sealedPrefix))
+}
+
+// conceal conceals those of the source's splits that may show a hidden value.
+func (r *Reader) conceal(splits []plugins.Split) []plugins.Split {
+	bounded, knowsBounds := plugins.As[plugins.BoundNamer](r.inner)
+	tables, knowsTables := plugins.As[plugins.TableNamer](r.inner)
+	for i, split := range splits {
+		if !r.program.hidesAny() || knowsBounds && !slices.ContainsFunc(bounded.Bounds(split), r.program.hides) {
+			continue
+		}
+		splits[i].Label = fmt.Sprintf("part %d of %d", i+1, len(splits))
+		if knowsTables && tables.TableOf(split) != "" {
+			splits[i].Label = tables.TableOf(split) + ": " + splits[i].Label
+		}
+		splits[i].Data = []byte(`"` + r.sealer.seal(split.Data) + `"`)
+	}
+	return splits
+}
+
+// reveal returns a split with the Data of the source. Its label stays.
+func (r *Reader) reveal(split plugins.Split) (_ plugins.Split, err error) {
+	if isConcealed(split) {
+		if split.Data, err = r.sealer.open(strings.Trim(string(split.Data), `"`)); err != nil {
+			return split, fmt.Errorf("open %s: %w", split, err)
+		}
+	}
+	return split, nil
+}
+
+// Splits implements plugins.Splitter.
+func (r *Reader) Splits(ctx context.Context, want int) (splits []plugins.Split, err error) {
+	if err := r.compile(); err != nil {
+		return nil, err
+	}
+	splits = []plugins.Split{{Label: "everything", Rows: -1}}
+	if splitter, ok := plugins.As[plugins.Splitter](r.inner); ok {
+		if splits, err = splitter.Splits(ctx, want); err != nil {
+			return nil, err
+		}
+	}
+	for _, split := range splits {
+		if _, err := r.tableOf(split); err != nil {
+			return nil, err
+		}
+	}
+	return r.conceal(splits), nil
+}
+
+// Explain implements plugins.Explainer.
+func (r *Reader) Explain(split plugins.Split) (string, error) {
+	explainer, ok := plugins.As[plugins.Explainer](r.inner)
+	switch {
+	case !ok:
+		return "", nil
+	case isConcealed(split):
+		return "not shown, because it may have values that the transform hides", nil
+	}
+	return explainer.Explain(split)
+}
+
+// Key implements plugins.KeyNamer with the names of the result. A key with a hidden column is none.
+func (r *Reader) Key(split plugins.Split) []string {
+	namer, ok := plugins.As[plugins.KeyNamer](r.inner)
+	split, err := r.reveal(split)
+	if !ok || err != nil || r.compile() != nil {
+		return nil
+	}
+	names, _ := r.program.resultNames(namer.Key(split))
+	return names
+}
+
+// Files implements plugins.FileReader.
+func (r *Reader) Files(split plugins.Split) ([]string, error) {
+	files, ok := plugins.As[plugins.FileReader](r.inner)
+	split, err := r.reveal(split)
+	if !ok || err != nil {
+		return nil, err
+	}
+	return files.Files(split)
+}
+
+// Reads implements plugins.FileReader.
+func (r *Reader) Reads(location string) (bool, error) {
+	if files, ok := plugins.As[plugins.FileReader](r.inner); ok {
+		return files.Reads(location)
+	}
+	return false, nil
+}
+
+// Store implements plugins.StoreReader.
+func (r *Reader) Store(split plugins.Split) string {
+	store, ok := plugins.As[plugins.StoreReader](r.inner)
+	split, err := r.reveal(split)
+	if !ok || err != nil {
+		return ""
+	}
+	return store.Store(split)
+}
+
+// Export implements plugins.Exporter.
+func (r *Reader) Export(ctx context.Context, planned []plugins.Split, record func(string) error) (splits []plugins.Split, err error) {
+	exporter, ok := plugins.As[plugins.Exporter](r.inner)
+	if !ok {
+		return planned, nil
+	}
+	if err := r.compile(); err != nil {
+		return nil, err
+	}
+	splits = make([]plugins.Split, len(planned))
+	for i := range planned {
+		if splits[i], err = r.reveal(planned[i]); err != nil {
+			return nil, err
+		}
+	}
+	if splits, err = exporter.Export(ctx, splits, record); err != nil {
+		return nil, err
+	}
+	return r.conceal(splits), nil
+}
+
+// Exported implements plugins.Exporter.
+func (r *Reader) Exported(ctx context.Context, place string) ([]plugins.Leftover, error) {
+	if exporter, ok := plugins.As[plugins.Exporter](r.inner); ok {
+		return exporter.Exported(ctx, place)
+	}
+	return nil, nil
+}
+
+// RemoveExport implements plugins.Exporter.
+func (r *Reader) RemoveExport(ctx context.Context, place string) error {
+	if exporter, ok := plugins.As[plugins.Exporter](r.inner); ok {
+		return exporter.RemoveExport(ctx, place)
+	}
+	return nil
+}

@@ -1,0 +1,95 @@
+package transform
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/expr"
+)
+
+// Steps answers questions about a job's transforms without the columns of the source. In doubt the answers are true.
+type Steps []Step
+
+// Uses implements plugins.Transform.
+func (list Steps) Uses(column string) bool {
+	is := sameName(column)
+	return slices.ContainsFunc(list, func(s Step) bool {
+		return s.Transformer != nil || uses(s.Where, is) ||
+			slices.ContainsFunc(s.Columns, func(c Computed) bool { return uses(c.Expression, is) }) ||
+			len(list) > 1 && slices.ContainsFunc(s.Rename, func(r Rename) bool { return is(r.From) })
+	})
+}
+
+func sameName(name string) func(string) bool {
+	return func(other string) bool { return strings.EqualFold(name, other) }
+}
+
+func uses(text string, is func(string) bool) bool {
+	e, err := expr.Parse(text)
+	return err == nil && slices.ContainsFunc(e.Columns(), is)
+}
+
+// Changes implements plugins.Transform.
+func (list Steps) Changes(column string) bool {
+	is := sameName(column)
+	return slices.ContainsFunc(list, func(s Step) bool {
+		return s.Transformer != nil || s.IsSelect || s.replaces(is) || slices.ContainsFunc(s.Rename, func(r Rename) bool { return is(r.From) || is(r.To) })
+	})
+}
+
+// replaces reports whether a step that is no SELECT computes or drops a column.
+func (s Step) replaces(is func(string) bool) bool {
+	return slices.ContainsFunc(s.Drop, is) || slices.ContainsFunc(s.Columns, func(c Computed) bool { return is(c.Name) })
+}
+
+// Hides reports whether a column of the source may not reach the result unchanged.
+func (list Steps) Hides(column string) bool {
+	for _, s := range list {
+		is := sameName(column)
+		switch {
+		case s.Transformer != nil:
+			if s.Transformer.Name != "dx_filter" {
+				return true
+			}
+		case s.IsSelect:
+			if !slices.ContainsFunc(s.Columns, func(c Computed) bool { return c.Expression == "*" || is(c.Expression) && is(c.Name) }) {
+				return true
+			}
+		case s.replaces(is):
+			return true
+		}
+		if i := slices.IndexFunc(s.Rename, func(r Rename) bool { return is(r.From) }); i >= 0 {
+			column = s.Rename[i].To
+		}
+	}
+	return false
+}
+
+// Filter describes which rows the steps keep; it is empty if they keep all. It is stored with positions, so its form
+// must not change. A digest stands for the steps that change columns before a condition.
+func (list Steps) Filter() string {
+	var conditions []string
+	var before []any
+	for _, s := range list {
+		condition := strings.TrimSpace(s.Where)
+		if t := s.Transformer; t != nil && t.Name == "dx_filter" {
+			condition = fmt.Sprintf("dx_filter(%d, %q)", t.Column, t.Arguments)
+		} else if t != nil {
+			before = append(before, t)
+		}
+		if condition != "" && before != nil {
+			text, _ := json.Marshal(before) // strings always marshal
+			condition += fmt.Sprintf(" /* after %.4x */", sha256.Sum256(text))
+		}
+		if condition != "" {
+			conditions = append(conditions, condition)
+		}
+		if len(s.Columns)+len(s.Rename) > 0 {
+			before = append(before, s.Columns, s.Rename)
+		}
+	}
+	return strings.Join(conditions, "; ")
+}

@@ -1,0 +1,217 @@
+package transform
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Options describe the run of a Reader.
+type Options struct {
+	Env
+	Steps []Step
+	// Source are the columns of the wrapped reader, from the plan; nil before it exists.
+	Source []plugins.Column
+	// Table answers source_table() if the reader is no plugins.TableNamer; empty if there is no answer.
+	Table string
+	// Key is the key of the run, which seals splits and positions. It is nil if these are not stored.
+	Key []byte
+}
+
+// Reader is a plugins.Reader whose rows have passed the steps of a job.
+type Reader struct {
+	inner plugins.Reader
+	o     Options
+
+	program *Program // nil until compile
+	sealer  sealer
+	// isConcealed says that the open split has values of a hidden column.
+	isConcealed bool
+	files       plugins.FileNamer // nil unless source_file() is called
+
+	source  plugins.Batch
+	vectors []*plugins.Vector
+	// all counts from 0. origins has the row of source for each row of the current stage.
+	all, origins []int32
+	failed       []plugins.RowError // by their rows in source
+}
+
+// NewReader wraps a reader. It does no I/O.
+func NewReader(inner plugins.Reader, o Options) *Reader {
+	return &Reader{inner: inner, o: o, sealer: sealer{key: o.Key}}
+}
+
+// Unwrap returns the reader of the source; see plugins.As.
+func (r *Reader) Unwrap() plugins.Reader { return r.inner }
+
+// compile compiles the steps for the columns of the plan, once.
+func (r *Reader) compile() (err error) {
+	if r.program != nil {
+		return nil
+	}
+	if r.o.Source == nil {
+		return &plugins.Error{Class: plugins.Bug, Err: errors.New("transform: the plan lacks the columns of the source")}
+	}
+	program, err := Compile(r.o.Steps, r.o.Source, r.o.Env)
+	if err != nil {
+		return err
+	}
+	if program.fileCall != "" {
+		var ok bool
+		if r.files, ok = plugins.As[plugins.FileNamer](r.inner); !ok {
+			return mistake(program.fileCall, "", "source_file(): the source has no files")
+		}
+		r.files.KeepFilesApart()
+	}
+	r.program = program
+	return nil
+}
+
+// tableOf answers source_table() for a split that is not sealed.
+func (r *Reader) tableOf(split plugins.Split) (string, error) {
+	if r.program.tableCall == "" {
+		return "", nil
+	}
+	name := r.o.Table
+	if namer, ok := plugins.As[plugins.TableNamer](r.inner); ok {
+		name = namer.TableOf(split)
+	}
+	if name == "" {
+		return "", mistake(r.program.tableCall, "write the name as a constant, or use source_file() for files", "source_table(): the source is not a table")
+	}
+	return name, nil
+}
+
+// Open implements plugins.Reader.
+func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Position) (err error) {
+	if err := r.compile(); err != nil {
+		return err
+	}
+	r.isConcealed = isConcealed(split)
+	if split, err = r.reveal(split); err != nil {
+		return err
+	}
+	if r.isConcealed && from != "" {
+		text, err := r.sealer.open(string(from))
+		if err != nil {
+			return fmt.Errorf("open %s: %w", split, err)
+		}
+		from = plugins.Position(text)
+	}
+	if r.program.env.Table, err = r.tableOf(split); err != nil {
+		return err
+	}
+	return r.inner.Open(ctx, split, from)
+}
+
+// Read implements plugins.Reader. It reads one batch of the source, even if no row of it is kept.
+func (r *Reader) Read(ctx context.Context, b *plugins.Batch) error {
+	if r.program == nil {
+		return errors.New("read: no split is open")
+	}
+	source := &r.source
+	source.Reset(r.o.Source)
+	source.MaxRows, source.MaxBytes = b.MaxRows, b.MaxBytes
+	if err := r.inner.Read(ctx, source); err != nil {
+		if source.RowsRead() > 0 && err == io.EOF {
+			return &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("io.EOF together with %d rows", source.RowsRead())}
+		}
+		return err
+	}
+	if r.files != nil {
+		r.program.env.File = r.files.LastFile()
+	}
+	if err := r.runStages(); err != nil {
+		return err
+	}
+	b.Rows, b.BytesRead, b.Position = len(r.origins), source.BytesRead, source.Position
+	b.Filtered = source.Filtered + int64(source.Rows-b.Rows-len(r.failed))
+	if r.isConcealed && b.Position != "" {
+		b.Position = plugins.Position(r.sealer.seal([]byte(b.Position)))
+	}
+	r.addRefused(b)
+	r.addAdjusted(b)
+	for i, v := range r.vectors { // last, because the lines above read the source
+		b.Columns[i], *v = *v, b.Columns[i]
+	}
+	return nil
+}
+
+// runStages fills vectors, origins and failed from the batch of the source.
+func (r *Reader) runStages() error {
+	r.vectors, r.failed = r.vectors[:0], r.failed[:0]
+	for i := range r.source.Columns {
+		v := &r.source.Columns[i]
+		if v.Len() != r.source.Rows {
+			return &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("column %q has %d values in %d rows", r.o.Source[i].Name, v.Len(), r.source.Rows)}
+		}
+		r.vectors = append(r.vectors, v)
+	}
+	for len(r.all) < r.source.Rows {
+		r.all = append(r.all, int32(len(r.all)))
+	}
+	r.origins = append(r.origins[:0], r.all[:r.source.Rows]...)
+	for _, s := range r.program.stages {
+		if err := s.run(r.vectors, r.all[:len(r.origins)], r.o.MaxRowBytes); err != nil {
+			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform", Err: err, Hint: "compute shorter values, or raise maxRowBytes"}
+		}
+		for _, e := range s.refused.Rows() {
+			e.Index = int(r.origins[e.Index])
+			r.failed = append(r.failed, e)
+		}
+		r.vectors, r.origins = append(r.vectors[:0], s.out...), pick(r.origins, r.origins, s.rows)
+	}
+	slices.SortFunc(r.failed, func(a, b plugins.RowError) int { return a.Index - b.Index })
+	return nil
+}
+
+// addRefused merges the rows that the source and the steps have refused. Their indices do not count filtered rows.
+func (r *Reader) addRefused(b *plugins.Batch) {
+	unread, failed := r.source.Refused, r.failed
+	for len(unread)+len(failed) > 0 {
+		var e plugins.RowError
+		var rowsBefore int // in source
+		if len(unread) > 0 {
+			rowsBefore = unread[0].Index - (len(r.source.Refused) - len(unread))
+		}
+		if len(failed) == 0 || len(unread) > 0 && rowsBefore <= failed[0].Index {
+			e, unread = r.hideUnread(unread[0]), unread[1:]
+		} else {
+			e, failed = failed[0], failed[1:]
+			rowsBefore, e.Cause, e.Raw = e.Index, "transform: "+e.Cause, r.rowOfSource(e.Index)
+		}
+		kept, _ := slices.BinarySearch(r.origins, int32(rowsBefore))
+		e.Index = kept + len(b.Refused)
+		b.Refused = append(b.Refused, e)
+	}
+}
+
+// addAdjusted passes on the reader's changes of the rows that are kept.
+func (r *Reader) addAdjusted(b *plugins.Batch) {
+	adjusted := &r.source.Adjusted
+	if len(adjusted.Count(nil)) == 0 {
+		return
+	}
+	var gone []plugins.RowError
+	for row := range int32(r.source.Rows) {
+		if _, isKept := slices.BinarySearch(r.origins, row); !isKept {
+			gone = append(gone, plugins.RowError{Index: int(row)})
+		}
+	}
+	adjusted.Leave(gone)
+	// Append gives no example to an entry that exists. Leave removes the marks that made these entries.
+	for _, a := range adjusted.Count(nil) {
+		if r.program.hides(a.Column) {
+			b.Adjusted.Add(0, a.Column, a.Change)
+		}
+	}
+	b.Adjusted.Leave([]plugins.RowError{{Index: 0}})
+	b.Adjusted.Append(adjusted, 0)
+}
+
+// Close implements plugins.Reader.
+func (r *Reader) Close() error { return r.inner.Close() }
