@@ -32,6 +32,8 @@ type Plan struct {
 	Why       string            `json:"guarantee_why"`
 	// Values says what becomes of values that do not fit their column.
 	Values string `json:"values"`
+	// Hidden names the columns of the source that the transforms drop or replace. Columns are the result of these.
+	Hidden []string `json:"hidden_columns,omitempty"`
 	// Inferred is an object of the settings that the reader has found by looking at the source, or empty.
 	Inferred json.RawMessage `json:"inferred,omitempty"`
 	// DDL has the statements that create or change the target.
@@ -112,7 +114,10 @@ func (op *operation) makePlan(ctx context.Context, open *job.Spec) (*Plan, error
 	}
 	shown := &Plan{Begins: list, Columns: made.Plan.Columns, Targets: made.Plan.Target, Until: made.Plan.Until, Size: made.Size,
 		Remarks: op.remarksOf(made.Findings), Guarantee: made.Guarantee, Why: made.GuaranteeReason,
-		Values: phrase.Values(open.Dialect), Inferred: made.Plan.Inferred}
+		Values: phrase.Values(open.Dialect), Inferred: made.Plan.Inferred, Hidden: made.Hidden}
+	if shown.Until != "" && made.Plan.HidesPosition {
+		shown.Until = plugins.SecretMask
+	}
 	if shown.Splits, err = op.explainSplits(open, made.Plan); err != nil {
 		return nil, err
 	}

@@ -244,6 +244,6 @@ func (c *Client) withPosition(ctx context.Context, on Backend, j *Job, hasTables
 		return errcode.New(errcode.Usage, "position of job "+j.Name, errors.New("a job with many tables needs the calls that end in OfTables, and no other job takes them"))
 	}
 	return op.withRoot(ctx, place{on, spec.Setting.YARN.Staging}, func(root checkpoint.Root) error {
-		return do(op, increment.Options{Spec: spec, Run: "position", Registry: op.Registry, Root: root, OnCluster: on == YARN, Log: op.Log})
+		return do(op, increment.Options{Spec: spec, Run: "position", ShowsHidden: true, Registry: op.Registry, Root: root, OnCluster: on == YARN, Log: op.Log})
 	})
 }

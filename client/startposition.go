@@ -94,6 +94,9 @@ func (op *operation) startPositionIn(ctx context.Context, open *job.Spec, verb s
 		return nil, err
 	}
 	b := &StartPosition{Verb: verb, Location: found.Location, Text: found.Why, start: found}
+	if found.IsHidden && found.Location != "" {
+		b.Location = plugins.SecretMask
+	}
 	if found.Stream != nil {
 		b.Position = found.Stream.ID
 	}

@@ -96,7 +96,7 @@ func fullName(t plugins.Target) string {
 
 // historyFields returns the parts of a stream that a history keeps.
 func historyFields(s plugins.Stream) plugins.Stream {
-	return plugins.Stream{Query: s.Query, Condition: s.Condition, Start: s.Start, Inclusive: s.Inclusive}
+	return plugins.Stream{Query: s.Query, Condition: s.Condition, Filter: s.Filter, Start: s.Start, Inclusive: s.Inclusive}
 }
 
 // span is a range of the increasing column in each table. An empty from is the beginning. A nil until is

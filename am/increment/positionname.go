@@ -18,6 +18,7 @@ func (s *search) findByName(ctx context.Context) error {
 	for _, p := range s.positions {
 		if job.ID(p.Stream.ID) == job.ID(s.Stream.ID) {
 			s.continueAfter(ctx, p, s.Stream.ID)
+			s.warnOfOtherFilter(p.Stream)
 			return s.refuseOtherTarget(ctx, p)
 		}
 	}

@@ -56,6 +56,7 @@ func differences(s, other *job.Stream) string {
 	}
 	add("positionName", s.Source.Name, other.Source.Name)
 	add("condition", s.Source.Condition, other.Source.Condition)
+	add("where of the transform", s.Source.Filter, other.Source.Filter)
 	add("query", s.Source.Query, other.Source.Query)
 	add("server", fmt.Sprint(s.Source.Servers), fmt.Sprint(other.Source.Servers))
 	add("source with", s.Source.Scope, other.Source.Scope)

@@ -179,8 +179,8 @@ func (s *search) refuseUnreadLoss(here []load, deleted plugins.Stream) error {
 	}
 	for _, l := range here {
 		losesRows := l.hasMoreTables
-		if l.relation == plugins.Apart {
-			losesRows = includes(s.ranges.Compare(l.Source, deleted))
+		if l.relation == plugins.Apart || withFilters(plugins.Same, l.Source.Filter, s.Stream.Source.Filter) == plugins.Unclear {
+			losesRows = losesRows && l.relation != plugins.Apart || includes(s.ranges.Compare(l.Source, deleted))
 		}
 		if l.Rows > 0 && losesRows {
 			return s.refusal(`let the statement delete only the rows that the reader selects, or accept the loss by "reread": "all" in the reader`,

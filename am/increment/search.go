@@ -29,6 +29,8 @@ type Options struct {
 	// Root holds the positions. OnCluster says that it is the staging folder, for hints.
 	Root      checkpoint.Root
 	OnCluster bool
+	// ShowsHidden allows messages with the values of a column that a transform hides.
+	ShowsHidden bool
 	// Log may be nil.
 	Log *slog.Logger
 }
@@ -40,7 +42,7 @@ var ErrNotIncremental = fatal(plugins.ReasonConfig, "the job is not incremental:
 type search struct {
 	Options
 	*StartPoint
-	// reader is that of the job. comparer and ranges are the same value, or nil if it lacks that interface.
+	// reader is that of the job. comparer and ranges ask it; they are nil if it lacks that interface.
 	reader   plugins.Reader
 	comparer plugins.IncrementComparer
 	ranges   plugins.RangeReader
@@ -64,6 +66,7 @@ func FindStart(ctx context.Context, o Options) (_ *StartPoint, err error) {
 		return nil, err
 	}
 	defer job.Close("reader", s.reader, &err)
+	defer func() { err = s.hideValues(err) }()
 	if o.Spec.Range != nil && (s.Stream == nil || s.ranges == nil) {
 		return nil, fatal(plugins.ReasonConfig, "--from, --until: plugin %s cannot read a range", o.Spec.Reader.Plugin)
 	}
@@ -102,8 +105,12 @@ func searchOf(o Options, start *StartPoint, reader plugins.Reader) *search {
 	s := &search{Options: o, StartPoint: start, reader: reader, starts: map[string]watermarks{}}
 	s.Root = o.Root.Of(o.Spec)
 	s.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
-	s.comparer, _ = plugins.As[plugins.IncrementComparer](reader)
-	s.ranges, _ = plugins.As[plugins.RangeReader](reader)
+	if comparer, ok := plugins.As[plugins.IncrementComparer](reader); ok {
+		s.comparer = filteredComparer{comparer, reader, o.Spec.Filter()}
+	}
+	if ranges, ok := plugins.As[plugins.RangeReader](reader); ok {
+		s.ranges = filteredRanges{ranges}
+	}
 	return s
 }
 
@@ -221,7 +228,7 @@ func NewestValue(ctx context.Context, o Options, start *StartPoint) (until strin
 	if inc, ok := plugins.As[plugins.IncrementalReader](reader); ok {
 		until, _, err = inc.Until(ctx)
 	}
-	return until, err
+	return until, start.HideRefusal(o.Spec, err)
 }
 
 // otherTarget reports whether a stream certainly has another target than this run.

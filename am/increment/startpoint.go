@@ -20,6 +20,8 @@ type StartPoint struct {
 	Warnings []plugins.Finding
 	// IgnoredStart is the job's startLocation if it has changed since the last run and has no effect.
 	IgnoredStart string
+	// IsHidden says that a transform hides the increasing column. Why and Warnings then have no location.
+	IsHidden bool
 	// History is that of the position.
 	History []job.Increment
 
@@ -45,7 +47,7 @@ func (start *StartPoint) NewPlan(run string) *job.Plan {
 	if start == nil {
 		return &job.Plan{Run: run}
 	}
-	p := &job.Plan{Run: run, StartLocation: start.Location, SourceKey: start.SourceKey, Stream: start.Stream}
+	p := &job.Plan{Run: run, StartLocation: start.Location, SourceKey: start.SourceKey, Stream: start.Stream, HidesPosition: start.IsHidden}
 	if start.increment != nil {
 		p.Increment = new(*start.increment)
 		p.Increment.Run = run

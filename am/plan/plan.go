@@ -11,6 +11,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -32,6 +33,8 @@ type Result struct {
 	Plan *job.Plan
 	// Findings come from the reader's inference and the writer's column mapping; none is a Fail.
 	Findings []plugins.Finding
+	// Hidden names the columns of the source that the transforms drop or replace.
+	Hidden []string
 	// Size is what the run asks of a cluster.
 	Size Size
 	// Guarantee is the level of delivery, GuaranteeReason its reason.
@@ -55,7 +58,10 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	plan.Columns = columns
+	transforms, err := o.Spec.SetColumns(plan, columns)
+	if err != nil {
+		return nil, err
+	}
 	if plan.Definition, err = Define(ctx, o, plan); err != nil {
 		return nil, err
 	}
@@ -74,7 +80,12 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	plugins.FitSource(plan.Columns, plan.Target)
+	if transforms == nil {
+		plugins.FitSource(plan.Columns, plan.Target)
+	} else {
+		transforms.FitSource(plan.Source, plan.Columns, plan.Target)
+		made.Hidden, made.Findings = transforms.Hidden(), append(made.Findings, transforms.Warnings...)
+	}
 	if err := planSplits(ctx, o, plan); err != nil {
 		return nil, err
 	}
@@ -86,13 +97,16 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	return made, nil
 }
 
-// describe asks the reader for its columns, before there is a plan. It adds to made what the reader has inferred.
+// describe asks the reader for the columns of the source, before there is a plan. It adds to made what the reader has inferred.
 func describe(ctx context.Context, o Options, made *Result) (columns []plugins.Column, err error) {
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, made.Plan, o.Log)
 	if err != nil {
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
+	if transformed, ok := reader.(*transform.Reader); ok {
+		reader = transformed.Unwrap()
+	}
 	d, ok := plugins.As[plugins.Describer](reader)
 	if !ok {
 		return nil, fatal(plugins.ReasonConfig, "describe source: plugin %s cannot tell its columns", o.Spec.Reader.Plugin)
@@ -180,7 +194,7 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan) (err error) {
 	if inc, ok := plugins.As[plugins.IncrementalReader](reader); ok {
 		until, isIncremental, err := inc.Until(ctx)
 		if err != nil {
-			return fmt.Errorf("find the end of the increment: %w", err)
+			return o.Start.HideRefusal(o.Spec, fmt.Errorf("find the end of the increment: %w", err))
 		}
 		if isIncremental {
 			plan.Until = until

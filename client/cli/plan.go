@@ -94,6 +94,7 @@ func (p *shownPlan) text() string {
 			fmt.Fprintf(&b, "            weft %s: %s\n", n.Verb, n.Text)
 		}
 	}
+	p.printTransforms(&b)
 	if len(p.Tables) > 0 {
 		p.printTables(&b)
 		return b.String()

@@ -11,6 +11,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/phrase"
+	"github.com/weft-hadoop/weft/internal/engine/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -108,7 +109,7 @@ func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
 func splitResumePoint(split int, units []plugins.Manifest) string {
 	last := units[len(units)-1]
 	text := fmt.Sprintf("split %d from unit %d", split, last.Sequence+1)
-	if last.Position != "" {
+	if last.Position != "" && !transform.IsSealed(last.Position) {
 		text += " after " + string(last.Position)
 	}
 	return text

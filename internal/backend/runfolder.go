@@ -10,6 +10,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // StoredSpec returns the spec of a run folder with its newest secrets in clear. These and the
@@ -53,6 +54,9 @@ func (s *Session) StoredSpec(ctx context.Context, folder checkpoint.Folder, run 
 func (s *Session) unsealSpec(sealed *job.Spec, key []byte) (*job.Spec, error) {
 	clear, secrets, err := job.Unseal(sealed, key)
 	s.hide(secrets)
+	if err == nil {
+		clear.Key = plugins.NewSecret(string(key))
+	}
 	return clear, err
 }
 

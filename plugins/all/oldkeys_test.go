@@ -139,7 +139,7 @@ func (c trial) config(spec *job.Spec) plugins.Config {
 // otherValue returns a value that is not the default.
 func (c trial) otherValue() any {
 	if c.key.Path == "job.content.transformer" {
-		return []any{object{"name": "dx_groovy"}}
+		return []any{object{"name": "dx_substr", "parameter": object{"columnIndex": 0, "paras": []any{"0", "1"}}}}
 	}
 	if c.key.Default != "" {
 		switch usual := fromJSON(c.T, c.key.Default).(type) {

@@ -109,6 +109,12 @@ func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job
 	if err := p.folder.RemoveFailure(ctx); err != nil {
 		return nil, fmt.Errorf("remove the earlier result: %w", err)
 	}
+	key, err := p.folder.Key(ctx)
+	if err != nil {
+		return nil, err
+	}
+	spec = new(*spec)
+	spec.Key = plugins.NewSecret(string(key))
 	logFile, err := os.OpenFile(p.files.path(logName), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err

@@ -64,6 +64,9 @@ func (p *Plan) Range() *ReadRange {
 	if r.From == "" && n.Source.Start != nil {
 		r.From, r.Inclusive = *n.Source.Start, n.Source.Inclusive && *n.Source.Start != ""
 	}
+	if p.HidesPosition {
+		r.From, r.Until, r.IsHidden = "", "", true
+	}
 	return r
 }
 
@@ -71,6 +74,8 @@ func (p *Plan) Range() *ReadRange {
 func (r *ReadRange) String() string {
 	text := r.Column + " up to " + r.Until
 	switch {
+	case r.IsHidden:
+		text = "a range of the hidden column " + r.Column
 	case r.Inclusive && r.Until != "":
 		text = r.Column + " from " + r.From + " up to " + r.Until
 	case r.Until == "" || r.Until == r.From:

@@ -23,6 +23,10 @@ type Plan struct {
 	Target  []plugins.Column `json:"target"`
 	// Inferred has the settings that the reader has found; see plugins.Inferrer.
 	Inferred json.RawMessage `json:"inferred,omitempty"`
+	// Source are the reader's own columns if the job has transforms. Columns are then their result.
+	Source []plugins.Column `json:"source_columns,omitempty"`
+	// HidesPosition says that a transform hides the increasing column, so that its locations must not be shown.
+	HidesPosition bool `json:"hides_position,omitempty"`
 	// Definition describes the source for a writer that may create its target; otherwise nil.
 	Definition *plugins.Definition `json:"definition,omitempty"`
 	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the older rules.

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/engine/transform"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -25,7 +26,10 @@ func (s *Spec) NewReader(registry *plugins.Registry, run string, plan *Plan, log
 	if setup.Peer, err = s.peer(s.Writer, p.NewWriterConfig); err != nil {
 		return nil, err
 	}
-	return p.NewReader(config, setup)
+	if len(s.Transforms) == 0 {
+		return p.NewReader(config, setup)
+	}
+	return s.newTransformed(func(setup plugins.Setup) (plugins.Reader, error) { return p.NewReader(config, setup) }, setup, plan)
 }
 
 // NewWriter is NewReader for the writing side.
@@ -119,7 +123,11 @@ func (s *Spec) newSetup(run string, plan *Plan, log *slog.Logger) (plugins.Setup
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	return plugins.Setup{Run: run, Planned: plan.Created, Earlier: plan.Earlier, Job: s.Name, Channel: s.Setting.Channel, Columns: plan.Columns, Dialect: s.Dialect,
+	var steps plugins.Transform
+	if len(s.Transforms) > 0 {
+		steps = transform.Steps(s.Transforms)
+	}
+	return plugins.Setup{Transform: steps, Run: run, Planned: plan.Created, Earlier: plan.Earlier, Job: s.Name, Channel: s.Setting.Channel, Columns: plan.Columns, Dialect: s.Dialect,
 		Zone: zone, MaxRowBytes: max(s.Setting.MaxRowBytes, 1), Reads: s.reads(plan.StartLocation), StartLocation: plan.StartLocation, Until: plan.Limit,
 		Consistency: s.Setting.Consistency, Survey: plan.Survey, Inferred: string(plan.Inferred), Definition: plan.Definition, Table: s.Table.name(), Pool: s.Pool, ToolSessions: plan.toolSessions(s.Dialect), Log: log}, nil
 }

@@ -97,6 +97,8 @@ type ReadRange struct {
 	Position string        `json:"position"`
 	// Inclusive says that the rows at From are read, too.
 	Inclusive bool `json:"inclusive,omitempty"`
+	// IsHidden says that From and Until are left out, because a transform hides the column.
+	IsHidden bool `json:"hidden,omitempty"`
 	// KeepsPosition says that the position does not move.
 	KeepsPosition bool `json:"keeps_position"`
 }

@@ -23,9 +23,13 @@ func Schema(list []plugins.Plugin) map[string]any {
 	definitions := schema{}
 	reader, readerNeeds := sideSchema(list, "reader", definitions)
 	writer, writerNeeds := sideSchema(list, "writer", definitions)
+	rule := withKeys(schema{"type": "object"}, describe(&ruleShape{}))
+	if properties, ok := rule["properties"].(schema); ok {
+		properties["transform"] = transformSchema(false)
+	}
 	tables := schema{"description": "Rules that select many tables. The first rule that matches a table takes it.",
-		"type": "array", "minItems": 1, "items": withKeys(schema{"type": "object"}, describe(&ruleShape{}))}
-	content := closed(schema{"reader": reader, "writer": writer, "tables": tables}, "reader", "writer")
+		"type": "array", "minItems": 1, "items": rule}
+	content := closed(schema{"reader": reader, "writer": writer, "tables": tables, "transform": transformSchema(true)}, "reader", "writer")
 	// With rules, the settings are complete only for each table.
 	content["if"], content["else"] = schema{"required": []string{"tables"}}, schema{"properties": schema{"reader": readerNeeds, "writer": writerNeeds}}
 	content["patternProperties"] = schema{"^transformer$": schema{"maxItems": 0}}

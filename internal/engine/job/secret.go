@@ -310,7 +310,7 @@ func (s *Spec) Masked() *Spec {
 // rewrite returns a copy of s with fn applied to the secret strings.
 func (s *Spec) rewrite(fn func(pointer, text string) (string, error)) (*Spec, error) {
 	out := *s
-	out.Secrets, out.Resolved = slices.Clone(s.Secrets), false
+	out.Secrets, out.Resolved, out.Key = slices.Clone(s.Secrets), false, plugins.Secret{}
 	for i, side := range []*Side{&out.Reader, &out.Writer} {
 		which := [...]string{"reader", "writer"}[i]
 		if !slices.ContainsFunc(s.Secrets, func(p string) bool { return strings.HasPrefix(p, "/"+which+"/") }) {

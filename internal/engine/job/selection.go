@@ -12,7 +12,8 @@ import (
 // tuningKeys are reader settings that select no rows. Users often change them after a failed run.
 var tuningKeys = []string{"splitPk", "splitFactor", "splitStrategy", "fetchSize", "connectTimeout", "queryTimeOut", "readTimeout", "tls"}
 
-// reads returns a digest of the reader's settings, without secrets and tuningKeys, and of its start position.
+// reads returns a digest of the reader's settings, without secrets and tuningKeys, of its start position, and of
+// the filter of the transforms.
 func (s *Spec) reads(start string) string {
 	reader := s.Masked().Reader
 	var config map[string]json.RawMessage
@@ -22,7 +23,11 @@ func (s *Spec) reads(start string) string {
 	for _, key := range tuningKeys {
 		delete(config, key)
 	}
-	text, err := json.Marshal([]any{reader.Plugin, config, start})
+	parts := []any{reader.Plugin, config, start}
+	if filter := s.Filter(); filter != "" {
+		parts = append(parts, filter)
+	}
+	text, err := json.Marshal(parts)
 	if err != nil {
 		return ""
 	}

@@ -43,6 +43,8 @@ type Spec struct {
 	// Resolved is true after Resolve and Unseal. The secrets are then values, even those that
 	// look like references.
 	Resolved bool `json:"-"`
+	// Key is the key of the run folder, once that exists. It seals the splits and positions that have hidden values.
+	Key plugins.Secret `json:"-"`
 	// Pool is passed to the plugins; see plugins.Setup.
 	Pool *plugins.Pool `json:"-"`
 }

@@ -37,12 +37,15 @@ func (l *loader) skeleton(root *jsontree.Node) {
 	l.jobLevel(jobNode)
 	l.setting(jobNode.Get("setting"), l.commonZone(root))
 	if content := l.content(jobNode); content != nil {
-		l.hasRules = content.Get("tables") != nil || l.readerOnly
+		hasPairs := content.Get("tables") == nil && l.hasPairs(content)
+		l.hasRules = hasPairs || content.Get("tables") != nil || l.readerOnly
 		if l.spec.Reader = l.side(content, "reader"); l.readerOnly {
 			return
 		}
 		l.spec.Writer = l.side(content, "writer")
-		if l.hasRules {
+		if hasPairs {
+			l.pairs()
+		} else if l.hasRules {
 			l.rules(content)
 		}
 		l.checkIncrementalOverwrite(content)
@@ -142,9 +145,14 @@ func (l *loader) content(jobNode *jsontree.Node) *jsontree.Node {
 	case len(n.Items) == 0:
 		l.fail(begin(n), CodeSkeleton, "job.content", `"content" is empty`, "")
 		return nil
+	case len(n.Items) > 1 && l.Dialect != plugins.DialectNative:
+		l.note(begin(n.Items[1]), CodeContents, plugins.Warn, "job.content[1]",
+			fmt.Sprintf(`"content" has %d elements, but only the first is run, as in DataX, FlinkX and ChunJun`, len(n.Items)),
+			`write one job for each, or a native job with "tables"`)
+		n.Items = n.Items[:1]
 	case len(n.Items) > 1:
 		l.fail(begin(n.Items[1]), CodeContents, "job.content[1]",
-			fmt.Sprintf(`"content" has %d elements, but a job has one reader and one writer`, len(n.Items)), "write one job for each")
+			fmt.Sprintf(`"content" has %d elements, but a job has one reader and one writer`, len(n.Items)), `select many tables with "tables", or write one job for each`)
 	}
 	if !l.isObject(n.Items[0], "job.content[0]", `"content[0]"`) {
 		return nil
@@ -208,7 +216,7 @@ func (l *loader) contentKeys(content *jsontree.Node) {
 		case "transform":
 			l.addTransform(m)
 		case "transformer":
-			l.transformers(m, content.Get("reader"))
+			l.transformers(m, content)
 		default:
 			l.unknownKey(m, contentPath+m.Key, []string{"reader", "writer", "tables", "transform"})
 		}
@@ -277,13 +285,16 @@ func (l *loader) dropTransformerTable(parameter *jsontree.Node, prefix string) {
 }
 
 func (l *loader) noteTransformerTable(m *jsontree.Member, path string) {
+	if len(l.spec.Transforms) > 0 {
+		return
+	}
 	l.note(keyPlace(m), CodeIgnored, plugins.Note, path, `"table" has no effect`, "it is the name that a transformer of ChunJun has for the rows")
 }
 
 // warnOfExtraTables warns about tables that FlinkX silently ignored. Except for mysqldreader, it reads
 // only the first table of the first connection.
 func (l *loader) warnOfExtraTables(name, parameter *jsontree.Node, prefix string) {
-	if l.Dialect != plugins.DialectFlinkX || l.detection.guessed || strings.HasPrefix(strings.ToLower(name.Text), "mysqld") {
+	if l.Dialect != plugins.DialectFlinkX || l.detection.guessed || isOfManyTables(name) {
 		return
 	}
 	for _, path := range []string{"connection[0].table[1]", "connection[1]"} {

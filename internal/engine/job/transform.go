@@ -2,11 +2,13 @@ package job
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/engine/expr"
 	"github.com/weft-hadoop/weft/internal/engine/job/jsontree"
 	"github.com/weft-hadoop/weft/internal/engine/transform"
 	"github.com/weft-hadoop/weft/internal/support/spelling"
@@ -17,6 +19,26 @@ type Transform = transform.Step
 
 // maxTransformEntries limits each of columns, rename, drop and keys.
 const maxTransformEntries = 4096
+
+// transformSchema describes a transform in JSON Schema. Only that of the job has keys.
+func transformSchema(hasKeys bool) schema {
+	text := schema{"type": "string", "minLength": 1}
+	texts := func(doc string) schema {
+		return schema{"description": doc, "type": []string{"object", "null"}, "additionalProperties": text}
+	}
+	properties := schema{
+		"where":   schema{"description": "An SQL condition. Only the rows for which it is true are written.", "type": []string{"string", "null"}, "minLength": 1},
+		"columns": texts("SQL expressions by the names of columns. Each replaces the column of its name, or adds one."),
+		"rename":  texts("New names by the names of columns."),
+		"drop":    schema{"description": "Columns that are not written.", "type": []string{"array", "null"}, "items": text},
+	}
+	if hasKeys {
+		properties["keys"] = texts("Secrets for hmac by their names, as references such as ${env:NAME}.")
+	}
+	s := closed(properties)
+	s["description"], s["type"] = "Filters rows and changes columns. The transform of a rule follows that of the job.", []string{"object", "null"}
+	return s
+}
 
 // addTransform reads the "transform" beside reader and writer.
 func (l *loader) addTransform(m *jsontree.Member) {
@@ -65,7 +87,20 @@ func (l *loader) expression(n *jsontree.Node, key string) (string, transform.Pla
 	if !l.isTransformText(n, key, "an expression") {
 		return "", nil
 	}
-	return n.Text, l.placeOf(n, 0, len(n.Text))
+	if _, err := expr.Parse(n.Text); err != nil {
+		l.failInExpression(n, CodeValue, key, err, "")
+	}
+	return n.Text, l.placeOf(n.Text, jsontree.Offsets(l.text, n))
+}
+
+// failInExpression reports an error of package expr at its place in a string.
+func (l *loader) failInExpression(n *jsontree.Node, code, key string, err error, hint string) {
+	at, text := whole(n), err.Error()
+	if located, ok := errors.AsType[*expr.Error](err); ok {
+		start := jsontree.Offsets(l.text, n)[min(located.Offset, len(n.Text))]
+		at, text = place{start, start + 1}, located.Message
+	}
+	l.fail(at, code, key, text, hint)
 }
 
 // isTransformText reports whether a node is a string that is not blank, and has no reference.
@@ -191,13 +226,12 @@ func (l *loader) placeAt(offset int) transform.Place {
 	return transform.Place{{0, line, column}}
 }
 
-// placeOf returns the place of the part [from, to) of a string's value.
-func (l *loader) placeOf(n *jsontree.Node, from, to int) transform.Place {
-	offsets := jsontree.Offsets(l.text, n)
+// placeOf returns the place of a text whose bytes are at these offsets of the expanded text.
+func (l *loader) placeOf(text string, offsets []int) transform.Place {
 	var place transform.Place
 	var next transform.Mark // of a character that directly follows the previous one
-	for i := range n.Text[from:to] {
-		mark := l.placeAt(offsets[from+i])[0]
+	for i := range text {
+		mark := l.placeAt(offsets[i])[0]
 		if mark != next {
 			place = append(place, transform.Mark{i, mark[1], mark[2]})
 		}
