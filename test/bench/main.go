@@ -22,6 +22,8 @@ func main() {
 	}
 }
 
+const defaultRows = 5_000_000
+
 // options of the command line.
 type options struct {
 	weft    string
@@ -38,7 +40,7 @@ func run(ctx context.Context, args []string) (err error) {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	flags.StringVar(&o.weft, "weft", "bin/weft", "the binary to measure")
 	flags.StringVar(&o.old, "old", "", "another binary of weft; each job is compared with it instead of other programs")
-	flags.Int64Var(&o.rows, "rows", 5_000_000, "rows of the table")
+	flags.Int64Var(&o.rows, "rows", defaultRows, "rows of the table")
 	flags.IntVar(&o.rounds, "rounds", 3, "runs of each case")
 	flags.StringVar(&o.only, "only", strings.Join(names, ","), "SUITE or SUITE/CASE, separated by commas")
 	flags.StringVar(&o.profile, "profile", "", "file for the CPU profile of the one case in -only; the binary needs the build tag profile")

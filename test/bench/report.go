@@ -79,6 +79,10 @@ func ratioLine(c, other testCase, samples map[string][]sample) string {
 		if c.perByte && other.args == nil {
 			work = float64(s.Bytes) / float64(o.Bytes)
 		}
+		if c.byTime {
+			rates, cpus = append(rates, s.Wall.Seconds()/o.Wall.Seconds()), append(cpus, s.CPU.Seconds()/o.CPU.Seconds())
+			continue
+		}
 		rates = append(rates, work*o.Wall.Seconds()/s.Wall.Seconds())
 		cpus = append(cpus, s.CPU.Seconds()/o.CPU.Seconds()/work)
 	}
@@ -86,7 +90,11 @@ func ratioLine(c, other testCase, samples map[string][]sample) string {
 	if c.local() && other.local() {
 		cpu = medianAndRange(cpus)
 	}
-	return fmt.Sprintf("| %s | %s | %s | %s |", c.title, other.title, medianAndRange(rates), cpu)
+	rate := medianAndRange(rates)
+	if c.byTime {
+		rate += " times as long"
+	}
+	return fmt.Sprintf("| %s | %s | %s | %s |", c.title, other.title, rate, cpu)
 }
 
 func median(values []float64) float64 {

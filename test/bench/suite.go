@@ -34,15 +34,19 @@ type testCase struct {
 	against []string
 	// perByte compares with other jobs by the bytes of the output, not by rows.
 	perByte bool
+	// byTime compares the whole times, whatever the numbers of rows.
+	byTime bool
 	// needs names earlier cases whose output this one reads.
 	needs []string
-	// before runs before each round of the case, and is not measured.
-	before func(context.Context) error
+	// before and after run around each round of the case, and are not measured.
+	before, after func(context.Context) error
 	// env is added to the environment of the process.
 	env []string
 
 	// reader and writer are the ends of a job, as JSON.
 	reader, writer string
+	// content is more JSON beside them, beginning with a comma.
+	content string
 	// verb is the command of weft, by default run. flags are added to it.
 	verb  string
 	flags []string
@@ -139,10 +143,14 @@ func (p *place) measure(ctx context.Context, c testCase) (sample, error) {
 	syscall.Sync() // or this case waits for the files of the one before
 	env := append([]string{"HOME=" + p.dir}, c.env...)
 	if c.args != nil {
-		return command{Args: c.args, Env: env, Output: c.output}.run(ctx)
+		s, err := command{Args: c.args, Env: env, Output: c.output}.run(ctx)
+		if err == nil && c.after != nil {
+			err = c.after(ctx)
+		}
+		return s, err
 	}
-	job := fmt.Sprintf(`{"weft":1,"job":{"content":[{"reader":%s,"writer":%s}],"setting":{"speed":{"channel":%d}}}}`,
-		c.reader, c.writer, cmp.Or(c.channel, 1))
+	job := fmt.Sprintf(`{"weft":1,"job":{"content":[{"reader":%s,"writer":%s%s}],"setting":{"speed":{"channel":%d}}}}`,
+		c.reader, c.writer, c.content, cmp.Or(c.channel, 1))
 	path, result := filepath.Join(p.dir, c.name+".json"), filepath.Join(p.dir, "result.json")
 	if err := os.WriteFile(path, []byte(job), 0o600); err != nil {
 		return sample{}, err
