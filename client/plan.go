@@ -105,7 +105,7 @@ func (op *operation) makePlan(ctx context.Context, open *job.Spec) (*Plan, error
 	if err != nil {
 		return nil, err
 	}
-	made, err := plan.Make(ctx, plan.Options{Spec: open, Run: "plan", Registry: op.Registry, Start: start, Log: op.Log})
+	made, err := plan.Make(ctx, plan.Options{Spec: open, Run: "plan", Registry: op.Registry, Start: start, WantsDDL: true, Log: op.Log})
 	if err != nil {
 		if ctx.Err() != nil {
 			err = errcode.New(errcode.Deadline, "plan job "+open.Name, fmt.Errorf("%w: %w", context.Cause(ctx), err))
@@ -117,6 +117,9 @@ func (op *operation) makePlan(ctx context.Context, open *job.Spec) (*Plan, error
 		Values: phrase.Values(open.Dialect), Inferred: made.Plan.Inferred, Hidden: made.Hidden}
 	if shown.Until != "" && made.Plan.HidesPosition {
 		shown.Until = plugins.SecretMask
+	}
+	for _, statement := range made.DDL {
+		shown.DDL = append(shown.DDL, op.Mask.Text(statement))
 	}
 	if shown.Splits, err = op.explainSplits(open, made.Plan); err != nil {
 		return nil, err

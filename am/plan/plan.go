@@ -24,6 +24,8 @@ type Options struct {
 	Registry *plugins.Registry
 	// Start is the answer of increment.FindStart; nil for a job that is not incremental.
 	Start *increment.StartPoint
+	// WantsDDL asks for Result.DDL.
+	WantsDDL bool
 	// Log takes lifecycle events; nil for none.
 	Log *slog.Logger
 }
@@ -35,6 +37,8 @@ type Result struct {
 	Findings []plugins.Finding
 	// Hidden names the columns of the source that the transforms drop or replace.
 	Hidden []string
+	// DDL has the statements with which the run creates or changes its target.
+	DDL []string
 	// Size is what the run asks of a cluster.
 	Size Size
 	// Guarantee is the level of delivery, GuaranteeReason its reason.
@@ -74,6 +78,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	made.Findings = append(made.Findings, mapped...)
 	if s, ok := plugins.As[plugins.TargetRecorder](writer); ok && err == nil {
 		plan.Survey, err = s.Survey(ctx)
+	}
+	if c, ok := plugins.As[plugins.TableCreator](writer); ok && err == nil && o.WantsDDL {
+		made.DDL, err = c.PlannedDDL(ctx)
 	}
 	made.Guarantee, made.GuaranteeReason = GuaranteeOf(writer)
 	job.Close("writer", writer, &err)

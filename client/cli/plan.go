@@ -100,6 +100,7 @@ func (p *shownPlan) text() string {
 		return b.String()
 	}
 	p.printColumns(&b)
+	p.printDDL(&b)
 	p.printSplits(&b)
 	printFindings(&b, "target", p.Target)
 	fmt.Fprintf(&b, "\nreader %s:\n%s\n\nwriter %s:\n%s\n", p.Job.Reader.Plugin, indentJSON(p.Job.Reader.Config),
@@ -144,6 +145,15 @@ func typeText(c plugins.Column) string {
 		return fmt.Sprintf("%s(%d)", c.Kind, c.Length)
 	}
 	return c.Kind.String()
+}
+
+func (p *shownPlan) printDDL(b *strings.Builder) {
+	if len(p.DDL) > 0 {
+		fmt.Fprintf(b, "\n%s:\n", phrase.Plural(len(p.DDL), "statement"))
+	}
+	for _, statement := range p.DDL {
+		fmt.Fprintf(b, "  %s;\n", strings.ReplaceAll(statement, "\n", "\n  "))
+	}
 }
 
 // shownSplits is how many splits are written out for people; -o json has all.
