@@ -16,7 +16,9 @@ func (c *compiler) columnNamed(name string) *node {
 	n := c.node(plainType(c.columns[index]))
 	var parsed plugins.Vector
 	n.run = func(rows []row) {
-		n.reset()
+		if n.reset(); len(rows) == 0 {
+			return
+		}
 		v, base := &n.m.in[index], n.m.base
 		if v.Nulls > 0 {
 			n.loadNulls(v, base, rows)

@@ -10,17 +10,19 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// step is a part of a JSON path: a key, or an index if isIndex is set. The index -1 is [*].
+// step is a part of a JSON path: a key, or else indices that follow each other.
 type step struct {
 	key     string
-	index   int
-	isIndex bool
+	indices []int
 }
+
+// everyIndex stands for [*].
+const everyIndex = -1
 
 // parsePath reads $ followed by .key, ['key'], [index] and [*].
 func parsePath(path string) (steps []step, ok bool) {
 	rest, ok := strings.CutPrefix(path, "$")
-	for ok && rest != "" {
+	for parts := 1; ok && rest != ""; parts++ {
 		var s step
 		switch {
 		case rest[0] == '.':
@@ -30,17 +32,22 @@ func parsePath(path string) (steps []step, ok bool) {
 		case strings.HasPrefix(rest, "['"), strings.HasPrefix(rest, `["`):
 			s.key, rest, ok = strings.Cut(rest[2:], rest[1:2]+"]")
 		case strings.HasPrefix(rest, "[*]"):
-			s, rest = step{index: -1, isIndex: true}, rest[3:]
+			s, rest = step{indices: []int{everyIndex}}, rest[3:]
 		case rest[0] == '[':
 			digits, after, closed := strings.Cut(rest[1:], "]")
 			index, err := strconv.ParseUint(digits, 10, 31)
-			s, rest, ok = step{index: int(index), isIndex: true}, after, closed && err == nil
+			s, rest, ok = step{indices: []int{int(index)}}, after, closed && err == nil
 		default:
 			ok = false
 		}
-		steps = append(steps, s)
+		if last := len(steps) - 1; last >= 0 && s.indices != nil && steps[last].indices != nil {
+			steps[last].indices = append(steps[last].indices, s.indices...)
+		} else {
+			steps = append(steps, s)
+		}
+		ok = ok && parts <= maxDepth
 	}
-	return steps, ok && len(steps) <= maxDepth
+	return steps, ok
 }
 
 // member returns the last member of an object with the key.
@@ -56,44 +63,61 @@ func member(object gjson.Result, key string) (found gjson.Result) {
 	return found
 }
 
-// follow takes one step. A key applies to each element of an array and gives an array, as in Hive.
-func (s step) follow(from gjson.Result) (to gjson.Result) {
-	switch {
-	case !from.IsArray():
-		if !s.isIndex {
-			to = member(from, s.key)
-		}
-	case s.isIndex:
-		n := 0
+// matches collects the values that a step finds.
+type matches struct {
+	count int
+	first gjson.Result
+	// list has a comma in front of each value.
+	list []byte
+}
+
+func (m *matches) add(value gjson.Result) {
+	if m.count++; m.count == 1 {
+		m.first = value
+	}
+	m.list = append(append(m.list, ','), value.Raw...)
+}
+
+// addElements adds the elements of nested arrays at the indices.
+func (m *matches) addElements(from gjson.Result, indices []int) {
+	if len(indices) == 0 {
+		m.add(from)
+	} else if from.IsArray() {
+		n := -1
 		from.ForEach(func(_, element gjson.Result) bool {
-			if n == s.index || s.index < 0 {
-				to = element
+			if n++; n == indices[0] || indices[0] == everyIndex {
+				m.addElements(element, indices[1:])
 			}
-			n++
-			return n != s.index+1
+			return n != indices[0]
 		})
-		if s.index < 0 && n > 1 {
-			return from
+	}
+}
+
+// follow takes one step. As in Hive, indices give an array if they find several values, and a key
+// applies to each element of an array and gives an array.
+func (m *matches) follow(from gjson.Result, s step) gjson.Result {
+	*m = matches{list: m.list[:0]}
+	switch {
+	case s.indices != nil:
+		if m.addElements(from, s.indices); m.count == 1 {
+			return m.first
 		}
-	default:
-		var found []byte
-		add := func(_, value gjson.Result) bool {
-			found = append(append(found, ','), value.Raw...)
-			return true
-		}
+	case from.IsArray():
 		from.ForEach(func(_, element gjson.Result) bool {
 			if value := member(element, s.key); value.IsArray() {
-				value.ForEach(add)
+				m.addElements(value, []int{everyIndex})
 			} else if value.Type != gjson.Null {
-				add(value, value)
+				m.add(value)
 			}
 			return true
 		})
-		if len(found) > 0 {
-			to = gjson.Parse("[" + string(found[1:]) + "]")
-		}
+	default:
+		return member(from, s.key)
 	}
-	return to
+	if m.count == 0 {
+		return gjson.Result{}
+	}
+	return gjson.Parse("[" + string(m.list[1:]) + "]")
 }
 
 func getJSONObject(c *compiler, args []*node) *node {
@@ -102,6 +126,7 @@ func getJSONObject(c *compiler, args []*node) *node {
 	if !ok {
 		return c.refuse(args[1].at, "a JSON path is $ followed by at most %d of .key, ['key'], [0] and [*]", maxDepth)
 	}
+	var found matches
 	var compact bytes.Buffer
 	return c.strict(nullable(typeString), args[:1], func(n *node, rows []row) {
 		for _, i := range rows {
@@ -113,7 +138,7 @@ func getJSONObject(c *compiler, args []*node) *node {
 			// The text does not change while the results are in use.
 			value := gjson.Parse(unsafe.String(unsafe.SliceData(text), len(text)))
 			for _, s := range steps {
-				value = s.follow(value)
+				value = found.follow(value, s)
 			}
 			switch compact.Reset(); {
 			case value.Type == gjson.Null:

@@ -77,9 +77,7 @@ func (c *compiler) choose(args []*node) *node {
 			}
 			results[k].run(chosen)
 			n.take(results[k], chosen)
-			if rows = open; len(rows) == 0 {
-				return
-			}
+			rows = open // even without rows a branch runs, so that it frees its texts
 		}
 		otherwise := results[len(conditions)]
 		otherwise.run(rows)

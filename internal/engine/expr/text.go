@@ -344,7 +344,7 @@ func pad(left bool) builder {
 				text, wanted, filler := args[0].text(i), args[1].ints[i], args[2].text(i)
 				missing := wanted - countRunes(text)
 				switch {
-				case wanted < 0, missing > 0 && len(filler) == 0:
+				case wanted < 0, len(filler) == 0:
 					n.setNull(i)
 					continue
 				case missing <= 0:
