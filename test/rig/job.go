@@ -28,13 +28,15 @@ type Job struct {
 	Name           string
 	Reader, Writer Side
 	Setting        Params
+	// Content has further keys beside reader and writer, such as "tables".
+	Content Params
 }
 
 // JSON is the job as text.
 func (j Job) JSON(t testing.TB) string {
 	t.Helper()
 	text, err := json.MarshalIndent(map[string]any{"weft": 1, "name": j.Name, "job": map[string]any{
-		"content": []any{map[string]any{"reader": j.Reader, "writer": j.Writer}}, "setting": j.Setting}}, "", "  ")
+		"content": []any{Params{"reader": j.Reader, "writer": j.Writer}.And(j.Content)}, "setting": j.Setting}}, "", "  ")
 	if err != nil {
 		t.Fatal(err)
 	}
