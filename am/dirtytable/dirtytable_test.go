@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"path"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -328,4 +329,32 @@ func fields(line []byte) []string {
 	}
 	end(len(line))
 	return out
+}
+
+// All tables of a run export into one partition at the same time, and one query finds their rows.
+func TestTablesOfOneRun(t *testing.T) {
+	store := mem.New(mem.Options{})
+	units := given(t, store)
+	const tables = 8
+	var exports sync.WaitGroup
+	for i := range tables {
+		exports.Go(func() {
+			o := options(store, units)
+			o.Run, o.Generation = job.TableRun("r1", fmt.Sprint("t", i)), int64(1+i%2)
+			if place, err := Run(t.Context(), o); err != nil || !strings.HasSuffix(place.Query, "`run_id` = 'r1'") {
+				t.Errorf("%+v, %v", place, err)
+			}
+		})
+	}
+	exports.Wait()
+	rows := 0
+	for name, text := range tree(t, store, "/t") {
+		if !strings.HasPrefix(name, part) {
+			t.Errorf("%s is left", name)
+		}
+		rows += strings.Count("\n"+text, "\nr1\x01")
+	}
+	if rows != 6*tables {
+		t.Errorf("%d rows of the run", rows)
+	}
 }

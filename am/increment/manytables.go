@@ -107,6 +107,33 @@ func (s *search) tableCandidates(ctx context.Context, above string) (list []twin
 			}
 		}
 	}
+	if above != "" && !slices.Contains(s.followedJobs(), job.ID(s.Spec.Name)) {
+		return list, nil
+	}
+	renamed, err := s.underOtherNames(ctx)
+	return append(list, renamed...), err
+}
+
+// underOtherNames returns the positions that the job has for the sources of this table, if it has called them
+// differently: with or without their schema, or before it merged them.
+func (s *search) underOtherNames(ctx context.Context) (list []twin, _ error) {
+	root, name := s.Root, job.ID(s.Spec.Name)
+	for _, source := range s.Spec.Table.Sources {
+		for _, root.Table = range []string{source.Name, source.Schema + "." + source.Name} {
+			if root.Table == s.Spec.Table.Name {
+				continue
+			}
+			found, err := root.AllPositions(ctx, name)
+			if err != nil {
+				return nil, err
+			}
+			for _, p := range found {
+				if t := s.twinOf(name, p); len(t.tables) > 0 {
+					list = append(list, t)
+				}
+			}
+		}
+	}
 	return list, nil
 }
 

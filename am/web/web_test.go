@@ -64,3 +64,15 @@ func TestServeEndsWithItsContext(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestPageOfManyTables(t *testing.T) {
+	w := httptest.NewRecorder()
+	Handler(func() tracker.Snapshot {
+		return tracker.Snapshot{RunID: "shop-1", Tables: &tracker.Tables{Total: 300, Succeeded: 12, Failed: 1, Active: []tracker.Table{{Name: "<b>", Percent: 41.3}}}}
+	}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
+	for _, want := range []string{"12 of 300 done, 1 failed, 1 active", "&lt;b&gt;", "41.3 %", "weft status shop-1 --table", "</html>"} {
+		if !strings.Contains(w.Body.String(), want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}

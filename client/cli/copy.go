@@ -203,7 +203,7 @@ func (e *env) planCopy(cmd *cobra.Command, f *copyFlags) error {
 	if err != nil {
 		return err
 	}
-	return e.print("plan", p, (*shownPlan)(p).text)
+	return e.printPlan(p)
 }
 
 // saveCopy writes the job to a file that does not exist, or to standard output.

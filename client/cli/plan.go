@@ -42,13 +42,18 @@ that may be lost. --table NAME shows the whole plan of one table.`,
 			if err != nil {
 				return err
 			}
-			return exitWith(p.ExitCode, e.print("plan", p, (*shownPlan)(p).text))
+			return e.printPlan(p)
 		},
 	}
 	flags.add(cmd)
 	addTableFlag(cmd, &table)
 	cmd.Flags().String("state-dir", "", "folder of the state of runs of weft run (~/.weft)")
 	return cmd
+}
+
+// printPlan prints a plan, and gives the exit code of its first failure.
+func (e *env) printPlan(p *client.Plan) error {
+	return exitWith(p.ExitCode, e.print("plan", p, (*shownPlan)(p).text))
 }
 
 // shownPlan is a plan with its form for people.

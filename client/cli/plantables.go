@@ -25,7 +25,8 @@ func (p *shownPlan) printTables(b *strings.Builder) {
 		}
 		rows, statements, failed = rows+max(t.Rows, 0), statements+len(t.DDL), failed+min(t.ExitCode, 1)
 		for _, r := range t.Remarks {
-			notes = append(notes, tableNote{table: t.Table, target: t.Target, grade: r.Grade, label: fmt.Sprintf("%-4s  ", r.Grade), text: r.Text, hint: r.Hint})
+			notes = append(notes, tableNote{table: t.Table, target: t.Target, grade: r.Grade, label: fmt.Sprintf("%-4s  ", r.Grade), text: r.Text, hint: r.Hint,
+				isExact: r.Grade != "FAIL"})
 		}
 	}
 	fmt.Fprintf(b, "\n%s with about %d rows, %s", phrase.Plural(len(p.Tables), "table"), rows, phrase.Plural(statements, "statement"))

@@ -41,9 +41,11 @@ func addTableFlag(cmd *cobra.Command, pattern *string) {
 // tableNote is something that is said about one table.
 type tableNote struct {
 	table, target string
-	// label begins its line, such as "FAIL  writer  ". Notes with the same label are of one grade.
+	// label begins its line, such as "FAIL  writer  ".
 	grade, label string
 	text, hint   string
+	// isExact says that its numbers matter, such as the digits that a column loses.
+	isExact bool
 }
 
 // noteGroup is a note, and the other tables that have a similar one.
@@ -57,6 +59,9 @@ func groupNotes(notes []tableNote) (groups []noteGroup) {
 	index := map[string]int{}
 	for _, n := range notes {
 		kind := n.label + job.KindOf(n.text, n.table, n.target)
+		if n.isExact {
+			kind = n.label + strings.NewReplacer(n.target, "", n.table, "").Replace(n.text)
+		}
 		i, isKnown := index[kind]
 		if isKnown {
 			g := &groups[i]

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+import json
 
 import pytest
 from airflow.sdk.exceptions import AirflowException, AirflowFailException, AirflowSkipException
 
-from weft_provider.hooks.weft import WeftHook
+from weft_provider.hooks.weft import MAX_LISTED, WeftHook, _answer
 from weft_provider.operators.weft import WeftOperator
 
 
@@ -41,3 +42,14 @@ def test_killed_task_does_not_start_weft() -> None:
     task.on_kill()
     with pytest.raises(AirflowException, match="ended before weft started"):
         task.hook.run(["run", "quickstart"])
+
+
+def test_many_tables_fit_into_an_xcom() -> None:
+    tables = [{"table": f"t{n}", "state": "SUCCEEDED"} for n in range(10_000)]
+    tables[5000]["state"], tables[9000]["state"] = "ACCEPTED", "FAILED"
+    printed = {"state": "FAILED", "rows_written": 7, "tables": tables, "outputs": [t["table"] for t in tables]}
+    result = _answer(1, json.dumps(printed).encode()).result
+    assert [table["table"] for table in result["tables"][:3]] == ["t9000", "t5000", "t0"]
+    assert (len(result["tables"]), len(result["outputs"])) == (MAX_LISTED, MAX_LISTED)
+    assert (result["tables_total"], result["tables_succeeded"], result["tables_failed"]) == (10_000, 9998, 1)
+    assert result["rows_written"] == printed["rows_written"]

@@ -22,6 +22,9 @@ KILL_PATIENCE = 4.0
 
 ENDED = frozenset({"SUCCEEDED", "FAILED", "KILLED"})
 
+MAX_LISTED = 20
+"""Entries that each list of a result with many tables keeps. Airflow stores the result in its database."""
+
 
 @dataclass(frozen=True)
 class Answer:
@@ -187,4 +190,22 @@ def _answer(exit_code: int, stdout: bytes) -> Answer:
         result = json.loads(stdout)
     except ValueError:
         result = None
-    return Answer(exit_code, result if isinstance(result, dict) else {})
+    return Answer(exit_code, _shortened(result) if isinstance(result, dict) else {})
+
+
+def _shortened(result: dict[str, Any]) -> dict[str, Any]:
+    """Count the tables of a run that has ended, and cut its lists. Tables that have not succeeded come first."""
+    tables = result.get("tables")
+    if not isinstance(tables, list):
+        return result
+    states = [table["state"] for table in tables]
+    tables = sorted(tables, key=lambda table: (table["state"] != "FAILED", table["state"] == "SUCCEEDED"))
+    short = {
+        key: value[:MAX_LISTED] if isinstance(value, list) else value
+        for key, value in (result | {"tables": tables}).items()
+    }
+    return short | {
+        "tables_total": len(states),
+        "tables_succeeded": states.count("SUCCEEDED"),
+        "tables_failed": states.count("FAILED"),
+    }
