@@ -85,6 +85,8 @@ type Operation struct {
 	Offset int
 	// To is the type of a cast, and nil for all else.
 	To *plugins.Column
+	// Literals has the text of each operand that is a text or a number without a sign, and "" for the others.
+	Literals []string
 }
 
 // Operations lists what the expression computes, outer operations first.
@@ -92,7 +94,13 @@ func (e *Expr) Operations() []Operation {
 	var list []Operation
 	e.root.walk(func(s *syntax) {
 		if s.form == formCall || s.form == formOperator || s.form == formCast {
-			list = append(list, Operation{Name: s.text, Offset: s.at, To: s.to})
+			o := Operation{Name: s.text, Offset: s.at, To: s.to, Literals: make([]string, len(s.args))}
+			for i, arg := range s.args {
+				if arg.form == formText || arg.form == formNumber && !strings.HasPrefix(arg.text, "-") {
+					o.Literals[i] = arg.text
+				}
+			}
+			list = append(list, o)
 		}
 	})
 	return list

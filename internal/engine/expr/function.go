@@ -9,6 +9,8 @@ import (
 	"sync"
 	"unicode"
 
+	"golang.org/x/text/cases"
+
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -62,8 +64,8 @@ func functionTable() map[string]function {
 		"substr substring": {"data, integer, [integer]", substring},
 		"substring_index":  {"text, text, integer", substringIndex},
 		"split_part":       {"text, text, integer", splitPart},
-		"upper ucase":      {"text", changeCase('a', unicode.ToUpper)},
-		"lower lcase":      {"text", changeCase('A', unicode.ToLower)},
+		"upper ucase":      {"text", changeCase('a', unicode.ToUpper, cases.Upper)},
+		"lower lcase":      {"text", changeCase('A', unicode.ToLower, cases.Lower)},
 		"initcap":          {"text", initcap},
 		"trim":             {"text, [text]", trim(true, true)},
 		"ltrim":            {"text, [text]", trim(true, false)},

@@ -19,6 +19,8 @@ type Env struct {
 	Keys map[string]plugins.Secret
 	// MaxRowBytes limits the size of a value. 0 means 64 MiB.
 	MaxRowBytes int
+	// ExpandsCase lets upper and lower map a character to several, as Java does: ß becomes SS. Compile reads it.
+	ExpandsCase bool
 }
 
 // ErrBatchTooLarge says that the results of all rows together are too large, though none is alone.

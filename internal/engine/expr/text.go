@@ -8,6 +8,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/cases"
+	"golang.org/x/text/language"
+
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -257,11 +260,17 @@ func splitPart(c *compiler, args []*node) *node {
 	})
 }
 
-// changeCase flips the case of the 26 letters from first on, and maps other characters with f.
-func changeCase(first byte, f func(rune) rune) builder {
+// changeCase flips the case of the 26 letters from first on, and maps other characters with f. expanding is the
+// mapping for Env.ExpandsCase.
+func changeCase(first byte, f func(rune) rune, expanding func(language.Tag, ...cases.Option) cases.Caser) builder {
 	// Adding these sets the high bit of the ASCII bytes from the first letter on, and after the last.
 	from, after := lowBits*uint64(0x80-first), lowBits*uint64(0x80-first-26)
 	return func(c *compiler, args []*node) *node {
+		if c.env.ExpandsCase {
+			typ, caser := args[0].typ, expanding(language.Und)
+			typ.Length = 0
+			return c.mapTexts(typ, args[0], func(dst, text []byte) []byte { return append(dst, caser.Bytes(text)...) })
+		}
 		return c.mapTexts(args[0].typ, args[0], func(dst, text []byte) []byte {
 			for ; len(text) >= 8; text = text[8:] {
 				x := binary.LittleEndian.Uint64(text)

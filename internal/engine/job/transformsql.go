@@ -67,7 +67,7 @@ func (l *loader) selectOf(query *expr.Select, n *jsontree.Node) Transform {
 
 // likeInFlink are the operations that give the results of Flink 1.16. test/oldjobs compares them.
 var likeInFlink = []string{"=", "<>", "!=", "<", "<=", ">", ">=", "and", "or", "not", "is null", "in", "between", "like", "case", "case of", "negative", "positive", "+", "-", "*", "%", "||",
-	"abs", "char_length", "character_length", "coalesce", "concat", "concat_ws", "ifnull", "lower", "ltrim", "md5", "mod", "nullif",
+	"abs", "char_length", "character_length", "coalesce", "concat", "concat_ws", "lower", "ltrim", "md5", "mod", "nullif",
 	"replace", "rtrim", "sha1", "sha256", "substr", "substring", "trim", "upper"}
 
 // otherInFlink says how Flink differs in some of the others.
@@ -84,14 +84,25 @@ func unlikeFlink(query *expr.Select) error {
 			continue
 		}
 		for _, o := range item.Expr.Operations() {
-			why := cmp.Or(otherInFlink[o.Name], "Flink may compute it differently")
-			if o.Name == "like" && strings.Contains(item.Expr.String(), `\`) {
-				why = "a backslash escapes nothing in Flink; write ESCAPE with another character"
-			} else if slices.Contains(likeInFlink, o.Name) {
-				continue
+			if why := whyUnlikeFlink(o); why != "" {
+				return &expr.Error{Offset: o.Offset, Message: fmt.Sprintf("%s is not supported in transformSql: %s", strings.ToUpper(o.Name), why)}
 			}
-			return &expr.Error{Offset: o.Offset, Message: fmt.Sprintf("%s is not supported in transformSql: %s", strings.ToUpper(o.Name), why)}
 		}
 	}
 	return nil
+}
+
+// whyUnlikeFlink returns "" if the operation gives the results of Flink.
+func whyUnlikeFlink(o expr.Operation) string {
+	switch operands := o.Literals; {
+	case !slices.Contains(likeInFlink, o.Name):
+		return cmp.Or(otherInFlink[o.Name], "Flink may compute it differently")
+	case o.Name == "like" && len(operands) == 2 && (operands[1] == "" || strings.Contains(operands[1], `\`)):
+		return "a backslash escapes nothing in Flink; write a constant pattern without one, or add ESCAPE"
+	case o.Name == "replace" && len(operands) > 1 && operands[1] == "":
+		return "Flink also replaces an empty text; search for a constant that is not empty"
+	case strings.HasPrefix(o.Name, "substr") && len(operands) == 3 && operands[2] == "":
+		return "Flink gives NULL for a negative length; write a constant length"
+	}
+	return ""
 }

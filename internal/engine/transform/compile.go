@@ -61,6 +61,7 @@ func Compile(steps []Step, source []plugins.Column, env Env) (*Program, error) {
 		if step.Places == nil {
 			step.Places = &Places{}
 		}
+		p.env.ExpandsCase = step.IsSelect
 		c := compiler{Program: p, step: step, stage: &stage{}}
 		if err := c.compile(); err != nil {
 			return nil, err
