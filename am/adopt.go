@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/transform"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -104,6 +105,9 @@ func describePosition(units []plugins.Manifest) string {
 	if len(units) == 0 {
 		return "at its start"
 	}
-	key := string(units[len(units)-1].Position)
+	key := units[len(units)-1].Position
+	if transform.IsSealed(key) {
+		return fmt.Sprintf("at unit %d", len(units))
+	}
 	return fmt.Sprintf("at unit %d after %.*s", len(units), most, key)
 }

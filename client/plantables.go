@@ -22,6 +22,7 @@ type TablePlan struct {
 	Target    string            `json:"target"`
 	Rows      int64             `json:"rows"`
 	Columns   int               `json:"columns"`
+	Hidden    []string          `json:"hidden_columns,omitempty"`
 	Splits    int               `json:"splits"`
 	Until     string            `json:"until,omitempty"`
 	Begins    []StartPosition   `json:"positions,omitempty"`
@@ -92,7 +93,7 @@ func (op *operation) summarizePlan(ctx context.Context, open *job.Spec, t job.Ta
 		return short
 	}
 	short.Columns, short.Splits, short.Until, short.Guarantee, short.ExitCode = len(p.Columns), len(p.Splits), p.Until, p.Guarantee, p.ExitCode
-	short.DDL = p.DDL
+	short.DDL, short.Hidden = p.DDL, p.Hidden
 	if short.Rows < 0 && !slices.ContainsFunc(p.Splits, func(s PlannedSplit) bool { return s.Rows < 0 }) {
 		short.Rows = 0
 		for _, s := range p.Splits {

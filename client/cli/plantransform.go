@@ -3,19 +3,28 @@ package cli
 import (
 	"fmt"
 	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
 )
 
 func (p *shownPlan) printTransforms(b *strings.Builder) {
-	if len(p.Job.Transforms) == 0 {
+	printTransform(b, "transform", p.Job.Transforms, p.Hidden)
+	for i, r := range p.Job.Rules {
+		printTransform(b, fmt.Sprintf("transform of rule %d (%s)", i+1, shorten(oneLine(strings.Join(r.Match, ", ")), 60)), r.Transforms, nil)
+	}
+}
+
+func printTransform(b *strings.Builder, title string, steps []job.Transform, hidden []string) {
+	if len(steps) == 0 {
 		return
 	}
-	b.WriteString("\ntransform:\n")
+	fmt.Fprintf(b, "\n%s:\n", title)
 	line := func(label, text string) {
 		if text != "" {
 			fmt.Fprintf(b, "  %-8s %s\n", label, oneLine(text))
 		}
 	}
-	for i, step := range p.Job.Transforms {
+	for i, step := range steps {
 		if t := step.Transformer; t != nil {
 			line("column", fmt.Sprintf("%d: %s %q", t.Column, t.Name, t.Arguments))
 			continue
@@ -39,5 +48,5 @@ func (p *shownPlan) printTransforms(b *strings.Builder) {
 		}
 		line("drop", strings.Join(step.Drop, ", "))
 	}
-	line("hidden", strings.Join(p.Hidden, ", "))
+	line("hidden", strings.Join(hidden, ", "))
 }

@@ -77,7 +77,7 @@ func Table() []Entry {
 		{job.CodeMissingVariable, ExitUsage, "a variable has no value", "set it with -p name=value, or write a default: ${name:-value}"},
 		{job.CodeBadVariable, ExitUsage, "an expression in ${} is not valid, or its value does not fit in this place", "write $${ for the text ${"},
 		{job.CodeSkeleton, ExitUsage, "reader, writer or content is missing", `{"job": {"content": [{"reader": ..., "writer": ...}]}}`},
-		{job.CodeContents, ExitUsage, "\"content\" has more than one element", "write one job for each"},
+		{job.CodeContents, ExitUsage, "\"content\" has more than one element", "select many tables with \"tables\", or write one job for each"},
 		{job.CodeUnknownPlugin, ExitUsage, "no plugin has this name", "weft plugins list"},
 		{job.CodeUnknownKey, ExitUsage, "the key is unknown (a warning in FlinkX and DataX jobs)", "weft plugins show NAME lists the keys"},
 		{job.CodeType, ExitUsage, "a value has the wrong type", "the message names the right one"},

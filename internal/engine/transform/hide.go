@@ -48,7 +48,7 @@ func (r *Reader) hideUnread(e plugins.RowError) plugins.RowError {
 	if isByColumn && isKnown && !r.program.hides(e.Column) && !(r.isConcealed && r.readsFiles()) {
 		return e
 	}
-	e.Cause = "the reader has refused the row; the cause is not shown, because it may quote a value that the transform hides"
+	e.Cause = "the reader's cause is not shown, because it may quote a hidden value"
 	if e.Place != "" && !r.isConcealed {
 		e.Cause = e.Place + ": " + e.Cause
 	}
