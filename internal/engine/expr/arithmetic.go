@@ -169,9 +169,12 @@ func (c *compiler) decimalArithmetic(operator string, typ plugins.Column, a, b *
 	default:
 		f = func(x, y decimal) decimal { return x.remainder(y).add(y).remainder(y) }
 	}
-	division := divides(operator)
+	division, room := divides(operator), new([window]row)
 	return c.strict(typ, []*node{a, b}, func(n *node, rows []row) {
 		x, y := a.decimals, b.decimals
+		if typ.Precision > 0 && !division {
+			rows = n.smallArithmetic(operator, x, y, rows, room)
+		}
 		for _, i := range rows {
 			if division && y[i].sign() == 0 {
 				n.divisionByZero(i)
@@ -180,6 +183,34 @@ func (c *compiler) decimalArithmetic(operator string, typ plugins.Column, a, b *
 			}
 		}
 	})
+}
+
+// smallArithmetic adds, subtracts or multiplies what fits 64 bits, and returns the other rows.
+func (n *node) smallArithmetic(operator string, x, y *[window]decimal, rows []row, room *[window]row) []row {
+	out, bound, scale, rest := n.decimals, n.smallBound(), int32(n.typ.Scale), room[:0]
+	if scale > smallDigits {
+		return rows
+	}
+	product, sum := operator == "*", operator == "+"
+	for _, i := range rows {
+		a, b := &x[i], &y[i]
+		var result int64
+		var ok bool
+		if product {
+			result, ok = multiply64(a.small, b.small)
+		} else {
+			left, leftOK := multiply64(a.small, powers[scale-a.scale])
+			right, rightOK := multiply64(b.small, powers[scale-b.scale]*int64(2*count(sum)-1))
+			result, ok = add64(left, right)
+			ok = ok && leftOK && rightOK
+		}
+		if ok && a.large == nil && b.large == nil && magnitude(result) < bound {
+			out[i] = decimal{small: result, scale: scale}
+		} else {
+			rest = append(rest, i)
+		}
+	}
+	return rest
 }
 
 func (c *compiler) bitwise(operator string, a, b *node) *node {

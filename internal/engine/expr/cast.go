@@ -3,7 +3,6 @@ package expr
 import (
 	"bytes"
 	"math"
-	"strconv"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -54,6 +53,9 @@ func (c *compiler) conversion(a *node, to plugins.Column) *node {
 	from := a.typ.Kind
 	if from == plugins.KindString && storageOf(to.Kind) != inData {
 		a = c.part(a, a.typ, func(text []byte) (int, int) {
+			if len(text) > 0 && text[0] > ' ' && text[len(text)-1] > ' ' {
+				return 0, len(text)
+			}
 			rest := bytes.TrimLeft(text, " \t\r\n")
 			start := len(text) - len(rest)
 			return start, start + len(bytes.TrimRight(rest, " \t\r\n"))
@@ -108,7 +110,7 @@ func (c *compiler) asText(a *node) *node {
 	case plugins.KindInt64:
 		return c.strict(stringOf(exactType(a).Precision+1), []*node{a}, func(n *node, rows []row) {
 			for _, i := range rows {
-				n.put(i, strconv.AppendInt(n.data, a.ints[i], 10))
+				n.put(i, decimal{small: a.ints[i]}.append(n.data))
 			}
 		})
 	case plugins.KindDecimal:
@@ -193,6 +195,9 @@ func floatBits(typ plugins.Column) int {
 }
 
 func (c *compiler) toDecimal(a *node, to plugins.Column) *node {
+	if a.typ.Kind == plugins.KindDecimal {
+		return c.roundDecimals(to, a, int32(to.Scale), halfUp)
+	}
 	read := decimalReader(a)
 	return c.strict(to, []*node{a}, func(n *node, rows []row) {
 		for _, i := range rows {
@@ -220,6 +225,14 @@ func (n *node) setDecimal(i row, d decimal) {
 	} else {
 		n.overflow(i)
 	}
+}
+
+// smallBound returns the number below which every small value fits the node's decimal type.
+func (n *node) smallBound() uint64 {
+	if n.typ.Precision == 0 || n.typ.Precision > smallDigits {
+		return math.MaxInt64
+	}
+	return uint64(powers[n.typ.Precision])
 }
 
 func (c *compiler) toInteger(a *node, to plugins.Column) *node {

@@ -52,15 +52,29 @@ func (n *node) loadNulls(v *plugins.Vector, base int, rows []row) {
 }
 
 func (n *node) loadDecimals(v *plugins.Vector, base int, rows []row) {
+	out, offsets, scale := n.decimals, v.Offsets[base:], n.typ.Scale
 	for _, i := range rows {
-		if n.null[i] {
-			continue
+		start, end := int(offsets[i]), int(offsets[int(i)+1])
+		if x, ok := parseScaled(v.Data, start, end, scale); ok {
+			out[i] = decimal{small: x, scale: int32(scale)}
+		} else if !n.null[i] {
+			n.loadDecimal(i, v.Data[start:end])
 		}
-		if d, ok := parseDecimal(v.Bytes(base + int(i))); ok {
-			n.decimals[i] = d
-		} else {
-			n.fail(i, plugins.RowOverflow, "the value is no finite decimal of at most 1000 digits")
-		}
+	}
+}
+
+// loadDecimal gives a value the scale of its column, if a source has left out zeros.
+func (n *node) loadDecimal(i row, text []byte) {
+	d, ok := parseDecimal(text)
+	switch scale := int32(n.typ.Scale); {
+	case !ok:
+		n.fail(i, plugins.RowOverflow, "the value is no finite decimal of at most 1000 digits")
+	case n.typ.Precision == 0 || d.scale == scale:
+		n.decimals[i] = d
+	case d.round(scale, towardZero).compare(d) == 0:
+		n.decimals[i] = d.round(scale, towardZero)
+	default:
+		n.fail(i, plugins.RowPrecision, "the value has more digits than "+typeName(n.typ))
 	}
 }
 

@@ -16,6 +16,9 @@ func (c *compiler) comparable(nodes []*node) {
 	numbers := has(isNumber)
 	single := has(func(k plugins.Kind) bool { return k == plugins.KindFloat32 })
 	for k, n := range nodes {
+		if single {
+			n = c.adapt(n, plugins.KindFloat32)
+		}
 		switch {
 		case numbers && n.typ.Kind == plugins.KindBool:
 			nodes[k] = n.as(typeInt) // as in active = 1
@@ -133,6 +136,11 @@ func (c *compiler) in(a *node, list []*node) *node {
 		contains = setOf(a, list, func(n *node, i row) float64 { return n.floats[i] }, cmp.Compare)
 	case a.decimals != nil:
 		contains = setOf(a, list, func(n *node, i row) decimal { return n.decimals[i] }, decimal.compare)
+	case len(list) <= 8:
+		contains = func(i row) bool {
+			text := a.text(i)
+			return slices.ContainsFunc(list, func(n *node) bool { return bytes.Equal(n.text(0), text) })
+		}
 	default:
 		contains = setOf(a, list, func(n *node, i row) []byte { return n.text(i) }, bytes.Compare)
 	}

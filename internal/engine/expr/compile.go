@@ -139,7 +139,7 @@ func (c *compiler) nullOf(typ plugins.Column) *node {
 
 func (c *compiler) text(value string) *node {
 	n := c.literalOf(stringOf(max(utf8.RuneCountInString(value), 1)))
-	n.data, n.ends[0] = []byte(value), int32(len(value))
+	n.data, n.ends[0] = append(make([]byte, 0, len(value)+textBlock), value...), int32(len(value))
 	return spread(n)
 }
 

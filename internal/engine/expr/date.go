@@ -17,12 +17,26 @@ const (
 
 func inCalendar(days int64) bool { return days >= firstDay && days <= finalDay }
 
+// civilOf is plugins.CivilOf in half the time for the usual years. The method is that of Neri and
+// Schneider, "Euclidean affine functions and their application to calendar algorithms".
+func civilOf(days int64) (year, month, day int) {
+	if !inCalendar(days) {
+		return plugins.CivilOf(days)
+	}
+	// The count begins on the first of March of the year -400, so a leap day ends its year.
+	quarters := 4*uint32(days+719_468+146_097) + 3
+	century, inCentury := quarters/146_097, quarters%146_097|3
+	inYear := inCentury % 1461 / 4
+	scaled, late := 2141*inYear+197_913, count(inYear >= 306)
+	return int(100*century+inCentury/1461) - 400 + late, int(scaled>>16) - 12*late, int(scaled&0xffff/2141) + 1
+}
+
 func weekday(days int64) time.Weekday { return time.Weekday(floorMod(days+4, 7)) }
 
 // weekOfYear follows ISO 8601: a week belongs to the year of its Thursday.
 func weekOfYear(days int64) int {
 	thursday := days - floorMod(days+3, 7) + 3
-	year, _, _ := plugins.CivilOf(thursday)
+	year, _, _ := civilOf(thursday)
 	return int(thursday-plugins.DaysOf(year, 1, 1))/7 + 1
 }
 
@@ -76,7 +90,7 @@ func monthsLater(days, months int64, sticky bool) (int64, bool) {
 	if months != int64(int32(months)) {
 		return 0, false
 	}
-	year, month, day := plugins.CivilOf(days)
+	year, month, day := civilOf(days)
 	if sticky && day == plugins.DaysIn(year, month) {
 		day = 31
 	}
@@ -123,7 +137,7 @@ func (c *compiler) addInterval(a, n *node, unit string) *node {
 // monthsBetween counts a fraction in months of 31 days, to 8 places, as Hive does.
 func monthsBetween(c *compiler, args []*node) *node {
 	split := func(wall int64) (months, day, seconds int64, last bool) {
-		y, m, d := plugins.CivilOf(floorDiv(wall, microsPerDay))
+		y, m, d := civilOf(floorDiv(wall, microsPerDay))
 		return int64(y*12 + m), int64(d), int64(d)*86_400 + floorMod(wall, microsPerDay)/microsPerSecond, d == plugins.DaysIn(y, m)
 	}
 	return c.strict(typeDouble, args, func(n *node, rows []row) {
@@ -141,7 +155,7 @@ func monthsBetween(c *compiler, args []*node) *node {
 
 func lastDay(c *compiler, args []*node) *node {
 	return c.mapInts(typeDate, args[0], func(days int64) int64 {
-		year, month, _ := plugins.CivilOf(days)
+		year, month, _ := civilOf(days)
 		return plugins.DaysOf(year, month, plugins.DaysIn(year, month))
 	})
 }
@@ -153,7 +167,7 @@ func truncateDate(c *compiler, a, unit *node) *node {
 		return c.refuse(unit.at, "trunc takes the unit 'MONTH', 'QUARTER' or 'YEAR'")
 	}
 	return c.mapInts(typeDate, a, func(days int64) int64 {
-		year, month, _ := plugins.CivilOf(days)
+		year, month, _ := civilOf(days)
 		return plugins.DaysOf(year, month-(month-1)%months, 1)
 	})
 }

@@ -94,7 +94,7 @@ func appendPadded(dst []byte, n, width int) []byte {
 
 func appendTime(dst []byte, fields []field, wall int64) []byte {
 	days, micros := floorDiv(wall, microsPerDay), floorMod(wall, microsPerDay)
-	year, month, day := plugins.CivilOf(days)
+	year, month, day := civilOf(days)
 	seconds := int(micros / microsPerSecond)
 	for k := range fields {
 		f, n := &fields[k], 0
@@ -140,7 +140,7 @@ func appendTime(dst []byte, fields []field, wall int64) []byte {
 }
 
 func dateFormat(c *compiler, args []*node) *node {
-	fields, longest := c.datePattern(args[1]), 1
+	fields, longest := c.datePattern(args[1]), 0
 	for _, f := range fields {
 		switch {
 		case f.letter == 0:
@@ -154,7 +154,7 @@ func dateFormat(c *compiler, args []*node) *node {
 		}
 	}
 	a := args[0]
-	return c.strict(stringOf(max(longest-1, 1)), args[:1], func(n *node, rows []row) {
+	return c.strict(stringOf(max(longest, 1)), args[:1], func(n *node, rows []row) {
 		for _, i := range rows {
 			n.put(i, appendTime(n.data, fields, a.ints[i]))
 		}

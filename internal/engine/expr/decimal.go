@@ -6,7 +6,6 @@ import (
 	"math"
 	"math/big"
 	"math/bits"
-	"slices"
 	"strconv"
 )
 
@@ -55,10 +54,7 @@ func (d decimal) whole() *big.Int {
 }
 
 func magnitude(x int64) uint64 {
-	if x < 0 {
-		return -uint64(x)
-	}
-	return uint64(x)
+	return uint64(x ^ x>>63 - x>>63)
 }
 
 func add64(a, b int64) (sum int64, ok bool) {
@@ -74,117 +70,6 @@ func subtract64(a, b int64) (difference int64, ok bool) {
 func multiply64(a, b int64) (product int64, ok bool) {
 	high, low := bits.Mul64(uint64(a), uint64(b))
 	return int64(low), int64(high)-(a>>63)&b-(b>>63)&a == int64(low)>>63
-}
-
-// parseDecimal reads [+-]digits[.digits][e[+-]digits].
-func parseDecimal(text []byte) (d decimal, ok bool) {
-	digits := text
-	if len(digits) > 0 && digits[0] == '-' {
-		digits = digits[1:]
-	}
-	if len(digits) > smallDigits+1 {
-		return parseLongDecimal(text)
-	}
-	var x int64
-	point := -1
-	for k, b := range digits {
-		switch {
-		case isDigit(b):
-			x = x*10 + int64(b-'0')
-		case b == '.' && point < 0 && len(digits) > 1:
-			point = k
-		default:
-			return parseLongDecimal(text)
-		}
-	}
-	if point >= 0 {
-		d.scale = int32(len(digits) - 1 - point)
-	} else if len(digits) > smallDigits {
-		return parseLongDecimal(text)
-	}
-	if d.small = x; len(digits) < len(text) {
-		d.small = -x
-	}
-	return d, len(digits) > 0
-}
-
-func parseLongDecimal(text []byte) (d decimal, ok bool) {
-	if len(text) > 2*maxDigits {
-		return d, false
-	}
-	exponent := 0
-	if e := bytes.IndexAny(text, "eE"); e >= 0 {
-		var err error
-		if exponent, err = strconv.Atoi(string(text[e+1:])); err != nil || exponent < -maxDigits || exponent > maxDigits {
-			return d, false
-		}
-		text = text[:e]
-	}
-	negative := len(text) > 0 && text[0] == '-'
-	if negative || len(text) > 0 && text[0] == '+' {
-		text = text[1:]
-	}
-	whole, fraction, _ := bytes.Cut(text, []byte{'.'})
-	// The digits are read in groups that fit small.
-	var group, count int64
-	for _, part := range [...][]byte{whole, fraction} {
-		for _, b := range part {
-			if !isDigit(b) {
-				return d, false
-			}
-			if group, count = group*10+int64(b-'0'), count+1; count == smallDigits {
-				d, group, count = d.multiply(decimal{small: powers[count]}).add(decimal{small: group}), 0, 0
-			}
-		}
-	}
-	if d = d.multiply(decimal{small: powers[count]}).add(decimal{small: group}); negative {
-		d = d.negate()
-	}
-	if d.scale = int32(len(fraction) - exponent); d.scale < 0 {
-		d = d.extend(0)
-	}
-	return d, len(whole)+len(fraction) > 0 && d.scale <= maxDigits && d.within(maxDigits)
-}
-
-// append appends the plain text, with exactly scale digits after the point.
-func (d decimal) append(dst []byte) []byte {
-	if d.large != nil || d.scale > smallDigits {
-		return d.appendLong(dst)
-	}
-	var room [24]byte
-	at, x := len(room), magnitude(d.small)
-	for range d.scale {
-		at--
-		room[at], x = byte('0'+x%10), x/10
-	}
-	if d.scale > 0 {
-		at--
-		room[at] = '.'
-	}
-	for more := true; more; more = x > 0 {
-		at--
-		room[at], x = byte('0'+x%10), x/10
-	}
-	if d.small < 0 {
-		at--
-		room[at] = '-'
-	}
-	return append(dst, room[at:]...)
-}
-
-func (d decimal) appendLong(dst []byte) []byte {
-	first := len(dst)
-	if d.sign() < 0 {
-		first++
-	}
-	dst = d.whole().Append(dst, 10)
-	if d.scale == 0 {
-		return dst
-	}
-	if missing := int(d.scale) + 1 - (len(dst) - first); missing > 0 {
-		dst = slices.Insert(dst, first, bytes.Repeat([]byte{'0'}, missing)...)
-	}
-	return slices.Insert(dst, len(dst)-int(d.scale), '.')
 }
 
 func (d decimal) sign() int {

@@ -187,7 +187,7 @@ func TestResultsAndTypes(t *testing.T) {
 		{"free * 2", "decimal", "3.00|246913578024691357802469135780.246|NULL"},
 		{"free / 4", "decimal", "0.375000000000000000|30864197253086419725308641972.530750000000000000|NULL"},
 		{"d * 10", "double", "25|!overflow|NULL"},
-		{"f = 0.1", "bool", "true|false|NULL"},
+		{"f = 0.1 and f = '0.1'", "bool", "true|false|NULL"},
 		{"f > 1e300", "bool", "false|true|NULL"},
 		{"cast(f as decimal(5,3))", "decimal(5,3)", "0.100|!conversion|NULL"},
 		{"cast(d as int)", "int", "2|!overflow|NULL"},

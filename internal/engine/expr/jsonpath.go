@@ -120,6 +120,9 @@ func (m *matches) follow(from gjson.Result, s step) gjson.Result {
 	return gjson.Parse("[" + string(m.list[1:]) + "]")
 }
 
+// maxJSONDepth is the limit of json.Valid. gjson.Valid is faster, but recurses without a limit.
+const maxJSONDepth = 10_000
+
 func getJSONObject(c *compiler, args []*node) *node {
 	a := args[0]
 	steps, ok := parsePath(c.fixedText(args, 1, "path", "$"))
@@ -131,12 +134,13 @@ func getJSONObject(c *compiler, args []*node) *node {
 	return c.strict(nullable(typeString), args[:1], func(n *node, rows []row) {
 		for _, i := range rows {
 			text := a.text(i)
-			if !json.Valid(text) {
+			// The text does not change while the results are in use.
+			document := unsafe.String(unsafe.SliceData(text), len(text))
+			if short := len(text) <= maxJSONDepth; short && !gjson.Valid(document) || !short && !json.Valid(text) {
 				n.setNull(i)
 				continue
 			}
-			// The text does not change while the results are in use.
-			value := gjson.Parse(unsafe.String(unsafe.SliceData(text), len(text)))
+			value := gjson.Parse(document)
 			for _, s := range steps {
 				value = found.follow(value, s)
 			}

@@ -9,24 +9,23 @@ func (c *compiler) connect(decides int64, args []*node) *node {
 	}
 	typ := typeBool
 	typ.Nullable = anyNullable(args)
-	room := new([window]row)
+	rooms := new([2][window]row)
 	return c.lazy(typ, args, func(n *node, rows []row) {
-		for _, i := range rows {
-			n.ints[i] = 1 - decides
-		}
+		out := n.vector
 		for _, arg := range args {
 			arg.run(rows)
-			n.nulls = n.nulls || arg.nulls
-			open := room[:0]
-			for _, i := range rows {
-				if arg.is(i, decides) {
-					n.ints[i], n.null[i] = decides, false
-				} else {
-					n.null[i] = n.null[i] || arg.null[i]
-					open = append(open, i)
-				}
+			v := arg.vector
+			var decided []row
+			decided, rows = split(rows, rooms, func(i row) bool { return v.is(i, decides) })
+			for _, i := range decided {
+				out.ints[i], out.null[i] = decides, false
 			}
-			rows = open
+			if v.nulls {
+				n.withoutNulls(arg, rows, &rooms[0])
+			}
+		}
+		for _, i := range rows {
+			out.ints[i] = 1 - decides
 		}
 	})
 }
@@ -67,14 +66,8 @@ func (c *compiler) choose(args []*node) *node {
 	return c.lazy(typ, slices.Concat(conditions, results), func(n *node, rows []row) {
 		for k, condition := range conditions {
 			condition.run(rows)
-			chosen, open := rooms[0][:0], rooms[1][:0]
-			for _, i := range rows {
-				if condition.is(i, 1) {
-					chosen = append(chosen, i)
-				} else {
-					open = append(open, i)
-				}
-			}
+			v := condition.vector
+			chosen, open := split(rows, rooms, func(i row) bool { return v.is(i, 1) })
 			results[k].run(chosen)
 			n.take(results[k], chosen)
 			rows = open // even without rows a branch runs, so that it frees its texts
@@ -92,14 +85,8 @@ func coalesce(c *compiler, args []*node) *node {
 	return c.lazy(typ, args, func(n *node, rows []row) {
 		for _, arg := range args {
 			arg.run(rows)
-			chosen, open := rooms[0][:0], rooms[1][:0]
-			for _, i := range rows {
-				if arg.null[i] {
-					open = append(open, i)
-				} else {
-					chosen = append(chosen, i)
-				}
-			}
+			v := arg.vector
+			chosen, open := split(rows, rooms, func(i row) bool { return !v.null[i] })
 			n.take(arg, chosen)
 			rows = open
 		}

@@ -16,6 +16,8 @@ type mask struct {
 	upper, lower, digit, other rune
 }
 
+var usualMask = mask{'X', 'x', 'n', keep}
+
 // replacement hides everything that can spell a name. Hive lets letters without case through.
 func (m *mask) replacement(r rune) rune {
 	with := m.lower
@@ -38,7 +40,7 @@ func (m *mask) replacement(r rune) rune {
 
 // maskOf reads the optional arguments that change the characters of a mask.
 func (c *compiler) maskOf(args []*node) mask {
-	m := mask{'X', 'x', 'n', keep}
+	m := usualMask
 	for k, arg := range args {
 		if !c.fixed(arg, "replacement") {
 			break
@@ -69,9 +71,12 @@ func maskPart(span func(size, n int64) (from, to int64)) builder {
 
 func (c *compiler) masked(a *node, m mask, span func(size int64) (from, to int64)) *node {
 	integer := isInteger(a.typ.Kind)
-	if integer {
-		m = mask{keep, keep, '1', keep}
-	} else if a.typ.Kind != plugins.KindString && a.typ.Kind != untyped {
+	switch {
+	case integer && m != usualMask:
+		return c.wrongType(a, "a text for other replacements", typeString)
+	case integer:
+		m.digit = '1'
+	case a.typ.Kind != plugins.KindString && a.typ.Kind != untyped:
 		return c.wrongType(a, "a text or an integer", typeString)
 	}
 	var asciis [utf8.RuneSelf]rune

@@ -2,6 +2,7 @@ package expr
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -80,37 +81,79 @@ func (n *node) put(i row, data []byte) {
 	}
 }
 
+// reserve takes room for the texts of many rows at once. It returns false if they need the
+// checks of put.
+func (n *node) reserve(size int) bool {
+	if size > n.m.maxValue || size > n.m.left {
+		return false
+	}
+	n.m.left -= size
+	n.data = slices.Grow(n.data, size+textBlock)
+	return true
+}
+
 // take copies the values of the rows from a node of the same type.
 func (n *node) take(from *node, rows []row) {
+	to := n.vector
+	if from.nulls {
+		var room [window]row
+		rows = n.withoutNulls(from, rows, &room)
+	}
+	switch {
+	case len(rows) == 0:
+	case to.ints != nil:
+		copyRows(to.ints, from.ints, rows)
+	case to.floats != nil:
+		copyRows(to.floats, from.floats, rows)
+	case to.decimals != nil:
+		copyRows(to.decimals, from.decimals, rows)
+	default:
+		n.takeTexts(from.vector, rows)
+	}
+}
+
+func copyRows[T any](to, from *[window]T, rows []row) {
 	for _, i := range rows {
-		switch {
-		case from.null[i]:
-			n.setNull(i)
-		case n.ints != nil:
-			n.ints[i] = from.ints[i]
-		case n.starts != nil:
-			if text := from.text(i); n.fits(i, len(text)) {
-				n.put(i, append(n.data, text...))
-			}
-		case n.floats != nil:
-			n.floats[i] = from.floats[i]
-		default:
-			n.decimals[i] = from.decimals[i]
+		to[i] = from[i]
+	}
+}
+
+func (n *node) takeTexts(from *vector, rows []row) {
+	if data, ok := n.mirror(from, rows); ok {
+		n.data = append(n.data, data...)
+		return
+	}
+	for _, i := range rows {
+		if text := from.text(i); n.fits(i, len(text)) {
+			n.put(i, appendText(n.data, text))
 		}
 	}
 }
 
+// mirror prepares one copy for all texts of the rows, if they lie close together. It sets their
+// places, and returns the bytes that the caller must append to n.data.
+func (n *node) mirror(from *vector, rows []row) (data []byte, ok bool) {
+	size, start, end := from.span(rows)
+	if int(end-start) > 4*size || !n.reserve(int(end-start)) {
+		return nil, false
+	}
+	starts, ends, move := n.starts, n.ends, int32(len(n.data))-start
+	for _, i := range rows {
+		starts[i], ends[i] = from.starts[i]+move, from.ends[i]+move
+	}
+	return from.data[start:end], true
+}
+
 // withoutNulls makes n NULL where arg is, and returns the other rows in room.
 func (n *node) withoutNulls(arg *node, rows []row, room *[window]row) []row {
-	rest := room[:0]
+	in, out, rest := arg.vector, n.vector, 0
 	for _, i := range rows {
-		if arg.null[i] {
-			n.setNull(i)
-		} else {
-			rest = append(rest, i)
-		}
+		out.null[i] = count(out.null[i])|count(in.null[i]) != 0
+		room[row(rest)] = i
+		rest += count(!in.null[i])
 	}
-	return rest
+	out.nulls = out.nulls || rest < len(rows)
+	return room[:rest]
 }
 
 // as returns the node with another type that is stored in the same way.

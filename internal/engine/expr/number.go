@@ -18,6 +18,25 @@ func (c *compiler) mapDecimals(typ plugins.Column, a *node, f func(decimal) deci
 	})
 }
 
+// roundDecimals brings a node of decimals to a scale.
+func (c *compiler) roundDecimals(typ plugins.Column, a *node, scale int32, r rounding) *node {
+	usual := r == halfUp && scale >= 0
+	return c.strict(typ, []*node{a}, func(n *node, rows []row) {
+		in, out, bound := a.decimals, n.decimals, n.smallBound()
+		for _, i := range rows {
+			d := &in[i]
+			if by := uint32(d.scale - scale); usual && by <= smallDigits && d.large == nil {
+				unit := uint64(powers[by])
+				if x := (magnitude(d.small) + unit/2) / unit; x < bound {
+					out[i] = decimal{small: int64(x) * (d.small>>63 | 1), scale: scale}
+					continue
+				}
+			}
+			n.setDecimal(i, d.round(scale, r))
+		}
+	})
+}
+
 // mapFloats applies a function to a node of floats. A finite number must stay finite.
 func (c *compiler) mapFloats(typ plugins.Column, a *node, f func(float64) float64) *node {
 	return c.strict(typ, []*node{a}, func(n *node, rows []row) {
@@ -93,7 +112,7 @@ func rounded(r rounding) builder {
 		case isInteger(a.typ.Kind) && places >= 0:
 			return a
 		}
-		n := c.mapDecimals(roundedType(exactType(a), int(places)), a, func(d decimal) decimal { return d.round(scale, r) })
+		n := c.roundDecimals(roundedType(exactType(a), int(places)), c.cast(a, typeDecimal), scale, r)
 		if isInteger(a.typ.Kind) {
 			return c.cast(n, plugins.Column{Kind: a.typ.Kind})
 		}

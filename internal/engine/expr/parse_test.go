@@ -86,6 +86,7 @@ func TestMistakesOfTypesHaveTheirPlace(t *testing.T) {
 		{"sha2(s, §1)", "224, 256"},
 		{"hmac(s, §'hunter2')", "keys (k), not the key itself"},
 		{"hmac(s, 'k', §'crc')", "algorithm"},
+		{"mask(§id, '*', '*', '*')", "a text for other replacements"},
 		{"mask(§day)", "a text or an integer"},
 		{"mask(s, §'**')", "one character"},
 	} {

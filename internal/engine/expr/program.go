@@ -67,14 +67,10 @@ func (p *Program) Eval(in []plugins.Vector, rows []int32, out *plugins.Vector, n
 
 // size returns the bytes of the texts that the rows have got.
 func (p *Program) size(rows []row) int {
-	v, size := p.root.vector, 0
-	if v.starts != nil {
-		for _, i := range rows {
-			if !v.null[i] {
-				size += int(v.ends[i] - v.starts[i])
-			}
-		}
+	if p.root.starts == nil {
+		return 0
 	}
+	size, _, _ := p.root.span(rows)
 	return size
 }
 
@@ -83,12 +79,12 @@ func (p *Program) size(rows []row) int {
 // condition has no large results.
 func (p *Program) Filter(in []plugins.Vector, rows []int32, name string, refused *plugins.Refusals) ([]int32, error) {
 	kept := rows[:0]
+	var rooms [2][window]row
 	p.each(in, rows, name, refused, func(part []row) {
 		v, base := p.root.vector, int32(p.m.base)
-		for _, i := range part {
-			if v.is(i, 1) {
-				kept = append(kept, base+int32(i))
-			}
+		chosen, _ := split(part, &rooms, func(i row) bool { return v.is(i, 1) })
+		for _, i := range chosen {
+			kept = append(kept, base+int32(i))
 		}
 	}, new(bool))
 	return kept, nil

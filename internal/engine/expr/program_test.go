@@ -169,9 +169,6 @@ func (tb *table) evaluation(t testing.TB, texts ...string) func() {
 func TestCommonExpressionsAllocateNothingPerRow(t *testing.T) {
 	tb := orders(t)
 	for _, text := range slices.Concat(ordinary, common) {
-		if raceEmptiesPools && strings.Contains(text, "json") {
-			continue
-		}
 		if n := testing.AllocsPerRun(3, tb.evaluation(t, text)); n > 4 {
 			t.Errorf("%s: %v allocations for a batch", text, n)
 		}

@@ -113,30 +113,47 @@ func concat(c *compiler, args []*node) *node {
 	if slices.ContainsFunc(args, func(arg *node) bool { return arg.typ.Kind == plugins.KindBytes }) {
 		typ = typeBytes
 	}
-	vectors := make([]*vector, len(args))
-	for k, arg := range args {
-		vectors[k] = arg.vector
-	}
+	sources := make([]texts, len(args))
 	return c.strict(typ, args, func(n *node, rows []row) {
-		for _, i := range rows {
+		total := 0
+		for k, arg := range args {
+			size, _, _ := arg.span(rows)
+			sources[k], total = texts{arg.data, arg.starts, arg.ends}, total+size
+		}
+		if n.reserve(total) {
+			n.data = joinRows(texts{n.data, n.starts, n.ends}, sources, rows)
+			return
+		}
+		for k, i := range rows {
 			size := 0
-			for _, v := range vectors {
-				size += int(v.ends[i] - v.starts[i])
+			for _, arg := range args {
+				size += len(arg.text(i))
 			}
-			if !n.fits(i, size) {
-				continue
+			if n.fits(i, size) {
+				n.put(i, joinRows(texts{n.data, n.starts, n.ends}, sources, rows[k:k+1]))
 			}
-			data := n.data
-			for _, v := range vectors {
-				if text := v.text(i); len(text) == 1 {
-					data = append(data, text[0]) // a separator needs no call
-				} else {
-					data = append(data, text...)
-				}
-			}
-			n.put(i, data)
 		}
 	})
+}
+
+// texts are the fields of a vector that a tight loop needs.
+type texts struct {
+	data         []byte
+	starts, ends *[window]int32
+}
+
+// joinRows appends the texts of all sources for each row, and returns the data.
+func joinRows(out texts, sources []texts, rows []row) []byte {
+	data := out.data
+	for _, i := range rows {
+		out.starts[i] = int32(len(data))
+		for k := range sources {
+			s := &sources[k]
+			data = appendText(data, s.data[s.starts[i]:s.ends[i]])
+		}
+		out.ends[i] = int32(len(data))
+	}
+	return data
 }
 
 func concatWith(c *compiler, args []*node) *node {
@@ -164,7 +181,7 @@ func concatWith(c *compiler, args []*node) *node {
 				if !n.fits(i, len(data)-len(n.data)+len(between)+len(e.text(i))) {
 					continue rows
 				}
-				data, between = append(append(data, between...), e.text(i)...), separator.text(i)
+				data, between = appendText(appendText(data, between), e.text(i)), separator.text(i)
 			}
 			n.put(i, data)
 		}
@@ -263,33 +280,46 @@ func splitPart(c *compiler, args []*node) *node {
 // changeCase flips the case of the 26 letters from first on, and maps other characters with f. expanding is the
 // mapping for Env.ExpandsCase.
 func changeCase(first byte, f func(rune) rune, expanding func(language.Tag, ...cases.Option) cases.Caser) builder {
-	// Adding these sets the high bit of the ASCII bytes from the first letter on, and after the last.
-	from, after := lowBits*uint64(0x80-first), lowBits*uint64(0x80-first-26)
 	return func(c *compiler, args []*node) *node {
+		a := args[0]
 		if c.env.ExpandsCase {
-			typ, caser := args[0].typ, expanding(language.Und)
-			typ.Length = 0
-			return c.mapTexts(typ, args[0], func(dst, text []byte) []byte { return append(dst, caser.Bytes(text)...) })
+			caser := expanding(language.Und)
+			return c.mapTexts(typeString, a, func(dst, text []byte) []byte { return append(dst, caser.Bytes(text)...) })
 		}
-		return c.mapTexts(args[0].typ, args[0], func(dst, text []byte) []byte {
-			for ; len(text) >= 8; text = text[8:] {
-				x := binary.LittleEndian.Uint64(text)
-				if x&highBits != 0 {
-					break
+		return c.strict(a.typ, args, func(n *node, rows []row) {
+			if all, ok := n.mirror(a.vector, rows); ok {
+				var rest []byte
+				if n.data, rest = flipASCII(n.data, all, first); len(rest) == 0 {
+					return
 				}
-				dst = binary.LittleEndian.AppendUint64(dst, x^((x+from)&^(x+after)&highBits)>>2)
 			}
-			for len(text) > 0 {
-				if b := text[0]; b < utf8.RuneSelf {
-					dst, text = append(dst, b^byte(count(b-first < 26))<<5), text[1:]
-					continue
+			for _, i := range rows {
+				data, text := flipASCII(n.data, a.text(i), first)
+				for len(text) > 0 {
+					r, size := utf8.DecodeRune(text)
+					data, text = utf8.AppendRune(data, f(r)), text[size:]
 				}
-				r, size := utf8.DecodeRune(text)
-				dst, text = utf8.AppendRune(dst, f(r)), text[size:]
+				n.put(i, data)
 			}
-			return dst
 		})
 	}
+}
+
+// flipASCII is changeCase up to the first other character. It returns the text from there on.
+func flipASCII(dst, text []byte, first byte) (data, rest []byte) {
+	// Adding these sets the high bit of the bytes from the first letter on, and after the last.
+	from, after := lowBits*uint64(0x80-first), lowBits*uint64(0x80-first-26)
+	for ; len(text) >= 8; text = text[8:] {
+		x := binary.LittleEndian.Uint64(text)
+		if x&highBits != 0 {
+			break
+		}
+		dst = binary.LittleEndian.AppendUint64(dst, x^((x+from)&^(x+after)&highBits)>>2)
+	}
+	for ; len(text) > 0 && text[0] < utf8.RuneSelf; text = text[1:] {
+		dst = append(dst, text[0]^byte(count(text[0]-first < 26))<<5)
+	}
+	return dst, text
 }
 
 func initcap(c *compiler, args []*node) *node {

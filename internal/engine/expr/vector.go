@@ -1,6 +1,10 @@
 package expr
 
-import "github.com/weft-hadoop/weft/plugins"
+import (
+	"slices"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
 
 // window is the number of rows that a node computes at once. Its values then stay in the first
 // cache, and an index of one byte needs no check of bounds.
@@ -84,7 +88,19 @@ func (v *vector) setBool(i row, b bool) {
 }
 
 // is reports whether a condition has the value: 1 for true, 0 for false.
-func (v *vector) is(i row, value int64) bool { return v.ints[i] == value && !v.null[i] }
+func (v *vector) is(i row, value int64) bool { return count(v.ints[i] == value)&count(!v.null[i]) != 0 }
+
+// split separates the rows for which test is true from the others. rows may lie in rooms[1].
+// The loop has no branch, because a test of data is hard to predict.
+func split(rows []row, rooms *[2][window]row, test func(i row) bool) (chosen, others []row) {
+	yes, no := 0, 0
+	for _, i := range rows {
+		passed := count(test(i))
+		rooms[0][row(yes)], rooms[1][row(no)] = i, i
+		yes, no = yes+passed, no+1-passed
+	}
+	return rooms[0][:yes], rooms[1][:no]
+}
 
 // spread gives all rows the value of the first.
 func (v *vector) spread() {
@@ -135,21 +151,58 @@ func (v *vector) appendTo(out *plugins.Vector, rows []row) {
 	out.EndValues(len(rows), nulls)
 }
 
-// appendTexts copies neighbouring texts at once.
 func (v *vector) appendTexts(out *plugins.Vector, rows []row) {
-	data, offsets := out.Data, out.Offsets
-	var from, to int32
+	if len(rows) == 0 {
+		return
+	}
+	starts, ends := v.starts, v.ends
+	out.Offsets = slices.Grow(out.Offsets, len(rows))[:len(out.Offsets)+len(rows)]
+	offsets := out.Offsets[len(out.Offsets)-len(rows):]
+	// Mostly the texts follow each other, and one copy is enough.
+	from := starts[rows[0]]
+	to, move, k := from, int32(len(out.Data))-from, 0
+	for ; k < len(rows) && (v.null[rows[k]] || starts[rows[k]] == to); k++ {
+		if !v.null[rows[k]] {
+			to = ends[rows[k]]
+		}
+		offsets[k] = to + move
+	}
+	data, source := out.Data, v.data
+	if to > from {
+		data = append(data, source[from:to]...)
+	}
+	for ; k < len(rows); k++ {
+		if i := rows[k]; !v.null[i] {
+			data = appendText(data, source[starts[i]:ends[i]])
+		}
+		offsets[k] = int32(len(data))
+	}
+	out.Data = data
+}
+
+const textBlock = 16
+
+// appendText is append. It moves a short text as one block with the bytes that follow it, which
+// saves a call and its branches. The spare capacity of dst must not be in use.
+func appendText(dst, text []byte) []byte {
+	if at := len(dst); len(text) <= textBlock && cap(text) >= textBlock && cap(dst)-at >= textBlock {
+		*(*[textBlock]byte)(dst[at : at+textBlock]) = [textBlock]byte(text[:textBlock])
+		return dst[:at+len(text)]
+	}
+	return append(dst, text...)
+}
+
+// span returns the sum of the sizes of the rows' texts, and the part of data that has them all.
+func (v *vector) span(rows []row) (size int, from, to int32) {
+	starts, ends := v.starts, v.ends
+	from = int32(len(v.data))
 	for _, i := range rows {
 		if !v.null[i] {
-			if v.starts[i] != to {
-				data = append(data, v.data[from:to]...)
-				from = v.starts[i]
-			}
-			to = v.ends[i]
+			size += int(ends[i] - starts[i])
+			from, to = min(from, starts[i]), max(to, ends[i])
 		}
-		offsets = append(offsets, int32(len(data))+to-from)
 	}
-	out.Data, out.Offsets = append(data, v.data[from:to]...), offsets
+	return size, min(from, to), to
 }
 
 func appendValues[T int64 | float64](out []T, values *[window]T, rows []row, nulls []int32) []T {

@@ -1,5 +1,0 @@
-//go:build !race
-
-package expr
-
-const raceEmptiesPools = false
