@@ -48,6 +48,12 @@ func (m *Master) compare(ctx context.Context) error {
 	}
 	target, _ := plugins.As[plugins.RunRereader](m.committer)
 	if m.o.Spec.Setting.Verify != job.VerifyChecksum {
+		if checker, ok := plugins.As[plugins.RereadChecker](m.committer); ok {
+			if err := checker.CheckReread(ctx); err != nil {
+				return m.notReadable(err)
+			}
+			return nil
+		}
 		reader, err := target.RereadRun(ctx, m.plan.Target)
 		if err != nil {
 			return m.notReadable(err)

@@ -135,6 +135,8 @@ type Setup struct {
 	Definition *Definition
 	// Table is the name of the table in a run with many tables; otherwise empty.
 	Table string
+	// IsSmall says that the catalogue estimates fewer than 10,000 rows for that table. Only speed may depend on it.
+	IsSmall bool
 	// Pool keeps connections between the readers and writers of such a run; otherwise nil.
 	Pool *Pool
 	// Log is for lifecycle events; never nil.

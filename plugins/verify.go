@@ -27,6 +27,12 @@ type RunRereader interface {
 	RereadRun(ctx context.Context, columns []Column) (RunReader, error)
 }
 
+// RereadChecker is a RunRereader that can tell without a reader whether its target can be read back.
+type RereadChecker interface {
+	// CheckReread returns the ErrNotReadable that RereadRun would return, or nil.
+	CheckReread(ctx context.Context) error
+}
+
 // RunReader reads a target back.
 type RunReader interface {
 	Reader

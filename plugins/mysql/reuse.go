@@ -22,11 +22,11 @@ func (r *Reader) pool() *plugins.Pool {
 }
 
 func (r *Reader) idleCatalogs(endpoint int) sqlconn.Reuse[*catalogConn] {
-	return sqlconn.NewReuse(r.pool(), &r.config.Servers, r.Job.Endpoints[endpoint], (*catalogConn).close, r.sessionSetup(endpoint))
+	return sqlconn.NewReuse(r.pool(), &r.config.Servers, r.Job.Endpoints[endpoint], (*catalogConn).close, zoneOf(r.Setup), r.config.Session)
 }
 
 func (r *Reader) idleBulks(endpoint int) sqlconn.Reuse[*bulkConn] {
-	return sqlconn.NewReuse(r.pool(), &r.config.Servers, r.Job.Endpoints[endpoint], (*bulkConn).quit, r.sessionSetup(endpoint), r.config.ReadTimeout)
+	return sqlconn.NewReuse(r.pool(), &r.config.Servers, r.Job.Endpoints[endpoint], (*bulkConn).quit, zoneOf(r.Setup), r.config.Session, r.config.ReadTimeout)
 }
 
 func pingCatalog(ctx context.Context, conn *catalogConn) error { return conn.conn.PingContext(ctx) }

@@ -128,23 +128,32 @@ func (s *writeSession) noSuchTableError(ctx context.Context, op string, t sqlcon
 	return sqlwrite.NoSuchTableError(t, rows, "create it, or name its schema")
 }
 
-// domainsCTE is SQL that gives the base type of each domain, with its modifier; a domain may
-// be one of another domain.
-const domainsCTE = "steps (domain, base, modifier) AS (SELECT oid, typbasetype, typtypmod FROM pg_type WHERE typtype = 'd' " +
-	"UNION ALL SELECT s.domain, y.typbasetype, greatest(s.modifier, y.typtypmod) FROM steps s JOIN pg_type y ON y.oid = s.base AND y.typtype = 'd'), " +
-	"domains AS (SELECT s.* FROM steps s JOIN pg_type y ON y.oid = s.base AND y.typtype <> 'd') "
+// joinType joins the row of pg_type that a condition selects. LIMIT makes the server use the index, whatever its
+// statistics say: pg_type has two rows for each table.
+func joinType(alias, condition string) string {
+	return " LEFT JOIN LATERAL (SELECT oid, typtype, typnotnull, typdefault, typelem, typcategory, typbasetype, typtypmod FROM pg_type WHERE " + condition + " LIMIT 1) " + alias + " ON true"
+}
+
+// joinDomain joins the base type of a domain, with its modifier; a domain may be one of another domain. Both are
+// NULL for other types. of is an alias of joinType.
+func joinDomain(alias, of string) string {
+	return " LEFT JOIN LATERAL (WITH RECURSIVE steps (base, modifier, depth) AS (SELECT " + of + ".typbasetype, " + of + ".typtypmod, 0 WHERE " + of + ".typtype = 'd' " +
+		"UNION ALL SELECT n.typbasetype, greatest(modifier, n.typtypmod), depth + 1 FROM steps, " +
+		"LATERAL (SELECT typbasetype, typtypmod FROM pg_type WHERE oid = base AND typtype = 'd' LIMIT 1) n) " +
+		"SELECT base, modifier FROM steps ORDER BY depth DESC LIMIT 1) " + alias + " ON true"
+}
 
 // readColumns returns the columns of a table or composite type; relation is SQL for its oid.
 // It uses JSON because servers before 12 have no attgenerated, and those before 10 no attidentity.
 func (s *writeSession) readColumns(ctx context.Context, relation string) ([]columnInfo, error) {
-	rows, err := s.Query(ctx, "WITH RECURSIVE "+domainsCTE+"SELECT a.attname, format_type(a.atttypid, a.atttypmod), b.oid, "+
+	rows, err := s.Query(ctx, "SELECT a.attname, format_type(a.atttypid, a.atttypmod), b.oid, "+
 		"coalesce(f.modifier, d.modifier, a.atttypmod), a.attnotnull OR y.typnotnull, a.atthasdef OR y.typdefault IS NOT NULL, "+
 		"coalesce(to_jsonb(a) ->> 'attgenerated', ''), coalesce(to_jsonb(a) ->> 'attidentity', ''), coalesce(f.base, e.oid, b.oid), "+
 		"format_type(CASE WHEN f.base IS NULL THEN b.oid ELSE (SELECT typarray FROM pg_type WHERE oid = f.base) END, -1), "+
 		"(SELECT typrelid FROM pg_type WHERE oid = coalesce(f.base, e.oid, b.oid)) "+
-		"FROM pg_attribute a JOIN pg_type y ON y.oid = a.atttypid LEFT JOIN domains d ON d.domain = y.oid JOIN pg_type b ON b.oid = coalesce(d.base, y.oid) "+
-		"LEFT JOIN pg_type e ON e.oid = b.typelem AND b.typcategory = 'A' LEFT JOIN domains f ON f.domain = e.oid "+
-		"WHERE a.attrelid = "+relation+" AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum")
+		"FROM pg_attribute a"+joinType("y", "oid = a.atttypid")+joinDomain("d", "y")+joinType("b", "oid = coalesce(d.base, y.oid)")+
+		joinType("e", "oid = b.typelem AND b.typcategory = 'A'")+joinDomain("f", "e")+
+		" WHERE a.attrelid = "+relation+" AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum")
 	if err != nil {
 		return nil, err
 	}

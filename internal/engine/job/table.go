@@ -36,6 +36,20 @@ type Table struct {
 	Hint    string `json:"hint,omitempty"`
 }
 
+// isSmall returns plugins.Setup.IsSmall.
+func (t *Table) isSmall() bool {
+	if t == nil {
+		return false
+	}
+	var rows int64
+	for _, source := range t.Sources {
+		if rows += source.Rows; source.Rows < 0 {
+			return false
+		}
+	}
+	return rows < 10_000
+}
+
 // name returns "" for no table.
 func (t *Table) name() string {
 	if t == nil {

@@ -48,6 +48,9 @@ func (w *Writer) takeOverRun(ctx context.Context, s Session) {
 // killFencedSessions ends the sessions of attempts that will be fenced. An attempt that hangs before
 // COMMIT still locks its row.
 func (w *Writer) killFencedSessions(ctx context.Context, s Session, generation int64, adopted []plugins.Attempt) {
+	if generation == 1 {
+		return
+	}
 	c := w.Checkpoints()
 	rows, err := s.Query(ctx, c.expand("SELECT {split} FROM {}"+c.Dialect.NoLockHint+" WHERE {run} = ? AND {generation} < ? AND {split} >= 0"), c.Run, generation)
 	if err != nil {
@@ -74,12 +77,14 @@ func (w *Writer) claim(ctx context.Context, a plugins.Attempt) (newest *plugins.
 		w.tag = 0
 	}
 	c := w.Checkpoints()
-	superseded, err := c.Superseded(ctx, s, a)
-	if err != nil {
-		return nil, w.explainMissingCheckpoints(err)
-	}
-	if superseded {
-		w.killSessionOf(ctx, s, a.Split.ID)
+	if a.Generation > 1 || a.Number > 1 {
+		superseded, err := c.Superseded(ctx, s, a)
+		if err != nil {
+			return nil, w.explainMissingCheckpoints(err)
+		}
+		if superseded {
+			w.killSessionOf(ctx, s, a.Split.ID)
+		}
 	}
 	var stored *sample
 	err = DefaultBackoff().Do(ctx, w.System.IsLockConflict, func() (err error) {
@@ -87,7 +92,7 @@ func (w *Writer) claim(ctx context.Context, a plugins.Attempt) (newest *plugins.
 		return err
 	})
 	if err != nil {
-		return nil, err
+		return nil, w.explainMissingCheckpoints(err)
 	}
 	w.sampler = newSampler(w.load.Table.Keys, a.Target, stored)
 	w.tag = w.tagOf(a.Split.ID)

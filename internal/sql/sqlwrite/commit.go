@@ -57,18 +57,11 @@ func (w *Writer) Prepare(ctx context.Context) error {
 	if err := w.prepareTable(ctx); err != nil {
 		return err
 	}
-	t, err := w.describeTarget(ctx)
-	if err == nil {
-		err = t.Unwritable
+	if err := w.refuseUnwritable(ctx); err != nil {
+		return err
 	}
+	s, err := w.Connect(ctx)
 	if err != nil {
-		return err
-	}
-	s := w.session
-	if err := w.RefuseStaging(ctx); err != nil {
-		return err
-	}
-	if err := w.refuseDenied(ctx, t); err != nil {
 		return err
 	}
 	c := w.Checkpoints()
@@ -115,6 +108,24 @@ func (w *Writer) Prepare(ctx context.Context) error {
 		}
 	}
 	return w.recordTarget(ctx, s)
+}
+
+// refuseUnwritable checks the table before preSql changes it. A table that the run has just created needs no check.
+func (w *Writer) refuseUnwritable(ctx context.Context) error {
+	if w.plan != nil && w.plan.Creates && len(w.Config.PreSQL) == 0 && !w.Config.Staging() {
+		return nil
+	}
+	t, err := w.describeTarget(ctx)
+	if err == nil {
+		err = t.Unwritable
+	}
+	if err == nil {
+		err = w.RefuseStaging(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return w.refuseDenied(ctx, t)
 }
 
 // RefuseStaging returns an error if the job uses staging and the swap would lose a property of the

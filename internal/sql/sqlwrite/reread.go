@@ -29,7 +29,16 @@ type rereader struct {
 	refused plugins.Refusals
 }
 
-var _ plugins.RunRereader = (*Writer)(nil)
+var (
+	_ plugins.RunRereader   = (*Writer)(nil)
+	_ plugins.RereadChecker = (*Writer)(nil)
+)
+
+// CheckReread implements plugins.RereadChecker.
+func (w *Writer) CheckReread(ctx context.Context) error {
+	_, err := w.Loaded(ctx)
+	return err
+}
 
 // RereadRun implements plugins.RunRereader.
 func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugins.RunReader, error) {
