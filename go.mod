@@ -36,6 +36,7 @@ require (
 	github.com/tidwall/gjson v1.21.0
 	github.com/tsuna/gohbase v0.0.0-20240425232423-fa78846cafc9
 	github.com/twmb/avro v1.11.0
+	github.com/xuri/nfp v0.0.2-0.20250530014748-2ddeb826f9a9
 	golang.org/x/crypto v0.58.0
 	golang.org/x/sync v0.24.0
 	golang.org/x/sys v0.49.0

@@ -20,7 +20,7 @@ import (
 
 // Files has the file settings that reader and writer share.
 type Files struct {
-	FileType       string `json:"fileType" weft:"anycase,alias=fileFormat" values:"csv,text,json,orc,parquet,avro,sequence" values.writer:"csv,text,json,orc,parquet" also:"txt" doc:"The format of the files. text has no quotes. json has one object in each line."`
+	FileType       string `json:"fileType" weft:"anycase,alias=fileFormat" values:"csv,text,json,jsonl,xlsx,orc,parquet,avro,sequence" values.writer:"csv,text,json,orc,parquet" also:"txt" doc:"The format of the files. text has no quotes. json has one object in each line." doc.reader:"The format of the files. text has no quotes. json and jsonl have one object in each line: json is read as by Hive, and jsonl infers its columns."`
 	FieldDelimiter string `json:"fieldDelimiter" weft:"filled" doc:"A literal string between the fields. \\t and \\u0001 are understood."`
 	NullFormat     string `json:"nullFormat" level:"advanced" doc:"The string that stands for NULL. Default: an empty field. In CSV an empty string is then \"\"."`
 	Encoding       string `json:"encoding" default:"UTF-8" doc:"The character set of the content, such as GBK or Windows-1252."`
@@ -77,6 +77,7 @@ type ReaderConfig struct {
 	Fallback       *string               `json:"nullIsReplacedWithValue" level:"old" doc:"In ChunJun jobs, the value of empty fields."`
 	ListHidden     bool                  `json:"listHiddenFiles" level:"old" doc:"In FlinkX and DataX jobs, false leaves out names that begin with a dot."`
 	MissingColumns string                `json:"missingColumns" weft:"anycase" level:"advanced" values:"null" doc:"With \"null\", a column that an ORC, Parquet or Avro file lacks is NULL."`
+	csvreader.Saved
 	typedfile.Settings
 	filesource.Selection
 
@@ -89,7 +90,7 @@ type ReaderConfig struct {
 }
 
 func newReaderConfig(protocol string) *ReaderConfig {
-	return &ReaderConfig{Server: newServer(protocol), Files: newFiles(), Quote: `"`, ListHidden: true}
+	return &ReaderConfig{Server: newServer(protocol), Files: newFiles(), Quote: `"`, ListHidden: true, Saved: csvreader.NewSaved()}
 }
 
 // DefaultsOf implements plugins.DialectConfig.
@@ -113,7 +114,7 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	for _, name := range c.Path {
 		locations = append(locations, c.location(&f, name))
 	}
-	if c.FileType == "json" || c.FileType == "sequence" {
+	if c.FileType == "json" && !c.Infer || c.FileType == "sequence" {
 		return c.validateTable(f, locations)
 	}
 	files, delimiter := csvreader.NewConfig(c.dialect != plugins.DialectDataX), c.FieldDelimiter
@@ -127,7 +128,10 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	files.FileType, files.Compress, files.Encoding = c.FileType, c.Compress, c.Encoding
 	files.FieldDelimiter, files.NullFormat, files.Quote, files.Escape = delimiter, c.NullFormat, c.Quote, c.Escape
 	files.Column, files.Header, files.CSVReader = c.Column, c.Header, c.CSVReader
-	files.MissingColumns = c.MissingColumns
+	files.MissingColumns, files.Saved = c.MissingColumns, c.Saved
+	if c.Infer && !c.Has("fileType") {
+		files.FileType = ""
+	}
 	files.Settings, files.Selection, files.Fallback = c.Settings, c.Selection, c.Fallback
 	if c.dialect == plugins.DialectFlinkX || c.dialect == plugins.DialectDataX {
 		files.Rule = c.pathRule(&f)
@@ -172,6 +176,10 @@ func (c *ReaderConfig) validateTable(f findings, locations []string) []plugins.F
 	t := tablefiles.NewReaderConfig()
 	t.Path, t.Column, t.Compress, t.Encoding = locations, c.Column, c.Compress, c.Encoding
 	t.Selection, t.MissingColumns = c.Selection, c.MissingColumns
+	t.HeaderLines, t.SkipLastLines, t.Spelling = c.SkipLines, c.SkipLastLines, c.Spelling
+	if c.Infer || c.SkipEmptyRows || c.Sheet != "" || c.MergedCells != "" || len(c.ColumnTypes) > 0 && c.dialect == plugins.DialectNative {
+		f.fail("fileType", "remove these settings", "%s files have no infer, columnTypes, skipEmptyRows, sheet and mergedCells", c.FileType)
+	}
 	if c.FileType == "json" {
 		t.RowFormat = "json"
 	} else {

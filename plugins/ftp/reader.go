@@ -48,5 +48,8 @@ func (r reader) Check(ctx context.Context) []plugins.Finding {
 	return r.server.check(ctx, r.fileReader)
 }
 
+// Unwrap lets plugins.As find what only one of the readers has, such as plugins.Inferrer.
+func (r reader) Unwrap() plugins.Reader { return r.fileReader }
+
 // Local implements plugins.LocalFileNamer.
 func (r reader) Local() []string { return r.server.localFiles() }

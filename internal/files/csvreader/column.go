@@ -45,22 +45,48 @@ type field struct {
 	trim bool
 	// pattern reads dates and times that are not in the usual form; nil without.
 	pattern *textfile.DatePattern
+	// speller reads other spellings of values; nil if the job has none for the column.
+	speller *textfile.Speller
 	// mayMiss allows rows without the field. fallback replaces a missing or NULL field.
 	mayMiss  bool
 	fallback []byte
 }
 
 // bind finds the columns in a file.
-func (f *file) bind(c *Config, columns []plugins.Column) ([]field, error) {
-	fields := make([]field, len(columns))
-	names := newHeader(f.header)
-	for i, column := range columns {
-		index, err := c.place(i, column, names)
-		if err != nil {
-			return nil, err
+func (l *layout) bind(f *file) error {
+	c := l.config
+	if l.width = f.width; l.width == 0 && c.everything() {
+		l.width = len(l.columns)
+	}
+	var places []int
+	var err error
+	names, hint := newHeader(f.header), ""
+	if c.found != nil && c.everything() {
+		if places, l.unused, err = c.found.places(names, l.width); err != nil {
+			hint = "list the columns that all files have in column, or read the files in separate jobs"
 		}
+	} else {
+		places = make([]int, len(l.columns))
+		for i := 0; i < len(places) && err == nil; i++ {
+			places[i], err = c.place(i, l.columns[i], names)
+		}
+	}
+	if err == nil {
+		l.fields, err = f.fields(c, l.columns, places)
+	}
+	if err != nil {
+		return filesource.Fatal(plugins.ReasonSchema, "open "+f.name(), hint, err)
+	}
+	return nil
+}
+
+// fields returns the fields of columns that are at these places.
+func (f *file) fields(c *Config, columns []plugins.Column, places []int) (_ []field, err error) {
+	fields := make([]field, len(columns))
+	for i, column := range columns {
 		trim := column.Kind != plugins.KindString && column.Kind != plugins.KindBytes && column.Kind != plugins.KindJSON
-		fields[i] = field{Column: column, index: index, trim: trim, charset: f.charset}
+		fields[i] = field{Column: column, index: places[i], trim: trim, charset: f.charset,
+			speller: c.Spelling.For(column, !c.everything() && c.Column[i].Format != "")}
 		if c.Fallback != nil {
 			fields[i].fallback = []byte(*c.Fallback)
 		}
@@ -74,7 +100,7 @@ func (f *file) bind(c *Config, columns []plugins.Column) ([]field, error) {
 		if fields[i].mayMiss = c.isFlinkX; c.isFlinkX && c.Column[i].Value != nil {
 			fields[i].fallback = []byte(*c.Column[i].Value)
 		}
-		if dated(column.Kind) {
+		if textfile.IsDated(column.Kind) {
 			if fields[i].pattern, err = pattern(c.Column[i]); err != nil {
 				return nil, err
 			}
@@ -112,11 +138,6 @@ func (c *Config) place(i int, column plugins.Column, names *header) (int, error)
 	return places[0], nil
 }
 
-// dated reports whether a date pattern applies to the kind.
-func dated(kind plugins.Kind) bool {
-	return kind == plugins.KindDate || kind == plugins.KindDatetime || kind == plugins.KindTimestamp
-}
-
 // append appends the row's value, as text, to the column's vector.
 func (f *field) append(v *plugins.Vector, row [][]byte) *plugins.RowError {
 	if f.index < 0 {
@@ -129,6 +150,12 @@ func (f *field) append(v *plugins.Vector, row [][]byte) *plugins.RowError {
 	} else if !f.mayMiss {
 		return &plugins.RowError{Column: f.Name, Code: plugins.RowFormat,
 			Cause: fmt.Sprintf("the row has %d fields, the column is number %d", len(row), f.index+1)}
+	}
+	if f.speller != nil {
+		var e *plugins.RowError
+		if text, e = f.speller.Respell(text); e != nil {
+			return e
+		}
 	}
 	if text == nil {
 		text = f.fallback

@@ -18,7 +18,7 @@ import (
 // Config are the reader's settings.
 type Config struct {
 	Path           []string              `json:"path" level:"required" doc:"Files, folders without their subfolders, or patterns with * ? [ab] in the last part. A path without hdfs:// is local. Names that begin with . or _ are left out." doc.txtfile:"Files, folders with all below them, or patterns. A path without hdfs:// is local."`
-	FileType       string                `json:"fileType" weft:"anycase" level:"advanced" values:"csv,text,orc,parquet,avro" default:"csv" doc:"The format of the files. csv and text are the same. The settings of text do not concern the others."`
+	FileType       string                `json:"fileType" weft:"anycase" level:"advanced" values:"csv,text,jsonl,xlsx,orc,parquet,avro" values.txtfile:"csv,text,orc,parquet,avro" also:"json,ndjson" default:"csv" doc:"The format of the files. csv and text are the same. The settings of text do not concern the others."`
 	Column         []textfile.ColumnSpec `json:"column" type:"list of strings or numbers or objects" doc:"The fields to read, as names, places or objects. Default: all, as strings."`
 	Header         bool                  `json:"header" weft:"alias=skipHeader,isFirstLineHeader" doc:"The first line of each file names its columns." doc.txtfile:"Skips the first line of each file."`
 	FieldDelimiter string                `json:"fieldDelimiter" doc:"A literal string between the fields. \\t and \\u0001 are understood."`
@@ -31,6 +31,7 @@ type Config struct {
 	HadoopConfig   map[string]any        `json:"hadoopConfig" level:"advanced" doc:"Hadoop settings that override the site's."`
 	CSVReader      map[string]any        `json:"csvReaderConfig" level:"old" doc:"DataX's useTextQualifier, textQualifier, escapeMode, delimiter, trimWhitespace and skipEmptyRecords. Other keys give a warning."`
 	MissingColumns string                `json:"missingColumns" weft:"anycase" level:"advanced" values:"null" doc:"With \"null\", a column that an ORC, Parquet or Avro file lacks is NULL."`
+	Saved
 	typedfile.Settings
 	filesource.Selection
 
@@ -51,12 +52,13 @@ type Config struct {
 	named    string   // the only path, as the job has it
 	charset  textfile.Charset
 	typed    *fileformat.TypedFormat // nil for text
+	found    *inferred               // nil until the inferred settings are part of this Config
 }
 
 // NewConfig returns the defaults: of RFC 4180, or of DataX.
 func NewConfig(rfc bool) *Config {
 	f := textfile.CSV()
-	c := &Config{FieldDelimiter: f.Delimiter, Quote: string(f.Quote), NullFormat: f.Null}
+	c := &Config{FieldDelimiter: f.Delimiter, Quote: string(f.Quote), NullFormat: f.Null, Saved: NewSaved()}
 	if !rfc {
 		c.NullFormat, c.isDataX = `\N`, true
 		c.trims, c.skipsEmpty = true, true
@@ -76,7 +78,9 @@ func (c *Config) UseOlderRules() { c.isOlder = true }
 
 // NewFlinkXConfig returns the defaults of FlinkX's ftpreader. It has no quotes, and the value of a
 // column with an index is the default for empty or missing fields.
-func NewFlinkXConfig() *Config { return &Config{FieldDelimiter: ",", isFlinkX: true} }
+func NewFlinkXConfig() *Config {
+	return &Config{FieldDelimiter: ",", isFlinkX: true, Saved: NewSaved()}
+}
 
 // isNative reports whether the job is neither a DataX nor a FlinkX job.
 func (c *Config) isNative() bool { return !c.isDataX && !c.isFlinkX }
@@ -118,13 +122,8 @@ func (c *Config) Validate() []plugins.Finding {
 	if len(c.Path) == 0 {
 		bad("path", "", "no files to read")
 	}
-	if !strings.EqualFold(c.FileType, "csv") {
-		var hint string
-		var err error
-		if c.typed, hint, err = typedfile.Find(c.FileType); err != nil {
-			bad("fileType", hint, "%v", err)
-		}
-	}
+	c.useFileType(bad)
+	c.validateSaved(bad)
 	c.local = nil
 	if len(c.Path) == 1 {
 		c.named = c.Path[0]
@@ -161,7 +160,7 @@ func (c *Config) Validate() []plugins.Finding {
 	case c.MissingColumns == "":
 	case !strings.EqualFold(c.MissingColumns, "null"):
 		bad("missingColumns", `use "null", or leave it out`, "missingColumns %q is unknown", c.MissingColumns)
-	case c.typed == nil:
+	case c.typed == nil && (!c.Infer || c.FileType != ""):
 		bad("missingColumns", "leave it out, or read the files with the hdfs plugin", "here missingColumns is only for ORC, Parquet and Avro")
 	case slices.ContainsFunc(c.Column, func(s textfile.ColumnSpec) bool { return s.Name == "" && s.Value == nil && s.FromFile == "" }):
 		bad("column", "", "each column needs a name: with missingColumns columns are found by their names")

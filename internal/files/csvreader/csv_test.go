@@ -45,8 +45,14 @@ func write(t testing.TB, files map[string]string) string {
 func readerOf(t testing.TB, dir, settings string) *Reader {
 	t.Helper()
 	config := NewConfig(true)
-	if err := json.Unmarshal([]byte(strings.ReplaceAll(settings, "DIR", dir)), config); err != nil {
-		t.Fatal(err)
+	var keys map[string]any
+	for _, into := range []any{config, &keys} {
+		if err := json.Unmarshal([]byte(strings.ReplaceAll(settings, "DIR", dir)), into); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for key := range keys {
+		config.Given(key)
 	}
 	for _, f := range config.Validate() {
 		if f.Severity == plugins.Fail {

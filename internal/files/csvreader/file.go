@@ -30,6 +30,14 @@ type file struct {
 	width int
 }
 
+// name returns the name of the file for messages, with the entry if it is an archive.
+func (f *file) name() string {
+	if f.text != nil {
+		return f.text.Name
+	}
+	return f.path
+}
+
 // openFile opens a file after its header line, to look at it.
 func (r *Reader) openFile(ctx context.Context, s filesource.File) (*file, error) {
 	if err := r.Unchanged(ctx, s); err != nil {
@@ -39,8 +47,7 @@ func (r *Reader) openFile(ctx context.Context, s filesource.File) (*file, error)
 	if err != nil {
 		return nil, err
 	}
-	l := &layout{config: r.config, maxRowBytes: textfile.MaxRowBytes(r.setup)}
-	f, err := l.open(raw, s.Piece())
+	f, err := r.layout(r.config, nil).open(raw, s.Piece())
 	if err != nil {
 		return nil, errors.Join(filesource.Classed("open "+s.Path(), err), raw.Close())
 	}
@@ -54,9 +61,14 @@ type layout struct {
 	maxRowBytes int
 	columns     []plugins.Column
 
-	// width and fields describe the open file.
+	// width, fields and unused describe the open file. The unused fields must be empty.
 	width  int
 	fields []field
+	unused []int
+}
+
+func (r *Reader) layout(c *Config, columns []plugins.Column) *layout {
+	return &layout{config: c, maxRowBytes: textfile.MaxRowBytes(r.setup), columns: columns}
 }
 
 // Traits implements textfile.Layout. Each file is read by its own header, with or without
@@ -73,7 +85,14 @@ func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
 	if err != nil {
 		return textfile.Options{}, filesource.Fatal(plugins.ReasonConfig, "open "+p.Path, "", err)
 	}
-	return textfile.Options{Name: p.Path, Codec: codec, Charset: l.config.charset}, nil
+	c := l.config
+	o := textfile.Options{Name: p.Path, Codec: codec, Charset: c.charset, FooterLines: c.SkipLastLines}
+	if c.FileType == jsonLines {
+		o.Lines, o.HeaderLines = true, c.SkipLines
+	} else if c.found != nil {
+		o.RefusesTotal, o.RefusesUTF8 = !c.Has("skipLastLines"), c.found.Encoding != "" && !c.charset.IsUTF8()
+	}
+	return o, nil
 }
 
 // open begins to read a file after its header line.
@@ -106,12 +125,22 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 		}
 	}
 	f.rows = textfile.NewDecoder(text, format, text.Start(), l.maxRowBytes)
+	if err := f.rows.SkipTitles(l.config.SkipLines); err != nil {
+		return nil, err
+	}
+	found := l.config.found
+	if found != nil {
+		f.width = found.Width
+	}
 	// DataX reads an archive as one text with one header. weft also skips the repetitions of that header.
 	if !l.config.Header || l.config.isDataX && text.ContinuesArchive() {
 		return f, nil
 	}
 	namesCount := l.config.isNative() // otherwise the header line is only skipped
 	row, err := f.rows.Next()
+	for err == nil && (found != nil || l.config.SkipLines > 0) && isEmpty(row.Fields) {
+		row, err = f.rows.Next()
+	}
 	var broken *textfile.LineError
 	switch {
 	case err == io.EOF:
@@ -135,6 +164,9 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 	if namesCount {
 		f.width = len(f.header)
 	}
+	if found != nil {
+		f.width = max(1, f.width+found.Surplus)
+	}
 	return f, nil
 }
 
@@ -147,14 +179,7 @@ func (l *layout) Begin(text *textfile.Text, p fileformat.Piece) (*textfile.Decod
 	if f.isEmpty {
 		return f.rows, nil // there is no row to look for
 	}
-	if f.width == 0 && l.config.everything() {
-		f.width = len(l.columns)
-	}
-	l.width = f.width
-	if l.fields, err = f.bind(l.config, l.columns); err != nil {
-		return nil, filesource.Fatal(plugins.ReasonSchema, "open "+text.Name, "", err)
-	}
-	return f.rows, nil
+	return f.rows, l.bind(f)
 }
 
 // IsBlank implements textfile.Layout.
@@ -170,7 +195,10 @@ func (l *layout) IsBlank(row textfile.Row) bool {
 
 // Plain implements textfile.Layout.
 func (l *layout) Plain() *textfile.PlainLayout {
-	plain := &textfile.PlainLayout{MinFields: l.width, MaxFields: l.width}
+	if len(l.unused) > 0 {
+		return nil
+	}
+	plain := &textfile.PlainLayout{MinFields: l.width, MaxFields: l.width, SkipsEmptyRows: l.config.SkipEmptyRows}
 	for _, f := range l.fields {
 		column := textfile.PlainColumn{Field: f.index, IsText: !f.trim}
 		switch {
@@ -178,7 +206,7 @@ func (l *layout) Plain() *textfile.PlainLayout {
 			column.Constant = new(plugins.Vector)
 			column.Constant.Reset(plugins.KindString)
 			column.Constant.AppendString(*f.Constant)
-		case f.fallback != nil || f.pattern != nil || f.Kind == plugins.KindBytes:
+		case f.fallback != nil || f.pattern != nil || f.speller != nil || f.Kind == plugins.KindBytes:
 			return nil
 		}
 		plain.Columns, plain.MinFields = append(plain.Columns, column), max(plain.MinFields, f.index+1)
@@ -188,9 +216,21 @@ func (l *layout) Plain() *textfile.PlainLayout {
 
 // Append implements textfile.Layout.
 func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
+	if l.config.SkipEmptyRows && len(row.Fields) > 1 && isEmpty(row.Fields) {
+		return &plugins.RowError{Filtered: true}
+	}
 	if l.width > 0 && len(row.Fields) != l.width {
-		return &plugins.RowError{Code: plugins.RowFormat,
-			Cause: fmt.Sprintf("the row has %d fields instead of %d", len(row.Fields), l.width)}
+		cause := fmt.Sprintf("the row has %d fields instead of %d", len(row.Fields), l.width)
+		if len(row.Fields) == 1 || l.width == 1 {
+			cause += "; check fieldDelimiter, or skip titles and totals with skipLines and skipLastLines"
+		}
+		return &plugins.RowError{Code: plugins.RowFormat, Cause: cause}
+	}
+	for _, place := range l.unused {
+		if len(trim(row.Fields[place])) > 0 {
+			return &plugins.RowError{Code: plugins.RowFormat,
+				Cause: fmt.Sprintf("field %d has a value, but no name and no value in the first rows: name it in the header, or set inferRows to 0", place+1)}
+		}
 	}
 	for i := range l.fields {
 		if e := l.fields[i].append(&b.Columns[i], row.Fields); e != nil {

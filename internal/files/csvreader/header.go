@@ -2,6 +2,7 @@ package csvreader
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -46,12 +47,15 @@ func (h *header) String() string {
 	return strings.Join(h.names, ", ")
 }
 
-// hint suggests a delimiter if the header is a single name that contains one.
+// hint suggests a delimiter if the header is a single name that contains one, and skipLines if it may be a title.
 func (h *header) hint() string {
 	for _, delimiter := range []string{";", "\t", "|", ","} {
 		if len(h.names) == 1 && strings.Contains(h.names[0], delimiter) {
 			return fmt.Sprintf(": set fieldDelimiter to %q", delimiter)
 		}
+	}
+	if len(h.names) == 1 || slices.Contains(h.names, "") {
+		return ": if that line is a title, set skipLines"
 	}
 	return ""
 }

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/typedfile"
 	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/infer"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
@@ -22,11 +24,17 @@ type Reader struct {
 	config *Config
 	setup  plugins.Setup
 	typed  *typedfile.Source // nil for text
+	// minPiece is the least size of a piece of a file; 0 for the usual. Tests change it.
+	minPiece int64
+	// inferredColumns and findings are set if this reader has inferred the settings itself.
+	inferredColumns []plugins.Column
+	findings        []plugins.Finding
 }
 
 var (
 	_ plugins.Reader    = (*Reader)(nil)
 	_ plugins.Describer = (*Reader)(nil)
+	_ plugins.Inferrer  = (*Reader)(nil)
 	_ plugins.Splitter  = (*Reader)(nil)
 	_ plugins.Checker   = (*Reader)(nil)
 )
@@ -36,16 +44,31 @@ func NewReader(config *Config, setup plugins.Setup, find fsys.Find) *Reader {
 	r := &Reader{config: config, setup: setup}
 	r.Reader = filesource.NewReader(filesource.Source{Find: find, Run: setup.Run,
 		Settings: fsys.Settings{DefaultFS: config.DefaultFS, Hadoop: hadoopconfig.Flatten(config.HadoopConfig)}}, r.newDecoder)
-	if config.typed != nil {
+	r.use(config)
+	return r
+}
+
+// use gives the reader its settings.
+func (r *Reader) use(config *Config) {
+	r.config = config
+	if setup := r.setup; config.typed != nil {
 		r.typed = &typedfile.Source{TypedFormat: config.typed, Options: config.Options(config.typed, "", setup.Zone), Files: &r.Source, Columns: config.Column,
 			ParseType: plugins.ParseType, Dialect: setup.Dialect, Zone: setup.Zone, MissingIsNull: config.MissingColumns != ""}
 	}
-	return r
 }
 
 // Describe implements plugins.Describer. If the job lists no columns, they come from the header or the first rows of
 // the first non-empty file.
 func (r *Reader) Describe(ctx context.Context) ([]plugins.Column, error) {
+	if err := r.settle(ctx); err != nil {
+		return nil, err
+	}
+	if r.config.Infer && r.typed == nil {
+		if r.inferredColumns == nil { // the settings are from the plan
+			return r.setup.Columns, nil
+		}
+		return slices.Clone(r.inferredColumns), nil
+	}
 	if r.typed != nil {
 		files, err := r.files(ctx)
 		if err != nil {
@@ -106,7 +129,7 @@ func (r *Reader) namesOf(ctx context.Context, s filesource.File) (names []string
 		return f.header, nil
 	}
 	width := 0
-	l := &layout{config: r.config, maxRowBytes: textfile.MaxRowBytes(r.setup)}
+	l := r.layout(r.config, nil)
 	for entry := f; err == nil; {
 		if _, width, err = textfile.Widths(entry.rows.Next, func(row textfile.Row) int { return len(row.Fields) }); width > 0 || err != nil {
 			break
@@ -133,6 +156,9 @@ func (r *Reader) Local() []string { return r.config.local }
 
 // newDecoder returns the decoder of the plan's columns.
 func (r *Reader) newDecoder(ctx context.Context) (fileformat.Decoder, error) {
+	if err := r.settle(ctx); err != nil {
+		return nil, err
+	}
 	if r.typed != nil {
 		return r.typed.PlannedDecoder(r.setup.Columns)
 	}
@@ -144,8 +170,39 @@ func (r *Reader) newDecoder(ctx context.Context) (fileformat.Decoder, error) {
 	for i, c := range columns {
 		texts[i] = plugins.Column{Name: c.Name, Kind: plugins.KindString, Nullable: true}
 	}
-	l := &layout{config: r.config, maxRowBytes: textfile.MaxRowBytes(r.setup), columns: columns}
-	return textfile.NewBatchDecoder(l, texts, columns, r.setup.Zone)
+	l := r.layout(r.config, columns)
+	if r.config.FileType == workbook {
+		typing, err := textfile.NewTyping(texts, columns, r.setup.Zone)
+		if err != nil {
+			return nil, err
+		}
+		r.guard(typing, columns)
+		return &sheetDecoder{layout: l, typing: typing}, nil
+	}
+	d, err := textfile.NewBatchDecoder(l.ofFileType(), texts, columns, r.setup.Zone)
+	if err != nil {
+		return nil, err
+	}
+	r.guard(d.Typing(), columns)
+	return d, nil
+}
+
+// ofFileType returns the layout of delimited text or of JSON Lines.
+func (l *layout) ofFileType() textfile.Layout {
+	if l.config.FileType == jsonLines {
+		return &jsonLayout{layout: l}
+	}
+	return l
+}
+
+// guard keeps inferred types from changing values.
+func (r *Reader) guard(typing *textfile.Typing, columns []plugins.Column) {
+	if r.config.found == nil {
+		return
+	}
+	for _, i := range r.config.found.Guarded {
+		typing.Wrap(i, func(next textfile.Converter) textfile.Converter { return infer.Guard{Column: columns[i], Next: next} })
+	}
 }
 
 // columns returns the plan's columns; before there is a plan, those it will have.

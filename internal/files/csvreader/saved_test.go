@@ -101,10 +101,11 @@ func TestManyNames(t *testing.T) {
 		columns[n-1-i].Name = fmt.Sprintf("COLUMN_%d", i)
 		config.Column[n-1-i] = textfile.ColumnSpec{Name: columns[n-1-i].Name, Index: -1}
 	}
-	fields, err := (&file{header: names}).bind(config, columns)
-	if err != nil {
+	l := &layout{config: config, columns: columns}
+	if err := l.bind(&file{header: names}); err != nil {
 		t.Fatal(err)
 	}
+	fields := l.fields
 	if wrong := slices.IndexFunc(fields, func(f field) bool { return fmt.Sprintf("COLUMN_%d", f.index) != f.Name }); wrong >= 0 {
 		t.Errorf("column %s was found at %d", fields[wrong].Name, fields[wrong].index)
 	}

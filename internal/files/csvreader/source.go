@@ -63,15 +63,28 @@ func (r *Reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 	if r.typed != nil {
 		return r.typed.Splits(files, want)
 	}
-	s := filesource.Splitter{Traits: (&layout{config: r.config}).Traits()}
+	s := filesource.Splitter{Traits: r.layout(r.config, nil).ofFileType().Traits(), MinPieceBytes: r.minPiece,
+		Codec: func(f filesource.File) (codec string, err error) {
+			err = r.withText(ctx, r.config, f, func(text *textfile.Text) (bool, error) {
+				codec = string(text.Codec)
+				return false, nil
+			})
+			return codec, err
+		}}
 	return s.Split(files, want)
 }
 
 // inspect opens some of the files and looks for the columns, so that a job that cannot
 // read them is refused before any row moves.
 func (r *Reader) inspect(ctx context.Context, files *filesource.FileList) error {
+	if err := r.settle(ctx); err != nil {
+		return err
+	}
 	if r.typed != nil {
 		return r.typed.Inspect(ctx, files)
+	}
+	if r.config.Infer {
+		return nil // inference has opened the same files
 	}
 	columns, err := r.columns(ctx)
 	if errors.Is(err, plugins.ErrNoRows) {
@@ -86,10 +99,10 @@ func (r *Reader) inspect(ctx context.Context, files *filesource.FileList) error 
 			return err
 		}
 		if !f.isEmpty {
-			_, err = f.bind(r.config, columns)
+			err = r.layout(r.config, columns).bind(f)
 		}
 		if err = errors.Join(err, f.Close()); err != nil {
-			return filesource.Fatal(plugins.ReasonSchema, "open "+file.Path(), "", err)
+			return err
 		}
 	}
 	return nil

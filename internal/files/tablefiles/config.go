@@ -310,11 +310,13 @@ type ReaderConfig struct {
 	Compress    string                `json:"compress" weft:"anycase" level:"advanced" values:"none,gzip,bzip2,deflate,snappy,lz4,zstd,zip" also:"gz,bz2,bzip,default,zlib,hadoop-snappy,framing-snappy,zst,zstandard,org.apache.hadoop.io.compress.*" doc:"The compression of text files. Default: found by file extension and content."`
 
 	SkipHeader     bool   `json:"skipHeader" level:"old" doc:"DataX's form of headerLines 1."`
-	HeaderLines    int    `json:"headerLines" range:"0" doc:"Lines to skip at the start of each text file, as the table's skip.header.line.count."`
+	HeaderLines    int    `json:"headerLines" weft:"alias=skipLines" range:"0" doc:"Lines to skip at the start of each text file, as the table's skip.header.line.count."`
+	SkipLastLines  int    `json:"skipLastLines" level:"advanced" range:"0,1000" doc:"Lines to skip at the end of each text file, such as totals. Empty lines do not count."`
 	MissingColumns string `json:"missingColumns" weft:"anycase" level:"advanced" values:"null" doc:"With \"null\", a column that a file or line lacks is NULL, and typed files are read by names alone. Otherwise the run fails, or the row is dirty."`
 
 	CSVReaderConfig map[string]any `json:"csvReaderConfig" level:"old" doc:"In DataX jobs, \"useTextQualifier\": false leaves quotes in the values."`
 
+	textfile.Spelling
 	filesource.Selection
 
 	filter  *regexp.Regexp
@@ -374,6 +376,17 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	}
 	if c.HeaderLines < 0 {
 		bad("headerLines", "", "headerLines is %d", c.HeaderLines)
+	}
+	c.Spelling.Check(bad)
+	switch {
+	case c.SkipLastLines < 0 || c.SkipLastLines > textfile.MaxFooterLines:
+		bad("skipLastLines", fmt.Sprintf("use 0 to %d", textfile.MaxFooterLines), "skipLastLines is %d", c.SkipLastLines)
+	case c.SkipLastLines > 0 && (c.typed != nil || c.isSequence()):
+		bad("skipLastLines", "remove it", "%s files have no lines", c.FileType)
+	case c.Spelling.IsSet() && (c.typed != nil || c.RowFormat == rowsJSON):
+		bad("fileType", "remove them", "decimalSeparator, thousandsSeparator, dateOrder and nullValues are only for delimited text")
+	default:
+		c.CheckTypes(c.Column, bad)
 	}
 	if c.MissingColumns != "" && !c.missingIsNull() {
 		bad("missingColumns", `use "null", or leave it out`, "missingColumns %q is unknown", c.MissingColumns)

@@ -24,8 +24,9 @@ type layout struct {
 	// hasQuotes: fields may be quoted, as in DataX.
 	hasQuotes   bool
 	maxRowBytes int
-	// headerLines is how many lines at the start of a file are not rows.
-	headerLines int
+	// headerLines and footerLines are how many lines at the start and the end of a file are not rows.
+	headerLines, footerLines int
+	spelling                 textfile.Spelling
 	// shortIsNull reads missing fields as NULL and an empty line as a row, as Hive does.
 	shortIsNull bool
 
@@ -46,6 +47,8 @@ type boundField struct {
 	value []byte // nil is NULL
 	// charset is what the open file is saved in.
 	charset textfile.Charset
+	// speller reads other spellings of values; nil if the job has none for the column.
+	speller *textfile.Speller
 }
 
 // decoder returns a decoder of the fields.
@@ -57,6 +60,7 @@ func (l *layout) decoder(fields []field, zone *time.Location) (fileformat.Decode
 		l.fields[i].field = f
 		if f.constant == nil && f.part == "" {
 			l.needed = max(l.needed, f.index+1)
+			l.fields[i].speller = l.spelling.For(f.Column, f.pattern != nil)
 		}
 		texts[i] = plugins.Column{Name: f.Name, Kind: rawKind(f.Kind), Nullable: true}
 		columns[i] = f.Column
@@ -106,7 +110,7 @@ func (l *layout) Traits() fileformat.Traits { return l.format().Traits() }
 // Options implements textfile.Layout.
 func (l *layout) Options(p fileformat.Piece) (textfile.Options, error) {
 	return textfile.Options{Name: p.Path, Codec: textfile.Codec(p.Codec), Charset: l.place.charset, Own: l.ownFiles, Lines: true,
-		HeaderLines: l.headerLines}, nil
+		HeaderLines: l.headerLines, FooterLines: l.footerLines}, nil
 }
 
 // Begin implements textfile.Layout. It sets the values that the file's path decides.
@@ -137,7 +141,7 @@ func (l *layout) IsBlank(row textfile.Row) bool {
 func (l *layout) Plain() *textfile.PlainLayout {
 	plain := &textfile.PlainLayout{MinFields: l.needed, MaxFields: l.most}
 	for _, f := range l.fields {
-		if l.rows != nil || f.pattern != nil || f.Kind == plugins.KindBytes {
+		if l.rows != nil || f.pattern != nil || f.speller != nil || f.Kind == plugins.KindBytes {
 			return nil
 		}
 		column := textfile.PlainColumn{Field: f.index, IsText: f.Kind == plugins.KindString}
@@ -178,6 +182,11 @@ func (l *layout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
 				Cause: fmt.Sprintf("the line has %d fields, the column is number %d", len(row.Fields), f.index+1)}
 		default:
 			text = row.Fields[f.index]
+		}
+		if f.speller != nil {
+			if text, broken = f.speller.Respell(text); broken != nil {
+				return broken
+			}
 		}
 		if text == nil {
 			v.AppendNull()

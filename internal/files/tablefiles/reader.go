@@ -53,8 +53,9 @@ func (r *Reader) Local() []string { return r.config.local(r.config.Path...) }
 // layout returns how files are saved, without the columns.
 func (r *Reader) layout() *layout {
 	return &layout{place: &r.config.Place, dialect: r.setup.Dialect, maxRowBytes: textfile.MaxRowBytes(r.setup),
-		headerLines: r.config.HeaderLines, shortIsNull: r.config.missingIsNull() || r.setup.Dialect == plugins.DialectFlinkX,
-		hasQuotes: r.setup.Dialect == plugins.DialectDataX && fmt.Sprint(r.config.CSVReaderConfig["useTextQualifier"]) != "false"}
+		headerLines: r.config.HeaderLines, footerLines: r.config.SkipLastLines, spelling: r.config.Spelling,
+		shortIsNull: r.config.missingIsNull() || r.setup.Dialect == plugins.DialectFlinkX,
+		hasQuotes:   r.setup.Dialect == plugins.DialectDataX && fmt.Sprint(r.config.CSVReaderConfig["useTextQualifier"]) != "false"}
 }
 
 // NewDecoder returns the decoder of the plan's columns.

@@ -22,7 +22,7 @@ type Layout interface {
 	// IsBlank says that a row is only an empty line, which people and programs leave in files.
 	IsBlank(row Row) bool
 	// Append appends the values of a row to the columns of b, as texts, or says why the row is
-	// refused.
+	// refused or filtered.
 	Append(b *plugins.Batch, row Row) *plugins.RowError
 	// Plain says what Append does with the usual rows of the open file, so that many of them can be
 	// decoded at once. It returns nil if a column needs Append.
@@ -245,11 +245,14 @@ func (d *BatchDecoder) next(b *plugins.Batch) error {
 		if d.IsBlank(row) {
 			continue
 		}
-		if e := d.Append(b, row); e != nil {
+		switch e := d.Append(b, row); {
+		case e == nil:
+			d.typing.EndRow(b, row.Raw, size)
+		case e.Filtered:
+			b.Filtered, b.BytesRead = b.Filtered+1, b.BytesRead+int64(size)
+		default:
 			d.refuse(b, *e, row.Raw, start)
-			continue
 		}
-		d.typing.EndRow(b, row.Raw, size)
 	}
 	return nil
 }

@@ -12,6 +12,8 @@ type PlainLayout struct {
 	Columns []PlainColumn
 	// MinFields and MaxFields limit the number of fields of a line. MaxFields 0 is no limit.
 	MinFields, MaxFields int
+	// SkipsEmptyRows says that a line of only delimiters and blanks needs Layout.Append.
+	SkipsEmptyRows bool
 }
 
 // PlainColumn is one column of a PlainLayout.
@@ -127,6 +129,18 @@ func (k *lineBlock) findDelimiters() bool {
 	}
 	for i, line := range k.lines {
 		if k.delimiters[i*k.perLine] < line.From || k.delimiters[(i+1)*k.perLine-1] >= line.To {
+			return false
+		}
+		if k.layout.SkipsEmptyRows && k.isEmpty(k.Data[line.From:line.To]) {
+			return false
+		}
+	}
+	return true
+}
+
+func (k *lineBlock) isEmpty(line []byte) bool {
+	for _, c := range line {
+		if c > ' ' && c != k.format.Delimiter[0] {
 			return false
 		}
 	}

@@ -92,6 +92,14 @@ type Converter interface {
 // ConvertWith replaces the converter of a column.
 func (d *BatchDecoder) ConvertWith(column int, c Converter) { d.typing.columns[column] = c }
 
+// Typing returns what converts the texts.
+func (d *BatchDecoder) Typing() *Typing { return d.typing }
+
+// Wrap replaces the converter of a column by one that uses it.
+func (t *Typing) Wrap(column int, wrap func(Converter) Converter) {
+	t.columns[column] = wrap(t.columns[column])
+}
+
 // Begin forgets the lines of the batch before.
 func (t *Typing) Begin() { t.lines, t.spans, t.last = t.lines[:0], t.spans[:0], nil }
 

@@ -188,6 +188,16 @@ func (d *Decoder) SkipLines(n int) error {
 	return nil
 }
 
+// SkipTitles is SkipLines for the start of a file of any format. Quotes in these lines mean nothing.
+func (d *Decoder) SkipTitles(n int) error {
+	if n > 0 && !d.crKnown {
+		if err := d.findRowEnd(); err != nil {
+			return err
+		}
+	}
+	return d.SkipLines(n)
+}
+
 // line returns the line at start without its end, and where the next starts.
 func (d *Decoder) line() (line []byte, next int, err error) {
 	d.scanned = d.start

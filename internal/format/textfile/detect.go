@@ -26,12 +26,13 @@ type signature struct {
 }
 
 const (
-	unpack  = "unpack it and read the files inside"
-	convert = "let Hive or Spark write it as text: INSERT INTO text_table SELECT * FROM this_table"
+	readWorkbook = `read it with the csv or ftp plugin and "fileType": "xlsx", or save it as CSV`
+	unpack       = "unpack it and read the files inside"
+	convert      = "let Hive or Spark write it as text: INSERT INTO text_table SELECT * FROM this_table"
 )
 
 var signatures = []signature{
-	{zipMagic, hasEntry("xl/"), "an Excel workbook", "save it as CSV"},
+	{zipMagic, hasEntry("xl/"), "an Excel workbook", readWorkbook},
 	{zipMagic, nil, "a zip archive", unpack},
 	{emptyZipMagic, nil, "an empty zip archive", unpack},
 	{"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", nil, "an old Excel workbook or another Office file", "save it as CSV"},

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"unicode/utf8"
 
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -24,6 +25,12 @@ type Options struct {
 	Lines bool
 	// HeaderLines is how many lines at the start of the file are not rows.
 	HeaderLines int
+	// FooterLines is the same for its end. Empty lines do not count.
+	FooterLines int
+	// RefusesTotal makes a last line that begins with a word such as Total an error.
+	RefusesTotal bool
+	// RefusesUTF8 says that Charset was inferred from other files, so a file in UTF-8 is an error.
+	RefusesUTF8 bool
 }
 
 // Text reads a text file of any encoding as UTF-8. Only Open detects the type of the content.
@@ -80,6 +87,10 @@ func Open(file io.Reader, o Options) (*Text, error) {
 		}
 		t.Charset, t.mark = charsetOfContent(head, o.Charset)
 	}
+	if o.RefusesUTF8 && t.mark == 0 && !hasNUL(head) && HasNonASCII(head[:max(0, len(head)-utf8.UTFMax)]) && validPrefix(head) {
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "read " + o.Name, Hint: "read them in two jobs, or save all in UTF-8",
+			Err: fmt.Errorf("the file is in UTF-8, and other files are in %s", o.Charset)}
+	}
 	if _, err := t.head.Discard(int(t.mark)); err != nil && err != io.EOF {
 		return nil, err
 	}
@@ -110,11 +121,15 @@ func peek(r *bufio.Reader) ([]byte, error) {
 // begin starts decoding at the current position. source is its offset in the file.
 func (t *Text) begin(source int64) (err error) {
 	t.text, t.decoder = t.head, nil
-	if t.Charset.IsUTF8() {
-		return nil
+	if !t.Charset.IsUTF8() {
+		t.decoder, err = newLineDecoder(t.head, t.Charset, t.start, source, t.Lines)
+		t.text = t.decoder
 	}
-	t.decoder, err = newLineDecoder(t.head, t.Charset, t.start, source, t.Lines)
-	t.text = t.decoder
+	if t.FooterLines > 0 {
+		t.text = &footerReader{r: t.text, name: t.Name, lines: t.FooterLines}
+	} else if t.RefusesTotal {
+		t.text = &totalWatcher{r: t.text, name: t.Name}
+	}
 	return err
 }
 

@@ -105,9 +105,9 @@ func whyUnreadable(entry *zip.File) (why, hint string) {
 	const encrypted = 1
 	switch method := entry.Method; {
 	case strings.HasPrefix(entry.Name, workbookEntry):
-		return "the file is not text: it is an Excel workbook", "save it as CSV"
+		return "the file is not text: it is an Excel workbook", readWorkbook
 	case entry.Name == "[Content_Types].xml" || entry.Name == "mimetype":
-		return "the file is not text: it is an Excel workbook or another Office file", "save it as CSV"
+		return "the file is not text: it is an Excel workbook or another Office file", readWorkbook
 	case entry.Flags&encrypted != 0:
 		return fmt.Sprintf("entry %q of the zip archive is encrypted", entry.Name), unpack
 	case !entry.Mode().IsRegular() && entry.Name != "-": // zip gives its standard input the mode of a pipe

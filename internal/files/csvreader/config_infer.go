@@ -1,0 +1,138 @@
+package csvreader
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/files/typedfile"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Saved has the settings for files as people and spreadsheets save them. The readers csv and ftp share it.
+type Saved struct {
+	Infer         bool              `json:"infer" level.txtfile:"hidden" doc:"Finds file type, encoding, delimiter, title lines, header and types, as far as the job does not give them. jsonl and xlsx always infer."`
+	InferRows     int               `json:"inferRows" level:"advanced" level.txtfile:"hidden" range:"0" doc:"The number of rows from which types are inferred. 0 reads all files completely, before the run."`
+	ColumnTypes   map[string]string `json:"columnTypes" level:"advanced" level.txtfile:"hidden" doc:"Types that replace inferred ones, by the name of the column: {\"zip\": \"string\"}."`
+	SkipLines     int               `json:"skipLines" range:"0" doc:"The number of title lines above the header, or above the first row, in each file."`
+	SkipLastLines int               `json:"skipLastLines" range:"0,1000" doc:"The number of lines to skip at the end of each file, such as totals. Empty lines do not count."`
+	SkipEmptyRows bool              `json:"skipEmptyRows" level:"advanced" doc:"Leaves out rows that have only delimiters, and counts them as filtered. With infer the default is true."`
+	textfile.Spelling
+	Sheet          string `json:"sheet" level.txtfile:"hidden" doc:"The name of the sheet of a workbook. It is needed if several sheets have values."`
+	MergedCells    string `json:"mergedCells" level:"advanced" level.txtfile:"hidden" values:"first,repeat" default:"first" doc:"Which cells of a merged range have its value: the first, or all."`
+	MaxUnpackedMiB int    `json:"maxUnpackedMiB" level:"advanced" level.txtfile:"hidden" range:"1" doc:"A workbook that unpacks to more is refused."`
+
+	given map[string]bool
+}
+
+// NewSaved returns the defaults.
+func NewSaved() Saved { return Saved{InferRows: 100_000, MaxUnpackedMiB: 2048} }
+
+// Given implements plugins.KeyedConfig.
+func (s *Saved) Given(key string) {
+	if s.given == nil {
+		s.given = map[string]bool{}
+	}
+	s.given[key] = true
+}
+
+// Has reports whether the job has a setting.
+func (s *Saved) Has(key string) bool { return s.given[key] }
+
+// The file types beside delimited text and those of package typedfile.
+const (
+	jsonLines = "jsonl"
+	workbook  = "xlsx"
+)
+
+// fileTypes are the types that the extension of a name stands for. Other files are delimited text.
+var fileTypes = map[string]string{".jsonl": jsonLines, ".ndjson": jsonLines, ".json": jsonLines, ".xlsx": workbook, ".xlsm": workbook, ".xls": workbook,
+	".parquet": "parquet", ".orc": "orc", ".avro": "avro"}
+
+// fileTypeOf returns the type that a name says, also before the extension of a compression.
+func fileTypeOf(name string) string {
+	name = strings.ToLower(name)
+	if codec, _ := textfile.CodecOf(name); codec != textfile.Plain || path.Ext(name) == ".zip" {
+		name = strings.TrimSuffix(name, path.Ext(name))
+	}
+	if fileType, ok := fileTypes[path.Ext(name)]; ok {
+		return fileType
+	}
+	return "csv"
+}
+
+// settingsOf lists the settings that each kind of file has, of those that not all have.
+var settingsOf = map[string][]string{
+	"csv":     {"columnTypes", "skipLines", "skipLastLines", "skipEmptyRows", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues"},
+	jsonLines: {"columnTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues"},
+	workbook:  {"columnTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues", "sheet", "mergedCells"},
+}
+
+type badFunc = func(key, hint, format string, args ...any)
+
+// useFileType checks FileType and the settings that depend on it.
+func (c *Config) useFileType(bad badFunc) {
+	kind := strings.ToLower(strings.TrimSpace(c.FileType))
+	switch c.typed = nil; kind {
+	case "", "csv", "text":
+		kind = "csv"
+	case "json", "ndjson", jsonLines:
+		kind, c.FileType, c.Infer = jsonLines, jsonLines, true
+		if c.Header || slices.ContainsFunc(c.Column, func(s textfile.ColumnSpec) bool { return s.Index >= 0 || s.Name == "" }) {
+			bad("column", "remove header and index", "the columns of JSON Lines are found by their names")
+		}
+	case workbook:
+		c.FileType, c.Infer = workbook, true
+	default:
+		var hint string
+		var err error
+		if c.typed, hint, err = typedfile.Find(c.FileType); err != nil {
+			bad("fileType", strings.Replace(hint, "use text,", "use csv, jsonl, xlsx, text,", 1), "%v", err)
+			return
+		}
+	}
+	if c.Infer && c.FileType == "" {
+		return // the names of the files will decide
+	}
+	for _, key := range slices.Concat(settingsOf[workbook], []string{"skipEmptyRows"}) {
+		if c.Has(key) && !slices.Contains(settingsOf[kind], key) && (c.Infer || key != "columnTypes") {
+			bad(key, "remove it", "%s files have no setting %s", kind, key)
+		}
+	}
+}
+
+func (c *Config) validateSaved(bad badFunc) {
+	c.Spelling.Check(bad)
+	switch {
+	case c.Infer && !c.isNative():
+		bad("infer", `use the reader csv, or ftp in a job with "weft": 1`, "this reader follows the rules of FlinkX or DataX, which infer nothing")
+	case c.Infer:
+		c.SkipEmptyRows = c.SkipEmptyRows || !c.Has("skipEmptyRows")
+	case len(c.ColumnTypes) > 0 && c.isNative():
+		bad("columnTypes", "set infer to true, or give the types in column", "columnTypes replaces inferred types")
+	default:
+		c.CheckTypes(c.Column, bad)
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.ColumnTypes)) {
+		if _, err := plugins.ParseType(c.ColumnTypes[name]); err != nil && c.Infer {
+			bad("columnTypes", "", "column %q: %v", name, err)
+		}
+	}
+	within := func(key string, n, least, most int) {
+		if n < least || n > most {
+			bad(key, fmt.Sprintf("use %d to %d", least, most), "%s is %d", key, n)
+		}
+	}
+	within("inferRows", c.InferRows, 0, 1<<31-1)
+	within("skipLines", c.SkipLines, 0, 1<<31-1)
+	within("skipLastLines", c.SkipLastLines, 0, textfile.MaxFooterLines)
+	if c.Has("maxUnpackedMiB") {
+		within("maxUnpackedMiB", c.MaxUnpackedMiB, 1, 1<<20)
+	}
+	if !slices.Contains([]string{"", "first", "repeat"}, c.MergedCells) {
+		bad("mergedCells", "use first or repeat", "mergedCells %q is unknown", c.MergedCells)
+	}
+}

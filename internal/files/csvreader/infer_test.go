@@ -1,0 +1,323 @@
+package csvreader
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/japanese"
+	"golang.org/x/text/encoding/korean"
+	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/encoding/traditionalchinese"
+	"golang.org/x/text/encoding/unicode"
+
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/plugintest"
+)
+
+// planned returns the columns, and what makes readers as a container does: with the plan's settings.
+func planned(t testing.TB, dir, settings string) ([]plugins.Column, func() *Reader, error) {
+	t.Helper()
+	planner := readerOf(t, dir, settings)
+	columns, err := planner.Describe(t.Context())
+	found, _ := planner.Inferred()
+	return columns, func() *Reader {
+		r := readerOf(t, dir, settings)
+		r.setup.Columns, r.setup.Inferred, r.minPiece = columns, string(found), 100
+		return r
+	}, err
+}
+
+// table returns the columns of a folder, then its rows, and then "!" and the causes of dirty rows; or "error:" and the hint.
+func table(t testing.TB, dir, settings string) string {
+	t.Helper()
+	failed := func(err error) string {
+		e, ok := errors.AsType[*plugins.Error](err)
+		if !ok || e.Class != plugins.Fatal {
+			t.Fatalf("the error is not fatal: %v", err)
+		}
+		return fmt.Sprintf("error: %v; %s", err, e.Hint)
+	}
+	columns, newReader, err := planned(t, dir, `{"path":["DIR"]`+settings+`}`)
+	if err != nil {
+		return failed(err)
+	}
+	var names, rows, causes []string
+	for _, c := range columns {
+		names = append(names, c.Name+" "+c.SourceType)
+	}
+	r := newReader()
+	defer r.Close()
+	splits, err := r.Splits(t.Context(), 1)
+	if err == nil {
+		err = r.Open(t.Context(), splits[0], "")
+	}
+	for b := plugins.NewBatch(columns); err == nil; b.Reset(columns) {
+		if err = r.Read(t.Context(), b); err != nil {
+			break
+		}
+		read, err := plugintest.Rows(b)
+		if err != nil {
+			t.Fatal(err)
+		}
+		rows = append(rows, read...)
+		for _, e := range b.Refused {
+			causes = append(causes, "\n! "+e.Cause)
+		}
+	}
+	if err != io.EOF {
+		return failed(err)
+	}
+	return strings.NewReplacer("\x1f", "|", ".000000", "").Replace(strings.Join(names, "|") + "\n" + strings.Join(rows, "\n") + strings.Join(causes, ""))
+}
+
+// tableCase has the result of table, in which * stands for any text of one line.
+type tableCase struct{ name, text, settings, want string }
+
+func (c tableCase) check(t *testing.T, files map[string]string) {
+	t.Helper()
+	got := table(t, write(t, files), c.settings)
+	lines, wanted := strings.Split(got, "\n"), strings.Split(c.want, "\n")
+	ok := len(lines) == len(wanted)
+	for i := 0; ok && i < len(lines); i++ {
+		before, inside, isPattern := strings.Cut(wanted[i], "*")
+		ok = lines[i] == wanted[i] || isPattern && strings.HasPrefix(lines[i], before) && strings.Contains(lines[i], inside)
+	}
+	if !ok {
+		t.Errorf("%s: got\n%s\nwant\n%s", c.name, got, c.want)
+	}
+}
+
+func inferAll(t *testing.T, name string, cases []tableCase) {
+	t.Helper()
+	for _, c := range cases {
+		c.settings = `,"infer":true` + c.settings
+		c.check(t, map[string]string{name: c.text})
+	}
+}
+
+func TestInferShape(t *testing.T) {
+	const want = "id bigint|name string\n1|a\n2|b"
+	inferAll(t, "f.csv", []tableCase{
+		{"commas", "id,name\n1,a\n2,b\n", "", want},
+		{"semicolons", "id;name\r\n1;a\r\n2;b", "", want},
+		{"tabs and CR", "Orders\r\rid\tname\r1\ta\r2\tb\r", "", want},
+		{"sep line and title", "sep=|\nOrders\nid|name\n1|a\n2|b\n", "", want},
+		{"titles", "\nOrders, \"March\n\nid;name\n1;a\n2;b\n", "", want},
+		{"titles with delimiters", "Orders;\n;\nid;name\n1;a\n;\n2;b\n;\n", "", want},
+		{"title of two lines", "\"Orders\nMarch\",\nid,name\n1,a\n2,b\n", "", want},
+		{"title with a date", "Created;2024-03-01;\nid;x;y\n1;2;3\n", "", "id bigint|x bigint|y bigint\n1|2|3"},
+		{"empty columns", ",id,name,\n,1,a,\n,2,b,\n", "", want},
+		{"rows end with a delimiter", "id,name\n1,a,\n2,b,\n", "", want},
+		{"header ends with a delimiter", "id,name,\n1,a\n2,b\n", "", want},
+		{"a delimiter in a value", "id,name,x\n1,a,\n2,b,c,\n3,d,\n", "", "id bigint|name string|x string\n1|a|\\N\n3|d|\\N\n! *4 fields instead of 3"},
+		{"no header", "1,a\n2,b\n", "", "c0 bigint|c1 string\n1|a\n2|b"},
+		{"no header, sparse first row", "1,,\n2,b,c\n3,d,e\n", "", "c0 bigint|c1 string|c2 string\n1|\\N|\\N\n2|b|c\n3|d|e"},
+		{"no header, decimal commas", "1,5;2,5\n3,5;4,5\n", "", "c0 decimal(38,5)|c1 decimal(38,5)\n1.50000|2.50000\n3.50000|4.50000"},
+		{"title without header", "Orders\n1,a\n2,b\n", "", "error: *skipLines"},
+		{"years", "name,2023,2024\na,1,2\n", "", "error: *set header"},
+		{"years with header", "name,2023,2024\na,1,2\n", `,"header":true`, "name string|2023 bigint|2024 bigint\na|1|2"},
+		{"only text", "name,city\nAnn,Rome\n", "", "name string|city string\nAnn|Rome"},
+		{"only text, given", "Bo,Oslo\nAnn,Rome\n", `,"header":false`, "c0 string|c1 string\nBo|Oslo\nAnn|Rome"},
+		{"only text, recurring", "Bo,Rome\nAnn,Rome\n", "", "error: *set header"},
+		{"one column", "name\nAnn\nBo;b\nCy\n", "", "name string\nAnn\nBo;b\nCy"},
+		{"two delimiters", "a,b;c\nx,y;z\n", "", "error: *fieldDelimiter"},
+		{"given delimiter", "a,b;c\n1,y;z\n", `,"fieldDelimiter":","`, "a bigint|b;c string\n1|y;z"},
+		{"total", "id,name\n1,a\n2,b\nTotal:,2\n\n", "", "error: *skipLastLines"},
+		{"remark", "id,name\n1,a\n2,b\nExported by Ann,\n", "", "error: *skipLastLines"},
+		{"total skipped", "id,name\n1,a\n2,b\n,\nTotal,2\n\n", `,"skipLastLines":1`, want},
+		{"total kept", "a,b\nx,1\nTotal,2\n", `,"skipLastLines":0`, "a string|b bigint\nx|1\nTotal|2"},
+		{"names", "a,A,,a_2,\"x \n y\"," + strings.Repeat("ä", 40) + "\n1,2,3,4,5,6\n", "",
+			"a bigint|A_3 bigint|c2 bigint|a_2 bigint|x y bigint|" + strings.Repeat("ä", 29) + " bigint\n1|2|3|4|5|6"},
+		{"listed columns", "id;name;x\n1;a;2\n", `,"column":["X",{"name":"id","type":"string"},{"name":"k","value":"5"}]`, "X bigint|id string|k string\n2|1|5"},
+		{"unknown name", "id\n1\n", `,"columnTypes":{"di":"int"}`, `error: *"di"`},
+		{"no rows", "\n", "", "error: *no file has a row"},
+	})
+}
+
+func TestInferTypes(t *testing.T) {
+	var cases []tableCase
+	for _, c := range [][3]string{ // values, settings, and type and values
+		{"1~-20", "", "bigint~1~-20"},
+		{"1~007", "", "string~1~007"},
+		{"+49301~+1555", "", "string~+49301~+1555"},
+		{"12E3~5", "", "string~12E3~5"},
+		{"9223372036854775807", "", "bigint~9223372036854775807"},
+		{"1~9223372036854775808", "", "string~1~9223372036854775808"},
+		{"12.50~0.10", "", "decimal(38,2)~12.50~0.10"},
+		{"1.5~2~1.0E7", "", "decimal(38,5)~1.50000~2.00000~10000000.00000"},
+		{"12345678901234567890123.45~1.00", "", "decimal(38,2)~12345678901234567890123.45~1.00"},
+		{"0.30000000000000004~1e-300", "", "double~0.30000000000000004~1e-300"},
+		{"9007199254740993~1e-300", "", "string~9007199254740993~1e-300"},
+		{"1.234,50~-0,10", "", "decimal(38,2)~1234.50~-0.10"},
+		{"1,234.50~7.00", "", "decimal(38,2)~1234.50~7.00"},
+		{"1\u00a0234,50", "", "decimal(38,2)~1234.50"},
+		{"1,234~5", "", "error: *thousandsSeparator"},
+		{"1.234~5", "", "error: *decimalSeparator"},
+		{"1,234~5", `,"thousandsSeparator":","`, "bigint~1234~5"},
+		{"1.234~5", `,"thousandsSeparator":"."`, "bigint~1234~5"},
+		{"1,234", `,"decimalSeparator":","`, "decimal(38,3)~1.234"},
+		{"1.234", `,"decimalSeparator":","`, "error: *thousandsSeparator"},
+		{"101,102,103", "", "string~101,102,103"},
+		{"192.168.100.200", "", "string~192.168.100.200"},
+		{"TRUE~false", "", "boolean~true~false"},
+		{"2024/3/1~2024-03-02", "", "date~2024-03-01~2024-03-02"},
+		{"2024-03-01~2024-03-02 9:05", "", "datetime(6)~2024-03-01 00:00:00~2024-03-02 09:05:00"},
+		{"2024-03-01T10:00:00+01:00", "", "timestamp(6)~2024-03-01 09:00:00*"},
+		{"2024-03-01T10:00:00Z~2024-03-01 10:00:00", "", "string~2024-03-01T10:00:00Z~2024-03-01 10:00:00"},
+		{"2024-02-30", "", "string~2024-02-30"},
+		{"09:05:00", "", "time(6)~09:05:00"},
+		{"01/02/2024", "", "error: *dateOrder"},
+		{"01/02/2024", `,"dateOrder":"mdy"`, "date~2024-01-02"},
+		{"01/02/2024", `,"columnTypes":{"v":"string"}`, "string~01/02/2024"},
+		{"1.2.2024~13.2.2024", "", "date~2024-02-01~2024-02-13"},
+		{"1/2/2024~2/13/2024", "", "date~2024-01-02~2024-02-13"},
+		{"13/2/2024~2/13/2024", "", "string~13/2/2024~2/13/2024"},
+		{"01/02/24", "", "string~01/02/24"},
+		{"1~N/A", "", "string~1~N/A"},
+		{"1~N/A", `,"nullValues":["N/A"]`, `bigint~1~\N`},
+		// The second value comes after the sample.
+		{"1~007", `,"inferRows":1`, "bigint~1~! *columnTypes"},
+		{"1~1.5", `,"inferRows":1`, "bigint~1~! *columnTypes"},
+		{"1~5.0", `,"inferRows":1`, "bigint~1~5"},
+		{"1~5.000", `,"inferRows":1`, "bigint~1~! *thousandsSeparator"},
+		{"1.25~1.255", `,"inferRows":1`, "decimal(38,2)~1.25~! *more digits"},
+		{"1,25~1.255", `,"inferRows":1`, "decimal(38,2)~1.25~! *decimalSeparator"},
+		{"1e-300~9007199254740993", `,"inferRows":1`, "double~1e-300~! *would change"},
+		{"true~1", `,"inferRows":1`, "boolean~true~! *would change"},
+		{"2024-03-01~2024-03-01 10:00:00", `,"inferRows":1`, "date~2024-03-01~! *columnTypes"},
+		{"2024-03-01T10:00:00Z~2024-03-01 10:00:00", `,"inferRows":1`, "timestamp(6)~2024-03-01 10:00:00*~! *would change"},
+	} {
+		want := strings.ReplaceAll(c[2], "~", "\n")
+		if !strings.HasPrefix(want, "error") {
+			want = "v " + want
+		}
+		cases = append(cases, tableCase{c[0] + c[1], "v\n" + strings.ReplaceAll(c[0], "~", "\n"), `,"header":true,"fieldDelimiter":";"` + c[1], want})
+	}
+	inferAll(t, "f.csv", append(cases,
+		tableCase{"points in a file with commas", "a,b\n1.234,x\n", "", "a decimal(38,3)|b string\n1.234|x"},
+		tableCase{"another column has a decimal comma", "a;b\n1,234;0,50\n", "", "a decimal(38,3)|b decimal(38,2)\n1.234|0.50"},
+		tableCase{"both separators", "a;b\n1.25;0,50\n", "", "error: *decimalSeparator"},
+		tableCase{"another column has an order", "a;b\n1/2/2024;13/2/2024\n", "", "error: *dateOrder"}))
+}
+
+func TestInferEncoding(t *testing.T) {
+	const refused = "error: *set encoding"
+	for _, c := range []struct {
+		encoding   encoding.Encoding
+		text, want string
+	}{
+		{unicode.UTF8BOM, "Müller", ""},
+		{unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "张三", ""},
+		{unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "Müller", ""},
+		{simplifiedchinese.GBK, "张三在北京市海淀区，订单已发货", ""},
+		{charmap.Windows1252, "Größe 5 € – São João l’été", ""},
+		{charmap.Windows1250, "Łódź Wałęsa", refused},
+		{charmap.Windows1250, "Dvořák", refused},
+		{charmap.Windows1251, "Москва Иванов", refused},
+		{charmap.CodePage850, "Müller Köln", refused},
+		{charmap.Macintosh, "Müller café", refused},
+		{korean.EUCKR, "서울특별시 홍길동", refused},
+		{japanese.ShiftJIS, "東京都の山田さん", refused},
+		{japanese.EUCJP, "東京都の山田さん", refused},
+		{traditionalchinese.Big5, "台北市的張三已經出貨", refused},
+	} {
+		text, err := c.encoding.NewEncoder().String("id;name\n1;" + c.text + "\n")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if c.want == "" {
+			c.want = "id bigint|name string\n1|" + c.text
+		}
+		inferAll(t, "f.csv", []tableCase{{c.text, text, "", c.want}})
+	}
+}
+
+func TestInferSeveralFiles(t *testing.T) {
+	const first = "id,name\n1,M\xfcller\n"
+	for _, c := range []tableCase{
+		{"another order", "NAME,id\nb,2.50\n", "", "id decimal(38,6)|name string\n1|Müller\n2.500000|b"},
+		{"a missing column", "id\n2\n", "", `error: *no column "name"`},
+		{"one more column", "id,name,x\n2,b,c\n", "", `error: *the column "x"`},
+		{"one more column, listed", "x,id,name\nc,2,b\n", `,"column":["id"]`, "id bigint\n1\n2"},
+		{"no header", "2,b\n", "", `error: *no column "id"`},
+		{"another delimiter", "id;name\n2;b\n", "", `error: *no column "id"`},
+		{"another encoding", "id,name\n2,Müller\n", "", "error: *UTF-8"},
+	} {
+		c.settings = `,"infer":true` + c.settings
+		c.check(t, map[string]string{"a.csv": first, "b.csv.gz": gzipped(t, c.text)})
+	}
+	tableCase{"a later header", "", `,"infer":true`, "error: *has a header"}.check(t, map[string]string{"a.csv": "1,a\n", "b.csv": "id,name\n2,b\n"})
+	tableCase{"two types", "", `,"infer":true`, "error: *different types"}.check(t, map[string]string{"a.csv": first, "b.jsonl": "{}"})
+}
+
+func TestSettingsWithoutInference(t *testing.T) {
+	const columns = `,"header":true,"fieldDelimiter":";","column":[{"name":"n","type":"long"},{"name":"d","type":"date"},"s"]`
+	for _, c := range []tableCase{
+		{"all", "Say \"hi\n\nn;d;s\n1.234,00;1.2.2024;1,5\n;;\n\"-\";-;-\nTotal;;\nby Ann\n",
+			columns + `,"skipLines":1,"skipLastLines":2,"skipEmptyRows":true,"thousandsSeparator":".","dateOrder":"DMY","nullValues":["-"]`,
+			"n long|d date|s string\n1234|2024-02-01|1,5\n\\N|\\N|\\N"},
+		{"hints", "n;d;s\n5.0;2024/03/01;\n1,234;;\n;1.2.2024;\nN/A;;\nEnd\n", columns,
+			"n long|d date|s string\n5|2024-03-01|\\N\n! *thousandsSeparator\n! *dateOrder\n! *nullValues\n! *skipLastLines"},
+		{"title", "Orders\nn;d;s\n", columns, "error: *skipLines"},
+	} {
+		c.check(t, map[string]string{"f": c.text})
+	}
+}
+
+// conform runs the suite, which resumes at every position, with the inferred settings of a plan.
+func conform(t *testing.T, files map[string]string, settings string, want []string, refused int) {
+	columns, newReader, err := planned(t, write(t, files), `{"path":["DIR"],"infer":true`+settings+`}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	plugintest.Run(t, plugintest.Suite{Reader: &plugintest.Reader{New: func() (plugins.Reader, error) { return newReader(), nil },
+		Columns: columns, Rows: len(want), Refused: refused, Want: want, Resumes: true}})
+}
+
+func TestInferredConformance(t *testing.T) {
+	var want []string
+	text := func(from int) string {
+		text := "Orders\r\n\r\nid;name;price\r\n"
+		for i := from; i < from+30; i++ {
+			text, want = text+fmt.Sprintf("%d;M\xfcller;%d,50\r\n", i, i), append(want, plugintest.Row(fmt.Sprint(i), "Müller", fmt.Sprint(i, ".50")))
+		}
+		return text + "\r\nTotal;;9\r\nEnd\r\n\r\n"
+	}
+	conform(t, map[string]string{"a.csv": text(0), "b.csv.gz": gzipped(t, text(30))}, `,"skipLastLines":2`, want, 0)
+}
+
+// A reader with a plan does not infer again, even if the files now say something else.
+func TestPlanFixesWhatWasInferred(t *testing.T) {
+	r := readerOf(t, write(t, map[string]string{"f": "a;b\n1,5;x\n"}), `{"path":["DIR"],"infer":true}`)
+	columns, err := r.Describe(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, _ := r.Inferred()
+	later := readerOf(t, write(t, map[string]string{"f": "a;b\n1,234;5\n"}), `{"path":["DIR"],"infer":true}`)
+	later.setup.Columns, later.setup.Inferred = columns, string(found)
+	if got, err := read(t, later); err != nil || fmt.Sprint(got.Rows) != "[1.23400|5]" {
+		t.Errorf("read %v, %v", got, err)
+	}
+}
+
+func FuzzInfer(f *testing.F) {
+	f.Add("Orders;;\n\nid;at;price\n1;13.2.2024 9:05;1.234,50\n2;;-1e5\n", false)
+	f.Add("1,\"a\nb\",true\r2,M\xfc,false", false)
+	f.Add(`{"a":1.5,"b":{"c":[]},"A":"2024-03-01"}`+"\n"+`{"":null}`, true)
+	f.Fuzz(func(t *testing.T, text string, isJSON bool) {
+		name := "f.csv"
+		if isJSON {
+			name = "f.jsonl"
+		}
+		// All rows were seen, so each value fits its type.
+		if got := table(t, write(t, map[string]string{name: text}), `,"infer":true`); strings.Contains(got, "; the type was inferred") && !strings.Contains(text, "inferred") {
+			t.Errorf("%q:\n%s", text, got)
+		}
+	})
+}

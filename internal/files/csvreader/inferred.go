@@ -1,0 +1,128 @@
+package csvreader
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// inferred is what inference has found. It is part of the plan. Settings that the job gives are empty.
+type inferred struct {
+	FileType       string `json:"fileType,omitempty"`
+	Encoding       string `json:"encoding,omitempty"`
+	FieldDelimiter string `json:"fieldDelimiter,omitempty"`
+	Header         *bool  `json:"header,omitempty"`
+	SkipLines      int    `json:"skipLines,omitempty"`
+	textfile.Spelling
+
+	// Fields has the name in the header, or the key, of each column, and Places its place in the first file.
+	// They are empty if the job lists the columns.
+	Fields []string `json:"fields,omitempty"`
+	Places []int    `json:"places,omitempty"`
+	// Width is the number of fields of a row without a header. With one, Surplus is what a row has more than it.
+	Width   int `json:"width,omitempty"`
+	Surplus int `json:"surplus,omitempty"`
+	// Guarded are the columns whose types were inferred.
+	Guarded []int `json:"guarded,omitempty"`
+}
+
+// settings returns what was found, as a job would give it.
+func (f *inferred) settings() string {
+	text, _ := json.MarshalIndent(inferred{FileType: f.FileType, Encoding: f.Encoding, FieldDelimiter: f.FieldDelimiter, // it has only texts and numbers
+		Header: f.Header, SkipLines: f.SkipLines, Spelling: f.Spelling}, "", "")
+	return strings.ReplaceAll(strings.Trim(string(text), "{}\n"), "\n", " ")
+}
+
+// with returns the settings of the job together with those that were found.
+func (c *Config) with(found *inferred) (*Config, error) {
+	all := *c
+	all.found = found
+	all.FileType, all.Encoding = cmp.Or(found.FileType, c.FileType), cmp.Or(found.Encoding, c.Encoding)
+	all.FieldDelimiter, all.SkipLines = cmp.Or(found.FieldDelimiter, c.FieldDelimiter), cmp.Or(found.SkipLines, c.SkipLines)
+	all.DecimalSeparator = cmp.Or(found.DecimalSeparator, c.DecimalSeparator)
+	all.ThousandsSeparator = cmp.Or(found.ThousandsSeparator, c.ThousandsSeparator)
+	all.DateOrder = cmp.Or(found.DateOrder, c.DateOrder)
+	if found.Header != nil {
+		all.Header = *found.Header
+	}
+	var err, wrong error
+	all.useFileType(func(_, hint, format string, args ...any) {
+		wrong = cmp.Or(wrong, filesource.Fatal(plugins.ReasonConfig, "infer the format", hint, fmt.Errorf(format, args...)))
+	})
+	all.charset, err = textfile.FindCharset(all.Encoding)
+	return &all, errors.Join(wrong, err)
+}
+
+// settle gives the reader the inferred settings: those of the plan, or new ones if there is no plan yet.
+func (r *Reader) settle(ctx context.Context) error {
+	if !r.config.Infer || r.config.found != nil {
+		return nil
+	}
+	found := new(inferred)
+	if r.setup.Inferred != "" {
+		if err := json.Unmarshal([]byte(r.setup.Inferred), found); err != nil {
+			return filesource.Fatal(plugins.ReasonConfig, "read the inferred settings of the plan", "", err)
+		}
+	} else {
+		s := &sampler{Reader: r, found: found}
+		if err := s.infer(ctx); err != nil {
+			return err
+		}
+		r.inferredColumns, r.findings = s.columns, s.findings
+	}
+	config, err := r.config.with(found)
+	if err == nil {
+		r.use(config)
+	}
+	return err
+}
+
+// Inferred implements plugins.Inferrer.
+func (r *Reader) Inferred() (json.RawMessage, []plugins.Finding) {
+	if r.config.found == nil {
+		return nil, nil
+	}
+	settings, _ := json.Marshal(r.config.found) // it has only texts and numbers
+	return settings, r.findings
+}
+
+// places returns the field of each column in a file with a header, and the fields that no column has. These
+// have no name, and must be empty.
+func (f *inferred) places(names *header, width int) (places, unused []int, err error) {
+	isUsed := map[int]bool{}
+	for i, name := range f.Fields {
+		place := f.Places[i]
+		switch {
+		case names == nil:
+		case name != "":
+			all := names.places(name)
+			for len(all) > 0 && isUsed[all[0]] {
+				all = all[1:]
+			}
+			if len(all) == 0 {
+				return nil, nil, fmt.Errorf("no column %q in the header (%s), unlike the first file", name, names)
+			}
+			place = all[0]
+		case place < len(names.names) && names.names[place] != "":
+			return nil, nil, fmt.Errorf("column %d has a name, unlike that of the first file", place+1)
+		}
+		places, isUsed[place] = append(places, place), true
+	}
+	for place := range width {
+		switch {
+		case isUsed[place]:
+		case names != nil && place < len(names.names) && names.names[place] != "":
+			return nil, nil, fmt.Errorf("the header has the column %q, unlike the first file", names.names[place])
+		default:
+			unused = append(unused, place)
+		}
+	}
+	return places, unused, nil
+}

@@ -1,0 +1,244 @@
+package csvreader
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/format/fileformat"
+	"github.com/weft-hadoop/weft/internal/format/hivetype"
+	"github.com/weft-hadoop/weft/internal/format/infer"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// objects cuts lines of JSON into the values of their keys.
+type objects struct {
+	keys   []string
+	places map[string]int
+	// folded finds the keys of listed columns in any case. It is nil if the job reads all keys.
+	folded map[string]int
+	// values are those of the last line, as JSON; nil for a missing key.
+	values [][]byte
+}
+
+// newObjects returns the objects of the listed columns, or else of the inferred ones.
+func newObjects(c *Config) *objects {
+	o := &objects{places: map[string]int{}}
+	if c.everything() {
+		for _, key := range c.found.Fields {
+			o.addKey(key)
+		}
+		return o
+	}
+	o.folded = map[string]int{}
+	for _, column := range c.Column {
+		if _, ok := o.places[column.Name]; !ok && column.Value == nil && column.Part() == "" {
+			o.folded[fold(column.Name)] = o.addKey(column.Name)
+		}
+	}
+	return o
+}
+
+func (o *objects) addKey(key string) int {
+	o.places[key] = len(o.keys)
+	o.keys, o.values = append(o.keys, key), append(o.values, nil)
+	return len(o.keys) - 1
+}
+
+func broken(format string, args ...any) *plugins.RowError {
+	return &plugins.RowError{Code: plugins.RowFormat, Cause: fmt.Sprintf(format, args...)}
+}
+
+// split sets values. If the job reads all keys, a new one refuses the line, unless mayGrow.
+func (o *objects) split(line []byte, mayGrow bool) *plugins.RowError {
+	s, err := hivetype.Scan(line)
+	if err != nil {
+		return broken("the line is not JSON: %v", err)
+	}
+	if s.Token()[0] != '{' {
+		return broken("the line is not a JSON object")
+	}
+	clear(o.values)
+	for token := s.Token(); !hivetype.IsEnd(token); token = s.Token() {
+		key, value := hivetype.Unquote(token), s.Value()
+		place, ok := o.places[string(key)]
+		switch {
+		case ok:
+		case o.folded != nil:
+			if place, ok = o.folded[fold(string(key))]; !ok {
+				continue
+			}
+		case mayGrow && len(o.keys) <= maxColumns:
+			place = o.addKey(string(key))
+		case value[0] == 'n':
+			continue // nothing is lost
+		default:
+			return broken("the key %.60q is not among those of the first rows: set inferRows to 0, or list the keys to read in column", key)
+		}
+		if o.values[place] != nil {
+			return broken("the key %.60q is there twice", key)
+		}
+		o.values[place] = value
+	}
+	return nil
+}
+
+// textOf returns a value as a field of a text file; nil for NULL. ok is false for a string with half a character.
+func textOf(value []byte, s *textfile.Spelling) (text []byte, origin infer.Origin, ok bool) {
+	switch {
+	case value == nil || value[0] == 'n':
+		return nil, infer.Untyped, true
+	case value[0] == '{' || value[0] == '[':
+		return value, infer.Nested, true
+	case value[0] != '"':
+		return respelled(value, s), infer.Untyped, true
+	}
+	text = hivetype.Unquote(value)
+	if len(text) == len(value)-len(`""`) {
+		return text, infer.Text, true
+	}
+	replacement := []byte("\ufffd")
+	n := bytes.Count(text, replacement)
+	return text, infer.Text, n == 0 || n <= bytes.Count(value, replacement)+bytes.Count(bytes.ToLower(value), []byte(`\ufffd`))
+}
+
+// respelled gives a number of JSON or Excel the job's decimal separator, which is meant for the texts of the file.
+func respelled(number []byte, s *textfile.Spelling) []byte {
+	if s.DecimalSeparator != "," {
+		return number
+	}
+	return bytes.Replace(number, []byte("."), []byte(","), 1)
+}
+
+// jsonLayout reads JSON Lines. The keys take the place of a header.
+type jsonLayout struct {
+	*layout
+	objects *objects
+	texts   [][]byte
+}
+
+// Traits implements textfile.Layout. JSON has no line ends inside values, so files can be cut anywhere.
+func (l *jsonLayout) Traits() fileformat.Traits { return textfile.Hive().Traits() }
+
+// Begin implements textfile.Layout.
+func (l *jsonLayout) Begin(text *textfile.Text, p fileformat.Piece) (*textfile.Decoder, error) {
+	l.objects = newObjects(l.config)
+	l.texts = make([][]byte, len(l.objects.keys))
+	f := &file{charset: text.Charset, path: p.Path, header: l.objects.keys, width: len(l.texts)}
+	if l.config.everything() {
+		f.header = nil // the keys are in the order of the columns
+	}
+	return textfile.NewDecoder(text, textfile.Hive(), text.Start(), l.maxRowBytes), l.bind(f)
+}
+
+// IsBlank implements textfile.Layout.
+func (l *jsonLayout) IsBlank(row textfile.Row) bool { return len(bytes.TrimSpace(row.Raw)) == 0 }
+
+// Plain implements textfile.Layout.
+func (l *jsonLayout) Plain() *textfile.PlainLayout { return nil }
+
+// Append implements textfile.Layout.
+func (l *jsonLayout) Append(b *plugins.Batch, row textfile.Row) *plugins.RowError {
+	if e := l.objects.split(row.Raw, false); e != nil {
+		return e
+	}
+	for i := range l.fields {
+		f := &l.fields[i]
+		if f.index >= 0 {
+			value := l.objects.values[f.index]
+			text, _, ok := textOf(value, &l.config.Spelling)
+			if f.Kind == plugins.KindJSON && text != nil {
+				text = value
+			} else if !ok {
+				return &plugins.RowError{Column: f.Name, Code: plugins.RowEncoding, Cause: `the string has a \u escape that is half a character`}
+			} else if f.trim && text != nil && len(trim(text)) == 0 && !l.config.IsNull(text) {
+				return &plugins.RowError{Column: f.Name, Code: plugins.RowConversion, Cause: `the string is empty: if that means NULL, add "" to nullValues`}
+			}
+			l.texts[f.index] = text
+		}
+		if e := f.append(&b.Columns[i], l.texts); e != nil {
+			return e
+		}
+	}
+	return nil
+}
+
+// readJSON adds the values of a file. Without a list of columns, each key becomes one.
+func (t *typeSample) readJSON(ctx context.Context, source filesource.File) error {
+	o := newObjects(t.config)
+	var isSeen []bool
+	var firstBroken error
+	objects := 0
+	err := t.withText(ctx, t.config, source, func(text *textfile.Text) (bool, error) {
+		rows := textfile.NewDecoder(text, textfile.Hive(), text.Start(), textfile.MaxRowBytes(t.setup))
+		for err := rows.SkipLines(t.config.SkipLines); err == nil; err = ctx.Err() {
+			row, err := rows.Next()
+			switch _, isBroken := errors.AsType[*textfile.LineError](err); {
+			case err == io.EOF:
+				return true, nil
+			case isBroken || err == nil && len(bytes.TrimSpace(row.Raw)) == 0:
+				continue
+			case err != nil:
+				return false, err
+			}
+			if e := o.split(row.Raw, true); len(o.keys) > maxColumns {
+				return false, filesource.Fatal(plugins.ReasonSchema, "read "+text.Name, "list the keys to read in column", fmt.Errorf("the objects have more than %d keys", maxColumns))
+			} else if e == nil {
+				objects++
+				isSeen = append(isSeen, make([]bool, len(o.keys)-len(isSeen))...)
+				t.addObject(o, isSeen)
+			} else if line := bytes.TrimSpace(row.Raw); objects == 0 && (line[0] == '[' || len(line) == 1) {
+				return false, notJSONLines(text.Name, e)
+			} else if firstBroken == nil {
+				firstBroken = notJSONLines(text.Name, e)
+			}
+			if !t.take(len(row.Raw)) {
+				return false, nil
+			}
+		}
+		return false, ctx.Err()
+	})
+	if err == nil && objects == 0 {
+		return firstBroken
+	}
+	if at := slices.Index(isSeen, false); at >= 0 && o.folded != nil && source == t.sample[0] {
+		t.warn("column", "check its name", "the first rows of %s have no key %q; the column is NULL in such rows", source.Path(), o.keys[at])
+	}
+	return err
+}
+
+func notJSONLines(name string, e *plugins.RowError) error {
+	return filesource.Fatal(plugins.ReasonConfig, "read "+name, "JSON Lines has one object on each line; jq -c '.[]' makes that of a list", errors.New(e.Cause))
+}
+
+func (t *typeSample) addObject(o *objects, isSeen []bool) {
+	if o.folded == nil && len(o.keys) > len(t.columns) { // a key is new
+		t.found.Fields = slices.Clone(o.keys)
+		names := infer.Names(o.keys)
+		for i, name := range names {
+			if i < len(t.columns) {
+				t.columns[i].Name, t.specs[i].Name = name, name // a new key may have taken the name of a repeated one
+			} else {
+				t.addColumn(textfile.ColumnSpec{Name: name})
+			}
+		}
+	}
+	for i, spec := range t.specs {
+		place, ok := i, true
+		if o.folded != nil {
+			place, ok = o.places[spec.Name]
+		}
+		if !ok || o.values[place] == nil {
+			continue
+		}
+		if isSeen[place] = true; t.isAsked[i] {
+			text, origin, _ := textOf(o.values[place], &t.config.Spelling)
+			t.types.Add(i, text, origin)
+		}
+	}
+}

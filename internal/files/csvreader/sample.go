@@ -1,0 +1,291 @@
+package csvreader
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/format/infer"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Limits of what inference reads, unless the job has inferRows.
+const (
+	// headBytes decide about delimiter, titles and header.
+	headBytes = 1 << 20
+	// sampleBytes decide about encoding and types. Each sampled file gives at least headBytes/16 and leastRows.
+	sampleBytes = 32 << 20
+	leastRows   = 100
+	// maxColumns limits inferred columns. It is that of MySQL.
+	maxColumns = 4096
+)
+
+// sampler infers settings from a sample of the files, in this order: file type, encoding, delimiter, title
+// lines and header, types.
+type sampler struct {
+	*Reader
+	sample   []filesource.File
+	found    *inferred
+	columns  []plugins.Column
+	findings []plugins.Finding
+	rows     int
+	// hasSeparatorLine says that a line such as sep=; gives the delimiter.
+	hasSeparatorLine bool
+}
+
+func (s *sampler) infer(ctx context.Context) error {
+	files, err := s.files(ctx)
+	if err != nil {
+		return err
+	}
+	s.sample = slices.Collect(files.Sample())
+	if s.config.InferRows == 0 {
+		s.sample = slices.Collect(files.All())
+	}
+	if s.config.FileType == "" {
+		if s.found.FileType, err = commonType(files); err != nil {
+			return err
+		}
+	}
+	config, err := s.config.with(s.found)
+	if err != nil {
+		return err
+	}
+	steps := []func(context.Context, *Config) error{s.findEncoding, s.findShape, s.findTypes}
+	switch {
+	case config.typed != nil:
+		return nil
+	case config.FileType == jsonLines:
+		steps = steps[2:]
+	case config.FileType == workbook:
+		steps = steps[1:]
+	}
+	for _, step := range steps {
+		if err := step(ctx, config); err != nil {
+			return err
+		}
+		if config, err = s.config.with(s.found); err != nil {
+			return err
+		}
+	}
+	text := fmt.Sprintf("inferred from %d rows: the types", s.rows)
+	if settings := s.found.settings(); settings != "" {
+		text += ", and " + settings
+	}
+	s.findings = slices.Insert(s.findings, 0, plugins.Finding{Severity: plugins.Note, Key: "infer", Text: text})
+	return nil
+}
+
+func (s *sampler) warn(key, hint, format string, args ...any) {
+	s.findings = append(s.findings, plugins.Finding{Severity: plugins.Warn, Key: key, Hint: hint, Text: fmt.Sprintf(format, args...)})
+}
+
+// unclear turns an error of package infer into one that stops the job.
+func unclear(what string, err error) error {
+	if u, ok := errors.AsType[*infer.Unclear](err); ok {
+		return filesource.Fatal(plugins.ReasonConfig, "infer "+what, u.Hint, u)
+	}
+	return err
+}
+
+// commonType returns the type that the names of all files say.
+func commonType(files *filesource.FileList) (string, error) {
+	common, first := "csv", ""
+	for f := range files.All() {
+		if fileType := fileTypeOf(f.Name); first == "" {
+			common, first = fileType, f.Name
+		} else if fileType != common {
+			return "", unclear("the file type", &infer.Unclear{Why: fmt.Sprintf("%s and %s have different types", first, f.Name),
+				Hint: "select files of one type, with a path such as *.csv; or set fileType"})
+		}
+	}
+	return common, nil
+}
+
+// withText calls use with each text of a file, until it returns false. A zip archive has several.
+func (r *Reader) withText(ctx context.Context, c *Config, f filesource.File, use func(*textfile.Text) (bool, error)) (err error) {
+	raw, err := r.OpenFile(ctx, f)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(filesource.Classed("read "+f.Path(), err), raw.Close()) }()
+	o, err := r.layout(c, nil).Options(f.Piece())
+	if err != nil {
+		return err
+	}
+	text, err := textfile.Open(raw, o)
+	for more := true; err == nil; text, err = text.NextEntry() {
+		if more, err = use(text); !more || err != nil {
+			return err
+		}
+	}
+	if err == io.EOF {
+		return nil
+	}
+	return err
+}
+
+// readLines returns whole lines from the beginning of a text, of at most limit bytes.
+func readLines(text io.Reader, limit int64) ([]byte, error) {
+	head, err := io.ReadAll(io.LimitReader(text, limit))
+	if end := bytes.LastIndexAny(head, "\r\n"); int64(len(head)) == limit && end > 0 {
+		head = head[:end+1]
+	}
+	return head, err
+}
+
+// bytesPerFile is the share of sampleBytes that each file gives.
+func (s *sampler) bytesPerFile() int64 {
+	return int64(max(sampleBytes/max(1, len(s.sample)), headBytes/16))
+}
+
+// findEncoding looks at the lines that are not ASCII, in files without a byte order mark.
+func (s *sampler) findEncoding(ctx context.Context, c *Config) error {
+	if c.Encoding != "" {
+		return nil
+	}
+	var foreign []byte // from files that are not UTF-8
+	var inUTF8, inOther, marked string
+	for _, f := range s.sample {
+		left := s.bytesPerFile()
+		err := s.withText(ctx, c, f, func(text *textfile.Text) (bool, error) {
+			if text.Start() > 0 || !text.Charset.IsUTF8() {
+				marked = cmp.Or(marked, fmt.Sprintf("%s is in %s", text.Name, text.Charset))
+				return true, nil
+			}
+			lines, size, err := foreignLines(text, left)
+			switch left -= size; {
+			case len(lines) == 0:
+			case textfile.GuessEncoding(lines) == "UTF-8":
+				inUTF8 = text.Name
+			case len(foreign) < headBytes:
+				inOther, foreign = text.Name, append(foreign, lines...)
+			}
+			return left > 0, err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	switch s.found.Encoding = textfile.GuessEncoding(foreign); {
+	case inOther != "" && inUTF8 != "":
+		return unclear("the encoding", &infer.Unclear{Why: fmt.Sprintf("%s is in UTF-8, and %s is not", inUTF8, inOther),
+			Hint: "read them in two jobs, or save all in UTF-8"})
+	case s.found.Encoding == "":
+		return unclear("the encoding", &infer.Unclear{Why: inOther + " is not in UTF-8, and its bytes fit several other character sets",
+			Hint: "set encoding, such as Windows-1252, Windows-1250, GB18030, Big5 or Shift_JIS"})
+	case inOther != "":
+		s.warn("encoding", "set encoding if the file is in another one", "%s is not in UTF-8, and its bytes are typical of %s", inOther, s.found.Encoding)
+	case marked != "":
+		s.findings = append(s.findings, plugins.Finding{Severity: plugins.Note, Key: "encoding", Text: marked + ", as its first bytes say"})
+	}
+	return nil
+}
+
+// foreignLines returns some lines that are not ASCII, from the first limit bytes of a text, and the bytes that it has read.
+func foreignLines(text io.Reader, limit int64) (lines []byte, size int64, err error) {
+	var window []byte
+	for size < limit && len(lines) < headBytes/4 && err == nil {
+		window = slices.Grow(window, headBytes/16)
+		var n int
+		n, err = text.Read(window[len(window):cap(window)])
+		size, window = size+int64(n), window[:len(window)+n]
+		end := bytes.LastIndexAny(window, "\r\n,;\t") + 1
+		if err != nil {
+			end = len(window)
+		}
+		if textfile.HasNonASCII(window[:end]) {
+			for line := range bytes.Lines(window[:end]) {
+				if textfile.HasNonASCII(line) {
+					lines = append(append(lines, line...), '\n')
+				}
+			}
+		}
+		window = append(window[:0], window[end:]...)
+	}
+	if err == io.EOF {
+		err = nil
+	}
+	return lines, size, err
+}
+
+// findShape finds delimiter, title lines and header in the first file with rows. If that has no header, no
+// other file may have one.
+func (s *sampler) findShape(ctx context.Context, c *Config) error {
+	var header *bool
+	if c.Has("header") || c.Header {
+		header = &c.Header
+	}
+	first := ""
+	for _, f := range s.sample {
+		lines, err := s.headOf(ctx, c, f, first == "")
+		if err != nil {
+			return err
+		}
+		shape, err := infer.FindShape(lines, header, !c.Has("skipLines"))
+		switch {
+		case first != "" && shape.HasHeader && !shape.IsAssumed:
+			return unclear("the header", &infer.Unclear{Why: fmt.Sprintf("%s has a header, and %s has none", f.Path(), first), Hint: "read them in two jobs"})
+		case first != "" || err == nil && shape.Width == 0:
+			continue
+		case err != nil:
+			return unclear("the header of "+f.Path(), err)
+		}
+		first, s.found.SkipLines, s.found.Width = f.Path(), shape.TitleLines, shape.Width
+		if header == nil {
+			s.found.Header = &shape.HasHeader
+		}
+		if shape.IsAssumed {
+			s.warn("header", "set header to false if it is a row, or to true", "the first row of %s is taken for the header, but all columns are text", first)
+		}
+		if shape.HasHeader && c.FileType != workbook {
+			s.found.Width, s.found.Surplus = 0, shape.Width-len(shape.First)
+			if s.found.Surplus < 0 && slices.ContainsFunc(shape.First[shape.Width:], func(name string) bool { return name != "" }) {
+				s.found.Surplus = 0 // the short rows are dirty
+			}
+		}
+		if shape.HasHeader || header != nil {
+			break
+		}
+	}
+	return nil
+}
+
+// headOf returns the first rows of a file, after the lines that the job skips.
+func (s *sampler) headOf(ctx context.Context, c *Config, f filesource.File, isFirst bool) (lines []infer.Line, err error) {
+	if c.FileType == workbook {
+		return s.headOfSheet(ctx, c, f)
+	}
+	err = s.withText(ctx, c, f, func(text *textfile.Text) (bool, error) {
+		format := c.format()
+		separator, err := text.Separator()
+		if err != nil {
+			return false, err
+		}
+		head, err := readLines(text, headBytes)
+		if err != nil {
+			return false, err
+		}
+		titles := textfile.NewDecoder(bytes.NewReader(head), format, 0, len(head)+1)
+		if err := titles.SkipTitles(c.SkipLines); err != nil {
+			return false, err
+		}
+		head = head[titles.Offset():]
+		if separator == "" && isFirst && !c.Has("fieldDelimiter") && c.FieldDelimiter == "," {
+			if s.found.FieldDelimiter, err = infer.Delimiter(head, format); err != nil {
+				return false, unclear("the delimiter of "+text.Name, err)
+			}
+		}
+		s.hasSeparatorLine = s.hasSeparatorLine || separator != "" && separator != ","
+		format.Delimiter = cmp.Or(separator, s.found.FieldDelimiter, format.Delimiter)
+		lines = infer.Lines(head, format)
+		return len(lines) == 0, nil
+	})
+	return lines, err
+}

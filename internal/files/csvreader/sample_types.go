@@ -1,0 +1,205 @@
+package csvreader
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/format/infer"
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// typeSample collects the values of the sampled rows.
+type typeSample struct {
+	*sampler
+	config *Config
+	types  *infer.Types
+	// isAsked says for each column that its values are looked at. specs are what the job says about it.
+	isAsked []bool
+	specs   []textfile.ColumnSpec
+	// rowsLeft and bytesLeft are what the open file may still give.
+	rowsLeft, bytesLeft int64
+}
+
+// findTypes finds the columns, their types, and the spelling of numbers and dates.
+func (s *sampler) findTypes(ctx context.Context, c *Config) error {
+	t := &typeSample{sampler: s, config: c, types: infer.NewTypes(c.Spelling)}
+	if !c.everything() {
+		for _, spec := range c.Column {
+			t.addColumn(spec)
+		}
+	}
+	read := t.readText
+	switch c.FileType {
+	case jsonLines:
+		read = t.readJSON
+	case workbook:
+		read = t.readSheet
+	}
+	for _, f := range s.sample {
+		t.rowsLeft, t.bytesLeft = int64(max(c.InferRows/len(s.sample), min(c.InferRows, leastRows))), s.bytesPerFile()
+		if c.Has("inferRows") {
+			t.bytesLeft = math.MaxInt64
+		}
+		if c.InferRows == 0 {
+			t.rowsLeft = math.MaxInt64
+		}
+		if err := read(ctx, f); err != nil {
+			return err
+		}
+	}
+	if len(t.columns) == 0 {
+		return filesource.Fatal(plugins.ReasonSchema, "describe columns", "list the columns in column", fmt.Errorf("%w, and the job lists no columns", plugins.ErrNoRows))
+	}
+	return t.decide()
+}
+
+// addColumn adds a column of text. If the job has no type for it, decide gives it one.
+func (t *typeSample) addColumn(spec textfile.ColumnSpec) {
+	column, _ := describe(textfile.ColumnSpec{Name: spec.Name, Value: spec.Value}, len(t.columns)) // it has no type that could be wrong
+	spec.Type = cmp.Or(spec.Type, t.config.ColumnTypes[column.Name])
+	typed, _ := plugins.ParseType(spec.Type)
+	hasSpelling := textfile.IsDated(typed.Kind) || typed.Kind == plugins.KindDecimal || typed.Kind == plugins.KindInt64 || typed.Kind == plugins.KindFloat64
+	t.isAsked = append(t.isAsked, spec.Value == nil && spec.Part() == "" && spec.Format == "" && (spec.Type == "" || hasSpelling))
+	t.columns, t.specs = append(t.columns, column), append(t.specs, spec)
+	t.types.AddColumn(column.Name)
+}
+
+// begin finds the columns in a file. Without a list, the first file gives them.
+func (t *typeSample) begin(f *file) (*layout, error) {
+	if len(t.columns) == 0 {
+		if f.width > maxColumns {
+			return nil, filesource.Fatal(plugins.ReasonSchema, "infer the types of "+f.path, "check fieldDelimiter", fmt.Errorf("the file has more than %d columns", maxColumns))
+		}
+		t.found.Fields = make([]string, f.width)
+		copy(t.found.Fields, f.header)
+		for i, name := range infer.Names(t.found.Fields) {
+			t.found.Places = append(t.found.Places, i)
+			t.addColumn(textfile.ColumnSpec{Name: name})
+		}
+	}
+	l := t.layout(t.config, t.columns)
+	return l, l.bind(f)
+}
+
+// take counts a row, and reports whether the open file may give more.
+func (t *typeSample) take(size int) bool {
+	t.rows, t.rowsLeft, t.bytesLeft = t.rows+1, t.rowsLeft-1, t.bytesLeft-int64(size)
+	return t.rowsLeft > 0 && t.bytesLeft > 0
+}
+
+// add adds the values of a row. origins may be nil. isRemark says that the row lacks a value, and has a
+// word in a column of numbers or dates.
+func (t *typeSample) add(l *layout, fields [][]byte, origins []infer.Origin) (isRemark bool) {
+	hasGap := slices.ContainsFunc(l.fields, func(f field) bool { return f.index >= 0 && f.index < len(fields) && len(fields[f.index]) == 0 })
+	for i, f := range l.fields {
+		if !t.isAsked[i] || f.index >= len(fields) {
+			continue
+		}
+		origin := infer.Untyped
+		if origins != nil {
+			origin = origins[f.index]
+		}
+		isRemark = isRemark || hasGap && t.types.Breaks(i, fields[f.index])
+		t.types.Add(i, fields[f.index], origin)
+	}
+	return isRemark
+}
+
+func (t *typeSample) readText(ctx context.Context, source filesource.File) error {
+	return t.withText(ctx, t.config, source, func(text *textfile.Text) (bool, error) {
+		f, err := t.layout(t.config, nil).start(text, source.Path())
+		if err != nil || f.isEmpty || f.width == 0 && t.config.everything() {
+			return true, err
+		}
+		l, err := t.begin(f)
+		for isRemark := false; err == nil; {
+			var row textfile.Row
+			row, err = f.rows.Next()
+			switch _, isBroken := errors.AsType[*textfile.LineError](err); {
+			case isBroken:
+				err = nil
+			case err == io.EOF && isRemark && !t.config.Has("skipLastLines"):
+				return false, textfile.TotalError(text.Name)
+			case err != nil:
+				continue
+			case isEmpty(row.Fields):
+				continue
+			case l.width == 0 || len(row.Fields) == l.width:
+				isRemark = t.add(l, row.Fields, nil)
+			}
+			if !t.take(len(row.Raw)) {
+				return false, nil
+			}
+			err = ctx.Err()
+		}
+		if err == io.EOF {
+			return true, nil
+		}
+		return false, err
+	})
+}
+
+// isEmpty reports whether all fields of a row are blank.
+func isEmpty(fields [][]byte) bool {
+	return !slices.ContainsFunc(fields, func(field []byte) bool { return len(bytes.TrimSpace(field)) > 0 })
+}
+
+// decide gives the columns their types. It drops those that have neither a name nor a value.
+func (t *typeSample) decide() error {
+	c := t.config
+	result, err := t.types.Decide(c.FileType == jsonLines || c.FileType == workbook || c.format().Delimiter == "," && !t.hasSeparatorLine)
+	if err != nil {
+		return unclear("the types", err)
+	}
+	for _, note := range result.Notes {
+		t.warn("infer", note.Hint, "%s", note.Why)
+	}
+	if c.DecimalSeparator == "" {
+		t.found.DecimalSeparator = result.Spelling.DecimalSeparator
+	}
+	if c.ThousandsSeparator == "" {
+		t.found.ThousandsSeparator = result.Spelling.ThousandsSeparator
+	}
+	if c.DateOrder == "" {
+		t.found.DateOrder = result.Spelling.DateOrder
+	}
+	all, fields, unknown := t.columns, t.found.Fields, maps.Clone(c.ColumnTypes)
+	t.columns, t.found.Fields, t.found.Places = nil, nil, nil
+	for i, spec := range t.specs {
+		delete(unknown, all[i].Name)
+		if c.everything() {
+			if c.Header && fields[i] == "" && t.types.IsEmpty(i) && spec.Type == "" {
+				continue
+			}
+			t.found.Fields, t.found.Places = append(t.found.Fields, fields[i]), append(t.found.Places, i)
+		}
+		dialect := t.setup.Dialect
+		if spec.Type == "" && t.isAsked[i] {
+			spec.Type, dialect = result.Types[i], plugins.DialectNative // no tool's rules may round a value
+			t.found.Guarded = append(t.found.Guarded, len(t.columns))
+		}
+		column, err := describe(spec, i)
+		if err != nil {
+			return filesource.Fatal(plugins.ReasonConfig, "describe columns", "", err)
+		}
+		t.columns = append(t.columns, textfile.Typed(column, dialect))
+	}
+	if len(unknown) > 0 {
+		names := make([]string, len(t.columns))
+		for i, column := range t.columns {
+			names[i] = column.Name
+		}
+		return filesource.Fatal(plugins.ReasonConfig, "describe columns", "",
+			fmt.Errorf("columnTypes has %q, which is none of the columns (%s)", slices.Min(slices.Collect(maps.Keys(unknown))), newHeader(names)))
+	}
+	return nil
+}

@@ -1,0 +1,115 @@
+package infer
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+)
+
+// HeadRows is the number of rows that decide about delimiter, titles and header.
+const HeadRows = 200
+
+// Line is one of the first rows of a table.
+type Line struct {
+	// Cells have no blanks around them. A broken row has none.
+	Cells []string
+	// End is the number of the row's last line in the file, from 1.
+	End int
+}
+
+// Lines cuts the beginning of a text into at most HeadRows rows.
+func Lines(head []byte, format textfile.Format) []Line {
+	var lines []Line
+	rows := textfile.NewDecoder(bytes.NewReader(head), format, 0, len(head)+1)
+	for end := 0; len(lines) < HeadRows; {
+		start := rows.Offset()
+		row, err := rows.Next()
+		if _, isBroken := errors.AsType[*textfile.LineError](err); err != nil && !isBroken {
+			break
+		}
+		text := head[start:rows.Offset()]
+		if feeds := bytes.Count(text, []byte("\n")); bytes.HasSuffix(text, []byte("\r")) {
+			end += bytes.Count(text, []byte("\r"))
+		} else {
+			end += max(feeds, 1)
+		}
+		lines = append(lines, LineOf(row.Fields, end))
+	}
+	return lines
+}
+
+// LineOf returns the Line of a row.
+func LineOf(fields [][]byte, end int) Line {
+	line := Line{End: end}
+	for _, field := range fields {
+		line.Cells = append(line.Cells, string(bytes.TrimSpace(field)))
+	}
+	return line
+}
+
+// filled counts the cells that are not empty.
+func (l Line) filled() (n int) {
+	for _, cell := range l.Cells {
+		if cell != "" {
+			n++
+		}
+	}
+	return n
+}
+
+func (l Line) isBlank() bool { return len(l.Cells) > 0 && l.filled() == 0 }
+
+// usualWidth returns the most frequent number of cells that is at least least, and how many rows have it.
+func usualWidth(lines []Line, least int) (width, rows int) {
+	counts := map[int]int{}
+	for _, line := range lines {
+		if n := len(line.Cells); n >= least && !line.isBlank() {
+			if counts[n]++; counts[n] >= rows {
+				width, rows = n, counts[n]
+			}
+		}
+	}
+	return width, rows
+}
+
+// Delimiter returns the delimiter that gives the most rows of head the same number of fields. It returns
+// the comma for a single column.
+func Delimiter(head []byte, format textfile.Format) (string, error) {
+	var best []string
+	most := 0
+	for _, delimiter := range []string{"\x01", "\t", ";", "|", ","} {
+		if format.Delimiter = delimiter; !bytes.Contains(head, []byte(delimiter)) || format.Validate() != nil {
+			continue
+		}
+		lines := slices.DeleteFunc(Lines(head, format), Line.isBlank)
+		width, rows := usualWidth(lines, 2)
+		first := slices.IndexFunc(lines, func(l Line) bool { return len(l.Cells) == width })
+		isTable := rows > 0 && (first == 0 || rows > 1) && 2*rows >= len(lines)-first
+		if isTable && rows > most {
+			best, most = nil, rows
+		}
+		if isTable && rows == most {
+			best = append(best, delimiter)
+		}
+	}
+	switch {
+	case len(best) == 0:
+		return ",", nil
+	case len(best) == 1, best[0] < " ", len(best) == 2 && best[1] == "," && commasAreInValues(head):
+		return best[0], nil
+	}
+	return "", &Unclear{fmt.Sprintf("both %q and %q may be the delimiter", best[0], best[1]), "set fieldDelimiter"}
+}
+
+// commasAreInValues reports whether each comma is between digits or before a space.
+func commasAreInValues(text []byte) bool {
+	for i, c := range text {
+		if c == ',' && (i == 0 || i+1 == len(text) || text[i+1] != ' ' && (text[i-1]-'0' > 9 || text[i+1]-'0' > 9)) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,130 @@
+package infer
+
+import (
+	"bytes"
+	"fmt"
+	"strconv"
+
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+)
+
+// notation is one way to write numbers. The thousands separator is optional in each value.
+type notation struct {
+	decimal   byte
+	thousands string
+}
+
+var notations = [...]notation{{'.', ","}, {'.', " "}, {'.', "'"}, {',', "."}, {',', " "}, {',', "'"}}
+
+// numbers describes the values of a column, if they are read in one notation.
+type numbers struct {
+	isOut                            bool // a value is no number
+	count                            int
+	hasPoint, hasExponent, isGrouped bool
+	// whole and scale are the most digits before and after the point. mixesScales says that some values have fewer.
+	whole, scale int
+	mixesScales  bool
+	// exceedsInt and exceedsDouble say that a value does not fit the type.
+	exceedsInt, exceedsDouble bool
+}
+
+// maxNumberBytes is longer than any number that has a type.
+const maxNumberBytes = 80
+
+// add adds a result of textfile.AppendNumber.
+func (n *numbers) add(text []byte) {
+	if n.isOut = n.isOut || isCode(text); n.isOut {
+		return
+	}
+	digits := bytes.TrimPrefix(text, []byte("-"))
+	whole, scale := textfile.CountDigits(digits), 0
+	rest := digits[whole:]
+	if len(rest) > 0 && rest[0] == '.' {
+		scale = textfile.CountDigits(rest[1:])
+		n.hasPoint, rest = true, rest[1+scale:]
+	}
+	if len(rest) > 0 {
+		exponent, _ := strconv.ParseInt(string(rest[1:]), 10, 16) // beyond the range it is the nearest number
+		n.hasExponent, whole, scale = true, whole+int(exponent), max(0, scale-int(exponent))
+	}
+	if whole > 18 && !n.exceedsInt {
+		_, err := strconv.ParseInt(string(text), 10, 64)
+		n.exceedsInt = err != nil
+	}
+	isLongID := len(digits) == whole && whole > exactDigits
+	n.exceedsDouble = n.exceedsDouble || isLongID || !fitsDouble(text)
+	n.mixesScales = n.mixesScales || n.count > 0 && scale != n.scale
+	n.count, n.whole, n.scale = n.count+1, max(n.whole, whole), max(n.scale, scale)
+}
+
+// isCode reports whether a number would lose something as a number: 007, +49301234 and 12E3.
+func isCode(text []byte) bool {
+	digits := bytes.TrimPrefix(text, []byte("-"))
+	n := textfile.CountDigits(digits)
+	return n > 1 && digits[0] == '0' || len(text) > 0 && text[0] == '+' || n+1 < len(digits) && digits[n] == 'E' && digits[n+1]-'0' <= 9
+}
+
+// exactDigits is the number of digits that every double keeps.
+const exactDigits = 15
+
+// fitsDouble reports whether the nearest double has all digits of a number.
+func fitsDouble(text []byte) bool {
+	mantissa := text
+	if at := bytes.IndexAny(text, "eE"); at >= 0 {
+		mantissa = text[:at]
+	} else if len(text) <= exactDigits {
+		return true
+	}
+	var room, again [maxNumberBytes]byte
+	digits := significant(room[:0], mantissa)
+	x, err := strconv.ParseFloat(string(text), 64)
+	if err != nil || len(digits) == 0 {
+		return err == nil
+	}
+	for _, precision := range [...]int{-1, len(digits) - 1} {
+		printed, _, _ := bytes.Cut(strconv.AppendFloat(again[:0], x, 'e', precision, 64), []byte("e"))
+		if bytes.Equal(significant(printed[:0], printed), digits) {
+			return true
+		}
+	}
+	return false
+}
+
+// significant appends the digits of a number, without zeros at either end.
+func significant(dst, number []byte) []byte {
+	for _, c := range number {
+		if c-'0' <= 9 {
+			dst = append(dst, c)
+		}
+	}
+	return bytes.Trim(dst, "0")
+}
+
+// Limits of inferred decimals. All targets have such a type.
+const (
+	precision = 38
+	maxScale  = 30
+	// spareScale is the room for later values with more digits after the point.
+	spareScale = 4
+	// amountScale and amountWhole are the most digits that an amount has. Longer numbers are measured or computed.
+	amountScale, amountWhole = 12, 20
+)
+
+// typeName returns the type that holds the numbers, and later ones like them.
+func (n *numbers) typeName() string {
+	isFixed := !n.mixesScales && !n.hasExponent && n.scale >= 2
+	isAmount := n.scale <= amountScale && n.whole <= amountWhole || isFixed && n.count > 1
+	switch {
+	case !n.hasPoint && !n.hasExponent && n.exceedsInt:
+		return stringType
+	case !n.hasPoint && !n.hasExponent:
+		return "bigint"
+	case !isAmount && !n.exceedsDouble:
+		return "double"
+	case n.scale > maxScale || n.whole+n.scale > precision:
+		return stringType
+	case isFixed:
+		return fmt.Sprintf("decimal(%d,%d)", precision, n.scale)
+	}
+	return fmt.Sprintf("decimal(%d,%d)", precision, min(n.scale+spareScale, maxScale, precision-n.whole))
+}

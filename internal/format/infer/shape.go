@@ -1,0 +1,218 @@
+package infer
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// Shape says where the rows of a table begin.
+type Shape struct {
+	// TitleLines are above the header. Empty lines may follow them.
+	TitleLines int
+	HasHeader  bool
+	// IsAssumed says that the first row only looks like names: no column of numbers or dates confirms it.
+	IsAssumed bool
+	// First is the header, or else the first row. Width is the usual number of fields of a row.
+	First []string
+	Width int
+}
+
+// FindShape finds the header and, if mayHaveTitles, the lines above it. header is the job's setting, or nil.
+// Without rows, Width is 0.
+func FindShape(all []Line, header *bool, mayHaveTitles bool) (Shape, error) {
+	lines := slices.DeleteFunc(slices.Clone(all), Line.isBlank)
+	if len(lines) == 0 {
+		return Shape{}, nil
+	}
+	var s Shape
+	if mayHaveTitles && (header == nil || *header) {
+		titles, err := countTitles(lines)
+		if err != nil {
+			return s, err
+		}
+		if titles > 0 {
+			s.TitleLines, lines = lines[titles-1].End, lines[titles:]
+		}
+	}
+	s.First = lines[0].Cells
+	if s.Width, _ = usualWidth(lines[1:], min(2, len(s.First))); s.Width == 0 {
+		s.Width = len(s.First)
+	}
+	if s.Width == 0 {
+		return s, &Unclear{"no line can be read as a row", "check fieldDelimiter, quote and escapeChar"}
+	}
+	if header != nil {
+		s.HasHeader = *header
+		return s, nil
+	}
+	switch roleOf(lines) {
+	case namesRole:
+		s.HasHeader = true
+	case likelyNamesRole:
+		s.HasHeader, s.IsAssumed = true, true
+	case unclearRole:
+		return s, &Unclear{"the first row may be a header or data", "set header to true or false"}
+	}
+	return s, nil
+}
+
+// countTitles returns the number of rows above the header. They have few cells. A row is never taken for a
+// title unless a header follows it.
+func countTitles(lines []Line) (int, error) {
+	width, _ := usualWidth(lines, 2)
+	fullest := 0
+	for _, line := range lines {
+		if len(line.Cells) == width {
+			fullest = max(fullest, line.filled())
+		}
+	}
+	if rows := slices.IndexFunc(lines, func(l Line) bool { return len(l.Cells) == width }); width == 0 || rows == len(lines)-1 && rows > 0 && roleOf(lines[rows:]) != likelyNamesRole {
+		return 0, nil
+	}
+	if _, single := usualWidth(lines, 1); 2*countWidth(lines, width) < single {
+		return 0, nil // a single column, in which some values have the delimiter
+	}
+	first := 0
+	for first < len(lines)-1 && isSparse(lines[first:], width, fullest) {
+		first++
+	}
+	if first == 0 {
+		return 0, nil
+	}
+	isRagged := slices.ContainsFunc(lines[:first], func(l Line) bool { return len(l.Cells) != width })
+	isApart := lines[first].End > lines[first-1].End+1
+	switch role := roleOf(lines[first:]); {
+	case role == namesRole, role == likelyNamesRole && (isApart || isRagged && width > 2):
+		return first, nil
+	case role == dataRole && !isRagged && !isApart:
+		return 0, nil
+	}
+	return 0, &Unclear{fmt.Sprintf("the lines up to line %d have fewer values than the rest, and no clear header follows them", lines[first-1].End),
+		"set skipLines to the number of title lines, or to 0; for a single column set fieldDelimiter"}
+}
+
+func countWidth(lines []Line, width int) (n int) {
+	for _, line := range lines {
+		if len(line.Cells) == width {
+			n++
+		}
+	}
+	return n
+}
+
+// isSparse reports whether the first line has too few values for a header.
+func isSparse(lines []Line, width, fullest int) bool {
+	switch filled := lines[0].filled(); {
+	case filled >= fullest:
+		return false
+	case 2*filled <= fullest, len(lines[0].Cells) < width && filled <= 2:
+		return true
+	default: // "Created:;2024-03-01;", or the names of groups of columns
+		return roleOf(lines[1:]) == namesRole && lines[1].filled() > filled
+	}
+}
+
+// role is what a row is to the rows below it.
+type role int
+
+const (
+	dataRole role = iota
+	namesRole
+	likelyNamesRole
+	unclearRole
+)
+
+// roleOf compares the first line with the others.
+func roleOf(lines []Line) role {
+	var overValues, values, periods int
+	first := lines[0].Cells
+	for i, cell := range first {
+		switch {
+		case cell == "" || isNullWord(cell):
+		case looksTyped(cell):
+			if values++; i > 0 && isNextPeriod(first[i-1], cell) || i+1 < len(first) && isNextPeriod(cell, first[i+1]) {
+				periods++
+			}
+		case isMostlyTyped(lines[1:], i):
+			overValues++
+		}
+	}
+	switch {
+	case overValues > 0 && values == periods, overValues > values:
+		return namesRole
+	case overValues > 0, values > 0 && values == periods:
+		return unclearRole
+	case values > 0:
+		return dataRole
+	}
+	for i, cell := range first {
+		recurs := slices.ContainsFunc(lines[1:], func(l Line) bool { return i < len(l.Cells) && l.Cells[i] == cell })
+		if cell != "" && recurs || strings.Contains(cell, "@") || strings.Contains(cell, "://") {
+			return unclearRole
+		}
+	}
+	return likelyNamesRole
+}
+
+// isNextPeriod reports whether two cells may name columns of years, months or days.
+func isNextPeriod(a, b string) bool {
+	if len(a) != len(b) || len(a) < 4 || a == b {
+		return false
+	}
+	year, err := strconv.Atoi(a[:4])
+	if err != nil || year < 1900 || year > 2100 {
+		return false
+	}
+	return b == strconv.Itoa(year+1) || b == strconv.Itoa(year-1) || len(a) == len("2024-03") && a[4] == '-' && b[4] == '-'
+}
+
+func isMostlyTyped(lines []Line, column int) bool {
+	balance := 0
+	for _, line := range lines {
+		switch {
+		case column >= len(line.Cells) || line.Cells[column] == "" || isNullWord(line.Cells[column]):
+		case looksTyped(line.Cells[column]):
+			balance++
+		default:
+			balance--
+		}
+	}
+	return balance > 0
+}
+
+// looksTyped reports whether a cell is a number, a date or a boolean in any spelling, or a code of digits.
+func looksTyped(cell string) bool {
+	var digits, letters int
+	for i, r := range cell {
+		switch {
+		case r >= '0' && r <= '9':
+			digits++
+		case !unicode.IsLetter(r):
+		case i == 0:
+			return isBool(cell)
+		default:
+			letters++
+		}
+	}
+	return digits > letters && letters <= 3
+}
+
+func isBool(text string) bool {
+	switch text {
+	case "true", "True", "TRUE", "false", "False", "FALSE":
+		return true
+	}
+	return false
+}
+
+// isNullWord reports whether people write the text for a missing value.
+func isNullWord(text string) bool {
+	switch text {
+	case "NULL", "null", "Null", "(null)", `\N`, "N/A", "n/a", "#N/A", "NA", "n.a.", "None", "NaN", "nan", "-", "--", "?":
+		return true
+	}
+	return false
+}

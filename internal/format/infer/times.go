@@ -1,0 +1,87 @@
+package infer
+
+import (
+	"bytes"
+
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var orders = [...]string{textfile.DayFirst, textfile.MonthFirst}
+
+// times describes the values of a column as dates or times.
+type times struct {
+	// isOut says for each of orders that a value is no date in it.
+	isOut [len(orders)]bool
+	// endsWithYear says that the order matters.
+	endsWithYear                   bool
+	hasClock, hasZone, hasWallTime bool
+	isNoTimeOfDay                  bool
+}
+
+// timeParser tests texts with the converters that will read them.
+type timeParser struct {
+	instant, clock *plugins.Converter
+	value          plugins.Vector
+	refused        plugins.Refusals
+	text           []byte
+}
+
+func newTimeParser() *timeParser {
+	converter := func(kind plugins.Kind) *plugins.Converter {
+		c, _ := plugins.NewConverter(plugins.Column{Kind: plugins.KindString}, plugins.Column{Kind: kind, Scale: plugins.AnyScale}, nil) // texts become any kind
+		return c
+	}
+	return &timeParser{instant: converter(plugins.KindTimestamp), clock: converter(plugins.KindTime)}
+}
+
+func (p *timeParser) takes(c *plugins.Converter, text []byte) bool {
+	p.value.Reset(plugins.KindString)
+	p.value.AppendBytes(text)
+	p.refused.Reset(1)
+	c.Convert(&p.value, &p.refused)
+	return p.refused.Len() == 0
+}
+
+func (t *times) add(p *timeParser, text []byte) {
+	const dayMicros = 24 * 3600 * 1e6
+	if !t.isNoTimeOfDay {
+		t.isNoTimeOfDay = bytes.Count(text, []byte(":")) != 2 || text[0] == '-' || !p.takes(p.clock, text) || p.value.Ints[0] >= dayMicros
+	}
+	if t.isOut[0] && t.isOut[1] {
+		return
+	}
+	if textfile.CountDigits(text) == 4 {
+		if bytes.HasPrefix(text, []byte("0000")) || !p.takes(p.instant, text) {
+			t.isOut = [...]bool{true, true}
+		}
+	} else {
+		t.endsWithYear = true
+		for i, order := range orders {
+			var ok bool
+			p.text, ok = textfile.AppendYearFirst(p.text[:0], text, order)
+			t.isOut[i] = t.isOut[i] || !ok || !p.takes(p.instant, p.text)
+		}
+	}
+	isZoned := hasZone(text)
+	t.hasClock, t.hasZone, t.hasWallTime = t.hasClock || bytes.IndexByte(text, ':') >= 0, t.hasZone || isZoned, t.hasWallTime || !isZoned
+}
+
+// hasZone reports whether a date and time ends with Z or an offset.
+func hasZone(text []byte) bool {
+	_, clock, _ := bytes.Cut(text, []byte(":"))
+	return bytes.ContainsAny(clock, "Zz+-")
+}
+
+// typeName returns the type of dates. Instants and wall-clock times do not mix.
+func (t *times) typeName() string {
+	switch {
+	case t.hasZone && t.hasWallTime:
+		return stringType
+	case t.hasZone:
+		return "timestamp(6)"
+	case t.hasClock:
+		return "datetime(6)"
+	}
+	return "date"
+}

@@ -1,0 +1,248 @@
+package infer
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/format/textfile"
+)
+
+const stringType = "string"
+
+// Origin is what a file says about the type of a value.
+type Origin uint8
+
+// The origins.
+const (
+	// Untyped is a field of a text file, or any value that is not text.
+	Untyped Origin = iota
+	// Text is a string of JSON or a text cell. It may be a date. It is a number only if the job has a decimalSeparator.
+	Text
+	// Nested is an object or a list of JSON.
+	Nested
+)
+
+// Types finds the types of columns from their values.
+type Types struct {
+	// given has the job's settings.
+	given   textfile.Spelling
+	columns []column
+	parser  *timeParser
+	number  []byte
+}
+
+// column keeps what all of its values may be.
+type column struct {
+	name               string
+	count              int
+	isNoBool, isNested bool
+	// nullWord is a text such as N/A. It is not counted.
+	nullWord string
+	numbers  [len(notations)]numbers
+	times    times
+}
+
+// NewTypes returns Types without columns, for a job with these settings.
+func NewTypes(given textfile.Spelling) *Types { return &Types{given: given, parser: newTimeParser()} }
+
+// AddColumn adds a column. Its name is for messages.
+func (t *Types) AddColumn(name string) { t.columns = append(t.columns, column{name: name}) }
+
+// Add adds a value of a column; nil is NULL.
+func (t *Types) Add(place int, text []byte, origin Origin) {
+	c := &t.columns[place]
+	switch text = bytes.Trim(text, " \t"); {
+	case len(text) == 0 && origin != Text || t.given.IsNull(text):
+		return
+	case len(text) <= len("(null)") && isNullWord(string(text)):
+		c.nullWord = string(text)
+		return
+	}
+	c.count++
+	c.isNested = c.isNested || origin == Nested
+	c.isNoBool = c.isNoBool || origin != Untyped || len(text) > len("false") || !isBool(string(text))
+	if len(text) == 0 || len(text) > maxNumberBytes {
+		text = []byte("text")
+	}
+	c.times.add(t.parser, text)
+	isText := origin == Text && t.given.DecimalSeparator == ""
+	for i, notation := range notations {
+		n := &c.numbers[i]
+		if n.isOut = n.isOut || isText; n.isOut {
+			continue
+		}
+		var isGrouped, ok bool
+		t.number, isGrouped, ok = textfile.AppendNumber(t.number[:0], text, notation.decimal, notation.thousands)
+		n.isOut, n.isGrouped = !ok, n.isGrouped || isGrouped
+		n.add(t.number)
+	}
+}
+
+// IsEmpty reports whether a column has no values.
+func (t *Types) IsEmpty(place int) bool {
+	return t.columns[place].count == 0 && t.columns[place].nullWord == ""
+}
+
+// Breaks reports whether a value is the first word in a column of numbers or dates.
+func (t *Types) Breaks(place int, text []byte) bool {
+	c, cell := &t.columns[place], string(bytes.TrimSpace(text))
+	isTyped := c.count > 1 && (c.isDate() || c.fits('.') || c.fits(','))
+	return isTyped && cell != "" && !looksTyped(cell) && !isNullWord(cell) && !t.given.IsNull(text)
+}
+
+func (c *column) isDate() bool { return !c.times.isOut[0] || !c.times.isOut[1] }
+
+// fits reports whether all values are numbers with the decimal separator.
+func (c *column) fits(decimal byte) bool { return c.reading(decimal) >= 0 }
+
+// reading returns the first notation with the decimal separator that all values have, or -1.
+func (c *column) reading(decimal byte) int {
+	for i, notation := range notations {
+		if notation.decimal == decimal && !c.numbers[i].isOut {
+			return i
+		}
+	}
+	return -1
+}
+
+// decides reports whether the values of the column say something about the spelling.
+func (c *column) decides() bool { return c.count > 0 && c.nullWord == "" && !c.isNested }
+
+// Result is what the values say.
+type Result struct {
+	// Types has the name of each column's type, as plugins.ParseType takes it.
+	Types []string
+	// Spelling has the job's settings, and those that the values need.
+	Spelling textfile.Spelling
+	// Notes say which setting would give a column of text another type.
+	Notes []Unclear
+}
+
+// Decide returns the types. pointIsUsual says that 1.234 is a fraction unless other values speak against it.
+func (t *Types) Decide(pointIsUsual bool) (Result, error) {
+	r := Result{Spelling: t.given}
+	if err := t.findSeparators(&r.Spelling); err != nil {
+		return r, err
+	}
+	if err := t.findDateOrder(&r.Spelling); err != nil {
+		return r, err
+	}
+	for i := range t.columns {
+		c := &t.columns[i]
+		name, unclear := c.typeName(r.Spelling, t.given.DateOrder != "", pointIsUsual)
+		switch {
+		case c.nullWord != "" && c.count > 0 && name != "json" && (name != stringType || unclear != nil):
+			name, unclear = stringType, &Unclear{fmt.Sprintf("column %q is text, because it has %s among its values", c.name, c.nullWord),
+				fmt.Sprintf("if that means NULL, set nullValues to [%q]", c.nullWord)}
+		case name == "":
+			return r, unclear
+		}
+		if r.Types = append(r.Types, name); unclear != nil {
+			r.Notes = append(r.Notes, *unclear)
+		}
+	}
+	if t.given.DecimalSeparator == "" && r.Spelling.DecimalSeparator == "." && r.Spelling.ThousandsSeparator == "" {
+		r.Spelling.DecimalSeparator = "" // the default is faster
+	}
+	return r, nil
+}
+
+// findSeparators takes the separators from values with one meaning, such as 12,5 and 1.234,50.
+func (t *Types) findSeparators(s *textfile.Spelling) error {
+	prover := ""
+	for i := range t.columns {
+		c := &t.columns[i]
+		point, comma := c.reading('.'), c.reading(',')
+		at := max(point, comma)
+		if !c.decides() || at < 0 || min(point, comma) >= 0 || !c.numbers[at].hasPoint {
+			continue
+		}
+		switch decimal := string(notations[at].decimal); {
+		case s.DecimalSeparator == "":
+			s.DecimalSeparator, prover = decimal, c.name
+		case s.DecimalSeparator == decimal:
+		case prover == "":
+			continue
+		default:
+			return &Unclear{fmt.Sprintf("the columns %q and %q have different decimal separators", prover, c.name),
+				"set decimalSeparator; the other column is then text"}
+		}
+		if c.numbers[at].isGrouped && s.ThousandsSeparator == "" {
+			s.ThousandsSeparator = notations[at].thousands
+		}
+	}
+	return nil
+}
+
+// findDateOrder takes the order from days after the 12th.
+func (t *Types) findDateOrder(s *textfile.Spelling) error {
+	prover := ""
+	for i := range t.columns {
+		c := &t.columns[i]
+		if t.given.DateOrder != "" || !c.decides() || c.times.isOut[0] == c.times.isOut[1] {
+			continue
+		}
+		order := orders[slices.Index(c.times.isOut[:], false)]
+		if prover != "" && order != s.DateOrder {
+			return &Unclear{fmt.Sprintf("the columns %q and %q have day and month in different orders", prover, c.name),
+				"set dateOrder; the other column is then text"}
+		}
+		s.DateOrder, prover = order, c.name
+	}
+	return nil
+}
+
+// typeName returns the type of the column, and perhaps a note. If the values have two meanings it returns no type.
+func (c *column) typeName(s textfile.Spelling, hasOrder, pointIsUsual bool) (string, *Unclear) {
+	switch {
+	case c.count == 0:
+		return stringType, nil
+	case c.isNested:
+		return "json", nil
+	case !c.isNoBool:
+		return "boolean", nil
+	case !c.times.isNoTimeOfDay:
+		return "time(6)", nil
+	case !c.isDate():
+		return c.numberType(s, pointIsUsual)
+	case !c.times.endsWithYear:
+	case !hasOrder && !c.times.isOut[0] && !c.times.isOut[1]:
+		return "", &Unclear{fmt.Sprintf("the dates of column %q may begin with the day or with the month", c.name),
+			fmt.Sprintf(`set dateOrder to "DMY" or "MDY"; or keep the text with "columnTypes": {%q: "string"}`, c.name)}
+	case s.DateOrder == "" && c.nullWord != "":
+	case c.times.isOut[slices.Index(orders[:], s.DateOrder)]:
+		return stringType, nil
+	}
+	return c.times.typeName(), nil
+}
+
+func (c *column) numberType(s textfile.Spelling, pointIsUsual bool) (string, *Unclear) {
+	point, comma := c.reading('.'), c.reading(',')
+	at := point
+	if s.DecimalSeparator == "," {
+		at = comma
+	}
+	if at < 0 {
+		if c.nullWord != "" && comma >= 0 {
+			return c.numbers[comma].typeName(), nil
+		}
+		return stringType, nil
+	}
+	n, thousands := &c.numbers[at], notations[at].thousands
+	hasTwoMeanings := point >= 0 && comma >= 0 && c.numbers[point].hasPoint != c.numbers[comma].hasPoint
+	isSettled := n.isGrouped && thousands == s.ThousandsSeparator || !n.isGrouped && (s.DecimalSeparator != "" || pointIsUsual || !hasTwoMeanings)
+	switch {
+	case isSettled:
+		return n.typeName(), nil
+	case !hasTwoMeanings: // such as a phone number, or a list
+		return stringType, &Unclear{fmt.Sprintf("column %q is text, because it has %q between digits", c.name, thousands),
+			fmt.Sprintf("if these are numbers, set thousandsSeparator to %q", thousands)}
+	}
+	mark := "."
+	if c.numbers[comma].hasPoint {
+		mark = ","
+	}
+	return "", &Unclear{fmt.Sprintf("column %q has numbers like 1%s234, which may be a fraction or more than a thousand", c.name, mark),
+		fmt.Sprintf(`set decimalSeparator or thousandsSeparator to %q; or keep the text with "columnTypes": {%q: "string"}`, mark, c.name)}
+}
