@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -67,26 +68,51 @@ func (c *Client) TestConnections(ctx context.Context, names ...string) (*CheckRe
 }
 
 func (c *Client) testConnection(ctx context.Context, name string) CheckResult {
-	var tables []plugins.Table
-	_, _, err := c.config.Site.FindConnection(c.registry, name)
-	if err = publicError(err, nil); err == nil {
-		tables, err = c.Tables(ctx, name)
-	}
-	e, failed := err.(*Error)
+	found, err := c.logIn(ctx, name)
+	e, failed := errors.AsType[*Error](err)
 	if !failed {
-		return backend.Grade(plugins.OK, job.Warning{Subject: name, Message: "connected; " + phrase.Plural(len(tables), "table")})
+		return backend.Grade(plugins.OK, job.Warning{Subject: name, Message: "connected; " + found})
 	}
-	for _, d := range e.Diagnostics {
-		if d.Severity == plugins.Fail {
-			e.Message = d.Text
-			break
-		}
+	if i := slices.IndexFunc(e.Diagnostics, func(d Diagnostic) bool { return d.Severity == plugins.Fail }); i >= 0 {
+		e.Message = e.Diagnostics[i].Text
 	}
 	return backend.Grade(plugins.Fail, job.Warning{Code: e.Code, Subject: name, Message: e.Message, Hint: e.Hint})
 }
 
+// logIn tests a connection, and says what it has found there.
+func (c *Client) logIn(ctx context.Context, name string) (_ string, err error) {
+	op := c.begin("")
+	defer op.end(&err)
+	if _, _, err := op.Site.FindConnection(c.registry, name); err != nil {
+		return "", err
+	}
+	l, err := c.findLocation("reader", name, "")
+	if err != nil {
+		return "", err
+	}
+	tables, err := op.listTables(ctx, l, "", nil)
+	if plugins.ReasonOf(err) == plugins.ReasonConfig && l.Database == "" && l.Login != "" {
+		if _, err := op.listTables(ctx, l, noSchema, nil); isLoggedIn(err) {
+			return "the URL names no database", nil
+		}
+	}
+	return phrase.Plural(len(tables), "table"), l.explainLogin(err)
+}
+
+// explainLogin adds a hint to the error of a login without a password.
+func (l *location) explainLogin(err error) error {
+	if plugins.ReasonOf(err) != plugins.ReasonAuth || !l.lacksPassword() {
+		return err
+	}
+	hint := "put the password into " + passwordVariable(l.side)
+	if l.name != "" {
+		hint = `the connection has no "password"`
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonAuth, Hint: hint, Err: err}
+}
+
 // Tables lists the tables of a connection, with estimates of their sizes. where is what CopyOptions.Source takes: it
-// may add a schema or a folder to the name, or be a URL. A URL gets its password from WEFT_SOURCE_PASSWORD.
+// may add a schema or a folder to the name, or be a URL. A missing password comes from WEFT_SOURCE_PASSWORD.
 func (c *Client) Tables(ctx context.Context, where string) (tables []plugins.Table, err error) {
 	op := c.begin("")
 	defer op.end(&err)
@@ -98,17 +124,11 @@ func (c *Client) Tables(ctx context.Context, where string) (tables []plugins.Tab
 		return nil, l.refuse("end the name of a schema or a folder with a slash", "%s is one table", l.Table)
 	}
 	variable := passwordVariable(l.side)
-	if value, _ := op.Getenv(variable); value != "" && l.name == "" && l.lacksPassword() {
+	if value, _ := op.Getenv(variable); value != "" && l.lacksPassword() {
 		l.Settings["password"] = "${env:" + variable + "}"
 	}
-	if tables, err = op.listTables(ctx, l, l.Schema, nil); plugins.ReasonOf(err) == plugins.ReasonAuth && l.lacksPassword() {
-		problem := errcode.New(errcode.Auth, "", err)
-		if problem.Hint = "put the password into " + variable; l.name != "" {
-			problem.Hint = `the connection has no "password"`
-		}
-		return nil, problem
-	}
-	return append([]plugins.Table{}, tables...), err
+	tables, err = op.listTables(ctx, l, l.Schema, nil)
+	return append([]plugins.Table{}, tables...), l.explainLogin(err)
 }
 
 // listTables lists a schema with the settings of a reader, within timeout.call.

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"maps"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -20,12 +21,22 @@ func (l *location) lacksPassword() bool {
 	return l.Login != ""
 }
 
+// login names the account. A setting overrides the user of the URL.
+func (l *location) login() string {
+	for _, settings := range []map[string]any{l.Settings, l.connection.Parameter} {
+		if user, ok := settings["username"].(string); ok {
+			return user + "@" + l.Login[strings.LastIndexByte(l.Login, '@')+1:]
+		}
+	}
+	return l.Login
+}
+
 // noSchema has no tables, so listing it costs only the login.
 const noSchema = "_weft_login"
 
 // findPassword reports whether a location needs a password from the environment. An empty variable says that it does not.
 func (op *operation) findPassword(ctx context.Context, l *location, params map[string]string) (_ Password, isNeeded bool) {
-	p := Password{Login: l.Login, Variable: passwordVariable(l.side)}
+	p := Password{Login: l.login(), Variable: passwordVariable(l.side)}
 	value, isDefined := op.Getenv(p.Variable)
 	if p.IsSet = value != ""; isDefined || !l.MayLackPassword {
 		return p, p.IsSet || !isDefined
@@ -36,12 +47,14 @@ func (op *operation) findPassword(ctx context.Context, l *location, params map[s
 		return key != "username" && key != "database" && !job.IsServerKey(l.plugin, l.side, key)
 	})
 	_, err := op.listTables(ctx, &login, noSchema, params)
-	switch reason := plugins.ReasonOf(err); {
-	case reason == plugins.ReasonAuth:
-		return p, true
-	case err == nil, reason == plugins.ReasonNotFound, reason == plugins.ReasonPermission:
-		return p, false
+	if !isLoggedIn(err) && plugins.ReasonOf(err) != plugins.ReasonAuth {
+		p.Err = publicError(err, op.Mask)
 	}
-	p.Err = publicError(err, op.Mask)
-	return p, true
+	return p, !isLoggedIn(err)
+}
+
+// isLoggedIn reports whether the result of listing noSchema shows that the server has accepted the login.
+func isLoggedIn(err error) bool {
+	reason := plugins.ReasonOf(err)
+	return err == nil || reason == plugins.ReasonNotFound || reason == plugins.ReasonPermission
 }

@@ -66,7 +66,7 @@ func (c *Client) findLocation(side, text, format string) (*location, error) {
 			return nil, err
 		}
 		l.name, l.connection, l.urls, l.request.URL, l.request.Path = first, connection, p.URLs, connection.URL, rest
-		if _, ok := connection.Parameter["username"]; ok {
+		if connection.Password != "" { // it is not that of whoever calls
 			l.request.User = ""
 		}
 		if a, _ := p.URLs.Locate(plugins.URLRequest{URL: connection.URL}); a.IsFolder { // it stands for the tables in it

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/increment"
@@ -178,14 +179,17 @@ func (op *operation) explainSplits(open *job.Spec, plan *job.Plan) ([]PlannedSpl
 }
 
 // targetFindings returns the findings of the writer's Check.
-func (op *operation) targetFindings(ctx context.Context, open *job.Spec, plan *job.Plan) ([]plugins.Finding, error) {
-	writer, err := open.NewWriter(op.Registry, plan.Run, plan, op.Log)
+func (op *operation) targetFindings(ctx context.Context, open *job.Spec, made *job.Plan) ([]plugins.Finding, error) {
+	writer, err := open.NewWriter(op.Registry, made.Run, made, op.Log)
 	if err != nil {
 		return nil, err
 	}
 	var found []plugins.Finding
 	if checker, ok := plugins.As[plugins.Checker](writer); ok {
 		found = checker.Check(ctx)
+	}
+	if err := plan.RequireEmpty(ctx, open, made, writer); err != nil && !slices.ContainsFunc(found, func(f plugins.Finding) bool { return f.Severity == plugins.Fail }) {
+		found = append(found, plugins.FindingOf("", err))
 	}
 	if err := writer.Close(); err != nil {
 		return nil, fmt.Errorf("close writer: %w", err)

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
@@ -28,6 +29,9 @@ type copyFlags struct {
 	save           string
 	dryRun, submit bool
 }
+
+// runOnly are flags whose effect a saved job does not have.
+var runOnly = []string{"run-id", "again", "accept-changed", "no-attach", "give-up", "from", "until", "accept-deleted", "fail-on-empty"}
 
 // loadModes have one flag each.
 var loadModes = []plugins.LoadMode{plugins.LoadAppend, plugins.LoadReplace, plugins.LoadUpsert}
@@ -66,7 +70,7 @@ and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
 	f.start.add(cmd)
 	f.follow.addSubmitting(cmd, &f.start.NoCheck)
 	flags := cmd.Flags()
-	flags.StringVar(&f.save, "save", "", "write the job to this new `FILE`, or with - to standard output, and do not run it")
+	flags.StringVar(&f.save, "save", "", "write the job to this new `FILE`, or with - to standard output; it does not run without --submit")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show the plan, and change nothing")
 	flags.BoolVar(&f.submit, "submit", false, "run on YARN, as weft submit does")
 	flags.String("state-dir", "", "folder for the state of runs (default ~/.weft)")
@@ -121,15 +125,18 @@ func (f *copyFlags) parse(cmd *cobra.Command, output string) (err error) {
 		if isEmpty && (flag.Name == "save" || f.ofJob.Lookup(flag.Name) != nil) { // an unset variable of a script
 			err = fmt.Errorf("--%s is empty", flag.Name)
 		}
+		if f.onlySaves() && slices.Contains(runOnly, flag.Name) {
+			err = fmt.Errorf("--%s is about a run, but --save only writes the job", flag.Name)
+		}
 	})
 	switch {
 	case err != nil:
 		return err
 	case f.job.dialect != "":
 		return errors.New("--dialect has no effect: the job is native")
-	case f.save != "" && f.dryRun:
-		return errors.New("--save and --dry-run exclude each other")
-	case output == "properties" && (f.save != "" || f.dryRun):
+	case f.save == "-" && !f.onlySaves():
+		return errors.New("--save - prints only the job, so it takes neither --dry-run nor --submit")
+	case output == "properties" && (f.onlySaves() || f.dryRun):
 		return errors.New("-o properties is only for the result of a run")
 	case f.follow.detach && !f.submit:
 		return errors.New("--detach needs --submit")
@@ -171,53 +178,58 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 		return err
 	}
 	ctx := cmd.Context()
-	if f.save != "" {
-		ctx, cancel := context.WithTimeout(ctx, saveDeadline)
+	if f.onlySaves() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, saveDeadline)
 		defer cancel()
-		built, err := e.client.BuildCopy(ctx, f.CopyOptions)
-		if err != nil {
-			return err
-		}
-		return e.saveCopy(built, f.save)
 	}
 	built, err := e.client.BuildCopy(ctx, f.CopyOptions)
 	if err != nil {
 		return err
 	}
-	f.job.load.Text, f.job.load.Argument = built.Text, f.argument()
-	if f.job.load.Secrets, err = e.askPasswords(ctx, built.Passwords); err != nil {
+	if f.onlySaves() {
+		return e.printSaved(built, f.save)
+	}
+	load := &f.job.load
+	if load.Secrets, err = e.askPasswords(ctx, built.Passwords); err != nil {
 		return err
+	}
+	load.Text, load.Argument = built.Text, f.argument()
+	if f.save != "" {
+		if err := saveJob(f.save, built.Text); err != nil {
+			return err
+		}
+		load.Argument = job.ShellWord(f.save)
 	}
 	if f.dryRun {
-		return e.planCopy(cmd, f)
+		return e.plan(cmd, client.CopyFile, &f.job, "")
 	}
-	return e.start(cmd, client.CopyFile, &f.runFlags)
+	return explainRows(e.start(cmd, client.CopyFile, &f.runFlags))
 }
 
-func (e *env) planCopy(cmd *cobra.Command, f *copyFlags) error {
-	j, err := e.loadJob(cmd, client.CopyFile, &f.job)
-	if err != nil {
-		return err
+// onlySaves reports whether the job is neither planned nor run.
+func (f *copyFlags) onlySaves() bool { return f.save != "" && !f.dryRun && !f.submit }
+
+// explainRows names flags, not settings, in the hints of checks that have found rows in the target.
+func explainRows(err error) error {
+	if checks, ok := errors.AsType[*backend.ChecksError](err); ok {
+		for i, result := range checks.Results {
+			if result.Code == errcode.OfReason(plugins.ReasonExists) && strings.Contains(result.Message, "nonConflict") {
+				checks.Results[i].Hint = "nothing was changed; add --append or --replace"
+			}
+		}
 	}
-	p, err := e.client.Plan(cmd.Context(), j)
-	if err != nil {
-		return err
-	}
-	return e.printPlan(p)
+	return err
 }
 
-// saveCopy writes the job to a file that does not exist, or to standard output.
-func (e *env) saveCopy(built *client.Copy, path string) error {
+// printSaved writes the job to a file, and says so, or prints it.
+func (e *env) printSaved(built *client.Copy, path string) error {
 	if path == "-" {
 		_, err := e.rows.Write(built.Text)
 		return err
 	}
-	if err := writeNew(path, built.Text); err != nil {
-		problem := errcode.New(errcode.Usage, "--save", err)
-		if errors.Is(err, fs.ErrExist) {
-			problem.Hint = "weft does not overwrite a job: remove the file, or choose another name"
-		}
-		return problem
+	if err := saveJob(path, built.Text); err != nil {
+		return err
 	}
 	variables := []string{}
 	text := fmt.Sprintf("saved the job %s; run it with weft run %s or weft submit %[2]s\n", built.Name, job.ShellWord(path))
@@ -228,14 +240,19 @@ func (e *env) saveCopy(built *client.Copy, path string) error {
 	return e.print("result", map[string]any{"job": built.Name, "file": path, "password_variables": variables}, func() string { return text })
 }
 
-func writeNew(path string, text []byte) error {
+// saveJob writes a file that does not exist.
+func saveJob(path string, text []byte) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-	if err != nil {
-		return err
+	if err == nil {
+		_, err = file.Write(text)
+		if err = errors.Join(err, file.Close()); err == nil {
+			return nil
+		}
+		err = errors.Join(err, os.Remove(path))
 	}
-	_, err = file.Write(text)
-	if err = errors.Join(err, file.Close()); err != nil {
-		return errors.Join(err, os.Remove(path))
+	problem := errcode.New(errcode.Usage, "--save", err)
+	if errors.Is(err, fs.ErrExist) {
+		problem.Hint = "weft does not overwrite a job: remove the file, or choose another name"
 	}
-	return nil
+	return problem
 }

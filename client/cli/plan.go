@@ -34,15 +34,7 @@ that may be lost. --table NAME shows the whole plan of one table.`,
 		GroupID: groupJob,
 		Args:    oneArg(jobName),
 		RunE: func(cmd *cobra.Command, list []string) error {
-			j, err := e.loadJob(cmd, list[0], &flags)
-			if err != nil {
-				return err
-			}
-			p, err := e.client.Plan(cmd.Context(), j.WithTable(table))
-			if err != nil {
-				return err
-			}
-			return e.printPlan(p)
+			return e.plan(cmd, list[0], &flags, table)
 		},
 	}
 	flags.add(cmd)
@@ -51,8 +43,16 @@ that may be lost. --table NAME shows the whole plan of one table.`,
 	return cmd
 }
 
-// printPlan prints a plan, and gives the exit code of its first failure.
-func (e *env) printPlan(p *client.Plan) error {
+// plan prints the plan of a job, or of one of its tables, and gives the exit code of its first failure.
+func (e *env) plan(cmd *cobra.Command, path string, flags *jobFlags, table string) error {
+	j, err := e.loadJob(cmd, path, flags)
+	if err != nil {
+		return err
+	}
+	p, err := e.client.Plan(cmd.Context(), j.WithTable(table))
+	if err != nil {
+		return err
+	}
 	return exitWith(p.ExitCode, e.print("plan", p, (*shownPlan)(p).text))
 }
 

@@ -89,6 +89,10 @@ var howTos = []howTo{{
 	setup:  addOrders(2881, 100000) + ` "ANALYZE TABLE shop.orders"`,
 	source: `devcluster mysql "SELECT * FROM shop.orders"`,
 	target: `devcluster hive "SELECT * FROM ods.all_orders"`,
+}, {
+	page:   "copy-a-database",
+	source: `devcluster mysql "SELECT *, '2026-03-02' FROM shop.orders"`,
+	target: `devcluster hive "SELECT * FROM ods.shop_orders WHERE dt = '2026-03-02'"`,
 }}
 
 var withKerberos = howTo{

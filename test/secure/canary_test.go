@@ -13,11 +13,13 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
 	"github.com/weft-hadoop/weft/test/rig"
@@ -180,6 +182,7 @@ func TestSecretsAreNowhere(t *testing.T) {
 		h.call(t, 0, strings.Fields(args)...)
 	}
 	h.positions(t)
+	h.copies(t)
 	h.everyVerb(t)
 	h.files(t)
 }
@@ -192,6 +195,24 @@ func (h *hunt) positions(t *testing.T) {
 	for _, verb := range []string{"position set --at 5", "run", "position show"} {
 		h.call(t, 0, append(strings.Fields(verb), job, "-p", "login="+h.passwords[3].text, "--state-dir", "state")...)
 	}
+}
+
+// copies uses named connections, the variables of weft copy, and a password in a URL, which is refused.
+func (h *hunt) copies(t *testing.T) {
+	t.Helper()
+	url := func(user string) string { return "mysql://" + user + "@" + h.DB.Addr() + "/" + h.table.Schema }
+	site := rig.File(t, "weft-site.json", fmt.Sprintf(`{"connections": {"a": {"url": %q, "password": "${secret:shop.password}"},
+		"b": {"url": %q, "password": "file:password"}, "wrong": {"url": %[2]q, "password": "${env:ORDERS_PASSWORD}"}}}`, url("bykeystore"), url("byfile")))
+	before := h.env
+	defer func() { h.env = before }()
+	h.env = slices.Concat(before, []string{"WEFT_CONF_DIR=" + filepath.Dir(site), "WEFT_SOURCE_PASSWORD=" + h.passwords[3].text})
+	for _, args := range []string{"connections", "connections list -o json", "connections test a b", "connections tables a -o json",
+		"copy a/orders b/first --dry-run -o json", "copy a/orders b/first --state-dir state", "copy " + url("byurl") + "/orders b/second --save state/job.json --submit"} {
+		h.call(t, 0, strings.Fields(args)...)
+	}
+	h.call(t, errcode.ExitOf(errcode.Auth), "connections", "test", "wrong")
+	h.call(t, 2, "copy", url("byurl:"+h.passwords[3].text), "b")
+	h.call(t, 2, "copy", "a", "b", "--writer", "password="+h.passwords[3].text)
 }
 
 // staging is where alice's runs on the cluster have their folders.

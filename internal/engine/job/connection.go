@@ -38,7 +38,7 @@ var (
 	connectionName = lazyregexp.New(`^\pL[\pL\pN_-]*$`)
 	urlScheme      = lazyregexp.New(`^(?i:(jdbc:(?:jtds:)?)?([a-z][a-z0-9+]+)):`)
 	// anyLogin also finds a password with characters that a URL should have encoded. A port is none.
-	anyLogin = lazyregexp.New(`^[^/:@\[;?$]*:(?:\d*[^\d/,;?@][^@]*|\d+)@`)
+	anyLogin = lazyregexp.New(`^[^/:\[;?$]*:(?:\d*[^\d/,;?@][^@]*|\d+)@`)
 )
 
 // SchemeOf returns the scheme of a URL as plugins.URLs has it, or "file" for a path. isURL is false for a path.
@@ -95,7 +95,7 @@ func checkConnections(list *jsontree.Node) (found []issue) {
 }
 
 func isClearSecret(key, text string) bool {
-	return text != "" && isSecret(key, text) && !isReference(text) && !strings.HasSuffix(key, "Path")
+	return text != "" && isSecret(key, text) && !isReference(text)
 }
 
 // FindConnection returns a named connection, and the plugin that knows its URL.
@@ -231,7 +231,7 @@ func (l *loader) connectionSettings(which, connection string, name *jsontree.Nod
 		}
 	}
 	for key, value := range c.Settings() {
-		if text, _ := value.(string); IsSecretKey(p, which, key) && !isReference(text) && !strings.HasSuffix(key, "Path") {
+		if text, _ := value.(string); IsSecretKey(p, which, key) && !isReference(text) {
 			return p, nil, configError("use ${env:NAME}, file:/path or ${secret:ALIAS}", "connection %s in %s: %q is a secret in clear text",
 				connection, l.Site.Origin("connections."+connection), key)
 		}

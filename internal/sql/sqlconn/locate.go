@@ -61,7 +61,7 @@ func (s System) locate(f URLForm, r plugins.URLRequest) (a plugins.Address, err 
 	if a.Schema, a.Table, err = s.tableIn(f, names, strings.HasSuffix(path, "/")); err != nil {
 		return a, err
 	}
-	if name := cmp.Or(a.Table, r.Table); name != "" {
+	if name := cmp.Or(a.Table, foldAround(r.Table, f.Fold)); name != "" {
 		a.Settings["table"] = s.template(Table{Schema: a.Schema, Name: name}, f.Fold)
 	}
 	if r.Writes {
@@ -103,7 +103,7 @@ func (s System) tableIn(f URLForm, names []string, endsInSlash bool) (schema, ta
 	}
 	if f.HasSchemas && len(names) > 0 {
 		text := strings.Join(names, ".")
-		if names, err = s.splitName(foldTemplate(text, f.Fold), false); err != nil {
+		if names, err = s.splitName(foldAround(text, f.Fold), false); err != nil {
 			return "", "", err
 		}
 	}
@@ -122,6 +122,18 @@ func (s System) tableIn(f URLForm, names []string, endsInSlash bool) (schema, ta
 }
 
 var placeholder = lazyregexp.New(`\{(table|schema)\}|\$\{[^}]*\}`)
+
+// foldAround folds a name, but not its placeholders and variables. fold may be nil.
+func foldAround(name string, fold func(string) string) string {
+	if fold == nil {
+		return name
+	}
+	folded := fold(placeholder().ReplaceAllString(name, "\x00"))
+	for _, kept := range placeholder().FindAllString(name, -1) {
+		folded = strings.Replace(folded, "\x00", kept, 1)
+	}
+	return folded
+}
 
 // template is Exact for names that may have {table}, {schema} and variables, which need no quotes.
 func (s System) template(t Table, fold func(string) string) string {
