@@ -22,7 +22,7 @@ func eightDigits(word uint64, n int) (x int64, ok bool) {
 	return int64(uint32(word*10_000 + word>>32)), ok
 }
 
-// parseScaled reads data[start:end] if it has up to 8 whole digits and exactly scale digits after
+// parseScaled reads data[start:end] if it has up to 16 whole digits and exactly scale digits after
 // the point. It gives up at the start of data, because it looks at the bytes before the text.
 func parseScaled(data []byte, start, end, scale int) (x int64, ok bool) {
 	point := end - scale - count(scale > 0)
@@ -31,10 +31,14 @@ func parseScaled(data []byte, start, end, scale int) (x int64, ok bool) {
 	}
 	minus := count(data[start] == '-')
 	size := point - start - minus
-	if size < 1 || size > 8 {
+	if size < 1 || size > min(16, smallDigits-scale) {
 		return 0, false
 	}
-	whole, wholeOK := eightDigits(binary.LittleEndian.Uint64(data[point-8:]), size)
+	whole, wholeOK := eightDigits(binary.LittleEndian.Uint64(data[point-8:]), min(size, 8))
+	if size > 8 {
+		high, highOK := eightDigits(binary.LittleEndian.Uint64(data[point-16:]), size-8)
+		whole, wholeOK = high*1e8+whole, wholeOK && highOK
+	}
 	fraction, fractionOK := eightDigits(binary.LittleEndian.Uint64(data[end-8:]), scale)
 	return (whole*powers[scale] + fraction) * int64(1-2*minus), wholeOK && fractionOK
 }
@@ -48,17 +52,23 @@ func digitWord(x uint64) uint64 {
 	return tens | (x-10*tens)<<8
 }
 
-// appendShort appends the text of a number of at most 8 digits with a scale below 8.
+// appendShort appends the text of a number of at most 16 digits with a scale below 8.
 func (d decimal) appendShort(dst []byte) []byte {
 	dst = slices.Grow(dst, 32)
-	room, scale := dst[len(dst):len(dst)+32], uint(d.scale)
-	word := digitWord(magnitude(d.small))
-	zeros := min(uint(bits.TrailingZeros64(word))/8, 7-scale)
-	word |= zeroDigits
+	room, scale, x := dst[len(dst):len(dst)+32], uint(d.scale), magnitude(d.small)
 	room[0] = '-'
-	minus := uint(count(d.small < 0))
-	binary.LittleEndian.PutUint64(room[minus:], word>>(8*zeros))
-	point := minus + 8 - zeros - scale
+	at, droppable := uint(count(d.small < 0)), 7-scale
+	if x >= 1e8 {
+		word := digitWord(x / 1e8)
+		zeros := uint(bits.TrailingZeros64(word)) / 8
+		binary.LittleEndian.PutUint64(room[at:], (word|zeroDigits)>>(8*zeros))
+		at, droppable, x = at+8-zeros, 0, x%1e8
+	}
+	word := digitWord(x)
+	zeros := min(uint(bits.TrailingZeros64(word))/8, droppable)
+	word |= zeroDigits
+	binary.LittleEndian.PutUint64(room[at:], word>>(8*zeros))
+	point := at + 8 - zeros - scale
 	room[point] = '.'
 	binary.LittleEndian.PutUint64(room[point+1:], word>>(64-8*scale))
 	return dst[:len(dst)+int(point+scale)+count(scale > 0)]
@@ -139,7 +149,7 @@ func (d decimal) append(dst []byte) []byte {
 	if d.large != nil || d.scale > smallDigits {
 		return d.appendLong(dst)
 	}
-	if magnitude(d.small) < 1e8 && d.scale < 8 {
+	if magnitude(d.small) < 1e16 && d.scale < 8 {
 		return d.appendShort(dst)
 	}
 	var room [24]byte

@@ -47,14 +47,14 @@ func functionNames() []string { return slices.Sorted(maps.Keys(functions())) }
 func functionTable() map[string]function {
 	const maskWith = "[value], [value], [value], [value]"
 	return map[string]function{
-		"if":        {"value, value, value", (*compiler).choose},
-		"coalesce":  {"value...", coalesce},
-		"nvl":       {"value, value", coalesce},
-		"nullif":    {"value, value", nullIf},
-		"isnull":    {"value", func(c *compiler, args []*node) *node { return c.isNull(args[0]) }},
-		"isnotnull": {"value", func(c *compiler, args []*node) *node { return c.not(c.isNull(args[0])) }},
-		"greatest":  {"value, value...", extreme(1)},
-		"least":     {"value, value...", extreme(-1)},
+		"if":         {"value, value, value", (*compiler).choose},
+		"coalesce":   {"value...", coalesce},
+		"nvl ifnull": {"value, value", coalesce},
+		"nullif":     {"value, value", nullIf},
+		"isnull":     {"value", func(c *compiler, args []*node) *node { return c.isNull(args[0]) }},
+		"isnotnull":  {"value", func(c *compiler, args []*node) *node { return c.not(c.isNull(args[0])) }},
+		"greatest":   {"value, value...", extreme(1)},
+		"least":      {"value, value...", extreme(-1)},
 
 		"length char_length character_length": {"data", length},
 

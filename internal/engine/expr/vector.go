@@ -180,13 +180,16 @@ func (v *vector) appendTexts(out *plugins.Vector, rows []row) {
 	out.Data = data
 }
 
-const textBlock = 16
+// textBlock is the size of a short text.
+const textBlock = 32
 
 // appendText is append. It moves a short text as one block with the bytes that follow it, which
 // saves a call and its branches. The spare capacity of dst must not be in use.
 func appendText(dst, text []byte) []byte {
 	if at := len(dst); len(text) <= textBlock && cap(text) >= textBlock && cap(dst)-at >= textBlock {
-		*(*[textBlock]byte)(dst[at : at+textBlock]) = [textBlock]byte(text[:textBlock])
+		// The compiler moves 16 bytes at once, but calls memmove for more.
+		to, from := dst[at:at+textBlock], text[:textBlock]
+		*(*[16]byte)(to), *(*[16]byte)(to[16:]) = [16]byte(from), [16]byte(from[16:])
 		return dst[:at+len(text)]
 	}
 	return append(dst, text...)
