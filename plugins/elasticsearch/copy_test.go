@@ -162,6 +162,24 @@ func TestCopyWithSettings(t *testing.T) {
 	sameRows(t, s.found(daily+"-2024", `{"term":{"k":"[\"p\"]"}}`), "1 r "+document)
 }
 
+// Fields that a transform leaves alone keep their values and their mapping. The others get a new one.
+func TestCopyWithATransform(t *testing.T) {
+	s := firstServer(t)
+	from, to := s.create(1, `{"properties":{"tags":{"type":"keyword"},"k":{"type":"keyword"},"phone":{"type":"long"},"pin":{"type":"long"}}}`), s.name()
+	s.call("POST", s.bulkPath(from)+"?refresh=true", `{"index":{"_id":"1","routing":"r"}}
+{"tags":["p","q"],"k":"a","phone":4711,"pin":1}
+{"index":{"_id":"2"}}
+{"k":"b"}
+`)
+	job := rig.Job{Name: "copy", Reader: s.side(from, nil), Writer: s.side(to, nil), Setting: rig.Params{"verify": "checksum"}}.JSON(t)
+	newUser(t, strings.Replace(job, `"reader":`, `"transform": {"where": "k = 'a'", "drop": ["pin"],
+		"columns": {"phone": "mask(cast(phone AS string))", "origin": "source_table()"}}, "reader":`, 1)).moves(1, 0)
+	sameRows(t, s.found(to, `{"term":{"k":"a"}}`), `1 r {"k":"a","phone":"nnnn","tags":["p","q"],"origin":"`+from+`"}`)
+	if mapping := s.call("GET", "/"+to+"/_mapping", "").Raw; strings.Contains(mapping, `"long"`) || !strings.Contains(mapping, `"tags":{"type":"keyword"}`) {
+		t.Errorf("mapping %s", mapping)
+	}
+}
+
 // The target has its own settings, which lack the analyzer of the source.
 func TestCopyOfAMappingThatTheTargetRefuses(t *testing.T) {
 	s := firstServer(t)

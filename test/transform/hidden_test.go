@@ -73,6 +73,25 @@ func TestHiddenValuesOfATableAreNowhere(t *testing.T) {
 	s.nowhere()
 }
 
+// Each table seals its splits with the key of the run, and a rule uses the job's key for HMAC.
+func TestHiddenValuesOfManyTablesAreNowhere(t *testing.T) {
+	s := newSite(t, "CREATE TABLE a (mail VARCHAR(40) PRIMARY KEY, n INT)", "INSERT INTO a SELECT CONCAT('canary', seq), seq FROM seq_1_to_20000",
+		"CREATE TABLE b (n INT)", "INSERT INTO b VALUES (1)", "CREATE TABLE c (phone TEXT)", "INSERT INTO c VALUES ('canary')")
+	s.env = []string{"K=canary key"}
+	job := s.job(s.mysql(`"connectTimeout": 30`), s.mysql(`"table": "copy_{table}"`), `{"keys": {"k": "${env:K}"}, "columns": {"began": "now()"}},
+		"tables": [{"match": ["a", "c"], "transform": {"columns": {"mail": "hmac(mail, 'k')"}}}, {"match": "b"}]`, `"unitBytes": 65536, "verify": "checksum"`)
+	program.PointsFor(t).Kill(t, "*.create.journal.before", 4)
+	s.weft("run", job, "--run-id", "r", "-v")
+	s.weft("resume", "r", "-v").Want(t, 1, "1 of 3 tables failed: c", `no column "mail"`)
+	s.same(s.rows("SELECT CONCAT(COUNT(*), ' ', COUNT(DISTINCT mail), ' ', COUNT(DISTINCT began)) FROM copy_a"), "20000 20000 1")
+	s.same(s.rows("SELECT began FROM copy_b"), s.rows("SELECT DISTINCT began FROM copy_a")...)
+	s.exec("DELETE FROM copy_a WHERE n = 19999")
+	if got := s.weft("verify", "r", "--table", "a"); got.Code == 0 || !strings.Contains(got.Stdout+got.Stderr, `"n":"19999"`) {
+		t.Errorf("verify does not show the missing row: %+v", got)
+	}
+	s.nowhere()
+}
+
 // In a broken line a hidden value may stand in the place of any column.
 func TestHiddenValuesOfAFileAreNowhere(t *testing.T) {
 	s := newSite(t)

@@ -55,6 +55,7 @@ func TestMistakesPointIntoTheJobFile(t *testing.T) {
 		`{"where": "'${v}' = nope"}`:                     {"job.json:4:34", `no column "nope"`},
 		`{"where": "net"}`:                               {"job.json:4:25"},
 		`{"columns": {"phone": "mask(phone)"}}`:          {"job.json:4:42", `no column "phone"`},
+		`{"columns": {"phone": "NULL"}}`:                 {"job.json:4:37", `no column "phone"`},
 		`{"drop": ["id", "phone"]}`:                      {"job.json:4:30", `no column "phone"`},
 		`{"rename": {"phone": "p"}}`:                     {"job.json:4:26", `no column "phone"`},
 		`{"rename": {"net": "ID"}}`:                      {"job.json:4:26", `two columns named "ID"`},
@@ -112,6 +113,9 @@ func TestCreatedTableFollowsTheTransform(t *testing.T) {
 	}
 	s.same(created("a", `{"columns": {"mail": "mask(mail)"}, "rename": {"id": "user_id", "age": "years"}, "drop": ["pin"]}`), "mail for bills", "user_id PRI", "years MUL")
 	s.same(created("b", `{"columns": {"id": "id - id"}, "drop": ["mail"]}`), "age MUL", "id", "pin MUL")
+	s.same(created("c", `{"columns": {"age": "NULL"}, "drop": ["mail", "pin"]}`), "age", "id PRI")
+	s.same(s.rows("SELECT DISTINCT data_type FROM information_schema.columns WHERE table_schema = DATABASE() AND column_name = 'age'"), "tinyint")
+	s.same(s.rows("SELECT COUNT(age) FROM c"), "0")
 }
 
 func TestIncrementsWithAnotherCondition(t *testing.T) {

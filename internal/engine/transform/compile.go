@@ -257,7 +257,8 @@ func (c *compiler) column(i int, computed Computed) error {
 	}
 	r := result{Column: program.Result(), output: output{compute: program.Eval}, lineage: lineage{source: -1, isComputed: true}, namedAt: at}
 	r.Name = computed.Name
-	if c.step.IsSelect || !slices.ContainsFunc(c.Columns, named(computed.Name)) {
+	isNull := strings.EqualFold(strings.TrimSpace(computed.Expression), "null") // it can only be meant to blank a column
+	if c.step.IsSelect || !isNull && !slices.ContainsFunc(c.Columns, named(computed.Name)) {
 		c.results = append(c.results, r)
 		return nil
 	}
@@ -267,6 +268,10 @@ func (c *compiler) column(i int, computed Computed) error {
 	}
 	if c.results[input].compute != nil {
 		return mistake(at, "remove one of them", "columns: column %q has two expressions", c.Columns[input].Name)
+	}
+	if was := c.Columns[input]; isNull {
+		r.Column, r.compute = was, nullsOf(was.Kind)
+		r.Nullable, r.Constant = true, nil
 	}
 	r.Name, r.source, r.namedAt = c.Columns[input].Name, c.lineage[input].source, ""
 	c.results[input] = r

@@ -42,6 +42,16 @@ func copyOf(input int) computation {
 	}
 }
 
+func nullsOf(kind plugins.Kind) computation {
+	return func(_ []plugins.Vector, rows []int32, out *plugins.Vector, _ string, _ *plugins.Refusals) error {
+		out.Reset(kind)
+		for range rows {
+			out.AppendNull()
+		}
+		return nil
+	}
+}
+
 // run fills out, rows and refused from n rows. A column that does not change is not copied. all has the numbers below n.
 func (s *stage) run(in []*plugins.Vector, all []int32, maxRowBytes int) (err error) {
 	s.in = s.in[:0]
