@@ -85,6 +85,10 @@ var howTos = []howTo{{
 	source: `devcluster mysql "SELECT id, REPLACE(customer, ' Trading Company', ''), amount, created_at FROM shop.orders"`,
 	target: `devcluster mysql "SELECT * FROM shop.archive"`,
 }, {
+	page:   "mask-columns",
+	source: `devcluster mysql "SELECT COUNT(*) n, COUNT(DISTINCT customer) c, 64 l, SUM(amount) s, MAX(DATE(created_at)) d FROM shop.orders"`,
+	target: `devcluster mysql "SELECT COUNT(*) n, COUNT(DISTINCT customer) c, MIN(LENGTH(customer)) l, SUM(amount) s, MAX(day) d FROM shop.masked_orders"`,
+}, {
 	page:   "make-a-job-faster",
 	setup:  addOrders(2881, 100000) + ` "ANALYZE TABLE shop.orders"`,
 	source: `devcluster mysql "SELECT * FROM shop.orders"`,

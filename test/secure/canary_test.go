@@ -183,6 +183,7 @@ func TestSecretsAreNowhere(t *testing.T) {
 	}
 	h.positions(t)
 	h.copies(t)
+	h.masked(t)
 	h.everyVerb(t)
 	h.files(t)
 }
@@ -213,6 +214,34 @@ func (h *hunt) copies(t *testing.T) {
 	h.call(t, errcode.ExitOf(errcode.Auth), "connections", "test", "wrong")
 	h.call(t, 2, "copy", url("byurl:"+h.passwords[3].text), "b")
 	h.call(t, 2, "copy", "a", "b", "--writer", "password="+h.passwords[3].text)
+}
+
+// masked moves a table whose key is hashed and whose phone is dropped. Reader, transform and writer each refuse a row. The
+// values and the key of HMAC are looked for like passwords.
+func (h *hunt) masked(t *testing.T) {
+	t.Helper()
+	key := planted{"key of HMAC", "canary-hmac-77b1e0"}
+	h.passwords = append(h.passwords, key, planted{"masked value", "canary-mail-"}, planted{"dropped value", "canary-phone-"})
+	h.env = append(h.env, "PII_KEY="+key.text)
+	h.table.Exec(t, "CREATE TABLE people (mail VARCHAR(40) PRIMARY KEY, phone TEXT, n INT)",
+		"INSERT INTO people SELECT CONCAT('canary-mail-', seq), REPEAT('canary-phone-', IF(seq = 7, 1000, 1)), seq FROM seq_0_to_40000",
+		"ANALYZE TABLE people", "CREATE TABLE masked (mail CHAR(64), n INT, rest INT, CHECK (n <> 9))")
+	side := func(table string) string {
+		return fmt.Sprintf(`{"name": "mysql", "parameter": {"url": %q, "username": "byenv", "password": "${env:ORDERS_PASSWORD}", "table": %q}}`, h.table.JDBC(), table)
+	}
+	job := rig.File(t, "masked.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": %s, "writer": %s,
+		"transform": {"keys": {"pii": "${env:PII_KEY}"}, "columns": {"mail": "hmac(mail, 'pii')", "rest": "5 %% n"}, "drop": ["phone"]}}],
+		"setting": {"speed": {"channel": 2}, "unitBytes": 262144, "maxRowBytes": 4096, "errorLimit": {"record": 3}, "verify": "checksum",
+			"dirty": {"path": "/user/alice/masked-dirty"}}}}`, side("people"), side("masked")))
+	h.call(t, 0, "plan", job)
+	h.call(t, 0, "submit", job, "--run-id", "masked")
+	for _, args := range []string{"status masked", "logs masked --all", "dirty masked -o json --staging " + staging, "verify masked --staging " + staging} {
+		h.call(t, 0, strings.Fields(args)...)
+	}
+	var rows int
+	if err := h.table.Pool.QueryRowContext(t.Context(), "SELECT COUNT(DISTINCT mail) FROM masked").Scan(&rows); err != nil || rows != 39998 {
+		t.Errorf("%d masked rows, %v", rows, err)
+	}
 }
 
 // staging is where alice's runs on the cluster have their folders.
