@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -67,6 +68,9 @@ func (n *newStart) checkTables(ctx context.Context, changed, again bool) error {
 		problem := errcode.New(errcode.Running, "run "+n.run, errors.New(`a run cannot change between one table and "tables"`))
 		problem.Hint = "nothing was changed; take a new --run-id"
 		return problem
+	}
+	if !n.succeeded { // some tables keep their rows
+		n.op.keepRules(n.open, n.stored)
 	}
 	old, err := backend.StoredTables(ctx, n.folder())
 	if err != nil {
@@ -192,7 +196,7 @@ func (s *tableStarts) restart(ctx context.Context) (aside string, err error) {
 	if s.succeeded {
 		aside, err = checkpoint.StartAgain(ctx, s.folder(), "weft "+flag)
 	} else {
-		aside, err = checkpoint.StartOver(ctx, s.folder(), "weft "+flag, forgetNothing)
+		aside, err = startParentOver(ctx, s.folder(), s.run, s.list, flag)
 	}
 	if err != nil {
 		return "", fmt.Errorf("begin run %s again: %w", s.run, err)
@@ -211,7 +215,36 @@ func (s *tableStarts) storeList(ctx context.Context) error {
 	return s.folder().PutTables(ctx, list)
 }
 
-func forgetNothing(context.Context, int64) error { return nil }
+// startParentOver moves the state of an unfinished run aside, after its tables were restarted. If a table of the list
+// keeps rows, the new journal gets the old snapshot. Otherwise the run would take a new one, and claim it for all rows.
+func startParentOver(ctx context.Context, folder checkpoint.Folder, run string, list []job.Table, flag string) (aside string, err error) {
+	var keepsRows atomic.Bool
+	err = backend.EachTable(ctx, list, func(ctx context.Context, _ int, t job.Table) error {
+		if keepsRows.Load() {
+			return nil
+		}
+		if r := backend.ResultOfTable(ctx, folder, run, t, job.StateRunning); r.State == job.StateSucceeded || r.RowsRead > 0 {
+			keepsRows.Store(true)
+		}
+		return nil
+	})
+	if err != nil {
+		return "", err
+	}
+	records := []checkpoint.Record{{Prepared: true}}
+	if old, err := checkpoint.ReadState(ctx, folder); err == nil && old.Snapshot != nil { // the journal may be the damaged part
+		records = append(records, checkpoint.Record{Snapshot: old.Snapshot})
+	}
+	aside, err = checkpoint.StartOver(ctx, folder, "weft "+flag, func(context.Context, int64) error { return nil })
+	if err != nil || !keepsRows.Load() {
+		return aside, err
+	}
+	journal, _, err := checkpoint.Open(ctx, folder, "weft "+flag)
+	if err != nil {
+		return "", err
+	}
+	return aside, errors.Join(journal.Append(ctx, records...), journal.Close())
+}
 
 // repeatTable notes when a table that has succeeded was planned, and moves its state aside.
 func (n *newStart) repeatTable(ctx context.Context) error {
@@ -261,8 +294,9 @@ func (op *operation) tablesFromScratch(ctx context.Context, folder checkpoint.Fo
 			return err
 		}
 	}
-	if pattern == "" { // its journal has the snapshot of all tables
-		if _, err = checkpoint.StartOver(ctx, folder, "weft "+flag, forgetNothing); err == nil && stored != nil {
+	if pattern == "" {
+		stored = cmp.Or(stored, new(checkpoint.TableList))
+		if _, err = startParentOver(ctx, folder, op.Run, stored.Tables, flag); err == nil && len(stored.Tables) > 0 {
 			err = folder.PutTables(ctx, stored)
 		}
 		if err != nil {

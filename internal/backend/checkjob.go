@@ -99,37 +99,42 @@ func (c *Checks) addDifferences(dialect plugins.Dialect, plan *job.Plan) {
 // of a relative path, which means another file in every container.
 func (c *Checks) CheckLocalFiles(open *job.Spec, relative plugins.Severity) {
 	const subject = "files"
+	names, err := c.localFiles(open)
+	for _, name := range names {
+		severity, code, text := min(relative, plugins.Warn), "", "%s is on this machine; with weft submit each container looks for it on its own"
+		if !filepath.IsAbs(name) {
+			severity, text = relative, "%s is relative to a folder of this machine; with weft submit no container finds it"
+		}
+		if severity == plugins.Fail {
+			code = errcode.OfReason(plugins.ReasonConfig)
+		}
+		c.Add(severity, code, subject, fmt.Sprintf(text, name), "use weft run, or an absolute path in a folder that all machines share, or HDFS")
+	}
+	if err != nil {
+		c.AddFailure(subject, err)
+	}
+}
+
+// localFiles returns the local files that reader and writer name.
+func (c *Checks) localFiles(open *job.Spec) (names []string, err error) {
 	if open.HasTables() {
-		c.checkLocalFilesOfRules(open, relative)
-		return
+		return c.localFilesOfRules(open), nil
 	}
 	reader, err := open.NewReader(c.Registry, "check", nil, c.Log)
 	if err != nil {
-		c.AddFailure(subject, err)
-		return
+		return nil, err
 	}
 	writer, err := open.NewWriter(c.Registry, "check", nil, c.Log)
 	if err != nil {
-		c.AddFailure(subject, errors.Join(err, reader.Close()))
-		return
+		return nil, errors.Join(err, reader.Close())
 	}
 	for _, end := range []io.Closer{reader, writer} {
 		if local, ok := plugins.As[plugins.LocalFileNamer](end); ok {
-			for _, name := range local.Local() {
-				severity, code, text := min(relative, plugins.Warn), "", "%s is on this machine; with weft submit each container looks for it on its own"
-				if !filepath.IsAbs(name) {
-					severity, text = relative, "%s is relative to a folder of this machine; with weft submit no container finds it"
-				}
-				if severity == plugins.Fail {
-					code = errcode.OfReason(plugins.ReasonConfig)
-				}
-				c.Add(severity, code, subject, fmt.Sprintf(text, name), "use weft run, or an absolute path in a folder that all machines share, or HDFS")
-			}
+			names = append(names, local.Local()...)
 		}
-		if err := end.Close(); err != nil {
-			c.AddFailure(subject, err)
-		}
+		err = errors.Join(err, end.Close())
 	}
+	return names, err
 }
 
 // checkDirtyTable checks the job's destination of dirty rows. It is only needed at the end of the

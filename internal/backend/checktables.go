@@ -96,19 +96,20 @@ func (c *Checks) ofTable(open *job.Spec, t job.Table, check func(*Checks, *job.S
 	return own.Results
 }
 
-// checkLocalFilesOfRules is CheckLocalFiles for a job with many tables. One table stands for all of its rule.
-func (c *Checks) checkLocalFilesOfRules(open *job.Spec, relative plugins.Severity) {
-	const name = "TABLE"
-	seen := map[CheckResult]bool{}
+// localFilesOfRules is localFiles for a job with many tables. It needs no list: a made-up table stands for all tables of
+// a rule. A plugin may refuse that table, and take the real ones.
+func (c *Checks) localFilesOfRules(open *job.Spec) (names []string) {
+	const name = "table"
 	for i, rule := range open.Rules {
-		t := open.NewTable(c.Registry, i, cmp.Or(rule.Name, name), []plugins.Table{{Schema: "SCHEMA", Name: name}})
-		if rule.Skip || t.Refusal != "" {
+		if rule.Skip {
 			continue
 		}
-		for _, r := range c.ofTable(open, t, func(c *Checks, one *job.Spec) { c.CheckLocalFiles(one, relative) }) {
-			if r.Table = ""; !seen[r] {
-				seen[r], c.Results = true, append(c.Results, r)
-			}
+		source := plugins.Table{Schema: "schema", Name: name}
+		if one, err := open.ForTable(open.NewTable(c.Registry, i, cmp.Or(rule.Name, name), []plugins.Table{source})); err == nil {
+			found, _ := c.localFiles(one) // see above
+			names = append(names, found...)
 		}
 	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }

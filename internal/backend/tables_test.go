@@ -2,11 +2,14 @@ package backend
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys/mem"
 	"github.com/weft-hadoop/weft/plugins"
@@ -73,5 +76,55 @@ func TestOnlyOpenTablesAreRestored(t *testing.T) {
 	failed, unknown := s.RestoreTargets(t.Context(), deadRun(t), "r")
 	if len(asked) != 1 || fmt.Sprint(failed) != "open" || unknown != nil {
 		t.Errorf("asked %v: %v, %v", asked, failed, unknown)
+	}
+}
+
+func TestLocalFilesOfRules(t *testing.T) {
+	s := NewSession(&Config{Site: new(job.Site)})
+	defer s.Close()
+	spec, mistakes := job.Parse("shop.json", []byte(`{"weft": 1, "job": {"content": [{"reader": {"name": "sqlite", "parameter": {"url": "sqlite:shop.db"}},
+		"writer": {"name": "null"}, "tables": [{"match": "a"}, {"match": "*"}]}]}}`), job.LoadOptions{Registry: s.Registry})
+	if job.Failed(mistakes) {
+		t.Fatal(mistakes)
+	}
+	c := &Checks{Session: s}
+	if c.CheckLocalFiles(spec, plugins.Fail); len(c.Results) != 1 || !c.Failed() || !strings.HasPrefix(c.Results[0].Message, "shop.db is relative") {
+		t.Errorf("%+v", c.Results)
+	}
+}
+
+// The check before a run refuses a rule and a connection, but not a table.
+func TestCheckBeforeARunWithTables(t *testing.T) {
+	dir := t.TempDir()
+	db, err := sql.Open("sqlite", dir+"/db")
+	if err == nil {
+		_, err = db.Exec("CREATE TABLE a (id INT)")
+	}
+	if err = errors.Join(err, db.Close()); err != nil {
+		t.Fatal(err)
+	}
+	missingTable := `{"name": "sqlite", "parameter": {"url": "sqlite:` + dir + `/db", "table": "copy_{table}", "create": "never"}}`
+	for _, tt := range []struct{ match, writer, code string }{
+		{"*", missingTable, ""},
+		{"b", missingTable, errcode.Config},
+		{"*", `{"name": "mysql", "parameter": {"url": "mysql://127.0.0.1:1/shop", "username": "etl"}}`, errcode.Unreachable},
+	} {
+		s := NewSession(&Config{Site: new(job.Site)})
+		defer s.Close()
+		spec, mistakes := job.Parse("shop.json", fmt.Appendf(nil, `{"weft": 1, "job": {"content": [{"writer": %s, "tables": [{"match": %q}],
+			"reader": {"name": "sqlite", "parameter": {"url": "sqlite:%s/db"}}}]}}`, tt.writer, tt.match, dir), job.LoadOptions{Registry: s.Registry})
+		if job.Failed(mistakes) {
+			t.Fatal(mistakes)
+		}
+		c, code := &Checks{Session: s, RunID: "r"}, ""
+		if err := c.CheckPlugins(t.Context(), spec); err != nil {
+			t.Fatal(err)
+		}
+		if c.Failed() {
+			code = c.Graded(plugins.Fail)[0].Code
+		}
+		if code != tt.code {
+			t.Errorf("%+v: %+v", tt, c.Results)
+		}
 	}
 }
