@@ -38,8 +38,8 @@ type machine struct {
 	refused *plugins.Refusals
 	// maxValue limits the bytes of one text.
 	maxValue int
-	// budget limits the bytes of all texts of a window, and left is the rest of it. Once left is
-	// negative, the values of the window mean nothing.
+	// budget limits the bytes of all texts of a row, and left is what the current rows may still take.
+	// Once left is negative, their values mean nothing.
 	budget, left int
 }
 

@@ -283,8 +283,8 @@ func TestRandomExpressionsAgreeWithPostgreSQL(t *testing.T) {
 			want := slices.DeleteFunc(slices.Clone(some), func(i int32) bool { return *answers[k*randomRows+int(i)%randomRows][0] != "true" })
 			var refused plugins.Refusals
 			refused.Reset(randomRows * repeats)
-			if got, err := p.Filter(g.tb.vectors, some, "", &refused); err != nil || !slices.Equal(got, want) {
-				t.Errorf("seed %d: the filter keeps %v, want %v: %v\n%s", *seed, got, want, err, text)
+			if got := p.Filter(g.tb.vectors, some, "", &refused); !slices.Equal(got, want) {
+				t.Errorf("seed %d: the filter keeps %v, want %v\n%s", *seed, got, want, text)
 			}
 		}
 	}

@@ -30,6 +30,8 @@ var ErrBatchTooLarge = errors.New("the results of an expression for one batch of
 const (
 	minBudget = 64 << 20
 	maxBudget = 1 << 30
+	// sharedBudget is for rows that are computed together. Only a single row gets more.
+	sharedBudget = 8 << 20
 )
 
 // Program is an expression that was compiled for certain columns. It reuses its memory, so only
@@ -53,13 +55,14 @@ func (p *Program) Inputs() []int { return p.inputs }
 // and with name as its column. The only error is ErrBatchTooLarge.
 func (p *Program) Eval(in []plugins.Vector, rows []int32, out *plugins.Vector, name string, refused *plugins.Refusals) error {
 	out.Reset(p.result.Kind)
-	tooLarge := false
-	p.each(in, rows, name, refused, func(part []row) {
-		if tooLarge = tooLarge || len(out.Data)+p.size(part) > p.m.budget; !tooLarge {
-			p.root.appendTo(out, part)
+	complete := p.each(in, rows, name, refused, func(part []row) bool {
+		if len(out.Data)+p.size(part) > p.m.budget {
+			return false
 		}
-	}, &tooLarge)
-	if tooLarge {
+		p.root.appendTo(out, part)
+		return true
+	})
+	if !complete {
 		return ErrBatchTooLarge
 	}
 	return nil
@@ -75,26 +78,26 @@ func (p *Program) size(rows []row) int {
 }
 
 // Filter returns those of the rows for which a condition is true, in the memory of rows. A row
-// that fails is left out and added to refused, as in Eval. The error is always nil, because a
-// condition has no large results.
-func (p *Program) Filter(in []plugins.Vector, rows []int32, name string, refused *plugins.Refusals) ([]int32, error) {
+// that fails is left out and added to refused, as in Eval.
+func (p *Program) Filter(in []plugins.Vector, rows []int32, name string, refused *plugins.Refusals) []int32 {
 	kept := rows[:0]
 	var rooms [2][window]row
-	p.each(in, rows, name, refused, func(part []row) {
+	p.each(in, rows, name, refused, func(part []row) bool {
 		v, base := p.root.vector, int32(p.m.base)
 		chosen, _ := split(part, &rooms, func(i row) bool { return v.is(i, 1) })
 		for _, i := range chosen {
 			kept = append(kept, base+int32(i))
 		}
-	}, new(bool))
-	return kept, nil
+		return true
+	})
+	return kept
 }
 
-// each computes the rows window by window, and passes them to use until stop is set.
-func (p *Program) each(in []plugins.Vector, rows []int32, name string, refused *plugins.Refusals, use func([]row), stop *bool) {
+// each computes the rows window by window, and passes them to use. It stops if use returns false.
+func (p *Program) each(in []plugins.Vector, rows []int32, name string, refused *plugins.Refusals, use func([]row) bool) bool {
 	m := p.m
 	m.in, m.column, m.refused = in, name, refused
-	for len(rows) > 0 && !*stop {
+	for len(rows) > 0 {
 		base := rows[0] &^ (window - 1)
 		part := everyRow[:]
 		if len(rows) < window || rows[window-1] != base+window-1 {
@@ -107,9 +110,11 @@ func (p *Program) each(in []plugins.Vector, rows []int32, name string, refused *
 			}
 		}
 		m.base, rows = int(base), rows[len(part):]
-		p.compute(part, use)
+		if !p.compute(part, use) {
+			return false
+		}
 	}
-	m.in, m.refused = nil, nil
+	return true
 }
 
 var everyRow = func() (rows [window]row) {
@@ -121,14 +126,14 @@ var everyRow = func() (rows [window]row) {
 
 // compute halves the rows until their texts fit the budget. So the result for a row does not
 // depend on its neighbours.
-func (p *Program) compute(rows []row, use func([]row)) {
+func (p *Program) compute(rows []row, use func([]row) bool) bool {
 	m, root := p.m, p.root
-	m.left = m.budget
+	if m.left = sharedBudget; len(rows) == 1 {
+		m.left = m.budget
+	}
 	root.run(rows)
 	if m.left < 0 && len(rows) > 1 {
-		p.compute(rows[:len(rows)/2], use)
-		p.compute(rows[len(rows)/2:], use)
-		return
+		return p.compute(rows[:len(rows)/2], use) && p.compute(rows[len(rows)/2:], use)
 	}
 	if m.left < 0 {
 		m.left = 0
@@ -142,5 +147,5 @@ func (p *Program) compute(rows []row, use func([]row)) {
 			}
 		}
 	}
-	use(rows)
+	return use(rows)
 }

@@ -72,14 +72,14 @@ func newFilter(t *Transformer, column plugins.Column, zone *time.Location) (filt
 		return nil, fmt.Errorf("DataX compares column %q with a number, and %q is none; it makes every row with a value dirty", column.Name, c.operand)
 	}
 	matchesNull := c.matchesNull()
-	return func(in []plugins.Vector, rows []int32, _ string, refused *plugins.Refusals) ([]int32, error) {
+	return func(in []plugins.Vector, rows []int32, _ string, refused *plugins.Refusals) []int32 {
 		v, kept := values.of(in, rows, refused), rows[:0]
 		for n, row := range rows {
 			if isNull := v.IsNull(n); !refused.Has(int(row)) && (isNull && !matchesNull || !isNull && !matches(n)) {
 				kept = append(kept, row)
 			}
 		}
-		return kept, nil
+		return kept
 	}, nil
 }
 

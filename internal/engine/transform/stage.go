@@ -10,7 +10,7 @@ import (
 // A filter keeps some of the rows, in place. A computation gives one value for each of the rows. Both add rows that fail
 // to refused, under the name of a column.
 type (
-	filter      func(in []plugins.Vector, rows []int32, name string, refused *plugins.Refusals) ([]int32, error)
+	filter      func(in []plugins.Vector, rows []int32, name string, refused *plugins.Refusals) []int32
 	computation func(in []plugins.Vector, rows []int32, out *plugins.Vector, name string, refused *plugins.Refusals) error
 )
 
@@ -61,9 +61,7 @@ func (s *stage) run(in []*plugins.Vector, all []int32, maxRowBytes int) (err err
 	s.rows = append(s.rows[:0], all...)
 	s.refused.Reset(len(all))
 	if s.filter != nil {
-		if s.rows, err = s.filter(s.in, s.rows, "", &s.refused); err != nil {
-			return fmt.Errorf("where: %w", err)
-		}
+		s.rows = s.filter(s.in, s.rows, "", &s.refused)
 	}
 	computes := false
 	for i := range s.outputs {
