@@ -29,7 +29,7 @@ func (conn *bulkConn) queryGTIDPosition(ctx context.Context) error {
 
 // RecordVersion implements sqlread.VersionRecorder.
 func (r *Reader) RecordVersion(ctx context.Context, whole *sqlread.Split) (err error) {
-	if r.IsPlannedInSnapshot() { // before preSql changes the target
+	if r.SharesSnapshot() { // before preSql changes the target
 		if err := r.checkEngines(ctx); err != nil {
 			return err
 		}

@@ -133,3 +133,28 @@ func TestTablesShareCleanConnections(t *testing.T) {
 		t.Errorf("the sessions %q were not ended", next)
 	}
 }
+
+func TestSnapshotRefusesARewrittenTable(t *testing.T) {
+	s := newSchema(t)
+	s.exec("CREATE TABLE kept AS SELECT 1 AS id", "CREATE TABLE emptied AS SELECT 1 AS id", "CREATE TABLE widened AS SELECT 1 AS id", "CREATE TABLE remade AS SELECT 1 AS id",
+		"CREATE TABLE parted (id int) PARTITION BY LIST (id)", "CREATE TABLE part PARTITION OF parted DEFAULT", "INSERT INTO parted VALUES (1)",
+		"CREATE VIEW shown AS TABLE kept")
+	reader := func(table string) *Reader {
+		return s.reader(`{"table": "`+table+`"}`, func(s *plugins.Setup) { s.Table, s.Consistency = table, plugins.ConsistencySnapshot })
+	}
+	snapshot, err := reader("kept").Acquire(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.exec("DELETE FROM kept", "TRUNCATE emptied, part", "ALTER TABLE widened ALTER id TYPE bigint", "DROP TABLE remade", "CREATE TABLE remade AS SELECT 1 AS id")
+	for _, table := range []string{"kept", "shown", "emptied", "widened", "remade", "parted"} {
+		splits, r := splitsOf(t, reader(table), 1), reader(table)
+		if err := r.Attach(t.Context(), snapshot); err != nil {
+			t.Fatal(err)
+		}
+		rows, _, err := plugintest.ReadSplit(t.Context(), r, r.Setup.Columns, splits[0], "", nil)
+		if isKept := table == "kept" || table == "shown"; isKept != (len(rows) == 1) || isKept == strings.Contains(fmt.Sprint(err), "after the snapshot") {
+			t.Errorf("table %s: rows %q, error %v", table, rows, err)
+		}
+	}
+}

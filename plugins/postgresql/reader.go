@@ -74,6 +74,9 @@ func (r *Reader) BeginSplit(ctx context.Context, split sqlread.Split) error {
 	if err := r.awaitReplica(ctx, split); err != nil {
 		return err
 	}
+	if err := r.checkNotRewritten(ctx, split); err != nil {
+		return err
+	}
 	if err := r.beginSplitTx(ctx, split); err != nil {
 		return err
 	}

@@ -111,11 +111,14 @@ func (r *Reader) SourceName() string {
 	return tables[0]
 }
 
-// IsPlannedInSnapshot reports whether the run's snapshot may be older than the plan. That is so in a run with many
-// tables, which plans each table just before it starts.
-func (r *Reader) IsPlannedInSnapshot() bool {
+// SharesSnapshot reports whether the table is one of many that have one snapshot.
+func (r *Reader) SharesSnapshot() bool {
 	return r.Setup.Table != "" && r.Setup.Consistency == plugins.ConsistencySnapshot
 }
+
+// IsPlannedInSnapshot reports whether the run's snapshot is older than the plan. Of many tables, only the incremental
+// ones are planned before it.
+func (r *Reader) IsPlannedInSnapshot() bool { return r.SharesSnapshot() && r.Job.IncrementName() == "" }
 
 // Grows implements plugins.IncrementalReader.
 func (r *Reader) Grows() string { return r.Job.Grows() }
@@ -123,10 +126,6 @@ func (r *Reader) Grows() string { return r.Job.Grows() }
 // Until implements plugins.IncrementalReader. It returns the largest value, or the second largest with
 // useMaxFunc.
 func (r *Reader) Until(ctx context.Context) (location string, ok bool, err error) {
-	if r.IsPlannedInSnapshot() && r.Job.IncrementName() != "" {
-		return "", false, sqlconn.Fatal("", plugins.ReasonConfig, "use consistency: split, or a job of its own for this table",
-			"a table with increColumn cannot share the snapshot of many tables: its position would pass rows that the snapshot lacks")
-	}
 	n, err := r.Job.Increments(ctx, r.db, r.Setup)
 	if n == nil || err != nil {
 		return "", false, err
