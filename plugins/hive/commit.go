@@ -23,18 +23,24 @@ var (
 	_ plugins.RerunChecker  = (*writer)(nil)
 )
 
-// Prepare implements plugins.Committer. It creates the table, so that a refusal comes before any row moves.
+// Prepare implements plugins.Committer. It creates or alters the table, so that a refusal comes before any row moves.
 func (w *writer) Prepare(ctx context.Context) error {
 	if err := w.load(ctx); err != nil {
 		return err
 	}
 	defer w.disconnect() // the commit may be hours away
-	if _, err := w.previewCommit(ctx); err != nil && !w.deletesFirst() {
+	endForesight := w.foresee()
+	_, err := w.previewCommit(ctx)
+	if endForesight(); err != nil && !w.deletesFirst() {
 		return err
 	}
 	if err := w.create(ctx); err != nil {
 		return err
 	}
+	if err := w.alter(ctx); err != nil {
+		return err
+	}
+	w.declare(ctx)
 	// The folder comes first, so that preSql removes no rows that the run may not replace.
 	if err := w.prepareFolder(ctx); err != nil || len(w.config.PreSQL) == 0 {
 		return err
@@ -58,6 +64,7 @@ func (w *writer) prepareFolder(ctx context.Context) error {
 // withUnalteredTable calls question with the table, if that still fits the plan.
 func (w *writer) withUnalteredTable(ctx context.Context, question func(*metastore.Client, *metastore.Table) error) error {
 	err := w.withTable(ctx, func(client *metastore.Client, t *metastore.Table) error {
+		t.Storage.Columns = w.foreseen(t.Storage.Columns, true)
 		if err := w.unaltered(t); err != nil {
 			return err
 		}
@@ -138,7 +145,7 @@ func (w *writer) checkAppend(t *metastore.Table, name string, p *metastore.Parti
 	switch f, err := w.formatOf(t, p.Storage, ""); {
 	case w.config.mode != filetarget.Append:
 		return nil
-	case err != nil, f != w.planned.Format, !beginsWith(t.Storage.Columns, p.Storage.Columns):
+	case err != nil, f != w.planned.Format, !beginsWith(t.Storage.Columns, w.foreseen(p.Storage.Columns, false)):
 		difference = "other columns or another format"
 	case w.planned.Buckets.Count > 0 && bucketingOf(t, p.Storage) != w.planned.Buckets:
 		difference = "other buckets"

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
 	"github.com/weft-hadoop/weft/internal/format/textfile"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -146,6 +148,9 @@ const (
 	createNever    = "never"
 )
 
+// ddlSettings has another name than typedfile.Settings, so that WriterConfig can embed both.
+type ddlSettings = sqlddl.Settings
+
 // The values of WriterConfig.Commit.
 const (
 	commitRename = "rename"
@@ -177,6 +182,7 @@ type WriterConfig struct {
 	FieldDelimiter string            `json:"fieldDelimiter" weft:"filled" level:"advanced" default:"\x01" doc:"The character between the fields of a new text table."`
 	Comment        string            `json:"comment" level:"advanced" doc:"The comment of a new table."`
 	Properties     map[string]string `json:"properties" level:"advanced" doc:"The TBLPROPERTIES of a new table."`
+	ddlSettings
 
 	FlinkX
 
@@ -259,6 +265,12 @@ func (c *WriterConfig) validateCreate(f *findings) {
 	}
 	if c.FileType = strings.ToLower(c.FileType); !slices.Contains([]string{"", orc, parquet, text}, c.FileType) {
 		f.fail("fileType", "create a table of another format in Hive", "file type %q is unknown: orc, parquet or text", c.FileType)
+	}
+	*f = append(*f, c.ddlSettings.Validate()...)
+	for _, key := range slices.Sorted(maps.Keys(c.Types)) {
+		if _, err := hivetype.ParseType(c.Types[key]); err != nil {
+			f.fail("types", "", "%.100q: %v", key, err)
+		}
 	}
 	if c.createsTransactional() && c.Create != createManaged && c.Create != createNever {
 		f.fail("properties", `add "create": "managed"`, "an external table cannot be transactional")

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/hivetype"
@@ -57,10 +58,20 @@ func (w *writer) create(ctx context.Context) error {
 		want.Owner = client.User()
 		t, err := client.EnsureTable(ctx, want)
 		if err != nil {
-			return err
+			return explainComments(want, err)
 		}
 		return w.unaltered(t)
 	})
+}
+
+// explainComments adds a hint to the refusal of a table whose comments are not ASCII. The database of many metastores has
+// only Latin-1.
+func explainComments(t *metastore.Table, err error) error {
+	isASCII := !strings.ContainsFunc(t.Parameters["comment"]+columnList(t.Storage.Columns, ""), func(r rune) bool { return r > unicode.MaxASCII })
+	if err == nil || isASCII || !strings.Contains(err.Error(), "COLUMNS_V2") && !strings.Contains(err.Error(), "TABLE_PARAMS") && !strings.Contains(err.Error(), "Incorrect string value") {
+		return err
+	}
+	return withHint(err, `the metastore's database may lack the characters of a name or comment; "createWith": ["key", "notNull"] leaves comments out`)
 }
 
 // createStatement is the DDL of the table that the job creates.
@@ -68,29 +79,22 @@ func (w *writer) createStatement() string {
 	return createStatement(w.newTable(w.planned), cmp.Or(w.config.FileType, orc))
 }
 
-// newColumns returns the columns and partition keys of a new table for the reader's columns.
-func (w *writer) newColumns(source []plugins.Column) (columns, keys []metastore.Column, err error) {
+// newColumns returns the columns and partition keys of a new table with the designed columns.
+func (w *writer) newColumns(designed []metastore.Column) (columns, keys []metastore.Column, err error) {
 	for _, name := range w.config.keys {
 		if filesource.Hidden(name) {
 			return nil, nil, w.fatal(plugins.ReasonConfig, "", "partition key %q begins with _, which hides its folders from Hive", name)
 		}
 		keys = append(keys, metastore.Column{Name: name, Type: "string"})
 	}
-	for i, c := range w.columnsFor(source) {
-		if c.Name == "" || strings.ContainsAny(c.Name, ".:,") {
-			return nil, nil, w.fatal(plugins.ReasonSchema, "name the columns in the writer's column list", "%q cannot be the name of a column in Hive", c.Name)
+	for _, c := range designed {
+		if err := w.checkName(c.Name); err != nil {
+			return nil, nil, err
 		}
-		natural, _ := hivetype.Of(source[i])
-		t, err := hivetype.ParseType(cmp.Or(c.Type, natural))
-		if err != nil {
-			return nil, nil, w.fatal(plugins.ReasonSchema, "", "column %q: %w", c.Name, err)
-		}
-		respell(t)
-		column := metastore.Column{Name: c.Name, Type: t.String(), Comment: c.Comment}
 		if at := slices.Index(w.config.keys, c.Name); at >= 0 {
-			keys[at] = column
+			keys[at] = c
 		} else {
-			columns = append(columns, column)
+			columns = append(columns, c)
 		}
 	}
 	return columns, keys, nil
@@ -128,8 +132,11 @@ func (w *writer) newTable(d *definition) *metastore.Table {
 	} else if c.Create == createManaged { // some sites make managed tables transactional unless they say otherwise
 		t.Kind, t.Parameters["transactional"] = metastore.Managed, "false"
 	}
-	if c.Comment != "" {
-		t.Parameters["comment"] = c.Comment
+	if comment := cmp.Or(c.Comment, d.Comment); comment != "" {
+		t.Parameters["comment"] = comment
+	}
+	if c.TablesColumn == nil {
+		t.Parameters[createdProperty] = "true"
 	}
 	maps.Copy(t.Parameters, c.Properties)
 	maps.Copy(t.Parameters, d.Properties)

@@ -7,9 +7,12 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
 )
 
-func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+const quotes = sqltext.Quotes('`')
+
+func quoteName(name string) string { return quotes.Quote(name) }
 
 func quoteTable(t *metastore.Table, suffix string) string {
 	return quoteName(t.Database) + "." + quoteName(t.Name+suffix)

@@ -21,7 +21,7 @@ func (w *writer) Reread(ctx context.Context, unit plugins.Manifest, columns []pl
 		return nil, plugins.Split{}, err
 	}
 	data := splitData{Keys: namesOf(own.planned.Keys)}
-	inFiles := slices.DeleteFunc(slices.Clone(columns), func(c plugins.Column) bool { return slices.Contains(data.Keys, c.Name) })
+	inFiles := slices.DeleteFunc(slices.Clone(columns), func(c plugins.Column) bool { return indexOf(own.planned.Columns, c.Name) < 0 })
 	withoutFiles := unit
 	withoutFiles.Files = nil
 	files, split, err := own.files.Reread(ctx, withoutFiles, inFiles)

@@ -25,6 +25,9 @@ type writer struct {
 	setup  plugins.Setup
 	notes  plugins.Notebook // only in the ApplicationMaster
 
+	// foresees says that the table is compared with the plan as if the run had changed its columns.
+	foresees bool
+
 	// The rest is set by adopt.
 	planned *definition
 	files   *tablefiles.Writer
@@ -165,7 +168,7 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	found = slices.DeleteFunc(found, func(f plugins.Finding) bool { // about the conversion of a default
 		return slices.ContainsFunc(d.Defaults, func(c defaulted) bool { return strings.HasPrefix(f.Text, fmt.Sprintf("column %q:", c.Name)) })
 	})
-	target, found = target[:len(source)], slices.Concat(found, w.constraintFindings(), w.readerFindings())
+	target, found = target[:len(source)], slices.Concat(found, d.findings, w.constraintFindings(), w.readerFindings())
 	for i, c := range target {
 		target[i].Nullable = c.Nullable && !slices.Contains(d.constraints.NotNull, d.Written[i].Name)
 		if c.Kind == plugins.KindString && indexOf(d.Keys, d.Written[i].Name) >= 0 {
@@ -206,12 +209,13 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 		return []plugins.Finding{plugins.FindingOf("table", err)}
 	}
 	d := w.planned
+	defer w.foresee()()
 	var found []plugins.Finding
 	say := func(severity plugins.Severity, key, format string, args ...any) {
 		found = append(found, plugins.Finding{Severity: severity, Key: key, Text: fmt.Sprintf(format, args...)})
 	}
 	switch {
-	case d.IsNew && d.Written == nil:
+	case d.IsNew && (d.Written == nil || w.setup.Table != ""):
 		say(plugins.Note, "table", "%s will be created; weft plan prints the DDL", w.fullName())
 	case d.IsNew:
 		say(plugins.Note, "table", "%s will be created as by:\n%s", w.fullName(), w.createStatement())
@@ -275,6 +279,13 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (*plugins.Manifest
 
 // Write implements plugins.Writer.
 func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
+	for _, i := range w.planned.Ignored { // so the engine hashes what the table has
+		v := &b.Columns[i]
+		v.Reset(v.Kind)
+		for range b.Rows {
+			v.AppendNull()
+		}
+	}
 	if len(w.planned.Defaults) > 0 {
 		return w.writeWithDefaults(ctx, b)
 	}

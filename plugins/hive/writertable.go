@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -52,11 +53,20 @@ type definition struct {
 	IsPurged bool `json:"purged,omitempty"`
 	// Properties are those that a new table gets beside the job's.
 	Properties map[string]string `json:"properties,omitempty"`
+	// Comment is that of the source, for a new table.
+	Comment string `json:"comment,omitempty"`
+	// Declared are the constraints of a table that the run creates or alters.
+	Declared metastore.Declarations `json:"declared,omitzero"`
+	// Before are the table's columns if the run changes them to Columns.
+	Before []metastore.Column `json:"before,omitempty"`
+	// Ignored are the indexes of the reader's columns that the table does not get. Written has their own names and types.
+	Ignored []int `json:"ignored,omitempty"`
 
 	// The rest is known only while the run is planned.
 	isHive4     bool
 	serde       string
 	constraints metastore.Constraints
+	findings    []plugins.Finding // about the design of the table
 }
 
 func (d *definition) isDynamic() bool { return slices.Contains(d.Static, "") }
@@ -85,9 +95,12 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 		}
 		return err
 	})
-	if err == nil && d.IsNew {
-		d.Columns, d.Keys, err = w.newColumns(source)
-		t = w.newTable(d)
+	switch {
+	case err != nil:
+	case d.IsNew:
+		t, err = w.designTable(d, source, release)
+	case source != nil:
+		t, err = w.designChanges(ctx, d, t, source, release)
 	}
 	if err == nil && t.Transactional() && t.Kind == metastore.Managed {
 		d.IsStaged, d.IsCopiedToORC = true, fileTypes[simpleName(t.Storage.InputFormat)] == orc
@@ -203,13 +216,18 @@ func (w *writer) matchColumns(d *definition, source []plugins.Column) error {
 	const listHint = "the writer's column list names the table's column for each column of the reader"
 	all := slices.Concat(d.Columns, d.Keys)
 	hasData := false
-	for _, c := range w.columnsFor(source) {
+	for i, c := range w.columnsFor(source) {
+		if slices.Contains(d.Ignored, i) {
+			natural, _ := hivetype.Of(source[i])
+			d.Written = append(d.Written, metastore.Column{Name: c.Name, Type: natural})
+			continue
+		}
 		at := indexOf(all, c.Name)
 		if at < 0 {
 			return w.noColumn(c.Name, all, listHint)
 		}
 		if indexOf(d.Written, c.Name) >= 0 {
-			return w.fatal(plugins.ReasonSchema, listHint, "the reader has two columns %q", c.Name)
+			return w.fatal(plugins.ReasonSchema, renameHint(c.Name), "the reader has two columns %q, because Hive ignores the case of names", c.Name)
 		}
 		d.Written, hasData = append(d.Written, all[at]), hasData || at < len(d.Columns)
 	}
@@ -221,7 +239,9 @@ func (w *writer) matchColumns(d *definition, source []plugins.Column) error {
 		kinds := []plugins.Kind{plugins.KindString, plugins.KindInt64, plugins.KindDate, plugins.KindDatetime, plugins.KindDecimal, plugins.KindBool}
 		switch isRead := indexOf(d.Written, key.Name) >= 0; {
 		case isRead && d.Static[i] != "":
-			return w.fatal(plugins.ReasonSchema, "leave out the value or the column", "partition key %q has a value in the job and a column in the reader", key.Name)
+			hint := fmt.Sprintf(`keep both with "transform": {"rename": {%q: %q}}, give the key another name, or leave out its value to partition by the column`,
+				key.Name, "source_"+key.Name)
+			return w.fatal(plugins.ReasonSchema, hint, "partition key %q has a value in the job and a column in the reader", key.Name)
 		case !isRead && d.Static[i] == "":
 			return w.fatal(plugins.ReasonSchema, `give it a value: "partition": ["`+key.Name+`=..."]`, "partition key %q has no value, and the reader has no such column", key.Name)
 		case err != nil || !slices.Contains(kinds, column.Kind):

@@ -18,8 +18,7 @@ type Constraints struct {
 
 // Constraints returns the constraints of a table. Servers before Hive 3 have none.
 func (c *Client) Constraints(ctx context.Context, t *Table) (Constraints, error) {
-	const tableCatalog, column, expression = 17, 4, 5
-	request := thrift.Struct{{ID: 1, Value: t.raw.String(tableCatalog)}, {ID: 2, Value: t.Database}, {ID: 3, Value: t.Name}}
+	const column, expression = 4, 5
 	found := Constraints{Defaults: map[string]string{}}
 	for _, kind := range []struct {
 		method  string
@@ -30,7 +29,7 @@ func (c *Client) Constraints(ctx context.Context, t *Table) (Constraints, error)
 		{"get_not_null_constraints", 6, func(column, _ string) { found.NotNull = append(found.NotNull, column) }},
 		{"get_check_constraints", 7, func(_, condition string) { found.Checks = append(found.Checks, condition) }},
 	} {
-		r, err := c.call(ctx, "get the constraints of "+t.String(), method{kind.method, []string{metaException, noSuchObject}}, thrift.Struct{{ID: 1, Value: request}})
+		r, err := c.call(ctx, "get the constraints of "+t.String(), method{kind.method, []string{metaException, noSuchObject}}, t.constraintRequest())
 		if lacksMethod(err) {
 			continue
 		}
@@ -44,4 +43,12 @@ func (c *Client) Constraints(ctx context.Context, t *Table) (Constraints, error)
 		}
 	}
 	return found, nil
+}
+
+// tableCatalog is the field of Table that names its catalog.
+const tableCatalog = 17
+
+// constraintRequest is the argument of the methods that get constraints, except for the primary key.
+func (t *Table) constraintRequest() thrift.Struct {
+	return thrift.Struct{{ID: 1, Value: thrift.Struct{{ID: 1, Value: t.raw.String(tableCatalog)}, {ID: 2, Value: t.Database}, {ID: 3, Value: t.Name}}}}
 }

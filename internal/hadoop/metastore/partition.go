@@ -65,7 +65,7 @@ func (c *Client) AddPartitions(ctx context.Context, t *Table, partitions ...*Par
 	request := thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: list},
 		{ID: 4, Value: true}, {ID: 5, Value: false}}
 	m := method{"add_partitions_req", []string{invalidObject, alreadyExists, metaException}}
-	_, err := c.callWithin(ctx, c.timeFor(partitions), fmt.Sprintf("add %d partitions to %s", len(partitions), t), m, thrift.Struct{{ID: 1, Value: request}})
+	_, err := c.callWithin(ctx, c.timeFor(len(partitions)), fmt.Sprintf("add %d partitions to %s", len(partitions), t), m, thrift.Struct{{ID: 1, Value: request}})
 	return err
 }
 
@@ -93,8 +93,8 @@ func (c *Client) PartitionNames(ctx context.Context, t *Table) ([]string, error)
 const PartitionsPerCall = 100
 
 // timeFor returns the time limit of a call that changes partitions.
-func (c *Client) timeFor(partitions []*Partition) time.Duration {
-	return c.o.CallTimeout * time.Duration(1+len(partitions)/PartitionsPerCall)
+func (c *Client) timeFor(partitions int) time.Duration {
+	return c.o.CallTimeout * time.Duration(1+partitions/PartitionsPerCall)
 }
 
 // Partitions returns those of the named partitions that exist, by their Directory. Partitions share
@@ -134,10 +134,10 @@ func (c *Client) AlterPartitions(ctx context.Context, t *Table, partitions ...*P
 	m := method{"alter_partitions_with_environment_context", []string{invalidOperation, metaException}}
 	op := fmt.Sprintf("alter %d partitions of %s", len(partitions), t)
 	args := thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: list}}
-	_, err := c.callWithin(ctx, c.timeFor(partitions), op, m, args.With(4, keepStatistics()))
+	_, err := c.callWithin(ctx, c.timeFor(len(partitions)), op, m, args.With(4, keepStatistics()))
 	if lacksMethod(err) { // before Hive 2.1
 		m.name = "alter_partitions"
-		_, err = c.callWithin(ctx, c.timeFor(partitions), op, m, args)
+		_, err = c.callWithin(ctx, c.timeFor(len(partitions)), op, m, args)
 	}
 	return err
 }

@@ -142,3 +142,18 @@ func (c *Client) AlterTable(ctx context.Context, t *Table) error {
 		thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: t.encode()}, {ID: 4, Value: keepStatistics()}})
 	return err
 }
+
+// AlterColumns is AlterTable, and gives every partition the table's columns in the same transaction.
+func (c *Client) AlterColumns(ctx context.Context, t *Table) error {
+	if len(t.PartitionKeys) == 0 {
+		return c.AlterTable(ctx, t)
+	}
+	names, err := c.PartitionNames(ctx, t)
+	if err != nil {
+		return err
+	}
+	m := method{"alter_table_with_cascade", []string{invalidOperation, metaException}}
+	_, err = c.callWithin(ctx, c.timeFor(len(names)), "alter table "+t.String()+" and its partitions", m,
+		thrift.Struct{{ID: 1, Value: t.Database}, {ID: 2, Value: t.Name}, {ID: 3, Value: t.encode()}, {ID: 4, Value: true}})
+	return err
+}
