@@ -45,7 +45,7 @@ func (o object) defineColumns(ctx context.Context, d *sqlread.TableDefinition) e
 		return err
 	}
 	for i, read := range table.Read.Columns {
-		c := sqlread.DeclaredColumn{Name: read.Name, Hidden: read.Hidden}
+		c := sqlread.DeclaredColumn{Name: read.Name, OwnType: read.Type, Hidden: read.Hidden}
 		c.NotNull = !read.Nullable
 		if read.BecomesNull {
 			c.Nulled = "empty LOBs"

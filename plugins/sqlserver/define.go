@@ -70,7 +70,7 @@ func defineColumns(ctx context.Context, run sqldriver.QueryFunc, t sqlconn.Table
 		return err
 	}
 	for _, from := range columns {
-		c := sqlread.DeclaredColumn{Name: from.name, Hidden: from.hidden,
+		c := sqlread.DeclaredColumn{Name: from.name, OwnType: from.typ.String(), Hidden: from.hidden,
 			ColumnDefinition: plugins.ColumnDefinition{Type: from.typ.String(), Collation: from.collation, NotNull: !from.nullable}}
 		switch {
 		case from.typ.is("timestamp"):

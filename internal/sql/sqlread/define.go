@@ -35,6 +35,8 @@ type TableDefinition struct {
 type DeclaredColumn struct {
 	Name string
 	plugins.ColumnDefinition
+	// OwnType is the declared type, also where Type differs because a copy cannot have it. Optional.
+	OwnType string
 	// Hidden says that SELECT * leaves the column out.
 	Hidden bool
 	// Nulled says which values the reader turns into NULL; "" for none.

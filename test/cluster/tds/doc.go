@@ -12,6 +12,7 @@
 //   - Tables keep six digits of a second and no offset. Only a literal in a select list has seven.
 //   - uniqueidentifier is sorted like its text. A sql_variant is a text, unless it has the form
 //     of a time (10:20:30) or of bytes (\x31).
+//   - An identity is an integer, and its counter does not follow the values that are inserted.
 //   - A batch ends at its first error, and a cancelled statement runs to its end.
 //
 // # Example

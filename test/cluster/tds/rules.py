@@ -2,6 +2,7 @@
 
 import json
 import re
+import zlib
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -210,10 +211,36 @@ def create_table(sql: str, partitioned_by: str) -> Step:
     return script(f"{run(tree)['sql']}{more}; COMMENT ON TABLE {name} IS {quote(json.dumps(note))}")
 
 
-def create_index(unique: str, on: str, columns: str, where: str, ignore: str) -> Step:
-    """Translate CREATE INDEX. The name is left out, because PostgreSQL wants it unique in the schema."""
+def add_column(name: str, column: str) -> Step:
+    """Translate ALTER TABLE ADD as the only column of a new table."""
+    create, _, comments = create_table(f"CREATE TABLE {name} ({column})", "")["sql"].partition("); COMMENT")
+    added = create.removeprefix(f"CREATE TABLE {table(name)} (")
+    return script(f"ALTER TABLE {table(name)} ADD {added}; COMMENT{comments.rpartition('; COMMENT ON TABLE')[0]}")
+
+
+def change_column(name: str, column: str, facts: Step, action: str) -> Step:
+    """Alter a column, and change its declaration."""
+    arguments = (table(name), column.strip("[]"), json.dumps(facts), action)
+    return script(f"CALL sys.change_column({', '.join(map(quote, arguments))})")
+
+
+def alter_column(name: str, column: str, kind: str, collation: str, not_null: str) -> Step:
+    """Translate ALTER COLUMN."""
+    note = declared(parse(f"CAST(0 AS {kind})").to)
+    action = f"TYPE {note['stored']}" + (collation and f' COLLATE "{collation}"')
+    return change_column(name, column, note, f"{action}, ALTER {table(column)} {'SET' if not_null else 'DROP'} NOT NULL")
+
+
+def add_default(name: str, value: str, column: str) -> Step:
+    """Translate ADD DEFAULT."""
+    return change_column(name, column, {"default": value}, "SET DEFAULT " + run(parse(value))["sql"])
+
+
+def create_index(unique: str, name: str, on: str, columns: str, where: str, ignore: str) -> Step:
+    """Translate CREATE INDEX."""
+    own = table(f"[{name.strip('[]')}/{zlib.crc32(on.encode())}]")
     key = ", ".join(Generator().sql(e) for e in parse("SELECT 1 ORDER BY " + columns).args["order"].expressions)
-    sql = f"CREATE {unique} INDEX ON {table(on)} ({key})" + (where and " WHERE " + run(parse(where))["sql"])
+    sql = f"CREATE {unique} INDEX {own} ON {table(on)} ({key})" + (where and " WHERE " + run(parse(where))["sql"])
     if ignore:
         sql += f"; CREATE TRIGGER ignore_dup_key BEFORE INSERT ON {table(on)}"
         sql += f" FOR EACH ROW EXECUTE FUNCTION sys.ignore_dup_key({quote(key)})"
@@ -222,7 +249,7 @@ def create_index(unique: str, on: str, columns: str, where: str, ignore: str) ->
 
 def conditional(sql: str) -> Step:
     """Translate IF with one statement."""
-    verbs = {"SET", "CREATE", "DROP", "EXEC", "KILL", "BEGIN", "COMMIT", "ROLLBACK"}
+    verbs = {"SET", "CREATE", "DROP", "EXEC", "KILL", "DBCC", "BEGIN", "COMMIT", "ROLLBACK"}
     at = next(word.start() for word in WORD.finditer(sql) if word[0].upper() in verbs)
     return select("SELECT 1 WHERE " + sql[:at]) | {"do": "if", "then": statement(sql[at:])}
 
@@ -245,12 +272,17 @@ STATEMENTS: dict[str, Callable[..., Step]] = {
     rf"SET IDENTITY_INSERT {NAME} (ON|OFF)": lambda name, on: {"do": "identity", "name": table(name), "value": on},
     r"SET (?:TRANSACTION )?(\w+) (.+)": lambda name, value: {"do": "set", "name": name.upper(), "value": value.upper()},
     r"EXEC sys\.sp_describe_first_result_set (@\w+)": lambda name: {"do": "describe", "name": name},
+    r"DECLARE @schema sysname = SCHEMA_NAME\(\)": lambda: script("SELECT"),
+    r"(EXEC sys\.sp_addextendedproperty .*, )@schema(, N'TABLE'.*)": lambda a, b: statement(a + "N'dbo'" + b),
     r"EXEC (sys\.\w+) (.*)": lambda name, arguments: select(f"SELECT {name[4:]}({arguments})") | {"do": "call"},
+    r"DBCC CHECKIDENT \((.*), RESEED, (-?\d+)\) WITH NO_INFOMSGS": lambda name, last: statement(
+        f"EXEC sys.checkident {name}, {last}"
+    ),
     r"KILL (\d+)": lambda session: script(f"SELECT pg_terminate_backend({session}, 5000)"),
     r"(CREATE TABLE .*?)(?: ON \w+ \((\w+)\))?": create_table,
-    rf"CREATE (UNIQUE )?(?:\w*CLUSTERED )?INDEX \S+ ON {NAME} \((.*?)\)"
+    rf"CREATE (UNIQUE )?(?:\w*CLUSTERED )?INDEX {NAME} ON {NAME} \((.*?)\)"
     r"(?: WHERE (.*))?( WITH \(IGNORE_DUP_KEY = ON\))?": create_index,
-    r"CREATE SCHEMA (\w+)": lambda name: script(f'CREATE SCHEMA "{name}"; GRANT USAGE ON SCHEMA "{name}" TO PUBLIC'),
+    r"CREATE SCHEMA \[?(\w+)]?": lambda name: script(f'CREATE SCHEMA "{name}"; GRANT USAGE ON SCHEMA "{name}" TO PUBLIC'),
     r"CREATE LOGIN (\w+) WITH PASSWORD = ('.*')": lambda name, password: script(
         f"CREATE ROLE {name}; COMMENT ON ROLE {name} IS {password}"
     ),
@@ -260,6 +292,12 @@ STATEMENTS: dict[str, Callable[..., Step]] = {
     ),
     rf"(CREATE VIEW {NAME} .*)": lambda sql, name: script(
         f"{run(parse(sql))['sql']}; CALL sys.declare_view({quote(table(name))})"
+    ),
+    rf"ALTER TABLE {NAME} ADD (\[.*)": add_column,
+    rf"ALTER TABLE {NAME} ALTER COLUMN {NAME} (\S+)(?: COLLATE (\w+))?( NOT)? NULL": alter_column,
+    rf"ALTER TABLE {NAME} ADD DEFAULT (.*) FOR {NAME}": add_default,
+    rf"ALTER TABLE {NAME} DROP CONSTRAINT \[(default \d+)]": lambda name, column: change_column(
+        name, column, {"default": None}, "DROP DEFAULT"
     ),
     r"((?:ALTER TABLE|DROP TABLE|TRUNCATE TABLE) .*)": lambda sql: script(
         run(parse(re.sub(r" (NON)?CLUSTERED\b", "", sql)))["sql"]

@@ -25,7 +25,7 @@ INSERT INTO types VALUES ('image', 34), ('text', 35), ('uniqueidentifier', 36), 
   ('varchar', 167), ('binary', 173), ('char', 175), ('timestamp', 189), ('nvarchar', 231), ('nchar', 239), ('xml', 241);
 
 CREATE VIEW objects AS SELECT oid AS object_id, relname::text AS name, relnamespace AS schema_id,
-  (CASE relkind WHEN 'r' THEN 'U' ELSE 'V' END)::char(2) AS type FROM pg_class WHERE relkind IN ('r', 'v');
+  (CASE relkind WHEN 'r' THEN 'U' ELSE 'V' END)::char(2) AS type, 0 AS is_ms_shipped FROM pg_class WHERE relkind IN ('r', 'v');
 
 CREATE VIEW columns AS SELECT attrelid AS object_id, attnum AS column_id, attname::text AS name, note, user_type_id,
   CASE WHEN user_type_id IN (128, 129, 130) THEN 240 ELSE user_type_id END AS system_type_id,
@@ -44,20 +44,38 @@ CREATE PROCEDURE declare_view(v regclass) LANGUAGE plpgsql AS $$ BEGIN
 END $$;
 
 CREATE VIEW computed_columns AS SELECT object_id, column_id, note->>'computed' AS definition, true AS is_persisted FROM columns WHERE is_computed;
-CREATE VIEW default_constraints AS SELECT adrelid::bigint * 2000 + adnum AS object_id,
+CREATE VIEW default_constraints AS SELECT adrelid::bigint * 2000 + adnum AS object_id, 'default ' || adnum AS name,
   col_description(adrelid, adnum)::json->>'default' AS definition FROM pg_attrdef;
 CREATE VIEW check_constraints AS SELECT oid AS parent_object_id, definition, 0 AS is_disabled
   FROM pg_class, json_array_elements_text(obj_description(oid, 'pg_class')::json->'checks') definition;
-CREATE VIEW foreign_keys AS SELECT conname::text AS name, conrelid AS parent_object_id, confrelid AS referenced_object_id, 0 AS is_disabled
+CREATE FUNCTION action(code "char") RETURNS text IMMUTABLE
+  RETURN CASE code WHEN 'c' THEN 'CASCADE' WHEN 'n' THEN 'SET_NULL' WHEN 'd' THEN 'SET_DEFAULT' ELSE 'NO_ACTION' END;
+CREATE VIEW foreign_keys AS SELECT oid AS object_id, conname::text AS name, conrelid AS parent_object_id, confrelid AS referenced_object_id, 0 AS is_disabled,
+  NOT convalidated AS is_not_trusted, action(confdeltype) AS delete_referential_action_desc, action(confupdtype) AS update_referential_action_desc
   FROM pg_constraint WHERE contype = 'f';
+CREATE VIEW foreign_key_columns AS SELECT oid AS constraint_object_id, k.* FROM pg_constraint,
+  unnest(conkey, confkey) WITH ORDINALITY k (parent_column_id, referenced_column_id, constraint_column_id) WHERE contype = 'f';
+
+CREATE TABLE extended_properties (class int, major_id oid, minor_id int, name text, value text, PRIMARY KEY (major_id, minor_id, name));
+CREATE FUNCTION sp_addextendedproperty(name text, value text, text, s text, text, t text, text = NULL, c text = NULL) RETURNS bool SECURITY DEFINER LANGUAGE sql AS $$
+  INSERT INTO sys.extended_properties SELECT 1, id, coalesce((SELECT attnum FROM pg_attribute WHERE attrelid = id AND attname = c), 0), name, value
+    FROM CAST(format('%I.%I', s, t) AS regclass) id RETURNING true $$;
+
+-- change_column changes the declaration of a column, which is given by its name or its number.
+CREATE PROCEDURE change_column(t regclass, col text, facts jsonb, action text) LANGUAGE plpgsql AS $$ BEGIN
+  EXECUTE (SELECT format('ALTER TABLE %s ALTER %I %s; COMMENT ON COLUMN %1$s.%2$I IS %4$L', t, name, action, note || facts) FROM sys.columns
+    WHERE object_id = t AND col IN (name, 'default ' || column_id));
+END $$;
+
 CREATE VIEW triggers AS SELECT tgname::text AS name, tgrelid AS parent_id, 0 AS is_disabled
   FROM pg_trigger WHERE NOT tgisinternal AND tgname <> 'ignore_dup_key';
 
-CREATE VIEW indexes AS SELECT indrelid AS object_id, indexrelid AS index_id, indisunique AS is_unique, indisprimary AS is_primary_key,
+-- The name of an index in PostgreSQL has a number after a slash, because it must be unique in the schema.
+CREATE VIEW indexes AS SELECT (SELECT split_part(relname, '/', 1) FROM pg_class WHERE oid = indexrelid) AS name, indrelid AS object_id, indexrelid AS index_id, indisunique AS is_unique, indisprimary AS is_primary_key,
   CASE WHEN indisprimary AND obj_description(indrelid, 'pg_class')::json->>'heap' = 'false' THEN 1 ELSE 2 END AS type,
   indpred IS NOT NULL AS has_filter, pg_get_expr(indpred, indrelid) AS filter_definition, 0 AS is_disabled, 0 AS is_hypothetical,
   EXISTS (SELECT FROM pg_trigger WHERE tgrelid = indrelid AND tgname = 'ignore_dup_key') AS ignore_dup_key FROM pg_index;
-CREATE VIEW index_columns AS SELECT indrelid AS object_id, indexrelid AS index_id, column_id, key_ordinal,
+CREATE VIEW index_columns AS SELECT indrelid AS object_id, indexrelid AS index_id, column_id, key_ordinal, false AS is_included_column,
   (SELECT count(*) FROM pg_attribute WHERE attrelid = indrelid AND attnum = column_id
     AND attname = obj_description(indrelid, 'pg_class')::json->>'partitioned_by') AS partition_ordinal,
   indoption[key_ordinal - 1] & 1 = 1 AS is_descending_key FROM pg_index, unnest(indkey) WITH ORDINALITY k (column_id, key_ordinal);
@@ -79,6 +97,7 @@ CREATE FUNCTION quotename(name text) RETURNS text IMMUTABLE RETURN '[' || replac
 CREATE FUNCTION object_id(name text) RETURNS oid STABLE RETURN to_regclass(unbracket(replace(name, 'tempdb..#', 'pg_temp.')));
 CREATE FUNCTION schema_id(name text) RETURNS oid STABLE RETURN to_regnamespace(quote_ident(name));
 CREATE FUNCTION schema_name() RETURNS text IMMUTABLE RETURN 'dbo';
+CREATE FUNCTION schema_name(id oid) RETURNS text STABLE RETURN (SELECT nspname FROM pg_namespace WHERE oid = id);
 CREATE FUNCTION db_name() RETURNS text STABLE RETURN current_database();
 CREATE FUNCTION db_id() RETURNS int IMMUTABLE RETURN 5;
 CREATE FUNCTION suser_sname() RETURNS text STABLE RETURN current_user;
@@ -96,6 +115,13 @@ CREATE FUNCTION identity_of(name text) RETURNS pg_sequence STABLE
 CREATE FUNCTION ident_seed(name text) RETURNS bigint STABLE RETURN (identity_of(name)).seqstart;
 CREATE FUNCTION ident_incr(name text) RETURNS bigint STABLE RETURN (identity_of(name)).seqincrement;
 
+CREATE FUNCTION ident_current(name text) RETURNS bigint STABLE SECURITY DEFINER
+  RETURN coalesce(pg_sequence_last_value((identity_of(name)).seqrelid), ident_seed(name));
+CREATE FUNCTION checkident(name text, last bigint) RETURNS bigint RETURN setval((identity_of(name)).seqrelid, last);
+CREATE FUNCTION last_number(regclass) RETURNS bigint SECURITY DEFINER RETURN pg_sequence_last_value($1);
+CREATE VIEW identity_columns AS SELECT refobjid AS object_id, refobjsubid AS column_id, seqstart AS seed_value, seqincrement AS increment_value,
+  last_number(seqrelid) AS last_value FROM pg_sequence JOIN pg_depend ON objid = seqrelid AND deptype = 'i';
+
 CREATE FUNCTION has_perms_by_name(name text, class text, permission text) RETURNS int STABLE RETURN CASE class
   WHEN 'OBJECT' THEN has_table_privilege(object_id(name), replace(permission, 'ALTER', 'TRUNCATE'))
   WHEN 'SCHEMA' THEN has_schema_privilege((parse_ident(unbracket(name)))[1], 'CREATE')
@@ -103,6 +129,7 @@ CREATE FUNCTION has_perms_by_name(name text, class text, permission text) RETURN
 CREATE FUNCTION has_perms_by_name(name text, text, permission text, part text, text) RETURNS int STABLE
   RETURN has_column_privilege(object_id(name), part, permission)::int;
 
+CREATE FUNCTION sysdatetimeoffset() RETURNS timestamptz STABLE RETURN now();
 CREATE FUNCTION datetime(t timestamp) RETURNS timestamp IMMUTABLE
   RETURN date_trunc('minute', t) + round(extract(second FROM t) * 300) / 300 * interval '1 second';
 CREATE FUNCTION switchoffset(t timestamptz, zone interval) RETURNS timestamp IMMUTABLE RETURN t AT TIME ZONE zone;

@@ -6,6 +6,8 @@ SET search_path = "SYS";
 CREATE VIEW "DUAL" AS SELECT 'X'::text AS "DUMMY";
 CREATE TABLE "ALL_SYNONYMS" ("OWNER" text, "SYNONYM_NAME" text, "TABLE_OWNER" text, "TABLE_NAME" text, "DB_LINK" text);
 CREATE TABLE "ALL_EXTERNAL_TABLES" ("OWNER" text, "TABLE_NAME" text);
+CREATE VIEW "ALL_USERS" AS SELECT nspname AS "USERNAME" FROM pg_namespace;
+CREATE TABLE "PRODUCT_COMPONENT_VERSION" AS SELECT 'Oracle Database'::text AS "PRODUCT", '19.0.0.0.0'::text AS "VERSION";
 CREATE VIEW "SESSION_PRIVS" AS SELECT 'CREATE TABLE'::text AS "PRIVILEGE" WHERE has_schema_privilege(current_user, 'CREATE');
 
 CREATE VIEW visible AS
@@ -32,8 +34,12 @@ CREATE VIEW "ALL_TAB_SUBPARTITIONS" AS SELECT owner AS "TABLE_OWNER", name AS "T
 CREATE VIEW "ALL_TABLES" AS
 SELECT "OWNER", "TABLE_NAME", coalesce(fact("OWNER", "TABLE_NAME", 'NUM_ROWS')::bigint, nullif(reltuples::bigint, -1)) AS "NUM_ROWS",
   fact("OWNER", "TABLE_NAME", 'TABLE') AS "COMPRESS_FOR", NULL::text AS "IOT_TYPE", 'N'::text AS "TEMPORARY",
+  NULL::int AS "AVG_ROW_LEN", 'NO'::text AS "DROPPED", 'N'::text AS "SECONDARY", 'NO'::text AS "NESTED",
   coalesce(obj_description(oid, 'pg_class'), 'DISABLED') AS "ROW_MOVEMENT"
 FROM visible WHERE relkind = 'r';
+
+CREATE VIEW "ALL_VIEWS" AS SELECT "OWNER", "TABLE_NAME" AS "VIEW_NAME" FROM visible WHERE relkind = 'v';
+CREATE TABLE "ALL_MVIEWS" ("OWNER" text, "CONTAINER_NAME" text);
 
 CREATE VIEW "ALL_TAB_COLS" AS
 SELECT "OWNER", "TABLE_NAME", attname AS "COLUMN_NAME", attnum AS "COLUMN_ID", attnum AS "INTERNAL_COLUMN_ID",
@@ -45,28 +51,41 @@ SELECT "OWNER", "TABLE_NAME", attname AS "COLUMN_NAME", attnum AS "COLUMN_ID", a
 FROM visible JOIN pg_attribute ON attrelid = oid AND attnum > 0 AND NOT attisdropped, CAST(col_description(oid, attnum) AS jsonb) d;
 COMMENT ON COLUMN "ALL_TAB_COLS"."DATA_DEFAULT" IS '{"type": "LONG"}';
 
+CREATE TABLE comments (relation regclass, name text, comment text, PRIMARY KEY (relation, name));
+CREATE VIEW "ALL_TAB_COMMENTS" AS SELECT "OWNER", "TABLE_NAME", comment AS "COMMENTS" FROM visible LEFT JOIN comments ON relation = oid AND name = '';
+CREATE VIEW "ALL_COL_COMMENTS" AS SELECT "OWNER", "TABLE_NAME", name AS "COLUMN_NAME", comment AS "COMMENTS" FROM visible JOIN comments ON relation = oid AND name <> '';
+
+CREATE VIEW "ALL_SEQUENCES" AS
+SELECT schemaname AS "SEQUENCE_OWNER", sequencename AS "SEQUENCE_NAME", increment_by AS "INCREMENT_BY",
+  coalesce(last_value + increment_by, start_value) AS "LAST_NUMBER" FROM pg_sequences;
+CREATE VIEW "ALL_TAB_IDENTITY_COLS" AS
+SELECT "OWNER", "TABLE_NAME", split_part("DATA_DEFAULT", '"', 2) AS "SEQUENCE_NAME" FROM "ALL_TAB_COLS" WHERE "DATA_DEFAULT" LIKE '"ISEQ$$%';
+
+CREATE FUNCTION name_of(oid) RETURNS text STABLE RETURN (SELECT relname FROM pg_class WHERE oid = $1);
+
 CREATE VIEW "ALL_INDEXES" AS
-SELECT "OWNER", indexrelid::text AS "INDEX_NAME", "OWNER" AS "TABLE_OWNER", "TABLE_NAME", 'VALID'::text AS "STATUS",
+SELECT "OWNER", name_of(indexrelid) AS "INDEX_NAME", "OWNER" AS "TABLE_OWNER", "TABLE_NAME", 'VALID'::text AS "STATUS",
   coalesce(fact("OWNER", "TABLE_NAME", 'INDEX_TYPE'), CASE WHEN indexprs IS NULL THEN 'NORMAL' ELSE 'FUNCTION-BASED NORMAL' END) AS "INDEX_TYPE",
   fact("OWNER", "TABLE_NAME", 'CLUSTERING_FACTOR')::bigint AS "CLUSTERING_FACTOR",
   CASE WHEN indisunique THEN 'UNIQUE' ELSE 'NONUNIQUE' END AS "UNIQUENESS"
 FROM visible JOIN pg_index ON indrelid = oid;
 
 CREATE VIEW "ALL_IND_COLUMNS" AS
-SELECT "OWNER" AS "INDEX_OWNER", indexrelid::text AS "INDEX_NAME", "OWNER" AS "TABLE_OWNER", "TABLE_NAME", attname AS "COLUMN_NAME", attnum AS "COLUMN_POSITION"
+SELECT "OWNER" AS "INDEX_OWNER", name_of(indexrelid) AS "INDEX_NAME", "OWNER" AS "TABLE_OWNER", "TABLE_NAME", attname AS "COLUMN_NAME", attnum AS "COLUMN_POSITION"
 FROM visible JOIN pg_index ON indrelid = oid JOIN pg_attribute ON attrelid = indexrelid;
 
--- A key has the number of its index as its name.
 CREATE VIEW "ALL_CONSTRAINTS" AS
-SELECT "OWNER", "TABLE_NAME", CASE WHEN contype IN ('p', 'u') THEN conindid ELSE c.oid END::text AS "CONSTRAINT_NAME",
+SELECT "OWNER", "TABLE_NAME", conname::text AS "CONSTRAINT_NAME",
+  CASE confdeltype WHEN 'c' THEN 'CASCADE' WHEN 'n' THEN 'SET NULL' WHEN 'a' THEN 'NO ACTION' END AS "DELETE_RULE",
   translate(contype::text, 'pucf', 'PUCR') AS "CONSTRAINT_TYPE", 'ENABLED'::text AS "STATUS", 'VALIDATED'::text AS "VALIDATED",
-  "OWNER" AS "R_OWNER", CASE contype WHEN 'f' THEN conindid::text END AS "R_CONSTRAINT_NAME",
+  "OWNER" AS "R_OWNER", CASE contype WHEN 'f' THEN name_of(conindid) END AS "R_CONSTRAINT_NAME",
   regexp_replace(pg_get_expr(conbin, conrelid), '::\w+', '', 'g') AS "SEARCH_CONDITION"
 FROM visible v JOIN pg_constraint c ON conrelid = v.oid;
 COMMENT ON COLUMN "ALL_CONSTRAINTS"."SEARCH_CONDITION" IS '{"type": "LONG"}';
 
 CREATE VIEW "ALL_CONS_COLUMNS" AS
-SELECT "INDEX_OWNER" AS "OWNER", "TABLE_NAME", "INDEX_NAME" AS "CONSTRAINT_NAME", "COLUMN_NAME", "COLUMN_POSITION" AS "POSITION" FROM "ALL_IND_COLUMNS";
+SELECT "OWNER", "TABLE_NAME", conname::text AS "CONSTRAINT_NAME", attname AS "COLUMN_NAME", place AS "POSITION"
+FROM visible v JOIN pg_constraint ON conrelid = v.oid, unnest(conkey) WITH ORDINALITY k (number, place), pg_attribute WHERE attrelid = conrelid AND attnum = number;
 
 CREATE VIEW "ALL_TRIGGERS" AS
 SELECT "OWNER" AS "TABLE_OWNER", "TABLE_NAME", tgname AS "TRIGGER_NAME", 'ENABLED'::text AS "STATUS"
@@ -80,7 +99,7 @@ FROM pg_stat_activity;
 
 GRANT USAGE ON SCHEMA "SYS" TO PUBLIC;
 GRANT SELECT ON ALL TABLES IN SCHEMA "SYS" TO PUBLIC;
-GRANT INSERT ON "ALL_SYNONYMS" TO PUBLIC;
+GRANT INSERT, UPDATE ON "ALL_SYNONYMS", comments TO PUBLIC;
 
 CREATE FUNCTION ora_kill(int) RETURNS bool SECURITY DEFINER RETURN pg_terminate_backend($1, 10000);
 CREATE FUNCTION ora_set_client_info(text) RETURNS text RETURN set_config('application_name', concat(current_user, '/', $1), false);
@@ -92,6 +111,14 @@ CREATE FUNCTION ora_sys_context(text, text) RETURNS text STABLE RETURN CASE $2
   WHEN 'CURRENT_SCHEMA' THEN current_schema::text WHEN 'SESSION_USER' THEN current_user::text WHEN 'DB_NAME' THEN 'ORCL'
   WHEN 'SID' THEN pg_backend_pid()::text WHEN 'INSTANCE' THEN '1'
   WHEN 'DATABASE_ROLE' THEN CASE current_setting('transaction_read_only') WHEN 'on' THEN 'PHYSICAL STANDBY' ELSE 'PRIMARY' END END;
+
+CREATE FUNCTION ora_comment(regclass, text, text) RETURNS void LANGUAGE sql
+  AS 'INSERT INTO "SYS".comments VALUES ($1, $2, $3) ON CONFLICT (relation, name) DO UPDATE SET comment = $3';
+
+-- ora_note changes the declaration of a column.
+CREATE FUNCTION ora_note(t regclass, name text, facts jsonb) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+  EXECUTE (SELECT format('COMMENT ON COLUMN %s.%I IS %L', t, name, col_description(t, attnum)::jsonb || facts) FROM pg_attribute WHERE attrelid = t AND attname = name);
+END $$;
 
 -- The trigger for DEFAULT ON NULL. Its arguments are the column and the default.
 CREATE FUNCTION ora_on_null() RETURNS trigger LANGUAGE plpgsql AS $$

@@ -19,7 +19,7 @@
 //   - An update changes the ROWID of a row. Lengths count characters, never bytes.
 //   - Timestamps keep microseconds, and no time zone of their own.
 //   - XMLTYPE and JSON have no binary form on the wire. Clients read them as text.
-//   - There is no PL/SQL except for one call in a block, and no native encryption.
+//   - There is no PL/SQL except for one call in a block and the block that sets an identity, and no native encryption.
 //
 // # Example
 //

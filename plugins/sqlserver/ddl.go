@@ -1,0 +1,194 @@
+package sqlserver
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/internal/sql/sqldriver"
+	"github.com/weft-hadoop/weft/internal/sql/sqltext"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// ddl is the sqlddl.Dialect of SQL Server.
+type ddl struct{ sqlddl.Standard }
+
+func newDDL(sqlwrite.Session) sqlddl.Dialect { return ddl{sqlddl.Standard{Quotes: quotes}} }
+
+// Traits implements sqlddl.Dialect.
+func (ddl) Traits() sqlddl.Traits {
+	return sqlddl.Traits{System: urls.Name, NameLimit: 128, CountsCharacters: true, IgnoresCase: true, ForeignKeyNamesInSchema: true, Transactional: true}
+}
+
+// IsNameTaken implements sqlddl.Dialect.
+func (ddl) IsNameTaken(err error) bool {
+	const indexExists, columnExists = 1913, 2705
+	return hasErrorNumber(errorExists, indexExists, columnExists)(err)
+}
+
+// Locate implements sqlddl.Dialect.
+func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (place sqlddl.Place, err error) {
+	row, err := sqlconn.FirstRow(query(ctx, "SELECT OBJECT_ID(@p2), "+schemaOrDefault+", SCHEMA_ID("+schemaOrDefault+"), "+
+		"HAS_PERMS_BY_NAME(QUOTENAME(DB_NAME()), 'DATABASE', 'CREATE TABLE'), HAS_PERMS_BY_NAME(QUOTENAME(DB_NAME()), 'DATABASE', 'CREATE SCHEMA')", t.Schema, t.Quoted(quotes)))
+	if err != nil {
+		return place, err
+	}
+	var schema, schemaID string
+	var mayCreateTable, mayCreateSchema bool
+	sqlconn.Scan(row, &place.Identity, &schema, &schemaID, &mayCreateTable, &mayCreateSchema)
+	switch op := "create table " + t.String(); {
+	case place.Identity != "":
+	case !mayCreateTable:
+		place.Denied = sqlconn.Fatal(op, plugins.ReasonPermission, "GRANT CREATE TABLE TO <user>, and ALTER on the schema", "the user may not create tables")
+	case schemaID != "":
+	case !mayCreateSchema:
+		place.Denied = sqlconn.Fatal(op, plugins.ReasonPermission, "let an administrator run CREATE SCHEMA "+quotes.Quote(schema)+" AUTHORIZATION <user>",
+			"there is no schema %s, and the user may not create it", schema)
+	default:
+		place.CreateSchema = "CREATE SCHEMA " + quotes.Quote(schema)
+	}
+	return place, nil
+}
+
+// Inspect implements sqlddl.Dialect. Rest is the name of the constraint that holds a default.
+func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) (*sqlddl.Table, error) {
+	run := sqldriver.QueryFunc(query)
+	d, err := defineTable(ctx, run, name)
+	if err != nil || d == nil {
+		return &sqlddl.Table{}, err
+	}
+	t := sqlddl.Inspected(d)
+	defaults, err := query(ctx, "SELECT c.name, d.name FROM sys.columns c JOIN sys.default_constraints d ON d.object_id = c.default_object_id WHERE c.object_id = OBJECT_ID(@p1)", name.Quoted(quotes))
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range defaults {
+		if c := t.Column(sqlconn.Text(row[0])); c != nil {
+			c.Rest = sqlconn.Text(row[1])
+		}
+	}
+	indexes, err := indexesOf(ctx, run, name)
+	for _, index := range indexes {
+		if index.unique && index.filtered {
+			found := plugins.Index{Method: uniqueUnlessNull}
+			for _, column := range index.columns {
+				found.Columns = append(found.Columns, plugins.IndexColumn{Name: column})
+			}
+			t.Indexes = append(t.Indexes, found)
+		}
+	}
+	return t, err
+}
+
+// columnSQL says NULL, because the default depends on the session. An identity starts at the source's counter: in a
+// table that never had a row, DBCC CHECKIDENT would set the next number, not the last one.
+func (d ddl) columnSQL(c sqlddl.Column) string {
+	identity := ""
+	if c.Identity != nil {
+		step := cmp.Or(c.Identity.Step, 1)
+		identity = fmt.Sprintf("IDENTITY(%s, %d)", cmp.Or(c.Identity.Next, fmt.Sprint(min(max(step, -1), 1))), step)
+	}
+	if c.NotNull {
+		return d.ColumnSQL(c, identity)
+	}
+	return d.ColumnSQL(c, identity) + " NULL"
+}
+
+// commentsSQL returns the statements that add comments. An argument of a procedure cannot be an expression, so a
+// backslash at the end of a line gets a blank: the server would drop both.
+func commentsSQL(table sqlconn.Table, comment string, columns ...sqlddl.Column) (list []string) {
+	argument := func(text string) string {
+		return "N" + sqltext.QuoteText(strings.NewReplacer("\\\n", "\\ \n", "\\\r", "\\ \r").Replace(text))
+	}
+	declare, schema := "", argument(table.Schema)
+	if table.Schema == "" {
+		declare, schema = "DECLARE @schema sysname = SCHEMA_NAME(); ", "@schema"
+	}
+	add := func(text, more string) {
+		if text != "" {
+			list = append(list, fmt.Sprintf("%sEXEC sys.sp_addextendedproperty N'MS_Description', %s, N'SCHEMA', %s, N'TABLE', %s%s", declare, argument(text), schema, argument(table.Name), more))
+		}
+	}
+	add(comment, "")
+	for _, c := range columns {
+		add(c.Comment, ", N'COLUMN', "+argument(c.Name))
+	}
+	return list
+}
+
+// Create implements sqlddl.Dialect.
+func (d ddl) Create(t *sqlddl.Table) []string {
+	return append([]string{d.CreateSQL(t, d.columnSQL)}, commentsSQL(t.Name, t.Comment, t.Columns...)...)
+}
+
+// Alter implements sqlddl.Dialect. A default is in the way of a new type, so it is dropped and added again.
+func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) (list []string, _ error) {
+	alter := "ALTER TABLE " + t.Name.Quoted(quotes)
+	for _, change := range changes {
+		c, old := change.New, change.Old
+		if old == nil {
+			list = slices.Concat(list, []string{alter + " ADD " + d.columnSQL(c)}, commentsSQL(t.Name, "", c))
+			continue
+		}
+		from, to := parseType(old.Type), parseType(c.Type)
+		isLonger := from.name == to.name && to.length() > 0
+		isIndexed := slices.ContainsFunc(t.Indexes, func(index plugins.Index) bool { return slices.Contains(sqlddl.ColumnsOf(index), c.Name) })
+		isInKey := slices.Contains(t.Key, c.Name) || slices.ContainsFunc(t.ForeignKeys, func(k plugins.ForeignKey) bool { return slices.Contains(k.Columns, c.Name) })
+		if from != to && (isInKey || isIndexed && !isLonger) {
+			return nil, fmt.Errorf("SQL Server cannot change the type of column %q, which is in a key or an index", c.Name)
+		}
+		dropsDefault := old.Rest != "" && (c.Default != old.Default || from != to)
+		if dropsDefault {
+			list = append(list, alter+" DROP CONSTRAINT "+quotes.Quote(old.Rest))
+		}
+		if from != to || c.NotNull != old.NotNull {
+			list = append(list, alter+" ALTER COLUMN "+d.columnSQL(sqlddl.Column{Name: c.Name, Type: c.Type, Collation: c.Collation, NotNull: c.NotNull}))
+		}
+		if dropsDefault && c.Default != "" {
+			list = append(list, alter+" ADD DEFAULT "+c.Default+" FOR "+quotes.Quote(c.Name))
+		}
+	}
+	return list, nil
+}
+
+// AddIndexes implements sqlddl.Dialect.
+func (d ddl) AddIndexes(t *sqlddl.Table, indexes []plugins.Index) (list []string) {
+	for _, index := range indexes {
+		var conditions []string
+		if index.Method == uniqueUnlessNull {
+			for _, name := range nullable(t, sqlddl.ColumnsOf(index)) {
+				conditions = append(conditions, quotes.Quote(name)+" IS NOT NULL")
+			}
+		}
+		if index.Unique = index.Unique || conditions != nil; conditions == nil {
+			list = append(list, d.IndexSQL(t, index, ""))
+		} else {
+			list = append(list, d.IndexSQL(t, index, "")+" WHERE "+strings.Join(conditions, " AND "))
+		}
+	}
+	return list
+}
+
+// AfterLoad implements sqlddl.Dialect. The server itself keeps the counter at the largest value.
+func (ddl) AfterLoad(t *sqlddl.Table, _ int64) (list []string) {
+	for _, c := range t.Columns {
+		if c.Identity == nil || c.Identity.Next == "" {
+			continue
+		}
+		step, behind := cmp.Or(c.Identity.Step, 1), "<"
+		if step < 0 {
+			behind = ">"
+		}
+		if last, ok := new(big.Int).SetString(c.Identity.Next, 10); ok {
+			last.Sub(last, big.NewInt(step))
+			list = append(list, fmt.Sprintf("IF IDENT_CURRENT(%[1]s) %[2]s %[3]s DBCC CHECKIDENT (%[1]s, RESEED, %[3]s) WITH NO_INFOMSGS", textLiteral(t.Name.Quoted(quotes)), behind, last))
+		}
+	}
+	return list
+}
