@@ -141,14 +141,24 @@ func (o *Options) register(ctx context.Context, database, name, folder, day stri
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: err}
 	}
 	defer func() { err = errors.Join(err, client.Close()) }()
+	// The tables of a run do this at the same time. A metastore may report the loser of such a race as an error of
+	// its database.
 	made, err := client.EnsureTable(ctx, table(database, name, client.User(), o.To.Location))
 	if err != nil {
-		return err
+		var lookErr error
+		if made, lookErr = client.Table(ctx, database, name); lookErr != nil {
+			return err
+		}
 	}
 	if err := checkTable(made); err != nil {
 		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonSchema, Hint: "name another table in dirty.table", Err: err}
 	}
-	return client.AddPartitions(ctx, made, metastore.PartitionAt(folder, day, o.Job))
+	if err := client.AddPartitions(ctx, made, metastore.PartitionAt(folder, day, o.Job)); err != nil {
+		if _, lookErr := client.Partition(ctx, database, name, day, o.Job); lookErr != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // toFiles writes FlinkX's files.

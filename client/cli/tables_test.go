@@ -15,17 +15,17 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/secretmask"
 )
 
-// shop is a job with many tables between two SQLite databases. The source has a, b and c with the ids 1 to 3. Their
+// manyTables is a job with many tables between two SQLite databases. The source has a, b and c with the ids 1 to 3. Their
 // targets have no key, so that they would take a row twice, and they refuse NULL.
-type shop struct {
+type manyTables struct {
 	t   *testing.T
 	dir string
 	// The parts of the job. to, if set, replaces the writer.
 	name, reader, writer, to, rules, setting string
 }
 
-func newShop(t *testing.T) *shop {
-	s := &shop{t: t, dir: t.TempDir(), name: "shop", rules: `{"match": "*"}`}
+func newManyTables(t *testing.T) *manyTables {
+	s := &manyTables{t: t, dir: t.TempDir(), name: "shop", rules: `{"match": "*"}`}
 	for _, table := range []string{"a", "b", "c"} {
 		s.add(table)
 		s.exec("target", "CREATE TABLE "+table+" (id INTEGER, v TEXT NOT NULL)")
@@ -34,11 +34,11 @@ func newShop(t *testing.T) *shop {
 }
 
 // add adds a table to the source.
-func (s *shop) add(table string) {
+func (s *manyTables) add(table string) {
 	s.exec("source", fmt.Sprintf("CREATE TABLE %[1]s (id INTEGER PRIMARY KEY, v TEXT); INSERT INTO %[1]s VALUES (1, '%[1]s'), (2, '%[1]s'), (3, '%[1]s')", table))
 }
 
-func (s *shop) with(database string, use func(*sql.DB) error) {
+func (s *manyTables) with(database string, use func(*sql.DB) error) {
 	s.t.Helper()
 	db, err := sql.Open("sqlite", filepath.Join(s.dir, database))
 	if err != nil {
@@ -50,13 +50,13 @@ func (s *shop) with(database string, use func(*sql.DB) error) {
 	}
 }
 
-func (s *shop) exec(database, statements string) {
+func (s *manyTables) exec(database, statements string) {
 	s.t.Helper()
 	s.with(database, func(db *sql.DB) error { _, err := db.Exec(statements); return err })
 }
 
 // has compares the ids in targets, given as "a:123".
-func (s *shop) has(tables ...string) {
+func (s *manyTables) has(tables ...string) {
 	s.t.Helper()
 	for _, want := range tables {
 		table, _, _ := strings.Cut(want, ":")
@@ -71,7 +71,7 @@ func (s *shop) has(tables ...string) {
 }
 
 // args replaces the argument JOB by the job's file.
-func (s *shop) args(args ...string) []string {
+func (s *manyTables) args(args ...string) []string {
 	side := func(database, more string) string {
 		return `{"name": "sqlite", "parameter": {"url": "sqlite:` + filepath.Join(s.dir, database) + `"` + more + `}}`
 	}
@@ -89,7 +89,7 @@ func (s *shop) args(args ...string) []string {
 }
 
 // weft calls weft with words that are separated by blanks.
-func (s *shop) weft(words string) ran {
+func (s *manyTables) weft(words string) ran {
 	s.t.Helper()
 	return weftAt(s.t, s.dir, nil, s.args(strings.Fields(words)...)...)
 }
@@ -113,7 +113,7 @@ func (r ran) tables(t *testing.T, key string) string {
 }
 
 func TestCheckAndPlanOfTables(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.weft("check JOB --connect").want(t, 0, "the rules select 3 tables", "3 tables can be moved", `table a: column[1]: column "v": refuses NULL`, "likewise 2 more tables: b, c")
 	s.add("x1")
 	s.add("x2")
@@ -148,7 +148,7 @@ func TestPlanFailsWithItsTarget(t *testing.T) {
 }
 
 func TestFailedTablesAreShownAndResumed(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.exec("source", "UPDATE a SET v = NULL WHERE id = 3; UPDATE b SET v = NULL WHERE id = 3")
 	s.weft("run JOB --run-id r").want(t, errcode.ExitErrorLimit, "tables     3: 1 succeeded, 2 failed", "failed     table a: E4001",
 		"weft dirty r --table a shows them; weft resume r --error-limit N", "failed     table b: E4001")
@@ -186,7 +186,7 @@ func TestFailedTablesAreShownAndResumed(t *testing.T) {
 }
 
 func TestFromScratchKeepsTablesThatHaveSucceeded(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.exec("source", "UPDATE a SET v = NULL WHERE id = 3; UPDATE b SET v = NULL WHERE id = 3")
 	s.weft("run JOB --run-id r").want(t, errcode.ExitErrorLimit)
 	s.exec("source", "UPDATE a SET v = 'a'; UPDATE b SET v = 'b'")
@@ -203,7 +203,7 @@ func TestFromScratchKeepsTablesThatHaveSucceeded(t *testing.T) {
 }
 
 func TestAcceptDeletedInTables(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.exec("source", "UPDATE a SET v = NULL WHERE id = 3")
 	s.weft("run JOB --run-id r").want(t, errcode.ExitErrorLimit)
 	s.exec("target", "DELETE FROM a")
@@ -213,7 +213,7 @@ func TestAcceptDeletedInTables(t *testing.T) {
 }
 
 func TestChangedRules(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.add("missing")
 	s.exec("source", "UPDATE a SET v = NULL WHERE id = 3")
 	s.weft("run JOB --run-id r").want(t, errcode.ExitFailed, "2 succeeded, 2 failed")
@@ -243,7 +243,7 @@ func TestChangedRules(t *testing.T) {
 }
 
 func TestAgainReplacesTheFilesOfEachTable(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.to = side("hdfs", `"path": "file://`+s.dir+`/out", "writeMode": "append"`)
 	s.weft("run JOB --run-id r --again 1").want(t, 0)
 	s.exec("source", "INSERT INTO b VALUES (4, 'b'); DROP TABLE c")
@@ -272,7 +272,7 @@ func TestAgainReplacesTheFilesOfEachTable(t *testing.T) {
 }
 
 func TestGiveUpTables(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.exec("source", "UPDATE a SET v = NULL WHERE id = 3; UPDATE b SET v = NULL WHERE id = 3")
 	s.weft("run JOB --run-id old").want(t, errcode.ExitErrorLimit)
 	s.exec("source", "UPDATE a SET v = 'a'; UPDATE b SET v = 'b'")
@@ -285,7 +285,7 @@ func TestGiveUpTables(t *testing.T) {
 }
 
 func TestFailOnEmptyCountsAllTables(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.reader = `, "increColumn": "id"`
 	s.exec("source", "DELETE FROM a")
 	s.weft("run JOB --fail-on-empty").want(t, 0)
@@ -293,7 +293,7 @@ func TestFailOnEmptyCountsAllTables(t *testing.T) {
 }
 
 func TestPositionsOfTables(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.reader, s.rules = `, "increColumn": "id"`, `{"match": "c", "reader": {"increColumn": null}, "writer": {"preSql": ["DELETE FROM c"]}}, {"match": "*"}`
 	s.weft("run JOB --run-id r").want(t, 0, "id up to 3")
 	s.exec("source", "INSERT INTO a VALUES (4, 'a')")
@@ -319,7 +319,7 @@ func TestPositionsOfTables(t *testing.T) {
 }
 
 func TestAWiderConditionStopsOnlyItsTable(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.reader, s.rules = `, "increColumn": "id"`, `{"match": "a", "reader": {"where": "id % 2 = 1"}}, {"match": "b"}`
 	s.weft("run JOB").want(t, 0)
 	s.exec("source", "INSERT INTO a VALUES (4, 'a'); INSERT INTO b VALUES (4, 'b')")
@@ -331,7 +331,7 @@ func TestAWiderConditionStopsOnlyItsTable(t *testing.T) {
 
 func TestShardsComeAndGo(t *testing.T) {
 	for _, named := range []string{"", `, "positionName": "p"`} {
-		s := newShop(t)
+		s := newManyTables(t)
 		s.reader, s.rules = `, "increColumn": "id"`+named, `{"match": "s_.*", "as": "a"}`
 		s.add("s_2")
 		s.weft("run JOB").want(t, 0)
@@ -347,7 +347,7 @@ func TestShardsComeAndGo(t *testing.T) {
 }
 
 func TestATableKeepsItsRowsUnderAnotherName(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.reader, s.rules = `, "increColumn": "id"`, `{"match": "a"}`
 	one := jobFile(t, `{"weft": 1, "name": "only-a", "job": {"content": [{"reader": `+side("sqlite", `"url": "sqlite:`+s.dir+`/source", "table": "a", "increColumn": "id"`)+
 		`, "writer": `+side("sqlite", `"url": "sqlite:`+s.dir+`/target", "table": "a"`)+`}]}}`)
@@ -363,7 +363,7 @@ func TestATableKeepsItsRowsUnderAnotherName(t *testing.T) {
 
 // A process that was killed has left no result, so the folders of its tables say how far it got.
 func TestTablesOfALostProcess(t *testing.T) {
-	s := newShop(t)
+	s := newManyTables(t)
 	s.exec("source", "WITH RECURSIVE n(i) AS (SELECT 4 UNION ALL SELECT i + 1 FROM n WHERE i < 5000) INSERT INTO a SELECT i, 'a' FROM n")
 	s.to, s.rules = side("hdfs", `"path": "file://`+s.dir+`/out"`), `{"match": "a"}`
 	s.setting = `"speed": {"channel": 1, "record": 50}, "unitBytes": 10`
