@@ -61,7 +61,8 @@ func (s *shop) newCopy(t *testing.T, setting rig.Params) *shopCopy {
 		Setting: rig.Params{"speed": rig.Params{"channel": 2}, "yarn": rig.Params{"slots": 1}, "unitBytes": 100_000}.And(setting),
 		Content: rig.Params{"tables": []rig.Params{
 			{"match": "users", "transform": rig.Params{"where": "id % 10 <> 0", "columns": rig.Params{"phone": "md5(phone)"}, "drop": []string{"secret"}}},
-			{"match": "orders_[0-2]", "as": "orders", "transform": rig.Params{"columns": rig.Params{"gross": "round(net * 1.19, 2)"}}},
+			{"match": "orders_[0-2]", "as": "orders", "transform": rig.Params{ // a hidden key is sealed in splits and positions
+				"columns": rig.Params{"id": "id + 7", "gross": "round(net * 1.19, 2)"}}},
 			{"match": "*"}}}}
 	return &shopCopy{shop: s, target: s.Named(schema, "users", 0, pool), run: "run-" + schema, file: job.File(t)}
 }
@@ -80,7 +81,7 @@ func (c *shopCopy) wantCopied(t *testing.T, got rig.Ran) rig.Result {
 	}
 	from := c.source.Schema
 	sources := map[string]string{"users": "SELECT id, MD5(phone), note FROM " + from + ".users WHERE id % 10 <> 0",
-		"orders": fmt.Sprintf("SELECT id, net, ROUND(net * 1.19, 2) FROM (SELECT * FROM %s.orders_0 UNION ALL SELECT * FROM %[1]s.orders_1 UNION ALL SELECT * FROM %[1]s.orders_2) o", from)}
+		"orders": fmt.Sprintf("SELECT id + 7, net, ROUND(net * 1.19, 2) FROM (SELECT * FROM %s.orders_0 UNION ALL SELECT * FROM %[1]s.orders_1 UNION ALL SELECT * FROM %[1]s.orders_2) o", from)}
 	for i := range shopSmall {
 		sources[fmt.Sprint("small", i)] = fmt.Sprintf("SELECT * FROM %s.small%d", from, i)
 	}
