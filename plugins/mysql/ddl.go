@@ -23,7 +23,10 @@ type ddl struct {
 	rules     string
 }
 
-var _ sqlddl.Adopter = ddl{}
+var (
+	_ sqlddl.Adopter      = ddl{}
+	_ sqlddl.IndexCreator = ddl{}
+)
 
 func newDDL(session sqlwrite.Session) sqlddl.Dialect {
 	s := session.(*writeSession)
@@ -57,15 +60,16 @@ func (ddl) IsNameTaken(err error) bool {
 // Locate implements sqlddl.Dialect. The identity is the time of creation, which has whole seconds, and a checksum of
 // the columns.
 func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (place sqlddl.Place, err error) {
-	row, err := sqlconn.FirstRow(query(ctx, "SELECT (SELECT CONCAT('created ', COALESCE(UNIX_TIMESTAMP(create_time), 0)) FROM information_schema.tables WHERE "+thisTable+"), "+
-		"(SELECT SUM(CRC32(CONCAT_WS(' ', ordinal_position, HEX(column_name), HEX(column_type), is_nullable))) FROM information_schema.columns WHERE "+thisTable+"), "+
+	row, err := sqlconn.FirstRow(query(ctx, "SELECT (SELECT CONCAT('created ', COALESCE(UNIX_TIMESTAMP(create_time), 0), ', columns ', "+
+		"(SELECT COALESCE(SUM(CRC32(CONCAT_WS(' ', ordinal_position, HEX(column_name), HEX(column_type), is_nullable))), 0) FROM information_schema.columns WHERE "+thisTable+")) "+
+		"FROM information_schema.tables WHERE "+thisTable+"), "+
 		schemaOrDefault, t.Schema, t.Name, t.Schema, t.Name, t.Schema))
 	if err != nil {
 		return place, err
 	}
-	var created, columns, database string
-	if sqlconn.Scan(row, &created, &columns, &database); created != "" {
-		return sqlddl.Place{Identity: created + ", columns " + columns}, nil
+	var database string
+	if sqlconn.Scan(row, &place.Identity, &database); place.Identity != "" {
+		return place, nil
 	}
 	op := "create table " + t.String()
 	if database == "" {
@@ -80,6 +84,8 @@ func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (pla
 	place.Denied = sqlconn.Fatal(op, plugins.ReasonNotFound, createDatabaseHint(t.Schema), "there is no database %s, or the account may not use it", t.Schema)
 	return place, nil
 }
+
+const errNoSuchDatabase = 1049
 
 func createDatabaseHint(name string) string {
 	return "weft creates no databases; if the name is right, run CREATE DATABASE " + quote(name)
@@ -172,16 +178,23 @@ func (d ddl) columnSQL(c sqlddl.Column, inherited string) string {
 
 func plainOrQuoted(name string) string { return pick(quotes.IsExpression(name), quote(name), name) }
 
-// Create implements sqlddl.Dialect. An identity must begin an index, so the table may need one from the start.
-func (d ddl) Create(t *sqlddl.Table) []string {
+// Create implements sqlddl.Dialect.
+func (d ddl) Create(t *sqlddl.Table) []string { return d.CreateWithIndexes(t, nil) }
+
+// CreateWithIndexes implements sqlddl.IndexCreator. An identity must begin an index, so the table may need one more.
+func (d ddl) CreateWithIndexes(t *sqlddl.Table, indexes []plugins.Index) []string {
 	var more []string
+	for _, index := range indexes {
+		more = append(more, indexSQL(index))
+	}
 	for _, c := range t.Columns {
-		if c.Identity == nil || len(t.Key) > 0 && t.Key[0] == c.Name {
-			continue
-		}
-		more = []string{"KEY (" + quote(c.Name) + ")"}
-		if i := slices.IndexFunc(t.Indexes, func(index plugins.Index) bool { return index.Columns[0].Name == c.Name }); i >= 0 {
-			more[0] = indexSQL(t.Indexes[i])
+		begins := func(index plugins.Index) bool { return index.Columns[0].Name == c.Name }
+		switch i := slices.IndexFunc(t.Indexes, begins); {
+		case c.Identity == nil, len(t.Key) > 0 && t.Key[0] == c.Name, slices.ContainsFunc(indexes, begins):
+		case i >= 0:
+			more = append(more, indexSQL(t.Indexes[i]))
+		default:
+			more = append(more, "KEY ("+quote(c.Name)+")")
 		}
 	}
 	charset, _, _ := strings.Cut(cmp.Or(t.Collation, "utf8mb4"), "_")
@@ -266,3 +279,10 @@ func (ddl) AfterLoad(t *sqlddl.Table, _ int64) []string {
 	}
 	return nil
 }
+
+var parents = sqlwrite.Parents{Unchecked: "SET foreign_key_checks = 0", Empty: "TRUNCATE @table",
+	Query: func(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([][]*string, error) {
+		return c.Query(ctx, "SELECT constraint_name, referenced_table_name, delete_rule IN ('CASCADE', 'SET NULL'), @@foreign_key_checks "+
+			"FROM information_schema.referential_constraints WHERE constraint_schema = "+schemaOrDefault+" AND table_name = ? "+
+			"AND (referenced_table_name <> table_name OR unique_constraint_schema <> constraint_schema) ORDER BY 1", t.Schema, t.Name)
+	}}

@@ -1,7 +1,6 @@
 package mysql
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,7 +20,6 @@ type WriterConfig struct {
 	BatchByteSize int    `json:"batchByteSize" level:"advanced" range:"0" doc:"The most bytes of one INSERT. Default: what the server allows, at most 8 MiB."`
 	LoadData      string `json:"loadData" level:"advanced" values:"auto,never" doc:"auto uses LOAD DATA LOCAL if the server allows it (local_infile)."`
 
-	UpdateKey json.RawMessage `json:"updateKey" weft:"ignored" doc:"the server finds rows by every unique key of the table"`
 	sqlwrite.Ignored
 }
 
@@ -47,7 +45,8 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	endpoints, found := s.endpoints()
 	found = append(found, s.applyParameters(endpoints)...)
 	c.TLS = s.TLS
-	found = c.Config.Validate(endpoints, found, writerSystem.NameLimit)
+	// FlinkX takes several lists in updateKey. An existing table needs none of them.
+	found = slices.DeleteFunc(c.Config.Validate(endpoints, found, writerSystem.NameLimit), func(f plugins.Finding) bool { return f.Key == "updateKey" })
 	if c.BatchByteSize < 0 {
 		found = append(found, plugins.Misconfigured("batchByteSize", fmt.Sprintf("%d is no number of bytes", c.BatchByteSize), ""))
 	}

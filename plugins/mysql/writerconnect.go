@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // writerDatabase is the server of one writer.
@@ -33,6 +34,9 @@ func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address str
 	}
 	multiStatements := strings.EqualFold(t.Parameters["allowmultiqueries"], "true")
 	s, err := dialSession(ctx, login, writerSetup(d.zone, fromJob), d.config.LoadData == loadAuto, multiStatements)
+	if e := serverErrorOf(err); e != nil && e.Number == errNoSuchDatabase {
+		return nil, sqlconn.Fatal("connect to "+address, plugins.ReasonNotFound, createDatabaseHint(t.Database), "%w", e)
+	}
 	if err != nil {
 		return nil, err
 	}

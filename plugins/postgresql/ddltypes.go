@@ -52,7 +52,8 @@ func (ddl) TypeOf(c plugins.Column, inKey bool) sqlddl.Type {
 			return sqlddl.Type{Name: "json"}
 		}
 	}
-	t := sqlddl.Type{Name: pick(c.Length > 0 && c.Length <= maxVarchar, fmt.Sprintf("varchar(%d)", c.Length), "text"), Limit: "texts with the character 0 make dirty rows"}
+	isBounded := c.Length > 0 && c.Length <= maxVarchar && !strings.HasSuffix(c.SourceType, "text")
+	t := sqlddl.Type{Name: pick(isBounded, fmt.Sprintf("varchar(%d)", c.Length), "text"), Limit: "texts with the character 0 make dirty rows"}
 	if inKey && (c.Length == 0 || 4*c.Length > maxIndexBytes) {
 		t.Limit += ", and " + longKeys
 	}

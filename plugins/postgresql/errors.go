@@ -29,6 +29,7 @@ func sqlState(err error) string {
 // SQLSTATEs that the code looks for.
 const (
 	uniqueViolation      = "23505"
+	invalidCatalogName   = "3D000"
 	serializationFailure = "40001"
 	completionUnknown    = "40003"
 	deadlockDetected     = "40P01"

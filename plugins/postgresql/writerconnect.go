@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // writerDatabase is the server of one writer.
@@ -28,6 +29,9 @@ func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address str
 		return nil, err
 	}
 	s, err := dial(ctx, login, writeSetup(d.zone, append(urlSettings(t), d.config.Session...)))
+	if sqlState(err) == invalidCatalogName {
+		return nil, sqlconn.Fatal("connect to "+address, plugins.ReasonNotFound, "weft creates no databases; if the name is right, run CREATE DATABASE "+quote(t.Database), "%w", serverErrorOf(err))
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -41,7 +41,7 @@ func (writerSQL) CheckStaging(ctx context.Context, c sqlwrite.Conn, target sqlco
 	return nil
 }
 
-// CreateStaging implements sqlwrite.Stager: with the target's owner and rights.
+// CreateStaging implements sqlwrite.Stager: with the target's owner, rights and comment.
 func (writerSQL) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, staging sqlconn.Table) error {
 	into, from := staging.Quoted(quotes), regclass(target)
 	return sqlwrite.WithTransaction(ctx, c, func() error {
@@ -53,7 +53,8 @@ func (writerSQL) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, sta
 			"UNION ALL SELECT format('GRANT %s ON %s TO %s%s', x.privilege_type, "+sqltext.QuoteText(into)+", "+
 			"CASE WHEN x.grantee = 0 THEN 'PUBLIC' ELSE quote_ident(r.rolname) END, CASE WHEN x.is_grantable THEN ' WITH GRANT OPTION' ELSE '' END) "+
 			"FROM pg_class c CROSS JOIN LATERAL aclexplode(c.relacl) x LEFT JOIN pg_roles r ON r.oid = x.grantee "+
-			"WHERE c.oid = "+from+" AND x.grantee <> c.relowner")
+			"WHERE c.oid = "+from+" AND x.grantee <> c.relowner "+
+			"UNION ALL SELECT format('COMMENT ON TABLE %s IS %L', "+sqltext.QuoteText(into)+", d) FROM obj_description("+from+", 'pg_class') d WHERE d IS NOT NULL")
 		if err != nil {
 			return err
 		}
@@ -68,7 +69,7 @@ func (writerSQL) CreateStaging(ctx context.Context, c sqlwrite.Conn, target, sta
 
 // Swap implements sqlwrite.Stager, in one transaction.
 //
-// Owned sequences move to the new table, and identity columns keep their counters.
+// Owned sequences move to the new table, identity columns keep their counters, and indexes their names.
 func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, replaced sqlconn.Table) error {
 	return sqlwrite.WithTransaction(ctx, c, func() error {
 		rows, err := c.Query(ctx, "SELECT "+regclass(staging)+" IS NULL")
@@ -98,6 +99,25 @@ func (writerSQL) Swap(ctx context.Context, c sqlwrite.Conn, target, staging, rep
 				return err
 			}
 		}
-		return nil
+		return takeOverNames(ctx, c, replaced, target)
 	})
+}
+
+// namedParts lists the indexes and identity sequences of table %[1]s. Two parts with the same what and n are copies.
+const namedParts = `(SELECT *, row_number() OVER (PARTITION BY what ORDER BY id) AS n FROM (
+	SELECT indexrelid AS id, concat(indisprimary, indisunique, substring(pg_get_indexdef(indexrelid) FROM ' USING \w+ \(.*')) AS what FROM pg_index WHERE indrelid = %[1]s
+	UNION ALL SELECT pg_get_serial_sequence(attrelid::regclass::text, attname)::regclass, attname FROM pg_attribute
+	WHERE attrelid = %[1]s AND to_jsonb(pg_attribute) ->> 'attidentity' <> '' AND NOT attisdropped) AS part)`
+
+// takeOverNames gives the indexes and sequences of a table the names that they had in the table that it has replaced. The
+// server has named them after the staging table.
+func takeOverNames(ctx context.Context, c sqlwrite.Conn, from, to sqlconn.Table) error {
+	rows, err := c.Query(ctx, "SELECT format('ALTER TABLE %s RENAME TO %I; ALTER TABLE %s RENAME TO %I', o.id::regclass, '_weft_old_' || o.id, m.id::regclass, "+
+		"(SELECT relname FROM pg_class WHERE oid = o.id)) FROM "+fmt.Sprintf(namedParts, regclass(from))+" o JOIN "+fmt.Sprintf(namedParts, regclass(to))+" m USING (what, n)")
+	for _, r := range rows {
+		if _, err := c.Exec(ctx, sqlconn.Text(r[0])); err != nil {
+			return err
+		}
+	}
+	return err
 }

@@ -3,7 +3,6 @@ package sqlite
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -61,6 +60,8 @@ func (d ddl) Holds(wide, narrow string) bool { return sqlddl.Holds(d.Parse(wide)
 // Default implements sqlddl.Dialect.
 func (d ddl) Default(c sqlddl.Column, def plugins.Default) string {
 	switch kind := d.Parse(c.Type).Kind; {
+	case def.Expression != "" && (def.Literal == nil && !def.IsNow || strings.HasSuffix(def.Expression, ")")):
+		return "(" + def.Expression + ")"
 	case def.Expression != "":
 		return def.Expression
 	case def.IsNow && kind == plugins.KindDate:
@@ -100,26 +101,34 @@ func (ddl) Fit(t *sqlddl.Table) (found []plugins.Finding) {
 
 // Locate implements sqlddl.Dialect. SQLite gives a table no number, so the identity is a hash of its statement.
 func (ddl) Locate(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (sqlddl.Place, error) {
-	statement, err := sqlconn.FirstValue(query(ctx, "SELECT sql FROM main.sqlite_schema WHERE name = ? COLLATE NOCASE AND type IN ('table', 'view')", t.Name))
+	statement, err := statementOf(ctx, query, t)
 	if err != nil || statement == "" {
 		return sqlddl.Place{}, err
 	}
 	return sqlddl.Place{Identity: fmt.Sprintf("%x", sha256.Sum256([]byte(statement)))[:32]}, nil
 }
 
+func statementOf(ctx context.Context, query sqlddl.Query, t sqlconn.Table) (string, error) {
+	return sqlconn.FirstValue(query(ctx, "SELECT sql FROM main.sqlite_schema WHERE name = ? COLLATE NOCASE AND type IN ('table', 'view')", t.Name))
+}
+
 // Inspect implements sqlddl.Dialect.
-func (ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) (*sqlddl.Table, error) {
-	rows, err := query(ctx, `SELECT name, type, "notnull", dflt_value, pk, pk AND (SELECT sql LIKE '% AUTOINCREMENT%' FROM main.sqlite_schema WHERE name = ?1 COLLATE NOCASE)
-		FROM pragma_table_xinfo(?1) ORDER BY cid`, name.Name)
+func (d ddl) Inspect(ctx context.Context, query sqlddl.Query, name sqlconn.Table) (*sqlddl.Table, error) {
+	rows, err := query(ctx, `SELECT name, type, "notnull", dflt_value, pk FROM pragma_table_xinfo(?) ORDER BY cid`, name.Name)
+	if err != nil {
+		return nil, err
+	}
+	statement, err := statementOf(ctx, query, name)
 	if err != nil {
 		return nil, err
 	}
 	t := &sqlddl.Table{Columns: make([]sqlddl.Column, len(rows)), Key: make([]string, len(rows)+1)}
 	for i, row := range rows {
-		c, inKey, isNumbered := &t.Columns[i], 0, false
-		if sqlconn.Scan(row, &c.Name, &c.Type, &c.NotNull, &c.Default, &inKey, &isNumbered); isNumbered {
+		c, inKey := &t.Columns[i], 0
+		if sqlconn.Scan(row, &c.Name, &c.Type, &c.NotNull, &c.Default, &inKey); inKey > 0 && strings.Contains(statement, quotes.Quote(c.Name)+" "+c.Type+" "+numbered) {
 			c.Identity = &plugins.Identity{}
 		}
+		d.findDefinition(c, statement)
 		t.Key[inKey] = c.Name
 	}
 	t.Key = slices.DeleteFunc(t.Key[1:], func(name string) bool { return name == "" })
@@ -137,8 +146,10 @@ func (d ddl) columnSQL(c sqlddl.Column) string {
 	if c.Collation != "" {
 		c.Collation = quotes.Quote(c.Collation)
 	}
-	return d.ColumnSQL(c, "PRIMARY KEY AUTOINCREMENT")
+	return d.ColumnSQL(c, numbered)
 }
+
+const numbered = "PRIMARY KEY AUTOINCREMENT"
 
 // Create implements sqlddl.Dialect.
 func (d ddl) Create(t *sqlddl.Table) []string {
@@ -154,15 +165,61 @@ func (d ddl) Create(t *sqlddl.Table) []string {
 	return []string{d.CreateSQL(&table, d.columnSQL, keys...)}
 }
 
-// Alter implements sqlddl.Dialect.
+// Alter implements sqlddl.Dialect. ALTER TABLE cannot change a column. A change that leaves the stored rows valid is made
+// in the text of the table's statement, as "ALTER TABLE" in SQLite's manual describes. Creating and dropping a view then
+// tells other connections to read that text again.
 func (d ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) (list []string, err error) {
+	var edits []string
 	for _, change := range changes {
-		if change.Old != nil {
-			return nil, errors.New("SQLite cannot change the type, NOT NULL or the default of a column")
+		old := change.Old
+		switch {
+		case old == nil:
+			list = append(list, "ALTER TABLE "+t.Name.Quoted(quotes)+" ADD "+d.columnSQL(change.New))
+		case old.Rest == "" || slices.Contains(t.Key, old.Name) && strings.EqualFold(old.Type, "INTEGER") || affinityOf(old.Type) != affinityOf(change.New.Type):
+			return nil, fmt.Errorf("SQLite cannot change column %q in place", old.Name)
+		default:
+			edits = append(edits, "UPDATE sqlite_schema SET sql = replace(sql, "+sqltext.QuoteText(old.Rest)+", "+sqltext.QuoteText(d.columnSQL(change.New))+
+				") WHERE type = 'table' AND name = "+sqltext.QuoteText(t.Name.Name)+" COLLATE NOCASE")
 		}
-		list = append(list, "ALTER TABLE "+t.Name.Quoted(quotes)+" ADD "+d.columnSQL(change.New))
 	}
-	return list, nil
+	if edits == nil {
+		return list, nil
+	}
+	return slices.Concat([]string{"PRAGMA writable_schema = ON"}, edits,
+		[]string{"PRAGMA writable_schema = RESET", "CREATE VIEW _weft_changed AS SELECT 1", "DROP VIEW _weft_changed"}, list), nil
+}
+
+// affinityOf says how a column of a declared type stores values ("Datatypes In SQLite", 3.1). INTEGER stores as NUMERIC does.
+func affinityOf(declared string) string {
+	has := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(strings.ToUpper(declared), word) })
+	}
+	switch {
+	case has("INT"):
+	case has("CHAR", "CLOB", "TEXT"):
+		return "TEXT"
+	case has("BLOB") || declared == "":
+		return "BLOB"
+	case has("REAL", "FLOA", "DOUB"):
+		return "REAL"
+	}
+	return "NUMERIC"
+}
+
+// findDefinition sets Rest to the text of a column in the table's statement, and completes the column from it. It does so
+// only if weft has written that text, and if the statement has it once.
+func (d ddl) findDefinition(c *sqlddl.Column, statement string) {
+	for _, collation := range []string{"", "BINARY", "NOCASE", "RTRIM"} {
+		for _, value := range []string{c.Default, "(" + c.Default + ")"} {
+			found := *c
+			found.Collation, found.Default = collation, value
+			found.Rest = d.columnSQL(found)
+			if _, after, ok := strings.Cut(statement, " "+found.Rest); ok && strings.Count(statement, found.Rest) == 1 && strings.IndexAny(after, ",\n)") == 0 {
+				*c = found
+				return
+			}
+		}
+	}
 }
 
 // AddIndexes implements sqlddl.Dialect. The statement takes no schema before the table.

@@ -28,6 +28,7 @@ type Proxy struct {
 	leftUnto int64         // bytes until a cut; -1 for none
 	next     func() int64  // leftUnto after a cut; nil for none
 	cuts     int
+	before   func([]byte) // BeforeRequest
 	delay    time.Duration
 	open     chan struct{} // closed while bytes pass
 	untoHush int64         // bytes until SilenceAfter takes effect
@@ -225,11 +226,23 @@ func (p *Proxy) pass() bool {
 	}
 }
 
-func (p *Proxy) request(l *link, piece []byte) bool {
+// BeforeRequest calls f with each piece that a client sends. The piece waits until f has returned, and reaches the
+// server even if f has killed the client. nil takes the order back.
+func (p *Proxy) BeforeRequest(f func(piece []byte)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.before = f
+}
+
+func (p *Proxy) request(l *link, piece []byte) bool {
+	p.mu.Lock()
 	if p.match != nil && bytes.Contains(piece, p.match) {
 		p.match, l.dropping = nil, true
+	}
+	before := p.before
+	p.mu.Unlock()
+	if before != nil {
+		before(piece)
 	}
 	return true
 }

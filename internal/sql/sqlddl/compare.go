@@ -2,6 +2,7 @@ package sqlddl
 
 import (
 	"fmt"
+	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -9,16 +10,25 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Types are the designed types of a table's columns, by name. weft stores them for the tables that it has created.
-type Types map[string]string
+// Mark is what weft remembers of the last design of a table that it has created. It is nil for all other tables.
+type Mark struct {
+	// Types has those of the columns, by name.
+	Types      map[string]string `json:"types"`
+	IsDeclared bool              `json:"declared,omitempty"`
+}
 
-// Types returns those of a design.
-func (t *Table) Types() Types {
-	types := make(Types, len(t.Columns))
+// Mark returns that of a design.
+func (t *Table) Mark() *Mark {
+	m := &Mark{Types: make(map[string]string, len(t.Columns)), IsDeclared: t.IsDeclared}
 	for _, c := range t.Columns {
-		types[c.Name] = c.Type
+		m.Types[c.Name] = c.Type
 	}
-	return types
+	return m
+}
+
+// Equal reports whether two marks are the same.
+func (m *Mark) Equal(other *Mark) bool {
+	return m == other || m != nil && other != nil && m.IsDeclared == other.IsDeclared && maps.Equal(m.Types, other.Types)
 }
 
 // Difference is how a source differs from an existing table.
@@ -34,7 +44,7 @@ type Difference struct {
 //
 // known is nil unless weft has created the table. Only then it knows the earlier source, so that it can tell a vanished
 // column or a changed type from the owner's choice.
-func Compare(d Dialect, want, have *Table, known Types) (diff Difference) {
+func Compare(d Dialect, want, have *Table, known *Mark) (diff Difference) {
 	for _, c := range want.Columns {
 		old := have.Column(c.Name)
 		if old == nil || old.Name != c.Name && slices.ContainsFunc(want.Columns, func(o Column) bool { return o.Name == old.Name }) {
@@ -44,7 +54,7 @@ func Compare(d Dialect, want, have *Table, known Types) (diff Difference) {
 		}
 		changed := *old
 		var texts []string
-		if known[c.Name] != c.Type {
+		if known == nil || known.Types[c.Name] != c.Type {
 			wider, ok := widen(d, old.Type, c.Type)
 			switch {
 			case ok && wider != old.Type:
@@ -74,10 +84,10 @@ func (diff *Difference) add(c Change, format string, args ...any) {
 }
 
 // compareVanished lets the columns that the source has lost get NULL.
-func (diff *Difference) compareVanished(want, have *Table, known Types) {
+func (diff *Difference) compareVanished(want, have *Table, known *Mark) {
 	for i := range have.Columns {
 		old := &have.Columns[i]
-		if known[old.Name] == "" || want.Column(old.Name) != nil {
+		if known.Types[old.Name] == "" || want.Column(old.Name) != nil {
 			continue
 		}
 		if slices.Contains(have.Key, old.Name) || old.Identity != nil {

@@ -220,9 +220,10 @@ func (d *designer) chooseTypes() {
 			}
 		case declared.Type != "":
 			c.Type, c.Collation, c.IsGiven = declared.Type, declared.Collation, true
+			c.HoldsSource = isExact(c.Source)
 		default:
 			chosen := d.dialect.TypeOf(c.Source, inKey)
-			c.Type, c.Collation = chosen.Name, chosen.Collation
+			c.Type, c.Collation, c.HoldsSource = chosen.Name, chosen.Collation, isInteger(c.Source)
 			warnings.add(chosen.Warning, c.Name)
 			limits.add(chosen.Limit, c.Name)
 		}
@@ -363,7 +364,9 @@ func (d *designer) reportOmitted() {
 		severity, wanted := plugins.Note, d.sameSystem || !strings.HasPrefix(text, "collation of")
 		for prefix, part := range omittedParts {
 			if strings.HasPrefix(text, prefix) {
-				severity, wanted = plugins.Warn, d.With(part)
+				if wanted = d.With(part); part != WithNotNull { // it concerns most columns of dates in MySQL
+					severity = plugins.Warn
+				}
 			}
 		}
 		if wanted {

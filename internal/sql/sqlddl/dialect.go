@@ -60,6 +60,11 @@ type Adopter interface {
 	Adopt(ctx context.Context, query Query, d *plugins.Definition) ([]plugins.Finding, error)
 }
 
+// IndexCreator is a Dialect whose CREATE TABLE takes indexes.
+type IndexCreator interface {
+	CreateWithIndexes(t *Table, indexes []plugins.Index) []string
+}
+
 // Traits are the plain facts of a Dialect.
 type Traits struct {
 	// System is the plugin's name, as in plugins.Definition.

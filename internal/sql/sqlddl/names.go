@@ -46,7 +46,7 @@ func (d *designer) objectName(name, suffix string, columns []string, inSchema bo
 	switch lower := strings.ToLower(name); {
 	case name == "" || strings.HasPrefix(lower, "sqlite_autoindex_"):
 		name = table + "_" + strings.Join(columns, "_") + "_" + suffix
-	case inSchema && !isKept && (!strings.Contains(lower, strings.ToLower(table)) || strings.EqualFold(name, table) || d.isColumn(name)):
+	case inSchema && !isKept && (!strings.Contains("_"+lower+"_", "_"+strings.ToLower(table)+"_") || strings.EqualFold(name, table) || d.isColumn(name)):
 		name = table + "_" + name + "_" + suffix
 	}
 	if name = d.fold(name); d.traits.checkName(name) != "" {

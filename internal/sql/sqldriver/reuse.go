@@ -49,6 +49,9 @@ func (d *writerDatabase) Reset(_ context.Context, s sqlwrite.Session) error {
 	if s.(*session).hasSender {
 		return errors.New("the session has sent rows")
 	}
+	if d.standsIn {
+		return errors.New("the session is not on the file")
+	}
 	return nil
 }
 

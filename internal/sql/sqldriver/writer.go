@@ -38,7 +38,7 @@ func (s *System) newWriter(config plugins.Config, setup plugins.Setup) (plugins.
 	if writes.TableInspector == nil {
 		writes.TableInspector = tableInspector{s}
 	}
-	return &Writer{sqlwrite.New(writes, &writerDatabase{System: s, config: c, endpoint: endpoint}, &c.Config, endpoint, setup), s.localFiles(endpoints)}, nil
+	return &Writer{sqlwrite.New(writes, &writerDatabase{System: s, config: c, endpoint: endpoint, createsFile: s.URLs.IsFile && c.Creates(setup)}, &c.Config, endpoint, setup), s.localFiles(endpoints)}, nil
 }
 
 // folded returns the settings with the names as a dialect means them.
@@ -82,6 +82,8 @@ type writerDatabase struct {
 	*System
 	config   *WriterConfig
 	endpoint sqlconn.Endpoint
+	// createsFile says that the run creates a missing file, and standsIn that the session is not yet on that file.
+	createsFile, standsIn bool
 }
 
 // Name implements sqlwrite.Database.
@@ -94,6 +96,9 @@ func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address str
 	login, err := d.config.Login(d.URLs, d.endpoint, t, address)
 	if err != nil {
 		return nil, err
+	}
+	if d.standsIn = d.createsFile && isMissingFile(address); d.standsIn {
+		t.Addresses = []string{inMemory}
 	}
 	pool, err := d.Open(t, login, true)
 	if err != nil {

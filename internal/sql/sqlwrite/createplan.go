@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -23,19 +22,23 @@ var (
 type tablePlan struct {
 	Design *sqlddl.Table `json:"design"`
 	// Creates says that the table was missing, Alters that it needs other columns.
-	Creates bool `json:"creates,omitempty"`
-	Alters  bool `json:"alters,omitempty"`
+	Creates       bool `json:"creates,omitempty"`
+	Alters        bool `json:"alters,omitempty"`
+	CreatesSchema bool `json:"creates_schema,omitempty"`
 	// Known is the table's mark before the run, and Mark that after it. Mark is nil if weft has not created the table.
-	Known sqlddl.Types `json:"known,omitempty"`
-	Mark  sqlddl.Types `json:"mark,omitempty"`
+	Known *sqlddl.Mark `json:"known,omitempty"`
+	Mark  *sqlddl.Mark `json:"mark,omitempty"`
 
 	statements []string // for weft plan
+	hasIndexes bool     // this value has created the table with all of them
 }
 
-// creates reports whether a missing table is created.
-func (w *Writer) creates() bool {
-	return w.Config.Create == createMissing || w.Config.Create == "" && w.Setup.Table != ""
+// Creates reports whether a missing table is created.
+func (c *Config) Creates(setup plugins.Setup) bool {
+	return c.Create == createMissing || c.Create == "" && setup.Table != ""
 }
+
+func (w *Writer) creates() bool { return w.Config.Creates(w.Setup) }
 
 // MayCreate implements plugins.TableCreator.
 func (w *Writer) MayCreate() bool {
@@ -139,9 +142,9 @@ func (w *Writer) planTable(ctx context.Context, source []plugins.Column, listed 
 	}
 	place, err := w.locate(ctx, s, d, w.Target)
 	isMissing := place.Identity == ""
-	var known sqlddl.Types
+	var known *sqlddl.Mark
 	if err == nil && !isMissing {
-		known, err = w.marks(s, d).typesOf(ctx, place.Identity)
+		known, err = w.marks(s, d).markOf(ctx, place.Identity)
 	}
 	switch {
 	case err != nil:
@@ -152,6 +155,8 @@ func (w *Writer) planTable(ctx context.Context, source []plugins.Column, listed 
 		return expectedTable{}, nil, place.Denied
 	case !isMissing && known == nil && w.Config.SchemaChange == "":
 		return unchanged(w.noteForeignTable()...)
+	case !isMissing && w.Config.SchemaChange == "" && known.IsDeclared && w.Setup.Definition == nil:
+		return unchanged() // a file or a query that adds rows says nothing about the table's source
 	}
 	design, found, err := sqlddl.Design(ctx, s.Query, d, sqlddl.Request{Settings: w.Config.Settings, Name: w.Target, Columns: source, Definition: w.Setup.Definition,
 		Listed: listed, KeepsNames: w.Config.Names == sqlddl.NamesKeep, ManyTables: w.Setup.Table != "", NeedsKey: w.Config.Writes() != Insert, UpdateKey: w.Config.updateKey})
@@ -172,6 +177,14 @@ func (w *Writer) planTable(ctx context.Context, source []plugins.Column, listed 
 	if err == nil && !isMissing && known == nil {
 		found = w.noteForeignTable() // the others concern a table that weft would create
 	}
+	for _, c := range design.Columns {
+		if t.Table == nil || p.Mark == nil || !c.HoldsSource || p.Mark.Types[c.Name] != c.Type {
+			continue
+		}
+		if i := columnIndex(t.Columns, c.Name); i >= 0 && sqlddl.Holds(t.Columns[i].Column, d.Parse(c.Type)) {
+			t.Columns[i].holdsSource = true
+		}
+	}
 	w.plan = p
 	return t, append(found, more...), err
 }
@@ -181,34 +194,30 @@ func (w *Writer) noteForeignTable() []plugins.Finding {
 	if c := w.Config; !c.With(sqlddl.WithIndexes) && !c.With(sqlddl.WithIdentity) && !c.With(sqlddl.WithForeignKeys) {
 		return nil
 	}
-	return []plugins.Finding{sqlddl.Warning("", "table %s exists, and weft has not created it, or somebody has changed it: createWith adds nothing to it", w.Target)}
+	return []plugins.Finding{sqlddl.Warning("", "createWith adds nothing to the table: weft has not created it, or somebody has changed it since")}
 }
 
 func (w *Writer) planCreation(ctx context.Context, s Session, d sqlddl.Dialect, p *tablePlan, place sqlddl.Place) (*Table, []plugins.Finding, error) {
 	design := p.Design
 	if w.Config.Writes() != Insert && len(design.Key) == 0 {
-		setting := "updateKey"
-		if !w.System.NeedsWholeKey { // it ignores updateKey
-			setting = "uniqueKey"
-		}
-		return nil, []plugins.Finding{sqlddl.Failure("name the columns of the key in "+setting+", or use writeMode insert",
+		return nil, []plugins.Finding{sqlddl.Failure("name the columns of the key in updateKey, or use writeMode insert",
 			"table %s would be created without a key, by which %s could find rows", w.Target, w.Config.Writes())}, nil
 	}
 	found, err := w.planForeignKeys(ctx, s, d, design)
 	if err != nil {
 		return nil, nil, err
 	}
-	if place.CreateSchema != "" {
+	if p.CreatesSchema = place.CreateSchema != ""; p.CreatesSchema {
 		p.statements = append(p.statements, place.CreateSchema)
 	}
-	p.Mark = design.Types()
-	created := &sqlddl.Table{Name: w.Target, Columns: slices.Clone(design.Columns), Key: design.Key}
+	p.Mark = design.Mark()
+	created := &sqlddl.Table{Name: w.Target, Columns: slices.Clone(design.Columns), Key: design.Key, Indexes: w.earlyIndexes(d, design)}
 	for i, c := range created.Columns {
 		if c.Identity != nil {
 			created.Columns[i].Identity = &plugins.Identity{}
 		}
 	}
-	p.statements = slices.Concat(p.statements, w.createStatements(d, design), w.laterStatements(d, design, created))
+	p.statements = slices.Concat(p.statements, w.createStatements(d, design, created.Indexes), w.laterStatements(d, design, created))
 	t := &Table{Table: w.Target, System: cmp.Or(d.Traits().Rules, "postgresql")}
 	for _, c := range design.Columns {
 		t.Columns = append(t.Columns, expectedColumn(d, c))
@@ -265,7 +274,7 @@ func (w *Writer) ignoreChanges(t *Table, diff sqlddl.Difference) (found []plugin
 	for _, change := range diff.Changes {
 		if change.Old == nil {
 			t.Columns = append(t.Columns, ignoredColumn(change.New.Name))
-			found = append(found, sqlddl.Warning("", "column %q is not written: table %s lacks it, and schemaChange is ignore", change.New.Name, w.Target))
+			found = append(found, sqlddl.Warning("", "column %q is not written: the table lacks it, and schemaChange is ignore", change.New.Name))
 		}
 	}
 	return found
@@ -284,7 +293,7 @@ func (w *Writer) acceptChanges(d sqlddl.Dialect, p *tablePlan, t *Table, have *s
 		return refuse(`change the table by hand, or set "schemaChange": "add"`, diff.Texts...)
 	}
 	if p.Known != nil {
-		p.Mark = p.Design.Types()
+		p.Mark = p.Design.Mark()
 	}
 	if p.Alters = len(diff.Changes) > 0; p.Alters {
 		var err error
@@ -293,7 +302,7 @@ func (w *Writer) acceptChanges(d sqlddl.Dialect, p *tablePlan, t *Table, have *s
 		}
 	}
 	for _, text := range diff.Texts {
-		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "schemaChange", Text: fmt.Sprintf("table %s follows its source: %s", w.Target, text)})
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "schemaChange", Text: "the table follows its source: " + text})
 	}
 	for _, change := range diff.Changes {
 		if change.Old == nil {
@@ -311,7 +320,7 @@ func (w *Writer) acceptChanges(d sqlddl.Dialect, p *tablePlan, t *Table, have *s
 }
 
 // changesMark reports whether the run starts by changing the table or its mark.
-func (p *tablePlan) changesMark() bool { return p.Creates || p.Alters || !maps.Equal(p.Known, p.Mark) }
+func (p *tablePlan) changesMark() bool { return p.Creates || p.Alters || !p.Known.Equal(p.Mark) }
 
 // keepsValues reports whether a column takes the values of a planned one, whose type weft has only predicted.
 func keepsValues(now, planned plugins.Column) bool {

@@ -26,12 +26,19 @@ func (w *Writer) prepareTable(ctx context.Context) error {
 	}
 	w.takeOverRun(ctx, s) // a replaced master may hang in the same step
 	if p.Creates {
-		return w.ddlError("create table "+w.Target.String(), w.repeatAfterConflict(ctx, d, func() error { return w.createTable(ctx, s, d, p) }))
+		return w.ddlError("create table "+w.Target.String(), w.createTable(ctx, s, d, p))
 	}
 	// Without the lock, a run could narrow a column that another has just widened.
 	lock := w.tagOfRun("", runSplit)
-	w.System.Tag(ctx, s, lock)
 	defer w.System.Untag(ctx, s, lock)
+	if err := DefaultBackoff().Do(ctx, func(error) bool { return true }, func() error {
+		if w.System.Tag(ctx, s, lock); w.System.IsTagged(ctx, s, lock) {
+			return &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonTimeout, Op: "change table " + w.Target.String(), Err: errors.New("another run is changing it")}
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
 	return w.ddlError("change table "+w.Target.String(), w.repeatAfterConflict(ctx, d, func() error { return w.alterTable(ctx, s, d, p) }))
 }
 
@@ -71,16 +78,46 @@ func execAll(ctx context.Context, s Session, d sqlddl.Dialect, statements []stri
 	return WithTransaction(ctx, s, all)
 }
 
-// createStatements returns those that create a design.
-func (w *Writer) createStatements(d sqlddl.Dialect, design *sqlddl.Table) []string {
+// earlyIndexes returns the indexes that a table gets before its rows. For a small table that is faster. A unique index
+// always comes later, so that the size of a table does not decide what becomes of duplicates.
+func (w *Writer) earlyIndexes(d sqlddl.Dialect, design *sqlddl.Table) []plugins.Index {
+	if _, ok := d.(sqlddl.IndexCreator); !w.Setup.IsSmall || !ok && !d.Traits().Transactional {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(design.Indexes), func(index plugins.Index) bool { return index.Unique || index.Method != "" })
+}
+
+// createStatements returns those that create a design, with some of its indexes.
+func (w *Writer) createStatements(d sqlddl.Dialect, design *sqlddl.Table, indexes []plugins.Index) []string {
 	t := *design
 	if t.ForeignKeys = nil; d.Traits().ForeignKeysInCreate {
 		t.ForeignKeys = w.expectedForeignKeys(d, design)
 	}
-	return d.Create(&t)
+	if creator, ok := d.(sqlddl.IndexCreator); ok {
+		return creator.CreateWithIndexes(&t, indexes)
+	}
+	if len(indexes) == 0 {
+		return d.Create(&t)
+	}
+	return append(d.Create(&t), d.AddIndexes(&t, indexes)...)
 }
 
+// createTable first assumes that all is as the plan has found it, which saves a look into the catalogue.
 func (w *Writer) createTable(ctx context.Context, s Session, d sqlddl.Dialect, p *tablePlan) error {
+	isFirst := !p.CreatesSchema
+	return w.repeatAfterConflict(ctx, d, func() error {
+		if !isFirst {
+			return w.createIfMissing(ctx, s, d, p)
+		}
+		isFirst = false
+		early := w.earlyIndexes(d, p.Design)
+		err := w.marks(s, d).setAfter(ctx, w.createStatements(d, p.Design, early), p.Mark)
+		p.hasIndexes = err == nil && len(early) == len(p.Design.Indexes)
+		return err
+	})
+}
+
+func (w *Writer) createIfMissing(ctx context.Context, s Session, d sqlddl.Dialect, p *tablePlan) error {
 	place, err := d.Locate(ctx, s.Query, w.Target)
 	if err == nil && place.CreateSchema != "" {
 		_, err = s.Exec(ctx, place.CreateSchema)
@@ -88,7 +125,7 @@ func (w *Writer) createTable(ctx context.Context, s Session, d sqlddl.Dialect, p
 	if err != nil {
 		return err
 	}
-	statements := w.createStatements(d, p.Design)
+	statements := w.createStatements(d, p.Design, nil)
 	if place.Identity != "" {
 		if err := w.checkCreated(ctx, s, d, p.Design); err != nil {
 			return err
@@ -174,7 +211,7 @@ func (w *Writer) tableOps(ctx context.Context, units []plugins.Manifest) (comple
 	if !p.Creates && !w.Config.Staging() {
 		rows = 0 // the server keeps the statistics of a table in use
 	}
-	if t := p.Design; len(t.Indexes) > 0 || len(t.ForeignKeys) > 0 && w.Setup.Table == "" || len(d.AfterLoad(t, rows)) > 0 {
+	if t := p.Design; len(t.Indexes) > 0 && !p.hasIndexes || len(t.ForeignKeys) > 0 && w.Setup.Table == "" || len(d.AfterLoad(t, rows)) > 0 {
 		complete = []plugins.Op{{Do: opComplete, Label: "complete the indexes, counters and statistics of " + w.Target.String(), IsLong: true,
 			Data: fmt.Appendf(nil, `{"rows":%d}`, rows)}}
 	}

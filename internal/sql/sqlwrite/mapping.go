@@ -50,7 +50,12 @@ func (m Mapping) Map(source []plugins.Column) ([]plugins.Column, []plugins.Findi
 				fmt.Sprintf("column %q gets the constant 0: the old tool lets the server number the rows, but weft stores 0 as 0", c.Name),
 				"leave the column out in the reader and in the writer"))
 		}
-		converter, err := plugins.NewConverter(source[i], c, m.Zone)
+		from := source[i]
+		if m.Columns[at].holdsSource {
+			from = c
+			from.Nullable = source[i].Nullable
+		}
+		converter, err := plugins.NewConverter(from, c, m.Zone)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -224,7 +229,11 @@ func (w *Writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	if w.Config.Writes() != Insert && t.Unwritable == nil {
 		found = append(found, w.checkKey(t, target)...)
 	}
-	return target, found, w.checkColumns(ctx, t, target)
+	parents, err := w.checkParents(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	return target, append(found, parents...), w.checkColumns(ctx, t, target)
 }
 
 // listedColumns returns the names in the setting column; nil if it has none.

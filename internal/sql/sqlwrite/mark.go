@@ -13,8 +13,8 @@ import (
 
 // MarkTable lists the tables of its schema that weft has created:
 //
-//	name    identity  types
-//	orders  16421     {"id":"integer","note":"text"}
+//	name    identity  mark
+//	orders  16421     {"types":{"id":"integer","note":"text"},"declared":true}
 //
 // The mark is not in the table itself, so that a copy has the catalogue of its source. It counts only while identity is
 // the table's sqlddl.Place.Identity, so it does not pass to another table of that name.
@@ -36,13 +36,13 @@ func (m marks) expand(statement string) string {
 	return Checkpoints{Dialect: m.System.Dialect, Table: m.quoted(m.table)}.expand(statement)
 }
 
-// read returns identity and types; nil if there is no row.
+// read returns identity and mark; nil if there is no row.
 func (m marks) read(ctx context.Context) ([]*string, error) {
-	return sqlconn.FirstRow(m.session.Query(ctx, m.expand("SELECT {identity}, {types} FROM {} WHERE {name} = ?"), m.Target.Name))
+	return sqlconn.FirstRow(m.session.Query(ctx, m.expand("SELECT {identity}, {mark} FROM {} WHERE {name} = ?"), m.Target.Name))
 }
 
-// typesOf returns the mark of the table with an identity; nil if it has none, or if the account may not see it.
-func (m marks) typesOf(ctx context.Context, identity string) (types sqlddl.Types, err error) {
+// markOf returns the mark of the table with an identity; nil if it has none, or if the account may not see it.
+func (m marks) markOf(ctx context.Context, identity string) (mark *sqlddl.Mark, err error) {
 	row, err := m.read(ctx)
 	if m.System.IsTableMissing(err) {
 		return nil, nil
@@ -53,15 +53,15 @@ func (m marks) typesOf(ctx context.Context, identity string) (types sqlddl.Types
 	if err != nil || row == nil || sqlconn.Text(row[0]) != identity {
 		return nil, err
 	}
-	if err := json.Unmarshal([]byte(sqlconn.Text(row[1])), &types); err != nil {
+	if err := json.Unmarshal([]byte(sqlconn.Text(row[1])), &mark); err != nil {
 		return nil, sqlconn.Fatal("read "+m.table.String(), plugins.ReasonChanged, "delete the row", "the row of %s is damaged: %w", m.Target.Name, err)
 	}
-	return types, nil
+	return mark, nil
 }
 
 // setAfter runs statements, and then marks the table. Both are one transaction if the server can do that.
-func (m marks) setAfter(ctx context.Context, statements []string, types sqlddl.Types) error {
-	text, err := json.Marshal(types)
+func (m marks) setAfter(ctx context.Context, statements []string, mark *sqlddl.Mark) error {
+	text, err := json.Marshal(mark)
 	if err != nil {
 		return err
 	}
@@ -80,15 +80,15 @@ func (m marks) setAfter(ctx context.Context, statements []string, types sqlddl.T
 		case row == nil:
 			return m.insert(ctx, place.Identity, string(text))
 		case sqlconn.Text(row[0]) != place.Identity || sqlconn.Text(row[1]) != string(text):
-			_, err = m.session.Exec(ctx, m.expand("UPDATE {} SET {identity} = ?, {types} = ? WHERE {name} = ?"), place.Identity, string(text), m.Target.Name)
+			_, err = m.session.Exec(ctx, m.expand("UPDATE {} SET {identity} = ?, {mark} = ? WHERE {name} = ?"), place.Identity, string(text), m.Target.Name)
 		}
 		return err
 	})
 }
 
 // insert accepts the row of another run, which has found the table that this one has just created.
-func (m marks) insert(ctx context.Context, identity, types string) error {
-	_, err := m.session.Exec(ctx, m.expand("INSERT INTO {} ({name}, {identity}, {types}) VALUES (?, ?, ?)"), m.Target.Name, identity, types)
+func (m marks) insert(ctx context.Context, identity, mark string) error {
+	_, err := m.session.Exec(ctx, m.expand("INSERT INTO {} ({name}, {identity}, {mark}) VALUES (?, ?, ?)"), m.Target.Name, identity, mark)
 	if err != nil && !m.session.InTransaction() {
 		if row, _ := m.read(ctx); row != nil { // err says more than a second error
 			return nil
@@ -102,7 +102,7 @@ func (m marks) create(ctx context.Context) error {
 		return plugins.Column{Name: name, Kind: plugins.KindString, Length: length}
 	}
 	design, found, err := sqlddl.Design(ctx, m.session.Query, m.dialect, sqlddl.Request{Name: m.table, KeepsNames: true,
-		Columns:    []plugins.Column{text("name", 128), text("identity", 128), text("types", 0)},
+		Columns:    []plugins.Column{text("name", 128), text("identity", 128), text("mark", 0)},
 		Definition: &plugins.Definition{Key: []string{"name"}, Comment: "weft: the tables that it has created, and may change"}})
 	if err == nil && sqlddl.Failed(found) {
 		err = errors.New(found[0].Text)

@@ -24,6 +24,8 @@ type System struct {
 	RowCount func(ctx context.Context, c Conn, t sqlconn.Table) (int64, error)
 	// DDL returns the dialect in which a session creates tables. It does no I/O.
 	DDL func(s Session) sqlddl.Dialect
+	// Parents is optional.
+	Parents Parents
 	// DatabaseIsSchema says that a statement can name a table of another database as database.table.
 	DatabaseIsSchema bool
 }

@@ -69,6 +69,9 @@ type TargetColumn struct {
 	// ForTextSource, if not nil, replaces the column if the source is text, because the server parses more
 	// formats than weft. Such a column is never rounded.
 	ForTextSource *TargetColumn
+
+	// holdsSource says that weft has chosen the type for the source's, which may be narrower than the reader's Kind.
+	holdsSource bool
 }
 
 // Column finds a column by its exact name, or else ignoring case.

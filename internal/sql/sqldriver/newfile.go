@@ -1,0 +1,62 @@
+package sqldriver
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A database that is a file is created together with its first table. Until then an empty database in memory stands in
+// for it, because checks and plans must change nothing.
+
+// inMemory is the address of that database.
+const inMemory = ":memory:"
+
+// creating keeps writers from opening a file until createFile has closed it. Closing a file releases all locks that the
+// process has on it.
+var creating sync.Mutex
+
+// createFile creates an empty file, which is an empty database, unless the file exists.
+func createFile(path string) error {
+	creating.Lock()
+	defer creating.Unlock()
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666)
+	if errors.Is(err, fs.ErrExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return f.Close()
+}
+
+// isMissingFile reports whether a file does not exist, but its folder does.
+func isMissingFile(path string) bool {
+	creating.Lock()
+	defer creating.Unlock()
+	if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
+		return false
+	}
+	folder, err := os.Stat(filepath.Dir(path))
+	return err == nil && folder.IsDir()
+}
+
+// Prepare implements plugins.Committer.
+func (w *Writer) Prepare(ctx context.Context) error {
+	d := w.Database.(*writerDatabase)
+	if d.createsFile {
+		path := d.endpoint.Targets[0].Addresses[0]
+		if err := createFile(path); err != nil {
+			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonPermission, Op: "create database " + path, Err: err}
+		}
+		if d.standsIn {
+			w.Disconnect()
+		}
+	}
+	return w.Writer.Prepare(ctx)
+}
