@@ -7,6 +7,9 @@
 //	Session    one connection: statements, and the catalogue
 //	Sender     sends rows in the fastest way
 //
+// It also creates and changes the table, as package sqlddl designs it: Map plans that (createplan.go), and Prepare, the
+// commit and Link do it (createtable.go, foreignkeys.go).
+//
 // # The checkpoint row
 //
 // A run has one row for itself and one for each split that an attempt has
