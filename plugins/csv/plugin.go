@@ -17,7 +17,7 @@ var sample string
 func Plugin(find fsys.Find) plugins.Plugin {
 	return plugins.Plugin{
 		Name:            "csv",
-		Summary:         "reads CSV and other delimited text files",
+		Summary:         "reads CSV and other delimited text files, JSON Lines and Excel workbooks",
 		Instead:         `use the writer txtfile with "fileFormat": "csv"; hdfs writes text for Hive`,
 		Sample:          sample,
 		URLs:            fileurl.Hadoop,

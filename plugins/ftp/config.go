@@ -177,8 +177,8 @@ func (c *ReaderConfig) validateTable(f findings, locations []string) []plugins.F
 	t.Path, t.Column, t.Compress, t.Encoding = locations, c.Column, c.Compress, c.Encoding
 	t.Selection, t.MissingColumns = c.Selection, c.MissingColumns
 	t.HeaderLines, t.SkipLastLines, t.Spelling = c.SkipLines, c.SkipLastLines, c.Spelling
-	if c.Infer || c.SkipEmptyRows || c.Sheet != "" || c.MergedCells != "" || len(c.ColumnTypes) > 0 && c.dialect == plugins.DialectNative {
-		f.fail("fileType", "remove these settings", "%s files have no infer, columnTypes, skipEmptyRows, sheet and mergedCells", c.FileType)
+	if c.Infer || c.SkipEmptyRows || c.Sheet != "" || c.MergedCells != "" || len(c.FieldTypes) > 0 {
+		f.fail("fileType", "remove these settings", "%s files have no infer, fieldTypes, skipEmptyRows, sheet and mergedCells", c.FileType)
 	}
 	if c.FileType == "json" {
 		t.RowFormat = "json"

@@ -11,6 +11,17 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// BenchmarkInfer infers the settings of 6 columns from 50,000 rows.
+func BenchmarkInfer(b *testing.B) {
+	text := "id,name,price,at,day,note\n" + strings.Repeat("12345,customer 7,1234.50,2024-01-02 03:04:05,2024-01-02,a remark\n", 50_000)
+	dir := write(b, map[string]string{"f": text})
+	for b.Loop() {
+		if _, err := readerOf(b, dir, `{"path":["DIR"],"infer":true}`).Describe(b.Context()); err != nil {
+			b.Fatal(err)
+		}
+	}
+}
+
 // BenchmarkRead reads 6 typed columns, one of them quoted, about 70 bytes a row.
 func BenchmarkRead(b *testing.B) {
 	const rows = 50_000

@@ -16,7 +16,7 @@ import (
 type Saved struct {
 	Infer         bool              `json:"infer" level.txtfile:"hidden" doc:"Finds file type, encoding, delimiter, title lines, header and types, as far as the job does not give them. jsonl and xlsx always infer."`
 	InferRows     int               `json:"inferRows" level:"advanced" level.txtfile:"hidden" range:"0" doc:"The number of rows from which types are inferred. 0 reads all files completely, before the run."`
-	ColumnTypes   map[string]string `json:"columnTypes" level:"advanced" level.txtfile:"hidden" doc:"Types that replace inferred ones, by the name of the column: {\"zip\": \"string\"}."`
+	FieldTypes    map[string]string `json:"fieldTypes" level:"advanced" level.txtfile:"hidden" doc:"Types that replace inferred ones, by the name of the column: {\"zip\": \"string\"}."`
 	SkipLines     int               `json:"skipLines" range:"0" doc:"The number of title lines above the header, or above the first row, in each file."`
 	SkipLastLines int               `json:"skipLastLines" range:"0,1000" doc:"The number of lines to skip at the end of each file, such as totals. Empty lines do not count."`
 	SkipEmptyRows bool              `json:"skipEmptyRows" level:"advanced" doc:"Leaves out rows that have only delimiters, and counts them as filtered. With infer the default is true."`
@@ -66,9 +66,9 @@ func fileTypeOf(name string) string {
 
 // settingsOf lists the settings that each kind of file has, of those that not all have.
 var settingsOf = map[string][]string{
-	"csv":     {"columnTypes", "skipLines", "skipLastLines", "skipEmptyRows", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues"},
-	jsonLines: {"columnTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues"},
-	workbook:  {"columnTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues", "sheet", "mergedCells"},
+	"csv":     {"fieldTypes", "skipLines", "skipLastLines", "skipEmptyRows", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues"},
+	jsonLines: {"fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues"},
+	workbook:  {"fieldTypes", "skipLines", "skipLastLines", "decimalSeparator", "thousandsSeparator", "dateOrder", "nullValues", "sheet", "mergedCells"},
 }
 
 type badFunc = func(key, hint, format string, args ...any)
@@ -98,7 +98,7 @@ func (c *Config) useFileType(bad badFunc) {
 		return // the names of the files will decide
 	}
 	for _, key := range slices.Concat(settingsOf[workbook], []string{"skipEmptyRows"}) {
-		if c.Has(key) && !slices.Contains(settingsOf[kind], key) && (c.Infer || key != "columnTypes") {
+		if c.Has(key) && !slices.Contains(settingsOf[kind], key) {
 			bad(key, "remove it", "%s files have no setting %s", kind, key)
 		}
 	}
@@ -111,14 +111,14 @@ func (c *Config) validateSaved(bad badFunc) {
 		bad("infer", `use the reader csv, or ftp in a job with "weft": 1`, "this reader follows the rules of FlinkX or DataX, which infer nothing")
 	case c.Infer:
 		c.SkipEmptyRows = c.SkipEmptyRows || !c.Has("skipEmptyRows")
-	case len(c.ColumnTypes) > 0 && c.isNative():
-		bad("columnTypes", "set infer to true, or give the types in column", "columnTypes replaces inferred types")
+	case len(c.FieldTypes) > 0:
+		bad("fieldTypes", "set infer to true, or give the types in column", "fieldTypes replaces inferred types")
 	default:
 		c.CheckTypes(c.Column, bad)
 	}
-	for _, name := range slices.Sorted(maps.Keys(c.ColumnTypes)) {
-		if _, err := plugins.ParseType(c.ColumnTypes[name]); err != nil && c.Infer {
-			bad("columnTypes", "", "column %q: %v", name, err)
+	for _, name := range slices.Sorted(maps.Keys(c.FieldTypes)) {
+		if _, err := plugins.ParseType(c.FieldTypes[name]); err != nil {
+			bad("fieldTypes", "", "column %q: %v", name, err)
 		}
 	}
 	within := func(key string, n, least, most int) {

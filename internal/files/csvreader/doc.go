@@ -2,13 +2,17 @@
 // local disk or any other file system. DataX calls it txtfilereader. Package tablefiles
 // writes text files.
 //
+// It also reads JSON Lines (jsonlines.go) and workbooks (sheet.go), whose rows become fields like those
+// of a text file. With infer, a sampler finds the settings that the job lacks (sample.go). They are part
+// of the plan (inferred.go), so only the planner looks at the sample.
+//
 // The job lists the columns, by number or by name in the header line. Without a list
 // they are all columns of the first file, as text. Each file is read by its own header,
 // so the order of the columns may differ between files.
 //
 //	split = some of the files      position = "<file in the split>:<offset of the next row>"
 //
-// A file is never split: a quoted field may contain line ends, so the beginning of a
+// A delimited file is never split: a quoted field may contain line ends, so the beginning of a
 // row cannot be found from the middle of a file. A file that has changed since the plan
 // was made stops the run. A row is refused if it cannot be parsed, has too few or too
 // many fields, or has a value that does not fit its column. The reader continues with

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -119,6 +120,7 @@ func TestInferShape(t *testing.T) {
 		{"no header, sparse first row", "1,,\n2,b,c\n3,d,e\n", "", "c0 bigint|c1 string|c2 string\n1|\\N|\\N\n2|b|c\n3|d|e"},
 		{"no header, decimal commas", "1,5;2,5\n3,5;4,5\n", "", "c0 decimal(38,5)|c1 decimal(38,5)\n1.50000|2.50000\n3.50000|4.50000"},
 		{"title without header", "Orders\n1,a\n2,b\n", "", "error: *skipLines"},
+		{"units", "id,price\n,EUR\n1,2\n3,4\n", "", "error: *units"},
 		{"years", "name,2023,2024\na,1,2\n", "", "error: *set header"},
 		{"years with header", "name,2023,2024\na,1,2\n", `,"header":true`, "name string|2023 bigint|2024 bigint\na|1|2"},
 		{"only text", "name,city\nAnn,Rome\n", "", "name string|city string\nAnn|Rome"},
@@ -134,7 +136,8 @@ func TestInferShape(t *testing.T) {
 		{"names", "a,A,,a_2,\"x \n y\"," + strings.Repeat("ä", 40) + "\n1,2,3,4,5,6\n", "",
 			"a bigint|A_3 bigint|c2 bigint|a_2 bigint|x y bigint|" + strings.Repeat("ä", 29) + " bigint\n1|2|3|4|5|6"},
 		{"listed columns", "id;name;x\n1;a;2\n", `,"column":["X",{"name":"id","type":"string"},{"name":"k","value":"5"}]`, "X bigint|id string|k string\n2|1|5"},
-		{"unknown name", "id\n1\n", `,"columnTypes":{"di":"int"}`, `error: *"di"`},
+		{"unknown name", "id\n1\n", `,"fieldTypes":{"di":"int"}`, `error: *"di"`},
+		{"JSON", `{"a":1,"b":2}`, "", "error: *fileType"},
 		{"no rows", "\n", "", "error: *no file has a row"},
 	})
 }
@@ -173,7 +176,7 @@ func TestInferTypes(t *testing.T) {
 		{"09:05:00", "", "time(6)~09:05:00"},
 		{"01/02/2024", "", "error: *dateOrder"},
 		{"01/02/2024", `,"dateOrder":"mdy"`, "date~2024-01-02"},
-		{"01/02/2024", `,"columnTypes":{"v":"string"}`, "string~01/02/2024"},
+		{"01/02/2024", `,"fieldTypes":{"v":"string"}`, "string~01/02/2024"},
 		{"1.2.2024~13.2.2024", "", "date~2024-02-01~2024-02-13"},
 		{"1/2/2024~2/13/2024", "", "date~2024-01-02~2024-02-13"},
 		{"13/2/2024~2/13/2024", "", "string~13/2/2024~2/13/2024"},
@@ -181,15 +184,15 @@ func TestInferTypes(t *testing.T) {
 		{"1~N/A", "", "string~1~N/A"},
 		{"1~N/A", `,"nullValues":["N/A"]`, `bigint~1~\N`},
 		// The second value comes after the sample.
-		{"1~007", `,"inferRows":1`, "bigint~1~! *columnTypes"},
-		{"1~1.5", `,"inferRows":1`, "bigint~1~! *columnTypes"},
+		{"1~007", `,"inferRows":1`, "bigint~1~! *fieldTypes"},
+		{"1~1.5", `,"inferRows":1`, "bigint~1~! *fieldTypes"},
 		{"1~5.0", `,"inferRows":1`, "bigint~1~5"},
 		{"1~5.000", `,"inferRows":1`, "bigint~1~! *thousandsSeparator"},
 		{"1.25~1.255", `,"inferRows":1`, "decimal(38,2)~1.25~! *more digits"},
 		{"1,25~1.255", `,"inferRows":1`, "decimal(38,2)~1.25~! *decimalSeparator"},
 		{"1e-300~9007199254740993", `,"inferRows":1`, "double~1e-300~! *would change"},
 		{"true~1", `,"inferRows":1`, "boolean~true~! *would change"},
-		{"2024-03-01~2024-03-01 10:00:00", `,"inferRows":1`, "date~2024-03-01~! *columnTypes"},
+		{"2024-03-01~2024-03-01 10:00:00", `,"inferRows":1`, "date~2024-03-01~! *fieldTypes"},
 		{"2024-03-01T10:00:00Z~2024-03-01 10:00:00", `,"inferRows":1`, "timestamp(6)~2024-03-01 10:00:00*~! *would change"},
 	} {
 		want := strings.ReplaceAll(c[2], "~", "\n")
@@ -266,6 +269,18 @@ func TestSettingsWithoutInference(t *testing.T) {
 		{"title", "Orders\nn;d;s\n", columns, "error: *skipLines"},
 	} {
 		c.check(t, map[string]string{"f": c.text})
+	}
+}
+
+func TestFindingsSayWhatWasInferred(t *testing.T) {
+	r := readerOf(t, write(t, map[string]string{"f": "Orders\na;b;c;zip\n1,5;N/A;$5;007\n2;7;$6;123\n"}), `{"path":["DIR"],"infer":true}`)
+	if _, err := r.Describe(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	_, findings := r.Inferred()
+	want := []string{`"fieldDelimiter": ";", "header": true, "skipLines": 1, "decimalSeparator": ","`, `"b" is text, because it has N/A`, `"c" is text, although`}
+	if !slices.EqualFunc(findings, want, func(f plugins.Finding, text string) bool { return strings.Contains(f.Text, text) }) {
+		t.Errorf("findings %v, want %q", findings, want)
 	}
 }
 

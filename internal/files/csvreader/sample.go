@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -271,6 +272,9 @@ func (s *sampler) headOf(ctx context.Context, c *Config, f filesource.File, isFi
 		head, err := readLines(text, headBytes)
 		if err != nil {
 			return false, err
+		}
+		if line, _, _ := bytes.Cut(head, []byte("\n")); !c.Has("fileType") && bytes.HasPrefix(line, []byte(`{"`)) && json.Valid(line) {
+			return false, unclear("the file type", &infer.Unclear{Why: text.Name + " begins with a JSON object, which its name does not say", Hint: `set fileType to "jsonl"`})
 		}
 		titles := textfile.NewDecoder(bytes.NewReader(head), format, 0, len(head)+1)
 		if err := titles.SkipTitles(c.SkipLines); err != nil {

@@ -65,7 +65,7 @@ func (s *sampler) findTypes(ctx context.Context, c *Config) error {
 // addColumn adds a column of text. If the job has no type for it, decide gives it one.
 func (t *typeSample) addColumn(spec textfile.ColumnSpec) {
 	column, _ := describe(textfile.ColumnSpec{Name: spec.Name, Value: spec.Value}, len(t.columns)) // it has no type that could be wrong
-	spec.Type = cmp.Or(spec.Type, t.config.ColumnTypes[column.Name])
+	spec.Type = cmp.Or(spec.Type, t.config.FieldTypes[column.Name])
 	typed, _ := plugins.ParseType(spec.Type)
 	hasSpelling := textfile.IsDated(typed.Kind) || typed.Kind == plugins.KindDecimal || typed.Kind == plugins.KindInt64 || typed.Kind == plugins.KindFloat64
 	t.isAsked = append(t.isAsked, spec.Value == nil && spec.Part() == "" && spec.Format == "" && (spec.Type == "" || hasSpelling))
@@ -161,7 +161,9 @@ func (t *typeSample) decide() error {
 		return unclear("the types", err)
 	}
 	for _, note := range result.Notes {
-		t.warn("infer", note.Hint, "%s", note.Why)
+		if t.specs[note.Column].Type == "" {
+			t.warn("infer", note.Hint, "%s", note.Why)
+		}
 	}
 	if c.DecimalSeparator == "" {
 		t.found.DecimalSeparator = result.Spelling.DecimalSeparator
@@ -172,7 +174,7 @@ func (t *typeSample) decide() error {
 	if c.DateOrder == "" {
 		t.found.DateOrder = result.Spelling.DateOrder
 	}
-	all, fields, unknown := t.columns, t.found.Fields, maps.Clone(c.ColumnTypes)
+	all, fields, unknown := t.columns, t.found.Fields, maps.Clone(c.FieldTypes)
 	t.columns, t.found.Fields, t.found.Places = nil, nil, nil
 	for i, spec := range t.specs {
 		delete(unknown, all[i].Name)
@@ -199,7 +201,7 @@ func (t *typeSample) decide() error {
 			names[i] = column.Name
 		}
 		return filesource.Fatal(plugins.ReasonConfig, "describe columns", "",
-			fmt.Errorf("columnTypes has %q, which is none of the columns (%s)", slices.Min(slices.Collect(maps.Keys(unknown))), newHeader(names)))
+			fmt.Errorf("fieldTypes has %q, which is none of the columns (%s)", slices.Min(slices.Collect(maps.Keys(unknown))), newHeader(names)))
 	}
 	return nil
 }

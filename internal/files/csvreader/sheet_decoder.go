@@ -69,7 +69,8 @@ func (d *sheetDecoder) Next(b *plugins.Batch) error {
 			d.typing.EndRow(b, line, len(line))
 			continue
 		}
-		e.Cause = fmt.Sprintf("%s, row %d: %s", d.sheet.path, row.Number, e.Cause)
+		e.Place = fmt.Sprintf("%s, row %d", d.sheet.path, row.Number)
+		e.Cause = e.Place + ": " + e.Cause
 		e.Raw = string(line[:min(len(line), plugins.MaxRawValueBytes+1)])
 		b.Refuse(*e, len(line))
 	}

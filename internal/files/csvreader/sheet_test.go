@@ -57,7 +57,7 @@ func TestWorkbooks(t *testing.T) {
 		plain = "id bigint|name string|amount decimal(38,5)|day date|at datetime(6)|clock time(6)|paid boolean|zip string\n" +
 			"1|Müller & <Söhne>|0.30000|2024-03-01|2024-03-01 09:05:07|09:05:07|true|007\n" +
 			"2|\\N|-1234.50000|1999-12-31|2024-03-02 00:00:00|23:59:59|false|10115"
-		report = "region string|code string|price decimal(38,7)|total bigint|note string\nnorth|00007|12.5000000|25|a b\r_x0041_\n"
+		report = "region string|code string|price decimal(38,7)|total bigint|note string\nnorth|00007|12.5000000|25|a b\n"
 		march  = `,"sheet":"march","skipLastLines":1`
 	)
 	replaced := func(old, by string) string {
@@ -72,7 +72,7 @@ func TestWorkbooks(t *testing.T) {
 		{"second sheet", book(t, "report"), `,"sheet":"April"`, "n bigint\n5"},
 		{"total", book(t, "report"), `,"sheet":"March"`, "error: *skipLastLines"},
 		{"error cell", book(t, "report"), march, report + "\\N|10115|30|6|\\N\n! *E7"},
-		{"repeated", book(t, "report"), march + `,"mergedCells":"repeat","nullValues":["#DIV/0!"]`, report + "north|10115|30|6|\\N\nsouth|00042|1.1250000|\\N|\\N"},
+		{"repeated", book(t, "report"), march + `,"mergedCells":"repeat","nullValues":["#DIV/0!"]`, report + "north|10115|30|6|\\N\nsouth|00042|1.1250000|\\N|c\r_x0041_"},
 		{"no stored result", book(t, "uncalculated"), "", "error: *B2"},
 		{"0 for a result", book(t, "uncalculated-zero"), "", "error: *A2"},
 		{"stored results", book(t, "calculated"), "", "a decimal(38,5)|b decimal(38,5)|c string\n0.10000|0.30000|x0.1\n0.00000|0.00000|\\N"},

@@ -31,7 +31,7 @@ func (g Guard) Convert(v *plugins.Vector, refused *plugins.Refusals) {
 	rows := refused.Rows()
 	for i := range rows {
 		if rows[i].Column == g.Column.Name {
-			rows[i].Cause += "; the type was inferred: give one in columnTypes, or set inferRows to 0"
+			rows[i].Cause += "; the type was inferred: give one in fieldTypes, or set inferRows to 0"
 		}
 	}
 }

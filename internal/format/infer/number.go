@@ -16,45 +16,58 @@ type notation struct {
 
 var notations = [...]notation{{'.', ","}, {'.', " "}, {'.', "'"}, {',', "."}, {',', " "}, {',', "'"}}
 
-// numbers describes the values of a column, if they are read in one notation.
-type numbers struct {
-	isOut                            bool // a value is no number
-	count                            int
-	hasPoint, hasExponent, isGrouped bool
-	// whole and scale are the most digits before and after the point. mixesScales says that some values have fewer.
+// measure describes one number, or the largest of many.
+type measure struct {
+	isValid, hasPoint, hasExponent bool
+	// whole and scale are the digits before and after the point.
 	whole, scale int
-	mixesScales  bool
-	// exceedsInt and exceedsDouble say that a value does not fit the type.
+	// exceedsInt and exceedsDouble say that the value does not fit the type.
 	exceedsInt, exceedsDouble bool
 }
 
 // maxNumberBytes is longer than any number that has a type.
 const maxNumberBytes = 80
 
-// add adds a result of textfile.AppendNumber.
-func (n *numbers) add(text []byte) {
-	if n.isOut = n.isOut || isCode(text); n.isOut {
+// measureOf measures a result of textfile.AppendNumber.
+func measureOf(text []byte) measure {
+	digits := bytes.TrimPrefix(text, []byte("-"))
+	m := measure{isValid: !isCode(text), whole: textfile.CountDigits(digits)}
+	rest := digits[m.whole:]
+	if m.hasPoint = len(rest) > 0 && rest[0] == '.'; m.hasPoint {
+		m.scale = textfile.CountDigits(rest[1:])
+		rest = rest[1+m.scale:]
+	}
+	if m.hasExponent = len(rest) > 0; m.hasExponent {
+		exponent, _ := strconv.ParseInt(string(rest[1:]), 10, 16) // beyond the range it is the nearest number
+		m.whole, m.scale = m.whole+int(exponent), max(0, m.scale-int(exponent))
+	}
+	if m.whole > 18 {
+		_, err := strconv.ParseInt(string(text), 10, 64)
+		m.exceedsInt = err != nil
+	}
+	isLongID := !m.hasPoint && !m.hasExponent && m.whole > exactDigits
+	m.exceedsDouble = isLongID || (m.hasExponent || len(text) > exactDigits) && !fitsDouble(text)
+	return m
+}
+
+// numbers describes the values of a column, if they are read in one notation.
+type numbers struct {
+	measure
+	isOut     bool // a value is no number
+	count     int
+	isGrouped bool
+	// mixesScales says that some values have fewer digits after the point.
+	mixesScales bool
+}
+
+func (n *numbers) add(m measure) {
+	if n.isOut = !m.isValid; n.isOut {
 		return
 	}
-	digits := bytes.TrimPrefix(text, []byte("-"))
-	whole, scale := textfile.CountDigits(digits), 0
-	rest := digits[whole:]
-	if len(rest) > 0 && rest[0] == '.' {
-		scale = textfile.CountDigits(rest[1:])
-		n.hasPoint, rest = true, rest[1+scale:]
-	}
-	if len(rest) > 0 {
-		exponent, _ := strconv.ParseInt(string(rest[1:]), 10, 16) // beyond the range it is the nearest number
-		n.hasExponent, whole, scale = true, whole+int(exponent), max(0, scale-int(exponent))
-	}
-	if whole > 18 && !n.exceedsInt {
-		_, err := strconv.ParseInt(string(text), 10, 64)
-		n.exceedsInt = err != nil
-	}
-	isLongID := len(digits) == whole && whole > exactDigits
-	n.exceedsDouble = n.exceedsDouble || isLongID || !fitsDouble(text)
-	n.mixesScales = n.mixesScales || n.count > 0 && scale != n.scale
-	n.count, n.whole, n.scale = n.count+1, max(n.whole, whole), max(n.scale, scale)
+	n.hasPoint, n.hasExponent = n.hasPoint || m.hasPoint, n.hasExponent || m.hasExponent
+	n.exceedsInt, n.exceedsDouble = n.exceedsInt || m.exceedsInt, n.exceedsDouble || m.exceedsDouble
+	n.mixesScales = n.mixesScales || n.count > 0 && m.scale != n.scale
+	n.count, n.whole, n.scale = n.count+1, max(n.whole, m.whole), max(n.scale, m.scale)
 }
 
 // isCode reports whether a number would lose something as a number: 007, +49301234 and 12E3.

@@ -48,6 +48,10 @@ func FindShape(all []Line, header *bool, mayHaveTitles bool) (Shape, error) {
 		s.HasHeader = *header
 		return s, nil
 	}
+	if hasUnits(lines) {
+		return s, &Unclear{"the row below the header looks like units or a second header",
+			"skip both with skipLines, set header to false, and list the names in column; or set header to true to read it as a row"}
+	}
 	switch roleOf(lines) {
 	case namesRole:
 		s.HasHeader = true
@@ -57,6 +61,11 @@ func FindShape(all []Line, header *bool, mayHaveTitles bool) (Shape, error) {
 		return s, &Unclear{"the first row may be a header or data", "set header to true or false"}
 	}
 	return s, nil
+}
+
+// hasUnits reports whether both of the first lines have words above columns of numbers or dates.
+func hasUnits(lines []Line) bool {
+	return len(lines) > 2 && !slices.ContainsFunc(lines[1].Cells, looksTyped) && roleOf(lines[1:]) == namesRole && roleOf(lines) != dataRole
 }
 
 // countTitles returns the number of rows above the header. They have few cells. A row is never taken for a
@@ -188,7 +197,7 @@ func looksTyped(cell string) bool {
 	var digits, letters int
 	for i, r := range cell {
 		switch {
-		case r >= '0' && r <= '9':
+		case unicode.IsDigit(r):
 			digits++
 		case !unicode.IsLetter(r):
 		case i == 0:

@@ -39,8 +39,11 @@ type column struct {
 	isNoBool, isNested bool
 	// nullWord is a text such as N/A. It is not counted.
 	nullWord string
-	numbers  [len(notations)]numbers
-	times    times
+	// lookalikes counts those of the first values that resemble a number or a date. hasCode is for 007.
+	lookalikes int
+	hasCode    bool
+	numbers    [len(notations)]numbers
+	times      times
 }
 
 // NewTypes returns Types without columns, for a job with these settings.
@@ -65,17 +68,30 @@ func (t *Types) Add(place int, text []byte, origin Origin) {
 	if len(text) == 0 || len(text) > maxNumberBytes {
 		text = []byte("text")
 	}
+	if c.count <= HeadRows && looksTyped(string(text)) {
+		c.lookalikes++
+	}
+	c.hasCode = c.hasCode || isCode(text) && textfile.CountDigits(text[1:]) == len(text)-1
 	c.times.add(t.parser, text)
 	isText := origin == Text && t.given.DecimalSeparator == ""
+	var plain measure // of a value that no notation changes
 	for i, notation := range notations {
 		n := &c.numbers[i]
 		if n.isOut = n.isOut || isText; n.isOut {
 			continue
 		}
-		var isGrouped, ok bool
-		t.number, isGrouped, ok = textfile.AppendNumber(t.number[:0], text, notation.decimal, notation.thousands)
-		n.isOut, n.isGrouped = !ok, n.isGrouped || isGrouped
-		n.add(t.number)
+		if plain.isValid && (!plain.hasPoint || notation.decimal == '.') {
+			n.add(plain)
+			continue
+		}
+		number, isGrouped, ok := textfile.AppendNumber(t.number[:0], text, notation.decimal, notation.thousands)
+		var m measure
+		if t.number, n.isGrouped = number, n.isGrouped || isGrouped; ok {
+			m = measureOf(number)
+		}
+		if n.add(m); bytes.Equal(number, text) {
+			plain = m
+		}
 	}
 }
 
@@ -116,7 +132,13 @@ type Result struct {
 	// Spelling has the job's settings, and those that the values need.
 	Spelling textfile.Spelling
 	// Notes say which setting would give a column of text another type.
-	Notes []Unclear
+	Notes []Note
+}
+
+// Note is a remark about the column with this place.
+type Note struct {
+	Column int
+	Unclear
 }
 
 // Decide returns the types. pointIsUsual says that 1.234 is a fraction unless other values speak against it.
@@ -137,9 +159,12 @@ func (t *Types) Decide(pointIsUsual bool) (Result, error) {
 				fmt.Sprintf("if that means NULL, set nullValues to [%q]", c.nullWord)}
 		case name == "":
 			return r, unclear
+		case name == stringType && unclear == nil && !c.hasCode && !c.numbers[0].exceedsInt && 2*c.lookalikes > min(c.count, HeadRows):
+			unclear = &Unclear{fmt.Sprintf("column %q is text, although most of its values resemble numbers or dates", c.name),
+				"give it a type in fieldTypes; the values that do not fit then make dirty rows, which say why"}
 		}
 		if r.Types = append(r.Types, name); unclear != nil {
-			r.Notes = append(r.Notes, *unclear)
+			r.Notes = append(r.Notes, Note{i, *unclear})
 		}
 	}
 	if t.given.DecimalSeparator == "" && r.Spelling.DecimalSeparator == "." && r.Spelling.ThousandsSeparator == "" {
@@ -209,7 +234,7 @@ func (c *column) typeName(s textfile.Spelling, hasOrder, pointIsUsual bool) (str
 	case !c.times.endsWithYear:
 	case !hasOrder && !c.times.isOut[0] && !c.times.isOut[1]:
 		return "", &Unclear{fmt.Sprintf("the dates of column %q may begin with the day or with the month", c.name),
-			fmt.Sprintf(`set dateOrder to "DMY" or "MDY"; or keep the text with "columnTypes": {%q: "string"}`, c.name)}
+			fmt.Sprintf(`set dateOrder to "DMY" or "MDY"; or keep the text with "fieldTypes": {%q: "string"}`, c.name)}
 	case s.DateOrder == "" && c.nullWord != "":
 	case c.times.isOut[slices.Index(orders[:], s.DateOrder)]:
 		return stringType, nil
@@ -244,5 +269,5 @@ func (c *column) numberType(s textfile.Spelling, pointIsUsual bool) (string, *Un
 		mark = ","
 	}
 	return "", &Unclear{fmt.Sprintf("column %q has numbers like 1%s234, which may be a fraction or more than a thousand", c.name, mark),
-		fmt.Sprintf(`set decimalSeparator or thousandsSeparator to %q; or keep the text with "columnTypes": {%q: "string"}`, mark, c.name)}
+		fmt.Sprintf(`set decimalSeparator or thousandsSeparator to %q; or keep the text with "fieldTypes": {%q: "string"}`, mark, c.name)}
 }
