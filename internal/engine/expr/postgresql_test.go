@@ -31,7 +31,7 @@ type sort struct {
 	pgType  string
 	values  []string
 	// forms have weft's text and, after " ~ ", PostgreSQL's if it differs. $i is an operand of
-	// the sort i, #i is a column or a literal, and T is the sort of the form itself.
+	// the sort i, #i is a column or a literal, @i is a literal, and T is the sort of the form itself.
 	forms []string
 }
 
@@ -45,7 +45,7 @@ func comparisons() []string {
 	for _, pair := range []string{"ii", "nn", "in", "ff", "fi", "ss", "dd", "tt", "dt", "bb"} {
 		for _, form := range []string{"$1 = $2", "$1 <> $2", "$1 < $2", "$1 <= $2", "$1 > $2", "$1 >= $2",
 			"$1 <=> $2 ~ $1 IS NOT DISTINCT FROM $2", "$1 IS DISTINCT FROM $2", "$1 BETWEEN $2 AND $2", "$1 NOT BETWEEN $2 AND $2",
-			"$1 IN (#2, #2, #2)", "$1 NOT IN (#2, #2)", "$1 IS NULL", "$2 IS NOT NULL"} {
+			"$1 IN (#2, #2, #2)", "$1 NOT IN (@2, @2, NULL)", "$1 IN (" + strings.Repeat("@2, ", 9) + "@2)", "$1 IS NULL", "$2 IS NOT NULL"} {
 			forms = append(forms, strings.NewReplacer("1", pair[:1], "2", pair[1:]).Replace(form))
 		}
 	}
@@ -96,11 +96,11 @@ func pick[T any](g generator, list []T) T { return list[g.IntN(len(list))] }
 func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
 // leaf hides a literal from PostgreSQL's planner, which would compute branches that no row reaches.
-func (g generator) leaf(key byte) (weft, pg string) {
+func (g generator) leaf(key byte, literal bool) (weft, pg string) {
 	s := sorts[key]
 	value := pick(g, s.values)
 	switch weft = value; {
-	case g.IntN(2) == 0:
+	case !literal && g.IntN(2) == 0:
 		name := fmt.Sprintf("%c%d", key, g.IntN(len(s.columns)))
 		return name, name
 	case g.IntN(12) == 0:
@@ -117,7 +117,7 @@ func (g generator) leaf(key byte) (weft, pg string) {
 
 func (g generator) expression(key byte, depth int) (weft, pg string) {
 	if depth == 0 || g.IntN(6) == 0 {
-		return g.leaf(key)
+		return g.leaf(key, false)
 	}
 	form := pick(g, sorts[key].forms)
 	if g.IntN(5) == 0 {
@@ -127,9 +127,12 @@ func (g generator) expression(key byte, depth int) (weft, pg string) {
 	if !differs {
 		pgForm = weftForm
 	}
-	for at := strings.IndexAny(weftForm, "$#"); at >= 0; at = strings.IndexAny(weftForm, "$#") {
+	for at := strings.IndexAny(weftForm, "$#@"); at >= 0; at = strings.IndexAny(weftForm, "$#@") {
 		hole := weftForm[at : at+2]
-		w, p := g.expression(hole[1], (depth-1)*count(hole[0] == '$'))
+		w, p := g.leaf(hole[1], hole[0] == '@')
+		if hole[0] == '$' {
+			w, p = g.expression(hole[1], depth-1)
+		}
 		before, after, _ := strings.Cut(pgForm, hole)
 		weft, weftForm, pg, pgForm = weft+weftForm[:at]+w, weftForm[at+2:], pg+before+p, after
 	}
@@ -137,7 +140,7 @@ func (g generator) expression(key byte, depth int) (weft, pg string) {
 	p, err := g.tb.compile(weft, testEnv())
 	switch {
 	case err != nil && strings.HasPrefix(err.Error(), "this value is no"):
-		return g.leaf(key) // a literal that does not fit its cast is a mistake in the job
+		return g.leaf(key, false) // a literal that does not fit its cast is a mistake in the job
 	case err != nil:
 		g.t.Fatalf("%s: %v", weft, err)
 	case key == 'n':
