@@ -71,6 +71,11 @@ var howTos = []howTo{{
 	source: `devcluster mysql "SELECT id, CONCAT('Miller, ', customer), amount, DATE(created_at), '2026-03-01' FROM shop.orders"`,
 	target: `devcluster hive "SELECT * FROM ods.payments"`,
 }, {
+	page: "load-csv-and-excel",
+	setup: `printf '%s\n' 'Orders of March' '' 'id;customer;zip;amount;ordered' '1;Miller;01067;1.234,50;01.03.2026' \
+		'2;Lee;10115;19,90;02.03.2026' 'Total;;;1.254,40;' >orders.csv`,
+	target: `weft copy sqlite:shop.db/orders back.csv && grep -x '1,Miller,01067,1234.50,2026-03-01' back.csv`,
+}, {
 	page:   "migrate-from-datax",
 	target: `devcluster compare --table shop.orders --columns id,customer,created_at --delimiter $'\t' --path /data/datax/orders/dt=20260301`,
 }, {

@@ -1,7 +1,6 @@
 package textfile
 
 import (
-	"bytes"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -104,5 +103,9 @@ func looksWestern(text []byte) bool {
 
 // HasNonASCII reports whether text has a byte above 127.
 func HasNonASCII(text []byte) bool {
-	return bytes.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
+	var all byte
+	for _, c := range text {
+		all |= c
+	}
+	return all >= utf8.RuneSelf
 }
