@@ -202,9 +202,15 @@ func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 		load.Argument = job.ShellWord(f.save)
 	}
 	if f.dryRun {
-		return e.plan(cmd, client.CopyFile, &f.job, "")
+		err = e.plan(cmd, client.CopyFile, &f.job, "")
+	} else {
+		err = explainRows(e.start(cmd, client.CopyFile, &f.runFlags))
 	}
-	return explainRows(e.start(cmd, client.CopyFile, &f.runFlags))
+	code := e.reportError(interrupted(ctx, err))
+	if code == errcode.ExitUsage { // hints of plugins name their settings
+		e.say("   = note: weft copy takes a setting as --reader KEY=VALUE, --writer KEY=VALUE or --setting KEY=VALUE\n")
+	}
+	return exitWith(code, nil)
 }
 
 // onlySaves reports whether the job is neither planned nor run.
