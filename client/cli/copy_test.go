@@ -212,6 +212,8 @@ func copyFiles(t *testing.T, s *shop) {
 	}
 	folder, file := filepath.Join(s.home, "all"), "sqlite:"+filepath.Join(s.home, "all.db")
 	s.weft("copy", "shop", folder, "-x", "tmp_x").want(t, 0)
+	s.weft("copy", folder, "dwh/whole").want(t, 2, "has the subfolder events")
+	s.weft("copy", folder+"/orders", "dwh").want(t, 2, "is a part of one table")
 	s.weft("copy", folder, file).want(t, 0)
 	s.weft("copy", file+"/orders", "dwh").want(t, 0)
 	s.hasOrders("orders")

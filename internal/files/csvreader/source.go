@@ -35,7 +35,7 @@ func (r *Reader) search() filesource.Search {
 	switch {
 	case s.Rule != nil:
 	case r.config.isNative():
-		s.Rule = filesource.FlatPaths{}
+		s.Rule = filesource.FlatPaths{RefusesFolders: r.config.Infer}
 	default:
 		s.Rule = filesource.DataXPaths{}
 	}

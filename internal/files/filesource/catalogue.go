@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -150,8 +151,15 @@ func withoutEnding(name string, endings []string) string {
 	return name
 }
 
+// partName matches the names that weft, Spark and Hive give to the parts and partitions of one table.
+var partName = lazyregexp.New(`^(part-([mr]-)?\d{5}|\d{6}_\d|\w+=)`)
+
 // Select implements plugins.TableSource.Select.
 func (c Catalogue) Select(tables []plugins.Table) (plugins.Edits, error) {
+	if len(tables) == 1 && c.entry == "" && partName().MatchString(tables[0].Data) {
+		return nil, Fatal(plugins.ReasonConfig, "", "to copy the folder as one table, name the target table, or select the folder from its parent",
+			fmt.Errorf("%s is a part of one table, not a table", tables[0].Data))
+	}
 	paths := make([]string, len(tables))
 	for i, t := range tables {
 		entry := t.Data

@@ -3,6 +3,7 @@ package filesource
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"path"
 	"strings"
@@ -13,9 +14,12 @@ import (
 
 // FlatPaths are files, folders with the files in them, and patterns with * ? [a-z] in the last
 // part. Hidden names, and folders in folders, are left out.
-type FlatPaths struct{}
+type FlatPaths struct {
+	// RefusesFolders makes a visible folder in a folder an error. A pattern still leaves it out.
+	RefusesFolders bool
+}
 
-func (FlatPaths) find(ctx context.Context, store fsys.FS, name string, found foundFile) (exists bool, _ error) {
+func (p FlatPaths) find(ctx context.Context, store fsys.FS, name string, found foundFile) (exists bool, _ error) {
 	info, err := store.Stat(ctx, name)
 	if err == nil && !info.Dir {
 		return true, found(name, info)
@@ -36,6 +40,10 @@ func (FlatPaths) find(ctx context.Context, store fsys.FS, name string, found fou
 		match, err := path.Match(pattern, e.Name)
 		if err != nil {
 			return false, Fatal(plugins.ReasonConfig, "list "+name, "", err)
+		}
+		if p.RefusesFolders && dir == name && e.Dir && !Hidden(e.Name) {
+			return true, Fatal(plugins.ReasonConfig, "list "+name, "end the path with /* to read only the files beside it; the plugins hive and hdfs read subfolders",
+				fmt.Errorf("it has the subfolder %s, whose files would be left out", e.Name))
 		}
 		if match && !e.Dir && !Hidden(e.Name) {
 			exists = true
