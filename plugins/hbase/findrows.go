@@ -2,7 +2,6 @@ package hbase
 
 import (
 	"context"
-	"errors"
 	"io"
 
 	"github.com/weft-hadoop/weft/internal/hadoop/hbaseclient"
@@ -20,7 +19,7 @@ func (w *writer) FindRows(ctx context.Context) (string, error) {
 	rows := client.Scan(hbaseclient.Scan{Table: w.config.table, AllRows: true, MaxRowBytes: w.setup.MaxRowBytes})
 	defer rows.Close(ctx)
 	switch _, err := rows.Next(ctx); {
-	case errors.Is(err, io.EOF):
+	case err == io.EOF:
 		return "", nil
 	case err != nil:
 		return "", err

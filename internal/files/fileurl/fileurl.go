@@ -1,4 +1,3 @@
-// Package fileurl says what the paths in the URLs of files and folders mean.
 package fileurl
 
 import (
