@@ -107,8 +107,10 @@ func NewSite() *Site {
 		Timeout: Timeout{Call: Duration(time.Minute), Cluster: Duration(10 * time.Minute)},
 		Dirty:   DirtyTable{Table: "default.weft_dirty", Deadline: Duration(2 * time.Minute)},
 		Clean:   Clean{Runs: Duration(7 * 24 * time.Hour), Binaries: Duration(7 * 24 * time.Hour)},
-		final:   make(map[string]string),
-		origin:  make(map[string]string),
+
+		Connections: make(map[string]Connection),
+		final:       make(map[string]string),
+		origin:      make(map[string]string),
 	}
 }
 
