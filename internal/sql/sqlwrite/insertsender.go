@@ -133,6 +133,9 @@ func (c *SentColumn) Value(v *plugins.Vector, i int) any {
 	case plugins.KindFloat32, plugins.KindFloat64:
 		return v.Floats[i]
 	case plugins.KindBytes:
+		if v.Data == nil { // all values are empty, and drivers send a nil slice as NULL
+			return []byte{}
+		}
 		return v.Bytes(i)
 	}
 	return string(plugins.AppendText(nil, v, i, c.Scale))
