@@ -136,8 +136,12 @@ func (r *Reader) DefineTable(ctx context.Context, endpoint int, t sqlconn.Table)
 	return r.system.DefineTable(ctx, r.QueryFunc(endpoint), t)
 }
 
-// RecordVersion implements sqlread.VersionRecorder.
+// RecordVersion implements sqlread.VersionRecorder. A verification has none: the DDL of other tables of the run changes
+// the version, and rows that have moved show as a difference.
 func (r *Reader) RecordVersion(ctx context.Context, whole *sqlread.Split) (err error) {
+	if r.config.readsBack {
+		return nil
+	}
 	whole.TableVersion, err = r.tableVersion(ctx, *whole)
 	return err
 }

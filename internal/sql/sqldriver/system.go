@@ -153,6 +153,8 @@ type Config struct {
 	sqlread.Config
 	sqlread.Ignored
 	system *System
+	// readsBack says that a writer verifies its table.
+	readsBack bool
 }
 
 // Validate implements plugins.Config.

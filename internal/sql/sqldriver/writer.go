@@ -121,7 +121,7 @@ func (d *writerDatabase) Dial(ctx context.Context, t sqlconn.Target, address str
 
 // Reader implements sqlwrite.Database.
 func (d *writerDatabase) Reader(columns sqlconn.Columns, setup plugins.Setup) (plugins.Reader, error) {
-	return d.readerOf(&Config{Config: sqlread.Config{Servers: d.config.Servers, Column: columns}, system: d.System}, setup)
+	return d.readerOf(&Config{Config: sqlread.Config{Servers: d.config.Servers, Column: columns}, system: d.System, readsBack: true}, setup)
 }
 
 // session is a connection of a writer.
