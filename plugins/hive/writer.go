@@ -215,10 +215,8 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 		found = append(found, plugins.Finding{Severity: severity, Key: key, Text: fmt.Sprintf(format, args...)})
 	}
 	switch {
-	case d.IsNew && (d.Written == nil || w.setup.Table != ""):
-		say(plugins.Note, "table", "%s will be created; weft plan prints the DDL", w.fullName())
 	case d.IsNew:
-		say(plugins.Note, "table", "%s will be created as by:\n%s", w.fullName(), w.createStatement())
+		say(plugins.Note, "table", "%s will be created; weft plan prints the DDL", w.fullName())
 	case d.IsStaged:
 		say(plugins.OK, "table", "%s has %d columns", w.fullName(), len(d.Columns))
 	case w.config.FileType != "" && w.config.FileType != d.Format.FileType:

@@ -133,15 +133,14 @@ func TestPlanPrintsDDL(t *testing.T) {
 			"properties": params{"team": "sales"}, "column": []any{"select", params{"name": "name", "type": "varchar(9)", "comment": `a\b`}}}))
 		got := w.Weft(t, "plan", job.File(t), "-o", "json")
 		got.Want(t, 0)
-		var plan struct{ Target []struct{ Message string } }
+		var plan struct{ DDL []string }
 		must(t, json.Unmarshal([]byte(got.Stdout), &plan))
-		_, ddl, _ := strings.Cut(plan.Target[0].Message, "\n")
 		describe := func() string {
 			t := w.table("t")
 			s := t.Storage
 			return fmt.Sprint(t.Kind, s.Columns, t.PartitionKeys, s.Location, s.InputFormat, s.OutputFormat, s.Serializer, s.Parameters, t.Parameters["comment"], t.Parameters["team"])
 		}
-		w.query(ddl)
+		w.query(plan.DDL...)
 		want := describe()
 		w.query("DROP TABLE t")
 		w.Run(t, w.call(job)).Want(t, 0)
