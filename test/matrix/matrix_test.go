@@ -21,25 +21,60 @@ var sampleSize = flag.Int("systems", 5, "test all pairs of so many systems; 0 fo
 // defaultSeed chooses systems that start quickly.
 const defaultSeed = "1681"
 
-func TestMatrix(t *testing.T) {
+func seedOf(t *testing.T) uint64 {
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("WEFT_SEED"), defaultSeed), 10, 64)
 	must(t, err)
 	t.Logf("WEFT_SEED=%d", seed)
+	return seed
+}
+
+func TestMatrix(t *testing.T) {
+	seed := seedOf(t)
 	sample := slices.Clone(systems)
 	if *sampleSize > 0 {
 		rank := func(s system) string { return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, seed, s.name))) }
 		slices.SortFunc(sample, func(a, b system) int { return cmp.Compare(rank(a), rank(b)) })
 		sample = sample[:min(*sampleSize, len(sample))]
 	}
+	allPairs(t, seed, sample, sample)
+}
+
+// TestCreatedTables lets the writers create their tables. Its sample is the databases that start quickly.
+func TestCreatedTables(t *testing.T) {
+	names := []string{"mysql", "postgresql", "sqlite"}
+	if *sampleSize == 0 {
+		names = append(names, "oracle", "sqlserver", "hive")
+	}
+	var sources, targets []system
+	for _, s := range systems {
+		if slices.Contains(names, s.name) {
+			sources, targets = append(sources, s), append(targets, system{name: s.name, start: s.start, creates: true})
+		}
+	}
+	allPairs(t, seedOf(t), sources, targets)
+}
+
+// creating returns the sides of a table that the writer creates, beside that of a store.
+func creating(writer, reader rig.Side) (rig.Side, rig.Side) {
+	settings := rig.Params{"table": fmt.Sprint(writer.Parameter["table"], "created"), "column": nil}
+	reader.Parameter = reader.Parameter.And(settings)
+	if writer.Name != "hive" {
+		settings["create"] = "missing"
+	}
+	writer.Parameter = writer.Parameter.And(settings)
+	return writer, reader
+}
+
+func allPairs(t *testing.T, seed uint64, sources, targets []system) {
 	var program rig.Program
 	defer program.Close()
 	generated, edgeOf := generate(rand.New(rand.NewPCG(seed, 1)))
 	m := &matrix{Rig: rig.New(t, nil, nil, &program), t: t, edgeOf: edgeOf, started: map[string]newStore{}}
 	file := generated.csvReader(t)
-	for _, from := range sample {
+	for _, from := range sources {
 		t.Run(from.name, func(t *testing.T) {
 			source, rows := m.copy(t, file, generated, from)
-			for _, to := range sample {
+			for _, to := range targets {
 				t.Run(to.name, func(t *testing.T) { m.copy(t, source, rows, to) })
 			}
 		})
@@ -68,6 +103,9 @@ func (m *matrix) copy(t *testing.T, source rig.Side, want table, to system) (rig
 	}
 	m.stores++
 	writer, reader := m.started[to.name](t, fmt.Sprint("t", m.stores))
+	if to.creates {
+		writer, reader = creating(writer, reader)
+	}
 	job := rig.Job{Name: "matrix", Reader: source, Writer: writer,
 		Setting: rig.Params{"speed": rig.Params{"channel": 2}, "verify": "checksum", "errorLimit": rig.Params{"record": len(want)}}}.File(t)
 	remarks, state := m.plan(t, job), t.TempDir()
@@ -134,7 +172,7 @@ func (m *matrix) compare(t *testing.T, got, want table, remarks []string) {
 	}
 	for id, row := range want {
 		edge, isEdge := m.edgeOf[id]
-		if got[id] == nil && !(isEdge && strings.Contains(remarks[edge], "refuses")) {
+		if got[id] == nil && !(isEdge && (strings.Contains(remarks[edge], "refuses") || strings.Contains(remarks[edge], "dirty rows"))) {
 			differs(edge, row[edge], "a missing row")
 		}
 		for i, value := range got[id] {

@@ -19,25 +19,27 @@ type system struct {
 	name string
 	// start starts the servers. They end with the test owner.
 	start func(t, owner *testing.T) newStore
+	// creates says that the writer creates its table.
+	creates bool
 }
 
 // newStore makes an empty table, index or folder.
 type newStore func(t *testing.T, name string) (writer, reader rig.Side)
 
 var systems = []system{
-	{"mysql", startMySQL},
-	{"postgresql", startPostgres},
-	{"sqlite", startSQLite},
-	{"elasticsearch", startElasticsearch},
-	{"oracle", startOracle},
-	{"sqlserver", startSQLServer},
-	{"hbase", startHBase},
-	{"hive", startHive},
-	{"ftp", remoteFiles(cluster.Vsftpd)},
-	{"sftp", remoteFiles(cluster.OpenSSH)},
-	{"text", localFiles("text")},
-	{"orc", localFiles("orc")},
-	{"parquet", localFiles("parquet")},
+	{name: "mysql", start: startMySQL},
+	{name: "postgresql", start: startPostgres},
+	{name: "sqlite", start: startSQLite},
+	{name: "elasticsearch", start: startElasticsearch},
+	{name: "oracle", start: startOracle},
+	{name: "sqlserver", start: startSQLServer},
+	{name: "hbase", start: startHBase},
+	{name: "hive", start: startHive},
+	{name: "ftp", start: remoteFiles(cluster.Vsftpd)},
+	{name: "sftp", start: remoteFiles(cluster.OpenSSH)},
+	{name: "text", start: localFiles("text")},
+	{name: "orc", start: localFiles("orc")},
+	{name: "parquet", start: localFiles("parquet")},
 }
 
 func closeWith(owner *testing.T, server io.Closer) {

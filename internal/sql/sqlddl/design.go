@@ -242,7 +242,7 @@ func (d *designer) addAttributes() {
 		c, declared := &d.table.Columns[i], d.source.Columns[i]
 		kind := d.dialect.Parse(c.Type).Kind
 		mayBeEmpty := c.Source.Kind == plugins.KindString || c.Source.Kind == plugins.KindBytes
-		c.NotNull = slices.Contains(d.table.Key, c.Name) || d.With(WithNotNull) && declared.NotNull && !(d.traits.EmptyIsNull && mayBeEmpty)
+		c.NotNull = slices.Contains(d.table.Key, c.Name) || d.With(WithNotNull) && declared.NotNull && !(d.traits.EmptyIsNull && mayBeEmpty && !d.sameSystem)
 		if d.With(WithNotNull) && declared.NotNull && !c.NotNull {
 			warnings.add("NOT NULL is not copied, because an empty value is NULL in the target", c.Name)
 		}

@@ -53,6 +53,9 @@ func (s *session) step(ctx context.Context, p *step, args map[string]argument) (
 		err = s.statement(ctx, false, func() error { return s.describe(ctx, string(args[p.Name].text)) })
 	case "script":
 		err = s.statement(ctx, true, func() error { return s.script(ctx, p.SQL) })
+		if strings.Contains(p.SQL, "ALTER TABLE") || strings.HasPrefix(p.SQL, "CALL") {
+			s.server.declared.Clear()
+		}
 	default:
 		err = s.statement(ctx, p.Name != "", func() (err error) {
 			tag, err = s.run(ctx, p, args)
