@@ -144,12 +144,17 @@ func (e *env) prepare(cmd *cobra.Command, _ []string) (err error) {
 	if e.onLog != nil {
 		e.onLog(e.newLog(slog.LevelInfo))
 	}
+	e.client, err = client.New(e.clientOptions(cmd))
+	return err
+}
+
+// clientOptions are those that the flags and the environment give.
+func (e *env) clientOptions(cmd *cobra.Command) client.Options {
 	o := client.Options{Environ: e.environ, Defines: e.defines, Principal: e.principal, Keytab: e.keytab, ProxyUser: e.proxyUser,
 		Plugins: e.Plugins, Printed: e.printed(), Notify: e.show, Log: e.verboseLog(), OnSecret: e.hide}
 	o.StateDir, _ = cmd.Flags().GetString("state-dir") // not every command has it
 	o.Program, _ = os.Executable()                     // only a submission needs it, and says so
-	e.client, err = client.New(o)
-	return err
+	return o
 }
 
 // hide keeps a secret out of all later output.

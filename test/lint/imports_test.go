@@ -30,6 +30,7 @@ var layers = [][]string{
 	{"test", "scripts"},
 	{"cmd"},
 	{"client/cli"},
+	{"client/web"},
 	{"client"},
 	{"internal/backend"},
 	{"plugins/all"},

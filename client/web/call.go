@@ -1,0 +1,101 @@
+package web
+
+import (
+	"context"
+	"encoding/json"
+	"html/template"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/page"
+)
+
+// call is one request with its answer.
+type call struct {
+	*Server
+	w    http.ResponseWriter
+	r    *http.Request
+	ctx  context.Context // ends when the browser gives up
+	lang page.Language
+}
+
+func (s *Server) newCall(w http.ResponseWriter, r *http.Request) *call {
+	return &call{Server: s, w: w, r: r, ctx: r.Context(), lang: languageOf(r)}
+}
+
+// text returns a text of the catalogue in the user's language.
+func (c *call) text(key string, args ...any) string { return c.kit.Text(c.lang, key, args...) }
+
+// isFragment reports whether ui.js has sent the request.
+func (c *call) isFragment() bool { return c.r.Header.Get("Weft-Fragment") != "" }
+
+func (c *call) isAPI() bool { return strings.HasPrefix(c.r.URL.Path, "/api/") }
+
+// view is a whole page.
+type view struct {
+	Title    string
+	Section  string // of the navigation: home, jobs, runs or connections
+	Template string
+	Data     any
+	Scripts  []string // files in scripts, beside ui.js
+	Wide     bool     // use the whole window
+}
+
+// page answers with a view in the layout.
+func (c *call) page(v view) error { return c.pageWithStatus(http.StatusOK, v) }
+
+func (c *call) pageWithStatus(status int, v view) error {
+	body, err := c.kit.Render(c.lang, v.Template, v.Data)
+	if err != nil {
+		return err
+	}
+	path := "/"
+	if c.r.Method == http.MethodGet {
+		path = c.r.URL.RequestURI()
+	}
+	return c.render(status, "layout", struct {
+		view
+		Body        template.HTML
+		Theme, Path string
+		ReadOnly    bool
+	}{v, body, themeOf(c.r), path, c.options.ReadOnly})
+}
+
+// fragment answers with one template.
+func (c *call) fragment(name string, data any) error { return c.render(http.StatusOK, name, data) }
+
+func (c *call) render(status int, name string, data any) error {
+	html, err := c.kit.Render(c.lang, name, data)
+	if err != nil {
+		return err
+	}
+	c.send(status, "text/html; charset=utf-8", string(html))
+	return nil
+}
+
+// json answers with a value as JSON.
+func (c *call) json(status int, value any) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	c.send(status, "application/json", string(text)+"\n")
+	return nil
+}
+
+func (c *call) send(status int, contentType, body string) {
+	c.w.Header().Set("Content-Type", contentType)
+	c.w.WriteHeader(status)
+	_, _ = io.WriteString(c.w, body) // it only fails if the browser has gone
+}
+
+// redirect sends the browser to another page, also if it has asked for a fragment.
+func (c *call) redirect(path string) error {
+	if c.isFragment() {
+		c.w.Header().Set("Weft-Location", path)
+		return nil
+	}
+	http.Redirect(c.w, c.r, path, http.StatusSeeOther)
+	return nil
+}

@@ -1,0 +1,9 @@
+package web
+
+func init() {
+	addArea(func() []route { return []route{{"GET /{$}", shows, (*call).home}} })
+}
+
+func (c *call) home() error {
+	return c.page(view{Title: c.text("layout.home"), Section: "home", Template: "home"})
+}

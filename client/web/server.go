@@ -1,0 +1,96 @@
+package web
+
+import (
+	"embed"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"reflect"
+	"sync"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/page"
+	"github.com/weft-hadoop/weft/internal/engine/secretmask"
+)
+
+//go:embed templates texts styles scripts
+var files embed.FS
+
+// Options configure a Server.
+type Options struct {
+	// Client configures the client that does the work.
+	Client client.Options
+	// Jobs is the folder of the job files; default the working folder. No file outside it is opened.
+	Jobs string
+	// ReadOnly removes everything that edits, connects or starts.
+	ReadOnly bool
+	// Token is the bearer token of /api/v1. Without one, the API refuses every request.
+	Token string
+}
+
+// Server is the handler of weft ui. Serve it on loopback only; see Listen.
+type Server struct {
+	options Options
+	client  *client.Client
+	jobs    *os.Root // its name is an absolute path
+	kit     *page.Kit
+	mask    *secretmask.Masker // knows the secrets that the client has used
+	keys    *keys
+	routes  []route
+	mux     *http.ServeMux
+	states  sync.Map // of the areas; see stateOf
+}
+
+// New returns a Server. It connects to nothing.
+func New(o Options) (*Server, error) {
+	s := &Server{kit: page.NewKit(files), mask: new(secretmask.Masker), keys: newKeys(o.Token), mux: http.NewServeMux()}
+	onSecret := o.Client.OnSecret
+	o.Client.OnSecret = func(secret string) {
+		s.mask.Add(secret)
+		if onSecret != nil {
+			onSecret(secret)
+		}
+	}
+	var err error
+	if s.client, err = client.New(o.Client); err != nil {
+		return nil, err
+	}
+	if o.Jobs, err = filepath.Abs(o.Jobs); err == nil {
+		s.jobs, err = os.OpenRoot(o.Jobs)
+	}
+	if err != nil {
+		problem := errcode.New(errcode.Usage, "job folder", err)
+		problem.Hint = "name a folder that exists"
+		return nil, problem
+	}
+	s.options = o
+	s.addRoutes()
+	return s, nil
+}
+
+// Close releases the job folder and what the areas hold. Runs continue.
+func (s *Server) Close() error {
+	for _, state := range s.states.Range {
+		if c, ok := state.(interface{ close() }); ok {
+			c.close()
+		}
+	}
+	return s.jobs.Close()
+}
+
+// Link returns a new link to the server on a port. It lets one browser in, and replaces the previous link.
+func (s *Server) Link(port int) string {
+	return fmt.Sprintf("http://%s:%d%s?token=%s", s.keys.host, port, loginPath, s.keys.newLinkToken())
+}
+
+// stateOf returns the one value of a type that an area keeps in a server, such as a cache. It starts as the zero
+// value, and needs its own lock. If it has a method close, Close calls that.
+func stateOf[T any](s *Server) *T {
+	state, ok := s.states.Load(reflect.TypeFor[T]())
+	if !ok {
+		state, _ = s.states.LoadOrStore(reflect.TypeFor[T](), new(T))
+	}
+	return state.(*T)
+}
