@@ -52,7 +52,7 @@ func newTestUI(t *testing.T, changes ...func(*Options)) *testUI {
 func withSite(t *testing.T, text string) func(*Options) {
 	return func(o *Options) {
 		dir := t.TempDir()
-		if err := os.WriteFile(filepath.Join(dir, "weft.json"), []byte(text), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, "weft-site.json"), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		o.Client.Environ = append(o.Client.Environ, "WEFT_CONF_DIR="+dir)
