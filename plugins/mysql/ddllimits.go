@@ -134,7 +134,7 @@ func (d ddl) fitRow(t *sqlddl.Table) []plugins.Finding {
 	if moved == nil {
 		return nil
 	}
-	return []plugins.Finding{{Severity: plugins.Note, Key: "table", Text: "these columns become text or blob, because a row has no room for them: " + strings.Join(moved, ", ")}}
+	return []plugins.Finding{{Severity: plugins.Note, Text: "these columns become text or blob, because a row has no room for them: " + strings.Join(moved, ", ")}}
 }
 
 // fitIndexes indexes the beginnings of long values. That changes no result, because these indexes are not unique.
@@ -159,7 +159,7 @@ func (d ddl) fitIndexes(t *sqlddl.Table) (found []plugins.Finding) {
 				index.Columns[i].Prefix = min(share/4, 255)
 			}
 		}
-		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "table", Text: fmt.Sprintf("index %s has only the beginnings of long values", index.Name)})
+		found = append(found, plugins.Finding{Severity: plugins.Note, Text: fmt.Sprintf("index %s has only the beginnings of long values", index.Name)})
 		return false
 	})
 	return found

@@ -94,7 +94,7 @@ func (ddl) Fit(t *sqlddl.Table) (found []plugins.Finding) {
 		}
 	}
 	if hasComments {
-		found = append(found, plugins.Finding{Severity: plugins.Note, Key: "table", Text: "comments are not copied: SQLite has none"})
+		found = append(found, plugins.Finding{Severity: plugins.Note, Text: "comments are not copied: SQLite has none"})
 	}
 	return found
 }

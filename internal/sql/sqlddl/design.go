@@ -70,7 +70,7 @@ func Failed(found []plugins.Finding) bool {
 
 // Warning returns a finding about something that a created table lacks.
 func Warning(hint, format string, args ...any) plugins.Finding {
-	return plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "table", Text: fmt.Sprintf(format, args...), Hint: hint}
+	return plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Text: fmt.Sprintf(format, args...), Hint: hint}
 }
 
 // Failure returns a finding about a table that cannot be created or changed.
@@ -362,6 +362,9 @@ var omittedParts = map[string]string{"primary key": WithKey, "index ": WithIndex
 func (d *designer) reportOmitted() {
 	for _, text := range d.source.Omitted {
 		severity, wanted := plugins.Note, d.sameSystem || !strings.HasPrefix(text, "collation of")
+		if d.sameSystem && strings.HasPrefix(text, "type of") {
+			severity = plugins.Warn
+		}
 		for prefix, part := range omittedParts {
 			if strings.HasPrefix(text, prefix) {
 				if wanted = d.With(part); part != WithNotNull { // it concerns most columns of dates in MySQL
@@ -370,7 +373,7 @@ func (d *designer) reportOmitted() {
 			}
 		}
 		if wanted {
-			d.report(plugins.Finding{Severity: severity, Key: "table", Text: "not copied: " + text})
+			d.report(plugins.Finding{Severity: severity, Text: "not copied: " + text})
 		}
 	}
 }
@@ -400,7 +403,7 @@ func (g *groups) findings(severity plugins.Severity, hint string) (found []plugi
 		if len(g.columns[text]) > 1 {
 			subject = "columns "
 		}
-		found = append(found, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema, Key: "table", Hint: hint,
+		found = append(found, plugins.Finding{Severity: severity, Reason: plugins.ReasonSchema, Hint: hint,
 			Text: subject + strings.Join(g.columns[text], ", ") + ": " + text})
 	}
 	return found

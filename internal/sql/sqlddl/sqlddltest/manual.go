@@ -1,4 +1,5 @@
-// Package sqlddltest checks the table of types in the manual against a dialect.
+// Package sqlddltest checks the table of types in the manual against a dialect. Each plugin that creates tables
+// calls it with its own.
 package sqlddltest
 
 import (
