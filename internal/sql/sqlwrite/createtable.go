@@ -59,8 +59,8 @@ func (w *Writer) ddlError(op string, err error) error {
 	return err
 }
 
-// execAll runs statements and then last, in one transaction if the server can.
-func execAll(ctx context.Context, s Session, d sqlddl.Dialect, statements []string, last func() error) error {
+// execTogether runs statements and then last, in one transaction if the server can.
+func execTogether(ctx context.Context, s Session, d sqlddl.Dialect, statements []string, last func() error) error {
 	all := func() error {
 		for _, statement := range statements {
 			if _, err := s.Exec(ctx, statement); err != nil {
@@ -173,7 +173,7 @@ func (w *Writer) alterTable(ctx context.Context, s Session, d sqlddl.Dialect, p 
 		}
 	}
 	if p.Mark == nil {
-		return execAll(ctx, s, d, statements, nil)
+		return execTogether(ctx, s, d, statements, nil)
 	}
 	return w.marks(s, d).setAfter(ctx, statements, p.Mark)
 }

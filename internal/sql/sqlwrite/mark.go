@@ -72,7 +72,7 @@ func (m marks) setAfter(ctx context.Context, statements []string, mark *sqlddl.M
 	if err != nil {
 		return err
 	}
-	return execAll(ctx, m.session, m.dialect, statements, func() error {
+	return execTogether(ctx, m.session, m.dialect, statements, func() error {
 		place, err := m.dialect.Locate(ctx, m.session.Query, m.Target)
 		switch {
 		case err != nil || place.Identity == "":
@@ -108,7 +108,7 @@ func (m marks) create(ctx context.Context) error {
 		err = errors.New(found[0].Text)
 	}
 	if err == nil {
-		err = execAll(ctx, m.session, m.dialect, m.dialect.Create(design), nil)
+		err = execTogether(ctx, m.session, m.dialect, m.dialect.Create(design), nil)
 	}
 	if err != nil {
 		return fmt.Errorf("create table %s: %w", m.table, err)
