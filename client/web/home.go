@@ -1,7 +1,7 @@
 package web
 
-func init() {
-	addArea(func() []route { return []route{{"GET /{$}", shows, (*call).home}} })
+func homeRoutes() []route {
+	return []route{{"GET /{$}", shows, (*call).home}}
 }
 
 func (c *call) home() error {

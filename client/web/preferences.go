@@ -7,8 +7,8 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/page"
 )
 
-func init() {
-	addArea(func() []route { return []route{{"POST /preferences", shows, (*call).setPreferences}} })
+func preferenceRoutes() []route {
+	return []route{{"POST /preferences", shows, (*call).setPreferences}}
 }
 
 // setPreferences keeps the language or the theme in the browser.

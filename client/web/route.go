@@ -1,6 +1,9 @@
 package web
 
-import "net/http"
+import (
+	"net/http"
+	"slices"
+)
 
 // effect says what a route does beyond showing files and runs. A read-only server refuses every route with one.
 type effect int
@@ -20,15 +23,17 @@ type route struct {
 	handle  func(*call) error
 }
 
-// areas return the routes. Each file adds its own in init.
-var areas []func() []route
-
-func addArea(routes func() []route) { areas = append(areas, routes) }
+// allRoutes is the table of routes. Each area has one line here, and its routes in its own file.
+func allRoutes() []route {
+	return slices.Concat(
+		staticRoutes(),
+		preferenceRoutes(),
+		homeRoutes(),
+	)
+}
 
 func (s *Server) addRoutes() {
-	for _, area := range areas {
-		s.routes = append(s.routes, area()...)
-	}
+	s.routes = allRoutes()
 	for _, r := range s.routes {
 		s.mux.HandleFunc(r.pattern, func(w http.ResponseWriter, request *http.Request) {
 			c := s.newCall(w, request)
