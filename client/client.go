@@ -39,8 +39,8 @@ type Options struct {
 	Principal, Keytab, ProxyUser string
 	// Plugins are added to the built-in ones.
 	Plugins []plugins.Plugin
-	// Program is the file that the nodes of a cluster run. It is weft, or a program that calls cli.Main
-	// with the same Plugins. It must be built for this machine, from the same version of weft.
+	// Program is the file that the nodes of a cluster and detached runs execute. It is weft, or a program that calls
+	// cli.Main with the same Plugins. It must be built for this machine, from the same version of weft.
 	Program string
 	// Printed gets the rows of jobs that print them. By default they are discarded. Runs take
 	// turns, and write whole lines.
@@ -60,6 +60,7 @@ type Options struct {
 type Client struct {
 	config      backend.Config
 	stateDir    string
+	defines     []string
 	registry    *plugins.Registry // only for reading jobs
 	diagnostics []Diagnostic      // of the site settings
 }
@@ -69,6 +70,7 @@ func New(o Options) (_ *Client, err error) {
 	defer func() { err = publicError(err, nil) }()
 	c := &Client{config: backend.Config{Environ: slices.Clone(o.Environ), Plugins: slices.Clone(o.Plugins), Program: o.Program,
 		Printed: &sharedWriter{w: cmp.Or(o.Printed, io.Discard)}, Notify: o.Notify, Handler: o.Log, OnSecret: o.OnSecret}}
+	c.defines = slices.Clone(o.Defines)
 	config := &c.config
 	if o.Environ == nil {
 		config.Environ = os.Environ()

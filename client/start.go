@@ -35,15 +35,23 @@ type StartOptions struct {
 	GiveUp string
 	// NoCheck skips the check of source, target and cluster.
 	NoCheck bool
+	// Detach leaves the start, and all of a local run, to a new process of Options.Program. Neither the end of this
+	// program nor that of the context stops it. It sends no events, and discards printed rows.
+	Detach bool
 }
 
 // Start starts a run and returns when its back end has accepted it. ctx only limits that: use [Run.Kill] or
-// [WaitOptions.KillOnCancel] to end the run. A local run needs this process until it has ended.
+// [WaitOptions.KillOnCancel] to end the run. A local run needs this process until it has ended, unless
+// it is detached.
 //
 // If the RunID exists, Start attaches to an active run on a cluster, continues a run that has failed or was
 // killed, and returns a run that has succeeded without moving anything. It refuses an active local run, and
 // another job.
 func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, err error) {
+	at := place{cmp.Or(o.Backend, Local), j.spec.Setting.YARN.Staging}
+	if o.Detach {
+		return c.detach(ctx, detachedRequest{Spec: j.spec, Diagnostics: j.Diagnostics, Secrets: j.secrets, Table: j.table, Start: o, Find: at.findOptions()})
+	}
 	id := job.NewRunID(j.spec.Name, time.Now())
 	if o.RunID != "" {
 		id = job.ID(o.RunID)
@@ -57,7 +65,7 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 	if j.table != "" {
 		return nil, errcode.New(errcode.Usage, "start job "+j.Name, errors.New("a run moves all tables of its job, so it takes no selection"))
 	}
-	s := &starter{op: op, at: place{cmp.Or(o.Backend, Local), spec.Setting.YARN.Staging}, isNew: o.RunID == "", acceptChanged: o.AcceptChanged,
+	s := &starter{op: op, at: at, isNew: o.RunID == "", acceptChanged: o.AcceptChanged,
 		Launch: backend.Launch{Run: id, Again: o.Again, NoAttach: o.NoAttach, NoCheck: o.NoCheck}}
 	return s.start(ctx, func() (err error) {
 		if s.Spec, err = op.ResolveSecrets(ctx, spec); err != nil {
@@ -83,6 +91,8 @@ type ResumeOptions struct {
 	AcceptDeleted bool
 	// NoCheck skips the check of source, target and cluster.
 	NoCheck bool
+	// Detach is that of StartOptions.
+	Detach bool
 }
 
 // changes returns the changes of settings, or why a run on this back end cannot have them.
@@ -101,6 +111,9 @@ func (o *ResumeOptions) changes(on Backend) (c job.Changes, err error) {
 // Resume continues a run where it stopped, with the job that its folder holds. It treats an active run, and one
 // that has succeeded, as [Client.Start] does. Wait for the Run that it returns.
 func (r *Run) Resume(ctx context.Context, o ResumeOptions) (_ *Run, err error) {
+	if o.Detach {
+		return r.client.detach(ctx, detachedRequest{Run: r.ID, Table: r.table, Resume: o, Find: r.at.findOptions()})
+	}
 	op := r.begin()
 	defer op.end(&err)
 	op.Warnings = new(job.Warnings) // the old ones are those of the last execution

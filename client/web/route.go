@@ -29,6 +29,7 @@ func allRoutes() []route {
 		staticRoutes(),
 		preferenceRoutes(),
 		homeRoutes(),
+		startRoutes(),
 	)
 }
 

@@ -27,7 +27,7 @@ func newTestUI(t *testing.T, changes ...func(*Options)) *testUI {
 	t.Helper()
 	home := t.TempDir()
 	o := Options{Jobs: filepath.Join(home, "jobs"), Token: testToken,
-		Client: client.Options{Environ: []string{"HOME=" + home}, StateDir: filepath.Join(home, ".weft")}}
+		Client: client.Options{Environ: []string{"HOME=" + home}, StateDir: filepath.Join(home, ".weft"), Program: os.Args[0]}}
 	if err := os.Mkdir(o.Jobs, 0o700); err != nil {
 		t.Fatal(err)
 	}

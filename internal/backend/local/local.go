@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"os/user"
+	"runtime/debug"
 	"strconv"
 
 	"github.com/weft-hadoop/weft/internal/backend"
@@ -121,6 +122,14 @@ func (b *Backend) List(ctx context.Context, f backend.Filter) (rows []backend.Su
 		rows = append(rows, row)
 	}
 	return rows, nil
+}
+
+// LogCrash sends the report of a crash of this process to the log of a run. It is for a process without a terminal.
+func (b *Backend) LogCrash(run string) {
+	if log, err := os.OpenFile(filesOf(b.root.Run(run)).path(logName), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600); err == nil {
+		_ = debug.SetCrashOutput(log, debug.CrashOptions{}) // a log is no reason to fail a run
+		_ = log.Close()
+	}
 }
 
 // userName names the user of this process.

@@ -1,0 +1,184 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/weft-hadoop/weft/container"
+	"github.com/weft-hadoop/weft/internal/backend/local"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// DetachedCommand is the only argument of the process that the option Detach starts; see [RunDetached].
+const DetachedCommand = "detached"
+
+// detachedRequest is the standard input of a detached process. It has secrets, and the environment may have some too.
+// So nothing of it is in the arguments or the environment with which that process starts.
+type detachedRequest struct {
+	Process                      []string // the environment of the process, which libraries read
+	Environ, Defines             []string
+	StateDir, Program            string
+	Principal, Keytab, ProxyUser string
+	Secrets                      map[string]string
+
+	// Spec is the job as it was loaded, so a later change of its file has no effect. It is nil for a resume.
+	Spec        *job.Spec
+	Diagnostics []Diagnostic
+	Start       StartOptions
+
+	Run, Table string
+	Find       FindOptions
+	Resume     ResumeOptions
+}
+
+// detachedAnswer says whether the run has begun. The process writes it to answerDescriptor.
+type detachedAnswer struct {
+	Run   string
+	Ended bool
+	Error *Error
+}
+
+const answerDescriptor = 3
+
+// runtimeVariables are read before main begins.
+var runtimeVariables = []string{"GOCOVERDIR", "GODEBUG", "GOGC", "GOMAXPROCS", "GOMEMLIMIT", "GOTRACEBACK", "TZ"}
+
+// detach lets a process of its own start or resume a run, and returns that run. The end of ctx ends only the wait.
+func (c *Client) detach(ctx context.Context, r detachedRequest) (*Run, error) {
+	who := c.config.Credentials
+	r.Process, r.Environ, r.Defines, r.StateDir, r.Program = os.Environ(), c.config.Environ, c.defines, c.stateDir, c.config.Program
+	r.Principal, r.Keytab, r.ProxyUser = who.Principal, who.Keytab, who.ProxyUser
+	r.Start.Detach, r.Resume.Detach = false, false
+	answer, err := r.send(ctx)
+	if err != nil {
+		return nil, publicError(err, nil)
+	}
+	if e := answer.Error; e != nil {
+		for i, check := range e.Checks { // JSON has only the grade
+			for _, severity := range []plugins.Severity{plugins.Note, plugins.Warn, plugins.Fail} {
+				if check.Grade == severity.String() {
+					e.Checks[i].Severity = severity
+				}
+			}
+		}
+		e.cause = &errcode.Error{Code: e.Code, Err: errors.New(e.Message), Hint: e.Hint}
+		return nil, e
+	}
+	run, err := c.Find(ctx, answer.Run, r.Find)
+	if err == nil {
+		run.Ended = answer.Ended
+	}
+	return run, err
+}
+
+// send starts the process in a session of its own, where no signal of this terminal reaches it.
+func (r *detachedRequest) send(ctx context.Context) (answer detachedAnswer, err error) {
+	const op = "start a process for the run"
+	if r.Program == "" {
+		problem := errcode.New(errcode.Usage, op, errors.New("Options.Program is empty"))
+		problem.Hint = "name weft, or a program that calls cli.Main with the same plugins"
+		return answer, problem
+	}
+	request, err := json.Marshal(r)
+	if err != nil {
+		return answer, err
+	}
+	answers, theirs, err := os.Pipe()
+	if err != nil {
+		return answer, err
+	}
+	defer answers.Close()
+	cmd := exec.Command(r.Program, DetachedCommand)
+	cmd.Stdin, cmd.ExtraFiles, cmd.SysProcAttr = bytes.NewReader(request), []*os.File{theirs}, &syscall.SysProcAttr{Setsid: true}
+	cmd.Env = []string{} // nil would pass all
+	for _, pair := range r.Process {
+		if name, _, _ := strings.Cut(pair, "="); slices.Contains(runtimeVariables, name) {
+			cmd.Env = append(cmd.Env, pair)
+		}
+	}
+	err = cmd.Start()
+	_ = theirs.Close() // the process has its own
+	if err != nil {
+		return answer, fmt.Errorf("%s: %w", op, err)
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- cmd.Wait() }()
+	defer context.AfterFunc(ctx, func() { _ = answers.Close() })()
+	if json.NewDecoder(answers).Decode(&answer) == nil {
+		return answer, nil
+	}
+	select {
+	case <-ended:
+		problem := errcode.New(errcode.StateUnknown, op, fmt.Errorf("%s has ended without an answer: %s", r.Program, cmd.ProcessState))
+		problem.Hint = "weft list --all shows whether the run has begun; the program must be weft, or call cli.Main"
+		return answer, problem
+	case <-ctx.Done():
+		return answer, context.Cause(ctx)
+	}
+}
+
+// RunDetached is the whole work of a process that the option Detach has started. cli.Main calls it. A program
+// without cli.Main can be its own [Options.Program] for local runs: it calls RunDetached first, if its only argument
+// is [DetachedCommand], and then exits. more are the plugins of its Options. The end of ctx kills a local run.
+func RunDetached(ctx context.Context, more []plugins.Plugin) (err error) {
+	defer func() { err = publicError(err, nil) }()
+	var r detachedRequest
+	if err := json.NewDecoder(os.Stdin).Decode(&r); err != nil {
+		return errcode.New(errcode.Usage, "read the request of the client", err)
+	}
+	syscall.CloseOnExec(answerDescriptor)
+	answers := os.NewFile(answerDescriptor, "answer")
+	for _, pair := range slices.Backward(r.Process) { // the first value of a name counts
+		name, value, _ := strings.Cut(pair, "=")
+		_ = os.Setenv(name, value) // it only refuses a name that nobody can read
+	}
+	run, err := r.begin(ctx, more)
+	var answer detachedAnswer
+	if !errors.As(err, &answer.Error) {
+		answer.Run, answer.Ended = run.ID, run.Ended
+	}
+	_ = json.NewEncoder(answers).Encode(answer) // the run continues if the client has gone
+	_ = answers.Close()
+	if err != nil || run.Backend != Local || run.Ended {
+		return err
+	}
+	container.CollectLessOften() // the process is this run's alone
+	local.New(run.session, r.StateDir).LogCrash(run.ID)
+	_, err = run.Wait(ctx, WaitOptions{KillOnCancel: true})
+	return err
+}
+
+// begin starts or resumes the run in this process.
+func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*Run, error) {
+	c, err := New(Options{Environ: r.Environ, Defines: r.Defines, StateDir: r.StateDir, Program: r.Program,
+		Principal: r.Principal, Keytab: r.Keytab, ProxyUser: r.ProxyUser, Plugins: more})
+	if err != nil {
+		return nil, err
+	}
+	if r.Spec != nil {
+		return c.Start(ctx, &Job{Name: r.Spec.Name, Diagnostics: r.Diagnostics, spec: r.Spec, secrets: r.Secrets, table: r.Table}, r.Start)
+	}
+	run, err := c.Find(ctx, r.Run, r.Find)
+	if err != nil {
+		return nil, err
+	}
+	return run.WithTable(r.Table).Resume(ctx, r.Resume)
+}
+
+// findOptions find a run in this place.
+func (at place) findOptions() FindOptions {
+	if at.backend == YARN {
+		return FindOptions{Backend: YARN, Staging: at.staging}
+	}
+	return FindOptions{Backend: Local}
+}

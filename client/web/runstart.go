@@ -1,0 +1,56 @@
+package web
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"net/http"
+	"net/url"
+	"path/filepath"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+)
+
+// runLink returns the address of a run's page, or of a page below it such as "/dirty".
+func runLink(id string, on client.Backend, below string) string {
+	return "/runs/" + url.PathEscape(id) + below + "?backend=" + url.QueryEscape(string(on))
+}
+
+// startAndShow starts a run that outlives the server, and sends the browser to its page.
+func (c *call) startAndShow(j *client.Job, o client.StartOptions) error {
+	o.Detach = true
+	run, err := c.client.Start(c.ctx, j, o)
+	if err != nil {
+		return err
+	}
+	return c.redirect(runLink(run.ID, run.Backend, ""))
+}
+
+// seenDigest identifies the text of a job file that a page has shown.
+func seenDigest(text []byte) string {
+	sum := sha256.Sum256(text)
+	return hex.EncodeToString(sum[:])
+}
+
+// startFile starts a job file, unless that has changed since the user saw it.
+func (c *call) startFile() error {
+	file := c.r.PostFormValue("file")
+	text, err := c.jobs.ReadFile(file)
+	if err != nil {
+		return c.refusal(http.StatusBadRequest, "start.unreadable", "", file, err.Error())
+	}
+	if seenDigest(text) != c.r.PostFormValue("seen") {
+		return c.refusal(http.StatusConflict, "start.changed", "start.changedHint", file)
+	}
+	params, err := job.ParseParams(c.r.PostForm["param"])
+	if err != nil {
+		return c.refusal(http.StatusBadRequest, "start.param", "", err.Error())
+	}
+	j, err := c.client.Load(filepath.Join(c.jobs.Name(), file), client.LoadOptions{Text: text, Params: params})
+	if err != nil {
+		return err
+	}
+	return c.startAndShow(j, client.StartOptions{Backend: client.Backend(c.r.PostFormValue("backend"))})
+}
+
+func startRoutes() []route { return []route{{"POST /runs", starts, (*call).startFile}} }
