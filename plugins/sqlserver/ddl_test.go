@@ -26,7 +26,7 @@ func TestCopyHasTheCatalogueOfItsSource(t *testing.T) {
 	const comment = "EXEC sys.sp_addextendedproperty N'MS_Description', N'it''s 键', N'SCHEMA', N'~', N'TABLE', N'child'"
 	source := newSchema(t, "CREATE TABLE ~.parent (a int NOT NULL, b varchar(5) COLLATE Chinese_PRC_BIN2 NOT NULL, PRIMARY KEY (a, b))",
 		"CREATE TABLE ~.child (id bigint IDENTITY(7, 2) PRIMARY KEY, a int NOT NULL DEFAULT -3, b varchar(5) COLLATE Chinese_PRC_BIN2, note nvarchar(5) DEFAULT N'it''s', "+
-			"gone int NOT NULL DEFAULT 1, n smallint DEFAULT 2, price money, changed datetime2(3), data varbinary(max), u uniqueidentifier)",
+			"gone int NOT NULL DEFAULT 1, n smallint DEFAULT 2, price money, changed datetimeoffset(3) DEFAULT SYSDATETIMEOFFSET(), data varbinary(max), u uniqueidentifier)",
 		"ALTER TABLE ~.child ADD CONSTRAINT link FOREIGN KEY (a, b) REFERENCES ~.parent (a, b) ON DELETE CASCADE", "CREATE UNIQUE INDEX noted ON ~.child (note, a DESC)",
 		comment, comment+", N'COLUMN', N'a'", "INSERT INTO ~.parent VALUES (1, 'a')", "INSERT INTO ~.child (a, b) VALUES (1, 'a')")
 	target := &schema{t: t, name: source.name + "copy"} // weft creates it

@@ -50,7 +50,7 @@ class Parser(TSQL.parser_class):  # type: ignore[misc,name-defined]
     FUNCTIONS = {  # noqa: RUF012
         name: build
         for name, build in TSQL.parser_class.FUNCTIONS.items()
-        if name not in {"OBJECT_ID", "SCHEMA_NAME", "SUSER_SNAME", "SWITCHOFFSET", "QUOTENAME"}
+        if name not in {"OBJECT_ID", "SCHEMA_NAME", "SUSER_SNAME", "SWITCHOFFSET", "QUOTENAME", "SYSDATETIMEOFFSET"}
     }
 
     def _parse_types(self, *args: Any, **options: Any) -> Any:
