@@ -228,7 +228,8 @@ def alter_column(name: str, column: str, kind: str, collation: str, not_null: st
     """Translate ALTER COLUMN."""
     note = declared(parse(f"CAST(0 AS {kind})").to)
     action = f"TYPE {note['stored']}" + (collation and f' COLLATE "{collation}"')
-    return change_column(name, column, note, f"{action}, ALTER {table(column)} {'SET' if not_null else 'DROP'} NOT NULL")
+    action += f", ALTER {table(column)} {'SET' if not_null else 'DROP'} NOT NULL"
+    return change_column(name, column, note, action)
 
 
 def add_default(name: str, value: str, column: str) -> Step:
@@ -236,8 +237,9 @@ def add_default(name: str, value: str, column: str) -> Step:
     return change_column(name, column, {"default": value}, "SET DEFAULT " + run(parse(value))["sql"])
 
 
-def create_index(unique: str, name: str, on: str, columns: str, where: str, ignore: str) -> Step:
+def create_index(unique: str, name: str, on: str, columns: str, *options: str) -> Step:
     """Translate CREATE INDEX."""
+    where, ignore = options
     own = table(f"[{name.strip('[]')}/{zlib.crc32(on.encode())}]")
     key = ", ".join(Generator().sql(e) for e in parse("SELECT 1 ORDER BY " + columns).args["order"].expressions)
     sql = f"CREATE {unique} INDEX {own} ON {table(on)} ({key})" + (where and " WHERE " + run(parse(where))["sql"])
@@ -282,7 +284,9 @@ STATEMENTS: dict[str, Callable[..., Step]] = {
     r"(CREATE TABLE .*?)(?: ON \w+ \((\w+)\))?": create_table,
     rf"CREATE (UNIQUE )?(?:\w*CLUSTERED )?INDEX {NAME} ON {NAME} \((.*?)\)"
     r"(?: WHERE (.*))?( WITH \(IGNORE_DUP_KEY = ON\))?": create_index,
-    r"CREATE SCHEMA \[?(\w+)]?": lambda name: script(f'CREATE SCHEMA "{name}"; GRANT USAGE ON SCHEMA "{name}" TO PUBLIC'),
+    r"CREATE SCHEMA \[?(\w+)]?": lambda name: script(
+        f'CREATE SCHEMA "{name}"; GRANT USAGE ON SCHEMA "{name}" TO PUBLIC'
+    ),
     r"CREATE LOGIN (\w+) WITH PASSWORD = ('.*')": lambda name, password: script(
         f"CREATE ROLE {name}; COMMENT ON ROLE {name} IS {password}"
     ),

@@ -251,7 +251,7 @@ def modify(table: str, column: str, clause: str) -> str:
 
 
 def definition_of(source: Source) -> str | None:
-    """Translate the DDL that sqlglot does not know, and the block that sets an identity."""
+    """Translate the DDL that sqlglot does not know."""
     sql = source.sql
     if m := re.fullmatch(rf"CREATE TABLE ({TABLE}) ?\((.*)\)", sql):
         return create_table(source, quoted(m[1]), m[2])
@@ -263,6 +263,12 @@ def definition_of(source: Source) -> str | None:
         return "CREATE INDEX " + m[1]
     if re.fullmatch(rf'ALTER TABLE {TABLE} ADD CONSTRAINT "[^"]+" (UNIQUE|FOREIGN KEY) \(".*', sql):
         return sql
+    return call_of(source)
+
+
+def call_of(source: Source) -> str | None:
+    """Translate COMMENT, and the block that sets an identity."""
+    sql = source.sql
     if m := re.fullmatch(rf"COMMENT ON (?:TABLE ({TABLE})|COLUMN ({TABLE})\.({NAME})) IS ('\d+')", sql):
         table, column = quoted(m[1] or m[2]), (m[3] or "").strip('"')
         return f"SELECT ora_comment($name${table}$name$, $name${column}$name$, {source.restored(m[4])})"
