@@ -11,7 +11,7 @@ import (
 )
 
 // Summary is one run of a list: RunID, Job, State, Percent (-1 if unknown), Started, ElapsedSeconds, User, Backend,
-// and on a cluster Queue, ApplicationID and TrackingURL.
+// and on a cluster Queue, ApplicationID and TrackingURL. RowsWritten and RowsDirty are 0 while YARN remembers the run.
 type Summary = backend.Summary
 
 // ListOptions select runs.

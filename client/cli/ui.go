@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -79,6 +81,7 @@ func (e *env) serveUI(cmd *cobra.Command, folder string, f uiFlags) (err error) 
 If the browser does not find the host of the link, replace it with 127.0.0.1.
 Enter prints a new link. Ctrl-C ends weft ui, and runs continue.
 `, listener.Port))
+	signal.Ignore(syscall.SIGTTIN) // reading the terminal would stop a weft ui in the background
 	go func() {
 		for lines := bufio.NewScanner(e.stdin); lines.Scan() && e.printLink(server, listener.Port) == nil; {
 		}

@@ -1,9 +1,36 @@
 package web
 
+import (
+	"slices"
+
+	"github.com/weft-hadoop/weft/client"
+)
+
 func homeRoutes() []route {
 	return []route{{"GET /{$}", shows, (*call).home}}
 }
 
+// tile is a number on the start page, with the list behind it.
+type tile struct {
+	Label, Link string
+	Count       int
+	Alarming    bool
+}
+
 func (c *call) home() error {
-	return c.page(view{Title: c.text("layout.home"), Section: "home", Template: "home"})
+	runs, g := c.allRuns()
+	count := func(f runFilter) int { return len(f.apply(slices.Clone(runs))) }
+	failed := count(runFilter{State: "failed", Days: "1"})
+	connections := c.client.Connections()
+	return c.list("home", "home", struct {
+		listPage
+		Tiles       []tile
+		Runs        []listedRun
+		Connections []client.Connection
+	}{listPage{Gaps: g, ReadOnly: c.options.ReadOnly}, []tile{
+		{c.text("home.active"), "/runs?state=active", count(runFilter{State: "active"}), false},
+		{c.text("home.succeeded"), "/runs?state=succeeded&days=1", count(runFilter{State: "succeeded", Days: "1"}), false},
+		{c.text("home.failed"), "/runs?state=failed&days=1", failed, failed > 0},
+		{c.text("layout.jobs"), "/jobs", len(c.jobFiles().items), false},
+	}, runs[:min(len(runs), recentRuns)], connections[:min(len(connections), 6)]})
 }

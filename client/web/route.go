@@ -30,6 +30,9 @@ func allRoutes() []route {
 		preferenceRoutes(),
 		homeRoutes(),
 		startRoutes(),
+		runListRoutes(),
+		jobListRoutes(),
+		connectionListRoutes(),
 	)
 }
 

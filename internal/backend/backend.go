@@ -162,4 +162,7 @@ type Summary struct {
 	ApplicationID  string    `json:"application_id"`
 	TrackingURL    string    `json:"tracking_url"`
 	Backend        string    `json:"backend"`
+	// RowsWritten and RowsDirty are 0 for a run that is listed from YARN's report.
+	RowsWritten int64 `json:"rows_written,omitempty"`
+	RowsDirty   int64 `json:"rows_dirty,omitempty"`
 }

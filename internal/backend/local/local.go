@@ -117,6 +117,7 @@ func (b *Backend) List(ctx context.Context, f backend.Filter) (rows []backend.Su
 		if active {
 			s := e.progress()
 			row.State, row.Percent, row.ElapsedSeconds = job.StateRunning, s.Percent, int64(s.ElapsedSeconds)
+			row.RowsWritten, row.RowsDirty = s.RowsWritten, s.RowsDirty
 		}
 		row.Backend, row.User = backend.Local, user
 		rows = append(rows, row)

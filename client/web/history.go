@@ -1,0 +1,82 @@
+package web
+
+import (
+	"context"
+	"net/url"
+	"slices"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+)
+
+// history has the runs and positions of both back ends.
+type history struct {
+	localRuns, clusterRuns           listing[listedRun]
+	localPositions, clusterPositions listing[client.Position]
+}
+
+func (h *history) close() {
+	h.localRuns.close()
+	h.clusterRuns.close()
+	h.localPositions.close()
+	h.clusterPositions.close()
+}
+
+// listedRun is a run in a list.
+type listedRun struct{ client.Summary }
+
+// Link is the address of the run's page.
+func (r listedRun) Link() string { return "/runs/" + url.PathEscape(r.RunID) + "?backend=" + r.Backend }
+
+// gaps says what a list of both back ends lacks, for the template "lists.gaps".
+type gaps struct {
+	LocalPending, ClusterPending bool
+	Local, Cluster               *client.Error
+	HasCluster                   bool
+}
+
+// Pending reports whether a back end has not answered yet.
+func (g gaps) Pending() bool { return g.LocalPending || g.ClusterPending }
+
+// fromBoth returns the items of both back ends in a new list.
+func fromBoth[T any](s *Server, local, cluster *listing[T], read func(context.Context, client.Backend) ([]T, error)) ([]T, gaps) {
+	there := cluster.get(clusterPace, func(ctx context.Context) ([]T, error) { return read(ctx, client.YARN) })
+	here := local.get(localPace, func(ctx context.Context) ([]T, error) { return read(ctx, client.Local) })
+	g := gaps{!here.ready, !there.ready, s.problemOf(here.err), s.problemOf(there.err), true}
+	if g.Cluster != nil && g.Cluster.Code == errcode.NoHadoopConf {
+		g.Cluster, g.HasCluster = nil, false
+	}
+	return slices.Concat(here.items, there.items), g
+}
+
+var allStates = []client.State{client.Accepted, client.Running, client.Succeeded, client.Failed, client.Killed}
+
+// allRuns returns every run once, the newest first.
+func (s *Server) allRuns() ([]listedRun, gaps) {
+	h := stateOf[history](s)
+	runs, g := fromBoth(s, &h.localRuns, &h.clusterRuns, func(ctx context.Context, on client.Backend) (runs []listedRun, _ error) {
+		rows, err := s.client.List(ctx, client.ListOptions{Backend: on, States: allStates})
+		seen := make(map[[2]string]bool, len(rows))
+		for _, row := range rows { // a resumed run has several applications
+			if key := [2]string{row.User, row.RunID}; !seen[key] {
+				runs, seen[key] = append(runs, listedRun{row}), true
+			}
+		}
+		return runs, err
+	})
+	slices.SortStableFunc(runs, func(a, b listedRun) int { return b.Started.Compare(a.Started) })
+	return runs, g
+}
+
+// allPositions returns the positions of each job.
+func (s *Server) allPositions() (map[string][]client.Position, gaps) {
+	h := stateOf[history](s)
+	all, g := fromBoth(s, &h.localPositions, &h.clusterPositions, func(ctx context.Context, on client.Backend) ([]client.Position, error) {
+		return s.client.Positions(ctx, on)
+	})
+	byJob := map[string][]client.Position{}
+	for _, p := range all {
+		byJob[p.Job] = append(byJob[p.Job], p)
+	}
+	return byJob, g
+}

@@ -1,0 +1,134 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+)
+
+func jobListRoutes() []route {
+	return []route{{"GET /jobs", shows, (*call).jobList}}
+}
+
+// The search for job files has limits, because the job folder may be a whole home folder.
+const (
+	deepestFolder = 4
+	mostEntries   = 100_000
+	recentRuns    = 8
+	somePositions = 20
+)
+
+// listedFile is a JSON file in the job folder. Outline is nil if it is no job.
+type listedFile struct {
+	*client.Outline
+	File    string
+	size    int64
+	changed time.Time
+}
+
+// jobFolder has the job files.
+type jobFolder struct {
+	listing[listedFile]
+	known map[string]listedFile // only the current read uses it
+}
+
+func (s *Server) jobFiles() listed[listedFile] {
+	folder := stateOf[jobFolder](s)
+	return folder.get(localPace, func(ctx context.Context) (jobs []listedFile, err error) {
+		known, entries := map[string]listedFile{}, 0
+		err = fs.WalkDir(s.jobs.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
+			switch entries++; {
+			case name == "." || ctx.Err() != nil:
+				return cmp.Or(err, ctx.Err())
+			case entries > mostEntries:
+				return tooManyFiles()
+			case entry.IsDir() && (err != nil || entry.Name()[0] == '.' || strings.Count(name, "/") >= deepestFolder):
+				return fs.SkipDir
+			case entry.Name()[0] != '.' && strings.EqualFold(path.Ext(name), ".json"):
+				if known[name] = s.listFile(name, folder.known[name]); known[name].Outline != nil {
+					jobs = append(jobs, known[name])
+				}
+			}
+			return nil
+		})
+		folder.known = known
+		return jobs, err
+	})
+}
+
+func tooManyFiles() error {
+	problem := errcode.New(errcode.Usage, "list the jobs", fmt.Errorf("the job folder has more than %d files", mostEntries))
+	problem.Hint = "start weft ui in a folder that has only jobs"
+	return problem
+}
+
+// listFile reads a file, unless it is unchanged. A link that leaves the folder is no job.
+func (s *Server) listFile(name string, before listedFile) listedFile {
+	info, err := s.jobs.Stat(name)
+	if err != nil || !info.Mode().IsRegular() || info.Size() > maxBody {
+		return listedFile{}
+	}
+	if info.Size() == before.size && info.ModTime().Equal(before.changed) {
+		return before
+	}
+	text, err := s.jobs.ReadFile(name)
+	if err != nil {
+		return listedFile{}
+	}
+	return listedFile{s.client.Outline(name, text), name, info.Size(), info.ModTime()}
+}
+
+// listedJob is a row of the list of jobs.
+type listedJob struct {
+	listedFile
+	Runs          []listedRun // the newest first
+	Positions     []client.Position
+	PositionCount int
+}
+
+func (c *call) jobList() error {
+	files, search := c.jobFiles(), c.r.URL.Query().Get("q")
+	found := searchFor(search)
+	shown, p := pageOf(c, slices.DeleteFunc(slices.Clone(files.items), func(f listedFile) bool { return !found(f.File, f.Name, f.Source, f.Target) }), rowsOfList)
+	runs, g := c.allRuns()
+	positions, more := c.allPositions()
+	g.LocalPending, g.ClusterPending = g.LocalPending || more.LocalPending || !files.ready, g.ClusterPending || more.ClusterPending
+	g.Local, g.Cluster = cmp.Or(c.problemOf(files.err), g.Local, more.Local), cmp.Or(g.Cluster, more.Cluster)
+	recent := map[string][]listedRun{}
+	for _, r := range runs {
+		if len(recent[r.Job]) < recentRuns {
+			recent[r.Job] = append(recent[r.Job], r)
+		}
+	}
+	var jobs []listedJob
+	for _, f := range shown {
+		own := positions[f.Name]
+		jobs = append(jobs, listedJob{f, recent[f.Name], own[:min(len(own), somePositions)], len(own)})
+	}
+	return c.list("jobs", "joblist", struct {
+		listPage
+		Search, Folder string
+		Jobs           []listedJob
+	}{listPage{g, p, c.r.URL.RequestURI(), search != "", c.options.ReadOnly}, search, c.shortPath(c.jobs.Name()), jobs})
+}
+
+// shortPath writes the user's home folder as ~.
+func (s *Server) shortPath(name string) string {
+	for _, variable := range slices.Backward(s.options.Client.Environ) {
+		if home, ok := strings.CutPrefix(variable, "HOME="); ok {
+			if rest, below := strings.CutPrefix(name+"/", home+"/"); below {
+				return path.Join("~", rest)
+			}
+			break
+		}
+	}
+	return name
+}
