@@ -122,7 +122,7 @@ func TestReadOnlyRefusesEveryEffect(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"/", "/jobs", "/runs", "/connections"} {
-		u.await(path, "Read-only").lacks(`href="/editor`, `action="/connections`)
+		u.await(path, "Read-only").lacks(`href="/editor`, `action="/connections`, `method="post" action="/runs"`)
 	}
 }
 

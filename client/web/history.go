@@ -2,7 +2,6 @@ package web
 
 import (
 	"context"
-	"net/url"
 	"slices"
 
 	"github.com/weft-hadoop/weft/client"
@@ -26,7 +25,7 @@ func (h *history) close() {
 type listedRun struct{ client.Summary }
 
 // Link is the address of the run's page.
-func (r listedRun) Link() string { return "/runs/" + url.PathEscape(r.RunID) + "?backend=" + r.Backend }
+func (r listedRun) Link() string { return runLink(r.RunID, client.Backend(r.Backend), "") }
 
 // gaps says what a list of both back ends lacks, for the template "lists.gaps".
 type gaps struct {
@@ -42,7 +41,7 @@ func (g gaps) Pending() bool { return g.LocalPending || g.ClusterPending }
 func fromBoth[T any](s *Server, local, cluster *listing[T], read func(context.Context, client.Backend) ([]T, error)) ([]T, gaps) {
 	there := cluster.get(clusterPace, func(ctx context.Context) ([]T, error) { return read(ctx, client.YARN) })
 	here := local.get(localPace, func(ctx context.Context) ([]T, error) { return read(ctx, client.Local) })
-	g := gaps{!here.ready, !there.ready, s.problemOf(here.err), s.problemOf(there.err), true}
+	g := gaps{!here.ready, !there.ready, s.problemOf(here.err), s.problemOf(there.err), there.ready}
 	if g.Cluster != nil && g.Cluster.Code == errcode.NoHadoopConf {
 		g.Cluster, g.HasCluster = nil, false
 	}

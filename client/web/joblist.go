@@ -30,6 +30,7 @@ const (
 type listedFile struct {
 	*client.Outline
 	File    string
+	Digest  string // of the text that Outline describes
 	size    int64
 	changed time.Time
 }
@@ -83,7 +84,7 @@ func (s *Server) listFile(name string, before listedFile) listedFile {
 	if err != nil {
 		return listedFile{}
 	}
-	return listedFile{s.client.Outline(name, text), name, info.Size(), info.ModTime()}
+	return listedFile{s.client.Outline(name, text), name, seenDigest(text), info.Size(), info.ModTime()}
 }
 
 // listedJob is a row of the list of jobs.

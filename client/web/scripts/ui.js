@@ -133,18 +133,20 @@ export async function load(target, url, init = {}, cause = null) {
   if (!answer || controller.signal.aborted) return false;
   if (answer.failed && init.body && target.querySelector("input, select, textarea")) showAlert(answer.text);
   else swap(target, answer.text);
+  if (answer.failed && cause) target.scrollIntoView({ block: "nearest" });
   return !answer.failed;
 }
 
 /**
- * Keeps an element current. It pauses while the page is hidden or the user selects text in it.
+ * Keeps an element current. It pauses while the page is hidden, one of its buttons waits, or the user selects text in it.
  * @param {HTMLElement} target
  */
 async function poll(target) {
   while (target.isConnected) {
     await new Promise((resolve) => setTimeout(resolve, pollMillis));
     const selection = getSelection();
-    if (document.hidden || !target.isConnected || (selection?.type === "Range" && target.contains(selection.anchorNode))) continue;
+    if (document.hidden || !target.isConnected || target.querySelector("[aria-busy]")) continue;
+    if (selection?.type === "Range" && target.contains(selection.anchorNode)) continue;
     const answer = await request(target.dataset.poll ?? "");
     if (answer?.failed) showAlert(answer.text);
     else if (answer && target.isConnected) swap(target, answer.text, true);
