@@ -1,55 +1,83 @@
 package client
 
 import (
-	"cmp"
+	"crypto/sha256"
+	"encoding/json"
 	"errors"
-	"path/filepath"
-	"strings"
+	"fmt"
+	"maps"
+	"slices"
 
+	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/engine/job/jsontree"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Outline is what a list shows of a job file.
+// Outline is a job that is being written. It needs only a reader that can connect, and cannot be started.
 type Outline struct {
-	Name string
-	// Source and Target are the names of connections, or else of plugins.
-	Source, Target string
-	// Mistakes counts the errors of the file. NeedsParams says that a variable has no value, which is no mistake.
-	Mistakes    int
-	NeedsParams bool
+	// Unfinished says why the text is no job yet, or is nil. If it is set, the Outline has no target.
+	Unfinished *Error
+	// IsSingle says that the job has no rules, and that its reader names what it reads.
+	IsSingle bool
+	// CanList says that the reader can list its tables. CanGrow says that it has the setting increColumn.
+	CanList, CanGrow bool
+
+	job *Job
 }
 
-// Outline describes a job file, also one with mistakes. It returns nil for a text that is not meant as a job.
-func (c *Client) Outline(file string, text []byte) *Outline {
-	root, _ := jsontree.Parse(text, jsontree.Lenient)
-	at := func(path string) string {
-		if n := root.At(path); n != nil && n.Kind == jsontree.String {
-			return n.Text
+// LoadOutline reads the job in o.Text. Unlike Load, it accepts a job without tables and without a usable writer.
+func (c *Client) LoadOutline(file string, o LoadOptions) (*Outline, error) {
+	o.Text = append([]byte{}, o.Text...)
+	d := new(Outline)
+	var err error
+	if d.job, err = c.Load(file, o); errors.As(err, &d.Unfinished) {
+		how := job.LoadOptions{Params: o.Params, Registry: c.registry, Site: c.config.Site, Getenv: c.config.Getenv, Dialect: o.Dialect}
+		spec, found := job.ParseSource(file, o.Text, how)
+		if spec == nil {
+			return nil, publicError(&backend.DiagnosticsError{What: file, List: found}, nil)
 		}
-		return ""
+		d.job = &Job{Name: spec.Name, spec: spec, secrets: maps.Clone(o.Secrets)}
 	}
-	side := func(name string) string {
-		return cmp.Or(at("job.content[0]."+name+".connection"), at("job.content[0]."+name+".name"))
+	spec := d.job.spec
+	p, _ := c.registry.Reader(spec.Reader.Plugin)
+	d.CanList = p.Source != nil
+	d.CanGrow = slices.ContainsFunc(job.DescribePlugin(p).Reader, func(s plugins.Setting) bool { return s.Key == "increColumn" })
+	d.IsSingle = !spec.HasTables() && !job.Failed(job.Decode(spec.Reader.Config, p.NewReaderConfig(), spec.Dialect))
+	return d, nil
+}
+
+// Rule is an entry of "tables", with its variables expanded.
+type Rule = job.Rule
+
+// Rules returns the rules in their order. The caller must not change them.
+func (d *Outline) Rules() []Rule { return d.job.spec.Rules }
+
+// SourceID is the same for two outlines that have the same Catalogue.
+func (d *Outline) SourceID() string {
+	var settings map[string]json.RawMessage
+	_ = json.Unmarshal(d.job.spec.Reader.Config, &settings) // the loader has written an object
+	for _, ofRows := range []string{"where", "increColumn", "startLocation"} {
+		delete(settings, ofRows)
 	}
-	o := &Outline{Source: side("reader"), Target: side("writer")}
-	j, err := c.Load(file, LoadOptions{Text: append([]byte{}, text...)})
-	problem, failed := errors.AsType[*Error](err)
-	if !failed {
-		o.Name = j.Name
-		return o
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q", d.job.spec.Reader.Plugin, settings, tables.Schemas(d.Rules()))))
+}
+
+// specOf returns the job of one table, which need not be selected. t is nil for a job that IsSingle.
+func (op *operation) specOf(open *job.Spec, t *SourceTable) (*job.Spec, error) {
+	if t == nil {
+		return open, checkSingle(open)
 	}
-	if !strings.Contains(string(text), `"job"`) || !strings.Contains(string(text), `"content"`) {
-		return nil
+	spec, rule := *open, t.Rule
+	if !t.IsSelected() || rule >= len(spec.Rules) {
+		spec.Rules, rule = []job.Rule{{}}, 0
 	}
-	o.Name = cmp.Or(at("name"), strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)))
-	for _, d := range problem.Diagnostics {
-		if d.Code == job.CodeMissingVariable {
-			o.NeedsParams = true
-		} else if d.Severity == plugins.Fail {
-			o.Mistakes++
-		}
+	return spec.ForTable(spec.NewTable(op.Registry, rule, t.Label, []plugins.Table{t.Table}))
+}
+
+func checkSingle(spec *job.Spec) error {
+	if spec.HasTables() {
+		return refuseFlag("table", "name one of them", "the job has many tables")
 	}
-	return o
+	return nil
 }

@@ -178,7 +178,7 @@ func mapColumns(ctx context.Context, w plugins.Writer, source []plugins.Column) 
 		texts = append(texts, f.Text)
 	}
 	if len(fails) > 0 {
-		return nil, nil, &plugins.Error{Class: plugins.Fatal, Reason: cmp.Or(fails[0].Reason, plugins.ReasonSchema), Hint: fails[0].Hint,
+		return nil, findings, &plugins.Error{Class: plugins.Fatal, Reason: cmp.Or(fails[0].Reason, plugins.ReasonSchema), Hint: fails[0].Hint,
 			Op: "map columns to the target", Err: errors.New(strings.Join(texts, "; "))}
 	}
 	if len(target) != len(source) {

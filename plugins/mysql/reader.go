@@ -270,6 +270,9 @@ func (r *Reader) sessionSetup(endpoint int) []sessionStatement {
 		}
 	}
 	list := readerSetup(zoneOf(r.Setup), own)
+	if limit := r.config.PreviewLimit(); limit > 0 {
+		list = previewSetup(list, limit)
+	}
 	if r.Setup.Pool != nil { // an idle connection must not keep the view and the locks of its last query
 		list = append(list, sessionStatement{statement: "SET SESSION autocommit = 1"})
 	}

@@ -3,6 +3,8 @@ package mysql
 import (
 	"context"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlread"
@@ -156,4 +158,13 @@ func readerSetup(zone sessionZone, fromJob []string) []sessionStatement {
 		{statement: "SET SESSION wait_timeout = 86400 /*M!100101 , max_statement_time = 0 */ /*!50708 , max_execution_time = 0 */ " +
 			"/*!80003 , information_schema_stats_expiry = 0 */ /*!80032 , explain_format = 'TRADITIONAL' */", optional: true},
 	}, fromJob)
+}
+
+// previewSetup makes a session read-only, before and after its own statements. The server ends a slow query itself,
+// because it may not notice a closed connection.
+func previewSetup(own []sessionStatement, limit time.Duration) []sessionStatement {
+	readOnly := sessionStatement{statement: "SET SESSION TRANSACTION READ ONLY"}
+	deadline := sessionStatement{optional: true, statement: fmt.Sprintf(
+		"SET SESSION wait_timeout = 60 /*M!100101 , max_statement_time = %g */ /*!50708 , max_execution_time = %d */", limit.Seconds(), limit.Milliseconds())}
+	return slices.Concat([]sessionStatement{readOnly}, own, []sessionStatement{readOnly, deadline})
 }

@@ -271,7 +271,11 @@ func (r *Reader) connectNew(ctx context.Context, endpoint int) (*session, error)
 		if err != nil {
 			return nil, err
 		}
-		s, err := dial(ctx, login, readSetup(sessionZone(r.Setup), append(urlSettings(t), r.config.Session...)))
+		own := append(urlSettings(t), r.config.Session...)
+		if limit := r.config.PreviewLimit(); limit > 0 {
+			own = append(own, fmt.Sprint("SET statement_timeout = ", limit.Milliseconds()))
+		}
+		s, err := dial(ctx, login, readSetup(sessionZone(r.Setup), own))
 		return s, wrapError("connect to "+address, err)
 	})
 }

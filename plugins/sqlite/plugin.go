@@ -31,7 +31,7 @@ func Plugin() plugins.Plugin {
 // system describes SQLite to package sqldriver. Results stay open only briefly: without a
 // write-ahead log they block all writers, including this job's.
 var system = &sqldriver.System{
-	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginSnapshot: "BEGIN", EndSnapshot: "ROLLBACK", IdleLimit: time.Second,
+	URLs: urls, Parameters: parameters, Begin: "BEGIN IMMEDIATE", BeginSnapshot: "BEGIN", EndSnapshot: "ROLLBACK", IdleLimit: time.Second, OpensReadOnly: true,
 	// (a, b) > (1, 'x') becomes a range of the index.
 	SQL: sqlread.SQL{Quotes: quotes, Syntax: sqltext.Syntax{Quotes: "'\"`"}, CaseInsensitive: true, UnquotedInFlinkX: true, RowComparison: true, TimesAreText: true, Literal: sqlread.StandardLiteral, KeyText: keyText},
 	Writes: sqlwrite.System{

@@ -246,8 +246,13 @@ func IsSecretKey(p plugins.Plugin, side, key string) bool {
 	return ok && f.typ == secretType || secretKey().MatchString(key)
 }
 
-// ParseReader is Parse for the "reader" of a native job alone. The Spec serves only for ListTables.
-func ParseReader(text []byte, o LoadOptions) (*Spec, []Diagnostic) {
+// ParseSource is Parse without the writer, and without validating the reader. The Spec serves only to look at the source.
+func ParseSource(file string, text []byte, o LoadOptions) (*Spec, []Diagnostic) {
 	o.readerOnly = true
-	return Parse("reader", slices.Concat([]byte(`{"weft": 1, "job": {"content": [{"reader": `), text, []byte(`}]}}`)), o)
+	return Parse(file, text, o)
+}
+
+// ParseReader is ParseSource for the "reader" of a native job alone.
+func ParseReader(text []byte, o LoadOptions) (*Spec, []Diagnostic) {
+	return ParseSource("reader", slices.Concat([]byte(`{"weft": 1, "job": {"content": [{"reader": `), text, []byte(`}]}}`)), o)
 }

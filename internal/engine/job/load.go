@@ -39,7 +39,7 @@ type LoadOptions struct {
 	// Getenv answers ${env:NAME} outside of secrets; nil is os.LookupEnv.
 	Getenv func(string) (string, bool)
 
-	readerOnly bool // see ParseReader
+	readerOnly bool // see ParseSource
 }
 
 // maxJobBytes bounds a job file.

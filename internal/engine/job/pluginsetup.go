@@ -111,7 +111,18 @@ func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, l
 	if err := side.decode(config, s.Dialect); err != nil {
 		return plugins.Setup{}, err
 	}
+	if c, ok := config.(previewConfig); ok && s.Preview > 0 {
+		if err := c.LimitToPreview(s.Preview); err != nil {
+			return plugins.Setup{}, err
+		}
+	}
 	return s.newSetup(run, plan, log)
+}
+
+// previewConfig has settings that could change a server, such as SQL statements.
+type previewConfig interface {
+	// LimitToPreview makes the validated settings read-only, or refuses them.
+	LimitToPreview(limit time.Duration) error
 }
 
 func (s *Spec) newSetup(run string, plan *Plan, log *slog.Logger) (plugins.Setup, error) {

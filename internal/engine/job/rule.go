@@ -94,6 +94,16 @@ func (l *loader) rules(content *jsontree.Node) {
 	}
 }
 
+// rulesOfSource reads "tables" for ParseSource. The list may be missing or empty.
+func (l *loader) rulesOfSource(content *jsontree.Node) {
+	l.spec.Writer.Config = []byte("{}")
+	if n := content.Get("tables"); n != nil {
+		for i, item := range n.Items {
+			l.spec.Rules = append(l.spec.Rules, l.rule(item, fmt.Sprintf("%stables[%d]", contentPath, i)))
+		}
+	}
+}
+
 func (l *loader) rule(n *jsontree.Node, path string) Rule {
 	var shape ruleShape
 	d := &decoder{dialect: l.Dialect, isVariable: l.isVariable}
@@ -136,7 +146,7 @@ func (l *loader) rule(n *jsontree.Node, path string) Rule {
 // ruleEdits reads the settings of a rule for one side.
 func (l *loader) ruleEdits(rule *jsontree.Node, path, which string) Edits {
 	n := rule.Get(which)
-	if n == nil || len(n.Members) == 0 {
+	if n == nil || len(n.Members) == 0 || l.readerOnly && which == "writer" {
 		return nil
 	}
 	secrets := len(l.spec.Secrets)

@@ -45,6 +45,8 @@ type Spec struct {
 	Resolved bool `json:"-"`
 	// Key is the key of the run folder, once that exists. It seals the splits and positions that have hidden values.
 	Key plugins.Secret `json:"-"`
+	// Preview, if not 0, is the time that a preview has. The plugins must then change nothing.
+	Preview time.Duration `json:"-"`
 	// Pool is passed to the plugins; see plugins.Setup.
 	Pool *plugins.Pool `json:"-"`
 }

@@ -40,6 +40,7 @@ func (l *loader) skeleton(root *jsontree.Node) {
 		hasPairs := content.Get("tables") == nil && l.hasPairs(content)
 		l.hasRules = hasPairs || content.Get("tables") != nil || l.readerOnly
 		if l.spec.Reader = l.side(content, "reader"); l.readerOnly {
+			l.rulesOfSource(content)
 			return
 		}
 		l.spec.Writer = l.side(content, "writer")

@@ -87,6 +87,9 @@ func CutTableRun(id string) (run, hash string, ok bool) {
 // HasTables reports whether the job has many tables. It then has no reader and writer of its own; see ForTable.
 func (s *Spec) HasTables() bool { return len(s.Rules) > 0 }
 
+// HasWriter is false for the result of ParseSource.
+func (s *Spec) HasWriter() bool { return s.Writer.Plugin != "" }
+
 var errHasTables = &plugins.Error{Class: plugins.Bug, Err: errors.New("a job with many tables has a reader and a writer only for each table")}
 
 // ForTable returns the job of one table. s may be sealed. The error is the table's Refusal, if it has one.
@@ -162,7 +165,7 @@ func (s *Spec) NewTable(registry *plugins.Registry, rule int, name string, sourc
 	if err == nil {
 		writer, err = s.Writer.edited(r.Writer)
 	}
-	if err == nil {
+	if err == nil && s.HasWriter() {
 		t.Writer, t.Target, err = s.nameTarget(registry, writer, as)
 	}
 	if err != nil {

@@ -110,6 +110,14 @@ func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 
 // Read implements plugins.Reader. It reads one batch of the source, even if no row of it is kept.
 func (r *Reader) Read(ctx context.Context, b *plugins.Batch) error {
+	if err := r.readSource(ctx, b); err != nil {
+		return err
+	}
+	return r.transform(b)
+}
+
+// readSource reads a batch of the source, within the limits of b.
+func (r *Reader) readSource(ctx context.Context, b *plugins.Batch) error {
 	if r.program == nil {
 		return errors.New("read: no split is open")
 	}
@@ -125,6 +133,12 @@ func (r *Reader) Read(ctx context.Context, b *plugins.Batch) error {
 	if r.files != nil {
 		r.program.env.File = r.files.LastFile()
 	}
+	return nil
+}
+
+// transform fills b from the batch of the source.
+func (r *Reader) transform(b *plugins.Batch) error {
+	source := &r.source
 	if err := r.runStages(); err != nil {
 		return err
 	}

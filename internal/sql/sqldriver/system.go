@@ -60,6 +60,8 @@ type System struct {
 	// UserIsSchema says that a table without a schema belongs to the user who logs in. Jobs of
 	// two users then mean two tables, each with its own incremental position.
 	UserIsSchema bool
+	// OpensReadOnly says that the connection of a reader cannot write.
+	OpensReadOnly bool
 	// Unpaged says that one query reads a whole split.
 	Unpaged bool
 	// Fold returns how names in the jobs of a dialect are rewritten; nil if they stay. Optional.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
@@ -27,6 +28,8 @@ type Config struct {
 	Session       jsonsetting.Strings `json:"session" level:"advanced" type:"string or list of strings" doc:"SQL statements that run first on every connection. They cannot change the formats in which weft transfers values."`
 	ReadTimeout   int                 `json:"readTimeout" level:"advanced" range:"0,604800" doc:"Seconds that the server may be silent within a result."`
 	Polling       bool                `json:"polling" level:"old" doc:"Gives a warning, because a run reads what is there and ends. Run the job by a schedule instead."`
+
+	preview time.Duration // see LimitToPreview
 }
 
 // Ignored are settings of FlinkX, ChunJun and DataX that have no effect here.

@@ -36,10 +36,11 @@ type page struct {
 // Page sizes in rows. The first page is small because the writer's speed is unknown. Later pages
 // are sized to take pageTime.
 const (
-	firstPageRows = 20_000
-	minPageRows   = 1_000
-	maxPageRows   = 400_000
-	pageTime      = 5 * time.Second
+	firstPageRows   = 20_000
+	previewPageRows = 20
+	minPageRows     = 1_000
+	maxPageRows     = 400_000
+	pageTime        = 5 * time.Second
 )
 
 // pageSize computes the next page size from the size and duration of the last page.
@@ -66,6 +67,9 @@ func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 	r.open = openSplit{Split: s, isOpen: true, lastKey: after, position: from}
 	if s.Ordered {
 		r.open.page.limit = r.PageRows
+		if r.Job.preview > 0 {
+			r.open.page.limit = min(r.PageRows, previewPageRows)
+		}
 	}
 	return r.db.WrapError(op, r.requestPage(ctx))
 }

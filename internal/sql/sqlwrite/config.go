@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
@@ -195,3 +196,6 @@ func oneTable(endpoints []sqlconn.Endpoint) []plugins.Finding {
 	}
 	return nil
 }
+
+// LimitToPreview refuses session statements that could change data. A preview only asks a writer for its columns.
+func (c *Config) LimitToPreview(time.Duration) error { return sqlconn.RequireSettings(c.Session) }

@@ -1,0 +1,157 @@
+package plan
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/transform"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// The limits of a preview.
+const (
+	PreviewRows = 20
+	// previewBytes ends the reading after the row that passes it. previewValueBytes cuts each value.
+	previewBytes      = 8 << 20
+	previewValueBytes = 256
+	// previewSplits is how many splits, such as empty files, are opened in search of rows.
+	previewSplits = 100
+)
+
+// Row is a row of a preview. A nil value is NULL.
+type Row struct {
+	// Before has the values of the source; nil if the reader refuses the row.
+	Before []*string `json:"before"`
+	// After has the values that the writer gets; nil if it does not get the row.
+	After []*string `json:"after"`
+	// Filtered says that a condition leaves the row out. Dirty says why reader, transform or the type of a target's
+	// column refuses it.
+	Filtered bool   `json:"filtered,omitempty"`
+	Dirty    string `json:"dirty,omitempty"`
+}
+
+// Preview reads the first rows of the source of a Sketch. o.Spec.Preview must be set.
+func Preview(ctx context.Context, o Options, s *Sketch) (rows []Row, err error) {
+	if s.TransformError != nil {
+		return nil, s.TransformError
+	}
+	plan := s.Plan
+	if err := planSplits(ctx, o, plan); err != nil {
+		return nil, err
+	}
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)
+	if err != nil {
+		return nil, err
+	}
+	defer job.Close("reader", reader, &err)
+	p := previewer{source: plan.Source, result: plan.Columns}
+	if p.reader, _ = reader.(*transform.Reader); p.reader == nil {
+		p.source, p.reader = plan.Columns, transform.NewReader(reader, transform.Options{Source: plan.Columns})
+	}
+	if plan.Target != nil {
+		zone, _ := time.LoadLocation(o.Spec.Setting.Zone)                           // NewReader has checked it
+		p.converter, _ = plugins.NewBatchConverter(plan.Columns, plan.Target, zone) // some writers convert in their own way
+	}
+	if _, err := p.reader.Export(ctx, plan.Splits, func(string) error { return errExport }); err != nil {
+		return nil, err
+	}
+	for _, split := range plan.Splits[:min(len(plan.Splits), previewSplits)] {
+		if p.isFull() {
+			break
+		}
+		if err := p.read(ctx, split); err != nil {
+			return nil, fmt.Errorf("read the first rows: %w", err)
+		}
+	}
+	return p.rows[:min(len(p.rows), PreviewRows)], nil
+}
+
+// errExport stops an export before it creates its place.
+var errExport = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "preview", Hint: "a run can read it",
+	Err: errors.New("the server would have to export the whole source first")}
+
+type previewer struct {
+	reader         *transform.Reader
+	source, result []plugins.Column
+	converter      *plugins.BatchConverter // nil if the target is unknown
+	rows           []Row
+	bytes          int64
+}
+
+func (p *previewer) isFull() bool { return len(p.rows) >= PreviewRows || p.bytes >= previewBytes }
+
+func (p *previewer) read(ctx context.Context, split plugins.Split) error {
+	if err := p.reader.Open(ctx, split, ""); err != nil {
+		return err
+	}
+	for !p.isFull() {
+		b := plugins.NewBatch(p.result)
+		b.MaxRows = PreviewRows - len(p.rows)
+		var places []int // in rows, of the rows of the source
+		trace, err := p.reader.ReadTraced(ctx, b, func(source *plugins.Batch) { places = p.addSource(source) })
+		if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		for _, e := range trace.Failed {
+			row := &p.rows[places[e.Index]]
+			row.Filtered, row.Dirty = false, causeOf(e)
+		}
+		for i, origin := range trace.Origins {
+			row := &p.rows[places[origin]]
+			row.Filtered, row.After = false, textsOf(p.result, b, i)
+		}
+		if p.converter != nil {
+			var refused plugins.Refusals
+			refused.Reset(b.Rows)
+			p.converter.Convert(b, &refused)
+			for _, e := range refused.Rows() {
+				p.rows[places[trace.Origins[e.Index]]].Dirty = causeOf(e)
+			}
+		}
+	}
+	return nil
+}
+
+// addSource adds the rows of a batch as filtered, and those that the reader has refused as dirty.
+func (p *previewer) addSource(source *plugins.Batch) (places []int) {
+	first := len(p.rows)
+	p.rows, p.bytes = append(p.rows, make([]Row, source.Rows+len(source.Refused))...), p.bytes+source.BytesRead
+	for _, e := range source.Refused {
+		p.rows[first+e.Index].Dirty = causeOf(e)
+	}
+	for i := range source.Rows {
+		places = append(places, first+source.RowNumber(i))
+		p.rows[places[i]] = Row{Before: textsOf(p.source, source, i), Filtered: true}
+	}
+	return places
+}
+
+func causeOf(e plugins.RowError) string {
+	if e.Column == "" || strings.Contains(e.Cause, fmt.Sprintf("%q", e.Column)) {
+		return e.Cause
+	}
+	return fmt.Sprintf("column %q: %s", e.Column, e.Cause)
+}
+
+// textsOf returns the values of a row for people.
+func textsOf(columns []plugins.Column, b *plugins.Batch, row int) []*string {
+	texts := make([]*string, len(columns))
+	for i, c := range columns {
+		if v := &b.Columns[i]; !v.IsNull(row) {
+			text := plugins.AppendText(nil, v, row, c.Scale)
+			if len(text) > previewValueBytes {
+				texts[i] = new(strings.ToValidUTF8(string(text[:previewValueBytes]), "") + "…")
+			} else {
+				texts[i] = new(strings.ToValidUTF8(string(text), "\ufffd"))
+			}
+		}
+	}
+	return texts
+}

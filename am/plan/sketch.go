@@ -1,0 +1,62 @@
+package plan
+
+import (
+	"context"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/transform"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Sketch is the part of a plan that is about columns. Unlike a plan, it keeps what was found before a mistake.
+type Sketch struct {
+	// Source are the columns of the reader.
+	Source []plugins.Column
+	// Plan has no splits. Its Target is nil if the job has no writer, or after an error.
+	Plan *job.Plan
+	// Program is nil if the job has no transform, or after a TransformError.
+	Program *transform.Program
+	// Findings are those of the reader and the transforms. Mapped are those of the writer, also of severity Fail.
+	Findings, Mapped []plugins.Finding
+	// TransformError says why the transforms do not fit the source. TargetError says why the writer has not answered.
+	TransformError, TargetError error
+}
+
+// MakeSketch asks source and target for their columns. It fails only if the source does. The job may lack a writer.
+func MakeSketch(ctx context.Context, o Options) (*Sketch, error) {
+	made := &Result{Plan: &job.Plan{Run: o.Run}}
+	source, err := describe(ctx, o, made)
+	if err != nil {
+		return nil, err
+	}
+	s := &Sketch{Source: slices.Clone(source), Plan: made.Plan, Findings: made.Findings}
+	if s.Program, s.TransformError = o.Spec.SetColumns(s.Plan, source); s.Program != nil {
+		s.Findings = append(s.Findings, s.Program.Warnings...)
+	}
+	if s.TransformError == nil && o.Spec.HasWriter() {
+		s.TargetError = s.mapTarget(ctx, o)
+	}
+	return s, nil
+}
+
+func (s *Sketch) mapTarget(ctx context.Context, o Options) (err error) {
+	plan := s.Plan
+	if plan.Definition, err = Define(ctx, o, plan); err != nil {
+		return err
+	}
+	writer, err := o.Spec.NewWriter(o.Registry, o.Run, plan, o.Log)
+	if err != nil {
+		return err
+	}
+	defer job.Close("writer", writer, &err)
+	if plan.Target, s.Mapped, err = mapColumns(ctx, writer, plan.Columns); err != nil {
+		return err
+	}
+	if s.Program == nil {
+		plugins.FitSource(plan.Columns, plan.Target)
+	} else {
+		s.Program.FitSource(plan.Source, plan.Columns, plan.Target)
+	}
+	return nil
+}

@@ -1,0 +1,149 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/weft-hadoop/weft/am/tables"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Catalogue has the tables of a source, as they were at one time. It serves all outlines with the same SourceID.
+type Catalogue struct {
+	Listed  time.Time
+	schemas map[string][]plugins.Table
+}
+
+// SourceTable is a table of a Catalogue, with the rule that takes it.
+type SourceTable = tables.Assigned
+
+// Catalogue lists the schemas that the rules of an outline name, or else that of its connection. It changes nothing.
+func (c *Client) Catalogue(ctx context.Context, d *Outline) (*Catalogue, error) {
+	found := &Catalogue{Listed: time.Now(), schemas: make(map[string][]plugins.Table)}
+	err := c.ask(ctx, d, "list tables", 0, func(ctx context.Context, op *operation, open *job.Spec) (err error) {
+		for _, schema := range tables.Schemas(open.Rules) {
+			if found.schemas[schema], err = op.Pooled(open).ListTables(ctx, op.Registry, "list", schema, op.Log); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return found, nil
+}
+
+// Tables applies the rules of an outline, without I/O. It returns all tables, also with the error for which a run would
+// refuse a rule.
+func (c *Catalogue) Tables(d *Outline) ([]SourceTable, error) {
+	all, err := tables.Assign(d.Rules(), c.schemas)
+	return all, publicError(err, nil)
+}
+
+// ask calls do with the secrets of an outline resolved. limit is its time; 0 for timeout.call.
+func (c *Client) ask(ctx context.Context, d *Outline, what string, limit time.Duration, do func(context.Context, *operation, *job.Spec) error) (err error) {
+	op := c.begin("")
+	defer op.end(&err)
+	spec := *d.job.spec
+	op.Secrets = d.job.secrets
+	op.OfferKeytabs(&spec)
+	open, err := op.ResolveSecrets(ctx, &spec)
+	if err != nil {
+		return err
+	}
+	if limit == 0 {
+		limit = time.Duration(open.Setting.Timeout.Call)
+	}
+	within, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	if err = do(within, op, open); err != nil && within.Err() != nil && ctx.Err() == nil {
+		return errcode.New(errcode.Deadline, what, fmt.Errorf("no answer within %v: %w", limit, err))
+	}
+	return err
+}
+
+// TableKey is what the source says about the key of a table.
+type TableKey struct {
+	// Columns are those of the primary key. IsMissing says that the source knows keys, and the table has none.
+	Columns   []string `json:"columns,omitempty"`
+	IsMissing bool     `json:"missing,omitempty"`
+	// Problem says why the table cannot be read, or is empty.
+	Problem string `json:"problem,omitempty"`
+}
+
+// maxKeys limits a call of Keys, which costs a few queries for each table.
+const maxKeys = 200
+
+// Keys returns the keys of up to 200 tables, in their order. It asks only sources that have keys.
+func (c *Client) Keys(ctx context.Context, d *Outline, list []SourceTable) ([]TableKey, error) {
+	if len(list) > maxKeys {
+		return nil, publicError(refuseFlag("keys", "ask for one page at a time", "%d tables are more than %d", len(list), maxKeys), nil)
+	}
+	keys := make([]TableKey, len(list))
+	return keys, c.ask(ctx, d, "look for keys", 0, func(ctx context.Context, op *operation, open *job.Spec) error {
+		source := op.Pooled(open)
+		source.Transforms, source.Writer = nil, job.Side{Config: []byte("{}")}
+		group, ctx := errgroup.WithContext(ctx)
+		group.SetLimit(4)
+		for i, t := range list {
+			group.Go(func() (err error) {
+				t.Rule = -1
+				if keys[i], err = op.keyOf(ctx, source, &t); err == nil {
+					return nil
+				} else if ctx.Err() != nil || plugins.ClassOf(err) == plugins.Transient || plugins.ReasonOf(err) == plugins.ReasonAuth {
+					return err
+				}
+				keys[i].Problem = op.Mask.Text(err.Error())
+				return nil
+			})
+		}
+		return group.Wait()
+	})
+}
+
+// keyedReader is the reader of a source whose tables have keys.
+type keyedReader interface {
+	plugins.Describer
+	plugins.Definer
+	plugins.KeyNamer
+}
+
+func (op *operation) keyOf(ctx context.Context, open *job.Spec, t *SourceTable) (key TableKey, err error) {
+	one, err := op.specOf(open, t)
+	if err != nil {
+		return key, err
+	}
+	plan := new(job.Plan)
+	withReader := func(do func(keyedReader) error) (err error) {
+		reader, err := one.NewReader(op.Registry, "list", plan, op.Log)
+		if err != nil {
+			return err
+		}
+		defer job.Close("reader", reader, &err)
+		if keyed, ok := plugins.As[keyedReader](reader); ok {
+			return do(keyed)
+		}
+		return nil
+	}
+	err = withReader(func(r keyedReader) (err error) {
+		plan.Columns, err = r.Describe(ctx)
+		return err
+	})
+	if err != nil {
+		return key, err
+	}
+	err = withReader(func(r keyedReader) error {
+		definition, err := r.Define(ctx)
+		if definition != nil {
+			key = TableKey{Columns: definition.Key, IsMissing: len(definition.Key) == 0}
+		}
+		return err
+	})
+	return key, err
+}

@@ -1,0 +1,62 @@
+package client
+
+import (
+	"context"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Preview has the first rows of a table, before and after the transforms. It includes the values of hidden columns.
+type Preview struct {
+	// Before are the columns of the source, After those that the writer gets.
+	Before []plugins.Column `json:"before"`
+	After  []plugins.Column `json:"after"`
+	// Origins has for each column of After that of Before which it is or replaces; -1 for a new one.
+	Origins []int        `json:"origins"`
+	Rows    []PreviewRow `json:"rows"`
+	// HasTarget says that the values were also held against the types of the target. Its constraints never are.
+	HasTarget bool `json:"has_target"`
+}
+
+// PreviewRow is a row of a Preview. Its values are cut after 256 bytes.
+type PreviewRow = plan.Row
+
+// previewTime limits a preview, unless timeout.call is shorter.
+const previewTime = 20 * time.Second
+
+// Preview reads up to 20 rows of a table, within 20 seconds and about 8 MiB. t is nil for an outline that IsSingle. It
+// changes nothing, and refuses settings that could. It ignores the position of an incremental job.
+func (c *Client) Preview(ctx context.Context, d *Outline, t *SourceTable) (p *Preview, err error) {
+	limit := min(previewTime, time.Duration(d.job.spec.Setting.Timeout.Call))
+	err = c.ask(ctx, d, "preview", limit, func(ctx context.Context, op *operation, open *job.Spec) error {
+		limited := *open
+		limited.Preview, limited.Setting.Channel, limited.Setting.Consistency = limit, 1, plugins.ConsistencySplit
+		one, err := op.specOf(&limited, t)
+		if err != nil {
+			return err
+		}
+		o := plan.Options{Spec: one, Run: "preview", Registry: op.Registry, Log: op.Log}
+		sketch, err := plan.MakeSketch(ctx, o)
+		if err != nil {
+			return err
+		}
+		rows, err := plan.Preview(ctx, o, sketch)
+		if err != nil {
+			return err
+		}
+		p = &Preview{Before: sketch.Source, After: sketch.Plan.Columns, Rows: rows, HasTarget: sketch.Plan.Target != nil}
+		for i := range p.After {
+			if p.Origins = append(p.Origins, i); sketch.Program != nil {
+				p.Origins[i] = sketch.Program.SourceOf(i)
+			}
+		}
+		for i := range rows {
+			rows[i].Dirty = op.Mask.Text(rows[i].Dirty)
+		}
+		return nil
+	})
+	return p, err
+}
