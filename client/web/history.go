@@ -53,18 +53,21 @@ var allStates = []client.State{client.Accepted, client.Running, client.Succeeded
 // allRuns returns every run once, the newest first.
 func (s *Server) allRuns() ([]listedRun, gaps) {
 	h := stateOf[history](s)
-	runs, g := fromBoth(s, &h.localRuns, &h.clusterRuns, func(ctx context.Context, on client.Backend) (runs []listedRun, _ error) {
-		rows, err := s.client.List(ctx, client.ListOptions{Backend: on, States: allStates})
-		seen := make(map[[2]string]bool, len(rows))
-		for _, row := range rows { // a resumed run has several applications
-			if key := [2]string{row.User, row.RunID}; !seen[key] {
-				runs, seen[key] = append(runs, listedRun{row}), true
-			}
-		}
-		return runs, err
-	})
+	runs, g := fromBoth(s, &h.localRuns, &h.clusterRuns, s.readRuns)
 	slices.SortStableFunc(runs, func(a, b listedRun) int { return b.Started.Compare(a.Started) })
 	return runs, g
+}
+
+// readRuns asks a back end, or both, for every run.
+func (s *Server) readRuns(ctx context.Context, on client.Backend) (runs []listedRun, _ error) {
+	rows, err := s.client.List(ctx, client.ListOptions{Backend: on, States: allStates})
+	seen := make(map[[3]string]bool, len(rows))
+	for _, row := range rows { // a resumed run has several applications
+		if key := [3]string{row.Backend, row.User, row.RunID}; !seen[key] {
+			runs, seen[key] = append(runs, listedRun{row}), true
+		}
+	}
+	return runs, err
 }
 
 // allPositions returns the positions of each job.

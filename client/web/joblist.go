@@ -44,25 +44,30 @@ type jobFolder struct {
 func (s *Server) jobFiles() listed[listedFile] {
 	folder := stateOf[jobFolder](s)
 	return folder.get(localPace, func(ctx context.Context) (jobs []listedFile, err error) {
-		known, entries := map[string]listedFile{}, 0
-		err = fs.WalkDir(s.jobs.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
-			switch entries++; {
-			case name == "." || ctx.Err() != nil:
-				return cmp.Or(err, ctx.Err())
-			case entries > mostEntries:
-				return tooManyFiles()
-			case entry.IsDir() && (err != nil || entry.Name()[0] == '.' || strings.Count(name, "/") >= deepestFolder):
-				return fs.SkipDir
-			case entry.Name()[0] != '.' && strings.EqualFold(path.Ext(name), ".json"):
-				if known[name] = s.listFile(name, folder.known[name]); known[name].Outline != nil {
-					jobs = append(jobs, known[name])
-				}
-			}
-			return nil
-		})
-		folder.known = known
+		jobs, folder.known, err = s.readJobFiles(ctx, folder.known)
 		return jobs, err
 	})
+}
+
+// readJobFiles walks through the job folder. before is the known of an earlier call, or nil.
+func (s *Server) readJobFiles(ctx context.Context, before map[string]listedFile) (jobs []listedFile, known map[string]listedFile, err error) {
+	known, entries := map[string]listedFile{}, 0
+	err = fs.WalkDir(s.jobs.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
+		switch entries++; {
+		case name == "." || ctx.Err() != nil:
+			return cmp.Or(err, ctx.Err())
+		case entries > mostEntries:
+			return tooManyFiles()
+		case entry.IsDir() && (err != nil || entry.Name()[0] == '.' || strings.Count(name, "/") >= deepestFolder):
+			return fs.SkipDir
+		case entry.Name()[0] != '.' && strings.EqualFold(path.Ext(name), ".json"):
+			if known[name] = s.listFile(name, before[name]); known[name].Outline != nil {
+				jobs = append(jobs, known[name])
+			}
+		}
+		return nil
+	})
+	return jobs, known, err
 }
 
 func tooManyFiles() error {

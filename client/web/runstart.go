@@ -1,11 +1,14 @@
 package web
 
 import (
+	"crypto/hmac"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"sync"
 
 	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -26,11 +29,15 @@ func (c *call) startAndShow(j *client.Job, o client.StartOptions) error {
 	return c.redirect(runLink(run.ID, run.Backend, ""))
 }
 
-// seenDigest identifies the text of a job file that a page has shown.
+// seenDigest identifies the text of a job file that a page has shown. With a plain hash, a reader of the rest of
+// the text could guess its hidden passwords.
 func seenDigest(text []byte) string {
-	sum := sha256.Sum256(text)
-	return hex.EncodeToString(sum[:])
+	mac := hmac.New(sha256.New, []byte(digestKey()))
+	mac.Write(text)
+	return hex.EncodeToString(mac.Sum(nil))
 }
+
+var digestKey = sync.OnceValue(rand.Text)
 
 // startFile starts a job file, unless that has changed since the user saw it.
 func (c *call) startFile() error {
