@@ -3,6 +3,7 @@ package tables
 import (
 	"cmp"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 
@@ -15,6 +16,7 @@ import (
 // catalogue has the tables of the source, and knows which rule has taken each.
 type catalogue struct {
 	list     func(schema string) ([]plugins.Table, error)
+	log      *slog.Logger
 	schemas  map[string]*schema
 	owners   map[identity]owner
 	selected int // tables that rules have taken and not skipped
@@ -44,7 +46,7 @@ func (c *catalogue) schema(name string) (*schema, error) {
 	}
 	tables, err := c.list(name)
 	if err != nil {
-		return nil, fmt.Errorf("list tables: %w", err)
+		return nil, err
 	}
 	slices.SortStableFunc(tables, func(a, b plugins.Table) int { return cmp.Compare(a.Name, b.Name) })
 	s := &schema{tables: tables, folded: make(map[string][]plugins.Table, len(tables))}
@@ -78,6 +80,8 @@ func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err e
 				return nil, refusal("", "%s: %w", where, err)
 			case missing != "" && !mayMiss:
 				return nil, refusal(s.hint(missing), "%s: no table matches %q", where, missing)
+			case missing == entry && !rule.Optional && !namepattern.IsRegexp(entry): // a misspelled name lets its table through
+				c.log.Warn(fmt.Sprintf("%s skips %q, but there is no such table", where, entry), "subject", "tables", "hint", s.hint(entry))
 			}
 			free, earlier := c.own(found, owner{index, rule.Skip})
 			if earlier != nil && entry != job.MatchAll && !(earlier.skips && mayMiss) {

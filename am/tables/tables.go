@@ -32,7 +32,7 @@ type Options struct {
 	Run  string
 	// Registry finds the plugins.
 	Registry *plugins.Registry
-	// Log takes lifecycle events; nil for none.
+	// Log takes warnings; nil for none.
 	Log *slog.Logger
 }
 
@@ -41,7 +41,7 @@ const Max = 100_000
 
 // List returns the tables of a job in the order of their names. It changes nothing.
 func List(ctx context.Context, o Options) ([]job.Table, error) {
-	c := &catalogue{list: func(schema string) ([]plugins.Table, error) {
+	c := &catalogue{log: cmp.Or(o.Log, slog.New(slog.DiscardHandler)), list: func(schema string) ([]plugins.Table, error) {
 		return o.Spec.ListTables(ctx, o.Registry, o.Run, schema, o.Log)
 	}}
 	var list []job.Table

@@ -3,6 +3,7 @@ package tables_test
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"strings"
 	"testing"
 
@@ -46,8 +47,14 @@ func (source) Select(_ plugins.Config, list []plugins.Table) (plugins.Edits, err
 // list loads a job with these rules, whose writer has no plugins.TableTarget, and lists its tables.
 func list(t *testing.T, s source, rules string) (*job.Spec, []job.Table, error) {
 	t.Helper()
+	return listWithLog(t, s, rules, nil)
+}
+
+func listWithLog(t *testing.T, s source, rules string, log *slog.Logger) (*job.Spec, []job.Table, error) {
+	t.Helper()
 	newConfig := func() plugins.Config { return new(config) }
-	registry, err := plugins.NewRegistry(plugins.Plugin{Name: "db", Source: s, NewReaderConfig: newConfig, NewWriterConfig: newConfig,
+	registry, err := plugins.NewRegistry(plugins.Plugin{Name: "db", Source: s, URLs: &plugins.URLs{ServerKeys: []string{"url"}},
+		NewReaderConfig: newConfig, NewWriterConfig: newConfig,
 		NewReader: func(plugins.Config, plugins.Setup) (plugins.Reader, error) { return nil, nil },
 		NewWriter: func(plugins.Config, plugins.Setup) (plugins.Writer, error) { return nil, nil }})
 	if err != nil {
@@ -61,7 +68,7 @@ func list(t *testing.T, s source, rules string) (*job.Spec, []job.Table, error) 
 			return nil, nil, d
 		}
 	}
-	all, err := tables.List(t.Context(), tables.Options{Spec: spec, Registry: registry})
+	all, err := tables.List(t.Context(), tables.Options{Spec: spec, Registry: registry, Log: log})
 	return spec, all, err
 }
 
@@ -117,6 +124,15 @@ func TestMistakesAreRefused(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error()+" "+plugins.FindingOf("", err).Hint, want) {
 			t.Errorf("%s: %v %s; want %s", rules, err, plugins.FindingOf("", fmt.Errorf("%w", err)).Hint, want)
 		}
+	}
+}
+
+func TestSkippedNameThatIsMissingIsReported(t *testing.T) {
+	var warnings job.Warnings
+	_, _, err := listWithLog(t, shop, `{"match": ["user", "none_.*"], "skip": true}, {"match": "gone", "skip": true, "optional": true}, {"match": "*"}`,
+		slog.New(warnings.Handler()))
+	if got := warnings.List(); err != nil || len(got) != 1 || !strings.Contains(got[0].Message, `skips "user"`) || !strings.Contains(got[0].Hint, "users") {
+		t.Errorf("warnings %v, %v", got, err)
 	}
 }
 
