@@ -164,7 +164,7 @@ func TestMake(t *testing.T) {
 	if diff := cmp.Diff([]string{"describe", "map", "until", "splits"}, w.asked); diff != "" {
 		t.Errorf("asked (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff([][]plugins.Column{nil, w.columns, w.columns, w.columns, w.columns}, w.setupSeen); diff != "" {
+	if diff := cmp.Diff([][]plugins.Column{nil, w.columns, w.columns, w.columns, w.columns, w.columns}, w.setupSeen); diff != "" {
 		t.Errorf("columns in the setups (-want +got):\n%s", diff)
 	}
 	if len(made.Findings) != 1 || made.Findings[0].Text != "upper case" {
