@@ -24,7 +24,7 @@ type Env struct {
 type Program struct {
 	// Columns are those of the result.
 	Columns []plugins.Column
-	// Warnings name columns that are hashed or masked, and also reach the result unchanged.
+	// Warnings name columns that are hashed or masked, and also reach the result without that.
 	Warnings []plugins.Finding
 
 	source  []plugins.Column
@@ -32,9 +32,10 @@ type Program struct {
 	// isHidden and isUsed have an entry for each column of the source. A used one is read by an expression.
 	isHidden, isUsed []bool
 	// masked has the place of a masking expression, by the column of the source that it reads.
-	masked map[int]string
-	stages []*stage
-	env    expr.Env
+	// exposed names an expression that reads it without a mask.
+	masked, exposed map[int]string
+	stages          []*stage
+	env             expr.Env
 	// tableCall and fileCall are the places of source_table() and source_file(); empty if they are not called.
 	tableCall, fileCall string
 }
@@ -49,7 +50,7 @@ type lineage struct {
 
 // Compile checks the steps against the columns of a source. Its errors point into the job file.
 func Compile(steps []Step, source []plugins.Column, env Env) (*Program, error) {
-	p := &Program{Columns: source, source: source, isUsed: make([]bool, len(source)), masked: make(map[int]string),
+	p := &Program{Columns: source, source: source, isUsed: make([]bool, len(source)), masked: make(map[int]string), exposed: make(map[int]string),
 		env: expr.Env{Zone: env.Zone, Now: env.Now, MaxRowBytes: env.MaxRowBytes, Keys: make(map[string]plugins.Secret)}}
 	for i := range source {
 		p.lineage = append(p.lineage, lineage{source: i})
@@ -78,6 +79,10 @@ func Compile(steps []Step, source []plugins.Column, env Env) (*Program, error) {
 			p.Warnings = append(p.Warnings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "transform",
 				Text: fmt.Sprintf("%s: column %q is masked here, but the target also gets it unchanged", p.masked[i], source[i].Name),
 				Hint: fmt.Sprintf(`to hide it, give the expression the name %q, or add the column to "drop"`, source[i].Name)})
+		} else if other := p.exposed[i]; other != "" {
+			p.Warnings = append(p.Warnings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonSchema, Key: "transform",
+				Text: fmt.Sprintf("%s is computed from the clear values of %q, which another expression masks", other, source[i].Name),
+				Hint: "all expressions of a transform see the row of the source; mask the value there too, if it must not reach the target"})
 		}
 	}
 	return p, nil
@@ -251,9 +256,14 @@ func (c *compiler) column(i int, computed Computed) error {
 	}
 	masks := len(inputs) == 1 && slices.ContainsFunc(maskingFunctions, e.Calls)
 	for _, input := range inputs {
-		if c.use(input); masks && !c.lineage[input].isComputed {
-			c.masked[c.lineage[input].source] = at
+		switch l := c.lineage[input]; {
+		case l.isComputed:
+		case masks:
+			c.masked[l.source] = at
+		case !slices.ContainsFunc(maskingFunctions, e.Calls):
+			c.exposed[l.source] = fmt.Sprintf("%s: column %q", at, computed.Name)
 		}
+		c.use(input)
 	}
 	r := result{Column: program.Result(), output: output{compute: program.Eval}, lineage: lineage{source: -1, isComputed: true}, namedAt: at}
 	r.Name = computed.Name
