@@ -272,13 +272,31 @@ func TestSettingsWithoutInference(t *testing.T) {
 	}
 }
 
+func TestOneWideRowAddsNoColumn(t *testing.T) {
+	inferAll(t, "f.csv", []tableCase{{"as many of each width", "id,name\n1,a\n2,b,9\n", "", "id bigint|name string\n1|a\n! *fields"}})
+}
+
+func TestGuessesThatLoseSomethingWarn(t *testing.T) {
+	for name, c := range map[string][2]string{
+		"f.csv":   {"Ann,,,\nBob,x,y,z\nCy,1,2,3\nDi,4,5,6\n", "is read from line 2 on"},
+		"f.jsonl": {`{"email": "a"}` + "\n" + `{"Email": "b"}`, `the name "email" is there twice, so the second column is "Email_2"`},
+	} {
+		r := readerOf(t, write(t, map[string]string{name: c[0]}), `{"path":["DIR"],"infer":true}`)
+		_, err := r.Describe(t.Context())
+		_, findings := r.Inferred()
+		if err != nil || !slices.ContainsFunc(findings, func(f plugins.Finding) bool { return f.Severity == plugins.Warn && strings.Contains(f.Text, c[1]) }) {
+			t.Errorf("%s: %v, %v; want %s", name, findings, err, c[1])
+		}
+	}
+}
+
 func TestFindingsSayWhatWasInferred(t *testing.T) {
 	r := readerOf(t, write(t, map[string]string{"f": "Orders\na;b;c;zip\n1,5;N/A;$5;007\n2;7;$6;123\n"}), `{"path":["DIR"],"infer":true}`)
 	if _, err := r.Describe(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	_, findings := r.Inferred()
-	want := []string{`"fieldDelimiter": ";", "header": true, "skipLines": 1, "decimalSeparator": ","`, `"b" is text, because it has N/A`, `"c" is text, although`}
+	want := []string{`"fieldDelimiter": ";", "header": true, "skipLines": 1, "decimalSeparator": ","`, "is read from line 2 on", `"b" is text, because it has N/A`, `"c" is text, although`}
 	if !slices.EqualFunc(findings, want, func(f plugins.Finding, text string) bool { return strings.Contains(f.Text, text) }) {
 		t.Errorf("findings %v, want %q", findings, want)
 	}

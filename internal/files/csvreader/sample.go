@@ -242,6 +242,10 @@ func (s *sampler) findShape(ctx context.Context, c *Config) error {
 		if header == nil {
 			s.found.Header = &shape.HasHeader
 		}
+		if shape.TitleLines > 0 {
+			s.warn("skipLines", fmt.Sprintf("set skipLines to %d if that is right, or to 0", shape.TitleLines),
+				"%s is read from line %d on: what stands above is taken for a title", first, shape.TitleLines+1)
+		}
 		if shape.IsAssumed {
 			s.warn("header", "set header to false if it is a row, or to true", "the first row of %s is taken for the header, but all columns are text", first)
 		}

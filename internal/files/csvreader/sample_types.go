@@ -10,6 +10,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/format/infer"
@@ -153,6 +154,19 @@ func isEmpty(fields [][]byte) bool {
 	return !slices.ContainsFunc(fields, func(field []byte) bool { return len(bytes.TrimSpace(field)) > 0 })
 }
 
+// warnOfRepeatedNames names the columns that got a number. A transform that masks the first one does not mask them.
+func (t *typeSample) warnOfRepeatedNames() {
+	first := map[string]string{}
+	for i, field := range t.found.Fields {
+		key := strings.ToLower(strings.TrimSpace(field))
+		if name, isRepeated := first[key]; isRepeated && key != "" {
+			t.warn("infer", "a transform must name both columns", "the name %q is there twice, so the second column is %q", name, t.columns[i].Name)
+		} else {
+			first[key] = t.columns[i].Name
+		}
+	}
+}
+
 // decide gives the columns their types. It drops those that have neither a name nor a value.
 func (t *typeSample) decide() error {
 	c := t.config
@@ -195,6 +209,7 @@ func (t *typeSample) decide() error {
 		}
 		t.columns = append(t.columns, textfile.Typed(column, dialect))
 	}
+	t.warnOfRepeatedNames()
 	if len(unknown) > 0 {
 		names := make([]string, len(t.columns))
 		for i, column := range t.columns {

@@ -41,6 +41,9 @@ func FindShape(all []Line, header *bool, mayHaveTitles bool) (Shape, error) {
 	if s.Width, _ = usualWidth(lines[1:], min(2, len(s.First))); s.Width == 0 {
 		s.Width = len(s.First)
 	}
+	if s.Width > len(s.First) && countWidth(lines[1:], len(s.First)) > 0 { // the wider rows are the odd ones
+		s.Width = len(s.First)
+	}
 	if s.Width == 0 {
 		return s, &Unclear{"no line can be read as a row", "check fieldDelimiter, quote and escapeChar"}
 	}
