@@ -26,9 +26,11 @@ func (m *Master) end(ctx context.Context) (*job.Result, error) {
 		m.removeExports(ctx)
 	}
 	r := m.result()
+	awaitHistory := m.endHistory(ctx, r)
 	if err := m.storeResult(ctx, r); err != nil {
 		m.o.Log.Error("result not stored", "err", err)
 	}
+	awaitHistory()
 	diagnostics := r.Cause
 	if r.Hint != "" {
 		diagnostics += "\n" + r.Hint

@@ -57,6 +57,8 @@ type Options struct {
 	Log *slog.Logger
 	// Mask replaces secrets in the failures that are stored and reported. Default: it changes nothing.
 	Mask func(string) string
+	// SaveHistory replaces the file of the history. Default: the run has no history.
+	SaveHistory func(ctx context.Context, text []byte) error
 	// Warnings go into the status and the result. The caller fills it from Log, and the master adds
 	// those of containers. Default: an empty list.
 	Warnings *job.Warnings
@@ -99,6 +101,7 @@ type Master struct {
 
 	heartbeat heartbeat
 	snap      snapshotState
+	history   historyState
 
 	committingFiles atomic.Bool
 
@@ -191,6 +194,7 @@ func (m *Master) Run(ctx context.Context) (*job.Result, error) {
 	m.tracker = tracker.New(tracker.Snapshot{RunID: m.o.Run, Job: m.o.Spec.Name, Attempt: journal.Generation(),
 		DirtyLimit: m.o.Spec.Setting.ErrorLimit.Record}, m.start)
 	m.machine = sched.New(m.schedConfig())
+	m.beginHistory(working)
 
 	if where.Address != "" {
 		m.goroutines.Go(func() { m.keepAddress(working, where) })
@@ -274,7 +278,9 @@ func (m *Master) loop(ctx, working context.Context) {
 }
 
 func (m *Master) step(ctx context.Context, ev sched.Event) {
+	m.noteStep(ev)
 	for _, effect := range m.machine.Step(time.Now(), ev) {
+		m.noteStep(effect)
 		m.execute(ctx, effect)
 	}
 	m.tellCoordinator(ctx, ev)
@@ -321,6 +327,7 @@ func (m *Master) addWarnings(list []job.Warning) {
 func (m *Master) publish() {
 	snap := m.observe(m.machine.Status())
 	snap.Beginning, snap.Waiting, snap.Warnings = m.begins, m.waiting, m.o.Warnings.List()
+	m.noteProgress(&snap)
 	m.heartbeat.setProgress(max(snap.Percent, 0) / 100)
 	m.mu.Lock()
 	m.snapshot = snap

@@ -146,6 +146,7 @@ func (m *Master) startTable(ctx context.Context, next waitingTable) bool {
 		m.tableEnded(run, nil, err)
 		return false
 	}
+	m.noteTable(t.list.Tables[next.index].Name, nil)
 	t.mu.Lock()
 	t.active = append(t.active, run)
 	t.mu.Unlock()
@@ -195,6 +196,7 @@ func (m *Master) tableEnded(run *tableRun, result *job.Result, err error) {
 		m.o.Log.Warn("end of a table", "table", name, "err", err)
 	}
 	t.summary.add(run.index, result)
+	m.noteTable(name, result)
 	m.o.Log.Info("table ended", "table", name, "state", result.State, "rows", result.RowsWritten, "err", result.Cause)
 	switch {
 	case result.State != job.StateFailed || t.halted != "":

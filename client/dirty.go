@@ -25,6 +25,8 @@ type DirtyOptions struct {
 	Limit int
 	// Code, if set, selects the rows with this reason.
 	Code plugins.RowCode
+	// Column, if not nil, selects the rows that were refused for this column. "" selects those refused as a whole.
+	Column *string
 }
 
 // DirtyRows has the selected dirty rows of a run. Dirty counts all of them.
@@ -156,7 +158,7 @@ func (d *dirtyRun) eachRow(ctx context.Context, do func(dirty.Row) error) error 
 	for _, t := range append([]*dirtyRun{d}, d.tables...) {
 		for _, file := range t.files {
 			err := dirty.Each(ctx, t.folder.FS, path.Join(t.folder.DirtyDir(), file), func(r dirty.Row) error {
-				if d.options.Code != "" && r.Code != d.options.Code {
+				if d.options.Code != "" && r.Code != d.options.Code || d.options.Column != nil && r.Column != *d.options.Column {
 					return nil
 				}
 				r.Table = t.table.Name

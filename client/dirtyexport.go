@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -45,6 +46,39 @@ func (r *Run) ExportDirty(ctx context.Context, file string, o DirtyOptions) (wro
 	return wrote, err
 }
 
+// DirtyFormat is a format of [Run.WriteDirty].
+type DirtyFormat string
+
+const (
+	// DirtyJSONLines has the rows of all tables, exactly as they are stored.
+	DirtyJSONLines DirtyFormat = "jsonl"
+	// DirtySpreadsheet is CSV for people, with the rows of one table. An apostrophe precedes each value that a
+	// spreadsheet would execute, so the file is not for a replay. Unreadable rows have their text in weft_raw.
+	DirtySpreadsheet DirtyFormat = "csv"
+)
+
+// WriteDirty writes dirty rows to w.
+func (r *Run) WriteDirty(ctx context.Context, w io.Writer, format DirtyFormat, o DirtyOptions) error {
+	return r.withDirtyRows(ctx, o, func(d *dirtyRun) (err error) {
+		out, wrote := bufio.NewWriter(w), new(DirtyExport)
+		put := wrote.writeJSONLines(out)
+		switch format {
+		case DirtyJSONLines:
+		case DirtySpreadsheet:
+			if d, err = d.oneTable(ctx); err != nil {
+				return err
+			}
+			put = d.writeCSV(out, wrote, true)
+		default:
+			return errcode.New(errcode.Usage, "format "+string(format), errors.New("want csv or jsonl"))
+		}
+		if err := d.eachRow(ctx, put); err != nil {
+			return err
+		}
+		return out.Flush()
+	})
+}
+
 // causeColumns follow the row's own columns and say why it was refused.
 var causeColumns = []string{"weft_split", "weft_row", "weft_column", "weft_code", "weft_cause"}
 
@@ -67,7 +101,7 @@ func (d *dirtyRun) export(ctx context.Context, name string) (wrote *DirtyExport,
 	wrote = &DirtyExport{RunID: d.run, File: name}
 	put := wrote.writeJSONLines(out)
 	if filepath.Ext(name) == ".csv" {
-		put = d.writeCSV(out, wrote)
+		put = d.writeCSV(out, wrote, false)
 	}
 	if err := d.eachRow(ctx, put); err != nil {
 		return nil, err
@@ -90,8 +124,8 @@ const byteOrderMark = "\ufeff"
 
 // writeCSV writes rows as CSV with a header (RFC 4180): every value in quotes, NULL
 // as nothing at all. The values are exactly the data, formulas included, since
-// --replay loads them again.
-func (d *dirtyRun) writeCSV(out *bufio.Writer, w *DirtyExport) func(dirty.Row) error {
+// --replay loads them again. forPeople writes DirtySpreadsheet instead.
+func (d *dirtyRun) writeCSV(out *bufio.Writer, w *DirtyExport, forPeople bool) func(dirty.Row) error {
 	var names []string
 	for _, c := range d.plan.Columns {
 		names = append(names, c.Name)
@@ -100,17 +134,21 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *DirtyExport) func(dirty.Row) e
 	for _, name := range append(append([]string{}, names...), causeColumns...) {
 		header = append(header, &name)
 	}
+	write := writeRecord
+	if forPeople {
+		header, write = append(header, new("weft_raw")), writeInertRecord
+	}
 	begun := false
 	return func(r dirty.Row) error {
 		if !begun {
 			begun = true
 			_, _ = out.WriteString(byteOrderMark) // out keeps the error
-			if err := writeRecord(out, header); err != nil {
+			if err := write(out, header); err != nil {
 				return err
 			}
 		}
 		fields := r.Fields()
-		if fields == nil {
+		if fields == nil && !forPeople {
 			w.Without++
 			return nil
 		}
@@ -125,19 +163,22 @@ func (d *dirtyRun) writeCSV(out *bufio.Writer, w *DirtyExport) func(dirty.Row) e
 			cut = cut || value != nil && strings.HasSuffix(*value, cutMark)
 			record = append(record, value)
 		}
-		if cut { // a replay would load the truncated value
+		if cut && !forPeople { // a replay would load the truncated value
 			w.Cut++
 			return nil
 		}
 		split, position, code := fmt.Sprint(r.Split), r.Position(), string(r.Code)
 		w.Rows++
 		record = append(record, &split, &position, &r.Column, &code, &r.Cause)
+		if forPeople {
+			record = append(record, &r.Raw)
+		}
 		for _, value := range record {
 			if value != nil && isFormula(*value) {
 				w.Formulas++
 			}
 		}
-		return writeRecord(out, record)
+		return write(out, record)
 	}
 }
 
@@ -148,6 +189,16 @@ func isFormula(value string) bool {
 	}
 	_, err := strconv.ParseFloat(value, 64)
 	return err != nil // -5 is a number
+}
+
+// writeInertRecord is writeRecord with formulas turned into text.
+func writeInertRecord(out *bufio.Writer, values []*string) error {
+	for i, value := range values {
+		if value != nil && (isFormula(*value) || isFormula(strings.TrimLeft(*value, " \n"))) {
+			values[i] = new("'" + *value)
+		}
+	}
+	return writeRecord(out, values)
 }
 
 // writeRecord writes one line.

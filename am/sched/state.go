@@ -71,6 +71,8 @@ type Status struct {
 	Phase      string
 	Splits     []SplitStatus
 	Containers int
+	// Missing counts the containers that were asked for and not granted yet.
+	Missing int
 	// Accepted are the counters of all accepted units, Live those of the units in progress.
 	Accepted, Live plugins.Counters
 }
@@ -89,7 +91,7 @@ type SplitStatus struct {
 
 // Status returns the current state. It does not change later.
 func (m *Machine) Status() Status {
-	s := Status{Phase: string(m.phase), Containers: len(m.containers), Accepted: m.accepted, Live: m.live()}
+	s := Status{Phase: string(m.phase), Containers: len(m.containers), Missing: m.asked, Accepted: m.accepted, Live: m.live()}
 	for _, sp := range m.splits {
 		view := SplitStatus{ID: sp.ID, State: "waiting", Attempt: sp.Attempts, Failures: sp.Failures,
 			Cause: sp.cause, Weight: sp.Weight, Counters: sp.Counters}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/engine/history"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
@@ -30,6 +31,8 @@ type Snapshot struct {
 	RunID string `json:"run_id"`
 	Job   string `json:"job"`
 	State string `json:"state"`
+	// Phase is what an active run does: "planning", "recovering", "moving", "verifying", "committing" or "stopping".
+	Phase string `json:"phase,omitempty"`
 	// Percent is 0 to 100; -1 while it cannot be estimated.
 	Percent float64 `json:"percent"`
 	// Splits of the plan, those done and those running.
@@ -49,6 +52,12 @@ type Snapshot struct {
 	ReaderWait float64 `json:"reader_wait_percent"`
 	WriterWait float64 `json:"writer_wait_percent"`
 	Bottleneck string  `json:"bottleneck"`
+	// LimitWait is the percentage of time that readers waited for the speed limit.
+	LimitWait float64 `json:"limit_wait_percent,omitempty"`
+	// LimitedBy is "source", "target", "speed_limit", "containers", or empty if nothing stands out.
+	LimitedBy history.Limit `json:"limited_by,omitempty"`
+	// MissingContainers counts those that the run has asked for and not got yet.
+	MissingContainers int `json:"containers_missing,omitempty"`
 	// ETASeconds is the estimated remaining time; -1 if unknown.
 	ETASeconds int64 `json:"eta_seconds"`
 	// Attempt is the generation.
@@ -115,8 +124,8 @@ type sample struct {
 
 // wait adds up how long both sides waited.
 type wait struct {
-	attempt        int
-	reader, writer time.Duration
+	attempt               int
+	reader, writer, limit time.Duration
 }
 
 // New returns a Tracker. fixed carries RunID, Job, Attempt and DirtyLimit.
@@ -130,8 +139,9 @@ func (t *Tracker) Report(p umbilical.Progress) {
 	if old.attempt != p.Attempt {
 		t.done.reader += old.reader
 		t.done.writer += old.writer
+		t.done.limit += old.limit
 	}
-	t.waits[p.Split] = wait{attempt: p.Attempt, reader: p.ReaderWait, writer: p.WriterWait}
+	t.waits[p.Split] = wait{attempt: p.Attempt, reader: p.ReaderWait, writer: p.WriterWait, limit: p.LimitWait}
 }
 
 // Observe returns the current snapshot. state is the name of the run's state. now must not
@@ -155,7 +165,40 @@ func (t *Tracker) Observe(now time.Time, state string, s sched.Status) Snapshot 
 	}
 	snap.Percent = percent(s.Splits)
 	t.rates(&snap, now)
+	snap.Phase, snap.MissingContainers = phaseOf(s.Phase), s.Missing
+	snap.LimitedBy = limitOf(&snap)
 	return snap
+}
+
+// phaseOf returns the name of a phase of the state machine for users.
+func phaseOf(phase string) string {
+	switch phase {
+	case "attaching", "fencing":
+		return "recovering"
+	case "running":
+		return "moving"
+	case "draining":
+		return "stopping"
+	case "finished":
+		return ""
+	}
+	return phase
+}
+
+// limitOf says what keeps a run from moving rows faster. At the speed limit, more containers would not help.
+func limitOf(s *Snapshot) history.Limit {
+	switch {
+	case s.Phase != "moving":
+	case s.SplitsRunning > 0 && s.LimitWait > 10:
+		return history.SpeedLimit
+	case s.MissingContainers > 0:
+		return history.Containers
+	case s.Bottleneck == "reader":
+		return history.Source
+	case s.Bottleneck == "writer":
+		return history.Target
+	}
+	return ""
 }
 
 // percent estimates the progress. A split without an estimate gets the average weight.
@@ -212,6 +255,7 @@ func (t *Tracker) rates(snap *Snapshot, now time.Time) {
 	for _, w := range t.waits {
 		here.waits.reader += w.reader
 		here.waits.writer += w.writer
+		here.waits.limit += w.limit
 	}
 	t.samples = append(t.samples, here)
 	for len(t.samples) > 2 && now.Sub(t.samples[1].at) >= window {
@@ -228,6 +272,7 @@ func (t *Tracker) rates(snap *Snapshot, now time.Time) {
 	slots := float64(max(snap.SplitsRunning, 1))
 	snap.ReaderWait = share(here.waits.reader-from.waits.reader, seconds*slots)
 	snap.WriterWait = share(here.waits.writer-from.waits.writer, seconds*slots)
+	snap.LimitWait = share(here.waits.limit-from.waits.limit, seconds*slots)
 	switch {
 	case snap.WriterWait > snap.ReaderWait+10:
 		snap.Bottleneck = "reader"

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/history"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
 )
 
 // Intervals between progress updates.
@@ -178,7 +180,12 @@ func progressLine(s client.Progress) string {
 	}
 	fmt.Fprintf(&b, "  %s rows/s %s/s", shortCount(int64(s.RowsPerSecond)), shortBytes(int64(s.BytesPerSecond)))
 	fmt.Fprintf(&b, "  reader wait %.0f%% writer wait %.0f%%", s.ReaderWait, s.WriterWait)
-	if s.Bottleneck != "" {
+	switch {
+	case s.LimitedBy == history.SpeedLimit:
+		b.WriteString(" -> at the speed limit")
+	case s.LimitedBy == history.Containers:
+		b.WriteString(" -> waiting for " + phrase.Plural(s.MissingContainers, "more container"))
+	case s.Bottleneck != "":
 		fmt.Fprintf(&b, " -> %s-bound", s.Bottleneck)
 	}
 	if s.ETASeconds >= 0 {

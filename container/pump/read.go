@@ -169,6 +169,7 @@ func (loop *readLoop) finish(ctx context.Context) error {
 		return errEnd
 	}
 	loop.watchdog.enter(&loop.watchdog.reader, limited)
+	loop.waits.limit.Add(int64(owed))
 	if err := retry.Sleep(ctx, owed); err != nil {
 		return err
 	}
@@ -288,6 +289,7 @@ func (loop *readLoop) waitForLimit(ctx context.Context, pause time.Duration) err
 		return nil
 	}
 	loop.watchdog.enter(&loop.watchdog.reader, limited)
+	loop.waits.limit.Add(int64(pause))
 	timer := time.NewTimer(pause)
 	defer timer.Stop()
 	over, stop := loop.pauseTimer()

@@ -83,6 +83,7 @@ func wake(to chan struct{}) {
 type waits struct {
 	reader atomic.Int64 // the reader waited for an empty batch: the writer is slower
 	writer atomic.Int64 // the writer waited for a full batch: the reader is slower
+	limit  atomic.Int64 // the reader waited for the speed limit
 }
 
 // progress is what report sends. The writing side updates it once for each batch.
@@ -143,6 +144,6 @@ func (p *pump) makeReport() umbilical.Progress {
 	p.progress.mu.Lock()
 	defer p.progress.mu.Unlock()
 	return umbilical.Progress{Sender: p.sender, UnitStart: p.progress.place, Accepted: p.progress.accepted, Counters: p.progress.counters,
-		ReaderWait: time.Duration(p.waits.reader.Load()), WriterWait: time.Duration(p.waits.writer.Load()),
+		ReaderWait: time.Duration(p.waits.reader.Load()), WriterWait: time.Duration(p.waits.writer.Load()), LimitWait: time.Duration(p.waits.limit.Load()),
 		Dirty: codes, Sample: sample}
 }

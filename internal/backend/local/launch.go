@@ -129,7 +129,7 @@ func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job
 	host := newCluster(clusterOptions{run: p.run, spec: spec, registry: s.Registry, folder: p.folder, inbox: inbox, log: log})
 	master := am.New(am.Options{Run: p.run, Spec: spec, Registry: s.Registry, Root: root, Inbox: inbox,
 		Resources: host, Launcher: host, SlotsPerContainer: slotsOf(spec), Owner: thisProcess(), Dirty: s.DirtyOptions(),
-		Log: log, Mask: s.Mask.Text, Warnings: s.Warnings})
+		Log: log, Mask: s.Mask.Text, Warnings: s.Warnings, SaveHistory: p.saveHistory})
 	p.master.Store(master)
 	backend.DelayExitFor(ctx, master)
 
@@ -143,6 +143,11 @@ func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job
 		slog.New(s.Mask.Handler(toFile)).Error("the run ended", "state", result.State, "err", result.Cause)
 	}
 	return result, err
+}
+
+// saveHistory replaces the history without a sync, which would slow a short run.
+func (p *process) saveHistory(_ context.Context, text []byte) error {
+	return processFiles(p.folder.Dir).put(checkpoint.HistoryName, text)
 }
 
 // thisProcess describes this process as the owner of a run, for messages.

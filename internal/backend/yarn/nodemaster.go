@@ -68,7 +68,7 @@ func (p *process) runMaster(ctx context.Context) error {
 		Resources: s.driver, Launcher: s.launcher, Owner: p.id.String(), SlotsPerContainer: s.size.SlotsPerContainer,
 		Registration: am.Registration{Address: s.calls.Addr().String(), TrackingURL: tracking},
 		Application:  p.id.Attempt.App.String(), Room: s.room, Dirty: p.session.DirtyOptions(),
-		Log: p.session.Log, Mask: p.session.Mask.Text, Warnings: p.session.Warnings})
+		Log: p.session.Log, Mask: p.session.Mask.Text, Warnings: p.session.Warnings, SaveHistory: p.root.Run(p.run).PutHistory})
 
 	serving, stop := context.WithCancel(ctx)
 	calls, pages := make(chan error, 1), make(chan error, 1) // one value each

@@ -107,6 +107,7 @@ func (w *runProgress) Snapshot() tracker.Snapshot {
 	if w.now().Sub(w.heard) > masterSilent {
 		s.State = string(w.state)
 		s.RowsPerSecond, s.BytesPerSecond, s.ReaderWait, s.WriterWait, s.Bottleneck, s.ETASeconds = 0, 0, 0, 0, "", -1
+		s.Phase, s.LimitWait, s.LimitedBy = "", 0, ""
 	}
 	return s
 }

@@ -152,7 +152,8 @@ func backupEntries(entries []fsys.Info) []string {
 		switch {
 		case fenced || living:
 			journals = append(journals, e.Name)
-		case e.Name == planName, e.Name == tableListName, e.Name == commitName, e.Name == dirtyName, e.Name == masterName, e.Name == notesName:
+		case e.Name == planName, e.Name == tableListName, e.Name == commitName, e.Name == dirtyName, e.Name == masterName, e.Name == notesName,
+			e.Name == HistoryName:
 			others = append(others, e.Name)
 		case e.Name == resultName:
 			result = append(result, e.Name)

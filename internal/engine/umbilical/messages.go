@@ -118,6 +118,8 @@ type Progress struct {
 	// WriterWait how long the writer has waited for the reader.
 	ReaderWait time.Duration `json:"reader_wait_ns"`
 	WriterWait time.Duration `json:"writer_wait_ns"`
+	// LimitWait is how long the reader has waited for the speed limit.
+	LimitWait time.Duration `json:"limit_wait_ns,omitempty"`
 	// Dirty counts the dirty rows of this attempt by their code.
 	Dirty map[plugins.RowCode]int64 `json:"dirty,omitempty"`
 	// Sample describes one dirty row; empty if there is none.

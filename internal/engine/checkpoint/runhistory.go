@@ -1,0 +1,22 @@
+package checkpoint
+
+import (
+	"context"
+	"path"
+
+	"github.com/weft-hadoop/weft/internal/engine/history"
+	"github.com/weft-hadoop/weft/internal/fsys"
+)
+
+// HistoryName is an optional file of a run folder. A run needs nothing of it.
+const HistoryName = "history.json"
+
+// PutHistory replaces the history with its JSON text.
+func (f Folder) PutHistory(ctx context.Context, text []byte) error {
+	return fsys.WriteAndRename(ctx, f.FS, path.Join(f.Dir, HistoryName), text, filePerm, f.FS.Rename)
+}
+
+// History returns the history; fs.ErrNotExist if there is none.
+func (f Folder) History(ctx context.Context) (*history.History, error) {
+	return get[history.History](ctx, f, HistoryName)
+}
