@@ -33,7 +33,7 @@ type detachedRequest struct {
 
 	// Spec is the job as it was loaded, so a later change of its file has no effect. It is nil for a resume.
 	Spec        *job.Spec
-	Diagnostics []Diagnostic
+	Diagnostics []wholeDiagnostic
 	Start       StartOptions
 
 	Run, Table string
@@ -45,7 +45,19 @@ type detachedRequest struct {
 type detachedAnswer struct {
 	Run   string
 	Ended bool
-	Error *Error
+	// Error has its Diagnostics beside it.
+	Error       *Error
+	Diagnostics []wholeDiagnostic
+}
+
+// wholeDiagnostic lacks the JSON form of a Diagnostic, which cannot be read back.
+type wholeDiagnostic Diagnostic
+
+func convertDiagnostics[To, From Diagnostic | wholeDiagnostic](list []From) (converted []To) {
+	for _, d := range list {
+		converted = append(converted, To(d))
+	}
+	return converted
 }
 
 const answerDescriptor = 3
@@ -71,6 +83,7 @@ func (c *Client) detach(ctx context.Context, r detachedRequest) (*Run, error) {
 				}
 			}
 		}
+		e.Diagnostics = convertDiagnostics[Diagnostic](answer.Diagnostics)
 		e.cause = &errcode.Error{Code: e.Code, Err: errors.New(e.Message), Hint: e.Hint}
 		return nil, e
 	}
@@ -144,7 +157,9 @@ func RunDetached(ctx context.Context, more []plugins.Plugin) (err error) {
 	}
 	run, err := r.begin(ctx, more)
 	var answer detachedAnswer
-	if !errors.As(err, &answer.Error) {
+	if errors.As(err, &answer.Error) {
+		answer.Diagnostics, answer.Error.Diagnostics = convertDiagnostics[wholeDiagnostic](answer.Error.Diagnostics), nil
+	} else {
 		answer.Run, answer.Ended = run.ID, run.Ended
 	}
 	_ = json.NewEncoder(answers).Encode(answer) // the run continues if the client has gone
@@ -166,7 +181,8 @@ func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*Ru
 		return nil, err
 	}
 	if r.Spec != nil {
-		return c.Start(ctx, &Job{Name: r.Spec.Name, Diagnostics: r.Diagnostics, spec: r.Spec, secrets: r.Secrets, table: r.Table}, r.Start)
+		j := &Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), spec: r.Spec, secrets: r.Secrets, table: r.Table}
+		return c.Start(ctx, j, r.Start)
 	}
 	run, err := c.Find(ctx, r.Run, r.Find)
 	if err != nil {

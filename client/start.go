@@ -50,7 +50,8 @@ type StartOptions struct {
 func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, err error) {
 	at := place{cmp.Or(o.Backend, Local), j.spec.Setting.YARN.Staging}
 	if o.Detach {
-		return c.detach(ctx, detachedRequest{Spec: j.spec, Diagnostics: j.Diagnostics, Secrets: j.secrets, Table: j.table, Start: o, Find: at.findOptions()})
+		return c.detach(ctx, detachedRequest{Spec: j.spec, Diagnostics: convertDiagnostics[wholeDiagnostic](j.Diagnostics),
+			Secrets: j.secrets, Table: j.table, Start: o, Find: at.findOptions()})
 	}
 	id := job.NewRunID(j.spec.Name, time.Now())
 	if o.RunID != "" {
