@@ -7,7 +7,7 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(strip $(filter-out -trimpath,$(GOFLAGS)) -trimpath)
 
 .DEFAULT_GOAL := help
-.PHONY: help build install package test test-all test-long race fault matrix soak fuzz lint generate check demo bench profile clean
+.PHONY: help build install package test test-all test-long race fault matrix soak fuzz lint generate check screenshots demo bench profile clean
 
 help: ## print this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F'\t' '{printf "  make %-11s %s\n", $$1, $$2}'
@@ -69,6 +69,10 @@ generate: ## update the generated files
 	$(GO) generate ./...
 
 check: build lint test-all race ## run build, lint, test-all and race before a release
+
+screenshots: ## take every page of weft ui in both languages into bin/screenshots, and renew those in docs/images
+	$(GO) test -count=1 ./test/browser -run TestTour -screenshots $(CURDIR)/bin/screenshots
+	for picture in docs/images/ui-*.png; do cp bin/screenshots/$${picture##*/} $$picture; done
 
 demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: add Hive and keep the servers for docs/tutorial.md)
 	scripts/demo

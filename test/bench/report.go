@@ -50,7 +50,7 @@ func printSuite(w io.Writer, name string, cases []testCase, samples map[string][
 }
 
 // local says that the measured process does the work itself.
-func (c testCase) local() bool { return !c.onYARN && c.verb != "submit" }
+func (c testCase) local() bool { return !c.onYARN && c.verb != "submit" && c.request == nil }
 
 func medianLine(c testCase, samples []sample) string {
 	var wall, cpu, peak []float64

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // suite starts servers and returns the cases that use them, in the order of one round. It passes
@@ -58,6 +59,8 @@ type testCase struct {
 	// args is the command of another program. output is the file for its standard output.
 	args   []string
 	output string
+	// request is measured instead of a command. Only its time is known.
+	request func(context.Context) error
 	// onYARN says that other processes do the work, as after weft submit.
 	onYARN bool
 }
@@ -96,7 +99,7 @@ func (p *place) runSuite(ctx context.Context, name string, asked []string) (err 
 // againstOld lets the old binary run each job first, and compares the job with that run alone.
 func (p *place) againstOld(cases []testCase) (pairs []testCase) {
 	for _, c := range cases {
-		if c.args == nil {
+		if c.args == nil && c.request == nil {
 			old := c
 			old.name, old.title, old.binary, old.against = c.name+"-old", c.title+", old binary", p.old, nil
 			old.writer = strings.ReplaceAll(c.writer, p.out(c.name), p.out(old.name))
@@ -141,13 +144,22 @@ func (p *place) measure(ctx context.Context, c testCase) (sample, error) {
 		}
 	}
 	syscall.Sync() // or this case waits for the files of the one before
+	s, err := p.execute(ctx, c)
+	if err == nil && c.after != nil {
+		err = c.after(ctx)
+	}
+	return s, err
+}
+
+func (p *place) execute(ctx context.Context, c testCase) (sample, error) {
+	if c.request != nil {
+		start := time.Now()
+		err := c.request(ctx)
+		return sample{Wall: time.Since(start)}, err
+	}
 	env := append([]string{"HOME=" + p.dir}, c.env...)
 	if c.args != nil {
-		s, err := command{Args: c.args, Env: env, Output: c.output}.run(ctx)
-		if err == nil && c.after != nil {
-			err = c.after(ctx)
-		}
-		return s, err
+		return command{Args: c.args, Env: env, Output: c.output}.run(ctx)
 	}
 	job := fmt.Sprintf(`{"weft":1,"job":{"content":[{"reader":%s,"writer":%s%s}],"setting":{"speed":{"channel":%d}}}}`,
 		c.reader, c.writer, c.content, cmp.Or(c.channel, 1))

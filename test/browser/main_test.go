@@ -1,16 +1,15 @@
 package browser
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/test/visitor"
 )
 
 var (
@@ -84,13 +83,8 @@ func (u *user) startUI(flags ...string) (link string, process *rig.Running) {
 	call := u.call(append([]string{"ui"}, flags...)...)
 	call.Out = out
 	process = u.rig.Start(u.t, call)
-	process.Until(u.t, rig.Patience, "the link", func(context.Context) error {
-		printed, err := os.ReadFile(out.Name())
-		if link = regexp.MustCompile(`http://\S+token=\w+`).FindString(string(printed)); link == "" {
-			return errors.Join(err, fmt.Errorf("printed: %s", printed))
-		}
-		return nil
-	})
+	link, err = visitor.AwaitLink(u.t.Context(), out.Name())
+	u.must(err)
 	return link, process
 }
 

@@ -184,6 +184,7 @@ func TestSecretsAreNowhere(t *testing.T) {
 	h.positions(t)
 	h.copies(t)
 	h.masked(t)
+	h.pages(t)
 	h.everyVerb(t)
 	h.files(t)
 }

@@ -1,0 +1,2 @@
+// Package visitor uses weft ui without a browser, for tests and benchmarks.
+package visitor
