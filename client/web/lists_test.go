@@ -120,6 +120,6 @@ func TestConnectionTestSaysWhatFailed(t *testing.T) {
 	dir := t.TempDir()
 	u := newTestUI(t, withSite(t, fmt.Sprintf(`{"connections": {"files": {"url": "file://%s/"}, "shop": {"url": "mysql://etl@127.0.0.1:1/shop", "password": "${env:UNSET}"}}}`, dir)))
 	u.get("/connections").want(200, "mysql://etl@127.0.0.1:1/shop", "${env:UNSET}")
-	u.post("/connections/files/test", nil).want(200, "It works.")
-	u.post("/connections/shop/test", nil).want(200, "The test failed.", "UNSET")
+	u.post("/connections/files/test", nil).want(200, "It works")
+	u.post("/connections/shop/test", nil).want(200, "The test failed", "UNSET")
 }

@@ -221,7 +221,7 @@ func (p *Page) Screenshot() []byte {
 	p.Settle()
 	width := Eval[int64](p, "innerWidth")
 	defer p.Resize(width, Eval[int64](p, "innerHeight"))
-	p.Resize(width, Eval[int64](p, "scrollTo(0, 0), document.documentElement.scrollHeight"))
+	p.Resize(width, Eval[int64](p, "document.activeElement.blur(), scrollTo(0, 0), document.documentElement.scrollHeight"))
 	picture, err := run(p, chromedp.CaptureScreenshot())
 	p.must("take a screenshot", err)
 	return picture

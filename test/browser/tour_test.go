@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"database/sql"
 	"flag"
 	"fmt"
 	"os"
@@ -41,10 +42,22 @@ func (r *tour) stop(name string) {
 	}
 }
 
+// database makes an empty database whose name suits a picture.
+func (u *user) database(name string) *sql.DB {
+	for _, statement := range []string{"DROP DATABASE IF EXISTS " + name, "CREATE DATABASE " + name} {
+		_, err := u.rig.DB.Admin().ExecContext(u.t.Context(), statement)
+		u.must(err)
+	}
+	db, err := sql.Open("mysql", u.rig.DB.DSN(name))
+	u.must(err)
+	u.t.Cleanup(func() { db.Close() })
+	return db
+}
+
 // openShop makes a database with a few tables, and connections to it and to an empty one.
 func (u *user) openShop() {
-	shop, db := u.rig.Schema(u.t)
-	reports, target := u.rig.Schema(u.t)
+	const shop, reports = "webshop", "warehouse"
+	db, target := u.database(shop), u.database(reports)
 	for _, statement := range []string{
 		"CREATE TABLE customers (id INT PRIMARY KEY, name VARCHAR(60) NOT NULL, email VARCHAR(80), phone VARCHAR(20), city VARCHAR(40), created DATETIME)",
 		`INSERT INTO customers SELECT seq, CONCAT('Customer ', seq), CONCAT('c', seq, '@example.com'), CONCAT('1380013', LPAD(seq, 4, '0')),
@@ -104,6 +117,7 @@ func TestTour(t *testing.T) {
 	u.openShop()
 	link, _ := u.startUI()
 	r := &tour{user: u, Page: chromium.Open(t, link)}
+	r.Resize(1280, 640)
 	inBothLanguages := func(visit func()) {
 		for _, r.language = range []string{"en", "zh-CN"} {
 			r.Language(r.language)

@@ -138,6 +138,17 @@ export async function load(target, url, init = {}, cause = null) {
 }
 
 /**
+ * Reports whether an element already is this HTML. Replacing it would disturb a click or a screen reader.
+ * @param {Element} target
+ * @param {string} html
+ */
+function isShown(target, html) {
+  const parsed = document.createElement("template");
+  parsed.innerHTML = html;
+  return parsed.content.childElementCount === 1 && target.isEqualNode(parsed.content.firstElementChild);
+}
+
+/**
  * Keeps an element current. It pauses while the page is hidden, one of its buttons waits, or the user selects text in it.
  * @param {HTMLElement} target
  */
@@ -149,7 +160,7 @@ async function poll(target) {
     if (selection?.type === "Range" && target.contains(selection.anchorNode)) continue;
     const answer = await request(target.dataset.poll ?? "");
     if (answer?.failed) showAlert(answer.text);
-    else if (answer && target.isConnected) swap(target, answer.text, true);
+    else if (answer && target.isConnected && !isShown(target, answer.text)) swap(target, answer.text, true);
   }
 }
 
