@@ -26,11 +26,11 @@ const (
 	somePositions = 20
 )
 
-// listedFile is a JSON file in the job folder. Outline is nil if it is no job.
+// listedFile is a JSON file in the job folder. JobSummary is nil if it is no job.
 type listedFile struct {
-	*client.Outline
+	*client.JobSummary
 	File    string
-	Digest  string // of the text that Outline describes
+	Digest  string // of the text that JobSummary describes
 	size    int64
 	changed time.Time
 }
@@ -61,7 +61,7 @@ func (s *Server) readJobFiles(ctx context.Context, before map[string]listedFile)
 		case entry.IsDir() && (err != nil || entry.Name()[0] == '.' || strings.Count(name, "/") >= deepestFolder):
 			return fs.SkipDir
 		case entry.Name()[0] != '.' && strings.EqualFold(path.Ext(name), ".json"):
-			if known[name] = s.listFile(name, before[name]); known[name].Outline != nil {
+			if known[name] = s.listFile(name, before[name]); known[name].JobSummary != nil {
 				jobs = append(jobs, known[name])
 			}
 		}
@@ -89,7 +89,7 @@ func (s *Server) listFile(name string, before listedFile) listedFile {
 	if err != nil {
 		return listedFile{}
 	}
-	return listedFile{s.client.Outline(name, text), name, seenDigest(text), info.Size(), info.ModTime()}
+	return listedFile{s.client.Summarize(name, text), name, seenDigest(text), info.Size(), info.ModTime()}
 }
 
 // listedJob is a row of the list of jobs.

@@ -1,0 +1,55 @@
+package client
+
+import (
+	"cmp"
+	"errors"
+	"path/filepath"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/job/jsontree"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// JobSummary is what a list shows of a job file.
+type JobSummary struct {
+	Name string
+	// Source and Target are the names of connections, or else of plugins.
+	Source, Target string
+	// Mistakes counts the errors of the file. NeedsParams says that a variable has no value, which is no mistake.
+	Mistakes    int
+	NeedsParams bool
+}
+
+// Summarize describes a job file, also one with mistakes. It returns nil for a text that is not meant as a job.
+func (c *Client) Summarize(file string, text []byte) *JobSummary {
+	root, _ := jsontree.Parse(text, jsontree.Lenient)
+	at := func(path string) string {
+		if n := root.At(path); n != nil && n.Kind == jsontree.String {
+			return n.Text
+		}
+		return ""
+	}
+	side := func(name string) string {
+		return cmp.Or(at("job.content[0]."+name+".connection"), at("job.content[0]."+name+".name"))
+	}
+	o := &JobSummary{Source: side("reader"), Target: side("writer")}
+	j, err := c.Load(file, LoadOptions{Text: append([]byte{}, text...)})
+	problem, failed := errors.AsType[*Error](err)
+	if !failed {
+		o.Name = j.Name
+		return o
+	}
+	if !strings.Contains(string(text), `"job"`) || !strings.Contains(string(text), `"content"`) {
+		return nil
+	}
+	o.Name = cmp.Or(at("name"), strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)))
+	for _, d := range problem.Diagnostics {
+		if d.Code == job.CodeMissingVariable {
+			o.NeedsParams = true
+		} else if d.Severity == plugins.Fail {
+			o.Mistakes++
+		}
+	}
+	return o
+}
