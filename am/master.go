@@ -62,6 +62,16 @@ type Options struct {
 	// Warnings go into the status and the result. The caller fills it from Log, and the master adds
 	// those of containers. Default: an empty list.
 	Warnings *job.Warnings
+	// Observer hears of plans and of the ends of tables. Default: none.
+	Observer Observer
+}
+
+// Observer follows a run for metrics and lineage. Several goroutines call it, and it must not block.
+type Observer interface {
+	// Planned tells the plan of the run, or of one of its tables, before rows are moved.
+	Planned(spec *job.Spec, plan *job.Plan)
+	// TableEnded tells the result of a table that has ended in this generation.
+	TableEnded(result job.TableResult)
 }
 
 // Master runs one generation of a run. Run may be called once. Kill and Snapshot are safe

@@ -53,6 +53,9 @@ func (m *Master) prepareAll(ctx context.Context, state *checkpoint.State) error 
 	if err := m.loadPlan(ctx, state); err != nil {
 		return err
 	}
+	if m.o.Observer != nil {
+		m.o.Observer.Planned(m.o.Spec, m.plan)
+	}
 	writer, err := m.newWriter()
 	if err != nil {
 		return err

@@ -117,7 +117,8 @@ func (m *Master) tableMaster(table job.Table, l *loan) (*Master, error) {
 	log := slog.New(slog.NewMultiHandler(m.o.Log.With("table", table.Name).Handler(), warnings.Handler()))
 	master := New(Options{Run: job.TableRun(m.o.Run, table.Name), Spec: spec, Registry: m.o.Registry, Root: m.o.Root,
 		Inbox: umbilical.NewInbox(), Resources: noResources{}, Owner: m.o.Owner, Application: m.o.Application,
-		TrackingURL: m.o.TrackingURL, Dirty: m.o.Dirty, Sched: m.schedConfig(), Tick: m.o.Tick, Log: log, Mask: m.o.Mask, Warnings: warnings})
+		TrackingURL: m.o.TrackingURL, Dirty: m.o.Dirty, Sched: m.schedConfig(), Tick: m.o.Tick, Log: log, Mask: m.o.Mask, Warnings: warnings,
+		Observer: m.o.Observer})
 	master.loan = l
 	return master, nil
 }
@@ -197,6 +198,9 @@ func (m *Master) tableEnded(run *tableRun, result *job.Result, err error) {
 	}
 	t.summary.add(run.index, result)
 	m.noteTable(name, result)
+	if m.o.Observer != nil {
+		m.o.Observer.TableEnded(t.summary.tables[run.index])
+	}
 	m.o.Log.Info("table ended", "table", name, "state", result.State, "rows", result.RowsWritten, "err", result.Cause)
 	switch {
 	case result.State != job.StateFailed || t.halted != "":

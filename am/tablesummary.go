@@ -154,10 +154,12 @@ func (m *Master) observeTables(status sched.Status) tracker.Snapshot {
 	counts := &tracker.Tables{Total: len(s.tables), Succeeded: s.succeeded, Failed: s.failed}
 	status.Accepted, status.Splits = s.sum.Counters, []sched.SplitStatus{{State: "done", Weight: s.ended}}
 	waiting, splits, done := s.total-s.ended, s.sum.Splits, s.sum.Splits
+	attempts := s.sum.Attempts
 	for _, run := range m.tables.active {
 		one, weight := run.master.Snapshot(), s.weights[run.index]
 		counts.Active = append(counts.Active, tracker.Table{Name: s.tables[run.index].Table, State: one.State, Percent: one.Percent, Counters: one.Counters})
 		status.Live.Add(one.Counters)
+		attempts += one.SplitAttempts
 		moved := plugins.Counters{RowsRead: int64(max(one.Percent, 0) / 100 * float64(weight))}
 		status.Splits = append(status.Splits, sched.SplitStatus{State: "waiting", Weight: weight, Counters: moved})
 		for range one.SplitsRunning {
@@ -170,5 +172,6 @@ func (m *Master) observeTables(status sched.Status) tracker.Snapshot {
 	}
 	snap := m.tracker.Observe(time.Now(), string(m.state(status)), status)
 	snap.Tables, snap.Splits, snap.SplitsDone, snap.Detail = counts, splits, done, nil
+	snap.SplitAttempts = attempts
 	return snap
 }

@@ -73,3 +73,18 @@ type FileNamer interface {
 type BoundNamer interface {
 	Bounds(s Split) []string
 }
+
+// Dataset is a table, an index or a folder, named by the conventions of OpenLineage. It has no secret and no account.
+type Dataset struct {
+	// Namespace is the system, such as postgres://host:5432. Name is the place in it, such as shop.public.orders.
+	Namespace, Name string
+	// Columns has, for each column that a reader delivers, its name in the data set, or "" if the source computes it.
+	// It is nil if the names are the same.
+	Columns []string
+}
+
+// DatasetNamer is a reader or a writer that names what it reads or writes, for events of OpenLineage. It asks no
+// server, and is called on a value that is never opened. It leaves out what it does not know, such as the tables of a query.
+type DatasetNamer interface {
+	Datasets() []Dataset
+}

@@ -58,6 +58,11 @@ type Snapshot struct {
 	LimitedBy history.Limit `json:"limited_by,omitempty"`
 	// MissingContainers counts those that the run has asked for and not got yet.
 	MissingContainers int `json:"containers_missing,omitempty"`
+	// ReaderWaitSeconds and WriterWaitSeconds add up these waits of all slots in this generation.
+	ReaderWaitSeconds float64 `json:"reader_wait_seconds,omitempty"`
+	WriterWaitSeconds float64 `json:"writer_wait_seconds,omitempty"`
+	// SplitAttempts counts the attempts of all splits.
+	SplitAttempts int `json:"split_attempts,omitempty"`
 	// ETASeconds is the estimated remaining time; -1 if unknown.
 	ETASeconds int64 `json:"eta_seconds"`
 	// Attempt is the generation.
@@ -160,6 +165,7 @@ func (t *Tracker) Observe(now time.Time, state string, s sched.Status) Snapshot 
 		case "running":
 			snap.SplitsRunning++
 		}
+		snap.SplitAttempts += split.Attempt
 		snap.Detail = append(snap.Detail, Split{ID: split.ID, State: split.State, Attempt: split.Attempt,
 			Container: split.Container, Failures: split.Failures, Cause: split.Cause, Counters: split.Counters})
 	}
@@ -257,6 +263,7 @@ func (t *Tracker) rates(snap *Snapshot, now time.Time) {
 		here.waits.writer += w.writer
 		here.waits.limit += w.limit
 	}
+	snap.ReaderWaitSeconds, snap.WriterWaitSeconds = here.waits.reader.Seconds(), here.waits.writer.Seconds()
 	t.samples = append(t.samples, here)
 	for len(t.samples) > 2 && now.Sub(t.samples[1].at) >= window {
 		t.samples = t.samples[1:]

@@ -135,6 +135,13 @@ func (s *Session) ResolveSecrets(ctx context.Context, spec *job.Spec) (*job.Spec
 
 // TryResolveSecrets is ResolveSecrets, but returns the diagnostics instead of reporting them.
 func (s *Session) TryResolveSecrets(ctx context.Context, spec *job.Spec) (*job.Spec, []job.Diagnostic) {
+	open, secrets, found := spec.Resolve(s.secretEnvironment(ctx))
+	s.hide(secrets)
+	return open, found
+}
+
+// secretEnvironment returns what references to secrets are resolved against.
+func (s *Session) secretEnvironment(ctx context.Context) job.Environment {
 	world := job.ProcessEnvironment()
 	world.Getenv = func(name string) (string, bool) {
 		if value, ok := s.Secrets[name]; ok {
@@ -143,9 +150,7 @@ func (s *Session) TryResolveSecrets(ctx context.Context, spec *job.Spec) (*job.S
 		return s.Getenv(name)
 	}
 	world.Credential = func(alias string) (string, error) { return s.Files.Credential(ctx, alias) }
-	open, secrets, found := spec.Resolve(world)
-	s.hide(secrets)
-	return open, found
+	return world
 }
 
 // TargetDeadline limits the calls to one target.

@@ -42,6 +42,17 @@ func (r *reader) SourceName() string {
 	return r.config.Index[0]
 }
 
+// Datasets implements plugins.DatasetNamer.
+func (r *reader) Datasets() []plugins.Dataset { return r.config.datasets(r.config.Index...) }
+
+// datasets names indices by the first node.
+func (c *Connection) datasets(indices ...string) (list []plugins.Dataset) {
+	for _, index := range indices {
+		list = append(list, plugins.Dataset{Namespace: "elasticsearch://" + c.nodes[0].Host, Name: index})
+	}
+	return list
+}
+
 // TableOf implements plugins.TableNamer: the index, also behind an alias or a pattern.
 func (r *reader) TableOf(split plugins.Split) string { return gjson.GetBytes(split.Data, "index").Str }
 

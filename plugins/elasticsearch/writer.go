@@ -161,3 +161,6 @@ func (w *writer) WritesTo() plugins.Target {
 	}
 	return target
 }
+
+// Datasets implements plugins.DatasetNamer.
+func (w *writer) Datasets() []plugins.Dataset { return w.config.datasets(w.config.Index) }

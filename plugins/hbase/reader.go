@@ -84,6 +84,9 @@ func (r *reader) check(ctx context.Context) error {
 // SourceName implements plugins.SourceNamer.
 func (r *reader) SourceName() string { return r.config.table.String() }
 
+// Datasets implements plugins.DatasetNamer.
+func (r *reader) Datasets() []plugins.Dataset { return r.datasets(r.config.table.String()) }
+
 // TableOf implements plugins.TableNamer.
 func (r *reader) TableOf(plugins.Split) string {
 	name := r.config.table.String()

@@ -176,3 +176,15 @@ func (w *writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 	u.Counters.BytesWritten, w.unitBytes = w.unitBytes, 0
 	return plugins.ManifestOf(w.attempt, u), ctx.Err()
 }
+
+// Datasets implements plugins.DatasetNamer.
+func (w *writer) Datasets() []plugins.Dataset { return w.datasets(w.config.table.String()) }
+
+// datasets names a table by the first server of the job's ZooKeeper quorum. Without one it is the HBase of the site.
+func (c *connection) datasets(table string) []plugins.Dataset {
+	namespace := "hbase"
+	if first, _, _ := strings.Cut(hadoopconfig.Flatten(c.settings)["hbase.zookeeper.quorum"], ","); first != "" {
+		namespace += "://" + strings.TrimSpace(first)
+	}
+	return []plugins.Dataset{{Namespace: namespace, Name: table}}
+}

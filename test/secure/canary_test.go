@@ -165,6 +165,7 @@ func (h *hunt) jobs(t *testing.T, into string) []string {
 // Whatever weft is asked for and however it ends, passwords and keys are in no output, log, page, file or process of it.
 func TestSecretsAreNowhere(t *testing.T) {
 	h := newHunt(t)
+	h.monitored(t)
 	for i, job := range h.jobs(t, "copied") {
 		run := fmt.Sprintf("planted-%d", i)
 		h.call(t, 0, "check", job, "--connect")

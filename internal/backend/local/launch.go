@@ -15,7 +15,9 @@ import (
 
 	"github.com/weft-hadoop/weft/am"
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/monitor"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -26,8 +28,9 @@ import (
 // process is the part of this process that executes one run.
 type process struct {
 	*execution
-	lock   io.Closer
-	master atomic.Pointer[am.Master] // nil during the check
+	lock    io.Closer
+	master  atomic.Pointer[am.Master] // nil during the check
+	reports *monitor.Monitor
 	// stopped ends when the run is killed, and after its end.
 	stopped  context.Context
 	stop     context.CancelCauseFunc
@@ -49,14 +52,16 @@ func (b *Backend) Launch(ctx context.Context, l *backend.Launch) (backend.Execut
 	}
 	p.stopped, p.stop = context.WithCancelCause(context.WithoutCancel(ctx))
 	p.watching.Go(p.serveOthers)
+	p.reports = monitor.New(monitor.Options{Settings: p.session.NewMonitoring(ctx), Run: l.Run, Job: l.Spec.Name, Root: b.root, Spec: l.Spec,
+		Registry: p.session.Registry, Log: p.session.Log})
 	failures, err := p.prepare(ctx, l)
 	switch {
 	case p.stopped.Err() != nil:
 		result := backend.KilledEarly(l.Run, l.Spec.Name, context.Cause(p.stopped).Error())
 		backend.AddJournalCounts(ctx, l.Folder, result)
-		p.end(result, l.Folder.PutResult(ctx, result))
+		p.end(ctx, result, l.Folder.PutResult(ctx, result))
 	case err != nil:
-		p.end(nil, err)
+		p.end(ctx, nil, err)
 		return nil, p.err
 	default:
 		go func() {
@@ -64,7 +69,7 @@ func (b *Backend) Launch(ctx context.Context, l *backend.Launch) (backend.Execut
 			if err == nil && result.State == job.StateSucceeded { // else the run has its own error
 				p.session.Warn(failures...)
 			}
-			p.end(result, err)
+			p.end(ctx, result, err)
 		}()
 	}
 	return p, nil
@@ -129,9 +134,11 @@ func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job
 	host := newCluster(clusterOptions{run: p.run, spec: spec, registry: s.Registry, folder: p.folder, inbox: inbox, log: log})
 	master := am.New(am.Options{Run: p.run, Spec: spec, Registry: s.Registry, Root: root, Inbox: inbox,
 		Resources: host, Launcher: host, SlotsPerContainer: slotsOf(spec), Owner: thisProcess(), Dirty: s.DirtyOptions(),
-		Log: log, Mask: s.Mask.Text, Warnings: s.Warnings, SaveHistory: p.saveHistory})
+		Log: log, Mask: s.Mask.Text, Warnings: s.Warnings, SaveHistory: p.saveHistory,
+		Observer: p.reports})
 	p.master.Store(master)
 	backend.DelayExitFor(ctx, master)
+	p.reports.Begin(master.Snapshot)
 
 	ctx, cancel := context.WithCancel(ctx)
 	watch := backend.WatchRun(p.stopped, master, spec.Setting)
@@ -182,12 +189,18 @@ func (p *process) serveOthers() {
 	}
 }
 
-// end frees the run, and wakes those who wait for it.
-func (p *process) end(result *job.Result, err error) {
+// end frees the run, reports it, and wakes those who wait for it.
+func (p *process) end(ctx context.Context, result *job.Result, err error) {
 	p.stop(nil)
 	p.watching.Wait()
 	_ = p.files.remove(statusName) // only that of an active run is read
 	p.result, p.err = result, errors.Join(err, p.lock.Close())
+	if result == nil && p.master.Load() != nil { // a local run has no successor that would report it
+		result = &job.Result{RunID: p.run, State: job.StateFailed, ExitCode: errcode.ExitCode(err), Reason: plugins.ReasonOf(err)}
+	}
+	reported := backend.DelayExit(ctx)
+	p.reports.End(result, time.Now())
+	reported()
 	close(p.done)
 }
 

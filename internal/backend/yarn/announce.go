@@ -30,6 +30,10 @@ const withdrawDeadline = 5 * time.Second
 //	of one unknown to YARN, younger than the grace       -> look again
 //	of one unknown to YARN, older                        -> its client died: announce the next
 func (s *submission) announce(ctx context.Context, reserved yarnid.Application) (other *rm.Report, err error) {
+	monitoring, err := s.sealedMonitoring(ctx)
+	if err != nil {
+		return nil, err
+	}
 	ticker := time.NewTicker(reportPause)
 	defer ticker.Stop()
 	start, saidWaiting := time.Now(), false
@@ -45,6 +49,7 @@ func (s *submission) announce(ctx context.Context, reserved yarnid.Application) 
 		if !pending || time.Since(start) > announceGrace {
 			next := last.Next()
 			next.Application, next.Changes, next.Again = reserved.String(), s.Changes, cmp.Or(s.Again, next.Again)
+			next.Monitoring = monitoring
 			err = s.Folder.PutSubmission(ctx, n+1, next)
 			if !errors.Is(err, fs.ErrExist) {
 				return nil, err

@@ -125,7 +125,10 @@ func (e *execution) Wait(ctx context.Context, o backend.WaitOptions) (result *jo
 		case e.report != nil:
 			result, err = b.finalResult(uncancelled, f)
 		default:
-			result, _, err = b.resultOf(ctx, f)
+			var stored bool
+			if result, stored, err = b.resultOf(ctx, f); err == nil && b.session.Site.IsMonitored() {
+				b.reportEnd(ctx, f, result, stored)
+			}
 		}
 		return err
 	})

@@ -131,13 +131,16 @@ func (b *Backend) finalResult(ctx context.Context, f *clusterRun) (*job.Result, 
 		b.session.Log.Warn("the keytab of the run is still in its folder", "err", err, "hint", "weft clean removes it")
 	}
 	result, stored, err := b.resultOf(ctx, f)
-	if err != nil || stored {
+	if err == nil && !stored {
+		b.awaitMasterGone(ctx, &masterClient{folder: f.folder})
+		result, stored, err = b.resultOf(ctx, f)
+	}
+	if err != nil {
 		return result, err
 	}
-	b.awaitMasterGone(ctx, &masterClient{folder: f.folder})
-	result, stored, err = b.resultOf(ctx, f)
-	if err != nil || stored || result.State == job.StateSucceeded {
-		return result, err
+	defer b.reportEnd(ctx, f, result, stored)
+	if stored || result.State == job.StateSucceeded {
+		return result, nil
 	}
 	if err := b.restoreTarget(ctx, f); err != nil {
 		result.Cause += "; the target may keep its settings for the load until the run is resumed: " + err.Error()

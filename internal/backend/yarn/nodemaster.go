@@ -64,11 +64,13 @@ func (p *process) runMaster(ctx context.Context) error {
 		return err
 	}
 	tracking := "http://" + s.pages.Addr().String()
+	reports := p.newMonitor(ctx, hostOf(s.calls))
 	master = am.New(am.Options{Run: p.run, Spec: p.spec, Registry: p.session.Registry, Root: p.root, Inbox: s.inbox,
 		Resources: s.driver, Launcher: s.launcher, Owner: p.id.String(), SlotsPerContainer: s.size.SlotsPerContainer,
 		Registration: am.Registration{Address: s.calls.Addr().String(), TrackingURL: tracking},
 		Application:  p.id.Attempt.App.String(), Room: s.room, Dirty: p.session.DirtyOptions(),
-		Log: p.session.Log, Mask: p.session.Mask.Text, Warnings: p.session.Warnings, SaveHistory: p.root.Run(p.run).PutHistory})
+		Log: p.session.Log, Mask: p.session.Mask.Text, Warnings: p.session.Warnings, SaveHistory: p.root.Run(p.run).PutHistory,
+		Observer: reports})
 
 	serving, stop := context.WithCancel(ctx)
 	calls, pages := make(chan error, 1), make(chan error, 1) // one value each
@@ -77,6 +79,7 @@ func (p *process) runMaster(ctx context.Context) error {
 	renewing := p.renewTokens(serving)
 	done, watched := context.WithCancel(ctx)
 	watch := backend.WatchRun(done, master, p.spec.Setting)
+	reports.Begin(master.Snapshot)
 	result, err := master.Run(ctx)
 	watch()
 	watched()
@@ -84,6 +87,7 @@ func (p *process) runMaster(ctx context.Context) error {
 		p.removeKeytab(ctx)
 	}
 	stop()
+	reports.End(result, time.Now())
 	renewing.Wait()
 	err = errors.Join(err, <-calls, <-pages, s.nodes.Close(), s.rm.Close(), s.yarn.Close())
 	if err == nil && result.State != job.StateSucceeded {

@@ -27,6 +27,8 @@ type Submission struct {
 	Again string `json:"again,omitempty"`
 	// Earlier holds the planning times of earlier successful runs with this id.
 	Earlier []time.Time `json:"earlier,omitempty"`
+	// Monitoring says how the newest application is reported, with sealed secrets; nil if it is not.
+	Monitoring *job.Monitoring `json:"monitoring,omitempty"`
 	// Announced is the time of the submission, by the file system's clock.
 	Announced time.Time `json:"-"`
 }
@@ -36,7 +38,7 @@ func (s *Submission) Next() Submission {
 	if s == nil {
 		return Submission{}
 	}
-	return Submission{Changes: s.Changes, Again: s.Again, Earlier: s.Earlier}
+	return Submission{Changes: s.Changes, Again: s.Again, Earlier: s.Earlier, Monitoring: s.Monitoring}
 }
 
 // PutSubmission announces the n-th application. fs.ErrExist if somebody else has

@@ -77,6 +77,16 @@ func (e *Expr) Calls(function string) bool {
 	return found
 }
 
+// ReadsOnlyThrough reports whether each column of the expression stands within a call of one of these functions.
+func (e *Expr) ReadsOnlyThrough(functions []string) bool {
+	var isExposed func(*syntax) bool
+	isExposed = func(s *syntax) bool {
+		isCovered := s.form == formCall && slices.Contains(functions, s.text)
+		return s.form == formColumn || !isCovered && slices.ContainsFunc(s.args, isExposed)
+	}
+	return !isExposed(e.root)
+}
+
 // Operation is a function, an operator or a cast in an expression.
 type Operation struct {
 	// Name is in lower case, such as "substr", "/", "like", "is null", "case" or "cast".

@@ -366,11 +366,30 @@ func Seal(s *Spec, key []byte) (*Spec, error) {
 		if !s.Resolved && isReference(text) {
 			return "", fmt.Errorf("seal secret %s: it is still a reference", pointer)
 		}
-		nonce := make([]byte, box.NonceSize(), box.NonceSize()+len(text)+box.Overhead())
-		_, _ = rand.Read(nonce) // never fails, as in NewKey
-		sealed := box.Seal(nonce, nonce, []byte(text), []byte(pointer))
-		return "${sealed:" + base64.RawURLEncoding.EncodeToString(sealed) + "}", nil
+		return sealValue(box, pointer, text), nil
 	})
+}
+
+func sealValue(box cipher.AEAD, pointer, text string) string {
+	nonce := make([]byte, box.NonceSize(), box.NonceSize()+len(text)+box.Overhead())
+	_, _ = rand.Read(nonce) // never fails, as in NewKey
+	return "${sealed:" + base64.RawURLEncoding.EncodeToString(box.Seal(nonce, nonce, []byte(text), []byte(pointer))) + "}"
+}
+
+func openValue(box cipher.AEAD, pointer, text string) (string, error) {
+	m := sealedExpr().FindStringSubmatch(text)
+	if m == nil {
+		return "", fmt.Errorf("open secret %s: it is not sealed", pointer)
+	}
+	data, err := base64.RawURLEncoding.DecodeString(m[1])
+	if err != nil || len(data) < box.NonceSize() {
+		return "", fmt.Errorf("open secret %s: not a sealed value", pointer)
+	}
+	clear, err := box.Open(nil, data[:box.NonceSize()], data[box.NonceSize():], []byte(pointer))
+	if err != nil {
+		return "", fmt.Errorf("open secret %s: sealed with another key, or changed", pointer)
+	}
+	return string(clear), nil
 }
 
 // Unseal returns a copy of s with its sealed secrets in clear, and their
@@ -383,20 +402,9 @@ func Unseal(s *Spec, key []byte) (*Spec, []string, error) {
 	}
 	var values []string
 	open, err := s.rewrite(func(pointer, text string) (string, error) {
-		m := sealedExpr().FindStringSubmatch(text)
-		if m == nil {
-			return "", fmt.Errorf("open secret %s: it is not sealed", pointer)
-		}
-		data, err := base64.RawURLEncoding.DecodeString(m[1])
-		if err != nil || len(data) < box.NonceSize() {
-			return "", fmt.Errorf("open secret %s: not a sealed value", pointer)
-		}
-		clear, err := box.Open(nil, data[:box.NonceSize()], data[box.NonceSize():], []byte(pointer))
-		if err != nil {
-			return "", fmt.Errorf("open secret %s: sealed with another key, or changed", pointer)
-		}
-		values = append(values, secretParts(string(clear))...)
-		return string(clear), nil
+		clear, err := openValue(box, pointer, text)
+		values = append(values, secretParts(clear)...)
+		return clear, err
 	})
 	if err == nil {
 		open.Resolved = true

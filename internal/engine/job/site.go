@@ -29,6 +29,8 @@ type Site struct {
 	Clean    Clean       `json:"clean" level:"advanced" doc:"What weft clean may remove."`
 	Kerberos Kerberos    `json:"kerberos" doc:"Who logs in to clusters with Kerberos. The command line overrides it. Default: the user's tokens or ticket."`
 	Hive     Hive        `json:"hive" doc:"Defaults of the hive plugin."`
+	Metrics  Metrics     `json:"metrics" level:"advanced" doc:"Where the metrics of runs go, in the format of Prometheus."`
+	Lineage  Lineage     `json:"lineage" level:"advanced" doc:"Where the OpenLineage events of runs go."`
 
 	Connections map[string]Connection `json:"connections" doc:"Servers with their logins, by the names that jobs and weft copy use. Each has url, and may have password, description and parameter."`
 
@@ -109,6 +111,8 @@ func NewSite() *Site {
 		Clean:   Clean{Runs: Duration(7 * 24 * time.Hour), Binaries: Duration(7 * 24 * time.Hour)},
 
 		Connections: make(map[string]Connection),
+		Metrics:     Metrics{MaxTables: 200, Wait: Duration(time.Second)},
+		Lineage:     Lineage{Namespace: "weft", Wait: Duration(time.Second)},
 		final:       make(map[string]string),
 		origin:      make(map[string]string),
 	}
@@ -462,6 +466,7 @@ func (l *siteLoader) check() {
 		}
 		l.fail(CodeSiteValue, fmt.Sprintf("%s: %s", l.site.origin[key], problem.text), "")
 	}
+	l.checkMonitoring()
 	if url := strings.ToLower(l.site.Hive.JDBCURL); strings.Contains(url, ";password=") || strings.Contains(url, ";pwd=") {
 		l.fail(CodeSiteValue, l.site.origin["hive.jdbcUrl"]+": hive.jdbcUrl has the password of a user", "set username and password in the job")
 	}

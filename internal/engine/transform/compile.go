@@ -28,7 +28,9 @@ type Program struct {
 	Warnings []plugins.Finding
 
 	source  []plugins.Column
-	lineage []lineage // of Columns
+	lineage []lineage  // of Columns
+	origins [][]Origin // of Columns
+	filters []int      // columns of the source that conditions read
 	// isHidden and isUsed have an entry for each column of the source. A used one is read by an expression.
 	isHidden, isUsed []bool
 	// masked has the place of a masking expression, by the column of the source that it reads.
@@ -53,7 +55,7 @@ func Compile(steps []Step, source []plugins.Column, env Env) (*Program, error) {
 	p := &Program{Columns: source, source: source, isUsed: make([]bool, len(source)), masked: make(map[int]string), exposed: make(map[int]string),
 		env: expr.Env{Zone: env.Zone, Now: env.Now, MaxRowBytes: env.MaxRowBytes, Keys: make(map[string]plugins.Secret)}}
 	for i := range source {
-		p.lineage = append(p.lineage, lineage{source: i})
+		p.lineage, p.origins = append(p.lineage, lineage{source: i}), append(p.origins, []Origin{{Source: i}})
 	}
 	for _, step := range steps {
 		for name, value := range step.Keys {
@@ -122,6 +124,7 @@ type result struct {
 	plugins.Column
 	output
 	lineage
+	madeOf    []Origin
 	isDropped bool
 	// namedAt is where the step gives the column its name; empty if it keeps it.
 	namedAt string
@@ -140,11 +143,11 @@ func (c *compiler) compile() (err error) {
 	if err := c.checkNames(); err != nil {
 		return err
 	}
-	c.Columns, c.Program.lineage = nil, nil
+	c.Columns, c.Program.lineage, c.origins = nil, nil, nil
 	for _, r := range c.results {
 		r.output.name = r.Name
 		c.Columns, c.Program.lineage = append(c.Columns, r.Column), append(c.Program.lineage, r.lineage)
-		c.stage.outputs = append(c.stage.outputs, r.output)
+		c.stage.outputs, c.origins = append(c.stage.outputs, r.output), append(c.origins, r.madeOf)
 	}
 	c.stages = append(c.stages, c.stage)
 	return nil
@@ -158,7 +161,7 @@ func (c *compiler) passAll() {
 
 // pass adds an input to the results. A second copy counts as computed, because it needs a vector of its own.
 func (c *compiler) pass(i int) {
-	r := result{Column: c.Columns[i], output: output{input: i}, lineage: c.lineage[i]}
+	r := result{Column: c.Columns[i], output: output{input: i}, lineage: c.lineage[i], madeOf: c.origins[i]}
 	if c.step.IsSelect && slices.ContainsFunc(c.results, func(r result) bool { return r.compute == nil && r.input == i }) {
 		c.use(i)
 		r.compute, r.isComputed = copyOf(i), true
@@ -227,6 +230,7 @@ func (c *compiler) where() error {
 	for _, input := range program.Inputs() {
 		c.use(input)
 	}
+	c.filterBy(program.Inputs()...)
 	c.stage.filter = program.Filter
 	return nil
 }
@@ -266,7 +270,7 @@ func (c *compiler) column(i int, computed Computed) error {
 		c.use(input)
 	}
 	r := result{Column: program.Result(), output: output{compute: program.Eval}, lineage: lineage{source: -1, isComputed: true}, namedAt: at}
-	r.Name = computed.Name
+	r.Name, r.madeOf = computed.Name, c.computedFrom(inputs, e.ReadsOnlyThrough(maskingFunctions))
 	isNull := strings.EqualFold(strings.TrimSpace(computed.Expression), "null") // it can only be meant to blank a column
 	if c.step.IsSelect || !isNull && !slices.ContainsFunc(c.Columns, named(computed.Name)) {
 		c.results = append(c.results, r)

@@ -42,10 +42,12 @@ func (c *compiler) transformer() error {
 	c.use(t.Column)
 	var err error
 	if t.Name == "dx_filter" {
+		c.filterBy(t.Column)
 		c.stage.filter, err = newFilter(t, c.Columns[t.Column], c.env.Zone)
 	} else {
 		r := &c.results[t.Column]
 		r.Column, r.isComputed = plugins.Column{Name: r.Name, Kind: plugins.KindString, Nullable: true}, true
+		r.madeOf = c.computedFrom([]int{t.Column}, t.Name == "dx_digest")
 		r.compute, err = c.newEdit(t)
 	}
 	if err != nil {

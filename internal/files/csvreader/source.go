@@ -47,6 +47,9 @@ func (r *Reader) files(ctx context.Context) (*filesource.FileList, error) {
 	return r.search().Files(ctx)
 }
 
+// Datasets implements plugins.DatasetNamer.
+func (r *Reader) Datasets() []plugins.Dataset { return r.search().Datasets() }
+
 // Reads implements plugins.FileReader.
 func (r *Reader) Reads(location string) (bool, error) { return r.search().Reads(location) }
 

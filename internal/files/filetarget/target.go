@@ -166,6 +166,22 @@ func (t *Target) Place(ctx context.Context) (string, error) {
 	return strings.TrimSuffix(t.at.String(), "/") + "/" + t.scope(), nil
 }
 
+// Datasets implements plugins.DatasetNamer: the folder, or the single file.
+func (t *Target) Datasets() []plugins.Dataset {
+	opener, err := t.Find(t.Files)
+	if err != nil {
+		return nil // the run reports it
+	}
+	at, err := opener.Resolve(t.Location)
+	if err != nil {
+		return nil
+	}
+	if t.Single.Channels <= 1 {
+		at = at.Join(t.Single.Name)
+	}
+	return []plugins.Dataset{filesource.DatasetOf(at)}
+}
+
 // scope returns the beginning of all names that the mode applies to.
 func (t *Target) scope() string {
 	if t.Single.Name == "" || t.Single.ClearsFolder || t.Single.Channels > 1 {

@@ -64,6 +64,9 @@ func New(o Options) (*Client, error) {
 // User is Options.User.
 func (c *Client) User() string { return c.o.User }
 
+// Address returns host:port of the first server.
+func (c *Client) Address() string { return c.addresses[0] }
+
 // The settings of a site that change how Hive reads tables.
 const (
 	ORCByPosition    = "orc.force.positional.evolution"

@@ -50,7 +50,8 @@ type Endpoint struct {
 	Tables  []Table
 	Queries []string
 
-	sharedNames bool // of the System
+	system      string // the Name of the System
+	sharedNames bool   // of the System
 }
 
 // Len returns how many tables, or queries, the endpoint has.
@@ -126,7 +127,7 @@ func (r resolver) shortForm() Connection {
 }
 
 func (r resolver) endpoint(key string, connection Connection) (Endpoint, []plugins.Finding) {
-	e := Endpoint{Key: key, User: connection.Username, Password: connection.Password, sharedNames: r.system.SharedNames}
+	e := Endpoint{Key: key, User: connection.Username, Password: connection.Password, system: r.system.Name, sharedNames: r.system.SharedNames}
 	var found []plugins.Finding
 	if len(connection.JdbcURL) == 0 {
 		found = append(found, plugins.Misconfigured(e.urlKey(), "no server is named", r.system.Example))

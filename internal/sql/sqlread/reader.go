@@ -111,6 +111,18 @@ func (r *Reader) SourceName() string {
 	return tables[0]
 }
 
+// Datasets implements plugins.DatasetNamer.
+func (r *Reader) Datasets() (list []plugins.Dataset) {
+	for s := range r.Job.wholeSplits() {
+		if e := r.Job.Endpoints[s.Endpoint]; len(e.Queries) == 0 {
+			d := e.Dataset(e.Tables[s.Table])
+			d.Columns = r.Job.Origins(s, r.Setup.Columns)
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
 // SharesSnapshot reports whether the table is one of many that have one snapshot.
 func (r *Reader) SharesSnapshot() bool {
 	return r.Setup.Table != "" && r.Setup.Consistency == plugins.ConsistencySnapshot

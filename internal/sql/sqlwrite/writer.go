@@ -251,3 +251,6 @@ func (w *Writer) Close() error {
 	w.releaseSession()
 	return nil
 }
+
+// Datasets implements plugins.DatasetNamer.
+func (w *Writer) Datasets() []plugins.Dataset { return []plugins.Dataset{w.endpoint.Dataset(w.Target)} }

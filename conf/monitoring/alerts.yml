@@ -1,0 +1,40 @@
+# Alert rules for Prometheus. Name this file under rule_files. See docs/reference/monitoring.md.
+#
+# A job may be reported in several ways at once, and an older report may stay in a text file.
+# The rules therefore look only at the newest report of each job.
+groups:
+  - name: weft
+    rules:
+      - alert: WeftRunFailed
+        expr: |
+          max by (weft_job) (
+            weft_run_exit_code > 0
+            and topk by (weft_job) (1, weft_run_report_timestamp_seconds)
+          )
+        labels:
+          severity: critical
+        annotations:
+          summary: "The last run of {{ $labels.weft_job }} has ended with exit code {{ $value }}."
+          description: "weft list --all shows the run, and weft status RUN its cause."
+
+      # An active run reports every minute. One that stops doing so has died without a result.
+      - alert: WeftRunSilent
+        expr: |
+          max by (weft_job) (
+            time() - topk by (weft_job) (1, weft_run_report_timestamp_seconds) > 10 * 60
+            and ignoring (state) weft_run_state{state="running"} == 1
+          )
+        labels:
+          severity: critical
+        annotations:
+          summary: "The run of {{ $labels.weft_job }} has not reported for more than 10 minutes."
+          description: "Its process has probably died. weft status RUN shows its state, and weft resume RUN continues it."
+
+      # 26 hours suit daily jobs. Copy the rule with a filter on weft_job for other schedules.
+      - alert: WeftNoRecentSuccess
+        expr: time() - max by (weft_job) (weft_last_success_timestamp_seconds) > 26 * 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.weft_job }} has not succeeded for more than 26 hours."
+          description: "Its runs fail, are refused before they begin, or are not started."

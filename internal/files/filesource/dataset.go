@@ -1,0 +1,39 @@
+package filesource
+
+import (
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// DatasetOf names a resolved path by the conventions of OpenLineage.
+func DatasetOf(p fsys.Path) plugins.Dataset {
+	if p.Scheme == "file" {
+		return plugins.Dataset{Namespace: "file", Name: p.Name}
+	}
+	return plugins.Dataset{Namespace: p.Scheme + "://" + p.Authority[strings.LastIndexByte(p.Authority, '@')+1:], Name: p.Name}
+}
+
+// Datasets names the paths. A pattern stands for the folder in which it begins, so that the reader of /data/in/*.csv
+// has the same data set as the writer of /data/in.
+func (s Search) Datasets() (list []plugins.Dataset) {
+	opener, err := s.Source.Opener()
+	if err != nil {
+		return nil // the run reports it
+	}
+	seen := make(map[fsys.Path]bool)
+	for _, pattern := range s.Paths {
+		p, err := opener.Resolve(pattern)
+		if err != nil {
+			continue
+		}
+		if i := strings.IndexAny(p.Name, "*?[{"); i >= 0 {
+			p.Name = p.Name[:max(strings.LastIndexByte(p.Name[:i], '/'), 1)]
+		}
+		if !seen[p] {
+			seen[p], list = true, append(list, DatasetOf(p))
+		}
+	}
+	return list
+}
