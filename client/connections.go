@@ -133,10 +133,14 @@ func (c *Client) Tables(ctx context.Context, where string) (tables []plugins.Tab
 
 // listTables lists a schema with the settings of a reader, within timeout.call.
 func (op *operation) listTables(ctx context.Context, l *location, schema string, params map[string]string) ([]plugins.Table, error) {
-	side := jobText(l.object(), "")
+	return op.listWith(ctx, cmp.Or(l.name, role(l.side)), jobText(l.object(), ""), schema, params)
+}
+
+// listWith is listTables for the text of a reader. what names it in errors.
+func (op *operation) listWith(ctx context.Context, what, side, schema string, params map[string]string) ([]plugins.Table, error) {
 	spec, found := job.ParseReader([]byte(side), job.LoadOptions{Params: params, Registry: op.Registry, Site: op.Site, Getenv: op.Getenv})
 	if spec == nil {
-		return nil, &backend.DiagnosticsError{What: cmp.Or(l.name, role(l.side)), List: found}
+		return nil, &backend.DiagnosticsError{What: what, List: found}
 	}
 	op.OfferKeytabs(spec)
 	open, found := op.TryResolveSecrets(ctx, spec)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -47,6 +48,18 @@ func jobText(value any, indent string) string {
 			parts = append(parts, jobText(m.key, "")+": "+jobText(m.value, indent+"  "))
 		}
 	case []object:
+		for _, item := range v {
+			parts = append(parts, jobText(item, indent+"  "))
+		}
+	case JobRaw:
+		return string(v)
+	case JobObject:
+		var o object
+		for i := 0; i+1 < len(v); i += 2 {
+			o = append(o, member{fmt.Sprint(v[i]), v[i+1]})
+		}
+		return jobText(o, indent)
+	case []any:
 		for _, item := range v {
 			parts = append(parts, jobText(item, indent+"  "))
 		}

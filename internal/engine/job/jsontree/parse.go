@@ -357,7 +357,7 @@ func (p *parser) word() *Node {
 	start := p.at
 	for p.at < len(p.text) {
 		if bytes.HasPrefix(p.text[p.at:], []byte("${")) {
-			if end := bytes.IndexAny(p.text[p.at:], "}\n"); end > 0 {
+			if end := variableEnd(p.text[p.at:]); end > 0 {
 				p.at += end + 1
 				continue
 			}
@@ -381,6 +381,23 @@ func (p *parser) word() *Node {
 		p.checkBare(n)
 	}
 	return n
+}
+
+// variableEnd returns the offset of the brace or the line end that ends the ${ at the start of text, or -1. A
+// default may hold variables.
+func variableEnd(text []byte) int {
+	depth := 0
+	for i, c := range text {
+		switch {
+		case c == '{' && text[i-1] == '$':
+			depth++
+		case c == '}' && depth > 1:
+			depth--
+		case c == '}', c == '\n':
+			return i
+		}
+	}
+	return -1
 }
 
 func (p *parser) checkBare(n *Node) {

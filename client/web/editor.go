@@ -1,0 +1,316 @@
+package web
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"html/template"
+	"io"
+	"io/fs"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+)
+
+func editorRoutes() []route {
+	return []route{
+		{"GET /editor", edits, (*call).editorPage},
+		{"POST /editor", edits, (*call).editorChange},
+		{"POST /editor/login/{side}", edits | connects, (*call).testLogin},
+		{"POST /editor/ddl", edits | connects, (*call).showDDL},
+		{"POST /editor/check", edits | connects, (*call).checkDraft},
+		{"POST /editor/start/{backend}", edits | connects | starts, (*call).startDraft},
+	}
+}
+
+// step is one page of the wizard.
+type step struct {
+	name string
+	// show returns the data of the template NAME.step. It does not connect.
+	show func(*editor) (any, error)
+	// edit changes the text after a click on a button named action, or a change of a control.
+	edit func(*editor) error
+}
+
+func editorSteps() []step {
+	return []step{
+		{"source", showSource, editSource},
+		{"target", showTarget, editTarget},
+		{"review", showReview, editReview},
+	}
+}
+
+var editorScripts = []string{"editor.js"}
+
+// editor is one request of the wizard. The browser holds the text, and sends it each time.
+type editor struct {
+	*call
+	id    string
+	draft *client.Draft
+	text  *client.JobText
+	step  step
+	// action is the value of the button that was clicked, and changed the name of the control that was changed.
+	action, changed string
+	// notice tells the user what an edit has done beyond the obvious.
+	notice string
+	// isLocated says that the edit has entered a new connection.
+	isLocated bool
+}
+
+// drafts keeps the secrets of the pages that are open.
+type drafts struct {
+	mu    sync.Mutex
+	byID  map[string]*client.Draft
+	order []string // the one used last is the last
+}
+
+const (
+	maxDrafts    = 100
+	maxDraftSize = 2 << 20 // encoded in a form, it stays below the limit of a body
+)
+
+// use returns the draft with an id. If there is none, other becomes it.
+func (d *drafts) use(id string, other func() *client.Draft) *client.Draft {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.byID == nil {
+		d.byID = map[string]*client.Draft{}
+	}
+	if d.byID[id] == nil {
+		d.byID[id] = other()
+	}
+	if d.order = append(slices.DeleteFunc(d.order, func(old string) bool { return old == id }), id); len(d.order) > maxDrafts {
+		delete(d.byID, d.order[0])
+		d.order = d.order[1:]
+	}
+	return d.byID[id]
+}
+
+// editor reads the form of the wizard. A page whose draft is forgotten continues as a new job.
+func (c *call) editor() (*editor, error) {
+	form := c.r.PostForm
+	e := &editor{call: c, id: form.Get("draft"), action: form.Get("action"), changed: form.Get("changed"), step: stepNamed(form.Get("step"))}
+	if e.id == "" {
+		return nil, c.refusal(http.StatusBadRequest, "editor.noDraft", "")
+	}
+	e.draft = stateOf[drafts](c.Server).use(e.id, func() *client.Draft {
+		d, _ := c.client.NewDraft()
+		return d
+	})
+	e.text = e.draft.Read(form.Get("text"))
+	return e, nil
+}
+
+// stepNamed returns the first step for an unknown name.
+func stepNamed(name string) step {
+	steps := editorSteps()
+	return steps[max(slices.IndexFunc(steps, func(s step) bool { return s.name == name }), 0)]
+}
+
+// file returns the name that the job is saved under, in the job folder.
+func (e *editor) file() string {
+	name := strings.TrimSpace(e.r.PostFormValue("file"))
+	if name != "" && name != e.draft.File() && filepath.Ext(name) != ".json" {
+		name += ".json"
+	}
+	return filepath.Clean(cmp.Or(name, e.draft.File(), e.suggestedFile()))
+}
+
+// suggestedFile is made of the source and the target.
+func (e *editor) suggestedFile() string {
+	source, target := e.draft.Side(e.text, "reader"), e.draft.Side(e.text, "writer")
+	if source.Plugin == "" || target.Plugin == "" {
+		return "job.json"
+	}
+	return cmp.Or(source.Connection, source.Plugin) + "-to-" + cmp.Or(target.Connection, target.Plugin) + ".json"
+}
+
+// name returns the path of the job's file, which may not exist yet.
+func (e *editor) name() string { return filepath.Join(e.jobs.Name(), e.file()) }
+
+// load returns the job with its secrets.
+func (e *editor) load() (*client.Job, error) { return e.draft.Load(e.name(), e.text) }
+
+func (c *call) checkFileName(file string) error {
+	if !filepath.IsLocal(file) || slices.ContainsFunc(strings.Split(file, "/"), func(part string) bool { return strings.HasPrefix(part, ".") }) {
+		return c.refusal(http.StatusBadRequest, "editor.badName", "editor.badNameHint", file)
+	}
+	return nil
+}
+
+func (e *editor) save() error {
+	if err := e.checkFileName(e.file()); err != nil {
+		return err
+	}
+	return e.draft.Save(e.jobs, e.file(), e.text)
+}
+
+// openDraft reads a file of the job folder. Any other file may be one with a password, so it must look like a job.
+func (c *call) openDraft(file string) (*client.Draft, *client.JobText, error) {
+	file = filepath.Clean(file)
+	if err := c.checkFileName(file); err != nil {
+		return nil, nil, err
+	}
+	f, err := c.jobs.OpenFile(file, syscall.O_RDONLY|syscall.O_NONBLOCK, 0) // a pipe must not block
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil, c.refusal(http.StatusNotFound, "editor.noFile", "", file)
+	} else if err != nil {
+		return nil, nil, c.refusal(http.StatusBadRequest, "editor.unreadable", "", file, err.Error())
+	}
+	defer f.Close()
+	content, err := io.ReadAll(io.LimitReader(f, maxDraftSize+1))
+	switch {
+	case err != nil:
+		return nil, nil, c.refusal(http.StatusBadRequest, "editor.unreadable", "", file, err.Error())
+	case len(content) > maxDraftSize:
+		return nil, nil, c.refusal(http.StatusBadRequest, "editor.tooLarge", "", file)
+	case filepath.Ext(file) != ".json" && !strings.Contains(string(content), "reader"):
+		return nil, nil, c.refusal(http.StatusBadRequest, "editor.noJob", "", file)
+	}
+	return c.client.OpenDraft(file, content)
+}
+
+// editorState is what the page shows. After each change, editor.js gets it as JSON.
+type editorState struct {
+	Draft     string        `json:"-"`
+	Steps     []string      `json:"-"`
+	Text      string        `json:"text"`
+	File      string        `json:"file"`
+	Suggested string        `json:"suggested"`
+	Step      string        `json:"step"`
+	IsSaved   bool          `json:"isSaved"`
+	Failed    bool          `json:"failed"`
+	Form      template.HTML `json:"form"`
+	Findings  template.HTML `json:"findings"`
+	Message   template.HTML `json:"message"`
+}
+
+func (c *call) editorPage() (err error) {
+	query := c.r.URL.Query()
+	e := &editor{call: c, id: rand.Text(), step: stepNamed(query.Get("step"))}
+	if file := query.Get("file"); file == "" {
+		e.draft, e.text = c.client.NewDraft()
+	} else if e.draft, e.text, err = c.openDraft(file); err != nil {
+		return err
+	}
+	stateOf[drafts](c.Server).use(e.id, func() *client.Draft { return e.draft })
+	if name := query.Get("source"); slices.ContainsFunc(c.client.Connections(), func(n client.Connection) bool { return n.Name == name }) {
+		err = e.try(func() error { return e.draft.SetLocation(e.text, "reader", name, "") })
+	}
+	state, err := e.state(err)
+	if err != nil {
+		return err
+	}
+	return c.page(view{Title: cmp.Or(state.File, c.text("layout.newJob")), Section: "jobs", Template: "editor.page", Data: state, Scripts: editorScripts, Wide: true})
+}
+
+// editorChange applies one click or change, and answers with the new state.
+func (c *call) editorChange() error {
+	e, err := c.editor()
+	if err != nil {
+		return err
+	}
+	switch name, isParam := strings.CutPrefix(e.changed, "param:"); {
+	case e.action == "save":
+		err = e.save()
+	case isParam:
+		e.draft.SetParam(name, c.r.PostFormValue(e.changed))
+	case e.action == "" && e.changed == "":
+	case e.obstacle(e.draft.Findings(e.name(), e.text)) != "":
+		err = c.refusal(http.StatusBadRequest, "editor.unchanged", "")
+	case strings.HasPrefix(e.changed, fieldPrefix):
+		err = e.try(func() error { return e.setField(e.changed) })
+	case strings.HasPrefix(e.action, fieldPrefix):
+		err = e.try(func() error { return e.setField(e.action) })
+	default:
+		err = e.try(func() error { return e.step.edit(e) })
+	}
+	if next := c.r.PostFormValue("go"); next != "" {
+		e.step = stepNamed(next)
+	}
+	state, err := e.state(err)
+	if err != nil {
+		return err
+	}
+	return c.json(http.StatusOK, state)
+}
+
+// try runs an edit. If that fails, the text stays as it was.
+func (e *editor) try(edit func() error) error {
+	before := *e.text
+	err := edit()
+	if err == nil {
+		err = e.draft.KeepMode(&before, e.text)
+	}
+	if err != nil {
+		e.text, e.notice = &before, ""
+		return err
+	}
+	if e.text.String() != before.String() {
+		e.text = e.draft.Read(e.text.String())
+	}
+	return nil
+}
+
+// obstacle says why the text has no form: "invalid" or "foreign". It is empty if there is none.
+func (e *editor) obstacle(found []client.Diagnostic) string {
+	switch {
+	case !e.text.IsNative() && e.text.Get(client.JobPath{"job"}) != nil:
+		return "foreign"
+	case !e.text.IsValid(), !e.text.IsNative(), slices.ContainsFunc(found, func(d client.Diagnostic) bool { return d.Code == job.CodeSyntax }):
+		return "invalid"
+	}
+	return ""
+}
+
+// state renders the step and the findings. failure is that of the edit.
+func (e *editor) state(failure error) (_ *editorState, err error) {
+	s := &editorState{Draft: e.id, Text: e.text.String(), File: e.draft.File(), Suggested: e.suggestedFile(), Step: e.step.name,
+		IsSaved: e.draft.IsSaved(e.text), Failed: failure != nil}
+	for _, step := range editorSteps() {
+		s.Steps = append(s.Steps, step.name)
+	}
+	found := e.draft.Findings(e.name(), e.text)
+	name, data := "editor.obstacle", any(e.obstacle(found))
+	if data == "" || data == "foreign" && e.step.name == "review" {
+		name = e.step.name + ".step"
+		if data, err = e.step.show(e); err != nil {
+			name, data = "problem", e.problemOf(err)
+		}
+	}
+	at := slices.Index(s.Steps, s.Step)
+	around := slices.Concat([]string{""}, s.Steps, []string{""})
+	var body template.HTML
+	render := func(to *template.HTML, name string, data any) (err error) {
+		*to, err = e.kit.Render(e.lang, name, data)
+		return err
+	}
+	return s, cmp.Or(render(&body, name, data),
+		render(&s.Form, "editor.form", map[string]any{"Body": body, "Previous": around[at], "Next": around[at+2]}),
+		render(&s.Findings, "editor.findings", map[string]any{"Findings": e.withoutUnchosen(found), "Variables": e.draft.Variables(e.text), "Unchosen": e.unchosen()}),
+		render(&s.Message, "editor.message", map[string]any{"Problem": e.problemOf(failure), "Notice": e.notice}))
+}
+
+// unchosen lists the sides that are still empty, as in a new job.
+func (e *editor) unchosen() (sides []string) {
+	for _, side := range []string{"reader", "writer"} {
+		if e.text.Raw(client.ContentPath(side)) == "{}" {
+			sides = append(sides, side)
+		}
+	}
+	return sides
+}
+
+// withoutUnchosen removes the findings about empty sides. The page asks for these in a friendlier way.
+func (e *editor) withoutUnchosen(found []client.Diagnostic) []client.Diagnostic {
+	for _, side := range e.unchosen() {
+		found = slices.DeleteFunc(found, func(d client.Diagnostic) bool { return strings.HasPrefix(d.Key, client.ContentPath(side).String()) })
+	}
+	return found
+}

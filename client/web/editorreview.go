@@ -1,0 +1,111 @@
+package web
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/weft-hadoop/weft/client"
+)
+
+// reviewView is the last step.
+type reviewView struct {
+	// Limits has the controls that this step is about, each with a label of its own.
+	Limits   []labelledField
+	Other    fieldGroups
+	Commands client.Commands
+	// IsNative says that the job has forms, and IsSaved that the commands name a file with this text.
+	IsNative, IsSaved bool
+}
+
+type labelledField struct {
+	Label string
+	Field field
+}
+
+func showReview(e *editor) (any, error) {
+	v := &reviewView{IsNative: e.text.IsNative(), IsSaved: e.draft.IsSaved(e.text), Commands: e.draft.Commands(e.name(), e.text)}
+	all := e.fields(client.SettingPath(), client.JobSettings())
+	for _, key := range [][2]string{{"speed", "channel"}, {"speed", "record"}, {"speed", "bytes"}, {"errorLimit", "record"}, {"errorLimit", "percentage"}, {"dirty", "table"}} {
+		if i := slices.IndexFunc(all, func(f field) bool { return f.Key == key[0] }); i >= 0 {
+			for _, f := range takeFields(&all[i].Fields, key[1]) {
+				v.Limits = append(v.Limits, labelledField{"editor.limit." + key[0] + "." + key[1], f})
+			}
+		}
+	}
+	v.Other = groupFields("setting-other", slices.DeleteFunc(all, func(f field) bool { return f.Kind == "object" && len(f.Fields) == 0 }))
+	return v, nil
+}
+
+func editReview(e *editor) error { return e.refusal(http.StatusBadRequest, "editor.unchanged", "") }
+
+// planView has the tables of a plan, also of a job with one. Those that fail come first, and More are left out.
+type planView struct {
+	Tables []client.TablePlan
+	More   int
+}
+
+const maxPlannedTables = 100
+
+func planViewOf(p *client.Plan) planView {
+	tables := slices.Clone(p.Tables)
+	if len(tables) == 0 {
+		one := client.TablePlan{Table: p.Job.Reader.Plugin, Target: p.Job.Writer.Plugin, Columns: len(p.Columns), Splits: len(p.Splits), Guarantee: p.Guarantee, DDL: p.DDL,
+			Remarks: slices.DeleteFunc(slices.Concat(p.Remarks, p.Target), func(r client.Remark) bool { return r.Grade == "OK" })}
+		for _, split := range p.Splits {
+			if one.Rows += split.Rows; split.Rows < 0 {
+				one.Rows = -1
+				break
+			}
+		}
+		tables = append(tables, one)
+	}
+	slices.SortStableFunc(tables, func(a, b client.TablePlan) int { return min(b.ExitCode, 1) - min(a.ExitCode, 1) })
+	shown := min(len(tables), maxPlannedTables)
+	return planView{tables[:shown], len(tables) - shown}
+}
+
+func (c *call) checkDraft() error {
+	e, err := c.editor()
+	if err != nil {
+		return err
+	}
+	j, err := e.load()
+	if err != nil {
+		return err
+	}
+	report, err := c.client.Check(c.ctx, j, client.CheckOptions{Connect: true})
+	if err != nil {
+		return err
+	}
+	var passed, other []client.CheckResult
+	for _, r := range report.Checks {
+		if r.Grade == "OK" {
+			passed = append(passed, r)
+		} else {
+			other = append(other, r)
+		}
+	}
+	data := map[string]any{"OK": report.OK, "Passed": passed, "Other": other}
+	if plan, err := c.client.Plan(c.ctx, j); err == nil {
+		data["Plan"] = planViewOf(plan)
+	} else if report.OK { // otherwise the check has named the cause
+		data["Problem"] = c.problemOf(err)
+	}
+	return c.fragment("editor.checked", data)
+}
+
+// startDraft runs the text. It must be that of the file, so that the run can be repeated.
+func (c *call) startDraft() error {
+	e, err := c.editor()
+	if err != nil {
+		return err
+	}
+	j, err := e.load()
+	if err == nil {
+		err = e.save()
+	}
+	if err != nil {
+		return err
+	}
+	return c.startAndShow(j, client.StartOptions{Backend: client.Backend(c.r.PathValue("backend"))})
+}

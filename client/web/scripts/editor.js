@@ -1,0 +1,261 @@
+// The wizard. The text area holds the job. Each click or change sends the whole form, and the server answers with the
+// new text and the step. Requests go one after the other, so that each edits the result of the last. Inside a step:
+//
+//   data-local        on a control: a change sends nothing
+//   data-enter="#id"  on a control or above it: Enter clicks that button
+//   data-part="URL"   the element gets its content by a POST of the form, each time the step is shown
+//   data-keep         on a part: its old content stays until the new one is there
+//   data-reload="#id" on a control: that part is loaded again while the user types
+
+import { element, fieldsOf, load, request, showAlert, swap, waitFor } from "./ui.js";
+
+/**
+ * @typedef {object} State
+ * @property {string} text
+ * @property {string} file
+ * @property {string} suggested
+ * @property {string} step
+ * @property {boolean} isSaved
+ * @property {boolean} failed
+ * @property {string} form
+ * @property {string} findings
+ * @property {string} message
+ */
+
+/** @typedef {HTMLInputElement | HTMLTextAreaElement | HTMLSelectElement} Control */
+
+const typingMillis = 300;
+const form = /** @type {HTMLFormElement} */ (element("#editor"));
+const text = /** @type {HTMLTextAreaElement} */ (element("#editor-text"));
+const file = /** @type {HTMLInputElement} */ (element("#editor-file"));
+const step = /** @type {HTMLInputElement} */ (element('#editor > [name="step"]'));
+const panel = element("#editor-step");
+
+/** The text that may be left without a question. */
+let keptText = text.value;
+let queue = Promise.resolve(true);
+let queued = 0;
+let typing = 0;
+
+/**
+ * @param {unknown} target
+ * @returns {target is Control}
+ */
+function isControl(target) {
+  return target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement || target instanceof HTMLSelectElement;
+}
+
+/** Resolves when the mouse button is up. New content under a pressed button would swallow its click. */
+let released = Promise.resolve();
+
+form.addEventListener("pointerdown", ({ target }) => {
+  if (!(target instanceof Element) || !target.closest("button, a, label, summary, input")) return;
+  released = new Promise((resolve) => {
+    for (const type of ["pointerup", "pointercancel"]) addEventListener(type, () => setTimeout(resolve), { once: true });
+  });
+});
+
+function numberLines() {
+  const lines = element("#editor-lines");
+  lines.textContent = text.value.split("\n").map((_, i) => i + 1).join("\n");
+  lines.scrollTop = text.scrollTop;
+}
+
+/** @param {number} line from 1 */
+function scrollToLine(line) {
+  const top = (line - 1) * parseFloat(getComputedStyle(text).lineHeight);
+  if (top < text.scrollTop || top > text.scrollTop + text.clientHeight - 40) text.scrollTop = top - text.clientHeight / 3;
+}
+
+/**
+ * Shows a new text at its first change.
+ * @param {string} value
+ */
+function showText(value) {
+  const old = text.value.split("\n");
+  const top = text.scrollTop;
+  text.value = value;
+  text.scrollTop = top;
+  scrollToLine(value.split("\n").findIndex((line, i) => line !== old[i]) + 1);
+  numberLines();
+}
+
+/** @param {HTMLElement} part */
+function loadPart(part) {
+  return load(part, part.dataset.part ?? "", { method: "POST", body: fieldsOf(form) });
+}
+
+function loadParts() {
+  for (const part of panel.querySelectorAll("[data-part]")) if (part instanceof HTMLElement) loadPart(part);
+}
+
+/**
+ * Replaces the content of an element. What the user has typed and not yet sent stays, and so do parts with data-keep.
+ * @param {HTMLElement} target
+ * @param {string} html
+ * @param {URLSearchParams | null} used the fields that the server has used; null after a failure
+ */
+function refresh(target, html, used) {
+  const focused = document.activeElement;
+  const typed = [...target.querySelectorAll("input:not([type=radio], [type=checkbox], [type=hidden]), textarea, select")].filter(isControl).filter((control) => {
+    if (control.hasAttribute("data-local")) return !used || used.get("action") !== "locate";
+    if (control instanceof HTMLSelectElement || control.value === control.defaultValue) return false;
+    return !used || (control === focused && control.value !== used.get(control.name));
+  });
+  const parts = [...target.querySelectorAll("[data-part][data-keep]")];
+  const [start, end] = focused instanceof HTMLInputElement || focused instanceof HTMLTextAreaElement ? [focused.selectionStart, focused.selectionEnd] : [];
+  const hadFocus = target.contains(focused);
+  swap(target, html);
+  for (const part of parts) document.getElementById(part.id)?.replaceChildren(...part.childNodes);
+  for (const old of typed) {
+    const control = document.getElementById(old.id);
+    if (isControl(control)) control.value = old.value;
+  }
+  if (!hadFocus) return;
+  if (focused instanceof HTMLElement && focused.isConnected) focused.focus({ preventScroll: true });
+  const now = document.activeElement;
+  if ((now instanceof HTMLInputElement || now instanceof HTMLTextAreaElement) && typeof start === "number") now.setSelectionRange(start, end ?? start);
+  if (!target.contains(now)) panel.focus({ preventScroll: true });
+}
+
+/**
+ * @param {State} state
+ * @param {URLSearchParams} sent
+ */
+function show(state, sent) {
+  const isEdit = sent.has("action") || sent.has("changed");
+  const isCurrent = text.value === sent.get("text")?.replaceAll("\r\n", "\n");
+  if (isEdit && isCurrent && state.text !== text.value) showText(state.text);
+  if (isCurrent && state.isSaved) keptText = text.value;
+  element("#editor-saved").hidden = !(isCurrent && state.isSaved);
+  element("#editor-unsaved").hidden = isCurrent && state.isSaved;
+  file.placeholder = state.suggested;
+  if (sent.get("action") === "save" && !state.failed) element("#editor-title").textContent = file.value = state.file;
+  if (isEdit || queued === 1) swap(element("#editor-message"), state.message);
+
+  const hasMoved = state.step !== step.value;
+  step.value = state.step;
+  for (const button of form.querySelectorAll(".steps > button")) button.ariaCurrent = button.id === `go-${state.step}` ? "step" : null;
+  history.replaceState(null, "", `/editor?${new URLSearchParams({ ...(state.file && { file: state.file }), step: state.step })}`);
+  if (queued > 1 && !hasMoved && !state.failed) return; // the next answer is newer
+
+  refresh(element("#editor-findings"), state.findings, sent);
+  if (hasMoved) {
+    const hadFocus = panel.contains(document.activeElement);
+    panel.replaceChildren();
+    swap(panel, state.form);
+    scrollTo(0, 0);
+    if (hadFocus) panel.focus({ preventScroll: true });
+  } else {
+    refresh(panel, state.form, state.failed ? null : sent);
+  }
+  loadParts();
+}
+
+/**
+ * Sends the form as it is now, with the text and the step that the earlier requests leave.
+ * @param {Record<string, string>} more
+ * @param {HTMLElement | null} [button]
+ * @returns {Promise<boolean>} whether it has succeeded
+ */
+function send(more, button = null) {
+  const fields = fieldsOf(form, button);
+  for (const [name, value] of Object.entries(more)) fields.set(name, value);
+  clearTimeout(typing);
+  typing = 0;
+  queued++;
+  queue = queue.then(async () => {
+    fields.set("text", text.value);
+    fields.set("step", step.value);
+    const answer = await request("/editor", { method: "POST", body: fields });
+    await released;
+    /** @type {State | null} */
+    const state = answer && !answer.failed ? JSON.parse(answer.text) : null;
+    if (state) show(state, fields);
+    else if (answer) showAlert(answer.text);
+    queued--;
+    return state !== null && !state.failed;
+  });
+  return waitFor(queue, button);
+}
+
+/**
+ * Sends the form to the address of a button, after the edits that are under way.
+ * @param {HTMLElement} button
+ */
+async function ask(button) {
+  const isStart = button.hasAttribute("data-start");
+  if (typing) send({});
+  const isReady = isStart ? (queued === 0 || (await queue)) && (await send({ action: "save" })) : queued === 0 || (await queue);
+  const target = document.querySelector(isStart ? "#editor-started" : (button.dataset.target ?? ""));
+  if (!isReady || !target) return;
+  const body = fieldsOf(form);
+  if (button instanceof HTMLButtonElement && button.name) body.set(button.name, button.value);
+  await load(target, button.getAttribute("formaction") ?? "", { method: "POST", body }, document.getElementById(button.id) ?? button);
+}
+
+form.addEventListener("submit", (event) => {
+  const button = event.submitter;
+  event.preventDefault();
+  if (!button || button.hasAttribute("aria-busy")) return;
+  if (button.id === "editor-default") {
+    const scope = document.activeElement?.closest("[data-enter]");
+    if (scope instanceof HTMLElement) element(scope.dataset.enter ?? "").click();
+  } else if (button.hasAttribute("formaction")) {
+    waitFor(ask(button), button);
+  } else {
+    send({}, button);
+  }
+});
+
+form.addEventListener("change", ({ target }) => {
+  if (!isControl(target) || !target.isConnected || !target.name || target === text || target === file || target.hasAttribute("data-local")) return;
+  send({ changed: target.name });
+});
+
+let searching = 0;
+
+form.addEventListener("input", ({ target }) => {
+  if (target === text) {
+    numberLines();
+    clearTimeout(typing);
+    typing = setTimeout(() => send({}), typingMillis);
+  } else if (target instanceof HTMLElement && target.dataset.reload) {
+    const selector = target.dataset.reload;
+    clearTimeout(searching);
+    searching = setTimeout(() => document.querySelector(selector) && loadPart(element(selector)), typingMillis / 2);
+  }
+});
+
+form.addEventListener("click", (event) => {
+  const target = event.target instanceof Element && event.target.closest("[data-line], #editor-fold");
+  if (!(target instanceof HTMLElement)) return;
+  event.preventDefault();
+  if (!target.dataset.line) {
+    target.ariaExpanded = String(target.ariaExpanded !== "true");
+    return;
+  }
+  const line = Number(target.dataset.line);
+  const lines = text.value.split("\n");
+  const start = lines.slice(0, line - 1).reduce((sum, before) => sum + before.length + 1, 0);
+  element("#editor-fold").ariaExpanded = "true";
+  text.focus();
+  text.setSelectionRange(start, start + (lines[line - 1]?.length ?? 0));
+  scrollToLine(line);
+});
+
+text.addEventListener("scroll", () => (element("#editor-lines").scrollTop = text.scrollTop));
+
+document.addEventListener("keydown", (event) => {
+  if (event.key !== "s" || !(event.ctrlKey || event.metaKey)) return;
+  event.preventDefault();
+  element("#editor-save").focus(); // that sends the control that is being changed
+  element("#editor-save").click();
+});
+
+addEventListener("beforeunload", (event) => {
+  if (text.value !== keptText) event.preventDefault();
+});
+
+numberLines();
+loadParts();
