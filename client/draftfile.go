@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -46,6 +45,13 @@ func withLinesOf(old, text []byte) []byte {
 	return out
 }
 
+// Stored returns the content of the file when it was opened or saved, with its secrets.
+func (d *Draft) Stored() []byte {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.stored
+}
+
 // IsSaved reports whether the draft's file had this text when it was opened or saved.
 func (d *Draft) IsSaved(t *JobText) bool {
 	text, found := d.reveal(t)
@@ -54,11 +60,17 @@ func (d *Draft) IsSaved(t *JobText) bool {
 	return d.file != "" && len(found) == 0 && plainLines(string(d.stored)) == string(text)
 }
 
-// ErrFileChanged is the cause of an error of Draft.Save if that would overwrite what somebody else has written.
-var ErrFileChanged = errors.New("another file is on disk")
+// conflict is an fs.ErrExist with a text of its own.
+type conflict string
+
+// Error implements error.
+func (c conflict) Error() string { return string(c) }
+
+// Unwrap returns fs.ErrExist.
+func (conflict) Unwrap() error { return fs.ErrExist }
 
 func refuseConflict(file, hint, why string) error {
-	problem := errcode.New(errcode.Usage, "save "+file, fmt.Errorf("%w: %s", ErrFileChanged, why))
+	problem := errcode.New(errcode.Usage, "save "+file, conflict(why))
 	problem.Hint = hint
 	return publicError(problem, nil)
 }
@@ -67,7 +79,8 @@ func refuseConflict(file, hint, why string) error {
 var saving sync.Mutex
 
 // Save writes a text with its secrets to a file in a folder, all at once. It refuses the draft's own file if that has
-// changed on disk, and any other file that exists. The file keeps its mode. The text may have mistakes.
+// changed on disk, and any other file that exists, with an error that is an fs.ErrExist. The file keeps its
+// mode. The text may have mistakes.
 func (d *Draft) Save(folder *os.Root, file string, t *JobText) error {
 	text, err := d.Reveal(t)
 	if err != nil {
@@ -99,7 +112,7 @@ func (d *Draft) Save(folder *os.Root, file string, t *JobText) error {
 func replaceFile(folder *os.Root, file string, old, text []byte) error {
 	now, err := folder.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && !bytes.Equal(now, old) {
-		return refuseConflict(file, "save under another name, or open the file again and repeat your changes", "it has changed since it was opened")
+		return refuseConflict(file, "save under another name, or open the file again and repeat your changes", "the file has changed on disk since it was opened")
 	}
 	if err != nil || bytes.Equal(old, text) {
 		return err
@@ -136,7 +149,7 @@ func createFile(folder *os.Root, file string, text []byte, isPrivate bool) error
 		err = writeBeside(folder, file, text, mode, func(string) error { return nil }, folder.Link) // unlike Rename, it replaces nothing
 	}
 	if errors.Is(err, fs.ErrExist) {
-		return refuseConflict(file, "choose another name", "this name exists")
+		return refuseConflict(file, "choose another name", "a file of this name exists")
 	}
 	return err
 }

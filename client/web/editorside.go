@@ -33,7 +33,9 @@ func (e *editor) side(which string) (*sideView, []field) {
 	v := &sideView{Side: e.draft.Side(e.text, which), Which: which, Connections: e.client.Connections(), HasRules: e.text.Get(client.ContentPath("tables")) != nil}
 	v.Examples = e.client.URLExamples()
 	v.IsNew = e.isLocated
-	v.Plugins = slices.DeleteFunc(e.client.Plugins(), func(p plugins.Description) bool { return which == "reader" && !p.Reads || which == "writer" && !p.Writes })
+	v.Plugins = slices.DeleteFunc(e.client.Plugins(), func(p plugins.Description) bool {
+		return which == "reader" && !p.Reads || which == "writer" && !p.Writes
+	})
 	rest := e.fields(client.ContentPath(which, "parameter"), v.Settings)
 	for i, f := range rest { // the rules name the tables, and a connection the folder
 		rest[i].IsNeeded = f.IsNeeded && !(v.HasRules && f.Key == "table") && (v.Connection == "" || f.Key != "path")

@@ -30,6 +30,7 @@ func allRoutes() []route {
 		preferenceRoutes(),
 		homeRoutes(),
 		startRoutes(),
+		editorRoutes(),
 		runListRoutes(),
 		jobListRoutes(),
 		connectionListRoutes(),
