@@ -182,7 +182,11 @@ func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*Ru
 	}
 	if r.Spec != nil {
 		j := &Job{Name: r.Spec.Name, Diagnostics: convertDiagnostics[Diagnostic](r.Diagnostics), spec: r.Spec, secrets: r.Secrets, table: r.Table}
-		return c.Start(ctx, j, r.Start)
+		run, err := c.Start(ctx, j, r.Start)
+		if o := r.Start; errors.Is(err, local.ErrActive) && !o.NoAttach && !o.AcceptChanged && o.Again == "" { // so the job is the same
+			return &Run{ID: job.ID(o.RunID)}, nil // without a Backend, nobody waits for it here
+		}
+		return run, err
 	}
 	run, err := c.Find(ctx, r.Run, r.Find)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 )
 
@@ -27,6 +28,8 @@ type LogOptions struct {
 	Grep string
 	// All adds the files that YARN puts beside the logs.
 	All bool
+	// NoValues removes from the errors in the logs what [WithoutValues] removes.
+	NoValues bool
 	// Wait is how long to wait for YARN's log aggregation, which takes a moment after the end of a run.
 	Wait time.Duration
 }
@@ -120,6 +123,9 @@ type logPage struct {
 func (p *logPage) line(line []byte) error {
 	p.failed = p.failed || isErrorLine(line)
 	f := p.printer.filter
+	if f.NoValues {
+		line = []byte(phrase.LogWithoutValues(string(line)))
+	}
 	if f.Grep != "" && !bytes.Contains(line, []byte(f.Grep)) || p.printer.tables != nil && !p.printer.tables[tableOf(line)] {
 		return nil
 	}

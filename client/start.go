@@ -45,8 +45,8 @@ type StartOptions struct {
 // it is detached.
 //
 // If the RunID exists, Start attaches to an active run on a cluster, continues a run that has failed or was
-// killed, and returns a run that has succeeded without moving anything. It refuses an active local run, and
-// another job.
+// killed, and returns a run that has succeeded without moving anything. It refuses another job. It refuses an
+// active local run, but with Detach it attaches to that, too.
 func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, err error) {
 	at := place{cmp.Or(o.Backend, Local), j.spec.Setting.YARN.Staging}
 	if o.Detach {

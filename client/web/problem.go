@@ -68,7 +68,7 @@ func (c *call) fail(err error) {
 	c.w.Header().Del("Content-Disposition")
 	switch {
 	case c.isAPI():
-		err = c.json(status, map[string]any{"exit_code": problem.ExitCode, "error": map[string]any{"code": problem.Code, "message": problem.Message, "hint": problem.Hint}})
+		err = c.failAPI(status, problem)
 	case !c.isFragment():
 		err = c.pageWithStatus(status, view{Title: c.text("layout.error"), Template: "layout.error", Data: problem})
 	case status == http.StatusUnauthorized || status == http.StatusForbidden || status == http.StatusRequestEntityTooLarge || status >= 500:

@@ -31,6 +31,7 @@ func allRoutes() []route {
 		homeRoutes(),
 		startRoutes(),
 		editorRoutes(),
+		apiRoutes(),
 		runListRoutes(),
 		jobListRoutes(),
 		connectionListRoutes(),
@@ -51,6 +52,10 @@ func (s *Server) addRoutes() {
 	}
 	s.mux.HandleFunc("/", func(w http.ResponseWriter, request *http.Request) {
 		c := s.newCall(w, request)
-		c.fail(c.refusal(http.StatusNotFound, "refused.path", ""))
+		if c.isAPI() {
+			c.fail(c.refuseAPIPath())
+		} else {
+			c.fail(c.refusal(http.StatusNotFound, "refused.path", ""))
+		}
 	})
 }

@@ -51,8 +51,11 @@ func (b *Backend) Attach(ctx context.Context, l *backend.Launch) (backend.Execut
 	return nil, err
 }
 
+// ErrActive is the cause of the error for a run that another process executes.
+var ErrActive = errors.New("another process is running it")
+
 func activeError(l *backend.Launch) error {
-	problem := errcode.New(errcode.Running, "run "+l.Run, errors.New("another process is running it"))
+	problem := errcode.New(errcode.Running, "run "+l.Run, ErrActive)
 	problem.Hint = "nothing was changed; wait for the process that has locked " + l.Folder.Dir
 	return problem
 }

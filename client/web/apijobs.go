@@ -1,0 +1,365 @@
+package web
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"net/http"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+func apiJobOperations() []operation {
+	return []operation{
+		newOperation("GET /jobs", "listJobs", shows, (*call).apiListJobs, "List the job files."),
+		newOperation("GET /jobs/{file}", "getJob", edits, (*call).apiGetJob, "Read a job file. A mark such as ***hidden-1*** stands for each secret in clear text."),
+		newOperation("PUT /jobs/{file}", "saveJob", edits, (*call).apiSaveJob, "Save a job file, also one with mistakes. Marks keep their secrets while the server is the same."),
+		newOperation("POST /copy", "buildCopy", connects, (*call).apiBuildCopy, "Build a job from two locations, as weft copy does. It neither saves nor runs the job."),
+		newOperation("POST /check", "checkJob", connects, (*call).apiCheck, "Check a job. A mistake is no error: ok is then false."),
+		newOperation("POST /plan", "planJob", connects, (*call).apiPlan, "Show what a job would do."),
+		newOperation("POST /preview", "previewRows", connects, (*call).apiPreview, "Read up to 20 rows, before and after the transforms. The job may lack its writer."),
+		newOperation("GET /positions", "listPositions", shows, (*call).apiListPositions, "List the positions of incremental jobs."),
+		newOperation("POST /position", "showPosition", connects, (*call).apiShowPosition, "Show where the next run of an incremental job starts."),
+	}
+}
+
+type apiJobsInput struct {
+	Search string `query:"q" doc:"Words in the file name, the job's name, its source or its target."`
+	apiPageInput
+}
+
+type apiListedJob struct {
+	File        string `json:"file"`
+	Name        string `json:"name"`
+	Source      string `json:"source" doc:"A connection, or else a plugin."`
+	Target      string `json:"target" doc:"A connection, or else a plugin."`
+	Mistakes    int    `json:"mistakes"`
+	NeedsParams bool   `json:"needs_params"`
+}
+
+type apiJobs struct {
+	Jobs  []apiListedJob `json:"jobs"`
+	Total int            `json:"total" doc:"The number of jobs on all pages."`
+}
+
+func (c *call) apiListJobs(in *apiJobsInput) (out apiJobs, err error) {
+	files, _, err := c.readJobFiles(c.ctx, nil)
+	found := searchFor(in.Search)
+	for _, f := range files {
+		if found(f.File, f.Name, f.Source, f.Target) {
+			out.Jobs = append(out.Jobs, apiListedJob{f.File, f.Name, f.Source, f.Target, f.Mistakes, f.NeedsParams})
+		}
+	}
+	return apiJobs{apiPage(out.Jobs, in.apiPageInput), len(out.Jobs)}, err
+}
+
+type apiFile struct {
+	File string `path:"file" doc:"A .json file in the job folder. Write a slash as %2F."`
+}
+
+type apiJobFile struct {
+	File    string `json:"file"`
+	Text    string `json:"text"`
+	Version string `json:"version" doc:"Stands for this content of the file, until weft ui ends."`
+}
+
+// checkJobName refuses a name that the list of jobs could not have.
+func (c *call) checkJobName(file string) error {
+	if !fs.ValidPath(file) || !strings.EqualFold(path.Ext(file), ".json") || strings.Contains("/"+file, "/.") || strings.ContainsRune(file, 0) {
+		return c.refusal(http.StatusBadRequest, "api.fileName", "api.fileNameHint", file)
+	}
+	return nil
+}
+
+// readJobVersion returns the content of a job file. If version is set, the file must still have it.
+func (c *call) readJobVersion(file, version string) ([]byte, error) {
+	if err := c.checkJobName(file); err != nil {
+		return nil, err
+	}
+	info, err := c.jobs.Stat(file)
+	if err == nil && (!info.Mode().IsRegular() || info.Size() > maxBody) {
+		return nil, c.refusal(http.StatusUnprocessableEntity, "api.noJobFile", "", file)
+	}
+	content, err := c.jobs.ReadFile(file)
+	switch isMissing := errors.Is(err, fs.ErrNotExist); {
+	case version != "" && (isMissing || err == nil && seenDigest(content) != version):
+		return nil, c.refusal(http.StatusConflict, "api.changed", "api.changedHint", file)
+	case isMissing:
+		return nil, c.refusal(http.StatusNotFound, "api.noFile", "api.listHint", file, apiRoot+"/jobs")
+	case err != nil:
+		return nil, c.refusal(http.StatusUnprocessableEntity, "start.unreadable", "", file, err.Error())
+	}
+	return content, nil
+}
+
+func (c *call) apiGetJob(in *apiFile) (*apiJobFile, error) {
+	content, err := c.readJobVersion(in.File, "")
+	if err != nil {
+		return nil, err
+	}
+	if c.client.Summarize(in.File, content) == nil { // such as a site file
+		return nil, c.refusal(http.StatusUnprocessableEntity, "api.noJobFile", "", in.File)
+	}
+	_, text, err := c.client.OpenDraft(in.File, content)
+	if err != nil {
+		return nil, err
+	}
+	return &apiJobFile{in.File, text.String(), seenDigest(content)}, nil
+}
+
+type apiSaveInput struct {
+	apiFile
+	Text    string `json:"text" required:"true" doc:"The new content."`
+	Version string `json:"version" doc:"The version that you have read. Without it, the file must not exist."`
+}
+
+type apiSavedJob struct {
+	File    string `json:"file"`
+	Version string `json:"version"`
+}
+
+func (c *call) apiSaveJob(in *apiSaveInput) (*apiSavedJob, error) {
+	if err := c.checkJobName(in.File); err != nil {
+		return nil, err
+	}
+	draft, _ := c.client.NewDraft()
+	if in.Version != "" {
+		content, err := c.readJobVersion(in.File, in.Version)
+		if err != nil {
+			return nil, err
+		}
+		if draft, _, err = c.client.OpenDraft(in.File, content); err != nil {
+			return nil, err
+		}
+	}
+	err := draft.Save(c.jobs, in.File, draft.Read(in.Text))
+	if errors.Is(err, fs.ErrExist) && in.Version == "" {
+		return nil, c.refusal(http.StatusConflict, "api.exists", "api.existsHint", in.File)
+	} else if errors.Is(err, fs.ErrExist) {
+		return nil, c.refusal(http.StatusConflict, "api.changed", "api.changedHint", in.File)
+	} else if err != nil {
+		return nil, err
+	}
+	return &apiSavedJob{in.File, seenDigest(draft.Stored())}, nil
+}
+
+// apiJobInput names a job.
+type apiJobInput struct {
+	File    string            `json:"file" doc:"A job file in the job folder."`
+	Version string            `json:"version" doc:"Refuse the file unless it has this version."`
+	Text    string            `json:"text" doc:"A job that is not saved. With file, it is a changed text of that file, and may have its marks."`
+	Params  map[string]string `json:"params" doc:"The values of the job's variables."`
+	Secrets map[string]string `json:"secrets" doc:"Values for ${env:NAME} in the job's secrets, by NAME."`
+	Dialect plugins.Dialect   `json:"dialect" values:"native,flinkx,datax" doc:"By default it is detected."`
+	Strict  bool              `json:"strict" doc:"Treat warnings and secrets in clear text as errors."`
+}
+
+// apiRangeInput makes a run a back-fill.
+type apiRangeInput struct {
+	From          string `json:"from" doc:"Back-fill an incremental job: read the rows above this value, and keep the position."`
+	Until         string `json:"until" doc:"Back-fill an incremental job: read the rows up to and including this value."`
+	AcceptDeleted bool   `json:"accept_deleted" doc:"With from, until or again: you have removed the rows that the run would write twice."`
+}
+
+func (c *call) loadJobInput(in apiJobInput, r apiRangeInput) (*client.Job, error) {
+	text, err := c.textOfInput(in)
+	if err != nil {
+		return nil, err
+	}
+	file, o := c.loadOptions(in, text)
+	o.From, o.Until, o.AcceptDeleted = r.From, r.Until, r.AcceptDeleted
+	return c.client.Load(file, o)
+}
+
+func (c *call) loadOptions(in apiJobInput, text []byte) (file string, _ client.LoadOptions) {
+	return filepath.Join(c.jobs.Name(), cmp.Or(in.File, "job.json")),
+		client.LoadOptions{Text: append([]byte{}, text...), Params: in.Params, Secrets: in.Secrets, Dialect: in.Dialect, Strict: in.Strict}
+}
+
+// textOfInput returns the text of a job, with its secrets.
+func (c *call) textOfInput(in apiJobInput) (text []byte, err error) {
+	switch {
+	case in.File == "" && in.Text == "":
+		return nil, c.refusal(http.StatusBadRequest, "api.noJob", "")
+	case in.File == "" && in.Version != "":
+		return nil, c.refusal(http.StatusBadRequest, "api.needs", "", "version", "file")
+	case in.File != "":
+		if text, err = c.readJobVersion(in.File, in.Version); err != nil {
+			return nil, err
+		}
+	}
+	if in.Text == "" {
+		return text, nil
+	}
+	draft, _ := c.client.NewDraft()
+	if in.File != "" {
+		if draft, _, err = c.client.OpenDraft(in.File, text); err != nil {
+			return nil, err
+		}
+	}
+	return draft.Reveal(draft.Read(in.Text))
+}
+
+type apiTableInput struct {
+	apiJobInput
+	Table string `json:"table" doc:"Only these tables of a job with many: a name or a pattern."`
+}
+
+type apiPlanInput struct {
+	apiTableInput
+	apiRangeInput
+}
+
+type apiCheckInput struct {
+	apiPlanInput
+	Connect bool `json:"connect" doc:"Also ask the source, the target and the cluster."`
+}
+
+func (c *call) apiCheck(in *apiCheckInput) (*client.CheckReport, error) {
+	if in.Table != "" && !in.Connect {
+		return nil, c.refusal(http.StatusBadRequest, "api.needs", "", "table", "connect")
+	}
+	j, err := c.loadJobInput(in.apiJobInput, in.apiRangeInput)
+	if p := c.problemOf(err); p != nil && p.Diagnostics != nil {
+		return &client.CheckReport{Checks: []client.CheckResult{}, Diagnostics: p.Diagnostics, ExitCode: p.ExitCode}, nil
+	} else if p != nil {
+		return nil, err
+	}
+	return c.client.Check(c.ctx, j.WithTable(in.Table), client.CheckOptions{Connect: in.Connect})
+}
+
+func (c *call) apiPlan(in *apiPlanInput) (*client.Plan, error) {
+	j, err := c.loadJobInput(in.apiJobInput, in.apiRangeInput)
+	if err != nil {
+		return nil, err
+	}
+	return c.client.Plan(c.ctx, j.WithTable(in.Table))
+}
+
+type apiPreviewInput struct {
+	apiJobInput
+	Table string `json:"table" doc:"The name of a table of the source. A job with many tables needs it."`
+}
+
+func (c *call) apiPreview(in *apiPreviewInput) (*client.Preview, error) {
+	text, err := c.textOfInput(in.apiJobInput)
+	if err != nil {
+		return nil, err
+	}
+	outline, err := c.client.LoadOutline(c.loadOptions(in.apiJobInput, text))
+	switch {
+	case err != nil:
+		return nil, err
+	case outline.IsSingle && in.Table != "":
+		return nil, c.refusal(http.StatusBadRequest, "api.needs", "", "table", "job.content[0].tables")
+	case outline.IsSingle:
+		return c.client.Preview(c.ctx, outline, nil)
+	case in.Table == "":
+		return nil, c.refusal(http.StatusBadRequest, "api.missing", "", "table")
+	}
+	catalogue, err := c.client.Catalogue(c.ctx, outline)
+	if err != nil {
+		return nil, err
+	}
+	tables, err := catalogue.Tables(outline)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(tables, func(t client.SourceTable) bool { return t.Label == in.Table })
+	if i < 0 {
+		return nil, c.refusal(http.StatusNotFound, "api.noTable", "", in.Table)
+	}
+	return c.client.Preview(c.ctx, outline, &tables[i])
+}
+
+type apiPositionsInput struct {
+	Backend client.Backend `query:"backend" values:"local,yarn" default:"local" doc:"Each back end has its own positions."`
+	Jobs    []string       `query:"job" doc:"Only the jobs with these names."`
+}
+
+type apiPositions struct {
+	Positions []client.Position `json:"positions"`
+}
+
+func (c *call) apiListPositions(in *apiPositionsInput) (apiPositions, error) {
+	rows, err := c.client.Positions(c.ctx, in.Backend, in.Jobs...)
+	return apiPositions{append([]client.Position{}, rows...)}, err
+}
+
+type apiPositionInput struct {
+	apiTableInput
+	Backend client.Backend `json:"backend" values:"local,yarn" doc:"Whose position; default local."`
+}
+
+type apiNextPositions struct {
+	Job    string                   `json:"job"`
+	Tables []client.PositionHistory `json:"tables" doc:"One for each incremental table, also if the job has only one."`
+}
+
+func (c *call) apiShowPosition(in *apiPositionInput) (*apiNextPositions, error) {
+	j, err := c.loadJobInput(in.apiJobInput, apiRangeInput{})
+	if err != nil {
+		return nil, err
+	}
+	on := cmp.Or(in.Backend, client.Local)
+	if j = j.WithTable(in.Table); j.HasTables() {
+		list, err := c.client.PositionsOfTables(c.ctx, on, j)
+		return &apiNextPositions{j.Name, list}, err
+	}
+	one, err := c.client.PositionOf(c.ctx, on, j)
+	if err != nil {
+		return nil, err
+	}
+	return &apiNextPositions{j.Name, []client.PositionHistory{*one}}, nil
+}
+
+// apiCopyInput has the fields of client.CopyOptions, in their order. So the compiler finds one that is missing.
+type apiCopyInput struct {
+	Source      string            `json:"source" required:"true" doc:"A URL, a path, or a connection with a path after it."`
+	Target      string            `json:"target" required:"true" doc:"A URL, a path, or a connection with a path after it."`
+	Name        string            `json:"name" doc:"The name of the job."`
+	Tables      []string          `json:"tables" doc:"Names and patterns; default all."`
+	Exclude     []string          `json:"exclude" doc:"Names and patterns of tables to leave out."`
+	As          string            `json:"as" doc:"The name of each target, such as shop_{table}."`
+	Merge       bool              `json:"merge" doc:"Copy all selected tables into one."`
+	Mode        plugins.LoadMode  `json:"mode" values:"empty,append,replace,upsert" doc:"What happens to rows in the target. The default, empty, refuses them."`
+	Key         []string          `json:"key" doc:"The columns that identify a row in the target."`
+	Partition   []string          `json:"partition" doc:"Partition keys of Hive: dt=2026-03-01, or a column."`
+	Format      string            `json:"format" doc:"The format of written files."`
+	With        []string          `json:"with" doc:"What created tables also get: indexes, defaults, identity, foreignKeys, or all."`
+	Where       string            `json:"where" doc:"An SQL condition on the rows."`
+	Incremental string            `json:"incremental" doc:"The column by which later copies find new rows."`
+	After       string            `json:"after" doc:"The first incremental copy starts above this value."`
+	Drop        []string          `json:"drop" doc:"Columns to leave out, each as COLUMN or TABLE.COLUMN."`
+	Mask        []string          `json:"mask" doc:"Columns whose letters and digits are replaced."`
+	Columns     []string          `json:"columns" doc:"Changed or added columns, each as NAME=EXPRESSION."`
+	Reader      []string          `json:"reader" doc:"Settings of the reader, each as KEY=VALUE."`
+	Writer      []string          `json:"writer" doc:"Settings of the writer, each as KEY=VALUE."`
+	Setting     []string          `json:"setting" doc:"Keys of job.setting, each as KEY=VALUE."`
+	Slots       int               `json:"slots" range:"1,10000" doc:"By default it suits the back end."`
+	Backend     client.Backend    `json:"backend" values:"local,yarn" doc:"Where the job is meant to run; default local."`
+	Params      map[string]string `json:"params" doc:"The values of variables, as far as they are known."`
+}
+
+type apiCopy struct {
+	Job       string   `json:"job"`
+	Text      string   `json:"text"`
+	Variables []string `json:"password_variables" doc:"The job reads passwords from these. Pass them as secrets, unless weft ui has them in its environment."`
+}
+
+func (c *call) apiBuildCopy(in *apiCopyInput) (*apiCopy, error) {
+	built, err := c.client.BuildCopy(c.ctx, client.CopyOptions(*in))
+	if err != nil {
+		return nil, err
+	}
+	variables := []string{}
+	for _, p := range built.Passwords {
+		variables = append(variables, p.Variable)
+	}
+	return &apiCopy{built.Name, string(built.Text), variables}, nil
+}
