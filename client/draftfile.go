@@ -23,7 +23,7 @@ func plainLines(text string) string {
 	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(text, byteOrderMark))
 }
 
-// withLinesOf undoes plainLines. A line that the old text has keeps its end, and a new one gets that of the line before.
+// withLinesOf undoes plainLines. A line that the old text has keeps its end, and a new one gets that of the first line.
 func withLinesOf(old, text []byte) []byte {
 	ends, end := map[string][]string{}, ""
 	for _, m := range lineWithEnd().FindAllStringSubmatch(strings.TrimPrefix(string(old), byteOrderMark), -1) {
@@ -35,11 +35,12 @@ func withLinesOf(old, text []byte) []byte {
 	}
 	for line := range strings.Lines(string(text)) {
 		line, hasEnd := strings.CutSuffix(line, "\n")
+		own := cmp.Or(end, "\n")
 		if list := ends[line]; len(list) > 0 {
-			end, ends[line] = list[0], list[1:]
+			own, ends[line] = list[0], list[1:]
 		}
 		if out = append(out, line...); hasEnd {
-			out = append(out, cmp.Or(end, "\n")...)
+			out = append(out, own...)
 		}
 	}
 	return out

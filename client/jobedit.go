@@ -111,6 +111,9 @@ func indexOf(n *JobNode, step any) int {
 // Set replaces or adds a value, and the objects and lists above it. value is a JobObject, a JobRaw, or what
 // encoding/json takes. The index after the last one adds an element.
 func (t *JobText) Set(path JobPath, value any) error {
+	if raw, isRaw := value.(JobRaw); isRaw && NewJobText(`{"": [`+string(raw)+"]}").Get(JobPath{""}).Len() != 1 {
+		return refuseEdit(path, "the new value is not one JSON value")
+	}
 	n, rest := t.nearest(path)
 	isNull := n.Kind == jsontree.Null
 	for i := len(rest) - 1; i > 0 || i == 0 && isNull; i-- {

@@ -195,17 +195,15 @@ async function ask(button) {
 }
 
 form.addEventListener("submit", (event) => {
-  const button = event.submitter;
   event.preventDefault();
-  if (!button || button.hasAttribute("aria-busy")) return;
-  if (button.id === "editor-default") {
-    const scope = document.activeElement?.closest("[data-enter]");
-    if (scope instanceof HTMLElement) element(scope.dataset.enter ?? "").click();
-  } else if (button.hasAttribute("formaction")) {
-    waitFor(ask(button), button);
-  } else {
-    send({}, button);
+  let button = event.submitter;
+  if (button?.id === "editor-default") {
+    const selector = document.activeElement?.closest("[data-enter]")?.getAttribute("data-enter");
+    button = selector ? element(selector) : null;
   }
+  if (!button || button.hasAttribute("aria-busy")) return;
+  if (button.hasAttribute("formaction")) waitFor(ask(button), button);
+  else send({}, button);
 });
 
 form.addEventListener("change", ({ target }) => {
