@@ -48,7 +48,7 @@ func (d *decoder) config(n *jsontree.Node, config plugins.Config) []issue {
 	if c, ok := config.(plugins.KeyedConfig); ok {
 		fields := fieldsOf(reflect.TypeOf(config).Elem())
 		for _, m := range n.Members {
-			if f, ok := fields.find(m.Key); ok && m.Value.Kind != jsontree.Null {
+			if f, ok := fields.find(m.Key); ok && !f.ignored && m.Value.Kind != jsontree.Null {
 				c.Given(f.name)
 			}
 		}
