@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"slices"
@@ -142,11 +143,12 @@ func (r *detachedRequest) send(ctx context.Context) (answer detachedAnswer, err 
 
 // RunDetached is the whole work of a process that the option Detach has started. cli.Main calls it. A program
 // without cli.Main can be its own [Options.Program] for local runs: it calls RunDetached first, if its only argument
-// is [DetachedCommand], and then exits. more are the plugins of its Options. The end of ctx kills a local run.
-func RunDetached(ctx context.Context, more []plugins.Plugin) (err error) {
+// is [DetachedCommand], and then exits. input is its standard input, and more are the plugins of its Options.
+// RunDetached sets the environment of the process to that of the client. The end of ctx kills a local run.
+func RunDetached(ctx context.Context, input io.Reader, more []plugins.Plugin) (err error) {
 	defer func() { err = publicError(err, nil) }()
 	var r detachedRequest
-	if err := json.NewDecoder(os.Stdin).Decode(&r); err != nil {
+	if err := json.NewDecoder(input).Decode(&r); err != nil {
 		return errcode.New(errcode.Usage, "read the request of the client", err)
 	}
 	syscall.CloseOnExec(answerDescriptor)

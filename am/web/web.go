@@ -1,24 +1,30 @@
 // Package web is the status page of the ApplicationMaster. YARN's web proxy shows it at the
 // tracking URL of the application.
 //
-//	err := web.Serve(ctx, listener, proxy, master.Snapshot)
+//	err := web.Serve(ctx, listener, proxy, master.Snapshot, master.History)
 //
-// The page shows only counts and states, never a value of a row, a setting or a secret. `weft
-// status` shows the same. It needs no scripts. Its links are relative, because the proxy changes
+// The page shows only counts and states, never a value of a row, a setting or a secret. It has
+// the templates of weft ui, but needs no script and no other file, because the proxy changes
 // the path (WebAppProxyServlet). It answers only GET requests from the hosts of the proxy, which
 // checks who may see the application.
 package web
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"html/template"
+	"io"
 	"net"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/engine/history"
+	"github.com/weft-hadoop/weft/internal/engine/page"
+	"github.com/weft-hadoop/weft/internal/engine/phrase"
 )
 
 // readDeadline bounds how long a request may take to arrive.
@@ -26,8 +32,8 @@ const readDeadline = 10 * time.Second
 
 // Serve serves the page until ctx ends, and closes the listener. It redirects direct
 // requests to the proxy.
-func Serve(ctx context.Context, listener net.Listener, proxy Proxy, snapshot func() tracker.Snapshot) error {
-	server := &http.Server{Handler: newProxyFilter(proxy, Handler(snapshot)), ReadHeaderTimeout: readDeadline, MaxHeaderBytes: 16 << 10}
+func Serve(ctx context.Context, listener net.Listener, proxy Proxy, snapshot func() tracker.Snapshot, course func() *history.History) error {
+	server := &http.Server{Handler: newProxyFilter(proxy, Handler(snapshot, course)), ReadHeaderTimeout: readDeadline, MaxHeaderBytes: 16 << 10}
 	ended := make(chan error, 1) // one value, when Serve below returns
 	go func() { ended <- server.Serve(listener) }()
 	select {
@@ -42,42 +48,56 @@ func Serve(ctx context.Context, listener net.Listener, proxy Proxy, snapshot fun
 	return err
 }
 
-// Handler answers / with the page and /healthz with "ok".
-func Handler(snapshot func() tracker.Snapshot) http.Handler {
-	mux := http.NewServeMux()
+// Handler answers / with the page and /healthz with "ok". The page has the language of the parameter lang, or else of
+// the browser.
+func Handler(snapshot func() tracker.Snapshot, course func() *history.History) http.Handler {
+	mux, kit := http.NewServeMux(), page.NewKit()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write([]byte("ok\n")) // fails only if the client is gone
 	})
-	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "text/html; charset=utf-8")
-		w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'self'")
-		if err := page.Execute(w, snapshot()); err != nil {
-			return // part of the page is sent, so no error can follow
+	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) {
+		v := view{Snapshot: snapshot(), Course: page.NewCourse(course())}
+		v.Listed = listed(v.Detail)
+		style, source, err := kit.InlineStyle()
+		var html template.HTML
+		if v.Style = style; err == nil {
+			html, err = kit.Render(page.LanguageOf(cmp.Or(r.URL.Query().Get("lang"), r.Header.Get("Accept-Language"))), "master", v)
 		}
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src "+source+"; frame-ancestors 'self'")
+		_, _ = io.WriteString(w, string(html)) // fails only if the client is gone
 	})
 	return mux
 }
 
-var page = template.Must(template.New("page").Parse(`<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta http-equiv="refresh" content="5">
-<meta name="viewport" content="width=device-width"><title>weft {{.RunID}}</title>
-<style>
-:root{color-scheme:light dark}body{font:15px system-ui,sans-serif;margin:2em;max-width:70em}
-table{border-collapse:collapse;width:100%}th,td{text-align:left;padding:.3em .8em;border-bottom:1px solid #8884}
-td.n{text-align:right;font-variant-numeric:tabular-nums}progress{width:100%;height:1.2em}
-</style></head><body>
-<h1>{{.Job}}</h1>
-<p>run <b>{{.RunID}}</b>, {{.State}}, attempt {{.Attempt}}</p>
-{{if ge .Percent 0.0}}<progress max="100" value="{{.Percent}}"></progress><p>{{printf "%.1f" .Percent}} %</p>{{else}}<p>estimating</p>{{end}}
-<table><tr><th>rows read</th><th>rows written</th><th>dirty</th><th>rows/s</th><th>reader waits</th><th>writer waits</th><th>containers</th></tr>
-<tr><td>{{.RowsRead}}</td><td>{{.RowsWritten}}</td><td>{{.RowsDirty}}</td><td>{{printf "%.0f" .RowsPerSecond}}</td>
-<td>{{printf "%.0f" .ReaderWait}} %</td><td>{{printf "%.0f" .WriterWait}} %</td><td>{{.Containers}}</td></tr></table>
-{{with .Tables}}<h2>Tables: {{.Succeeded}} of {{.Total}} done, {{.Failed}} failed, {{len .Active}} active</h2>
-<table><tr><th>table</th><th>state</th><th>progress</th><th>rows</th><th>dirty</th></tr>
-{{range .Active}}<tr><td>{{.Name}}</td><td>{{.State}}</td><td>{{if ge .Percent 0.0}}{{printf "%.1f" .Percent}} %{{end}}</td><td class="n">{{.RowsRead}}</td><td class="n">{{.RowsDirty}}</td></tr>
-{{end}}</table>{{if .Failed}}<p><code>weft status {{$.RunID}} --table '*'</code> shows why tables have failed.</p>{{end}}
-{{else}}<h2>Splits: {{.SplitsDone}} of {{.Splits}} done, {{.SplitsRunning}} running</h2>
-<table><tr><th>split</th><th>state</th><th>attempt</th><th>container</th><th>rows</th><th>failures</th><th>last error</th></tr>
-{{range .Detail}}<tr><td>{{.ID}}</td><td>{{.State}}</td><td>{{.Attempt}}</td><td>{{.Container}}</td><td class="n">{{.RowsRead}}</td><td>{{.Failures}}</td><td>{{.Cause}}</td></tr>
-{{end}}</table>{{end}}</body></html>
-`))
+// view is the data of the page.
+type view struct {
+	tracker.Snapshot
+	Course *page.Course
+	Listed []tracker.Split
+	Style  template.CSS
+}
+
+const maxListed = 100
+
+// listed returns the splits of the page, without values: those that run or have failed, and then others.
+func listed(all []tracker.Split) []tracker.Split {
+	var first, rest []tracker.Split
+	for _, s := range all {
+		if s.State == "running" || s.Failures > 0 {
+			first = append(first, s)
+		} else if len(rest) < maxListed {
+			rest = append(rest, s)
+		}
+	}
+	splits := slices.Concat(first, rest)
+	splits = splits[:min(len(splits), maxListed)]
+	for i := range splits {
+		splits[i].Cause = phrase.WithoutValues(splits[i].Cause, "")
+	}
+	return splits
+}

@@ -10,22 +10,42 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/engine/history"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 func snapshot() tracker.Snapshot {
 	return tracker.Snapshot{RunID: "orders-1", Job: "<orders>", State: "RUNNING", Percent: 41.26, Splits: 2,
 		Counters: plugins.Counters{RowsRead: 1234567},
-		Detail:   []tracker.Split{{ID: 0, State: "running", Cause: "lost <b>"}}}
+		Detail:   []tracker.Split{{ID: 0, State: "running", Cause: "lost <b> at 'Ann'"}}}
+}
+
+func course() *history.History {
+	return &history.History{Seconds: 2, Samples: []history.Sample{{To: 1, RowsPerSecond: 100}, {From: 1, To: 2, RowsPerSecond: 4321}},
+		Spans:  []history.Span{{Subject: history.Subject{Table: "<i>", Split: -1}, To: 2, Outcome: history.Running}},
+		Faults: []history.Fault{{Kind: history.OfMaster, At: 1}}}
+}
+
+func TestPageInChinese(t *testing.T) {
+	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/", nil)
+	r.Header.Set("Accept-Language", "zh-CN")
+	if Handler(snapshot, course).ServeHTTP(w, r); !strings.Contains(w.Body.String(), "时间线") {
+		t.Error(w.Body)
+	}
 }
 
 func TestPage(t *testing.T) {
 	w := httptest.NewRecorder()
-	Handler(snapshot).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
+	Handler(snapshot, course).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
 	body := w.Body.String()
-	for _, want := range []string{"orders-1", "&lt;orders&gt;", "41.3 %", "1234567", "lost &lt;b&gt;"} {
+	for _, want := range []string{"orders-1", "&lt;orders&gt;", "41.3 %", "1,234,567", "lost &lt;b&gt;", "Peak: 4,321", "&lt;i&gt;", "Master lost"} {
 		if !strings.Contains(body, want) {
 			t.Errorf("the page lacks %q", want)
+		}
+	}
+	for _, unwanted := range []string{"Ann", "<script", "<button", "<link"} {
+		if strings.Contains(body, unwanted) {
+			t.Errorf("the page has %q", unwanted)
 		}
 	}
 	// The proxy forwards no path of its own: absolute links would leave it.
@@ -36,7 +56,7 @@ func TestPage(t *testing.T) {
 
 func TestTrap25_OnlyGet(t *testing.T) {
 	w := httptest.NewRecorder()
-	Handler(snapshot).ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/", nil))
+	Handler(snapshot, course).ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/", nil))
 	if w.Code != http.StatusMethodNotAllowed {
 		t.Errorf("POST gave %d", w.Code)
 	}
@@ -49,7 +69,7 @@ func TestServeEndsWithItsContext(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- Serve(ctx, listener, Proxy{}, snapshot) }()
+	go func() { ended <- Serve(ctx, listener, Proxy{}, snapshot, course) }()
 	resp, err := http.Get("http://" + listener.Addr().String() + "/healthz")
 	if err != nil {
 		t.Fatal(err)
@@ -69,8 +89,8 @@ func TestPageOfManyTables(t *testing.T) {
 	w := httptest.NewRecorder()
 	Handler(func() tracker.Snapshot {
 		return tracker.Snapshot{RunID: "shop-1", Tables: &tracker.Tables{Total: 300, Succeeded: 12, Failed: 1, Active: []tracker.Table{{Name: "<b>", Percent: 41.3}}}}
-	}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
-	for _, want := range []string{"12 of 300 done, 1 failed, 1 active", "&lt;b&gt;", "41.3 %", "weft status shop-1 --table", "</html>"} {
+	}, course).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
+	for _, want := range []string{"12 of 300 tables done, 1 failed, 1 active", "&lt;b&gt;", "41.3 %", "weft status shop-1 --table", "</html>"} {
 		if !strings.Contains(w.Body.String(), want) {
 			t.Errorf("the page lacks %q", want)
 		}

@@ -11,7 +11,7 @@ import (
 // TestMain lets the test program execute the runs that the server starts.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == client.DetachedCommand {
-		_ = client.RunDetached(context.Background(), nil) // the server gets the error
+		_ = client.RunDetached(context.Background(), os.Stdin, nil) // the server gets the error
 		return
 	}
 	m.Run()

@@ -29,7 +29,7 @@ func allRoutes() []route {
 		staticRoutes(),
 		preferenceRoutes(),
 		homeRoutes(),
-		startRoutes(),
+		runRoutes(),
 		editorRoutes(),
 		apiRoutes(),
 		runListRoutes(),

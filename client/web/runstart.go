@@ -59,5 +59,3 @@ func (c *call) startFile() error {
 	}
 	return c.startAndShow(j, client.StartOptions{Backend: client.Backend(c.r.PostFormValue("backend"))})
 }
-
-func startRoutes() []route { return []route{{"POST /runs", starts, (*call).startFile}} }

@@ -1,0 +1,91 @@
+package web
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+func (c *call) killRun() error {
+	run, err := c.shownRun()
+	if err != nil {
+		return err
+	}
+	if _, err := run.Kill(context.WithoutCancel(c.ctx), "from weft ui"); err != nil {
+		return err
+	}
+	return c.redirect(run.Link(""))
+}
+
+func (c *call) resumeRun() error {
+	run, err := c.shownRun()
+	if err != nil {
+		return err
+	}
+	o, ok := resumeOptionsOf(client.NextStep(c.r.PostFormValue("step")), c.r.PostFormValue("amount"), c.r.PostFormValue("unit"))
+	if !ok {
+		return c.refusal(http.StatusBadRequest, "run.badStep", "")
+	}
+	if _, err := run.WithTable(c.r.PostFormValue("table")).Resume(c.ctx, o); err != nil {
+		return err
+	}
+	return c.redirect(run.Link(""))
+}
+
+// resumeOptionsOf returns the options of a step; false if it is unknown, or lacks its amount.
+func resumeOptionsOf(step client.NextStep, amount, unit string) (o client.ResumeOptions, ok bool) {
+	var err error
+	switch o.Detach = true; step {
+	case client.StepResume:
+	case client.StepErrorLimit:
+		if unit == "percent" {
+			o.ErrorPercentage = new(float64)
+			*o.ErrorPercentage, err = strconv.ParseFloat(amount, 64)
+		} else {
+			o.ErrorLimit = new(int64)
+			*o.ErrorLimit, err = strconv.ParseInt(amount, 10, 64)
+		}
+	case client.StepMemory:
+		o.MemoryMiB, err = strconv.Atoi(amount)
+	case client.StepConsistency:
+		o.Consistency = plugins.ConsistencySplit
+	case client.StepAcceptDeleted:
+		o.AcceptDeleted = true
+	case client.StepFromScratch:
+		o.FromScratch = true
+	default:
+		return o, false
+	}
+	return o, err == nil
+}
+
+func (c *call) verifyRun() error {
+	run, err := c.shownRun()
+	if err != nil {
+		return err
+	}
+	v, err := run.Verify(c.ctx)
+	if err != nil {
+		return err
+	}
+	parts := v.Tables
+	if len(parts) == 0 {
+		parts = []client.TableVerification{{Verification: *v}}
+	}
+	var findings []client.TableVerification
+	for _, t := range parts {
+		if t.Cause != "" || t.Report != nil && len(t.Mismatches) > 0 {
+			findings = append(findings, t)
+		}
+	}
+	const mostFindings = 50
+	return c.pageOrFragment(run.ID, "run.verified", struct {
+		shownRun
+		*client.Verification
+		Findings []client.TableVerification
+		More     int
+	}{run, v, findings[:min(len(findings), mostFindings)], max(len(findings)-mostFindings, 0)})
+}

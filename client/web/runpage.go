@@ -1,0 +1,213 @@
+package web
+
+import (
+	"cmp"
+	"errors"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/page"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+func runRoutes() []route {
+	return []route{
+		{"POST /runs", starts, (*call).startFile},
+		{"GET /runs/{id}", shows, (*call).runPage},
+		{"GET /runs/{id}/logs", shows, (*call).runLogs},
+		{"POST /runs/{id}/kill", starts, (*call).killRun},
+		{"POST /runs/{id}/resume", starts, (*call).resumeRun},
+		{"POST /runs/{id}/verify", connects, (*call).verifyRun},
+		{"GET /runs/{id}/dirty", shows, (*call).dirtyPage},
+		{"GET /runs/{id}/dirty/rows", shows, (*call).dirtyRows},
+		{"GET /runs/{id}/dirty/export", shows, (*call).exportDirty},
+		{"POST /runs/{id}/dirty/replay", edits, (*call).writeReplay},
+	}
+}
+
+// shownRun is the run that an address names.
+type shownRun struct {
+	*client.Run
+	ReadOnly bool
+	// Values says that the user has asked for the values of rows.
+	Values bool
+}
+
+func (c *call) shownRun() (shownRun, error) {
+	run, err := c.client.Find(c.ctx, c.r.PathValue("id"), client.FindOptions{Backend: client.Backend(c.r.URL.Query().Get("backend"))})
+	return shownRun{run, c.options.ReadOnly, c.r.URL.Query().Get("values") == "1"}, err
+}
+
+// Link returns an address below the page of the run. query has names and values.
+func (r shownRun) Link(below string, query ...string) string {
+	link := runLink(r.ID, r.Backend, below)
+	for pair := range slices.Chunk(query, 2) {
+		link += "&" + pair[0] + "=" + url.QueryEscape(pair[1])
+	}
+	return link
+}
+
+// Part returns the address of a part of the page, as the user sees it now.
+func (r shownRun) Part(name string, query ...string) string {
+	if r.Values {
+		query = append(query, "values", "1")
+	}
+	return r.Link("", append(query, "part", name)...)
+}
+
+// Cause returns a cause as the user may see it.
+func (r shownRun) Cause(text string, reason plugins.Reason) string {
+	if r.Values {
+		return text
+	}
+	return client.WithoutValues(text, reason)
+}
+
+// runView is the page of a run. While the run is active, its head, its tables and its course are polled apart, so that
+// no field lies inside them.
+type runView struct {
+	shownRun
+	Status *client.Status
+	// Failure is set if the run has ended without success.
+	Failure *runFailure
+
+	HasTables bool
+	Tables    runTables
+	Course    *page.Course
+	Settings  runSettings
+	// Unreadable says why the run folder has not given the course.
+	Unreadable *client.Error
+}
+
+// runFailure says why a run has ended, and how it can go on.
+type runFailure struct {
+	Code, Cause, Hint string
+	HidesValues       bool
+	Steps, OtherSteps []client.NextStep
+	// Limit is the error limit to propose.
+	Limit     int64
+	IsPercent bool
+}
+
+// Active reports whether the run has not ended.
+func (v *runView) Active() bool { return v.Status.Result == nil }
+
+// Duration returns how long the last execution of an ended run took.
+func (v *runView) Duration() time.Duration {
+	return time.Duration(v.Status.Result.DurationMillis) * time.Millisecond
+}
+
+// Warnings returns those of the run, without examples of rows unless the user wants them.
+func (v *runView) Warnings() []client.Warning {
+	list := slices.Clone(v.Status.Warnings)
+	if r := v.Status.Result; r != nil {
+		list = slices.Clone(r.Warnings)
+	}
+	for i := range list {
+		list[i].Message = v.Cause(list[i].Message, "")
+	}
+	return list
+}
+
+func (c *call) runPage() (err error) {
+	v := new(runView)
+	if v.shownRun, err = c.shownRun(); err != nil {
+		return err
+	}
+	if err := c.readStatus(v); err != nil {
+		return err
+	}
+	switch part := c.r.URL.Query().Get("part"); {
+	case !c.isFragment():
+	case part == "head":
+		return c.fragment("run.head", v)
+	case part == "tables":
+		c.readTables(v)
+		return c.fragment("run.tables", v)
+	case part == "course":
+		c.readCourse(v)
+		return c.fragment("run.course", v)
+	}
+	v.Settings = c.settingsOf(v.Run)
+	if v.HasTables = v.Settings.HasTables || v.Status.Tables != nil || !v.Active() && len(v.Status.Result.Tables) > 0; v.HasTables {
+		c.readTables(v)
+	}
+	c.readCourse(v)
+	return c.page(view{Title: v.ID, Section: "runs", Template: "run", Data: v})
+}
+
+// readStatus reads the state. A run that has lost its process counts as failed, as in the lists.
+func (c *call) readStatus(v *runView) (err error) {
+	v.Status, err = v.Run.Status(c.ctx)
+	code := ""
+	if lost, ok := errors.AsType[*client.Error](err); ok && lost.Code == errcode.StateUnknown {
+		v.Status, code = backend.StatusOf(&client.Result{RunID: v.ID, State: client.Failed, Cause: lost.Message, Hint: lost.Hint, Uncounted: lost.Message}), lost.Code
+	} else if err != nil {
+		return err
+	}
+	if v.Status.Job == "" {
+		if spec, err := v.Spec(c.ctx); err == nil { // else the id is the title
+			v.Status.Job = spec.Name
+		}
+	}
+	if r := v.Status.Result; r != nil && r.State != client.Succeeded {
+		v.Failure = v.failureOf(r)
+		v.Failure.Code = cmp.Or(code, errcode.OfReason(r.Reason))
+	}
+	return nil
+}
+
+func (v *runView) failureOf(r *client.Result) *runFailure {
+	f := &runFailure{Cause: v.Cause(r.Cause, r.Reason), Hint: r.Hint, Steps: client.NextSteps(r.Hint), Limit: max(2*r.RowsDirty, 100)}
+	f.HidesValues, f.IsPercent = f.Cause != r.Cause, strings.Contains(r.Cause, "errorLimit.percentage")
+	for _, t := range r.Tables {
+		if t.State != client.Failed {
+			continue
+		}
+		f.HidesValues = f.HidesValues || v.Cause(t.Cause, t.Reason) != t.Cause
+		f.IsPercent = f.IsPercent || strings.Contains(t.Cause, "errorLimit.percentage")
+		for _, step := range client.NextSteps(t.Hint) {
+			if !isForOneTable(step) && !slices.Contains(f.Steps, step) {
+				f.Steps = append(f.Steps, step)
+			}
+		}
+	}
+	if f.IsPercent {
+		f.Limit = min(200*r.RowsDirty/max(r.RowsRead, 1)+1, 100)
+	}
+	if i := slices.Index(f.Steps, client.StepErrorLimit); i > 0 && r.Reason == job.ReasonErrorLimit {
+		f.Steps[0], f.Steps[i] = f.Steps[i], f.Steps[0]
+	}
+	for _, step := range []client.NextStep{client.StepResume, client.StepErrorLimit, client.StepMemory, client.StepFromScratch} {
+		if !slices.Contains(f.Steps, step) && (step != client.StepMemory || v.Backend == client.YARN) {
+			f.OtherSteps = append(f.OtherSteps, step)
+		}
+	}
+	return f
+}
+
+func (c *call) readCourse(v *runView) {
+	h, err := v.History(c.ctx)
+	if err != nil {
+		v.Unreadable = c.problemOf(err)
+		return
+	}
+	if !v.Active() {
+		h.Interrupt()
+	}
+	v.Course = page.NewCourse(h)
+}
+
+// pageOrFragment answers a link with data-target, which the user may also open as a page of its own.
+func (c *call) pageOrFragment(title, template string, data any) error {
+	if c.isFragment() {
+		return c.fragment(template, data)
+	}
+	return c.page(view{Title: title, Section: "runs", Template: template, Data: data})
+}

@@ -1,0 +1,113 @@
+package web
+
+import (
+	"encoding/json"
+	"fmt"
+	"html"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/client"
+)
+
+// startByPage starts a job file as the list of jobs does, and returns the run when it has ended.
+func (u *testUI) startByPage(name, text string) shownRun {
+	u.t.Helper()
+	u.writeJob(name, text)
+	return u.awaitRedirect(u.post("/runs", url.Values{"file": {name}, "seen": {seenDigest([]byte(text))}, "backend": {"local"}}))
+}
+
+func (u *testUI) awaitRedirect(a testAnswer) shownRun {
+	u.t.Helper()
+	id, _, _ := strings.Cut(strings.TrimPrefix(a.want(303).Header.Get("Location"), "/runs/"), "?")
+	run, err := u.client.Find(u.t.Context(), id, client.FindOptions{Backend: client.Local})
+	if err == nil {
+		_, err = run.Wait(u.t.Context(), client.WaitOptions{})
+	}
+	if err != nil {
+		u.t.Fatal(err)
+	}
+	return shownRun{Run: run}
+}
+
+// jobOfBadLines returns a job whose file has two lines without a number.
+func (u *testUI) jobOfBadLines() string {
+	file := u.writeJob("in.csv", "1,a\n=PRIVATE(),<b>x</b>\n3,c\nPRIVATE,d\n")
+	return fmt.Sprintf(`{"weft": 1, "name": "lines", "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": [%q], "header": false,
+		"column": [{"name": "id", "type": "long"}, {"name": "name", "type": "string"}]}}, "writer": {"name": "null", "parameter": {}}}]}}`, file)
+}
+
+func TestRunPageShowsValuesOnlyOnRequest(t *testing.T) {
+	u := newTestUI(t)
+	run := u.startByPage("lines.json", u.jobOfBadLines())
+	u.get(run.Link("")).want(200, "The run has failed", "E4001", `value="error-limit"`, "Run failed", "Split 0").lacks("PRIVATE", "data-poll")
+	u.get(run.Link("", "values", "1")).want(200, "PRIVATE", "&lt;b&gt;x").lacks("<b>x")
+	u.get(run.Link("/logs")).want(200, "the run ended").lacks("PRIVATE")
+	u.get(run.Link("/logs", "values", "1")).want(200, "PRIVATE").lacks("<b>x")
+	if stored, err := os.ReadFile(filepath.Join(u.options.Client.StateDir, "runs", run.ID, "history.json")); err != nil || strings.Contains(string(stored), "PRIVATE") {
+		t.Errorf("the history is %s: %v", stored, err)
+	}
+
+	u.post(run.Link("/resume"), url.Values{"step": {"error-limit"}, "amount": {"many"}}).want(400, "whole number")
+	u.post(run.Link("/resume"), url.Values{"step": {"error-limit"}, "amount": {"-1"}}).want(400, "an error limit of 0 or more")
+	u.awaitRedirect(u.post(run.Link("/resume"), url.Values{"step": {"error-limit"}, "amount": {"2"}}))
+	u.get(run.Link("")).want(200, "Succeeded", "Execution 2", "Run failed", "&#34;record&#34;: 2").lacks("PRIVATE", `id="failure"`, "Master lost")
+
+	list := u.get(run.Link("/dirty")).want(200, "refused 2 rows").lacks("PRIVATE")
+	rows := html.UnescapeString(regexp.MustCompile(`href="([^"]*/dirty/rows[^"]*)"`).FindStringSubmatch(list.Text)[1])
+	u.get(rows).want(200, "=PRIVATE()", "&lt;b&gt;x").lacks("<b>x")
+	u.get(run.Link("/dirty/rows", "column", "other")).want(200).lacks("PRIVATE")
+	u.get(run.Link("/dirty/export", "format", "csv")).want(200, `"'=PRIVATE()`, `"PRIVATE,d`).lacks(`,"=`)
+	u.get(run.Link("/dirty/export", "format", "jsonl")).want(200, `"=PRIVATE()`)
+	u.get(run.Link("/dirty/export", "format", "exe")).want(400, "want csv or jsonl")
+}
+
+func TestStartRefusesBeforeTheRunBegins(t *testing.T) {
+	u := newTestUI(t)
+	const text = `{"weft": 1, "job": {"content": [{"reader": {"name": "mysql", "parameter": {"url": "jdbc:mysql://127.0.0.1:1/a", "table": "a",
+		"username": "a", "password": "${env:WEFT_TEST_UNSET}"}}, "writer": {"name": "null", "parameter": {}}}]}}`
+	u.writeJob("a.json", text)
+	u.post("/runs", url.Values{"file": {"a.json"}, "seen": {seenDigest([]byte(text + " "))}}).want(409, "has changed")
+	u.post("/runs", url.Values{"file": {"a.json"}, "seen": {seenDigest([]byte(text))}}).want(400, "WEFT_TEST_UNSET")
+	if runs, _ := os.ReadDir(filepath.Join(u.options.Client.StateDir, "runs")); len(runs) > 0 {
+		t.Errorf("there are the runs %v", runs)
+	}
+	embedded := newTestUI(t, func(o *Options) { o.Client.Program = "" })
+	embedded.writeJob("a.json", text)
+	embedded.post("/runs", url.Values{"file": {"a.json"}, "seen": {seenDigest([]byte(text))}}).want(400, "Options.Program")
+}
+
+// A run without a result and without a history still has a page. So has one with very many tables.
+func TestPageOfDamagedAndOfLargeRun(t *testing.T) {
+	u := newTestUI(t)
+	run := u.startByPage("lines.json", u.jobOfBadLines())
+	folder := filepath.Join(u.options.Client.StateDir, "runs", run.ID)
+	if err := os.WriteFile(filepath.Join(folder, "history.json"), []byte("{"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	result := client.Result{RunID: run.ID, State: client.Failed}
+	for i := range 10000 {
+		result.Tables = append(result.Tables, client.TableResult{Table: fmt.Sprintf("t%05d", i), State: client.Succeeded})
+	}
+	result.Tables[9000] = client.TableResult{Table: "<u>z", State: client.Failed, Cause: "bad 'PRIVATE'", Hint: "weft resume x --from-scratch begins anew"}
+	text, _ := json.Marshal(result)
+	if err := os.WriteFile(filepath.Join(folder, "result.json"), text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	u.get(run.Link("")).want(200, "&lt;u&gt;z", `name="table"`, "t00018", "10,000", "No split or table").lacks("<u>z", "t00019", "PRIVATE")
+	u.get(run.Link("", "page", "2")).want(200, "t00019").lacks("t00018")
+	u.get(run.Link("", "q", "T0999")).want(200, "t09990", "t09999").lacks("t00018")
+
+	if err := os.Remove(filepath.Join(folder, "result.json")); err != nil {
+		t.Fatal(err)
+	}
+	u.get(run.Link("")).want(200, "its process has ended", `value="resume"`, "<h1>lines</h1>")
+	watcher := newTestUI(t, func(o *Options) { o.ReadOnly, o.Client.StateDir = true, u.options.Client.StateDir })
+	watcher.get(run.Link("")).want(200, "its process has ended").lacks(`name="step"`, `id="verify"`)
+	u.awaitRedirect(u.post(run.Link("/resume"), url.Values{"step": {"error-limit"}, "amount": {"2"}}))
+	u.get(run.Link("")).want(200, "Succeeded")
+}

@@ -1,0 +1,29 @@
+package web
+
+import (
+	"encoding/json"
+	"strings"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+)
+
+// runSettings is the job of a run as text, with masked secrets.
+type runSettings struct {
+	Source, Target, Text string
+	HasTables            bool
+	Problem              *client.Error
+}
+
+func (c *call) settingsOf(run *client.Run) runSettings {
+	spec, err := run.Spec(c.ctx)
+	if err != nil {
+		return runSettings{Problem: c.problemOf(err)}
+	}
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	encoder.SetIndent("", "  ")
+	err = encoder.Encode(spec)
+	return runSettings{spec.Reader.Plugin, spec.Writer.Plugin, c.mask.Text(text.String()), (*job.Spec)(spec).HasTables(), c.problemOf(err)}
+}

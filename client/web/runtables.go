@@ -1,0 +1,147 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+)
+
+// runTables is one page of the tables of a run.
+type runTables struct {
+	Rows         []runTable
+	Pager        pager
+	Search, Page string
+	Problem      *client.Error
+	IsPending    bool
+}
+
+// runTable is a table of a run. Percent is -1 unless it is moving.
+type runTable struct {
+	client.TableResult
+	Percent float64
+}
+
+// Steps returns the next steps that are for this table alone.
+func (t runTable) Steps() []client.NextStep {
+	return slices.DeleteFunc(client.NextSteps(t.Hint), func(step client.NextStep) bool { return !isForOneTable(step) })
+}
+
+// Duration returns how long the table took; negative if that is unknown.
+func (t runTable) Duration() time.Duration {
+	if t.DurationMillis == 0 {
+		return -time.Second
+	}
+	return time.Duration(t.DurationMillis) * time.Millisecond
+}
+
+func isForOneTable(step client.NextStep) bool {
+	return step == client.StepFromScratch || step == client.StepAcceptDeleted
+}
+
+// watchedTables has the tables of runs without a result. Reading them takes a look into each table's folder, so the
+// pauses grow with their number.
+type watchedTables struct {
+	mu    sync.Mutex
+	byRun map[string]*listing[runTable]
+}
+
+var tablePace = pace{factor: 20, shortest: time.Second, firstWait: time.Second}
+
+const maxWatchedRuns = 16
+
+func (w *watchedTables) of(run shownRun) *listing[runTable] {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	key := run.Link("")
+	if w.byRun[key] == nil {
+		if len(w.byRun) == 0 || len(w.byRun) >= maxWatchedRuns {
+			w.byRun = map[string]*listing[runTable]{}
+		}
+		w.byRun[key] = new(listing[runTable])
+	}
+	return w.byRun[key]
+}
+
+func (w *watchedTables) close() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, l := range w.byRun {
+		l.close()
+	}
+}
+
+// storedTables asks the run folder for the tables.
+func storedTables(ctx context.Context, run *client.Run) ([]runTable, error) {
+	list, err := run.Tables(ctx)
+	rows := make([]runTable, 0, len(list))
+	for _, t := range list {
+		if t.Result != nil {
+			rows = append(rows, runTable{job.TableResultOf(&job.Table{Name: t.Table, Target: t.Target}, t.Result), -1})
+		}
+	}
+	return rows, err
+}
+
+// allTables returns the tables of a run in a new list.
+func (c *call) allTables(v *runView) (rows []runTable, ready bool, err error) {
+	switch {
+	case v.Active():
+	case len(v.Status.Result.Tables) == 0:
+		rows, err = storedTables(c.ctx, v.Run)
+		return rows, true, err
+	default:
+		for _, t := range v.Status.Result.Tables {
+			rows = append(rows, runTable{t, -1})
+		}
+		return rows, true, nil
+	}
+	run := v.Run
+	stored := stateOf[watchedTables](c.Server).of(v.shownRun).get(tablePace, func(ctx context.Context) ([]runTable, error) { return storedTables(ctx, run) })
+	rows = slices.Clone(stored.items)
+	if v.Status.Tables == nil {
+		return rows, stored.ready, stored.err
+	}
+	places := make(map[string]int, len(rows))
+	for i := range rows {
+		places[rows[i].Table] = i
+	}
+	for _, now := range v.Status.Tables.Active {
+		if i, ok := places[now.Name]; ok {
+			rows[i] = runTable{client.TableResult{Table: now.Name, Target: rows[i].Target, State: client.State(now.State), Counters: now.Counters}, now.Percent}
+		}
+	}
+	return rows, stored.ready, stored.err
+}
+
+// readTables selects the tables of the page: failed ones first, then the active ones, and those with dirty rows.
+func (c *call) readTables(v *runView) {
+	rows, ready, err := c.allTables(v)
+	t := &v.Tables
+	t.Search, t.Problem, t.IsPending = strings.TrimSpace(c.r.URL.Query().Get("q")), c.problemOf(err), !ready
+	search := strings.ToLower(t.Search)
+	rows = slices.DeleteFunc(rows, func(r runTable) bool { return !strings.Contains(strings.ToLower(r.Table+"\n"+r.Target), search) })
+	rank := func(r *runTable) int {
+		switch {
+		case r.State == client.Failed:
+			return 0
+		case r.State != client.Succeeded && r.State != client.Accepted:
+			return 1
+		case r.RowsDirty > 0:
+			return 2
+		case r.State == client.Succeeded:
+			return 3
+		}
+		return 4
+	}
+	slices.SortFunc(rows, func(a, b runTable) int { return cmp.Or(rank(&a)-rank(&b), strings.Compare(a.Table, b.Table)) })
+	const rowsOfPage = 20
+	t.Rows, t.Pager = pageOf(c, rows, rowsOfPage)
+	t.Page = strconv.Itoa((t.Pager.First-1)/rowsOfPage + 1)
+}
