@@ -321,6 +321,7 @@ func (m *Master) eventOf(r umbilical.Request) sched.Event {
 	case r.SealedUnit != nil:
 		return sched.UnitOffered{ID: r.ID, SealedUnit: *r.SealedUnit}
 	case r.AttemptEnd != nil:
+		m.tracker.End(*r.AttemptEnd)
 		m.addWarnings(r.AttemptEnd.Warnings)
 		return sched.AttemptEnded{ID: r.ID, AttemptEnd: *r.AttemptEnd}
 	}

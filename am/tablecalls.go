@@ -102,5 +102,9 @@ func (m *Master) trackTableCall(run *tableRun, r umbilical.Request) {
 		p := *r.Progress
 		p.Split += run.index << 32 // the tracker tells attempts apart by their splits
 		m.tracker.Report(p)
+	case r.AttemptEnd != nil:
+		e := *r.AttemptEnd
+		e.Split += run.index << 32
+		m.tracker.End(e)
 	}
 }

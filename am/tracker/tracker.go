@@ -149,6 +149,13 @@ func (t *Tracker) Report(p umbilical.Progress) {
 	t.waits[p.Split] = wait{attempt: p.Attempt, reader: p.ReaderWait, writer: p.WriterWait, limit: p.LimitWait}
 }
 
+// End records the last waiting times of an attempt.
+func (t *Tracker) End(e umbilical.AttemptEnd) {
+	if e.ReaderWait+e.WriterWait+e.LimitWait > 0 { // an attempt that has failed to open has none
+		t.Report(umbilical.Progress{Sender: e.Sender, ReaderWait: e.ReaderWait, WriterWait: e.WriterWait, LimitWait: e.LimitWait})
+	}
+}
+
 // Observe returns the current snapshot. state is the name of the run's state. now must not
 // decrease.
 func (t *Tracker) Observe(now time.Time, state string, s sched.Status) Snapshot {

@@ -87,8 +87,9 @@ func Run(ctx context.Context, o Options) umbilical.AttemptEnd {
 	ending := attemptEndOf(ctx, p.move(ctx))
 	p.cancel(nil)
 	helpers.Wait()
-	ending.Sender = p.sender
-	ending.Dirty, ending.Sample = p.progress.reasons()
+	last := p.makeReport()
+	ending.Sender, ending.Dirty, ending.Sample = last.Sender, last.Dirty, last.Sample
+	ending.ReaderWait, ending.WriterWait, ending.LimitWait = last.ReaderWait, last.WriterWait, last.LimitWait
 	return ending
 }
 

@@ -82,6 +82,9 @@ func TestManyTables(t *testing.T) {
 	first := []string{s.pushed(), s.written()}
 	s.has(first, "1", "weft_table_rows_total", `table="b"`, `"written"`)
 	s.has(first, "3", "weft_tables", `"succeeded"`)
+	if wait := value(first[1], "weft_stage_wait_seconds_total", `"writer"`); wait == "0" {
+		t.Error("the waits of short splits are lost")
+	}
 	events := s.takeEvents(8)
 	parent := events[0].Get("run.runId").Str
 	s.same(events[7], "eventType", "COMPLETE", "run.runId", parent)

@@ -193,6 +193,10 @@ type AttemptEnd struct {
 	// Cause is the error as text, Hint says what to do. Secrets are masked.
 	Cause string `json:"cause,omitempty"`
 	Hint  string `json:"hint,omitempty"`
+	// The waits are the last ones of Progress. A short attempt sends them only here.
+	ReaderWait time.Duration `json:"reader_wait_ns,omitempty"`
+	WriterWait time.Duration `json:"writer_wait_ns,omitempty"`
+	LimitWait  time.Duration `json:"limit_wait_ns,omitempty"`
 	// Dirty counts the dirty rows of this attempt by their code. Sample describes
 	// one of them.
 	Dirty  map[plugins.RowCode]int64 `json:"dirty,omitempty"`
