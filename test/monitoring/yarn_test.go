@@ -42,7 +42,7 @@ func TestRunsOnYARN(t *testing.T) {
 	// So does weft kill, even without the settings.
 	s.weft("resume", "lost", "--detach").Want(t, 0)
 	start := s.takeEvents(1)[0]
-	s.rig.Weft(t, "kill", "lost").Want(t, 0)
+	s.rig.Weft(t, "kill", "lost").Want(t, 7)
 	s.same(s.takeEvents(1)[0], "eventType", "ABORT", "run.runId", start.Get("run.runId").Str)
 	s.has([]string{s.pushed()}, "1", "weft_run_state", `"killed"`)
 
