@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -73,6 +74,8 @@ type TableKey struct {
 	// Columns are those of the primary key. IsMissing says that the source knows keys, and the table has none.
 	Columns   []string `json:"columns,omitempty"`
 	IsMissing bool     `json:"missing,omitempty"`
+	// Growing are the columns whose types fit increColumn.
+	Growing []string `json:"growing,omitempty"`
 	// Problem says why the table cannot be read, or is empty.
 	Problem string `json:"problem,omitempty"`
 }
@@ -107,6 +110,8 @@ func (c *Client) Keys(ctx context.Context, d *Outline, list []SourceTable) ([]Ta
 	})
 }
 
+var growingKinds = []plugins.Kind{plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal, plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp}
+
 // keyedReader is the reader of a source whose tables have keys.
 type keyedReader interface {
 	plugins.Describer
@@ -138,10 +143,15 @@ func (op *operation) keyOf(ctx context.Context, open *job.Spec, t *SourceTable) 
 	if err != nil {
 		return key, err
 	}
+	for _, c := range plan.Columns {
+		if slices.Contains(growingKinds, c.Kind) {
+			key.Growing = append(key.Growing, c.Name)
+		}
+	}
 	err = withReader(func(r keyedReader) error {
 		definition, err := r.Define(ctx)
 		if definition != nil {
-			key = TableKey{Columns: definition.Key, IsMissing: len(definition.Key) == 0}
+			key.Columns, key.IsMissing = definition.Key, len(definition.Key) == 0
 		}
 		return err
 	})

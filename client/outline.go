@@ -1,6 +1,8 @@
 package client
 
 import (
+	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -42,7 +44,7 @@ func (c *Client) LoadOutline(file string, o LoadOptions) (*Outline, error) {
 	spec := d.job.spec
 	p, _ := c.registry.Reader(spec.Reader.Plugin)
 	d.CanList = p.Source != nil
-	d.CanGrow = slices.ContainsFunc(job.DescribePlugin(p).Reader, func(s plugins.Setting) bool { return s.Key == "increColumn" })
+	d.CanGrow = slices.ContainsFunc(job.DescribePlugin(p).Reader, func(s plugins.Setting) bool { return s.Key == growthKey })
 	d.IsSingle = !spec.HasTables() && !job.Failed(job.Decode(spec.Reader.Config, p.NewReaderConfig(), spec.Dialect))
 	return d, nil
 }
@@ -57,7 +59,7 @@ func (d *Outline) Rules() []Rule { return d.job.spec.Rules }
 func (d *Outline) SourceID() string {
 	var settings map[string]json.RawMessage
 	_ = json.Unmarshal(d.job.spec.Reader.Config, &settings) // the loader has written an object
-	for _, ofRows := range []string{"where", "increColumn", "startLocation"} {
+	for _, ofRows := range []string{"where", growthKey, "startLocation"} {
 		delete(settings, ofRows)
 	}
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q", d.job.spec.Reader.Plugin, settings, tables.Schemas(d.Rules()))))
@@ -80,4 +82,24 @@ func checkSingle(spec *job.Spec) error {
 		return refuseFlag("table", "name one of them", "the job has many tables")
 	}
 	return nil
+}
+
+// Outline is Client.LoadOutline for a text with hidden secrets.
+func (d *Draft) Outline(name string, t *JobText) (*Outline, error) {
+	shown, err := d.client.LoadOutline(name, LoadOptions{Text: t.text, Params: d.Params(t)}) // its errors cannot quote a secret
+	if err != nil {
+		return nil, err
+	}
+	text, err := d.Reveal(t)
+	if err != nil || bytes.Equal(text, t.text) {
+		return shown, err
+	}
+	o, err := d.client.LoadOutline(name, LoadOptions{Text: text, Params: d.Params(t)})
+	if err != nil {
+		return nil, refuseDraft(name, "enter the password again, or run weft check", "a hidden secret has a mistake, such as a variable without a value")
+	}
+	if o.Unfinished != nil {
+		o.Unfinished = cmp.Or(shown.Unfinished, &Error{Message: "a hidden secret of the target has a mistake"})
+	}
+	return o, nil
 }
