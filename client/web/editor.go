@@ -41,12 +41,14 @@ type step struct {
 func editorSteps() []step {
 	return []step{
 		{"source", showSource, editSource},
+		mappingStep("tables"),
 		{"target", showTarget, editTarget},
+		mappingStep("columns"),
 		{"review", showReview, editReview},
 	}
 }
 
-var editorScripts = []string{"editor.js"}
+var editorScripts = []string{"editor.js", "mapping.js"}
 
 // editor is one request of the wizard. The browser holds the text, and sends it each time.
 type editor struct {

@@ -31,6 +31,7 @@ func allRoutes() []route {
 		homeRoutes(),
 		runRoutes(),
 		editorRoutes(),
+		mappingRoutes(),
 		apiRoutes(),
 		runListRoutes(),
 		jobListRoutes(),

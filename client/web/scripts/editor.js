@@ -140,6 +140,7 @@ function show(state, sent) {
   if (queued > 1 && !hasMoved && !state.failed) return; // the next answer is newer
 
   refresh(element("#editor-findings"), state.findings, sent);
+  if (sent.has("keepStep") && !hasMoved) return;
   if (hasMoved) {
     const hadFocus = panel.contains(document.activeElement);
     panel.replaceChildren();
@@ -177,6 +178,34 @@ function send(more, button = null) {
     return state !== null && !state.failed;
   });
   return waitFor(queue, button);
+}
+
+/** Returns the fields of the form, after the edits that are under way. */
+export async function currentFields() {
+  await queue;
+  return fieldsOf(form);
+}
+
+/** Resolves when new content cannot swallow a click. */
+export function whenReleased() {
+  return released;
+}
+
+/**
+ * Lets a step that renders itself change the text, in turn with the other edits.
+ * @param {(fields: URLSearchParams) => Promise<string>} edit returns the new text, or nothing
+ */
+export function editText(edit) {
+  queue = queue.then(async () => {
+    const old = text.value;
+    const changed = await edit(fieldsOf(form));
+    if (changed && text.value === old) {
+      showText(changed);
+      send({ keepStep: "1" });
+    }
+    return true;
+  });
+  return queue;
 }
 
 /**

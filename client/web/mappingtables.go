@@ -1,0 +1,199 @@
+package web
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/client"
+)
+
+// tablesView is the data of the step "tables".
+type tablesView struct {
+	NewText          string
+	Problem, Refused *client.Error // of the change, and of the rules
+	IsSingle         bool
+	CanGrow          bool
+	Growth           string // of the job
+	Single           string // what a job with one table reads
+
+	Search, Show, Sort string
+	Rows               []tableRow
+	Page               stepPage
+	Total, Selected    int
+	SelectedRows       int64
+	HasRows, HasBytes  bool
+	Listed             time.Time
+	Rules              []ruleRow
+	MoreRules          int
+}
+
+type tableRow struct {
+	client.SourceTable
+	Key          *client.TableKey // nil until it is known
+	Growth       string
+	HasTransform bool
+	MergedAs     string
+}
+
+type ruleRow struct {
+	client.Rule
+	Index, Tables, More int
+	Shown               []string
+}
+
+func (c *call) tablesStep() error {
+	m, err := c.mapping()
+	if err != nil {
+		return c.fragment("mapping.failed", c.problemOf(err))
+	}
+	v := &tablesView{Search: c.r.FormValue("search"), Show: c.r.FormValue("show"), Sort: cmp.Or(c.r.FormValue("sort"), "name")}
+	v.Problem = c.problemOf(m.change(func(e *client.RuleEditor) error { return m.editTables(e, v) }))
+	v.NewText, v.IsSingle, v.CanGrow, v.Growth = m.newText, m.outline.IsSingle, m.outline.CanGrow, m.text.Growth(-1)
+	if v.IsSingle {
+		v.Single = m.singleName()
+	} else {
+		m.listTables(v)
+		m.listRules(v)
+	}
+	return c.fragment("tables.content", v)
+}
+
+// singleName returns what a job with one table reads, if its reader says it in a usual setting.
+func (m *mapping) singleName() string {
+	text := func(steps ...any) string { return m.text.Text(client.ContentPath("reader", "parameter").To(steps...)) }
+	return cmp.Or(text("table"), text("table", 0), text("connection", 0, "table", 0), text("index"), text("path"), text("customSql"), text("query"))
+}
+
+// editTables carries out the field "act".
+func (m *mapping) editTables(e *client.RuleEditor, v *tablesView) error {
+	act, subject, value := m.r.FormValue("act"), m.r.FormValue("subject"), strings.TrimSpace(m.r.FormValue("value"))
+	switch {
+	case act == "growAll":
+		return e.Text.SetGrowth(-1, value)
+	case m.outline.IsSingle:
+		return nil
+	}
+	choose := e.Deselect
+	if value == "true" {
+		choose = e.Select
+	}
+	switch act {
+	case "choose":
+		return choose([]string{subject})
+	case "chooseFound":
+		if strings.TrimSpace(v.Search) == "" && v.Show == "" {
+			return e.SelectAll(value == "true")
+		}
+		var labels []string
+		for _, t := range m.found(v) {
+			labels = append(labels, t.Label)
+		}
+		return choose(labels)
+	case "include", "exclude":
+		return e.AddPattern(value, act == "exclude")
+	case "removeRule":
+		index, err := strconv.Atoi(subject)
+		if err != nil {
+			return m.refusal(400, "tables.unknown", "tables.unknownHint", subject)
+		}
+		return e.RemoveRule(index)
+	case "grow":
+		rule, err := e.OwnRule(subject)
+		if err != nil {
+			return err
+		}
+		return e.Text.SetGrowth(rule, m.r.FormValue("value"))
+	}
+	return nil
+}
+
+// found returns the tables that the search finds.
+func (m *mapping) found(v *tablesView) (list []*client.SourceTable) {
+	words := searchWords(v.Search)
+	for i := range m.tables {
+		if t := &m.tables[i]; (v.Show == "" || t.IsSelected() == (v.Show == "selected")) && hasWords(t.Label, words) {
+			list = append(list, t)
+		}
+	}
+	return list
+}
+
+func (m *mapping) listTables(v *tablesView) {
+	v.Total, v.Listed, v.Refused = len(m.tables), m.source.catalogue.Listed, m.problemOf(m.refused)
+	for _, t := range m.tables {
+		if v.HasRows, v.HasBytes = v.HasRows || t.Rows >= 0, v.HasBytes || t.Bytes >= 0; t.IsSelected() {
+			v.Selected, v.SelectedRows = v.Selected+1, v.SelectedRows+max(t.Rows, 0)
+		}
+	}
+	found := m.found(v)
+	by, descends := strings.CutPrefix(v.Sort, "-")
+	slices.SortFunc(found, func(a, b *client.SourceTable) (order int) {
+		switch by {
+		case "rows":
+			order = cmp.Compare(a.Rows, b.Rows)
+		case "bytes":
+			order = cmp.Compare(a.Bytes, b.Bytes)
+		default:
+			order = cmp.Compare(a.Label, b.Label)
+		}
+		if descends {
+			order = -order
+		}
+		return cmp.Or(order, cmp.Compare(a.Label, b.Label))
+	})
+	found, v.Page = cutPage(found, m.r.FormValue("page"))
+	for _, t := range found {
+		row := tableRow{SourceTable: *t}
+		if key, ok := m.source.keys.Load(t.Label); ok {
+			row.Key = key.(*client.TableKey)
+		}
+		if t.IsSelected() {
+			rule := m.outline.Rules()[t.Rule]
+			row.Growth, row.HasTransform, row.MergedAs = m.text.Growth(t.Rule), len(rule.Transforms) > 0, rule.As
+		}
+		v.Rows = append(v.Rows, row)
+	}
+}
+
+func (m *mapping) listRules(v *tablesView) {
+	const maxRules, maxEntries = 100, 4
+	rules := m.outline.Rules()
+	for i, r := range rules[:min(len(rules), maxRules)] {
+		shown := r.Match[:min(len(r.Match), maxEntries)]
+		v.Rules = append(v.Rules, ruleRow{Rule: r, Index: i, Shown: shown, More: len(r.Match) - len(shown)})
+	}
+	v.MoreRules = len(rules) - len(v.Rules)
+	for _, t := range m.tables {
+		if t.Rule >= 0 && t.Rule < len(v.Rules) {
+			v.Rules[t.Rule].Tables++
+		}
+	}
+}
+
+// tableKeys answers with the keys of the tables in the fields "table", which are those of one page.
+func (c *call) tableKeys() error {
+	m, err := c.mapping()
+	if err != nil || m.source == nil {
+		return err
+	}
+	var list []client.SourceTable
+	labels := c.r.Form["table"]
+	for _, label := range labels[:min(len(labels), stepPageSize)] {
+		t, err := m.table(label)
+		if err != nil {
+			return err
+		}
+		list = append(list, *t)
+	}
+	keys, err := c.client.Keys(c.ctx, m.outline, list)
+	if err != nil {
+		return err
+	}
+	for i, t := range list {
+		m.source.keys.Store(t.Label, &keys[i])
+	}
+	return c.fragment("tables.keys", keys)
+}
