@@ -139,7 +139,7 @@ func (s *apiShop) copyWithADirtyRow() {
 	wantJSON(t, s.end("night", "SUCCEEDED"), "[result.rows_written,result.rows_dirty]", "[101,1]")
 	s.call("POST /runs", start, 200, `"state":"SUCCEEDED"`)
 	s.wantTarget("SELECT count(*) || ' ' || sum(amount) || ' ' || (SELECT group_concat(phone) FROM people) FROM orders", "99 5043 xx-nn")
-	s.call("POST /runs", members("file", "daily/shop.json", "run_id", "other"), 409, `"checks":`) // the target has rows
+	s.call("POST /runs", members("file", "daily/shop.json", "run_id", "night", "no_attach", true), 409, "exists already")
 	wantJSON(t, s.call("GET /runs/night/settings", "", 200), "setting.errorLimit.record", "1")
 	s.call("POST /runs/night/verify", "", 200, `"state":"verified"`)
 	wantJSON(t, s.call("GET /runs/night/dirty", "", 200), "groups", `[{"table":"orders","column":"amount","code":"conversion","rows":1}]`)
@@ -159,7 +159,7 @@ func (s *apiShop) copyWithADirtyRow() {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.call("POST /runs", members("file", filepath.Base(replay.Get("job").Str), "run_id", "fixed"), 200)
+	s.call("POST /runs", members("file", strings.TrimPrefix(replay.Get("job").Str, s.jobs.Name()+"/"), "run_id", "fixed"), 200)
 	s.end("fixed", "SUCCEEDED")
 	s.wantTarget("SELECT sum(amount) FROM orders", "5050")
 

@@ -1,10 +1,7 @@
 package web
 
 import (
-	"path/filepath"
-
 	"github.com/weft-hadoop/weft/client"
-	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -96,9 +93,5 @@ func (c *call) apiReplayDirty(in *apiReplayInput) (*client.DirtyReplay, error) {
 	if err != nil {
 		return nil, err
 	}
-	name := run.ID
-	if in.Table != "" {
-		name += "-" + job.ID(in.Table)
-	}
-	return run.ReplayDirty(c.ctx, filepath.Join(c.jobs.Name(), name+"-dirty.csv"), client.DirtyOptions{})
+	return c.replayDirty(run, client.DirtyOptions{})
 }
