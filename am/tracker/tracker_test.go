@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/engine/history"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -82,5 +83,30 @@ func TestRatesAfterAResume(t *testing.T) {
 	snap = tr.Observe(start.Add(2*time.Second), "RUNNING", sched.Status{Splits: splits, Accepted: plugins.Counters{RowsRead: 600}})
 	if snap.RowsPerSecond != 100 || snap.ETASeconds != 4 {
 		t.Errorf("then %v rows/s, %d s to go; want 100, 4", snap.RowsPerSecond, snap.ETASeconds)
+	}
+}
+
+func TestWhatLimitsTheRun(t *testing.T) {
+	const most = 900 * time.Millisecond
+	for _, c := range []struct {
+		waits   umbilical.Progress
+		missing int
+		phase   string
+		want    history.Limit
+	}{
+		{umbilical.Progress{WriterWait: most}, 0, "running", history.Source},
+		{umbilical.Progress{ReaderWait: most}, 0, "running", history.Target},
+		{umbilical.Progress{WriterWait: most}, 2, "running", history.Containers},
+		{umbilical.Progress{WriterWait: most, LimitWait: most}, 2, "running", history.SpeedLimit},
+		{umbilical.Progress{WriterWait: most, ReaderWait: most}, 0, "running", ""},
+		{umbilical.Progress{WriterWait: most}, 0, "committing", ""},
+	} {
+		now, status := time.Unix(0, 0), sched.Status{Phase: c.phase, Missing: c.missing, Splits: []sched.SplitStatus{{State: "running"}}}
+		tracker := New(Snapshot{}, now)
+		tracker.Observe(now, "RUNNING", status)
+		tracker.Report(c.waits)
+		if got := tracker.Observe(now.Add(time.Second), "RUNNING", status).LimitedBy; got != c.want {
+			t.Errorf("%+v: limited by %q", c, got)
+		}
 	}
 }

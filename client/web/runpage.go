@@ -88,7 +88,6 @@ type runView struct {
 // runFailure says why a run has ended, and how it can go on.
 type runFailure struct {
 	Code, Cause, Hint string
-	HidesValues       bool
 	Steps, OtherSteps []client.NextStep
 	// Limit is the error limit to propose.
 	Limit     int64
@@ -103,16 +102,24 @@ func (v *runView) Duration() time.Duration {
 	return time.Duration(v.Status.Result.DurationMillis) * time.Millisecond
 }
 
-// Warnings returns those of the run, without examples of rows unless the user wants them.
+// Warnings returns those of the run.
 func (v *runView) Warnings() []client.Warning {
-	list := slices.Clone(v.Status.Warnings)
+	if v.Active() {
+		return v.Status.Warnings
+	}
+	return v.Status.Result.Warnings
+}
+
+// HasValues reports whether a text of the page may show values of rows.
+func (v *runView) HasValues() bool {
+	has := func(text string, reason plugins.Reason) bool { return client.WithoutValues(text, reason) != text }
+	if slices.ContainsFunc(v.Warnings(), func(w client.Warning) bool { return has(w.Message, "") }) {
+		return true
+	}
 	if r := v.Status.Result; r != nil {
-		list = slices.Clone(r.Warnings)
+		return has(r.Cause, r.Reason) || slices.ContainsFunc(r.Tables, func(t client.TableResult) bool { return t.Cause != "" && has(t.Cause, t.Reason) })
 	}
-	for i := range list {
-		list[i].Message = v.Cause(list[i].Message, "")
-	}
-	return list
+	return v.Status.Tables != nil && v.Status.Tables.Failed > 0
 }
 
 func (c *call) runPage() (err error) {
@@ -165,12 +172,11 @@ func (c *call) readStatus(v *runView) (err error) {
 
 func (v *runView) failureOf(r *client.Result) *runFailure {
 	f := &runFailure{Cause: v.Cause(r.Cause, r.Reason), Hint: r.Hint, Steps: client.NextSteps(r.Hint), Limit: max(2*r.RowsDirty, 100)}
-	f.HidesValues, f.IsPercent = f.Cause != r.Cause, strings.Contains(r.Cause, "errorLimit.percentage")
+	f.IsPercent = strings.Contains(r.Cause, "errorLimit.percentage")
 	for _, t := range r.Tables {
 		if t.State != client.Failed {
 			continue
 		}
-		f.HidesValues = f.HidesValues || v.Cause(t.Cause, t.Reason) != t.Cause
 		f.IsPercent = f.IsPercent || strings.Contains(t.Cause, "errorLimit.percentage")
 		for _, step := range client.NextSteps(t.Hint) {
 			if !isForOneTable(step) && !slices.Contains(f.Steps, step) {
