@@ -177,8 +177,10 @@ func (t *Tracker) Observe(now time.Time, state string, s sched.Status) Snapshot 
 			Container: split.Container, Failures: split.Failures, Cause: split.Cause, Counters: split.Counters})
 	}
 	snap.Percent = percent(s.Splits)
-	t.rates(&snap, now)
 	snap.Phase, snap.MissingContainers = phaseOf(s.Phase), s.Missing
+	if t.rates(&snap, now); snap.Phase == "recovering" { // the rows of adopted attempts were moved before
+		t.samples = nil
+	}
 	snap.LimitedBy = limitOf(&snap)
 	return snap
 }

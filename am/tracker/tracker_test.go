@@ -110,3 +110,14 @@ func TestWhatLimitsTheRun(t *testing.T) {
 		}
 	}
 }
+
+func TestAdoptedRowsAreNoSpeed(t *testing.T) {
+	now, splits := time.Unix(0, 0), []sched.SplitStatus{{State: "running"}}
+	tracker := New(Snapshot{}, now)
+	tracker.Observe(now, "RUNNING", sched.Status{Phase: "attaching", Splits: splits})
+	tracker.Observe(now.Add(time.Second), "RUNNING", sched.Status{Phase: "running", Splits: splits, Live: plugins.Counters{RowsRead: 5000}})
+	snap := tracker.Observe(now.Add(2*time.Second), "RUNNING", sched.Status{Phase: "running", Splits: splits, Live: plugins.Counters{RowsRead: 5100}})
+	if snap.RowsPerSecond != 100 {
+		t.Errorf("%v rows a second, want 100", snap.RowsPerSecond)
+	}
+}

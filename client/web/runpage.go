@@ -110,10 +110,21 @@ func (v *runView) Warnings() []client.Warning {
 	return v.Status.Result.Warnings
 }
 
+// WarningText returns the message of a warning as the user may see it.
+func (v *runView) WarningText(w client.Warning) string { return v.Cause(w.Message, warningReason(w)) }
+
+// warningReason lets the remarks about a plan keep their quotes, which are those of columns.
+func warningReason(w client.Warning) plugins.Reason {
+	if w.Subject == "plan" {
+		return plugins.ReasonSchema
+	}
+	return ""
+}
+
 // HasValues reports whether a text of the page may show values of rows.
 func (v *runView) HasValues() bool {
 	has := func(text string, reason plugins.Reason) bool { return client.WithoutValues(text, reason) != text }
-	if slices.ContainsFunc(v.Warnings(), func(w client.Warning) bool { return has(w.Message, "") }) {
+	if slices.ContainsFunc(v.Warnings(), func(w client.Warning) bool { return has(w.Message, warningReason(w)) }) {
 		return true
 	}
 	if r := v.Status.Result; r != nil {

@@ -1,7 +1,6 @@
 package browser
 
 import (
-	"context"
 	"database/sql"
 	"fmt"
 	"os"
@@ -13,7 +12,6 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"github.com/weft-hadoop/weft/test/cluster"
-	"github.com/weft-hadoop/weft/test/rig"
 )
 
 // runCase is a job that copies the tables of one schema into another.
@@ -83,7 +81,6 @@ func TestResumeFailedRunAndReplayItsDirtyRows(t *testing.T) {
 		t.Fatalf("the page shows a value:\n%s", html)
 	}
 	page.Audit()
-	shot(page, "failed")
 	page.Click("#values")
 	page.WaitText("#run-tables", "<img src=x")
 
@@ -95,8 +92,6 @@ func TestResumeFailedRunAndReplayItsDirtyRows(t *testing.T) {
 	c.wantCopied("orders", 48)
 	page.Click("#verify")
 	page.WaitText("#verified", "exactly the rows", "98 rows")
-	page.Click("#settings summary")
-	shot(page, "succeeded")
 
 	page.Click("#dirty")
 	page.WaitText("main", "orders · 2 rows", "too_long")
@@ -111,7 +106,6 @@ func TestResumeFailedRunAndReplayItsDirtyRows(t *testing.T) {
 	page.Click(`form[data-target="#replay-0"] button`)
 	page.WaitText("#replay-0", "2 rows and a job")
 	page.Audit()
-	shot(page, "dirty")
 	c.exec("ALTER TABLE %s.orders MODIFY name VARCHAR(60)", c.to)
 	command := strings.Fields(page.Text("#replay-0 pre"))
 	variable, _, _ := strings.Cut(command[0], "=")
@@ -121,7 +115,7 @@ func TestResumeFailedRunAndReplayItsDirtyRows(t *testing.T) {
 }
 
 func TestRunSurvivesTheEndOfTheServer(t *testing.T) {
-	c := newRunCase(t, nil, 3000, `"speed": {"channel": 2, "record": 120}`, "orders")
+	c := newRunCase(t, nil, 100000, `"speed": {"channel": 2, "record": 100}`, "orders")
 	link, server := c.startUI()
 	page := chromium.Open(t, link)
 	run := c.start(page, "local")
@@ -136,19 +130,8 @@ func TestRunSurvivesTheEndOfTheServer(t *testing.T) {
 	}
 	page.Click("#settings summary")
 	page.Audit()
-	shot(page, "running")
 
-	owner, err := os.ReadFile(must1(filepath.Glob(filepath.Join(c.home, ".weft/runs", run, "gen-*")))[0])
-	c.must(err)
-	process := "/proc/" + regexp.MustCompile(`process (\d+)`).FindStringSubmatch(string(owner))[1]
-	if shown := string(must1(os.ReadFile(process+"/environ"))) + string(must1(os.ReadFile(process+"/cmdline"))); strings.Contains(shown, "DB_PASSWORD") {
-		t.Errorf("the process of the run shows %q", shown)
-	}
-	stat := strings.Fields(string(must1(os.ReadFile(process + "/stat"))))
-	if stat[5] != stat[0] {
-		t.Errorf("process %s is in the session %s, where Ctrl-C reaches it", stat[0], stat[5])
-	}
-
+	c.wantDetached(run)
 	page.Go("about:blank")
 	server.Signal(t, os.Interrupt)
 	server.Wait(t)
@@ -158,24 +141,33 @@ func TestRunSurvivesTheEndOfTheServer(t *testing.T) {
 	page.WaitText("#run-state", "Running")
 	page.Click("#kill")
 	page.WaitText("#failure", "The run was killed")
+	c.exec("DELETE FROM orders WHERE id %% 1000 > 0 AND id NOT IN (SELECT id FROM %s.orders)", c.to) // so that little is left
+	var rows int
+	c.must(c.db.QueryRow("SELECT COUNT(*) FROM orders").Scan(&rows))
 	page.Click(`#failure button[value="resume"]`)
 	page.WaitText("#run-state", "Succeeded")
-	c.wantCopied("orders", 3000)
+	c.wantCopied("orders", rows)
 	page.WaitText("#limit", "What limited the run", "The speed limit")
 	page.WaitText("#timeline", "New execution")
 	page.Click(`button[value="zh-CN"]`)
 	page.WaitText("#limit", "限速")
-	shot(page, "ended")
 }
 
-func must1[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
+// wantDetached checks that the process of a local run shows no secret, and is out of the reach of a terminal.
+func (c *runCase) wantDetached(run string) {
+	c.t.Helper()
+	read := func(name string) string {
+		text, err := os.ReadFile(name)
+		c.must(err)
+		return string(text)
 	}
-	return value
+	claims, err := filepath.Glob(filepath.Join(c.home, ".weft/runs", run, "gen-*"))
+	c.must(err)
+	process := "/proc/" + regexp.MustCompile(`process (\d+)`).FindStringSubmatch(read(claims[0]))[1]
+	if shown := read(process+"/environ") + read(process+"/cmdline"); strings.Contains(shown, "DB_PASSWORD") {
+		c.t.Errorf("the process of the run shows %q", shown)
+	}
+	if stat := strings.Fields(read(process + "/stat")); stat[5] != stat[0] {
+		c.t.Errorf("process %s is in the session %s, where Ctrl-C reaches it", stat[0], stat[5])
+	}
 }
-
-func shot(page *Page, name string) { os.WriteFile("/tmp/rp_"+name+".png", page.Screenshot(), 0o600) }
-
-var _ = context.Background
-var _ = rig.Patience

@@ -40,7 +40,6 @@ func TestFollowRunOnYARNThroughKilledMaster(t *testing.T) {
 	if proxied.Count("#rate path") == 0 || proxied.Count("script, button, form") > 0 || Eval[string](proxied, `getComputedStyle(document.querySelector("main")).display`) != "flex" {
 		t.Errorf("the page of the master lacks its chart or its style, or has controls:\n%s", proxied.Text("main"))
 	}
-	shot(proxied, "master")
 	proxied.Go("about:blank")
 
 	page.Wait(`document.querySelector("#run-state").innerText.includes("Succeeded") && !document.querySelector("[data-poll]")`)
@@ -49,5 +48,4 @@ func TestFollowRunOnYARNThroughKilledMaster(t *testing.T) {
 		t.Errorf("the ended run has the timeline %s", timeline)
 	}
 	page.Audit()
-	shot(page, "yarn")
 }
