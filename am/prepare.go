@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/weft-hadoop/weft/am/increment"
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
@@ -92,6 +93,14 @@ func (m *Master) prepareTarget(ctx context.Context, target plugins.Committer, st
 	})
 	if err != nil {
 		return fmt.Errorf("prepare target: %w", err)
+	}
+	if m.plan.SourceKey == "" {
+		err := retry.Insist(ctx, m.o.Log, prepareDeadline, "look for positions of the target", func(ctx context.Context) error {
+			return increment.NoteBypass(ctx, m.positionOptions(), m.committer)
+		})
+		if err != nil {
+			return fmt.Errorf("look for positions of the target: %w", err)
+		}
 	}
 	return m.journal.Append(ctx, checkpoint.Record{Prepared: true})
 }

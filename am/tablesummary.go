@@ -10,6 +10,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/phrase"
 	"github.com/weft-hadoop/weft/plugins"
@@ -108,10 +109,15 @@ func (m *Master) tablesFailure() sched.Failure {
 	s := &m.tables.summary
 	var names []string
 	var first job.TableResult
-	why := sched.Failure{Hint: "correct the causes, then weft resume " + m.o.Run + " repeats only these tables"}
+	resume := "correct the causes, then weft resume " + m.o.Run + " repeats only these tables"
+	why, isOvertaken := sched.Failure{Hint: resume}, true
 	for _, t := range s.tables {
 		if t.State == job.StateSucceeded || t.State == job.StateAccepted {
 			continue
+		}
+		isOvertaken = isOvertaken && t.Hint == plugins.FindingOf("", checkpoint.ErrOvertaken).Hint
+		if t.Reason == plugins.ReasonConfig || t.Reason == plugins.ReasonSchema || t.Reason == plugins.ReasonExists {
+			why.Hint = resume + ". It keeps the job as it was: with other flags or settings, start a new run of these tables"
 		}
 		if names = append(names, t.Table); len(names) == 1 {
 			first, why.Reason = t, t.Reason
@@ -125,6 +131,8 @@ func (m *Master) tablesFailure() sched.Failure {
 	}
 	if why.Reason == job.ReasonErrorLimit { // the client knows the flags
 		why.Hint = ""
+	} else if isOvertaken && len(names) > 0 {
+		why.Hint = first.Hint
 	}
 	return why
 }

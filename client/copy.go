@@ -45,6 +45,8 @@ type CopyOptions struct {
 	Incremental, After string
 	// Drop and Mask have columns, and Columns has NAME=EXPRESSION. With many tables, TABLE. before a name selects one.
 	Drop, Mask, Columns []string
+	// HMACKeys has the keys of hmac, each as NAME=REFERENCE.
+	HMACKeys []string
 	// Reader, Writer and Setting have further settings of the job, each as KEY=VALUE.
 	Reader, Writer, Setting []string
 	// Slots is the number of slots. By default it suits Backend.

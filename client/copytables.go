@@ -2,6 +2,7 @@ package client
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -57,17 +58,22 @@ func (b *copyBuilder) setRules() error {
 		selected = []string{job.MatchAll}
 	}
 	isAll := slices.Contains(selected, job.MatchAll)
-	for _, table := range slices.Sorted(maps.Keys(b.transforms)) {
+	named := slices.DeleteFunc(slices.Sorted(maps.Keys(b.transforms)), func(table string) bool { return table == "" })
+	for _, table := range named {
+		match := patterns([]string{table})
 		switch {
-		case table == "":
-			continue
 		case b.Merge:
 			return refuseFlag("--merge", "leave the table's name out", "merged tables have the same columns, but those of %s are changed", table)
-		case !isAll && !slices.Contains(selected, table):
+		case isPattern(table) && len(named) > 1: // a table gets only the first rule that matches it
+			return refuseFlag("TABLE.COLUMN", "write the names of these tables out", "the pattern %s may also match another table whose columns are changed", table)
+		case !isAll && !slices.Contains(selected, match[0]):
 			return refuseFlag("--table", "add --table "+job.ShellWord(table), "columns of %s are changed, but it is not selected by its name", table)
 		}
-		selected = slices.DeleteFunc(selected, func(entry string) bool { return entry == table })
-		rule([]string{table}, member{"transform", b.transforms[table].object()})
+		taken, err := regexp.Compile("^(?:" + match[0] + ")$")
+		selected = slices.DeleteFunc(selected, func(entry string) bool {
+			return entry == match[0] || err == nil && !isPattern(entry) && taken.MatchString(entry)
+		})
+		rule(match, member{"transform", b.transforms[table].object()})
 	}
 	switch {
 	case b.Merge:
@@ -91,6 +97,7 @@ type transformText struct {
 	where   string
 	columns object
 	drop    []string
+	keys    object
 }
 
 func (t *transformText) object() (o object) {
@@ -102,6 +109,9 @@ func (t *transformText) object() (o object) {
 	}
 	if len(t.drop) > 0 {
 		o = append(o, member{"drop", t.drop})
+	}
+	if len(t.keys) > 0 {
+		o = append(o, member{"keys", t.keys})
 	}
 	return o
 }
@@ -131,7 +141,18 @@ func (b *copyBuilder) setTransforms() error {
 	}
 	for _, text := range b.Mask {
 		t, name := b.column(text)
+		if slices.ContainsFunc(b.Key, func(key string) bool { return strings.EqualFold(key, name) }) {
+			return refuseFlag("--mask", "use another key, or hide this one with hmac, which keeps different values apart", "%s is in --key: rows with the same mask would count as one", name)
+		}
 		t.columns = append(t.columns, member{name, "mask(`" + strings.ReplaceAll(name, "`", "``") + "`)"})
+	}
+	for _, text := range b.HMACKeys {
+		name, reference, _ := strings.Cut(text, "=")
+		if name == "" || !strings.HasPrefix(reference, "file:") && !strings.HasPrefix(reference, "${env:") && !strings.HasPrefix(reference, "${secret:") {
+			return refuseFlag("--hmac-key", "write 'NAME=${env:VARIABLE}', NAME=file:/path or 'NAME=${secret:ALIAS}'", "want NAME=REFERENCE, because other users of this machine can see a key in clear text")
+		}
+		t := b.transformOf("")
+		t.keys = append(t.keys, member{name, reference})
 	}
 	for _, text := range b.Columns {
 		name, expression, ok := strings.Cut(text, "=")

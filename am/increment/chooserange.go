@@ -48,7 +48,10 @@ func (s *search) chooseRange(ctx context.Context, refusal error) error {
 	case refusal != nil:
 		return refusal
 	}
-	return s.skipBackFills(ctx, staying)
+	if err := s.skipBackFills(ctx, staying); err != nil {
+		return err
+	}
+	return s.checkTarget(ctx, loads)
 }
 
 // readAgain chooses the range of a window. The newest window also gets the new rows, and moves the

@@ -42,6 +42,8 @@
 //	the writer removes rows of earlier runs    their range again
 //	otherwise                                  the rows above the position, after any back-fills there
 //
+// A run that reads the rows above the position needs a target that still fits it (changedtarget.go).
+//
 // # Concurrent runs
 //
 // FindStart changes nothing and takes no lock. The ApplicationMaster goes on in this order:

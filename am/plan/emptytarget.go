@@ -8,11 +8,28 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+// unfinishedFinder is a writer whose target may have a part of the rows of a run.
+type unfinishedFinder interface {
+	// FindUnfinished returns the id of another run that has written rows to the target and has not ended; "" if there is
+	// none. It changes nothing.
+	FindUnfinished(ctx context.Context) (string, error)
+}
+
 // RequireEmpty applies the setting requireEmptyTarget to a run that has written nothing yet. An incremental run that
-// continues after a value may find rows. A back-fill has its own check.
+// continues after a value may find rows. If that value is the startLocation of a strict job, they must not be those of
+// an unfinished run, which has gaps. A back-fill has its own check.
 func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer plugins.Writer) error {
-	read := plan.Range()
-	if !spec.Setting.RequireEmptyTarget || spec.Range != nil || read != nil && read.From != "" || plan.StartLocation != "" {
+	if spec.Range != nil || plan.StartLocation != "" {
+		return nil
+	}
+	n := plan.Increment
+	if n != nil && n.Source.Start != nil && *n.Source.Start != "" {
+		if !spec.IsStrict() || plugins.RemovalOf(writer).Extent != "" {
+			return nil
+		}
+		return refuseUnfinished(ctx, writer, "the target")
+	}
+	if !spec.Setting.RequireEmptyTarget {
 		return nil
 	}
 	finder, ok := plugins.As[plugins.RowFinder](writer)
@@ -23,9 +40,27 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 	if err != nil || target == "" {
 		return err
 	}
+	if err := refuseUnfinished(ctx, writer, target); err != nil {
+		return err
+	}
 	hint := "nothing was changed; weft copy takes --append, --replace or --upsert, and a job can drop requireEmptyTarget. weft resume continues a run that has failed"
-	if read != nil {
-		hint = "nothing was changed; the first incremental run reads all rows. Say up to where the target has them: --after VALUE for weft copy, startLocation in a job"
+	if n != nil {
+		hint = "nothing was changed; the first incremental run reads all rows. If a run has failed, its rows have gaps: weft resume continues it. " +
+			"If the target has all rows up to a value, name it: --after VALUE for weft copy, startLocation in a job"
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonExists, Hint: hint, Err: fmt.Errorf("%s is not empty", target)}
+}
+
+func refuseUnfinished(ctx context.Context, writer plugins.Writer, target string) error {
+	finder, ok := plugins.As[unfinishedFinder](writer)
+	if !ok {
+		return nil
+	}
+	run, err := finder.FindUnfinished(ctx)
+	if run == "" {
+		return err
+	}
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonUnfinished,
+		Err:  fmt.Errorf("%s is not empty: run %s has written a part of its rows there, in no fixed order, and has not ended", target, job.WithoutTableRuns(run)),
+		Hint: fmt.Sprintf("nothing was changed; weft resume %s continues it. To start again instead, delete its rows and add --give-up %s", job.WithoutTableRuns(run), run)}
 }

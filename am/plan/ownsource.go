@@ -2,16 +2,20 @@ package plan
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // refuseOwnSource refuses a job that writes files into the folder that it reads. An overwrite
 // would remove the source, and the next run would read the output of this one.
-func refuseOwnSource(ctx context.Context, o Options, plan *job.Plan) (err error) {
+func refuseOwnSource(ctx context.Context, o Options, made *Result) (err error) {
+	plan := made.Plan
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, plan, o.Log)
 	if err != nil {
 		return err
@@ -25,6 +29,9 @@ func refuseOwnSource(ctx context.Context, o Options, plan *job.Plan) (err error)
 	source, reads := plugins.As[plugins.FileReader](reader)
 	target, writes := plugins.As[plugins.FileWriter](writer)
 	if !reads || !writes {
+		if err := refuseOwnTable(ctx, o.Spec, reader, writer, made); err != nil {
+			return err
+		}
 		return refuseDeletedSource(ctx, reader, writer, plan.Splits)
 	}
 	place, err := target.Place(ctx)
@@ -40,6 +47,32 @@ func refuseOwnSource(ctx context.Context, o Options, plan *job.Plan) (err error)
 	}
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "compare source and target",
 		Hint: "write into another folder", Err: fmt.Errorf("the job reads %s, which is where it writes", met)}
+}
+
+// refuseOwnTable refuses a strict job that writes to a table that it reads. Other jobs get a warning.
+func refuseOwnTable(ctx context.Context, spec *job.Spec, reader plugins.Reader, writer plugins.Writer, made *Result) error {
+	source, reads := plugins.As[sqlconn.PlaceNamer](reader)
+	target, writes := plugins.As[sqlconn.PlaceNamer](writer)
+	if !reads || !writes || spec.Reader.Plugin != spec.Writer.Plugin {
+		return nil
+	}
+	var places sqlconn.Places
+	for _, written := range target.Places() {
+		if !slices.ContainsFunc(source.Places(), func(read sqlconn.Place) bool {
+			return !(read.IsPart && written.IsPart) && places.Same(ctx, read, written)
+		}) {
+			continue
+		}
+		text, hint := fmt.Sprintf("the job reads table %s, which is where it writes", written), "write to another table"
+		if len(written.Schemas) > 0 {
+			hint += "; if these are tables of two schemas, name both schemas"
+		}
+		if spec.IsStrict() {
+			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "compare source and target", Hint: hint, Err: errors.New(text)}
+		}
+		made.Findings = append(made.Findings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonConfig, Key: "table", Text: text + ": it may read its own rows again"})
+	}
+	return nil
 }
 
 // sharedLocation returns a location that the job reads and writes; empty if there is none.

@@ -76,6 +76,10 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	var mapped []plugins.Finding
 	plan.Target, mapped, err = mapColumns(ctx, writer, plan.Columns)
 	made.Findings = append(made.Findings, mapped...)
+	if err == nil {
+		mapped, err = checkComputedKey(o.Spec, writer, plan.Columns)
+		made.Findings = append(made.Findings, mapped...)
+	}
 	if s, ok := plugins.As[plugins.TargetRecorder](writer); ok && err == nil {
 		plan.Survey, err = s.Survey(ctx)
 	}
@@ -96,7 +100,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	if err := planSplits(ctx, o, plan); err != nil {
 		return nil, err
 	}
-	if err := refuseOwnSource(ctx, o, plan); err != nil {
+	if err := refuseOwnSource(ctx, o, made); err != nil {
 		return nil, err
 	}
 	o.Start.Complete(plan)

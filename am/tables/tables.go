@@ -8,7 +8,7 @@
 //	}
 //
 // The first rule that matches a table takes it. List refuses what is probably a mistake: a rule that selects
-// nothing, and two tables with one target.
+// nothing, two tables with one target, and a target that is the source of another table.
 package tables
 
 import (
@@ -73,7 +73,10 @@ func List(ctx context.Context, o Options) ([]job.Table, error) {
 	for i := range list {
 		list[i].Listed = now
 	}
-	return list, refuseDuplicates(list)
+	if err := refuseDuplicates(list); err != nil {
+		return nil, err
+	}
+	return list, refuseOwnSources(ctx, o, list)
 }
 
 // nameOf returns the name of a table in a run. It has the schema only if the rule names it.

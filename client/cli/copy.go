@@ -97,6 +97,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.StringSliceVar(&f.Drop, "drop", nil, "leave out these `COLUMNS`, each as COLUMN or TABLE.COLUMN")
 	flags.StringSliceVar(&f.Mask, "mask", nil, "replace the letters and digits in these `COLUMNS`")
 	flags.StringArrayVar(&f.Columns, "column", nil, "change or add a column, as `NAME=EXPRESSION`")
+	flags.StringArrayVar(&f.HMACKeys, "hmac-key", nil, "a key for hmac in --column, as `NAME=REFERENCE`: pii=file:/etc/weft/pii.key")
 	flags.StringArrayVar(&f.Reader, "reader", nil, "any setting of the reader, as `KEY=VALUE`; see weft plugins show")
 	flags.StringArrayVar(&f.Writer, "writer", nil, "any setting of the writer, as `KEY=VALUE`")
 	flags.StringArrayVar(&f.Setting, "setting", nil, "any key of job.setting, as `KEY=VALUE`: errorLimit.record=10")
@@ -152,7 +153,7 @@ func (f *copyFlags) parse(cmd *cobra.Command, output string) (err error) {
 
 // argument returns what stands for the job file in the commands of hints.
 func (f *copyFlags) argument() string {
-	words := []string{"weft", "copy", job.ShellWord(f.Source), job.ShellWord(f.Target)}
+	words := []string{job.ShellWord(f.Source), job.ShellWord(f.Target)}
 	f.ofJob.VisitAll(func(flag *pflag.Flag) {
 		values := []string{flag.Value.String()}
 		if list, ok := flag.Value.(pflag.SliceValue); ok {
@@ -164,7 +165,7 @@ func (f *copyFlags) argument() string {
 			}
 		}
 	})
-	return "<(" + strings.Join(words, " ") + " --save -)"
+	return job.CopyArgument + strings.Join(words, " ") + " --save -)"
 }
 
 // saveDeadline limits the test whether a server wants a password. A job can be saved without an answer.

@@ -338,6 +338,7 @@ type apiCopyInput struct {
 	Drop        []string          `json:"drop" doc:"Columns to leave out, each as COLUMN or TABLE.COLUMN."`
 	Mask        []string          `json:"mask" doc:"Columns whose letters and digits are replaced."`
 	Columns     []string          `json:"columns" doc:"Changed or added columns, each as NAME=EXPRESSION."`
+	HMACKeys    []string          `json:"hmac_keys" doc:"Keys for hmac, each as NAME=REFERENCE."`
 	Reader      []string          `json:"reader" doc:"Settings of the reader, each as KEY=VALUE."`
 	Writer      []string          `json:"writer" doc:"Settings of the writer, each as KEY=VALUE."`
 	Setting     []string          `json:"setting" doc:"Keys of job.setting, each as KEY=VALUE."`

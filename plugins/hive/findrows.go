@@ -2,6 +2,7 @@ package hive
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -59,4 +60,19 @@ func (w *writer) hasRows(ctx context.Context, p *metastore.Partition) (found boo
 	folder.Location = p.Storage.Location
 	name, err := filetarget.New(folder).FindRows(ctx)
 	return name != "", err
+}
+
+// FindMissing names the table if the run would create it.
+func (w *writer) FindMissing(ctx context.Context) (string, error) {
+	if !w.MayCreate() {
+		return "", nil
+	}
+	err := w.withMetastore(func(client *metastore.Client) error {
+		_, err := client.Table(ctx, w.database, w.name)
+		return err
+	})
+	if errors.Is(err, metastore.ErrNotFound) {
+		return "table " + w.fullName(), nil
+	}
+	return "", err
 }

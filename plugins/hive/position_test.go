@@ -65,3 +65,20 @@ func TestIncrementsIntoDynamicPartitions(t *testing.T) {
 		w.want(w.query("SELECT id, dt FROM events"), "1|a", "2|b", "3|a")
 	})
 }
+
+// A table that was dropped would get only the new rows, also in the partition of another day.
+func TestDroppedTargetAndOwnSource(t *testing.T) {
+	inHive3(t, func(t *testing.T, w *world) {
+		source := w.Table(t, dataset.Bench(), 3).Reader(params{"column": []string{"id"}, "increColumn": "id"})
+		day := func(day string) rig.Side { return w.side("t", params{"partition": []string{"dt=" + day}}) }
+		w.move(source, day("1"))
+		self := jobOf(w.side("t", nil), w.side("t", nil))
+		self.Setting = params{"requireEmptyTarget": true}
+		w.refused(w.Run(t, w.call(self)), "which is where it writes")
+
+		w.query("DROP TABLE t")
+		next := jobOf(source, day("2"))
+		next.Setting = params{"requireEmptyTarget": true}
+		w.refused(w.Run(t, w.call(next)), ".t is missing", "weft position reset")
+	})
+}

@@ -8,6 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -104,4 +105,21 @@ func (w *warehouse) opener() (*fsys.Opener, error) {
 // fatal is an error about the table that no attempt can get around.
 func (w *warehouse) fatal(reason plugins.Reason, hint, format string, args ...any) error {
 	return filesource.Fatal(reason, w.subject(), hint, fmt.Errorf(format, args...))
+}
+
+// Places implements sqlconn.PlaceNamer.
+func (r *reader) Places() []sqlconn.Place {
+	return r.places(r.config.PartitionFilter != "")
+}
+
+// Places implements sqlconn.PlaceNamer.
+func (w *writer) Places() []sqlconn.Place { return w.places(len(w.config.static) > 0) }
+
+// places returns none for a query.
+func (w *warehouse) places(isPart bool) []sqlconn.Place {
+	if w.name == "" {
+		return nil
+	}
+	servers, _ := metastore.ParseURIs(w.Metastore) // Validate has checked them
+	return []sqlconn.Place{{Addresses: servers, Database: w.database, Name: w.name, IsPart: isPart}}
 }

@@ -42,6 +42,8 @@ type resultColumn struct {
 	batchIndex int
 	// zero is the policy for zero dates.
 	zero zeroPolicy
+	// onZero is called when the first zero date of a result becomes NULL. It may be nil.
+	onZero func(column string)
 	// decode appends the value at p[i] to v.
 	decode func(c *resultColumn, v *plugins.Vector, p []byte, i int) decodeResult
 }

@@ -93,8 +93,19 @@ func (c *resultColumn) appendZero(v *plugins.Vector, next decodeResult) decodeRe
 		v.AppendInt(pick(c.column.Kind == plugins.KindDate, days, days*microsPerDay))
 	default:
 		v.AppendNull()
+		if c.onZero != nil {
+			c.onZero(c.column.Name)
+			c.onZero = nil
+		}
 	}
 	return next
+}
+
+// warnOfZero reports once for each column that a zero date has become NULL.
+func (r *Reader) warnOfZero(column string) {
+	if _, isKnown := r.zeroColumns.LoadOrStore(column, true); !isKnown {
+		r.Setup.Log.Warn("column "+column+" has zero dates, which become NULL", "hint", "the reader's zeroDate can make them dirty rows, or keep them as text")
+	}
 }
 
 // appendCivilText writes t as the server would, zero fields included.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -19,6 +20,8 @@ type Reader struct {
 	*sqlread.Reader
 	config       *Config
 	textProtocol bool // text protocol, by choice or because the server knows no other
+
+	zeroColumns sync.Map // the names that warnOfZero has reported
 
 	bulk          *bulkConn
 	bulkEndpoint  int // the endpoint of bulk

@@ -222,7 +222,7 @@ func (r *Reader) match(defs []columnDefinition, batchIndexes []int) ([]resultCol
 	}
 	columns := make([]resultColumn, len(defs))
 	for i, d := range defs {
-		columns[i] = resultColumn{columnDefinition: d, column: r.delivered(d), batchIndex: batchIndexes[i], zero: r.zeroPolicy()}
+		columns[i] = resultColumn{columnDefinition: d, column: r.delivered(d), batchIndex: batchIndexes[i], zero: r.zeroPolicy(), onZero: r.warnOfZero}
 	}
 	return columns, nil
 }

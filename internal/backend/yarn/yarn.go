@@ -54,7 +54,7 @@ func openCluster(s *backend.Session, patience time.Duration) (*hadoop.Cluster, e
 	c, err := hadoop.Open(hadoop.Options{Env: s.Getenv, Login: s.Login, RetryFor: patience, HiveServer: s.Site.Hive.JDBCURL, Log: s.Log})
 	if errors.Is(err, hadoopconf.ErrNotConfigured) {
 		problem := errcode.New(errcode.NoHadoopConf, "", err)
-		problem.Hint = "this command asks a cluster; only the runs of weft run are found without one"
+		problem.Hint = "this command asks a cluster; only the runs of weft run are found without one. weft clean --state-dir ~/.weft cleans up after those"
 		return nil, problem
 	}
 	return c, err

@@ -121,7 +121,11 @@ func (r *Reader) checkIncrement(ctx context.Context, s Split, t Table) []plugins
 		return []plugins.Finding{{Severity: plugins.Warn, Key: "increColumn", Text: r.Job.Subject(s) + ": " + text}}
 	}
 	if !t.hasIndexOn(name) {
-		return warn(fmt.Sprintf("no index begins with %s; every run scans the whole table", name))
+		found := warn(fmt.Sprintf("no index begins with %s; every run scans the whole table", name))
+		if t.Columns[i].Nullable { // a search for NULLs would scan it, too
+			found = append(found, warn(fmt.Sprintf("%s may be NULL; no run will ever read such rows", name))...)
+		}
+		return found
 	}
 	if !t.Columns[i].Nullable {
 		return nil

@@ -123,6 +123,14 @@ func (r *Reader) Datasets() (list []plugins.Dataset) {
 	return list
 }
 
+// Places implements sqlconn.PlaceNamer.
+func (r *Reader) Places() (list []sqlconn.Place) {
+	for _, e := range r.Job.Endpoints {
+		list = append(list, e.Places(r.Job.Session)...)
+	}
+	return list
+}
+
 // SharesSnapshot reports whether the table is one of many that have one snapshot.
 func (r *Reader) SharesSnapshot() bool {
 	return r.Setup.Table != "" && r.Setup.Consistency == plugins.ConsistencySnapshot

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/plugins"
@@ -103,6 +104,9 @@ func (w *Writer) Prepare(ctx context.Context) error {
 			return w.System.WrapError("give up the runs whose rows preSql has deleted", err)
 		}
 	default:
+		if err := w.warnOfStaging(ctx, s); err != nil {
+			return w.System.WrapError("look for unfinished runs", err)
+		}
 		if err := w.System.CreateStaging(ctx, s, w.Target, w.LoadTable()); err != nil {
 			return w.System.WrapError("create staging table "+w.LoadTable().String(), err)
 		}
@@ -138,7 +142,11 @@ func (w *Writer) RefuseStaging(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return w.System.CheckStaging(ctx, s, w.Target)
+	err = w.System.CheckStaging(ctx, s, w.Target)
+	if refusal, ok := errors.AsType[*plugins.Error](err); ok && refusal.Reason == plugins.ReasonConfig && strings.Contains(err.Error(), "foreign key") {
+		refusal.Hint = w.System.Parents.replaceHint()
+	}
+	return err
 }
 
 // runOnce runs preSql or postSql statement n. With checkpoints it runs only once.

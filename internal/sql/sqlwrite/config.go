@@ -155,7 +155,7 @@ func (c *Config) validateCreate() []plugins.Finding {
 	found = append(found, sqlconn.OneOf("names", cmp.Or(c.Names, sqlddl.NamesTarget), sqlddl.NamesTarget, sqlddl.NamesKeep)...)
 	if c.Staging() && c.With(sqlddl.WithForeignKeys) {
 		found = append(found, plugins.Misconfigured("createWith", "mode staging swaps tables, which would lose their foreign keys",
-			"list the other parts in createWith, or use mode direct"))
+			"list the other parts in createWith, or use mode direct. With weft copy, leave out --replace the first time, and --with later"))
 	}
 	return found
 }

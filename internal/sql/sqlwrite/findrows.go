@@ -23,3 +23,18 @@ func (w *Writer) FindRows(ctx context.Context) (string, error) {
 	}
 	return "table " + w.Target.String(), nil
 }
+
+// FindMissing names the table if the run would create it.
+func (w *Writer) FindMissing(ctx context.Context) (string, error) {
+	if !w.MayCreate() || !w.creates() {
+		return "", nil
+	}
+	s, d, err := w.ddl(ctx)
+	if err != nil {
+		return "", err
+	}
+	if place, err := w.locate(ctx, s, d, w.Target); err != nil || place.Identity != "" {
+		return "", err
+	}
+	return "table " + w.Target.String(), nil
+}

@@ -120,3 +120,33 @@ func (t *Table) canMatch(target []plugins.Column) bool {
 		})
 	})
 }
+
+// MatchedColumns returns the indexes of the columns by which an update or a replace finds rows. Map has found them.
+func (w *Writer) MatchedColumns() []int { return w.matched }
+
+func (w *Writer) matchedColumns(t *Table, target []plugins.Column) (indexes []int) {
+	if w.System.NeedsWholeKey {
+		return keyOf(w.keysOf(t), target)
+	}
+	for i, c := range target { // the server matches by every unique key
+		if slices.ContainsFunc(t.Keys, func(key []string) bool { return slices.Contains(key, c.Name) }) {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+// warnOfDropped names the columns of the table that a transform leaves out, because an update keeps their values.
+func (w *Writer) warnOfDropped(t *Table, target []plugins.Column) (found []plugins.Finding) {
+	if w.Setup.Transform == nil || w.Config.Writes() == Replace && !w.System.NeedsWholeKey {
+		return nil
+	}
+	for _, c := range t.Columns {
+		if !c.Generated && w.Setup.Transform.Changes(c.Name) && !slices.ContainsFunc(target, func(t plugins.Column) bool { return t.Name == c.Name }) {
+			found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "writeMode",
+				Text: fmt.Sprintf("the transform does not deliver column %q, so the rows that table %s already has keep their old values there", c.Name, t),
+				Hint: "to remove them, drop the column from the table, or replace all rows"})
+		}
+	}
+	return found
+}

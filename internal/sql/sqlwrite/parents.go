@@ -20,6 +20,15 @@ type Parents struct {
 	Unchecked, Empty string
 }
 
+// replaceHint says how to replace the rows of tables with foreign keys.
+func (p Parents) replaceHint() string {
+	if p.Unchecked == "" {
+		return `turn the foreign keys off, and use mode direct with a preSql that empties the table. For weft copy, add --writer mode=direct --writer 'preSql=DELETE FROM @table'`
+	}
+	return fmt.Sprintf(`to replace the rows of such tables, give the writer "mode": "direct", "session": [%q] and "preSql": [%q]. `+
+		`For weft copy, add --writer mode=direct --writer 'session=%[1]s' --writer 'preSql=%[2]s'`, p.Unchecked, p.Empty)
+}
+
 var truncatesCascade = lazyregexp.New(`(?is)^\s*truncate\s.*\scascade\b`)
 
 // checkParents looks at the foreign keys of an existing table in a run with many tables, which are loaded in no fixed order.
@@ -34,7 +43,7 @@ func (w *Writer) checkParents(ctx context.Context) ([]plugins.Finding, error) {
 		return nil, w.System.WrapError("look up the foreign keys of "+w.Target.String(), err)
 	}
 	deletes := w.deletesFirst() || w.Config.Writes() == Replace && !w.System.NeedsWholeKey
-	hint := fmt.Sprintf(`to replace the rows of such tables, give the writer "session": [%q] and "preSql": [%q]`, parents.Unchecked, parents.Empty)
+	hint := parents.replaceHint()
 	var found []plugins.Finding
 	for _, row := range rows {
 		var key, parent string
@@ -44,7 +53,7 @@ func (w *Writer) checkParents(ctx context.Context) ([]plugins.Finding, error) {
 		case slices.ContainsFunc(w.Config.PreSQL, truncatesCascade().MatchString), deletes && cascades && isChecked:
 			return []plugins.Finding{sqlddl.Failure(hint, "table %s has the foreign key %s: if the run removed the rows of %s later, those of %[1]s would be lost", w.Target, key, parent)}, nil
 		case w.Config.Staging():
-			return []plugins.Finding{sqlddl.Failure(hint+", in mode direct", "table %s has the foreign key %s, which a swap of tables would lose", w.Target, key)}, nil
+			return []plugins.Finding{sqlddl.Failure(hint, "table %s has the foreign key %s, which a swap of tables would lose", w.Target, key)}, nil
 		case isChecked && found == nil:
 			found = append(found, sqlddl.Warning(fmt.Sprintf(`"session": [%q] loads them unchecked`, parents.Unchecked),
 				"the table has foreign keys, and tables are loaded in no fixed order: a row is dirty if its parent is not there yet"))

@@ -127,6 +127,51 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 	return found
 }
 
+// FindUnfinished returns the id of another run that has written rows to the table and has not ended, whatever it reads.
+func (w *Writer) FindUnfinished(ctx context.Context) (string, error) {
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return "", err
+	}
+	others, err := w.otherRuns(ctx, s)
+	if err != nil {
+		return "", w.System.WrapError("read "+w.Checkpoints().Table, err)
+	}
+	for _, other := range others {
+		if _, isStaged := w.stagingOf(ctx, s, other.run); isStaged {
+			continue
+		}
+		committed, err := w.Checkpoints().committedRows(ctx, s, other.run)
+		if err != nil {
+			return "", w.System.WrapError("look for the rows of run "+other.run, err)
+		}
+		if exists, certain := w.rowsRemain(ctx, s, committed); exists || !certain {
+			return other.run, nil
+		}
+	}
+	return "", nil
+}
+
+// stagingOf returns the staging table of another run, and whether it exists.
+func (w *Writer) stagingOf(ctx context.Context, s Session, run string) (_ sqlconn.Table, exists bool) {
+	name, _ := StagingNames(run, w.Target.Name, w.System.NameLimit)
+	staging := sqlconn.Table{Schema: w.Target.Schema, Name: name}
+	_, err := s.Query(ctx, "SELECT 1 FROM "+w.quoted(staging)+w.System.NoLockHint+" WHERE 1 = 0")
+	return staging, err == nil
+}
+
+// warnOfStaging names the staging tables that unfinished runs have left for the table.
+func (w *Writer) warnOfStaging(ctx context.Context, s Session) error {
+	others, err := w.otherRuns(ctx, s)
+	for _, other := range others {
+		if staging, exists := w.stagingOf(ctx, s, other.run); exists {
+			w.Setup.Log.Warn(fmt.Sprintf("run %s has not ended, and keeps its staging table %s", other.run, staging),
+				"hint", fmt.Sprintf("if it is not active, add --give-up %s to the next run, which drops that table", other.run))
+		}
+	}
+	return err
+}
+
 // unfinishedFinding describes an unfinished run whose rows are in the table.
 func (w *Writer) unfinishedFinding(o otherRun, overlap plugins.Overlap, committed committedRows, isSure bool) plugins.Finding {
 	reads := "reads the same rows"

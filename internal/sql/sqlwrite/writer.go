@@ -34,6 +34,7 @@ type Writer struct {
 	sampler  *sampler // of the rows that the open attempt writes; nil without checkpoints
 	// isSessionAltered says that the session differs from a new one, so no other writer may get it.
 	isSessionAltered bool
+	matched          []int      // the result of MatchedColumns
 	plan             *tablePlan // nil if the table stays as it is, or until tablePlan has read it
 }
 
@@ -83,6 +84,9 @@ func (w *Writer) isNativeJob() bool {
 func (w *Writer) WritesTo() plugins.Target {
 	return plugins.Target{Servers: w.endpoint.Addresses(), Name: w.Database.Name(), Scope: w.endpoint.Scope(w.Config.Session)}
 }
+
+// Places implements sqlconn.PlaceNamer.
+func (w *Writer) Places() []sqlconn.Place { return w.endpoint.Places(w.Config.Session) }
 
 // Open implements plugins.Writer. It returns the newest committed unit.
 func (w *Writer) Open(ctx context.Context, a plugins.Attempt) (newest *plugins.Manifest, err error) {

@@ -1,0 +1,164 @@
+package increment
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// A position says that the target has the rows up to it, and no others. This file has the cases in which that is not true
+// any more, or would not be after the run.
+
+// missingFinder is a writer that creates a missing table.
+type missingFinder interface {
+	// FindMissing names the table if the run would create it; otherwise it returns "". It changes nothing.
+	FindMissing(ctx context.Context) (string, error)
+}
+
+// checkTarget looks at a run that reads only the new rows.
+func (s *search) checkTarget(ctx context.Context, loads []load) error {
+	if err := s.refuseEmptying(loads); err != nil || s.Location == "" {
+		return err
+	}
+	if err := s.checkLost(ctx, loads); err != nil {
+		return err
+	}
+	return s.checkBypassed(ctx)
+}
+
+// object refuses a strict job, and warns the others.
+func (s *search) object(hint, format string, args ...any) error {
+	if s.Spec.IsStrict() {
+		return s.refusal("nothing was changed; "+hint, format, args...)
+	}
+	s.Warnings = append(s.Warnings, plugins.Finding{Severity: plugins.Warn, Reason: plugins.ReasonPosition, Key: "increColumn", Text: fmt.Sprintf(format, args...), Hint: hint})
+	return nil
+}
+
+// refuseEmptying refuses a strict job that replaces all rows of one fixed target by the new ones. The loader warns the others.
+func (s *search) refuseEmptying(loads []load) error {
+	if !s.Spec.IsStrict() || s.removal.Extent != plugins.RemovesAll || s.Stream.Source.Reread != "" {
+		return nil
+	}
+	place := fullName(s.Stream.Target)
+	if hasTime(place) && !slices.ContainsFunc(loads, func(l load) bool { return l.inTarget && l.hasRows() && l.Rows > 0 }) {
+		return nil
+	}
+	return s.refusal(`nothing was changed; to keep the older rows, append or upsert. To replace all rows, leave out --incremental or increColumn. `+
+		`In the reader, "reread": "window" reads the removed rows again, and "nothing" says that the target needs only the new ones`,
+		"each run empties %s, but reads only the new rows: those of earlier runs would be lost", place)
+}
+
+// checkLost objects if earlier runs have written to a table that is missing now. With requireEmptyTarget
+// it also objects to an empty target. Runs before a weft position set do not count.
+func (s *search) checkLost(ctx context.Context, loads []load) error {
+	var hadTable, hadRows bool
+	for _, l := range loads {
+		switch {
+		case l.Kind == job.SetByHand && l.selectsSame():
+			hadTable, hadRows = false, false
+		case l.hasRows() && l.Rows > 0 && l.mayOverlap():
+			hadTable, hadRows = hadTable || l.Target.Name == s.Stream.Target.Name, hadRows || l.inTarget
+		}
+	}
+	if !hadTable || s.Stream.Source.Reread == plugins.RereadNothing {
+		return nil
+	}
+	var lost string
+	err := s.withWriter(s.Spec, s.Run, func(w plugins.Writer) error {
+		if finder, ok := plugins.As[missingFinder](w); ok {
+			if name, err := finder.FindMissing(ctx); name != "" || err != nil {
+				lost = name + " is missing"
+				return err
+			}
+		}
+		finder, ok := plugins.As[plugins.RowFinder](w)
+		if !ok || !hadRows || !s.Spec.Setting.RequireEmptyTarget || s.removal.Extent != "" {
+			return nil
+		}
+		name, err := finder.FindRows(ctx)
+		if name == "" {
+			lost = fullName(s.Stream.Target) + " is missing or empty"
+		}
+		return err
+	})
+	if err != nil || lost == "" {
+		return err
+	}
+	return s.object(fmt.Sprintf("%s lets the next run start from the beginning. If the old rows are not needed, %s continues after them", s.resetCommand(), s.setCommand(s.Location)),
+		"%s, but earlier runs have written the rows up to %s there: this run would add only the newer ones", lost, s.Location)
+}
+
+// checkBypassed objects if a run without increColumn has written to the target since the last incremental one.
+func (s *search) checkBypassed(ctx context.Context) error {
+	if s.writesByKey || s.removal.Extent != "" {
+		return nil
+	}
+	for _, p := range s.positionsOfTables() {
+		if !isBypassable(ctx, p.Position, s.Stream.Target) || !s.isOwn(p.Stream) && (s.overrules(p.Position) || s.compare(p.Stream.Source) == plugins.Apart) {
+			continue
+		}
+		run, err := s.Root.BypassedBy(ctx, s.Spec.Name, p.Position)
+		if err != nil {
+			return err
+		}
+		if run != "" {
+			return s.object(fmt.Sprintf("if the target has all rows up to a VALUE of %s and no others, %s continues there. Or empty the target, and %s starts from the beginning",
+				s.Stream.Source.Column, s.setCommand("VALUE"), s.resetCommand()),
+				"run %s has written to %s without moving the position, which is at %s: rows could be lost or moved twice", job.WithoutTableRuns(run), fullName(s.Stream.Target), p.Location)
+		}
+	}
+	return nil
+}
+
+// isBypassable reports whether a position stands for rows in a target.
+func isBypassable(ctx context.Context, p checkpoint.Position, t plugins.Target) bool {
+	return p.Stream != nil && p.Stream.SourceKey != "" && p.Location != "" && fullName(p.Stream.Target) == fullName(t) && sameTargetServer(ctx, p.Stream.Target, t)
+}
+
+// NoteBypass is for a run that is not incremental, before its first row. It marks the positions that jobs of its name have
+// for its target, if it removes rows there or reads the same source.
+func NoteBypass(ctx context.Context, o Options, writer plugins.Writer) (err error) {
+	reader, err := o.Spec.NewReader(o.Registry, o.Run, nil, o.Log)
+	if err != nil {
+		return err
+	}
+	defer job.Close("reader", reader, &err)
+	comparer, ok := plugins.As[plugins.IncrementComparer](reader)
+	if !ok {
+		return nil
+	}
+	var tables []string
+	if o.Spec.Table != nil {
+		tables = []string{o.Spec.Table.Name}
+	} else if tables, err = o.Root.TablesOfJob(ctx, o.Spec.Name); err != nil {
+		return err
+	}
+	own := &job.Stream{Source: comparer.Stream()}
+	removes := plugins.RemovalOf(writer).Extent != ""
+	root := o.Root
+	for _, root.Table = range append(tables, "") {
+		positions, err := root.AllPositions(ctx, o.Spec.Name)
+		if err == nil && len(positions) > 0 && own.Target.Name == "" {
+			own.Target, err = targetOf(ctx, writer)
+		}
+		if err != nil {
+			return err
+		}
+		for _, p := range positions {
+			if !isBypassable(ctx, p, own.Target) {
+				continue
+			}
+			if shared, _ := matchSources(sourcesOf(own), sourcesOf(p.Stream)); removes || len(shared) > 0 {
+				if err := root.NoteBypass(ctx, o.Spec.Name, p, o.Run); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,21 @@
+package job
+
+import (
+	"encoding/json"
+	"strings"
+)
+
+// CopyArgument begins Spec.Arguments in a job that weft copy has built.
+const CopyArgument = "<(weft copy "
+
+// IsStrict reports whether a run that probably loses or doubles rows is refused. That holds for weft copy, and for jobs
+// with tables, requireEmptyTarget or "create": "missing". Other jobs may rely on such a run, and get a warning.
+func (s *Spec) IsStrict() bool {
+	if s.HasTables() || s.Table != nil || s.Setting.RequireEmptyTarget || strings.HasPrefix(s.Arguments, CopyArgument) {
+		return true
+	}
+	var writer struct {
+		Create string `json:"create"`
+	}
+	return json.Unmarshal(s.Writer.Config, &writer) == nil && writer.Create == "missing"
+}
