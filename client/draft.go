@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"unicode/utf8"
 
@@ -53,12 +52,23 @@ func placeOf(v job.TextValue) secretPlace { return secretPlace{v.Pointer, v.Text
 func (c *Client) NewDraft() (*Draft, *JobText) {
 	b := &copyBuilder{client: c, setting: map[string]any{"requireEmptyTarget": true}}
 	_ = b.setSettings() // only flags can be wrong
-	content := object{{"reader", object{}}, {"writer", object{}}, {"tables", []object{{{"match", job.MatchAll}}}}}
-	text := jobText(object{{"weft", 1}, {"job", object{{"content", []object{content}}, {"setting", b.setting}}}}, "")
-	text = strings.Replace(text, `[{"reader": {}, "writer": {}, "tables": [{"match": "*"}]}]`,
-		"[{\n      \"reader\": {},\n      \"writer\": {},\n      \"tables\": [\n        {\"match\": \"*\"}\n      ]\n    }]", 1)
-	return c.emptyDraft(), NewJobText(text + "\n")
+	return c.emptyDraft(), NewJobText(fmt.Sprintf(emptyJob, jobText(block(ordered(b.setting, nil)), "    ")))
 }
+
+const emptyJob = `{
+  "weft": 1,
+  "job": {
+    "content": [{
+      "reader": {},
+      "writer": {},
+      "tables": [
+        {"match": "*"}
+      ]
+    }],
+    "setting": %s
+  }
+}
+`
 
 func (c *Client) emptyDraft() *Draft {
 	return &Draft{client: c, servers: map[string][]string{}, params: map[string]string{}}
@@ -96,8 +106,8 @@ func (d *Draft) trust(t *JobText) {
 }
 
 func (d *Draft) allow(v job.TextValue) {
-	for _, reference := range v.References() {
-		if !slices.Contains(d.servers[reference], v.Server) {
+	for _, reference := range job.ReferencesIn(v.Text) {
+		if (v.HasSecret() || d.client.isStoredPassword(reference)) && !slices.Contains(d.servers[reference], v.Server) {
 			d.servers[reference] = append(d.servers[reference], v.Server)
 		}
 	}
@@ -139,7 +149,7 @@ func (d *Draft) reveal(t *JobText) (text []byte, found []Diagnostic) {
 	const otherServer = "the stored password belongs to another server, so weft does not send it to this one"
 	survey := d.survey(t.text)
 	for _, v := range survey.Values {
-		if slices.ContainsFunc(v.References(), func(reference string) bool { return !d.mayUse(reference, v.Server) }) {
+		if slices.ContainsFunc(job.ReferencesIn(v.Text), func(reference string) bool { return !d.mayUse(reference, v.Server) }) {
 			refuse(v.Start, otherServer)
 		}
 	}

@@ -92,6 +92,8 @@ func TestDraftKeepsSecretsFromOtherPlaces(t *testing.T) {
 		{login + `"${env:OLD}"`, "OLD", "NEW", ""},
 		{login + `"${env:OLD}"`, "${env:OLD}", "${env:DWH}", "another server"},
 		{login + `"${env:OLD}"`, "${env:OLD}", "${file:/etc/weft/shop}", "another server"},
+		{login + `"${env:OLD}"`, `"t"`, `"${env:DWH}"`, "another server"},
+		{`"url": "jdbc:mysql://db1/${env:DB}"`, "db1", "db2", ""},
 		{`"url": "jdbc:mysql://db1/shop?password=HUSH"`, "db1", "db2", "another server"},
 		{`/* password=HUSH */`, "password=", "", "would be shown"},
 	} {
@@ -181,6 +183,10 @@ func TestCommandsQuoteNamesAndValues(t *testing.T) {
 	out, err := exec.CommandContext(t.Context(), "sh", "-c", `weft() { printf '%s\n' "$@"; }; `+commands.Run).Output()
 	if want := "run\n" + path + "\n-p\nw=" + value + "\n-p\nlogin=...\n"; err != nil || string(out) != want {
 		t.Errorf("the shell passes %q: %v", out, err)
+	}
+	d.SetParam("w", "a=1,b=2 ") // -p would split it
+	if got, want := d.Commands(path, text).Run, ` -p '-Dw="a=1,b=2 "' `; !strings.Contains(got, want) {
+		t.Error(got)
 	}
 	var action struct {
 		Arguments []string `xml:"shell>argument"`

@@ -37,9 +37,9 @@ func (d *Draft) Commands(path string, t *JobText) Commands {
 		if v.IsSecret {
 			v.Value = "..."
 		}
-		words += " -p " + job.ShellWord(v.Name+"="+v.Value)
+		words += " -p " + job.ShellWord(paramArgument(v))
 		params = append(params, airflowText(v.Name)+": "+airflowText(v.Value))
-		arguments += "\n    <argument>-p</argument>\n    <argument>" + oozieText(v.Name+"="+v.Value) + "</argument>"
+		arguments += "\n    <argument>-p</argument>\n    <argument>" + oozieText(paramArgument(v)) + "</argument>"
 	}
 	task := fmt.Sprintf("from weft_provider.operators.weft import WeftOperator\n\nWeftOperator(\n    task_id=%q,\n    job=%s,\n", id, airflowText(path))
 	if len(params) > 0 {
@@ -47,6 +47,16 @@ func (d *Draft) Commands(path string, t *JobText) Commands {
 	}
 	file := html.EscapeString(strings.ReplaceAll(url.PathEscape(base), "$", "%24"))
 	return Commands{"weft run " + words, "weft submit " + words, task + ")", fmt.Sprintf(oozieAction, "weft_"+id[:min(len(id), 40)], oozieText("./"+base), arguments, file)}
+}
+
+// paramArgument returns the argument of -p that gives a variable its value. If there is none, the value becomes "...".
+func paramArgument(v Variable) string {
+	for _, argument := range []string{v.Name + "=" + v.Value, "-D" + v.Name + `="` + v.Value + `"`} {
+		if params, _ := job.ParseParams([]string{argument}); params[v.Name] == v.Value {
+			return argument
+		}
+	}
+	return v.Name + "=..."
 }
 
 // airflowText returns a string of Python that Jinja leaves as it is.

@@ -86,7 +86,7 @@ func placeExample(p plugins.Plugin) string {
 // SetPlugin replaces the reader or the writer by one of a plugin, without settings. A new writer needs an empty
 // target. The rules for tables are removed if a reader has no tables.
 func (d *Draft) SetPlugin(t *JobText, side, name string) error {
-	err := t.Set(ContentPath(side), object{{"name", name}, {"parameter", object{}}})
+	err := t.Set(ContentPath(side), block{{"name", name}, {"parameter", object{}}})
 	switch {
 	case err != nil:
 		return err
@@ -126,7 +126,7 @@ func (d *Draft) SetLocation(t *JobText, side, where, password string) (err error
 	}
 	if d.plugin(t, side).Name == l.plugin.Name {
 		err = replaceLogin(t, l, isWhole)
-	} else if err = t.Set(ContentPath(side), l.object()); err == nil && side == "writer" {
+	} else if err = t.Set(ContentPath(side), l.block()); err == nil && side == "writer" {
 		err = setMode(t, l.Modes, plugins.LoadEmpty)
 	}
 	for i := 0; side == "reader" && l.Schema != "" && i < rules.Len(); i++ {
@@ -136,6 +136,15 @@ func (d *Draft) SetLocation(t *JobText, side, where, password string) (err error
 		return err
 	}
 	return d.SetSecret(t, ContentPath(side, "parameter", "password"), password)
+}
+
+// block is l.object with room for more settings.
+func (l *location) block() block {
+	b := block(l.object())
+	if parameter, ok := b[len(b)-1].value.(object); ok {
+		b[len(b)-1].value = block(parameter)
+	}
+	return b
 }
 
 // replaceLogin gives a side the server and the place of a location. isWhole also takes its other settings.

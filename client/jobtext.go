@@ -15,6 +15,9 @@ import (
 // object is a JSON object whose members keep their order.
 type object []member
 
+// block is an object with one member on each line.
+type block object
+
 type member struct {
 	key   string
 	value any
@@ -36,7 +39,10 @@ const lineWidth = 72
 // jobText returns a value as JSON for people. indent is that of its first line.
 func jobText(value any, indent string) string {
 	var parts []string
-	brackets := "[]"
+	brackets, width := "[]", lineWidth
+	if b, isBlock := value.(block); isBlock {
+		value, width = object(b), 0
+	}
 	switch v := value.(type) {
 	case plugins.Settings:
 		return jobText(ordered(v, nil), indent)
@@ -74,7 +80,7 @@ func jobText(value any, indent string) string {
 		_ = e.Encode(v) // settings are plain values, and the loader refuses a text with a gap
 		return strings.TrimSpace(b.String())
 	}
-	if line := strings.Join(parts, ", "); len(line) <= lineWidth && !strings.Contains(line, "\n") {
+	if line := strings.Join(parts, ", "); len(line) <= width && !strings.Contains(line, "\n") {
 		return brackets[:1] + line + brackets[1:]
 	}
 	inner := "\n" + indent + "  "

@@ -90,7 +90,9 @@ func (e *editor) field(path client.JobPath, s plugins.Setting, inner []plugins.S
 		for _, item := range cmp.Or(n, &client.JobNode{}).Items {
 			f.Value += item.Text + "\n"
 		}
-		f.Value = strings.TrimSuffix(f.Value, "\n")
+		if f.Value = strings.TrimSuffix(f.Value, "\n"); strings.HasPrefix(s.Type, "string") && n.Len() == 0 {
+			f.Name = fieldName("textOrLines", path)
+		}
 	case "secret":
 		if job.IsClear(f.Value) {
 			f.Value = ""
@@ -171,7 +173,7 @@ func (e *editor) setField(name string) error {
 	case kind == "remove", value == "", kind != "text" && strings.TrimSpace(value) == "":
 		err = e.removeField(path)
 	default:
-		err = e.text.Set(path, valueOfField(kind, value, e.text.Get(path)))
+		err = e.text.Set(path, valueOfField(kind, value))
 	}
 	if err != nil {
 		return err
@@ -194,8 +196,8 @@ func (e *editor) removeField(path client.JobPath) error {
 	return err
 }
 
-// valueOfField returns what JobText.Set takes. The loader reports a wrong value. old may be nil.
-func valueOfField(kind, value string, old *client.JobNode) any {
+// valueOfField returns what JobText.Set takes. The loader reports a wrong value.
+func valueOfField(kind, value string) any {
 	switch trimmed := strings.TrimSpace(value); kind {
 	case "json":
 		return client.JobRaw(trimmed)
@@ -204,14 +206,14 @@ func valueOfField(kind, value string, old *client.JobNode) any {
 			return client.JobRaw(n.Text)
 		}
 		return trimmed // a string that is one variable counts as a number
-	case "lines":
+	case "lines", "textOrLines":
 		var lines []string
 		for line := range strings.Lines(trimmed) {
 			if line = strings.TrimSpace(line); line != "" {
 				lines = append(lines, line)
 			}
 		}
-		if len(lines) == 1 && old != nil && old.Kind == jsontree.String {
+		if len(lines) == 1 && kind == "textOrLines" {
 			return lines[0]
 		}
 		return lines
@@ -229,7 +231,9 @@ type fieldGroups struct {
 
 func groupFields(id string, list []field) fieldGroups {
 	g := fieldGroups{ID: id}
-	for _, f := range list {
+	isRequired := func(f field) bool { return f.Level == plugins.LevelRequired }
+	required := slices.DeleteFunc(slices.Clone(list), func(f field) bool { return !isRequired(f) })
+	for _, f := range append(required, slices.DeleteFunc(list, isRequired)...) {
 		if f.Level == plugins.LevelRequired || f.Level == plugins.LevelCommon {
 			g.Common = append(g.Common, f)
 		} else if g.Advanced = append(g.Advanced, f); f.IsSet {

@@ -42,9 +42,9 @@ func (e *editor) side(which string) (*sideView, []field) {
 	}
 	login := takeFields(&rest, v.LoginKeys...)
 	for i, f := range login {
-		if f.IsSet {
+		if f.IsSet && f.Level != plugins.LevelRequired {
 			login[i].Level = plugins.LevelCommon
-		} else if f.Level == plugins.LevelRequired && !f.IsNeeded {
+		} else if f.Level == plugins.LevelRequired && !f.IsNeeded && !f.IsSet {
 			login[i].Level = plugins.LevelAdvanced
 		}
 	}

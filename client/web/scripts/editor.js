@@ -164,8 +164,12 @@ function send(more, button = null) {
   for (const [name, value] of Object.entries(more)) fields.set(name, value);
   clearTimeout(typing);
   typing = 0;
-  queued++;
-  queue = queue.then(async () => {
+  const isBehind = queued++ > 0;
+  queue = queue.then(async (hasSucceeded) => {
+    if (button && isBehind && !hasSucceeded) { // leaving a field has failed, and its error must stay in view
+      queued--;
+      return false;
+    }
     fields.set("text", text.value);
     fields.set("step", step.value);
     const answer = await request("/editor", { method: "POST", body: fields });

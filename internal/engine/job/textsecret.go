@@ -28,13 +28,8 @@ type TextValue struct {
 	IsSecret bool
 }
 
-// References returns the references to secrets in the value, each as ${kind:name}.
-func (v TextValue) References() []string {
-	if !v.IsSecret && !isSecret("", v.Text) {
-		return nil
-	}
-	return ReferencesIn(v.Text)
-}
+// HasSecret reports whether the value or a part of it is a secret, or refers to one.
+func (v TextValue) HasSecret() bool { return v.IsSecret || isSecret("", v.Text) }
 
 // ReferencesIn returns the references in the text of a secret, each as ${kind:name}.
 func ReferencesIn(text string) []string {
