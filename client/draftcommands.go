@@ -38,7 +38,8 @@ func (d *Draft) Commands(path string, t *JobText) Commands {
 			v.Value = "..."
 		}
 		words += " -p " + job.ShellWord(paramArgument(v))
-		params = append(params, airflowText(v.Name)+": "+airflowText(v.Value))
+		name, value, _ := strings.Cut(paramArgument(v), "=") // the operator joins them again
+		params = append(params, airflowText(name)+": "+airflowText(value))
 		arguments += "\n    <argument>-p</argument>\n    <argument>" + oozieText(paramArgument(v)) + "</argument>"
 	}
 	task := fmt.Sprintf("from weft_provider.operators.weft import WeftOperator\n\nWeftOperator(\n    task_id=%q,\n    job=%s,\n", id, airflowText(path))
