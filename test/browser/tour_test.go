@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp/kb"
+
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 )
 
@@ -81,7 +83,7 @@ func (u *user) openShop() {
 	u.write(".weft/site.json", fmt.Sprintf(`{"connections": {"shop": %s, "reports": %s}}`, described(shop, "the web shop"), described(reports, "the warehouse")))
 }
 
-// runJobs writes three jobs and runs them. The run "prices-0301" fails with dirty rows.
+// runJobs writes some jobs and runs most of them. The run "prices-0301" fails with dirty rows.
 func (u *user) runJobs() {
 	u.write("jobs/shop.json", `{
   "weft": 1,
@@ -95,6 +97,31 @@ func (u *user) runJobs() {
       ]
     }],
     "setting": {"speed": {"channel": 2, "record": 4000}}
+  }
+}
+`)
+	u.write("jobs/customers.json", `{
+  "weft": 1,
+  "job": {
+    "content": [{
+      "reader": {"connection": "shop"},
+      "writer": {
+        "connection": "reports",
+        "parameter": {"table": "ods_{table}"}
+      },
+      "tables": [
+        {
+          "match": "customers",
+          "transform": {
+            "columns": {
+              "phone": "mask_show_last_n(phone, 4)"
+            },
+            "drop": ["email"]
+          }
+        },
+        {"match": "orders"}
+      ]
+    }]
   }
 }
 `)
@@ -127,6 +154,8 @@ func TestTour(t *testing.T) {
 	inBothLanguages(r.emptyPages)
 	u.runJobs()
 	inBothLanguages(r.lists)
+	inBothLanguages(r.runs)
+	inBothLanguages(r.wizard)
 }
 
 func (r *tour) emptyPages() {
@@ -158,4 +187,44 @@ func (r *tour) lists() {
 	r.Click(`form[action="/connections/shop/test"] button`)
 	r.WaitText("#tested-1", "4 tables")
 	r.stop("connections")
+}
+
+func (r *tour) runs() {
+	r.Go("/runs/shop-0301?backend=local")
+	r.stop("run")
+	r.Go("/runs/prices-0301?backend=local")
+	r.stop("failed")
+	r.Click("#show-logs")
+	r.Click("#settings summary")
+	r.stop("logs")
+	r.Click("#dirty")
+	r.Click(`a[data-target="#rows-0"]`)
+	r.stop("dirty")
+}
+
+func (r *tour) wizard() {
+	r.Go("/editor")
+	r.stop("new")
+	r.Click("#reader-use-shop")
+	r.Click("#reader-test")
+	r.stop("source")
+	r.Go("/editor?file=customers.json&step=tables")
+	r.WaitText("#tables-list", "page_views")
+	r.Wait("!" + query("[data-key-missing]"))
+	r.stop("tables")
+	r.Click("#go-target")
+	r.Click("#editor-show-ddl")
+	r.WaitText("#editor-ddl", "CREATE TABLE")
+	r.stop("target")
+	r.Click("#go-columns")
+	r.WaitText("#columns-list", "phone")
+	r.stop("columns")
+	r.Click("#preview-open")
+	r.WaitText("dialog", "nnnnnnn0001")
+	r.stop("preview")
+	r.Press(kb.Escape)
+	r.Click("#go-review")
+	r.Click("#editor-check")
+	r.WaitText("#editor-checked", "orders")
+	r.stop("review")
 }
