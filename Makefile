@@ -71,7 +71,7 @@ generate: ## update the generated files
 check: build lint test-all race ## run build, lint, test-all and race before a release
 
 screenshots: ## take every page of weft ui in both languages into bin/screenshots, and renew those in docs/images
-	$(GO) test -count=1 ./test/browser -run TestTour -screenshots $(CURDIR)/bin/screenshots
+	$(GO) test -tags long -count=1 -timeout 0 ./test/browser -run TestTour -screenshots $(CURDIR)/bin/screenshots
 	for picture in docs/images/ui-*.png; do cp bin/screenshots/$${picture##*/} $$picture; done
 
 demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: add Hive and keep the servers for docs/tutorial.md)
