@@ -69,7 +69,7 @@ func (u *user) openShop() {
 		"CREATE TABLE orders (id BIGINT PRIMARY KEY, customer_id INT, status VARCHAR(12), amount DECIMAL(10,2), ordered DATETIME)",
 		"INSERT INTO orders SELECT seq, 1 + seq % 4200, ELT(1 + seq % 3, 'open', 'paid', 'shipped'), seq % 977 / 3, '2026-01-01' + INTERVAL seq MINUTE FROM seq_1_to_24000",
 		"CREATE TABLE products (id INT PRIMARY KEY, title VARCHAR(80), price DECIMAL(8,2))",
-		"INSERT INTO products SELECT seq, CONCAT('Product ', seq), seq * 1.5 FROM seq_1_to_860",
+		"INSERT INTO products SELECT seq, CONCAT('Product ', seq), IF(seq % 200 = 0, seq * 12.5, seq / 2) FROM seq_1_to_860",
 		"CREATE TABLE page_views (customer_id INT, path VARCHAR(200), seen DATETIME)",
 		"INSERT INTO page_views SELECT seq % 4200, CONCAT('/products/', seq % 860), '2026-01-01' + INTERVAL seq SECOND FROM seq_1_to_9500",
 		"ANALYZE TABLE customers, orders, products, page_views",
@@ -132,7 +132,7 @@ func (u *user) runJobs() {
   "writer": {"connection": "reports", "parameter": {"table": "order_log", "create": "missing"}}}]}}`)
 	u.write("jobs/prices.json", `{"weft": 1, "job": {"content": [{
   "reader": {"connection": "shop", "parameter": {"table": "products"}},
-  "writer": {"connection": "reports", "parameter": {"table": "price_list"}}}], "setting": {"errorLimit": {"record": 50}}}}`)
+  "writer": {"connection": "reports", "parameter": {"table": "price_list"}}}], "setting": {"errorLimit": {"record": 2}}}}`)
 	for _, day := range []string{"0227", "0228", "0301"} {
 		u.weft("run", "new-orders.json", "--run-id", "new-orders-"+day).Want(u.t, 0)
 	}
