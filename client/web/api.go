@@ -92,6 +92,8 @@ func (c *call) failAPI(status int, p *client.Error) error {
 	case status != http.StatusBadRequest && status != http.StatusUnprocessableEntity:
 	case p.Diagnostics != nil:
 		status = http.StatusUnprocessableEntity
+	case p.Code == errcode.NoHadoopConf && c.r.Method == http.MethodGet:
+		status = http.StatusNotFound
 	case p.Code == errcode.Running || p.Code == errcode.Unfinished || p.Code == errcode.Exists:
 		status = http.StatusConflict
 	case p.ExitCode == errcode.ExitTemporary:
@@ -108,7 +110,7 @@ func apiStatuses(o operation) map[int]string {
 		http.StatusBadRequest:          "The request is wrong.",
 		http.StatusUnauthorized:        "The bearer token is missing or wrong.",
 		http.StatusForbidden:           "The server is read-only, or a page of another origin has sent the request.",
-		http.StatusNotFound:            "There is no such run, job file, connection or plugin.",
+		http.StatusNotFound:            "There is no such run, job file, connection or plugin, or no cluster.",
 		http.StatusUnprocessableEntity: "The job has mistakes, or a source, a target or the cluster has refused.",
 		http.StatusInternalServerError: "An unexpected error.",
 		http.StatusServiceUnavailable:  "A source, a target or the cluster does not answer. Try again later.",

@@ -145,7 +145,7 @@ func (s *apiSchemas) of(t reflect.Type) jsonObject {
 	}
 	if s.names[t] == "" {
 		name := strings.TrimPrefix(t.Name(), "api")
-		if s.byName[name] != nil || name == "" {
+		if name = strings.ToUpper(name[:min(1, len(name))]) + name[min(1, len(name)):]; s.byName[name] != nil || name == "" {
 			name = path.Base(t.PkgPath()) + "." + cmp.Or(name, strconv.Itoa(len(s.names)))
 		}
 		members, required := jsonObject{}, []string{}

@@ -189,7 +189,8 @@ func TestAPIRefusesWrongInput(t *testing.T) {
 	} {
 		u.call(c[0], c[1], 400, c[2], `"code":"E2001"`)
 	}
-	for _, request := range []string{"GET /runs/a", "GET /runs/a?backend=local", "GET /jobs/a.json", "GET /plugins/a", "POST /connections/a/test", "POST /connections/%2Ftmp/tables"} {
+	for _, request := range []string{"GET /runs/a", "GET /runs/a?backend=local", "GET /runs?backend=yarn", "POST /runs/a/kill?backend=yarn",
+		"GET /jobs/a.json", "GET /plugins/a", "POST /connections/a/test", "POST /connections/%2Ftmp/tables"} {
 		u.call(request, "", 404)
 	}
 	u.get(apiRoot+"/nothing").want(404, `"hint":"GET /api/v1/openapi.json`)

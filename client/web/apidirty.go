@@ -11,7 +11,7 @@ func apiDirtyOperations() []operation {
 		newOperation("GET /runs/{id}/dirty/rows", "listDirtyRows", shows, (*call).apiDirtyRows, "Show dirty rows with their values."),
 		newOperation("GET /runs/{id}/dirty/export", "exportDirtyRows", shows, (*call).apiExportDirty, "Download all dirty rows with their values."),
 		newOperation("POST /runs/{id}/dirty/replay", "replayDirtyRows", edits, (*call).apiReplayDirty,
-			"Write the dirty rows of one table, and a job that loads them, into the job folder. It does not run the job."),
+			"Write the dirty rows of one table, and a job that loads them, into a new folder of the job folder. It does not run the job."),
 	}
 }
 

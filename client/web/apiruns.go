@@ -80,7 +80,7 @@ type apiValuesInput struct {
 
 func (c *call) findRunInput(in apiRunInput, table string) (*client.Run, error) {
 	run, err := c.client.Find(c.ctx, in.ID, client.FindOptions{Backend: in.Backend})
-	if p := c.problemOf(err); p != nil && p.Code == errcode.NoHadoopConf && in.Backend == "" {
+	if p := c.problemOf(err); p != nil && p.Code == errcode.NoHadoopConf {
 		return nil, &statusError{http.StatusNotFound, p}
 	} else if p != nil || table == "" {
 		return run, err
