@@ -132,7 +132,7 @@ func (c *call) stream(mediaType string, write func(*startedWriter) error) error 
 	w := &startedWriter{w: c.w}
 	err := write(w)
 	if err != nil && w.started {
-		panic(http.ErrAbortHandler)
+		panic(http.ErrAbortHandler) // the only way in net/http to break the connection
 	}
 	return err
 }
