@@ -6,7 +6,10 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/test/cluster"
 )
+
+var shared cluster.Shared
 
 // TestMain lets the test program execute the runs that the server starts.
 func TestMain(m *testing.M) {
@@ -14,5 +17,5 @@ func TestMain(m *testing.M) {
 		_ = client.RunDetached(context.Background(), os.Stdin, nil) // the server gets the error
 		return
 	}
-	m.Run()
+	os.Exit(shared.Run(m))
 }
