@@ -4,6 +4,7 @@
 //   data-set="page"        on a button: its value becomes that field
 //   data-act="rename"      on a control: it changes the text. data-subject names what it is about
 //   data-value-from="#id"  on such a button: the value is that of this input; data-subject-from likewise
+//   data-press="#id"       on an input: Enter clicks that button
 //   data-ask="?"           on such a button: the user is asked first
 //   data-preview="orders"  on a button: it shows the first rows of this table
 
@@ -243,6 +244,13 @@ listen("click", (box, control) => {
 
 document.addEventListener("click", ({ target }) => {
   if (target instanceof Element && target.id === "preview-close") target.closest("dialog")?.close();
+});
+
+document.addEventListener("keydown", (event) => {
+  const selector = event.target instanceof HTMLInputElement && event.target.dataset.press;
+  if (!selector || event.key !== "Enter" || event.isComposing) return;
+  event.preventDefault();
+  element(selector).click();
 });
 
 /** Fills the step when the wizard has rendered it. The old content stays until the new one is there. */
