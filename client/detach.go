@@ -127,7 +127,7 @@ func (r *detachedRequest) send(ctx context.Context) (answer detachedAnswer, err 
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Wait() }()
-	defer context.AfterFunc(ctx, func() { _ = answers.Close() })()
+	defer context.AfterFunc(ctx, func() { _ = answers.Close() })() // it only ends the read
 	if json.NewDecoder(answers).Decode(&answer) == nil {
 		return answer, nil
 	}
