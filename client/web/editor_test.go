@@ -186,3 +186,26 @@ func TestEditorStaysInTheJobFolder(t *testing.T) {
 		}
 	}
 }
+
+func TestReviewIsNotReadyIfThePlanFails(t *testing.T) {
+	u := newTestUI(t)
+	folder := t.TempDir()
+	if err := os.WriteFile(folder+"/items.csv", []byte("id,name\n1,pen\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	w := u.openWizard("").send("action", "locate", "url", folder+"/").send("go", "target").send("action", "locate", "url", "sqlite:"+t.TempDir()+"/a.db")
+	form := url.Values{"draft": {w.Draft}, "text": {w.Text}}
+	u.post("/editor/check", form).want(200, "ready to run")
+	j, err := u.client.Load("a.json", client.LoadOptions{Text: []byte(w.Text)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	run, err := u.client.Start(t.Context(), j, client.StartOptions{})
+	if err == nil {
+		_, err = run.Wait(t.Context(), client.WaitOptions{})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	u.post("/editor/check", form).want(200, "has found problems", "items is not empty").lacks("ready to run")
+}

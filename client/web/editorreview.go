@@ -87,9 +87,9 @@ func (c *call) checkDraft() error {
 	}
 	data := map[string]any{"OK": report.OK, "Passed": passed, "Other": other}
 	if plan, err := c.client.Plan(c.ctx, j); err == nil {
-		data["Plan"] = planViewOf(plan)
+		data["Plan"], data["OK"] = planViewOf(plan), report.OK && plan.ExitCode == 0 // only the plan looks for rows in the target
 	} else if report.OK { // otherwise the check has named the cause
-		data["Problem"] = c.problemOf(err)
+		data["Problem"], data["OK"] = c.problemOf(err), false
 	}
 	return c.fragment("editor.checked", data)
 }
