@@ -13,7 +13,9 @@ func newDetachedCommand(e *env) *cobra.Command {
 		Short:  "Start or resume a run (started by weft ui)",
 		Hidden: true,
 		Args:   args(cobra.NoArgs),
-		RunE:   func(cmd *cobra.Command, _ []string) error { return client.RunDetached(cmd.Context(), e.stdin, e.Plugins) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return client.RunDetached(cmd.Context(), e.stdin, e.Plugins)
+		},
 	}
 	withoutSettings(cmd)
 	return cmd
