@@ -211,7 +211,7 @@ func (e *RuleEditor) Select(labels []string) error {
 		for i := range skipped {
 			skipped[i].Rule = next[skipped[i].Label]
 		}
-		_ = byRule(skipped, func(like int, list []SourceTable) error {
+		_ = byRule(skipped, func(like int, list []SourceTable) error { // this function has no error
 			added = append(added, e.newRule(list, like))
 			return nil
 		})
