@@ -21,7 +21,7 @@ func TestCopyGuards(t *testing.T) {
 	})
 	for name, test := range map[string]func(*testing.T, *shop){"unfinished": copyAfterUnfinished, "lost target": copyToLostTarget, "itself": copyOntoItself,
 		"refresh": copyAfterRefresh, "emptying": copyIncrementOverAll, "warnings": copyWithWarnings, "keys": copyByMaskedKey, "patterns": copyMaskedPattern,
-		"foreign keys": copyOverForeignKeys, "staging": copyAfterStaging, "overtaken": copyOvertaken} {
+		"foreign keys": copyOverForeignKeys, "staging": copyAfterStaging, "overtaken": copyOvertaken, "other columns": copyOtherColumns} {
 		t.Run(name, func(t *testing.T) { test(t, newShop(t, &servers)) })
 	}
 }
@@ -235,4 +235,10 @@ func copyOvertaken(t *testing.T, s *shop) {
 	if r.want(t, 1, "do not resume"); strings.Contains(r.stdout+r.stderr, "weft resume first") {
 		t.Errorf("the hints contradict each other: %+v", r)
 	}
+}
+
+func copyOtherColumns(t *testing.T, s *shop) {
+	s.weft("copy", write(t, filepath.Join(s.home, "a.csv"), "id,amount\n1,10\n"), "dwh/events").want(t, 0)
+	s.weft("copy", write(t, filepath.Join(s.home, "b.csv"), "4,40\n5,50\n"), "dwh/events", "--append").want(t, 2, "none of the source's columns")
+	s.has("SELECT count(*) FROM events", "1")
 }

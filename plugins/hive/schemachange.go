@@ -29,6 +29,10 @@ func (w *writer) designChanges(ctx context.Context, d *definition, t *metastore.
 	if err != nil {
 		return nil, err
 	}
+	if len(designed) > 0 && !slices.ContainsFunc(designed, func(c metastore.Column) bool { return indexOf(t.Storage.Columns, c.Name) >= 0 }) {
+		return nil, w.fatal(plugins.ReasonSchema, "give the columns the names of the table, as the header of a file does, or write to a new table",
+			"table %s has none of the source's columns, such as %q", w.fullName(), designed[0].Name)
+	}
 	changed := *t
 	changed.Storage.Columns = slices.Clone(t.Storage.Columns)
 	var differences []string

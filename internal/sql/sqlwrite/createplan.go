@@ -250,6 +250,10 @@ func (w *Writer) planChanges(ctx context.Context, s Session, d sqlddl.Dialect, p
 	if err != nil {
 		return nil, nil, err
 	}
+	if !slices.ContainsFunc(p.Design.Columns, func(c sqlddl.Column) bool { return have.Column(c.Name) != nil }) {
+		return nil, []plugins.Finding{sqlddl.Failure("give the columns the names of the table, as the header of a file does, or write to a new table",
+			"table %s has none of the source's columns, such as %q", w.Target, p.Design.Columns[0].Name)}, nil
+	}
 	diff := sqlddl.Compare(d, p.Design, have, p.Known)
 	if p.Mark = p.Known; w.Config.SchemaChange == sqlddl.ChangeIgnore {
 		found = w.ignoreChanges(t, diff)
