@@ -20,7 +20,7 @@ import (
 
 // Files has the file settings that reader and writer share.
 type Files struct {
-	FileType       string `json:"fileType" weft:"anycase,alias=fileFormat" values:"csv,text,json,jsonl,xlsx,orc,parquet,avro,sequence" values.writer:"csv,text,json,orc,parquet" also:"txt" doc:"The format of the files. text has no quotes. json has one object in each line." doc.reader:"The format of the files. text has no quotes. json and jsonl have one object in each line: json is read as by Hive, and jsonl infers its columns."`
+	FileType       string `json:"fileType" weft:"anycase,alias=fileFormat" values:"csv,text,json,jsonl,xlsx,orc,parquet,avro,sequence" values.writer:"csv,text,json,orc,parquet" also:"txt" also.reader:"txt,ndjson" doc:"The format of the files. text has no quotes. json has one object in each line." doc.reader:"The format of the files. text has no quotes. json and jsonl have one object in each line: json is read as by Hive, and jsonl infers its columns."`
 	FieldDelimiter string `json:"fieldDelimiter" weft:"filled" doc:"A literal string between the fields. \\t and \\u0001 are understood."`
 	NullFormat     string `json:"nullFormat" level:"advanced" doc:"The string that stands for NULL. Default: an empty field. In CSV an empty string is then \"\"."`
 	Encoding       string `json:"encoding" default:"UTF-8" doc:"The character set of the content, such as GBK or Windows-1252."`

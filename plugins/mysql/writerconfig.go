@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,7 +47,9 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	found = append(found, s.applyParameters(endpoints)...)
 	c.TLS = s.TLS
 	// FlinkX takes several lists in updateKey. An existing table needs none of them.
-	found = slices.DeleteFunc(c.Config.Validate(endpoints, found, writerSystem.NameLimit), func(f plugins.Finding) bool { return f.Key == "updateKey" })
+	found = slices.DeleteFunc(c.Config.Validate(endpoints, found, writerSystem.NameLimit), func(f plugins.Finding) bool {
+		return f.Key == "updateKey" && bytes.ContainsAny(c.UpdateKey, "[{")
+	})
 	if c.BatchByteSize < 0 {
 		found = append(found, plugins.Misconfigured("batchByteSize", fmt.Sprintf("%d is no number of bytes", c.BatchByteSize), ""))
 	}

@@ -95,7 +95,11 @@ func TestValuesAreThoseThatTheLoaderAccepts(t *testing.T) {
 				if strings.HasPrefix(o.Key, "parquet.") && s.plugin.Name == "hive" && !want {
 					continue // the run refuses it when it knows the table's format
 				}
-				if got := s.accepts(t, o.Key, word); got != want {
+				var value any = word
+				if strings.HasPrefix(o.Type, "list of") {
+					value = []string{word}
+				}
+				if got := s.accepts(t, o.Key, value); got != want {
 					t.Errorf("%s %s: the loader accepts %q: %v, but the tags say %v", s, o.Key, word, got, want)
 				}
 			}
@@ -123,14 +127,16 @@ func TestDefaultsAreThoseThatTheLoaderUses(t *testing.T) {
 				continue
 			}
 			var more object
-			if o.Key == "onDelimiter" && s.plugin.Name != "hive" || o.Key == "tls.mode" && s.plugin.Name == "ftp" {
+			if o.Key == "onDelimiter" && s.plugin.Name != "hive" || o.Key == "tls.mode" && s.plugin.Name == "ftp" || o.Key == "mergedCells" {
 				more = companions[o.Key][0]
 			}
 			without := s.meaning(t, s.parameters(t, more))
 			with := s.meaning(t, put(s.parameters(t, more), o.Key, json.RawMessage(o.Default)))
 			spelt := cmp.FilterValues(func(a, b any) bool { return isSpeltOut(a, b, o.Default) || isSpeltOut(b, a, o.Default) }, cmp.Ignore())
 			code := cmp.FilterPath(func(p cmp.Path) bool { return p.Last().Type().Kind() == reflect.Func || p.Last().String() == ".system" }, cmp.Ignore())
-			if diff := cmp.Diff(without, with, spelt, code, cmp.Exporter(func(reflect.Type) bool { return true })); diff != "" {
+			// A plugins.KeyedConfig notes which keys the job has.
+			keys := cmp.FilterPath(func(p cmp.Path) bool { return p.Last().String() == ".given" }, cmp.Ignore())
+			if diff := cmp.Diff(without, with, spelt, code, keys, cmp.Exporter(func(reflect.Type) bool { return true })); diff != "" {
 				t.Errorf("%s %s: the default is not %s:\n%s", s, o.Key, o.Default, diff)
 			}
 		}

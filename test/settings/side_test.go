@@ -67,6 +67,8 @@ var smallest = map[string]string{
 // companions are settings without which some values of other settings are refused, or not looked at.
 var companions = map[string][]object{
 	"compress":           {{"fileType": "orc"}, {"fileType": "parquet"}},
+	"dateOrder":          {{"column": []any{object{"name": "a", "type": "date"}}}},
+	"mergedCells":        {{"fileType": "xlsx"}},
 	"fileType":           {{"column": []any{"a"}}},
 	"maxVersion":         {{"mode": "multiVersionFixedColumn"}},
 	"missingColumns":     {{"fileType": "orc"}},

@@ -22,7 +22,7 @@ type TxtfileConfig struct {
 	WriterConfig
 	DateFormat string `json:"dateFormat" weft:"alias=format" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
 	FileFormat string `json:"fileFormat" weft:"anycase" values:"text,csv" default:"text" doc:"csv quotes the values that contain a delimiter, a quote or a line end."`
-	Header     Header `json:"header" type:"boolean or string or list of strings" doc:"The first line of each file: true for the names of the columns, or a list of names. In DataX jobs a run without rows writes only this line."`
+	Header     Header `json:"header" type:"boolean or string or number or list of strings" doc:"The first line of each file: true for the names of the columns, or a list of names. In DataX jobs a run without rows writes only this line."`
 	Extension  string `json:"extension" level:"advanced" doc:"The file extension, such as .csv. That of the compression follows it."`
 	Suffix     any    `json:"suffix" weft:"ignored" doc:"the file extension says how the file is compressed"`
 	ByteCoding string `json:"byteEncoding" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`

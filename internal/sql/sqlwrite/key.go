@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/support/jsonsetting"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -34,6 +35,10 @@ func parseUpdateKey(text json.RawMessage) ([]string, error) {
 	switch {
 	case len(text) == 0 || string(text) == "null":
 		return nil, nil
+	case jsonsetting.FirstByte(text) == '"':
+		var one jsonsetting.Strings
+		err := one.UnmarshalJSON(text)
+		return one, err
 	case json.Unmarshal(text, &list) == nil:
 		return list, nil
 	case json.Unmarshal(text, &named) != nil || len(named) > 1:
