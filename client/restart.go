@@ -208,6 +208,9 @@ func (op *operation) keptRows(ctx context.Context, folder checkpoint.Folder, run
 	if _, err := folder.Plan(ctx); errors.Is(err, fs.ErrNotExist) {
 		return "", nil // it had not begun
 	}
+	if state, err := checkpoint.ReadState(ctx, folder); err == nil && !state.Prepared && len(state.Splits) == 0 {
+		return "", nil // no slot had a task, so the rows in the target are those of others
+	}
 	err = op.WithTarget(ctx, spec, run, time.Time{}, func(ctx context.Context, writer plugins.Writer) (err error) {
 		if unfinished, ok := plugins.As[plugins.RunTracker](writer); ok {
 			kept, err = unfinished.Remains(ctx)

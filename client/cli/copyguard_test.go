@@ -21,7 +21,8 @@ func TestCopyGuards(t *testing.T) {
 	})
 	for name, test := range map[string]func(*testing.T, *shop){"unfinished": copyAfterUnfinished, "lost target": copyToLostTarget, "itself": copyOntoItself,
 		"refresh": copyAfterRefresh, "emptying": copyIncrementOverAll, "warnings": copyWithWarnings, "keys": copyByMaskedKey, "patterns": copyMaskedPattern,
-		"foreign keys": copyOverForeignKeys, "staging": copyAfterStaging, "overtaken": copyOvertaken, "other columns": copyOtherColumns} {
+		"foreign keys": copyOverForeignKeys, "staging": copyAfterStaging, "overtaken": copyOvertaken, "other columns": copyOtherColumns,
+		"scratch": copyRefusedFromScratch} {
 		t.Run(name, func(t *testing.T) { test(t, newShop(t, &servers)) })
 	}
 }
@@ -78,6 +79,14 @@ func copyAfterUnfinished(t *testing.T, s *shop) {
 	s.weft("resume", "first").want(t, 0)
 	s.weft(next...).want(t, 0)
 	s.has("SELECT count(*) || ' ' || count(DISTINCT id) FROM orders", "5000 5000")
+}
+
+// The rows in the target are those of the first run, so the second must not advise deleting them as its own.
+func copyRefusedFromScratch(t *testing.T, s *shop) {
+	s.weft("copy", "shop/events", "dwh").want(t, 0)
+	s.weft("copy", "shop/events", "dwh", "--run-id", "second").want(t, 1, "is not empty")
+	s.weft("resume", "second", "--from-scratch").want(t, 1, "is not empty")
+	s.has(eventIDs, "1,2")
 }
 
 func copyToLostTarget(t *testing.T, s *shop) {
