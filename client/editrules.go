@@ -190,6 +190,45 @@ func (e *RuleEditor) unname(labels []string, fits func(Rule) bool) (found []Sour
 
 // Select makes the job move the tables with these labels.
 func (e *RuleEditor) Select(labels []string) error {
+	return e.requiring(func() error { return e.selectTables(labels) })
+}
+
+// requiring makes a change, and undoes what Deselect has done to the rules of the tables that it selects again. An
+// optional rule would let a renamed table pass without its masks. A rule stays optional if it would be refused otherwise.
+func (e *RuleEditor) requiring(change func() error) error {
+	_, all, err := e.find(nil)
+	if err != nil {
+		return err
+	}
+	skipped := make(map[string]bool)
+	for _, t := range all {
+		if t.Skipped {
+			skipped[t.Label] = true
+		}
+	}
+	if err := change(); err != nil || !slices.ContainsFunc(e.rules, func(r Rule) bool { return r.Optional }) {
+		return err
+	}
+	if _, all, err = e.find(nil); err != nil {
+		return err
+	}
+	returned := slices.DeleteFunc(all, func(t SourceTable) bool { return !t.IsSelected() || !skipped[t.Label] })
+	return byRule(returned, func(rule int, list []SourceTable) error {
+		if r := e.rules[rule]; !r.Optional || !hasSettings(r) || len(e.naming(rule, list)) == 0 {
+			return nil
+		}
+		trial := slices.Clone(e.rules[:rule+1])
+		for i := range trial {
+			trial[i].Optional = i < rule
+		}
+		if _, refused := tables.Assign(trial, e.Catalogue.schemas); refused != nil {
+			return nil
+		}
+		return e.Text.Remove(rulePath(rule).To("optional"))
+	})
+}
+
+func (e *RuleEditor) selectTables(labels []string) error {
 	found, err := e.unname(labels, func(r Rule) bool { return r.Skip })
 	if err != nil {
 		return err
@@ -311,7 +350,9 @@ func (e *RuleEditor) AddPattern(list string, skips bool) error {
 }
 
 // RemoveRule removes a rule with its settings.
-func (e *RuleEditor) RemoveRule(index int) error { return e.Text.Remove(rulePath(index)) }
+func (e *RuleEditor) RemoveRule(index int) error {
+	return e.requiring(func() error { return e.Text.Remove(rulePath(index)) })
+}
 
 // OwnRule returns the index of a rule for this table alone, or for the tables that are merged with it. If there is none,
 // it adds one with the settings that the table has, before the rule that takes it.
@@ -329,10 +370,23 @@ func (e *RuleEditor) OwnRule(label string) (int, error) {
 		return t.Rule, nil
 	}
 	rule := e.newRule(found, t.Rule)
+	skipped := slices.DeleteFunc(all, func(other SourceTable) bool { return !other.Skipped })
+	if len(e.naming(t.Rule, skipped)) > 0 { // Deselect has made the old rule optional for another table
+		rule = withoutKey(rule, "optional")
+	}
 	if err := e.changeEntries(t.Rule, e.naming(t.Rule, found), nil); err != nil {
 		return 0, err
 	}
 	return t.Rule, e.Text.Insert(ContentPath("tables"), t.Rule, rule)
+}
+
+func withoutKey(o JobObject, key string) (rest JobObject) {
+	for pair := range slices.Chunk(o, 2) {
+		if pair[0] != key {
+			rest = append(rest, pair...)
+		}
+	}
+	return rest
 }
 
 // growthKey is the setting that makes a reader incremental.

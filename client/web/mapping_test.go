@@ -102,6 +102,43 @@ func TestChoosingTablesKeepsRulesAndMasks(t *testing.T) {
 	}
 }
 
+func TestReselectedTableNeedsItsRuleAgain(t *testing.T) {
+	j := newMappedJob(t, `"reader": {"name": "sqlite", "parameter": {"url": "sqlite:%s"}}, "tables": [
+		{"match": ["a", "b"], "transform": {"drop": ["pin"]}},
+		{"match": ["c", "later"], "optional": true, "transform": {"drop": ["pin"]}},
+		{"match": "*"}]`, mappedDatabase(t, "CREATE TABLE a (id, pin)", "CREATE TABLE b (id, pin)", "CREATE TABLE c (id, pin)", "CREATE TABLE d (id)"))
+	original := strings.Fields(j.text)
+	wantOptional := func(after string, want int) {
+		t.Helper()
+		if got := strings.Count(j.text, `"optional"`); got != want || want == 1 && !slices.Equal(strings.Fields(j.text), original) {
+			t.Fatalf("after %s, %d rules are optional, want %d:\n%s", after, got, want, j.text)
+		}
+	}
+	for _, name := range []string{"a", "b", "c"} {
+		j.ask("tables", "act", "choose", "subject", name).want(200, "may match nothing")
+	}
+	j.ask("tables", "act", "choose", "subject", "c", "value", "true")
+	j.ask("tables", "act", "choose", "subject", "a", "value", "true")
+	wantOptional("one of two tables", 2)
+	j.ask("tables", "act", "choose", "subject", "b", "value", "true")
+	wantOptional("both tables", 1)
+
+	j.ask("tables", "act", "choose", "subject", "a")
+	j.ask("tables", "act", "removeRule", "subject", "0")
+	wantOptional("the removal of the rule that skips", 1)
+}
+
+func TestOwnRuleIsNotOptionalForAnotherTable(t *testing.T) {
+	j := newMappedJob(t, `"reader": {"name": "sqlite", "parameter": {"url": "sqlite:%s"}}, "tables": [{"match": ["a", "b", "c"], "transform": {"drop": ["pin"]}}]`,
+		mappedDatabase(t, "CREATE TABLE a (id, pin)", "CREATE TABLE b (id, pin)", "CREATE TABLE c (id, pin)"))
+	j.ask("tables", "act", "choose", "subject", "a")
+	j.ask("columns", "table", "b", "act", "filter", "subject", "where", "value", "id IS NOT NULL").want(200, "data-applied")
+	j.ask("tables", "act", "choose", "subject", "a", "value", "true")
+	if strings.Contains(j.text, "optional") {
+		t.Errorf("a rule is optional:\n%s", j.text)
+	}
+}
+
 func TestColumnsShowLossesMistakesAndDirtyRows(t *testing.T) {
 	folder := t.TempDir()
 	rows := "id,n,word\n1,4,<b>\n2,0,zero\n3,1,skip\n4,2,much-too-long\n" + strings.Repeat("5,1,more\n", 16) + "6,1,beyond\n"
