@@ -101,12 +101,16 @@ func (c *call) editor() (*editor, error) {
 	if e.id == "" {
 		return nil, c.refusal(http.StatusBadRequest, "editor.noDraft", "")
 	}
-	e.draft = stateOf[drafts](c.Server).use(e.id, func() *client.Draft {
+	e.draft = c.draftOf(e.id)
+	e.text = e.draft.Read(form.Get("text"))
+	return e, nil
+}
+
+func (c *call) draftOf(id string) *client.Draft {
+	return stateOf[drafts](c.Server).use(id, func() *client.Draft {
 		d, _ := c.client.NewDraft()
 		return d
 	})
-	e.text = e.draft.Read(form.Get("text"))
-	return e, nil
 }
 
 // stepNamed returns the first step for an unknown name.
@@ -182,6 +186,7 @@ func (c *call) openDraft(file string) (*client.Draft, *client.JobText, error) {
 type editorState struct {
 	Draft     string        `json:"-"`
 	Steps     []string      `json:"-"`
+	IsCarried bool          `json:"-"`
 	Text      string        `json:"text"`
 	File      string        `json:"file"`
 	Suggested string        `json:"suggested"`
@@ -193,22 +198,36 @@ type editorState struct {
 	Message   template.HTML `json:"message"`
 }
 
+// carriedText is the unsaved text of a page that is being loaded again.
+type carriedText string
+
+func carryText(s *Server, draft, text string) {
+	_, _ = stateOf[recent[carriedText]](s).get(draft, true, func() (carriedText, error) { return carriedText(text), nil }) // it cannot fail
+}
+
 func (c *call) editorPage() (err error) {
 	query := c.r.URL.Query()
 	e := &editor{call: c, id: rand.Text(), step: stepNamed(query.Get("step"))}
-	if file := query.Get("file"); file == "" {
+	carried, err := stateOf[recent[carriedText]](c.Server).get(query.Get("draft"), false, func() (carriedText, error) { return "", fs.ErrNotExist })
+	isCarried := err == nil
+	if err = nil; isCarried {
+		e.id = query.Get("draft")
+		e.draft = c.draftOf(e.id)
+		e.text = e.draft.Read(string(carried))
+	} else if file := query.Get("file"); file == "" {
 		e.draft, e.text = c.client.NewDraft()
 	} else if e.draft, e.text, err = c.openDraft(file); err != nil {
 		return err
 	}
 	stateOf[drafts](c.Server).use(e.id, func() *client.Draft { return e.draft })
-	if name := query.Get("source"); slices.ContainsFunc(c.client.Connections(), func(n client.Connection) bool { return n.Name == name }) {
+	if name := query.Get("source"); !isCarried && slices.ContainsFunc(c.client.Connections(), func(n client.Connection) bool { return n.Name == name }) {
 		err = e.try(func() error { return e.draft.SetLocation(e.text, "reader", name, "") })
 	}
 	state, err := e.state(err)
 	if err != nil {
 		return err
 	}
+	state.IsCarried = isCarried
 	return c.page(view{Title: cmp.Or(state.File, c.text("layout.newJob")), Section: "jobs", Template: "editor.page", Data: state, Scripts: editorScripts, Wide: true})
 }
 

@@ -33,6 +33,8 @@ type columnsView struct {
 	Losses     int
 	// Mistake is a change that was refused. Its field shows it with what the user has typed.
 	Mistake mistake
+	// IsApplied says that the text has the change. The page counts any other answer as a refusal.
+	IsApplied bool
 }
 
 type mistake struct {
@@ -113,7 +115,8 @@ func (m *mapping) mapColumns(v *columnsView) error {
 		return err
 	}
 	if change := (mistake{Act: act, Subject: m.r.FormValue("subject"), Value: m.r.FormValue("value")}); act != "" && act != "reload" {
-		if err := m.change(func(e *client.RuleEditor) error { return m.editColumns(e, v.Table, columns, change) }); err != nil {
+		err := m.change(func(e *client.RuleEditor) error { return m.editColumns(e, v.Table, columns, change) })
+		if v.IsApplied = err == nil; err != nil {
 			v.Mistake, v.Mistake.Problem = change, m.fieldProblem(err)
 		} else if columns, rule, err = m.columnMap(v.Table, false); err != nil {
 			return err

@@ -2,6 +2,7 @@ package web
 
 import (
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/page"
@@ -21,6 +22,11 @@ func (c *call) setPreferences() error {
 	back := c.r.PostFormValue("back")
 	if !strings.HasPrefix(back, "/") || strings.HasPrefix(back, "//") || strings.ContainsAny(back, "\\\t\r\n") {
 		back = "/"
+	}
+	if id := c.r.PostFormValue("draft"); id != "" { // back is the wizard
+		carryText(c.Server, id, c.r.PostFormValue("text"))
+		path, query, _ := strings.Cut(back, "?")
+		back = path + "?draft=" + url.QueryEscape(id) + "&" + query
 	}
 	return c.redirect(back)
 }

@@ -85,6 +85,49 @@ func TestWizardCopiesSeveralTablesWithAMaskedColumn(t *testing.T) {
 	u.wantValue(to, "SELECT GROUP_CONCAT(id, '=', net ORDER BY id) FROM orders", "1=9.50,2=100.00")
 }
 
+func TestRefusedChangesAndAnotherLanguageLoseNothing(t *testing.T) {
+	u := newUser(t, nil)
+	schema, _ := u.smallShop()
+	original := `{"weft": 1, "job": {"content": [{"reader": {"name": "mysql", "parameter": ` + u.connection(schema) + `}, "tables": [{"match": "*"}]}]}}`
+	u.write("jobs/a.json", original)
+	page := u.openUI()
+	page.Go("/editor?file=a.json&step=columns")
+	wantHeld := func(refusals int) {
+		t.Helper()
+		if got := page.Count("#editor-refused li"); got != refusals || !strings.Contains(page.Path(), "step=columns") || u.readJob("a.json") != original {
+			t.Fatalf("%s lists %d refusals, want %d. The file:\n%s", page.Path(), got, refusals, u.readJob("a.json"))
+		}
+	}
+	page.Type("#rename-0", "number")
+	page.Choose(`[data-column="name"] select`, "own")
+	page.Click("#expression-1")
+	page.Press("mask(name")
+	page.Click("#editor-next") // it leaves the field
+	wantHeld(1)
+	page.Type("#filter", "id < 10 and")
+	page.Click("#editor-save")
+	page.Click("#go-review")
+	page.Click(`#preferences [value="zh-CN"]`)
+	wantHeld(2)
+	page.WaitText("#editor-refused", "items name: mask(name", "id < 10 and", "Not applied")
+	page.Audit()
+
+	page.Choose(`[data-column="name"] select`, "mask(name)")
+	wantHeld(1)
+	page.Click("#editor-refused button")
+	page.Wait(`document.querySelector("#filter").value === ""`)
+	page.Click(`#preferences [value="zh-CN"]`)
+	page.Wait(`document.documentElement.lang === "zh-CN"`)
+	page.WaitText("#editor-text", "mask(name)")
+	if wantHeld(0); !Eval[bool](page, isLeavingAsked) || strings.Contains(page.Path(), "draft") {
+		t.Errorf("%s has unsaved changes, and can be left without a question", page.Path())
+	}
+	page.Click("#editor-save")
+	if text := u.readJob("a.json"); !strings.Contains(text, "mask(name)") || !strings.Contains(text, `"number"`) || strings.Contains(text, "where") {
+		t.Errorf("the saved job:\n%s", text)
+	}
+}
+
 func TestSearchAmongTwentyThousandTables(t *testing.T) {
 	u := newUser(t, nil)
 	file := filepath.Join(u.home, "many.db")

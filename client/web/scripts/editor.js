@@ -30,9 +30,11 @@ const text = /** @type {HTMLTextAreaElement} */ (element("#editor-text"));
 const file = /** @type {HTMLInputElement} */ (element("#editor-file"));
 const step = /** @type {HTMLInputElement} */ (element('#editor > [name="step"]'));
 const panel = element("#editor-step");
+const refused = element("#editor-refused");
+const refusals = element("#editor-refused ul");
 
 /** The text that may be left without a question. */
-let keptText = text.value;
+let keptText = form.hasAttribute("data-carried") ? "" : text.value;
 let queue = Promise.resolve(true);
 let queued = 0;
 let typing = 0;
@@ -154,6 +156,41 @@ function show(state, sent) {
 }
 
 /**
+ * Lists a change that has not reached the text. It stays until the user repairs or discards it.
+ * @param {string} key names the field
+ * @param {string} what the field and its value
+ * @param {string} why
+ */
+export function noteRefusal(key, what, why) {
+  forgetRefusal(key);
+  refusals.insertAdjacentHTML("beforeend", element("#editor-refusal").innerHTML);
+  const item = /** @type {HTMLElement} */ (refusals.lastElementChild);
+  item.dataset.key = key;
+  item.querySelector("code")?.append(what);
+  item.querySelector("p")?.append(why);
+  refused.hidden = false;
+}
+
+/** @param {string} key */
+export function forgetRefusal(key) {
+  for (const item of refusals.querySelectorAll("li")) if (item.dataset.key === key) item.remove();
+  refused.hidden = refusals.childElementCount === 0;
+}
+
+/** Reports whether a refused change keeps the user from going on, and shows it. */
+function isHeld() {
+  if (!refused.hidden) refused.focus();
+  return !refused.hidden;
+}
+
+refusals.addEventListener("click", ({ target }) => {
+  if (!(target instanceof HTMLButtonElement)) return;
+  forgetRefusal(target.closest("li")?.dataset.key ?? "");
+  panel.focus({ preventScroll: true });
+  document.dispatchEvent(new CustomEvent("weft:discard"));
+});
+
+/**
  * Sends the form as it is now, with the text and the step that the earlier requests leave.
  * @param {Record<string, string>} more
  * @param {HTMLElement | null} [button]
@@ -166,7 +203,8 @@ function send(more, button = null) {
   typing = 0;
   const isBehind = queued++ > 0;
   queue = queue.then(async (hasSucceeded) => {
-    if (button && isBehind && !hasSucceeded) { // leaving a field has failed, and its error must stay in view
+    const hasFailed = button && isBehind && !hasSucceeded; // leaving a field has failed, and its error must stay in view
+    if (hasFailed || ((fields.has("go") || fields.get("action") === "save") && isHeld())) {
       queued--;
       return false;
     }
@@ -201,9 +239,12 @@ export function whenReleased() {
  */
 export function editText(edit) {
   queue = queue.then(async () => {
-    const old = text.value;
-    const changed = await edit(fieldsOf(form));
-    if (changed && text.value === old) {
+    let old, changed;
+    do { // the user may type in the text meanwhile
+      old = text.value;
+      changed = await edit(fieldsOf(form));
+    } while (changed && text.value !== old);
+    if (changed) {
       showText(changed);
       send({ keepStep: "1" });
     }
@@ -285,8 +326,32 @@ document.addEventListener("keydown", (event) => {
 });
 
 addEventListener("beforeunload", (event) => {
-  if (text.value !== keptText) event.preventDefault();
+  if (text.value !== keptText || !refused.hidden) event.preventDefault();
 });
+
+// Another language or theme loads the page again. The server carries an unsaved text over to it.
+const preferences = /** @type {HTMLFormElement} */ (element("#preferences"));
+
+preferences.addEventListener("submit", async (event) => {
+  event.preventDefault();
+  const fields = fieldsOf(preferences, event.submitter);
+  const current = await waitFor(currentFields());
+  if (isHeld()) return;
+  fields.set("back", location.pathname + location.search);
+  const kept = keptText;
+  if (text.value !== kept) for (const name of ["draft", "text"]) fields.set(name, current.get(name) ?? "");
+  keptText = text.value;
+  const answer = await waitFor(request("/preferences", { method: "POST", body: fields }));
+  if (!answer) return waitFor(new Promise(() => {})); // the browser is leaving
+  keptText = kept;
+  showAlert(answer.text);
+});
+
+if (form.hasAttribute("data-carried")) {
+  const address = new URL(location.href);
+  address.searchParams.delete("draft");
+  history.replaceState(null, "", address);
+}
 
 numberLines();
 loadParts();

@@ -9,7 +9,7 @@
 //   data-preview="orders"  on a button: it shows the first rows of this table
 
 import { element, request, showAlert, swap, waitFor } from "./ui.js";
-import { currentFields, editText, whenReleased } from "./editor.js";
+import { currentFields, editText, forgetRefusal, noteRefusal, whenReleased } from "./editor.js";
 
 const typingMillis = 150;
 
@@ -83,6 +83,7 @@ async function render(box, number, fields, more) {
   const parsed = document.createElement("template");
   parsed.innerHTML = answer.text;
   await whenReleased();
+  if (box.dataset.mapping === "columns" && more.act && more.act !== "reload") trackChange(more, parsed.content);
   if (answer.failed) showAlert(answer.text);
   else if (number === latest && box.isConnected) show(box, answer.text);
   else if (more.act) reportRefusal(parsed.content);
@@ -90,11 +91,27 @@ async function render(box, number, fields, more) {
 }
 
 /**
- * Tells the user of a refused change whose field is no longer shown.
+ * Counts a change of the columns as refused, unless the answer says that it was applied.
+ * @param {Record<string, string>} change with the view
+ * @param {DocumentFragment} content
+ */
+function trackChange({ act = "", table = "", subject = "", value = "" }, content) {
+  const keyOf = (/** @type {string} */ field) => JSON.stringify([table, field, field === "add" ? "" : subject]);
+  const key = keyOf(["add", "filter", "rename"].includes(act) ? act : "values");
+  if (!content.querySelector("[data-applied]")) {
+    const why = content.querySelector("#mistake") ?? content.querySelector(".notice.fail");
+    return noteRefusal(key, `${table} ${subject}: ${value}`.trim(), why?.textContent ?? "");
+  }
+  forgetRefusal(key);
+  if (act === "drop") forgetRefusal(keyOf("rename"));
+}
+
+/**
+ * Tells the user of a refused change of the tables, if a newer answer takes its place.
  * @param {DocumentFragment} content
  */
 function reportRefusal(content) {
-  const refusal = content.querySelector("#mistake, #refusal");
+  const refusal = content.querySelector("#refusal");
   if (refusal) showAlert(`<div class="notice fail" role="alert"><div>${refusal.innerHTML}</div></div>`);
 }
 
@@ -265,4 +282,5 @@ function adopt() {
 }
 
 document.addEventListener("weft:swap", adopt);
+document.addEventListener("weft:discard", () => shown && refresh(shown));
 adopt();
