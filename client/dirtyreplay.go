@@ -8,8 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
@@ -39,13 +41,61 @@ func (r *Run) ReplayDirty(ctx context.Context, file string, o DirtyOptions) (out
 		if d.spec.Table != nil {
 			name += "-" + job.ID(d.table.Name)
 		}
-		out, err = d.replay(ctx, cmp.Or(file, name+"-dirty.csv"))
+		out, err = d.replay(ctx, cmp.Or(file, name+"-dirty.csv"), r.client.storedPasswords())
 		return err
 	})
 	return out, err
 }
 
-func (d *dirtyRun) replay(ctx context.Context, file string) (*DirtyReplay, error) {
+// storedPasswords returns the references of the named connections and of Draft.SetSecret, by their secrets.
+func (c *Client) storedPasswords() map[string]string {
+	var references []string
+	files, _ := os.ReadDir(c.secretsFolder()) // without it there are none
+	for _, f := range files {
+		if f.Type().IsRegular() {
+			references = append(references, "file:"+filepath.Join(c.secretsFolder(), f.Name()))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.config.Site.Connections)) {
+		if text, ok := c.config.Site.Connections[name].Settings()["password"].(string); ok && len(job.ReferencesIn(text)) > 0 && !job.IsClear(text) {
+			references = append(references, text)
+		}
+	}
+	bySecret, world := make(map[string]string), job.ProcessEnvironment()
+	world.Getenv = c.config.Getenv
+	for _, reference := range references {
+		config, _ := json.Marshal([]string{reference}) // a text has no error
+		open, _, _ := (&job.Spec{Writer: job.Side{Config: config}, Secrets: []string{"/writer/0"}}).Resolve(world)
+		var secret []string
+		if open == nil || json.Unmarshal(open.Writer.Config, &secret) != nil || secret[0] == "" {
+			continue
+		}
+		if path, isFile := strings.CutPrefix(reference, "file:"); isFile {
+			reference = "file:" + Literal(path)
+		}
+		bySecret[secret[0]] = reference
+	}
+	return bySecret
+}
+
+// referTo returns the run's job with a reference for each secret. The run folder has only the values, so a secret gets a
+// stored reference that has the same value, or else a variable such as WRITER_PASSWORD.
+func (d *dirtyRun) referTo(stored map[string]string) (*job.Spec, error) {
+	references, err := d.spec.SealedSecrets()
+	if err != nil {
+		return nil, err
+	}
+	for pointer, secret := range references {
+		references[pointer] = stored[secret]
+	}
+	spec, _, err := d.spec.Refer()
+	if err != nil {
+		return nil, err
+	}
+	return spec.Renewed(references)
+}
+
+func (d *dirtyRun) replay(ctx context.Context, file string, stored map[string]string) (*DirtyReplay, error) {
 	if filepath.Ext(file) != ".csv" {
 		return nil, errcode.New(errcode.Usage, "--replay", errors.New("it needs a .csv file"))
 	}
@@ -59,7 +109,7 @@ func (d *dirtyRun) replay(ctx context.Context, file string) (*DirtyReplay, error
 			return nil, err
 		}
 	}
-	text, err := d.replayJob(out)
+	text, err := d.replayJob(out, stored)
 	if err != nil {
 		return nil, err
 	}
@@ -70,8 +120,8 @@ func (d *dirtyRun) replay(ctx context.Context, file string) (*DirtyReplay, error
 }
 
 // replayJob is the job that loads the exported rows into the original's target.
-func (d *dirtyRun) replayJob(out *DirtyReplay) ([]byte, error) {
-	spec, _, err := d.spec.Refer()
+func (d *dirtyRun) replayJob(out *DirtyReplay, stored map[string]string) ([]byte, error) {
+	spec, err := d.referTo(stored)
 	if err != nil {
 		return nil, err
 	}

@@ -29,6 +29,8 @@ type dirtyView struct {
 	Total  int64
 	Tables []*dirtyTable
 	Pager  pager
+	// Replay is the folder of the first replay, if there is one.
+	Replay string
 	text   func(key string, args ...any) string
 }
 
@@ -60,6 +62,9 @@ func (c *call) dirtyPage() error {
 		t.Rows, t.Groups, total = t.Rows+g.Rows, append(t.Groups, g), total+g.Rows
 	}
 	data := dirtyView{shownRun: run, Total: total, text: c.text}
+	if _, err := c.jobs.Lstat(replayFolder(run.Run)); err == nil {
+		data.Replay = replayFolder(run.Run)
+	}
 	data.Tables, data.Pager = pageOf(c, tables, 20)
 	return c.page(view{Title: c.text("course.dirty"), Section: "runs", Template: "dirty", Data: data})
 }
@@ -156,13 +161,15 @@ func (c *call) exportDirty() error {
 	return err
 }
 
+func replayFolder(run *client.Run) string { return run.ID + "-dirty" }
+
 // replayDirty writes dirty rows and the job that loads them into a new folder of the job folder. So it neither
 // replaces a file that the user has repaired, nor follows a link.
 func (c *call) replayDirty(run *client.Run, o client.DirtyOptions) (*client.DirtyReplay, error) {
-	folder := run.ID + "-dirty"
+	folder := replayFolder(run)
 	err := c.jobs.Mkdir(folder, 0o700)
 	for n := 2; errors.Is(err, fs.ErrExist); n++ {
-		folder = fmt.Sprintf("%s-dirty-%d", run.ID, n)
+		folder = fmt.Sprintf("%s-%d", replayFolder(run), n)
 		err = c.jobs.Mkdir(folder, 0o700)
 	}
 	if err != nil {
