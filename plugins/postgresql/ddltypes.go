@@ -53,7 +53,7 @@ func (ddl) TypeOf(c plugins.Column, inKey bool) sqlddl.Type {
 		}
 	}
 	isBounded := c.Length > 0 && c.Length <= maxVarchar && !strings.HasSuffix(c.SourceType, "text")
-	t := sqlddl.Type{Name: pick(isBounded, fmt.Sprintf("varchar(%d)", c.Length), "text"), Limit: "texts with the character 0 make dirty rows"}
+	t := sqlddl.Type{Name: pick(isBounded, fmt.Sprintf("varchar(%d)", c.Length), "text"), Limit: "texts with a NUL character make dirty rows"}
 	if inKey && (c.Length == 0 || 4*c.Length > maxIndexBytes) {
 		t.Limit += ", and " + longKeys
 	}
