@@ -89,6 +89,10 @@ type runView struct {
 type runFailure struct {
 	Code, Cause, Hint string
 	Steps, OtherSteps []client.NextStep
+	// Obstacle is "exists" or "config" if the run was refused before its first row. Another job is then the way on.
+	Obstacle plugins.Reason
+	// JobLink leads to the job in the job folder. It may be empty.
+	JobLink string
 	// Limit is the error limit to propose.
 	Limit     int64
 	IsPercent bool
@@ -169,6 +173,9 @@ func (c *call) readStatus(v *runView) (err error) {
 	} else if err != nil {
 		return err
 	}
+	if v.Backend == client.Local && v.Status.State == string(client.Accepted) { // it waits in no queue
+		v.Status.State = string(client.Running)
+	}
 	if v.Status.Job == "" {
 		if spec, err := v.Spec(c.ctx); err == nil { // else the id is the title
 			v.Status.Job = spec.Name
@@ -177,8 +184,37 @@ func (c *call) readStatus(v *runView) (err error) {
 	if r := v.Status.Result; r != nil && r.State != client.Succeeded {
 		v.Failure = v.failureOf(r)
 		v.Failure.Code = cmp.Or(code, errcode.OfReason(r.Reason))
+		v.Failure.JobLink = c.jobLink(v.Status.Job, v.Failure.Obstacle)
 	}
 	return nil
+}
+
+// jobLink returns the address of the wizard for the job with a name, or that of a search if the file is not certain.
+func (c *call) jobLink(name string, obstacle plugins.Reason) string {
+	files := c.jobFiles()
+	named := slices.DeleteFunc(slices.Clone(files.items), func(f listedFile) bool { return f.Name != name })
+	switch {
+	case len(named) == 0 && files.ready:
+		return ""
+	case len(named) != 1:
+		return "/jobs?q=" + url.QueryEscape(name)
+	case obstacle == plugins.ReasonExists:
+		return "/editor?step=target&file=" + url.QueryEscape(named[0].File)
+	}
+	return "/editor?file=" + url.QueryEscape(named[0].File)
+}
+
+// obstacleOf returns runFailure.Obstacle.
+func obstacleOf(r *client.Result) plugins.Reason {
+	reason := r.Reason
+	if i := slices.IndexFunc(r.Tables, func(t client.TableResult) bool { return t.State == client.Failed }); i >= 0 {
+		reason = r.Tables[i].Reason
+	}
+	differs := func(t client.TableResult) bool { return t.State == client.Failed && t.Reason != reason }
+	if r.RowsWritten > 0 || r.Uncounted != "" || slices.ContainsFunc(r.Tables, differs) || reason != plugins.ReasonExists && reason != plugins.ReasonConfig {
+		return ""
+	}
+	return reason
 }
 
 func (v *runView) failureOf(r *client.Result) *runFailure {
@@ -200,6 +236,10 @@ func (v *runView) failureOf(r *client.Result) *runFailure {
 	}
 	if i := slices.Index(f.Steps, client.StepErrorLimit); i > 0 && r.Reason == job.ReasonErrorLimit {
 		f.Steps[0], f.Steps[i] = f.Steps[i], f.Steps[0]
+	}
+	if obstacle := obstacleOf(r); obstacle != "" && slices.Equal(f.Steps, []client.NextStep{client.StepResume}) {
+		f.Obstacle, f.Steps, f.OtherSteps = obstacle, nil, f.Steps // it helps once the user has changed the target
+		return f
 	}
 	for _, step := range []client.NextStep{client.StepResume, client.StepErrorLimit, client.StepMemory, client.StepFromScratch} {
 		if !slices.Contains(f.Steps, step) && (step != client.StepMemory || v.Backend == client.YARN) {

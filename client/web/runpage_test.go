@@ -2,6 +2,7 @@ package web
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"html"
 	"net/url"
@@ -9,9 +10,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/weft-hadoop/weft/client"
+	"github.com/weft-hadoop/weft/test/cluster"
 )
 
 // startByPage starts a job file as the list of jobs does, and returns the run when it has ended.
@@ -110,4 +113,65 @@ func TestPageOfDamagedAndOfLargeRun(t *testing.T) {
 	watcher.get(run.Link("")).want(200, "its process has ended").lacks(`name="step"`, `id="verify"`)
 	u.awaitRedirect(u.post(run.Link("/resume"), url.Values{"step": {"error-limit"}, "amount": {"2"}}))
 	u.get(run.Link("")).want(200, "Succeeded")
+}
+
+func TestLocalRunWaitsForNoQueue(t *testing.T) {
+	u := newTestUI(t)
+	run := u.startByPage("lines.json", u.jobOfBadLines())
+	folder := filepath.Join(u.options.Client.StateDir, "runs", run.ID, "local")
+	lock, err := os.OpenFile(filepath.Join(folder, "lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer lock.Close()
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(folder, "status.json"), []byte(`{"state": "ACCEPTED"}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	u.get(run.Link("")).want(200, "Starting", `id="kill"`).lacks("Waiting for YARN", "Waiting for containers", "no room")
+}
+
+func TestRefusedRunLeadsToItsJob(t *testing.T) {
+	u := newTestUI(t)
+	file := mappedDatabase(t, "CREATE TABLE a (id INTEGER PRIMARY KEY)", "INSERT INTO a VALUES (1)")
+	target := mappedDatabase(t, "CREATE TABLE a (id INTEGER PRIMARY KEY)", "INSERT INTO a VALUES (2)")
+	run := u.startByPage("full.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "sqlite", "parameter": {"url": "sqlite:%s"}},
+		"writer": {"name": "sqlite", "parameter": {"url": "sqlite:%s"}}, "tables": [{"match": "*"}]}], "setting": {"requireEmptyTarget": true}}}`, file, target))
+	page := u.get(run.Link("")).want(200, "is not empty", `class="button primary" href="/editor?step=target&amp;file=full.json"`, "what happens to its rows").lacks("from-scratch")
+	if main, others, _ := strings.Cut(page.Text, `id="other-steps"`); strings.Contains(main, `value="resume"`) || !strings.Contains(others, `value="resume"`) {
+		t.Errorf("Resume is not among the other steps:\n%s", page.Text)
+	}
+}
+
+func TestReplayKeepsAStoredPassword(t *testing.T) {
+	u := newTestUI(t)
+	db, schema := mappedMariaDB(t, "CREATE TABLE target (id INT PRIMARY KEY, word VARCHAR(3))")
+	secrets := filepath.Join(u.options.Client.StateDir, "secrets")
+	for name, password := range map[string]string{"a": "another", "b": cluster.DatabasePassword, "c": "a third"} {
+		if err := errors.Join(os.MkdirAll(secrets, 0o700), os.WriteFile(filepath.Join(secrets, name), []byte(password+"\n"), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run := u.startByPage("words.json", fmt.Sprintf(`{"weft": 1, "job": {"content": [{"reader": {"name": "csv", "parameter": {"path": [%q], "header": true}},
+		"writer": {"name": "mysql", "parameter": {"url": "mysql://%s@%s/%s", "password": "file:%s/b", "table": "target"}}}], "setting": {"errorLimit": {"record": 1}}}}`,
+		u.writeJob("in.csv", "id,word\n1,one\n3,three\n"), cluster.DatabaseUser, db.Addr(), schema, secrets))
+	u.get(run.Link("/dirty")).want(200).lacks(`id="replayed"`)
+	u.post(run.Link("/dirty/replay"), url.Values{}).want(200, "Open the job").lacks("WRITER_PASSWORD")
+	u.get(run.Link("/dirty")).want(200, `id="replayed"`)
+
+	name := run.ID + "-dirty/rows-replay.json"
+	text, err := os.ReadFile(filepath.Join(u.options.Jobs, name))
+	if err != nil || !strings.Contains(string(text), `"password": "file:`+secrets+`/b"`) {
+		t.Fatalf("the replay is %s: %v", text, err)
+	}
+	if _, err := db.Admin().ExecContext(t.Context(), "ALTER TABLE "+schema+".target MODIFY word TEXT"); err != nil {
+		t.Fatal(err)
+	}
+	u.startByPage(name, string(text))
+	var words string
+	if err := db.Admin().QueryRowContext(t.Context(), "SELECT GROUP_CONCAT(word ORDER BY id) FROM "+schema+".target").Scan(&words); err != nil || words != "one,three" {
+		t.Errorf("the target has %q: %v", words, err)
+	}
 }
