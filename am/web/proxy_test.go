@@ -21,7 +21,7 @@ func (n names) lookup(_ context.Context, host string) ([]string, error) {
 }
 
 func guarded(p Proxy, n names, alive ...string) *proxyFilter {
-	g := newProxyFilter(p, Handler(snapshot, course))
+	g := newProxyFilter(p, Page{snapshot, course}.Handler())
 	g.resolve = n.lookup
 	g.alive = func(_ context.Context, address string) bool { return slices.Contains(alive, address) }
 	return g

@@ -1,7 +1,7 @@
 // Package web is the status page of the ApplicationMaster. YARN's web proxy shows it at the
 // tracking URL of the application.
 //
-//	err := web.Serve(ctx, listener, proxy, master.Snapshot, master.History)
+//	err := web.Page{Snapshot: master.Snapshot, History: master.History}.Serve(ctx, listener, proxy)
 //
 // The page shows only counts and states, never a value of a row, a setting or a secret. It has
 // the templates of weft ui, but needs no script and no other file, because the proxy changes
@@ -30,10 +30,27 @@ import (
 // readDeadline bounds how long a request may take to arrive.
 const readDeadline = 10 * time.Second
 
+// Page is the status page of one run.
+type Page struct {
+	Snapshot func() tracker.Snapshot
+	// History feeds the chart and the timeline. If it is nil, the page has neither.
+	History func() *history.History
+}
+
+// Serve is Page.Serve without a history.
+func Serve(ctx context.Context, listener net.Listener, proxy Proxy, snapshot func() tracker.Snapshot) error {
+	return Page{Snapshot: snapshot}.Serve(ctx, listener, proxy)
+}
+
+// Handler is Page.Handler without a history.
+func Handler(snapshot func() tracker.Snapshot) http.Handler {
+	return Page{Snapshot: snapshot}.Handler()
+}
+
 // Serve serves the page until ctx ends, and closes the listener. It redirects direct
 // requests to the proxy.
-func Serve(ctx context.Context, listener net.Listener, proxy Proxy, snapshot func() tracker.Snapshot, course func() *history.History) error {
-	server := &http.Server{Handler: newProxyFilter(proxy, Handler(snapshot, course)), ReadHeaderTimeout: readDeadline, MaxHeaderBytes: 16 << 10}
+func (p Page) Serve(ctx context.Context, listener net.Listener, proxy Proxy) error {
+	server := &http.Server{Handler: newProxyFilter(proxy, p.Handler()), ReadHeaderTimeout: readDeadline, MaxHeaderBytes: 16 << 10}
 	ended := make(chan error, 1) // one value, when Serve below returns
 	go func() { ended <- server.Serve(listener) }()
 	select {
@@ -50,13 +67,17 @@ func Serve(ctx context.Context, listener net.Listener, proxy Proxy, snapshot fun
 
 // Handler answers / with the page and /healthz with "ok". The page has the language of the parameter lang, or else of
 // the browser.
-func Handler(snapshot func() tracker.Snapshot, course func() *history.History) http.Handler {
+func (p Page) Handler() http.Handler {
 	mux, kit := http.NewServeMux(), page.NewKit()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write([]byte("ok\n")) // fails only if the client is gone
 	})
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) {
-		v := view{Snapshot: snapshot(), Course: page.NewCourse(course())}
+		course := new(history.History)
+		if p.History != nil {
+			course = p.History()
+		}
+		v := view{Snapshot: p.Snapshot(), Course: page.NewCourse(course)}
 		v.Listed = listed(v.Detail)
 		style, source, err := kit.InlineStyle()
 		var html template.HTML

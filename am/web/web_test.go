@@ -29,14 +29,14 @@ func course() *history.History {
 func TestPageInChinese(t *testing.T) {
 	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/", nil)
 	r.Header.Set("Accept-Language", "zh-CN")
-	if Handler(snapshot, course).ServeHTTP(w, r); !strings.Contains(w.Body.String(), "时间线") {
+	if (Page{snapshot, course}).Handler().ServeHTTP(w, r); !strings.Contains(w.Body.String(), "时间线") {
 		t.Error(w.Body)
 	}
 }
 
 func TestPage(t *testing.T) {
 	w := httptest.NewRecorder()
-	Handler(snapshot, course).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
+	Page{snapshot, course}.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
 	body := w.Body.String()
 	for _, want := range []string{"orders-1", "&lt;orders&gt;", "41.3 %", "1,234,567", "lost &lt;b&gt;", "Peak: 4,321", "&lt;i&gt;", "Master lost"} {
 		if !strings.Contains(body, want) {
@@ -56,7 +56,7 @@ func TestPage(t *testing.T) {
 
 func TestTrap25_OnlyGet(t *testing.T) {
 	w := httptest.NewRecorder()
-	Handler(snapshot, course).ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/", nil))
+	Page{snapshot, course}.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/", nil))
 	if w.Code != http.StatusMethodNotAllowed {
 		t.Errorf("POST gave %d", w.Code)
 	}
@@ -69,7 +69,7 @@ func TestServeEndsWithItsContext(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- Serve(ctx, listener, Proxy{}, snapshot, course) }()
+	go func() { ended <- Serve(ctx, listener, Proxy{}, snapshot) }()
 	resp, err := http.Get("http://" + listener.Addr().String() + "/healthz")
 	if err != nil {
 		t.Fatal(err)
@@ -89,7 +89,7 @@ func TestPageOfManyTables(t *testing.T) {
 	w := httptest.NewRecorder()
 	Handler(func() tracker.Snapshot {
 		return tracker.Snapshot{RunID: "shop-1", Tables: &tracker.Tables{Total: 300, Succeeded: 12, Failed: 1, Active: []tracker.Table{{Name: "<b>", Percent: 41.3}}}}
-	}, course).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
+	}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", nil))
 	for _, want := range []string{"12 of 300 tables done, 1 failed, 1 active", "&lt;b&gt;", "41.3 %", "weft status shop-1 --table", "</html>"} {
 		if !strings.Contains(w.Body.String(), want) {
 			t.Errorf("the page lacks %q", want)

@@ -38,7 +38,7 @@ func testCheck(t *testing.T, s *schema, mariaDB bool) {
 		`{"table": "seen"}`:                          {"OK", "OK table table seen: rows unknown", "WARN table table seen: there is no primary key"},
 		`{"customSql": "SELECT 1 a"}`:                {"OK", "OK customSql query 1 can be run"},
 		`{"table": "good", "increColumn": "at"}`:     {"OK", "OK", "WARN increColumn table good: there are rows whose at is NULL"},
-		`{"table": "good", "increColumn": "v"}`:      {"OK", "OK", "WARN increColumn table good: no index begins with v"},
+		`{"table": "good", "increColumn": "v"}`:      {"OK", "OK", "WARN increColumn table good: no index begins with v", "WARN increColumn table good: v may be NULL"},
 		`{"table": "good", "column": ["idd", "vv"]}`: {"OK", "FAIL column[0] there is no column idd", "FAIL column[1] there is no column vv", "OK"},
 	} {
 		made, err := NewReader(s.config(settings), s.setup())

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -243,4 +244,49 @@ func testLockThatEndedIsNoticed(t *testing.T, s *schema, _ bool) {
 	if err := late.Attach(t.Context(), plugins.Snapshot{Token: "elsewhere/1"}); plugins.ReasonOf(err) != plugins.ReasonSnapshotLost {
 		t.Errorf("attached to another server's snapshot: %v", err)
 	}
+}
+
+func TestSnapshotPassesFromTableToTable(t *testing.T) {
+	onServers(t, func(t *testing.T, s *schema, _ bool) {
+		ctx, many := t.Context(), inRun(t)
+		s.exec("CREATE TABLE a (id int PRIMARY KEY) SELECT 1 AS id", "CREATE TABLE b (id int PRIMARY KEY) SELECT 1 AS id", "CREATE TABLE old (id int) ENGINE = MyISAM")
+		reader := func(table string) *Reader {
+			return s.reader(`{"table": "`+table+`"}`, many, func(s *plugins.Setup) { s.Consistency = plugins.ConsistencySnapshot })
+		}
+		must := func(err error) {
+			t.Helper()
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		master, slot := reader("old"), reader("a")
+		snapshot, err := master.Acquire(ctx)
+		must(err)
+		must(slot.Attach(ctx, snapshot))
+		must(master.Release(ctx))
+		s.exec("INSERT INTO a VALUES (2)", "INSERT INTO b VALUES (2)")
+		next := func(table string) {
+			heir := reader(table)
+			must(heir.InheritSnapshot(slot))
+			must(slot.Close())
+			slot = heir
+		}
+		wantOldRows := func(table string) {
+			t.Helper()
+			if rows, _ := readAll(t, slot, splitsOf(t, reader(table), 1)); !slices.Equal(rows, []string{"1"}) {
+				t.Errorf("table %s has the rows %q", table, rows)
+			}
+		}
+		wantOldRows("a")
+		next("old")
+		_, planned := reader("old").Splits(ctx, 1)
+		for _, err := range []error{planned, slot.Open(ctx, whole()[0], "")} {
+			if !strings.Contains(fmt.Sprint(err), "has no transactions") {
+				t.Errorf("a MyISAM table in a snapshot: %v", err)
+			}
+		}
+		next("b")
+		wantOldRows("b")
+		s.exec("SET lock_wait_timeout = 5", "ALTER TABLE a ADD n int")
+	})
 }

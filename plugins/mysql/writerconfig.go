@@ -2,6 +2,7 @@ package mysql
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,8 +19,9 @@ import (
 // docs/reference/databases.md explain every key.
 type WriterConfig struct {
 	sqlwrite.Config
-	BatchByteSize int    `json:"batchByteSize" level:"advanced" range:"0" doc:"The most bytes of one INSERT. Default: what the server allows, at most 8 MiB."`
-	LoadData      string `json:"loadData" level:"advanced" values:"auto,never" doc:"auto uses LOAD DATA LOCAL if the server allows it (local_infile)."`
+	UpdateKey     json.RawMessage `json:"updateKey" level:"advanced" type:"string or object or list of strings" doc:"The key of a table that weft creates for update or replace. In an existing table the server finds rows by every unique key."`
+	BatchByteSize int             `json:"batchByteSize" level:"advanced" range:"0" doc:"The most bytes of one INSERT. Default: what the server allows, at most 8 MiB."`
+	LoadData      string          `json:"loadData" level:"advanced" values:"auto,never" doc:"auto uses LOAD DATA LOCAL if the server allows it (local_infile)."`
 
 	sqlwrite.Ignored
 }
@@ -46,6 +48,7 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	endpoints, found := s.endpoints()
 	found = append(found, s.applyParameters(endpoints)...)
 	c.TLS = s.TLS
+	c.Config.UpdateKey = c.UpdateKey
 	// FlinkX takes several lists in updateKey. An existing table needs none of them.
 	found = slices.DeleteFunc(c.Config.Validate(endpoints, found, writerSystem.NameLimit), func(f plugins.Finding) bool {
 		return f.Key == "updateKey" && bytes.ContainsAny(c.UpdateKey, "[{")

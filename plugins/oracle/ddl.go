@@ -111,7 +111,7 @@ func (d *ddl) Alter(t *sqlddl.Table, changes []sqlddl.Change) (list []string, _ 
 		}
 		modify := func(clause string) { list = append(list, alter+" MODIFY ("+quotes.Quote(c.Name)+" "+clause+")") }
 		if from, to := typeName(old.Type), typeName(c.Type); from != to && from != "DATE" {
-			return nil, fmt.Errorf("Oracle cannot change %s to %s in a table with rows", from, to)
+			return nil, fmt.Errorf("a table with rows cannot change from %s to %s in Oracle", from, to)
 		}
 		if c.Type != old.Type {
 			modify(c.Type)

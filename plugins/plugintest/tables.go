@@ -100,7 +100,7 @@ func listsAll(ctx context.Context, s *Tables) error {
 		names = append(names, t.Name)
 	}
 	if slices.Sort(names); err == nil && !slices.Equal(names, slices.Sorted(slices.Values(s.Names))) {
-		return fmt.Errorf("List returned %q, want %q", names, s.Names)
+		return fmt.Errorf("the list is %q, want %q", names, s.Names)
 	}
 	return err
 }
