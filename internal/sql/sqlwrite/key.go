@@ -28,7 +28,7 @@ func ParseKeys(rows [][]*string) [][]string {
 	return list
 }
 
-// parseUpdateKey reads a list of names, or FlinkX's object of one such list.
+// parseUpdateKey reads a name, a list of names, or FlinkX's object of one such list.
 func parseUpdateKey(text json.RawMessage) ([]string, error) {
 	var list []string
 	var named map[string][]string

@@ -53,12 +53,12 @@ func TestParseKeys(t *testing.T) {
 }
 
 func TestUpdateKeyAsEveryToolSpellsIt(t *testing.T) {
-	for text, want := range map[string][]string{``: nil, `null`: nil, `["a", "b"]`: {"a", "b"}, `{"uk": ["a"]}`: {"a"}} {
+	for text, want := range map[string][]string{``: nil, `null`: nil, `["a", "b"]`: {"a", "b"}, `{"uk": ["a"]}`: {"a"}, `"a"`: {"a"}} {
 		if got, err := parseUpdateKey([]byte(text)); err != nil || cmp.Diff(want, got) != "" {
 			t.Errorf("%s: %q, %v", text, got, err)
 		}
 	}
-	for _, text := range []string{`"a"`, `{"a": ["x"], "b": ["y"]}`} {
+	for _, text := range []string{`1`, `{"a": ["x"], "b": ["y"]}`} {
 		if _, err := parseUpdateKey([]byte(text)); err == nil {
 			t.Errorf("%s is taken", text)
 		}
