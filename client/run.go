@@ -74,6 +74,9 @@ func (r *Run) Status(ctx context.Context) (*Status, error) {
 	if err != nil {
 		return nil, publicError(err, r.session.Mask)
 	}
+	if status.Result == nil && status.Source == backend.SourceMaster && State(status.State).Final() {
+		status.State = string(Running) // the master is storing the result, and callers take a final state for that
+	}
 	status.Snapshot, status.Diagnostics = r.session.MaskedProgress(status.Snapshot), r.session.Mask.Text(status.Diagnostics)
 	return status, nil
 }
