@@ -75,7 +75,9 @@ func (p *process) runMaster(ctx context.Context) error {
 	serving, stop := context.WithCancel(ctx)
 	calls, pages := make(chan error, 1), make(chan error, 1) // one value each
 	go func() { calls <- s.server.Serve(serving, s.calls) }()
-	go func() { pages <- web.Page{Snapshot: master.Snapshot, History: master.History}.Serve(serving, s.pages, p.proxy()) }()
+	go func() {
+		pages <- web.Page{Snapshot: master.Snapshot, History: master.History}.Serve(serving, s.pages, p.proxy())
+	}()
 	renewing := p.renewTokens(serving)
 	done, watched := context.WithCancel(ctx)
 	watch := backend.WatchRun(done, master, p.spec.Setting)
