@@ -143,9 +143,7 @@ func New(o Options) *Master {
 	m.snap.coordinator, m.snap.calls = &snapshot.Coordinator{}, newQueue[func() []snapshot.Action]()
 	m.calls = newQueue[func(context.Context)]()
 	if o.Spec.HasTables() {
-		spec := *o.Spec
-		spec.Pool = new(plugins.Pool)
-		m.o.Spec, m.tables = &spec, new(tableRuns)
+		m.o.Spec, m.tables = o.Spec.WithPool(), new(tableRuns)
 	}
 	m.heartbeat.kick = make(chan struct{}, 1)
 	m.snapshot = tracker.Snapshot{RunID: o.Run, Job: o.Spec.Name, State: string(job.StateAccepted), Percent: -1, ETASeconds: -1}

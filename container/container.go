@@ -95,9 +95,8 @@ func Run(ctx context.Context, o Options) error {
 		defer debug.SetMemoryLimit(before)
 	}
 	if o.Spec.HasTables() {
-		spec := *o.Spec
-		spec.Pool, o.Spec = new(plugins.Pool), &spec
-		defer spec.Pool.Close() // its connections are idle
+		o.Spec = o.Spec.WithPool()
+		defer o.Spec.Pool.Close() // its connections are idle
 	}
 	g, ctx := errgroup.WithContext(ctx)
 	plan := sync.OnceValues(func() (*job.Plan, error) { return planWithoutSplits(ctx, o.Folder) })

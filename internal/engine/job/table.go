@@ -90,6 +90,13 @@ func (s *Spec) HasTables() bool { return len(s.Rules) > 0 }
 // HasWriter is false for the result of ParseSource.
 func (s *Spec) HasWriter() bool { return s.Writer.Plugin != "" }
 
+// WithPool returns a copy of s whose readers and writers share connections. The caller closes its Pool.
+func (s *Spec) WithPool() *Spec {
+	pooled := *s
+	pooled.Pool = new(plugins.Pool)
+	return &pooled
+}
+
 var errHasTables = &plugins.Error{Class: plugins.Bug, Err: errors.New("a job with many tables has a reader and a writer only for each table")}
 
 // ForTable returns the job of one table. s may be sealed. The error is the table's Refusal, if it has one.
