@@ -8,15 +8,28 @@ import (
 	"path"
 )
 
-// WriteFileOnce creates a file atomically. It returns fs.ErrExist if there is one.
+// WriteFileOnce creates a file atomically. It returns fs.ErrExist if there is one. On an object
+// store, competing callers must write different data; see PutOnce of [ObjectStore].
 func WriteFileOnce(ctx context.Context, f FS, name string, data []byte, perm fs.FileMode) error {
+	if store, ok := AsObjectStore(f); ok {
+		return store.PutOnce(ctx, name, data)
+	}
 	if _, err := f.Stat(ctx, name); err == nil {
 		return &fs.PathError{Op: "put", Path: name, Err: fs.ErrExist}
 	}
 	return WriteAndRename(ctx, f, name, data, perm, f.RenameNoReplace)
 }
 
+// ReplaceFile creates or replaces a file atomically.
+func ReplaceFile(ctx context.Context, f FS, name string, data []byte, perm fs.FileMode) error {
+	if store, ok := AsObjectStore(f); ok {
+		return store.Put(ctx, name, data)
+	}
+	return WriteAndRename(ctx, f, name, data, perm, f.Rename)
+}
+
 // WriteAndRename writes a temporary file beside name and renames it, so that nobody sees a part of it.
+// An object store cannot do that; [WriteFileOnce] and [ReplaceFile] work everywhere.
 func WriteAndRename(ctx context.Context, f FS, name string, data []byte, perm fs.FileMode, rename func(ctx context.Context, from, to string) error) error {
 	temporary, file, err := CreateTemp(ctx, f, name, perm)
 	if err != nil {

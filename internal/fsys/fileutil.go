@@ -71,8 +71,13 @@ func ReadFile(ctx context.Context, f Reader, name string, limitBytes int64) (dat
 }
 
 // WriteFileExclusive creates a file that must not exist, writes data and closes it. To hide a
-// partial file from readers, write under a temporary name and call RenameNoReplace.
+// partial file from readers, use [WriteFileOnce]. On an object store both are PutOnce.
 func WriteFileExclusive(ctx context.Context, f Creator, name string, data []byte, perm fs.FileMode) error {
+	if whole, ok := f.(FS); ok {
+		if store, ok := AsObjectStore(whole); ok {
+			return store.PutOnce(ctx, name, data)
+		}
+	}
 	file, err := f.CreateExclusive(ctx, name, perm)
 	if err != nil {
 		return err

@@ -22,7 +22,8 @@
 // changes something. At adds points in the code. The name of a point has four parts:
 //
 //	process     am, container, run, submit ...: the first argument of the program
-//	operation   create, mkdir, rename, remove, lease, sync, close, commit ...
+//	operation   create, mkdir, rename, remove, lease, sync, close, commit ...; on an
+//	            object store also put, upload, seal, complete and abort
 //	object      gen, journal, image, plan, commit, result, staged, replaced, data ...
 //	            A rename is named after its new name.
 //	side        before: the operation is not done yet

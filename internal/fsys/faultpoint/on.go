@@ -141,6 +141,10 @@ func nameOf(op faulty.Op) string {
 		kind = "rename"
 	case faulty.CreateExclusive:
 		kind = "create"
+	case faulty.PutOnce:
+		kind = "put"
+	case faulty.StartUpload:
+		kind = "upload"
 	}
 	return kind + "." + objectOf(on)
 }

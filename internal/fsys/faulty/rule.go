@@ -32,6 +32,18 @@ const (
 	Close           Kind = "close" // of a file open for writing; closing a reader never fails
 )
 
+// The operations of an object store and of its uploads.
+const (
+	Put          Kind = "put"
+	PutOnce      Kind = "put once"
+	CheckPutOnce Kind = "check put once"
+	StartUpload  Kind = "start upload"
+	Seal         Kind = "seal"
+	Complete     Kind = "complete"
+	Abort        Kind = "abort" // also Close of an upload that is not sealed
+	Uploads      Kind = "uploads"
+)
+
 // Op is one operation about to be done.
 type Op struct {
 	Kind Kind
@@ -39,7 +51,8 @@ type Op struct {
 	To   string // of a rename the new name
 	// Durable counts the operations that change what a crash leaves behind, from
 	// 1; 0 for all others. Creates, mkdir, renames, removals and RecoverLease are
-	// durable, Close of a written file, and Sync where it is durable.
+	// durable, Close of a written file, and Sync where it is durable. So are puts, and the
+	// start, seal, completion and abort of an upload.
 	Durable int
 }
 

@@ -23,6 +23,9 @@
 // In both cases creates, renames and removals are durable at once, except the create of
 // a file on a disk (see above). Permissions are stored but not enforced.
 //
+// [NewBucket] makes an object store instead, with clients that can crash in the same way. Unlike a
+// real one, it refuses an object and a folder with the same name.
+//
 //	store := mem.New(mem.Options{Leases: true})
 //	am1, am2 := store.Client(), store.Client()
 //	... am1 writes ...
