@@ -42,6 +42,9 @@ type Op struct {
 	Output string `json:"output,omitempty"`
 	// IsLong marks a statement whose time grows with the data. It gets a day, and a signal does not wait for it.
 	IsLong bool `json:"long,omitempty"`
+	// EnablesReread marks the operation after which a Rereader can read units that were uploads. A run that verifies
+	// checksums reads them back before the next operation.
+	EnablesReread bool `json:"enables_reread,omitempty"`
 	// Data is the plugin's own description.
 	Data json.RawMessage `json:"data,omitempty"`
 }

@@ -135,6 +135,16 @@ type File struct {
 	// Partition names the part of a table that the file belongs to, such as
 	// "dt=2026-03-01"; empty if the target has no partitions.
 	Partition string `json:"partition,omitempty"`
+	// Upload is set if the file is an open upload to an object store. Path is then its final location.
+	Upload *Upload `json:"upload,omitempty"`
+}
+
+// Upload is a multipart upload whose parts are stored. Nobody can read it before the commit completes it.
+type Upload struct {
+	// ID is the store's id of the upload.
+	ID string `json:"id"`
+	// Parts are the entity tags of the parts, in their order.
+	Parts []string `json:"parts,omitempty"`
 }
 
 // Manifest describes a sealed unit: everything the commit, a successor of the

@@ -13,7 +13,7 @@ type Rereader interface {
 	// Reread returns a reader and a split for the stored rows of a sealed unit, hidden or visible.
 	// columns are the attempt's Target. It may be called on an open or unopened writer, also from
 	// another goroutine, and does not affect writing. ErrNotReadable means that the job's settings make
-	// the stored values ambiguous.
+	// the stored values ambiguous, or that the unit is still an [Upload].
 	Reread(ctx context.Context, unit Manifest, columns []Column) (Reader, Split, error)
 }
 
