@@ -1,4 +1,4 @@
-// Package backend defines where runs execute. The packages local and yarn implement [Backend]. The
+// Package backend defines where runs execute. The packages local, yarn and kubernetes implement [Backend]. The
 // package client decides what happens to a run, and calls them.
 //
 // This package also has what all of them share: the [Session] with login, plugins and secrets, the
@@ -145,8 +145,9 @@ type Filter struct {
 
 // The names of the back ends.
 const (
-	Local = "local"
-	YARN  = "yarn"
+	Local      = "local"
+	YARN       = job.ClusterYARN
+	Kubernetes = job.ClusterKubernetes
 )
 
 // Summary is one line of `weft list`.

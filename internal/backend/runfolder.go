@@ -56,6 +56,7 @@ func (s *Session) unsealSpec(sealed *job.Spec, key []byte) (*job.Spec, error) {
 	s.hide(secrets)
 	if err == nil {
 		clear.Key = plugins.NewSecret(string(key))
+		s.allowMounted(clear)
 	}
 	return clear, err
 }

@@ -29,6 +29,8 @@ type Config struct {
 	Printed io.Writer
 	// Program is the file of weft that nodes run.
 	Program string
+	// FetchSecret reads a key of a Secret from Kubernetes. It is nil in a pod of a run.
+	FetchSecret func(*Session, job.MountedSecret) ([]byte, error)
 	// Notify gets events, Handler all log records, and OnSecret each secret. All may be nil.
 	Notify   func(Event)
 	Handler  slog.Handler
@@ -137,6 +139,7 @@ func (s *Session) ResolveSecrets(ctx context.Context, spec *job.Spec) (*job.Spec
 func (s *Session) TryResolveSecrets(ctx context.Context, spec *job.Spec) (*job.Spec, []job.Diagnostic) {
 	open, secrets, found := spec.Resolve(s.secretEnvironment(ctx))
 	s.hide(secrets)
+	s.allowMounted(open)
 	return open, found
 }
 

@@ -14,6 +14,10 @@ import (
 // NewReader creates a reader for a run, without I/O. During planning, plan may be nil or
 // incomplete.
 func (s *Spec) NewReader(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Reader, error) {
+	s, err := s.withMounted()
+	if err != nil {
+		return nil, err
+	}
 	p, ok := registry.Reader(s.Reader.Plugin)
 	if !ok {
 		return nil, s.Reader.unknown("reads")
@@ -34,6 +38,10 @@ func (s *Spec) NewReader(registry *plugins.Registry, run string, plan *Plan, log
 
 // NewWriter is NewReader for the writing side.
 func (s *Spec) NewWriter(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Writer, error) {
+	s, err := s.withMounted()
+	if err != nil {
+		return nil, err
+	}
 	p, ok := registry.Writer(s.Writer.Plugin)
 	if !ok {
 		return nil, s.Writer.unknown("writes")

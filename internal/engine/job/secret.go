@@ -28,12 +28,13 @@ import (
 //	"password": "file:/etc/weft/pw"      the same; a relative path counts from
 //	                                     where the program was started
 //	"password": "${secret:shop.pw}"      an alias of Hadoop's credential providers
+//	"password": "${kubernetes:shop/pw}"  a key of a Secret, which is read later; see MountedSecret
 //
 // Secrets are settings of type plugins.Secret, strings under keys such as password or token,
 // and URLs with a password. Elsewhere, ${env:NAME} is replaced when the job is loaded.
 
 var (
-	referenceExpr = lazyregexp.New(`\$\{(env|file|secret):([^}]*)\}`)
+	referenceExpr = lazyregexp.New(`\$\{(env|file|secret|kubernetes):([^}]*)\}`)
 	sealedExpr    = lazyregexp.New(`^\$\{sealed:([A-Za-z0-9_-]+)\}$`)
 	refusedExpr   = lazyregexp.New(`\$\{(exec|sealed):[^}]*\}`)
 	urlPassword   = lazyregexp.New(`(?i)([?&;](?:` + secretWords + `)=)([^&;\s]+)`)
@@ -97,7 +98,7 @@ func (l *loader) secrets(which string, parameter *jsontree.Node, config reflect.
 
 func isSecret(key, text string) bool {
 	return secretKey().MatchString(key) || isURLWithPassword(text) ||
-		strings.Contains(text, "${file:") || strings.Contains(text, "${secret:")
+		strings.Contains(text, "${file:") || strings.Contains(text, "${secret:") || strings.Contains(text, "${kubernetes:")
 }
 
 func isURLWithPassword(text string) bool {
@@ -228,7 +229,7 @@ func secretParts(value string) []string {
 	if len(parts) == 0 && value != "" {
 		parts = []string{value}
 	}
-	return parts
+	return slices.DeleteFunc(parts, func(part string) bool { return part != "" && mountedExpr().FindString(part) == part })
 }
 
 func (w Environment) resolve(pointer, text string) (string, []Diagnostic) {
@@ -248,6 +249,13 @@ func (w Environment) resolve(pointer, text string) (string, []Diagnostic) {
 func (w Environment) lookUp(pointer, kind, what string) (string, []Diagnostic) {
 	problem := Diagnostic{Code: CodeSecretRef, Severity: plugins.Fail, Key: pointer}
 	switch kind {
+	case "kubernetes":
+		reference, err := keepMounted(pointer, what)
+		if err != nil {
+			problem.Text = fmt.Sprintf("secret %s: %s", pointer, err)
+			return "", []Diagnostic{problem}
+		}
+		return reference, nil
 	case "secret":
 		value, err := w.Credential(what)
 		if err == nil && value == "" {

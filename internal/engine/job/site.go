@@ -20,6 +20,8 @@ import (
 // weft-site.json, the user's file, the environment and -D. A job's settings override the
 // files. The environment and -D override the job.
 type Site struct {
+	Cluster string `json:"cluster" values:"yarn,kubernetes" doc:"The cluster of weft submit, and of the commands that look for its runs."`
+
 	Job      JobDefaults `json:"job" doc:"Defaults of job.setting."`
 	YARN     YARN        `json:"yarn" doc:"Defaults of job.setting.yarn."`
 	AM       AM          `json:"am" level:"advanced" doc:"Defaults of job.setting.am."`
@@ -31,6 +33,8 @@ type Site struct {
 	Hive     Hive        `json:"hive" doc:"Defaults of the hive plugin."`
 	Metrics  Metrics     `json:"metrics" level:"advanced" doc:"Where the metrics of runs go, in the format of Prometheus."`
 	Lineage  Lineage     `json:"lineage" level:"advanced" doc:"Where the OpenLineage events of runs go."`
+
+	Kubernetes Kubernetes `json:"kubernetes" doc:"How runs execute on Kubernetes."`
 
 	Connections map[string]Connection `json:"connections" doc:"Servers with their logins, by the names that jobs and weft copy use. Each has url, and may have password, description and parameter."`
 
@@ -88,6 +92,9 @@ type layer struct {
 // test compares them.
 func NewSite() *Site {
 	return &Site{
+		Cluster: ClusterYARN,
+		Kubernetes: Kubernetes{ServiceAccount: "weft", MasterCPU: "250m", StartTimeout: Duration(10 * time.Minute),
+			WorkerLease: Duration(2 * time.Minute), GracePeriod: Duration(30 * time.Second), KeepEnded: Duration(24 * time.Hour)},
 		Job: JobDefaults{
 			Channel:      1,
 			UnitBytes:    256 << 20,
@@ -335,6 +342,10 @@ func (l *siteLoader) finalsIn(root *jsontree.Node) []issue {
 
 func (l *siteLoader) origins(from *origin, root *jsontree.Node) {
 	for _, section := range root.Members {
+		if section.Value.Scalar() {
+			at := from.diagnostic(Diagnostic{}, keyPlace(&section))
+			l.site.origin[section.Key] = fmt.Sprintf("%s:%d", at.File, at.Line)
+		}
 		for _, m := range section.Value.Members {
 			at := from.diagnostic(Diagnostic{}, keyPlace(&m))
 			l.site.origin[section.Key+"."+m.Key] = fmt.Sprintf("%s:%d", at.File, at.Line)
@@ -342,10 +353,13 @@ func (l *siteLoader) origins(from *origin, root *jsontree.Node) {
 	}
 }
 
-// keys lists every key of the site, "section.key".
+// keys lists every key of the site: "section.key", or "key" for one outside the sections.
 func (l *siteLoader) keys() []string {
 	var list []string
 	for _, section := range fieldsOf(reflect.TypeFor[Site]()).list {
+		if section.typ.Kind() == reflect.String {
+			list = append(list, section.name)
+		}
 		if section.typ.Kind() != reflect.Struct { // only files have connections
 			continue
 		}
@@ -360,9 +374,10 @@ func (l *siteLoader) field(key string) (reflect.Value, bool) {
 	if !slices.Contains(l.keys(), key) {
 		return reflect.Value{}, false
 	}
-	section, rest, _ := strings.Cut(key, ".")
-	v := fieldByKey(reflect.ValueOf(l.site).Elem(), section)
-	v = fieldByKey(v, rest)
+	v := reflect.ValueOf(l.site).Elem()
+	for part := range strings.SplitSeq(key, ".") {
+		v = fieldByKey(v, part)
+	}
 	return v, v.IsValid()
 }
 
@@ -372,17 +387,17 @@ func (l *siteLoader) environment() {
 	known := make(map[string]string)
 	sections := make(map[string]bool)
 	for _, key := range l.keys() {
-		section, _, _ := strings.Cut(key, ".")
-		sections[section] = true
+		section, _, isSection := strings.Cut(key, ".")
+		sections[section] = isSection
 		known[spelling.Fold(key)] = key
 	}
 	for _, name := range slices.Sorted(maps.Keys(l.env)) {
 		rest, ours := strings.CutPrefix(name, "WEFT_")
 		section, _, _ := strings.Cut(strings.ToLower(rest), "_")
-		if !ours || !sections[section] {
+		key, ok := known[spelling.Fold(rest)]
+		if !ours || !sections[section] && key != section || section == "" {
 			continue
 		}
-		key, ok := known[spelling.Fold(rest)]
 		if !ok {
 			l.fail(CodeSiteKey, fmt.Sprintf("environment variable %s: no such setting", name), l.variableHint(rest))
 			continue
@@ -467,6 +482,7 @@ func (l *siteLoader) check() {
 		l.fail(CodeSiteValue, fmt.Sprintf("%s: %s", l.site.origin[key], problem.text), "")
 	}
 	l.checkMonitoring()
+	l.checkKubernetes()
 	if url := strings.ToLower(l.site.Hive.JDBCURL); strings.Contains(url, ";password=") || strings.Contains(url, ";pwd=") {
 		l.fail(CodeSiteValue, l.site.origin["hive.jdbcUrl"]+": hive.jdbcUrl has the password of a user", "set username and password in the job")
 	}

@@ -40,7 +40,7 @@ func TestSiteFileShowsTheDefaults(t *testing.T) {
 		f, ok := p.Last().(cmp.StructField)
 		return ok && strings.ToLower(f.Name()[:1]) == f.Name()[:1]
 	}, cmp.Ignore())
-	want.YARN.Tags = []string{}
+	want.YARN.Tags, want.Kubernetes.ImagePullSecrets = []string{}, []string{}
 	if diff := cmp.Diff(want, site, ignore); diff != "" {
 		t.Error(diff)
 	}
@@ -112,6 +112,12 @@ func TestSiteMistakes(t *testing.T) {
 		{name: "final in user file", file: `{"yarn": {"queue": "x"}, "final": ["yarn.queue"]}`, user: `{"yarn": {"queue": "y"}}`, code: CodeSiteFinal, text: "yarn.queue is final in"},
 		{name: "final on command line", file: `{"final": ["yarn.queue"]}`, defines: []string{"yarn.queue=y"}, code: CodeSiteFinal, text: "-D: yarn.queue is final in"},
 		{name: "unknown final", file: `{"final": ["yarn.que"]}`, code: CodeSiteKey, text: "final names an unknown key", hint: "yarn.queue"},
+		{name: "unknown cluster", file: `{"cluster": "k8s"}`, code: CodeSiteValue, text: "weft-site.json:1: cluster: want yarn or kubernetes"},
+		{name: "unknown cluster in a variable", environ: []string{"WEFT_CLUSTER=prod", "WEFT_CLUSTER_DIR=x"}, code: CodeSiteValue, text: "WEFT_CLUSTER: cluster: want"},
+		{name: "final cluster", file: `{"final": ["cluster"]}`, defines: []string{"cluster=kubernetes"}, code: CodeSiteFinal, text: "-D: cluster is final in"},
+		{name: "bad namespace", defines: []string{"kubernetes.namespace=Team_1"}, code: CodeSiteValue, text: "kubernetes.namespace: want a name"},
+		{name: "no cores", defines: []string{"kubernetes.workerCpu=0.0"}, code: CodeSiteValue, text: "kubernetes.workerCpu: want cores"},
+		{name: "relative template", file: `{"kubernetes": {"masterTemplate": "m.yaml"}}`, code: CodeSiteValue, text: "want an absolute path"},
 		{name: "bad zone", defines: []string{"job.timezone=CST"}, code: CodeSiteValue, text: "ambiguous"},
 	}
 	for _, tt := range tests {

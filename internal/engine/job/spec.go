@@ -45,6 +45,8 @@ type Spec struct {
 	Resolved bool `json:"-"`
 	// Key is the key of the run folder, once that exists. It seals the splits and positions that have hidden values.
 	Key plugins.Secret `json:"-"`
+	// ReadMounted is set if the job names Secrets of Kubernetes. Each new reader and writer calls it.
+	ReadMounted func(MountedSecret) (string, error) `json:"-"`
 	// Preview, if not 0, is the time that a preview has. The plugins must then change nothing.
 	Preview time.Duration `json:"-"`
 	// Pool is passed to the plugins; see plugins.Setup.
@@ -110,7 +112,7 @@ type AM struct {
 type Timeout struct {
 	Call    Duration `json:"call" doc:"The limit for each request of weft check and weft plan to the source, the target or the cluster."`
 	Run     Duration `json:"run" doc:"The limit for the whole run, which then ends with exit code 10. Default: no limit."`
-	Cluster Duration `json:"cluster" doc:"How long a run waits for HDFS or YARN during a restart, a failover or safe mode. Then it fails and can be resumed."`
+	Cluster Duration `json:"cluster" doc:"How long a run waits for HDFS, YARN or Kubernetes during a restart, a failover or safe mode. Then it fails and can be resumed."`
 }
 
 // YARN says how the job runs on a cluster. `weft run` ignores it.

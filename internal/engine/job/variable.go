@@ -24,7 +24,7 @@ import (
 //	$${                  the two characters ${
 //
 // today, yesterday and now are predefined, and -p overrides them. secret.go handles
-// ${env:X}, ${file:X}, ${secret:X} and ${sealed:X}.
+// ${env:X}, ${file:X}, ${secret:X}, ${kubernetes:X} and ${sealed:X}.
 //
 // FlinkX and DataX jobs insert the value unchanged, as those tools do. Native jobs escape a
 // value inside a string. Outside of strings they require a number, true or false. A setting
@@ -222,7 +222,7 @@ func (e *expansion) unsetBareNames(root *jsontree.Node) []issue {
 	return list
 }
 
-var reference = lazyregexp.New(`^(env|file|sealed|secret|exec):`)
+var reference = lazyregexp.New(`^(env|file|sealed|secret|kubernetes|exec):`)
 
 // variable replaces ${expr}, which is length bytes long.
 func (e *expansion) variable(at, length int, expr string, state int) int {
