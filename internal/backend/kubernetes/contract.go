@@ -21,7 +21,8 @@ import (
 //	Secret  JOB-wGEN-N          master   its key, tokens, logins of stores
 //
 // The Job owns all others. At the end of the run the master removes the workers and all Secrets but the first.
-// runfiles.go has the files that they share in the run folder.
+// Package mailbox has the files that they share in the run folder: the submission is JOB, and a process is a pod.
+// The ApplicationID of a result is JOB.
 
 // Labels of all objects of a submission.
 const (
