@@ -70,6 +70,9 @@ func (m *Machine) claim(ev Reported) {
 	id := idOf(ev.Sender)
 	known, again := m.claims[id]
 	if !known.over && ev.Unit >= known.Unit {
+		if !slices.Contains(m.claimsOf[ev.Container], id) {
+			m.claimsOf[ev.Container] = append(m.claimsOf[ev.Container], id)
+		}
 		m.claims[id] = claim{id: id, again: again, Progress: ev.Progress}
 	}
 }
@@ -77,7 +80,7 @@ func (m *Machine) claim(ev Reported) {
 // outdated reports whether the claim is older than the journal, so that another report will
 // follow.
 func (m *Machine) outdated(c claim) bool {
-	s := m.byID[c.Split]
+	s := m.split(c.Split)
 	return s != nil && c.Unit < s.Next && !c.again
 }
 
@@ -103,7 +106,7 @@ func (m *Machine) endAdoption() {
 	if m.phase != attaching || m.contact.IsZero() {
 		return // the kept containers are not known yet
 	}
-	if m.now.Before(m.adoptUntil) && slices.ContainsFunc(m.order, m.awaited) {
+	if m.now.Before(m.adoptUntil) && m.awaitsContainer() {
 		return
 	}
 	m.phase = fencing
@@ -114,8 +117,19 @@ func (m *Machine) endAdoption() {
 			m.emit(GiveBack{Container: id})
 		}
 	}
-	m.claims = nil
+	m.claims, m.claimsOf = nil, nil
 	m.emit(Adopt{Attempts: adopted})
+}
+
+// awaitsContainer reports whether a container is awaited. It begins with the one that it has found last.
+func (m *Machine) awaitsContainer() bool {
+	for range m.order {
+		if m.lastAwaited %= len(m.order); m.awaited(m.order[m.lastAwaited]) {
+			return true
+		}
+		m.lastAwaited++
+	}
+	return false
 }
 
 // awaited reports whether slots of a kept container have not called yet.
@@ -125,15 +139,9 @@ func (m *Machine) awaited(id string) bool {
 
 // slotsHeard returns the number of slots of a container that have called.
 func (m *Machine) slotsHeard(id string) int {
-	slots := map[int]bool{}
-	for _, p := range m.waitingCalls {
-		if p.want.Container == id {
-			slots[p.want.Slot] = true
-		}
-	}
-	heard := len(slots)
-	for _, c := range m.claims {
-		if c.Container == id && !m.outdated(c) { // a claim that has ended has no container
+	heard := len(m.idleSlots[id])
+	for _, attempt := range m.claimsOf[id] {
+		if c := m.claims[attempt]; c.Container == id && !m.outdated(c) { // a claim that has ended has no container
 			heard++
 		}
 	}
@@ -154,16 +162,16 @@ func (m *Machine) adopt() []job.AttemptID {
 	all = slices.CompactFunc(all, func(a, b claim) bool { return a.Split == b.Split }) // keeps the newest attempt
 	var adopted []job.AttemptID
 	for _, c := range all {
-		s := m.byID[c.Split]
+		s := m.split(c.Split)
 		if s == nil || m.containers[c.Container] == nil || m.running() >= m.config.Slots ||
 			!m.notFenced(c.id) || !fits(s, c.Progress) {
 			continue
 		}
 		s.Attempts = max(s.Attempts, c.Attempt)
-		s.attempt = &attempt{generation: c.Generation, number: c.Attempt, container: c.Container,
-			heard: m.now, since: m.now, dirty: c.Dirty, sample: c.Sample}
+		m.begin(s, &attempt{generation: c.Generation, number: c.Attempt, container: c.Container,
+			heard: m.now, since: m.now, dirty: c.Dirty, sample: c.Sample})
 		if c.Unit >= s.Next && !s.Done {
-			s.attempt.live = c.Counters
+			m.setLive(s.attempt, c.Counters)
 		}
 		adopted = append(adopted, c.id)
 	}
@@ -172,7 +180,7 @@ func (m *Machine) adopt() []job.AttemptID {
 
 // notFenced reports whether no generation has fenced the attempt.
 func (m *Machine) notFenced(id job.AttemptID) bool {
-	return id.Generation >= m.fenced || slices.Contains(m.spared, id)
+	return id.Generation >= m.fenced || m.spared[id]
 }
 
 // fits reports whether an attempt continues exactly where the journal ends. Either all units

@@ -38,15 +38,7 @@ func (m *Machine) containerGranted(ev ContainerGranted) {
 }
 
 // alive returns the number of containers that move splits or will do so.
-func (m *Machine) alive() int {
-	n := 0
-	for _, c := range m.containers {
-		if !c.leaving {
-			n++
-		}
-	}
-	return n
-}
+func (m *Machine) alive() int { return len(m.containers) - m.leaving }
 
 // needed returns the number of containers that are needed for the unfinished splits.
 func (m *Machine) needed() int {
@@ -131,7 +123,8 @@ func (m *Machine) endAttempts(id string, kind EndKind, why Failure) {
 		}
 		switch {
 		case kind == EndHarmless:
-			s.attempt, s.cause = nil, why.Cause
+			s.cause = why.Cause
+			m.endAttempt(s)
 		case kind == EndLost:
 			m.lost(s, why.Cause)
 		default:
@@ -141,6 +134,12 @@ func (m *Machine) endAttempts(id string, kind EndKind, why Failure) {
 }
 
 func (m *Machine) forget(id string) {
+	if m.containers[id].leaving {
+		m.leaving--
+	}
+	if len(m.idleSlots[id]) > 0 {
+		m.reviewed = ""
+	}
 	delete(m.containers, id)
 	m.order = slices.DeleteFunc(m.order, func(other string) bool { return other == id })
 }
@@ -214,7 +213,7 @@ func (m *Machine) watchForRoom(problem *Failure) {
 func (m *Machine) preempting(ev Preempting) {
 	for _, id := range ev.Strict {
 		if c := m.containers[id]; c != nil {
-			c.leaving = true
+			m.drain(c)
 		}
 	}
 	wanted := 0
@@ -224,7 +223,15 @@ func (m *Machine) preempting(ev Preempting) {
 		}
 	}
 	for _, c := range m.youngest()[:wanted] {
-		c.leaving = true
+		m.drain(c)
+	}
+}
+
+// drain gives a container no more tasks.
+func (m *Machine) drain(c *container) {
+	if !c.leaving {
+		c.leaving, m.reviewed = true, ""
+		m.leaving++
 	}
 }
 
@@ -239,8 +246,8 @@ func (m *Machine) youngest() []*container {
 			began[id] = m.now.Add(time.Nanosecond) // idle
 		}
 	}
-	for _, s := range m.splits {
-		if a := s.attempt; a != nil && a.since.Before(began[a.container]) {
+	for _, s := range m.moving {
+		if a := s.attempt; a.since.Before(began[a.container]) {
 			began[a.container] = a.since
 		}
 	}

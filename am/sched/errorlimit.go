@@ -12,17 +12,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// live returns the sum of the counters of all units in progress.
-func (m *Machine) live() plugins.Counters {
-	var sum plugins.Counters
-	for _, s := range m.splits {
-		if s.attempt != nil {
-			sum.Add(s.attempt.live)
-		}
-	}
-	return sum
-}
-
 // checkLimit stops the run if there are too many dirty rows, with those of units in
 // progress.
 func (m *Machine) checkLimit() {
@@ -30,7 +19,7 @@ func (m *Machine) checkLimit() {
 		return
 	}
 	sum := m.accepted
-	sum.Add(m.live())
+	sum.Add(m.live)
 	if text := exceeded(m.config.Limit, sum, m.allDone()); text != "" {
 		// finish adds the reasons, because attempts still report some while they drain.
 		m.stopRun(job.StateFailed, Failure{Reason: job.ReasonErrorLimit, Cause: text}, m.config.DrainDeadline)
@@ -82,10 +71,8 @@ func (r *reasons) add(codes map[plugins.RowCode]int64, sample string) {
 func (m *Machine) reasons() *reasons {
 	all := &reasons{}
 	all.add(m.endedDirty.codes, m.endedDirty.sample)
-	for _, s := range m.splits {
-		if s.attempt != nil {
-			all.add(s.attempt.dirty, s.attempt.sample)
-		}
+	for _, s := range m.inOrder(m.moving) {
+		all.add(s.attempt.dirty, s.attempt.sample)
 	}
 	return all
 }

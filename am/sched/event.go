@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"iter"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -14,6 +15,8 @@ type Event interface{ event() }
 // Planned says that the plan is ready. It contains the state of each split in the journal.
 type Planned struct {
 	Splits []SplitStart
+	// More, if not nil, yields the splits that follow Splits. They need not be in memory together.
+	More iter.Seq[SplitStart]
 	// Fenced is the newest generation that may have fenced the targets; 0 for none. Attempts
 	// of earlier generations may continue only if they are in Spared.
 	Fenced int64

@@ -23,17 +23,20 @@ func (m *Machine) fatal(s *split, e umbilical.AttemptEnd) {
 	a.fatal = &Failure{Reason: e.Reason, Cause: fmt.Sprintf("split %d: %s", s.ID, e.Cause), Hint: e.Hint}
 	a.endsRunAt = m.now.Add(m.config.FatalErrorDelay)
 	a.dirty, a.sample = nil, "" // endedDirty has them already
-	s.cause = e.Cause
+	s.cause, m.doubted[s.ID] = e.Cause, s
 }
 
 // endForFatalErrors stops the run for fatal errors whose delay is over.
 func (m *Machine) endForFatalErrors() {
-	for _, s := range m.splits {
+	if len(m.doubted) == 0 {
+		return
+	}
+	for _, s := range m.inOrder(m.doubted) {
 		a := s.attempt
-		if a == nil || a.fatal == nil || m.phase != draining && m.now.Before(a.endsRunAt) {
+		if m.phase != draining && m.now.Before(a.endsRunAt) {
 			continue
 		}
-		s.attempt = nil
+		m.endAttempt(s)
 		m.stopRun(job.StateFailed, *a.fatal, m.config.DrainDeadline)
 	}
 }

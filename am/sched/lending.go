@@ -101,11 +101,11 @@ func (m *Machine) loseLoans(container string, kind EndKind, why Failure) {
 // borrow answers a call of Next at once, because other tables may have work for the slot.
 func (m *Machine) borrow(p waitingCall) {
 	m.wanted = nil // the lender has counted one split less
-	switch s := m.nextSplit(); {
+	switch {
 	case m.phase == running && m.unconfirmedSplit(p.want) != nil:
 		m.sendTask(p, m.unconfirmedSplit(p.want))
-	case m.phase == running && s != nil:
-		m.assign(p, s)
+	case m.phase == running && m.splits.ready > 0:
+		m.assign(p, m.nextSplit())
 	default:
 		m.emit(AskAgain{ID: p.id})
 	}
@@ -118,12 +118,7 @@ func (m *Machine) wantSlots() {
 	case planning, attaching, fencing:
 		return
 	case running:
-		want.Open = m.open()
-		for _, s := range m.splits {
-			if m.mayStart(s) {
-				want.Ready++
-			}
-		}
+		want = WantSlots{Ready: m.splits.ready, Open: m.open()}
 	}
 	if m.wanted == nil || *m.wanted != want {
 		m.wanted = &want

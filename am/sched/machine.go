@@ -1,8 +1,8 @@
 package sched
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -18,16 +18,16 @@ type Machine struct {
 	out    []Effect  // effects of the current event
 
 	phase        phase
-	fenced       int64           // see Planned
-	verifyTarget bool            // see Planned
-	spared       []job.AttemptID // see Planned
+	fenced       int64                  // see Planned
+	verifyTarget bool                   // see Planned
+	spared       map[job.AttemptID]bool // see Planned
 	claims       map[job.AttemptID]claim
-	adoptUntil   time.Time // when the wait for kept containers ends
-	splits       []*split  // in the order in which they start
-	byID         map[int]*split
+	claimsOf     map[string][]job.AttemptID // by container
+	adoptUntil   time.Time                  // when the wait for kept containers ends
+	lastAwaited  int                        // index in order
 	containers   map[string]*container
-	order        []string // ids of containers, in the order of the grants
-	waitingCalls []waitingCall
+	order        []string         // ids of containers, in the order of the grants
+	leaving      int              // containers that get no more tasks
 	asked        int              // number in the last RequestContainers
 	contact      time.Time        // when the ResourceManager last answered
 	accepted     plugins.Counters // of all accepted units
@@ -41,6 +41,20 @@ type Machine struct {
 	drainUntil   time.Time        // when draining ends at the latest
 	endedDirty   reasons          // dirty rows of ended attempts
 
+	// See splitlist.go. The maps have splits by their ids.
+	splits      *splitList
+	byID        map[int]*split // those that are not packed
+	moving      map[int]*split // those with an attempt
+	doubted     map[int]*split // those whose attempt has reported a fatal error
+	unconfirmed map[job.SlotID]*split
+	journalling int              // units that are being written to the journal
+	live        plugins.Counters // of all units in progress
+
+	// See waitingcalls.go.
+	waitingCalls []waitingCall    // the oldest first
+	idleSlots    map[string][]int // the slots of these calls, by container
+	reviewed     phase            // in which all calls were last looked at; empty after a change of their containers
+
 	// See lending.go.
 	tables Workload
 	lent   map[job.SlotID]bool
@@ -50,6 +64,8 @@ type Machine struct {
 // New returns a Machine in the phase planning.
 func New(c Config) *Machine {
 	return &Machine{config: c.withDefaults(), phase: planning, byID: map[int]*split{}, lent: map[job.SlotID]bool{},
+		splits: newSplitList(), moving: map[int]*split{}, doubted: map[int]*split{}, unconfirmed: map[job.SlotID]*split{},
+		idleSlots: map[string][]int{}, spared: map[job.AttemptID]bool{}, claimsOf: map[string][]job.AttemptID{},
 		containers: map[string]*container{}, claims: map[job.AttemptID]claim{}, nodes: map[string]int{}, excluded: map[string]bool{}}
 }
 
@@ -57,6 +73,7 @@ func New(c Config) *Machine {
 // the call before.
 func (m *Machine) Step(now time.Time, ev Event) []Effect {
 	m.now, m.out = now, nil
+	m.endPauses()
 	switch ev := ev.(type) {
 	case Planned:
 		m.planned(ev)
@@ -109,6 +126,7 @@ func (m *Machine) Step(now time.Time, ev Event) []Effect {
 		m.endAttempts(ev.Container, ev.Kind, ev.Failure)
 	}
 	m.advance()
+	m.packDone()
 	return m.out
 }
 
@@ -127,7 +145,7 @@ func (m *Machine) advance() {
 			m.targetVerified()
 		}
 	}
-	if m.phase == draining && (m.running() == 0 || !m.now.Before(m.drainUntil)) && m.nothingJournalling() {
+	if m.phase == draining && (m.running() == 0 || !m.now.Before(m.drainUntil)) && m.journalling == 0 {
 		m.finish(m.ending)
 	}
 	if m.config.Borrows {
@@ -138,22 +156,9 @@ func (m *Machine) advance() {
 	m.requestContainers()
 }
 
-// nothingJournalling reports whether no unit is being written to the journal.
-func (m *Machine) nothingJournalling() bool {
-	return !slices.ContainsFunc(m.splits, func(s *split) bool { return s.journalling })
-}
-
 func (m *Machine) allDone() bool { return m.open() == 0 }
 
-func (m *Machine) running() int {
-	n := len(m.lent)
-	for _, s := range m.splits {
-		if s.attempt != nil {
-			n++
-		}
-	}
-	return n
-}
+func (m *Machine) running() int { return len(m.lent) + len(m.moving) }
 
 // inWindow reports whether the ResourceManager has answered within CommitWindow. Only then it is
 // certain that no other ApplicationMaster has replaced this one.
@@ -165,26 +170,29 @@ func (m *Machine) planned(ev Planned) {
 	}
 	m.phase = attaching
 	m.adoptUntil = m.now.Add(m.config.AdoptTimeout)
-	m.fenced, m.spared, m.verifyTarget = ev.Fenced, ev.Spared, ev.VerifyTarget
-	for _, start := range ev.Splits {
-		s := &split{SplitStart: start}
-		m.splits = append(m.splits, s)
-		m.byID[s.ID] = s
-		m.accepted.Add(s.Counters)
+	m.fenced, m.verifyTarget = ev.Fenced, ev.VerifyTarget
+	for _, id := range ev.Spared {
+		m.spared[id] = true
 	}
-	slices.SortStableFunc(m.splits, func(a, b *split) int { return cmp.Compare(b.Weight, a.Weight) })
-	for _, s := range m.splits {
-		if s.Failures >= m.config.MaxAttempts && !s.Done {
-			s.Failures = m.config.MaxAttempts - 1 // a resumed run has one more attempt
+	add := func(start SplitStart) {
+		if start.Failures >= m.config.MaxAttempts && !start.Done {
+			start.Failures = m.config.MaxAttempts - 1 // a resumed run has one more attempt
+		}
+		m.addSplit(start)
+	}
+	for _, start := range ev.Splits {
+		add(start)
+	}
+	if ev.More != nil {
+		for start := range ev.More {
+			add(start)
 		}
 	}
 }
 
 func (m *Machine) tick() {
-	for _, s := range m.splits {
-		if a := s.attempt; a != nil && m.now.Sub(a.heard) > m.config.Lease {
-			m.lost(s, fmt.Sprintf("no message from container %s for %s", a.container, m.config.Lease))
-		}
+	for _, s := range m.movingWhere(func(s *split) bool { return m.now.Sub(s.attempt.heard) > m.config.Lease }) {
+		m.lost(s, fmt.Sprintf("no message from container %s for %s", s.attempt.container, m.config.Lease))
 	}
 	m.watchContainers()
 }
@@ -220,9 +228,10 @@ func (m *Machine) cannotContinue(ev CannotContinue) {
 	if m.phase == finished {
 		return
 	}
-	for _, s := range m.splits {
+	for _, s := range m.byID {
 		s.journalling = false
 	}
+	m.journalling = 0
 	state := job.StateFailed
 	if m.phase == draining && ev.Failure.Reason != plugins.ReasonFenced { // a replaced ApplicationMaster must not decide how the run ends
 		state, ev.Failure = m.ending.State, m.ending.Failure
@@ -260,8 +269,8 @@ func (m *Machine) finish(f Finish) {
 	if f.Failure.Reason == job.ReasonErrorLimit {
 		f.Failure.Cause += m.reasons().String()
 	}
-	for _, s := range m.splits {
-		s.attempt = nil
+	for _, s := range slices.Collect(maps.Values(m.moving)) {
+		m.endAttempt(s)
 	}
 	m.emit(f)
 }

@@ -52,6 +52,7 @@ func (w *wild) run() {
 		for _, e := range w.m.Step(w.now, ev) {
 			w.check(e)
 		}
+		w.checkIndexes()
 	}
 }
 
@@ -174,6 +175,43 @@ func (w *wild) check(e Effect) {
 	}
 	if n := w.m.running(); n > w.m.config.Slots {
 		w.t.Errorf("%d attempts run in %d slots", n, w.m.config.Slots)
+	}
+}
+
+// checkIndexes compares the counts and indexes of the machine with a scan of all splits, containers and calls.
+func (w *wild) checkIndexes() {
+	m := w.m
+	var live plugins.Counters
+	var open, ready, moving, journalling, leaving, idle int
+	count := func(n *int, is bool) {
+		if is {
+			*n++
+		}
+	}
+	for i, e := range m.splits.entries {
+		s := m.byID[e.id]
+		if s == nil {
+			s = &split{SplitStart: m.splits.read(i)}
+		}
+		if s.attempt != nil {
+			live.Add(s.attempt.live)
+		}
+		count(&open, !s.Done)
+		count(&ready, m.mayStart(s))
+		count(&moving, s.attempt != nil)
+		count(&journalling, s.journalling)
+	}
+	for id, c := range m.containers {
+		count(&leaving, c.leaving)
+		count(&idle, c.leaving && len(m.idleSlots[id]) > 0)
+	}
+	got, want := [...]int{m.splits.open, len(m.moving), m.journalling, m.leaving}, [...]int{open, moving, journalling, leaving}
+	if got != want || m.live != live || m.phase != finished && (m.splits.ready != ready || idle > 0) {
+		w.t.Errorf("counts %v, live %+v, %d ready, %d leaving containers with calls; a scan gives %v, %+v, %d ready",
+			got, m.live, m.splits.ready, idle, want, live, ready)
+	}
+	if u := m.Overview(0); len(u.Splits)+u.Unlisted.Waiting.Splits+u.Unlisted.Done.Splits != len(m.splits.entries) {
+		w.t.Errorf("the overview %+v lacks some of %d splits", u, len(m.splits.entries))
 	}
 }
 

@@ -2,7 +2,6 @@ package sched
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
@@ -17,51 +16,17 @@ func (m *Machine) current(st umbilical.Sender) (*split, *attempt) {
 		st.Attempt != s.attempt.number || st.Container != s.attempt.container {
 		return nil, nil
 	}
-	s.attempt.heard, s.attempt.unconfirmed = m.now, job.SlotID{}
+	s.attempt.heard = m.now
+	m.confirm(s.attempt)
 	m.heardFrom(st.Container)
 	return s, s.attempt
 }
 
-func (m *Machine) taskRequested(ev TaskRequested) {
-	if m.config.Borrows {
-		m.borrow(waitingCall{id: ev.ID, want: ev.TaskRequest})
-		return
-	}
-	if ev.Run != m.config.Run || !m.heardFrom(ev.Container) && !m.collectingClaims() {
-		m.emit(NoMoreWork{ID: ev.ID})
-		return
-	}
-	// A new call of the slot replaces its old one, whose answer would be lost.
-	m.waitingCalls = slices.DeleteFunc(m.waitingCalls, func(p waitingCall) bool { return slotOf(p.want) == slotOf(ev.TaskRequest) })
-	m.waitingCalls = append(m.waitingCalls, waitingCall{id: ev.ID, want: ev.TaskRequest, since: m.now})
-}
-
-func slotOf(w umbilical.TaskRequest) job.SlotID {
-	return job.SlotID{Container: w.Container, Number: w.Slot}
-}
-
-// answerTaskRequests answers the calls of Next for which there is an answer now.
-func (m *Machine) answerTaskRequests() {
-	waiting := m.waitingCalls
-	m.waitingCalls = nil
-	for _, p := range waiting {
-		c := m.containers[p.want.Container]
-		switch s := m.nextSplit(); {
-		case m.phase == finished && m.ending.Failure.Reason == plugins.ReasonFenced:
-			m.waitingCalls = append(m.waitingCalls, p) // the next ApplicationMaster will answer
-		case c == nil && !m.collectingClaims() || c != nil && c.leaving || m.directive("") != umbilical.GoOn:
-			m.emit(NoMoreWork{ID: p.id})
-		case m.phase == running && m.unconfirmedSplit(p.want) != nil:
-			m.sendTask(p, m.unconfirmedSplit(p.want))
-		case m.phase == running && s != nil && m.running() < m.config.Slots:
-			m.assign(p, s)
-		case m.phase == running && m.tables.Ready > 0 && m.running() < m.config.Slots:
-			m.lend(p)
-		case m.now.Sub(p.since) >= m.config.RequestTimeout:
-			m.emit(AskAgain{ID: p.id})
-		default:
-			m.waitingCalls = append(m.waitingCalls, p)
-		}
+// confirm notes that the slot of an attempt has its task, or needs it no more.
+func (m *Machine) confirm(a *attempt) {
+	if a.unconfirmed != (job.SlotID{}) {
+		delete(m.unconfirmed, a.unconfirmed)
+		a.unconfirmed = job.SlotID{}
 	}
 }
 
@@ -69,25 +34,7 @@ func (m *Machine) answerTaskRequests() {
 func (m *Machine) busySlots() int { return min(m.open(), m.config.Slots) }
 
 // open returns the number of unfinished splits.
-func (m *Machine) open() int {
-	n := m.tables.Open
-	for _, s := range m.splits {
-		if !s.Done {
-			n++
-		}
-	}
-	return n
-}
-
-// nextSplit returns the first split that may start now.
-func (m *Machine) nextSplit() *split {
-	for _, s := range m.splits {
-		if m.mayStart(s) {
-			return s
-		}
-	}
-	return nil
-}
+func (m *Machine) open() int { return m.tables.Open + m.splits.open }
 
 func (m *Machine) mayStart(s *split) bool {
 	return !s.Done && s.attempt == nil && !s.journalling && !m.now.Before(s.notBefore)
@@ -95,20 +42,14 @@ func (m *Machine) mayStart(s *split) bool {
 
 func (m *Machine) assign(p waitingCall, s *split) {
 	s.Attempts++
-	s.attempt = &attempt{generation: m.config.Generation, number: s.Attempts, container: p.want.Container,
-		heard: m.now, since: m.now, unconfirmed: slotOf(p.want)}
+	m.begin(s, &attempt{generation: m.config.Generation, number: s.Attempts, container: p.want.Container,
+		heard: m.now, since: m.now, unconfirmed: slotOf(p.want)})
 	m.sendTask(p, s)
 }
 
 // unconfirmedSplit returns the split that was assigned to a slot and for which no message has
 // arrived since. If the slot asks again, the answer was lost.
-func (m *Machine) unconfirmedSplit(w umbilical.TaskRequest) *split {
-	i := slices.IndexFunc(m.splits, func(s *split) bool { return s.attempt != nil && s.attempt.unconfirmed == slotOf(w) })
-	if i < 0 {
-		return nil
-	}
-	return m.splits[i]
-}
+func (m *Machine) unconfirmedSplit(w umbilical.TaskRequest) *split { return m.unconfirmed[slotOf(w)] }
 
 // sendTask answers a call with the current attempt of a split.
 func (m *Machine) sendTask(p waitingCall, s *split) {
@@ -128,7 +69,7 @@ func (m *Machine) reported(ev Reported) {
 	}
 	// Ignore the counters if the unit was accepted meanwhile. They would count twice.
 	if ev.Unit >= s.Next {
-		a.live = ev.Counters
+		m.setLive(a, ev.Counters)
 	}
 	if ev.Dirty != nil && a.fatal == nil {
 		a.dirty, a.sample = ev.Dirty, ev.Sample
@@ -157,6 +98,7 @@ func (m *Machine) unitOffered(ev UnitOffered) {
 		m.emit(AnswerOffer{ID: ev.ID, Verdict: umbilical.NotYet})
 	default:
 		s.journalling = true
+		m.journalling++
 		s.offers = []uint64{ev.ID}
 		m.emit(JournalUnit{Manifest: u})
 		s.pending = u
@@ -170,18 +112,20 @@ func (m *Machine) journalled(ev Journalled) {
 	}
 	u := s.pending
 	s.journalling, s.pending = false, plugins.Manifest{}
+	m.journalling--
 	s.Next, s.From, s.Done = u.Sequence+1, u.Position, u.Last
 	s.Counters.Add(u.Counters)
 	m.accepted.Add(u.Counters)
 	s.lost, m.failedInARow = 0, 0
 	if s.attempt != nil {
-		s.attempt.live = plugins.Counters{}
+		m.setLive(s.attempt, plugins.Counters{})
 		s.attempt.heard, s.attempt.since = m.now, m.now
 	}
 	for _, id := range s.offers {
 		m.emit(AnswerOffer{ID: id, Verdict: umbilical.Accepted})
 	}
 	s.offers = nil
+	m.file(s)
 	m.checkLimit()
 }
 
@@ -200,21 +144,18 @@ func (m *Machine) attemptEnded(ev AttemptEnded) {
 		ev.Dirty, ev.Sample = a.dirty, a.sample
 	}
 	m.endedDirty.add(ev.Dirty, ev.Sample)
-	s.attempt = nil
 	switch {
 	case isFatal(ev.AttemptEnd):
-		s.attempt = a
 		m.fatal(s, ev.AttemptEnd)
 		m.endForFatalErrors()
 	case ev.Outcome == umbilical.OutcomeFailed && ev.Class == plugins.Lost:
-		s.attempt = a
 		m.lost(s, ev.Cause)
 	case ev.Outcome == umbilical.OutcomeFailed:
-		s.attempt = a
 		m.failedFor(s, Failure{Reason: ev.Reason, Cause: ev.Cause, Hint: ev.Hint})
 	case ev.Outcome == umbilical.OutcomeDone && !s.Done:
-		s.attempt = a
 		m.failed(s, "the attempt reported its end, but its last unit was not accepted")
+	default:
+		m.endAttempt(s)
 	}
 	m.emit(Instruct{ID: ev.ID, Directive: m.directive(ev.Container), Sharers: m.busySlots()})
 }
@@ -226,7 +167,7 @@ func (m *Machine) failed(s *split, cause string) {
 
 func (m *Machine) failedFor(s *split, why Failure) {
 	number := s.attempt.number
-	s.attempt = nil
+	m.endAttempt(s)
 	if s.Done {
 		return
 	}
@@ -247,17 +188,17 @@ func (m *Machine) lost(s *split, cause string) {
 		m.failed(s, fmt.Sprintf("lost %d times in a row, the last time: %s", s.lost, cause))
 		return
 	}
-	s.attempt, s.cause = nil, cause
+	s.cause = cause
+	m.endAttempt(s)
 }
 
 // delay makes a failed split wait before its next attempt.
 func (m *Machine) delay(s *split) {
 	s.notBefore = m.now.Add(m.config.pauseAfter(s.Failures))
+	m.file(s)
 }
 
 // attemptsOf returns the splits that a container moves.
 func (m *Machine) attemptsOf(container string) []*split {
-	return slices.DeleteFunc(slices.Clone(m.splits), func(s *split) bool {
-		return s.attempt == nil || s.attempt.container != container
-	})
+	return m.movingWhere(func(s *split) bool { return s.attempt.container == container })
 }

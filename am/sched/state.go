@@ -26,6 +26,7 @@ const (
 // split is the state of a split. It waits for a slot if attempt is nil and Done is false.
 type split struct {
 	SplitStart
+	index       int // in the splitList
 	attempt     *attempt
 	journalling bool             // a unit is being written to the journal; the split cannot start meanwhile
 	pending     plugins.Manifest // that unit
@@ -64,47 +65,6 @@ type waitingCall struct {
 	id    uint64
 	want  umbilical.TaskRequest
 	since time.Time
-}
-
-// Status is the state of a run for the status page and the client.
-type Status struct {
-	Phase      string
-	Splits     []SplitStatus
-	Containers int
-	// Missing counts the containers that were asked for and not granted yet.
-	Missing int
-	// Accepted are the counters of all accepted units, Live those of the units in progress.
-	Accepted, Live plugins.Counters
-}
-
-// SplitStatus is the state of one split.
-type SplitStatus struct {
-	ID        int
-	State     string // waiting, running or done
-	Attempt   int
-	Container string
-	Failures  int
-	Cause     string
-	Weight    int64
-	Counters  plugins.Counters // of accepted units and of the unit in progress
-}
-
-// Status returns the current state. It does not change later.
-func (m *Machine) Status() Status {
-	s := Status{Phase: string(m.phase), Containers: len(m.containers), Missing: m.asked, Accepted: m.accepted, Live: m.live()}
-	for _, sp := range m.splits {
-		view := SplitStatus{ID: sp.ID, State: "waiting", Attempt: sp.Attempts, Failures: sp.Failures,
-			Cause: sp.cause, Weight: sp.Weight, Counters: sp.Counters}
-		if sp.attempt != nil {
-			view.State, view.Container = "running", sp.attempt.container
-			view.Counters.Add(sp.attempt.live)
-		}
-		if sp.Done {
-			view.State = "done"
-		}
-		s.Splits = append(s.Splits, view)
-	}
-	return s
 }
 
 // Containers returns the ids of all containers, in the order of the grants.
