@@ -3,6 +3,7 @@ package am
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -27,17 +28,21 @@ func (m *Master) end(ctx context.Context) (*job.Result, error) {
 	}
 	r := m.result()
 	awaitHistory := m.endHistory(ctx, r)
-	if err := m.storeResult(ctx, r); err != nil {
+	err := m.storeResult(ctx, r)
+	awaitHistory()
+	if errors.Is(err, checkpoint.ErrFenced) {
+		return nil, fmt.Errorf("run %s: %w: %w", m.o.Run, err, ErrNotCurrent)
+	}
+	if err != nil {
 		m.o.Log.Error("result not stored", "err", err)
 	}
-	awaitHistory()
 	diagnostics := r.Cause
 	if r.Hint != "" {
 		diagnostics += "\n" + r.Hint
 	}
 	ctx, cancel := m.shutdownContext(ctx)
 	defer cancel()
-	err := m.o.Resources.Finish(ctx, Final{State: r.State, Diagnostics: diagnostics, TrackingURL: r.TrackingURL})
+	err = m.o.Resources.Finish(ctx, Final{State: r.State, Diagnostics: diagnostics, TrackingURL: r.TrackingURL})
 	if err != nil {
 		return r, fmt.Errorf("finish application: %w", err)
 	}
@@ -49,7 +54,7 @@ func (m *Master) end(ctx context.Context) (*job.Result, error) {
 func (m *Master) storeResult(ctx context.Context, r *job.Result) error {
 	ctx, cancel := m.shutdownContext(ctx)
 	defer cancel()
-	return m.folder.PutResult(ctx, r)
+	return m.journal.PutResult(ctx, r)
 }
 
 // shutdownContext returns the context for one step of the shutdown.

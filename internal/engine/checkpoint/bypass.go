@@ -19,7 +19,7 @@ type bypass struct {
 
 // NoteBypass stores that a run writes to the target of a position without moving it. It may be repeated.
 func (r Root) NoteBypass(ctx context.Context, name string, p Position, run string) error {
-	return r.streamFolder(name, p.Stream.SourceKey, p.Stream).put(ctx, bypassName, &bypass{Run: run, After: p.Newest()}, r.FS.Rename)
+	return r.streamFolder(name, p.Stream.SourceKey, p.Stream).put(ctx, bypassName, &bypass{Run: run, After: p.Newest()})
 }
 
 // BypassedBy returns the run that has bypassed a position since its last change; "" if there is none.

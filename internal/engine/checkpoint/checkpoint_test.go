@@ -101,7 +101,7 @@ func TestCompaction(t *testing.T) {
 			}
 			next++
 		}
-		files, err := store.List(t.Context(), s.dir)
+		files, err := store.List(t.Context(), s.store.(*fileJournal).dir)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -27,11 +27,14 @@
 // State. Journal appends to the journal. ReadState loads State without claiming a generation.
 // StartOver and StartAgain move it aside.
 //
+// On an object store the folder journal/ takes the place of live-*, fenced-* and commit.json; see
+// objectJournal.
+//
 // # Guarantees
 //
 //   - Append returns only when the records are durable. It fails with ErrFenced after
-//     another generation has taken over: that generation has renamed the folder, and no
-//     function of this package makes a missing parent.
+//     another generation has taken over: that generation has renamed the folder, or on an
+//     object store has taken the next number.
 //   - Every later Open returns the records that Append confirmed. It returns any other
 //     record completely or not at all.
 //   - If a process died while it wrote, the incomplete end of the journal is cut off.

@@ -15,24 +15,45 @@ import (
 // can continue it. Add one for each change that an older weft would misread.
 const (
 	firstFormat = 1
-	// Format is the newest one. It adds many tables and transforms.
-	Format = 2
+	// tablesFormat adds many tables and transforms.
+	tablesFormat = 2
+	// objectFormat is that of a folder on an object store, whose journal is an objectJournal.
+	objectFormat = 3
+	// Format is the newest one.
+	Format = objectFormat
 )
 
 // formatOf returns the oldest format in which no weft ignores a part of the job.
 func formatOf(s *job.Spec) int {
 	if s.HasTables() || len(s.Transforms) > 0 || s.Setting.RequireEmptyTarget {
-		return Format
+		return tablesFormat
+	}
+	return firstFormat
+}
+
+// oldestFormat returns the format of a new folder.
+func (f Folder) oldestFormat() int {
+	if f.IsOnObjectStore() {
+		return objectFormat
 	}
 	return firstFormat
 }
 
 // raiseFormat must precede the storing of a spec.
 func (f Folder) raiseFormat(ctx context.Context, s *job.Spec) error {
-	if formatOf(s) == firstFormat {
+	return f.raiseFormatTo(ctx, formatOf(s))
+}
+
+// raiseFormatTo never lowers the format.
+func (f Folder) raiseFormatTo(ctx context.Context, n int) error {
+	if n <= f.oldestFormat() {
 		return nil
 	}
-	return f.put(ctx, formatName, &format{Format: formatOf(s)}, f.FS.Rename)
+	found, err := get[format](ctx, f, formatName)
+	if err == nil && found.Format >= n || ignoreAbsent(err) != nil {
+		return err
+	}
+	return f.put(ctx, formatName, &format{Format: n})
 }
 
 // formatName is the file that holds the version. A folder without it is older than 1.
@@ -41,6 +62,8 @@ const formatName = "format.json"
 // format is the content of formatName.
 type format struct {
 	Format int `json:"format"`
+	// Removing says that Remove has begun.
+	Removing bool `json:"removing,omitempty"`
 }
 
 // Errors of CheckFormat; test with errors.Is.
@@ -66,6 +89,8 @@ func (f Folder) CheckFormat(ctx context.Context) error {
 	switch {
 	case err != nil:
 		return err
+	case found.Removing:
+		return fmt.Errorf("run folder %s: %w", f.Dir, ErrRemoving)
 	case found.Format > Format:
 		return fmt.Errorf("run folder %s has format %d, this weft knows %d: %w", f.Dir, found.Format, Format, ErrNewer)
 	case found.Format < firstFormat:
@@ -79,9 +104,9 @@ func (f Folder) putFormat(ctx context.Context) error {
 	if _, err := f.FS.Stat(ctx, path.Join(f.Dir, specName)); err == nil {
 		return nil
 	}
-	err := f.putNew(ctx, formatName, &format{Format: firstFormat})
+	err := f.putNew(ctx, formatName, &format{Format: f.oldestFormat()})
 	if errors.Is(err, fs.ErrExist) {
-		return nil
+		return f.refuseRemoving(ctx)
 	}
 	return err
 }

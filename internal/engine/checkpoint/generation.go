@@ -2,20 +2,16 @@ package checkpoint
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"path"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
-
-// closeDeadline is how long the files of a predecessor may take to be closed.
-const closeDeadline = 5 * time.Minute
 
 // Open makes the caller the current generation of a run and returns the stored state. The
 // order of the steps ensures that only one master can write:
@@ -23,11 +19,8 @@ const closeDeadline = 5 * time.Minute
 //	lock the folder (local disk)      a running process holds it: fsys.ErrLocked
 //	check its format                  another version's: ErrNewer, ErrOlder
 //	create gen-<n>                    one winner; the loser gets ErrFenced
-//	rename live-<m>, m < n            the predecessor cannot create files any more
-//	recover the leases in it          nor write into the one it has open
-//	read fenced-*                     the journals can no longer change
-//	mkdir live-<n>
-//	look for gen-<n+1>                a successor that did not see live-<n>
+//	fence, then read the journal      see fileJournal and objectJournal
+//	look for gen-<n+1>                a successor that did not see this journal
 //
 // owner is stored in the claim, for diagnosis. The Journal must be closed.
 func Open(ctx context.Context, f Folder, owner string) (*Journal, *State, error) {
@@ -54,36 +47,43 @@ func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := fence(ctx, f, generation); err != nil {
-		return nil, nil, err
-	}
-	state, err := load(ctx, f, fencedJournals)
+	store := f.journalStore(generation)
+	state, err := store.open(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	state.Generations = generation
-	journal := &Journal{folder: f, generation: generation, dir: path.Join(f.Dir, liveJournals.Name(generation))}
-	if err := f.FS.Mkdir(ctx, journal.dir, dirPerm); err != nil {
-		return nil, nil, fmt.Errorf("open journal: %w", err)
-	}
-	newest, err := newestGeneration(ctx, f)
-	if err != nil {
+	if err := f.checkNewest(ctx, generation); err != nil {
 		return nil, nil, err
 	}
-	if newest != generation {
-		return nil, nil, fmt.Errorf("open journal of generation %d: %w (%d)", generation, ErrFenced, newest)
+	return &Journal{folder: f, generation: generation, store: store, busy: make(chan struct{}, 1)}, state, nil
+}
+
+// checkNewest returns ErrFenced if the generation after this one was claimed.
+func (f Folder) checkNewest(ctx context.Context, generation int64) error {
+	replaced, err := fsys.Exists(ctx, f.FS, path.Join(f.Dir, generations.Name(generation+1)))
+	if err != nil {
+		return fmt.Errorf("look for generations: %w", err)
 	}
-	return journal, state, nil
+	if replaced {
+		return fmt.Errorf("generation %d: %w", generation, ErrFenced)
+	}
+	return nil
 }
 
 // claim claims the next generation. It returns ErrFenced if another master was faster.
 func claim(ctx context.Context, f Folder, owner string) (int64, error) {
+	if _, isTable := f.Parent(); !isTable { // the parent of a table has checked the store
+		if err := f.CheckStore(ctx); err != nil {
+			return 0, err
+		}
+	}
 	newest, err := newestGeneration(ctx, f)
 	if err != nil {
 		return 0, err
 	}
 	generation := newest + 1
-	text := fmt.Sprintf("{\"owner\": %q, \"claimed\": %q}\n", owner, time.Now().UTC().Format(time.RFC3339))
+	text := fmt.Sprintf("{\"owner\": %q, \"claimed\": %q, \"token\": %q}\n", owner, time.Now().UTC().Format(time.RFC3339), rand.Text())
 	err = generations.Claim(ctx, f.FS, f.Dir, generation, []byte(text), filePerm)
 	if errors.Is(err, fs.ErrExist) {
 		return 0, fmt.Errorf("claim generation %d: %w", generation, ErrFenced)
@@ -100,64 +100,6 @@ func newestGeneration(ctx context.Context, f Folder) (int64, error) {
 		return 0, fmt.Errorf("look for generations: %w", err)
 	}
 	return generations.Newest(entries), nil
-}
-
-// fence stops all earlier generations from writing to their journals.
-func fence(ctx context.Context, f Folder, generation int64) error {
-	entries, err := f.FS.List(ctx, f.Dir)
-	if err != nil {
-		return fmt.Errorf("fence predecessors: %w", err)
-	}
-	for _, e := range entries {
-		n, ok := liveJournals.Number(e.Name)
-		if !ok || n >= generation {
-			continue
-		}
-		from, to := path.Join(f.Dir, e.Name), path.Join(f.Dir, fencedJournals.Name(n))
-		if err := f.FS.RenameNoReplace(ctx, from, to); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("fence generation %d: %w", n, err)
-		}
-	}
-	return recoverLeases(ctx, f, generation)
-}
-
-// recoverLeases closes every file of the fenced generations: a rename does not
-// stop a stream that is already open.
-func recoverLeases(ctx context.Context, f Folder, generation int64) error {
-	ctx, cancel := context.WithTimeout(ctx, closeDeadline)
-	defer cancel()
-	return eachFenced(ctx, f, func(_ int64, dir string, files []fsys.Info) error {
-		for _, file := range files {
-			if err := fsys.WaitClosed(ctx, f.FS, path.Join(dir, file.Name)); err != nil {
-				return fmt.Errorf("fence before generation %d: %w", generation, err)
-			}
-		}
-		return nil
-	})
-}
-
-// eachFenced visits the journals of the fenced generations, oldest first.
-func eachFenced(ctx context.Context, f Folder, visit func(generation int64, dir string, files []fsys.Info) error) error {
-	entries, err := f.FS.List(ctx, f.Dir)
-	if err != nil {
-		return fmt.Errorf("list run folder: %w", err)
-	}
-	slices.SortFunc(entries, func(a, b fsys.Info) int { return strings.Compare(a.Name, b.Name) })
-	for _, e := range entries {
-		n, ok := fencedJournals.Number(e.Name)
-		if !ok {
-			continue
-		}
-		dir := path.Join(f.Dir, e.Name)
-		files, err := f.FS.List(ctx, dir)
-		if err != nil {
-			return fmt.Errorf("list journal: %w", err)
-		}
-		if err := visit(n, dir, files); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 var _ io.Closer = (*Journal)(nil)

@@ -2,6 +2,7 @@ package checkpoint
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"io/fs"
 	"path"
@@ -12,7 +13,7 @@ import (
 
 const notesName = "notes"
 
-// Notebook returns the notes of the run's writer. Each is an empty file.
+// Notebook returns the notes of the run's writer. Each is a file whose content does not matter.
 func (f Folder) Notebook() plugins.Notebook { return notes{f} }
 
 type notes struct{ folder Folder }
@@ -20,6 +21,9 @@ type notes struct{ folder Folder }
 func (n notes) Path(name string) string { return path.Join(n.folder.Dir, notesName, name) }
 
 func (n notes) Add(ctx context.Context, name string) error {
+	if store, ok := fsys.AsObjectStore(n.folder.FS); ok {
+		return store.PutOnce(ctx, n.Path(name), []byte(rand.Text()+"\n"))
+	}
 	if err := n.folder.FS.Mkdir(ctx, n.Path(""), dirPerm); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}

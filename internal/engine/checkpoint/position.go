@@ -243,7 +243,7 @@ func (r Root) setPosition(ctx context.Context, name string, f Folder, p Position
 		return fmt.Errorf("set position of job %s: %w", name, err)
 	}
 	p.Table = r.Table
-	return f.put(ctx, positionName, &p, r.FS.Rename)
+	return f.put(ctx, positionName, &p)
 }
 
 // BeginStream stores the start position of a run that holds its stream. This is needed if

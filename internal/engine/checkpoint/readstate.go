@@ -18,7 +18,7 @@ func ReadState(ctx context.Context, f Folder) (*State, error) {
 	if err := f.checkUsable(ctx); err != nil {
 		return nil, err
 	}
-	state, err := load(ctx, f, fencedJournals, liveJournals)
+	state, err := f.journalStore(0).read(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -31,6 +31,11 @@ func (f Folder) checkUsable(ctx context.Context) error {
 	if err := f.CheckFormat(ctx); err != nil {
 		return err
 	}
+	return f.refuseHalfway(ctx)
+}
+
+// refuseHalfway returns ErrHalfway during a restart.
+func (f Folder) refuseHalfway(ctx context.Context) error {
 	_, err := f.FS.Stat(ctx, path.Join(f.Dir, scratchName))
 	if err == nil {
 		return fmt.Errorf("run folder %s: %w", f.Dir, ErrHalfway)

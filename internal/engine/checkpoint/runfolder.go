@@ -53,6 +53,12 @@ type Folder struct {
 // Create creates the folder, its parents and the folder of dirty rows, and stores the format
 // of a new run. The folder may already exist.
 func (f Folder) Create(ctx context.Context) error {
+	if f.IsOnObjectStore() { // it needs no folders
+		if err := f.CheckStore(ctx); err != nil {
+			return err
+		}
+		return f.putFormat(ctx)
+	}
 	for _, dir := range []string{f.Dir, f.DirtyDir()} {
 		if err := fsys.MkdirAll(ctx, f.FS, dir, dirPerm); err != nil {
 			return fmt.Errorf("create run folder: %w", err)
@@ -85,7 +91,7 @@ func (f Folder) ReplaceSpec(ctx context.Context, s *job.Spec) error {
 	if err := f.raiseFormat(ctx, s); err != nil {
 		return err
 	}
-	return f.put(ctx, specName, s, f.FS.Rename)
+	return f.put(ctx, specName, s)
 }
 
 // PutPlan stores the plan once. On fs.ErrExist, use the plan that another generation has stored.
@@ -107,17 +113,21 @@ func (f Folder) PutCommit(ctx context.Context, journal string, c *Commit) error 
 	if _, err := f.FS.Stat(ctx, place); err == nil {
 		return &fs.PathError{Op: "put", Path: place, Err: fs.ErrExist}
 	}
-	return Folder{FS: f.FS, Dir: journal}.put(ctx, commitName, c, func(ctx context.Context, from, _ string) error {
+	data, err := encode(commitName, c)
+	if err != nil {
+		return err
+	}
+	return fsys.WriteAndRename(ctx, f.FS, path.Join(journal, commitName), data, filePerm, func(ctx context.Context, from, _ string) error {
 		return f.FS.RenameNoReplace(ctx, from, place)
 	})
 }
 
 // Commit returns the commit plan; fs.ErrNotExist if there is none.
-func (f Folder) Commit(ctx context.Context) (*Commit, error) { return get[Commit](ctx, f, commitName) }
+func (f Folder) Commit(ctx context.Context) (*Commit, error) { return f.journalStore(0).commit(ctx) }
 
 // PutResult stores the result. It replaces the one from before a resume.
 func (f Folder) PutResult(ctx context.Context, r *job.Result) error {
-	return f.put(ctx, resultName, r, f.FS.Rename)
+	return f.put(ctx, resultName, r)
 }
 
 // RemoveFailure removes the result of a run that has failed or was killed, because the run continues.
@@ -148,7 +158,7 @@ type Master struct {
 // PutMaster publishes the address of the ApplicationMaster. It may briefly overwrite that of
 // a successor, so readers compare the generation.
 func (f Folder) PutMaster(ctx context.Context, m Master) error {
-	return f.put(ctx, masterName, &m, f.FS.Rename)
+	return f.put(ctx, masterName, &m)
 }
 
 // Master returns the address of the ApplicationMaster; fs.ErrNotExist if none is published.
@@ -163,12 +173,13 @@ func (f Folder) putNew(ctx context.Context, name string, v any) error {
 	return fsys.WriteFileOnce(ctx, f.FS, path.Join(f.Dir, name), data, filePerm)
 }
 
-func (f Folder) put(ctx context.Context, name string, v any, rename func(context.Context, string, string) error) error {
+// put creates or replaces a file atomically.
+func (f Folder) put(ctx context.Context, name string, v any) error {
 	data, err := encode(name, v)
 	if err != nil {
 		return err
 	}
-	return fsys.WriteAndRename(ctx, f.FS, path.Join(f.Dir, name), data, filePerm, rename)
+	return fsys.ReplaceFile(ctx, f.FS, path.Join(f.Dir, name), data, filePerm)
 }
 
 func encode(name string, v any) ([]byte, error) {
@@ -227,13 +238,13 @@ func (r Root) Run(id string) Folder {
 }
 
 // keyName holds the run's key, which seals the secrets in spec.json. Only the
-// owner of the run folder can read it (0700, 0600).
+// owner of the run folder can read it (0700, 0600). On an object store, the store's policy decides.
 const keyName = "key"
 
 // PutKey stores the key of a new run atomically, because another process may submit the same
 // run concurrently. It returns fs.ErrExist if the run has one.
 func (f Folder) PutKey(ctx context.Context, key []byte) error {
-	if err := fsys.WriteAndRename(ctx, f.FS, path.Join(f.Dir, keyName), key, filePerm, f.FS.RenameNoReplace); err != nil {
+	if err := fsys.WriteFileOnce(ctx, f.FS, path.Join(f.Dir, keyName), key, filePerm); err != nil {
 		return fmt.Errorf("put key of the run: %w", err)
 	}
 	return nil
@@ -257,7 +268,7 @@ type Binary struct {
 // PutBinary stores which program the run's newest application uses. This protects the
 // program from removal.
 func (f Folder) PutBinary(ctx context.Context, b Binary) error {
-	return f.put(ctx, binaryName, &b, f.FS.Rename)
+	return f.put(ctx, binaryName, &b)
 }
 
 // Binary returns the program that the run uses; fs.ErrNotExist if it has never

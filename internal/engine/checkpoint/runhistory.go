@@ -13,7 +13,7 @@ const HistoryName = "history.json"
 
 // PutHistory replaces the history with its JSON text.
 func (f Folder) PutHistory(ctx context.Context, text []byte) error {
-	return fsys.WriteAndRename(ctx, f.FS, path.Join(f.Dir, HistoryName), text, filePerm, f.FS.Rename)
+	return fsys.ReplaceFile(ctx, f.FS, path.Join(f.Dir, HistoryName), text, filePerm)
 }
 
 // History returns the history; fs.ErrNotExist if there is none.

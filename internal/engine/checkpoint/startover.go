@@ -40,7 +40,7 @@ var (
 //	refuse if commit.json is there            ErrCommitBegun
 //	put scratch.json                          now only StartOver can use the folder
 //	forget(generation)                        the target
-//	rename to before-<n>/                     journals (newest first), plan, result, dirty rows
+//	move to before-<n>/                       journals (newest first), plan, result, dirty rows
 //	remove scratch.json
 //
 // It returns the name of the backup folder. After a crash, StartOver must be called again
@@ -78,29 +78,32 @@ func restart(ctx context.Context, f Folder, owner string, allowed func(context.C
 	if err != nil {
 		return "", err
 	}
-	if err := fence(ctx, f, generation); err != nil {
+	store := f.journalStore(generation)
+	if err := store.fence(ctx); err != nil {
+		return "", err
+	}
+	if err := f.checkNewest(ctx, generation); err != nil {
 		return "", err
 	}
 	if err := allowed(ctx); err != nil { // a predecessor could write until it was fenced
 		return "", err
 	}
-	if err := f.put(ctx, scratchName, &scratch{Generation: generation}, f.FS.Rename); err != nil {
+	if err := f.put(ctx, scratchName, &scratch{Generation: generation}); err != nil {
 		return "", err
 	}
 	if err := forget(ctx, generation); err != nil {
 		return "", err
 	}
-	return f.moveToBackup(ctx, generation)
+	return f.moveToBackup(ctx, store, generation)
 }
 
 // checkUncommitted refuses a folder with a commit plan.
 func (f Folder) checkUncommitted(ctx context.Context) error {
-	begun, err := fsys.Exists(ctx, f.FS, path.Join(f.Dir, commitName))
-	if err != nil {
-		return fmt.Errorf("look for a commit plan: %w", err)
-	}
-	if begun {
+	switch _, err := f.Commit(ctx); {
+	case err == nil, errors.Is(err, ErrCorrupt):
 		return fmt.Errorf("run folder %s: %w", f.Dir, ErrCommitBegun)
+	case !errors.Is(err, fs.ErrNotExist):
+		return fmt.Errorf("look for a commit plan: %w", err)
 	}
 	return nil
 }
@@ -114,26 +117,14 @@ func (f Folder) checkSucceeded(ctx context.Context) error {
 	return err
 }
 
-func (f Folder) moveToBackup(ctx context.Context, generation int64) (string, error) {
+func (f Folder) moveToBackup(ctx context.Context, store journalStore, generation int64) (string, error) {
 	backup := path.Join(f.Dir, backups.Name(generation))
-	if err := f.FS.Mkdir(ctx, backup, dirPerm); err != nil {
-		return "", fmt.Errorf("set the earlier state aside: %w", err)
+	err := f.FS.Mkdir(ctx, backup, dirPerm)
+	if err == nil {
+		err = store.setAside(ctx, backup)
 	}
-	entries, err := f.FS.List(ctx, f.Dir)
 	if err != nil {
 		return "", fmt.Errorf("set the earlier state aside: %w", err)
-	}
-	for _, name := range backupEntries(entries) {
-		err := f.FS.RenameNoReplace(ctx, path.Join(f.Dir, name), path.Join(backup, name))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return "", fmt.Errorf("set the earlier state aside: %w", err)
-		}
-	}
-	if err := f.Create(ctx); err != nil { // recreates the folder of dirty rows
-		return "", err
-	}
-	if err := f.FS.Mkdir(ctx, path.Join(f.Dir, liveJournals.Name(generation)), dirPerm); err != nil {
-		return "", fmt.Errorf("open journal: %w", err)
 	}
 	if err := f.FS.Remove(ctx, path.Join(f.Dir, scratchName)); err != nil {
 		return "", fmt.Errorf("end the start from scratch: %w", err)

@@ -2,6 +2,7 @@ package checkpoint
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"path"
@@ -44,7 +45,11 @@ func (s *Submission) Next() Submission {
 // PutSubmission announces the n-th application. fs.ErrExist if somebody else has
 // announced one under that number.
 func (f Folder) PutSubmission(ctx context.Context, n int64, s Submission) error {
-	data, err := encode(submissions.Name(n), &s)
+	data, err := encode(submissions.Name(n), &struct {
+		Submission
+		// Token tells the submissions of two clients apart; see PutOnce of fsys.ObjectStore.
+		Token string `json:"token"`
+	}{s, rand.Text()})
 	if err != nil {
 		return err
 	}
@@ -78,7 +83,7 @@ func (f Folder) NewestSubmission(ctx context.Context) (int64, *Submission, error
 // Since returns the time since moment by the file system's clock, which may differ from the
 // local one. It creates a file to read that clock.
 func (f Folder) Since(ctx context.Context, moment time.Time) (time.Duration, error) {
-	name, file, err := fsys.CreateTemp(ctx, f.FS, path.Join(f.Dir, "now"), filePerm)
+	name, file, err := fsys.CreateTemp(ctx, f.FS, path.Join(f.Dir, "now-"+rand.Text()), filePerm)
 	if err != nil {
 		return 0, err
 	}

@@ -38,5 +38,5 @@ func (r Root) PutSuccesses(ctx context.Context, name string, s Successes) error 
 	if err := fsys.MkdirAll(ctx, f.FS, f.Dir, dirPerm); err != nil {
 		return err
 	}
-	return f.put(ctx, file, &s, f.FS.Rename)
+	return f.put(ctx, file, &s)
 }

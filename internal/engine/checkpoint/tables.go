@@ -68,12 +68,15 @@ func (f Folder) Parent() (Folder, bool) {
 
 // CreateForTable creates the folder of a table's run, or replaces its table.
 func (f Folder) CreateForTable(ctx context.Context, t *job.Table) error {
+	if f.IsOnObjectStore() { // it needs no folders
+		return f.put(ctx, tableName, t)
+	}
 	for _, dir := range []string{f.Dir, f.DirtyDir()} {
 		if err := f.FS.Mkdir(ctx, dir, dirPerm); err != nil && !errors.Is(err, fs.ErrExist) {
 			return fmt.Errorf("create run folder: %w", err)
 		}
 	}
-	return f.put(ctx, tableName, t, f.FS.Rename)
+	return f.put(ctx, tableName, t)
 }
 
 // StoredTable returns the table of a table's run; fs.ErrNotExist if it has not begun.
@@ -115,5 +118,5 @@ func (r Root) PutKnownTables(ctx context.Context, name string, tables []string) 
 	if err := fsys.MkdirAll(ctx, f.FS, f.Dir, dirPerm); err != nil {
 		return err
 	}
-	return f.put(ctx, file, tables, f.FS.Rename)
+	return f.put(ctx, file, tables)
 }

@@ -7,7 +7,8 @@
 //
 // The highest number is the current owner, and numbers only grow. The ownership of a
 // dead process ends. On a local disk this happens at once, by the lock on the folder.
-// Elsewhere another run must see no new beat for a minute. Clocks are never compared.
+// On an object store it does so if the process ran on the same machine. Otherwise
+// another run must see no new beat for a minute. Clocks are never compared.
 // Check and Lost tell an owner that it was replaced while it did not run.
 //
 //	h, err := hold.Take(ctx, f, "/data/orders/.weft-owner", hold.Owner{Run: "orders-7"})

@@ -2,6 +2,7 @@ package hold
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -106,15 +107,22 @@ func Take(ctx context.Context, f fsys.FS, dir string, o Owner) (*Hold, error) {
 		return nil, errors.Join(err, h.unlock())
 	}
 	if !hasLocks {
-		beating, stop := context.WithCancel(context.WithoutCancel(ctx))
-		h.stop = stop
-		h.running.Go(func() { h.beat(beating) })
+		h.startHeartbeat(ctx)
 	}
 	return h, nil
 }
 
+func (h *Hold) startHeartbeat(ctx context.Context) {
+	beating, stop := context.WithCancel(context.WithoutCancel(ctx))
+	h.stop = stop
+	h.running.Go(func() { h.beat(beating) })
+}
+
 // makeDir creates dir with the permissions of its parent, so the same users may own it.
 func makeDir(ctx context.Context, f fsys.FS, dir string) error {
+	if _, ok := fsys.AsObjectStore(f); ok { // it needs no folders
+		return nil
+	}
 	parent, err := f.Stat(ctx, path.Dir(dir))
 	if err != nil {
 		return err
@@ -137,17 +145,13 @@ func lockDir(ctx context.Context, f fsys.FS, dir string) (lock io.Closer, hasLoc
 
 // take creates the next file owner-<n>. Only one caller succeeds.
 func (h *Hold) take(ctx context.Context, o Owner, hasLocks bool) error {
-	text, err := json.Marshal(o)
-	if err != nil {
-		return fmt.Errorf("encode owner: %w", err)
-	}
 	for {
 		found, err := readState(ctx, h.f, h.dir)
 		if err != nil {
 			return err
 		}
-		if found.held && !hasLocks && found.owner.Run != o.Run {
-			dead, err := h.watch(ctx, found)
+		if found.held && !hasLocks && !found.ended && found.owner.Run != o.Run {
+			dead, err := watch(ctx, h.f, h.dir, found)
 			if err != nil {
 				return err
 			}
@@ -155,28 +159,43 @@ func (h *Hold) take(ctx context.Context, o Owner, hasLocks bool) error {
 				continue // found.number may be out of date
 			}
 		}
-		h.number = found.number + 1
-		err = owners.Claim(ctx, h.f, h.dir, h.number, text, filePerm)
-		if errors.Is(err, fs.ErrExist) {
-			continue // another run was faster; check it
+		if err = h.claim(ctx, o, found.number+1); !errors.Is(err, fs.ErrExist) { // else another run was faster; check it
+			return err
 		}
-		if err != nil {
-			return fmt.Errorf("take %s: %w", h.dir, err)
-		}
-		return h.removeOlder(ctx)
 	}
+}
+
+// claim returns fs.ErrExist if another owner has this number, or a higher one.
+func (h *Hold) claim(ctx context.Context, o Owner, number int64) error {
+	text, err := json.Marshal(ownerFile{Owner: o, Token: rand.Text(), process: thisProcess()})
+	if err != nil {
+		return fmt.Errorf("encode owner: %w", err)
+	}
+	h.number = number
+	if err := owners.Claim(ctx, h.f, h.dir, number, text, filePerm); err != nil {
+		return fmt.Errorf("take %s: %w", h.dir, err)
+	}
+	return h.removeOlder(ctx)
+}
+
+// ownerFile is the content of owner-<n>.
+type ownerFile struct {
+	Owner
+	process
+	// Token tells two claims apart; see PutOnce of fsys.ObjectStore.
+	Token string `json:"token"`
 }
 
 // watch reports whether the owner has written no heartbeat for deadAfter. It returns false
 // if the ownership was released or replaced, and a *TakenError if the owner is alive.
-func (h *Hold) watch(ctx context.Context, first state) (dead bool, err error) {
+func watch(ctx context.Context, f fsys.FS, dir string, first state) (dead bool, err error) {
 	since := time.Now()
 	for time.Since(since) < deadAfter {
 		if err := retry.Sleep(ctx, pollEvery); err != nil {
 			return false, fmt.Errorf("wait for %s: %w", first.owner, err)
 		}
 		asked := time.Now()
-		now, err := readState(ctx, h.f, h.dir)
+		now, err := readState(ctx, f, dir)
 		switch {
 		case err != nil:
 			return false, err
@@ -198,6 +217,8 @@ type state struct {
 	held   bool
 	owner  Owner
 	beat   time.Time // its last heartbeat, by the clock of the file system
+	since  time.Time // when it became the owner, by the same clock
+	ended  bool      // its process ran on this machine, and has ended; known only on an object store
 }
 
 func readState(ctx context.Context, f fsys.FS, dir string) (state, error) {
@@ -216,8 +237,11 @@ func readState(ctx context.Context, f fsys.FS, dir string) (state, error) {
 			return s, nil
 		}
 		for _, e := range entries {
-			if e.Name == beats.Name(s.number) {
+			switch e.Name {
+			case beats.Name(s.number):
 				s.beat = e.ModTime
+			case owners.Name(s.number):
+				s.since = e.ModTime
 			}
 		}
 		data, err := fsys.ReadFile(ctx, f, path.Join(dir, owners.Name(s.number)), maxOwnerBytes)
@@ -227,9 +251,12 @@ func readState(ctx context.Context, f fsys.FS, dir string) (state, error) {
 		if err != nil {
 			return s, fmt.Errorf("read the owner: %w", err)
 		}
-		if json.Unmarshal(data, &s.owner) != nil { // its writer has not written it yet, or died before
-			s.owner = Owner{Run: "unknown"}
+		var file ownerFile
+		if json.Unmarshal(data, &file) != nil { // its writer has not written it yet, or died before
+			file = ownerFile{Owner: Owner{Run: "unknown"}}
 		}
+		_, isStore := fsys.AsObjectStore(f)
+		s.owner, s.ended = file.Owner, isStore && file.hasEnded()
 		return s, nil
 	}
 }
@@ -249,11 +276,15 @@ func Look(ctx context.Context, f fsys.FS, dir string) (o Owner, held bool, err e
 	return s.owner, s.held, err
 }
 
-// removeOlder removes what earlier owners have left.
+// removeOlder removes what earlier owners have left. It returns fs.ErrExist if the number of this
+// owner was free only because another one had removed it.
 func (h *Hold) removeOlder(ctx context.Context) error {
 	entries, err := h.f.List(ctx, h.dir)
 	if err != nil {
 		return fmt.Errorf("remove earlier owners: %w", err)
+	}
+	if owners.Newest(entries) > h.number || released.Newest(entries) >= h.number {
+		return fsys.PathError("take", h.dir, fs.ErrExist)
 	}
 	for _, e := range entries {
 		for _, series := range []fsys.Series{owners, released, beats} {
@@ -292,7 +323,7 @@ func (h *Hold) Check(ctx context.Context) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("check whether %s is still held: %w", h.dir, err)
 	}
-	if owners.Newest(entries) != h.number {
+	if owners.Newest(entries) != h.number || released.Newest(entries) >= h.number {
 		return ErrLost
 	}
 	return nil
@@ -304,7 +335,7 @@ func (h *Hold) Lost() <-chan struct{} { return h.lost }
 // Release ends the ownership. It may be called twice, and after a takeover.
 func (h *Hold) Release(ctx context.Context) error {
 	h.stopHeartbeat()
-	err := h.f.Rename(ctx, path.Join(h.dir, owners.Name(h.number)), path.Join(h.dir, released.Name(h.number)))
+	err := h.markFree(ctx)
 	if err == nil || errors.Is(err, fs.ErrNotExist) {
 		err = h.f.Remove(ctx, path.Join(h.dir, beats.Name(h.number)))
 	}
@@ -312,6 +343,22 @@ func (h *Hold) Release(ctx context.Context) error {
 		return errors.Join(fmt.Errorf("release %s: %w", h.dir, err), h.unlock())
 	}
 	return h.unlock()
+}
+
+// markFree replaces owner-<n> by free-<n>. It returns fs.ErrNotExist if the first is gone.
+func (h *Hold) markFree(ctx context.Context) error {
+	owner, free := path.Join(h.dir, owners.Name(h.number)), path.Join(h.dir, released.Name(h.number))
+	store, ok := fsys.AsObjectStore(h.f)
+	if !ok {
+		return h.f.Rename(ctx, owner, free)
+	}
+	if _, err := store.Stat(ctx, owner); err != nil {
+		return err
+	}
+	if err := store.Put(ctx, free, nil); err != nil {
+		return err
+	}
+	return store.Remove(ctx, owner)
 }
 
 // Abandon stops the heartbeats without a release. The same run can take over at once, others as

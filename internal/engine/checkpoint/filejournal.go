@@ -1,0 +1,224 @@
+package checkpoint
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/fsys"
+)
+
+// closeDeadline is how long the files of a predecessor may take to be closed.
+const closeDeadline = 5 * time.Minute
+
+// fileJournal is the journalStore on a file system. Each generation has a folder, which its successor
+// renames. No function makes a missing parent, so the generation cannot write any more.
+type fileJournal struct {
+	folder     Folder
+	generation int64
+	dir        string
+	number     int64 // of the newest file
+	image      int64 // number of the newest image; 0 without
+}
+
+// open takes these steps:
+//
+//	rename live-<m>, m < n            the predecessor cannot create files any more
+//	recover the leases in it          nor write into the one it has open
+//	read fenced-*                     the journals can no longer change
+//	mkdir live-<n>
+func (j *fileJournal) open(ctx context.Context) (*State, error) {
+	if err := j.fence(ctx); err != nil {
+		return nil, err
+	}
+	state, err := load(ctx, j.folder, fencedJournals)
+	if err != nil {
+		return nil, err
+	}
+	return state, j.makeDir(ctx)
+}
+
+func (j *fileJournal) makeDir(ctx context.Context) error {
+	if err := j.folder.FS.Mkdir(ctx, j.dir, dirPerm); err != nil {
+		return fmt.Errorf("open journal: %w", err)
+	}
+	return nil
+}
+
+func (j *fileJournal) read(ctx context.Context) (*State, error) {
+	return load(ctx, j.folder, fencedJournals, liveJournals)
+}
+
+// fence stops all earlier generations from writing to their journals.
+func (j *fileJournal) fence(ctx context.Context) error {
+	f, generation := j.folder, j.generation
+	entries, err := f.FS.List(ctx, f.Dir)
+	if err != nil {
+		return fmt.Errorf("fence predecessors: %w", err)
+	}
+	for _, e := range entries {
+		n, ok := liveJournals.Number(e.Name)
+		if !ok || n >= generation {
+			continue
+		}
+		from, to := path.Join(f.Dir, e.Name), path.Join(f.Dir, fencedJournals.Name(n))
+		if err := f.FS.RenameNoReplace(ctx, from, to); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("fence generation %d: %w", n, err)
+		}
+	}
+	return recoverLeases(ctx, f, generation)
+}
+
+// recoverLeases closes every file of the fenced generations: a rename does not
+// stop a stream that is already open.
+func recoverLeases(ctx context.Context, f Folder, generation int64) error {
+	ctx, cancel := context.WithTimeout(ctx, closeDeadline)
+	defer cancel()
+	return eachFenced(ctx, f, func(_ int64, dir string, files []fsys.Info) error {
+		for _, file := range files {
+			if err := fsys.WaitClosed(ctx, f.FS, path.Join(dir, file.Name)); err != nil {
+				return fmt.Errorf("fence before generation %d: %w", generation, err)
+			}
+		}
+		return nil
+	})
+}
+
+// eachFenced visits the journals of the fenced generations, oldest first.
+func eachFenced(ctx context.Context, f Folder, visit func(generation int64, dir string, files []fsys.Info) error) error {
+	entries, err := f.FS.List(ctx, f.Dir)
+	if err != nil {
+		return fmt.Errorf("list run folder: %w", err)
+	}
+	slices.SortFunc(entries, func(a, b fsys.Info) int { return strings.Compare(a.Name, b.Name) })
+	for _, e := range entries {
+		n, ok := fencedJournals.Number(e.Name)
+		if !ok {
+			continue
+		}
+		dir := path.Join(f.Dir, e.Name)
+		files, err := f.FS.List(ctx, dir)
+		if err != nil {
+			return fmt.Errorf("list journal: %w", err)
+		}
+		if err := visit(n, dir, files); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// write writes data to the next file. After a failure it leaves the incomplete file and
+// retries under the next number.
+func (j *fileJournal) write(ctx context.Context, data []byte) error {
+	var last error
+	for range maxWriteTries {
+		j.number++
+		name := path.Join(j.dir, fileName(j.number))
+		file, err := j.folder.FS.CreateExclusive(ctx, name, filePerm)
+		if errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("append to journal: %w", ErrFenced)
+		}
+		if err == nil {
+			_, err = file.Write(data)
+			err = errors.Join(err, file.Close())
+		}
+		if err == nil {
+			return nil
+		}
+		if ctx.Err() != nil {
+			return fmt.Errorf("append to journal: %w", context.Cause(ctx))
+		}
+		last = err
+	}
+	// The folder may have been renamed while the file was open.
+	if _, err := j.folder.FS.Stat(ctx, j.dir); errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("append to journal: %w", ErrFenced)
+	}
+	return fmt.Errorf("append to journal (tried %d times): %w", maxWriteTries, last)
+}
+
+// putImage gives the image its own number. It replaces all files with lower numbers, including incomplete ones.
+func (j *fileJournal) putImage(ctx context.Context, data []byte) error {
+	j.number++
+	name := images.Name(j.number)
+	temporary := path.Join(j.dir, "."+name)
+	err := fsys.WriteFileExclusive(ctx, j.folder.FS, temporary, data, filePerm)
+	if err == nil {
+		err = j.folder.FS.RenameNoReplace(ctx, temporary, path.Join(j.dir, name))
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("compact journal: %w", ErrFenced)
+	}
+	if err != nil {
+		return fmt.Errorf("compact journal: %w", err)
+	}
+	old := j.image
+	j.image = j.number
+	return j.removeCovered(ctx, old)
+}
+
+// removeCovered removes the files and the image that the newest image replaces. Readers
+// ignore any that remain.
+func (j *fileJournal) removeCovered(ctx context.Context, oldImage int64) error {
+	for n := oldImage + 1; n < j.image; n++ {
+		if err := ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, fileName(n)))); err != nil {
+			return fmt.Errorf("compact journal: %w", err)
+		}
+	}
+	if oldImage == 0 {
+		return nil
+	}
+	err := ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, images.Name(oldImage))))
+	if err != nil {
+		return fmt.Errorf("compact journal: %w", err)
+	}
+	return nil
+}
+
+func (j *fileJournal) removePredecessors(ctx context.Context) error {
+	return eachFenced(ctx, j.folder, func(generation int64, dir string, _ []fsys.Info) error {
+		if generation >= j.generation {
+			return nil // this generation was fenced meanwhile; successors need its image
+		}
+		return j.folder.FS.RemoveAll(ctx, dir)
+	})
+}
+
+// putCommit writes the temporary file in the journal's folder, which a takeover and a start from scratch rename.
+func (j *fileJournal) putCommit(ctx context.Context, c *Commit) error {
+	err := j.folder.PutCommit(ctx, j.dir, c)
+	if err == nil || errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	if _, serr := j.folder.FS.Stat(ctx, j.dir); errors.Is(serr, fs.ErrNotExist) {
+		return fmt.Errorf("%w: %w", ErrFenced, err)
+	}
+	return err
+}
+
+func (j *fileJournal) commit(ctx context.Context) (*Commit, error) {
+	return get[Commit](ctx, j.folder, commitName)
+}
+
+func (j *fileJournal) setAside(ctx context.Context, backup string) error {
+	f := j.folder
+	entries, err := f.FS.List(ctx, f.Dir)
+	if err != nil {
+		return err
+	}
+	for _, name := range backupEntries(entries) {
+		if err := f.FS.RenameNoReplace(ctx, path.Join(f.Dir, name), path.Join(backup, name)); ignoreAbsent(err) != nil {
+			return err
+		}
+	}
+	if err := f.Create(ctx); err != nil { // recreates the folder of dirty rows
+		return err
+	}
+	return j.makeDir(ctx)
+}
