@@ -16,20 +16,20 @@ import (
 )
 
 // writeCertificates creates a CA (ca.pem) and a certificate for localhost (server.pem, server.key). Each server gets
-// new ones, which are valid for ten years.
-func writeCertificates(dir string) error {
+// new ones, which are valid for ten years. more are further addresses of the server.
+func writeCertificates(dir string, more ...net.IP) error {
 	ca, caKey, err := issue(dir, "ca", nil, nil)
 	if err != nil {
 		return fmt.Errorf("make authority: %w", err)
 	}
-	if _, _, err := issue(dir, "server", ca, caKey); err != nil {
+	if _, _, err := issue(dir, "server", ca, caKey, more...); err != nil {
 		return fmt.Errorf("make certificate: %w", err)
 	}
 	return nil
 }
 
 // issue writes <name>.pem and <name>.key. Without an issuer it creates a self-signed CA.
-func issue(dir, name string, issuer *x509.Certificate, issuerKey *ecdsa.PrivateKey) (*x509.Certificate, *ecdsa.PrivateKey, error) {
+func issue(dir, name string, issuer *x509.Certificate, issuerKey *ecdsa.PrivateKey, more ...net.IP) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, err
@@ -38,7 +38,7 @@ func issue(dir, name string, issuer *x509.Certificate, issuerKey *ecdsa.PrivateK
 		SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: "weft test " + name},
 		NotBefore: time.Now().Add(-24 * time.Hour), NotAfter: time.Now().AddDate(10, 0, 0),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
-		DNSNames: []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, BasicConstraintsValid: true,
+		DNSNames: []string{"localhost"}, IPAddresses: append([]net.IP{net.IPv4(127, 0, 0, 1)}, more...), BasicConstraintsValid: true,
 	}
 	if issuer == nil {
 		cert.IsCA, cert.KeyUsage, cert.ExtKeyUsage = true, x509.KeyUsageCertSign, nil

@@ -74,8 +74,12 @@ func restartIsolated(hadoops []HadoopOptions) error {
 	return cmd.Run()
 }
 
-// unpackSitePackages unpacks sitePackages, and those of their dependencies that the machine lacks.
 func unpackSitePackages(ctx context.Context, dir string) error {
+	return errors.Join(unpackPackages(ctx, dir, sitePackages...), os.WriteFile(filepath.Join(dir, "resolv.conf"), []byte("nameserver 127.0.0.1\n"), 0o644))
+}
+
+// unpackPackages unpacks Debian packages, and those of their dependencies that the machine lacks.
+func unpackPackages(ctx context.Context, dir string, packages ...string) error {
 	apt := filepath.Join(dir, "apt")
 	for _, d := range []string{"lists/partial", "archives/partial"} {
 		if err := os.MkdirAll(filepath.Join(apt, d), 0o755); err != nil {
@@ -87,7 +91,7 @@ func unpackSitePackages(ctx context.Context, dir string) error {
 	err := retryDownload(ctx, func(ctx context.Context) error {
 		_, err := commandOutput(ctx, dir, os.Environ(), append(get, "update")...)
 		if err == nil {
-			_, err = commandOutput(ctx, dir, os.Environ(), append(append(get, "install", "--download-only", "--reinstall", "--no-install-recommends"), sitePackages...)...)
+			_, err = commandOutput(ctx, dir, os.Environ(), append(append(get, "install", "--download-only", "--reinstall", "--no-install-recommends"), packages...)...)
 		}
 		return err
 	})
@@ -95,7 +99,7 @@ func unpackSitePackages(ctx context.Context, dir string) error {
 		return err
 	}
 	_, err = commandOutput(ctx, dir, os.Environ(), "/bin/sh", "-ec", `for deb in apt/archives/*.deb; do dpkg -x "$deb" .; done; rm -r apt`)
-	return errors.Join(err, os.WriteFile(filepath.Join(dir, "resolv.conf"), []byte("nameserver 127.0.0.1\n"), 0o644))
+	return err
 }
 
 // furnish sets up the namespaces from within. Their mounts do not reach the machine, because another user namespace owns them.

@@ -28,6 +28,8 @@ type process struct {
 	env     []string
 	dir     string
 	logPath string
+	// namespaces are the flags of clone(2) for the namespaces that the process gets for itself.
+	namespaces uintptr
 
 	mu    sync.Mutex
 	cmd   *exec.Cmd
@@ -48,7 +50,7 @@ func (p *process) start() error {
 	defer log.Close()
 	cmd := exec.Command(p.argv[0], p.argv[1:]...)
 	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = p.env, p.dir, log, log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Cloneflags: p.namespaces}
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}

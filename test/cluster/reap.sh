@@ -14,5 +14,12 @@ while pids=$(living); [ -n "$pids" ] && [ $round -lt 200 ]; do
   round=$((round + 1))
   sleep 0.05
 done
+# The file "cgroups" lists the cgroups of the sandbox. One can be removed only after its last process has gone.
+groups=$(cat "$dir/cgroups" 2>/dev/null)
+while groups=$(for g in $groups; do [ ! -d "$g" ] || echo "$g"; done); [ -n "$groups" ] && [ $round -lt 1200 ]; do
+  for state in $(find $groups -name freezer.state); do echo THAWED >"$state"; done 2>/dev/null
+  find $groups -depth -type d -exec rmdir {} + 2>/dev/null || sleep 0.1
+  round=$((round + 1))
+done
 rm -rf "$dir"
-[ -z "$pids" ] && [ ! -e "$dir" ]
+[ -z "$pids$groups" ] && [ ! -e "$dir" ]
