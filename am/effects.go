@@ -50,7 +50,7 @@ func (m *Master) execute(ctx context.Context, e sched.Effect) {
 	case sched.LoansLost:
 		m.tellTables(e)
 	case sched.WantSlots:
-		m.loan.wantSlots(e)
+		m.loan.wantSlots(e, m.loan.borrowed)
 	case sched.Commit:
 		m.startStep(func() { m.commit(ctx) }, commitFailed)
 	case sched.Finish:

@@ -27,6 +27,7 @@ const (
 type historyState struct {
 	recorder atomic.Pointer[history.Recorder] // nil until the generation is claimed
 	earlier  atomic.Pointer[history.History]
+	open     map[int]bool // the splits whose spans may be open; only the loop uses it
 }
 
 // History returns the history of the run, with that of earlier generations.
@@ -42,6 +43,7 @@ func (m *Master) beginHistory(ctx context.Context) {
 	if m.loan != nil || m.o.SaveHistory == nil {
 		return
 	}
+	m.history.open = map[int]bool{}
 	m.history.recorder.Store(history.NewRecorder(m.journal.Generation(), m.start))
 	m.goroutines.Go(func() {
 		m.readHistory(ctx)
@@ -106,7 +108,13 @@ func (m *Master) noteStep(step any) {
 	switch e := step.(type) {
 	case sched.Assign:
 		if r != nil {
-			r.Begin(time.Now(), history.Subject{Split: e.Split}, e.Attempt)
+			m.beginSpan(r, e.Split, e.Attempt)
+		}
+	case sched.Adopt:
+		if r != nil {
+			for _, id := range e.Attempts {
+				m.beginSpan(r, id.Split, id.Number)
+			}
 		}
 	case sched.AttemptEnded:
 		if r != nil {
@@ -126,22 +134,28 @@ func (m *Master) noteStep(step any) {
 	}
 }
 
-// noteProgress adds the rate to the history, the attempts that were adopted, and the outcomes of those that have ended.
+func (m *Master) beginSpan(r *history.Recorder, split, attempt int) {
+	m.history.open[split] = true
+	r.Begin(time.Now(), history.Subject{Split: split}, attempt)
+}
+
+// noteProgress adds the rate to the history, and the outcomes of the attempts that have ended.
 func (m *Master) noteProgress(snap *tracker.Snapshot) {
 	r, now := m.history.recorder.Load(), time.Now()
 	if r == nil {
 		return
 	}
 	r.Observe(now, snap.RowsPerSecond, snap.LimitedBy)
-	for _, split := range snap.Detail {
-		switch s := (history.Subject{Split: split.ID}); {
-		case split.State == "done":
-			r.End(now, s, history.Done)
-		case split.State == "running":
-			r.Begin(now, s, split.Attempt)
-		case split.Attempt > 0:
-			r.End(now, s, history.Stopped)
+	for id := range m.history.open {
+		outcome := history.Stopped
+		switch split, _ := m.machine.SplitStatus(id); split.State {
+		case "running":
+			continue
+		case "done":
+			outcome = history.Done
 		}
+		r.End(now, history.Subject{Split: id}, outcome)
+		delete(m.history.open, id)
 	}
 }
 

@@ -143,7 +143,7 @@ func New(o Options) *Master {
 	m.snap.coordinator, m.snap.calls = &snapshot.Coordinator{}, newQueue[func() []snapshot.Action]()
 	m.calls = newQueue[func(context.Context)]()
 	if o.Spec.HasTables() {
-		m.o.Spec, m.tables = o.Spec.WithPool(), new(tableRuns)
+		m.o.Spec, m.tables = o.Spec.WithPool(), &tableRuns{byRun: map[string]*tableRun{}}
 	}
 	m.heartbeat.kick = make(chan struct{}, 1)
 	m.snapshot = tracker.Snapshot{RunID: o.Run, Job: o.Spec.Name, State: string(job.StateAccepted), Percent: -1, ETASeconds: -1}
@@ -293,7 +293,7 @@ func (m *Master) step(ctx context.Context, ev sched.Event) {
 	}
 	m.tellCoordinator(ctx, ev)
 	if _, ok := ev.(sched.ResourceManagerAnswered); ok && m.tables != nil {
-		m.tellTables(ev)
+		m.confirmTables()
 	}
 }
 
@@ -303,6 +303,9 @@ func (m *Master) handleCall(ctx context.Context, r umbilical.Request) {
 	case m.tables != nil:
 		m.handleTableCall(ctx, r)
 	case r.TaskRequest != nil:
+		if m.loan != nil {
+			m.loan.borrowed++
+		}
 		m.handleTaskRequest(ctx, r.ID, *r.TaskRequest)
 	default:
 		m.step(ctx, m.eventOf(r))
@@ -334,7 +337,11 @@ func (m *Master) addWarnings(list []job.Warning) {
 
 // publish updates the value that Snapshot returns.
 func (m *Master) publish() {
-	snap := m.observe(m.machine.Status())
+	listed := tracker.MaxListed
+	if m.loan != nil { // nobody sees the splits of a table
+		listed = 0
+	}
+	snap := m.observe(m.machine.Overview(listed))
 	snap.Beginning, snap.Waiting, snap.Warnings = m.begins, m.waiting, m.o.Warnings.List()
 	m.noteProgress(&snap)
 	m.heartbeat.setProgress(max(snap.Percent, 0) / 100)

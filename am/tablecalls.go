@@ -2,7 +2,6 @@ package am
 
 import (
 	"context"
-	"slices"
 
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -33,14 +32,13 @@ func (m *Master) handleTableCall(ctx context.Context, r umbilical.Request) {
 // lend gives a slot to the oldest table that has a ready split.
 func (m *Master) lend(ctx context.Context, e sched.Lend) {
 	t := m.tables
-	i := slices.IndexFunc(t.active, func(run *tableRun) bool { return run.want != nil && run.want.Ready > 0 })
-	if i < 0 {
+	run := t.demand.lend()
+	if run == nil {
 		m.o.Inbox.AnswerNext(e.ID, umbilical.Assignment{Directive: umbilical.Hold})
 		return
 	}
-	t.active[i].want.Ready--
 	t.workload.Ready--
-	table, snapshot := t.active[i].master, m.snap.coordinator.Snapshot()
+	table, snapshot := run.master, m.snap.coordinator.Snapshot()
 	point, degraded := m.snapshotOutcome()
 	m.snap.outcome.Store(&job.HeldSnapshot{Snapshot: plugins.Snapshot{Point: point}, Degraded: degraded})
 	e.TaskRequest.Run = table.o.Run
@@ -60,11 +58,13 @@ func (m *Master) lend(ctx context.Context, e sched.Lend) {
 
 // relay passes a call of an attempt to its table.
 func (m *Master) relay(ctx context.Context, e sched.Relay) {
-	inbox, id := umbilical.NewInbox(), e.Sender().Run
-	inbox.Close()
-	if i := slices.IndexFunc(m.tables.active, func(run *tableRun) bool { return run.master.o.Run == id }); i >= 0 {
-		inbox = m.tables.active[i].master.o.Inbox
-		m.trackTableCall(m.tables.active[i], e.Request)
+	var inbox *umbilical.Inbox
+	if run := m.tables.byRun[e.Sender().Run]; run != nil {
+		inbox = run.master.o.Inbox
+		m.trackTableCall(run, e.Request)
+	} else {
+		inbox = umbilical.NewInbox()
+		inbox.Close()
 	}
 	m.goroutines.Go(func() {
 		if e.SealedUnit != nil {

@@ -85,7 +85,7 @@ func (m *Master) listTables(ctx context.Context) (*checkpoint.TableList, error) 
 }
 
 // resultReaders is the number of results that are read at the same time.
-const resultReaders = 8
+const resultReaders = 128
 
 // findUnfinished adds the tables that have succeeded to the summary, and makes all others wait.
 func (m *Master) findUnfinished(ctx context.Context, t *tableRuns) error {

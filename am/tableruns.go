@@ -26,6 +26,9 @@ type tableRuns struct {
 	// drainUntil is the deadline that the active tables know; zero unless the run drains.
 	drainUntil time.Time
 	workload   sched.Workload
+	confirmed  time.Time // when the tables last heard that the ResourceManager has answered
+	demand     tableDemand
+	byRun      map[string]*tableRun // the active tables, by the ids of their runs
 
 	masters sync.WaitGroup
 
@@ -47,24 +50,20 @@ type waitingTable struct {
 type tableRun struct {
 	waitingTable
 	master *Master
-	// want is nil until the table is ready for slots.
-	want *sched.WantSlots
+	tableWant
 }
 
 // loan is what the master of one table has from that of its run.
 type loan struct {
 	lender *Master
-	// wantSlots tells the lender about the table's splits.
-	wantSlots func(sched.WantSlots)
+	// wantSlots tells the lender about the table's splits, after the table has answered borrowed calls of Next.
+	wantSlots func(want sched.WantSlots, borrowed int)
+	borrowed  int
 	unplanned error // see waitingTable
 }
 
 // maxFenced is how often a table starts again because a replaced master has claimed its folder.
 const maxFenced = 3
-
-// tablesAhead is the least number of tables that may be planned at the same time. It hides the delays of
-// catalogues and of HDFS.
-const tablesAhead = 4
 
 // advanceTables starts the tables that the slots will need next, and tells the state machine about the work.
 func (m *Master) advanceTables(ctx context.Context) {
@@ -76,24 +75,13 @@ func (m *Master) advanceTables(ctx context.Context) {
 	if !m.machine.IsRunning() {
 		return
 	}
-	var w sched.Workload
-	planning := 0
-	for _, run := range t.active {
-		if run.want == nil {
-			planning++
-			continue
-		}
-		w.Ready, w.Open = w.Ready+run.want.Ready, w.Open+run.want.Open
-	}
 	ahead := max(m.o.Spec.Setting.Channel, tablesAhead)
-	for t.halted == "" && len(t.waiting) > 0 && planning+w.Ready < ahead && len(t.active) < 3*ahead {
+	for t.halted == "" && len(t.waiting) > 0 && t.demand.needsTable(ahead) && len(t.active) < 3*ahead {
 		next := t.waiting[0]
 		t.waiting = t.waiting[1:]
-		if m.startTable(ctx, next) {
-			planning++
-		}
+		m.startTable(ctx, next)
 	}
-	w.Open += planning
+	w := sched.Workload{Ready: t.demand.ready, Open: t.demand.open + t.demand.planning}
 	if t.halted == "" {
 		w.Open += len(t.waiting)
 	}
@@ -107,17 +95,24 @@ func (m *Master) advanceTables(ctx context.Context) {
 	}
 }
 
+// manySlots is the number of slots above which the masters of tables tick as rarely as they may.
+const manySlots = 100
+
 // tableMaster returns the master of one table.
 func (m *Master) tableMaster(table job.Table, l *loan) (*Master, error) {
 	spec, err := m.o.Spec.ForTable(table)
 	if err != nil {
 		return nil, err
 	}
+	tick := m.o.Tick
+	if m.o.Spec.Setting.Channel > manySlots {
+		tick = time.Second
+	}
 	warnings := new(job.Warnings)
 	log := slog.New(slog.NewMultiHandler(m.o.Log.With("table", table.Name).Handler(), warnings.Handler()))
 	master := New(Options{Run: job.TableRun(m.o.Run, table.Name), Spec: spec, Registry: m.o.Registry, Root: m.o.Root,
 		Inbox: umbilical.NewInbox(), Resources: noResources{}, Owner: m.o.Owner, Application: m.o.Application,
-		TrackingURL: m.o.TrackingURL, Dirty: m.o.Dirty, Sched: m.schedConfig(), Tick: m.o.Tick, Log: log, Mask: m.o.Mask, Warnings: warnings,
+		TrackingURL: m.o.TrackingURL, Dirty: m.o.Dirty, Sched: m.schedConfig(), Tick: tick, Log: log, Mask: m.o.Mask, Warnings: warnings,
 		Observer: m.o.Observer})
 	master.loan = l
 	return master, nil
@@ -137,16 +132,20 @@ func (noResources) Heartbeat(context.Context, HeartbeatRequest) (HeartbeatRespon
 // Finish implements Resources.
 func (noResources) Finish(context.Context, Final) error { return nil }
 
-// startTable runs a table in a goroutine. It returns false if the table has failed at once.
-func (m *Master) startTable(ctx context.Context, next waitingTable) bool {
+// startTable runs a table in a goroutine.
+func (m *Master) startTable(ctx context.Context, next waitingTable) {
 	t, run := m.tables, &tableRun{waitingTable: next}
+	t.demand.add(run)
 	var err error
 	run.master, err = m.tableMaster(t.list.Tables[next.index], &loan{lender: m, unplanned: next.unplanned,
-		wantSlots: func(want sched.WantSlots) { m.calls.put(func(context.Context) { run.want = &want }) }})
+		wantSlots: func(want sched.WantSlots, borrowed int) {
+			m.calls.put(func(context.Context) { t.demand.update(run, want, borrowed) })
+		}})
 	if err != nil {
 		m.tableEnded(run, nil, err)
-		return false
+		return
 	}
+	t.byRun[run.master.o.Run] = run
 	m.noteTable(t.list.Tables[next.index].Name, nil)
 	t.mu.Lock()
 	t.active = append(t.active, run)
@@ -161,7 +160,6 @@ func (m *Master) startTable(ctx context.Context, next waitingTable) bool {
 		run.master.o.Inbox.Close()
 		m.calls.put(func(context.Context) { m.tableEnded(run, result, err) })
 	})
-	return true
 }
 
 // createTableFolder prepares the run folder of a table, unless its lender has been replaced.
@@ -181,6 +179,8 @@ func (m *Master) tableEnded(run *tableRun, result *job.Result, err error) {
 	t.mu.Lock()
 	t.active = slices.DeleteFunc(t.active, func(other *tableRun) bool { return other == run })
 	t.mu.Unlock()
+	t.demand.remove(run)
+	delete(t.byRun, t.summary.tables[run.index].RunID)
 	name := t.list.Tables[run.index].Name
 	switch {
 	case result == nil && failureOf(err).Reason == plugins.ReasonFenced && run.fenced < maxFenced:
@@ -228,6 +228,15 @@ func (m *Master) endTables(ctx context.Context) {
 	t.masters.Wait()
 	for _, call := range m.calls.take() {
 		call(ctx)
+	}
+}
+
+// confirmTables tells the active tables that the ResourceManager has answered. That can happen very often while
+// containers start, and the tables need not know each time.
+func (m *Master) confirmTables() {
+	if t := m.tables; time.Since(t.confirmed) >= heartbeatPause/2 {
+		t.confirmed = time.Now()
+		m.tellTables(sched.ResourceManagerAnswered{})
 	}
 }
 

@@ -14,6 +14,7 @@
 package tracker
 
 import (
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
@@ -25,6 +26,12 @@ import (
 
 // window is the period over which rates are measured.
 const window = 10 * time.Second
+
+// MaxListed is the largest number of splits that a Snapshot lists completely.
+const MaxListed = 10_000
+
+// keptEnds is the number of ended attempts whose repeated messages the Tracker recognizes.
+const keptEnds = 10_000
 
 // Snapshot is the state of a run at one moment.
 type Snapshot struct {
@@ -79,7 +86,8 @@ type Snapshot struct {
 	Warnings []job.Warning `json:"warnings,omitempty"`
 	// Tables is the progress of a run with many tables; otherwise nil.
 	Tables *Tables `json:"tables,omitempty"`
-	// Detail lists the splits. Progress lines omit it.
+	// Detail lists the splits. Of more than MaxListed, it has only those that have begun and are not done, and those
+	// that have failed. Progress lines omit it.
 	Detail []Split `json:"splits_detail,omitempty"`
 }
 
@@ -115,8 +123,9 @@ type Tracker struct {
 	begin   Snapshot // what never changes
 	start   time.Time
 	samples []sample
-	waits   map[int]wait // by split, of running attempts
-	done    wait         // of ended ones
+	waits   map[int]wait // by split, of its newest attempt
+	ended   []int        // splits whose attempts have ended, the oldest first
+	sum     wait         // of all attempts
 }
 
 // sample is the progress at one time.
@@ -131,6 +140,7 @@ type sample struct {
 type wait struct {
 	attempt               int
 	reader, writer, limit time.Duration
+	hasEnded              bool
 }
 
 // New returns a Tracker. fixed carries RunID, Job, Attempt and DirtyLimit.
@@ -142,17 +152,28 @@ func New(fixed Snapshot, now time.Time) *Tracker {
 func (t *Tracker) Report(p umbilical.Progress) {
 	old := t.waits[p.Split]
 	if old.attempt != p.Attempt {
-		t.done.reader += old.reader
-		t.done.writer += old.writer
-		t.done.limit += old.limit
+		old = wait{}
 	}
-	t.waits[p.Split] = wait{attempt: p.Attempt, reader: p.ReaderWait, writer: p.WriterWait, limit: p.LimitWait}
+	t.sum.reader += p.ReaderWait - old.reader
+	t.sum.writer += p.WriterWait - old.writer
+	t.sum.limit += p.LimitWait - old.limit
+	t.waits[p.Split] = wait{attempt: p.Attempt, reader: p.ReaderWait, writer: p.WriterWait, limit: p.LimitWait, hasEnded: old.hasEnded}
 }
 
 // End records the last waiting times of an attempt.
 func (t *Tracker) End(e umbilical.AttemptEnd) {
 	if e.ReaderWait+e.WriterWait+e.LimitWait > 0 { // an attempt that has failed to open has none
 		t.Report(umbilical.Progress{Sender: e.Sender, ReaderWait: e.ReaderWait, WriterWait: e.WriterWait, LimitWait: e.LimitWait})
+	}
+	if w, ok := t.waits[e.Split]; ok && w.attempt == e.Attempt {
+		w.hasEnded = true
+		t.waits[e.Split], t.ended = w, append(t.ended, e.Split)
+	}
+	if len(t.ended) > keptEnds {
+		if t.waits[t.ended[0]].hasEnded {
+			delete(t.waits, t.ended[0])
+		}
+		t.ended = t.ended[1:]
 	}
 }
 
@@ -163,7 +184,9 @@ func (t *Tracker) Observe(now time.Time, state string, s sched.Status) Snapshot 
 	snap.State, snap.Containers = state, s.Containers
 	snap.Counters = s.Accepted
 	snap.Add(s.Live)
-	snap.Splits = len(s.Splits)
+	snap.Splits = len(s.Splits) + s.Unlisted.Waiting.Splits + s.Unlisted.Done.Splits
+	snap.SplitsDone, snap.SplitAttempts = s.Unlisted.Done.Splits, s.Unlisted.Attempts
+	snap.Detail = slices.Grow(snap.Detail, len(s.Splits))
 	snap.ElapsedSeconds = now.Sub(t.start).Seconds()
 	for _, split := range s.Splits {
 		switch split.State {
@@ -176,7 +199,7 @@ func (t *Tracker) Observe(now time.Time, state string, s sched.Status) Snapshot 
 		snap.Detail = append(snap.Detail, Split{ID: split.ID, State: split.State, Attempt: split.Attempt,
 			Container: split.Container, Failures: split.Failures, Cause: split.Cause, Counters: split.Counters})
 	}
-	snap.Percent = percent(s.Splits)
+	snap.Percent = percent(s.Splits, s.Unlisted)
 	snap.Phase, snap.MissingContainers = phaseOf(s.Phase), s.Missing
 	if t.rates(&snap, now); snap.Phase == "recovering" { // the rows of adopted attempts were moved before
 		t.samples = nil
@@ -217,11 +240,11 @@ func limitOf(s *Snapshot) history.Limit {
 }
 
 // percent estimates the progress. A split without an estimate gets the average weight.
-func percent(splits []sched.SplitStatus) float64 {
-	if len(splits) == 0 {
+func percent(splits []sched.SplitStatus, unlisted sched.Totals) float64 {
+	if len(splits)+unlisted.Waiting.Splits+unlisted.Done.Splits == 0 {
 		return -1
 	}
-	var known, sum int64
+	known, sum := unlisted.Waiting.Known+unlisted.Done.Known, unlisted.Waiting.Sum+unlisted.Done.Sum
 	for _, s := range splits {
 		if s.Weight >= 0 {
 			known++
@@ -232,8 +255,11 @@ func percent(splits []sched.SplitStatus) float64 {
 	if known > 0 && sum > 0 {
 		average = float64(sum) / float64(known)
 	}
-	var total, moved float64
-	open := false
+	weigh := func(w sched.Weights) float64 {
+		return max(float64(w.Sum), float64(w.Known)*average/1000) + float64(w.Splits-w.Known)*average
+	}
+	moved := weigh(unlisted.Done)
+	total, open := moved+weigh(unlisted.Waiting), unlisted.Waiting.Splits > 0
 	for _, s := range splits {
 		weight := average
 		if s.Weight >= 0 {
@@ -266,12 +292,7 @@ func (t *Tracker) rates(snap *Snapshot, now time.Time) {
 	if snap.Splits == 0 {
 		return
 	}
-	here := sample{at: now, c: snap.Counters, percent: snap.Percent, waits: t.done}
-	for _, w := range t.waits {
-		here.waits.reader += w.reader
-		here.waits.writer += w.writer
-		here.waits.limit += w.limit
-	}
+	here := sample{at: now, c: snap.Counters, percent: snap.Percent, waits: t.sum}
 	snap.ReaderWaitSeconds, snap.WriterWaitSeconds = here.waits.reader.Seconds(), here.waits.writer.Seconds()
 	t.samples = append(t.samples, here)
 	for len(t.samples) > 2 && now.Sub(t.samples[1].at) >= window {

@@ -28,7 +28,7 @@ func TestPercent(t *testing.T) {
 		"all done":               {[]sched.SplitStatus{splitOf("done", 100, 7), splitOf("done", 0, 0)}, 100},
 		"empty splits":           {[]sched.SplitStatus{splitOf("done", 0, 0), splitOf("waiting", 0, 0)}, 50},
 	} {
-		if got := percent(c.splits); got != c.want {
+		if got := percent(c.splits, sched.Totals{}); got != c.want {
 			t.Errorf("%s: %v %%, want %v", name, got, c.want)
 		}
 	}
