@@ -17,7 +17,8 @@ import (
 // field is the control of one setting. Its name is fieldPrefix, its kind, a colon, and its path as JSON.
 type field struct {
 	plugins.Setting
-	ID, Name string
+	ID, Name    string
+	Description description
 	// Kind is text, number, boolean, choice, secret, lines or json. An object and a list of objects have Fields.
 	Kind, Value, Placeholder string
 	// Options are those of a choice.
@@ -72,6 +73,7 @@ var idEscapes = strings.NewReplacer("job.content[0].", "", "job.", "", "paramete
 func (e *editor) field(path client.JobPath, s plugins.Setting, inner []plugins.Setting) field {
 	n := e.text.Get(path)
 	f := field{Setting: s, ID: "f-" + idEscapes.Replace(path.String()), Kind: kindOf(s, n, len(inner) > 0), IsSet: n != nil, Value: e.text.Text(path)}
+	f.Description = describe(s.Doc, e.lang)
 	if f.Placeholder = s.Default; strings.HasPrefix(s.Default, `"`) {
 		_ = json.Unmarshal([]byte(s.Default), &f.Placeholder) // otherwise it stays JSON
 	}

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -9,7 +10,9 @@ import (
 	"testing"
 	"unicode"
 
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/engine/page"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 func catalogue(t *testing.T) page.Catalogue {
@@ -34,6 +37,27 @@ func TestEveryTextHasBothLanguages(t *testing.T) {
 		if !slices.Equal(arguments(english), arguments(chinese)) {
 			t.Errorf("the languages of %s have different arguments: %q", key, text)
 		}
+	}
+}
+
+func TestEverySettingOfAFormHasAChineseDescription(t *testing.T) {
+	texts, err := chineseDescriptions()
+	if err != nil {
+		t.Fatal(err)
+	}
+	settings := client.JobSettings()
+	for _, p := range newTestUI(t).client.Plugins() {
+		settings = slices.Concat(settings, p.Reader, p.Writer)
+	}
+	unused := maps.Clone(texts)
+	for _, s := range settings {
+		delete(unused, s.Doc)
+		if s.Doc != "" && s.Level != plugins.LevelOld && !s.Ignored && describe(s.Doc, page.Chinese).Language != page.Chinese {
+			t.Errorf("descriptions.zh-CN.json lacks %s: %q", s.Key, s.Doc)
+		}
+	}
+	for english := range unused {
+		t.Errorf("descriptions.zh-CN.json has a description that no setting has: %q", english)
 	}
 }
 

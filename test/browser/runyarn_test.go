@@ -49,3 +49,47 @@ func TestFollowRunOnYARNThroughKilledMaster(t *testing.T) {
 	}
 	page.Audit()
 }
+
+func TestSubmitFromWizardThenKillAndResumeOnYARN(t *testing.T) {
+	c := newRunCase(t, shared.Hadoop(t), 100000, `"speed": {"channel": 2, "record": 200}`, "orders")
+	page := c.openUI()
+	page.Go("/editor?file=copy.json&step=review")
+	page.Click("#editor-submit")
+	page.Wait(`location.pathname.startsWith("/runs/") && location.search.includes("yarn")`)
+	page.WaitText("#limit", "The speed limit")
+	page.Click("#kill")
+	page.WaitText("#failure", "The run was killed")
+	c.exec("DELETE FROM orders WHERE id %% 1000 > 0 AND id NOT IN (SELECT id FROM %s.orders)", c.to) // so that little is left
+	var rows int
+	c.must(c.db.QueryRow("SELECT COUNT(*) FROM orders").Scan(&rows))
+	page.Click(`#failure button[value="resume"]`)
+	page.WaitText("#run-state", "Succeeded")
+	c.wantCopied("orders", rows)
+	page.Click("#verify")
+	page.WaitText("#verified", "exactly the rows")
+}
+
+// The pages of an active run pass the checks of TestTour: that of weft ui, and that of the ApplicationMaster.
+func TestTourOfActiveRun(t *testing.T) {
+	c := newRunCase(t, shared.Hadoop(t), 60000, `"speed": {"channel": 2, "record": 400}`, "customers", "orders", "products")
+	link, server := c.startUI()
+	r := &tour{user: c.user, Page: chromium.Open(t, link)}
+	r.Resize(1280, 640)
+	run := c.start(r.Page, "yarn")
+	t.Cleanup(func() { c.weft("kill", run) })
+	app := server.Application(t, c.rig, run)
+	r.WaitText("#limit", "The speed limit")
+	for _, r.language = range []string{"en", "zh-CN"} {
+		r.Language(r.language)
+		r.Go("/runs/" + run + "?backend=yarn")
+		r.Wait(query("#rate path"))
+		r.stop("active")
+	}
+	r.Go("about:blank")
+
+	r = &tour{user: c.user, Page: chromium.Open(t, c.rig.Hadoop.RMWeb+"/proxy/"+app+"/"), language: "en"}
+	r.AllowError("favicon.ico")
+	r.Resize(1280, 640)
+	r.Wait(query("#rate path"))
+	r.stop("master")
+}
