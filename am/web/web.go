@@ -77,7 +77,7 @@ func (p Page) Handler() http.Handler {
 		if p.History != nil {
 			course = p.History()
 		}
-		v := view{Snapshot: p.Snapshot(), Course: page.NewCourse(course)}
+		v := view{Snapshot: p.Snapshot(), Course: page.NewCourse(course), Reloads: r.URL.Query().Has("reload")}
 		v.Listed = listed(v.Detail)
 		style, source, err := kit.InlineStyle()
 		var html template.HTML
@@ -101,6 +101,8 @@ type view struct {
 	Course *page.Course
 	Listed []tracker.Split
 	Style  template.CSS
+	// Reloads is the choice of the user: a page that reloads unasked interrupts screen readers.
+	Reloads bool
 }
 
 const maxListed = 100

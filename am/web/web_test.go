@@ -54,6 +54,17 @@ func TestPage(t *testing.T) {
 	}
 }
 
+func TestPageReloadsOnlyOnRequest(t *testing.T) {
+	for target, want := range map[string]bool{"/": false, "/?lang=en&reload=1": true} {
+		w := httptest.NewRecorder()
+		Page{snapshot, course}.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, target, nil))
+		reloads, offers := strings.Contains(w.Body.String(), `http-equiv="refresh"`), strings.Contains(w.Body.String(), `href="?lang=en&amp;reload=1"`)
+		if reloads != want || offers == want {
+			t.Errorf("%s: reloads %t, offers to reload %t", target, reloads, offers)
+		}
+	}
+}
+
 func TestTrap25_OnlyGet(t *testing.T) {
 	w := httptest.NewRecorder()
 	Page{snapshot, course}.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/", nil))

@@ -26,6 +26,7 @@ func functions(texts Catalogue, lang Language) template.FuncMap {
 		"join":     strings.Join,
 		"segment":  url.PathEscape,
 		"add":      func(a, b int) int { return a + b },
+		"excess":   func(a, b float64) float64 { return max(a-b, 0) },
 		"list":     func(items ...any) []any { return items },
 		"dict":     dict,
 	}
