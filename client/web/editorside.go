@@ -61,6 +61,11 @@ func showSource(e *editor) (any, error) {
 func showTarget(e *editor) (any, error) {
 	v, rest := e.side("writer")
 	v.Names = takeFields(&rest, "table", "index", "path", "partition")
+	for i, f := range v.Names {
+		if v.HasRules && f.Key == "table" && f.Kind == "lines" && !strings.Contains(f.Value, "\n") { // it is one pattern, which the step explains
+			v.Names[i].Kind, v.Names[i].Description = "text", description{}
+		}
+	}
 	v.Other = groupFields("writer-other", rest)
 	v.Modes, v.Mode = e.draft.Modes(e.text)
 	return v, nil

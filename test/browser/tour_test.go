@@ -210,6 +210,7 @@ func (r *tour) wizard() {
 	r.Click("#reader-use-shop")
 	r.Click("#reader-test")
 	r.stop("source")
+	r.Press(kb.Tab) // Chromium asks about an unsaved job only after a real key or click
 	r.Go("/editor?file=customers.json&step=tables")
 	r.WaitText("#tables-list", "page_views")
 	r.Wait("!" + query("[data-key-missing]"))
