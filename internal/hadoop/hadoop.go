@@ -66,6 +66,8 @@ type Cluster struct {
 	login    *login.Source
 	retryFor time.Duration
 	log      *slog.Logger
+
+	omitsYARN bool // see OmitYARN
 }
 
 // Open reads the site files. errors.Is(err, hadoopconf.ErrNotConfigured) if

@@ -15,8 +15,12 @@ import (
 // The keytab and krb5.conf in the working folder of an ApplicationMaster, for fetching new tokens. Containers do not get
 // them.
 const (
-	keytabFile = "kerberos/keytab"
-	krb5File   = "kerberos/krb5.conf"
+	KeytabFolder = "kerberos"
+	KeytabFile   = "keytab"
+	Krb5File     = "krb5.conf"
+
+	keytabFile = KeytabFolder + "/" + KeytabFile
+	krb5File   = KeytabFolder + "/" + Krb5File
 )
 
 // keytabFolder returns their folder in the run folder. Each application has its own, so a client never removes the files of
@@ -25,13 +29,18 @@ func keytabFolder(run string, app yarnid.Application) string {
 	return path.Join(run, "kerberos-"+app.String())
 }
 
-// UploadKeytab copies the keytab of this process to the run folder, and returns the files that the ApplicationMaster needs
-// to log in. It returns none without a keytab or with a proxy user. The run can then last only as long as its tokens.
-func (c *Cluster) UploadKeytab(ctx context.Context, run string, app yarnid.Application) (map[string]record.LocalResource, error) {
+// Keytab returns the keytab of this process and a krb5.conf for it. It returns none without a keytab or with a proxy user. The run
+// can then last only as long as its tokens.
+func (c *Cluster) Keytab() (keys, conf []byte, err error) {
 	if c.identity == nil || c.identity.Kerberos() == nil || c.identity.RealUser() != "" {
-		return nil, nil
+		return nil, nil, nil
 	}
-	keys, conf, err := c.identity.Kerberos().Export()
+	return c.identity.Kerberos().Export()
+}
+
+// UploadKeytab copies the result of Keytab to the run folder, and returns the files that the ApplicationMaster needs to log in.
+func (c *Cluster) UploadKeytab(ctx context.Context, run string, app yarnid.Application) (map[string]record.LocalResource, error) {
+	keys, conf, err := c.Keytab()
 	if err != nil || keys == nil {
 		return nil, err
 	}
@@ -65,16 +74,17 @@ func (c *Cluster) RemoveKeytab(ctx context.Context, fs fsys.Remover, run string,
 	return nil
 }
 
-// OpenWithKeytab opens the cluster with the keytab of an ApplicationMaster. Open would use its tokens.
-func OpenWithKeytab(o Options) (*Cluster, error) {
-	principal, err := krb.PrincipalOf(keytabFile)
+// OpenWithKeytab opens the cluster with the keytab of an ApplicationMaster, which is in dir. Open would use its tokens.
+func OpenWithKeytab(dir string, o Options) (*Cluster, error) {
+	keytab := path.Join(dir, KeytabFile)
+	principal, err := krb.PrincipalOf(keytab)
 	if err != nil {
 		return nil, err
 	}
 	env := o.Env
-	o.Login = login.NewSource(login.Options{Principal: principal, Keytab: keytabFile, Env: func(name string) (string, bool) {
+	o.Login = login.NewSource(login.Options{Principal: principal, Keytab: keytab, Env: func(name string) (string, bool) {
 		if name == "KRB5_CONFIG" {
-			return krb5File, true
+			return path.Join(dir, Krb5File), true
 		}
 		return env(name)
 	}})

@@ -54,17 +54,24 @@ type Location struct {
 	needed bool // see FileSystems.Needed
 }
 
+// OmitYARN says that the run is not on YARN. It needs no token of a ResourceManager, and its user is the renewer of the others.
+// Call it before the cluster is used.
+func (c *Cluster) OmitYARN() { c.omitsYARN = true }
+
 // Issuers returns the services whose tokens a run needs: YARN, the default file system and those that the job names. It
 // returns none on a cluster without Kerberos.
 func (c *Cluster) Issuers(ctx context.Context, named ...Location) ([]login.Issuer, error) {
 	if c.identity == nil {
 		return nil, nil
 	}
-	service, err := login.ManagerService(c.Conf)
-	if err != nil {
-		return nil, err
+	var all []login.Issuer
+	if !c.omitsYARN {
+		service, err := login.ManagerService(c.Conf)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, yarnTokens{cluster: c, service: service})
 	}
-	all := []login.Issuer{yarnTokens{cluster: c, service: service}}
 	add := func(i login.Issuer) {
 		if !slices.ContainsFunc(all, func(have login.Issuer) bool { return have.Service() == i.Service() }) {
 			all = append(all, i)
@@ -143,6 +150,22 @@ func (c *Cluster) DelegationTokens(ctx context.Context, issuers []login.Issuer) 
 	return Tokens{tokens: all.Tokens}, nil
 }
 
+// RenewOnce renews the tokens of HDFS, and returns when the first of them ends unless it is renewed again; zero if that is unknown.
+// A NameNode renews a token only for a Kerberos login, so a master without YARN and without a keytab cannot do it.
+func (t Tokens) RenewOnce(ctx context.Context, issuers []login.Issuer) (end time.Time, service string) {
+	end, service = t.End()
+	for _, i := range issuers {
+		n := slices.IndexFunc(t.tokens, func(e token.Entry) bool { return e.Token.Service == i.Service() })
+		if n < 0 || t.Borrowed || i.Kind() != token.KindHDFSDelegation {
+			continue
+		}
+		if until, err := i.Renew(ctx, t.tokens[n].Token); err == nil && until.Before(end) {
+			end, service = until, i.Service()
+		}
+	}
+	return end, service
+}
+
 // optionalFor says what needs the token of an issuer, if a run may start without it. Only files in encryption zones need
 // the KMS, and the check of such a target fails without it.
 func optionalFor(i login.Issuer) string {
@@ -158,8 +181,11 @@ func optionalFor(i login.Issuer) string {
 	return ""
 }
 
-// renewer returns the principal of the first ResourceManager. All of them have the same short name.
+// renewer returns the principal of the first ResourceManager; all of them have the same short name. Without YARN it is the user's.
 func (c *Cluster) renewer() (string, error) {
+	if c.omitsYARN {
+		return c.identity.Kerberos().Principal(), nil
+	}
 	const key = "yarn.resourcemanager.principal"
 	principal := c.Conf.String(key, "")
 	if principal == "" {

@@ -114,7 +114,7 @@ func (s *Source) identity(conf *hadoopconf.Conf) (*Identity, error) {
 	return i, nil
 }
 
-// owner returns the user of the HDFS or YARN token.
+// owner returns the user of the HDFS or YARN token, or else of a token of Hive.
 func owner(c *token.Credentials) (string, error) {
 	for _, e := range c.Tokens {
 		switch e.Token.Kind {
@@ -123,6 +123,11 @@ func owner(c *token.Credentials) (string, error) {
 			if err != nil {
 				return "", err
 			}
+			return d.Owner, nil
+		}
+	}
+	for _, e := range c.Tokens { // a run without YARN may use Hive, but no HDFS
+		if d, err := e.Token.Delegation(); err == nil && e.Token.Kind == token.KindHiveDelegation {
 			return d.Owner, nil
 		}
 	}

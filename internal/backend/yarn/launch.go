@@ -76,7 +76,7 @@ func (s *submission) prepareApplication(ctx context.Context, id yarnid.Applicati
 	spec.Setting.YARN.MasterMemoryMiB = plan.SizeOf(spec.Setting, spec.Setting.Channel).MasterMiB
 	spec.Setting.YARN.Tags = slices.Concat(actionTags(s.session), spec.Setting.YARN.Tags)
 	a = submit.Application{ID: id, Run: s.Run, Folder: staging + strings.TrimPrefix(s.Folder.Dir, root.Dir), Spec: &spec}
-	services := submit.Locations(s.Spec)
+	services := backend.Locations(s.Spec)
 	s.cluster.KeepCertificates(services)
 	if !s.NoCheck {
 		services = s.session.Files.Needed(services)

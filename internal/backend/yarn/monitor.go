@@ -2,7 +2,6 @@ package yarn
 
 import (
 	"context"
-	"net"
 	"path"
 	"time"
 
@@ -27,25 +26,6 @@ func (s *submission) sealedMonitoring(ctx context.Context) (*job.Monitoring, err
 		return nil, err
 	}
 	return m.Seal(key)
-}
-
-// masterWaitForReceivers is the least time that an ApplicationMaster gives the receivers. It has unregistered by then,
-// so no client waits for it.
-const masterWaitForReceivers = job.Duration(30 * time.Second)
-
-// newMonitor returns the monitor of an ApplicationMaster on this host.
-func (p *process) newMonitor(ctx context.Context, host string) *monitor.Monitor {
-	m, err := p.session.StoredMonitoring(ctx, p.folder)
-	if err != nil {
-		p.session.Log.Warn("the run has no metrics and no lineage", "err", err)
-	}
-	if m != nil {
-		if m.Metrics.Listen, m.Metrics.TextfileDir = "", ""; m.Metrics.MasterPorts != "" {
-			m.Metrics.Listen = net.JoinHostPort(host, m.Metrics.MasterPorts)
-		}
-		m.Metrics.Wait, m.Lineage.Wait = max(m.Metrics.Wait, masterWaitForReceivers), max(m.Lineage.Wait, masterWaitForReceivers)
-	}
-	return monitor.New(monitor.Options{Settings: m, Run: p.run, Job: p.spec.Name, Root: p.root, Spec: p.spec, Registry: p.session.Registry, Log: p.session.Log})
 }
 
 // reportEnd reports a run whose end this client has seen. isStored says that its result was stored before, by a process

@@ -7,13 +7,14 @@ import (
 	"fmt"
 
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/node"
 	"github.com/weft-hadoop/weft/yarnrpc/amrm"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
 )
 
 // checkNode is the container of `weft doctor --container`.
 func (p *process) checkNode(ctx context.Context, version string) error {
-	s := p.session
+	s := p.Session
 	d := &doctor{Checks: &backend.Checks{Session: s}, setting: s.Site.Setting()}
 	d.describeMachine(version)
 	if !d.openCluster(ctx) {
@@ -30,7 +31,7 @@ func (p *process) checkNode(ctx context.Context, version string) error {
 		return fmt.Errorf("register with the resource manager: %w", err)
 	}
 	if d.checkHDFS(ctx) {
-		d.checkFiles(ctx, p.uri)
+		d.checkFiles(ctx, p.URI)
 	}
 	d.checkYARN(ctx)
 	d.checkPorts(ctx, p)
@@ -53,7 +54,7 @@ func (d *doctor) checkPorts(ctx context.Context, p *process) {
 		if err := s.listen(p); err != nil {
 			return err
 		}
-		d.ok("ports", "an ApplicationMaster can listen on %s", hostOf(s.calls))
+		d.ok("ports", "an ApplicationMaster can listen on %s", node.HostOf(s.calls))
 		return errors.Join(s.calls.Close(), s.pages.Close())
 	})
 }

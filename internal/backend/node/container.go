@@ -1,4 +1,4 @@
-package yarn
+package node
 
 import (
 	"context"
@@ -6,32 +6,48 @@ import (
 	"fmt"
 	"os"
 	"sync"
+	"time"
 
-	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/container"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/yarnrpc/login"
 )
 
-func (p *process) moveRows(ctx context.Context) error {
+// Container is what a back end gives to MoveRows. The zero value is valid.
+type Container struct {
+	// Lease is how long the container continues without a master; default umbilical.DefaultLease.
+	Lease time.Duration
+	// Link wraps the link to the master.
+	Link func(umbilical.Link) umbilical.Link
+}
+
+// MoveRows works for the masters of the run until they have no more work.
+func (p *Process) MoveRows(ctx context.Context, c Container) error {
 	key, err := p.secret(hadoop.SecretContainer)
 	if err != nil {
 		return err
 	}
-	link := umbilical.NewClient(umbilical.ClientOptions{Name: p.id.String(), Key: key, Address: (&masterFinder{folder: p.folder}).address,
+	client := umbilical.NewClient(umbilical.ClientOptions{Name: p.ID, Key: key, Address: (&masterFinder{folder: p.Folder}).address,
 		OnTokens: p.useTokens})
-	size := plan.SizeOf(p.spec.Setting, p.spec.Setting.Channel)
-	err = container.Run(ctx, container.Options{ID: p.id.String(), Run: p.run, Slots: size.SlotsPerContainer, Link: warningLink{link, p.session.Warnings},
-		Spec: p.spec, Registry: p.session.Registry, Folder: p.folder, Missing: p.missingFile, MemoryBytes: p.memoryMiB << 20, Log: p.session.Log})
-	return errors.Join(err, link.Close())
+	var link umbilical.Link = warningLink{client, p.Session.Warnings}
+	if c.Link != nil {
+		link = c.Link(link)
+	}
+	err = container.Run(ctx, container.Options{ID: p.ID, Run: p.Run, Slots: p.Size().SlotsPerContainer, Link: link, Lease: c.Lease,
+		Spec: p.Spec, Registry: p.Session.Registry, Folder: p.Folder, Missing: p.missingFile, MemoryBytes: p.MemoryMiB << 20, Log: p.Session.Log})
+	return errors.Join(err, client.Close())
 }
 
-// missingFile says which file of the working folder has gone since this process started.
-func (p *process) missingFile() error {
-	tokens, _ := p.session.Getenv("HADOOP_TOKEN_FILE_LOCATION")
-	for _, name := range append(p.cluster.Conf.Files(), tokens) {
+// missingFile says which file of the launch has gone since this process started.
+func (p *Process) missingFile() error {
+	names := p.Cluster.Conf.Files()
+	if tokens, _ := p.Session.Getenv(login.TokenFile); tokens != "" {
+		names = append(names, tokens)
+	}
+	for _, name := range names {
 		if _, err := os.Stat(name); err != nil {
 			return err
 		}

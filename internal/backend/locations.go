@@ -1,4 +1,4 @@
-package submit
+package backend
 
 import (
 	"encoding/json"
@@ -40,7 +40,7 @@ func Locations(spec *job.Spec) []hadoop.Location {
 			url, _ := side.JDBCURL.(string)
 			query, _ := side.Query.(string)
 			if via, _ := side.Via.(string); query == "" && !strings.EqualFold(via, "hiveserver") {
-				found = append(found, metastore(side.Metastore, settings))
+				found = append(found, metastoreLocation(side.Metastore, settings))
 			}
 			found = append(found, hadoop.HiveServerLocation(url, settings))
 		}
@@ -51,13 +51,16 @@ func Locations(spec *job.Spec) []hadoop.Location {
 	}
 	found = append(found, locationsIn(setting, nil)...)
 	if uris := spec.Setting.Dirty.Metastore; uris != "" {
-		found = append(found, metastore(uris, nil))
+		found = append(found, metastoreLocation(uris, nil))
 	}
 	return found
 }
 
-// metastore returns the location of a metastore. Empty uris mean that of the site.
-func metastore(uris string, settings map[string]string) hadoop.Location {
+// LocationsOf returns the file system of a URI, if it needs tokens.
+func LocationsOf(uri string) []hadoop.Location { return locationsIn([]byte(uri), nil) }
+
+// metastoreLocation returns the location of a metastore. Empty uris mean that of the site.
+func metastoreLocation(uris string, settings map[string]string) hadoop.Location {
 	return hadoop.Location{URI: "thrift://" + strings.ReplaceAll(uris, "thrift://", ""), Settings: settings}
 }
 

@@ -1,4 +1,4 @@
-package submit
+package backend
 
 import (
 	"encoding/json"
