@@ -64,7 +64,7 @@ func (m *Master) fenceTarget(ctx context.Context, adopted []job.AttemptID) error
 
 // attempt describes an attempt to a plugin. The plan is read-only by now.
 func (m *Master) attempt(id job.AttemptID) plugins.Attempt {
-	return plugins.Attempt{Run: m.o.Run, Generation: id.Generation, Split: m.plan.Splits[id.Split], Number: id.Number,
+	return plugins.Attempt{Run: m.o.Run, Generation: id.Generation, Split: m.splitOf(id.Split), Number: id.Number,
 		Columns: m.plan.Columns, Target: m.plan.Target}
 }
 
@@ -75,10 +75,10 @@ func (m *Master) resumePoint(adopted []job.AttemptID) string {
 		return fmt.Sprintf("generation %d has %d of %d tables to move", generation, len(m.tables.waiting), len(m.tables.list.Tables))
 	}
 	units, open, text := 0, -1, ""
-	for id := range m.plan.Splits {
+	for id := range m.splitCount() {
 		list := m.units[id]
 		units += len(list)
-		done := len(list) > 0 && list[len(list)-1].Last
+		done := len(list) > 0 && list[len(list)-1].Last || m.divisions.divided[id]
 		if !done && open < 0 {
 			open = id
 		}

@@ -165,8 +165,8 @@ func (m *Master) sources() (names []string, keys [][]string) {
 		source = table.Name + ": " + source
 	}
 	keyed, hasKeys := plugins.As[plugins.KeyNamer](reader)
-	for _, s := range m.plan.Splits {
-		name := source
+	for id := range m.splitCount() {
+		s, name := m.splitOf(id), source
 		if s.Label != "" {
 			name += " (" + s.Label + ")"
 		}

@@ -41,6 +41,14 @@ func (m *Master) execute(ctx context.Context, e sched.Effect) {
 		m.o.Log.Warn("attempt failed", "split", e.Split, "attempt", e.Attempt, "err", e.Cause)
 		m.records.put(journalEntry{record: checkpoint.Record{
 			Failure: &checkpoint.Failed{Split: e.Split, Number: e.Attempt, Cause: m.o.Mask(e.Cause)}}})
+	case sched.Estimate:
+		m.estimate(ctx, e)
+	case sched.Divide:
+		m.divide(ctx, e)
+	case sched.JournalDivision:
+		m.journalDivision(e)
+	case sched.SpareSlots:
+		m.shareSpareSlots(e)
 	case sched.VerifyTarget:
 		m.startStep(func() { m.verifyTarget(ctx) }, verifyFailed)
 	case sched.Lend:

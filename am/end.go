@@ -84,6 +84,7 @@ func (m *Master) result() *job.Result {
 		return r
 	}
 	r.Counters, r.Splits = status.Accepted, len(status.Splits)
+	r.Divided = len(m.divisions.divided)
 	r.Guarantee, r.Range, r.Outputs = m.guarantee, m.plan.Range(), append(r.Outputs, m.outputs...)
 	for _, s := range status.Splits {
 		r.Attempts += s.Attempt

@@ -32,6 +32,7 @@ type yard struct {
 	spec    *job.Spec
 	keep    bool // containers outlive their master
 	lease   time.Duration
+	minGain time.Duration // of a division
 	running sync.WaitGroup
 	// of returns the fixture and the link of one container; nil: they have them in common.
 	of func(id string) (*enginetest.Fixture, umbilical.Link)
@@ -90,7 +91,7 @@ func (y *yard) start(fixture *enginetest.Fixture, wrap func(*attempt, fsys.FS) f
 	}
 	a.master = am.New(am.Options{Run: "r1", Spec: y.spec, Registry: registry, Root: checkpoint.Root{FS: files, Dir: "/weft"},
 		Inbox: a.inbox, Resources: a, Launcher: a, Owner: "test", Tick: 50 * time.Millisecond,
-		Sched: sched.Config{RetryPause: time.Millisecond, DrainDeadline: 10 * time.Second, Lease: y.lease}})
+		Sched: sched.Config{RetryPause: time.Millisecond, DrainDeadline: 10 * time.Second, Lease: y.lease, MinGain: y.minGain}})
 	y.mu.Lock()
 	y.attempts++
 	a.number = y.attempts

@@ -110,6 +110,7 @@ type Master struct {
 	waiting string          // why no container can be given; empty if one can
 
 	heartbeat heartbeat
+	divisions divisionState
 	snap      snapshotState
 	history   historyState
 

@@ -28,7 +28,8 @@ func (m *Master) prepare(ctx context.Context, state *checkpoint.State) {
 		m.events.put(sched.CannotContinue{Failure: failureOf(err)})
 		return
 	}
-	planned := sched.Planned{Splits: m.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts, VerifyTarget: m.verifiesTarget()}
+	planned := sched.Planned{Splits: m.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts, VerifyTarget: m.verifiesTarget(),
+		Divides: m.mayDivide()}
 	open, hasUnits := 0, len(state.Units(len(m.plan.Splits))) > 0
 	for _, split := range planned.Splits {
 		if !split.Done {
@@ -119,9 +120,12 @@ func (m *Master) loadPlan(ctx context.Context, state *checkpoint.State) error {
 		return err
 	}
 	for id := range state.Splits {
-		if id < 0 || id >= len(stored.Splits) {
+		if id < 0 || id >= len(stored.Splits)+len(state.Parts) {
 			return fmt.Errorf("load plan: %w: the journal knows split %d, the plan has %d", checkpoint.ErrCorrupt, id, len(stored.Splits))
 		}
+	}
+	if err := m.loadDivisions(state, len(stored.Splits)); err != nil {
+		return err
 	}
 	m.plan = stored
 	return m.claimRows(ctx)
@@ -191,8 +195,9 @@ func (m *Master) newWriter() (plugins.Writer, error) {
 
 // splitStarts returns the initial state of each split.
 func (m *Master) splitStarts(state *checkpoint.State) []sched.SplitStart {
-	starts := make([]sched.SplitStart, len(m.plan.Splits))
-	for i, s := range m.plan.Splits {
+	starts := make([]sched.SplitStart, m.splitCount())
+	for i := range starts {
+		s := m.splitOf(i)
 		start := sched.SplitStart{ID: s.ID, Weight: s.Rows}
 		if known := state.Splits[s.ID]; known != nil {
 			start.Attempts, start.Failures, start.Done = known.Attempts, known.Failures, known.Done()
@@ -200,6 +205,9 @@ func (m *Master) splitStarts(state *checkpoint.State) []sched.SplitStart {
 			for _, u := range known.Units {
 				start.From = u.Position
 				start.Counters.Add(u.Counters)
+			}
+			if start.Divided = known.Divided; start.Divided && s.Rows >= 0 {
+				start.Weight = start.Counters.RowsRead
 			}
 		}
 		starts[i] = start

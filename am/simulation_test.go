@@ -54,7 +54,7 @@ func TestSimulation(t *testing.T) {
 	}
 	t.Logf("%d lives: %v", len(all), seen)
 	for _, what := range []string{"master killed", "master replaced", "container killed", "container frozen", "split stalled", "read failed", "answer lost", "commit lost",
-		"container preempted", "reading back failed", "dirty rows", "many tables"} {
+		"container preempted", "reading back failed", "dirty rows", "many tables", "split divided", "division failed", "fault at a division"} {
 		if seen[what] == 0 && *seeds >= 100 {
 			t.Errorf("%s: not once", what)
 		}
@@ -69,6 +69,9 @@ type simulation struct {
 	current *attempt
 	// replaced are masters that lived on when another came. They notice.
 	replaced []*attempt
+	// slowness stretches the time of the rows of split 0. dividing has a value when a split is being divided.
+	slowness time.Duration
+	dividing chan struct{}
 
 	mu       sync.Mutex
 	random   *rand.Rand
@@ -81,7 +84,7 @@ type simulation struct {
 func newSimulation(t *testing.T, seed uint64) *simulation {
 	r := rand.New(rand.NewPCG(seed, 1))
 	s := &simulation{t: t, random: r, happened: map[string]int{}, stalled: map[int]time.Time{},
-		frozen: map[string]time.Time{}, troubled: true}
+		frozen: map[string]time.Time{}, troubled: true, slowness: 1, dividing: make(chan struct{}, 1)}
 	s.fixture = &enginetest.Fixture{Dir: "/out", Splits: 1 + r.IntN(5), Rows: r.IntN(400), BatchRows: 1 + r.IntN(60), NoPositions: r.IntN(8) == 0}
 	if r.IntN(2) == 0 {
 		s.fixture.Database = &enginetest.Database{OnCommit: s.onCommit, OnRead: s.onRead}
@@ -95,6 +98,10 @@ func newSimulation(t *testing.T, seed uint64) *simulation {
 		s.fixture.Tables, s.fixture.Rows = tablesFixture(2+r.IntN(6)).Tables, s.fixture.Rows/4
 	}
 	slots := 1 + r.IntN(3)
+	if s.fixture.Divides = r.IntN(2) == 0; s.fixture.Divides {
+		slots, s.slowness = slots+1+r.IntN(3), time.Duration(2+r.IntN(8))
+		s.fixture.BatchRows = 1 + s.fixture.BatchRows/4
+	}
 	spec := s.fixture.Spec(slots)
 	spec.Setting.YARN.Slots = 1 + r.IntN(2)
 	spec.Setting.UnitBytes = 16 * int64(1+r.IntN(150))
@@ -103,6 +110,7 @@ func newSimulation(t *testing.T, seed uint64) *simulation {
 	s.yard = newYard(t, s.fixture, spec)
 	s.yard.keep = r.IntN(4) > 0
 	s.yard.lease = time.Duration(5+r.IntN(30)) * time.Second
+	s.yard.minGain = time.Duration(100+r.IntN(900)) * time.Millisecond
 	s.yard.of = s.container
 	return s
 }
@@ -152,7 +160,11 @@ func (s *simulation) container(id string) (*enginetest.Fixture, umbilical.Link) 
 		s.mu.Lock()
 		pause := time.Until(s.stalled[int(row/enginetest.SplitStride)])
 		s.mu.Unlock()
-		if err := wait(ctx, max(pause, 0)+s.below(20*time.Millisecond)); err != nil {
+		takes := s.below(20 * time.Millisecond)
+		if row < enginetest.SplitStride {
+			takes *= s.slowness
+		}
+		if err := wait(ctx, max(pause, 0)+takes); err != nil {
 			return err
 		}
 		if s.trouble(700) {
@@ -233,7 +245,21 @@ func (s *simulation) files(_ *attempt, inner fsys.FS) fsys.FS {
 // master is the target as a master sees it.
 func (s *simulation) master() *enginetest.Fixture {
 	return &enginetest.Fixture{Dir: s.fixture.Dir, Splits: s.fixture.Splits, Rows: s.fixture.Rows, BatchRows: s.fixture.BatchRows,
-		NoPositions: s.fixture.NoPositions, Database: s.fixture.Database, Refused: s.fixture.Refused, Tables: s.fixture.Tables}
+		NoPositions: s.fixture.NoPositions, Database: s.fixture.Database, Refused: s.fixture.Refused, Tables: s.fixture.Tables,
+		Divides: s.fixture.Divides, BeforeDivide: s.beforeDivide}
+}
+
+// beforeDivide is what befalls a division. It also invites a fault at about this moment.
+func (s *simulation) beforeDivide(ctx context.Context) error {
+	select {
+	case s.dividing <- struct{}{}:
+	default:
+	}
+	if s.trouble(8) {
+		s.note("division failed")
+		return errLost
+	}
+	return wait(ctx, s.below(300*time.Millisecond))
 }
 
 func (s *simulation) start() { s.current = s.yard.start(s.master(), s.files) }
@@ -245,6 +271,11 @@ func (s *simulation) live() {
 		timer := time.NewTimer(s.below(6 * time.Second))
 		select {
 		case <-timer.C:
+			s.happen()
+		case <-s.dividing:
+			timer.Stop()
+			_ = wait(context.Background(), s.below(500*time.Millisecond))
+			s.note("fault at a division")
 			s.happen()
 		case <-s.current.ended:
 			timer.Stop()
@@ -271,6 +302,9 @@ func (s *simulation) live() {
 // finish is the oracle.
 func (s *simulation) finish() {
 	result := s.yard.finish(s.current)
+	if result.Divided > 0 {
+		s.note("split divided")
+	}
 	dirty := int64(0)
 	for id := range s.fixture.Splits * s.fixture.Rows {
 		if s.fixture.Refused != nil && s.fixture.Refused(int64(id/s.fixture.Rows*enginetest.SplitStride+id%s.fixture.Rows)) {

@@ -74,6 +74,7 @@ func (s *tableSummary) add(index int, r *job.Result) {
 	hash, _ := strconv.ParseUint(r.Hash, 16, 64) // it is empty without verification
 	s.hash += hash
 	sum.Add(r.Counters)
+	sum.Divided += r.Divided
 	sum.Splits, sum.Attempts, sum.AdjustedValues = sum.Splits+r.Splits, sum.Attempts+r.Attempts, sum.AdjustedValues+r.AdjustedValues
 	sum.Guarantee, sum.Verify = weaker(guarantees, sum.Guarantee, r.Guarantee), weaker(verifications, sum.Verify, r.Verify)
 	sum.Outputs, sum.Dirty = append(sum.Outputs, r.Outputs...), cmp.Or(sum.Dirty, r.Dirty)
@@ -141,6 +142,7 @@ func (m *Master) tablesFailure() sched.Failure {
 func (m *Master) addTables(r *job.Result) {
 	t := m.tables
 	sum := &t.summary.sum
+	r.Divided = sum.Divided
 	r.Tables, r.Counters, r.Splits, r.Attempts, r.AdjustedValues = t.summary.tables, sum.Counters, sum.Splits, sum.Attempts, sum.AdjustedValues
 	r.Guarantee, r.Dirty, r.DirtyReasons, r.DirtySample, r.DirtyExamples = sum.Guarantee, sum.Dirty, sum.DirtyReasons, sum.DirtySample, sum.DirtyExamples
 	r.Outputs = append(r.Outputs, slices.Sorted(slices.Values(sum.Outputs))...)

@@ -91,6 +91,7 @@ func (op *operation) verifyOptions(ctx context.Context, folder checkpoint.Folder
 		return nil, err
 	}
 	o := &verify.Options{Spec: spec, Run: run, Plan: plan, Registry: op.Registry, Units: state.Units(len(plan.Splits))}
+	plan.Splits = state.AllSplits(plan)
 	commit, err := folder.Commit(ctx)
 	switch {
 	case err == nil:

@@ -50,6 +50,7 @@
 //     [RangeReader], [TargetNamer].
 //   - Does the job harm its own source? [FileReader], [FileWriter], [StoreReader], [StoreDeleter].
 //   - Can the job run on a cluster, and as of one moment? [LocalFileNamer], [Snapshotter], [SnapshotHeir].
+//   - Can idle slots take over a part of a split? [Divider], [OrderKeeper].
 //   - How are batches and units paced? [Pauser], [BulkWriter], [UnitSizer].
 //   - Where does a dirty row come from? [KeyNamer], [SourceNamer].
 //   - What must a transform know? [TableNamer], [FileNamer], [BoundNamer].

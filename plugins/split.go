@@ -6,7 +6,7 @@ import (
 )
 
 // Split is an independently readable piece of the source. Splits are made
-// once per run, are part of the plan, and are never cut again.
+// once per run and are part of the plan. Only a Divider adds more.
 type Split struct {
 	// ID numbers the splits of a run from 0; it is part of file names.
 	ID int `json:"id"`

@@ -22,7 +22,7 @@ import (
 // An attempt claims its split with a report. It is adopted if all of these are true:
 //
 //   - YARN has kept its container.
-//   - No later generation has fenced it.
+//   - No later generation has fenced it, and its split is not divided.
 //   - It continues exactly where the journal ends. Otherwise rows would be lost or doubled.
 //
 // If two attempts claim one split, the newer one counts.
@@ -163,7 +163,7 @@ func (m *Machine) adopt() []job.AttemptID {
 	var adopted []job.AttemptID
 	for _, c := range all {
 		s := m.split(c.Split)
-		if s == nil || m.containers[c.Container] == nil || m.running() >= m.config.Slots ||
+		if s == nil || s.Divided || m.containers[c.Container] == nil || m.running() >= m.config.Slots ||
 			!m.notFenced(c.id) || !fits(s, c.Progress) {
 			continue
 		}

@@ -45,6 +45,8 @@ type Config struct {
 	// default 8 s. They look for the new ApplicationMaster every second, or every five
 	// seconds if their connection hangs.
 	AdoptTimeout time.Duration
+	// MinGain is the least time that the division of a split must save, and the least work of a part; default 5 s.
+	MinGain time.Duration
 	// RequestTimeout is how long a call of Next waits for a task; default 10 s.
 	RequestTimeout time.Duration
 }
@@ -86,6 +88,7 @@ func (c Config) withDefaults() Config {
 	set(&c.ClusterTimeout, 10*time.Minute)
 	set(&c.DrainDeadline, time.Minute)
 	set(&c.AdoptTimeout, 8*time.Second)
+	set(&c.MinGain, 5*time.Second)
 	set(&c.RequestTimeout, 10*time.Second)
 	c.Slots = max(c.Slots, 1)
 	c.SlotsPerContainer = max(c.SlotsPerContainer, 1)

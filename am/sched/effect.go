@@ -8,7 +8,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Effect is an action for the caller. This file has all of them, except those of lending.go.
+// Effect is an action for the caller. This file has all of them, except those of lending.go and divide.go.
 type Effect interface{ effect() }
 
 // RequestContainers sets the number of containers that the ResourceManager should grant.

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Event is something that has happened. This file has all of them, except those of lending.go.
+// Event is something that has happened. This file has all of them, except those of lending.go and divide.go.
 type Event interface{ event() }
 
 // Planned says that the plan is ready. It contains the state of each split in the journal.
@@ -23,6 +23,8 @@ type Planned struct {
 	Spared []job.AttemptID
 	// VerifyTarget says whether the target must be read back before the commit.
 	VerifyTarget bool
+	// Divides allows to divide running splits. The ids of the splits must then count from 0.
+	Divides bool
 }
 
 // SplitStart is the state of a split at the beginning of this generation.
@@ -37,6 +39,8 @@ type SplitStart struct {
 	Attempts, Failures int
 	// Done says that all units of the split are accepted.
 	Done bool
+	// Divided says that it is done because its parts have the rest of its rows.
+	Divided bool
 	// Counters are the counters of the accepted units.
 	Counters plugins.Counters
 }

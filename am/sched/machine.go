@@ -55,6 +55,8 @@ type Machine struct {
 	idleSlots    map[string][]int // the slots of these calls, by container
 	reviewed     phase            // in which all calls were last looked at; empty after a change of their containers
 
+	divisions divisions
+
 	// See lending.go.
 	tables Workload
 	lent   map[job.SlotID]bool
@@ -104,6 +106,15 @@ func (m *Machine) Step(now time.Time, ev Event) []Effect {
 	case Tick:
 		m.tick()
 		m.watchForRoom(ev.NoRoom)
+		m.useIdleSlots()
+	case Estimated:
+		m.estimated(ev)
+	case Cut:
+		m.cut(ev)
+	case DivisionJournalled:
+		m.divisionJournalled(ev)
+	case SpareSlots:
+		m.divisions.spare = ev.Slots
 	case Kill:
 		m.kill(ev)
 	case CannotContinue:
@@ -136,6 +147,7 @@ func (m *Machine) emit(e Effect) { m.out = append(m.out, e) }
 func (m *Machine) advance() {
 	m.endAdoption()
 	m.endForFatalErrors()
+	m.dropDivisions()
 	// Wait until the attempts of all splits have ended: their last message may contain dirty
 	// rows, which belong into the result.
 	if m.phase == running && m.allDone() && !m.tables.IsUnfinished && m.running() == 0 && m.inWindow() {
@@ -170,7 +182,7 @@ func (m *Machine) planned(ev Planned) {
 	}
 	m.phase = attaching
 	m.adoptUntil = m.now.Add(m.config.AdoptTimeout)
-	m.fenced, m.verifyTarget = ev.Fenced, ev.VerifyTarget
+	m.fenced, m.verifyTarget, m.divisions.isAllowed = ev.Fenced, ev.VerifyTarget, ev.Divides
 	for _, id := range ev.Spared {
 		m.spared[id] = true
 	}

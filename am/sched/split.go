@@ -37,7 +37,7 @@ func (m *Machine) busySlots() int { return min(m.open(), m.config.Slots) }
 func (m *Machine) open() int { return m.tables.Open + m.splits.open }
 
 func (m *Machine) mayStart(s *split) bool {
-	return !s.Done && s.attempt == nil && !s.journalling && !m.now.Before(s.notBefore)
+	return !s.Done && s.attempt == nil && !s.journalling && !s.isDividing && !m.now.Before(s.notBefore)
 }
 
 func (m *Machine) assign(p waitingCall, s *split) {
@@ -70,12 +70,17 @@ func (m *Machine) reported(ev Reported) {
 	// Ignore the counters if the unit was accepted meanwhile. They would count twice.
 	if ev.Unit >= s.Next {
 		m.setLive(a, ev.Counters)
+		m.observe(s, ev.Progress)
 	}
 	if ev.Dirty != nil && a.fatal == nil {
 		a.dirty, a.sample = ev.Dirty, ev.Sample
 	}
 	m.checkLimit()
-	m.emit(Instruct{ID: ev.ID, Directive: m.directive(ev.Container), Sharers: m.busySlots()})
+	directive := m.directive(ev.Container)
+	if s.isDividing && directive == umbilical.GoOn {
+		directive = umbilical.Drain
+	}
+	m.emit(Instruct{ID: ev.ID, Directive: directive, Sharers: m.busySlots()})
 }
 
 func (m *Machine) unitOffered(ev UnitOffered) {
@@ -154,6 +159,9 @@ func (m *Machine) attemptEnded(ev AttemptEnded) {
 		m.failedFor(s, Failure{Reason: ev.Reason, Cause: ev.Cause, Hint: ev.Hint})
 	case ev.Outcome == umbilical.OutcomeDone && !s.Done:
 		m.failed(s, "the attempt reported its end, but its last unit was not accepted")
+	case ev.Outcome == umbilical.OutcomeDrained:
+		m.endAttempt(s)
+		m.drained(s)
 	default:
 		m.endAttempt(s)
 	}

@@ -164,7 +164,7 @@ func (m *Machine) packDone() {
 
 // canBePacked reports whether pack keeps all that is known of a split.
 func (s *split) canBePacked() bool {
-	return s.Done && s.attempt == nil && !s.journalling && s.Failures == 0 && s.cause == ""
+	return s.Done && s.attempt == nil && !s.journalling && s.Failures == 0 && s.cause == "" && !s.Divided
 }
 
 // packedNumbers returns the numbers of a split that pack stores, besides Next and Attempts.

@@ -33,6 +33,8 @@ type split struct {
 	offers      []uint64         // ids of the calls that offered it
 	lost        int              // lost attempts in a row
 	notBefore   time.Time        // the next attempt starts after this time
+	isDividing  bool             // it cannot start meanwhile; see divide.go
+	isWhole     bool             // the source cannot divide it
 	cause       string           // cause of the last failure
 }
 
@@ -47,6 +49,7 @@ type attempt struct {
 	live        plugins.Counters // of the unit in progress
 	dirty       map[plugins.RowCode]int64
 	sample      string
+	pace        pace
 	fatal       *Failure  // it has ended with this fatal error; see fatalerror.go
 	endsRunAt   time.Time // when the fatal error ends the run
 }

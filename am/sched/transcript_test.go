@@ -149,7 +149,7 @@ func (s *stage) play(text string) string {
 			Limit: job.ErrorLimit{Record: l.int("record", 0), Percentage: float64(l.int("percentage", -1)),
 				Dialect: plugins.Dialect(l.text("dialect", "native"))}})
 		s.step(ResourceManagerAnswered{})
-		s.step(Planned{Splits: starts(l), VerifyTarget: l.text("verify", "no") == "yes"})
+		s.step(Planned{Splits: starts(l), VerifyTarget: l.text("verify", "no") == "yes", Divides: l.text("divides", "no") == "yes"})
 		return s.step(Fenced{})
 	case "successor":
 		s.m = New(Config{Run: "r", Generation: l.int("generation", 2), Slots: int(l.int("slots", 1)),
@@ -194,7 +194,7 @@ func starts(l *line) []SplitStart {
 		all = append(all, SplitStart{ID: i, Weight: l.int(fmt.Sprintf("weight%d", i), -1),
 			Attempts: int(l.int(fmt.Sprintf("attempts%d", i), 0)), Failures: int(l.int(fmt.Sprintf("failures%d", i), 0)),
 			Next: int(l.int(fmt.Sprintf("next%d", i), 0)), From: plugins.Position(l.text(fmt.Sprintf("from%d", i), "")), Done: l.text(fmt.Sprintf("done%d", i), "") == "yes",
-			Counters: plugins.Counters{RowsDirty: l.int(fmt.Sprintf("dirty%d", i), 0)}})
+			Divided: l.text(fmt.Sprintf("divided%d", i), "") == "yes", Counters: plugins.Counters{RowsDirty: l.int(fmt.Sprintf("dirty%d", i), 0)}})
 	}
 	return all
 }
@@ -239,6 +239,12 @@ func (s *stage) event(l *line) Event {
 		return CommitFailed{Failure: why}
 	case "kill":
 		return Kill{Grace: l.duration("grace", time.Minute), Reason: job.ReasonKilled, Cause: "killed by a test"}
+	case "estimated":
+		return Estimated{Splits: []Rest{{Split: int(l.int("split", 0)), Attempt: int(l.int("attempt", 1)), Read: l.int("read", 0), Rows: l.int("rows", 0)}}}
+	case "cut":
+		return Cut{Split: int(l.int("split", 0)), Parts: make([]plugins.Split, l.int("parts", 0))}
+	case "division-journalled":
+		return DivisionJournalled{Split: int(l.int("split", 0))}
 	case "journalled":
 		return Journalled{Split: int(l.int("split", 0)), Sequence: int(l.int("unit", 0))}
 	}
@@ -263,6 +269,7 @@ func (s *stage) call(l *line, word func(int) string) Event {
 		stamp.Container = word(0)
 		here := umbilical.UnitStart{Unit: int(l.int("unit", 0)), From: plugins.Position(l.text("from", ""))}
 		return Reported{ID: s.id, Progress: umbilical.Progress{Sender: stamp, UnitStart: here, Counters: counters, Dirty: codes,
+			Reached: plugins.Position(l.text("reached", "")),
 			Accepted: umbilical.UnitStart{Unit: int(l.int("accepted", int64(here.Unit))),
 				From: plugins.Position(l.text("accepted-from", string(here.From)))}}}
 	case "offers":
@@ -326,6 +333,12 @@ func render(e Effect) string {
 		return fmt.Sprintf("#%d: %s", e.ID, e.Verdict)
 	case JournalFailure:
 		return fmt.Sprintf("journal failure of split %d attempt %d: %s", e.Split, e.Attempt, e.Cause)
+	case Estimate:
+		return fmt.Sprintf("estimate %+v", e.Splits)
+	case Divide:
+		return fmt.Sprintf("divide split %d after %q into %d", e.Split, e.At, e.Parts)
+	case JournalDivision:
+		return fmt.Sprintf("journal division of split %d after %d units into splits %d to %d", e.Split, e.Units, e.Parts[0].ID, e.Parts[len(e.Parts)-1].ID)
 	case VerifyTarget:
 		return "verify"
 	case Commit:

@@ -126,7 +126,11 @@ func writeCounts(b *strings.Builder, r *job.Result, took time.Duration) {
 	if seconds := took.Seconds(); seconds > 0 && r.MasterAttempts <= 1 { // the time is that of the last master alone
 		fmt.Fprintf(b, "speed      %s rows/s, %s/s\n", shortCount(int64(float64(r.RowsRead)/seconds)), shortBytes(int64(float64(r.BytesRead)/seconds)))
 	}
-	fmt.Fprintf(b, "splits     %d in %s, by %s\n", r.Splits, phrase.Plural(r.Attempts, "attempt"), phrase.Plural(int(r.MasterAttempts), "ApplicationMaster"))
+	divided := ""
+	if r.Divided > 0 {
+		divided = fmt.Sprintf(" (%d divided)", r.Divided)
+	}
+	fmt.Fprintf(b, "splits     %d%s in %s, by %s\n", r.Splits, divided, phrase.Plural(r.Attempts, "attempt"), phrase.Plural(int(r.MasterAttempts), "ApplicationMaster"))
 }
 
 func writeVerified(b *strings.Builder, r *job.Result) {

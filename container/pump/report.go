@@ -92,6 +92,7 @@ type progress struct {
 	place    umbilical.UnitStart // where the unit begins
 	accepted umbilical.UnitStart // see umbilical.Progress
 	counters plugins.Counters
+	reached  plugins.Position
 	dirty    map[plugins.RowCode]int64
 	sample   string
 }
@@ -100,7 +101,7 @@ type progress struct {
 // units.
 func (l *progress) begin(at umbilical.UnitStart) {
 	l.mu.Lock()
-	l.place, l.counters = at, plugins.Counters{}
+	l.place, l.counters, l.reached = at, plugins.Counters{}, at.From
 	l.mu.Unlock()
 }
 
@@ -111,10 +112,10 @@ func (l *progress) markAccepted() {
 	l.mu.Unlock()
 }
 
-// count sets the counters of the unit.
-func (l *progress) count(c plugins.Counters) {
+// count sets the counters of the unit, and the position after its rows.
+func (l *progress) count(c plugins.Counters, reached plugins.Position) {
 	l.mu.Lock()
-	l.counters = c
+	l.counters, l.reached = c, reached
 	l.mu.Unlock()
 }
 
@@ -145,5 +146,5 @@ func (p *pump) makeReport() umbilical.Progress {
 	defer p.progress.mu.Unlock()
 	return umbilical.Progress{Sender: p.sender, UnitStart: p.progress.place, Accepted: p.progress.accepted, Counters: p.progress.counters,
 		ReaderWait: time.Duration(p.waits.reader.Load()), WriterWait: time.Duration(p.waits.writer.Load()), LimitWait: time.Duration(p.waits.limit.Load()),
-		Dirty: codes, Sample: sample}
+		Reached: p.progress.reached, Dirty: codes, Sample: sample}
 }

@@ -162,7 +162,7 @@ func (p *pump) writeBatch(ctx context.Context, b *plugins.Batch) error {
 		RowsFiltered: b.Filtered + int64(len(refused)-len(bad)),
 		BytesRead:    b.BytesRead,
 	})
-	p.progress.count(u.counters)
+	p.progress.count(u.counters, u.position)
 	if len(bad)+len(b.Refused) > 0 {
 		wake(p.reportNow) // after the counters have changed
 	}

@@ -86,7 +86,8 @@ func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
 	}
 	var done, begun int
 	var places []string
-	for _, split := range plan.Splits {
+	splits := state.AllSplits(plan)
+	for _, split := range splits {
 		known := state.Splits[split.ID]
 		switch {
 		case known == nil || len(known.Units) == 0:
@@ -97,7 +98,7 @@ func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
 			places = append(places, splitResumePoint(split.ID, known.Units))
 		}
 	}
-	text := fmt.Sprintf("resumes: %d of %s done, %s with %d rows accepted", done, phrase.Plural(len(plan.Splits), "split"),
+	text := fmt.Sprintf("resumes: %d of %s done, %s with %d rows accepted", done, phrase.Plural(len(splits), "split"),
 		phrase.Plural(len(units), "unit"), rows.RowsRead)
 	if begun > maxNamedSplits {
 		places = append(places[:maxNamedSplits], fmt.Sprintf("and %d more splits", begun-maxNamedSplits))

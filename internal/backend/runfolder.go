@@ -99,7 +99,7 @@ func AddJournalCounts(ctx context.Context, folder checkpoint.Folder, r *job.Resu
 		r.Uncounted = err.Error()
 		return
 	}
-	r.Splits, r.MasterAttempts = len(plan.Splits), state.Generations
+	r.Splits, r.Divided, r.MasterAttempts = len(plan.Splits)+len(state.Parts), len(state.Divisions), state.Generations
 	for _, unit := range state.Units(len(plan.Splits)) {
 		r.Add(unit.Counters)
 	}

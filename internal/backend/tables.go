@@ -154,6 +154,7 @@ func addTableCounts(ctx context.Context, folder checkpoint.Folder, list []job.Ta
 		defer mu.Unlock()
 		r.Tables[i] = job.TableResultOf(&t, one)
 		r.Add(one.Counters)
+		r.Divided += one.Divided
 		r.Splits, r.Attempts, r.Uncounted = r.Splits+one.Splits, r.Attempts+one.Attempts, cmp.Or(r.Uncounted, one.Uncounted)
 		return nil
 	})

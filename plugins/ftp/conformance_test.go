@@ -82,7 +82,7 @@ func TestReaderConformance(t *testing.T) {
 		must(t, err)
 		plugintest.Run(t, plugintest.Suite{Reader: &plugintest.Reader{
 			New:     func() (plugins.Reader, error) { return s.reader(settings, columns...), nil },
-			Columns: columns, Rows: len(want), Refused: 3, Want: want, Resumes: true,
+			Columns: columns, Rows: len(want), Refused: 3, Want: want, Resumes: true, Divides: true,
 		}})
 	})
 }

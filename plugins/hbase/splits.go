@@ -36,7 +36,39 @@ func (r *reader) Splits(ctx context.Context, want int) ([]plugins.Split, error) 
 	if err != nil {
 		return nil, err
 	}
-	splits := make([]plugins.Split, len(ranges))
+	return splitsOf(ranges, store)
+}
+
+var _ plugins.Divider = (*reader)(nil)
+
+// RowsAfter implements plugins.Divider. HBase has no statistics of keys.
+func (r *reader) RowsAfter(context.Context, plugins.Split, plugins.Position, int64) (int64, error) {
+	return -1, nil
+}
+
+// Divide implements plugins.Divider. A split is not divided between the cells of a row.
+func (r *reader) Divide(ctx context.Context, split plugins.Split, at plugins.Position, want int) ([]plugins.Split, error) {
+	data, err := dataOf(split)
+	if err != nil || strings.Contains(string(at), "\t") {
+		return nil, err
+	}
+	key, err := unescape(string(at))
+	if err != nil {
+		return nil, fmt.Errorf("divide %s after %.100q: %w", split, at, err)
+	}
+	client, err := r.connect()
+	if err != nil {
+		return nil, err
+	}
+	ranges, err := client.Cut(ctx, r.config.table, data.Range.After(key), want)
+	if err != nil {
+		return nil, err
+	}
+	return splitsOf(ranges, data.Store)
+}
+
+func splitsOf(ranges []hbaseclient.Range, store string) (splits []plugins.Split, err error) {
+	splits = make([]plugins.Split, len(ranges))
 	for i, keys := range ranges {
 		splits[i] = plugins.Split{ID: i, Label: labelOf(keys), Rows: -1}
 		if splits[i].Data, err = json.Marshal(splitData{keys, store}); err != nil {

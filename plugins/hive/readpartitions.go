@@ -62,8 +62,17 @@ type partReader struct {
 
 // Open implements plugins.Reader.
 func (r *partReader) Open(ctx context.Context, split plugins.Split, from plugins.Position) error {
-	if err := r.Close(); err != nil {
+	inner, err := r.locate(split, from)
+	if err != nil {
 		return err
+	}
+	return r.openPart(ctx, inner)
+}
+
+// locate goes to the part of a position without opening it, and returns the position in its files.
+func (r *partReader) locate(split plugins.Split, from plugins.Position) (plugins.Position, error) {
+	if err := r.Close(); err != nil {
+		return "", err
 	}
 	r.split, r.at, r.layout = splitData{}, 0, -1
 	err := json.Unmarshal(split.Data, &r.split)
@@ -77,9 +86,9 @@ func (r *partReader) Open(ctx context.Context, split plugins.Split, from plugins
 		err = errors.New("the rows are not exported yet")
 	}
 	if err != nil {
-		return filesource.Fatal(plugins.ReasonConfig, "open "+split.String(), "", err)
+		return "", filesource.Fatal(plugins.ReasonConfig, "open "+split.String(), "", err)
 	}
-	return r.openPart(ctx, plugins.Position(inner))
+	return plugins.Position(inner), nil
 }
 
 func (r *partReader) openPart(ctx context.Context, from plugins.Position) (err error) {

@@ -1,9 +1,7 @@
 package hive
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -68,16 +66,9 @@ func (r *reader) cut(ctx context.Context, l *listing, want int) (_ []plugins.Spl
 			bytes, files = bytes+size/n, files+count/n
 		}
 	}
-	splits := make([]plugins.Split, len(groups))
-	for i, g := range groups {
-		first, last := g.Parts[0].Partition, g.Parts[len(g.Parts)-1].Partition
-		splits[i] = plugins.Split{ID: i, Label: "files of " + cmp.Or(first, r.fullName()), Rows: -1}
-		if last != first {
-			splits[i].Label += " to " + last
-		}
-		if splits[i].Data, err = json.Marshal(g); err != nil {
-			return nil, err
-		}
+	splits, err := splitsOf(groups, "files of "+r.fullName())
+	if err != nil {
+		return nil, err
 	}
 	return splits, r.inspect(ctx, splits, groups)
 }

@@ -31,7 +31,7 @@ func TestReaderConformance(t *testing.T) {
 			must(t, err)
 			plugintest.Run(t, plugintest.Suite{Reader: &plugintest.Reader{
 				New:     func() (plugins.Reader, error) { return s.reader(c.settings), nil },
-				Columns: s.setup.Columns, Rows: 60, Resumes: c.resumes,
+				Columns: s.setup.Columns, Rows: 60, Resumes: c.resumes, Divides: c.resumes,
 				Blocked: func() (plugins.Reader, plugins.Split, <-chan struct{}, error) {
 					reached := make(chan struct{})
 					at(t, "FETCH", 1, func() int {

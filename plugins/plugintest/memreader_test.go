@@ -48,6 +48,7 @@ func (s *memSource) suite() *Reader {
 		Columns: memColumns,
 		Rows:    memRows,
 		Refused: 2,
+		Divides: true,
 		Resumes: s.fault != "positions though none",
 	}
 	r.Blocked = func() (plugins.Reader, plugins.Split, <-chan struct{}, error) {
@@ -89,6 +90,19 @@ func (r *memReader) Splits(_ context.Context, want int) ([]plugins.Split, error)
 		list = append(list, plugins.Split{ID: id, Rows: -1, Data: data})
 	}
 	return list, nil
+}
+
+func (r *memReader) RowsAfter(context.Context, plugins.Split, plugins.Position, int64) (int64, error) {
+	return -1, nil
+}
+
+func (r *memReader) Divide(ctx context.Context, split plugins.Split, at plugins.Position, _ int) ([]plugins.Split, error) {
+	err := r.Open(ctx, split, at)
+	if r.is("divides a row late") {
+		r.next = min(r.next+1, r.end)
+	}
+	middle := (r.next + r.end) / 2
+	return []plugins.Split{{Data: fmt.Appendf(nil, "[%d,%d]", r.next, middle)}, {Data: fmt.Appendf(nil, "[%d,%d]", middle, r.end)}}, err
 }
 
 func (r *memReader) Open(_ context.Context, split plugins.Split, from plugins.Position) error {

@@ -26,6 +26,9 @@ type Reader struct {
 	// Resumes says that the reader has positions inside splits. Otherwise
 	// all of them must be empty.
 	Resumes bool
+	// Divides says that the reader is a plugins.Divider that can divide a split of this source. The parts
+	// of any Divider are checked.
+	Divides bool
 	// Blocked, if not nil, returns a reader whose Read of the split blocks
 	// until its context ends, and a channel closed when it does.
 	Blocked func() (r plugins.Reader, split plugins.Split, reached <-chan struct{}, err error)

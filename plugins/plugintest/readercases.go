@@ -19,6 +19,7 @@ var readerCases = []named[*Reader]{
 	{"splits are disjoint and complete", splitsComplete, nil},
 	{"reads on from each position", resumes, func(s *Reader) bool { return s.Resumes }},
 	{"positions never go backwards", positionsAdvance, func(s *Reader) bool { return s.Resumes }},
+	{"the parts of a split have exactly the rows after the position", divides, func(s *Reader) bool { return s.Resumes }},
 	{"positions are empty if it cannot resume", positionsEmpty, func(s *Reader) bool { return !s.Resumes }},
 	{"batch limits change nothing but batches", batchLimits, nil},
 	{"one value reads splits one after the other", rereads, nil},

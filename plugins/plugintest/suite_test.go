@@ -24,6 +24,7 @@ func TestBrokenReadersFail(t *testing.T) {
 		"split ids from 1":         "cuts the same splits again",
 		"splits overlap":           "splits are disjoint and complete",
 		"resumes a row early":      "reads on from each position",
+		"divides a row late":       "the parts of a split have exactly the rows after the position",
 		"positions go back":        "positions never go backwards",
 		"positions though none":    "positions are empty if it cannot resume",
 		"ignores batch limits":     "batch limits change nothing but batches",

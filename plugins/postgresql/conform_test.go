@@ -50,7 +50,7 @@ func TestConformance(t *testing.T) {
 					}
 					return r, err
 				},
-				Columns: columns, Rows: rows, Resumes: c.resumes,
+				Columns: columns, Rows: rows, Resumes: c.resumes, Divides: c.resumes,
 				Blocked: func() (plugins.Reader, plugins.Split, <-chan struct{}, error) { return blocked(s) },
 			}})
 		})

@@ -47,7 +47,7 @@ func TestReaderConformance(t *testing.T) {
 					}
 					return r, err
 				},
-				Columns: set.Columns, Rows: 200, Resumes: c.resumes,
+				Columns: set.Columns, Rows: 200, Resumes: c.resumes, Divides: c.resumes,
 			}})
 		})
 	}

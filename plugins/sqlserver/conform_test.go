@@ -27,7 +27,7 @@ func TestReaderConformance(t *testing.T) {
 			var err error
 			s.setup.Columns, err = s.reader(c.keys).Describe(t.Context())
 			s.must(err)
-			plugintest.Run(t, plugintest.Suite{Reader: &plugintest.Reader{Columns: s.setup.Columns, Rows: 200, Resumes: c.resumes,
+			plugintest.Run(t, plugintest.Suite{Reader: &plugintest.Reader{Columns: s.setup.Columns, Rows: 200, Resumes: c.resumes, Divides: c.resumes,
 				New: func() (plugins.Reader, error) {
 					r := s.reader(c.keys)
 					r.PageRows, r.MinRows = 50, 20

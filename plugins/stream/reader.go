@@ -24,6 +24,7 @@ var (
 	_ plugins.Reader    = (*reader)(nil)
 	_ plugins.Describer = (*reader)(nil)
 	_ plugins.Splitter  = (*reader)(nil)
+	_ plugins.Divider   = (*reader)(nil)
 )
 
 func newReader(config *ReaderConfig, setup plugins.Setup) (*reader, error) {
@@ -58,9 +59,12 @@ type span struct {
 // Splits implements plugins.Splitter. The setting rows gives about want equal ranges.
 // sliceRecordCount gives one split per count, like the channels of FlinkX and DataX.
 func (r *reader) Splits(_ context.Context, want int) ([]plugins.Split, error) {
-	var list []plugins.Split
-	from := int64(0)
-	for _, n := range r.counts(want) {
+	return splitsOf(0, r.counts(want))
+}
+
+// splitsOf returns consecutive splits with these numbers of rows.
+func splitsOf(from int64, counts []int64) (list []plugins.Split, _ error) {
+	for _, n := range counts {
 		data, err := json.Marshal(span{from, from + n})
 		if err != nil {
 			return nil, err
@@ -81,12 +85,17 @@ func (r *reader) counts(want int) []int64 {
 		}
 		return list
 	}
-	parts := min(max(int64(want), 1), max(r.config.Rows, 1))
+	return equalCounts(r.config.Rows, want)
+}
+
+// equalCounts divides rows into about want equal numbers.
+func equalCounts(rows int64, want int) []int64 {
+	parts := min(max(int64(want), 1), max(rows, 1))
 	list := make([]int64, parts)
 	for i := range list {
 		// Without the product rows*i, which may not fit.
-		list[i] = r.config.Rows / parts
-		if int64(i) < r.config.Rows%parts {
+		list[i] = rows / parts
+		if int64(i) < rows%parts {
 			list[i]++
 		}
 	}
@@ -109,6 +118,20 @@ func (r *reader) Open(_ context.Context, split plugins.Split, from plugins.Posit
 	}
 	r.next = next
 	return nil
+}
+
+// RowsAfter implements plugins.Divider.
+func (r *reader) RowsAfter(ctx context.Context, split plugins.Split, at plugins.Position, _ int64) (int64, error) {
+	err := r.Open(ctx, split, at)
+	return r.end - r.next, err
+}
+
+// Divide implements plugins.Divider.
+func (r *reader) Divide(ctx context.Context, split plugins.Split, at plugins.Position, want int) ([]plugins.Split, error) {
+	if err := r.Open(ctx, split, at); err != nil {
+		return nil, err
+	}
+	return splitsOf(r.next, equalCounts(r.end-r.next, want))
 }
 
 // Read implements plugins.Reader. The position is the number of the next row.

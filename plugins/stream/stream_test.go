@@ -66,7 +66,7 @@ func TestConformance(t *testing.T) {
 				},
 				Columns: columns,
 				Rows:    211,
-				Resumes: true,
+				Resumes: true, Divides: true,
 			},
 			Writer: &plugintest.Writer{
 				NewTarget: func() (*plugintest.Target, error) {

@@ -19,6 +19,8 @@ const (
 	tablesFormat = 2
 	// objectFormat is that of a folder on an object store, whose journal is an objectJournal.
 	objectFormat = 3
+	// dividedFormat is that of a run whose journal has a Division.
+	dividedFormat = 3
 	// Format is the newest one.
 	Format = objectFormat
 )

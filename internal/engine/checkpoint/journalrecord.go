@@ -33,6 +33,8 @@ type Record struct {
 	Snapshot *job.HeldSnapshot `json:"snapshot,omitempty"`
 	// Adopted are the attempts that a generation took over.
 	Adopted *Adopted `json:"adopted,omitempty"`
+	// Division is a split whose rest has become new splits.
+	Division *Division `json:"division,omitempty"`
 }
 
 // Failed is a failed attempt that counts towards maxAttempts.
@@ -56,6 +58,9 @@ type State struct {
 	// Adopted is the record of the newest generation that may have fenced the targets. Its
 	// Generation is 0 if there is none.
 	Adopted Adopted
+	// Divisions are in the order of the journal, and Parts are the splits that they have added.
+	Divisions []*Division
+	Parts     []plugins.Split
 }
 
 // SplitState is the journalled state of a split.
@@ -68,15 +73,19 @@ type SplitState struct {
 	Failures int
 	// Cause describes the last failure.
 	Cause string
+	// Divided says that other splits have the rows after its units.
+	Divided bool
 }
 
-// Done reports whether the split's last unit is accepted.
-func (s *SplitState) Done() bool { return len(s.Units) > 0 && s.Units[len(s.Units)-1].Last }
+// Done reports whether the split's last unit is accepted, or the split is divided.
+func (s *SplitState) Done() bool {
+	return s.Divided || len(s.Units) > 0 && s.Units[len(s.Units)-1].Last
+}
 
-// Units returns all accepted units in the order of splits 0 to splits-1.
+// Units returns all accepted units in the order of the splits: the given number of planned ones, then the parts.
 func (s *State) Units(splits int) []plugins.Manifest {
 	var all []plugins.Manifest
-	for id := range splits {
+	for id := range splits + len(s.Parts) {
 		if split := s.Splits[id]; split != nil {
 			all = append(all, split.Units...)
 		}
@@ -95,6 +104,9 @@ func (s *State) records() []Record {
 		for range split.Failures {
 			all = append(all, Record{Failure: &Failed{Split: id, Number: split.Attempts, Cause: split.Cause}})
 		}
+	}
+	for _, d := range s.Divisions {
+		all = append(all, Record{Division: d})
 	}
 	if s.Prepared {
 		all = append(all, Record{Prepared: true})
@@ -133,6 +145,8 @@ func (s *State) apply(r Record) error {
 		split.Failures++
 		split.Cause = r.Failure.Cause
 		split.Attempts = max(split.Attempts, r.Failure.Number)
+	case r.Division != nil:
+		return s.divide(r.Division)
 	case r.Prepared:
 		s.Prepared = true
 	case r.Committing:

@@ -41,12 +41,18 @@ type Fixture struct {
 	Tables []string
 	// Splits is the number of splits, Rows the number of rows of each.
 	Splits, Rows int
+	// LastRows, if not 0, is the number of rows of the last split. The plan does not know it.
+	LastRows int
 	// BatchRows is the maximum number of rows in a batch; 0 for the default.
 	BatchRows int
 	// RowBytes is the size of a row that the reader reports; default 16.
 	RowBytes int
 	// NoPositions makes a reader that cannot resume within a split.
 	NoPositions bool
+	// Divides makes a reader that can divide its splits.
+	Divides bool
+	// BeforeDivide is called before a split is divided. It may fail or block.
+	BeforeDivide func(ctx context.Context) error
 	// Refused says which rows the reader refuses.
 	Refused func(id int64) bool
 	// BeforeDescribe is called when a table is planned.
@@ -108,6 +114,14 @@ func (w *Fixture) Spec(slots int) *job.Spec {
 			MaxRowBytes: 1 << 20, Verify: job.VerifyChecksum, MaxAttempts: 4, Zone: "UTC",
 			ErrorLimit: job.ErrorLimit{Record: 0, Percentage: -1, Dialect: plugins.DialectNative},
 			YARN:       job.YARN{Slots: slots}}}
+}
+
+// rowsOf returns the number of rows of a planned split.
+func (w *Fixture) rowsOf(split int) int {
+	if split == w.Splits-1 && w.LastRows > 0 {
+		return w.LastRows
+	}
+	return w.Rows
 }
 
 // adjust reports the rows of a batch whose name is changed.
@@ -183,7 +197,7 @@ func (w *Fixture) Difference(ctx context.Context, without func(id int64) bool) (
 	}
 	var missing, twice, extra []int64
 	for split := range w.Splits {
-		for row := range w.Rows {
+		for row := range w.rowsOf(split) {
 			id := int64(split*SplitStride + row)
 			n := got[id]
 			delete(got, id)

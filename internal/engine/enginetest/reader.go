@@ -2,6 +2,7 @@ package enginetest
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"strconv"
@@ -22,6 +23,7 @@ var (
 	_ plugins.Reader    = (*reader)(nil)
 	_ plugins.Describer = (*reader)(nil)
 	_ plugins.Splitter  = (*reader)(nil)
+	_ plugins.Divider   = (*reader)(nil)
 )
 
 // Describe implements plugins.Describer.
@@ -43,13 +45,45 @@ func (r *reader) Splits(context.Context, int) ([]plugins.Split, error) {
 
 // Open implements plugins.Reader.
 func (r *reader) Open(_ context.Context, s plugins.Split, from plugins.Position) error {
-	r.split, r.next, r.end = s.ID, 0, r.w.Rows
+	part := span{Split: s.ID, To: r.w.rowsOf(s.ID)}
+	if s.Data != nil {
+		if err := json.Unmarshal(s.Data, &part); err != nil {
+			return err
+		}
+	}
+	r.split, r.next, r.end = part.Split, part.From, part.To
 	if from == "" {
 		return nil
 	}
 	next, err := strconv.Atoi(string(from))
 	r.next = next
 	return err
+}
+
+// span is the Data of a part: rows From to To-1 of a planned split.
+type span struct{ Split, From, To int }
+
+// RowsAfter implements plugins.Divider.
+func (r *reader) RowsAfter(ctx context.Context, s plugins.Split, at plugins.Position, _ int64) (int64, error) {
+	if err := r.Open(ctx, s, at); err != nil || !r.w.Divides {
+		return 0, err
+	}
+	return int64(r.end - r.next), nil
+}
+
+// Divide implements plugins.Divider.
+func (r *reader) Divide(ctx context.Context, s plugins.Split, at plugins.Position, want int) (parts []plugins.Split, _ error) {
+	rows, err := r.RowsAfter(ctx, s, at, 0)
+	if err == nil && r.w.BeforeDivide != nil {
+		err = r.w.BeforeDivide(ctx)
+	}
+	want = min(want, int(rows))
+	for i := 0; i < want && err == nil; i++ {
+		part := plugins.Split{Rows: -1}
+		part.Data, err = json.Marshal(span{r.split, r.next + int(rows)*i/want, r.next + int(rows)*(i+1)/want})
+		parts = append(parts, part)
+	}
+	return parts, err
 }
 
 // Read implements plugins.Reader.

@@ -31,7 +31,7 @@ func (w *Fixture) Table(name string) *Fixture {
 	if name == "" {
 		return w
 	}
-	return &Fixture{FS: w.FS, Dir: path.Join(w.Dir, name), Database: w.Database.table(name), Splits: w.Splits, Rows: w.Rows,
+	return &Fixture{FS: w.FS, Dir: path.Join(w.Dir, name), Database: w.Database.table(name), Splits: w.Splits, Rows: w.Rows, LastRows: w.LastRows,
 		BeforePrepare: w.BeforePrepare, BeforeWrite: w.BeforeWrite, BeforeSeal: w.BeforeSeal, AfterSeal: w.AfterSeal, BeforeOp: w.BeforeOp}
 }
 

@@ -28,6 +28,8 @@ type Result struct {
 	Splits         int   `json:"splits"`
 	Attempts       int   `json:"attempts"`
 	MasterAttempts int64 `json:"am_attempts"`
+	// Divided counts the splits that were divided while they ran. Splits includes them and their parts.
+	Divided int `json:"splits_divided,omitempty"`
 	// Guarantee is the delivery guarantee, and Verify the level of verification. VerifyNote
 	// explains a lower level than requested.
 	Guarantee  string `json:"guarantee"`

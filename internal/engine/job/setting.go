@@ -23,6 +23,7 @@ type nativeSetting struct {
 	OnLoss       *SnapshotLoss        `json:"onSnapshotLoss" level:"advanced" values:"fail,degrade" doc:"What happens when the snapshot is lost: the run fails, or reads the rest with the consistency split."`
 	OnTableError *TableError          `json:"onTableError" level:"advanced" values:"continue,stop" default:"continue" doc:"What a job with many tables does when one has failed: it moves the others, or begins no further one."`
 	RequireEmpty *bool                `json:"requireEmptyTarget" level:"advanced" doc:"The run fails before it writes if its target has rows. With many tables that holds for each. An incremental job needs an empty target only while it has no position and no startLocation."`
+	DivideSplits *bool                `json:"divideSplits" level:"advanced" default:"true" doc:"Idle slots take over parts of splits that would end much later than the others."`
 	StallAfter   *Duration            `json:"stallAfter" level:"advanced" doc:"A split that makes no progress for this time is started again. At least 1s."`
 	MaxAttempts  *int                 `json:"maxAttempts" level:"advanced" range:"1,1000" doc:"The run fails when one split has failed this often."`
 	Zone         *string              `json:"timezone" doc:"The time zone, such as Asia/Shanghai, in which points in time are written as text, and from which Parquet's INT96 is converted to UTC. In FlinkX and DataX jobs the default is GMT+8."`
@@ -138,6 +139,7 @@ func (l *loader) ownKeys(shape *nativeSetting) {
 	set(&s.OnSnapshotLoss, shape.OnLoss)
 	set(&s.OnTableError, shape.OnTableError)
 	set(&s.RequireEmptyTarget, shape.RequireEmpty)
+	s.KeepSplits = shape.DivideSplits != nil && !*shape.DivideSplits
 	set(&s.StallAfter, shape.StallAfter)
 	set(&s.MaxAttempts, shape.MaxAttempts)
 	set(&s.Zone, shape.Zone)

@@ -87,6 +87,8 @@ type Setting struct {
 	OnTableError TableError `json:"onTableError,omitempty"`
 	// RequireEmptyTarget refuses a target that has rows before the run.
 	RequireEmptyTarget bool `json:"requireEmptyTarget,omitempty"`
+	// KeepSplits forbids to divide running splits. It is the opposite of the job's divideSplits.
+	KeepSplits bool `json:"keepSplits,omitempty"`
 	// StallAfter is the time without progress after which a unit is cancelled and retried.
 	StallAfter Duration `json:"stallAfter"`
 	// MaxAttempts is how often one split may fail before the job does.

@@ -21,6 +21,7 @@ import (
 // and the checkpoints in a target then have none of the values. Reader implements every interface that takes a split.
 var (
 	_ plugins.Splitter    = (*Reader)(nil)
+	_ plugins.Divider     = (*Reader)(nil)
 	_ plugins.Explainer   = (*Reader)(nil)
 	_ plugins.KeyNamer    = (*Reader)(nil)
 	_ plugins.FileReader  = (*Reader)(nil)
@@ -95,6 +96,57 @@ func (r *Reader) reveal(split plugins.Split) (_ plugins.Split, err error) {
 		}
 	}
 	return split, nil
+}
+
+// revealAt is reveal for a split and one of its positions.
+func (r *Reader) revealAt(split plugins.Split, at plugins.Position) (plugins.Split, plugins.Position, error) {
+	if isConcealed(split) && at != "" {
+		text, err := r.sealer.open(string(at))
+		if err != nil {
+			return split, "", fmt.Errorf("open %s: %w", split, err)
+		}
+		at = plugins.Position(text)
+	}
+	split, err := r.reveal(split)
+	return split, at, err
+}
+
+// RowsAfter implements plugins.Divider.
+func (r *Reader) RowsAfter(ctx context.Context, split plugins.Split, at plugins.Position, read int64) (int64, error) {
+	divider, ok := plugins.As[plugins.Divider](r.inner)
+	open, at, err := r.revealAt(split, at)
+	if !ok || err != nil {
+		return 0, err
+	}
+	rows, err := divider.RowsAfter(ctx, open, at, read)
+	return rows, concealError(split, err)
+}
+
+// Divide implements plugins.Divider.
+func (r *Reader) Divide(ctx context.Context, split plugins.Split, at plugins.Position, want int) ([]plugins.Split, error) {
+	divider, ok := plugins.As[plugins.Divider](r.inner)
+	open, at, err := r.revealAt(split, at)
+	if err = errors.Join(err, r.compile()); !ok || err != nil {
+		return nil, err
+	}
+	parts, err := divider.Divide(ctx, open, at, want)
+	if err != nil {
+		return nil, concealError(split, err)
+	}
+	for i, part := range r.conceal(parts) {
+		if isConcealed(part) {
+			parts[i].Label = fmt.Sprintf("%s, part %d of %d", split.Label, i+1, len(parts))
+		}
+	}
+	return parts, nil
+}
+
+// concealError replaces the error of a look-up in a concealed split, because a server may quote the query.
+func concealError(split plugins.Split, err error) error {
+	if err != nil && isConcealed(split) {
+		return fmt.Errorf("a look-up in %s has failed; its error may have values that the transform hides", split)
+	}
+	return err
 }
 
 // Splits implements plugins.Splitter.

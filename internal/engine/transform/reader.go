@@ -92,15 +92,8 @@ func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 		return err
 	}
 	r.isConcealed = isConcealed(split)
-	if split, err = r.reveal(split); err != nil {
+	if split, from, err = r.revealAt(split, from); err != nil {
 		return err
-	}
-	if r.isConcealed && from != "" {
-		text, err := r.sealer.open(string(from))
-		if err != nil {
-			return fmt.Errorf("open %s: %w", split, err)
-		}
-		from = plugins.Position(text)
 	}
 	if r.program.env.Table, err = r.tableOf(split); err != nil {
 		return err

@@ -114,6 +114,8 @@ type Progress struct {
 	Accepted UnitStart `json:"accepted"`
 	// Counters count the rows of the unit in progress.
 	Counters plugins.Counters `json:"counters"`
+	// Reached is the position after these rows; empty if the reader has none.
+	Reached plugins.Position `json:"reached,omitempty"`
 	// ReaderWait is how long the reader of this attempt has waited for the writer,
 	// WriterWait how long the writer has waited for the reader.
 	ReaderWait time.Duration `json:"reader_wait_ns"`

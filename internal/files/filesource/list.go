@@ -57,7 +57,8 @@ type FileList struct {
 	Count int
 	Bytes int64
 
-	nameBytes int // of all folders and files
+	nameBytes int   // of all folders and files
+	from      int64 // see filesJSON
 }
 
 type fileFolder struct {
@@ -75,14 +76,9 @@ func (l *FileList) Add(f File) {
 	}
 	l.nameBytes += len(f.Name)
 	l.Count++
+	l.Bytes += f.bytes()
 	rest := f.Codec
-	switch {
-	case f.Codec != "":
-		l.Bytes += f.Size
-	case f.IsWhole():
-		l.Bytes += f.Size
-	default:
-		l.Bytes += f.End - f.Start
+	if f.Codec == "" && !f.IsWhole() {
 		rest = strconv.FormatInt(f.Start, 36) + "-" + strconv.FormatInt(f.End, 36)
 	}
 	b := &l.folders[last].files
@@ -186,6 +182,8 @@ func cutFile(folder, text string) (f File, rest string, err error) {
 // filesJSON is a list of files in a plan.
 type filesJSON struct {
 	Folders []folderJSON `json:"folders,omitempty"`
+	// From is the offset of the first row in the first file, if the split is the part of a divided one.
+	From int64 `json:"from,omitempty"`
 	// Pieces is how plans of older versions have them.
 	Pieces []struct {
 		Path    string `json:"path"`
@@ -204,7 +202,7 @@ type folderJSON struct {
 
 // MarshalJSON implements json.Marshaler.
 func (l *FileList) MarshalJSON() ([]byte, error) {
-	data := filesJSON{Folders: make([]folderJSON, len(l.folders))}
+	data := filesJSON{Folders: make([]folderJSON, len(l.folders)), From: l.from}
 	for i, folder := range l.folders {
 		data.Folders[i] = folderJSON{Path: folder.path, Files: folder.files.String()}
 	}
@@ -214,7 +212,21 @@ func (l *FileList) MarshalJSON() ([]byte, error) {
 // ParseFiles returns the files that the data of a split names: a FileList, or what older
 // versions wrote for hdfs ({"pieces": [...]}) and csv ([{"path", "bytes", "modTime"}]).
 func ParseFiles(data json.RawMessage) ([]File, error) {
-	var list []File
+	list, _, err := parseSplit(data)
+	return list, err
+}
+
+// BytesOf returns the size of the pieces that the data of a split names.
+func BytesOf(data json.RawMessage) (bytes int64, err error) {
+	list, err := ParseFiles(data)
+	for _, f := range list {
+		bytes += f.bytes()
+	}
+	return bytes, err
+}
+
+// parseSplit also returns the offset at which the first file begins.
+func parseSplit(data json.RawMessage) (list []File, from int64, _ error) {
 	if len(data) > 0 && data[0] == '[' {
 		var old []struct {
 			Path    string `json:"path"`
@@ -226,11 +238,11 @@ func ParseFiles(data json.RawMessage) ([]File, error) {
 			folder, name := path.Split(f.Path)
 			list = append(list, File{Folder: folder, Name: name, Size: f.Bytes, End: f.Bytes, ModTime: f.ModTime})
 		}
-		return list, err
+		return list, 0, err
 	}
 	var all filesJSON
 	if err := json.Unmarshal(data, &all); err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	for _, p := range all.Pieces {
 		folder, name := path.Split(p.Path)
@@ -240,12 +252,12 @@ func ParseFiles(data json.RawMessage) ([]File, error) {
 		for text := folder.Files; text != ""; {
 			f, rest, err := cutFile(folder.Path, text)
 			if err != nil {
-				return nil, err
+				return nil, 0, err
 			}
 			list, text = append(list, f), rest
 		}
 	}
-	return list, nil
+	return list, all.From, nil
 }
 
 // FileSet detects duplicate files. It stores 16 bytes for each.

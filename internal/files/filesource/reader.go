@@ -27,6 +27,7 @@ type Reader struct {
 	traits     fileformat.Traits
 
 	pieces []File
+	from   int64     // the offset at which the first piece begins; 0 for its start
 	at     int       // index of the open piece, or of the next
 	file   fsys.File // nil between pieces
 	// rows counts the rows read from the open piece. again is the number of rows to skip on resume.
@@ -49,6 +50,19 @@ func NewReader(s Source, newDecoder func(context.Context) (fileformat.Decoder, e
 
 // Open implements plugins.Reader.
 func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Position) error {
+	offset, err := r.locate(ctx, split, from)
+	if err != nil || offset == 0 {
+		return err
+	}
+	if r.traits.Resumable {
+		return r.openPiece(ctx, offset)
+	}
+	r.again = offset
+	return r.openPiece(ctx, 0)
+}
+
+// locate goes to the piece of a position without opening it. It returns the offset in that piece; 0 for its start.
+func (r *Reader) locate(ctx context.Context, split plugins.Split, from plugins.Position) (offset int64, _ error) {
 	err := r.Close()
 	if r.decoder == nil && err == nil {
 		if r.decoder, err = r.newDecoder(ctx); err == nil {
@@ -56,26 +70,20 @@ func (r *Reader) Open(ctx context.Context, split plugins.Split, from plugins.Pos
 		}
 	}
 	if err != nil {
-		return err
+		return 0, err
 	}
-	if r.pieces, err = ParseFiles(split.Data); err != nil {
-		return Fatal(plugins.ReasonConfig, "open "+split.String(), "", err)
+	if r.pieces, r.from, err = parseSplit(split.Data); err == nil && from != "" {
+		r.at, offset, err = parsePosition(from, len(r.pieces))
 	}
-	if from == "" {
-		return nil
+	switch {
+	case err != nil:
+		return 0, Fatal(plugins.ReasonConfig, "open "+split.String(), "", err)
+	case r.at == len(r.pieces):
+		return 0, nil
+	case r.at == 0:
+		return max(offset, r.from), nil
 	}
-	at, offset, err := parsePosition(from, len(r.pieces))
-	if err != nil {
-		return Fatal(plugins.ReasonConfig, "open "+split.String(), "", err)
-	}
-	if r.at = at; at == len(r.pieces) || offset <= 0 {
-		return nil
-	}
-	if r.traits.Resumable {
-		return r.openPiece(ctx, offset)
-	}
-	r.again = offset
-	return r.openPiece(ctx, 0)
+	return max(offset, 0), nil
 }
 
 // Files implements plugins.FileReader, together with a method Reads of the plugin.

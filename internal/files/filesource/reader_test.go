@@ -102,7 +102,7 @@ func TestFormatsThatReadOnlyFromTheStart(t *testing.T) {
 		source := sourceOn(store)
 		plugintest.Run(t, plugintest.Suite{Reader: &plugintest.Reader{
 			Columns: []plugins.Column{{Name: "word", Kind: plugins.KindString}},
-			Rows:    len(want), Refused: 5, Want: want, Resumes: true,
+			Rows:    len(want), Refused: 5, Want: want, Resumes: true, Divides: true,
 			New: func() (plugins.Reader, error) {
 				newDecoder := func(context.Context) (fileformat.Decoder, error) { return &words{t: t, traits: traits}, nil }
 				return &wordReader{Reader: NewReader(source, newDecoder), files: files, traits: traits}, nil

@@ -101,21 +101,24 @@ func (s *Splitter) end() error {
 	if s.list.Count == 0 {
 		return nil
 	}
-	data, err := json.Marshal(&s.list)
-	if err != nil {
-		return err
-	}
-	label := ""
-	for first := range s.list.All() {
-		label = fmt.Sprintf("%s from %d, %d bytes", first.Path(), first.Start, s.list.Bytes)
-		if n := s.list.Count; n > 1 {
-			label = fmt.Sprintf("%d pieces of files from %s on, %d bytes", n, first.Path(), s.list.Bytes)
+	split, err := splitOf(&s.list)
+	split.ID = len(s.splits)
+	s.splits, s.list = append(s.splits, split), FileList{}
+	return err
+}
+
+// splitOf returns the split of a list, without an id.
+func splitOf(list *FileList) (split plugins.Split, err error) {
+	for first := range list.All() {
+		split.Label = fmt.Sprintf("%s from %d, %d bytes", first.Path(), first.Start, list.Bytes)
+		if list.Count > 1 {
+			split.Label = fmt.Sprintf("%d pieces of files from %s on, %d bytes", list.Count, first.Path(), list.Bytes)
 		}
 		break
 	}
-	s.splits = append(s.splits, plugins.Split{ID: len(s.splits), Label: label, Rows: -1, Data: data})
-	s.list = FileList{}
-	return nil
+	split.Rows = -1
+	split.Data, err = json.Marshal(list)
+	return split, err
 }
 
 // wholeFiles makes splits of whole files, of about the same size.

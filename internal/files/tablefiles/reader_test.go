@@ -502,7 +502,7 @@ func TestConformance(t *testing.T) {
 		return r, nil
 	}
 	plugintest.Run(t, plugintest.Suite{
-		Reader: &plugintest.Reader{New: newOne, Columns: columns, Rows: rows, Refused: refused, Resumes: true},
+		Reader: &plugintest.Reader{New: newOne, Columns: columns, Rows: rows, Refused: refused, Resumes: true, Divides: true},
 	})
 }
 

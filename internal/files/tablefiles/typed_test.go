@@ -150,7 +150,7 @@ func testTypedReader(t *testing.T, fileType string) {
 	for i := range units {
 		want = append(want, plugintest.Row(fmt.Sprint("n", 2*i), fmt.Sprintf("%d.0", 2*i), "a"), plugintest.Row(plugintest.Null, fmt.Sprintf("%d.0", 2*i+1), "a"))
 	}
-	plugintest.Run(t, plugintest.Suite{Reader: &plugintest.Reader{Columns: columns, Rows: 2 * units, Want: want, Resumes: true,
+	plugintest.Run(t, plugintest.Suite{Reader: &plugintest.Reader{Columns: columns, Rows: 2 * units, Want: want, Resumes: true, Divides: true,
 		New: func() (plugins.Reader, error) {
 			r := typedReader(t, w.fs, "/t/out", func(c *ReaderConfig) {
 				c.FileType = fileType

@@ -31,7 +31,10 @@ type decoder struct {
 	refused plugins.Refusals
 }
 
-var _ fileformat.Decoder = (*decoder)(nil)
+var (
+	_ fileformat.Decoder = (*decoder)(nil)
+	_ fileformat.Cutter  = (*decoder)(nil)
+)
 
 // NewDecoder returns a decoder of the fields.
 func (s *Source) NewDecoder(fields []Field) fileformat.Decoder {
@@ -131,4 +134,28 @@ func (d *decoder) read(b *plugins.Batch) error {
 	d.bound.add(b, &d.refused)
 	b.BytesRead += int64(bytes)
 	return nil
+}
+
+// Cuts implements fileformat.Cutter. A piece can be cut where a later group begins.
+func (d *decoder) Cuts(file io.Reader, p fileformat.Piece, offset, size int64) (cuts fileformat.Cuts, _ error) {
+	typed, err := d.source.openTyped(file)
+	if err != nil {
+		return cuts, named("open "+p.Path, err)
+	}
+	groups := typed.Groups()
+	row, highest := int64(0), p.Start
+	for i, g := range groups {
+		switch {
+		case row > offset && g.Offset > highest:
+			cuts.At = append(cuts.At, g.Offset)
+		case row <= offset && offset > 0:
+			end := size
+			if i+1 < len(groups) {
+				end = groups[i+1].Offset
+			}
+			cuts.Place = g.Offset + int64(float64(end-g.Offset)*min(float64(offset-row)/float64(max(g.Rows, 1)), 1))
+		}
+		row, highest = row+g.Rows, max(highest, g.Offset)
+	}
+	return cuts, typed.Close()
 }

@@ -96,5 +96,22 @@ type Decoder interface {
 	Finish(b *plugins.Batch)
 }
 
+// Cutter is the Decoder of a splittable and resumable format that knows where a piece can be cut after a row.
+type Cutter interface {
+	// Cuts looks at a piece of a file of size bytes, and reads no rows. offset is that of the row, or 0 for the
+	// first one. No file may be open in the decoder.
+	Cuts(file io.Reader, p Piece, offset, size int64) (Cuts, error)
+}
+
+// Cuts are the bytes at which a piece may end and another one start, so that the first one keeps a given row and all
+// rows before it.
+type Cuts struct {
+	// Place is about the byte at which that row lies.
+	Place int64
+	// IsAnywhere allows each byte after Place. Otherwise At has the bytes, in ascending order.
+	IsAnywhere bool
+	At         []int64
+}
+
 // ErrUnsupported is wrapped by the error of an intact file that weft cannot read, such as one with LZO.
 var ErrUnsupported = errors.New("not supported")

@@ -50,7 +50,7 @@ func ChunkByProbing(ctx context.Context, p Prober, key []KeyColumn, o ChunkOptio
 		return whole, nil
 	}
 	first, last, err := p.MinMax(ctx)
-	if err != nil || first == nil {
+	if err != nil || first == nil || last == nil {
 		return whole, err
 	}
 	chunks := o.Chunks

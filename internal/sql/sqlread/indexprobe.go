@@ -32,6 +32,22 @@ type indexProber struct {
 	table    sqlconn.Table
 	key      TableKey
 	rows     int64
+	// after and high limit the keys to the rest of a split; empty for no limit.
+	after, high Tuple
+}
+
+// limits returns the predicates of a range. An open end is that of the prober.
+func (p *indexProber) limits(r Range) (list []string) {
+	if len(r.Low) == 0 && len(p.after) > 0 {
+		list = append(list, p.sql.After(p.key.Columns, p.after))
+	}
+	if len(r.High) == 0 {
+		r.High = p.high
+	}
+	if within := p.sql.Within(p.key.Columns, r); within != "" {
+		list = append(list, within)
+	}
+	return list
 }
 
 // keySelectList is the select list that gives the key as a Tuple.
@@ -45,10 +61,11 @@ func (p *indexProber) keySelectList() string {
 
 // MinMax implements Prober.
 func (p *indexProber) MinMax(ctx context.Context) (first, last Tuple, err error) {
-	condition := ""
+	limits := p.limits(Range{})
 	if p.key.Nullable {
-		condition = " WHERE " + p.sql.Quote(p.key.Columns[0].Name) + " IS NOT NULL"
+		limits = append(limits, p.sql.Quote(p.key.Columns[0].Name)+" IS NOT NULL")
 	}
+	condition := where(limits)
 	first, err = p.firstKey(ctx, p.keySelectList(), condition, "")
 	if err != nil || first == nil {
 		return nil, nil, err
@@ -94,7 +111,7 @@ func (p *indexProber) hasMore(ctx context.Context, n int64) (bool, error) {
 
 // Estimate implements Prober.
 func (p *indexProber) Estimate(ctx context.Context, r Range) (int64, error) {
-	condition := p.sql.Within(p.key.Columns, r)
+	condition := strings.Join(p.limits(r), " AND ")
 	if condition == "" || p.rows < 0 {
 		return p.rows, nil
 	}

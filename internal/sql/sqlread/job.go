@@ -173,7 +173,7 @@ func (j Job) RawQuery(s Split) string {
 }
 
 // ParseSplit reads a split that Splits has made, and a position in it; empty for its
-// start.
+// start. It returns the key after which reading begins, if there is one.
 func (j Job) ParseSplit(split plugins.Split, from plugins.Position) (Split, Tuple, error) {
 	var s Split
 	if len(split.Data) > 0 {
@@ -190,7 +190,7 @@ func (j Job) ParseSplit(split plugins.Split, from plugins.Position) (Split, Tupl
 		return s, nil, sqlconn.Fatal("", plugins.ReasonChanged, "", "the job names no such table any more")
 	}
 	if from == "" {
-		return s, nil, nil
+		return s, s.After, nil
 	}
 	if !s.Ordered {
 		return s, nil, sqlconn.Fatal("", plugins.ReasonChanged, "", "position %q: this split has no positions", from)

@@ -19,6 +19,8 @@ type Split struct {
 	// Key is the key of Range; without it and Blocks the split is everything.
 	Key []KeyColumn `json:"key,omitempty"`
 	Range
+	// After takes the place of Low in the first part of a divided split: it has the rows after this key.
+	After Tuple `json:"after,omitempty"`
 	// Ordered: the key is unique, so rows are read in its order and have
 	// positions.
 	Ordered bool `json:"ordered,omitempty"`
@@ -109,6 +111,8 @@ func (split Split) label() string {
 		return fmt.Sprintf("blocks %d to %d", split.Blocks.From, split.Blocks.To-1)
 	case split.Null:
 		return split.Key[0].Name + " is null"
+	case len(split.After) > 0:
+		return strings.TrimSuffix(formatBound(split.Key, split.After, ">")+" and "+Label(split.Key, split.Range), " and ")
 	}
 	return Label(split.Key, split.Range)
 }
