@@ -3,6 +3,7 @@ package fsys
 import (
 	"context"
 	"io"
+	"slices"
 	"time"
 )
 
@@ -35,13 +36,16 @@ type ObjectStore interface {
 	Complete(ctx context.Context, u Upload) error
 	// Abort discards an upload. An upload that is gone or complete is not an error.
 	Abort(ctx context.Context, u Upload) error
-	// Uploads lists the open uploads whose names are below dir. Their Parts and Bytes are empty.
-	Uploads(ctx context.Context, dir string) ([]Upload, error)
+	// Uploads lists the open uploads of this name, or of the names below it. Their Parts, Bytes and Mark are empty.
+	// For a folder, MinIO knows only the uploads since its last start.
+	Uploads(ctx context.Context, name string) ([]Upload, error)
 }
 
 // Uploader writes the parts of an upload. It is not safe for concurrent use.
 type Uploader interface {
 	io.Writer
+	// ID returns the store's id of the upload.
+	ID() string
 	// Seal sends the last part. From then on any process can complete the upload.
 	Seal() (Upload, error)
 	// Close aborts the upload unless it is sealed. It may be called twice.
@@ -57,8 +61,22 @@ type Upload struct {
 	// Parts are the entity tags of the parts, in their order.
 	Parts []string `json:"parts,omitempty"`
 	Bytes int64    `json:"bytes"`
+	// Mark is stored with the object. By it Complete knows the result of this upload.
+	Mark string `json:"mark,omitempty"`
 	// Started is known only to Uploads.
 	Started time.Time `json:"-"`
+}
+
+// ObjectSchemes returns the schemes of object stores.
+func ObjectSchemes() []string { return []string{"s3", "s3a", "s3n", "oss", "obs", "cosn"} }
+
+// IsObjectScheme reports whether the locations of a scheme are on an object store.
+func IsObjectScheme(scheme string) bool { return slices.Contains(ObjectSchemes(), scheme) }
+
+// TreeLister is implemented by back ends that list a whole tree in less time than its folders one by one.
+type TreeLister interface {
+	// ListTree returns what List would return for dir and for each folder below it, by the name of the folder.
+	ListTree(ctx context.Context, dir string) (map[string][]Info, error)
 }
 
 // ObjectStoreWrapper is implemented by an FS that wraps another one, which may be an object store.

@@ -48,7 +48,7 @@ func (f *FileSystems) Credential(ctx context.Context, alias string) (secret stri
 	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	options.RPC.RetryFor = Patience
-	files := fsys.NewOpener(conf.DefaultFS(), schemes(conf, options))
+	files := fsys.NewOpener(conf.DefaultFS(), schemes(conf, f.lookup, options))
 	defer func() { err = errors.Join(err, files.Close()) }()
 
 	var aliases, without []string

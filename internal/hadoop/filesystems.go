@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/ftp"
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
+	"github.com/weft-hadoop/weft/internal/fsys/s3"
 	"github.com/weft-hadoop/weft/internal/fsys/sftp"
 	"github.com/weft-hadoop/weft/internal/fsys/viewfs"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
@@ -25,7 +26,16 @@ import (
 
 // schemes returns the connector of each URI scheme. The client, the ApplicationMaster and the
 // containers all use it.
-func schemes(conf *hadoopconf.Conf, o hdfs.Options) map[string]fsys.Connect {
+func schemes(conf *hadoopconf.Conf, lookup hadoopconf.LookupEnv, o hdfs.Options) map[string]fsys.Connect {
+	all := fileSchemes(conf, o)
+	for scheme, connect := range s3.Connectors(conf, storeOptions(conf, lookup, o)) {
+		all[scheme] = faultpoint.Connect(connect)
+	}
+	return all
+}
+
+// fileSchemes are the schemes without those of object stores.
+func fileSchemes(conf *hadoopconf.Conf, o hdfs.Options) map[string]fsys.Connect {
 	plain := map[string]fsys.Connect{
 		"file": faultpoint.Connect(local.Connect),
 		"hdfs": faultpoint.Connect(hdfs.Connector(conf, o)),
@@ -69,7 +79,7 @@ func NewFileSystems(lookup hadoopconf.LookupEnv, who *login.Source) *FileSystems
 	return &FileSystems{lookup: lookup, options: hdfs.Options{Login: who}, openers: make(map[string]*fsys.Opener)}
 }
 
-// Wait sets how long file systems opened later wait for a NameNode, and where they log it.
+// Wait sets how long file systems opened later wait for a NameNode or an object store, and where they log it.
 func (f *FileSystems) Wait(limit time.Duration, log *slog.Logger) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -148,11 +158,12 @@ func (f *FileSystems) Opener(s fsys.Settings) (*fsys.Opener, error) {
 		if s.DefaultFS == "" {
 			s.DefaultFS = conf.DefaultFS()
 		}
-		known = schemes(conf, f.options)
+		known = schemes(conf, f.lookup, f.options)
 	} else {
-		known = schemes(hadoopconf.New(f.lookup), f.options)
-		known["hdfs"] = func(context.Context, string, fsys.Login) (fsys.FS, error) { return nil, err }
-		known["viewfs"] = known["hdfs"]
+		known = fileSchemes(hadoopconf.New(f.lookup), f.options)
+		for _, scheme := range append(fsys.ObjectSchemes(), "hdfs", "viewfs") {
+			known[scheme] = func(context.Context, string, fsys.Login) (fsys.FS, error) { return nil, err }
+		}
 	}
 	if s.Login.User != "" {
 		maps.Copy(known, loginSchemes())

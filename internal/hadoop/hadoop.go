@@ -97,7 +97,7 @@ func Open(o Options) (*Cluster, error) {
 		return nil, err
 	}
 	c := &Cluster{Conf: conf, User: name, identity: who, login: o.Login, retryFor: o.RetryFor, log: o.Log}
-	c.Files = fsys.NewOpener(conf.DefaultFS(), schemes(conf, c.hdfsOptions()))
+	c.Files = fsys.NewOpener(conf.DefaultFS(), schemes(conf, o.Env, c.hdfsOptions()))
 	return c, nil
 }
 

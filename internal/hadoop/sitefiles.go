@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/weft-hadoop/weft/internal/fsys/s3"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 )
 
@@ -32,7 +33,7 @@ func readSiteFile(lookup hadoopconf.LookupEnv, system, variable, name string) (s
 // applyHadoopConfig lays a job's hadoopConfig over conf, and returns conf.
 func applyHadoopConfig(conf *hadoopconf.Conf, settings map[string]string) *hadoopconf.Conf {
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
-		conf.Set(key, settings[key], "the job's hadoopConfig")
+		conf.Set(key, settings[key], s3.JobOrigin)
 	}
 	return conf
 }

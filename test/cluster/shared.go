@@ -38,6 +38,8 @@ type Shared struct {
 	pg      lazy[*Postgres]
 	hive4   lazy[*Hive]
 	hive3   lazy[*Hive]
+	minio   lazy[*ObjectStore]
+	seaweed lazy[*ObjectStore]
 }
 
 // lazy is a server that is started at most once, also when the start fails.
@@ -121,6 +123,26 @@ func (s *Shared) Postgres(t testing.TB) *Postgres {
 	return p
 }
 
+// Bucket returns a new bucket on the shared object store of a kind.
+func (s *Shared) Bucket(t testing.TB, kind StoreKind) *Bucket {
+	t.Helper()
+	server := &s.minio
+	if kind == SeaweedFS {
+		server = &s.seaweed
+	}
+	store, err := server.get(func(ctx context.Context) (*ObjectStore, error) {
+		return StartObjectStore(ctx, ObjectStoreOptions{Kind: kind})
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := store.NewBucket(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b
+}
+
 // Run runs the tests, stops the shared servers and returns the exit code. It fails if a server cannot be stopped.
 func (s *Shared) Run(m *testing.M) int {
 	code := m.Run()
@@ -134,7 +156,8 @@ func (s *Shared) Run(m *testing.M) int {
 // Close stops the servers that were started, for a TestMain that has more to do than Run.
 func (s *Shared) Close() error {
 	var errs []error
-	for _, stop := range []func() error{s.hadoop.close, s.secure.close, s.mariadb.close, s.pg.close, s.hive4.close, s.hive3.close} {
+	for _, stop := range []func() error{s.hadoop.close, s.secure.close, s.mariadb.close, s.pg.close, s.hive4.close, s.hive3.close,
+		s.minio.close, s.seaweed.close} {
 		errs = append(errs, stop())
 	}
 	for _, server := range s.mysql.Range {

@@ -156,6 +156,11 @@ func (c *Conf) Files() []string { return slices.Clone(c.files) }
 // fallbacks are resolved, and so are ${env.NAME} and ${user.name}, which differ on another machine.
 // A secret that comes from the environment is not written. References to other keys stay.
 func (c *Conf) Document() ([]byte, error) {
+	return c.DocumentWithout(func(string) bool { return false })
+}
+
+// DocumentWithout is Document without the keys for which omit is true.
+func (c *Conf) DocumentWithout(omit func(key string) bool) ([]byte, error) {
 	type element struct {
 		Name  string `xml:"name"`
 		Value string `xml:"value"`
@@ -165,7 +170,7 @@ func (c *Conf) Document() ([]byte, error) {
 		XMLName    xml.Name  `xml:"configuration"`
 		Properties []element `xml:"property"`
 	}{}
-	for _, key := range c.Keys() {
+	for _, key := range slices.DeleteFunc(c.Keys(), omit) {
 		p := c.props[key]
 		if !isSecret(key) {
 			p.value = c.expandEnvironment(p.value)

@@ -426,7 +426,7 @@ func TestCheck(t *testing.T) {
 		{"/t/file", "append", plugins.Fail, "is a file"},
 		{"/t/file/below", "append", plugins.Fail, ""},
 		{"/t/parts", "overwrite", plugins.Fail, "pt=1"},
-		{"s3://b/x", "append", plugins.Fail, "unknown scheme"},
+		{"gs://b/x", "append", plugins.Fail, "unknown scheme"},
 	} {
 		c := w.config(tt.path, func(c *WriterConfig) { c.WriteMode = tt.mode })
 		worst, texts := plugins.OK, ""

@@ -72,6 +72,8 @@ type uploader struct {
 	done   bool  // sealed or closed
 }
 
+func (u *uploader) ID() string { return u.inner.ID() }
+
 func (u *uploader) Write(p []byte) (n int, err error) {
 	if u.broken == nil {
 		u.broken = u.fs.do(Op{Kind: Write, Name: u.name}, false, func() (err error) {

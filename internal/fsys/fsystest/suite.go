@@ -42,9 +42,11 @@ func Run(t *testing.T, env Env) {
 	if env.Other == nil {
 		env.Other = env.FS
 	}
-	all := cases
-	if fsys.IsExclusive(env.FS) {
-		all = slices.Concat(cases, races)
+	all := slices.Concat(cases, folderCases)
+	if _, ok := fsys.AsObjectStore(env.FS); ok {
+		all = slices.Concat(cases, objectCases)
+	} else if fsys.IsExclusive(env.FS) {
+		all = append(all, races...)
 	}
 	for i, c := range all {
 		t.Run(strings.ReplaceAll(c.name, " ", "_"), func(t *testing.T) {
@@ -70,10 +72,8 @@ var races = []testCase{
 	{"rename without replacing has one winner", renameNoReplaceWinner},
 }
 
+// cases are for all back ends.
 var cases = []testCase{
-	{"no create makes a missing parent", createWithoutParent},
-	{"a parent that is a file is ErrNotDir", parentIsFile},
-	{"an exclusive create refuses what is there", exclusiveRefuses},
 	{"create replaces a file but no directory", createReplaces},
 	{"mkdir refuses what is there", mkdirRefuses},
 	{"MkdirAll makes parents and accepts them", mkdirAll},
@@ -87,18 +87,25 @@ var cases = []testCase{
 	{"stat tells size, kind, rights and time", stats},
 	{"names may hold anything but slash and colon", oddNames},
 	{"unclean names are refused", uncleanNames},
+	{"remove takes a file or an empty directory", removes},
+	{"remove all takes a tree and nothing", removesAll},
+	{"a cancelled context stops every call", cancelled},
+	{"strangers get ErrPermission", strangers},
+	{"there is space", space},
+}
+
+// folderCases are for back ends that are no object stores.
+var folderCases = []testCase{
+	{"no create makes a missing parent", createWithoutParent},
+	{"a parent that is a file is ErrNotDir", parentIsFile},
+	{"an exclusive create refuses what is there", exclusiveRefuses},
 	{"rename replaces a file", renameReplaces},
 	{"rename replaces an empty directory only", renameDirectories},
 	{"rename needs source and parent", renameNeeds},
 	{"rename without replacing refuses what is there", renameNoReplaceRefuses},
 	{"a folder renamed away cannot be written by its old name", renamedAway},
-	{"remove takes a file or an empty directory", removes},
-	{"remove all takes a tree and nothing", removesAll},
 	{"a recovered lease stops the writer", leaseRecovery},
 	{"a recovered file keeps what was durable and can be renamed", recoverRename},
-	{"a cancelled context stops every call", cancelled},
-	{"strangers get ErrPermission", strangers},
-	{"there is space", space},
 }
 
 // kit is what a case works with. Its must-functions end the case on an error.

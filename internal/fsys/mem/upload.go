@@ -44,6 +44,8 @@ type uploader struct {
 	done bool
 }
 
+func (w *uploader) ID() string { return w.u.ID }
+
 func (w *uploader) Write(p []byte) (int, error) {
 	if w.done {
 		return 0, fsys.PathError("write", w.u.Name, fs.ErrClosed)
@@ -114,7 +116,7 @@ func (b *Bucket) Uploads(ctx context.Context, dir string) (open []fsys.Upload, e
 	err = b.request(ctx, "uploads", dir, func(*store) error {
 		prefix := strings.TrimSuffix(dir, "/") + "/"
 		for id, up := range b.b.uploads {
-			if up.result == nil && strings.HasPrefix(up.name, prefix) {
+			if up.result == nil && (up.name == dir || strings.HasPrefix(up.name, prefix)) {
 				open = append(open, fsys.Upload{Name: up.name, ID: id, Started: up.started})
 			}
 		}
