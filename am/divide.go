@@ -8,6 +8,7 @@ import (
 
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
+	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
@@ -127,8 +128,9 @@ func (m *Master) divide(ctx context.Context, e sched.Divide) {
 func (m *Master) journalDivision(e sched.JournalDivision) {
 	m.o.Log.Info("split divided", "split", e.Split, "parts", len(e.Parts), "first", e.Parts[0].ID)
 	m.divisions.parts, m.divisions.divided[e.Split] = append(m.divisions.parts, e.Parts...), true
+	faultpoint.At("divide.split.before")
 	m.records.put(journalEntry{record: checkpoint.Record{Division: &checkpoint.Division{Split: e.Split, Units: e.Units, Parts: e.Parts}},
-		then: sched.DivisionJournalled{Split: e.Split}})
+		then: sched.DivisionJournalled{Split: e.Split}, onDurable: func() { faultpoint.At("divide.split.after") }})
 }
 
 // shareSpareSlots gives each table with unfinished splits its share of the idle slots.

@@ -245,6 +245,7 @@ type Result struct {
 	BytesRead     int64    `json:"bytes_read"`
 	BytesWritten  int64    `json:"bytes_written"`
 	Splits        int      `json:"splits"`
+	Divided       int      `json:"splits_divided"`
 	Attempts      int      `json:"attempts"`
 	AMAttempts    int      `json:"am_attempts"`
 	Guarantee     string   `json:"guarantee"`
