@@ -34,6 +34,7 @@ type heartbeat struct {
 	// Why no container can be granted: the ResourceManager refuses the request, or no node is
 	// large enough. Otherwise empty.
 	refused, nodesTooSmall string
+	refusedHint            string
 }
 
 func (h *heartbeat) change(f func()) {
@@ -148,7 +149,7 @@ func (m *Master) sendHeartbeat(ctx context.Context) error {
 		return err
 	}
 	h.lastAnswer = sent // the answer is at least this recent
-	h.refused = response.Refused
+	h.refused, h.refusedHint = response.Refused, response.RefusedHint
 	if h.grants == nil {
 		h.grants = map[string]Grant{}
 	}
@@ -208,30 +209,32 @@ func (h *heartbeat) setNodesTooSmall(problem string) {
 	h.nodesTooSmall = problem
 }
 
-// noRoom returns why even an idle cluster could not grant the missing containers, or "".
-func (h *heartbeat) noRoom() string {
+// noRoom returns why even an idle cluster could not grant the missing containers, or "". hint may be empty.
+func (h *heartbeat) noRoom() (problem, hint string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
 	case h.request.Containers == 0:
-		return ""
+		return "", ""
 	case h.refused != "":
-		return h.refused
+		return h.refused, h.refusedHint
 	}
-	return h.nodesTooSmall
+	return h.nodesTooSmall, ""
 }
 
 // tick returns the Tick event, with the reason if no container can be granted.
 func (m *Master) tick() sched.Tick {
-	problem := m.heartbeat.noRoom()
+	problem, hint := m.heartbeat.noRoom()
 	if problem != "" && m.waiting == "" {
-		m.o.Log.Warn("no container can be given", "limit", m.clusterTimeout(), "err", problem)
+		m.o.Log.Warn("no container can be given", "limit", cmp.Or(m.o.Sched.ClusterTimeout, m.clusterTimeout()), "err", problem)
 	}
 	m.waiting = problem
 	if problem == "" {
 		return sched.Tick{}
 	}
-	return sched.Tick{NoRoom: &sched.Failure{Reason: job.ReasonNoRoom, Cause: problem,
-		Hint: "weft resume " + m.o.Run + " --memory N continues with smaller containers, and so does a smaller yarn.slots; the limits of the cluster are " +
-			"yarn.nodemanager.resource.memory-mb and the maximum-allocation-mb of scheduler and queue"}}
+	if hint == "" {
+		hint = "weft resume " + m.o.Run + " --memory N continues with smaller containers, and so does a smaller yarn.slots; the limits of the cluster are " +
+			"yarn.nodemanager.resource.memory-mb and the maximum-allocation-mb of scheduler and queue"
+	}
+	return sched.Tick{NoRoom: &sched.Failure{Reason: job.ReasonNoRoom, Cause: problem, Hint: hint}}
 }

@@ -57,8 +57,8 @@ type HeartbeatResponse struct {
 	// known by then.
 	Kept []Grant
 	// Refused is why the ResourceManager rejects the request for containers, such as their size;
-	// otherwise empty.
-	Refused string
+	// otherwise empty. RefusedHint says what to do; the default is the advice for YARN.
+	Refused, RefusedHint string
 	// Strict containers will be preempted. Negotiable ones will be too, unless as many others end.
 	Strict, Negotiable []string
 }

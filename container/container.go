@@ -56,7 +56,7 @@ type Options struct {
 	Missing func() error
 	// MemoryBytes is the container's size. It limits the whole process; 0 sets no limit.
 	MemoryBytes int64
-	// Lease and ReportEvery override the pump's defaults, for tests.
+	// Lease and ReportEvery override the pump's defaults.
 	Lease, ReportEvery time.Duration
 	// Log receives lifecycle events; default none.
 	Log *slog.Logger
@@ -177,7 +177,8 @@ func (s *slot) withRetries(ctx context.Context, call func() error) error {
 	waiting, cancel := context.WithTimeoutCause(ctx, lease, fmt.Errorf("no answer from the ApplicationMaster for %s", lease))
 	defer cancel()
 	mayPass := func(err error) bool { return !errors.Is(err, umbilical.ErrClosed) }
-	return retry.Backoff{First: lease / 30, Most: lease / 30}.Do(waiting, mayPass, call)
+	pause := min(lease, umbilical.DefaultLease) / 30 // the next ApplicationMaster waits only a few seconds for this container
+	return retry.Backoff{First: pause, Most: pause}.Do(waiting, mayPass, call)
 }
 
 // move moves one split and reports the outcome.

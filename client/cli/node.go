@@ -6,21 +6,33 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/kubernetes"
 	"github.com/weft-hadoop/weft/internal/backend/yarn"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 )
 
-// newNodeCommand returns the hidden command of a process that YARN starts.
+// newNodeCommand returns the hidden command of a process that a cluster starts.
 func newNodeCommand(e *env, role hadoop.Role, short string) *cobra.Command {
+	isPod := false
 	cmd := &cobra.Command{
 		Use:    string(role),
-		Short:  short + " (started by YARN)",
+		Short:  short + " (started by the cluster)",
 		Hidden: true,
 		Args:   args(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return yarn.RunProcess(cmd.Context(), role, backend.Config{Environ: e.environ, Plugins: e.Plugins, Printed: e.printed(),
-				Handler: slog.NewTextHandler(e.stderr, nil), OnSecret: e.hide}, e.build().Version)
+			c := backend.Config{Environ: e.environ, Plugins: e.Plugins, Printed: e.printed(), Handler: slog.NewTextHandler(e.stderr, nil), OnSecret: e.hide}
+			if !isPod {
+				return yarn.RunProcess(cmd.Context(), role, c, e.build().Version)
+			}
+			exit, err := kubernetes.RunProcess(cmd.Context(), role, c, e.build().Version)
+			if err == nil && exit != 0 {
+				return reportedExit(exit)
+			}
+			return err
 		},
+	}
+	if role != hadoop.RoleDoctor {
+		cmd.Flags().BoolVar(&isPod, "pod", false, "the process is in a pod of Kubernetes")
 	}
 	withoutSettings(cmd)
 	return cmd

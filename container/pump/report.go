@@ -39,7 +39,7 @@ func (p *pump) report(ctx context.Context) {
 
 func (p *pump) reportOnce(ctx context.Context) {
 	// If this ApplicationMaster hangs, there must be time left to find its successor.
-	short, cancel := context.WithTimeout(ctx, p.o.Lease/6)
+	short, cancel := context.WithTimeout(ctx, min(p.o.Lease, umbilical.DefaultLease)/6)
 	defer cancel()
 	order, err := p.o.Link.Report(short, p.makeReport())
 	switch {

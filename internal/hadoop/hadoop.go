@@ -31,6 +31,8 @@ type Options struct {
 	// Dir is the folder of the site files; empty lets the environment
 	// decide, as Hadoop's own tools do.
 	Dir string
+	// MayLackSite makes the configuration empty if there are no site files.
+	MayLackSite bool
 	// Env looks up environment variables, as os.LookupEnv does.
 	Env hadoopconf.LookupEnv
 	// Login provides the identity on a secured cluster; nil: use the environment.
@@ -109,7 +111,11 @@ func load(o Options) (*hadoopconf.Conf, error) {
 	if o.Dir != "" {
 		return hadoopconf.Load(o.Dir, o.Env)
 	}
-	return hadoopconf.FromEnvironment(o.Env)
+	conf, err := hadoopconf.FromEnvironment(o.Env)
+	if o.MayLackSite && errors.Is(err, hadoopconf.ErrNotConfigured) {
+		return hadoopconf.New(o.Env), nil
+	}
+	return conf, err
 }
 
 // RM returns a client of the ResourceManagers. The caller closes it.

@@ -17,8 +17,8 @@ import (
 //	Secret  JOB                 client   launch.json and the site file, for all pods
 //	Secret  JOB-master          client   the application's secret, tokens, keytab, logins of stores
 //	Lease   JOB                 master   the name of the current master's pod
-//	pod     JOB-wGEN-N          master   a worker
-//	Secret  JOB-wGEN-N          master   its key, tokens, logins of stores
+//	pod     JOB-worker-N        master   a worker
+//	Secret  JOB-worker-N        master   its key, tokens, logins of stores
 //
 // The Job owns all others. At the end of the run the master removes the workers and all Secrets but the first.
 // Package mailbox has the files that they share in the run folder: the submission is JOB, and a process is a pod.
@@ -41,6 +41,9 @@ const (
 // annotationEnded is set on the Job by the master that has ended the run. It holds the run's exit code. If that is not 0,
 // the master also sets backoffLimit to 0, so that the Job fails with its pod.
 const annotationEnded = "weft/exit-code"
+
+// annotationStopped is set on the Job by a client that ends it without its master. It holds the cause.
+const annotationStopped = "weft/stopped"
 
 // containerName is the name of weft's container in every pod.
 const containerName = "weft"
@@ -85,7 +88,7 @@ type launch struct {
 
 	// The function secretFiles sets the following.
 
-	// User is the user of HDFS on a cluster without Kerberos; empty without Hadoop.
+	// User is the user of HDFS on a cluster without Kerberos.
 	User string `json:"user,omitempty"`
 	// HasKeytab says that the master replaces the tokens of all pods before they end.
 	HasKeytab bool `json:"hasKeytab,omitempty"`
@@ -109,14 +112,12 @@ const (
 	volumeTmp, tmpDir = "weft-tmp", "/tmp"
 )
 
-// The files in runDir, which are the keys of the Secrets.
+// The files in runDir, which are the keys of the Secrets. A master may also have hadoop.KeytabFile and hadoop.Krb5File.
 const (
 	launchFile      = "launch.json"
 	siteFile        = "core-site.xml"
-	credentialsFile = "credentials" // tokens and keys, in Hadoop's format
-	storesFile      = "stores.json" // logins of object stores
-	keytabFile      = "keytab"
-	krb5File        = "krb5.conf"
+	credentialsFile = "credentials"  // tokens and keys, in Hadoop's format
+	storesFile      = "stores.json"  // logins of object stores
 	programFile     = "program.json" // tells a worker which program its master is
 )
 
@@ -155,7 +156,7 @@ func partsOf(job, role string) podParts {
 
 // runVolume returns the volume with the files of all pods and those of one. The master's own Secret is optional, because a
 // master may start after its predecessor has removed it. That master only reports the end.
-func runVolume(job, own string) any {
+func runVolume(job, own string) map[string]any {
 	type object = map[string]any
 	return object{"name": volumeRun, "projected": object{"defaultMode": 0o444, "sources": []any{
 		object{"secret": object{"name": job}}, object{"secret": object{"name": own, "optional": own == masterSecretName(job)}}}}}

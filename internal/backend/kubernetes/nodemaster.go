@@ -1,0 +1,173 @@
+package kubernetes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"strconv"
+	"time"
+
+	"github.com/weft-hadoop/weft/am"
+	"github.com/weft-hadoop/weft/am/sched"
+	"github.com/weft-hadoop/weft/internal/backend/kubernetes/api"
+	"github.com/weft-hadoop/weft/internal/backend/mailbox"
+	"github.com/weft-hadoop/weft/internal/backend/node"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/yarnrpc/token"
+)
+
+// The ports of a master. They are fixed for kubectl port-forward and for network policies.
+const statusPort, umbilicalPort = 4040, 4041
+
+// killGrace is the time in which the workers of a killed run seal their units.
+const killGrace = 10 * time.Second
+
+func (p *podProcess) runMasterUntilSignal(ctx context.Context) (ending, error) {
+	ended := make(chan ending, 1) // one value
+	err := node.UntilSignal(ctx, func(ctx context.Context) error {
+		end, err := p.runMaster(ctx)
+		ended <- end
+		return err
+	})
+	if err != nil {
+		return ending{}, err
+	}
+	return <-ended, nil
+}
+
+// runMaster coordinates the run, and ends its Job. After an error the Job starts another master, if it has attempts left.
+func (p *podProcess) runMaster(ctx context.Context) (ending, error) {
+	client, err := api.Open(api.Options{Env: podLogin(p.Session.Getenv), Patience: p.Patience, Log: p.Session.Log})
+	if err != nil {
+		return ending{}, err
+	}
+	own := &ownJob{client: client, name: p.launch.Job}
+	if err := own.read(ctx); err != nil {
+		return ending{}, err
+	}
+	end, hasEnded := own.ending()
+	if !hasEnded {
+		end, err = p.runToEnd(ctx, own)
+	}
+	if err != nil && !isForGood(err) {
+		return ending{}, err
+	}
+	if err != nil {
+		end = endingOf(err)
+	}
+	p.flushLog(ctx)
+	return end, errors.Join(err, own.end(ctx, end.exit))
+}
+
+// podLogin hides any kubeconfig of the image or the template. The master must act in the cluster of its own pod.
+func podLogin(env func(string) (string, bool)) func(string) (string, bool) {
+	return func(name string) (string, bool) {
+		if name == "KUBECONFIG" || name == "HOME" {
+			return "", false
+		}
+		return env(name)
+	}
+}
+
+// isForGood reports whether every later master would get this error, too.
+func isForGood(err error) bool {
+	if errors.Is(err, am.ErrNotCurrent) || plugins.ReasonOf(err) == plugins.ReasonFenced {
+		return false
+	}
+	_, hasCode := errors.AsType[*errcode.Error](err)
+	return hasCode || plugins.ClassOf(err) == plugins.Fatal
+}
+
+// runToEnd returns when the run has a result and no workers.
+func (p *podProcess) runToEnd(ctx context.Context, own *ownJob) (ending, error) {
+	if err := p.open(ctx, hadoop.RoleMaster); err != nil {
+		return ending{}, err
+	}
+	if err := own.liftDeadline(ctx); err != nil {
+		return ending{}, err
+	}
+	keyOf, err := p.ContainerKeys()
+	if err != nil {
+		return ending{}, err
+	}
+	d := newDriver(driverOptions{Client: own.client, Launch: p.launch, Job: own.Job, Pod: p.ID, Program: p.program, Log: p.Session.Log,
+		Files: func(worker string) map[string][]byte { return p.workerFiles(keyOf(worker)) }})
+	defer d.close()
+	result, err := p.earlierResult(ctx)
+	switch {
+	case err != nil:
+	case result == nil:
+		result, err = p.coordinate(ctx, d)
+	default:
+		p.Session.Log.Info("the run has ended already", "state", result.State)
+		if err = d.Register(ctx, am.Registration{}); err == nil {
+			limited, cancel := context.WithTimeout(ctx, p.Patience)
+			defer cancel()
+			err = d.Finish(limited, am.Final{})
+		}
+	}
+	if err != nil {
+		return ending{}, err
+	}
+	return ending{result.ExitCode, result.Cause, result.Hint}, nil
+}
+
+// earlierResult returns the result that a predecessor has stored; nil if there is none. It refuses a run that has gone on
+// without this submission.
+func (p *podProcess) earlierResult(ctx context.Context) (*job.Result, error) {
+	_, newest, err := p.Folder.NewestSubmission(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if newest != nil && newest.Application != "" && newest.Application != p.launch.Job {
+		return nil, errcode.New(errcode.Running, "run "+p.Run, fmt.Errorf("%s has continued it", newest.Application))
+	}
+	result, err := p.Folder.Result(ctx)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && result.ApplicationID != p.launch.Job {
+		return nil, nil
+	}
+	return result, err
+}
+
+func (p *podProcess) coordinate(ctx context.Context, d *driver) (*job.Result, error) {
+	calls, err := listen(p.address, umbilicalPort)
+	if err != nil {
+		return nil, fmt.Errorf("listen for workers: %w", err)
+	}
+	pages, err := listen("127.0.0.1", statusPort) // the page has no login
+	if err != nil {
+		return nil, fmt.Errorf("listen for the status page: %w", err)
+	}
+	return p.Coordinate(ctx, node.Master{Calls: calls, Pages: pages,
+		Options: am.Options{Resources: d, Launcher: d, Application: p.launch.Job,
+			Sched: sched.Config{ClusterTimeout: time.Duration(p.launch.StartTimeout), StartDeadline: p.Patience}},
+		Link: func(link umbilical.Link) umbilical.Link { return admittingLink{link, d} },
+		Beside: func(ctx context.Context, master *am.Master) {
+			progress := func() mailbox.Progress {
+				return mailbox.Progress{Process: p.ID, StatusPort: pages.Addr().(*net.TCPAddr).Port, Snapshot: p.Session.MaskedProgress(master.Snapshot())}
+			}
+			kill := func(cause string) { master.Kill(job.ReasonKilled, cause, killGrace) }
+			mailbox.Box{Folder: p.Folder, Submission: p.launch.Job}.Serve(ctx, progress, kill, p.Session.Log)
+		}})
+}
+
+// listen takes any port if the usual one is in use, as it may be by a sidecar or in the network of the node.
+func listen(host string, port int) (net.Listener, error) {
+	if l, err := net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(port))); err == nil {
+		return l, nil
+	}
+	return net.Listen("tcp", net.JoinHostPort(host, "0"))
+}
+
+// workerFiles returns the content of a worker's Secret. It has no other key of the run than its own.
+func (p *podProcess) workerFiles(key []byte) map[string][]byte {
+	credentials := &token.Credentials{Tokens: p.Tokens().Tokens}
+	credentials.SetSecret(hadoop.SecretContainer, key)
+	return map[string][]byte{credentialsFile: credentials.Encode(), storesFile: append([]byte{}, p.stores...), programFile: p.program.encode()}
+}
