@@ -143,7 +143,10 @@ func (c *cleaner) cleanRuns(ctx context.Context) error {
 }
 
 func (c *cleaner) cleanRun(ctx context.Context, r *oldRun) error {
-	if info, err := r.folder.FS.Stat(ctx, r.folder.Dir); err == nil && c.now.Sub(info.ModTime) < time.Duration(c.site.Runs) {
+	if err := r.folder.CheckFormat(ctx); errors.Is(err, checkpoint.ErrRemoving) {
+		return c.remove(ctx, CleanItem{What: "run", Run: r.id, Path: r.folder.Dir, Why: "its removal was interrupted"})
+	}
+	if touched, err := r.folder.Touched(ctx); err == nil && c.now.Sub(touched) < time.Duration(c.site.Runs) {
 		c.report.Young++ // without a walk through the folders of all its tables
 		return nil
 	}
@@ -196,7 +199,7 @@ func (c *cleaner) cleanRun(ctx context.Context, r *oldRun) error {
 // remove removes a folder of the staging folder.
 func (c *cleaner) remove(ctx context.Context, it CleanItem) error {
 	if c.yes {
-		if err := c.root.FS.RemoveAll(ctx, it.Path); err != nil {
+		if err := (checkpoint.Folder{FS: c.root.FS, Dir: it.Path}).Remove(ctx); err != nil {
 			return fmt.Errorf("remove %s: %w", it.Path, err)
 		}
 	}

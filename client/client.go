@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
@@ -32,7 +34,8 @@ type Options struct {
 	Environ []string
 	// Defines change site settings, each as "section.key=value".
 	Defines []string
-	// StateDir is the folder of local runs and their positions; default ~/.weft.
+	// StateDir is the folder of local runs and their positions; default ~/.weft. It may be on an object store,
+	// such as s3://bucket/weft.
 	StateDir string
 	// Principal and Keytab log in to Kerberos. The default is that of the site, or the ticket of kinit.
 	// ProxyUser is the user to act for.
@@ -80,7 +83,7 @@ func New(o Options) (_ *Client, err error) {
 			config.Environ = append(config.Environ, "PWD="+dir)
 		}
 	}
-	if c.stateDir, err = filepath.Abs(cmp.Or(o.StateDir, filepath.Join(config.Home(), ".weft"))); err != nil {
+	if c.stateDir, err = stateDirOf(cmp.Or(o.StateDir, defaultStateDir(config))); err != nil {
 		return nil, errcode.New(errcode.Usage, "--state-dir", err)
 	}
 	if c.registry, err = plugins.NewRegistry(config.AllPlugins(nil)...); err != nil {
@@ -95,6 +98,20 @@ func New(o Options) (_ *Client, err error) {
 	}
 	config.Credentials = login.Options{Principal: o.Principal, Keytab: o.Keytab, ProxyUser: o.ProxyUser}
 	return c, nil
+}
+
+func defaultStateDir(c *backend.Config) string { return filepath.Join(c.Home(), ".weft") }
+
+// stateDirOf returns an absolute path, or a location on an object store.
+func stateDirOf(given string) (string, error) {
+	if local.IsOnObjectStore(given) {
+		at, err := fsys.Parse(given)
+		return at.String(), err
+	}
+	if scheme, _, isURL := strings.Cut(given, "://"); isURL && !strings.Contains(scheme, "/") {
+		return "", fmt.Errorf("want a folder of this machine or of an object store, such as s3://BUCKET/weft, not %s://", scheme)
+	}
+	return filepath.Abs(given)
 }
 
 // sharedWriter lets all runs of a Client use one writer.

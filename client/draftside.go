@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/job/jsontree"
@@ -169,7 +170,13 @@ func replaceLogin(t *JobText, l *location, isWhole bool) error {
 	return err
 }
 
-func (c *Client) secretsFolder() string { return filepath.Join(c.stateDir, "secrets") }
+// secretsFolder is always on this machine, where file permissions protect it.
+func (c *Client) secretsFolder() string {
+	if local.IsOnObjectStore(c.stateDir) {
+		return filepath.Join(defaultStateDir(&c.config), "secrets")
+	}
+	return filepath.Join(c.stateDir, "secrets")
+}
 
 // isStoredPassword reports whether a reference is one of SetSecret, or of a named connection.
 func (c *Client) isStoredPassword(reference string) bool {

@@ -80,7 +80,7 @@ func (s *search) hasBegun() bool {
 // tableCandidates returns the positions of this table in other jobs, and those of another increColumn. It finds them by
 // name, so it reads no position of another table. Above the beginning it looks only into the jobs that this one follows.
 func (s *search) tableCandidates(ctx context.Context, above string) (list []twin, err error) {
-	oneTable := checkpoint.Root{FS: s.Root.FS, Dir: s.Root.Dir}
+	oneTable := checkpoint.Root{FS: s.Root.FS, Dir: s.Root.Dir, Location: s.Root.Location}
 	for _, root := range []checkpoint.Root{s.Root, oneTable} {
 		var names []string
 		if above == "" {

@@ -86,5 +86,5 @@ func (s *search) placeOptions() (options string) {
 	if s.OnCluster {
 		return options + "--cluster"
 	}
-	return options + "--state-dir " + job.ShellWord(s.Root.Dir)
+	return options + "--state-dir " + job.ShellWord(cmp.Or(s.Root.Location, s.Root.Dir))
 }

@@ -22,6 +22,8 @@ type clusterOptions struct {
 	folder   checkpoint.Folder
 	inbox    *umbilical.Inbox
 	log      *slog.Logger
+	// confirm returns am.ErrNotCurrent if another process has taken over the run.
+	confirm func(context.Context) error
 }
 
 // cluster is the cluster of a local run. Each container is a goroutine of this process.
@@ -51,7 +53,10 @@ func (h *cluster) wait() { h.running.Wait() }
 func (h *cluster) Register(context.Context, am.Registration) error { return nil }
 
 // Heartbeat implements am.Resources.
-func (h *cluster) Heartbeat(_ context.Context, w am.HeartbeatRequest) (am.HeartbeatResponse, error) {
+func (h *cluster) Heartbeat(ctx context.Context, w am.HeartbeatRequest) (am.HeartbeatResponse, error) {
+	if err := h.o.confirm(ctx); err != nil {
+		return am.HeartbeatResponse{}, err
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for range w.Containers {

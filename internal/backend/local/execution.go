@@ -2,68 +2,70 @@ package local
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
+	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 // execution is a local run as any process sees it. It implements backend.Execution.
 type execution struct {
-	session *backend.Session
-	run     string
-	folder  checkpoint.Folder
-	files   processFiles
+	session  *backend.Session
+	stateDir string
+	run      string
 }
 
 // Info implements backend.Execution.
 func (e *execution) Info() backend.Info { return backend.Info{Run: e.run} }
 
-// active reports whether a process executes the run.
-func (e *execution) active(ctx context.Context) (bool, error) {
-	locked, err := e.files.locked()
-	if !errors.Is(err, fs.ErrNotExist) {
-		return locked, err
+// connection is an execution with its folder.
+type connection struct {
+	*execution
+	root   checkpoint.Root
+	folder checkpoint.Folder
+	files  sharedFiles
+	close  func()
+}
+
+// connect opens the folder. patience limits the wait for an object store; 0 is the default. The caller calls close.
+func (e *execution) connect(ctx context.Context, patience time.Duration) (*connection, error) {
+	s, close := e.session, func() {}
+	if IsOnObjectStore(e.stateDir) { // the connections of the session may have ended
+		s = s.Fork()
+		s.Files.Wait(patience, s.Log)
+		close = s.Close
 	}
-	// An older weft holds only the lock of the journal. Trying that lock would disturb a run that is
-	// about to take it, so it is tried only if the run has begun without the other lock.
-	if _, err := e.folder.Began(ctx); err != nil {
-		return false, backend.IgnoreMissing(err)
+	root, err := openRoot(ctx, s, e.stateDir)
+	if err != nil {
+		close()
+		return nil, err
 	}
-	held, _, err := fsys.Lock(ctx, e.folder.FS, e.folder.Dir)
-	if held != nil {
-		return false, held.Close()
-	}
-	if errors.Is(err, fsys.ErrLocked) {
-		return true, nil
-	}
-	return false, err
+	folder := root.Run(e.run)
+	return &connection{execution: e, root: root, folder: folder, files: filesOf(folder), close: close}, nil
 }
 
 // progress returns what the process of an active run has published.
-func (e *execution) progress() tracker.Snapshot {
-	var s tracker.Snapshot
-	if text, err := os.ReadFile(e.files.path(statusName)); err != nil || json.Unmarshal(text, &s) != nil {
-		return backend.NoProgress(e.run, "", job.StateRunning)
+func (c *connection) progress(ctx context.Context) tracker.Snapshot {
+	s, err := c.files.progress(ctx)
+	if err != nil {
+		return backend.NoProgress(c.run, "", job.StateRunning)
 	}
 	return s
 }
 
 // storedResult returns the result of a run that is not active.
-func (e *execution) storedResult(ctx context.Context) (*job.Result, error) {
-	result, err := e.folder.Result(ctx)
+func (c *connection) storedResult(ctx context.Context) (*job.Result, error) {
+	result, err := c.folder.Result(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
-		problem := errcode.New(errcode.StateUnknown, "run "+e.run, errors.New("it has no result, and its process has ended"))
-		problem.Hint = "weft resume " + e.run + " continues it where it stopped"
+		problem := errcode.New(errcode.StateUnknown, "run "+c.run, errors.New("it has no result, and its process has ended"))
+		problem.Hint = "weft resume " + c.run + " continues it where it stopped"
 		return nil, problem
 	}
 	return result, err
@@ -71,14 +73,19 @@ func (e *execution) storedResult(ctx context.Context) (*job.Result, error) {
 
 // Status implements backend.Execution.
 func (e *execution) Status(ctx context.Context) (*backend.Status, error) {
-	active, err := e.active(ctx)
+	c, err := e.connect(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer c.close()
+	active, err := c.files.active(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if active {
-		return &backend.Status{Snapshot: e.progress(), User: userName(e.session), Source: backend.SourceMaster}, nil
+		return &backend.Status{Snapshot: c.progress(ctx), User: userName(e.session), Source: backend.SourceMaster}, nil
 	}
-	result, err := e.storedResult(ctx)
+	result, err := c.storedResult(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -86,19 +93,24 @@ func (e *execution) Status(ctx context.Context) (*backend.Status, error) {
 }
 
 // untilEnd calls step again and again while the run is active, and then returns its result.
-func (e *execution) untilEnd(ctx context.Context, step func() error) (*job.Result, error) {
+func (e *execution) untilEnd(ctx context.Context, step func(*connection) error) (*job.Result, error) {
+	c, err := e.connect(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer c.close()
 	for {
-		active, err := e.active(ctx)
+		active, err := c.files.active(ctx)
 		if err != nil {
 			return nil, err
 		}
 		if !active {
-			return e.storedResult(ctx)
+			return c.storedResult(ctx)
 		}
-		if err := step(); err != nil {
+		if err := step(c); err != nil {
 			return nil, err
 		}
-		if retry.Sleep(ctx, pollPause) != nil {
+		if retry.Sleep(ctx, c.files.pause()) != nil {
 			return nil, context.Cause(ctx)
 		}
 	}
@@ -106,8 +118,8 @@ func (e *execution) untilEnd(ctx context.Context, step func() error) (*job.Resul
 
 // Wait implements backend.Execution.
 func (e *execution) Wait(ctx context.Context, o backend.WaitOptions) (*job.Result, error) {
-	result, err := e.untilEnd(ctx, func() error {
-		s := e.progress()
+	result, err := e.untilEnd(ctx, func(c *connection) error {
+		s := c.progress(ctx)
 		e.session.Warn(s.Warnings...)
 		o.Progress(s)
 		return nil
@@ -124,12 +136,12 @@ func (e *execution) Kill(ctx context.Context, reason string) (*job.Result, error
 		fmt.Errorf("run %s did not end within %s of being killed", e.run, backend.KillDeadline))
 	defer cancel()
 	asked := false
-	result, err := e.untilEnd(ctx, func() error { // each time, because a process that starts removes the file
+	result, err := e.untilEnd(ctx, func(c *connection) error { // each time, because a process that starts ignores earlier requests
 		asked = true
-		err := e.files.put(killName, []byte(backend.KillCause(userName(e.session), reason)))
+		err := c.files.requestKill(ctx, backend.KillCause(userName(e.session), reason))
 		if errors.Is(err, fs.ErrNotExist) {
 			problem := errcode.New(errcode.Running, "run "+e.run, errors.New("an older version of weft is running it"))
-			problem.Hint = "nothing was changed; send SIGTERM to the process that has locked " + e.folder.Dir
+			problem.Hint = "nothing was changed; send SIGTERM to the process that has locked " + c.folder.Dir
 			return problem
 		}
 		return err
@@ -141,14 +153,19 @@ func (e *execution) Kill(ctx context.Context, reason string) (*job.Result, error
 }
 
 // Logs implements backend.Execution.
-func (e *execution) Logs(_ context.Context, r backend.LogRequest) error {
-	file, err := os.Open(e.files.path(logName))
+func (e *execution) Logs(ctx context.Context, r backend.LogRequest) error {
+	c, err := e.connect(ctx, 0)
+	if err != nil {
+		return err
+	}
+	defer c.close()
+	log, err := c.files.openLog(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
 		return errcode.New(errcode.NotFound, "logs of run "+e.run, errors.New("it has not begun, or an older version of weft has run it"))
 	}
 	if err != nil {
 		return err
 	}
-	defer file.Close()
-	return r.Visit(backend.Local, logName, file)
+	defer log.Close()
+	return r.Visit(backend.Local, logName, log)
 }

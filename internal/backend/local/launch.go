@@ -3,10 +3,8 @@ package local
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"os"
 	"sync"
@@ -14,6 +12,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am"
+	"github.com/weft-hadoop/weft/am/tracker"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/monitor"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
@@ -21,14 +20,13 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/fsys"
-	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
 // process is the part of this process that executes one run.
 type process struct {
-	*execution
-	lock    io.Closer
+	*connection
+	owned   ownership
 	master  atomic.Pointer[am.Master] // nil during the check
 	reports *monitor.Monitor
 	// stopped ends when the run is killed, and after its end.
@@ -43,16 +41,23 @@ type process struct {
 
 // Launch implements backend.Backend. It checks source and target, and leaves the run to a goroutine.
 func (b *Backend) Launch(ctx context.Context, l *backend.Launch) (backend.Execution, error) {
-	p := &process{execution: b.execution(l.Run), done: make(chan struct{})}
-	var err error
-	if p.lock, err = p.files.lock(ctx); errors.Is(err, fsys.ErrLocked) {
-		return nil, activeError(l)
-	} else if err != nil {
+	c, err := b.execution(l.Run).connect(ctx, time.Duration(l.Spec.Setting.Timeout.Cluster))
+	if err != nil {
+		return nil, err
+	}
+	p := &process{connection: c, done: make(chan struct{})}
+	if p.owned, err = p.files.take(ctx); err != nil {
+		c.close()
+		if errors.Is(err, fsys.ErrLocked) {
+			return nil, activeError(l, err)
+		}
 		return nil, fmt.Errorf("lock run folder: %w", err)
 	}
 	p.stopped, p.stop = context.WithCancelCause(context.WithoutCancel(ctx))
-	p.watching.Go(p.serveOthers)
-	p.reports = monitor.New(monitor.Options{Settings: p.session.NewMonitoring(ctx), Run: l.Run, Job: l.Spec.Name, Root: b.root, Spec: l.Spec,
+	p.watching.Go(func() {
+		p.owned.serve(p.stopped, p.ownProgress, func(cause string) { p.stop(errors.New(cause)) }, p.session.Log)
+	})
+	p.reports = monitor.New(monitor.Options{Settings: p.session.NewMonitoring(ctx), Run: l.Run, Job: l.Spec.Name, Root: p.root, Spec: l.Spec,
 		Registry: p.session.Registry, Log: p.session.Log})
 	failures, err := p.prepare(ctx, l)
 	switch {
@@ -65,7 +70,7 @@ func (b *Backend) Launch(ctx context.Context, l *backend.Launch) (backend.Execut
 		return nil, p.err
 	default:
 		go func() {
-			result, err := p.runMaster(context.WithoutCancel(ctx), b.root, l.Spec)
+			result, err := p.runMaster(context.WithoutCancel(ctx), l.Spec)
 			if err == nil && result.State == job.StateSucceeded { // else the run has its own error
 				p.session.Warn(failures...)
 			}
@@ -109,7 +114,7 @@ func (p *process) prepare(ctx context.Context, l *backend.Launch) (failures []jo
 }
 
 // runMaster runs master and containers. ctx must not end: a kill asks the master for a clean end.
-func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job.Spec) (result *job.Result, err error) {
+func (p *process) runMaster(ctx context.Context, spec *job.Spec) (result *job.Result, err error) {
 	// If this process dies, the result of an earlier execution must not pass for its own.
 	if err := p.folder.RemoveFailure(ctx); err != nil {
 		return nil, fmt.Errorf("remove the earlier result: %w", err)
@@ -120,7 +125,7 @@ func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job
 	}
 	spec = new(*spec)
 	spec.Key = plugins.NewSecret(string(key))
-	logFile, err := os.OpenFile(p.files.path(logName), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	logFile, err := p.owned.appendLog()
 	if err != nil {
 		return nil, err
 	}
@@ -131,10 +136,11 @@ func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job
 	s.OfferKeytabs(spec)
 	s.Files.Wait(time.Duration(spec.Setting.Timeout.Cluster), log)
 	inbox := umbilical.NewInbox()
-	host := newCluster(clusterOptions{run: p.run, spec: spec, registry: s.Registry, folder: p.folder, inbox: inbox, log: log})
-	master := am.New(am.Options{Run: p.run, Spec: spec, Registry: s.Registry, Root: root, Inbox: inbox,
+	host := newCluster(clusterOptions{run: p.run, spec: spec, registry: s.Registry, folder: p.folder, inbox: inbox, log: log,
+		confirm: p.owned.confirm})
+	master := am.New(am.Options{Run: p.run, Spec: spec, Registry: s.Registry, Root: p.root, Inbox: inbox,
 		Resources: host, Launcher: host, SlotsPerContainer: slotsOf(spec), Owner: thisProcess(), Dirty: s.DirtyOptions(),
-		Log: log, Mask: s.Mask.Text, Warnings: s.Warnings, SaveHistory: p.saveHistory,
+		Log: log, Mask: s.Mask.Text, Warnings: s.Warnings, SaveHistory: p.owned.saveHistory,
 		Observer: p.reports})
 	p.master.Store(master)
 	backend.DelayExitFor(ctx, master)
@@ -152,11 +158,6 @@ func (p *process) runMaster(ctx context.Context, root checkpoint.Root, spec *job
 	return result, err
 }
 
-// saveHistory replaces the history without a sync, which would slow a short run.
-func (p *process) saveHistory(_ context.Context, text []byte) error {
-	return processFiles(p.folder.Dir).put(checkpoint.HistoryName, text)
-}
-
 // thisProcess describes this process as the owner of a run, for messages.
 func thisProcess() string {
 	host, err := os.Hostname()
@@ -166,41 +167,27 @@ func thisProcess() string {
 	return fmt.Sprintf("weft run, process %d on %s", os.Getpid(), host)
 }
 
-// The progress is published every statusPause, and less often if it lists more than splitsPerPause splits.
-const (
-	statusPause    = time.Second
-	splitsPerPause = 5000
-)
-
-// serveOthers publishes the progress and looks for a kill, until the run is stopped.
-func (p *process) serveOthers() {
-	var next time.Time
-	for retry.Sleep(p.stopped, pollPause) == nil {
-		if cause, err := os.ReadFile(p.files.path(killName)); err == nil {
-			p.stop(errors.New(string(cause)))
-		}
-		if master := p.master.Load(); master != nil && time.Now().After(next) {
-			progress := master.Snapshot()
-			next = time.Now().Add(statusPause * time.Duration(1+len(progress.Detail)/splitsPerPause))
-			if text, err := json.Marshal(p.session.MaskedProgress(progress)); err == nil {
-				_ = p.files.put(statusName, text) // progress is not worth ending a run for
-			}
-		}
+// ownProgress returns the progress for other processes; false while there is no master.
+func (p *process) ownProgress() (tracker.Snapshot, bool) {
+	master := p.master.Load()
+	if master == nil {
+		return backend.NoProgress(p.run, "", job.StateRunning), false
 	}
+	return p.session.MaskedProgress(master.Snapshot()), true
 }
 
 // end frees the run, reports it, and wakes those who wait for it.
 func (p *process) end(ctx context.Context, result *job.Result, err error) {
 	p.stop(nil)
 	p.watching.Wait()
-	_ = p.files.remove(statusName) // only that of an active run is read
-	p.result, p.err = result, errors.Join(err, p.lock.Close())
+	p.result, p.err = result, errors.Join(err, p.owned.release(context.WithoutCancel(ctx), p.session.Log))
 	if result == nil && p.master.Load() != nil { // a local run has no successor that would report it
 		result = &job.Result{RunID: p.run, State: job.StateFailed, ExitCode: errcode.ExitCode(err), Reason: plugins.ReasonOf(err)}
 	}
 	reported := backend.DelayExit(ctx)
 	p.reports.End(result, time.Now())
 	reported()
+	p.close()
 	close(p.done)
 }
 

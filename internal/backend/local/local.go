@@ -1,5 +1,5 @@
 // Package local executes runs in this process, for `weft run`. The master and the containers are
-// goroutines. Other processes watch and kill such a run through files in its folder; see processfiles.go.
+// goroutines. Other processes watch and kill such a run through files in its folder; see sharedfiles.go.
 package local
 
 import (
@@ -13,6 +13,7 @@ import (
 	"os/user"
 	"runtime/debug"
 	"strconv"
+	"strings"
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
@@ -20,33 +21,52 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/faultpoint"
+	"github.com/weft-hadoop/weft/internal/fsys/hold"
 	localfs "github.com/weft-hadoop/weft/internal/fsys/local"
 )
 
 // Backend executes runs in this process. It implements backend.Backend.
 type Backend struct {
-	session *backend.Session
-	root    checkpoint.Root
+	session  *backend.Session
+	stateDir string
 }
 
 var _ backend.Backend = (*Backend)(nil)
 
-// New returns the back end whose runs are in the folder dir, an absolute path.
-func New(s *backend.Session, dir string) *Backend {
-	return &Backend{session: s, root: checkpoint.Root{FS: faultpoint.FS(localfs.FS{}), Dir: dir}}
+// New returns the back end whose runs are in stateDir: an absolute path, or a location on an object store.
+func New(s *backend.Session, stateDir string) *Backend {
+	return &Backend{session: s, stateDir: stateDir}
+}
+
+// IsOnObjectStore reports whether a state folder is on an object store.
+func IsOnObjectStore(stateDir string) bool {
+	scheme, _, ok := strings.Cut(stateDir, "://")
+	return ok && fsys.IsObjectScheme(strings.ToLower(scheme))
+}
+
+// openRoot opens a state folder with the connections of a session.
+func openRoot(ctx context.Context, s *backend.Session, stateDir string) (checkpoint.Root, error) {
+	if !IsOnObjectStore(stateDir) {
+		return checkpoint.Root{FS: faultpoint.FS(localfs.FS{}), Dir: stateDir}, nil
+	}
+	opener, err := s.Files.Opener(fsys.Settings{})
+	if err != nil {
+		return checkpoint.Root{}, err
+	}
+	store, dir, err := opener.Open(ctx, stateDir)
+	return checkpoint.Root{FS: store, Dir: dir, Location: stateDir}, err
 }
 
 // Root implements backend.Backend.
-func (b *Backend) Root(context.Context) (checkpoint.Root, error) { return b.root, nil }
+func (b *Backend) Root(ctx context.Context) (checkpoint.Root, error) {
+	return openRoot(ctx, b.session, b.stateDir)
+}
 
 // Attach implements backend.Backend. It refuses an active run, which ends with its own process.
 func (b *Backend) Attach(ctx context.Context, l *backend.Launch) (backend.Execution, error) {
-	who, release, err := b.Hold(ctx, l.Run)
-	if who != "" {
-		return nil, activeError(l)
-	}
-	if release != nil {
-		err = release.Close()
+	err := filesOf(l.Folder).refuseActive(ctx, b.session.Log)
+	if errors.Is(err, fsys.ErrLocked) {
+		return nil, activeError(l, err)
 	}
 	return nil, err
 }
@@ -54,26 +74,22 @@ func (b *Backend) Attach(ctx context.Context, l *backend.Launch) (backend.Execut
 // ErrActive is the cause of the error for a run that another process executes.
 var ErrActive = errors.New("another process is running it")
 
-func activeError(l *backend.Launch) error {
+func activeError(l *backend.Launch, locked error) error {
 	problem := errcode.New(errcode.Running, "run "+l.Run, ErrActive)
 	problem.Hint = "nothing was changed; wait for the process that has locked " + l.Folder.Dir
+	if taken, ok := errors.AsType[*hold.TakenError](locked); ok {
+		problem.Hint = "nothing was changed; wait for " + cmp.Or(taken.Owner.Process, "that process") + ", or end it with weft kill"
+	}
 	return problem
 }
 
 // Hold implements backend.Backend.
 func (b *Backend) Hold(ctx context.Context, run string) (string, io.Closer, error) {
-	const who = "weft run holds its lock"
-	folder := b.root.Run(run)
-	if locked, err := filesOf(folder).locked(); locked {
-		return who, nil, nil
-	} else if backend.IgnoreMissing(err) != nil {
+	root, err := b.Root(ctx)
+	if err != nil {
 		return "", nil, err
 	}
-	held, _, err := fsys.Lock(ctx, folder.FS, folder.Dir)
-	if errors.Is(err, fsys.ErrLocked) {
-		return who, nil, nil
-	}
-	return "", held, err
+	return filesOf(root.Run(run)).hold(ctx)
 }
 
 // Check implements backend.Backend. Nothing refuses a local run; see Launch.
@@ -81,8 +97,12 @@ func (b *Backend) Check(context.Context, *backend.Launch, *backend.Checks) error
 
 // Find implements backend.Backend.
 func (b *Backend) Find(ctx context.Context, id string) (backend.Execution, error) {
-	folder := b.root.Run(id)
-	_, err := folder.Spec(ctx)
+	root, err := b.Root(ctx)
+	if err != nil {
+		return nil, err
+	}
+	folder := root.Run(id)
+	_, err = folder.Spec(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, backend.UnknownRunError(id, fmt.Errorf("there is no run folder %s", folder.Dir), "")
 	}
@@ -93,12 +113,16 @@ func (b *Backend) Find(ctx context.Context, id string) (backend.Execution, error
 }
 
 func (b *Backend) execution(run string) *execution {
-	return &execution{session: b.session, run: run, folder: b.root.Run(run), files: filesOf(b.root.Run(run))}
+	return &execution{session: b.session, stateDir: b.stateDir, run: run}
 }
 
 // List implements backend.Backend.
 func (b *Backend) List(ctx context.Context, f backend.Filter) (rows []backend.Summary, err error) {
-	runs, err := backend.StoredRuns(ctx, b.root)
+	root, err := b.Root(ctx)
+	if err != nil {
+		return nil, err
+	}
+	runs, err := backend.StoredRuns(ctx, root)
 	if len(runs) == 0 || err != nil {
 		return nil, err
 	}
@@ -107,8 +131,8 @@ func (b *Backend) List(ctx context.Context, f backend.Filter) (rows []backend.Su
 		return nil, nil
 	}
 	for _, run := range runs {
-		e := b.execution(run)
-		active, err := e.active(ctx)
+		c := &connection{execution: b.execution(run), files: filesOf(root.Run(run))}
+		active, err := c.files.active(ctx)
 		if err != nil {
 			b.session.Log.Warn("a run is not listed", "run", run, "err", err)
 			continue
@@ -116,9 +140,9 @@ func (b *Backend) List(ctx context.Context, f backend.Filter) (rows []backend.Su
 		if !active && !f.Ended {
 			continue
 		}
-		row := backend.StoredSummary(ctx, b.root, run)
+		row := backend.StoredSummary(ctx, root, run)
 		if active {
-			s := e.progress()
+			s := c.progress(ctx)
 			row.State, row.Percent, row.ElapsedSeconds = job.StateRunning, s.Percent, int64(s.ElapsedSeconds)
 			row.RowsWritten, row.RowsDirty = s.RowsWritten, s.RowsDirty
 		}
@@ -130,7 +154,10 @@ func (b *Backend) List(ctx context.Context, f backend.Filter) (rows []backend.Su
 
 // LogCrash sends the report of a crash of this process to the log of a run. It is for a process without a terminal.
 func (b *Backend) LogCrash(run string) {
-	if log, err := os.OpenFile(filesOf(b.root.Run(run)).path(logName), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600); err == nil {
+	if IsOnObjectStore(b.stateDir) { // a process that crashes can only write to a file
+		return
+	}
+	if log, err := processFilesOf(checkpoint.Root{Dir: b.stateDir}.Run(run)).appendLog(); err == nil {
 		_ = debug.SetCrashOutput(log, debug.CrashOptions{}) // a log is no reason to fail a run
 		_ = log.Close()
 	}

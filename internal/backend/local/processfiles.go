@@ -12,13 +12,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
-// processFiles is the folder "local" of a run folder. Through it, the process that executes the run
-// and other processes know of each other:
+// processFiles is the folder "local" of a run folder on a disk:
 //
 //	lock         locked while a process executes the run; the kernel unlocks it when that dies
 //	status.json  the progress, rewritten every second
@@ -38,10 +36,6 @@ const (
 
 // pollPause is the interval at which processes look at these files.
 const pollPause = 100 * time.Millisecond
-
-func filesOf(folder checkpoint.Folder) processFiles {
-	return processFiles(filepath.Join(folder.Dir, "local"))
-}
 
 func (p processFiles) path(name string) string { return filepath.Join(string(p), name) }
 
@@ -114,4 +108,8 @@ func (p processFiles) put(name string, content []byte) error {
 
 func (p processFiles) remove(name string) error {
 	return backend.IgnoreMissing(os.Remove(p.path(name)))
+}
+
+func (p processFiles) appendLog() (*os.File, error) {
+	return os.OpenFile(p.path(logName), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 }

@@ -104,7 +104,7 @@ func (f Folder) CheckFormat(ctx context.Context) error {
 // putFormat writes the format file, unless the folder already has a spec.
 func (f Folder) putFormat(ctx context.Context) error {
 	if _, err := f.FS.Stat(ctx, path.Join(f.Dir, specName)); err == nil {
-		return nil
+		return f.refuseRemoving(ctx)
 	}
 	err := f.putNew(ctx, formatName, &format{Format: f.oldestFormat()})
 	if errors.Is(err, fs.ErrExist) {

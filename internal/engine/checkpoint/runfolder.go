@@ -223,6 +223,8 @@ func ignoreAbsent(err error) error {
 type Root struct {
 	FS  fsys.FS
 	Dir string
+	// Location is the root as users write it, if that is not Dir. Hints use it.
+	Location string
 	// Table, if set, selects the positions of this table in jobs with many tables.
 	Table string
 }

@@ -83,7 +83,7 @@ func (f Folder) NewestSubmission(ctx context.Context) (int64, *Submission, error
 // Since returns the time since moment by the file system's clock, which may differ from the
 // local one. It creates a file to read that clock.
 func (f Folder) Since(ctx context.Context, moment time.Time) (time.Duration, error) {
-	name, file, err := fsys.CreateTemp(ctx, f.FS, path.Join(f.Dir, "now-"+rand.Text()), filePerm)
+	name, file, err := fsys.CreateTemp(ctx, f.FS, path.Join(f.Dir, "now-"+rand.Text()), filePerm) // an object store hides a name until Close
 	if err != nil {
 		return 0, err
 	}

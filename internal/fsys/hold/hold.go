@@ -199,7 +199,7 @@ func watch(ctx context.Context, f fsys.FS, dir string, first state) (dead bool, 
 		switch {
 		case err != nil:
 			return false, err
-		case now.number != first.number || !now.held:
+		case now.number != first.number || !now.held || now.ended:
 			return false, nil
 		case now.beat != first.beat:
 			return false, &TakenError{Owner: now.owner}

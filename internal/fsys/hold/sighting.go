@@ -26,6 +26,9 @@ func Sight(ctx context.Context, f fsys.ObjectStore, dir string) (Sighting, error
 // Owner returns the owner, if IsHeld.
 func (s Sighting) Owner() Owner { return s.found.owner }
 
+// Number counts the owners of the folder.
+func (s Sighting) Number() int64 { return s.found.number }
+
 // IsHeld reports whether there is an owner that is not known to have ended.
 func (s Sighting) IsHeld() bool { return s.found.held && !s.found.ended }
 
