@@ -34,6 +34,8 @@ type yard struct {
 	lease   time.Duration
 	minGain time.Duration // of a division
 	running sync.WaitGroup
+	// states, if not nil, returns a client of the store that has the run folder. a is nil for a container.
+	states func(a *attempt) fsys.FS
 	// of returns the fixture and the link of one container; nil: they have them in common.
 	of func(id string) (*enginetest.Fixture, umbilical.Link)
 
@@ -85,6 +87,9 @@ func (y *yard) start(fixture *enginetest.Fixture, wrap func(*attempt, fsys.FS) f
 		files = wrap(a, files)
 	}
 	fixture.FS = files
+	if y.states != nil {
+		files = y.states(a)
+	}
 	registry, err := plugins.NewRegistry(fixture.Plugin())
 	if err != nil {
 		y.t.Fatal(err)
@@ -103,7 +108,9 @@ func (y *yard) start(fixture *enginetest.Fixture, wrap func(*attempt, fsys.FS) f
 	y.mu.Unlock()
 	go func() {
 		defer close(a.ended)
-		a.result, a.err = a.master.Run(a.ctx)
+		if a.result, a.err = a.master.Run(a.ctx); a.err != nil {
+			a.kill() // its process exits, which breaks the connections of its containers
+		}
 	}()
 	return a
 }
@@ -189,8 +196,12 @@ func (a *attempt) Start(_ context.Context, g am.Grant) error {
 	y.living[g.ID] = end
 	y.young[g.ID] = true
 	y.mu.Unlock()
+	states := y.fixture.FS
+	if y.states != nil {
+		states = y.states(nil)
+	}
 	o := container.Options{ID: g.ID, Run: "r1", Slots: y.spec.Setting.YARN.Slots, Link: link, Spec: y.spec, Registry: registry,
-		Folder: checkpoint.Root{FS: y.fixture.FS, Dir: "/weft"}.Run("r1"), Lease: y.lease, ReportEvery: time.Second}
+		Folder: checkpoint.Root{FS: states, Dir: "/weft"}.Run("r1"), Lease: y.lease, ReportEvery: time.Second}
 	y.running.Go(func() {
 		defer end(nil)
 		gone := am.EndedContainer{ID: g.ID}

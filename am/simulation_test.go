@@ -30,32 +30,37 @@ var regressions = []uint64{}
 // TestSimulation lives the life of a run under a seed: its size, its target, what dies when, what hangs how long, whose
 // answers are lost. The clock is virtual, and what every part does next waits for it a random while, so that the seed
 // decides who comes first. Whatever happens, the run ends with each row once.
-func TestSimulation(t *testing.T) {
+func TestSimulation(t *testing.T) { simulate(t, *seeds, func(*simulation) {}) }
+
+// simulate lives n lives. setUp changes each before it begins.
+func simulate(t *testing.T, n int, setUp func(*simulation)) {
+	name := t.Name()
 	first := *firstSeed
 	if first == 0 {
 		first = uint64(time.Now().UnixNano())
 	}
 	all := regressions
-	for i := range uint64(*seeds) {
+	for i := range uint64(n) {
 		all = append(all, first+i)
 	}
 	seen := map[string]int{}
 	for _, seed := range all {
 		t.Run(fmt.Sprint(seed), bubble(func(t *testing.T) {
 			s := newSimulation(t, seed)
+			setUp(s)
 			s.live()
 			for what, n := range s.happened {
 				seen[what] += n
 			}
 			if t.Failed() {
-				t.Errorf("go test ./am -run TestSimulation -seeds 1 -seed %d: %v", seed, s.happened)
+				t.Errorf("go test ./am -run '%s$' -seeds 1 -seed %d: %v", name, seed, s.happened)
 			}
 		}))
 	}
 	t.Logf("%d lives: %v", len(all), seen)
 	for _, what := range []string{"master killed", "master replaced", "container killed", "container frozen", "split stalled", "read failed", "answer lost", "commit lost",
 		"container preempted", "reading back failed", "dirty rows", "many tables", "split divided", "division failed", "fault at a division"} {
-		if seen[what] == 0 && *seeds >= 100 {
+		if seen[what] == 0 && n >= 100 {
 			t.Errorf("%s: not once", what)
 		}
 	}
@@ -304,6 +309,9 @@ func (s *simulation) finish() {
 	result := s.yard.finish(s.current)
 	if result.Divided > 0 {
 		s.note("split divided")
+	}
+	if s.yard.states != nil {
+		defer s.checkFolder(result) // after the replaced masters have ended
 	}
 	dirty := int64(0)
 	for id := range s.fixture.Splits * s.fixture.Rows {
