@@ -219,13 +219,16 @@ func (k *Kubernetes) StartAPIServer(ctx context.Context) error {
 }
 
 // Cut takes a node off the network. Its processes keep running, and their packets get no answer. With servers they also
-// lose the servers of the machine. Otherwise they lose only the API server and the other node.
+// lose the servers of the machine. Otherwise they lose only the API server and the other node. A second call may
+// change that.
 func (k *Kubernetes) Cut(ctx context.Context, node string, servers bool) error {
 	if err := k.setLink(ctx, node, "nomaster"); err != nil {
 		return err
 	}
 	if servers {
 		k.nodes[node].servers.shut()
+	} else {
+		k.nodes[node].servers.open()
 	}
 	return nil
 }

@@ -2,10 +2,14 @@ package cluster
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +19,7 @@ import (
 type Pod struct {
 	Metadata struct {
 		Name, UID         string
+		ResourceVersion   string
 		Labels            map[string]string
 		DeletionTimestamp string
 	}
@@ -51,6 +56,34 @@ func (n *Namespace) AwaitPod(ctx context.Context, name string, phases ...string)
 			err = fmt.Errorf("its status is %+v", pod.Status)
 		}
 		return err
+	})
+	return pod, err
+}
+
+// AwaitExit returns a pod as it was when its container had ended, even if it has been deleted since. The API server
+// remembers the changes after this version of the pod for some minutes.
+func (n *Namespace) AwaitExit(ctx context.Context, pod Pod) (Pod, error) {
+	err := n.cluster.await(ctx, "the exit of "+pod.Metadata.Name, func(ctx context.Context) error {
+		var events string
+		err := n.cluster.Call(ctx, "GET", n.Path("pods?watch=1&timeoutSeconds=1&fieldSelector=metadata.name="+pod.Metadata.Name+
+			"&resourceVersion="+pod.Metadata.ResourceVersion), nil, &events)
+		for line := range strings.Lines(events) {
+			var event struct {
+				Type   string
+				Object Pod
+			}
+			if err := json.Unmarshal([]byte(line), &event); err != nil || event.Type == "ERROR" {
+				return fmt.Errorf("%w: %s", errPermanent, line)
+			}
+			pod = event.Object
+			if s := pod.Status.ContainerStatuses; len(s) > 0 && s[0].State.Terminated != nil {
+				return nil
+			}
+			if event.Type == "DELETED" {
+				return fmt.Errorf("%w: it was removed before its exit was known", errPermanent)
+			}
+		}
+		return errors.Join(err, errors.New("it still runs"))
 	})
 	return pod, err
 }
@@ -93,4 +126,22 @@ func (p Pod) Process() int {
 		}
 	}
 	return 0
+}
+
+// ExhaustMemory uses up the memory of the pod's first container, so that the kernel kills the container's process.
+func (p Pod) ExhaustMemory(ctx context.Context) error {
+	groups, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", p.Process()))
+	if err != nil {
+		return fmt.Errorf("find the cgroup of %s: %w", p.Metadata.Name, err)
+	}
+	group := regexp.MustCompile(`:(memory):(.*)`).FindSubmatch(groups)
+	if group == nil {
+		group = regexp.MustCompile(`(?m)^0:():(.*)`).FindSubmatch(groups)
+	}
+	// The kernel prefers the container's process, because the kubelet has raised its score. The hog is next.
+	hog := exec.CommandContext(ctx, "/bin/sh", "-ec", `echo 0 >"$0/cgroup.procs"; exec tail /dev/zero`, filepath.Join(cgroupRoot, string(group[1]), string(group[2])))
+	if out, err := hog.CombinedOutput(); hog.ProcessState == nil || hog.ProcessState.Exited() {
+		return fmt.Errorf("use up the memory of %s: %w: %s", p.Metadata.Name, err, out)
+	}
+	return ctx.Err()
 }

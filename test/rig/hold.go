@@ -21,7 +21,7 @@ func (r *Rig) HoldAfter(t testing.TB, rows int64) {
 	t.Helper()
 	t.Cleanup(func() { r.Release(t) })
 	next := r.holdFile() + ".next"
-	if err := errors.Join(os.WriteFile(next, fmt.Append(nil, rows), 0o600), os.Rename(next, r.holdFile())); err != nil {
+	if err := errors.Join(os.WriteFile(next, fmt.Append(nil, rows), 0o644), os.Rename(next, r.holdFile())); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -22,13 +22,16 @@ func (p *Program) PointsFor(t testing.TB) Points {
 	points := Points{p.dir}
 	points.clear(t)
 	for _, dir := range []string{"armed", "hit"} {
-		if err := os.Mkdir(filepath.Join(p.dir, dir), 0o700); err != nil {
+		if err := openFolder(filepath.Join(p.dir, dir)); err != nil {
 			t.Fatal(err)
 		}
 	}
 	t.Cleanup(func() { points.clear(t) })
 	return points
 }
+
+// openFolder makes a folder in which the user of a pod can write. Its parent keeps other users of the machine out.
+func openFolder(dir string) error { return errors.Join(os.Mkdir(dir, 0o700), os.Chmod(dir, 0o777)) }
 
 func (p Points) clear(t testing.TB) {
 	for _, name := range []string{"armed", "hit", "trace", "poison"} {
@@ -47,7 +50,7 @@ func (p Points) Stop(t testing.TB, pattern string, skip int) { p.arm(t, "stop", 
 func (p Points) arm(t testing.TB, action, pattern string, skip int) {
 	t.Helper()
 	beside := filepath.Join(p.dir, "order")
-	err := os.WriteFile(beside, fmt.Appendf(nil, "%s %d\n", action, skip), 0o600)
+	err := os.WriteFile(beside, fmt.Appendf(nil, "%s %d\n", action, skip), 0o644)
 	if err = errors.Join(err, os.RemoveAll(filepath.Join(p.dir, "hit", pattern)), os.Rename(beside, filepath.Join(p.dir, "armed", pattern))); err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +59,7 @@ func (p Points) arm(t testing.TB, action, pattern string, skip int) {
 // Poison makes every process panic when it writes a row that contains the text.
 func (p Points) Poison(t testing.TB, text string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(p.dir, "poison"), []byte(text), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(p.dir, "poison"), []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -65,7 +68,7 @@ func (p Points) Poison(t testing.TB, text string) {
 func (p Points) Disarm(t testing.TB) {
 	t.Helper()
 	armed := filepath.Join(p.dir, "armed")
-	if err := errors.Join(os.RemoveAll(armed), os.Mkdir(armed, 0o700)); err != nil {
+	if err := errors.Join(os.RemoveAll(armed), openFolder(armed)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -92,7 +95,8 @@ var errNotHit = errors.New("nobody came by")
 // Trace starts to record the points that processes pass.
 func (p Points) Trace(t testing.TB) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(p.dir, "trace"), nil, 0o600); err != nil {
+	name := filepath.Join(p.dir, "trace")
+	if err := errors.Join(os.WriteFile(name, nil, 0o600), os.Chmod(name, 0o666)); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -2,6 +2,7 @@ package rig
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -38,6 +39,18 @@ func (p *Program) Path(t testing.TB) string {
 		t.Fatal(p.err)
 	}
 	return filepath.Join(p.dir, "weft")
+}
+
+// ForPods returns the same binary in a folder of the test. Pods that mount this folder in place of the binary's own have
+// their own fault points and holds, so tests can run in parallel.
+func (p *Program) ForPods(t testing.TB) *Program {
+	t.Helper()
+	own := &Program{Points: p.Points, dir: filepath.Join(t.TempDir(), "points")}
+	own.once.Do(func() {})
+	if err := errors.Join(openFolder(own.dir), os.Symlink(p.Path(t), own.Path(t))); err != nil {
+		t.Fatal(err)
+	}
+	return own
 }
 
 // Close removes the binary.

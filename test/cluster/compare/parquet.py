@@ -1,0 +1,32 @@
+# Reads a Parquet file from standard input with Apache Arrow, and prints its rows in the text form of package compare.
+import sys
+
+import pyarrow as pa
+import pyarrow.parquet as pq
+
+
+def escaped(text):
+    return text.replace("\\", "\\\\").replace("\x01", "\\\x01").replace("\n", "\\n").replace("\r", "\\r")
+
+
+def moment(value):
+    return value.replace(tzinfo=None).isoformat(" ")
+
+
+def formatter(field):
+    if pa.types.is_integer(field.type) or pa.types.is_date(field.type):
+        return str
+    if pa.types.is_decimal(field.type):
+        return "{:f}".format
+    if pa.types.is_string(field.type):
+        return escaped
+    if pa.types.is_timestamp(field.type):
+        return moment
+    sys.exit(f"column {field.name}: {field.type} has no text form here")
+
+
+file = pq.ParquetFile(pa.BufferReader(sys.stdin.buffer.read()), coerce_int96_timestamp_unit="us")
+formatters = [formatter(field) for field in file.schema_arrow]
+for batch in file.iter_batches():
+    columns = [["\\N" if v is None else text(v) for v in column.to_pylist()] for text, column in zip(formatters, batch.columns)]
+    sys.stdout.buffer.write("".join("\x01".join(row) + "\n" for row in zip(*columns)).encode())
