@@ -7,7 +7,7 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(strip $(filter-out -trimpath,$(GOFLAGS)) -trimpath)
 
 .DEFAULT_GOAL := help
-.PHONY: help build install package test test-all test-long race fault matrix soak fuzz lint generate check screenshots demo bench profile clean
+.PHONY: help build install package image test test-all test-long race fault matrix soak fuzz lint generate check screenshots demo bench profile clean
 
 help: ## print this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | awk -F'\t' '{printf "  make %-11s %s\n", $$1, $$2}'
@@ -31,6 +31,9 @@ install: build ## install binary, shell completions and manual pages below PREFI
 package: ## build tar.gz, deb, rpm and the Airflow wheel in dist/
 	scripts/package $(VERSION)
 
+image: ## build the OCI image dist/weft-image.tar for amd64 and arm64 (CERTIFICATES=ca.pem: trust these authorities, too)
+	env -u GOARCH $(GO) run ./scripts/image -version $(VERSION) $(if $(GOARCH),-goarch $(GOARCH)) $(if $(CERTIFICATES),-certificates $(CERTIFICATES))
+
 # The slowest packages start first. Three run at a time, because they mostly wait. test/lint vets all packages.
 packages = $(if $(PKG),./$(PKG)/...,-vet=off $(1) ./plugins/hive ./test/mainjob ./test/lint ./plugins/... ./...)
 test: ## run lint and the short tests, with real servers (PKG=plugins/mysql: one folder; TESTFLAGS=-count=1: more flags)
@@ -45,12 +48,13 @@ test-long: ## run only the long tests (MINUTES=40: the suites that fit into this
 race: ## run tests with the race detector (needs gcc)
 	CGO_ENABLED=1 $(GO) test -race -tags long -timeout 30m -p 2 ./am/... ./container/... ./internal/... ./plugins/... ./yarnrpc/...
 
-fault: ## run the long fault tests: simulations (SEEDS=10000), random kills (KILLS=100), ApplicationMaster kills (MASTERS=30); SECURE=1 runs all fault tests with Kerberos
+fault: ## run the long fault tests: simulations (SEEDS=10000), random kills (KILLS=100), ApplicationMaster kills (MASTERS=30), runs on Kubernetes (ROUNDS=100); SECURE=1 runs all fault tests with Kerberos
 ifdef SECURE
 	$(GO) test -tags long -count=1 -timeout 0 -v ./test/fault -kerberos -skip WithKerberos
 else
 	$(GO) test -count=1 -timeout 0 -run TestSimulation ./am -seeds $(or $(SEEDS),10000)
 	$(GO) test -tags long -count=1 -timeout 0 -v -run 'TestKilledRuns|TestF05' ./test/fault -kills $(or $(KILLS),100) -masters $(or $(MASTERS),30)
+	$(GO) test -tags long -count=1 -timeout 0 -v -run TestKilledPods ./test/kubernetes -rounds $(or $(ROUNDS),100)
 endif
 
 matrix: ## copy a table with all types from every reader to every writer
@@ -74,7 +78,7 @@ screenshots: ## take every page of weft ui in both languages into bin/screenshot
 	$(GO) test -tags long -count=1 -timeout 0 ./test/browser -run TestTour -screenshots $(CURDIR)/bin/screenshots
 	for picture in docs/images/ui-*.png; do cp bin/screenshots/$${picture##*/} $$picture; done
 
-demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: add Hive and keep the servers for docs/tutorial.md)
+demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: add Hive and keep the servers for docs/tutorial.md; KUBERNETES=1: to S3 on a local Kubernetes)
 	scripts/demo
 
 bench: ## run the benchmarks of docs/reference/benchmarks.md (CASE=mysql or CASE=mysql/text: only these)
