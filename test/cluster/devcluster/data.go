@@ -4,9 +4,11 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/test/cluster"
 	"github.com/weft-hadoop/weft/test/cluster/compare"
 	"github.com/weft-hadoop/weft/test/cluster/dataset"
 )
@@ -53,6 +55,8 @@ func compareTable(ctx context.Context, h home, args []string) error {
 	f := flags("compare")
 	path := f.String("path", "", "HDFS folder with the files")
 	local := f.String("local", "", "local folder with the files")
+	objects := f.String("s3", "", "folder of the bucket with the files")
+	requirements := f.String("parquet", "", "the files are Parquet, and this requirements.txt names the pyarrow that reads them")
 	columns := f.String("columns", "", "columns of the files in order, separated by commas; none: all of the table")
 	f.StringVar(&o.Table, "table", "", "table, or schema.table")
 	f.StringVar(&o.Where, "where", "", "SQL condition on the table")
@@ -66,14 +70,21 @@ func compareTable(ctx context.Context, h home, args []string) error {
 	if err := f.Parse(args); err != nil {
 		return err
 	}
-	if f.NArg() > 0 || o.Table == "" || (*path == "") == (*local == "") {
-		return fmt.Errorf("compare takes --table and one of --path and --local, no arguments: %q", f.Args())
+	if f.NArg() > 0 || o.Table == "" || len(slices.DeleteFunc([]string{*path, *objects, *local}, func(s string) bool { return s == "" })) != 1 {
+		return fmt.Errorf("compare takes --table and one of --path, --s3 and --local, no arguments: %q", f.Args())
 	}
 	if *columns != "" {
 		o.Columns = strings.Split(*columns, ",")
 	}
-	if err := fromHome(h, &o, *path, *local); err != nil {
+	if err := fromHome(h, &o, *path, *objects, *local); err != nil {
 		return err
+	}
+	if *requirements != "" {
+		python, err := cluster.Python(ctx, *requirements)
+		if err != nil {
+			return err
+		}
+		o.Folder, o.Escape, o.EscapeCRLF = compare.Parquet{Folder: o.Folder, Python: python}, true, true
 	}
 	report, err := compare.Run(ctx, o)
 	if err != nil {
@@ -87,9 +98,9 @@ func compareTable(ctx context.Context, h home, args []string) error {
 }
 
 // fromHome fills in what only a running devcluster knows; local files and a given DSN need none.
-func fromHome(h home, o *compare.Options, path, local string) error {
+func fromHome(h home, o *compare.Options, path, objects, local string) error {
 	o.Folder = compare.Local(local)
-	if path == "" && o.DSN != "" {
+	if local != "" && o.DSN != "" {
 		return nil
 	}
 	s, err := h.read()
@@ -102,7 +113,10 @@ func fromHome(h home, o *compare.Options, path, local string) error {
 	if path != "" {
 		o.Folder = compare.WebHDFS{Base: s.NNWeb, Path: strings.TrimPrefix(path, s.HDFS), User: s.User}
 	}
-	return nil
+	if objects != "" {
+		o.Folder, err = s.objects(objects)
+	}
+	return err
 }
 
 // list prints the files below an HDFS folder.

@@ -129,5 +129,5 @@ func TestWrongUse(t *testing.T) {
 	must(t, dir, 1, "no arguments", "up", "2")
 	must(t, dir, 1, "no database", "up", "--database", "oracle")
 	must(t, dir, 1, "wide or bench", "load", "tall")
-	must(t, dir, 1, "one of --path and --local", "compare", "--table", "w")
+	must(t, dir, 1, "one of --path, --s3 and --local", "compare", "--table", "w")
 }

@@ -57,6 +57,8 @@ type state struct {
 	// Metastore and HiveServer are empty if no Hive runs.
 	Metastore  string `json:"metastore"`
 	HiveServer string `json:"hiveServer"` // JDBC URL
+	// Kubernetes runs instead of the Hadoop, or is nil.
+	Kubernetes *kubernetesState `json:"kubernetes,omitempty"`
 }
 
 // errDown says that nothing is up.

@@ -1,5 +1,5 @@
-// Devcluster starts and stops a Hadoop cluster, a MariaDB and a Hive on this machine, for experiments, the demo and the
-// tutorial. The servers run until "down". They also end if the process that started them is killed.
+// Devcluster starts and stops a Hadoop or a Kubernetes, a MariaDB and a Hive on this machine, for experiments, the demo
+// and the tutorial. The servers run until "down". They also end if the process that started them is killed.
 // scripts/devcluster builds and runs it.
 //
 //	scripts/devcluster up
@@ -30,12 +30,13 @@ type verb struct {
 
 func verbs() []verb {
 	return []verb{
-		{"up", "[--nodes N] [--hive] [--secure] [--memory-enforced] [--database mariadb|mysql]", "start HDFS, YARN, a database and, with --hive, a metastore and a HiveServer2", up},
+		{"up", "[--nodes N] [--hive] [--secure] [--memory-enforced] [--kubernetes] [--database mariadb|mysql]", "start HDFS and YARN (or Kubernetes and S3), a database and, with --hive, a metastore and a HiveServer2", up},
 		{"down", "", "stop exactly what up started", down},
 		{"env", "", "print shell exports: HADOOP_CONF_DIR, HIVE_CONF_DIR, WEFT_DEV_* and, with --secure, the Kerberos login", env},
 		{"status", "", "say what runs; exit code 1 when nothing does", status},
+		{"image", "WEFT", "put an image with this program on the nodes of Kubernetes, and print its name", importImage},
 		{"load", "[--rows N] [--table T] wide|bench", "create and fill a generated table", load},
-		{"compare", "--table T (--path HDFS | --local DIR) [more, see -h]", "compare a table with text files; exit code 4 when they differ", compareTable},
+		{"compare", "--table T (--path HDFS | --s3 FOLDER | --local DIR) [more, see -h]", "compare a table with text or Parquet files; exit code 4 when they differ", compareTable},
 		{"ls", "HDFS-PATH", "list the files below an HDFS folder that readers see", list},
 		{"mysql", "STATEMENT...", "run SQL in the database, in one session, and print the rows", queryDatabase},
 		{"hive", "STATEMENT...", "run HiveQL in HiveServer2, in one session, and print the rows", queryHive},

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 	"time"
 
@@ -23,6 +24,8 @@ type settings struct {
 	secure   bool
 	hive     bool
 	database string
+	// kubernetes replaces the Hadoop.
+	kubernetes bool
 }
 
 func parseSettings(name string, args []string) (settings, error) {
@@ -32,6 +35,7 @@ func parseSettings(name string, args []string) (settings, error) {
 	f.BoolVar(&s.enforced, "memory-enforced", false, "let the NodeManagers kill containers that are larger than they asked for")
 	f.BoolVar(&s.secure, "secure", false, "start a Kerberos server, and let HDFS and YARN want a login; env logs you in")
 	f.BoolVar(&s.hive, "hive", false, "start a Hive metastore and a HiveServer2, with their tables in HDFS")
+	f.BoolVar(&s.kubernetes, "kubernetes", false, "start a Kubernetes with two nodes and an object store instead of HDFS and YARN; it needs root")
 	f.StringVar(&s.database, "database", "mariadb", "mariadb or mysql")
 	if err := f.Parse(args); err != nil {
 		return s, err
@@ -41,6 +45,9 @@ func parseSettings(name string, args []string) (settings, error) {
 	}
 	if s.database != "mariadb" && s.database != "mysql" {
 		return s, fmt.Errorf("no database %q: mariadb or mysql", s.database)
+	}
+	if s.kubernetes && (s.hive || s.secure || s.enforced) {
+		return s, errors.New("--kubernetes starts no Hadoop: leave out --hive, --secure and --memory-enforced")
 	}
 	return s, nil
 }
@@ -62,38 +69,59 @@ func serve(ctx context.Context, h home, args []string) (err error) {
 	}
 	startCtx, cancel := context.WithTimeout(ctx, upLimit)
 	defer cancel()
-	hadoop, secure, err := startHadoop(startCtx, s)
-	if err != nil {
-		return err
-	}
-	stop := hadoop.Close
-	if secure != nil {
-		stop = secure.Close
-	}
-	defer func() { err = errors.Join(err, stop()) }()
+	var stops []func() error
+	atEnd := func(stop func() error) { stops = append(stops, stop) }
+	defer func() {
+		for _, stop := range slices.Backward(stops) {
+			err = errors.Join(err, stop())
+		}
+	}()
 	db, err := startDatabase(startCtx, s.database)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, db.Close()) }()
-	running := describe(hadoop, db)
-	if secure != nil {
-		running.ClientEnv = append(running.ClientEnv, "WEFT_DEV_PRINCIPAL="+secure.Superuser()+"@"+cluster.Realm, "WEFT_DEV_KEYTAB="+secure.Keytab)
+	atEnd(db.Close)
+	running := state{PID: os.Getpid(), Since: time.Now().Truncate(time.Second),
+		Database: db.Version, Host: db.Host, Port: db.Port, DSN: db.DSN(""), CAFile: db.CAFile}
+	if s.kubernetes {
+		err = startKubernetes(startCtx, &running, atEnd)
+	} else {
+		err = startHadoopAndHive(startCtx, s, &running, atEnd)
 	}
-	if s.hive {
-		var hive *cluster.Hive
-		if hive, err = cluster.StartHive(startCtx, cluster.HiveOptions{DefaultFS: running.HDFS, Secure: secure}); err != nil {
-			return err
-		}
-		defer func() { err = errors.Join(err, hive.Close()) }()
-		running.Metastore, running.HiveServer = hive.MetastoreURI(), hive.JDBCURL()
-		running.ClientEnv = append(running.ClientEnv, "HIVE_CONF_DIR="+hive.ConfDir)
+	if err != nil {
+		return err
 	}
 	if err := h.write(running); err != nil {
 		return err
 	}
 	<-ctx.Done()
 	return os.Remove(h.file("state.json"))
+}
+
+// startHadoopAndHive starts these servers as the settings say, and adds them to the state.
+func startHadoopAndHive(ctx context.Context, s settings, running *state, atEnd func(func() error)) error {
+	hadoop, secure, err := startHadoop(ctx, s)
+	if err != nil {
+		return err
+	}
+	running.describe(hadoop)
+	if secure == nil {
+		atEnd(hadoop.Close)
+	} else {
+		atEnd(secure.Close)
+		running.ClientEnv = append(running.ClientEnv, "WEFT_DEV_PRINCIPAL="+secure.Superuser()+"@"+cluster.Realm, "WEFT_DEV_KEYTAB="+secure.Keytab)
+	}
+	if !s.hive {
+		return nil
+	}
+	hive, err := cluster.StartHive(ctx, cluster.HiveOptions{DefaultFS: running.HDFS, Secure: secure})
+	if err != nil {
+		return err
+	}
+	atEnd(hive.Close)
+	running.Metastore, running.HiveServer = hive.MetastoreURI(), hive.JDBCURL()
+	running.ClientEnv = append(running.ClientEnv, "HIVE_CONF_DIR="+hive.ConfDir)
+	return nil
 }
 
 // startHadoop starts a Hadoop, optionally with Kerberos. Without Kerberos the second result is nil.
@@ -126,14 +154,10 @@ func startDatabase(ctx context.Context, kind string) (*cluster.Database, error) 
 	return cluster.StartMariaDB(ctx, cluster.DatabaseOptions{})
 }
 
-func describe(h *cluster.Hadoop, db *cluster.Database) state {
-	s := state{
-		PID: os.Getpid(), Since: time.Now().Truncate(time.Second),
-		ConfDir: h.ConfDir(), ClientEnv: h.ClientEnv(), WorkDir: h.WorkDir(), HDFS: "hdfs://" + h.NNAddr, NNWeb: h.NNWeb, RMWeb: h.RMWeb, User: h.Superuser(),
-		Database: db.Version, Host: db.Host, Port: db.Port, DSN: db.DSN(""), CAFile: db.CAFile,
-	}
+func (s *state) describe(h *cluster.Hadoop) {
+	s.ConfDir, s.ClientEnv, s.WorkDir = h.ConfDir(), h.ClientEnv(), h.WorkDir()
+	s.HDFS, s.NNWeb, s.RMWeb, s.User = "hdfs://"+h.NNAddr, h.NNWeb, h.RMWeb, h.Superuser()
 	for _, nm := range h.NMs {
 		s.Nodes = append(s.Nodes, h.DaemonAddr(nm))
 	}
-	return s
 }

@@ -24,11 +24,17 @@ func status(_ context.Context, h home, args []string) error {
 }
 
 func (s state) print(w io.Writer) {
-	fmt.Fprintf(w, "hdfs       %s   (%s)\n", s.HDFS, s.NNWeb)
-	fmt.Fprintf(w, "yarn       %s\n", s.RMWeb)
-	fmt.Fprintf(w, "nodes      %s\n", strings.Join(s.Nodes, " "))
-	fmt.Fprintf(w, "conf dir   %s\n", s.ConfDir)
-	fmt.Fprintf(w, "logs       %s/log\n", s.WorkDir)
+	if k := s.Kubernetes; k != nil {
+		fmt.Fprintf(w, "kubernetes %s\n", k.Server)
+		fmt.Fprintf(w, "s3         %s   (bucket %s)\n", k.Store, k.Bucket)
+		fmt.Fprintf(w, "logs       %s/log\n", k.WorkDir)
+	} else {
+		fmt.Fprintf(w, "hdfs       %s   (%s)\n", s.HDFS, s.NNWeb)
+		fmt.Fprintf(w, "yarn       %s\n", s.RMWeb)
+		fmt.Fprintf(w, "nodes      %s\n", strings.Join(s.Nodes, " "))
+		fmt.Fprintf(w, "conf dir   %s\n", s.ConfDir)
+		fmt.Fprintf(w, "logs       %s/log\n", s.WorkDir)
+	}
 	fmt.Fprintf(w, "database   %s   (%s)\n", s.DSN, s.Database)
 	if s.Metastore != "" {
 		fmt.Fprintf(w, "hive       %s   %s\n", s.Metastore, s.HiveServer)
