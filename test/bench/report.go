@@ -75,6 +75,9 @@ func ratioLine(c, other testCase, samples map[string][]sample) string {
 	var rates, cpus []float64
 	for round, s := range samples[c.name] {
 		o := samples[other.name][round]
+		if c.start != "" && other.start != "" {
+			s, o = s.minus(samples[c.start][round]), o.minus(samples[other.start][round])
+		}
 		work := float64(max(c.rows, 1)) / float64(max(other.rows, 1))
 		if c.perByte && other.args == nil {
 			work = float64(s.Bytes) / float64(o.Bytes)
@@ -94,7 +97,15 @@ func ratioLine(c, other testCase, samples map[string][]sample) string {
 	if c.byTime {
 		rate += " times as long"
 	}
+	if c.start != "" && other.start != "" {
+		rate += " without the start"
+	}
 	return fmt.Sprintf("| %s | %s | %s | %s |", c.title, other.title, rate, cpu)
+}
+
+func (s sample) minus(start sample) sample {
+	s.Wall, s.CPU = s.Wall-start.Wall, s.CPU-start.CPU
+	return s
 }
 
 func median(values []float64) float64 {

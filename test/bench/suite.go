@@ -39,6 +39,8 @@ type testCase struct {
 	byTime bool
 	// needs names earlier cases whose output this one reads.
 	needs []string
+	// start names an earlier case that does the same with few rows. Ratios leave out its time.
+	start string
 	// before and after run around each round of the case, and are not measured.
 	before, after func(context.Context) error
 	// env is added to the environment of the process.
@@ -128,6 +130,9 @@ func selectCases(cases []testCase, asked []string) ([]testCase, error) {
 		if !wanted[open[0]] {
 			wanted[open[0]] = true
 			open = slices.Concat(open, cases[i].against, cases[i].needs)
+			if cases[i].start != "" {
+				open = append(open, cases[i].start)
+			}
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(cases), func(c testCase) bool { return !wanted[c.name] }), nil
