@@ -74,40 +74,38 @@ func (m *Master) resumePoint(adopted []job.AttemptID) string {
 	if m.tables != nil {
 		return fmt.Sprintf("generation %d has %d of %d tables to move", generation, len(m.tables.waiting), len(m.tables.list.Tables))
 	}
-	units, open, text := 0, -1, ""
-	for id := range m.splitCount() {
-		list := m.units[id]
-		units += len(list)
-		done := len(list) > 0 && list[len(list)-1].Last || m.divisions.divided[id]
-		if !done && open < 0 {
-			open = id
-		}
-	}
-	switch {
-	case generation == 1:
-		text = "generation 1 starts from scratch: the run is new"
-	case units == 0:
-		text = fmt.Sprintf("generation %d starts from scratch: no unit was accepted before", generation)
-	case open < 0:
-		text = fmt.Sprintf("generation %d resumes after the last of %d accepted units: all splits are done", generation, units)
-	default:
-		text = fmt.Sprintf("generation %d resumes after %d accepted units, split %d %s", generation, units, open, describePosition(m.units[open]))
-	}
-	if containers := m.machine.Status().Containers; containers > 0 {
+	text := m.resumes
+	if containers := m.machine.Overview(0).Containers; containers > 0 {
 		text += fmt.Sprintf("; %d containers with %d attempts adopted", containers, len(adopted))
 	}
 	return text
 }
 
+// describeState says where the journal ends.
+func (m *Master) describeState(state *checkpoint.State) string {
+	generation, units, open := m.journal.Generation(), state.UnitCount(), 0
+	for state.Splits[open] != nil && state.Splits[open].Done() {
+		open++
+	}
+	switch {
+	case generation == 1:
+		return "generation 1 starts from scratch: the run is new"
+	case units == 0:
+		return fmt.Sprintf("generation %d starts from scratch: no unit was accepted before", generation)
+	case open == m.splitCount():
+		return fmt.Sprintf("generation %d resumes after the last of %d accepted units: all splits are done", generation, units)
+	}
+	return fmt.Sprintf("generation %d resumes after %d accepted units, split %d %s", generation, units, open, describePosition(state.Splits[open]))
+}
+
 // describePosition describes the position at which a split continues.
-func describePosition(units []plugins.Manifest) string {
+func describePosition(split *checkpoint.SplitState) string {
 	const most = 100 // bytes of a key that is shown
-	if len(units) == 0 {
+	if split == nil || split.Units == 0 {
 		return "at its start"
 	}
-	key := units[len(units)-1].Position
-	if transform.IsSealed(key) {
-		return fmt.Sprintf("at unit %d", len(units))
+	if transform.IsSealed(split.Position) {
+		return fmt.Sprintf("at unit %d", split.Units)
 	}
-	return fmt.Sprintf("at unit %d after %.*s", len(units), most, key)
+	return fmt.Sprintf("at unit %d after %.*s", split.Units, most, split.Position)
 }

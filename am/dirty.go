@@ -98,7 +98,7 @@ func (m *Master) explainLimit(ctx context.Context, why *sched.Failure) {
 	state, err := checkpoint.ReadState(ctx, m.folder)
 	if err == nil {
 		var causes string
-		causes, err = dirtytable.Causes(ctx, m.folder.FS, m.folder.DirtyDir(), state.Units(len(m.plan.Splits)))
+		causes, err = dirtytable.Causes(ctx, m.folder.FS, m.folder.DirtyDir(), state.Units(m.splits.Len()))
 		if causes != "" {
 			why.Cause += "; in all: " + causes
 		}
@@ -122,7 +122,7 @@ func (m *Master) writeDirtyAtEnd(ctx context.Context, why *sched.Failure) {
 	}
 	state, err := checkpoint.ReadState(ctx, m.folder)
 	if err == nil {
-		err = m.writeDirty(ctx, state.Units(len(m.plan.Splits)))
+		err = m.writeDirty(ctx, state.Units(m.splits.Len()))
 	}
 	if errors.Is(err, ErrNotCurrent) {
 		why.Reason, why.Cause = plugins.ReasonFenced, err.Error()

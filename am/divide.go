@@ -38,14 +38,22 @@ func (m *Master) loadDivisions(state *checkpoint.State, planned int) error {
 }
 
 // splitCount is the number of planned splits and parts.
-func (m *Master) splitCount() int { return len(m.plan.Splits) + len(m.divisions.parts) }
+func (m *Master) splitCount() int { return m.splits.Len() + len(m.divisions.parts) }
 
 // splitOf returns a planned split or a part.
 func (m *Master) splitOf(id int) plugins.Split {
-	if planned := len(m.plan.Splits); id >= planned {
+	if planned := m.splits.Len(); id >= planned {
 		return m.divisions.parts[id-planned]
 	}
-	return m.plan.Splits[id]
+	return m.splits.At(id)
+}
+
+// rowsOf returns the estimated rows of a split. It is much faster than splitOf.
+func (m *Master) rowsOf(id int) int64 {
+	if id < m.splits.Len() {
+		return m.splits.Rows(id)
+	}
+	return m.splitOf(id).Rows
 }
 
 // mayDivide reports whether the job and its target allow to divide splits. With one slot the order of rows is kept.

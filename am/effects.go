@@ -2,14 +2,14 @@ package am
 
 import (
 	"context"
-	"maps"
-	"slices"
+	"time"
 
 	"github.com/weft-hadoop/weft/am/commit"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -36,7 +36,6 @@ func (m *Master) execute(ctx context.Context, e sched.Effect) {
 		m.snap.coordinator.Accepted()
 		m.records.put(journalEntry{record: checkpoint.Record{Unit: &e.Manifest},
 			then: sched.Journalled{Split: e.Manifest.Split, Sequence: e.Manifest.Sequence}})
-		m.units[e.Manifest.Split] = append(m.units[e.Manifest.Split], e.Manifest)
 	case sched.JournalFailure:
 		m.o.Log.Warn("attempt failed", "split", e.Split, "attempt", e.Attempt, "err", e.Cause)
 		m.records.put(journalEntry{record: checkpoint.Record{
@@ -102,21 +101,13 @@ func (m *Master) task(a sched.Assign) *job.Task {
 		Attempt: m.attempt(job.AttemptID{Generation: m.journal.Generation(), Split: a.Split, Number: a.Attempt})}
 }
 
-// acceptedUnits returns all accepted units in the order of splits and sequences.
-func (m *Master) acceptedUnits() (units []plugins.Manifest) {
-	for _, id := range slices.Sorted(maps.Keys(m.units)) {
-		units = append(units, m.units[id]...)
-	}
-	return units
-}
-
 // commit commits and sends the outcome as an event. No more units are accepted in this phase.
 func (m *Master) commit(ctx context.Context) {
 	if m.tables != nil {
 		m.commitTables(ctx)
 		return
 	}
-	units := m.acceptedUnits()
+	units := m.journal.Units()
 	if err := m.writeDirty(ctx, units); err != nil {
 		m.events.put(sched.CommitFailed{Failure: failureOf(err)})
 		return
@@ -143,6 +134,9 @@ type journalEntry struct {
 	onDurable func()      // called when it is durable; may be nil
 }
 
+// appendPause is the least time between two appends in a run with manySlots. It spares the store and the master.
+const appendPause = 50 * time.Millisecond
+
 // writeJournal appends all queued records as one file, in a loop. An error ends the run.
 func (m *Master) writeJournal(ctx context.Context) {
 	for {
@@ -159,6 +153,7 @@ func (m *Master) writeJournal(ctx context.Context) {
 		for i, e := range entries {
 			records[i] = e.record
 		}
+		began := time.Now()
 		if err := m.journal.Append(ctx, records...); err != nil {
 			m.events.put(sched.CannotContinue{Failure: failureOf(err)})
 			return
@@ -170,6 +165,9 @@ func (m *Master) writeJournal(ctx context.Context) {
 			if e.onDurable != nil {
 				e.onDurable()
 			}
+		}
+		if m.o.Spec.Setting.Channel > manySlots && retry.Sleep(ctx, appendPause-time.Since(began)) != nil {
+			return
 		}
 	}
 }

@@ -23,7 +23,7 @@ func (m *Master) end(ctx context.Context) (*job.Result, error) {
 	}
 	ctx = context.WithoutCancel(ctx)
 	if m.final.State == job.StateSucceeded && m.tables == nil {
-		m.warnOfEmptyRun(m.machine.Status().Accepted)
+		m.warnOfEmptyRun(m.machine.Overview(0).Accepted)
 		m.removeExports(ctx)
 	}
 	r := m.result()
@@ -71,7 +71,7 @@ func (m *Master) newResult(state job.State, failure sched.Failure) *job.Result {
 }
 
 func (m *Master) result() *job.Result {
-	status, failure := m.machine.Status(), m.final.Failure
+	status, failure := m.machine.Overview(0), m.final.Failure
 	state := m.final.State
 	if failure.Reason == job.ReasonKilled {
 		state = job.StateKilled
@@ -83,7 +83,8 @@ func (m *Master) result() *job.Result {
 		m.addTables(r)
 		return r
 	}
-	r.Counters, r.Splits = status.Accepted, len(status.Splits)
+	r.Counters, r.Splits = status.Accepted, len(status.Splits)+status.Unlisted.Waiting.Splits+status.Unlisted.Done.Splits
+	r.Attempts = status.Unlisted.Attempts
 	r.Divided = len(m.divisions.divided)
 	r.Guarantee, r.Range, r.Outputs = m.guarantee, m.plan.Range(), append(r.Outputs, m.outputs...)
 	for _, s := range status.Splits {
@@ -106,7 +107,7 @@ func (m *Master) result() *job.Result {
 // this generation, and include repeated units.
 func (m *Master) addNotes(r *job.Result) {
 	var all plugins.Notes
-	for _, u := range m.acceptedUnits() {
+	for _, u := range m.journal.UnitsWithNotes() {
 		all.Add(u.Notes)
 	}
 	r.Adjusted = all.Adjusted
@@ -145,8 +146,7 @@ func (m *Master) verification(state job.State) (level, note, hash string) {
 			level = "checksum"
 		}
 	}
-	_, sum := checkpoint.Totals(m.acceptedUnits())
-	return level, note, fmt.Sprintf("%016x", sum)
+	return level, note, fmt.Sprintf("%016x", m.journal.Hash())
 }
 
 // unreadableReason says why the target could not be read back; "" if it was read.
@@ -159,7 +159,7 @@ func (m *Master) unreadableReason() string {
 		return "the target cannot be read back"
 	}
 	probes := []plugins.Manifest{{}}
-	for _, u := range m.acceptedUnits() {
+	for _, u := range m.journal.UnitsWithNotes() {
 		if u.Notes != nil {
 			probes = append(probes, plugins.Manifest{Unit: plugins.Unit{Notes: u.Notes}})
 		}

@@ -89,8 +89,10 @@ type Master struct {
 
 	// Set by prepare, before the loop.
 	journal   *checkpoint.Journal
-	plan      *job.Plan
-	guarantee string // the delivery guarantee of the writer
+	plan      *job.Plan          // without its splits
+	splits    *checkpoint.Splits // of the plan
+	resumes   string             // where the journal ends, in words
+	guarantee string             // the delivery guarantee of the writer
 	committer plugins.Writer
 	removed   int64      // rows or files that the run removes, counted up to 1; -1 if unknown
 	held      *hold.Hold // the position of an incremental run; nil for any other
@@ -102,7 +104,6 @@ type Master struct {
 	machine *sched.Machine
 	tracker *tracker.Tracker
 	records *queue[journalEntry]
-	units   map[int][]plugins.Manifest // accepted, by split, in their order
 	final   *sched.Finish
 	outputs []string
 	dirty   *job.DirtyPlace // nil until they are exported
@@ -140,7 +141,7 @@ func New(o Options) *Master {
 	}
 	o.Root = o.Root.Of(o.Spec)
 	m := &Master{o: o, start: time.Now(), folder: o.Root.Run(o.Run), events: newQueue[sched.Event](),
-		records: newQueue[journalEntry](), units: map[int][]plugins.Manifest{}, removed: -1}
+		records: newQueue[journalEntry](), removed: -1}
 	m.snap.coordinator, m.snap.calls = &snapshot.Coordinator{}, newQueue[func() []snapshot.Action]()
 	m.calls = newQueue[func(context.Context)]()
 	if o.Spec.HasTables() {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"iter"
 	"log/slog"
 	"time"
 
@@ -28,14 +29,15 @@ func (m *Master) prepare(ctx context.Context, state *checkpoint.State) {
 		m.events.put(sched.CannotContinue{Failure: failureOf(err)})
 		return
 	}
-	planned := sched.Planned{Splits: m.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts, VerifyTarget: m.verifiesTarget(),
+	planned := sched.Planned{More: m.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts, VerifyTarget: m.verifiesTarget(),
 		Divides: m.mayDivide()}
-	open, hasUnits := 0, len(state.Units(len(m.plan.Splits))) > 0
-	for _, split := range planned.Splits {
-		if !split.Done {
-			open++
+	open, hasUnits := m.splitCount(), state.UnitCount() > 0
+	for _, split := range state.Splits {
+		if split.Done() {
+			open--
 		}
 	}
+	m.resumes = m.describeState(state)
 	if m.loan == nil { // else the lender has the snapshot
 		m.beginSnapshot(state, open, hasUnits)
 	}
@@ -46,11 +48,8 @@ func (m *Master) prepare(ctx context.Context, state *checkpoint.State) {
 }
 
 func (m *Master) prepareAll(ctx context.Context, state *checkpoint.State) error {
-	if err := m.journal.Compact(ctx, state); err != nil {
+	if err := m.journal.Compact(ctx); err != nil {
 		return err
-	}
-	for id, split := range state.Splits {
-		m.units[id] = split.Units
 	}
 	if err := m.loadPlan(ctx, state); err != nil {
 		return err
@@ -109,25 +108,27 @@ func (m *Master) prepareTarget(ctx context.Context, target plugins.Committer, st
 // loadPlan loads the run's plan, or makes and stores it. It fails if the journal does not
 // match the plan, because a new plan could duplicate or lose rows.
 func (m *Master) loadPlan(ctx context.Context, state *checkpoint.State) error {
-	stored, err := m.folder.Plan(ctx)
+	stored, splits, err := m.folder.PackedPlan(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
 		if state.Prepared || state.Committing || len(state.Splits) > 0 {
 			return fmt.Errorf("load plan: %w: the plan is missing, but the journal has records", checkpoint.ErrCorrupt)
 		}
-		stored, err = m.makePlan(ctx)
+		if stored, err = m.makePlan(ctx); err == nil {
+			stored, splits, err = m.storePlan(ctx, stored)
+		}
 	}
 	if err != nil {
 		return err
 	}
 	for id := range state.Splits {
-		if id < 0 || id >= len(stored.Splits)+len(state.Parts) {
-			return fmt.Errorf("load plan: %w: the journal knows split %d, the plan has %d", checkpoint.ErrCorrupt, id, len(stored.Splits))
+		if id < 0 || id >= splits.Len()+len(state.Parts) {
+			return fmt.Errorf("load plan: %w: the journal knows split %d, the plan has %d", checkpoint.ErrCorrupt, id, splits.Len())
 		}
 	}
-	if err := m.loadDivisions(state, len(stored.Splits)); err != nil {
+	if err := m.loadDivisions(state, splits.Len()); err != nil {
 		return err
 	}
-	m.plan = stored
+	m.plan, m.splits = stored, splits
 	return m.claimRows(ctx)
 }
 
@@ -167,11 +168,19 @@ func (m *Master) makePlan(ctx context.Context) (*job.Plan, error) {
 	if n := made.Plan.Increment; n != nil {
 		n.Planned = made.Plan.Created
 	}
-	err = m.folder.PutPlan(ctx, made.Plan)
-	if errors.Is(err, fs.ErrExist) {
-		return m.folder.Plan(ctx)
+	return made.Plan, nil
+}
+
+// storePlan stores a new plan, and takes the splits out of it. If another generation was faster, it returns that plan.
+func (m *Master) storePlan(ctx context.Context, made *job.Plan) (*job.Plan, *checkpoint.Splits, error) {
+	splits, err := checkpoint.PackSplits(made.Splits)
+	if made.Splits = nil; err == nil {
+		err = m.folder.PutPackedPlan(ctx, made, splits)
 	}
-	return made.Plan, err
+	if errors.Is(err, fs.ErrExist) {
+		return m.folder.PackedPlan(ctx)
+	}
+	return made, splits, err
 }
 
 // newReader makes a reader that only answers questions about the source.
@@ -193,26 +202,23 @@ func (m *Master) newWriter() (plugins.Writer, error) {
 	return writer, nil
 }
 
-// splitStarts returns the initial state of each split.
-func (m *Master) splitStarts(state *checkpoint.State) []sched.SplitStart {
-	starts := make([]sched.SplitStart, m.splitCount())
-	for i := range starts {
-		s := m.splitOf(i)
-		start := sched.SplitStart{ID: s.ID, Weight: s.Rows}
-		if known := state.Splits[s.ID]; known != nil {
-			start.Attempts, start.Failures, start.Done = known.Attempts, known.Failures, known.Done()
-			start.Next = len(known.Units)
-			for _, u := range known.Units {
-				start.From = u.Position
-				start.Counters.Add(u.Counters)
+// splitStarts yields the initial state of each split.
+func (m *Master) splitStarts(state *checkpoint.State) iter.Seq[sched.SplitStart] {
+	return func(yield func(sched.SplitStart) bool) {
+		for id := range m.splitCount() {
+			start := sched.SplitStart{ID: id, Weight: m.rowsOf(id)}
+			if known := state.Splits[id]; known != nil {
+				start.Attempts, start.Failures, start.Done = known.Attempts, known.Failures, known.Done()
+				start.Next, start.From, start.Counters = known.Units, known.Position, known.Counters
+				if start.Divided = known.Divided; start.Divided && start.Weight >= 0 {
+					start.Weight = start.Counters.RowsRead
+				}
 			}
-			if start.Divided = known.Divided; start.Divided && s.Rows >= 0 {
-				start.Weight = start.Counters.RowsRead
+			if !yield(start) {
+				return
 			}
 		}
-		starts[i] = start
 	}
-	return starts
 }
 
 // failureOf converts an error into the failure of the run.
@@ -237,6 +243,10 @@ func failureOf(err error) sched.Failure {
 // auditDeadline is the timeout of audit.
 const auditDeadline = 5 * time.Minute
 
+// maxAuditedUnits is the largest number of units whose files a successor looks for before it continues. The commit
+// looks for all files before any becomes visible.
+const maxAuditedUnits = 10_000
+
 // audit checks that the target still has the accepted units. It is skipped once a commit has
 // begun, which moves and checks them itself.
 func (m *Master) audit(ctx context.Context, target plugins.Committer, state *checkpoint.State) error {
@@ -247,7 +257,11 @@ func (m *Master) audit(ctx context.Context, target plugins.Committer, state *che
 	if _, err := m.folder.Commit(ctx); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	var units []plugins.Manifest
+	if _, hasFiles := plugins.As[plugins.CommitChecker](target); !hasFiles || state.UnitCount() <= maxAuditedUnits {
+		units = state.Units(m.splits.Len())
+	}
 	return retry.Insist(ctx, m.o.Log, auditDeadline, "audit target", func(ctx context.Context) error {
-		return auditor.Audit(ctx, state.Units(len(m.plan.Splits)))
+		return auditor.Audit(ctx, units)
 	})
 }

@@ -23,7 +23,7 @@ import (
 // with many tables.
 func (m *Master) prepareTables(ctx context.Context, state *checkpoint.State) {
 	t := &tableRuns{}
-	err := m.journal.Compact(ctx, state)
+	err := m.journal.Compact(ctx)
 	if err == nil {
 		t.list, err = m.loadTables(ctx)
 	}

@@ -95,7 +95,7 @@ func (m *Master) advanceTables(ctx context.Context) {
 	}
 }
 
-// manySlots is the number of slots above which the masters of tables tick as rarely as they may.
+// manySlots is the number of slots above which the masters of tables tick rarely, and journals collect more records.
 const manySlots = 100
 
 // tableMaster returns the master of one table.

@@ -65,7 +65,7 @@ func (m *Master) compare(ctx context.Context) error {
 	if err != nil {
 		return m.notReadable(err)
 	}
-	written, sum := checkpoint.Totals(m.acceptedUnits())
+	written, sum := checkpoint.Totals(m.journal.Units())
 	if rows == written.RowsWritten && hash == sum {
 		return nil
 	}

@@ -110,11 +110,10 @@ func Run(ctx context.Context, o Options) error {
 // planWithoutSplits reads the plan for all slots. Its splits may list millions of files, and each
 // task brings its own.
 func planWithoutSplits(ctx context.Context, folder checkpoint.Folder) (*job.Plan, error) {
-	plan, err := folder.Plan(ctx)
+	plan, err := folder.PlanWithoutSplits(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("read plan: %w", err)
 	}
-	plan.Splits = nil
 	return plan, nil
 }
 

@@ -50,8 +50,8 @@ func TestResumeAfterKill(t *testing.T) {
 		t.Fatal(err)
 	}
 	for id, split := range state.Splits { // none if the process died between two
-		if n := len(split.Units); n > 0 && !split.Done() {
-			texts = append(texts, fmt.Sprintf("; split %d from unit %d after %s", id, n, split.Units[n-1].Position))
+		if n := split.Units; n > 0 && !split.Done() {
+			texts = append(texts, fmt.Sprintf("; split %d from unit %d after %s", id, n, split.Position))
 		}
 	}
 	code, r, stderr := resume(t, home)

@@ -76,13 +76,12 @@ func tablesSoFar(ctx context.Context, folder checkpoint.Folder, run string, list
 
 // acceptedSoFar says how far the run had got.
 func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
-	units := state.Units(len(plan.Splits))
-	if len(units) == 0 {
+	if state.UnitCount() == 0 {
 		return "starts from scratch: no rows had been accepted"
 	}
 	var rows plugins.Counters
-	for _, u := range units {
-		rows.Add(u.Counters)
+	for _, split := range state.Splits {
+		rows.Add(split.Counters)
 	}
 	var done, begun int
 	var places []string
@@ -90,16 +89,16 @@ func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
 	for _, split := range splits {
 		known := state.Splits[split.ID]
 		switch {
-		case known == nil || len(known.Units) == 0:
+		case known == nil || known.Units == 0:
 		case known.Done():
 			done++
 		default:
 			begun++
-			places = append(places, splitResumePoint(split.ID, known.Units))
+			places = append(places, splitResumePoint(split.ID, known))
 		}
 	}
 	text := fmt.Sprintf("resumes: %d of %s done, %s with %d rows accepted", done, phrase.Plural(len(splits), "split"),
-		phrase.Plural(len(units), "unit"), rows.RowsRead)
+		phrase.Plural(state.UnitCount(), "unit"), rows.RowsRead)
 	if begun > maxNamedSplits {
 		places = append(places[:maxNamedSplits], fmt.Sprintf("and %d more splits", begun-maxNamedSplits))
 	}
@@ -107,11 +106,10 @@ func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
 }
 
 // splitResumePoint names the next unit of a split and its start position.
-func splitResumePoint(split int, units []plugins.Manifest) string {
-	last := units[len(units)-1]
-	text := fmt.Sprintf("split %d from unit %d", split, last.Sequence+1)
-	if last.Position != "" && !transform.IsSealed(last.Position) {
-		text += " after " + string(last.Position)
+func splitResumePoint(split int, known *checkpoint.SplitState) string {
+	text := fmt.Sprintf("split %d from unit %d", split, known.Units)
+	if known.Position != "" && !transform.IsSealed(known.Position) {
+		text += " after " + string(known.Position)
 	}
 	return text
 }

@@ -1,6 +1,8 @@
 package checkpoint
 
 import (
+	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +16,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -68,16 +71,16 @@ func TestWhatIsAppendedIsLoaded(t *testing.T) {
 		f.FS = store.Client()
 		_, got := mustOpen(t, f)
 		want := &State{Generations: 2, Prepared: true, Committing: true, Splits: map[int]*SplitState{
-			1: {Attempts: 1, Units: []plugins.Manifest{*unitOf(1, 0).Unit, *last.Unit}},
-			2: {Attempts: 3, Failures: 1, Cause: "x", Units: []plugins.Manifest{*unitOf(2, 0).Unit}}}}
-		if diff := cmp.Diff(want, got); diff != "" {
+			1: {Attempts: 1, Units: 2, Position: "2", HasLast: true, Counters: plugins.Counters{RowsRead: 2, RowsWritten: 2}},
+			2: {Attempts: 3, Failures: 1, Cause: "x", Units: 1, Position: "1", Counters: plugins.Counters{RowsRead: 1, RowsWritten: 1}}}}
+		if diff := cmp.Diff(want, got, cmpopts.IgnoreUnexported(State{})); diff != "" {
 			t.Errorf("leases=%t: loaded another state (-want +got):\n%s", leases, diff)
 		}
 		if !got.Splits[1].Done() || got.Splits[2].Done() {
 			t.Error("split 1 is done, split 2 is not")
 		}
-		if n := len(got.Units(3)); n != 3 {
-			t.Errorf("%d units, want 3", n)
+		if diff := cmp.Diff([]plugins.Manifest{*unitOf(1, 0).Unit, *last.Unit, *unitOf(2, 0).Unit}, got.Units(3)); diff != "" {
+			t.Errorf("other units (-want +got):\n%s", diff)
 		}
 	}
 }
@@ -92,7 +95,7 @@ func TestCompaction(t *testing.T) {
 		if got := len(state.Units(1)); got != next {
 			t.Fatalf("generation %d loaded %d units, want %d", generation+1, got, next)
 		}
-		if err := s.Compact(t.Context(), state); err != nil {
+		if err := s.Compact(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		for range compactAfter + 10 {
@@ -137,7 +140,7 @@ func TestPredecessorIsFenced(t *testing.T) {
 		t.Errorf("the successor sees %d units, want 1", len(state.Units(1)))
 	}
 	for name, err := range map[string]error{"append": old.Append(t.Context(), unitOf(0, 1)),
-		"compact": old.Compact(t.Context(), &State{}), "commit": old.PutCommit(t.Context(), &Commit{})} {
+		"compact": old.Compact(t.Context()), "commit": old.PutCommit(t.Context(), &Commit{})} {
 		if !errors.Is(err, ErrFenced) {
 			t.Errorf("%s of the predecessor: %v, want ErrFenced", name, err)
 		}
@@ -183,12 +186,12 @@ func TestFencedWhileItCleansUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	wrapped := faulty.Wrap(store.Client())
-	second, state := mustOpen(t, Folder{FS: wrapped, Dir: f.Dir})
+	second, _ := mustOpen(t, Folder{FS: wrapped, Dir: f.Dir})
 	wrapped.Add(faulty.Rule{Kinds: []faulty.Kind{faulty.List}, Name: path.Base(f.Dir), Match: func(faulty.Op) bool {
 		mustOpen(t, f) // the third, which dies before it writes anything
 		return false
 	}})
-	if err := second.Compact(t.Context(), state); err != nil {
+	if err := second.Compact(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if _, state := mustOpen(t, f); len(state.Units(1)) != 1 {
@@ -442,7 +445,7 @@ func appendUntilDead(ctx context.Context, f Folder, confirmed int) int {
 		return confirmed
 	}
 	confirmed = max(confirmed, len(state.Units(1)))
-	if err := s.Compact(ctx, state); err != nil {
+	if err := s.Compact(ctx); err != nil {
 		return confirmed
 	}
 	for next := len(state.Units(1)); ; next++ {
@@ -462,7 +465,8 @@ func FuzzParseFile(f *testing.F) {
 	}
 	f.Add([]byte("weft-j1\n"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		h, records, whole, err := parseFile(data)
+		e, err := parseFile(bufio.NewReader(bytes.NewReader(data)))
+		h, records, whole := e.header, e.frames, e.isWhole
 		if err != nil && (len(records) > 0 || whole) {
 			t.Errorf("an error together with %d records", len(records))
 		}

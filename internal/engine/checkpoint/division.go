@@ -29,7 +29,7 @@ func (f Folder) AllowDivisions(ctx context.Context) error {
 // divide applies a Division.
 func (s *State) divide(d *Division) error {
 	split := s.split(d.Split)
-	if d.Units != len(split.Units) || split.Done() {
+	if d.Units != split.Units || split.Done() {
 		return errors.New("a division does not follow the last unit of its split")
 	}
 	for _, part := range d.Parts {

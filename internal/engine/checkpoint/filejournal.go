@@ -80,10 +80,11 @@ func recoverLeases(ctx context.Context, f Folder, generation int64) error {
 	ctx, cancel := context.WithTimeout(ctx, closeDeadline)
 	defer cancel()
 	return eachFenced(ctx, f, func(_ int64, dir string, files []fsys.Info) error {
-		for _, file := range files {
-			if err := fsys.WaitClosed(ctx, f.FS, path.Join(dir, file.Name)); err != nil {
-				return fmt.Errorf("fence before generation %d: %w", generation, err)
-			}
+		err := forAll(ctx, len(files), func(ctx context.Context, i int) error {
+			return fsys.WaitClosed(ctx, f.FS, path.Join(dir, files[i].Name))
+		})
+		if err != nil {
+			return fmt.Errorf("fence before generation %d: %w", generation, err)
 		}
 		return nil
 	})
@@ -144,11 +145,14 @@ func (j *fileJournal) write(ctx context.Context, data []byte) error {
 }
 
 // putImage gives the image its own number. It replaces all files with lower numbers, including incomplete ones.
-func (j *fileJournal) putImage(ctx context.Context, data []byte) error {
+func (j *fileJournal) putImage(ctx context.Context, pieces [][]byte) error {
 	j.number++
 	name := images.Name(j.number)
 	temporary := path.Join(j.dir, "."+name)
-	err := fsys.WriteFileExclusive(ctx, j.folder.FS, temporary, data, filePerm)
+	file, err := j.folder.FS.CreateExclusive(ctx, temporary, filePerm)
+	if err == nil {
+		err = errors.Join(writePieces(file, pieces), file.Close())
+	}
 	if err == nil {
 		err = j.folder.FS.RenameNoReplace(ctx, temporary, path.Join(j.dir, name))
 	}
@@ -166,15 +170,12 @@ func (j *fileJournal) putImage(ctx context.Context, data []byte) error {
 // removeCovered removes the files and the image that the newest image replaces. Readers
 // ignore any that remain.
 func (j *fileJournal) removeCovered(ctx context.Context, oldImage int64) error {
-	for n := oldImage + 1; n < j.image; n++ {
-		if err := ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, fileName(n)))); err != nil {
-			return fmt.Errorf("compact journal: %w", err)
-		}
+	err := forAll(ctx, int(j.image-oldImage-1), func(ctx context.Context, i int) error {
+		return ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, fileName(oldImage+1+int64(i)))))
+	})
+	if err == nil && oldImage > 0 {
+		err = ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, images.Name(oldImage))))
 	}
-	if oldImage == 0 {
-		return nil
-	}
-	err := ignoreAbsent(j.folder.FS.Remove(ctx, path.Join(j.dir, images.Name(oldImage))))
 	if err != nil {
 		return fmt.Errorf("compact journal: %w", err)
 	}

@@ -21,6 +21,8 @@ const (
 	objectFormat = 3
 	// dividedFormat is that of a run whose journal has a Division.
 	dividedFormat = 3
+	// blocksFormat is that of a run whose journal has an image with blocks; see recordLog.
+	blocksFormat = 3
 	// Format is the newest one.
 	Format = objectFormat
 )

@@ -56,7 +56,7 @@ func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 	if err := f.checkNewest(ctx, generation); err != nil {
 		return nil, nil, err
 	}
-	return &Journal{folder: f, generation: generation, store: store, busy: make(chan struct{}, 1)}, state, nil
+	return &Journal{folder: f, generation: generation, store: store, log: state.log.clone(), imageIn: compactAfter, busy: make(chan struct{}, 1)}, state, nil
 }
 
 // checkNewest returns ErrFenced if the generation after this one was claimed.

@@ -7,10 +7,15 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
-// compactAfter is the number of journal files after which Append compacts.
-const compactAfter = 64
+// Append writes an image after compactAfter files, or after one file for each imageBytesPerFile of the last image if
+// that is more. So the cost of images for each file has a limit, and a successor reads few files.
+const (
+	compactAfter      = 64
+	imageBytesPerFile = 128 << 10
+)
 
 // maxWriteTries is how often a journalStore tries to write one batch of records.
 const maxWriteTries = 3
@@ -25,7 +30,7 @@ type journalStore interface {
 	// write stores a batch of records durably.
 	write(ctx context.Context, data []byte) error
 	// putImage stores all records that write has confirmed, and removes what they replace.
-	putImage(ctx context.Context, data []byte) error
+	putImage(ctx context.Context, pieces [][]byte) error
 	// removePredecessors removes what the first image has replaced.
 	removePredecessors(ctx context.Context) error
 	// putCommit stores the commit plan, or returns fs.ErrExist.
@@ -55,9 +60,11 @@ type Journal struct {
 	busy    chan struct{}
 	lock    io.Closer // of the run folder; nil on file systems without locks
 	store   journalStore
-	first   int64    // number of the next record
-	since   int      // files since the newest image
-	records []Record // of all generations, for the next image
+	first   int64     // number of the next record
+	log     recordLog // of all generations
+	imageIn int       // files until the next image
+	// hasPredecessors says that the next image replaces journals of earlier generations.
+	hasPredecessors bool
 }
 
 // enter waits until no other method runs. The caller must call leave.
@@ -90,8 +97,13 @@ func (j *Journal) Append(ctx context.Context, records ...Record) error {
 		return err
 	}
 	j.first += int64(len(records))
-	j.records = append(j.records, records...)
-	if j.since++; j.since >= compactAfter {
+	j.log.add(data[headerBytes:])
+	for _, r := range records {
+		if r.Unit != nil {
+			j.log.count(r.Unit)
+		}
+	}
+	if j.imageIn--; j.imageIn <= 0 {
 		return j.compact(ctx)
 	}
 	return nil
@@ -116,29 +128,51 @@ func (j *Journal) PutCommit(ctx context.Context, c *Commit) error {
 	return j.store.putCommit(ctx, c)
 }
 
-// Compact writes an image of the whole state and removes the files that it replaces,
-// including the predecessors' journals. Call it once with the State from Open, before the
-// first Append.
-func (j *Journal) Compact(ctx context.Context, state *State) error {
+// Compact writes an image of the whole state and removes the files that it replaces, including the predecessors'
+// journals. Call it once after Open. A large journal leaves that to a later Append, so that the run continues soon.
+func (j *Journal) Compact(ctx context.Context) error {
 	j.enter()
 	defer j.leave()
-	j.records = append(state.records(), j.records...)
-	if len(j.records) == 0 {
+	if j.hasPredecessors = len(j.log.blocks)+len(j.log.tail) > 0; !j.hasPredecessors || j.log.isLarge() {
 		return nil
 	}
-	if err := j.compact(ctx); err != nil {
-		return err
-	}
-	return j.store.removePredecessors(ctx)
+	return j.compact(ctx)
 }
 
 func (j *Journal) compact(ctx context.Context) error {
-	data, err := j.encode(j.records)
-	if err != nil {
+	if run, _ := j.folder.Parent(); j.log.isLarge() {
+		if err := run.raiseFormatTo(ctx, blocksFormat); err != nil {
+			return err
+		}
+	}
+	j.imageIn = max(compactAfter, j.log.blockedBytes/imageBytesPerFile)
+	head := appendHeader(nil, header{generation: j.generation, first: j.first})
+	if err := j.store.putImage(ctx, append([][]byte{head}, j.log.image()...)); err != nil || !j.hasPredecessors {
 		return err
 	}
-	j.since = 0
-	return j.store.putImage(ctx, data)
+	j.hasPredecessors = false
+	return j.store.removePredecessors(ctx)
+}
+
+// Units returns the units that all generations have stored, in the order of splits and sequences. It decodes each.
+func (j *Journal) Units() []plugins.Manifest {
+	j.enter()
+	defer j.leave()
+	return j.log.decodeUnits("")
+}
+
+// UnitsWithNotes is Units, but may leave out those without notes.
+func (j *Journal) UnitsWithNotes() []plugins.Manifest {
+	j.enter()
+	defer j.leave()
+	return j.log.decodeUnits(`"notes":`)
+}
+
+// Hash returns the sum of the hashes of all Units.
+func (j *Journal) Hash() uint64 {
+	j.enter()
+	defer j.leave()
+	return j.log.hash
 }
 
 // Close unlocks the run folder. Appended records are durable without it. It may be called twice.

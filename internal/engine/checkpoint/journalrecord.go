@@ -1,8 +1,8 @@
 package checkpoint
 
 import (
+	"encoding/json"
 	"errors"
-	"maps"
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -61,12 +61,17 @@ type State struct {
 	// Divisions are in the order of the journal, and Parts are the splits that they have added.
 	Divisions []*Division
 	Parts     []plugins.Split
+
+	log    recordLog
+	buffer []byte // for the records of a block
 }
 
 // SplitState is the journalled state of a split.
 type SplitState struct {
-	// Units are the accepted ones; element i has sequence i.
-	Units []plugins.Manifest
+	// Units counts the accepted ones. Position is that after the newest, and Counters are the sums of all.
+	Units    int
+	Position plugins.Position
+	Counters plugins.Counters
 	// Attempts is the highest known attempt number, and Failures counts failed attempts. A later
 	// generation may reuse a number; only generation and number together are unique.
 	Attempts int
@@ -75,71 +80,69 @@ type SplitState struct {
 	Cause string
 	// Divided says that other splits have the rows after its units.
 	Divided bool
+	// HasLast says that its last unit is accepted.
+	HasLast bool
 }
 
 // Done reports whether the split's last unit is accepted, or the split is divided.
-func (s *SplitState) Done() bool {
-	return s.Divided || len(s.Units) > 0 && s.Units[len(s.Units)-1].Last
-}
+func (s *SplitState) Done() bool { return s.Divided || s.HasLast }
+
+// UnitCount returns the number of accepted units.
+func (s *State) UnitCount() int { return s.log.units }
 
 // Units returns all accepted units in the order of the splits: the given number of planned ones, then the parts.
 func (s *State) Units(splits int) []plugins.Manifest {
-	var all []plugins.Manifest
-	for id := range splits + len(s.Parts) {
-		if split := s.Splits[id]; split != nil {
-			all = append(all, split.Units...)
-		}
-	}
-	return all
+	return slices.DeleteFunc(s.log.decodeUnits(""), func(u plugins.Manifest) bool { return u.Split < 0 || u.Split >= splits+len(s.Parts) })
 }
 
-// records returns records from which apply rebuilds the state.
-func (s *State) records() []Record {
-	var all []Record
-	for _, id := range slices.Sorted(maps.Keys(s.Splits)) {
-		split := s.Splits[id]
-		for i := range split.Units {
-			all = append(all, Record{Unit: &split.Units[i]})
-		}
-		for range split.Failures {
-			all = append(all, Record{Failure: &Failed{Split: id, Number: split.Attempts, Cause: split.Cause}})
-		}
+// load adds a stored record or a block of them to the state.
+func (s *State) load(f frame) error {
+	if f.isBlock() {
+		s.log.addBlock(f)
+		return eachInBlock(f, &s.buffer, s.loadRecord)
 	}
-	for _, d := range s.Divisions {
-		all = append(all, Record{Division: d})
+	s.log.add(f)
+	return s.loadRecord(f.payload())
+}
+
+func (s *State) loadRecord(payload []byte) error {
+	if unit := (plugins.Manifest{}); skimUnit(payload, &unit) {
+		return s.applyUnit(&unit)
 	}
-	if s.Prepared {
-		all = append(all, Record{Prepared: true})
+	var r Record
+	if err := json.Unmarshal(payload, &r); err != nil {
+		return err
 	}
-	if s.Committing {
-		all = append(all, Record{Committing: true})
-	}
-	if s.Snapshot != nil {
-		all = append(all, Record{Snapshot: s.Snapshot})
-	}
-	if s.Adopted.Generation > 0 {
-		all = append(all, Record{Adopted: &s.Adopted})
-	}
-	return all
+	return s.apply(r)
 }
 
 func (s *State) split(id int) *SplitState {
-	if s.Splits[id] == nil {
-		s.Splits[id] = &SplitState{}
+	split := s.Splits[id]
+	if split == nil {
+		split = new(SplitState)
+		s.Splits[id] = split
 	}
-	return s.Splits[id]
+	return split
 }
 
-// apply adds a record to the state. A unit out of sequence means that a record is missing.
+// applyUnit uses only the fields that skimUnit reads. A unit out of sequence means that a record is missing.
+func (s *State) applyUnit(u *plugins.Manifest) error {
+	split := s.split(u.Split)
+	if u.Sequence != split.Units || split.Done() {
+		return errors.New("a unit does not follow the one before it")
+	}
+	split.Units, split.Position, split.HasLast = split.Units+1, u.Position, u.Last
+	split.Attempts = max(split.Attempts, u.Number)
+	split.Counters.Add(u.Counters)
+	s.log.count(u)
+	return nil
+}
+
+// apply adds a record to the state.
 func (s *State) apply(r Record) error {
 	switch {
 	case r.Unit != nil:
-		split := s.split(r.Unit.Split)
-		if r.Unit.Sequence != len(split.Units) || split.Done() {
-			return errors.New("a unit does not follow the one before it")
-		}
-		split.Units = append(split.Units, *r.Unit)
-		split.Attempts = max(split.Attempts, r.Unit.Number)
+		return s.applyUnit(r.Unit)
 	case r.Failure != nil:
 		split := s.split(r.Failure.Split)
 		split.Failures++

@@ -25,7 +25,7 @@ func TestAdoptedIsKnownToSuccessors(t *testing.T) {
 		if diff := cmp.Diff(want, state.Adopted); diff != "" {
 			t.Errorf("generation %d finds (-want +got):\n%s", generation, diff)
 		}
-		if err := s.Compact(t.Context(), state); err != nil {
+		if err := s.Compact(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if generation%2 == 1 {

@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -51,6 +52,9 @@ const entriesPerPart = 1000
 // yieldEvery is the number of entries after which a generation looks for a successor. One that writes
 // without a pause could otherwise win every race for the next number.
 const yieldEvery = 16
+
+// maxPutBytes is the size of the largest image that is stored in one request.
+const maxPutBytes = 16 << 20
 
 // commitMagic begins an entry that is a commit plan. The JSON of Commit follows.
 const commitMagic = "weft-c1\n"
@@ -139,7 +143,7 @@ func (j *objectJournal) add(ctx context.Context, data []byte) (added bool, _ err
 		return false, err
 	}
 	if !isOwn && !bytes.HasPrefix(found, []byte(commitMagic)) { // a successor's commit plan would follow its fence
-		e, err := parseEntry(found)
+		e, err := parseEntry(bufio.NewReader(bytes.NewReader(found)))
 		if err != nil {
 			return false, fmt.Errorf("%s: %w", j.entry(j.last+1), err)
 		}
@@ -165,8 +169,8 @@ func (j *objectJournal) write(ctx context.Context, data []byte) error {
 }
 
 // putImage needs no fence: the entries that an image replaces never change.
-func (j *objectJournal) putImage(ctx context.Context, data []byte) error {
-	if err := j.store.Put(ctx, j.path(images.Name(j.confirmed)), data); err != nil {
+func (j *objectJournal) putImage(ctx context.Context, pieces [][]byte) error {
+	if err := j.putPieces(ctx, j.path(images.Name(j.confirmed)), pieces); err != nil {
 		return fmt.Errorf("compact journal: %w", err)
 	}
 	old := j.image
@@ -174,6 +178,40 @@ func (j *objectJournal) putImage(ctx context.Context, data []byte) error {
 		return nil
 	}
 	return j.removeImage(ctx, old)
+}
+
+// putPieces stores an image. A large one is uploaded, which needs no copy of it. Before that, putPieces aborts the
+// uploads of older images, which masters have left when they died.
+func (j *objectJournal) putPieces(ctx context.Context, name string, pieces [][]byte) (err error) {
+	size := 0
+	for _, piece := range pieces {
+		size += len(piece)
+	}
+	if size <= maxPutBytes {
+		return j.store.Put(ctx, name, slices.Concat(pieces...))
+	}
+	left, err := j.store.Uploads(ctx, j.path())
+	for _, u := range left {
+		if n, ok := images.Number(path.Base(u.Name)); ok && n < j.confirmed && err == nil {
+			err = j.store.Abort(ctx, u)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	uploader, err := j.store.StartUpload(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, uploader.Close()) }()
+	if err := writePieces(uploader, pieces); err != nil {
+		return err
+	}
+	upload, err := uploader.Seal()
+	if err != nil {
+		return err
+	}
+	return j.store.Complete(ctx, upload)
 }
 
 func (j *objectJournal) removeImage(ctx context.Context, n int64) error {
@@ -241,7 +279,7 @@ func (j *objectJournal) commit(ctx context.Context) (*Commit, error) {
 			}
 			return c, nil
 		}
-		if _, err := parseEntry(data); err != nil {
+		if _, err := parseEntry(bufio.NewReader(bytes.NewReader(data))); err != nil {
 			return nil, fmt.Errorf("read commit plan %s: %w", j.entry(n), err)
 		}
 	}

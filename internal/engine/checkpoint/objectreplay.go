@@ -1,20 +1,17 @@
 package checkpoint
 
 import (
-	"bytes"
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"path"
 	"slices"
-	"sync"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
-
-// parallelReads is the number of entries that are read at the same time.
-const parallelReads = 64
 
 // extent says which entries of an objectJournal count. Each number is 0 if there is no such entry.
 type extent struct {
@@ -106,7 +103,7 @@ func (j *objectJournal) loadImage(ctx context.Context, n int64, r *replay) error
 	name := j.path(images.Name(n))
 	image, err := j.readEntry(ctx, name)
 	if err == nil {
-		r.header, r.pending = image.header, image.records
+		r.header, r.pending = image.header, image.frames
 		err = r.flush()
 		r.first = image.first // that of the next record
 	}
@@ -116,62 +113,43 @@ func (j *objectJournal) loadImage(ctx context.Context, n int64, r *replay) error
 	return nil
 }
 
-// entry is a parsed entry or image. A commit plan is the zero value.
-type entry struct {
-	header
-	records []Record
-}
-
 // parseEntry refuses incomplete data, because an object appears whole.
-func parseEntry(data []byte) (entry, error) {
-	h, records, whole, err := parseFile(data)
-	if err == nil && !whole {
+func parseEntry(from *bufio.Reader) (entry, error) {
+	e, err := parseFile(from)
+	if err == nil && !e.isWhole {
 		err = ErrCorrupt
 	}
-	return entry{h, records}, err
+	return e, err
 }
 
+// readEntry reads an entry or an image. A commit plan is the zero value.
 func (j *objectJournal) readEntry(ctx context.Context, name string) (entry, error) {
-	data, err := fsys.ReadFile(ctx, j.store, name, maxFileBytes)
-	if err != nil || bytes.HasPrefix(data, []byte(commitMagic)) {
-		return entry{}, err
-	}
-	return parseEntry(data)
+	return readWith(ctx, j.store, name, func(from *bufio.Reader) (entry, error) {
+		switch begins, err := from.Peek(len(commitMagic)); {
+		case string(begins) == commitMagic:
+			return entry{}, nil
+		case err != nil && err != io.EOF:
+			return entry{}, err
+		}
+		return parseEntry(from)
+	})
 }
 
 // eachEntry visits the entries from first to last in their order. It reads ahead.
 func (j *objectJournal) eachEntry(ctx context.Context, first, last int64, visit func(entry) error) error {
-	type answer struct {
-		entry entry
-		err   error
-	}
-	var readers sync.WaitGroup
-	defer readers.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var ahead []chan answer
-	for n := first; n <= last; n++ {
-		for next := n + int64(len(ahead)); next <= last && len(ahead) < parallelReads; next++ {
-			done := make(chan answer, 1)
-			ahead = append(ahead, done)
-			readers.Go(func() {
-				e, err := j.readEntry(ctx, j.entry(next))
-				done <- answer{e, err}
-			})
-		}
-		got := <-ahead[0]
-		ahead = ahead[1:]
+	read := func(ctx context.Context, i int) (entry, error) { return j.readEntry(ctx, j.entry(first+int64(i))) }
+	return inOrder(ctx, int(last-first+1), read, func(i int, e entry, err error) error {
 		switch {
-		case errors.Is(got.err, fs.ErrNotExist):
-			got.err = fmt.Errorf("%w: it is missing; a lifecycle rule of the bucket may have removed it", ErrCorrupt)
-		case got.err == nil:
-			got.err = visit(got.entry)
+		case errors.Is(err, fs.ErrNotExist):
+			err = fmt.Errorf("%w: it is missing; a lifecycle rule of the bucket may have removed it", ErrCorrupt)
+		case err == nil:
+			err = visit(e)
 		}
-		if got.err != nil {
-			return fmt.Errorf("entry %d: %w", n, got.err)
+		if err != nil {
+			return fmt.Errorf("entry %d: %w", first+int64(i), err)
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // replay builds a state from entries. It holds back the newest batch: if its write has failed, the next
@@ -179,7 +157,7 @@ func (j *objectJournal) eachEntry(ctx context.Context, first, last int64, visit 
 type replay struct {
 	state   *State
 	header  // of pending
-	pending []Record
+	pending []frame
 }
 
 func (r *replay) add(e entry) error {
@@ -187,7 +165,7 @@ func (r *replay) add(e entry) error {
 	case e.generation < r.generation, e.generation == 0: // a late fence, or a commit plan
 		return nil
 	case e.header == r.header:
-		r.pending = e.records
+		r.pending = e.frames
 		return nil
 	}
 	if err := r.flush(); err != nil {
@@ -199,14 +177,14 @@ func (r *replay) add(e entry) error {
 	if e.first != r.first {
 		return fmt.Errorf("%w: begins with record %d, expected %d", ErrCorrupt, e.first, r.first)
 	}
-	r.pending = e.records
+	r.pending = e.frames
 	return nil
 }
 
 // flush applies the pending records.
 func (r *replay) flush() error {
 	for _, record := range r.pending {
-		if err := r.state.apply(record); err != nil {
+		if err := r.state.load(record); err != nil {
 			return fmt.Errorf("record %d of generation %d: %w: %w", r.first, r.generation, ErrCorrupt, err)
 		}
 		r.first++

@@ -139,56 +139,54 @@ func (j *pastJournal) loadImage(ctx context.Context, state *State) error {
 	}
 	newest := j.images[len(j.images)-1]
 	name := path.Join(j.dir, images.Name(newest))
-	h, records, whole, err := j.parse(ctx, name)
-	if err == nil && !whole {
+	image, err := j.parse(ctx, name)
+	if err == nil && !image.isWhole {
 		err = ErrCorrupt
 	}
 	if err != nil {
 		return fmt.Errorf("load image %s: %w", name, err)
 	}
-	for i, r := range records {
-		if err := state.apply(r); err != nil {
+	for i, r := range image.frames {
+		if err := state.load(r); err != nil {
 			return fmt.Errorf("load image %s: record %d: %w: %w", name, i, ErrCorrupt, err)
 		}
 	}
-	j.after, j.first = newest, h.first
+	j.after, j.first = newest, image.first
 	return nil
 }
 
-func (j *pastJournal) parse(ctx context.Context, name string) (header, []Record, bool, error) {
-	data, err := fsys.ReadFile(ctx, j.folder.FS, name, maxFileBytes)
-	if err != nil {
-		return header{}, nil, false, err
+func (j *pastJournal) parse(ctx context.Context, name string) (entry, error) {
+	e, err := readWith(ctx, j.folder.FS, name, parseFile)
+	if err == nil && e.generation != 0 && e.generation != j.generation {
+		err = fmt.Errorf("%w: a journal of generation %d", ErrCorrupt, e.generation)
 	}
-	h, records, whole, err := parseFile(data)
-	if err == nil && len(data) >= headerBytes && h.generation != j.generation {
-		err = fmt.Errorf("%w: a journal of generation %d", ErrCorrupt, h.generation)
-	}
-	return h, records, whole, err
+	return e, err
 }
 
 // replay applies the records after the image. Records that a retry wrote twice are applied once.
 func (j *pastJournal) replay(ctx context.Context, state *State) error {
-	var records []Record // those after the image; record i has number j.first+i
-	for _, n := range j.files {
-		if n <= j.after {
-			continue
-		}
-		name := path.Join(j.dir, fileName(n))
-		h, more, _, err := j.parse(ctx, name) // ignores an incomplete end; the next header reveals a gap
+	var records []frame // those after the image; record i has number j.first+i
+	files := slices.DeleteFunc(j.files, func(n int64) bool { return n <= j.after })
+	name := func(i int) string { return path.Join(j.dir, fileName(files[i])) }
+	read := func(ctx context.Context, i int) (entry, error) { return j.parse(ctx, name(i)) }
+	err := inOrder(ctx, len(files), read, func(i int, e entry, err error) error { // ignores an incomplete end; the next header reveals a gap
 		switch {
 		case err != nil:
-			return fmt.Errorf("load journal %s: %w", name, err)
-		case h == header{}:
-			continue // no header: the writer died or retried
-		case h.first < j.first || h.first > j.first+int64(len(records)):
+			return fmt.Errorf("load journal %s: %w", name(i), err)
+		case e.header == header{}:
+			return nil // no header: the writer died or retried
+		case e.first < j.first || e.first > j.first+int64(len(records)):
 			return fmt.Errorf("load journal %s: %w: begins with record %d, expected at most %d",
-				name, ErrCorrupt, h.first, j.first+int64(len(records)))
+				name(i), ErrCorrupt, e.first, j.first+int64(len(records)))
 		}
-		records = append(records[:h.first-j.first], more...)
+		records = append(records[:e.first-j.first], e.frames...)
+		return nil
+	})
+	if err != nil {
+		return err
 	}
 	for i, r := range records {
-		if err := state.apply(r); err != nil {
+		if err := state.load(r); err != nil {
 			return fmt.Errorf("load journal %s: record %d: %w: %w", j.dir, j.first+int64(i), ErrCorrupt, err)
 		}
 	}

@@ -94,18 +94,6 @@ func (f Folder) ReplaceSpec(ctx context.Context, s *job.Spec) error {
 	return f.put(ctx, specName, s)
 }
 
-// PutPlan stores the plan once. On fs.ErrExist, use the plan that another generation has stored.
-func (f Folder) PutPlan(ctx context.Context, p *job.Plan) error { return f.putNew(ctx, planName, p) }
-
-// Plan returns the run's plan; fs.ErrNotExist if there is none yet.
-func (f Folder) Plan(ctx context.Context) (*job.Plan, error) {
-	p, err := get[job.Plan](ctx, f, planName)
-	if err == nil {
-		p.UseOlderRules()
-	}
-	return p, err
-}
-
 // PutCommit writes the commit plan in the journal's folder and renames it into the run
 // folder; see Journal.PutCommit. It returns fs.ErrExist if there is one.
 func (f Folder) PutCommit(ctx context.Context, journal string, c *Commit) error {
@@ -184,8 +172,8 @@ func (f Folder) put(ctx context.Context, name string, v any) error {
 
 func encode(name string, v any) ([]byte, error) {
 	marshal := func(v any) ([]byte, error) { return json.MarshalIndent(v, "", " ") }
-	if name == planName || name == tableListName {
-		marshal = json.Marshal // a plan may list millions of files, and indenting copies it
+	if name == tableListName {
+		marshal = json.Marshal // it may list very many tables, and indenting copies it
 	}
 	data, err := marshal(v)
 	if err != nil {
