@@ -55,8 +55,8 @@ func TestStoreFencesThePredecessor(t *testing.T) {
 	ctx, f := t.Context(), newFolder(t, mem.NewBucket(mem.BucketOptions{LosesAnswers: true}))
 	old, _ := mustOpen(t, f)
 	appendUnits(t, old, 0, 2)
-	young, state := mustOpen(t, f)
-	expect(t, "compact", young.Compact(ctx, state), nil)
+	young, _ := mustOpen(t, f)
+	expect(t, "compact", young.Compact(ctx), nil)
 	appendUnits(t, young, 2, 300) // its images must not free the number that the predecessor wants
 	for range 2 {
 		expect(t, "append", old.Append(ctx, unitOf(0, 2)), ErrFenced)

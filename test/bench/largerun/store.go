@@ -249,7 +249,7 @@ func (s *Store) doOnObjects(ctx context.Context, c *Call, r *Reply, held any) (e
 	case "start upload":
 		var u fsys.Uploader
 		if u, err = bucket.StartUpload(ctx, c.Name); err == nil {
-			r.Handle = s.keep(u)
+			r.Handle, r.Data = s.keep(u), []byte(enlarged(fsys.Upload{ID: u.ID()}).ID)
 		}
 	case "put part":
 		var u fsys.Upload

@@ -71,7 +71,7 @@ func (f files) Stat(_ context.Context, name string) (fsys.Info, error) {
 
 func (f files) create(op, name string) (*stream, error) {
 	r, err := f.call(Call{Op: op, Name: name})
-	return &stream{files: f, handle: r.Handle, ending: "close"}, err
+	return &stream{files: f, handle: r.Handle, ending: "close", uploadID: string(r.Data)}, err
 }
 
 // Create implements fsys.FS.
@@ -184,10 +184,11 @@ func (o objects) Uploads(_ context.Context, dir string) ([]fsys.Upload, error) {
 // stream is an open file or upload.
 type stream struct {
 	files
-	handle  int    // 0 if the store holds nothing for it
-	ending  string // the operation of Close
-	piece   []byte // what is not read or sent yet
-	hasMore bool
+	handle   int    // 0 if the store holds nothing for it
+	ending   string // the operation of Close
+	piece    []byte // what is not read or sent yet
+	hasMore  bool
+	uploadID string
 }
 
 // Read implements io.Reader.
@@ -244,3 +245,6 @@ func (s *stream) Close() error {
 	}
 	return s.change(c)
 }
+
+// ID implements fsys.Uploader.
+func (s *stream) ID() string { return s.uploadID }
