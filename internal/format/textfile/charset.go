@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
@@ -38,8 +39,10 @@ type Charset struct {
 	isNotJavas bool
 }
 
-// The character sets with a fixed byte order, which a byte order mark names.
+// The character sets that a byte order mark names.
 var (
+	charsetGB18030 = Charset{name: "GB18030", encoding: gb18030}
+
 	utf16LE = Charset{name: "UTF-16LE", encoding: unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM)}
 	utf16BE = Charset{name: "UTF-16BE", encoding: unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)}
 	utf32LE = Charset{name: "UTF-32LE", encoding: utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM)}
@@ -48,7 +51,7 @@ var (
 
 // charsets are the names that x/text does not know, or takes for something else
 // than Java and Python do, without their punctuation.
-var charsets = func() map[string]Charset {
+var charsets = sync.OnceValue(func() map[string]Charset {
 	all := map[string]Charset{}
 	add := func(c Charset, names string) {
 		for name := range strings.FieldsSeq(names) {
@@ -72,7 +75,7 @@ var charsets = func() map[string]Charset {
 	add(utf32, "utf32 u32 ucs4 iso10646ucs4")
 	add(utf32LE, "utf32le")
 	add(utf32BE, "utf32be")
-	add(Charset{name: "GB18030", encoding: gb18030}, "gb18030 gb180302000 gb180302022")
+	add(charsetGB18030, "gb18030 gb180302000 gb180302022")
 	add(Charset{name: "GB2312", encoding: gb2312, wider: "GB18030"}, "gb2312 euccn gb231280 gb23121980 chinese")
 	add(Charset{name: "GBK", encoding: gbk, wider: "GB18030"}, "gbk cp936 936 windows936")
 	add(Charset{name: "MS936", encoding: ms936, wider: "GB18030"}, "ms936 mswin936")
@@ -115,7 +118,7 @@ var charsets = func() map[string]Charset {
 		add(all["iso8859"+part], "latin"+latin+" l"+latin)
 	}
 	return all
-}()
+})
 
 // asInJava returns the character set that Java has for one of x/text.
 func asInJava(e encoding.Encoding) encoding.Encoding {
@@ -141,7 +144,7 @@ func FindCharset(name string) (Charset, error) {
 	if strings.TrimSpace(name) == "" {
 		return Charset{}, nil
 	}
-	if c, ok := charsets[plainName(name)]; ok {
+	if c, ok := charsets()[plainName(name)]; ok {
 		return c, nil
 	}
 	for _, find := range []func(string) (encoding.Encoding, error){ianaindex.IANA.Encoding, ianaindex.MIME.Encoding, htmlindex.Get} {

@@ -40,7 +40,7 @@ func isMostlyUTF8(text []byte) bool {
 // sorted by their sound, in the rows B0 to D7. Korean and Japanese use the same bytes, but hardly the last
 // eight rows.
 func looksChinese(text []byte) bool {
-	if _, ok := charsets["gb18030"].Decode(text); !ok {
+	if _, ok := charsetGB18030.Decode(text); !ok {
 		return false
 	}
 	var all, frequent, late int

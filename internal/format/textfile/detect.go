@@ -112,7 +112,7 @@ var marks = []struct {
 }{
 	{"\xff\xfe\x00\x00", utf32LE},
 	{"\x00\x00\xfe\xff", utf32BE},
-	{"\x84\x31\x95\x33", charsets["gb18030"]},
+	{"\x84\x31\x95\x33", charsetGB18030},
 	{"\xef\xbb\xbf", Charset{}},
 	{"\xff\xfe", utf16LE},
 	{"\xfe\xff", utf16BE},
