@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
 	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
@@ -58,6 +59,15 @@ func Locations(spec *job.Spec) []hadoop.Location {
 
 // LocationsOf returns the file system of a URI, if it needs tokens.
 func LocationsOf(uri string) []hadoop.Location { return locationsIn([]byte(uri), nil) }
+
+// MayUseStores reports whether a run may need an object store: for its job, or for one of these URIs. Only then do its nodes
+// get the user's keys. A table of Hive may be anywhere.
+func MayUseStores(spec *job.Spec, uris ...string) bool {
+	setting, _ := json.Marshal(spec.Setting) // a job that cannot be written was refused before
+	text := strings.ToLower(strings.Join(append([]string{string(spec.Reader.Config), string(spec.Writer.Config), string(setting)}, uris...), " "))
+	return slices.ContainsFunc(fsys.ObjectSchemes(), func(scheme string) bool { return strings.Contains(text, scheme+"://") }) ||
+		slices.ContainsFunc([]string{spec.Reader.Plugin, spec.Writer.Plugin}, func(plugin string) bool { return plugin == "hive" || fsys.IsObjectScheme(plugin) })
+}
 
 // metastoreLocation returns the location of a metastore. Empty uris mean that of the site.
 func metastoreLocation(uris string, settings map[string]string) hadoop.Location {

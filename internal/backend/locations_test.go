@@ -34,3 +34,19 @@ func TestLocations(t *testing.T) {
 		t.Errorf("a job of local files names %v", got)
 	}
 }
+
+func TestMayUseStores(t *testing.T) {
+	for _, c := range []struct {
+		plugin, config, folder string
+		want                   bool
+	}{
+		{"hdfs", `{"path": "hdfs://ns1/out"}`, "hdfs://ns1/runs/r", false},
+		{"mysql", `{}`, "s3a://b/runs/r", true},
+		{"hdfs", `{"path": "/out", "defaultFS": "OSS://b"}`, "", true},
+		{"hive", `{}`, "", true},
+	} {
+		if got := MayUseStores(&job.Spec{Writer: job.Side{Plugin: c.plugin, Config: json.RawMessage(c.config)}}, c.folder); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}

@@ -31,7 +31,7 @@ type Options struct {
 	// Dir is the folder of the site files; empty lets the environment
 	// decide, as Hadoop's own tools do.
 	Dir string
-	// MayLackSite makes the configuration empty if there are no site files.
+	// MayLackSite makes the configuration empty if there are no site files. The user then needs no name either.
 	MayLackSite bool
 	// Env looks up environment variables, as os.LookupEnv does.
 	Env hadoopconf.LookupEnv
@@ -95,8 +95,10 @@ func Open(o Options) (*Cluster, error) {
 	var name string
 	if who != nil {
 		name = who.User()
-	} else if name, err = hdfs.User(o.Env); err != nil {
+	} else if name, err = hdfs.User(o.Env); err != nil && !o.MayLackSite {
 		return nil, err
+	} else if err != nil {
+		name = "weft"
 	}
 	c := &Cluster{Conf: conf, User: name, identity: who, login: o.Login, retryFor: o.RetryFor, log: o.Log}
 	c.Files = fsys.NewOpener(conf.DefaultFS(), schemes(conf, o.Env, c.hdfsOptions()))

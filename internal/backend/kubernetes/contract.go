@@ -39,7 +39,7 @@ const (
 )
 
 // annotationEnded is set on the Job by the master that has ended the run. It holds the run's exit code. If that is not 0,
-// the master also sets backoffLimit to 0, so that the Job fails with its pod.
+// the master also lowers backoffLimit, so that the Job fails with its pod.
 const annotationEnded = "weft/exit-code"
 
 // annotationStopped is set on the Job by a client that ends it without its master. It holds the cause.

@@ -34,6 +34,7 @@ type driver struct {
 	lease      *api.Lease
 	lastTry    time.Time // of a confirmation
 	lastWanted int
+	isFinished bool
 	unanswered int // grants that had no Start or Release yet when the last heartbeat returned
 
 	mu       sync.Mutex
@@ -154,6 +155,9 @@ func (d *driver) Heartbeat(ctx context.Context, w am.HeartbeatRequest) (am.Heart
 		}
 	}
 	d.excluded = append(d.excluded, w.Exclude...)
+	if w.Containers == 0 {
+		d.obstacle = obstacle{}
+	}
 	news := d.news
 	next.least -= len(news.Granted)
 	d.order, d.news, d.unanswered = next, am.HeartbeatResponse{}, d.count(granted)
@@ -188,8 +192,9 @@ func (d *driver) Finish(ctx context.Context, _ am.Final) error {
 		err := d.deleteWorkers(ctx, names)
 		if errors.Is(err, api.ErrForbidden) {
 			d.Log.Warn("workers stay until their Job is deleted", "err", err)
-			return nil
+			err = nil
 		}
+		d.isFinished = err == nil
 		return err
 	})
 }

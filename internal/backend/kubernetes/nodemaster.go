@@ -112,8 +112,11 @@ func (p *podProcess) runToEnd(ctx context.Context, own *ownJob) (ending, error) 
 			err = d.Finish(limited, am.Final{})
 		}
 	}
-	if err != nil {
+	if !d.isFinished {
 		return ending{}, err
+	}
+	if err != nil { // another master could add nothing
+		p.Session.Log.Warn("close after the end of the run", "err", err)
 	}
 	return ending{result.ExitCode, result.Cause, result.Hint}, nil
 }

@@ -45,12 +45,12 @@ func secretFiles(ctx context.Context, s *backend.Session, l *launch, spec *job.S
 	}
 	credentials.SetSecret(hadoop.SecretMaster, job.NewKey())
 	master[credentialsFile] = credentials.Encode()
-	stores, err := s.Files.ExportStoreAccess(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
-	if stores != nil {
-		master[storesFile] = stores
+	if backend.MayUseStores(spec, l.Folder, cluster.Conf.DefaultFS()) {
+		stores, err := s.Files.ExportStoreAccess(ctx)
+		if err != nil {
+			return nil, nil, err
+		}
+		master[storesFile] = append([]byte{}, stores...)
 	}
 	shared[launchFile], err = json.Marshal(l)
 	return shared, master, err

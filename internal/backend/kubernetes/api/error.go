@@ -60,7 +60,7 @@ func (e *Error) Is(kind error) bool {
 	case ErrConflict:
 		return e.Code == http.StatusConflict && e.Reason != "AlreadyExists"
 	case ErrUnauthorized:
-		return e.Code == http.StatusUnauthorized
+		return e.Code == http.StatusUnauthorized || isLoginFailure(e.cause)
 	case ErrForbidden:
 		return e.Code == http.StatusForbidden
 	case ErrQuota:
@@ -69,14 +69,22 @@ func (e *Error) Is(kind error) bool {
 		return e.Code == http.StatusBadRequest || e.Code == http.StatusUnprocessableEntity || e.Code == http.StatusRequestEntityTooLarge
 	case ErrUnavailable:
 		var untrusted *tls.CertificateVerificationError
-		return e.Code == 0 && !errors.As(e.cause, &untrusted) || e.Code == http.StatusTooManyRequests || e.Code >= 500
+		return e.Code == 0 && !errors.As(e.cause, &untrusted) && !isLoginFailure(e.cause) || e.Code == http.StatusTooManyRequests || e.Code >= 500
 	}
 	return false
+}
+
+// isLoginFailure reports whether the login program of a kubeconfig has failed. client-go has no type for that.
+func isLoginFailure(err error) bool {
+	return err != nil && strings.HasPrefix(err.Error(), "getting credentials: ")
 }
 
 func (c *Client) unanswered(r request, err error) error {
 	if wrapper, ok := errors.AsType[*url.Error](err); ok {
 		err = wrapper.Err
+	}
+	if isLoginFailure(err) {
+		return &Error{Step: r.what, Message: fmt.Sprintf("log in to %s: %v", c.Server, err), cause: err}
 	}
 	return &Error{Step: r.what, Message: fmt.Sprintf("no answer from %s: %v", c.Server, err), cause: err}
 }
