@@ -1,11 +1,14 @@
 package s3
 
 import (
+	"bufio"
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"math/rand/v2"
 	"net"
@@ -30,6 +33,8 @@ type call struct {
 	changes bool
 	// header is added to each request.
 	header http.Header
+	// document, if set, is the name of the XML element that a success begins with.
+	document string
 
 	// answer is the header of the last answer.
 	answer http.Header
@@ -100,8 +105,9 @@ func (f *FS) gaveUp(c *call, err error) error {
 	if c.changes && c.unsure {
 		outcome = fsys.ErrOutcomeUnknown
 	}
-	return fmt.Errorf("%w: %w for %s (%s) after %s: %w", outcome, fsys.ErrGaveUp, f.endpointIn(f.currentRegion()), f.endpointOrigin,
-		f.options.RetryFor, err)
+	// The cause is only text, because it may be io.EOF.
+	return fmt.Errorf("%w: %w for %s (%s) after %s: %s", outcome, fsys.ErrGaveUp, f.endpointIn(f.currentRegion()), f.endpointOrigin,
+		f.options.RetryFor, err.Error())
 }
 
 // warn logs at most once in 10 s that calls wait.
@@ -118,7 +124,7 @@ func (f *FS) mayPass(x *exchange, err error) bool {
 	var plain tls.RecordHeaderError
 	var dns *net.DNSError
 	switch {
-	case errors.Is(err, errOutsideTest), errors.As(err, &certificate), errors.As(err, &plain):
+	case errors.Is(err, errOutsideTest), errors.Is(err, errNoStore), errors.As(err, &certificate), errors.As(err, &plain):
 		return false
 	case errors.As(err, &dns) && dns.IsNotFound:
 		return f.lastSuccess.Load() != 0
@@ -187,13 +193,36 @@ func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := x.send(req.Clone(x.ctx))
 	if err == nil {
 		x.call.answer = resp.Header
-		if resp.StatusCode < 300 {
+		if resp.StatusCode >= 300 {
+			err = readRefusal(resp)
+		} else if err = x.checkDocument(resp); err == nil {
 			return resp, nil
 		}
-		err = readRefusal(resp)
 	}
 	x.failure = err
 	return nil, err
+}
+
+var errNoStore = errors.New("does not answer like an object store")
+
+// checkDocument refuses an answer that is not the expected document. The library takes any XML for an empty listing.
+func (x *exchange) checkDocument(resp *http.Response) error {
+	if x.call.document == "" {
+		return nil
+	}
+	body := bufio.NewReader(resp.Body)
+	start, err := body.Peek(512)
+	if bytes.Contains(start, []byte("<"+x.call.document)) {
+		resp.Body = struct {
+			io.Reader
+			io.Closer
+		}{body, resp.Body}
+		return nil
+	}
+	if err == nil || err == io.EOF && len(start) > 0 {
+		err = errNoStore
+	}
+	return errors.Join(err, resp.Body.Close())
 }
 
 func (x *exchange) send(req *http.Request) (_ *http.Response, err error) {

@@ -36,7 +36,7 @@ func (f *FS) pages(ctx context.Context, prefix, delimiter string, size int, visi
 		var p page
 		var truncated bool
 		var after string
-		err := f.do(ctx, &call{permission: "s3:ListBucket"}, func(c *minio.Core) error {
+		err := f.do(ctx, &call{permission: "s3:ListBucket", document: "ListBucketResult"}, func(c *minio.Core) error {
 			if !f.listVersion1 {
 				r, err := c.ListObjectsV2(f.bucket, prefix, "", next, delimiter, size)
 				p, truncated, after = page{r.Contents, r.CommonPrefixes}, r.IsTruncated, r.NextContinuationToken
@@ -50,7 +50,7 @@ func (f *FS) pages(ctx context.Context, prefix, delimiter string, size int, visi
 			return err
 		})
 		if errors.Is(err, fs.ErrNotExist) { // a store lists nothing for a missing folder
-			return fmt.Errorf("%s (%s) does not answer like an object store: %s", f.endpointIn(f.currentRegion()), f.endpointOrigin, err.Error())
+			return f.explainConnection(errNoStore)
 		}
 		if err != nil {
 			return err

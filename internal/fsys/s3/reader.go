@@ -17,6 +17,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/retry"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 const (
@@ -32,7 +33,10 @@ const (
 	mostStreams = 4
 )
 
-var errReplaced = errors.New("the object was replaced or deleted while it was read")
+// errReplaced is fatal, because the next attempt might take the new object for the old one, and continue in it.
+var errReplaced error = &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonChanged,
+	Hint: "resume the run with --from-scratch when nobody writes the objects any more",
+	Err:  errors.New("the object was replaced or deleted while it was read")}
 
 // response is the answer to a request for a range.
 type response struct {
@@ -235,7 +239,7 @@ func (r *reader) fill(s *stream, p []byte) (n int, _ error) {
 		}
 		more, err := s.body.Read(p[n : n+int(min(int64(len(p)-n), s.end-s.at))])
 		n, s.at = n+more, s.at+int64(more)
-		if more > 0 && failures > 0 {
+		if more > 0 {
 			failures = 0
 		}
 		if err == nil && s.at < s.end {
@@ -247,7 +251,7 @@ func (r *reader) fill(s *stream, p []byte) (n int, _ error) {
 		if failures++; failures == 1 {
 			since = time.Now()
 		} else if time.Since(since) >= r.fs.options.RetryFor {
-			return n, r.fs.gaveUp(&call{}, errors.New(err.Error())) // the caller must not take it for the end of the file
+			return n, r.fs.gaveUp(&call{}, err)
 		} else if err := retry.Sleep(r.life, pauses.Pause(failures)); err != nil {
 			return n, err
 		}

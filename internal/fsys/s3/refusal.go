@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // refusal is an answer of the store that is an error. The answer to HEAD has no Code.
@@ -144,7 +145,15 @@ func (f *FS) explain(r *refusal, x *exchange) error {
 	case r.status == http.StatusForbidden, r.status == http.StatusUnauthorized, r.has("AccessDenied"):
 		r.is, r.hint = fs.ErrPermission, fmt.Sprintf("allow %s in the bucket %s for the credentials from %s", x.call.permission, f.bucket, x.keys.Origin)
 	}
+	if r.is == nil && r.hint != "" {
+		return misconfigured(r)
+	}
 	return r
+}
+
+// misconfigured marks an error that no further attempt can cure.
+func misconfigured(err error) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Err: err}
 }
 
 // errCondition is the refusal of a conditional request.
@@ -156,10 +165,12 @@ func (f *FS) explainConnection(err error) error {
 	var plain tls.RecordHeaderError
 	var dns *net.DNSError
 	switch {
+	case errors.Is(err, errNoStore):
+		return misconfigured(fmt.Errorf("%s (%s) %w; it may be the port of a web console", f.endpointIn(f.currentRegion()), f.endpointOrigin, errNoStore))
 	case errors.As(err, &certificate):
 		return fmt.Errorf("%w: %w; for a private CA, name its PEM file in AWS_CA_BUNDLE, or add it to the truststore of ssl-client.xml", fsys.ErrLogin, err)
 	case errors.As(err, &plain):
-		return fmt.Errorf("%w; the endpoint (%s) does not speak TLS: begin it with http://", err, f.endpointOrigin)
+		return misconfigured(fmt.Errorf("%w; the endpoint (%s) does not speak TLS: begin it with http://", err, f.endpointOrigin))
 	case errors.As(err, &dns) && !f.pathStyle && f.vendor == amazon:
 		return fmt.Errorf("%w; check the endpoint (%s), or set fs.s3a.path.style.access to true", err, f.endpointOrigin)
 	case errors.As(err, &dns):

@@ -42,7 +42,7 @@ func Connectors(conf *hadoopconf.Conf, o Options) map[string]fsys.Connect {
 			}
 			f, err := open(scheme, bucket, conf, o)
 			if err != nil {
-				return nil, err
+				return nil, misconfigured(err)
 			}
 			return f, nil
 		}
