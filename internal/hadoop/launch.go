@@ -58,6 +58,8 @@ const (
 	SecretMaster = "weft.master"
 	// SecretContainer is one container's key.
 	SecretContainer = "weft.container"
+	// SecretStores is the result of ExportStoreAccess, for all processes.
+	SecretStores = "weft.objectstores"
 )
 
 // ConfFolder is the folder of the working directory that holds the site files
@@ -173,7 +175,7 @@ func (c *Cluster) UploadConf(ctx context.Context, run string) error {
 	if err := fsys.MkdirAll(ctx, fs, folder, 0o700); err != nil {
 		return fmt.Errorf("upload site files: %w", err)
 	}
-	document, err := c.Conf.Document()
+	document, err := SiteDocument(c.Conf)
 	if err != nil {
 		return err
 	}

@@ -51,6 +51,8 @@ func newProcess(c backend.Config) (*process, error) {
 	if err != nil {
 		return nil, err
 	}
+	stores, _ := credentials.Secret(hadoop.SecretStores)
+	c.Environ = hadoop.StoreEnviron(c.Environ, stores)
 	p, err := node.New(c, hadoop.ConfFolder)
 	if err != nil {
 		return nil, err

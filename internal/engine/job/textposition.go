@@ -141,7 +141,7 @@ func printable(s string) []rune {
 }
 
 // secretWords are parts of key names whose values are never shown.
-const secretWords = `password|passwd|pwd|secret|token|credential|access_?-?key|private_?-?key|sasl\.jaas`
+const secretWords = `password|passwd|pwd|secret|token|credential|access_?-?key|private_?-?key|encryption[.-]key|sasl\.jaas`
 
 var (
 	secretKey = lazyregexp.New(`(?i)(` + secretWords + `)`)

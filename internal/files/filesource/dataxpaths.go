@@ -84,6 +84,13 @@ func (DataXPaths) find(ctx context.Context, store fsys.FS, pattern string, found
 				}
 			}
 		}
+		if dir == d.root {
+			done, err := descend(ctx, store, dir, len(inside))
+			if err != nil {
+				return exists, err
+			}
+			defer done()
+		}
 		folders = append(inside, folders[1:]...)
 	}
 	return exists, nil

@@ -22,7 +22,7 @@ func Classed(op string, err error) error {
 		e.Class, e.Reason = plugins.Transient, plugins.ReasonTimeout
 	case errors.Is(err, fsys.ErrGaveUp):
 		e.Class, e.Reason = plugins.Fatal, plugins.ReasonUnreachable
-		e.Hint = "resume the run when HDFS takes calls again: what was accepted is kept"
+		e.Hint = "resume the run when the file system takes calls again: what was accepted is kept"
 	case errors.Is(err, fsys.ErrUnavailable):
 		e.Class, e.Reason = plugins.Transient, plugins.ReasonUnreachable
 	case errors.Is(err, fsys.ErrOutcomeUnknown):

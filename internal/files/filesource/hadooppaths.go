@@ -64,10 +64,27 @@ func (h HadoopPaths) visit(ctx context.Context, store fsys.FS, name string, info
 	if err != nil {
 		return err
 	}
+	var wanted []fsys.Info
+	subfolders, isFiltered := 0, false
 	for _, e := range entries {
-		if h.skips(name, e) || e.Dir && h.Enters != nil && !h.Enters(e.Name) {
-			continue
+		switch {
+		case h.skips(name, e):
+		case !e.Dir:
+			wanted = append(wanted, e)
+		case h.Enters == nil || h.Enters(e.Name):
+			wanted, subfolders = append(wanted, e), subfolders+1
+		default:
+			isFiltered = true
 		}
+	}
+	if !isFiltered { // a folder that is left out may be huge
+		done, err := descend(ctx, store, name, subfolders)
+		if err != nil {
+			return err
+		}
+		defer done()
+	}
+	for _, e := range wanted {
 		if err := h.visit(ctx, store, path.Join(name, e.Name), e, found); err != nil {
 			return err
 		}

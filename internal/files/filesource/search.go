@@ -86,6 +86,9 @@ func (s Search) Files(ctx context.Context) (*FileList, error) {
 
 // find calls add for the files of one path. root is the scheme and authority of store.
 func (s Search) find(ctx context.Context, store fsys.FS, root, pattern string, add func(File)) error {
+	if lister, ok := store.(fsys.TreeLister); ok {
+		store = &listedTree{FS: store, lister: lister}
+	}
 	tables := &tableWatch{FS: store, kinds: map[string]string{}}
 	if s.Screens {
 		store = tables

@@ -188,7 +188,7 @@ func (x *exchange) run(send func(*minio.Core) error) error {
 	return err
 }
 
-// RoundTrip addresses, signs and sends the request. It turns a refusal into an error.
+// RoundTrip addresses, signs and sends the request. It keeps a failure for run.
 func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := x.send(req.Clone(x.ctx))
 	if err == nil {
@@ -199,8 +199,9 @@ func (x *exchange) RoundTrip(req *http.Request) (*http.Response, error) {
 			return resp, nil
 		}
 	}
+	// After an error the library would pause for a retry, although it makes none.
 	x.failure = err
-	return nil, err
+	return &http.Response{StatusCode: http.StatusBadRequest, Header: http.Header{}, Body: http.NoBody, Request: req}, nil
 }
 
 var errNoStore = errors.New("does not answer like an object store")

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/test/cluster"
 )
 
 func names(entries []fsys.Info) string {
@@ -47,10 +49,12 @@ func TestMarkersOfOtherTools(t *testing.T) {
 	}
 }
 
-func TestPages(t *testing.T) {
+func TestPagesOnMinIO(t *testing.T) { listsInPages(t, cluster.MinIO) }
+
+func listsInPages(t *testing.T, kind cluster.StoreKind) {
 	t.Parallel()
-	b, _, _ := proxied(t)
-	want := []string{"a b", "a%41", "a+b", "c/1", "c/2", "中"}
+	b := shared.Bucket(t, kind)
+	want := []string{"a b", "a%41", "a+b", "c-0", "c.0", "c/1", "c/2/3", "c0", "中"}
 	for _, key := range want {
 		must(t, b.Put(t.Context(), key, nil))
 	}
@@ -62,6 +66,7 @@ func TestPages(t *testing.T) {
 			}
 			return true, nil
 		}))
+		slices.Sort(got)
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("version %s: %s", version, diff)
 		}

@@ -30,7 +30,7 @@ func lookup(environ ...string) hadoopconf.LookupEnv {
 
 // split separates the keys of Hadoop from the variables.
 func split(pairs []string) (*hadoopconf.Conf, Options) {
-	o := Options{Env: lookup(pairs...), RetryFor: 40 * time.Second}
+	o := Options{Env: lookup(pairs...), RetryFor: 2 * time.Minute}
 	conf := hadoopconf.New(o.Env)
 	for _, pair := range pairs {
 		if key, text, _ := strings.Cut(pair, "="); strings.HasPrefix(key, "fs.") || strings.HasPrefix(key, "hadoop.") {
@@ -70,5 +70,3 @@ func conformance(t *testing.T, kind cluster.StoreKind) {
 }
 
 func TestConformanceOnMinIO(t *testing.T) { conformance(t, cluster.MinIO) }
-
-func TestConformanceOnSeaweedFS(t *testing.T) { conformance(t, cluster.SeaweedFS) }

@@ -29,6 +29,8 @@ type Application struct {
 	Spec *job.Spec
 	// Secret is the application secret. The keys of all containers derive from it.
 	Secret []byte
+	// Stores are the credentials for object stores; may be empty.
+	Stores []byte
 	// Files are the local resources of every process. Keytab, which may be empty, is only for the
 	// ApplicationMaster.
 	Files, Keytab map[string]record.LocalResource
@@ -43,6 +45,9 @@ func (a Application) Submission() rm.Submission {
 	y := a.Spec.Setting.YARN
 	credentials := a.Tokens.Credentials()
 	credentials.SetSecret(hadoop.SecretMaster, a.Secret)
+	if len(a.Stores) > 0 {
+		credentials.SetSecret(hadoop.SecretStores, a.Stores)
+	}
 	files := maps.Clone(a.Files)
 	maps.Copy(files, a.Keytab)
 	launch := hadoop.Launch{
