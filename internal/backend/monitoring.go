@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"path"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend/monitor"
@@ -52,4 +53,55 @@ func (s *Session) StoredMonitoring(ctx context.Context, folder checkpoint.Folder
 	m, secrets, err := last.Monitoring.Unseal(key)
 	s.hide(secrets)
 	return m, err
+}
+
+// A run on the cluster is reported by two processes:
+//
+//	the ApplicationMaster    serves and pushes the metrics, and sends the events
+//	a client at its end      writes the text files; and reports the end, if the ApplicationMaster could not
+
+// sealedMonitoring returns the monitoring of a new application, for its submission; nil if there is none.
+func (s *Session) sealedMonitoring(ctx context.Context, folder checkpoint.Folder) (*job.Monitoring, error) {
+	m := s.NewMonitoring(ctx)
+	if m == nil {
+		return nil, nil
+	}
+	key, err := folder.Key(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return m.Seal(key)
+}
+
+// ReportEnd reports an application whose end this client has seen. isStored says that its result was stored before, by a process
+// that has also told the receivers. The text files go to the folder of this client's site, never to a stored one.
+func (s *Session) ReportEnd(ctx context.Context, folder checkpoint.Folder, application string, r *job.Result, at time.Time, isStored bool) {
+	dir := s.Site.Metrics.TextfileDir
+	if isStored && dir == "" {
+		return
+	}
+	_, last, err := folder.NewestSubmission(ctx)
+	if last != nil && last.Application != "" && last.Application != application {
+		return // the run has been continued
+	}
+	var m *job.Monitoring
+	if err == nil {
+		m, err = s.StoredMonitoring(ctx, folder)
+	}
+	if m == nil {
+		s.Log.Debug("the end of the run is not reported", "run", r.RunID, "err", err)
+		return
+	}
+	if m.Metrics.Listen, m.Metrics.TextfileDir = "", dir; isStored {
+		m.Metrics.Pushgateway, m.Lineage.URL = "", ""
+	}
+	name := r.Job
+	if spec, err := folder.Spec(ctx); err == nil { // a result from the cluster has the name of the application
+		name = spec.Name
+	}
+	if at.Unix() <= 0 { // the cluster does not know the time yet
+		at = time.Now()
+	}
+	root := checkpoint.Root{FS: folder.FS, Dir: path.Dir(path.Dir(folder.Dir))}
+	monitor.New(monitor.Options{Settings: m, Run: r.RunID, Job: name, Root: root, Log: s.Log}).End(r, at)
 }

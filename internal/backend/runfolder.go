@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
@@ -153,6 +156,32 @@ func StoredSummary(ctx context.Context, root checkpoint.Root, run string) Summar
 		row.Started = info.ModTime.UTC()
 	}
 	return row
+}
+
+// folderReaders is how many run folders are read at the same time.
+const folderReaders = 16
+
+// ForgottenRuns describes a user's runs in a staging folder, except those that the cluster knows.
+func ForgottenRuns(ctx context.Context, root checkpoint.Root, known map[string]bool, cluster, user string) ([]Summary, error) {
+	runs, err := StoredRuns(ctx, root)
+	if err != nil {
+		return nil, IgnoreForeign(err)
+	}
+	runs = slices.DeleteFunc(runs, func(run string) bool { return known[run] })
+	rows := make([]Summary, len(runs))
+	var readers errgroup.Group
+	readers.SetLimit(folderReaders)
+	for i, run := range runs {
+		readers.Go(func() error {
+			rows[i] = StoredSummary(ctx, root, run)
+			rows[i].Backend, rows[i].User = cluster, user
+			return ctx.Err()
+		})
+	}
+	if err := readers.Wait(); err != nil {
+		return nil, err
+	}
+	return rows, nil
 }
 
 // UnknownRunError says that there is no run with this id.

@@ -4,15 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"path"
 
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
-	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/record"
@@ -29,6 +26,10 @@ func (b *Backend) Check(ctx context.Context, l *backend.Launch, c *backend.Check
 	if _, err := findPrograms(b.session); err != nil {
 		return err
 	}
+	if mounted := l.Spec.MountedSecrets(); len(mounted) > 0 {
+		c.Add(plugins.Fail, job.CodeSecretRef, "job", fmt.Sprintf("the containers of YARN cannot read %v", mounted[0]), "use ${env:NAME}, file:/path or ${secret:ALIAS}")
+		return nil
+	}
 	setting := l.Spec.Setting
 	c.CheckLocalFiles(l.Spec, plugins.Fail)
 	if err := preflight(ctx, c, b.yarn, b.cluster.User, setting.YARN, plan.SizeOf(setting, setting.Channel), reserved.Max); err != nil || l.NoCheck {
@@ -38,12 +39,12 @@ func (b *Backend) Check(ctx context.Context, l *backend.Launch, c *backend.Check
 	return c.CheckPlugins(ctx, l.Spec)
 }
 
-// CheckCluster asks the ResourceManager for nodes, queue and the largest
+// Check implements backend.Cluster. It asks the ResourceManager for nodes, queue and the largest
 // container, and HDFS for the staging folder. Without a Hadoop configuration it
 // says so.
-func CheckCluster(ctx context.Context, c *backend.Checks, open *job.Spec) {
+func (y Cluster) Check(ctx context.Context, c *backend.Checks, open *job.Spec) {
 	cluster, err := openCluster(c.Session, hadoop.Patience)
-	if Absent(c.Session, err) {
+	if y.IsAbsent(c.Session, err) {
 		c.Add(plugins.Note, "", "cluster", "no Hadoop configuration: weft run works, weft submit does not", "set HADOOP_CONF_DIR")
 		return
 	}
@@ -105,43 +106,10 @@ func preflight(ctx context.Context, c *backend.Checks, client *rm.Client, user s
 	return nil
 }
 
-// checkStaging looks at the folder that runs will be kept in, or at the nearest
-// one above that exists.
 func checkStaging(ctx context.Context, c *backend.Checks, cluster *hadoop.Cluster, location string) error {
 	uri, root, err := stagingRoot(ctx, cluster, cluster.User, location)
 	if err != nil {
 		return err
 	}
-	for dir := root.Dir; ; dir = path.Dir(dir) {
-		info, err := root.FS.Stat(ctx, dir)
-		switch {
-		case errors.Is(err, fs.ErrNotExist) && dir != "/":
-			continue
-		case errors.Is(err, fs.ErrPermission):
-			return stagingDenied(uri, root.Dir, cluster.User, err)
-		case err != nil:
-			return err
-		case !info.Dir:
-			return errcode.New(errcode.Config, "staging folder "+uri, fmt.Errorf("%s: %w", dir, fsys.ErrNotDir))
-		}
-		err = fsys.Access(ctx, root.FS, dir, fsys.WriteAndEnter)
-		switch {
-		case errors.Is(err, fs.ErrPermission):
-			return stagingDenied(uri, root.Dir, cluster.User, err)
-		case err != nil && !errors.Is(err, fsys.ErrUnsupported):
-			return err
-		case dir == root.Dir:
-			c.Add(plugins.OK, "", "staging", uri+" exists", "")
-		default:
-			c.Add(plugins.OK, "", "staging", fmt.Sprintf("%s will be created in %s", uri, dir), "")
-		}
-		return nil
-	}
-}
-
-// stagingDenied says that a user cannot keep runs in a staging folder, dir of uri.
-func stagingDenied(uri, dir, user string, err error) error {
-	problem := errcode.New(errcode.ClusterDenied, "staging folder "+uri, err)
-	problem.Hint = fmt.Sprintf("if it does not exist, an administrator can create it: hdfs dfs -mkdir -p %[1]s && hdfs dfs -chown %[2]s %[1]s; or name another folder with -D yarn.staging=...", dir, user)
-	return problem
+	return c.CheckStaging(ctx, uri, root, cluster.User, "yarn.staging")
 }

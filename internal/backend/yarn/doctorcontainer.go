@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/am/plan"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -49,9 +50,9 @@ func (d *doctor) runOnNode(ctx context.Context, yarn *rm.Client, folder string, 
 		return err
 	}
 	staging, run := folder[:strings.LastIndex(folder, "/")], folder[strings.LastIndex(folder, "/")+1:]
-	a := submit.Application{ID: reserved.ID, Role: hadoop.RoleDoctor, Run: run, Folder: folder, Spec: &job.Spec{Name: "weft doctor", Setting: d.setting}}
-	a.Spec.Setting.YARN.MasterMemoryMiB, a.Spec.Setting.YARN.MaxMasterAttempts = plan.SizeOf(d.setting, 1).MasterMiB, 1
-	if err := stageApplication(ctx, d.Session, d.cluster, &a, staging, d.services); err != nil {
+	a := submit.Application{ID: reserved.ID, Role: hadoop.RoleDoctor, Run: run, Folder: folder, Spec: &job.Spec{Name: "weft doctor", Setting: d.Setting}}
+	a.Spec.Setting.YARN.MasterMemoryMiB, a.Spec.Setting.YARN.MaxMasterAttempts = plan.SizeOf(d.Setting, 1).MasterMiB, 1
+	if err := stageApplication(ctx, d.Session, d.cluster, &a, staging, d.Services); err != nil {
 		return err
 	}
 	defer d.endApplication(ctx, yarn, a.ID)
@@ -77,7 +78,7 @@ func (d *doctor) runOnNode(ctx context.Context, yarn *rm.Client, folder string, 
 
 // endApplication kills the application, unless it has ended.
 func (d *doctor) endApplication(ctx context.Context, yarn *rm.Client, id yarnid.Application) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), doctorPatience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), backend.DoctorPatience)
 	defer cancel()
 	if err := yarn.Kill(ctx, id, "killed by weft doctor"); err != nil && !errors.Is(err, yarnrpc.ErrUnknownApplication) {
 		d.Add(plugins.Warn, "", nodeSubject, "the application may still be active: "+err.Error(), "yarn application -kill "+id.String())
@@ -94,7 +95,7 @@ func (d *doctor) addNodeResults(report *rm.Report) error {
 		}
 		return problem
 	}
-	d.ok(nodeSubject, "%v has run on %s", report.ID, report.Host)
+	d.OK(nodeSubject, "%v has run on %s", report.ID, report.Host)
 	for _, r := range results {
 		d.Add(r.Severity, r.Code, nodeSubject, r.Subject+": "+r.Message, r.Hint)
 	}

@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -21,13 +21,13 @@ import (
 // f.report.
 func (b *Backend) waitForEnd(ctx context.Context, f *clusterRun, show func(tracker.Snapshot)) (err error) {
 	master := &masterClient{folder: f.folder}
-	watch := newRunProgress(f.run, func(ctx context.Context, status *tracker.Snapshot) error {
+	watch := backend.NewRunProgress(f.run, func(ctx context.Context, status *tracker.Snapshot) error {
 		err := master.status(ctx, status)
 		b.session.Warn(status.Warnings...)
 		return err
 	})
-	watch.setReport(f.report)
-	stop := watch.start(ctx)
+	watch.SetReport(progressOf(f.report))
+	stop := watch.Start(ctx)
 	defer func() {
 		show(watch.Snapshot())
 		stop()
@@ -51,7 +51,7 @@ func (b *Backend) waitForEnd(ctx context.Context, f *clusterRun, show func(track
 		if err != nil {
 			return b.stateUnknown(ctx, f, err)
 		}
-		watch.setReport(next)
+		watch.SetReport(progressOf(next))
 		f.report = next
 		if f.masterWait == nil {
 			continue
@@ -127,7 +127,7 @@ func (m *masterWait) check(ctx context.Context, yarn *rm.Client, state rm.State)
 // finalResult returns the result of an application, and stores it if the ApplicationMaster could
 // not. It first waits until a killed ApplicationMaster exits, which may still store a success.
 func (b *Backend) finalResult(ctx context.Context, f *clusterRun) (*job.Result, error) {
-	if err := b.cluster.RemoveKeytab(ctx, f.folder.FS, f.folder.Dir, f.report.ID); ignoreForeign(err) != nil {
+	if err := b.cluster.RemoveKeytab(ctx, f.folder.FS, f.folder.Dir, f.report.ID); backend.IgnoreForeign(err) != nil {
 		b.session.Log.Warn("the keytab of the run is still in its folder", "err", err, "hint", "weft clean removes it")
 	}
 	result, stored, err := b.resultOf(ctx, f)
@@ -142,12 +142,7 @@ func (b *Backend) finalResult(ctx context.Context, f *clusterRun) (*job.Result, 
 	if stored || result.State == job.StateSucceeded {
 		return result, nil
 	}
-	if err := b.restoreTarget(ctx, f); err != nil {
-		result.Cause += "; the target may keep its settings for the load until the run is resumed: " + err.Error()
-	}
-	// Without a folder, or without the right to it, YARN alone keeps the result.
-	err = f.folder.PutResult(ctx, result)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
+	if err := b.session.StoreEnd(ctx, f.folder, result); err != nil { // YARN gives a killed ApplicationMaster only 250 ms
 		return nil, err
 	}
 	return result, nil
@@ -180,12 +175,9 @@ func (b *Backend) awaitMasterGone(ctx context.Context, master *masterClient) {
 	}
 }
 
-// restoreTarget undoes the target's settings for the load, in place of an ApplicationMaster that
-// has died. YARN gives a killed one only 250 ms.
-func (b *Backend) restoreTarget(ctx context.Context, f *clusterRun) error {
-	failed, err := b.session.RestoreTargets(ctx, f.folder, f.run)
-	if err != nil { // such as the run of another user; most targets have nothing to restore
-		b.session.Log.Debug("the target of the run is not known", "run", f.run, "err", err)
+// reportEnd reports the end of one of this user's applications.
+func (b *Backend) reportEnd(ctx context.Context, f *clusterRun, r *job.Result, isStored bool) {
+	if f.report != nil && f.report.User == b.cluster.User {
+		b.session.ReportEnd(ctx, f.folder, f.application(), r, f.report.Finished, isStored)
 	}
-	return failed
 }

@@ -25,6 +25,7 @@ import (
 type submission struct {
 	*Backend
 	*launchRequest
+	claim *backend.Announcement
 }
 
 // launchRequest is embedded under a name that is not that of the method Launch.
@@ -32,26 +33,29 @@ type launchRequest = backend.Launch
 
 // Launch implements backend.Backend.
 func (b *Backend) Launch(ctx context.Context, l *backend.Launch) (backend.Execution, error) {
-	s := &submission{b, l}
+	var report *rm.Report
+	s := &submission{b, l, &backend.Announcement{Session: b.session, Launch: l, Cluster: backend.YARN,
+		Name: func(int64) string { return b.next.String() },
+		Ask:  func(ctx context.Context, id string) (backend.Standing, error) { return b.standingOf(ctx, id, &report) }}}
 	b.session.NoteKeytabs(l.Run)
-	report, err := s.announce(ctx, b.next)
+	isTaken, err := s.claim.Make(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if report != nil {
+	if isTaken {
 		return b.following(l, report, true), nil
 	}
 	application, err := s.prepareApplication(ctx, b.next)
 	why := ""
 	if err == nil {
-		why, err = s.killedMeanwhile(ctx)
+		why, err = s.KilledMeanwhile(ctx)
 	}
 	if err != nil {
-		s.withdrawAnnouncement(ctx, b.next)
+		s.claim.Withdraw(ctx)
 		return nil, err
 	}
 	if why != "" { // confirm the kill
-		s.withdrawAnnouncement(ctx, b.next)
+		s.claim.Withdraw(ctx)
 		result := killedBeforeYARN(l.Run, l.Spec.Name, why)
 		killed := &execution{session: b.session, staging: b.staging, id: l.Run, info: backend.Info{Run: l.Run, Ended: true, Result: result}}
 		return killed, l.Folder.PutResult(context.WithoutCancel(ctx), result)
@@ -159,7 +163,7 @@ func (s *submission) submitApplication(ctx context.Context, a submit.Application
 	if errors.Is(err, submit.ErrRejected) {
 		return nil, errcode.New(errcode.BadRequest, "run "+s.Run, err)
 	}
-	why, herr := s.killedMeanwhile(ctx)
+	why, herr := s.KilledMeanwhile(ctx)
 	if ctx.Err() != nil && err != nil { // it may be there although no answer came
 		why = fmt.Sprintf("killed by its client: %v", context.Cause(ctx))
 	}
@@ -170,6 +174,6 @@ func (s *submission) submitApplication(ctx context.Context, a submit.Application
 	if kerr := s.killApplication(uncancelled, f, why); kerr != nil {
 		return nil, errors.Join(err, kerr)
 	}
-	s.withdrawAnnouncement(ctx, a.ID)
+	s.claim.Withdraw(ctx)
 	return f.report, nil
 }

@@ -3,10 +3,7 @@ package yarn
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
@@ -42,34 +39,13 @@ func (b *Backend) List(ctx context.Context, f backend.Filter) (rows []backend.Su
 	return append(rows, older...), nil
 }
 
-// folderReaders is how many run folders are read at the same time.
-const folderReaders = 16
-
 // forgotten describes the runs in the staging folder, except the known ones.
 func (b *Backend) forgotten(ctx context.Context, known map[string]bool) ([]backend.Summary, error) {
 	root, err := b.Root(ctx)
 	if err != nil {
 		return nil, err
 	}
-	runs, err := backend.StoredRuns(ctx, root)
-	if err != nil {
-		return nil, ignoreForeign(err)
-	}
-	runs = slices.DeleteFunc(runs, func(run string) bool { return known[run] })
-	rows := make([]backend.Summary, len(runs))
-	var readers errgroup.Group
-	readers.SetLimit(folderReaders)
-	for i, run := range runs {
-		readers.Go(func() error {
-			rows[i] = backend.StoredSummary(ctx, root, run)
-			rows[i].Backend, rows[i].User = backend.YARN, b.cluster.User
-			return ctx.Err()
-		})
-	}
-	if err := readers.Wait(); err != nil {
-		return nil, err
-	}
-	return rows, nil
+	return backend.ForgottenRuns(ctx, root, known, backend.YARN, b.cluster.User)
 }
 
 func summaryOf(r *rm.Report, now time.Time) backend.Summary {

@@ -118,23 +118,9 @@ func (b *Backend) resultOf(ctx context.Context, f *clusterRun) (result *job.Resu
 		backend.AddJournalCounts(ctx, f.folder, result)
 		return result, false, nil
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, false, b.noResult(ctx, f)
+		return nil, false, backend.NoResultError(ctx, f.folder, f.run, backend.YARN, "YARN has forgotten its application")
 	}
 	return nil, false, err
-}
-
-// noResult returns the error for a run without result and application.
-func (b *Backend) noResult(ctx context.Context, f *clusterRun) error {
-	cause, hint := "it has no result, and YARN has forgotten its application", "weft resume "+f.run+" continues it where it stopped"
-	if _, last, err := f.folder.NewestSubmission(ctx); err == nil && (last == nil || last.Application == "") {
-		cause, hint = "it was never submitted: its client ended first", "weft resume "+f.run+" submits it"
-	}
-	if _, err := f.folder.Spec(ctx); errors.Is(err, fs.ErrNotExist) {
-		hint = "nothing was moved; submit the job again, with the same --run-id if it had one"
-	}
-	problem := errcode.New(errcode.StateUnknown, "run "+f.run, errors.New(cause))
-	problem.Hint = hint
-	return problem
 }
 
 // stateOf is the state of a run as far as YARN can tell.

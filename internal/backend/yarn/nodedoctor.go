@@ -15,13 +15,13 @@ import (
 // checkNode is the container of `weft doctor --container`.
 func (p *process) checkNode(ctx context.Context, version string) error {
 	s := p.Session
-	d := &doctor{Checks: &backend.Checks{Session: s}, setting: s.Site.Setting()}
-	d.describeMachine(version)
+	d := &doctor{Doctor: backend.NewDoctor(&backend.Checks{Session: s})}
+	d.DescribeMachine(version)
 	if !d.openCluster(ctx) {
 		return d.Refuse()
 	}
 	defer d.closeCluster()
-	scheduler, err := p.schedulerClient(d.cluster, doctorPatience)
+	scheduler, err := p.schedulerClient(d.cluster, backend.DoctorPatience)
 	if err != nil {
 		return err
 	}
@@ -31,11 +31,11 @@ func (p *process) checkNode(ctx context.Context, version string) error {
 		return fmt.Errorf("register with the resource manager: %w", err)
 	}
 	if d.checkHDFS(ctx) {
-		d.checkFiles(ctx, p.URI)
+		d.CheckFiles(ctx, d.cluster.Files, p.URI)
 	}
 	d.checkYARN(ctx)
 	d.checkPorts(ctx, p)
-	d.checkHive(ctx)
+	d.CheckHive(ctx)
 	results := make([]nodeResult, len(d.Results))
 	for i, l := range d.Results {
 		results[i] = nodeResult{l.Severity, l.Warning}
@@ -49,12 +49,12 @@ func (p *process) checkNode(ctx context.Context, version string) error {
 
 // checkPorts opens the ports of an ApplicationMaster.
 func (d *doctor) checkPorts(ctx context.Context, p *process) {
-	d.check(ctx, "ports", "the name of the NodeManager (yarn.nodemanager.hostname) must be an address of its machine", func(context.Context) error {
+	d.Check(ctx, "ports", "the name of the NodeManager (yarn.nodemanager.hostname) must be an address of its machine", func(context.Context) error {
 		var s endpoints
 		if err := s.listen(p); err != nil {
 			return err
 		}
-		d.ok("ports", "an ApplicationMaster can listen on %s", node.HostOf(s.calls))
+		d.OK("ports", "an ApplicationMaster can listen on %s", hostOf(s.calls))
 		return errors.Join(s.calls.Close(), s.pages.Close())
 	})
 }

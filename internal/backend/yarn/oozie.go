@@ -45,10 +45,10 @@ func actionTags(s *backend.Session) []string {
 // started (LauncherAM). Oozie shows them with the action, also with one that failed.
 const childrenFile = "externalChildIDs"
 
-// RegisterWithOozie adds an application to those that Oozie shows with the action. If the action
+// Followed implements backend.Cluster. It adds an application to those that Oozie shows with the action. If the action
 // captures its output, Oozie would give the workflow these ids in place of the output
 // (DagELFunctions.setActionInfo).
-func RegisterWithOozie(s *backend.Session, application string) {
+func (Cluster) Followed(s *backend.Session, application string) {
 	conf, folder, err := oozieAction(s)
 	if conf == nil || err != nil {
 		return // actionTags has said so

@@ -1,103 +1,16 @@
 package yarn
 
 import (
-	"context"
-	"errors"
-	"sync"
 	"testing"
-	"time"
 
-	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 )
 
-var errSilent = errors.New("nobody answers")
-
-// scriptedMaster answers, or not, and counts the questions.
-type scriptedMaster struct {
-	mu     sync.Mutex
-	answer *tracker.Snapshot
-	asked  int
-}
-
-func (m *scriptedMaster) status(_ context.Context, s *tracker.Snapshot) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.asked++
-	if m.answer == nil {
-		return errSilent
-	}
-	*s = *m.answer
-	return nil
-}
-
-func TestWatchAsksTheMaster(t *testing.T) {
-	master := &scriptedMaster{answer: &tracker.Snapshot{RunID: "r", State: "COMMITTING", Percent: 42, RowsPerSecond: 7, ETASeconds: 9, Attempt: 1}}
-	w := newRunProgress("r", master.status)
-	w.setReport(&rm.Report{State: rm.StateAccepted})
-	if s := w.Snapshot(); s.State != "ACCEPTED" || s.Percent != -1 || s.RunID != "r" {
-		t.Errorf("before: %+v", s)
-	}
-	stop := w.start(t.Context())
-	w.setReport(&rm.Report{State: rm.StateRunning, Progress: 0.1})
-	<-w.First()
-	if s := w.Snapshot(); s.State != "COMMITTING" || s.Percent != 42 {
-		t.Errorf("while the master answers: %+v", s)
-	}
-	stop()
-	if master.asked == 0 {
-		t.Error("the master was not asked")
-	}
-	// Long after its last word only the counts are believed.
-	w.now = func() time.Time { return time.Now().Add(2 * masterSilent) }
-	w.setReport(&rm.Report{State: rm.StateAccepted})
-	if s := w.Snapshot(); s.State != "ACCEPTED" || s.Percent != 42 || s.RowsPerSecond != 0 || s.ETASeconds != -1 {
-		t.Errorf("after the master fell silent: %+v", s)
-	}
-}
-
-// A master that has not begun knows less than YARN.
-func TestWatchOfAMasterThatBegins(t *testing.T) {
-	master := &scriptedMaster{answer: &tracker.Snapshot{State: "ACCEPTED", Percent: -1}}
-	w := newRunProgress("r", master.status)
-	w.hurry = time.Millisecond
-	stop := w.start(t.Context())
-	w.setReport(&rm.Report{State: rm.StateRunning})
-	<-w.First()
-	stop()
-	if s := w.Snapshot(); s.State != "RUNNING" {
-		t.Errorf("%+v", s)
-	}
-}
-
-// Nobody is asked before there is a master, and a stop does not wait for one.
-func TestWatchOfAWaitingRun(t *testing.T) {
-	master := &scriptedMaster{}
-	w := newRunProgress("r", master.status)
-	stop := w.start(t.Context())
-	w.setReport(&rm.Report{State: rm.StateAccepted, Diagnostics: "[now] queue is full.  Details : x"})
-	stop()
-	if s := w.Snapshot(); s.Waiting != "queue is full" {
-		t.Errorf("%+v", s)
-	}
-	if master.asked != 0 {
-		t.Errorf("asked %d times", master.asked)
-	}
-}
-
-// While no master answers, YARN's report is what there is.
-func TestWatchWithoutAMaster(t *testing.T) {
-	master := &scriptedMaster{}
-	w := newRunProgress("r", master.status)
-	w.hurry = time.Millisecond
-	stop := w.start(t.Context())
-	w.setReport(&rm.Report{State: rm.StateRunning, Progress: 0.25})
-	<-w.First()
-	stop()
-	if s := w.Snapshot(); s.State != "RUNNING" || s.Percent != 25 {
-		t.Errorf("%+v", s)
-	}
-	if master.asked < firstTries {
-		t.Errorf("gave up after %d questions, want %d", master.asked, firstTries)
+func TestProgressOfAReport(t *testing.T) {
+	got := progressOf(&rm.Report{State: rm.StateAccepted, Progress: 0.25, Diagnostics: "[now] queue is full.  Details : x"})
+	if want := (backend.ClusterReport{State: job.StateAccepted, Percent: 25, Waiting: "queue is full"}); got != want {
+		t.Errorf("got %+v", got)
 	}
 }

@@ -7,12 +7,12 @@ import (
 	"context"
 	"errors"
 	"io"
-	"io/fs"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
@@ -44,8 +44,22 @@ func Open(s *backend.Session, staging string, patience time.Duration) (*Backend,
 	return &Backend{session: s, cluster: cluster, yarn: yarn, staging: staging}, nil
 }
 
-// Absent reports whether err says that this machine has no cluster, and is not meant to have one.
-func Absent(s *backend.Session, err error) bool {
+// Cluster implements backend.Cluster.
+type Cluster struct{}
+
+// Open implements backend.Cluster.
+func (Cluster) Open(s *backend.Session, staging string, patience time.Duration) (backend.Backend, error) {
+	return Open(s, staging, patience)
+}
+
+// Staging implements backend.Cluster.
+func (Cluster) Staging(_ *job.Site, y job.YARN) string { return y.Staging }
+
+// IsConfigured implements backend.Cluster.
+func (Cluster) IsConfigured(s *backend.Session) bool { return s.Files.Configured() }
+
+// IsAbsent implements backend.Cluster.
+func (Cluster) IsAbsent(s *backend.Session, err error) bool {
 	return errors.Is(err, hadoopconf.ErrNotConfigured) && !s.Files.Configured()
 }
 
@@ -99,11 +113,3 @@ func (b *Backend) Hold(ctx context.Context, run string) (string, io.Closer, erro
 
 // Close implements backend.Backend.
 func (b *Backend) Close() error { return errors.Join(b.yarn.Close(), b.cluster.Close()) }
-
-// ignoreForeign drops the error of a folder that is missing or belongs to another user.
-func ignoreForeign(err error) error {
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
-		return nil
-	}
-	return err
-}

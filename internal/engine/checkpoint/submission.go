@@ -12,13 +12,15 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys"
 )
 
-// Submission announces an application before it is submitted to YARN, so that two clients
+// Submission announces an application before it is submitted to a cluster, so that two clients
 // with the same run id create only one. Submissions are numbered from 1, written atomically,
 // and never changed.
 type Submission struct {
 	// Application is the reserved id. It is empty for a local run, and to withdraw the previous
 	// submission.
 	Application string `json:"application"`
+	// Namespace is that of the newest application, if it is on Kubernetes.
+	Namespace string `json:"namespace,omitempty"`
 	// Killed is the reason why earlier submissions must not continue. Such an entry announces no
 	// application.
 	Killed string `json:"killed,omitempty"`
@@ -39,7 +41,7 @@ func (s *Submission) Next() Submission {
 	if s == nil {
 		return Submission{}
 	}
-	return Submission{Changes: s.Changes, Again: s.Again, Earlier: s.Earlier, Monitoring: s.Monitoring}
+	return Submission{Namespace: s.Namespace, Changes: s.Changes, Again: s.Again, Earlier: s.Earlier, Monitoring: s.Monitoring}
 }
 
 // PutSubmission announces the n-th application. fs.ErrExist if somebody else has
@@ -78,6 +80,12 @@ func (f Folder) NewestSubmission(ctx context.Context) (int64, *Submission, error
 	}
 	s.Announced = info.ModTime
 	return newest, s, nil
+}
+
+// Stored returns when the spec of the run was stored, by the file system's clock.
+func (f Folder) Stored(ctx context.Context) (time.Time, error) {
+	info, err := f.FS.Stat(ctx, path.Join(f.Dir, specName))
+	return info.ModTime, err
 }
 
 // Since returns the time since moment by the file system's clock, which may differ from the

@@ -1,4 +1,4 @@
-package yarn
+package backend
 
 import (
 	"testing"
@@ -9,7 +9,7 @@ import (
 
 func TestDoctorGradesTheClock(t *testing.T) {
 	for ahead, want := range map[time.Duration]plugins.Severity{time.Second: plugins.OK, 2 * time.Minute: plugins.Warn, -time.Hour: plugins.Warn} {
-		if got := clockResult(ahead); got.Severity != want {
+		if got := clockResult("NameNode", ahead); got.Severity != want {
 			t.Errorf("%v: %v", ahead, got)
 		}
 	}
