@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/backend/yarn"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/phrase"
@@ -88,7 +87,7 @@ func (op *operation) checkSystems(ctx context.Context, c *backend.Checks, spec *
 	if err != nil {
 		return err
 	}
-	yarn.CheckCluster(ctx, c, open)
+	clusters[op.client.Cluster()].Check(ctx, c, open)
 	return ctx.Err()
 }
 
@@ -135,7 +134,7 @@ func (op *operation) checkPositions(ctx context.Context, c *backend.Checks, open
 
 // DoctorOptions say how a site is checked.
 type DoctorOptions struct {
-	// Container also starts one container, and checks from its node. Wait limits the wait for it, and has
+	// Container also starts one container, and checks from its node; on Kubernetes it executes a small run. Wait limits the wait for it, and has
 	// no default: weft doctor allows 5 minutes.
 	Container bool
 	Wait      time.Duration
@@ -148,7 +147,7 @@ func (c *Client) Doctor(ctx context.Context, o DoctorOptions) (_ *CheckReport, e
 	op := c.begin("")
 	defer op.end(&err)
 	checks := &backend.Checks{Session: op.Session}
-	yarn.Doctor(ctx, checks, cmp.Or(o.Version, "library"), o.Container, o.Wait)
+	clusters[c.Cluster()].Doctor(ctx, checks, backend.DoctorOptions{Version: cmp.Or(o.Version, "library"), Container: o.Container, Wait: o.Wait, Try: c.try})
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}

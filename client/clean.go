@@ -29,14 +29,23 @@ func (c *Client) Clean(ctx context.Context, o CleanOptions) (_ *CleanReport, err
 	op := c.begin("")
 	defer op.end(&err)
 	cl := &cleaner{site: op.Site.Clean, yes: o.Remove, now: time.Now(), left: &targetCleaner{op: op, yes: o.Remove}}
-	if o.Backend == YARN {
-		cl.forget = op.ForgetKeytabs
-	}
 	err = op.withBackend(place{backend: o.Backend}, func(b backend.Backend) (err error) {
 		if cl.root, err = b.Root(ctx); err != nil {
 			return err
 		}
-		cl.hold = b.Hold
+		cl.hold = func(ctx context.Context, run string) (string, io.Closer, error) {
+			return op.hold(ctx, b, o.Backend, cl.root, run)
+		}
+		if o.Backend.IsCluster() {
+			cl.forget = func(run string) error {
+				if keeper, ok := b.(backend.Forgetter); ok {
+					if err := keeper.Forget(ctx, run); err != nil {
+						return err
+					}
+				}
+				return op.ForgetKeytabs(run)
+			}
+		}
 		return cl.clean(ctx)
 	})
 	if err != nil {
@@ -98,7 +107,7 @@ type cleaner struct {
 	hold func(ctx context.Context, run string) (who string, release io.Closer, err error)
 	// left knows what runs leave in their targets.
 	left leftovers
-	// forget, if not nil, removes what this machine has noted about a run.
+	// forget, if not nil, removes what this machine and the cluster keep of a run.
 	forget func(run string) error
 
 	report CleanReport

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/kubernetes"
 	"github.com/weft-hadoop/weft/internal/backend/local"
-	"github.com/weft-hadoop/weft/internal/backend/yarn"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -72,7 +72,8 @@ type Client struct {
 func New(o Options) (_ *Client, err error) {
 	defer func() { err = publicError(err, nil) }()
 	c := &Client{config: backend.Config{Environ: slices.Clone(o.Environ), Plugins: slices.Clone(o.Plugins), Program: o.Program,
-		Printed: &sharedWriter{w: cmp.Or(o.Printed, io.Discard)}, Notify: o.Notify, Handler: o.Log, OnSecret: o.OnSecret}}
+		Printed: &sharedWriter{w: cmp.Or(o.Printed, io.Discard)}, Notify: o.Notify, Handler: o.Log, OnSecret: o.OnSecret,
+		FetchSecret: kubernetes.FetchSecret}}
 	c.defines = slices.Clone(o.Defines)
 	config := &c.config
 	if o.Environ == nil {
@@ -135,6 +136,8 @@ const (
 	Local Backend = backend.Local
 	// YARN is the cluster that the environment names, as with `weft submit`.
 	YARN Backend = backend.YARN
+	// Kubernetes is the namespace that the kubeconfig and the site settings name, as with `weft submit --cluster kubernetes`.
+	Kubernetes Backend = backend.Kubernetes
 )
 
 // operation is one call of the API.
@@ -168,13 +171,13 @@ type place struct {
 
 // open opens the back end of a place; the default is Local. patience limits the retries of a call to a cluster.
 func (op *operation) open(at place, patience time.Duration) (backend.Backend, error) {
-	switch at.backend {
-	case "", Local:
+	switch cluster := clusters[at.backend]; {
+	case at.backend == "", at.backend == Local:
 		return local.New(op.Session, op.client.stateDir), nil
-	case YARN:
-		return yarn.Open(op.Session, cmp.Or(at.staging, op.Site.YARN.Staging), patience)
+	case cluster != nil:
+		return cluster.Open(op.Session, cmp.Or(at.staging, cluster.Staging(op.Site, op.Site.YARN)), patience)
 	}
-	return nil, errcode.New(errcode.Usage, "back end "+string(at.backend), fmt.Errorf("want %s or %s", Local, YARN))
+	return nil, errcode.New(errcode.Usage, "back end "+string(at.backend), fmt.Errorf("want %s, %s or %s", Local, YARN, Kubernetes))
 }
 
 // withBackend calls do with the back end of a place.

@@ -242,7 +242,7 @@ const (
 func (b *copyBuilder) setSettings() error {
 	slots := b.Slots
 	if slots == 0 && b.client.config.Site.Origin("job.channel") == "" {
-		if slots = clusterSlots; b.Backend != YARN {
+		if slots = clusterSlots; !b.Backend.IsCluster() {
 			slots = min(max(runtime.GOMAXPROCS(0), leastLocalSlots), mostLocalSlots)
 		}
 	}

@@ -46,6 +46,11 @@ func (s *starter) decide(ctx context.Context) (decision, error) {
 	case s.NoAttach:
 		return 0, backend.NoAttachError(s.Run, "it exists already")
 	}
+	if _, last, err := s.Folder.NewestSubmission(ctx); err == nil { // otherwise a later step reports it
+		if err := s.op.refuseOtherCluster(ctx, s.at, s.Folder, s.Run, last); err != nil {
+			return 0, err
+		}
+	}
 	if s.active, err = s.backend.Attach(ctx, &s.Launch); err != nil {
 		return 0, err
 	}

@@ -199,8 +199,8 @@ func (r *detachedRequest) begin(ctx context.Context, more []plugins.Plugin) (*Ru
 
 // findOptions find a run in this place.
 func (at place) findOptions() FindOptions {
-	if at.backend == YARN {
-		return FindOptions{Backend: YARN, Staging: at.staging}
+	if at.backend.IsCluster() {
+		return FindOptions{Backend: at.backend, Staging: at.staging}
 	}
 	return FindOptions{Backend: Local}
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/backend/yarn"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -28,7 +27,7 @@ type FindOptions struct {
 	Wait time.Duration
 }
 
-// Find returns a run by its id, or by the id of one of its applications. It also finds a run that YARN has
+// Find returns a run by its id, or by the id of one of its applications. It also finds a run that its cluster has
 // forgotten, as long as that has its folder. The code of an unknown run is E6004, or E2205 if the cluster
 // had to be asked and none is configured. The id of a table's run finds its parent, as with [Run.WithTable].
 func (c *Client) Find(ctx context.Context, id string, o FindOptions) (run *Run, err error) {
@@ -45,15 +44,15 @@ func (c *Client) Find(ctx context.Context, id string, o FindOptions) (run *Run, 
 	case o.Staging != "" && o.Backend == Local:
 		return nil, errcode.New(errcode.Usage, "run "+id, errors.New("--staging and --state-dir exclude each other"))
 	case o.Staging != "" || o.Backend != "":
-		return op.findAt(ctx, place{cmp.Or(o.Backend, YARN), o.Staging}, id, o.Wait)
+		return op.findAt(ctx, place{cmp.Or(o.Backend, c.Cluster()), o.Staging}, id, o.Wait)
 	}
 	here, err := op.findAt(ctx, place{backend: Local}, id, 0)
 	switch {
 	case isUnknownRun(err) || err != nil && o.ClusterFirst:
-		there, clusterErr := op.findAt(ctx, place{backend: YARN}, id, o.Wait)
-		if isUnknownRun(err) && yarn.Absent(op.Session, clusterErr) {
+		there, clusterErr := op.findAt(ctx, op.client.siteCluster(), id, o.Wait)
+		if isUnknownRun(err) && op.hasNoCluster(clusterErr) {
 			problem := errcode.New(errcode.NoHadoopConf, "run "+id, fmt.Errorf("%s has no such run, and no cluster is configured", c.stateDir))
-			problem.Hint = "weft list --all shows the local runs; for a run on a cluster, set HADOOP_CONF_DIR"
+			problem.Hint = "weft list --all shows the local runs; for a run on a cluster, set HADOOP_CONF_DIR, or add --cluster kubernetes"
 			return nil, problem
 		}
 		return there, clusterErr
@@ -103,10 +102,10 @@ const ambiguityTimeout = 15 * time.Second
 func (op *operation) preferCluster(ctx context.Context, here *Run) (*Run, error) {
 	ctx, cancel := context.WithTimeout(ctx, ambiguityTimeout)
 	defer cancel()
-	there, err := op.findAt(ctx, place{backend: YARN}, here.ID, 0)
+	there, err := op.findAt(ctx, op.client.siteCluster(), here.ID, 0)
 	hint := "--state-dir " + op.client.stateDir + " selects the local run with this id"
 	switch {
-	case isUnknownRun(err) || yarn.Absent(op.Session, err):
+	case isUnknownRun(err) || op.hasNoCluster(err):
 		return here, nil
 	case err != nil:
 		problem := errcode.New(errcode.ReportOf(err).Code, "ask the cluster for run "+here.ID, err)
@@ -119,13 +118,13 @@ func (op *operation) preferCluster(ctx context.Context, here *Run) (*Run, error)
 
 // refuseAmbiguousRun refuses a run id of this machine that the cluster knows too.
 func (op *operation) refuseAmbiguousRun(ctx context.Context, id string) error {
-	if !op.Files.Configured() {
+	if !clusters[op.client.Cluster()].IsConfigured(op.Session) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, ambiguityTimeout)
 	defer cancel()
 	there := false
-	err := op.withRoot(ctx, place{backend: YARN}, func(root checkpoint.Root) error {
+	err := op.withRoot(ctx, op.client.siteCluster(), func(root checkpoint.Root) error {
 		_, err := root.Run(id).Spec(ctx)
 		if there = err == nil || errors.Is(err, checkpoint.ErrCorrupt); there {
 			return nil
@@ -135,7 +134,7 @@ func (op *operation) refuseAmbiguousRun(ctx context.Context, id string) error {
 	switch {
 	case there && err == nil:
 		problem := errcode.New(errcode.Usage, "run "+id, errors.New("this machine and the cluster both have a run with this id"))
-		problem.Hint = "--state-dir ~/.weft selects the local run, --staging " + op.Site.YARN.Staging + " that of the cluster"
+		problem.Hint = "--state-dir ~/.weft selects the local run, --staging " + op.client.siteCluster().staging + " that of the cluster"
 		return problem
 	case err != nil:
 		op.Log.Warn("weft could not ask the cluster whether it has a run with this id too", "run", id, "err", err)

@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/backend/yarn"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 )
 
 // Summary is one run of a list: RunID, Job, State, Percent (-1 if unknown), Started, ElapsedSeconds, User, Backend,
-// and on a cluster Queue, ApplicationID and TrackingURL. RowsWritten and RowsDirty are 0 while YARN remembers the run.
+// and on a cluster Queue, ApplicationID and TrackingURL. RowsWritten and RowsDirty are 0 while the cluster remembers the run.
+// On Kubernetes the Queue is the namespace, and the application is the Job.
 type Summary = backend.Summary
 
 // ListOptions select runs.
@@ -24,7 +24,7 @@ type ListOptions struct {
 	User string
 }
 
-// List returns the runs of this machine, and those of the cluster if there is one, the newest first. On YARN each
+// List returns the runs of this machine, and those of the site's cluster if there is one, the newest first. There each
 // application of a run is listed. A run that has lost its process counts as failed.
 func (c *Client) List(ctx context.Context, o ListOptions) (rows []Summary, err error) {
 	op := c.begin("")
@@ -38,7 +38,7 @@ func (c *Client) List(ctx context.Context, o ListOptions) (rows []Summary, err e
 			return nil, errcode.New(errcode.Usage, "--state "+string(state), fmt.Errorf("want some of %v", known))
 		}
 	}
-	all := []Backend{Local, YARN}
+	all := []Backend{Local, c.Cluster()}
 	if o.Backend != "" {
 		all = []Backend{o.Backend}
 	}
@@ -50,7 +50,7 @@ func (c *Client) List(ctx context.Context, o ListOptions) (rows []Summary, err e
 			return err
 		})
 		switch {
-		case err == nil || o.Backend == "" && yarn.Absent(op.Session, err):
+		case err == nil || o.Backend == "" && op.hasNoCluster(err):
 		case o.Backend == "" && on == Local: // the home folder of a scheduler may be closed to its jobs
 			op.Log.Warn("local runs are not listed", "err", err)
 		default:

@@ -243,7 +243,7 @@ func (c *Client) withPosition(ctx context.Context, on Backend, j *Job, hasTables
 	if spec.HasTables() != hasTables {
 		return errcode.New(errcode.Usage, "position of job "+j.Name, errors.New("a job with many tables needs the calls that end in OfTables, and no other job takes them"))
 	}
-	return op.withRoot(ctx, place{on, spec.Setting.YARN.Staging}, func(root checkpoint.Root) error {
-		return do(op, increment.Options{Spec: spec, Run: "position", ShowsHidden: true, Registry: op.Registry, Root: root, OnCluster: on == YARN, Log: op.Log})
+	return op.withRoot(ctx, c.placeOf(on, spec.Setting), func(root checkpoint.Root) error {
+		return do(op, increment.Options{Spec: spec, Run: "position", ShowsHidden: true, Registry: op.Registry, Root: root, OnCluster: on.IsCluster(), Log: op.Log})
 	})
 }

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
-	"github.com/weft-hadoop/weft/internal/backend/yarn"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
@@ -48,15 +47,12 @@ type StartOptions struct {
 // killed, and returns a run that has succeeded without moving anything. It refuses another job. It refuses an
 // active local run, but with Detach it attaches to that, too.
 func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, err error) {
-	at := place{cmp.Or(o.Backend, Local), j.spec.Setting.YARN.Staging}
+	at := c.placeOf(cmp.Or(o.Backend, Local), j.spec.Setting)
 	if o.Detach {
 		return c.detach(ctx, detachedRequest{Spec: j.spec, Diagnostics: convertDiagnostics[wholeDiagnostic](j.Diagnostics),
 			Secrets: j.secrets, Table: j.table, Start: o, Find: at.findOptions()})
 	}
-	id := job.NewRunID(j.spec.Name, time.Now())
-	if o.RunID != "" {
-		id = job.ID(o.RunID)
-	}
+	id := runIDOf(j, o.RunID)
 	op := c.begin(id)
 	defer op.end(&err)
 	spec, err := op.use(j)
@@ -74,6 +70,14 @@ func (c *Client) Start(ctx context.Context, j *Job, o StartOptions) (run *Run, e
 		}
 		return op.giveUp(ctx, s.Spec, o.GiveUp)
 	})
+}
+
+// runIDOf returns the id for a name that the caller has given; a new one without a name.
+func runIDOf(j *Job, name string) string {
+	if name == "" {
+		return job.NewRunID(j.spec.Name, time.Now())
+	}
+	return job.ID(name)
 }
 
 // ResumeOptions change a run for its rest. Zero fields change nothing.
@@ -254,7 +258,7 @@ func (s *starter) existing(ctx context.Context, what decision) (*Run, error) {
 // follow returns the Run of an execution that this client has launched or attached to.
 func (s *starter) follow(e backend.Execution) *Run {
 	if application := e.Info().Application; application != "" {
-		yarn.RegisterWithOozie(s.op.Session, application)
+		clusters[s.at.backend].Followed(s.op.Session, application)
 	}
 	return s.op.newRun(s.at, e)
 }
@@ -263,6 +267,9 @@ func (s *starter) follow(e backend.Execution) *Run {
 func (s *starter) check(ctx context.Context) error {
 	seen, last, err := s.Folder.NewestSubmission(ctx)
 	if err != nil {
+		return err
+	}
+	if err := s.op.refuseOtherCluster(ctx, s.at, s.Folder, s.Run, last); err != nil {
 		return err
 	}
 	c := &backend.Checks{Session: s.op.Session, RunID: s.Run}
@@ -283,7 +290,7 @@ func (s *starter) check(ctx context.Context) error {
 	switch {
 	case s.resume != nil:
 		addStoredPasswordHint(c)
-	case s.at.backend != Local && !s.NoCheck && !c.Failed() && !s.Spec.HasTables():
+	case s.at.backend != Local && !s.NoCheck && s.at.backend == s.op.client.Cluster() && !c.Failed() && !s.Spec.HasTables():
 		positions := &backend.Checks{Session: s.op.Session}
 		s.op.checkPositions(ctx, positions, s.Spec)
 		s.op.Warn(positions.Graded(plugins.Warn)...) // the ApplicationMaster decides whether it refuses the position

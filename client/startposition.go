@@ -39,7 +39,7 @@ func (op *operation) rootOfCluster(ctx context.Context, s job.Setting) (checkpoi
 	c := op.cluster
 	c.once.Do(func() {
 		var opened backend.Backend
-		if opened, c.err = op.open(place{YARN, s.YARN.Staging}, time.Duration(s.Timeout.Call)); c.err == nil {
+		if opened, c.err = op.open(op.client.placeOf(op.client.Cluster(), s), time.Duration(s.Timeout.Call)); c.err == nil {
 			c.backend = opened
 			c.root, c.err = opened.Root(ctx)
 		}

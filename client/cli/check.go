@@ -57,6 +57,7 @@ many tables, those with a similar finding share a line; --table NAME shows all o
 	addTableFlag(cmd, &table)
 	cmd.Flags().String("state-dir", "", "folder of the state of runs of weft run (~/.weft)")
 	cmd.Flags().BoolVar(&connect, "connect", false, "also ask the source, the target and the cluster")
+	addClusterFlag(cmd)
 	return cmd
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 func newCleanCommand(e *env) *cobra.Command {
-	o := client.CleanOptions{Backend: client.YARN}
+	var o client.CleanOptions
 	cmd := &cobra.Command{
 		Use:   "clean",
 		Short: "Remove what old runs have left behind",
@@ -29,7 +29,7 @@ is in ~/.weft, instead of the cluster.`,
 		GroupID: groupRun,
 		Args:    args(noArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if cmd.Flags().Changed("state-dir") {
+			if o.Backend = e.client.Cluster(); cmd.Flags().Changed("state-dir") {
 				o.Backend = client.Local
 			}
 			report, err := e.client.Clean(cmd.Context(), o)
@@ -41,6 +41,7 @@ is in ~/.weft, instead of the cluster.`,
 	}
 	cmd.Flags().BoolVar(&o.Remove, "yes", false, "remove what is listed")
 	cmd.Flags().String("state-dir", "", "state folder of weft run to clean, instead of the cluster")
+	addClusterFlag(cmd)
 	return cmd
 }
 

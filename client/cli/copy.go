@@ -72,7 +72,8 @@ and WEFT_TARGET_PASSWORD. After a failure, weft resume RUN continues the copy.`,
 	flags := cmd.Flags()
 	flags.StringVar(&f.save, "save", "", "write the job to this new `FILE`, or with - to standard output; it does not run without --submit")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show the plan, and change nothing")
-	flags.BoolVar(&f.submit, "submit", false, "run on YARN, as weft submit does")
+	flags.BoolVar(&f.submit, "submit", false, "run on the cluster, as weft submit does")
+	addClusterFlag(cmd)
 	flags.String("state-dir", "", "folder for the state of runs (default ~/.weft)")
 	flags.Lookup("dialect").Hidden = true // the job is native
 	return cmd
@@ -101,7 +102,7 @@ func (f *copyFlags) addJobFlags(cmd *cobra.Command) {
 	flags.StringArrayVar(&f.Reader, "reader", nil, "any setting of the reader, as `KEY=VALUE`; see weft plugins show")
 	flags.StringArrayVar(&f.Writer, "writer", nil, "any setting of the writer, as `KEY=VALUE`")
 	flags.StringArrayVar(&f.Setting, "setting", nil, "any key of job.setting, as `KEY=VALUE`: errorLimit.record=10")
-	flags.IntVar(&f.Slots, "slots", 0, "the number of slots (default: one for each core, from 2 to 8; on YARN 8)")
+	flags.IntVar(&f.Slots, "slots", 0, "the number of slots (default: one for each core, from 2 to 8; on a cluster 8)")
 	flags.StringVar(&f.Name, "name", "", "the `NAME` of the job, on which incremental positions depend (default: DATABASE-to-PLUGIN)")
 	f.ofJob = flags
 	cmd.Flags().AddFlagSet(flags)
@@ -141,11 +142,10 @@ func (f *copyFlags) parse(cmd *cobra.Command, output string) (err error) {
 		return errors.New("-o properties is only for the result of a run")
 	case f.follow.detach && !f.submit:
 		return errors.New("--detach needs --submit")
+	case flags.Changed(clusterFlag) && !f.submit:
+		return errors.New("--cluster needs --submit")
 	case f.Slots < 1 && flags.Changed("slots"):
 		return fmt.Errorf("--slots %d: want at least 1", f.Slots)
-	}
-	if f.submit {
-		f.Backend, f.start.Backend = client.YARN, client.YARN
 	}
 	f.Params, err = job.ParseParams(f.job.params)
 	return err
@@ -174,6 +174,9 @@ const saveDeadline = 3 * time.Second
 func (e *env) copy(cmd *cobra.Command, f *copyFlags) error {
 	if err := f.parse(cmd, e.output); err != nil {
 		return usage(cmd, err)
+	}
+	if f.submit {
+		f.Backend, f.start.Backend = e.client.Cluster(), e.client.Cluster()
 	}
 	if err := errors.Join(f.start.check(cmd), f.follow.check()); err != nil {
 		return err

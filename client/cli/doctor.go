@@ -17,6 +17,9 @@ func newDoctorCommand(e *env) *cobra.Command {
 queue, Hive metastore and HiveServer2, with their versions. With --container it also
 starts one container on YARN, and checks the same from that node.
 
+On Kubernetes it checks context, staging folder, rights, service account, admission of the
+pods, quota and nodes. With --container it executes a small run, which also tries the image.
+
 Each line begins with OK, NOTE, WARN or FAIL, and a problem comes with its remedy. The
 output has no secrets. The command creates the staging folder if it is missing, and
 removes the test file that it writes there.`,
@@ -34,5 +37,6 @@ removes the test file that it writes there.`,
 	}
 	cmd.Flags().BoolVar(&o.Container, "container", false, "also start one container, and check from its node")
 	cmd.Flags().DurationVar(&o.Wait, "wait", 5*time.Minute, "how long to wait for that container")
+	addClusterFlag(cmd)
 	return cmd
 }

@@ -150,7 +150,7 @@ func (e *env) prepare(cmd *cobra.Command, _ []string) (err error) {
 
 // clientOptions are those that the flags and the environment give.
 func (e *env) clientOptions(cmd *cobra.Command) client.Options {
-	o := client.Options{Environ: e.environ, Defines: e.defines, Principal: e.principal, Keytab: e.keytab, ProxyUser: e.proxyUser,
+	o := client.Options{Environ: e.environ, Defines: slices.Concat(e.defines, clusterDefines(cmd)), Principal: e.principal, Keytab: e.keytab, ProxyUser: e.proxyUser,
 		Plugins: e.Plugins, Printed: e.printed(), Notify: e.show, Log: e.verboseLog(), OnSecret: e.hide}
 	o.StateDir, _ = cmd.Flags().GetString("state-dir") // not every command has it
 	o.Program, _ = os.Executable()                     // only a submission needs it, and says so

@@ -68,10 +68,10 @@ func (f *startFlags) check(cmd *cobra.Command) error {
 	return nil
 }
 
-// addSubmitting adds the flags of the commands that give an application to YARN.
+// addSubmitting adds the flags of the commands that give an application to a cluster.
 func (f *followFlags) addSubmitting(cmd *cobra.Command, noCheck *bool) {
 	f.add(cmd)
-	cmd.Flags().BoolVar(&f.detach, "detach", false, "return as soon as YARN has accepted the application")
+	cmd.Flags().BoolVar(&f.detach, "detach", false, "return as soon as the cluster has accepted the application")
 	cmd.Flags().BoolVar(noCheck, "no-check", false, "skip the check of source, target and cluster")
 }
 
@@ -83,14 +83,20 @@ type findFlags struct {
 }
 
 func (f *findFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.Staging, "staging", "", "staging folder of the run (default: the site's yarn.staging)")
+	cmd.Flags().StringVar(&f.Staging, "staging", "", "staging folder of the run (default: the site's yarn.staging or kubernetes.staging)")
+	addClusterFlag(cmd)
 	cmd.Flags().StringVar(&f.stateDir, "state-dir", "", "state folder of weft run (default ~/.weft)")
 }
 
 // find finds the run that an argument names.
 func (e *env) find(cmd *cobra.Command, id string, f *findFlags) (*client.Run, error) {
-	if f.stateDir != "" {
+	switch onCluster := cmd.Flags().Changed(clusterFlag); {
+	case f.stateDir != "" && onCluster:
+		return nil, usage(cmd, errors.New("--cluster and --state-dir exclude each other"))
+	case f.stateDir != "":
 		f.Backend = client.Local
+	case onCluster:
+		f.Backend = e.client.Cluster()
 	}
 	run, err := e.client.Find(cmd.Context(), id, f.FindOptions)
 	if err == nil && f.table != "" {

@@ -38,7 +38,7 @@ into a table or an index stay there. weft resume RUN continues after the accepte
 			return e.reportEnd(cmd.Context(), result, false)
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "reason to show in YARN and in the result of the run")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason to show on the cluster and in the result of the run")
 	where.add(cmd)
 	return cmd
 }

@@ -25,8 +25,8 @@ func newListCommand(e *env) *cobra.Command {
 		Use:   "list",
 		Short: "List the runs of the cluster and of this machine",
 		Long: `Lists the active runs of all users on the cluster, and your local ones, the newest first.
-With --all it also lists those that have ended, as long as YARN remembers them or you
-have their run folder.`,
+With --all it also lists those that have ended, as long as the cluster remembers them or
+you have their run folder. On Kubernetes it lists one namespace, which QUEUE shows.`,
 		Example: "  weft list --all --user etl\n  weft list --state FAILED,KILLED -o json",
 		GroupID: groupRun,
 		Args:    args(cobra.NoArgs),
@@ -47,6 +47,7 @@ have their run folder.`,
 	flags.StringSliceVar(&f.states, "state", nil, "only these: ACCEPTED, RUNNING, SUCCEEDED, FAILED, KILLED")
 	flags.StringVar(&f.user, "user", "", "only the runs of this user")
 	flags.StringVar(&f.stateDir, "state-dir", "", "only the local runs in this state folder")
+	addClusterFlag(cmd)
 	return cmd
 }
 

@@ -18,7 +18,8 @@ func newLogsCommand(e *env) *cobra.Command {
 		Short: "Print the logs of a run's containers",
 		Long: `Prints the logs of a run's containers: of an active run from the NodeManagers, of one
 that has ended from YARN's log aggregation. Aggregation takes a moment after the end;
---wait limits how long weft waits for it. A local run has one log, in its folder.
+--wait limits how long weft waits for it. On Kubernetes the logs come from the pods, and
+from the run folder once these are gone. A local run has one log, in its folder.
 
 --failed prints only logs with an error, and of these only the end. Secrets of the run
 are masked if you may read its run folder.`,

@@ -40,6 +40,7 @@ that may be lost. --table NAME shows the whole plan of one table.`,
 	flags.add(cmd)
 	addTableFlag(cmd, &table)
 	cmd.Flags().String("state-dir", "", "folder of the state of runs of weft run (~/.weft)")
+	addClusterFlag(cmd)
 	return cmd
 }
 

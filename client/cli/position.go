@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -23,7 +24,7 @@ import (
 type positionFlags struct {
 	jobFlags
 	stateDir string
-	cluster  bool
+	cluster  string
 	at       string
 	table    string
 }
@@ -45,7 +46,7 @@ In a job with many tables each table has its own position. set and reset then ne
 	list := &cobra.Command{Use: "list [JOB NAME]", Short: "List the positions of all jobs, or of one", Args: args(cobra.MaximumNArgs(1)),
 		Example: "  weft position list\n  weft position list orders --cluster",
 		RunE: func(cmd *cobra.Command, names []string) error {
-			on, err := f.backend(cmd)
+			on, err := f.backend(cmd, e.client)
 			if err != nil {
 				return err
 			}
@@ -57,7 +58,7 @@ In a job with many tables each table has its own position. set and reset then ne
 			if cmd.Name() == "set" && f.at == "" {
 				return usage(cmd, errors.New("--at names the value after which the next run starts"))
 			}
-			on, err := f.backend(cmd)
+			on, err := f.backend(cmd, e.client)
 			if err != nil {
 				return err
 			}
@@ -80,19 +81,20 @@ In a job with many tables each table has its own position. set and reset then ne
 		onJob("show JOB", "Show where the next run of a job starts, and the history of its position", "show orders.json -p day=2026-03-01", e.showPosition),
 		onJob("reset JOB", "Let the next run of a job start at startLocation, or with all rows", "reset orders.json --cluster", move))
 	cmd.PersistentFlags().StringVar(&f.stateDir, "state-dir", "", "folder for the state of runs (default ~/.weft)")
-	cmd.PersistentFlags().BoolVar(&f.cluster, "cluster", false, "use the positions of weft submit, in the staging folder")
+	cmd.PersistentFlags().StringVar(&f.cluster, clusterFlag, "", "use the positions of weft submit, in the staging folder; --cluster=kubernetes names the cluster")
+	cmd.PersistentFlags().Lookup(clusterFlag).NoOptDefVal = "true"
 	return cmd
 }
 
 // backend returns whose positions the flags choose.
-func (f *positionFlags) backend(cmd *cobra.Command) (client.Backend, error) {
-	switch {
-	case !f.cluster:
+func (f *positionFlags) backend(cmd *cobra.Command, c *client.Client) (client.Backend, error) {
+	switch isOn, err := strconv.ParseBool(f.cluster); {
+	case f.cluster == "" || err == nil && !isOn:
 		return client.Local, nil
 	case f.stateDir != "":
 		return "", usage(cmd, errors.New("--cluster and --state-dir exclude each other"))
 	}
-	return client.YARN, nil
+	return c.Cluster(), nil
 }
 
 func (e *env) listPositions(ctx context.Context, on client.Backend, jobs []string, table string) error {

@@ -15,7 +15,7 @@ func newRootCommand(e *env) *cobra.Command {
 	var version bool
 	root := &cobra.Command{
 		Use:   "weft",
-		Short: "Moves tables and files between databases and Hadoop, on YARN",
+		Short: "Moves tables and files between databases and Hadoop, on YARN or Kubernetes",
 		Long: `weft moves tables and files between databases and Hadoop. A job is one JSON
 file. weft also reads the job files of FlinkX and DataX.`,
 		Example: `  weft run quickstart
@@ -70,6 +70,7 @@ file. weft also reads the job files of FlinkX and DataX.`,
 		newKillCommand(e),
 		newCleanCommand(e),
 		newDoctorCommand(e),
+		newRoleCommand(e),
 		newNodeCommand(e, hadoop.RoleDoctor, "Check a node for weft doctor"),
 		newNodeCommand(e, hadoop.RoleMaster, "Coordinate a run"),
 		newNodeCommand(e, hadoop.RoleContainer, "Move rows, as the ApplicationMaster says"),

@@ -87,14 +87,21 @@ func statusText(l *client.Status) string {
 	if l.Beginning != "" {
 		fmt.Fprintf(&b, "began       %s\n", l.Beginning)
 	}
+	place, reporter := "queue", "yarn says"
+	if backend.ClusterOf(l.ApplicationID) == backend.Kubernetes {
+		place, reporter = "namespace", "waiting"
+	}
 	if l.ApplicationID != "" {
-		fmt.Fprintf(&b, "application %s of %s in queue %s, %d containers\n", l.ApplicationID, l.User, l.Queue, l.Containers)
+		fmt.Fprintf(&b, "application %s of %s in %s %s, %d containers\n", l.ApplicationID, l.User, place, l.Queue, l.Containers)
 	}
 	if l.Diagnostics != "" {
-		fmt.Fprintf(&b, "yarn says   %s\n", strings.TrimSpace(l.Diagnostics))
+		fmt.Fprintf(&b, "%-11s %s\n", reporter, strings.TrimSpace(l.Diagnostics))
 	}
 	if l.TrackingURL != "" {
 		fmt.Fprintf(&b, "page        %s\n", l.TrackingURL)
+	}
+	if l.PageCommand != "" {
+		fmt.Fprintf(&b, "page        http://localhost:8080 after %s\n", l.PageCommand)
 	}
 	splitTable(&b, l.Detail)
 	if l.Tables != nil && len(l.Tables.Active) > 0 {

@@ -44,8 +44,9 @@ your rights. Runs continue when weft ui ends.`,
 	flags.IntVar(&f.port, "port", 0, "port on loopback (default: a free one)")
 	flags.BoolVar(&f.readOnly, "read-only", false, "remove everything that edits, connects or starts")
 	flags.StringVar(&f.tokenFile, "token-file", "", "file with the bearer token of /api/v1; it is created if it is missing")
-	flags.StringVar(&f.staging, "staging", "", "folder of the runs on the cluster (default: the site setting yarn.staging)")
+	flags.StringVar(&f.staging, "staging", "", "folder of the runs on the cluster (default: the site setting yarn.staging or kubernetes.staging)")
 	flags.String("state-dir", "", "folder of local runs (default ~/.weft)")
+	addClusterFlag(cmd)
 	return cmd
 }
 
@@ -53,7 +54,7 @@ func (e *env) serveUI(cmd *cobra.Command, folder string, f uiFlags) (err error) 
 	o := web.Options{Client: e.clientOptions(cmd), Jobs: folder, ReadOnly: f.readOnly}
 	o.Client.Notify, o.Client.Printed = nil, nil // the pages show these
 	if f.staging != "" {
-		o.Client.Defines = append(o.Client.Defines, "yarn.staging="+f.staging)
+		o.Client.Defines = append(o.Client.Defines, string(e.client.Cluster())+".staging="+f.staging)
 	}
 	if f.tokenFile != "" {
 		if o.Token, err = bearerToken(f.tokenFile); err != nil {

@@ -202,13 +202,9 @@ func isBeingSubmitted(ctx context.Context, folder checkpoint.Folder, last *check
 	case last == nil && !isNew, last != nil && last.Application == "":
 		return false, nil
 	case last == nil:
-		info, err := folder.FS.Stat(ctx, folder.Dir)
-		if err != nil {
+		var err error
+		if moment, err = folder.Touched(ctx); err != nil {
 			return false, IgnoreForeign(err)
-		}
-		moment = info.ModTime
-		if spec, err := folder.Stored(ctx); err == nil && spec.After(moment) { // the folders of an object store have no time
-			moment = spec
 		}
 	default:
 		if standing, err := ask(ctx, last.Application); standing != Unknown || err != nil {

@@ -38,6 +38,12 @@ type Backend interface {
 	Close() error
 }
 
+// Forgetter is a Backend that keeps something of a run outside its folder.
+type Forgetter interface {
+	// Forget removes that, before the folder of an inactive run is removed.
+	Forget(ctx context.Context, run string) error
+}
+
 // Execution is a run on a back end. Each call has its own connections, so it is safe for
 // concurrent use and needs no Close.
 type Execution interface {
@@ -87,14 +93,16 @@ type Status struct {
 	tracker.Snapshot
 	// ExitCode is 0, unless the run has ended with another code.
 	ExitCode int `json:"exit_code"`
-	// ApplicationID, TrackingURL and Queue are empty for a local run.
+	// ApplicationID, TrackingURL and Queue are empty for a local run. On Kubernetes they are the Job, nothing, and the namespace.
 	ApplicationID string `json:"application_id"`
 	TrackingURL   string `json:"tracking_url"`
 	Queue         string `json:"queue"`
 	User          string `json:"user"`
 	// Diagnostics are those of the cluster, such as why the run waits.
 	Diagnostics string `json:"diagnostics,omitempty"`
-	// Source says who reported the progress: "master" or "resourcemanager".
+	// PageCommand makes the status page of a master on Kubernetes available at http://localhost:8080.
+	PageCommand string `json:"page_command,omitempty"`
+	// Source says who reported the progress: "master", "resourcemanager" or "apiserver".
 	Source string `json:"source"`
 	// Result is nil while the run is active.
 	Result *job.Result `json:"-"`
@@ -163,7 +171,7 @@ type Summary struct {
 	ApplicationID  string    `json:"application_id"`
 	TrackingURL    string    `json:"tracking_url"`
 	Backend        string    `json:"backend"`
-	// RowsWritten and RowsDirty are 0 for a run that is listed from YARN's report.
+	// RowsWritten and RowsDirty are 0 for a run that is listed from a cluster's report.
 	RowsWritten int64 `json:"rows_written,omitempty"`
 	RowsDirty   int64 `json:"rows_dirty,omitempty"`
 }

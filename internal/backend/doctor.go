@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop"
@@ -30,6 +31,9 @@ type DoctorOptions struct {
 	// Try executes a small job with the site's settings, but with this staging folder and this limit for the start of a process.
 	Try func(ctx context.Context, staging string, wait time.Duration) (*job.Result, error)
 }
+
+// TrialRun is the id of the run of DoctorOptions.Try.
+const TrialRun = "doctor"
 
 // Doctor has the checks of `weft doctor` that all clusters share.
 type Doctor struct {
@@ -111,10 +115,8 @@ func (d *Doctor) CheckFiles(ctx context.Context, opener *fsys.Opener, folder str
 		if err != nil {
 			return err
 		}
-		if store, ok := fsys.AsObjectStore(files); ok {
-			if err := store.CheckPutOnce(ctx, dir); err != nil {
-				return err
-			}
+		if err := (checkpoint.Folder{FS: files, Dir: dir}).CheckStore(ctx); err != nil {
+			return err
 		}
 		d.OK("files", "a test file was written and read")
 		d.Results = append(d.Results, clockResult(server, written.Sub(info.ModTime)))

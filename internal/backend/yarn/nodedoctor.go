@@ -54,7 +54,7 @@ func (d *doctor) checkPorts(ctx context.Context, p *process) {
 		if err := s.listen(p); err != nil {
 			return err
 		}
-		d.OK("ports", "an ApplicationMaster can listen on %s", hostOf(s.calls))
+		d.OK("ports", "an ApplicationMaster can listen on %s", node.HostOf(s.calls))
 		return errors.Join(s.calls.Close(), s.pages.Close())
 	})
 }

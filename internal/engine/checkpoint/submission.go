@@ -82,12 +82,6 @@ func (f Folder) NewestSubmission(ctx context.Context) (int64, *Submission, error
 	return newest, s, nil
 }
 
-// Stored returns when the spec of the run was stored, by the file system's clock.
-func (f Folder) Stored(ctx context.Context) (time.Time, error) {
-	info, err := f.FS.Stat(ctx, path.Join(f.Dir, specName))
-	return info.ModTime, err
-}
-
 // Since returns the time since moment by the file system's clock, which may differ from the
 // local one. It creates a file to read that clock.
 func (f Folder) Since(ctx context.Context, moment time.Time) (time.Duration, error) {

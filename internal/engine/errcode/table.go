@@ -19,6 +19,7 @@ const (
 	Usage        = "E2001"
 	JobOption    = "E2130"
 	NoHadoopConf = "E2205"
+	NoKubeconfig = "E2206"
 
 	Unreachable   = "E3001"
 	Auth          = "E3002"
@@ -95,6 +96,7 @@ func Table() []Entry {
 		{job.CodeSiteValue, ExitUsage, "a site setting has the wrong type or is out of range", "conf/weft-site.json names the allowed values"},
 		{job.CodeSiteFinal, ExitUsage, "the site file declares this setting final, and the job, the environment or the command line changes it", "remove the change, or ask the owner of the site file"},
 		{NoHadoopConf, ExitUsage, "Hadoop's configuration cannot be found or read", "set HADOOP_CONF_DIR to the folder of core-site.xml and yarn-site.xml"},
+		{NoKubeconfig, ExitUsage, "the kubeconfig cannot be found or used", "set KUBECONFIG, so that kubectl works; check kubernetes.context"},
 		{Unreachable, ExitTemporary, "the source or target server does not answer", "check that it runs, and check host, port and firewall"},
 		{Auth, ExitDenied, "the source or target server refuses the user or password", "check user and password; the account may be limited to certain hosts"},
 		{Permission, ExitDenied, "the user has no permission for this", "grant the permission that the message names"},
@@ -114,12 +116,12 @@ func Table() []Entry {
 		{Empty, ExitEmpty, "no row was moved, and --fail-on-empty was given", "check the reader's condition"},
 		{Row, ExitFailed, "rows were refused because of their content", "see the reasons in the summary"},
 		{DirtyRows, ExitTemporary, "the dirty rows could not be written to their table or folder; nothing was lost", "make sure that metastore and folder can be reached, then weft resume RUN"},
-		{ClusterDenied, ExitDenied, "the cluster refuses this user", "check user, Kerberos login, queue and folder permissions"},
+		{ClusterDenied, ExitDenied, "the cluster refuses this user", "check user, Kerberos login, queue and folder permissions; on Kubernetes, weft role prints the rights"},
 		{Token, ExitDenied, "a token of the cluster has expired or is not valid", "get new credentials with kinit, or use --principal and --keytab; then submit again"},
 		{Unavailable, ExitTemporary, "HDFS is temporarily unavailable (down, standby, safe mode)", "wait and run again"},
-		{ManagerDown, ExitTemporary, "a Hadoop daemon or the Kerberos server (KDC) does not answer", "check that it runs, and check its address in HADOOP_CONF_DIR"},
-		{BadRequest, ExitUsage, "YARN refuses the request: queue, label or container size", "read the message of the ResourceManager"},
-		{UnknownApp, ExitUnknown, "YARN does not know the application, or has forgotten it", "weft list shows the known ones"},
+		{ManagerDown, ExitTemporary, "a Hadoop daemon, the Kerberos server (KDC) or the API server of Kubernetes does not answer", "check that it runs, and check its address in HADOOP_CONF_DIR or the kubeconfig"},
+		{BadRequest, ExitUsage, "the cluster refuses the request, or cannot start it: queue, label, size, quota or image", "read the message of the cluster"},
+		{UnknownApp, ExitUnknown, "the cluster does not know the application, or has forgotten it", "weft list shows the known ones"},
 		{StoreSpace, ExitFailed, "no space or quota is left in HDFS or on a local disk", "free space, then run again"},
 		{Protocol, ExitFailed, "the server does not speak Hadoop RPC as expected", "check that the port is the RPC port"},
 		{Launch, ExitFailed, "the ApplicationMaster did not start, or failed each time", "weft logs shows why"},

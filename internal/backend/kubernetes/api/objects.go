@@ -49,10 +49,12 @@ type Job struct {
 	Spec struct {
 		Suspend      bool
 		BackoffLimit int
+		// ActiveDeadlineSeconds is 0 without a deadline.
+		ActiveDeadlineSeconds int64
 	}
 	Status struct {
-		Active, Succeeded, Failed int
-		StartTime, CompletionTime time.Time
+		Active, Ready, Succeeded, Failed int
+		StartTime, CompletionTime        time.Time
 		// Conditions have the types Complete, Failed and Suspended.
 		Conditions Conditions
 	}
@@ -138,6 +140,7 @@ const MicroTime = "2006-01-02T15:04:05.000000Z07:00"
 type Event struct {
 	Reason, Message          string
 	LastTimestamp, EventTime time.Time
+	InvolvedObject           struct{ Kind, Name string }
 }
 
 // Time returns when the event has last happened.

@@ -1,0 +1,34 @@
+package client
+
+import (
+	"context"
+	"time"
+
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+)
+
+// trialJob needs no server.
+const trialJob = `{"weft": 1, "name": "weft doctor", "job": {"content": [{
+	"reader": {"name": "stream", "parameter": {"rows": 10, "column": [{"name": "id", "type": "id"}]}},
+	"writer": {"name": "null"}}]}}`
+
+// try is backend.DoctorOptions.Try. The run has no events, metrics or lineage.
+func (c Client) try(ctx context.Context, staging string, wait time.Duration) (*job.Result, error) {
+	site := *c.config.Site
+	site.Metrics, site.Lineage = job.Metrics{}, job.Lineage{}
+	site.Kubernetes.Staging, site.Kubernetes.StartTimeout = staging, job.Duration(max(wait, time.Second))
+	c.config.Site, c.config.Notify = &site, nil
+	j, err := c.Load("doctor.json", LoadOptions{Text: []byte(trialJob)})
+	if err != nil {
+		return nil, err
+	}
+	setting := &j.spec.Setting
+	setting.Channel, setting.Dirty, setting.YARN.Staging, setting.YARN.MaxMasterAttempts = 1, job.Dirty{}, staging, 1
+	setting.Timeout.Cluster = min(setting.Timeout.Cluster, job.Duration(30*time.Second))
+	run, err := c.Start(ctx, j, StartOptions{Backend: c.Cluster(), RunID: backend.TrialRun})
+	if err != nil {
+		return nil, err
+	}
+	return run.Wait(ctx, WaitOptions{KillOnCancel: true})
+}

@@ -1,0 +1,171 @@
+package kubernetes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/internal/backend"
+	"github.com/weft-hadoop/weft/internal/backend/mailbox"
+	"github.com/weft-hadoop/weft/internal/engine/errcode"
+	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/support/retry"
+)
+
+// jobPause is the polling interval for a Job, and podPause that for the pod of a master that does not run.
+const (
+	jobPause = 400 * time.Millisecond
+	podPause = 2 * time.Second
+)
+
+// waiter waits for the end of one Job.
+type waiter struct {
+	*Backend
+	// limit is how long the API server or the run folder may be away.
+	limit time.Duration
+	// mayStop says that this client ends the Job if no master starts within kubernetes.startTimeout.
+	mayStop bool
+
+	failing time.Time // since when the API server does not answer; zero if it does
+	looked  time.Time // when the master's pod was last looked at
+	pending time.Time // since when no master runs; zero if one does
+	waiting string    // why no master runs
+}
+
+// waitForEnd polls the Job and shows progress until the Job or ctx ends. It updates f.
+func (w *waiter) waitForEnd(ctx context.Context, f *clusterRun, show func(tracker.Snapshot)) error {
+	watch := backend.NewRunProgress(f.run, w.progressReader(f.box()))
+	stop := watch.Start(ctx)
+	defer func() {
+		stop()
+		show(watch.Snapshot())
+	}()
+	for f.isActive() {
+		watch.SetReport(backend.ClusterReport{State: f.job.state(), Waiting: w.waiting})
+		show(watch.Snapshot())
+		if err := retry.Sleep(ctx, jobPause); err != nil {
+			return err
+		}
+		err := w.refresh(ctx, f)
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		if err != nil {
+			if err = w.endure(ctx, f, err); err != nil {
+				return err
+			}
+			continue
+		}
+		w.failing = time.Time{}
+		if err := w.watchStart(ctx, f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// progressReader returns a function that reads the master's progress. It fails while the master writes none.
+func (b *Backend) progressReader(box mailbox.Box) func(context.Context, *tracker.Snapshot) error {
+	var written time.Time
+	return func(ctx context.Context, s *tracker.Snapshot) error {
+		ctx, cancel := context.WithTimeout(ctx, askDeadline)
+		defer cancel()
+		progress, err := box.Progress(ctx)
+		if err != nil {
+			return err
+		}
+		if progress.Written.Equal(written) {
+			return errors.New("the progress is not new")
+		}
+		written, *s = progress.Written, progress.Snapshot
+		b.session.Warn(s.Warnings...)
+		return nil
+	}
+}
+
+// refresh reads the Job again, with one try.
+func (b *Backend) refresh(ctx context.Context, f *clusterRun) error {
+	next, err := getJob(ctx, b.api.WithPatience(0), f.job.Name)
+	switch {
+	case err != nil:
+		return err
+	case next == nil || next.UID != f.job.UID:
+		f.job.Deleted = time.Now()
+	default:
+		f.job = next
+	}
+	return nil
+}
+
+// endure takes a failure of the API server, of any kind: one that is starting refuses calls that it allows later. The run may
+// end meanwhile, which its result shows.
+func (w *waiter) endure(ctx context.Context, f *clusterRun, failure error) error {
+	if w.failing.IsZero() {
+		w.failing = time.Now()
+		w.session.Log.Warn("waiting for the API server", "limit", w.limit, "err", failure)
+	}
+	w.pending = time.Time{}
+	if time.Since(w.failing) <= w.limit {
+		return nil
+	}
+	if result, err := f.folder.Result(ctx); err == nil && result.ApplicationID == f.job.Name {
+		f.job.Annotations = map[string]string{annotationEnded: fmt.Sprint(result.ExitCode)}
+		return nil
+	}
+	return w.stateUnknown(f, failure)
+}
+
+func (w *waiter) stateUnknown(f *clusterRun, err error) error {
+	problem := errcode.New(errcode.StateUnknown, "follow run "+f.run, fmt.Errorf("no answer within %s (timeout.cluster): %w", w.limit, err))
+	problem.Hint = "the run may still be active: weft status " + f.run + " shows it when the cluster answers again"
+	return problem
+}
+
+// watchStart finds out why no master runs. The deadline of the Job ends the wait for the first master. This ends that for a later one.
+func (w *waiter) watchStart(ctx context.Context, f *clusterRun) error {
+	if f.job.state() != job.StateAccepted {
+		if f.isActive() {
+			w.pending, w.waiting, f.obstacle = time.Time{}, "", obstacle{}
+		}
+		return nil
+	}
+	if w.pending.IsZero() {
+		w.pending = time.Now()
+	}
+	if time.Since(w.looked) < podPause {
+		return nil
+	}
+	w.looked = time.Now()
+	master, err := lookAtMaster(ctx, w.api.WithPatience(0), f.job)
+	if err != nil || master.isRunning || f.job.Spec.Suspend {
+		w.pending = time.Time{} // whether the API server answers is watched elsewhere
+	}
+	if w.waiting = master.waiting(); master.cause != "" && master.cause != f.obstacle.cause {
+		f.obstacle = master.obstacle
+		w.session.Step("the master cannot start yet: %s", master.cause)
+	}
+	limit := time.Duration(w.session.Site.Kubernetes.StartTimeout)
+	if !w.mayStop || w.pending.IsZero() || time.Since(w.pending) <= limit {
+		return nil
+	}
+	return w.stopJob(ctx, f, job.ReasonNoRoom, notStarted(limit, f.obstacle))
+}
+
+// insist repeats a step that needs the run folder while that is away.
+func (w *waiter) insist(ctx context.Context, f *clusterRun, step func() error) error {
+	for start := time.Now(); ; {
+		err := step()
+		if err == nil || errcode.ExitCode(err) != errcode.ExitTemporary {
+			return err
+		}
+		if time.Since(start) > w.limit {
+			return w.stateUnknown(f, err)
+		}
+		w.session.Log.Warn("waiting for the run folder", "limit", w.limit, "err", err)
+		if err := retry.Sleep(ctx, podPause); err != nil {
+			return err
+		}
+	}
+}
