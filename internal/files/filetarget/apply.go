@@ -2,7 +2,6 @@ package filetarget
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path"
@@ -18,15 +17,18 @@ func (t *Target) Apply(ctx context.Context, op plugins.Op) error {
 	if err := t.openFS(ctx); err != nil {
 		return err
 	}
-	var s step
-	if err := json.Unmarshal(op.Data, &s); err != nil {
-		return &plugins.Error{Class: plugins.Bug, Err: err}
+	steps, err := stepsOf(op)
+	if err == nil {
+		err = t.checkOwner(ctx)
 	}
-	err := t.checkOwner(ctx)
 	if err != nil {
 		return filesource.Classed("", err)
 	}
-	switch op.Do {
+	switch s := steps[0]; op.Do {
+	case doComplete:
+		err = t.concurrently(ctx, len(steps), func(ctx context.Context, i int) error { return t.applyComplete(ctx, steps[i]) })
+	case doDelete:
+		err = t.concurrently(ctx, len(steps), func(ctx context.Context, i int) error { return t.applyDelete(ctx, steps[i]) })
 	case doMkdir:
 		err = t.applyMkdir(ctx, s)
 	case doMove:
@@ -38,17 +40,32 @@ func (t *Target) Apply(ctx context.Context, op plugins.Op) error {
 	case doUnmark:
 		err = ignoreMissing(t.fs.Remove(ctx, s.From))
 	case doMark:
-		if err = fsys.WriteFileExclusive(ctx, t.fs, s.To, nil, filePerm); errors.Is(err, errExist) {
-			err = nil
-		}
+		err = t.applyMark(ctx, s)
 	case doWrite:
 		err = t.writeWhole(ctx, s.To, []byte(s.Text))
 	case doClean:
-		err = errors.Join(t.disown(ctx), t.clean(ctx, s.From), t.clean(ctx, s.To))
+		err = errors.Join(t.disown(ctx), t.applyClean(ctx, s))
 	default:
 		err = &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("unknown operation %q", op.Do)}
 	}
 	return filesource.Classed("", err) // the caller knows the label
+}
+
+func (t *Target) applyMark(ctx context.Context, s step) error {
+	if t.store != nil { // it may have no conditional writes
+		return t.store.Put(ctx, s.To, nil)
+	}
+	if err := fsys.WriteFileExclusive(ctx, t.fs, s.To, nil, filePerm); !errors.Is(err, errExist) {
+		return err
+	}
+	return nil
+}
+
+func (t *Target) applyClean(ctx context.Context, s step) error {
+	if t.store != nil {
+		return t.discardUploads(ctx, s.From, s.Completed)
+	}
+	return errors.Join(t.clean(ctx, s.From), t.clean(ctx, s.To))
 }
 
 func (t *Target) applyMkdir(ctx context.Context, s step) error {
@@ -202,6 +219,9 @@ func (t *Target) clean(ctx context.Context, folder string) error {
 func (t *Target) Abort(ctx context.Context) error {
 	if err := t.openFS(ctx); err != nil {
 		return err
+	}
+	if t.store != nil {
+		return filesource.Classed("abort", t.abortUploads(ctx))
 	}
 	begun, err := fsys.Exists(ctx, t.fs, path.Join(t.inside(), replacedName))
 	if err != nil {

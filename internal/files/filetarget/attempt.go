@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path"
+	"slices"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
@@ -38,7 +40,12 @@ func (t *Target) OpenAttempt(ctx context.Context, attempt plugins.Attempt) (*Att
 	if err := a.CheckFence(ctx); err != nil {
 		return nil, err
 	}
-	if err := t.fs.Mkdir(ctx, a.dir, hiddenPerm); err != nil && !errors.Is(err, errExist) {
+	if t.store != nil {
+		err = a.skipRecorded(ctx)
+	} else {
+		err = mkdir(ctx, t.fs, a.dir)
+	}
+	if err != nil {
 		return nil, filesource.Classed(op, err)
 	}
 	return a, nil
@@ -48,6 +55,11 @@ func (t *Target) OpenAttempt(ctx context.Context, attempt plugins.Attempt) (*Att
 func (a *Attempt) CheckFence(ctx context.Context) error {
 	staging := path.Dir(path.Dir(a.dir))
 	entries, err := a.target.fs.List(ctx, staging)
+	// On an object store, a late record makes the folder of a run again that has ended.
+	isOwn := func(e fsys.Info) bool { return e.Name == adoptedList(a.attempt.Generation) }
+	if a.target.store != nil && ignoreMissing(err) == nil && !slices.ContainsFunc(entries, isOwn) {
+		return &plugins.Error{Class: plugins.Permanent, Reason: plugins.ReasonFenced, Op: "write attempt " + attemptName(a.attempt), Err: errors.New("the folder of the run is gone")}
+	}
 	if err != nil {
 		return filesource.Classed("look for a fence", err)
 	}
@@ -69,11 +81,15 @@ func (a *Attempt) CheckFence(ctx context.Context) error {
 }
 
 // Create creates a file with the next unused number. The folder already has files of this attempt if a
-// unit is repeated after a panic. prefix is a Group.Prefix, or empty.
-func (a *Attempt) Create(ctx context.Context, prefix string) (*File, error) {
+// unit is repeated after a panic.
+func (a *Attempt) Create(ctx context.Context, g Group) (*File, error) {
+	if a.target.store != nil {
+		file, err := a.upload(ctx, g)
+		return file, filesource.Classed("begin an upload of attempt "+attemptName(a.attempt), err)
+	}
 	const most = 1_000_000
 	for a.next < most {
-		name := path.Join(a.dir, fmt.Sprintf("%s%06d%s", prefix, a.next, a.target.Ending))
+		name := path.Join(a.dir, fmt.Sprintf("%s%06d%s", g.Prefix, a.next, a.target.Ending))
 		a.next++
 		file, err := a.target.fs.CreateExclusive(ctx, name, filePerm)
 		if errors.Is(err, errExist) {
@@ -83,7 +99,7 @@ func (a *Attempt) Create(ctx context.Context, prefix string) (*File, error) {
 			a.next--
 			return nil, filesource.Classed("create file of attempt "+attemptName(a.attempt), err)
 		}
-		return &File{target: a.target, name: name, file: file}, nil
+		return &File{target: a.target, name: name, staged: hiddenFile{file, a.target.fs, name}}, nil
 	}
 	return nil, filesource.Classed("", fmt.Errorf("create file in %s: all %d names are taken", a.dir, most))
 }
@@ -94,6 +110,9 @@ func (a *Attempt) Remove(ctx context.Context, f plugins.File) error {
 	if err != nil {
 		return err
 	}
+	if f.Upload != nil {
+		return a.target.store.Abort(ctx, uploadOf(p.Name, f.Bytes, f.Upload))
+	}
 	return ignoreMissing(a.target.fs.Remove(ctx, p.Name))
 }
 
@@ -101,13 +120,22 @@ func (a *Attempt) Remove(ctx context.Context, f plugins.File) error {
 type File struct {
 	target *Target
 	name   string
-	file   fsys.File
+	staged stagedFile
 	bytes  int64 // written
+}
+
+// stagedFile is how a file waits for the commit: as a hiddenFile, or as an openUpload.
+type stagedFile interface {
+	io.Writer
+	// seal makes the written bytes durable. It returns the upload that the commit must complete, if there is one.
+	seal(ctx context.Context, bytes int64) (*plugins.Upload, error)
+	// drop discards the file.
+	drop(ctx context.Context) error
 }
 
 // Write implements io.Writer.
 func (f *File) Write(p []byte) (int, error) {
-	n, err := f.file.Write(p)
+	n, err := f.staged.Write(p)
 	f.bytes += int64(n)
 	return n, err
 }
@@ -118,34 +146,48 @@ func (f *File) Name() string { return f.name }
 // Bytes returns the number of bytes written.
 func (f *File) Bytes() int64 { return f.bytes }
 
-// Seal closes the file, which makes it durable. If the answer is lost, Seal checks whether the file
-// was closed.
+// Seal makes the file durable.
 func (f *File) Seal(ctx context.Context) (plugins.File, error) {
-	err := f.file.Close()
+	upload, err := f.staged.seal(ctx, f.bytes)
+	return plugins.File{Path: f.target.location(f.name), Bytes: f.bytes, Upload: upload}, err
+}
+
+// Drop discards the file.
+func (f *File) Drop(ctx context.Context) error { return f.staged.drop(ctx) }
+
+// hiddenFile is a stagedFile in the folder of the run. The commit renames it.
+type hiddenFile struct {
+	fsys.File
+	fs   fsys.FS
+	name string
+}
+
+// seal closes the file. If the answer is lost, it checks whether the file was closed.
+func (f hiddenFile) seal(ctx context.Context, bytes int64) (*plugins.Upload, error) {
+	err := f.Close()
 	if errors.Is(err, fsys.ErrOutcomeUnknown) {
-		err = f.confirm(ctx, err)
+		err = f.confirm(ctx, bytes, err)
 	}
-	return plugins.File{Path: f.target.location(f.name), Bytes: f.bytes}, err
+	return nil, err
 }
 
 // confirm returns nil if the file is closed and has its full length.
-func (f *File) confirm(ctx context.Context, cause error) error {
+func (f hiddenFile) confirm(ctx context.Context, bytes int64, cause error) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	if err := fsys.WaitClosed(ctx, f.target.fs, f.name); err != nil {
+	if err := fsys.WaitClosed(ctx, f.fs, f.name); err != nil {
 		return errors.Join(cause, err)
 	}
-	info, err := f.target.fs.Stat(ctx, f.name)
-	if err != nil || info.Size != f.bytes {
-		return errors.Join(cause, err, fmt.Errorf("%s has %d bytes, %d were written", f.name, info.Size, f.bytes))
+	info, err := f.fs.Stat(ctx, f.name)
+	if err != nil || info.Size != bytes {
+		return errors.Join(cause, err, fmt.Errorf("%s has %d bytes, %d were written", f.name, info.Size, bytes))
 	}
 	return nil
 }
 
-// Drop closes and removes the file.
-func (f *File) Drop(ctx context.Context) error {
-	closeErr := f.file.Close() // this error does not matter if the file is removed
-	if err := f.target.fs.Remove(ctx, f.name); err != nil && !errors.Is(err, errNotExist) {
+func (f hiddenFile) drop(ctx context.Context) error {
+	closeErr := f.Close() // this error does not matter if the file is removed
+	if err := f.fs.Remove(ctx, f.name); err != nil && !errors.Is(err, errNotExist) {
 		return errors.Join(err, closeErr)
 	}
 	return nil

@@ -24,11 +24,16 @@ func (t *Target) Audit(ctx context.Context, units []plugins.Manifest) error {
 		return filesource.Classed("audit "+t.at.String(), err)
 	}
 	list := t.listing()
+	var uploads []fsys.Upload
 	for _, unit := range units {
 		for _, f := range unit.Files {
 			sealed, err := fsys.Parse(f.Path)
 			if err != nil {
 				return &plugins.Error{Class: plugins.Bug, Op: "audit", Err: err}
+			}
+			if f.Upload != nil {
+				uploads = append(uploads, uploadOf(sealed.Name, f.Bytes, f.Upload))
+				continue
 			}
 			size, there, err := list.size(ctx, sealed.Name)
 			switch {
@@ -42,7 +47,7 @@ func (t *Target) Audit(ctx context.Context, units []plugins.Manifest) error {
 			}
 		}
 	}
-	return nil
+	return t.auditUploads(ctx, uploads)
 }
 
 // Foresee implements plugins.CommitChecker. Every sealed file must be at its original path or at its
@@ -53,6 +58,9 @@ func (t *Target) Foresee(ctx context.Context, ops []plugins.Op) error {
 	}
 	if err := t.own(ctx); err != nil {
 		return err
+	}
+	if t.store != nil {
+		return filesource.Classed("look for the files of the commit", t.foreseeUploads(ctx, ops))
 	}
 	list, visible := t.listing(), false
 	var missing error

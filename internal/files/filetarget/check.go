@@ -12,14 +12,16 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Check implements plugins.Checker. It creates nothing. It asks the file system for write permission,
-// if the file system supports that.
+// Check implements plugins.Checker. It leaves nothing behind. It asks the file system for write
+// permission, if the file system supports that.
 func (t *Target) Check(ctx context.Context) []plugins.Finding {
 	if err := t.openFS(ctx); err != nil {
 		return []plugins.Finding{plugins.FindingOf("path", err)}
 	}
 	info, err := t.fs.Stat(ctx, t.at.Name)
 	switch {
+	case errors.Is(err, errNotExist) && t.store != nil:
+		return t.checkStore(ctx)
 	case errors.Is(err, errNotExist):
 		return t.checkParent(ctx)
 	case err != nil:
@@ -27,7 +29,13 @@ func (t *Target) Check(ctx context.Context) []plugins.Finding {
 	case !info.Dir:
 		return []plugins.Finding{isFile(t.at.String(), "name a folder")}
 	}
-	findings := []plugins.Finding{t.checkWritable(ctx, t.at.Name, info)}
+	var findings []plugins.Finding
+	fate := "moved to " + path.Join(t.inside(), replacedName)
+	if t.store != nil {
+		findings, fate = t.checkStore(ctx), "deleted for good"
+	} else {
+		findings = append(findings, t.checkWritable(ctx, t.at.Name, info))
+	}
 	if err := t.refuseTable(ctx); err != nil {
 		return append(findings, plugins.FindingOf("path", err))
 	}
@@ -41,8 +49,7 @@ func (t *Target) Check(ctx context.Context) []plugins.Finding {
 			bytes += f.Size
 		}
 		findings = append(findings, plugins.Finding{Severity: plugins.Note, Key: "writeMode",
-			Text: fmt.Sprintf("%d files of %d bytes will be moved to %s when the new ones are visible",
-				len(old), bytes, path.Join(t.inside(), replacedName))})
+			Text: fmt.Sprintf("%d files of %d bytes will be %s when the new ones are visible", len(old), bytes, fate)})
 	}
 	if t.Mode == Append && t.Single.Name == "" {
 		findings = append(findings, t.checkAppend(ctx)...)

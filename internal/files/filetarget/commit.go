@@ -26,6 +26,7 @@ import (
 //	success   writes a small file, such as _SUCCESS
 //	clean     removes the folder of the run, except for "replaced"
 //
+// An object store has complete and delete instead of move, publish and replace; see uploadcommit.go.
 // Operations touch only paths that this run created or that Plan listed.
 const (
 	doMkdir   = "mkdir"
@@ -54,6 +55,14 @@ type step struct {
 	Withheld fs.FileMode `json:"withheld,omitempty"`
 	// Text is the content of a small file.
 	Text string `json:"text,omitempty"`
+
+	// Upload is the sealed file on an object store. Replaces says that the plan found an old file of its name.
+	Upload   *plugins.Upload `json:"upload,omitempty"`
+	Replaces bool            `json:"replaces,omitempty"`
+	// Changed is the modification time of a file to delete, in milliseconds.
+	Changed int64 `json:"changed,omitempty"`
+	// Completed are the records of the uploads that the commit completes, sorted.
+	Completed []string `json:"completed,omitempty"`
 }
 
 // Prepare implements plugins.Committer. It checks that the target may be written, and creates the
@@ -70,6 +79,8 @@ func (t *Target) Prepare(ctx context.Context) error {
 	}
 	info, err := t.fs.Stat(ctx, t.at.Name)
 	switch {
+	case errors.Is(err, errNotExist) && t.store != nil:
+		return filesource.Classed(t.at.String(), t.prepareInside(ctx))
 	case errors.Is(err, errNotExist):
 		return t.prepareBeside(ctx)
 	case err != nil:
@@ -83,7 +94,14 @@ func (t *Target) Prepare(ctx context.Context) error {
 	if _, err := t.replaced(ctx); err != nil {
 		return err
 	}
-	return filesource.Classed(t.at.String(), mkdir(ctx, t.fs, t.inside()))
+	return filesource.Classed(t.at.String(), t.prepareInside(ctx))
+}
+
+func (t *Target) prepareInside(ctx context.Context) error {
+	if t.store != nil {
+		return mkdir(ctx, t.fs, t.uploadStaging())
+	}
+	return mkdir(ctx, t.fs, t.inside())
 }
 
 func (t *Target) prepareBeside(ctx context.Context) error {
@@ -165,9 +183,12 @@ func (t *Target) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 			p.add(doUnmark, "remove the marker "+name, step{From: path.Join(t.at.Name, name)})
 		}
 	}
+	if t.SuccessFile && t.store != nil { // the old one would announce files that are still missing
+		p.add(doUnmark, "remove the marker "+successName, step{From: path.Join(t.at.Name, successName)})
+	}
 	info, err := t.fs.Stat(ctx, t.at.Name)
 	switch {
-	case errors.Is(err, errNotExist):
+	case errors.Is(err, errNotExist) && t.store == nil: // on an object store it holds the folder of the run
 		err = nil
 		p.newFolder(files, fsys.IsExclusive(t.fs))
 	case err != nil:
@@ -188,8 +209,20 @@ func (t *Target) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 	if t.SuccessFile {
 		p.success(units, len(files))
 	}
-	p.add(doClean, "remove the folder of the run", step{From: t.inside(), To: t.beside()})
+	p.cleanUp(files, t.beside())
 	return p.ops, p.err
+}
+
+// cleanUp removes the folder of the run, which is inside the target or at other.
+func (p *planner) cleanUp(files []sealedFile, other string) {
+	if p.store == nil {
+		p.add(doClean, "remove the folder of the run", step{From: p.inside(), To: other})
+		return
+	}
+	p.cleanUploads(files)
+	if len(files) == 0 { // a folder vanishes with its last object
+		p.add(doMkdir, "make "+p.at.Name, step{To: p.at.Name})
+	}
 }
 
 // planner collects the operations.
@@ -200,11 +233,12 @@ type planner struct {
 	err     error
 }
 
-func (p *planner) add(do, label string, s step) {
-	data, err := json.Marshal(s)
+// add adds an operation with a step, or a list of steps.
+func (p *planner) add(do, label string, steps any) {
+	data, err := json.Marshal(steps)
 	p.err = errors.Join(p.err, err)
 	op := plugins.Op{Do: do, Label: label, Data: data}
-	if do == doMove || do == doPublish {
+	if do == doMove || do == doPublish || do == doComplete {
 		op.Output = p.at.String()
 	}
 	p.ops = append(p.ops, op)
@@ -228,6 +262,13 @@ func (p *planner) newFolder(files []sealedFile, exclusive bool) {
 // oldFolder moves the new files in, and then the old ones away. An old file with the name of a new one
 // goes first.
 func (p *planner) oldFolder(files []sealedFile, old []fsys.Info) {
+	if p.store != nil {
+		for i := range old {
+			old[i].Name = path.Join(p.at.Name, old[i].Name)
+		}
+		p.completeAll(files, old)
+		return
+	}
 	sealed := make(map[string]string, len(files))
 	for _, f := range files {
 		sealed[f.name] = f.from
@@ -270,7 +311,7 @@ type sealedFile struct {
 	from, name string
 }
 
-// sealedFiles returns the files of sorted units. They must be in staging, the folder of the run.
+// sealedFiles returns the files of sorted units. They must be uploads, or in staging, the folder of the run.
 func (t *Target) sealedFiles(units []plugins.Manifest, staging string) (files []sealedFile, _ error) {
 	for i, unit := range units {
 		if i > 0 && unit.Split == units[i-1].Split && unit.Sequence == units[i-1].Sequence {
@@ -281,7 +322,7 @@ func (t *Target) sealedFiles(units []plugins.Manifest, staging string) (files []
 			if err != nil {
 				return nil, err
 			}
-			if !fsys.Within(from.Name, staging) {
+			if f.Upload == nil && !fsys.Within(from.Name, staging) {
 				return nil, fmt.Errorf("file %s is not below %s", f.Path, staging)
 			}
 			files = append(files, sealedFile{f, from.Name, t.finalName(unit, roll)})
@@ -309,6 +350,6 @@ func (p *planner) success(units []plugins.Manifest, files int) {
 		total.Add(unit.Counters)
 	}
 	text := fmt.Sprintf("{\"run\":%q,\"rows\":%d,\"bytes\":%d,\"files\":%d}\n", p.Run, total.RowsWritten, total.BytesWritten, files)
-	to := path.Join(p.at.Name, "_SUCCESS")
+	to := path.Join(p.at.Name, successName)
 	p.add(doWrite, "write "+to, step{To: to, Text: text})
 }

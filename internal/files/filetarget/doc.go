@@ -21,12 +21,15 @@
 // one after the other, and runs that replace files cannot keep each other out; see
 // [Target.Guarantee].
 //
+// An object store cannot rename. There a sealed file is an open upload under its final name, and the
+// commit completes the uploads and deletes the listed old files. upload.go has the layout.
+//
 // Except for these listed files, the run moves only files that it made itself. It
-// deletes only files that it made itself.
+// deletes only files that it made itself, and on an object store the listed ones.
 //
 //	target := filetarget.New(settings) // a plugins.Committer
 //	attempt, err := target.OpenAttempt(ctx, a)
-//	file, err := attempt.Create(ctx, "")
+//	file, err := attempt.Create(ctx, filetarget.Group{})
 //	_, err = file.Write(text)
 //	sealed, err := file.Seal(ctx) // for the manifest
 package filetarget

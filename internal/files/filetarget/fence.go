@@ -45,7 +45,7 @@ func (t *Target) Fence(ctx context.Context, generation int64, adopted []plugins.
 	if err != nil {
 		return err
 	}
-	name := path.Join(staging, adoptedName+generationName(generation)+".json")
+	name := path.Join(staging, adoptedList(generation))
 	if err := t.writeWhole(ctx, name, data); err != nil {
 		return filesource.Classed(t.at.String(), err)
 	}
@@ -56,8 +56,14 @@ func (t *Target) Fence(ctx context.Context, generation int64, adopted []plugins.
 	return nil
 }
 
+// adoptedList names the file with the attempts that a generation has adopted.
+func adoptedList(generation int64) string { return adoptedName + generationName(generation) + ".json" }
+
 // writeWhole writes a small file atomically.
 func (t *Target) writeWhole(ctx context.Context, name string, data []byte) error {
+	if t.store != nil {
+		return t.store.Put(ctx, name, data)
+	}
 	part := name + ".part"
 	file, err := t.fs.Create(ctx, part, filePerm)
 	if err != nil {
@@ -83,7 +89,7 @@ func generationOf(e fsys.Info) (int64, bool) {
 // adopts reports whether a generation lets an attempt of an earlier one continue.
 func (t *Target) adopts(ctx context.Context, staging string, generation int64, attempt plugins.Attempt) (bool, error) {
 	const limitBytes = 64 << 20
-	data, err := fsys.ReadFile(ctx, t.fs, path.Join(staging, adoptedName+generationName(generation)+".json"), limitBytes)
+	data, err := fsys.ReadFile(ctx, t.fs, path.Join(staging, adoptedList(generation)), limitBytes)
 	if err != nil {
 		return false, err
 	}

@@ -37,8 +37,11 @@ type ownership struct {
 }
 
 // ownerDir returns the folder of the lock. It is inside the target, or beside it if the target does
-// not exist.
+// not exist. An object store needs no parent.
 func (t *Target) ownerDir(ctx context.Context) (string, error) {
+	if t.store != nil {
+		return path.Join(t.at.Name, ownerName), nil
+	}
 	there, err := fsys.Exists(ctx, t.fs, t.at.Name)
 	if there || err != nil {
 		return path.Join(t.at.Name, ownerName), err
@@ -46,9 +49,14 @@ func (t *Target) ownerDir(ctx context.Context) (string, error) {
 	return path.Join(path.Dir(t.at.Name), ownerName+"-"+path.Base(t.at.Name)), nil
 }
 
-// own makes the run the only one that commits to the target, unless it appends in place.
+// needsLock is false for a run that appends in place. An upload would replace a Single of another run.
+func (t *Target) needsLock() bool {
+	return t.Mode != Append || t.Versioned || t.store != nil && t.Single.Name != ""
+}
+
+// own makes the run the only one that commits to the target, if it needs that.
 func (t *Target) own(ctx context.Context) error {
-	if t.Mode == Append && !t.Versioned || t.owned.hold != nil {
+	if !t.needsLock() || t.owned.hold != nil {
 		return nil
 	}
 	warned := false
@@ -61,7 +69,7 @@ func (t *Target) own(ctx context.Context) error {
 		case errors.As(err, &taken) && time.Since(began) > ownerPatience:
 			return &plugins.Error{Class: plugins.Fatal, Op: "commit to " + t.at.String(), Err: err,
 				Hint: fmt.Sprintf("nothing of this run is visible; weft resume %s commits it when %s has ended", t.Run, taken.Owner)}
-		case errors.Is(err, fs.ErrPermission), errors.Is(err, fsys.ErrNoSpace):
+		case errors.Is(err, fs.ErrPermission), errors.Is(err, fsys.ErrNoSpace), errors.Is(err, fsys.ErrUnsupported) && t.store != nil:
 			t.Log.Warn("the target cannot be marked as this run's own; no other run may overwrite it meanwhile", "err", err)
 			return nil
 		case taken == nil && !errors.Is(err, errNotExist) && !errors.Is(err, errLockMoved):

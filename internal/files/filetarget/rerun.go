@@ -1,8 +1,8 @@
 package filetarget
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"path"
 	"slices"
@@ -52,6 +52,27 @@ func (t *Target) Doubled(ctx context.Context, ops []plugins.Op) (string, error) 
 	if err := t.openFS(ctx); err != nil {
 		return "", err
 	}
+	written, err := writtenBy(ops)
+	if err != nil {
+		return "", err
+	}
+	return t.doubled(ctx, written[t.at.Name])
+}
+
+// writtenBy returns the steps that make files visible, by the folders of these files. Final is set in each.
+func writtenBy(ops []plugins.Op) (map[string][]step, error) {
+	moves, moveErr := stepsIn(ops, doMove)
+	completes, completeErr := stepsIn(ops, doComplete)
+	folders := map[string][]step{}
+	for _, s := range append(moves, completes...) {
+		s.Final = cmp.Or(s.Final, s.To)
+		folders[path.Dir(s.Final)] = append(folders[path.Dir(s.Final)], s)
+	}
+	return folders, cmp.Or(moveErr, completeErr)
+}
+
+// doubled is Doubled for the files that were written into this folder.
+func (t *Target) doubled(ctx context.Context, written []step) (string, error) {
 	files, _, err := t.listExisting(ctx)
 	if err != nil || len(files) == 0 {
 		return "", err
@@ -60,13 +81,8 @@ func (t *Target) Doubled(ctx context.Context, ops []plugins.Op) (string, error) 
 	for _, f := range files {
 		there[f.Name] = f.Size
 	}
-	written, missing := 0, 0
-	for _, op := range ops {
-		var s step
-		if op.Do != doMove || json.Unmarshal(op.Data, &s) != nil || path.Dir(s.Final) != t.at.Name {
-			continue
-		}
-		written++
+	missing := 0
+	for _, s := range written {
 		if size, found := there[path.Base(s.Final)]; !found || size != s.Bytes {
 			missing++
 		}
@@ -74,5 +90,5 @@ func (t *Target) Doubled(ctx context.Context, ops []plugins.Op) (string, error) 
 	if missing == 0 {
 		return "", nil
 	}
-	return fmt.Sprintf("%d of the %d files that it had written are gone from %s: rows that were merged into other files there", missing, written, t.at), nil
+	return fmt.Sprintf("%d of the %d files that it had written are gone from %s: rows that were merged into other files there", missing, len(written), t.at), nil
 }

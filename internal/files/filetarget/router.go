@@ -213,7 +213,7 @@ func (r *Router) takeWriter(group Group) (_ *Writer, err error) {
 		}
 		r.writers = append(r.writers, w)
 	}
-	r.writers[r.open].groupPrefix = group.Prefix
+	r.writers[r.open].group = group
 	r.open++
 	return r.writers[r.open-1], nil
 }
@@ -232,9 +232,6 @@ func (r *Router) write(ctx context.Context, w *Writer, b *plugins.Batch) error {
 // other groups one after the other.
 func (r *Router) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, error) {
 	m := plugins.ManifestOf(r.attempt, u)
-	if err := r.files.CheckFence(ctx); err != nil {
-		return m, err
-	}
 	var waiting []*route
 	for _, to := range r.order {
 		if to.writer == nil {
@@ -252,6 +249,9 @@ func (r *Router) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, er
 		if err := r.finish(ctx, to); err != nil {
 			return m, err
 		}
+	}
+	if err := r.files.CheckFence(ctx); err != nil {
+		return m, err
 	}
 	m.Files, m.Counters.BytesWritten = r.sealed, 0
 	for _, f := range m.Files {

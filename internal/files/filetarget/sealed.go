@@ -40,6 +40,13 @@ func (t *Target) sealed(ctx context.Context, unit plugins.Manifest, roll int, f 
 	}
 	final := cmp.Or(t.Single.Name, t.finalName(unit, roll))
 	places := []string{sealed.Name, path.Join(t.inside(), outName, final), path.Join(t.beside(), outName, final), path.Join(t.at.Name, final)}
+	if f.Upload != nil {
+		if isOpen, err := t.isOpen(ctx, uploadOf(sealed.Name, f.Bytes, f.Upload)); err != nil {
+			return filesource.File{}, filesource.Classed("read back "+f.Path, err)
+		} else if isOpen {
+			return filesource.File{}, fmt.Errorf("%s is an open upload until the commit: %w", f.Path, plugins.ErrNotReadable)
+		}
+	}
 	if t.OlderEnding != t.Ending && t.Single.Name == "" {
 		places = append(places, path.Join(t.at.Name, strings.TrimSuffix(final, t.Ending)+t.OlderEnding))
 	}

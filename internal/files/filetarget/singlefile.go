@@ -88,26 +88,20 @@ func (t *Target) outputFiles(ctx context.Context, units []plugins.Manifest, stag
 	if err != nil {
 		return nil, err
 	}
-	if len(files) == 0 && t.EmptyFile {
-		empty, err := t.compose(ctx, staging, nil)
+	switch {
+	case len(files) == 0 && !t.EmptyFile, len(files) > 0 && t.Single.Name == "":
+		return files, nil
+	case t.Single.Name == "":
+		empty, err := t.compose(ctx, staging, t.finalName(plugins.Manifest{Files: make([]plugins.File, 1)}, 0), nil)
+		return []sealedFile{empty}, err
+	}
+	joined := make([]sealedFile, max(1, min(len(files), t.Single.Channels)))
+	for i := range joined {
+		name, err := t.singleName(ctx, i, len(joined))
 		if err != nil {
 			return nil, err
 		}
-		empty.name = t.finalName(plugins.Manifest{Files: []plugins.File{empty.File}}, 0)
-		files = append(files, empty)
-	}
-	if t.Single.Name == "" {
-		return files, nil
-	}
-	joined := make([]sealedFile, min(len(files), max(1, t.Single.Channels)))
-	for i := range joined {
-		parts := files[i*len(files)/len(joined) : (i+1)*len(files)/len(joined)]
-		if joined[i] = parts[0]; len(parts) > 1 {
-			if joined[i], err = t.compose(ctx, staging, parts); err != nil {
-				return nil, err
-			}
-		}
-		if joined[i].name, err = t.singleName(ctx, i, len(joined)); err != nil {
+		if joined[i], err = t.compose(ctx, staging, name, files[i*len(files)/len(joined):(i+1)*len(files)/len(joined)]); err != nil {
 			return nil, err
 		}
 	}
@@ -131,10 +125,18 @@ func (t *Target) singleName(ctx context.Context, i, n int) (string, error) {
 	return infixed(name, t.hash()), nil
 }
 
-// compose writes and seals a new file in the folder of the run. Each call has a file of its own, so
-// two ApplicationMasters cannot damage each other's.
-func (t *Target) compose(ctx context.Context, staging string, parts []sealedFile) (sealedFile, error) {
-	file, err := (&Attempt{target: t, dir: staging}).Create(ctx, "composed-")
+// compose returns a sealed file with the rows of the parts, which gets the name at the commit. Each call stages a
+// file of its own, so two ApplicationMasters cannot damage each other's.
+func (t *Target) compose(ctx context.Context, staging, name string, parts []sealedFile) (_ sealedFile, err error) {
+	var file *File
+	switch {
+	case t.store != nil:
+		file, err = t.uploadShared(ctx, path.Join(t.at.Name, name), false)
+	case len(parts) == 1:
+		return sealedFile{parts[0].File, parts[0].from, name}, nil
+	default:
+		file, err = (&Attempt{target: t, dir: staging}).Create(ctx, Group{Prefix: "composed-"})
+	}
 	if err != nil {
 		return sealedFile{}, err
 	}
@@ -142,11 +144,24 @@ func (t *Target) compose(ctx context.Context, staging string, parts []sealedFile
 	for i, part := range parts {
 		open[i] = func() (io.ReadCloser, error) { return t.fs.Open(ctx, part.from) }
 	}
-	if err := t.Compose(ctx, contextWriter{ctx, file}, open); err != nil {
-		return sealedFile{}, errors.Join(err, file.Drop(ctx))
+	sealed, err := fill(ctx, file, func() error {
+		if len(parts) == 1 {
+			return t.copyObject(ctx, file, parts[0].from)
+		}
+		return t.Compose(ctx, contextWriter{ctx, file}, open)
+	})
+	return sealedFile{sealed, file.name, name}, err
+}
+
+// fill seals a file that write has filled, or else drops it.
+func fill(ctx context.Context, file *File, write func() error) (sealed plugins.File, err error) {
+	if err = write(); err == nil {
+		sealed, err = file.Seal(ctx)
 	}
-	sealed, err := file.Seal(ctx)
-	return sealedFile{File: sealed, from: file.name}, err
+	if err != nil {
+		err = errors.Join(err, file.Drop(ctx))
+	}
+	return sealed, err
 }
 
 // contextWriter stops a long copy when its context ends.

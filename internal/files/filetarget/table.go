@@ -2,7 +2,6 @@ package filetarget
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path"
@@ -21,6 +20,8 @@ import (
 //   - An overwrite renames the old folder away and the new one into its place.
 //   - All other files are moved one by one, the old ones first. That includes an overwrite of the
 //     table's own folder or of one outside it, whose rights and quota must stay.
+//
+// On an object store all new files appear one by one, and then the old ones are deleted.
 //
 // With Settings.Versioned each partition gets a new folder instead, and the old one stays as it is.
 type Table struct{ *Target }
@@ -52,7 +53,7 @@ func (t Table) Prepare(ctx context.Context) error {
 	}
 	err := fsys.MkdirAll(ctx, t.fs, t.at.Name, dirPerm)
 	if err == nil {
-		err = mkdir(ctx, t.fs, t.inside())
+		err = t.prepareInside(ctx)
 	}
 	return filesource.Classed(t.at.String(), err)
 }
@@ -61,6 +62,9 @@ func (t Table) Prepare(ctx context.Context) error {
 func (t Table) Check(ctx context.Context) []plugins.Finding {
 	if err := t.openFS(ctx); err != nil {
 		return []plugins.Finding{plugins.FindingOf("table", err)}
+	}
+	if t.store != nil {
+		return t.checkStore(ctx)
 	}
 	for dir := t.at.Name; ; dir = path.Dir(dir) {
 		info, err := t.fs.Stat(ctx, dir)
@@ -167,18 +171,15 @@ func (t Table) Measure(ctx context.Context, location string) (c Content, _ error
 
 // Doubled implements plugins.RerunChecker, for each folder as Target does.
 func (t Table) Doubled(ctx context.Context, ops []plugins.Op) (string, error) {
-	if err := t.openFS(ctx); err != nil {
+	if err := t.openFS(ctx); err != nil || t.Mode == Overwrite {
 		return "", err
 	}
-	moves := map[string][]plugins.Op{}
-	for _, op := range ops {
-		var s step
-		if op.Do == doMove && json.Unmarshal(op.Data, &s) == nil {
-			moves[path.Dir(s.Final)] = append(moves[path.Dir(s.Final)], op)
-		}
+	folders, err := writtenBy(ops)
+	if err != nil {
+		return "", err
 	}
-	for dir, ops := range moves {
-		if doubled, err := t.folderAt(dir).Doubled(ctx, ops); doubled != "" || err != nil {
+	for dir, written := range folders {
+		if doubled, err := t.folderAt(dir).doubled(ctx, written); doubled != "" || err != nil {
 			return doubled, err
 		}
 	}
@@ -187,7 +188,7 @@ func (t Table) Doubled(ctx context.Context, ops []plugins.Op) (string, error) {
 
 // folderAt returns a folder of the table's file system as a Target.
 func (t Table) folderAt(dir string) *Target {
-	folder := &Target{Settings: t.Settings, fs: t.fs, at: t.at}
+	folder := &Target{Settings: t.Settings, fs: t.fs, store: t.store, at: t.at}
 	folder.at.Name = dir
 	return folder
 }

@@ -73,7 +73,7 @@ func (t Table) applySwap(ctx context.Context, s step) error {
 // Foresee implements plugins.CommitChecker. It also checks an overwrite that moves files one by one. If
 // other files have arrived before the first file of this run, it fails. Otherwise both loads would stay.
 func (t Table) Foresee(ctx context.Context, ops []plugins.Op) error {
-	if err := t.Target.Foresee(ctx, ops); err != nil || t.Mode != Overwrite {
+	if err := t.Target.Foresee(ctx, ops); err != nil || t.Mode != Overwrite || t.store != nil {
 		return err
 	}
 	folders, isReplaced := map[string]bool{}, map[string]bool{}

@@ -92,8 +92,8 @@ func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool
 			}
 		}
 	}
-	s.isWhole = getsFiles && p.Name != "" && s.dir == path.Join(t.at.Name, p.Name) && (overwrites || !s.exists)
-	if s.exists && (s.isWhole || t.Versioned) {
+	s.isWhole = t.store == nil && getsFiles && p.Name != "" && s.dir == path.Join(t.at.Name, p.Name) && (overwrites || !s.exists)
+	if s.exists && (s.isWhole || t.Versioned) && t.store == nil {
 		info, err := t.fs.Stat(ctx, s.dir)
 		if err != nil {
 			return s, err
@@ -104,6 +104,7 @@ func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool
 	case t.Versioned:
 		s.oldFiles = fileTimes{}
 		err = t.walk(ctx, s.dir, fsys.Info{Dir: true}, func(f fsys.Info) { s.oldFiles[f.Name] = f.ModTime.UnixMilli() })
+	case t.store != nil: // Check has tried the permissions
 	case s.isWhole && s.Replaces:
 		err = t.mayWrite(ctx, path.Dir(s.dir))
 	case p.IsLoaded || s.Replaces:
@@ -141,6 +142,7 @@ func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, par
 	}
 	gather, publish, clean := &planner{Target: t.Target}, &planner{Target: t.Target}, &planner{Target: t.Target}
 	superseded := map[string]fileTimes{}
+	var uploads uploadPlan
 	for i, p := range partitions {
 		s, err := t.inspectPartition(ctx, p, len(files[p.Name]) > 0)
 		if err != nil {
@@ -153,12 +155,20 @@ func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, par
 			s.Added.add(f.Bytes)
 			s.Rows += f.Rows
 		}
+		dir := s.dir
 		if t.Versioned {
-			dir := t.versionDir(p.Name)
+			dir = t.versionDir(p.Name)
+			s.Version, superseded[s.dir] = t.location(dir), s.oldFiles
+		}
+		switch {
+		case t.store != nil:
+			if err := t.planUploads(ctx, &uploads, s, files[p.Name], dir); err != nil {
+				return plan, filesource.Classed("write to "+p.Location, err)
+			}
+		case t.Versioned:
 			gather.add(doMkdirAll, "make "+dir, step{To: dir, Withheld: s.withheld})
 			gather.moveAll(files[p.Name], dir, dir)
-			s.Version, superseded[s.dir] = t.location(dir), s.oldFiles
-		} else {
+		default:
 			t.planPartition(gather, publish, s, files[p.Name], path.Join(t.inside(), outName+strconv.Itoa(i)))
 		}
 		plan.Changes = append(plan.Changes, s.Change)
@@ -167,14 +177,19 @@ func (t Table) PlanPartitions(ctx context.Context, units []plugins.Manifest, par
 	if len(files) > 0 {
 		return plan, &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("the files of %d partitions have no folder", len(files))}
 	}
-	if t.Versioned || slices.ContainsFunc(plan.Changes, func(c Change) bool { return c.Replaces }) {
+	if t.Versioned {
+		uploads.addTo(gather)
+	} else {
+		uploads.addTo(publish)
+	}
+	if t.Versioned || t.store == nil && slices.ContainsFunc(plan.Changes, func(c Change) bool { return c.Replaces }) {
 		away := path.Join(t.inside(), replacedName) // Leftovers looks for this operation
 		gather.add(doMkdir, "make "+away, step{To: away})
 	}
 	if t.Versioned {
 		gather.listSuperseded(superseded)
 	}
-	clean.add(doClean, "remove the folder of the run", step{From: t.inside(), To: t.inside()})
+	clean.cleanUp(sealed, t.inside())
 	plan.Gather, plan.Publish, plan.Clean = gather.ops, publish.ops, clean.ops
 	return plan, errors.Join(gather.err, publish.err, clean.err)
 }
@@ -199,4 +214,52 @@ func (t Table) planPartition(gather, publish *planner, s partitionState, files [
 		publish.add(doReplace, "move away "+from, step{From: from, To: path.Join(away, e.Name), Bytes: e.Size})
 	}
 	publish.moveAll(files, s.dir, s.dir)
+}
+
+// uploadPlan collects the work of all partitions on an object store, so that one operation serves many of them.
+type uploadPlan struct {
+	files []sealedFile
+	old   []fsys.Info // with full paths
+	// empty are the folders that get no file. They need a marker to exist.
+	empty []string
+}
+
+func (u *uploadPlan) addTo(p *planner) {
+	p.completeAll(u.files, u.old)
+	for _, dir := range u.empty {
+		p.add(doMkdir, "make "+dir, step{To: dir})
+	}
+}
+
+// planUploads adds a partition whose files belong into dir.
+func (t Table) planUploads(ctx context.Context, u *uploadPlan, s partitionState, files []sealedFile, dir string) error {
+	if at := slices.IndexFunc(files, func(f sealedFile) bool { return path.Dir(f.from) != dir }); at >= 0 {
+		return filesource.Fatal(plugins.ReasonChanged, "write to "+s.Location, "nothing was changed; weft resume "+t.Run+" --from-scratch loads the table as it is now",
+			fmt.Errorf("the partition was moved, added or dropped during the run, whose uploads go to %s", t.location(path.Dir(files[at].from))))
+	}
+	if u.files = append(u.files, files...); len(files) == 0 {
+		u.empty = append(u.empty, dir)
+	}
+	if t.Versioned {
+		return nil
+	}
+	return t.listOld(ctx, u, dir, s.replaced)
+}
+
+// listOld adds entries of dir to the old files, and all that is below them.
+func (t Table) listOld(ctx context.Context, u *uploadPlan, dir string, entries []fsys.Info) error {
+	for _, e := range entries {
+		e.Name = path.Join(dir, e.Name)
+		if u.old = append(u.old, e); !e.Dir {
+			continue
+		}
+		below, err := t.fs.List(ctx, e.Name)
+		if err = ignoreMissing(err); err == nil {
+			err = t.listOld(ctx, u, e.Name, below)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

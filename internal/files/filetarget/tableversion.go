@@ -92,6 +92,14 @@ func (t Table) readBoth(ctx context.Context, old, version string) (from, to tree
 
 // copyFile gives the copy its name only when it is complete.
 func (t Table) copyFile(ctx context.Context, from, to string, perm fs.FileMode) error {
+	if t.store != nil {
+		file, err := t.uploadShared(ctx, to, true)
+		if err != nil {
+			return err
+		}
+		_, err = fill(ctx, file, func() error { return t.copyObject(ctx, file, from) })
+		return err
+	}
 	source, err := t.fs.Open(ctx, from)
 	if err != nil {
 		return err

@@ -40,6 +40,10 @@ type Settings struct {
 	Mode Mode
 	// Versioned makes a Table put the files of each partition into a new folder.
 	Versioned bool
+	// Partition is that of all files, unless a Router writes them. Folders has the locations of the partitions that are
+	// not at their names below Location. A Table needs both on an object store, where a file begins under its final name.
+	Partition string
+	Folders   map[string]string
 	// SuccessFile asks for the file _SUCCESS when all files are visible.
 	SuccessFile bool
 	// Markers are written, empty, when all files are visible.
@@ -81,6 +85,8 @@ type Target struct {
 
 	fs fsys.FS // nil until the first call
 	at fsys.Path
+	// store is fs if that is an object store. Files are then staged as uploads; see upload.go.
+	store fsys.ObjectStore
 	// owned is the lock that is held during the commit.
 	owned ownership
 }
@@ -118,6 +124,8 @@ const (
 	adoptedName  = "adopted-"
 )
 
+const successName = "_SUCCESS"
+
 // openFS opens the target's file system, unless it is open.
 func (t *Target) openFS(ctx context.Context) error {
 	if t.fs != nil {
@@ -130,18 +138,25 @@ func (t *Target) openFS(ctx context.Context) error {
 	if t.at, err = opener.Resolve(t.Location); err != nil {
 		return filesource.Fatal(plugins.ReasonConfig, "open target", "give the whole path: /data/out on the default file system, or file:///data/out", err)
 	}
-	if t.at.Name == "/" && !t.isFileServer() { // on a file server the root is often the user's own folder
+	f, _, err := opener.Open(ctx, t.at.String())
+	store, _ := fsys.AsObjectStore(f)
+	if t.at.Name == "/" && !t.isFileServer() && store == nil { // on a file server the root is often the user's own folder
 		return filesource.Fatal(plugins.ReasonConfig, "open target", "a local folder has three slashes: file:///data/out", errors.New("the root folder cannot be a target"))
 	}
-	f, _, err := opener.Open(ctx, t.at.String())
 	if err != nil {
 		return filesource.Classed("open target "+t.at.String(), err)
 	}
 	if err := fsys.CheckOneMount(f, t.at.Name); err != nil {
 		return filesource.Fatal(plugins.ReasonConfig, "open target "+t.at.String(), "choose a folder within one mount point", err)
 	}
-	t.fs = f
+	t.fs, t.store = f, store
 	return nil
+}
+
+// IsOnObjectStore reports whether the files are staged as uploads. It opens no connection. If the location cannot be
+// opened, the next use of the target reports that.
+func (t *Target) IsOnObjectStore() bool {
+	return t.openFS(context.Background()) == nil && t.store != nil
 }
 
 // isFileServer reports whether the target is on an FTP, FTPS or SFTP server.
@@ -194,7 +209,11 @@ func (t *Target) scope() string {
 // the end of the run.
 func (t *Target) staging(ctx context.Context) (string, error) {
 	var err error
-	for _, name := range []string{t.inside(), t.beside()} {
+	places := []string{t.inside(), t.beside()}
+	if t.store != nil {
+		places = []string{t.uploadStaging()}
+	}
+	for _, name := range places {
 		_, err = t.fs.Stat(ctx, name)
 		if errors.Is(err, fsys.ErrNotDir) { // the target is a file
 			err = errNotExist
@@ -211,8 +230,11 @@ func generationName(generation int64) string { return fmt.Sprintf("g%d", generat
 func attemptName(a plugins.Attempt) string { return fmt.Sprintf("%d-%d", a.Split.ID, a.Number) }
 
 // finalName returns the visible name of a sealed file. It depends only on run, split, unit and the
-// file's number, so a repeated commit uses the same name.
+// file's number, so a repeated commit uses the same name. An upload has had its name from the start.
 func (t *Target) finalName(unit plugins.Manifest, roll int) string {
+	if unit.Files[roll].Upload != nil {
+		return path.Base(unit.Files[roll].Path)
+	}
 	group := groupPrefixOf(path.Base(unit.Files[roll].Path))
 	return fmt.Sprintf("%s%spart-%05d-%04d-%02d-%s%s", t.Prefix, group, unit.Split, unit.Sequence, roll, t.hash(), t.Ending)
 }

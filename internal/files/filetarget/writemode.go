@@ -70,6 +70,8 @@ var _ plugins.GuaranteeReporter = (*Target)(nil)
 func (t *Target) Guarantee() (plugins.Guarantee, string) {
 	err := t.openFS(context.Background()) // it opens no connection
 	switch {
+	case t.store != nil:
+		return plugins.ExactlyOnce, t.uploadGuarantee()
 	case err != nil || fsys.IsExclusive(t.fs): // the next use of the target reports the error
 		return plugins.ExactlyOnce, "the output becomes visible in one commit of the units that were accepted"
 	case t.Single.Name != "":
@@ -78,4 +80,19 @@ func (t *Target) Guarantee() (plugins.Guarantee, string) {
 		return plugins.ExactlyOnce, "when all units are accepted, their files become visible one after the other"
 	}
 	return plugins.AtLeastOnce, "this file system cannot keep other runs out of the folder: if two runs replace its files at the same time, the rows of both may stay"
+}
+
+// uploadGuarantee says what a commit does on an object store. Check warns if the store has no conditional writes.
+func (t *Target) uploadGuarantee() string {
+	why := "when all units are accepted, their files appear one after the other"
+	if t.Single.Name != "" {
+		why = "when all units are accepted, the file appears whole"
+	}
+	if t.Mode == Overwrite {
+		why += "; replaced files are deleted for good"
+	}
+	if t.needsLock() {
+		why += "; other runs are kept out if the store has conditional writes"
+	}
+	return why
 }

@@ -25,8 +25,8 @@ type Writer struct {
 	files   *Attempt // nil while no attempt is open
 	encoder fileformat.Encoder
 	refused plugins.Refusals
-	// groupPrefix is set by a Router.
-	groupPrefix string
+	// group is set by a Router.
+	group Group
 
 	buf     []byte
 	bufRows int64 // rows given to the encoder since buf was written
@@ -156,7 +156,7 @@ func (w *Writer) flush(ctx context.Context) error {
 
 // create begins the next file.
 func (w *Writer) create(ctx context.Context) error {
-	file, err := w.files.Create(ctx, w.groupPrefix)
+	file, err := w.files.Create(ctx, w.group)
 	if err != nil {
 		return err
 	}
@@ -194,7 +194,9 @@ func (w *Writer) finishFiles(ctx context.Context) error {
 // Seal implements plugins.Writer. A unit without rows has no file.
 func (w *Writer) Seal(ctx context.Context, u plugins.Unit) (plugins.Manifest, error) {
 	first, second := w.files.CheckFence, w.finishFiles
-	if w.isFileServer() { // while the upload is open, the check would need another login
+	// A file server would need another login while the file is open. On an object store, the check must follow the
+	// last record, which the end of the run would not find.
+	if w.isFileServer() || w.store != nil {
 		first, second = second, first
 	}
 	if err := first(ctx); err != nil {

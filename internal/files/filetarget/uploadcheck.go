@@ -1,0 +1,65 @@
+package filetarget
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// probeName is the hidden folder in which checkStore tries what a run does.
+const probeName = ".weft-check"
+
+// checkStore tries each kind of request that a run needs, because a store cannot be asked for permissions.
+func (t *Target) checkStore(ctx context.Context) []plugins.Finding {
+	dir := path.Join(t.at.Name, probeName)
+	upload := fsys.Upload{Name: path.Join(dir, "probe")}
+	var parts fsys.Uploader
+	var found []plugins.Finding
+	try := func(what, action string, err error) bool {
+		if err != nil {
+			f := plugins.FindingOf("path", filesource.Classed(what+" in "+t.at.String(), err))
+			if errors.Is(err, fs.ErrPermission) {
+				f.Hint = "allow " + action
+			}
+			found = append(found, f)
+		}
+		return err == nil
+	}
+	// Another check may remove the probe at any time.
+	_, err := t.fs.List(ctx, dir)
+	if !try("list objects", "s3:ListBucket", ignoreMissing(err)) || !try("write an object", "s3:PutObject", t.store.Put(ctx, upload.Name, nil)) {
+		return found
+	}
+	_, err = fsys.ReadFile(ctx, t.fs, upload.Name, 1)
+	try("read an object", "s3:GetObject", ignoreMissing(err))
+	try("delete an object", "s3:DeleteObject", t.fs.RemoveAll(ctx, dir))
+	if parts, err = t.store.StartUpload(ctx, upload.Name); try("begin an upload", "s3:PutObject", err) {
+		upload.ID = parts.ID()
+		isOpen, err := t.isOpen(ctx, upload)
+		if err == nil && !isOpen {
+			err = fmt.Errorf("the store does not list an upload that it has begun: %w", fsys.ErrUnsupported)
+		}
+		try("list uploads", "s3:ListBucketMultipartUploads", err)
+		try("abort an upload", "s3:AbortMultipartUpload", parts.Close())
+	}
+	if len(found) > 0 {
+		return found
+	}
+	found = append(found, plugins.Finding{Severity: plugins.OK, Key: "path", Text: t.at.String() + " allows to list, write, read and delete objects, and to list and abort uploads"})
+	if !t.needsLock() {
+		return found
+	}
+	if err := t.store.CheckPutOnce(ctx, dir); errors.Is(err, fsys.ErrUnsupported) {
+		found = append(found, plugins.Finding{Severity: plugins.Warn, Key: "writeMode", Hint: "let only one run at a time write there",
+			Text: "the store has no conditional writes, so it cannot keep other runs out: if two runs commit to " + t.at.String() + " at the same time, the rows of both may stay"})
+	} else {
+		try("write an object on condition", "s3:PutObject", err)
+	}
+	return found
+}
