@@ -30,6 +30,8 @@ type HiveOptions struct {
 	DefaultFS string
 	// CoreSite has more properties for core-site.xml, unless Secure is set.
 	CoreSite map[string]string
+	// S3A lets Hive 4 use locations with s3a://. CoreSite must name the endpoint and the keys.
+	S3A bool
 	// Secure, if not nil, is the Hadoop that holds the tables. The metastore then requires Kerberos. HiveServer2 still has
 	// no authentication, and may read everything.
 	Secure *SecureHadoop
@@ -62,6 +64,9 @@ func StartHive(ctx context.Context, opts HiveOptions) (*Hive, error) {
 		return nil, err
 	}
 	kit, err := prepareHive(ctx, cache, opts.Version)
+	if err == nil && opts.S3A {
+		err = kit.addS3A(ctx, cache)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("start hive: %w", err)
 	}
