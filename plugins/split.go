@@ -145,6 +145,8 @@ type Upload struct {
 	ID string `json:"id"`
 	// Parts are the entity tags of the parts, in their order.
 	Parts []string `json:"parts,omitempty"`
+	// Mark is stored with the object, and shows that it is the result of this upload.
+	Mark string `json:"mark,omitempty"`
 }
 
 // Manifest describes a sealed unit: everything the commit, a successor of the

@@ -59,6 +59,8 @@ type Options struct {
 	Plan *job.Plan
 	// Units are all accepted units in the order of splits and sequences.
 	Units []plugins.Manifest
+	// Rereads asks to compare checksums after an operation that has EnablesReread.
+	Rereads bool
 	// Unreadable is kept in the commit plan.
 	Unreadable string
 	// Window returns an error unless this master is certain to be the current one.
@@ -89,6 +91,11 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 	for i, op := range c.Ops {
 		if err := apply(ctx, o, op); err != nil {
 			return nil, fmt.Errorf("commit operation %d of %d, %s: %w", i+1, len(c.Ops), op.Label, err)
+		}
+		if op.EnablesReread && o.Rereads {
+			if err := readBack(ctx, o); err != nil {
+				return nil, err
+			}
 		}
 		if op.Output != "" && !slices.Contains(outputs, op.Output) {
 			outputs = append(outputs, op.Output)

@@ -12,8 +12,8 @@
 // Then it creates the table and the partition in the metastore, without HiveServer2.
 //
 // Guarantees:
-//   - A file appears complete, by one rename. Its name depends only on run and accepted
-//     unit, so a repetition finds what is done and adds what is missing.
+//   - A file appears complete, by one rename or one upload. Its name depends only on run
+//     and accepted unit, so a repetition finds what is done and adds what is missing.
 //   - All rows of a run are in one partition. Its day is the one on which the run
 //     began.
 //   - Files of this run without an accepted unit are removed; they exist after a start

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"path"
 	"strings"
@@ -64,6 +65,9 @@ func (o *Options) put(ctx context.Context, f folder, name string, u plugins.Mani
 	if there, err := fsys.Exists(ctx, f.fs, final); there || err != nil {
 		return err
 	}
+	if store, ok := fsys.AsObjectStore(f.fs); ok {
+		return o.upload(ctx, store, f, final, u)
+	}
 	own := path.Join(f.tempDir, generationName(o.Generation))
 	if err := fsys.MkdirAll(ctx, f.fs, own, dirPerm); err != nil {
 		return err
@@ -82,16 +86,21 @@ func (o *Options) put(ctx context.Context, f folder, name string, u plugins.Mani
 	return err
 }
 
-// write copies a unit's rows in the folder's form and counts them.
-func (o *Options) write(ctx context.Context, f folder, name string, u plugins.Manifest) (err error) {
+// write writes a file with the rows of a unit.
+func (o *Options) write(ctx context.Context, f folder, name string, u plugins.Manifest) error {
 	file, err := f.fs.Create(ctx, name, filePerm)
 	if err != nil {
 		return err
 	}
+	return errors.Join(o.copyRows(ctx, f, file, u), file.Close())
+}
+
+// copyRows copies a unit's rows in the folder's form and counts them.
+func (o *Options) copyRows(ctx context.Context, f folder, file io.Writer, u plugins.Manifest) error {
 	out := bufio.NewWriterSize(file, 64<<10)
 	var line []byte
 	var rows int64
-	err = dirty.Each(ctx, o.From, path.Join(o.FromDir, u.DirtyFile), func(r dirty.Row) error {
+	err := dirty.Each(ctx, o.From, path.Join(o.FromDir, u.DirtyFile), func(r dirty.Row) error {
 		rows++
 		line = f.append(line[:0], &r)
 		_, err := out.Write(line)
@@ -100,10 +109,10 @@ func (o *Options) write(ctx context.Context, f folder, name string, u plugins.Ma
 	if err == nil && rows != u.Counters.RowsDirty {
 		err = &plugins.Error{Class: plugins.Bug, Err: fmt.Errorf("file %s has %d dirty rows, the unit counted %d", u.DirtyFile, rows, u.Counters.RowsDirty)}
 	}
-	if err == nil {
-		err = out.Flush()
+	if err != nil {
+		return err
 	}
-	return errors.Join(err, file.Close())
+	return out.Flush()
 }
 
 // removeStale removes this run's files of discarded units, and its temporary files. It lists them

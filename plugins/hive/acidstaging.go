@@ -48,6 +48,10 @@ func (w *writer) defineStaging(ctx context.Context, t *metastore.Table) (*metast
 	if err != nil {
 		return nil, err
 	}
+	if isOnObjectStore(parent) {
+		return nil, w.fatal(plugins.ReasonConfig, `"stagingPath" names a folder on HDFS; or load a table that is not transactional`,
+			"%s. The rows must wait in a folder that can be renamed, and %s is on an object store", whyStaged, parent)
+	}
 	return w.stagingTable(t, parent)
 }
 

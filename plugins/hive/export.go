@@ -82,6 +82,9 @@ func (r *reader) exportDir(ctx context.Context, s *hiveserver.Session) (string, 
 	if err != nil {
 		return "", r.fatal(plugins.ReasonConfig, exportDirHint, "exportDir: %w", err)
 	}
+	if fsys.IsObjectScheme(at.Scheme) {
+		return "", r.fatal(plugins.ReasonConfig, exportDirHint, "exportDir %s is on an object store, which cannot hide the rows from other users", at)
+	}
 	return strings.TrimSuffix(at.String(), "/"), nil
 }
 

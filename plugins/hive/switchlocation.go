@@ -97,6 +97,9 @@ func (w *writer) completeVersion(ctx context.Context, t *metastore.Table, e entr
 
 // commitNote tells the user what a query sees during the commit.
 func (w *writer) commitNote() string {
+	if !w.folder.Versioned && isOnObjectStore(w.planned.Location) {
+		return `the files appear one after the other, so a query during the commit may see some new rows beside the old ones; with "commit": "switch" it sees the old or the new rows`
+	}
 	if !w.folder.Versioned {
 		return `a query during the commit may miss rows; with "commit": "switch" it sees the old or the new rows`
 	}

@@ -76,6 +76,9 @@ func (w *writer) adopt(d *definition) error {
 	}
 	w.planned, w.folder, w.rows = d, filetarget.Table{Target: w.files.Target}, w.files
 	w.folder.Versioned = w.config.Commit == commitSwitch && !d.IsStaged
+	if w.folder.Folders = d.Folders; !d.isDynamic() {
+		w.folder.Partition = d.staticName()
+	}
 	if d.isDynamic() || d.Buckets.Count > 0 {
 		partitioner, err := w.newPartitioner()
 		if err != nil {
@@ -200,6 +203,9 @@ func (w *writer) Guarantee() (plugins.Guarantee, string) {
 	if w.planned != nil && w.planned.IsStaged {
 		return plugins.ExactlyOnce, "one transaction of Hive inserts the units that were accepted, and records that it did"
 	}
+	if w.planned != nil && isOnObjectStore(w.planned.Location) && !w.folder.Versioned {
+		return w.folder.Guarantee()
+	}
 	return plugins.ExactlyOnce, "files and partitions become visible in one commit of the units that were accepted"
 }
 
@@ -238,6 +244,8 @@ func (w *writer) Check(ctx context.Context) []plugins.Finding {
 	case w.folder.Versioned && change.Kept.Files == 0:
 	case w.folder.Versioned:
 		say(plugins.Note, "writeMode", "the commit copies %d old files of %d bytes", change.Kept.Files, change.Kept.Bytes)
+	case change.Replaces && isOnObjectStore(d.Location):
+		say(plugins.Note, "writeMode", "old files in %s will be deleted for good when the new ones are visible", change.Location)
 	case change.Replaces:
 		say(plugins.Note, "writeMode", "old files in %s will be moved to %s/.weft-<run id>/replaced", change.Location, d.Location)
 	default:

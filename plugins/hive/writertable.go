@@ -33,6 +33,8 @@ type definition struct {
 	Keys       []metastore.Column `json:"keys,omitempty"`
 	// Static has the value of each key; "" for a dynamic one.
 	Static []string `json:"static,omitempty"`
+	// Folders has the locations of the partitions that are not at their names below Location, on an object store.
+	Folders map[string]string `json:"folders,omitempty"`
 	// Written has the column or key for each column of the reader.
 	Written  []metastore.Column `json:"written"`
 	Defaults []defaulted        `json:"defaults,omitempty"`
@@ -143,6 +145,9 @@ func (w *writer) define(ctx context.Context, source []plugins.Column) (*definiti
 	}
 	if err := w.matchColumns(d, source); err != nil || d.IsNew {
 		return d, err
+	}
+	if err := w.findFolders(ctx, d, t); err != nil {
+		return nil, err
 	}
 	return d, w.constrain(ctx, d, t)
 }

@@ -38,7 +38,12 @@ func readsBackUnits(ctx context.Context, s *Writer) error {
 				}
 			}
 			for _, u := range units {
-				if err := r.readsBack(ctx, target, u.manifest); err != nil {
+				err := r.readsBack(ctx, target, u.manifest)
+				if s.Uploads && len(u.manifest.Files) > 0 {
+					if !errors.Is(err, plugins.ErrNotReadable) {
+						return fmt.Errorf("an open upload reads back with %v, want ErrNotReadable", err)
+					}
+				} else if err != nil {
 					return fmt.Errorf("before the commit: %w", err)
 				}
 			}

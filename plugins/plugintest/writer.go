@@ -25,6 +25,9 @@ type Writer struct {
 	// VisibleAtWrite says that the target is a keyed store: rows are visible as soon
 	// as they are written, and no generation is fenced. The first column is the key.
 	VisibleAtWrite bool
+	// Uploads says that sealed files are open uploads, which a Rereader
+	// cannot read before the commit.
+	Uploads bool
 	// Refused, if not nil, appends a row that the target must refuse, with
 	// the given key.
 	Refused func(b *plugins.Batch, key int)

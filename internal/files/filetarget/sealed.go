@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
@@ -40,14 +41,9 @@ func (t *Target) sealed(ctx context.Context, unit plugins.Manifest, roll int, f 
 	}
 	final := cmp.Or(t.Single.Name, t.finalName(unit, roll))
 	places := []string{sealed.Name, path.Join(t.inside(), outName, final), path.Join(t.beside(), outName, final), path.Join(t.at.Name, final)}
-	if f.Upload != nil {
-		if isOpen, err := t.isOpen(ctx, uploadOf(sealed.Name, f.Bytes, f.Upload)); err != nil {
-			return filesource.File{}, filesource.Classed("read back "+f.Path, err)
-		} else if isOpen {
-			return filesource.File{}, fmt.Errorf("%s is an open upload until the commit: %w", f.Path, plugins.ErrNotReadable)
-		}
-	}
-	if t.OlderEnding != t.Ending && t.Single.Name == "" {
+	if f.Upload != nil { // a later switch may have copied the file
+		places = slices.Compact([]string{sealed.Name, path.Join(t.at.Name, final)})
+	} else if t.OlderEnding != t.Ending && t.Single.Name == "" {
 		places = append(places, path.Join(t.at.Name, strings.TrimSuffix(final, t.Ending)+t.OlderEnding))
 	}
 	for _, name := range places {
@@ -67,6 +63,13 @@ func (t *Target) sealed(ctx context.Context, unit plugins.Manifest, roll int, f 
 		}
 		folder, base := path.Split(t.location(name))
 		return filesource.File{Folder: folder, Name: base, End: info.Size, Size: info.Size, ModTime: info.ModTime.UnixMilli()}, nil
+	}
+	if f.Upload != nil {
+		if isOpen, err := t.isOpen(ctx, uploadOf(sealed.Name, f.Bytes, f.Upload)); err != nil {
+			return filesource.File{}, filesource.Classed("read back "+f.Path, err)
+		} else if isOpen {
+			return filesource.File{}, fmt.Errorf("%s is an open upload until the commit: %w", f.Path, plugins.ErrNotReadable)
+		}
 	}
 	if t.Single.Name != "" {
 		return filesource.File{}, fmt.Errorf("%s is not the file that the unit wrote; it may have been joined with others: %w", final, plugins.ErrNotReadable)

@@ -153,12 +153,6 @@ func (t *Target) openFS(ctx context.Context) error {
 	return nil
 }
 
-// IsOnObjectStore reports whether the files are staged as uploads. It opens no connection. If the location cannot be
-// opened, the next use of the target reports that.
-func (t *Target) IsOnObjectStore() bool {
-	return t.openFS(context.Background()) == nil && t.store != nil
-}
-
 // isFileServer reports whether the target is on an FTP, FTPS or SFTP server.
 func (t *Target) isFileServer() bool { return strings.Contains(t.at.Scheme, "ftp") }
 

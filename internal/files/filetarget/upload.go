@@ -137,14 +137,14 @@ func (u *openUpload) seal(ctx context.Context, _ int64) (*plugins.Upload, error)
 	case u.completes:
 		return nil, u.store.Complete(ctx, sealed)
 	}
-	return &plugins.Upload{ID: sealed.ID, Parts: sealed.Parts}, nil
+	return &plugins.Upload{ID: sealed.ID, Parts: sealed.Parts, Mark: sealed.Mark}, nil
 }
 
 func (u *openUpload) drop(context.Context) error { return u.Close() }
 
 // uploadOf returns the upload of a sealed file with this name.
 func uploadOf(name string, bytes int64, u *plugins.Upload) fsys.Upload {
-	return fsys.Upload{Name: name, ID: u.ID, Parts: u.Parts, Bytes: bytes}
+	return fsys.Upload{Name: name, ID: u.ID, Parts: u.Parts, Mark: u.Mark, Bytes: bytes}
 }
 
 // copyObject copies an object into a file. The stores' own copy ends at 5 GiB.

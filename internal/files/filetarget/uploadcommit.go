@@ -148,7 +148,7 @@ func (s step) describes(f fsys.Info) bool {
 	return f.Size == s.Bytes && f.ModTime.Sub(time.UnixMilli(s.Changed)).Abs() <= time.Second
 }
 
-const lifecycleHint = "a lifecycle rule of the bucket may have aborted the upload: let it wait longer than runs take to be resumed"
+const lifecycleHint = "If a lifecycle rule of the bucket aborts open uploads, let it wait longer than a run and its resumption take"
 
 // auditUploads is Audit for files that are uploads.
 func (t *Target) auditUploads(ctx context.Context, uploads []fsys.Upload) error {
@@ -158,7 +158,7 @@ func (t *Target) auditUploads(ctx context.Context, uploads []fsys.Upload) error 
 	}
 	if at := slices.Index(open, false); at >= 0 {
 		return filesource.Fatal(plugins.ReasonGone, "audit "+t.at.String(),
-			fmt.Sprintf("nothing was changed; weft resume %s --from-scratch begins anew. Either somebody or %s", t.Run, lifecycleHint),
+			fmt.Sprintf("nothing was changed; weft resume %s --from-scratch begins anew. %s", t.Run, lifecycleHint),
 			fmt.Errorf("the upload of %s was accepted, and the store has it no more", t.location(uploads[at].Name)))
 	}
 	return nil
@@ -170,7 +170,7 @@ func (t *Target) lostUpload(s step, mayBeVisible bool) error {
 	if mayBeVisible && t.Single.Name == "" {
 		hint = fmt.Sprintf("remove the files of this run that are visible, whose names have %s, and %s", t.hash(), hint)
 	}
-	return filesource.Fatal(plugins.ReasonGone, "go on with the commit", hint+". Either somebody has deleted the file, or "+lifecycleHint,
+	return filesource.Fatal(plugins.ReasonGone, "go on with the commit", hint+". "+lifecycleHint,
 		fmt.Errorf("%s was sealed with %d bytes, and the store has neither the upload nor that file", t.location(s.To), s.Bytes))
 }
 
@@ -180,33 +180,35 @@ func (t *Target) foreseeUploads(ctx context.Context, ops []plugins.Op) error {
 	if err != nil {
 		return err
 	}
-	uploads := make([]fsys.Upload, len(completes))
-	for i, s := range completes {
-		uploads[i] = uploadOf(s.To, s.Bytes, s.Upload)
+	var waiting []step
+	var uploads []fsys.Upload
+	list := t.listing()
+	for _, s := range completes {
+		size, there, err := list.size(ctx, s.To)
+		if err != nil {
+			return err
+		}
+		if !there || size != s.Bytes || t.Single.Name != "" { // the name of a Single proves nothing
+			waiting, uploads = append(waiting, s), append(uploads, uploadOf(s.To, s.Bytes, s.Upload))
+		}
 	}
-	open, err := t.areOpen(ctx, uploads) // before the listing, because the predecessor may still complete some
+	open, err := t.areOpen(ctx, uploads)
 	if err != nil {
 		return err
 	}
-	list, unfinished := t.listing(), map[string]bool{}
-	lost, isVisible := -1, false
-	for i, s := range completes {
+	unfinished := map[string]bool{}
+	for i, s := range waiting {
 		if open[i] {
 			unfinished[path.Dir(s.To)] = true
 			continue
 		}
-		size, there, err := list.size(ctx, s.To)
-		switch {
-		case err != nil:
+		info, err := t.fs.Stat(ctx, s.To) // the predecessor may have completed it just now
+		if ignoreMissing(err) != nil {
 			return err
-		case there && size == s.Bytes:
-			isVisible = true
-		default:
-			lost = i
 		}
-	}
-	if lost >= 0 {
-		return t.lostUpload(completes[lost], isVisible)
+		if err != nil || info.Size != s.Bytes {
+			return t.lostUpload(s, len(waiting) < len(completes))
+		}
 	}
 	if t.Mode == Append {
 		return nil
