@@ -147,7 +147,7 @@ func (t *Target) disown(ctx context.Context) error {
 		return ignoreMissing(err)
 	}
 	for _, e := range entries { // one file marks the lock as free; any other belongs to the next owner
-		if len(entries) == 1 && !e.Dir {
+		if len(entries) == 1 && hold.MarksFree(e.Name) {
 			err = t.fs.Remove(ctx, path.Join(owned.dir, e.Name))
 		}
 	}

@@ -24,7 +24,7 @@ func (t *Target) checkStore(ctx context.Context) []plugins.Finding {
 	try := func(what, action string, err error) bool {
 		if err != nil {
 			f := plugins.FindingOf("path", filesource.Classed(what+" in "+t.at.String(), err))
-			if errors.Is(err, fs.ErrPermission) {
+			if errors.Is(err, fs.ErrPermission) && f.Hint == "" {
 				f.Hint = "allow " + action
 			}
 			found = append(found, f)
@@ -46,7 +46,8 @@ func (t *Target) checkStore(ctx context.Context) []plugins.Finding {
 			err = fmt.Errorf("the store does not list an upload that it has begun: %w", fsys.ErrUnsupported)
 		}
 		try("list uploads", "s3:ListBucketMultipartUploads", err)
-		try("abort an upload", "s3:AbortMultipartUpload", parts.Close())
+		try("abort an upload", "s3:AbortMultipartUpload", t.store.Abort(ctx, upload))
+		_ = parts.Close() // it only aborts once more
 	}
 	if len(found) > 0 {
 		return found
