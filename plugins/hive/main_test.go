@@ -64,6 +64,7 @@ type world struct {
 	client   *metastore.Client
 	database string
 	state    string
+	env      []string // of weft
 }
 
 func newWorld(t *testing.T, version cluster.HiveVersion) *world {
@@ -152,7 +153,7 @@ func jobOf(from, to rig.Side) rig.Job {
 }
 
 func (w *world) call(job rig.Job, args ...string) rig.Call {
-	return rig.Call{Args: append([]string{"run", job.File(w.t), "--state-dir", w.state}, args...)}
+	return rig.Call{Args: append([]string{"run", job.File(w.t), "--state-dir", w.state}, args...), Env: w.env}
 }
 
 func (w *world) try(from, to rig.Side, args ...string) rig.Ran {
