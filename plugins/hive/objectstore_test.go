@@ -38,13 +38,13 @@ func TestTablesOnAnObjectStore(t *testing.T) {
 			w.move(w.lines(idAndP, "1|a/b c", "2|b"), into("nonConflict"))
 			w.move(w.lines(idAndP, "3|b", "4|c", "9|d"), into("append"))
 			w.move(w.lines(idAndP, "5|c"), into("overwrite"), "--run-id", format)
-			w.refused(w.try(w.lines(idAndP, "7|e", "8|b"), into("nonConflict"), "--run-id", "refused-"+format), "writeMode is nonConflict")
-			w.weft("clean", "refused-"+format, "--yes").Want(t, 0)
+			w.refused(w.try(w.lines(idAndP, "7|e", "8|b"), into("nonConflict")), "writeMode is nonConflict")
 			w.move(w.lines("id int"), w.side(format+"_t", params{"partition": "p=d", "writeMode": "overwrite"}))
 			w.want(w.query("SELECT * FROM "+format+"_t"), "1|a/b c", "2|b", "3|b", "5|c")
 			w.want(w.counts(format+"_t"), "p=a%2Fb c:1", "p=b:2", "p=c:1", "p=d:0")
 			w.weft("verify", format).Want(t, 0)
 		}
+		w.weft("clean", "--yes", "-D", "clean.runs=0s").Want(t, 0) // the uploads of the refused runs
 	})
 
 	inBucket("tables of Hive", func(t *testing.T, w *world) {
@@ -75,10 +75,10 @@ func TestTablesOnAnObjectStore(t *testing.T) {
 		byP := params{"partition": "p"}
 		w.move(w.lines(idAndP, "1|a", "2|b"), into("parts", "overwrite", byP))
 		w.move(w.lines(idAndP, "3|b", "4|c"), into("parts", "append", byP))
-		w.move(w.lines(idAndP, "5|a"), into("parts", "overwrite", byP), "--run-id", "third")
+		w.move(w.lines(idAndP, "5|a"), into("parts", "overwrite", byP))
 		before, err := b.Keys(t.Context(), "parts/")
 		must(t, err)
-		w.weft("clean", "third", "--yes").Want(t, 0)
+		w.weft("clean", "--yes", "-D", "clean.runs=0s").Want(t, 0)
 		after, err := b.Keys(t.Context(), "parts/")
 		must(t, err)
 		count := func(keys []string) int {

@@ -105,7 +105,8 @@ func TestUploadsOfKilledRuns(t *testing.T) {
 		c.weft(t, "copy", c.url+"/orders", c.at("out"), "--replace", "--run-id", id).Want(t, -1)
 	}
 	killed("abandoned")
-	abandoned := c.uploads(t)
+	abandoned, firstState := c.uploads(t), c.state
+	c.state = t.TempDir()
 	killed("expired")
 	expired := slices.DeleteFunc(c.uploads(t), func(key string) bool { return slices.Contains(abandoned, key) })
 	if len(abandoned) == 0 || len(expired) == 0 {
@@ -134,7 +135,7 @@ func TestUploadsOfKilledRuns(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	c.weft(t, "clean", "abandoned", "--yes").Want(t, 0)
+	c.Run(t, rig.Call{Args: []string{"clean", "--yes", "-D", "clean.runs=0s", "--state-dir", firstState}, Env: c.env}).Want(t, 0)
 	if left, kept := idsOf(abandoned), idsOf(expired); len(left) > 0 || len(kept) != len(expired) {
 		t.Fatalf("weft clean has left %v of its run, and %v of the other", left, kept)
 	}
