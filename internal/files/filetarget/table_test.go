@@ -17,6 +17,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/tablefiles"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/local"
+	"github.com/weft-hadoop/weft/internal/fsys/mem"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/plugins/plugintest"
 )
@@ -51,12 +52,12 @@ func (p partitioned) Plan(ctx context.Context, units []plugins.Manifest) ([]plug
 	return slices.Concat(plan.Gather, plan.Publish, plan.Clean), err
 }
 
-func newPartitioned(dir string, count uint64) (partitioned, error) {
+func newPartitioned(connect fsys.Connect, dir string, count uint64) (partitioned, error) {
 	config := tablefiles.NewWriterConfig()
 	config.Path, config.WriteMode = dir, "overwrite"
 	config.Validate()
 	files, err := tablefiles.NewWriter(config, plugins.Setup{Run: "run", Log: slog.New(slog.DiscardHandler)}, func(fsys.Settings) (*fsys.Opener, error) {
-		return fsys.NewOpener("file:///", map[string]fsys.Connect{"file": local.Connect}), nil
+		return fsys.NewOpener("file:///", map[string]fsys.Connect{"file": connect}), nil
 	})
 	if err != nil {
 		return partitioned{}, err
@@ -80,7 +81,7 @@ func TestRouterMemory(t *testing.T) {
 		return int64(m.HeapAlloc)
 	}
 	ctx, columns := t.Context(), slices.Repeat([]plugins.Column{{Name: "n", Kind: plugins.KindInt64}}, 1000)
-	w, err := newPartitioned(t.TempDir(), 1000)
+	w, err := newPartitioned(local.Connect, t.TempDir(), 1000)
 	check(err)
 	defer w.Close()
 	check(errors.Join(w.Prepare(ctx), w.Fence(ctx, 1, nil)))
@@ -104,7 +105,7 @@ func TestTableConformance(t *testing.T) {
 	newTarget := func() (*plugintest.Target, error) {
 		dir := t.TempDir()
 		return &plugintest.Target{
-			New: func() (plugins.Writer, error) { return newPartitioned(dir, 3) },
+			New: func() (plugins.Writer, error) { return newPartitioned(local.Connect, dir, 3) },
 			Visible: func(context.Context) (rows []string, _ error) {
 				names, err := filepath.Glob(dir + "/dt=1/*/*")
 				for _, name := range names {
@@ -121,5 +122,33 @@ func TestTableConformance(t *testing.T) {
 		}, nil
 	}
 	plugintest.Run(t, plugintest.Suite{Writer: &plugintest.Writer{NewTarget: newTarget,
+		Columns: []plugins.Column{{Name: "id", Kind: plugins.KindInt64}, {Name: "n", Kind: plugins.KindInt64, Nullable: true}}}})
+}
+
+func TestTableConformanceOnAnObjectStore(t *testing.T) {
+	newTarget := func() (*plugintest.Target, error) {
+		bucket := mem.NewBucket(mem.BucketOptions{ForgetsUploads: true})
+		connect := func(context.Context, string, fsys.Login) (fsys.FS, error) { return bucket, nil }
+		return &plugintest.Target{
+			New: func() (plugins.Writer, error) { return newPartitioned(connect, "/t", 3) },
+			Visible: func(ctx context.Context) (rows []string, _ error) {
+				for p := range 3 {
+					dir := fmt.Sprint("/t/dt=1/p=", p)
+					files, _ := bucket.List(ctx, dir) // a partition without files has no folder
+					for _, f := range files {
+						data, err := fsys.ReadFile(ctx, bucket, dir+"/"+f.Name, 1<<20)
+						if err != nil {
+							return nil, err
+						}
+						for line := range strings.FieldsSeq(string(data)) {
+							rows = append(rows, plugintest.Row(strings.Split(line, "\x01")...))
+						}
+					}
+				}
+				return rows, nil
+			},
+		}, nil
+	}
+	plugintest.Run(t, plugintest.Suite{Writer: &plugintest.Writer{NewTarget: newTarget, Uploads: true,
 		Columns: []plugins.Column{{Name: "id", Kind: plugins.KindInt64}, {Name: "n", Kind: plugins.KindInt64, Nullable: true}}}})
 }

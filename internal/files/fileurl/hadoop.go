@@ -5,25 +5,31 @@ import (
 	"os"
 	"strings"
 
+	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/support/urlpath"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Hadoop has the URLs of the local disk and of HDFS, which the plugins csv, txtfile and hdfs share.
-var Hadoop = &plugins.URLs{Schemes: []string{"file", "hdfs", "viewfs"}, Example: "hdfs://ns1/data/orders, or a local path such as ./orders.csv",
+// Hadoop has the URLs of the local disk, of HDFS and of object stores, which the plugins csv, txtfile and hdfs share.
+var Hadoop = &plugins.URLs{Schemes: append([]string{"file", "hdfs", "viewfs"}, fsys.ObjectSchemes()...),
+	Example:    "hdfs://ns1/data/orders, s3://bucket/orders, or a local path such as ./orders.csv",
 	ServerKeys: []string{"defaultFS", "hadoopConfig"}, Locate: locate}
 
 func locate(r plugins.URLRequest) (plugins.Address, error) {
 	system, path := "", r.URL
-	switch scheme, rest, _ := strings.Cut(r.URL, ":"); strings.ToLower(scheme) {
-	case "file":
+	scheme, rest, _ := strings.Cut(r.URL, ":")
+	switch scheme = strings.ToLower(scheme); {
+	case scheme == "file":
 		if path = strings.TrimPrefix(rest, "//"); !strings.HasPrefix(path, "/") {
 			return plugins.Address{}, errors.New("a file URL has an absolute path: file:///data/orders.csv")
 		}
-	case "hdfs", "viewfs":
+	case scheme == "hdfs", scheme == "viewfs", fsys.IsObjectScheme(scheme):
 		u, err := urlpath.Parse(r.URL, "")
 		if err != nil {
 			return plugins.Address{}, err
+		}
+		if fsys.IsObjectScheme(scheme) && (u.User != "" || u.Host == "") {
+			return plugins.Address{}, errors.New("the URL names a bucket, and takes no keys: " + scheme + "://bucket/orders")
 		}
 		if u.User != "" {
 			return plugins.Address{}, errors.New("the URL takes no user: HADOOP_USER_NAME or Kerberos says who acts")
@@ -44,7 +50,7 @@ func locate(r plugins.URLRequest) (plugins.Address, error) {
 	return a, nil
 }
 
-// target returns the settings of txtfile, or of hdfs for ORC and Parquet on a cluster.
+// target returns the settings of txtfile, or of hdfs for ORC and Parquet on a cluster or store.
 func target(system, path string, r plugins.URLRequest) (plugins.Address, error) {
 	usual := "csv"
 	if system != "" {
