@@ -383,3 +383,9 @@ func (h *Hold) unlock() error {
 	h.lock = nil
 	return err
 }
+
+// MarksFree reports whether a file of an ownership folder says that its owner has released it.
+func MarksFree(name string) bool {
+	_, ok := released.Number(name)
+	return ok
+}
