@@ -105,6 +105,7 @@ func (t Table) inspectPartition(ctx context.Context, p Partition, getsFiles bool
 		s.oldFiles = fileTimes{}
 		err = t.walk(ctx, s.dir, fsys.Info{Dir: true}, func(f fsys.Info) { s.oldFiles[f.Name] = f.ModTime.UnixMilli() })
 	case t.store != nil: // Check has tried the permissions
+		return s, nil
 	case s.isWhole && s.Replaces:
 		err = t.mayWrite(ctx, path.Dir(s.dir))
 	case p.IsLoaded || s.Replaces:
