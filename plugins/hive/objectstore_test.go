@@ -59,7 +59,7 @@ func TestTablesOnAnObjectStore(t *testing.T) {
 
 		source = w.lines(idAndP, "6|a")
 		w.move(source, w.side("t", nil), "--run-id", "twice")
-		w.move(source, w.side("t", nil), "--run-id", "twice", "--again")
+		w.move(source, w.side("t", nil), "--run-id", "twice", "--again", "2")
 		w.want(w.query("SELECT * FROM t"), "1|a", "6|a", "4|far", "5|b")
 
 		for _, format := range []string{"AVRO", "SEQUENCEFILE"} {

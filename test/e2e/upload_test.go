@@ -77,7 +77,7 @@ func TestCopyIntoAnObjectStore(t *testing.T) {
 			c.returns(t, c.at("shop/orders/*"))
 
 			c.weft(t, "copy", orders, c.at("again"), "--append", "--run-id", "again").Want(t, 0)
-			c.weft(t, "copy", orders, c.at("again"), "--append", "--run-id", "again", "--again").Want(t, 0)
+			c.weft(t, "copy", orders, c.at("again"), "--append", "--run-id", "again", "--again", "2").Want(t, 0)
 			c.returns(t, c.at("again/*"))
 
 			grow := func(flags ...string) {
@@ -88,7 +88,7 @@ func TestCopyIntoAnObjectStore(t *testing.T) {
 			c.shop.Exec(t, "INSERT INTO orders SELECT seq, CONCAT('r', seq % 2) FROM seq_601_to_800")
 			grow("--run-id", "day2")
 			c.shop.Exec(t, "INSERT INTO orders SELECT seq, CONCAT('r', seq % 2) FROM seq_801_to_1000")
-			grow("--run-id", "day2", "--again")
+			grow("--run-id", "day2", "--again", "2")
 			c.returns(t, c.at("growing/*"))
 			c.wantNothingHidden(t)
 		})
