@@ -117,7 +117,8 @@ func (m *Master) commit(ctx context.Context) {
 	defer m.committingFiles.Store(false)
 	target, _ := plugins.As[plugins.Committer](m.committer)
 	outputs, err := commit.Run(ctx, commit.Options{Committer: target, Root: m.o.Root, Folder: m.folder,
-		Journal: m.journal, Job: m.o.Spec.Name, Plan: m.plan, Units: units, Unreadable: m.unreadable, Window: func() error { return m.confirmCurrent(ctx) }, Log: m.o.Log,
+		Journal: m.journal, Job: m.o.Spec.Name, Plan: m.plan, Units: units, Unreadable: m.unreadable,
+		Rereads: m.o.Spec.Setting.Verify == job.VerifyChecksum, Window: func() error { return m.confirmCurrent(ctx) }, Log: m.o.Log,
 		Begins: func(op plugins.Op) { m.committingFiles.Store(files && !op.IsLong) }})
 	if err != nil {
 		m.events.put(sched.CommitFailed{Failure: failureOf(err)})
