@@ -28,8 +28,13 @@ func (p profile) value(key string) value {
 	return value{p.settings[key], fmt.Sprintf("%s of the AWS profile %q", key, p.name)}
 }
 
+// hasCarriedProfiles is false on a node that was given files of its own, as by the template of a pod.
+func (s *sources) hasCarriedProfiles() bool {
+	return s.carried != nil && len(s.carried.Profiles) > 0 && s.own("AWS_CONFIG_FILE")+s.own("AWS_SHARED_CREDENTIALS_FILE") == ""
+}
+
 func (s *sources) readProfiles() (profiles, error) {
-	if s.carried != nil {
+	if s.hasCarriedProfiles() {
 		return s.carried.Profiles, nil
 	}
 	all := profiles{}
@@ -104,7 +109,7 @@ const longestChain = 5
 
 func (k *keyFinder) fromProfile(ctx context.Context) (keys, error) {
 	p, err := k.profile()
-	if err != nil || k.carried != nil && k.hasOwnRole() {
+	if err != nil || k.hasCarriedProfiles() && k.hasOwnRole() {
 		return keys{}, err
 	}
 	return k.keysOfProfile(ctx, p, 0)
