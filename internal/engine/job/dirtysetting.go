@@ -1,10 +1,13 @@
 package job
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job/jsontree"
 	"github.com/weft-hadoop/weft/internal/support/hadoopconfig"
+	"github.com/weft-hadoop/weft/internal/support/lazyregexp"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -35,12 +38,23 @@ type dirtyShape struct {
 	HadoopConfig map[string]any `json:"hadoopConfig" level:"old" doc:"Hadoop settings for path that override the site's."`
 }
 
+var (
+	storePath      = lazyregexp.New(`(?i)^(s3[an]?|oss|obs|cosn):`)
+	storeSecretKey = lazyregexp.New(`(?i)^fs\..*(secret|token|password|encryption[.-]key)`)
+)
+
 // dirty fills in the spec's Dirty.
 func (l *loader) dirty(n *jsontree.Node, shape *dirtyShape) {
 	d := &l.spec.Setting.Dirty
 	d.DirtyTable, d.Path = shape.DirtyTable, shape.Path
 	if len(shape.HadoopConfig) > 0 {
 		d.HadoopConfig = hadoopconfig.Flatten(shape.HadoopConfig)
+	}
+	for _, key := range slices.Sorted(maps.Keys(d.HadoopConfig)) {
+		if storePath().MatchString(d.Path) && storeSecretKey().MatchString(key) {
+			l.failAt(n, "dirty.hadoopConfig", CodeValue, "dirty.hadoopConfig is stored in clear text, so it cannot hold "+key,
+				"put the credentials of this bucket into core-site.xml or into variables")
+		}
 	}
 	if l.Dialect == plugins.DialectDataX && d.Path != "" {
 		l.note(begin(n.At("dirty.path")), CodeApproximated, plugins.Note, settingPath+".dirty.path",
