@@ -1,0 +1,52 @@
+package postgresql
+
+import (
+	"cmp"
+	"testing"
+
+	"github.com/weft-hadoop/weft/plugins"
+	"github.com/weft-hadoop/weft/plugins/plugintest"
+)
+
+// The rest of a table is estimated with the job's condition, and its parts have similar sizes.
+func TestRestIsDividedEvenly(t *testing.T) {
+	s := newSchema(t)
+	s.exec("CREATE TABLE numbered (id int8 PRIMARY KEY)", "INSERT INTO numbered SELECT 3 * i FROM generate_series(1, 20000) i",
+		"CREATE TABLE named (name uuid PRIMARY KEY)", "INSERT INTO named SELECT md5(id::text)::uuid FROM numbered")
+	for _, c := range []struct {
+		settings    string
+		rows        int // after the position
+		least, most int64
+	}{
+		{`{"table": "numbered"}`, 19_903, 10_000, 40_000},
+		{`{"table": "numbered", "where": "id % 30 = 0"}`, 1_903, 1_000, 4_000},
+		{`{"table": "named"}`, 19_903, -1, -1},
+	} {
+		r := s.reader(c.settings)
+		splits, err := r.Splits(t.Context(), 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var at plugins.Position
+		if _, _, err := plugintest.ReadSplit(t.Context(), r, r.Setup.Columns, splits[0], "", func(p plugins.Position, _ int) { at = cmp.Or(at, p) }); err != nil {
+			t.Fatal(err)
+		}
+		if rows, err := r.RowsAfter(t.Context(), splits[0], at, 97); err != nil || rows < c.least || rows > c.most {
+			t.Errorf("%s: %d rows are estimated for %d, %v", c.settings, rows, c.rows, err)
+		}
+		parts, err := r.Divide(t.Context(), splits[0], at, 4)
+		if err != nil {
+			t.Fatal(err)
+		}
+		left := c.rows
+		for _, part := range parts {
+			rows, _, err := plugintest.ReadSplit(t.Context(), r, r.Setup.Columns, part, "", nil)
+			if left -= len(rows); err != nil || len(rows) > c.rows/2 {
+				t.Errorf("%s: %s has %d of %d rows, %v", c.settings, part, len(rows), c.rows, err)
+			}
+		}
+		if left != 0 {
+			t.Errorf("%s: %d parts lack %d rows", c.settings, len(parts), left)
+		}
+	}
+}
