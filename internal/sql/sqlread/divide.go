@@ -172,6 +172,15 @@ func (s *rest) cut(ctx context.Context, want int) ([]Split, error) {
 	return parts, nil
 }
 
+// SeekBoundary implements Prober. A guess that the server refuses, such as a letter that it cannot store, is no error.
+func (s *rest) SeekBoundary(ctx context.Context, after, guess, upTo Tuple) (key, before Tuple, err error) {
+	key, before, err = s.indexProber.SeekBoundary(ctx, after, guess, upTo)
+	if err != nil && ctx.Err() == nil && plugins.ClassOf(s.db.WrapError("", err)) != plugins.Transient {
+		return nil, nil, nil
+	}
+	return key, before, err
+}
+
 // hasRow reports whether a range has a row. An open end is that of the rest.
 func (s *rest) hasRow(ctx context.Context, r Range) (bool, error) {
 	key, err := s.firstKey(ctx, s.keySelectList(), where(s.limits(r)), "")

@@ -50,11 +50,11 @@ func (p *indexProber) limits(r Range) (list []string) {
 	return list
 }
 
-// keySelectList is the select list that gives the key as a Tuple.
+// keySelectList is the select list that gives the key as a Tuple. Without the aliases, ORDER BY could mean these texts.
 func (p *indexProber) keySelectList() string {
 	list := make([]string, len(p.key.Columns))
 	for i, c := range p.key.Columns {
-		list[i] = p.sql.KeyText(c.Kind, p.key.Expressions[i])
+		list[i] = p.sql.KeyText(c.Kind, p.key.Expressions[i]) + " AS weft_key" + strconv.Itoa(i)
 	}
 	return strings.Join(list, ", ")
 }

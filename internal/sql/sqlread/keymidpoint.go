@@ -20,7 +20,7 @@ func Midpoints(column KeyColumn, low, high string) []string {
 	}
 	for _, percent := range []int{50, 25, 75} {
 		guess, ok := Midpoint(column.Kind, low, high, percent)
-		if column.ReversedUUID {
+		if column.ReversedUUID || column.Kind == plugins.KindString && isUUID().MatchString(low) && isUUID().MatchString(high) { // a type uuid takes no other text
 			guess, ok = middleUUID(low, high, percent)
 		}
 		if ok && !slices.Contains(list, guess) {
