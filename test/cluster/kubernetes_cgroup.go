@@ -95,7 +95,7 @@ func parentV2(root, own string) (string, error) {
 		}
 	}
 	return "", errors.New("no cgroup above this process has cpu, memory and pids in cgroup.subtree_control: " +
-		"turn them on in one, for example with systemd-run --scope -p Delegate=yes COMMAND")
+		"run the tests on the machine itself, or in a container whose processes are in a child of its root cgroup")
 }
 
 func furnishV2(dir string) error {
