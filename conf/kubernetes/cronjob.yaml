@@ -45,7 +45,7 @@ spec:
       backoffLimit: 3
       template:
         spec:
-          serviceAccountName: weft-client
+          serviceAccountName: weft-submit
           restartPolicy: Never
           securityContext:
             runAsNonRoot: true
