@@ -100,6 +100,7 @@ protectKernelDefaults: true
 oomScoreAdj: $(cat /proc/self/oom_score_adj)
 makeIPTablesUtilChains: false
 resolvConf: ""
+clusterDNS: [127.0.0.1] # nothing answers there
 volumePluginDir: $home/flex
 imageGCHighThresholdPercent: 100
 evictionHard: {memory.available: 50Mi, nodefs.available: 100Mi}
