@@ -32,6 +32,8 @@ type HiveOptions struct {
 	CoreSite map[string]string
 	// S3A lets Hive 4 use locations with s3a://. CoreSite must name the endpoint and the keys.
 	S3A bool
+	// Site has more properties for hive-site.xml.
+	Site map[string]string
 	// Secure, if not nil, is the Hadoop that holds the tables. The metastore then requires Kerberos. HiveServer2 still has
 	// no authentication, and may read everything.
 	Secure *SecureHadoop
@@ -97,6 +99,7 @@ func (h *Hive) bringUp(ctx context.Context, opts HiveOptions, kit hiveKit) (err 
 			return err
 		}
 	}
+	lay.more = lay.more.with(opts.Site)
 	if lay.metastore, err = h.box.ports.take(); err != nil {
 		return err
 	}

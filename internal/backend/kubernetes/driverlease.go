@@ -41,6 +41,7 @@ func (d *driver) takeLease(ctx context.Context) error {
 			err = d.Client.Create(ctx, api.Leases, d.renewed(*lease, 0), taken)
 		case err == nil:
 			lease.Spec.Transitions++
+			lease.Owners = d.Job.AsOwner() // it may be left from a deleted Job of this name
 			err = d.Client.Update(ctx, api.Leases, lease.Name, d.renewed(*lease, reservedBy(lease)), taken)
 		}
 		if !errors.Is(err, api.ErrExists) && !errors.Is(err, api.ErrConflict) {

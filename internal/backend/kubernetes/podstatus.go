@@ -43,17 +43,16 @@ func whyWaiting(pod *api.Pod, warnings []api.Event) (cause, hint string) {
 			return fmt.Sprintf("container %s cannot start (%s): %s", c.Name, w.Reason, w.Message), hintDescribe
 		}
 	}
-	if len(warnings) == 0 {
-		return "", ""
+	for _, e := range slices.Backward(warnings) {
+		switch {
+		case e.Reason == "FailedScheduling": // it has a node by now
+		case e.Reason == "FailedMount", e.Reason == "FailedAttachVolume":
+			return e.Message, hintMount
+		case strings.HasPrefix(e.Reason, "Failed"), e.Reason == "NetworkNotReady": // other warnings do not stop a pod
+			return e.Reason + ": " + e.Message, hintDescribe
+		}
 	}
-	switch last := warnings[len(warnings)-1]; last.Reason {
-	case "FailedScheduling": // it has a node by now
-		return "", ""
-	case "FailedMount", "FailedAttachVolume":
-		return last.Message, hintMount
-	default:
-		return last.Reason + ": " + last.Message, hintDescribe
-	}
+	return "", ""
 }
 
 // hasEnded reports whether weft's process in a pod has ended, or will never start. Other containers may still run.
