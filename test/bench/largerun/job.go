@@ -46,7 +46,7 @@ func (s Scenario) registry(f fsys.FS) (*plugins.Registry, error) {
 	scheme := storeKinds[s.Store].scheme
 	opener := fsys.NewOpener(scheme+"://cluster", map[string]fsys.Connect{
 		scheme: func(context.Context, string, fsys.Login) (fsys.FS, error) { return f, nil }})
-	config := func() plugins.Config { return noSettings{} }
+	config := func() plugins.Config { return new(noSettings) }
 	return plugins.NewRegistry(plugins.Plugin{Name: "simulated", Summary: "splits without rows, and files with one line",
 		NewReaderConfig: config, NewWriterConfig: config, Source: source{s},
 		Target:    func(_ plugins.Config, t plugins.Table) (plugins.Edits, string, error) { return nil, t.Name, nil },
