@@ -121,3 +121,28 @@ func TestAdoptedRowsAreNoSpeed(t *testing.T) {
 		t.Errorf("%v rows a second, want 100", snap.RowsPerSecond)
 	}
 }
+
+func TestUnlistedSplitsCountLikeListedOnes(t *testing.T) {
+	running := splitOf("running", 100, 50)
+	all := sched.Status{Splits: []sched.SplitStatus{running, splitOf("done", 300, 0), splitOf("done", -1, 0), splitOf("waiting", 200, 0)}}
+	some := sched.Status{Splits: all.Splits[:1],
+		Unlisted: sched.Totals{Done: sched.Weights{Splits: 2, Known: 1, Sum: 300}, Waiting: sched.Weights{Splits: 1, Known: 1, Sum: 200}}}
+	now := time.Unix(1000, 0)
+	want, got := New(Snapshot{}, now).Observe(now, "", all), New(Snapshot{}, now).Observe(now, "", some)
+	if got.Percent != want.Percent || got.Splits != 4 || got.SplitsDone != 2 || len(got.Detail) != 1 {
+		t.Errorf("got %+v, want the figures of %+v", got, want)
+	}
+}
+
+func TestEndedAttemptsAreForgotten(t *testing.T) {
+	tr := New(Snapshot{}, time.Unix(1000, 0))
+	const attempts = 3 * keptEnds
+	for split := range attempts {
+		end := umbilical.AttemptEnd{Sender: umbilical.Sender{Split: split, Attempt: 1}, ReaderWait: time.Second}
+		tr.End(end)
+		tr.End(end) // its answer was lost
+	}
+	if len(tr.waits) > keptEnds || tr.sum.reader != attempts*time.Second {
+		t.Errorf("%d attempts are kept, and they have waited %s", len(tr.waits), tr.sum.reader)
+	}
+}
