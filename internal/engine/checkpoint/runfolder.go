@@ -172,8 +172,8 @@ func (f Folder) put(ctx context.Context, name string, v any) error {
 
 func encode(name string, v any) ([]byte, error) {
 	marshal := func(v any) ([]byte, error) { return json.MarshalIndent(v, "", " ") }
-	if name == tableListName {
-		marshal = json.Marshal // it may list very many tables, and indenting copies it
+	if name == tableListName || name == commitName {
+		marshal = json.Marshal // they may list millions of files, and indenting copies it
 	}
 	data, err := marshal(v)
 	if err != nil {

@@ -33,6 +33,8 @@ func (t *Target) Apply(ctx context.Context, op plugins.Op) error {
 		err = t.applyMkdir(ctx, s)
 	case doMove:
 		err = t.applyMove(ctx, s)
+	case doMoves:
+		err = t.concurrently(ctx, len(steps), func(ctx context.Context, i int) error { return t.applyMove(ctx, steps[i]) })
 	case doPublish:
 		err = t.applyPublish(ctx, s)
 	case doReplace:

@@ -2,7 +2,6 @@ package filetarget
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path"
@@ -23,9 +22,17 @@ func (t *Target) Audit(ctx context.Context, units []plugins.Manifest) error {
 	} else if err != nil {
 		return filesource.Classed("audit "+t.at.String(), err)
 	}
-	list := t.listing()
+	var list *listing
 	var uploads []fsys.Upload
-	for _, unit := range units {
+	listed := 0 // list is for the units before this one
+	for i, unit := range units {
+		if i == listed {
+			dirs, n := foldersOf(units[i:])
+			list, listed = t.listing(), i+n
+			if err := t.listAhead(ctx, list, dirs); err != nil {
+				return filesource.Classed("audit "+t.at.String(), err)
+			}
+		}
 		for _, f := range unit.Files {
 			sealed, err := fsys.Parse(f.Path)
 			if err != nil {
@@ -50,6 +57,21 @@ func (t *Target) Audit(ctx context.Context, units []plugins.Manifest) error {
 	return t.auditUploads(ctx, uploads)
 }
 
+// foldersOf returns the folders with the sealed files of the first n units. n ends with a split, after about
+// stepsPerOp folders.
+func foldersOf(units []plugins.Manifest) (dirs []string, n int) {
+	for ; n < len(units) && (len(dirs) < stepsPerOp || units[n].Split == units[n-1].Split); n++ {
+		for _, f := range units[n].Files {
+			if sealed, err := fsys.Parse(f.Path); err == nil && f.Upload == nil { // Audit reports the error
+				if dir := path.Dir(sealed.Name); len(dirs) == 0 || dirs[len(dirs)-1] != dir {
+					dirs = append(dirs, dir)
+				}
+			}
+		}
+	}
+	return dirs, n
+}
+
 // Foresee implements plugins.CommitChecker. Every sealed file must be at its original path or at its
 // destination.
 func (t *Target) Foresee(ctx context.Context, ops []plugins.Op) error {
@@ -66,14 +88,14 @@ func (t *Target) Foresee(ctx context.Context, ops []plugins.Op) error {
 	var missing error
 	old, left := 0, 0 // old counts files to replace; left, those that still exist or that this run moved
 	for _, op := range ops {
-		if op.Do != doMove && op.Do != doReplace {
+		if kindOf(op) != doMove && op.Do != doReplace {
 			continue
 		}
-		var s step
-		if err := json.Unmarshal(op.Data, &s); err != nil {
-			return &plugins.Error{Class: plugins.Bug, Err: err}
+		steps, err := stepsOf(op)
+		if err != nil {
+			return err
 		}
-		if op.Do == doReplace {
+		if s := steps[0]; op.Do == doReplace {
 			_, there, err := list.size(ctx, s.From)
 			if err == nil && !there {
 				_, there, err = list.size(ctx, s.To)
@@ -87,13 +109,22 @@ func (t *Target) Foresee(ctx context.Context, ops []plugins.Op) error {
 			}
 			continue
 		}
-		found, arrived, err := list.find(ctx, s)
-		if err != nil {
+		var dirs []string
+		for _, s := range steps {
+			dirs = append(dirs, path.Dir(s.From))
+		}
+		if err := t.listAhead(ctx, list, dirs); err != nil {
 			return filesource.Classed("look for the files of the commit", err)
 		}
-		visible = visible || arrived
-		if !found && missing == nil {
-			missing = fmt.Errorf("%s was sealed with %d bytes, and no such file is there or at %s", s.From, s.Bytes, s.Final)
+		for _, s := range steps {
+			found, arrived, err := list.find(ctx, s)
+			if err != nil {
+				return filesource.Classed("look for the files of the commit", err)
+			}
+			visible = visible || arrived
+			if !found && missing == nil {
+				missing = fmt.Errorf("%s was sealed with %d bytes, and no such file is there or at %s", s.From, s.Bytes, s.Final)
+			}
 		}
 	}
 	if missing == nil && old > 0 && left == 0 && !visible && t.Mode != Append {
@@ -139,17 +170,25 @@ func (t *Target) listing() *listing {
 func (l *listing) size(ctx context.Context, name string) (size int64, there bool, err error) {
 	dir := path.Dir(name)
 	if l.folders[dir] == nil {
-		entries, err := l.fs.List(ctx, dir)
-		if err != nil && !errors.Is(err, errNotExist) {
+		if l.folders[dir], err = l.read(ctx, dir); err != nil {
 			return 0, false, err
-		}
-		l.folders[dir] = make(map[string]int64, len(entries))
-		for _, e := range entries {
-			l.folders[dir][e.Name] = e.Size
 		}
 	}
 	size, there = l.folders[dir][path.Base(name)]
 	return size, there, nil
+}
+
+// read returns the sizes of the files in a folder, which may be missing.
+func (l *listing) read(ctx context.Context, dir string) (map[string]int64, error) {
+	entries, err := l.fs.List(ctx, dir)
+	if err != nil && !errors.Is(err, errNotExist) {
+		return nil, err
+	}
+	sizes := make(map[string]int64, len(entries))
+	for _, e := range entries {
+		sizes[e.Name] = e.Size
+	}
+	return sizes, nil
 }
 
 // find looks for the file of a move at all possible paths. arrived is true if it has its final name.

@@ -166,10 +166,12 @@ func (t *Target) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 		return nil, filesource.Classed(t.at.String(), err)
 	}
 	p := &planner{Target: t, staging: staging}
-	units = slices.Clone(units)
-	slices.SortFunc(units, func(a, b plugins.Manifest) int {
+	inOrder := func(a, b plugins.Manifest) int {
 		return cmp.Or(cmp.Compare(a.Split, b.Split), cmp.Compare(a.Sequence, b.Sequence))
-	})
+	}
+	if !slices.IsSortedFunc(units, inOrder) {
+		units = slices.SortedFunc(slices.Values(units), inOrder)
+	}
 	files, err := t.outputFiles(ctx, units, staging)
 	if err != nil {
 		return nil, filesource.Classed(t.at.String(), err)
@@ -238,7 +240,7 @@ func (p *planner) add(do, label string, steps any) {
 	data, err := json.Marshal(steps)
 	p.err = errors.Join(p.err, err)
 	op := plugins.Op{Do: do, Label: label, Data: data}
-	if do == doMove || do == doPublish || do == doComplete {
+	if do == doMove || do == doMoves || do == doPublish || do == doComplete {
 		op.Output = p.at.String()
 	}
 	p.ops = append(p.ops, op)
@@ -269,9 +271,14 @@ func (p *planner) oldFolder(files []sealedFile, old []fsys.Info) {
 		p.completeAll(files, old)
 		return
 	}
-	sealed := make(map[string]string, len(files))
+	sealed := make(map[string]string, len(old)) // the new file that needs the name of an old one
+	for _, f := range old {
+		sealed[f.Name] = ""
+	}
 	for _, f := range files {
-		sealed[f.name] = f.from
+		if _, isTaken := sealed[f.name]; isTaken {
+			sealed[f.name] = f.from
+		}
 	}
 	var first, last []step
 	away := path.Join(p.staging, replacedName)
@@ -299,6 +306,10 @@ func (p *planner) oldFolder(files []sealedFile, old []fsys.Info) {
 
 // moveAll moves files into dir. finalDir is the name of that folder after the commit.
 func (p *planner) moveAll(files []sealedFile, dir, finalDir string) {
+	if len(files) > stepsPerOp && !p.isFileServer() {
+		p.moveMany(files, dir, finalDir)
+		return
+	}
 	for _, f := range files {
 		s := step{From: f.from, To: path.Join(dir, f.name), Final: path.Join(finalDir, f.name), Bytes: f.Bytes}
 		p.add(doMove, fmt.Sprintf("rename %s to %s", s.From, s.To), s)
@@ -313,6 +324,7 @@ type sealedFile struct {
 
 // sealedFiles returns the files of sorted units. They must be uploads, or in staging, the folder of the run.
 func (t *Target) sealedFiles(units []plugins.Manifest, staging string) (files []sealedFile, _ error) {
+	files = slices.Grow(files, len(units))
 	for i, unit := range units {
 		if i > 0 && unit.Split == units[i-1].Split && unit.Sequence == units[i-1].Sequence {
 			return nil, fmt.Errorf("unit %d of split %d is there twice", unit.Sequence, unit.Split)

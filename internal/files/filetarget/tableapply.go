@@ -78,11 +78,14 @@ func (t Table) Foresee(ctx context.Context, ops []plugins.Op) error {
 	}
 	folders, isReplaced := map[string]bool{}, map[string]bool{}
 	for _, op := range ops {
-		var s step
-		if op.Do != doMove && op.Do != doReplace || json.Unmarshal(op.Data, &s) != nil {
+		if kindOf(op) != doMove && op.Do != doReplace {
 			continue
 		}
-		if op.Do == doReplace {
+		steps, err := stepsOf(op)
+		if err != nil {
+			return err
+		}
+		if s := steps[0]; op.Do == doReplace { // the steps of one move have the same folders
 			isMoved, err := fsys.Exists(ctx, t.fs, s.To) // Hive uses the same names in every load
 			if err != nil {
 				return filesource.Classed("look for the files of the commit", err)

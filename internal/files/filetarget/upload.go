@@ -34,6 +34,8 @@ const (
 	recordsName = "uploads"
 	// requestsAtOnce limits the concurrent requests of a commit.
 	requestsAtOnce = 32
+	// manyRequestsAtOnce is the limit for a large commit to an object store, where a request may take 100 ms.
+	manyRequestsAtOnce = 250
 )
 
 // uploadRecord is the content of a record. Without an ID it stands for all uploads of the name.
@@ -255,7 +257,11 @@ func (t *Target) removeIfEmpty(ctx context.Context, dir string) error {
 // concurrently calls do for 0 to n-1. It stops at the first error, and if another run has taken the lock.
 func (t *Target) concurrently(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
 	group, running := errgroup.WithContext(ctx)
-	group.SetLimit(requestsAtOnce)
+	limit := requestsAtOnce
+	if t.store != nil && n >= stepsPerOp {
+		limit = manyRequestsAtOnce
+	}
+	group.SetLimit(limit)
 	var err error
 	for i := 0; i < n && err == nil; i++ {
 		if err = cmp.Or(running.Err(), t.checkOwner(running)); err == nil {

@@ -29,6 +29,8 @@ const stepsPerOp = 1000
 func stepsOf(op plugins.Op) (steps []step, err error) {
 	if op.Do == doComplete || op.Do == doDelete {
 		err = json.Unmarshal(op.Data, &steps)
+	} else if op.Do == doMoves {
+		steps, err = stepsOfMoves(op.Data)
 	} else {
 		steps = make([]step, 1)
 		err = json.Unmarshal(op.Data, &steps[0])
@@ -39,10 +41,18 @@ func stepsOf(op plugins.Op) (steps []step, err error) {
 	return steps, nil
 }
 
+// kindOf returns what each step of an operation does.
+func kindOf(op plugins.Op) string {
+	if op.Do == doMoves {
+		return doMove
+	}
+	return op.Do
+}
+
 // stepsIn returns the steps of all operations of one kind.
 func stepsIn(ops []plugins.Op, do string) (all []step, _ error) {
 	for _, op := range ops {
-		if op.Do != do {
+		if kindOf(op) != do {
 			continue
 		}
 		steps, err := stepsOf(op)
