@@ -51,7 +51,7 @@ type Options struct {
 	// Sched overrides timers, for tests; its Run, Generation, Slots and Limit
 	// are set here.
 	Sched sched.Config
-	// Tick is the interval at which timeouts are checked; default 250 ms.
+	// Tick is the interval at which timeouts are checked; default 250 ms, or 1 s with more than 100 slots.
 	Tick time.Duration
 	// Log receives lifecycle events; default none.
 	Log *slog.Logger
@@ -125,10 +125,16 @@ type Master struct {
 // of its node and one of this master, each sent once a second.
 const containerExitDelay = 5 * time.Second
 
+// manySlots is the number of slots above which a master ticks rarely, and its journal collects more records.
+const manySlots = 100
+
 // New returns a Master that has not begun.
 func New(o Options) *Master {
 	if o.Tick <= 0 {
 		o.Tick = 250 * time.Millisecond
+		if o.Spec.Setting.Channel > manySlots {
+			o.Tick = time.Second
+		}
 	}
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)

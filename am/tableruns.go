@@ -95,24 +95,17 @@ func (m *Master) advanceTables(ctx context.Context) {
 	}
 }
 
-// manySlots is the number of slots above which the masters of tables tick rarely, and journals collect more records.
-const manySlots = 100
-
 // tableMaster returns the master of one table.
 func (m *Master) tableMaster(table job.Table, l *loan) (*Master, error) {
 	spec, err := m.o.Spec.ForTable(table)
 	if err != nil {
 		return nil, err
 	}
-	tick := m.o.Tick
-	if m.o.Spec.Setting.Channel > manySlots {
-		tick = time.Second
-	}
 	warnings := new(job.Warnings)
 	log := slog.New(slog.NewMultiHandler(m.o.Log.With("table", table.Name).Handler(), warnings.Handler()))
 	master := New(Options{Run: job.TableRun(m.o.Run, table.Name), Spec: spec, Registry: m.o.Registry, Root: m.o.Root,
 		Inbox: umbilical.NewInbox(), Resources: noResources{}, Owner: m.o.Owner, Application: m.o.Application,
-		TrackingURL: m.o.TrackingURL, Dirty: m.o.Dirty, Sched: m.schedConfig(), Tick: tick, Log: log, Mask: m.o.Mask, Warnings: warnings,
+		TrackingURL: m.o.TrackingURL, Dirty: m.o.Dirty, Sched: m.schedConfig(), Tick: m.o.Tick, Log: log, Mask: m.o.Mask, Warnings: warnings,
 		Observer: m.o.Observer})
 	master.loan = l
 	return master, nil

@@ -3,7 +3,7 @@
 //
 //	go run ./test/bench/largerun                           # all cases
 //	go run ./test/bench/largerun -only hdfs/one/tenth,s3/tables/full
-//	go run ./test/bench/largerun -only hdfs/one/full -splits 100000 -profile /tmp/master
+//	go run ./test/bench/largerun -only hdfs/one/full -left 100000 -profile /tmp/master
 //
 // The master is a process of its own, so that its CPU time and memory are known. This process simulates the rest:
 //

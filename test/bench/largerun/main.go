@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -27,6 +28,8 @@ type Scenario struct {
 	Store           string // a key of storeKinds
 	Workers, Splits int
 	Tables          int // 0 for a job without rules
+	// Done splits are in the journal before the first master starts.
+	Done int
 	// Period is the time in which a worker seals one unit and sends one report.
 	Period time.Duration
 	// MemoryMiB is the size of the master's container.
@@ -58,6 +61,9 @@ func run(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("largerun", flag.ContinueOnError)
 	only := flags.String("only", "", "cases such as hdfs/one/tenth or s3/tables/full, separated by commas")
 	splits := flags.Int("splits", 0, "another number of splits; the number of tables follows it")
+	left := flags.Int("left", 0, "in a case with one table, put all but this number of splits into the journal beforehand")
+	workers := flags.Int("workers", 0, "another number of workers")
+	slower := flags.Int("slower", 1, "let a unit take this many times as long, on a machine that cannot keep up")
 	memory := flags.Int64("memory", 512, "size of the master's container in MiB, which sets Go's memory limit")
 	profile := flags.String("profile", "", "beginning of the names of the master's CPU and heap profiles")
 	socket := flags.String("master", "", "be the master, and call the simulated cluster at this socket")
@@ -84,6 +90,9 @@ func run(ctx context.Context, args []string) error {
 	for _, s := range cases {
 		if s.MemoryMiB, s.Profile = *memory, *profile; *splits > 0 {
 			s.Splits, s.Tables = *splits, s.Tables**splits/s.Splits
+		}
+		if s.Workers, s.Period = cmp.Or(*workers, s.Workers), s.Period*time.Duration(*slower); *left > 0 && s.Tables == 0 {
+			s.Done = s.Splits - *left
 		}
 		f, err := measure(ctx, s)
 		if err != nil {

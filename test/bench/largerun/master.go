@@ -36,7 +36,7 @@ func runMaster(ctx context.Context, socket string) error {
 	}
 	container.LimitMemory(s.MemoryMiB << 20)
 	if s.Profile != "" {
-		go profile(s.Profile + "-" + filepath.Base(socket)) // the socket is named after the generation
+		go profile(s.Profile + "-" + filepath.Base(socket)) // the socket is named after the master's number
 	}
 	store := newClient(s.Store, func(c *Call, r *Reply) error { return cluster.Call("Store.Do", c, r) })
 	registry, err := s.registry(store)

@@ -75,6 +75,11 @@ func measure(ctx context.Context, s Scenario) (_ *figures, err error) {
 	if err := errors.Join(all.folder.Create(ctx), all.folder.PutSpec(ctx, s.spec())); err != nil {
 		return nil, err
 	}
+	if s.Done > 0 {
+		if err := all.prefill(ctx); err != nil {
+			return nil, fmt.Errorf("fill the journal: %w", err)
+		}
+	}
 	if b.dir, err = os.MkdirTemp("", "largerun"); err != nil {
 		return nil, err
 	}
@@ -91,7 +96,7 @@ func measure(ctx context.Context, s Scenario) (_ *figures, err error) {
 func (b *bench) runPhases(ctx context.Context, s Scenario) (_ *figures, err error) {
 	f, all := &figures{Scenario: s}, b.cluster.workers
 	share := func(x float64) func() bool {
-		return func() bool { return float64(all.accepted.Load()) >= x*float64(s.Splits) }
+		return func() bool { return float64(all.accepted.Load()) >= x*float64(s.Splits-s.Done) }
 	}
 	end := func(name string, p *phase, isOver func() bool) {
 		if err == nil {
@@ -110,8 +115,9 @@ func (b *bench) runPhases(ctx context.Context, s Scenario) (_ *figures, err erro
 		b.master.crash()
 		err = b.startMaster(ctx, 2)
 	}
-	end("take over", &f.takeOver, func() bool { return all.newest.Load() == 2 })
-	end("rest", &f.rest, func() bool { return all.accepted.Load() >= int64(s.Splits-s.Workers) })
+	killed := all.newest.Load()
+	end("take over", &f.takeOver, func() bool { return all.newest.Load() > killed })
+	end("rest", &f.rest, func() bool { return all.accepted.Load() >= int64(s.Splits-s.Done-s.Workers) })
 	if end("commit", &f.commit, func() bool { return len(b.cluster.finished) > 0 }); err != nil {
 		return nil, err
 	}
@@ -139,7 +145,7 @@ func (b *bench) await(ctx context.Context, isOver func() bool) error {
 	return nil
 }
 
-func (b *bench) startMaster(ctx context.Context, generation int) error {
+func (b *bench) startMaster(ctx context.Context, number int) error {
 	client, crash := b.newClient()
 	kind := storeKinds[b.cluster.scenario.Store]
 	p := &process{store: newStore(client, &kind), crash: crash, exited: make(chan error, 1)}
@@ -147,7 +153,7 @@ func (b *bench) startMaster(ctx context.Context, generation int) error {
 	if err := errors.Join(server.Register(p.store), server.Register(b.cluster)); err != nil {
 		return err
 	}
-	socket := filepath.Join(b.dir, strconv.Itoa(generation))
+	socket := filepath.Join(b.dir, strconv.Itoa(number))
 	listener, err := net.Listen("unix", socket)
 	if err != nil {
 		return err

@@ -151,13 +151,16 @@ func (w *worker) openWriter(ctx context.Context, a umbilical.Assignment) (err er
 	return err
 }
 
+func unitOf(split plugins.Split) plugins.Unit {
+	return plugins.Unit{Last: true, Position: plugins.Position(fmt.Sprintf(`["%d"]`, rand.Int64N(1e12))), Hash: rand.Uint64(),
+		Counters: plugins.Counters{RowsRead: split.Rows, RowsWritten: split.Rows, BytesRead: split.Rows*115 + rand.Int64N(split.Rows)}}
+}
+
 // move seals the only unit of a split when it is due, and offers it.
 func (w *worker) move(ctx context.Context, task *job.Task) umbilical.AttemptEnd {
 	sender := umbilical.Sender{Run: task.Run, Generation: task.Generation, Container: w.id, Split: task.Split.ID, Attempt: task.Number}
 	end := umbilical.AttemptEnd{Sender: sender, Outcome: umbilical.OutcomeStopped, ReaderWait: rand.N(time.Second), WriterWait: rand.N(time.Second)}
-	rows := task.Split.Rows
-	unit := plugins.Unit{Last: true, Position: plugins.Position(fmt.Sprintf(`["%d"]`, rand.Int64N(1e12))), Hash: rand.Uint64(),
-		Counters: plugins.Counters{RowsRead: rows, RowsWritten: rows, BytesRead: rows*115 + rand.Int64N(rows)}}
+	unit := unitOf(task.Split)
 	w.progress.Store(&umbilical.Progress{Sender: sender, Counters: unit.Counters, ReaderWait: end.ReaderWait, WriterWait: end.WriterWait})
 	manifest, err := w.seal(ctx, task, unit)
 	if err != nil {
