@@ -84,8 +84,11 @@ func (m *Master) listTables(ctx context.Context) (*checkpoint.TableList, error) 
 	return list, err
 }
 
-// resultReaders is the number of results that are read at the same time.
-const resultReaders = 128
+// The numbers of results that are read at the same time. A request to an object store may take 100 ms.
+const (
+	resultReaders       = 64
+	objectResultReaders = 500
+)
 
 // findUnfinished adds the tables that have succeeded to the summary, and makes all others wait.
 func (m *Master) findUnfinished(ctx context.Context, t *tableRuns) error {
@@ -97,6 +100,9 @@ func (m *Master) findUnfinished(ctx context.Context, t *tableRuns) error {
 	t.summary = newTableSummary(m.o.Run, t.list.Tables)
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(resultReaders)
+	if m.folder.IsOnObjectStore() {
+		g.SetLimit(objectResultReaders)
+	}
 	for i := range t.list.Tables {
 		run := t.summary.tables[i].RunID
 		g.Go(func() error {
