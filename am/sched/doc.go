@@ -10,6 +10,9 @@
 // The caller (am.Master) carries out the effects in their order and returns the results
 // as events.
 //
+// The cost of an event must not grow with the number of splits or slots; see splitlist.go. Only a Tick
+// and an event of a container may visit all slots.
+//
 // # The run
 //
 //	planning --Planned--> attaching --kept containers have called, or timeout--> fencing --Fenced--> running

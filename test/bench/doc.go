@@ -11,4 +11,6 @@
 //
 // Wall time, CPU seconds and peak memory are those of the whole process, from getrusage. For cases
 // on YARN only the time is measured, because their processes are not children of the bench.
+//
+// The simulation of large runs is a program of its own, in the folder largerun.
 package main
