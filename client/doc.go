@@ -1,4 +1,4 @@
-// Package client runs weft's jobs from a Go program, in its own process or on YARN.
+// Package client runs weft's jobs from a Go program, in its own process or on YARN or Kubernetes.
 //
 // A [Client] loads, checks, plans and starts jobs, and finds and lists runs. A [Run] is watched, killed,
 // resumed and verified. The command weft is built on this package, so both see the same runs.

@@ -46,8 +46,12 @@ func (d *Draft) Commands(path string, t *JobText) Commands {
 	if len(params) > 0 {
 		task += "    job_params={" + strings.Join(params, ", ") + "},\n"
 	}
+	submit := "weft submit " + words
+	if d.client.Cluster() == Kubernetes { // weft ui may have got it as a flag
+		submit += " --cluster kubernetes"
+	}
 	file := html.EscapeString(strings.ReplaceAll(url.PathEscape(base), "$", "%24"))
-	return Commands{"weft run " + words, "weft submit " + words, task + ")", fmt.Sprintf(oozieAction, "weft_"+id[:min(len(id), 40)], oozieText("./"+base), arguments, file)}
+	return Commands{"weft run " + words, submit, task + ")", fmt.Sprintf(oozieAction, "weft_"+id[:min(len(id), 40)], oozieText("./"+base), arguments, file)}
 }
 
 // paramArgument returns the argument of -p that gives a variable its value. If there is none, the value becomes "...".

@@ -278,7 +278,7 @@ func (c *call) apiPreview(in *apiPreviewInput) (*client.Preview, error) {
 }
 
 type apiPositionsInput struct {
-	Backend client.Backend `query:"backend" values:"local,yarn" default:"local" doc:"Each back end has its own positions."`
+	Backend client.Backend `query:"backend" values:"local,yarn,kubernetes" default:"local" doc:"Each back end has its own positions."`
 	Jobs    []string       `query:"job" doc:"Only the jobs with these names."`
 }
 
@@ -293,7 +293,7 @@ func (c *call) apiListPositions(in *apiPositionsInput) (apiPositions, error) {
 
 type apiPositionInput struct {
 	apiTableInput
-	Backend client.Backend `json:"backend" values:"local,yarn" doc:"Whose position; default local."`
+	Backend client.Backend `json:"backend" values:"local,yarn,kubernetes" doc:"Whose position; default local."`
 }
 
 type apiNextPositions struct {
@@ -343,7 +343,7 @@ type apiCopyInput struct {
 	Writer      []string          `json:"writer" doc:"Settings of the writer, each as KEY=VALUE."`
 	Setting     []string          `json:"setting" doc:"Keys of job.setting, each as KEY=VALUE."`
 	Slots       int               `json:"slots" range:"1,10000" doc:"By default it suits the back end."`
-	Backend     client.Backend    `json:"backend" values:"local,yarn" doc:"Where the job is meant to run; default local."`
+	Backend     client.Backend    `json:"backend" values:"local,yarn,kubernetes" doc:"Where the job is meant to run; default local."`
 	Params      map[string]string `json:"params" doc:"The values of variables, as far as they are known."`
 }
 

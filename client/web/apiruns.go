@@ -41,7 +41,7 @@ type apiRunsInput struct {
 	Search  string         `query:"q" doc:"Words in the job's name, the run id, the application id or the user."`
 	Job     string         `query:"job" doc:"The name of the job."`
 	State   string         `query:"state" values:"active,ACCEPTED,RUNNING,SUCCEEDED,FAILED,KILLED" doc:"active stands for ACCEPTED and RUNNING."`
-	Backend client.Backend `query:"backend" values:"local,yarn" doc:"By default both, if there is a cluster."`
+	Backend client.Backend `query:"backend" values:"local,yarn,kubernetes" doc:"By default both, if there is a cluster."`
 	Days    int            `query:"days" range:"1,36500" doc:"Only runs that have started in these last days."`
 	apiPageInput
 }
@@ -64,8 +64,8 @@ func (c *call) apiListRuns(in *apiRunsInput) (apiRuns, error) {
 
 // apiRunInput names a run.
 type apiRunInput struct {
-	ID      string         `path:"id" doc:"A run id, or the id of an application on YARN."`
-	Backend client.Backend `query:"backend" values:"local,yarn" doc:"Where to look. By default in both places."`
+	ID      string         `path:"id" doc:"A run id, or the id of an application on the cluster."`
+	Backend client.Backend `query:"backend" values:"local,yarn,kubernetes" doc:"Where to look. By default in both places."`
 }
 
 // apiRunTableInput names some tables of a run.
@@ -113,7 +113,7 @@ func (c *call) describeRun(run *client.Run, values bool) (*apiRun, error) {
 type apiStartInput struct {
 	apiJobInput
 	apiRangeInput
-	Backend       client.Backend `json:"backend" values:"local,yarn" doc:"Where it runs; default local."`
+	Backend       client.Backend `json:"backend" values:"local,yarn,kubernetes" doc:"Where it runs; default local."`
 	RunID         string         `json:"run_id" doc:"Names the run, so that a repeated request moves no row twice. The default is a new id."`
 	NoAttach      bool           `json:"no_attach" doc:"Refuse a run_id that exists."`
 	Again         string         `json:"again" doc:"Run a run_id that has succeeded once more for each new key."`
@@ -244,7 +244,7 @@ func (c *call) apiLogs(in *apiLogsInput) (apiText, error) {
 
 type apiKillInput struct {
 	apiRunInput
-	Reason string `json:"reason" doc:"Shown in YARN and in the result."`
+	Reason string `json:"reason" doc:"Shown on the cluster and in the result."`
 }
 
 func (c *call) apiKill(in *apiKillInput) (*apiRun, error) {
@@ -263,7 +263,7 @@ type apiResumeInput struct {
 	apiRunInput
 	ErrorLimit      *int64              `json:"error_limit" range:"0,1000000000000000" doc:"The new limit of dirty rows for the whole run."`
 	ErrorPercentage *float64            `json:"error_percentage" range:"0,100" doc:"The new limit as a share of the rows read."`
-	MemoryMiB       int                 `json:"memory_mib" range:"1,16777216" doc:"The new size of each container on YARN."`
+	MemoryMiB       int                 `json:"memory_mib" range:"1,16777216" doc:"The new size of each container on a cluster."`
 	Consistency     plugins.Consistency `json:"consistency" values:"snapshot,split,none" doc:"How the rest of the source is read."`
 	FromScratch     bool                `json:"from_scratch" doc:"Remove what the run has written, and start again."`
 	AcceptDeleted   bool                `json:"accept_deleted" doc:"Continue although rows of the run were deleted from its target."`

@@ -107,5 +107,9 @@ func (c *call) startDraft() error {
 	if err != nil {
 		return err
 	}
-	return c.startAndShow(j, client.StartOptions{Backend: client.Backend(c.r.PathValue("backend"))})
+	on := client.Backend(c.r.PathValue("backend"))
+	if on == "cluster" {
+		on = c.client.Cluster()
+	}
+	return c.startAndShow(j, client.StartOptions{Backend: on})
 }

@@ -32,6 +32,8 @@ type gaps struct {
 	LocalPending, ClusterPending bool
 	Local, Cluster               *client.Error
 	HasCluster                   bool
+	// On is the cluster of the site.
+	On client.Backend
 }
 
 // Pending reports whether a back end has not answered yet.
@@ -39,9 +41,9 @@ func (g gaps) Pending() bool { return g.LocalPending || g.ClusterPending }
 
 // fromBoth returns the items of both back ends in a new list.
 func fromBoth[T any](s *Server, local, cluster *listing[T], read func(context.Context, client.Backend) ([]T, error)) ([]T, gaps) {
-	there := cluster.get(clusterPace, func(ctx context.Context) ([]T, error) { return read(ctx, client.YARN) })
+	there := cluster.get(clusterPace, func(ctx context.Context) ([]T, error) { return read(ctx, s.client.Cluster()) })
 	here := local.get(localPace, func(ctx context.Context) ([]T, error) { return read(ctx, client.Local) })
-	g := gaps{!here.ready, !there.ready, s.problemOf(here.err), s.problemOf(there.err), there.ready}
+	g := gaps{!here.ready, !there.ready, s.problemOf(here.err), s.problemOf(there.err), there.ready, s.client.Cluster()}
 	if g.Cluster != nil && g.Cluster.Code == errcode.NoHadoopConf {
 		g.Cluster, g.HasCluster = nil, false
 	}

@@ -242,7 +242,7 @@ func (v *runView) failureOf(r *client.Result) *runFailure {
 		return f
 	}
 	for _, step := range []client.NextStep{client.StepResume, client.StepErrorLimit, client.StepMemory, client.StepFromScratch} {
-		if !slices.Contains(f.Steps, step) && (step != client.StepMemory || v.Backend == client.YARN) {
+		if !slices.Contains(f.Steps, step) && (step != client.StepMemory || v.Backend.IsCluster()) {
 			f.OtherSteps = append(f.OtherSteps, step)
 		}
 	}

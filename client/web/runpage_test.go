@@ -130,7 +130,7 @@ func TestLocalRunWaitsForNoQueue(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(folder, "status.json"), []byte(`{"state": "ACCEPTED"}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	u.get(run.Link("")).want(200, "Starting", `id="kill"`).lacks("Waiting for YARN", "Waiting for containers", "no room")
+	u.get(run.Link("")).want(200, "Starting", `id="kill"`).lacks("Waiting for the cluster", "Waiting for containers", "no room")
 }
 
 func TestRefusedRunLeadsToItsJob(t *testing.T) {

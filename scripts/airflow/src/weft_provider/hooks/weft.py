@@ -22,6 +22,19 @@ KILL_PATIENCE = 4.0
 
 ENDED = frozenset({"SUCCEEDED", "FAILED", "KILLED"})
 
+SETTINGS = {
+    "cluster": "cluster",
+    "queue": "yarn.queue",
+    "context": "kubernetes.context",
+    "namespace": "kubernetes.namespace",
+    "image": "kubernetes.image",
+    "staging": "kubernetes.staging",
+}
+"""The site setting that each field of a connection replaces."""
+
+VARIABLES = ("hadoop_conf_dir", "kubeconfig")
+"""The fields of a connection that become environment variables."""
+
 MAX_LISTED = 20
 """Entries that each list of a result with many tables keeps. Airflow stores the result in its database."""
 
@@ -70,7 +83,7 @@ class WeftHook(BaseHook):
     def run(self, args: Sequence[str], submitted: Callable[[str], None] | None = None) -> Answer:
         """Run weft to its end. What it says on standard error goes to the log.
 
-        :param submitted: gets the id of the application as soon as YARN has it.
+        :param submitted: gets the id of the application as soon as the cluster has it.
         """
         command, env = self._command(args, self._extra())
         with TemporaryFile() as stdout:
@@ -175,12 +188,9 @@ class WeftHook(BaseHook):
         """Return the command line and the environment of a call."""
         verb, *rest = args
         command = [extra.get("binary") or "weft", verb, "--output=json"]
-        if extra.get("queue"):
-            command.append(f"--define=yarn.queue={extra['queue']}")
+        command += [f"--define={key}={extra[name]}" for name, key in SETTINGS.items() if extra.get(name)]
         command += [f"--{name}={extra[name]}" for name in ("principal", "keytab") if extra.get(name)]
-        env = dict(os.environ)
-        if extra.get("hadoop_conf_dir"):
-            env["HADOOP_CONF_DIR"] = extra["hadoop_conf_dir"]
+        env = dict(os.environ) | {name.upper(): extra[name] for name in VARIABLES if extra.get(name)}
         return command + rest, env | {name: str(value) for name, value in self.env.items()}
 
 
