@@ -6,6 +6,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/backend/kubernetes"
+	"github.com/weft-hadoop/weft/internal/backend/local"
 	"github.com/weft-hadoop/weft/internal/backend/yarn"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
@@ -40,9 +41,14 @@ func (op *operation) hasNoCluster(err error) bool {
 	return clusters[op.client.Cluster()].IsAbsent(op.Session, err)
 }
 
-// refuseOtherCluster returns an error if the newest application of a run may be active on a cluster that is not the back end of at.
-// All back ends can have the same folder of runs.
-func (op *operation) refuseOtherCluster(ctx context.Context, at place, folder checkpoint.Folder, run string, newest *checkpoint.Submission) error {
+// refuseOtherBackend returns an error if a run may be active on another back end than that of at. All back ends
+// can have the same folder of runs.
+func (op *operation) refuseOtherBackend(ctx context.Context, at place, folder checkpoint.Folder, run string, newest *checkpoint.Submission) error {
+	if at.backend.IsCluster() && folder.IsOnObjectStore() { // it may be a state folder, too
+		if _, err := local.New(op.Session, at.staging).Attach(ctx, &backend.Launch{Run: run, Folder: folder}); err != nil {
+			return err
+		}
+	}
 	if newest == nil || newest.Application == "" || backend.ClusterOf(newest.Application) == string(at.backend) {
 		return nil
 	}
@@ -72,7 +78,7 @@ func (op *operation) refuseOtherCluster(ctx context.Context, at place, folder ch
 func (op *operation) hold(ctx context.Context, b backend.Backend, on Backend, root checkpoint.Root, run string) (who string, release io.Closer, err error) {
 	_, newest, err := root.Run(run).NewestSubmission(ctx)
 	if err == nil { // a damaged folder has no active run
-		err = op.refuseOtherCluster(ctx, op.client.placeOf(on, op.Site.Setting()), root.Run(run), run, newest)
+		err = op.refuseOtherBackend(ctx, op.client.placeOf(on, op.Site.Setting()), root.Run(run), run, newest)
 	}
 	if !isRunning(err) {
 		who, release, err = b.Hold(ctx, run)

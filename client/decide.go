@@ -47,7 +47,7 @@ func (s *starter) decide(ctx context.Context) (decision, error) {
 		return 0, backend.NoAttachError(s.Run, "it exists already")
 	}
 	if _, last, err := s.Folder.NewestSubmission(ctx); err == nil { // otherwise a later step reports it
-		if err := s.op.refuseOtherCluster(ctx, s.at, s.Folder, s.Run, last); err != nil {
+		if err := s.op.refuseOtherBackend(ctx, s.at, s.Folder, s.Run, last); err != nil {
 			return 0, err
 		}
 	}

@@ -269,7 +269,7 @@ func (s *starter) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := s.op.refuseOtherCluster(ctx, s.at, s.Folder, s.Run, last); err != nil {
+	if err := s.op.refuseOtherBackend(ctx, s.at, s.Folder, s.Run, last); err != nil {
 		return err
 	}
 	c := &backend.Checks{Session: s.op.Session, RunID: s.Run}

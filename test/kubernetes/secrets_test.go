@@ -26,8 +26,8 @@ func TestPlantedSecretsAppearNowhere(t *testing.T) {
 	}
 	reader, writer := table.Schema+"r", table.Schema+"w"
 	for user, password := range map[string]string{reader: mounted, writer: typed} {
-		must(t, shared.MariaDB(t).Admin(t.Context(), fmt.Sprintf("CREATE USER '%s'@'127.0.0.1' IDENTIFIED BY '%s'", user, password),
-			fmt.Sprintf("GRANT ALL ON %s.* TO '%s'@'127.0.0.1'", table.Schema, user)))
+		table.Exec(t, fmt.Sprintf("CREATE USER '%s'@'127.0.0.1' IDENTIFIED BY '%s'", user, password),
+			fmt.Sprintf("GRANT ALL ON %s.* TO '%s'@'127.0.0.1'", table.Schema, user))
 	}
 	table.Exec(t, "CREATE TABLE copied LIKE "+table.Name)
 	s.kubectl(t, "", "create", "secret", "generic", "shop", "--from-literal=password="+mounted+"\n")

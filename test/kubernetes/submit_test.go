@@ -102,7 +102,9 @@ func TestJobIsDeletedOrExhaustedOrInterrupted(t *testing.T) {
 		text  string
 	}{
 		"deleted": {func(t *testing.T, s *site, _ *rig.Running) { s.kubectl(t, "", "delete", "jobs", "--all") }, 7, "was deleted"},
-		"exhausted": {func(t *testing.T, s *site, _ *rig.Running) { s.kubectl(t, "", "delete", "pods", "-l", masters, "--wait=false") },
+		"exhausted": {func(t *testing.T, s *site, _ *rig.Running) {
+			s.kubectl(t, "", "delete", "pods", "-l", masters, "--wait=false")
+		},
 			1, "1 master failed (yarn.maxMasterAttempts)"},
 		"interrupted": {func(t *testing.T, _ *site, c *rig.Running) { c.Signal(t, syscall.SIGTERM) }, 7, "killed by its client"},
 	} {

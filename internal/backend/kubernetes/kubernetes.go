@@ -133,7 +133,7 @@ func (b *Backend) openURI(ctx context.Context, uri string) (fsys.FS, string, err
 // Root implements backend.Backend.
 func (b *Backend) Root(ctx context.Context) (checkpoint.Root, error) {
 	files, dir, err := b.openURI(ctx, b.staging+"/")
-	return checkpoint.Root{FS: files, Dir: path.Clean(dir)}, err
+	return checkpoint.Root{FS: files, Dir: path.Clean(dir), Location: b.staging}, err
 }
 
 // folderURI returns the URI of a run's folder.
