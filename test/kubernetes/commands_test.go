@@ -15,11 +15,14 @@ import (
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
+// podWithoutMetadata is a template whose pods ask no metadata address.
+const podWithoutMetadata = "spec: {containers: [{name: weft, env: [{name: AWS_EC2_METADATA_DISABLED, value: 'true'}]}]}"
+
 // newStrictSite returns a site whose namespace enforces the level restricted of Pod Security, and whose user has only the rights
 // that weft role prints. Its pods have no fault points.
 func newStrictSite(t *testing.T, o siteOptions) *site {
 	t.Helper()
-	template := rig.File(t, "pod.yaml", "spec: {containers: [{name: weft, env: [{name: AWS_EC2_METADATA_DISABLED, value: 'true'}]}]}")
+	template := rig.File(t, "pod.yaml", podWithoutMetadata)
 	o.kubernetes = rig.Params{"masterTemplate": template, "workerTemplate": template}.And(o.kubernetes)
 	s := newSite(t, sharedCluster(t), o)
 	s.kubectl(t, "", "label", "namespace", s.namespace.Name, "pod-security.kubernetes.io/enforce=restricted")
@@ -78,6 +81,7 @@ func TestLifeOfARunWithTheSmallestRights(t *testing.T) {
 	wantOutput(t, s.awaitOutput(t, "(1 running)", "status", run), 0, first, "in namespace "+s.namespace.Name, "port-forward")
 	wantOutput(t, s.weft(t, "submit", job, "--run-id", run, "-p", "rate=10", "--detach"), 0, first, "attached")
 	wantOutput(t, s.weft(t, "submit", job, "--run-id", run, "--no-attach"), 11)
+	wantOutput(t, s.weft(t, "resume", run, "--from-scratch", "--staging", "s3://"+s.bucket.Name+"/staging/"), 11, "it is active, as "+first)
 	wantOutput(t, s.weft(t, "list"), 0, name, "RUNNING", first, "system:serviceaccount:")
 	wantOutput(t, s.weft(t, "logs", first), 0, "=== "+first+"-worker-1 ", "generation 1 starts")
 	wantOutput(t, s.weft(t, "clean", "--yes", "-D", "clean.runs=0s"), 0, "it is active: "+first)

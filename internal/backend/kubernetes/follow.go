@@ -32,6 +32,8 @@ type waiter struct {
 	looked  time.Time // when the master's pod was last looked at
 	pending time.Time // since when no master runs; zero if one does
 	waiting string    // why no master runs
+	// isUnready says that the master runs, although its pod is not ready. A sidecar or a gate of a template can cause that.
+	isUnready bool
 }
 
 // waitForEnd polls the Job and shows progress until the Job or ctx ends. It updates f.
@@ -43,7 +45,11 @@ func (w *waiter) waitForEnd(ctx context.Context, f *clusterRun, show func(tracke
 		show(watch.Snapshot())
 	}()
 	for f.isActive() {
-		watch.SetReport(backend.ClusterReport{State: f.job.state(), Waiting: w.waiting})
+		report := backend.ClusterReport{State: f.job.state(), Waiting: w.waiting}
+		if w.isUnready {
+			report.State = job.StateRunning
+		}
+		watch.SetReport(report)
 		show(watch.Snapshot())
 		if err := retry.Sleep(ctx, jobPause); err != nil {
 			return err
@@ -127,7 +133,7 @@ func (w *waiter) stateUnknown(f *clusterRun, err error) error {
 func (w *waiter) watchStart(ctx context.Context, f *clusterRun) error {
 	if f.job.state() != job.StateAccepted {
 		if f.isActive() {
-			w.pending, w.waiting, f.obstacle = time.Time{}, "", obstacle{}
+			w.pending, w.waiting, w.isUnready, f.obstacle = time.Time{}, "", false, obstacle{}
 		}
 		return nil
 	}
@@ -139,7 +145,8 @@ func (w *waiter) watchStart(ctx context.Context, f *clusterRun) error {
 	}
 	w.looked = time.Now()
 	master, err := lookAtMaster(ctx, w.api.WithPatience(0), f.job)
-	if err != nil || master.isRunning || f.job.Spec.Suspend {
+	w.isUnready = master.isRunning
+	if isPaused := f.job.Spec.Suspend || master.pod == "" && master.cause == ""; err != nil || master.isRunning || isPaused {
 		w.pending = time.Time{} // whether the API server answers is watched elsewhere
 	}
 	if w.waiting = master.waiting(); master.cause != "" && master.cause != f.obstacle.cause {

@@ -57,6 +57,18 @@ func (b *Backend) findRun(ctx context.Context, run string) (*clusterRun, error) 
 			f.job = j
 		}
 	}
+	if err != nil || f.isActive() {
+		return f, err
+	}
+	// Another client may spell the URI of the folder differently, such as s3a for s3. Its Job then has another label.
+	_, last, _ := f.folder.NewestSubmission(ctx) // the callers read the folder again, and report an error
+	if last == nil || !jobNameExpr().MatchString(last.Application) || slices.ContainsFunc(jobs, func(j runJob) bool { return j.Name == last.Application }) {
+		return f, nil
+	}
+	j, err := getJob(ctx, b.api, last.Application)
+	if j != nil && j.isReleased() {
+		f.job = j
+	}
 	return f, err
 }
 

@@ -25,6 +25,7 @@ PAGE = TESTS.parents[2] / "docs" / "how-to" / "airflow.md"
 WEFT = Path(os.environ["WEFT_BINARY"]).resolve()
 FOLDER = TemporaryDirectory(prefix="weft-airflow-")
 HOME = Path(FOLDER.name)
+CLUSTER = json.loads(os.environ.get("CONNECTION_FIELDS", "{}")) or {"hadoop_conf_dir": os.environ["HADOOP_CONF_DIR"]}
 
 # Airflow reads its settings when it is imported.
 os.environ |= {
@@ -36,9 +37,7 @@ os.environ |= {
     "AIRFLOW__WORKERS__MIN_HEARTBEAT_INTERVAL": "1",
     "OTEL_SDK_DISABLED": "true",
     "AIRFLOW_CONN_SHOP": json.dumps({"conn_type": "mysql", "password": "open-sesame"}),
-    "AIRFLOW_CONN_WEFT_CLUSTER": json.dumps(
-        {"conn_type": "weft", "extra": {"binary": str(WEFT), "hadoop_conf_dir": os.environ["HADOOP_CONF_DIR"]}}
-    ),
+    "AIRFLOW_CONN_WEFT_CLUSTER": json.dumps({"conn_type": "weft", "extra": {"binary": str(WEFT), **CLUSTER}}),
 }
 sys.path[:0] = [str(TESTS.parent / "src"), str(HOME / "installed")]
 
