@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -95,6 +96,32 @@ func TestMaxMasterAttemptsHoldsForPods(t *testing.T) {
 		t.Errorf("%d masters, want 3", result.AMAttempts)
 	}
 	r.table.Equal(t, r.folder(heldTarget))
+}
+
+// Other pods can reach only the umbilical, which asks for a key.
+func TestStatusPageOfAPodIsOnLoopback(t *testing.T) {
+	t.Parallel()
+	r := startHeld(t, sharedCluster(t), siteOptions{})
+	const listening, loopback = "0A", "0100007F"
+	var open, own []string
+	for _, table := range []string{"tcp", "tcp6"} {
+		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/%s", r.awaitPods(t, masters, 1)[0].Process(), table))
+		if table == "tcp" { // a machine may lack IPv6
+			must(t, err)
+		}
+		for line := range strings.Lines(string(text)) {
+			f := strings.Fields(line)
+			if host, port, _ := strings.Cut(f[1], ":"); f[3] == listening && host == loopback {
+				own = append(own, port)
+			} else if f[3] == listening {
+				open = append(open, port)
+			}
+		}
+	}
+	if page, umbilical := fmt.Sprintf("%04X", 4040), fmt.Sprintf("%04X", 4041); !slices.Contains(own, page) || !slices.Equal(open, []string{umbilical}) {
+		t.Errorf("the master listens on the ports %v, and on loopback on %v", open, own)
+	}
+	r.wantSuccess(t, 1)
 }
 
 // The tag of the image moves to another program while the run works. With the policy Never the master cannot pin the digest.

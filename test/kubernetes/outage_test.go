@@ -40,16 +40,21 @@ func cutMasterOff(t *testing.T, fromServers bool) (r *heldRun, old cluster.Pod) 
 	return r, old
 }
 
-// comeBack reconnects the node of the old master after the end of the run. Its pods must end and change nothing.
-func (r *heldRun) comeBack(t *testing.T, old cluster.Pod, before map[string]string) {
+func awaitExit(t *testing.T, old cluster.Pod) {
 	t.Helper()
-	must(t, r.kube.Reconnect(t.Context(), old.Spec.NodeName))
 	must(t, await(t, "the end of the old master", func(context.Context) error {
 		if old.Process() != 0 {
 			return errors.New("it lives")
 		}
 		return nil
 	}))
+}
+
+// comeBack reconnects the node of the old master after the end of the run. Its pods must end and change nothing.
+func (r *heldRun) comeBack(t *testing.T, old cluster.Pod, before map[string]string) {
+	t.Helper()
+	must(t, r.kube.Reconnect(t.Context(), old.Spec.NodeName))
+	awaitExit(t, old)
 	r.awaitNothingLeft(t)
 	if after := r.versions(t); !maps.Equal(before, after) {
 		t.Errorf("the target had %v, and now has %v", before, after)
@@ -79,6 +84,7 @@ func TestNodeCutOffButNotFromTheStore(t *testing.T) {
 	if result := r.finish(t); result.AMAttempts != 2 {
 		t.Errorf("%d masters, want 2", result.AMAttempts)
 	}
+	awaitExit(t, old) // it has found its successor in the run folder
 	r.comeBack(t, old, r.versions(t))
 }
 

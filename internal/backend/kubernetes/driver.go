@@ -118,6 +118,13 @@ func (d *driver) Register(ctx context.Context, _ am.Registration) error {
 // close ends the goroutine. The workers stay.
 func (d *driver) close() { d.stopWork() }
 
+// resign makes all later heartbeats fail with err.
+func (d *driver) resign(err error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.replaced = err
+}
+
 // quietPause is the least interval of heartbeats without news, because each is a write in the cluster's database.
 const quietPause = 900 * time.Millisecond
 

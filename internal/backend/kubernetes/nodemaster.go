@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/hadoop"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 	"github.com/weft-hadoop/weft/plugins"
 	"github.com/weft-hadoop/weft/yarnrpc/token"
 )
@@ -152,12 +153,30 @@ func (p *podProcess) coordinate(ctx context.Context, d *driver) (*job.Result, er
 			Sched: sched.Config{ClusterTimeout: time.Duration(p.launch.StartTimeout), StartDeadline: p.Patience}},
 		Link: func(link umbilical.Link) umbilical.Link { return admittingLink{link, d} },
 		Beside: func(ctx context.Context, master *am.Master) {
+			ctx, stop := context.WithCancel(ctx)
+			defer stop()
+			go func() { defer stop(); p.awaitSuccessor(ctx, master, d) }()
 			progress := func() mailbox.Progress {
 				return mailbox.Progress{Process: p.ID, StatusPort: pages.Addr().(*net.TCPAddr).Port, Snapshot: p.Session.MaskedProgress(master.Snapshot())}
 			}
 			kill := func(cause string) { master.Kill(job.ReasonKilled, cause, killGrace) }
 			mailbox.Box{Folder: p.Folder, Submission: p.launch.Job}.Serve(ctx, progress, kill, p.Session.Log)
 		}})
+}
+
+// successorPause is the interval at which a master looks for a successor in the run folder.
+const successorPause = 5 * time.Second
+
+// awaitSuccessor ends a master that was replaced while it reaches the run folder, but not the API server. Such a master writes
+// nothing to the journal, so the fence would not tell it. It would overwrite the progress of its successor.
+func (p *podProcess) awaitSuccessor(ctx context.Context, master *am.Master, d *driver) {
+	for retry.Sleep(ctx, successorPause) == nil {
+		own := master.Snapshot().Attempt // 0 until it has claimed its generation
+		if found, err := p.Folder.Master(ctx); err == nil && own > 0 && found.Generation > own {
+			d.resign(notCurrent("generation %d has replaced this master", found.Generation))
+			return
+		}
+	}
 }
 
 // listen takes any port if the usual one is in use, as it may be by a sidecar or in the network of the node.
