@@ -37,7 +37,7 @@ type heldRun struct {
 
 const (
 	heldRunID  = "held"
-	heldRows   = 8000
+	heldRows   = 12_000 // a smaller table is not split
 	heldTarget = "orders"
 )
 
