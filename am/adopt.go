@@ -84,7 +84,7 @@ func (m *Master) resumePoint(adopted []job.AttemptID) string {
 // describeState says where the journal ends.
 func (m *Master) describeState(state *checkpoint.State) string {
 	generation, units, open := m.journal.Generation(), state.UnitCount(), 0
-	for state.Splits[open] != nil && state.Splits[open].Done() {
+	for state.Split(open).Done() {
 		open++
 	}
 	switch {
@@ -95,13 +95,13 @@ func (m *Master) describeState(state *checkpoint.State) string {
 	case open == m.splitCount():
 		return fmt.Sprintf("generation %d resumes after the last of %d accepted units: all splits are done", generation, units)
 	}
-	return fmt.Sprintf("generation %d resumes after %d accepted units, split %d %s", generation, units, open, describePosition(state.Splits[open]))
+	return fmt.Sprintf("generation %d resumes after %d accepted units, split %d %s", generation, units, open, describePosition(state.Split(open)))
 }
 
 // describePosition describes the position at which a split continues.
-func describePosition(split *checkpoint.SplitState) string {
+func describePosition(split checkpoint.SplitState) string {
 	const most = 100 // bytes of a key that is shown
-	if split == nil || split.Units == 0 {
+	if split.Units == 0 {
 		return "at its start"
 	}
 	if transform.IsSealed(split.Position) {

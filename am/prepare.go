@@ -32,7 +32,7 @@ func (m *Master) prepare(ctx context.Context, state *checkpoint.State) {
 	planned := sched.Planned{More: m.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts, VerifyTarget: m.verifiesTarget(),
 		Divides: m.mayDivide()}
 	open, hasUnits := m.splitCount(), state.UnitCount() > 0
-	for _, split := range state.Splits {
+	for _, split := range state.KnownSplits() {
 		if split.Done() {
 			open--
 		}
@@ -120,7 +120,7 @@ func (m *Master) loadPlan(ctx context.Context, state *checkpoint.State) error {
 	if err != nil {
 		return err
 	}
-	for id := range state.Splits {
+	for id := range state.KnownSplits() {
 		if id < 0 || id >= splits.Len()+len(state.Parts) {
 			return fmt.Errorf("load plan: %w: the journal knows split %d, the plan has %d", checkpoint.ErrCorrupt, id, splits.Len())
 		}
@@ -206,13 +206,11 @@ func (m *Master) newWriter() (plugins.Writer, error) {
 func (m *Master) splitStarts(state *checkpoint.State) iter.Seq[sched.SplitStart] {
 	return func(yield func(sched.SplitStart) bool) {
 		for id := range m.splitCount() {
-			start := sched.SplitStart{ID: id, Weight: m.rowsOf(id)}
-			if known := state.Splits[id]; known != nil {
-				start.Attempts, start.Failures, start.Done = known.Attempts, known.Failures, known.Done()
-				start.Next, start.From, start.Counters = known.Units, known.Position, known.Counters
-				if start.Divided = known.Divided; start.Divided && start.Weight >= 0 {
-					start.Weight = start.Counters.RowsRead
-				}
+			known := state.Split(id)
+			start := sched.SplitStart{ID: id, Weight: m.rowsOf(id), Attempts: known.Attempts, Failures: known.Failures, Done: known.Done(),
+				Next: known.Units, From: known.Position, Counters: known.Counters, Divided: known.Divided}
+			if start.Divided && start.Weight >= 0 {
+				start.Weight = start.Counters.RowsRead
 			}
 			if !yield(start) {
 				return

@@ -80,16 +80,16 @@ func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
 		return "starts from scratch: no rows had been accepted"
 	}
 	var rows plugins.Counters
-	for _, split := range state.Splits {
+	for _, split := range state.KnownSplits() {
 		rows.Add(split.Counters)
 	}
 	var done, begun int
 	var places []string
 	splits := state.AllSplits(plan)
 	for _, split := range splits {
-		known := state.Splits[split.ID]
+		known := state.Split(split.ID)
 		switch {
-		case known == nil || known.Units == 0:
+		case known.Units == 0:
 		case known.Done():
 			done++
 		default:
@@ -106,7 +106,7 @@ func acceptedSoFar(plan *job.Plan, state *checkpoint.State) string {
 }
 
 // splitResumePoint names the next unit of a split and its start position.
-func splitResumePoint(split int, known *checkpoint.SplitState) string {
+func splitResumePoint(split int, known checkpoint.SplitState) string {
 	text := fmt.Sprintf("split %d from unit %d", split, known.Units)
 	if known.Position != "" && !transform.IsSealed(known.Position) {
 		text += " after " + string(known.Position)

@@ -106,7 +106,7 @@ func AddJournalCounts(ctx context.Context, folder checkpoint.Folder, r *job.Resu
 	for _, unit := range state.Units(len(plan.Splits)) {
 		r.Add(unit.Counters)
 	}
-	for _, split := range state.Splits {
+	for _, split := range state.KnownSplits() {
 		r.Attempts += split.Attempts
 	}
 }

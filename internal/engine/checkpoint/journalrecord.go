@@ -48,7 +48,8 @@ type Failed struct {
 type State struct {
 	// Generations counts the ApplicationMasters of the run, including this one.
 	Generations int64
-	// Splits holds the splits that appear in the journal, by id.
+	// Splits holds the splits that appear in the journal, by id. In a large run it lacks most of those that are
+	// done, so use Split and KnownSplits.
 	Splits map[int]*SplitState
 	// Prepared says that the target was prepared, Committing that a generation
 	// had begun to commit.
@@ -63,6 +64,7 @@ type State struct {
 	Parts     []plugins.Split
 
 	log    recordLog
+	done   doneSplits
 	buffer []byte // for the records of a block
 }
 
@@ -85,7 +87,7 @@ type SplitState struct {
 }
 
 // Done reports whether the split's last unit is accepted, or the split is divided.
-func (s *SplitState) Done() bool { return s.Divided || s.HasLast }
+func (s SplitState) Done() bool { return s.Divided || s.HasLast }
 
 // UnitCount returns the number of accepted units.
 func (s *State) UnitCount() int { return s.log.units }
@@ -116,15 +118,6 @@ func (s *State) loadRecord(payload []byte) error {
 	return s.apply(r)
 }
 
-func (s *State) split(id int) *SplitState {
-	split := s.Splits[id]
-	if split == nil {
-		split = new(SplitState)
-		s.Splits[id] = split
-	}
-	return split
-}
-
 // applyUnit uses only the fields that skimUnit reads. A unit out of sequence means that a record is missing.
 func (s *State) applyUnit(u *plugins.Manifest) error {
 	split := s.split(u.Split)
@@ -135,6 +128,9 @@ func (s *State) applyUnit(u *plugins.Manifest) error {
 	split.Attempts = max(split.Attempts, u.Number)
 	split.Counters.Add(u.Counters)
 	s.log.count(u)
+	if len(s.Splits) > maxUnpacked && s.done.put(u.Split, split) {
+		delete(s.Splits, u.Split)
+	}
 	return nil
 }
 

@@ -190,3 +190,30 @@ func TestDamagedSplitsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestDoneSplitsArePackedWithoutLoss(t *testing.T) {
+	const splits = maxUnpacked + 100
+	state := &State{Splits: map[int]*SplitState{}}
+	last := func(id int) Record {
+		r := unitOf(id, 0)
+		r.Unit.Last, r.Unit.Counters.BytesWritten = true, int64(id)
+		return r
+	}
+	for id := range splits {
+		must(0, state.apply(last(id)))
+	}
+	must(0, state.apply(Record{Adopted: &Adopted{Generation: 2, Attempts: []job.AttemptID{{Split: splits - 1, Number: 1}}}}))
+	known := 0
+	for id, got := range state.KnownSplits() {
+		want := SplitState{Units: 1, Position: "1", Attempts: 1, HasLast: true, Counters: last(id).Unit.Counters}
+		if known++; got != want || state.Split(id) != want {
+			t.Fatalf("split %d is %+v, want %+v", id, got, want)
+		}
+	}
+	if known != splits || len(state.Splits) != maxUnpacked+1 {
+		t.Errorf("%d splits, of which %d are not packed", known, len(state.Splits))
+	}
+	if state.apply(last(splits-2)) == nil {
+		t.Error("a packed split takes its unit a second time")
+	}
+}

@@ -31,6 +31,7 @@ type Splits struct {
 	rows   []int64
 	groups []splitGroup
 	tail   []byte // the lines of the splits after the groups
+	buffer []byte // for compressing a group
 	bytes  int    // of all lines
 }
 
@@ -41,7 +42,7 @@ type splitGroup struct {
 }
 
 // groupBytes is the size of the lines of a group. At decompresses them for each split.
-const groupBytes = 2 << 10
+const groupBytes = 4 << 10
 
 // PackSplits packs splits whose ids are their indexes.
 func PackSplits(splits []plugins.Split) (*Splits, error) {
@@ -59,7 +60,8 @@ func PackSplits(splits []plugins.Split) (*Splits, error) {
 func (s *Splits) add(line []byte, rows int64) {
 	s.rows, s.tail, s.bytes = append(s.rows, rows), append(append(s.tail, line...), '\n'), s.bytes+len(line)+1
 	if len(s.tail) >= groupBytes {
-		s.groups, s.tail = append(s.groups, splitGroup{end: len(s.rows), lines: slices.Clone(s2.Encode(nil, s.tail))}), s.tail[:0]
+		s.buffer = s2.Encode(s.buffer[:cap(s.buffer)], s.tail)
+		s.groups, s.tail = append(s.groups, splitGroup{end: len(s.rows), lines: slices.Clone(s.buffer)}), s.tail[:0]
 	}
 }
 
