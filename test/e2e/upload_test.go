@@ -101,7 +101,7 @@ func TestUploadsOfKilledRuns(t *testing.T) {
 	defer holdable.Unlock()
 	c, points := newBucketCopier(t, &holdable.Program, cluster.MinIO), holdable.PointsFor(t)
 	killed := func(id string) {
-		points.Kill(t, "run.offer.unit.after", 0)
+		points.Kill(t, "copy.offer.unit.after", 0)
 		c.weft(t, "copy", c.url+"/orders", c.at("out"), "--replace", "--run-id", id).Want(t, -1)
 	}
 	killed("abandoned")
