@@ -279,9 +279,12 @@ func (s *simulation) live() {
 			s.happen()
 		case <-s.dividing:
 			timer.Stop()
-			_ = wait(context.Background(), s.below(500*time.Millisecond))
-			s.note("fault at a division")
-			s.happen()
+			select {
+			case <-time.After(s.below(500 * time.Millisecond)):
+				s.note("fault at a division")
+				s.happen()
+			case <-s.current.ended: // the next round sees that
+			}
 		case <-s.current.ended:
 			timer.Stop()
 			if s.ended() {

@@ -31,7 +31,7 @@ func TestReaderConforms(t *testing.T) {
 			settings := `"mode": "` + mode + `", "column": [{"name": "rowkey", "type": "bytes"}, {"name": "b:s"}, {"name": "a:n", "type": "int", "binary": true}]`
 			plugintest.Run(t, plugintest.Suite{Reader: &plugintest.Reader{
 				New:     func() (plugins.Reader, error) { return f.reader(t, settings), nil },
-				Columns: f.reader(t, settings).columns, Rows: len(want), Want: want, Refused: 1, Resumes: true, Divides: true,
+				Columns: f.reader(t, settings).columns, Rows: len(want), Want: want, Refused: 1, Resumes: true, Divides: mode == modeNormal,
 			}})
 		})
 	}
