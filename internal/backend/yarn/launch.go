@@ -88,6 +88,11 @@ func (s *submission) prepareApplication(ctx context.Context, id yarnid.Applicati
 	if err := stageApplication(ctx, s.session, s.cluster, &a, staging, services); err != nil {
 		return a, err
 	}
+	if backend.MayUseStores(s.Spec, a.Folder, s.cluster.Conf.DefaultFS()) {
+		if a.Stores, err = s.session.Files.ExportStoreAccess(ctx); err != nil {
+			return a, err
+		}
+	}
 	if err := s.Folder.PutBinary(ctx, checkpoint.Binary{URI: a.Binary}); err != nil {
 		return a, err
 	}
