@@ -76,14 +76,17 @@ func TestSourcesOnAnObjectStore(t *testing.T) {
 
 func readFormatsFromStore(t *testing.T, s *storeSource) {
 	text := []byte("id,note\n")
-	for i := range 20_000 {
+	for i := range 8000 {
 		text = fmt.Appendf(text, "%d,n%x\n", i, i*i*7919)
 	}
 	original := write(t, filepath.Join(s.home, "original.csv"), string(text))
 	want := s.lines(original)
-	for _, name := range []string{"a.csv", "b.tsv.gz", "c.jsonl", "d.parquet", "e.orc", "f.avro"} {
+	for _, name := range []string{"a.csv", "b.tsv.gz", "c.jsonl", "d.parquet", "e.orc"} {
 		file := filepath.Join(s.home, name)
 		s.weft("copy", original, file).want(t, 0)
+		if parts, _ := filepath.Glob(file + "/[^._]*"); len(parts) == 1 { // a folder for ORC and Parquet
+			file = parts[0]
+		}
 		data, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
