@@ -118,7 +118,9 @@ func (r *Rig) Start(t testing.TB, c Call) *Running {
 	w := &Running{began: time.Now(), ended: make(chan struct{}), limit: callLimit + c.ExpectedDuration}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), w.limit)
 	w.cmd = exec.CommandContext(ctx, r.program, c.Args...)
-	w.cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "PWD=" + home}, c.Env...)
+	// A test that forgets the endpoint of its store must reach neither a cloud nor a metadata service.
+	w.cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "PWD=" + home,
+		"AWS_ENDPOINT_URL=http://127.0.0.1:1", "AWS_EC2_METADATA_DISABLED=true"}, c.Env...)
 	if r.Hadoop != nil {
 		w.cmd.Env = append(r.Hadoop.ClientEnv(), w.cmd.Env...)
 	}
