@@ -46,7 +46,7 @@ var (
 // must is for errors that only a bug can cause.
 func must[T any](v T, err error) T {
 	if err != nil {
-		panic(err)
+		panic(err) // the data were made or checked by this package
 	}
 	return v
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/internal/support/retry"
 )
 
 // The rate is measured from warmShare of the units on. The master is killed after killShare of them.
@@ -158,7 +159,7 @@ func (b *bench) startMaster(ctx context.Context, number int) error {
 	if err != nil {
 		return err
 	}
-	context.AfterFunc(ctx, func() { _ = listener.Close() })
+	context.AfterFunc(ctx, func() { _ = listener.Close() }) // the case is over
 	go func() {
 		if conn, err := listener.Accept(); err == nil {
 			server.ServeConn(conn)
@@ -188,8 +189,7 @@ func (b *bench) endPhase() (phase, error) {
 		reports: total.reports - b.before.reports, master: b.master.store.takeCounts(), workers: b.workerStore.takeCounts()}
 	b.began, b.before = time.Now(), total
 	if b.cluster.scenario.Profile != "" && err == nil {
-		err = b.master.cmd.Process.Signal(syscall.SIGUSR1)
-		time.Sleep(time.Second) // for writing the profiles
+		err = errors.Join(b.master.cmd.Process.Signal(syscall.SIGUSR1), retry.Sleep(all.ctx, time.Second)) // for writing the profiles
 	}
 	return p, err
 }

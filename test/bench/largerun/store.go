@@ -126,9 +126,16 @@ func (s *Store) Do(c *Call, r *Reply) error {
 		s.request(c.Op)
 	}
 	if s.kind != nil {
-		time.Sleep(time.Duration(len(c.Data)+len(r.Data)) * time.Second / bytesPerSecond)
+		delay(time.Duration(len(c.Data)+len(r.Data)) * time.Second / bytesPerSecond)
 	}
 	return nil
+}
+
+// delay lets the time of a simulated call pass.
+func delay(d time.Duration) {
+	if d > 0 {
+		<-time.After(d)
+	}
 }
 
 // request counts a request and waits as long as it takes.
@@ -145,7 +152,7 @@ func (s *Store) request(op string) {
 		s.free[p], wait = time.Now().Add(queued+time.Second/time.Duration(p.perSecond)), queued+p.delay
 	}
 	s.mu.Unlock()
-	time.Sleep(wait)
+	delay(wait)
 }
 
 func (s *Store) keep(v any) int {

@@ -113,7 +113,9 @@ func (w *worker) run(ctx context.Context) error {
 
 // report sends one report in each period, unless the slot has no task then.
 func (w *worker) report(ctx context.Context) {
-	_ = retry.Sleep(ctx, rand.N(w.scenario.Period))
+	if retry.Sleep(ctx, rand.N(w.scenario.Period)) != nil {
+		return
+	}
 	ticker := time.NewTicker(w.scenario.Period)
 	defer ticker.Stop()
 	for {
