@@ -27,7 +27,9 @@ func (s *site) wantJob(t *testing.T, condition string) {
 	must(t, await(t, "the end of the Job", func(ctx context.Context) error {
 		var jobs struct {
 			Items []struct {
-				Status struct{ Conditions []struct{ Type, Status string } }
+				Status struct {
+					Conditions []struct{ Type, Status string }
+				}
 			}
 		}
 		err := s.kube.Call(ctx, "GET", s.namespace.Path("jobs"), nil, &jobs)
