@@ -70,12 +70,12 @@ func TestMasterThatFindsItsResultOnlyCleansUp(t *testing.T) {
 	t.Parallel()
 	const point = "am.put.result.after"
 	r := startHeld(t, sharedCluster(t), siteOptions{signalsItself: true})
-	master := r.awaitPods(t, masters, 1)[0]
-	r.points.Stop(t, point, 0)
+	r.points.Kill(t, point, 0)
 	r.Release(t)
-	r.points.AwaitHit(t, r.client, point)
-	r.delete(t, master)
 	r.wantJob(t, "Complete")
+	if !r.points.Hit(point) {
+		t.Error("the first master was not killed")
+	}
 	r.wantSuccess(t, 1)
 }
 
