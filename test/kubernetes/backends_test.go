@@ -22,7 +22,7 @@ func TestRunMovesBetweenYARNAndKubernetesOnlyWhenItHasEnded(t *testing.T) {
 		wantOutput(t, s.weft(t, "resume", "both", "--from-scratch", there), 11, application)
 		wantOutput(t, s.weft(t, "kill", "both", there), 11, application)
 		wantOutput(t, s.weft(t, "status", "both", there), 11, application)
-		wantOutput(t, s.weft(t, "clean", "--yes", "-D", "clean.runs=0s", there), 0, "it is active")
+		wantOutput(t, s.weft(t, "clean", "--yes", "-D", "clean.runs=0s", there), 0, "removed 0 files")
 		wantOutput(t, s.weft(t, "kill", "both", here), 7)
 	}
 	if r := wantSucceeded(t, s.weft(t, "submit", job, "--run-id", "both", "-o", "json"), generatedRows); r.AMAttempts != 3 {

@@ -84,7 +84,7 @@ func TestLifeOfARunWithTheSmallestRights(t *testing.T) {
 	wantOutput(t, s.weft(t, "resume", run, "--from-scratch", "--staging", "s3://"+s.bucket.Name+"/staging/"), 11, "it is active, as "+first)
 	wantOutput(t, s.weft(t, "list"), 0, name, "RUNNING", first, "system:serviceaccount:")
 	wantOutput(t, s.weft(t, "logs", first), 0, "=== "+first+"-worker-1 ", "generation 1 starts")
-	wantOutput(t, s.weft(t, "clean", "--yes", "-D", "clean.runs=0s"), 0, "it is active: "+first)
+	wantOutput(t, s.weft(t, "clean", "--yes", "-D", "clean.runs=0s"), 0, "removed 0 files")
 	wantOutput(t, s.weft(t, "resume", run, "-D", "kubernetes.namespace=default"), 6, `cannot list resource "jobs"`)
 	admin := s.call("resume", run, "-D", "kubernetes.namespace=default")
 	admin.Env = append(slices.Clone(admin.Env), "KUBECONFIG="+s.namespace.Kubeconfig)

@@ -37,6 +37,7 @@ func TestMasterCannotStart(t *testing.T) {
 			wantOutput(t, submit("followed", "25s"), 2, "the master cannot start yet", "no master has started within 25s", c.why, c.hint, "weft resume followed")
 			wantOutput(t, s.awaitOutput(t, "FAILED", "status", "alone"), 2, "no master has started within 25s", c.why, c.hint)
 			wantOutput(t, s.awaitOutput(t, c.why, "status", "patient"), 0, "ACCEPTED")
+			wantOutput(t, s.weft(t, "clean", "-D", "clean.runs=0s"), 0, "it is active: weft-patient-")
 			wantOutput(t, s.weft(t, "kill", "patient"), 7, "killed by user")
 			s.awaitOutput(t, "RUN  JOB  STATE  PROGRESS", "list") // the heading of an empty list
 			if name == "image" {
