@@ -28,7 +28,8 @@ func (b *Backend) resultOf(ctx context.Context, f *clusterRun) (result *job.Resu
 	if backend.IgnoreMissing(err) != nil {
 		return nil, false, err
 	}
-	if err == nil && (result.State == job.StateSucceeded || f.job != nil && result.ApplicationID == f.job.Name) {
+	isOfJob := err == nil && f.job != nil && result.ApplicationID == f.job.Name
+	if err == nil && result.State == job.StateSucceeded || isOfJob && f.isChosen {
 		return result, true, nil
 	}
 	_, last, err := f.folder.NewestSubmission(ctx)
@@ -39,6 +40,8 @@ func (b *Backend) resultOf(ctx context.Context, f *clusterRun) (result *job.Resu
 		return last == nil || last.Application == "" || last.Application == application
 	}
 	switch {
+	case isOfJob && isNewest(f.job.Name):
+		return result, true, nil
 	case f.job != nil && (f.isChosen || isNewest(f.job.Name)):
 		return b.resultOfJob(ctx, f), false, nil
 	case result != nil && isNewest(result.ApplicationID):

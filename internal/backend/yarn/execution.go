@@ -91,6 +91,11 @@ func (e *execution) look(ctx context.Context, do func(*Backend, *clusterRun) err
 // Status implements backend.Execution.
 func (e *execution) Status(ctx context.Context) (status *backend.Status, err error) {
 	err = e.look(ctx, func(b *Backend, f *clusterRun) (err error) {
+		if !f.active() && e.info.Application == "" {
+			if err := refuseContinuedElsewhere(ctx, f); err != nil {
+				return err
+			}
+		}
 		status, err = b.status(ctx, f)
 		return err
 	})

@@ -40,3 +40,16 @@ func reportedStatus(f *clusterRun) *backend.Status {
 	}
 	return status
 }
+
+// refuseContinuedElsewhere returns an error if a run has been continued on another cluster, which has not stored a result.
+// The end of its last application on YARN is then not its state.
+func refuseContinuedElsewhere(ctx context.Context, f *clusterRun) error {
+	_, last, _ := f.folder.NewestSubmission(ctx) // without the folder, YARN's report is all there is
+	if last == nil || last.Application == "" || backend.ClusterOf(last.Application) == backend.YARN {
+		return nil
+	}
+	if result, err := f.folder.Result(ctx); err == nil && result.ApplicationID == last.Application {
+		return nil
+	}
+	return backend.ElsewhereError(f.run, last, nil)
+}
