@@ -20,6 +20,7 @@ import (
 // MountedSecret is a key of a Secret in the namespace of the run.
 type MountedSecret struct{ Name, Key string }
 
+// String returns the reference as a job has it.
 func (m MountedSecret) String() string { return "${kubernetes:" + m.Name + "/" + m.Key + "}" }
 
 // MountedSecretsDir is the folder in which pods have these secrets, each as <name>/<key>.
