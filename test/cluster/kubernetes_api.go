@@ -40,7 +40,8 @@ func (k *Kubernetes) writeKubeconfig(path, server, namespace, token string) erro
 }
 
 // Call asks the API server as the administrator. body and answer are JSON, and may be nil. An answer of the type *string
-// gets the text. PATCH sends a merge patch. The error for the status 404 is fs.ErrNotExist.
+// gets the text, and a func(io.Reader) error the stream. PATCH sends a merge patch.
+// The error for the status 404 is fs.ErrNotExist.
 func (k *Kubernetes) Call(ctx context.Context, method, path string, body, answer any) error {
 	var sent bytes.Buffer
 	if body != nil {
@@ -62,6 +63,9 @@ func (k *Kubernetes) Call(ctx context.Context, method, path string, body, answer
 		return err
 	}
 	defer resp.Body.Close()
+	if follow, ok := answer.(func(io.Reader) error); ok && resp.StatusCode == http.StatusOK {
+		return follow(resp.Body)
+	}
 	text, err := io.ReadAll(resp.Body)
 	switch plain, wantsText := answer.(*string); {
 	case err != nil:

@@ -3,8 +3,8 @@ package cluster
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
+	"io"
 	"net/url"
 	"os"
 	"os/exec"
@@ -42,8 +42,14 @@ type Pod struct {
 
 // Pods lists the pods that match a label selector, which may be empty.
 func (n *Namespace) Pods(ctx context.Context, selector string) ([]Pod, error) {
-	var list struct{ Items []Pod }
+	var list struct {
+		Metadata struct{ ResourceVersion string }
+		Items    []Pod
+	}
 	err := n.cluster.Call(ctx, "GET", n.Path("pods?labelSelector="+url.QueryEscape(selector)), nil, &list)
+	for i := range list.Items { // the server may have forgotten the version of a pod that has not changed for long
+		list.Items[i].Metadata.ResourceVersion = list.Metadata.ResourceVersion
+	}
 	return list.Items, err
 }
 
@@ -60,22 +66,22 @@ func (n *Namespace) AwaitPod(ctx context.Context, name string, phases ...string)
 	return pod, err
 }
 
-// AwaitExit returns a pod as it was when its container had ended, even if it has been deleted since. The API server
-// remembers the changes after this version of the pod for some minutes.
+// AwaitExit returns a pod as it was when its container had ended, even if it has been deleted since. The pod must come
+// from a call of Pods in the last minute, because the API server forgets older changes.
 func (n *Namespace) AwaitExit(ctx context.Context, pod Pod) (Pod, error) {
-	err := n.cluster.await(ctx, "the exit of "+pod.Metadata.Name, func(ctx context.Context) error {
-		var events string
-		err := n.cluster.Call(ctx, "GET", n.Path("pods?watch=1&timeoutSeconds=1&fieldSelector=metadata.name="+pod.Metadata.Name+
-			"&resourceVersion="+pod.Metadata.ResourceVersion), nil, &events)
-		for line := range strings.Lines(events) {
+	follow := func(stream io.Reader) error {
+		for events := json.NewDecoder(stream); ; {
 			var event struct {
 				Type   string
-				Object Pod
+				Object json.RawMessage
 			}
-			if err := json.Unmarshal([]byte(line), &event); err != nil || event.Type == "ERROR" {
-				return fmt.Errorf("%w: %s", errPermanent, line)
+			if err := events.Decode(&event); err != nil {
+				return err
 			}
-			pod = event.Object
+			pod = Pod{}
+			if err := json.Unmarshal(event.Object, &pod); err != nil || event.Type == "ERROR" {
+				return fmt.Errorf("%w: %s", errPermanent, event.Object)
+			}
 			if s := pod.Status.ContainerStatuses; len(s) > 0 && s[0].State.Terminated != nil {
 				return nil
 			}
@@ -83,7 +89,11 @@ func (n *Namespace) AwaitExit(ctx context.Context, pod Pod) (Pod, error) {
 				return fmt.Errorf("%w: it was removed before its exit was known", errPermanent)
 			}
 		}
-		return errors.Join(err, errors.New("it still runs"))
+	}
+	name := pod.Metadata.Name
+	err := n.cluster.await(ctx, "the exit of "+name, func(ctx context.Context) error {
+		return n.cluster.Call(ctx, "GET", n.Path("pods?watch=1&allowWatchBookmarks=1&fieldSelector=metadata.name="+name+
+			"&resourceVersion="+pod.Metadata.ResourceVersion), nil, follow)
 	})
 	return pod, err
 }

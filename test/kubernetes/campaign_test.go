@@ -66,7 +66,7 @@ func (c *campaign) play(t *testing.T, s *site, table *rig.Table, random *rand.Ra
 		choice := []struct {
 			name  string
 			times int // a run passes it at least so often
-		}{{"am.put.journal", 5}, {"am.put.commit", 1}, {"am.complete.*", 8}, {"am.put.result", 1}, {"container.upload.*", 3}, {"container.seal.*", 3}}[random.IntN(6)]
+		}{{"am.put.*", 20}, {"am.put.success", 1}, {"am.complete.*", 8}, {"am.put.result", 1}, {"container.upload.*", 3}, {"container.seal.*", 3}}[random.IntN(6)]
 		point = choice.name + []string{".before", ".after"}[random.IntN(2)]
 		r.points.Kill(t, point, random.IntN(choice.times))
 	}

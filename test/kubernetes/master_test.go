@@ -40,17 +40,17 @@ func TestMasterPodDeletedAroundTheCommit(t *testing.T) {
 		// visible judges how many of all files readers see at the point.
 		visible func(n, all int) bool
 	}{
-		{"before", "am.put.commit.before", 0, func(n, _ int) bool { return n == 0 }},
+		{"before", "am.put.*.before", 0, func(n, _ int) bool { return n == 0 }},
 		{"during", "am.complete.*.before", 2, func(n, all int) bool { return n > 0 && n < all }},
 		{"after", "am.put.result.before", 0, func(n, all int) bool { return n == all }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			r := startHeld(t, sharedCluster(t), siteOptions{signalsItself: true})
-			master := r.awaitPods(t, masters, 1)[0]
 			r.points.Stop(t, c.point, c.skip)
 			r.Release(t)
 			r.points.AwaitHit(t, r.client, c.point)
+			master := r.awaitPods(t, masters, 1)[0]
 			r.delete(t, master)
 			r.wantFailedExit(t, master)
 			seen := len(r.visible(t))
