@@ -18,6 +18,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins/mysql"
 	"github.com/weft-hadoop/weft/plugins/oracle"
 	"github.com/weft-hadoop/weft/plugins/postgresql"
+	"github.com/weft-hadoop/weft/plugins/s3"
 	"github.com/weft-hadoop/weft/plugins/sqlite"
 	"github.com/weft-hadoop/weft/plugins/sqlserver"
 	"github.com/weft-hadoop/weft/plugins/stream"
@@ -46,6 +47,7 @@ func List(n Needs) []plugins.Plugin {
 		[]plugins.Plugin{hdfs.New(n.Files), hive.Plugin(n.Files, n.Metastore, n.HiveServer)},
 		[]plugins.Plugin{mysql.Plugin(), oracle.Plugin(), postgresql.Plugin(), sqlite.Plugin(), sqlserver.Plugin()},
 		ftp.Plugins(n.Files),
+		s3.Plugins(n.Files),
 		[]plugins.Plugin{hbase.Plugin(n.HBase)},
 		[]plugins.Plugin{elasticsearch.Plugin()},
 		stream.Plugins(n.Printed),

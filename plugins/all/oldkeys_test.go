@@ -26,6 +26,8 @@ var leastSettings = map[string][3]string{
 	"txtfile":    {`"path": "/x"`, fields, named},
 	"ftp":        {`"host": "h", "username": "u", "path": "/x"`, fields, named},
 	"sftp":       {`"host": "h", "username": "u", "password": "${env:P}", "path": "/x"`, fields, named},
+	"s3":         {`"bucket": "b", "object": "x"`, fields, named},
+	"oss":        {`"bucket": "b", "object": "x"`, fields, named},
 	"hive":       {`"defaultFS": "file:///"`, `"table": "d.t"`, `"tablesColumn": {"t": [{"key": "a", "type": "int"}]}`},
 	"stream":     {`"column": [{"type": "string"}]`, `"sliceRecordCount": 1`, `"path": ""`},
 	"elasticsearch": {`"address": "h:9200", "index": "i"`, `"column": [{"name": "a", "type": "keyword"}]`,
@@ -93,6 +95,9 @@ func (c trial) load(value any) (*job.Spec, []job.Diagnostic) {
 		}
 		least := leastSettings[name]
 		content[side] = object{"name": name + side, "parameter": fromJSON(c.T, "{"+least[0]+", "+least[i+1]+"}")}
+		if name+side == "s3reader" && c.dialect == plugins.DialectFlinkX {
+			content[side] = object{"name": name + side, "parameter": fromJSON(c.T, `{"bucket": "b", "objects": ["x"], `+fields+"}")}
+		}
 	}
 	file, path := object{"job": object{"content": []any{content}}}, c.key.Path
 	prefix := ""

@@ -190,6 +190,13 @@ var signs = []sign{
 	{datax, refused, writer("ftp", valueIn("writeMode", "truncate", "nonconflict"))}, // FlinkX WriteMode
 	{flinkx, refused, writer("ftp", leftOut("fileName"))},                            // DataX FtpWriter
 
+	// Object stores.
+	{datax, refused, reader("s3", keyAt("", "accessId"))},   // ChunJun S3InputFormatBuilder: wants secretKey
+	{datax, refused, writer("s3", keyAt("", "accessId"))},   // ChunJun S3OutputFormatBuilder
+	{datax, refused, writer("oss", keyAt("", "accessId"))},  // DataX OssWriter
+	{flinkx, refused, reader("s3", keyAt("", "secretKey"))}, // Addax S3Reader: wants accessId
+	{flinkx, refused, writer("s3", keyAt("", "secretKey"))}, // Addax S3Writer
+
 	// Generated rows.
 	{flinkx, refused, reader("stream", typeBeyond(dataxStreamTypes))},     // DataX StreamReader
 	{flinkx, refused, reader("stream", columnWithout("value", "random"))}, // DataX StreamReader
@@ -475,7 +482,7 @@ func nameSet(readers, writers string) map[string]bool {
 	return set
 }
 
-// The plugins that FlinkX (1.8 to 1.11, and ChunJun's additions) and DataX
+// The plugins that FlinkX (1.8 to 1.11, and ChunJun's additions) and DataX (with Addax's s3)
 // ship, for telling the dialects apart and for saying "known, not supported"
 // instead of "unknown".
 var (
@@ -493,10 +500,10 @@ var (
 		 nebula oceanbase opengauss rocketmq selectdbcloud socket solr sybase`)
 	dataxNames = nameSet(
 		`cassandra clickhouse datahub doris drds ftp gaussdb gdb hbase094x hbase11x hbase11xsql hbase20xsql hdfs
-		 kingbasees loghub mongodb mysql obhbase oceanbasev10 odps opentsdb oracle oss ots otsstream postgresql rdbms
+		 kingbasees loghub mongodb mysql obhbase oceanbasev10 odps opentsdb oracle oss ots otsstream postgresql rdbms s3
 		 sqlserver starrocks stream sybase tdengine tsdb txtfile`,
 		`adbmysql adbpg ads cassandra clickhouse databend datahub doris drds elasticsearch ftp gaussdb gdb hbase094x
 		 hbase11x hbase11xsql hbase20xsql hdfs hologresjdbc kingbasees kudu loghub milvus mongodb mysql neo4j obhbase
-		 oceanbasev10 ocs odps oracle oscar oss ots postgresql rdbms selectdb sqlserver starrocks stream sybase
+		 oceanbasev10 ocs odps oracle oscar oss ots postgresql rdbms s3 selectdb sqlserver starrocks stream sybase
 		 tdengine tsdb txtfile`)
 )

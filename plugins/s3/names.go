@@ -1,0 +1,117 @@
+package s3
+
+import (
+	"cmp"
+	"path"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/internal/files/filetarget"
+)
+
+// names says how a tool names the objects that it writes, and which old ones its mode concerns.
+type names struct {
+	folder, mode string
+	// single is the whole name of the only object. Otherwise names have the form <prefix>part-...<ending>.
+	single, prefix, ending string
+	// The mode concerns the objects whose names begin with scope and end with scopeEnding.
+	scope, scopeEnding string
+	// emptyObject asks for an object although there are no rows.
+	emptyObject bool
+}
+
+func (n names) apply(t *filetarget.Settings) {
+	t.Prefix, t.Scope, t.ScopeEnding, t.EmptyFile = n.prefix, n.scope, n.scopeEnding, n.emptyObject
+	t.Ending, t.OlderEnding = n.ending, n.ending
+}
+
+// maxNameBytes leaves room for the run's part of a name.
+const maxNameBytes = 200
+
+// split returns the folder and the last part of an object's name. That part is empty if the name ends with a slash.
+func (c *WriterConfig) split(f *findings, object, suffix string) (folder, base string) {
+	folder, base = path.Split(c.name(f, "object", object))
+	if base != "" && filesource.Hidden(base) {
+		f.fail("object", "do not begin it with . or _", "%q is no name of visible objects", base)
+	}
+	if strings.ContainsAny(suffix, "/\\:\r\n\x00") || len(base+suffix) > maxNameBytes {
+		f.fail("suffix", "", "%.60q cannot be the last part of a name", base+suffix)
+	}
+	return path.Clean(folder), base
+}
+
+// separated returns the prefix of names. The tools begin a name with the separator if base is empty, which
+// would hide the object from Hive, Spark and weft.
+func separated(base, separator string) string {
+	if base == "" {
+		return ""
+	}
+	return base + separator
+}
+
+// nameAsAddax puts the run's part before the first dot. Addax drops what follows a second one.
+func (c *WriterConfig) nameAsAddax(f *findings, isTyped bool) names {
+	folder, base := c.split(f, c.Object, "")
+	if strings.Contains(folder, ".") {
+		f.fail("object", "use txtfilewriter or hdfswriter with an s3:// path", "Addax cuts the name at its first dot, so it does not write into the folder %s", folder[1:])
+	}
+	if c.WriteMode == "overwrite" {
+		f.fail("writeMode", `write "truncate" to replace them, or "append"`, "with overwrite, Addax keeps the old objects")
+	}
+	n := names{folder: folder, mode: c.WriteMode, emptyObject: isTyped}
+	pieces := strings.Split(base, ".")
+	if n.prefix, n.scope = separated(pieces[0], "_"), pieces[0]; len(pieces) > 1 {
+		n.ending = "." + pieces[1]
+	}
+	n.scopeEnding = n.ending
+	return n
+}
+
+// nameAsDataX follows osswriter, which leaves ORC and Parquet to hdfswriter.
+func (c *WriterConfig) nameAsDataX(f *findings, format string) names {
+	if format == "orc" || format == "parquet" {
+		dir, base := path.Split(strings.TrimSpace(c.Object))
+		folder, base := c.split(f, strings.TrimPrefix(strings.Trim(cmp.Or(c.Path, dir), "/")+"/"+cmp.Or(c.FileName, base), "/"), "")
+		prefix := separated(base, "__")
+		return names{folder: folder, mode: c.WriteMode, prefix: prefix, scope: prefix, ending: "." + format, emptyObject: format == "parquet"}
+	}
+	suffix := strings.TrimSpace(c.Suffix)
+	folder, base := c.split(f, c.Object, suffix)
+	if c.Single {
+		if c.WriteMode == "append" {
+			f.fail("writeMode", `write "truncate" or "nonConflict"`, "nothing can be appended to the object of writeSingleObject")
+		}
+		return c.oneObject(f, folder, base, false)
+	}
+	if suffix != "" && !strings.HasPrefix(suffix, ".") {
+		suffix = "." + suffix
+	}
+	return names{folder: folder, mode: c.WriteMode, prefix: separated(base, "__"), scope: base, ending: suffix, emptyObject: c.EmptyObject}
+}
+
+func (c *WriterConfig) oneObject(f *findings, folder, name string, emptyObject bool) names {
+	if name == "" {
+		f.fail("object", "", "%q names a folder, and the job writes one object", c.Object)
+	}
+	return names{folder: folder, mode: c.WriteMode, single: name, emptyObject: emptyObject}
+}
+
+// nameAsChunJun takes every mode but overwrite for append, as ChunJun does.
+func (c *WriterConfig) nameAsChunJun(f *findings) names {
+	if c.WriteMode == "truncate" || c.WriteMode == "nonconflict" {
+		f.fail("writeMode", `write "overwrite" or "append"`, "ChunJun takes %s for append", c.WriteMode)
+	}
+	suffix := c.Suffix
+	if strings.TrimSpace(suffix) == "" {
+		suffix = ""
+	}
+	if !c.Single {
+		folder, _ := c.split(f, strings.TrimSuffix(c.Object, "/")+"/", suffix)
+		return names{folder: folder, mode: c.WriteMode, ending: suffix, emptyObject: true}
+	}
+	folder, base := c.split(f, c.Object, suffix)
+	if c.WriteMode == "overwrite" {
+		return c.oneObject(f, folder, base+suffix, true)
+	}
+	return names{folder: folder, mode: c.WriteMode, prefix: separated(base, "_"), scope: base, ending: suffix, emptyObject: true}
+}

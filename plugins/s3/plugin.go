@@ -1,0 +1,58 @@
+package s3
+
+import (
+	_ "embed"
+	"fmt"
+
+	"github.com/weft-hadoop/weft/internal/files/csvreader"
+	"github.com/weft-hadoop/weft/internal/files/tablefiles"
+	"github.com/weft-hadoop/weft/internal/fsys"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+var (
+	//go:embed sample.json
+	s3Sample string
+	//go:embed sample-oss.json
+	ossSample string
+)
+
+// Plugins returns "s3" and "oss".
+func Plugins(find fsys.Find) []plugins.Plugin {
+	return []plugins.Plugin{
+		plugin("s3", "reads and writes objects on S3, with the settings of Addax and ChunJun", s3Sample, addax, find),
+		plugin("oss", "reads and writes objects on Alibaba's OSS, with the settings of DataX", ossSample, dataX, find),
+	}
+}
+
+func plugin(name, summary, sample string, usual tool, find fsys.Find) plugins.Plugin {
+	return plugins.Plugin{
+		Name:            name,
+		Summary:         summary,
+		Sample:          sample,
+		NewReaderConfig: func() plugins.Config { return newReaderConfig(usual) },
+		NewWriterConfig: func() plugins.Config { return newWriterConfig(usual) },
+		NewReader: func(c plugins.Config, s plugins.Setup) (plugins.Reader, error) {
+			config, ok := c.(*ReaderConfig)
+			switch {
+			case ok && config.files != nil:
+				return csvreader.NewReader(config.files, s, config.reach(find, nil)), nil
+			case ok && config.table != nil:
+				return tablefiles.NewReader(config.table, s, config.reach(find, nil))
+			}
+			return nil, fmt.Errorf("make %s reader: the %T is not a validated ReaderConfig", name, c)
+		},
+		NewWriter: func(c plugins.Config, s plugins.Setup) (plugins.Writer, error) {
+			config, ok := c.(*WriterConfig)
+			if !ok || config.files == nil {
+				return nil, fmt.Errorf("make %s writer: the %T is not a validated WriterConfig", name, c)
+			}
+			w, err := tablefiles.NewWriter(config.files, s, config.reach(find, config.encryption()))
+			if err != nil {
+				return nil, err
+			}
+			config.names.apply(&w.Settings)
+			return w, nil
+		},
+	}
+}
