@@ -157,7 +157,7 @@ func objectOf(name string) string {
 			return strings.TrimSuffix(known, ".json")
 		}
 	}
-	for _, prefix := range []string{"gen-", "live-", "fenced-", "image-", "submit-", "_SUCCESS"} {
+	for _, prefix := range []string{"gen-", "live-", "fenced-", "image-", "submit-", "commit-", "_SUCCESS"} {
 		if strings.HasPrefix(base, prefix) {
 			return strings.ToLower(strings.Trim(prefix, "-_"))
 		}

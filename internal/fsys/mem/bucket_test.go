@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/faulty"
+	"github.com/weft-hadoop/weft/internal/fsys/fsystest"
 )
 
 func is(t *testing.T, what string, got, want error) {
@@ -14,6 +15,12 @@ func is(t *testing.T, what string, got, want error) {
 	if !errors.Is(got, want) {
 		t.Fatalf("%s = %v; want %v", what, got, want)
 	}
+}
+
+func TestBucketConformance(t *testing.T) {
+	bucket := NewBucket(BucketOptions{})
+	is(t, "mkdir", bucket.Mkdir(t.Context(), "/suite", 0), nil)
+	fsystest.Run(t, fsystest.Env{FS: bucket, Other: bucket.Client(), Dir: "/suite", Entries: 1500, ServerRights: true, NoSpace: true})
 }
 
 func TestFoldersOfABucketVanishWithTheirLastObject(t *testing.T) {
