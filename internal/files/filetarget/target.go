@@ -27,6 +27,8 @@ type Settings struct {
 	// Prefix starts every file name. NonConflict and Overwrite apply only to files whose names begin with
 	// Scope, which is Prefix or its beginning.
 	Prefix, Scope string
+	// ScopeEnding, if set, also limits the modes to the names that end with it.
+	ScopeEnding string
 	// Ending is the suffix of the file names, such as ".gz". OlderEnding is the one that older versions
 	// gave the files of the same job.
 	Ending, OlderEnding string
