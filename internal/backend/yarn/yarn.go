@@ -7,12 +7,14 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/errcode"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/hadoop"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
@@ -79,6 +81,11 @@ func stagingRoot(ctx context.Context, c *hadoop.Cluster, user, location string) 
 	uri, err := c.Staging(user, location)
 	if err != nil {
 		return "", checkpoint.Root{}, err
+	}
+	if scheme, _, _ := strings.Cut(uri, "://"); fsys.IsObjectScheme(scheme) {
+		problem := errcode.New(errcode.Config, "staging folder "+uri, errors.New("on YARN it cannot be on an object store"))
+		problem.Hint = "the NodeManagers load the program and its keytab from there; name a folder of HDFS with -D yarn.staging=hdfs://... Sources and targets may be on the store"
+		return "", checkpoint.Root{}, problem
 	}
 	fs, name, err := c.Files.Open(ctx, uri)
 	if err != nil {
