@@ -37,7 +37,7 @@ it had succeeded, its result is printed again, unless --again KEY has a new KEY.
 	f.job.add(cmd)
 	f.start.add(cmd)
 	f.follow.add(cmd)
-	cmd.Flags().String("state-dir", "", "folder for the state of runs (default ~/.weft)")
+	cmd.Flags().String("state-dir", "", "folder for the state of runs, also on an object store (default ~/.weft)")
 	cmd.Flags().BoolVar(&f.start.NoCheck, "no-check", false, "skip the check of source and target, and its warnings")
 	return cmd
 }

@@ -26,11 +26,11 @@ type Store struct {
 	Endpoint  string         `json:"endpoint" doc:"The address of the store, such as https://s3.example.com. Default in native jobs: that of the site."`
 	Bucket    string         `json:"bucket" level:"required" doc:"The bucket."`
 	AccessID  string         `json:"accessId" doc:"The id of the key. Without it and accessKey, weft takes the keys of the site."`
-	AccessKey plugins.Secret `json:"accessKey" doc:"The secret of the key. In ChunJun jobs it is the id." doc.oss:"The secret of the key."`
-	SecretKey plugins.Secret `json:"secretKey" level:"old" level.oss:"hidden" doc:"In ChunJun jobs, the secret of the key."`
-	Region    string         `json:"region" level.oss:"hidden" doc:"The region. Default in ChunJun jobs: cn-north-1."`
+	AccessKey plugins.Secret `json:"accessKey" doc:"The secret of the key."`
+	SecretKey plugins.Secret `json:"secretKey" level:"hidden" doc:"In ChunJun jobs, the secret of the key."`
+	Region    string         `json:"region" level.oss:"hidden" doc:"The region of the bucket."`
 	PathStyle bool           `json:"pathStyleAccessEnabled" weft:"alias=disableBucketNameInEndpoint" level.oss:"hidden" doc:"Puts the bucket into the path of requests, not into the host name."`
-	Protocol  string         `json:"Protocol" weft:"anycase" level:"old" level.oss:"hidden" values:"HTTP,HTTPS" doc:"In ChunJun jobs with an empty region, the protocol of an endpoint that names none."`
+	Protocol  string         `json:"Protocol" level:"hidden" doc:"In ChunJun jobs with an empty region, the protocol of an endpoint that names none."`
 
 	FieldDelimiter string `json:"fieldDelimiter" doc:"The character between the fields. \\t and \\u0001 are understood."`
 	Encoding       string `json:"encoding" level:"advanced" default:"UTF-8" doc:"The character set of the content, such as GBK."`
@@ -154,7 +154,7 @@ func (s *Store) hadoopKeys() (prefix string, keys map[string]string) {
 	if s.tool == chunJun {
 		keys["access.key"], keys["secret.key"] = s.AccessKey.Reveal(), s.SecretKey.Reveal()
 		keys["endpoint"] = cmp.Or(endpoint, "s3.amazonaws.com") // not that of the site, which the job's keys do not belong to
-		keys["connection.ssl.enabled"] = strconv.FormatBool(keys["endpoint.region"] != "" || strings.EqualFold(s.Protocol, "HTTPS"))
+		keys["connection.ssl.enabled"] = strconv.FormatBool(keys["endpoint.region"] != "" || s.Protocol != "HTTP" && s.Protocol != "")
 	}
 	if s.PathStyle || endpoint != "" {
 		keys["path.style.access"] = strconv.FormatBool(s.PathStyle)

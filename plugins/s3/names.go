@@ -7,6 +7,7 @@ import (
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // names says how a tool names the objects that it writes, and which old ones its mode concerns.
@@ -52,10 +53,11 @@ func separated(base, separator string) string {
 // nameAsAddax puts the run's part before the first dot. Addax drops what follows a second one.
 func (c *WriterConfig) nameAsAddax(f *findings, isTyped bool) names {
 	folder, base := c.split(f, c.Object, "")
-	if strings.Contains(folder, ".") {
+	isOld := c.dialect == plugins.DialectDataX
+	if isOld && strings.Contains(folder, ".") {
 		f.fail("object", "use txtfilewriter or hdfswriter with an s3:// path", "Addax cuts the name at its first dot, so it does not write into the folder %s", folder[1:])
 	}
-	if c.WriteMode == "overwrite" {
+	if isOld && c.WriteMode == "overwrite" {
 		f.fail("writeMode", `write "truncate" to replace them, or "append"`, "with overwrite, Addax keeps the old objects")
 	}
 	n := names{folder: folder, mode: c.WriteMode, emptyObject: isTyped}

@@ -14,7 +14,7 @@ import (
 // WriterConfig is the writer's side of a job.
 type WriterConfig struct {
 	Store
-	Object     string                `json:"object" doc:"The name of the objects. day/orders.csv gives day/orders_part-<numbers>-<hash>.csv." doc.oss:"The beginning of the names. day/orders gives day/orders__part-<numbers>-<hash><suffix>."`
+	Object     string                `json:"object" level:"required" doc:"The name of the objects. day/orders.csv gives day/orders_part-<numbers>-<hash>.csv." doc.oss:"The beginning of the names. day/orders gives day/orders__part-<numbers>-<hash><suffix>."`
 	WriteMode  string                `json:"writeMode" weft:"anycase" values:"append,truncate,nonConflict" also:"overwrite,insert" doc:"append adds objects. truncate replaces those whose names begin like object. nonConflict refuses to run if there are any."`
 	FileType   string                `json:"fileType" weft:"anycase" level.oss:"hidden" values:"text,orc,parquet" default:"text" doc:"The format of the objects. text has no quotes."`
 	FileFormat string                `json:"fileFormat" weft:"anycase" level.s3:"hidden" values:"text,csv,orc,parquet" default:"text" doc:"The format of the objects. text has no quotes."`
@@ -23,9 +23,9 @@ type WriterConfig struct {
 	Header     tablefiles.Header     `json:"header" weft:"alias=isFirstLineHeader" type:"boolean or string or number or list of strings" doc:"The first line of each object: true for the names of the columns, or a list of names."`
 	NullFormat string                `json:"nullFormat" doc:"The text that stands for NULL."`
 	DateFormat string                `json:"dateFormat" weft:"alias=format" level:"advanced" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
-	Suffix     string                `json:"suffix" level.s3:"old" doc:"In ChunJun jobs, the end of the names." doc.oss:"The extension of the names of text, with or without its dot."`
-	Single     bool                  `json:"writeSingleObject" level.s3:"old" doc:"In ChunJun jobs, false makes object a folder." doc.oss:"Writes all rows as text into one object, whose whole name is object."`
-	Quotes     bool                  `json:"useTextQualifier" level:"old" level.oss:"hidden" doc:"In ChunJun jobs, false writes no quotes."`
+	Suffix     string                `json:"suffix" level.s3:"hidden" doc:"The extension of the names of text, with or without its dot."`
+	Single     bool                  `json:"writeSingleObject" level.s3:"hidden" doc:"Writes all rows as text into one object, whose whole name is object."`
+	Quotes     bool                  `json:"useTextQualifier" level:"hidden" doc:"In ChunJun jobs, false writes no quotes."`
 
 	MaxFileSize int64  `json:"maxFileSize" level:"advanced" level.s3:"hidden" doc:"The size in MiB at which the next object begins."`
 	EmptyObject bool   `json:"generateEmptyFile" level:"advanced" level.s3:"hidden" doc:"A run without rows writes an object with only the header."`
@@ -143,8 +143,8 @@ func (c *WriterConfig) useText(f *findings, text *tablefiles.TxtfileConfig, form
 	text.FileFormat, text.FieldDelimiter, text.Encoding = format, c.FieldDelimiter, c.Encoding
 	text.NullFormat, text.DateFormat, text.Header = c.NullFormat, c.DateFormat, c.Header
 	switch isCompressed := c.Compress != "" && !strings.EqualFold(c.Compress, "none"); {
-	case isCompressed && c.tool == dataX:
-		f.fail("compress", "remove it, or use txtfilewriter with an oss:// path", "osswriter does not compress text")
+	case isCompressed && (c.tool == dataX || c.dialect == plugins.DialectNative):
+		f.fail("compress", "remove it, or use txtfilewriter with an s3:// or oss:// path", "this writer does not compress text")
 	case isCompressed:
 		*f = append(*f, plugins.Finding{Severity: plugins.Warn, Key: "compress", Text: "compress has no effect: the tool of this job does not compress text",
 			Hint: "remove it, or use txtfilewriter with an s3:// path"})

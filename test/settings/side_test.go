@@ -54,6 +54,8 @@ var smallest = map[string]string{
 	"hdfs":          `{"path": "/out"}`,
 	"ftp":           `{"host": "h", "username": "u", "path": "/d"}`,
 	"sftp":          `{"host": "h", "username": "u", "path": "/d", "password": "p"}`,
+	"s3":            `{"bucket": "b", "object": "o"}`,
+	"oss":           `{"bucket": "b", "object": "o"}`,
 	"hive":          `{"table": "t"}`,
 	"hbase":         `{"table": "t"}`,
 	"elasticsearch": `{"address": "https://h", "index": "i"}`,
@@ -66,10 +68,11 @@ var smallest = map[string]string{
 
 // companions are settings without which some values of other settings are refused, or not looked at.
 var companions = map[string][]object{
-	"compress":           {{"fileType": "orc"}, {"fileType": "parquet"}},
+	"compress":           {{"fileType": "orc"}, {"fileType": "parquet"}, {"fileFormat": "orc"}, {"fileFormat": "parquet"}},
 	"dateOrder":          {{"column": []any{object{"name": "a", "type": "date"}}}},
 	"mergedCells":        {{"fileType": "xlsx"}},
 	"fileType":           {{"column": []any{"a"}}},
+	"fileFormat":         {{"column": []any{"a"}}},
 	"maxVersion":         {{"mode": "multiVersionFixedColumn"}},
 	"missingColumns":     {{"fileType": "orc"}},
 	"onDelimiter":        {{"fileType": "text"}},

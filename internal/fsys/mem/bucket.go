@@ -2,6 +2,7 @@ package mem
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
@@ -167,16 +168,25 @@ func (b *Bucket) CheckPutOnce(ctx context.Context, dir string) error {
 
 // Create implements fsys.Creator.
 func (b *Bucket) Create(ctx context.Context, name string, _ fs.FileMode) (fsys.File, error) {
-	return b.create(ctx, name, b.Put)
+	return b.create(ctx, name, false)
 }
 
 // CreateExclusive implements fsys.Creator. Only Close reports that the object exists.
 func (b *Bucket) CreateExclusive(ctx context.Context, name string, _ fs.FileMode) (fsys.File, error) {
-	return b.create(ctx, name, b.PutOnce)
+	return b.create(ctx, name, true)
 }
 
-func (b *Bucket) create(ctx context.Context, name string, put func(context.Context, string, []byte) error) (fsys.File, error) {
-	if err := b.c.do(ctx, "create", name, func() error { return nil }); err != nil {
+func (b *Bucket) create(ctx context.Context, name string, isExclusive bool) (fsys.File, error) {
+	put := b.Put
+	if isExclusive {
+		put = b.PutOnce
+	}
+	if err := b.c.do(ctx, "create", name, func() error {
+		if n, err := b.c.s.find(name); err == nil && n.dir() && !isExclusive {
+			return fsys.ErrIsDir
+		}
+		return nil
+	}); err != nil {
 		return nil, err
 	}
 	ctx = context.WithoutCancel(ctx)
@@ -228,8 +238,8 @@ func (b *Bucket) Mkdir(ctx context.Context, name string, _ fs.FileMode) error {
 }
 
 // Rename implements fsys.Mover. An object store cannot rename.
-func (b *Bucket) Rename(_ context.Context, from, _ string) error {
-	return fsys.PathError("rename", from, fsys.ErrUnsupported)
+func (b *Bucket) Rename(ctx context.Context, from, to string) error {
+	return cmp.Or(fsys.CheckCall(ctx, "rename", from), fsys.CheckName("rename", to), fsys.PathError("rename", from, fsys.ErrUnsupported))
 }
 
 // RenameNoReplace implements fsys.Mover. An object store cannot rename.
@@ -300,6 +310,6 @@ func (b *Bucket) IsClosed(ctx context.Context, name string) (bool, error) {
 func (b *Bucket) SyncDurable() bool { return false }
 
 // Space implements fsys.Describer. An object store does not tell its free space.
-func (b *Bucket) Space(_ context.Context, dir string) (fsys.Space, error) {
-	return fsys.Space{}, fsys.PathError("space", dir, fsys.ErrUnsupported)
+func (b *Bucket) Space(ctx context.Context, dir string) (fsys.Space, error) {
+	return fsys.Space{}, cmp.Or(fsys.CheckCall(ctx, "space", dir), fsys.PathError("space", dir, fsys.ErrUnsupported))
 }
