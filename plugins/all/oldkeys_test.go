@@ -154,7 +154,7 @@ func (c trial) otherValue() any {
 			return usual + 1
 		}
 	}
-	if strings.HasSuffix(c.key.Path, ".index") {
+	if strings.HasSuffix(c.key.Path, ".index") || c.key.Path == "maxFileSize" {
 		return 1
 	}
 	if strings.HasSuffix(c.key.Path, "er.table") {

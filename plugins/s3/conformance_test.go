@@ -67,7 +67,7 @@ func TestWriterConformance(t *testing.T) {
 		{Name: "s", Kind: plugins.KindString, Nullable: true}, {Name: "day", Kind: plugins.KindDate, Nullable: true}}
 	side := params{"writeMode": "truncate", "fileFormat": "csv", "nullFormat": "<null>"}
 	p, fill := s.native(side)
-	plugintest.Run(t, plugintest.Suite{Writer: &plugintest.Writer{Columns: columns, NewTarget: func() (*plugintest.Target, error) {
+	plugintest.Run(t, plugintest.Suite{Writer: &plugintest.Writer{Columns: columns, Uploads: true, NewTarget: func() (*plugintest.Target, error) {
 		targets++
 		object := fmt.Sprintf("t%d/rows", targets)
 		side["object"] = object

@@ -43,7 +43,9 @@ type site struct {
 func newSite(t *testing.T) *site {
 	b := shared.Bucket(t, cluster.MinIO)
 	environ := slices.DeleteFunc(b.Store.Environ(), func(pair string) bool { return strings.Contains(pair, "ACCESS_KEY") })
-	return &site{t: t, bucket: b, environ: append(environ, "HOME="+t.TempDir(), "WEFT_CONF_DIR="+t.TempDir()), state: t.TempDir()}
+	conf := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(conf, "weft-site.json"), []byte("{}"), 0o600))
+	return &site{t: t, bucket: b, environ: append(environ, "HOME="+t.TempDir(), "WEFT_CONF_DIR="+conf), state: t.TempDir()}
 }
 
 func (s *site) put(key, text string) { must(s.t, s.bucket.Put(s.t.Context(), key, []byte(text))) }

@@ -74,15 +74,15 @@ func TestLifeOfARunOnAStore(t *testing.T) {
 	s := newStoredRuns(t)
 	table := s.Table(t, dataset.Bench(), 4000)
 	job := s.job(table, nil)
-	s.HoldAfter(t, 1000)
+	s.Hold(t)
 	first := s.Start(t, s.call("run", job, "--run-id", "r"))
-	s.awaitEntries(first, "r", 4)
+	s.awaitEntries(first, "r", 3)
 	s.weft("status", "r").Want(t, 0, "RUNNING")
 	s.weft("list").Want(t, 0, "RUNNING")
 	s.weft("run", job, "--run-id", "r").Want(t, 11, "another process is running it", "weft run, process")
 	s.weft("clean", "--yes", "-D", "clean.runs=1ms").Want(t, 0)
 	s.weft("kill", "r")
-	first.Wait(t).Want(t, 3, "killed by user")
+	first.Wait(t).Want(t, 7, "killed by user")
 	s.weft("list", "--all").Want(t, 0, "KILLED")
 	s.weft("logs", "r").Want(t, 0, "the run ended")
 
@@ -176,7 +176,7 @@ func TestManyTablesAndDirtyRowsOnAStore(t *testing.T) {
 	side := func(url string) rig.Side {
 		return rig.Side{Name: "mysql", Parameter: rig.Params{"url": url, "username": "test", "password": "test"}}
 	}
-	job := rig.Job{Name: "many", Reader: side(source.JDBC()), Writer: side(s.JDBC(schema)), Content: rig.Params{"tables": []rig.Params{{"match": "[abc]"}}},
+	job := rig.Job{Name: "many", Reader: side(source.JDBC()), Writer: side(s.JDBC(schema)), Content: rig.Params{"tables": []rig.Params{{"match": []string{"a", "b", "c"}}}},
 		Setting: rig.Params{"errorLimit": rig.Params{"record": 100}}}.File(t)
 	s.points.Kill(t, "run.put.result.after", 0)
 	s.weft("run", job, "--run-id", "r").Want(t, -1)
