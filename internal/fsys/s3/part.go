@@ -16,7 +16,7 @@ const (
 	chunkBytes = 64 << 10
 	// memoryBytes bounds the parts of all uploads of a process. The rest waits in temporary files: a store takes
 	// no part below 5 MiB, and a writer may have hundreds of partitions open.
-	memoryBytes = 40 << 20
+	memoryBytes = 24 << 20
 )
 
 type chunk [chunkBytes]byte
