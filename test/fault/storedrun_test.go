@@ -302,8 +302,8 @@ func TestDataOfFormat3(t *testing.T) {
 		return errors.Join(err, s.bucket.Put(t.Context(), "weft/"+name, data))
 	}))
 	s.weft("resume", "committing", "--from-scratch").Want(t, 1, "its commit has begun")
-	for _, run := range []string{"middle", "restarted", "committing"} {
-		s.weft("resume", run).Want(t, 0, "rows accepted")
+	for run, told := range map[string]string{"middle": "rows accepted", "restarted": "rows accepted", "committing": "continues its unfinished commit"} {
+		s.weft("resume", run).Want(t, 0, told)
 		parts, err := filepath.Glob(format3Folder + "/" + run + "/part-*")
 		var ids []string
 		for _, part := range parts {
@@ -327,7 +327,7 @@ func recordRunsOnAStore(t *testing.T) {
 	die("resume.put.journal.after", 3, "resume", "middle")
 	die("run.put.journal.after", 4, "run", format3Job(t, "restarted"), "--run-id", "restarted")
 	die("resume.put.journal.after", 5, "resume", "restarted", "--from-scratch")
-	die("run.rename.*.after", 0, "run", format3Job(t, "committing"), "--run-id", "committing")
+	die("run.rename.data.after", 0, "run", format3Job(t, "committing"), "--run-id", "committing")
 	must(t, s.bucket.Download(t.Context(), "weft/", format3Folder+"/bucket"))
 	if out, err := exec.Command("tar", "-czf", format3Archive, "--owner=0", "--group=0", "--exclude=local", "--exclude=logs", "--exclude=mailbox",
 		"-C", format3Folder, ".").CombinedOutput(); err != nil {
