@@ -41,12 +41,14 @@ func TestMasterPodDeletedAroundTheCommit(t *testing.T) {
 		visible func(n, all int) bool
 	}{
 		{"before", "am.put.*.before", 0, func(n, _ int) bool { return n == 0 }},
-		{"during", "am.complete.*.before", 2, func(n, all int) bool { return n > 0 && n < all }},
+		{"during", "am.complete.*.before", 33, func(n, all int) bool { return n > 0 && n < all }}, // 32 are completed at once
 		{"after", "am.put.result.before", 0, func(n, all int) bool { return n == all }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			r := startHeld(t, sharedCluster(t), siteOptions{signalsItself: true})
+			s := newSite(t, sharedCluster(t), siteOptions{signalsItself: true})
+			r := s.submitHeld(t, s.Table(t, dataset.Wide(), heldRows), func(job *rig.Job) { job.Setting["unitBytes"] = 80_000 })
+			r.awaitWork(t, 1)
 			r.points.Stop(t, c.point, c.skip)
 			r.Release(t)
 			r.points.AwaitHit(t, r.client, c.point)

@@ -50,17 +50,20 @@ func awaitExit(t *testing.T, old cluster.Pod) {
 	}))
 }
 
-// comeBack reconnects the node of the old master after the end of the run. Its pods must end and change nothing.
+// comeBack reconnects the node of the old master after the end of the run. Its pods must end and change nothing visible.
 func (r *heldRun) comeBack(t *testing.T, old cluster.Pod, before map[string]string) {
 	t.Helper()
 	must(t, r.kube.Reconnect(t.Context(), old.Spec.NodeName))
 	awaitExit(t, old)
+	r.awaitNoPods(t)
+	r.weft(t, "status", heldRunID).Want(t, 0, "SUCCEEDED")
+	// A late request of an old worker may have written into the hidden folder of the run.
+	r.weft(t, "clean", "--yes", "-D", "clean.runs=0s").Want(t, 0)
 	r.awaitNothingLeft(t)
 	if after := r.versions(t); !maps.Equal(before, after) {
 		t.Errorf("the target had %v, and now has %v", before, after)
 	}
 	r.table.Equal(t, r.folder(heldTarget))
-	r.weft(t, "status", heldRunID).Want(t, 0, "SUCCEEDED")
 }
 
 // The node loses the whole network. Its master still runs when the next one has committed. Then the node reaches the store

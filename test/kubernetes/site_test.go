@@ -145,9 +145,8 @@ func wantSucceeded(t *testing.T, got rig.Ran, rows int64) rig.Result {
 	return r
 }
 
-// awaitNothingLeft waits until ended runs have left no worker, no running pod, no Secret with a key, no open upload, and
-// no hidden object outside the staging folder.
-func (s *site) awaitNothingLeft(t *testing.T) {
+// awaitNoPods waits until ended runs have left no worker, no running pod and no Secret with a key.
+func (s *site) awaitNoPods(t *testing.T) {
 	t.Helper()
 	must(t, await(t, "the end of all parts of the run", func(ctx context.Context) error {
 		var left []string
@@ -169,6 +168,12 @@ func (s *site) awaitNothingLeft(t *testing.T) {
 		}
 		return err
 	}))
+}
+
+// awaitNothingLeft is awaitNoPods, and wants no open upload and no hidden object outside the staging folder.
+func (s *site) awaitNothingLeft(t *testing.T) {
+	t.Helper()
+	s.awaitNoPods(t)
 	uploads, err := s.bucket.OpenUploads(t.Context())
 	must(t, err)
 	keys, err := s.bucket.Keys(t.Context(), "")
