@@ -27,7 +27,8 @@ func parsed(t *testing.T) []*File {
 // layers lists the groups of packages from the top down. A package imports its own group, and groups of lower layers.
 // Each plugin is a group in the layer of am.
 var layers = [][]string{
-	{"test", "scripts"},
+	{"test"},
+	{"scripts"},
 	{"cmd"},
 	{"client/cli"},
 	{"client/web"},
