@@ -40,6 +40,7 @@ func (s *ObjectStore) Proxy(t testing.TB) *StoreProxy {
 // Set replaces the fault; nil ends it.
 func (p *StoreProxy) Set(f StoreFault) { p.fault.Store(&f) }
 
+// ServeHTTP implements http.Handler.
 func (p *StoreProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if f := p.fault.Load(); f != nil && *f != nil {
 		(*f)(w, r, p.store)

@@ -1,3 +1,5 @@
+//go:build long
+
 package kubernetes
 
 import (
@@ -76,8 +78,6 @@ type testMaster struct {
 	missing int
 	heard   am.HeartbeatResponse // all news so far, and the last refusal
 }
-
-var testProgram = program{Version: "1", Arch: "amd64", SHA256: "aa"}
 
 // newMaster makes the pod of a master, and a driver that has not registered.
 func (s *testSubmission) newMaster(t *testing.T) *testMaster {

@@ -1,3 +1,5 @@
+//go:build long
+
 package kubernetes
 
 import (
@@ -44,11 +46,4 @@ func sharedCluster(t *testing.T, o cluster.KubernetesOptions) *cluster.Kubernete
 func controlPlane(t *testing.T) *cluster.Kubernetes {
 	t.Helper()
 	return sharedCluster(t, cluster.KubernetesOptions{ControlPlaneOnly: true})
-}
-
-func must(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

@@ -88,3 +88,12 @@ func TestSignalDrainsAWorker(t *testing.T) {
 		t.Error("after the signal an attempt must drain, unless it is stopped")
 	}
 }
+
+var testProgram = program{Version: "1", Arch: "amd64", SHA256: "aa"}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
