@@ -192,9 +192,13 @@ func compareSums(part string, written int64, sum uint64, rows int64, hash uint64
 
 // splitOf returns the split of unit i.
 func (o Options) splitOf(i int) (plugins.Split, error) {
-	at := slices.IndexFunc(o.Plan.Splits, func(s plugins.Split) bool { return s.ID == o.Units[i].Split })
+	id := o.Units[i].Split
+	at := id // a plan has its splits in the order of their ids, so the search is rare
+	if at < 0 || at >= len(o.Plan.Splits) || o.Plan.Splits[at].ID != id {
+		at = slices.IndexFunc(o.Plan.Splits, func(s plugins.Split) bool { return s.ID == id })
+	}
 	if at < 0 {
-		return plugins.Split{}, fmt.Errorf("the plan has no split %d", o.Units[i].Split)
+		return plugins.Split{}, fmt.Errorf("the plan has no split %d", id)
 	}
 	return o.Plan.Splits[at], nil
 }
