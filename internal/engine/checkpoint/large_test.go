@@ -217,3 +217,17 @@ func TestDoneSplitsArePackedWithoutLoss(t *testing.T) {
 		t.Error("a packed split takes its unit a second time")
 	}
 }
+
+// A commit whose plan no successor can read must not begin.
+func TestUnreadableCommitPlanIsRefused(t *testing.T) {
+	defer func(limit int64) { maxFileBytes = limit }(maxFileBytes)
+	maxFileBytes = 4096
+	for _, store := range []fsys.FS{mem.New(mem.Options{}), mem.NewBucket(mem.BucketOptions{})} {
+		f := newFolder(t, store)
+		j, _ := mustOpen(t, f)
+		err := j.PutCommit(t.Context(), &Commit{Generation: 1, Ops: make([]plugins.Op, 1000)})
+		if _, read := f.Commit(t.Context()); plugins.ReasonOf(err) != job.ReasonCheckpoint || !errors.Is(read, fs.ErrNotExist) {
+			t.Errorf("storing gave %v, and reading %v", err, read)
+		}
+	}
+}

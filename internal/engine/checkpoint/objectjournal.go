@@ -234,9 +234,9 @@ func (j *objectJournal) removePredecessors(ctx context.Context) error {
 // putCommit makes the commit plan an entry, so the fence holds for it. The mark before it lets readers find
 // it without reading the journal.
 func (j *objectJournal) putCommit(ctx context.Context, c *Commit) error {
-	text, err := json.Marshal(c)
+	text, err := encode(commitName, c)
 	if err != nil {
-		return fmt.Errorf("encode commit plan: %w", err)
+		return err
 	}
 	data := append([]byte(commitMagic), text...)
 	for added := false; !added; {

@@ -183,7 +183,7 @@ func (f Folder) readPlan(ctx context.Context, then func(*job.Plan, *bufio.Reader
 
 func readSplits(from io.Reader) (*Splits, error) {
 	all, lines := new(Splits), bufio.NewScanner(from)
-	lines.Buffer(make([]byte, readBytes), maxFileBytes)
+	lines.Buffer(make([]byte, readBytes), int(maxFileBytes))
 	for lines.Scan() && lines.Err() == nil { // after an error, the last line may be incomplete
 		if string(lines.Bytes()) == splitsEnd {
 			return all, nil

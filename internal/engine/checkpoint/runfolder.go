@@ -20,8 +20,8 @@ const (
 	filePerm fs.FileMode = 0o600
 )
 
-// maxFileBytes limits a file that is read. A plan may have very many splits.
-const maxFileBytes = 1 << 30
+// maxFileBytes limits a file of the run folder. A plan may have very many splits. Only tests change it.
+var maxFileBytes int64 = 1 << 30
 
 // Names inside a run folder.
 const (
@@ -178,6 +178,11 @@ func encode(name string, v any) ([]byte, error) {
 	data, err := marshal(v)
 	if err != nil {
 		return nil, fmt.Errorf("encode %s: %w", name, err)
+	}
+	if size := int64(len(data) + len(commitMagic)); size >= maxFileBytes {
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: job.ReasonCheckpoint, Op: "store " + name,
+			Err:  fmt.Errorf("it has %d MiB, and a successor could read only %d MiB", size>>20, maxFileBytes>>20),
+			Hint: "divide the work among several runs"}
 	}
 	return append(data, '\n'), nil
 }
