@@ -475,3 +475,22 @@ func FuzzParseFile(f *testing.F) {
 		}
 	})
 }
+
+// A master that hangs after its claim finds the plan of its successor, but no journal of a predecessor.
+func TestReplacedMasterDoesNotTakeItsSuccessorForDamage(t *testing.T) {
+	f, isClaimed, isReplaced := newFolder(t, mem.New(mem.Options{})), false, false
+	f.FS = struct{ fsys.FS }{f.FS} // without locks, as HDFS
+	slow := Folder{Dir: f.Dir, FS: faulty.Wrap(f.FS, faulty.Rule{Match: func(op faulty.Op) bool {
+		if isClaimed && !isReplaced && op.Kind == faulty.List {
+			isReplaced = true
+			young, _ := mustOpen(t, f)
+			expect(t, "plan", f.PutPlan(t.Context(), &job.Plan{Splits: make([]plugins.Split, 1)}), nil)
+			appendUnits(t, young, 0, 1)
+		}
+		isClaimed = isClaimed || path.Base(op.Name) == generations.Name(1)
+		return false
+	}})}
+	_, _, err := Open(t.Context(), slow, "slow")
+	expect(t, "open", err, ErrFenced)
+	expectUnits(t, f, 1)
+}

@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -49,13 +50,11 @@ func open(ctx context.Context, f Folder, owner string) (*Journal, *State, error)
 	}
 	store := f.journalStore(generation)
 	state, err := store.open(ctx)
-	if err != nil {
+	// The files of a successor can look like damage, so a replacement comes before any other error.
+	if err := cmp.Or(f.checkNewest(ctx, generation), err); err != nil {
 		return nil, nil, err
 	}
 	state.Generations = generation
-	if err := f.checkNewest(ctx, generation); err != nil {
-		return nil, nil, err
-	}
 	return &Journal{folder: f, generation: generation, store: store, log: state.log.clone(), imageIn: compactAfter, busy: make(chan struct{}, 1)}, state, nil
 }
 
