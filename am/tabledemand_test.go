@@ -13,7 +13,7 @@ func TestTableIsLentNoMoreSlotsThanItHasSplits(t *testing.T) {
 	d.add(newer)
 	d.update(newer, sched.WantSlots{Ready: 1, Open: 1}, 0)
 	d.update(older, sched.WantSlots{Ready: 2, Open: 2}, 0)
-	if d.lend() != older || d.lend() != older {
+	if first, second := d.lend(), d.lend(); first != older || second != older {
 		t.Fatal("the oldest table does not get the first slots")
 	}
 	d.update(older, sched.WantSlots{Ready: 1, Open: 2}, 1) // it has seen only the first of them

@@ -1,19 +1,26 @@
-# Reads a Parquet file from standard input with Apache Arrow, and prints its rows in the text form of package compare.
+"""Read a Parquet file from standard input with Apache Arrow, and print its rows in the text form of package compare."""
+
 import sys
+from collections.abc import Callable
+from datetime import datetime
+from typing import Any
 
-import pyarrow as pa
-import pyarrow.parquet as pq
+import pyarrow as pa  # type: ignore[import-not-found]
+import pyarrow.parquet as pq  # type: ignore[import-not-found]
 
 
-def escaped(text):
+def escaped(text: str) -> str:
+    """Escape the delimiter and line ends."""
     return text.replace("\\", "\\\\").replace("\x01", "\\\x01").replace("\n", "\\n").replace("\r", "\\r")
 
 
-def moment(value):
+def moment(value: datetime) -> str:
+    """Return the wall clock of a time."""
     return value.replace(tzinfo=None).isoformat(" ")
 
 
-def formatter(field):
+def formatter(field: pa.Field) -> Callable[[Any], str]:
+    """Return the function that makes a text of the values of a column."""
     if pa.types.is_integer(field.type) or pa.types.is_date(field.type):
         return str
     if pa.types.is_decimal(field.type):
@@ -28,5 +35,6 @@ def formatter(field):
 file = pq.ParquetFile(pa.BufferReader(sys.stdin.buffer.read()), coerce_int96_timestamp_unit="us")
 formatters = [formatter(field) for field in file.schema_arrow]
 for batch in file.iter_batches():
-    columns = [["\\N" if v is None else text(v) for v in column.to_pylist()] for text, column in zip(formatters, batch.columns)]
-    sys.stdout.buffer.write("".join("\x01".join(row) + "\n" for row in zip(*columns)).encode())
+    pairs = zip(formatters, batch.columns, strict=True)
+    columns = [["\\N" if v is None else text(v) for v in column.to_pylist()] for text, column in pairs]
+    sys.stdout.buffer.write("".join("\x01".join(row) + "\n" for row in zip(*columns, strict=True)).encode())

@@ -31,7 +31,7 @@ def get_provider_info() -> dict[str, Any]:
                     "cluster": text("Cluster", "yarn or kubernetes. Default: cluster of weft"),
                     "hadoop_conf_dir": text("HADOOP_CONF_DIR", "Folder of core-site.xml and yarn-site.xml"),
                     "queue": text("YARN queue", "Default: yarn.queue of weft"),
-                    "kubeconfig": text("KUBECONFIG", "Path of the file. Default: that of kubectl, or the pod's account"),
+                    "kubeconfig": text("KUBECONFIG", "Its path. Default: that of kubectl, or the pod's account"),
                     "context": text("Kubernetes context", "Default: kubernetes.context of weft"),
                     "namespace": text("Kubernetes namespace", "Default: kubernetes.namespace of weft"),
                     "image": text("Image", "Default: kubernetes.image of weft"),
