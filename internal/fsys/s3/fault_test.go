@@ -2,6 +2,7 @@ package s3
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -108,6 +109,29 @@ func counting(p *cluster.StoreProxy) *atomic.Int64 {
 		store.ServeHTTP(w, r)
 	})
 	return n
+}
+
+// MinIO answers so if a client has died during an earlier completion.
+func TestUploadWithoutItsPartsIsLost(t *testing.T) {
+	t.Parallel()
+	_, p, f := proxied(t)
+	u := seal(t, f, "/upload", []byte("parts"))
+	p.Set(once("POST", refuse(400, "InvalidPart")))
+	wantError(t, f.Complete(t.Context(), u), fs.ErrNotExist)
+}
+
+func TestCompletionOutlivesItsContext(t *testing.T) {
+	t.Parallel()
+	b, p, f := proxied(t)
+	u := seal(t, f, "/upload", []byte("parts"))
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	p.Set(once("POST", func(w http.ResponseWriter, r *http.Request, store http.Handler) {
+		cancel()
+		store.ServeHTTP(w, r)
+	}))
+	must(t, f.Complete(ctx, u))
+	wantObject(t, b, "upload", []byte("parts"))
 }
 
 func TestLostAnswers(t *testing.T) {

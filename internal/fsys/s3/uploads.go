@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/minio/minio-go/v7"
 
@@ -46,6 +47,10 @@ func (f *FS) Complete(ctx context.Context, u fsys.Upload) error {
 	return fsys.PathError("complete", u.Name, f.complete(ctx, u, nil))
 }
 
+// completionGrace is how long a completion may go on after its context has ended. MinIO loses an upload if the client
+// hangs up during that request.
+const completionGrace = 10 * time.Second
+
 func (f *FS) complete(ctx context.Context, u fsys.Upload, condition http.Header) error {
 	if u.ID == "" || len(u.Parts) == 0 {
 		return fmt.Errorf("%w: the upload is not sealed", fs.ErrInvalid)
@@ -57,8 +62,11 @@ func (f *FS) complete(ctx context.Context, u fsys.Upload, condition http.Header)
 	c := &call{permission: "s3:PutObject", changes: true, header: http.Header{}}
 	maps.Copy(c.header, f.customerKey)
 	maps.Copy(c.header, condition)
-	err := f.do(ctx, c, func(core *minio.Core) error {
-		_, err := core.CompleteMultipartUpload(ctx, f.bucket, keyOf(u.Name), u.ID, parts, minio.PutObjectOptions{})
+	request, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	defer cancel(nil)
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(completionGrace, func() { cancel(context.Cause(ctx)) }) })()
+	err := f.do(request, c, func(core *minio.Core) error {
+		_, err := core.CompleteMultipartUpload(request, f.bucket, keyOf(u.Name), u.ID, parts, minio.PutObjectOptions{})
 		return err
 	})
 	if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, errCondition) && !refusedWith(err, "InvalidPart") {
@@ -72,7 +80,7 @@ func (f *FS) complete(ctx context.Context, u fsys.Upload, condition http.Header)
 	case errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("the upload was aborted, for example by a lifecycle rule, or its object was replaced or deleted: %w", err)
 	}
-	return err
+	return fmt.Errorf("%w: the store has lost a part of the upload: %w", fs.ErrNotExist, err)
 }
 
 // Abort implements fsys.ObjectStore.
