@@ -171,7 +171,7 @@ func TestExamplesOfTheHelp(t *testing.T) {
 			t.Errorf("%s has no example", cmd.CommandPath())
 		}
 		for line := range strings.Lines(cmd.Example) {
-			line, _, _ = strings.Cut(line, " > ") // the shell takes the rest
+			line = regexp.MustCompile(` [>|] `).Split(line, 2)[0] // the shell takes the rest
 			words := strings.Fields(regexp.MustCompile(`'[^']*'`).ReplaceAllString(line, "text"))
 			if len(words) == 0 || words[0] != "weft" {
 				t.Errorf("example %q of %s does not call weft", line, cmd.CommandPath())
