@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
 	"github.com/weft-hadoop/weft/internal/fsys"
@@ -18,8 +19,7 @@ const probeName = ".weft-check"
 // checkStore tries each kind of request that a run needs, because a store cannot be asked for permissions.
 func (t *Target) checkStore(ctx context.Context) []plugins.Finding {
 	dir := path.Join(t.at.Name, probeName)
-	upload := fsys.Upload{Name: path.Join(dir, "probe")}
-	var parts fsys.Uploader
+	probe := path.Join(dir, "probe")
 	var found []plugins.Finding
 	try := func(what, action string, err error) bool {
 		if err != nil {
@@ -33,20 +33,31 @@ func (t *Target) checkStore(ctx context.Context) []plugins.Finding {
 	}
 	// Another check may remove the probe at any time.
 	_, err := t.fs.List(ctx, dir)
-	if !try("list objects", "s3:ListBucket", ignoreMissing(err)) || !try("write an object", "s3:PutObject", t.store.Put(ctx, upload.Name, nil)) {
+	if !try("list objects", "s3:ListBucket", ignoreMissing(err)) || !try("write an object", "s3:PutObject", t.store.Put(ctx, probe, nil)) {
 		return found
 	}
-	_, err = fsys.ReadFile(ctx, t.fs, upload.Name, 1)
+	_, err = fsys.ReadFile(ctx, t.fs, probe, 1)
 	try("read an object", "s3:GetObject", ignoreMissing(err))
 	try("delete an object", "s3:DeleteObject", t.fs.RemoveAll(ctx, dir))
-	if parts, err = t.store.StartUpload(ctx, upload.Name); try("begin an upload", "s3:PutObject", err) {
-		upload.ID = parts.ID()
-		isOpen, err := t.isOpen(ctx, upload)
-		if err == nil && !isOpen {
+	// A check that was killed has left its upload, so each check aborts them all. It may thus lose its own, and tries again.
+	const tries = 5
+	for i, isListed := 1, false; !isListed && (i == 1 || len(found) == 0); i++ {
+		parts, err := t.store.StartUpload(ctx, probe)
+		if !try("begin an upload", "s3:PutObject", err) {
+			break
+		}
+		own := fsys.Upload{Name: probe, ID: parts.ID()}
+		open, err := t.store.Uploads(ctx, probe)
+		others := slices.DeleteFunc(slices.Clone(open), func(u fsys.Upload) bool { return u.ID == own.ID })
+		if isListed = len(open) > 0; err == nil && !isListed && i == tries {
 			err = fmt.Errorf("the store does not list an upload that it has begun: %w", fsys.ErrUnsupported)
 		}
 		try("list uploads", "s3:ListBucketMultipartUploads", err)
-		try("abort an upload", "s3:AbortMultipartUpload", t.store.Abort(ctx, upload))
+		for _, u := range append(others, own) {
+			if !try("abort an upload", "s3:AbortMultipartUpload", t.store.Abort(ctx, u)) {
+				break
+			}
+		}
 		_ = parts.Close() // it only aborts once more
 	}
 	if len(found) > 0 {

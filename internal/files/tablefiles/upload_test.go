@@ -364,3 +364,15 @@ func TestStoreWithoutConditionalWrites(t *testing.T) {
 		w.wantOnly(eight...)
 	}
 }
+
+func TestCheckAbortsTheUploadOfAKilledCheck(t *testing.T) {
+	w := newBucketWorld(t)
+	store, _ := fsys.AsObjectStore(w.fs)
+	if _, err := store.StartUpload(t.Context(), "/t/out/.weft-check/probe"); err != nil {
+		t.Fatal(err)
+	}
+	found := w.writerOn(w.fs, w.config("/t/out", nil)).Check(t.Context())
+	if open, err := store.Uploads(t.Context(), "/t/out"); err != nil || len(open) > 0 || found[0].Severity != plugins.OK {
+		t.Errorf("the check has found %+v, and left %v (%v)", found, open, err)
+	}
+}
