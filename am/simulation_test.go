@@ -6,15 +6,18 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/enginetest"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/internal/fsys"
 	"github.com/weft-hadoop/weft/internal/fsys/faulty"
+	"github.com/weft-hadoop/weft/internal/fsys/mem"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -32,8 +35,26 @@ var regressions = []uint64{}
 // decides who comes first. Whatever happens, the run ends with each row once.
 func TestSimulation(t *testing.T) { simulate(t, *seeds, func(*simulation) {}) }
 
+// startCodecs makes the journal compress and read a block. Its codecs serve the whole process, so their channels must
+// not belong to the bubble of the first life that needs them.
+func startCodecs(t *testing.T) {
+	folder := checkpoint.Folder{FS: mem.New(mem.Options{}), Dir: "/"}
+	journal, _, err := checkpoint.Open(t.Context(), folder, "test")
+	if err != nil {
+		t.Fatal(err)
+	}
+	unit := plugins.Manifest{Files: []plugins.File{{Path: strings.Repeat("x", 1<<20)}}}
+	if err := errors.Join(journal.Append(t.Context(), checkpoint.Record{Unit: &unit}), journal.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if state, err := checkpoint.ReadState(t.Context(), folder); err != nil || len(state.Units(1)) != 1 {
+		t.Fatalf("the journal lacks its unit: %v", err)
+	}
+}
+
 // simulate lives n lives. setUp changes each before it begins.
 func simulate(t *testing.T, n int, setUp func(*simulation)) {
+	startCodecs(t)
 	name := t.Name()
 	first := *firstSeed
 	if first == 0 {
