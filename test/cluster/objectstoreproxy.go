@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -36,14 +35,6 @@ func (s *ObjectStore) Proxy(t testing.TB) *StoreProxy {
 	t.Cleanup(server.Close)
 	p.URL = server.URL
 	return p
-}
-
-// FinishRequests is a StoreFault that lets the store finish a request whose client has died. MinIO would stop, and an
-// upload that it was completing would be lost.
-func FinishRequests(w http.ResponseWriter, r *http.Request, store http.Handler) {
-	ctx, cancel := context.WithCancel(context.WithoutCancel(r.Context())) // a ReverseProxy watches the client itself unless ctx can end
-	defer cancel()
-	store.ServeHTTP(w, r.WithContext(ctx))
 }
 
 // Set replaces the fault; nil ends it.

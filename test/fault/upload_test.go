@@ -21,10 +21,7 @@ func overwriteInBucket(t *testing.T, table *rig.Table, b *cluster.Bucket, folder
 	for _, name := range []string{"000000_0", "000001_0"} {
 		must(t, b.Put(t.Context(), folder+"/"+name, []byte("old\n")))
 	}
-	proxy, config := b.Store.Proxy(t), b.Store.HadoopConfig()
-	proxy.Set(cluster.FinishRequests)
-	config["fs.s3a.endpoint"] = proxy.URL
-	job := table.Job(b.URI(folder), 2, rig.Params{"writeMode": "overwrite", "writeSuccessFile": true, "hadoopConfig": config})
+	job := table.Job(b.URI(folder), 2, rig.Params{"writeMode": "overwrite", "writeSuccessFile": true, "hadoopConfig": b.Store.HadoopConfig()})
 	job.Setting["unitBytes"] = 200_000
 	return job
 }

@@ -39,27 +39,7 @@ func (t *Target) checkStore(ctx context.Context) []plugins.Finding {
 	_, err = fsys.ReadFile(ctx, t.fs, probe, 1)
 	try("read an object", "s3:GetObject", ignoreMissing(err))
 	try("delete an object", "s3:DeleteObject", t.fs.RemoveAll(ctx, dir))
-	// A check that was killed has left its upload, so each check aborts them all. It may thus lose its own, and tries again.
-	const tries = 5
-	for i, isListed := 1, false; !isListed && (i == 1 || len(found) == 0); i++ {
-		parts, err := t.store.StartUpload(ctx, probe)
-		if !try("begin an upload", "s3:PutObject", err) {
-			break
-		}
-		own := fsys.Upload{Name: probe, ID: parts.ID()}
-		open, err := t.store.Uploads(ctx, probe)
-		others := slices.DeleteFunc(slices.Clone(open), func(u fsys.Upload) bool { return u.ID == own.ID })
-		if isListed = len(open) > 0; err == nil && !isListed && i == tries {
-			err = fmt.Errorf("the store does not list an upload that it has begun: %w", fsys.ErrUnsupported)
-		}
-		try("list uploads", "s3:ListBucketMultipartUploads", err)
-		for _, u := range append(others, own) {
-			if !try("abort an upload", "s3:AbortMultipartUpload", t.store.Abort(ctx, u)) {
-				break
-			}
-		}
-		_ = parts.Close() // it only aborts once more
-	}
+	t.tryUpload(ctx, probe, try)
 	if len(found) > 0 {
 		return found
 	}
@@ -74,4 +54,34 @@ func (t *Target) checkStore(ctx context.Context) []plugins.Finding {
 		try("write an object on condition", "s3:PutObject", err)
 	}
 	return found
+}
+
+// tryUpload begins, lists and aborts an upload. try takes the outcome of each request, and reports a success.
+//
+// A check that was killed has left its upload, so each check aborts them all. It may thus lose its own, and tries again.
+func (t *Target) tryUpload(ctx context.Context, probe string, try func(what, action string, err error) bool) {
+	const tries = 5
+	for i := 1; ; i++ {
+		parts, err := t.store.StartUpload(ctx, probe)
+		if !try("begin an upload", "s3:PutObject", err) {
+			return
+		}
+		open, err := t.store.Uploads(ctx, probe)
+		isListed := len(open) > 0
+		if err == nil && !isListed && i == tries {
+			err = fmt.Errorf("the store does not list an upload that it has begun: %w", fsys.ErrUnsupported)
+		}
+		works := try("list uploads", "s3:ListBucketMultipartUploads", err)
+		others := slices.DeleteFunc(open, func(u fsys.Upload) bool { return u.ID == parts.ID() })
+		for _, u := range append(others, fsys.Upload{Name: probe, ID: parts.ID()}) {
+			if !try("abort an upload", "s3:AbortMultipartUpload", t.store.Abort(ctx, u)) {
+				works = false
+				break
+			}
+		}
+		_ = parts.Close() // it only aborts once more
+		if isListed || !works {
+			return
+		}
+	}
 }

@@ -180,8 +180,7 @@ func (t *Target) lostUpload(s step, mayBeVisible bool) error {
 	if mayBeVisible && t.Single.Name == "" {
 		hint = fmt.Sprintf("remove the files of this run that are visible, whose names have %s, and %s", t.hash(), hint)
 	}
-	hint += ". MinIO can lose an upload if a master dies while it completes that upload. "
-	return filesource.Fatal(plugins.ReasonGone, "go on with the commit", hint+lifecycleHint,
+	return filesource.Fatal(plugins.ReasonGone, "go on with the commit", hint+". "+lifecycleHint,
 		fmt.Errorf("%s was sealed with %d bytes, and the store has neither the upload nor that file", t.location(s.To), s.Bytes))
 }
 

@@ -35,6 +35,8 @@ type call struct {
 	header http.Header
 	// document, if set, is the name of the XML element that a success begins with.
 	document string
+	// padding is the number of spaces that follow the XML of a request.
+	padding int
 
 	// answer is the header of the last answer.
 	answer http.Header
@@ -234,6 +236,11 @@ func (x *exchange) send(req *http.Request) (_ *http.Response, err error) {
 	maps.Copy(req.Header, x.fs.everyRequest)
 	maps.Copy(req.Header, x.call.header)
 	req.Header.Set("User-Agent", "weft")
+	if x.call.padding > 0 {
+		if err := pad(req, x.call.padding); err != nil {
+			return nil, err
+		}
+	}
 	if x.keys.ID != "" {
 		// Content-MD5 is signed and protects every body, at a fraction of the cost of a second hash.
 		req.Header.Set("X-Amz-Content-Sha256", cmp.Or(req.Header.Get("X-Amz-Content-Sha256"), "UNSIGNED-PAYLOAD"))
@@ -241,6 +248,14 @@ func (x *exchange) send(req *http.Request) (_ *http.Response, err error) {
 	}
 	x.sent = true
 	return x.fs.transport.RoundTrip(req)
+}
+
+// pad appends spaces to the body of a request. The body stays in memory, so that it leaves with one write.
+func pad(req *http.Request, spaces int) error {
+	body, err := io.ReadAll(req.Body)
+	body = append(body, strings.Repeat(" ", spaces)...)
+	req.Body, req.ContentLength, req.GetBody = io.NopCloser(bytes.NewReader(body)), int64(len(body)), nil
+	return err
 }
 
 // address replaces the placeholder in a request.

@@ -120,18 +120,27 @@ func TestUploadWithoutItsPartsIsLost(t *testing.T) {
 	wantError(t, f.Complete(t.Context(), u), fs.ErrNotExist)
 }
 
-func TestCompletionOutlivesItsContext(t *testing.T) {
+// The client hangs up at a random moment of a completion, as one that dies. The next one completes the upload.
+func TestCompletionSurvivesItsClient(t *testing.T) {
 	t.Parallel()
-	b, p, f := proxied(t)
-	u := seal(t, f, "/upload", []byte("parts"))
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	p.Set(once("POST", func(w http.ResponseWriter, r *http.Request, store http.Handler) {
+	b := shared.Bucket(t, cluster.MinIO)
+	f, random := client(t, b), rand.New(rand.NewPCG(1, 2))
+	within := 5 * time.Millisecond // follows the time that a completion takes
+	for i := range 150 {
+		u := seal(t, f, fmt.Sprint("/upload", i), []byte("parts"))
+		ctx, cancel := context.WithTimeout(t.Context(), time.Duration(random.Int64N(int64(within))))
+		if f.Complete(ctx, u) == nil {
+			within -= within / 4
+		} else {
+			within += within / 16
+		}
 		cancel()
-		store.ServeHTTP(w, r)
-	}))
-	must(t, f.Complete(ctx, u))
-	wantObject(t, b, "upload", []byte("parts"))
+		if err := f.Complete(t.Context(), u); err != nil {
+			t.Error(err)
+			continue
+		}
+		wantObject(t, b, u.Name[1:], []byte("parts"))
+	}
 }
 
 func TestLostAnswers(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/minio/minio-go/v7"
 
@@ -47,9 +46,10 @@ func (f *FS) Complete(ctx context.Context, u fsys.Upload) error {
 	return fsys.PathError("complete", u.Name, f.complete(ctx, u, nil))
 }
 
-// completionGrace is how long a completion may go on after its context has ended. MinIO loses an upload if the client
-// hangs up during that request.
-const completionGrace = 10 * time.Second
+// completionPadding is the white space after the XML of a completion. MinIO loses an upload if it notices during that
+// request that the client has died. It watches the connection only after it has read the whole body, and it reads at
+// most 4 KiB beyond the XML.
+const completionPadding = 8 << 10
 
 func (f *FS) complete(ctx context.Context, u fsys.Upload, condition http.Header) error {
 	if u.ID == "" || len(u.Parts) == 0 {
@@ -59,14 +59,11 @@ func (f *FS) complete(ctx context.Context, u fsys.Upload, condition http.Header)
 	for i, tag := range u.Parts {
 		parts[i] = minio.CompletePart{PartNumber: i + 1, ETag: tag}
 	}
-	c := &call{permission: "s3:PutObject", changes: true, header: http.Header{}}
+	c := &call{permission: "s3:PutObject", changes: true, header: http.Header{}, padding: completionPadding}
 	maps.Copy(c.header, f.customerKey)
 	maps.Copy(c.header, condition)
-	request, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
-	defer cancel(nil)
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(completionGrace, func() { cancel(context.Cause(ctx)) }) })()
-	err := f.do(request, c, func(core *minio.Core) error {
-		_, err := core.CompleteMultipartUpload(request, f.bucket, keyOf(u.Name), u.ID, parts, minio.PutObjectOptions{})
+	err := f.do(ctx, c, func(core *minio.Core) error {
+		_, err := core.CompleteMultipartUpload(ctx, f.bucket, keyOf(u.Name), u.ID, parts, minio.PutObjectOptions{})
 		return err
 	})
 	if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, errCondition) && !refusedWith(err, "InvalidPart") {
