@@ -102,9 +102,18 @@ func (f *FileSystems) AssumeKerberos(defaultFS string) {
 	f.secured = append(f.secured, defaultFS)
 }
 
+// NeedsKerberos reports whether the settings of a job with these locations turn Kerberos on.
+func (f *FileSystems) NeedsKerberos(named []Location) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return len(f.secured) > 0 || slices.ContainsFunc(named, func(l Location) bool {
+		return strings.EqualFold(l.Settings["hadoop.security.authentication"], "kerberos")
+	})
+}
+
 // assumeKerberos adds the missing settings of a client with Kerberos. The pattern is Hadoop's default.
 func assumeKerberos(conf *hadoopconf.Conf) {
-	const origin, principal = "the job's haveKerberos", "dfs.namenode.kerberos.principal"
+	const origin, principal = "the job", "dfs.namenode.kerberos.principal"
 	if conf.String("hadoop.security.authentication", "") == "" {
 		conf.Set("hadoop.security.authentication", "kerberos", origin)
 	}

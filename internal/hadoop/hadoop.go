@@ -21,6 +21,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/fsys/hdfs"
 	"github.com/weft-hadoop/weft/yarnrpc"
 	"github.com/weft-hadoop/weft/yarnrpc/hadoopconf"
+	"github.com/weft-hadoop/weft/yarnrpc/krb"
 	"github.com/weft-hadoop/weft/yarnrpc/login"
 	"github.com/weft-hadoop/weft/yarnrpc/rm"
 	"github.com/weft-hadoop/weft/yarnrpc/sasl"
@@ -33,6 +34,8 @@ type Options struct {
 	Dir string
 	// MayLackSite makes the configuration empty if there are no site files. The user then needs no name either.
 	MayLackSite bool
+	// NeedsKerberos says that the job turns Kerberos on. Site files must do that too; an empty configuration follows the job.
+	NeedsKerberos bool
 	// Env looks up environment variables, as os.LookupEnv does.
 	Env hadoopconf.LookupEnv
 	// Login provides the identity on a secured cluster; nil: use the environment.
@@ -115,7 +118,14 @@ func load(o Options) (*hadoopconf.Conf, error) {
 	}
 	conf, err := hadoopconf.FromEnvironment(o.Env)
 	if o.MayLackSite && errors.Is(err, hadoopconf.ErrNotConfigured) {
-		return hadoopconf.New(o.Env), nil
+		if conf = hadoopconf.New(o.Env); o.NeedsKerberos {
+			assumeKerberos(conf)
+		}
+		return conf, nil
+	}
+	if err == nil && o.NeedsKerberos && !login.Secured(conf) {
+		return nil, &krb.Error{Text: "the job turns Kerberos on and the site files of Hadoop do not, so the run would get no tokens",
+			Hint: "set HADOOP_CONF_DIR to the site files of the cluster with Kerberos, or remove the job's settings for Kerberos"}
 	}
 	return conf, err
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/cluster/dataset"
 	"github.com/weft-hadoop/weft/test/rig"
 )
 
@@ -104,6 +106,33 @@ func TestPodsOutliveTheirTokens(t *testing.T) {
 	}
 	wantIDs("ids", rows)
 	s.awaitNothingLeft(t)
+}
+
+// A job of DataX or FlinkX has all that it needs for an HDFS with Kerberos. There are no site files.
+func TestKeytabInTheJobReachesPods(t *testing.T) {
+	t.Parallel()
+	h, err := cluster.StartSecureHadoop(t.Context(), cluster.HadoopOptions{HDFSOnly: true}, "authentication", "authentication")
+	must(t, err)
+	t.Cleanup(func() { must(t, h.Close()) })
+	must(t, h.Mkdir(t.Context(), "/user/alice", "alice", "755"))
+	s := newSite(t, sharedCluster(t), siteOptions{})
+	s.env = append(s.env, "HOME="+t.TempDir())
+	table := s.Table(t, dataset.Wide(), 500)
+	config := rig.Params{"java.security.krb5.conf": h.KDC.Conf, "dfs.data.transfer.protection": "authentication"}
+	for name, keys := range map[string]rig.Params{
+		"datax": {"haveKerberos": true, "kerberosKeytabFilePath": h.Keytab, "kerberosPrincipal": "alice", "hadoopConfig": config},
+		"flinkx": {"hadoopConfig": config.And(rig.Params{"hadoop.security.authentication": "kerberos", "dfs.namenode.kerberos.principal.pattern": "*",
+			"principalFile": h.Keytab, "useLocalFile": true, "principal": "alice"})},
+	} {
+		target := "/user/alice/" + name
+		job := table.Job(target, 1, keys.And(rig.Params{"defaultFS": "hdfs://" + h.NNAddr})).File(t)
+		wantSucceeded(t, s.weft(t, "submit", job, "-o", "json"), table.Rows)
+		table.Equal(t, rig.New(t, h.Hadoop, s.DB, &program).Folder(target))
+	}
+
+	simple := s.call("submit", table.Job(s.bucket.URI("refused"), 1, rig.Params{"haveKerberos": true, "kerberosKeytabFilePath": h.Keytab}).File(t))
+	simple.Env = append(slices.Clone(s.env), "HADOOP_CONF_DIR="+filepath.Dir(rig.File(t, "core-site.xml", "<configuration/>")))
+	s.Run(t, simple).Want(t, 6, "the job turns Kerberos on and the site files of Hadoop do not")
 }
 
 func wantInLog(ctx context.Context, s *site, pod cluster.Pod, text string) error {

@@ -17,14 +17,14 @@ import (
 // tokens of the run, and completes l. isChecked says that the session has checked the job against its servers.
 func secretFiles(ctx context.Context, s *backend.Session, l *launch, spec *job.Spec, isChecked bool) (shared, master map[string][]byte, err error) {
 	shared, master = map[string][]byte{}, map[string][]byte{}
+	services := backend.Locations(spec)
 	cluster, err := hadoop.Open(hadoop.Options{Env: s.Getenv, Login: s.Login, RetryFor: hadoop.Patience, HiveServer: s.Site.Hive.JDBCURL, Log: s.Log,
-		MayLackSite: !s.Files.Configured()})
+		MayLackSite: !s.Files.Configured(), NeedsKerberos: s.Files.NeedsKerberos(services)})
 	if err != nil {
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, cluster.Close()) }()
 	cluster.OmitYARN()
-	services := backend.Locations(spec)
 	cluster.KeepCertificates(services)
 	if isChecked {
 		services = s.Files.Needed(services)
