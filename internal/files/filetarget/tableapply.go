@@ -70,45 +70,6 @@ func (t Table) applySwap(ctx context.Context, s step) error {
 	return t.applyPublish(ctx, s)
 }
 
-// Foresee implements plugins.CommitChecker. It also checks an overwrite that moves files one by one. If
-// other files have arrived before the first file of this run, it fails. Otherwise both loads would stay.
-func (t Table) Foresee(ctx context.Context, ops []plugins.Op) error {
-	if err := t.Target.Foresee(ctx, ops); err != nil || t.Mode != Overwrite || t.store != nil {
-		return err
-	}
-	folders, isReplaced := map[string]bool{}, map[string]bool{}
-	for _, op := range ops {
-		if kindOf(op) != doMove && op.Do != doReplace {
-			continue
-		}
-		steps, err := stepsOf(op)
-		if err != nil {
-			return err
-		}
-		if s := steps[0]; op.Do == doReplace { // the steps of one move have the same folders
-			isMoved, err := fsys.Exists(ctx, t.fs, s.To) // Hive uses the same names in every load
-			if err != nil {
-				return filesource.Classed("look for the files of the commit", err)
-			}
-			isReplaced[s.From] = !isMoved
-		} else if s.To == s.Final {
-			folders[path.Dir(s.To)] = true
-		}
-	}
-	for dir := range folders {
-		entries, err := t.visible(ctx, dir)
-		if ignoreMissing(err) != nil {
-			return filesource.Classed("look for the files of the commit", err)
-		}
-		at := slices.IndexFunc(entries, func(e fsys.Info) bool { return !isReplaced[path.Join(dir, e.Name)] })
-		if at >= 0 && !t.anyOurs(entries) {
-			return filesource.Fatal(plugins.ReasonChanged, "go on with the commit", "to replace those rows, submit the job under a new --run-id",
-				fmt.Errorf("somebody else has loaded %s since this commit began (%s)", t.location(dir), entries[at].Name))
-		}
-	}
-	return nil
-}
-
 func (t Table) anyOurs(entries []fsys.Info) bool {
 	return slices.ContainsFunc(entries, func(e fsys.Info) bool { return t.isFromThisRun(e.Name) })
 }

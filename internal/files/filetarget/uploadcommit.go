@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
-	"path"
 	"slices"
 	"time"
 
@@ -182,74 +180,4 @@ func (t *Target) lostUpload(s step, mayBeVisible bool) error {
 	}
 	return filesource.Fatal(plugins.ReasonGone, "go on with the commit", hint+". "+lifecycleHint,
 		fmt.Errorf("%s was sealed with %d bytes, and the store has neither the upload nor that file", t.location(s.To), s.Bytes))
-}
-
-// foreseeUploads is Foresee on an object store.
-func (t *Target) foreseeUploads(ctx context.Context, ops []plugins.Op) error {
-	completes, err := stepsIn(ops, doComplete)
-	if err != nil {
-		return err
-	}
-	var waiting []step
-	var uploads []fsys.Upload
-	list := t.listing()
-	for _, s := range completes {
-		size, there, err := list.size(ctx, s.To)
-		if err != nil {
-			return err
-		}
-		if !there || size != s.Bytes || t.Single.Name != "" { // the name of a Single proves nothing
-			waiting, uploads = append(waiting, s), append(uploads, uploadOf(s.To, s.Bytes, s.Upload))
-		}
-	}
-	open, err := t.areOpen(ctx, uploads)
-	if err != nil {
-		return err
-	}
-	unfinished := map[string]bool{}
-	for i, s := range waiting {
-		if open[i] {
-			unfinished[path.Dir(s.To)] = true
-			continue
-		}
-		info, err := t.fs.Stat(ctx, s.To) // the predecessor may have completed it just now
-		if ignoreMissing(err) != nil {
-			return err
-		}
-		if err != nil || info.Size != s.Bytes {
-			return t.lostUpload(s, len(waiting) < len(completes))
-		}
-	}
-	if t.Mode == Append {
-		return nil
-	}
-	return t.refuseOtherLoads(ctx, ops, completes, unfinished)
-}
-
-// refuseOtherLoads fails if a folder that still waits for uploads has got files from somebody else. Both loads would stay.
-func (t *Target) refuseOtherLoads(ctx context.Context, ops []plugins.Op, completes []step, unfinished map[string]bool) error {
-	deletes, err := stepsIn(ops, doDelete)
-	if err != nil {
-		return err
-	}
-	old, own := make(map[string]step, len(deletes)), make(map[string]bool, len(completes))
-	for _, s := range deletes {
-		old[s.From] = s
-	}
-	for _, s := range completes {
-		own[s.To] = true
-	}
-	for _, dir := range slices.Sorted(maps.Keys(unfinished)) {
-		files, _, err := Table{t}.folderAt(dir).listExisting(ctx)
-		if err != nil {
-			return err
-		}
-		for _, f := range files {
-			if name := path.Join(dir, f.Name); !own[name] && !old[name].describes(f) {
-				return filesource.Fatal(plugins.ReasonChanged, "go on with the commit", "to replace those rows, submit the job under a new --run-id",
-					fmt.Errorf("somebody else has loaded %s since this commit began (%s)", t.location(dir), f.Name))
-			}
-		}
-	}
-	return nil
 }

@@ -3,6 +3,7 @@ package tablefiles
 import (
 	"errors"
 	"io/fs"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -136,28 +137,52 @@ func TestOverwriteAfterADeadOne(t *testing.T) {
 	})
 }
 
-// An overwrite stopped before it had moved anything, and another run has replaced the files
-// since. Going on would leave the rows of both.
+// An overwrite has stopped after some of its operations. Another one has done some or all of its own since. Whatever
+// the first one then answers, no run succeeds with rows of both in the folder.
 func TestOverwriteThatWasOvertaken(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		o := &overlapping{world: newWorld(t)}
-		o.put("/t/out/old", "old\n")
-		o.config = o.world.config("/t/out", func(c *WriterConfig) { c.WriteMode = "overwrite" })
-		first := o.writer(o.config)
-		ops, err := first.Plan(t.Context(), o.world.units(o.config))
-		if err != nil {
-			t.Fatal(err)
+	for name, prepare := range map[string]func(*world){
+		"old file":     func(w *world) { w.put("/t/out/old", "old\n") },
+		"empty folder": func(w *world) { w.mkdir("/t/out") },
+		"no folder":    func(*world) {},
+	} {
+		refused := 0
+		for first, firstOps := 0, 1; first < firstOps; first++ {
+			for second, secondOps := 1, 1; second <= secondOps; second++ {
+				a := newWorld(t)
+				b := &world{t: t, fs: a.fs, run: "run-2"}
+				prepare(a)
+				c := a.config("/t/out", overwriting)
+				interrupted := func(w *world, done int) []plugins.Op {
+					ops := w.planOf(c, w.units(c))
+					w.must(w.applyOnly(c, ops[:done]))
+					return ops
+				}
+				opsA := interrupted(a, first)
+				opsB := interrupted(b, second)
+				firstOps, secondOps = len(opsA), len(opsB)
+				errA := a.applyOn(a.fs, c, opsA)
+				if plugins.ReasonOf(errA) == plugins.ReasonChanged && strings.Contains(hintOf(errA), "new --run-id") {
+					refused++
+				}
+				errB := b.applyOn(b.fs, c, opsB)
+				if rows := b.rows("/t/out"); errA != nil && errB != nil || !slices.Equal(rows, eight) {
+					t.Errorf("%s, after %d and %d operations: the runs end with %v and %v, and the target holds %q", name, first, second, errA, errB, rows)
+				}
+			}
 		}
-		if err := errors.Join(first.Foresee(t.Context(), ops), first.Close()); err != nil {
-			t.Errorf("nothing has happened: %v", err)
+		if refused == 0 {
+			t.Errorf("%s: the first run was never refused", name)
 		}
-		o.run = "run-2"
-		o.commit(o.config, o.world.units(o.config))
-		o.run = "run-1"
-		if err := o.writer(o.config).Foresee(t.Context(), ops); plugins.ReasonOf(err) != plugins.ReasonChanged || !strings.Contains(hintOf(err), "new --run-id") {
-			t.Errorf("overtaken: %v, hint %q", err, hintOf(err))
-		}
-	})
+	}
+}
+
+// applyOnly applies operations in a process that then ends.
+func (w *world) applyOnly(c *WriterConfig, ops []plugins.Op) (err error) {
+	wr := w.writer(c)
+	for i := 0; i < len(ops) && err == nil; i++ {
+		err = wr.Apply(w.t.Context(), ops[i])
+	}
+	return errors.Join(err, wr.Close())
 }
 
 // Who may rename files in the target, but not mark it, commits as before.
