@@ -53,7 +53,8 @@ func NewServer(o ServerOptions) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make certificate: %w", err)
 	}
-	return &Server{o: o, tls: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{certificate}}}, nil
+	// Small records would only add writes: a caller needs the whole answer.
+	return &Server{o: o, tls: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{certificate}, DynamicRecordSizingDisabled: true}}, nil
 }
 
 // newCertificate returns a self-signed certificate. TLS requires one, but it proves
