@@ -214,6 +214,7 @@ func TestRefusedJobs(t *testing.T) {
 	for want, writer := range map[string]params{
 		"Addax keeps the old objects":     s.addax("writer", params{"object": "o/a.csv", "writeMode": "overwrite"}),
 		"Addax cuts the name":             s.addax("writer", params{"object": "v1.0/a.csv"}),
+		`takes "o/a.2026.01.csv" for the`: s.addax("writer", params{"object": "o/a.2026.01.csv", "writeMode": "truncate"}),
 		"begins with a slash":             s.addax("writer", params{"object": "/o/a.csv"}),
 		"does not compress":               s.dataX("writer", params{"object": "o/a", "compress": "gzip"}),
 		"nothing can be appended":         s.dataX("writer", params{"object": "o/a", "writeSingleObject": true, "writeMode": "append"}),
@@ -224,6 +225,10 @@ func TestRefusedJobs(t *testing.T) {
 		"endpoint has no user and no pas": s.dataX("writer", params{"object": "o/a", "endpoint": "http://u:p@127.0.0.1:1"}),
 	} {
 		s.refuses(s.run(s.dataX("reader", read), writer), want)
+	}
+	for want, reader := range map[string]params{"is a folder": {"object": "in/"}, "takes only text": {"object": "in/a", "fileFormat": "json"}} {
+		reader["column"] = columns("string")
+		s.refuses(s.run(s.addax("reader", reader), s.addax("writer", params{"object": "o/a.csv"})), want)
 	}
 	s.holds("", "in/a=1\n")
 }

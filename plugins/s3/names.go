@@ -50,23 +50,19 @@ func separated(base, separator string) string {
 	return base + separator
 }
 
-// nameAsAddax puts the run's part before the first dot. Addax drops what follows a second one.
+// nameAsAddax puts the run's part before the extension.
 func (c *WriterConfig) nameAsAddax(f *findings, isTyped bool) names {
 	folder, base := c.split(f, c.Object, "")
-	isOld := c.dialect == plugins.DialectDataX
-	if isOld && strings.Contains(folder, ".") {
-		f.fail("object", "use txtfilewriter or hdfswriter with an s3:// path", "Addax cuts the name at its first dot, so it does not write into the folder %s", folder[1:])
+	ending := path.Ext(base)
+	stem, isOld := strings.TrimSuffix(base, ending), c.dialect == plugins.DialectDataX
+	if isOld && strings.Contains(folder+stem, ".") {
+		f.fail("object", "write _ for the other dots, or use txtfilewriter or hdfswriter with an s3:// path",
+			"Addax cuts the name at its first dot, so it takes %q for the same object as others that begin like it", c.Object)
 	}
 	if isOld && c.WriteMode == "overwrite" {
 		f.fail("writeMode", `write "truncate" to replace them, or "append"`, "with overwrite, Addax keeps the old objects")
 	}
-	n := names{folder: folder, mode: c.WriteMode, emptyObject: isTyped}
-	pieces := strings.Split(base, ".")
-	if n.prefix, n.scope = separated(pieces[0], "_"), pieces[0]; len(pieces) > 1 {
-		n.ending = "." + pieces[1]
-	}
-	n.scopeEnding = n.ending
-	return n
+	return names{folder: folder, mode: c.WriteMode, prefix: separated(stem, "_"), ending: ending, scope: stem, scopeEnding: ending, emptyObject: isTyped}
 }
 
 // nameAsDataX follows osswriter, which leaves ORC and Parquet to hdfswriter.

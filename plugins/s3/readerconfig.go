@@ -61,13 +61,13 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 		f.fail("objects", "for a job of ChunJun add --dialect flinkx", "here the setting is called object")
 	}
 	format := strings.ToLower(strings.TrimSpace(c.FileFormat))
-	isTyped := format == "orc" || format == "parquet"
 	switch {
-	case isTyped && c.tool == dataX:
-		return c.validateTable(f, format)
-	case isTyped:
+	case format == "" || format == "csv" || format == "text":
+	case c.tool != dataX:
 		f.fail("fileFormat", "use the plugin hdfs with an s3:// path", "this reader takes only text")
-	case format != "" && format != "csv" && format != "text":
+	case format == "orc" || format == "parquet":
+		return c.validateTable(f, format)
+	default:
 		f.fail("fileFormat", "use csv, text, orc or parquet", "file format %q is not supported", c.FileFormat)
 	}
 	files := c.newFiles()
@@ -76,7 +76,11 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 		if c.tool == chunJun && strings.TrimSpace(object) == "" {
 			continue
 		}
-		name := c.name(&f, fmt.Sprintf("%s[%d]", key, i), object)
+		at := fmt.Sprintf("%s[%d]", key, i)
+		name := c.name(&f, at, object)
+		if strings.HasSuffix(name, "/") {
+			f.fail(at, "add * for the objects in it, or .* in a job of ChunJun", "%q is a folder, and no object", object)
+		}
 		rule.Patterns[path.Clean(name)] = c.pattern(&f, name)
 		files.Path = append(files.Path, c.root()+name)
 	}
