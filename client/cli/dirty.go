@@ -80,6 +80,8 @@ func (f *dirtyFlags) check() error {
 		return errcode.New(errcode.Usage, fmt.Sprintf("--limit %d", f.limit), errors.New("want 0 or more"))
 	case f.export != "" && ending != ".csv" && ending != ".jsonl":
 		return errcode.New(errcode.Usage, "--export "+f.export, errors.New("want a file that ends in .csv or .jsonl"))
+	case strings.Contains(f.export, "://"):
+		return errcode.New(errcode.Usage, "--export "+f.export, errors.New("want a file on this machine"))
 	case f.replay && ending == ".jsonl":
 		return errcode.New(errcode.Usage, "--replay", errors.New("it needs a .csv file"))
 	}

@@ -103,7 +103,7 @@ func statusText(l *client.Status) string {
 	if l.PageCommand != "" {
 		fmt.Fprintf(&b, "page        http://localhost:8080 after %s\n", l.PageCommand)
 	}
-	splitTable(&b, l.Detail)
+	splitTable(&b, l.Detail, l.Splits-l.SplitsDone)
 	if l.Tables != nil && len(l.Tables.Active) > 0 {
 		b.WriteByte('\n')
 		writeActiveTables(&b, l.Tables, shownTables)
@@ -123,9 +123,9 @@ func percentOf(percent float64) string {
 }
 
 // splitTable shows the splits that are not done: the failing ones first, then
-// the running ones.
-func splitTable(b *strings.Builder, all []tracker.Split) {
-	open := slices.DeleteFunc(slices.Clone(all), func(s tracker.Split) bool { return s.State == "done" })
+// the running ones. A large run lists only some of its unfinished splits.
+func splitTable(b *strings.Builder, listed []tracker.Split, unfinished int) {
+	open := slices.DeleteFunc(slices.Clone(listed), func(s tracker.Split) bool { return s.State == "done" })
 	slices.SortStableFunc(open, func(x, y tracker.Split) int {
 		if x.Failures != y.Failures {
 			return y.Failures - x.Failures
@@ -137,11 +137,12 @@ func splitTable(b *strings.Builder, all []tracker.Split) {
 	}
 	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "\nSPLIT\tSTATE\tATTEMPT\tROWS\tFAILURES\tCONTAINER\tLAST ERROR")
-	for _, s := range open[:min(len(open), maxStatusSplits)] {
+	shown := open[:min(len(open), maxStatusSplits)]
+	for _, s := range shown {
 		fmt.Fprintf(w, "%d\t%s\t%d\t%d\t%d\t%s\t%s\n", s.ID, s.State, s.Attempt, s.RowsRead, s.Failures, s.Container, firstLine(s.Cause))
 	}
 	_ = w.Flush() // into memory
-	if more := len(open) - maxStatusSplits; more > 0 {
+	if more := unfinished - len(shown); more > 0 {
 		fmt.Fprintf(b, "... and %d more unfinished splits\n", more)
 	}
 }

@@ -8,12 +8,19 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/am/tracker"
+	"github.com/weft-hadoop/weft/client"
 	"github.com/weft-hadoop/weft/internal/backend/yarn/submit"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/engine/umbilical"
 	"github.com/weft-hadoop/weft/plugins"
 )
+
+// A large run lists only the splits that have begun.
+func TestStatusCountsUnlistedSplits(t *testing.T) {
+	progress := tracker.Snapshot{Splits: 20_000, SplitsDone: 500, Detail: []tracker.Split{{ID: 500, State: "running"}}}
+	ran{stdout: statusText(&client.Status{Snapshot: progress})}.want(t, 0, "and 19499 more unfinished splits")
+}
 
 // The living ApplicationMaster knows best.
 func TestStatusOfTheMaster(t *testing.T) {

@@ -175,6 +175,7 @@ func TestFailedTablesAreShownAndResumed(t *testing.T) {
 	}
 	s.weft("dirty r --export "+s.dir+"/all.jsonl").want(t, 0, "2 rows")
 	s.weft("dirty r --export "+s.dir+"/all.csv").want(t, errcode.ExitUsage, "--table NAME selects one")
+	s.weft("dirty r --export s3://lake/all.jsonl").want(t, errcode.ExitUsage, "a file on this machine")
 	s.weft("dirty r --table b --replay --export "+s.dir+"/b.csv").want(t, 0, "1 row")
 	rows, err := os.ReadFile(s.dir + "/b.csv")
 	if err != nil {

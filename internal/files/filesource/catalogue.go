@@ -157,7 +157,7 @@ var partName = lazyregexp.New(`^(part-([mr]-)?\d{5}|\d{6}_\d|\w+=)`)
 // Select implements plugins.TableSource.Select.
 func (c Catalogue) Select(tables []plugins.Table) (plugins.Edits, error) {
 	if len(tables) == 1 && c.entry == "" && partName().MatchString(tables[0].Data) {
-		return nil, Fatal(plugins.ReasonConfig, "", "to copy the folder as one table, name the target table, or select the folder from its parent",
+		return nil, Fatal(plugins.ReasonConfig, "", "to copy the folder as one table, end its path with /*, or name one table or file as the target, or select the folder from its parent",
 			fmt.Errorf("%s is a part of one table, not a table", tables[0].Data))
 	}
 	paths := make([]string, len(tables))
