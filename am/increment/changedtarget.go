@@ -24,6 +24,9 @@ func (s *search) checkTarget(ctx context.Context, loads []load) error {
 	if err := s.refuseEmptying(loads); err != nil || s.Location == "" {
 		return err
 	}
+	if err := s.checkUnfinished(ctx, loads); err != nil {
+		return err
+	}
 	if err := s.checkLost(ctx, loads); err != nil {
 		return err
 	}

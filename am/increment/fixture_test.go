@@ -28,6 +28,7 @@ type settings struct {
 
 	job, writer, day string
 	backFill         *job.Range
+	acceptsDeleted   bool
 	// isTable says that Table is one of many in its job.
 	isTable bool
 }
@@ -91,6 +92,8 @@ type folderWriter struct{ fakeWriter }
 
 func (w folderWriter) Place(context.Context) (string, error) { return w.Target + "/", nil }
 
+func (folderWriter) Foresee(context.Context, []plugins.Op) error { return nil }
+
 func fakePlugin(name string) plugins.Plugin {
 	newConfig := func() plugins.Config { return &settings{} }
 	return plugins.Plugin{Name: name, NewReaderConfig: newConfig, NewWriterConfig: newConfig,
@@ -131,7 +134,7 @@ func (s *site) options(c settings) Options {
 	s.must(err)
 	registry, err := plugins.NewRegistry(fakePlugin("x"), fakePlugin("y"))
 	s.must(err)
-	spec := &job.Spec{Name: cmp.Or(c.job, "daily"), Dialect: plugins.DialectNative, Range: c.backFill, Setting: job.Setting{Zone: "UTC"},
+	spec := &job.Spec{Name: cmp.Or(c.job, "daily"), Dialect: plugins.DialectNative, Range: c.backFill, AcceptDeleted: c.acceptsDeleted, Setting: job.Setting{Zone: "UTC"},
 		Reader: job.Side{Plugin: "x", Config: config}, Writer: job.Side{Plugin: cmp.Or(c.writer, "x"), Config: config}}
 	if c.day != "" {
 		spec.Variables = map[string]string{"day": c.day}

@@ -2,6 +2,7 @@ package increment
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
@@ -71,6 +72,56 @@ func TestSetPositionAnswersARefusal(t *testing.T) {
 	_, _, err := SetPosition(t.Context(), s.options(wider), "7")
 	s.must(err)
 	s.want(wider, "20", "7-20")
+}
+
+// A run moves the position before its files appear. The next runs say so until its commit has ended.
+func TestUnfinishedCommitIsNoticed(t *testing.T) {
+	ctx := t.Context()
+	stopped := func(c settings) (*site, checkpoint.Folder) {
+		s := newSite(t)
+		o := s.options(c)
+		p, release, err := s.begin(o, "10")
+		s.must(err)
+		defer release()
+		folder := s.root.Run(o.Run)
+		p.Increment.Rows = 10
+		s.must(errors.Join(folder.Create(ctx), folder.PutCommit(ctx, folder.Dir, &checkpoint.Commit{}), s.root.Of(o.Spec).Record(ctx, o.Spec.Name, p, *p.Increment)))
+		if _, err := FindStart(ctx, s.options(c)); plugins.ReasonOf(err) != job.ReasonRunning {
+			t.Errorf("while the run commits: %v", err)
+		}
+		return s, folder
+	}
+	wantWarnings := func(s *site, c settings, want int) {
+		t.Helper()
+		start, err := FindStart(ctx, s.options(c))
+		if err != nil || len(start.Warnings) != want || want > 0 && !strings.Contains(start.Warnings[0].Hint, "weft resume r1") {
+			t.Fatalf("got %+v, %v; want %d warnings", start, err, want)
+		}
+	}
+
+	strict := settings{Target: "hdfs://nn/copy", isTable: true}
+	s, folder := stopped(strict)
+	s.want(strict, "20", refused)
+	s.must(folder.PutResult(ctx, &job.Result{State: job.StateSucceeded}))
+	s.want(strict, "20", "10-20")
+
+	plain := settings{Target: "hdfs://nn/copy"}
+	s, _ = stopped(plain)
+	s.want(plain, "20", "10-20")
+	wantWarnings(s, plain, 1)
+	_, _, err := SetPosition(ctx, s.options(plain), "20")
+	s.must(err)
+	wantWarnings(s, plain, 0)
+
+	s, folder = stopped(plain)
+	s.must(folder.PutResult(ctx, &job.Result{State: job.StateFailed, Reason: plugins.ReasonGone}))
+	s.want(plain, "20", refused)
+	s.want(settings{Target: plain.Target, backFill: &job.Range{Until: "10"}, acceptsDeleted: true}, "20", "-10")
+	wantWarnings(s, plain, 0)
+
+	table := settings{isTable: true} // its rows are there before the commit
+	s, _ = stopped(table)
+	s.want(table, "20", "10-20")
 }
 
 func TestStartIsOutdatedByACommit(t *testing.T) {

@@ -113,6 +113,19 @@ func (f Folder) PutCommit(ctx context.Context, journal string, c *Commit) error 
 // Commit returns the commit plan; fs.ErrNotExist if there is none.
 func (f Folder) Commit(ctx context.Context) (*Commit, error) { return f.journalStore(0).commit(ctx) }
 
+// UnfinishedCommit reports whether the run has a commit plan and has not succeeded. reason is that of its result, if it has one.
+func (f Folder) UnfinishedCommit(ctx context.Context) (isUnfinished bool, reason plugins.Reason, _ error) {
+	result, err := f.Result(ctx)
+	if ignoreAbsent(err) != nil || err == nil && result.State == job.StateSucceeded {
+		return false, "", err
+	}
+	if err == nil {
+		reason = result.Reason
+	}
+	_, err = f.Commit(ctx)
+	return err == nil, reason, ignoreAbsent(err)
+}
+
 // PutResult stores the result. It replaces the one from before a resume.
 func (f Folder) PutResult(ctx context.Context, r *job.Result) error {
 	return f.put(ctx, resultName, r)
