@@ -50,7 +50,7 @@ func keepMounted(pointer, what string) (string, error) {
 
 // MountedSecrets returns the keys of Secrets that a resolved job names, sorted and each once.
 func (s *Spec) MountedSecrets() (list []MountedSecret) {
-	_, _ = s.replaceMounted(func(m MountedSecret) (string, error) { // the loader has written valid JSON
+	_, _ = s.replaceMounted("/", func(m MountedSecret) (string, error) { // the loader has written valid JSON
 		list = append(list, m)
 		return "", nil
 	})
@@ -58,22 +58,27 @@ func (s *Spec) MountedSecrets() (list []MountedSecret) {
 	return slices.Compact(list)
 }
 
-// withMounted returns the job with the values of its mounted secrets.
-func (s *Spec) withMounted() (*Spec, error) {
+// withMounted returns the job with the values of the mounted secrets of one side, "reader" or "writer". A client
+// that only cleans a target thus needs no right to read the password of the source.
+func (s *Spec) withMounted(side string) (*Spec, error) {
 	if s.ReadMounted == nil {
 		return s, nil
 	}
-	open, err := s.replaceMounted(s.ReadMounted)
+	below, later := "/"+side+"/", s.ReadMounted
+	if s.Reader.Plugin == s.Writer.Plugin { // the other side is the Peer
+		below, later = "/", nil
+	}
+	open, err := s.replaceMounted(below, s.ReadMounted)
 	if err != nil {
 		return nil, err
 	}
-	open.Resolved, open.Key, open.ReadMounted = s.Resolved, s.Key, nil
+	open.Resolved, open.Key, open.ReadMounted = s.Resolved, s.Key, later
 	return open, nil
 }
 
-func (s *Spec) replaceMounted(read func(MountedSecret) (string, error)) (*Spec, error) {
+func (s *Spec) replaceMounted(below string, read func(MountedSecret) (string, error)) (*Spec, error) {
 	return s.rewrite(func(pointer, text string) (_ string, err error) {
-		if strings.HasPrefix(pointer, keyPointer) {
+		if strings.HasPrefix(pointer, keyPointer) || !strings.HasPrefix(pointer, below) {
 			return text, nil
 		}
 		text = mountedExpr().ReplaceAllStringFunc(text, func(ref string) (value string) {

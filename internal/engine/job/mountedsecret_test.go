@@ -8,7 +8,7 @@ import (
 )
 
 func TestMountedSecretsStayReferences(t *testing.T) {
-	spec := &Spec{Reader: Side{Config: []byte(`{"password":"${kubernetes:shop/pw}","url":"x://u:${kubernetes:shop/pw}@${env:HOST}"}`)},
+	spec := &Spec{Reader: Side{Plugin: "a", Config: []byte(`{"password":"${kubernetes:shop/pw}","url":"x://u:${kubernetes:shop/pw}@${env:HOST}"}`)},
 		Writer:  Side{Config: []byte(`{"password":"${kubernetes:dwh/.key}","note":"${kubernetes:no/secret}"}`)},
 		Secrets: []string{"/reader/password", "/reader/url", "/writer/password"}}
 	open, masks, found := spec.Resolve(Environment{Getenv: func(string) (string, bool) { return "h", true }})
@@ -28,8 +28,11 @@ func TestMountedSecretsStayReferences(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	stored.ReadMounted = func(m MountedSecret) (string, error) { return `"` + m.Name, nil }
-	read, err := stored.withMounted()
-	if err != nil {
+	read, err := stored.withMounted("reader")
+	if err != nil || string(read.Writer.Config) != string(stored.Writer.Config) {
+		t.Fatalf("the reader's side has changed the writer to %s: %v", read.Writer.Config, err)
+	}
+	if read, err = read.withMounted("writer"); err != nil {
 		t.Fatal(err)
 	}
 	const want = `{"password":"\"shop","url":"x://u:\"shop@h"}{"password":"\"dwh","note":"${kubernetes:no/secret}"}`

@@ -14,7 +14,7 @@ import (
 // NewReader creates a reader for a run, without I/O. During planning, plan may be nil or
 // incomplete.
 func (s *Spec) NewReader(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Reader, error) {
-	s, err := s.withMounted()
+	s, err := s.withMounted("reader")
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func (s *Spec) NewReader(registry *plugins.Registry, run string, plan *Plan, log
 
 // NewWriter is NewReader for the writing side.
 func (s *Spec) NewWriter(registry *plugins.Registry, run string, plan *Plan, log *slog.Logger) (plugins.Writer, error) {
-	s, err := s.withMounted()
+	s, err := s.withMounted("writer")
 	if err != nil {
 		return nil, err
 	}
