@@ -28,6 +28,8 @@ func pair(id, secret value, token string) (keys, error) {
 		return keys{}, fmt.Errorf("%s is set, and its secret key is not", id.origin)
 	case id.text == "":
 		return keys{}, fmt.Errorf("%s is set, and its access key is not", secret.origin)
+	case strings.ContainsAny(id.text[:1]+secret.text[:1], `"'`):
+		return keys{}, fmt.Errorf("%s or its secret key begins with a quote; write them without quotes", id.origin)
 	}
 	return keys{ID: id.text, Secret: secret.text, Token: token, Origin: secret.origin}, nil
 }

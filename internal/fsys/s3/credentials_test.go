@@ -122,6 +122,29 @@ func TestPlacesOfCredentials(t *testing.T) {
 	}
 }
 
+func TestCredentialFilesAsPeopleSaveThem(t *testing.T) {
+	t.Parallel()
+	b := shared.Bucket(t, cluster.MinIO)
+	const plain = "[default]\naws_access_key_id = " + cluster.StoreAccessKey + "\naws_secret_access_key = " + cluster.StoreSecretKey + "\n"
+	for text, want := range map[string]string{
+		"\ufeff" + strings.ReplaceAll(plain, "\n", "\r\n"):          "",
+		strings.ReplaceAll(plain, "\n", "\r"):                       "",
+		strings.ReplaceAll(plain, "= ", `= "`):                      "without quotes",
+		"\xff\xfe" + strings.Join(strings.Split(plain, ""), "\x00"): "UTF-16",
+	} {
+		conf, o := split([]string{"AWS_ENDPOINT_URL=" + b.Store.URL, "AWS_SHARED_CREDENTIALS_FILE=" + file(t, text)})
+		f, err := connect(t, b.URI(""), conf, o)
+		if err == nil {
+			err = f.Put(t.Context(), "/a", nil)
+		}
+		if want == "" {
+			must(t, err)
+		} else {
+			wantError(t, err, nil, want)
+		}
+	}
+}
+
 func TestKeysAreRenewed(t *testing.T) {
 	t.Parallel()
 	b, p, f := proxied(t)

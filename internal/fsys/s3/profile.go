@@ -61,9 +61,13 @@ func (s *sources) readProfiles() (profiles, error) {
 
 // add reads one file. Its settings win over earlier ones.
 func (all profiles) add(text string) error {
+	if strings.Contains(text, "\x00") {
+		return errors.New("it seems to be in UTF-16; save it as UTF-8")
+	}
 	var section map[string]string
 	var parent string
-	for i, line := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
+	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(text, "\ufeff"))
+	for i, line := range strings.Split(text, "\n") {
 		trimmed := strings.TrimSpace(line)
 		if trimmed == "" || trimmed[0] == '#' || trimmed[0] == ';' {
 			continue

@@ -135,7 +135,7 @@ func (f *FS) explain(r *refusal, x *exchange) error {
 	case r.status/100 == 3, r.has("AuthorizationHeaderMalformed"):
 		r.hint = fmt.Sprintf("the bucket is not at %s in the region %s: correct the endpoint or the region", endpoint, x.region)
 	case r.has("InvalidAccessKeyId"):
-		r.is, r.hint = fsys.ErrLogin, fmt.Sprintf("%s does not know the access key from %s: correct the key or the endpoint", endpoint, x.keys.Origin)
+		r.is, r.hint = fsys.ErrLogin, fmt.Sprintf("%s does not know the access key that belongs to %s: correct the key or the endpoint", endpoint, x.keys.Origin)
 	case r.has("SignatureDoesNotMatch"):
 		r.is, r.hint = fsys.ErrLogin, fmt.Sprintf("the secret key from %s is wrong, or a proxy changes the requests", x.keys.Origin)
 	case r.isExpired(), r.has("InvalidToken", "InvalidSecurityToken"):
