@@ -41,7 +41,7 @@ func (t *targetCleaner) clean(ctx context.Context, r *oldRun) (found []CleanItem
 }
 
 // commitBegun is why a run must stay.
-const commitBegun = "its commit has begun and not ended; submitting it again with this --run-id ends it"
+const commitBegun = "its commit has begun and not ended; weft resume ends it. If that cannot, remove its folder here and in its target by hand"
 
 // cleanOne is clean for one target.
 func (t *targetCleaner) cleanOne(ctx context.Context, r *oldRun) (found []CleanItem, refused string, err error) {

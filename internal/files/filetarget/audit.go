@@ -122,6 +122,9 @@ func (l *listing) find(ctx context.Context, s step) (found, arrived bool, err er
 }
 
 func (t *Target) gone(cause error) error {
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Op: "audit " + t.at.String(), Err: cause,
-		Hint: fmt.Sprintf("nothing was changed; put it back and resume, or weft resume %s --from-scratch begins anew", t.Run)}
+	hint := fmt.Sprintf("nothing was changed; put it back and resume, or weft resume %s --from-scratch begins anew", t.Run)
+	if t.at.Scheme == "file" {
+		hint += ". With weft submit, a local path must be on a disk that all nodes or pods share"
+	}
+	return filesource.Fatal(plugins.ReasonGone, "audit "+t.at.String(), hint, cause)
 }
