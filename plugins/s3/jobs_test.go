@@ -186,6 +186,28 @@ func TestJobsOfAddax(t *testing.T) {
 	s.holds("ids", "ids__#=1\n2\n")
 }
 
+// The expected objects are what Addax 6.0.12 and DataX 60ea07b7 have made of such jobs.
+func TestNullsHeadersAndDatesAsInTheTools(t *testing.T) {
+	s := newSite(t)
+	s.put("in/nulls", "1,\\N\n2,\n3,\"\"\n4,\"\\N\"\n")
+	s.put("in/header", "\nh,i\n1,a\n")
+	s.put("in/dates", "2024-03-05 01:02:03\n")
+	run := func(folder string, reader params) {
+		t.Helper()
+		must(t, s.run(reader, s.dataX("writer", params{"object": folder + "/", "writeMode": "append", "format": "yyyyMMdd"})))
+	}
+	for name, tool := range map[string]func(string, params) params{"addax": s.addax, "datax": s.dataX} {
+		run(name+"/empty", tool("reader", params{"object": "in/nulls", "nullFormat": "", "column": columns("string", "string")}))
+		s.holds(name+"/empty/", name+"/empty/#=1,\\N\n2,null\n3,null\n4,\\N\n")
+		run(name+"/marker", tool("reader", params{"object": "in/nulls", "nullFormat": `\N`, "column": columns("string", "string")}))
+		s.holds(name+"/marker/", name+"/marker/#=1,null\n2,\n3,\n4,null\n")
+	}
+	run("header", s.addax("reader", params{"object": "in/header", "skipHeader": true, "column": []string{"*"}}))
+	s.holds("header/", "header/#=1,a\n")
+	run("dates", s.dataX("reader", params{"object": "in/dates", "column": columns("date")}))
+	s.holds("dates/", "dates/#=2024-03-05 01:02:03\n")
+}
+
 func TestJobsOfChunJun(t *testing.T) {
 	s := newSite(t)
 	s.put("in/day1/a.csv", "id;name\n1; \"x\" \n")
@@ -216,6 +238,7 @@ func TestRefusedJobs(t *testing.T) {
 		"Addax cuts the name":             s.addax("writer", params{"object": "v1.0/a.csv"}),
 		`takes "o/a.2026.01.csv" for the`: s.addax("writer", params{"object": "o/a.2026.01.csv", "writeMode": "truncate"}),
 		"begins with a slash":             s.addax("writer", params{"object": "/o/a.csv"}),
+		"DataX refuses overwrite":         s.dataX("writer", params{"object": "o/a", "writeMode": "overwrite"}),
 		"does not compress":               s.dataX("writer", params{"object": "o/a", "compress": "gzip"}),
 		"nothing can be appended":         s.dataX("writer", params{"object": "o/a", "writeSingleObject": true, "writeMode": "append"}),
 		"DataX copies whole files":        s.dataX("writer", params{"object": "o/a", "syncMode": "copy"}),

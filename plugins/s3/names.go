@@ -67,6 +67,9 @@ func (c *WriterConfig) nameAsAddax(f *findings, isTyped bool) names {
 
 // nameAsDataX follows osswriter, which leaves ORC and Parquet to hdfswriter.
 func (c *WriterConfig) nameAsDataX(f *findings, format string) names {
+	if c.dialect == plugins.DialectDataX && c.WriteMode == "overwrite" {
+		f.fail("writeMode", `write "truncate" to replace the old objects`, "DataX refuses overwrite")
+	}
 	if format == "orc" || format == "parquet" {
 		dir, base := path.Split(strings.TrimSpace(c.Object))
 		folder, base := c.split(f, strings.TrimPrefix(strings.Trim(cmp.Or(c.Path, dir), "/")+"/"+cmp.Or(c.FileName, base), "/"), "")

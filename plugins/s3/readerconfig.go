@@ -1,7 +1,6 @@
 package s3
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"regexp"
@@ -25,7 +24,7 @@ type ReaderConfig struct {
 	UseV2        bool                  `json:"useV2" level:"hidden" doc:"In ChunJun jobs, false turns objectsRegex off."`
 	Column       []textfile.ColumnSpec `json:"column" type:"list of strings or numbers or objects" doc:"The fields to read, as names, places or objects. Default: all, as strings."`
 	SkipHeader   bool                  `json:"skipHeader" weft:"alias=isFirstLineHeader" doc:"Skips the first line of each object."`
-	NullFormat   *string               `json:"nullFormat" doc:"A field with this content is NULL. Default: no field is."`
+	NullFormat   string                `json:"nullFormat" doc:"A field with this content is NULL. Default: no field is."`
 	Compress     string                `json:"compress" weft:"anycase" level:"advanced" values:"none,gzip,bzip2,deflate,snappy,lz4,zstd,zip" also:"gz,bz2,bzip,default,zlib,hadoop-snappy,framing-snappy,zst,zstandard" doc:"The compression of text. Default: found by extension and content."`
 
 	FileFormat        string           `json:"fileFormat" weft:"anycase" level.s3:"hidden" values:"csv,text,orc,parquet" default:"csv" doc:"The format of the objects. csv and text are the same."`
@@ -86,13 +85,16 @@ func (c *ReaderConfig) Validate() []plugins.Finding {
 	}
 	files.Rule, files.Selection = rule, c.Selection
 	files.FieldDelimiter, files.Encoding, files.Compress, files.Header = c.FieldDelimiter, c.Encoding, c.Compress, c.SkipHeader
-	if files.NullFormat = textfile.NoNull; c.NullFormat != nil && c.tool != chunJun {
-		files.NullFormat = *c.NullFormat
+	if files.NullFormat = textfile.NoNull; c.hasNullFormat() && c.tool != chunJun {
+		files.NullFormat = c.NullFormat
 	}
 	c.files = files
 	f.adopt(files.Validate(), map[string]string{"path": key})
 	return f
 }
+
+// hasNullFormat is also true for an empty text.
+func (c *ReaderConfig) hasNullFormat() bool { return slices.Contains(c.given, "nullFormat") }
 
 // newFiles returns the rules by which the tool cuts lines into fields.
 func (c *ReaderConfig) newFiles() *csvreader.Config {
@@ -102,7 +104,7 @@ func (c *ReaderConfig) newFiles() *csvreader.Config {
 	case dataX:
 		files.CSVReader = c.CSVReader
 	case addax:
-		files.CSVReader = map[string]any{"trimWhitespace": false}
+		files.CSVReader, files.HeaderFollowsBlanks = map[string]any{"trimWhitespace": false}, true
 	case chunJun: // it knows no quotes, and a value replaces the field
 		files = csvreader.NewFlinkXConfig()
 		files.CSVReader, files.Column = map[string]any{"trimWhitespace": true, "skipEmptyRecords": true}, slices.Clone(c.Column)
@@ -151,7 +153,9 @@ func (c *ReaderConfig) validateTable(f findings, format string) []plugins.Findin
 		t.Path = append(t.Path, c.root()+c.name(&f, key, strings.TrimPrefix(strings.TrimPrefix(name, c.root()), "/")))
 	}
 	t.FileType, t.Column, t.Selection, t.Encoding = format, c.Column, c.Selection, c.Encoding
-	t.NullFormat = *cmp.Or(c.NullFormat, &t.NullFormat)
+	if c.hasNullFormat() {
+		t.NullFormat = c.NullFormat
+	}
 	c.table = t
 	f.adopt(t.Validate(), map[string]string{"path": key, "fileType": "fileFormat"})
 	return f

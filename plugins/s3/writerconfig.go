@@ -22,7 +22,7 @@ type WriterConfig struct {
 	Compress   string                `json:"compress" weft:"anycase" values:"none,gzip,snappy,lz4,zstd,zlib" also:"uncompressed,lz4_raw,bzip" doc:"The compression of orc and parquet."`
 	Header     tablefiles.Header     `json:"header" weft:"alias=isFirstLineHeader" type:"boolean or string or number or list of strings" doc:"The first line of each object: true for the names of the columns, or a list of names."`
 	NullFormat string                `json:"nullFormat" doc:"The text that stands for NULL."`
-	DateFormat string                `json:"dateFormat" weft:"alias=format" level:"advanced" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
+	DateFormat string                `json:"dateFormat" level:"advanced" doc:"How dates and times are written: a pattern of yyyy MM dd HH mm ss SSS."`
 	Suffix     string                `json:"suffix" level.s3:"hidden" doc:"The extension of the names of text, with or without its dot."`
 	Single     bool                  `json:"writeSingleObject" level.s3:"hidden" doc:"Writes all rows as text into one object, whose whole name is object."`
 	Quotes     bool                  `json:"useTextQualifier" level:"hidden" doc:"In ChunJun jobs, false writes no quotes."`

@@ -39,6 +39,8 @@ type Config struct {
 	Rule filesource.PathRule `json:"-"`
 	// Fallback, if not nil, replaces the empty fields of a FlinkX job.
 	Fallback *string `json:"-"`
+	// HeaderFollowsBlanks says that empty lines may precede the header.
+	HeaderFollowsBlanks bool `json:"-"`
 
 	isOlder     bool // see plugins.OlderConfig
 	trims       bool // blanks around fields do not count
@@ -100,7 +102,7 @@ func (c *Config) format() textfile.Format {
 	if escape := textfile.ParseDelimiter(c.Escape); escape != "" {
 		f.Backslash = escape[0]
 	}
-	f.Loose, f.JavaEscapes = c.trims, c.javaEscapes
+	f.Loose, f.QuotedNull, f.JavaEscapes = c.trims, c.isDataX, c.javaEscapes
 	return f
 }
 

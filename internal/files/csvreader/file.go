@@ -138,7 +138,7 @@ func (l *layout) start(text *textfile.Text, path string) (*file, error) {
 	}
 	namesCount := l.config.isNative() // otherwise the header line is only skipped
 	row, err := f.rows.Next()
-	for err == nil && (found != nil || l.config.SkipLines > 0) && isEmpty(row.Fields) {
+	for err == nil && (found != nil || l.config.SkipLines > 0 || l.config.HeaderFollowsBlanks) && isEmpty(row.Fields) {
 		row, err = f.rows.Next()
 	}
 	var broken *textfile.LineError

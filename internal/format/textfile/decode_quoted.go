@@ -196,7 +196,7 @@ func (d *Decoder) splitQuoted(lineEnd int) (end int, problem string) {
 			if quoted < lineEnd && end > lineEnd {
 				return lineEnd, d.brokenBy
 			}
-			if d.format.Loose && field != nil && string(field) == d.format.Null {
+			if (d.format.Loose || d.format.QuotedNull) && field != nil && string(field) == d.format.Null {
 				field = nil
 			}
 			if end >= 0 {

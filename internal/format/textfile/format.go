@@ -49,6 +49,8 @@ type Format struct {
 	// Loose reads as DataX does: blanks and tabs around a field do not count, unless
 	// they are quoted, and a quoted field may be NULL.
 	Loose bool
+	// QuotedNull says that a quoted field may be NULL, although blanks count.
+	QuotedNull bool
 }
 
 // Hive returns the format of a Hive text table without further clauses:
