@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"net/url"
 	"path"
 	"slices"
 	"strconv"
@@ -30,6 +31,24 @@ type page struct {
 	prefixes []minio.CommonPrefix
 }
 
+// marker returns where a listing of version 1 continues. A store may name no marker. SeaweedFS does not encode its
+// marker, and the library decodes it all the same: a%41 becomes aA, which would skip keys.
+func (p page) marker(named string) string {
+	var last []string
+	if len(p.objects) > 0 {
+		last = append(last, p.objects[len(p.objects)-1].Key)
+	}
+	if len(p.prefixes) > 0 {
+		last = append(last, p.prefixes[len(p.prefixes)-1].Prefix)
+	}
+	for _, key := range last {
+		if decoded, _ := url.QueryUnescape(key); named == "" || strings.TrimSuffix(decoded, "/") == strings.TrimSuffix(named, "/") && decoded != key {
+			return key
+		}
+	}
+	return named
+}
+
 // pages lists the keys with a prefix, until visit returns false.
 func (f *FS) pages(ctx context.Context, prefix, delimiter string, size int, visit func(page) (bool, error)) error {
 	for next := ""; ; {
@@ -43,10 +62,8 @@ func (f *FS) pages(ctx context.Context, prefix, delimiter string, size int, visi
 				return err
 			}
 			r, err := c.ListObjects(f.bucket, prefix, next, delimiter, size)
-			p, truncated, after = page{r.Contents, r.CommonPrefixes}, r.IsTruncated, r.NextMarker
-			if after == "" && len(r.Contents) > 0 {
-				after = r.Contents[len(r.Contents)-1].Key
-			}
+			p, truncated = page{r.Contents, r.CommonPrefixes}, r.IsTruncated
+			after = p.marker(r.NextMarker)
 			return err
 		})
 		if errors.Is(err, fs.ErrNotExist) { // a store lists nothing for a missing folder
