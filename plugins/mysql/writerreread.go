@@ -34,7 +34,7 @@ func formOf(c columnInfo) sqlwrite.ReadBackForm {
 	case c.dataType == "binary":
 		return sqlwrite.WithoutZeroPadding
 	case c.dataType == "json":
-		return sqlwrite.JSONContent
+		return sqlwrite.RoundedJSON
 	case c.dataType == "uuid":
 		return sqlwrite.CanonicalUUID
 	case c.dataType == "enum" || c.dataType == "set" || c.dataType == "inet4" || c.dataType == "inet6" || roundedFloat().MatchString(c.SourceType):

@@ -1,6 +1,7 @@
 package sqlwrite
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"hash/fnv"
@@ -11,12 +12,12 @@ import (
 	"unicode/utf8"
 )
 
-// AppendJSONDigest appends an 8-byte hash of the content of a JSON text. It ignores what MySQL's JSON
+// appendJSONDigest appends an 8-byte hash of the content of a JSON text. It ignores what MySQL's JSON
 // and PostgreSQL's jsonb change: white space, escapes, the order of keys, overridden duplicate
-// keys and the spelling of numbers. A number is hashed as the nearest double. Invalid JSON is
+// keys and the spelling of numbers. The form says which digits of a number count. Invalid JSON is
 // hashed byte by byte.
-func AppendJSONDigest(dst, text []byte) []byte {
-	d := jsonHasher{text: text}
+func appendJSONDigest(dst, text []byte, form ReadBackForm) []byte {
+	d := jsonHasher{text: text, form: form}
 	sum, ok := d.value(0)
 	if d.space(); !ok || d.at != len(text) {
 		sum = hashBytes(tagInvalid, text)
@@ -41,6 +42,7 @@ const maxDepth = 10_000
 // jsonHasher reads one text. members is a stack of the members of all open objects.
 type jsonHasher struct {
 	text    []byte
+	form    ReadBackForm
 	at      int
 	members []member
 	scratch []byte
@@ -140,16 +142,65 @@ func (d *jsonHasher) object(depth int) (uint64, bool) {
 	return sum, ok
 }
 
+// number hashes the nearest double, and also the digits if they are not those of that double. So a number that a server
+// has rounded has the same sum in each form.
 func (d *jsonHasher) number() (uint64, bool) {
 	from := d.at
 	for d.at < len(d.text) && isNumeral(d.text[d.at]) {
 		d.at++
 	}
-	x, err := strconv.ParseFloat(string(d.text[from:d.at]), 64)
+	text := d.text[from:d.at]
+	x, err := strconv.ParseFloat(string(text), 64)
 	if err != nil && !math.IsInf(x, 0) {
 		return 0, false
 	}
-	return combineHashes(tagNumber, math.Float64bits(x+0)), true // -0 + 0 is 0
+	sum := combineHashes(tagNumber, math.Float64bits(x+0)) // -0 + 0 is 0
+	isShort := len(text) <= doubleDigits && !bytes.ContainsAny(text, "eE")
+	if isShort || d.form == jsonOfDoubles || d.form == RoundedJSON && !isInteger64(text) {
+		return sum, true
+	}
+	var shortest, canonical [32]byte
+	d.scratch = appendCanonicalNumber(d.scratch[:0], text)
+	if bytes.Equal(d.scratch, appendCanonicalNumber(canonical[:0], strconv.AppendFloat(shortest[:0], x, 'e', -1, 64))) {
+		return sum, true
+	}
+	return hashBytes(sum, d.scratch), true
+}
+
+// doubleDigits is how many digits every double keeps.
+const doubleDigits = 15
+
+// isInteger64 reports whether a number is spelled as a signed or unsigned integer of 64 bits.
+func isInteger64(text []byte) bool {
+	digits, isNegative := bytes.CutPrefix(text, []byte("-"))
+	n, err := strconv.ParseUint(string(digits), 10, 64)
+	return err == nil && (!isNegative || n <= 1<<63)
+}
+
+// appendCanonicalNumber appends the significant digits of a number and their exponent: 15e-1 for 1.50. It appends
+// nothing for zero.
+func appendCanonicalNumber(dst, text []byte) []byte {
+	mantissa, isNegative := bytes.CutPrefix(text, []byte("-"))
+	var exponent int64
+	if at := bytes.IndexAny(mantissa, "eE"); at >= 0 {
+		written, err := strconv.ParseInt(string(mantissa[at+1:]), 10, 32)
+		if err != nil { // no server respells a number of this size
+			return append(dst, text...)
+		}
+		mantissa, exponent = mantissa[:at], written
+	}
+	whole, fraction, _ := bytes.Cut(mantissa, []byte("."))
+	var room [32]byte
+	all := bytes.TrimLeft(append(append(room[:0], whole...), fraction...), "0")
+	digits := bytes.TrimRight(all, "0")
+	if len(digits) == 0 {
+		return dst
+	}
+	if isNegative {
+		dst = append(dst, '-')
+	}
+	exponent += int64(len(all) - len(digits) - len(fraction))
+	return strconv.AppendInt(append(append(dst, digits...), 'e'), exponent, 10)
 }
 
 func isNumeral(c byte) bool {

@@ -21,19 +21,22 @@ func TestDigest(t *testing.T) {
 		{`""`},
 		{`"\ud83d\ude00\/\n"`, "\"\U0001f600/\\u000a\""},
 		{`0`, `-0`, `0.0`, `0e5`},
-		{`12345678901234567890123`, `1.2345678901234568e22`},
+		{`12345678901234567890123`, `1.23456789012345678901230E+22`},
+		{`12345678901234568000000`, `1.2345678901234568e22`},
+		{`0.1`, `0.10000000000000000000`}, {`0.10000000000000000001`},
+		{`1e400`, `10e399`}, {`1e401`}, {`1e-400`}, {`-1e-400`}, {`1e99999999999`},
 		{`true`}, {`false`}, {`null`}, {`"null"`},
 		{`no json`}, {`[1,]`}, {`{"a"}`}, {`{"a":1`}, {`1 2`}, {`"\u12"`}, {``},
 	}
 	seen := map[string]string{}
 	for _, group := range groups {
-		first := string(AppendJSONDigest(nil, []byte(group[0])))
+		first := string(appendJSONDigest(nil, []byte(group[0]), JSONContent))
 		if other, ok := seen[first]; ok {
 			t.Errorf("%s and %s have one digest", other, group[0])
 		}
 		seen[first] = group[0]
 		for _, text := range group[1:] {
-			if got := string(AppendJSONDigest(nil, []byte(text))); got != first {
+			if got := string(appendJSONDigest(nil, []byte(text), JSONContent)); got != first {
 				t.Errorf("%s and %s: two digests", group[0], text)
 			}
 		}
@@ -46,16 +49,18 @@ func FuzzDigest(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		got := AppendJSONDigest(nil, text)
+		got := appendJSONDigest(nil, text, JSONContent)
 		var v any
-		if len(got) != 8 || json.Unmarshal(text, &v) != nil || !json.Valid(text) {
+		decoder := json.NewDecoder(bytes.NewReader(text))
+		decoder.UseNumber()
+		if len(got) != 8 || decoder.Decode(&v) != nil || !json.Valid(text) {
 			return
 		}
 		again, err := json.Marshal(v)
 		if err != nil || bytes.Contains(again, []byte(`\ufffd`)) || bytes.ContainsRune(again, '\ufffd') {
 			return // invalid text that the library has replaced
 		}
-		if want := AppendJSONDigest(nil, again); !bytes.Equal(got, want) {
+		if want := appendJSONDigest(nil, again, JSONContent); !bytes.Equal(got, want) {
 			t.Errorf("%q: digest %x, written anew as %q: %x", text, got, again, want)
 		}
 	})

@@ -17,8 +17,12 @@ const (
 	WithoutSpacePadding
 	// WithoutZeroPadding is bytes without the zeros at their end (BINARY).
 	WithoutZeroPadding
-	// JSONContent is the content of a JSON text, without its formatting.
+	// JSONContent is the content of a JSON text, without its formatting. All digits of a number count.
 	JSONContent
+	// RoundedJSON is JSONContent for a server that keeps integers of 64 bits, and rounds other numbers to doubles.
+	RoundedJSON
+	// jsonOfDoubles is JSONContent with the nearest double in place of each number.
+	jsonOfDoubles
 	// CanonicalUUID is a text without dashes and braces, in lower case (UUID).
 	CanonicalUUID
 	// NotNullOnly compares only that a value exists. The server rewrites values of ENUM and SET.
@@ -26,6 +30,15 @@ const (
 	// Computed is nothing: the server computes the column.
 	Computed
 )
+
+// verifiedForm returns the form in which the checksum of a run has a column. A job of FlinkX or DataX lets the server
+// round the numbers that the column's checks would refuse.
+func (c TargetColumn) verifiedForm(rules plugins.Rules) ReadBackForm {
+	if c.Form == JSONContent && rules != "" && len(c.Checks) > 0 {
+		return jsonOfDoubles
+	}
+	return c.Form
+}
 
 // Normalizer converts batches to the forms of their columns. Create it with NewNormalizer. It is not
 // safe for concurrent use.
@@ -85,8 +98,8 @@ func (f ReadBackForm) append(dst []byte, v *plugins.Vector, i int) []byte {
 		return append(dst, bytes.TrimRight(value, " ")...)
 	case WithoutZeroPadding:
 		return append(dst, bytes.TrimRight(value, "\x00")...)
-	case JSONContent:
-		return AppendJSONDigest(dst, value)
+	case JSONContent, RoundedJSON, jsonOfDoubles:
+		return appendJSONDigest(dst, value, f)
 	case CanonicalUUID:
 		for _, c := range value {
 			switch {

@@ -54,12 +54,12 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 	if err != nil {
 		return nil, err
 	}
-	return Reread(ctx, source, columns, func(name string) ReadBackForm {
-		c, ok := t.Column(name)
+	return Reread(ctx, source, columns, func(written plugins.Column) ReadBackForm {
+		c, ok := t.Column(written.Name)
 		if !ok {
-			return ignoredColumn(name).Form
+			return ignoredColumn(written.Name).Form
 		}
-		return c.Form
+		return c.verifiedForm(written.Rules)
 	}, w.Setup.Zone)
 }
 
@@ -107,14 +107,14 @@ func describeReadBack(ctx context.Context, table TableReader, columns []plugins.
 
 // Reread returns a reader that converts the rows of table to the written columns and compares them
 // in their forms. It describes the table first, and closes it on error.
-func Reread(ctx context.Context, table TableReader, columns []plugins.Column, formOf func(column string) ReadBackForm, zone *time.Location) (plugins.RunReader, error) {
+func Reread(ctx context.Context, table TableReader, columns []plugins.Column, formOf func(plugins.Column) ReadBackForm, zone *time.Location) (plugins.RunReader, error) {
 	from, convert, err := describeReadBack(ctx, table, columns, zone)
 	if err != nil {
 		return nil, err
 	}
 	forms := make([]ReadBackForm, len(columns))
 	for i, c := range columns {
-		forms[i] = formOf(c.Name)
+		forms[i] = formOf(c)
 	}
 	return &rereader{TableReader: table, Normalizer: NewNormalizer(forms), from: from, convert: convert}, nil
 }
