@@ -83,6 +83,15 @@ func (s diffSide) fit(side int, other []plugins.Column, pairs []rowdiff.Pair) {
 	}
 }
 
+// compared returns the side for the comparison, in which the text 007 is not the number 7.
+func (s diffSide) compared() rowdiff.Side {
+	columns := slices.Clone(s.columns)
+	for i, c := range columns {
+		columns[i].KeepsSpelling = plan.HasOwnType(c)
+	}
+	return rowdiff.Side{Columns: columns, Read: s.read}
+}
+
 func (s diffSide) read(ctx context.Context, visit func(*plugins.Batch) error) error {
 	if s.sketch == nil {
 		return nil
@@ -124,7 +133,7 @@ func (d *differ) compareTable(ctx context.Context, t *openRun, targetJob *job.Sp
 	}
 	fitSides(source, target, pairs)
 	o.Values = slices.DeleteFunc(pairs, func(p rowdiff.Pair) bool { return slices.Contains(o.Key, p) })
-	o.Sides = [2]rowdiff.Side{{Columns: source.columns, Read: source.read}, {Columns: target.columns, Read: target.read}}
+	o.Sides = [2]rowdiff.Side{source.compared(), target.compared()}
 	switch r.DiffCounts, err = rowdiff.Compare(ctx, o); {
 	case targetJob == nil:
 		r.State = "missing"

@@ -29,6 +29,8 @@ type Converter struct {
 	// own says that texts are written in the tool's own form, not in the canonical one.
 	own   bool
 	lossy string
+	// refusesCodes says that a text is refused if its number would lose a part of it.
+	refusesCodes bool
 	// detour, if not nil, does all the work for a source with ReadAs.
 	detour *detour
 
@@ -72,6 +74,7 @@ func NewConverter(from, to Column, zone *time.Location) (*Converter, error) {
 		c.convert = nil
 	}
 	c.limits, c.limited = limitsOf(from, to)
+	c.refusesCodes = mayLoseSpelling(from, to)
 	c.lossy = lossyText(from, to, rule.risk)
 	if to.Rules != "" {
 		c.applyRules(from, to)
@@ -122,6 +125,9 @@ func (c *Converter) Convert(v *Vector, refused *Refusals) {
 	}
 	if v.Text {
 		c.parseTextForm(v, refused)
+	}
+	if c.refusesCodes {
+		c.refuseCodes(v, refused)
 	}
 	// parseTextForm has finished the job for texts that become strings.
 	if c.convert != nil && v.Kind == c.from.Kind && !c.parseColumn(v) {

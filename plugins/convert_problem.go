@@ -24,6 +24,8 @@ const (
 	notText
 	// skipped: the wall-clock time does not exist in the zone.
 	skipped
+	// spelled: the text reads as a number, but the number would lose a part of it.
+	spelled
 )
 
 func (p problem) code() RowCode {
@@ -79,6 +81,9 @@ func (c *Converter) explain(v *Vector, i int, p problem) string {
 		return fmt.Sprintf("%s has a length of %d, %s takes %d", text, length, target, c.to.Length)
 	case notText:
 		return fmt.Sprintf("%s is no UTF-8 text, which %s needs", text, target)
+	case spelled:
+		return fmt.Sprintf("%s is a text, which %s would change; give the target a text column, or cast the column",
+			text, target)
 	case skipped:
 		return fmt.Sprintf("%s does not exist in the zone %s", text, c.clock.zone)
 	}

@@ -25,6 +25,9 @@ type SourceInfo struct {
 	LocalFiles []string
 	// ReadsFile says whether a file at the location, if there were one, would be read. Only readers of files have it.
 	ReadsFile func(location string) (bool, error)
+	// HasTypes says that the source stores the types of its columns, unlike a text file. A text such as 007 is then not
+	// written as a number. The source of a Definer always has types.
+	HasTypes bool
 
 	// Locations returns the files of a split with scheme and authority, or its keyed store as in Manifest.Store.
 	Locations func(Split) ([]string, error)

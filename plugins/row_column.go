@@ -48,6 +48,9 @@ type Column struct {
 	// IsInferred says that a source has texts, and that its reader has only guessed their type. The
 	// target then decides how they are read; see FitSource.
 	IsInferred bool `json:"inferred,omitempty"`
+	// KeepsSpelling says that the texts of a source's column are meant as texts. A Converter refuses those that a
+	// number would change, such as 007. The engine sets it.
+	KeepsSpelling bool `json:"keepsSpelling,omitempty"`
 	// SampledDigits is the precision that the sampled values of an inferred decimal need; otherwise 0.
 	SampledDigits int `json:"sampledDigits,omitempty"`
 	// ShowsOffset says that the text of an instant ends with its offset, in a string column of a target.

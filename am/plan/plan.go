@@ -56,6 +56,9 @@ type Result struct {
 	// Guarantee is the level of delivery, GuaranteeReason its reason.
 	Guarantee       plugins.Guarantee
 	GuaranteeReason string
+
+	// hasTypes says that the source stores the types of its columns.
+	hasTypes bool
 }
 
 // splitsPerSlot is how many splits are wanted for each slot, so that slots
@@ -130,6 +133,11 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 		transforms.FitSource(plan.Source, plan.Columns, plan.Target)
 		made.Hidden, made.Findings = transforms.Hidden(), append(made.Findings, transforms.Warnings...)
 	}
+	if made.hasTypes {
+		if err := protectTexts(o.Spec, plan); err != nil {
+			return nil, err
+		}
+	}
 	if err := planSplits(ctx, o, plan, recent); err != nil {
 		return nil, err
 	}
@@ -166,6 +174,8 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 	if len(columns) == 0 {
 		return nil, fatal(plugins.ReasonSchema, "describe source: it has no columns")
 	}
+	_, isTable := plugins.As[plugins.Definer](reader)
+	made.hasTypes = isTable || plugins.SourceInfoOf(reader).HasTypes
 	if inferrer, ok := plugins.As[plugins.Inferrer](reader); ok {
 		made.Plan.Inferred, made.Findings = inferrer.Inferred()
 		made.Findings = append(made.Findings, o.Spec.UnusedWith(o.Registry, made.Plan.Inferred)...)

@@ -36,6 +36,9 @@ func MakeSketch(ctx context.Context, o Options) (*Sketch, error) {
 	}
 	if s.TransformError == nil && o.Spec.HasWriter() {
 		s.TargetError = s.mapTarget(ctx, o)
+		if s.TargetError == nil && made.hasTypes {
+			s.TargetError = protectTexts(o.Spec, s.Plan)
+		}
 	}
 	return s, nil
 }

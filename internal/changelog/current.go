@@ -66,6 +66,7 @@ func (c *Current) Inferred() (json.RawMessage, []plugins.Finding) {
 func (c *Current) SourceInfo() plugins.SourceInfo {
 	own := plugins.SourceInfoOf(c.inner)
 	info := plugins.SourceInfo{Name: own.Name, Resources: own.Resources, LocalFiles: own.LocalFiles, ReadsFile: own.ReadsFile}
+	info.HasTypes = true // Describe refuses text files
 	if own.Locations == nil {
 		return info
 	}

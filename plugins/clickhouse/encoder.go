@@ -174,12 +174,44 @@ func (t *valueType) encodeNested(dst []byte, value gjson.Result) (_ []byte, err 
 		case member.Type == gjson.Null:
 			err = errNull
 		case member.Type == gjson.String:
-			dst, err = part.encodeText(dst, []byte(member.Str))
+			dst, err = part.encodeString(dst, member.Str)
 		default:
 			dst, err = part.encodeText(dst, []byte(member.Raw))
 		}
 	}
 	return dst, err
+}
+
+// protectTexts makes the numbers inside a nested type refuse the strings that they would change, such as "007".
+func (t *valueType) protectTexts() (err error) {
+	for _, part := range t.parts {
+		switch part.Kind {
+		case plugins.KindInt64, plugins.KindUint64, plugins.KindFloat32, plugins.KindFloat64, plugins.KindDecimal:
+			text := plugins.Column{Kind: plugins.KindString, KeepsSpelling: true}
+			part.fromText, err = plugins.NewConverter(text, part.Column, nil)
+		default:
+			err = part.protectTexts()
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// encodeString appends a string of a nested value.
+func (t *valueType) encodeString(dst []byte, text string) ([]byte, error) {
+	if t.fromText == nil {
+		return t.encodeText(dst, []byte(text))
+	}
+	t.leaf.Reset(plugins.KindString)
+	t.leaf.AppendString(text)
+	t.refused.Reset(1)
+	t.fromText.Convert(&t.leaf, &t.refused)
+	if t.refused.Len() > 0 {
+		return dst, errors.New(t.refused.Rows()[0].Cause)
+	}
+	return t.encode(dst, &t.leaf, 0)
 }
 
 // isRespelled reports whether a value may be read back with another text.

@@ -48,6 +48,9 @@ type valueType struct {
 	names           []string // of a tuple's parts; nil if they have none
 
 	leaf plugins.Vector // one value inside a nested one
+	// fromText, if not nil, converts the strings that a nested value has in place of this number.
+	fromText *plugins.Converter
+	refused  plugins.Refusals
 }
 
 const microsPerDay = 86_400_000_000

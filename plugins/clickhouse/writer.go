@@ -92,6 +92,11 @@ func (w *writer) loadTypes(ctx context.Context, table string) error {
 	if err == nil {
 		w.types, err = w.plannedTypes(w.attempt.Target, current)
 	}
+	for i, c := range w.attempt.Columns {
+		if err == nil && c.KeepsSpelling {
+			err = w.types[i].protectTexts()
+		}
+	}
 	return err
 }
 

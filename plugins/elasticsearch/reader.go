@@ -41,6 +41,7 @@ func (r *reader) SourceInfo() plugins.SourceInfo {
 		Locations: func(s plugins.Split) ([]string, error) { return []string{gjson.GetBytes(s.Data, "uuid").Str}, nil },
 		Table:     func(s plugins.Split) string { return gjson.GetBytes(s.Data, "index").Str }, // also behind an alias
 		Bounds:    plugins.NoBounds,
+		HasTypes:  true,
 	}
 	if len(r.config.Index) == 1 {
 		info.Name = r.config.Index[0]

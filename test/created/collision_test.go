@@ -60,7 +60,7 @@ func TestUpsertRefusesKeysThatOnlyTheTargetMerges(t *testing.T) {
 		flags            []string
 	}{
 		{"", "(1, 1), ('1', 2)", newPostgres(t), "text", nil},
-		{"text", "('01', 1), ('1', 2)", newMariaDB(t), "int", nil},
+		{"text", "('1.0', 1), ('1', 2)", newMariaDB(t), "int", nil},
 		{"text", "('1.50', 1), ('1.5', 2)", newPostgres(t), "numeric", nil},
 		{"text", "('DE', 1), ('de', 2)", newSQLite(t), "text COLLATE NOCASE", nil},
 		{"text", "('DE', 1), ('de', 2)", newPostgres(t).exec("CREATE EXTENSION citext"), "citext", nil},

@@ -12,7 +12,7 @@ import (
 // oneValue returns a table with one value, which is given as KIND:TEXT.
 func oneValue(value string) Side {
 	name, text, _ := strings.Cut(value, ":")
-	columns := []plugins.Column{{Name: "c", Kind: plugins.KindString, SourceType: name, Length: 40}}
+	columns := []plugins.Column{{Name: "c", Kind: plugins.KindString, SourceType: name, Length: 40, KeepsSpelling: true}}
 	if kind, err := plugins.ParseKind(name); err == nil {
 		columns[0].Kind = kind
 	}
@@ -36,6 +36,12 @@ func TestValuesAreComparedByMeaning(t *testing.T) {
 		{"float64:1152921504606846976", "int64:1152921504606846976", "int64:1152921504606847000"},
 		{"float32:0.1", "float64:0.10000000149011612", "float64:0.100000001"},
 		{"int64:-1", "string:-1", "uint64:18446744073709551615"},
+		{"int64:1067", "string:1067", "string:01067"},
+		{"uint64:49", "string:49.0", "string:+49"},
+		{"decimal:-0.5", "string:-0.50", "string:-00.5"},
+		{"float64:12000", "string:1.2E4", "string:12E3"},
+		{"float64:1e21", "string:1e+21", "string:1000000000000000000001"},
+		{"float64:0.1", "string:0.10000000000000001", "string:+0.1"},
 		{"bool:true", "int64:1", "int64:2"},
 		{"bool:false", "string:f", "string:other"},
 		{"string:a", "char:a  ", "string:a "},

@@ -23,7 +23,9 @@ func (r *Reader) Overlap(_ context.Context, selection string) plugins.Overlap {
 
 // SourceInfo implements plugins.SourceDescriber.
 func (r *Reader) SourceInfo() plugins.SourceInfo {
-	return r.SourceInfoFor(r.search(), r.config.named, r.config.local)
+	info := r.SourceInfoFor(r.search(), r.config.named, r.config.local)
+	info.HasTypes = r.typed != nil
+	return info
 }
 
 // search finds the job's files.

@@ -12,8 +12,8 @@ import (
 // A folder such as dt=2026-03-01 holds a value that its files lack. A native job that reads all columns gets a column for each
 // such name, after those of the files. A folder that the job's path spells gives none: it only says where the files are.
 
-// folderType is the SourceType by which a plan marks these columns.
-const folderType = "folder name"
+// FolderType is the SourceType by which a plan marks these columns.
+const FolderType = "folder name"
 
 // partitionKey returns the name before = of a folder such as dt=2026-03-01.
 func partitionKey(folder string) (key string, ok bool) {
@@ -42,7 +42,7 @@ func equalFold(a string) func(string) bool {
 
 // SplitColumns returns setup with only the columns of the files. The reader adds the others to each batch.
 func (r *Reader) SplitColumns(setup plugins.Setup) plugins.Setup {
-	if first := slices.IndexFunc(setup.Columns, func(c plugins.Column) bool { return c.SourceType == folderType }); first >= 0 {
+	if first := slices.IndexFunc(setup.Columns, func(c plugins.Column) bool { return c.SourceType == FolderType }); first >= 0 {
 		setup.Columns, r.folderColumns = setup.Columns[:first:first], setup.Columns[first:]
 		r.keepsFilesApart = true
 	}
@@ -55,7 +55,7 @@ func (r *Reader) WithFolderColumns(ofFiles []plugins.Column) []plugins.Column {
 	all := slices.Concat(ofFiles, r.folderColumns)
 	for _, key := range r.folderKeys {
 		if !slices.ContainsFunc(all, func(c plugins.Column) bool { return strings.EqualFold(c.Name, key) }) {
-			all = append(all, plugins.Column{Name: key, Kind: plugins.KindString, Nullable: true, SourceType: folderType})
+			all = append(all, plugins.Column{Name: key, Kind: plugins.KindString, Nullable: true, SourceType: FolderType})
 		}
 	}
 	return all

@@ -30,7 +30,9 @@ func (r *Reader) SourceInfo() plugins.SourceInfo {
 	if len(r.config.Path) == 1 {
 		name = r.config.Path[0]
 	}
-	return r.SourceInfoFor(r.search(), name, r.config.local(r.config.Path...))
+	info := r.SourceInfoFor(r.search(), name, r.config.local(r.config.Path...))
+	info.HasTypes = r.typed != nil
+	return info
 }
 
 // search finds the job's files.
