@@ -1,0 +1,11 @@
+//go:build long
+
+package elasticsearch
+
+import "testing"
+
+func TestSyncChangesNoValue(t *testing.T) {
+	s := firstServer(t)
+	syncInto(s, s.name()).ProveLongNumbers()
+	syncInto(s, s.name()).ProveChangedType()
+}

@@ -1,0 +1,17 @@
+//go:build long
+
+package hive
+
+import (
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+	"github.com/weft-hadoop/weft/test/syncrig"
+)
+
+func TestSyncChangesNoValue(t *testing.T) {
+	w := newWorld(t, cluster.Hive4)
+	url := "hive://"+w.hive.MetastoreAddr+"/"+w.database+"/t"
+	// Without this setting, the plan already refuses another type.
+	syncrig.New(t, &program, url, "--writer=schemaChange=ignore").ProveChangedType()
+}
