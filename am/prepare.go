@@ -39,7 +39,7 @@ func (m *Master) prepare(ctx context.Context, state *checkpoint.State) {
 	}
 	contact.End()
 	planned := sched.Planned{More: m.splitStarts(state), Fenced: state.Adopted.Generation, Spared: state.Adopted.Attempts, VerifyTarget: m.verifiesTarget(),
-		Divides: m.mayDivide()}
+		Divides: m.mayDivide(), FirstLeads: m.plan.History.BeginsWithTruncate()}
 	open, hasUnits := m.splitCount(), state.UnitCount() > 0
 	for _, split := range state.KnownSplits() {
 		if split.Done() {

@@ -50,6 +50,7 @@
 //
 // After a failure the split waits for a pause. It also waits while one of its units is being
 // journalled. A fatal error ends the run only if its container stays alive (fatalerror.go).
+// With Planned.FirstLeads, all other splits wait until the first one is done.
 // A split is also done when it is divided, and its parts are then new splits (divide.go).
 //
 // # A unit

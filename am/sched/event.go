@@ -25,6 +25,8 @@ type Planned struct {
 	VerifyTarget bool
 	// Divides allows to divide running splits. The ids of the splits must then count from 0.
 	Divides bool
+	// FirstLeads says that no other split starts before the first one is done. The source must not divide that one.
+	FirstLeads bool
 }
 
 // SplitStart is the state of a split at the beginning of this generation.

@@ -184,6 +184,7 @@ func (m *Machine) planned(ev Planned) {
 	m.phase = attaching
 	m.adoptUntil = m.now.Add(m.config.AdoptTimeout)
 	m.fenced, m.verifyTarget, m.divisions.isAllowed = ev.Fenced, ev.VerifyTarget, ev.Divides
+	m.splits.firstLeads = ev.FirstLeads
 	for _, id := range ev.Spared {
 		m.spared[id] = true
 	}

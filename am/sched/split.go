@@ -37,7 +37,8 @@ func (m *Machine) busySlots() int { return min(m.open(), m.config.Slots) }
 func (m *Machine) open() int { return m.tables.Open + m.splits.open }
 
 func (m *Machine) mayStart(s *split) bool {
-	return !s.Done && s.attempt == nil && !s.journalling && !s.isDividing && !m.now.Before(s.notBefore)
+	return !s.Done && s.attempt == nil && !s.journalling && !s.isDividing && !m.now.Before(s.notBefore) &&
+		!m.splits.awaitsFirst(s.index)
 }
 
 func (m *Machine) assign(p waitingCall, s *split) {

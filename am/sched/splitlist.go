@@ -29,6 +29,7 @@ type splitList struct {
 	queue       heap[int32] // indexes of the ready splits, and of some that were ready
 	pauses      heap[pause]
 	filed       []*split // during this event
+	firstLeads  bool     // as in Planned
 }
 
 // entry is what the list knows of each split. It has no pointers, so the garbage collector skips it.
@@ -72,7 +73,7 @@ func (m *Machine) addSplit(start SplitStart) {
 	switch {
 	case start == SplitStart{ID: start.ID, Weight: start.Weight}:
 		l.packed.add(start, 1)
-		l.setReady(index, true)
+		l.setReady(index, !l.awaitsFirst(index))
 	case (&split{SplitStart: start}).canBePacked():
 		l.pack(index, start)
 	default:
@@ -110,12 +111,28 @@ func (m *Machine) file(s *split) {
 	if e := &l.entries[s.index]; s.Done && !e.isDone {
 		e.isDone = true
 		l.open--
+		if l.firstLeads && s.index == 0 {
+			m.releaseFollowers()
+		}
 	}
 	l.setReady(s.index, m.mayStart(s))
 	if s.Done {
 		l.filed = append(l.filed, s)
 	} else if m.now.Before(s.notBefore) {
 		l.pauses.push(pause{until: s.notBefore, split: s.ID})
+	}
+}
+
+// awaitsFirst reports whether a split must wait for the end of the first one.
+func (l *splitList) awaitsFirst(index int) bool {
+	return l.firstLeads && index > 0 && !l.entries[0].isDone
+}
+
+// releaseFollowers lets the splits start that have waited for the first one. It visits all splits, but only once.
+func (m *Machine) releaseFollowers() {
+	for index, e := range m.splits.entries {
+		s := m.byID[e.id]
+		m.splits.setReady(index, !e.isDone && (s == nil || m.mayStart(s)))
 	}
 }
 

@@ -149,7 +149,8 @@ func (s *stage) play(text string) string {
 			Limit: job.ErrorLimit{Record: l.int("record", 0), Percentage: float64(l.int("percentage", -1)),
 				Dialect: plugins.Dialect(l.text("dialect", "native"))}})
 		s.step(ResourceManagerAnswered{})
-		s.step(Planned{Splits: starts(l), VerifyTarget: l.text("verify", "no") == "yes", Divides: l.text("divides", "no") == "yes"})
+		s.step(Planned{Splits: starts(l), VerifyTarget: l.text("verify", "no") == "yes", Divides: l.text("divides", "no") == "yes",
+			FirstLeads: l.text("leads", "no") == "yes"})
 		return s.step(Fenced{})
 	case "successor":
 		s.m = New(Config{Run: "r", Generation: l.int("generation", 2), Slots: int(l.int("slots", 1)),

@@ -141,7 +141,7 @@ func isLogSplit(s plugins.Split) bool {
 	return json.Unmarshal(s.Data, &data) == nil && data.Log
 }
 
-// Splits implements plugins.Splitter.
+// Splits implements plugins.Splitter. A truncate row is in the first split, for which those of the copy wait.
 func (h *History) Splits(ctx context.Context, want int) (splits []plugins.Split, err error) {
 	if h.plan.Copies {
 		if splits, err = h.inner.Splits(ctx, want); err != nil {

@@ -70,6 +70,10 @@ type HistoryPlan struct {
 	After   int64 `json:"after,omitempty"`
 }
 
+// BeginsWithTruncate reports whether the first split has a truncate row, which must arrive before the rows of the
+// other splits. p may be nil.
+func (p *HistoryPlan) BeginsWithTruncate() bool { return p != nil && p.Truncates }
+
 // Mark says up to where a history has one table.
 type Mark struct {
 	At    Position   `json:"at"`
