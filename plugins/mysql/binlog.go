@@ -19,16 +19,19 @@ type binlog struct {
 	database  string
 	// tables is set by Inspect. It also has the parents from which foreign keys cascade.
 	tables map[sqlconn.Table]*loggedTable
+	// answers has the results of askOnce.
+	answers map[string]string
 }
 
 var _ changelog.Source = (*Reader)(nil)
 
 // OpenLog implements changelog.Source. The server knows nothing of its consumers.
 func (r *Reader) OpenLog(ctx context.Context, _ string) (changelog.Log, error) {
-	l := &binlog{reader: r, variables: map[string]string{}, database: r.Job.Endpoints[0].Targets[0].Database}
+	l := &binlog{reader: r, variables: map[string]string{}, answers: map[string]string{},
+		database: r.Job.Endpoints[0].Targets[0].Database}
 	rows, err := l.query(ctx, "SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_value_options', "+
 		"'server_id', 'server_uuid', 'lower_case_table_names', 'log_slave_updates', 'log_replica_updates', 'gtid_slave_pos', 'wsrep_on', "+
-		"'expire_logs_days', 'binlog_expire_logs_seconds', 'polardb_version')")
+		"'expire_logs_days', 'binlog_expire_logs_seconds', 'polardb_version', 'gtid_mode')")
 	for _, row := range rows {
 		l.variables[sqlconn.Text(row[0])] = sqlconn.Text(row[1])
 	}
@@ -107,20 +110,6 @@ func (l *binlog) End(ctx context.Context) (changelog.Position, error) {
 	}
 	stream.close()
 	return changelog.Position(fmt.Sprintf(logPositionFormat, s.file, s.offset, stream.created, l.variables["server_id"]+"/"+l.variables["server_uuid"])), nil
-}
-
-// committing selects the sessions that may be within a commit. MySQL 5.7 shows an explicit one as starting.
-const committing = "SELECT id FROM information_schema.processlist WHERE id <> CONNECTION_ID() AND command NOT LIKE 'Binlog Dump%' AND command <> 'Sleep' AND " +
-	"(state LIKE '%commit%' OR state LIKE '%semi-sync ACK%' OR state IN ('query end', 'Writing to binlog', 'closing tables') OR state IN ('starting', 'init') AND info IS NOT NULL)"
-
-// AwaitVisible implements changelog.Log. A transaction is logged before it is visible, and may wait for a replica in between.
-func (l *binlog) AwaitVisible(ctx context.Context, _ changelog.Position) error {
-	list := func() ([]string, error) { return sqlconn.FirstColumn(l.query(ctx, committing)) }
-	ids, err := list()
-	if err != nil {
-		return err
-	}
-	return changelog.AwaitEnd(ctx, l.reader.Setup.Log, ids, list, "SHOW PROCESSLIST shows the sessions with these ids")
 }
 
 // Retention implements changelog.Log. A file expires some time after its last change.

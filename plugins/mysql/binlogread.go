@@ -73,7 +73,7 @@ func (w *windowReader) read(ctx context.Context, from, end logPosition) (err err
 		if err != nil {
 			return wrapError(readLog, err)
 		}
-		if err := w.handle(e); err != nil {
+		if err := w.handle(ctx, e); err != nil {
 			return err
 		}
 		if isLastFile && e.nextOffset() >= end.offset {
@@ -82,7 +82,7 @@ func (w *windowReader) read(ctx context.Context, from, end logPosition) (err err
 	}
 }
 
-func (w *windowReader) handle(e event) error {
+func (w *windowReader) handle(ctx context.Context, e event) error {
 	switch kind := e.kind(); {
 	case e.beginsTransaction():
 		w.begin(e)
@@ -97,13 +97,13 @@ func (w *windowReader) handle(e event) error {
 	case kind == eventPartialUpdate:
 		w.gapInTransaction("the log has only the changed part of a JSON value (binlog_row_value_options)")
 	case kind == eventQuery || kind == eventCompressedQuery:
-		return w.addQuery(e)
+		return w.addQuery(ctx, e)
 	case kind == eventXAPrepare:
 		if body := e.body(); body.uint8() == 0 { // otherwise it commits in one phase
 			w.gapInTransaction(xaGap)
 		}
 	case kind == eventPayload:
-		return w.payloads.each(e, w.handle)
+		return w.payloads.each(e, func(e event) error { return w.handle(ctx, e) })
 	case !slices.Contains(eventsWithoutRows, kind):
 		w.gapInAll(fmt.Sprintf("the log has an event of type %d, whose changes are unknown", kind))
 	}

@@ -13,14 +13,14 @@ import (
 type loggedStatement []sqltext.Token
 
 // scanStatement drops comments, except those that the server executes.
-func scanStatement(text string) (s loggedStatement) {
+func scanStatement(syntax sqltext.Syntax, text string) (s loggedStatement) {
 	for t := range syntax.Scan(strings.ReplaceAll(text, "$", dollar)) {
 		switch {
 		case t.Kind != sqltext.Comment:
 			s = append(s, t)
 		case strings.HasPrefix(t.Text, "/*!") || strings.HasPrefix(t.Text, "/*M!"):
 			_, inner, _ := strings.Cut(strings.TrimSuffix(t.Text, "*/"), "!")
-			s = append(s, scanStatement(strings.TrimLeft(inner, "0123456789"))...)
+			s = append(s, scanStatement(syntax, strings.TrimLeft(inner, "0123456789"))...)
 		}
 	}
 	return s
@@ -51,9 +51,10 @@ func (s *loggedStatement) identifier() string {
 	}
 	t := (*s)[0]
 	if *s = (*s)[1:]; t.Kind == sqltext.Quoted {
-		t.Text = strings.ReplaceAll(t.Text[1:len(t.Text)-1], t.Text[:1]+t.Text[:1], t.Text[:1])
+		closing := t.Text[len(t.Text)-1:]
+		t.Text = strings.ReplaceAll(t.Text[1:len(t.Text)-1], closing+closing, closing)
 	} else if first, rest, ok := strings.Cut(t.Text, "."); ok && t.Kind == sqltext.Word { // the scanner takes 2024db.t for a number
-		t.Text, *s = first, slices.Concat(loggedStatement{{Kind: sqltext.Symbol, Text: "."}}, scanStatement(rest), *s)
+		t.Text, *s = first, slices.Concat(loggedStatement{{Kind: sqltext.Symbol, Text: "."}}, scanStatement(syntax, rest), *s)
 	}
 	return strings.ReplaceAll(t.Text, dollar, "$")
 }
@@ -66,30 +67,6 @@ func (s *loggedStatement) name(database string) (schema, name string) {
 		return name, s.identifier()
 	}
 	return database, name
-}
-
-// addQuery reads:
-//
-//	| thread, 4 | duration, 4 | length of the database | error, 2 | length of more, 2 | more | database | 0 | statement |
-func (w *windowReader) addQuery(e event) (err error) {
-	s := e.body()
-	s.bytes(8)
-	length := s.uint8()
-	s.uint16()
-	s.bytes(s.uint16())
-	database := string(s.bytes(length))
-	if s.uint8(); s.malformed {
-		return errDamagedLog
-	}
-	if e.kind() == eventCompressedQuery {
-		if s.p, err = inflate(s.p); err != nil {
-			return err
-		}
-	}
-	if string(s.p) == "BEGIN" {
-		return nil
-	}
-	return w.addStatement(database, scanStatement(string(s.p)))
 }
 
 const statementGap = "the log has a statement in place of its rows (binlog_format), and a trigger may have changed any table"

@@ -125,7 +125,7 @@ func (d *logDecoder) charsetSpeller(charset string) rewriteFunc {
 			character := value[:min(firstCharacterBytes(charset, value), len(value))]
 			text, ok := known[string(character)]
 			if !ok {
-				if text, err = d.ask(fmt.Sprintf("CONVERT(CONVERT(x'%x' USING %s) USING utf8mb4)", character, quote(charset))); err != nil {
+				if text, err = d.ask(conversionToUTF8(charset, character)); err != nil {
 					return dst, err
 				}
 				known[string(character)] = text
@@ -137,6 +137,11 @@ func (d *logDecoder) charsetSpeller(charset string) rewriteFunc {
 		}
 		return dst, nil
 	}
+}
+
+// conversionToUTF8 returns the expression that converts a character.
+func conversionToUTF8(charset string, character []byte) string {
+	return fmt.Sprintf("CONVERT(CONVERT(x'%x' USING %s) USING utf8mb4)", character, quote(charset))
 }
 
 // firstCharacterBytes returns the size of the first character of a text.
