@@ -63,6 +63,7 @@ func (s *Sync) Capture(ctx context.Context) (w *changelog.Window, _ error) {
 			isWhole := plan.GapOf(part, stored[i]) == ""
 			part.IsIdle = isWhole && part.Changes == 0 && stored[i].Log.Job == digest && s.o.Spec.HasTables() &&
 				!t.settings.IsComparisonDue(stored[i].Compared, time.Now())
+			part.LacksDependencies = stored[i].Dependencies == "" && part.Dependencies != ""
 			hasNewStart = hasNewStart || !isWhole && part.Unlogged == ""
 		}
 		if !hasNewStart {
@@ -99,10 +100,29 @@ func (s *Sync) Finish(ctx context.Context, w *changelog.Window) error {
 			return err
 		}
 	}
+	if err := s.addDependencies(ctx, w, to); err != nil {
+		return err
+	}
 	if err := s.withLog(ctx, func(log changelog.Log) error { return log.Confirm(ctx, w.End) }); err != nil {
 		return err
 	}
 	return s.o.Spec.Spool.Remove(ctx)
+}
+
+// addDependencies completes the old positions of idle tables. A run for that would copy a table without a key again.
+func (s *Sync) addDependencies(ctx context.Context, w *changelog.Window, at rowsync.LogMark) error {
+	for _, t := range s.tables {
+		if !w.IsIdle(t.name) || !w.Parts[t.name].LacksDependencies {
+			continue
+		}
+		err := s.withTarget(t, func(target rowsync.LogTarget) error {
+			return target.AddDependencies(ctx, at, w.Parts[t.name].Dependencies)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Retention asks the source how much log it keeps.

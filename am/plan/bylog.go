@@ -41,6 +41,8 @@ func GapOf(part *changelog.Part, stored rowsync.Position) string {
 		return "the columns or keys of the source have changed"
 	case stored.Storage != part.Storage:
 		return "the table was rewritten, or its partitions or its publication have changed"
+	case stored.Dependencies != "" && stored.Dependencies != part.Dependencies:
+		return "a type of its columns has changed, or it may have left its publication for a while"
 	}
 	return ""
 }
@@ -66,7 +68,8 @@ func (p recentPlanner) chooseLog(ctx context.Context, reader plugins.Reader, dat
 	if err != nil || part == nil { // only a run has a window
 		return stored.Doubt, err
 	}
-	next := rowsync.Position{Log: rowsync.LogMark{At: string(p.Window.End)}, Definition: part.Definition, Storage: part.Storage, Compared: time.Now().UTC()}
+	next := rowsync.Position{Log: rowsync.LogMark{At: string(p.Window.End)}, Definition: part.Definition, Storage: part.Storage,
+		Dependencies: part.Dependencies, Compared: time.Now().UTC()}
 	if next.Basis, err = p.basis(database, ""); err != nil {
 		return "", err
 	}

@@ -9,6 +9,7 @@ import (
 type Fact struct {
 	Digest string `json:"digest"`
 	// Version changes with each ALTER of a column. That may have rewritten the table, which a TRUNCATE would hide.
+	// The marks of weft 0.4.0 lack it.
 	Version string `json:"version,omitempty"`
 	// IsBlank says that adding it has given no row a value.
 	IsBlank bool `json:"blank,omitempty"`
@@ -19,10 +20,12 @@ type Fact struct {
 // GapSince says why rows may have changed outside the log since the table had an earlier state; "" if they have not.
 func (p *Part) GapSince(earlier TableState) string {
 	for _, name := range slices.Sorted(maps.Keys(earlier.Facts)) {
+		before := earlier.Facts[name]
 		switch now, exists := p.Facts[name]; {
 		case !exists:
 			return name + " was removed or renamed"
-		case now.Digest != earlier.Facts[name].Digest && !(now.IsFile && p.IsTruncated), p.IsTruncated && now.Version != earlier.Facts[name].Version:
+		case now.Digest != before.Digest && !(now.IsFile && p.IsTruncated),
+			p.IsTruncated && before.Version != "" && now.Version != before.Version:
 			return name + " has changed"
 		}
 	}

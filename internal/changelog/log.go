@@ -79,7 +79,9 @@ type TableState struct {
 	Definition string `json:"definition,omitempty"`
 	// Storage is a digest that changes when rows may have changed without any trace in the log.
 	Storage string `json:"storage,omitempty"`
-	// Facts are the parts of Definition and Storage that matter to a history, by names such as "column id".
+	// Dependencies is such a digest of other objects, such as the types of its columns. It is empty if the system has none.
+	Dependencies string `json:"dependencies,omitempty"`
+	// Facts are the parts of these digests that matter to a history, by names such as "column id".
 	Facts map[string]Fact `json:"facts,omitempty"`
 	// Identity names the columns that Change.Before has; nil for all.
 	Identity []string `json:"identity,omitempty"`

@@ -49,6 +49,8 @@ type LogTarget interface {
 	PositionPlace() (list, entry string)
 	// MoveLogMarks changes those entries of the list that have the mark from.
 	MoveLogMarks(ctx context.Context, entries []string, from, to LogMark) error
+	// AddDependencies applies Position.AddDependencies to the position in the target. It needs no plan.
+	AddDependencies(ctx context.Context, at LogMark, dependencies string) error
 	// SyncKey returns the indexes of the columns by which rows are found; none if the target is replaced. It is called after Map.
 	SyncKey() []int
 	// UseChangedKeys is called before the commit of a run that reads only changed rows. The commit deletes those of the

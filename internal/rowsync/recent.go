@@ -147,8 +147,19 @@ type Position struct {
 	Log        LogMark `json:"log,omitzero"`
 	Definition string  `json:"definition,omitempty"`
 	Storage    string  `json:"storage,omitempty"`
+	// Dependencies is that of changelog.TableState, too. The positions of weft 0.4.0 lack it.
+	Dependencies string `json:"dependencies,omitempty"`
 	// Compared is when the last sync that read all rows was planned.
 	Compared time.Time `json:"compared,omitzero"`
+}
+
+// AddDependencies completes a position that has this mark and lacks them. It reports whether it has. p may be nil.
+func (p *Position) AddDependencies(at LogMark, dependencies string) bool {
+	if p == nil || p.Log != at || p.Dependencies != "" {
+		return false
+	}
+	p.Dependencies = dependencies
+	return true
 }
 
 // After returns what a run with these units stores in the place of its planned position, which may be nil.

@@ -102,6 +102,15 @@ func (p *StorePositions) MoveLogMarks(ctx context.Context, _ []string, from, to 
 	return p.sync.storeClaim(ctx, c)
 }
 
+// AddDependencies implements LogTarget.
+func (p *StorePositions) AddDependencies(ctx context.Context, at LogMark, dependencies string) error {
+	c, err := p.sync.readClaim(ctx)
+	if err != nil || !c.Position.AddDependencies(at, dependencies) {
+		return err
+	}
+	return p.sync.storeClaim(ctx, c)
+}
+
 // UseChangedKeys implements LogTarget.
 func (p *StorePositions) UseChangedKeys(keys ChangedKeys) { p.changedKeys = keys }
 

@@ -115,6 +115,21 @@ func (w *writer) MoveLogMarks(ctx context.Context, _ []string, from, to rowsync.
 	})
 }
 
+// AddDependencies implements rowsync.LogTarget.
+func (w *writer) AddDependencies(ctx context.Context, at rowsync.LogMark, dependencies string) error {
+	return commitBackoff.Do(ctx, func(err error) bool { return errors.Is(err, errConflict) }, func() error {
+		m, err := w.catalog.load(ctx)
+		if err != nil || positionOf(m).Doubt != "" {
+			return err
+		}
+		c := claimOf(m)
+		if !c.Position.AddDependencies(at, dependencies) {
+			return nil
+		}
+		return w.catalog.commit(ctx, m, change{properties: c.properties()})
+	})
+}
+
 // SyncKey implements rowsync.LogTarget.
 func (w *writer) SyncKey() (columns []int) {
 	for _, at := range w.design.key {

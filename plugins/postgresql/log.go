@@ -25,11 +25,14 @@ type changeLog struct {
 
 var _ changelog.Source = (*Reader)(nil)
 
-// The first versions that can advance a slot, pass messages to pgoutput, and publish schemas.
+// The first versions that can advance a slot, pass messages to pgoutput, and publish partitioned tables, schemas and
+// generated columns.
 const (
-	logVersion               = 110_000
-	messagesVersion          = 140_000
-	schemaPublicationVersion = 150_000
+	logVersion                  = 110_000
+	messagesVersion             = 140_000
+	rootPublicationVersion      = 130_000
+	schemaPublicationVersion    = 150_000
+	generatedPublicationVersion = 180_000
 )
 
 // LoggedTable implements changelog.Source.

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	"github.com/weft-hadoop/weft/internal/changelog"
@@ -19,11 +18,10 @@ import (
 // loggedTable is a table with its partitions.
 type loggedTable struct {
 	changelog.TableState
-	name string // as SQL has it
 	// leaves are the object ids of the relations that have its rows.
 	leaves []uint32
-	// isPublishable is false if publishing it would make its UPDATE and DELETE fail, or is impossible.
-	isPublishable bool
+	// publishable names the relations that a new publication can list for it without harm.
+	publishable []string
 }
 
 // member is a table or one of its partitions, as a row of membersQuery.
@@ -47,9 +45,16 @@ type member struct {
 	IsBornInside     bool
 	PrimaryKey       string
 	Columns, Labels  map[string]changelog.Fact
+	// Types is the result of typesQuery, and Route that of routeQuery.
+	Types map[string]string
+	Route string
+	// Generated has attgenerated of each generated column. PublishesStored says that the publication has the stored ones.
+	Generated       map[string]string
+	PublishesStored bool
 }
 
-// membersQuery takes the names of the tables, that of the publication, and the id with which that lists the schema of c.
+// membersQuery takes the names of the tables, that of the publication, the id with which that lists the schema of c,
+// typesQuery and routeQuery. Stored positions have definition, storage and membership, so their values must stay.
 // The ids and versions of catalogue rows show a table that has left its parent or the publication for a while.
 // ATTACH PARTITION updates the rows of all columns but the system's.
 const membersQuery = `WITH RECURSIVE member (place, oid, attached) AS (
@@ -78,7 +83,11 @@ const membersQuery = `WITH RECURSIVE member (place, oid, attached) AS (
 				'blank', NOT (atthasdef OR atthasmissing OR attnotnull)))
 			FROM pg_attribute a WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,
 		(SELECT json_object_agg(format('label %%s of column %%s', e.oid, attname), json_build_object('digest', md5(enumlabel), 'blank', true))
-			FROM pg_attribute JOIN pg_type t ON t.oid = atttypid JOIN pg_enum e ON enumtypid IN (atttypid, typelem, typbasetype) WHERE attrelid = c.oid) AS labels
+			FROM pg_attribute JOIN pg_type t ON t.oid = atttypid JOIN pg_enum e ON enumtypid IN (atttypid, typelem, typbasetype) WHERE attrelid = c.oid) AS labels,
+		CASE WHEN attached IS NULL THEN (%[4]s) END AS types, (%[5]s) AS route,
+		(SELECT json_object_agg(attname, to_jsonb(a)->>'attgenerated') FROM pg_attribute a
+			WHERE attrelid = c.oid AND atthasdef AND NOT attisdropped AND to_jsonb(a)->>'attgenerated' <> '') AS generated,
+		to_jsonb(p)->>'pubgencols' = 's' AS publishesStored
 		FROM member JOIN pg_class c ON c.oid = member.oid JOIN pg_namespace n ON n.oid = relnamespace
 		LEFT JOIN pg_publication p ON pubname = %[2]s LEFT JOIN pg_publication_rel r ON prpubid = p.oid AND prrelid = c.oid) described
 	ORDER BY place, NOT isRoot, oid`
@@ -91,7 +100,8 @@ func (l *changeLog) Inspect(ctx context.Context, tables []changelog.Table) ([]ch
 	}
 	schema := pick(l.version >= schemaPublicationVersion, "(SELECT oid FROM pg_publication_namespace WHERE pnpubid = p.oid AND pnnspid = relnamespace)", "NULL")
 	rows, err := sqlconn.FirstColumn(l.query(ctx, "SELECT set_config('jit', 'off', true); "+
-		fmt.Sprintf(membersQuery, strings.Join(names, ", "), sqltext.QuoteText(l.publication), schema)))
+		fmt.Sprintf(membersQuery, strings.Join(names, ", "), sqltext.QuoteText(l.publication), schema,
+			typesQuery, fmt.Sprintf(routeQuery, schema))))
 	if err != nil {
 		return nil, err
 	}
@@ -117,13 +127,14 @@ func (l *changeLog) tableOf(members []member) *loggedTable {
 	if len(members) == 0 {
 		return &loggedTable{TableState: changelog.TableState{Unlogged: "no table has exactly this name"}}
 	}
-	t, storage := &loggedTable{name: members[0].Name, isPublishable: true}, sha256.New()
+	t, storage := &loggedTable{}, sha256.New()
 	for _, m := range members {
 		fmt.Fprintln(storage, m.Storage)
-		if t.Unlogged = cmp.Or(t.Unlogged, l.whyUnlogged(m)); m.Kind == "p" {
+		t.Unlogged = cmp.Or(t.Unlogged, m.whyUnlogged())
+		if m.Kind == "p" {
 			continue
 		}
-		t.leaves, t.isPublishable = append(t.leaves, m.OID), t.isPublishable && m.Kind == "r" && m.IsPermanent && m.hasIdentity()
+		t.leaves = append(t.leaves, m.OID)
 		if m.IsDeferred {
 			t.Unordered = "a unique key is deferrable, so two rows may have it for a while"
 		}
@@ -131,7 +142,10 @@ func (l *changeLog) tableOf(members []member) *loggedTable {
 			t.Identity = m.Identity
 		}
 	}
+	t.publishable = l.publishable(members)
+	t.Unlogged = cmp.Or(t.Unlogged, l.whyUnpublished(members))
 	t.Facts = factsOf(members)
+	t.addDependencies(members)
 	t.Definition, t.Storage = members[0].Definition, fmt.Sprintf("%.12x", storage.Sum(nil))
 	return t
 }
@@ -145,15 +159,16 @@ func factsOf(members []member) map[string]changelog.Fact {
 		facts[pick(m.IsRoot, "the table or its publication", "partition "+m.Name)] = changelog.Fact{Digest: m.Membership, IsBlank: m.IsBornInside}
 		facts["the file of "+m.Name] = changelog.Fact{Digest: m.File, IsBlank: true, IsFile: true}
 		for name, column := range m.Columns { // only the partitions remember a default that was dropped
-			facts[name] = changelog.Fact{Digest: facts[name].Digest, IsBlank: facts[name].IsBlank && column.IsBlank}
+			fact := facts[name]
+			fact.IsBlank = fact.IsBlank && column.IsBlank
+			facts[name] = fact
 		}
 	}
 	return facts
 }
 
-func (m member) hasIdentity() bool { return m.IsFull || m.Identity != nil }
-
-func (l *changeLog) whyUnlogged(m member) string {
+// whyUnlogged returns a reason that publishing the member would not remove.
+func (m member) whyUnlogged() string {
 	switch {
 	case m.Kind != "r" && m.Kind != "p":
 		return "a view or a foreign table has no log"
@@ -167,14 +182,8 @@ func (l *changeLog) whyUnlogged(m member) string {
 		return "the publication has only some of its rows or columns"
 	case m.Kind == "p" && m.IsPublished:
 		return "the publication has publish_via_partition_root, which hides a truncated partition"
-	case m.Kind == "p" || m.IsPublished:
-		return ""
 	}
-	publish := fmt.Sprintf("ALTER PUBLICATION %s ADD TABLE %s", quote(l.publication), m.Name)
-	if !m.hasIdentity() {
-		publish = fmt.Sprintf("ALTER TABLE %s REPLICA IDENTITY FULL; %s", m.Name, publish)
-	}
-	return "it is not published. Its owner can run: " + publish
+	return ""
 }
 
 // Check implements changelog.Log.
@@ -196,7 +205,7 @@ func (l *changeLog) Check(ctx context.Context, tables []changelog.Table) (found 
 		NOT EXISTS (SELECT`+l.ownSlot()+` AND (plugin, database) IS DISTINCT FROM ('pgoutput'::name, current_database())),
 		EXISTS (SELECT`+publication+`), NOT EXISTS (SELECT`+publication+` AND NOT (pubinsert AND pubupdate AND pubdelete AND pubtruncate))`,
 		&user, &isLogical, &isPrimary, &mayReplicate, &hasRoom, &isOwnSlot, &hasPublication, &publishesAll)
-	if err == nil && !hasPublication {
+	if err == nil && (!hasPublication || !publishesAll) {
 		_, err = l.Inspect(ctx, tables)
 	}
 	if err != nil {
@@ -207,23 +216,14 @@ func (l *changeLog) Check(ctx context.Context, tables []changelog.Table) (found 
 	require(mayReplicate, plugins.ReasonPermission, "the account may not use replication slots", "run: ALTER ROLE "+user+" REPLICATION")
 	require(hasRoom, plugins.ReasonConfig, "all replication slots are taken", "raise max_replication_slots, or remove a slot that weft slots lists")
 	require(isOwnSlot, plugins.ReasonConfig, "slot "+l.slot+" has another database or plugin", "name another one with --reader slot=NAME")
+	// Widening the publication could make UPDATE fail in its other tables, and its subscribers would get more changes.
+	other := l.publication + "_all"
 	require(publishesAll, plugins.ReasonConfig, "publication "+l.publication+" leaves out a kind of changes",
-		"run: ALTER PUBLICATION "+quote(l.publication)+" SET (publish = 'insert, update, delete, truncate')")
-	require(hasPublication, plugins.ReasonConfig, "the database has no publication "+l.publication, "as the owner of the tables, run: "+l.createPublication())
+		"name another one with --reader publication="+other+". As the owner of the tables, run: "+l.createPublication(other))
+	require(hasPublication, plugins.ReasonConfig, "the database has no publication "+l.publication,
+		"as the owner of the tables, run: "+l.createPublication(l.publication))
 	if found == nil {
 		return []plugins.Finding{{Severity: plugins.OK, Text: "publication " + l.publication + " can be read through slot " + l.slot}}
 	}
 	return found
-}
-
-// createPublication returns the statement that publishes those inspected tables for which it is harmless.
-func (l *changeLog) createPublication() string {
-	var names []string
-	for _, t := range l.tables {
-		if t.isPublishable {
-			names = append(names, t.name)
-		}
-	}
-	slices.Sort(names)
-	return "CREATE PUBLICATION " + quote(l.publication) + pick(names == nil, "", " FOR TABLE ") + strings.Join(names, ", ")
 }

@@ -22,6 +22,8 @@ type logDecoder struct {
 	names []string
 	// isGenerated has all columns of the table.
 	isGenerated map[string]bool
+	// fullIdentityHarms is the result of fullIdentityHarmsQuery.
+	fullIdentityHarms bool
 
 	// places has the index of each of names in a layout, or addedLater, or notLogged.
 	places map[string][]int
@@ -49,7 +51,8 @@ func (r *Reader) NewDecoder(ctx context.Context, columns []plugins.Column) (_ ch
 	}
 	// A query casts other types to text. That differs from their output for xml, and may do so with a cast of the user.
 	rows, err := r.sessions[0].query(ctx, "SELECT attname, to_jsonb(a)->>'attgenerated' <> '', scale(0::money::numeric), EXISTS (SELECT FROM pg_cast WHERE "+
-		"castsource IN (atttypid, typbasetype) AND casttarget = 'text'::regtype AND (castsource = 'xml'::regtype OR castmethod = 'f' AND castsource >= 16384 AND typname <> 'geometry')) "+
+		"castsource IN (atttypid, typbasetype) AND casttarget = 'text'::regtype AND (castsource = 'xml'::regtype OR castmethod = 'f' AND castsource >= 16384 AND typname <> 'geometry')), "+
+		"("+fmt.Sprintf(fullIdentityHarmsQuery, regclass(table))+") "+
 		"FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid WHERE attnum > 0 AND attrelid = "+regclass(table))
 	if err != nil {
 		return nil, err
@@ -59,7 +62,7 @@ func (r *Reader) NewDecoder(ctx context.Context, columns []plugins.Column) (_ ch
 	for _, row := range rows {
 		var name string
 		var isGenerated, isCast bool
-		sqlconn.Scan(row, &name, &isGenerated, &moneyScale, &isCast)
+		sqlconn.Scan(row, &name, &isGenerated, &moneyScale, &isCast, &d.fullIdentityHarms)
 		d.isGenerated[name], hasCast[name] = isGenerated, isCast
 	}
 	result := make([]resultColumn, len(fields))
@@ -110,6 +113,9 @@ func (d *logDecoder) Append(b *plugins.Batch, layout string, image []byte) error
 			return fmt.Errorf("%w: column %s is generated, or was renamed", changelog.ErrIncomplete, d.names[i])
 		case place == addedLater || d.values[place][0] == nullValue:
 			d.tuple = append(d.tuple, 0xff, 0xff, 0xff, 0xff)
+		case d.values[place][0] == unchangedValue && d.fullIdentityHarms:
+			return fmt.Errorf("%w: column %s has a large value. A full replica identity would log it, "+
+				"but can make UPDATE fail, because a publication leaves out columns", changelog.ErrIncomplete, d.names[i])
 		case d.values[place][0] == unchangedValue:
 			return fmt.Errorf("%w: column %s has a large value, and its table lacks REPLICA IDENTITY FULL", changelog.ErrIncomplete, d.names[i])
 		default:

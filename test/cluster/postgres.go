@@ -24,6 +24,8 @@ type PostgresOptions struct {
 	StandbyOf *Postgres
 	// IsOldest selects PostgreSQL 9.5, the oldest that weft supports.
 	IsOldest bool
+	// IsNewest selects PostgreSQL 18.
+	IsNewest bool
 }
 
 // Postgres is a running private PostgreSQL server on loopback. It is safe for concurrent use.
@@ -67,11 +69,15 @@ func StartPostgres(ctx context.Context, opts PostgresOptions) (*Postgres, error)
 
 func (p *Postgres) bringUp(ctx context.Context, cache string, opts PostgresOptions) (err error) {
 	server, login := postgresServer.find(), "scram-sha-256"
-	if opts.IsOldest {
+	switch {
+	case opts.IsOldest:
 		login = "md5"
-		if server, err = installOldestPostgres(ctx, p.box); err != nil {
-			return err
-		}
+		server, err = installPostgres(ctx, p.box, "9.5.4")
+	case opts.IsNewest:
+		server, err = installPostgres(ctx, p.box, "18.6")
+	}
+	if err != nil {
+		return err
 	}
 	template, err := postgresTemplate(ctx, cache, server, login)
 	if err != nil {

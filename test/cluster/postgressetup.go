@@ -125,14 +125,14 @@ func postgresTemplate(ctx context.Context, cache, server, login string) (string,
 	})
 }
 
-// installOldestPostgres installs PostgreSQL 9.5 into a sandbox, and returns its program. The server's user may have no access
+// installPostgres installs a build of conda-forge into a sandbox, and returns its program. The server's user may have no access
 // to the cache, and this build cannot be moved. micromamba keeps the download.
-func installOldestPostgres(ctx context.Context, box *sandbox) (string, error) {
-	if err := refuseInShort("PostgreSQL 9.5"); err != nil {
+func installPostgres(ctx context.Context, box *sandbox, version string) (string, error) {
+	if err := refuseInShort("PostgreSQL " + version); err != nil {
 		return "", err
 	}
 	err := retryDownload(ctx, func(ctx context.Context) error {
-		_, err := commandOutput(ctx, box.dir, os.Environ(), "micromamba", "create", "-y", "-q", "-p", box.path("server"), "-c", "conda-forge", "postgresql=9.5.4")
+		_, err := commandOutput(ctx, box.dir, os.Environ(), "micromamba", "create", "-y", "-q", "-p", box.path("server"), "-c", "conda-forge", "postgresql="+version)
 		return err
 	})
 	return box.path("server", "bin", "postgres"), errors.Join(err, os.Chmod(box.dir, 0o755))

@@ -60,6 +60,21 @@ func (w *Writer) MoveLogMarks(ctx context.Context, entries []string, from, to ro
 	return nil
 }
 
+// AddDependencies implements rowsync.LogTarget.
+func (w *Writer) AddDependencies(ctx context.Context, at rowsync.LogMark, dependencies string) error {
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return err
+	}
+	text, _, err := w.creatorOn(s).readPosition(ctx)
+	var stored storedPosition
+	if err != nil || json.Unmarshal([]byte(text), &stored) != nil || !stored.AddDependencies(at, dependencies) {
+		return err
+	}
+	err = w.setPosition(ctx, s, "{name} = ? AND {position} = ?", stored.text(), w.Target.Name, text)
+	return w.System.WrapError("store the position in "+SyncedTable, err)
+}
+
 // eachChanged is targetRows.each for the keys that the log has changed. r reads the columns of the key. A server may also
 // find other keys, such as those in another case, so visit gets the normalized ones that were asked for.
 func (w *Writer) eachChanged(ctx context.Context, r *targetRows, visit func(b *plugins.Batch, asked map[string]bool) error) error {

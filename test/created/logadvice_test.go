@@ -1,0 +1,83 @@
+package created
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+)
+
+var advisedSQL = regexp.MustCompile(`run: ((?:CREATE|ALTER) .*)`)
+
+// followsAdvice runs the SQL that a history of the table t prints, and writes to the source after each statement. It
+// returns the output of the first run that has no advice.
+func (d *database) followsAdvice() string {
+	d.t.Helper()
+	u, target := newUser(d.t, nil), newSQLite(d.t)
+	var flags []string
+	for range 3 {
+		ran := u.start(append([]string{"copy", d.url() + "/t", target.url(), "--history"}, flags...)...).Wait(d.t)
+		said := ran.Stdout + ran.Stderr
+		advice := advisedSQL.FindStringSubmatch(said)
+		if advice == nil {
+			return said
+		}
+		for statement := range strings.SplitSeq(advice[1], "; ") {
+			d.t.Log(statement)
+			d.exec(statement, increment.change, "DELETE FROM t WHERE id < 0")
+		}
+		flags = append(flags, strings.Fields(regexp.MustCompile(`--reader publication=\w+`).FindString(said))...)
+	}
+	d.t.Fatal("the advice does not end")
+	return ""
+}
+
+// adviceCase creates the table t. want is what weft says in the end, and later must succeed after that.
+type adviceCase struct{ name, create, want, later string }
+
+// checkAdvice tries each case without a publication, and with one that lacks the table.
+func checkAdvice(t *testing.T, server *cluster.Postgres, cases ...adviceCase) {
+	for _, c := range cases {
+		for name, publication := range map[string]string{"new": "", "existing": "CREATE PUBLICATION weft"} {
+			t.Run(c.name+"/"+name, func(t *testing.T) {
+				source := postgresOn(t, server).exec(c.create + "; INSERT INTO t VALUES (1, 1); " + publication)
+				if said := source.followsAdvice(); !strings.Contains(said, c.want) {
+					t.Errorf("weft does not say %q:\n%s", c.want, said)
+				}
+				source.exec(c.later + "; " + increment.change)
+			})
+		}
+	}
+}
+
+func TestAdvisedSQLKeepsTheSourceWritable(t *testing.T) {
+	server := shared.LoggedPostgres(t)
+	checkAdvice(t, server,
+		adviceCase{"child without a key", numberedTable + "; CREATE TABLE child () INHERITS (t)", "inherit from it", ""},
+		adviceCase{"partitions without a key", "CREATE TABLE t (id int, n int) PARTITION BY LIST (id); " +
+			"CREATE TABLE one PARTITION OF t FOR VALUES IN (1); ALTER TABLE one REPLICA IDENTITY FULL",
+			"SUCCEEDED", "CREATE TABLE rest PARTITION OF t DEFAULT"})
+
+	source := postgresOn(t, server).exec(firstSync.change, "CREATE TABLE keyless AS SELECT 1 AS n",
+		"CREATE PUBLICATION weft FOR ALL TABLES WITH (publish = 'insert')")
+	if said := source.followsAdvice(); !strings.Contains(said, "SUCCEEDED") {
+		t.Error(said)
+	}
+	source.exec("UPDATE keyless SET n = 2")
+
+	checkFullIdentityIsNotAdvised(postgresOn(t, server), "CREATE PUBLICATION narrow FOR TABLE t (id)")
+}
+
+// checkFullIdentityIsNotAdvised takes a statement after which a full replica identity makes UPDATE fail.
+func checkFullIdentityIsNotAdvised(source *database, obstacle string) {
+	source.exec("CREATE TABLE t (id int PRIMARY KEY, n int, large text); CREATE PUBLICATION weft FOR TABLE t", obstacle,
+		"INSERT INTO t SELECT 1, 1, string_agg(md5(i::text), '') FROM generate_series(1, 1000) i")
+	run := newUser(source.t, nil).historyOf(source.url(), newSQLite(source.t).url())
+	run(0, "SUCCEEDED")
+	source.exec(increment.change)
+	run(2, "can make UPDATE fail")
+	if _, err := source.query("ALTER TABLE t REPLICA IDENTITY FULL; " + increment.change); err == nil {
+		source.t.Error("a full replica identity does no harm")
+	}
+}
