@@ -9,14 +9,18 @@ import (
 	"github.com/weft-hadoop/weft/internal/changelog"
 )
 
+// These queries run once for each table. LIMIT and OFFSET keep the planner from joining whole catalogues each time.
+
 // typesQuery describes the enums and composite types in the columns of the table c, at any depth of arrays, domains,
 // composite types and ranges. Their changes alter the texts of values, and log no row. The version of a label also shows
 // one that had another name for a while. Ids below 16384 are those of built-in types.
 const typesQuery = `WITH RECURSIVE used (name, id) AS (
 		SELECT attname, atttypid FROM pg_attribute WHERE attrelid = c.oid AND atttypid >= 16384
-		UNION SELECT name, part.id FROM used JOIN pg_type t ON t.oid = used.id, LATERAL (VALUES (typelem), (typbasetype)
+		UNION SELECT name, part.id FROM used,
+		LATERAL (SELECT typelem, typbasetype, typrelid FROM pg_type WHERE oid = used.id LIMIT 1) t, LATERAL (VALUES (typelem), (typbasetype)
 			UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid
-			UNION ALL SELECT rngsubtype FROM pg_range g WHERE t.oid IN (rngtypid, (to_jsonb(g)->>'rngmultitypid')::oid)
+			UNION ALL SELECT rngsubtype FROM pg_range g WHERE rngsubtype >= 16384
+				AND used.id IN (rngtypid, (to_jsonb(g)->>'rngmultitypid')::oid)
 		) part (id) WHERE part.id >= 16384)
 	SELECT json_object_agg(fact || ' in the type of column ' || name, digest) FROM used, LATERAL (
 		SELECT 'label ' || e.oid, e.xmin::text FROM pg_enum e WHERE enumtypid = used.id
@@ -29,12 +33,13 @@ const typesQuery = `WITH RECURSIVE used (name, id) AS (
 // chain has stayed the same. SET SCHEMA updates the row in pg_depend. The query takes the id with which p lists relnamespace.
 const routeQuery = `WITH RECURSIVE ancestor (id, height, links) AS (
 		SELECT c.oid, 0, ''::text
-		UNION ALL SELECT inhparent, height + 1, concat_ws(' ', links, i.xmin) FROM ancestor JOIN pg_inherits i ON inhrelid = id)
+		UNION ALL SELECT inhparent, height + 1, concat_ws(' ', links, i.xmin) FROM ancestor,
+			LATERAL (SELECT inhparent, xmin FROM pg_inherits WHERE inhrelid = id AND c.relispartition LIMIT 1) i)
 	SELECT concat(coalesce(byName::text, bySchema), links) FROM (SELECT height, links,
 		(SELECT oid FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid = id) AS byName,
-		(SELECT %s::text || ' ' || min(d.xmin::text) FROM pg_depend d
-			WHERE classid = 'pg_class'::regclass AND objid = id AND refclassid = 'pg_namespace'::regclass) AS bySchema
-		FROM ancestor JOIN pg_class a ON a.oid = id) listed
+		(SELECT %s::text || ' ' || d.xmin::text FROM pg_depend d
+			WHERE classid = 'pg_class'::regclass AND objid = id AND refclassid = 'pg_namespace'::regclass LIMIT 1) AS bySchema
+		FROM ancestor, LATERAL (SELECT relnamespace FROM pg_class WHERE oid = id LIMIT 1) a OFFSET 0) listed
 	WHERE byName IS NOT NULL OR bySchema IS NOT NULL ORDER BY byName IS NULL, height DESC LIMIT 1`
 
 // addDependencies sets changelog.TableState.Dependencies, and adds its facts. A new one is no gap: the fact of a new
