@@ -54,10 +54,10 @@ func (w *windowReader) addQuery(ctx context.Context, e event) (err error) {
 	return w.addStatement(database, scanStatement(session.syntax(), text))
 }
 
-// mayBeGenerated reports whether the server may have written a statement itself. Then that is in UTF-8, although its event
-// names the character set of the client.
+// mayBeGenerated reports whether the server may have written a statement in place of CREATE TABLE ... SELECT. Then that
+// is in UTF-8, whatever character set the client has.
 func mayBeGenerated(statement []byte) bool {
-	return utf8.Valid(statement) && (bytes.HasPrefix(statement, []byte("DROP ")) || bytes.HasPrefix(statement, []byte("CREATE ")))
+	return bytes.HasPrefix(statement, []byte("CREATE ")) && utf8.Valid(statement)
 }
 
 // loggedSession has the settings that decide what the text of a statement means.
