@@ -14,7 +14,7 @@ type TargetDescriber interface {
 	TargetInfo() TargetInfo
 }
 
-// SourceInfo is what a reader reads. A field that does not apply is zero. No function asks a server.
+// SourceInfo is what a reader reads. A field that does not apply is zero. Only Resource.Identify asks a server.
 type SourceInfo struct {
 	// Name is the table or the path, which is stored with each dirty row. It is empty if the job names several.
 	Name string
@@ -40,6 +40,10 @@ type SourceInfo struct {
 	Bounds func(Split) []string
 	// Explain says how a split is read, for `weft plan`: the SQL of a database.
 	Explain func(Split) (string, error)
+
+	// OrderHint is set by a source in which a row supersedes the earlier rows of its key, but only within a split. An
+	// upsert is refused if splits disagree on a key. The text tells the user how to read all rows in one order.
+	OrderHint string
 }
 
 // NoBounds is SourceInfo.Bounds of a reader whose splits and positions have no values of rows.
@@ -111,6 +115,23 @@ type Resource struct {
 	IsFile, IgnoresCase bool
 	// IsPart says that only some partitions are meant. A job may copy one partition of a table to another.
 	IsPart bool
+
+	// Identify asks the server where the table is, because different addresses may lead to one server. It may be nil. It
+	// is called before the reader or writer is closed, and only if the other side has a table of the same name.
+	Identify func(context.Context) (Site, error) `json:"-"`
+	// MayBeView says that Identify looks through views. It is then called whatever the name of the other table is.
+	MayBeView bool
+}
+
+// Site is where a table is, in the words of its server. It is zero if the server does not tell. It is never stored.
+type Site struct {
+	// IDs identify the table among all tables of its name. Two sites are one if they share an id. A restored or cloned
+	// server must share none with its original, so an id that is stored with the data is not enough.
+	IDs []string
+	// Upstreams describe the servers whose changes the table now receives by replication.
+	Upstreams []string
+	// Feeds reports whether this site is the one that an upstream of another site describes. It may be nil.
+	Feeds func(ctx context.Context, upstream string) (bool, error)
 }
 
 // String names the table in a message.

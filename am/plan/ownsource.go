@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/weft-hadoop/weft/internal/engine/job"
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
@@ -26,9 +25,16 @@ func refuseOwnSource(ctx context.Context, o Options, made *Result) (err error) {
 	}
 	defer job.Close("writer", writer, &err)
 	target := plugins.TargetInfoOf(writer)
-	if written, ok := sharedTable(ctx, o.Spec, reader, writer); ok {
+	written, tie, err := sharedTable(ctx, o.Spec, reader, writer)
+	if err != nil {
+		return fmt.Errorf("compare source and target: %w", err)
+	}
+	if tie != sqlconn.Independent {
 		text, hint := fmt.Sprintf("the job reads table %s, which is where it writes", written), "write to another table"
-		if len(written.Schemas) > 0 {
+		if tie == sqlconn.Replicated {
+			text = fmt.Sprintf("the job reads a replica of table %s, which is where it writes", written)
+			hint += "; to restore this one from the replica, pause the replication first"
+		} else if len(written.Schemas) > 0 {
 			hint += "; if these are tables of two schemas, name both schemas"
 		}
 		if o.Spec.IsStrict() || disturbsOwnSource(target) {
@@ -44,20 +50,26 @@ func ownSourceError(hint, text string) error {
 	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "compare source and target", Hint: hint, Err: errors.New(text)}
 }
 
-// sharedTable finds a table that the job reads and writes.
-func sharedTable(ctx context.Context, spec *job.Spec, reader plugins.Reader, writer plugins.Writer) (_ plugins.Resource, found bool) {
+// sharedTable finds a written table whose changes reach the source.
+func sharedTable(ctx context.Context, spec *job.Spec, reader plugins.Reader, writer plugins.Writer) (plugins.Resource, sqlconn.Tie, error) {
 	if spec.Reader.Plugin != spec.Writer.Plugin {
-		return plugins.Resource{}, false
+		return plugins.Resource{}, sqlconn.Independent, nil
 	}
 	var tables sqlconn.TableComparer
 	for _, written := range plugins.ResourcesOf(writer) {
 		for _, read := range plugins.ResourcesOf(reader) {
-			if !(read.IsPart && written.IsPart) && tables.Same(ctx, read, written) {
-				return written, true
+			if read.IsPart && written.IsPart {
+				continue
+			}
+			if tables.Same(ctx, read, written) {
+				return written, sqlconn.SameTable, nil
+			}
+			if tie, err := sqlconn.AskTie(ctx, read, written); tie != sqlconn.Independent || err != nil {
+				return written, tie, err
 			}
 		}
 	}
-	return plugins.Resource{}, false
+	return plugins.Resource{}, sqlconn.Independent, nil
 }
 
 // disturbsOwnSource is false for a writer that changes nothing before its commit, and for one that only changes rows by their key.
@@ -95,13 +107,14 @@ func refuseSharedLocation(ctx context.Context, source plugins.SourceInfo, target
 			return refuseFile(written)
 		}
 	}
+	folder := newWrittenFolder(written)
 	for _, s := range splits {
 		locations, err := source.Locations(s)
 		if err != nil {
 			return fmt.Errorf("compare source and target: %w", err)
 		}
 		for _, read := range locations {
-			if hasFiles && strings.HasPrefix(read, written) {
+			if hasFiles && folder.has(read) {
 				return refuseFile(read)
 			} else if read == written {
 				return ownSourceError("write to another target", "the job would delete its own source ("+s.Label+") before reading it")

@@ -72,14 +72,6 @@ func (c *Connection) subject() string {
 	return "table " + c.Database + "." + c.Table
 }
 
-func (c *Connection) resources() []plugins.Resource {
-	if c.Table == "" {
-		return nil
-	}
-	return []plugins.Resource{{Dataset: plugins.Dataset{Namespace: "clickhouse://" + c.server(), Name: c.Database + "." + c.Table},
-		Servers: []string{c.server()}, Database: c.Database, Table: c.Table}}
-}
-
 // findings collects what is wrong with the settings.
 type findings []plugins.Finding
 

@@ -109,10 +109,22 @@ func (w *warehouse) fatal(reason plugins.Reason, hint, format string, args ...an
 // resources describes the table. Its data set is named by the first server of the metastore.
 func (w *warehouse) resources(fullName string, isPart bool) []plugins.Resource {
 	servers, _ := metastore.ParseURIs(w.Metastore) // Validate has checked them
-	table := plugins.Resource{Servers: servers, Database: w.database, Table: w.name, IsPart: isPart}
+	table := plugins.Resource{Servers: servers, Database: w.database, Table: w.name, IsPart: isPart, Identify: w.identify}
 	_ = w.withMetastore(func(c *metastore.Client) error { // the run reports a metastore that is not set
 		table.Dataset = plugins.Dataset{Namespace: "hive://" + c.Address(), Name: fullName}
 		return nil
 	})
 	return []plugins.Resource{table}
+}
+
+// identify includes the time of creation, because the file systems of two clusters may have one name.
+func (w *warehouse) identify(ctx context.Context) (site plugins.Site, _ error) {
+	err := w.withTable(ctx, func(_ *metastore.Client, t *metastore.Table) error {
+		site.IDs = []string{fmt.Sprintln(t.Storage.Location, t.Created())}
+		return nil
+	})
+	if plugins.ReasonOf(err) == plugins.ReasonNotFound {
+		return site, nil
+	}
+	return site, err
 }

@@ -59,11 +59,6 @@ func (a *Address) servers() []string {
 	return servers
 }
 
-func (a *Address) resources() []plugins.Resource {
-	return []plugins.Resource{{Dataset: plugins.Dataset{Namespace: cmp.Or(a.URI, a.Warehouse, "iceberg"), Name: a.fullName()},
-		Servers: a.servers(), Database: a.Database, Table: a.Table}}
-}
-
 // findings collects what is wrong with the settings.
 type findings []plugins.Finding
 

@@ -60,11 +60,6 @@ func (c *Connection) Validate() (found []plugins.Finding) {
 
 func (c *Connection) namespace() string { return c.Database + "." + c.Collection }
 
-func (c *Connection) resources() []plugins.Resource {
-	return []plugins.Resource{{Dataset: plugins.Dataset{Namespace: "mongodb://" + c.Address[0], Name: c.namespace()},
-		Servers: c.Address, Database: c.Database, Table: c.Collection}}
-}
-
 // ReaderConfig has the settings of the reader.
 type ReaderConfig struct {
 	Connection

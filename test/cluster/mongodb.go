@@ -21,7 +21,12 @@ type MongoDB struct {
 }
 
 // StartMongoDB starts a server on loopback.
-func StartMongoDB(ctx context.Context) (_ *MongoDB, err error) {
+func StartMongoDB(ctx context.Context) (*MongoDB, error) { return startMongoDB(ctx, nil) }
+
+// StartSecondary adds the second member to the replica set. It has no vote, so the first one does not depend on it.
+func (m *MongoDB) StartSecondary(ctx context.Context) (*MongoDB, error) { return startMongoDB(ctx, m) }
+
+func startMongoDB(ctx context.Context, primary *MongoDB) (_ *MongoDB, err error) {
 	cache, err := cacheDir()
 	if err != nil {
 		return nil, err
@@ -56,13 +61,31 @@ func StartMongoDB(ctx context.Context) (_ *MongoDB, err error) {
 	}
 	defer client.Disconnect(ctx)
 	admin, set := client.Database("admin"), bson.M{"_id": "test", "members": bson.A{bson.M{"_id": 0, "host": m.Addr}}}
+	if primary != nil {
+		if err := primary.addMember(ctx, m.Addr); err != nil {
+			return nil, err
+		}
+	}
 	return m, Await(ctx, 2*time.Minute, "MongoDB", func(ctx context.Context) error {
 		hello, err := admin.RunCommand(ctx, bson.M{"hello": 1}).Raw()
-		if err == nil && !hello.Lookup("isWritablePrimary").Boolean() {
+		if err == nil && primary != nil && !hello.Lookup("secondary").Boolean() {
+			err = errors.New("it is no secondary")
+		} else if err == nil && primary == nil && !hello.Lookup("isWritablePrimary").Boolean() {
 			err = errors.Join(errors.New("it is no primary"), admin.RunCommand(ctx, bson.M{"replSetInitiate": set}).Err())
 		}
 		return errors.Join(p.alive(), err)
 	})
+}
+
+func (m *MongoDB) addMember(ctx context.Context, address string) error {
+	client, err := mongo.Connect(options.Client().SetHosts([]string{m.Addr}))
+	if err != nil {
+		return err
+	}
+	defer client.Disconnect(ctx)
+	members := bson.A{bson.M{"_id": 0, "host": m.Addr}, bson.M{"_id": 1, "host": address, "priority": 0, "votes": 0}}
+	set := bson.M{"_id": "test", "version": 2, "members": members}
+	return client.Database("admin").RunCommand(ctx, bson.M{"replSetReconfig": set}).Err()
 }
 
 // Close ends the server.

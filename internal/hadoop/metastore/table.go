@@ -34,6 +34,9 @@ type Table struct {
 	raw thrift.Struct
 }
 
+// Created returns when the table was created, in seconds since 1970.
+func (t *Table) Created() int64 { return t.raw.Int(tableCreated) }
+
 // The numbers of the fields of Table.
 const (
 	tableName, tableDatabase, tableOwner, tableCreated       = 1, 2, 3, 4

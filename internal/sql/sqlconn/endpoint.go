@@ -2,6 +2,7 @@ package sqlconn
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net"
 	"slices"
@@ -48,6 +49,8 @@ type System struct {
 	DefaultsToUser bool
 	// LineageScheme is the system's name in OpenLineage; "" for Name.
 	LineageScheme string
+	// Identify asks a server who it is. If the system has schemas, the answer includes the database. It may be nil.
+	Identify func(context.Context, RowQuery) (plugins.Site, error)
 }
 
 // Endpoint is one server of the job with what is read or written there.

@@ -45,13 +45,9 @@ type TableComparer struct {
 	servers map[[2]string]bool
 }
 
-// Same reports whether two resources are one table.
+// Same reports whether two resources are one table, by their names and addresses.
 func (c *TableComparer) Same(ctx context.Context, a, b plugins.Resource) bool {
-	equal := func(x, y string) bool { return x == y || a.IgnoresCase && strings.EqualFold(x, y) }
-	sharesSchema := slices.ContainsFunc(a.Schemas, func(x string) bool {
-		return slices.ContainsFunc(b.Schemas, func(y string) bool { return equal(x, y) })
-	})
-	if a.Table == "" || !equal(a.Table, b.Table) || !equal(a.Database, b.Database) || a.Schemas != nil && !sharesSchema {
+	if !sameTableName(a, b) || !sameName(a, a.Database, b.Database) {
 		return false
 	}
 	pair := [2]string{strings.Join(a.Servers, ","), strings.Join(b.Servers, ",")}
@@ -69,6 +65,19 @@ func (c *TableComparer) Same(ctx context.Context, a, b plugins.Resource) bool {
 	}
 	c.servers[pair] = same
 	return same
+}
+
+// sameName compares two names as the system of r does.
+func sameName(r plugins.Resource, x, y string) bool {
+	return x == y || r.IgnoresCase && strings.EqualFold(x, y)
+}
+
+// sameTableName reports whether two resources would be one table if they were in one database.
+func sameTableName(a, b plugins.Resource) bool {
+	sharesSchema := slices.ContainsFunc(a.Schemas, func(x string) bool {
+		return slices.ContainsFunc(b.Schemas, func(y string) bool { return sameName(a, x, y) })
+	})
+	return a.Table != "" && sameName(a, a.Table, b.Table) && (a.Schemas == nil || sharesSchema)
 }
 
 func sameFile(a, b string) bool {

@@ -113,6 +113,9 @@ func (r *Reader) resources() (list []plugins.Resource) {
 		for table, resource := range e.Resources(r.Job.Session) {
 			if len(e.Queries) == 0 {
 				resource.Dataset.Columns = r.Job.Origins(Split{Endpoint: endpoint, Table: table}, r.Setup.Columns)
+				resource.Identify = e.Identifier(func(ctx context.Context, query string) ([]*string, error) {
+					return r.db.QueryRow(ctx, endpoint, query)
+				})
 				list = append(list, resource)
 			}
 		}

@@ -86,13 +86,27 @@ func (w *Writer) TargetInfo() plugins.TargetInfo {
 	bulk, isBulk := w.sender.(BulkSender)
 	return plugins.TargetInfo{
 		Target:    plugins.Target{Servers: w.endpoint.Addresses(), Name: w.Database.Name(), Scope: w.endpoint.Scope(w.Config.Session)},
-		Resources: func() []plugins.Resource { return w.endpoint.Resources(w.Config.Session) },
+		Resources: w.resources,
 		Guarantee: w.Guarantee, WritesAtOnce: true, IrreversibleRows: w.IrreversibleRows(), DuplicateRows: w.DuplicateRows,
 		Removal: w.Removal(), CountRemoved: w.CountRemoved, FindRows: w.FindRows, Audit: w.Audit,
 		RestoreSettings: w.RestoreSettings,
 		// Statements that change existing rows stay short. A comparison sends few rows.
 		WantsLargeBatches: isBulk && bulk.WantsLargeBatches() && w.Config.Writes() == Insert && w.comparer == nil,
 	}
+}
+
+func (w *Writer) resources() []plugins.Resource {
+	list := w.endpoint.Resources(w.Config.Session)
+	for i := range list {
+		list[i].Identify = w.endpoint.Identifier(func(ctx context.Context, query string) ([]*string, error) {
+			s, err := w.Connect(ctx)
+			if err != nil {
+				return nil, err
+			}
+			return sqlconn.FirstRow(s.Query(ctx, query))
+		})
+	}
+	return list
 }
 
 // Open implements plugins.Writer. It returns the newest committed unit.

@@ -1,0 +1,78 @@
+package mysql
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// processSQL names a running server. A clone in another container may have the same host name, port and ids. But
+// UUID_SHORT has the time of the start, and the end of a UUID has a number that was drawn after it.
+const processSQL = "SELECT CONCAT_WS(' ', @@port, @@server_id, HEX(@@hostname), UUID_SHORT() >> 24, HEX(SUBSTRING(UUID(), 20))), VERSION()"
+
+// These columns of SHOW SLAVE STATUS have the same place in all versions. Only MySQL has the last one.
+const (
+	statusAppliedFile     = 9
+	statusIsApplying      = 11
+	statusAppliedPosition = 21
+	statusSourceID        = 39
+	statusSourceUUID      = 40
+)
+
+// siteQuery asks a server who it is.
+type siteQuery sqlconn.RowQuery
+
+// row is empty if the server lacks the feature, or the account the privilege.
+func (q siteQuery) row(ctx context.Context, query string) ([]string, error) {
+	row, err := q(ctx, query)
+	if serverErrorOf(err) != nil {
+		return nil, nil
+	}
+	return sqlconn.Texts(row), wrapError("ask the server who it is", err)
+}
+
+// identifySite is sqlconn.System.Identify. An upstream is a condition that holds on the primary.
+func identifySite(ctx context.Context, query sqlconn.RowQuery) (plugins.Site, error) {
+	q := siteQuery(query)
+	process, err := q.row(ctx, processSQL)
+	if len(process) != 2 {
+		return plugins.Site{}, err
+	}
+	site := plugins.Site{IDs: process[:1], Feeds: q.feeds}
+	server := flavorOf(process[1])
+	status, err := q.row(ctx, cmp.Or(server.showReplicaStatus, "SHOW SLAVE STATUS"))
+	if len(status) <= statusSourceUUID || status[statusIsApplying] != "Yes" {
+		return site, err
+	}
+	upstream := fmt.Sprintf("HEX(@@server_uuid) = '%X'", status[statusSourceUUID])
+	if server.product == "mariadb" {
+		// Many servers have the same id. The primary also has a replica, and an event at the replica's position.
+		position, _ := strconv.ParseUint(status[statusAppliedPosition], 10, 64)
+		id, _ := strconv.ParseUint(status[statusSourceID], 10, 64)
+		upstream = fmt.Sprintf("IF(@@server_id = %d AND %s, BINLOG_GTID_POS(X'%X', %d) IS NOT NULL, FALSE)",
+			id, hasReplicaSQL, status[statusAppliedFile], position)
+	}
+	site.Upstreams = []string{upstream}
+	return site, nil
+}
+
+const hasReplicaSQL = "(SELECT variable_value > 0 FROM information_schema.global_status WHERE variable_name = 'SLAVES_CONNECTED')"
+
+func (q siteQuery) feeds(ctx context.Context, upstream string) (bool, error) {
+	row, err := q.row(ctx, "SELECT "+upstream+", VERSION()")
+	if len(row) != 2 || row[0] != "1" {
+		return false, err
+	}
+	// A copy of the disk keeps server_uuid. It differs in that it has no replica, which not each account may see.
+	isNew := strings.Contains(flavorOf(row[1]).showReplicaStatus, "REPLICA")
+	replica, err := q(ctx, pick(isNew, "SHOW REPLICAS", "SHOW SLAVE HOSTS"))
+	if serverErrorOf(err) != nil {
+		return true, nil
+	}
+	return replica != nil, wrapError("list the replicas", err)
+}
