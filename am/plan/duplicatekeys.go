@@ -42,7 +42,13 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 	defer job.Close("reader", reader, &err)
 	source := definitionOf(ctx, reader, plan)
 	doubt := key.doubt(source, plan)
-	if doubt == "" || source == nil && plugins.SourceInfoOf(reader).ReadsFile == nil {
+	info := plugins.SourceInfoOf(reader)
+	supersedes := info.OrderHint != ""
+	if doubt == "" || source == nil && info.ReadsFile == nil && !supersedes {
+		return nil, nil
+	}
+	plan.KeepsOrder = supersedes
+	if supersedes && len(plan.Splits) <= 1 {
 		return nil, nil
 	}
 	if !o.ScansKeys {
@@ -52,15 +58,19 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 	if o.Log != nil {
 		o.Log.Info("searching the source for rows with one key, because " + doubt)
 	}
-	scan := keyScan{reader: reader, plan: plan, key: key, zone: o.Spec.Setting.Zone}
+	scan := keyScan{reader: reader, plan: plan, key: key, zone: o.Spec.Setting.Zone, lastOfSplit: supersedes}
 	found, err := scan.findDuplicates(ctx, time.Now().Add(keyScanTimeout))
 	if errors.Is(err, errExport) {
 		found.isPartial = true
 	} else if err != nil {
 		return nil, fmt.Errorf("search the source for rows with one key: %w", err)
 	}
+	if supersedes {
+		return checkOrder(found, info.OrderHint)
+	}
 	// The rows of files have an order, which one slot keeps. The last row of a key is then the one that is meant.
 	isOrdered := source == nil && (len(plan.Splits) == 1 || o.Spec.Setting.Channel <= 1)
+	plan.KeepsOrder = isOrdered && (found.conflicts > 0 || found.isPartial)
 	switch {
 	case found.conflicts > 0 && !isOrdered:
 		hint := "name a key that is unique in all rows; for merged tables, add --column 'shard=source_table()' to it. "
@@ -79,6 +89,19 @@ func checkDuplicateKeys(ctx context.Context, o Options, plan *job.Plan, key upse
 			phrase.Plural(found.repeats, "row"), found.example), nil
 	case o.Start != nil:
 		return keyFinding(plugins.Warn, mergeHint, "%s, so a row may replace a different one of an earlier run", doubt), nil
+	}
+	return nil, nil
+}
+
+// checkOrder refuses a key that has different last rows in two splits. Splits run in any order.
+func checkOrder(found duplicates, orderHint string) ([]plugins.Finding, error) {
+	hint := orderHint + ". " + mergeHint
+	switch {
+	case found.conflicts > 0:
+		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: hint,
+			Err: fmt.Errorf("an older row could replace a newer one, because several partitions have rows with one key, such as %s", found.example)}
+	case found.isPartial:
+		return keyFinding(plugins.Warn, hint, "weft could not search all rows; if several partitions have one key, an older row may stay"), nil
 	}
 	return nil, nil
 }

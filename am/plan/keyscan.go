@@ -24,6 +24,8 @@ type keyScan struct {
 	plan   *job.Plan
 	key    upsertKey
 	zone   string
+	// lastOfSplit says that only the last row of a key in each split counts.
+	lastOfSplit bool
 }
 
 // duplicates is the result of a keyScan.
@@ -46,7 +48,8 @@ func (s keyScan) findDuplicates(ctx context.Context, deadline time.Time) (found 
 	if found.isPartial, err = s.collect(ctx, &seen, deadline); err != nil {
 		return found, err
 	}
-	err = seen.Each(func(key string, hashes []string) error {
+	err = seen.Each(func(key string, rows []string) error {
+		hashes := s.hashesOf(rows)
 		if len(hashes) > 1 && found.conflicts == 0 {
 			found.example = s.describeKey(key)
 		}
@@ -58,7 +61,22 @@ func (s keyScan) findDuplicates(ctx context.Context, deadline time.Time) (found 
 	return found, err
 }
 
-// collect adds the hash of each row under its key. It leaves out rows whose key is NULL or does not fit the target.
+// hashBytes is the length of the hash with which a collected row begins. The id of its split follows.
+const hashBytes = 8
+
+// hashesOf returns the hashes of those rows of one key that count. It reuses the slice.
+func (s keyScan) hashesOf(rows []string) []string {
+	hashes := rows[:0]
+	for i, row := range rows {
+		isSuperseded := s.lastOfSplit && i+1 < len(rows) && rows[i+1][hashBytes:] == row[hashBytes:]
+		if !isSuperseded {
+			hashes = append(hashes, row[:hashBytes])
+		}
+	}
+	return hashes
+}
+
+// collect adds each row under its key. It leaves out rows whose key is NULL or does not fit the target.
 func (s keyScan) collect(ctx context.Context, seen *spill.Groups, deadline time.Time) (isPartial bool, _ error) {
 	zone, err := time.LoadLocation(s.zone)
 	if err != nil {
@@ -99,6 +117,7 @@ func (s keyScan) collect(ctx context.Context, seen *spill.Groups, deadline time.
 				}
 				text = s.appendKey(text[:0], b, row)
 				hash = binary.BigEndian.AppendUint64(hash[:0], hashes[row])
+				hash = binary.AppendUvarint(hash, uint64(split.ID))
 				if err := seen.Add(text, hash); err != nil {
 					return false, err
 				}

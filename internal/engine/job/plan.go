@@ -41,6 +41,8 @@ type Plan struct {
 	History *changelog.HistoryPlan `json:"history,omitempty"`
 	// Splits in the order of their ids.
 	Splits []plugins.Split `json:"splits"`
+	// KeepsOrder says that the order of the rows in a split decides which one stays. No split is then divided.
+	KeepsOrder bool `json:"keeps_order,omitempty"`
 	// StartLocation and Until bound an incremental run: (start, until].
 	// Both are empty for a job that is not incremental.
 	StartLocation string `json:"start_location,omitempty"`
