@@ -48,8 +48,17 @@ func (w *writer) createTopic(ctx context.Context) error {
 	if _, err := w.topic(ctx); plugins.ReasonOf(err) != plugins.ReasonNotFound || w.config.Partitions == 0 {
 		return err
 	}
+	wanted, err := w.newRetention(ctx)
+	if err != nil {
+		return err
+	}
+	settings := map[string]*string{}
+	for key, value := range wanted {
+		settings[key] = &value
+	}
 	const defaultReplicas = -1
-	if _, err := w.admin.CreateTopic(ctx, int32(w.config.Partitions), defaultReplicas, nil, w.Topic); err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
+	_, err = w.admin.CreateTopic(ctx, int32(w.config.Partitions), defaultReplicas, settings, w.Topic)
+	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 		return w.failure("create", err)
 	}
 	return insist(ctx, func() error {

@@ -45,10 +45,6 @@ func defaultConnection() Connection {
 
 func (c *Connection) subject() string { return "topic " + c.Topic }
 
-func (c *Connection) resources() []plugins.Resource {
-	return []plugins.Resource{{Dataset: plugins.Dataset{Namespace: "kafka://" + c.Brokers[0], Name: c.Topic}, Servers: c.Brokers, Table: c.Topic}}
-}
-
 // findings collects what is wrong with the settings.
 type findings []plugins.Finding
 
@@ -79,6 +75,7 @@ type ReaderConfig struct {
 	Connection
 	Column        []Column       `json:"column" doc:"The fields of the value, and parts of the record such as _key. Default: all parts."`
 	Tombstones    string         `json:"tombstones" level:"advanced" values:"keep,skip" doc:"What happens to a record without a value. keep makes its fields NULL."`
+	OrderByTime   bool           `json:"orderByTime" level:"advanced" doc:"Reads all partitions as one split, and merges them by the times of their records."`
 	IncreColumn   string         `json:"increColumn" values:"offset" also:"_offset" doc:"Makes the job incremental: each run continues at the offsets where the last one has ended."`
 	StartLocation string         `json:"startLocation" doc:"Where reading starts if no offsets are stored: earliest, latest, or a time in the job's zone."`
 	PositionName  string         `json:"positionName" level:"advanced" doc:"The name of the stored offsets. Runs with the same name continue each other."`

@@ -35,9 +35,11 @@ type reader struct {
 	leaders   map[int32]int32
 	topicID   [16]byte
 	isolation int8
+	// merged has the partitions of a split that has several.
+	merged []*cursor
 }
 
-// part is the Data of a split, and the Store of a unit. A split has one span.
+// part is the Data of a split, and the Store of a unit. A split has one span, unless it merges partitions.
 type part struct {
 	TopicID string `json:"topic_id,omitempty"`
 	Spans   []span `json:"spans"`
@@ -58,7 +60,8 @@ func newReader(config *ReaderConfig, setup plugins.Setup) *reader {
 
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
-	return plugins.SourceInfo{Name: r.Topic, Resources: r.resources, Bounds: plugins.NoBounds, Table: func(plugins.Split) string { return r.Topic }}
+	return plugins.SourceInfo{Name: r.Topic, Resources: r.resources, Bounds: plugins.NoBounds, OrderHint: orderHint,
+		Table: func(plugins.Split) string { return r.Topic }}
 }
 
 // HasNoSchema lets weft diff read the fields that the other side has as columns.
@@ -83,6 +86,9 @@ func (r *reader) Splits(ctx context.Context, _ int) (list []plugins.Split, _ err
 	if err := r.findRange(ctx); err != nil {
 		return nil, err
 	}
+	if r.config.OrderByTime && len(r.until.next) > 1 {
+		return []plugins.Split{r.mergedSplit()}, nil
+	}
 	for i, end := range r.until.next {
 		s := span{int32(i), r.from.of(i), end}
 		data, err := json.Marshal(part{TopicID: r.until.topicID, Spans: []span{s}})
@@ -99,7 +105,11 @@ func (r *reader) Splits(ctx context.Context, _ int) (list []plugins.Split, _ err
 // Open implements plugins.Reader.
 func (r *reader) Open(ctx context.Context, split plugins.Split, from plugins.Position) (err error) {
 	r.rest, r.fetched, r.isolation = part{}, nil, readCommitted
-	if err = json.Unmarshal(split.Data, &r.rest); err == nil && from != "" {
+	r.merged = nil
+	err = json.Unmarshal(split.Data, &r.rest)
+	if err == nil && r.config.OrderByTime && len(r.rest.Spans) > 1 {
+		err = r.openMerged(from)
+	} else if err == nil && from != "" {
 		r.rest.Spans[0].From, err = strconv.ParseInt(string(from), 10, 64)
 	}
 	if err != nil {
@@ -129,6 +139,9 @@ func (r *reader) Read(ctx context.Context, b *plugins.Batch) error {
 		return err
 	}
 	garbage.Limit()
+	if r.merged != nil {
+		return r.readMerged(ctx, b)
+	}
 	for len(r.fetched) == 0 {
 		if len(r.rest.Spans) == 0 {
 			return io.EOF

@@ -95,6 +95,32 @@ func (s *session) topic(ctx context.Context) (kmsg.MetadataResponseTopic, error)
 	return answer.Topics[0], s.failure("describe", kerr.ErrorForCode(answer.Topics[0].ErrorCode))
 }
 
+// settings returns those of a topic or a broker, with the defaults. It returns nil if the user may not see them.
+func (s *session) settings(ctx context.Context, kind kmsg.ConfigResourceType, name string) (map[string]string, error) {
+	if err := s.connect(ctx); err != nil {
+		return nil, err
+	}
+	request := kmsg.DescribeConfigsRequest{Resources: []kmsg.DescribeConfigsRequestResource{{ResourceType: kind, ResourceName: name}}}
+	values := map[string]string{}
+	err := insist(ctx, func() error { // not each broker knows a new topic at once
+		answer, err := request.RequestWith(ctx, s.client)
+		if err != nil || len(answer.Resources) == 0 {
+			return err
+		}
+		for _, c := range answer.Resources[0].Configs {
+			if c.Value != nil {
+				values[c.Name] = *c.Value
+			}
+		}
+		return kerr.ErrorForCode(answer.Resources[0].ErrorCode)
+	})
+	err = s.failure("read the settings of", err)
+	if plugins.ReasonOf(err) == plugins.ReasonPermission {
+		return nil, nil
+	}
+	return values, err
+}
+
 // failure classifies an error of the client, which may be nil.
 func (c *Connection) failure(verb string, err error) error {
 	if err == nil {

@@ -24,12 +24,15 @@ type writer struct {
 	config   *WriterConfig
 	setup    plugins.Setup
 	notebook plugins.Notebook
+	planned  retention // of the topic, after Map
 
 	attempt  plugins.Attempt
 	encoder  *encoder
 	producer *kgo.Client
 	refused  plugins.Refusals
 	unit     *openUnit // nil before its first record
+	// maxAgeMillis is the answer of findMaxAge.
+	maxAgeMillis int64
 }
 
 var _ interface {
@@ -68,11 +71,16 @@ func (w *writer) NeedsSourceKey() bool { return w.config.Key == nil && !w.isOld(
 
 // Map implements plugins.Mapper.
 func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Column, []plugins.Finding, error) {
-	if _, err := w.topic(ctx); err != nil && (w.config.Partitions == 0 || plugins.ReasonOf(err) != plugins.ReasonNotFound) {
+	_, err := w.topic(ctx)
+	exists := err == nil
+	if !exists && (w.config.Partitions == 0 || plugins.ReasonOf(err) != plugins.ReasonNotFound) {
 		return nil, nil, err
 	}
-	_, err := newEncoder(w.config, source, w.setup.Definition)
-	return slices.Clone(source), nil, err
+	if _, err := newEncoder(w.config, source, w.setup.Definition); err != nil {
+		return nil, nil, err
+	}
+	found, err := w.planRetention(ctx, exists)
+	return slices.Clone(source), found, err
 }
 
 var codecs = map[string]kgo.CompressionCodec{"snappy": kgo.SnappyCompression(), "lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression(),
@@ -104,6 +112,9 @@ func (w *writer) Open(ctx context.Context, a plugins.Attempt) (_ *plugins.Manife
 		return nil, err
 	}
 	if err := w.checkFence(ctx); err != nil {
+		return nil, err
+	}
+	if w.maxAgeMillis, err = w.findMaxAge(ctx); err != nil {
 		return nil, err
 	}
 	if err := w.store(ctx, w.splitGroup()+openedSuffix, "opened"); err != nil {
@@ -141,7 +152,16 @@ func (w *writer) Write(ctx context.Context, b *plugins.Batch) error {
 		} else if size := sizeOf(record); size+batchOverhead > w.config.MaxMessageBytes {
 			cause := fmt.Sprintf("the record needs %d bytes; maxMessageBytes is %d", size+batchOverhead, w.config.MaxMessageBytes)
 			w.refused.Add(plugins.RowError{Index: row, Code: plugins.RowTooLarge, Cause: cause})
-		} else if err := w.send(sending, record, size); err != nil {
+		}
+	}
+	if err := w.refuseExpired(records); err != nil {
+		return err
+	}
+	for row := range records {
+		if w.refused.Has(row) {
+			continue
+		}
+		if err := w.send(sending, &records[row]); err != nil {
 			return w.failure("write to", err)
 		}
 	}
@@ -156,14 +176,14 @@ func sizeOf(record *kgo.Record) int {
 	return size
 }
 
-func (w *writer) send(ctx context.Context, record *kgo.Record, size int) error {
+func (w *writer) send(ctx context.Context, record *kgo.Record) error {
 	if w.unit == nil {
 		if err := w.producer.BeginTransaction(); err != nil {
 			return err
 		}
 		w.unit = &openUnit{spans: map[int32]*span{}}
 	}
-	w.unit.bytes += int64(size)
+	w.unit.bytes += int64(sizeOf(record))
 	w.producer.Produce(ctx, record, w.unit.note)
 	return w.unit.failure()
 }
