@@ -1,6 +1,6 @@
 //go:build long
 
-package clickhouse
+package clickhouse_test
 
 import (
 	"strings"

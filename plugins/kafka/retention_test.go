@@ -59,7 +59,7 @@ func TestTopicThatWouldDeleteRecordsIsRefused(t *testing.T) {
 	u, source := newUser(t), newTopic(t, 1).add(0, "new").addMonthOld()
 	refusedTarget := func() testTopic {
 		target := newTopic(t, 1).set(lifetimeKey, week)
-		u.says(2, "would delete a record", "copy", source.url(), target.url())
+		u.says(2, "would delete a record", "copy", source.url(), target.url(), "--run-id", target.name)
 		target.want()
 		return target
 	}
@@ -68,6 +68,9 @@ func TestTopicThatWouldDeleteRecordsIsRefused(t *testing.T) {
 		target.want("new", "old")
 	}
 	copyTo(refusedTarget().set(lifetimeKey, year))
+	resumed := refusedTarget().set(lifetimeKey, forever)
+	u.does("resume", resumed.name)
+	resumed.want("new", "old")
 	copyTo(refusedTarget(), "--drop=_timestamp")
 	copyTo(newTopic(t, 1).set(lifetimeKey, week).set("message.timestamp.type", "LogAppendTime"))
 	source.set(lifetimeKey, week) // the new record keeps their segment alive
