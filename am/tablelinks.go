@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/weft-hadoop/weft/am/sched"
@@ -25,7 +27,7 @@ func (m *Master) commitTables(ctx context.Context) {
 		m.events.put(sched.CommitFailed{Failure: m.tablesFailure()})
 		return
 	}
-	var failed []string
+	var failed, causes []string
 	var why sched.Failure
 	for table, err := range m.linkTables(ctx) {
 		f := failureOf(err)
@@ -33,11 +35,14 @@ func (m *Master) commitTables(ctx context.Context) {
 			m.events.put(sched.CommitFailed{Failure: f})
 			return
 		}
-		if failed = append(failed, table.Name); len(failed) == 1 {
+		if len(failed) == 0 {
 			why = f
 		}
+		failed = append(failed, table.Name)
+		causes = append(causes, f.Cause)
 	}
-	if m.findLacks(ctx); len(failed) == 0 {
+	m.findLacks(ctx)
+	if len(failed) == 0 {
 		if err := m.finishWindow(ctx); err != nil {
 			m.events.put(sched.CommitFailed{Failure: failureOf(err)})
 		} else {
@@ -45,7 +50,10 @@ func (m *Master) commitTables(ctx context.Context) {
 		}
 		return
 	}
-	why.Cause = fmt.Sprintf("all rows are copied, but foreign keys are missing or do not hold in %s (%s): %s", phrase.Plural(len(failed), "table"), someNames(failed), why.Cause)
+	slices.Sort(failed)
+	slices.Sort(causes)
+	why.Cause = fmt.Sprintf("all rows are copied, but foreign keys are missing or do not hold in %s (%s): %s",
+		phrase.Plural(len(failed), "table"), someNames(failed), strings.Join(slices.Compact(causes), "; "))
 	why.Hint = "correct the cause, then weft resume " + m.o.Run + " adds and checks them"
 	if m.tables.summary.sum.Changes != nil {
 		why.Hint += ". If the source has changed meanwhile, sync again"

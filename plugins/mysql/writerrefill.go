@@ -79,6 +79,10 @@ func (writerSQL) CheckKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table
 // session that has the checks off.
 func checkKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, skips func(child sqlconn.Table) bool) error {
 	keys, err := keysOf(ctx, c, t)
+	if err != nil {
+		return err
+	}
+	var found sqlwrite.Violations
 	for _, key := range keys {
 		var child, parent sqlconn.Table
 		var name string
@@ -102,8 +106,9 @@ func checkKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, skips func
 			return err
 		}
 		if len(rows) > 0 {
-			return &plugins.Error{Class: plugins.Fatal, Err: fmt.Errorf("a row of %s violates the foreign key %s: %s lacks its parent", child, name, parent)}
+			cause := fmt.Errorf("a row of %s violates the foreign key %s: %s lacks its parent", child, name, parent)
+			found = append(found, &plugins.Error{Class: plugins.Fatal, Err: cause})
 		}
 	}
-	return err
+	return found.Err()
 }

@@ -41,14 +41,15 @@ func enableKey(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, k sqlwrite
 	return alterKey(ctx, c, t, k.Name, "status = 'DISABLED'", "ENABLE NOVALIDATE")
 }
 
+// parentKeysNotFound is the error for a foreign key that old rows violate.
+const parentKeysNotFound = 2298
+
 func validateKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, keys []sqlwrite.SuspendedKey, _ func(sqlconn.Table) bool) error {
-	for _, k := range keys {
+	isViolation := func(err error) bool { return codeOf(err) == parentKeysNotFound }
+	return sqlwrite.CheckEachKey(keys, isViolation, func(k sqlwrite.SuspendedKey) error {
 		if k.Definition != "VALIDATED" {
-			continue
+			return nil
 		}
-		if err := alterKey(ctx, c, k.Owner(t), k.Name, "validated <> 'VALIDATED'", "ENABLE VALIDATE"); err != nil {
-			return err
-		}
-	}
-	return nil
+		return alterKey(ctx, c, k.Owner(t), k.Name, "validated <> 'VALIDATED'", "ENABLE VALIDATE")
+	})
 }

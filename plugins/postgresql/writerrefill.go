@@ -81,10 +81,8 @@ func (writerSQL) CheckKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table
 	const comment = "obj_description(oid, 'pg_constraint')"
 	statements, err := sqlconn.FirstColumn(c.Query(ctx, "SELECT format('ALTER TABLE %1$s VALIDATE CONSTRAINT %2$I; COMMENT ON CONSTRAINT %2$I ON %1$s IS %3$L', conrelid::regclass, conname, "+
 		"substr("+comment+", "+strconv.Itoa(len(uncheckedNote)+1)+"))"+keysOf(t)+" AND strpos("+comment+", "+sqltext.QuoteText(uncheckedNote)+") = 1 ORDER BY oid"))
-	for _, statement := range statements {
-		if _, err := c.Exec(ctx, statement); err != nil {
-			return err
-		}
+	if err != nil {
+		return err
 	}
-	return err
+	return validateEach(ctx, c, statements)
 }

@@ -3,6 +3,7 @@ package postgresql
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
 	"github.com/weft-hadoop/weft/internal/sql/sqltext"
@@ -35,11 +36,26 @@ func suspendableKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) (key
 	}
 	err = sqlwrite.WithTransaction(ctx, c, func() (err error) {
 		if _, err = c.Exec(ctx, "SET LOCAL search_path = ''"); err == nil {
-			keys, err = sqlwrite.ScanSuspendedKeys(c.Query(ctx, suspendableKeysSQL+oid+" ORDER BY 1"))
+			keys, err = sqlwrite.ScanSuspendedKeys(queryDefinitions(ctx, c, suspendableKeysSQL+oid+" ORDER BY 1"))
 		}
 		return err
 	})
 	return keys, err
+}
+
+// queryDefinitions runs a query whose fourth column comes from pg_get_constraintdef. That function sees a newer catalogue
+// than its statement, and returns NULL for a key that another session has dropped meanwhile. The key may be back under
+// another oid, so the whole query is repeated.
+func queryDefinitions(ctx context.Context, c sqlwrite.Conn, query string) ([][]*string, error) {
+	const definition, tries = 3, 10
+	for range tries {
+		rows, err := c.Query(ctx, query)
+		if err != nil || !slices.ContainsFunc(rows, func(row []*string) bool { return row[definition] == nil }) {
+			return rows, err
+		}
+	}
+	return nil, &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonChanged,
+		Err: errors.New("another session keeps dropping foreign keys of the table")}
 }
 
 func dropKey(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, k sqlwrite.SuspendedKey) error {
@@ -83,13 +99,25 @@ func freeKeyName(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, name str
 }
 
 func validateKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, keys []sqlwrite.SuspendedKey, _ func(sqlconn.Table) bool) error {
+	var statements []string
 	for _, k := range keys {
-		if k.Table != "" { // addKey has checked it
-			continue
-		}
-		if _, err := c.Exec(ctx, "ALTER TABLE "+t.Quoted(quotes)+" VALIDATE CONSTRAINT "+quote(k.Name)); err != nil {
-			return err
+		if k.Table == "" { // addKey has checked the others
+			statements = append(statements, "ALTER TABLE "+t.Quoted(quotes)+" VALIDATE CONSTRAINT "+quote(k.Name))
 		}
 	}
-	return nil
+	return validateEach(ctx, c, statements)
+}
+
+const foreignKeyViolation = "23503"
+
+// validateEach runs statements that validate one key each, and names all keys that do not hold.
+func validateEach(ctx context.Context, c sqlwrite.Conn, statements []string) error {
+	isViolation := func(err error) bool { return sqlState(err) == foreignKeyViolation }
+	return sqlwrite.CheckEachKey(statements, isViolation, func(statement string) error {
+		validate := func() error { return sqlwrite.ExecAll(ctx, c, statement) }
+		if c.(*writeSession).InTransaction() {
+			return sqlwrite.WithSavepoint(ctx, c, "weft_key", validate)
+		}
+		return validate()
+	})
 }

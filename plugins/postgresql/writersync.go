@@ -46,7 +46,7 @@ const partitionKeysSQL = `WITH RECURSIVE
 // partitionKeys is sqlwrite.Suspender.Blocking. It finds the keys with a partitioned table at one end, and those of the
 // partitions of t.
 func partitionKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([]sqlwrite.SuspendedKey, error) {
-	keys, err := sqlwrite.ScanBlockingKeys(c.Query(ctx, fmt.Sprintf(partitionKeysSQL, "("+regclass(t)+")")))
+	keys, err := sqlwrite.ScanBlockingKeys(queryDefinitions(ctx, c, fmt.Sprintf(partitionKeysSQL, "("+regclass(t)+")")))
 	for i, k := range keys {
 		if comment, wasValid := strings.CutPrefix(k.Comment, uncheckedNote); wasValid {
 			keys[i].Comment, keys[i].Definition = comment, strings.TrimSuffix(k.Definition, " NOT VALID")

@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -49,21 +50,22 @@ func validateKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, keys []
 	}
 	checksAll = checksAll || slices.Contains(keys, sqlwrite.SuspendedKey{})
 	parents, err := sqlconn.FirstColumn(c.Query(ctx, "SELECT DISTINCT lower(parent) FROM pragma_foreign_key_check(?)", t.Name))
+	var found sqlwrite.Violations
 	for _, parent := range parents {
 		if checksAll || slices.ContainsFunc(keys, func(k sqlwrite.SuspendedKey) bool { return k.Parent == parent }) {
-			return orphanError(t.Name, parent)
+			found = append(found, orphanError(t.Name, parent))
 		}
 	}
 	if err != nil || !checksAll {
-		return err
+		return cmp.Or(err, found.Err())
 	}
 	children, err := orphansOf(ctx, c, t)
 	for _, child := range children {
 		if !skips(sqlconn.Table{Name: child}) {
-			return orphanError(child, t.Name)
+			found = append(found, orphanError(child, t.Name))
 		}
 	}
-	return err
+	return cmp.Or(err, found.Err())
 }
 
 func orphanError(child, parent string) error {

@@ -82,10 +82,14 @@ func (refiller) WithoutKeys(ctx context.Context, c sqlwrite.Conn, target sqlconn
 // CheckKeys implements sqlwrite.Refiller.
 func (refiller) CheckKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
 	links, err := linksOf(ctx, c, t)
-	for _, l := range links {
-		if err == nil && l.isUntrusted {
-			err = execAll(ctx, c, l.alter("WITH CHECK CHECK"))
-		}
+	if err != nil {
+		return err
 	}
-	return err
+	const constraintConflict = 547
+	return sqlwrite.CheckEachKey(links, hasErrorNumber(constraintConflict), func(l link) error {
+		if !l.isUntrusted {
+			return nil
+		}
+		return execAll(ctx, c, l.alter("WITH CHECK CHECK"))
+	})
 }

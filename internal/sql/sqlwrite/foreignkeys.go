@@ -145,28 +145,21 @@ func (cr creator) addForeignKeys(ctx context.Context, design *sqlddl.Table, keys
 	})
 }
 
-func (cr creator) isPermanent(err error) bool {
-	return !cr.System.IsLockConflict(err) && plugins.ClassOf(cr.System.WrapError("add a foreign key", err)) != plugins.Transient
-}
-
-// addForeignKeysSingly adds each key that the server accepts, and returns the first refusal. A key whose name is taken
+// addForeignKeysSingly adds each key that the server accepts, and names the others. A key whose name is taken
 // gets another.
-func (cr creator) addForeignKeysSingly(ctx context.Context, design *sqlddl.Table, keys []plugins.ForeignKey) (refusal error) {
+func (cr creator) addForeignKeysSingly(ctx context.Context, design *sqlddl.Table, keys []plugins.ForeignKey) error {
 	missing, err := cr.missingForeignKeys(ctx, keys)
 	if err != nil {
 		return err
 	}
-	for _, k := range missing {
-		if err = execEach(ctx, cr.conn, cr.dialect.AddForeignKeys(design, []plugins.ForeignKey{k})); err != nil && cr.dialect.IsNameTaken(err) {
+	return CheckEachKey(missing, cr.isPermanent, func(k plugins.ForeignKey) error {
+		err := execEach(ctx, cr.conn, cr.dialect.AddForeignKeys(design, []plugins.ForeignKey{k}))
+		if err != nil && cr.dialect.IsNameTaken(err) {
 			k.Name = cr.dialect.Traits().OtherName(cr.Target.Name, k.Name)
 			err = execEach(ctx, cr.conn, cr.dialect.AddForeignKeys(design, []plugins.ForeignKey{k}))
 		}
-		if err != nil && !cr.isPermanent(err) {
-			return err
-		}
-		refusal = cmp.Or(refusal, err)
-	}
-	return refusal
+		return cr.System.WrapError("", err)
+	})
 }
 
 // missingForeignKeys returns the keys that the table lacks and can get, with the other tables' names of their columns.

@@ -275,21 +275,20 @@ func (w *Writer) restoreKeys(ctx context.Context) error {
 	return w.addDropped(ctx, slices.DeleteFunc(notes, suspension.isOfSync))
 }
 
+// addDropped adds each key that the server accepts, and names the others.
 func (w *Writer) addDropped(ctx context.Context, notes []suspension) error {
 	add := w.System.Suspender.Add
 	if add == nil {
 		return nil
 	}
-	for _, n := range notes {
+	return CheckEachKey(notes, w.isPermanent, func(n suspension) error {
+		owner := n.key.Owner(w.Target)
 		err := w.creatorOn(w.session).repeatAfterConflict(ctx, func() error {
-			return WithTransaction(ctx, w.session, func() error { return add(ctx, w.session, n.key.Owner(w.Target), n.key) })
+			return WithTransaction(ctx, w.session, func() error { return add(ctx, w.session, owner, n.key) })
 		})
-		if err != nil {
-			op := fmt.Sprintf("restore the foreign key %s of %s, which run %s has suspended (%s)", n.key.Name, n.key.Owner(w.Target), n.run, n.key.Definition)
-			return withHint(w.System.WrapError(op, err), "add the key by hand; or give it up, by deleting its rows in "+w.suspendedTable().String())
-		}
-	}
-	return nil
+		op := fmt.Sprintf("restore the foreign key %s of %s, which run %s has suspended (%s)", n.key.Name, owner, n.run, n.key.Definition)
+		return withHint(w.System.WrapError(op, err), "add the key by hand; or give it up, by deleting its rows in "+w.suspendedTable().String())
+	})
 }
 
 // ValidateKeys checks the rows of the table against the keys that any run has suspended. It may be repeated.

@@ -1,6 +1,7 @@
 package sqlwrite
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -61,6 +62,10 @@ func (w *Writer) suspensions(ctx context.Context) ([]suspension, error) {
 			return nil, sqlconn.Fatal(op, plugins.ReasonChanged, "check the foreign keys of "+w.Target.String()+", and delete the row", "row %s is damaged: %w", n.id, err)
 		}
 	}
+	// The server derives the names of a partition's keys from those that exist, so keys return in a fixed order.
+	slices.SortFunc(notes, func(a, b suspension) int {
+		return cmp.Or(cmp.Compare(a.key.Table, b.key.Table), cmp.Compare(a.key.Name, b.key.Name))
+	})
 	return notes, err
 }
 

@@ -61,10 +61,7 @@ func (w *Writer) suspendBlocking(ctx context.Context, s Session, change func() e
 	}
 	drop := forEach(func(k SuspendedKey) error { return suspender.Drop(ctx, s, k.Owner(w.Target), k) })
 	if !suspender.DropCommits && w.Setup.Table == "" { // no other table follows, so the keys must hold at once
-		return inOrder(drop, change, guard, forEach(func(k SuspendedKey) error {
-			err := suspender.Add(ctx, s, k.Owner(w.Target), k)
-			return withHint(w.System.WrapError("check the foreign key "+k.Name, err), "the table has its old rows; "+bothSidesHint)
-		})), nil
+		return inOrder(drop, change, guard, func() error { return w.addAtOnce(ctx, s, keys) }), nil
 	}
 	if err := w.creatorOn(s).repeatAfterConflict(ctx, func() error { return w.createSuspendedTable(ctx, s) }); err != nil {
 		return nil, err
@@ -78,6 +75,14 @@ func (w *Writer) suspendBlocking(ctx context.Context, s Session, change func() e
 		return nil, err
 	}
 	return inOrder(change, guard), drop()
+}
+
+// addAtOnce adds keys in the transaction that has dropped them.
+func (w *Writer) addAtOnce(ctx context.Context, s Session, keys []SuspendedKey) error {
+	return CheckEachKey(keys, w.isPermanent, func(k SuspendedKey) error {
+		err := WithSavepoint(ctx, s, "weft_key", func() error { return w.System.Suspender.Add(ctx, s, k.Owner(w.Target), k) })
+		return withHint(w.System.WrapError("check the foreign key "+k.Name, err), "the table has its old rows; "+bothSidesHint)
+	})
 }
 
 const bothSidesHint = "sync the tables on both sides of the key in one run"
@@ -110,8 +115,8 @@ func (w *Writer) RestoreSyncedKeys(ctx context.Context) error {
 		return nil
 	}
 	notes, err := w.suspensions(ctx)
-	for _, n := range slices.DeleteFunc(notes, func(n suspension) bool { return !n.isOfSync() || !w.isOwn(n) }) {
-		err = errors.Join(err, w.addDropped(ctx, []suspension{n}))
+	if err != nil {
+		return err
 	}
-	return err
+	return w.addDropped(ctx, slices.DeleteFunc(notes, func(n suspension) bool { return !n.isOfSync() || !w.isOwn(n) }))
 }
