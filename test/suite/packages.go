@@ -26,7 +26,7 @@ type pkg struct {
 	// helperPaths has such paths of a package that helps tests. They start in the folder of the tests that import it.
 	helperPaths []string
 
-	shortTests, longTests []string
+	shortTests, wideTests, longTests []string
 	// shortTestsVary says that a file has //go:build !long. With the tag long, the short tests then use further servers.
 	shortTestsVary bool
 }
@@ -63,7 +63,7 @@ func listPackages(ctx context.Context, root string) ([]*pkg, error) {
 			}
 		}
 	}
-	return list, nil
+	return list, takeSamples(root, list)
 }
 
 // below returns the paths that have the prefix, without it.

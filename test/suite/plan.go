@@ -14,10 +14,10 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// alwaysRun has the long suites that no time limit leaves out: the faults, security, and the linters of Python and JavaScript.
+// alwaysRun has the long suites that no time limit leaves out: the faults, security, and the linters.
 var alwaysRun = []string{"test/fault", "test/secure", "test/lint"}
 
-// suite is the short or the long tests of one package.
+// suite is the tests of one size in one package.
 type suite struct {
 	*pkg
 	key      suiteKey
@@ -26,7 +26,9 @@ type suite struct {
 	why      string // for a long suite
 }
 
-// plan has the suites of a run, in the order of their start.
+func (s suite) runsAlways() bool { return s.key.size == wide || slices.Contains(alwaysRun, s.dir) }
+
+// plan has the suites of a run, in the order of their start. The wide suites are among the long ones.
 type plan struct{ short, long []suite }
 
 func (o options) makePlan(ctx context.Context, root string, times timeTable) (plan, error) {
@@ -35,14 +37,18 @@ func (o options) makePlan(ctx context.Context, root string, times timeTable) (pl
 		return plan{}, err
 	}
 	p := allSuites(packages, o.folder, times)
+	// For one folder, no sample is needed: its wide tests go with the short ones.
+	goesWithShort := func(s suite) bool { return s.key.size == wide && o.folder != "." }
 	switch o.command {
 	case "short":
-		if len(p.short) == 0 && len(p.long) > 0 {
+		hadTests := len(p.long) > 0
+		p.long = slices.DeleteFunc(p.long, func(s suite) bool { return !goesWithShort(s) })
+		if hadTests && len(p.short)+len(p.long) == 0 {
 			return plan{}, fmt.Errorf("%s has only long tests: run make test-all PKG=%[1]s", o.folder)
 		}
-		p.long = nil
 	case "long":
 		p.short = nil
+		p.long = slices.DeleteFunc(p.long, goesWithShort)
 	}
 	if len(p.short)+len(p.long) == 0 {
 		return plan{}, fmt.Errorf("%q has no such tests; PKG takes one folder of the module, such as plugins/mysql", o.folder)
@@ -70,6 +76,9 @@ func allSuites(packages []*pkg, folder string, times timeTable) (p plan) {
 		if key := (suiteKey{short, pkg.dir}); len(pkg.shortTests) > 0 {
 			p.short = append(p.short, suite{pkg: pkg, key: key, expected: times.expected(key), required: true})
 		}
+		if key := (suiteKey{wide, pkg.dir}); len(pkg.wideTests) > 0 {
+			p.long = append(p.long, suite{pkg: pkg, key: key, expected: times.expected(key), required: true})
+		}
 		if key := (suiteKey{long, pkg.dir}); len(pkg.longTests) > 0 {
 			p.long = append(p.long, suite{pkg: pkg, key: key, expected: times.expected(key)})
 		}
@@ -90,19 +99,19 @@ func (p plan) affectedBy(effects map[string]effect) plan {
 	return p
 }
 
-// byUrgency orders long suites for a run with a time limit: alwaysRun, those with a change inside, the newest first, those with
+// byUrgency orders long suites for a run with a time limit: those that always run, those with a change inside, the newest first, those with
 // a change beside, and the rest. Among equals the order is a rotation, which advances by one with each commit.
 func byUrgency(suites []suite, g graph, h history) (ordered []suite) {
 	take := func(why string, wanted func(suite) bool) {
 		suites = slices.DeleteFunc(suites, func(s suite) bool {
 			if wanted(s) {
-				s.why, s.required = why, slices.Contains(alwaysRun, s.dir)
+				s.why, s.required = why, s.runsAlways()
 				ordered = append(ordered, s)
 			}
 			return wanted(s)
 		})
 	}
-	take("always", func(s suite) bool { return slices.Contains(alwaysRun, s.dir) })
+	take("always", suite.runsAlways)
 	if len(suites) == 0 {
 		return ordered
 	}
@@ -135,7 +144,7 @@ func (p plan) print(out io.Writer, lanes int, deadline time.Time) {
 
 // prepare says what the machine lacks before any test starts. It fetches what the short tests need, if they have servers.
 func (p plan) prepare(ctx context.Context, out io.Writer) error {
-	if len(p.long) > 0 {
+	if slices.ContainsFunc(p.long, func(s suite) bool { return s.key.size == long }) {
 		for _, name := range []string{"micromamba", "python3", "npm"} {
 			if _, err := exec.LookPath(name); err != nil {
 				fmt.Fprintf(out, "%s is not in PATH. Some long suites need it; see docs/internals/testing.md.\n", name)

@@ -34,7 +34,8 @@ func (t *tester) runPlan(ctx context.Context, p plan, deadline time.Time) {
 	defer t.report.showProgress(len(p.short) + len(p.long))()
 	if len(p.short) > 0 {
 		// Short tests mostly wait, so one more of them runs.
-		t.goTest(ctx, p.short, []string{"-p", strconv.Itoa(t.lanes + 1)}, cluster.ShortVariable+"=1")
+		flags := []string{"-p", strconv.Itoa(t.lanes + 1), "-skip", patternOf(wideTestsOf(p.short))}
+		t.goTest(ctx, p.short, flags, cluster.ShortVariable+"=1")
 	}
 	waiting := make(chan suite, len(p.long))
 	for _, s := range p.long {
@@ -65,12 +66,19 @@ func (t *tester) runLong(ctx context.Context, s suite, deadline time.Time) {
 		ctx, cancel = context.WithDeadline(ctx, deadline)
 		defer cancel()
 	}
+	if s.key.size == wide {
+		t.goTest(ctx, []suite{s}, []string{"-skip", patternOf(s.shortTests)}, cluster.ShortVariable+"=1")
+		return
+	}
 	flags := []string{"-tags", "long"}
 	if !s.shortTestsVary {
-		flags = append(flags, "-run", "^("+strings.Join(s.longTests, "|")+")$")
+		flags = append(flags, "-run", patternOf(s.longTests))
 	}
 	t.goTest(ctx, []suite{s}, flags)
 }
+
+// patternOf matches exactly the tests with these names.
+func patternOf(names []string) string { return "^(" + strings.Join(names, "|") + ")$" }
 
 // goTest runs suites of one size in one `go test`. Each of them gets a result in the report.
 func (t *tester) goTest(ctx context.Context, suites []suite, flags []string, environ ...string) {

@@ -87,3 +87,28 @@ func TestUnchangedSuiteIsNotRunAgain(t *testing.T) {
 	m.must(err)
 	wantLines(t, out, `ok +good +\(cached\)`, `^1 passed, 0 failed$`)
 }
+
+func TestShortAndLongRunsTogetherRunEachTest(t *testing.T) {
+	t.Parallel()
+	m := newModule(t, map[string]string{
+		samplesFile:        "# a comment\nlarge only\n\tTestSample\nmatrix except\n\tTestShort\n",
+		"large/a_test.go":  testFile("TestSample", ""),
+		"large/b_test.go":  testFile("TestOther", `t.Error("outside the sample")`),
+		"matrix/a_test.go": shortTest(""),
+		"small/a_test.go":  shortTest(""),
+	})
+	_, out, err := m.run(m.plan(nil, "short"), time.Time{})
+	m.must(err)
+	wantLines(t, out, `ok +large `, `ok +small `, `^2 passed, 0 failed$`)
+
+	_, out, _ = m.run(m.plan(nil, "long", "-minutes", "0"), time.Now())
+	wantLines(t, out, `TestOther fails in large \(wide\)`, `ok +matrix \(wide\)`, `^1 passed, 1 failed$`)
+
+	if p := m.plan(nil, "short", "-folder", "large"); names(p.short) != "large" || names(p.long) != "large" {
+		t.Errorf("one folder runs %q and %q", names(p.short), names(p.long))
+	}
+	m.write(samplesFile, "\tTestMisspelt\n")
+	if _, err := listPackages(t.Context(), m.root); err == nil || !strings.Contains(err.Error(), "TestMisspelt") {
+		t.Errorf("a misspelt sample gives %v", err)
+	}
+}

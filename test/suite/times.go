@@ -16,12 +16,16 @@ const timesHeader = `# The seconds that each suite took on two cores beside othe
 # servers. "make test-all RECORD=1 TESTFLAGS=-count=1" measures them again. A CPU of -1 marks an estimated time.
 `
 
-// size says whether tests need the tag long.
+// size says when tests run.
 type size string
 
 const (
+	// short tests are those of make test.
 	short size = "short"
-	long  size = "long"
+	// wide tests need no more than the short ones, but are outside the sample of their package. CI always runs them.
+	wide size = "wide"
+	// long tests need the tag long.
+	long size = "long"
 )
 
 // suiteKey names a suite.
@@ -32,8 +36,8 @@ type suiteKey struct {
 
 // String implements fmt.Stringer.
 func (k suiteKey) String() string {
-	if k.size == long {
-		return k.dir + " (long)"
+	if k.size != short {
+		return k.dir + " (" + string(k.size) + ")"
 	}
 	return k.dir
 }
