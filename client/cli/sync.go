@@ -18,10 +18,11 @@ func newSyncCommand(e *env) *cobra.Command {
 		Use:   "sync SOURCE TARGET",
 		Short: "Keep a target equal to its source",
 		Long: `Compares source and target, and inserts, updates and deletes the rows that differ. Missing
-tables are created, and new columns are added. A table without a key is replaced whole.
+tables are created, and new columns are added.
 The same command works every night, also after a failure, and needs no state.
 
-The locations are those of weft copy. Files and Hive tables are replaced whole.`,
+The locations are those of weft copy. Files, Hive tables and ClickHouse tables are replaced
+whole. Elasticsearch and HBase need a key. --dry-run shows the way of each table.`,
 		Example: `  weft sync mysql://etl@db1/shop postgresql://etl@dwh/reports
   weft sync prices.csv postgresql://etl@dwh/reports/prices --key sku
   weft sync shop dwh --by updated_at --every 15m --compare-every 24h

@@ -122,7 +122,7 @@ type WriterConfig struct {
 	PreSQL       jsonsetting.Strings `json:"preSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, before the first row. @table stands for the table."`
 	PostSQL      jsonsetting.Strings `json:"postSql" level:"advanced" type:"string or list of strings" doc:"SQL that runs once, after the commit."`
 	EmptyAsNull  bool                `json:"emptyAsNull" level:"old" doc:"Blank texts become NULL in columns of other types."`
-	Sync         rowsync.Settings    `json:"sync" when:"writeMode=sync" level:"advanced" doc:"The settings of mode sync."`
+	Sync         rowsync.Settings    `json:"sync" keys:"allowMassDelete,takeOver" when:"writeMode=sync" level:"advanced" doc:"The settings of mode sync."`
 }
 
 func (c *WriterConfig) syncs() bool { return c.WriteMode == modeSync }

@@ -164,7 +164,7 @@ type WriterConfig struct {
 	Column        []Column         `json:"column" type:"list of strings or objects" doc:"The table's column for each column of the reader. Default: the reader's names. Other columns of the table get their DEFAULT or NULL, with a warning."`
 	Partition     PartitionList    `json:"partition" type:"string or list of strings" doc:"The partition keys. \"dt=2026-03-01\" is a static key, and \"region\" takes the values of that column. Keys of an existing table that are left out are dynamic."`
 	WriteMode     string           `json:"writeMode" weft:"anycase" values:"append,overwrite,nonConflict,sync" also:"insert,truncate" default:"append" doc:"What happens to the rows of each partition that is loaded. nonConflict fails if such a partition has files."`
-	Sync          rowsync.Settings `json:"sync" when:"writeMode=sync" level:"advanced" doc:"The settings of writeMode sync. That mode overwrites, but refuses foreign files and a mass delete."`
+	Sync          rowsync.Settings `json:"sync" keys:"allowMassDelete,takeOver" when:"writeMode=sync" level:"advanced" doc:"The settings of writeMode sync. That mode overwrites, but refuses foreign files and a mass delete."`
 	Commit        string           `json:"commit" weft:"anycase" values:"rename,switch" doc:"rename keeps the folders. switch sets new locations in the metastore, so that every query sees the old or the new rows."`
 	Compress      string           `json:"compress" level:"advanced" doc:"The codec, as in the hdfs plugin. Default: the table's orc.compress or parquet.compression, else that of the format."`
 	MaxFileSize   int64            `json:"maxFileSize" level:"advanced" doc:"The size in bytes at which the next file begins."`

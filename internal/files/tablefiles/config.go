@@ -123,7 +123,7 @@ type WriterConfig struct {
 	Path             string                `json:"path" level:"required" doc:"The folder that receives the files. It must be outside the folders that the job reads." doc.txtfile:"The folder that receives the files. Without a file system it is local to the process that moves the rows: on YARN, to each node."`
 	FileName         string                `json:"fileName" doc:"A folder below path, such as pt=1. In DataX jobs it is the beginning of the file names."`
 	WriteMode        string                `json:"writeMode" weft:"anycase" values:"append,overwrite,nonConflict,sync" also:"insert,truncate" default:"append" doc:"append adds files. overwrite replaces the files that are there. nonConflict refuses a target that is not empty."`
-	Sync             rowsync.Settings      `json:"sync" when:"writeMode=sync" level:"advanced" doc:"The settings of writeMode sync. That mode overwrites, but refuses foreign files and a mass delete."`
+	Sync             rowsync.Settings      `json:"sync" keys:"allowMassDelete,takeOver" when:"writeMode=sync" level:"advanced" doc:"The settings of writeMode sync. That mode overwrites, but refuses foreign files and a mass delete."`
 	Column           []textfile.ColumnSpec `json:"column" type:"list of strings or objects" keys:"name,type" doc:"Names and types, matched with the reader's columns by position. Names must differ in more than case. Default: the reader's columns."`
 	FullColumnName   []string              `json:"fullColumnName" level:"advanced" doc:"All columns of the table, in its order. Those that are not in column are NULL."`
 	FullColumnType   []string              `json:"fullColumnType" when:"fullColumnName!=" level:"advanced" doc:"The types of fullColumnName."`
