@@ -106,6 +106,9 @@ type Setup struct {
 	// ToolSessions asks for database sessions in the time zone that the driver of FlinkX or DataX has.
 	// It is false in native jobs, and in runs that were planned with sessions in UTC.
 	ToolSessions bool
+	// HashesDoubles says that weft 0.4.0 or an earlier one has planned the run. Its checksums have the nearest double in
+	// place of each number in JSON.
+	HashesDoubles bool
 	// MaxRowBytes is the largest row, in bytes as the source delivers it;
 	// larger ones are refused. Always above 0.
 	MaxRowBytes int

@@ -69,6 +69,7 @@ const splitsPerSlot = 4
 // with severity Fail.
 func Make(ctx context.Context, o Options) (*Result, error) {
 	plan := o.Start.NewPlan(o.Run)
+	plan.HashesDigits = true
 	made := &Result{Plan: plan}
 	columns, err := describe(ctx, o, made)
 	if err == nil {

@@ -32,6 +32,8 @@ type Plan struct {
 	Definition *plugins.Definition `json:"definition,omitempty"`
 	// ToolSessions is that of plugins.Setup. A plan of a FlinkX or DataX job without it has the older rules.
 	ToolSessions bool `json:"tool_sessions,omitempty"`
+	// HashesDigits is set in each plan after weft 0.4.0. It is the opposite of plugins.Setup.HashesDoubles.
+	HashesDigits bool `json:"hashes_digits,omitempty"`
 	// Survey is what the writer has noted about its target; see plugins.TargetRecorder.
 	Survey string `json:"survey,omitempty"`
 	SyncWay

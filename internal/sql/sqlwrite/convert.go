@@ -56,7 +56,7 @@ func (w *Writer) newConverter(a plugins.Attempt, columns []TargetColumn, key []i
 	forms, rules := make([]ReadBackForm, len(columns)), make([]plugins.Rules, len(columns))
 	columns = slices.Clone(columns)
 	for i, c := range columns {
-		forms[i], rules[i] = c.verifiedForm(a.Target[i].Rules), a.Target[i].Rules
+		forms[i], rules[i] = c.verifiedForm(a.Target[i].Rules, w.Setup), a.Target[i].Rules
 		columns[i].RejectsBlank = c.RejectsBlank && blank && target[i].Nullable
 	}
 	return &Converter{columns: columns, key: key, rules: rules, converter: converter, normalizer: NewNormalizer(forms), spare: make([]plugins.Vector, len(columns)), writer: w}, nil

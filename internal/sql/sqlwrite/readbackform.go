@@ -33,8 +33,9 @@ const (
 
 // verifiedForm returns the form in which the checksum of a run has a column. A job of FlinkX or DataX lets the server
 // round the numbers that the column's checks would refuse.
-func (c TargetColumn) verifiedForm(rules plugins.Rules) ReadBackForm {
-	if c.Form == JSONContent && rules != "" && len(c.Checks) > 0 {
+func (c TargetColumn) verifiedForm(rules plugins.Rules, setup plugins.Setup) ReadBackForm {
+	isJSON := c.Form == JSONContent || c.Form == RoundedJSON
+	if isJSON && setup.HashesDoubles || c.Form == JSONContent && rules != "" && len(c.Checks) > 0 {
 		return jsonOfDoubles
 	}
 	return c.Form

@@ -59,7 +59,7 @@ func (w *Writer) RereadRun(ctx context.Context, columns []plugins.Column) (plugi
 		if !ok {
 			return ignoredColumn(written.Name).Form
 		}
-		return c.verifiedForm(written.Rules)
+		return c.verifiedForm(written.Rules, w.Setup)
 	}, w.Setup.Zone)
 }
 
