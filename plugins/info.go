@@ -14,7 +14,7 @@ type TargetDescriber interface {
 	TargetInfo() TargetInfo
 }
 
-// SourceInfo is what a reader reads. A field that does not apply is zero. Only Resource.Identify asks a server.
+// SourceInfo is what a reader reads. A field that does not apply is zero. Only a function with a context may ask a server.
 type SourceInfo struct {
 	// Name is the table or the path, which is stored with each dirty row. It is empty if the job names several.
 	Name string
@@ -28,6 +28,11 @@ type SourceInfo struct {
 	// HasTypes says that the source stores the types of its columns, unlike a text file. A text such as 007 is then not
 	// written as a number. The source of a Definer always has types.
 	HasTypes bool
+
+	// Layouts is for a reader that can deliver one value in several columns, such as a field and its whole document. The
+	// engine refuses a job that hides only some of them. It calls Layouts after Describe on the same reader, with the
+	// columns of that answer. There are several layouts if the files or the queries of the job differ.
+	Layouts func(context.Context, []Column) ([]Layout, error)
 
 	// Locations returns the files of a split with scheme and authority, or its keyed store as in Manifest.Store.
 	Locations func(Split) ([]string, error)

@@ -16,9 +16,14 @@ import (
 // RefuseLeaks refuses a job if the values of a column that it masks or drops would reach the target by another way.
 // tables are the jobs of all its tables. If the catalogue cannot be read, it warns.
 func RefuseLeaks(ctx context.Context, o Options, tables []*job.Spec) error {
-	conceals := func(one *job.Spec) bool { return len(transform.Steps(one.Transforms).Concealed()) > 0 }
-	if o.Spec.Dialect != plugins.DialectNative || !slices.ContainsFunc(tables, conceals) {
-		return nil
+	_, err := searchLeaks(ctx, o, tables)
+	return err
+}
+
+// searchLeaks is RefuseLeaks. It also returns the tables whose catalogue it has read.
+func searchLeaks(ctx context.Context, o Options, tables []*job.Spec) ([]*member, error) {
+	if !slices.ContainsFunc(tables, Conceals) {
+		return nil, nil
 	}
 	s := &leakSearch{Options: o, shelf: shelf{}, byName: map[sqlconn.Table]*member{}, ways: newWays(), isAlone: len(tables) == 1}
 	err := s.load(ctx, tables)
@@ -26,7 +31,7 @@ func RefuseLeaks(ctx context.Context, o Options, tables []*job.Spec) error {
 		if o.Log != nil {
 			o.Log.Warn("the catalogue of the source cannot be read, so a generated column or another table may show hidden values: "+err.Error(), "subject", "transform")
 		}
-		return nil
+		return nil, nil
 	}
 	for _, m := range s.members {
 		for _, secret := range m.steps.Concealed() {
@@ -35,7 +40,24 @@ func RefuseLeaks(ctx context.Context, o Options, tables []*job.Spec) error {
 			}
 		}
 	}
-	return err
+	return s.members, err
+}
+
+const asItIs = "To copy it as it is, give it an expression that is only its name"
+
+// flagToKeep returns the flag that gives a column its own name as its expression. prefix is empty, or a table with a dot.
+func flagToKeep(prefix, column string) string {
+	return "--column " + job.ShellWord(prefix+column+"=`"+strings.ReplaceAll(column, "`", "``")+"`")
+}
+
+// leak returns the refusal of a job. The format says by which way the values of the column would reach the target.
+func leak(column, hint, format string, args ...any) error {
+	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform", Hint: hint,
+		Err: fmt.Errorf("the job hides %s, but its values would reach the target: %s", column, fmt.Sprintf(format, args...))}
+}
+
+func hasName(names []string, name string) bool {
+	return slices.ContainsFunc(names, func(other string) bool { return strings.EqualFold(other, name) })
 }
 
 // leakSearch is the state of RefuseLeaks.
@@ -66,7 +88,7 @@ func keyOf(schema, table string) sqlconn.Table {
 // shows reports whether the job passes a column on unchanged.
 func (m *member) shows(column string) bool {
 	return m != nil && m.columns[strings.ToLower(column)] && !m.steps.Hides(column) &&
-		(m.listed == nil || slices.ContainsFunc(m.listed, func(name string) bool { return strings.EqualFold(name, column) }))
+		(m.listed == nil || hasName(m.listed, column))
 }
 
 func (s *leakSearch) load(ctx context.Context, tables []*job.Spec) error {
@@ -110,12 +132,10 @@ func (s *leakSearch) follow(m *member, secret string) error {
 		return nil
 	}
 	refuse := func(hint, format string, args ...any) error {
-		return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Op: "transform", Hint: hint,
-			Err: fmt.Errorf("the job hides %s.%s, but its values would reach the target: %s", m.Name, secret, fmt.Sprintf(format, args...))}
+		return leak(m.Name+"."+secret, hint, format, args...)
 	}
 	const (
 		alike   = "hide that column in the same way, or leave its table out"
-		asItIs  = "To copy it as it is, give it an expression that is only its name"
 		hideToo = "mask or drop %s too. " + asItIs
 	)
 	columns := generatedFrom(m.contents[inventory.Generated], secret)
@@ -183,7 +203,7 @@ func generatedFrom(generated []inventory.Object, column string) []string {
 	columns := []string{column}
 	for i := 0; i < len(columns); i++ {
 		for _, g := range generated {
-			isKnown := slices.ContainsFunc(columns, func(name string) bool { return strings.EqualFold(name, g.Name) })
+			isKnown := hasName(columns, g.Name)
 			if !isKnown && (g.Detail == "" || slices.Contains(wordsOf(g.Detail), strings.ToLower(columns[i]))) {
 				columns = append(columns, g.Name)
 			}

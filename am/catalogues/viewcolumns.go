@@ -18,10 +18,17 @@ type selectList struct {
 type selectItem struct {
 	words []string
 	name  string
+	from  []string // the words that may name the tables of its query
 }
 
 // reference is a column in a query. Its table is empty if the query does not say it.
 type reference struct{ table, column string }
+
+// wholeRow is the column of a reference that packs all columns of its table into one value.
+const wholeRow = ".*"
+
+// rowFunctions of PostgreSQL take the name of a table for its whole row.
+var rowFunctions = []string{"row_to_json", "to_json", "to_jsonb", "json_agg", "jsonb_agg", "array_agg", "hstore"}
 
 // selectListsOf returns all those in the words of a query.
 func selectListsOf(words []string) (lists []selectList) {
@@ -49,15 +56,37 @@ func selectItemsOf(words []string) (items []selectItem) {
 			items, start = append(items, selectItemOf(words[start:i])), i+1
 		}
 		if isLast {
+			from := tablesOf(words[i:])
+			for j := range items {
+				items[j].from = from
+			}
 			break
 		}
 	}
 	return items
 }
 
+// tablesOf returns the words of the FROM clause with which the words begin, without conditions and subqueries.
+func tablesOf(words []string) (tables []string) {
+	depth, isCondition := 0, false
+	for _, word := range words {
+		depth += nesting[word]
+		switch {
+		case depth > 0:
+		case depth < 0, word == "where", word == "group", word == "order", word == "union":
+			return tables
+		case word == "on", word == "join", word == ",":
+			isCondition = word == "on"
+		case !isCondition:
+			tables = append(tables, word)
+		}
+	}
+	return tables
+}
+
 func selectItemOf(words []string) selectItem {
 	last := len(words) - 1
-	item := selectItem{words, words[last]}
+	item := selectItem{words: words, name: words[last]}
 	switch {
 	case last > 1 && words[last-1] == "as":
 		item.words = words[:last-1]
@@ -82,6 +111,10 @@ func (item selectItem) references() (list []reference) {
 	for i, word := range item.words {
 		switch {
 		case word == ".", i+1 < len(item.words) && (item.words[i+1] == "." || item.words[i+1] == "("):
+		case word == "*" && i > 1 && item.words[i-1] == "." && !item.isStar() && item.words[0] != "count":
+			list = append(list, reference{item.words[i-2], wholeRow})
+		case i > 1 && item.words[i-1] == "(" && slices.Contains(rowFunctions, item.words[i-2]) && slices.Contains(item.from, word):
+			list = append(list, reference{word, wholeRow}, reference{"", word})
 		case i > 1 && item.words[i-1] == ".":
 			list = append(list, reference{item.words[i-2], word})
 		default:
@@ -95,7 +128,7 @@ func (item selectItem) references() (list []reference) {
 func (item selectItem) reads(columns []reference) bool {
 	return slices.ContainsFunc(item.references(), func(r reference) bool {
 		return slices.ContainsFunc(columns, func(c reference) bool {
-			return r.column == c.column && (r.table == c.table || r.table == "" || c.table == "")
+			return (r.column == c.column || r.column == wholeRow) && (r.table == c.table || r.table == "" || c.table == "")
 		})
 	})
 }
@@ -108,6 +141,22 @@ func (l selectList) originsOf(name string) []reference {
 	}
 	return []reference{{"", name}}
 }
+
+// nameItems gives the items the names of the result's columns. Items between two stars keep theirs.
+func (l selectList) nameItems(columns []string) {
+	surplus := len(columns) - len(l.items)
+	if surplus < 0 || surplus > 0 && !slices.ContainsFunc(l.items, selectItem.isStar) {
+		return
+	}
+	for i := 0; i < len(l.items) && !l.items[i].isStar(); i++ {
+		l.items[i].name = strings.ToLower(columns[i])
+	}
+	for i := len(l.items) - 1; i >= 0 && !l.items[i].isStar(); i-- {
+		l.items[i].name = strings.ToLower(columns[i+surplus])
+	}
+}
+
+func (item selectItem) isStar() bool { return item.words[len(item.words)-1] == "*" }
 
 // listsOf returns the select lists of a view, and then those of the views below it. The first outer ones give its columns.
 func (w *ways) listsOf(key sqlconn.Table) (lists []selectList, outer int) {
@@ -138,10 +187,8 @@ func (w *ways) computedFrom(key sqlconn.Table, column string, columns []string, 
 		return nil
 	}
 	lists, outer := w.listsOf(key)
-	for _, l := range lists[:outer] {
-		for i := 0; isWhole && len(l.items) == len(columns) && i < len(columns); i++ {
-			l.items[i].name = strings.ToLower(columns[i])
-		}
+	for i := 0; isWhole && i < outer; i++ {
+		lists[i].nameItems(columns)
 	}
 	// Downwards, follow the column through its aliases. Then mark what reads it, until nothing is new.
 	aliases, origins := map[string]bool{column: true}, make([][]reference, len(lists))

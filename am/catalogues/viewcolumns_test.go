@@ -20,6 +20,10 @@ func TestColumnsThatAViewComputesFromOne(t *testing.T) {
 		{"SELECT * FROM below", "id ssn low", "low"},
 		{"SELECT id, ssn FROM below ORDER BY low", "id ssn", ""},
 		{"SELECT ssn, count(*) n FROM u GROUP BY ssn", "ssn n", ""},
+		{"SELECT *, ssn FROM u", "id ssn ssn_2", "ssn_2"},
+		{"SELECT lower(ssn), u.*, id * 2 FROM u", "lower id ssn twice", "lower"},
+		{"SELECT ssn, to_jsonb(u), to_jsonb(id) FROM u ORDER BY id", "ssn whole one", "whole"},
+		{"SELECT u.ssn, to_json(u.*), to_json(c.*), count(u.*) FROM u JOIN c USING (id)", "ssn own other n", "own"},
 		{"", "id ssn", ""},
 	} {
 		w := newWays()

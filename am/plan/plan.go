@@ -59,6 +59,7 @@ type Result struct {
 
 	// hasTypes says that the source stores the types of its columns.
 	hasTypes bool
+	layouts  []plugins.Layout // of the source, if the job hides a column
 }
 
 // splitsPerSlot is how many splits are wanted for each slot, so that slots
@@ -83,6 +84,9 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 	}
 	transforms, err := o.Spec.SetColumns(plan, columns)
 	if err != nil {
+		return nil, err
+	}
+	if err := catalogues.RefuseSharedValues(o.Spec, transforms, columns, made.layouts); err != nil {
 		return nil, err
 	}
 	if o.Spec.Table == nil { // else the whole run has been checked
@@ -177,6 +181,11 @@ func describe(ctx context.Context, o Options, made *Result) (columns []plugins.C
 	}
 	_, isTable := plugins.As[plugins.Definer](reader)
 	made.hasTypes = isTable || plugins.SourceInfoOf(reader).HasTypes
+	if layouts := plugins.SourceInfoOf(reader).Layouts; layouts != nil && catalogues.Conceals(o.Spec) {
+		if made.layouts, err = layouts(ctx, columns); err != nil {
+			return nil, fmt.Errorf("describe source: %w", err)
+		}
+	}
 	if inferrer, ok := plugins.As[plugins.Inferrer](reader); ok {
 		made.Plan.Inferred, made.Findings = inferrer.Inferred()
 		made.Findings = append(made.Findings, o.Spec.UnusedWith(o.Registry, made.Plan.Inferred)...)

@@ -67,6 +67,7 @@ func (c *Current) SourceInfo() plugins.SourceInfo {
 	own := plugins.SourceInfoOf(c.inner)
 	info := plugins.SourceInfo{Name: own.Name, Resources: own.Resources, LocalFiles: own.LocalFiles, ReadsFile: own.ReadsFile}
 	info.HasTypes = true // Describe refuses text files
+	info.Layouts = own.Layouts
 	if own.Locations == nil {
 		return info
 	}

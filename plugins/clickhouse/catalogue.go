@@ -19,8 +19,8 @@ type table struct {
 // column is a row of DESCRIBE.
 type column struct {
 	name, typeName string
-	// source is DEFAULT, MATERIALIZED, ALIAS, EPHEMERAL or empty.
-	source, comment string
+	// source is DEFAULT, MATERIALIZED, ALIAS, EPHEMERAL or empty. expression follows that word.
+	source, expression, comment string
 }
 
 // binaryComment marks a String that weft has created for bytes.
@@ -67,7 +67,7 @@ func (c *client) describe(ctx context.Context, what string) (list []column, _ er
 	rows, err := c.ask(ctx, "DESCRIBE TABLE %s", what)
 	for _, row := range rows {
 		row = append(row, "", "", "", "")
-		list = append(list, column{name: row[0], typeName: row[1], source: row[2], comment: row[4]})
+		list = append(list, column{name: row[0], typeName: row[1], source: row[2], expression: row[3], comment: row[4]})
 	}
 	return list, err
 }

@@ -14,7 +14,8 @@ import (
 
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
-	return plugins.SourceInfo{Name: r.Table, Resources: r.resources, Table: func(plugins.Split) string { return r.Table },
+	return plugins.SourceInfo{Name: r.Table, Layouts: r.columnLayouts,
+		Resources: r.resources, Table: func(plugins.Split) string { return r.Table },
 		Explain: func(split plugins.Split) (string, error) {
 			var p part
 			err := json.Unmarshal(split.Data, &p)

@@ -42,6 +42,7 @@ func (r *reader) SourceInfo() plugins.SourceInfo {
 		Table:     func(s plugins.Split) string { return gjson.GetBytes(s.Data, "index").Str }, // also behind an alias
 		Bounds:    plugins.NoBounds,
 		HasTypes:  true,
+		Layouts:   r.columnLayouts,
 	}
 	if len(r.config.Index) == 1 {
 		info.Name = r.config.Index[0]

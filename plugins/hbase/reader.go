@@ -81,7 +81,7 @@ func (r *reader) check(ctx context.Context) error {
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
 	name := r.config.table.String()
-	return plugins.SourceInfo{Name: name, Key: r.Key,
+	return plugins.SourceInfo{Name: name, Layouts: r.columnLayouts, Key: r.Key,
 		Resources: func() []plugins.Resource { return r.resources(name) },
 		Table:     func(plugins.Split) string { return name[strings.IndexByte(name, ':')+1:] },
 		Locations: func(s plugins.Split) ([]string, error) {

@@ -47,7 +47,7 @@ func newReader(config *ReaderConfig, setup plugins.Setup, w warehouse) *reader {
 
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
-	return plugins.SourceInfo{Name: r.fullName(), Bounds: r.Bounds, Explain: r.Explain,
+	return plugins.SourceInfo{Name: r.fullName(), Layouts: r.columnLayouts, Bounds: r.Bounds, Explain: r.Explain,
 		Resources: func() []plugins.Resource { return r.resources(r.fullName(), r.config.PartitionFilter != "") },
 		Table:     func(plugins.Split) string { return r.config.name }}
 }

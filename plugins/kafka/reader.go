@@ -61,7 +61,7 @@ func newReader(config *ReaderConfig, setup plugins.Setup) *reader {
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
 	return plugins.SourceInfo{Name: r.Topic, Resources: r.resources, Bounds: plugins.NoBounds, OrderHint: orderHint,
-		Table: func(plugins.Split) string { return r.Topic }}
+		Layouts: r.columnLayouts, Table: func(plugins.Split) string { return r.Topic }}
 }
 
 // HasNoSchema lets weft diff read the fields that the other side has as columns.

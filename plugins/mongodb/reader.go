@@ -39,7 +39,8 @@ func newReader(config *ReaderConfig, setup plugins.Setup) *reader {
 
 // SourceInfo implements plugins.SourceDescriber.
 func (r *reader) SourceInfo() plugins.SourceInfo {
-	return plugins.SourceInfo{Name: r.Collection, Resources: r.resources, Table: func(plugins.Split) string { return r.Collection }}
+	return plugins.SourceInfo{Name: r.Collection, Layouts: r.columnLayouts,
+		Resources: r.resources, Table: func(plugins.Split) string { return r.Collection }}
 }
 
 func (r *reader) existing(ctx context.Context) (*mongo.CollectionSpecification, error) {

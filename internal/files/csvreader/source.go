@@ -25,6 +25,7 @@ func (r *Reader) Overlap(_ context.Context, selection string) plugins.Overlap {
 func (r *Reader) SourceInfo() plugins.SourceInfo {
 	info := r.SourceInfoFor(r.search(), r.config.named, r.config.local)
 	info.HasTypes = r.typed != nil
+	info.Layouts = r.columnLayouts
 	return info
 }
 

@@ -32,6 +32,7 @@ func (r *Reader) SourceInfo() plugins.SourceInfo {
 	}
 	info := r.SourceInfoFor(r.search(), name, r.config.local(r.config.Path...))
 	info.HasTypes = r.typed != nil
+	info.Layouts = r.columnLayouts
 	return info
 }
 

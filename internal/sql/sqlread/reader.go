@@ -105,7 +105,8 @@ func (r *Reader) SourceName() string {
 
 // SourceInfo implements plugins.SourceDescriber.
 func (r *Reader) SourceInfo() plugins.SourceInfo {
-	return plugins.SourceInfo{Name: r.SourceName(), Resources: r.resources, Table: r.TableOf, Key: r.Key, Bounds: r.Bounds, Explain: r.Explain}
+	return plugins.SourceInfo{Name: r.SourceName(), Layouts: r.columnLayouts,
+		Resources: r.resources, Table: r.TableOf, Key: r.Key, Bounds: r.Bounds, Explain: r.Explain}
 }
 
 func (r *Reader) resources() (list []plugins.Resource) {

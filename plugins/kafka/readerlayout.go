@@ -1,0 +1,24 @@
+package kafka
+
+import (
+	"context"
+	"strings"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// columnLayouts is plugins.SourceInfo.Layouts. All fields are inside the value of the record.
+func (r *reader) columnLayouts(_ context.Context, columns []plugins.Column) ([]plugins.Layout, error) {
+	paths := make([][]string, len(columns))
+	for i, c := range columns {
+		switch {
+		case isOfRecord(c):
+			paths[i] = []string{c.Name}
+		case r.config.Format == formatJSON:
+			paths[i] = append([]string{valueColumn}, strings.Split(c.Name, ".")...)
+		default:
+			paths[i] = []string{valueColumn, c.Name}
+		}
+	}
+	return []plugins.Layout{{Paths: paths}}, nil
+}
