@@ -53,6 +53,9 @@ func (m *Master) restoreSyncedKeys(ctx context.Context) {
 		return
 	}
 	for _, table := range m.activeTables() {
+		if table.Refusal != "" { // it has never begun
+			continue
+		}
 		err := m.withLinkerOf(table, func(writer plugins.TableLinker) error {
 			if target, ok := plugins.As[syncedKeyRestorer](writer); ok {
 				return retry.Call(ctx, linkDeadline, "restore foreign keys", target.RestoreSyncedKeys)

@@ -10,7 +10,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/weft-hadoop/weft/am/catalogues"
 	"github.com/weft-hadoop/weft/am/plan"
 	"github.com/weft-hadoop/weft/am/sched"
 	"github.com/weft-hadoop/weft/am/tables"
@@ -73,22 +72,19 @@ func (m *Master) loadTables(ctx context.Context) (*checkpoint.TableList, error) 
 		m.o.Log.Warn(fmt.Sprintf("this run lacks %s of the job's previous run: %s", phrase.Plural(len(list.Vanished), "table"), someNames(list.Vanished)),
 			"subject", "tables", "hint", "their targets stay as they are")
 	}
-	return list, m.o.Root.PutKnownTables(ctx, m.o.Spec.SeriesName(), tables.SourceNames(list.Tables))
+	return list, m.o.Root.PutKnownTables(ctx, m.o.Spec.SeriesName(), tables.KnownNames(list))
 }
 
 func (m *Master) listTables(ctx context.Context) (*checkpoint.TableList, error) {
-	var found []job.Table
-	err := retry.Insist(ctx, m.o.Log, planDeadline, "list tables", func(ctx context.Context) (err error) {
-		found, err = tables.List(ctx, tables.Options{Spec: m.o.Spec, Run: m.o.Run, Registry: m.o.Registry, Log: m.o.Log})
-		if err != nil {
-			return err
+	var list *checkpoint.TableList
+	o := tables.Options(m.catalogueOptions())
+	err := retry.Insist(ctx, m.o.Log, planDeadline, "list tables", func(ctx context.Context) error {
+		found, err := tables.List(ctx, o)
+		if err == nil {
+			list, err = tables.Guarded(ctx, o, m.o.Root, found)
 		}
-		return catalogues.RefuseLeaks(ctx, m.catalogueOptions(), m.o.Spec.ForTables(found))
+		return err
 	})
-	if err != nil {
-		return nil, err
-	}
-	list, err := tables.WithChanges(ctx, m.o.Root, m.o.Spec.SeriesName(), found)
 	if err != nil {
 		return nil, err
 	}

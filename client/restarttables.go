@@ -82,7 +82,11 @@ func (n *newStart) checkTables(ctx context.Context, changed, again bool) error {
 	if s.list, err = n.op.ListTables(ctx, n.open); err != nil {
 		return err
 	}
-	s.touched = slices.Clone(s.list)
+	guarded, err := tables.Guarded(ctx, tables.Options(n.op.catalogueOptions(n.open)), n.root, s.list)
+	if err != nil {
+		return err
+	}
+	s.list, s.touched = guarded.Tables, slices.Clone(guarded.Tables)
 	for _, t := range old {
 		s.old[t.Name] = t
 		if _, stays := slices.BinarySearchFunc(s.list, t, func(a, b job.Table) int { return strings.Compare(a.Name, b.Name) }); !stays {

@@ -26,18 +26,24 @@ type Options struct {
 
 // Schemas returns the sorted names of the schemas of a job's source. rule is the index of the rule that asks.
 func Schemas(ctx context.Context, o Options, rule int) (names []string, _ error) {
-	sourceOnly := *o.Spec
-	sourceOnly.Writer = job.Side{Config: []byte("{}")}
-	one, err := o.Spec.ForTable(sourceOnly.NewTable(o.Registry, rule, "any", []plugins.Table{{Schema: "any", Name: "any"}}))
-	if err != nil {
-		return nil, err
-	}
-	one.Writer = sourceOnly.Writer
-	objects, err := o.source(one).list(ctx, inventory.Request{Part: inventory.AllSchemas})
+	objects, err := o.anySource(rule).list(ctx, inventory.Request{Part: inventory.AllSchemas})
 	for _, schema := range objects {
 		names = append(names, schema.Name)
 	}
 	slices.Sort(names)
+	return names, err
+}
+
+// Columns returns the names of the columns of a table in the job's source, in lower case. A table that has vanished has
+// none. The map is nil if the source is no SQL database.
+func Columns(ctx context.Context, o Options, rule int, t plugins.Table) (names map[string]bool, _ error) {
+	err := o.anySource(rule).ask(func(l inventory.Lister) error {
+		objects, err := l.ListObjects(ctx, inventory.Request{Schema: t.Schema, Table: t.Name})
+		s := newSchema()
+		s.add(objects)
+		names = s.table(t.Name).names(inventory.Columns)
+		return err
+	})
 	return names, err
 }
 
@@ -46,6 +52,20 @@ type side func() (io.Closer, error)
 
 func (o Options) source(one *job.Spec) side {
 	return func() (io.Closer, error) { return one.NewReader(o.Registry, o.Run, nil, o.Log) }
+}
+
+// anySource makes a reader with the settings of a rule. It serves only to ask the catalogue.
+func (o Options) anySource(rule int) side {
+	return func() (io.Closer, error) {
+		sourceOnly := *o.Spec
+		sourceOnly.Writer = job.Side{Config: []byte("{}")}
+		one, err := o.Spec.ForTable(sourceOnly.NewTable(o.Registry, rule, "any", []plugins.Table{{Schema: "any", Name: "any"}}))
+		if err != nil {
+			return nil, err
+		}
+		one.Writer = sourceOnly.Writer
+		return o.source(one)()
+	}
 }
 
 func (o Options) target(one *job.Spec) side {

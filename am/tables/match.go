@@ -91,6 +91,23 @@ func (c *catalogue) schemasOf(index int, rule job.Rule) (names []string, isOpen 
 	return slices.Compact(slices.Sorted(slices.Values(names))), isOpen, nil
 }
 
+// takeAll returns the tables of each rule, also of those that skip theirs.
+func (c *catalogue) takeAll(rules []job.Rule) (taken [][]plugins.Table, err error) {
+	taken = make([][]plugins.Table, len(rules))
+	for i, rule := range rules {
+		if rule.Name != "" {
+			continue
+		}
+		if taken[i], err = c.take(i, rule); err != nil {
+			return nil, err
+		}
+		if c.selected > Max {
+			return nil, refusal("divide them among several jobs", "the rules select more than %d tables", Max)
+		}
+	}
+	return taken, nil
+}
+
 // take returns the tables that a rule matches and that no earlier rule has taken. An entry must match in each schema
 // that the rule names, but only in one of those that a pattern selects.
 func (c *catalogue) take(index int, rule job.Rule) (taken []plugins.Table, err error) {

@@ -47,19 +47,24 @@ func List(ctx context.Context, o Options) ([]job.Table, error) {
 	}, listSchemas: func(rule int) ([]string, error) {
 		return catalogues.Schemas(ctx, catalogues.Options(o), rule)
 	}}
+	taken, err := c.takeAll(o.Spec.Rules)
+	if err != nil {
+		return nil, err
+	}
 	var list []job.Table
 	for i, rule := range o.Spec.Rules {
 		if rule.Name != "" {
 			list = append(list, o.Spec.NewTable(o.Registry, i, rule.Name, nil))
 			continue
 		}
-		sources, err := c.take(i, rule)
+		if rule.Skip {
+			continue
+		}
+		sources, err := shadowSearch{o, taken}.selected(ctx, i)
 		switch {
 		case err != nil:
 			return nil, err
-		case c.selected > Max:
-			return nil, refusal("divide them among several jobs", "the rules select more than %d tables", Max)
-		case rule.Skip || len(sources) == 0:
+		case len(sources) == 0:
 		case rule.As != "":
 			list = append(list, o.Spec.NewTable(o.Registry, i, rule.As, sources))
 		default:
@@ -136,6 +141,25 @@ func WithChanges(ctx context.Context, root checkpoint.Root, name string, tables 
 		list.New, list.Vanished = Missing(names, known), Missing(known, names)
 	}
 	return list, err
+}
+
+// Guarded is WithChanges for a run that is about to begin. It refuses the job, or single new tables, if a hidden value
+// would reach the target.
+func Guarded(ctx context.Context, o Options, root checkpoint.Root, tables []job.Table) (*checkpoint.TableList, error) {
+	list, err := WithChanges(ctx, root, o.Spec.SeriesName(), tables)
+	if err != nil {
+		return nil, err
+	}
+	return list, catalogues.GuardTables(ctx, catalogues.Options(o), list.Tables, func(t plugins.Table) bool {
+		_, isNew := slices.BinarySearch(list.New, nameOf(t, true))
+		return isNew
+	})
+}
+
+// KnownNames returns the sorted names that are not new for the job's next run. A refused new table stays new.
+func KnownNames(list *checkpoint.TableList) []string {
+	accepted := slices.DeleteFunc(slices.Clone(list.Tables), func(t job.Table) bool { return t.Refusal != "" })
+	return Missing(SourceNames(list.Tables), Missing(list.New, SourceNames(accepted)))
 }
 
 // Missing returns the names of one sorted list that another one lacks.

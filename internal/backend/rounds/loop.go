@@ -9,6 +9,7 @@
 //	it was interrupted                     it is resumed
 //	it has failed before it had a plan     a new round
 //	it has failed, and the job only syncs  a new round, which finds the differences anew
+//	only refused tables have failed        a new round, which lists the tables anew
 //	it has failed otherwise                it is resumed, because a new round could double or lose rows
 package rounds
 

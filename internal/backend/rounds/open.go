@@ -2,6 +2,7 @@ package rounds
 
 import (
 	"context"
+	"slices"
 
 	"github.com/weft-hadoop/weft/internal/backend"
 	"github.com/weft-hadoop/weft/internal/engine/checkpoint"
@@ -63,7 +64,27 @@ func (l *Loop) mustResume(ctx context.Context, state job.Rounds) (bool, error) {
 	if state.Last.State == job.StateSucceeded || l.o.Master.Spec.OnlySyncs() {
 		return false, nil
 	}
+	if isOver, err := lacksOnlyRefusedTables(ctx, round, state.RunID); isOver || err != nil {
+		return false, err
+	}
 	return round.IsPlanned(ctx)
+}
+
+// lacksOnlyRefusedTables reports whether the list of a round refuses a table, and all others have succeeded. A resumed
+// round keeps its list, so only a new one can get further.
+func lacksOnlyRefusedTables(ctx context.Context, round checkpoint.Folder, run string) (bool, error) {
+	list, err := backend.StoredTables(ctx, round)
+	if err != nil || !slices.ContainsFunc(list, func(t job.Table) bool { return t.Refusal != "" }) {
+		return false, err
+	}
+	window, err := round.Window(ctx) // a table without changes in the log has no result
+	if backend.IgnoreMissing(err) != nil {
+		return false, err
+	}
+	return !slices.ContainsFunc(list, func(t job.Table) bool {
+		return t.Refusal == "" && !window.IsIdle(t.Name) &&
+			backend.ResultOfTable(ctx, round, run, t, job.StateRunning).State != job.StateSucceeded
+	}), nil
 }
 
 // specOf returns the job of a round. What the user has deleted concerns only the first load.
