@@ -11,7 +11,7 @@ import (
 
 func TestSyncChangesNoValue(t *testing.T) {
 	w := newWorld(t, cluster.Hive4)
-	url := "hive://"+w.hive.MetastoreAddr+"/"+w.database+"/t"
+	url := "hive://" + w.hive.MetastoreAddr + "/" + w.database + "/t"
 	// Without this setting, the plan already refuses another type.
 	syncrig.New(t, &program, url, "--writer=schemaChange=ignore").ProveChangedType()
 }
