@@ -134,6 +134,7 @@ func (d *differ) compareTable(ctx context.Context, t *openRun, targetJob *job.Sp
 	fitSides(source, target, pairs)
 	o.Values = slices.DeleteFunc(pairs, func(p rowdiff.Pair) bool { return slices.Contains(o.Key, p) })
 	o.Sides = [2]rowdiff.Side{source.compared(), target.compared()}
+	o.Rereads = target.sketch != nil && d.ends.target.Settings["path"] == nil // single rows of files do not change
 	switch r.DiffCounts, err = rowdiff.Compare(ctx, o); {
 	case targetJob == nil:
 		r.State = "missing"

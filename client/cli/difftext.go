@@ -49,6 +49,7 @@ func diffDetails(t client.TableDiff) (lines []string) {
 	note(len(t.MissingColumns) > 0, "columns that the target lacks: %s", strings.Join(t.MissingColumns, ", "))
 	note(len(t.ExtraColumns) > 0, "columns that only the target has, not compared: %s", strings.Join(t.ExtraColumns, ", "))
 	note(t.Unreadable > 0, "rows that cannot be read: %d", t.Unreadable)
+	note(t.InFlight > 0, "rows in flight, which have changed during the comparison: %d", t.InFlight)
 	note(t.Ignored > 0, "deleted rows in the target, not compared: %d", t.Ignored)
 	note(t.RepeatedKeys > 0, "keys that several rows have: %d", t.RepeatedKeys)
 	note(len(t.Key) == 0 && t.Missing > 0 && t.Extra > 0, "without a key, a changed row counts as missing and extra; --key names one")

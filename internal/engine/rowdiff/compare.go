@@ -1,6 +1,7 @@
 package rowdiff
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -42,6 +43,8 @@ type Options struct {
 	// Mark is the index of the target's column that is not NULL in deleted rows, or -1. IgnoresExtra accepts all extra rows.
 	Mark         int
 	IgnoresExtra bool
+	// Rereads asks to read the sides again if rows differ, because they may change while they are compared.
+	Rereads bool
 	// Zone is that of times without one.
 	Zone *time.Location
 	// Report gets each difference, one at a time and in no fixed order.
@@ -54,31 +57,47 @@ type comparison struct {
 	// groups has the side and the values of each row under its key. Without a key, it has the side under the values.
 	groups spill.Groups
 	counts Counts
+	// suspects has the rows of the keys that differ, until they are read again. It is nil if none will be.
+	suspects     map[string][]string
+	suspectBytes int
 }
 
 // Compare reads both sides at the same time, and reports their differences.
 func Compare(ctx context.Context, o Options) (_ Counts, err error) {
 	c := &comparison{Options: o}
 	defer func() { err = errors.Join(err, c.groups.Close()) }()
-	err = parallel.Each(ctx, len(Roles), Roles[:], func(ctx context.Context, side int, role string) error {
-		if err := c.read(ctx, side); err != nil {
-			return fmt.Errorf("read the %s: %w", role, err)
-		}
-		return nil
+	err = parallel.Each(ctx, len(Roles), Roles[:], func(ctx context.Context, side int, _ string) error {
+		return c.read(ctx, side, c.groups.Add, c.countSkipped)
 	})
 	if err != nil {
 		return Counts{}, err
+	}
+	if o.Rereads {
+		c.suspects = map[string][]string{}
 	}
 	err = c.groups.Each(func(key string, rows []string) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		slices.Sort(rows)
+		if c.suspects != nil && c.differs(rows) {
+			return c.suspect(key, rows)
+		}
 		return c.compareGroup(key, rows)
 	})
+	if err == nil {
+		err = c.settleSuspects(ctx)
+	}
 	return c.counts, err
 }
 
-func (c *comparison) read(ctx context.Context, side int) error {
+// read passes the live rows of a side to add, and then each batch to done.
+func (c *comparison) read(ctx context.Context, side int, add func(key, row []byte) error, done func(side int, b *plugins.Batch) error) (err error) {
+	defer func() {
+		if err != nil {
+			err = fmt.Errorf("read the %s: %w", Roles[side], err)
+		}
+	}()
 	var columns []*normalizer
 	for _, p := range slices.Concat(c.Key, c.Values) {
 		own, other := c.Sides[side].Columns[p[side]], c.Sides[1-side].Columns[p[1-side]]
@@ -100,28 +119,41 @@ func (c *comparison) read(ctx context.Context, side int) error {
 		c.lock.Lock()
 		defer c.lock.Unlock()
 		for row := range b.Rows {
-			if side == Target && c.Mark >= 0 && !b.Columns[c.Mark].IsNull(row) {
-				c.counts.Ignored++
+			if c.isMarked(side, b, row) {
 				continue
 			}
 			key = encode(key[:0], columns[:grouped], b, row)
 			values = encode(append(values[:0], byte(side)), columns[grouped:], b, row)
-			if err := c.groups.Add(key, values); err != nil {
+			if err := add(key, values); err != nil {
 				return err
 			}
 		}
-		for _, refused := range b.Refused {
-			place := "in the " + Roles[side]
-			if refused.Column != "" {
-				place += ", column " + refused.Column
-			}
-			c.counts.Unreadable++
-			if err := c.Report(Row{Kind: "unreadable", Cause: place + ": " + refused.Cause}); err != nil {
-				return err
-			}
-		}
-		return ctx.Err()
+		return cmp.Or(done(side, b), ctx.Err())
 	})
+}
+
+func (c *comparison) isMarked(side int, b *plugins.Batch, row int) bool {
+	return side == Target && c.Mark >= 0 && !b.Columns[c.Mark].IsNull(row)
+}
+
+// countSkipped counts the rows of a batch that are not compared, and reports the unreadable ones.
+func (c *comparison) countSkipped(side int, b *plugins.Batch) error {
+	for row := range b.Rows {
+		if c.isMarked(side, b, row) {
+			c.counts.Ignored++
+		}
+	}
+	for _, refused := range b.Refused {
+		place := "in the " + Roles[side]
+		if refused.Column != "" {
+			place += ", column " + refused.Column
+		}
+		c.counts.Unreadable++
+		if err := c.Report(Row{Kind: "unreadable", Cause: place + ": " + refused.Cause}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // encode appends values of a row. Each is its length plus one as a varint, and its text. NULL is a 0.
@@ -149,11 +181,16 @@ func (c *comparison) decode(columns []Pair, encoded string) map[string]*string {
 	return values
 }
 
-// compareGroup compares the rows that have one key. If a side has several, each row needs an equal one on the other side.
-func (c *comparison) compareGroup(key string, rows []string) (err error) {
-	slices.Sort(rows)
+// sidesOf divides the sorted rows of one key.
+func sidesOf(rows []string) (source, target []string) {
 	at, _ := slices.BinarySearch(rows, string(rune(Target)))
-	source, target := rows[:at], rows[at:]
+	return rows[:at], rows[at:]
+}
+
+// compareGroup compares the sorted rows that have one key. If a side has several, each row needs an equal one on the other side.
+func (c *comparison) compareGroup(key string, rows []string) (err error) {
+	source, target := sidesOf(rows)
+	isExtra := len(source) == 0
 	if len(source) == 1 && len(target) == 1 && source[0][1:] != target[0][1:] {
 		return c.reportChanged(key, source[0][1:], target[0][1:])
 	}
@@ -168,7 +205,7 @@ func (c *comparison) compareGroup(key string, rows []string) (err error) {
 		switch {
 		case order < 0:
 			err, source = c.reportAlone(key, source[0]), source[1:]
-		case order > 0 && c.IgnoresExtra && at == 0:
+		case order > 0 && c.IgnoresExtra && isExtra:
 			c.counts.Ignored++
 			target = target[1:]
 		case order > 0:

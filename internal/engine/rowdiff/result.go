@@ -11,6 +11,8 @@ type Counts struct {
 	Unreadable int64 `json:"unreadable"`
 	// Ignored rows of the target are marked as deleted, or were kept.
 	Ignored int64 `json:"ignored"`
+	// InFlight rows have changed during the comparison. They are no difference.
+	InFlight int64 `json:"in_flight"`
 	// RepeatedKeys counts the keys that several rows of one side have.
 	RepeatedKeys int64 `json:"repeated_keys"`
 }
