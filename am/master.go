@@ -161,6 +161,7 @@ func New(o Options) *Master {
 	m.calls = newQueue[func(context.Context)]()
 	if o.Spec.HasTables() {
 		m.o.Spec, m.tables = o.Spec.WithPool(), &tableRuns{byRun: map[string]*tableRun{}}
+		m.tables.groups.stopped, m.tables.groups.stop = context.WithCancel(context.Background())
 	}
 	m.heartbeat.kick = make(chan struct{}, 1)
 	m.snapshot = tracker.Snapshot{RunID: o.Run, Job: o.Spec.Name, State: string(job.StateAccepted), Percent: -1, ETASeconds: -1}

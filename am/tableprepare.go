@@ -49,6 +49,7 @@ func (m *Master) prepareTables(ctx context.Context, state *checkpoint.State) {
 	}
 	m.calls.put(func(ctx context.Context) {
 		m.tables.list, m.tables.waiting, m.tables.order, m.tables.summary = t.list, t.waiting, t.order, t.summary
+		m.tables.groups.idle = t.groups.idle
 		m.tables.workload = sched.Workload{Open: len(t.waiting) + len(t.order.held), IsUnfinished: true}
 		m.runCoordinatorCalls(ctx)
 		m.step(ctx, m.tables.workload)

@@ -21,6 +21,7 @@ type tableRuns struct {
 	list    *checkpoint.TableList
 	waiting []waitingTable // the largest first
 	order   tableOrder
+	groups  tableGroups
 	summary tableSummary
 	// writerOf is that of plugins.Setup. It is set before the first table is planned.
 	writerOf func(schema, table string) plugins.Config
@@ -81,11 +82,12 @@ func (m *Master) advanceTables(ctx context.Context) {
 		return
 	}
 	ahead := max(m.o.Spec.Setting.Channel, tablesAhead)
-	for t.halted == "" && len(t.waiting) > 0 && t.demand.needsTable(ahead) && len(t.active) < 3*ahead {
+	for t.halted == "" && len(t.waiting) > 0 && t.demand.needsTable(ahead) && t.working() < 3*ahead {
 		next := t.waiting[0]
 		t.waiting = t.waiting[1:]
 		m.startTable(ctx, next)
 	}
+	m.advanceGroups(3 * ahead)
 	w := sched.Workload{Ready: t.demand.ready, Open: t.demand.open + t.demand.planning}
 	if t.halted == "" {
 		w.Open += len(t.waiting)
@@ -182,6 +184,7 @@ func (m *Master) tableEnded(run *tableRun, result *job.Result, err error) {
 	t.active = slices.DeleteFunc(t.active, func(other *tableRun) bool { return other == run })
 	t.mu.Unlock()
 	t.demand.remove(run)
+	t.groups.forget(run.master)
 	delete(t.byRun, t.summary.tables[run.index].RunID)
 	name := t.list.Tables[run.index].Name
 	switch {
@@ -218,6 +221,7 @@ func (m *Master) tableEnded(run *tableRun, result *job.Result, err error) {
 
 // killTables ends the active tables because the run ends.
 func (m *Master) killTables(why sched.Failure, grace time.Duration) {
+	m.tables.groups.stop()
 	for _, run := range m.tables.active {
 		run.master.Kill(job.ReasonKilled, why.Cause, max(grace, 0))
 	}

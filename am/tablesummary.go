@@ -60,6 +60,13 @@ func weaker(levels []string, a, b string) string {
 	return a
 }
 
+// takeBackIdle undoes add for an idle table that needs a run after all. Its result has counted no rows.
+func (s *tableSummary) takeBackIdle(index int) {
+	s.tables[index].State = job.StateAccepted
+	s.ended -= s.weights[index]
+	s.succeeded--
+}
+
 // add adds the result of one table.
 func (s *tableSummary) add(index int, r *job.Result) {
 	t, sum := &s.tables[index], &s.sum

@@ -89,6 +89,7 @@ func (m *Master) skipIdle(t *tableRuns) {
 				result.Changes = new(plugins.Changes)
 			}
 			t.summary.add(w.index, result)
+			t.groups.idle = append(t.groups.idle, w)
 		}
 		return isIdle
 	})

@@ -73,6 +73,8 @@ type Options struct {
 	Window func() error
 	// Begins, if not nil, is called before each operation.
 	Begins func(plugins.Op)
+	// BeforeChanges, if not nil, is called before the operation that applies a sync. It may wait for other tables.
+	BeforeChanges func(context.Context, plugins.Op) error
 	// Log receives each operation.
 	Log *slog.Logger
 }
@@ -95,6 +97,11 @@ func Run(ctx context.Context, o Options) ([]string, error) {
 	}
 	var outputs []string
 	for i, op := range c.Ops {
+		if op.Changes != nil && o.BeforeChanges != nil {
+			if err := o.BeforeChanges(ctx, op); err != nil {
+				return nil, err
+			}
+		}
 		if err := apply(ctx, o, op); err != nil {
 			return nil, fmt.Errorf("commit operation %d of %d, %s: %w", i+1, len(c.Ops), op.Label, err)
 		}

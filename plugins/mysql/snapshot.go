@@ -14,6 +14,7 @@ import (
 
 var (
 	_ plugins.Snapshotter  = (*Reader)(nil)
+	_ plugins.ViewOpener   = (*Reader)(nil)
 	_ plugins.SnapshotHeir = (*Reader)(nil)
 )
 
@@ -167,6 +168,22 @@ func (r *Reader) Attach(ctx context.Context, s plugins.Snapshot) error {
 	return nil
 }
 
+// OpenView implements plugins.ViewOpener. One connection needs no lock. It has no spare, which would see another moment.
+func (r *Reader) OpenView(ctx context.Context) (plugins.Snapshot, error) {
+	if len(r.Job.Endpoints) != 1 {
+		return plugins.Snapshot{}, errors.ErrUnsupported
+	}
+	r.leaveSnapshot()
+	conn, err := r.joinSnapshot(ctx, "")
+	if err != nil {
+		return plugins.Snapshot{}, err
+	}
+	r.closeBulk()
+	r.bulk, r.bulkEndpoint = conn, 0
+	r.snapshot = &snapshotState{token: conn.server.name + "/" + rand.Text(), session: r.sessionSetup(0)}
+	return plugins.Snapshot{Token: r.snapshot.token}, nil
+}
+
 // InheritSnapshot implements plugins.SnapshotHeir.
 func (r *Reader) InheritSnapshot(from plugins.Reader) error {
 	old, ok := plugins.As[*Reader](from)
@@ -195,13 +212,13 @@ func (r *Reader) checkOneOfMany(ctx context.Context) error {
 // does the same. Otherwise the run would block ALTER TABLE for all its tables.
 const tableSavepoint = "SAVEPOINT weft_table"
 
-// joinSnapshot opens a connection that sees what the server shows now.
+// joinSnapshot opens a connection that sees what the server shows now. With an empty name, any server will do.
 func (r *Reader) joinSnapshot(ctx context.Context, server string) (*bulkConn, error) {
 	conn, err := r.dial(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if conn.server.name != server {
+	if server != "" && conn.server.name != server {
 		conn.close()
 		return nil, r.snapshotLostError(fmt.Errorf("the address leads to %s, the lock is on %s: name one server in the URL", conn.server.name, server))
 	}

@@ -1,7 +1,6 @@
 package mysql
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -36,23 +35,14 @@ func (w writerSQL) Refill(ctx context.Context, c sqlwrite.Conn, target, staging 
 	return err
 }
 
-// WithoutKeys implements sqlwrite.Refiller. Any account may turn the foreign keys of its session off.
+// WithoutKeys implements sqlwrite.Refiller.
 func (writerSQL) WithoutKeys(ctx context.Context, c sqlwrite.Conn, _ sqlconn.Table, change, check func() error) error {
 	return sqlwrite.WithTransaction(ctx, c, func() error {
-		_, err := c.Exec(ctx, "SET @weft_checks = @@foreign_key_checks, foreign_key_checks = 0")
-		if err == nil {
-			err = change()
-		}
-		if _, restored := c.Exec(ctx, "SET foreign_key_checks = @weft_checks"); err != nil || restored != nil {
-			return cmp.Or(err, restored)
+		if err := withVariable(ctx, c, "foreign_key_checks", "0", change); err != nil {
+			return err
 		}
 		return check()
 	})
-}
-
-// updateJoined is sqlwrite.Merger.Update. It begins with the staged rows, which have no statistics yet.
-func updateJoined(t, s, condition string, columns []string) string {
-	return "UPDATE " + s + " s STRAIGHT_JOIN " + t + " t ON " + condition + " SET " + sqlwrite.JoinEach("t.%[1]s = s.%[1]s", columns, ", ")
 }
 
 // CheckKeys implements sqlwrite.Refiller. A run calls it for each table, after all of them have their rows. The server

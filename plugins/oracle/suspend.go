@@ -8,7 +8,7 @@ import (
 )
 
 // suspender disables the foreign keys of a table for a sync. The Definition of a key says whether it was validated.
-var suspender = &sqlwrite.Suspender{Blocking: enabledKeys, DropCommits: true, Drop: disableKey, Add: enableKey, Validate: validateKeys}
+var suspender = &sqlwrite.Suspender{Blocking: enabledKeys, Drop: disableKey, Add: enableKey, Validate: validateKeys}
 
 // enabledKeys is sqlwrite.Suspender.Blocking.
 func enabledKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([]sqlwrite.SuspendedKey, error) {

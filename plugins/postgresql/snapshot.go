@@ -13,7 +13,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-var _ plugins.Snapshotter = (*Reader)(nil)
+var (
+	_ plugins.Snapshotter = (*Reader)(nil)
+	_ plugins.ViewOpener  = (*Reader)(nil)
+)
 
 // Transactions of a reader see one moment and write nothing.
 const beginSnapshot = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"
@@ -52,6 +55,9 @@ func (r *Reader) Acquire(ctx context.Context) (plugins.Snapshot, error) {
 	sqlconn.Scan(row, &id, &now, &lsn)
 	return plugins.Snapshot{Token: id + "@" + now + "@" + lsn, Point: lsn, Late: true}, nil
 }
+
+// OpenView implements plugins.ViewOpener. An exported snapshot stalls nobody.
+func (r *Reader) OpenView(ctx context.Context) (plugins.Snapshot, error) { return r.Acquire(ctx) }
 
 // Attach implements plugins.Snapshotter: the view is joined at once, and again
 // by every new connection.

@@ -45,34 +45,70 @@ func (w writerSQL) Refill(ctx context.Context, c sqlwrite.Conn, target, staging 
 	}, check)
 }
 
-// WithoutKeys implements sqlwrite.Refiller. Only a superuser can turn foreign keys off, but their owner can drop them and add
-// them again as NOT VALID. Other sessions always see the keys, which check all of their changes.
+// WithoutKeys implements sqlwrite.Refiller.
 func (writerSQL) WithoutKeys(ctx context.Context, c sqlwrite.Conn, target sqlconn.Table, change, check func() error) error {
 	return sqlwrite.WithTransaction(ctx, c, func() error {
-		if _, err := c.Exec(ctx, refillLock+"; LOCK TABLE "+target.Quoted(quotes)+" IN ACCESS EXCLUSIVE MODE"); err != nil {
+		dropped, err := dropKeysOf(ctx, c, []sqlconn.Table{target})
+		if err != nil {
 			return err
+		}
+		if err := dropped.addAfter(ctx, c, change); err != nil {
+			return err
+		}
+		return check()
+	})
+}
+
+// droppedKeys are off within one transaction. Only a superuser can turn foreign keys off, but their owner can drop them and
+// add them again. Other sessions always see the keys, which check all of their changes.
+type droppedKeys struct {
+	plain       []string // the statements that add them as NOT VALID
+	partitioned []sqlwrite.SuspendedKey
+}
+
+// dropKeysOf locks some tables and their neighbours, and drops the keys between them.
+func dropKeysOf(ctx context.Context, c sqlwrite.Conn, tables []sqlconn.Table) (dropped droppedKeys, _ error) {
+	for _, t := range tables {
+		if _, err := c.Exec(ctx, refillLock+"; LOCK TABLE "+t.Quoted(quotes)+" IN ACCESS EXCLUSIVE MODE"); err != nil {
+			return dropped, err
 		}
 		rows, err := c.Query(ctx, "SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname), "+
 			"format('ALTER TABLE %1$s ADD CONSTRAINT %2$I %3$s %4$s; COMMENT ON CONSTRAINT %2$I ON %1$s IS %5$L', conrelid::regclass, conname, pg_get_constraintdef(oid), "+
 			"CASE WHEN convalidated THEN 'NOT VALID' END, concat(CASE WHEN convalidated THEN "+sqltext.QuoteText(uncheckedNote)+" END, obj_description(oid, 'pg_constraint')))"+
-			keysOf(target)+" AND "+isPlainKey+" ORDER BY oid")
+			keysOf(t)+" AND "+isPlainKey+" ORDER BY oid")
 		if err != nil {
-			return err
+			return dropped, err
 		}
-		drop, add := []string{}, []string{"SET CONSTRAINTS ALL IMMEDIATE"}
 		for _, row := range rows {
-			drop, add = append(drop, sqlconn.Text(row[0])), append(add, sqlconn.Text(row[1]))
+			if _, err := c.Exec(ctx, sqlconn.Text(row[0])); err != nil {
+				return dropped, err
+			}
+			dropped.plain = append(dropped.plain, sqlconn.Text(row[1]))
 		}
-		if err := sqlwrite.ExecAll(ctx, c, drop...); err != nil {
-			return err
+		keys, err := partitionKeys(ctx, c, t)
+		if err != nil {
+			return dropped, err
 		}
-		if err := change(); err != nil {
-			return err
+		for _, k := range keys {
+			if err := dropKey(ctx, c, k.Owner(t), k); err != nil {
+				return dropped, err
+			}
 		}
-		if err := sqlwrite.ExecAll(ctx, c, add...); err != nil {
-			return err
-		}
-		return check()
+		dropped.partitioned = append(dropped.partitioned, keys...)
+	}
+	return dropped, nil
+}
+
+// addAfter changes the rows, and adds the keys again. The server checks those of partitioned tables at once.
+func (d droppedKeys) addAfter(ctx context.Context, c sqlwrite.Conn, change func() error) error {
+	if err := change(); err != nil {
+		return err
+	}
+	if err := sqlwrite.ExecAll(ctx, c, append([]string{"SET CONSTRAINTS ALL IMMEDIATE"}, d.plain...)...); err != nil {
+		return err
+	}
+	return sqlwrite.CheckEachKey(d.partitioned, isKeyViolation, func(k sqlwrite.SuspendedKey) error {
+		return sqlwrite.WithSavepoint(ctx, c, "weft_key", func() error { return addKey(ctx, c, k.Owner(sqlconn.Table{}), k) })
 	})
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 // suspender drops keys, because only a superuser can turn them off.
-var suspender = &sqlwrite.Suspender{Keys: suspendableKeys, Blocking: partitionKeys, Drop: dropKey, Add: addKey, Validate: validateKeys}
+var suspender = &sqlwrite.Suspender{Keys: suspendableKeys, Drop: dropKey, Add: addKey, Validate: validateKeys}
 
 // suspendableKeysSQL ends before the oid of the table.
 const suspendableKeysSQL = `SELECT conname, confrelid, confrelid = conrelid,
@@ -110,10 +110,11 @@ func validateKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, keys []
 
 const foreignKeyViolation = "23503"
 
+func isKeyViolation(err error) bool { return sqlState(err) == foreignKeyViolation }
+
 // validateEach runs statements that validate one key each, and names all keys that do not hold.
 func validateEach(ctx context.Context, c sqlwrite.Conn, statements []string) error {
-	isViolation := func(err error) bool { return sqlState(err) == foreignKeyViolation }
-	return sqlwrite.CheckEachKey(statements, isViolation, func(statement string) error {
+	return sqlwrite.CheckEachKey(statements, isKeyViolation, func(statement string) error {
 		validate := func() error { return sqlwrite.ExecAll(ctx, c, statement) }
 		if c.(*writeSession).InTransaction() {
 			return sqlwrite.WithSavepoint(ctx, c, "weft_key", validate)

@@ -13,8 +13,17 @@ import (
 // stateGeneratedAlways is the error for an UPDATE of a column that is GENERATED ALWAYS AS IDENTITY.
 const stateGeneratedAlways = "428C9"
 
-var merger = &sqlwrite.Merger{Update: sqlwrite.UpdateFrom("UPDATE"), Overriding: overriding, Refuse: refuseSync,
+var merger = &sqlwrite.Merger{Update: sqlwrite.UpdateFrom("UPDATE"), Overriding: overriding, Refuse: refuseSync, Content: rowContent,
 	IsFixedColumn: func(err error) bool { return sqlState(err) == stateGeneratedAlways }}
+
+// rowContent is sqlwrite.Merger.Content. It is the text of the row itself, because old servers have only MD5.
+func rowContent(columns []sqlwrite.TargetColumn) string {
+	names := make([]string, len(columns))
+	for i, c := range columns {
+		names[i] = quote(c.Name)
+	}
+	return "(ROW(" + strings.Join(names, ", ") + `)::text COLLATE "C")`
+}
 
 // refuseSync refuses a parent, because a sync would delete the rows of its child tables and insert none there.
 func refuseSync(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
@@ -31,11 +40,14 @@ func refuseSync(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
 // isPlainKey selects the rows of pg_constraint that can be added as NOT VALID, and validated later.
 const isPlainKey = "coninhcount = 0 AND 'p' NOT IN (SELECT relkind FROM pg_class p WHERE p.oid IN (conrelid, confrelid))"
 
-// partitionKeysSQL takes the oid of a table. Each definition names the schema of its parent, for any later session.
-const partitionKeysSQL = `WITH RECURSIVE
+// withRelatedSQL takes the oid of a table. related has the table, its partitions, and the tables above it.
+const withRelatedSQL = `WITH RECURSIVE
 	below (id) AS (SELECT %[1]s::oid UNION SELECT inhrelid FROM pg_inherits JOIN below ON inhparent = id),
 	above (id) AS (SELECT %[1]s::oid UNION SELECT inhparent FROM pg_inherits JOIN above ON inhrelid = id JOIN pg_class p ON p.oid = inhparent AND p.relkind = 'p'),
-	related AS (TABLE below UNION TABLE above)
+	related AS (TABLE below UNION TABLE above) `
+
+// partitionKeysSQL gives each definition the schema of its parent.
+const partitionKeysSQL = withRelatedSQL + `
 	SELECT cs.nspname, child.relname, conname, replace(pg_get_constraintdef(k.oid), ') REFERENCES ' || confrelid::regclass::text || '(',
 		') REFERENCES ' || quote_ident(ps.nspname) || '.' || quote_ident(parent.relname) || '('), obj_description(k.oid, 'pg_constraint')
 	FROM pg_constraint k JOIN pg_class child ON child.oid = conrelid JOIN pg_namespace cs ON cs.oid = child.relnamespace
@@ -43,8 +55,7 @@ const partitionKeysSQL = `WITH RECURSIVE
 	WHERE contype = 'f' AND coninhcount = 0 AND (conrelid IN (TABLE related) OR confrelid IN (TABLE related))
 	AND NOT (%[1]s::oid IN (conrelid, confrelid) AND ` + isPlainKey + `) ORDER BY k.oid`
 
-// partitionKeys is sqlwrite.Suspender.Blocking. It finds the keys with a partitioned table at one end, and those of the
-// partitions of t.
+// partitionKeys finds the keys with a partitioned table at one end, and those of the partitions of t.
 func partitionKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) ([]sqlwrite.SuspendedKey, error) {
 	keys, err := sqlwrite.ScanBlockingKeys(queryDefinitions(ctx, c, fmt.Sprintf(partitionKeysSQL, "("+regclass(t)+")")))
 	for i, k := range keys {

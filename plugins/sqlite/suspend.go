@@ -71,11 +71,3 @@ func validateKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table, keys []
 func orphanError(child, parent string) error {
 	return &plugins.Error{Class: plugins.Fatal, Err: fmt.Errorf("a row of %s violates a foreign key: %s lacks its parent", child, parent)}
 }
-
-// refuseEnforcedKeys is sqlwrite.Merger.Refuse. A checked key could pass a delete on to rows that the source still has.
-func refuseEnforcedKeys(ctx context.Context, c sqlwrite.Conn, t sqlconn.Table) error {
-	if isOn, err := checksKeys(ctx, c); !isOn {
-		return err
-	}
-	return sqlconn.Fatal("sync "+t.String(), plugins.ReasonConfig, "remove the pragma; weft looks for orphans at the end", "the session has PRAGMA foreign_keys on")
-}

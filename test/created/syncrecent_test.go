@@ -76,8 +76,7 @@ func TestSyncByColumnRepairsForeignKeys(t *testing.T) {
 		flags := []string{"--by=at", "--with=all"}
 		source.syncSays(target, 0, "8 inserted", flags...)
 		source.syncSays(target, 0, noChanges, flags...) // the new key may have altered the table
-		source.exec("DELETE FROM p WHERE id = 1").syncSays(target, 1, "that compares all rows", flags...)
-		source.syncSays(target, 0, "1 deleted", flags...)
+		source.exec("DELETE FROM p WHERE id = 1").syncSays(target, 0, "recent by at", flags...)
 		target.expect("SELECT id FROM t ORDER BY id", "2", "3", "4")
 	}
 }

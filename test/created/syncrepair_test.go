@@ -23,7 +23,7 @@ func TestSyncSuspendsTheKeysOfPartitionedTables(t *testing.T) {
 	target.expect("SELECT n FROM c UNION ALL TABLE keyless ORDER BY 1", "1", "2", "2")
 	source.exec("UPDATE c SET n = 3 WHERE n = 2", "UPDATE keyless SET n = 3").syncSays(target, 0, "1 updated")
 	target.expect(keys, before...)
-	target.expect("SELECT count(*) FROM _weft_suspended", "0")
+	target.expect("SELECT to_regclass('_weft_suspended')", "NULL")
 
 	source.exec("INSERT INTO t VALUES (4)", "CREATE TABLE taken (n int)")
 	source.syncSays(target.exec("CREATE TABLE taken AS SELECT 1 AS n"), 1, "--take-over")

@@ -78,3 +78,16 @@ func TestRandomSyncsOnYARN(t *testing.T) {
 		u.says(0, want, append([]string{"sync", source.url(), target.url(), "--submit", "--slots=2"}, flags...)...)
 	})
 }
+
+func TestSyncOnYARNBesideBusyWritersAndReaders(t *testing.T) {
+	source, target, u := newMariaDB(t), newPostgres(t), newUser(t, shared.Hadoop(t))
+	night := 0
+	syncBusyShop(t, source, target, func(random *rand.Rand) {
+		night++
+		run := rig.RunID("busy")
+		proxied, link := behindProxy(target)
+		running := u.start("sync", source.url(), proxied.url(), "--submit", "--slots=2", "--with=all", "--run-id", run)
+		u.killAt(link, 1+random.Int64N(700), running.Application(t, u.Rig, run), night%4 != 2)
+		running.Wait(t).Want(t, 0)
+	}, func() { source.syncSays(target, 0, "SUCCEEDED", "--with", "all") })
+}

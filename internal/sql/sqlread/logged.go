@@ -54,9 +54,7 @@ func (r *Reader) OpenKeys(ctx context.Context, key []plugins.Column, keys []stri
 	}
 	own := r.Job.Where
 	defer func() { r.Job.Where = own }() // a split without an order is one query, which Open sends
-	if r.Job.Where = r.Job.OneOf(columns, keys); own != "" {
-		r.Job.Where += " AND (" + own + "\n)"
-	}
+	r.Job.Where = both(r.Job.OneOf(columns, keys), own)
 	return r.Open(ctx, plugins.Split{Label: "the changed rows", Data: []byte("{}")}, "")
 }
 

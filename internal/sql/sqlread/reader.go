@@ -25,6 +25,7 @@ type Reader struct {
 	db         Database
 	increments Increments // fixed by Until
 	open       openSplit
+	jobWhere   *string // the job's own condition, once SelectRows has changed Job.Where
 }
 
 var (

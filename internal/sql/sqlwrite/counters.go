@@ -68,11 +68,26 @@ func (m *Mapper) moveCounters(ctx context.Context, s Catalogue) error {
 	statements, err := m.counterStatements(ctx, s)
 	for _, statement := range statements {
 		if err == nil {
-			_, err = s.Exec(ctx, statement)
+			err = m.setCounters(ctx, s, statement)
 			err = m.warnOfCounters(err)
 		}
 	}
 	return m.warnOfCounters(err)
+}
+
+// setCounters runs statements that move counters. In MySQL they wait for all readers of the table, and block the later
+// ones. So a sync leaves them to its next run if the table is in use. The server keeps its counter above the rows anyway.
+func (m *Mapper) setCounters(ctx context.Context, c Conn, statements ...string) error {
+	run := func() error { return execEach(ctx, c, statements) }
+	if len(statements) == 0 || !m.Config.Syncs() || m.System.Briefly == nil {
+		return run()
+	}
+	err := m.System.Briefly(ctx, c, run)
+	if m.System.IsLockConflict(err) {
+		m.Setup.Log.Info("the counter stays behind that of the source, because the table is in use", "target", m.Target.String())
+		return nil
+	}
+	return err
 }
 
 // warnOfCounters turns a lasting error into a warning, because an account may write a table and not its sequence.

@@ -27,7 +27,7 @@ type tablePlan struct {
 	// Known is the table's mark before the run, and Mark that after it. Mark is nil if weft has not created the table.
 	Known *sqlddl.Mark `json:"known,omitempty"`
 	Mark  *sqlddl.Mark `json:"mark,omitempty"`
-	// ComparedKey is the key by which a sync compares the columns Written. Both are empty if it does not compare.
+	// ComparedKey is the key by which a sync compares the columns Written. It is empty for a new table, and for one without a key.
 	ComparedKey []string         `json:"compared_key,omitempty"`
 	Written     []plugins.Column `json:"written,omitempty"`
 	Position    positionPlan     `json:"position,omitzero"`

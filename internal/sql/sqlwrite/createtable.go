@@ -258,7 +258,7 @@ func (cr creator) completeTable(ctx context.Context, design *sqlddl.Table, rows 
 	if err != nil {
 		return err
 	}
-	return execEach(ctx, cr.conn, cr.dialect.AfterLoad(sqlddl.Counters(design, have), rows))
+	return cr.setCounters(ctx, cr.conn, cr.dialect.AfterLoad(sqlddl.Counters(design, have), rows)...)
 }
 
 // addIndexesSingly gives another name to each index whose name is taken.

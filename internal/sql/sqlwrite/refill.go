@@ -67,7 +67,8 @@ func (w *Writer) replaceRows(ctx context.Context, s Session) error {
 
 // checkRefilled checks the foreign keys of a table when all tables of its run have their new rows.
 func (w *Writer) checkRefilled(ctx context.Context) error {
-	if !w.mayRefill() {
+	// A group is checked before its commit. Only a server whose keys were dropped meanwhile must validate them.
+	if !w.mayRefill() || w.syncsInGroups() && !w.System.Linker.KeysOffBlocks {
 		return nil
 	}
 	s, err := w.Connect(ctx)

@@ -31,6 +31,8 @@ type origin struct {
 	Identity string `json:"identity,omitempty"`
 	// Deleted is true if an operator has accepted that rows were deleted.
 	Deleted bool `json:"deleted,omitempty"`
+	// Applied says that a sync has changed the rows, in one transaction with the linked tables.
+	Applied bool `json:"applied,omitempty"`
 }
 
 // text is the run's row: "<planned> <origin as JSON> <note>".
@@ -57,19 +59,22 @@ func plannedOf(run *checkpointRow) string {
 
 // updateRunRow updates the run's row, if it exists.
 func (c Checkpoints) updateRunRow(ctx context.Context, conn Conn, change func(o *origin, note *string)) error {
-	return WithTransaction(ctx, conn, func() error {
-		r, err := c.read(ctx, conn, runSplit, true)
-		if err != nil || r == nil {
-			return err
-		}
-		o, _ := originOf(r)
-		note := noteOf(r)
-		change(&o, &note)
-		text, err := o.text(plannedOf(r), note)
-		if err != nil {
-			return err
-		}
-		_, err = conn.Exec(ctx, c.expand("UPDATE {} SET {manifest} = ? WHERE {run} = ? AND {split} = ?"), text, c.Run, runSplit)
+	return WithTransaction(ctx, conn, func() error { return c.changeRunRow(ctx, conn, change) })
+}
+
+// changeRunRow is updateRunRow in the open transaction.
+func (c Checkpoints) changeRunRow(ctx context.Context, conn Conn, change func(o *origin, note *string)) error {
+	r, err := c.read(ctx, conn, runSplit, true)
+	if err != nil || r == nil {
 		return err
-	})
+	}
+	o, _ := originOf(r)
+	note := noteOf(r)
+	change(&o, &note)
+	text, err := o.text(plannedOf(r), note)
+	if err != nil {
+		return err
+	}
+	_, err = conn.Exec(ctx, c.expand("UPDATE {} SET {manifest} = ? WHERE {run} = ? AND {split} = ?"), text, c.Run, runSplit)
+	return err
 }

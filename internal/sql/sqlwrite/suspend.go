@@ -27,10 +27,9 @@ type Suspender struct {
 	Keys func(ctx context.Context, c Conn, t sqlconn.Table) ([]SuspendedKey, error)
 	// Drop removes a key. Add adds it if it is missing, without looking at the rows. Both run in a transaction.
 	Drop, Add func(ctx context.Context, c Conn, t sqlconn.Table, k SuspendedKey) error
-	// Blocking, if not nil, returns the active keys from and to a table that Refiller.WithoutKeys does not turn off. Add may
-	// look at the rows for these. DropCommits says that Drop ends a transaction, so it runs outside.
-	Blocking    func(ctx context.Context, c Conn, t sqlconn.Table) ([]SuspendedKey, error)
-	DropCommits bool
+	// Blocking, if not nil, returns the active keys from and to a table that cannot be turned off for one transaction.
+	// Drop then runs before that transaction.
+	Blocking func(ctx context.Context, c Conn, t sqlconn.Table) ([]SuspendedKey, error)
 	// Uncheck turns all foreign keys off in a session, and reports whether they were on.
 	Uncheck func(ctx context.Context, c Conn) (wereOn bool, _ error)
 	// Followed returns a row for each column of a table whose change a foreign key passes on, which Uncheck would prevent.

@@ -77,24 +77,16 @@ func (w *Writer) syncOp(ctx context.Context, s Session, units []plugins.Manifest
 		return op, err
 	}
 	var d opData
-	var changes plugins.Changes
-	if key == nil {
-		changes.Inserted = rowsWritten(units)
-		if changes.Deleted, err = queryNumber(ctx, s, "SELECT COUNT(*) FROM "+w.quoted(w.Target)); err == nil {
-			err = w.Config.Sync.CheckDeletes("table "+w.Target.String(), changes.Deleted-changes.Inserted, changes.Deleted)
-		}
-	} else {
+	if key != nil {
 		for _, u := range units {
 			u.Position, u.Notes = "", nil // only its keys are needed
 			d.Units = append(d.Units, u)
 		}
-		if err = w.findDifference(ctx, s, d.Units); err == nil {
-			changes = w.difference.Changes
-		}
 	}
-	if err != nil {
+	if err := w.findDifference(ctx, s, d.Units); err != nil {
 		return op, err
 	}
+	changes := w.difference.Changes
 	data, err := json.Marshal(d)
 	return plugins.Op{Do: opSync, Label: "apply the changes to " + w.Target.String(), Output: w.Target.String(), IsLong: true, Changes: &changes, Data: data}, err
 }
@@ -120,17 +112,25 @@ func (w *Writer) applySync(ctx context.Context, s Session, units []plugins.Manif
 	if err := w.keyFolder.FS.RemoveAll(ctx, w.keyFolder.Dir); err != nil {
 		return err
 	}
-	if err := w.drop(ctx, s, w.LoadTable()); err != nil || w.Setup.Table != "" || !w.syncMaySuspend() {
+	if err := w.drop(ctx, s, w.LoadTable()); err != nil || w.Setup.Table != "" {
 		return err
+	}
+	if w.syncsInGroups() {
+		return w.checkRefilled(ctx)
+	}
+	if !w.syncMaySuspend() {
+		return nil
 	}
 	return withHint(w.ValidateKeys(ctx), "the table has its new rows; "+bothSidesHint)
 }
 
 func (w *Writer) changeRows(ctx context.Context, s Session, isCompared bool, units []plugins.Manifest) error {
-	err := w.requireOwnRow(ctx, s)
-	if err == nil && isCompared {
+	isApplied, err := w.isAppliedInGroup(ctx, s)
+	switch {
+	case err != nil || isApplied:
+	case isCompared || w.comparesContents():
 		err = w.compareNextTime(ctx, s, w.mergeRows(ctx, s, units))
-	} else if err == nil {
+	default:
 		err = w.replaceSynced(ctx, s)
 	}
 	if err != nil {
@@ -144,11 +144,16 @@ func (w *Writer) changeRows(ctx context.Context, s Session, isCompared bool, uni
 
 // requireOwnRow fails a run that a later one has given up. In a transaction it locks the run's row.
 func (w *Writer) requireOwnRow(ctx context.Context, s Session) error {
+	_, err := w.ownRow(ctx, s)
+	return err
+}
+
+func (w *Writer) ownRow(ctx context.Context, s Session) (*checkpointRow, error) {
 	row, err := w.Checkpoints().read(ctx, s, runSplit, s.InTransaction())
 	if err != nil || row != nil {
-		return err
+		return row, err
 	}
-	return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Hint: "sync again",
+	return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonGone, Hint: "sync again",
 		Err: errors.New("a later run has taken the table over, or the database was restored")}
 }
 

@@ -19,6 +19,10 @@ type Merger struct {
 	// Update returns the statement that copies columns from table s into table t, where a condition on t and s holds.
 	// All names are quoted.
 	Update func(t, s, condition string, columns []string) string
+	// Content, if not nil, returns an expression that is equal for two rows only if these columns have the same values.
+	Content func(columns []TargetColumn) string
+	// JoinsInDelete says that a DELETE with a subquery is fast only in the form for several tables, as in MySQL.
+	JoinsInDelete bool
 	// CountsOnlyChanges says that the count of an UPDATE lacks the rows that keep their values.
 	CountsOnlyChanges bool
 	// ChecksAfterStatement says that unique keys are checked at the end of a statement, so that one UPDATE can swap values.
@@ -61,6 +65,10 @@ type difference struct {
 	tally  rowsync.Tally
 	table  *Table
 	target *targetRows // closed; it only spells conditions
+	// hasDeletesTable says that a table has the deleted rows, in place of the tally.
+	hasDeletesTable bool
+	// rewritten counts the old rows of a table without a key that are deleted, also to be inserted again.
+	rewritten int64
 }
 
 func (w *Writer) forgetDifference() {
@@ -82,6 +90,13 @@ func (w *Writer) findDifference(ctx context.Context, s Session, units []plugins.
 	}()
 	if d.table, err = s.DescribeTable(ctx, w.Target); err != nil {
 		return err
+	}
+	if w.plan.ComparedKey == nil {
+		if err := w.newMerge(s).countKeyless(ctx); err != nil {
+			return err
+		}
+		// A changed row is a delete and an insert here, so only the loss of rows counts.
+		return w.Config.Sync.CheckDeletes("table "+w.Target.String(), d.Deleted-d.Inserted, d.Deleted+d.Unchanged)
 	}
 	if w.isRecent() && !w.isLogged() {
 		return w.countRecent(ctx, s, units)
@@ -167,28 +182,7 @@ func (w *Writer) replaceSynced(ctx context.Context, s Session) error {
 	} else if err != nil && plugins.ReasonOf(err) != plugins.ReasonConfig {
 		return err
 	}
-	t, err := s.DescribeTable(ctx, w.Target)
-	if err != nil {
-		return err
-	}
-	m := merge{writer: w, session: s, into: w.quoted(w.Target), staging: w.quoted(w.LoadTable())}
-	var columns []string
-	for _, name := range t.writableNames() {
-		columns = append(columns, w.System.Quote(name))
-	}
-	return w.withoutKeys(ctx, s, func() error {
-		rows, err := queryNumber(ctx, s, "SELECT COUNT(*) FROM "+m.staging)
-		if err == nil {
-			err = ExecAll(ctx, s, "DELETE FROM "+m.into)
-		}
-		if err == nil {
-			err = m.insertFrom(ctx, m.staging, columns)
-		}
-		if err != nil {
-			return err
-		}
-		return m.requireRows(ctx, m.into, rows, "the table would have")
-	})
+	return w.mergeRows(ctx, s, nil)
 }
 
 // withoutKeys changes the target in a transaction in which its foreign keys are off.
@@ -208,10 +202,10 @@ func (w *Writer) withoutKeys(ctx context.Context, s Session, run func() error) (
 			return WithTransaction(ctx, s, run)
 		}
 		return w.System.Refiller.WithoutKeys(ctx, s, w.Target, run, func() error {
-			if w.Setup.Table != "" {
+			if w.Setup.Table != "" && !w.syncsInGroups() { // else the key is newer than the groups of the run
 				return nil
 			}
-			return w.checkKeys(ctx, s, "the table has its old rows; "+bothSidesHint)
+			return w.checkKeys(ctx, s, oldRowsHint)
 		})
 	})
 }
@@ -222,9 +216,12 @@ type merge struct {
 	writer        *Writer
 	session       Session
 	into, staging string
+	deletes       string   // see deletesTable
 	key, values   []string // the written columns
 	own           []string // the columns that only the target has
 	sameKey       string   // compares the tables t and s
+	// keepsRowsInPlace forbids to update rows by DELETE and INSERT, because foreign keys would pass the deletes on.
+	keepsRowsInPlace bool
 }
 
 func (w *Writer) newMerge(s Session) merge {
@@ -240,6 +237,7 @@ func (w *Writer) newMerge(s Session) merge {
 			m.own = append(m.own, name)
 		}
 	}
+	m.deletes = w.quoted(w.deletesTable())
 	m.sameKey = JoinEach("t.%[1]s = s.%[1]s", m.key, " AND ")
 	return m
 }
@@ -249,29 +247,64 @@ func (m merge) run(ctx context.Context) error {
 	if err := m.writer.requireOwnRow(ctx, m.session); err != nil {
 		return err
 	}
-	if err := m.requireRows(ctx, m.staging, m.Inserted+m.Updated, "the staging table has"); err != nil {
-		return err
-	}
 	if err := m.delete(ctx); err != nil {
 		return err
 	}
-	isText := func(c sqlread.KeyColumn) bool { return c.Kind == plugins.KindString }
-	if m.writer.isLogged() && m.writer.Config.Sync.Deletes != rowsync.Keep && slices.ContainsFunc(m.target.columns, isText) {
-		// A new row must not overwrite another one whose key only the target takes for equal.
-		if err := m.requireRows(ctx, m.stagedInTarget(), m.Updated, "the changes would overwrite"); err != nil {
-			return err
-		}
+	if err := m.write(ctx); err != nil {
+		return err
+	}
+	return m.requireResult(ctx)
+}
+
+// write updates and inserts the staged rows.
+func (m merge) write(ctx context.Context) error {
+	if len(m.key) == 0 {
+		return m.insertKeyless(ctx)
+	}
+	if err := m.requireRows(ctx, m.staging, m.Inserted+m.Updated, "the staging table has"); err != nil {
+		return err
+	}
+	if err := m.refuseOverwrites(ctx); err != nil {
+		return err
 	}
 	if err := m.update(ctx); err != nil {
 		return err
 	}
-	if err := m.insert(ctx); err != nil {
-		return err
+	return m.insert(ctx)
+}
+
+// refuseOverwrites keeps a new row of the log from overwriting another one whose key only the target takes for equal.
+func (m merge) refuseOverwrites(ctx context.Context) error {
+	if !m.writer.isLogged() || m.writer.Config.Sync.Deletes == rowsync.Keep || len(m.textKey()) == 0 {
+		return nil
 	}
+	return m.requireRows(ctx, m.stagedInTarget(), m.Updated, "the changes would overwrite")
+}
+
+// textKey returns the quoted columns of the key that have texts.
+func (m merge) textKey() (names []string) {
+	for _, i := range m.writer.SyncKey() {
+		if c := m.writer.plan.Written[i]; c.Kind == plugins.KindString {
+			names = append(names, m.writer.System.Quote(c.Name))
+		}
+	}
+	return names
+}
+
+// isLive returns the condition for the rows that are not marked as deleted.
+func (m merge) isLive() string {
+	if mark, ok := m.table.Column(m.writer.MarkColumn()); ok {
+		return m.writer.System.Quote(mark.Name) + " IS NULL"
+	}
+	return "1 = 1"
+}
+
+// requireResult counts the rows before the transaction commits.
+func (m merge) requireResult(ctx context.Context) error {
 	if m.writer.isRecent() {
 		return m.requireRows(ctx, m.stagedInTarget(), m.Inserted+m.Updated, "the table would get")
 	}
-	return m.requireRows(ctx, m.into+" WHERE "+m.target.isLive, m.Inserted+m.Updated+m.Unchanged+m.kept, "the table would have")
+	return m.requireRows(ctx, m.into+" WHERE "+m.isLive(), m.Inserted+m.Updated+m.Unchanged+m.kept, "the table would have")
 }
 
 func (m merge) requireRows(ctx context.Context, from string, want int64, what string) error {
@@ -284,17 +317,42 @@ func (m merge) requireRows(ctx context.Context, from string, want int64, what st
 }
 
 func (m merge) delete(ctx context.Context) error {
-	if m.Deleted == 0 {
+	switch {
+	case len(m.key) == 0:
+		return m.deleteKeyless(ctx)
+	case m.Deleted == 0:
 		return nil
+	case m.hasDeletesTable:
+		return m.deleteStaged(ctx, "1 = 1")
 	}
-	statement := "DELETE FROM " + m.into
-	if mark, ok := m.table.Column(m.writer.MarkColumn()); ok {
-		statement = "UPDATE " + m.into + " SET " + m.writer.System.Quote(mark.Name) + " = " + cmp.Or(m.writer.System.Merger.Now, "CURRENT_TIMESTAMP")
-	}
+	statement := cmp.Or(m.markRows(), "DELETE FROM "+m.into)
 	return m.tally.EachDeleted(keysPerStatement, func(keys []string) error {
-		_, err := m.session.Exec(ctx, statement+" WHERE "+m.target.oneOf(keys))
-		return err
+		return ExecAll(ctx, m.session, statement+" WHERE "+m.target.oneOf(keys))
 	})
+}
+
+// deleteStaged deletes or marks those rows of the table of deletes, d, that a condition selects.
+func (m merge) deleteStaged(ctx context.Context, condition string) error {
+	key := strings.Join(m.key, ", ")
+	statement := cmp.Or(m.markRows(), m.deleteFrom())
+	return ExecAll(ctx, m.session, statement+" WHERE ("+key+") IN (SELECT "+key+" FROM "+m.deletes+" d WHERE "+condition+")")
+}
+
+// markRows begins the statement that marks rows as deleted; "" if the job does not mark them.
+func (m merge) markRows() string {
+	mark, ok := m.table.Column(m.writer.MarkColumn())
+	if !ok {
+		return ""
+	}
+	return "UPDATE " + m.into + " SET " + m.writer.System.Quote(mark.Name) + " = " + cmp.Or(m.writer.System.Merger.Now, "CURRENT_TIMESTAMP")
+}
+
+// deleteFrom begins a DELETE whose condition has a subquery.
+func (m merge) deleteFrom() string {
+	if m.writer.System.Merger.JoinsInDelete {
+		return "DELETE " + m.into + " FROM " + m.into
+	}
+	return "DELETE FROM " + m.into
 }
 
 // update changes the rows that the target has. Most servers check a unique key after each row, so rows that swap their values
@@ -302,11 +360,7 @@ func (m merge) delete(ctx context.Context) error {
 func (m merge) update(ctx context.Context) error {
 	system, columns := &m.writer.System, m.values
 	if !m.writer.Config.Sync.Removes() || m.writer.isRecent() { // a row that has stayed may have its key in another spelling
-		for _, c := range m.target.columns {
-			if c.Kind == plugins.KindString {
-				columns = append(slices.Clip(columns), system.Quote(c.Name))
-			}
-		}
+		columns = slices.Concat(columns, m.textKey())
 	}
 	columns, err := m.withoutIdentity(ctx, columns)
 	if err != nil || len(columns) == 0 {
@@ -328,6 +382,9 @@ func (m merge) update(ctx context.Context) error {
 	isFixed := system.Merger.IsFixedColumn != nil && system.Merger.IsFixedColumn(err)
 	if row, _ := system.RowError(&Load{Table: m.table}, err); row.Code != plugins.RowDuplicate && !isFixed {
 		return err
+	}
+	if m.keepsRowsInPlace {
+		return errNoOrder
 	}
 	return m.reinsert(ctx)
 }

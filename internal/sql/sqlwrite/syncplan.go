@@ -13,7 +13,7 @@ import (
 )
 
 // A sync is a load through a staging table. If the target has a key, only the rows that differ are staged
-// (synccompare.go), and the commit merges them (syncmerge.go). Otherwise all rows are staged, and replace the old ones.
+// (synccompare.go), and the commit merges them (syncmerge.go). Otherwise all rows are staged, and the server compares them.
 
 // SyncedTable lists the tables of its schema that a sync has taken over. Only names count, so that the list holds in a
 // restored backup too. It also has their positions; see syncposition.go.
@@ -72,6 +72,7 @@ func (m *Mapper) planSync(ctx context.Context, t *Table, target []plugins.Column
 	isMark := func(c plugins.Column) bool {
 		return strings.EqualFold(c.Name, mark) && canTakeMarks(c)
 	}
+	m.plan.Written = target
 	switch {
 	case len(m.Config.updateKey) > 0 && keyOf(keyNamed(t.Keys, m.Config.updateKey), target) == nil:
 		return []plugins.Finding{sqlddl.Failure("name a key that the table has; or "+newKeyHint,
@@ -85,9 +86,13 @@ func (m *Mapper) planSync(ctx context.Context, t *Table, target []plugins.Column
 	case m.plan.Creates:
 		return []plugins.Finding{syncNote("creates %s, and loads all rows", t)}, nil
 	case key == nil:
-		return append(slices.Concat(m.warnOfOwnColumns(t, target), m.checkGenerated(t, target)), syncNote("replaces all rows of %s, because %s", t, why)), nil
+		note := syncNote("replaces all rows of %s, because %s", t, why)
+		if m.comparesContents() {
+			note = syncNote("compares the whole rows of %s, because %s", t, why)
+		}
+		return append(slices.Concat(m.warnOfOwnColumns(t, target), m.checkGenerated(t, target)), note), nil
 	}
-	m.plan.ComparedKey, m.plan.Written = key, target
+	m.plan.ComparedKey = key
 	found = append(slices.Concat(m.warnOfDropped(t, target), m.checkGenerated(t, target)), syncNote("compares the rows of %s by (%s)", t, strings.Join(key, ", ")))
 	c, err := m.connect(ctx)
 	if err != nil {
@@ -141,7 +146,7 @@ func (m *Mapper) chooseSyncKey(t *Table, target []plugins.Column) (key []string,
 func (m *Mapper) warnOfOwnColumns(t *Table, target []plugins.Column) (found []plugins.Finding) {
 	for _, c := range t.Columns {
 		if !c.Generated && !slices.ContainsFunc(target, func(written plugins.Column) bool { return written.Name == c.Name }) {
-			found = append(found, sqlddl.Warning("", "only the target has column %q, and it gets its default when the rows of %s are replaced", c.Name, t))
+			found = append(found, sqlddl.Warning("", "only the target has column %q, and it gets its default when a row of %s is replaced", c.Name, t))
 		}
 	}
 	return found

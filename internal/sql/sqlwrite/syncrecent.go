@@ -15,10 +15,6 @@ func (w *Writer) countRecent(ctx context.Context, s Session, units []plugins.Man
 	if d.Unchanged, d.Inserted, err = w.keyFolder.CountRows(ctx, units); err != nil || d.Inserted == 0 {
 		return err
 	}
-	if d.target, err = w.readTarget(ctx, d.table, w.plan.Written, w.plan.ComparedKey); err != nil {
-		return err
-	}
-	defer d.target.reader.Close()
 	d.Updated, err = queryNumber(ctx, s, "SELECT COUNT(*) FROM "+w.newMerge(s).stagedInTarget())
 	d.Inserted -= d.Updated
 	return err
@@ -26,5 +22,5 @@ func (w *Writer) countRecent(ctx context.Context, s Session, units []plugins.Man
 
 // stagedInTarget selects the staged rows whose keys the target has.
 func (m merge) stagedInTarget() string {
-	return m.staging + " s WHERE EXISTS (SELECT 1 FROM " + m.into + " t WHERE " + m.sameKey + " AND " + m.target.isLive + ")"
+	return m.staging + " s WHERE EXISTS (SELECT 1 FROM " + m.into + " t WHERE " + m.sameKey + " AND " + m.isLive() + ")"
 }

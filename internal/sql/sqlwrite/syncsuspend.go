@@ -60,29 +60,15 @@ func (w *Writer) suspendBlocking(ctx context.Context, s Session, change func() e
 		return inOrder(steps...)
 	}
 	drop := forEach(func(k SuspendedKey) error { return suspender.Drop(ctx, s, k.Owner(w.Target), k) })
-	if !suspender.DropCommits && w.Setup.Table == "" { // no other table follows, so the keys must hold at once
-		return inOrder(drop, change, guard, func() error { return w.addAtOnce(ctx, s, keys) }), nil
-	}
 	if err := w.creatorOn(s).repeatAfterConflict(ctx, func() error { return w.createSuspendedTable(ctx, s) }); err != nil {
 		return nil, err
 	}
 	w.hasSuspended = true
 	note := forEach(func(k SuspendedKey) error { return w.noteSuspension(ctx, s, k) })
-	if !suspender.DropCommits {
-		return inOrder(note, drop, change, guard), nil
-	}
 	if err := WithTransaction(ctx, s, note); err != nil {
 		return nil, err
 	}
 	return inOrder(change, guard), drop()
-}
-
-// addAtOnce adds keys in the transaction that has dropped them.
-func (w *Writer) addAtOnce(ctx context.Context, s Session, keys []SuspendedKey) error {
-	return CheckEachKey(keys, w.isPermanent, func(k SuspendedKey) error {
-		err := WithSavepoint(ctx, s, "weft_key", func() error { return w.System.Suspender.Add(ctx, s, k.Owner(w.Target), k) })
-		return withHint(w.System.WrapError("check the foreign key "+k.Name, err), "the table has its old rows; "+bothSidesHint)
-	})
 }
 
 const bothSidesHint = "sync the tables on both sides of the key in one run"

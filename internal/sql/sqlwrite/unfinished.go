@@ -86,7 +86,7 @@ func (w *Writer) staysActive(ctx context.Context, s Session, run string) bool {
 	errActive := errors.New("active")
 	soon := retry.Backoff{First: 100 * time.Millisecond, Most: time.Second, Tries: 6}
 	err := soon.Do(ctx, func(error) bool { return true }, func() error {
-		if w.System.IsTagged(ctx, s, w.tagOfRun(run, runSplit)) {
+		if w.System.IsTagged(ctx, s, w.tagOfRun(run, runSplit)) || w.System.IsTagged(ctx, s, tagOfWholeRun(run)) {
 			return errActive
 		}
 		return nil

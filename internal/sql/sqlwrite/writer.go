@@ -47,6 +47,12 @@ var (
 	_ plugins.UnitSizer = (*Writer)(nil)
 )
 
+// SharedWriter is a Writer, or the writer of a plugin that embeds one.
+type SharedWriter interface{ Shared() *Writer }
+
+// Shared implements SharedWriter.
+func (w *Writer) Shared() *Writer { return w }
+
 // New returns the writer of a validated config. It does no I/O. endpoint is the server, with
 // its one table.
 func New(system System, database Database, c *Config, endpoint sqlconn.Endpoint, setup plugins.Setup) *Writer {

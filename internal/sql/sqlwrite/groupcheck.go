@@ -1,0 +1,268 @@
+package sqlwrite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// groupLink is a foreign key with a member of the group at one end or both. In its SQL, c is the child and p the parent.
+type groupLink struct {
+	link
+	from, to                        *groupTable // nil for a table outside the group
+	quotedChild, quotedParent       string
+	quotedColumns, quotedReferences []string
+
+	// checked is the sum of the members' versions at the last check; -1 before the first.
+	checked int
+	// reread has the parents and the children that were read again.
+	reread map[string]bool
+	// unmended is why rows violate the key although weft has tried to read them again; nil if none do.
+	unmended error
+}
+
+// addLink adds a key if it concerns the group.
+func (g *group) addLink(key link) {
+	l := &groupLink{link: key, checked: -1}
+	for _, m := range g.members {
+		if l.isAmong(l.child, m.family) {
+			l.from = m
+			l.isOpaque = l.isOpaque || !l.isEnd(l.child, m.table.Table) || m.columnsOf(l.columns) == nil
+			if !l.isPlanned {
+				m.parents = append(m.parents, l)
+			}
+		}
+		if l.isAmong(l.parent, m.family) {
+			l.to = m
+			l.isOpaque = l.isOpaque || !l.isEnd(l.parent, m.table.Table) || m.columnsOf(l.references) == nil
+			if !l.isPlanned {
+				m.children = append(m.children, l)
+			}
+		}
+	}
+	if l.from == nil && l.to == nil {
+		return
+	}
+	l.quotedChild, l.quotedParent = g.lead.quoted(l.child), g.lead.quoted(l.parent)
+	for i := range l.columns {
+		l.quotedColumns = append(l.quotedColumns, g.lead.System.Quote(l.columns[i]))
+		l.quotedReferences = append(l.quotedReferences, g.lead.System.Quote(l.references[i]))
+	}
+	l.reread = map[string]bool{}
+	g.links = append(g.links, l)
+}
+
+func (l *groupLink) version() (sum int) {
+	for _, m := range []*groupTable{l.from, l.to} {
+		if m != nil {
+			sum += m.version
+		}
+	}
+	return sum
+}
+
+const (
+	// orphansAtOnce is the number of violating rows that one round reads again.
+	orphansAtOnce = 10_000
+	// maxRereadRounds ends the chase of a busy source that has no snapshots.
+	maxRereadRounds = 1000
+)
+
+const oldRowsHint = "the table has its old rows; " + bothSidesHint
+
+// settleLinks makes the future rows satisfy the keys, or names those that they violate.
+//
+// A row that is read again may violate a further key, so the rounds go on until nothing changes. They end because all
+// such rows are of one moment, at which the source's own keys held.
+func (g *group) settleLinks(ctx context.Context) error {
+	for round, isSettled := 0, false; !isSettled; round++ {
+		isSettled = true
+		for _, l := range g.links {
+			if l.isOpaque || l.unmended != nil || l.checked == l.version() {
+				continue
+			}
+			isSettled = false
+			l.checked = l.version()
+			if err := g.settle(ctx, l, round < maxRereadRounds); err != nil {
+				return err
+			}
+		}
+	}
+	for _, m := range g.members {
+		if m.version > 0 {
+			if err := m.recount(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return g.violationsError()
+}
+
+// settle checks one key, and reads its violating rows again. A failure undoes only that step.
+func (g *group) settle(ctx context.Context, l *groupLink, mayGoOn bool) error {
+	var orphans [][]*string
+	err := WithSavepoint(ctx, g.session, "weft_link", func() (err error) {
+		orphans, err = g.findOrphans(ctx, l)
+		switch {
+		case err != nil || len(orphans) == 0:
+			return err
+		case !g.mayReread:
+			g.mayReread = true
+			return errTryAgain
+		case !mayGoOn:
+			return errors.New("the source keeps changing these rows")
+		}
+		return g.rereadOrphans(ctx, l, orphans)
+	})
+	switch {
+	case err == nil:
+	case errors.Is(err, errTryAgain) || !g.lead.isPermanent(err):
+		return err
+	case len(orphans) == 0: // the account may not read the other table, or its columns cannot be compared
+		g.lead.Setup.Log.Info("only the server can check a foreign key", "key", l.name, "why", err)
+		l.isOpaque = true
+	default:
+		g.lead.Setup.Log.Info("rows violate a foreign key, and reading them again does not help", "key", l.name, "why", err)
+		l.unmended = err
+	}
+	return ExecAll(ctx, g.session, "RELEASE SAVEPOINT weft_link")
+}
+
+// violationsError names the violated keys that the target enforces. A planned key fails when the run adds it.
+func (g *group) violationsError() error {
+	var found Violations
+	for _, l := range g.links {
+		switch {
+		case l.unmended == nil:
+		case g.MayGrow && (l.from == nil || l.to == nil):
+			return plugins.ErrGroupIncomplete
+		case l.isEnforced:
+			found = append(found, &plugins.Error{Class: plugins.Fatal,
+				Hint: l.hint(),
+				Err:  fmt.Errorf("a row of %s violates the foreign key %s: %s lacks its parent (%v)", l.child, l.name, l.parent, l.unmended)})
+		}
+	}
+	return found.Err()
+}
+
+// hint says what can mend a violated key.
+func (l *groupLink) hint() string {
+	const outdated = ". If the source no longer has this key, drop it in the target"
+	switch {
+	case l.from == nil || l.to == nil:
+		return oldRowsHint + ", or correct the rows of the child" + outdated
+	case !l.from.writer.Config.Sync.Removes():
+		return "the table has its old rows. A marked or kept row needs its parent too: delete it in the target, " +
+			"or set its key to NULL" + outdated
+	}
+	return "the table has its old rows. Look for orphans in the source, for a filter or a dirty row that leaves out " +
+		"their parent, and for texts that only the source takes for equal" + outdated
+}
+
+// findOrphans returns future children without a future parent. Each has the texts of its foreign key, and then of its own key.
+func (g *group) findOrphans(ctx context.Context, l *groupLink) ([][]*string, error) {
+	suspects, err := g.suspects(ctx, l)
+	if err != nil {
+		return nil, err
+	}
+	var selected []string
+	if l.from == nil {
+		selected = l.to.texts(l.quotedColumns, l.to.columnsOf(l.references))
+	} else {
+		columns := slices.Concat(l.from.columnsOf(l.columns), l.from.keyColumns())
+		selected = l.from.texts(l.from.quotedNames(columns), columns)
+	}
+	for _, from := range suspects {
+		query := "SELECT " + strings.Join(selected, ", ") + " FROM " + from + " AND " +
+			JoinEach("c.%s IS NOT NULL", l.quotedColumns, " AND ") + " AND " + l.lacksParent()
+		rows, err := g.session.Query(ctx, g.lead.System.Limit(query, orphansAtOnce))
+		if err != nil || len(rows) > 0 {
+			return rows, err
+		}
+	}
+	return nil, nil
+}
+
+// suspects returns FROM and WHERE clauses for the future children that may lack their parent: the staged ones, and the
+// unchanged ones whose parent goes.
+func (g *group) suspects(ctx context.Context, l *groupLink) (clauses []string, _ error) {
+	stays := "1 = 1"
+	if child := l.from; child != nil {
+		clauses = append(clauses, child.staging+" c WHERE 1 = 1")
+		if !child.hasKey() {
+			return clauses, nil
+		}
+		stays = child.stays("c")
+	}
+	var going []string
+	for _, parents := range l.goingParents() {
+		// The lock keeps other sessions from giving these rows new children.
+		n, err := queryNumber(ctx, g.session, "SELECT COUNT(*) FROM (SELECT 1 AS one FROM "+parents+g.lead.System.LockClause+") locked")
+		if err != nil {
+			return nil, err
+		}
+		if n > 0 {
+			going = append(going, l.quotedChild+" c, "+parents+" AND "+equal("p", l.quotedReferences, "c", l.quotedColumns)+" AND "+stays)
+		}
+	}
+	if l.mayBeViolated {
+		return append(clauses, l.quotedChild+" c WHERE "+stays), nil
+	}
+	return append(clauses, going...), nil
+}
+
+// goingParents returns FROM and WHERE clauses for the rows of the parent that give up their referenced values.
+func (l *groupLink) goingParents() (clauses []string) {
+	m := l.to
+	if m == nil {
+		return nil
+	}
+	if !m.hasKey() {
+		return []string{m.into + " p WHERE NOT " + exists(m.staging+" s", equal("s", l.quotedReferences, "p", l.quotedReferences))}
+	}
+	if m.removesRows() {
+		clauses = append(clauses, l.deletedParents())
+	}
+	if l.mayChangeReferences() {
+		clauses = append(clauses, l.changedParents())
+	}
+	return clauses
+}
+
+// mayChangeReferences reports whether an update of the parent can change a column to which the key refers.
+func (l *groupLink) mayChangeReferences() bool {
+	return slices.ContainsFunc(l.quotedReferences, func(name string) bool { return !slices.Contains(l.to.key, name) })
+}
+
+func (l *groupLink) deletedParents() string {
+	return l.to.deletes + " g, " + l.to.into + " p WHERE " + equal("p", l.to.key, "g", l.to.key)
+}
+
+func (l *groupLink) changedParents() string {
+	return l.to.staging + " g, " + l.to.into + " p WHERE " + equal("p", l.to.key, "g", l.to.key) +
+		" AND (" + equal("p", l.quotedReferences, "g", l.quotedReferences) + ") IS NOT TRUE"
+}
+
+// hasChild returns the condition for a parent to which a row refers now.
+func (l *groupLink) hasChild(parent string) string {
+	return exists(l.quotedChild+" c", equal(parent, l.quotedReferences, "c", l.quotedColumns))
+}
+
+// lacksParent returns the condition for a child to which no future row of the parent belongs.
+func (l *groupLink) lacksParent() string {
+	m, refers := l.to, equal("x", l.quotedReferences, "c", l.quotedColumns)
+	switch {
+	case m == nil:
+		return "NOT " + exists(l.quotedParent+" x", refers)
+	case m.hasKey():
+		return "NOT " + exists(m.staging+" x", refers) + " AND NOT " + exists(m.into+" x", refers+" AND "+m.stays("x"))
+	case len(keyNamed(m.table.Keys, l.references)) > 0:
+		return "NOT " + exists(m.staging+" x", refers)
+	}
+	// A new table gets its indexes later. MySQL and SQLite index a derived table by themselves.
+	return "NOT " + exists("(SELECT DISTINCT "+strings.Join(l.quotedReferences, ", ")+" FROM "+m.staging+") x", refers)
+}

@@ -1,0 +1,269 @@
+package sqlwrite
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/rowsync"
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlddl"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// rereadOrphans reads the missing parents of some orphans again. Where that was done before, it reads the orphans again.
+func (g *group) rereadOrphans(ctx context.Context, l *groupLink, orphans [][]*string) error {
+	width := len(l.columns)
+	parents, children := map[string][]*string{}, map[string][]*string{}
+	for _, row := range orphans {
+		parent, child := "parent"+joinTexts(row[:width]), "child"+joinTexts(row)
+		switch {
+		case l.to != nil && !l.reread[parent]:
+			parents[parent] = row[:width]
+		case l.from == nil:
+			return errors.New("the run does not sync the child")
+		case l.reread[child] && l.to == nil:
+			return errors.New("the run does not sync the parent")
+		case l.reread[child]:
+			return errors.New("the job does not find it in the source")
+		default:
+			children[child] = row[width:]
+		}
+	}
+	for _, names := range []map[string][]*string{parents, children} {
+		for name := range names {
+			l.reread[name] = true
+		}
+	}
+	if len(parents) > 0 {
+		if err := g.restage(ctx, l.to, l.to.columnsOf(l.references), slices.Collect(maps.Values(parents))); err != nil {
+			return err
+		}
+	}
+	if len(children) == 0 {
+		return nil
+	}
+	return g.replace(ctx, l.from, slices.Collect(maps.Values(children)))
+}
+
+func joinTexts(row []*string) string {
+	var joined strings.Builder
+	for _, value := range row {
+		joined.WriteString(strconv.Quote(sqlconn.Text(value)))
+	}
+	return joined.String()
+}
+
+// keyColumns returns the batch indexes of the columns that identify a future row; nil if none do.
+func (m *groupTable) keyColumns() []int {
+	if m.hasKey() {
+		return m.writer.SyncKey()
+	}
+	key, _ := m.writer.chooseSyncKey(m.table, m.writer.plan.Written) // a new table may have one
+	if key == nil {
+		return nil
+	}
+	return m.columnsOf(key)
+}
+
+// replace removes the future rows with certain keys, and stages those that the source has with them now. A table without
+// a key is read again whole, because nothing says what has become of one of its rows.
+func (g *group) replace(ctx context.Context, m *groupTable, keys [][]*string) (err error) {
+	columns := m.keyColumns()
+	if columns == nil {
+		err = m.unstage(ctx, "1 = 1")
+	} else {
+		err = m.remove(ctx, columns, keys)
+	}
+	if err != nil {
+		return err
+	}
+	return g.restage(ctx, m, columns, keys)
+}
+
+// remove takes the rows with certain values out of the future rows.
+func (m *groupTable) remove(ctx context.Context, columns []int, texts [][]*string) error {
+	f, err := m.newFinder(columns)
+	if err != nil {
+		return err
+	}
+	values, err := parseValues(texts, m.writer.plan.Written, columns)
+	if err != nil {
+		return err
+	}
+	for keys := range slices.Chunk(f.keys(values), keysPerStatement) {
+		condition := f.sql.OneOf(f.named, keys)
+		if err := m.unstage(ctx, condition); err != nil {
+			return err
+		}
+		if m.hasKey() && m.writer.Config.Sync.Deletes != rowsync.Keep {
+			if err := m.stageDeletes(ctx, condition); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// unstage forgets the staged changes of some rows.
+func (m *groupTable) unstage(ctx context.Context, condition string) error {
+	if _, err := m.session.Exec(ctx, "DELETE FROM "+m.staging+" WHERE "+condition); err != nil || !m.hasKey() {
+		return err
+	}
+	return ExecAll(ctx, m.session, "DELETE FROM "+m.deletes+" WHERE "+condition)
+}
+
+// restage stages the rows that the source has with certain values, in the place of their earlier versions.
+func (g *group) restage(ctx context.Context, m *groupTable, columns []int, texts [][]*string) error {
+	m.version++
+	if err := m.openLoad(ctx); err != nil {
+		return err
+	}
+	for round := 0; len(texts) > 0; round++ {
+		if round == maxDisplacements {
+			return errors.New("rows of the source share a value that is unique in the target")
+		}
+		m.writer.Setup.Log.Info("reading rows again that have changed during the sync", "rows", len(texts))
+		displaced, err := g.stageFromSource(ctx, m, columns, texts)
+		if err != nil {
+			return err
+		}
+		columns, texts = m.keyColumns(), displaced
+	}
+	return nil
+}
+
+// maxDisplacements limits a chain of rows of which each has taken the unique value of the next.
+const maxDisplacements = 100
+
+// openLoad lets the master send rows to the staging table, on the session of the group.
+func (m *groupTable) openLoad(ctx context.Context) error {
+	w := m.writer
+	w.isSessionAltered = true
+	if reuser, ok := w.Database.(SessionReuser); ok { // the session still has the statements of another table
+		_ = reuser.Reset(ctx, m.session) // an error only keeps the session out of the pool; Reuse notices a broken one
+		if err := reuser.Reuse(ctx, m.session); err != nil {
+			return err
+		}
+	}
+	return w.prepareAttempt(ctx, plugins.Attempt{Run: w.Setup.Run, Columns: w.Setup.Columns, Target: w.plan.Written})
+}
+
+// stageFromSource is one round of restage. It returns the keys of the rows that had to give up a unique value.
+func (g *group) stageFromSource(ctx context.Context, m *groupTable, columns []int, texts [][]*string) (displaced [][]*string, _ error) {
+	w := m.writer
+	f, err := m.newFinder(columns)
+	if err != nil {
+		return nil, err
+	}
+	values, err := parseValues(texts, w.plan.Written, columns)
+	if err != nil {
+		return nil, err
+	}
+	isWanted := map[string]bool{}
+	for _, key := range f.keys(f.Settled(values)) {
+		isWanted[key] = true
+	}
+	hasReadAll := false
+	stage := func(b *plugins.Batch, isSelected bool) error {
+		hasReadAll = !isSelected
+		w.load.Convert(b)
+		if err := w.sender.CheckBatch(ctx, b); err != nil {
+			return err
+		}
+		rows := w.load.Rows(b)
+		if !isSelected {
+			keys := f.keys(f.Settled(f.pick(b)))
+			rows = slices.DeleteFunc(rows, func(row int32) bool { return !isWanted[keys[row]] })
+		}
+		for some := range slices.Chunk(rows, keysPerStatement) {
+			more, err := m.makeRoom(ctx, b, some)
+			if err != nil {
+				return err
+			}
+			displaced = append(displaced, more...)
+			if err := w.sender.Send(ctx, b, some); err != nil {
+				return err
+			}
+		}
+		if w.load.Done(b) != nil || len(b.Refused) > 0 { // such a row must not look deleted
+			return errors.New("a row of the source is dirty")
+		}
+		return nil
+	}
+	for some := range slices.Chunk(texts, keysPerStatement) {
+		var selection plugins.RowSelection
+		if f.isAlike {
+			selection.Columns = columns
+			if selection.Values, err = parseValues(some, w.Setup.Columns, columns); err != nil {
+				return nil, err
+			}
+		}
+		err := g.Source.Read(ctx, m.index, selection, stage)
+		if errors.Is(err, errors.ErrUnsupported) {
+			return nil, errors.New("the source cannot look up single rows")
+		}
+		if err != nil || hasReadAll {
+			return displaced, err
+		}
+	}
+	return displaced, nil
+}
+
+// makeRoom removes the earlier versions of some rows, and the other future rows with one of their unique values.
+// Those have changed in the source too, so it returns their keys.
+func (m *groupTable) makeRoom(ctx context.Context, b *plugins.Batch, rows []int32) (displaced [][]*string, _ error) {
+	key := m.keyColumns()
+	if key == nil {
+		return nil, nil
+	}
+	byKey, err := m.newFinder(key)
+	if err != nil {
+		return nil, err
+	}
+	isOwn := byKey.selects(b, rows)
+	if err := m.unstage(ctx, isOwn); err != nil {
+		return nil, err
+	}
+	selected := "SELECT " + strings.Join(m.texts(m.quotedNames(key), key), ", ") + " FROM "
+	for _, unique := range m.uniqueKeys() {
+		columns := m.columnsOf(unique)
+		if columns == nil || slices.Equal(columns, key) {
+			continue
+		}
+		byUnique, err := m.newFinder(columns)
+		if err != nil {
+			continue // if such values collide, the server refuses the row
+		}
+		collides := " c WHERE " + byUnique.selects(b, rows) + " AND " + JoinEach("%s IS NOT NULL", m.quotedNames(columns), " AND ")
+		query := selected + m.staging + collides
+		if m.hasKey() {
+			query += " UNION ALL " + selected + m.into + collides + " AND NOT " + isOwn + " AND " + m.stays("c")
+		}
+		others, err := m.session.Query(ctx, query)
+		if err == nil {
+			err = m.remove(ctx, key, others)
+		}
+		if err != nil {
+			return nil, err
+		}
+		displaced = append(displaced, others...)
+	}
+	return displaced, nil
+}
+
+// uniqueKeys includes those that a new table gets after its rows.
+func (m *groupTable) uniqueKeys() [][]string {
+	keys := slices.Clone(m.table.Keys)
+	if p := m.writer.plan; p.Creates {
+		for _, index := range p.Design.Indexes {
+			if index.Unique {
+				keys = append(keys, sqlddl.ColumnsOf(index))
+			}
+		}
+	}
+	return keys
+}

@@ -1,0 +1,190 @@
+package sqlwrite
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// Linker is the SQL with which a sync changes the tables that foreign keys link, in one transaction.
+type Linker struct {
+	// Keys returns a row for each column of each foreign key that the session can see. The columns of a key follow each
+	// other in their order. A row has: the child's schema and name, the key's name, the parent's schema and name, the
+	// column, its reference, and the flags of link in their order.
+	Keys func(ctx context.Context, c Conn) ([][]*string, error)
+	// Relatives, if not nil, returns the schemas and names of the partitions of a table, and of the tables above it.
+	Relatives func(ctx context.Context, c Conn, t sqlconn.Table) ([][]*string, error)
+	// KeysOff runs change in the open transaction, while no key of the tables checks or cascades. It is nil if none does.
+	// With KeysOffBlocks it needs exclusive locks. It then calls waits with the sessions that keep it from them.
+	KeysOff       func(ctx context.Context, c Conn, tables []sqlconn.Table, waits func(holders string), change func() error) error
+	KeysOffBlocks bool
+	// Analyze, if not empty, begins the statement that tells the planner the size of a table.
+	Analyze string
+	// Hex is the format of an expression that gives the hexadecimal digits of bytes.
+	Hex string
+}
+
+// link is a foreign key.
+type link struct {
+	name                string
+	child, parent       sqlconn.Table
+	columns, references []string
+
+	isEnforced    bool // all rows must satisfy it
+	mayBeViolated bool // the server has not checked it against the old rows
+	ignoresCase   bool // in the names of tables
+	hasPartitions bool // one of its tables is partitioned, or is a partition
+	// isOpaque says that only the server can check it, as when a policy hides rows from the session.
+	isOpaque bool
+
+	// isPlanned says that the target lacks it, and that the run adds it at its end.
+	isPlanned bool
+}
+
+func (l link) id() string { return l.child.String() + "\x00" + l.name }
+
+// isEnd reports whether one end of the link is a certain table.
+func (l link) isEnd(end, t sqlconn.Table) bool {
+	if l.ignoresCase {
+		return strings.EqualFold(end.Name, t.Name) && (end.Schema == "" || strings.EqualFold(end.Schema, t.Schema))
+	}
+	return end.Name == t.Name && end.Schema == t.Schema
+}
+
+// isAmong reports whether one end of the link is one of the tables.
+func (l link) isAmong(end sqlconn.Table, tables []sqlconn.Table) bool {
+	return slices.ContainsFunc(tables, func(t sqlconn.Table) bool { return l.isEnd(end, t) })
+}
+
+// linkList has all foreign keys of a database.
+type linkList []link
+
+// Close lets a plugins.Pool keep the list.
+func (linkList) Close() error { return nil }
+
+func (w *Writer) readLinks(ctx context.Context, s Session) (list linkList, _ error) {
+	rows, err := w.System.Linker.Keys(ctx, s)
+	for _, row := range rows {
+		var l link
+		var column, reference string
+		sqlconn.Scan(row, &l.child.Schema, &l.child.Name, &l.name, &l.parent.Schema, &l.parent.Name, &column, &reference,
+			&l.isEnforced, &l.mayBeViolated, &l.ignoresCase, &l.hasPartitions, &l.isOpaque)
+		if sqlconn.IsOwn(l.child.Name) { // a staging table of SQLite has the keys of its target
+			continue
+		}
+		if len(list) == 0 || list[len(list)-1].id() != l.id() {
+			list = append(list, l)
+		}
+		last := &list[len(list)-1]
+		last.columns = append(last.columns, column)
+		last.references = append(last.references, reference)
+	}
+	return list, w.System.WrapError("list the foreign keys of the target", err)
+}
+
+// knownLinks is readLinks once for all tables of a run, because MySQL opens every table to answer it.
+func (w *Writer) knownLinks(ctx context.Context, s Session) (_ linkList, err error) {
+	key := "foreign keys of " + w.connectionName()
+	list, ok := w.Setup.Pool.Take(key).(linkList)
+	if !ok {
+		if list, err = w.readLinks(ctx, s); err != nil {
+			return nil, err
+		}
+	}
+	return list, w.Setup.Pool.Put(key, list)
+}
+
+// connectionName is the same for the writers that can share a session.
+func (w *Writer) connectionName() string {
+	t := w.endpoint.Targets[0]
+	return fmt.Sprintf("%q %q %q %q ", w.endpoint.Addresses(), t.Database, t.Schema, w.Config.Session)
+}
+
+// familyOf returns a table, followed by the tables whose keys also apply to its rows.
+func (w *Writer) familyOf(ctx context.Context, s Session, t sqlconn.Table, list linkList) ([]sqlconn.Table, error) {
+	family := []sqlconn.Table{t}
+	if !slices.ContainsFunc(list, func(l link) bool { return l.hasPartitions }) {
+		return family, nil
+	}
+	rows, err := w.System.Linker.Relatives(ctx, s, t)
+	for _, row := range rows {
+		family = append(family, sqlconn.Table{Schema: sqlconn.Text(row[0]), Name: sqlconn.Text(row[1])})
+	}
+	return family, w.System.WrapError("list the partitions of "+t.String(), err)
+}
+
+// plannedLinks returns the keys that the run will add to the table. name has the table's schema.
+func (w *Writer) plannedLinks(name sqlconn.Table, existing linkList) (planned linkList) {
+	if w.plan == nil || w.plan.Mark == nil {
+		return nil
+	}
+	for _, k := range w.creatorOn(w.session).expectedForeignKeys(w.plan.Design) {
+		l := link{name: k.Name, child: name, parent: sqlconn.Table{Schema: cmp.Or(k.Schema, name.Schema), Name: k.Table},
+			columns: k.Columns, references: k.References, ignoresCase: true, mayBeViolated: true, isPlanned: true}
+		isSame := func(e link) bool {
+			return e.isEnd(e.child, l.child) && e.isEnd(e.parent, l.parent) && slices.EqualFunc(e.columns, l.columns, strings.EqualFold)
+		}
+		if !slices.ContainsFunc(existing, isSame) {
+			planned = append(planned, l)
+		}
+	}
+	return planned
+}
+
+// syncsInGroups reports whether the writer applies linked tables together, and checks their keys before it commits.
+func (w *Writer) syncsInGroups() bool { return w.Config.Syncs() && w.System.Linker != nil }
+
+// Ties implements plugins.GroupCommitter. Two tables share the name of the key between them. A key that is only planned is
+// unknown to its parent, so the child also names that table.
+func (w *Writer) Ties(ctx context.Context) (ties plugins.Ties, _ error) {
+	if !w.syncsInGroups() {
+		return ties, nil
+	}
+	p, err := w.tablePlan()
+	if err != nil {
+		return ties, err
+	}
+	s, err := w.Connect(ctx)
+	if err != nil {
+		return ties, err
+	}
+	list, err := w.knownLinks(ctx, s)
+	if err != nil || len(list) == 0 && !w.addsForeignKeys() {
+		return ties, err
+	}
+	t, err := w.describeSynced(ctx, s)
+	if err != nil {
+		return ties, err
+	}
+	family, err := w.familyOf(ctx, s, t.Table, list)
+	if err != nil {
+		return ties, err
+	}
+	tie := func(name string) { ties.Names = append(ties.Names, w.connectionName()+strings.ToLower(name)) }
+	for _, l := range list {
+		if l.isAmong(l.child, family) || l.isAmong(l.parent, family) {
+			tie(l.id())
+		}
+	}
+	if w.addsForeignKeys() {
+		tie(t.Table.String())
+		for _, l := range w.plannedLinks(t.Table, list) {
+			tie(l.parent.String())
+		}
+	}
+	ties.IsNew = p != nil && p.Creates
+	return ties, nil
+}
+
+// describeSynced describes the target, unless the commit plan has just done so.
+func (w *Writer) describeSynced(ctx context.Context, s Session) (*Table, error) {
+	if w.difference != nil {
+		return w.difference.table, nil
+	}
+	return s.DescribeTable(ctx, w.Target)
+}

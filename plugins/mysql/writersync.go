@@ -1,0 +1,61 @@
+package mysql
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/internal/sql/sqlwrite"
+	"github.com/weft-hadoop/weft/plugins"
+)
+
+// updateJoined is sqlwrite.Merger.Update. It begins with the staged rows, which have no statistics yet.
+func updateJoined(t, s, condition string, columns []string) string {
+	return "UPDATE " + s + " s STRAIGHT_JOIN " + t + " t ON " + condition + " SET " + sqlwrite.JoinEach("t.%[1]s = s.%[1]s", columns, ", ")
+}
+
+// rowContent is sqlwrite.Merger.Content. Long values are hashed singly, because their sum may exceed max_allowed_packet.
+func rowContent(columns []sqlwrite.TargetColumn) string {
+	values := make([]string, len(columns))
+	for i, c := range columns {
+		value := quote(c.Name)
+		switch {
+		case c.Kind == plugins.KindFloat32 || c.Kind == plugins.KindFloat64:
+			value += " + 0e0" // the text of a FLOAT has only six digits
+		case c.Bits != 0:
+			value += " + 0"
+		case c.Kind == plugins.KindString || c.Kind == plugins.KindBytes || c.Kind == plugins.KindJSON:
+			value = "SHA2(CONCAT(" + value + "), 256)"
+		}
+		values[i] = "IFNULL(CONCAT(" + value + "), '')"
+	}
+	return "UNHEX(SHA2(CONCAT_WS(',', " + strings.Join(values, ", ") + "), 256))"
+}
+
+// linker turns the keys off in the session, which any account may do, and which stops no reader.
+var linker = &sqlwrite.Linker{Keys: allKeys, Hex: "HEX(%s)",
+	KeysOff: func(ctx context.Context, c sqlwrite.Conn, _ []sqlconn.Table, _ func(string), change func() error) error {
+		return withVariable(ctx, c, "foreign_key_checks", "0", change)
+	}}
+
+func allKeys(ctx context.Context, c sqlwrite.Conn) ([][]*string, error) {
+	return c.Query(ctx, `SELECT table_schema, table_name, constraint_name, referenced_table_schema, referenced_table_name,
+		column_name, referenced_column_name, @@foreign_key_checks, 0, @@lower_case_table_names > 0
+		FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL ORDER BY 1, 2, 3, ordinal_position`)
+}
+
+// briefly is sqlwrite.System.Briefly. MariaDB need not wait at all; the least time of MySQL is one second.
+func briefly(ctx context.Context, c sqlwrite.Conn, run func() error) error {
+	return withVariable(ctx, c, "lock_wait_timeout", "IF(@@version LIKE '%MariaDB%', 0, 1)", run)
+}
+
+// withVariable gives a variable of the session another value for the time of run.
+func withVariable(ctx context.Context, c sqlwrite.Conn, name, value string, run func() error) error {
+	if _, err := c.Exec(ctx, "SET @weft_"+name+" = @@"+name+", "+name+" = "+value); err != nil {
+		return err
+	}
+	err := run()
+	_, restored := c.Exec(ctx, "SET "+name+" = @weft_"+name)
+	return cmp.Or(err, restored)
+}

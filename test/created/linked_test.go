@@ -1,0 +1,141 @@
+package created
+
+import (
+	"bufio"
+	"bytes"
+	"strings"
+	"sync"
+	"testing"
+)
+
+func eachServer(t *testing.T, test func(t *testing.T, source, target *database)) {
+	for _, name := range []string{"mariadb", "postgresql"} {
+		t.Run(name, func(t *testing.T) { test(t, systems[name](t), systems[name](t)) })
+	}
+}
+
+func (d *database) createFamily() *database {
+	return d.exec("CREATE TABLE p (id int PRIMARY KEY, code int NOT NULL UNIQUE)",
+		"CREATE TABLE c (id int PRIMARY KEY, p int, FOREIGN KEY (p) REFERENCES p (id) ON DELETE CASCADE)",
+		"INSERT INTO p VALUES "+numbers(3), "INSERT INTO c VALUES "+numbers(3))
+}
+
+func TestSyncNeverCascadesIntoRowsOfTheUser(t *testing.T) {
+	eachServer(t, func(t *testing.T, source, target *database) {
+		source.createFamily().syncSays(target, 0, "6 inserted", "--with", "all")
+		target.exec("CREATE TABLE notes (id int, code int, CONSTRAINT noted FOREIGN KEY (code) REFERENCES p (code) ON DELETE CASCADE ON UPDATE CASCADE)",
+			"INSERT INTO notes VALUES "+numbers(2))
+		for _, change := range [][]string{
+			{"DELETE FROM p WHERE id = 1", "INSERT INTO p VALUES (4, 1)"},
+			{"UPDATE p SET code = 9 WHERE id = 2", "UPDATE p SET code = 2 WHERE id = 3"},
+		} {
+			source.exec(change...).syncSays(target, 0, "SUCCEEDED")
+			target.expect("SELECT * FROM notes ORDER BY 1", "1|1", "2|2")
+		}
+		source.exec("DELETE FROM p WHERE id = 3").syncSays(target, 1, "violates the foreign key noted")
+		target.expect("SELECT * FROM notes ORDER BY 1", "1|1", "2|2")
+		target.expect("SELECT id FROM c ORDER BY 1", "2", "3")
+		source.syncSays(target.exec("DELETE FROM notes WHERE code = 2"), 0, "2 deleted")
+	})
+}
+
+func TestSyncNeverCascadesIntoRowsThatItCannotSee(t *testing.T) {
+	source, target := newPostgres(t).createFamily(), newPostgres(t).asOwner()
+	source.syncSays(target, 0, "6 inserted", "--with", "all")
+	target.exec("CREATE TABLE notes (p int REFERENCES p ON DELETE CASCADE)", "INSERT INTO notes VALUES (1)")
+	source.exec("DELETE FROM p WHERE id = 1").syncSays(target, 6, "must be owner of table notes")
+	target.exec("GRANT SELECT ON notes TO PUBLIC", "ALTER TABLE notes ENABLE ROW LEVEL SECURITY")
+	source.syncSays(target, 6, "must be owner of table notes")
+	target.expect("TABLE notes", "1")
+	source.syncSays(target.exec("ALTER TABLE notes DISABLE ROW LEVEL SECURITY", "UPDATE notes SET p = 2"), 0, "2 deleted")
+}
+
+func TestLinkedTablesKeepTheirRowsIfOneFails(t *testing.T) {
+	eachServer(t, func(t *testing.T, source, target *database) {
+		source.createFamily().exec("CREATE TABLE alone (id int PRIMARY KEY)").syncSays(target, 0, "6 inserted", "--with", "all")
+		target.exec("ALTER TABLE c ADD CONSTRAINT small CHECK (id < 4)")
+		source.exec("INSERT INTO p VALUES (4, 4)", "INSERT INTO c VALUES (4, 4)", "INSERT INTO alone VALUES (4)")
+		source.syncSays(target, 3, "foreign keys link it to c")
+		target.expect("SELECT max(id) FROM p UNION ALL SELECT id FROM alone", "3", "4")
+		source.syncSays(target.exec("ALTER TABLE c DROP CONSTRAINT small"), 0, "2 inserted")
+	})
+}
+
+func TestSyncThatNeedsALockLetsReadersPass(t *testing.T) {
+	source, target := newPostgres(t).createFamily(), newPostgres(t)
+	source.syncSays(target, 0, "6 inserted", "--with", "all")
+	reader := target.holdReader("c")
+	cmd, _ := source.exec("UPDATE p SET code = -code", "UPDATE p SET code = 4 + code").syncCommand(target)
+	cmd.Stderr = nil
+	lines := bufio.NewScanner(must(cmd.StderrPipe())(t))
+	must(0, cmd.Start())(t)
+	for !strings.Contains(lines.Text(), "waits for the locks of: process ") {
+		if !lines.Scan() {
+			t.Fatal("the sync has ended without naming the reader")
+		}
+	}
+	target.expect("SELECT code FROM p JOIN c USING (id) ORDER BY id", "1", "2", "3")
+	source.syncSays(target, 1, "is writing to")
+	must(0, reader.Commit())(t)
+	must(0, cmd.Wait())(t)
+	target.expect("SELECT code FROM p JOIN c USING (id) ORDER BY id", "3", "2", "1")
+	target.expect("SELECT convalidated FROM pg_constraint WHERE contype = 'f'", "t")
+}
+
+func TestSyncOfATreeNeedsNoLock(t *testing.T) {
+	eachServer(t, func(t *testing.T, source, target *database) {
+		id := map[string]string{"mysql": "int AUTO_INCREMENT", "postgresql": "serial"}[source.plugin]
+		source.exec("CREATE TABLE t (id "+id+" PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES t (id))", "INSERT INTO t VALUES (1, NULL), (2, 1), (3, 2), (4, 3)")
+		source.syncSays(target, 0, "4 inserted", "--with", "all")
+		target.holdReader("t")
+		source.exec("INSERT INTO t VALUES (6, 1), (5, 6), (99, 1)", "UPDATE t SET up = 5 WHERE id = 4", "DELETE FROM t WHERE id IN (3, 99)", "DELETE FROM t WHERE id = 2")
+		source.syncSays(target, 0, "2 inserted, 1 updated, 2 deleted", "--with", "all")
+		target.expect("SELECT * FROM t ORDER BY id", "1|NULL", "4|5", "5|6", "6|1")
+	})
+}
+
+// A sync by a column does not see the new parent, so that row is read again by each kind of key.
+func TestSyncReadsAMissingParentByItsKey(t *testing.T) {
+	eachServer(t, func(t *testing.T, source, target *database) {
+		binary := map[string]string{"mysql": "varbinary(9)", "postgresql": "bytea"}[source.plugin]
+		columns := "a " + binary + " NOT NULL, b char(9) NOT NULL, d date NOT NULL, e decimal(9,2) NOT NULL, f timestamp(3) NOT NULL DEFAULT '2001-01-01', u uuid NOT NULL"
+		const key, values = "(a, b, d, e, f, u)", "'it''s é', '2026-03-01', 1.50, '2026-03-01 10:00:00.120', 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11'"
+		source.exec("CREATE TABLE p (n int, "+columns+", PRIMARY KEY "+key+")",
+			"CREATE TABLE c (n int PRIMARY KEY, "+columns+", FOREIGN KEY "+key+" REFERENCES p "+key+")", "INSERT INTO p VALUES (5000, 'x', "+values+")")
+		flags := []string{"--with", "all", "--by", "p.n"}
+		source.syncSays(target, 0, "1 inserted", flags...)
+		source.exec("INSERT INTO p VALUES (1, 'é', "+values+"), (2, 'unseen', "+values+")", "INSERT INTO c SELECT * FROM p WHERE n = 1")
+		source.syncSays(target, 0, "SUCCEEDED", flags...)
+		same(t, "parents", source.rows("SELECT * FROM p WHERE n <> 2 ORDER BY n"), target.rows("SELECT * FROM p ORDER BY n"))
+	})
+}
+
+func TestSyncByLogReadsTheParentFromAnIdleTable(t *testing.T) {
+	source, target := newLoggedMariaDB(t).createFamily(), newPostgres(t)
+	proxied, p := behindProxy(target)
+	flags := []string{"--by", "log", "--by", "c.compare", "--with", "all", "--writer", "tls.mode=off"}
+	source.syncSays(proxied, 0, "6 inserted", flags...)
+	source.syncSays(proxied, 0, "1 idle table", flags...)
+	// The staging table of the child is created after the log was read.
+	change := sync.OnceFunc(func() { source.exec("INSERT INTO p VALUES (4, 4)", "UPDATE c SET p = 4 WHERE id = 1") })
+	p.BeforeRequest(func(piece []byte) {
+		if bytes.Contains(piece, []byte("INCLUDING ALL")) {
+			change()
+		}
+	})
+	source.syncSays(proxied, 0, "1 updated", flags...)
+	target.expect("SELECT code FROM p JOIN c ON c.p = p.id WHERE c.id = 1", "4")
+	source.exec("DELETE FROM p WHERE id = 4").syncSays(proxied, 0, "2 deleted", flags...)
+}
+
+func TestHintsForAViolatedKeyWork(t *testing.T) {
+	source, target := newPostgres(t), newPostgres(t)
+	source.exec("CREATE TABLE p (id int PRIMARY KEY, code int UNIQUE)", "CREATE TABLE c (id int PRIMARY KEY, code int CONSTRAINT k REFERENCES p (code))",
+		"INSERT INTO p VALUES "+numbers(2), "INSERT INTO c VALUES "+numbers(2))
+	source.syncSays(target, 0, "4 inserted", "--with", "all")
+	source.exec("DELETE FROM c WHERE id = 1", "UPDATE p SET code = 9 WHERE id = 1").syncSays(target, 1, "set its key to NULL", "--deletes", "keep")
+	source.syncSays(target.exec("UPDATE c SET code = NULL WHERE id = 1"), 0, "1 updated", "--deletes", "keep")
+	const drop = "ALTER TABLE c DROP CONSTRAINT k"
+	source.exec(drop, "DELETE FROM p WHERE id = 2").syncSays(target, 1, "drop it in the target", "--with", "all")
+	source.syncSays(target.exec(drop), 0, "2 deleted", "--with", "all")
+}
