@@ -9,12 +9,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// createdLinker is a writer that can add some foreign keys, although other tables of the run have failed.
-type createdLinker interface {
-	// LinkCreated gives a table that the run has created its keys to the tables that writerOf knows.
-	LinkCreated(ctx context.Context, writerOf func(schema, table string) plugins.Config) error
-}
-
 // linkSucceeded adds the foreign keys between the complete tables of a run that fails. A resumed run adds the others.
 func (m *Master) linkSucceeded(ctx context.Context) {
 	if m.tables.halted != "" {
@@ -52,7 +46,7 @@ func (m *Master) linkCreated(ctx context.Context, table job.Table, writerOf func
 		return err
 	}
 	return one.withLinker(func(writer plugins.TableLinker) error {
-		target, ok := plugins.As[createdLinker](writer)
+		target, ok := plugins.As[plugins.CreatedLinker](writer)
 		if !ok {
 			return nil
 		}

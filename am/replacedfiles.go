@@ -6,15 +6,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// replacedDiscarder is a writer whose sync moves the old files aside.
-type replacedDiscarder interface {
-	// DiscardReplaced removes those that a commit has replaced, unless somebody may need them.
-	DiscardReplaced(ctx context.Context, ops []plugins.Op) error
-}
-
 // discardReplaced follows the stored result of a sync. Until then, the old files show a successor how far the commit has come.
 func (m *Master) discardReplaced(ctx context.Context) {
-	target, ok := plugins.As[replacedDiscarder](m.committer)
+	target, ok := plugins.As[plugins.ReplacedDiscarder](m.committer)
 	if !ok {
 		return
 	}

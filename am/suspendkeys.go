@@ -7,17 +7,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// keySuspender is a writer that can load rows before the parents to which their foreign keys refer.
-type keySuspender interface {
-	// SuspendKeys suspends the keys to the table itself, and to those that are loaded later. The commit restores them.
-	SuspendKeys(ctx context.Context, later []string) error
-	// ValidateKeys checks the rows against them, when all tables of a run are loaded. It needs no plan.
-	ValidateKeys(ctx context.Context) error
-}
-
 // suspendKeys runs in each generation, because a run that fails restores the keys.
 func (m *Master) suspendKeys(ctx context.Context) error {
-	target, ok := plugins.As[keySuspender](m.committer)
+	target, ok := plugins.As[plugins.KeySuspender](m.committer)
 	if !ok || m.splitCount() == 0 {
 		return nil
 	}
@@ -35,16 +27,11 @@ func (m *Master) suspendKeys(ctx context.Context) error {
 
 // validateKeys validates the suspended keys of one table of the run.
 func (m *Master) validateKeys(ctx context.Context, writer plugins.TableLinker) error {
-	target, ok := plugins.As[keySuspender](writer)
+	target, ok := plugins.As[plugins.KeySuspender](writer)
 	if !ok {
 		return nil
 	}
 	return retry.Insist(ctx, m.o.Log, linkDeadline, "validate foreign keys", target.ValidateKeys)
-}
-
-// syncedKeyRestorer is a writer whose sync leaves keys suspended until all tables of the run are done.
-type syncedKeyRestorer interface {
-	RestoreSyncedKeys(ctx context.Context) error
 }
 
 // restoreSyncedKeys follows a sync of which only some tables have succeeded.
@@ -57,7 +44,7 @@ func (m *Master) restoreSyncedKeys(ctx context.Context) {
 			continue
 		}
 		err := m.withLinkerOf(table, func(writer plugins.TableLinker) error {
-			if target, ok := plugins.As[syncedKeyRestorer](writer); ok {
+			if target, ok := plugins.As[plugins.SyncedKeyRestorer](writer); ok {
 				return retry.Call(ctx, linkDeadline, "restore foreign keys", target.RestoreSyncedKeys)
 			}
 			return nil

@@ -48,7 +48,7 @@ func (m *Master) compare(ctx context.Context) error {
 	}
 	target, _ := plugins.As[plugins.RunRereader](m.committer)
 	if m.o.Spec.Setting.Verify != job.VerifyChecksum {
-		if checker, ok := plugins.As[rereadChecker](m.committer); ok {
+		if checker, ok := plugins.As[plugins.RereadChecker](m.committer); ok {
 			if err := checker.CheckReread(ctx); err != nil {
 				return m.notReadable(err)
 			}
@@ -87,10 +87,4 @@ func (m *Master) notReadable(err error) error {
 	m.unreadable = err.Error()
 	m.o.Log.Info("the target is not read back", "why", err)
 	return nil
-}
-
-// rereadChecker is a RunRereader that can tell without a reader whether its target can be read back.
-type rereadChecker interface {
-	// CheckReread returns the ErrNotReadable that RereadRun would return, or nil.
-	CheckReread(ctx context.Context) error
 }

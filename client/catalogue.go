@@ -154,12 +154,6 @@ func (op *operation) findLogs(ctx context.Context, open *job.Spec, list []Source
 
 var growingKinds = []plugins.Kind{plugins.KindInt64, plugins.KindUint64, plugins.KindDecimal, plugins.KindDate, plugins.KindDatetime, plugins.KindTimestamp}
 
-// keyedReader is the reader of a source whose tables have keys.
-type keyedReader interface {
-	plugins.Describer
-	plugins.Definer
-}
-
 func (op *operation) keyOf(ctx context.Context, open *job.Spec, t *SourceTable) (key TableKey, err error) {
 	one, err := op.specOf(open, t)
 	if err != nil {
@@ -170,18 +164,20 @@ func (op *operation) keyOf(ctx context.Context, open *job.Spec, t *SourceTable) 
 		return key, err
 	}
 	plan := new(job.Plan)
-	withReader := func(do func(keyedReader) error) (err error) {
+	withReader := func(do func(plugins.Describer, plugins.Definer) error) (err error) {
 		reader, err := one.NewReader(op.Registry, "list", plan, op.Log)
 		if err != nil {
 			return err
 		}
 		defer job.Close("reader", reader, &err)
-		if keyed, ok := plugins.As[keyedReader](reader); ok && plugins.SourceInfoOf(reader).Key != nil {
-			return do(keyed)
+		describer, describes := plugins.As[plugins.Describer](reader)
+		definer, defines := plugins.As[plugins.Definer](reader)
+		if describes && defines && plugins.SourceInfoOf(reader).Key != nil {
+			return do(describer, definer)
 		}
 		return nil
 	}
-	err = withReader(func(r keyedReader) (err error) {
+	err = withReader(func(r plugins.Describer, _ plugins.Definer) (err error) {
 		plan.Columns, err = r.Describe(ctx)
 		return err
 	})
@@ -196,7 +192,7 @@ func (op *operation) keyOf(ctx context.Context, open *job.Spec, t *SourceTable) 
 			key.Times = append(key.Times, c.Name)
 		}
 	}
-	err = withReader(func(r keyedReader) error {
+	err = withReader(func(_ plugins.Describer, r plugins.Definer) error {
 		definition, err := r.Define(ctx)
 		if definition != nil {
 			key.Columns, key.IsMissing = definition.Key, len(definition.Key) == 0
@@ -206,18 +202,13 @@ func (op *operation) keyOf(ctx context.Context, open *job.Spec, t *SourceTable) 
 	return key, err
 }
 
-// workbookReader is the reader of files that may be workbooks.
-type workbookReader interface {
-	Sheets(context.Context) ([]string, error)
-}
-
 func (op *operation) sheetsOf(ctx context.Context, one *job.Spec) (_ []string, err error) {
 	reader, err := one.NewReader(op.Registry, "list", new(job.Plan), op.Log)
 	if err != nil {
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	if workbook, ok := plugins.As[workbookReader](reader); ok {
+	if workbook, ok := plugins.As[plugins.WorkbookReader](reader); ok {
 		return workbook.Sheets(ctx)
 	}
 	return nil, nil

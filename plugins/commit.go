@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"iter"
 	"time"
 )
 
@@ -132,4 +133,16 @@ type Leftover struct {
 	Bytes int64
 	// Changed is when the newest part of it was changed.
 	Changed time.Time
+}
+
+// ReplacedDiscarder is a writer whose sync moves the old files aside.
+type ReplacedDiscarder interface {
+	// DiscardReplaced removes those that a commit has replaced, unless somebody may need them.
+	DiscardReplaced(ctx context.Context, ops []Op) error
+}
+
+// StreamPlanner is a Committer that can plan without having all n units in memory, as a folder of files can.
+type StreamPlanner interface {
+	// PlanStream takes the place of Plan. The units have no order. The engine does not look through wrappers for it.
+	PlanStream(ctx context.Context, units iter.Seq[Manifest], n int) ([]Op, error)
 }

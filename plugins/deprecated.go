@@ -72,26 +72,6 @@ type (
 	SettingsRestorer interface {
 		Restore(ctx context.Context) error
 	}
-	// Deprecated: Use RunRereader alone.
-	RereadChecker interface {
-		CheckReread(ctx context.Context) error
-	}
-	// Deprecated: Use IncrementalReader alone.
-	IncrementComparer interface {
-		IncrementalReader
-		Stream() Stream
-		Relate(ctx context.Context, earlier Stream, from, until string) (Relation, error)
-	}
-	// Deprecated: Use IncrementalReader alone.
-	ConditionWidener interface{ Widen(a, b Stream) Stream }
-	// Deprecated: Use IncrementalReader alone.
-	RangeReader interface {
-		Locate(ctx context.Context, value string) (string, error)
-		Shares(ctx context.Context, earlier Stream, from, until string) (bool, error)
-		Compare(a, b Stream) Relation
-	}
-	// Deprecated: Use DialectConfig alone.
-	OlderConfig interface{ UseOlderRules() }
 )
 
 // These are earlier names of interfaces.
@@ -102,9 +82,9 @@ type (
 	Keeper = IrreversibleWriter
 	// Deprecated: Use TargetInfo.DuplicateRows.
 	Repeater = RerunChecker
-	// Deprecated: Use IncrementalReader alone.
+	// Deprecated: Use IncrementComparer.
 	Follower = IncrementComparer
-	// Deprecated: Use IncrementalReader alone.
+	// Deprecated: Use ConditionWidener.
 	Widener = ConditionWidener
 	// Deprecated: Use TargetInfo.Target.
 	Targeter = TargetNamer

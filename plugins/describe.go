@@ -58,3 +58,15 @@ type Exporter interface {
 // ErrNoRows is wrapped by the error of a Describer that takes its columns from the rows, and has
 // none. A job of FlinkX or DataX then gets as many columns as its writer takes.
 var ErrNoRows = errors.New("no file has a row")
+
+// SchemalessReader is a reader that may deliver any columns, such as the fields of documents.
+type SchemalessReader interface {
+	// HasNoSchema reports whether the job leaves the columns open. It does no I/O.
+	HasNoSchema() bool
+}
+
+// WorkbookReader is the reader of files that may be workbooks.
+type WorkbookReader interface {
+	// Sheets returns the names of the sheets.
+	Sheets(context.Context) ([]string, error)
+}

@@ -86,3 +86,40 @@ type IncrementalReader interface {
 	Grows() string
 	Until(ctx context.Context) (location string, ok bool, err error)
 }
+
+// IncrementComparer is an IncrementalReader whose jobs may read several streams of one source, such
+// as one for each region, and keep a position for each of them.
+type IncrementComparer interface {
+	IncrementalReader
+	// Stream does no I/O.
+	Stream() Stream
+	// Relate compares the rows that this reader and earlier runs select between two locations. An empty
+	// from is the beginning. With an empty until it compares only the settings, for all rows, without
+	// I/O. Servers are not compared.
+	Relate(ctx context.Context, earlier Stream, from, until string) (Relation, error)
+}
+
+// ConditionWidener is a IncrementComparer that can summarize conditions. A position then knows which rows its old
+// runs may have read, without an entry for each of them.
+type ConditionWidener interface {
+	// Widen returns a stream that has all rows of a and b, and maybe more. It does no I/O.
+	Widen(a, b Stream) Stream
+}
+
+// RangeReader is a IncrementComparer that can read a range of its column, for a back-fill or to load a window
+// again. It obeys Setup.Until.
+type RangeReader interface {
+	// Locate converts a value, written like the job's start, to the location that has this value in
+	// all tables.
+	Locate(ctx context.Context, value string) (string, error)
+	// Shares reports whether this reader and earlier runs select a common row between two locations.
+	// An empty from is the beginning. If that is unknown, it returns true.
+	Shares(ctx context.Context, earlier Stream, from, until string) (bool, error)
+	// Compare is Relate for any two streams, without I/O.
+	Compare(a, b Stream) Relation
+}
+
+// IncrementKindReporter is an incremental reader that knows the kind of its increasing column, after Until.
+type IncrementKindReporter interface {
+	IncrementKind() Kind
+}

@@ -158,3 +158,15 @@ type Transform interface {
 	// Changes reports whether the name may mean another column for the writer than for the reader, or none.
 	Changes(column string) bool
 }
+
+// OlderConfig is a Config whose settings had other defaults or effects in weft 0.2.0.
+type OlderConfig interface {
+	// UseOlderRules is called before DefaultsOf, in a FlinkX or DataX run that this release has planned.
+	UseOlderRules()
+}
+
+// PreviewConfig has settings that could change a server, such as SQL statements.
+type PreviewConfig interface {
+	// LimitToPreview makes the validated settings read-only, or refuses them.
+	LimitToPreview(limit time.Duration) error
+}

@@ -72,3 +72,16 @@ const (
 
 // RemovalOf returns the Removal of any writer.
 func RemovalOf(w Writer) Removal { return TargetInfoOf(w).Removal }
+
+// MissingFinder is a writer that creates a missing table.
+type MissingFinder interface {
+	// FindMissing names the table if the run would create it; otherwise it returns "". It changes nothing.
+	FindMissing(ctx context.Context) (string, error)
+}
+
+// UnfinishedFinder is a writer whose target may have a part of the rows of a run.
+type UnfinishedFinder interface {
+	// FindUnfinished returns the id of another run that has written rows to the target and has not ended; "" if there is
+	// none. It changes nothing.
+	FindUnfinished(ctx context.Context) (string, error)
+}

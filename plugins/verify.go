@@ -83,3 +83,9 @@ func HashSplit(ctx context.Context, reader Reader, split Split, columns []Column
 		}
 	}
 }
+
+// RereadChecker is a RunRereader that can tell without a reader whether its target can be read back.
+type RereadChecker interface {
+	// CheckReread returns the ErrNotReadable that RereadRun would return, or nil.
+	CheckReread(ctx context.Context) error
+}

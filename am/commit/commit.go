@@ -46,11 +46,6 @@ type Journal interface {
 	Generation() int64
 }
 
-// streamPlanner is a Committer that can plan without having all n units in memory, as a folder of files can.
-type streamPlanner interface {
-	PlanStream(ctx context.Context, units iter.Seq[plugins.Manifest], n int) ([]plugins.Op, error)
-}
-
 // Options say what to commit.
 type Options struct {
 	// Committer is the target's side; nil if the target has none.
@@ -235,7 +230,7 @@ func newPlan(ctx context.Context, o Options) (*checkpoint.Commit, error) {
 		return c, nil
 	}
 	err := retry.Insist(ctx, o.Log, planDeadline, "plan commit", func(ctx context.Context) (err error) {
-		if target, ok := o.Committer.(streamPlanner); ok { // plugins.As would skip the Plan of a wrapper
+		if target, ok := o.Committer.(plugins.StreamPlanner); ok { // plugins.As would skip the Plan of a wrapper
 			c.Ops, err = target.PlanStream(ctx, o.Units, n)
 		} else {
 			c.Ops, err = o.Committer.Plan(ctx, checkpoint.SortedUnits(o.Units, n))

@@ -480,7 +480,7 @@ func TestDamagedPlanStopsTheCommit(t *testing.T) {
 	}
 }
 
-var _ streamPlanner = (*filetarget.Writer)(nil)
+var _ plugins.StreamPlanner = (*filetarget.Writer)(nil)
 
 func TestCommitterGetsSortedUnits(t *testing.T) {
 	r := newRun(t)

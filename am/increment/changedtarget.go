@@ -13,12 +13,6 @@ import (
 // A position says that the target has the rows up to it, and no others. This file has the cases in which that is not true
 // any more, or would not be after the run.
 
-// missingFinder is a writer that creates a missing table.
-type missingFinder interface {
-	// FindMissing names the table if the run would create it; otherwise it returns "". It changes nothing.
-	FindMissing(ctx context.Context) (string, error)
-}
-
 // checkTarget looks at a run that reads only the new rows.
 func (s *search) checkTarget(ctx context.Context, loads []load) error {
 	if err := s.refuseEmptying(loads); err != nil || s.Location == "" {
@@ -73,7 +67,7 @@ func (s *search) checkLost(ctx context.Context, loads []load) error {
 	}
 	var lost string
 	err := s.withWriter(s.Spec, s.Run, func(w plugins.Writer) error {
-		if finder, ok := plugins.As[missingFinder](w); ok {
+		if finder, ok := plugins.As[plugins.MissingFinder](w); ok {
 			if name, err := finder.FindMissing(ctx); name != "" || err != nil {
 				lost = name + " is missing"
 				return err
@@ -131,7 +125,7 @@ func NoteBypass(ctx context.Context, o Options, writer plugins.Writer) (err erro
 		return err
 	}
 	defer job.Close("reader", reader, &err)
-	comparer, ok := plugins.As[streamComparer](reader)
+	comparer, ok := plugins.As[plugins.IncrementComparer](reader)
 	if !ok {
 		return nil
 	}

@@ -243,7 +243,7 @@ func (s *search) continueAfter(ctx context.Context, p checkpoint.Position, id st
 // oldSteps returns a stream with the rows of all steps of a full history, up to the second one that
 // is kept.
 func (s *search) oldSteps(full *job.Stream) plugins.Stream {
-	widener, ok := plugins.As[conditionWidener](s.comparer)
+	widener, ok := plugins.As[plugins.ConditionWidener](s.comparer)
 	if !ok {
 		return plugins.Stream{}
 	}

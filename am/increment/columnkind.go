@@ -10,15 +10,10 @@ import (
 
 // A location is a text. The same text means another moment after a datetime column has become one of instants.
 
-// kindReporter is an incremental reader that knows the kind of its increasing column, after Until.
-type kindReporter interface {
-	IncrementKind() plugins.Kind
-}
-
 // NoteColumnKind stores the kind of the increasing column in a plan. It refuses a run that starts at a location of another kind.
 // start may be nil.
 func (start *StartPoint) NoteColumnKind(p *job.Plan, reader plugins.Reader) error {
-	reporter, ok := plugins.As[kindReporter](reader)
+	reporter, ok := plugins.As[plugins.IncrementKindReporter](reader)
 	if !ok || p.Increment == nil {
 		return nil
 	}

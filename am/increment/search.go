@@ -44,8 +44,8 @@ type search struct {
 	*StartPoint
 	// reader is that of the job. comparer and ranges ask it; they are nil if it lacks that interface.
 	reader   plugins.Reader
-	comparer streamComparer
-	ranges   rangeReader
+	comparer plugins.IncrementComparer
+	ranges   plugins.RangeReader
 	starts   map[string]watermarks // values of startLocation as locations
 	// positions are those of this source, and jobPositions those of all sources of the job.
 	positions, jobPositions []checkpoint.Position
@@ -109,10 +109,10 @@ func searchOf(o Options, start *StartPoint, reader plugins.Reader) *search {
 	s := &search{Options: o, StartPoint: start, reader: reader, starts: map[string]watermarks{}}
 	s.Root = o.Root.Of(o.Spec)
 	s.Log = cmp.Or(o.Log, slog.New(slog.DiscardHandler))
-	if comparer, ok := plugins.As[streamComparer](reader); ok {
+	if comparer, ok := plugins.As[plugins.IncrementComparer](reader); ok {
 		s.comparer = filteredComparer{comparer, reader, o.Spec.Filter()}
 	}
-	if ranges, ok := plugins.As[rangeReader](reader); ok {
+	if ranges, ok := plugins.As[plugins.RangeReader](reader); ok {
 		s.ranges = filteredRanges{ranges}
 	}
 	return s

@@ -14,7 +14,7 @@ import (
 
 // filteredComparer compares streams whose rows pass the filter of a transform.
 type filteredComparer struct {
-	streamComparer
+	plugins.IncrementComparer
 	reader plugins.Reader
 	filter string
 }
@@ -22,25 +22,25 @@ type filteredComparer struct {
 // Unwrap returns the reader; see plugins.As.
 func (c filteredComparer) Unwrap() plugins.Reader { return c.reader }
 
-// Stream implements streamComparer.
+// Stream implements plugins.IncrementComparer.
 func (c filteredComparer) Stream() plugins.Stream {
-	s := c.streamComparer.Stream()
+	s := c.IncrementComparer.Stream()
 	s.Filter = c.filter
 	return s
 }
 
-// Relate implements streamComparer.
+// Relate implements plugins.IncrementComparer.
 func (c filteredComparer) Relate(ctx context.Context, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
-	relation, err := c.streamComparer.Relate(ctx, earlier, from, until)
+	relation, err := c.IncrementComparer.Relate(ctx, earlier, from, until)
 	return withFilters(relation, c.filter, earlier.Filter), err
 }
 
-// filteredRanges is filteredComparer for a rangeReader. Shares ignores the filters, which errs on the safe side.
-type filteredRanges struct{ rangeReader }
+// filteredRanges is filteredComparer for a plugins.RangeReader. Shares ignores the filters, which errs on the safe side.
+type filteredRanges struct{ plugins.RangeReader }
 
-// Compare implements rangeReader.
+// Compare implements plugins.RangeReader.
 func (r filteredRanges) Compare(a, b plugins.Stream) plugins.Relation {
-	return withFilters(r.rangeReader.Compare(a, b), a.Filter, b.Filter)
+	return withFilters(r.RangeReader.Compare(a, b), a.Filter, b.Filter)
 }
 
 // withFilters returns how two streams relate after their filters.

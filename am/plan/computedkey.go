@@ -11,13 +11,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// rowMatcher is a writer that may replace a row by another one with the same key.
-type rowMatcher interface {
-	// MatchedColumns returns the indexes of the columns by which it finds such rows; none if it only inserts. It is
-	// called after Map.
-	MatchedColumns() []int
-}
-
 // lossyMasks give many values the same result.
 var lossyMasks = []string{"mask", "mask_first_n", "mask_last_n", "mask_show_first_n", "mask_show_last_n"}
 
@@ -26,7 +19,7 @@ var plainHash = lazyregexp.New("(?i)^\\s*(md5|sha|sha1|sha2|sha256|hmac|mask_has
 
 // checkComputedKey refuses a writer that finds rows by a masked column, and warns of a key that is computed in another way.
 func checkComputedKey(spec *job.Spec, writer plugins.Writer, columns []plugins.Column) (found []plugins.Finding, _ error) {
-	matcher, ok := plugins.As[rowMatcher](writer)
+	matcher, ok := plugins.As[plugins.RowMatcher](writer)
 	if !ok {
 		return nil, nil
 	}

@@ -17,13 +17,6 @@ import (
 // Of two rows with one key, an upsert keeps only one. Mostly the catalogue of the source rules that out. If it does not,
 // the run reads the source once before it writes.
 
-// keyedWriter is a writer in which a row replaces an earlier one with the same key.
-type keyedWriter interface {
-	// UpsertKey returns the indexes of the key's columns, and of those among them in which the target ignores case. It
-	// returns no key if rows never replace each other. It is called after Map.
-	UpsertKey() (key, caseless []int)
-}
-
 // keyScanTimeout limits the search for duplicate keys, which only one process does.
 const keyScanTimeout = 10 * time.Minute
 
@@ -123,7 +116,7 @@ func definitionOf(ctx context.Context, reader plugins.Reader, plan *job.Plan) *p
 	return source
 }
 
-// upsertKey is the answer of a keyedWriter.
+// upsertKey is the answer of a plugins.Upserter.
 type upsertKey struct{ columns, caseless []int }
 
 // doubt says why different rows of the source may have one key in the target; "" if they cannot.

@@ -8,13 +8,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// unfinishedFinder is a writer whose target may have a part of the rows of a run.
-type unfinishedFinder interface {
-	// FindUnfinished returns the id of another run that has written rows to the target and has not ended; "" if there is
-	// none. It changes nothing.
-	FindUnfinished(ctx context.Context) (string, error)
-}
-
 // RequireEmpty applies the setting requireEmptyTarget to a run that has written nothing yet. An incremental run that
 // continues after a value may find rows. If that value is the startLocation of a strict job, they must not be those of
 // an unfinished run, which has gaps. A back-fill and a history have their own checks.
@@ -53,7 +46,7 @@ func RequireEmpty(ctx context.Context, spec *job.Spec, plan *job.Plan, writer pl
 }
 
 func refuseUnfinished(ctx context.Context, writer plugins.Writer, target string) error {
-	finder, ok := plugins.As[unfinishedFinder](writer)
+	finder, ok := plugins.As[plugins.UnfinishedFinder](writer)
 	if !ok {
 		return nil
 	}

@@ -7,15 +7,9 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// deleteMarker is a writer that may mark deleted rows in a column.
-type deleteMarker interface {
-	// MarkColumn returns that column, or "".
-	MarkColumn() string
-}
-
 // checkMarkColumn refuses marks in a column of the source, whose own values would be lost.
 func checkMarkColumn(writer plugins.Writer, source []plugins.Column) error {
-	marker, ok := plugins.As[deleteMarker](writer)
+	marker, ok := plugins.As[plugins.DeleteMarker](writer)
 	for _, c := range source {
 		if ok && c.Name != "" && strings.EqualFold(c.Name, marker.MarkColumn()) {
 			return &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "name a new column with --deleted-column; in a job, deletedColumn",

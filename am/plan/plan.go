@@ -115,7 +115,7 @@ func Make(ctx context.Context, o Options) (*Result, error) {
 		recent, err = planRecent(ctx, o, made, columns, transforms, writer)
 	}
 	var key upsertKey
-	if keyed, ok := plugins.As[keyedWriter](writer); ok && err == nil {
+	if keyed, ok := plugins.As[plugins.Upserter](writer); ok && err == nil {
 		key.columns, key.caseless = keyed.UpsertKey()
 	}
 	if s, ok := plugins.As[plugins.TargetRecorder](writer); ok && err == nil {
@@ -224,7 +224,7 @@ func needsDefinition(writer plugins.Writer) bool {
 	if creator, ok := plugins.As[plugins.TableCreator](writer); ok {
 		return creator.MayCreate()
 	}
-	keyed, ok := plugins.As[interface{ NeedsSourceKey() bool }](writer)
+	keyed, ok := plugins.As[plugins.SourceKeyUser](writer)
 	return ok && keyed.NeedsSourceKey()
 }
 
@@ -280,7 +280,7 @@ func planSplits(ctx context.Context, o Options, plan *job.Plan, recent sqlread.I
 			}
 		}
 	}
-	if database, ok := plugins.As[sqlReader](reader); ok && recent != nil {
+	if database, ok := plugins.As[sqlread.SharedReader](reader); ok && recent != nil {
 		database.Shared().ReadRecent(recent)
 	}
 	splitter, ok := plugins.As[plugins.Splitter](reader)

@@ -16,27 +16,10 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// recentConfig has the settings of a writer that is a positionKeeper.
-type recentConfig interface {
-	RecentSettings() rowsync.RecentSettings
-}
-
-// positionKeeper is a writer that keeps the position of a sync in its target. Its methods are called between Map and Survey.
-type positionKeeper interface {
-	rowsync.LogTarget
-	// SyncPosition returns the stored position. It has a Doubt if the target gives a reason for one.
-	SyncPosition(ctx context.Context) (rowsync.Position, error)
-	// PlanPosition gives the position that the commit stores, and says whether the run reads only recent rows.
-	PlanPosition(next rowsync.Position, isRecent bool)
-}
-
-// sqlReader is the reader of an SQL database.
-type sqlReader interface{ Shared() *sqlread.Reader }
-
 // RecentSettings returns the settings of a sync by a column; none for a job of another kind.
 func RecentSettings(spec *job.Spec, registry *plugins.Registry) rowsync.RecentSettings {
 	config, err := spec.WriterConfig(registry) // NewWriter reports the error
-	if c, ok := config.(recentConfig); ok && err == nil {
+	if c, ok := config.(rowsync.RecentConfig); ok && err == nil {
 		return c.RecentSettings()
 	}
 	return rowsync.RecentSettings{}
@@ -49,12 +32,12 @@ type recentPlanner struct {
 	settings   rowsync.RecentSettings
 	source     []plugins.Column
 	transforms *transform.Program // nil if the job has none
-	keeper     positionKeeper
+	keeper     rowsync.PositionKeeper
 }
 
 // planRecent returns the recent rows; nil if the run reads all.
 func planRecent(ctx context.Context, o Options, made *Result, source []plugins.Column, transforms *transform.Program, writer plugins.Writer) (recent sqlread.Increments, err error) {
-	keeper, ok := plugins.As[positionKeeper](writer)
+	keeper, ok := plugins.As[rowsync.PositionKeeper](writer)
 	if !ok {
 		return nil, nil
 	}
@@ -67,7 +50,7 @@ func planRecent(ctx context.Context, o Options, made *Result, source []plugins.C
 		return nil, err
 	}
 	defer job.Close("reader", reader, &err)
-	database, ok := plugins.As[sqlReader](reader)
+	database, ok := plugins.As[sqlread.SharedReader](reader)
 	if !ok {
 		return nil, &plugins.Error{Class: plugins.Fatal, Reason: plugins.ReasonConfig, Hint: "remove --by, so that the sync compares",
 			Err: fmt.Errorf("%s cannot find recent rows by a column or in a log", o.Spec.Reader.Plugin)}
@@ -144,7 +127,7 @@ func TableNames(spec *job.Spec, reader plugins.Reader) (names []string) {
 	if spec.Table != nil {
 		names = append(names, spec.Table.Name)
 	}
-	if database, ok := plugins.As[sqlReader](reader); ok {
+	if database, ok := plugins.As[sqlread.SharedReader](reader); ok {
 		if tables := database.Shared().Job.Endpoints[0].Tables; len(tables) == 1 {
 			names = append(names, tables[0].Name, tables[0].Schema+"."+tables[0].Name)
 		}

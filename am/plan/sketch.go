@@ -64,16 +64,13 @@ func (s *Sketch) mapTarget(ctx context.Context, o Options) (err error) {
 	return nil
 }
 
-// schemalessReader is a reader that may deliver any columns, such as the fields of documents.
-type schemalessReader interface{ HasNoSchema() bool }
-
 // Expect lets a source without a schema deliver these columns. Other sources keep their own.
 func (s *Sketch) Expect(o Options, columns []plugins.Column) error {
 	reader, err := o.Spec.NewReader(o.Registry, o.Run, s.Plan, o.Log)
 	if err != nil {
 		return err
 	}
-	if r, ok := plugins.As[schemalessReader](reader); ok && r.HasNoSchema() {
+	if r, ok := plugins.As[plugins.SchemalessReader](reader); ok && r.HasNoSchema() {
 		s.Plan.Columns = nil
 		for _, c := range columns {
 			s.Plan.Columns = append(s.Plan.Columns, plugins.Column{Name: c.Name, Kind: c.Kind, Precision: c.Precision, Scale: c.Scale, Nullable: true})

@@ -8,13 +8,6 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// parentFinder is a writer whose table may depend on the rows of others.
-type parentFinder interface {
-	// FindParents returns the server's name for the table, and those of the tables that must be loaded before it. The name is empty
-	// if the table is missing. It changes nothing.
-	FindParents(ctx context.Context) (table string, parents []string, _ error)
-}
-
 // Order says which tables wait for which. A table is known by its place in the list.
 type Order struct {
 	// Parents has the tables that must be loaded before a table. It has no cycles.
@@ -39,7 +32,7 @@ func FindOrder(ctx context.Context, o Options, list []job.Table) (Order, error) 
 		if err != nil {
 			continue
 		}
-		finder, ok := plugins.As[parentFinder](writer)
+		finder, ok := plugins.As[plugins.ParentFinder](writer)
 		if ok {
 			own[i], named[i], err = finder.FindParents(ctx)
 			places[own[i]] = append(places[own[i]], i)

@@ -25,12 +25,9 @@ type Folder struct {
 	Dir string
 }
 
-// folderUser is a writer that may sync.
-type folderUser interface{ UseKeyFolder(Folder) }
-
 // OfferFolder tells a writer that may sync where the run keeps its keys.
 func OfferFolder(writer plugins.Writer, f Folder) {
-	if user, ok := plugins.As[folderUser](writer); ok {
+	if user, ok := plugins.As[FolderUser](writer); ok {
 		user.UseKeyFolder(f)
 	}
 }
@@ -133,3 +130,6 @@ func (f Folder) readKeys(ctx context.Context, unit plugins.Manifest, visit func(
 	}
 	return nil
 }
+
+// FolderUser is a writer that may sync.
+type FolderUser interface{ UseKeyFolder(Folder) }

@@ -193,3 +193,17 @@ func (f Folder) CountRows(ctx context.Context, units []plugins.Manifest) (equal,
 	}
 	return equal, different, nil
 }
+
+// PositionKeeper is a writer that keeps the position of a sync in its target. Its methods are called between Map and Survey.
+type PositionKeeper interface {
+	LogTarget
+	// SyncPosition returns the stored position. It has a Doubt if the target gives a reason for one.
+	SyncPosition(ctx context.Context) (Position, error)
+	// PlanPosition gives the position that the commit stores, and says whether the run reads only recent rows.
+	PlanPosition(next Position, isRecent bool)
+}
+
+// RecentConfig has the settings of a writer that is a PositionKeeper.
+type RecentConfig interface {
+	RecentSettings() RecentSettings
+}

@@ -55,7 +55,9 @@ func (p *StorePositions) PlanKey(key []int, target []plugins.Column) {
 // SyncKey implements LogTarget.
 func (p *StorePositions) SyncKey() []int { return p.plan.Key }
 
-// SyncPosition implements positionKeeper of am/plan.
+var _ PositionKeeper = (*StorePositions)(nil)
+
+// SyncPosition implements PositionKeeper.
 func (p *StorePositions) SyncPosition(ctx context.Context) (_ Position, err error) {
 	if p.plan.Found, err = p.StoredPosition(ctx); err == nil && p.plan.Found.Doubt == "" && p.plan.Key == nil {
 		return Position{Doubt: "different rows may get the same key in the target"}, nil
@@ -63,7 +65,7 @@ func (p *StorePositions) SyncPosition(ctx context.Context) (_ Position, err erro
 	return p.plan.Found, err
 }
 
-// PlanPosition implements positionKeeper of am/plan.
+// PlanPosition implements PositionKeeper.
 func (p *StorePositions) PlanPosition(next Position, isRecent bool) {
 	p.plan.Next, p.plan.IsRecent = &next, isRecent
 }

@@ -58,6 +58,8 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	return target, found, nil
 }
 
+var _ plugins.Upserter = (*writer)(nil)
+
 // UpsertKey returns the columns of id and routing, if the order of arrival decides between two rows that agree in them.
 func (w *writer) UpsertKey() (key, caseless []int) {
 	l, err := newLayout(w.config, w.setup.Columns) // Map has reported the error

@@ -23,11 +23,15 @@ func (c *WriterConfig) validateSync(f *findings) {
 	f.refuse(c.FastLoad, "fastLoad", "fastLoad would rebuild all replicas in each sync", "remove it")
 }
 
+var _ rowsync.FolderUser = (*writer)(nil)
+
 // UseKeyFolder tells the writer where a sync keeps its keys.
 func (w *writer) UseKeyFolder(f rowsync.Folder) { w.sync.Keys.Folder = f }
 
 // UseNotebook implements plugins.NotebookUser.
 func (w *writer) UseNotebook(n plugins.Notebook) { w.sync.Notebook = n }
+
+var _ plugins.SourceKeyUser = (*writer)(nil)
 
 // NeedsSourceKey asks the plan for Setup.Definition.
 func (w *writer) NeedsSourceKey() bool {

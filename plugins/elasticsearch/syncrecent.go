@@ -10,6 +10,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+var _ rowsync.RecentConfig = (*WriterConfig)(nil)
+
 // RecentSettings returns the settings of a sync; none in another mode.
 func (c *WriterConfig) RecentSettings() rowsync.RecentSettings {
 	if !c.syncs() {

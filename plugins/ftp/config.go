@@ -30,10 +30,12 @@ type Files struct {
 	MarkerSuffix   string `json:"markerSuffix" doc:"Each complete file has a marker with this file extension, such as .ok."`
 	MarkerFile     string `json:"markerFile" weft:"alias=markDoneFileName" doc:"A complete folder has a marker of this name."`
 
-	isOlder bool // see olderConfig of package job
+	isOlder bool // see plugins.OlderConfig
 }
 
-// UseOlderRules implements olderConfig of package job.
+var _ plugins.OlderConfig = (*Files)(nil)
+
+// UseOlderRules implements plugins.OlderConfig.
 func (c *Files) UseOlderRules() { c.isOlder = true }
 
 func newFiles() Files { return Files{FileType: "csv", FieldDelimiter: ","} }

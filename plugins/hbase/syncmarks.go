@@ -11,6 +11,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+var _ plugins.DeleteMarker = (*writer)(nil)
+
 // MarkColumn returns the column in which a sync marks deleted rows, or "".
 func (w *writer) MarkColumn() string {
 	if !w.config.syncs() {

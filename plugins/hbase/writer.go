@@ -104,6 +104,8 @@ func (w *writer) Map(ctx context.Context, source []plugins.Column) ([]plugins.Co
 	return l.target, l.findings, err
 }
 
+var _ plugins.Upserter = (*writer)(nil)
+
 // UpsertKey returns the columns of the row key, unless a column gives each row its own version.
 func (w *writer) UpsertKey() (key, caseless []int) {
 	l, err := newLayout(w.config, w.setup.Columns, w.setup.Zone) // Map has reported the error

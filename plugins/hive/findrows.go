@@ -9,6 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/internal/files/filetarget"
 	"github.com/weft-hadoop/weft/internal/hadoop/hiveserver"
 	"github.com/weft-hadoop/weft/internal/hadoop/metastore"
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // FindRows is plugins.TargetInfo.FindRows. It looks at the partitions that have the job's static values.
@@ -58,6 +59,8 @@ func (w *writer) hasRows(ctx context.Context, p *metastore.Partition) (found boo
 	name, err := filetarget.New(folder).FindRows(ctx)
 	return name != "", err
 }
+
+var _ plugins.MissingFinder = (*writer)(nil)
 
 // FindMissing names the table if the run would create it.
 func (w *writer) FindMissing(ctx context.Context) (string, error) {

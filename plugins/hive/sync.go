@@ -55,6 +55,8 @@ func (w *writer) addLostPartitions(ctx context.Context, loaded map[string]bool) 
 	})
 }
 
+var _ plugins.ReplacedDiscarder = (*writer)(nil)
+
 // DiscardReplaced removes the old files after a sync. Those of a switch stay for the queries that still read them.
 func (w *writer) DiscardReplaced(ctx context.Context, ops []plugins.Op) error {
 	if err := w.load(ctx); err != nil || w.folder.Versioned {

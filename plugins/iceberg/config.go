@@ -189,6 +189,8 @@ func (c *WriterConfig) Validate() []plugins.Finding {
 	return f
 }
 
+var _ rowsync.RecentConfig = (*WriterConfig)(nil)
+
 // RecentSettings returns the settings of a sync; none in another mode.
 func (c *WriterConfig) RecentSettings() rowsync.RecentSettings {
 	if !c.syncs() {

@@ -86,7 +86,9 @@ func (w *writer) StoredPosition(ctx context.Context) (rowsync.Position, error) {
 	return positionOf(m), err
 }
 
-// SyncPosition implements positionKeeper of am/plan.
+var _ rowsync.PositionKeeper = (*writer)(nil)
+
+// SyncPosition implements rowsync.PositionKeeper.
 func (w *writer) SyncPosition(context.Context) (rowsync.Position, error) {
 	if w.survey.Found = positionOf(w.design.metadata); w.survey.Found.Doubt == "" && (w.design.key == nil || w.design.changes != nil) {
 		return rowsync.Position{Doubt: "the table has no key, or its columns change"}, nil
@@ -94,7 +96,7 @@ func (w *writer) SyncPosition(context.Context) (rowsync.Position, error) {
 	return w.survey.Found, nil
 }
 
-// PlanPosition implements positionKeeper of am/plan.
+// PlanPosition implements rowsync.PositionKeeper.
 func (w *writer) PlanPosition(next rowsync.Position, isRecent bool) {
 	w.survey.Next, w.survey.IsRecent = &next, isRecent
 }

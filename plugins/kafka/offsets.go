@@ -138,9 +138,13 @@ func (r *reader) Stream() plugins.Stream {
 		Start: &r.config.StartLocation, Reread: r.config.Reread}
 }
 
+var _ plugins.IncrementComparer = (*reader)(nil)
+
 func (r *reader) Relate(context.Context, plugins.Stream, string, string) (plugins.Relation, error) {
 	return plugins.Same, nil
 }
+
+var _ plugins.RangeReader = (*reader)(nil)
 
 func (r *reader) Shares(context.Context, plugins.Stream, string, string) (bool, error) {
 	return true, nil

@@ -64,6 +64,8 @@ func (r *reader) SourceInfo() plugins.SourceInfo {
 		Layouts: r.columnLayouts, Table: func(plugins.Split) string { return r.Topic }}
 }
 
+var _ plugins.SchemalessReader = (*reader)(nil)
+
 // HasNoSchema lets weft diff read the fields that the other side has as columns.
 func (r *reader) HasNoSchema() bool { return len(r.config.Column) == 0 }
 

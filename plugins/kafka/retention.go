@@ -99,6 +99,8 @@ func (w *writer) planRetention(ctx context.Context, exists bool) (_ []plugins.Fi
 		Text: "the new " + w.subject() + " keeps its records for ever, because their _timestamp may be old"}}, nil
 }
 
+var _ plugins.Upserter = (*writer)(nil)
+
 // UpsertKey returns the key of a copy into a compacted topic, which keeps only the last record of each key.
 func (w *writer) UpsertKey() (key, caseless []int) {
 	e, err := newEncoder(w.config, w.setup.Columns, w.setup.Definition) // Map has reported the error

@@ -66,6 +66,8 @@ func (u *openUnit) failure() error {
 	return u.err
 }
 
+var _ plugins.SourceKeyUser = (*writer)(nil)
+
 // NeedsSourceKey asks the plan for Setup.Definition.
 func (w *writer) NeedsSourceKey() bool { return w.config.Key == nil && !w.isOld() }
 

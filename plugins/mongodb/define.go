@@ -50,5 +50,7 @@ func (r *reader) Define(ctx context.Context) (*plugins.Definition, error) {
 	return d, err
 }
 
+var _ plugins.SchemalessReader = (*reader)(nil)
+
 // HasNoSchema lets weft diff read the fields that the other side has as columns.
 func (r *reader) HasNoSchema() bool { return len(r.config.Column) == 0 }

@@ -65,6 +65,8 @@ func (w *directWriter) Survey(ctx context.Context) (string, error) {
 	return string(text), err
 }
 
+var _ plugins.Upserter = (*directWriter)(nil)
+
 // UpsertKey lets the plan refuse different rows with one key.
 func (w *directWriter) UpsertKey() (key, caseless []int) {
 	switch {
@@ -75,6 +77,8 @@ func (w *directWriter) UpsertKey() (key, caseless []int) {
 	}
 	return w.layout.key, nil
 }
+
+var _ rowsync.FolderUser = (*directWriter)(nil)
 
 // UseKeyFolder tells the writer where a sync keeps its keys.
 func (w *directWriter) UseKeyFolder(f rowsync.Folder) { w.sync.Keys.Folder = f }

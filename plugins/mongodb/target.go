@@ -51,6 +51,8 @@ func newWriter(config *WriterConfig, setup plugins.Setup) (plugins.Writer, error
 	return &directWriter{target: t, StorePositions: t.sync.KeepPositions(t)}, nil
 }
 
+var _ plugins.SourceKeyUser = (*target)(nil)
+
 // NeedsSourceKey asks the plan for Setup.Definition. FlinkX and DataX do not use that key.
 func (t *target) NeedsSourceKey() bool { return t.dialect == plugins.DialectNative }
 

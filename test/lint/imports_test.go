@@ -3,6 +3,7 @@ package lint
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -152,4 +153,14 @@ func mentions(t *testing.T, dir, text string) bool {
 		}
 	}
 	return false
+}
+
+// A plugin cannot declare that it implements a private interface, so a misspelt method would silently turn a check off.
+func TestPluginsAreAskedThroughExportedInterfaces(t *testing.T) {
+	private := regexp.MustCompile(`plugins\.As\[([a-z]\w*\]|interface)`)
+	for _, f := range parsed(t) {
+		if found := private.Find(f.Source); found != nil && !f.Test() {
+			t.Errorf("%s: %s: put the interface into the contract", f.Path, found)
+		}
+	}
 }

@@ -134,30 +134,18 @@ func (s *Spec) setup(config plugins.Config, side Side, run string, plan *Plan, l
 	if plan == nil {
 		plan = &Plan{}
 	}
-	if c, ok := config.(olderConfig); ok && plan.isOlder(s.Dialect) {
+	if c, ok := config.(plugins.OlderConfig); ok && plan.isOlder(s.Dialect) {
 		c.UseOlderRules()
 	}
 	if err := side.decode(config, s.Dialect); err != nil {
 		return plugins.Setup{}, err
 	}
-	if c, ok := config.(previewConfig); ok && s.Preview > 0 {
+	if c, ok := config.(plugins.PreviewConfig); ok && s.Preview > 0 {
 		if err := c.LimitToPreview(s.Preview); err != nil {
 			return plugins.Setup{}, err
 		}
 	}
 	return s.newSetup(run, plan, log)
-}
-
-// olderConfig is a Config whose settings had other defaults or effects in weft 0.2.0.
-type olderConfig interface {
-	// UseOlderRules is called before DefaultsOf, in a FlinkX or DataX run that this release has planned.
-	UseOlderRules()
-}
-
-// previewConfig has settings that could change a server, such as SQL statements.
-type previewConfig interface {
-	// LimitToPreview makes the validated settings read-only, or refuses them.
-	LimitToPreview(limit time.Duration) error
 }
 
 func (s *Spec) newSetup(run string, plan *Plan, log *slog.Logger) (plugins.Setup, error) {

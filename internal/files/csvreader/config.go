@@ -42,7 +42,7 @@ type Config struct {
 	// HeaderFollowsBlanks says that empty lines may precede the header.
 	HeaderFollowsBlanks bool `json:"-"`
 
-	isOlder     bool // see olderConfig of package job
+	isOlder     bool // see plugins.OlderConfig
 	trims       bool // spaces around fields do not count
 	skipsEmpty  bool // an empty line is no row, even if rows have one field
 	javaEscapes bool // see textfile.Format
@@ -75,7 +75,9 @@ func (c *Config) DefaultsOf(d plugins.Dialect) {
 	}
 }
 
-// UseOlderRules implements olderConfig of package job.
+var _ plugins.OlderConfig = (*Config)(nil)
+
+// UseOlderRules implements plugins.OlderConfig.
 func (c *Config) UseOlderRules() { c.isOlder = true }
 
 // NewFlinkXConfig returns the defaults of FlinkX's ftpreader. It has no quotes, and the value of a

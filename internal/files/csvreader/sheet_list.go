@@ -5,7 +5,10 @@ import (
 	"errors"
 
 	"github.com/weft-hadoop/weft/internal/files/filesource"
+	"github.com/weft-hadoop/weft/plugins"
 )
+
+var _ plugins.WorkbookReader = (*Reader)(nil)
 
 // Sheets lists the sheets of the first file, which must be a workbook.
 func (r *Reader) Sheets(ctx context.Context) ([]string, error) {

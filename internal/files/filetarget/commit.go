@@ -104,6 +104,8 @@ func (t *Target) Plan(ctx context.Context, units []plugins.Manifest) ([]plugins.
 	return t.PlanStream(ctx, slices.Values(units), len(units))
 }
 
+var _ plugins.StreamPlanner = (*Target)(nil)
+
 // PlanStream is Plan for n units in any order, which need not be in memory together. Package am/commit prefers it, so
 // a type that embeds a Target must override both methods or neither.
 func (t *Target) PlanStream(ctx context.Context, units iter.Seq[plugins.Manifest], n int) ([]plugins.Op, error) {

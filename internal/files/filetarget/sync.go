@@ -95,6 +95,8 @@ func (t Table) CheckSyncOwner(ctx context.Context) error {
 	return err
 }
 
+var _ plugins.ReplacedDiscarder = (*Target)(nil)
+
 // DiscardReplaced is Clean for a sync that has succeeded. It keeps the files that the sync has taken over.
 func (t *Target) DiscardReplaced(ctx context.Context, ops []plugins.Op) error {
 	wereOwn := slices.ContainsFunc(ops, func(op plugins.Op) bool { return op.Changes != nil && op.Changes.Deleted > 0 })

@@ -344,7 +344,7 @@ type ReaderConfig struct {
 	filter  *regexp.Regexp
 	codec   textfile.Codec
 	dialect plugins.Dialect
-	isOlder bool // see olderConfig of package job
+	isOlder bool // see plugins.OlderConfig
 }
 
 // NewReaderConfig returns the defaults, which are those of a Hive table.
@@ -358,7 +358,9 @@ func (c *ReaderConfig) DefaultsOf(d plugins.Dialect) {
 	}
 }
 
-// UseOlderRules implements olderConfig of package job.
+var _ plugins.OlderConfig = (*ReaderConfig)(nil)
+
+// UseOlderRules implements plugins.OlderConfig.
 func (c *ReaderConfig) UseOlderRules() { c.isOlder = true }
 
 // Validate implements plugins.Config.

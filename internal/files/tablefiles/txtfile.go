@@ -28,7 +28,7 @@ type TxtfileConfig struct {
 	ByteCoding string `json:"byteEncoding" when:"dialect=datax fileType!=orc,parquet,avro" weft:"anycase" level:"old" values:"base64" doc:"Without it DataX jobs write bytes as text. Other jobs always write base64."`
 	LineEnd    string `json:"lineDelimiter" level:"advanced" doc:"Ends each row: \"\\n\" or \"\\r\\n\". DataX jobs with csv take only \"\\n\"."`
 
-	isOlder bool // see olderConfig of package job
+	isOlder bool // see plugins.OlderConfig
 }
 
 // Header is the first line of written files: the names of the columns, or other names.
@@ -65,7 +65,9 @@ func (h *Header) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// UseOlderRules implements olderConfig of package job.
+var _ plugins.OlderConfig = (*TxtfileConfig)(nil)
+
+// UseOlderRules implements plugins.OlderConfig.
 func (c *TxtfileConfig) UseOlderRules() { c.isOlder = true }
 
 // DefaultsOf implements plugins.DialectConfig.

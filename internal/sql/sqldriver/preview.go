@@ -7,6 +7,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+var _ plugins.PreviewConfig = (*Config)(nil)
+
 // LimitToPreview also refuses the job's own queries, unless the connection cannot write.
 func (c *Config) LimitToPreview(limit time.Duration) error {
 	if !c.system.OpensReadOnly && (c.HasQueries() || c.CustomSQL != "") {

@@ -227,6 +227,8 @@ func (j Job) openDay(column KeyColumn, setup plugins.Setup) string {
 	return min(now.Format(time.DateOnly), now.In(cmp.Or(setup.Zone, time.UTC)).Format(time.DateOnly))
 }
 
+var _ plugins.IncrementKindReporter = (*Reader)(nil)
+
 // IncrementKind returns the kind of increColumn, after Until.
 func (r *Reader) IncrementKind() plugins.Kind { return r.increments[0].Column.Kind }
 
@@ -277,7 +279,7 @@ func (j Job) parseLocation(ctx context.Context, q Querier, column KeyColumn, tex
 	return value, err
 }
 
-// Locate implements rangeReader of am/increment. A location of several tables stays as it is.
+// Locate implements plugins.RangeReader. A location of several tables stays as it is.
 func (r *Reader) Locate(ctx context.Context, text string) (string, error) {
 	j, a := r.Job, r.db
 	if _, err := splitLocation(text, j.sourceCount()); err == nil && j.sourceCount() > 1 {

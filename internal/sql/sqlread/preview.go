@@ -4,7 +4,10 @@ import (
 	"time"
 
 	"github.com/weft-hadoop/weft/internal/sql/sqlconn"
+	"github.com/weft-hadoop/weft/plugins"
 )
+
+var _ plugins.PreviewConfig = (*Config)(nil)
 
 // LimitToPreview prepares the settings for reading the first rows. It leaves out the look-ups for splits and
 // increments, and refuses session statements that could change data.

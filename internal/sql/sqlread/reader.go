@@ -147,3 +147,8 @@ func (r *Reader) Until(ctx context.Context) (location string, ok bool, err error
 	r.increments = n
 	return n.Location(), true, nil
 }
+
+// SharedReader is the reader of an SQL database.
+type SharedReader interface{ Shared() *Reader }
+
+var _ SharedReader = (*Reader)(nil)

@@ -9,7 +9,7 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// Stream implements streamComparer of am/increment. It is the job's selection in the form that positions store.
+// Stream implements plugins.IncrementComparer. It is the job's selection in the form that positions store.
 func (r *Reader) Stream() plugins.Stream {
 	j := r.Job
 	s := plugins.Stream{Name: j.PositionName, Query: j.CustomSQL, Condition: j.Where, Column: j.IncrementName(), Start: new(string(j.StartLocation)),
@@ -27,7 +27,9 @@ func (r *Reader) Stream() plugins.Stream {
 	return s
 }
 
-// Relate implements streamComparer of am/increment. If the SQL text does not decide, it asks the
+var _ plugins.IncrementComparer = (*Reader)(nil)
+
+// Relate implements plugins.IncrementComparer. If the SQL text does not decide, it asks the
 // server whether earlier runs skipped rows.
 func (r *Reader) Relate(ctx context.Context, earlier plugins.Stream, from, until string) (plugins.Relation, error) {
 	j := r.Job
@@ -50,7 +52,9 @@ func (r *Reader) Relate(ctx context.Context, earlier plugins.Stream, from, until
 	return plugins.Within, nil
 }
 
-// Shares implements rangeReader of am/increment. A condition that depends on the clock may have selected any row.
+var _ plugins.RangeReader = (*Reader)(nil)
+
+// Shares implements plugins.RangeReader. A condition that depends on the clock may have selected any row.
 func (r *Reader) Shares(ctx context.Context, earlier plugins.Stream, from, until string) (bool, error) {
 	j := r.Job
 	p, ok := sqltext.ConditionsOf(plugins.Stream{Query: j.CustomSQL, Condition: j.Where}, earlier, j.Quotes)
@@ -116,10 +120,12 @@ func (j Job) hasRow(ctx context.Context, q Querier, p sqltext.ConditionPair, mat
 	return false, nil
 }
 
-// Compare implements rangeReader of am/increment.
+// Compare implements plugins.RangeReader.
 func (r *Reader) Compare(a, b plugins.Stream) plugins.Relation {
 	return sqltext.RelateStreams(a, b, r.Job.Quotes)
 }
 
-// Widen implements conditionWidener of am/increment.
+var _ plugins.ConditionWidener = (*Reader)(nil)
+
+// Widen implements plugins.ConditionWidener.
 func (r *Reader) Widen(a, b plugins.Stream) plugins.Stream { return sqltext.Widen(a, b, r.Job.Quotes) }

@@ -9,6 +9,8 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
+var _ plugins.Upserter = (*Writer)(nil)
+
 // UpsertKey returns the indexes of the columns by which an update or a replace finds rows, and of those among them that
 // ignore case. Map has found them. The planner checks that no two rows of the source have one key.
 func (m *Mapper) UpsertKey() (key, caseless []int) { return m.upsertKey, m.caseless }

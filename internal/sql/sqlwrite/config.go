@@ -242,5 +242,7 @@ func oneTable(endpoints []sqlconn.Endpoint) []plugins.Finding {
 	return nil
 }
 
+var _ plugins.PreviewConfig = (*Config)(nil)
+
 // LimitToPreview refuses session statements that could change data. A preview only asks a writer for its columns.
 func (c *Config) LimitToPreview(time.Duration) error { return sqlconn.RequireSettings(c.Session) }

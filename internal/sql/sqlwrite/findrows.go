@@ -2,6 +2,8 @@ package sqlwrite
 
 import (
 	"context"
+
+	"github.com/weft-hadoop/weft/plugins"
 )
 
 // FindRows is plugins.TargetInfo.FindRows.
@@ -19,6 +21,8 @@ func (m *Mapper) FindRows(ctx context.Context) (string, error) {
 	}
 	return "table " + m.Target.String(), nil
 }
+
+var _ plugins.MissingFinder = (*Writer)(nil)
 
 // FindMissing names the table if the run would create it.
 func (m *Mapper) FindMissing(ctx context.Context) (string, error) {

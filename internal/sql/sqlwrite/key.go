@@ -147,6 +147,8 @@ func (t *Table) canMatch(target []plugins.Column) bool {
 	})
 }
 
+var _ plugins.RowMatcher = (*Writer)(nil)
+
 // MatchedColumns returns the indexes of the columns by which an update or a replace finds rows. Map has found them.
 func (m *Mapper) MatchedColumns() []int { return m.matched }
 

@@ -90,6 +90,8 @@ func (w *Writer) deletesRows() bool {
 	return w.deletesFirst() || w.Config.Writes() == Replace && !w.System.NeedsWholeKey
 }
 
+var _ plugins.ParentFinder = (*Writer)(nil)
+
 // FindParents lets a run with many tables load parents before their children. Foreign keys give no order to tables that lose
 // their rows: a parent must not be emptied before checkParents has refused its child.
 func (w *Writer) FindParents(ctx context.Context) (table string, parents []string, _ error) {

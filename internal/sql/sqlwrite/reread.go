@@ -34,7 +34,9 @@ type rereader struct {
 
 var _ plugins.RunRereader = (*Writer)(nil)
 
-// CheckReread implements rereadChecker of package am.
+var _ plugins.RereadChecker = (*Writer)(nil)
+
+// CheckReread implements plugins.RereadChecker.
 func (w *Writer) CheckReread(ctx context.Context) error {
 	_, err := w.Loaded(ctx)
 	return err

@@ -87,6 +87,8 @@ func (w *Writer) addsToExistingTable() bool {
 	return err == nil && (p == nil || !p.Creates) // Prepare reports the error
 }
 
+var _ plugins.KeySuspender = (*Writer)(nil)
+
 // SuspendKeys suspends the foreign keys from the table to itself, and to the tables that are loaded later. These have the
 // names of FindParents. Each master calls it before rows are written, and may repeat it.
 func (w *Writer) SuspendKeys(ctx context.Context, later []string) error {

@@ -23,6 +23,8 @@ type comparer struct {
 	isChanged bool
 }
 
+var _ rowsync.FolderUser = (*Writer)(nil)
+
 // UseKeyFolder tells the writer where a sync keeps its keys.
 func (w *Writer) UseKeyFolder(f rowsync.Folder) { w.keyFolder = f }
 

@@ -42,6 +42,8 @@ func (c *Config) validateSync() (found []plugins.Finding) {
 	return append(found, c.Sync.Validate()...)
 }
 
+var _ plugins.DeleteMarker = (*Writer)(nil)
+
 // MarkColumn returns the column in which a sync marks deleted rows, or "".
 func (m *Mapper) MarkColumn() string {
 	if !m.Config.Syncs() {

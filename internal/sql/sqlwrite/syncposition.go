@@ -45,6 +45,8 @@ type positionPlan struct {
 	IsRecent bool `json:"recent,omitempty"`
 }
 
+var _ rowsync.RecentConfig = (*Config)(nil)
+
 // RecentSettings returns the settings of a sync; none in another mode.
 func (c *Config) RecentSettings() rowsync.RecentSettings {
 	if !c.Syncs() {
@@ -53,7 +55,9 @@ func (c *Config) RecentSettings() rowsync.RecentSettings {
 	return c.Sync
 }
 
-// SyncPosition implements positionKeeper of am/plan.
+var _ rowsync.PositionKeeper = (*Writer)(nil)
+
+// SyncPosition implements rowsync.PositionKeeper.
 func (m *Mapper) SyncPosition(ctx context.Context) (rowsync.Position, error) {
 	switch p := m.plan; {
 	case p != nil && p.Creates:
@@ -106,7 +110,7 @@ func (m *Mapper) StoredPosition(ctx context.Context) (none rowsync.Position, _ e
 	return stored.Position, nil
 }
 
-// PlanPosition implements positionKeeper of am/plan.
+// PlanPosition implements rowsync.PositionKeeper.
 func (m *Mapper) PlanPosition(next rowsync.Position, isRecent bool) {
 	if p := m.plan; p != nil && m.System.Merger != nil && (p.Creates || p.ComparedKey != nil || next.Log.At != "") {
 		p.Position.Next, p.Position.IsRecent = &next, isRecent

@@ -95,6 +95,8 @@ func (w *Writer) requireSuspended(ctx context.Context, s Session) error {
 		Err: errors.New("another session has restored the foreign key " + keys[0].Name)}
 }
 
+var _ plugins.SyncedKeyRestorer = (*Writer)(nil)
+
 // RestoreSyncedKeys restores the keys that this sync has suspended, after its failure. The next one validates them.
 func (w *Writer) RestoreSyncedKeys(ctx context.Context) error {
 	if !w.syncMaySuspend() {

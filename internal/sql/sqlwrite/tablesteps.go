@@ -71,7 +71,9 @@ func (w *Writer) Link(ctx context.Context, writerOf func(schema, table string) p
 	return w.addLinks(ctx, p, writerOf)
 }
 
-// LinkCreated implements createdLinker of package am. An older table is left alone, because its keys may be suspended.
+var _ plugins.CreatedLinker = (*Writer)(nil)
+
+// LinkCreated implements plugins.CreatedLinker. An older table is left alone, because its keys may be suspended.
 func (w *Writer) LinkCreated(ctx context.Context, writerOf func(schema, table string) plugins.Config) error {
 	p, err := w.tablePlan()
 	if err != nil || p == nil || !p.Creates {

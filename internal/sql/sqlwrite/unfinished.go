@@ -127,6 +127,8 @@ func (w *Writer) Unfinished(ctx context.Context) (found []plugins.Finding) {
 	return found
 }
 
+var _ plugins.UnfinishedFinder = (*Writer)(nil)
+
 // FindUnfinished returns the id of another run that has written rows to the table and has not ended, whatever it reads.
 func (w *Writer) FindUnfinished(ctx context.Context) (string, error) {
 	s, err := w.Connect(ctx)

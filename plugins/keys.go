@@ -1,0 +1,27 @@
+package plugins
+
+// RowMatcher is a writer that may replace a row by another one with the same key.
+type RowMatcher interface {
+	// MatchedColumns returns the indexes of the columns by which it finds such rows; none if it only inserts. It is
+	// called after Map.
+	MatchedColumns() []int
+}
+
+// Upserter is a writer in which a row replaces an earlier one with the same key.
+type Upserter interface {
+	// UpsertKey returns the indexes of the key's columns, and of those among them in which the target ignores case. It
+	// returns no key if rows never replace each other. It is called after Map.
+	UpsertKey() (key, caseless []int)
+}
+
+// SourceKeyUser is a writer that creates no table, but may take its keys from the primary key of the source.
+type SourceKeyUser interface {
+	// NeedsSourceKey asks the plan for Setup.Definition. It does no I/O.
+	NeedsSourceKey() bool
+}
+
+// DeleteMarker is a writer that may mark deleted rows in a column.
+type DeleteMarker interface {
+	// MarkColumn returns that column, or "".
+	MarkColumn() string
+}
