@@ -80,6 +80,9 @@ func (l *changeLog) whyUnpublished(members []member) string {
 		return ""
 	}
 	why, alter := "it is not published. ", "ALTER PUBLICATION "+quote(l.publication)
+	if len(members) > 1 { // a summary joins texts that differ only in names, and this SQL fits no other table
+		why += "Each of its partitions or children needs its own statements; -o json has them for all tables. "
+	}
 	if lacksStored {
 		why += "The publication needs a new option for it, which is a gap for its other tables. "
 		statements = append(statements, alter+" SET "+publishStored)
