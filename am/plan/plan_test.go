@@ -156,7 +156,7 @@ func TestMake(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := &job.Plan{Run: "r1", Columns: w.columns, Target: []plugins.Column{{Name: "ID", Kind: plugins.KindInt64}},
+	want := &job.Plan{HashesDigits: true, Run: "r1", Columns: w.columns, Target: []plugins.Column{{Name: "ID", Kind: plugins.KindInt64}},
 		Splits: w.splits, StartLocation: "u1", Until: "u5"}
 	if diff := cmp.Diff(want, made.Plan); diff != "" {
 		t.Errorf("plan (-want +got):\n%s", diff)
@@ -207,7 +207,7 @@ func TestReaderThatCannotSplit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := &job.Plan{Run: "r1", Columns: w.columns, Target: w.columns, StartLocation: "u1",
+	want := &job.Plan{HashesDigits: true, Run: "r1", Columns: w.columns, Target: w.columns, StartLocation: "u1",
 		Splits: []plugins.Split{{ID: 0, Label: "everything", Rows: -1}}}
 	if diff := cmp.Diff(want, made.Plan); diff != "" {
 		t.Errorf("plan (-want +got):\n%s", diff)
