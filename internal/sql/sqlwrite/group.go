@@ -118,6 +118,11 @@ func (g *group) try(ctx context.Context) error {
 			if err := m.writer.noteAppliedInGroup(ctx, g.session); err != nil {
 				return err
 			}
+			if m.hasDeletesTable && m.Deleted > 0 { // a replaced master may have emptied it
+				if err := m.requireRows(ctx, m.deletes, m.Deleted, "the table of deletes has"); err != nil {
+					return err
+				}
+			}
 		}
 		if err := g.settleLinks(ctx); err != nil {
 			return err

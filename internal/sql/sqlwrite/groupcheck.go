@@ -65,6 +65,14 @@ func (l *groupLink) version() (sum int) {
 	return sum
 }
 
+// needsCheck reports whether the child may gain a row, or the parent lose one. Other tables are not even locked, because
+// PostgreSQL limits the locks of a transaction.
+func (l *groupLink) needsCheck() bool {
+	return l.mayBeViolated || l.version() > 0 ||
+		l.from != nil && l.from.Inserted+l.from.Updated > 0 ||
+		l.to != nil && (l.to.Deleted > 0 || l.to.Updated > 0 && l.mayChangeReferences())
+}
+
 const (
 	// orphansAtOnce is the number of violating rows that one round reads again.
 	orphansAtOnce = 10_000
@@ -82,7 +90,7 @@ func (g *group) settleLinks(ctx context.Context) error {
 	for round, isSettled := 0, false; !isSettled; round++ {
 		isSettled = true
 		for _, l := range g.links {
-			if l.isOpaque || l.unmended != nil || l.checked == l.version() {
+			if l.isOpaque || l.unmended != nil || l.checked == l.version() || !l.needsCheck() {
 				continue
 			}
 			isSettled = false
