@@ -150,7 +150,7 @@ func cellText(cell *string, c plugins.Column) (string, error) {
 
 var tables atomic.Int64
 
-func TestWriterConformance(t *testing.T) {
+func TestWriterConformanceInEachMode(t *testing.T) {
 	s := newSchema(t)
 	for _, c := range []struct{ name, settings, extra string }{
 		{"copy", `{}`, ""},

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -13,9 +14,11 @@ const module = "github.com/weft-hadoop/weft/"
 // root is the module's root as seen from this folder.
 const root = "../.."
 
+var parseOnce = sync.OnceValues(func() ([]*File, error) { return Parse(root) })
+
 func parsed(t *testing.T) []*File {
 	t.Helper()
-	files, err := Parse(root)
+	files, err := parseOnce()
 	if err != nil {
 		t.Fatal(err)
 	}
