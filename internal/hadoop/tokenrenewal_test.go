@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -19,6 +20,7 @@ type service struct {
 	name    string
 	down    atomic.Bool
 	issued  int
+	mu      sync.Mutex           // of until, which a test reads while the keeper runs
 	until   map[string]time.Time // by password
 	renewed map[string]int
 }
@@ -54,6 +56,8 @@ func (s *service) Renew(_ context.Context, t token.Token) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	now, name := time.Now().Add(ahead), string(t.Password)
 	if last, known := s.until[name]; known && last.Before(now) || s.down.Load() {
 		return time.Time{}, errors.New("token has ended")
@@ -96,9 +100,11 @@ func TestKeeper(t *testing.T) {
 			<-hours.C
 			synctest.Wait()
 			for _, s := range []*service{one, two} {
+				s.mu.Lock()
 				if p := password(newest, s.name); s.until[p].Before(time.Now().Add(ahead)) {
 					t.Errorf("hour %d: token %q has ended at %s", hour, p, s.until[p])
 				}
+				s.mu.Unlock()
 			}
 		}
 		cancel()
