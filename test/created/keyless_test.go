@@ -6,23 +6,23 @@ import (
 	"testing"
 )
 
-func TestTableWithoutAKeyGetsOnlyItsDifferences(t *testing.T) {
-	eachSystem(t, func(t *testing.T, newDatabase func(*testing.T) *database) {
-		source, target := newDatabase(t), newDatabase(t)
-		source.exec("CREATE TABLE t (n int, s varchar(9), f float)",
-			"INSERT INTO t VALUES (1, 'same', 0), (2, 'twin', 0), (2, 'twin', 0), (3, 'a', 0), (4, 'a', 0), (5, NULL, 0), (6, '', 1.0000001)")
-		source.syncSays(target, 0, "7 inserted")
-		target.exec("ALTER TABLE t ADD own int", "UPDATE t SET own = n")
-		source.syncSays(target, 0, noChanges)
-		source.exec("INSERT INTO t VALUES (2, 'twin', 0)", "UPDATE t SET s = 'A' WHERE n = 3", "UPDATE t SET s = 'a ' WHERE n = 4",
-			"UPDATE t SET s = '' WHERE n = 5", "UPDATE t SET f = 1.0000002 WHERE n = 6")
-		source.syncSays(target, 0, "5 inserted, 0 updated, 4 deleted, 3 unchanged")
-		const rows = "SELECT n, s, f + 0e0 FROM t ORDER BY n"
-		same(t, "rows", source.rows(rows), target.rows(rows))
-		target.expect("SELECT own FROM t WHERE n = 1", "1")
-		source.exec("DELETE FROM t WHERE n = 2", "INSERT INTO t VALUES (2, 'twin', 0)").syncSays(target, 0, "0 inserted, 0 updated, 2 deleted")
-		same(t, "rows", source.rows(rows), target.rows(rows))
-	})
+func TestTableWithoutAKeyGetsOnlyItsDifferences(t *testing.T) { eachSystem(t, checkKeylessSync) }
+
+func checkKeylessSync(t *testing.T, newDatabase func(*testing.T) *database) {
+	source, target := newDatabase(t), newDatabase(t)
+	source.exec("CREATE TABLE t (n int, s varchar(9), f float)",
+		"INSERT INTO t VALUES (1, 'same', 0), (2, 'twin', 0), (2, 'twin', 0), (3, 'a', 0), (4, 'a', 0), (5, NULL, 0), (6, '', 1.0000001)")
+	source.syncSays(target, 0, "7 inserted")
+	target.exec("ALTER TABLE t ADD own int", "UPDATE t SET own = n")
+	source.syncSays(target, 0, noChanges)
+	source.exec("INSERT INTO t VALUES (2, 'twin', 0)", "UPDATE t SET s = 'A' WHERE n = 3", "UPDATE t SET s = 'a ' WHERE n = 4",
+		"UPDATE t SET s = '' WHERE n = 5", "UPDATE t SET f = 1.0000002 WHERE n = 6")
+	source.syncSays(target, 0, "5 inserted, 0 updated, 4 deleted, 3 unchanged")
+	const rows = "SELECT n, s, f + 0e0 FROM t ORDER BY n"
+	same(t, "rows", source.rows(rows), target.rows(rows))
+	target.expect("SELECT own FROM t WHERE n = 1", "1")
+	source.exec("DELETE FROM t WHERE n = 2", "INSERT INTO t VALUES (2, 'twin', 0)").syncSays(target, 0, "0 inserted, 0 updated, 2 deleted")
+	same(t, "rows", source.rows(rows), target.rows(rows))
 }
 
 func TestTableWithoutAKeySeesAChangeOfEachType(t *testing.T) {

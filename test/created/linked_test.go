@@ -82,16 +82,16 @@ func TestSyncThatNeedsALockLetsReadersPass(t *testing.T) {
 	target.expect("SELECT convalidated FROM pg_constraint WHERE contype = 'f'", "t")
 }
 
-func TestSyncOfATreeNeedsNoLock(t *testing.T) {
-	eachServer(t, func(t *testing.T, source, target *database) {
-		id := map[string]string{"mysql": "int AUTO_INCREMENT", "postgresql": "serial"}[source.plugin]
-		source.exec("CREATE TABLE t (id "+id+" PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES t (id))", "INSERT INTO t VALUES (1, NULL), (2, 1), (3, 2), (4, 3)")
-		source.syncSays(target, 0, "4 inserted", "--with", "all")
-		target.holdReader("t")
-		source.exec("INSERT INTO t VALUES (6, 1), (5, 6), (99, 1)", "UPDATE t SET up = 5 WHERE id = 4", "DELETE FROM t WHERE id IN (3, 99)", "DELETE FROM t WHERE id = 2")
-		source.syncSays(target, 0, "2 inserted, 1 updated, 2 deleted", "--with", "all")
-		target.expect("SELECT * FROM t ORDER BY id", "1|NULL", "4|5", "5|6", "6|1")
-	})
+func TestSyncOfATreeNeedsNoLock(t *testing.T) { eachServer(t, checkTreeSync) }
+
+func checkTreeSync(t *testing.T, source, target *database) {
+	id := map[string]string{"mysql": "int AUTO_INCREMENT", "postgresql": "serial"}[source.plugin]
+	source.exec("CREATE TABLE t (id "+id+" PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES t (id))", "INSERT INTO t VALUES (1, NULL), (2, 1), (3, 2), (4, 3)")
+	source.syncSays(target, 0, "4 inserted", "--with", "all")
+	target.holdReader("t")
+	source.exec("INSERT INTO t VALUES (6, 1), (5, 6), (99, 1)", "UPDATE t SET up = 5 WHERE id = 4", "DELETE FROM t WHERE id IN (3, 99)", "DELETE FROM t WHERE id = 2")
+	source.syncSays(target, 0, "2 inserted, 1 updated, 2 deleted", "--with", "all")
+	target.expect("SELECT * FROM t ORDER BY id", "1|NULL", "4|5", "5|6", "6|1")
 }
 
 // A sync by a column does not see the new parent, so that row is read again by each kind of key.

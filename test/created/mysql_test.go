@@ -3,6 +3,7 @@
 package created
 
 import (
+	"math/rand/v2"
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster"
@@ -25,6 +26,12 @@ func TestMySQL(t *testing.T) {
 			checkFollowing(t, newDatabase)
 			checkSync(t, newDatabase)
 			checkLinkedSync(t, newDatabase)
+			checkKeylessSync(t, newDatabase)
+			t.Run("tree", func(t *testing.T) { checkTreeSync(t, newDatabase(t), newDatabase(t)) })
+			t.Run("busy", func(t *testing.T) {
+				source, target := newDatabase(t), newDatabase(t)
+				syncBusyShop(t, source, target, func(*rand.Rand) {}, func() { source.syncSays(target, 0, "SUCCEEDED", "--with", "all") })
+			})
 			stores, cycle := newStores(t), withCycles(newDatabase(t))
 			stores.copyTo(cycle, 0, "--upsert")
 			stores.exec("INSERT INTO store VALUES (7, 7)").copySays(cycle, 1, "violates", "--upsert")

@@ -54,6 +54,8 @@ func TestOldestPostgreSQL(t *testing.T) {
 
 // checkRelative uses a server as source and target. noLog is why its log is not read.
 func checkRelative(t *testing.T, newDatabase func(*testing.T) *database, noLog string) {
+	t.Run("keyless sync", func(t *testing.T) { checkKeylessSync(t, newDatabase) })
+	t.Run("tree sync", func(t *testing.T) { checkTreeSync(t, newDatabase(t), newDatabase(t)) })
 	t.Run("sync", func(t *testing.T) { checkSync(t, newDatabase) })
 	t.Run("copy and diff", func(t *testing.T) {
 		source, target := newShop(t, newMariaDB), newDatabase(t)
