@@ -80,6 +80,9 @@ type SyncInfo struct {
 	CommitsRecord bool
 	// FencesRuns says that Prepare stops all earlier runs into the target. That spares most writes of the record.
 	FencesRuns bool
+	// TakesStream says that a KeyDeleter can change an existing table without Prepare and Fence. A sync by log then keeps
+	// one writer open for many units. At its end it calls Plan without units, and Apply.
+	TakesStream bool
 
 	// Identity returns a text that changes when the table is made again, if the record would outlast that.
 	Identity func(context.Context) (string, error)

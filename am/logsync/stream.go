@@ -115,15 +115,21 @@ func (s *Sync) join(ctx context.Context, v *survey, a *attempt) error {
 			for _, i := range members {
 				entries = append(entries, s.tables[i].entry)
 			}
-			err := s.withWriter(s.tables[members[0]], func(w plugins.Writer) error {
-				return tablesync.JoinStream(ctx, applier.Records(w), a.Cursors[n].Name, entries, v.stored[members[0]].Log)
-			})
+			cursor, err := s.cursorOf(applier, s.tables[members[0]], a.Cursors[n].Name, v.stored[members[0]].Log)
 			if err != nil {
 				return err
 			}
+			if err := cursor.Join(ctx, entries); err != nil {
+				return err
+			}
 		}
-		return applier.Commit(ctx)
+		_, err := applier.Commit(ctx)
+		return err
 	})
+}
+
+func (s *Sync) cursorOf(applier changelog.Applier, t table, name string, start tablesync.LogCursor) (tablesync.StreamCursor, error) {
+	return tablesync.NewStreamCursor(applier, name, start, func(use func(plugins.Writer) error) error { return s.withWriter(t, use) })
 }
 
 // settleOthers is settle for streams that may still be running.
@@ -162,38 +168,39 @@ func (s *Sync) settle(ctx context.Context, stored []tablesync.Position) error {
 	return nil
 }
 
-func (s *Sync) settleOne(ctx context.Context, t table, name string) (cursor tablesync.LogCursor, err error) {
-	err = s.withWriter(t, func(w plugins.Writer) error {
-		return useApplier(ctx, w, func(applier changelog.Applier) (err error) {
-			token, _, _ := strings.Cut(name, nameSeparator)
-			applier.Evict(ctx, token)
-			if err := applier.Begin(ctx); err != nil {
-				return err
-			}
-			if cursor, err = tablesync.SettleStream(ctx, applier.Records(w), name); err != nil {
-				return err
-			}
-			return applier.Commit(ctx)
-		})
+func (s *Sync) settleOne(ctx context.Context, t table, name string) (settled tablesync.LogCursor, err error) {
+	err = s.withApplier(ctx, t, func(applier changelog.Applier) error {
+		token, _, _ := strings.Cut(name, nameSeparator)
+		applier.Evict(ctx, token)
+		cursor, err := s.cursorOf(applier, t, name, tablesync.LogCursor{})
+		if err != nil {
+			return err
+		}
+		if err := applier.Begin(ctx); err != nil {
+			return err
+		}
+		if settled, err = cursor.Settle(ctx); err != nil {
+			return err
+		}
+		_, err = applier.Commit(ctx)
+		return err
 	})
-	return cursor, err
+	return settled, err
 }
 
 func (s *Sync) withApplier(ctx context.Context, t table, use func(changelog.Applier) error) error {
-	return s.withWriter(t, func(w plugins.Writer) error { return useApplier(ctx, w, use) })
-}
-
-func useApplier(ctx context.Context, w plugins.Writer, use func(changelog.Applier) error) error {
-	target, ok := plugins.As[changelog.Target](w)
-	if !ok {
-		return &plugins.Error{Class: plugins.Bug, Err: errors.New("the record names a stream, but the writer takes none")}
-	}
-	applier, err := target.OpenApplier(ctx)
-	if err != nil {
-		return err
-	}
-	defer applier.Close()
-	return use(applier)
+	return s.withWriter(t, func(w plugins.Writer) error {
+		target, ok := tablesync.StreamTargetOf(w)
+		if !ok {
+			return &plugins.Error{Class: plugins.Bug, Err: errors.New("the record names a stream, but the writer takes none")}
+		}
+		applier, err := target.OpenApplier(ctx)
+		if err != nil {
+			return err
+		}
+		defer applier.Close()
+		return use(applier)
+	})
 }
 
 // maxFailures is how often a stream may fail before all tables get runs of their own. Those report the cause.

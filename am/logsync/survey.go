@@ -155,7 +155,7 @@ func (s *Sync) linkedGroups(ctx context.Context, lead table) ([][]string, error)
 			if err != nil {
 				continue // it has no usable target, so nothing is tied to it
 			}
-			if _, ok := plugins.As[changelog.Target](writer); ok {
+			if _, ok := tablesync.StreamTargetOf(writer); ok {
 				ties[spec.TableName()], err = applier.Ties(ctx, writer)
 			}
 			if job.Close("writer", writer, &err); err != nil {

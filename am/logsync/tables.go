@@ -104,7 +104,7 @@ func (s *Sync) describe(t *table) bool {
 			return err
 		}
 		t.list, t.entry = target.RecordPlace()
-		if streamed, ok := plugins.As[changelog.Target](writer); ok {
+		if streamed, ok := tablesync.StreamTargetOf(writer); ok {
 			t.database = streamed.StreamDatabase()
 		}
 		linker, ok := plugins.As[plugins.TableLinker](writer)

@@ -14,6 +14,7 @@ import (
 	"github.com/weft-hadoop/weft/container/speedlimit"
 	"github.com/weft-hadoop/weft/internal/changelog"
 	"github.com/weft-hadoop/weft/internal/engine/job"
+	"github.com/weft-hadoop/weft/internal/engine/tablesync"
 	"github.com/weft-hadoop/weft/plugins"
 )
 
@@ -101,9 +102,22 @@ func (f *Follower) Run(ctx context.Context) error {
 			release()
 		}
 	}()
+	f.listTables()
+	if err := f.openTarget(ctx); err != nil {
+		return err
+	}
 	err := f.openSource(ctx)
 	if err == nil && len(f.state.Left) == 0 {
 		err = f.follow(ctx)
+	}
+	return cmp.Or(f.noteLeaving(err), f.applier.Finish(ctx))
+}
+
+// noteLeaving returns the failure of a stream, unless that only lets tables leave.
+func (f *Follower) noteLeaving(err error) error {
+	if refusal, ok := errors.AsType[*changelog.TableError](err); ok {
+		at := slices.IndexFunc(f.tables, func(t *table) bool { return t.target == refusal.Table })
+		err = leaveError{f.tables[at], err}
 	}
 	if leaving, ok := errors.AsType[leaveError](err); ok {
 		f.leave(leaving.table, leaving.Error())
@@ -125,13 +139,11 @@ func (f *Follower) leave(t *table, why string) {
 	f.change(func(s *job.StreamState) { s.Left[t.Table.Name] = why })
 }
 
-// openSource lets the tables leave that have changed since the master has looked.
-func (f *Follower) openSource(ctx context.Context) (err error) {
+func (f *Follower) listTables() {
 	task := f.o.Task
 	for _, c := range task.Cursors {
 		f.cursors = append(f.cursors, &cursor{StreamCursor: c})
 	}
-	var sources [][]changelog.Table
 	for i, streamed := range task.Tables {
 		t := &table{StreamedTable: streamed, index: i, cursor: f.cursors[streamed.Cursor]}
 		if t.Partitions != nil { // the stream changes it
@@ -142,6 +154,13 @@ func (f *Follower) openSource(ctx context.Context) (err error) {
 		}
 		f.tables = append(f.tables, t)
 		f.shards = append(f.shards, t.shards...)
+	}
+}
+
+// openSource lets the tables leave that have changed since the master has looked.
+func (f *Follower) openSource(ctx context.Context) (err error) {
+	var sources [][]changelog.Table
+	for _, t := range f.tables {
 		sources = append(sources, t.Shards)
 	}
 	if f.log, err = f.openLog(ctx); err != nil {
@@ -185,32 +204,50 @@ func (f *Follower) closeLater(closer func() error) {
 	f.closers = append(f.closers, func() { _ = closer() }) // all that counts is committed before
 }
 
-// openTarget gives each cursor its list. The writer of the first one has the session.
+// openTarget lets the writer of the first table open the session.
 func (f *Follower) openTarget(ctx context.Context) error {
+	lead, err := f.newPlainWriter(f.tables[0])
+	if err != nil {
+		return err
+	}
+	f.closeLater(lead.Close)
+	target, _ := tablesync.StreamTargetOf(lead) // the master has found it
+	if f.applier, err = target.OpenApplier(ctx); err != nil {
+		return err
+	}
+	f.applier.Own(ctx, f.o.Task.Token)
+	f.closers = append(f.closers, f.closeTables)
 	for _, t := range f.tables {
-		if t.cursor.list != nil {
+		c := t.cursor
+		if c.stored != nil {
 			continue
 		}
-		spec, err := f.o.Spec.ForTable(t.Table)
-		if err != nil {
+		start := tablesync.LogCursor{At: string(c.At), Job: c.Job, Seen: string(c.Seen), IsExact: c.IsExact}
+		if c.stored, err = tablesync.NewStreamCursor(f.applier, c.Name, start, f.writerUserOf(t)); err != nil {
 			return err
 		}
-		writer, err := spec.NewWriter(f.o.Registry, f.o.Run, nil, f.o.Log)
-		if err != nil {
-			return err
-		}
-		f.closeLater(writer.Close)
-		if f.applier == nil {
-			target, _ := plugins.As[changelog.Target](writer) // the master has found it
-			if f.applier, err = target.OpenApplier(ctx); err != nil {
-				return err
-			}
-			f.applier.Own(ctx, f.o.Task.Token)
-			f.closers = append(f.closers, f.closeTables)
-		}
-		t.cursor.list = f.applier.Records(writer)
 	}
 	return nil
+}
+
+// newPlainWriter returns a writer without a plan, which can only use the record.
+func (f *Follower) newPlainWriter(t *table) (plugins.Writer, error) {
+	spec, err := f.o.Spec.ForTable(t.Table)
+	if err != nil {
+		return nil, err
+	}
+	return spec.NewWriter(f.o.Registry, f.o.Run, nil, f.o.Log)
+}
+
+func (f *Follower) writerUserOf(t *table) tablesync.WriterUser {
+	return func(use func(plugins.Writer) error) (err error) {
+		writer, err := f.newPlainWriter(t)
+		if err != nil {
+			return err
+		}
+		defer job.Close("writer", writer, &err)
+		return use(writer)
+	}
 }
 
 func (f *Follower) closeTables() {
@@ -227,9 +264,6 @@ func (f *Follower) placeOf(p changelog.Position) changelog.Place {
 
 // follow reads in one goroutine, and applies in this one.
 func (f *Follower) follow(ctx context.Context) (err error) {
-	if err := f.openTarget(ctx); err != nil {
-		return err
-	}
 	task := f.o.Task
 	request := changelog.StreamRequest{IsEndless: task.IsEndless}
 	for _, t := range f.tables {
@@ -237,7 +271,7 @@ func (f *Follower) follow(ctx context.Context) (err error) {
 	}
 	for _, c := range f.cursors {
 		request.Starts = append(request.Starts, c.At)
-		f.open.notBefore = max(f.open.notBefore, f.placeOf(c.At), f.placeOf(cmp.Or(c.Seen, c.At)))
+		f.open.notBefore = max(f.open.notBefore, f.placeOf(c.At), f.placeOf(cmp.Or(c.Seen, task.End)))
 	}
 	if err := f.beginUpkeep(ctx); err != nil {
 		return err
@@ -282,7 +316,7 @@ func (f *Follower) newCollector(ctx context.Context, batches chan<- *batch) *col
 	for _, s := range f.shards {
 		t := s.table
 		start := tableStart{place: f.placeOf(t.cursor.At), view: t.View}
-		if !t.cursor.IsExact { // weft 0.4.0 has not noted how far it had read
+		if !t.cursor.IsExact { // after a kill, a keyed store does not know how far it has come
 			start.exactFrom = f.placeOf(cmp.Or(t.cursor.Seen, task.End))
 		}
 		c.starts = append(c.starts, start)

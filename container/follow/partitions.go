@@ -70,10 +70,7 @@ func (f *Follower) deleteRanges(ctx context.Context, t *table, ranges []changelo
 // endUpkeep stores the new lists in the last transaction.
 func (f *Follower) endUpkeep(ctx context.Context) error {
 	for _, t := range slices.DeleteFunc(slices.Clone(f.tables), func(t *table) bool { return !t.NeedsUpkeep }) {
-		if err := tablesync.RequireStreamed(ctx, t.cursor.list, t.cursor.Name, []string{t.Entry}); err != nil {
-			return err
-		}
-		if err := tablesync.NoteUpkeep(ctx, t.cursor.list, t.Entry, t.StreamedTable.State); err != nil {
+		if err := tablesync.NoteUpkeep(ctx, t.cursor.stored, t.Entry, t.StreamedTable.State); err != nil {
 			return err
 		}
 	}

@@ -23,7 +23,6 @@ const (
 
 // progress is how far a stream has come.
 type progress struct {
-	batches int64
 	// stored is the position in the target, and seen its changelog.Span.Seen.
 	stored, seen changelog.Position
 	// storedAt is the last commit, changedAt the last one with a change, and choresAt the last call of doChores.

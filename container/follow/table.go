@@ -64,7 +64,7 @@ func (f *Follower) prepare(ctx context.Context, tables []*table) error {
 	var first error
 	for i, t := range tables { // one attempt names all tables that cannot stay
 		if failures[i] == nil && first == nil {
-			t.target, failures[i] = f.applier.Open(ctx, t.writer)
+			t.target, failures[i] = f.applier.Open(ctx, tablesync.ForStream(t.writer, t.plan.Plan, t.settings))
 		}
 		err := blame(ctx, t, failures[i])
 		if leaving, ok := errors.AsType[leaveError](err); ok {
@@ -121,7 +121,7 @@ func (t *table) close() {
 		}
 	}
 	if t.writer != nil {
-		_ = t.writer.Close() // the applier had its session
+		_ = t.writer.Close() // all that counts is committed before
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 // cursor is the position of the tables of one list that have joined at the same place.
 type cursor struct {
 	job.StreamCursor
-	list changelog.Records
+	stored tablesync.StreamCursor
 }
 
 // transaction is the open transaction of the target.
@@ -101,7 +101,7 @@ func (f *Follower) countsOf(t *table) *job.StreamedCounts {
 func (f *Follower) count(t *table, c plugins.Changes) {
 	f.countsOf(t).Add(job.StreamedCounts{Changes: c})
 	t.guarded = *t.guarded.Plus(&c)
-	if written := c.Inserted + c.Updated; written+c.Deleted > 0 {
+	if written := c.Inserted + c.Updated + c.Unchanged; written+c.Deleted > 0 {
 		f.open.hasRows[t] = written > 0
 	}
 }
@@ -134,15 +134,11 @@ func (f *Follower) apply(ctx context.Context, s *step) error {
 			return err
 		}
 	}
-	tables := inOrder(changed)
 	var list []*changelog.TableChanges
-	for _, t := range tables {
+	for _, t := range inOrder(changed) {
 		list = append(list, changed[t])
 	}
-	err := f.applier.Apply(ctx, list)
-	if refusal, ok := errors.AsType[*changelog.TableError](err); ok {
-		return leaveError{tables[slices.IndexFunc(tables, func(t *table) bool { return t.target == refusal.Table })], err}
-	} else if err != nil {
+	if err := f.applier.Apply(ctx, list); err != nil {
 		return err
 	}
 	var bytes, rows int64
@@ -171,7 +167,9 @@ func (f *Follower) check(ctx context.Context, t *table) error {
 		if err != nil {
 			return err
 		}
-		if tablesync.IsMassDelete(t.guarded, t.hasKey(), rows+t.guarded.Deleted-t.guarded.Inserted) {
+		oldRows := rows + t.guarded.Deleted - t.guarded.Inserted
+		if tablesync.IsMassDelete(t.guarded, t.hasKey(), oldRows) {
+			tablesync.NoteMassDelete(t.cursor.stored, oldRows)
 			return errors.New("the log deletes most of its rows")
 		}
 	}
@@ -187,7 +185,7 @@ func (f *Follower) check(ctx context.Context, t *table) error {
 		return nil
 	}
 	t.isEmpty = new(!hasRows)
-	return tablesync.NoteEmptiness(ctx, t.cursor.list, t.Entry, !hasRows)
+	return tablesync.NoteEmptiness(ctx, t.cursor.stored, t.Entry, !hasRows)
 }
 
 // commit stores the position with the rows. The records of the changed tables and the entries of the cursors are the fence.
@@ -217,20 +215,17 @@ func (f *Follower) commit(ctx context.Context, b *batch) error {
 			return err
 		}
 	}
-	f.progress.batches++
 	for _, c := range f.cursors {
 		to := tablesync.LogCursor{At: string(b.position), Job: c.Job, Seen: string(f.progress.seen), IsExact: true}
-		if err := tablesync.MoveStream(ctx, c.list, c.Name, to, f.progress.batches); err != nil {
-			return err
-		}
-		if err := tablesync.RequireStreamed(ctx, c.list, c.Name, entries[c]); err != nil {
+		if err := c.stored.Move(ctx, to, entries[c]); err != nil {
 			return err
 		}
 	}
-	if err := f.applier.Commit(ctx); err != nil {
+	hasStoredAll, err := f.applier.Commit(ctx)
+	if err != nil {
 		return err
 	}
-	if f.o.Task.Confirms {
+	if f.o.Task.Confirms && hasStoredAll {
 		f.stream.Confirm(b.position)
 	}
 	f.committed(b.position)

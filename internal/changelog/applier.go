@@ -15,15 +15,14 @@ type Target interface {
 }
 
 // Applier changes many tables and their records, in one transaction at a time. Its methods take writers with the same
-// StreamDatabase. After an error only Close may be called.
+// StreamDatabase. After an error only Finish and Close may be called. A target without transactions shows its rows
+// before the commit.
 type Applier interface {
 	// Ties returns names that a table shares with those to which a foreign key links it. The writer needs no plan.
 	Ties(ctx context.Context, w plugins.Writer) ([]string, error)
 	// Own marks the session, so that Evict with the same token can end it.
 	Own(ctx context.Context, token string)
 	Evict(ctx context.Context, token string)
-	// Records returns the list that has the record of a table.
-	Records(w plugins.Writer) Records
 	// Open prepares the changes of a table. The writer has a plan. The error may say why the table takes no stream.
 	Open(ctx context.Context, w plugins.Writer) (AppliedTable, error)
 
@@ -32,9 +31,18 @@ type Applier interface {
 	Begin(ctx context.Context) error
 	// Apply changes tables in an order that their foreign keys allow, and sets each Changes. It changes no other row.
 	Apply(ctx context.Context, tables []*TableChanges) error
-	Commit(ctx context.Context) error
+	// Commit reports whether the target now has the position for all tables, so that the source may free its log.
+	Commit(ctx context.Context) (hasStoredAll bool, _ error)
+	// Finish ends a stream, also after an error.
+	Finish(ctx context.Context) error
 	// Close discards an open transaction.
 	Close()
+}
+
+// RecordKeeper is an Applier whose target has the records of many tables in one list.
+type RecordKeeper interface {
+	// Records returns the list that has the record of a table. It outlasts the writer.
+	Records(w plugins.Writer) Records
 }
 
 // Records is a list of named texts. Its methods work in the open transaction of an Applier, and lock what they read.
@@ -45,7 +53,7 @@ type Records interface {
 	// Update returns false for a missing entry. The text must be a new one.
 	Update(ctx context.Context, entry, text string) (found bool, _ error)
 	Delete(ctx context.Context, entry string) error
-	// CountWith counts those of the entries that contain a text.
+	// CountWith counts those of the entries that contain a text. That has no wildcard of LIKE.
 	CountWith(ctx context.Context, entries []string, part string) (int, error)
 	// Replace replaces a part of some entries, or of all if entries is nil.
 	Replace(ctx context.Context, entries []string, from, to string) error

@@ -3,9 +3,12 @@
 package elasticsearch
 
 import (
+	"bytes"
 	"fmt"
+	"sync/atomic"
 	"testing"
 
+	"github.com/weft-hadoop/weft/test/proxy"
 	"github.com/weft-hadoop/weft/test/rig"
 	"github.com/weft-hadoop/weft/test/syncrig"
 )
@@ -17,16 +20,60 @@ func syncInto(s server, index string) *syncrig.User {
 func TestSyncKeepsItsPromise(t *testing.T) {
 	onEachServer(t, func(t *testing.T, s server) {
 		index := s.name()
-		read := func() (rows []string) {
-			for _, hit := range s.hits(index) {
-				rows = append(rows, hit.Get("_id").Str+"="+hit.Get("_source.v").Str)
-			}
-			return rows
-		}
-		syncInto(s, index).Prove(read)
+		syncInto(s, index).Prove(rowsOf(s, index))
 		index = s.name()
-		syncInto(s, index).UseLoggedSource().ProveRecent(read)
+		syncInto(s, index).UseLoggedSource().ProveRecent(rowsOf(s, index))
 	})
+}
+
+// rowsOf returns a function that reads an index as "id=v".
+func rowsOf(s server, index string) func() []string {
+	return func() (rows []string) {
+		for _, hit := range s.hits(index) {
+			rows = append(rows, hit.Get("_id").Str+"="+hit.Get("_source.v").Str)
+		}
+		return rows
+	}
+}
+
+func TestStreamKeepsItsPromise(t *testing.T) {
+	s := firstServer(t)
+	index := s.name()
+	syncrig.New(t, &program, "elasticsearch://"+s.Addr+"/"+index, "--table", "t").UseLoggedSource().UseStream().ProveStream(rowsOf(s, index))
+}
+
+// The server cannot refuse the request of a stream that has hung.
+func TestLateWriteOfAStreamIsRepaired(t *testing.T) {
+	s := firstServer(t)
+	index := s.name()
+	link, err := proxy.Listen(s.Addr)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer link.Close()
+	u := syncrig.New(t, &program, "elasticsearch://"+link.Addr()+"/"+index, "--table", "t").UseLoggedSource().UseStream()
+	u.Exec("INSERT INTO t VALUES (1, 'first')")
+	u.Changes(1, 0, 0, 0)
+
+	hanging, overtaken := make(chan struct{}), make(chan struct{})
+	var hasHung atomic.Bool
+	link.BeforeRequest(func(piece []byte) {
+		if bytes.Contains(piece, []byte(`"late"`)) && !hasHung.Swap(true) {
+			close(hanging)
+			<-overtaken
+		}
+	})
+	u.Exec("UPDATE t SET v = 'late'")
+	first := u.Start()
+	<-hanging
+	func() {
+		defer close(overtaken)
+		u.Exec("UPDATE t SET v = 'newest'")
+		u.Streams(0, 1, 0, 0)
+	}()
+	first.Wait(t).Want(t, 2, "an earlier run has written while it was being replaced")
+	u.Changes(0, 1, 0, 0, "--on-gap=compare")
+	u.WantEqual(rowsOf(s, index))
 }
 
 func TestSyncRepairsAnEditedIndex(t *testing.T) {

@@ -10,8 +10,9 @@ import (
 	"github.com/weft-hadoop/weft/test/syncrig"
 )
 
-func (f fixture) syncUser(t *testing.T) *syncrig.User {
-	return syncrig.New(t, &program, "hbase://"+started.Quorum+"/"+strings.Replace(f.Name, ":", "/", 1), "--writer", "family=a")
+func (f fixture) syncUser(t *testing.T, flags ...string) *syncrig.User {
+	url := "hbase://" + started.Quorum + "/" + strings.Replace(f.Name, ":", "/", 1)
+	return syncrig.New(t, &program, append([]string{url, "--writer", "family=a"}, flags...)...)
 }
 
 func TestSyncKeepsItsPromise(t *testing.T) {
@@ -25,7 +26,8 @@ func TestSyncKeepsItsPromise(t *testing.T) {
 			if i == 0 || c.Row != cells[i-1].Row {
 				rows = append(rows, c.Row+"=")
 			}
-			if c.Column == "a:v" {
+			isOlder := i > 0 && c.Row == cells[i-1].Row && c.Column == cells[i-1].Column
+			if c.Column == "a:v" && !isOlder {
 				rows[len(rows)-1] += c.Value
 			}
 		}
@@ -34,6 +36,8 @@ func TestSyncKeepsItsPromise(t *testing.T) {
 	u.Prove(read)
 	f = newFixture(t)
 	f.syncUser(t).UseLoggedSource().ProveRecent(read)
+	f = newFixture(t)
+	f.syncUser(t, "--table", "t").UseLoggedSource().UseStream().ProveStream(read)
 }
 
 func TestSyncRepairsCellsFromTheFuture(t *testing.T) {

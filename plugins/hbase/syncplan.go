@@ -54,7 +54,7 @@ func (w *writer) subject() string { return "table " + w.config.table.String() }
 
 func (w *writer) syncInfo() plugins.SyncInfo {
 	return plugins.SyncInfo{SyncAbilities: plugins.SyncAbilities{WithKey: plugins.SyncDifferences},
-		IsOn: w.config.syncs(), Name: w.subject(), Table: plugins.SyncTable{HasKey: true, Key: w.syncKey}}
+		TakesStream: true, IsOn: w.config.syncs(), Name: w.subject(), Table: plugins.SyncTable{HasKey: true, Key: w.syncKey}}
 }
 
 var _ plugins.SourceKeyUser = (*writer)(nil)

@@ -133,7 +133,7 @@ func (t *target) subject() string { return "collection " + t.namespace() }
 
 func (t *target) syncInfo() plugins.SyncInfo {
 	return plugins.SyncInfo{SyncAbilities: plugins.SyncAbilities{WithKey: plugins.SyncDifferences, WithoutKey: plugins.SyncReplace},
-		IsOn: t.config.syncs(), Name: t.subject(), Table: plugins.SyncTable{HasKey: !t.survey.IsStaged, Key: t.layout.key}}
+		TakesStream: true, IsOn: t.config.syncs(), Name: t.subject(), Table: plugins.SyncTable{HasKey: !t.survey.IsStaged, Key: t.layout.key}}
 }
 
 func (t *target) records() *mongo.Collection {

@@ -32,6 +32,8 @@ func TestSyncKeepsItsPromise(t *testing.T) {
 	syncrig.New(t, &program, urlOf(s)).Prove(read)
 	s = open(t, "sync", "recent")
 	syncrig.New(t, &program, urlOf(s)).UseLoggedSource().ProveRecent(read)
+	s = open(t, "sync", "streamed")
+	syncrig.New(t, &program, "mongodb://"+server.Addr+"/"+s.Database, "--table", "t", "--as", s.Collection).UseLoggedSource().UseStream().ProveStream(read)
 }
 
 func TestSyncRepairsAnEditedCollection(t *testing.T) {

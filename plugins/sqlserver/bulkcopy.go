@@ -26,7 +26,7 @@ type bulkCopy struct {
 // the next call.
 type encoder func(v *plugins.Vector, i int) any
 
-// newBulkCopy returns a bulk copy into the target if direct is true, and otherwise into tempTable.
+// newBulkCopy returns a bulk copy into the target if direct is true, and otherwise into the temporary table.
 func newBulkCopy(sent []sqlwrite.SentColumn, written []column, direct bool) *bulkCopy {
 	b := new(bulkCopy)
 	for i, c := range written {

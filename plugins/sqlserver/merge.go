@@ -2,6 +2,8 @@ package sqlserver
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,8 +12,14 @@ import (
 	"github.com/weft-hadoop/weft/plugins"
 )
 
-// tempTable is the temporary table for rows that bulk copy cannot bring into the target.
-const tempTable = "#weft_rows"
+// tempTableOf names the temporary table for rows that bulk copy cannot bring into the target. In a stream, many tables
+// share the session.
+func tempTableOf(l *sqlwrite.Load) string {
+	if !l.IsStreamed {
+		return "#weft_rows"
+	}
+	return fmt.Sprintf("#weft_rows_%.8x", sha256.Sum256([]byte(l.Into.Quoted(quotes))))
+}
 
 // isDirect says that bulk copy can write the column of the target itself. The driver sends a
 // varchar as bytes without naming a collation, has no option to keep identities, and finds
@@ -23,7 +31,7 @@ func (c column) isDirect() bool {
 	return c.typ.isPlain() && !c.identity && !c.sparse && !c.hidden
 }
 
-// tempType returns the type of the column in tempTable. Texts travel as Unicode.
+// tempType returns the type of the column in the temporary table. Texts travel as Unicode.
 func (c column) tempType() sqlType {
 	switch {
 	case c.typ.is("char", "varchar") && c.typ.bytes > 0 && c.typ.bytes <= maxInRowBytes/2:
@@ -46,18 +54,18 @@ func (c column) declare(t sqlType) string {
 	return t.String() + collate + c.collation
 }
 
-// tempColumnName names column i of tempTable. The target's names may clash in the collation of tempdb.
+// tempColumnName names column i of the temporary table. The target's names may clash in the collation of tempdb.
 func tempColumnName(i int) string { return "c" + strconv.Itoa(i+1) }
 
-func createTempTable(columns []column) string {
+func createTempTable(name string, columns []column) string {
 	parts := make([]string, len(columns))
 	for i, c := range columns {
 		parts[i] = tempColumnName(i) + " " + c.declare(c.tempType()) + " NULL"
 	}
-	return "CREATE TABLE " + tempTable + " (" + strings.Join(parts, ", ") + ")"
+	return "CREATE TABLE " + name + " (" + strings.Join(parts, ", ") + ")"
 }
 
-// tempValues returns the columns of tempTable, whose alias is s, in the types of the target.
+// tempValues returns the columns of the temporary table, whose alias is s, in the types of the target.
 // Other conversions are left to the assignment, which refuses a value that CAST would cut.
 func tempValues(columns []column) []string {
 	values := make([]string, len(columns))
@@ -92,7 +100,7 @@ func identityInsert(table, statement string) string {
 	return "SET IDENTITY_INSERT " + table + " ON; " + statement + "; SET IDENTITY_INSERT " + table + " OFF;"
 }
 
-// moveStatement returns the INSERT or MERGE that brings the rows of tempTable into the target.
+// moveStatement returns the INSERT or MERGE that brings the rows of the temporary table into the target.
 // written are the columns of l.Columns, all those of the table. counted is false for a MERGE that has
 // nothing to update.
 //
@@ -102,7 +110,7 @@ func identityInsert(table, statement string) string {
 func moveStatement(l *sqlwrite.Load, written, all []column) (statement string, counted bool) {
 	into, names, values := l.Into.Quoted(quotes), namesOf(written), tempValues(written)
 	if l.Config.Writes() == sqlwrite.Insert {
-		return withIdentity(into, written, "INSERT INTO "+into+" ("+quotes.QuoteAll(names)+") SELECT "+strings.Join(values, ", ")+" FROM "+tempTable+" AS s;"), true
+		return withIdentity(into, written, "INSERT INTO "+into+" ("+quotes.QuoteAll(names)+") SELECT "+strings.Join(values, ", ")+" FROM "+tempTableOf(l)+" AS s;"), true
 	}
 	var on, set []string
 	for i, c := range written {
@@ -124,7 +132,7 @@ func moveStatement(l *sqlwrite.Load, written, all []column) (statement string, c
 			set = append(set, quotes.Quote(c.name)+" = DEFAULT")
 		}
 	}
-	merge := "MERGE INTO " + into + " AS t USING " + tempTable + " AS s ON " + strings.Join(on, " AND ")
+	merge := "MERGE INTO " + into + " AS t USING " + tempTableOf(l) + " AS s ON " + strings.Join(on, " AND ")
 	if len(set) > 0 {
 		merge += " WHEN MATCHED THEN UPDATE SET " + strings.Join(set, ", ")
 	}

@@ -15,8 +15,8 @@ import (
 type sender struct {
 	*sqlwrite.Load
 	bulk *bulkCopy
-	// move brings the rows from tempTable into the target; "" if bulk copy writes the target itself.
-	move string
+	// move brings the rows from the table temp into the target; "" if bulk copy writes the target itself.
+	move, temp string
 	// ignoresDuplicates says that INSERT drops rows whose key exists. counted says that the count of
 	// move includes every row.
 	ignoresDuplicates, counted bool
@@ -25,7 +25,7 @@ type sender struct {
 var errAltered = &plugins.Error{Class: plugins.Transient, Reason: plugins.ReasonChanged, Err: errors.New("the columns of the table were changed just now")}
 
 func newSender(ctx context.Context, _ *sqlwrite.DB, l *sqlwrite.Load) (sqlwrite.Sender, error) {
-	s := &sender{Load: l}
+	s := &sender{Load: l, temp: tempTableOf(l)}
 	return s, wrapError("prepare the bulk copy into "+l.Into.String(), s.prepare(ctx))
 }
 
@@ -54,7 +54,7 @@ func (s *sender) prepare(ctx context.Context) error {
 		return nil
 	}
 	s.move, s.counted = moveStatement(s.Load, written, all)
-	return execAll(ctx, s.Session, "IF OBJECT_ID(N'tempdb.."+tempTable+"') IS NOT NULL DROP TABLE "+tempTable, createTempTable(written))
+	return execAll(ctx, s.Session, "IF OBJECT_ID(N'tempdb.."+s.temp+"') IS NOT NULL DROP TABLE "+s.temp, createTempTable(s.temp, written))
 }
 
 // CheckBatch implements sqlwrite.Sender. Bulk copy cannot express a NULL for a column that takes none.
@@ -99,7 +99,7 @@ func (s *sender) try(ctx context.Context, rows []int32) error {
 func (s *sender) atomically(ctx context.Context, rows []int32) error {
 	save := "SAVE TRANSACTION weft"
 	if s.move != "" {
-		save = "TRUNCATE TABLE " + tempTable + "; " + save
+		save = "TRUNCATE TABLE " + s.temp + "; " + save
 	}
 	if _, err := s.Session.Exec(ctx, save); err != nil {
 		return err
@@ -125,7 +125,7 @@ func (s *sender) store(ctx context.Context, rows []int32) error {
 		_, err := s.Session.Exec(ctx, s.Into.Quoted(quotes), s.bulk)
 		return err
 	}
-	if _, err := s.Session.Exec(ctx, tempTable, s.bulk); err != nil {
+	if _, err := s.Session.Exec(ctx, s.temp, s.bulk); err != nil {
 		return err
 	}
 	stored, err := s.Session.Exec(ctx, s.move)

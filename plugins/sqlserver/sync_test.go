@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/weft-hadoop/weft/test/cluster/tds"
+	"github.com/weft-hadoop/weft/test/rig"
+	"github.com/weft-hadoop/weft/test/syncrig"
 )
 
 // weftFrom runs a command from a table of another schema into this one. The table may be *.
@@ -70,4 +72,19 @@ func TestSyncChangesOnlyWhatDiffers(t *testing.T) {
 	source.exec("DELETE FROM ~.users WHERE id = 2", "UPDATE ~.users SET email = 'd', version = 5 WHERE id = 1")
 	sync("users", 0, "0 inserted, 1 updated, 0 deleted", "--by", "version")
 	target.equal(target.stored("SELECT email FROM ~.users ORDER BY id"), "d", "a", "c")
+}
+
+func newStreamUser(t *testing.T, s *schema) *syncrig.User {
+	password := "password=file:" + rig.File(t, "password", tds.Password)
+	return syncrig.New(t, &program, s.expand(fmt.Sprintf("sqlserver://%s@%s/%s/~.{table}", tds.User, server.Addr(), tds.Database)), "--writer", password).UseLoggedSource().UseStream()
+}
+
+func TestStreamKeepsItsPromise(t *testing.T) {
+	s := newSchema(t)
+	newStreamUser(t, s).ProveStream(func() []string { return s.stored("SELECT concat(id, '=', v) FROM ~.t") })
+}
+
+func TestStreamChangesLinkedTables(t *testing.T) {
+	s := newSchema(t)
+	newStreamUser(t, s).ProveLinkedStream()
 }

@@ -60,7 +60,7 @@ func (u *User) diff(flags ...string) rig.Ran {
 }
 
 // Changes expects a successful sync with these counts.
-func (u *User) Changes(inserted, updated, deleted, unchanged int64, flags ...string) {
+func (u *User) Changes(inserted, updated, deleted, unchanged int64, flags ...string) rig.Ran {
 	u.t.Helper()
 	ran := u.Sync(flags...)
 	ran.Want(u.t, 0)
@@ -72,6 +72,7 @@ func (u *User) Changes(inserted, updated, deleted, unchanged int64, flags ...str
 	if hasWritten := gjson.Get(ran.Stdout, "bytes_written").Int() > 0; hasWritten != (inserted+updated > 0) {
 		u.t.Fatalf("the written bytes do not fit the changes: %s", ran.Stdout)
 	}
+	return ran
 }
 
 // Fails expects a sync that fails with a text.

@@ -137,10 +137,7 @@ func (r *Run) applyDeletes(ctx context.Context, op plugins.Op) error {
 		if err := r.Confirm(ctx); err != nil {
 			return err
 		}
-		if r.settings.MarkColumn() != "" {
-			return r.deleter.MarkKeys(ctx, keys, time.Now().UTC().Truncate(time.Second))
-		}
-		return r.deleter.DeleteKeys(ctx, keys)
+		return deleteKeys(ctx, r.deleter, r.settings, keys)
 	})
 	if err != nil {
 		return err
@@ -152,6 +149,14 @@ func (r *Run) applyDeletes(ctx context.Context, op plugins.Op) error {
 		return err
 	}
 	return nil
+}
+
+// deleteKeys deletes rows, or marks them if the job says so.
+func deleteKeys(ctx context.Context, deleter plugins.KeyDeleter, s rowsync.Settings, keys []string) error {
+	if s.MarkColumn() != "" {
+		return deleter.MarkKeys(ctx, keys, time.Now().UTC().Truncate(time.Second))
+	}
+	return deleter.DeleteKeys(ctx, keys)
 }
 
 // compareNextTime follows a failure of the commit, and returns it. The same changes would fail again, as in a target that was edited.

@@ -54,7 +54,7 @@ type LogCursor struct {
 	Seen string `json:"seen,omitempty"`
 	// IsExact says that a stream has left the tables exactly as they were at At, apart from the rows that it has looked up.
 	IsExact bool `json:"exact,omitempty"`
-	// Stream is set in place of the other fields while a stream has the cursor.
+	// Stream is the name of the StreamCursor while a stream has the table.
 	Stream string `json:"stream,omitempty"`
 }
 

@@ -19,6 +19,8 @@ type record struct {
 	// IsUnfinished says that this run has not ended its commit. IsCopy says that it was no sync.
 	IsUnfinished bool `json:"unfinished,omitempty"`
 	IsCopy       bool `json:"copy,omitempty"`
+	// HasLateWrite says that a stream has written after the claim of this run, which must therefore store no position.
+	HasLateWrite bool `json:"late_write,omitempty"`
 	// IsFiltered says that this copy has had a filter, and IsAppended that a later copy has added rows to it.
 	IsFiltered bool `json:"filtered,omitempty"`
 	IsAppended bool `json:"appended,omitempty"`
@@ -51,7 +53,7 @@ const maxRecordBytes = 2900
 func (r record) text() string {
 	text := r.marshal()
 	excess := len(text) - maxRecordBytes
-	if r.Position != nil && r.Position.Partitioning != nil { // only a SQL database gets this list, and has room for it
+	if r.Position != nil && r.Position.Partitioning != nil { // only a target of a stream gets this list, and has room for it
 		excess -= len(jsonText(r.Position.Partitioning))
 	}
 	if excess > 0 && r.Columns != "" {

@@ -154,7 +154,7 @@ func (r *Run) claim(ctx context.Context, now *loadedRecord) error {
 		return nil
 	}
 	now.Run, now.Planned = r.o.Plan.Run, r.o.Plan.Created
-	now.IsUnfinished = true
+	now.IsUnfinished, now.HasLateWrite = true, false
 	return nil
 }
 
@@ -251,6 +251,10 @@ func (r *Run) settle(next *record, units iter.Seq[plugins.Manifest]) {
 	if next.Position != nil && counters.RowsDirty > 0 {
 		next.Position = &Position{WhyInvalid: "the last sync had dirty rows"}
 	}
+	if next.Position != nil && next.HasLateWrite {
+		next.Position = &Position{WhyInvalid: lateWrite}
+	}
+	next.HasLateWrite = false
 	if r.reads != plugins.ReadsAllRows {
 		return
 	}

@@ -198,7 +198,7 @@ func (t *appliedTable) findChild(ctx context.Context, condition string) (*link, 
 		return nil, nil
 	}
 	system := &t.writer.System
-	if _, err := t.session.Query(ctx, "SELECT 1 FROM "+t.name+" WHERE "+condition+system.LockClause); err != nil {
+	if _, err := t.session.Query(ctx, "SELECT 1 FROM "+t.name+system.LockHint+" WHERE "+condition+system.LockClause); err != nil {
 		return nil, err
 	}
 	for _, l := range t.children {
@@ -227,6 +227,9 @@ func (b *tableBatch) deleteEqualRows(ctx context.Context) error {
 	}
 	if len(b.children) > 0 {
 		return errors.New("it has children, but no key")
+	}
+	if b.writer.System.Merger.DeleteEach == nil {
+		return errors.New("it has no key, and has lost a row")
 	}
 	if err := b.openGone(ctx); err != nil {
 		return err

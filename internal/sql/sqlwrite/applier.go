@@ -35,8 +35,7 @@ type applier struct {
 
 // StreamDatabase implements changelog.Target. The statements of a job run once for each run of a table, so they need one.
 func (w *Writer) StreamDatabase() string {
-	merger := w.System.Merger
-	if !w.Config.Syncs() || merger == nil || merger.DeleteEach == nil || len(w.Config.PreSQL)+len(w.Config.PostSQL) > 0 {
+	if !w.Config.Syncs() || w.System.Merger == nil || len(w.Config.PreSQL)+len(w.Config.PostSQL) > 0 {
 		return ""
 	}
 	return w.connectionName()
@@ -76,7 +75,7 @@ func (a *applier) Evict(ctx context.Context, token string) {
 	}
 }
 
-// Records implements changelog.Applier.
+// Records implements changelog.RecordKeeper.
 func (a *applier) Records(w plugins.Writer) changelog.Records {
 	return recordList{sharedOf(w), a.session}
 }
@@ -139,15 +138,18 @@ func (a *applier) Begin(ctx context.Context) error {
 }
 
 // Commit implements changelog.Applier. Cancellation does not interrupt it, because its outcome would be unknown.
-func (a *applier) Commit(ctx context.Context) error {
+func (a *applier) Commit(ctx context.Context) (bool, error) {
 	if !a.session.InTransaction() {
-		return ErrTransactionEnded
+		return false, ErrTransactionEnded
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout)
 	defer cancel()
 	_, err := a.session.Exec(ctx, "COMMIT")
-	return a.lead.System.WrapError("commit the changes of the log", err)
+	return err == nil, a.lead.System.WrapError("commit the changes of the log", err)
 }
+
+// Finish implements changelog.Applier. Each commit has stored all that counts.
+func (a *applier) Finish(context.Context) error { return nil }
 
 // Close implements changelog.Applier.
 func (a *applier) Close() {

@@ -72,7 +72,7 @@ func (l recordList) Delete(ctx context.Context, entry string) error {
 // CountWith implements changelog.Records.
 func (l recordList) CountWith(ctx context.Context, entries []string, part string) (count int, _ error) {
 	err := eachCondition(entries, func(condition string, args []any) error {
-		rows, err := l.query(ctx, "1", condition+" AND LENGTH(REPLACE({position}, ?, '')) < LENGTH({position})", append(args, part)...)
+		rows, err := l.query(ctx, "1", condition+" AND {position} LIKE ?", append(args, "%"+part+"%")...)
 		count += len(rows)
 		return err
 	})
