@@ -13,7 +13,7 @@ import (
 var markedTargets = regexp.MustCompile(`(?s)(<!-- make generate: targets of a sync -->\n).*?(<!-- end of targets -->)`)
 
 func TestTablesAreCurrentForSyncs(t *testing.T) {
-	const page = root + "/docs/reference/sync.md"
+	const page = root + "/docs/choose.md"
 	old, err := os.ReadFile(page)
 	if err != nil || !markedTargets.Match(old) {
 		t.Fatalf("%s has no table of targets: %v", page, err)
