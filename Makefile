@@ -83,7 +83,7 @@ screenshots: ## take every page of weft ui in both languages into bin/screenshot
 	$(GO) test -tags long -count=1 -timeout 0 ./test/browser -run TestTour -screenshots $(CURDIR)/bin/screenshots
 	for picture in docs/images/ui-*.png; do cp bin/screenshots/$${picture##*/} $$picture; done
 
-demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: add Hive and keep the servers for docs/tutorial.md; KUBERNETES=1: to S3 on a local Kubernetes)
+demo: ## copy a MySQL table to HDFS on a local YARN (SECURE=1: with Kerberos; KEEP=1: add Hive and keep the servers for docs/tutorial-hive.md; KUBERNETES=1: to S3 on a local Kubernetes)
 	scripts/demo
 
 bench: ## run the benchmarks of docs/reference/benchmarks.md (CASE=mysql or CASE=mysql/text: only these)

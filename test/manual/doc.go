@@ -7,9 +7,10 @@
 //	console, sh, bash  weft's command line takes each weft command; make targets and scripts exist
 //	others             listed in otherLanguages; they must not hide a job or a command
 //
-// The long test runs the console blocks of the tutorial and of the how-to pages, and compares what they print:
+// Further tests run the console blocks, and compare what they print. The short ones follow the READMEs, the first tutorial,
+// and the guides that need at most MariaDB and PostgreSQL. The long ones follow the tutorial with Hive and the other guides.
 //
 //   - A json block is saved as a file if the text before it ends with "`NAME.json`:".
 //   - "..." stands for any lines, or within a line for any text. Times, ports and ids may differ.
-//   - A command must succeed, unless its shown output has FAIL, FAILED or error[ at the start of a line.
+//   - A command must succeed, unless its shown output has FAIL, FAILED, DIFFERENT, KILLED or error[ at the start of a line.
 package manual

@@ -12,9 +12,9 @@ import (
 
 var running = flag.String("running", "", "the state `folder` of servers that KEEP=1 make demo has left; the test uses them")
 
-// The tutorial starts the servers and stops them. The how-to pages use them in between.
+// The tutorial with Hive starts the servers and stops them. The how-to pages use them in between.
 func TestFollowPages(t *testing.T) {
-	steps := readPage(t, "docs/tutorial.md").steps(t)
+	steps := readPage(t, "docs/tutorial-hive.md").steps(t)
 	start, lessons, stop := steps[0], steps[1:len(steps)-1], steps[len(steps)-1]
 	if !strings.Contains(start.command, "make demo") || stop.command != "devcluster down\n" {
 		t.Fatalf("the tutorial begins with %q and ends with %q", start.command, stop.command)
@@ -36,14 +36,10 @@ func TestFollowPages(t *testing.T) {
 			term.must(t, `devcluster mysql "DROP DATABASE IF EXISTS shop" && devcluster hive "DROP DATABASE IF EXISTS ods CASCADE"`)
 		}
 		reader.must(t, "export TMPDIR='"+t.TempDir()+"'")
-		sync := slices.IndexFunc(lessons, func(s step) bool { return strings.HasPrefix(s.command, "weft sync") })
-		for _, s := range lessons[:sync] {
+		for _, s := range lessons {
 			reader.follow(t, s)
 		}
 		sameRows(t, term, `devcluster mysql "SELECT *, DATE(created_at) FROM shop.orders"`, `devcluster hive "SELECT * FROM ods.orders"`)
-		for _, s := range lessons[sync:] { // they change the source
-			reader.follow(t, s)
-		}
 	})
 	term.hosts = mapHosts(t, term)
 	for _, h := range howTos {

@@ -12,9 +12,6 @@ import (
 	"github.com/weft-hadoop/weft/test/cluster"
 )
 
-// password is that of the user weft in both databases.
-const password = "open-sesame-4711"
-
 // shop makes the source of the how-to pages: one order for each minute of two days.
 var shop = `devcluster mysql "DROP DATABASE IF EXISTS shop" "CREATE DATABASE shop" \
 	"CREATE OR REPLACE USER weft IDENTIFIED BY '` + password + `'" "GRANT ALL ON shop.* TO weft" \
@@ -113,12 +110,15 @@ var withKerberos = howTo{
 // onlyChecked are the how-to pages that need more than the servers of the demo.
 var onlyChecked = []string{"kubernetes", "object-store", "monitor-jobs", "daily-load", "airflow", "oozie", "go-library", "web-ui"}
 
+// withoutHadoop are the how-to pages that have a test of their own.
+var withoutHadoop = []string{"failed-run", "follow-a-log", "iceberg"}
+
 func TestEveryHowToIsFollowed(t *testing.T) {
 	for _, p := range pagePaths(t) {
 		name := strings.TrimSuffix(path.Base(p), ".md")
 		followed := slices.ContainsFunc(append(howTos, withKerberos), func(h howTo) bool { return h.page == name })
-		if path.Dir(p) == "docs/how-to" && !followed && !slices.Contains(onlyChecked, name) {
-			t.Errorf("%s is in neither howTos nor onlyChecked", p)
+		if path.Dir(p) == "docs/how-to" && !followed && !slices.Contains(slices.Concat(withoutHadoop, onlyChecked), name) {
+			t.Errorf("%s is in none of howTos, withoutHadoop and onlyChecked", p)
 		}
 	}
 }
@@ -127,19 +127,7 @@ func (h howTo) follow(t *testing.T, term *terminal) {
 	term.must(t, "cd '"+t.TempDir()+"' && "+shop)
 	term.must(t, `devcluster hive "CREATE DATABASE IF NOT EXISTS ods"`)
 	term.must(t, h.setup)
-	var done []string
-	for _, s := range readPage(t, "docs/how-to/"+h.page+".md").steps(t) {
-		for key, command := range h.before {
-			if strings.Contains(s.command, key) && !slices.Contains(done, key) {
-				term.must(t, command)
-				done = append(done, key)
-			}
-		}
-		term.follow(t, s)
-	}
-	if len(done) != len(h.before) {
-		t.Errorf("of %q, the page has only %q", h.before, done)
-	}
+	term.followAll(t, readPage(t, "docs/how-to/"+h.page+".md").steps(t), h.before)
 	if h.source == "" {
 		term.must(t, h.target)
 		return

@@ -1,5 +1,3 @@
-//go:build long
-
 package manual
 
 import (
@@ -10,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -74,7 +73,7 @@ func (term *terminal) must(t *testing.T, command string) string {
 	return output
 }
 
-var failure = regexp.MustCompile(`(?m)^(FAIL|error\[)`)
+var failure = regexp.MustCompile(`(?m)^(FAIL|DIFFERENT|KILLED|error\[)`)
 
 // follow runs a step of a page, and compares its output and whether it fails.
 func (term *terminal) follow(t *testing.T, s step) {
@@ -87,6 +86,24 @@ func (term *terminal) follow(t *testing.T, s step) {
 	}
 	if mustFail := failure.MatchString(shown); mustFail != (code != 0) {
 		t.Fatalf("exit code %d", code)
+	}
+}
+
+// followAll runs steps in their order. Each command of before runs once, before the first step that contains its key.
+func (term *terminal) followAll(t *testing.T, steps []step, before map[string]string) {
+	t.Helper()
+	var done []string
+	for _, s := range steps {
+		for key, command := range before {
+			if strings.Contains(s.command, key) && !slices.Contains(done, key) {
+				term.must(t, command)
+				done = append(done, key)
+			}
+		}
+		term.follow(t, s)
+	}
+	if len(done) != len(before) {
+		t.Errorf("of %q, the page has only %q", before, done)
 	}
 }
 

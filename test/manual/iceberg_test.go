@@ -1,0 +1,19 @@
+//go:build long
+
+package manual
+
+import (
+	"testing"
+
+	"github.com/weft-hadoop/weft/test/cluster"
+)
+
+func TestFollowPageWithIceberg(t *testing.T) {
+	catalogue, err := cluster.StartIceberg(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { catalogue.Close() })
+	term := openShop(t, startSource(t), "http://catalog:8181", catalogue.URL)
+	term.followAll(t, readPage(t, "docs/how-to/iceberg.md").steps(t), nil)
+}
