@@ -106,7 +106,7 @@ func TestEveryVerbExplainsItself(t *testing.T) {
 	if shown < 5 {
 		t.Errorf("only %d verbs", shown)
 	}
-	weft(t, nil).want(t, 0, "moves tables and files", "quickstart")
+	weft(t, nil).want(t, 0, "keeps tables equal to their source", "quickstart")
 }
 
 func TestUsageMistakes(t *testing.T) {

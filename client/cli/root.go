@@ -19,12 +19,16 @@ func newRootCommand(e *env) *cobra.Command {
 	var version bool
 	root := &cobra.Command{
 		Use:   "weft",
-		Short: "Moves tables and files between databases and Hadoop, on YARN or Kubernetes",
-		Long: `weft moves tables and files between databases and Hadoop. A job is one JSON
-file. weft also reads the job files of FlinkX and DataX.`,
-		Example: `  weft run quickstart
-  weft check job.json --connect
-  weft submit job.json -p bizdate=20260301`,
+		Short: "Syncs and copies tables and files, and follows the logs of databases",
+		Long: `weft keeps tables equal to their source, follows the log of a database, and
+copies tables and files. It connects databases, Hadoop, search indices and object
+stores, and runs on this machine, on YARN or on Kubernetes. It also runs the job
+files of FlinkX and DataX.`,
+		Example: `  weft sync mysql://etl@db1/shop postgresql://etl@dwh/reports
+  weft sync mysql://etl@db1/shop postgresql://etl@dwh/reports --by log --every 100ms
+  weft copy orders.csv sqlite:shop.db/orders
+  weft submit job.json -p bizdate=20260301
+  weft run quickstart`,
 		SilenceErrors:              true,
 		SuggestionsMinimumDistance: 2,
 		SilenceUsage:               true,
