@@ -165,20 +165,22 @@ func TestDocumentsNameWhatExists(t *testing.T) {
 	}
 }
 
-// The index of the manual leads to every page.
+// The three indexes of the manual lead to every page.
 func TestIndexNamesEveryPage(t *testing.T) {
-	docs := filepath.Join(root, "docs")
-	index, err := os.ReadFile(filepath.Join(docs, "README.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, page := range pages(t, "docs/*.md", "docs/*/*.md", "plugins/*/README.md") {
-		name, err := filepath.Rel(docs, page)
+	indexes := []string{"docs/README.md", "docs/topics.md", "docs/internals/README.md"}
+	isNamed := make(map[string]bool)
+	for _, index := range pages(t, indexes...) {
+		text, err := os.ReadFile(index)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if name != "README.md" && !strings.Contains(string(index), "]("+name+")") {
-			t.Errorf("docs/README.md does not name %s", name)
+		for _, match := range link.FindAllSubmatch(text, -1) {
+			isNamed[filepath.Join(filepath.Dir(index), string(match[1]))] = true
+		}
+	}
+	for _, page := range pages(t, "docs/*.md", "docs/*/*.md", "plugins/*/README.md") {
+		if !isNamed[page] {
+			t.Errorf("none of %v names %s", indexes, page)
 		}
 	}
 }

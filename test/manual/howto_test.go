@@ -108,7 +108,7 @@ var withKerberos = howTo{
 }
 
 // onlyChecked are the how-to pages that need more than the servers of the demo.
-var onlyChecked = []string{"kubernetes", "object-store", "monitor-jobs", "daily-load", "airflow", "oozie", "go-library", "web-ui"}
+var onlyChecked = []string{"kubernetes", "daily-load", "airflow", "oozie", "go-library", "web-ui"}
 
 // withoutHadoop are the how-to pages that have a test of their own.
 var withoutHadoop = []string{"failed-run", "follow-a-log", "iceberg"}
